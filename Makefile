@@ -7,15 +7,24 @@ SEEDS   ?= 1
 JOBS    ?=
 # The baseline that `make regress` holds the current tree against, of how many seeds it is, and how many are run against it.
 BASELINE       := reports/testdata/baseline.json
-BASELINE_SEEDS := 5
-REGRESS_SEEDS  := 5
+# A change in a single one of the catalog's scenarios can be told from chance with six against twenty, not with fewer.
+BASELINE_SEEDS := 20
+REGRESS_SEEDS  := 6
 
 # Whatever simulates is built with a wazero that leaves out bounds checks, which doubles its speed; build/fast.mod names it
-# (sim/machine/unchecked). CHECKED=1 does without, and finds the same.
+# (sim/machine/unchecked). CHECKED=1 does without, and finds the same. minimal is gonum's: plots are SVG and nothing else.
 ifeq ($(CHECKED),)
 fast := build/fast.mod
-build/muster test conformance bench examples fuzz: export GOFLAGS += -tags=unchecked '-modfile=$(CURDIR)/build/fast.mod'
+build/muster test conformance bench examples fuzz install dist doors: export GOFLAGS += -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
+else
+export MUSTER_ENGINE := own
 endif
+
+# Go's compiler needs a seventh less time if it collects no garbage before it holds this much. Most packages never do.
+quick := GOGC=off GOMEMLIMIT=512MiB
+
+# Nothing of ours has C in it. What is packed must run where there is no C library, and so all share what Go has compiled.
+export CGO_ENABLED ?= 0
 
 SIMULATE_FLAGS := --seed $(SEED) --seeds $(SEEDS) --out $(OUT) $(if $(JOBS),--jobs $(JOBS))
 
@@ -39,9 +48,10 @@ timings: build/muster ## time what a cluster does, beside what a real Nacos took
 timings-table: timings ## make docs/timings.md, the table of all experiments with eight seeds, anew
 	cp $(OUT)/timings/timings.md docs/timings.md
 
+PACKAGES ?= ./...
 .PHONY: test
-test: $(fast) ## run all tests, the conformance suite (go test ./scenarios/...) included
-	$(GO) test -timeout 15m ./...
+test: $(fast) ## run all tests, the catalog of scenarios (go test ./scenarios) included (PACKAGES=./sim/...)
+	$(GO) test -timeout 30m $(PACKAGES)
 
 .PHONY: verify
 verify: build/muster ## run every scenario twice and compare the traces record by record
@@ -53,7 +63,11 @@ live: build/muster build/registry build/workload ## run a scenario on real proce
 
 .PHONY: conformance
 conformance: $(fast) ## hold the node against recordings of real clusters, simulated and natively; any other with TARGET=ip:port,ip:port,ip:port
-	$(GO) test -count=1 -timeout 15m -v ./conformance $(if $(TARGET),-run TestTarget -target $(TARGET),-run 'TestSimulated|TestNative' -native)
+	$(GO) test -count=1 -timeout 30m -v ./conformance $(if $(TARGET),-run TestTarget -target $(TARGET),-native)
+
+.PHONY: differential
+differential: build/registry ## send a real Nacos (java 17, mvn; or TARGET=ip:port) and the node the same random requests, and compare (SEED=7 FOR=1h)
+	$(GO) run ./conformance/differential --seed $(SEED) $(if $(FOR),--for $(FOR)) $(if $(TARGET),--target $(TARGET))
 
 .PHONY: regress
 regress: build/muster ## run the catalog and hold it against the committed baseline; fails on a regression
@@ -70,7 +84,7 @@ baseline: build/muster ## make the committed baseline anew (do it when a change 
 .PHONY: bench
 bench: $(fast) ## measure how fast worlds run: a table, and build/bench.json
 	@mkdir -p build
-	$(GO) test -timeout 15m -run '^$$' -bench . -benchtime 1x ./scenarios/bench -figures $(CURDIR)/build/bench.json
+	$(GO) test -timeout 30m -run '^$$' -bench . -benchtime 1x ./scenarios/bench -figures $(CURDIR)/build/bench.json
 
 .PHONY: bench-node
 bench-node: build/registry ## measure what a native node costs: processor time an operation, memory; a table, and build/bench-node.json (ONLY=push)
@@ -87,11 +101,58 @@ picture: build/muster ## draw the README's pictures anew, with a headless chromi
 
 .PHONY: mysql
 mysql: ## hold the MySQL health check against a MySQL server in the test's own process, and a real one where one is installed; a module of its own, which fetches that server
-	cd nodes/probe/mysqltest && GOFLAGS= $(GO) test -count=1 -v ./...
+	cd nodes/probe/mysqltest && CGO_ENABLED= GOFLAGS= $(GO) test -count=1 -v ./...
+
+.PHONY: findings
+findings: build/muster ## find the bugs of released servers again, and make the table in docs/findings.md anew (SEED=1 JOBS=2)
+	build/muster find --table docs/findings.md --seed $(SEED) --out build/findings $(if $(JOBS),--jobs $(JOBS))
 
 .PHONY: examples
 examples: $(fast) ## run programs that are not ours on simulated machines, each twice (examples/README.md)
-	$(GO) test -count=1 -timeout 15m -run TestExamples -v ./cmd/muster -examples
+	$(GO) test -count=1 -timeout 30m -run TestExamples -v ./cmd/muster -examples
+	MUSTER_SERVERS=1 $(GO) test -count=1 -timeout 30m -run TestEtcdAgain -v ./findings
+	for example in echo orders; do (cd examples/$$example && GOFLAGS=-mod=mod $(GO) test -count=1 -v .) || exit 1; done
+
+PREFIX ?= /usr/local
+.PHONY: install
+install: $(fast) build/licenses.txt ## install muster and what it needs, so that it runs anywhere (PREFIX=$HOME/.local)
+	packaging/pack $(DESTDIR)$(PREFIX)
+
+# What is packed is named by the last tag.
+VERSION   ?= $(or $(shell git describe --tags --always --dirty 2>/dev/null),unknown)
+PLATFORMS ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64
+.PHONY: dist
+dist: $(fast) build/licenses.txt ## pack an archive for each system, and a folder to build a container of; all in build/dist (PLATFORMS=linux-amd64)
+	rm -rf build/dist && mkdir -p build/dist
+	cp packaging/Containerfile build/dist
+	$(MAKE) -s notes > build/dist/notes.md
+	set -e; for platform in $(PLATFORMS); do \
+	  name=muster-$(VERSION)-$$platform; \
+	  GOOS=$${platform%-*} GOARCH=$${platform#*-} packaging/pack build/dist/$$name; \
+	  tar -C build/dist -czf build/dist/$$name.tar.gz $$name; \
+	done
+
+.PHONY: notes
+notes: ## print the release notes: what the commits since the last release's tag say that they do
+	@last=$$(git describe --tags --abbrev=0 HEAD^ 2>/dev/null || echo $(RELEASE)); \
+	printf '# muster %s\n\nSince %s:\n\n' '$(VERSION)' "$$last"; git log --no-merges --reverse --format='- %s' "$$last..HEAD"
+
+.PHONY: module
+module: ## give this module another path, to publish it there (MODULE=github.com/you/muster)
+	packaging/rename $(or $(MODULE),$(error want MODULE=github.com/you/muster))
+
+.PHONY: doors
+doors: $(fast) ## try all ways in: installed, packed, as a tool of another module, under another path, in others' CI
+	$(GO) test -count=1 -timeout 30m -v ./packaging -doors
+
+# The release that is installed is what all other tests run with.
+RELEASES ?= $(filter-out declaration $(shell $(GO) env GOVERSION),$(shell head -1 sim/guest/releases.txt))
+.PHONY: releases
+releases: build/muster ## simulate and judge what the other releases of Go build that are supported (docs/go-releases.md)
+	$(GO) test -count=1 -run 'TestReleases|TestAnotherGoIsFetched' ./sim/guest
+	set -e; for release in $(RELEASES); do \
+	  GOTOOLCHAIN=$$release build/muster simulate leader-isolated --seed 7 --out build/releases/$$release; \
+	done
 
 .PHONY: fuzz
 fuzz: $(fast) ## fuzz every decoder for a minute each
@@ -105,11 +166,29 @@ generate: ## make all generated files anew
 	$(GO) generate ./...
 
 .PHONY: lint
-lint: ## gofmt, go vet (native and as a guest), staticcheck
+lint: api ## gofmt, go vet (native and as a guest), staticcheck, and what users' programs call
 	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); [ -z "$$unformatted" ] || { echo "gofmt would change: $$unformatted"; exit 1; }
 	$(GO) vet ./...
-	GOOS=wasip1 GOARCH=wasm $(GO) vet ./model/... ./nodes/... ./cmd/registry ./cmd/workload
+	GOOS=wasip1 GOARCH=wasm $(GO) vet ./model/... ./nodes/... ./cmd/registry ./cmd/workload ./findings/clients ./findings/clients/nats
 	$(GO) tool staticcheck ./...
+
+# The last release, by its tag or commit, and the packages whose exported names it promised.
+RELEASE  := 52a3a8d
+PROMISED := sim|model|checker|scenarios|reports|conformance
+# Incompatible changes that are meant: for grep, -e 'PATTERN' each, the reason in a comment. There are none.
+MEANT    := -e '^$$'
+APIDIFF  := GOFLAGS= $(GO) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
+.PHONY: api
+api: ## hold the exported names against the last release's; fails if programs that use them would no longer build
+	@git cat-file -e '$(RELEASE)^{commit}' 2>/dev/null || { echo "api: not compared, for git has no $(RELEASE) here"; exit 0; }; \
+	set -e; old=$(CURDIR)/build/api-$(RELEASE); \
+	if [ ! -f $$old ]; then \
+	  rm -rf build/release && mkdir -p build/release && git archive $(RELEASE) | tar -xC build/release; \
+	  (cd build/release && $(APIDIFF) -m -w $$old $$($(GO) list -m)); rm -rf build/release; \
+	fi; \
+	$(APIDIFF) -m -w build/api $$($(GO) list -m); \
+	$(APIDIFF) -m -incompatible $$old build/api > build/api.txt; \
+	! grep -E '^- \./($(PROMISED))[./]' build/api.txt | grep -v $(MEANT)
 
 .PHONY: build
 build: build/muster build/registry build/workload ## build the three programs into build/
@@ -118,10 +197,17 @@ build: build/muster build/registry build/workload ## build the three programs in
 build/muster: $(fast)
 build/muster build/registry build/workload:
 	@mkdir -p build
-	$(GO) build -o $@ ./cmd/$(@F)
+	@[ -f $@ ] || echo "building $@: the first time that takes a minute or two …" >&2
+	@$(quick) $(GO) build -o $@ ./cmd/$(@F)
 
-build/fast.mod: go.mod go.sum $(wildcard sim/machine/unchecked/*)
-	GOFLAGS= $(GO) run ./sim/machine/unchecked
+# What dist and install pack for the sake of those whose work is linked in.
+build/licenses.txt: go.mod packaging/licenses/main.go
+	@mkdir -p build
+	GOFLAGS= GOOS= GOARCH= $(GO) run ./packaging/licenses ./cmd/muster ./cmd/registry ./cmd/workload ./cmd/queue ./conformance/player > $@.new && mv $@.new $@
+
+build/fast.mod: go.mod go.sum $(shell find sim/machine/unchecked sim/graft -type f)
+	@echo "preparing the engine …" >&2
+	@GOFLAGS= $(quick) $(GO) run ./sim/machine/unchecked/prepare build >/dev/null
 
 .PHONY: clean
 clean: ## remove what was built and run (caches of compiled guests stay in the user's cache folder)

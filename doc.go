@@ -6,6 +6,7 @@
 //	scenarios  the catalog, and the stages that run it: simulated and live
 //	checker    one property a file: what a run left, judged
 //	reports    what a person and CI read
+//	simtest    simulations of any project's programs in its own tests
 //	cmd        muster (the harness), registry (a node), workload (its clients)
 //	examples   programs that are not ours, to be run on simulated machines; each a module of its own
 //

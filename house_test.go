@@ -2,10 +2,14 @@ package muster_test
 
 import (
 	"encoding/json"
+	"os"
 	"os/exec"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -16,20 +20,34 @@ var arrows = map[string][]string{
 	"nodes":     {"model"},
 	"checker":   {"model"},
 	"reports":   {"model", "checker"},
-	"scenarios": {"model", "checker", "sim"},
-	"cmd":       {"model", "sim", "nodes", "checker", "reports", "scenarios", "conformance"},
+	"scenarios": {"model", "checker", "sim", "registries"},
+	"cmd": {
+		"model", "sim", "nodes", "checker", "reports", "scenarios", "conformance", "findings", "registries", "sweep",
+	},
+	// Work over seeds and many computers, whatever it is.
+	"sweep": {},
+	// Bugs of other people's servers: releases of them as guests, and scenarios that show them.
+	"findings": {"model", "checker", "sim", "scenarios"},
+	// Drivers of registries that people run know neither who starts their nodes nor who plays their clients.
+	"registries": {"model"},
 	// It plays recordings against simulated nodes, and against real ones.
-	"conformance": {"sim", "nodes", "scenarios"},
+	"conformance": {"model", "sim", "nodes", "scenarios"},
+	// By it, tests of other modules simulate their programs, and have a registry judged.
+	"packaging": {"scenarios", "sim"},
+	"simtest":   {"model", "checker", "sim", "scenarios"},
 }
 
-// narrower says what single packages may import of ours, besides their own room, where that is less than their room may.
+// narrower says what single packages may import of ours, besides their own room, where that is less than their room
+// may.
 var narrower = map[string][]string{
 	// The catalog is the same on every stage, so it must not know one.
 	"muster/scenarios": {"model", "checker"},
 	// The programs that also run as guests must not know that they are simulated.
-	"muster/cmd/registry":       {"model", "nodes"},
-	"muster/cmd/workload":       {"model", "nodes"},
-	"muster/conformance/player": {"nodes"},
+	"muster/cmd/registry":          {"model", "nodes"},
+	"muster/cmd/workload":          {"model", "nodes", "registries"},
+	"muster/conformance/player":    {"model", "nodes"},
+	"muster/findings/clients":      {"model"},
+	"muster/findings/clients/nats": {"model"},
 }
 
 // TestArrows keeps the walls of the house where they are: who may import whom, tests included.
@@ -54,23 +72,93 @@ func TestArrows(t *testing.T) {
 		if fewer, ok := narrower[p.ImportPath]; ok {
 			allowed = fewer
 		}
-		for kind, imports := range map[string][]string{"imports": p.Imports, "its test imports": p.TestImports, "its external test imports": p.XTestImports} {
+		for kind, imports := range map[string][]string{"imports": p.Imports, "its test imports": p.TestImports,
+			"its external test imports": p.XTestImports} {
 			for _, imported := range imports {
 				to := roomOf(imported)
-				if to == "" || to == room && (room != "scenarios" || kind != "imports" || p.ImportPath != "muster/scenarios") {
+				if to == "" ||
+					to == room && (room != "scenarios" || kind != "imports" || p.ImportPath != "muster/scenarios") {
 					continue
 				}
 				if kind != "imports" && p.ImportPath == "muster/scenarios" {
-					continue // the conformance suite wires stages to the catalog, as cmd does
+					continue // the catalog's tests play it on stages, as cmd does
 				}
-				require.Containsf(t, allowed, to, "%s %s %s: room %q may import only %v", p.ImportPath, kind, imported, room, allowed)
+				require.Containsf(t, allowed, to, "%s %s %s: room %q may import only %v", p.ImportPath,
+					kind, imported, room, allowed)
 			}
 		}
 	}
 	require.Greater(t, packages, 10, "go list saw the whole house")
 }
 
-// roomOf is the top folder of one of our packages, "" for any other package and for the top of the house.
+// TestMusterLinksLittle keeps libraries out of the command that everybody builds first, which only the programs need
+// that it starts: clients of registries are played by cmd/workload, recordings by conformance/player.
+func TestMusterLinksLittle(t *testing.T) {
+	output, err := exec.Command("go", "list", "-deps", "./cmd/muster").Output()
+	require.NoError(t, err, "go list")
+	linked := strings.Fields(string(output))
+	require.Contains(t, linked, "muster/registries/etcd")
+	for _, path := range linked {
+		for _, library := range []string{
+			"go.etcd.io/", "google.golang.org/grpc", "google.golang.org/protobuf", "go.uber.org/",
+			"golang.org/x/net/http2",
+		} {
+			require.False(t, strings.HasPrefix(path, library),
+				"%s is linked: can what needs it be in a program that muster starts?", path)
+		}
+	}
+}
+
+// promised are the files and packages of ours that a text names: "scenarios/defects_test.go", "catalog_*.go", "sim/trace".
+// What begins with muster/ is a failpoint's name or a whole import path, and with ./ somebody else's folder.
+var promised = regexp.MustCompile(
+	`(?:muster|\.)/\S+|([\w*.-]+(?:/[\w*.-]+)*\.go\b|\b(?:checker|cmd|conformance|findings|model|nodes|registries|reports|scenarios|sim|simtest)/[\w/*.-]*\w)`)
+
+// TestDocsNameWhatThereIs finds the files and packages that package docs name, from the package's folder or from the top.
+func TestDocsNameWhatThereIs(t *testing.T) {
+	output, err := exec.Command("git", "ls-files", "--cached", "--others", "--exclude-standard", "doc.go", "*/doc.go").
+		Output()
+	require.NoError(t, err)
+	docs := strings.Fields(string(output))
+	require.Greater(t, len(docs), 10)
+	for _, doc := range docs {
+		text, err := os.ReadFile(doc)
+		require.NoError(t, err)
+		for _, found := range promised.FindAllStringSubmatch(string(text), -1) {
+			name := found[1]
+			if name == "" {
+				continue
+			}
+			here, err := filepath.Glob(filepath.Join(filepath.Dir(doc), name))
+			require.NoError(t, err, name)
+			top, err := filepath.Glob(name)
+			require.NoError(t, err, name)
+			assert.NotEmpty(t, append(here, top...), "%s names %s, which is not there", doc, name)
+		}
+	}
+}
+
+// TestManualNamesWhatThereIs follows the links of all pages to files, and finds every room in the architecture's table.
+func TestManualNamesWhatThereIs(t *testing.T) {
+	pages, err := filepath.Glob("docs/*.md")
+	require.NoError(t, err)
+	link := regexp.MustCompile(`\]\(([^)#:]+)(?:#[^)]*)?\)`)
+	for _, page := range append(pages, "README.md", "CONTRIBUTING.md") {
+		text, err := os.ReadFile(page)
+		require.NoError(t, err)
+		for _, found := range link.FindAllStringSubmatch(string(text), -1) {
+			_, err := os.Stat(filepath.Join(filepath.Dir(page), found[1]))
+			require.NoErrorf(t, err, "%s links to %s", page, found[1])
+		}
+	}
+	architecture, err := os.ReadFile("docs/architecture.md")
+	require.NoError(t, err)
+	for room := range arrows {
+		require.Containsf(t, string(architecture), "| [`"+room+"`](", "docs/architecture.md has no row for %s", room)
+	}
+}
+
+// roomOf returns the top folder of one of our packages, "" for any other package and for the top of the house.
 func roomOf(importPath string) string {
 	below, ours := strings.CutPrefix(importPath, "muster/")
 	if !ours {

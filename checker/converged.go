@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sort"
 	"strings"
@@ -12,65 +13,60 @@ import (
 	"muster/model"
 )
 
-// convergence judges whether all nodes list the same ephemeral instances once the last fault is over, and go on doing so. A
-// change takes a moment to reach every node, so views may differ for Bounds.Sync after an operation on the instance, and after
-// changes that no operation caused, such as an expiry.
-type convergence struct{}
-
-// Property is Converged.
-func (convergence) Property() Property { return Converged }
-
-// Check compares what the nodes' observers saw of each instance.
-func (convergence) Check(_ context.Context, in Input) Verdict {
+// convergence judges whether all nodes list the same ephemeral instances once the last fault is over, and go on doing
+// so. A change takes a moment to reach every node, so views may differ for Bounds.Sync after an operation on the
+// instance, and after changes that no operation caused, such as an expiry.
+func convergence(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Converged, Guarantee: fmt.Sprintf(
 		"From %s after the last fault on, all nodes list the same ephemeral instances; a change reaches all within %s.",
 		bound(in.Bounds.Converge), bound(in.Bounds.Sync))}
 	times := timesOf(in)
-	ephemeral := recordOf(in.History, true)
+	ephemeral := in.record(true)
 	observed := slices.DeleteFunc(ephemeral.observed(), func(v view) bool { return v.asked < times.healed })
 	if why := unobserved(in, observed, times.settled); why != "" {
 		return verdict.undecided("%s", why)
 	}
-	found := differences(observed, ephemeral.actions, 0, look)
 	instances, listed := compared(in, observed, ephemeral.actions, times.settled)
-	for _, d := range found {
-		if d.span.to <= times.settled || d.span.length() <= in.Bounds.Sync {
-			continue
+	for _, d := range differences(observed, ephemeral.actions, 0, look) {
+		if d.span.to > times.settled && d.span.length() > in.Bounds.Sync {
+			verdict.Evidence = append(verdict.Evidence, d.evidence("lists"))
 		}
-		verdict.Evidence = append(verdict.Evidence, Evidence{
-			T: d.span.from, Node: d.nodes[1], Service: &d.id.service, Text: fmt.Sprintf("%s: %s lists %s, but %s lists %s, from %s to %s",
-				d.id.key, d.nodes[0], d.shows[0], d.nodes[1], d.shows[1], seconds(d.span.from), seconds(d.span.to)),
-		})
 	}
 	switch {
 	case len(verdict.Evidence) > 0:
-		return verdict.violated("nodes disagree later than %s %s", seconds(times.settled), counted(len(verdict.Evidence), "time"))
+		return verdict.violated("nodes disagree later than %s %s",
+			seconds(times.settled), counted(len(verdict.Evidence), "time"))
 	case listed == 0:
 		return verdict.undecided("no node listed any ephemeral instance after %s", seconds(times.healed))
 	case instances == 0:
-		return verdict.undecided("nothing can be compared: of %s listed, none was left alone for longer than %s while all nodes were seen, after %s",
+		return verdict.undecided(
+			"nothing can be compared: of %s listed, none was left alone for longer than %s while all nodes were seen, after %s",
 			counted(listed, "instance"), in.Bounds.Sync, seconds(times.settled))
 	case times.healed == 0:
 		return verdict.holds("%s listed alike by %s", counted(instances, "instance"), counted(len(nodes(in)), "node"))
 	}
 	return verdict.holds("%s listed alike by %s, %s after the last fault and from then on",
-		counted(instances, "instance"), counted(len(nodes(in)), "node"), seconds(convergedAt(observed, ephemeral.actions, times, in.Bounds)-times.healed))
+		counted(instances, "instance"), counted(len(nodes(in)), "node"),
+		seconds(in.convergedAt(observed, times)-times.healed))
 }
 
-// convergedAt is when views had become alike after the last fault, but for what had changed less than Bounds.Sync before.
-func convergedAt(observed []view, actions []action, t times, bounds Bounds) time.Duration {
-	at := t.healed
-	for _, d := range differences(observed, actions, bounds.Sync, look) {
-		if d.span.from <= t.settled || d.span.length() > bounds.Sync {
-			at = max(at, d.span.to)
+// convergedAt returns when views had become alike after the last fault, but for what had changed less than Bounds.Sync
+// before. observed are the observers' views from that fault's end on.
+func (in Input) convergedAt(observed []view, t times) time.Duration {
+	if in = in.apart(); in.taken.converged == 0 {
+		in.taken.converged = t.healed
+		for _, d := range differences(observed, in.record(true).actions, in.Bounds.Sync, look) {
+			if d.span.from <= t.settled || d.span.length() > in.Bounds.Sync {
+				in.taken.converged = max(in.taken.converged, d.span.to)
+			}
 		}
 	}
-	return at
+	return in.taken.converged
 }
 
-// compared counts the instances whose lists can be held against each other after a moment, out of those that were listed: all
-// nodes must have been seen for longer than Bounds.Sync in which no operation on the instance was under way. An instance that is
-// written more often than that may differ everywhere, and nobody would notice.
+// compared counts the instances whose lists can be held against each other after a moment, out of those that were
+// listed: all nodes must have been seen for longer than Bounds.Sync in which no operation on the instance was under
+// way. An instance that is written more often than that may differ everywhere, and nobody would notice.
 func compared(in Input, observed []view, actions []action, from time.Duration) (instances, listed int) {
 	changing := changingTimes(actions, 0)
 	ofService, services := byService(observed)
@@ -86,7 +82,9 @@ func compared(in Input, observed []view, actions []action, from time.Duration) (
 		}
 		for _, key := range listedKeys(ofService[service]) {
 			listed++
-			if slices.ContainsFunc(common.without(changing[instanceID{service, key}]), func(s span) bool { return s.length() > in.Bounds.Sync }) {
+			if slices.ContainsFunc(common.without(changing[instanceID{service, key}]), func(s span) bool {
+				return s.length() > in.Bounds.Sync
+			}) {
 				instances++
 			}
 		}
@@ -94,7 +92,8 @@ func compared(in Input, observed []view, actions []action, from time.Duration) (
 	return instances, listed
 }
 
-// changingTimes are, of each instance, the times in which an operation on it was under way, and for so long after it returned.
+// changingTimes are, of each instance, the times in which an operation on it was under way, and for so long after it
+// returned; joined.
 func changingTimes(actions []action, after time.Duration) map[instanceID][]span {
 	changing := map[instanceID][]span{}
 	for _, a := range actions {
@@ -102,11 +101,14 @@ func changingTimes(actions []action, after time.Duration) map[instanceID][]span 
 			changing[a.id] = append(changing[a.id], span{a.invoked, a.returned + after})
 		}
 	}
+	for id, spans := range changing {
+		changing[id] = joined(spans)
+	}
 	return changing
 }
 
-// unobserved says which node was never seen from a moment on, "" if all were seen at least twice in each service that any was
-// seen in: a single look says nothing about agreeing for some time.
+// unobserved returns which node was never seen from a moment on; "" if all were seen at least twice in each service
+// that any was seen in. One look does not show that nodes agree for some time.
 func unobserved(in Input, observed []view, from time.Duration) string {
 	looks := map[place]int{}
 	services := map[model.Service]bool{}
@@ -122,10 +124,11 @@ func unobserved(in Input, observed []view, from time.Duration) string {
 	if len(services) == 0 {
 		return fmt.Sprintf("no observer listed any service to be judged after %s", seconds(from))
 	}
-	for _, service := range sortedKeys(services, compareServices) {
+	for _, service := range sortedKeys(services, model.Service.Compare) {
 		for _, node := range nodes(in) {
 			if n := looks[place{service, node}]; n < 2 {
-				return fmt.Sprintf("%s listed %s to its observer %s after %s: want at least twice", node, service, counted(n, "time"), seconds(from))
+				return fmt.Sprintf("%s listed %s to its observer %s after %s: want at least twice",
+					node, service, counted(n, "time"), seconds(from))
 			}
 		}
 	}
@@ -141,15 +144,26 @@ type difference struct {
 	span span
 }
 
+// evidence returns the difference as evidence. The verb is what nodes do with what they list.
+func (d difference) evidence(verb string) Evidence {
+	return Evidence{
+		T: d.span.from, Node: d.nodes[1], Service: &d.id.service, Instance: d.id.key.String(),
+		Text: fmt.Sprintf("%s: %s %s %s, but %s %s %s, from %s to %s", d.id.key,
+			d.nodes[0], verb, d.shows[0], d.nodes[1], verb, d.shows[1], seconds(d.span.from), seconds(d.span.to)),
+	}
+}
+
 // stretch is a time in which a node listed an instance in the same way, as far as its observer could see.
 type stretch struct {
 	shows string
 	span  span
 }
 
-// differences finds all stretches in which nodes certainly listed an instance differently, as far as shown goes: both ends were
-// seen. The times of operations on the instance are left out, and so long after each.
-func differences(observed []view, actions []action, after time.Duration, shown func(view, model.InstanceKey) string) []difference {
+// differences finds all stretches in which nodes certainly listed an instance differently, as far as shown goes: both
+// ends were seen. The times of operations on the instance are left out, and so long after each.
+func differences(
+	observed []view, actions []action, after time.Duration, shown func(view, model.InstanceKey) string,
+) []difference {
 	changing := changingTimes(actions, after)
 	ofService, services := byService(observed)
 	var found []difference
@@ -159,7 +173,7 @@ func differences(observed []view, actions []action, after time.Duration, shown f
 			id := instanceID{service, key}
 			stretches := map[string][]stretch{}
 			for _, node := range seenNodes {
-				stretches[node] = stretchesOf(ofNode[node], func(v view) string { return shown(v, key) })
+				stretches[node] = stretchesOf(ofNode[node], describing(key, shown))
 			}
 			for i, a := range seenNodes {
 				for _, b := range seenNodes[i+1:] {
@@ -172,6 +186,35 @@ func differences(observed []view, actions []action, after time.Duration, shown f
 	return found
 }
 
+// describing is shown for one instance, asked again only when the instance stands otherwise in a list than in the one
+// before.
+func describing(key model.InstanceKey, shown func(view, model.InstanceKey) string) func(view) string {
+	var before view
+	text, asked := "", false
+	return func(v view) string {
+		if !asked || !alike(before, v, key) {
+			text, asked = shown(v, key), true
+		}
+		before = v
+		return text
+	}
+}
+
+// alike reports whether an instance stands in two lists in the same way.
+func alike(a, b view, key model.InstanceKey) bool {
+	for i, j := 0, 0; ; i, j = i+1, j+1 {
+		i, j = a.next(key, i), b.next(key, j)
+		if i == len(a.listed) || j == len(b.listed) {
+			return i == len(a.listed) && j == len(b.listed)
+		}
+		x, y := &a.listed[i], &b.listed[j]
+		if x.Weight != y.Weight || x.Healthy != y.Healthy || x.Enabled != y.Enabled ||
+			!maps.Equal(x.Metadata, y.Metadata) {
+			return false
+		}
+	}
+}
+
 // apart compares what two nodes listed of an instance.
 func apart(id instanceID, names [2]string, a, b []stretch, changing []span) []difference {
 	var found []difference
@@ -179,7 +222,9 @@ func apart(id instanceID, names [2]string, a, b []stretch, changing []span) []di
 		overlap := span{max(a[i].span.from, b[j].span.from), min(a[i].span.to, b[j].span.to)}
 		if a[i].shows != b[j].shows && overlap.length() > 0 {
 			for _, piece := range overlap.without(changing) {
-				found = append(found, difference{id: id, nodes: names, shows: [2]string{a[i].shows, b[j].shows}, span: piece})
+				found = append(found, difference{
+					id: id, nodes: names, shows: [2]string{a[i].shows, b[j].shows}, span: piece,
+				})
 			}
 		}
 		if a[i].span.to < b[j].span.to {
@@ -208,7 +253,7 @@ func stretchesOf(views []view, shown func(view) string) []stretch {
 	return all
 }
 
-// listedKeys are all instances that any of the views lists, in a fixed order.
+// listedKeys returns all instances that any of the views lists, in a fixed order.
 func listedKeys(views []view) []model.InstanceKey {
 	seen := map[model.InstanceKey]bool{}
 	for _, v := range views {
@@ -216,10 +261,11 @@ func listedKeys(views []view) []model.InstanceKey {
 			seen[instance.Key()] = true
 		}
 	}
-	return sortedKeys(seen, func(a, b model.InstanceKey) int { return compareIDs(instanceID{key: a}, instanceID{key: b}) })
+	return sortedKeys(seen, model.InstanceKey.Compare)
 }
 
-// look is all that matters of an ephemeral instance in a view, as text: weight, metadata, health, and whether it is enabled.
+// look returns all that matters of an ephemeral instance in a view, as text: weight, metadata, health, and whether it
+// is enabled.
 func look(v view, key model.InstanceKey) string {
 	instance, listed := v.find(key)
 	if !listed {

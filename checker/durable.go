@@ -10,8 +10,8 @@ import (
 	"muster/model"
 )
 
-// durability judges whether acknowledged persistent writes are still there in the end. Of each instance, what the last views
-// of each node show must be the effect of a write that may have been the last one:
+// durability judges whether acknowledged persistent writes are still there in the end. Of each instance, what the last
+// views of each node show must be the effect of a write that may have been the last one:
 //
 //	register v1  [---]  acknowledged
 //	register v2     [------ - -  no answer
@@ -19,18 +19,12 @@ import (
 //	the end                             v2 or v3, by all nodes; v1 and nothing are wrong
 //
 // Which of them it was, all nodes must agree on: v2 by one and v3 by another for good is wrong too.
-type durability struct{}
-
-// Property is Durable.
-func (durability) Property() Property { return Durable }
-
-// Check holds each node's last lists against the writes.
-func (durability) Check(_ context.Context, in Input) Verdict {
+func durability(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Durable, Guarantee: fmt.Sprintf(
 		"An acknowledged persistent write is never lost: %s after the last fault, and %s after the write, every node that answers "+
 			"lists what the last write left, and all the same.", bound(in.Bounds.Converge), bound(in.Bounds.Sync))}
 	times := timesOf(in)
-	persistent := recordOf(in.History, false)
+	persistent := in.record(false)
 	writes, ids := persistent.byInstance()
 	acknowledged := 0
 	for _, a := range persistent.actions {
@@ -59,13 +53,12 @@ func (durability) Check(_ context.Context, in Input) Verdict {
 			answered[node] = true
 			if why := missing(v, id, possible); why != "" {
 				lost++
-				verdict.Evidence = append(verdict.Evidence, Evidence{
-					T: v.answered, Node: node, Client: v.client, Op: v.op, Service: &id.service,
-					Text: fmt.Sprintf("%s shows %s of %s in the end, but %s", node, showsOf(v, id.key), id.key, why),
-				})
+				verdict.Evidence = append(verdict.Evidence,
+					v.evidence(id, "shows %s of %s in the end, but %s", showsOf(v, id.key), id.key, why))
 			}
 		}
-		// Whoever says nothing keeps nothing, for all one knows; only shortly before the end there is no time left to be heard.
+		// Whoever says nothing keeps nothing, for all one knows; only shortly before the end there is no time left to
+		// be heard.
 		switch why := unobserved(in, observed[id.service], from); {
 		case why == "":
 			judged++
@@ -77,34 +70,32 @@ func (durability) Check(_ context.Context, in Input) Verdict {
 	verdict.Evidence = append(verdict.Evidence, parted...)
 	switch {
 	case lost == 0 && len(parted) > 0:
-		return verdict.violated("nodes disagree on persistent instances %s, each for longer than %s, with all faults and writes over",
+		return verdict.violated(
+			"nodes disagree on persistent instances %s, each for longer than %s, with all faults and writes over",
 			counted(len(parted), "time"), in.Bounds.Sync)
 	case lost > 0:
 		return verdict.violated("%s of instances wrong in the end", counted(lost, "last view"))
 	case unheard != "":
 		return verdict.undecided("%s", unheard)
 	case judged == 0:
-		return verdict.undecided("nothing was left alone for long enough: faults must have settled by %s, writes %s after each, and the run ended at %s",
+		return verdict.undecided(
+			"nothing was left alone for long enough: faults must have settled by %s, writes %s after each, and the run ended at %s",
 			seconds(times.settled), in.Bounds.Sync, seconds(times.end))
 	}
 	return verdict.holds("%s acknowledged; %s stand in the end as their last writes left them, at %s",
-		counted(acknowledged, "write"), counted(judged, "instance"), strings.Join(sortedKeys(answered, strings.Compare), ", "))
+		counted(acknowledged, "write"), counted(judged, "instance"),
+		strings.Join(sortedKeys(answered, strings.Compare), ", "))
 }
 
-// disagreements are the times for which nodes went on listing an instance differently, though faults were over and no write was on
-// its way. A write without an answer may still take effect at any time, but then at all nodes.
+// disagreements returns the times for which nodes went on listing an instance differently, though faults were over and
+// no write was on its way. A write without an answer may still take effect at any time, but then at all nodes.
 func disagreements(persistent record, t times, bounds Bounds) []Evidence {
 	observed := slices.DeleteFunc(persistent.observed(), func(v view) bool { return v.asked < t.settled })
-	found := differences(observed, persistent.actions, 0, showsOf)
 	var evidence []Evidence
-	for _, d := range found {
-		if d.span.length() <= bounds.Sync {
-			continue
+	for _, d := range differences(observed, persistent.actions, 0, showsOf) {
+		if d.span.length() > bounds.Sync {
+			evidence = append(evidence, d.evidence("shows"))
 		}
-		evidence = append(evidence, Evidence{
-			T: d.span.from, Node: d.nodes[1], Service: &d.id.service, Text: fmt.Sprintf("%s: %s shows %s, but %s shows %s, from %s to %s",
-				d.id.key, d.nodes[0], d.shows[0], d.nodes[1], d.shows[1], seconds(d.span.from), seconds(d.span.to)),
-		})
 	}
 	return evidence
 }
@@ -115,7 +106,7 @@ type place struct {
 	node    string
 }
 
-// lastViews are each node's last lists of each service.
+// lastViews returns each node's last lists of each service.
 func lastViews(views []view) map[place]view {
 	last := map[place]view{}
 	for _, v := range views {
@@ -127,26 +118,24 @@ func lastViews(views []view) map[place]view {
 	return last
 }
 
-// possiblyLast are the writes of an instance after which no other acknowledged write came for certain, and when the last of
-// them returned. It is empty if nothing was acknowledged, or if an operator wrote over the instance: then nobody knows what a
-// list shows.
+// possiblyLast returns the writes of an instance after which no other acknowledged write came for certain, and when the
+// last of them returned. It is empty if nothing was acknowledged, or if an operator wrote over the instance: then
+// nobody knows what a list shows.
 func possiblyLast(actions []action) (possible []action, settled time.Duration) {
-	acknowledged := false
+	acknowledged, latest := false, time.Duration(0) // when the last acknowledged one was invoked
 	for _, a := range actions {
 		if a.call != model.Register && a.call != model.Deregister {
 			return nil, 0
 		}
-		acknowledged = acknowledged || a.acknowledged()
+		if a.acknowledged() {
+			acknowledged, latest = true, a.invoked
+		}
 	}
 	if !acknowledged {
 		return nil, 0
 	}
 	for _, a := range actions {
-		replaced := false
-		for _, b := range actions {
-			replaced = replaced || b.acknowledged() && a.effective() < b.invoked
-		}
-		if !replaced {
+		if a.effective() >= latest {
 			possible = append(possible, a)
 			settled = max(settled, a.returned)
 		}
@@ -154,7 +143,7 @@ func possiblyLast(actions []action) (possible []action, settled time.Duration) {
 	return possible, settled
 }
 
-// missing says why a view cannot be what the possible last writes left, "" if it can.
+// missing explains why a view cannot be what the possible last writes left, "" if it can.
 func missing(v view, id instanceID, possible []action) string {
 	var wanted []string
 	for _, a := range possible {
@@ -174,7 +163,7 @@ func outcomeOf(a action) string {
 	return "left open"
 }
 
-// showing is what a view shows of an instance, in the words of model.Write.Shows.
+// showing returns what a view shows of an instance, in the words of model.Write.Shows.
 func showing(v view, key model.InstanceKey) string { return model.NewListing(v.listed).Shows(key) }
 
 func showsOf(v view, key model.InstanceKey) string {

@@ -12,15 +12,9 @@ import (
 	"muster/model/run"
 )
 
-// exercised judges the run itself: a quiet run, a fault that changed nothing, or a situation that never came up must not pass for
-// a registry that withstood it. It is never Violated; what it finds wanting it calls Undecided.
-type exercised struct{}
-
-// Property is Exercised.
-func (exercised) Property() Property { return Exercised }
-
-// Check counts what happened.
-func (exercised) Check(_ context.Context, in Input) Verdict {
+// exercised judges the run itself: a quiet run, a fault that changed nothing, or a situation that never came up must
+// not pass for a registry that withstood it. It is never Violated; what it finds wanting it calls Undecided.
+func exercised(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Exercised, Guarantee: fmt.Sprintf(
 		"At least %s succeeded, a tenth of that many of each kind that the run claims to test; every fault of the plan was "+
 			"struck, as far as the stage can, and had an effect; and every situation that the scenario is about came up.",
@@ -34,8 +28,9 @@ func (exercised) Check(_ context.Context, in Input) Verdict {
 		want(Evidence{T: endOf(in), Text: "the run ended early: " + in.Run.Interrupted})
 	}
 	if stopped, ok := fellSilent(in.History, endOf(in)); ok {
-		want(Evidence{T: stopped, Text: fmt.Sprintf("all clients and observers fell silent at %s, though the run went on to %s",
-			seconds(stopped), seconds(endOf(in)))})
+		want(Evidence{T: stopped,
+			Text: fmt.Sprintf("all clients and observers fell silent at %s, though the run went on to %s",
+				seconds(stopped), seconds(endOf(in)))})
 	}
 	total := traffic(in, want)
 	struck, harms, harmed := 0, 0, 0
@@ -71,22 +66,23 @@ func (exercised) Check(_ context.Context, in Input) Verdict {
 		counted(total, "operation"), counted(struck, "fault"), counted(len(in.Sometimes), "condition"))
 }
 
-// stageCannot is in the reason for skipping a fault that a stage has no means to strike, as scenarios.ErrUnsupported words it. Other
-// reasons, such as that no node led, are chances of the run.
+// stageCannot is in the reason for skipping a fault that a stage has no means to strike, as scenarios.ErrUnsupported
+// words it. Other reasons, such as that no node led, are chances of the run.
 const stageCannot = "this stage cannot strike it"
 
-// excused says whether a fault may have been skipped in a run that is to mean something. The simulated stage strikes whatever a
-// scenario can ask for; processes of one host have one clock, and cannot lose power. What was to end a fault, and found none, hides
-// nothing: the fault that is missing is judged for itself, and one that goes on counts as lasting to the end of the run.
+// excused reports whether a fault may have been skipped in a run that is to mean something. The simulated stage strikes
+// whatever a scenario can ask for; processes of one host have one clock, and cannot lose power. What was to end a
+// fault, and found none, hides nothing: the fault that is missing is judged for itself, and one that goes on counts as
+// lasting to the end of the run.
 func excused(r run.Run, s run.Strike) bool {
 	return s.Ends() || r.Stage == "live" && strings.Contains(s.Skipped, stageCannot)
 }
 
-// traffic holds the number of operations that succeeded, of each kind, against what the run claims to test. It returns their sum,
-// beats and observers left out.
+// traffic holds the number of operations that succeeded, of each kind, against what the run claims to test. It returns
+// their sum, beats and observers left out.
 func traffic(in Input, want func(Evidence)) int {
 	succeeded, total := map[Kind]int{}, 0
-	for _, o := range in.History.Operations() {
+	for _, o := range in.operations() {
 		kind, ok := KindOf(o.Invoked)
 		if !ok || o.Completed.Phase != model.OK {
 			continue
@@ -97,23 +93,29 @@ func traffic(in Input, want func(Evidence)) int {
 		}
 	}
 	if total < in.Bounds.MinOperations {
-		want(Evidence{T: endOf(in), Text: fmt.Sprintf("%s succeeded, fewer than %d", counted(total, "operation"), in.Bounds.MinOperations)})
+		want(Evidence{
+			T:    endOf(in),
+			Text: fmt.Sprintf("%s succeeded, fewer than %d", counted(total, "operation"), in.Bounds.MinOperations),
+		})
 	}
 	least := max(1, in.Bounds.MinOperations/10)
 	for _, kind := range claimed(in.Run) {
 		if succeeded[kind] < least {
-			want(Evidence{T: endOf(in), Text: fmt.Sprintf("%s of kind %s succeeded, fewer than %d", counted(succeeded[kind], "operation"), kind, least)})
+			want(Evidence{
+				T: endOf(in), Text: fmt.Sprintf("%s of kind %s succeeded, fewer than %d",
+					counted(succeeded[kind], "operation"), kind, least),
+			})
 		}
 	}
 	return total
 }
 
-// silentTail is how long before the end of a run its history may end, if there are observers: they ask several times a second, and
-// an answer may take some seconds.
+// silentTail is how long before the end of a run its history may end, if there are observers: they ask several times a
+// second, and an answer may take some seconds.
 const silentTail = 10 * time.Second
 
-// fellSilent says when the workload stopped telling what it does, if it did so long before the end. Observers go on to the end, so
-// a history with observers that stops early is the history of a workload that hung or died.
+// fellSilent returns when the workload stopped telling what it does, if it did so long before the end. Observers go on
+// to the end, so a history with observers that stops early is the history of a workload that hung or died.
 func fellSilent(h model.History, end time.Duration) (at time.Duration, silent bool) {
 	observed := false
 	for _, r := range h.Records {
@@ -125,17 +127,21 @@ func fellSilent(h model.History, end time.Duration) (at time.Duration, silent bo
 
 // claims are the kinds of operations without which a property cannot be tested.
 var claims = map[Property][]Kind{
-	Linearizable: {PersistentWrite, LinearizableRead},
-	LocalReads:   {PersistentWrite, LocalRead},
-	Durable:      {PersistentWrite},
-	Converged:    {EphemeralWrite},
-	NoLoss:       {EphemeralWrite, Heartbeat},
-	Kept:         {EphemeralWrite, Heartbeat},
-	NoGhost:      {EphemeralWrite},
-	Expiry:       {Heartbeat},
+	Linearizable:     {PersistentWrite, LinearizableRead},
+	LocalReads:       {PersistentWrite, LocalRead},
+	Durable:          {PersistentWrite},
+	Converged:        {EphemeralWrite},
+	NoLoss:           {EphemeralWrite, Heartbeat},
+	Kept:             {EphemeralWrite, Heartbeat},
+	NoGhost:          {EphemeralWrite},
+	Expiry:           {Heartbeat},
+	Stored:           {StoreWrite},
+	Fresh:            {StoreWrite, StoreRead},
+	Watched:          {StoreWrite},
+	KeysLinearizable: {StoreWrite, StoreRead},
 }
 
-// claimed are the kinds of operations that a run claims to test, by what it expects a verdict of.
+// claimed returns the kinds of operations that a run claims to test, by what it expects a verdict of.
 func claimed(r run.Run) []Kind {
 	var kinds []Kind
 	for _, kind := range Kinds {
@@ -149,7 +155,7 @@ func claimed(r run.Run) []Kind {
 	return kinds
 }
 
-// conditions say of each condition why it did not come up, "" if it did.
+// conditions return for each condition why it did not come up, "" if it did.
 var conditions = map[Condition]func(Input) string{
 	LeaderChanged: func(in Input) string {
 		leaders := map[string]bool{}
@@ -162,7 +168,7 @@ var conditions = map[Condition]func(Input) string{
 		return fmt.Sprintf("%s logged that it led", counted(len(leaders), "node"))
 	},
 	WriteRefused: func(in Input) string {
-		for _, o := range in.History.Operations() {
+		for _, o := range in.operations() {
 			if kind, ok := KindOf(o.Invoked); ok && kind == PersistentWrite && o.Completed.Phase != model.OK {
 				return ""
 			}
@@ -186,7 +192,7 @@ var conditions = map[Condition]func(Input) string{
 		})
 	},
 	ViewsDiffered: func(in Input) string {
-		found := differences(recordOf(in.History, true).observed(), nil, 0, look)
+		found := differences(in.record(true).observed(), nil, 0, look)
 		for _, d := range found {
 			if d.span.length() > time.Second {
 				return ""
@@ -196,7 +202,7 @@ var conditions = map[Condition]func(Input) string{
 	},
 }
 
-// missed says why a condition did not come up, "" if it did.
+// missed explains why a condition did not come up, "" if it did.
 func missed(condition Condition, in Input) string {
 	judge, known := conditions[condition]
 	if !known {

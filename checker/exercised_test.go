@@ -18,7 +18,6 @@ func busy(each int) *story {
 	return s
 }
 
-// sometimes asks for a condition.
 func (s *story) sometimes(conditions ...Condition) *story {
 	s.in.Sometimes = conditions
 	return s
@@ -29,7 +28,6 @@ func (s *story) claiming(property Property) *story {
 	return s
 }
 
-// on a stage.
 func on(stage string, s *story) *story {
 	s.in.Run.Stage = stage
 	return s
@@ -56,33 +54,52 @@ func TestExercised(t *testing.T) {
 	tell(t, Exercised, []chapter{
 		{"enough", busy(50), Holds, "100 operations succeeded"},
 		{"too few operations", busy(49), Undecided, "98 operations succeeded, fewer than 100"},
-		{"too few of a kind", busy(60).claiming(Expiry), Undecided, "0 operations of kind beat succeeded, fewer than 10"},
+		{"too few of a kind", busy(60).claiming(Expiry), Undecided,
+			"0 operations of kind beat succeeded, fewer than 10"},
 		{"observers are no traffic", busy(49).observes("n1", 0, 99, a), Undecided, "98 operations"},
 		{"beats are counted apart", busy(49).beats("c3", a, 1, 100), Undecided, "98 operations"},
 		{"a fault bit", busy(50).fault("isolate", 1, 2), Holds, "1 fault had an effect"},
 		{"what heals is no fault", busy(50).fault("isolate", 1, 2).fault("heal", 2, 2), Holds, "1 fault had an effect"},
-		{"a fault did not bite", unbitten(busy(50).fault("isolate", 1, 2)), Undecided, "isolate n1 at 1.000 s had no effect: no packet dropped"},
-		{"a stage could not strike one of two faults", on("live", skippedFor(busy(50).fault("clock-jump", 1, 2), "this stage cannot strike it: all processes of a host share its clock").fault("isolate", 3, 4)), Holds, "1 fault had an effect"},
-		{"a stage could strike no fault", on("live", skippedFor(busy(50).fault("clock-jump", 1, 2), "this stage cannot strike it: all processes of a host share its clock")), Undecided, "none of the faults"},
-		{"the simulated stage can strike any", on("simulated", skippedFor(busy(50).fault("clock-jump", 1, 2), "this stage cannot strike it: it does not know it")),
+		{"a fault did not bite", unbitten(busy(50).fault("isolate", 1, 2)), Undecided,
+			"isolate n1 at 1.000 s had no effect: no packet dropped"},
+		{"a stage could not strike one of two faults",
+			on("live",
+				skippedFor(busy(50).fault("clock-jump", 1, 2),
+					"this stage cannot strike it: all processes of a host share its clock").fault("isolate", 3, 4)),
+			Holds, "1 fault had an effect"},
+		{"a stage could strike no fault", on("live", skippedFor(busy(50).fault("clock-jump", 1, 2),
+			"this stage cannot strike it: all processes of a host share its clock")), Undecided, "none of the faults"},
+		{"the simulated stage can strike any", on("simulated",
+			skippedFor(busy(50).fault("clock-jump", 1, 2), "this stage cannot strike it: it does not know it")),
 			Undecided, "clock-jump n1 at 1.000 s was not struck: this stage cannot strike it"},
-		{"nobody played the role", on("simulated", skippedFor(busy(50).fault("isolate", 1, 2), "no node says that it leads")),
+		{"nobody played the role",
+			on("simulated", skippedFor(busy(50).fault("isolate", 1, 2), "no node says that it leads")),
 			Undecided, "isolate n1 at 1.000 s was not struck: no node says that it leads"},
-		{"nobody played the role, live", on("live", skippedFor(busy(50).fault("isolate", 1, 2), "no node says that it leads")), Undecided, "was not struck"},
-		{"there was nothing to heal", on("simulated", skippedFor(busy(50).fault("heal", 1, 2), "the network does not suffer from anything")), Holds, "0 faults"},
+		{"nobody played the role, live", on("live",
+			skippedFor(busy(50).fault("isolate", 1, 2), "no node says that it leads")), Undecided, "was not struck"},
+		{"there was nothing to heal", on("simulated",
+			skippedFor(busy(50).fault("heal", 1, 2), "the network does not suffer from anything")), Holds, "0 faults"},
 		{"observers to the end", busy(50).observes("n1", 0, 92, a), Holds, ""},
-		{"the workload hung", busy(50).observes("n1", 0, 34, a), Undecided, "fell silent at 33.510 s, though the run went on to 100.000 s"},
+		{"the workload hung", busy(50).observes("n1", 0, 34, a), Undecided,
+			"fell silent at 33.510 s, though the run went on to 100.000 s"},
 		{"the run was interrupted", interrupted, Undecided, "n2 ended with status 2"},
-		{"the leader changed", leaderOf(leaderOf(busy(50).sometimes(LeaderChanged), "n1", 1), "n2", 2), Holds, "1 condition came up"},
-		{"the leader was elected again", leaderOf(leaderOf(busy(50).sometimes(LeaderChanged), "n1", 1), "n1", 2), Undecided, "1 node logged that it led"},
-		{"a write was refused", busy(50).sometimes(WriteRefused).writes("c1", model.Register, a, 8, 9, model.Fail), Holds, ""},
+		{"the leader changed", leaderOf(leaderOf(busy(50).sometimes(LeaderChanged), "n1", 1), "n2", 2),
+			Holds, "1 condition came up"},
+		{"the leader was elected again", leaderOf(leaderOf(busy(50).sometimes(LeaderChanged), "n1", 1), "n1", 2),
+			Undecided, "1 node logged that it led"},
+		{"a write was refused",
+			busy(50).sometimes(WriteRefused).writes("c1", model.Register, a, 8, 9, model.Fail), Holds, ""},
 		{"a write was left open", busy(50).sometimes(WriteRefused).mayRegister("c1", a, 8), Holds, ""},
 		{"no write was refused", busy(50).sometimes(WriteRefused), Undecided, "write-refused did not come up"},
-		{"a member was down", busy(50).sometimes(MemberDown).logs(1, "n1", run.EventMemberState, map[string]any{"state": "DOWN"}), Holds, ""},
-		{"a member was only suspicious", busy(50).sometimes(MemberDown).logs(1, "n1", run.EventMemberState, map[string]any{"state": "SUSPICIOUS"}), Undecided, "DOWN"},
-		{"an instance expired", busy(50).sometimes(InstanceExpired).logs(1, "n1", run.EventInstanceExpired, nil), Holds, ""},
+		{"a member was down", busy(50).sometimes(MemberDown).
+			logs(1, "n1", run.EventMemberState, map[string]any{"state": "DOWN"}), Holds, ""},
+		{"a member was only suspicious", busy(50).sometimes(MemberDown).
+			logs(1, "n1", run.EventMemberState, map[string]any{"state": "SUSPICIOUS"}), Undecided, "DOWN"},
+		{"an instance expired",
+			busy(50).sometimes(InstanceExpired).logs(1, "n1", run.EventInstanceExpired, nil), Holds, ""},
 		{"no instance expired", busy(50).sometimes(InstanceExpired), Undecided, "for want of beats"},
-		{"a snapshot was loaded", busy(50).sometimes(SnapshotLoaded).logs(1, "n1", run.EventDistroLoaded, nil), Holds, ""},
+		{"a snapshot was loaded",
+			busy(50).sometimes(SnapshotLoaded).logs(1, "n1", run.EventDistroLoaded, nil), Holds, ""},
 		{"no snapshot was loaded", busy(50).sometimes(SnapshotLoaded), Undecided, "snapshot"},
 		{"views differed", differing, Holds, ""},
 		{"views did not differ", alike, Undecided, "views-differed did not come up"},

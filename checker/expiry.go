@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"sort"
 	"time"
 
 	"muster/model"
@@ -17,35 +18,24 @@ import (
 //	     |<- RemovedAfter ---------->|<- ExpirySlack ->|
 //	      must be listed                                must be gone
 //
-// With both limits the same, instances go without turning unhealthy first, as those do that live as long as a connection.
+// With both limits the same, instances go without turning unhealthy first, as those do that live as long as a
+// connection.
 //
-// What happens while nodes or clients cannot reach each other is not judged, nor in the time that the registry has to get over
-// it: beats do not reach whoever counts them. A clock that lies is no excuse.
-type expiry struct{}
-
-// Property is Expiry.
-func (expiry) Property() Property { return Expiry }
-
-// clockTolerance is how much faster than true time a node's clock may run before an expiry is called early: one in so many.
-const clockTolerance = 50
-
-// soonest is the true time after which a limit may be over by a node's clock.
-func soonest(limit time.Duration) time.Duration { return limit - limit/clockTolerance }
-
-// Check holds what observers saw against the signs of life that clients sent.
-func (expiry) Check(_ context.Context, in Input) Verdict {
+// What happens while nodes or clients cannot reach each other is not judged, nor in the time that the registry has to
+// get over it: beats do not reach whoever counts them. A clock that lies is no excuse.
+func expiry(_ context.Context, in Input) Verdict {
 	atOnce := in.Bounds.UnhealthyAfter == in.Bounds.RemovedAfter
 	verdict := Verdict{Property: Expiry, Guarantee: fmt.Sprintf(
 		"A silent client's instance turns unhealthy %s and is removed %s after its last beat, at most %s later and never earlier.",
 		bound(in.Bounds.UnhealthyAfter), bound(in.Bounds.RemovedAfter), bound(in.Bounds.ExpirySlack))}
 	if atOnce {
-		verdict.Guarantee = fmt.Sprintf("A silent client's instance is removed %s after its last sign of life, at most %s later and never earlier.",
+		verdict.Guarantee = fmt.Sprintf(
+			"A silent client's instance is removed %s after its last sign of life, at most %s later and never earlier.",
 			bound(in.Bounds.RemovedAfter), bound(in.Bounds.ExpirySlack))
 	}
 	e := newExpiries(in)
-	early, late := 0, 0
+	early, wrong := 0, accusations{verdict: &verdict}
 	unhealthy, removed := map[silence]bool{}, map[silence]bool{}
-	told := map[instanceID]map[string]bool{}
 	for _, id := range e.ids {
 		for _, v := range e.views[id.service] {
 			why := e.early(id, v)
@@ -56,35 +46,32 @@ func (expiry) Check(_ context.Context, in Input) Verdict {
 				var gone bool
 				s, gone, why = e.late(id, v)
 				switch {
-				case why != "":
-					late++
-				case s == silence{}:
+				case why != "" || s == silence{}:
 				case gone:
 					removed[s] = true
 				default:
 					unhealthy[s] = true
 				}
 			}
-			if why == "" || !firstTime(told, id, v.node) {
-				continue
+			if why != "" {
+				wrong.add(v, id, "lists %s of %s %s", look(v, id.key), id.key, why)
 			}
-			verdict.Evidence = append(verdict.Evidence, Evidence{
-				T: v.answered, Node: v.node, Client: v.client, Op: v.op, Service: &id.service,
-				Text: fmt.Sprintf("%s lists %s of %s %s", v.node, look(v, id.key), id.key, why),
-			})
 		}
 	}
 	switch {
-	case early+late > 0:
-		return verdict.violated("%s too early, %s too late", counted(early, "list"), counted(late, "list"))
+	case wrong.lists > 0:
+		return verdict.violated("%s too early, %s too late", counted(early, "list"), counted(wrong.lists-early, "list"))
 	case len(unhealthy)+len(removed) == 0:
-		return verdict.undecided("no client was silent for over %s while nodes could reach each other: there was nothing to expire",
+		return verdict.undecided(
+			"no client was silent for over %s while nodes could reach each other: there was nothing to expire",
 			in.Bounds.UnhealthyAfter+in.Bounds.ExpirySlack)
 	case len(removed) == 0:
-		return verdict.undecided("%s unhealthy in time, but nothing was seen of any later than %s after the last beat, when the instance must be gone",
+		return verdict.undecided(
+			"%s unhealthy in time, but nothing was seen of any later than %s after the last beat, when the instance must be gone",
 			counted(len(unhealthy), "silence"), in.Bounds.RemovedAfter+in.Bounds.ExpirySlack)
 	case len(unhealthy) == 0 && !atOnce:
-		return verdict.undecided("%s ended by removal in time, but none was seen before, when the instance must have turned unhealthy",
+		return verdict.undecided(
+			"%s ended by removal in time, but none was seen before, when the instance must have turned unhealthy",
 			counted(len(removed), "silence"))
 	}
 	if atOnce {
@@ -93,6 +80,13 @@ func (expiry) Check(_ context.Context, in Input) Verdict {
 	return verdict.holds("%s unhealthy in time, %s ended by removal in time, none early",
 		counted(len(unhealthy), "silence"), counted(len(removed), "silence"))
 }
+
+// clockTolerance is how much faster than true time a node's clock may run before an expiry is called early: one in so
+// many.
+const clockTolerance = 50
+
+// soonest returns the true time after which a limit may be over by a node's clock.
+func soonest(limit time.Duration) time.Duration { return limit - limit/clockTolerance }
 
 // expiries are what the clients of ephemeral instances sent, in the terms of expiring, and what observers saw.
 type expiries struct {
@@ -114,16 +108,18 @@ type life struct {
 // silence is a stretch in which nothing was sent for an instance.
 type silence struct {
 	id instanceID
-	// answered is when the last sign of life before it was acknowledged, arrived when the last of all can have arrived at the
-	// latest.
+	// answered is when the last sign of life before it was acknowledged, arrived when the last of all can have arrived
+	// at the latest.
 	answered, arrived time.Duration
 	// until is when the next sign of life, or a deregistration, was sent.
 	until time.Duration
 }
 
 func newExpiries(in Input) expiries {
-	ephemeral := recordOf(in.History, true)
-	e := expiries{bounds: in.Bounds, times: timesOf(in), lives: map[instanceID][]life{}, silences: map[instanceID][]silence{}}
+	ephemeral := in.record(true)
+	e := expiries{
+		bounds: in.Bounds, times: timesOf(in), lives: map[instanceID][]life{}, silences: map[instanceID][]silence{},
+	}
 	e.views, _ = byService(ephemeral.observed())
 	actions, ids := ephemeral.byInstance()
 	for _, id := range ids {
@@ -146,9 +142,8 @@ func livesOf(actions []action, t times, bounds Bounds) []life {
 	for _, a := range actions {
 		if a.call == model.Deregister {
 			dead = max(dead, lateUntil(a, t))
-			if n := len(lives); n > 0 {
-				lives[n-1].healthyUntil = min(lives[n-1].healthyUntil, a.invoked)
-				lives[n-1].listedUntil = min(lives[n-1].listedUntil, a.invoked)
+			for i := len(lives) - 1; i >= 0 && lives[i].listedUntil > a.invoked; i-- {
+				lives[i].healthyUntil, lives[i].listedUntil = min(lives[i].healthyUntil, a.invoked), a.invoked
 			}
 			continue
 		}
@@ -164,7 +159,8 @@ func livesOf(actions []action, t times, bounds Bounds) []life {
 	return lives
 }
 
-// silencesOf are the stretches between signs of life, whatever became of them, that are long enough for something to expire.
+// silencesOf returns the stretches between signs of life, whatever became of them, that are long enough for something
+// to expire.
 func silencesOf(actions []action, end time.Duration, bounds Bounds) []silence {
 	var all []silence
 	var open *silence
@@ -196,7 +192,8 @@ func silencesOf(actions []action, end time.Duration, bounds Bounds) []silence {
 	return all
 }
 
-// early says why a view shows an instance as unhealthy, or no longer, although it was heard of lately; "" if it does not.
+// early explains why a view shows an instance as unhealthy, or no longer, although it was heard of lately; "" if it
+// does not.
 func (e expiries) early(id instanceID, v view) string {
 	instance, listed := v.find(id.key)
 	if listed && instance.Healthy || !e.times.connected(v.asked, v.answered) {
@@ -209,15 +206,16 @@ func (e expiries) early(id instanceID, v view) string {
 			limit = l.healthyUntil
 		}
 		if v.asked >= since && v.answered <= limit {
-			return fmt.Sprintf("at %s, though it was heard of so lately that this must not be before %s", seconds(v.answered), seconds(limit))
+			return fmt.Sprintf("at %s, though it was heard of so lately that this must not be before %s",
+				seconds(v.answered), seconds(limit))
 		}
 	}
 	return ""
 }
 
-// late looks at an instance in a view after which it must have turned unhealthy, or be gone. It returns the silence that the
-// view is in the time of, whether the instance must be gone or is, and why the view is wrong; an empty silence if the
-// view demands nothing.
+// late looks at an instance in a view after which it must have turned unhealthy, or be gone. It returns the silence
+// that the view is in the time of, whether the instance must be gone or is, and why the view is wrong; an empty silence
+// if the view demands nothing.
 func (e expiries) late(id instanceID, v view) (s silence, gone bool, why string) {
 	if !e.times.connected(v.asked, v.answered) {
 		return silence{}, false, ""
@@ -247,9 +245,9 @@ func (e expiries) late(id instanceID, v view) (s silence, gone bool, why string)
 	return silence{}, false, ""
 }
 
-// unprotected says whether a list shows health as it is. A registry with Nacos's protection shows all instances as healthy once
-// so few are that callers would overwhelm them, and a threshold of 0 protects a service of which none is: so some other instance
-// of the service must be beating for certain.
+// unprotected reports whether a list shows health as it is. A registry with Nacos's protection shows all instances as
+// healthy once so few are that callers would overwhelm them, and a threshold of 0 protects a service of which none is:
+// so some other instance of the service must be beating for certain.
 func (e expiries) unprotected(id instanceID, v view) bool {
 	for _, instance := range v.listed {
 		other := instanceID{id.service, instance.Key()}
@@ -265,8 +263,8 @@ func (e expiries) unprotected(id instanceID, v view) bool {
 	return false
 }
 
-// expiryTime is how long after the last answered beat a node was first seen to list an instance as unhealthy, and not at all;
-// 0 where it was not seen.
+// expiryTime is how long after the last answered beat a node was first seen to list an instance as unhealthy, and not
+// at all; 0 where it was not seen.
 type expiryTime struct {
 	silence   silence
 	node      string
@@ -274,7 +272,7 @@ type expiryTime struct {
 	removed   time.Duration
 }
 
-// measured are the expiry times of all silences that no cut or crash disturbed.
+// measured returns the expiry times of all silences that no cut or crash disturbed.
 func (e expiries) measured() []expiryTime {
 	var all []expiryTime
 	for _, id := range e.ids {
@@ -286,9 +284,11 @@ func (e expiries) measured() []expiryTime {
 			for _, node := range seenNodes {
 				measured := expiryTime{silence: s, node: node}
 				seen := false
-				for _, v := range ofNode[node] {
-					if v.asked < s.arrived || v.answered >= s.until {
-						continue
+				views := ofNode[node]
+				first := sort.Search(len(views), func(i int) bool { return views[i].asked >= s.arrived })
+				for _, v := range views[first:] {
+					if v.answered >= s.until {
+						break
 					}
 					instance, listed := v.find(id.key)
 					since := v.answered - s.answered

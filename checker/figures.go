@@ -21,11 +21,19 @@ type Figures struct {
 	Operations []OperationFigures `json:"operations,omitempty"`
 	// Failovers, one for each strike that hit the leader and after which another node became leader.
 	Failovers []Failover `json:"failovers,omitempty"`
-	// Convergence is how long after the last fault all nodes listed the same ephemeral instances; absent without a fault, or if
-	// they were not seen to.
+	// Convergence is how long after the last fault all nodes listed the same ephemeral instances; absent without a
+	// fault, or if they were not seen to.
 	Convergence *float64 `json:"convergence_ms,omitempty"`
 	// Expiries, one for each node that saw a silent instance expire while no fault was in force.
 	Expiries []ExpiryFigures `json:"expiries,omitempty"`
+	// Cuts, one for each cut that was struck.
+	Cuts []CutFigures `json:"cuts,omitempty"`
+	// Silent are the nodes that answered nobody for a second or more.
+	Silent []NodeUnavailability `json:"silent_nodes,omitempty"`
+	// Missing are the nodes that did not list every living instance, the longest first.
+	Missing []MissingFigures `json:"missing_instances,omitempty"`
+	// Living is how many instances were looked for.
+	Living int `json:"living_instances_count,omitempty"`
 }
 
 // OperationFigures are the figures of one kind of operations.
@@ -37,7 +45,8 @@ type OperationFigures struct {
 	Unknown int `json:"unknown_count"`
 	// Latency of those that succeeded; absent if none did.
 	Latency *Latency `json:"latency,omitempty"`
-	// Unavailable is when none succeeded anywhere, NodesUnavailable when none succeeded at one node, in the order of nodes.
+	// Unavailable is when none succeeded anywhere, NodesUnavailable when none succeeded at one node, in the order of
+	// nodes.
 	Unavailable      Unavailability       `json:"unavailable"`
 	NodesUnavailable []NodeUnavailability `json:"nodes_unavailable,omitempty"`
 }
@@ -58,8 +67,9 @@ type Unavailability struct {
 	Windows []Window `json:"windows,omitempty"`
 }
 
-// Window is a stretch without a success. It begins with the first operation since the last success that was given up before the
-// next, or that was still waiting after a second; and it ends with the next success, or else when the last operation was given up.
+// Window is a stretch without a success. It begins with the first operation since the last success that was given up
+// before the next, or that was still waiting after a second; and it ends with the next success, or else when the last
+// operation was given up.
 type Window struct {
 	From float64 `json:"from_ms"`
 	To   float64 `json:"to_ms"`
@@ -81,13 +91,13 @@ type Failover struct {
 	Text string  `json:"text"`
 	// Elected is the time from the strike until another node logged that it is leader.
 	Elected float64 `json:"elected_ms"`
-	// Write is the time from the strike until the answer of the first acknowledged persistent write that was invoked after it;
-	// absent if there was none.
+	// Write is the time from the strike until the answer of the first acknowledged persistent write that was invoked
+	// after it; absent if there was none.
 	Write *float64 `json:"write_ms,omitempty"`
 }
 
-// ExpiryFigures say how long after the last answered beat a node was first seen to list an instance as unhealthy, and no longer
-// to list it; absent where it was not seen to.
+// ExpiryFigures say how long after the last answered beat a node was first seen to list an instance as unhealthy, and
+// no longer to list it; absent where it was not seen to.
 type ExpiryFigures struct {
 	Node      string   `json:"node"`
 	Service   string   `json:"service"`
@@ -106,11 +116,18 @@ type Figure struct {
 	LowerIsBetter bool   `json:"lower_is_better"`
 }
 
-// Measure takes the figures of a run. What did not happen is left out, not zero.
+// Measure returns the figures of a run. What did not happen is left out, not zero.
 func Measure(in Input) Figures {
+	in = in.apart()
 	in.Bounds = in.Bounds.OrDefaults()
 	figures := Figures{Format: FiguresFormat, Failovers: failovers(in), Convergence: convergenceOf(in)}
-	all, _ := grouped(in.History.Operations(), func(o model.Operation) Kind { kind, _ := KindOf(o.Invoked); return kind }, cmp.Compare[Kind])
+	operations := in.operations()
+	figures.Cuts, figures.Silent = cutsOf(in, operations), silentNodes(in, operations)
+	figures.Missing, figures.Living = missingOf(in)
+	all, _ := grouped(operations, func(o *model.Operation) Kind {
+		kind, _ := KindOf(o.Invoked)
+		return kind
+	}, cmp.Compare[Kind])
 	for _, kind := range Kinds {
 		if len(all[kind]) > 0 {
 			figures.Operations = append(figures.Operations, operationFigures(kind, all[kind], nodes(in)))
@@ -125,8 +142,8 @@ func Measure(in Input) Figures {
 	return figures
 }
 
-// operationFigures are the figures of operations of one kind, in the order of invocation.
-func operationFigures(kind Kind, operations []model.Operation, nodes []string) OperationFigures {
+// operationFigures returns the figures of operations of one kind, in the order of invocation.
+func operationFigures(kind Kind, operations []*model.Operation, nodes []string) OperationFigures {
 	figures := OperationFigures{Kind: kind, Unavailable: unavailability(operations)}
 	var latencies []time.Duration
 	for _, o := range operations {
@@ -150,7 +167,9 @@ func operationFigures(kind Kind, operations []model.Operation, nodes []string) O
 	byNode, _ := grouped(operations, nodeOf, strings.Compare)
 	for _, node := range nodes {
 		if len(byNode[node]) > 0 {
-			figures.NodesUnavailable = append(figures.NodesUnavailable, NodeUnavailability{node, unavailability(byNode[node])})
+			figures.NodesUnavailable = append(figures.NodesUnavailable, NodeUnavailability{
+				node, unavailability(byNode[node]),
+			})
 		}
 	}
 	return figures
@@ -168,15 +187,17 @@ func percentile(sorted []time.Duration, percent int) time.Duration {
 //	               [--- given up
 //	                  [---- given up
 //	window         [===============]
-func unavailability(operations []model.Operation) Unavailability {
+func unavailability(operations []*model.Operation) Unavailability {
 	byEnd := slices.Clone(operations)
-	slices.SortStableFunc(byEnd, func(a, b model.Operation) int { return cmp.Compare(a.Completed.T, b.Completed.T) })
+	slices.SortStableFunc(byEnd, func(a, b *model.Operation) int { return cmp.Compare(a.Completed.T, b.Completed.T) })
 	var all Unavailability
 	var lastSuccess time.Duration
 	from, givenUp := never, time.Duration(0) // of the window that is open, if from is not never
 	closeAt := func(to time.Duration) {
 		// The first that was tried since the last success has been waiting all the time.
-		first, _ := slices.BinarySearchFunc(operations, lastSuccess, func(o model.Operation, t time.Duration) int { return cmp.Compare(o.Invoked.T, t) })
+		first, _ := slices.BinarySearchFunc(operations, lastSuccess, func(o *model.Operation, t time.Duration) int {
+			return cmp.Compare(o.Invoked.T, t)
+		})
 		if first < len(operations) && to-operations[first].Invoked.T >= noticeable {
 			from = min(from, operations[first].Invoked.T)
 		}
@@ -219,7 +240,8 @@ func failovers(in Input) []Failover {
 		for _, e := range elections {
 			if e.T > strike.At && e.Machine != leader {
 				found = append(found, Failover{
-					At: milliseconds(strike.At), Text: strike.Text, Elected: milliseconds(e.T - strike.At), Write: firstWrite(in, strike.At),
+					At: milliseconds(strike.At), Text: strike.Text, Elected: milliseconds(e.T - strike.At),
+					Write: firstWrite(in, strike.At),
 				})
 				break
 			}
@@ -228,11 +250,12 @@ func failovers(in Input) []Failover {
 	return found
 }
 
-// firstWrite is how long after a strike the first persistent write was acknowledged that was invoked after it.
+// firstWrite returns how long after a strike the first persistent write was acknowledged that was invoked after it.
 func firstWrite(in Input, strike time.Duration) *float64 {
 	first := never
-	for _, o := range in.History.Operations() {
-		if kind, ok := KindOf(o.Invoked); ok && kind == PersistentWrite && o.Completed.Phase == model.OK && o.Invoked.T >= strike {
+	for _, o := range in.operations() {
+		if kind, ok := KindOf(o.Invoked); ok && kind == PersistentWrite &&
+			o.Completed.Phase == model.OK && o.Invoked.T >= strike {
 			first = min(first, o.Completed.T)
 		}
 	}
@@ -243,27 +266,30 @@ func firstWrite(in Input, strike time.Duration) *float64 {
 	return &ms
 }
 
-// convergenceOf is how long after the last fault views had become alike.
+// convergenceOf returns how long after the last fault views had become alike.
 func convergenceOf(in Input) *float64 {
 	times := timesOf(in)
-	ephemeral := recordOf(in.History, true)
+	ephemeral := in.record(true)
 	observed := slices.DeleteFunc(ephemeral.observed(), func(v view) bool { return v.asked < times.healed })
 	if times.healed == 0 || unobserved(in, observed, times.healed) != "" {
 		return nil
 	}
-	at := convergedAt(observed, ephemeral.actions, times, in.Bounds)
-	if instances, _ := compared(in, observed, ephemeral.actions, times.settled); instances == 0 || unobserved(in, observed, at) != "" {
+	at := in.convergedAt(observed, times)
+	instances, _ := compared(in, observed, ephemeral.actions, times.settled)
+	if instances == 0 || unobserved(in, observed, at) != "" {
 		return nil
 	}
 	ms := milliseconds(at - times.healed)
 	return &ms
 }
 
-// Values are the figures that are worth comparing between runs, in a fixed order.
+// Values returns the figures that are worth comparing between runs, in a fixed order.
 func (f Figures) Values() []Figure {
 	var values []Figure
 	add := func(value float64, unit string, lowerIsBetter bool, name string, arguments ...any) {
-		values = append(values, Figure{Name: fmt.Sprintf(name, arguments...), Value: value, Unit: unit, LowerIsBetter: lowerIsBetter})
+		values = append(values, Figure{
+			Name: fmt.Sprintf(name, arguments...), Value: value, Unit: unit, LowerIsBetter: lowerIsBetter,
+		})
 	}
 	for _, o := range f.Operations {
 		if o.Latency != nil {

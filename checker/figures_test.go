@@ -17,7 +17,8 @@ func TestLatencies(t *testing.T) {
 	for i := range 100 { // 1 ms, 2 ms, … 100 ms
 		s.registers("c1", instance(1, "1"), float64(i), float64(i)+float64(i+1)/1000)
 	}
-	s.writes("c1", model.Register, instance(1, "2"), 100, 103, model.Unknown).writes("c1", model.Register, instance(1, "2"), 104, 104.5, model.Fail)
+	s.writes("c1", model.Register, instance(1, "2"), 100, 103, model.Unknown).
+		writes("c1", model.Register, instance(1, "2"), 104, 104.5, model.Fail)
 	s.observes("n1", 0, 10) // no load
 
 	figures := Measure(s.input()).Operations
@@ -38,20 +39,25 @@ func TestUnavailability(t *testing.T) {
 		want  []Window
 	}{
 		// ok  [-] [-] [-]
-		{"all is well", persistentStory().registers("c1", a, 1, 1.1).registers("c1", a, 2, 2.1).registers("c1", a, 3, 3.1), nil},
+		{"all is well",
+			persistentStory().registers("c1", a, 1, 1.1).registers("c1", a, 2, 2.1).registers("c1", a, 3, 3.1), nil},
 		// ok  [-]            [-]
 		//         [--- given up
 		//           [--- given up
-		{"from the first that was given up to the next success", refused(refused(persistentStory().registers("c1", a, 1, 1.1), 2, 5), 3, 6).registers("c1", a, 8, 8.5),
+		{"from the first that was given up to the next success",
+			refused(refused(persistentStory().registers("c1", a, 1, 1.1), 2, 5), 3, 6).registers("c1", a, 8, 8.5),
 			[]Window{{From: 2000, To: 8500}}},
 		// ok  [-]   [-]      [-]
 		//         [--- given up
-		{"given up while others succeeded", refused(persistentStory().registers("c1", a, 1, 1.1), 2, 5).registers("c1", a, 2.5, 2.6).registers("c1", a, 8, 8.5), nil},
+		{"given up while others succeeded", refused(persistentStory().registers("c1", a, 1, 1.1), 2, 5).
+			registers("c1", a, 2.5, 2.6).registers("c1", a, 8, 8.5), nil},
 		// ok  [-] [------------]
-		{"a success that took long was waiting", persistentStory().registers("c1", a, 1, 1.1).registers("c1", a, 2, 8), []Window{{From: 2000, To: 8000}}},
+		{"a success that took long was waiting", persistentStory().registers("c1", a, 1, 1.1).registers("c1", a, 2, 8),
+			[]Window{{From: 2000, To: 8000}}},
 		// ok  [------------]
 		// ok          [-]
-		{"waiting while others succeeded", persistentStory().registers("c1", a, 1, 4.9).registers("c2", a, 4, 4.1), []Window{{From: 1000, To: 4100}}},
+		{"waiting while others succeeded", persistentStory().registers("c1", a, 1, 4.9).registers("c2", a, 4, 4.1),
+			[]Window{{From: 1000, To: 4100}}},
 		// ok  [-]
 		//         [--- given up (the end)
 		{"to the end", refused(persistentStory().registers("c1", a, 1, 1.1), 2, 5), []Window{{From: 2000, To: 5000}}},
@@ -75,12 +81,16 @@ func TestUnavailability(t *testing.T) {
 
 func TestUnavailabilityByNode(t *testing.T) {
 	s := persistentStory().registers("c1", instance(1, "1"), 1, 1.1).registers("c1", instance(1, "2"), 2.5, 2.6)
-	s.does("c2", model.Register, "n2", 2, 5, model.Unknown, func(invoked, _ *model.Record) { i := instance(1, "3"); invoked.Instance = &i })
+	s.does("c2", model.Register, "n2", 2, 5, model.Unknown, func(invoked, _ *model.Record) {
+		i := instance(1, "3")
+		invoked.Instance = &i
+	})
 	figures := Measure(s.input()).Operations[0]
 	require.Empty(t, figures.Unavailable.Windows, "the cluster was available")
 	require.Equal(t, []NodeUnavailability{
 		{Node: "n1"},
-		{Node: "n2", Unavailability: Unavailability{Total: 3000, Longest: 3000, Windows: []Window{{From: 2000, To: 5000}}}},
+		{Node: "n2",
+			Unavailability: Unavailability{Total: 3000, Longest: 3000, Windows: []Window{{From: 2000, To: 5000}}}},
 	}, figures.NodesUnavailable)
 }
 
@@ -98,15 +108,18 @@ func TestFailovers(t *testing.T) {
 		logs(41, "n1", run.EventRaftState, follows).
 		fault("crash", 50, 60) // n1 leads no more
 	write := 6250.0
-	require.Equal(t, []Failover{{At: 10000, Text: "isolate n1", Elected: 5500, Write: &write}}, Measure(s.input()).Failovers)
+	require.Equal(t, []Failover{{At: 10000, Text: "isolate n1", Elected: 5500, Write: &write}},
+		Measure(s.input()).Failovers)
 
-	none := persistentStory().logs(1, "n1", run.EventRaftState, leads).fault("isolate", 10, 40).registers("c1", a, 14, 16.25)
+	none := persistentStory().logs(1, "n1", run.EventRaftState, leads).fault("isolate", 10, 40).
+		registers("c1", a, 14, 16.25)
 	require.Empty(t, Measure(none.input()).Failovers, "nobody else became leader")
 }
 
 func TestConvergenceAndExpiryFigures(t *testing.T) {
 	a, b := instance(1, "1"), instance(2, "1")
-	s := ephemeralStory(160).fault("isolate", 10, 40).registers("c1", a, 1, 1.1).beats("c1", a, 5, 70).registers("c2", b, 1, 1.1).beats("c2", b, 5, 160).
+	s := ephemeralStory(160).fault("isolate", 10, 40).registers("c1", a, 1, 1.1).beats("c1", a, 5, 70).
+		registers("c2", b, 1, 1.1).beats("c2", b, 5, 160).
 		observes("n1", 2, 86, a, b).observes("n2", 2, 86, a, b).observes("n3", 2, 47, b).observes("n3", 47, 87, a, b).
 		observes("n1", 86, 101, sick(a), b).observes("n2", 86, 101, sick(a), b).observes("n3", 87, 102, sick(a), b).
 		observes("n1", 101, 160, b).observes("n2", 101, 160, b).observes("n3", 102, 160, b)
@@ -119,7 +132,8 @@ func TestConvergenceAndExpiryFigures(t *testing.T) {
 	require.InDelta(t, 32000, *figures.Expiries[2].Removed, 0.001)
 
 	require.Nil(t, Measure(ephemeralStory(50).allObserve(0, 50, a).input()).Convergence, "no fault to converge after")
-	apart := ephemeralStory(100).fault("isolate", 10, 40).observes("n1", 0, 100, a).observes("n2", 0, 100, a).observes("n3", 0, 100)
+	apart := ephemeralStory(100).fault("isolate", 10, 40).observes("n1", 0, 100, a).
+		observes("n2", 0, 100, a).observes("n3", 0, 100)
 	require.Nil(t, Measure(apart.input()).Convergence, "views never became alike")
 }
 
@@ -130,12 +144,17 @@ func TestFiguresAreStable(t *testing.T) {
 		Format: FiguresFormat,
 		Operations: []OperationFigures{{
 			Kind: PersistentWrite, OK: 100, Failed: 1, Unknown: 2, Latency: &Latency{P50: 1, P95: 2, P99: 3, Max: 4.5},
-			Unavailable:      Unavailability{Total: 7, Longest: 5, Windows: []Window{{From: 1, To: 6}, {From: 8, To: 10}}},
+			Unavailable: Unavailability{
+				Total: 7, Longest: 5, Windows: []Window{{From: 1, To: 6}, {From: 8, To: 10}},
+			},
 			NodesUnavailable: []NodeUnavailability{{Node: "n1", Unavailability: Unavailability{Total: 7, Longest: 5}}},
 		}},
 		Failovers:   []Failover{{At: 10000, Text: "isolate n1 (leader)", Elected: 5500, Write: &write}},
 		Convergence: &convergence,
-		Expiries:    []ExpiryFigures{{Node: "n1", Service: "public/DEFAULT_GROUP/a", Instance: "10.0.0.1:80#DEFAULT", Unhealthy: &convergence, Removed: &write}},
+		Expiries: []ExpiryFigures{
+			{Node: "n1", Service: "public/DEFAULT_GROUP/a", Instance: "10.0.0.1:80#DEFAULT",
+				Unhealthy: &convergence, Removed: &write},
+		},
 	}
 	text, err := json.MarshalIndent(figures, "", "  ")
 	require.NoError(t, err)

@@ -11,34 +11,42 @@ import (
 // VerdictsFormat is the version of verdicts.json that this code writes. Older versions stay readable.
 const VerdictsFormat = 1
 
-// Judgement is what a run folder must hold, in the details of run.json, so that the run can be judged again without the catalog
-// that it came from. A scenario's own JSON has these fields among others.
+// Judgement is what a run folder must hold, in the details of run.json, so that the run can be judged again without the
+// catalog that it came from. A scenario's own JSON has these fields among others.
 type Judgement struct {
 	Bounds    Bounds      `json:"bounds,omitzero"`
 	Sometimes []Condition `json:"sometimes,omitempty"`
 }
 
-// verdictsFile is verdicts.json.
 type verdictsFile struct {
-	Format   int       `json:"format"`
-	Verdicts []Verdict `json:"verdicts"`
+	Format int `json:"format"`
+	// Story is what happened, in words; verdicts of older builds have none.
+	Story    []Sentence `json:"story,omitempty"`
+	Verdicts []Verdict  `json:"verdicts"`
 }
 
 // WriteVerdicts writes verdicts.json.
 func WriteVerdicts(folder run.Folder, verdicts []Verdict) error {
-	return folder.WriteJSON(run.VerdictsFile, verdictsFile{VerdictsFormat, verdicts})
+	return folder.WriteJSON(run.VerdictsFile, verdictsFile{Format: VerdictsFormat, Verdicts: verdicts})
 }
 
 // ReadVerdicts reads verdicts.json. Its error wraps fs.ErrNotExist if the run was not judged.
 func ReadVerdicts(folder run.Folder) ([]Verdict, error) {
+	_, verdicts, err := ReadStory(folder)
+	return verdicts, err
+}
+
+// ReadStory reads what verdicts.json tells of the run, besides the verdicts. Its error is that of ReadVerdicts.
+func ReadStory(folder run.Folder) ([]Sentence, []Verdict, error) {
 	var file verdictsFile
 	if err := folder.ReadJSON(run.VerdictsFile, &file); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if file.Format < 1 || file.Format > VerdictsFormat {
-		return nil, fmt.Errorf("%s: format %d: this build reads formats 1 to %d", folder.Path(run.VerdictsFile), file.Format, VerdictsFormat)
+		return nil, nil, fmt.Errorf("%s: format %d: this build reads formats 1 to %d",
+			folder.Path(run.VerdictsFile), file.Format, VerdictsFormat)
 	}
-	return file.Verdicts, nil
+	return file.Story, file.Verdicts, nil
 }
 
 // WriteFigures writes figures.json.
@@ -53,7 +61,8 @@ func ReadFigures(folder run.Folder) (Figures, error) {
 		return Figures{}, err
 	}
 	if figures.Format < 1 || figures.Format > FiguresFormat {
-		return Figures{}, fmt.Errorf("%s: format %d: this build reads formats 1 to %d", folder.Path(run.FiguresFile), figures.Format, FiguresFormat)
+		return Figures{}, fmt.Errorf("%s: format %d: this build reads formats 1 to %d",
+			folder.Path(run.FiguresFile), figures.Format, FiguresFormat)
 	}
 	return figures, nil
 }
@@ -75,7 +84,8 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 		return in, nil, err
 	}
 	if want, have := in.Run.HistoryRecords, len(in.History.Records); want != 0 && have != want {
-		return in, nil, fmt.Errorf("%s is damaged: it holds %d of the run's %d records", folder.Path(run.HistoryFile), have, want)
+		return in, nil, fmt.Errorf("%s is damaged: it holds %d of the run's %d records",
+			folder.Path(run.HistoryFile), have, want)
 	}
 	if in.Events, err = folder.NodeEvents(); err != nil {
 		return in, nil, err
@@ -83,7 +93,8 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 	var judgement Judgement
 	if len(in.Run.Details) > 0 {
 		if err := json.Unmarshal(in.Run.Details, &judgement); err != nil {
-			return in, nil, fmt.Errorf("%s: details: want bounds and sometimes, as a scenario has them: %w", folder.Path(run.RunFile), err)
+			return in, nil, fmt.Errorf("%s: details: want bounds and sometimes, as a scenario has them: %w",
+				folder.Path(run.RunFile), err)
 		}
 	}
 	in.Bounds, in.Sometimes = judgement.Bounds, judgement.Sometimes
@@ -94,15 +105,17 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 	return in, expected, nil
 }
 
-// JudgeFolder judges the run in a folder by what the folder itself says of bounds and expectations, and writes verdicts.json and
-// figures.json into it. It can be repeated at any time.
+// JudgeFolder judges the run in a folder by what the folder itself says of bounds and expectations, and writes
+// verdicts.json and figures.json into it. It can be repeated at any time.
 func JudgeFolder(ctx context.Context, folder run.Folder) ([]Verdict, Figures, error) {
 	in, expected, err := ReadInput(folder)
 	if err != nil {
 		return nil, Figures{}, fmt.Errorf("judging %s: %w", folder, err)
 	}
+	in = in.apart()
 	verdicts, figures := Judge(ctx, in, expected), Measure(in)
-	if err := WriteVerdicts(folder, verdicts); err != nil {
+	told := verdictsFile{Format: VerdictsFormat, Story: Tell(in, verdicts), Verdicts: verdicts}
+	if err := folder.WriteJSON(run.VerdictsFile, told); err != nil {
 		return nil, Figures{}, err
 	}
 	return verdicts, figures, WriteFigures(folder, figures)

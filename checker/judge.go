@@ -7,16 +7,30 @@ import (
 	"runtime/debug"
 )
 
-// All checkers, in the order of Properties.
+// All returns all checkers, in the order of Properties.
 func All() []Checker {
 	return []Checker{
-		newLinearizable(), newLocalReads(), durability{}, convergence{}, loss{}, kept{}, ghost{}, expiry{}, probed{}, exercised{},
+		newLinearizable(), newLocalReads(), judge{Durable, durability}, judge{Converged, convergence},
+		judge{NoLoss, loss}, judge{Kept, kept}, judge{NoGhost, ghost}, judge{Expiry, expiry}, judge{Probed, probed},
+		judge{Stored, stored}, judge{KeysLinearizable, keys}, judge{Fresh, fresh}, judge{Watched, watched},
+		judge{Exercised, exercised},
 	}
 }
 
-// Judge has the checkers of the expected properties judge a run, in the order of Properties. Zero bounds mean the defaults. A
-// property that no checker knows is Undecided.
+// judge is a Checker that needs nothing but a function.
+type judge struct {
+	property Property
+	check    func(context.Context, Input) Verdict
+}
+
+func (j judge) Property() Property { return j.property }
+
+func (j judge) Check(ctx context.Context, in Input) Verdict { return j.check(ctx, in) }
+
+// Judge judges a run by the checkers of the expected properties, in the order of Properties. Zero bounds mean the
+// defaults. A property that no checker knows is Undecided.
 func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdict {
+	in = in.apart()
 	in.Bounds = in.Bounds.OrDefaults()
 	var verdicts []Verdict
 	known := map[Property]bool{}
@@ -27,23 +41,28 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 			continue
 		}
 		verdict := check(ctx, checker, in)
+		if in.Run.Interrupted != "" && verdict.Outcome == Holds { // nobody knows what would have come
+			verdict = verdict.undecided("the run was interrupted: as far as it got, %s", verdict.Reason)
+		}
 		verdict.Expected = outcome
 		verdicts = append(verdicts, verdict)
 	}
 	for _, property := range sortedKeys(expected, cmp.Compare[Property]) {
 		if !known[property] {
 			verdict := Verdict{Property: property, Expected: expected[property]}
-			verdicts = append(verdicts, verdict.undecided("no checker judges this property: this build knows %v", Properties))
+			verdicts = append(verdicts,
+				verdict.undecided("no checker judges this property: this build knows %v", Properties))
 		}
 	}
 	return verdicts
 }
 
-// check runs one checker. One that panics must not take the other verdicts with it, nor pass for a judgement.
+// check runs one checker. If it panics, the verdict is Undecided, and the other checkers still run.
 func check(ctx context.Context, checker Checker, in Input) (verdict Verdict) {
 	defer func() {
 		if reason := recover(); reason != nil {
-			slog.ErrorContext(ctx, "a checker failed", "property", checker.Property(), "reason", reason, "stack", string(debug.Stack()))
+			slog.ErrorContext(ctx, "a checker failed", "property", checker.Property(), "reason", reason,
+				"stack", string(debug.Stack()))
 			verdict = Verdict{Property: checker.Property()}.undecided("the checker itself failed: %v", reason)
 		}
 	}()

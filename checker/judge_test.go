@@ -25,9 +25,13 @@ func TestAllPropertiesHaveACheckerInOrder(t *testing.T) {
 
 func TestJudgeRunsWhatIsExpected(t *testing.T) {
 	s := persistentStory().registers("c1", instance(1, "1"), 1, 2).lists("c2", 3, 4, instance(1, "1"))
-	verdicts := Judge(context.Background(), s.input(), map[Property]Outcome{Exercised: Holds, Linearizable: Holds, "tidy": Holds})
+	verdicts := Judge(context.Background(), s.input(), map[Property]Outcome{
+		Exercised: Holds, Linearizable: Holds, "tidy": Holds,
+	})
 	require.Len(t, verdicts, 3)
-	require.Equal(t, []Property{Linearizable, Exercised, "tidy"}, []Property{verdicts[0].Property, verdicts[1].Property, verdicts[2].Property})
+	require.Equal(t, []Property{Linearizable, Exercised, "tidy"}, []Property{
+		verdicts[0].Property, verdicts[1].Property, verdicts[2].Property,
+	})
 	require.True(t, verdicts[0].AsExpected())
 	require.False(t, verdicts[1].AsExpected(), "two operations are too few")
 	require.Equal(t, Undecided, verdicts[2].Outcome)
@@ -83,15 +87,23 @@ func written(t *testing.T, s *story, details any) run.Folder {
 	var history bytes.Buffer
 	require.NoError(t, model.WriteHistory(&history, in.History))
 	require.NoError(t, folder.WriteFile(run.HistoryFile, history.Bytes()))
-	require.NoError(t, folder.WriteFile(run.LogsFolder+"/n1.jsonl", []byte(`{"t":1000000000,"boot":1,"stream":2,"text":"{\"msg\":\"distro.loaded\",\"from\":\"n2\"}"}`+"\n")))
+	require.NoError(t, folder.WriteFile(run.LogsFolder+"/n1.jsonl",
+		[]byte(`{"t":1000000000,"boot":1,"stream":2,"text":"{\"msg\":\"distro.loaded\",\"from\":\"n2\"}"}`+"\n")))
 	return folder
 }
 
 // TestJudgeFolder judges a folder by what stands in it alone, twice alike.
 func TestJudgeFolder(t *testing.T) {
-	s := persistentStory().registers("c1", instance(1, "1"), 1, 2).lists("c2", 3, 4, instance(1, "1")).reads("c2", "n3", model.ReadLocal, 5, 6)
-	s.in.Run.Expect = map[string]string{string(Linearizable): string(Holds), string(LocalReads): string(Violated), string(Exercised): string(Undecided)}
-	folder := written(t, s, map[string]any{"name": "a scenario", "bounds": Bounds{MinOperations: 2}, "sometimes": []Condition{SnapshotLoaded, LeaderChanged}})
+	s := persistentStory().registers("c1", instance(1, "1"), 1, 2).lists("c2", 3, 4, instance(1, "1")).
+		reads("c2", "n3", model.ReadLocal, 5, 6)
+	s.in.Run.Expect = map[string]string{
+		string(Linearizable): string(Holds), string(LocalReads): string(Violated), string(Exercised): string(Undecided),
+	}
+	folder := written(t, s, map[string]any{
+		"name": "a scenario", "bounds": Bounds{MinOperations: 2}, "sometimes": []Condition{
+			SnapshotLoaded, LeaderChanged,
+		},
+	})
 
 	verdicts, figures, err := JudgeFolder(context.Background(), folder)
 	require.NoError(t, err)
@@ -99,7 +111,8 @@ func TestJudgeFolder(t *testing.T) {
 	for _, verdict := range verdicts {
 		require.True(t, verdict.AsExpected(), verdict)
 	}
-	require.Equal(t, "leader-changed did not come up: 0 nodes logged that it led", verdicts[2].Reason, "bounds, conditions and events come from the folder")
+	require.Equal(t, "leader-changed did not come up: 0 nodes logged that it led", verdicts[2].Reason,
+		"bounds, conditions and events come from the folder")
 	require.FileExists(t, folder.Path(verdicts[1].Evidence[0].File))
 
 	read, err := ReadVerdicts(folder)

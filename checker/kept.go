@@ -1,51 +1,47 @@
 package checker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"sort"
 	"time"
 
 	"muster/model"
 	"muster/model/run"
 )
 
-// kept judges whether a node keeps in its list what it takes beats of, whatever becomes of other nodes and of the links between them: no
-// takeover, heal or return of a node is a reason to drop an instance whose sign of life this very node has acknowledged a moment ago.
-// Unlike the other checkers this one looks while faults are in force. What it asks of no node is what a fault may have made it forget: a
-// node that was struck itself, and anything while clocks lie.
+// kept judges whether a node goes on listing the instances whose beats it acknowledges. A takeover, a heal or the
+// return of another node is no reason to drop one. Unlike other checkers it looks while faults are in force, too. It
+// excuses only a node that was struck itself, and times in which clocks lie.
 //
 //	at one node:  beat      beat      beat        beat (acknowledged, each within UnhealthyAfter of the one before)
 //	              |<-- Converge -->|               |<- UnhealthyAfter ->|                 it is listed as healthy there
 //	                               |               |<-        RemovedAfter        ->|     it is listed there
-type kept struct{}
-
-// Property is Kept.
-func (kept) Property() Property { return Kept }
-
-// beats are the signs of life of one instance that one node acknowledged, one soon enough after the other; the first of them at from, the
-// last one sent at last.
-type beats struct{ from, last time.Duration }
-
-// Check holds what observers saw at each node against the beats that it had acknowledged.
-func (kept) Check(_ context.Context, in Input) Verdict {
+func kept(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Kept, Guarantee: fmt.Sprintf(
 		"A node lists an instance for %s after each beat that it acknowledged, and for %s as healthy, once it has acknowledged them for %s; "+
 			"faults of other nodes and of links are no excuse.",
 		bound(in.Bounds.RemovedAfter), bound(in.Bounds.UnhealthyAfter), bound(in.Bounds.Converge))}
 	times := timesOf(in)
-	ephemeral := recordOf(in.History, true)
+	ephemeral := in.record(true)
 	actions, ids := ephemeral.byInstance()
 	views, services := byService(ephemeral.observed())
 	struck := strikesOn(in, times)
-	looks, dropped := 0, 0
-	told := map[instanceID]map[string]bool{}
+	heard := map[place][]heardBeats{}
+	for _, id := range ids {
+		if !disabled(actions[id]) {
+			for node, beats := range beatsOf(actions[id], in.Bounds) {
+				heard[place{id.service, node}] = append(heard[place{id.service, node}], beats)
+			}
+		}
+	}
+	looks, dropped := 0, accusations{verdict: &verdict}
 	for _, service := range services {
 		for _, v := range views[service] {
-			for _, id := range ids {
-				if id.service != service || disabled(actions[id]) {
-					continue
-				}
-				b, beating := beatsBefore(actions[id], v, in.Bounds)
+			for _, of := range heard[place{service, v.node}] {
+				id := of.id
+				b, beating := of.before(v)
 				if !beating || b.last-b.from < in.Bounds.Converge || struck.between(v.node, b.from, v.answered) {
 					continue
 				}
@@ -55,47 +51,99 @@ func (kept) Check(_ context.Context, in Input) Verdict {
 				if listed && (instance.Healthy || silent >= soonest(in.Bounds.UnhealthyAfter)) {
 					continue
 				}
-				dropped++
-				if firstTime(told, id, v.node) {
-					verdict.Evidence = append(verdict.Evidence, Evidence{
-						T: v.answered, Node: v.node, Client: v.client, Op: v.op, Service: &id.service,
-						Text: fmt.Sprintf("%s lists %s of %s, of which it took a beat %s before", v.node, look(v, id.key), id.key, seconds(silent)),
-					})
-				}
+				dropped.add(v, id, "lists %s of %s, of which it took a beat %s before",
+					look(v, id.key), id.key, seconds(silent))
 			}
 		}
 	}
 	switch {
-	case dropped > 0:
-		return verdict.violated("%s of %d miss an instance, or list it as unhealthy, at the node that takes its beats", counted(dropped, "list"), looks)
+	case dropped.lists > 0:
+		return verdict.violated("%s of %d miss an instance, or list it as unhealthy, at the node that takes its beats",
+			counted(dropped.lists, "list"), looks)
 	case looks == 0:
 		return verdict.undecided("no node acknowledged an instance's beats for long enough")
 	}
 	return verdict.holds("%s at nodes that take beats show the instance", counted(looks, "list"))
 }
 
-// beatsBefore are the signs of life that a node had acknowledged when a view of its was asked for. They must be so fresh that the node
-// cannot have removed the instance when it answered; and nobody may have asked for something else since the first of them.
-func beatsBefore(actions []action, v view, bounds Bounds) (b beats, beating bool) {
-	for _, a := range actions {
-		switch {
-		case a.invoked > v.answered:
-		case a.call == model.Deregister:
-			b, beating = beats{}, false
-			if a.effective() > v.asked { // it may still come
-				return b, false
-			}
-		case !signOfLife(a) || !a.acknowledged() || a.node != v.node || a.returned > v.asked:
-		case beating && a.invoked-b.last < soonest(bounds.UnhealthyAfter):
-			b.last = a.invoked
-		default:
-			b, beating = beats{from: a.returned, last: a.invoked}, true
-		}
-	}
-	return b, beating && v.answered-b.last < soonest(bounds.RemovedAfter)
+// beats are the signs of life of one instance that one node acknowledged, one soon enough after the other; the first of
+// them at from, the last one sent at last.
+type beats struct{ from, last time.Duration }
+
+// heardBeats are the signs of life of one instance that one node acknowledged, and its deregistrations.
+type heardBeats struct {
+	id      instanceID
+	actions []action
+	// returned is, at each action, when the last until then had returned, and after is what they had come to then.
+	returned []time.Duration
+	after    []beats
+	bounds   Bounds
 }
 
-// strikes are the stretches in which a node may have forgotten what it knew, or time was wrong, by node; "" stands for all.
+// beatsOf returns what each node heard of an instance. What comes after a deregistration that may still take effect
+// does not count.
+func beatsOf(actions []action, bounds Bounds) map[string]heardBeats {
+	at := map[string]heardBeats{}
+	for _, a := range actions {
+		if signOfLife(a) && a.acknowledged() {
+			at[a.node] = heardBeats{id: a.id, bounds: bounds}
+		}
+	}
+	for node, heard := range at {
+		var last time.Duration
+		var b beats
+		for _, a := range actions {
+			if a.call != model.Deregister && !(signOfLife(a) && a.acknowledged() && a.node == node) {
+				continue
+			}
+			last = max(last, a.returned)
+			b = b.and(a, bounds)
+			heard.actions, heard.returned, heard.after = append(heard.actions, a),
+				append(heard.returned, last), append(heard.after, b)
+			if a.call == model.Deregister && !a.acknowledged() {
+				break
+			}
+		}
+		at[node] = heard
+	}
+	return at
+}
+
+// and returns the beats with one more action, whose answer has come.
+func (b beats) and(a action, bounds Bounds) beats {
+	switch {
+	case a.call == model.Deregister:
+		return beats{}
+	case b != beats{} && a.invoked-b.last < soonest(bounds.UnhealthyAfter):
+		return beats{b.from, a.invoked}
+	}
+	return beats{a.returned, a.invoked}
+}
+
+// before returns the beats that the node had acknowledged when a view of its was asked for. They must be so fresh that
+// the node cannot have removed the instance when it answered; and nobody may have asked for something else since the
+// first of them.
+func (h heardBeats) before(v view) (b beats, beating bool) {
+	settled := sort.Search(len(h.returned), func(i int) bool { return h.returned[i] > v.asked })
+	if settled > 0 {
+		b = h.after[settled-1]
+	}
+	for _, a := range h.actions[settled:] {
+		if a.invoked > v.answered {
+			break
+		}
+		switch {
+		case a.call == model.Deregister && a.effective() > v.asked: // it may still come
+			return beats{}, false
+		case a.returned <= v.asked:
+			b = b.and(a, h.bounds)
+		}
+	}
+	return b, b != beats{} && v.answered-b.last < soonest(h.bounds.RemovedAfter)
+}
+
+// strikes are the stretches in which a node may have forgotten what it knew, or time was wrong, by node; "" stands for
+// all.
 type strikes map[string][]span
 
 func strikesOn(in Input, t times) strikes {
@@ -104,10 +152,7 @@ func strikesOn(in Input, t times) strikes {
 		if s.Skipped != "" {
 			continue
 		}
-		until := s.Until
-		if until == 0 {
-			until = t.end
-		}
+		until := cmp.Or(s.Until, t.end)
 		if s.Ends() {
 			until = s.At
 		}
@@ -125,7 +170,7 @@ func strikesOn(in Input, t times) strikes {
 	return on
 }
 
-// between says whether a node was struck, or got over it, between two moments.
+// between reports whether a node was struck, or got over it, between two moments.
 func (on strikes) between(node string, from, to time.Duration) bool {
 	for _, name := range []string{node, ""} {
 		for _, stretch := range on[name] {

@@ -13,12 +13,17 @@ const (
 	EphemeralWrite   Kind = "ephemeral_write"
 	EphemeralRead    Kind = "ephemeral_read"
 	Heartbeat        Kind = "beat"
+	// Of servers of keys and streams.
+	StoreWrite Kind = "store_write"
+	StoreRead  Kind = "store_read"
 )
 
 // Kinds lists them all in the order in which reports show them.
-var Kinds = []Kind{PersistentWrite, LinearizableRead, LocalRead, EphemeralWrite, EphemeralRead, Heartbeat}
+var Kinds = []Kind{
+	PersistentWrite, LinearizableRead, LocalRead, EphemeralWrite, EphemeralRead, Heartbeat, StoreWrite, StoreRead,
+}
 
-// KindOf is the kind of an invoked operation; ok is false for an observer's.
+// KindOf returns the kind of an invoked operation; ok is false for an observer's.
 func KindOf(invoked model.Record) (kind Kind, ok bool) {
 	switch invoked.Call {
 	case model.Register, model.Deregister, model.Update:
@@ -36,6 +41,10 @@ func KindOf(invoked model.Record) (kind Kind, ok bool) {
 		return LocalRead, true
 	case model.Beat:
 		return Heartbeat, true
+	case model.Put, model.Swap, model.Delete, model.Publish:
+		return StoreWrite, true
+	case model.Get, model.Range, model.Consume:
+		return StoreRead, true
 	}
 	return "", false
 }

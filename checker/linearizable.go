@@ -11,11 +11,11 @@ import (
 	"muster/model"
 )
 
-// linearizability judges whether persistent services behave as if one machine did their operations one at a time, each between
-// its invocation and its answer. Linearizable and LocalReads differ only in which lists they look at.
+// linearizability judges whether persistent services behave as if one machine did their operations one at a time, each
+// between its invocation and its answer. Linearizable and LocalReads differ only in which lists they look at.
 //
-// A write of unknown outcome may take effect at any time after its invocation, or never. Failed writes and unanswered lists are
-// left out, and so are observers: they are no load.
+// A write of unknown outcome may take effect at any time after its invocation, or never. Failed writes and unanswered
+// lists are left out, and so are observers: they are no load.
 type linearizability struct {
 	property  Property
 	guarantee string
@@ -51,7 +51,7 @@ func (c linearizability) Property() Property { return c.property }
 // Check looks for an order of each service's operations.
 func (c linearizability) Check(ctx context.Context, in Input) Verdict {
 	verdict := Verdict{Property: c.property, Guarantee: c.guarantee}
-	persistent := recordOf(in.History, false)
+	persistent := in.record(false)
 	lists, writes := 0, 0
 	for _, v := range persistent.views {
 		if v.call == model.Query && c.needs(v) {
@@ -64,7 +64,8 @@ func (c linearizability) Check(ctx context.Context, in Input) Verdict {
 		}
 	}
 	if lists == 0 || writes == 0 {
-		return verdict.undecided("%s and %s were answered: there is nothing to order", counted(writes, "persistent write"), counted(lists, c.needed))
+		return verdict.undecided("%s and %s were answered: there is nothing to order",
+			counted(writes, "persistent write"), counted(lists, c.needed))
 	}
 	var found []wrongList
 	operations, wrong, wrongLists := 0, []string{}, 0
@@ -89,21 +90,26 @@ func (c linearizability) Check(ctx context.Context, in Input) Verdict {
 		for _, f := range found {
 			verdict.Evidence = append(verdict.Evidence, f.Evidence)
 		}
-		return verdict.violated("of %s, no order explains %s of %s", of, atLeast(wrongLists, "list"), strings.Join(wrong, ", "))
+		return verdict.violated("of %s, no order explains %s of %s",
+			of, atLeast(wrongLists, "list"), strings.Join(wrong, ", "))
 	case len(tired) > 0:
-		return verdict.undecided("of %s, those on %s have too many possible orders to try them all", of, strings.Join(tired, ", "))
+		return verdict.undecided("of %s, those on %s have too many possible orders to try them all",
+			of, strings.Join(tired, ", "))
 	}
 	return verdict.holds("%s, %s among them, have an order that explains every list", of, counted(lists, c.needed))
 }
 
-// wrongList is the evidence of a list that cannot be right, and how old the news was that it missed, as far as that is known.
+// wrongList is the evidence of a list that cannot be right, and how old the news was that it missed, as far as that is
+// known.
 type wrongList struct {
 	Evidence
 	behind time.Duration
 }
 
 // service judges one service. It returns evidence and the number of lists known to be wrong if there is no order.
-func (c linearizability) service(ctx context.Context, in Input, service model.Service, steps []step) ([]wrongList, int, answer) {
+func (c linearizability) service(
+	ctx context.Context, in Input, service model.Service, steps []step,
+) ([]wrongList, int, answer) {
 	deadline := time.Now().Add(in.Bounds.Linearize)
 	// What is wrong for sure needs no search, and shows best what is wrong.
 	if found := contradictions(narrow(steps)); len(found) > 0 {
@@ -130,7 +136,8 @@ func (c linearizability) service(ctx context.Context, in Input, service model.Se
 	case unordered:
 		return c.disordered(ctx, in, service, steps, "of all instances together"), 1, unordered
 	}
-	// Too many orders to try. There may be one that does without most writes of unknown outcome; that there is none says nothing.
+	// Too many orders to try. There may be one that does without most writes of unknown outcome; that there is none
+	// says nothing.
 	spare := map[stepID]bool{}
 	for _, key := range keysOf(steps) {
 		for _, id := range spared(only(steps, key), newBudget(ctx, maximumSteps, deadline)) {
@@ -143,8 +150,11 @@ func (c linearizability) service(ctx context.Context, in Input, service model.Se
 	return nil, 0, gaveUp
 }
 
-// contradicted is the evidence of lists that are wrong for sure, the stalest first. The one that returned first is drawn.
-func (c linearizability) contradicted(ctx context.Context, in Input, service model.Service, steps []step, found []contradiction) []wrongList {
+// contradicted returns the evidence of lists that are wrong for sure, the stalest first. The one that returned first is
+// drawn.
+func (c linearizability) contradicted(
+	ctx context.Context, in Input, service model.Service, steps []step, found []contradiction,
+) []wrongList {
 	var evidence []wrongList
 	told, drawn := telling(found, evidencePerService)
 	for i, f := range told {
@@ -153,6 +163,10 @@ func (c linearizability) contradicted(ctx context.Context, in Input, service mod
 			text += fmt.Sprintf(", %s before the list was asked for", seconds(f.behind))
 		}
 		e := evidenceOf(f.read, service, text)
+		e.Instance = f.key.String()
+		if i == 0 {
+			e.Orders = f.orders()
+		}
 		if i == drawn {
 			e = c.pictured(ctx, in, e, until(only(steps, f.key), f.read.returned), service)
 		}
@@ -161,20 +175,31 @@ func (c linearizability) contradicted(ctx context.Context, in Input, service mod
 	return evidence
 }
 
-// disordered is the evidence of steps that have no order: the first list at which no order is left.
-func (c linearizability) disordered(ctx context.Context, in Input, service model.Service, steps []step, of string) []wrongList {
+// disordered returns the evidence of steps that have no order: the first list at which no order is left.
+func (c linearizability) disordered(
+	ctx context.Context, in Input, service model.Service, steps []step, of string,
+) []wrongList {
 	b := newBudget(ctx, maximumSteps, time.Now().Add(in.Bounds.Linearize))
 	culprit, ok := unexplained(steps, b)
 	if !ok {
-		return []wrongList{{Evidence: Evidence{Service: &service, Text: fmt.Sprintf("no order explains the %d operations %s", len(steps), of)}}}
+		return []wrongList{
+			{Evidence: Evidence{Service: &service,
+				Text: fmt.Sprintf("no order explains the %d operations %s", len(steps), of)}},
+		}
 	}
-	text := fmt.Sprintf("every order that explains the lists %s until then is at odds with this one: it shows %s", of, culprit.listing)
-	return []wrongList{{Evidence: c.pictured(ctx, in, evidenceOf(culprit, service, text), until(steps, culprit.returned), service)}}
+	text := fmt.Sprintf("every order that explains the lists %s until then is at odds with this one: it shows %s",
+		of, culprit.listing)
+	return []wrongList{
+		{Evidence: c.pictured(ctx, in, evidenceOf(culprit, service, text), until(steps, culprit.returned), service)},
+	}
 }
 
 // pictured adds a picture to a piece of evidence.
-func (c linearizability) pictured(ctx context.Context, in Input, e Evidence, steps []step, service model.Service) Evidence {
-	file, err := draw(in, pictureName(c.property, service), steps, newBudget(ctx, pictureSteps, time.Now().Add(pictureDeadline)))
+func (c linearizability) pictured(
+	ctx context.Context, in Input, e Evidence, steps []step, service model.Service,
+) Evidence {
+	file, err := draw(in, pictureName(c.property, service), steps,
+		newBudget(ctx, pictureSteps, time.Now().Add(pictureDeadline)))
 	if err != nil {
 		e.Text += fmt.Sprintf(" (no picture: %v)", err)
 	}

@@ -10,24 +10,18 @@ import (
 )
 
 // loss judges whether every node lists, as healthy, each ephemeral instance whose client lives: its registration was
-// acknowledged, nobody has asked to take it off since, and the client goes on beating. What observers see while faults are in force,
-// and until they have been got over, does not count.
+// acknowledged, nobody has asked to take it off since, and the client goes on beating. What observers see while faults
+// are in force, and until they have been got over, does not count.
 //
 //	register [--] acknowledged                                deregister [---
 //	                beat      beat      beat      beat      beat
 //	              |<-Sync->|== every list must show it, healthy ==|
-type loss struct{}
-
-// Property is NoLoss.
-func (loss) Property() Property { return NoLoss }
-
-// Check holds what observers saw against what clients had reason to expect.
-func (loss) Check(_ context.Context, in Input) Verdict {
+func loss(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: NoLoss, Guarantee: fmt.Sprintf(
 		"An acknowledged ephemeral instance whose client beats is listed as healthy by every node, except while a fault is in force and %s after it.",
 		bound(in.Bounds.Converge))}
 	times := timesOf(in)
-	ephemeral := recordOf(in.History, true)
+	ephemeral := in.record(true)
 	observed := ephemeral.observed()
 	if why := unobserved(in, observed, times.settled); why != "" {
 		return verdict.undecided("%s", why)
@@ -35,28 +29,19 @@ func (loss) Check(_ context.Context, in Input) Verdict {
 	views, _ := byService(observed)
 	silent := silences(in.History, times.end)
 	actions, ids := ephemeral.byInstance()
-	judged, looks, lost := 0, 0, 0
-	told := map[instanceID]map[string]bool{}
+	judged, looks, lost := 0, 0, accusations{verdict: &verdict}
 	for _, id := range ids {
-		due := listedFor(actions[id], silent, times, in.Bounds)
+		due := reaching(listedFor(actions[id], silent, times, in.Bounds))
 		seen := 0
 		for _, v := range views[id.service] {
 			if !times.calm(v) || !within(due, v.asked, v.answered) || !beating(actions[id], v.answered, in.Bounds) {
 				continue
 			}
 			seen++
-			instance, listed := v.find(id.key)
-			if listed && instance.Healthy {
-				continue
+			if instance, listed := v.find(id.key); !listed || !instance.Healthy {
+				lost.add(v, id, "lists %s of %s, whose client lives: %s",
+					look(v, id.key), id.key, signText(actions[id], v.asked))
 			}
-			lost++
-			if !firstTime(told, id, v.node) {
-				continue
-			}
-			verdict.Evidence = append(verdict.Evidence, Evidence{
-				T: v.answered, Node: v.node, Client: v.client, Op: v.op, Service: &id.service,
-				Text: fmt.Sprintf("%s lists %s of %s, whose client lives: %s", v.node, look(v, id.key), id.key, lastSign(actions[id], v.asked)),
-			})
 		}
 		if seen > 0 {
 			judged++
@@ -64,19 +49,38 @@ func (loss) Check(_ context.Context, in Input) Verdict {
 		}
 	}
 	switch {
-	case lost > 0:
-		return verdict.violated("%s of %d miss a live instance or list it as unhealthy", counted(lost, "list"), looks)
+	case lost.lists > 0:
+		return verdict.violated("%s of %d miss a live instance or list it as unhealthy",
+			counted(lost.lists, "list"), looks)
 	case judged == 0:
-		return verdict.undecided("no live instance was registered for long enough, while no fault was in force, to be looked for")
+		return verdict.undecided(
+			"no live instance was registered for long enough, while no fault was in force, to be looked for")
 	}
 	return verdict.holds("%s found healthy in all %s", counted(judged, "live instance"), counted(looks, "list"))
 }
 
-// listedFor are the stretches in which an instance must be listed by every node, as far as its registrations go. Without a
-// fault to get over, a stretch begins Bounds.Sync after the acknowledgement.
+// listedFor returns the stretches in which an instance must be listed by every node, as far as its registrations go.
+// Without a fault to get over, a stretch begins Bounds.Sync after the acknowledgement.
 func listedFor(actions []action, silent map[string][]span, t times, bounds Bounds) []span {
 	if disabled(actions) {
 		return nil
+	}
+	var offs []action
+	var latest []off
+	for _, a := range actions {
+		if a.call != model.Deregister {
+			continue
+		}
+		so := off{}
+		if len(latest) > 0 {
+			so = latest[len(latest)-1]
+		}
+		if a.acknowledged() {
+			so.returned = max(so.returned, a.returned)
+		} else {
+			so.late = max(so.late, lateUntil(a, t))
+		}
+		offs, latest = append(offs, a), append(latest, so)
 	}
 	var due []span
 	for _, registered := range actions {
@@ -84,16 +88,15 @@ func listedFor(actions []action, silent map[string][]span, t times, bounds Bound
 			continue
 		}
 		from, to := registered.returned+bounds.Sync, t.end
-		for _, off := range actions {
-			switch {
-			case off.call != model.Deregister:
-			case off.invoked > registered.returned:
-				to = min(to, off.invoked)
-			case off.acknowledged() && off.returned >= registered.invoked:
+		before := sent(offs, registered.returned)
+		if before < len(offs) {
+			to = min(to, offs[before].invoked)
+		}
+		if before > 0 {
+			if latest[before-1].returned >= registered.invoked {
 				to = 0 // at the same time: either may have come last
-			case !off.acknowledged():
-				from = max(from, lateUntil(off, t)+bounds.Sync)
 			}
+			from = max(from, latest[before-1].late+bounds.Sync)
 		}
 		stretch := span{from, to}
 		for _, s := range silent[registered.client] {
@@ -111,8 +114,12 @@ func listedFor(actions []action, silent map[string][]span, t times, bounds Bound
 	return slices.DeleteFunc(due, func(s span) bool { return s.to <= s.from })
 }
 
-// lateUntil is how long a write may still take effect: until it was acknowledged; or, if nobody knows what became of it, for as
-// long as a message may have been held up by a fault.
+// off is what an instance's deregistrations until one of them come to: when the last that was acknowledged returned,
+// and how long one that was not may still take effect.
+type off struct{ returned, late time.Duration }
+
+// lateUntil returns how long a write may still take effect: until it was acknowledged; or, if nobody knows what became
+// of it, for as long as a message may have been held up by a fault.
 func lateUntil(a action, t times) time.Duration {
 	if a.acknowledged() {
 		return a.returned
@@ -120,11 +127,15 @@ func lateUntil(a action, t times) time.Duration {
 	return max(a.returned, t.healed) + t.converge
 }
 
-// heardAgain is when the registry first answered a sign of life of an instance after a moment; never if it did not.
+// heardAgain returns when the registry first answered a sign of life of an instance after a moment; never if it did
+// not.
 func heardAgain(actions []action, after time.Duration) time.Duration {
 	first := never
-	for _, a := range actions {
-		if signOfLife(a) && a.acknowledged() && a.invoked >= after {
+	for _, a := range actions[sent(actions, after-1):] {
+		if a.invoked >= first {
+			break
+		}
+		if signOfLife(a) && a.acknowledged() {
 			first = min(first, a.returned)
 		}
 	}
@@ -134,49 +145,28 @@ func heardAgain(actions []action, after time.Duration) time.Duration {
 	return first
 }
 
-// signOfLife says whether an action tells the registry that the instance lives.
+// signOfLife reports whether an action tells the registry that the instance lives.
 func signOfLife(a action) bool { return a.call == model.Register || a.call == model.Beat }
 
-// beating says whether a client had sent a sign of life of an instance so lately that it cannot be taken for dead.
+// beating reports whether a client had sent a sign of life of an instance so lately that it cannot be taken for dead.
 func beating(actions []action, at time.Duration, bounds Bounds) bool {
-	return slices.ContainsFunc(actions, func(a action) bool {
-		return signOfLife(a) && a.invoked <= at && a.invoked+bounds.UnhealthyAfter > at
-	})
+	sign := lastSign(actions, at)
+	return sign != nil && sign.invoked+bounds.UnhealthyAfter > at
 }
 
-// disabled says whether somebody asked for the instance to be hidden from lists. The operator's word stays in force through
-// later registrations, so nothing can be said of such an instance.
+// disabled reports whether somebody asked for the instance to be hidden from lists. The operator's word stays in force
+// through later registrations, so nothing can be said of such an instance.
 func disabled(actions []action) bool {
 	return slices.ContainsFunc(actions, func(a action) bool {
 		return (a.call == model.Register || a.call == model.Update) && !a.instance.Enabled
 	})
 }
 
-// within says whether one of the spans holds a stretch whole.
-func within(spans []span, from, to time.Duration) bool {
-	return slices.ContainsFunc(spans, func(s span) bool { return s.holds(from) && s.holds(to) })
-}
-
-// lastSign describes the last sign of life of an instance before a moment.
-func lastSign(actions []action, before time.Duration) string {
-	last := "no sign of life"
-	for _, a := range actions {
-		if signOfLife(a) && a.invoked <= before {
-			last = fmt.Sprintf("last %s %s by %s at %s", a.call, outcomeOf(a), a.client, seconds(a.invoked))
-		}
+// signText describes the last sign of life of an instance before a moment.
+func signText(actions []action, before time.Duration) string {
+	sign := lastSign(actions, before)
+	if sign == nil {
+		return "no sign of life"
 	}
-	return last
-}
-
-// firstTime says whether an instance at a node has not been told of yet, and remembers it: a hundred lists with the same fault
-// must not crowd out another.
-func firstTime(told map[instanceID]map[string]bool, id instanceID, node string) bool {
-	if told[id] == nil {
-		told[id] = map[string]bool{}
-	}
-	if told[id][node] {
-		return false
-	}
-	told[id][node] = true
-	return true
+	return fmt.Sprintf("last %s %s by %s at %s", sign.call, outcomeOf(*sign), sign.client, seconds(sign.invoked))
 }

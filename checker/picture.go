@@ -9,7 +9,8 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// pictureSteps and pictureDeadline, in real time, bound the search that a picture is made of: what it has found by then is drawn.
+// pictureSteps and pictureDeadline, in real time, bound the search that a picture is made of: what it has found by then
+// is drawn.
 const (
 	pictureSteps    = 50_000
 	pictureDeadline = 10 * time.Second
@@ -18,13 +19,14 @@ const (
 // unsafe is what does not belong into a file's name, whatever a service is called.
 var unsafe = regexp.MustCompile(`[^A-Za-z0-9._-]+`)
 
-// pictureName is the file that shows a property's violation in a service.
+// pictureName returns the file that shows a property's violation in a service.
 func pictureName(property Property, service fmt.Stringer) string {
 	return fmt.Sprintf("porcupine-%s-%s.html", property, unsafe.ReplaceAllString(service.String(), "_"))
 }
 
-// draw writes porcupine's picture of steps that have no order into the run folder: the longest orders that it found, and where
-// they get stuck. The page needs nothing from elsewhere. It returns the file's name, "" if there is no folder.
+// draw writes porcupine's picture of steps that have no order into the run folder: the longest orders that it found,
+// and where they get stuck. The page needs nothing from elsewhere. It returns the file's name, "" if there is no
+// folder.
 func draw(in Input, name string, steps []step, b *budget) (string, error) {
 	if in.Folder == "" {
 		return "", nil

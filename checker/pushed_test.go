@@ -12,8 +12,9 @@ import (
 
 // pushed tells a subscriber what the service has.
 func (s *story) pushed(client string, when float64, listed ...model.Instance) *story {
-	s.records = append(s.records, model.Record{T: at(when), Client: client, Phase: model.Event, Call: model.Pushed, Node: "n1",
-		Service: s.service, Ephemeral: true, Instances: listed})
+	s.records = append(s.records,
+		model.Record{T: at(when), Client: client, Phase: model.Event, Call: model.Pushed, Node: "n1",
+			Service: s.service, Ephemeral: true, Instances: listed})
 	return s
 }
 
@@ -38,7 +39,8 @@ func TestPushesAreJudged(t *testing.T) {
 		{"lost", tell().pushed("s1", 0.5), NoLoss, Violated, "s1 lists nothing"},
 		{"lost, and so not converged", tell().pushed("s1", 0.5), Converged, Violated, "s1 lists nothing"},
 		{"late", tell().pushed("s1", 0.5).pushed("s1", 30, one), Converged, Violated, "from 3.010 s to 30.000 s"},
-		{"of one that nobody registered", tell().pushed("s1", 2, one, instance(2, "v1")), NoGhost, Violated, "s1 lists 10.0.0.2:80#DEFAULT"},
+		{"of one that nobody registered", tell().pushed("s1", 2, one, instance(2, "v1")), NoGhost, Violated,
+			"s1 lists 10.0.0.2:80#DEFAULT"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			verdict := test.story.judged(t, test.property)
@@ -69,7 +71,8 @@ func TestExpiryOfConnections(t *testing.T) {
 		want  Outcome
 	}{{"in time", 28, Holds}, {"early", 15, Violated}, {"late", 50, Violated}} {
 		t.Run(test.name, func(t *testing.T) {
-			s := ephemeralStory(60).registers("e1", one, 1, 1.1).allObserve(3, test.until, one).allObserve(test.until, 60)
+			s := ephemeralStory(60).registers("e1", one, 1, 1.1).allObserve(3, test.until, one).
+				allObserve(test.until, 60)
 			s.in.Bounds.UnhealthyAfter, s.in.Bounds.RemovedAfter, s.in.Bounds.ExpirySlack = at(20), at(20), at(13)
 			verdict := s.judged(t, Expiry)
 			require.Equal(t, test.want, verdict.Outcome, "%+v", verdict)

@@ -20,12 +20,13 @@ import (
 // drawn says what a random history is like.
 type drawn struct {
 	services, keys, clients, operations int
-	// unknown is the share of writes without an answer, half of which take effect all the same, some of them much later.
+	// unknown is the share of writes without an answer, half of which take effect all the same, some of them much
+	// later.
 	unknown float64
 }
 
-// linearizableHistory is right by construction: every operation takes effect at one moment between its invocation and its answer, on
-// one machine.
+// linearizableHistory is right by construction: every operation takes effect at one moment between its invocation and
+// its answer, on one machine.
 func linearizableHistory(random *rand.Rand, d drawn) model.History {
 	type effect struct {
 		moment  time.Duration
@@ -88,7 +89,9 @@ func linearizableHistory(random *rand.Rand, d drawn) model.History {
 			delete(of, e.invoked.Instance.Key())
 		case model.Query:
 			answers[e.invoked.Op].Instances = []model.Instance{}
-			for _, key := range sortedKeys(of, func(a, b model.InstanceKey) int { return cmp.Compare(a.String(), b.String()) }) {
+			for _, key := range sortedKeys(of, func(a, b model.InstanceKey) int {
+				return cmp.Compare(a.String(), b.String())
+			}) {
 				answers[e.invoked.Op].Instances = append(answers[e.invoked.Op].Instances, of[key])
 			}
 		}
@@ -97,8 +100,8 @@ func linearizableHistory(random *rand.Rand, d drawn) model.History {
 	return model.History{Header: model.Header{Format: model.HistoryFormat, Nodes: []string{"n1"}}, Records: records}
 }
 
-// withStaleList ages one list: it shows of one instance what an acknowledged write had replaced before the list began. ok is false
-// if the history has no list that can be aged so.
+// withStaleList ages one list: it shows of one instance what an acknowledged write had replaced before the list began.
+// ok is false if the history has no list that can be aged so.
 func withStaleList(random *rand.Rand, h model.History) (stale model.History, ok bool) {
 	operations := h.Operations()
 	of := func(call model.Call) (found []model.Operation) {
@@ -114,7 +117,8 @@ func withStaleList(random *rand.Rand, h model.History) (stale model.History, ok 
 	var list, old model.Operation
 	found := slices.ContainsFunc(registered, func(first model.Operation) bool {
 		return slices.ContainsFunc(registered, func(second model.Operation) bool {
-			replaced := second.Invoked.Service == first.Invoked.Service && second.Invoked.Instance.Key() == first.Invoked.Instance.Key() &&
+			replaced := second.Invoked.Service == first.Invoked.Service &&
+				second.Invoked.Instance.Key() == first.Invoked.Instance.Key() &&
 				second.Invoked.T > first.Completed.T
 			at := slices.IndexFunc(lists, func(o model.Operation) bool {
 				return replaced && o.Invoked.Service == first.Invoked.Service && o.Invoked.T > second.Completed.T
@@ -132,19 +136,25 @@ func withStaleList(random *rand.Rand, h model.History) (stale model.History, ok 
 	for i, r := range stale.Records {
 		if r.Op == list.Invoked.Op && r.Phase == model.OK {
 			replaced := old.Invoked.Instance.Key()
-			listed := slices.DeleteFunc(slices.Clone(r.Instances), func(i model.Instance) bool { return i.Key() == replaced })
+			listed := slices.DeleteFunc(slices.Clone(r.Instances), func(i model.Instance) bool {
+				return i.Key() == replaced
+			})
 			stale.Records[i].Instances = append(listed, *old.Invoked.Instance)
 		}
 	}
 	return stale, true
 }
 
-// TestLinearizableRandomly never accuses a history that is right by construction, and always finds a list that was aged.
+// TestLinearizableRandomly never accuses a history that is right by construction, and always finds a list that was
+// aged.
 func TestLinearizableRandomly(t *testing.T) {
 	aged := 0
 	for seed := range uint64(60) {
 		random := rand.New(rand.NewPCG(seed, 1))
-		d := drawn{services: 1 + random.IntN(2), keys: 1 + random.IntN(6), clients: 2 + random.IntN(6), operations: 20 + random.IntN(200), unknown: random.Float64() / 4}
+		d := drawn{
+			services: 1 + random.IntN(2), keys: 1 + random.IntN(6), clients: 2 + random.IntN(6),
+			operations: 20 + random.IntN(200), unknown: random.Float64() / 4,
+		}
 		h := linearizableHistory(random, d)
 		verdict := newLinearizable().Check(context.Background(), Input{History: h, Bounds: DefaultBounds()})
 		require.Equal(t, Holds, verdict.Outcome, "seed %d, %+v: %s %+v", seed, d, verdict, verdict.Evidence)
@@ -161,13 +171,19 @@ func TestLinearizableRandomly(t *testing.T) {
 	require.Greater(t, aged, 40, "most histories can be made stale")
 }
 
-// TestNarrowingChangesNothing holds the shortcut against the plain search, on histories small enough for it, right and wrong.
+// TestNarrowingChangesNothing holds the shortcut against the plain search, on histories small enough for it, right and
+// wrong.
 func TestNarrowingChangesNothing(t *testing.T) {
 	wrong := 0
 	for seed := range uint64(300) {
 		random := rand.New(rand.NewPCG(seed, 2))
-		h := linearizableHistory(random, drawn{services: 1, keys: 1 + random.IntN(2), clients: 3, operations: 14, unknown: 0.4})
-		steps := stepsOf(recordOf(h, false), model.Service{Namespace: "public", Group: "g", Name: "0"}, func(view) bool { return true })
+		h := linearizableHistory(random, drawn{
+			services: 1, keys: 1 + random.IntN(2), clients: 3, operations: 14, unknown: 0.4,
+		})
+		steps := stepsOf(Input{History: h}.record(false),
+			model.Service{Namespace: "public", Group: "g", Name: "0"}, func(view) bool {
+				return true
+			})
 		for i := range steps { // swap what two lists showed: sometimes right, mostly wrong
 			if j := random.IntN(len(steps)); steps[i].reads && steps[j].reads && random.IntN(2) == 0 {
 				steps[i].listing, steps[j].listing = steps[j].listing, steps[i].listing
@@ -198,8 +214,13 @@ func TestNarrowingChangesNothing(t *testing.T) {
 
 // TestSpared leaves out writes of unknown outcome, and nothing else, so that an order can still be found.
 func TestSpared(t *testing.T) {
-	h := linearizableHistory(rand.New(rand.NewPCG(1, 1)), drawn{services: 1, keys: 6, clients: 5, operations: 300, unknown: 0.3})
-	steps := stepsOf(recordOf(h, false), model.Service{Namespace: "public", Group: "g", Name: "0"}, func(view) bool { return true })
+	h := linearizableHistory(rand.New(rand.NewPCG(1, 1)), drawn{
+		services: 1, keys: 6, clients: 5, operations: 300, unknown: 0.3,
+	})
+	steps := stepsOf(Input{History: h}.record(false),
+		model.Service{Namespace: "public", Group: "g", Name: "0"}, func(view) bool {
+			return true
+		})
 	left := 0
 	for _, key := range keysOf(steps) {
 		of := only(steps, key)
@@ -211,7 +232,8 @@ func TestSpared(t *testing.T) {
 		for _, s := range of {
 			require.True(t, !spare[s.id()] || s.returned == never, "only unknown writes are left out")
 		}
-		require.Equal(t, ordered, search(without(of, spare), newBudget(context.Background(), maximumSteps, time.Now().Add(time.Hour))))
+		require.Equal(t, ordered,
+			search(without(of, spare), newBudget(context.Background(), maximumSteps, time.Now().Add(time.Hour))))
 	}
 	require.Greater(t, left, 10)
 }
@@ -235,7 +257,7 @@ func FuzzJudge(f *testing.F) {
 	})
 }
 
-// garbage is a run in which nothing fits together.
+// garbage returns a run in which nothing fits together.
 func garbage(random *rand.Rand, length int) Input {
 	pick := func(n int) string { return strconv.Itoa(random.IntN(n)) }
 	moment := func() time.Duration {
@@ -247,14 +269,25 @@ func garbage(random *rand.Rand, length int) Input {
 		}
 		return time.Duration(random.Int64N(int64(2 * time.Minute)))
 	}
-	calls := []model.Call{model.Register, model.Deregister, model.Update, model.Beat, model.Query, model.Observe, model.ClientSilent, model.ClientResumed, model.ClientStopped, "", "?"}
-	phases := []model.Phase{model.Invoke, model.Invoke, model.OK, model.OK, model.Fail, model.Unknown, model.Event, "", "?"}
-	in := Input{Bounds: Bounds{Converge: time.Duration(random.Int64N(int64(time.Minute)))}, Sometimes: []Condition{LeaderChanged, ViewsDiffered, "?"}}
+	calls := []model.Call{
+		model.Register, model.Deregister, model.Update, model.Beat, model.Query, model.Observe, model.ClientSilent,
+		model.ClientResumed, model.ClientStopped, "", "?",
+	}
+	phases := []model.Phase{
+		model.Invoke, model.Invoke, model.OK, model.OK, model.Fail, model.Unknown, model.Event, "", "?",
+	}
+	in := Input{
+		Bounds: Bounds{Converge: time.Duration(random.Int64N(int64(time.Minute)))}, Sometimes: []Condition{
+			LeaderChanged, ViewsDiffered, "?",
+		},
+	}
 	in.History.Header.Nodes = []string{"0", "1", "2"}[:random.IntN(4)]
 	for range length {
 		r := model.Record{
-			T: moment(), Client: pick(3), Op: int64(random.IntN(length)), Phase: phases[random.IntN(len(phases))], Call: calls[random.IntN(len(calls))],
-			Node: pick(4), Ephemeral: random.IntN(2) == 0, Service: model.Service{Name: pick(2)}, Read: model.ReadMode(pick(2)),
+			T: moment(), Client: pick(3), Op: int64(random.IntN(length)), Phase: phases[random.IntN(len(phases))],
+			Call: calls[random.IntN(len(calls))],
+			Node: pick(4), Ephemeral: random.IntN(2) == 0, Service: model.Service{Name: pick(2)},
+			Read: model.ReadMode(pick(2)),
 		}
 		if random.IntN(2) == 0 {
 			i := instance(random.IntN(3), pick(3))
@@ -264,14 +297,18 @@ func garbage(random *rand.Rand, length int) Input {
 		}
 		in.History.Records = append(in.History.Records, r)
 	}
-	kinds := []run.Kind{"isolate", run.KindCrash, run.KindClockOffset, run.KindHeal, run.KindAddNode, run.KindRemoveNode, run.KindReplaceNode, ""}
+	kinds := []run.Kind{
+		"isolate", run.KindCrash, run.KindClockOffset, run.KindHeal, run.KindAddNode,
+		run.KindRemoveNode, run.KindReplaceNode, "",
+	}
 	for range random.IntN(4) {
 		s := newStory("", true, 1).fault(kinds[random.IntN(len(kinds))], 0, 0).in.Plan.Strikes[0]
 		s.At, s.Until, s.Machines = moment(), moment(), []string{pick(3), pick(3)}[:random.IntN(3)]
 		in.Plan.Strikes = append(in.Plan.Strikes, s)
 	}
 	for range random.IntN(6) {
-		in.Events = append(in.Events, newStory("", true, 1).logs(float64(random.IntN(100)), pick(3), "raft.state", map[string]any{"state": "leader"}).in.Events...)
+		in.Events = append(in.Events, newStory("", true, 1).
+			logs(float64(random.IntN(100)), pick(3), "raft.state", map[string]any{"state": "leader"}).in.Events...)
 	}
 	return in
 }
@@ -283,11 +320,16 @@ func BenchmarkLinearizable(b *testing.B) {
 		stale bool
 	}{
 		{"3000 operations", drawn{services: 5, keys: 20, clients: 10, operations: 3000}, false},
-		{"3000 operations, 2 % unknown", drawn{services: 5, keys: 20, clients: 10, operations: 3000, unknown: 0.02}, false},
-		{"3000 operations, 20 % unknown", drawn{services: 5, keys: 20, clients: 10, operations: 3000, unknown: 0.2}, false},
-		{"3000 operations, 20 % unknown, one stale list", drawn{services: 5, keys: 20, clients: 10, operations: 3000, unknown: 0.2}, true},
-		{"3000 operations on one service, 2 % unknown", drawn{services: 1, keys: 20, clients: 10, operations: 3000, unknown: 0.02}, false},
-		{"3000 operations on one service, 2 % unknown, one stale list", drawn{services: 1, keys: 20, clients: 10, operations: 3000, unknown: 0.02}, true},
+		{"3000 operations, 2 % unknown",
+			drawn{services: 5, keys: 20, clients: 10, operations: 3000, unknown: 0.02}, false},
+		{"3000 operations, 20 % unknown",
+			drawn{services: 5, keys: 20, clients: 10, operations: 3000, unknown: 0.2}, false},
+		{"3000 operations, 20 % unknown, one stale list",
+			drawn{services: 5, keys: 20, clients: 10, operations: 3000, unknown: 0.2}, true},
+		{"3000 operations on one service, 2 % unknown",
+			drawn{services: 1, keys: 20, clients: 10, operations: 3000, unknown: 0.02}, false},
+		{"3000 operations on one service, 2 % unknown, one stale list",
+			drawn{services: 1, keys: 20, clients: 10, operations: 3000, unknown: 0.02}, true},
 	}
 	for _, benchmark := range benchmarks {
 		b.Run(benchmark.name, func(b *testing.B) {
@@ -304,7 +346,7 @@ func BenchmarkLinearizable(b *testing.B) {
 	}
 }
 
-// plainSearch is the search without any shortcut.
+// plainSearch returns the search without any shortcut.
 func plainSearch(steps []step, b *budget) answer {
 	if porcupine.CheckOperations(specification(b), operations(steps)) {
 		return ordered

@@ -13,8 +13,8 @@ import (
 )
 
 // maximumSteps is how many steps the search for an order may try for one service. Typical services take a few for each
-// operation. What explodes is a violation after many writes of unknown outcome; stopping it by its steps and not by the clock
-// gives the same verdict on every machine, and bounds the memory, since every step that fits is remembered.
+// operation. What explodes is a violation after many writes of unknown outcome; stopping it by its steps and not by the
+// clock gives the same verdict on every machine, and bounds the memory, since every step that fits is remembered.
 const maximumSteps = 1_000_000
 
 // answer of a search for an order.
@@ -34,7 +34,7 @@ type budget struct {
 	spent    bool
 }
 
-// spend takes one step, and says whether there was one left.
+// spend takes one step. It reports whether there was one left.
 func (b *budget) spend() bool {
 	if b.spent {
 		return false
@@ -63,8 +63,8 @@ func search(steps []step, b *budget) answer {
 	return unordered
 }
 
-// specification is model.PersistentService as porcupine wants it. Once the budget is spent no step fits any more, so the search
-// ends at once; without a budget it has no end.
+// specification is model.PersistentService as porcupine wants it. Once the budget is spent no step fits any more, so
+// the search ends at once; without a budget it has no end.
 func specification(b *budget) porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return model.PersistentService{} },
@@ -114,8 +114,9 @@ func operations(steps []step) []porcupine.Operation {
 	return all
 }
 
-// unexplained finds the list that no order explains: the history is linearizable until just before that list returned, and no
-// longer is when it has returned. The steps must be unordered; ok is false if the budget did not suffice to find it.
+// unexplained finds the list that no order explains: the history is linearizable until just before that list returned,
+// and no longer is when it has returned. The steps must be unordered; ok is false if the budget did not suffice to find
+// it.
 func unexplained(steps []step, b *budget) (culprit step, ok bool) {
 	var lists []step
 	for _, s := range steps {
@@ -133,7 +134,8 @@ func unexplained(steps []step, b *budget) (culprit step, ok bool) {
 	return lists[at], true
 }
 
-// newBudget ends after so many steps, at a moment of real time, or with the context, whichever comes first.
+// newBudget returns a budget that ends after so many steps, at a moment of real time, or with the context, whichever
+// comes first.
 func newBudget(ctx context.Context, steps int, deadline time.Time) *budget {
 	return &budget{ctx: ctx, steps: steps, deadline: deadline}
 }

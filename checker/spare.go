@@ -2,7 +2,6 @@ package checker
 
 import "slices"
 
-// stepID names a step.
 type stepID struct {
 	client string
 	op     int64
@@ -10,14 +9,14 @@ type stepID struct {
 
 func (s step) id() stepID { return stepID{s.client, s.op} }
 
-// without are the steps but for some.
+// without returns the steps but for some.
 func without(steps []step, spare map[stepID]bool) []step {
 	return slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return spare[s.id()] })
 }
 
-// spared are writes of unknown outcome that the steps can do without, all of them together: an order can still be found. A write
-// of unknown outcome may never have happened, so an order without it is as good as any; and every such write that need not be
-// tried everywhere halves the search. The steps must be ordered.
+// spared returns writes of unknown outcome that the steps can do without, all of them together: an order can still be
+// found. A write of unknown outcome may never have happened, so an order without it is as good as any; and every such
+// write that need not be tried everywhere halves the search. The steps must be ordered.
 func spared(steps []step, b *budget) []stepID {
 	var open []stepID
 	spare := map[stepID]bool{}

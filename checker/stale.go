@@ -9,36 +9,31 @@ import (
 	"muster/model"
 )
 
-// contradiction is a list that shows something of an instance which it cannot have been at any moment of the list, whatever the
-// order of operations.
+// contradiction is a list that shows something of an instance which it cannot have been at any moment of the list,
+// whatever the order of operations.
 type contradiction struct {
 	read step
 	key  model.InstanceKey
 	// why in words, beginning with what the list shows.
 	why string
+	// on are the writes on the instance.
+	on *writesOn
 	// behind is how old the news was that the list missed when it was asked for; 0 if it shows what nobody wrote.
 	behind time.Duration
 }
 
-// contradictions finds lists that are wrong for sure, without a search. What a list shows of an instance must be the effect of
-// some write that was invoked before the list returned, and that no other write with another effect had replaced before the
-// list began:
+// contradictions finds lists that are wrong for sure, without a search. What a list shows of an instance must be the
+// effect of some write that was invoked before the list returned, and that no other write with another effect had
+// replaced before the list began:
 //
 //	register v1  [---]
 //	register v2         [---]
 //	list v1                    [---]   wrong: v2 stood before the list began
 //
-// Most violations in practice are of this kind: stale reads, lost writes, and instances that nobody registered. It never
-// accuses a correct list, and finds nothing in many wrong histories; those are left to the search.
+// Most violations in practice are of this kind: stale reads, lost writes, and instances that nobody registered. It
+// never accuses a correct list, and finds nothing in many wrong histories; those are left to the search.
 func contradictions(steps []step) []contradiction {
-	writes := map[model.InstanceKey][]*step{}
-	obscure := map[model.InstanceKey]bool{}
-	for i := range steps {
-		if s := &steps[i]; !s.reads {
-			writes[s.write.Key()] = append(writes[s.write.Key()], s)
-			obscure[s.write.Key()] = obscure[s.write.Key()] || !s.write.Known()
-		}
-	}
+	writes := writesIn(steps)
 	keys := keysOf(steps)
 	var found []contradiction
 	for _, read := range steps {
@@ -46,12 +41,16 @@ func contradictions(steps []step) []contradiction {
 			continue
 		}
 		for _, key := range keys {
-			if obscure[key] {
+			on := writes[key]
+			if on == nil {
+				on = &writesOn{}
+			}
+			if on.obscure {
 				continue
 			}
-			why, behind := contradict(sight{read.listing.Shows(key), read.invoked, read.returned}, writes[key])
+			why, behind := contradict(sight{read.listing.Shows(key), read.invoked, read.returned}, on)
 			if why != "" {
-				found = append(found, contradiction{read, key, why, behind})
+				found = append(found, contradiction{read, key, why, on, behind})
 				break
 			}
 		}
@@ -59,27 +58,69 @@ func contradictions(steps []step) []contradiction {
 	return found
 }
 
-// contradict says why a list cannot show what it shows of an instance, "" if it can as far as this check sees; and how old the
-// news was that it missed.
-func contradict(s sight, writes []*step) (why string, behind time.Duration) {
-	causes, replaced := explain(s, writes)
+// contradict explains why a list cannot show what it shows of an instance, "" if it can as far as this check sees; and
+// how old the news was that it missed.
+func contradict(s sight, on *writesOn) (why string, behind time.Duration) {
+	causes, replaced := on.explain(s)
 	if len(causes) > 0 || s.shows == "" && replaced == nil {
 		return "", 0
 	}
-	written := slices.ContainsFunc(writes, func(w *step) bool { return w.write.Shows() == s.shows && w.invoked <= s.returned })
-	if s.shows != "" && !written {
+	if s.shows != "" && on.lastShowing(s) == nil {
 		return fmt.Sprintf("shows %s, which nobody had written by then", s.shows), 0
 	}
 	shows := s.shows
 	if shows == "" {
 		shows = "nothing"
 	}
-	return fmt.Sprintf("shows %s, yet %s by %s had taken effect by %s", shows, replaced.write, replaced.client, seconds(replaced.returned)),
+	return fmt.Sprintf("shows %s, yet %s by %s had taken effect by %s",
+			shows, replaced.write, replaced.client, seconds(replaced.returned)),
 		s.invoked - replaced.returned
 }
 
-// telling picks so many contradictions at most: the one that missed the oldest news first, then those that returned first. drawn is the
-// place of the very first of them: a picture of what led to it is the smallest.
+// lastShowing returns the last write invoked before a list returned that left what it shows; nil if there is none.
+func (of *writesOn) lastShowing(s sight) (last *step) {
+	if of.showing[s.shows] == nil {
+		return nil
+	}
+	for _, w := range of.showing[s.shows].steps {
+		if w.invoked <= s.returned && (last == nil || w.invoked > last.invoked) {
+			last = w
+		}
+	}
+	return last
+}
+
+// orders explains a contradiction with the few operations that it takes to see it: the list, the last write that left
+// what it shows, and the write that replaced that. For each order of them it gives the reason why it cannot be. It is
+// empty if nobody wrote what the list shows.
+func (c contradiction) orders() string {
+	read := c.read
+	s := sight{read.listing.Shows(c.key), read.invoked, read.returned}
+	_, replaced := c.on.explain(s)
+	if replaced == nil {
+		return ""
+	}
+	cause := c.on.lastShowing(s)
+	if cause == nil && s.shows != "" {
+		return ""
+	}
+	left := replaced.write.Shows()
+	if left == "" {
+		left = "nothing"
+	}
+	last := fmt.Sprintf("C before B cannot be: B had taken effect by %s, and C was asked for at %s",
+		seconds(replaced.returned), seconds(read.invoked))
+	b := fmt.Sprintf("B, %s by %s", replaced.write, replaced.client)
+	if cause == nil {
+		return fmt.Sprintf("These two have no order: %s; C, this list. B before C: C would show %s. %s.", b, left, last)
+	}
+	return fmt.Sprintf("These three have no order: A, %s by %s; %s; C, this list. A, B, C: C would show %s. "+
+		"B, A, C cannot be: A had taken effect by %s, and B not before %s. %s.",
+		cause.write, cause.client, b, left, seconds(cause.returned), seconds(replaced.invoked), last)
+}
+
+// telling picks so many contradictions at most: the one that missed the oldest news first, then those that returned
+// first. drawn is the place of the very first of them: a picture of what led to it is the smallest.
 func telling(found []contradiction, most int) (told []contradiction, drawn int) {
 	byTime := slices.Clone(found)
 	slices.SortStableFunc(byTime, func(a, b contradiction) int { return cmp.Compare(a.read.returned, b.read.returned) })
@@ -97,7 +138,7 @@ func telling(found []contradiction, most int) (told []contradiction, drawn int) 
 	return told[:min(len(told), most)], drawn
 }
 
-// describe says in one sentence what a step was.
+// describe returns a step in one sentence.
 func (s step) describe() string {
 	if !s.reads {
 		return s.write.String()
@@ -105,7 +146,7 @@ func (s step) describe() string {
 	return fmt.Sprintf("list at %s", s.node)
 }
 
-// between writes the stretch of a step: "12.000–12.034 s".
+// between returns the stretch of a step: "12.000–12.034 s".
 func between(from, to time.Duration) string {
 	if to == never {
 		return fmt.Sprintf("%.3f s, no answer", from.Seconds())

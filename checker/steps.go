@@ -2,7 +2,10 @@ package checker
 
 import (
 	"cmp"
+	"iter"
+	"math"
 	"slices"
+	"sort"
 	"time"
 
 	"muster/model"
@@ -24,7 +27,8 @@ type step struct {
 	mode   model.ReadMode
 }
 
-// stepsOf makes steps of one service's writes and of those of its queries that are to be judged, in the order of invocation.
+// stepsOf makes steps of one service's writes and of those of its queries that are to be judged, in the order of
+// invocation.
 func stepsOf(r record, service model.Service, judged func(view) bool) []step {
 	var steps []step
 	for _, a := range r.actions {
@@ -47,7 +51,7 @@ func stepsOf(r record, service model.Service, judged func(view) bool) []step {
 	return steps
 }
 
-// keysOf are the instances that steps write or list, in a fixed order.
+// keysOf returns the instances that steps write or list, in a fixed order.
 func keysOf(steps []step) []model.InstanceKey {
 	seen := map[model.InstanceKey]bool{}
 	for _, s := range steps {
@@ -58,11 +62,12 @@ func keysOf(steps []step) []model.InstanceKey {
 			seen[key] = true
 		}
 	}
-	return sortedKeys(seen, func(a, b model.InstanceKey) int { return compareIDs(instanceID{key: a}, instanceID{key: b}) })
+	return sortedKeys(seen, model.InstanceKey.Compare)
 }
 
-// only are the steps as far as one instance is concerned: its writes, and what each list shows of it. A service is linearizable
-// only if each of its instances is; the reverse does not hold, since a list shows all instances at one moment.
+// only returns the steps as far as one instance is concerned: its writes, and what each list shows of it. A service is
+// linearizable only if each of its instances is; the reverse does not hold, since a list shows all instances at one
+// moment.
 func only(steps []step, key model.InstanceKey) []step {
 	var of []step
 	for _, s := range steps {
@@ -76,8 +81,8 @@ func only(steps []step, key model.InstanceKey) []step {
 	return of
 }
 
-// until are the steps as they stood at a moment: what was invoked later is unheard of, and what had not returned was open. A
-// prefix of a linearizable history is linearizable.
+// until returns the steps as they stood at a moment: what was invoked later is unheard of, and what had not returned
+// was open. A prefix of a linearizable history is linearizable.
 func until(steps []step, moment time.Duration) []step {
 	var before []step
 	for _, s := range steps {
@@ -98,15 +103,17 @@ type sight struct {
 	invoked, returned time.Duration
 }
 
-// narrow makes the search for an order cheaper without changing what it finds. It rests on lists showing everything: what a list
-// shows of an instance is the effect of the last write before it. So some writes can be pinned down, and some left out:
+// narrow makes the search for an order cheaper without changing what it finds. It rests on lists showing everything:
+// what a list shows of an instance is the effect of the last write before it. So some writes can be pinned down, and
+// some left out:
 //
-//   - A list that only one write can explain comes after it, so the write took effect before the list returned; and the write
-//     comes after all others that had returned before the list began.
-//   - A list that shows something else, which no write after this one can explain, comes before it, so the write took effect
-//     after the list began.
-//   - A write of unknown outcome whose effect no list shows from then on may be left out. Were it ordered somewhere, then no list
-//     stands between it and the next write on its instance, or that list would show it; so without it every list shows the same.
+//   - A list that only one write can explain comes after it, so the write took effect before the list returned; and the
+//     write comes after all others that had returned before the list began.
+//   - A list that shows something else, which no write after this one can explain, comes before it, so the write took
+//     effect after the list began.
+//   - A write of unknown outcome whose effect no list shows from then on may be left out. Were it ordered somewhere,
+//     then no list stands between it and the next write on its instance, or that list would show it; so without it
+//     every list shows the same.
 //
 // A write of version 7 without an answer, say, which otherwise might be tried before and after everything that follows:
 //
@@ -118,17 +125,9 @@ type sight struct {
 // Instances that an operator wrote over are left alone: it is not known what a list would show of them.
 func narrow(steps []step) []step {
 	narrowed := slices.Clone(steps)
-	writes := map[model.InstanceKey][]*step{}
-	obscure := map[model.InstanceKey]bool{}
-	for i := range narrowed {
-		if s := &narrowed[i]; !s.reads {
-			writes[s.write.Key()] = append(writes[s.write.Key()], s)
-			obscure[s.write.Key()] = obscure[s.write.Key()] || !s.write.Known()
-		}
-	}
 	needless := map[*step]bool{}
-	for key, of := range writes {
-		if obscure[key] {
+	for key, of := range writesIn(narrowed) {
+		if of.obscure {
 			continue
 		}
 		sights := sightsOf(narrowed, key)
@@ -137,7 +136,7 @@ func narrow(steps []step) []step {
 			pinBefore(of, sights)
 			pinAfter(of, sights)
 		}
-		for _, w := range of {
+		for _, w := range of.all.open {
 			needless[w] = w.returned == never && !slices.ContainsFunc(sights, func(s sight) bool {
 				return s.shows == w.write.Shows() && s.returned >= w.invoked
 			})
@@ -152,7 +151,7 @@ func narrow(steps []step) []step {
 	return kept
 }
 
-// sightsOf are what lists showed of an instance, in the order in which they began.
+// sightsOf returns what lists showed of an instance, in the order in which they began.
 func sightsOf(steps []step, key model.InstanceKey) []sight {
 	var sights []sight
 	for _, s := range steps {
@@ -164,11 +163,11 @@ func sightsOf(steps []step, key model.InstanceKey) []sight {
 	return sights
 }
 
-// pinBefore has writes return no later than the first list that they alone can explain, and begin no earlier than other writes
-// that come before that list for certain.
-func pinBefore(writes []*step, sights []sight) {
+// pinBefore lets writes return no later than the first list that they alone can explain, and begin no earlier than
+// other writes that come before that list for certain.
+func pinBefore(writes *writesOn, sights []sight) {
 	for _, s := range sights {
-		causes, replaced := explain(s, writes)
+		causes, replaced := writes.explain(s)
 		if unwritten := s.shows == "" && replaced == nil; len(causes) != 1 || unwritten {
 			continue
 		}
@@ -180,17 +179,20 @@ func pinBefore(writes []*step, sights []sight) {
 	}
 }
 
-// pinAfter has writes begin no earlier than lists that show something else which no later write can explain.
-func pinAfter(writes []*step, sights []sight) {
-	for _, w := range writes {
-		first, _ := slices.BinarySearchFunc(sights, w.invoked, func(s sight, t time.Duration) int { return cmp.Compare(s.invoked, t) })
+// pinAfter lets writes begin no earlier than lists that show something else which no later write can explain.
+func pinAfter(writes *writesOn, sights []sight) {
+	for _, w := range writes.all.steps {
+		first, _ := slices.BinarySearchFunc(sights, w.invoked, func(s sight, t time.Duration) int {
+			return cmp.Compare(s.invoked, t)
+		})
 		for _, s := range sights[first:] {
 			if s.invoked > w.returned {
 				break
 			}
-			later := s.shows == w.write.Shows() || slices.ContainsFunc(writes, func(x *step) bool {
-				return x != w && x.write.Shows() == s.shows && x.invoked <= s.returned && x.returned >= w.invoked
-			})
+			later := s.shows == w.write.Shows()
+			for x := range writes.showing[s.shows].between(&w.invoked, s.returned) {
+				later = later || x != w
+			}
 			if !later {
 				w.invoked = s.invoked
 			}
@@ -198,19 +200,106 @@ func pinAfter(writes []*step, sights []sight) {
 	}
 }
 
-// explain finds the writes on an instance that may have been the last before a list: those with the effect that it shows, unless
+// writesOn are the writes on one instance, all of them and by what a list shows after them.
+type writesOn struct {
+	all     writes
+	showing map[string]*writes
+	// obscure: an operator wrote over the instance, so it is not known what a list would show of it.
+	obscure bool
+}
+
+func writesIn(steps []step) map[model.InstanceKey]*writesOn {
+	on := map[model.InstanceKey]*writesOn{}
+	for i := range steps {
+		s := &steps[i]
+		if s.reads {
+			continue
+		}
+		of := on[s.write.Key()]
+		if of == nil {
+			of = &writesOn{showing: map[string]*writes{}}
+			on[s.write.Key()] = of
+		}
+		if of.showing[s.write.Shows()] == nil {
+			of.showing[s.write.Shows()] = &writes{}
+		}
+		of.all.add(s)
+		of.showing[s.write.Shows()].add(s)
+		of.obscure = of.obscure || !s.write.Known()
+	}
+	for _, of := range on {
+		of.all.index()
+		for _, showing := range of.showing {
+			showing.index()
+		}
+	}
+	return on
+}
+
+// explain finds the writes that may have been the last before a list: those with the effect that it shows, unless
 // another write with another effect had certainly replaced them before the list began. It also returns the latest such
 // replacement, nil if there is none: then the list may also show how the instance was before anybody wrote it.
-func explain(s sight, writes []*step) (causes []*step, replaced *step) {
-	for _, w := range writes {
-		if w.write.Shows() != s.shows && w.returned < s.invoked && (replaced == nil || w.invoked > replaced.invoked) {
-			replaced = w
+func (of *writesOn) explain(s sight) (causes []*step, replaced *step) {
+	since := time.Duration(math.MinInt64)
+	for w := range of.all.between(&since, s.invoked) {
+		if w.write.Shows() != s.shows && w.returned < s.invoked && (replaced == nil || w.invoked >= since) {
+			replaced, since = w, w.invoked
 		}
 	}
-	for _, w := range writes {
-		if w.write.Shows() == s.shows && w.invoked <= s.returned && (replaced == nil || w.returned >= replaced.invoked) {
-			causes = append(causes, w)
-		}
+	for w := range of.showing[s.shows].between(&since, s.returned) {
+		causes = append(causes, w)
 	}
 	return causes, replaced
+}
+
+// writes on an instance in the order of invocation, indexed so that a search looks only at those near a moment. They
+// may be pinned down further after that, never widened.
+type writes struct {
+	steps, open, answered []*step
+	// returned is when the last of the answered ones until each had returned; invoked is when the first from each on
+	// was invoked.
+	returned, invoked []time.Duration
+}
+
+func (all *writes) add(w *step) {
+	all.steps = append(all.steps, w)
+	if w.returned == never {
+		all.open = append(all.open, w)
+	} else {
+		all.answered = append(all.answered, w)
+	}
+}
+
+func (all *writes) index() {
+	last, first := time.Duration(math.MinInt64), never
+	for _, w := range all.answered {
+		last = max(last, w.returned)
+		all.returned = append(all.returned, last)
+	}
+	all.invoked = make([]time.Duration, len(all.answered))
+	for i, w := range slices.Backward(all.answered) {
+		first = min(first, w.invoked)
+		all.invoked[i] = first
+	}
+}
+
+// between yields the writes that may have taken effect between two moments, the first of which may move on meanwhile:
+// open ones first, then from the latest back.
+func (all *writes) between(since *time.Duration, until time.Duration) iter.Seq[*step] {
+	return func(yield func(*step) bool) {
+		if all == nil {
+			return
+		}
+		for _, w := range all.open {
+			if w.invoked <= until && w.returned >= *since && !yield(w) {
+				return
+			}
+		}
+		end := sort.Search(len(all.answered), func(i int) bool { return all.invoked[i] > until })
+		for i := end - 1; i >= 0 && all.returned[i] >= *since; i-- {
+			if w := all.answered[i]; w.invoked <= until && w.returned >= *since && !yield(w) {
+				return
+			}
+		}
+	}
 }

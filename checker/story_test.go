@@ -42,7 +42,8 @@ func at(seconds float64) time.Duration {
 
 // instance number 1 to 254, healthy and enabled, that says its version in its metadata.
 func instance(number int, version string) model.Instance {
-	return model.Instance{IP: fmt.Sprintf("10.0.0.%d", number), Port: 80, Cluster: model.DefaultCluster, Weight: 1, Healthy: true, Enabled: true,
+	return model.Instance{IP: fmt.Sprintf("10.0.0.%d", number), Port: 80, Cluster: model.DefaultCluster, Weight: 1,
+		Healthy: true, Enabled: true,
 		Metadata: map[string]string{"version": version}}
 }
 
@@ -52,9 +53,15 @@ func sick(i model.Instance) model.Instance {
 }
 
 // does adds an operation. A phase of "" leaves it without an answer.
-func (s *story) does(client string, call model.Call, node string, from, to float64, phase model.Phase, change func(invoked, completed *model.Record)) *story {
+func (s *story) does(
+	client string, call model.Call, node string, from, to float64, phase model.Phase,
+	change func(invoked, completed *model.Record),
+) *story {
 	s.op++
-	invoked := model.Record{T: at(from), Client: client, Op: s.op, Phase: model.Invoke, Call: call, Node: node, Service: s.service, Ephemeral: s.ephemeral}
+	invoked := model.Record{
+		T: at(from), Client: client, Op: s.op, Phase: model.Invoke, Call: call, Node: node,
+		Service: s.service, Ephemeral: s.ephemeral,
+	}
 	completed := model.Record{T: at(to), Client: client, Op: s.op, Phase: phase, Call: call, Node: node}
 	change(&invoked, &completed)
 	s.records = append(s.records, invoked)
@@ -92,7 +99,7 @@ func (s *story) reads(client, node string, mode model.ReadMode, from, to float64
 	})
 }
 
-// lists is a linearizable read at n1.
+// lists adds a linearizable read at n1.
 func (s *story) lists(client string, from, to float64, listed ...model.Instance) *story {
 	return s.reads(client, "n1", model.ReadLinearizable, from, to, listed...)
 }
@@ -100,7 +107,9 @@ func (s *story) lists(client string, from, to float64, listed ...model.Instance)
 // observes has a node's observer ask every half second.
 func (s *story) observes(node string, from, to float64, listed ...model.Instance) *story {
 	for t := from; t < to; t += 0.5 {
-		s.does("observer-"+node, model.Observe, node, t, t+0.01, model.OK, func(_, completed *model.Record) { completed.Instances = listed })
+		s.does("observer-"+node, model.Observe, node, t, t+0.01, model.OK, func(_, completed *model.Record) {
+			completed.Instances = listed
+		})
 	}
 	return s
 }
@@ -123,10 +132,11 @@ func (s *story) event(client string, call model.Call, t float64) *story {
 	return s
 }
 
-// fault is in force for a while, on n1.
+// fault adds a fault of n1 that is in force for a while.
 func (s *story) fault(kind run.Kind, from, to float64) *story {
 	s.in.Plan.Strikes = append(s.in.Plan.Strikes, run.Strike{
-		At: at(from), Until: at(to), Kind: kind, Text: string(kind) + " n1", Machines: []string{"n1"}, Bit: true, Evidence: "12 packets dropped",
+		At: at(from), Until: at(to), Kind: kind, Text: string(kind) + " n1", Machines: []string{"n1"}, Bit: true,
+		Evidence: "12 packets dropped",
 	})
 	return s
 }
@@ -136,7 +146,7 @@ func (s *story) logs(t float64, machine, name string, attributes map[string]any)
 	return s
 }
 
-// input is the story as a checker gets it.
+// input returns the story as a checker gets it.
 func (s *story) input() Input {
 	in := s.in
 	in.History.Records = slices.Clone(s.records)
@@ -144,7 +154,7 @@ func (s *story) input() Input {
 	return in
 }
 
-// judged is what one checker says of the story.
+// judged returns what one checker says of the story.
 func (s *story) judged(t *testing.T, property Property) Verdict {
 	t.Helper()
 	verdicts := Judge(context.Background(), s.input(), map[Property]Outcome{property: Holds})

@@ -3,6 +3,7 @@ package checker
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"time"
 
 	"muster/model"
@@ -26,9 +27,11 @@ type Property string
 const (
 	// Linearizable: persistent writes and linearizable reads of each service behave as on one machine.
 	Linearizable Property = "linearizable"
-	// LocalReads: the same with local reads taken in. Nacos does not promise it; a scenario that cuts a follower off expects a violation.
+	// LocalReads: the same with local reads taken in. Nacos does not promise it; a scenario that cuts a follower off
+	// expects a violation.
 	LocalReads Property = "local-reads-linearizable"
-	// Durable: no acknowledged persistent write is missing in the end, and all nodes agree on what the last writes left.
+	// Durable: no acknowledged persistent write is missing in the end, and all nodes agree on what the last writes
+	// left.
 	Durable Property = "durable"
 	// Converged: once the last fault is over, all nodes list the same ephemeral instances within a bound.
 	Converged Property = "converged"
@@ -38,17 +41,30 @@ const (
 	Kept Property = "kept"
 	// NoGhost: an instance whose client deregistered it, or died, is listed by no node in the end.
 	NoGhost Property = "no-ghost"
-	// Expiry: a silent client's instance turns unhealthy and goes away within the bounds, neither early nor late; both were seen.
+	// Expiry: a silent client's instance turns unhealthy and goes away within the bounds, neither early nor late; both
+	// were seen.
 	Expiry Property = "expiry"
-	// Probed: a persistent instance is listed as unhealthy once its server no longer listens, and as healthy while it does; both were seen.
+	// Probed: a persistent instance is listed as unhealthy once its server no longer listens, and as healthy while it
+	// does; both were seen.
 	Probed Property = "probed"
-	// Exercised: there was enough traffic, every fault that the stage can strike was struck and bit, and every condition of
-	// Sometimes came up. A run in which it is not Holds has tested too little to mean anything.
+	// Stored: an acknowledged write to a store of keys or a stream is there in the end.
+	Stored Property = "stored"
+	// KeysLinearizable: writes and reads of each key behave as on one machine.
+	KeysLinearizable Property = "keys-linearizable"
+	// Fresh: a read of a key shows what was written some time before, or newer.
+	Fresh Property = "fresh"
+	// Watched: watches tell of each change, once and in order.
+	Watched Property = "watched"
+	// Exercised: there was enough traffic, every fault that the stage can strike was struck and bit, and every
+	// condition of Sometimes came up. A run in which it is not Holds has tested too little to mean anything.
 	Exercised Property = "exercised"
 )
 
 // Properties lists them all in the order in which reports show them.
-var Properties = []Property{Linearizable, LocalReads, Durable, Converged, NoLoss, Kept, NoGhost, Expiry, Probed, Exercised}
+var Properties = []Property{
+	Linearizable, LocalReads, Durable, Converged, NoLoss, Kept, NoGhost, Expiry, Probed, Stored,
+	KeysLinearizable, Fresh, Watched, Exercised,
+}
 
 // Verdict is what a checker says of one property of one run.
 type Verdict struct {
@@ -62,12 +78,20 @@ type Verdict struct {
 	Reason string `json:"reason"`
 	// Evidence is where to look, the first few only.
 	Evidence []Evidence `json:"evidence,omitempty"`
+	// Wording is the reason with an ellipsis for each thing that it counts or names: two violations of one property
+	// that have it in common are of one kind. Verdicts of older builds have none.
+	Wording string `json:"wording,omitempty"`
 }
 
-// AsExpected says whether the verdict is the one that the scenario expects.
+// SameKind reports whether two verdicts say the same of one property, but for what they count and name.
+func (v Verdict) SameKind(other Verdict) bool {
+	return v.Property == other.Property && v.Outcome == other.Outcome && v.Wording == other.Wording
+}
+
+// AsExpected reports whether the verdict is the one that the scenario expects.
 func (v Verdict) AsExpected() bool { return v.Expected == "" || v.Outcome == v.Expected }
 
-// String is "durable: holds (312 writes acknowledged…)".
+// String returns a verdict in a line: "durable: holds (312 writes acknowledged…)".
 func (v Verdict) String() string { return fmt.Sprintf("%s: %s (%s)", v.Property, v.Outcome, v.Reason) }
 
 // Evidence points at what a verdict rests on.
@@ -78,6 +102,10 @@ type Evidence struct {
 	Op      int64          `json:"op,omitempty"`
 	Node    string         `json:"node,omitempty"`
 	Service *model.Service `json:"service,omitempty"`
+	// Instance that it is about, as model.InstanceKey writes it.
+	Instance string `json:"instance,omitempty"`
+	// Orders says why the few operations that show a violation of linearizability have no order, order by order.
+	Orders string `json:"orders,omitempty"`
 	// File in the run folder that shows more, such as porcupine's picture of a violation.
 	File string `json:"file,omitempty"`
 }
@@ -93,8 +121,9 @@ type Bounds struct {
 	UnhealthyAfter time.Duration `json:"unhealthy_after_ns,omitempty"`
 	RemovedAfter   time.Duration `json:"removed_after_ns,omitempty"`
 	ExpirySlack    time.Duration `json:"expiry_slack_ns,omitempty"`
-	// ProbedDown and ProbedUp: how long after a server has stopped listening its instance may still be listed as healthy, and how long
-	// after it listens again as unhealthy. Nacos checks every 1 to 7 s; one refused connection is enough, three good ones are needed.
+	// ProbedDown and ProbedUp: how long after a server has stopped listening its instance may still be listed as
+	// healthy, and how long after it listens again as unhealthy. Nacos checks every 1 to 7 s; one refused connection is
+	// enough, three good ones are needed.
 	ProbedDown time.Duration `json:"probed_down_ns,omitempty"`
 	ProbedUp   time.Duration `json:"probed_up_ns,omitempty"`
 	// MinOperations: with fewer completed operations the run has tested too little.
@@ -133,6 +162,8 @@ type Input struct {
 	Sometimes []Condition
 	// Folder to put pictures into; empty: none are made.
 	Folder run.Folder
+
+	taken *taken
 }
 
 // Checker judges one property.
@@ -156,8 +187,11 @@ func (v Verdict) undecided(reason string, arguments ...any) Verdict {
 	return v.concluded(Undecided, reason, arguments...)
 }
 
+// verbs are the places in a format at which fmt puts its arguments.
+var verbs = regexp.MustCompile(`%[-+# 0-9.]*[a-zA-Z]`)
+
 func (v Verdict) concluded(outcome Outcome, reason string, arguments ...any) Verdict {
-	v.Outcome, v.Reason = outcome, fmt.Sprintf(reason, arguments...)
+	v.Outcome, v.Reason, v.Wording = outcome, fmt.Sprintf(reason, arguments...), verbs.ReplaceAllString(reason, "…")
 	if len(v.Evidence) > maximumEvidence {
 		v.Evidence = v.Evidence[:maximumEvidence]
 	}

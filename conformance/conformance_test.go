@@ -68,7 +68,8 @@ func TestSimulated(t *testing.T) {
 	}
 }
 
-// TestSameSeedSamePlay plays one file twice: the same seed is the same play, bit for bit, and another seed has the same results.
+// TestSameSeedSamePlay plays one file twice: the same seed is the same play, bit for bit, and another seed has the same
+// results.
 func TestSameSeedSamePlay(t *testing.T) {
 	programs, err := guests()
 	require.NoError(t, err)
@@ -88,7 +89,8 @@ func TestSameSeedSamePlay(t *testing.T) {
 	require.ErrorContains(t, err, `there are no recordings "v9"`)
 }
 
-// TestSwitches plays cases that are meant to differ because Nacos has a defect there: with the switch on that brings it back they match.
+// TestSwitches plays cases that are meant to differ because Nacos has a defect there: with the switch on that brings it
+// back they match.
 func TestSwitches(t *testing.T) {
 	programs, err := guests()
 	require.NoError(t, err)
@@ -109,8 +111,8 @@ func TestSwitches(t *testing.T) {
 	}
 }
 
-// TestNative plays every recording against three nodes that are processes, and demands that each case comes out as on simulated machines,
-// but for those that timing decides about.
+// TestNative plays every recording against three nodes that are processes, and demands that each case comes out as on
+// simulated machines, but for those that timing decides about.
 func TestNative(t *testing.T) {
 	if !*nativeFlag {
 		t.Skip("plays in real time for about a minute: run with -native, as make conformance does")
@@ -132,16 +134,17 @@ func TestNative(t *testing.T) {
 	}
 }
 
-// TestTarget holds any cluster against the recordings and prints how it came out, topic by topic. It fails only if the cluster cannot be
-// asked.
+// TestTarget holds any cluster against the recordings and prints how it came out, topic by topic. It fails only if the
+// cluster cannot be asked.
 func TestTarget(t *testing.T) {
 	if *targetFlag == "" {
 		t.Skip("no cluster to judge: name one with -target ip:port,ip:port,ip:port, as make conformance TARGET=… does")
 	}
-	player, err := golden.NewPlayer(strings.Split(strings.ReplaceAll(*targetFlag, "http://", ""), ","))
+	target := conformance.Target{Nodes: strings.Split(strings.ReplaceAll(*targetFlag, "http://", ""), ",")}
+	require.NoError(t, target.Reach(t.Context()))
+	player, err := conformance.BuildPlayer(t.Context(), "..")
 	require.NoError(t, err)
-	require.NoError(t, player.Reach(t.Context()))
-	results, err := player.PlayAll(t.Context(), golden.Order{Files: golden.Files(*profileOf), Only: *onlyFlag, SideBySide: 24, Plays: 2})
+	results, err := target.Play(t.Context(), player, golden.Files(*profileOf), *onlyFlag, func(golden.Result) {})
 	require.NoError(t, err)
 	for _, r := range results {
 		if r.Outcome == golden.Different {

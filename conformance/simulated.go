@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"muster/nodes/golden"
+	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
 	"muster/sim/disk"
@@ -39,13 +40,17 @@ type Programs struct{ node, player sim.Program }
 
 // Build builds and compiles the guests of the source tree at root.
 func Build(ctx context.Context, root string) (*Programs, error) {
+	folder, err := scenarios.BuildFolder(root)
+	if err != nil {
+		return nil, err
+	}
 	p := &Programs{}
 	for _, each := range []struct {
 		path string
 		into *sim.Program
 	}{{"./cmd/registry", &p.node}, {"./conformance/player", &p.player}} {
 		built, err := guest.Build(ctx, guest.Options{
-			Package: each.path, Dir: root, Cache: filepath.Join(root, "build", "guests"), Tags: simulated.Tags,
+			Package: each.path, Dir: root, Cache: filepath.Join(folder, "guests"), Tags: simulated.Tags, Packed: scenarios.Packed(root),
 		})
 		if err != nil {
 			return nil, err
@@ -57,15 +62,16 @@ func Build(ctx context.Context, root string) (*Programs, error) {
 	return p, nil
 }
 
-// Cluster is three nodes of a profile on simulated machines that have found each other, at rest. Many plays may begin in it, side by side.
+// Cluster is three nodes of a profile on simulated machines that have found each other, at rest. Many plays may begin
+// in it, side by side.
 type Cluster struct {
 	programs *Programs
 	nodes    []string
 	ready    *sim.Snapshot
 }
 
-// Boot boots the nodes of a profile, which golden.Files knows, and waits until they serve. Defects are switched on in all of them; they are
-// named as package nodes/defect has them.
+// Boot boots the nodes of a profile, which golden.Files knows, and waits until they serve. Defects are switched on in
+// all of them; they are named as package nodes/defect has them.
 func (p *Programs) Boot(profile string, seed uint64, defects ...string) (*Cluster, error) {
 	world, err := sim.New(sim.Options{Seed: seed})
 	if err != nil {
@@ -123,8 +129,8 @@ type Played struct {
 	Hash uint64
 }
 
-// Play plays a file of recordings, or of it only the cases in whose name, file/case, a text is. Whatever is left to chance from here on,
-// the seed decides.
+// Play plays a file of recordings, or of it only the cases in whose name, file/case, a text is. Whatever is left to
+// chance from here on, the seed decides.
 func (c *Cluster) Play(ctx context.Context, file, only string, seed uint64) (Played, error) {
 	var played Played
 	world, err := c.ready.Fork(seed)

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -9,9 +10,9 @@ import (
 	"unicode/utf8"
 )
 
-// AppendJSON appends the record as one line of a history without its end, byte for byte what encoding/json makes of it but for what that
-// escapes because of HTML. It is written by hand since a workload writes two records for every operation, and reflection cost as much as
-// the request itself. The error is that of a weight that JSON cannot hold.
+// AppendJSON appends the record as one line of a history without its end, byte for byte what encoding/json makes of it
+// but for what that escapes because of HTML. It is written by hand since a workload writes two records for every
+// operation, and reflection cost as much as the request itself. The error is that of a weight that JSON cannot hold.
 func (r Record) AppendJSON(to []byte) ([]byte, error) {
 	to = append(to, '{')
 	if r.T != 0 {
@@ -50,6 +51,12 @@ func (r Record) AppendJSON(to []byte) ([]byte, error) {
 			}
 		}
 		to = append(to, ']')
+	}
+	if r.Data != nil {
+		to = append(to, `,"data":`...)
+		if to, err = appendPlain(to, r.Data); err != nil {
+			return to, err
+		}
 	}
 	to = appendNumber(to, "status", int64(r.Status))
 	to = appendSome(to, "error", r.Error)
@@ -91,7 +98,19 @@ func (i *Instance) appendJSON(to []byte) ([]byte, error) {
 	return append(to, '}'), nil
 }
 
-// appendField appends a field that is not the first, appendSome and appendNumber one that is left out if there is nothing to say.
+// appendPlain appends what encoding/json makes of a value, but for what that escapes because of HTML.
+func appendPlain(to []byte, value any) ([]byte, error) {
+	buffer := bytes.NewBuffer(to)
+	encoder := json.NewEncoder(buffer)
+	encoder.SetEscapeHTML(false)
+	if err := encoder.Encode(value); err != nil {
+		return to, err
+	}
+	return bytes.TrimSuffix(buffer.Bytes(), []byte("\n")), nil
+}
+
+// appendField appends a field that is not the first, appendSome and appendNumber one that is left out if there is
+// nothing to say.
 func appendField(to []byte, name, value string) []byte {
 	to = append(append(append(to, `,"`...), name...), `":`...)
 	return appendString(to, value)
@@ -112,7 +131,6 @@ func appendNumber(to []byte, name string, value int64) []byte {
 	return strconv.AppendInt(to, value, 10)
 }
 
-// appendString appends a JSON string.
 func appendString(to []byte, text string) []byte {
 	to = append(to, '"')
 	clean := 0 // up to here, text is written

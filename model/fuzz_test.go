@@ -27,7 +27,8 @@ func FuzzParseService(f *testing.F) {
 
 // FuzzReadHistory reads anything as a history. What is read can be written, and reads as it was.
 func FuzzReadHistory(f *testing.F) {
-	f.Add([]byte(`{"format":1,"scenario":"calm","seed":1}` + "\n" + `{"t":5,"client":"c1","op":1,"phase":"invoke","call":"register"}`))
+	f.Add([]byte(`{"format":1,"scenario":"calm","seed":1}` + "\n" +
+		`{"t":5,"client":"c1","op":1,"phase":"invoke","call":"register"}`))
 	f.Add([]byte(`{"format":99}`))
 	f.Add([]byte("{}\n{}\n"))
 	f.Add([]byte("\n"))

@@ -7,6 +7,9 @@ import (
 	"fmt"
 	"io"
 	"time"
+
+	"muster/model/kv"
+	"muster/model/text"
 )
 
 // HistoryFormat is the version of the history file that this code writes. Older versions stay readable.
@@ -15,8 +18,8 @@ const HistoryFormat = 1
 // Phase says which moment of an operation a record stands for.
 type Phase string
 
-// An operation is invoked once and then completes at most once. One that never completes, because its client died or the run
-// ended, counts as unknown.
+// An operation is invoked once and then completes at most once. One that never completes, because its client died or
+// the run ended, counts as unknown.
 const (
 	// Invoke: the client is about to send the request.
 	Invoke Phase = "invoke"
@@ -24,8 +27,8 @@ const (
 	OK Phase = "ok"
 	// Fail: it certainly did not happen (the registry refused it before doing anything, or it was never sent).
 	Fail Phase = "fail"
-	// Unknown: it may have happened, may happen later, or never. A time-out of a write is unknown, and so is a 5xx: a real
-	// Nacos cluster applied writes up to 112 s after it had answered 500.
+	// Unknown: it may have happened, may happen later, or never. A time-out of a write is unknown, and so is a 5xx: a
+	// real Nacos cluster applied writes up to 112 s after it had answered 500.
 	Unknown Phase = "unknown"
 	// Event: something about the client itself, which is no operation (see ClientSilent).
 	Event Phase = "event"
@@ -43,30 +46,53 @@ const (
 	Deregister Call = "deregister"
 	// Update writes operator metadata over an instance (PUT /nacos/v1/ns/instance).
 	Update Call = "update"
-	// Beat says that an ephemeral instance lives (PUT /nacos/v1/ns/instance/beat). It is a light beat, which registers nothing: for
-	// an instance that the registry does not know it ends as Fail. Over gRPC it is a sign of life of the connection that the instance
-	// was registered over (HealthCheckRequest).
+	// Beat says that an ephemeral instance lives (PUT /nacos/v1/ns/instance/beat). It is a light beat, which registers
+	// nothing: for an instance that the registry does not know it ends as Fail. Over gRPC it is a sign of life of the
+	// connection that the instance was registered over (HealthCheckRequest).
 	Beat Call = "beat"
-	// Query lists a service (GET /nacos/v1/ns/instance/list, ServiceQueryRequest), at whichever node the client prefers.
+	// Query lists a service (GET /nacos/v1/ns/instance/list, ServiceQueryRequest), at whichever node the client
+	// prefers.
 	Query Call = "query"
-	// Observe lists a service at one given node, never at another, so that a checker can follow each node's view. It is no
-	// load: unavailability and linearizability are not judged by it.
+	// Observe lists a service at one given node, never at another, so that a checker can follow each node's view. It is
+	// no load: unavailability and linearizability are not judged by it.
 	Observe Call = "observe"
 
-	// ClientSilent (phase Event): from now on the client sends nothing, as if its process had died: no beats, no deregister.
+	// ClientSilent (phase Event): from now on the client sends nothing, as if its process had died: no beats, no
+	// deregister.
 	ClientSilent Call = "silent"
 	// ClientResumed (phase Event): the client beats and works again.
 	ClientResumed Call = "resumed"
-	// ClientStopped (phase Event): the client has finished its work in good order; what it registered stays registered, unless it
-	// is one of those that leave (see Load.Leaving).
+	// ClientStopped (phase Event): the client has finished its work in good order; what it registered stays registered,
+	// unless it is one of those that leave (see Load.Leaving).
 	ClientStopped Call = "stopped"
-	// Pushed (phase Event): a subscriber learned what Instances of a Service there are, and from which Node; it believes that until it
-	// learns otherwise.
+	// Pushed (phase Event): a subscriber learned what Instances of a Service there are, and from which Node; it
+	// believes that until it learns otherwise.
 	Pushed Call = "pushed"
-	// ServerListens (phase Event): a server listens from now on, where its persistent Instance of a Service says; ServerGone: from now on
-	// nobody listens there.
+	// ClientUnserved (phase Event): something failed that the client does by itself, between its operations: to connect
+	// to a Node over gRPC, or to look again at a Service that it has subscribed over HTTP. Error says why.
+	ClientUnserved Call = "unserved"
+	// ServerListens (phase Event): a server listens from now on, where its persistent Instance of a Service says;
+	// ServerGone: from now on nobody listens there.
 	ServerListens Call = "listens"
 	ServerGone    Call = "gone"
+)
+
+// The operations on stores of keys and on streams. What they are about stands in Record.Data.
+const (
+	// Put writes a key, Swap writes it only if nobody has since the revision that it Expects, Delete removes it.
+	Put    Call = "put"
+	Swap   Call = "swap"
+	Delete Call = "delete"
+	// Get reads a key, Range all keys of a store in one answer.
+	Get   Call = "get"
+	Range Call = "range"
+	// Publish appends a message to a stream, and is answered once the stream has it. Consume reads a stream from its
+	// first message to the last that it holds.
+	Publish Call = "publish"
+	Consume Call = "consume"
+	// Watch asks to be told of changes from a revision on; Watched (phase Event): it told of Entries.
+	Watch   Call = "watch"
+	Watched Call = "watched"
 )
 
 // ReadMode says which guarantee a query asked for.
@@ -75,7 +101,8 @@ type ReadMode string
 const (
 	// ReadLocal is what Nacos does: the node answers from its own memory, which may be stale.
 	ReadLocal ReadMode = "local"
-	// ReadLinearizable has the leader prove its leadership and waits for its applied index.
+	// ReadLinearizable asks the leader, which proves that it still leads, and waits until what it had committed is
+	// applied.
 	ReadLinearizable ReadMode = "linearizable"
 )
 
@@ -96,16 +123,19 @@ type Header struct {
 
 // Record is one line of a history after the header. Fields that do not apply are left out.
 type Record struct {
-	// T is true time since the run began, whatever any machine's own clock said. Clients do not know it: the stage stamps what they print.
+	// T is true time since the run began, whatever any machine's own clock said. Clients do not know it: the stage
+	// stamps what they print.
 	T      time.Duration `json:"t,omitempty"`
 	Client string        `json:"client"`
-	// Op pairs an invocation with its completion; it is unique within a client and grows. A client does one thing at a time, but for what
-	// it does again over gRPC because it was lost with a connection, and for the writes of one that is scripted.
+	// Op pairs an invocation with its completion; it is unique within a client and grows. A client does one thing at a
+	// time, but for what it does again over gRPC because it was lost with a connection, and for the writes of one that
+	// is scripted.
 	Op int64 `json:"op,omitempty"`
-	// Repeats is the first of the client's operations that this one is sent again for, word for word, because its outcome was
-	// unknown; present at Invoke. 0: it repeats nothing. It tells a reader why a client says the same again. It settles nothing:
-	// a registry does not know that they belong together, and may apply the first long after it acknowledged the last. So each is
-	// a write of its own, and an unknown one stays unknown whatever became of its repetitions.
+	// Repeats is the first of the client's operations that this one is sent again for, word for word, because its
+	// outcome was unknown; present at Invoke. 0: it repeats nothing. It tells a reader why a client says the same
+	// again. It settles nothing: a registry does not know that they belong together, and may apply the first long after
+	// it acknowledged the last. So each is a write of its own, and an unknown one stays unknown whatever became of its
+	// repetitions.
 	Repeats int64 `json:"repeats,omitempty"`
 	Phase   Phase `json:"phase"`
 	Call    Call  `json:"call"`
@@ -120,6 +150,8 @@ type Record struct {
 	Read ReadMode `json:"read,omitempty"`
 	// Instances is what a Query or Observe listed, or what was Pushed; present at OK (an empty list is written as []).
 	Instances []Instance `json:"instances,omitzero"`
+	// Data is what an operation on a store of keys or a stream is about.
+	Data *kv.Data `json:"data,omitempty"`
 	// Status is the HTTP status of the answer, or the error code of one over gRPC (200 for a success); 0 if none came.
 	Status int `json:"status,omitempty"`
 	// Error says why a Fail or Unknown was one.
@@ -141,17 +173,24 @@ type Operation struct {
 	Completed Record
 }
 
-// Operations joins invocations with completions, in the order of invocation. Events are left out. If a client wrongly invokes a
-// number again that is still open, the earlier operation ends there as Unknown.
+// Operations joins invocations with completions, in the order of invocation. Events are left out. If a client wrongly
+// invokes a number again that is still open, the earlier operation ends there as Unknown.
 func (h History) Operations() []Operation {
 	type id struct {
 		client string
 		op     int64
 	}
-	var operations []Operation
+	invoked := 0
+	for i := range h.Records {
+		if h.Records[i].Phase == Invoke {
+			invoked++
+		}
+	}
+	operations := make([]Operation, 0, invoked)
 	open := map[id]int{}
 	end := h.Header.End
-	for _, r := range h.Records {
+	for i := range h.Records {
+		r := &h.Records[i]
 		end = max(end, r.T)
 		switch r.Phase {
 		case Invoke:
@@ -159,10 +198,10 @@ func (h History) Operations() []Operation {
 				operations[at].Completed = unanswered(operations[at].Invoked, r.T, "the client used its number again")
 			}
 			open[id{r.Client, r.Op}] = len(operations)
-			operations = append(operations, Operation{Invoked: r})
+			operations = append(operations, Operation{Invoked: *r})
 		case OK, Fail, Unknown:
 			if at, ok := open[id{r.Client, r.Op}]; ok {
-				operations[at].Completed = r
+				operations[at].Completed = *r
 				delete(open, id{r.Client, r.Op})
 			}
 		}
@@ -173,7 +212,7 @@ func (h History) Operations() []Operation {
 	return operations
 }
 
-// unanswered is the completion of an operation that has none of its own: given up at a time, for a reason.
+// unanswered returns the completion of an operation that has none of its own: given up at a time, for a reason.
 func unanswered(invoked Record, at time.Duration, why string) Record {
 	invoked.T, invoked.Phase, invoked.Error = at, Unknown, why
 	return invoked
@@ -195,34 +234,40 @@ func WriteHistory(w io.Writer, h History) error {
 	return buffered.Flush()
 }
 
-// ReadHistory reads what WriteHistory wrote. A last line that was cut short, as a run that was killed leaves it, is dropped.
+// ReadHistory reads what WriteHistory wrote, however it has been saved since (package text). A last line that was cut
+// short, as a run that was killed leaves it, is dropped.
 func ReadHistory(r io.Reader) (History, error) {
 	var h History
-	buffered := bufio.NewReader(r)
-	for line := 1; ; line++ {
-		text, err := buffered.ReadBytes('\n')
+	lines := text.NewLines(r)
+	line, _, _, err := lines.Next()
+	if errors.Is(err, io.EOF) {
+		return h, errors.New("history: no header line")
+	}
+	if err == nil {
+		err = json.Unmarshal(line, &h.Header)
+	}
+	if err != nil {
+		return h, fmt.Errorf("history header: %w", err)
+	}
+	if h.Header.Format < 1 || h.Header.Format > HistoryFormat {
+		return h, fmt.Errorf("history format %d: this build reads formats 1 to %d", h.Header.Format, HistoryFormat)
+	}
+	for {
+		line, number, whole, err := lines.Next()
 		if errors.Is(err, io.EOF) {
-			if line == 1 {
-				return h, errors.New("history: no header line")
-			}
 			return h, nil
 		}
-		if err != nil {
-			return h, fmt.Errorf("history line %d: %w", line, err)
-		}
-		if line == 1 {
-			if err := json.Unmarshal(text, &h.Header); err != nil {
-				return h, fmt.Errorf("history header: %w", err)
-			}
-			if h.Header.Format < 1 || h.Header.Format > HistoryFormat {
-				return h, fmt.Errorf("history format %d: this build reads formats 1 to %d", h.Header.Format, HistoryFormat)
-			}
-			continue
-		}
 		var record Record
-		if err := json.Unmarshal(text, &record); err != nil {
-			return h, fmt.Errorf("history line %d: %w", line, err)
+		if err == nil {
+			err = json.Unmarshal(line, &record)
 		}
-		h.Records = append(h.Records, record)
+		switch {
+		case err == nil:
+			h.Records = append(h.Records, record)
+		case !whole && line != nil:
+			return h, nil
+		default:
+			return h, fmt.Errorf("history line %d: %w", number, err)
+		}
 	}
 }

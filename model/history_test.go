@@ -25,7 +25,10 @@ func TestOperations(t *testing.T) {
 			[]ending{{1, 2, OK, ""}},
 		},
 		"the same numbers of two clients": {
-			[]Record{record(1, "c1", 1, Invoke), record(2, "c2", 1, Invoke), record(3, "c2", 1, Fail), record(4, "c1", 1, OK)},
+			[]Record{
+				record(1, "c1", 1, Invoke), record(2, "c2", 1, Invoke),
+				record(3, "c2", 1, Fail), record(4, "c1", 1, OK),
+			},
 			[]ending{{1, 4, OK, ""}, {2, 3, Fail, ""}},
 		},
 		"never answered": {
@@ -37,7 +40,9 @@ func TestOperations(t *testing.T) {
 			[]ending{{1, 5, Unknown, "the client used its number again"}, {5, 6, OK, ""}},
 		},
 		"a number used again once it is done": {
-			[]Record{record(1, "c1", 1, Invoke), record(2, "c1", 1, OK), record(5, "c1", 1, Invoke), record(6, "c1", 1, OK)},
+			[]Record{
+				record(1, "c1", 1, Invoke), record(2, "c1", 1, OK), record(5, "c1", 1, Invoke), record(6, "c1", 1, OK),
+			},
 			[]ending{{1, 2, OK, ""}, {5, 6, OK, ""}},
 		},
 		"an answer to nothing": {[]Record{record(6, "c1", 1, OK)}, nil},
@@ -46,7 +51,9 @@ func TestOperations(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var got []ending
 			for _, o := range (History{Header: Header{End: 9 * time.Second}, Records: c.records}).Operations() {
-				got = append(got, ending{o.Invoked.T / time.Second, o.Completed.T / time.Second, o.Completed.Phase, o.Completed.Error})
+				got = append(got, ending{
+					o.Invoked.T / time.Second, o.Completed.T / time.Second, o.Completed.Phase, o.Completed.Error,
+				})
 			}
 			require.Equal(t, c.want, got)
 		})

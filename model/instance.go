@@ -1,8 +1,10 @@
 package model
 
 import (
+	"cmp"
 	"net"
 	"strconv"
+	"strings"
 )
 
 // Instance is one provider of a service, as a client registers it and as a list shows it.
@@ -27,10 +29,16 @@ type InstanceKey struct {
 // Key returns the instance's identity within its service.
 func (i Instance) Key() InstanceKey { return InstanceKey{IP: i.IP, Port: i.Port, Cluster: i.Cluster} }
 
-// Address is "ip:port".
+// Address returns "ip:port".
 func (i Instance) Address() string { return net.JoinHostPort(i.IP, strconv.Itoa(i.Port)) }
 
-// String is "ip:port#cluster".
+// Compare orders keys by IP as text, port and cluster.
+func (k InstanceKey) Compare(other InstanceKey) int {
+	return cmp.Or(strings.Compare(k.IP, other.IP), cmp.Compare(k.Port, other.Port),
+		strings.Compare(k.Cluster, other.Cluster))
+}
+
+// String returns "ip:port#cluster".
 func (k InstanceKey) String() string {
 	return net.JoinHostPort(k.IP, strconv.Itoa(k.Port)) + "#" + k.Cluster
 }

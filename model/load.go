@@ -14,7 +14,8 @@ type Protocol string
 
 // The protocols.
 const (
-	// HTTP is that of the 1.x line: requests, and beats that keep ephemeral instances alive. An empty Protocol means it, too.
+	// HTTP is that of the 1.x line: requests, and beats that keep ephemeral instances alive. An empty Protocol means
+	// it, too.
 	HTTP Protocol = "http"
 	// GRPC is that of the 2.x line: ephemeral instances live as long as the connection that they were registered over.
 	GRPC Protocol = "grpc"
@@ -22,8 +23,8 @@ const (
 
 // Load says what the clients of a run do. A scenario holds one; the stage passes it, as JSON, to the workload program.
 type Load struct {
-	// EphemeralClients each own one ephemeral instance: they register it, beat, sometimes update or deregister and register it
-	// again, and query. PersistentClients each write persistent instances and query them.
+	// EphemeralClients each own one ephemeral instance: they register it, beat, sometimes update or deregister and
+	// register it again, and query. PersistentClients each write persistent instances and query them.
 	EphemeralClients  int `json:"ephemeral_clients"`
 	PersistentClients int `json:"persistent_clients"`
 	// EphemeralServices and PersistentServices are how many services the clients of each kind share, in turn.
@@ -31,10 +32,11 @@ type Load struct {
 	PersistentServices int `json:"persistent_services"`
 	// Protocol that the clients speak; observers always use HTTP. Empty: HTTP.
 	Protocol Protocol `json:"protocol,omitempty"`
-	// Subscribers each subscribe one of the ephemeral services, in turn, and tell whatever comes (see Pushed): over gRPC it is pushed;
-	// over HTTP they ask every 10 s, and it is pushed over UDP meanwhile.
+	// Subscribers each subscribe one of the ephemeral services, in turn, and tell whatever comes (see Pushed): over
+	// gRPC it is pushed; over HTTP they ask every 10 s, and it is pushed over UDP meanwhile.
 	Subscribers int `json:"subscribers,omitempty"`
-	// OperationsPerSecond of all clients together, without beats and observers. 0: ephemeral clients register and beat, no more.
+	// OperationsPerSecond of all clients together, without beats and observers. 0: ephemeral clients register and beat,
+	// no more.
 	OperationsPerSecond float64 `json:"operations_per_second"`
 	// ReadShare is the share of operations that are queries, 0 to 1.
 	ReadShare float64 `json:"read_share"`
@@ -48,26 +50,44 @@ type Load struct {
 	ObserveInterval time.Duration `json:"observe_interval_ns"`
 	// WarmUp is how long after the start of the workload all clients wait before their first operation.
 	WarmUp time.Duration `json:"warm_up_ns"`
-	// Stop is when, after the start of the workload, clients invoke no more operations. Beats and observers go on to the end, and
-	// so does what belongs to beating: a client registers again when it learns that its instance is gone. 0: never.
+	// Stop is when, after the start of the workload, clients invoke no more operations. Beats and observers go on to
+	// the end, and so does what belongs to beating: a client registers again when it learns that its instance is gone.
+	// 0: never.
 	Stop time.Duration `json:"stop_ns"`
-	// Leaving is how many of the ephemeral clients, the last ones, deregister for good when they stop, as a process does that is shut
-	// down. The others' instances stay.
+	// Leaving is how many of the ephemeral clients, the last ones, deregister for good when they stop, as a process
+	// does that is shut down. The others' instances stay.
 	Leaving int `json:"leaving,omitempty"`
 	// Silences are times in which an ephemeral client is as good as dead.
 	Silences []Silence `json:"silences,omitempty"`
-	// Servers each listen on a port of their own and have one persistent instance say so, in one service that they share. They
-	// never deregister it, nor say anything more: to find out whether they listen is the registry's business.
+	// Servers each listen on a port of their own and register one persistent instance for it, in one service that they
+	// share. They never deregister it, nor send a beat: the registry has to find out by itself whether they listen.
 	Servers int `json:"servers,omitempty"`
+	// ServersAlsoIn is a second namespace, in which servers register their instance too, under the same name. Empty:
+	// none.
+	ServersAlsoIn string `json:"servers_also_in,omitempty"`
 	// Outages are times in which a server does not listen.
 	Outages []Outage `json:"outages,omitempty"`
 	// Scripted are further clients, each of which does just what it is told.
 	Scripted []Scripted `json:"scripted,omitempty"`
+	// Store makes the clients those of a server of keys or streams, and not of a registry: PersistentClients do
+	// OperationsPerSecond on PersistentServices keys or streams, of which ReadShare are reads, until Stop; every
+	// ObserveInterval somebody reads all that there is, and Subscribers watch all keys, to the end. Nothing else but
+	// Timeout and WarmUp counts then.
+	Store Store `json:"store,omitempty"`
 	// Namespace in which everything is registered. Empty: DefaultNamespace.
 	Namespace string `json:"namespace,omitempty"`
 	// Prefix of service names, so that two runs against one cluster do not meet.
 	Prefix string `json:"prefix,omitempty"`
 }
+
+// Store is a kind of data that servers keep.
+type Store string
+
+// The stores.
+const (
+	Keys    Store = "keys"
+	Streams Store = "streams"
+)
 
 // Silence makes one ephemeral client send nothing for a while: its process died, or its machine lost the network.
 type Silence struct {
@@ -79,7 +99,7 @@ type Silence struct {
 	For time.Duration `json:"for_ns,omitempty"`
 }
 
-// Outage has one server not listen for a while: its process died, and was started again.
+// Outage is a time in which one server does not listen: its process died, and was started again.
 type Outage struct {
 	// Server is its number, from 1.
 	Server int `json:"server"`
@@ -89,7 +109,7 @@ type Outage struct {
 	For time.Duration `json:"for_ns,omitempty"`
 }
 
-// Validate says what is wrong with a load, and what would be right.
+// Validate returns an error with what is wrong with a load, and what would be right.
 func (l Load) Validate() error {
 	var wrong []error
 	complain := func(format string, arguments ...any) { wrong = append(wrong, fmt.Errorf(format, arguments...)) }
@@ -107,11 +127,15 @@ func (l Load) Validate() error {
 		case kind.services < 0 || kind.services > MaxClients:
 			complain("%s_services is %d: want 0 to %d", kind.name, kind.services, MaxClients)
 		case kind.clients > 0 && kind.services == 0:
-			complain("%s_services is 0, but there are %d %s clients: want at least 1 service", kind.name, kind.clients, kind.name)
+			complain("%s_services is 0, but there are %d %s clients: want at least 1 service",
+				kind.name, kind.clients, kind.name)
 		}
 	}
 	if l.EphemeralClients == 0 && l.PersistentClients == 0 && len(l.Scripted) == 0 {
 		complain("ephemeral_clients and persistent_clients are both 0: want at least one client")
+	}
+	if l.Store != "" && l.Store != Keys && l.Store != Streams {
+		complain("store %q: want %q or %q", l.Store, Keys, Streams)
 	}
 	if l.Protocol != "" && l.Protocol != HTTP && l.Protocol != GRPC {
 		complain("protocol %q: want %q or %q", l.Protocol, HTTP, GRPC)
@@ -119,11 +143,14 @@ func (l Load) Validate() error {
 	switch {
 	case l.Subscribers < 0 || l.Subscribers > MaxClients:
 		complain("subscribers is %d: want 0 to %d", l.Subscribers, MaxClients)
-	case l.Subscribers > 0 && l.EphemeralServices == 0:
+	case l.Subscribers > 0 && l.EphemeralServices == 0 && l.Store == "":
 		complain("ephemeral_services is 0, but there are %d subscribers: want at least 1 service", l.Subscribers)
 	}
 	if l.Servers < 0 || l.Servers > MaxClients {
 		complain("servers is %d: want 0 to %d", l.Servers, MaxClients)
+	}
+	if l.ServersAlsoIn != "" && l.ServersAlsoIn == cmp.Or(l.Namespace, DefaultNamespace) {
+		complain("servers_also_in is %q, where they are anyway: want another namespace, or none", l.ServersAlsoIn)
 	}
 	if l.Leaving < 0 || l.Leaving > l.EphemeralClients {
 		complain("leaving is %d: want 0 to %d, the number of ephemeral clients", l.Leaving, l.EphemeralClients)
@@ -158,7 +185,8 @@ func (l Load) Validate() error {
 			wrong = append(wrong, err)
 		}
 		if scripted.Ephemeral && scripted.Protocol != GRPC && l.BeatInterval <= 0 {
-			complain("beat_interval_ns is %v: scripted client %q beats: want more than 0", l.BeatInterval, scripted.Name)
+			complain("beat_interval_ns is %v: scripted client %q beats: want more than 0",
+				l.BeatInterval, scripted.Name)
 		}
 	}
 	return errors.Join(append(wrong, l.validatePauses()...)...)
@@ -185,7 +213,8 @@ func (l Load) validatePauses() []error {
 		pausesInvalid(outages, "outage of server", "one of the servers", l.Servers)...)
 }
 
-// pausesInvalid says what is wrong with pauses, in the order in which they begin, of those with the numbers from 1 to most.
+// pausesInvalid returns what is wrong with pauses, in the order in which they begin, of those with the numbers from 1
+// to most.
 func pausesInvalid(pauses []pause, what, whose string, most int) []error {
 	var wrong []error
 	last := map[int]pause{}
@@ -194,23 +223,25 @@ func pausesInvalid(pauses []pause, what, whose string, most int) []error {
 		case p.number < 1 || p.number > most:
 			wrong = append(wrong, fmt.Errorf("%s %d: want %s, 1 to %d", what, p.number, whose, most))
 		case p.from < 0 || p.lasts < 0:
-			wrong = append(wrong, fmt.Errorf("%s %d from %v for %v: want no negative times", what, p.number, p.from, p.lasts))
+			wrong = append(wrong,
+				fmt.Errorf("%s %d from %v for %v: want no negative times", what, p.number, p.from, p.lasts))
 		case again && (before.lasts == 0 || before.from+before.lasts > p.from):
-			wrong = append(wrong, fmt.Errorf("%s %d from %v begins before the one from %v ends", what, p.number, p.from, before.from))
+			wrong = append(wrong,
+				fmt.Errorf("%s %d from %v begins before the one from %v ends", what, p.number, p.from, before.from))
 		}
 		last[p.number] = p
 	}
 	return wrong
 }
 
-// SilencesInOrder are the silences sorted by when they begin.
+// SilencesInOrder returns the silences sorted by when they begin.
 func (l Load) SilencesInOrder() []Silence {
 	silences := slices.Clone(l.Silences)
 	slices.SortStableFunc(silences, func(a, b Silence) int { return cmp.Compare(a.From, b.From) })
 	return silences
 }
 
-// OutagesInOrder are the outages sorted by when they begin.
+// OutagesInOrder returns the outages sorted by when they begin.
 func (l Load) OutagesInOrder() []Outage {
 	outages := slices.Clone(l.Outages)
 	slices.SortStableFunc(outages, func(a, b Outage) int { return cmp.Compare(a.From, b.From) })

@@ -1,26 +1,28 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"hash/fnv"
 	"io"
+	"maps"
 	"slices"
-	"sort"
 	"strconv"
 	"strings"
 )
 
-// PersistentService is the executable specification of one persistent service: what a single correct machine would hold of it.
-// Its state is the set of its instances by key. Register adds an instance or replaces what it said before; Deregister takes it
-// off, and succeeds also when it is not there; Update hands the instance over to the operator. A list shows every instance
-// that is enabled, with its weight and metadata. Health is no part of it: health checks change it whenever they like.
+// PersistentService is the executable specification of one persistent service: what a single correct machine would hold
+// of it. Its state is the set of its instances by key. Register adds an instance or replaces what it said before;
+// Deregister takes it off, and succeeds also when it is not there; Update hands the instance over to the operator. A
+// list shows every instance that is enabled, with its weight and metadata. Health is no part of it: health checks
+// change it whenever they like.
 //
-// After an Update the specification says only whether the instance may be listed, not as what: the operator's metadata lies
-// over the published one and outlives the instance for a while (facts of Nacos 2.x: InstanceUtil.updateInstanceMetadata,
-// ExpiredMetadataInfo).
+// After an Update the specification says only whether the instance may be listed, not as what: the operator's metadata
+// lies over the published one and outlives the instance for a while (facts of Nacos 2.x:
+// InstanceUtil.updateInstanceMetadata, ExpiredMetadataInfo).
 //
-// A PersistentService is a value: After returns a new one and leaves the old as it was. The zero value is the service before
-// anybody registered.
+// A PersistentService is a value: After returns a new one and leaves the old as it was. The zero value is the service
+// before anybody registered.
 type PersistentService struct {
 	entries []entry // sorted by key; each key once
 	hash    uint64  // of all entries, so that states can be told apart fast
@@ -55,11 +57,11 @@ func NewWrite(call Call, instance Instance) Write {
 // Key of the instance that it writes.
 func (w Write) Key() InstanceKey { return w.entry.key }
 
-// Known says whether it is known what a list shows of the instance once the write has taken effect.
+// Known reports whether it is known what a list shows of the instance once the write has taken effect.
 func (w Write) Known() bool { return w.call == Register || w.call == Deregister }
 
-// Shows is what a list shows of the instance after a write that is Known, and before any other: weight and metadata, or "" for
-// nothing. See Listing.Shows.
+// Shows returns what a list shows of the instance after a write that is Known, and before any other: weight and
+// metadata, or "" for nothing. See Listing.Shows.
 func (w Write) Shows() string {
 	if w.call != Register || !w.entry.enabled {
 		return ""
@@ -67,7 +69,7 @@ func (w Write) Shows() string {
 	return w.entry.content
 }
 
-// String is "register 10.0.0.1:80#DEFAULT weight 1 {version: "2"}".
+// String returns "register 10.0.0.1:80#DEFAULT weight 1 {version: "2"}".
 func (w Write) String() string {
 	if w.call != Register {
 		return fmt.Sprintf("%s %s", w.call, w.entry.key)
@@ -75,7 +77,7 @@ func (w Write) String() string {
 	return fmt.Sprintf("%s %s", w.call, w.entry)
 }
 
-// After is the service once the write has taken effect.
+// After returns the service once the write has taken effect.
 func (s PersistentService) After(w Write) PersistentService {
 	at, found := s.find(w.entry.key)
 	var old entry
@@ -112,14 +114,14 @@ func (s PersistentService) After(w Write) PersistentService {
 	return next
 }
 
-// Allows says whether the service, as it is, may be listed so.
+// Allows reports whether the service, as it is, may be listed so.
 func (s PersistentService) Allows(l Listing) bool {
 	if l.twice {
 		return false
 	}
 	listed := l.entries
 	for _, e := range s.entries {
-		if len(listed) > 0 && compareKeys(listed[0].key, e.key) < 0 {
+		if len(listed) > 0 && listed[0].key.Compare(e.key) < 0 {
 			return false // lists what is not there
 		}
 		shown := len(listed) > 0 && listed[0].key == e.key
@@ -139,7 +141,7 @@ func (s PersistentService) Allows(l Listing) bool {
 	return len(listed) == 0
 }
 
-// Equal says whether two services are in the same state.
+// Equal reports whether two services are in the same state.
 func (s PersistentService) Equal(other PersistentService) bool {
 	return s.hash == other.hash && slices.Equal(s.entries, other.entries)
 }
@@ -161,10 +163,12 @@ func (s PersistentService) String() string {
 	return strings.Join(texts, ", ")
 }
 
-// find is where a key is or belongs.
+// find returns where a key is or belongs.
 func (s PersistentService) find(key InstanceKey) (at int, found bool) {
-	return slices.BinarySearchFunc(s.entries, key, func(e entry, key InstanceKey) int { return compareKeys(e.key, key) })
+	return slices.BinarySearchFunc(s.entries, key, compareKey)
 }
+
+func compareKey(e entry, key InstanceKey) int { return e.key.Compare(key) }
 
 // Listing is what a list of a service showed, in a form that compares fast.
 type Listing struct {
@@ -178,12 +182,8 @@ func NewListing(instances []Instance) Listing {
 	for _, instance := range instances {
 		l.entries = append(l.entries, entryOf(instance))
 	}
-	sort.Slice(l.entries, func(i, j int) bool {
-		a, b := l.entries[i], l.entries[j]
-		if order := compareKeys(a.key, b.key); order != 0 {
-			return order < 0
-		}
-		return a.content < b.content
+	slices.SortFunc(l.entries, func(a, b entry) int {
+		return cmp.Or(a.key.Compare(b.key), strings.Compare(a.content, b.content))
 	})
 	for i := 1; i < len(l.entries); i++ {
 		l.twice = l.twice || l.entries[i].key == l.entries[i-1].key
@@ -191,16 +191,16 @@ func NewListing(instances []Instance) Listing {
 	return l
 }
 
-// Shows is what the listing shows of an instance: weight and metadata, or "" if it does not list it.
+// Shows returns what the listing shows of an instance: weight and metadata, or "" if it does not list it.
 func (l Listing) Shows(key InstanceKey) string {
-	at, found := slices.BinarySearchFunc(l.entries, key, func(e entry, key InstanceKey) int { return compareKeys(e.key, key) })
+	at, found := slices.BinarySearchFunc(l.entries, key, compareKey)
 	if !found {
 		return ""
 	}
 	return l.entries[at].content
 }
 
-// Only is the listing as far as one instance is concerned.
+// Only returns the listing as far as one instance is concerned.
 func (l Listing) Only(key InstanceKey) Listing {
 	var only Listing
 	for _, e := range l.entries {
@@ -233,7 +233,7 @@ func (l Listing) String() string {
 	return strings.Join(texts, ", ")
 }
 
-// entryOf is a registered instance as an entry.
+// entryOf returns a registered instance as an entry.
 func entryOf(i Instance) entry {
 	e := entry{key: i.Key(), content: contentOf(i), registered: true, enabled: i.Enabled}
 	h := fnv.New64a()
@@ -248,11 +248,7 @@ func contentOf(i Instance) string {
 	if len(i.Metadata) == 0 {
 		return text
 	}
-	names := make([]string, 0, len(i.Metadata))
-	for name := range i.Metadata {
-		names = append(names, name)
-	}
-	sort.Strings(names)
+	names := slices.Sorted(maps.Keys(i.Metadata))
 	for at, name := range names {
 		names[at] = name + ": " + strconv.Quote(i.Metadata[name])
 	}
@@ -270,7 +266,7 @@ func (e entry) String() string {
 	return text
 }
 
-// sum is the entry's share of a state's hash.
+// sum returns the entry's share of a state's hash.
 func (e entry) sum() uint64 {
 	flags := uint64(1)
 	for _, flag := range []bool{e.registered, e.enabled, e.operated} {
@@ -280,14 +276,4 @@ func (e entry) sum() uint64 {
 		}
 	}
 	return (e.digest + flags) * 0x9e3779b97f4a7c15 // the golden ratio's bits, so that near sums land far apart
-}
-
-func compareKeys(a, b InstanceKey) int {
-	if order := strings.Compare(a.IP, b.IP); order != 0 {
-		return order
-	}
-	if a.Port != b.Port {
-		return a.Port - b.Port
-	}
-	return strings.Compare(a.Cluster, b.Cluster)
 }

@@ -9,9 +9,10 @@ import (
 	"muster/model"
 )
 
-// at is an enabled instance of the default cluster that says its version in its metadata.
+// at returns an enabled instance of the default cluster that says its version in its metadata.
 func at(address int, version string) model.Instance {
-	return model.Instance{IP: fmt.Sprintf("10.0.0.%d", address), Port: 80, Cluster: model.DefaultCluster, Weight: 1, Enabled: true,
+	return model.Instance{IP: fmt.Sprintf("10.0.0.%d", address), Port: 80, Cluster: model.DefaultCluster,
+		Weight: 1, Enabled: true,
 		Metadata: map[string]string{"version": version}}
 }
 
@@ -41,23 +42,34 @@ func TestPersistentService(t *testing.T) {
 		{"registered with other metadata", []write{{model.Register, at(1, "a")}}, []model.Instance{at(1, "b")}, false},
 		{"registered with another weight", []write{{model.Register, at(1, "a")}}, []model.Instance{heavy}, false},
 		{"health is no part of it", []write{{model.Register, sick}}, []model.Instance{well}, true},
-		{"replaced", []write{{model.Register, at(1, "a")}, {model.Register, at(1, "b")}}, []model.Instance{at(1, "b")}, true},
-		{"replaced, yet the old one listed", []write{{model.Register, at(1, "a")}, {model.Register, at(1, "b")}}, []model.Instance{at(1, "a")}, false},
+		{"replaced", []write{{model.Register, at(1, "a")}, {model.Register, at(1, "b")}},
+			[]model.Instance{at(1, "b")}, true},
+		{"replaced, yet the old one listed", []write{{model.Register, at(1, "a")}, {model.Register, at(1, "b")}},
+			[]model.Instance{at(1, "a")}, false},
 		{"two instances in any order", []write{{model.Register, at(2, "a")}, {model.Register, at(1, "b")}},
 			[]model.Instance{at(2, "a"), at(1, "b")}, true},
-		{"one of two missing", []write{{model.Register, at(2, "a")}, {model.Register, at(1, "b")}}, []model.Instance{at(1, "b")}, false},
+		{"one of two missing", []write{{model.Register, at(2, "a")}, {model.Register, at(1, "b")}},
+			[]model.Instance{at(1, "b")}, false},
 		{"one too many", []write{{model.Register, at(1, "b")}}, []model.Instance{at(0, "a"), at(1, "b")}, false},
-		{"one instance listed twice", []write{{model.Register, at(1, "a")}}, []model.Instance{at(1, "a"), at(1, "a")}, false},
+		{"one instance listed twice", []write{{model.Register, at(1, "a")}},
+			[]model.Instance{at(1, "a"), at(1, "a")}, false},
 		{"deregistered", []write{{model.Register, at(1, "a")}, {model.Deregister, at(1, "")}}, nil, true},
-		{"deregistered, yet listed", []write{{model.Register, at(1, "a")}, {model.Deregister, at(1, "")}}, []model.Instance{at(1, "a")}, false},
+		{"deregistered, yet listed", []write{{model.Register, at(1, "a")}, {model.Deregister, at(1, "")}},
+			[]model.Instance{at(1, "a")}, false},
 		{"deregistering what is not there succeeds", []write{{model.Deregister, at(1, "")}}, nil, true},
 		{"disabled is not shown", []write{{model.Register, disabled}}, nil, true},
 		{"disabled, yet shown", []write{{model.Register, disabled}}, []model.Instance{at(1, "a")}, false},
-		{"an operator may have said anything", []write{{model.Register, at(1, "a")}, {model.Update, at(1, "z")}}, []model.Instance{heavy}, true},
-		{"an operator may have hidden it", []write{{model.Register, at(1, "a")}, {model.Update, at(1, "z")}}, nil, true},
-		{"an operator brings nothing into being", []write{{model.Update, at(1, "z")}}, []model.Instance{at(1, "z")}, false},
+		{"an operator may have said anything", []write{{model.Register, at(1, "a")}, {model.Update, at(1, "z")}},
+			[]model.Instance{heavy}, true},
+		{"an operator may have hidden it",
+			[]write{{model.Register, at(1, "a")}, {model.Update, at(1, "z")}}, nil, true},
+		{"an operator brings nothing into being", []write{{model.Update, at(1, "z")}},
+			[]model.Instance{at(1, "z")}, false},
 		{"an operator's word outlives the instance",
-			[]write{{model.Register, at(1, "a")}, {model.Update, at(1, "z")}, {model.Deregister, at(1, "")}, {model.Register, at(1, "b")}},
+			[]write{
+				{model.Register, at(1, "a")}, {model.Update, at(1, "z")}, {model.Deregister, at(1, "")},
+				{model.Register, at(1, "b")},
+			},
 			[]model.Instance{at(1, "z")}, true},
 		{"other calls change nothing", []write{{model.Beat, at(1, "a")}}, nil, true},
 	}
@@ -67,7 +79,8 @@ func TestPersistentService(t *testing.T) {
 			for _, w := range test.writes {
 				service = service.After(model.NewWrite(w.call, w.instance))
 			}
-			require.Equal(t, test.allows, service.Allows(model.NewListing(test.list)), "%s listed as %s", service, model.NewListing(test.list))
+			require.Equal(t, test.allows, service.Allows(model.NewListing(test.list)), "%s listed as %s", service,
+				model.NewListing(test.list))
 		})
 	}
 }
@@ -88,14 +101,16 @@ func TestPersistentServiceIsAValue(t *testing.T) {
 func TestWriteShows(t *testing.T) {
 	disabled := at(1, "a")
 	disabled.Enabled = false
-	for _, w := range []model.Write{model.NewWrite(model.Register, at(1, "a")), model.NewWrite(model.Deregister, at(1, "a")), model.NewWrite(model.Register, disabled)} {
+	for _, w := range []model.Write{model.NewWrite(model.Register, at(1, "a")),
+		model.NewWrite(model.Deregister, at(1, "a")), model.NewWrite(model.Register, disabled)} {
 		require.True(t, w.Known())
 		after := model.PersistentService{}.After(w)
 		require.Equal(t, w.Shows() != "", after.Allows(model.NewListing([]model.Instance{at(1, "a")})), "%s", w)
 		require.Equal(t, w.Shows() == "", after.Allows(model.NewListing(nil)), "%s", w)
 	}
 	require.False(t, model.NewWrite(model.Update, at(1, "a")).Known())
-	require.Equal(t, `register 10.0.0.1:80#DEFAULT weight 1 {version: "a"}`, model.NewWrite(model.Register, at(1, "a")).String())
+	require.Equal(t, `register 10.0.0.1:80#DEFAULT weight 1 {version: "a"}`,
+		model.NewWrite(model.Register, at(1, "a")).String())
 	require.Equal(t, `deregister 10.0.0.1:80#DEFAULT`, model.NewWrite(model.Deregister, at(1, "a")).String())
 }
 

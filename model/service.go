@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -22,14 +23,21 @@ type Service struct {
 // String writes a service as "namespace/group/name", the form that histories and reports use.
 func (s Service) String() string { return s.Namespace + "/" + s.Group + "/" + s.Name }
 
-// GroupedName is "group@@name", the form in which Nacos's HTTP API names services (NamingUtils.getGroupedName).
+// GroupedName returns "group@@name", the form in which Nacos's HTTP API names services (NamingUtils.getGroupedName).
 func (s Service) GroupedName() string { return s.Group + "@@" + s.Name }
+
+// Compare orders services by namespace, group and name.
+func (s Service) Compare(other Service) int {
+	return cmp.Or(strings.Compare(s.Namespace, other.Namespace), strings.Compare(s.Group, other.Group),
+		strings.Compare(s.Name, other.Name))
+}
 
 // ParseService reads the "namespace/group/name" form.
 func ParseService(text string) (Service, error) {
 	parts := strings.SplitN(text, "/", 3)
 	if len(parts) != 3 || parts[0] == "" || parts[1] == "" || parts[2] == "" {
-		return Service{}, fmt.Errorf("service %q: want namespace/group/name, for example public/DEFAULT_GROUP/orders", text)
+		return Service{}, fmt.Errorf("service %q: want namespace/group/name, for example public/DEFAULT_GROUP/orders",
+			text)
 	}
 	return Service{Namespace: parts[0], Group: parts[1], Name: parts[2]}, nil
 }
@@ -42,7 +50,7 @@ func (s Service) MarshalText() ([]byte, error) {
 	return []byte(s.String()), nil
 }
 
-// UnmarshalText is the inverse of MarshalText.
+// UnmarshalText reads what MarshalText wrote.
 func (s *Service) UnmarshalText(text []byte) error {
 	if len(text) == 0 {
 		*s = Service{}

@@ -12,6 +12,7 @@ import (
 
 	"muster/checker"
 	"muster/model/run"
+	"muster/model/text"
 )
 
 // SetFormat is the version of the baseline file that this code writes. Older versions stay readable.
@@ -23,7 +24,8 @@ type Set struct {
 	Scenarios []ScenarioSet `json:"scenarios"`
 }
 
-// ScenarioSet is the runs of one scenario on one stage with one profile, one protocol of the clients and the same nodes.
+// ScenarioSet is the runs of one scenario on one stage with one profile, one protocol of the clients and the same
+// nodes.
 type ScenarioSet struct {
 	Scenario string `json:"scenario"`
 	Stage    string `json:"stage"`
@@ -48,6 +50,8 @@ type VerdictSet struct {
 	Undecided int             `json:"undecided"`
 	// UnexpectedSeeds are those of the runs whose outcome was not the expected one; older baselines do not say.
 	UnexpectedSeeds []uint64 `json:"unexpected_seeds,omitempty"`
+	// Example is what happened in the first of these runs, in words, and the command that runs it again.
+	Example string `json:"example,omitempty"`
 }
 
 // FigureSet is a figure's values, in the order of the seeds; runs that did not measure it have none.
@@ -62,7 +66,9 @@ type FigureSet struct {
 func NewSet(results []Result) Set {
 	set := Set{Format: SetFormat, Scenarios: []ScenarioSet{}}
 	for _, g := range groups(results) {
-		one := ScenarioSet{Scenario: g.scenario, Stage: g.stage, Profile: g.profile, Protocol: g.protocol, Nodes: g.nodes}
+		one := ScenarioSet{
+			Scenario: g.scenario, Stage: g.stage, Profile: g.profile, Protocol: g.protocol, Nodes: g.nodes,
+		}
 		for _, property := range g.properties() {
 			one.Verdicts = append(one.Verdicts, VerdictSet{Property: property})
 		}
@@ -71,6 +77,9 @@ func NewSet(results []Result) Set {
 			for i := range one.Verdicts {
 				if v, ok := r.verdict(one.Verdicts[i].Property); ok {
 					one.Verdicts[i].count(v, r.Run.Seed)
+					if one.Verdicts[i].Example == "" && !v.AsExpected() {
+						one.Verdicts[i].Example = r.example(v)
+					}
 				}
 			}
 			for _, figure := range r.Figures.Values() {
@@ -127,8 +136,8 @@ func WriteBaseline(path string, folders []run.Folder) error {
 	return run.Folder(filepath.Dir(path)).WriteFile(filepath.Base(path), text)
 }
 
-// text is the set as JSON with a line for each scenario's head, each property and each figure, so that a changed baseline reads
-// well in a diff.
+// text returns the set as JSON with a line for each scenario's head, each property and each figure, so that a changed
+// baseline reads well in a diff.
 func (s Set) text() ([]byte, error) {
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "{\n\"format\": %d,\n\"scenarios\": [", s.Format)
@@ -175,8 +184,8 @@ func writeLines[T any](out *bytes.Buffer, name string, items []T) error {
 	return nil
 }
 
-// ReadSet reads a set of runs: a baseline file, or a folder in which run folders lie. Where some of those cannot be read the error names
-// them, and the set is of the others.
+// ReadSet reads a set of runs: a baseline file, or a folder in which run folders lie. Where some of those cannot be
+// read the error names them, and the set is of the others.
 func ReadSet(path string) (Set, error) {
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -193,21 +202,23 @@ func ReadSet(path string) (Set, error) {
 		results, err := ReadResults(folders)
 		return NewSet(results), err
 	}
-	text, err := os.ReadFile(path)
+	raw, err := text.ReadFile(path)
 	if err != nil {
 		return Set{}, err
 	}
 	var set Set
-	if err := json.Unmarshal(text, &set); err != nil {
+	if err := json.Unmarshal(raw, &set); err != nil {
 		return Set{}, fmt.Errorf("%s is no baseline file: %w", path, err)
 	}
 	if set.Format < 1 || set.Format > SetFormat {
-		return Set{}, fmt.Errorf("%s: baseline format %d: this build reads formats 1 to %d", path, set.Format, SetFormat)
+		return Set{}, fmt.Errorf("%s: baseline format %d: this build reads formats 1 to %d",
+			path, set.Format, SetFormat)
 	}
 	for _, scenario := range set.Scenarios {
 		for _, v := range scenario.Verdicts {
 			if v.Holds < 0 || v.Violated < 0 || v.Undecided < 0 {
-				return Set{}, fmt.Errorf("%s: %s, %s: counts of outcomes cannot be negative", path, scenario.Scenario, v.Property)
+				return Set{}, fmt.Errorf("%s: %s, %s: counts of outcomes cannot be negative",
+					path, scenario.Scenario, v.Property)
 			}
 		}
 	}

@@ -25,18 +25,21 @@ var browsers = []string{"chromium", "chromium-browser", "google-chrome", "google
 // browserTime is how long a browser may take for all of a test, which takes it seconds on an idle computer.
 const browserTime = 4 * time.Minute
 
-// profile is a folder for a browser to keep things in. It goes when the last of the browser's processes has gone, which may outlive the first.
+// profile returns a folder for a browser to keep things in. It goes when the last of the browser's processes has gone,
+// which may outlive the first.
 func profile(t *testing.T) string {
 	folder, err := os.MkdirTemp("", "browser")
 	require.NoError(t, err)
 	t.Cleanup(func() {
-		require.Eventually(t, func() bool { return os.RemoveAll(folder) == nil }, time.Minute, 10*time.Millisecond, "%s goes", folder)
+		require.Eventually(t, func() bool {
+			return os.RemoveAll(folder) == nil
+		}, time.Minute, 10*time.Millisecond, "%s goes", folder)
 	})
 	return folder
 }
 
-// inBrowser opens a page in a real browser, without network, does something there, and returns what the page asked for and what
-// the browser complained of.
+// inBrowser opens a page in a real browser, without network, does something there, and returns what the page asked for
+// and what the browser complained of.
 func inBrowser(t *testing.T, path string, do func(ctx context.Context)) (requests, complaints []string) {
 	t.Helper()
 	program := ""
@@ -47,10 +50,12 @@ func inBrowser(t *testing.T, path string, do func(ctx context.Context)) (request
 		}
 	}
 	if program == "" {
-		t.Skipf("NOT TESTED IN A BROWSER: none of %s is installed", strings.Join(browsers, ", "))
+		t.Skipf("NOT TESTED IN A BROWSER: install one of %s", strings.Join(browsers, ", "))
 	}
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.DisableGPU,
-		chromedp.WSURLReadTimeout(browserTime), chromedp.UserDataDir(profile(t)), chromedp.Flag("disable-component-update", true), chromedp.ProxyServer("127.0.0.1:9"))
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program),
+		chromedp.NoSandbox, chromedp.DisableGPU,
+		chromedp.WSURLReadTimeout(browserTime), chromedp.UserDataDir(profile(t)),
+		chromedp.Flag("disable-component-update", true), chromedp.ProxyServer("127.0.0.1:9"))
 	ctx, stop := chromedp.NewExecAllocator(t.Context(), options...)
 	defer stop()
 	ctx, expire := context.WithTimeout(ctx, browserTime)
@@ -109,7 +114,8 @@ func TestRunPageInABrowser(t *testing.T) {
 		require.NoError(t, chromedp.Do(ctx, chromedp.SendKeys(chromedp.CSS("input[type=search]"), "n3 raft.state")))
 		require.Equal(t, 2, evaluate[int](t, ctx, rowsShown), "n3 became a follower at each of its two starts")
 		require.NoError(t, chromedp.Do(ctx, chromedp.Click(chromedp.CSS("#evidence-3 a.at"))))
-		require.NoError(t, chromedp.Do(ctx, chromedp.WaitReady(chromedp.CSS("#mark-3.bad:target"))), "evidence leads to its mark in a picture")
+		require.NoError(t, chromedp.Do(ctx, chromedp.WaitReady(chromedp.CSS("#mark-3.bad:target"))),
+			"evidence leads to its mark in a picture")
 		require.Equal(t, 1, evaluate[int](t, ctx, `document.querySelectorAll("iframe[srcdoc]").length`))
 	})
 	require.Equal(t, []string{"file://" + path}, requests, "the page loads nothing but itself")
@@ -122,7 +128,8 @@ func TestIndexInABrowser(t *testing.T) {
 	require.NoError(t, WriteIndex(t.Context(), out, folders))
 	path := run.Folder(out).Path(IndexFile)
 	requests, complaints := inBrowser(t, path, func(ctx context.Context) {
-		require.Equal(t, 7, evaluate[int](t, ctx, picturesDrawn), "of failovers, of each kind of operation that was not served, and of convergence")
+		require.Equal(t, 7, evaluate[int](t, ctx, picturesDrawn),
+			"of failovers, of each kind of operation that was not served, and of convergence")
 	})
 	require.Equal(t, []string{"file://" + path}, requests)
 	require.Empty(t, complaints)

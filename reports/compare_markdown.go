@@ -7,18 +7,14 @@ import (
 	"strings"
 )
 
-// WriteMarkdown writes the comparison as a pull request shows it well: first whether anything got worse and what, then all
-// verdicts, then all figures folded away.
+// WriteMarkdown writes the comparison as a pull request shows it well: first whether anything got worse and what, then
+// all verdicts, then all figures folded away.
 func (c Comparison) WriteMarkdown(w io.Writer) error {
 	var text strings.Builder
-	worse, better := c.count(Regressed), c.count(Improved)
-	switch {
-	case worse > 0:
-		fmt.Fprintf(&text, "## muster: %s\n\n", plural(worse, "regression", "regressions"))
-	case better > 0:
-		fmt.Fprintf(&text, "## muster: nothing got worse, %s\n\n", plural(better, "improvement", "improvements"))
-	default:
-		text.WriteString("## muster: nothing got worse\n\n")
+	fmt.Fprintf(&text, "## muster: %s\n\n", c.headline())
+	if few := c.count(TooFew); few > 0 {
+		fmt.Fprintf(&text, "**Too few runs** to tell a change from chance in %s: want %s.\n\n",
+			plural(few, "comparison", "comparisons"), wanted(c.BaselineWants, c.CurrentWants))
 	}
 	c.writeChanged(&text)
 	c.writeVerdicts(&text)
@@ -35,14 +31,41 @@ func (c Comparison) WriteMarkdown(w io.Writer) error {
 	return err
 }
 
-// Method says in words how the comparison judges.
+// headline returns in a line how the comparison came out. It also names what fails as it did in the baseline.
+func (c Comparison) headline() string {
+	var parts []string
+	if n := c.count(Regressed); n > 0 {
+		parts = append(parts, plural(n, "regression", "regressions"))
+	}
+	if n := c.count(Failing); n > 0 {
+		parts = append(parts, plural(n, "verdict fails", "verdicts fail")+" that the baseline does not have")
+	}
+	if len(parts) == 0 {
+		parts = append(parts, "nothing got worse")
+		if n := c.count(Improved); n > 0 {
+			parts = append(parts, plural(n, "improvement", "improvements"))
+		}
+	}
+	standing := 0
+	for _, v := range c.Verdicts {
+		if v.Judgement != Regressed && v.Judgement != Failing && v.Current.unexpected() > 0 {
+			standing++
+		}
+	}
+	if standing > 0 {
+		parts = append(parts, plural(standing, "verdict fails", "verdicts fail")+" as in the baseline")
+	}
+	return strings.Join(parts, ", ")
+}
+
+// Method describes how the comparison judges.
 func (c Comparison) Method() string {
 	o := c.Options
-	return fmt.Sprintf("A verdict got worse if an outcome turned up that is worse than any in the baseline. A figure regressed if its values rank "+
-		"worse than the baseline's (one-sided exact Wilcoxon-Mann-Whitney test, Holm's correction over the whole comparison, false alarm at most %g %%) "+
-		"and its median is worse by at least %g %% and a relevant step; or, with three runs or more on each side, if every run is beyond the baseline's "+
-		"worst and the median %g times as bad as it. Sets too small for the test are said to be so, not judged.",
-		100*o.FalseAlarm, 100*o.RelevantShare, o.GrossFactor)
+	return fmt.Sprintf(
+		"A verdict got worse if an outcome turned up that is worse than any in the baseline. A figure regressed if its values rank "+
+			"worse than the baseline's, in one scenario or over all (Wilcoxon-Mann-Whitney test, corrected for the number of tests: like against "+
+			"like raises an alarm in %g of 100 comparisons at most), and its median is worse by at least %g %% and a relevant step.",
+		100*o.FalseAlarm, 100*o.RelevantShare)
 }
 
 func (c Comparison) count(j Judgement) int {
@@ -57,26 +80,43 @@ func (c Comparison) count(j Judgement) int {
 			n++
 		}
 	}
+	for _, t := range c.Tendencies {
+		if t.Judgement == j {
+			n++
+		}
+	}
 	return n
 }
 
 // writeChanged lists what got worse or better, worse first.
 func (c Comparison) writeChanged(text *strings.Builder) {
-	if c.count(Regressed)+c.count(Improved) == 0 {
+	if c.count(Failing)+c.count(Regressed)+c.count(Improved) == 0 {
 		return
 	}
 	text.WriteString("| | scenario | what | baseline | current | why |\n|---|---|---|---|---|---|\n")
-	for _, j := range []Judgement{Regressed, Improved} {
+	for _, j := range []Judgement{Failing, Regressed, Improved} {
 		for _, v := range c.Verdicts {
 			if v.Judgement == j {
+				why := v.Because
+				if v.Current.Example != "" {
+					why += ". " + v.Current.Example
+				}
 				fmt.Fprintf(text, "| %s | %s | %s | %s | %s | %s |\n",
-					sign(j), cell(v.Scenario), v.Baseline.Property, v.Baseline.counts(), v.Current.counts(), cell(v.Because))
+					sign(j), cell(v.Scenario), v.Baseline.Property, v.Baseline.counts(), v.Current.counts(), cell(why))
+			}
+		}
+		for _, t := range c.Tendencies {
+			if t.Judgement == j {
+				fmt.Fprintf(text, "| %s | %s | %s | | %s | %s |\n",
+					sign(j), plural(t.Scenarios, "scenario", "scenarios")+" together", cell(t.Name),
+					t.summary(), cell(t.Because))
 			}
 		}
 		for _, f := range c.Figures {
 			if f.Judgement == j {
 				fmt.Fprintf(text, "| %s | %s | %s | %s | %s | %s |\n",
-					sign(j), cell(f.Scenario), cell(f.Baseline.Name), f.Baseline.summary(), f.Current.summary(), cell(f.Because))
+					sign(j), cell(f.Scenario), cell(f.Baseline.Name), f.Baseline.summary(),
+					f.Current.summary(), cell(f.Because))
 			}
 		}
 	}
@@ -84,7 +124,8 @@ func (c Comparison) writeChanged(text *strings.Builder) {
 }
 
 func (c Comparison) writeVerdicts(text *strings.Builder) {
-	text.WriteString("### Verdicts\n\n| | scenario | property | expected | baseline | current | |\n|---|---|---|---|---|---|---|\n")
+	text.WriteString(
+		"### Verdicts\n\n| | scenario | property | expected | baseline | current | |\n|---|---|---|---|---|---|---|\n")
 	for _, v := range c.Verdicts {
 		expected := string(v.Current.Expected)
 		if v.Judgement == Gone {
@@ -97,7 +138,8 @@ func (c Comparison) writeVerdicts(text *strings.Builder) {
 			expected = fmt.Sprintf("%s (was: %s)", expected, v.Baseline.Expected)
 		}
 		fmt.Fprintf(text, "| %s | %s | %s | %s | %s | %s | %s |\n",
-			sign(v.Judgement), cell(v.Scenario), v.Baseline.Property, expected, v.Baseline.counts(), v.Current.counts(), because(v.Judgement, v.Because))
+			sign(v.Judgement), cell(v.Scenario), v.Baseline.Property, expected, v.Baseline.counts(), v.Current.counts(),
+			because(v.Judgement, v.Because))
 	}
 	text.WriteString("\n")
 }
@@ -116,7 +158,8 @@ func (c Comparison) writeFigures(text *strings.Builder) {
 		plural(len(c.Figures), "figure", "figures"), same)
 	text.WriteString("| | scenario | figure | baseline | current | change | |\n|---|---|---|---|---|---|---|\n")
 	for _, f := range c.Figures {
-		fmt.Fprintf(text, "| %s | %s | %s | %s | %s | %s | %s |\n", sign(f.Judgement), cell(f.Scenario), cell(f.Baseline.Name),
+		fmt.Fprintf(text, "| %s | %s | %s | %s | %s | %s | %s |\n", sign(f.Judgement),
+			cell(f.Scenario), cell(f.Baseline.Name),
 			f.Baseline.summary(), f.Current.summary(), f.change(), because(f.Judgement, f.Because))
 	}
 	text.WriteString("\n</details>\n\n")
@@ -129,10 +172,10 @@ func because(j Judgement, why string) string {
 	return cell(fmt.Sprintf("%s: %s", j, why))
 }
 
-// sign makes the worst rows leap to the eye.
+// sign returns a mark for the worst rows, so that they are seen first.
 func sign(j Judgement) string {
 	switch j {
-	case Regressed:
+	case Regressed, Failing:
 		return "❌"
 	case Improved:
 		return "⬆️"
@@ -168,7 +211,16 @@ func (f FigureSet) summary() string {
 	if s.least == s.greatest {
 		return fmt.Sprintf("%s (%d)", quantity(s.median, f.Unit), len(f.Values))
 	}
-	return fmt.Sprintf("%s (%s to %s; %d)", quantity(s.median, f.Unit), quantity(s.least, ""), quantity(s.greatest, ""), len(f.Values))
+	return fmt.Sprintf("%s (%s to %s; %d)",
+		quantity(s.median, f.Unit), quantity(s.least, ""), quantity(s.greatest, ""), len(f.Values))
+}
+
+// summary writes by how much a figure changed: "worse by 21 % in the middle, in 38 of them".
+func (t FigureTendency) summary() string {
+	if t.Change < 0 {
+		return fmt.Sprintf("better by %.3g %% in the middle", -100*t.Change)
+	}
+	return fmt.Sprintf("worse by %.3g %% in the middle, in %d of them", 100*t.Change, t.Worse)
 }
 
 func (f FigureChange) change() string {
@@ -209,7 +261,7 @@ func plural(n int, one, many string) string {
 	return fmt.Sprintf("%d %s", n, many)
 }
 
-// cell makes a text fit for a cell of a Markdown table.
+// cell escapes a text for a cell of a Markdown table.
 func cell(text string) string {
 	return strings.NewReplacer("|", "\\|", "\n", " ", "<", "&lt;").Replace(text)
 }

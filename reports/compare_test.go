@@ -14,7 +14,9 @@ import (
 // setOf one scenario with the figure failover_ms and the verdict on linearizability.
 func setOf(verdict VerdictSet, failovers ...float64) Set {
 	verdict.Property = checker.Linearizable
-	one := ScenarioSet{Scenario: "leader-isolated", Stage: "simulated", Profile: "nacos2", Verdicts: []VerdictSet{verdict}}
+	one := ScenarioSet{
+		Scenario: "leader-isolated", Stage: "simulated", Profile: "nacos2", Verdicts: []VerdictSet{verdict},
+	}
 	for i := range failovers {
 		one.Seeds = append(one.Seeds, uint64(i+1))
 	}
@@ -39,18 +41,30 @@ func TestCompareJudgesFigures(t *testing.T) {
 		baseline, current []float64
 		want              Judgement
 	}{
-		"equal seeds and unchanged code":                                {from(2000, 50, 20), from(2000, 50, 20), Same},
-		"one of one, twice as slow":                                     {[]float64{2000}, []float64{4000}, TooFew},
-		"two of two, all worse":                                         {from(2000, 100, 2), from(2900, 100, 2), TooFew},
-		"three of three, all somewhat worse, and nothing else compared": {from(2000, 100, 3), from(2400, 100, 3), Regressed},
-		"three of three, grossly worse":                                 {from(2000, 100, 3), from(9000, 100, 3), Regressed},
-		"three against twenty, all worse":                               {from(2000, 10, 20), from(2400, 10, 3), Regressed},
-		"twenty of twenty, shifted by a third":                          {from(2000, 50, 20), from(2800, 50, 20), Regressed},
-		"twenty of twenty, better by a third":                           {from(2800, 50, 20), from(1900, 50, 20), Improved},
-		"twenty of twenty, another draw of the same":                    {from(2000, 50, 20), from(2020, 50, 20), Unclear},
-		"all worse, but by less than anybody would care about":          {from(2000, 1, 20), from(2030, 1, 20), Unclear},
-		"one wild value among twenty":                                   {from(2000, 50, 20), append(from(2000, 50, 19), 60000), Unclear},
-		"from nothing to something":                                     {from(0, 0, 5), from(500, 1, 5), Regressed},
+		"equal seeds and unchanged code": {from(2000, 50, 20), from(2000, 50, 20), Same},
+		"one of one, twice as slow":      {[]float64{2000}, []float64{4000}, TooFew},
+		"two of two, all worse":          {from(2000, 100, 2), from(2900, 100, 2), TooFew},
+		"three of three, grossly worse":  {from(2000, 100, 3), from(9000, 100, 3), TooFew},
+		"five of five, all somewhat worse, and nothing else compared": {
+			from(2000, 100, 5), from(2600, 100, 5), Regressed,
+		},
+		"three against twenty, all worse": {
+			from(2000, 10, 20), from(2400, 10, 3), Regressed,
+		},
+		"twenty of twenty, shifted by a third": {
+			from(2000, 50, 20), from(2800, 50, 20), Regressed,
+		},
+		"twenty of twenty, better by a third": {
+			from(2800, 50, 20), from(1900, 50, 20), Improved,
+		},
+		"twenty of twenty, another draw of the same": {
+			from(2000, 50, 20), from(2020, 50, 20), Unclear,
+		},
+		"all worse, but by less than anybody would care about": {from(2000, 1, 20), from(2030, 1, 20), Unclear},
+		"one wild value among twenty": {
+			from(2000, 50, 20), append(from(2000, 50, 19), 60000), Unclear,
+		},
+		"from nothing to something": {from(0, 0, 5), from(500, 1, 5), Regressed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			comparison, err := Compare(setOf(holds, c.baseline...), setOf(holds, c.current...), CompareOptions{})
@@ -74,22 +88,93 @@ func TestCompareKnowsFiguresThatShouldBeHigh(t *testing.T) {
 	comparison, err = Compare(set(from(500, 10, 8)), set(from(1000, 10, 8)), CompareOptions{})
 	require.NoError(t, err)
 	require.Equal(t, Improved, comparison.Figures[0].Judgement)
-	comparison, err = Compare(set(from(1000, 10, 3)), set(from(100, 10, 3)), CompareOptions{})
-	require.NoError(t, err)
-	require.Equal(t, Regressed, comparison.Figures[0].Judgement, "grossly fewer")
+}
+
+func TestFewRunsSayHowManyMoreItTakes(t *testing.T) {
+	for name, c := range map[string]struct {
+		baseline, current int
+		want              string
+		before, now       int
+	}{
+		"few on both sides":   {3, 3, "want 1 more in the baseline and 2 more now", 1, 2},
+		"few now":             {20, 1, "want 1 more now", 0, 1},
+		"few in the baseline": {1, 20, "want 1 more in the baseline", 1, 0},
+		"as few on each":      {4, 4, "want 1 more now", 0, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			holds := VerdictSet{Expected: checker.Holds, Holds: 1}
+			comparison, err := Compare(setOf(holds, from(2000, 1, c.baseline)...),
+				setOf(holds, from(9000, 1, c.current)...), CompareOptions{})
+			require.NoError(t, err)
+			require.False(t, comparison.Regressed())
+			require.Contains(t, comparison.Figures[0].Because, c.want)
+			require.Equal(t, []int{c.before, c.now}, []int{comparison.BaselineWants, comparison.CurrentWants})
+			var text strings.Builder
+			require.NoError(t, comparison.WriteMarkdown(&text))
+			require.Contains(t, text.String(),
+				"**Too few runs** to tell a change from chance in 1 comparison: "+c.want+".")
+
+			comparison, err = Compare(setOf(holds, from(2000, 1, c.baseline+c.before)...),
+				setOf(holds, from(9000, 1, c.current+c.now)...), CompareOptions{})
+			require.NoError(t, err)
+			require.True(t, comparison.Regressed(), "with so many more it can be told")
+		})
+	}
+}
+
+func TestAFailingVerdictNeverPassesSilently(t *testing.T) {
+	failing := VerdictSet{Expected: checker.Holds, Holds: 2, Violated: 1, UnexpectedSeeds: []uint64{3}}
+	baseline := setOf(VerdictSet{Expected: checker.Holds, Holds: 20})
+	for name, c := range map[string]struct {
+		baseline, current Set
+		worse             bool
+		headline          string
+	}{
+		"a scenario that the baseline does not have": {Set{Scenarios: []ScenarioSet{{Scenario: "old"}}}, setOf(failing),
+			true,
+			"## muster: 1 verdict fails that the baseline does not have\n"},
+		"a property that the baseline does not have": {Set{
+			Scenarios: []ScenarioSet{{Scenario: "leader-isolated", Stage: "simulated", Profile: "nacos2"}},
+		},
+			setOf(failing), true, "## muster: 1 verdict fails that the baseline does not have\n"},
+		"a new scenario that is as expected": {
+			Set{Scenarios: []ScenarioSet{{Scenario: "old"}}}, baseline, false, "## muster: nothing got worse\n",
+		},
+		"what fails in the baseline, too": {
+			setOf(failing), setOf(failing), false, "## muster: nothing got worse, 1 verdict fails as in the baseline\n",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			comparison, err := Compare(c.baseline, c.current, CompareOptions{})
+			require.NoError(t, err)
+			require.Equal(t, c.worse, comparison.Regressed())
+			var text strings.Builder
+			require.NoError(t, comparison.WriteMarkdown(&text))
+			require.Contains(t, text.String(), c.headline)
+			if c.worse {
+				require.Contains(t, text.String(), "violated once (seed 3), and the baseline does not have it")
+			}
+		})
+	}
 }
 
 func TestManyFiguresDoNotCryWolf(t *testing.T) {
 	// A hundred figures, one of which differs as one in a hundred does by chance.
-	baseline, current := setOf(VerdictSet{Expected: checker.Holds, Holds: 5}), setOf(VerdictSet{Expected: checker.Holds, Holds: 5})
+	baseline, current := setOf(VerdictSet{Expected: checker.Holds, Holds: 5}), setOf(VerdictSet{
+		Expected: checker.Holds, Holds: 5,
+	})
 	for i := range 100 {
 		before, now := from(1000, 100, 5), from(1010, 100, 5)
 		if i == 50 {
 			now = from(1410, 100, 5) // p = 0.008
 		}
 		name := "figure_" + strings.Repeat("x", i) + "_ms"
-		baseline.Scenarios[0].Figures = append(baseline.Scenarios[0].Figures, FigureSet{Name: name, Unit: "ms", LowerIsBetter: true, Values: before})
-		current.Scenarios[0].Figures = append(current.Scenarios[0].Figures, FigureSet{Name: name, Unit: "ms", LowerIsBetter: true, Values: now})
+		baseline.Scenarios[0].Figures = append(baseline.Scenarios[0].Figures, FigureSet{
+			Name: name, Unit: "ms", LowerIsBetter: true, Values: before,
+		})
+		current.Scenarios[0].Figures = append(current.Scenarios[0].Figures, FigureSet{
+			Name: name, Unit: "ms", LowerIsBetter: true, Values: now,
+		})
 	}
 	comparison, err := Compare(baseline, current, CompareOptions{})
 	require.NoError(t, err)
@@ -102,17 +187,39 @@ func TestCompareJudgesVerdicts(t *testing.T) {
 		baseline, current VerdictSet
 		want              Judgement
 	}{
-		"still holds":                               {VerdictSet{Expected: holds, Holds: 20}, VerdictSet{Expected: holds, Holds: 5}, Same},
-		"a violation that never was":                {VerdictSet{Expected: holds, Holds: 20}, VerdictSet{Expected: holds, Holds: 4, Violated: 1}, Regressed},
-		"undecided that never was":                  {VerdictSet{Expected: holds, Holds: 20}, VerdictSet{Expected: holds, Holds: 4, Undecided: 1}, Regressed},
-		"undecided turned into violated":            {VerdictSet{Expected: holds, Undecided: 1}, VerdictSet{Expected: holds, Violated: 1}, Regressed},
-		"an expected violation that does not come":  {VerdictSet{Expected: violated, Violated: 20}, VerdictSet{Expected: violated, Violated: 19, Holds: 1}, Regressed},
-		"now and then violated, now too":            {VerdictSet{Expected: holds, Holds: 18, Violated: 2}, VerdictSet{Expected: holds, Holds: 4, Violated: 1}, Unclear},
-		"now and then violated, now always":         {VerdictSet{Expected: holds, Holds: 18, Violated: 2}, VerdictSet{Expected: holds, Violated: 10}, Regressed},
-		"always violated, now never":                {VerdictSet{Expected: holds, Violated: 20}, VerdictSet{Expected: holds, Holds: 20}, Improved},
-		"nothing expected":                          {VerdictSet{Holds: 20}, VerdictSet{Violated: 20}, Unclear},
-		"expectation turned round, and met":         {VerdictSet{Expected: violated, Violated: 20}, VerdictSet{Expected: holds, Holds: 20}, Improved},
-		"expectation turned round, and not met yet": {VerdictSet{Expected: violated, Violated: 20}, VerdictSet{Expected: holds, Violated: 20}, Unclear},
+		"still holds": {
+			VerdictSet{Expected: holds, Holds: 20}, VerdictSet{Expected: holds, Holds: 5}, Same,
+		},
+		"a violation that never was": {
+			VerdictSet{Expected: holds, Holds: 20}, VerdictSet{Expected: holds, Holds: 4, Violated: 1}, Regressed,
+		},
+		"undecided that never was": {
+			VerdictSet{Expected: holds, Holds: 20}, VerdictSet{Expected: holds, Holds: 4, Undecided: 1}, Regressed,
+		},
+		"undecided turned into violated": {
+			VerdictSet{Expected: holds, Undecided: 1}, VerdictSet{Expected: holds, Violated: 1}, Regressed,
+		},
+		"an expected violation that does not come": {
+			VerdictSet{Expected: violated, Violated: 20},
+			VerdictSet{Expected: violated, Violated: 19, Holds: 1}, Regressed,
+		},
+		"now and then violated, now too": {
+			VerdictSet{Expected: holds, Holds: 18, Violated: 2},
+			VerdictSet{Expected: holds, Holds: 4, Violated: 1}, Unclear,
+		},
+		"now and then violated, now always": {
+			VerdictSet{Expected: holds, Holds: 18, Violated: 2}, VerdictSet{Expected: holds, Violated: 10}, Regressed,
+		},
+		"always violated, now never": {
+			VerdictSet{Expected: holds, Violated: 20}, VerdictSet{Expected: holds, Holds: 20}, Improved,
+		},
+		"nothing expected": {VerdictSet{Holds: 20}, VerdictSet{Violated: 20}, Unclear},
+		"expectation turned round, and met": {
+			VerdictSet{Expected: violated, Violated: 20}, VerdictSet{Expected: holds, Holds: 20}, Improved,
+		},
+		"expectation turned round, and not met yet": {
+			VerdictSet{Expected: violated, Violated: 20}, VerdictSet{Expected: holds, Violated: 20}, Unclear,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			comparison, err := Compare(setOf(c.baseline), setOf(c.current), CompareOptions{})
@@ -128,7 +235,9 @@ func TestCompareReportsWhatCannotBeCompared(t *testing.T) {
 	current := setOf(VerdictSet{Expected: checker.Holds, Holds: 1}, 2000)
 	baseline.Scenarios = append(baseline.Scenarios, ScenarioSet{Scenario: "old", Stage: "simulated"})
 	current.Scenarios = append(current.Scenarios, ScenarioSet{Scenario: "new", Stage: "live"})
-	current.Scenarios[0].Verdicts = append(current.Scenarios[0].Verdicts, VerdictSet{Property: checker.Durable, Expected: checker.Holds, Holds: 1})
+	current.Scenarios[0].Verdicts = append(current.Scenarios[0].Verdicts, VerdictSet{
+		Property: checker.Durable, Expected: checker.Holds, Holds: 1,
+	})
 	current.Scenarios[0].Figures = nil
 	comparison, err := Compare(baseline, current, CompareOptions{})
 	require.NoError(t, err)
@@ -150,13 +259,15 @@ func TestCompareReportsWhatCannotBeCompared(t *testing.T) {
 
 func TestMarkdownIsATable(t *testing.T) {
 	baseline := setOf(VerdictSet{Expected: checker.Holds, Holds: 20}, from(2000, 50, 20)...)
-	current := setOf(VerdictSet{Expected: checker.Holds, Holds: 19, Violated: 1, UnexpectedSeeds: []uint64{7}}, from(3200, 50, 20)...)
+	current := setOf(VerdictSet{Expected: checker.Holds, Holds: 19, Violated: 1, UnexpectedSeeds: []uint64{7}},
+		from(3200, 50, 20)...)
 	comparison, err := Compare(baseline, current, CompareOptions{})
 	require.NoError(t, err)
 	var text strings.Builder
 	require.NoError(t, comparison.WriteMarkdown(&text))
 	require.True(t, strings.HasPrefix(text.String(), "## muster: 2 regressions\n"))
-	require.Contains(t, text.String(), "| ❌ | leader-isolated | linearizable | 20 holds | 19 holds, 1 violated | violated once (seed 7), which never happened in the baseline |")
+	require.Contains(t, text.String(),
+		"| ❌ | leader-isolated | linearizable | 20 holds | 19 holds, 1 violated | violated once (seed 7), which never happened in the baseline |")
 	require.Contains(t, text.String(), "2475 ms (2000 to 2950; 20) | 3675 ms (3200 to 4150; 20)")
 	require.Contains(t, text.String(), "Wilcoxon-Mann-Whitney")
 	columns := 0
@@ -208,7 +319,10 @@ func TestReadSetSaysWhatIsWrong(t *testing.T) {
 		_, err := ReadSet(folder.Path("baseline.json"))
 		require.ErrorContains(t, err, want)
 	}
-	_, err := ReadSet(folder.Path("nowhere"))
+	require.NoError(t, folder.WriteFile("baseline.json", []byte("\ufeff{\"format\": 1,\r\n \"scenarios\": []}\r\n")))
+	_, err := ReadSet(folder.Path("baseline.json"))
+	require.NoError(t, err, "as editors save it")
+	_, err = ReadSet(folder.Path("nowhere"))
 	require.ErrorContains(t, err, "neither a baseline file nor a folder of runs")
 	_, err = ReadSet(t.TempDir())
 	require.ErrorContains(t, err, "no run folder here")

@@ -13,13 +13,15 @@ import (
 func distributions(set Set) []shownPicture {
 	var all []shownPicture
 	show := func(p plots.Picture) { all = append(all, shownPicture{Picture: p}) }
-	const failover, counted = "How long a failover takes", "From the strike on the leader to the first persistent write that was acknowledged again, " +
-		"over the runs of each scenario that had one. "
+	const failover, counted = "How long a failover takes",
+		"From the strike on the leader to the first persistent write that was acknowledged again, " +
+			"over the runs of each scenario that had one. "
 	if samples := samplesOf(set, "failover_ms"); len(samples) > plots.MostCurves {
 		shown, note := longest(samples)
 		show(plots.Strip("failover", failover, counted+oneRun+note, "seconds", shown))
 	} else if len(samples) > 0 {
-		show(plots.Cumulative("failover", failover, counted+"A curve shows the share of the runs in which it took at most so long.", "seconds", samples))
+		show(plots.Cumulative("failover", failover,
+			counted+"A curve shows the share of the runs in which it took at most so long.", "seconds", samples))
 	}
 	for _, kind := range checker.Kinds {
 		samples := samplesOf(set, string(kind)+"_unavailable_total_ms")

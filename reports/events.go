@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -22,14 +23,15 @@ type shownEvent struct {
 	Count int
 }
 
-// tables are the members' state changes, and the nodes' other events with repetitions drawn together: of one node, with one name
-// and one text, no other event of that node in between. leftOut counts the rows that found no place.
+// tables returns the members' state changes, and the nodes' other events with repetitions drawn together: of one node,
+// with one name and one text, no other event of that node in between. leftOut counts the rows that found no place.
 func (s *story) tables() (members, events []shownEvent, leftOut int) {
 	latest := map[string]int{} // node: index of its latest row
 	for _, e := range s.events {
 		switch {
 		case e.Name == run.EventMemberState:
-			members = append(members, shownEvent{T: e.T, Node: e.Machine, Name: s.nodeName(e.Text("member")), Text: s.attributes(e, "member", "state"),
+			members = append(members, shownEvent{T: e.T, Node: e.Machine, Name: s.nodeName(e.Text("member")),
+				Text: s.attributes(e, "member", "state"),
 				Mood: memberMood(e.Text("state")), Count: 1})
 			members[len(members)-1].Name += " is " + e.Text("state")
 		case notable(e.Name):
@@ -49,7 +51,7 @@ func (s *story) tables() (members, events []shownEvent, leftOut int) {
 	return members, events, leftOut
 }
 
-// notable says whether a log line's message is one of the stable names, such as "raft.state", and not a sentence.
+// notable reports whether a log line's message is one of the stable names, such as "raft.state", and not a sentence.
 func notable(name string) bool {
 	return strings.Contains(name, ".") && !strings.ContainsAny(name, " :") && !strings.HasSuffix(name, ".")
 }
@@ -64,10 +66,11 @@ func memberMood(state string) string {
 	return "unsure"
 }
 
-// attributes of an event as text, by name, without what is empty or what the row says anyhow; addresses of nodes carry the nodes' names.
+// attributes of an event as text, by name, without what is empty or what the row says anyhow; addresses of nodes carry
+// the nodes' names.
 func (s *story) attributes(e run.NodeEvent, but ...string) string {
 	var parts []string
-	for _, name := range sortedKeys(e.Attributes, nil) {
+	for _, name := range slices.Sorted(maps.Keys(e.Attributes)) {
 		if name == "time" || name == "level" || name == "node" || slices.Contains(but, name) {
 			continue
 		}

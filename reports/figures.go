@@ -16,7 +16,7 @@ type shownOperations struct {
 	NodesUnavailable, Times string
 }
 
-// keyFigures are the figures that a reader looks for first.
+// keyFigures returns the figures that a reader looks for first.
 func keyFigures(f checker.Figures) []pair {
 	var key []pair
 	for _, failover := range f.Failovers {
@@ -36,7 +36,7 @@ func keyFigures(f checker.Figures) []pair {
 	return key
 }
 
-// operationsOf are the rows of the table of operations.
+// operationsOf returns the rows of the table of operations.
 func operationsOf(f checker.Figures) []shownOperations {
 	var rows []shownOperations
 	for _, o := range f.Operations {
@@ -46,7 +46,8 @@ func operationsOf(f checker.Figures) []shownOperations {
 			row.P99, row.Max = milliseconds(o.Latency.P99), milliseconds(o.Latency.Max)
 		}
 		if n := len(o.Unavailable.Windows); n > 0 {
-			row.Unavailable, row.Longest, row.Times = milliseconds(o.Unavailable.Total), milliseconds(o.Unavailable.Longest), times(n)
+			row.Unavailable, row.Longest, row.Times = milliseconds(o.Unavailable.Total),
+				milliseconds(o.Unavailable.Longest), times(n)
 		}
 		var nodes []string
 		for _, node := range o.NodesUnavailable {
@@ -60,7 +61,8 @@ func operationsOf(f checker.Figures) []shownOperations {
 	return rows
 }
 
-// milliseconds for people, to three digits: seconds from a second on. The space does not break, so that a value stays with its unit.
+// milliseconds for people, to three digits: seconds from a second on. The space does not break, so that a value stays
+// with its unit.
 func milliseconds(ms float64) string {
 	switch {
 	case ms == 0:
@@ -71,7 +73,7 @@ func milliseconds(ms float64) string {
 	return strings.TrimSuffix(fmt.Sprintf("%#.3g", ms), ".") + "\u00a0ms"
 }
 
-// figureName is a figure's name as people read it: without its unit, which stands by its value.
+// figureName returns a figure's name as people read it: without its unit, which stands by its value.
 func figureName(name string) string {
 	return strings.ReplaceAll(strings.TrimSuffix(name, "_ms"), "_", " ")
 }

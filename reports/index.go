@@ -13,27 +13,47 @@ import (
 // IndexFile is the name of the page over many runs.
 const IndexFile = "index.html"
 
-// WriteIndex writes the page over many runs, index.html, into the folder out; its links to the runs' pages are relative.
+// WriteIndex writes the page over many runs, index.html, into the folder out; its links to the runs' pages are
+// relative.
 func WriteIndex(ctx context.Context, out string, folders []run.Folder) error {
+	shown, err := indexOfFolders(out, folders)
+	if err != nil {
+		return err
+	}
+	return shown.write(ctx, out)
+}
+
+// WriteSweepIndex writes index.html about a sweep of so many runs, of which failed were not as expected. It tells of each
+// failure, and shows the folders, which are those of the shortest runs.
+func WriteSweepIndex(
+	ctx context.Context, out string, folders []run.Folder, runs, failed int, failures []Failure,
+) error {
+	shown, err := indexOfFolders(out, folders)
+	if err != nil {
+		return err
+	}
+	shown.Headline = fmt.Sprintf("%d of %s not as expected", failed, plural(runs, "run", "runs"))
+	for _, f := range failures {
+		shown.Failures = append(shown.Failures, indexFailure{f.Runs, f.String(), f.Shortest[0].Run.Run.Replay})
+	}
+	return shown.write(ctx, out)
+}
+
+func indexOfFolders(out string, folders []run.Folder) (indexPage, error) {
 	results, err := ReadResults(folders)
 	if err != nil {
-		return err
+		return indexPage{}, err
 	}
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	shown, err := indexOf(out, results)
-	if err != nil {
-		return err
-	}
+	return indexOf(out, results)
+}
+
+func (shown indexPage) write(ctx context.Context, out string) error {
 	text, err := page("index.html", shown)
 	if err != nil {
 		return err
 	}
-	for _, picture := range shown.Pictures {
-		if err := run.Folder(out).WriteFile(filepath.Join(run.PlotsFolder, picture.Name+".svg"), picture.SVG); err != nil {
-			return fmt.Errorf("writing picture %s: %w", picture.Name, err)
-		}
+	if err := writePictures(ctx, run.Folder(out), shown.Pictures); err != nil {
+		return err
 	}
 	if err := run.Folder(out).WriteFile(IndexFile, text); err != nil {
 		return fmt.Errorf("writing the index: %w", err)
@@ -48,6 +68,14 @@ type indexPage struct {
 	Columns   []string
 	Scenarios []indexScenario
 	Pictures  []shownPicture
+	// Failures are those of a whole sweep, of which the page shows the shortest runs.
+	Failures []indexFailure
+}
+
+// indexFailure is what went wrong alike in some runs, and the command that makes the shortest of them again.
+type indexFailure struct {
+	Runs          int
+	Says, Command string
 }
 
 type indexScenario struct {
@@ -93,7 +121,9 @@ func indexOf(out string, results []Result) (indexPage, error) {
 				return p, fmt.Errorf("the index in %s cannot link to %s: %w", out, r.Folder, err)
 			}
 			_, mood := headline(r)
-			one.Runs = append(one.Runs, indexRun{Seed: r.Seed(), Link: link + "/" + run.ReportFile, Mood: mood, Interrupted: r.Run.Interrupted})
+			one.Runs = append(one.Runs, indexRun{
+				Seed: r.Seed(), Link: link + "/" + run.ReportFile, Mood: mood, Interrupted: r.Run.Interrupted,
+			})
 			if !r.AsExpected() {
 				wrong++
 			}
@@ -101,7 +131,8 @@ func indexOf(out string, results []Result) (indexPage, error) {
 		unexpected += wrong
 		one.Headline, one.Mood = fmt.Sprintf("%s as expected", plural(len(g.results), "run", "runs")), "good"
 		if wrong > 0 {
-			one.Headline, one.Mood = fmt.Sprintf("%d of %s not as expected", wrong, plural(len(g.results), "run", "runs")), "bad"
+			one.Headline, one.Mood = fmt.Sprintf("%d of %s not as expected",
+				wrong, plural(len(g.results), "run", "runs")), "bad"
 		}
 		for _, property := range g.properties() {
 			row := indexRow{Property: property}
@@ -125,7 +156,8 @@ func indexOf(out string, results []Result) (indexPage, error) {
 	p.Headline = fmt.Sprintf("%s of %s, every verdict as expected",
 		plural(len(results), "run", "runs"), plural(len(p.Scenarios), "scenario", "scenarios"))
 	if unexpected > 0 {
-		p.Headline, p.Mood = fmt.Sprintf("%d of %s not as expected", unexpected, plural(len(results), "run", "runs")), "bad"
+		p.Headline, p.Mood = fmt.Sprintf("%d of %s not as expected", unexpected, plural(len(results), "run", "runs")),
+			"bad"
 	}
 	p.Pictures = distributions(NewSet(results))
 	return p, nil
@@ -155,7 +187,8 @@ func medians(s ScenarioSet) []string {
 	return all
 }
 
-// relative is the way from a folder to another as a link writes it, whichever of them is given relative to the working directory.
+// relative returns the way from a folder to another as a link writes it, whichever of them is given relative to the
+// working directory.
 func relative(from, to string) (string, error) {
 	from, err := filepath.Abs(from)
 	if err != nil {
@@ -177,10 +210,13 @@ func indexCellOf(r Result, property checker.Property, link string) indexCell {
 	if v.Expected != "" {
 		title += fmt.Sprintf(", expected %s", v.Expected)
 	}
-	return indexCell{Mood: mood(v), Symbol: symbol(v.Outcome), Link: link + "#verdict-" + string(property), Title: title + ": " + v.Reason}
+	return indexCell{
+		Mood: mood(v), Symbol: symbol(v.Outcome), Link: link + "#verdict-" + string(property),
+		Title: title + ": " + v.Reason,
+	}
 }
 
-// anchor makes a title fit for the id of an element.
+// anchor turns a title into the id of an element.
 func anchor(title string) string {
 	return strings.Trim(strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || r == '-' {

@@ -12,8 +12,8 @@ import (
 	"muster/model/run"
 )
 
-// The elements of a JUnit file, as the schema of Jenkins's xUnit plug-in has them; properties of test cases come from pytest and
-// are read by GitLab, Azure and Buildkite, and skipped by others.
+// The elements of a JUnit file, as the schema of Jenkins's xUnit plug-in has them; properties of test cases come from
+// pytest and are read by GitLab, Azure and Buildkite, and skipped by others.
 type (
 	junitSuites struct {
 		XMLName  xml.Name     `xml:"testsuites"`
@@ -55,9 +55,9 @@ type (
 	}
 )
 
-// WriteJUnit writes a test suite for each scenario and a test case for each property of each run. A verdict that is not the one
-// expected is a failure; one that is Undecided where something was expected is an error; one that is Undecided where nothing
-// was expected is skipped.
+// WriteJUnit writes a test suite for each scenario and a test case for each property of each run. A verdict that is not
+// the one expected is a failure; one that is Undecided where something was expected is an error; one that is Undecided
+// where nothing was expected is skipped.
 func WriteJUnit(w io.Writer, folders []run.Folder) error {
 	results, err := ReadResults(folders)
 	if err != nil {
@@ -77,19 +77,26 @@ func WriteJUnit(w io.Writer, folders []run.Folder) error {
 			}
 		}
 		suite.Time = junitTime(wall)
-		suite.Properties = []junitProperty{{"claim", g.claim}, {"stage", g.stage}, {"profile", g.profile}, {"seeds", seedList(seeds)}}
+		suite.Properties = []junitProperty{
+			{"claim", g.claim}, {"stage", g.stage}, {"profile", g.profile}, {"seeds", seedList(seeds)},
+		}
 		if g.protocol != "" {
 			suite.Properties = append(suite.Properties, junitProperty{"protocol", g.protocol})
 		}
 		total += wall
-		all.Tests += suite.Tests
-		all.Failures += suite.Failures
-		all.Errors += suite.Errors
-		all.Skipped += suite.Skipped
-		all.Suites = append(all.Suites, suite)
+		all.add(suite)
 	}
 	all.Time = junitTime(total)
 	return writeJUnit(w, all)
+}
+
+// add takes in a suite, with its counts.
+func (s *junitSuites) add(suite junitSuite) {
+	s.Tests += suite.Tests
+	s.Failures += suite.Failures
+	s.Errors += suite.Errors
+	s.Skipped += suite.Skipped
+	s.Suites = append(s.Suites, suite)
 }
 
 func (s *junitSuite) add(r Result, v checker.Verdict) {
@@ -99,7 +106,8 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 		// A run's time is shared out evenly, so that the cases of a suite add up to it.
 		Time: junitTime(r.Run.Cost.Wall / time.Duration(len(r.Verdicts))),
 		Properties: []junitProperty{
-			{"seed", strconv.FormatUint(r.Run.Seed, 10)}, {"outcome", string(v.Outcome)}, {"expected", string(v.Expected)},
+			{"seed", strconv.FormatUint(r.Run.Seed, 10)}, {"outcome", string(v.Outcome)},
+			{"expected", string(v.Expected)},
 			{"replay", r.Run.Replay}, {"folder", string(r.Folder)},
 		},
 	}
@@ -117,6 +125,9 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 	if v.Expected != "" {
 		message = fmt.Sprintf("%s, expected %s: %s", v.Outcome, v.Expected, v.Reason)
 	}
+	if told := r.told(v.Property); told != "" {
+		message += ". " + told
+	}
 	s.Tests++
 	switch {
 	case v.Outcome == checker.Undecided && v.Expected == "":
@@ -133,7 +144,7 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 	s.Cases = append(s.Cases, one)
 }
 
-// explain is what somebody needs who sees no more than the CI's page.
+// explain returns what somebody needs who sees no more than the CI's page.
 func explain(r Result, v checker.Verdict) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s\n%s\n", v.Guarantee, v.Reason)

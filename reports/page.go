@@ -26,7 +26,6 @@ var pages = template.Must(template.New("pages").Funcs(template.FuncMap{
 	"script":  script,
 }).ParseFS(templateFiles, "templates/*.html"))
 
-// page renders one of the pages.
 func page(name string, data any) ([]byte, error) {
 	var out bytes.Buffer
 	if err := pages.ExecuteTemplate(&out, name, data); err != nil {
@@ -35,7 +34,7 @@ func page(name string, data any) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// stylesheet is the pages' CSS, the pictures' palette included. It is part of every page: a page loads nothing.
+// stylesheet returns the pages' CSS, the pictures' palette included. It is part of every page: a page loads nothing.
 func stylesheet() (template.CSS, error) {
 	css, err := templateFiles.ReadFile("templates/page.css")
 	return template.CSS(strings.NewReplacer(
@@ -43,14 +42,14 @@ func stylesheet() (template.CSS, error) {
 	).Replace(string(css))), err
 }
 
-// script is the pages' few lines of JavaScript. Nothing on a page needs it.
+// script returns the pages' few lines of JavaScript. Nothing on a page needs it.
 func script() (template.JS, error) {
 	js, err := templateFiles.ReadFile("templates/page.js")
 	return template.JS(js), err
 }
 
-// mood of a verdict decides its colour: good as expected, bad against what is expected, unsure if it is Undecided against what
-// is expected, quiet where nothing is expected.
+// mood of a verdict decides its colour: good as expected, bad against what is expected, unsure if it is Undecided
+// against what is expected, quiet where nothing is expected.
 func mood(v checker.Verdict) string {
 	switch {
 	case v.Expected == "":
@@ -64,7 +63,7 @@ func mood(v checker.Verdict) string {
 	}
 }
 
-// headline says in a few words how a run went, and in which mood.
+// headline returns in a few words how a run went, and its mood, which is a class of the style sheet.
 func headline(r Result) (words, mood string) {
 	unexpected := r.Unexpected()
 	bad := 0
@@ -81,6 +80,11 @@ func headline(r Result) (words, mood string) {
 	case !r.Judged:
 		return "not judged", "unsure"
 	default:
+		for _, v := range r.Verdicts {
+			if v.Outcome == checker.Violated { // which must not look as if nothing was wrong
+				return fmt.Sprintf("%s is violated, as expected: %s", v.Property, v.Reason), "good"
+			}
+		}
 		return fmt.Sprintf("all %d verdicts as expected", len(r.Verdicts)), "good"
 	}
 }

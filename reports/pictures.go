@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -11,7 +12,7 @@ import (
 	"muster/reports/plots"
 )
 
-// kindName is a kind as people read it: "persistent writes".
+// kindName returns a kind as people read it: "persistent writes".
 func kindName(kind checker.Kind) string { return strings.ReplaceAll(string(kind), "_", " ") + "s" }
 
 func outcomeOf(phase model.Phase) plots.Outcome {
@@ -31,7 +32,8 @@ func (s *story) pictures() []plots.Picture {
 	for _, o := range s.history.Operations() {
 		if kind, ok := checker.KindOf(o.Invoked); ok {
 			timed = append(timed, plots.Operation{
-				Kind: kindName(kind), Invoked: o.Invoked.T, Took: o.Completed.T - o.Invoked.T, Outcome: outcomeOf(o.Completed.Phase),
+				Kind: kindName(kind), Invoked: o.Invoked.T, Took: o.Completed.T - o.Invoked.T,
+				Outcome: outcomeOf(o.Completed.Phase),
 			})
 		}
 	}
@@ -40,7 +42,8 @@ func (s *story) pictures() []plots.Picture {
 		for _, kind := range checker.Kinds {
 			kinds = append(kinds, kindName(kind))
 		}
-		all = append(all, plots.Availability(s.timeline, s.availability(timed)), plots.Latency(s.timeline, kinds, timed))
+		all = append(all, plots.Availability(s.timeline, s.availability(timed)),
+			plots.Latency(s.timeline, kinds, timed))
 	}
 	if len(s.events) > 0 {
 		all = append(all, plots.Lanes(s.timeline, s.lanes()))
@@ -48,13 +51,14 @@ func (s *story) pictures() []plots.Picture {
 	if views := s.views(); slices.ContainsFunc(views, func(v plots.NodeViews) bool { return len(v.Views) > 0 }) {
 		all = append(all, plots.Views(s.timeline, views))
 	}
-	if slices.ContainsFunc(s.clocks, func(c run.ClockSample) bool { return c.Offset != 0 }) { // a flat line would tell nobody anything
+	// Clocks that were right all along need no picture.
+	if slices.ContainsFunc(s.clocks, func(c run.ClockSample) bool { return c.Offset != 0 }) {
 		all = append(all, plots.Clocks(s.timeline, s.offsets()))
 	}
 	return all
 }
 
-// availability sorts operations into seconds, and takes over the outages that were measured. Beats are left out: their clients
+// availability counts operations by second, and adds the outages that were measured. Beats are left out: their clients
 // try again on their own.
 func (s *story) availability(operations []plots.Operation) []plots.Available {
 	var all []plots.Available
@@ -84,13 +88,15 @@ func (s *story) availability(operations []plots.Operation) []plots.Available {
 			continue
 		}
 		available := plots.Available{Kind: kindName(kind)}
-		for _, start := range sortedKeys(byStart, nil) {
+		for _, start := range slices.Sorted(maps.Keys(byStart)) {
 			available.Seconds = append(available.Seconds, byStart[start])
 		}
 		for _, figures := range s.Figures.Operations {
 			if figures.Kind == kind {
 				for _, w := range figures.Unavailable.Windows {
-					available.Outages = append(available.Outages, plots.Outage{From: fromMilliseconds(w.From), Until: fromMilliseconds(w.To)})
+					available.Outages = append(available.Outages, plots.Outage{
+						From: fromMilliseconds(w.From), Until: fromMilliseconds(w.To),
+					})
 				}
 			}
 		}

@@ -18,7 +18,8 @@ import (
 // refusalsShown is how many rows the table of refusals has at most.
 const refusalsShown = 20
 
-// refusal is a row of the table of what clients were refused: operations of one kind that one node was asked for, and that ended alike.
+// refusal is a row of the table of what clients were refused: operations of one kind that one node was asked for, and
+// that ended alike.
 type refusal struct {
 	Node string
 	Kind string
@@ -34,13 +35,14 @@ type refusal struct {
 // shownRefusals is the section about them.
 type shownRefusals struct {
 	Rows []refusal
-	// Total counts all operations that were refused; RowsLeftOut and LeftOut are rows that found no place, and their operations.
+	// Total counts all operations that were refused; RowsLeftOut and LeftOut are rows that found no place, and their
+	// operations.
 	Total, RowsLeftOut, LeftOut int
 	// ClientsStay: the run had cuts, and all of them were between nodes.
 	ClientsStay bool
 }
 
-// refusals are what clients were refused, the most frequent first.
+// refusals returns what clients were refused, the most frequent first.
 func (s *story) refusals() shownRefusals {
 	shown := shownRefusals{Rows: refusalsOf(s.history.Operations()), ClientsStay: cutsSpareClients(s.Run, s.plan)}
 	for i, row := range shown.Rows {
@@ -76,7 +78,10 @@ func refusalsOf(operations []model.Operation) []refusal {
 		if !again {
 			at = len(rows)
 			known[key] = at
-			row := refusal{Node: key.node, Kind: strings.ReplaceAll(string(kind), "_", " "), Text: key.text, First: o.Completed.T, Outcome: "unknown", Mood: "unsure"}
+			row := refusal{
+				Node: key.node, Kind: strings.ReplaceAll(string(kind), "_", " "), Text: key.text, First: o.Completed.T,
+				Outcome: "unknown", Mood: "unsure",
+			}
 			if key.phase == model.Fail {
 				row.Outcome, row.Mood = "failed", "bad"
 			}
@@ -87,22 +92,18 @@ func refusalsOf(operations []model.Operation) []refusal {
 		rows[at].Last = max(rows[at].Last, o.Completed.T)
 	}
 	slices.SortStableFunc(rows, func(a, b refusal) int {
-		return cmp.Or(-cmp.Compare(a.Count, b.Count), cmp.Compare(a.First, b.First), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Text, b.Text))
+		return cmp.Or(-cmp.Compare(a.Count, b.Count), cmp.Compare(a.First, b.First), cmp.Compare(a.Node, b.Node),
+			cmp.Compare(a.Text, b.Text))
 	})
 	return rows
 }
 
-// cutsSpareClients says whether faults cut nodes off, and none of them the machine that the clients run on. A cut concerns the machines
-// that it names and no others, so that clients reach both sides of it unless they stand on one.
+// cutsSpareClients reports whether faults cut nodes off, and none of them the machine that the clients run on. A cut
+// concerns the machines that it names and no others, so that clients reach both sides of it unless they stand on one.
 func cutsSpareClients(r run.Run, plan run.Plan) bool {
 	cut := false
 	for _, strike := range plan.Strikes {
-		switch strike.Kind {
-		case run.KindIsolate, run.KindPartition, run.KindBridge, run.KindMajorityRing, run.KindCut:
-		default:
-			continue
-		}
-		if strike.Skipped != "" {
+		if !strike.Kind.Cuts() || strike.Skipped != "" {
 			continue
 		}
 		cut = true
@@ -115,7 +116,7 @@ func cutsSpareClients(r run.Run, plan run.Plan) bool {
 	return cut
 }
 
-// reasonOf says why an operation was refused, in words that are the same wherever the cause is.
+// reasonOf explains why an operation was refused, in words that are the same wherever the cause is.
 func reasonOf(o model.Operation) string {
 	text := o.Completed.Error
 	if text == "" {
@@ -132,13 +133,16 @@ func reasonOf(o model.Operation) string {
 }
 
 var (
-	// request is what clients begin an error with: the request that it is about, which the operation's kind tells as well.
+	// request is what clients begin an error with: the request that it is about, which the operation's kind tells as
+	// well.
 	request = regexp.MustCompile(`^(?:[A-Z]+ /\S*|[A-Za-z]+Request): `)
 	// body is an answer that an error ends with, in quotes; three dots follow where it was too long to be quoted whole.
 	body = regexp.MustCompile(`^(.*status \d+: )("(?:[^"\\]|\\.)*")(…?)$`)
-	// message is the field of an answer in JSON, the answers of Spring's error pages among them, that says what was wrong.
+	// message is the field of an answer in JSON, the answers of Spring's error pages among them, that says what was
+	// wrong.
 	message = regexp.MustCompile(`"message":("(?:[^"\\]|\\.)*)("?)`)
-	// varying is what differs between errors of one cause. What it finds first, a code, does not: it tells causes apart.
+	// varying is what differs between errors of one cause. What it finds first, a code, does not: it tells causes
+	// apart.
 	varying = regexp.MustCompile(strings.Join([]string{
 		`\b(?:status|code|error) \d+\b`,
 		`"(?:[^"\\]|\\.)*(?:"|\\?$)`, // what is quoted, to the end where that was cut off
@@ -175,8 +179,8 @@ func unquoted(text string) (string, bool) {
 	return parts[1] + answer, cut
 }
 
-// alikened replaces what varies by three dots. A text whose end is missing ends with what is whole of it: how much more there was room
-// for depends on what varies.
+// alikened replaces what varies by three dots. A text whose end is missing ends with what is whole of it: how much more
+// there was room for depends on what varies.
 func alikened(text string, cut bool) string {
 	text = varying.ReplaceAllStringFunc(text, func(found string) string {
 		if code.MatchString(found) {

@@ -28,11 +28,16 @@ func TestReasonsAreAlike(t *testing.T) {
 			"status 500: Server failed, caused: Post …",
 		},
 		"the same, whole": {
-			[]string{`PUT /instance: status 500: "{\"message\":\"Server failed, caused: Put \\\"http://10.0.0.2:8848/x\\\": dial tcp 10.0.0.2:8848: i/o timeout;\",\"path\":\"/x\"}"`},
+			[]string{
+				`PUT /instance: status 500: "{\"message\":\"Server failed, caused: Put \\\"http://10.0.0.2:8848/x\\\": dial tcp 10.0.0.2:8848: i/o timeout;\",\"path\":\"/x\"}"`,
+			},
 			"status 500: Server failed, caused: Put …: dial tcp …: i/o timeout;",
 		},
 		"a leader is missing, whatever was asked": {
-			[]string{`POST /instance: status 500: "caused: no leader is known;"`, `DELETE /instance: status 500: "caused: no leader is known;"`},
+			[]string{
+				`POST /instance: status 500: "caused: no leader is known;"`,
+				`DELETE /instance: status 500: "caused: no leader is known;"`,
+			},
 			"status 500: caused: no leader is known;",
 		},
 		"another status is another cause": {
@@ -40,11 +45,16 @@ func TestReasonsAreAlike(t *testing.T) {
 			"status 503: caused: no leader is known;",
 		},
 		"an apostrophe quotes nothing": {
-			[]string{`GET /instance/list: status 500: "no leader is known; read=local answers from this node's memory, and no other node's"`},
+			[]string{
+				`GET /instance/list: status 500: "no leader is known; read=local answers from this node's memory, and no other node's"`,
+			},
 			"status 500: no leader is known; read=local answers from this node's memory, and no other node's",
 		},
 		"time-outs": {
-			[]string{"GET /instance/list: no answer within 2s: context deadline exceeded", "PUT /instance: no answer within 1m1.5s: context deadline exceeded"},
+			[]string{
+				"GET /instance/list: no answer within 2s: context deadline exceeded",
+				"PUT /instance: no answer within 1m1.5s: context deadline exceeded",
+			},
 			"no answer within …: context deadline exceeded",
 		},
 		"addresses": {
@@ -56,7 +66,10 @@ func TestReasonsAreAlike(t *testing.T) {
 			"read tcp …: read: connection reset by peer",
 		},
 		"over gRPC": {
-			[]string{"ServiceQueryRequest: error 500: the leader 10.0.0.3:8848 says: no", "ServiceQueryRequest: error 500: the leader 10.0.0.1:8848 says: no"},
+			[]string{
+				"ServiceQueryRequest: error 500: the leader 10.0.0.3:8848 says: no",
+				"ServiceQueryRequest: error 500: the leader 10.0.0.1:8848 says: no",
+			},
 			"error 500: the leader … says: no",
 		},
 		"a code that the client knows": {
@@ -82,7 +95,9 @@ func TestReasonsAreAlike(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, text := range test.errors {
-				o := model.Operation{Invoked: model.Record{Service: model.Service{Name: "orders"}}, Completed: model.Record{Error: text}}
+				o := model.Operation{
+					Invoked: model.Record{Service: model.Service{Name: "orders"}}, Completed: model.Record{Error: text},
+				}
 				require.Equal(t, test.want, reasonOf(o), text)
 			}
 		})
@@ -108,7 +123,8 @@ func TestRefusalsAreGrouped(t *testing.T) {
 	const why = "dial tcp 10.0.0.1:8848: connect: connection refused"
 	operations := slices.Concat(
 		refused(write, model.Fail, why, 9, 4), refused(write, model.OK, "", 5), refused(observed, model.Fail, why, 5),
-		refused(read, model.Fail, why, 3), refused(elsewhere, model.Fail, why, 6, 7, 8), refused(write, model.Unknown, why, 2),
+		refused(read, model.Fail, why, 3), refused(elsewhere, model.Fail, why, 6, 7, 8),
+		refused(write, model.Unknown, why, 2),
 	)
 	const text = "dial tcp …: connect: connection refused"
 	require.Equal(t, []refusal{
@@ -128,13 +144,15 @@ func TestCutsSpareClients(t *testing.T) {
 		strikes []run.Strike
 		want    bool
 	}{
-		"no fault":                      {nil, false},
-		"no cut":                        {[]run.Strike{strike(run.KindCrash, "n1"), strike(run.KindHeal)}, false},
-		"a node":                        {[]run.Strike{strike(run.KindIsolate, "n1"), strike(run.KindHeal)}, true},
-		"two sides":                     {[]run.Strike{strike(run.KindPartition, "n1", "n2", "n3")}, true},
-		"the clients":                   {[]run.Strike{strike(run.KindIsolate, "clients")}, false},
-		"a node, and later the clients": {[]run.Strike{strike(run.KindIsolate, "n1"), strike(run.KindPartition, "n1", "clients")}, false},
-		"a cut that was not made":       {[]run.Strike{skipped}, false},
+		"no fault":    {nil, false},
+		"no cut":      {[]run.Strike{strike(run.KindCrash, "n1"), strike(run.KindHeal)}, false},
+		"a node":      {[]run.Strike{strike(run.KindIsolate, "n1"), strike(run.KindHeal)}, true},
+		"two sides":   {[]run.Strike{strike(run.KindPartition, "n1", "n2", "n3")}, true},
+		"the clients": {[]run.Strike{strike(run.KindIsolate, "clients")}, false},
+		"a node, and later the clients": {
+			[]run.Strike{strike(run.KindIsolate, "n1"), strike(run.KindPartition, "n1", "clients")}, false,
+		},
+		"a cut that was not made": {[]run.Strike{skipped}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, test.want, cutsSpareClients(newFixture(1).run(), run.Plan{Strikes: test.strikes}))
@@ -195,7 +213,8 @@ func TestManyRefusalsAreCutShort(t *testing.T) {
 		left -= row.Count
 	}
 	require.Equal(t, left, shown.LeftOut)
-	require.Contains(t, textOf(byID(t, root, "refusals")), fmt.Sprintf("Not shown: %d more rows, of %d operations.", shown.RowsLeftOut, shown.LeftOut))
+	require.Contains(t, textOf(byID(t, root, "refusals")),
+		fmt.Sprintf("Not shown: %d more rows, of %d operations.", shown.RowsLeftOut, shown.LeftOut))
 }
 
 func TestNothingRefusedIsNotShown(t *testing.T) {

@@ -1,10 +1,13 @@
 package reports
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -17,10 +20,12 @@ import (
 type Result struct {
 	Folder run.Folder
 	Run    run.Run
-	// Verdicts in the order of checker.Properties. A property of which the scenario expects something and that nobody judged
-	// stands here as Undecided.
+	// Verdicts in the order of checker.Properties. A property of which the scenario expects something and that nobody
+	// judged stands here as Undecided.
 	Verdicts []checker.Verdict
 	Figures  checker.Figures
+	// Story is what happened, in words; runs that older builds judged have none.
+	Story []checker.Sentence
 	// Judged is false for a run without verdicts.json.
 	Judged bool
 }
@@ -35,11 +40,11 @@ func ReadResult(folder run.Folder) (Result, error) {
 		return Result{}, fmt.Errorf("reading a run: %w", err)
 	}
 	result := Result{Folder: folder, Run: r}
-	verdicts, err := checker.ReadVerdicts(folder)
+	story, verdicts, err := checker.ReadStory(folder)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return Result{}, fmt.Errorf("reading a run's verdicts: %w", err)
 	}
-	result.Judged = err == nil
+	result.Judged, result.Story = err == nil, story
 	result.Verdicts = completed(r, verdicts)
 	result.Figures, err = checker.ReadFigures(folder)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -93,20 +98,22 @@ func completed(r run.Run, verdicts []checker.Verdict) []checker.Verdict {
 	return ordered
 }
 
-// propertiesIn are the properties of a map: the known ones in their order, then others by name.
+// propertiesIn returns the properties of a map: the known ones in their order, then others by name.
 func propertiesIn[V any](byProperty map[checker.Property]V) []checker.Property {
-	var properties []checker.Property
-	known := map[checker.Property]bool{}
-	for _, property := range checker.Properties {
-		known[property] = true
-		if _, ok := byProperty[property]; ok {
-			properties = append(properties, property)
-		}
-	}
-	return append(properties, sortedKeys(byProperty, func(p checker.Property) bool { return !known[p] })...)
+	properties := slices.Sorted(maps.Keys(byProperty))
+	slices.SortStableFunc(properties, func(a, b checker.Property) int { return cmp.Compare(placeOf(a), placeOf(b)) })
+	return properties
 }
 
-// Unexpected are the verdicts that are not what the scenario expects.
+// placeOf returns a property's place in checker.Properties; one after all others for an unknown one.
+func placeOf(property checker.Property) int {
+	if at := slices.Index(checker.Properties, property); at >= 0 {
+		return at
+	}
+	return len(checker.Properties)
+}
+
+// Unexpected returns the verdicts that are not what the scenario expects.
 func (r Result) Unexpected() []checker.Verdict {
 	var unexpected []checker.Verdict
 	for _, v := range r.Verdicts {
@@ -117,11 +124,11 @@ func (r Result) Unexpected() []checker.Verdict {
 	return unexpected
 }
 
-// AsExpected says whether the run was judged and every verdict is the one that the scenario expects.
+// AsExpected reports whether the run was judged and every verdict is the one that the scenario expects.
 func (r Result) AsExpected() bool { return r.Judged && len(r.Unexpected()) == 0 }
 
-// Speed is how many simulated seconds one second of processor time bought; 0 if the run does not say. Of a future it is about what came
-// after the fork: its past may not have been simulated at all.
+// Speed returns how many simulated seconds one second of processor time bought; 0 if the run does not say. Of a future
+// it is about what came after the fork: its past may not have been simulated at all.
 func (r Result) Speed() float64 {
 	lasted, cpu := r.Run.Lasted, r.Run.Cost.CPU
 	if fork := r.Run.Fork; fork != nil {
@@ -133,7 +140,8 @@ func (r Result) Speed() float64 {
 	return float64(lasted) / float64(cpu)
 }
 
-// Seed is what tells a run of a scenario from others: its seed, after those of its pasts if it is a future, as in "7→8".
+// Seed returns what tells a run of a scenario from others: its seed, after those of its pasts if it is a future, as in
+// "7→8".
 func (r Result) Seed() string {
 	text := strconv.FormatUint(r.Run.Seed, 10)
 	for past := r.Run.Fork; past != nil; past = past.Of {
@@ -151,8 +159,8 @@ const (
 	optionNext = "node-next"
 )
 
-// Nodes says what sets a run's nodes apart from ours as they are: what was broken in them on purpose, and which other programs ran in
-// their place; "" for nothing.
+// Nodes returns what sets a run's nodes apart from ours as they are: what was broken in them on purpose, and which
+// other programs ran in their place; "" for nothing.
 func (r Result) Nodes() string {
 	var apart []string
 	if defects := r.Defects(); defects != "" {

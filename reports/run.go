@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"html/template"
+	"maps"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,8 +16,8 @@ import (
 	"muster/reports/plots"
 )
 
-// WriteRun writes a run's page, report.html, and its pictures by themselves, plots/*.svg, into the run folder. Of the folder's
-// files only run.json must exist; what others would have shown is said to be missing.
+// WriteRun writes a run's page, report.html, and its pictures by themselves, plots/*.svg, into the run folder. Of the
+// folder's files only run.json must exist; what others would have shown is said to be missing.
 func WriteRun(ctx context.Context, folder run.Folder) error {
 	s, err := readStory(ctx, folder)
 	if err != nil {
@@ -25,13 +27,8 @@ func WriteRun(ctx context.Context, folder run.Folder) error {
 	if err != nil {
 		return err
 	}
-	for _, picture := range shown.Pictures {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		if err := folder.WriteFile(filepath.Join(run.PlotsFolder, picture.Name+".svg"), picture.SVG); err != nil {
-			return fmt.Errorf("writing picture %s: %w", picture.Name, err)
-		}
+	if err := writePictures(ctx, folder, shown.Pictures); err != nil {
+		return err
 	}
 	text, err := page("run.html", shown)
 	if err != nil {
@@ -43,10 +40,26 @@ func WriteRun(ctx context.Context, folder run.Folder) error {
 	return nil
 }
 
+// writePictures writes pictures by themselves, plots/*.svg, into a folder.
+func writePictures(ctx context.Context, folder run.Folder, pictures []shownPicture) error {
+	for _, picture := range pictures {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := folder.WriteFile(filepath.Join(run.PlotsFolder, picture.Name+".svg"), picture.SVG); err != nil {
+			return fmt.Errorf("writing picture %s: %w", picture.Name, err)
+		}
+	}
+	return nil
+}
+
 // runPage is what the template run.html shows.
 type runPage struct {
 	Run             run.Run
 	Headline, Mood  string
+	Story           []shownSentence
+	Shown           []shownClause
+	Felt            []string
 	Verdicts        []shownVerdict
 	Figures         []pair
 	Operations      []shownOperations
@@ -100,9 +113,11 @@ type shownStrike struct {
 func (s *story) page() (runPage, error) {
 	p := runPage{
 		Run: s.Run, Figures: keyFigures(s.Figures), Operations: operationsOf(s.Figures), Refusals: s.refusals(),
-		Length: s.timeline.Lasted, Identity: s.identity(), Options: pairs(s.Run.Options),
+		Felt: s.felt(), Length: s.timeline.Lasted, Identity: s.identity(),
+		Options: pairs(s.Run.Options),
 	}
 	p.Headline, p.Mood = headline(s.Result)
+	p.Story, p.Shown = clauses(s.Story)
 	for _, picture := range s.pictures() {
 		p.Pictures = append(p.Pictures, shownPicture{Picture: picture})
 	}
@@ -181,7 +196,7 @@ func where(e checker.Evidence) string {
 	return strings.Join(parts, " · ")
 }
 
-// untilOf says when the i-th strike was over.
+// untilOf returns when the i-th strike was over.
 func (s *story) untilOf(i int) string {
 	strike := s.plan.Strikes[i]
 	if strike.Ends() || strike.Skipped != "" {
@@ -194,7 +209,7 @@ func (s *story) untilOf(i int) string {
 	return moment(until)
 }
 
-// identity is what makes the run this run.
+// identity returns what makes the run this run.
 func (s *story) identity() []pair {
 	r := s.Run
 	all := []pair{{"scenario", r.Scenario}, {"seed", fmt.Sprint(r.Seed)}, {"stage", r.Stage}, {"profile", r.Profile}}
@@ -218,15 +233,16 @@ func (s *story) identity() []pair {
 		all = append(all, pair{"version of " + version.Name, version.Value})
 	}
 	if r.Cost.CPU > 0 {
-		all = append(all, pair{"cost", fmt.Sprintf("%s of processor time, %s by the clock", seconds(r.Cost.CPU), seconds(r.Cost.Wall))})
+		all = append(all, pair{
+			"cost", fmt.Sprintf("%s of processor time, %s by the clock", seconds(r.Cost.CPU), seconds(r.Cost.Wall)),
+		})
 	}
 	return all
 }
 
-// pairs of a map, by name.
 func pairs(m map[string]string) []pair {
 	var all []pair
-	for _, name := range sortedKeys(m, nil) {
+	for _, name := range slices.Sorted(maps.Keys(m)) {
 		all = append(all, pair{name, m[name]})
 	}
 	return all

@@ -70,7 +70,8 @@ func textOf(node *html.Node) string {
 	return strings.Join(strings.Fields(text.String()), " ")
 }
 
-// requireSelfContained holds that a page asks for nothing: every address in it is a fragment, a file of the folder, or data.
+// requireSelfContained holds that a page asks for nothing: every address in it is a fragment, a file of the folder, or
+// data.
 func requireSelfContained(t *testing.T, root *html.Node) {
 	t.Helper()
 	ids := map[string]bool{}
@@ -129,7 +130,8 @@ func TestRunPageTellsEverything(t *testing.T) {
 	require.Equal(t, f.run().Replay, textOf(byID(t, root, "replay")))
 	require.Contains(t, textOf(byID(t, root, "members")), "n2 n1 is DOWN")
 	identity := textOf(byID(t, root, "identity"))
-	for _, want := range []string{"3c9909afec25354d551dae21590bb26e", "9f86d081884c7d65", "seed 1", "wazero v1.12.0", "0.2 ms to 1.4 ms"} {
+	for _, want := range []string{"3c9909afec25354d551dae21590bb26e", "9f86d081884c7d65", "seed 1",
+		"wazero v1.12.0", "0.2 ms to 1.4 ms"} {
 		require.Contains(t, identity, want)
 	}
 	require.Contains(t, textOf(byID(t, root, "figures")), "first write after isolate n1 (leader)")
@@ -184,10 +186,12 @@ func TestPicturesDrawEverySeries(t *testing.T) {
 	for _, picture := range s.pictures() {
 		series[picture.Name] = picture.Series
 	}
-	require.Len(t, series["latency"], 13, "three outcomes of two kinds, two of three kinds, one of beats: %v", series["latency"])
+	require.Len(t, series["latency"], 13,
+		"three outcomes of two kinds, two of three kinds, one of beats: %v", series["latency"])
 	require.Len(t, series["views"], 6, "two panels of three nodes")
 	require.Len(t, series["clocks"], 3)
-	require.Equal(t, []string{"leader", "candidate", "follower", "running, role unknown", "down", "takes n1 for the leader", "takes n2 for the leader"}, series["leaders"])
+	require.Equal(t, []string{"leader", "candidate", "follower", "running, role unknown", "down",
+		"takes n1 for the leader", "takes n2 for the leader"}, series["leaders"])
 	require.Contains(t, strings.Join(series["availability"], "\n"), "persistent writes: unavailable")
 }
 
@@ -227,7 +231,8 @@ func TestMissingFilesAreSaidToBeMissing(t *testing.T) {
 	for _, name := range []string{run.HistoryFile, run.LogsFolder, run.ClocksFile} {
 		require.Contains(t, untold, name)
 	}
-	require.Contains(t, textOf(byID(t, root, "verdict-linearizable")), "undecided expected: holds Not judged. nobody has judged this run yet")
+	require.Contains(t, textOf(byID(t, root, "verdict-linearizable")),
+		"undecided expected: holds Not judged. nobody has judged this run yet")
 	require.Contains(t, textOf(byID(t, root, "faults")), "No fault was struck")
 }
 
@@ -254,7 +259,8 @@ func TestARunOfBrokenNodesSaysSo(t *testing.T) {
 	require.Contains(t, table.String(), "broken on purpose: liveness/neverExpire")
 	require.NoError(t, WriteJUnit(&junit, []run.Folder{folder}))
 	require.Contains(t, junit.String(), `name="defects" value="liveness/neverExpire"`)
-	require.Contains(t, junit.String(), "nodes that were broken on purpose: liveness/neverExpire", "whoever sees only a failure's text learns of it")
+	require.Contains(t, junit.String(), "nodes that were broken on purpose: liveness/neverExpire",
+		"whoever sees only a failure's text learns of it")
 }
 
 func TestAnInterruptedRunSaysSo(t *testing.T) {
@@ -313,7 +319,9 @@ func TestWhatCameFromARunCannotTakeOverThePage(t *testing.T) {
 	requireSelfContained(t, root)
 	require.Len(t, elements(root, func(n *html.Node) bool { return n.Data == "script" }), 1)
 	require.Contains(t, textOf(byID(t, root, "verdict-linearizable")), "alert(1)")
-	require.Empty(t, elements(root, func(n *html.Node) bool { return n.Data == "iframe" }), "a file outside the folder is not shown")
+	require.Empty(t, elements(root, func(n *html.Node) bool {
+		return n.Data == "iframe"
+	}), "a file outside the folder is not shown")
 }
 
 func TestALargeViolationIsLinked(t *testing.T) {
@@ -338,10 +346,22 @@ func TestHeadline(t *testing.T) {
 		return checker.Verdict{Outcome: outcome, Expected: expected}
 	}
 	for want, r := range map[string]Result{
-		"all 2 verdicts as expected":   {Judged: true, Verdicts: []checker.Verdict{verdict(checker.Holds, checker.Holds), verdict(checker.Violated, checker.Violated)}},
-		"1 property is undecided":      {Judged: true, Verdicts: []checker.Verdict{verdict(checker.Undecided, checker.Holds)}},
-		"1 verdict is not as expected": {Judged: true, Verdicts: []checker.Verdict{verdict(checker.Holds, checker.Violated)}},
-		"not judged":                   {},
+		"all 1 verdicts as expected": {
+			Judged: true, Verdicts: []checker.Verdict{verdict(checker.Holds, checker.Holds)},
+		},
+		"stored is violated, as expected: 3 of 4 acknowledged writes are gone": {
+			Judged: true, Verdicts: []checker.Verdict{verdict(checker.Holds, checker.Holds), {
+				Property: checker.Stored, Outcome: checker.Violated, Expected: checker.Violated,
+				Reason: "3 of 4 acknowledged writes are gone",
+			}},
+		},
+		"1 property is undecided": {
+			Judged: true, Verdicts: []checker.Verdict{verdict(checker.Undecided, checker.Holds)},
+		},
+		"1 verdict is not as expected": {
+			Judged: true, Verdicts: []checker.Verdict{verdict(checker.Holds, checker.Violated)},
+		},
+		"not judged": {},
 	} {
 		words, _ := headline(r)
 		require.Equal(t, want, words)

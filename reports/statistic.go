@@ -2,44 +2,124 @@ package reports
 
 import (
 	"math"
+	"slices"
 	"sort"
 )
 
-// exactLimit is the number of values of both samples together up to which rankSum counts exactly.
+// exactLimit is the number of values of both samples together up to which ranks are counted exactly.
 const exactLimit = 60
 
-// rankSum answers: if the baseline and the current values came from one distribution, how probable would it be that the current
-// ones rank so high, or higher, by chance? It is the one-sided Wilcoxon-Mann-Whitney test. Up to exactLimit values it is exact,
-// ties included: every way of dividing the pooled values is counted (by dynamic programming over rank sums). Beyond, the normal
-// approximation with correction for ties and continuity serves.
-func rankSum(baseline, current []float64) float64 {
+// chance answers: if the baseline and the current values came from one distribution, how probable would it be that the
+// current ones rank so high, or so low, or further, by chance alone?
+type chance struct {
+	high, low float64
+	// Values like these, in whatever order they had come, cannot give less than these two.
+	leastHigh, leastLow float64
+}
+
+// ranking does the Wilcoxon-Mann-Whitney test. Up to exactLimit values it is exact, ties included: every way of
+// dividing the pooled values is counted (by dynamic programming over rank sums). Beyond, the normal approximation with
+// correction for ties and continuity serves. It remembers what it counted, since most figures have no ties and as many
+// runs as the last.
+type ranking map[string]rankSums
+
+// rankSums gives for each sum of doubled ranks the probability that it is reached or exceeded.
+type rankSums struct {
+	reached     []float64
+	least, most int // the sums that there are
+}
+
+func (known ranking) compare(baseline, current []float64) chance {
 	n, m := len(baseline), len(current)
 	if n == 0 || m == 0 {
-		return 1
+		return chance{1, 1, 1, 1}
 	}
+	ranks, _ := doubledRanks(baseline, current)
 	if n+m > exactLimit {
-		return approximateRankSum(baseline, current)
+		var both tendency
+		both.add(baseline, current)
+		return both.chance()
 	}
-	doubled, _ := doubledRanks(baseline, current)
-	return exactRankSum(doubled, m, sum(doubled[n:]))
+	sums, observed := known.sums(ranks, m), sum(ranks[n:])
+	return chance{
+		high: sums.reached[observed], low: 1 - sums.reached[observed+1],
+		leastHigh: sums.reached[sums.most], leastLow: 1 - sums.reached[sums.least+1],
+	}
 }
 
-// approximateRankSum is rankSum for many values.
-func approximateRankSum(baseline, current []float64) float64 {
-	n, m := len(baseline), len(current)
-	doubled, ties := doubledRanks(baseline, current)
-	total := float64(n + m)
-	mean := float64(m) * (total + 1) // of the doubled sum
-	variance := float64(n) * float64(m) / 3 * ((total + 1) - ties/(total*(total-1)))
+func (known ranking) sums(ranks []int, m int) rankSums {
+	ranks = slices.Sorted(slices.Values(ranks))
+	name := make([]byte, 0, len(ranks)+1)
+	for _, rank := range ranks {
+		name = append(name, byte(rank)) // at most twice exactLimit
+	}
+	name = append(name, byte(m))
+	if sums, ok := known[string(name)]; ok {
+		return sums
+	}
+	sums := rankSums{least: sum(ranks[:m]), most: sum(ranks[len(ranks)-m:])}
+	// ways[k][s]: how many choices of k ranks have the sum s.
+	ways := make([][]float64, m+1)
+	for k := range ways {
+		ways[k] = make([]float64, sums.most+1)
+	}
+	ways[0][0] = 1
+	reached := 0
+	for _, rank := range ranks {
+		reached = min(reached+rank, sums.most)
+		for k := m; k >= 1; k-- {
+			for to := reached; to >= rank; to-- {
+				ways[k][to] += ways[k-1][to-rank]
+			}
+		}
+	}
+	all := choices(len(ranks), m)
+	sums.reached = make([]float64, sums.most+2)
+	for s, count := range slices.Backward(ways[m]) {
+		sums.reached[s] = sums.reached[s+1] + count/all
+	}
+	known[string(name)] = sums
+	return sums
+}
+
+// tendency adds up the ranks of several pairs of samples, such as one figure in many scenarios (van Elteren's test):
+// what is too small to be told from chance in each of them may be plain over all. Its probabilities are the normal
+// approximation's, corrected for ties.
+type tendency struct {
+	pairs                         int
+	above, variance, furthest, by float64
+}
+
+// add a pair of samples, with the weight that its size deserves.
+func (t *tendency) add(baseline, current []float64) {
+	n, m := float64(len(baseline)), float64(len(current))
+	if n == 0 || m == 0 {
+		return
+	}
+	ranks, ties := doubledRanks(baseline, current)
+	total := n + m
+	variance := n * m / 3 * ((total + 1) - ties/(total*(total-1))) // of the doubled sum
 	if variance <= 0 {
-		return 1
+		return
 	}
-	z := (float64(sum(doubled[n:])) - 1 - mean) / math.Sqrt(variance)
-	return math.Erfc(z/math.Sqrt2) / 2
+	weight := 1 / (total + 1)
+	t.pairs++
+	t.above += weight * (float64(sum(ranks[len(baseline):])) - m*(total+1))
+	t.variance += weight * weight * variance
+	t.furthest += weight * n * m
+	t.by = max(t.by, weight)
 }
 
-// doubledRanks ranks the pooled values, baseline first, and doubles the ranks so that the mean ranks of ties stay whole. ties is
-// the sum of t³-t over groups of t equal values.
+func (t tendency) chance() chance {
+	if t.pairs == 0 {
+		return chance{1, 1, 1, 1}
+	}
+	beyond := func(above float64) float64 { return math.Erfc((above-t.by)/math.Sqrt(2*t.variance)) / 2 }
+	return chance{beyond(t.above), beyond(-t.above), beyond(t.furthest), beyond(t.furthest)}
+}
+
+// doubledRanks ranks the pooled values, baseline first, and doubles the ranks so that the mean ranks of ties stay
+// whole. ties is the sum of t³-t over groups of t equal values.
 func doubledRanks(baseline, current []float64) (ranks []int, ties float64) {
 	pooled := append(append([]float64(nil), baseline...), current...)
 	order := make([]int, len(pooled))
@@ -71,48 +151,42 @@ func sum(ranks []int) int {
 	return total
 }
 
-// exactRankSum is the share of all choices of m of the ranks whose sum reaches the observed one.
-func exactRankSum(ranks []int, m, observed int) float64 {
-	most := sum(ranks)
-	// ways[k][s]: how many choices of k ranks have the sum s.
-	ways := make([][]float64, m+1)
-	for k := range ways {
-		ways[k] = make([]float64, most+1)
+// choices returns the number of ways to choose k of n.
+func choices(n, k int) float64 {
+	ways := 1.0
+	for i := 1; i <= k; i++ {
+		ways = ways * float64(n-k+i) / float64(i)
 	}
-	ways[0][0] = 1
-	for _, rank := range ranks {
-		for k := m; k >= 1; k-- {
-			for to := most; to >= rank; to-- {
-				ways[k][to] += ways[k-1][to-rank]
-			}
-		}
-	}
-	reaching, all := 0.0, 0.0
-	for reached, count := range ways[m] {
-		all += count
-		if reached >= observed {
-			reaching += count
-		}
-	}
-	return reaching / all
+	return ways
 }
 
-// holm says which of the probabilities are significant when all of them together may raise a false alarm only with the given
-// probability (Holm's step-down correction of Bonferroni's).
-func holm(probabilities []float64, alarm float64) []bool {
-	order := make([]int, len(probabilities))
-	for i := range order {
-		order[i] = i
+// significant returns which probabilities are so small that all of them together raise a false alarm with the given
+// probability only. Those that could not have become small enough, whatever had happened, are out of the running and
+// make it no harder for the others (Tarone 1990); over these, Holm's step-down correction of Bonferroni's holds.
+func significant(probabilities, least []float64, alarm float64) (found, inRunning []bool) {
+	found, inRunning = make([]bool, len(least)), make([]bool, len(least))
+	sorted := slices.Sorted(slices.Values(least))
+	var bar float64
+	for k := 1; ; k++ {
+		bar = alarm / float64(k)
+		if at, _ := slices.BinarySearch(sorted, math.Nextafter(bar, 1)); at <= k {
+			break
+		}
+	}
+	var order []int
+	for i := range least {
+		if inRunning[i] = least[i] <= bar; inRunning[i] {
+			order = append(order, i)
+		}
 	}
 	sort.SliceStable(order, func(i, j int) bool { return probabilities[order[i]] < probabilities[order[j]] })
-	significant := make([]bool, len(probabilities))
 	for i, at := range order {
 		if probabilities[at] > alarm/float64(len(order)-i) {
 			break
 		}
-		significant[at] = true
+		found[at] = true
 	}
-	return significant
+	return found, inRunning
 }
 
 // spread is a sample's least, middle and greatest value.

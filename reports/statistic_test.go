@@ -22,7 +22,7 @@ func TestRankSumIsExact(t *testing.T) {
 		"nothing to compare with":        {nil, []float64{1}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.InDelta(t, c.want, rankSum(c.baseline, c.current), 1e-12)
+			require.InDelta(t, c.want, ranking{}.compare(c.baseline, c.current).high, 1e-12)
 		})
 	}
 }
@@ -57,7 +57,7 @@ func TestRankSumCountsEveryDivision(t *testing.T) {
 				}
 			}
 		}
-		require.InDelta(t, reaching/all, rankSum(pooled[:n], pooled[n:]), 1e-12)
+		require.InDelta(t, reaching/all, ranking{}.compare(pooled[:n], pooled[n:]).high, 1e-12)
 	}
 }
 
@@ -69,15 +69,42 @@ func TestTheApproximationMeetsTheExactTest(t *testing.T) {
 			baseline = append(baseline, math.Round(random.NormFloat64()*5)/5)
 			current = append(current, math.Round((random.NormFloat64()+shift)*5)/5)
 		}
-		exact := rankSum(baseline, current)
-		require.InDelta(t, exact, approximateRankSum(baseline, current), 0.01)
+		exact := ranking{}.compare(baseline, current)
+		var approximate tendency
+		approximate.add(baseline, current)
+		require.InDelta(t, exact.high, approximate.chance().high, 0.01)
+		require.InDelta(t, exact.low, approximate.chance().low, 0.01)
 	}
 }
 
-func TestHolm(t *testing.T) {
-	require.Equal(t, []bool{true, false, true}, holm([]float64{0.01, 0.06, 0.02}, 0.05))
-	require.Equal(t, []bool{true, true, true}, holm([]float64{0.01, 0.04, 0.02}, 0.05))
-	require.Equal(t, []bool{false, false}, holm([]float64{0.03, 0.04}, 0.05), "the first to fail ends it")
+func TestSignificantAmongMany(t *testing.T) {
+	any := []float64{0, 0, 0}
+	for name, c := range map[string]struct {
+		probabilities, least []float64
+		found, inRunning     []bool
+	}{
+		"the second may be larger than the first": {
+			[]float64{0.01, 0.06, 0.02}, any, []bool{true, false, true}, []bool{true, true, true},
+		},
+		"and the third larger still": {
+			[]float64{0.01, 0.04, 0.02}, any, []bool{true, true, true}, []bool{true, true, true},
+		},
+		"the first to fail ends it": {
+			[]float64{0.03, 0.04}, any[:2], []bool{false, false}, []bool{true, true},
+		},
+		"what could never be found is no burden": {
+			[]float64{0.03, 0.5}, []float64{0, 0.06}, []bool{true, false}, []bool{true, false},
+		},
+		"nothing could be found": {
+			[]float64{0.1, 0.1}, []float64{0.1, 0.1}, []bool{false, false}, []bool{false, false},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			found, inRunning := significant(c.probabilities, c.least, 0.05)
+			require.Equal(t, c.found, found)
+			require.Equal(t, c.inRunning, inRunning)
+		})
+	}
 }
 
 func TestSpread(t *testing.T) {

@@ -28,8 +28,8 @@ type story struct {
 	names    map[string]string // a node's address, as nodes log it: its name
 }
 
-// readStory reads a run folder. Files that are there must be whole; run.json must be there, a finished run's plan.json, and whatever else
-// the run has a checksum of.
+// readStory reads a run folder. Files that are there must be whole; run.json must be there, a finished run's plan.json,
+// and whatever else the run has a checksum of.
 func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	result, err := ReadResult(folder)
 	if err != nil {
@@ -69,7 +69,7 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	return s, nil
 }
 
-// lasted is the run's length; of a run that was cut short before it could say, the last thing that is known of it.
+// lasted returns the run's length; of a run that was cut short before it could say, the last thing that is known of it.
 func (s *story) lasted() time.Duration {
 	last := max(s.Run.Lasted, s.history.Header.End)
 	if last > 0 {
@@ -116,7 +116,7 @@ func (s *story) nodeNames() map[string]string {
 	return names
 }
 
-// nodeName is the name of the node with an address, or the address where nobody knows better.
+// nodeName returns the name of the node with an address, or the address where nobody knows better.
 func (s *story) nodeName(address string) string {
 	if name, ok := s.names[address]; ok {
 		return name
@@ -129,14 +129,16 @@ func (s *story) nodeName(address string) string {
 	return address
 }
 
-// windows are the times in which faults were in force.
+// windows returns the times in which faults were in force.
 func windows(plan run.Plan, lasted time.Duration) []plots.Window {
 	var all []plots.Window
 	for i, strike := range plan.Strikes {
 		if strike.Ends() || strike.Skipped != "" {
 			continue
 		}
-		w := plots.Window{From: strike.At, Until: endOf(plan, i, lasted), Label: strike.Text, Family: strike.Kind.Family()}
+		w := plots.Window{
+			From: strike.At, Until: endOf(plan, i, lasted), Label: strike.Text, Family: strike.Kind.Family(),
+		}
 		if w.Label == "" {
 			w.Label = string(strike.Kind)
 		}
@@ -148,8 +150,8 @@ func windows(plan run.Plan, lasted time.Duration) []plots.Window {
 	return all
 }
 
-// endOf says when the i-th strike was over. A strike that does not know its own end is ended by the next one that undoes its
-// kind, or by the run's end.
+// endOf returns when the i-th strike was over. A strike that does not know its own end is ended by the next one that
+// undoes its kind, or by the run's end.
 func endOf(plan run.Plan, i int, lasted time.Duration) time.Duration {
 	strike := plan.Strikes[i]
 	if strike.Until > 0 {
@@ -163,7 +165,7 @@ func endOf(plan run.Plan, i int, lasted time.Duration) time.Duration {
 	return lasted
 }
 
-// undoes says whether one strike ends another.
+// undoes reports whether one strike ends another.
 func undoes(later, earlier run.Strike) bool {
 	if !slices.Contains(earlier.Kind.UndoneBy(), later.Kind) {
 		return false
@@ -171,17 +173,8 @@ func undoes(later, earlier run.Strike) bool {
 	return later.Kind == run.KindHeal || share(later.Machines, earlier.Machines)
 }
 
-// share says whether two lists of machines have one in common; a strike that names none means all.
+// share reports whether two lists of machines have one in common; a strike that names none means all.
 func share(some, others []string) bool {
-	if len(some) == 0 || len(others) == 0 {
-		return true
-	}
-	for _, one := range some {
-		for _, other := range others {
-			if one == other {
-				return true
-			}
-		}
-	}
-	return false
+	return len(some) == 0 || len(others) == 0 ||
+		slices.ContainsFunc(some, func(one string) bool { return slices.Contains(others, one) })
 }

@@ -15,7 +15,8 @@ type Suite struct {
 // SuiteCase is a test of a suite. It passed if it was neither skipped nor failed.
 type SuiteCase struct {
 	Name string
-	// Skipped is why it does not count; Failure is what went wrong, in a line, and Text the rest that there is to say of that.
+	// Skipped is why it does not count; Failure is what went wrong, in a line, and Text the rest that there is to say
+	// of that.
 	Skipped, Failure, Text string
 }
 
@@ -36,10 +37,7 @@ func WriteSuites(w io.Writer, suites []Suite) error {
 			}
 			suite.Cases = append(suite.Cases, one)
 		}
-		all.Tests += suite.Tests
-		all.Failures += suite.Failures
-		all.Skipped += suite.Skipped
-		all.Suites = append(all.Suites, suite)
+		all.add(suite)
 	}
 	return writeJUnit(w, all)
 }

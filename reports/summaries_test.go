@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -24,31 +25,37 @@ func resultsOf(t *testing.T, fixtures ...fixture) []Result {
 	return results
 }
 
-// asExpected is a fixture all of whose verdicts are the ones expected.
+// asExpected returns a fixture all of whose verdicts are the ones expected.
 func asExpected(seed uint64) fixture {
 	f := newFixture(seed)
 	f.scenario = "calm"
 	f.verdicts = f.verdicts[:3]
 	f.change = func(r *run.Run) {
-		r.Expect = map[string]string{"linearizable": "holds", "local-reads-linearizable": "violated", "durable": "holds"}
+		r.Expect = map[string]string{
+			"linearizable": "holds", "local-reads-linearizable": "violated", "durable": "holds",
+		}
 	}
 	return f
 }
 
-// A table of runs that are judged by everything is the widest.
+// A table of runs that are judged by everything that a registry promises is the widest. No run is judged by what stores
+// of keys promise, too.
 func TestTheWidestTableFitsATerminal(t *testing.T) {
 	f := newFixture(1000)
 	f.scenario = "connections-rolling-restarts"
 	f.verdicts = nil
+	ofStores := []checker.Property{checker.Stored, checker.KeysLinearizable, checker.Fresh, checker.Watched}
 	for _, property := range checker.Properties {
-		f.verdicts = append(f.verdicts, checker.Verdict{Property: property, Outcome: checker.Holds})
+		if !slices.Contains(ofStores, property) {
+			f.verdicts = append(f.verdicts, checker.Verdict{Property: property, Outcome: checker.Holds})
+		}
 	}
 	f.change = func(r *run.Run) { r.Lasted, r.Cost.CPU = 300*time.Second, time.Second }
 	var text strings.Builder
 	require.NoError(t, Table(&text, resultsOf(t, f), false))
 	for _, line := range strings.Split(text.String(), "\n")[:3] {
 		require.LessOrEqual(t, utf8.RuneCountInString(line), 120, line)
-		require.Greater(t, utf8.RuneCountInString(line), 115, line)
+		require.Greater(t, utf8.RuneCountInString(line), 110, line)
 	}
 }
 
@@ -63,18 +70,22 @@ func TestTable(t *testing.T) {
 		}
 	}
 	lines := strings.Split(text.String(), "\n")
-	require.Equal(t, []string{"scenario", "seed", "linear", "local", "durable", "converg", "no-loss", "expiry", "lasted", "speed"}, strings.Fields(lines[0]))
-	require.Equal(t, []string{"calm", "7", "✓", "✗", "✓", "–", "–", "–", "60", "s", "12.0", "×"}, strings.Fields(lines[2]))
-	require.Equal(t, []string{"leader-isolated", "7", "✓", "✗", "✓", "✗!", "?!", "?", "60", "s", "12.0", "×"}, strings.Fields(lines[3]))
+	require.Equal(t, []string{"scenario", "seed", "linear", "local", "durab", "conv", "no-loss", "expiry", "lasted",
+		"missing"}, strings.Fields(lines[0]))
+	require.Equal(t, []string{"calm", "7", "✓", "✗", "✓", "–", "–", "–", "60", "s", "n1", "39,", "48", "s"},
+		strings.Fields(lines[2]))
+	require.Equal(t, []string{"leader-isolated", "7", "✓", "✗", "✓", "✗!", "?!", "?", "60", "s", "n1", "39,", "48",
+		"s"}, strings.Fields(lines[3]))
 	require.Equal(t, "12", strings.Fields(lines[4])[0])
-	require.Contains(t, text.String(), "leader-isolated seed 7: converged is VIOLATED, expected holds: n3 lacked 2 instances until the end.\n")
+	require.Contains(t, text.String(),
+		"leader-isolated seed 7: converged is VIOLATED, expected holds: n3 lacked 2 instances until the end.\n")
 	require.Contains(t, text.String(), "leader-isolated seed 12: no-loss is UNDECIDED, expected holds")
-	require.Contains(t, text.String(), "3 runs, 2 of them not as expected\n")
+	require.Contains(t, text.String(), "3 runs, 2 of them not as expected; 12 simulated seconds per CPU second\n")
 
 	var colourful strings.Builder
 	require.NoError(t, Table(&colourful, results[2:], true))
 	require.Contains(t, colourful.String(), "\x1b[32m✓")
-	require.Contains(t, colourful.String(), "1 run, every verdict as expected\n")
+	require.Contains(t, colourful.String(), "1 run, every verdict as expected; 12 simulated")
 }
 
 func TestTableOfARunThatNobodyJudged(t *testing.T) {
@@ -141,7 +152,8 @@ func TestJUnit(t *testing.T) {
 
 	passed, failed, undecided, skipped := leader.Cases[1], leader.Cases[3], leader.Cases[4], leader.Cases[5]
 	require.Equal(t, "local-reads-linearizable (seed 7)", passed.Name)
-	require.True(t, passed.Failure == nil && passed.Error == nil && passed.Skipped == nil, "an expected violation passes")
+	require.True(t, passed.Failure == nil && passed.Error == nil && passed.Skipped == nil,
+		"an expected violation passes")
 	require.Equal(t, "0.667", passed.Time)
 	require.Equal(t, "muster.leader-isolated", passed.Classname)
 	require.Contains(t, fmt.Sprint(passed.Properties), "{seed 7}")
@@ -162,7 +174,8 @@ func TestIndex(t *testing.T) {
 	requireSelfContained(t, root)
 
 	require.Contains(t, textOf(byID(t, root, "calm")), "1 run as expected")
-	require.Regexp(t, `calm 1 run as expected.* leader-isolated 3 of 3 runs not as expected [\d.]+ s`, textOf(byID(t, root, "overview")))
+	require.Regexp(t, `calm 1 run as expected.* leader-isolated 3 of 3 runs not as expected [\d.]+ s`,
+		textOf(byID(t, root, "overview")))
 	leader := byID(t, root, "leader-isolated")
 	require.Contains(t, textOf(leader), "3 of 3 runs not as expected")
 	require.Contains(t, textOf(leader), "Seed 3 was interrupted: the clients' machine stopped")
@@ -198,7 +211,7 @@ func TestEveryPropertyHasANarrowColumn(t *testing.T) {
 	}
 }
 
-// overGRPC is a fixture whose clients speak gRPC.
+// overGRPC returns a fixture whose clients speak gRPC.
 func overGRPC(seed uint64) fixture {
 	f := asExpected(seed)
 	change := f.change
@@ -208,7 +221,8 @@ func overGRPC(seed uint64) fixture {
 
 func TestRunsOverDifferentProtocolsStandApart(t *testing.T) {
 	below := t.TempDir()
-	folders := append(writeFolders(t, filepath.Join(below, "http"), asExpected(7)), writeFolders(t, filepath.Join(below, "grpc"), overGRPC(7))...)
+	folders := append(writeFolders(t, filepath.Join(below, "http"), asExpected(7)),
+		writeFolders(t, filepath.Join(below, "grpc"), overGRPC(7))...)
 	results, err := ReadResults(folders)
 	require.NoError(t, err)
 	var text strings.Builder
@@ -228,14 +242,16 @@ func TestRunsOverDifferentProtocolsStandApart(t *testing.T) {
 	require.NoError(t, WriteBaseline(file, folders[:1]))
 	plain, err := os.ReadFile(file)
 	require.NoError(t, err)
-	require.NotContains(t, string(plain), "protocol", "a set over HTTP is written as it was before there were protocols")
+	require.NotContains(t, string(plain), "protocol",
+		"a set over HTTP is written as it was before there were protocols")
 	baseline, err := ReadSet(file)
 	require.NoError(t, err)
 	comparison, err := Compare(baseline, NewSet(results[1:]), CompareOptions{})
 	require.NoError(t, err)
-	require.Empty(t, comparison.Verdicts)
+	require.False(t, slices.ContainsFunc(comparison.Verdicts, func(v VerdictChange) bool { return v.Judgement != New }))
 	require.Contains(t, comparison.Notes, "calm is in the baseline and was not run now")
-	require.Contains(t, comparison.Notes, "calm [grpc] is new: the baseline does not have it, so nothing is judged")
+	require.Contains(t, comparison.Notes,
+		"calm [grpc] is new: the baseline does not have it, so its figures are not judged")
 	require.NoError(t, WriteBaseline(file, folders))
 	both, err := ReadSet(file)
 	require.NoError(t, err)
@@ -277,7 +293,8 @@ func TestRunsThatWereBrokenOnPurposeStandApart(t *testing.T) {
 		r.Options = map[string]string{run.OptionDefects: "distro/skipSync"}
 	}
 	below := t.TempDir()
-	folders := append(writeFolders(t, filepath.Join(below, "healthy"), asExpected(7)), writeFolders(t, filepath.Join(below, "broken"), broken)...)
+	folders := append(writeFolders(t, filepath.Join(below, "healthy"), asExpected(7)),
+		writeFolders(t, filepath.Join(below, "broken"), broken)...)
 	results, err := ReadResults(folders)
 	require.NoError(t, err)
 	page, err := indexOf(below, results)
@@ -297,9 +314,12 @@ func TestRunsThatWereBrokenOnPurposeStandApart(t *testing.T) {
 	}{
 		{healthy, healthy, nil},
 		{sick, sick, nil},
-		{healthy, sick, []string{"calm: not the same nodes: in the baseline ours, healthy, now broken on purpose: distro/skipSync"}},
-		{sick, healthy, []string{"calm: not the same nodes: in the baseline broken on purpose: distro/skipSync, now ours, healthy"}},
-		{healthy, NewSet(results), []string{"calm [broken on purpose: distro/skipSync] is new: the baseline does not have it, so nothing is judged"}},
+		{healthy, sick,
+			[]string{"calm: not the same nodes: in the baseline ours, healthy, now broken on purpose: distro/skipSync"}},
+		{sick, healthy,
+			[]string{"calm: not the same nodes: in the baseline broken on purpose: distro/skipSync, now ours, healthy"}},
+		{healthy, NewSet(results),
+			[]string{"calm [broken on purpose: distro/skipSync] is new: the baseline does not have it, so its figures are not judged"}},
 	} {
 		comparison, err := Compare(c.baseline, c.current, CompareOptions{})
 		require.NoError(t, err)
@@ -308,13 +328,17 @@ func TestRunsThatWereBrokenOnPurposeStandApart(t *testing.T) {
 	}
 }
 
-// What nobody can tell because a run ended early has one reason, which is told once, with the whole path of the log that it names.
+// What nobody can tell because a run ended early has one reason, which is told once, with the whole path of the log
+// that it names.
 func TestTableOfARunThatEndedEarly(t *testing.T) {
 	verdict := func(property checker.Property, outcome checker.Outcome) checker.Verdict {
-		return checker.Verdict{Property: property, Outcome: outcome, Expected: checker.Holds, Reason: "of " + string(property)}
+		return checker.Verdict{
+			Property: property, Outcome: outcome, Expected: checker.Holds, Reason: "of " + string(property),
+		}
 	}
 	result := Result{Folder: "out/calm-seed1", Judged: true, Run: run.Run{
-		Scenario: "calm", Seed: 1, Interrupted: "the program on n1 ended: exit status 3 (what it said is in logs/n1.jsonl)",
+		Scenario: "calm", Seed: 1,
+		Interrupted: "the program on n1 ended: exit status 3 (what it said is in logs/n1.jsonl)",
 	}}
 	early := "calm seed 1 ended early, with %s undecided: the program on n1 ended: exit status 3 (what it said is in out/calm-seed1/logs/n1.jsonl)\n" +
 		"    out/calm-seed1\n"

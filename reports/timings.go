@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -17,8 +16,8 @@ import (
 	"muster/reports/plots"
 )
 
-// TimingsFile is the name of the page that holds simulated times beside measured ones, TimingsMarkdownFile has the same for a repository, and
-// TimingsDataFile for machines.
+// TimingsFile is the name of the page that holds simulated times beside measured ones, TimingsMarkdownFile has the same
+// for a repository, and TimingsDataFile for machines.
 const (
 	TimingsFile         = "timings.html"
 	TimingsMarkdownFile = "timings.md"
@@ -46,9 +45,6 @@ type TimedExperiment struct {
 
 // WriteTimings writes the page, its pictures and its data into the folder out.
 func WriteTimings(ctx context.Context, out string, t Timings) error {
-	if err := ctx.Err(); err != nil {
-		return err
-	}
 	shown := timingsPage{Timings: t}
 	count := timing.Count(t.Rows)
 	shown.Headline, shown.Mood = tallied(count), "good"
@@ -65,10 +61,8 @@ func WriteTimings(ctx context.Context, out string, t Timings) error {
 	}
 	folder := run.Folder(out)
 	for _, e := range shown.Shown {
-		for _, picture := range e.Pictures {
-			if err := folder.WriteFile(filepath.Join(run.PlotsFolder, picture.Name+".svg"), picture.SVG); err != nil {
-				return fmt.Errorf("writing picture %s: %w", picture.Name, err)
-			}
+		if err := writePictures(ctx, folder, e.Pictures); err != nil {
+			return err
 		}
 	}
 	if err := folder.WriteFile(TimingsFile, body); err != nil {
@@ -82,16 +76,18 @@ func WriteTimings(ctx context.Context, out string, t Timings) error {
 
 // tallied sums up how many figures are alike, and why the others are not.
 func tallied(count timing.Tally) string {
-	text := fmt.Sprintf("%d of %s within the measured spread", count.Within, plural(count.Compared, "figure", "figures"))
+	text := fmt.Sprintf("%d of %s within the measured spread",
+		count.Within, plural(count.Compared, "figure", "figures"))
 	for _, k := range kinds(count) {
 		text += fmt.Sprintf(", %d %s", k.Count, k.Kind)
 	}
 	return text + fmt.Sprintf(", %d unexplained", count.Unexplained())
 }
 
-// worse says how many figures are worse at their worst.
+// worse returns how many figures are worse at their worst.
 func worse(count timing.Tally) string {
-	return fmt.Sprintf("The worst simulated value is worse than the worst measured one in %d of %s.", count.Worse, plural(count.Compared, "figure", "figures"))
+	return fmt.Sprintf("The worst simulated value is worse than the worst measured one in %d of %s.",
+		count.Worse, plural(count.Compared, "figure", "figures"))
 }
 
 // countedKind is how many rows differ for reasons of a kind.
@@ -114,7 +110,8 @@ func kinds(count timing.Tally) []countedKind {
 type timingsPage struct {
 	Timings
 	Headline, Mood string
-	// Within counts the figures that are alike, Kinds those of the reasons for which others differ; Rule says when they do.
+	// Within counts the figures that are alike, Kinds those of the reasons for which others differ; Rule says when they
+	// do.
 	Within      int
 	Kinds       []countedKind
 	Rule, Worse string
@@ -160,8 +157,10 @@ func timedExperiment(e TimedExperiment, rows []timing.Row) shownExperiment {
 	short, long := atScale(pairs)
 	picture := func(title, suffix string, pairs []plots.Pair) {
 		if len(pairs) > 0 {
-			one.Pictures = append(one.Pictures, shownPicture{Picture: plots.Beside("timing-"+anchor(e.Name)+suffix, title,
-				"From the least to the worst value, with the median. What never happened has no bar.", "seconds", "measured", "simulated", pairs)})
+			one.Pictures = append(one.Pictures,
+				shownPicture{Picture: plots.Beside("timing-"+anchor(e.Name)+suffix, title,
+					"From the least to the worst value, with the median. What never happened has no bar.", "seconds",
+					"measured", "simulated", pairs)})
 		}
 	}
 	picture(e.Name, "", short)
@@ -169,8 +168,8 @@ func timedExperiment(e TimedExperiment, rows []timing.Row) shownExperiment {
 	return one
 }
 
-// scaleStep is how many times as long as all others some pairs must take to stand in a picture of their own: beside them, the others would be
-// mere dots.
+// scaleStep is how many times as long as all others some pairs must take to stand in a picture of their own: beside
+// them, the others would be mere dots.
 const scaleStep = 3
 
 // atScale parts pairs where there is the widest step between what they take at most, if it is wide enough.
@@ -205,7 +204,8 @@ func extent(s timing.Samples) *plots.Extent {
 	return &plots.Extent{Least: all.Least, Median: all.Median, Greatest: all.Greatest}
 }
 
-// timingMood decides the colour of a row: good within the measured spread, quiet outside of it for a reason, unsure without one.
+// timingMood decides the colour of a row: good within the measured spread, quiet outside of it for a reason, unsure
+// without one.
 func timingMood(r timing.Row) string {
 	switch {
 	case r.Standing() == timing.Within:
@@ -237,14 +237,14 @@ func TimingsTable(w io.Writer, rows []timing.Row) error {
 		fmt.Fprintf(&below, "[%d] %s: %s\n", i+1, r.Kind, r.Reason)
 	}
 	count := timing.Count(rows)
-	_, err := fmt.Fprintf(w, "%s\n%s%s\n%s %s\n", writer.Render(), below.String(), tallied(count), timing.Rule, worse(count))
+	_, err := fmt.Fprintf(w, "%s\n%s%s\n%s %s\n", writer.Render(), below.String(), tallied(count),
+		timing.Rule, worse(count))
 	return err
 }
 
 // timingUnits says what the columns hold.
 const timingUnits = "least / p50 / worst, seconds"
 
-// timingName names a row in its experiment.
 func timingName(r timing.Row) string {
 	name := r.Quantity + ", " + r.At
 	if r.Unit != "" {
@@ -256,7 +256,7 @@ func timingName(r timing.Row) string {
 // reasonList are the reasons of a table, each once, in the order of the rows.
 type reasonList []timing.Row
 
-// number is that of a row's reason, from 1; 0 without one.
+// number returns that of a row's reason, from 1; 0 without one.
 func (l *reasonList) number(r timing.Row) int {
 	if r.Reason == "" {
 		return 0
@@ -268,7 +268,7 @@ func (l *reasonList) number(r timing.Row) int {
 	return at + 1
 }
 
-// standing is a row's, with the number of its reason.
+// standing returns a row's, with the number of its reason.
 func (l *reasonList) standing(r timing.Row) string {
 	if number := l.number(r); number > 0 {
 		return fmt.Sprintf("%s [%d]", r.Standing(), number)

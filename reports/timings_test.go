@@ -19,10 +19,13 @@ func TestTimings(t *testing.T) {
 	}
 	samples := func(values ...float64) timing.Samples { return timing.Samples{Values: values} }
 	told := reports.Timings{
-		Source: "A cluster, <measured>.", Experiments: []reports.TimedExperiment{{Name: "kill-leader", Claim: "Who leads.", Runs: 2}},
+		Source: "A cluster, <measured>.", Experiments: []reports.TimedExperiment{
+			{Name: "kill-leader", Claim: "Who leads.", Runs: 2},
+		},
 		Rows: []timing.Row{
 			{Key: key("member down"), Measured: samples(6, 9, 12), Simulated: samples(8, 10)},
-			{Key: key("new leader known"), Measured: samples(5.6, 8.4), Simulated: samples(1.5), Reason: "It waits less.", Kind: timing.Better},
+			{Key: key("new leader known"), Measured: samples(5.6, 8.4), Simulated: samples(1.5),
+				Reason: "It waits less.", Kind: timing.Better},
 			{Key: key("first write ok"), Measured: samples(5.6, 8.4), Simulated: samples(20)},
 			{Key: key("instances removed"), Unit: "instances", Measured: samples(0), Simulated: samples(0)},
 			{Key: key("purged"), Measured: samples(180)},
@@ -33,7 +36,9 @@ func TestTimings(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join(out, reports.TimingsFile))
 	require.NoError(t, err)
 	for _, want := range []string{
-		"2 of 4 figures within the measured spread, 1 better on purpose, 1 unexplained", timing.Rule, "<em>better on purpose</em>: It waits less.", "A cluster, &lt;measured&gt;.", "worse than the worst measured one in 1 of 4 figures",
+		"2 of 4 figures within the measured spread, 1 better on purpose, 1 unexplained", timing.Rule,
+		"<em>better on purpose</em>: It waits less.", "A cluster, &lt;measured&gt;.",
+		"worse than the worst measured one in 1 of 4 figures",
 		"6.00 / 9.00 / 12.00 (n=3)", "instances removed (instances)",
 	} {
 		require.Contains(t, string(page), want)
@@ -42,7 +47,8 @@ func TestTimings(t *testing.T) {
 	markdown, err := os.ReadFile(filepath.Join(out, reports.TimingsMarkdownFile))
 	require.NoError(t, err)
 	for _, want := range []string{
-		"2 of 4 figures within", "| member down, survivor | 6.00 / 9.00 / 12.00 (n=3) | 8.00 / 9.00 / 10.00 (n=2) | within |", "| below [1] |",
+		"2 of 4 figures within",
+		"| member down, survivor | 6.00 / 9.00 / 12.00 (n=3) | 8.00 / 9.00 / 10.00 (n=2) | within |", "| below [1] |",
 		"- **[1]** *better on purpose*: It waits less.",
 	} {
 		require.Contains(t, string(markdown), want)
@@ -58,7 +64,8 @@ func TestTimings(t *testing.T) {
 
 	var table strings.Builder
 	require.NoError(t, reports.TimingsTable(&table, told.Rows))
-	for _, want := range []string{"below [1]", "[1] better on purpose: It waits less.", "above", timing.Rule, "nothing to compare", "2 of 4 figures within"} {
+	for _, want := range []string{"below [1]", "[1] better on purpose: It waits less.", "above", timing.Rule,
+		"nothing to compare", "2 of 4 figures within"} {
 		require.Contains(t, table.String(), want)
 	}
 }

@@ -14,8 +14,9 @@ type listing struct {
 	instance model.InstanceKey
 }
 
-// views follows each node's lists of the ephemeral services, as its observer saw them, and counts at each answer what each
-// node lists and what it lacks of the union of all lists. A node that does not answer is left out until it does again.
+// views follows each node's lists of the ephemeral services, as its observer saw them, and counts at each answer what
+// each node lists and what it lacks of the union of all lists. A node that does not answer is left out until it does
+// again.
 func (s *story) views() []plots.NodeViews {
 	type answer struct {
 		operation model.Operation
@@ -24,11 +25,14 @@ func (s *story) views() []plots.NodeViews {
 	nodes := s.Run.Nodes()
 	var answers []answer
 	for _, o := range s.history.Operations() {
-		if node := slices.Index(nodes, o.Invoked.Node); o.Invoked.Call == model.Observe && o.Invoked.Ephemeral && node >= 0 {
+		if node := slices.Index(nodes, o.Invoked.Node); o.Invoked.Call == model.Observe &&
+			o.Invoked.Ephemeral && node >= 0 {
 			answers = append(answers, answer{o, node})
 		}
 	}
-	slices.SortStableFunc(answers, func(a, b answer) int { return cmp.Compare(a.operation.Completed.T, b.operation.Completed.T) })
+	slices.SortStableFunc(answers, func(a, b answer) int {
+		return cmp.Compare(a.operation.Completed.T, b.operation.Completed.T)
+	})
 
 	lists := make([]map[listing]bool, len(nodes)) // nil: the node's view is not known
 	all := make([]plots.NodeViews, len(nodes))

@@ -10,7 +10,8 @@ import (
 	"strings"
 )
 
-// embedLimit is how large porcupine's pictures may be, all of one page together, to become part of it. Larger ones are linked.
+// embedLimit is how large porcupine's pictures may be, all of one page together, to become part of it. Larger ones are
+// linked.
 const embedLimit = 1_200_000
 
 // violation is porcupine's picture of one.
@@ -21,7 +22,7 @@ type violation struct {
 	Size  string
 }
 
-// violations are the pictures that the verdicts' evidence names.
+// violations returns the pictures that the verdicts' evidence names.
 func (s *story) violations() ([]violation, error) {
 	var all []violation
 	seen := map[string]bool{}
@@ -51,8 +52,9 @@ func (s *story) violations() ([]violation, error) {
 	return all, nil
 }
 
-// The last line of porcupine's script, and what takes its place in a frame. A frame has no size yet when its script is read, so that all
-// texts would be measured as empty and drawn on top of each other; and its reader wants to see first where the order breaks off.
+// The last line of porcupine's script, and what takes its place in a frame. A frame has no size yet when its script is
+// read, so that all texts would be measured as empty and drawn on top of each other; and its reader wants to see first
+// where the order breaks off.
 const (
 	drawsAtOnce = "\n      render(data)\n"
 	drawsInTime = `
@@ -64,8 +66,8 @@ const (
 `
 )
 
-// framed is the attribute of an iframe that holds porcupine's picture. In single quotes only two characters need escaping, so that the
-// picture grows little.
+// framed returns the attribute of an iframe that holds porcupine's picture. In single quotes only two characters need
+// escaping, so that the picture grows little.
 func framed(picture string) template.HTMLAttr {
 	picture = strings.Replace(picture, drawsAtOnce, drawsInTime, 1)
 	return template.HTMLAttr("srcdoc='" + strings.NewReplacer("&", "&amp;", "'", "&#39;").Replace(picture) + "'")

@@ -10,7 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestFramedPicturesAreDrawnInTime: another version of porcupine may begin to draw in other words, which would go unnoticed.
+// TestFramedPicturesAreDrawnInTime: another version of porcupine may begin to draw in other words, which would go
+// unnoticed.
 func TestFramedPicturesAreDrawnInTime(t *testing.T) {
 	register := porcupine.Model{
 		Init: func() any { return 0 },

@@ -2,7 +2,7 @@ package scenarios
 
 import "muster/model/run"
 
-// Accounts have a cluster's nodes know who asks, and its clients log in.
+// Accounts are the users of a cluster with authentication, and whom its clients log in as.
 type Accounts struct {
 	// File is what the nodes read as --accounts.
 	File string `json:"file"`
@@ -16,7 +16,7 @@ type Login struct {
 	Password string `json:"password"`
 }
 
-// Environment tells it to a workload; nothing without a name.
+// Environment returns the variables that tell a workload of it; none without a name.
 func (l Login) Environment() []string {
 	if l.Name == "" {
 		return nil
@@ -24,8 +24,9 @@ func (l Login) Environment() []string {
 	return []string{run.EnvUsername + "=" + l.Name, run.EnvPassword + "=" + l.Password}
 }
 
-// WithAccounts returns the cluster with an administrator and a user as whom all clients log in, who may do anything in the public
-// namespace. Their passwords are their names. Tokens hold for so few seconds that each client has to log in several times.
+// WithAccounts returns the cluster with an administrator and a user as whom all clients log in, who may do anything in
+// the public namespace. Their passwords are their names. Tokens hold for so few seconds that each client has to log in
+// several times.
 func (c Cluster) WithAccounts() Cluster {
 	c.Accounts = &Accounts{Login: Login{Name: "clients", Password: "clients"}, File: `{
   "secret_key": "bXVzdGVyJ3MgYWNjb3VudHMgaW4gc2NlbmFyaW9zISE=", "token_seconds": 12, "identity": {"key": "muster-member", "value": "known"},

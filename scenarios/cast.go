@@ -13,11 +13,13 @@ const (
 	roleWorkload = "workload"
 )
 
-// cast knows who plays which role at the moment: what the nodes have logged of themselves, and what strikes have done to them.
+// cast knows which machine plays which role now, from what the nodes have logged and what strikes have done to them.
 type cast struct {
 	seeding   seeding
 	nodes     []string
 	workloads []string
+	// beside is which node's clients a workload has, if each node's have a machine of their own.
+	beside map[string]string
 	// names of nodes by their present address, as nodes speak of each other.
 	names map[string]string
 	// leader is the node that leads in the highest term heard of, "" if that term has none.
@@ -28,7 +30,7 @@ type cast struct {
 }
 
 func newCast(nodes []string, seeding seeding) *cast {
-	return &cast{seeding: seeding, nodes: slices.Clone(nodes), names: map[string]string{}}
+	return &cast{seeding: seeding, nodes: slices.Clone(nodes), names: map[string]string{}, beside: map[string]string{}}
 }
 
 // clone returns a cast of the same past, whose choices come from elsewhere.
@@ -36,11 +38,11 @@ func (c *cast) clone(seeding seeding) *cast {
 	other := *c
 	other.seeding = seeding
 	other.nodes, other.workloads = slices.Clone(c.nodes), slices.Clone(c.workloads)
-	other.names, other.suffering = maps.Clone(c.names), slices.Clone(c.suffering)
+	other.names, other.suffering, other.beside = maps.Clone(c.names), slices.Clone(c.suffering), maps.Clone(c.beside)
 	return &other
 }
 
-// machines tells who is who.
+// machines takes in which machine is what.
 func (c *cast) machines(machines []run.Machine) {
 	for _, machine := range machines {
 		switch machine.Role {
@@ -48,28 +50,26 @@ func (c *cast) machines(machines []run.Machine) {
 			c.names[machine.Address] = machine.Name
 		case roleWorkload:
 			c.workloads = append(c.workloads, machine.Name)
+			if machine.Beside != "" {
+				c.beside[machine.Name] = machine.Beside
+			}
 		}
 	}
 }
 
-// members are the nodes of the cluster now: those that it began with, those that were added since, and not those that were removed.
+// members returns the nodes of the cluster now: those that it began with, those that were added since, and not those
+// that were removed.
 func (c *cast) members() []string {
 	members := c.nodes
 	for _, strike := range c.suffering {
-		switch strike.Kind {
-		case run.KindAddNode:
-			members = appendNew(slices.Clone(members), strike.Machines...)
-		case run.KindRemoveNode:
-			members = without(members, strike.Machines)
-		case run.KindReplaceNode:
-			members = append(without(members, strike.Sides[0]), strike.Sides[1]...)
-		}
+		comes, goes := strike.Change()
+		members = appendNew(without(members, goes), comes...)
 	}
 	return members
 }
 
-// logged takes in what a node said of itself. A later term outranks an earlier one: a leader that was cut off goes on saying
-// that it leads, long after the others have elected another.
+// logged takes in what a node said of itself. A later term outranks an earlier one: a leader that was cut off goes on
+// saying that it leads, long after the others have elected another.
 func (c *cast) logged(event run.NodeEvent) {
 	if event.Name == run.EventNodeStart {
 		c.moved(event.Machine, event.Text("node"))
@@ -102,45 +102,41 @@ func (c *cast) moved(node, address string) {
 	c.names[address] = node
 }
 
-// down says whether a node does not run now, because it was crashed, killed or paused.
+// down reports whether a node does not run now, because it was crashed, killed or paused.
 func (c *cast) down(node string) bool {
 	for _, strike := range c.suffering {
-		switch strike.Kind {
-		case run.KindCrash, run.KindTornCrash, run.KindKill, run.KindTerminate, run.KindPause:
-			if slices.Contains(strike.Machines, node) {
-				return true
-			}
+		if strike.Kind.Fault().Stops && slices.Contains(strike.Machines, node) {
+			return true
 		}
 	}
 	return false
 }
 
-// fell takes in that a node's program ended by itself, and says whether that is no wonder: nodes end rather than go on with a disk that
-// lost or garbled what they wrote. It counts as killed by its disk from then on, so that a restart has it for a victim.
+// fell takes in that a node's program ended by itself. It reports whether that was to be expected: nodes end rather
+// than go on with a disk that lost or garbled what they wrote. Such a node counts as killed by its disk, so that a
+// later restart starts it again.
 func (c *cast) fell(node string) bool {
 	for _, strike := range c.suffering {
-		switch strike.Kind {
-		case run.KindDiskErrors, run.KindFullDisk, run.KindBitRot:
-			if slices.Contains(strike.Machines, node) {
-				c.suffering = append(c.suffering, Strike{Kind: run.KindKill, Machines: []string{node}})
-				return true
-			}
+		if strike.Kind.Fault().Fells && slices.Contains(strike.Machines, node) {
+			c.suffering = append(c.suffering, Strike{Kind: run.KindKill, Machines: []string{node}})
+			return true
 		}
 	}
 	return false
 }
 
-// mayEnd says whether a node's program was asked to end, for a while or for good.
+// mayEnd reports whether a node's program was asked to end, for a while or for good.
 func (c *cast) mayEnd(node string) bool {
-	return !slices.Contains(c.workloads, node) && !slices.Contains(c.members(), node) || slices.ContainsFunc(c.suffering, func(s Strike) bool {
-		return s.Kind == run.KindTerminate && slices.Contains(s.Machines, node)
-	})
+	return !slices.Contains(c.workloads, node) && !slices.Contains(c.members(), node) ||
+		slices.ContainsFunc(c.suffering, func(s Strike) bool {
+			return s.Kind == run.KindTerminate && slices.Contains(s.Machines, node)
+		})
 }
 
 // struck takes in what was done to the machines.
 func (c *cast) struck(strike Strike) {
 	// Rot and changes of the cluster are over once they have struck, but what is rotten, or a member, stays so.
-	if strike.Kind.Lasts() || strike.Kind == run.KindBitRot || strike.Kind.Family() == run.MembershipFamily {
+	if strike.Kind.Lasts() || strike.Kind.Fault().Stays {
 		c.suffering = append(c.suffering, strike)
 	}
 	undoes := strike.Kind.Undoes()

@@ -11,12 +11,14 @@ import (
 	"muster/model/run"
 )
 
-// troupe is a cast of five nodes and a workload that has heard the given events.
+// troupe returns a cast of five nodes and a workload that has heard the given events.
 func troupe(seed uint64, events ...run.NodeEvent) *cast {
 	c := newCast([]string{"n1", "n2", "n3", "n4", "n5"}, seeding{seed, "test"})
 	machines := []run.Machine{{Name: "w1", Address: "10.0.1.1", Role: "workload"}}
 	for number := 1; number <= 5; number++ {
-		machines = append(machines, run.Machine{Name: NodeName(number), Address: fmt.Sprintf("10.0.0.%d:8848", number), Role: "node"})
+		machines = append(machines, run.Machine{
+			Name: NodeName(number), Address: fmt.Sprintf("10.0.0.%d:8848", number), Role: "node",
+		})
 	}
 	c.machines(machines)
 	for _, event := range events {
@@ -26,11 +28,15 @@ func troupe(seed uint64, events ...run.NodeEvent) *cast {
 }
 
 func state(machine, state string, term float64) run.NodeEvent {
-	return run.NodeEvent{Machine: machine, Name: run.EventRaftState, Attributes: map[string]any{"state": state, "term": term}}
+	return run.NodeEvent{
+		Machine: machine, Name: run.EventRaftState, Attributes: map[string]any{"state": state, "term": term},
+	}
 }
 
 func believes(machine, leader string, term float64) run.NodeEvent {
-	return run.NodeEvent{Machine: machine, Name: run.EventRaftLeader, Attributes: map[string]any{"leader": leader, "term": term}}
+	return run.NodeEvent{
+		Machine: machine, Name: run.EventRaftLeader, Attributes: map[string]any{"leader": leader, "term": term},
+	}
 }
 
 func TestWhoLeads(t *testing.T) {
@@ -43,9 +49,11 @@ func TestWhoLeads(t *testing.T) {
 		{"who says so", []run.NodeEvent{state("n1", "follower", 0), state("n2", "leader", 2)}, "n2"},
 		{"whom another believes in", []run.NodeEvent{believes("n1", "10.0.0.3:8848", 2)}, "n3"},
 		{"the later term", []run.NodeEvent{state("n2", "leader", 2), state("n4", "leader", 3)}, "n4"},
-		{"not a cut-off leader of an earlier term", []run.NodeEvent{state("n4", "leader", 3), state("n2", "leader", 2)}, "n4"},
+		{"not a cut-off leader of an earlier term",
+			[]run.NodeEvent{state("n4", "leader", 3), state("n2", "leader", 2)}, "n4"},
 		{"nobody once it stepped down", []run.NodeEvent{state("n2", "leader", 2), state("n2", "follower", 2)}, ""},
-		{"still, whatever a follower says of itself", []run.NodeEvent{state("n2", "leader", 2), state("n3", "follower", 2)}, "n2"},
+		{"still, whatever a follower says of itself",
+			[]run.NodeEvent{state("n2", "leader", 2), state("n3", "follower", 2)}, "n2"},
 		{"still, if a node lost sight of it", []run.NodeEvent{state("n2", "leader", 2), believes("n3", "", 2)}, "n2"},
 	}
 	for _, c := range cases {
@@ -57,7 +65,9 @@ func TestWhoLeads(t *testing.T) {
 
 // TestWhoLeadsUnderAnotherAddress has a node come back elsewhere, and others speak of it by its new address.
 func TestWhoLeadsUnderAnotherAddress(t *testing.T) {
-	starts := run.NodeEvent{Machine: "n3", Name: run.EventNodeStart, Attributes: map[string]any{"node": "10.0.200.4:8848"}}
+	starts := run.NodeEvent{
+		Machine: "n3", Name: run.EventNodeStart, Attributes: map[string]any{"node": "10.0.200.4:8848"},
+	}
 	c := troupe(1, state("n1", "leader", 2), starts, believes("n1", "10.0.200.4:8848", 3))
 	require.Equal(t, "n3", c.leader)
 	require.Len(t, c.names, 5, "its old address is nobody's")
@@ -72,13 +82,15 @@ func TestResolve(t *testing.T) {
 		text     string
 	}{
 		{Isolate(Leader), []string{"n2"}, [][]string{{"n2"}, {"n1", "n3", "n4", "n5"}}, "isolate n2 (leader)"},
-		{Isolate(Node(1), Node(3)), []string{"n1", "n3"}, [][]string{{"n1"}, {"n3"}, {"n2", "n4", "n5"}}, "isolate n1, n3"},
+		{Isolate(Node(1), Node(3)), []string{"n1", "n3"},
+			[][]string{{"n1"}, {"n3"}, {"n2", "n4", "n5"}}, "isolate n1, n3"},
 		{Partition(Side(Leader, Node(1)), Side(Others)), []string{"n2", "n1", "n3", "n4", "n5"},
 			[][]string{{"n2", "n1"}, {"n3", "n4", "n5"}}, "partition n2 (leader), n1 | n3, n4, n5"},
 		{Partition(Side(Others), Side(Leader, Clients)), []string{"n1", "n3", "n4", "n5", "n2", "w1"},
 			[][]string{{"n1", "n3", "n4", "n5"}, {"n2", "w1"}}, "partition n1, n3, n4, n5 | n2 (leader), w1"},
 		{Cut(Clients, Leader), []string{"w1", "n2"}, [][]string{{"w1"}, {"n2"}}, "cut what w1 sends to n2 (leader)"},
-		{SlowLink(Node(1), Node(2), 5e6), []string{"n1", "n2"}, [][]string{{"n1"}, {"n2"}}, "slow the links between n1 and n2 by 5ms"},
+		{SlowLink(Node(1), Node(2), 5e6), []string{"n1", "n2"}, [][]string{{"n1"}, {"n2"}},
+			"slow the links between n1 and n2 by 5ms"},
 		{ClockOffset(Node(1), -5e9), []string{"n1"}, nil, "set the clock of n1 5s back"},
 		{ClockDrift(Node(1), 200), []string{"n1"}, nil, "let the clock of n1 drift by +200 ppm"},
 	}
@@ -197,16 +209,24 @@ func TestRolesThatNobodyPlays(t *testing.T) {
 		cast  *cast
 		fault Fault
 	}{
-		"no node says that it leads":                             {troupe(1), Isolate(Leader)},
-		"so none is known to follow":                             {troupe(1), Isolate(Follower)},
-		"no node is left to be follower":                         {troupe(1, led), Kill(Follower, Follower, Follower, Follower, Follower)},
-		"there are no other nodes":                               {troupe(1), Partition(Side(Node(1), Node(2), Node(3), Node(4), Node(5)), Side(Others))},
+		"no node says that it leads": {troupe(1), Isolate(Leader)},
+		"so none is known to follow": {troupe(1), Isolate(Follower)},
+		"no node is left to be follower": {
+			troupe(1, led), Kill(Follower, Follower, Follower, Follower, Follower),
+		},
+		"there are no other nodes": {
+			troupe(1), Partition(Side(Node(1), Node(2), Node(3), Node(4), Node(5)), Side(Others)),
+		},
 		"no node suffers from what this would undo":              {troupe(1), Restart(Victims)},
 		"the network does not suffer from anything":              {troupe(1), Heal()},
 		"n1 does not suffer from anything that a restart undoes": {troupe(1), Restart(Node(1))},
 		"n2 stands on two sides of the cut":                      {troupe(1, led), Cut(Leader, Node(2))},
-		"the clients run on no machine":                          {newCast([]string{"n1"}, seeding{}), Cut(Clients, Node(1))},
-		"the nodes' addresses are not known":                     {newCast([]string{"n1"}, seeding{}), Kill(ResponsibleFor("10.1.0.1:80"))},
+		"the clients run on no machine": {
+			newCast([]string{"n1"}, seeding{}), Cut(Clients, Node(1)),
+		},
+		"the nodes' addresses are not known": {
+			newCast([]string{"n1"}, seeding{}), Kill(ResponsibleFor("10.1.0.1:80")),
+		},
 	}
 	for want, c := range cases {
 		t.Run(want, func(t *testing.T) {

@@ -19,7 +19,8 @@ func TestCatalogIsValid(t *testing.T) {
 		names[s.Name] = true
 		require.Truef(t, strings.HasSuffix(s.Claim, "."), "%s: the claim is a sentence", s.Name)
 		require.NotEmptyf(t, s.Source, "%s: say why it is here", s.Name)
-		require.Equalf(t, checker.Holds, s.Expect[checker.Exercised], "%s: a run that tested too little must not pass", s.Name)
+		require.Equalf(t, checker.Holds, s.Expect[checker.Exercised],
+			"%s: a run that tested too little must not pass", s.Name)
 		require.Greaterf(t, s.Lasts-s.Load.Stop, s.Lasts/10, "%s: the end is left to the nodes", s.Name)
 	}
 }

@@ -15,8 +15,8 @@ import (
 	"muster/sim/trace"
 )
 
-// brief is a run in which everything happens that might depend on something else than the seed: an election, a cut with its
-// time-outs, a crash, a lying clock, and clients all the while.
+// brief returns a run in which everything happens that might depend on something else than the seed: an election, a cut
+// with its time-outs, a crash, a lying clock, and clients all the while.
 func brief() scenarios.Scenario {
 	scenario := scenarios.Catalog()[0]
 	scenario.Name = "brief"
@@ -31,7 +31,8 @@ func brief() scenarios.Scenario {
 	return scenario
 }
 
-// busy keeps all processors at work until the test is over, so that threads are preempted at other moments than in a quiet run.
+// busy keeps all processors at work until the test is over, so that threads are preempted at other moments than in a
+// quiet run.
 func busy(t *testing.T) {
 	var stop atomic.Bool
 	t.Cleanup(func() { stop.Store(true) })

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -9,13 +10,15 @@ import (
 	"muster/model/run"
 )
 
-// Draw is a plan that is left to the run's seed: which faults strike, when, whom, how hard and for how long. It has TigerBeetle's two
-// phases: until a time anything may be broken, and everything must stay safe; then all is mended, and everything must come right.
+// Draw is a plan that is left to the run's seed: which faults strike, when, whom, how hard and for how long. It has
+// TigerBeetle's two phases: until a time anything may be broken, and everything must stay safe; then all is mended, and
+// everything must come right.
 type Draw struct {
-	// From is when the first fault may strike, Until when all that are in force are undone.
+	// From is when the first fault may strike. All that are in force at Until are undone then.
 	From  time.Duration `json:"from_ns"`
 	Until time.Duration `json:"until_ns"`
-	// Kinds are drawn from. Of one family, one is in force at a time; one that is followed by another of its family is undone before.
+	// Kinds are drawn from. Of one family, one is in force at a time; one that is followed by another of its family is
+	// undone before.
 	Kinds []run.Kind `json:"kinds"`
 }
 
@@ -25,7 +28,8 @@ const (
 	drawnPauseMax = 7 * time.Second
 )
 
-// drawings make a fault of each kind that can be drawn, as hard as a registry must withstand. Whom it strikes is drawn when it does.
+// drawings make a fault of each kind that can be drawn, as hard as a registry must withstand. Whom it strikes is drawn
+// when it does.
 var drawings = map[run.Kind]func(*rand.Rand) Fault{
 	run.KindIsolate:   func(*rand.Rand) Fault { return Isolate(Any) },
 	run.KindPartition: func(*rand.Rand) Fault { return Partition(Side(Any), Side(Others)) },
@@ -67,10 +71,10 @@ func milliseconds(random *rand.Rand, from, to int) time.Duration {
 	return time.Duration(from+random.IntN(to-from)) * time.Millisecond
 }
 
-// share is so many percent.
+// share draws a share between two numbers of percent.
 func share(random *rand.Rand, from, to int) float64 { return float64(from+random.IntN(to-from)) / 100 }
 
-// validate says what is wrong with a draw.
+// validate returns an error with what is wrong with a draw.
 func (d Draw) validate(lasts time.Duration) error {
 	if d.From < 0 || d.Until <= d.From || d.Until >= lasts {
 		return fmt.Errorf("draws faults from %v until %v: want a stretch within the run's %v", d.From, d.Until, lasts)
@@ -80,13 +84,13 @@ func (d Draw) validate(lasts time.Duration) error {
 	}
 	for _, kind := range d.Kinds {
 		if drawings[kind] == nil {
-			return fmt.Errorf("draws %q: want kinds among %v", kind, sortedKeys(drawings))
+			return fmt.Errorf("draws %q: want kinds among %v", kind, slices.Sorted(maps.Keys(drawings)))
 		}
 	}
 	return nil
 }
 
-// Drawn is the scenario as a seed has it: with the faults that it leaves to the seed in its plan. Others stay as they are.
+// Drawn returns the scenario with the faults that a seed draws in its plan. Scenarios without a Draw stay as they are.
 func (s Scenario) Drawn(seed uint64) Scenario {
 	if s.Draw == nil {
 		return s
@@ -95,7 +99,6 @@ func (s Scenario) Drawn(seed uint64) Scenario {
 	return s
 }
 
-// plan draws one.
 func (d Draw) plan(seeding seeding) Plan {
 	random := seeding.stream("plan")
 	var plan Plan
@@ -103,7 +106,7 @@ func (d Draw) plan(seeding seeding) Plan {
 	end := func(at time.Duration, family run.Family) {
 		if kind, there := inForce[family]; there {
 			remedy := Fault{Kind: kind.UndoneBy()[0]}
-			if forms[remedy.Kind].names == namesMachines {
+			if remedy.Kind != run.KindHeal {
 				remedy.On = []Role{Victims}
 			}
 			plan = append(plan, At(at, remedy))
@@ -111,7 +114,8 @@ func (d Draw) plan(seeding seeding) Plan {
 		}
 	}
 	pause := func() time.Duration {
-		return drawnPauseMin + time.Duration(random.Int64N(int64(drawnPauseMax-drawnPauseMin))).Truncate(time.Millisecond)
+		return drawnPauseMin + time.Duration(random.Int64N(int64(drawnPauseMax-drawnPauseMin))).
+			Truncate(time.Millisecond)
 	}
 	for at := d.From; at < d.Until; at += pause() {
 		kind := d.Kinds[random.IntN(len(d.Kinds))]
@@ -127,7 +131,7 @@ func (d Draw) plan(seeding seeding) Plan {
 			inForce[kind.Family()] = kind
 		}
 	}
-	for _, family := range sortedKeys(inForce) {
+	for _, family := range slices.Sorted(maps.Keys(inForce)) {
 		end(d.Until, family)
 	}
 	return slices.Clip(plan)

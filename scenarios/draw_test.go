@@ -1,6 +1,8 @@
 package scenarios
 
 import (
+	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -9,7 +11,7 @@ import (
 	"muster/model/run"
 )
 
-// drawing is a scenario that leaves its plan to the seed.
+// drawing returns a scenario that leaves its plan to the seed.
 func drawing(kinds ...run.Kind) Scenario {
 	s := small()
 	s.Lasts = 2 * time.Minute
@@ -20,10 +22,10 @@ func drawing(kinds ...run.Kind) Scenario {
 func TestDrawnPlansAreSoundAndEndQuietly(t *testing.T) {
 	seen := map[run.Kind]bool{}
 	for seed := range uint64(60) {
-		s := drawing(sortedKeys(drawings)...).Drawn(seed)
+		s := drawing(slices.Sorted(maps.Keys(drawings))...).Drawn(seed)
 		require.Nil(t, s.Draw, "what was drawn is not drawn again")
 		require.NoError(t, s.Validate())
-		require.Equal(t, s, drawing(sortedKeys(drawings)...).Drawn(seed), "one seed, one plan")
+		require.Equal(t, s, drawing(slices.Sorted(maps.Keys(drawings))...).Drawn(seed), "one seed, one plan")
 		inForce := map[run.Kind]bool{}
 		families := map[run.Family]int{}
 		for _, step := range s.Plan {
@@ -44,16 +46,19 @@ func TestDrawnPlansAreSoundAndEndQuietly(t *testing.T) {
 		}
 		require.Empty(t, inForce, "all is undone in the end")
 	}
-	for _, kind := range sortedKeys(drawings) {
+	for _, kind := range slices.Sorted(maps.Keys(drawings)) {
 		require.True(t, seen[kind], "%s is never drawn", kind)
 	}
 	require.Equal(t, 10*time.Second, FirstStrike(drawing(run.KindKill), 1), "before anything is drawn")
-	require.NotEqual(t, drawing(run.KindKill, run.KindPause).Drawn(1).Plan, drawing(run.KindKill, run.KindPause).Drawn(2).Plan)
+	require.NotEqual(t, drawing(run.KindKill, run.KindPause).Drawn(1).Plan,
+		drawing(run.KindKill, run.KindPause).Drawn(2).Plan)
 }
 
 func TestDrawSaysWhatIsWrong(t *testing.T) {
 	for want, change := range map[string]func(*Scenario){
-		"draws faults from 1m40s until 10s": func(s *Scenario) { s.Draw.From, s.Draw.Until = s.Draw.Until, s.Draw.From },
+		"draws faults from 1m40s until 10s": func(s *Scenario) {
+			s.Draw.From, s.Draw.Until = s.Draw.Until, s.Draw.From
+		},
 		"want a stretch within the run's":   func(s *Scenario) { s.Draw.Until = time.Hour },
 		"draws from no kinds":               func(s *Scenario) { s.Draw.Kinds = nil },
 		`draws "bit-rot": want kinds among`: func(s *Scenario) { s.Draw.Kinds = []run.Kind{run.KindBitRot} },

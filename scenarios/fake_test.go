@@ -37,7 +37,9 @@ func (s *fakeStage) Boot(_ context.Context, deployment Deployment, recorder *Rec
 	s.booted, s.recorder = deployment, recorder
 	var machines []run.Machine
 	for number := 1; number <= deployment.Cluster.Nodes; number++ {
-		machines = append(machines, run.Machine{Name: NodeName(number), Address: fmt.Sprintf("10.0.0.%d:8848", number), Role: "node"})
+		machines = append(machines, run.Machine{
+			Name: NodeName(number), Address: fmt.Sprintf("10.0.0.%d:8848", number), Role: "node",
+		})
 	}
 	return append(machines, run.Machine{Name: "w1", Address: "10.0.1.1", Role: "workload"}), nil
 }
@@ -81,7 +83,8 @@ func (s *fakeStage) Clocks() []run.ClockSample {
 
 func (s *fakeStage) Finish(context.Context) (Ending, error) {
 	s.finished = true
-	return Ending{TraceHash: "abc", TraceRecords: 3, Versions: map[string]string{"go": "go1"}, Options: map[string]string{"loss": "0.1"}}, nil
+	return Ending{TraceHash: "abc", TraceRecords: 3, Versions: map[string]string{"go": "go1"},
+		Options: map[string]string{"loss": "0.1"}}, nil
 }
 
 func (s *fakeStage) Close() error { return nil }
@@ -89,7 +92,9 @@ func (s *fakeStage) Close() error { return nil }
 // prints has a machine print a line on standard output (1) or standard error (2).
 func prints(at time.Duration, machine string, stream int, format string, arguments ...any) scripted {
 	return scripted{at, func(s *fakeStage) {
-		s.recorder.Printed(machine, run.LogLine{T: at, Boot: 1, Stream: stream, Text: fmt.Sprintf(format, arguments...)})
+		s.recorder.Printed(machine, run.LogLine{
+			T: at, Boot: 1, Stream: stream, Text: fmt.Sprintf(format, arguments...),
+		})
 	}}
 }
 
@@ -103,13 +108,14 @@ func exits(at time.Duration, machine, reason string, orderly bool) scripted {
 	return scripted{at, func(s *fakeStage) { s.recorder.Exited(machine, at, reason, orderly) }}
 }
 
-// small is a scenario that is right as it stands.
+// small returns a scenario that is right as it stands.
 func small(plan ...Step) Scenario {
 	return Scenario{
 		Name: "small", Claim: "Nothing much happens.", Source: "tests", Profiles: []Profile{Nacos1}, Cluster: Nodes(3),
 		Load: model.Load{
-			EphemeralClients: 1, EphemeralServices: 1, OperationsPerSecond: 1, Timeout: time.Second, BeatInterval: 5 * time.Second,
-			Stop: 5 * time.Second,
+			EphemeralClients: 1, EphemeralServices: 1, OperationsPerSecond: 1, Timeout: time.Second,
+			BeatInterval: 5 * time.Second,
+			Stop:         5 * time.Second,
 		},
 		Plan: plan, Lasts: 10 * time.Second, Expect: Expect{checker.Converged: checker.Holds},
 	}

@@ -1,10 +1,6 @@
 package scenarios
 
-import (
-	"fmt"
-
-	"muster/model/run"
-)
+import "muster/model/run"
 
 // Crash takes the power from machines.
 func Crash(roles ...Role) Fault { return Fault{Kind: run.KindCrash, On: roles} }
@@ -37,24 +33,3 @@ func SlowCPU(role Role, share float64) Fault {
 
 // Resume lets paused machines run on, and slowed ones at full speed.
 func Resume(roles ...Role) Fault { return Fault{Kind: run.KindResume, On: roles} }
-
-var machineForms = map[run.Kind]form{
-	run.KindCrash: {},
-	run.KindTornCrash: {words: func(s Strike, list func([]string) string) string {
-		return "crash " + list(s.Machines) + " during a write"
-	}},
-	run.KindKill:      {},
-	run.KindTerminate: {},
-	run.KindRestart:   {},
-	run.KindMove: {words: func(s Strike, list func([]string) string) string {
-		return "restart " + list(s.Machines) + " with another address"
-	}},
-	run.KindUpgrade: {words: func(s Strike, list func([]string) string) string {
-		return "restart " + list(s.Machines) + " with the next build"
-	}},
-	run.KindPause: {},
-	run.KindSlowCPU: {check: checkShare, words: func(s Strike, list func([]string) string) string {
-		return fmt.Sprintf("leave %s %s of the processor", list(s.Machines), percent(s.Share))
-	}},
-	run.KindResume: {},
-}

@@ -12,15 +12,3 @@ func RemoveNode(role Role) Fault { return Fault{Kind: run.KindRemoveNode, On: []
 func ReplaceNode(out, spare Role) Fault {
 	return Fault{Kind: run.KindReplaceNode, Sides: [][]Role{{out}, {spare}}}
 }
-
-var membershipForms = map[run.Kind]form{
-	run.KindAddNode: {words: func(s Strike, list func([]string) string) string {
-		return "add " + list(s.Machines) + " to the cluster"
-	}},
-	run.KindRemoveNode: {words: func(s Strike, list func([]string) string) string {
-		return "remove " + list(s.Machines) + " from the cluster"
-	}},
-	run.KindReplaceNode: {names: namesWay, words: func(s Strike, list func([]string) string) string {
-		return "replace " + list(s.Sides[0]) + " by " + list(s.Sides[1])
-	}},
-}

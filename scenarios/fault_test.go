@@ -12,6 +12,7 @@ import (
 // samples has a fault of each kind, as a scenario would have it.
 var samples = map[run.Kind]Fault{
 	run.KindIsolate:         Isolate(Leader),
+	run.KindZone:            Zone(Leader, Follower),
 	run.KindPartition:       Partition(Side(Leader), Side(Others)),
 	run.KindBridge:          Bridge(Follower),
 	run.KindMajorityRing:    MajorityRing(),
@@ -59,6 +60,7 @@ var samples = map[run.Kind]Fault{
 // wordsOf is what a run says of each sample, where n2 leads and seed 1 draws.
 var wordsOf = map[run.Kind]string{
 	run.KindIsolate:         "isolate n2 (leader)",
+	run.KindZone:            "cut off the zone n2 (leader), n1 (follower), w2",
 	run.KindPartition:       "partition n2 (leader) | n1, n3, n4, n5",
 	run.KindBridge:          "partition n3, n1 | n2, n4 with n5 (follower) as a bridge",
 	run.KindMajorityRing:    "let each of n1, n4, n3, n2, n5 reach only its neighbours on this ring",
@@ -103,9 +105,9 @@ var wordsOf = map[run.Kind]string{
 	run.KindFailpointOff:    "switch off what was switched on in n2",
 }
 
-// Each kind validates, is resolved and said in words, and what lasts is undone: this is what every stage and report relies on.
+// Each kind validates, is resolved and said in words, and what lasts is undone: this is what every stage and report
+// relies on.
 func TestEveryKind(t *testing.T) {
-	require.Len(t, forms, len(run.Kinds()))
 	for _, kind := range run.Kinds() {
 		t.Run(string(kind), func(t *testing.T) {
 			fault, sampled := samples[kind]
@@ -114,6 +116,11 @@ func TestEveryKind(t *testing.T) {
 			require.NoError(t, fault.validate(4, 1))
 
 			c := troupe(1, state("n2", "leader", 2))
+			if kind == run.KindZone {
+				c.machines([]run.Machine{
+					{Name: "w2", Role: "workload", Beside: "n2"}, {Name: "w3", Role: "workload", Beside: "n3"},
+				})
+			}
 			if kind.Ends() {
 				suffer(t, c, kind)
 			}
@@ -125,7 +132,7 @@ func TestEveryKind(t *testing.T) {
 
 			c.struck(strike)
 			if kind == run.KindBitRot || kind.Family() == run.MembershipFamily {
-				return // what is rotten, or a member, stays so; see TestNodesFallWithTheirDisks and TestMembersComeAndGo
+				return // it stays so: TestNodesFallWithTheirDisks, TestMembersComeAndGo
 			}
 			if !kind.Lasts() {
 				require.Empty(t, c.suffering, "nothing is left in force")

@@ -2,74 +2,84 @@ package scenarios
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"os"
-	"reflect"
 	"slices"
+
+	"github.com/tailscale/hujson"
+
+	"muster/model/text"
 )
 
-// ReadFile reads scenarios of somebody's own from a file: one as JSON, or several in an array, as `muster scenarios --json` writes
-// those of the catalog. Where that has nanoseconds, "at_ns": 15000000000, a duration may stand as text, "at": "15s". Scenarios need names
-// that the catalog does not have, so that neither their runs nor their figures are taken for its own.
+// ReadFile reads scenarios of somebody's own from a file: one as JSON, or several in an array, as `muster scenarios
+// --json` writes those of the catalog. It takes comments and trailing commas, and whatever editors make of a text
+// (package text). Where JSON has nanoseconds, "at_ns": 15000000000, a duration may stand as text, "at": "15s".
+// Scenarios need names that the catalog does not have, so that neither their runs nor their figures are taken for its
+// own. Errors name the line, the column and the field.
 func ReadFile(path string) ([]Scenario, error) {
-	text, err := os.ReadFile(path)
+	written, err := text.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("scenario: %w", err)
 	}
-	found, err := decodeFile(text)
+	found, err := decodeFile(written)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w: want scenarios as `muster scenarios --json leader-isolated` writes one", path, err)
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	for i := range found {
 		found[i].File = path
-		err := found[i].Validate()
-		if _, listed := Find(found[i].Name); err == nil && listed == nil {
-			err = fmt.Errorf("the name %s is one of the catalog's: want another", found[i].Name)
-		}
-		if err == nil && slices.ContainsFunc(found[:i], func(s Scenario) bool { return s.Name == found[i].Name }) {
-			err = fmt.Errorf("two scenarios are called %s: want a name for each", found[i].Name)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", path, err)
-		}
 	}
 	return found, nil
 }
 
-// decodeFile reads the scenarios of a file's text. It refuses what no scenario has.
-func decodeFile(text []byte) ([]Scenario, error) {
-	whole := json.NewDecoder(bytes.NewReader(text))
-	var raw json.RawMessage
-	if err := whole.Decode(&raw); err != nil {
-		return nil, err
-	}
-	if _, err := whole.Token(); !errors.Is(err, io.EOF) {
-		return nil, errors.New("something follows the scenario: want several in an array")
-	}
-	if !bytes.HasPrefix(raw, []byte("[")) {
-		found := make([]Scenario, 1)
-		return found, decodeStrictly(raw, &found[0])
+// decodeFile reads the scenarios of a file's text, and finds out whether they can be run.
+func decodeFile(written []byte) ([]Scenario, error) {
+	if len(bytes.TrimSpace(written)) == 0 {
+		return nil, errors.New("it is empty: want scenarios as `muster scenarios --json leader-isolated` writes one")
 	}
 	var found []Scenario
-	if err := decodeStrictly(raw, &found); err != nil {
+	var d *document
+	var err error
+	several := holdsArray(written)
+	if several {
+		d, err = decodeDocument(written, &found)
+	} else {
+		found = make([]Scenario, 1)
+		d, err = decodeDocument(written, &found[0])
+	}
+	switch {
+	case err != nil:
 		return nil, err
+	case len(found) == 0:
+		return nil, errors.New("it holds none: want scenarios as `muster scenarios --json leader-isolated` writes one")
 	}
-	if len(found) == 0 {
-		return nil, errors.New("it holds none")
+	var wrong []error
+	for i, s := range found {
+		within := ""
+		if several {
+			within = fmt.Sprintf("[%d].", i)
+		}
+		for _, p := range s.problems() {
+			wrong = append(wrong, d.locate(within+p.field, p.err))
+		}
+		if s.Load.Store != "" {
+			wrong = append(wrong, d.locate(within+"load.store", errors.New(
+				"only muster find has clients for a store, for the bugs that it knows: leave it out")))
+		}
+		switch _, listed := Find(s.Name); {
+		case listed == nil:
+			wrong = append(wrong,
+				d.locate(within+"name", fmt.Errorf("the name %s is one of the catalog's: want another", s.Name)))
+		case slices.ContainsFunc(found[:i], func(other Scenario) bool { return other.Name == s.Name }):
+			wrong = append(wrong,
+				d.locate(within+"name", fmt.Errorf("two scenarios are called %s: want a name for each", s.Name)))
+		}
 	}
-	return found, nil
+	return found, errors.Join(wrong...)
 }
 
-// decodeStrictly reads JSON whose durations may be text into what value points to.
-func decodeStrictly(raw json.RawMessage, value any) error {
-	raw, err := timesOfText(raw, reflect.TypeOf(value), "")
-	if err != nil {
-		return err
-	}
-	decoder := json.NewDecoder(bytes.NewReader(raw))
-	decoder.DisallowUnknownFields()
-	return decoder.Decode(value)
+// holdsArray reports whether the text is of an array, whatever comments come before.
+func holdsArray(written []byte) bool {
+	parsed, _ := hujson.Parse(written) // decodeDocument tells what is wrong with it
+	_, array := parsed.Value.(*hujson.Array)
+	return array
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"golang.org/x/text/encoding/unicode"
 
 	"muster/model/run"
 )
@@ -35,17 +36,76 @@ func TestFilesHoldWhatTheCatalogHolds(t *testing.T) {
 	require.Equal(t, own, read)
 }
 
-func TestWrongScenarioFiles(t *testing.T) {
-	whole, err := small().JSON()
+// What `muster scenarios --json` of an earlier release wrote is read as what it said.
+func TestFilesOfEarlierReleases(t *testing.T) {
+	path := filepath.Join("testdata", "release-52a3a8d.json")
+	written, err := os.ReadFile(path)
 	require.NoError(t, err)
+	read, err := ReadFile(path)
+	require.NoError(t, err)
+	require.Len(t, read, 45)
+	for i := range read {
+		read[i].File = ""
+	}
+	again, err := json.Marshal(read)
+	require.NoError(t, err)
+	require.JSONEq(t, string(written), string(again))
+}
+
+func TestWrongScenarioFiles(t *testing.T) {
+	whole, err := small(At(5*time.Second, Isolate(Leader))).JSON()
+	require.NoError(t, err)
+	typed := func(old, new string) string {
+		text := strings.Replace(string(whole), old, new, 1)
+		require.NotEqual(t, string(whole), text, old)
+		return text
+	}
 	for name, c := range map[string]struct{ text, want string }{
-		"empty":         {"", "EOF: want scenarios as `muster scenarios --json leader-isolated` writes one"},
-		"none":          {"[]", "it holds none"},
-		"misspelt":      {`{"nam": "x"}`, `unknown field "nam"`},
-		"two":           {string(whole) + string(whole), "something follows the scenario"},
-		"alike":         {"[" + string(whole) + "," + string(whole) + "]", "two scenarios are called small"},
-		"impossible":    {strings.Replace(string(whole), `"lasts_ns":`, `"lasts_ns":-`, 1), "want a length above zero"},
-		"the catalog's": {strings.Replace(string(whole), `"small"`, `"calm"`, 1), "the name calm is one of the catalog's"},
+		"empty": {
+			"\uFEFF\n", "it is empty: want scenarios as `muster scenarios --json leader-isolated` writes one",
+		},
+		"none":     {"// nothing yet\n[]", "it holds none"},
+		"misspelt": {`{"nam": "x"}`, `line 1, column 2: nam: unknown field "nam": did you mean name?`},
+		"two": {
+			string(whole) + "\n" + string(whole),
+			"line 2, column 1: something follows the scenario: want several in an array",
+		},
+		"alike": {
+			"[" + string(whole) + ",\n" + string(whole) + "]",
+			"line 2, column 9: [1].name: two scenarios are called small",
+		},
+		"impossible": {
+			typed(`"lasts_ns":`, "\n"+`  "lasts_ns":-`),
+			"line 2, column 14: lasts: lasts -10s: want a length above zero",
+		},
+		"for another command": {
+			typed(`"load":{`, `"load":{`+"\n"+`"store":"keys",`), "line 2, column 9: load.store: only muster find",
+		},
+		"the catalog's": {
+			typed(`"small"`, `"calm"`), "line 1, column 9: name: the name calm is one of the catalog's",
+		},
+		"letter case": {
+			typed(`"kind":"isolate"`, "\n"+`"kind":"Isolate"`),
+			`line 2, column 8: plan[0].fault.kind: step 1: unknown kind of fault "Isolate": did you mean isolate?`,
+		},
+		"a role's": {
+			typed(`"leader"`, `"Leader"`), `plan[0].fault: step 1: isolate: role "Leader": did you mean leader?`,
+		},
+		"a property's": {
+			typed(`"converged"`, `"Converged"`),
+			`expects something of the unknown property "Converged": did you mean converged?`,
+		},
+		"smart quotes": {
+			typed(`"name"`, "\n “name”"),
+			"line 2, column 2: “ is no quote of JSON: want \" (word processors and chats change it)",
+		},
+		"single quotes":  {typed(`"name"`, "'name'"), "line 1, column 2: ' is no quote of JSON"},
+		"cut short":      {string(whole[:len(whole)/2]), "the text ends too early"},
+		"text, a number": {typed(`"nodes":3`, `"nodes":"three"`), `cluster.nodes: "three": want a whole number`},
+		"a legacy code page": {
+			typed(`"claim":"`, "\n"+`"claim":"gr`+"\xF6"+`\u00dfer`),
+			"line 2: the byte 0xF6 is no UTF-8: save the file as UTF-8",
+		},
 	} {
 		path := filepath.Join(t.TempDir(), "own.json")
 		require.NoError(t, os.WriteFile(path, []byte(c.text), 0o666))
@@ -91,12 +151,17 @@ func TestWrongTimesInFiles(t *testing.T) {
 	whole, err := small(At(5*time.Second, Isolate(Leader))).JSON()
 	require.NoError(t, err)
 	for name, c := range map[string]struct{ instead, want string }{
-		"both":              {`"at":"5s","at_ns":5000000000`, "plan[0].at and plan[0].at_ns: want one of them"},
-		"both, other case":  {`"at":"5s","At_NS":5000000000`, "plan[0].at and plan[0].at_ns: want one of them"},
-		"no unit":           {`"at":"20"`, `plan[0].at: "20": want a duration such as "15s"`},
-		"a number":          {`"at":20`, `plan[0].at: 20: want a duration as text, such as "15s", or nanoseconds as at_ns`},
-		"nothing":           {`"at":null`, `plan[0].at: "": want a duration`},
-		"text as number":    {`"at_ns":"5s"`, "cannot unmarshal string"},
+		"both":             {`"at":"5s","at_ns":5000000000`, "plan[0].at and plan[0].at_ns: want one of them"},
+		"both, other case": {`"at":"5s","At_NS":5000000000`, "plan[0].at and plan[0].At_NS: want one of them"},
+		"no unit":          {`"at":"20"`, `plan[0].at: "20": want a duration such as "15s"`},
+		"a number": {
+			`"at":20`, `plan[0].at: 20: want a duration as text, such as "15s", or nanoseconds as at_ns`,
+		},
+		"nothing": {`"at":null`, `plan[0].at: null: want a duration`},
+		"text as number": {
+			`"at_ns":"5s"`,
+			`plan[0].at: "5s": want a number of nanoseconds, or text such as "15s" under the key without _ns`,
+		},
 		"of another":        {`"at_ns":5000000000,"from":"5s"`, `unknown field "from"`},
 		"misspelt":          {`"att":"5s"`, `unknown field "att"`},
 		"misspelt, seconds": {`"at_s":20`, `unknown field "at_s"`},
@@ -109,6 +174,47 @@ func TestWrongTimesInFiles(t *testing.T) {
 		require.ErrorContains(t, err, path, name)
 		require.ErrorContains(t, err, c.want, name)
 	}
+}
+
+// However somebody writes, comments and saves a scenario, it is the same one.
+func TestFilesAsPeopleSaveThem(t *testing.T) {
+	want := small(At(5*time.Second, Isolate(Leader)))
+	written, err := json.MarshalIndent(want, "", "  ")
+	require.NoError(t, err)
+	plain := string(written)
+	commented := "// our zone\n" + strings.NewReplacer("}", ",}", "]", "/* none more */,]", "{,}", "{}").Replace(plain)
+	windows := strings.ReplaceAll(plain, "\n", "\r\n")
+	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(windows)
+	require.NoError(t, err)
+	for name, text := range map[string]string{
+		"as it is": plain, "Windows": windows, "a byte-order mark": "\uFEFF" + plain, "UTF-16": wide,
+		"blank lines":         "\n\n" + plain + "\n\n",
+		"comments and commas": commented, "keys in another letter case": strings.Replace(plain, `"name"`, `"Name"`, 1),
+		"numbers as other programs write them": strings.NewReplacer("5000000000", "5e9", `"nodes": 3`, `"nodes": 3.0`).
+			Replace(plain),
+	} {
+		t.Run(name, func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), "own.json")
+			require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
+			read, err := ReadFile(path)
+			require.NoError(t, err)
+			want := want
+			want.File = path
+			require.Equal(t, []Scenario{want}, read)
+		})
+	}
+}
+
+// What the manual shows can be run as it stands there.
+func TestTheManualsScenario(t *testing.T) {
+	manual, err := os.ReadFile("../docs/scenarios.md")
+	require.NoError(t, err)
+	_, after, found := strings.Cut(string(manual), "```json\n")
+	require.True(t, found)
+	shown, _, _ := strings.Cut(after, "```")
+	read, err := decodeFile([]byte(shown))
+	require.NoError(t, err)
+	require.Equal(t, []run.Kind{run.KindZone, run.KindHeal}, read[0].Plan.Kinds())
 }
 
 func TestRunsOfFilesNameThemToRunAgain(t *testing.T) {

@@ -12,39 +12,41 @@ type flapping struct {
 	Number int
 	// Half of its period.
 	Half time.Duration
-	// There says whether it is there now; Next is when that changes.
+	// There is true while packets are stopped; Next is when that changes.
 	There bool
 	Next  time.Duration
 }
 
 // flap takes in a strike that was struck: a cut that comes and goes, or what ends some.
-func (d *driver) flap(at time.Duration, strike Strike) {
-	d.flapping = slices.DeleteFunc(d.flapping, func(f flapping) bool { return slices.Contains(strike.Undone, f.Number) })
-	if strike.Period > 0 && mayFlap(strike.Kind) {
+func (p *Play) flap(at time.Duration, strike Strike) {
+	p.flapping = slices.DeleteFunc(p.flapping, func(f flapping) bool {
+		return slices.Contains(strike.Undone, f.Number)
+	})
+	if strike.Period > 0 && strike.Kind.Cuts() {
 		half := strike.Period / 2
-		d.flapping = append(d.flapping, flapping{Number: strike.Number, Half: half, There: true, Next: at + half})
+		p.flapping = append(p.flapping, flapping{Number: strike.Number, Half: half, There: true, Next: at + half})
 	}
 }
 
-// nextToggle is when the next cut comes or goes.
-func (d *driver) nextToggle() time.Duration {
+// nextToggle returns when the next cut comes or goes.
+func (p *Play) nextToggle() time.Duration {
 	next := time.Duration(math.MaxInt64)
-	for _, f := range d.flapping {
+	for _, f := range p.flapping {
 		next = min(next, f.Next)
 	}
 	return next
 }
 
-// toggle has those come and go whose time it is.
-func (d *driver) toggle(ctx context.Context) error {
-	for i := range d.flapping {
-		f := &d.flapping[i]
-		if f.Next > d.stage.Now() {
+// toggle makes those cuts come and go whose time it is.
+func (p *Play) toggle(ctx context.Context) error {
+	for i := range p.flapping {
+		f := &p.flapping[i]
+		if f.Next > p.stage.Now() {
 			continue
 		}
 		f.There = !f.There
 		f.Next += f.Half
-		if err := d.stage.Toggle(ctx, f.Number, f.There); err != nil {
+		if err := p.stage.Toggle(ctx, f.Number, f.There); err != nil {
 			return err
 		}
 	}

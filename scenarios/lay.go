@@ -1,11 +1,23 @@
 package scenarios
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
 	"muster/model/run"
 )
+
+// StrikeOn returns a strike of a kind without measures on named machines, for worlds without roles. all are the
+// machines that there are; number counts the strikes from 1, and seed decides what is left to chance.
+func StrikeOn(kind run.Kind, sides [][]string, all []string, number int, seed uint64) (Strike, error) {
+	c := newCast(all, seeding{seed, string(kind)})
+	strike := Strike{Number: number, Kind: kind, Machines: slices.Concat(sides...)}
+	if names := kind.Fault().Names; names != "" && names != run.NamesOne {
+		strike.Sides = sides
+	}
+	return strike, errors.Join(c.overlap(strike), c.lay(&strike))
+}
 
 // lay finds out which ways between machines a strike on the network is about.
 func (c *cast) lay(strike *Strike) error {
@@ -35,23 +47,43 @@ func (c *cast) lay(strike *Strike) error {
 				strike.Ways = append(strike.Ways, Way{from, to})
 			}
 		}
-	case run.KindPartition, run.KindReset, run.KindSlowLink, run.KindLongTail, run.KindNarrowLink, run.KindCloggedLink,
-		run.KindLossyLink, run.KindDuplicatingLink, run.KindReorderingLink:
-		if len(strike.Sides) > 0 {
-			strike.Ways = waysBetween(strike.Sides...)
-			break
+	case run.KindZone:
+		zone, rest := strike.Machines, without(c.members(), strike.Machines)
+		for _, workload := range c.workloads {
+			if slices.Contains(strike.Machines, c.beside[workload]) {
+				zone = append(zone, workload)
+			} else {
+				rest = append(rest, workload)
+			}
 		}
+		if len(c.beside) == 0 {
+			return errors.New("the clients of this stage live beside no node")
+		}
+		strike.Machines, strike.Sides = zone, [][]string{zone, rest}
+		strike.Ways = waysBetween(strike.Sides...)
+	default:
+		return c.layBetween(strike)
+	}
+	return nil
+}
+
+// layBetween lays a strike on what two sides or more have between them, or on all links if it names nobody.
+func (c *cast) layBetween(strike *Strike) error {
+	switch names := strike.Kind.Fault().Names; {
+	case strike.Kind.Family() != run.NetworkFamily, names == "", names == run.NamesNobody:
+		return nil // it befalls machines, or heals all
+	case len(strike.Sides) == 0:
 		strike.Everywhere = true
 		strike.Machines = slices.Concat(c.members(), c.workloads)
 		for _, machine := range strike.Machines {
 			strike.Sides = append(strike.Sides, []string{machine})
 		}
-		strike.Ways = waysBetween(strike.Sides...)
 	}
+	strike.Ways = waysBetween(strike.Sides...)
 	return nil
 }
 
-// waysBetween are all ways from a machine of one side to a machine of another.
+// waysBetween returns all ways from a machine of one side to a machine of another.
 func waysBetween(sides ...[]string) []Way {
 	var ways []Way
 	for i, side := range sides {
@@ -66,8 +98,8 @@ func waysBetween(sides ...[]string) []Way {
 	return ways
 }
 
-// waysAcross are the ways between those on a ring that are no neighbours. As many neighbours are left on either hand of each that it
-// reaches a majority, itself included.
+// waysAcross returns the ways between those on a ring that are no neighbours. As many neighbours are left on either
+// hand of each that it reaches a majority, itself included.
 func waysAcross(ring []string) []Way {
 	n := len(ring)
 	majority := n/2 + 1
@@ -83,7 +115,7 @@ func waysAcross(ring []string) []Way {
 	return ways
 }
 
-// shuffled is an order of machines that is drawn from the run's seed for a strike.
+// shuffled returns an order of machines that is drawn from the run's seed for a strike.
 func (c *cast) shuffled(number int, machines []string) []string {
 	order := slices.Clone(machines)
 	random := c.seeding.stream(fmt.Sprintf("strike %d: order", number))

@@ -1,34 +1,131 @@
 package scenarios
 
 import (
+	"bytes"
+	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
+	"path"
 	"path/filepath"
-	"regexp"
+	"reflect"
+	"runtime"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/modfile"
 )
 
-// moduleLine is how the go.mod of this module names it.
-var moduleLine = regexp.MustCompile(`(?m)^module\s+muster\s*$`)
-
-// ModuleRoot finds the source tree whose programs a stage builds and runs: the folder, from the given one upwards, whose go.mod
-// is this module's.
+// ModuleRoot finds the source tree whose programs a stage builds and runs: the folder, from the given one upwards,
+// whose go.mod is this module's or, if there is none, what was packed with this program (Packed), or the tree that it
+// was built from, which may lie in Go's module cache.
 func ModuleRoot(from string) (string, error) {
+	return moduleRoot(from, packedTree(), OwnSources())
+}
+
+func moduleRoot(from string, others ...string) (string, error) {
 	start, err := filepath.Abs(from)
 	if err != nil {
 		return "", fmt.Errorf("source tree: %w", err)
 	}
 	for folder := start; ; folder = filepath.Dir(folder) {
-		text, err := os.ReadFile(filepath.Join(folder, "go.mod"))
-		switch {
-		case err == nil && moduleLine.Match(text):
-			return folder, nil
-		case err != nil && !errors.Is(err, fs.ErrNotExist):
+		ours, err := isModule(folder)
+		if err != nil {
 			return "", fmt.Errorf("source tree: %w", err)
-		case folder == filepath.Dir(folder):
-			return "", fmt.Errorf("source tree: neither %s nor a folder above it is the module muster, whose programs are built for a run: "+
-				"change into its source tree", start)
+		}
+		if ours {
+			return folder, nil
+		}
+		if folder == filepath.Dir(folder) {
+			break
 		}
 	}
+	for _, folder := range others {
+		if ours, err := isModule(folder); err == nil && ours {
+			return folder, nil
+		}
+	}
+	return "", fmt.Errorf("source tree: neither %s nor a folder above it is the module %s, whose programs are built "+
+		"for this, and the sources that this program was built from are gone: change into its source tree, or take all "+
+		"that make install or make dist packs, and not the one program",
+		start, modulePath())
+}
+
+// modulePath is this module's path, whatever it was published as.
+func modulePath() string { return path.Dir(reflect.TypeFor[Scenario]().PkgPath()) }
+
+// OwnSources returns the source tree that this program was built from; empty if it is not there any more.
+func OwnSources() string {
+	_, file, _, _ := runtime.Caller(0)
+	root := filepath.Dir(filepath.Dir(filepath.FromSlash(file)))
+	if ours, err := isModule(root); err != nil || !ours || !filepath.IsAbs(root) {
+		return "" // moved away, or the program was built with -trimpath
+	}
+	return root
+}
+
+// packedTree returns where make install and make dist leave what they build, as seen from the program itself:
+// ../lib/muster.
+func packedTree() string {
+	program, err := os.Executable()
+	if err == nil {
+		program, err = filepath.EvalSymlinks(program)
+	}
+	if err != nil {
+		return ""
+	}
+	return filepath.Join(filepath.Dir(filepath.Dir(program)), "lib", "muster")
+}
+
+// Packed reports whether the tree at root holds built programs and no sources. Then nothing can be built, nor need be.
+func Packed(root string) bool {
+	_, err := os.Stat(filepath.Join(root, "cmd"))
+	return errors.Is(err, fs.ErrNotExist)
+}
+
+// BuildProgram builds a main package of the source tree at root for this system, into a file. If the tree was packed,
+// the file is there already.
+func BuildProgram(ctx context.Context, root, pack, file string, flags ...string) error {
+	if Packed(root) {
+		return nil
+	}
+	into, err := filepath.Abs(file)
+	if err != nil {
+		return fmt.Errorf("build %s: %w", filepath.Base(file), err)
+	}
+	build := exec.CommandContext(ctx, "go", slices.Concat([]string{"build"}, flags, []string{"-o", into, pack})...)
+	build.Dir = root
+	if said, err := build.CombinedOutput(); err != nil {
+		return fmt.Errorf("build %s: %w\n%s", filepath.Base(file), err, bytes.TrimSpace(said))
+	}
+	return nil
+}
+
+func isModule(folder string) (bool, error) {
+	text, err := os.ReadFile(filepath.Join(folder, "go.mod"))
+	if errors.Is(err, fs.ErrNotExist) {
+		return false, nil
+	}
+	return err == nil && modfile.ModulePath(text) == modulePath(), err
+}
+
+// BuildFolder returns the folder for what is built from the source tree at root: its folder build. For sources in Go's
+// module cache, which is not written to, it is one in the user's cache.
+func BuildFolder(root string) (string, error) {
+	info, err := os.Stat(root)
+	if err != nil {
+		return "", fmt.Errorf("source tree: %w", err)
+	}
+	// root may write anywhere, and GOFLAGS=-modcacherw lets everybody: there the version in the name tells.
+	if info.Mode()&0o200 != 0 && !strings.Contains(filepath.Base(root), "@") {
+		return filepath.Join(root, "build"), nil
+	}
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return "", fmt.Errorf("finding a folder for what is built: %w", err)
+	}
+	return filepath.Join(cache, "muster", "build", fmt.Sprintf("%x", sha256.Sum256([]byte(root)))[:16]), nil
 }

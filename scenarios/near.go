@@ -2,14 +2,15 @@ package scenarios
 
 import "strings"
 
-// near are the names that somebody who typed another may have meant: those that differ by few letters, or else those of which it
-// is a part or with which it shares a word.
+// near returns the names that somebody who typed another, in any letter case, may have meant: those that differ by few
+// letters, or else those of which it is a part or with which it shares a word.
 func near(typed string, names []string) []string {
+	typed = strings.ToLower(typed)
 	misspelt := func(name string) bool { return distance(typed, name) <= max(2, len(name)/4) }
 	for _, looksLike := range []func(string) bool{misspelt, func(name string) bool { return sharesWord(typed, name) }} {
 		var found []string
 		for _, name := range names {
-			if looksLike(name) {
+			if looksLike(strings.ToLower(name)) {
 				found = append(found, name)
 			}
 		}
@@ -20,7 +21,7 @@ func near(typed string, names []string) []string {
 	return nil
 }
 
-// sharesWord says whether one name is part of the other, or nearly the same word stands in both.
+// sharesWord reports whether one name is part of the other, or nearly the same word stands in both.
 func sharesWord(typed, name string) bool {
 	if typed != "" && (strings.Contains(name, typed) || strings.Contains(typed, name)) {
 		return true
@@ -35,7 +36,7 @@ func sharesWord(typed, name string) bool {
 	return false
 }
 
-// distance is how many letters must be put in, taken out or replaced to make one text of another (Levenshtein).
+// distance returns how many letters must be put in, taken out or replaced to make one text of another (Levenshtein).
 func distance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {
@@ -55,7 +56,7 @@ func distance(a, b string) int {
 	return row[len(b)]
 }
 
-// joinOr is "a", "a or b", "a, b or c".
+// joinOr returns "a", "a or b", or "a, b or c".
 func joinOr(names []string) string {
 	last := len(names) - 1
 	if last == 0 {

@@ -14,7 +14,7 @@ import (
 func TestOver(t *testing.T) {
 	killed, err := Find("leader-killed")
 	require.NoError(t, err)
-	require.NotContains(t, replayCommand(StageSimulated, killed, 7), "--protocol")
+	require.NotContains(t, ReplayCommand(StageSimulated, killed, 7), "--protocol")
 
 	over := killed.Over(model.GRPC)
 	require.NoError(t, over.Validate())
@@ -23,11 +23,11 @@ func TestOver(t *testing.T) {
 	require.Equal(t, over.Bounds.UnhealthyAfter, over.Bounds.RemovedAfter, "its instances are never unhealthy: they go")
 	require.Equal(t, settled.Converge, over.Bounds.Converge)
 	require.Equal(t, killed.Plan, over.Plan)
-	require.Contains(t, replayCommand(StageSimulated, over, 7), "leader-killed --seed 7 --protocol grpc")
+	require.Contains(t, ReplayCommand(StageSimulated, over, 7), "leader-killed --seed 7 --protocol grpc")
 	for protocol, want := range map[model.Protocol]string{"": "", model.HTTP: "", model.GRPC: "grpc"} {
-		driver, err := newDriver(&fakeStage{}, killed.Over(protocol), 7, run.Folder(t.TempDir()))
+		play, err := newPlay(&fakeStage{}, killed.Over(protocol), 7, run.Folder(t.TempDir()))
 		require.NoError(t, err)
-		require.Equal(t, want, driver.run.Protocol)
+		require.Equal(t, want, play.run.Protocol)
 	}
 	details, err := over.JSON()
 	require.NoError(t, err)
@@ -49,7 +49,8 @@ func TestOver(t *testing.T) {
 
 	udp, err := Find("datagrams")
 	require.NoError(t, err)
-	require.Equal(t, []run.Kind{run.KindLossyLink, run.KindHeal}, udp.Over(model.GRPC).Plan.Kinds(), "there are no datagrams over connections")
+	require.Equal(t, []run.Kind{run.KindLossyLink, run.KindHeal}, udp.Over(model.GRPC).Plan.Kinds(),
+		"there are no datagrams over connections")
 	for _, name := range []string{"power-cut", "lying-disks"} {
 		all, err := Find(name)
 		require.NoError(t, err)

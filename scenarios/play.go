@@ -13,21 +13,37 @@ import (
 	"strconv"
 	"time"
 
+	"muster/model"
 	"muster/model/run"
 )
 
-// Play is a run under way. It can be led to any time, go on from there in several ways (Fork), and be put away to go on later (Keep,
-// Restore). It is used from one goroutine; forks stand on their own. End completes its run folder; whoever made the stage closes it.
+// Play is a run under way. It can be led to any time, go on from there in several ways (Fork), and be put away to go on
+// later (Keep, Restore). It is used from one goroutine; forks stand on their own. End completes its run folder; whoever
+// made the stage closes it.
 type Play struct {
-	driver
-	began        time.Time
-	interruption error // what ended it early
+	stage    Stage
+	scenario Scenario
+	seed     uint64
+	folder   run.Folder
+	header   model.Header
+	recorder *Recorder
+	run      run.Run
+	// plan holds the strike of number n at place n-1; those are the steps of the scenario's plan that have been done.
+	plan run.Plan
+	// seen is how many ended programs have been looked at.
+	seen int
+	// flapping are the cuts in force that come and go.
+	flapping []flapping
+	// began is when the play was begun, by this computer's clock.
+	began time.Time
+	// interruption is what ended it early.
+	interruption error
 	// known is the folder by which commands find the run.
 	known run.Folder
 }
 
-// Begin boots the machines of a run. An error says that there is none; that machines could not boot, To and End tell, as they tell of all
-// that interrupts a run. See Drive for the rest.
+// Begin boots the machines of a run. An error means that there is no run. If machines could not boot, To and End return
+// why, as with all that interrupts a run. See Drive for the rest.
 func Begin(ctx context.Context, stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*Play, error) {
 	p, err := prepare(stage, scenario, seed, folder)
 	if err != nil {
@@ -42,29 +58,30 @@ func Begin(ctx context.Context, stage Stage, scenario Scenario, seed uint64, fol
 
 // prepare makes a play without a recorder, in an empty folder.
 func prepare(stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*Play, error) {
-	d, err := newDriver(stage, scenario, seed, folder)
+	p, err := newPlay(stage, scenario, seed, folder)
 	if err != nil {
 		return nil, err
 	}
 	if err := clearFolder(folder); err != nil {
 		return nil, fmt.Errorf("run folder: %w", err)
 	}
-	return &Play{driver: *d, began: time.Now(), known: folder}, nil
+	return p, nil
 }
 
-// KnownAs says which folder holds the run that this play makes again, in another folder: the one that commands for its futures name.
+// KnownAs sets the folder of the run that this play makes again in another folder. Commands for its futures name that
+// one.
 func (p *Play) KnownAs(folder run.Folder) { p.known = folder }
 
-// Now is the true time that has been reached.
+// Now returns the true time that has been reached.
 func (p *Play) Now() time.Duration { return p.stage.Now() }
 
-// Folder is the run folder.
+// Folder returns the run folder.
 func (p *Play) Folder() run.Folder { return p.folder }
 
-// Strikes are the faults that have been struck or skipped so far.
+// Strikes returns the faults that have been struck or skipped so far.
 func (p *Play) Strikes() []run.Strike { return slices.Clone(p.plan.Strikes) }
 
-// Next is when the next fault of the plan strikes; false if there is none left.
+// Next returns when the next fault of the plan strikes; false if there is none left.
 func (p *Play) Next() (time.Duration, bool) {
 	done := len(p.plan.Strikes)
 	if done >= len(p.scenario.Plan) {
@@ -73,8 +90,8 @@ func (p *Play) Next() (time.Duration, bool) {
 	return p.draw(done+1, p.scenario.Plan[done]), true
 }
 
-// To lets the machines run until a time, and strikes the faults that come before it; those of that very moment are still to come. The
-// error is what interrupted the run, now or earlier.
+// To lets the machines run until a time, and strikes the faults that come before it; those of that very moment are
+// still to come. The error is what interrupted the run, now or earlier.
 func (p *Play) To(ctx context.Context, until time.Duration) error {
 	if p.interruption == nil {
 		p.interruption = p.play(ctx, min(until, p.scenario.Lasts))
@@ -85,6 +102,9 @@ func (p *Play) To(ctx context.Context, until time.Duration) error {
 // End plays the run to its end, completes its folder, and returns what it wrote to run.json.
 func (p *Play) End(ctx context.Context) (run.Run, error) {
 	interruption := p.To(ctx, p.scenario.Lasts)
+	if stage, may := p.stage.(Delayer); may && interruption == nil {
+		interruption = p.advance(ctx, p.scenario.Lasts+stage.Delay())
+	}
 	// What there is must be written even if the context has ended, and whatever went wrong before.
 	ending, err := p.stage.Finish(context.WithoutCancel(ctx))
 	if err != nil && interruption == nil {
@@ -99,9 +119,9 @@ func (p *Play) End(ctx context.Context) (run.Run, error) {
 // Abandon lets go of a run that need not come to its end. Its folder stays as it is.
 func (p *Play) Abandon() error { return p.recorder.close() }
 
-// Fork returns a run of the same past, in a folder of its own and on a stage of its own, which End does not close: Stage has it. The
-// scenario is the same up to now: what comes later may be another. With another seed, everything that is left to chance from now on is
-// different, the times and victims of faults to come included.
+// Fork returns a run of the same past, in a folder of its own and on a stage of its own. End does not close that stage
+// (see Stage). The scenario must be the same up to now; what comes later may differ. With another seed, everything that
+// is left to chance from now on is different, the times and victims of faults to come included.
 func (p *Play) Fork(scenario Scenario, seed uint64, folder run.Folder) (*Play, error) {
 	f, err := p.fork(scenario, seed, folder)
 	if err != nil {
@@ -120,13 +140,15 @@ func (p *Play) fork(scenario Scenario, seed uint64, folder run.Folder) (*Play, e
 	}
 	done := len(p.plan.Strikes)
 	if !SameBeginning(p.scenario, scenario) || !samePlan(p.scenario.Plan, scenario.Plan, done) {
-		return nil, fmt.Errorf("%s does not begin as it did: want the same cluster, load and profile, and the same faults so far", scenario.Name)
+		return nil, fmt.Errorf(
+			"%s does not begin as it did: want the same cluster, load and profile, and the same faults so far",
+			scenario.Name)
 	}
 	f, err := prepare(p.stage, scenario, seed, folder)
 	if err != nil {
 		return nil, err
 	}
-	f.run.Machines, f.seen, f.flapping = p.run.Machines, p.seen, slices.Clone(p.flapping)
+	f.run.Machines, f.seen, f.flapping = slices.Clone(p.run.Machines), p.seen, slices.Clone(p.flapping)
 	f.plan.Strikes = slices.Clone(p.plan.Strikes)
 	for i := range f.plan.Strikes {
 		f.plan.Strikes[i].Machines = slices.Clone(f.plan.Strikes[i].Machines)
@@ -139,7 +161,8 @@ func (p *Play) fork(scenario Scenario, seed uint64, folder run.Folder) (*Play, e
 	f.run.Fork = p.run.Fork
 	if seed != p.seed {
 		f.run.Fork = &run.Fork{Seed: p.seed, At: p.Now(), Folder: string(p.known), Of: p.run.Fork}
-		f.run.Replay = run.CommandLine("muster", "fork", string(p.known), "--at", p.Now().String(), "--seed", strconv.FormatUint(seed, 10))
+		f.run.Replay = run.CommandLine("muster", "fork", string(p.known), "--at", p.Now().String(), "--seed",
+			strconv.FormatUint(seed, 10))
 	} else if at, more := f.Next(); more && at < p.Now() {
 		return nil, fmt.Errorf("%s has a fault at %v", scenario.Name, at)
 	}
@@ -153,10 +176,10 @@ func (p *Play) fork(scenario Scenario, seed uint64, folder run.Folder) (*Play, e
 	return f, f.writeState()
 }
 
-// Stage is what the play is played on.
+// Stage returns what the play is played on.
 func (p *Play) Stage() Stage { return p.stage }
 
-// FirstStrike is when the first fault of a run strikes; a run without faults ends before there is one.
+// FirstStrike returns when the first fault of a run strikes; a run without faults ends before there is one.
 func FirstStrike(scenario Scenario, seed uint64) time.Duration {
 	scenario = scenario.Drawn(seed)
 	if len(scenario.Plan) == 0 {
@@ -165,13 +188,13 @@ func FirstStrike(scenario Scenario, seed uint64) time.Duration {
 	return scenario.Plan[0].drawn(seeding{seed, scenario.Name}, 1)
 }
 
-// SameBeginning tells whether two scenarios, run with one seed, are the same until the first fault strikes.
+// SameBeginning reports whether two scenarios, run with one seed, are the same until the first fault strikes.
 func SameBeginning(one, other Scenario) bool {
-	return one.Profiles[0] == other.Profiles[0] && slices.Equal(one.Plan.prepared(), other.Plan.prepared()) &&
+	return one.Profiles[0] == other.Profiles[0] && slices.Equal(one.Plan.needs(), other.Plan.needs()) &&
 		reflect.DeepEqual(one.Cluster, other.Cluster) && reflect.DeepEqual(one.Load, other.Load)
 }
 
-// samePlan tells whether two plans are the same for so many steps.
+// samePlan reports whether two plans are the same for so many steps.
 func samePlan(one, other Plan, steps int) bool {
 	if len(one) < steps || len(other) < steps {
 		return false
@@ -197,6 +220,8 @@ type kept struct {
 	Flapping  []flapping        `json:"flapping"`
 	Fork      *run.Fork         `json:"fork,omitempty"`
 	Taken     taken             `json:"taken"`
+	// Clients are the names of each workload's clients.
+	Clients map[string][]string `json:"clients"`
 }
 
 // Keep writes how the run stands, so that Restore can go on from there.
@@ -208,7 +233,10 @@ func (p *Play) Keep(w io.Writer) error {
 	if p.interruption != nil {
 		return fmt.Errorf("keeping a run that was interrupted: %w", p.interruption)
 	}
-	state := kept{Machines: p.run.Machines, Strikes: p.plan.Strikes, Options: p.run.Options, Flapping: p.flapping, Fork: p.run.Fork}
+	state := kept{
+		Machines: p.run.Machines, Strikes: p.plan.Strikes, Options: p.run.Options,
+		Flapping: p.flapping, Fork: p.run.Fork,
+	}
 	p.recorder.keep(&state)
 	if err := json.NewEncoder(w).Encode(state); err != nil {
 		return fmt.Errorf("keeping a run: %w", err)
@@ -216,8 +244,9 @@ func (p *Play) Keep(w io.Writer) error {
 	return keeper.Keep(w)
 }
 
-// Restore goes on with a run that was kept, of that scenario and seed. What it records from there on goes into a folder; what came before
-// is copied there from past, the folder that the run left, or lacks if that is empty. If it fails, the folder is as it was.
+// Restore goes on with a kept run of a scenario and seed, and records into a folder. What came before is copied there
+// from past, the folder that the run left; if that is empty, the folder lacks it. If Restore fails, the folder is as it
+// was.
 func Restore(r *bufio.Reader, stage Keeper, scenario Scenario, seed uint64, folder, past run.Folder) (*Play, error) {
 	line, err := r.ReadBytes('\n')
 	if err != nil {
@@ -232,7 +261,8 @@ func Restore(r *bufio.Reader, stage Keeper, scenario Scenario, seed uint64, fold
 		return nil, err
 	}
 	if len(state.Strikes) > len(scenario.Plan) {
-		return nil, fmt.Errorf("restoring a run: %d faults have been struck, but %s has only %d", len(state.Strikes), scenario.Name, len(scenario.Plan))
+		return nil, fmt.Errorf("restoring a run: %d faults have been struck, but %s has only %d",
+			len(state.Strikes), scenario.Name, len(scenario.Plan))
 	}
 	if p.recorder, err = newRecorder(folder, p.header); err != nil {
 		return nil, fmt.Errorf("run folder: %w", err)

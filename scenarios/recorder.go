@@ -19,21 +19,23 @@ import (
 	"muster/model/run"
 )
 
-// Recorder takes down what happens on a stage: it writes the run folder's growing files, and keeps what the driver needs to
-// know to resolve roles. A stage may call it from several goroutines.
+// Recorder writes what happens on a stage to the run folder's growing files, and keeps what the play needs to resolve
+// roles. A stage may call it from several goroutines.
 type Recorder struct {
 	folder run.Folder
 
 	mutex     sync.Mutex
 	workloads map[string]bool
-	cast      *cast
-	history   *lineWriter
-	clocks    *lineWriter
-	logs      map[string]*lineWriter
-	exits     []exit
+	// clients are the names of those that have printed something, by their workload's machine, sorted.
+	clients map[string][]string
+	cast    *cast
+	history *lineWriter
+	clocks  *lineWriter
+	logs    map[string]*lineWriter
+	exits   []exit
 	// recorded is how many records the history has.
 	recorded int
-	// failed is the first error in writing; the driver asks for it, since a stage has nothing useful to do with it.
+	// failed is the first error in writing; the play asks for it, since a stage has nothing useful to do with it.
 	failed error
 }
 
@@ -51,6 +53,7 @@ func newRecorder(folder run.Folder, header model.Header) (*Recorder, error) {
 	r := &Recorder{
 		folder:    folder,
 		workloads: map[string]bool{},
+		clients:   map[string][]string{},
 		cast:      newCast(header.Nodes, seeding{header.Seed, header.Scenario}),
 		logs:      map[string]*lineWriter{},
 	}
@@ -67,7 +70,8 @@ func newRecorder(folder run.Folder, header model.Header) (*Recorder, error) {
 	return r, nil
 }
 
-// fork returns a recorder that goes on in another folder, with a copy of what this one has taken down so far, under a header of its own.
+// fork returns a recorder that goes on in another folder, with a copy of what this one has taken down so far, under a
+// header of its own.
 func (r *Recorder) fork(folder run.Folder, header model.Header) (*Recorder, error) {
 	if err := r.flush(); err != nil {
 		return nil, err
@@ -80,6 +84,9 @@ func (r *Recorder) fork(folder run.Folder, header model.Header) (*Recorder, erro
 	defer r.mutex.Unlock()
 	f.workloads, f.cast = maps.Clone(r.workloads), r.cast.clone(seeding{header.Seed, header.Scenario})
 	f.exits = slices.Clone(r.exits)
+	for machine, names := range r.clients {
+		f.clients[machine] = slices.Clone(names)
+	}
 	if err := f.goOn(r.taken(), r.folder); err != nil {
 		return nil, errors.Join(err, f.close())
 	}
@@ -102,12 +109,13 @@ func (r *Recorder) taken() taken {
 	return t
 }
 
-// goOn has a new recorder go on after what another has taken down. It copies that, but for the header, from the folder where it stands;
-// if there is none, it only counts on. The mutex is held, or not needed yet.
+// goOn makes a new recorder go on where another stopped. It copies what that has taken down, but for the header, from
+// its folder; without a folder it only counts on. The mutex is held, or not needed yet.
 func (r *Recorder) goOn(before taken, past run.Folder) error {
 	r.recorded = before.History - r.history.lines
-	err := errors.Join(r.history.follow(past, run.HistoryFile, before.History), r.clocks.follow(past, run.ClocksFile, before.Clocks))
-	for _, machine := range sortedKeys(before.Logs) {
+	err := errors.Join(r.history.follow(past, run.HistoryFile, before.History),
+		r.clocks.follow(past, run.ClocksFile, before.Clocks))
+	for _, machine := range slices.Sorted(maps.Keys(before.Logs)) {
 		name := filepath.Join(run.LogsFolder, machine+".jsonl")
 		log, logErr := newLineWriter(r.folder.Path(name))
 		if logErr != nil {
@@ -125,22 +133,23 @@ func (r *Recorder) keep(state *kept) {
 	defer r.mutex.Unlock()
 	state.Names = r.cast.names
 	state.Leader, state.Term, state.Suffering = r.cast.leader, r.cast.term, r.cast.suffering
-	state.Taken = r.taken()
+	state.Taken, state.Clients = r.taken(), r.clients
 }
 
-// restore has a new recorder know what keep noted; see goOn.
+// restore gives a new recorder what keep noted; see goOn.
 func (r *Recorder) restore(state kept, past run.Folder) error {
 	r.machines(state.Machines)
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	clear(r.cast.names)
 	maps.Copy(r.cast.names, state.Names)
+	maps.Copy(r.clients, state.Clients)
 	r.cast.leader, r.cast.term, r.cast.suffering = state.Leader, state.Term, state.Suffering
 	return r.goOn(state.Taken, past)
 }
 
-// Printed takes down a line that a program printed. Lines of a workload's standard output that are history records go into the
-// history, stamped with the line's time; everything else goes into the machine's log.
+// Printed takes down a line that a program printed. Lines of a workload's standard output that are history records go
+// into the history, stamped with the line's time; everything else goes into the machine's log.
 func (r *Recorder) Printed(machine string, line run.LogLine) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -148,6 +157,9 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 		if record, ok := parseRecord(line.Text); ok {
 			record.T = line.T
 			r.recorded++
+			if at, known := slices.BinarySearch(r.clients[machine], record.Client); !known {
+				r.clients[machine] = slices.Insert(r.clients[machine], at, record.Client)
+			}
 			r.note(r.history.write(record))
 			return
 		}
@@ -167,9 +179,9 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 	r.note(log.write(line))
 }
 
-// Exited takes down that a machine's program ended at a time, for which reason ("exit status 2"), and whether that was in good
-// order, with status 0. A stage tells it of every end that no strike of its own brought about. That a program ends that was asked to,
-// or whose disk is broken, is no news.
+// Exited records that a machine's program ended at a time, for which reason ("exit status 2"), and whether in good
+// order, with status 0. A stage calls it for every end that no strike of its own brought about. It is no failure if the
+// program was asked to end, or if its disk is broken.
 func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderly bool) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -195,7 +207,6 @@ func (r *Recorder) note(err error) {
 	}
 }
 
-// machines tells the recorder who is who.
 func (r *Recorder) machines(machines []run.Machine) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -205,6 +216,13 @@ func (r *Recorder) machines(machines []run.Machine) {
 		}
 	}
 	r.cast.machines(machines)
+}
+
+// clientsOf returns the names of the clients that a workload's machine has, as far as they have printed something.
+func (r *Recorder) clientsOf(machine string) []string {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	return slices.Clone(r.clients[machine])
 }
 
 // resolve finds whom a fault strikes now.
@@ -221,7 +239,6 @@ func (r *Recorder) struck(strike Strike) {
 	r.cast.struck(strike)
 }
 
-// sampled writes clock samples.
 func (r *Recorder) sampled(samples []run.ClockSample) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -234,10 +251,10 @@ func (r *Recorder) sampled(samples []run.ClockSample) {
 func (r *Recorder) ended() []exit {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return append([]exit(nil), r.exits...)
+	return slices.Clone(r.exits)
 }
 
-// records is how many records the history has so far.
+// records returns how many records the history has so far.
 func (r *Recorder) records() int {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -250,7 +267,7 @@ func (r *Recorder) flush() error {
 	defer r.mutex.Unlock()
 	r.note(r.history.flush())
 	r.note(r.clocks.flush())
-	for _, machine := range sortedKeys(r.logs) {
+	for _, machine := range slices.Sorted(maps.Keys(r.logs)) {
 		r.note(r.logs[machine].flush())
 	}
 	return r.failed
@@ -262,7 +279,7 @@ func (r *Recorder) close() error {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	err = errors.Join(err, r.history.close(), r.clocks.close())
-	for _, machine := range sortedKeys(r.logs) {
+	for _, machine := range slices.Sorted(maps.Keys(r.logs)) {
 		err = errors.Join(err, r.logs[machine].close())
 	}
 	return err
@@ -299,7 +316,7 @@ func (w *lineWriter) write(value any) error {
 	return nil
 }
 
-// follow has the next line be the one after so many. Those that the writer does not have yet are copied from the file of that name in
+// follow makes the next line the one after so many. It copies those that the writer lacks from the file of that name in
 // another folder, if one is named.
 func (w *lineWriter) follow(past run.Folder, name string, lines int) error {
 	has := w.lines

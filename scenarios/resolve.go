@@ -3,6 +3,7 @@ package scenarios
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sort"
 	"strconv"
@@ -50,7 +51,7 @@ func (c *cast) resolve(number int, fault Fault) (strike Strike, text string, err
 	return strike, describe(strike, named.words), nil
 }
 
-// overlap refuses sides that share a machine: nobody can be cut off from itself.
+// overlap returns an error for sides that share a machine: nobody can be cut off from itself.
 func (c *cast) overlap(strike Strike) error {
 	seen := map[string]bool{}
 	for _, side := range strike.Sides {
@@ -64,7 +65,8 @@ func (c *cast) overlap(strike Strike) error {
 	return nil
 }
 
-// needed refuses what would undo nothing, because what it is meant to undo was not struck on this stage.
+// needed returns an error for a fault that would undo nothing, because what it is meant to undo was not struck on this
+// stage.
 func (c *cast) needed(strike Strike) error {
 	undoes := strike.Kind.Undoes()
 	if len(undoes) == 0 {
@@ -86,8 +88,8 @@ func (c *cast) needed(strike Strike) error {
 	return nil
 }
 
-// undone are the strikes in force of which nothing is left after a strike: a heal ends all of the network's, the others end what
-// their machines suffer from.
+// undone returns the strikes in force that a strike ends: a heal ends all of the network's, the others end what their
+// machines suffer from.
 func (c *cast) undone(strike Strike) []int {
 	var numbers []int
 	for _, s := range c.suffering {
@@ -121,7 +123,8 @@ type found struct {
 	machines []string
 }
 
-// take resolves all roles of a fault. Those that leave no choice come first, then those that are drawn, and Others at last.
+// take resolves all roles of a fault. Those that leave no choice come first, then those that are drawn, and Others at
+// last.
 func (r *resolution) take(roles []Role) error {
 	order := slices.Clone(roles)
 	rank := func(role Role) int {
@@ -148,7 +151,7 @@ func (r *resolution) take(roles []Role) error {
 	return nil
 }
 
-// next is what the next mention of a role came to.
+// next returns what the next mention of a role came to.
 func (r *resolution) next(role Role) ([]string, error) {
 	for i, f := range r.found {
 		if f.role == role {
@@ -159,7 +162,6 @@ func (r *resolution) next(role Role) ([]string, error) {
 	return nil, fmt.Errorf("role %q was not resolved", role)
 }
 
-// find resolves one role.
 func (r *resolution) find(role Role) ([]string, error) {
 	c := r.cast
 	switch role {
@@ -210,19 +212,21 @@ func (r *resolution) find(role Role) ([]string, error) {
 	return nil, fmt.Errorf("unknown role %q", role)
 }
 
-// responsible is the node that answers for an instance while all are up. Nacos takes the Java hash of "ip:port" modulo the
-// number of healthy members, sorted by address as text (DistroMapper.mapSrv).
+// responsible returns the node that answers for an instance while all are up. Nacos takes the Java hash of "ip:port"
+// modulo the number of healthy members, sorted by address as text (DistroMapper.mapSrv).
 func (r *resolution) responsible(instance string) ([]string, error) {
 	members := r.cast.members()
-	addresses := slices.DeleteFunc(sortedKeys(r.cast.names), func(address string) bool { return !slices.Contains(members, r.cast.names[address]) })
+	addresses := slices.DeleteFunc(slices.Sorted(maps.Keys(r.cast.names)), func(address string) bool {
+		return !slices.Contains(members, r.cast.names[address])
+	})
 	if len(addresses) == 0 {
 		return nil, errors.New("the nodes' addresses are not known")
 	}
 	return []string{r.cast.names[addresses[Responsible(instance, len(addresses))]]}, nil
 }
 
-// Responsible is the place, from 0, among so many members, sorted by address as text, of the one that answers for an instance ("ip:port"),
-// or in nacos1 for a service ("group@@name").
+// Responsible returns the place, from 0, among so many members, sorted by address as text, of the one that answers for
+// an instance ("ip:port"), or in nacos1 for a service ("group@@name").
 func Responsible(tag string, members int) int {
 	var hash int32
 	for _, character := range tag {
@@ -235,7 +239,7 @@ func Responsible(tag string, members int) int {
 	return int(positive) % members
 }
 
-// running are the nodes that run and that the fault does not name yet.
+// running returns the nodes that run and that the fault does not name yet.
 func (r *resolution) running() []string {
 	return slices.DeleteFunc(without(r.cast.members(), r.taken), r.cast.down)
 }
@@ -249,8 +253,7 @@ func (r *resolution) draw(role Role, from []string) ([]string, error) {
 	return []string{from[random.IntN(len(from))]}, nil
 }
 
-// appendNew appends what is not there yet.
-func appendNew(to []string, more ...string) []string {
+func appendNew[T comparable](to []T, more ...T) []T {
 	for _, text := range more {
 		if !slices.Contains(to, text) {
 			to = append(to, text)
@@ -259,13 +262,7 @@ func appendNew(to []string, more ...string) []string {
 	return to
 }
 
-// without is a list less some of its members.
+// without returns a list less some of its members.
 func without(list, less []string) []string {
-	var rest []string
-	for _, text := range list {
-		if !slices.Contains(less, text) {
-			rest = append(rest, text)
-		}
-	}
-	return rest
+	return slices.DeleteFunc(slices.Clone(list), func(text string) bool { return slices.Contains(less, text) })
 }

@@ -6,15 +6,16 @@ import (
 	"strings"
 )
 
-// Role says whom a fault strikes. Roles other than a node's own name are resolved when the fault strikes, from what the nodes
-// have logged until then.
+// Role says whom a fault strikes. Roles other than a node's own name are resolved when the fault strikes, from what the
+// nodes have logged until then.
 type Role string
 
 // The roles; see also Node and ResponsibleFor.
 const (
 	// Leader is the node that leads the Raft group.
 	Leader Role = "leader"
-	// Follower is a running node that does not lead, drawn from the run's seed. Named twice in one fault, it is two nodes.
+	// Follower is a running node that does not lead, drawn from the run's seed. Named twice in one fault, it is two
+	// nodes.
 	Follower Role = "follower"
 	// Any is a running node, drawn from the run's seed.
 	Any Role = "any"
@@ -22,7 +23,8 @@ const (
 	Others Role = "others"
 	// Victims are the nodes that still suffer from what this fault undoes: Restart(Victims) boots whatever was crashed.
 	Victims Role = "victims"
-	// Clients is the machine that the workload runs on. No fault strikes it unless it is named.
+	// Clients are the machines that the workload runs on. No fault strikes them unless they are named, or live in a
+	// zone.
 	Clients Role = "clients"
 )
 
@@ -32,14 +34,15 @@ const (
 	responsiblePrefix = "responsible-for:"
 )
 
-// Node is one given node, counted from 1.
+// Node returns one given node, counted from 1.
 func Node(number int) Role { return Role(nodePrefix + strconv.Itoa(number)) }
 
-// ResponsibleFor is the node that answers for an ephemeral instance while all nodes are up: the one that Nacos's hash of its tag
-// picks. That is the instance's "ip:port", or in the profile nacos1 the "group@@name" of its service (see Scenario.As).
+// ResponsibleFor returns the node that answers for an ephemeral instance while all nodes are up: the one that Nacos's
+// hash of its tag picks. That is the instance's "ip:port", or in the profile nacos1 the "group@@name" of its service
+// (see Scenario.As).
 func ResponsibleFor(tag string) Role { return Role(responsiblePrefix + tag) }
 
-// validate says whether a role can be resolved in a cluster of so many nodes.
+// validate returns an error if a role cannot be resolved in a cluster of so many nodes.
 func (r Role) validate(nodes int) error {
 	switch r {
 	case Leader, Follower, Any, Others, Victims, Clients:
@@ -55,6 +58,6 @@ func (r Role) validate(nodes int) error {
 	if address, ok := strings.CutPrefix(string(r), responsiblePrefix); ok && address != "" {
 		return nil
 	}
-	return fmt.Errorf("role %q: want %s, %s, %s, %s, %s, %s, node:N or responsible-for:ip:port",
-		r, Leader, Follower, Any, Others, Victims, Clients)
+	words := []Role{Leader, Follower, Any, Others, Victims, Clients, "node:1", "responsible-for:10.1.0.1:8080"}
+	return fmt.Errorf("role %q: %s", r, meant(r, words))
 }

@@ -15,8 +15,8 @@ import (
 	"muster/model/run"
 )
 
-// Scenario says what happens to a registry and which verdicts are then right. It is plain data and means the same on every
-// stage; everything that may vary from run to run is drawn from the run's seed.
+// Scenario says what happens to a registry and which verdicts are then right. It is plain data and means the same on
+// every stage; everything that may vary from run to run is drawn from the run's seed.
 type Scenario struct {
 	// Name is how commands, folders and reports call it: "leader-isolated".
 	Name string `json:"name"`
@@ -28,7 +28,8 @@ type Scenario struct {
 	File string `json:"file,omitempty"`
 	// Command of muster that runs it; empty: simulate or live, by its name in the catalog.
 	Command string `json:"command,omitempty"`
-	// Profiles that it makes sense for; the first is the one that runs unless another is asked for.
+	// Profiles that it makes sense for; the first is the one that runs unless another is asked for. If the load is that
+	// of a store, it is the server's name.
 	Profiles []Profile `json:"profiles"`
 	// Cluster is what runs.
 	Cluster Cluster `json:"cluster"`
@@ -55,8 +56,8 @@ type Profile string
 const (
 	// Nacos1: each instance is ephemeral or persistent by itself; Distro compares whole services by checksum.
 	Nacos1 Profile = "nacos1"
-	// Nacos2: a service is ephemeral or persistent as a whole; clients own what they publish; Distro compares clients by revision.
-	// Clients speak HTTP with beats, as those of the 1.x line do, or gRPC.
+	// Nacos2: a service is ephemeral or persistent as a whole; clients own what they publish; Distro compares clients
+	// by revision. Clients speak HTTP with beats, as those of the 1.x line do, or gRPC.
 	Nacos2 Profile = "nacos2"
 )
 
@@ -64,10 +65,11 @@ const (
 type Cluster struct {
 	// Nodes is how many registry nodes there are, named n1, n2, ….
 	Nodes int `json:"nodes"`
-	// Spares are how many more there are that do not run at first: they can be added, or take another's place. They are numbered on.
+	// Spares are how many more there are that do not run at first: they can be added, or take another's place. They are
+	// numbered on.
 	Spares int `json:"spares,omitempty"`
-	// Failpoints are defects that are switched on in every node, and in the clients: name to term, in the words of pingcap/failpoint, for
-	// example "muster/nodes/distro/skipSync": "return(true)".
+	// Failpoints are defects that are switched on in every node, and in the clients: name to term, in the words of
+	// pingcap/failpoint, for example "muster/nodes/distro/skipSync": "return(true)".
 	Failpoints map[string]string `json:"failpoints,omitempty"`
 	// Arguments are given to every node after those that the stage gives it (address, members, data folder).
 	Arguments []string `json:"arguments,omitempty"`
@@ -75,7 +77,7 @@ type Cluster struct {
 	Accounts *Accounts `json:"accounts,omitempty"`
 }
 
-// Login is the clients' name and password, if they have any.
+// Login returns the clients' name and password, if they have any.
 func (c Cluster) Login() Login {
 	if c.Accounts == nil {
 		return Login{}
@@ -83,13 +85,14 @@ func (c Cluster) Login() Login {
 	return c.Accounts.Login
 }
 
-// FailpointEnvironment is what has a node or a client of ours run with the failpoints: the environment variable GO_FAILPOINTS, if there are any.
+// FailpointEnvironment returns the environment variable GO_FAILPOINTS, by which a node or a client of ours switches the
+// defects on; none without defects.
 func (c Cluster) FailpointEnvironment() []string {
 	if len(c.Failpoints) == 0 {
 		return nil
 	}
 	var terms []string
-	for _, name := range sortedKeys(c.Failpoints) {
+	for _, name := range slices.Sorted(maps.Keys(c.Failpoints)) {
 		terms = append(terms, name+"="+c.Failpoints[name])
 	}
 	return []string{"GO_FAILPOINTS=" + strings.Join(terms, ";")}
@@ -98,7 +101,8 @@ func (c Cluster) FailpointEnvironment() []string {
 // failpointPrefix stands before every failpoint of a node of ours.
 const failpointPrefix = "muster/nodes/"
 
-// With returns the cluster with defects of our nodes and clients switched on, by their names: "consensus/ackBeforeCommit".
+// With returns the cluster with defects of our nodes and clients switched on, by their names:
+// "consensus/ackBeforeCommit".
 func (c Cluster) With(defects ...string) Cluster {
 	failpoints := maps.Clone(c.Failpoints)
 	for _, defect := range defects {
@@ -114,13 +118,13 @@ func (c Cluster) With(defects ...string) Cluster {
 // Defects names the failpoints that are on, those of our node without their prefix.
 func (c Cluster) Defects() []string {
 	var names []string
-	for _, name := range sortedKeys(c.Failpoints) {
+	for _, name := range slices.Sorted(maps.Keys(c.Failpoints)) {
 		names = append(names, strings.TrimPrefix(name, failpointPrefix))
 	}
 	return names
 }
 
-// Nodes is a cluster of healthy nodes with nothing special about them.
+// Nodes returns a cluster of healthy nodes with nothing special about them.
 func Nodes(count int) Cluster { return Cluster{Nodes: count} }
 
 // WithSpares returns the cluster with so many nodes more that do not run at first.
@@ -129,7 +133,7 @@ func (c Cluster) WithSpares(count int) Cluster {
 	return c
 }
 
-// NodeName is the name of a cluster's node, counted from 1.
+// NodeName returns the name of a cluster's node, counted from 1.
 func NodeName(number int) string { return fmt.Sprintf("n%d", number) }
 
 // Expect maps properties to the outcomes that are right.
@@ -137,13 +141,9 @@ type Expect map[checker.Property]checker.Outcome
 
 // With returns a copy in which some properties have another outcome.
 func (e Expect) With(changes Expect) Expect {
-	merged := make(Expect, len(e)+len(changes))
-	for property, outcome := range e {
-		merged[property] = outcome
-	}
-	for property, outcome := range changes {
-		merged[property] = outcome
-	}
+	merged := Expect{}
+	maps.Copy(merged, e)
+	maps.Copy(merged, changes)
 	return merged
 }
 
@@ -157,7 +157,7 @@ func (e Expect) Without(property checker.Property) Expect {
 // Plan is what befalls the machines of a run.
 type Plan []Step
 
-// Kinds are the kinds of faults of a plan, in the order in which they come up first.
+// Kinds returns the kinds of faults of a plan, in the order in which they come up first.
 func (p Plan) Kinds() []run.Kind {
 	var kinds []run.Kind
 	for _, step := range p {
@@ -168,18 +168,14 @@ func (p Plan) Kinds() []run.Kind {
 	return kinds
 }
 
-// prepared are those kinds of faults of a plan, in order, for which nodes or clients are booted in another way.
-func (p Plan) prepared() []run.Kind {
-	var kinds []run.Kind
-	for _, kind := range p.Kinds() {
-		switch kind {
-		case run.KindFailpoint, run.KindUpgrade, run.KindMove, run.KindAddNode, run.KindRemoveNode, run.KindReplaceNode,
-			run.KindSilentResolver, run.KindFailingResolver:
-			kinds = append(kinds, kind)
-		}
+// needs returns what machines must be booted with for the plan, in order.
+func (p Plan) needs() []run.Need {
+	var needs []run.Need
+	for _, step := range p {
+		needs = appendNew(needs, step.Fault.Kind.Fault().Needs...)
 	}
-	slices.Sort(kinds)
-	return kinds
+	slices.Sort(needs)
+	return needs
 }
 
 // Step is one fault of a plan.
@@ -192,16 +188,16 @@ type Step struct {
 	Fault Fault `json:"fault"`
 }
 
-// At is a step of a plan that strikes at just that time.
+// At returns a step of a plan that strikes at just that time.
 func At(at time.Duration, fault Fault) Step { return Step{At: at, Fault: fault} }
 
-// Around is a step that strikes at a time between at and at+within, drawn from the run's seed.
+// Around returns a step that strikes at a time between at and at+within, drawn from the run's seed.
 func Around(at, within time.Duration, fault Fault) Step {
 	return Step{At: at, Within: within, Fault: fault}
 }
 
-// JSON is the scenario as a run folder keeps it, in run.json's details: enough to run and to judge the run again without the
-// catalog that it came from.
+// JSON returns the scenario as a run folder keeps it, in run.json's details: enough to run and to judge the run again
+// without the catalog that it came from.
 func (s Scenario) JSON() (json.RawMessage, error) {
 	text, err := json.Marshal(s)
 	if err != nil {
@@ -225,74 +221,11 @@ func Parse(details json.RawMessage) (Scenario, error) {
 // nameForm is what a scenario's name looks like: it becomes part of a folder's name and a word on a command line.
 var nameForm = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
-// Validate says everything that is wrong with a scenario, and what would be right.
+// Validate returns an error with everything that is wrong with a scenario, and what would be right.
 func (s Scenario) Validate() error {
 	var wrong []error
-	complain := func(format string, arguments ...any) { wrong = append(wrong, fmt.Errorf(format, arguments...)) }
-	if !nameForm.MatchString(s.Name) {
-		complain("name %q: want small letters, digits and single hyphens, such as leader-isolated", s.Name)
-	}
-	if s.Claim == "" {
-		complain("no claim: say in one sentence what the scenario shows")
-	}
-	if len(s.Profiles) == 0 {
-		complain("no profile: want %s or %s", Nacos1, Nacos2)
-	}
-	for _, profile := range s.Profiles {
-		if profile != Nacos1 && profile != Nacos2 {
-			complain("profile %q: want %s or %s", profile, Nacos1, Nacos2)
-		}
-	}
-	if s.Cluster.Nodes < 1 {
-		complain("%d nodes: want at least 1", s.Cluster.Nodes)
-	}
-	if s.Cluster.Spares < 0 {
-		complain("%d spare nodes: want none or some", s.Cluster.Spares)
-	}
-	if s.Lasts <= 0 {
-		complain("lasts %v: want a length above zero", s.Lasts)
-	}
-	if err := s.Load.Validate(); err != nil {
-		complain("load: %w", err)
-	}
-	if len(s.Profiles) > 0 && s.Profiles[0] == Nacos1 && s.Load.Protocol == model.GRPC {
-		complain("load: protocol %s, which nodes of the profile %s do not speak: want %s", model.GRPC, Nacos1, model.HTTP)
-	}
-	if s.Load.Stop > s.Lasts {
-		complain("load: stops at %v, but the run lasts only %v", s.Load.Stop, s.Lasts)
-	}
-	for i, step := range s.Plan {
-		switch {
-		case step.At < 0 || step.Within < 0:
-			complain("step %d: at %v within %v: want times from zero on", i+1, step.At, step.Within)
-		case step.At+step.Within >= s.Lasts:
-			complain("step %d strikes as late as %v, but the run lasts only %v", i+1, step.At+step.Within, s.Lasts)
-		case i > 0 && step.At < s.Plan[i-1].At+s.Plan[i-1].Within:
-			complain("step %d may strike at %v, before step %d, which may come as late as %v: want steps in order",
-				i+1, step.At, i, s.Plan[i-1].At+s.Plan[i-1].Within)
-		}
-		if err := step.Fault.validate(s.Cluster.Nodes, s.Cluster.Spares); err != nil {
-			complain("step %d: %w", i+1, err)
-		}
-	}
-	if s.Draw != nil {
-		if len(s.Plan) > 0 {
-			complain("has a plan and draws one: want one of them")
-		}
-		if err := s.Draw.validate(s.Lasts); err != nil {
-			complain("%w", err)
-		}
-	}
-	if len(s.Expect) == 0 {
-		complain("expects nothing: name at least one property and its outcome")
-	}
-	for _, property := range sortedKeys(s.Expect) {
-		if !slices.Contains(checker.Properties, property) {
-			complain("expects something of the unknown property %q: want one of %v", property, checker.Properties)
-		}
-		if outcome := s.Expect[property]; outcome != checker.Holds && outcome != checker.Violated && outcome != checker.Undecided {
-			complain("expects %q of %s: want %s, %s or %s", outcome, property, checker.Holds, checker.Violated, checker.Undecided)
-		}
+	for _, p := range s.problems() {
+		wrong = append(wrong, p.err)
 	}
 	if err := errors.Join(wrong...); err != nil {
 		return fmt.Errorf("scenario %s: %w", s.Name, err)
@@ -300,12 +233,116 @@ func (s Scenario) Validate() error {
 	return nil
 }
 
-// sortedKeys of a map whose keys are strings, so that nothing depends on the order of a map.
-func sortedKeys[K ~string, V any](m map[K]V) []K {
-	keys := make([]K, 0, len(m))
-	for key := range m {
-		keys = append(keys, key)
+// problem is something that is wrong with a field, which is named by its path in JSON: "plan[0].fault".
+type problem struct {
+	field string
+	err   error
+}
+
+// problems returns everything that is wrong with a scenario.
+func (s Scenario) problems() []problem {
+	var wrong []problem
+	complain := func(field, format string, arguments ...any) {
+		wrong = append(wrong, problem{field, fmt.Errorf(format, arguments...)})
 	}
-	slices.Sort(keys)
-	return keys
+	if !nameForm.MatchString(s.Name) {
+		complain("name", "name %q: want small letters, digits and single hyphens, such as leader-isolated", s.Name)
+	}
+	if s.Claim == "" {
+		complain("claim", "no claim: say in one sentence what the scenario shows")
+	}
+	if len(s.Profiles) == 0 {
+		complain("profiles", "no profile: want %s or %s", Nacos1, Nacos2)
+	}
+	for i, profile := range s.Profiles {
+		if profile != Nacos1 && profile != Nacos2 && s.Load.Store == "" {
+			complain(fmt.Sprintf("profiles[%d]", i), "profile %q: want %s or %s", profile, Nacos1, Nacos2)
+		}
+	}
+	if s.Cluster.Nodes < 1 {
+		complain("cluster.nodes", "%d nodes: want at least 1", s.Cluster.Nodes)
+	}
+	if s.Cluster.Spares < 0 {
+		complain("cluster.spares", "%d spare nodes: want none or some", s.Cluster.Spares)
+	}
+	if s.Lasts <= 0 {
+		complain("lasts", "lasts %v: want a length above zero", s.Lasts)
+	}
+	for _, err := range each(s.Load.Validate()) {
+		field, _, _ := strings.Cut(err.Error(), " ") // most of a load's errors begin with it
+		complain("load."+strings.TrimSuffix(field, nanoseconds), "load: %w", err)
+	}
+	if len(s.Profiles) > 0 && s.Profiles[0] == Nacos1 && s.Load.Protocol == model.GRPC {
+		complain("load.protocol", "load: protocol %s, which nodes of the profile %s do not speak: want %s",
+			model.GRPC, Nacos1, model.HTTP)
+	}
+	if s.Load.Stop > s.Lasts {
+		complain("load.stop", "load: stops at %v, but the run lasts only %v", s.Load.Stop, s.Lasts)
+	}
+	wrong = append(wrong, s.planProblems()...)
+	if s.Draw != nil {
+		if len(s.Plan) > 0 {
+			complain("draw", "has a plan and draws one: want one of them")
+		}
+		if err := s.Draw.validate(s.Lasts); err != nil {
+			complain("draw", "%w", err)
+		}
+	}
+	if len(s.Expect) == 0 {
+		complain("expect", "expects nothing: name at least one property and its outcome")
+	}
+	for _, property := range slices.Sorted(maps.Keys(s.Expect)) {
+		field := "expect." + string(property)
+		if !slices.Contains(checker.Properties, property) {
+			complain(field, "expects something of the unknown property %q: %s", property,
+				meant(property, checker.Properties))
+		}
+		if outcome := s.Expect[property]; outcome != checker.Holds && outcome != checker.Violated &&
+			outcome != checker.Undecided {
+			complain(field, "expects %q of %s: want %s, %s or %s", outcome, property, checker.Holds,
+				checker.Violated, checker.Undecided)
+		}
+	}
+	return wrong
+}
+
+// each returns the errors that are joined in one.
+func each(err error) []error {
+	if joined, several := err.(interface{ Unwrap() []error }); several {
+		return joined.Unwrap()
+	}
+	if err == nil {
+		return nil
+	}
+	return []error{err}
+}
+
+// planProblems returns everything that is wrong with the plan.
+func (s Scenario) planProblems() []problem {
+	var wrong []problem
+	for i, step := range s.Plan {
+		field := fmt.Sprintf("plan[%d]", i)
+		complain := func(part, format string, arguments ...any) {
+			wrong = append(wrong, problem{field + part, fmt.Errorf(format, arguments...)})
+		}
+		switch {
+		case step.At < 0 || step.Within < 0:
+			complain(".at", "step %d: at %v within %v: want times from zero on", i+1, step.At, step.Within)
+		case step.At+step.Within >= s.Lasts:
+			complain(".at", "step %d strikes as late as %v, but the run lasts only %v", i+1,
+				step.At+step.Within, s.Lasts)
+		case i > 0 && step.At < s.Plan[i-1].At+s.Plan[i-1].Within:
+			complain(".at",
+				"step %d may strike at %v, before step %d, which may come as late as %v: want steps in order",
+				i+1, step.At, i, s.Plan[i-1].At+s.Plan[i-1].Within)
+		}
+		if err := step.Fault.validate(s.Cluster.Nodes, s.Cluster.Spares); err != nil {
+			part := ".fault"
+			if !step.Fault.Kind.Known() {
+				part = ".fault.kind"
+			}
+			complain(part, "step %d: %w", i+1, err)
+		}
+	}
+	return wrong
 }

@@ -23,11 +23,15 @@ func TestValidate(t *testing.T) {
 		"want at least one client":                  func(s *Scenario) { s.Load.EphemeralClients = 0 },
 		"load: read_share is 2: want 0 to 1":        func(s *Scenario) { s.Load.ReadShare = 2 },
 		"stops at 1m0s, but the run lasts only 10s": func(s *Scenario) { s.Load.Stop = time.Minute },
-		"load: silence of client 9: want one of the ephemeral clients, 1 to 1": func(s *Scenario) { s.Load.Silences = []model.Silence{{Client: 9}} },
+		"load: silence of client 9: want one of the ephemeral clients, 1 to 1": func(s *Scenario) {
+			s.Load.Silences = []model.Silence{{Client: 9}}
+		},
 		"expects nothing":             func(s *Scenario) { s.Expect = nil },
 		`unknown property "speed"`:    func(s *Scenario) { s.Expect = Expect{"speed": checker.Holds} },
 		`expects "fine" of converged`: func(s *Scenario) { s.Expect = Expect{checker.Converged: "fine"} },
-		"step 1 strikes as late as 12s, but the run lasts only 10s": func(s *Scenario) { s.Plan = Plan{Around(8*time.Second, 4*time.Second, Heal())} },
+		"step 1 strikes as late as 12s, but the run lasts only 10s": func(s *Scenario) {
+			s.Plan = Plan{Around(8*time.Second, 4*time.Second, Heal())}
+		},
 		"step 1: at -1s": func(s *Scenario) { s.Plan = Plan{At(-time.Second, Heal())} },
 		"step 2 may strike at 3s, before step 1, which may come as late as 4s": func(s *Scenario) {
 			s.Plan = Plan{Around(2*time.Second, 2*time.Second, Isolate(Leader)), At(3*time.Second, Heal())}
@@ -51,7 +55,7 @@ func TestValidateFaults(t *testing.T) {
 		"heal names [leader]":                            {Kind: run.KindHeal, On: []Role{Leader}},
 		`unknown kind of fault "flood"`:                  {Kind: "flood", On: []Role{Leader}},
 		`role "node:4": want a node from 1 to 3`:         Crash(Node(4)),
-		`role "king": want leader`:                       Crash("king"),
+		`role "king": want one of leader`:                Crash("king"),
 		"only what undoes a fault can name its victims":  Crash(Victims),
 		"clock-offset: by nothing":                       ClockOffset(Leader, 0),
 		"clock-jump: by nothing":                         ClockJump(Leader, 0),
@@ -82,7 +86,8 @@ func TestValidateFaults(t *testing.T) {
 }
 
 func TestScenariosAreData(t *testing.T) {
-	s := small(Around(time.Second, time.Second, Partition(Side(Leader, Follower), Side(Others))), At(3*time.Second, Heal()))
+	s := small(Around(time.Second, time.Second, Partition(Side(Leader, Follower), Side(Others))),
+		At(3*time.Second, Heal()))
 	s.Cluster.Failpoints = map[string]string{"muster/nodes/distro/skipSync": "return(true)"}
 	s.Load.ReadModes = []model.ReadMode{model.ReadLocal}
 	text, err := s.JSON()

@@ -19,11 +19,10 @@ type Job struct {
 
 func (j Job) String() string { return fmt.Sprintf("%s seed %d", j.Scenario.Name, j.Seed) }
 
-// firstStrike is when its first fault strikes.
 func (j Job) firstStrike() int64 { return int64(FirstStrike(j.Scenario, j.Seed)) }
 
-// Family are jobs, by their places in a list, whose runs are the same until the first fault strikes. They are in the order of that; one
-// alone has no relatives.
+// Family are jobs, by their places in a list, whose runs are the same until the first fault strikes. They are sorted by
+// when that is.
 type Family []int
 
 // Families sorts jobs into families of so many at most.
@@ -41,15 +40,16 @@ func Families(jobs []Job, largest int) []Family {
 		}
 	}
 	for _, f := range found {
-		slices.SortStableFunc(f, func(a, b int) int { return cmp.Compare(jobs[a].firstStrike(), jobs[b].firstStrike()) })
+		slices.SortStableFunc(f, func(a, b int) int {
+			return cmp.Compare(jobs[a].firstStrike(), jobs[b].firstStrike())
+		})
 	}
 	return found
 }
 
-// Together makes the runs of a family, each of which leaves what it would have left alone: the one whose first fault comes last is made
-// from its beginning, and the others are forked from it, each just before its own first fault. Whatever cannot be forked is made by itself.
-// Each run's place in the list of jobs, and what interrupted it, is told once it is over; those that had not begun when the context ended
-// are left out.
+// Together makes the runs of a family. Each leaves what it would have left alone. The run whose first fault comes last
+// is made from its beginning; the others are forked from it, each just before its own first fault. What cannot be
+// forked is made by itself.
 func Together(ctx context.Context, newStage func() Stage, jobs []Job, family Family, done func(i int, err error)) {
 	last := family[len(family)-1]
 	stage := newStage()
@@ -92,7 +92,6 @@ func branch(ctx context.Context, trunk *Play, j Job) *Play {
 	return branch
 }
 
-// closed closes a stage.
 func closed(stage Stage) error {
 	if err := stage.Close(); err != nil {
 		return fmt.Errorf("closing the stage: %w", err)

@@ -1,8 +1,12 @@
 package scenarios
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+	"time"
+)
 
-// roleWord is how a text names the role that a machine plays, "" for roles that say nothing new.
+// roleWord returns how a text names the role that a machine plays, "" for roles that say nothing new.
 func roleWord(role Role) string {
 	if address, ok := strings.CutPrefix(string(role), responsiblePrefix); ok {
 		return "responsible for " + address
@@ -14,7 +18,7 @@ func roleWord(role Role) string {
 	return ""
 }
 
-// describe says a strike in words: "isolate n2 (leader)".
+// describe returns a strike in the words of its kind: "isolate n2 (leader)". words are the roles that machines play.
 func describe(strike Strike, words map[string]string) string {
 	list := func(machines []string) string {
 		var texts []string
@@ -26,13 +30,50 @@ func describe(strike Strike, words map[string]string) string {
 		}
 		return strings.Join(texts, ", ")
 	}
-	if say := forms[strike.Kind].words; say != nil {
-		return say(strike, list)
+	var sides []string
+	for _, side := range strike.Sides {
+		sides = append(sides, list(side))
 	}
-	return string(strike.Kind) + " " + list(strike.Machines)
+	from, to := "", ""
+	if len(sides) > 1 {
+		from, to = sides[0], sides[1]
+	}
+	links := fmt.Sprintf(" between %s and %s", from, to)
+	if strike.Everywhere {
+		links = " everywhere"
+	}
+	return strings.NewReplacer(
+		"{machines}", list(strike.Machines), "{first}", list(strike.Machines[:min(1, len(strike.Machines))]),
+		"{sides}", strings.Join(sides, " | "), "{from}", from, "{to}", to, "{links}", links, "{manner}", manner(strike),
+		"{offset}", offsetWords(strike.Offset), "{drift}", fmt.Sprintf("%+g", strike.Drift),
+		"{delay}", strike.Delay.String(),
+		"{share}", fmt.Sprintf("%.3g %%", strike.Share*100), "{rate}", fmt.Sprint(strike.Rate),
+		"{room}", fmt.Sprint(strike.Room),
+		"{bits}", fmt.Sprint(strike.Bits), "{period}", strike.Period.String(), "{failpoint}", strike.Failpoint,
+	).Replace(strike.Kind.Fault().Words)
 }
 
-// describeUnresolved says a fault in words whose roles nobody plays.
+// manner returns the words for a cut that comes and goes, or that answers with a reset.
+func manner(s Strike) string {
+	text := ""
+	if s.Rejects {
+		text += ", with resets"
+	}
+	if s.Period > 0 {
+		text += fmt.Sprintf(", on and off every %v", s.Period)
+	}
+	return text
+}
+
+// offsetWords returns "5s ahead" or "5s back".
+func offsetWords(offset time.Duration) string {
+	if offset < 0 {
+		return (-offset).String() + " back"
+	}
+	return offset.String() + " ahead"
+}
+
+// describeUnresolved returns a fault in words whose roles nobody plays.
 func describeUnresolved(fault Fault) string {
 	if len(fault.roles()) == 0 {
 		return describe(Strike{Kind: fault.Kind, Everywhere: true, Measures: fault.Measures}, nil)

@@ -17,9 +17,12 @@ func slowly(t testing.TB, name string) sim.Program {
 	return loadChecked(t, guest.Options{Package: "./testdata/" + name, Cache: "../build/guests", AsCompiled: true})
 }
 
-// slowest loads a guest with everything off that makes guests fast: slowly, and with the standard library's own atomic operations.
+// slowest loads a guest with everything off that makes guests fast: slowly, and with the standard library's own atomic
+// operations.
 func slowest(t testing.TB, name string) sim.Program {
-	return loadChecked(t, guest.Options{Package: "./testdata/" + name, Cache: "../build/guests", AsCompiled: true, PlainLibrary: true})
+	return loadChecked(t, guest.Options{
+		Package: "./testdata/" + name, Cache: "../build/guests", AsCompiled: true, PlainLibrary: true,
+	})
 }
 
 func loadChecked(t testing.TB, o guest.Options) sim.Program {
@@ -51,11 +54,14 @@ func TestSpeedChangesNothing(t *testing.T) {
 		says  string
 	}{
 		{"control", []boot{{"n1", nil}}, time.Second, 10, "closures and methods 56\n"},
-		{"echo", []boot{{"server", []string{"-listen", ":7"}}, {"client", []string{"-dial", "server:7"}}}, 5 * time.Second, 30, "listening"},
+		{"echo", []boot{{"server", []string{"-listen", ":7"}}, {"client", []string{"-dial", "server:7"}}},
+			5 * time.Second, 30, "listening"},
 		{"probe", []boot{
-			{"files", []string{"files"}}, {"system", []string{"system"}}, {"draw", []string{"draw"}}, {"tick", []string{"tick"}},
-			{"crash", []string{"crash"}}, {"stuck", []string{"stuck"}}, {"signal", []string{"signal"}}, {"unsaved", []string{"unsaved"}},
-		}, 3 * time.Second, 100, "remove all: <nil>"},
+			{"files", []string{"journal", "stop"}}, {"system", []string{"system"}}, {"draw", []string{"draw"}},
+			{"tick", []string{"tick"}},
+			{"crash", []string{"crash"}}, {"stuck", []string{"stuck"}}, {"signal", []string{"signal"}},
+			{"unsaved", []string{"unsaved"}},
+		}, 3 * time.Second, 100, "saved 100"},
 		{"probe", []boot{{"client", []string{"fetch"}}, {"server", []string{"serve"}}}, 10 * time.Second, 20, ""},
 		{"raft", []boot{raft("n1"), raft("n2"), raft("n3")}, 8 * time.Second, 2000, "counted"},
 	} {
@@ -82,9 +88,9 @@ func TestSpeedChangesNothing(t *testing.T) {
 	}
 }
 
-// TestPlainLibraryDoesTheSame: with the standard library's own atomic operations a program is compiled to other stack frames. By those it
-// collects garbage at other moments, which decides when a sync.Pool is empty and who runs next. So it does the same for sure only as long
-// as nothing is collected.
+// TestPlainLibraryDoesTheSame: with the standard library's own atomic operations a program is compiled to other stack
+// frames. By those it collects garbage at other moments, which decides when a sync.Pool is empty and who runs next. So
+// it does the same for sure only as long as nothing is collected.
 func TestPlainLibraryDoesTheSame(t *testing.T) {
 	run := func(program sim.Program) *lab {
 		program.Env = []string{"GOGC=off"}

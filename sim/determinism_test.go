@@ -14,7 +14,7 @@ import (
 	"muster/sim/trace"
 )
 
-// eventfulRun is a run in which much happens, from faults to files.
+// eventfulRun returns a run in which much happens, from faults to files.
 func eventfulRun(t *testing.T, seed uint64, out *trace.Writer) *lab {
 	l := newLab(t, sim.Options{Seed: seed, Trace: out})
 	bootRaft(l, "50ms")

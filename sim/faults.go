@@ -5,82 +5,65 @@ import (
 	"slices"
 
 	"muster/sim/network"
+	"muster/sim/queue"
 	"muster/sim/trace"
 )
 
 // way is one direction between two machines.
 type way struct{ from, to network.Host }
 
-func (w *World) noteCut(from, to *Machine) {
-	if c := (way{from.host, to.host}); !slices.Contains(w.cuts, c) {
-		w.cuts = append(w.cuts, c)
+// strike records a fault of one way between two machines, or its end, and makes the network follow. ways are those that
+// have the fault. A machine's way to itself has none.
+func (w *World) strike(
+	ways *[]way, from, to *Machine, fault trace.Record, follow func(*queue.Queue, network.Host, network.Host),
+) {
+	if from == to {
+		return
 	}
+	fault.Machine, fault.Peer = from.name, to.name
+	w.record(fault)
+	struck := way{from.host, to.host}
+	if fault.Kind == trace.Uncut || fault.Kind == trace.Unclog {
+		*ways = slices.DeleteFunc(*ways, func(other way) bool { return other == struck })
+	} else if !slices.Contains(*ways, struck) {
+		*ways = append(*ways, struck)
+	}
+	follow(&w.queue, from.host, to.host)
+	w.settle()
 }
 
 // Cut makes packets from one machine to another vanish without a word. The way back is not touched.
 func (w *World) Cut(from, to *Machine) {
-	if from == to {
-		return
-	}
-	w.record(trace.Record{Kind: trace.Cut, Machine: from.name, Peer: to.name})
-	w.noteCut(from, to)
-	w.network.Cut(&w.queue, from.host, to.host)
-	w.settle()
+	w.strike(&w.cuts, from, to, trace.Record{Kind: trace.Cut}, w.network.Cut)
 }
 
 // Uncut lets packets from one machine to another pass again.
 func (w *World) Uncut(from, to *Machine) {
-	if from == to {
-		return
-	}
-	w.record(trace.Record{Kind: trace.Uncut, Machine: from.name, Peer: to.name})
-	w.cuts = slices.DeleteFunc(w.cuts, func(c way) bool { return c == way{from.host, to.host} })
-	w.network.Uncut(&w.queue, from.host, to.host)
-	w.settle()
+	w.strike(&w.cuts, from, to, trace.Record{Kind: trace.Uncut}, w.network.Uncut)
 }
 
 // Reject answers packets from one machine to another as a firewall does: connections meet a reset, datagrams an error.
 func (w *World) Reject(from, to *Machine) {
-	if from == to {
-		return
-	}
-	w.record(trace.Record{Kind: trace.Cut, Machine: from.name, Peer: to.name, Text: "reject"})
-	w.noteCut(from, to)
-	w.network.Reject(&w.queue, from.host, to.host)
-	w.settle()
+	w.strike(&w.cuts, from, to, trace.Record{Kind: trace.Cut, Text: "reject"}, w.network.Reject)
 }
 
 // Clog makes packets from one machine to another wait until Unclog, as in a network that is stuck. None is lost.
 func (w *World) Clog(from, to *Machine) {
-	if from == to {
-		return
-	}
-	w.record(trace.Record{Kind: trace.Clog, Machine: from.name, Peer: to.name})
-	if !w.IsClogged(from, to) {
-		w.clogs = append(w.clogs, way{from.host, to.host})
-	}
-	w.network.Clog(&w.queue, from.host, to.host)
-	w.settle()
+	w.strike(&w.clogs, from, to, trace.Record{Kind: trace.Clog}, w.network.Clog)
 }
 
 // Unclog lets what waits between two machines travel on. It arrives in the order in which it was sent.
 func (w *World) Unclog(from, to *Machine) {
-	if from == to {
-		return
-	}
-	w.record(trace.Record{Kind: trace.Unclog, Machine: from.name, Peer: to.name})
-	w.clogs = slices.DeleteFunc(w.clogs, func(c way) bool { return c == way{from.host, to.host} })
-	w.network.Unclog(&w.queue, from.host, to.host)
-	w.settle()
+	w.strike(&w.clogs, from, to, trace.Record{Kind: trace.Unclog}, w.network.Unclog)
 }
 
-// IsClogged tells whether packets from one machine to another have to wait.
+// IsClogged reports whether packets from one machine to another have to wait.
 func (w *World) IsClogged(from, to *Machine) bool {
 	return slices.Contains(w.clogs, way{from.host, to.host})
 }
 
-// Reset makes both ends of all connections between two machines hear a reset, now, as a firewall that forgets its state brings about. New
-// connections are not touched. It returns how many ends heard of it: 0 if there was nothing to reset.
+// Reset makes both ends of all connections between two machines hear a reset, now, as a firewall that forgets its state
+// brings about. New connections are not touched. It returns how many ends heard of it: 0 if there was nothing to reset.
 func (w *World) Reset(a, b *Machine) int {
 	count := w.network.Reset(&w.queue, a.host, b.host)
 	w.record(trace.Record{Kind: trace.ResetConnections, Machine: a.name, Peer: b.name, Number: int64(count)})
@@ -120,12 +103,12 @@ func (w *World) Heal() {
 	}
 }
 
-// IsCut tells whether a Cut, or a Reject, lies on the way from one machine to another.
+// IsCut reports whether a Cut, or a Reject, lies on the way from one machine to another.
 func (w *World) IsCut(from, to *Machine) bool {
 	return slices.Contains(w.cuts, way{from.host, to.host})
 }
 
-// Link is how packets travel from one machine to another.
+// Link returns how packets travel from one machine to another.
 func (w *World) Link(from, to *Machine) network.Link { return w.network.Link(from.host, to.host) }
 
 // SetLink changes how packets travel from one machine to another, until UnsetLink.
@@ -142,11 +125,11 @@ func (w *World) UnsetLink(from, to *Machine) {
 	w.settle()
 }
 
-// DefaultLink is how packets travel between machines for which SetLink has said nothing.
+// DefaultLink returns how packets travel between machines for which SetLink has said nothing.
 func (w *World) DefaultLink() network.Link { return w.network.DefaultLink() }
 
-// SetDefaultLink changes how packets travel between all machines for which SetLink has said nothing, also those that are booted later. It
-// is how a fork gets another network than the world that it was forked from.
+// SetDefaultLink changes how packets travel between all machines for which SetLink has said nothing, also those that
+// are booted later. It is how a fork gets another network than the world that it was forked from.
 func (w *World) SetDefaultLink(l network.Link) {
 	w.record(trace.Record{Kind: trace.DefaultLink, Text: describe(l)})
 	w.network.SetDefaultLink(&w.queue, l)

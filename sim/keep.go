@@ -21,8 +21,9 @@ const snapshotMark = "muster snapshot 1\n"
 // mostState is the most that is read of a world's state without the memories of its programs.
 const mostState = 4 << 30
 
-// Write writes a snapshot so that ReadSnapshot makes it again, also in another process of the same build: the state of the world, and of
-// each program's memory what is different from its beginning, all compressed. Three registry nodes and their clients take some 10 MB.
+// Write writes a snapshot so that ReadSnapshot makes it again, also in another process of the same build: the state of
+// the world, and of each program's memory what is different from its beginning, all compressed. Three registry nodes
+// and their clients take some 10 MB.
 func (s *Snapshot) Write(w io.Writer) error {
 	s.mutex.RLock()
 	defer s.mutex.RUnlock()
@@ -64,8 +65,8 @@ func (s *Snapshot) write(w io.Writer) error {
 	return errors.Join(out.Flush(), compressor.Close())
 }
 
-// ReadSnapshot reads what Snapshot.Write wrote. It needs the programs that ran on the machines, or were to run after a restart: the same
-// builds of them.
+// ReadSnapshot reads what Snapshot.Write wrote. It needs the programs that ran on the machines, or were to run after a
+// restart: the same builds of them.
 func ReadSnapshot(r io.Reader, programs ...Program) (*Snapshot, error) {
 	s, err := readSnapshot(r, programs)
 	if err != nil {
@@ -120,22 +121,26 @@ func readSnapshot(r io.Reader, programs []Program) (*Snapshot, error) {
 	// Only at the end it turns out whether the checksum is right, without which nobody knows what the state is.
 	if _, err := in.ReadByte(); err != io.EOF {
 		s.Close()
-		return nil, fmt.Errorf("it is damaged: it does not end as it was written: %w", cmp.Or(err, errors.New("there is more")))
+		return nil, fmt.Errorf("it is damaged: it does not end as it was written: %w",
+			cmp.Or(err, errors.New("there is more")))
 	}
 	return s, nil
 }
 
-// codec says what of a world's state is outside of it: compiled programs, which are found by their hashes, and the trace's writer, which a
-// snapshot has not.
+// codec returns what of a world's state is outside of it: compiled programs, which are found by their hashes, and the
+// trace's writer, which a snapshot has not.
 func codec(programs []Program) *plain.Codec {
 	c := new(plain.Codec)
-	plain.External(c, func(code *machine.Code) (string, error) { return code.SHA256(), nil }, func(sum string) (*machine.Code, error) {
+	plain.External(c, func(code *machine.Code) (string, error) {
+		return code.SHA256(), nil
+	}, func(sum string) (*machine.Code, error) {
 		for _, p := range programs {
 			if p.code.SHA256() == sum {
 				return p.code, nil
 			}
 		}
-		return nil, fmt.Errorf("it needs the program of SHA-256 %s, which is not among the %d given", sum, len(programs))
+		return nil, fmt.Errorf("it needs the program of SHA-256 %s, which is not among the %d given",
+			sum, len(programs))
 	})
 	plain.External(c, func(*trace.Writer) (string, error) { return "", errors.New("a snapshot has no trace to write") },
 		func(string) (*trace.Writer, error) {

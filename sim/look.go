@@ -5,10 +5,10 @@ import "net/netip"
 // Way is one direction between two machines.
 type Way struct{ From, To *Machine }
 
-// Cuts are the ways on which packets vanish or are rejected, in the order in which they were cut.
+// Cuts returns the ways on which packets vanish or are rejected, in the order in which they were cut.
 func (w *World) Cuts() []Way { return w.ways(w.cuts) }
 
-// Clogs are the ways on which packets wait.
+// Clogs returns the ways on which packets wait.
 func (w *World) Clogs() []Way { return w.ways(w.clogs) }
 
 func (w *World) ways(of []way) []Way {
@@ -29,11 +29,14 @@ type Connection struct {
 	Unacknowledged uint64
 }
 
-// Connections are those of running programs, the oldest first.
+// Connections returns those of running programs, the oldest first.
 func (w *World) Connections() []Connection {
 	var found []Connection
 	for _, c := range w.network.Connections() {
-		each := Connection{Machine: w.machineOf(c.Host), Local: c.Local, Remote: c.Remote, Open: c.Open, Unacknowledged: c.Unacknowledged}
+		each := Connection{
+			Machine: w.machineOf(c.Host), Local: c.Local, Remote: c.Remote, Open: c.Open,
+			Unacknowledged: c.Unacknowledged,
+		}
 		if c.Peer != 0 {
 			each.Peer = w.machineOf(c.Peer)
 		}

@@ -29,7 +29,7 @@ const (
 	Crashed               // it has no power
 )
 
-// String is the status in one word.
+// String returns the status in one word.
 func (s Status) String() string {
 	return [...]string{"running", "paused", "exited", "killed", "crashed"}[s]
 }
@@ -38,8 +38,9 @@ func (s Status) String() string {
 type Exit struct {
 	At   time.Duration // true time since the world began
 	Code int
-	// Reason says what stopped a program that did not end by itself: the panic or fatal error that Go's runtime printed, such as "fatal
-	// error: all goroutines are asleep - deadlock!"; that it spins (Program.WorkLimit); or a pointer that led outside of its memory.
+	// Reason says what stopped a program that did not end by itself: the panic or fatal error that Go's runtime
+	// printed, such as "fatal error: all goroutines are asleep - deadlock!"; that it spins (Program.WorkLimit); or a
+	// pointer that led outside of its memory.
 	Reason string
 }
 
@@ -78,31 +79,31 @@ type Machine struct {
 	wakeCount int64
 }
 
-// Name is the machine's host name.
+// Name returns the machine's host name.
 func (m *Machine) Name() string { return m.name }
 
-// Address is the machine's address on the network.
+// Address returns the machine's address on the network.
 func (m *Machine) Address() netip.Addr { return m.address }
 
-// Status says how the machine stands.
+// Status returns how the machine stands.
 func (m *Machine) Status() Status { return m.status }
 
 // BootNumber counts the programs that were started on the machine.
 func (m *Machine) BootNumber() int { return m.boot }
 
-// Arguments are what the present program, or the last one, was started with.
+// Arguments returns what the present program, or the last one, was started with.
 func (m *Machine) Arguments() []string { return slices.Clone(m.args) }
 
-// Exit says how the program ended; only if Status is Exited.
+// Exit returns how the program ended; only if Status is Exited.
 func (m *Machine) Exit() Exit { return m.exit }
 
-// Disk is the machine's disk, for looking at what is on it.
+// Disk returns the machine's disk, for looking at what is on it.
 func (m *Machine) Disk() *disk.Disk { return m.disk }
 
-// Wakes is how often the present program, or the last one, has gone on after waiting.
+// Wakes returns how often the present program, or the last one, has gone on after waiting.
 func (m *Machine) Wakes() int64 { return m.wakeCount }
 
-// MemorySize is how much memory the program has, in bytes; 0 if none runs.
+// MemorySize returns how much memory the program has, in bytes; 0 if none runs.
 func (m *Machine) MemorySize() int {
 	if m.process == nil {
 		return 0
@@ -116,10 +117,10 @@ const panicCode = 2
 // lastWords is how many lines LastWords keeps.
 const lastWords = 50
 
-// LastWords are the last lines, up to 50, that the present program, or the last one, printed.
+// LastWords returns the last lines, up to 50, that the present program, or the last one, printed.
 func (m *Machine) LastWords() []string { return append([]string(nil), m.words...) }
 
-// seed lets what is left to chance on this machine depend on streams.
+// seed makes what is left to chance on this machine depend on streams.
 func (m *Machine) seed(streams random.Streams) {
 	m.disk.Reseed(streams.Stream("disk/" + m.name))
 	m.random, m.tears = streams.Stream("machine/"+m.name), streams.Stream("crash/"+m.name)
@@ -127,6 +128,9 @@ func (m *Machine) seed(streams random.Streams) {
 
 // load makes a process, and changes nothing.
 func (m *Machine) load(program Program, args []string) (*machine.Process, error) {
+	if program.code == nil {
+		return nil, errors.New("there is no program to start: Load makes one")
+	}
 	return machine.Start(m.kernel(), machine.Program{
 		Code:        program.code,
 		Arguments:   append([]string{program.Name}, args...),
@@ -143,7 +147,9 @@ func (m *Machine) start(process *machine.Process, program Program, args []string
 	m.boot++
 	m.status, m.exit, m.words, m.complaint = Running, Exit{}, nil, ""
 	m.begun, m.until, m.told, m.busy, m.wakeCount = false, 0, false, 0, 0
-	m.world.record(trace.Record{Kind: trace.Boot, Machine: m.name, Number: int64(m.boot), Text: strings.Join(args, " ")})
+	m.world.record(trace.Record{
+		Kind: trace.Boot, Machine: m.name, Number: int64(m.boot), Text: strings.Join(args, " "),
+	})
 	m.world.queue.Push(0, queue.Event{Kind: kindStart, Host: int32(m.host), Arg: uint64(m.boot)})
 }
 
@@ -165,7 +171,8 @@ func (m *Machine) kernel() machine.Kernel {
 func (m *Machine) print(stream int, text []byte) {
 	line := Line{At: m.world.Now(), Machine: m.name, Boot: m.boot, Stream: stream, Text: string(text)}
 	m.world.record(trace.Record{Kind: trace.Console, Machine: m.name, Number: int64(stream), Text: line.Text})
-	if stream == 2 && m.complaint == "" && (strings.HasPrefix(line.Text, "panic: ") || strings.HasPrefix(line.Text, "fatal error: ")) {
+	if stream == 2 && m.complaint == "" &&
+		(strings.HasPrefix(line.Text, "panic: ") || strings.HasPrefix(line.Text, "fatal error: ")) {
 		m.complaint = line.Text
 	}
 	if len(m.words) == lastWords {
@@ -193,7 +200,7 @@ func (m *Machine) begin(boot int) {
 	m.schedule()
 }
 
-// schedule sees to it that the process goes on when it can.
+// schedule makes the process go on when it can.
 func (m *Machine) schedule() {
 	if m.process == nil || !m.begun || m.status == Paused || m.isDue {
 		return
@@ -211,8 +218,8 @@ func (m *Machine) schedule() {
 		m.world.due = append(m.world.due, m)
 		return
 	}
-	// A timer that fires too early asks again; so one that is there already is good enough, and a process that is woken often does not
-	// fill the queue.
+	// A timer that fires too early asks again; so one that is there already is good enough, and a process that is woken
+	// often does not fill the queue.
 	if at != clock.Never && (m.timerAt == 0 || at < m.timerAt) {
 		m.timer++
 		m.timerAt = at
@@ -261,11 +268,15 @@ func (m *Machine) run() {
 	m.schedule()
 }
 
-// keepBusy has the process not go on before so much time has passed by its clock, or, if that stands still, by the true one.
+// keepBusy holds the process back until so much time has passed by its clock, or, if that stands still, by the true
+// one. What it is told again, when the clock's rate changes, replaces what it was told before.
 func (m *Machine) keepBusy(d int64) {
 	now := m.world.queue.Now()
-	m.busy = m.clock.WhenMono(now, m.clock.Mono(now)+d)
-	if m.busy == clock.Never {
+	at := m.clock.WhenMono(now, m.clock.Mono(now)+d)
+	switch {
+	case at != clock.Never:
+		m.busy = at
+	case m.busy <= now:
 		m.busy = now + d
 	}
 }
@@ -290,7 +301,7 @@ func (m *Machine) fail(what string, err error) error {
 	return fmt.Errorf("%s %s: %w", what, m.name, err)
 }
 
-// usable tells whether the machine can be tampered with.
+// usable returns an error if the machine cannot be tampered with.
 func (m *Machine) usable() error {
 	switch {
 	case m.world.closed:
@@ -301,7 +312,7 @@ func (m *Machine) usable() error {
 	return nil
 }
 
-// alive tells whether the machine can be tampered with and has a program.
+// alive returns an error if the machine cannot be tampered with or has no program.
 func (m *Machine) alive() error {
 	if err := m.usable(); err != nil {
 		return err
@@ -314,9 +325,9 @@ func (m *Machine) alive() error {
 
 var errDown = errors.New("no program runs on it: Restart it first")
 
-// Crash takes the machine's power away: its memory is gone, and what it wrote to its disk without syncing it. The others hear nothing.
-// A machine that is never restarted is out of the world for good; its name remains, as it does in a name server. What happens to
-// unsynced tails of files, Options.Tail says.
+// Crash takes the machine's power away: its memory is gone, and what it wrote to its disk without syncing it. The
+// others hear nothing. A machine that is never restarted is out of the world for good; its name remains, as it does in
+// a name server. What happens to unsynced tails of files, Options.Tail says.
 func (m *Machine) Crash() error { return m.crash(m.world.options.Tail, "") }
 
 // CrashWith is a Crash that leaves unsynced tails of files as it is told, whatever Options.Tail says.

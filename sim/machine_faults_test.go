@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"net/netip"
 	"strings"
@@ -77,6 +78,32 @@ func TestSlowSync(t *testing.T) {
 		"has other faults of its disk: syncs fail 1",
 		"has other faults of its disk: syncs take 1h0m0s",
 	}, l.faults(trace.DiskFaults))
+}
+
+// TestSyncThatFails: who stops when a sync fails loses nothing that it said was saved; who tries again does, as on
+// Linux.
+func TestSyncThatFails(t *testing.T) {
+	for answer, loses := range map[string]bool{"stop": false, "retry": true} {
+		l := newLab(t, sim.Options{Seed: 1})
+		m := l.boot("n1", load(t, "probe"), "journal", answer)
+		l.run(100 * time.Millisecond)
+		require.NoError(t, m.SetDiskFaults(disk.Faults{SyncFails: 0.3}))
+		l.run(100 * time.Millisecond)
+		require.Equal(t, answer == "stop", m.Status() == sim.Exited)
+		require.NoError(t, m.SetDiskFaults(disk.Faults{}))
+		l.run(100 * time.Millisecond)
+		var saved, holds int
+		for _, line := range m.LastWords() {
+			fmt.Sscanf(line, "saved %d", &saved)
+		}
+		require.Greater(t, saved, 9)
+		require.NoError(t, m.Crash())
+		require.NoError(t, m.Restart())
+		l.run(time.Millisecond)
+		_, err := fmt.Sscanf(m.LastWords()[0], "holds %d", &holds)
+		require.NoError(t, err)
+		require.Equal(t, loses, holds < saved, "%s: %d saved, %d there", answer, saved, holds)
+	}
 }
 
 func TestDiskThatLies(t *testing.T) {
@@ -159,7 +186,8 @@ func TestSignals(t *testing.T) {
 	require.NoError(t, m.Signal(machine.Interrupt))
 	require.Equal(t, sim.Exited, m.Status())
 	require.Zero(t, m.Exit().Code)
-	require.Equal(t, "got hangup\ngot user defined signal 2\ngot hangup\ngot user defined signal 2\ngot interrupt\n", l.said("n1"))
+	require.Equal(t,
+		"got hangup\ngot user defined signal 2\ngot hangup\ngot user defined signal 2\ngot interrupt\n", l.said("n1"))
 	require.ErrorContains(t, m.Signal(9), "want SIGHUP")
 	require.ErrorContains(t, m.Signal(machine.Hangup), "Restart it first")
 	require.Equal(t, "is sent SIGHUP", l.faults(trace.Signal)[0])

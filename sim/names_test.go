@@ -42,7 +42,8 @@ texts: lookup other UNKNOWN
 mail: lookup other UNKNOWN
 servers: lookup nobody UNKNOWN
 TCP address: lookup nobody UNKNOWN
-UDP address: 10.0.0.2:53 <nil>`), "UNKNOWN", "on 127.0.0.53:53: no such host (not found true, timeout false)"), "\n"), asker.LastWords())
+UDP address: 10.0.0.2:53 <nil>`), "UNKNOWN", "on 127.0.0.53:53: no such host (not found true, timeout false)"), "\n"),
+		asker.LastWords())
 	counters := asker.ResolverCounters()
 	require.NotZero(t, counters.Asked)
 	require.Equal(t, counters.Asked, counters.Answered)
@@ -77,8 +78,12 @@ func TestResolverFaults(t *testing.T) {
 		says   string
 		counts func(c network.ResolverCounters) uint64
 	}{
-		{network.ResolverSilent, 11 * time.Second, "i/o timeout 10s", func(c network.ResolverCounters) uint64 { return c.Unanswered }},
-		{network.ResolverFails, time.Second, "server misbehaving 0s", func(c network.ResolverCounters) uint64 { return c.Failed }},
+		{network.ResolverSilent, 11 * time.Second, "i/o timeout 10s", func(c network.ResolverCounters) uint64 {
+			return c.Unanswered
+		}},
+		{network.ResolverFails, time.Second, "server misbehaving 0s", func(c network.ResolverCounters) uint64 {
+			return c.Failed
+		}},
 	} {
 		t.Run(test.mode.String(), func(t *testing.T) {
 			l := newLab(t, sim.Options{Seed: 1})

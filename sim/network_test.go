@@ -37,14 +37,6 @@ func TestNetworkErrors(t *testing.T) {
 		"true 1s",
 		"unreachable: true (OpError true)",
 		"cancelled: dial tcp 10.0.9.9:81: operation was canceled 1s",
-		"in use: true (OpError true)",
-		"not ours: true (OpError true)",
-		"deadline: true 50ms",
-		"reset: true (OpError true)",
-		"pipe: true (OpError true)",
-		"closed: true",
-		"closed: true",
-		"too long: true (OpError true)",
 		"listen tcp [::1]:7: socket: address family not supported by protocol",
 		"dial udp [::1]:7: socket: address family not supported by protocol",
 		"listen tcp [fe80::1]:7: socket: address family not supported by protocol",
@@ -66,7 +58,6 @@ func TestSlowReaderHoldsTheSenderUp(t *testing.T) {
 	require.Equal(t, "read 4000000 <nil>\n", l.said("server"))
 }
 
-// answers counts the answers that the echo client got.
 func answers(l *lab) int { return strings.Count(l.said("client"), "question") }
 
 func TestCutAndHeal(t *testing.T) {

@@ -8,7 +8,8 @@ import (
 	"muster/sim/machine"
 )
 
-// Program is a guest that is ready to run on machines. It is a value: change Env or a limit of a copy to boot a machine differently.
+// Program is a guest that is ready to run on machines. It is a value: change Env or a limit of a copy to boot a machine
+// differently.
 type Program struct {
 	// Name is the program's own first argument.
 	Name string
@@ -18,15 +19,15 @@ type Program struct {
 	Env []string
 	// MemoryLimit is the most memory that the program may have, in bytes; machine.DefaultMemoryLimit if 0.
 	MemoryLimit uint64
-	// WorkLimit is the most work that the program may do without waiting, before it is taken for one that will never wait, and ended: turns of
-	// loops, roughly. machine.DefaultWorkLimit if 0.
+	// WorkLimit is the most work that the program may do without waiting, before it is taken for one that will never
+	// wait, and ended: turns of loops, roughly. machine.DefaultWorkLimit if 0.
 	WorkLimit int64
 
 	code *machine.Code
 }
 
-// Load compiles a guest to machine code with the engine that all worlds of this process share, once; compiled code is kept in
-// machine.DefaultCache.
+// Load compiles a guest to machine code with the engine that all worlds of this process share, once; compiled code is
+// kept in machine.DefaultCache.
 func Load(ctx context.Context, g guest.Program) (Program, error) {
 	engine, err := sharedEngine()
 	if err != nil {
@@ -45,6 +46,9 @@ var sharedEngine = sync.OnceValues(func() (*machine.Engine, error) {
 
 // LoadWith compiles a guest with an engine of the caller's.
 func LoadWith(ctx context.Context, engine *machine.Engine, g guest.Program) (Program, error) {
+	if g.Compiled != "" {
+		engine.Adopt(g.Compiled)
+	}
 	wasm, err := g.Read()
 	if err != nil {
 		return Program{}, err
@@ -56,7 +60,7 @@ func LoadWith(ctx context.Context, engine *machine.Engine, g guest.Program) (Pro
 	return Program{Name: g.Name, SHA256: g.SHA256, code: code}, nil
 }
 
-// environment is what a program finds in its environment. Nothing of the host's gets in.
+// environment returns what a program finds in its environment. Nothing of the host's gets in.
 func environment(more []string) []string {
 	return append([]string{"HOME=/root", "PATH=/bin", "PWD=/", "TMPDIR=/tmp"}, more...)
 }

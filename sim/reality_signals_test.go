@@ -16,8 +16,8 @@ import (
 	"muster/sim/machine"
 )
 
-// TestRealityOfSignals sends the same signals to a program on this machine and on a simulated one, each once the program has said something
-// about the one before.
+// TestRealityOfSignals sends the same signals to a program on this machine and on a simulated one, each once the
+// program has said something about the one before.
 func TestRealityOfSignals(t *testing.T) {
 	sent := []struct {
 		real      syscall.Signal

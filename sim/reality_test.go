@@ -19,23 +19,27 @@ import (
 // difference is a line that reads differently on a real machine and on a simulated one, and why that may be.
 type difference struct{ real, simulated, why string }
 
-// realities are the programs of testdata/reality. They must print the same on a real machine and on a simulated one, but for the lines that
-// stand here. A real machine is Linux; its names are looked up by Go's own resolver.
+// realities are the programs of testdata/reality. They must print the same on a real machine and on a simulated one,
+// but for the lines that stand here. A real machine is Linux; its names are looked up by Go's own resolver.
 var realities = []struct {
 	arguments string
 	differs   []difference
 }{
 	{"clock", []difference{
-		{"zone: UTC 0 UTC", "zone: UTC 0 Local", "Go for wasip1 knows no TZ: the local time zone is UTC, but by another name"},
+		{"zone: UTC 0 UTC", "zone: UTC 0 Local",
+			"Go for wasip1 knows no TZ: the local time zone is UTC, but by another name"},
 	}},
 	{"timers", nil},
 	{"context", nil},
 	{"process with arguments", []difference{
-		{"page size: 4096", "page size: 65536", "WebAssembly's pages are larger"},
 		{"system: linux", "system: wasip1", "guests are built for wasip1"},
-		{"start a process: <nil>", "start a process: fork/exec /bin/true: function not implemented", "a machine runs one program"},
+		{"start a process: <nil>", "start a process: fork/exec /bin/true: function not implemented",
+			"a machine runs one program"},
 	}},
 	{"files", nil},
+	{"locks", nil},
+	{"maps", nil},
+	{"changes 30", nil},
 	{"folders", nil},
 	{"paths", []difference{
 		{"stat : stat no such file or directory", "stat : stat invalid argument", lexical},
@@ -48,6 +52,7 @@ var realities = []struct {
 	{"dial", nil},
 	{"stream", nil},
 	{"tcp", nil},
+	{"orders 3", nil},
 	{"pipes", nil},
 	{"udp", nil},
 	{"lookup", nil},
@@ -93,8 +98,9 @@ type ending struct {
 	code           int
 }
 
-// attempts are how often a program runs on the real machine at most. It sleeps for milliseconds to have things happen one after the other, which
-// does not do on a busy machine; what a simulated machine does wrong it does however often the real one does it right.
+// attempts are how often a program runs on the real machine at most. It sleeps for milliseconds to have things happen
+// one after the other, which does not do on a busy machine; what a simulated machine does wrong it does however often
+// the real one does it right.
 const attempts = 5
 
 // TestReality holds simulated machines against the one that it runs on.
@@ -104,6 +110,7 @@ func TestReality(t *testing.T) {
 		t.Run(reality.arguments, func(t *testing.T) {
 			arguments := strings.Fields(reality.arguments)
 			simulated, unlike := asGuest(t, program, arguments), ""
+			require.NotContains(t, strings.Join(simulated.errors, " "), "the program itself fails")
 			for range attempts {
 				if unlike = holdAgainst(natively(t, binary, arguments), simulated, reality.differs); unlike == "" {
 					return
@@ -125,7 +132,8 @@ func buildReality(t *testing.T) string {
 	return binary
 }
 
-// holdAgainst says what is unlike in what a program left on two machines; nothing if all is alike but for what is listed.
+// holdAgainst returns what is unlike in what a program left on two machines; nothing if all is alike but for what is
+// listed.
 func holdAgainst(real, simulated ending, differs []difference) string {
 	if unlike := compare(real.output, simulated.output, differs); unlike != "" {
 		return unlike
@@ -142,7 +150,8 @@ func holdAgainst(real, simulated ending, differs []difference) string {
 // compare holds lines against each other. Those that differ must be listed, and those that are listed must differ.
 func compare(real, simulated []string, differs []difference) (unlike string) {
 	if len(real) != len(simulated) {
-		return fmt.Sprintf("lines on a real machine:\n%s\nand on a simulated one:\n%s", strings.Join(real, "\n"), strings.Join(simulated, "\n"))
+		return fmt.Sprintf("lines on a real machine:\n%s\nand on a simulated one:\n%s",
+			strings.Join(real, "\n"), strings.Join(simulated, "\n"))
 	}
 	for i := range real {
 		if real[i] == simulated[i] {
@@ -152,7 +161,8 @@ func compare(real, simulated []string, differs []difference) (unlike string) {
 			differs = differs[1:]
 			continue
 		}
-		return fmt.Sprintf("line %d differs, and is not listed (next listed: %+v)\nreal:      %s\nsimulated: %s", i+1, differs[:min(len(differs), 1)],
+		return fmt.Sprintf("line %d differs, and is not listed (next listed: %+v)\nreal:      %s\nsimulated: %s",
+			i+1, differs[:min(len(differs), 1)],
 			real[i], simulated[i])
 	}
 	if len(differs) > 0 {
@@ -161,8 +171,8 @@ func compare(real, simulated []string, differs []difference) (unlike string) {
 	return ""
 }
 
-// report is what a program prints to standard error, without what follows a panic: the signal that was its cause, and the goroutines'
-// stacks.
+// report returns what a program prints to standard error, without what follows a panic: the signal that was its cause,
+// and the goroutines' stacks.
 func report(lines []string) []string {
 	for i, line := range lines {
 		if line == "" || strings.HasPrefix(line, "goroutine ") || strings.HasPrefix(line, "[signal ") {

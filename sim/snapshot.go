@@ -12,8 +12,8 @@ import (
 	"muster/sim/trace"
 )
 
-// Snapshot is a world as it stood at one moment. Worlds can be forked from it, in several goroutines at once. It outlives the world that it
-// was taken of. Close it when no more forks are wanted.
+// Snapshot is a world as it stood at one moment. Worlds can be forked from it, in several goroutines at once. It
+// outlives the world that it was taken of. Close it when no more forks are wanted.
 type Snapshot struct {
 	mutex  sync.RWMutex // of closed and what Close takes away
 	closed bool
@@ -27,7 +27,8 @@ func (w *World) Snapshot() (*Snapshot, error) {
 	case w.closed:
 		return nil, errors.New("snapshot: the world is closed")
 	case w.settling:
-		return nil, errors.New("snapshot: the world runs, and this is its Output: take snapshots between two calls of Run")
+		return nil, errors.New(
+			"snapshot: the world runs, and this is its Output: take snapshots between two calls of Run")
 	}
 	s := &Snapshot{world: w.clone(), frozen: map[*Machine]*machine.Frozen{}}
 	for i, m := range w.machines {
@@ -38,19 +39,19 @@ func (w *World) Snapshot() (*Snapshot, error) {
 	return s, nil
 }
 
-// Now is the true time at which the snapshot was taken, since the world began.
+// Now returns the true time at which the snapshot was taken, since the world began.
 func (s *Snapshot) Now() time.Duration { return s.world.Now() }
 
-// Seed is the seed of the world that the snapshot was taken of.
+// Seed returns the seed of the world that the snapshot was taken of.
 func (s *Snapshot) Seed() uint64 { return s.world.Seed() }
 
-// TraceHash is the hash of everything that had happened until then.
+// TraceHash returns the hash of everything that had happened until then.
 func (s *Snapshot) TraceHash() uint64 { return s.world.TraceHash() }
 
-// Fork makes a world of the same past. With the snapshot's own Seed it goes on exactly as the world did that the snapshot was taken of, and
-// its TraceHash goes on, too. With another seed, everything that is left to chance is different from here on: what happens to packets, what
-// the disks do wrong, and what the programs draw, but for generators that they have seeded themselves. The fork has neither Output nor
-// Trace; see SetOutput and SetTrace.
+// Fork makes a world of the same past. With the snapshot's own Seed it goes on exactly as the world did that the
+// snapshot was taken of, and its TraceHash goes on, too. With another seed, everything that is left to chance is
+// different from here on: what happens to packets, what the disks do wrong, and what the programs draw, but for
+// generators that they have seeded themselves. The fork has neither Output nor Trace; see SetOutput and SetTrace.
 func (s *Snapshot) Fork(seed uint64) (*World, error) {
 	s.mutex.RLock()
 	defer s.mutex.RUnlock()
@@ -91,7 +92,8 @@ func (s *Snapshot) Close() {
 	}
 }
 
-// clone returns a world in the same state, but without processes, Output and Trace. The world does not run at the moment.
+// clone returns a world in the same state, but without processes, Output and Trace. The world does not run at the
+// moment.
 func (w *World) clone() *World {
 	c := *w
 	c.options.Output, c.options.Trace = nil, nil
@@ -113,7 +115,7 @@ func (m *Machine) clone(w *World) *Machine {
 	return &c
 }
 
-// reseed lets everything that is left to chance depend on another seed from now on.
+// reseed makes everything that is left to chance depend on another seed from now on.
 func (w *World) reseed(seed uint64) {
 	w.options.Seed, w.streams = seed, random.New(seed)
 	w.network.Reseed(w.streams)
@@ -122,10 +124,10 @@ func (w *World) reseed(seed uint64) {
 	}
 }
 
-// SetOutput lets each line that a program prints from now on be received by output, as Options.Output says; nil: by nobody.
+// SetOutput sets who receives each line that a program prints from now on, as Options.Output; nil: nobody.
 func (w *World) SetOutput(output func(Line)) { w.options.Output = output }
 
-// SetTrace lets the trace from now on be received by writer, as Options.Trace says; nil: by nobody. The one before is finished.
+// SetTrace sets who receives the trace from now on, as Options.Trace; nil: nobody. The writer before is finished.
 func (w *World) SetTrace(writer *trace.Writer) error {
 	err := w.finishTrace()
 	w.options.Trace = writer

@@ -28,7 +28,6 @@ func to(machine string, do func(m *sim.Machine) error) func(w *sim.World) error 
 	return func(w *sim.World) error { return do(w.Machine(machine)) }
 }
 
-// tell goes on with the story until a time, and what is due then.
 func (s story) tell(t testing.TB, w *sim.World, until time.Duration) {
 	for _, step := range s.steps {
 		if step.At >= w.Now() && step.At < until {
@@ -111,13 +110,14 @@ func TestForksGoOnExactly(t *testing.T) {
 					require.NoError(t, fork.Close())
 				}
 				s.tell(t, parted.World, s.until)
-				require.Equal(t, whole.TraceHash(), parted.TraceHash(), "who is looked at goes on as if nothing had been")
+				require.Equal(t, whole.TraceHash(), parted.TraceHash(),
+					"who is looked at goes on as if nothing had been")
 			}
 		})
 	}
 }
 
-// warmRaft is a snapshot of three raft members under load.
+// warmRaft returns a snapshot of three raft members under load.
 func warmRaft(t testing.TB, seed uint64, every string) *sim.Snapshot {
 	l := newLab(t, sim.Options{Seed: seed})
 	bootRaft(l, every)

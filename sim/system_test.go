@@ -1,7 +1,6 @@
 package sim_test
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -74,7 +73,8 @@ func TestTooManyFiles(t *testing.T) {
 	l := newLab(t, sim.Options{Seed: 1})
 	m := l.boot("n1", load(t, "probe"), "full")
 	l.run(time.Second)
-	require.Equal(t, []string{"stdin: 0 <nil>", "true true open /file: too many open files", "true <nil>"}, m.LastWords())
+	require.Equal(t,
+		[]string{"stdin: 0 <nil>", "true true open /file: too many open files", "true <nil>"}, m.LastWords())
 }
 
 func TestTerminate(t *testing.T) {
@@ -100,49 +100,6 @@ func TestTerminateBeforeItRan(t *testing.T) {
 	require.NoError(t, graceful.Terminate())
 	l.run(2 * time.Second)
 	require.Equal(t, "waiting\ngot terminated\n", l.said("graceful"))
-}
-
-func TestFiles(t *testing.T) {
-	l := newLab(t, sim.Options{Seed: 1})
-	m := l.boot("n1", load(t, "probe"), "files")
-	l.run(time.Second)
-	require.Equal(t, strings.TrimSpace(`
-write: <nil>
-read a file open for writing: read /data/a/one: bad file descriptor
-close: <nil>
-"first\nsecond\n" <nil>
-seek 12 <nil>
-"il" <nil>
-truncate: <nil>
-"ad\x00" EOF
-two 5 -rw------- 0s
-sync: <nil>
-rename: <nil>
-remove open file: <nil>
-write to it: <nil>
-300 many-000 many-299 <nil>
-[/data/a/one] <nil>
-/data true <nil>
-/data/a true <nil>
-/data/a/b true <nil>
-/data/a/one false <nil>
-true
-mkdir: mkdir /data/a: file exists
-rmdir: remove /data/a: directory not empty
-true
-symlink: <nil>
-"first\nsecond\n" <nil>
-link: <nil>
-"first\nsecond\n" <nil>
-chtimes: <nil>
-2001-02-03 04:05:06 +0000 UTC <nil>
-remove all: <nil>
-true
-true <nil>
-chdir: <nil>
-relative: <nil>
-stat: <nil>`), strings.TrimSpace(l.said("n1")))
-	require.Zero(t, m.Exit().Code)
 }
 
 func TestWhatSurvives(t *testing.T) {

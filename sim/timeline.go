@@ -8,15 +8,16 @@ import (
 	"time"
 )
 
-// Step is something that is done to a world at a time: a fault, a restart, a machine that joins. It may be done to several worlds of the
-// same past, so what it does depends on nothing but the world that it is given; it finds machines by their names.
+// Step is something that is done to a world at a time: a fault, a restart, a machine that joins. It may be done to
+// several worlds of the same past, so what it does depends on nothing but the world that it is given; it finds machines
+// by their names.
 type Step struct {
 	At time.Duration // true time since the world began
 	Do func(w *World) error
 }
 
-// Timeline is a run in which every moment can be visited, and soon again: it keeps snapshots on the way and goes on from the nearest
-// one. It is used from one goroutine; the worlds that it returns stand on their own.
+// Timeline is a run in which every moment can be visited, and soon again: it keeps snapshots on the way and goes on
+// from the nearest one. It is used from one goroutine; the worlds that it returns stand on their own.
 type Timeline struct {
 	steps  []Step
 	limit  int
@@ -28,9 +29,9 @@ type Timeline struct {
 // firstInterval is how much time lies between two snapshots of a timeline until there are too many of them.
 const firstInterval = time.Second
 
-// NewTimeline returns the timeline of a run that begins with a world as it stands now, with the steps that are done from then on. It keeps
-// up to limit snapshots, at least 2, which lie further apart the longer the run is. Each takes as much memory as the programs of the
-// world do. The world itself stays the caller's.
+// NewTimeline returns the timeline of a run that begins with a world as it stands now, with the steps that are done
+// from then on. It keeps up to limit snapshots, at least 2, which lie further apart the longer the run is. Each takes
+// as much memory as the programs of the world do. The world itself stays the caller's.
 func NewTimeline(w *World, limit int, steps ...Step) (*Timeline, error) {
 	if limit < 2 {
 		return nil, fmt.Errorf("timeline of at most %d snapshots: want 2 or more", limit)
@@ -47,8 +48,9 @@ func NewTimeline(w *World, limit int, steps ...Step) (*Timeline, error) {
 	return &Timeline{steps: steps, limit: limit, every: firstInterval, past: []*Snapshot{beginning}}, nil
 }
 
-// Visit returns a world at a time of the run, after everything that happened by itself until then and before the steps of that very
-// moment. It has neither Output nor Trace. The caller may do with it what he likes, and closes it; Run goes on with it.
+// Visit returns a world at a time of the run, after everything that happened by itself until then and before the steps
+// of that very moment. It has neither Output nor Trace. The caller may do with it what he likes, and closes it; Run
+// goes on with it.
 func (t *Timeline) Visit(at time.Duration) (*World, error) {
 	if t.closed {
 		return nil, errors.New("visit: the timeline is closed")
@@ -109,10 +111,12 @@ func (t *Timeline) keep(s *Snapshot) {
 	t.past = kept
 }
 
-// Run goes on with a world until a time and does the steps that are due, but for those of its last moment: they are what the next Run
-// begins with.
+// Run goes on with a world until a time and does the steps that are due, but for those of its last moment: they are
+// what the next Run begins with.
 func (t *Timeline) Run(w *World, until time.Duration) error {
-	first, _ := slices.BinarySearchFunc(t.steps, w.Now(), func(s Step, now time.Duration) int { return cmp.Compare(s.At, now) })
+	first, _ := slices.BinarySearchFunc(t.steps, w.Now(), func(s Step, now time.Duration) int {
+		return cmp.Compare(s.At, now)
+	})
 	for _, step := range t.steps[first:] {
 		if step.At >= until {
 			break
@@ -127,7 +131,7 @@ func (t *Timeline) Run(w *World, until time.Duration) error {
 	return w.Run(until - w.Now())
 }
 
-// Snapshots are the times of the snapshots that are kept at the moment.
+// Snapshots returns the times of the snapshots that are kept at the moment.
 func (t *Timeline) Snapshots() []time.Duration {
 	times := make([]time.Duration, len(t.past))
 	for i, s := range t.past {

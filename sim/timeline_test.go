@@ -50,11 +50,15 @@ func TestTimelineRefuses(t *testing.T) {
 	nothing := func(*sim.World) error { return nil }
 	_, err := sim.NewTimeline(l.World, 1)
 	require.ErrorContains(t, err, "want 2 or more")
-	_, err = sim.NewTimeline(l.World, 2, sim.Step{At: 2 * time.Second, Do: nothing}, sim.Step{At: time.Millisecond, Do: nothing})
+	_, err = sim.NewTimeline(l.World, 2, sim.Step{At: 2 * time.Second, Do: nothing}, sim.Step{
+		At: time.Millisecond, Do: nothing,
+	})
 	require.ErrorContains(t, err, "at 1ms, but the world is at 1s")
 
 	broken := errors.New("broken")
-	line, err := sim.NewTimeline(l.World, 2, sim.Step{At: 3 * time.Second, Do: func(*sim.World) error { return broken }})
+	line, err := sim.NewTimeline(l.World, 2, sim.Step{At: 3 * time.Second, Do: func(*sim.World) error {
+		return broken
+	}})
 	require.NoError(t, err)
 	_, err = line.Visit(time.Millisecond)
 	require.ErrorContains(t, err, "begins at 1s")

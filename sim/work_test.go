@@ -11,7 +11,8 @@ import (
 	"muster/sim/trace"
 )
 
-// TestSpinningProgram: one that neither waits nor ends is ended and named, at the same place in each run, and the others live on.
+// TestSpinningProgram: one that neither waits nor ends is ended and named, at the same place in each run, and the
+// others live on.
 func TestSpinningProgram(t *testing.T) {
 	for how, where := range map[string]string{
 		"loop":  "; it was in main.endless",

@@ -19,8 +19,8 @@ import (
 type Options struct {
 	// Seed decides everything that is left to chance.
 	Seed uint64
-	// Output receives each line that a program prints; nil: nobody does. It is called while the program runs, so it may strike faults, but
-	// neither end that program nor run or close the world.
+	// Output receives each line that a program prints; nil: nobody does. It is called while the program runs, so it may
+	// strike faults, but neither end that program nor run or close the world.
 	Output func(Line)
 	// Trace receives the trace; nil: it is only hashed. Close finishes it.
 	Trace *trace.Writer
@@ -39,7 +39,8 @@ type Line struct {
 	Text    string
 }
 
-// World is a simulation: machines, and the network between them. It is used from one goroutine; several worlds can run side by side.
+// World is a simulation: machines, and the network between them. It is used from one goroutine; several worlds can run
+// side by side.
 type World struct {
 	options  Options
 	streams  random.Streams
@@ -65,7 +66,7 @@ func New(o Options) (*World, error) {
 	return w, nil
 }
 
-// sinkOf is what a recorder hands records to: nobody if there is no writer.
+// sinkOf returns where a recorder sends its records: nil if there is no writer.
 func sinkOf(writer *trace.Writer) trace.Sink {
 	if writer == nil {
 		return nil // and not an interface that holds a nil
@@ -73,22 +74,22 @@ func sinkOf(writer *trace.Writer) trace.Sink {
 	return writer
 }
 
-// Now is the true time since the world began.
+// Now returns the true time since the world began.
 func (w *World) Now() time.Duration { return time.Duration(w.queue.Now()) }
 
-// WallTime is what a true wall clock shows now. Worlds begin at clock.Epoch.
+// WallTime returns what a true wall clock shows now. Worlds begin at clock.Epoch.
 func (w *World) WallTime() time.Time { return clock.Epoch.Add(w.Now()) }
 
-// Seed is what everything left to chance depends on.
+// Seed returns what everything left to chance depends on.
 func (w *World) Seed() uint64 { return w.options.Seed }
 
-// TraceHash is the hash of everything that has happened so far. Two runs with the same hash were the same.
+// TraceHash returns the hash of everything that has happened so far. Two runs with the same hash were the same.
 func (w *World) TraceHash() uint64 { return w.trace.Hash() }
 
-// TraceRecords is the number of things that the hash covers.
+// TraceRecords returns the number of things that the hash covers.
 func (w *World) TraceRecords() uint64 { return w.trace.Count() }
 
-// Machines are all machines in the order in which they were booted.
+// Machines returns all machines in the order in which they were booted.
 func (w *World) Machines() []*Machine { return append([]*Machine(nil), w.machines...) }
 
 // Machine finds a machine by its name; nil if there is none.
@@ -101,21 +102,39 @@ func (w *World) Machine(name string) *Machine {
 	return nil
 }
 
-// Boot adds a machine and starts a program on it: now, but running begins with the next Run. The machine gets a disk, a clock that is
-// right, and an address: 10.0.0.1 for the first machine, and so on. All machines find each other by name (SetName).
+// Boot adds a machine and starts a program on it: now, but running begins with the next Run. The machine gets a disk, a
+// clock that is right, and an address: 10.0.0.1 for the first machine, and so on. All machines find each other by name
+// (SetName).
 func (w *World) Boot(name string, program Program, args ...string) (*Machine, error) {
+	m, err := w.prepare(name)
+	if err != nil {
+		return nil, fmt.Errorf("boot %w", err)
+	}
+	process, err := m.load(program, args)
+	if err != nil {
+		return nil, fmt.Errorf("boot %s: %w", name, err)
+	}
+	if err := w.add(m); err != nil {
+		return nil, fmt.Errorf("boot %s: %w", name, err)
+	}
+	m.start(process, program, args)
+	return m, nil
+}
+
+// prepare makes a machine that is not in the world yet.
+func (w *World) prepare(name string) (*Machine, error) {
 	if w.closed {
-		return nil, fmt.Errorf("boot %s: the world is closed", name)
+		return nil, fmt.Errorf("%s: the world is closed", name)
 	}
 	if err := checkName(name); err != nil {
-		return nil, fmt.Errorf("boot %q: %w", name, err)
+		return nil, fmt.Errorf("%q: %w", name, err)
 	}
 	if w.Machine(name) != nil {
-		return nil, fmt.Errorf("boot %s: there is a machine of that name already", name)
+		return nil, fmt.Errorf("%s: there is a machine of that name already", name)
 	}
 	number := len(w.machines) + 1
 	if number > mostMachines {
-		return nil, fmt.Errorf("boot %s: a world has %d machines at most", name, mostMachines)
+		return nil, fmt.Errorf("%s: a world has %d machines at most", name, mostMachines)
 	}
 	m := &Machine{
 		world:   w,
@@ -126,25 +145,22 @@ func (w *World) Boot(name string, program Program, args ...string) (*Machine, er
 		clock:   clock.New(w.queue.Now()),
 	}
 	m.seed(w.streams)
-	process, err := m.load(program, args)
-	if err != nil {
-		return nil, fmt.Errorf("boot %s: %w", name, err)
-	}
+	return m, nil
+}
+
+// add gives a machine that was prepared its place on the network, and its files.
+func (w *World) add(m *Machine) error {
 	if err := w.network.AddHost(m.host, m.address); err != nil {
-		return nil, fmt.Errorf("boot %s: %w", name, err)
+		return err
 	}
 	w.machines = append(w.machines, m)
-	if err := m.furnish(); err != nil {
-		return nil, fmt.Errorf("boot %s: %w", name, err)
-	}
-	m.start(process, program, args)
-	return m, nil
+	return m.furnish()
 }
 
 // mostMachines is how many addresses 10.0.0.0/16 has, without the first and the last.
 const mostMachines = 1<<16 - 2
 
-// checkName tells whether a name can be a host name.
+// checkName returns an error if a name cannot be a host name.
 func checkName(name string) error {
 	for _, c := range name {
 		if !(c == '-' || '0' <= c && c <= '9' || 'a' <= c && c <= 'z') {
@@ -152,7 +168,8 @@ func checkName(name string) error {
 		}
 	}
 	if name == "" || name == "localhost" || strings.HasPrefix(name, "-") || len(name) > 63 {
-		return errors.New("want a host name of 1 to 63 characters, other than localhost, that does not begin with a hyphen")
+		return errors.New(
+			"want a host name of 1 to 63 characters, other than localhost, that does not begin with a hyphen")
 	}
 	return nil
 }
@@ -226,8 +243,8 @@ func (w *World) handle(e queue.Event) {
 
 func (w *World) machineOf(h network.Host) *Machine { return w.machines[h-1] }
 
-// settle does everything that follows at once from what happened: it takes notes of what the network did, and runs the machines that
-// can go on. Called by what Output does while a program runs, it leaves that to who is at it.
+// settle does everything that follows at once from what happened: it takes notes of what the network did, and runs the
+// machines that can go on. Called by what Output does while a program runs, it leaves that to who is at it.
 func (w *World) settle() {
 	if w.settling {
 		return

@@ -28,7 +28,9 @@ func load(t testing.TB, name string) sim.Program {
 	if p, ok := programs.loaded[name]; ok {
 		return p
 	}
-	built, err := guest.Build(context.Background(), guest.Options{Package: "./testdata/" + name, Cache: "../build/guests"})
+	built, err := guest.Build(context.Background(), guest.Options{
+		Package: "./testdata/" + name, Cache: "../build/guests",
+	})
 	require.NoError(t, err)
 	p, err := sim.Load(context.Background(), built)
 	require.NoError(t, err)
@@ -101,7 +103,8 @@ func TestEcho(t *testing.T) {
 		require.Equal(t, i, question)
 		d, err := time.ParseDuration(took)
 		require.NoError(t, err)
-		require.True(t, 400*time.Microsecond <= d && d < 20*time.Millisecond, "there and back over a LAN, but no time to work: %v", d)
+		require.True(t, 400*time.Microsecond <= d && d < 20*time.Millisecond,
+			"there and back over a LAN, but no time to work: %v", d)
 	}
 	require.Equal(t, []string{"rest 0 <nil>", "datagram <nil>"}, said[4:])
 

@@ -26,13 +26,15 @@ type grpcConn struct {
 	cancel    context.CancelFunc
 }
 
-// dialGRPC connects and sets the connection up. pushed is called with each push, by one goroutine; nil: nobody waits for any.
+// dialGRPC connects and sets the connection up. pushed is called with each push, by one goroutine; nil: nobody waits
+// for any.
 func dialGRPC(ctx context.Context, address string, pushed func([]byte)) (*grpcConn, error) {
 	at, err := rpc.Offset(address, rpc.SDKOffset)
 	if err != nil {
 		return nil, err
 	}
-	transport, err := grpc.NewClient("passthrough:///"+at, grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy(),
+	transport, err := grpc.NewClient("passthrough:///"+at,
+		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy(),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(rpc.MaxMessage), grpc.ForceCodecV2(rpc.NewCodec())))
 	if err != nil {
 		return nil, fmt.Errorf("connect: %w", err)
@@ -55,9 +57,10 @@ func dialGRPC(ctx context.Context, address string, pushed func([]byte)) (*grpcCo
 	return c, nil
 }
 
-// open opens the stream, says who the client is, and has a goroutine answer what the node asks.
+// open opens the stream, says who the client is, and starts a goroutine that answers what the node asks.
 func (c *grpcConn) open(ctx context.Context, ready func(error), pushed func([]byte)) (err error) {
-	c.stream, err = c.transport.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true, ClientStreams: true}, "/BiRequestStream/requestBiStream")
+	c.stream, err = c.transport.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true, ClientStreams: true},
+		"/BiRequestStream/requestBiStream")
 	if err != nil {
 		return err
 	}
@@ -102,8 +105,8 @@ func (c *grpcConn) listen(ready func(), pushed func([]byte)) error {
 	}
 }
 
-// requestID is the id of what the node asks. It stands in front of a list of instances, which is not worth being read: nodes and this
-// program share the computer.
+// requestID returns the id of what the node asks. It stands in front of a list of instances, which is not worth being
+// read: nodes and this program share the computer.
 func requestID(body []byte) string {
 	_, rest, _ := bytes.Cut(body, []byte(`"requestId":"`))
 	id, _, _ := bytes.Cut(rest, []byte(`"`))
@@ -138,12 +141,13 @@ func (c *grpcConn) ask(ctx context.Context, name string, message any) ([]byte, e
 	return body, nil
 }
 
-// named is what every request says of its service.
+// named returns what every request says of its service.
 func named(service model.Service) map[string]any {
-	return map[string]any{"module": "naming", "namespace": service.Namespace, "serviceName": service.Name, "groupName": service.Group}
+	return map[string]any{
+		"module": "naming", "namespace": service.Namespace, "serviceName": service.Name, "groupName": service.Group,
+	}
 }
 
-// register registers an ephemeral instance.
 func (c *grpcConn) register(ctx context.Context, service model.Service, i model.Instance) error {
 	request := named(service)
 	request["type"], request["instance"] = "registerInstance", described(service, i)
@@ -151,7 +155,8 @@ func (c *grpcConn) register(ctx context.Context, service model.Service, i model.
 	return err
 }
 
-// registerBatch registers so many ephemeral instances at once, from the first-th on: all that the client has in the service.
+// registerBatch registers so many ephemeral instances at once, from the first-th on: all that the client has in the
+// service.
 func (c *grpcConn) registerBatch(ctx context.Context, service model.Service, first, count int) error {
 	var instances []map[string]any
 	for i := range count {
@@ -166,25 +171,26 @@ func (c *grpcConn) registerBatch(ctx context.Context, service model.Service, fir
 	return err
 }
 
-// batchService is one of those in which instances are registered in batches.
+// batchService returns one of those in which instances are registered in batches.
 func batchService(number int) model.Service {
-	return model.Service{Namespace: model.DefaultNamespace, Group: model.DefaultGroup, Name: fmt.Sprintf("batch-%03d", number)}
+	return model.Service{
+		Namespace: model.DefaultNamespace, Group: model.DefaultGroup, Name: fmt.Sprintf("batch-%03d", number),
+	}
 }
 
-// described is an instance as SDKs send it.
+// described returns an instance as SDKs send it.
 func described(service model.Service, i model.Instance) map[string]any {
 	return map[string]any{"ip": i.IP, "port": i.Port, "weight": 1, "healthy": true, "enabled": true, "ephemeral": true,
 		"clusterName": model.DefaultCluster, "serviceName": service.GroupedName(), "metadata": map[string]string{}}
 }
 
-// query lists a service.
 func (c *grpcConn) query(ctx context.Context, service model.Service) ([]byte, error) {
 	request := named(service)
 	request["cluster"], request["healthyOnly"] = "", false
 	return c.ask(ctx, "ServiceQueryRequest", request)
 }
 
-// subscribe has the service's changes pushed.
+// subscribe asks for pushes of the service's changes.
 func (c *grpcConn) subscribe(ctx context.Context, service model.Service) error {
 	request := named(service)
 	request["subscribe"], request["clusters"] = true, ""

@@ -20,40 +20,38 @@ const settleTime = 3 * time.Second
 
 // hold registers so many instances at a node over HTTP.
 func hold(ctx context.Context, n *node, count int, ephemeral bool) error {
-	return withHTTP(ctx, n, func(conns []*httpConn) error {
-		return spread(0, count, func(worker, i int) error {
+	_, err := withHTTP(ctx, n, func(conns []*httpConn) (figure, error) {
+		return figure{}, spread(0, count, func(worker, i int) error {
 			service, instance := instanceOf(i, services, ephemeral)
 			return conns[worker].register(service, instance)
 		})
 	})
+	return err
 }
 
-// memory measures by how much a node's resident memory is more when it holds ephemeral instances, each of a client of its own.
-func memory(ctx context.Context, s settings) (f figure, err error) {
-	err = onNode(ctx, s, func(n *node) error {
+// memory measures by how much a node's resident memory is more when it holds ephemeral instances, each of a client of
+// its own.
+func memory(ctx context.Context, s settings) (figure, error) {
+	return onNode(ctx, s, func(n *node) (f figure, err error) {
 		before, err := n.memory()
 		if err != nil {
-			return err
+			return f, err
 		}
 		count := s.times(held)
 		if err := hold(ctx, n, count, true); err != nil {
-			return err
+			return f, err
 		}
 		time.Sleep(settleTime)
 		if err := holds(ctx, n, count); err != nil {
-			return err
+			return f, err
 		}
 		after, err := n.memory()
-		if err != nil {
-			return err
-		}
 		f.Memory = float64(after-before) / 1e6 * held / float64(count)
-		return nil
+		return f, err
 	})
-	return f, err
 }
 
-// counted is how many instances a node has.
+// counted returns how many instances a node has.
 func counted(ctx context.Context, n *node) (int, error) {
 	c, err := dialHTTP(ctx, n.address)
 	if err != nil {
@@ -141,46 +139,46 @@ func syncing(ctx context.Context, s settings) (f figure, err error) {
 	if err := both.Wait(); err != nil {
 		return f, err
 	}
-	return f, restarted(ctx, s, nodes[:], start, &f)
+	return restarted(ctx, s, nodes[:], start)
 }
 
 // restarted stops the second node, has clients of the first hold instances, and starts the second again.
-func restarted(ctx context.Context, s settings, nodes []*node, start func(int) error, f *figure) error {
+func restarted(ctx context.Context, s settings, nodes []*node, start func(int) error) (figure, error) {
 	if err := nodes[1].stop(); err != nil {
-		return err
+		return figure{}, err
 	}
-	return withGRPC(ctx, nodes[0], connections, nil, func(conns []*grpcConn) error {
+	return withGRPC(ctx, nodes[0], connections, nil, func(conns []*grpcConn) (f figure, err error) {
 		count := s.times(held)
 		const batch = 500
 		if err := spread(0, count/batch, func(worker, i int) error {
 			return conns[worker].registerBatch(ctx, batchService(i), i*batch, batch)
 		}); err != nil {
-			return err
+			return f, err
 		}
 		want := count / batch * batch
 		if err := holds(ctx, nodes[0], want); err != nil {
-			return err
+			return f, err
 		}
 		began := time.Now()
 		if err := start(1); err != nil {
-			return err
+			return f, err
 		}
 		for {
 			has, err := counted(ctx, nodes[1])
 			if err != nil {
-				return err
+				return f, err
 			}
 			if has == want {
 				f.Seconds = time.Since(began).Seconds()
-				return nil
+				return f, nil
 			}
 			select {
 			case <-ctx.Done():
-				return ctx.Err()
+				return f, ctx.Err()
 			case <-time.After(10 * time.Millisecond):
 			}
 			if time.Since(began) > startTime {
-				return fmt.Errorf("after %v the node knows %d instances of %d", startTime, has, want)
+				return f, fmt.Errorf("after %v the node knows %d instances of %d", startTime, has, want)
 			}
 		}
 	})

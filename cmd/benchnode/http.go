@@ -49,7 +49,6 @@ func (c *httpConn) ask(method, path, query string) ([]byte, error) {
 	return body, nil
 }
 
-// register registers an instance.
 func (c *httpConn) register(service model.Service, i model.Instance) error {
 	query := url.Values{
 		"serviceName": {service.Name}, "groupName": {service.Group}, "namespaceId": {service.Namespace},
@@ -59,7 +58,6 @@ func (c *httpConn) register(service model.Service, i model.Instance) error {
 	return err
 }
 
-// query lists a service.
 func (c *httpConn) query(service model.Service) ([]byte, error) {
 	query := url.Values{"serviceName": {service.GroupedName()}, "namespaceId": {service.Namespace}}
 	return c.ask(http.MethodGet, "instance/list", query.Encode())

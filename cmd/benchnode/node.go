@@ -9,13 +9,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
 
 	"muster/nodes/loopback"
 	"muster/nodes/rpc"
+
+	"github.com/prometheus/procfs"
 )
 
 // startTime is how long a node has to answer.
@@ -47,7 +48,9 @@ func startNode(ctx context.Context, program, address, folder string, members ...
 	if len(members) > 0 {
 		arguments = append(arguments, "--members", strings.Join(members, ","))
 	}
-	n := &node{address: address, command: exec.Command(program, arguments...), ended: make(chan struct{}), log: log.Name()}
+	n := &node{
+		address: address, command: exec.Command(program, arguments...), ended: make(chan struct{}), log: log.Name(),
+	}
 	n.command.Stderr = log
 	began := time.Now()
 	if err := n.command.Start(); err != nil {
@@ -102,67 +105,27 @@ func (n *node) stop() error {
 	return nil
 }
 
-// tick is the unit of processor time in /proc (USER_HZ, the same on all of Linux's architectures that Go runs on).
-const tick = 10 * time.Millisecond
-
-// processor is the processor time that the node has used.
 func (n *node) processor() (time.Duration, error) {
-	text, err := n.proc("stat")
-	if err != nil {
-		return 0, err
-	}
-	return processorTime(text)
+	stat, err := n.stat()
+	return time.Duration(stat.CPUTime() * float64(time.Second)), err
 }
 
-// processorTime reads it from a process's stat file: the 14th and the 15th field, utime and stime (proc_pid_stat(5)). The second is a name
-// in brackets, which may hold anything.
-func processorTime(stat string) (time.Duration, error) {
-	fields := strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:])
-	if len(fields) < 13 {
-		return 0, fmt.Errorf("stat file %q: want 15 fields at least", stat)
-	}
-	var ticks int64
-	for _, field := range fields[11:13] {
-		n, err := strconv.ParseInt(field, 10, 64)
-		if err != nil {
-			return 0, fmt.Errorf("stat file %q: %w", stat, err)
-		}
-		ticks += n
-	}
-	return time.Duration(ticks) * tick, nil
-}
-
-// memory is the node's resident memory in bytes.
+// memory returns the node's resident memory in bytes.
 func (n *node) memory() (int64, error) {
-	text, err := n.proc("statm")
-	if err != nil {
-		return 0, err
-	}
-	return residentMemory(text)
+	stat, err := n.stat()
+	return int64(stat.ResidentMemory()), err
 }
 
-// residentMemory reads it from a process's statm file: the second field, in pages.
-func residentMemory(statm string) (int64, error) {
-	fields := strings.Fields(statm)
-	if len(fields) < 2 {
-		return 0, fmt.Errorf("statm file %q: want 2 fields at least", statm)
-	}
-	pages, err := strconv.ParseInt(fields[1], 10, 64)
+// stat reads what Linux says of the node's process.
+func (n *node) stat() (procfs.ProcStat, error) {
+	process, err := procfs.NewProc(n.command.Process.Pid)
 	if err != nil {
-		return 0, fmt.Errorf("statm file %q: %w", statm, err)
+		return procfs.ProcStat{}, fmt.Errorf("look at the node's process: %w; want Linux", err)
 	}
-	return pages * int64(os.Getpagesize()), nil
+	return process.Stat()
 }
 
-func (n *node) proc(file string) (string, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/%s", n.command.Process.Pid, file))
-	if err != nil {
-		return "", fmt.Errorf("look at the node's process: %w; want Linux", err)
-	}
-	return string(text), nil
-}
-
-// freeAddress is where a node can listen.
+// freeAddress returns where a node can listen.
 func freeAddress() (string, error) {
 	addresses, err := loopback.Addresses(1)
 	if err != nil {

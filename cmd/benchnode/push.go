@@ -19,32 +19,31 @@ type arrival struct {
 	body []byte
 }
 
-// push measures how long after a change of a service of so many instances its subscribers hear of it, and what that costs the node,
-// whatever else it does meanwhile included. The next change comes when all have heard of the one before.
+// push measures how long after a change of a service of so many instances its subscribers hear of it, and what that
+// costs the node, whatever else it does meanwhile included. The next change comes when all have heard of the one
+// before.
 func push(instances, changes int) func(context.Context, settings) (figure, error) {
-	return func(ctx context.Context, s settings) (f figure, err error) {
+	return func(ctx context.Context, s settings) (figure, error) {
 		pushes := make(chan arrival, 10*subscribers)
 		arrived := func(_ int, body []byte) { pushes <- arrival{time.Now(), body} }
-		err = onNode(ctx, s, func(n *node) error {
-			return withGRPC(ctx, n, subscribers, arrived, func(conns []*grpcConn) error {
+		return onNode(ctx, s, func(n *node) (figure, error) {
+			return withGRPC(ctx, n, subscribers, arrived, func(conns []*grpcConn) (figure, error) {
 				for i, c := range conns {
 					if err := c.subscribe(ctx, asked()); err != nil {
-						return err
+						return figure{}, err
 					}
 					own := 1
 					if i == 1 {
 						own += instances - subscribers
 					}
 					if err := c.registerBatch(ctx, asked(), i*instances, own); err != nil {
-						return err
+						return figure{}, err
 					}
 				}
 				quiet(pushes)
-				f, err = timedPushes(ctx, n, max(1, int(float64(changes)*s.scale)), conns[0], pushes, complete(instances))
-				return err
+				return timedPushes(ctx, n, max(1, int(float64(changes)*s.scale)), conns[0], pushes, complete(instances))
 			})
 		})
-		return f, err
 	}
 }
 
@@ -59,8 +58,11 @@ func quiet(pushes <-chan arrival) {
 	}
 }
 
-// timedPushes changes an instance, which is registered with another port, and waits until all subscribers know, again and again.
-func timedPushes(ctx context.Context, n *node, changes int, by *grpcConn, pushes <-chan arrival, complete check) (f figure, err error) {
+// timedPushes changes an instance, which is registered with another port, and waits until all subscribers know, again
+// and again.
+func timedPushes(
+	ctx context.Context, n *node, changes int, by *grpcConn, pushes <-chan arrival, complete check,
+) (f figure, err error) {
 	before, err := n.processor()
 	if err != nil {
 		return f, err
@@ -92,7 +94,9 @@ func timedPushes(ctx context.Context, n *node, changes int, by *grpcConn, pushes
 }
 
 // awaitPushes waits until all subscribers were told of an instance, and says after how many ms each was.
-func awaitPushes(changed time.Time, instance model.Instance, pushes <-chan arrival, complete check) (delays []float64, err error) {
+func awaitPushes(
+	changed time.Time, instance model.Instance, pushes <-chan arrival, complete check,
+) (delays []float64, err error) {
 	limit := time.After(pushTime)
 	shown := fmt.Appendf(nil, `"port":%d,`, instance.Port)
 	for len(delays) < subscribers {
@@ -114,7 +118,8 @@ func awaitPushes(changed time.Time, instance model.Instance, pushes <-chan arriv
 // check looks at a list that a node answered with, or at the error that it did not.
 type check func(list []byte, err error) error
 
-// complete makes sure that a list holds as many instances as were registered: a node that answers with less is not to be called fast.
+// complete makes sure that a list holds as many instances as were registered: a node that answers with less is not to
+// be called fast.
 func complete(want int) check {
 	return func(list []byte, err error) error {
 		if err != nil {

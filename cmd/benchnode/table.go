@@ -24,12 +24,13 @@ type figure struct {
 	Memory float64 `json:"memory_mb,omitempty"`
 	// Seconds is how long it took, where that is what was measured.
 	Seconds float64 `json:"seconds,omitempty"`
-	// Nacos and RNacos are the same of a real Nacos 2.5.1 (2 GB, everything compiled by its JIT) and of r-nacos 0.8.8; "" if not known.
+	// Nacos and RNacos are the same of a real Nacos 2.5.1 (2 GB, everything compiled by its JIT) and of r-nacos 0.8.8;
+	// "" if not known.
 	Nacos  string `json:"nacos_2_5_1,omitempty"`
 	RNacos string `json:"rnacos_0_8_8,omitempty"`
 }
 
-// String is the figure as the table has it.
+// String returns the figure as the table has it.
 func (f figure) String() string {
 	switch {
 	case f.Memory > 0:
@@ -67,7 +68,6 @@ func writeFigures(path string, figures []figure) error {
 	return nil
 }
 
-// rowNames lists the names of all rows.
 func rowNames() string {
 	var names []string
 	for _, r := range rows {

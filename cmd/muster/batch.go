@@ -24,13 +24,19 @@ type batch struct {
 	parallel int
 	// past is what all runs are futures of; nil: each begins by itself.
 	past *past
-	// shared has runs that begin alike share their beginnings.
+	// shared: runs that begin alike share their beginnings.
 	shared bool
 	// verify makes each run twice and compares the traces.
 	verify bool
-	// checkpoints has each run leave checkpoints for visits.
+	// checkpoints: each run leaves checkpoints for visits.
 	checkpoints bool
-	progress    *progress
+	// pageless: runs are judged, and have no page.
+	pageless bool
+	// keeps reports whether a job's folder holds its run already, finished; nil: every run is made.
+	keeps func(context.Context, scenarios.Job) bool
+	// full is the first run's error that the disk has no room left. It ends the batch.
+	full     error
+	progress *progress
 }
 
 // outcome is what became of a job.
@@ -41,9 +47,11 @@ type outcome struct {
 	err error
 }
 
-// run makes all runs that it can until the context ends. Outcomes come in the order of the jobs; those that were never begun are
-// left out.
+// run makes all runs that it can until the context ends. Outcomes come in the order of the jobs; those that were never
+// begun are left out.
 func (b *batch) run(ctx context.Context, jobs []scenarios.Job) []outcome {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
 	outcomes := make([]*outcome, len(jobs))
 	families := b.families(jobs)
 	next := make(chan scenarios.Family)
@@ -53,6 +61,9 @@ func (b *batch) run(ctx context.Context, jobs []scenarios.Job) []outcome {
 			for f := range next {
 				b.together(ctx, jobs, f, func(i int, o outcome) {
 					outcomes[i] = &o
+					if noRoom(o.err) {
+						stop(o.err)
+					}
 					b.progress.finished(o.job.String(), o.describe(), o.status() == exitAsExpected)
 				})
 			}
@@ -68,6 +79,9 @@ func (b *batch) run(ctx context.Context, jobs []scenarios.Job) []outcome {
 	}
 	close(next)
 	workers.Wait()
+	if cause := context.Cause(ctx); noRoom(cause) {
+		b.full = cause
+	}
 	var done []outcome
 	for _, o := range outcomes {
 		if o != nil {
@@ -89,16 +103,20 @@ func (b *batch) one(ctx context.Context, j scenarios.Job) outcome {
 	return b.conclude(ctx, j, err)
 }
 
-// conclude judges and reports a run that has been made, as far as it has. One that got to its end is reported even if the context has
-// ended since; one that was cut short then stays as it is.
+// conclude judges and reports a run that has been made, as far as it has. One that got to its end is reported even if
+// the context has ended since; one that was cut short then stays as it is.
 func (b *batch) conclude(ctx context.Context, j scenarios.Job, err error) outcome {
 	o := outcome{job: j, err: err}
-	if err != nil && ctx.Err() != nil {
+	if err != nil && (ctx.Err() != nil || noRoom(err)) {
 		return o
 	}
 	if _, err := os.Stat(j.Folder.Path(run.RunFile)); err == nil {
+		judged := judge
+		if b.pageless {
+			judged = judgeOnly
+		}
 		var err error
-		o.result, err = judge(context.WithoutCancel(ctx), j.Folder)
+		o.result, err = judged(context.WithoutCancel(ctx), j.Folder)
 		o.err = errors.Join(o.err, err)
 	}
 	if b.verify && o.err == nil {
@@ -107,8 +125,8 @@ func (b *batch) conclude(ctx context.Context, j scenarios.Job, err error) outcom
 	return o
 }
 
-// again makes a run a second time and compares it with the first. If they differ, both are made once more with full traces, in
-// which the first difference is found to the packet and the wake-up. Folders that differ are kept.
+// again makes a run a second time and compares it with the first. If they differ, both are made once more with full
+// traces, in which the first difference is found to the packet and the wake-up. Folders that differ are kept.
 func (b *batch) again(ctx context.Context, j scenarios.Job) error {
 	differs, err := b.compare(ctx, j.Folder, j, b.level, j.Folder+"-again")
 	if err != nil || differs == nil {
@@ -128,10 +146,11 @@ func (b *batch) again(ctx context.Context, j scenarios.Job) error {
 	return differs
 }
 
-// compare makes a job's run in a folder and compares it with an earlier run of it. What differs is returned, and an error only if
-// that cannot be told.
-func (b *batch) compare(ctx context.Context, earlier run.Folder, j scenarios.Job, level trace.Level, folder run.Folder) (
-	differs *statusError, err error) {
+// compare makes a job's run in a folder and compares it with an earlier run of it. What differs is returned, and an
+// error only if that cannot be told.
+func (b *batch) compare(
+	ctx context.Context, earlier run.Folder, j scenarios.Job, level trace.Level, folder run.Folder,
+) (differs *statusError, err error) {
 	j.Folder = folder
 	if _, err := drive(ctx, b.newStage(level), j); err != nil {
 		return nil, fmt.Errorf("second run: %w", err)
@@ -146,7 +165,6 @@ func (b *batch) compare(ctx context.Context, earlier run.Folder, j scenarios.Job
 	return nil, os.RemoveAll(string(folder))
 }
 
-// drive plays a job on a stage and closes the stage.
 func drive(ctx context.Context, stage scenarios.Stage, j scenarios.Job) (run.Run, error) {
 	r, err := scenarios.Drive(ctx, stage, j.Scenario, j.Seed, j.Folder)
 	if closeErr := stage.Close(); closeErr != nil {
@@ -168,7 +186,7 @@ func driveWithCheckpoints(ctx context.Context, stage scenarios.Stage, j scenario
 	return errors.Join(err, stage.Close())
 }
 
-// status is the exit code that an outcome alone would bring about.
+// status returns the exit code that an outcome alone would bring about.
 func (o outcome) status() int {
 	var status *statusError
 	switch {
@@ -180,14 +198,16 @@ func (o outcome) status() int {
 	return statusOf(o.result)
 }
 
-// endedEarly says whether all that is wrong is that the run, which has been judged as far as it came, ended early.
+// endedEarly reports whether all that is wrong is that the run, which has been judged as far as it came, ended early.
 func (o outcome) endedEarly() bool {
 	return o.err != nil && o.result.Judged && o.err.Error() == o.result.Run.Interrupted
 }
 
-// describe says in one line what became of a job.
+// describe returns in one line what became of a job.
 func (o outcome) describe() string {
 	switch {
+	case noRoom(o.err):
+		return roomless(o.err).Error()
 	case o.endedEarly():
 		return o.result.EndedEarly()
 	case o.err != nil:

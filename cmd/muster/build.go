@@ -18,13 +18,13 @@ func newBuildCommand() *cobra.Command {
 		Short: "Build any Go program for simulated machines, and say what it would miss there",
 		Long: `Builds a main package, from a folder or an import path, for simulated machines. Nothing in it has to change: net, os,
 time and goroutines are what they are elsewhere. What cannot be built wants something that simulated machines do not
-have: C code (cgo), mmap, raw system calls, file locks. Each such package is named with the imports that lead to it.
+have: C code (cgo), raw system calls, memory through which files are written. Each such package is named with the imports that lead to it.
 What can be built but might miss something, such as other programs to start (os/exec), is warned of.`,
 		Example: `  muster build ./cmd/server                        # can it run on simulated machines?
   muster build ./cmd/server -o server.wasm         # keep the WebAssembly module`,
 		Args: wants(1, 1, "a PACKAGE: the folder of a main package, or an import path"),
 		RunE: func(command *cobra.Command, arguments []string) error {
-			if err := checkGuests(command.Context(), arguments[0]); err != nil {
+			if err := checkGuests(command.Context(), command.ErrOrStderr(), arguments[0]); err != nil {
 				return err
 			}
 			built, err := buildGuest(command.Context(), command.ErrOrStderr(), arguments[0])
@@ -52,7 +52,8 @@ What can be built but might miss something, such as other programs to start (os/
 			return nil
 		},
 	}
-	command.Flags().StringVarP(&to, "out", "o", "", "`file` for the module, or folder for it (otherwise it stays in the cache)")
+	command.Flags().StringVarP(&to, "out", "o", "",
+		"`file` for the module, or folder for it (otherwise it stays in the cache)")
 	return command
 }
 

@@ -15,22 +15,26 @@ func newCompareCommand() *cobra.Command {
 		Use:   "compare BASELINE CURRENT",
 		Short: "Say whether verdicts or figures got worse, as a Markdown table",
 		Long: `Compares two sets of runs: each a folder that holds run folders, or a baseline file. Writes Markdown: every verdict
-that changed, every figure that left the baseline's spread, and the statistic that says so. Chance is told from change:
-with three runs or more of a scenario on each side what became twice as bad is found, with eight or so smaller changes,
-too (muster simulate --seeds 8).
+that changed, every figure that got worse or better, and the statistic that says so. Like compared with like raises a
+false alarm in 1 of 100 comparisons at most. So it takes runs to tell a change from chance: eight on each side for one
+or two scenarios (muster simulate --seeds 8), six against a baseline of twenty for the whole catalog. With fewer it says
+how many more it wants, and still finds what is worse in many scenarios at once.
 
 With --write it makes a baseline file of one set instead, small enough to be kept in a repository.
 
-Exit codes: 0 nothing regressed; 1 something did; 2 runs could not be read: they are named, and the others compared.`,
+Exit codes: 0 nothing got worse; 1 something did, or a verdict fails that the baseline does not have; 2 runs could not be
+read: they are named, and the others compared.`,
 		Example: `  muster compare before after                      # folders of muster simulate --out
   muster compare baseline.json runs > changes.md
   muster compare --write baseline.json runs`,
 		Args: func(command *cobra.Command, arguments []string) error {
 			switch {
 			case write != "" && len(arguments) != 1:
-				return fmt.Errorf("muster compare --write wants one set of runs, not %d, for example:\n%s", len(arguments), command.Example)
+				return fmt.Errorf("muster compare --write wants one set of runs, not %d, for example:\n%s",
+					len(arguments), command.Example)
 			case write == "":
-				return wants(2, 2, "two sets of runs, BASELINE and CURRENT: folders that hold runs, or baseline files")(command, arguments)
+				two := wants(2, 2, "two sets of runs, BASELINE and CURRENT: folders that hold runs, or baseline files")
+				return two(command, arguments)
 			}
 			return nil
 		},

@@ -28,15 +28,9 @@ const (
 	conformanceResults = "results.json"
 )
 
-const (
-	// targetSideBySide is how many cases a target is asked at once, for they wait most of the time; targetPlays how often one that differs.
-	targetSideBySide = 24
-	targetPlays      = 2
-	// differencesShown is how many cases that differ are shown in full.
-	differencesShown = 10
-)
+// differencesShown is how many cases that differ are shown in full.
+const differencesShown = 10
 
-// conformanceFlags are the flags of `muster conformance`.
 type conformanceFlags struct {
 	target, profile, only, out string
 	login                      loginFlags
@@ -76,12 +70,15 @@ node's differs that is not on the list of differences that are meant; 2 it could
 			return flags.run(command)
 		},
 	}
-	command.Flags().StringVar(&flags.target, "target", "", "addresses `ip:port,ip:port,ip:port` of a cluster that already runs")
+	command.Flags().StringVar(&flags.target, "target", "",
+		"addresses `ip:port,ip:port,ip:port` of a cluster that already runs")
 	flags.login.register(command)
-	command.Flags().StringVar(&flags.profile, "profile", "", "which recordings: nacos1 (of 1.4.8), nacos2 (of 2.5.1) or auth\n"+
-		"(of 2.5.0 with authentication, and the users of nodes/golden/recordings/accounts); a target is taken for nacos2")
+	command.Flags().StringVar(&flags.profile, "profile", "",
+		"which recordings: nacos1 (of 1.4.8), nacos2 (of 2.5.1) or auth\n"+
+			"(of 2.5.0 with authentication, and the users of nodes/golden/recordings/accounts); a target is taken for nacos2")
 	command.Flags().StringVar(&flags.only, "only", "", "play only cases in whose name, file/case, this `text` is")
-	command.Flags().StringVarP(&flags.out, "out", "o", "", "`folder` for "+conformanceTable+", "+conformanceJUnit+" and "+conformanceResults)
+	command.Flags().StringVarP(&flags.out, "out", "o", "",
+		"`folder` for "+conformanceTable+", "+conformanceJUnit+" and "+conformanceResults)
 	seedFlag(command, &flags.seed, 1, "the seed of simulated worlds")
 	command.Flags().Float64Var(&flags.strict, "strict", 0, "fail if fewer `per cent` are strictly alike")
 	command.Flags().Float64Var(&flags.compatible, "compatible", 0, "fail if fewer `per cent` are compatible")
@@ -105,9 +102,6 @@ func (f conformanceFlags) run(command *cobra.Command) error {
 	who, err := f.login.read(f.target != "")
 	if err != nil {
 		return err
-	}
-	if f.jobs < 1 {
-		return fmt.Errorf("--jobs %d: want at least 1", f.jobs)
 	}
 	for flag, share := range map[string]float64{"strict": f.strict, "compatible": f.compatible} {
 		if share < 0 || share > 100 || math.IsNaN(share) {
@@ -137,20 +131,18 @@ func (f conformanceFlags) run(command *cobra.Command) error {
 }
 
 // playTarget asks a cluster that runs.
-func (f conformanceFlags) playTarget(command *cobra.Command, profile string, who scenarios.Login) ([]golden.Result, error) {
+func (f conformanceFlags) playTarget(
+	command *cobra.Command, profile string, who scenarios.Login,
+) ([]golden.Result, error) {
 	urls, err := live.ParseTargets(f.target)
 	if err != nil {
 		return nil, fmt.Errorf("--target: %w", err)
 	}
-	var nodes []string
+	target := conformance.Target{Login: who}
 	for _, url := range urls {
-		nodes = append(nodes, strings.TrimPrefix(url, "http://"))
+		target.Nodes = append(target.Nodes, strings.TrimPrefix(url, "http://"))
 	}
-	player, err := golden.NewPlayer(nodes)
-	if err != nil {
-		return nil, fmt.Errorf("--target: %w", err)
-	}
-	if err := player.Reach(command.Context()); err != nil {
+	if err := target.Reach(command.Context()); err != nil {
 		return nil, fmt.Errorf("--target: %w", err)
 	}
 	if who.Name == "" && profile != "auth" { // cases about authentication log in themselves
@@ -158,15 +150,26 @@ func (f conformanceFlags) playTarget(command *cobra.Command, profile string, who
 			return nil, err
 		}
 	}
-	session, err := logIn(command.Context(), urls, who)
+	if err := logIn(command.Context(), urls, who); err != nil {
+		return nil, err
+	}
+	root, err := scenarios.ModuleRoot(".")
 	if err != nil {
 		return nil, err
 	}
-	player.LogIn(session)
+	built := sayIfSlow(command.ErrOrStderr(), "building what plays the recordings …")
+	player, err := conformance.BuildPlayer(command.Context(), root)
+	built()
+	if err != nil {
+		return nil, err
+	}
 	watch := newCounter(command.ErrOrStderr())
-	return player.PlayAll(command.Context(), golden.Order{
-		Files: golden.Files(profile), Only: f.only, SideBySide: targetSideBySide, Plays: targetPlays, Done: func(golden.Result) { watch.count(1) },
-	})
+	results, err := target.Play(command.Context(), player, golden.Files(profile), f.only,
+		func(golden.Result) { watch.count(1) })
+	if err != nil {
+		return nil, fmt.Errorf("--target: %w", err)
+	}
+	return results, nil
 }
 
 // simulate plays against nodes of this source tree.
@@ -175,7 +178,8 @@ func (f conformanceFlags) simulate(command *cobra.Command, profiles []string) ([
 	if err != nil {
 		return nil, err
 	}
-	built := sayIfSlow(command.ErrOrStderr(), "building the programs for simulated machines, as far as they have changed …")
+	built := sayIfSlow(command.ErrOrStderr(),
+		"building the programs for simulated machines, as far as they have changed …")
 	programs, err := conformance.Build(command.Context(), root)
 	built()
 	if err != nil {
@@ -194,8 +198,9 @@ func (f conformanceFlags) simulate(command *cobra.Command, profiles []string) ([
 }
 
 // simulateOne plays a profile's files, some worlds at once.
-func (f conformanceFlags) simulateOne(ctx context.Context, programs *conformance.Programs, profile string, watch *counter) (
-	[]golden.Result, error) {
+func (f conformanceFlags) simulateOne(
+	ctx context.Context, programs *conformance.Programs, profile string, watch *counter,
+) ([]golden.Result, error) {
 	cluster, err := programs.Boot(profile, f.seed)
 	if err != nil {
 		return nil, err
@@ -224,7 +229,7 @@ func (f conformanceFlags) simulateOne(ctx context.Context, programs *conformance
 	return results, nil
 }
 
-// counter tells how many cases have been played, now and then.
+// counter prints how many cases have been played, now and then.
 type counter struct {
 	mutex sync.Mutex
 	out   io.Writer
@@ -247,8 +252,9 @@ func (c *counter) count(more int) {
 // differenceLists are the files of what our own node is meant to do in another way.
 const differenceLists = "nodes/golden/recordings/differences-*.md"
 
-// conclude prints what came out and says how the command ends. What our own node is meant to do in another way is only counted if it is our
-// node that was asked; of a target it is told last, with the reason that is listed for our node, since the target may be one of ours.
+// conclude prints the results and returns how the command ends. The cases in which our own node differs on purpose are
+// only counted if it was our node that was asked. Of a target they are printed last, each with the reason listed for
+// our node, since the target may be one of ours.
 func (f conformanceFlags) conclude(out io.Writer, results []golden.Result, meant map[string]string) error {
 	differ, unmeant, meantTo := 0, 0, 0
 	var unlistedFirst, listedLast []golden.Result
@@ -297,7 +303,8 @@ func (f conformanceFlags) conclude(out io.Writer, results []golden.Result, meant
 	matrix := golden.MatrixOf(results)
 	fmt.Fprint(out, matrix)
 	if meantTo > 0 {
-		fmt.Fprintf(out, "%d of those that are not strictly alike are listed with their reasons in %s\n", meantTo, differenceLists)
+		fmt.Fprintf(out, "%d of those that are not strictly alike are listed with their reasons in %s\n",
+			meantTo, differenceLists)
 	}
 	if f.out != "" {
 		fmt.Fprintln(out, filepath.Join(f.out, conformanceTable))
@@ -333,7 +340,8 @@ func writeConformance(folder run.Folder, results []golden.Result, meant map[stri
 	return folder.WriteFile(conformanceJUnit, junit.Bytes())
 }
 
-// suites are the results as JUnit has them, a suite for each topic. A case fails if a client would notice, unless it is meant to differ.
+// suites returns the results as JUnit has them, a suite for each topic. A case fails if a client would notice, unless
+// it is meant to differ.
 func suites(results []golden.Result, meant map[string]string) []reports.Suite {
 	var all []reports.Suite
 	for _, topic := range golden.Topics {

@@ -16,7 +16,8 @@ import (
 
 func TestConformance(t *testing.T) {
 	out := t.TempDir()
-	code, stdout, stderr := invoke(t, "conformance", "--profile", "nacos2", "--only", "v1-operator/cluster-", "--out", out)
+	code, stdout, stderr := invoke(t, "conformance", "--profile", "nacos2", "--only",
+		"v1-operator/cluster-", "--out", out)
 	require.Equal(t, exitAsExpected, code, stderr)
 	require.Contains(t, stdout, "core ")
 	require.Contains(t, stdout, filepath.Join(out, "conformance.md"))
@@ -32,7 +33,8 @@ func TestConformance(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, len(results), strings.Count(string(junit), "<testcase "))
 
-	code, _, stderr = invoke(t, "conformance", "--profile", "nacos2", "--only", "v2-errors/beat-bad-json", "--strict", "98")
+	code, _, stderr = invoke(t, "conformance", "--profile", "nacos2", "--only",
+		"v2-errors/beat-bad-json", "--strict", "98")
 	if code == exitUnexpected { // as long as it is one that is meant to differ
 		require.Contains(t, stderr, "0.0 % are strictly alike: want 98 %")
 	}
@@ -44,8 +46,10 @@ func TestConformance(t *testing.T) {
 func TestConformanceConcludes(t *testing.T) {
 	results := []golden.Result{
 		{File: "f", Case: "same", Topic: "beat", Outcome: golden.Strict},
-		{File: "f", Case: "close", Topic: "beat", Outcome: golden.Compatible, Differences: []golden.Difference{{Text: "small", Minor: true}}},
-		{File: "f", Case: "far", Topic: "beat", Outcome: golden.Different, Differences: []golden.Difference{{Text: "large"}, {Text: "small", Minor: true}}},
+		{File: "f", Case: "close", Topic: "beat", Outcome: golden.Compatible,
+			Differences: []golden.Difference{{Text: "small", Minor: true}}},
+		{File: "f", Case: "far", Topic: "beat", Outcome: golden.Different,
+			Differences: []golden.Difference{{Text: "large"}, {Text: "small", Minor: true}}},
 		{File: "f", Case: "also", Topic: "beat", Outcome: golden.Strict},
 	}
 	for _, test := range []struct {
@@ -58,7 +62,8 @@ func TestConformanceConcludes(t *testing.T) {
 		{"and held to what is demanded", conformanceFlags{target: "x", strict: 50, compatible: 75}, nil, ""},
 		{"too few strictly", conformanceFlags{target: "x", strict: 51}, nil, "50.0 % are strictly alike: want 51 %"},
 		{"too few compatible", conformanceFlags{target: "x", compatible: 76}, nil, "75.0 % are compatible: want 76 %"},
-		{"ours must be as listed", conformanceFlags{}, map[string]string{"f/far": "why"}, "1 cases of our own node differ"},
+		{"ours must be as listed", conformanceFlags{}, map[string]string{"f/far": "why"},
+			"1 cases of our own node differ"},
 		{"and is", conformanceFlags{}, map[string]string{"f/far": "why", "f/close": "why"}, ""},
 	} {
 		var out strings.Builder
@@ -73,14 +78,20 @@ func TestConformanceConcludes(t *testing.T) {
 			require.NotContains(t, out.String(), "small", test.name)
 		}
 	}
-	for out, want := range map[string]string{"": "and 1 more that differ: --out FOLDER writes all of them down\n", "kept": "and 1 more that differ: all of them are in kept/conformance.md\n"} {
+	for out, want := range map[string]string{"": "and 1 more that differ: --out FOLDER writes all of them down\n",
+		"kept": "and 1 more that differ: all of them are in kept/conformance.md\n"} {
 		var printed strings.Builder
-		require.NoError(t, conformanceFlags{target: "x", out: out}.conclude(&printed, slices.Repeat(results[2:3], differencesShown+1), nil))
+		require.NoError(t, conformanceFlags{target: "x", out: out}.conclude(&printed,
+			slices.Repeat(results[2:3], differencesShown+1), nil))
 		require.Contains(t, printed.String(), want)
 	}
 	var printed strings.Builder
-	elsewhere := golden.Result{File: "f", Case: "elsewhere", Topic: "beat", Outcome: golden.Different, Differences: []golden.Difference{{Text: "other"}}}
-	require.NoError(t, conformanceFlags{target: "x"}.conclude(&printed, append(results, elsewhere), map[string]string{"f/far": "why", "f/close": "why"}))
+	elsewhere := golden.Result{
+		File: "f", Case: "elsewhere", Topic: "beat", Outcome: golden.Different,
+		Differences: []golden.Difference{{Text: "other"}},
+	}
+	require.NoError(t, conformanceFlags{target: "x"}.conclude(&printed, append(results, elsewhere),
+		map[string]string{"f/far": "why", "f/close": "why"}))
 	require.True(t, strings.HasPrefix(printed.String(), "f/elsewhere: \n    other\n"+
 		"f/far: \n    listed, for our own node differs here, too: why (nodes/golden/recordings/differences-*.md)\n    large\n"), printed.String())
 	require.Contains(t, printed.String(), "2 of those that are not strictly alike are listed with their reasons")

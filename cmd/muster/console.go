@@ -65,7 +65,7 @@ func (c *console) add(at time.Duration, machine, tint, text string) {
 	c.waiting = append(c.waiting, consoleLine{at, machine, tint, text})
 }
 
-// ends tells of programs that ended since it was last called.
+// ends prints which programs have ended since it was last called.
 func (c *console) ends(world *sim.World) {
 	for _, m := range world.Machines() {
 		if m.Status() != sim.Exited || c.ended[m.Name()] == m.BootNumber() {
@@ -93,7 +93,8 @@ func (c *console) flush() error {
 		}
 		format := "%11.6fs  %-*s  %s\n"
 		if c.colours != nil {
-			format = faint + "%11.6fs" + plain + "  " + c.colours[line.machine] + "%-*s" + plain + "  " + line.tint + "%s" + plain + "\n"
+			format = faint + "%11.6fs" + plain + "  " + c.colours[line.machine] + "%-*s" + plain + "  " +
+				line.tint + "%s" + plain + "\n"
 		}
 		if _, err := fmt.Fprintf(c.out, format, line.at.Seconds(), c.width, line.machine, line.text); err != nil {
 			return err

@@ -13,7 +13,8 @@ import (
 	"muster/scenarios"
 )
 
-// wholeRun makes the folder of a finished simulated run on whose nodes nothing happened, and says what it wrote to run.json.
+// wholeRun makes the folder of a finished simulated run on whose nodes nothing happened, and says what it wrote to
+// run.json.
 func wholeRun(t *testing.T) (run.Folder, run.Run) {
 	t.Helper()
 	folder := run.Folder(filepath.Join(t.TempDir(), "calm-seed1"))
@@ -45,7 +46,8 @@ func TestDamagedRunsAreRefused(t *testing.T) {
 			}
 			c.harm(t, folder, c.file)
 			for _, line := range [][]string{
-				{"check", string(folder)}, {"report", string(folder)}, {"replay", string(folder)}, {"replay", string(folder), "--until", "1s"},
+				{"check", string(folder)}, {"report", string(folder)}, {"replay", string(folder)},
+				{"replay", string(folder), "--until", "1s"},
 				{"fork", string(folder), "--at", "1s"}, {"diff", string(folder), string(folder)},
 			} {
 				code, stdout, stderr := invoke(t, line...)
@@ -86,8 +88,12 @@ func TestCompareNamesWhatItCannotRead(t *testing.T) {
 	for _, name := range []string{"a", "b", "c"} {
 		folder := run.Folder(filepath.Join(out, name))
 		require.NoError(t, os.MkdirAll(string(folder), 0o777))
-		require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{Format: run.Format, Scenario: "calm", Stage: scenarios.StageSimulated, Lasted: time.Second}))
-		require.NoError(t, checker.WriteVerdicts(folder, []checker.Verdict{{Property: checker.Durable, Outcome: checker.Holds, Expected: checker.Holds}}))
+		require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{
+			Format: run.Format, Scenario: "calm", Stage: scenarios.StageSimulated, Lasted: time.Second,
+		}))
+		require.NoError(t, checker.WriteVerdicts(folder, []checker.Verdict{
+			{Property: checker.Durable, Outcome: checker.Holds, Expected: checker.Holds},
+		}))
 	}
 	baseline := filepath.Join(t.TempDir(), "baseline.json")
 	code, _, stderr := invoke(t, "compare", "--write", baseline, out)

@@ -13,7 +13,7 @@ import (
 	"muster/scenarios"
 )
 
-// Every switch in the node's source is listed, and nothing else is.
+// Every defect in the node's source is listed, and nothing else is.
 func TestDefectsAreThoseOfTheNode(t *testing.T) {
 	defined := regexp.MustCompile(`defect\.Name = "([^"]+)"`)
 	var names []string
@@ -27,28 +27,36 @@ func TestDefectsAreThoseOfTheNode(t *testing.T) {
 		}
 		return err
 	}))
-	require.ElementsMatch(t, names, knownDefects())
+	var listed []string
+	for _, d := range scenarios.Defects() {
+		listed = append(listed, d.Name)
+	}
+	require.ElementsMatch(t, names, listed)
 }
 
-// Runs that are broken on purpose, or of other programs, do not replace the healthy ones; ordinary runs keep their names.
+// Runs that are broken on purpose, or of other programs, do not replace the healthy ones; ordinary runs keep their
+// names.
 func TestRunsOfOtherNodesHaveNamesOfTheirOwn(t *testing.T) {
 	for _, c := range []struct {
 		flags simulateFlags
 		want  string
 	}{
 		{simulateFlags{}, "calm-seed7"},
-		{simulateFlags{protocol: "grpc", profile: "nacos1"}, "calm-grpc-nacos1-seed7"},
-		{simulateFlags{broken: defects{"liveness/neverExpire"}}, "calm-neverExpire-seed7"},
-		{simulateFlags{broken: defects{"probe/neverProbe", "distro/skipSync", "probe/neverProbe"}}, "calm-skipSync-neverProbe-seed7"},
-		{simulateFlags{broken: asNacos()}, "calm-forwardToFormerLeader-and-5-more-[0-9a-f]{6}-seed7"},
-		{simulateFlags{profile: "nacos1", node: "../other/reg istry"}, "calm-nacos1-node-reg-istry-[0-9a-f]{6}-seed7"},
-		{simulateFlags{node: ".", next: "example.com/a/newer"}, "calm-node-muster-[0-9a-f]{6}-next-newer-[0-9a-f]{6}-seed7"},
+		{simulateFlags{variant: variant{protocol: "grpc", profile: "nacos1"}}, "calm-grpc-nacos1-seed7"},
+		{simulateFlags{variant: variant{broken: defects{"liveness/neverExpire"}}}, "calm-neverExpire-seed7"},
+		{simulateFlags{variant: variant{broken: defects{"probe/neverProbe", "distro/skipSync", "probe/neverProbe"}}},
+			"calm-skipSync-neverProbe-seed7"},
+		{simulateFlags{variant: variant{broken: asNacos}}, "calm-forwardToFormerLeader-and-5-more-[0-9a-f]{6}-seed7"},
+		{simulateFlags{variant: variant{profile: "nacos1"}, node: "../other/reg istry"},
+			"calm-nacos1-node-reg-istry-[0-9a-f]{6}-seed7"},
+		{simulateFlags{node: ".", next: "example.com/a/newer"},
+			"calm-node-muster-[0-9a-f]{6}-next-newer-[0-9a-f]{6}-seed7"},
 	} {
 		c.flags.seed, c.flags.seeds, c.flags.jobs, c.flags.out = 7, 1, 1, "runs"
 		jobs, err := c.flags.plan([]scenarios.Scenario{{Name: "calm"}})
 		require.NoError(t, err)
 		require.Regexp(t, "^runs/"+c.want+"$", string(jobs[0].Folder))
 	}
-	one, other := defects(asNacos()[:3]), defects{asNacos()[0], asNacos()[1], asNacos()[3]}
+	one, other := asNacos[:3], defects{asNacos[0], asNacos[1], asNacos[3]}
 	require.NotEqual(t, one.short(), other.short())
 }

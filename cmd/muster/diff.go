@@ -21,7 +21,7 @@ func newDiffCommand() *cobra.Command {
 		Use:   "diff RUN RUN",
 		Short: "Explain the first difference of two simulated runs",
 		Long: `Compares the traces of two runs, which are run folders or files of muster run --trace, and explains where they
-part: the time, the machine, what each run did there, and a few records before and after. Traces that hold everything
+first do something else, whatever their programs were started with: the time, the machine, what each run did there, and a few records before and after. Traces that hold everything
 (--trace full) part at the very first thing that differs. Runs whose traces hold less are made again in full up to the
 first difference that was written, so that what came before it is found; --as-written does without.
 
@@ -52,10 +52,14 @@ Exit codes: 0 they are the same; 1 they differ; 2 they cannot be compared.`,
 				}
 			}
 			fmt.Fprint(command.OutOrStdout(), difference.Explain(paths[0], paths[1]))
+			if difference.CommandsOnly {
+				return nil
+			}
 			return &statusError{code: exitUnexpected}
 		},
 	}
-	command.Flags().BoolVar(&asWritten, "as-written", false, "compare only what the traces hold, without making runs again")
+	command.Flags().BoolVar(&asWritten, "as-written", false,
+		"compare only what the traces hold, without making runs again")
 	return command
 }
 
@@ -71,7 +75,7 @@ func differenceOf(one, other string) (*trace.Difference, error) {
 		return nil, err
 	}
 	defer right.Close()
-	difference, err := trace.Compare(left, right)
+	difference, err := trace.CompareBehaviour(left, right)
 	if err != nil {
 		return nil, fmt.Errorf("comparing %s (left) and %s (right): %w", one, other, err)
 	}
@@ -81,8 +85,8 @@ func differenceOf(one, other string) (*trace.Difference, error) {
 // beyond is how far runs are made again after where they part, so that what each does next is there to be shown.
 const beyond = time.Second
 
-// closerLook makes two runs again up to a bit after where their traces part, in full, and compares those. It returns nil if there is
-// nothing to be made again: files of muster run, or traces that were full.
+// closerLook makes two runs again up to a bit after where their traces part, in full, and compares those. It returns
+// nil if there is nothing to be made again: files of muster run, or traces that were full.
 func closerLook(command *cobra.Command, one, other run.Folder, seen *trace.Difference) (*trace.Difference, error) {
 	scratch, err := os.MkdirTemp("", "muster-diff-")
 	if err != nil {
@@ -130,8 +134,8 @@ func makeFull(command *cobra.Command, before run.Run, until time.Duration, folde
 	return errors.Join(err, play.Abandon(), play.Stage().Close())
 }
 
-// alike refuses two runs of different scenarios, as far as they are run folders: those have nothing in common that could part. It refuses
-// damaged folders, too: where such a run parts from another says nothing of the runs.
+// alike returns an error for run folders of different scenarios, which have nothing in common that could part, and for
+// damaged ones.
 func alike(one, other run.Folder) error {
 	left, err := one.ReadRun()
 	if err != nil {
@@ -148,7 +152,7 @@ func alike(one, other run.Folder) error {
 	return errors.Join(one.Intact(left), other.Intact(right))
 }
 
-// contrast tells in what two runs differed from the beginning, as far as they are run folders: that explains what comes.
+// contrast prints how two runs differed from the beginning, if they are run folders: that explains what comes.
 func contrast(out io.Writer, one, other run.Folder) {
 	left, err := one.ReadRun()
 	if err != nil {
@@ -163,7 +167,8 @@ func contrast(out io.Writer, one, other run.Folder) {
 	}
 	for i := range min(len(left.Guests), len(right.Guests)) {
 		if l, r := left.Guests[i], right.Guests[i]; l.SHA256 != r.SHA256 {
-			fmt.Fprintf(out, "Not the same program: %s, build %.12s, and %s, build %.12s.\n", l.Name, l.SHA256, r.Name, r.SHA256)
+			fmt.Fprintf(out, "Not the same program: %s, build %.12s, and %s, build %.12s.\n", l.Name,
+				l.SHA256, r.Name, r.SHA256)
 		}
 	}
 }

@@ -17,32 +17,13 @@ import (
 	"muster/nodes/loopback"
 )
 
-// TestExamplesOfficialSDK plays examples/nacos, which is the official nacos-sdk-go, against three processes of our node, and on simulated
-// machines: it must see the same.
-func TestExamplesOfficialSDK(t *testing.T) {
-	if !*allExamples {
-		t.Skip("takes a while to build: make examples runs it")
-	}
-	readme, err := os.ReadFile("../../examples/README.md")
-	require.NoError(t, err)
-	t.Chdir("../..")
-	download := exec.Command("go", "mod", "download")
-	download.Dir, download.Env = filepath.Join("examples", "nacos"), append(os.Environ(), "GOFLAGS=")
-	if said, err := download.CombinedOutput(); err != nil {
-		t.Skipf("THE OFFICIAL SDK DID NOT RUN, since its modules cannot be had: %v\n%s", err, said)
-	}
-
+// requireSameNatively plays examples/nacos, which is the official nacos-sdk-go, against three processes of our node: it
+// must see the same as it printed on simulated machines.
+func requireSameNatively(t *testing.T, out string) {
 	var simulated []string
-	for _, found := range command.FindAllStringSubmatch(string(readme), -1) {
-		if found[2] != "registry" {
-			continue
-		}
-		code, out, stderr := invoke(t, shellWords(found[1])...)
-		require.Equal(t, exitAsExpected, code, stderr)
-		for _, line := range printedBy("nacos", out) {
-			if !strings.HasPrefix(line, "— ended") {
-				simulated = append(simulated, line)
-			}
+	for _, line := range printedBy("nacos", out) {
+		if !strings.HasPrefix(line, "— ended") {
+			simulated = append(simulated, line)
 		}
 	}
 	require.Equal(t, "the end", simulated[len(simulated)-1])
@@ -50,7 +31,7 @@ func TestExamplesOfficialSDK(t *testing.T) {
 	require.Equal(t, simulated, playNatively(t), "simulated, and then on this computer")
 }
 
-// printedBy is what a machine printed, without the times.
+// printedBy returns what a machine printed, without the times.
 func printedBy(machine, out string) []string {
 	var lines []string
 	for _, found := range regexp.MustCompile(`(?m)^ *[0-9.]+s +`+machine+` +(.*)$`).FindAllStringSubmatch(out, -1) {
@@ -68,7 +49,8 @@ func playNatively(t *testing.T) []string {
 	members, err := loopback.Addresses(3)
 	require.NoError(t, err)
 	start := func(number int) *exec.Cmd {
-		node := exec.CommandContext(t.Context(), registry, "--addr", members[number-1], "--members", strings.Join(members, ","),
+		node := exec.CommandContext(t.Context(), registry, "--addr", members[number-1], "--members",
+			strings.Join(members, ","),
 			"--data", filepath.Join(folder, fmt.Sprintf("n%d", number)))
 		require.NoError(t, node.Start())
 		t.Cleanup(func() {
@@ -89,7 +71,8 @@ func playNatively(t *testing.T) []string {
 			return err == nil
 		}, time.Minute, 100*time.Millisecond, "%s serves", member)
 	}
-	client := exec.CommandContext(t.Context(), script, "-servers", strings.Join(members, ","), "-folder", filepath.Join(folder, "sdk"))
+	client := exec.CommandContext(t.Context(), script, "-servers", strings.Join(members, ","), "-folder",
+		filepath.Join(folder, "sdk"))
 	out, err := client.StdoutPipe()
 	require.NoError(t, err)
 	require.NoError(t, client.Start())

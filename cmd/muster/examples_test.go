@@ -23,11 +23,25 @@ func TestExamples(t *testing.T) {
 	require.NoError(t, err)
 	// What each is there to show, in this order.
 	shows := map[string][]string{
-		"nats":      {"order 10 stored; n2 leads", "— kill:2", "connected to n3", "new stream leader", "order 11 stored; n3 leads and holds 11", "— restart:2"},
-		"raft":      {"StateLeader; member 3 leads", "— isolate:3", "n2  StateLeader; member 2 leads", "— heal", "n3  StateFollower; member 2 leads", "n3  entry 11"},
-		"registry":  {"registered", "is told: 10.1.0.1:8080 weight 3 version 2", "kill node 1 now", "— kill:1", "has lost node 1", "— restart:1", "has found node 1 again", "the end"},
-		"redis":     {"visit 4", "— kill:1", "visit not counted", "— restart:1", "visit 1", "visit 3", "— isolate:1", "i/o timeout", "visit 5"},
-		"websocket": {"opened by 10.0.0.2", "message 4 came back", "— crash:1", "deadline exceeded", "message 3 came back"},
+		"nats": {
+			"order 10 stored; n2 leads", "— kill:2", "connected to n3", "new stream leader",
+			"order 11 stored; n3 leads and holds 11", "— restart:2",
+		},
+		"raft": {
+			"StateLeader; member 3 leads", "— isolate:3", "n2  StateLeader; member 2 leads", "— heal",
+			"n3  StateFollower; member 2 leads", "n3  entry 11",
+		},
+		"registry": {
+			"registered", "is told: 10.1.0.1:8080 weight 3 version 2", "kill node 1 now", "— kill:1", "has lost node 1",
+			"— restart:1", "has found node 1 again", "the end",
+		},
+		"redis": {
+			"visit 4", "— kill:1", "visit not counted", "— restart:1", "visit 2", "— isolate:1",
+			"i/o timeout", "visit 4", "visit 6",
+		},
+		"websocket": {
+			"opened by 10.0.0.2", "message 4 came back", "— crash:1", "deadline exceeded", "message 3 came back",
+		},
 	}
 	commands := command.FindAllStringSubmatch(string(readme), -1)
 	require.Len(t, commands, len(shows))
@@ -45,7 +59,7 @@ func TestExamples(t *testing.T) {
 			}
 			download.Env = append(os.Environ(), "GOFLAGS=") // which may be about our own module
 			if said, err := download.CombinedOutput(); err != nil {
-				t.Skipf("THE EXAMPLE DID NOT RUN, since its modules cannot be had: %v\n%s", err, said)
+				t.Skipf("THE EXAMPLE DID NOT RUN: run it where the module proxy has its modules: %v\n%s", err, said)
 			}
 			words := shellWords(found[1])
 			code, out, stderr := invoke(t, words...)
@@ -58,6 +72,9 @@ func TestExamples(t *testing.T) {
 			}
 			_, again, _ := invoke(t, words...)
 			require.Equal(t, out, again, "the same seed, the same run")
+			if name == "registry" {
+				requireSameNatively(t, out)
+			}
 		})
 	}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -21,69 +22,72 @@ run folders stands for all of them; its index page and JUnit file are made anew,
   muster check runs`,
 		Args: wants(1, 0, "run folders, or folders that hold some"),
 		RunE: func(command *cobra.Command, paths []string) error {
-			folders, err := foldersAt(paths)
 			var results []reports.Result
-			var judged []run.Folder
-			var broken []error
-			if err != nil {
-				broken = append(broken, err)
-			}
-			for _, folder := range folders {
+			broken := withRuns(command.Context(), paths, func(folder run.Folder) error {
 				result, err := judge(command.Context(), folder)
-				if err != nil {
-					broken = append(broken, err)
-					continue
+				if err == nil {
+					results = append(results, result)
 				}
-				results, judged = append(results, result), append(judged, folder)
-			}
-			if len(results) == 0 {
-				return errors.Join(broken...)
-			}
-			err = summarise(command.OutOrStdout(), results)
-			if holdsRuns(paths, folders) {
-				if err := writeOverview(command.Context(), paths[0], judged); err != nil {
-					broken = append(broken, err)
-				}
-			}
-			if len(broken) == 0 {
 				return err
+			})
+			if len(results) == 0 {
+				return broken
 			}
-			return &statusError{worse(exitFailed, statusOf(results...)), errors.Join(broken...)}
+			err := summarise(command.OutOrStdout(), results)
+			if broken != nil {
+				return &statusError{worse(exitFailed, statusOf(results...)), broken}
+			}
+			return err
 		},
 	}
 }
 
 func newReportCommand() *cobra.Command {
-	return &cobra.Command{
+	var markdown bool
+	var linked string
+	command := &cobra.Command{
 		Use:   "report RUN_FOLDER...",
 		Short: "Make the reports of runs anew, without judging them again",
 		Example: `  muster report runs/leader-isolated-seed7
-  muster report runs                               # all of them, and the index page`,
+  muster report runs                               # all of them, and the index page
+  muster report --markdown runs > summary.md       # a table instead, for the summary of a CI job`,
 		Args: wants(1, 0, "run folders, or folders that hold some"),
 		RunE: func(command *cobra.Command, paths []string) error {
-			folders, err := foldersAt(paths)
-			var whole []run.Folder
-			var broken []error
-			if err != nil {
-				broken = append(broken, err)
+			if markdown || linked != "" {
+				return writeMarkdown(command.OutOrStdout(), paths, linked)
 			}
-			for _, folder := range folders {
+			return withRuns(command.Context(), paths, func(folder run.Folder) error {
 				if err := reports.WriteRun(command.Context(), folder); err != nil {
-					broken = append(broken, fmt.Errorf("report of %s: %w", folder, err))
-					continue
+					return fmt.Errorf("report of %s: %w", folder, err)
 				}
-				whole = append(whole, folder)
 				fmt.Fprintln(command.OutOrStdout(), folder.Path(run.ReportFile))
-			}
-			if holdsRuns(paths, folders) && len(whole) > 0 {
-				broken = append(broken, writeOverview(command.Context(), paths[0], whole))
-			}
-			return errors.Join(broken...)
+				return nil
+			})
 		},
 	}
+	command.Flags().BoolVar(&markdown, "markdown", false,
+		"write a table of the runs as Markdown, and leave their reports as they are")
+	command.Flags().StringVar(&linked, "link", "",
+		"with --markdown, the `address` under which the folder of runs is to be seen, for links to reports")
+	return command
 }
 
-// holdsRuns says whether one path was given, of a folder that holds run folders and is none itself: one with an index page.
-func holdsRuns(paths []string, folders []run.Folder) bool {
-	return len(paths) == 1 && len(folders) > 0 && folders[0] != run.Folder(filepath.Clean(paths[0]))
+// withRuns does something with each run at or below some paths. If there is one path, of a folder that holds runs and
+// is none itself, it makes the folder's index page and JUnit file anew. The error is about runs that are missing or
+// failed; it does the others all the same.
+func withRuns(ctx context.Context, paths []string, do func(run.Folder) error) error {
+	folders, err := foldersAt(paths)
+	broken := []error{err}
+	var done []run.Folder
+	for _, folder := range folders {
+		if err := do(folder); err != nil {
+			broken = append(broken, err)
+			continue
+		}
+		done = append(done, folder)
+	}
+	if len(paths) == 1 && len(done) > 0 && folders[0] != run.Folder(filepath.Clean(paths[0])) {
+		broken = append(broken, writeOverview(ctx, paths[0], done))
+	}
+	return errors.Join(broken...)
 }

@@ -16,7 +16,6 @@ import (
 	"muster/scenarios/simulated"
 )
 
-// forkFlags are the flags of `muster fork`.
 type forkFlags struct {
 	at    moment
 	seed  uint64
@@ -44,7 +43,8 @@ It goes on from the last checkpoint before the moment, and leaves one every two 
 		Args: wants(1, 1, "the folder of a simulated run"),
 		RunE: func(command *cobra.Command, arguments []string) error {
 			if !command.Flags().Changed("at") {
-				return errors.New("want --at, the moment from which on there are to be other futures, for example --at 20s")
+				return errors.New(
+					"want --at, the moment from which on there are to be other futures, for example --at 20s")
 			}
 			defer endAtSecondSignal(command.ErrOrStderr())()
 			return flags.make(command, run.Folder(filepath.Clean(arguments[0])))
@@ -93,9 +93,10 @@ func (f forkFlags) make(command *cobra.Command, folder run.Folder) error {
 	return errors.Join(b.report(command, f.out, jobs), trunk.Abandon())
 }
 
-// trunk is the run at the moment from which futures go on.
-func (f forkFlags) trunk(command *cobra.Command, programs *simulated.Programs, folder run.Folder, before run.Run, scratch run.Folder) (
-	*scenarios.Play, error) {
+// trunk returns the run at the moment from which futures go on.
+func (f forkFlags) trunk(
+	command *cobra.Command, programs *simulated.Programs, folder run.Folder, before run.Run, scratch run.Folder,
+) (*scenarios.Play, error) {
 	traveller, err := simulated.NewTraveller(programs, folder)
 	switch {
 	case err == nil:
@@ -108,7 +109,8 @@ func (f forkFlags) trunk(command *cobra.Command, programs *simulated.Programs, f
 		return nil, err
 	}
 	fmt.Fprintf(command.ErrOrStderr(), "%v: the futures are those of the run as it is today\n", err)
-	trunk, err := simulated.Again(command.Context(), programs, before, simulated.Options{Trace: simulated.TraceLevelOf(before)}, scratch)
+	trunk, err := simulated.Again(command.Context(), programs, before,
+		simulated.Options{Trace: simulated.TraceLevelOf(before)}, scratch)
 	if err != nil {
 		return nil, err
 	}
@@ -119,7 +121,7 @@ func (f forkFlags) trunk(command *cobra.Command, programs *simulated.Programs, f
 	return trunk, nil
 }
 
-// jobsOf are the futures that are wanted of a run.
+// jobsOf returns the futures that are wanted of a run.
 func (f forkFlags) jobsOf(command *cobra.Command, folder run.Folder, before run.Run) ([]scenarios.Job, error) {
 	scenario, err := scenarios.Parse(before.Details)
 	if err != nil {
@@ -136,8 +138,9 @@ func (f forkFlags) jobsOf(command *cobra.Command, folder run.Folder, before run.
 	var jobs []scenarios.Job
 	for i := range uint64(f.seeds) {
 		seed := first + i
-		name := fmt.Sprintf("%s-seed%d", filepath.Base(itself), seed)
-		jobs = append(jobs, scenarios.Job{Scenario: scenario, Seed: seed, Folder: run.Folder(filepath.Join(f.out, name))})
+		jobs = append(jobs, scenarios.Job{
+			Scenario: scenario, Seed: seed, Folder: folderOf(f.out, seed, filepath.Base(itself)),
+		})
 	}
 	return jobs, nil
 }
@@ -145,13 +148,10 @@ func (f forkFlags) jobsOf(command *cobra.Command, folder run.Folder, before run.
 func (f forkFlags) check(before run.Run) error {
 	switch {
 	case before.Fork != nil && f.at.Duration <= before.Fork.At:
-		return fmt.Errorf("--at %v: until %s it is the run with seed %d: fork that", &f.at, inSeconds(before.Fork.At), before.Fork.Seed)
+		return fmt.Errorf("--at %v: until %s it is the run with seed %d: fork that",
+			&f.at, inSeconds(before.Fork.At), before.Fork.Seed)
 	case f.at.Duration <= 0 || f.at.Duration >= before.Lasted:
 		return fmt.Errorf("--at %v: want a time after 0 and before %s, the run's end", &f.at, inSeconds(before.Lasted))
-	case f.seeds < 1:
-		return fmt.Errorf("--seeds %d: want at least 1", f.seeds)
-	case f.jobs < 1:
-		return fmt.Errorf("--jobs %d: want at least 1", f.jobs)
 	}
 	return nil
 }

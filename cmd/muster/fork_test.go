@@ -40,7 +40,8 @@ func TestFuturesOfARun(t *testing.T) {
 	nested := filepath.Join(out, "brief-seed5-seed6-seed7")
 	r, err := run.Folder(nested).ReadRun()
 	require.NoError(t, err)
-	require.Equal(t, &run.Fork{Seed: 6, At: 5 * time.Second, Folder: futures[0], Of: &run.Fork{Seed: 5, At: 4 * time.Second, Folder: string(folder)}}, r.Fork)
+	require.Equal(t, &run.Fork{Seed: 6, At: 5 * time.Second, Folder: futures[0],
+		Of: &run.Fork{Seed: 5, At: 4 * time.Second, Folder: string(folder)}}, r.Fork)
 	code, printed, stderr = invoke(t, "replay", nested)
 	require.Equal(t, exitAsExpected, code, stderr)
 	require.Contains(t, printed, "the same run, bit for bit")
@@ -74,7 +75,9 @@ func TestFuturesBesideTheirRun(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "brief-seed7")
 	require.NoError(t, os.Mkdir(folder, 0o777))
 	t.Chdir(folder)
-	before := run.Run{Format: run.Format, Stage: scenarios.StageSimulated, Seed: 7, Details: details, Lasted: 6 * time.Second}
+	before := run.Run{
+		Format: run.Format, Stage: scenarios.StageSimulated, Seed: 7, Details: details, Lasted: 6 * time.Second,
+	}
 	jobs, err := forkFlags{seeds: 1, out: ".."}.jobsOf(newForkCommand(), ".", before)
 	require.NoError(t, err)
 	require.Equal(t, run.Folder("../brief-seed7-seed8"), jobs[0].Folder)
@@ -88,7 +91,9 @@ func TestFuturesBesideTheirRun(t *testing.T) {
 func TestFuturesThatCannotBe(t *testing.T) {
 	details, err := briefly().JSON()
 	require.NoError(t, err)
-	whole := run.Run{Format: run.Format, Stage: scenarios.StageSimulated, Seed: 7, Details: details, Lasted: 6 * time.Second}
+	whole := run.Run{
+		Format: run.Format, Stage: scenarios.StageSimulated, Seed: 7, Details: details, Lasted: 6 * time.Second,
+	}
 	future, live := whole, whole
 	future.Fork = &run.Fork{Seed: 3, At: time.Second}
 	live.Stage = scenarios.StageLive
@@ -100,7 +105,7 @@ func TestFuturesThatCannotBe(t *testing.T) {
 		{whole, nil, "want --at"},
 		{whole, []string{"--at", "0s"}, "--at 0s: want a time after 0 and before 6s"},
 		{whole, []string{"--at", "6s"}, "want a time after 0 and before 6s"},
-		{whole, []string{"--at", "1s", "--seeds", "0"}, "--seeds 0: want at least 1"},
+		{whole, []string{"--at", "1s", "--seeds", "0"}, `"--seeds" flag: want at least 1`},
 		{future, []string{"--at", "1s"}, "--at 1s: until 1s it is the run with seed 3: fork that"},
 		{live, []string{"--at", "2s"}, "only simulated runs can be replayed"},
 	} {
@@ -117,7 +122,9 @@ func TestReplayDoesNotReplaceItsRun(t *testing.T) {
 	details, err := briefly().JSON()
 	require.NoError(t, err)
 	folder := t.TempDir()
-	whole := run.Run{Format: run.Format, Stage: scenarios.StageSimulated, Seed: 7, Details: details, Lasted: 6 * time.Second}
+	whole := run.Run{
+		Format: run.Format, Stage: scenarios.StageSimulated, Seed: 7, Details: details, Lasted: 6 * time.Second,
+	}
 	require.NoError(t, run.Folder(folder).WriteJSON(run.RunFile, whole))
 	for _, out := range []string{folder, folder + "/../" + filepath.Base(folder)} {
 		code, _, stderr := invoke(t, "replay", folder, "--out", out)

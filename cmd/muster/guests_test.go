@@ -20,3 +20,10 @@ func TestOnlyWhoeverWaitsIsToldOfABuild(t *testing.T) {
 		})
 	}
 }
+
+func TestBuildingWantsGo(t *testing.T) {
+	t.Setenv("PATH", t.TempDir())
+	var said bytes.Buffer
+	require.Equal(t, exitFailed, execute(t.Context(), []string{"build", "."}, &said, &said))
+	require.Equal(t, "muster: no Go here to build . with: want the go command in PATH\n", said.String())
+}

@@ -8,9 +8,9 @@ import (
 	"syscall"
 )
 
-// endAtSecondSignal has the process end at the second Ctrl-C or SIGTERM, whatever it does then, until stop is called. The first one
-// ends the command's context, which a guest that computes without a pause notices only when its limit of work is reached.
-// It is for commands that start no processes: those would be left behind.
+// endAtSecondSignal ends the process at the second Ctrl-C or SIGTERM, whatever it does then, until stop is called. The
+// first one ends the command's context, which a guest that computes without a pause notices only when its limit of work
+// is reached. It is for commands that start no processes: those would be left behind.
 func endAtSecondSignal(stderr io.Writer) (stop func()) {
 	signals, over := make(chan os.Signal, 2), make(chan struct{})
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
@@ -21,7 +21,15 @@ func endAtSecondSignal(stderr io.Writer) (stop func()) {
 	}
 }
 
-// awaitSecond says at the first signal what a second one would do, and does it.
+// outliveReaders keeps the process from being ended by a write that nobody reads any more, as in muster up etcd | head,
+// until stop is called; the write fails. It is for commands that start processes: those would be left behind.
+func outliveReaders() (stop func()) {
+	unread := make(chan os.Signal, 1)
+	signal.Notify(unread, syscall.SIGPIPE)
+	return func() { signal.Stop(unread) }
+}
+
+// awaitSecond prints at the first signal what a second one will do. At the second it does that.
 func awaitSecond(signals <-chan os.Signal, over <-chan struct{}, stderr io.Writer, exit func(int)) {
 	for count := 1; ; count++ {
 		select {

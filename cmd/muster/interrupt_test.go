@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"testing"
 
@@ -42,18 +43,42 @@ func TestTheSecondSignalEndsTheProcess(t *testing.T) {
 	}
 }
 
+// A command that starts processes goes on when nobody reads any more what it prints.
+func TestOutliveReaders(t *testing.T) {
+	const inside, wrote = "MUSTER_TEST_UNREAD", 7
+	if os.Getenv(inside) != "" {
+		outliveReaders()
+		for {
+			if _, err := os.Stdout.WriteString("n1\n"); err != nil {
+				os.Exit(wrote)
+			}
+		}
+	}
+	command := exec.Command(os.Args[0], "-test.run=^TestOutliveReaders$")
+	command.Env = append(os.Environ(), inside+"=1")
+	unread, err := command.StdoutPipe()
+	require.NoError(t, err)
+	require.NoError(t, command.Start())
+	require.NoError(t, unread.Close())
+	require.Error(t, command.Wait())
+	require.Equal(t, wrote, command.ProcessState.ExitCode(), "it was ended by a signal: %v", command.ProcessState)
+}
+
 func TestUnfinishedRunsAreNamed(t *testing.T) {
 	out := t.TempDir()
 	job := func(name, interrupted string) scenarios.Job {
 		folder := run.Folder(filepath.Join(out, name))
 		require.NoError(t, os.MkdirAll(string(folder), 0o777))
-		require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{Format: run.Format, Scenario: name, Interrupted: interrupted}))
+		require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{
+			Format: run.Format, Scenario: name, Interrupted: interrupted,
+		}))
 		return scenarios.Job{Folder: folder}
 	}
 	whole, half := job("whole", ""), job("half", "the context ended")
 	never := scenarios.Job{Folder: run.Folder(filepath.Join(out, "never"))}
 	require.Empty(t, halfDone([]scenarios.Job{whole, never}))
-	require.Equal(t, "; unfinished runs kept in "+out+": 1; muster check "+string(half.Folder)+" shows how far the first came",
+	require.Equal(t,
+		"; unfinished runs kept in "+out+": 1; muster check "+string(half.Folder)+" shows how far the first came",
 		halfDone([]scenarios.Job{whole, half, never}))
 }
 

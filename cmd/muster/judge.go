@@ -21,18 +21,26 @@ import (
 // junitFile stands beside the run folders and the index page.
 const junitFile = "junit.xml"
 
-// judge has the checkers look at a run and makes its report.
+// judge judges a run and writes its page.
 func judge(ctx context.Context, folder run.Folder) (reports.Result, error) {
-	if _, _, err := checker.JudgeFolder(ctx, folder); err != nil {
+	result, err := judgeOnly(ctx, folder)
+	if err != nil {
 		return reports.Result{}, err
 	}
 	if err := reports.WriteRun(ctx, folder); err != nil {
 		return reports.Result{}, fmt.Errorf("report of %s: %w", folder, err)
 	}
+	return result, nil
+}
+
+func judgeOnly(ctx context.Context, folder run.Folder) (reports.Result, error) {
+	if _, _, err := checker.JudgeFolder(ctx, folder); err != nil {
+		return reports.Result{}, err
+	}
 	return reports.ReadResult(folder)
 }
 
-// statusOf is the exit code that a run's verdicts bring about.
+// statusOf returns the exit code that a run's verdicts bring about.
 func statusOf(results ...reports.Result) int {
 	status := exitAsExpected
 	for _, result := range results {
@@ -89,8 +97,9 @@ func writeOverview(ctx context.Context, out string, folders []run.Folder) error 
 	return nil
 }
 
-// withEarlier adds the runs that lie in the same folder from before: the index shows all that it leads to, and who hands the JUnit
-// file on after several commands loses no failure. Those that cannot be read are left out: they are not what was asked for.
+// withEarlier adds the runs that lie in the same folder from before: the index shows all that it leads to, and who
+// hands the JUnit file on after several commands loses no failure. Those that cannot be read are left out: they are not
+// what was asked for.
 func withEarlier(out string, folders []run.Folder) []run.Folder {
 	all := slices.Clone(folders)
 	found, err := run.Find(out)
@@ -108,8 +117,8 @@ func withEarlier(out string, folders []run.Folder) []run.Folder {
 	return all
 }
 
-// foldersAt finds the run folders at or below paths, each once. The error is about paths where there are none; the others are found
-// all the same.
+// foldersAt finds the run folders at or below paths, each once. The error is about paths where there are none; the
+// others are found all the same.
 func foldersAt(paths []string) ([]run.Folder, error) {
 	var folders []run.Folder
 	var missing []error

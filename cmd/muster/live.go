@@ -5,31 +5,27 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"path/filepath"
-	"slices"
+	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"muster/model"
 	"muster/model/run"
+	"muster/registries/leftovers"
 	"muster/scenarios"
 	"muster/scenarios/live"
 	"muster/sim/trace"
 )
 
-// liveFlags are the flags of `muster live`.
 type liveFlags struct {
 	seed     uint64
 	out      string
 	target   string
 	login    loginFlags
 	loopback bool
-	broken   defects
-	// protocol that clients are to speak; empty: the scenario's.
-	protocol string
-	// profile that nodes are to have; empty: the scenario's first.
-	profile string
+	variant
+	// registry that runs in the place of muster's node; empty: that one runs.
+	registry string
 }
 
 func newLiveCommand() *cobra.Command {
@@ -39,20 +35,25 @@ func newLiveCommand() *cobra.Command {
 		Short: "Run a scenario in real time, on real processes or a cluster that already runs",
 		Long: `Starts the scenario's nodes and its workload as processes of this host and strikes the faults that can be struck
 there; the others are named in the report as skipped. The run leaves the same folder as a simulated one,
-OUT/SCENARIO-live-seedN; runs with --protocol, --profile, --defect, --loopback or --target stand in folders of their
-own, which say so.
+OUT/SCENARIO-live-seedN; runs with --protocol, --profile, --defect, --loopback, --registry or --target stand in folders
+of their own, which say so.
+
+With --registry the nodes are those of a registry that people run, which package managers fetch the first time. What it
+does not promise is not judged (muster up --help lists them).
 
 With --target the clients work against a cluster that already runs. It is not harmed: scenarios with faults are refused,
 and all that is registered is in a namespace of the run's own, which is emptied in the end.
 
 Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecided, or it could not run.`,
 		Example: `  muster live leader-killed
+  muster live leader-killed --registry etcd                     # what etcd's clients see
   muster live connections-move
   muster live calm --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848
   MUSTER_PASSWORD=… muster live calm --target 10.0.0.1:8848 --username shop    # where clients must log in`,
 		Args:              wants(1, 1, "a SCENARIO (muster scenarios lists them) or the file of one"),
 		ValidArgsFunction: completeOneScenario,
 		RunE: func(command *cobra.Command, names []string) error {
+			defer outliveReaders()()
 			chosen, err := choose(names)
 			if err != nil {
 				return err
@@ -67,13 +68,11 @@ Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecide
 				return fmt.Errorf("%s is about faults, and a target is not harmed: want a scenario without any: %s",
 					chosen[0].Name, strings.Join(faultless(), ", "))
 			}
-			if chosen, err = flags.broken.in(chosen); err != nil {
-				return err
+			removeLeftovers(command.ErrOrStderr())
+			if flags.registry != "" {
+				return flags.runForeign(command, chosen[0])
 			}
-			if chosen, err = over(chosen, flags.protocol); err != nil {
-				return err
-			}
-			if chosen, err = as(chosen, flags.profile, false); err != nil {
+			if chosen, err = flags.of(chosen, false); err != nil {
 				return err
 			}
 			return flags.run(command, chosen[0])
@@ -81,19 +80,28 @@ Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecide
 	}
 	seedFlag(command, &flags.seed, 1, "the seed that fault times, roles and the load are drawn from")
 	command.Flags().StringVarP(&flags.out, "out", "o", "runs", "`folder` for the run folder")
-	command.Flags().StringVar(&flags.target, "target", "", "addresses `ip:port,ip:port,ip:port` of all nodes of a cluster that already runs")
+	command.Flags().StringVar(&flags.target, "target", "",
+		"addresses `ip:port,ip:port,ip:port` of all nodes of a cluster that already runs")
 	flags.login.register(command)
-	flags.broken.flagOn(command)
-	command.Flags().StringVar(&flags.protocol, "protocol", "", "what clients speak: http or grpc (otherwise what the scenario says)")
-	completeFlag(command, "protocol", string(model.HTTP), string(model.GRPC))
-	command.Flags().StringVar(&flags.profile, "profile", "",
-		"which generation of Nacos the nodes are like: nacos1 or nacos2 (otherwise what the scenario says first)")
-	completeFlag(command, "profile", string(scenarios.Nacos1), string(scenarios.Nacos2))
-	command.Flags().BoolVar(&flags.loopback, "loopback", false, "stay on the loopback interface even where network namespaces could be made")
+	flags.flagsOn(command)
+	registryFlag(command, &flags.registry)
+	command.Flags().BoolVar(&flags.loopback, "loopback", false,
+		"stay on the loopback interface even where network namespaces could be made")
 	return command
 }
 
-// hasFaults says whether anything befalls the machines of a scenario.
+// removeLeftovers removes what muster has left on this host where it was killed, and says so.
+func removeLeftovers(to io.Writer) {
+	removed, err := leftovers.Remove()
+	for _, what := range removed {
+		fmt.Fprintln(to, "muster: removed what a killed muster had left:", what)
+	}
+	if err != nil {
+		fmt.Fprintln(to, "muster:", err)
+	}
+}
+
+// hasFaults reports whether anything befalls the machines of a scenario.
 func hasFaults(s scenarios.Scenario) bool { return len(s.Plan) > 0 || s.Draw != nil }
 
 // faultless names the scenarios of the catalog in which nothing befalls the machines.
@@ -107,7 +115,6 @@ func faultless() []string {
 	return names
 }
 
-// run plays a scenario live.
 func (f liveFlags) run(command *cobra.Command, scenario scenarios.Scenario) error {
 	var addresses []string
 	login, err := f.login.read(f.target != "")
@@ -126,7 +133,7 @@ func (f liveFlags) run(command *cobra.Command, scenario scenarios.Scenario) erro
 				return err
 			}
 		}
-		if _, err := logIn(command.Context(), addresses, login); err != nil {
+		if err := logIn(command.Context(), addresses, login); err != nil {
 			return err
 		}
 		scenario = live.ForTarget(scenario, len(addresses))
@@ -137,10 +144,14 @@ func (f liveFlags) run(command *cobra.Command, scenario scenarios.Scenario) erro
 	if err != nil {
 		return err
 	}
+	into, err := scenarios.BuildFolder(root)
+	if err != nil {
+		return err
+	}
 	built := sayIfSlow(command.ErrOrStderr(), "building the programs …")
-	programs, err := live.BuildPrograms(command.Context(), root, filepath.Join(root, "build"))
+	programs, err := live.BuildPrograms(command.Context(), root, into)
 	if err == nil && f.target == "" && upgrades(scenario) {
-		programs, err = programs.BuildNext(command.Context(), root, filepath.Join(root, "build"))
+		programs, err = programs.BuildNext(command.Context(), root, into)
 	}
 	built()
 	if err != nil {
@@ -152,25 +163,25 @@ func (f liveFlags) run(command *cobra.Command, scenario scenarios.Scenario) erro
 		}
 		return live.New(live.Options{Programs: programs, Loopback: f.loopback})
 	}}
-	name := strings.Join(append([]string{scenario.Name, "live"}, f.variants(addresses)...), "-")
-	folder := run.Folder(filepath.Join(f.out, fmt.Sprintf("%s-seed%d", name, f.seed)))
-	return b.report(command, f.out, []scenarios.Job{{Scenario: scenario, Seed: f.seed, Folder: folder}})
+	return b.report(command, f.out, []scenarios.Job{
+		{Scenario: scenario, Seed: f.seed, Folder: f.folder(scenario.Name, "", addresses)},
+	})
 }
 
-// variants are what the name of the run folder says of how the run differs from the ordinary live one, which it must not replace. A
-// target is named by its first node.
-func (f liveFlags) variants(target []string) []string {
-	named := []string{f.protocol, f.profile, f.broken.short()}
+// folder returns that of a scenario's run, on nodes of another registry if one is named, or against a target, which is
+// named by its first node.
+func (f liveFlags) folder(scenario, registry string, target []string) run.Folder {
+	apart := []string{scenario, "live", registry, f.protocol, f.profile, f.broken.short()}
 	if f.loopback {
-		named = append(named, "loopback")
+		apart = append(apart, "loopback")
 	}
 	if len(target) > 0 {
-		named = append(named, "target", wordOf(strings.TrimPrefix(target[0], "http://")))
+		apart = append(apart, "target", wordOf(strings.TrimPrefix(target[0], "http://")))
 	}
-	return slices.DeleteFunc(named, func(name string) bool { return name == "" })
+	return folderOf(f.out, f.seed, apart...)
 }
 
-// token is a name that no other run has.
+// token returns a name that no other run has.
 func token() string {
 	var random [6]byte
 	rand.Read(random[:]) // never fails

@@ -43,17 +43,19 @@ func (f loginFlags) read(target bool) (scenarios.Login, error) {
 		login.Password = os.Getenv(run.EnvPassword)
 	}
 	if login.Password == "" {
-		return scenarios.Login{}, fmt.Errorf("--username %s: want --password, or %s in the environment", f.username, run.EnvPassword)
+		return scenarios.Login{}, fmt.Errorf("--username %s: want --password, or %s in the environment",
+			f.username, run.EnvPassword)
 	}
 	return login, nil
 }
 
-// wantsNoLogin asks a node of a target, by its base URL, once for what anybody may see where there is no authentication. Who is
-// refused that would be refused everything, so it is an error. Nacos answers 403.
+// wantsNoLogin asks a node of a target, by its base URL, once for what anybody may see where there is no
+// authentication. Who is refused that would be refused everything, so it is an error. Nacos answers 403.
 func wantsNoLogin(ctx context.Context, node string) error {
 	ctx, cancel := context.WithTimeout(ctx, targetLogin)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, node+"/nacos/v1/ns/instance/list?serviceName=muster-login", nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet,
+		node+"/nacos/v1/ns/instance/list?serviceName=muster-login", nil)
 	if err != nil {
 		return fmt.Errorf("--target: %w", err)
 	}
@@ -68,14 +70,14 @@ func wantsNoLogin(ctx context.Context, node string) error {
 	return nil
 }
 
-// logIn sees whether the nodes of a target, by their base URLs, know a name and a password; nil where there is no name.
-func logIn(ctx context.Context, nodes []string, who scenarios.Login) (*login.Session, error) {
+// logIn sees whether the nodes of a target, by their base URLs, know a name and a password; it does nothing without.
+func logIn(ctx context.Context, nodes []string, who scenarios.Login) error {
 	session, err := login.New(login.Options{Nodes: nodes, Name: who.Name, Password: who.Password, Timeout: targetLogin})
+	if err == nil {
+		_, err = session.Token(ctx)
+	}
 	if err != nil {
-		return nil, fmt.Errorf("--target: %w", err)
+		return fmt.Errorf("--target: %w", err)
 	}
-	if _, err := session.Token(ctx); err != nil {
-		return nil, fmt.Errorf("--target: %w", err)
-	}
-	return session, nil
+	return nil
 }

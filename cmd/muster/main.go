@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"runtime/debug"
 	"strings"
 	"syscall"
 
@@ -24,8 +23,15 @@ const (
 )
 
 func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	ending := []os.Signal{os.Interrupt, syscall.SIGTERM}
+	if !signal.Ignored(syscall.SIGHUP) { // nohup has it ignored
+		ending = append(ending, syscall.SIGHUP) // the terminal has gone, of which nodes are not told
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), ending...)
 	defer stop()
+	if path := fastMuster(ctx, os.Args[1:], os.Stderr); path != "" {
+		fmt.Fprintf(os.Stderr, "muster: %v\n", become(path)) // it does not come back otherwise
+	}
 	os.Exit(execute(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
 
@@ -71,7 +77,7 @@ func (e *statusError) Error() string {
 
 func (e *statusError) Unwrap() error { return e.err }
 
-// unexpected is an error that ends a command with exitUnexpected.
+// unexpected returns an error that ends a command with exitUnexpected.
 func unexpected(format string, arguments ...any) error {
 	return &statusError{exitUnexpected, fmt.Errorf(format, arguments...)}
 }
@@ -101,9 +107,13 @@ Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecide
 		commands []*cobra.Command
 	}{
 		{"Find out how a registry does:", []*cobra.Command{
-			newScenariosCommand(), newSimulateCommand(), newLiveCommand(), newConformanceCommand(), newTimingsCommand(),
+			newScenariosCommand(), newSimulateCommand(), newSweepCommand(), newWorkerCommand(),
+			newLiveCommand(), newConformanceCommand(),
+			newTimingsCommand(), newFindCommand(), newUpCommand(), newRegistriesCommand(),
 		}},
-		{"Look into runs:", []*cobra.Command{newReplayCommand(), newForkCommand(), newTraceCommand(), newDiffCommand()}},
+		{"Look into runs:", []*cobra.Command{
+			newReplayCommand(), newForkCommand(), newShrinkCommand(), newTraceCommand(), newDiffCommand(),
+		}},
 		{"Judge, compare and keep runs:", []*cobra.Command{
 			newCheckCommand(), newReportCommand(), newCompareCommand(), newPruneCommand(),
 		}},
@@ -137,18 +147,4 @@ Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecide
 		}
 	}
 	return root
-}
-
-// version is the commit that muster was built from, if it was built in its repository, and the Go version that built it: guests depend
-// on both.
-func version() string {
-	text := "unknown version"
-	build, ok := debug.ReadBuildInfo()
-	if !ok {
-		return text
-	}
-	if build.Main.Version != "" {
-		text = build.Main.Version
-	}
-	return text + ", " + build.GoVersion
 }

@@ -63,54 +63,73 @@ func TestWrongCommandLines(t *testing.T) {
 		{[]string{"simulat"}, `unknown command "simulat"`},
 		{[]string{"help", "nosuch"}, `unknown command "nosuch"`},
 		{[]string{"simulate", "leader-isolatd"}, "did you mean leader-isolated?"},
-		{[]string{"simulate", "--seeds", "0"}, "--seeds 0: want at least 1"},
-		{[]string{"simulate", "--jobs", "0"}, "--jobs 0: want at least 1"},
-		{[]string{"simulate", "--seeds", "abc"}, `invalid argument "abc" for "--seeds" flag: want a whole number such as 4`},
-		{[]string{"fork", "--seeds", "1.5"}, `invalid argument "1.5" for "--seeds" flag: want a whole number such as 4`},
-		{[]string{"simulate", "-j", "two"}, `invalid argument "two" for "-j, --jobs" flag: want a whole number such as 4`},
+		{[]string{"simulate", "--seeds", "0"}, `invalid argument "0" for "--seeds" flag: want at least 1`},
+		{[]string{"simulate", "--jobs", "0"}, `"-j, --jobs" flag: want at least 1`},
+		{[]string{"simulate", "--seeds", "abc"},
+			`invalid argument "abc" for "--seeds" flag: want a whole number such as 4`},
+		{[]string{"fork", "--seeds", "1.5"},
+			`invalid argument "1.5" for "--seeds" flag: want a whole number such as 4`},
+		{[]string{"simulate", "-j", "two"},
+			`invalid argument "two" for "-j, --jobs" flag: want a whole number such as 4`},
 		{[]string{"simulate", "--seed", "x"}, `invalid argument "x" for "--seed" flag: want a whole number such as 7`},
-		{[]string{"simulate", "calm", "--defect", "liveness/nope"}, "--defect liveness/nope: there is none of that name; want one of connected/neverRedo"},
-		{[]string{"simulate", "calm", "--defect", "liveness/neverExpir"}, "--defect liveness/neverExpir: there is none of that name: did you mean liveness/neverExpire?\n"},
+		{[]string{"simulate", "calm", "--defect", "liveness/nope"},
+			"--defect liveness/nope: there is none of that name: want one of connected/neverRedo"},
+		{[]string{"simulate", "calm", "--defect", "liveness/neverExpir"},
+			"--defect liveness/neverExpir: there is none of that name: did you mean liveness/neverExpire?\n"},
 		{[]string{"simulate", "calm", "--defect", "neverexpire"}, "did you mean liveness/neverExpire?\n"},
 		{[]string{"scenarios", "nothing-like-it"}, "`muster scenarios` lists those that there are"},
-		{[]string{"live"}, "muster live wants a SCENARIO (muster scenarios lists them) or the file of one, for example:\n  muster live leader-killed\n"},
+		{[]string{"live"},
+			"muster live wants a SCENARIO (muster scenarios lists them) or the file of one, for example:\n  muster live leader-killed\n"},
 		{[]string{"simulate", "nowhere.json"}, "scenario: open nowhere.json"},
 		{[]string{"simulate", mine, other}, "both have a scenario mine: want other names"},
 		{[]string{"live", both}, both + " holds 2 scenarios: want a file with one"},
 		{[]string{"live", "clam"}, "did you mean calm?"},
-		{[]string{"live", "calm", "--target", "localhost"}, `--target: "localhost": want the addresses of all nodes, such as 10.0.0.1:8848,10.0.0.2:8848`},
-		{[]string{"live", "calm", "--target", "localhost:1", "--defect", "liveness/neverExpire"}, "--defect is for nodes that are started here"},
+		{[]string{"live", "calm", "--target", "localhost"},
+			`--target: "localhost": want the addresses of all nodes, such as 10.0.0.1:8848,10.0.0.2:8848`},
+		{[]string{"live", "calm", "--target", "localhost:1", "--defect", "liveness/neverExpire"},
+			"--defect is for nodes that are started here"},
 		{[]string{"live", "leader-killed", "--target", "localhost:1"},
 			"leader-killed is about faults, and a target is not harmed: want a scenario without any: calm, "},
 		{[]string{"live", "anything-goes", "--target", "localhost:1"}, "anything-goes is about faults"},
 		{[]string{"conformance", "--target", "localhost"}, `--target: "localhost": want the addresses of all nodes`},
 		{[]string{"completion", "tcsh"}, `there is no completion for "tcsh": want bash, fish, powershell or zsh`},
-		{[]string{"compare"}, "muster compare wants two sets of runs, BASELINE and CURRENT: folders that hold runs, or baseline files, for example:\n  muster compare"},
+		{[]string{"compare"},
+			"muster compare wants two sets of runs, BASELINE and CURRENT: folders that hold runs, or baseline files, for example:\n  muster compare"},
 		{[]string{"compare", "--write", "x", "a", "b"}, "muster compare --write wants one set of runs"},
 		{[]string{"live", "calm", "--username", "shop"}, "--username and --password are for a --target"},
-		{[]string{"live", "calm", "--target", "http://127.0.0.1:1", "--password", "x"}, "--password without --username"},
-		{[]string{"conformance", "--target", "127.0.0.1:1", "--username", "shop"}, "want --password, or MUSTER_PASSWORD in the environment"},
+		{[]string{"live", "calm", "--target", "http://127.0.0.1:1", "--password", "x"},
+			"--password without --username"},
+		{[]string{"conformance", "--target", "127.0.0.1:1", "--username", "shop"},
+			"want --password, or MUSTER_PASSWORD in the environment"},
 		{[]string{"conformance", "--profile", "nacos3"}, `--profile "nacos3": want nacos1, nacos2 or auth`},
-		{[]string{"conformance", "--jobs", "0"}, "--jobs 0: want at least 1"},
+		{[]string{"conformance", "--jobs", "0"}, `"-j, --jobs" flag: want at least 1`},
 		{[]string{"conformance", "--strict", "101"}, "--strict 101: want per cent, from 0 to 100"},
 		{[]string{"conformance", "--compatible", "-1"}, "--compatible -1: want per cent, from 0 to 100"},
 		{[]string{"conformance", "calm"}, `unknown command "calm" for "muster conformance"`},
 		{[]string{"replay", empty}, "no run to replay"},
 		{[]string{"check", empty}, "no run folder here"},
 		{[]string{"check", filepath.Join(empty, "none")}, "no run folder at " + filepath.Join(empty, "none")},
-		{[]string{"trace", filepath.Join(empty, "none")}, "no run folder or trace file at " + filepath.Join(empty, "none")},
-		{[]string{"diff", filepath.Join(empty, "none"), empty}, "no run folder or trace file at " + filepath.Join(empty, "none")},
+		{[]string{"trace", filepath.Join(empty, "none")},
+			"no run folder or trace file at " + filepath.Join(empty, "none")},
+		{[]string{"diff", filepath.Join(empty, "none"), empty},
+			"no run folder or trace file at " + filepath.Join(empty, "none")},
 		{[]string{"run", "./nope"}, "muster: no package at ./nope: want the folder of a main package"},
-		{[]string{"run", "nope"}, "muster: no program nope: there is no folder of that name here, and as an import path: package nope is not in std"},
-		{[]string{"run", "example.org/nope"}, "no program example.org/nope: there is no folder of that name here, and as an import path: no required module provides package"},
-		{[]string{"run", "../../model"}, "no program at ../../model: it is package model, a library: want a main package"},
+		{[]string{"run", "nope"},
+			"muster: no program nope: there is no folder of that name here, and as an import path: package nope is not in std"},
+		{[]string{"run", "example.org/nope"},
+			"no program example.org/nope: there is no folder of that name here, and as an import path: no required module provides package"},
+		{[]string{"run", "../../model"},
+			"no program at ../../model: it is package model, a library: want a main package"},
 		{[]string{"build", empty}, "no program at " + empty + ": "},
 		{[]string{"build"}, "muster build wants a PACKAGE"},
-		{[]string{"live", "calm", "split"}, "wants a SCENARIO (muster scenarios lists them) or the file of one, not 2 arguments, for example"},
+		{[]string{"live", "calm", "split"},
+			"wants a SCENARIO (muster scenarios lists them) or the file of one, not 2 arguments, for example"},
 		{[]string{"simulate", "calm", "--node", "./nope"}, "--node: no package at ./nope"},
-		{[]string{"simulate", "calm", "--node-next", "../registry"}, "--node-next is for scenarios that upgrade nodes, and none of these does"},
+		{[]string{"simulate", "calm", "--node-next", "../registry"},
+			"--node-next is for scenarios that upgrade nodes, and none of these does"},
 		{[]string{"simulate", "calm", "rolling-upgrade", "--node-next", "nope"}, "--node-next: no program nope"},
-		{[]string{"check"}, "muster check wants run folders, or folders that hold some, for example:\n  muster check runs/leader-isolated-seed7"},
+		{[]string{"check"},
+			"muster check wants run folders, or folders that hold some, for example:\n  muster check runs/leader-isolated-seed7"},
 		{[]string{"report", empty}, "no run folder here"},
 		{[]string{"compare", empty}, "compare wants two sets of runs"},
 		{[]string{"compare", empty, filepath.Join(empty, "none")}, "no run folder here"},
@@ -194,19 +213,29 @@ func TestExitCodes(t *testing.T) {
 	}
 	interrupted := judged(checker.Holds)
 	interrupted.Run.Interrupted = "the program on n2 ended"
-	expectedViolation := reports.Result{Judged: true, Verdicts: []checker.Verdict{{Outcome: checker.Violated, Expected: checker.Violated}}}
+	expectedViolation := reports.Result{
+		Judged: true, Verdicts: []checker.Verdict{{Outcome: checker.Violated, Expected: checker.Violated}},
+	}
 	informing := reports.Result{Judged: true, Verdicts: []checker.Verdict{{Outcome: checker.Violated}}}
 	cases := map[string]struct {
 		results []reports.Result
 		want    int
 	}{
-		"all as expected":              {[]reports.Result{judged(checker.Holds, checker.Holds)}, exitAsExpected},
-		"an expected violation":        {[]reports.Result{expectedViolation}, exitAsExpected},
-		"nothing expected":             {[]reports.Result{informing}, exitAsExpected},
-		"a violation":                  {[]reports.Result{judged(checker.Holds), judged(checker.Violated)}, exitUnexpected},
-		"undecided":                    {[]reports.Result{judged(checker.Undecided), judged(checker.Holds)}, exitFailed},
-		"a violation outranks":         {[]reports.Result{judged(checker.Violated), judged(checker.Undecided)}, exitUnexpected},
-		"whichever comes first":        {[]reports.Result{judged(checker.Undecided), judged(checker.Violated)}, exitUnexpected},
+		"all as expected":       {[]reports.Result{judged(checker.Holds, checker.Holds)}, exitAsExpected},
+		"an expected violation": {[]reports.Result{expectedViolation}, exitAsExpected},
+		"nothing expected":      {[]reports.Result{informing}, exitAsExpected},
+		"a violation": {
+			[]reports.Result{judged(checker.Holds), judged(checker.Violated)}, exitUnexpected,
+		},
+		"undecided": {
+			[]reports.Result{judged(checker.Undecided), judged(checker.Holds)}, exitFailed,
+		},
+		"a violation outranks": {
+			[]reports.Result{judged(checker.Violated), judged(checker.Undecided)}, exitUnexpected,
+		},
+		"whichever comes first": {
+			[]reports.Result{judged(checker.Undecided), judged(checker.Violated)}, exitUnexpected,
+		},
 		"an interrupted run":           {[]reports.Result{interrupted}, exitFailed},
 		"a run that nobody has judged": {[]reports.Result{{}}, exitFailed},
 	}
@@ -221,7 +250,9 @@ func TestRunsThatDifferAreNamed(t *testing.T) {
 	write := func(hash, guest string) run.Folder {
 		folder := run.Folder(t.TempDir())
 		require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{
-			Format: run.Format, TraceHash: hash, TraceRecords: 10, Guests: []run.Guest{{Name: "registry", SHA256: guest}},
+			Format: run.Format, TraceHash: hash, TraceRecords: 10, Guests: []run.Guest{
+				{Name: "registry", SHA256: guest},
+			},
 			Versions: map[string]string{"go": "go1.26.8", "muster": "v0.0.0-" + guest},
 		}))
 		return folder
@@ -241,7 +272,8 @@ func TestProgressTellsEachRun(t *testing.T) {
 	p.finished("calm seed 1", "as expected, 45 s", true)
 	p.finished("split seed 1", "durable is violated", false)
 	p.close()
-	require.Equal(t, "[ 1/12] calm seed 1: as expected, 45 s\n[ 2/12] split seed 1: durable is violated\n", lines.String())
+	require.Equal(t,
+		"[ 1/12] calm seed 1: as expected, 45 s\n[ 2/12] split seed 1: durable is violated\n", lines.String())
 }
 
 func TestVerifyRunsTwice(t *testing.T) {
@@ -263,7 +295,8 @@ func TestVerifyRunsTwice(t *testing.T) {
 	o := b.one(t.Context(), j)
 	require.ErrorContains(t, o.err, "the traces differ: 3 (0 records) and 4 (0 records)")
 	require.Equal(t, exitUnexpected, o.status())
-	require.Equal(t, []trace.Level{trace.Normal, trace.Normal, trace.Full, trace.Full}, levels, "a difference is looked for in full traces")
+	require.Equal(t, []trace.Level{trace.Normal, trace.Normal, trace.Full, trace.Full}, levels,
+		"a difference is looked for in full traces")
 	require.DirExists(t, string(j.Folder)+"-full-again", "what differs is kept")
 }
 
@@ -271,7 +304,9 @@ func TestInterruptedBatchKeepsWhatIsFinished(t *testing.T) {
 	out := t.TempDir()
 	var jobs []scenarios.Job
 	for seed := range uint64(3) {
-		jobs = append(jobs, scenarios.Job{Scenario: scenarios.Catalog()[0], Seed: seed, Folder: run.Folder(filepath.Join(out, fmt.Sprint(seed)))})
+		jobs = append(jobs, scenarios.Job{
+			Scenario: scenarios.Catalog()[0], Seed: seed, Folder: run.Folder(filepath.Join(out, fmt.Sprint(seed))),
+		})
 	}
 	ctx, cancel := newCancel(t)
 	made := 0
@@ -351,7 +386,9 @@ func TestTheJUnitFileIsAboutAllRunsInTheFolder(t *testing.T) {
 		command.SetOut(io.Discard)
 		command.SetErr(io.Discard)
 		command.SetContext(t.Context())
-		require.Error(t, b.report(command, out, []scenarios.Job{{Scenario: scenario, Seed: 1, Folder: run.Folder(filepath.Join(out, name))}}))
+		require.Error(t, b.report(command, out, []scenarios.Job{
+			{Scenario: scenario, Seed: 1, Folder: run.Folder(filepath.Join(out, name))},
+		}))
 	}
 	junit, err := os.ReadFile(filepath.Join(out, junitFile))
 	require.NoError(t, err)
@@ -364,7 +401,9 @@ func TestABrokenFolderDoesNotHideTheOthers(t *testing.T) {
 	for _, name := range []string{"damaged", "whole-one", "whole-two"} {
 		folder := run.Folder(filepath.Join(at, name))
 		require.NoError(t, os.MkdirAll(string(folder), 0o777))
-		require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{Format: run.Format, Scenario: name, Stage: scenarios.StageSimulated}))
+		require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{
+			Format: run.Format, Scenario: name, Stage: scenarios.StageSimulated,
+		}))
 		header := model.Header{Format: model.HistoryFormat, Scenario: name}
 		line, err := json.Marshal(header)
 		require.NoError(t, err)

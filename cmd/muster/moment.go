@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// moment is a flag that takes a true time, and is told again as it was typed.
+// moment is a flag that takes a true time. It remembers how that was typed.
 type moment struct {
 	time.Duration
 	typed string
@@ -22,7 +22,7 @@ func (m *moment) Set(text string) error {
 	return nil
 }
 
-// String is what was typed; seconds if nothing was.
+// String returns what was typed; seconds if nothing was.
 func (m *moment) String() string {
 	if m.typed != "" {
 		return m.typed
@@ -30,8 +30,8 @@ func (m *moment) String() string {
 	return inSeconds(m.Duration)
 }
 
-// Type is what help calls it.
+// Type returns what help calls it.
 func (m *moment) Type() string { return "duration" }
 
-// inSeconds writes a true time as reports and traces do, in seconds, however many.
+// inSeconds returns a true time in seconds, as reports and traces write it.
 func inSeconds(at time.Duration) string { return strconv.FormatFloat(at.Seconds(), 'f', -1, 64) + "s" }

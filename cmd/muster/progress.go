@@ -25,16 +25,23 @@ type progress struct {
 // newProgress writes to w; a bar is drawn only if that is a terminal.
 func newProgress(w io.Writer, total int) *progress {
 	p := &progress{lines: w, total: total}
-	if !isTerminal(w) {
-		return p
+	if isTerminal(w) {
+		p.draw(w)
 	}
-	p.bars = mpb.New(mpb.WithOutput(w), mpb.WithWidth(40), mpb.WithRefreshRate(200*time.Millisecond))
-	p.bar = p.bars.AddBar(int64(total),
+	return p
+}
+
+// draw begins with a bar.
+func (p *progress) draw(w io.Writer, options ...mpb.ContainerOption) {
+	p.bars = mpb.New(append(options, mpb.WithOutput(w), mpb.WithWidth(40),
+		mpb.WithRefreshRate(200*time.Millisecond))...)
+	p.bar = p.bars.AddBar(int64(p.total),
+		mpb.BarRemoveOnComplete(), // close could not: a complete bar cannot be aborted
 		mpb.PrependDecorators(decor.CountersNoUnit("%d of %d runs", decor.WC{W: 18})),
-		mpb.AppendDecorators(decor.Elapsed(decor.ET_STYLE_GO), decor.Name("  to go "), decor.AverageETA(decor.ET_STYLE_GO)),
+		mpb.AppendDecorators(decor.Elapsed(decor.ET_STYLE_GO), decor.Name("  to go "),
+			decor.AverageETA(decor.ET_STYLE_GO)),
 	)
 	p.lines = p.bars
-	return p
 }
 
 // finished counts a run. On a terminal only what went wrong gets a line.
@@ -59,7 +66,7 @@ func (p *progress) close() {
 	p.bars.Wait()
 }
 
-// isTerminal says whether somebody looks at what is written.
+// isTerminal reports whether somebody looks at what is written.
 func isTerminal(w io.Writer) bool {
 	file, ok := w.(*os.File)
 	return ok && isatty.IsTerminal(file.Fd())

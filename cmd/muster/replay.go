@@ -68,12 +68,13 @@ func replay(command *cobra.Command, original run.Folder, keep string) error {
 		return fmt.Errorf("%s: %w", original, err)
 	}
 	if sameFolder(string(original), keep) {
-		return fmt.Errorf("--out %s: the new run would take the place of the one that it is compared with: want another folder", keep)
+		return fmt.Errorf(
+			"--out %s: the new run would take the place of the one that it is compared with: want another folder", keep)
 	}
 	if err := original.Intact(before); err != nil {
 		return err
 	}
-	programs, err := simulatedPrograms(command, simulated.NodeOf(before), simulated.NextOf(before))
+	programs, err := programsAsOf(command, before)
 	if err != nil {
 		return err
 	}
@@ -96,11 +97,12 @@ func replay(command *cobra.Command, original run.Folder, keep string) error {
 	if err := sameRun(original, again); err != nil {
 		return err
 	}
-	fmt.Fprintf(command.OutOrStdout(), "%s: the same run, bit for bit: %d trace records, %s\n", original, before.TraceRecords, before.TraceHash)
+	fmt.Fprintf(command.OutOrStdout(), "%s: the same run, bit for bit: %d trace records, %s\n", original,
+		before.TraceRecords, before.TraceHash)
 	return nil
 }
 
-// sameFolder says whether two paths lead to one folder that is there.
+// sameFolder reports whether two paths lead to one folder that is there.
 func sameFolder(one, other string) bool {
 	first, err := os.Stat(one)
 	if err != nil {
@@ -111,7 +113,9 @@ func sameFolder(one, other string) bool {
 }
 
 // makeAgain makes a run again, to its end, with so much of its trace.
-func makeAgain(ctx context.Context, programs *simulated.Programs, before run.Run, level trace.Level, folder run.Folder) error {
+func makeAgain(
+	ctx context.Context, programs *simulated.Programs, before run.Run, level trace.Level, folder run.Folder,
+) error {
 	play, err := simulated.Again(ctx, programs, before, simulated.Options{Trace: level}, folder)
 	if err != nil {
 		return err
@@ -120,7 +124,7 @@ func makeAgain(ctx context.Context, programs *simulated.Programs, before run.Run
 	return errors.Join(err, play.Stage().Close())
 }
 
-// replayable says why a run cannot be made again.
+// replayable returns an error if a run cannot be made again.
 func replayable(before run.Run) error {
 	if before.Stage != scenarios.StageSimulated {
 		return fmt.Errorf("it ran on the %s stage, in real time: only simulated runs can be replayed (%s runs it anew)",
@@ -133,7 +137,8 @@ func replayable(before run.Run) error {
 	return err
 }
 
-// sameRun compares two runs bit for bit. If they differ, the error says where first, and names guests and versions that are not the same.
+// sameRun compares two runs bit for bit. If they differ, the error says where first, and names guests and versions that
+// are not the same.
 func sameRun(one, other run.Folder) error {
 	before, err := one.ReadRun()
 	if err != nil {
@@ -151,7 +156,8 @@ func sameRun(one, other run.Folder) error {
 	for _, guest := range now.Guests {
 		for _, old := range before.Guests {
 			if old.Name == guest.Name && old.SHA256 != guest.SHA256 {
-				text += fmt.Sprintf("\n  the guest %s is another build: %.12s then, %.12s now", guest.Name, old.SHA256, guest.SHA256)
+				text += fmt.Sprintf("\n  the guest %s is another build: %.12s then, %.12s now",
+					guest.Name, old.SHA256, guest.SHA256)
 			}
 		}
 	}

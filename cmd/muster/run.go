@@ -14,11 +14,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/scenarios/simulated"
 	"muster/sim"
 	"muster/sim/trace"
 )
 
-// runFlags are the flags of `muster run`.
 type runFlags struct {
 	machines  int
 	lasts     time.Duration
@@ -50,11 +50,12 @@ it is split at spaces, and its number follows those of the machines before it.
 --at 'TIME=FAULT' strikes a fault after so much simulated time:
 
   kill:2        end the program on machine 2 as kill -9 does       terminate:2   ask it to end, as SIGTERM does
-  crash:2       take the machine's power away: what it had not synced to its disk is lost
+  crash:2       take the machine's power away: what it had not synced to its disk is lost; torn-crash:2 does it during a write
   restart:2     boot it again after a kill, a crash or its end
   pause:2       stop it, as SIGSTOP does                           resume:2      let it go on
   isolate:2     cut it off from all others                         heal          end all that the network suffers from
   partition:1,2/3   cut machines 1 and 2 off from 3                cut:1/2       drop what 1 sends to 2
+  bridge:2          leave two halves that only machine 2 reaches   majority-ring     let each reach its neighbours on a ring only
   clogged-link:1/2  hold back what passes between them until a heal
   reset-connections:1/2   end their connections with a reset
   silent-resolver:2, failing-resolver:2   have nobody answer what it asks of names, or answer with a failure
@@ -79,11 +80,15 @@ Exit codes: 0 no program failed; 1 one did; 2 it could not be built or run.`,
 	countFlag(command, &flags.machines, "machines", "n", 1, "how many machines of PACKAGE")
 	command.Flags().DurationVar(&flags.lasts, "for", 30*time.Second, "how much simulated time at most")
 	seedFlag(command, &flags.seed, 1, "decides everything that is left to chance")
-	command.Flags().StringArrayVar(&flags.env, "env", nil, "environment variable `NAME=VALUE` of all machines (repeatable)")
-	command.Flags().StringVar(&flags.memory, "memory", "512M", "the most memory that a program may have, a `size`: a number with K, M or G")
+	command.Flags().StringArrayVar(&flags.env, "env", nil,
+		"environment variable `NAME=VALUE` of all machines (repeatable)")
+	command.Flags().StringVar(&flags.memory, "memory", "512M",
+		"the most memory that a program may have, a `size`: a number with K, M or G")
 	command.Flags().StringArrayVar(&flags.with, "with", nil, "one machine more: `'PACKAGE ARGUMENT...'` (repeatable)")
-	command.Flags().StringArrayVar(&flags.at, "at", nil, "strike a fault: `TIME=FAULT`, for example 5s=kill:2 (repeatable)")
-	command.Flags().StringVar(&flags.trace, "trace", "", "`file` for the whole trace; muster trace and muster diff read it")
+	command.Flags().StringArrayVar(&flags.at, "at", nil,
+		"strike a fault: `TIME=FAULT`, for example 5s=kill:2 (repeatable)")
+	command.Flags().StringVar(&flags.trace, "trace", "",
+		"`file` for the whole trace; muster trace and muster diff read it")
 	command.Flags().DurationVar(&flags.traceLast, "trace-last", 0,
 		"with --trace: keep only so much of the end, for runs of months; the hash covers all")
 	return command
@@ -98,9 +103,6 @@ type machinePlan struct {
 
 // plan lists the machines that the command line asks for.
 func (f runFlags) plan(pack string, arguments []string) ([]machinePlan, error) {
-	if f.machines < 1 {
-		return nil, fmt.Errorf("--machines %d: want at least 1", f.machines)
-	}
 	if f.lasts <= 0 {
 		return nil, fmt.Errorf("--for %v: want a positive duration", f.lasts)
 	}
@@ -178,7 +180,7 @@ func fillIn(texts []string, number, machines int) ([]string, error) {
 	return filled, nil
 }
 
-// addressOf is the address that a world gives to its machine of that number, from 1.
+// addressOf returns the address that a world gives to its machine of that number, from 1.
 func addressOf(number int) netip.Addr {
 	return netip.AddrFrom4([4]byte{10, 0, byte(number >> 8), byte(number)})
 }
@@ -217,7 +219,7 @@ func (f runFlags) run(command *cobra.Command, pack string, arguments []string) e
 			packs = append(packs, m.pack)
 		}
 	}
-	if err := checkGuests(command.Context(), packs...); err != nil {
+	if err := checkGuests(command.Context(), command.ErrOrStderr(), packs...); err != nil {
 		return err
 	}
 	programs := map[string]sim.Program{}
@@ -257,13 +259,14 @@ func (f runFlags) run(command *cobra.Command, pack string, arguments []string) e
 		}
 	}
 	began := time.Now()
-	if err := play(command.Context(), world, out, strikes, f.lasts); err != nil {
+	if err := play(command.Context(), world, out, strikes, f.lasts, f.seed); err != nil {
 		return err
 	}
 	took := time.Since(began)
 	fmt.Fprintf(command.ErrOrStderr(), "%v simulated in %v: %.1f times as fast as real time\n",
 		world.Now(), took.Round(time.Millisecond), world.Now().Seconds()/took.Seconds())
-	fmt.Fprintf(command.OutOrStdout(), "trace %s, %d records, seed %d\n", trace.FormatHash(world.TraceHash()), world.TraceRecords(), f.seed)
+	fmt.Fprintf(command.OutOrStdout(), "trace %s, %d records, seed %d\n", trace.FormatHash(world.TraceHash()),
+		world.TraceRecords(), f.seed)
 	if err := world.Close(); err != nil {
 		return err
 	}
@@ -276,12 +279,16 @@ func (f runFlags) run(command *cobra.Command, pack string, arguments []string) e
 // step is how much simulated time passes at most before `muster run` prints what came and looks whether it is to stop.
 const step = 100 * time.Millisecond
 
-// play lets the world run, strikes faults and prints what happens, until the time is over or nothing can happen any more.
-func play(ctx context.Context, world *sim.World, out *console, strikes []strike, lasts time.Duration) error {
-	for {
-		for len(strikes) > 0 && strikes[0].at <= world.Now() {
+// play lets the world run, strikes faults and prints what happens, until the time is over or nothing can happen any
+// more.
+func play(
+	ctx context.Context, world *sim.World, out *console, strikes []strike, lasts time.Duration, seed uint64,
+) error {
+	stage := simulated.On(world)
+	for number := 1; ; {
+		for ; len(strikes) > 0 && strikes[0].at <= world.Now(); number++ {
 			out.add(world.Now(), "", "", strikes[0].text)
-			if err := strikes[0].do(world); err != nil {
+			if err := strikes[0].do(ctx, stage, number, seed); err != nil {
 				return fmt.Errorf("--at %v=%s: %w", strikes[0].at, strikes[0].text, err)
 			}
 			strikes = strikes[1:]
@@ -293,7 +300,9 @@ func play(ctx context.Context, world *sim.World, out *console, strikes []strike,
 			return out.flush()
 		}
 		if err := ctx.Err(); err != nil {
-			return errors.Join(out.flush(), &statusError{exitFailed, fmt.Errorf("interrupted after %v of simulated time", world.Now())})
+			return errors.Join(out.flush(), &statusError{
+				exitFailed, fmt.Errorf("interrupted after %v of simulated time", world.Now()),
+			})
 		}
 		next := min(world.Now()+step, lasts)
 		if len(strikes) > 0 {

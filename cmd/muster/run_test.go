@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,11 +13,12 @@ import (
 
 	"muster/model/run"
 	"muster/reports"
+	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
 )
 
-// ring is a command line that boots machines which greet each other in turn.
+// ring returns a command line that boots machines which greet each other in turn.
 func ring(flags ...string) []string {
 	return append(append([]string{"run", "./testdata/ring", "--machines", "3"}, flags...),
 		"--", "-number", "{n}", "-listen", "{ip}:7", "-next", "{ip:2}:7")
@@ -43,7 +45,10 @@ func TestRunStrikesFaults(t *testing.T) {
 		"--at", "8500ms=heal", "--at", "1500ms=kill:2", "--at", "4500ms=restart:n2", "--at", "6500ms=isolate:2")...)
 	require.Equal(t, exitAsExpected, code, "who is killed has not failed: %s", stderr)
 	require.Contains(t, out, "n1    greetings from 4\n", "the machine of --with has the next number")
-	order := []string{"— kill:2", "connection refused", "— restart:n2", "machine 2 with MOOD", "— isolate:2", "i/o timeout", "— heal", "greetings from 1"}
+	order := []string{
+		"— kill:2", "connection refused", "— restart:n2", "machine 2 with MOOD", "— isolate:2", "i/o timeout",
+		"— heal", "greetings from 1",
+	}
 	rest := out
 	for _, want := range order {
 		_, after, found := strings.Cut(rest, want)
@@ -62,9 +67,12 @@ func TestRunNamesWhatFails(t *testing.T) {
 
 func TestTracesOfRunsAreReadAndCompared(t *testing.T) {
 	folder := t.TempDir()
-	one, two, killed := filepath.Join(folder, "one.gz"), filepath.Join(folder, "two.gz"), filepath.Join(folder, "killed.gz")
+	one, two, killed := filepath.Join(folder, "one.gz"), filepath.Join(folder, "two.gz"),
+		filepath.Join(folder, "killed.gz")
 	healed := filepath.Join(folder, "healed.gz")
-	for file, flags := range map[string][]string{one: nil, two: nil, killed: {"--at", "1500ms=kill:2", "--at", "2500ms=heal"},
+	for file, flags := range map[string][]string{one: nil, two: nil, killed: {
+		"--at", "1500ms=kill:2", "--at", "2500ms=heal",
+	},
 		healed: {"--at", "1s=silent-resolver:1", "--at", "2s=heal"}} {
 		code, _, stderr := invoke(t, ring(append(flags, "--for", "3s", "--trace", file)...)...)
 		require.Equal(t, exitAsExpected, code, stderr)
@@ -72,12 +80,21 @@ func TestTracesOfRunsAreReadAndCompared(t *testing.T) {
 	code, out, _ := invoke(t, "diff", one, two)
 	require.Equal(t, exitAsExpected, code)
 	require.Equal(t, "the same, bit for bit\n", out)
+	elsewise := filepath.Join(folder, "elsewise.gz") // "01" and "1" are one number
+	code, _, stderr := invoke(t, "run", "./testdata/ring", "--machines", "3", "--for", "3s", "--trace", elsewise,
+		"--", "-number", "0{n}", "-listen", "{ip}:7", "-next", "{ip:2}:7")
+	require.Equal(t, exitAsExpected, code, stderr)
+	code, out, _ = invoke(t, "diff", one, elsewise)
+	require.Equal(t, exitAsExpected, code, out)
+	require.Contains(t, out,
+		"All records that were written out are the same, but for the arguments that programs were started with.\n")
 	code, out, _ = invoke(t, "diff", one, killed)
 	require.Equal(t, exitUnexpected, code)
 	require.Contains(t, out, "n2        has its program killed")
 	require.Contains(t, out, "Then, 1.5s after the world began, they part at record ")
 
-	code, out, _ = invoke(t, "trace", killed, "--machine", "n2", "--from", "1s", "--to", "2s", "--kind", "machine,console")
+	code, out, _ = invoke(t, "trace", killed, "--machine", "n2", "--from", "1s", "--to", "2s",
+		"--kind", "machine,console")
 	require.Equal(t, exitAsExpected, code)
 	lines := strings.Split(strings.TrimSpace(out), "\n")
 	require.Len(t, lines, 4, out)
@@ -85,12 +102,13 @@ func TestTracesOfRunsAreReadAndCompared(t *testing.T) {
 	code, out, _ = invoke(t, "trace", killed, "--machine", "n2", "--from", "1s", "--kind", "kill", "--json")
 	require.Equal(t, exitAsExpected, code)
 	require.Regexp(t, `^\{"t":1500000000,"index":\d+,"kind":"kill","machine":"n2"\}\n$`, out)
-	code, _, stderr := invoke(t, "trace", one, "--machine", "n9", "--to", "1s")
+	code, _, stderr = invoke(t, "trace", one, "--machine", "n9", "--to", "1s")
 	require.Equal(t, exitFailed, code)
 	require.Contains(t, stderr, "--machine n9: there is none of that name; want one of n1, n2, n3\n")
 	code, out, _ = invoke(t, "trace", healed, "--kind", "resolver")
 	require.Equal(t, exitAsExpected, code)
-	require.Equal(t, "   1.000000000s  n1        has another resolver: it is silent\n   2.000000000s  n1        has another resolver: it answers\n", out)
+	require.Equal(t,
+		"   1.000000000s  n1        has another resolver: it is silent\n   2.000000000s  n1        has another resolver: it answers\n", out)
 	code, out, stderr = invoke(t, "trace", killed, "--kind", "resolver")
 	require.Equal(t, exitAsExpected, code)
 	require.Empty(t, out, "a heal leaves resolvers alone that nothing befell")
@@ -102,14 +120,17 @@ func TestDiffTellsWhatDifferedFromTheBeginning(t *testing.T) {
 	folders := make([]run.Folder, 2)
 	for i := range folders {
 		folders[i] = run.Folder(t.TempDir())
-		require.NoError(t, folders[i].WriteJSON(run.RunFile, run.Run{Format: run.Format, Scenario: "calm", Seed: uint64(i),
-			Guests: []run.Guest{{Name: "registry", SHA256: strings.Repeat(string("ab"[i]), 64)}, {Name: "workload", SHA256: "c"}}}))
+		require.NoError(t,
+			folders[i].WriteJSON(run.RunFile, run.Run{Format: run.Format, Scenario: "calm", Seed: uint64(i),
+				Guests: []run.Guest{{Name: "registry", SHA256: strings.Repeat(string("ab"[i]), 64)},
+					{Name: "workload", SHA256: "c"}}}))
 	}
 	contrast(&out, folders[0], folders[1])
-	require.Equal(t, "Not the same seed: 0 and 1.\nNot the same program: registry, build aaaaaaaaaaaa, and registry, build bbbbbbbbbbbb.\n", out.String())
+	require.Equal(t,
+		"Not the same seed: 0 and 1.\nNot the same program: registry, build aaaaaaaaaaaa, and registry, build bbbbbbbbbbbb.\n", out.String())
 }
 
-// onlyFolder is the one run folder in a folder, whose name must be of a form.
+// onlyFolder returns the one run folder in a folder, whose name must be of a form.
 func onlyFolder(t *testing.T, in, form string) string {
 	runs, err := run.Find(in)
 	require.NoError(t, err)
@@ -124,25 +145,46 @@ func TestRunsOfAnotherKindStandInFoldersOfTheirOwn(t *testing.T) {
 	require.NotEqual(t, programName("node", "../a/registry"), programName("node", "../b/registry"))
 
 	target := []string{"http://10.0.0.1:8848", "http://10.0.0.2:8848"}
-	require.Empty(t, liveFlags{}.variants(nil))
-	require.Equal(t, []string{"grpc", "nacos2", "neverExpire", "loopback"},
-		liveFlags{protocol: "grpc", profile: "nacos2", broken: defects{"liveness/neverExpire"}, loopback: true}.variants(nil))
-	require.Equal(t, []string{"target", "10.0.0.1-8848"}, liveFlags{}.variants(target))
+	broken := liveFlags{
+		variant: variant{protocol: "grpc", profile: "nacos2", broken: defects{"liveness/neverExpire"}}, loopback: true,
+	}
+	for want, folder := range map[string]run.Folder{
+		"calm-live-seed0":      liveFlags{}.folder("calm", "", nil),
+		"calm-live-etcd-seed0": liveFlags{}.folder("calm", "etcd", nil),
+		"calm-live-grpc-nacos2-neverExpire-loopback-seed0": broken.folder("calm", "", nil),
+		"calm-live-target-10.0.0.1-8848-seed0":             liveFlags{}.folder("calm", "", target),
+	} {
+		require.Equal(t, want, string(folder))
+	}
 }
 
 func TestAnotherRegistryTakesThePlaceOfOurs(t *testing.T) {
-	folder := t.TempDir()
-	code, _, stderr := invoke(t, "simulate", "calm", "--node", "./testdata/ring", "--out", folder)
+	code, _, stderr := invoke(t, "simulate", "calm", "--node", "./testdata/ring", "--out", t.TempDir())
 	require.Equal(t, exitFailed, code)
-	require.Contains(t, stderr, "n1", "the ring does not know our flags")
-	written, err := run.Folder(onlyFolder(t, folder, `^calm-node-ring-[0-9a-f]{6}-seed1$`)).ReadRun()
+	require.Contains(t, stderr,
+		"--node: ./testdata/ring does not know the flag --addr, which these scenarios need: calm\n")
+
+	// This one takes the flags that every node needs, and no others.
+	brief, members := briefly(), briefly()
+	brief.Plan, members.Name = nil, "members"
+	members.Plan = scenarios.Plan{scenarios.At(time.Second, scenarios.RemoveNode(scenarios.Node(1)))}
+	text, err := json.Marshal([]scenarios.Scenario{brief, members})
 	require.NoError(t, err)
-	require.Equal(t, "ring", written.Guests[0].Name)
+	file := filepath.Join(t.TempDir(), "own.json")
+	require.NoError(t, os.WriteFile(file, text, 0o666))
+	folder := t.TempDir()
+	_, _, stderr = invoke(t, "simulate", file, "--node", "./testdata/idle", "--out", folder)
+	require.Contains(t, stderr,
+		"skipped: ./testdata/idle does not know the flag --members-file, which these scenarios need: members\n")
+	written, err := run.Folder(onlyFolder(t, folder, `^brief-node-idle-[0-9a-f]{6}-seed1$`)).ReadRun()
+	require.NoError(t, err)
+	require.Empty(t, written.Interrupted)
+	require.Equal(t, "idle", written.Guests[0].Name)
 	require.Equal(t, "workload", written.Guests[1].Name)
-	here, err := filepath.Abs("testdata/ring")
+	here, err := filepath.Abs("testdata/idle")
 	require.NoError(t, err)
 	require.Equal(t, here, simulated.NodeOf(written), "a replay finds it")
-	require.Equal(t, "node: ring", reports.Result{Run: written}.Nodes())
+	require.Equal(t, "node: idle", reports.Result{Run: written}.Nodes())
 }
 
 func TestBuildKeepsTheModule(t *testing.T) {
@@ -157,29 +199,32 @@ func TestBuildKeepsTheModule(t *testing.T) {
 
 func TestBuildSaysWhatCannotRun(t *testing.T) {
 	folder := t.TempDir()
-	require.NoError(t, os.WriteFile(filepath.Join(folder, "go.mod"), []byte("module example/mapper\n\ngo 1.26\n"), 0o644))
+	require.NoError(t,
+		os.WriteFile(filepath.Join(folder, "go.mod"), []byte("module example/mapper\n\ngo 1.26\n"), 0o644))
 	require.NoError(t, os.WriteFile(filepath.Join(folder, "main.go"),
-		[]byte("package main\n\nimport \"syscall\"\n\nfunc main() { syscall.Mmap(0, 0, 1, 0, 0) }\n"), 0o644))
+		[]byte("package main\n\nimport \"syscall\"\n\nfunc main() { syscall.Ptrace(0) }\n"), 0o644))
 	for _, command := range []string{"build", "run"} {
 		code, _, stderr := invoke(t, command, folder)
 		require.Equal(t, exitFailed, code)
 		require.Contains(t, stderr, folder+": example/mapper cannot run on simulated machines as it is:")
-		require.Contains(t, stderr, "wants mmap")
+		require.Contains(t, stderr, "wants raw system calls")
 	}
 }
 
 func TestWrongRuns(t *testing.T) {
 	folder := t.TempDir()
 	for want, arguments := range map[string][]string{
-		"--machines 0: want at least 1":                                    {"run", ".", "--machines", "0"},
-		"--for 0s: want a positive duration":                               {"run", ".", "--for", "0"},
-		`--env "X": want NAME=VALUE`:                                       {"run", ".", "--env", "X"},
-		"its memory limit of 64 KiB is below the":                          {"run", "./testdata/ring", "--memory", "1K"},
+		`"-n, --machines" flag: want at least 1`: {"run", ".", "--machines", "0"},
+		"--for 0s: want a positive duration":     {"run", ".", "--for", "0"},
+		`--env "X": want NAME=VALUE`:             {"run", ".", "--env", "X"},
+		"its memory limit of 64 KiB is below the": {
+			"run", "./testdata/ring", "--memory", "1K",
+		},
 		`--memory "2T": want a number with K, M or G`:                      {"run", ".", "--memory", "2T"},
 		`want {ip:N} with a machine's number from 1 to 1`:                  {"run", ".", "--", "{ip:2}"},
 		`--at "kill:1": want TIME=FAULT`:                                   {"run", ".", "--at", "kill:1"},
 		`time "soon": want a duration`:                                     {"run", ".", "--at", "soon=kill:1"},
-		`fault "explode": want one of isolate, partition, cut`:             {"run", ".", "--at", "1s=explode:1"},
+		`fault "explode": want one of isolate, partition, bridge`:          {"run", ".", "--at", "1s=explode:1"},
 		`fault "slow-disk" is for scenarios`:                               {"run", ".", "--at", "1s=slow-disk:1"},
 		`machine "4": want a number from 1 to 1 or one of n1`:              {"run", ".", "--at", "1s=kill:4"},
 		"want two sides, for example cut:1/2,3":                            {"run", ".", "--at", "1s=cut:1"},
@@ -187,9 +232,13 @@ func TestWrongRuns(t *testing.T) {
 		"--with: want 'PACKAGE ARGUMENT...'":                               {"run", ".", "--with", ""},
 		"--trace: trace level \"some\": want none, faults, normal or full": {"simulate", "calm", "--trace", "some"},
 		"no trace: want the folder of a simulated run":                     {"trace", folder},
-		"--to 1s: want a time after --from 2s":                             {"trace", folder, "--from", "2s", "--to", "1s"},
-		`--kind: kind "packets": want machine, fault, console`:             {"trace", folder, "--kind", "packets"},
-		"no run folder or trace file at ":                                  {"diff", folder + "/none", folder + "/none"},
+		"--to 1s: want a time after --from 2s": {
+			"trace", folder, "--from", "2s", "--to", "1s",
+		},
+		`--kind: kind "packets": want machine, fault, console`: {"trace", folder, "--kind", "packets"},
+		"no run folder or trace file at ": {
+			"diff", folder + "/none", folder + "/none",
+		},
 	} {
 		code, _, stderr := invoke(t, arguments...)
 		require.Equal(t, exitFailed, code)
@@ -210,7 +259,7 @@ func TestStrikes(t *testing.T) {
 	world, err := sim.New(sim.Options{})
 	require.NoError(t, err)
 	defer world.Close()
-	require.NoError(t, strikes[1].do(world), "there may be nothing to heal")
+	require.NoError(t, strikes[1].do(t.Context(), simulated.On(world), 1, 1), "there may be nothing to heal")
 }
 
 func TestNamesAndAddresses(t *testing.T) {
@@ -235,13 +284,14 @@ func TestNamesAndAddresses(t *testing.T) {
 // Nodes are upgraded to the build that was named, and a replay finds it again.
 func TestNodesAreUpgradedToTheBuildThatIsNamed(t *testing.T) {
 	folder := t.TempDir()
-	code, out, stderr := invoke(t, "simulate", "rolling-upgrade", "--node-next", "../registry", "--trace", "none", "--out", folder)
+	code, out, stderr := invoke(t, "simulate", "rolling-upgrade", "--node-next", "../registry",
+		"--trace", "none", "--out", folder)
 	require.Equal(t, exitAsExpected, code, out+stderr)
 	written, err := run.Folder(onlyFolder(t, folder, `^rolling-upgrade-next-registry-[0-9a-f]{6}-seed1$`)).ReadRun()
 	require.NoError(t, err)
 	require.Len(t, written.Guests, 3)
 	require.Equal(t, "registry-next", written.Guests[2].Name)
-	require.NotEqual(t, written.Guests[0].SHA256, written.Guests[2].SHA256, "ours has failpoints, and a package that is named has none")
+	require.Equal(t, written.Guests[0].SHA256, written.Guests[2].SHA256, "the same sources are built in one way")
 	here, err := filepath.Abs("../registry")
 	require.NoError(t, err)
 	require.Equal(t, here, simulated.NextOf(written))

@@ -28,19 +28,21 @@ func runAt(folder run.Folder) (run.Run, error) {
 	return run.Run{}, err
 }
 
-// holdsOthers is an error if a folder, that is no run itself, holds the folders of runs.
+// holdsOthers returns an error if a folder, that is no run itself, holds the folders of runs.
 func holdsOthers(folder run.Folder) error {
 	files, err := fs.Glob(os.DirFS(string(folder)), "*/"+run.RunFile)
 	if err != nil || len(files) == 0 {
 		return nil
 	}
-	return fmt.Errorf("it holds runs and is none itself: want one of them, for example %s", filepath.Dir(folder.Path(files[0])))
+	return fmt.Errorf("it holds runs and is none itself: want one of them, for example %s",
+		filepath.Dir(folder.Path(files[0])))
 }
 
-// traced says why a run has no trace; nil if it may have one.
+// traced returns an error if a run cannot have a trace.
 func traced(before run.Run) error {
 	if before.Stage != scenarios.StageLive {
 		return nil
 	}
-	return fmt.Errorf("it ran on the %s stage, in real time: only simulated runs have traces (%s runs it anew)", before.Stage, before.Replay)
+	return fmt.Errorf("it ran on the %s stage, in real time: only simulated runs have traces (%s runs it anew)",
+		before.Stage, before.Replay)
 }

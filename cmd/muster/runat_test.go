@@ -32,17 +32,21 @@ func TestWhatIsNoSimulatedRunIsNamed(t *testing.T) {
 		want string
 		line []string
 	}{
-		{runs + ": no run to replay: it holds runs and is none itself: want one of them, for example " + calm + "\n", []string{"replay", runs}},
+		{runs + ": no run to replay: it holds runs and is none itself: want one of them, for example " + calm + "\n",
+			[]string{"replay", runs}},
 		{runs + ": no run to visit: it holds runs and is none itself", []string{"replay", runs, "--until", "1s"}},
 		{runs + ": no run to fork: it holds runs and is none itself", []string{"fork", runs, "--at", "1s"}},
 		{runs + ": it holds runs and is none itself", []string{"trace", runs}},
 		{runs + ": it holds runs and is none itself", []string{"diff", runs, calm}},
 		{file + ": no run to replay: it is a file: want the folder of a run\n", []string{"replay", file}},
-		{filepath.Join(runs, "none") + ": no run to replay: there is no such folder\n", []string{"replay", filepath.Join(runs, "none")}},
-		{live + ": it ran on the live stage, in real time: only simulated runs have traces (muster live calm runs it anew)\n", []string{"trace", live}},
+		{filepath.Join(runs, "none") + ": no run to replay: there is no such folder\n",
+			[]string{"replay", filepath.Join(runs, "none")}},
+		{live +
+			": it ran on the live stage, in real time: only simulated runs have traces (muster live calm runs it anew)\n", []string{"trace", live}},
 		{live + ": it ran on the live stage, in real time", []string{"diff", live, live}},
 		{"--from 100s: want a time from 0 to 58s, the run's end\n", []string{"trace", calm, "--from", "100s"}},
-		{calm + " is a run of calm, " + split + " of split: want two runs of the same scenario", []string{"diff", calm, split}},
+		{calm + " is a run of calm, " + split + " of split: want two runs of the same scenario",
+			[]string{"diff", calm, split}},
 	} {
 		code, stdout, stderr := invoke(t, c.line...)
 		require.Equal(t, exitFailed, code, c.line)

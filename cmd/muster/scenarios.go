@@ -2,8 +2,10 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,24 +14,32 @@ import (
 )
 
 func newScenariosCommand() *cobra.Command {
-	var asJSON, listDefects bool
+	var asJSON, listDefects, listFaults bool
 	command := &cobra.Command{
 		Use:   "scenarios [SCENARIO...]",
 		Short: "List the catalog, one sentence each",
 		Long: `Lists the named scenarios, or the whole catalog, with what each shows.
 
 A scenario of your own is a file: write out the one that is most like it with --json, give it another name, change what
-befalls the machines (muster/scenarios/fault.go and role.go have all faults and roles) and what you expect, and name
-the file where muster simulate and muster live want a scenario. Times are in nanoseconds, or text under the same key
-without _ns: "at": "15s" says what "at_ns": 15000000000 does.`,
+befalls the machines (--faults lists what can) and what you expect, and name the file where muster simulate and muster
+live want a scenario. Comments and trailing commas are welcome. Times are text, "at": "15s", or nanoseconds,
+"at_ns": 15000000000.`,
 		Example: `  muster scenarios                       # name and claim of each
   muster scenarios --json leader-killed  # all there is to one: cluster, load, plan, expectations
-  muster scenarios --json leader-isolated > zone.json  # to be changed, and run: muster simulate zone.json
+  muster scenarios --json zone-cut-off > zone.json  # to be changed, and run: muster simulate zone.json
+  muster scenarios --faults              # what can befall machines, and how a file says it
   muster scenarios --defects             # what nodes can be made to do wrong, where that comes from, and what notices it`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) error {
 			if listDefects && len(names) > 0 {
-				return fmt.Errorf("--defects lists what is wrong with nodes, not scenarios: want it without %s", strings.Join(names, ", "))
+				return fmt.Errorf("--defects lists what is wrong with nodes, not scenarios: want it without %s",
+					strings.Join(names, ", "))
+			}
+			if listFaults {
+				if len(names) > 0 || listDefects || asJSON {
+					return errors.New("--faults lists all faults there are: want it alone")
+				}
+				return writeFaults(command.OutOrStdout())
 			}
 			chosen, err := choose(names)
 			switch {
@@ -39,9 +49,11 @@ without _ns: "at": "15s" says what "at_ns": 15000000000 does.`,
 				return writeIndented(command.OutOrStdout(), scenarios.Defects())
 			case listDefects:
 				for _, d := range scenarios.Defects() {
-					fmt.Fprintf(command.OutOrStdout(), "%s\n  %s\n  from        %s\n  noticed by  %s\n", d.Name, d.Does, d.Source, d.Noticed)
+					fmt.Fprintf(command.OutOrStdout(), "%s\n  %s\n  from        %s\n  noticed by  %s\n", d.Name,
+						d.Does, d.Source, d.Noticed)
 				}
-				_, err := fmt.Fprintln(command.OutOrStdout(), "\n(varied): with other times or another load, those of scenarios/mutants_test.go;",
+				_, err := fmt.Fprintln(command.OutOrStdout(),
+					"\n(varied): with other times or another load, those of scenarios/defects_test.go;",
 					"as it is in the catalog, the scenario need not notice")
 				return err
 			case asJSON:
@@ -58,11 +70,13 @@ without _ns: "at": "15s" says what "at_ns": 15000000000 does.`,
 		},
 	}
 	command.Flags().BoolVar(&asJSON, "json", false, "write the scenarios whole, as JSON")
-	command.Flags().BoolVar(&listDefects, "defects", false, "list the defects that --defect of other commands switches on")
+	command.Flags().BoolVar(&listDefects, "defects", false,
+		"list the defects that --defect of other commands switches on")
+	command.Flags().BoolVar(&listFaults, "faults", false,
+		"list the faults that a scenario can have, and the defects, as a page of the manual")
 	return command
 }
 
-// writeIndented writes a value as JSON for people.
 func writeIndented(w io.Writer, value any) error {
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
@@ -70,7 +84,8 @@ func writeIndented(w io.Writer, value any) error {
 	return encoder.Encode(value)
 }
 
-// choose returns the scenarios of some names and files, or the whole catalog if there are none. Twice named is run once.
+// choose returns the scenarios of some names and files, or the whole catalog if there are none. Twice named is run
+// once.
 func choose(names []string) ([]scenarios.Scenario, error) {
 	if len(names) == 0 {
 		return scenarios.Catalog(), nil
@@ -99,7 +114,7 @@ const scenarioFile = ".json"
 
 // named returns the scenario of a name, or those of a file.
 func named(name string) ([]scenarios.Scenario, error) {
-	if strings.HasSuffix(name, scenarioFile) {
+	if strings.EqualFold(filepath.Ext(name), scenarioFile) {
 		return scenarios.ReadFile(name)
 	}
 	s, err := scenarios.Find(name)
@@ -132,7 +147,6 @@ func completeOneScenario(command *cobra.Command, given []string, start string) (
 	return completeScenarios(command, given, start)
 }
 
-// completeFlag has the shell offer the values of a flag.
 func completeFlag(command *cobra.Command, flag string, values ...string) {
 	// It fails only for a flag that is not there.
 	_ = command.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp))

@@ -18,11 +18,16 @@ func relatives(t *testing.T) []scenarios.Job {
 	calm := briefly()
 	calm.Name, calm.Plan = "calm", nil
 	early := briefly()
-	early.Name, early.Plan = "early", scenarios.Plan{scenarios.At(2500*time.Millisecond, scenarios.Kill(scenarios.Node(1)))}
+	early.Name, early.Plan = "early", scenarios.Plan{
+		scenarios.At(2500*time.Millisecond, scenarios.Kill(scenarios.Node(1))),
+	}
 	busier := briefly()
 	busier.Name = "busier"
 	busier.Load.OperationsPerSecond++
-	jobs := []scenarios.Job{{Scenario: calm, Seed: 1}, {Scenario: early, Seed: 1}, {Scenario: briefly(), Seed: 1}, {Scenario: busier, Seed: 1}, {Scenario: calm, Seed: 2}}
+	jobs := []scenarios.Job{
+		{Scenario: calm, Seed: 1}, {Scenario: early, Seed: 1}, {Scenario: briefly(), Seed: 1},
+		{Scenario: busier, Seed: 1}, {Scenario: calm, Seed: 2},
+	}
 	for i := range jobs {
 		jobs[i].Folder = run.Folder(t.TempDir())
 	}
@@ -32,7 +37,8 @@ func relatives(t *testing.T) []scenarios.Job {
 func TestFamilies(t *testing.T) {
 	jobs := relatives(t)
 	require.Equal(t, []scenarios.Family{{1, 2, 0}, {3}, {4}}, (&batch{parallel: 1, shared: true}).families(jobs))
-	require.Equal(t, []scenarios.Family{{1, 0}, {2}, {3}, {4}}, (&batch{parallel: 3, shared: true}).families(jobs), "no worker is idle for it")
+	require.Equal(t, []scenarios.Family{{1, 0}, {2}, {3}, {4}}, (&batch{parallel: 3, shared: true}).families(jobs),
+		"no worker is idle for it")
 	require.Equal(t, []scenarios.Family{{0}, {1}, {2}, {3}, {4}}, (&batch{parallel: 1}).families(jobs))
 }
 
@@ -41,7 +47,10 @@ func TestRelativesRunAsIfAlone(t *testing.T) {
 	require.NoError(t, err)
 	programs, err := simulated.BuildPrograms(t.Context(), root)
 	require.NoError(t, err)
-	shared := batch{newStage: simulatedStages(programs, 0), level: trace.Full, parallel: 1, shared: true, progress: newProgress(os.Stderr, 3)}
+	shared := batch{
+		newStage: simulatedStages(programs, 0), level: trace.Full, parallel: 1, shared: true,
+		progress: newProgress(os.Stderr, 3),
+	}
 	alone := shared
 	alone.shared = false
 	together, apart := relatives(t)[:3], relatives(t)[:3]

@@ -46,7 +46,8 @@ func (s standing) write(to io.Writer) error {
 		return err
 	}
 	out := bufio.NewWriter(to)
-	fmt.Fprintf(out, "%s at %v of %s, seed %d: %s\n", s.folder, &s.at, inSeconds(s.before.Lasted), s.before.Seed, s.before.Scenario)
+	fmt.Fprintf(out, "%s at %v of %s, seed %d: %s\n", s.folder, &s.at, inSeconds(s.before.Lasted),
+		s.before.Seed, s.before.Scenario)
 	fmt.Fprintf(out, "%d trace records so far, hash %016x\n", world.TraceRecords(), world.TraceHash())
 	s.machines(out, world)
 	s.beliefs(out, events)
@@ -73,7 +74,7 @@ func (s standing) machines(out io.Writer, world *sim.World) {
 	table.Flush()
 }
 
-// beliefs says what each node logged last of itself, of who leads and of its peers.
+// beliefs prints what each node last logged about itself, the leader and its peers.
 func (s standing) beliefs(out io.Writer, events []run.NodeEvent) {
 	names := map[string]string{"": "nobody"}
 	for _, m := range s.before.Machines {
@@ -173,7 +174,8 @@ func (s standing) connections(out io.Writer, world *sim.World) {
 		case !c.Open:
 			odd = append(odd, fmt.Sprintf("%s (%s > %s) is still connecting", way, c.Local, c.Remote))
 		case c.Unacknowledged > 0:
-			odd = append(odd, fmt.Sprintf("%s (%s > %s): %d bytes are not acknowledged", way, c.Local, c.Remote, c.Unacknowledged))
+			odd = append(odd,
+				fmt.Sprintf("%s (%s > %s): %d bytes are not acknowledged", way, c.Local, c.Remote, c.Unacknowledged))
 		}
 	}
 	slices.Sort(order)
@@ -199,7 +201,7 @@ func words(out io.Writer, world *sim.World) {
 	}
 }
 
-// pending are the clients' operations that have begun and not ended.
+// pending returns the clients' operations that have begun and not ended.
 func (s standing) pending() ([]model.Record, error) {
 	history, err := s.folder.ReadHistory()
 	if errors.Is(err, fs.ErrNotExist) {
@@ -215,7 +217,9 @@ func (s standing) pending() ([]model.Record, error) {
 		case r.Phase == model.Invoke:
 			pending = append(pending, r)
 		default:
-			pending = slices.DeleteFunc(pending, func(p model.Record) bool { return p.Client == r.Client && p.Op == r.Op })
+			pending = slices.DeleteFunc(pending, func(p model.Record) bool {
+				return p.Client == r.Client && p.Op == r.Op
+			})
 		}
 	}
 	return pending, nil
@@ -224,6 +228,7 @@ func (s standing) pending() ([]model.Record, error) {
 func (s standing) operations(out io.Writer, pending []model.Record) {
 	fmt.Fprintf(out, "\nPending operations of clients: %d\n", len(pending))
 	for _, p := range pending {
-		fmt.Fprintf(out, "  %s #%d: %s of %s at %s, since %s\n", p.Client, p.Op, p.Call, p.Service, orDash(p.Node), inSeconds(p.T))
+		fmt.Fprintf(out, "  %s #%d: %s of %s at %s, since %s\n", p.Client, p.Op, p.Call, p.Service,
+			orDash(p.Node), inSeconds(p.T))
 	}
 }

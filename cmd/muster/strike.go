@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strconv"
@@ -9,9 +10,8 @@ import (
 	"time"
 
 	"muster/model/run"
-	"muster/sim"
-	"muster/sim/disk"
-	"muster/sim/network"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
 )
 
 // strike is a fault that `muster run` was told to strike.
@@ -19,48 +19,32 @@ type strike struct {
 	at   time.Duration
 	text string
 	kind run.Kind
-	// sides are names of machines; what befalls links has two, a heal none, and other faults one.
+	// sides are names of machines: two where the kind tells them apart, none for a heal, and otherwise one.
 	sides [][]string
 }
 
-// Of the kinds of faults that scenarios have, these need no measure, and nothing known of the program. By what they befall:
-var (
-	// machineFaults befall each machine alone.
-	machineFaults = map[run.Kind]func(*sim.World, *sim.Machine) error{
-		run.KindKill:      func(_ *sim.World, m *sim.Machine) error { return m.Kill() },
-		run.KindCrash:     func(_ *sim.World, m *sim.Machine) error { return m.Crash() },
-		run.KindTerminate: func(_ *sim.World, m *sim.Machine) error { return m.Terminate() },
-		run.KindRestart:   func(_ *sim.World, m *sim.Machine) error { return m.Restart() },
-		run.KindPause:     func(_ *sim.World, m *sim.Machine) error { return m.Pause() },
-		run.KindResume:    func(_ *sim.World, m *sim.Machine) error { return m.Resume() },
-		run.KindIsolate:   func(w *sim.World, m *sim.Machine) error { w.Isolate(m); return nil },
-		run.KindSilentResolver: func(_ *sim.World, m *sim.Machine) error {
-			m.SetResolver(network.ResolverSilent)
-			return nil
-		},
-		run.KindFailingResolver: func(_ *sim.World, m *sim.Machine) error {
-			m.SetResolver(network.ResolverFails)
-			return nil
-		},
-		run.KindClockFreeze: func(_ *sim.World, m *sim.Machine) error { m.Clock().Freeze(); return nil },
-		run.KindClockReset:  func(_ *sim.World, m *sim.Machine) error { m.Clock().Reset(); return nil },
-		run.KindLyingDisk:   func(_ *sim.World, m *sim.Machine) error { return m.SetDiskFaults(disk.Faults{SyncLies: 1}) },
-		run.KindDiskRepair:  func(_ *sim.World, m *sim.Machine) error { return m.SetDiskFaults(disk.Faults{}) },
-	}
-	// linkFaults befall what a machine of one side and one of the other have between them.
-	linkFaults = map[run.Kind]func(w *sim.World, from, to *sim.Machine){
-		run.KindCut:         func(w *sim.World, from, to *sim.Machine) { w.Cut(from, to) },
-		run.KindPartition:   func(w *sim.World, one, other *sim.Machine) { w.Cut(one, other); w.Cut(other, one) },
-		run.KindCloggedLink: func(w *sim.World, one, other *sim.Machine) { w.Clog(one, other); w.Clog(other, one) },
-		run.KindReset:       func(w *sim.World, one, other *sim.Machine) { w.Reset(one, other) },
-	}
-)
+// runStrikes reports whether `muster run` strikes a kind: one that needs no measure, and nothing known of the program.
+func runStrikes(kind run.Kind) bool {
+	needs := slices.DeleteFunc(slices.Clone(kind.Fault().Needs), func(need run.Need) bool {
+		return need == run.NeedsNames
+	})
+	return kind.Known() && len(kind.Fault().Measures)+len(needs) == 0 && kind.Family() != run.DefectFamily
+}
 
-// struckByRun are the kinds that `muster run` strikes, in the order in which all kinds are listed.
+// sided reports whether a kind has sides.
+func sided(kind run.Kind) bool {
+	switch kind.Fault().Names {
+	case run.NamesSides, run.NamesWay, run.NamesLinks:
+		return true
+	}
+	return false
+}
+
+// struckByRun returns the kinds that `muster run` strikes, in the order in which all kinds are listed.
 func struckByRun() []string {
 	var names []string
 	for _, kind := range run.Kinds() {
-		if kind == run.KindHeal || machineFaults[kind] != nil || linkFaults[kind] != nil {
+		if runStrikes(kind) {
 			names = append(names, string(kind))
 		}
 	}
@@ -94,20 +78,21 @@ func parseStrike(text string, machines []machinePlan) (strike, error) {
 	s := strike{at: at, text: what, kind: run.Kind(name)}
 	parts := []string{whom}
 	switch {
-	case s.kind == run.KindHeal:
+	case !s.kind.Known():
+		return strike{}, fmt.Errorf("fault %q: want one of %s", name, strings.Join(struckByRun(), ", "))
+	case !runStrikes(s.kind):
+		return strike{}, fmt.Errorf(
+			"fault %q is for scenarios, which know how much of it there is to be: want one of %s",
+			name, strings.Join(struckByRun(), ", "))
+	case s.kind.Fault().Names == run.NamesNobody:
 		if whom != "" {
-			return strike{}, fmt.Errorf("heal is for the whole network: want no machines")
+			return strike{}, fmt.Errorf("%s is for the whole network: want no machines", name)
 		}
 		return s, nil
-	case linkFaults[s.kind] != nil:
+	case sided(s.kind):
 		if parts = strings.Split(whom, "/"); len(parts) != 2 {
 			return strike{}, fmt.Errorf("want two sides, for example %s:1/2,3", s.kind)
 		}
-	case machineFaults[s.kind] == nil && s.kind.Known():
-		return strike{}, fmt.Errorf("fault %q is for scenarios, which know how much of it there is to be: want one of %s",
-			name, strings.Join(struckByRun(), ", "))
-	case machineFaults[s.kind] == nil:
-		return strike{}, fmt.Errorf("fault %q: want one of %s", name, strings.Join(struckByRun(), ", "))
 	}
 	for _, part := range parts {
 		var side []string
@@ -135,40 +120,20 @@ func machineCalled(text string, machines []machinePlan) (string, error) {
 		}
 		names = append(names, m.name)
 	}
-	return "", fmt.Errorf("machine %q: want a number from 1 to %d or one of %s", text, len(machines), strings.Join(names, ", "))
+	return "", fmt.Errorf("machine %q: want a number from 1 to %d or one of %s",
+		text, len(machines), strings.Join(names, ", "))
 }
 
-// do strikes it.
-func (s strike) do(world *sim.World) error {
-	var sides [][]*sim.Machine
-	for _, names := range s.sides {
-		var side []*sim.Machine
-		for _, name := range names {
-			side = append(side, world.Machine(name))
-		}
-		sides = append(sides, side)
+// do strikes it on a world, as the simulated stage does; number counts the strikes from 1.
+func (s strike) do(ctx context.Context, stage *simulated.Stage, number int, seed uint64) error {
+	var all []string
+	for _, m := range stage.World().Machines() {
+		all = append(all, m.Name())
 	}
-	if s.kind == run.KindHeal {
-		world.Heal()
-		for _, m := range world.Machines() {
-			if m.Resolver() != network.ResolverAnswers {
-				m.SetResolver(network.ResolverAnswers)
-			}
-		}
-		return nil
+	strike, err := scenarios.StrikeOn(s.kind, s.sides, all, number, seed)
+	if err != nil {
+		return err
 	}
-	if befall := linkFaults[s.kind]; befall != nil {
-		for _, from := range sides[0] {
-			for _, to := range sides[1] {
-				befall(world, from, to)
-			}
-		}
-		return nil
-	}
-	for _, m := range sides[0] {
-		if err := machineFaults[s.kind](world, m); err != nil {
-			return err
-		}
-	}
-	return nil
+	_, err = stage.Strike(ctx, strike)
+	return err
 }

@@ -20,7 +20,6 @@ import (
 	"muster/sim/trace"
 )
 
-// timingsFlags are the flags of `muster timings`.
 type timingsFlags struct {
 	seed   uint64
 	seeds  int
@@ -49,7 +48,7 @@ and makes none: what one call after another has left in OUT comes into one table
 of a healed cut find each other as late as the real ones. --as-nacos brings back all of it: that figures outside the measured
 spread come to lie within it then shows that their reasons hold. It stands for
 
-  ` + strings.Join(asNacos(), "\n  ") + `
+  ` + strings.Join(asNacos, "\n  ") + `
 
 Exit codes: 0 no surprise; 1 a figure lies outside the measured spread and nobody has said why; 2 an experiment could not be run.`,
 		Example: `  muster timings --seeds 8
@@ -60,7 +59,7 @@ Exit codes: 0 no surprise; 1 a figure lies outside the measured spread and nobod
 		ValidArgsFunction: completeExperiments,
 		RunE: func(command *cobra.Command, names []string) error {
 			if flags.nacos {
-				flags.broken = append(flags.broken, asNacos()...)
+				flags.broken = append(flags.broken, asNacos...)
 			}
 			chosen, err := chooseExperiments(names)
 			if err != nil {
@@ -80,10 +79,13 @@ Exit codes: 0 no surprise; 1 a figure lies outside the measured spread and nobod
 	seedFlag(command, &flags.seed, 1, "the first seed")
 	countFlag(command, &flags.seeds, "seeds", "", 3, "how many seeds, counted on from the first")
 	countFlag(command, &flags.jobs, "jobs", "j", runtime.NumCPU(), "how many runs to make at a time")
-	command.Flags().StringVarP(&flags.out, "out", "o", filepath.Join("runs", "timings"), "`folder` for the run folders and the page")
-	command.Flags().BoolVar(&flags.left, "left", false, "make no runs, and measure those that earlier calls left in OUT")
+	command.Flags().StringVarP(&flags.out, "out", "o", filepath.Join("runs", "timings"),
+		"`folder` for the run folders and the page")
+	command.Flags().BoolVar(&flags.left, "left", false,
+		"make no runs, and measure those that earlier calls left in OUT")
 	flags.broken.flagOn(command)
-	command.Flags().BoolVar(&flags.nacos, "as-nacos", false, "run nodes with all defects that account for the measured figures")
+	command.Flags().BoolVar(&flags.nacos, "as-nacos", false,
+		"run nodes with all defects that account for the measured figures")
 	return command
 }
 
@@ -118,23 +120,18 @@ func completeExperiments(_ *cobra.Command, given []string, start string) ([]stri
 
 // plan lists the runs that the flags ask for.
 func (f timingsFlags) plan(chosen []timings.Experiment) ([]scenarios.Job, error) {
-	if f.seeds < 1 || f.jobs < 1 {
-		return nil, fmt.Errorf("--seeds %d, --jobs %d: want at least 1 of each", f.seeds, f.jobs)
+	if err := f.broken.check(); err != nil {
+		return nil, err
 	}
 	var jobs []scenarios.Job
 	for _, e := range chosen {
 		for i := range f.seeds {
 			seed := f.seed + uint64(i)
-			scenario, err := f.broken.in([]scenarios.Scenario{e.Scenario(seed)})
-			if err != nil {
-				return nil, err
-			}
-			name := e.Name
-			if broken := f.broken.short(); broken != "" {
-				name += "-" + broken
-			}
-			folder := run.Folder(filepath.Join(f.out, fmt.Sprintf("%s-seed%d", name, seed)))
-			jobs = append(jobs, scenarios.Job{Scenario: scenario[0], Seed: seed, Folder: folder})
+			scenario := e.Scenario(seed)
+			scenario.Cluster = scenario.Cluster.With(f.broken...)
+			jobs = append(jobs, scenarios.Job{
+				Scenario: scenario, Seed: seed, Folder: folderOf(f.out, seed, e.Name, f.broken.short()),
+			})
 		}
 	}
 	return jobs, nil
@@ -156,7 +153,7 @@ func (f timingsFlags) outcomes(command *cobra.Command, jobs []scenarios.Job) ([]
 	return b.run(command.Context(), jobs), nil
 }
 
-// found are the runs that are there.
+// found returns the runs that are there.
 func (f timingsFlags) found(jobs []scenarios.Job) ([]outcome, error) {
 	var found []outcome
 	for _, j := range jobs {
@@ -165,7 +162,9 @@ func (f timingsFlags) found(jobs []scenarios.Job) ([]outcome, error) {
 		}
 	}
 	if len(found) == 0 {
-		return nil, fmt.Errorf("--left: there is no run of these experiments and seeds in %s, such as %s; without --left they are made", f.out, jobs[0].Folder)
+		return nil, fmt.Errorf(
+			"--left: there is no run of these experiments and seeds in %s, such as %s; without --left they are made",
+			f.out, jobs[0].Folder)
 	}
 	return found, nil
 }
@@ -207,7 +206,8 @@ func (f timingsFlags) report(command *cobra.Command, chosen []timings.Experiment
 	}
 	fmt.Fprintln(command.OutOrStdout(), filepath.Join(f.out, reports.TimingsFile))
 	if err := command.Context().Err(); err != nil {
-		return &statusError{exitFailed, fmt.Errorf("interrupted: %d of %d runs finished; they and the table of them are kept in %s",
+		return &statusError{exitFailed, fmt.Errorf(
+			"interrupted: %d of %d runs finished; they and the table of them are kept in %s",
 			len(outcomes)-len(failed), f.seeds*len(chosen), f.out)}
 	}
 	if len(failed) > 0 {
@@ -215,7 +215,8 @@ func (f timingsFlags) report(command *cobra.Command, chosen []timings.Experiment
 	}
 	// With a defect nodes are meant to be otherwise.
 	if at := slices.IndexFunc(shown.Rows, timing.Row.Unexplained); at >= 0 && len(f.broken) == 0 {
-		return unexpected("%s lies outside the measured spread without a reason, and perhaps others", shown.Rows[at].Key)
+		return unexpected("%s lies outside the measured spread without a reason, and perhaps others",
+			shown.Rows[at].Key)
 	}
 	return nil
 }

@@ -42,8 +42,10 @@ machine did, and what others did with it.`,
 				return err
 			}
 			defer file.Close()
-			if before, err := run.Folder(arguments[0]).ReadRun(); err == nil && before.Lasted > 0 && shown.from.Duration > before.Lasted {
-				return fmt.Errorf("%s: --from %v: want a time from 0 to %s, the run's end", arguments[0], &shown.from, inSeconds(before.Lasted))
+			if before, err := run.Folder(arguments[0]).ReadRun(); err == nil && before.Lasted > 0 &&
+				shown.from.Duration > before.Lasted {
+				return fmt.Errorf("%s: --from %v: want a time from 0 to %s, the run's end",
+					arguments[0], &shown.from, inSeconds(before.Lasted))
 			}
 			if err := shown.show(command.OutOrStdout(), command.ErrOrStderr(), file, arguments[0]); err != nil {
 				return fmt.Errorf("%s: %w", arguments[0], err)
@@ -55,7 +57,6 @@ machine did, and what others did with it.`,
 	return command
 }
 
-// shown is what is to be shown of a trace.
 type shown struct {
 	filter trace.Filter
 	// from and to are the filter's, as they were typed.
@@ -65,8 +66,10 @@ type shown struct {
 }
 
 func (s *shown) flagOn(command *cobra.Command) {
-	command.Flags().StringSliceVar(&s.filter.Machines, "machine", nil, "only what these machines did, and what was done with them")
-	command.Flags().StringSliceVar(&s.kinds, "kind", nil, "only these kinds: machine, fault, console, net, disk, or a single one")
+	command.Flags().StringSliceVar(&s.filter.Machines, "machine", nil,
+		"only what these machines did, and what was done with them")
+	command.Flags().StringSliceVar(&s.kinds, "kind", nil,
+		"only these kinds: machine, fault, console, net, disk, or a single one")
 	command.Flags().Var(&s.from, "from", "from this true time on")
 	command.Flags().BoolVar(&s.json, "json", false, "print records as JSON lines, for jq and its like")
 	command.Flags().Var(&s.to, "to", "up to this true time")
@@ -159,13 +162,14 @@ func (s *shown) show(to, remarks io.Writer, file io.Reader, path string) error {
 		return err
 	}
 	if shown == 0 {
-		fmt.Fprintf(remarks, "none of the %d records up to %s fits%s\n", seen, inSeconds(last), s.missing(reader.Level(), path))
+		fmt.Fprintf(remarks, "none of the %d records up to %s fits%s\n", seen, inSeconds(last),
+			s.missing(reader.Level(), path))
 	}
 	return nil
 }
 
-// missing says what may have happened that a trace does not hold, because its level does not keep it, and which command shows it;
-// nothing if the trace holds all that is wanted.
+// missing returns what may have happened that a trace does not hold, because its level does not keep it, and which
+// command shows it; nothing if the trace holds all that is wanted.
 func (s *shown) missing(level trace.Level, path string) string {
 	what := "packets, wake-ups and changes of disks"
 	if level < trace.Normal {
@@ -175,7 +179,9 @@ func (s *shown) missing(level trace.Level, path string) string {
 		what = strings.Join(s.kinds, ", ")
 	}
 	kept := func(kind trace.Kind) bool { return kind.Level() <= level }
-	if level == trace.Full || len(s.filter.Kinds) > 0 && !slices.ContainsFunc(s.filter.Kinds, func(k trace.Kind) bool { return !kept(k) }) {
+	if level == trace.Full || len(s.filter.Kinds) > 0 && !slices.ContainsFunc(s.filter.Kinds, func(k trace.Kind) bool {
+		return !kept(k)
+	}) {
 		return ""
 	}
 	not := "not"
@@ -193,7 +199,8 @@ func (s *shown) missing(level trace.Level, path string) string {
 		command = append(command, "--kind", strings.Join(s.kinds, ","))
 	}
 	command = append(command, "--trace", trace.Full.String())
-	return fmt.Sprintf(": the trace is of level %s, which does %s keep %s\n%s shows it", level, not, what, run.CommandLine(command...))
+	return fmt.Sprintf(": the trace is of level %s, which does %s keep %s\n%s shows it",
+		level, not, what, run.CommandLine(command...))
 }
 
 // cast are the machines that a run is known to have.
@@ -202,7 +209,8 @@ type cast struct {
 	names  []string
 }
 
-// newCast knows the machines of a run folder, which a trace that begins in the middle need not name. Those of other traces it meets.
+// newCast returns the machines of a run folder, which a trace that begins in the middle need not name. Machines of
+// other traces are added as meet finds them.
 func newCast(wanted []string, path string) *cast {
 	c := &cast{wanted: wanted}
 	if before, err := run.Folder(path).ReadRun(); err == nil {
@@ -222,7 +230,7 @@ func (c *cast) meet(r *trace.Record) {
 	}
 }
 
-// whole says whether all machines that are wanted are there.
+// whole reports whether all machines that are wanted are there.
 func (c *cast) whole() bool { return c.check() == nil }
 
 // check names a machine that is wanted and not there. Nothing is known of a trace without records.

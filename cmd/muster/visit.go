@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/findings"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -28,12 +29,13 @@ const defaultStretch = time.Second
 func (v *visit) flagOn(command *cobra.Command) {
 	command.Flags().Var(&v.until, "until", "show how the world stands at this true time")
 	command.Flags().BoolVar(&v.checkpoints, "checkpoints", false, "leave checkpoints of the whole run, for visits")
-	command.Flags().StringVar(&v.level, "trace", trace.Full.String(), "with --from: how much to show, a `level`: "+trace.LevelNames())
+	command.Flags().StringVar(&v.level, "trace", trace.Full.String(),
+		"with --from: how much to show, a `level`: "+trace.LevelNames())
 	completeFlag(command, "trace", levels()...)
 	v.shown.flagOn(command)
 }
 
-// levels are how much of a trace can be asked for.
+// levels returns how much of a trace can be asked for.
 func levels() []string {
 	var names []string
 	for _, level := range trace.Levels() {
@@ -42,7 +44,7 @@ func levels() []string {
 	return names
 }
 
-// check says which flags of a replay do not go together.
+// check returns an error for flags of a replay that do not go together.
 func (v *visit) check(command *cobra.Command) error {
 	given := command.Flags().Changed
 	switch {
@@ -65,7 +67,7 @@ func (v *visit) wanted(command *cobra.Command) bool {
 	return command.Flags().Changed("until") || command.Flags().Changed("from") || v.checkpoints
 }
 
-// make goes there and shows it.
+// make goes to the moments and shows them.
 func (v *visit) make(command *cobra.Command, folder run.Folder) error {
 	level, err := trace.ParseLevel(v.level)
 	if err != nil {
@@ -79,12 +81,14 @@ func (v *visit) make(command *cobra.Command, folder run.Folder) error {
 		return fmt.Errorf("%s: no run to visit: %w", folder, err)
 	}
 	if before.Stage != scenarios.StageSimulated {
-		return fmt.Errorf("%s: it ran on the %s stage, in real time: only simulated runs can be visited", folder, before.Stage)
+		return fmt.Errorf("%s: it ran on the %s stage, in real time: only simulated runs can be visited",
+			folder, before.Stage)
 	}
 	happening := command.Flags().Changed("from")
 	for name, given := range map[string]*moment{"until": &v.until, "from": &v.shown.from} {
 		if command.Flags().Changed(name) && (given.Duration < 0 || given.Duration > before.Lasted) {
-			return fmt.Errorf("%s: --%s %v: want a time from 0 to %s, the run's end", folder, name, given, inSeconds(before.Lasted))
+			return fmt.Errorf("%s: --%s %v: want a time from 0 to %s, the run's end",
+				folder, name, given, inSeconds(before.Lasted))
 		}
 	}
 	at := v.until.Duration
@@ -134,9 +138,12 @@ func (v *visit) make(command *cobra.Command, folder run.Folder) error {
 	return errors.Join(err, play.Abandon(), play.Stage().Close())
 }
 
-// travel visits, and says how it got there.
-func (v *visit) travel(command *cobra.Command, traveller *simulated.Traveller, at time.Duration, happening bool, level trace.Level,
-	into run.Folder) (*scenarios.Play, error) {
+// travel visits a moment. It prints why it could not begin at a checkpoint, and how many checkpoints there are, if
+// asked to.
+func (v *visit) travel(
+	command *cobra.Command, traveller *simulated.Traveller, at time.Duration, happening bool, level trace.Level,
+	into run.Folder,
+) (*scenarios.Play, error) {
 	if happening {
 		// The trace begins at the checkpoint before the first moment, so it holds all that is to be shown.
 		play, _, err := traveller.Visit(command.Context(), v.shown.filter.From, simulated.Options{Trace: level}, into)
@@ -166,9 +173,10 @@ func (v *visit) travel(command *cobra.Command, traveller *simulated.Traveller, a
 	return play, nil
 }
 
-// programsOf finds the programs that a run had. Those that are not there any more are built from the source tree as it is.
+// programsOf finds the programs that a run had. Those that are not there any more are built from the source tree as it
+// is.
 func programsOf(command *cobra.Command, before run.Run) (*simulated.Programs, error) {
-	if simulated.NodeOf(before) == "" {
+	if _, _, found := findings.Of(before); !found && simulated.NodeOf(before) == "" {
 		root, err := scenarios.ModuleRoot(".")
 		if err != nil {
 			return nil, err
@@ -177,10 +185,10 @@ func programsOf(command *cobra.Command, before run.Run) (*simulated.Programs, er
 			return programs, nil
 		}
 	}
-	return simulatedPrograms(command, simulated.NodeOf(before), simulated.NextOf(before))
+	return programsAsOf(command, before)
 }
 
-// ofNoUse says of a journey that could not go on from a checkpoint why.
+// ofNoUse returns why a journey could not go on from a checkpoint.
 func ofNoUse(j simulated.Journey) string {
 	from := "its beginning"
 	if j.From > 0 {

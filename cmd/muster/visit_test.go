@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -14,12 +15,14 @@ import (
 	"muster/scenarios/simulated"
 )
 
-// briefly is a scenario of six seconds.
+// briefly returns a scenario of six seconds.
 func briefly() scenarios.Scenario {
 	return scenarios.Scenario{
-		Name: "brief", Claim: "It is over soon.", Profiles: []scenarios.Profile{scenarios.Nacos2}, Cluster: scenarios.Nodes(3),
+		Name: "brief", Claim: "It is over soon.", Profiles: []scenarios.Profile{scenarios.Nacos2},
+		Cluster: scenarios.Nodes(3),
 		Load: model.Load{
-			EphemeralClients: 1, EphemeralServices: 1, PersistentClients: 1, PersistentServices: 1, OperationsPerSecond: 20, ReadShare: 0.5,
+			EphemeralClients: 1, EphemeralServices: 1, PersistentClients: 1, PersistentServices: 1,
+			OperationsPerSecond: 20, ReadShare: 0.5,
 			Timeout: time.Second, BeatInterval: 5 * time.Second, WarmUp: 2 * time.Second,
 		},
 		Plan:  scenarios.Plan{scenarios.At(3*time.Second, scenarios.Crash(scenarios.Node(2)))},
@@ -61,7 +64,8 @@ func TestVisits(t *testing.T) {
 		before = out
 	}
 	// The run kept no packets, a visit shows them.
-	code, out, stderr := invoke(t, "replay", folder, "--from", "2900ms", "--to", "3100ms", "--machine", "n2", "--kind", "delivered,crash")
+	code, out, stderr := invoke(t, "replay", folder, "--from", "2900ms", "--to", "3100ms", "--machine", "n2",
+		"--kind", "delivered,crash")
 	require.Equal(t, exitAsExpected, code, stderr)
 	require.Regexp(t, `2\.9\d+s  n\d .*packet to .* arrives`, out)
 	require.Contains(t, out, "   3.000000000s  n2        loses its power\n")
@@ -78,6 +82,16 @@ func TestVisits(t *testing.T) {
 		require.Equal(t, exitAsExpected, code)
 		require.Contains(t, out, " at "+typed+" of 6s, seed 5: brief\n")
 	}
+
+	// What lies where nobody may write can be visited all the same: here a link to nowhere stands in the way of
+	// checkpoints.
+	locked := filepath.Join(t.TempDir(), "brief-seed5")
+	require.NoError(t, os.CopyFS(locked, os.DirFS(folder)))
+	require.NoError(t, os.RemoveAll(filepath.Join(locked, run.CheckpointsFolder)))
+	require.NoError(t, os.Symlink("nowhere/at/all", filepath.Join(locked, run.CheckpointsFolder)))
+	code, out, stderr = invoke(t, "replay", locked, "--until", "4500ms")
+	require.Equal(t, exitAsExpected, code, stderr)
+	require.Contains(t, out, "  crash n2, since 3s\n")
 
 	code, out, _ = invoke(t, "prune", filepath.Dir(folder))
 	require.Equal(t, exitAsExpected, code)
@@ -105,7 +119,8 @@ func TestVisits(t *testing.T) {
 	code, _, stderr = invoke(t, "trace", folder, "--machine", "n1,n9")
 	require.Equal(t, exitFailed, code)
 	require.Contains(t, stderr, "--machine n9: there is none of that name; want one of clients, n1, n2, n3")
-	code, out, stderr = invoke(t, "trace", folder, "--machine", "n1", "--from", "3s", "--to", "4s", "--kind", "delivered")
+	code, out, stderr = invoke(t, "trace", folder, "--machine", "n1", "--from", "3s", "--to",
+		"4s", "--kind", "delivered")
 	require.Equal(t, exitAsExpected, code)
 	require.Empty(t, out)
 	require.Contains(t, stderr, "the trace is of level normal, which does not keep delivered\n"+

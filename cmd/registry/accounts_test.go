@@ -23,9 +23,11 @@ func TestAccountsOfACluster(t *testing.T) {
 		"users":[{"name":"nacos","password":"`+string(hash)+`","roles":["ROLE_ADMIN"]}]}`), 0o600))
 	addresses := []string{freeAddress(t), freeAddress(t)}
 	for _, address := range addresses {
-		launchMember(t, address, "--members", strings.Join(addresses, ","), "--data", t.TempDir(), "--accounts", accounts)
+		launchMember(t, address, "--members", strings.Join(addresses, ","), "--data",
+			t.TempDir(), "--accounts", accounts)
 	}
-	const write, admin = "/nacos/v1/ns/instance?serviceName=kept&ip=10.0.0.1&port=80&ephemeral=false", "username=nacos&password=secret"
+	const write, admin = "/nacos/v1/ns/instance?serviceName=kept&ip=10.0.0.1&port=80&ephemeral=false",
+		"username=nacos&password=secret"
 	for _, address := range addresses {
 		require.Eventually(t, func() bool {
 			status, _ := asks("POST", "http://"+address+write+"&"+admin, "")
@@ -42,7 +44,8 @@ func TestAccountsOfACluster(t *testing.T) {
 	status, body = asks("POST", "http://"+addresses[1]+"/nacos/v1/auth/users?"+admin+"&accessToken=", "")
 	require.Equal(t, 400, status, "there is that user: %s", body)
 	token := tokenOf(t, addresses[0], admin)
-	status, body = asks("POST", "http://"+addresses[1]+"/nacos/v1/auth/users?username=new&password=new&accessToken="+token, "")
+	status, body = asks("POST",
+		"http://"+addresses[1]+"/nacos/v1/auth/users?username=new&password=new&accessToken="+token, "")
 	require.Equal(t, 200, status, body)
 	require.Eventually(t, func() bool {
 		status, _ := asks("POST", "http://"+addresses[0]+"/nacos/v1/auth/login?username=new&password=new", "")

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"io"
 	"net/http"
 	"os"
 	"os/exec"
@@ -20,7 +19,9 @@ import (
 
 // launchMember starts a node with the given flags, and waits until it takes signals.
 func launchMember(t *testing.T, address string, flags ...string) *process {
-	p := &process{t: t, address: address, Cmd: exec.Command(os.Args[0], append([]string{"--addr", address}, flags...)...)}
+	p := &process{
+		t: t, address: address, Cmd: exec.Command(os.Args[0], append([]string{"--addr", address}, flags...)...),
+	}
 	p.Env = append(os.Environ(), asNode+"=1")
 	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
 	require.NoError(t, err)
@@ -40,22 +41,6 @@ func launchMember(t *testing.T, address string, flags ...string) *process {
 		return err == nil && len(text) > 0
 	}, patience, time.Millisecond, "%s says that it starts", address)
 	return p
-}
-
-// asks sends a request with a body, and returns status and answer; 0 if there was none.
-func asks(method, url, body string) (int, string) {
-	request, err := http.NewRequest(method, url, strings.NewReader(body))
-	if err != nil {
-		return 0, err.Error()
-	}
-	request.Header.Set("Content-Type", "application/json")
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return 0, err.Error()
-	}
-	defer response.Body.Close()
-	text, _ := io.ReadAll(response.Body)
-	return response.StatusCode, string(text)
 }
 
 func TestNodesJoinAndLeaveARunningCluster(t *testing.T) {
@@ -87,7 +72,8 @@ func TestNodesJoinAndLeaveARunningCluster(t *testing.T) {
 		nodes = append(nodes, start(address))
 	}
 	eventually("the cluster takes writes", func() bool {
-		status, _ := asks("POST", "http://"+addresses[0]+"/nacos/v1/ns/instance?serviceName=kept&ip=10.0.0.1&port=80&ephemeral=false", "")
+		status, _ := asks("POST",
+			"http://"+addresses[0]+"/nacos/v1/ns/instance?serviceName=kept&ip=10.0.0.1&port=80&ephemeral=false", "")
 		return status == http.StatusOK
 	})
 
@@ -111,7 +97,8 @@ func TestNodesJoinAndLeaveARunningCluster(t *testing.T) {
 	})
 	require.NoError(t, nodes[0].Process.Kill())
 	eventually("nobody misses it", func() bool { return lists(addresses[1]) })
-	_, body := asks("POST", "http://"+addresses[1]+"/nacos/v2/core/ops/raft", `{"command":"resetPeers","value":"`+raft+`"}`)
+	_, body := asks("POST", "http://"+addresses[1]+"/nacos/v2/core/ops/raft",
+		`{"command":"resetPeers","value":"`+raft+`"}`)
 	require.Contains(t, body, `"code":500`)
 	require.Contains(t, body, "--reset-members")
 }

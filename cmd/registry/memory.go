@@ -9,13 +9,14 @@ import (
 	"runtime/metrics"
 )
 
-// How much garbage a node lets lie around, unless GOGC says otherwise. What a registry holds, it holds for long, and a request leaves little
-// behind: half of Go's usual measure takes a quarter of the memory away. But a node that holds little would clean up all the time, for an
-// eighth of all it does: some garbage is always allowed.
+// How much garbage a node lets lie around, unless GOGC says otherwise. What a registry holds, it holds for long, and a
+// request leaves little behind: half of Go's usual measure takes a quarter of the memory away. But a node that holds
+// little would clean up all the time, for an eighth of all it does: some garbage is always allowed.
 const (
 	// garbage is the measure in % of what is held, leastGarbage in bytes.
 	garbage, leastGarbage = 50, 16 << 20
-	// mostGarbage is the limit in %. Go never begins below 4 MiB times the measure, so this is the same as leastGarbage for a small node.
+	// mostGarbage is the limit in %. Go never begins below 4 MiB times the measure, so this is the same as leastGarbage
+	// for a small node.
 	mostGarbage = 400
 )
 
@@ -25,7 +26,8 @@ func init() {
 	}
 }
 
-// setGarbage sets the measure by what is held, and again after each cleaning; the measure was set to another one before.
+// setGarbage sets the measure by what is held, and again after each cleaning; the measure was set to another one
+// before.
 func setGarbage(before int) {
 	held := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(held)
@@ -37,7 +39,7 @@ func setGarbage(before int) {
 	runtime.AddCleanup(marker, setGarbage, percent)
 }
 
-// garbageFor is the measure for a node that holds so many bytes.
+// garbageFor returns the measure for a node that holds so many bytes.
 func garbageFor(held uint64) int {
 	return int(min(max(leastGarbage*100/max(held, 1), garbage), mostGarbage))
 }

@@ -14,7 +14,8 @@ import (
 )
 
 func TestGarbageFor(t *testing.T) {
-	for held, want := range map[uint64]int{0: 400, 1 << 20: 400, 4 << 20: 400, 8 << 20: 200, 16 << 20: 100, 32 << 20: 50, 1 << 30: 50, math.MaxUint64: 50} {
+	for held, want := range map[uint64]int{0: 400, 1 << 20: 400, 4 << 20: 400, 8 << 20: 200, 16 << 20: 100,
+		32 << 20: 50, 1 << 30: 50, math.MaxUint64: 50} {
 		require.Equal(t, want, garbageFor(held), held)
 	}
 }

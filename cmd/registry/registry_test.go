@@ -7,6 +7,7 @@ import (
 	"errors"
 	"flag"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
 	"os"
@@ -23,6 +24,7 @@ import (
 	"muster/model/run"
 	"muster/nodes/intake"
 	"muster/nodes/loopback"
+	"muster/nodes/node"
 	"muster/nodes/registry"
 )
 
@@ -39,36 +41,40 @@ func TestMain(m *testing.M) {
 func TestParseFlags(t *testing.T) {
 	s, err := parseFlags(nil, io.Discard)
 	require.NoError(t, err)
-	require.Equal(t, settings{address: "127.0.0.1:8848", members: []string{"127.0.0.1:8848"}, data: "data", profile: registry.Nacos2, healthChecks: true, subscribePersistent: true,
-		limits: intake.Limits{All: 8192, PerAddress: 1024}, dataMiB: registry.DefaultBytes >> 20}, s)
-	s, err = parseFlags([]string{"--addr", "10.0.0.2:8848", "--members", "10.0.0.1:8848,10.0.0.2:8848", "--data", "/d", "--log-level", "debug", "--insecure"}, io.Discard)
+	require.Equal(t, node.Options{
+		Address: "127.0.0.1:8848", Listen: "127.0.0.1", Members: []string{"127.0.0.1:8848"}, Data: "data",
+		Profile: registry.Nacos2, ContextPath: "/nacos",
+		Connections: intake.Limits{}.OrDefaults(), DataMiB: registry.DefaultBytes >> 20, Log: slog.Default(),
+	}, s.Options)
+	s, err = parseFlags([]string{"--addr", "10.0.0.2:8848", "--members", "10.0.0.1:8848,10.0.0.2:8848", "--data", "/d",
+		"--log-level", "debug", "--insecure"}, io.Discard)
 	require.NoError(t, err)
-	require.Equal(t, []string{"10.0.0.1:8848", "10.0.0.2:8848"}, s.members)
+	require.Equal(t, []string{"10.0.0.1:8848", "10.0.0.2:8848"}, s.Members)
 
 	accounts := filepath.Join(t.TempDir(), "accounts.json")
 	require.NoError(t, os.WriteFile(accounts, []byte(`{"secret_key":"short"}`), 0o666))
 	for arguments, problem := range map[string]string{
-		"--accounts nowhere/at.all":               "--accounts: read the accounts: open nowhere/at.all",
-		"--accounts " + accounts:                  "secret_key: want at least 32 random bytes in Base64",
-		"--addr 8848":                             "--addr: \"8848\"; want ip:port",
-		"--addr :8848":                            "--addr: \":8848\"; want ip:port",
-		"--addr 127.0.0.1:x":                      "--addr: port \"x\"",
-		"--addr 127.0.0.1:1000":                   "want a number from 1001 to 64534",
-		"--addr 127.0.0.1:65000":                  "want a number from 1001 to 64534",
-		"--members 127.0.0.1:8858":                "--members: 127.0.0.1:8848 is not among them",
-		"--members 127.0.0.1:8848,127.0.0.1:8848": "--members: 127.0.0.1:8848 twice",
-		"--members 127.0.0.1:8848,":               "--members: \"\"; want ip:port",
-		"--members-file nowhere/at.all":           "--members-file: read the list of members: open nowhere/at.all",
-		"--members a:2000 --members-file x":       "--members and --members-file: both",
-		"--addr 10.0.0.1:8848":                    "--addr 10.0.0.1:8848 can be reached from other machines, and authentication is off: want --accounts",
-		"--data=":                                 "--data: empty",
-		"--connections 0":                         "--connections: 0; want 1 to",
-		"--sdk-connections=-1":                    "--sdk-connections: -1; want 0 to",
-		"--data-limit 9999999999":                 "--data-limit: 9999999999; want 1 to",
-		"--log-level loud":                        "flag -log-level: slog: level string \"loud\": unknown name; see registry --help\n",
-		"--profile nacos3":                        "--profile: \"nacos3\"; want nacos1 or nacos2",
-		"--nope":                                  "registry: flag provided but not defined: -nope; see registry --help\n",
-		"start":                                   "argument \"start\"",
+		"--accounts nowhere/at.all":         "--accounts: read the accounts: open nowhere/at.all",
+		"--accounts " + accounts:            "secret_key: want at least 32 random bytes in Base64",
+		"--addr 8848":                       "--addr: \"8848\"; want ip:port",
+		"--addr :8848":                      "--addr: \":8848\"; want ip:port",
+		"--addr 127.0.0.1:x":                "--addr: port \"x\"",
+		"--addr 127.0.0.1:1000":             "want a number from 1001 to 64534",
+		"--addr 127.0.0.1:65000":            "want a number from 1001 to 64534",
+		"--members localhost:8848":          "--members: localhost:8848 is this node, whose address is 127.0.0.1:8848",
+		"--members 127.0.0.1:":              "--members: member \"127.0.0.1:\": want a port",
+		"--members-file nowhere/at.all":     "--members-file: read the list of members: open nowhere/at.all",
+		"--members a:2000 --members-file x": "--members and --members-file: both",
+		"--addr 10.0.0.1:8848":              "--addr 10.0.0.1:8848 can be reached from other machines, and authentication is off: want --accounts",
+		"--listen 0.0.0.0":                  "--listen 0.0.0.0 can be reached from other machines",
+		"--data=":                           "--data: empty",
+		"--connections 0":                   "--connections: 0; want 1 or more",
+		"--sdk-connections=-1":              "--sdk-connections: -1; want 0 to",
+		"--data-limit 9999999999":           "--data-limit: 9999999999; want 1 to",
+		"--log-level loud":                  "flag -log-level: slog: level string \"loud\": unknown name; see registry --help\n",
+		"--profile nacos3":                  "--profile: \"nacos3\"; want nacos1 or nacos2",
+		"--nope":                            "registry: flag provided but not defined: -nope; see registry --help\n",
+		"start":                             "argument \"start\"",
 	} {
 		var said bytes.Buffer
 		_, err := parseFlags(strings.Fields(arguments), &said)
@@ -81,14 +87,18 @@ func TestParseFlags(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, []byte("127.0.0.1:8848 # this one\n127.0.0.1:8858\n"), 0o666))
 	s, err = parseFlags([]string{"--members-file", file}, io.Discard)
 	require.NoError(t, err)
-	require.Equal(t, []string{"127.0.0.1:8848", "127.0.0.1:8858"}, s.members)
-	_, err = parseFlags([]string{"--members-file", file, "--addr", "127.0.0.1:8868"}, io.Discard)
-	require.ErrorContains(t, err, "--members-file "+file+": 127.0.0.1:8868 is not among them")
+	require.Equal(t, []string{"127.0.0.1:8848", "127.0.0.1:8858"}, s.Members)
+	s, err = parseFlags([]string{"--members-file", file, "--addr", "127.0.0.1:8868"}, io.Discard)
+	require.NoError(t, err)
+	require.Equal(t, []string{"127.0.0.1:8848", "127.0.0.1:8858", "127.0.0.1:8868"}, s.Members,
+		"its own address was missing")
 
 	var help bytes.Buffer
 	_, err = parseFlags([]string{"--help"}, &help)
 	require.ErrorIs(t, err, flag.ErrHelp)
-	require.Contains(t, help.String(), "registry --addr 127.0.0.1:8848 --members 127.0.0.1:8848,127.0.0.1:8858,127.0.0.1:8868 --data data/a")
+	require.Contains(t, help.String(),
+		"registry --addr 127.0.0.1:8848 --members 127.0.0.1:8848,127.0.0.1:8858,127.0.0.1:8868 --data data/a")
+	require.Contains(t, help.String(), "HTTP     header 64 KiB in 5s, body 2 MiB in 15s")
 	require.Contains(t, help.String(), "-log-level")
 }
 
@@ -110,7 +120,9 @@ func launch(t *testing.T, address, data string, environment ...string) *process 
 }
 
 func launchWith(t *testing.T, address string, arguments []string, environment ...string) *process {
-	p := &process{t: t, address: address, Cmd: exec.Command(os.Args[0], append([]string{"--addr", address}, arguments...)...)}
+	p := &process{
+		t: t, address: address, Cmd: exec.Command(os.Args[0], append([]string{"--addr", address}, arguments...)...),
+	}
 	p.Env = append(append(os.Environ(), asNode+"=1"), environment...)
 	pipe, err := p.StderrPipe()
 	require.NoError(t, err)
@@ -154,6 +166,22 @@ func (p *process) ask(method, query string) string {
 	body, err := io.ReadAll(response.Body)
 	require.NoError(p.t, err)
 	return string(body)
+}
+
+// asks sends a request with a body, and returns status and answer; 0 if there was none.
+func asks(method, url, body string) (int, string) {
+	request, err := http.NewRequest(method, url, strings.NewReader(body))
+	if err != nil {
+		return 0, err.Error()
+	}
+	request.Header.Set("Content-Type", "application/json")
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return 0, err.Error()
+	}
+	defer response.Body.Close()
+	text, _ := io.ReadAll(response.Body)
+	return response.StatusCode, string(text)
 }
 
 // stop ends the node by a signal and returns its exit status.
@@ -217,7 +245,8 @@ func TestPortsThatAreTaken(t *testing.T) {
 	_, ready := p.until(run.EventNodeReady)
 	require.False(t, ready)
 	require.Equal(t, 1, p.exit())
-	require.Contains(t, p.lines[len(p.lines)-1]["error"], "listen on "+taken.Addr().String()+", one of the ports of "+address)
+	require.Contains(t, p.lines[len(p.lines)-1]["error"],
+		"listen on "+taken.Addr().String()+", one of the ports of "+address)
 }
 
 func TestDefectsAreSaid(t *testing.T) {
@@ -261,5 +290,6 @@ func TestWrongFlagsExitWith2(t *testing.T) {
 	var failed *exec.ExitError
 	require.ErrorAs(t, c.Run(), &failed)
 	require.Equal(t, 2, failed.ExitCode())
-	require.Contains(t, said.String(), "--addr: \"nowhere\"; want ip:port, for example 127.0.0.1:8848; see registry --help")
+	require.Contains(t, said.String(),
+		"--addr: \"nowhere\"; want ip:port, for example 127.0.0.1:8848; see registry --help")
 }

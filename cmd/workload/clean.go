@@ -14,14 +14,14 @@ import (
 const (
 	// cleanTimeout is for one request; whoever cleans up is in no hurry.
 	cleanTimeout = 5 * time.Second
-	// cleanRounds and cleanPause: an instance that was deregistered is listed for up to two more seconds (sync and view delay),
-	// and until then its service cannot be deleted.
+	// cleanRounds and cleanPause: an instance that was deregistered is listed for up to two more seconds (sync and view
+	// delay), and until then its service cannot be deleted.
 	cleanRounds = 15
 	cleanPause  = 2 * time.Second
 )
 
-// clean empties a namespace: it takes off every instance and deletes every service of the default group there. It refuses the
-// default namespace, which is never a run's own.
+// clean empties a namespace: it takes off every instance and deletes every service of the default group there. It
+// refuses the default namespace, which is never a run's own.
 func (p play) clean(ctx context.Context, namespace string, log *slog.Logger) error {
 	if namespace == model.DefaultNamespace {
 		return fmt.Errorf("--clean %s: this is everybody's namespace; want one of the run's own", namespace)

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// leftovers are a stage on which a run has left something, and the play that is to clean it up.
+// leftovers returns a stage on which a run has left something, and the play that is to clean it up.
 func leftovers(t *testing.T) (*stage, play) {
 	s := newStage(t)
 	load := standard()
@@ -59,6 +59,7 @@ func TestCleanSaysWhatIsLeft(t *testing.T) {
 }
 
 func TestCleanKeepsOffTheDefaultNamespace(t *testing.T) {
-	err := play{nodes: []node{{"n1", "http://10.0.0.1:8848"}}}.clean(t.Context(), "public", slog.New(slog.DiscardHandler))
+	err := play{nodes: []node{{"n1", "http://10.0.0.1:8848"}}}.clean(t.Context(), "public",
+		slog.New(slog.DiscardHandler))
 	require.ErrorContains(t, err, "want one of the run's own")
 }

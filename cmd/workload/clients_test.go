@@ -21,8 +21,8 @@ func isWrite(o model.Operation) bool {
 	return false
 }
 
-// A persistent write of unknown outcome is sent again word for word until it is acknowledged, at another node each time; meanwhile
-// its client only reads, and afterwards leaves the instance alone.
+// A persistent write of unknown outcome is sent again word for word until it is acknowledged, at another node each
+// time; meanwhile its client only reads, and afterwards leaves the instance alone.
 func TestUnknownPersistentWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
@@ -34,7 +34,8 @@ func TestUnknownPersistentWrites(t *testing.T) {
 			return disturbance(random.IntN(10)) // half of the writes go wrong, in one way or another
 		}
 		load := standard()
-		load.EphemeralClients, load.PersistentClients, load.ObserveInterval, load.OperationsPerSecond, load.Stop = 0, 3, 0, 6, 8*time.Minute
+		load.EphemeralClients, load.PersistentClients, load.ObserveInterval, load.OperationsPerSecond, load.Stop = 0, 3,
+			0, 6, 8*time.Minute
 		operations := s.run(t, load, 7, 8*time.Minute).Operations()
 
 		open := map[string]model.Operation{}          // the write of unknown outcome that a client is at
@@ -85,7 +86,8 @@ func TestUnknownPersistentWrites(t *testing.T) {
 		require.Greater(t, reads, 100)
 		require.Greater(t, again, 3, "addresses are used again in the end")
 		require.Greater(t, longest, 3)
-		require.Equal(t, map[time.Duration]bool{time.Second: true, 2 * time.Second: true, 4 * time.Second: true}, delays)
+		require.Equal(t,
+			map[time.Duration]bool{time.Second: true, 2 * time.Second: true, 4 * time.Second: true}, delays)
 	})
 }
 
@@ -195,8 +197,8 @@ func TestSilence(t *testing.T) {
 	})
 }
 
-// The last of the clients leaves when its work is done: it deregisters, at another node if the first does not answer, and is not
-// heard of again. The others beat on.
+// The last of the clients leaves when its work is done: it deregisters, at another node if the first does not answer,
+// and is not heard of again. The others beat on.
 func TestLeaving(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
@@ -241,7 +243,9 @@ func TestBeatsFailOver(t *testing.T) {
 			s.registry.goWrong(func(n int, _ *http.Request) disturbance { return map[int]disturbance{0: notDone}[n] })
 		},
 		"hanging": func(s *stage) {
-			s.registry.goWrong(func(n int, _ *http.Request) disturbance { return map[int]disturbance{0: doneAndHung}[n] })
+			s.registry.goWrong(func(n int, _ *http.Request) disturbance {
+				return map[int]disturbance{0: doneAndHung}[n]
+			})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -260,7 +264,9 @@ func TestBeatsFailOver(t *testing.T) {
 						failed++
 						continue
 					}
-					require.Condition(t, func() bool { return o.Invoked.Call == model.Beat || o.Invoked.T < 6*time.Second }, "nobody has to register again: %+v", o)
+					require.Condition(t, func() bool {
+						return o.Invoked.Call == model.Beat || o.Invoked.T < 6*time.Second
+					}, "nobody has to register again: %+v", o)
 					if before, ok := beats[o.Invoked.Client]; ok {
 						require.Less(t, o.Completed.T-before, 10*time.Second, "%s", o.Invoked.Client)
 					}
@@ -273,8 +279,8 @@ func TestBeatsFailOver(t *testing.T) {
 	}
 }
 
-// Writes of ephemeral clients that end as unknown are sent again, too, and an instance whose registration may still come is not
-// deregistered.
+// Writes of ephemeral clients that end as unknown are sent again, too, and an instance whose registration may still
+// come is not deregistered.
 func TestUnknownEphemeralWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
@@ -283,7 +289,8 @@ func TestUnknownEphemeralWrites(t *testing.T) {
 			if r.Method == http.MethodGet || strings.HasSuffix(r.URL.Path, "/beat") {
 				return nothing
 			}
-			return []disturbance{nothing, nothing, nothing, nothing, nothing, notDone, doneAnd500, doneAndHung, refused}[random.IntN(9)]
+			return []disturbance{nothing, nothing, nothing, nothing, nothing, notDone, doneAnd500,
+				doneAndHung, refused}[random.IntN(9)]
 		}
 		load := standard()
 		load.PersistentClients, load.ObserveInterval, load.OperationsPerSecond, load.Stop = 0, 0, 5, 40*time.Minute

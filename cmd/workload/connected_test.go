@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"log/slog"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -12,10 +13,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/model"
+	"muster/nodes/grpcapi"
 	"muster/nodes/push"
 	"muster/nodes/registry"
 	"muster/nodes/rpc"
-	"muster/nodes/sdk"
 )
 
 // connectable has a stage's nodes take connections too. They know nothing of each other.
@@ -24,7 +25,7 @@ func connectable(t *testing.T, s *stage) []*rpc.SDK {
 	for number := range 3 {
 		address := nodeAddress(number)
 		state := registry.New(registry.Options{Self: address, Owner: func(string) string { return address }})
-		server := sdk.New(sdk.Options{Registry: state, Log: slog.New(slog.DiscardHandler), IP: "10.0.0.1",
+		server := grpcapi.New(grpcapi.Options{Registry: state, Log: slog.New(slog.DiscardHandler), IP: "10.0.0.1",
 			Propose: func(_ context.Context, command registry.Command) error {
 				text, err := command.Encode()
 				if err == nil {
@@ -48,10 +49,11 @@ func end(server *rpc.SDK) {
 	server.Stop(ended)
 }
 
-// overGRPC is a load of clients that have connections.
+// overGRPC returns a load of clients that have connections.
 func overGRPC() model.Load {
 	load := standard()
-	load.Protocol, load.Subscribers, load.ObserveInterval, load.PersistentClients, load.ReadModes = model.GRPC, 2, 0, 2, nil
+	load.Protocol, load.Subscribers, load.ObserveInterval, load.PersistentClients, load.ReadModes = model.GRPC, 2, 0, 2,
+		nil
 	load.ReadModes = []model.ReadMode{model.ReadLocal}
 	return load
 }
@@ -118,6 +120,45 @@ func TestConnectionsRegisterElsewhere(t *testing.T) {
 			}
 		}
 		require.Positive(t, moved)
+		requireUnserved(t, history, "n1", 20*time.Second)
+	})
+}
+
+// requireUnserved wants a history to tell of a node that did not serve clients from some time on, and of no other.
+func requireUnserved(t *testing.T, history model.History, node string, from time.Duration) {
+	found := false
+	for _, r := range history.Records {
+		if r.Call != model.ClientUnserved {
+			continue
+		}
+		found = true
+		require.Equal(t, model.Event, r.Phase)
+		require.Equal(t, node, r.Node, "%+v", r)
+		require.NotEmpty(t, r.Error)
+		require.GreaterOrEqual(t, r.T, from)
+	}
+	require.True(t, found, "nobody tells that %s was gone", node)
+}
+
+// Who has subscribed and cannot look says so.
+func TestSubscribersTellWhenNobodyAnswers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		s.strikes[20*time.Second] = func() {
+			s.registry.goWrong(func(int, *http.Request) disturbance { return notDone })
+		}
+		load := standard()
+		load.Subscribers = 1
+		history := s.run(t, load, 7, time.Minute)
+		for _, r := range history.Records {
+			if r.Call == model.ClientUnserved {
+				require.Equal(t, "s1", r.Client)
+				require.GreaterOrEqual(t, r.T, 20*time.Second)
+				require.Contains(t, r.Error, "did not find the Leader node")
+				return
+			}
+		}
+		require.Fail(t, "nobody tells")
 	})
 }
 
@@ -140,7 +181,9 @@ func TestSilentConnections(t *testing.T) {
 					registered = append(registered, r.T)
 				}
 			case r.Call == model.Pushed && r.T > 30*time.Second && r.T < 40*time.Second:
-				gone = gone || !slices.ContainsFunc(r.Instances, func(i model.Instance) bool { return i.IP == "10.1.0.1" })
+				gone = gone || !slices.ContainsFunc(r.Instances, func(i model.Instance) bool {
+					return i.IP == "10.1.0.1"
+				})
 			}
 		}
 		require.Len(t, registered, 2)

@@ -13,23 +13,23 @@ import (
 )
 
 const (
-	// stayBeats and awayBeats are for how many beats, in the mean, the instance of a client that comes and goes is registered and
-	// then is not: long enough for it to depend on beats, and for all nodes to learn that it is gone.
+	// stayBeats and awayBeats are for how many beats, in the mean, the instance of a client that comes and goes is
+	// registered and then is not: long enough for it to depend on beats, and for all nodes to learn that it is gone.
 	stayBeats = 3
 	awayBeats = 2
 )
 
-// ephemeralClient owns one ephemeral instance, as a process that provides a service does. It registers the instance and keeps it
-// alive by beats; now and then it queries the service or updates its weight and metadata. Every second client comes and goes,
-// that is, it deregisters in good order and registers again later. The others stay, so that there is always somebody to be found.
-// So does a client that is to fall silent, which must have something to lose then, and one that is to leave, since a registration
-// of unknown outcome would cast doubt on its going.
+// ephemeralClient owns one ephemeral instance, as a process that provides a service does. It registers the instance and
+// keeps it alive by beats; now and then it queries the service or updates its weight and metadata. Every second client
+// comes and goes, that is, it deregisters in good order and registers again later. The others stay, so that there is
+// always somebody to be found. So does a client that is to fall silent, which must have something to lose then, and one
+// that is to leave, since a registration of unknown outcome would cast doubt on its going.
 //
-// Over a connection the instance lives as long as that does. The client's connection then does again by itself what failed or was lost
-// with an earlier one, which stands in the history as well, and updates by registering anew.
+// Over a connection the instance lives as long as that does. The client's connection then does again by itself what
+// failed or was lost with an earlier one, which stands in the history as well, and updates by registering anew.
 //
-// Its beats name the instance and no more, so that a beat which is late can never bring back what was deregistered: everything
-// that adds the instance stands in the history as a register.
+// Its beats name the instance and no more, so that a beat which is late can never bring back what was deregistered:
+// everything that adds the instance stands in the history as a register.
 type ephemeralClient struct {
 	*worker
 	service  model.Service
@@ -39,16 +39,16 @@ type ephemeralClient struct {
 	share    float64       // of queries among operations
 	leaves   bool          // it deregisters when it stops
 
-	// wanted: the instance shall be there. registered: as far as the client knows, it is. going: it has been deregistered, but not
-	// with success yet.
+	// wanted: the instance shall be there. registered: as far as the client knows, it is. going: it has been
+	// deregistered, but not with success yet.
 	wanted, registered, going bool
 	// unknown is the first of the writes in a row that ended as unknown and are sent again, 0 if there is none.
 	unknown int64
 	// restless: the client comes and goes. It does not go before stays, nor come back before back.
 	restless    bool
 	stays, back time.Time
-	// comes: until then a registration of unknown outcome may still come true. redone is the same, in ns since 1970, of what the
-	// connection did again.
+	// comes: until then a registration of unknown outcome may still come true. redone is the same, in ns since 1970, of
+	// what the connection did again.
 	comes  time.Time
 	redone atomic.Int64
 
@@ -90,7 +90,7 @@ func newEphemeralClient(w *worker, load model.Load, clients, number int, service
 	return c
 }
 
-// paceOf is the mean time between two operations of one client; 0 if there are to be none.
+// paceOf returns the mean time between two operations of one client; 0 if there are to be none.
 func paceOf(load model.Load, clients int) time.Duration {
 	if load.OperationsPerSecond == 0 {
 		return 0
@@ -114,7 +114,7 @@ func (c *ephemeralClient) work(ctx context.Context) {
 	}
 }
 
-// due is what comes next; of two things at the same time the one named first here.
+// due returns what comes next; of two things at the same time the one named first here.
 func (c *ephemeralClient) due() (moment time.Time, do func(context.Context)) {
 	for _, next := range []struct {
 		at time.Time
@@ -153,17 +153,21 @@ func (c *ephemeralClient) awaitSilence() {
 	}
 }
 
-// fallSilent sends nothing for a while, as if the process had died: its connections break, and it says goodbye to nobody. Then it
-// goes on where it was, and learns by its next beat what became of its instance.
+// fallSilent sends nothing for a while, as if the process had died: its connections break, and it says goodbye to
+// nobody. Then it goes on where it was, and learns by its next beat what became of its instance.
 func (c *ephemeralClient) fallSilent(ctx context.Context) {
 	silence := c.silences[0]
 	c.silences = c.silences[1:]
 	c.awaitSilence()
 	c.happened(model.ClientSilent)
-	if c.connection != nil {
+	switch {
+	case c.foreign != nil:
+		c.foreign.Suspend()
+		defer c.foreign.Resume()
+	case c.connection != nil:
 		c.connection.Suspend()
 		defer c.connection.Resume()
-	} else {
+	default:
 		c.registry.HangUp()
 	}
 	if silence.For == 0 {
@@ -253,7 +257,7 @@ func (c *ephemeralClient) operate(ctx context.Context) {
 	}
 }
 
-// goes says whether the client takes itself off now, and decides when it will be back: before its work is done.
+// goes reports whether the client takes itself off now, and decides when it will be back: before its work is done.
 func (c *ephemeralClient) goes(now time.Time) bool {
 	if !c.restless || now.Before(c.stays) || now.UnixNano() < c.redone.Load() {
 		return false
@@ -266,7 +270,7 @@ func (c *ephemeralClient) goes(now time.Time) bool {
 func (c *ephemeralClient) update(ctx context.Context) {
 	before := c.instance
 	c.renew()
-	if c.connection != nil {
+	if c.connection != nil || c.foreign != nil {
 		c.write(ctx, model.Register)
 		return
 	}
@@ -276,8 +280,8 @@ func (c *ephemeralClient) update(ctx context.Context) {
 	}
 }
 
-// write registers or deregisters at the preferred node. An unknown outcome is remembered, so that the next write of the same kind
-// is sent as its repetition.
+// write registers or deregisters at the preferred node. An unknown outcome is remembered, so that the next write of the
+// same kind is sent as its repetition.
 func (c *ephemeralClient) write(ctx context.Context, call model.Call) model.Phase {
 	operation := c.operation(call)
 	operation.Repeats = c.unknown
@@ -300,19 +304,14 @@ func (c *ephemeralClient) write(ctx context.Context, call model.Call) model.Phas
 	return answer.Outcome
 }
 
-// doneAgain prints what the connection does again by itself.
+// doneAgain is that of the worker, and remembers a registration that may still come true.
 func (c *ephemeralClient) doneAgain(redo connected.Redo) func(client.Answer) {
-	instance := redo.Instances[0]
-	operation := model.Record{Call: model.Register, Service: redo.Service, Ephemeral: true, Instance: &instance}
-	if redo.Deregister {
-		operation.Call = model.Deregister
-	}
-	complete := c.invoke(redo.Server, operation)
+	complete := c.worker.doneAgain(redo)
 	return func(answer client.Answer) {
 		if answer.Outcome == model.Unknown && !redo.Deregister {
 			c.redone.Store(time.Now().Add(settling).UnixNano())
 		}
-		complete(nil, answer)
+		complete(answer)
 	}
 }
 

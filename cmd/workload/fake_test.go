@@ -20,12 +20,13 @@ import (
 	"muster/nodes/client/clienttest"
 )
 
-// fakeRegistry is as much of a registry as the workload needs: a perfect one, whose nodes share their memory, that answers at
-// once and drops ephemeral instances after 30 s without a beat.
+// fakeRegistry is as much of a registry as the workload needs: a perfect one, whose nodes share their memory, that
+// answers at once and drops ephemeral instances after 30 s without a beat.
 type fakeRegistry struct {
 	mu       sync.Mutex
 	services map[string]map[string]*fakeInstance
-	// disturb may answer a request instead of the registry, or let it be done and then spoil the answer. One call comes at a time.
+	// disturb may answer a request instead of the registry, or let it be done and then spoil the answer. One call comes
+	// at a time.
 	disturb func(node int, r *http.Request) disturbance
 }
 
@@ -133,7 +134,8 @@ func (f *fakeRegistry) do(r *http.Request) string {
 		weight, _ := strconv.ParseFloat(r.FormValue("weight"), 64)
 		host := map[string]any{
 			"ip": r.FormValue("ip"), "port": port, "weight": weight, "healthy": true, "enabled": true,
-			"ephemeral": r.FormValue("ephemeral") == "true", "clusterName": "DEFAULT", "metadata": json.RawMessage(r.FormValue("metadata")),
+			"ephemeral": r.FormValue("ephemeral") == "true", "clusterName": "DEFAULT",
+			"metadata": json.RawMessage(r.FormValue("metadata")),
 		}
 		if known == nil {
 			known = &fakeInstance{}
@@ -144,7 +146,8 @@ func (f *fakeRegistry) do(r *http.Request) string {
 	return "ok"
 }
 
-// stage runs a play on three nodes in memory, and stamps what it prints as a stage does. It must run in a synctest bubble.
+// stage runs a play on three nodes in memory, and stamps what it prints as a stage does. It must run in a synctest
+// bubble.
 type stage struct {
 	*clienttest.Network
 	registry *fakeRegistry
@@ -155,7 +158,10 @@ type stage struct {
 }
 
 func newStage(t *testing.T) *stage {
-	s := &stage{Network: clienttest.New(t), registry: &fakeRegistry{services: map[string]map[string]*fakeInstance{}}, strikes: map[time.Duration]func(){}}
+	s := &stage{
+		Network: clienttest.New(t), registry: &fakeRegistry{services: map[string]map[string]*fakeInstance{}},
+		strikes: map[time.Duration]func(){},
+	}
 	for number := range 3 {
 		s.Serve(nodeAddress(number), s.registry.node(number))
 	}
@@ -218,8 +224,8 @@ func (s *stamping) Write(line []byte) (int, error) {
 	return s.lines.Write(line)
 }
 
-// requirePaired says what every history of the workload must be: each client does one thing at a time, numbers its operations
-// from 1, and completes each.
+// requirePaired checks what holds for every history of the workload: each client does one thing at a time, numbers its
+// operations from 1, and completes each.
 func requirePaired(t *testing.T, history model.History) {
 	t.Helper()
 	type progress struct {

@@ -8,7 +8,8 @@ import (
 	"muster/model"
 )
 
-// history prints records, each as one line in one write, so that a reader can stamp a line with the moment it was printed.
+// history prints records, each as one line in one write, so that a reader can stamp a line with the moment it was
+// printed.
 type history struct {
 	mu      sync.Mutex
 	output  io.Writer
@@ -38,7 +39,7 @@ func (h *history) print(record model.Record) {
 	}
 }
 
-// operations is how many were invoked so far.
+// operations returns how many were invoked so far.
 func (h *history) operations() int {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -83,10 +84,15 @@ type order struct {
 func parse(arguments []string, usage io.Writer) (order, error) {
 	flags := flag.NewFlagSet("workload", flag.ContinueOnError)
 	flags.SetOutput(usage)
-	nodes := flags.String("nodes", "", "the cluster: `NAME=URL,…`, such as n1=http://10.0.0.1:8848,n2=http://10.0.0.2:8848")
+	nodes := flags.String("nodes", "",
+		"the cluster: `NAME=URL,…`, such as n1=http://10.0.0.1:8848,n2=http://10.0.0.2:8848")
 	load := flags.String("load", "", "what the clients do: `JSON` of model.Load")
 	seed := flags.Uint64("seed", 1, "what the clients draw their choices from")
 	length := flags.Duration("for", 0, "end after so long; 0: when told to")
+	beside := flags.String("beside", "",
+		"play only the clients that ask this node first, by its `NAME`; the others may be played elsewhere")
+	driver := flags.String("registry", "",
+		"the registry by its `NAME`, such as etcd, if it speaks none of Nacos's protocols")
 	cleaned := flags.String("clean", "", "play nothing: take off every instance and service of this `NAMESPACE`")
 	if err := flags.Parse(arguments); err != nil {
 		return order{}, err
@@ -97,15 +103,29 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 	if *length < 0 {
 		return order{}, fmt.Errorf("--for %v: want 0 or more", *length)
 	}
-	p := play{seed: *seed, pushes: func() (net.PacketConn, error) { return net.ListenPacket("udp4", ":0") }, listen: listenFor}
+	p := play{seed: *seed, pushes: func() (net.PacketConn, error) {
+		return net.ListenPacket("udp4", ":0")
+	}, listen: listenFor}
 	if p.name = os.Getenv(run.EnvUsername); p.name != "" {
 		if p.password = os.Getenv(run.EnvPassword); p.password == "" {
-			return order{}, fmt.Errorf("%s is %s, and there is no %s: want both, to log in, or none", run.EnvUsername, p.name, run.EnvPassword)
+			return order{}, fmt.Errorf("%s is %s, and there is no %s: want both, to log in, or none",
+				run.EnvUsername, p.name, run.EnvPassword)
 		}
 	}
 	var err error
+	if *driver != "" {
+		if p.driver, err = driverOf(*driver); err != nil {
+			return order{}, fmt.Errorf("--registry: %w", err)
+		}
+	}
 	if p.nodes, err = parseNodes(*nodes); err != nil {
 		return order{}, fmt.Errorf("--nodes: %w", err)
+	}
+	if p.beside = *beside; p.beside != "" && !slices.ContainsFunc(p.nodes, func(n node) bool {
+		return n.Name == p.beside
+	}) {
+		return order{}, fmt.Errorf("--beside %s: want the name of one of the nodes, such as %s",
+			p.beside, p.nodes[0].Name)
 	}
 	if *cleaned != "" {
 		if *load != "" {
@@ -142,7 +162,8 @@ func parseNodes(text string) ([]node, error) {
 func parseLoad(text string) (model.Load, error) {
 	var load model.Load
 	if text == "" {
-		return load, errors.New("want the JSON of a load, such as {\"persistent_clients\":3,\"persistent_services\":1,…}")
+		return load, errors.New(
+			"want the JSON of a load, such as {\"persistent_clients\":3,\"persistent_services\":1,…}")
 	}
 	decoder := json.NewDecoder(strings.NewReader(text))
 	decoder.DisallowUnknownFields()

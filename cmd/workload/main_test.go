@@ -28,9 +28,11 @@ func TestCommandRefuses(t *testing.T) {
 		{[]string{"--nodes", nodes + "," + nodes}, "--nodes: the name n1 stands there twice"},
 		{[]string{"--nodes", nodes}, "--load: want the JSON of a load"},
 		{[]string{"--nodes", nodes, "--load", "{"}, "--load: want the JSON of a load: unexpected EOF"},
-		{[]string{"--nodes", nodes, "--load", `{"clients":3}`}, `--load: want the JSON of a load: json: unknown field \"clients\"`},
+		{[]string{"--nodes", nodes, "--load", `{"clients":3}`},
+			`--load: want the JSON of a load: json: unknown field \"clients\"`},
 		{[]string{"--nodes", nodes, "--load", goodLoad + "{}"}, "--load: want one JSON object and nothing after it"},
-		{[]string{"--nodes", nodes, "--load", `{}`}, "--load: ephemeral_clients and persistent_clients are both 0: want at least one client"},
+		{[]string{"--nodes", nodes, "--load", `{}`},
+			"--load: ephemeral_clients and persistent_clients are both 0: want at least one client"},
 		{[]string{"--nodes", nodes, "--load", goodLoad, "--seed", "-1"}, "invalid value"},
 		{[]string{"--nodes", nodes, "--load", goodLoad, "--for", "-1s"}, "--for -1s: want 0 or more"},
 		{[]string{"--nodes", nodes, "--load", goodLoad, "now"}, `unexpected argument \"now\"`},
@@ -44,7 +46,8 @@ func TestCommandRefuses(t *testing.T) {
 	}
 
 	var stdout, stderr bytes.Buffer
-	require.Equal(t, statusFailed, command(t.Context(), []string{"--nodes", "n1=10.0.0.1:8848", "--load", goodLoad}, &stdout, &stderr))
+	require.Equal(t, statusFailed,
+		command(t.Context(), []string{"--nodes", "n1=10.0.0.1:8848", "--load", goodLoad}, &stdout, &stderr))
 	require.Contains(t, stderr.String(), `node \"10.0.0.1:8848\": want a base URL`)
 }
 
@@ -57,7 +60,8 @@ func TestCommandHelps(t *testing.T) {
 // Nobody listens: every operation fails, the program does not, and it ends when it was told to.
 func TestCommandPlays(t *testing.T) {
 	var stdout, stderr bytes.Buffer
-	status := command(t.Context(), []string{"--nodes", "n1=http://127.0.0.1:1", "--load", goodLoad, "--seed", "7", "--for", "100ms"}, &stdout, &stderr)
+	status := command(t.Context(), []string{"--nodes", "n1=http://127.0.0.1:1", "--load", goodLoad, "--seed", "7",
+		"--for", "100ms"}, &stdout, &stderr)
 	require.Equal(t, statusDone, status, stderr.String())
 	lines := strings.Split(strings.TrimSpace(stderr.String()), "\n")
 	require.Len(t, lines, 2)

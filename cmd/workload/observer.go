@@ -31,14 +31,16 @@ func (o *observer) work(ctx context.Context) {
 	}
 }
 
-// observe is one round. A node that does not answer for one service is not asked for the others.
+// observe does one round. A node that does not answer for one service is not asked for the others.
 func (o *observer) observe(ctx context.Context) {
 	for _, kind := range []struct {
 		ephemeral bool
 		services  []model.Service
 	}{{true, o.ephemeral}, {false, o.persistent}} {
 		for _, service := range kind.services {
-			answer := o.ask(ctx, o.preferred, model.Record{Call: model.Observe, Service: service, Ephemeral: kind.ephemeral})
+			answer := o.ask(ctx, o.preferred, model.Record{
+				Call: model.Observe, Service: service, Ephemeral: kind.ephemeral,
+			})
 			if ctx.Err() != nil || answer.Outcome != model.OK && answer.Status == 0 {
 				return
 			}

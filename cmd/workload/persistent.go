@@ -22,17 +22,17 @@ const (
 
 // persistentClient writes persistent instances of a service that it shares with other clients, and queries the service.
 //
-// How it treats writes of unknown outcome decides whether a checker can judge the run at all. Such a write may take effect now,
-// much later or never, so a checker has to consider all of these, and two open writes to different instances double each other's
-// possibilities. Therefore:
+// How it treats writes of unknown outcome decides whether a checker can judge the run at all. Such a write may take
+// effect now, much later or never, so a checker has to consider all of these, and two open writes to different
+// instances double each other's possibilities. Therefore:
 //
 //   - An instance is written by one client only, and a client does one thing at a time.
-//   - The client writes nothing else until it knows the outcome. It sends the very same write again, to the next node, until
-//     one of them is acknowledged, and marks each as a repetition of the first. They all have the same
-//     effect, so it matters little which of them took it, and no two different writes of a client are ever open. Meanwhile it
-//     only reads.
-//   - Once that write is acknowledged, its instance is left as it is until the earlier ones can no longer come (settling), for
-//     they would undo whatever was written since. Another address takes its place.
+//   - The client writes nothing else until it knows the outcome. It sends the very same write again, to the next node,
+//     until one of them is acknowledged, and marks each as a repetition of the first. They all have the same effect, so
+//     it matters little which of them took it, and no two different writes of a client are ever open. Meanwhile it only
+//     reads.
+//   - Once that write is acknowledged, its instance is left as it is until the earlier ones can no longer come
+//     (settling), for they would undo whatever was written since. Another address takes its place.
 type persistentClient struct {
 	*worker
 	service model.Service
@@ -63,7 +63,8 @@ type openWrite struct {
 
 func newPersistentClient(w *worker, load model.Load, clients, number int, service model.Service) *persistentClient {
 	c := &persistentClient{
-		worker: w, service: service, ip: addressOf(2, number), pace: paceOf(load, clients), share: load.ReadShare, reads: load.ReadModes,
+		worker: w, service: service, ip: addressOf(2, number), pace: paceOf(load, clients),
+		share: load.ReadShare, reads: load.ReadModes,
 	}
 	if len(c.reads) == 0 {
 		c.reads = []model.ReadMode{model.ReadLinearizable}
@@ -104,7 +105,6 @@ func (c *persistentClient) operate(ctx context.Context) {
 	}
 }
 
-// draw chooses what to write.
 func (c *persistentClient) draw() openWrite {
 	at := c.freeSlot()
 	instance := model.Instance{

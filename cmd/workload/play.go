@@ -16,6 +16,7 @@ import (
 	"muster/nodes/client"
 	"muster/nodes/client/connected"
 	"muster/nodes/client/login"
+	"muster/registries"
 )
 
 // play is a load, the cluster that it is for, and the seed that decides the rest.
@@ -23,6 +24,8 @@ type play struct {
 	nodes []node
 	load  model.Load
 	seed  uint64
+	// beside is a node by name: only the clients that prefer it are played. Empty: all are.
+	beside string
 	// dial opens connections; nil: TCP. Tests put a network in memory here.
 	dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// name and password are what the clients log in by; both empty: they do not.
@@ -31,16 +34,19 @@ type play struct {
 	pushes func() (net.PacketConn, error)
 	// listen opens a port, any if it is 0, at the address of this machine from which a node is reached; see listenFor.
 	listen func(ctx context.Context, node string, port int) (net.Listener, error)
+	// driver is that of a registry that speaks none of Nacos's protocols; nil for all others.
+	driver registries.Connector
 }
 
-// actor is a client of the play: it works until it has nothing left to do or the context ends, and is closed in the end.
+// actor is a client of the play: it works until it has nothing left to do or the context ends, and is closed in the
+// end.
 type actor interface {
 	work(ctx context.Context)
 	close()
 }
 
-// run plays until the context ends, and returns how many operations were invoked. Its error is about the play itself; what the
-// registry does wrong stands in the history.
+// run plays until the context ends, and returns how many operations were invoked. Its error is about the play itself;
+// what the registry does wrong stands in the history.
 func (p play) run(ctx context.Context, output io.Writer) (operations int, err error) {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
@@ -67,12 +73,25 @@ func (p play) run(ctx context.Context, output io.Writer) (operations int, err er
 	return printer.operations(), nil
 }
 
-// cast makes all clients. Whom they prefer and which service they share goes in turn, in such a way that the clients of one
-// service prefer different nodes.
-func (p play) cast(printer *history) ([]actor, error) {
+// cast makes all clients. Whom they prefer and which service they share goes in turn, in such a way that the clients of
+// one service prefer different nodes.
+func (p play) cast(printer *history) (actors []actor, err error) {
 	began := time.Now()
 	clients := p.load.EphemeralClients + p.load.PersistentClients
-	var actors []actor
+	// join adds what a worker becomes that prefers a node, unless it is played elsewhere. Nobody joins after an error.
+	join := func(name string, preferred int, timeout time.Duration, become func(*worker) (actor, error)) {
+		if err != nil || !p.plays(preferred) {
+			return
+		}
+		var w *worker
+		if w, err = p.worker(printer, began, name, timeout); err != nil {
+			return
+		}
+		w.preferred = preferred
+		var a actor
+		a, err = become(w)
+		actors = append(actors, a)
+	}
 	var ephemeral, persistent []model.Service
 	for i := range p.load.EphemeralServices {
 		ephemeral = append(ephemeral, p.service("ephemeral", i))
@@ -81,93 +100,77 @@ func (p play) cast(printer *history) ([]actor, error) {
 		persistent = append(persistent, p.service("persistent", i))
 	}
 	for i := range p.load.EphemeralClients {
-		w, err := p.worker(printer, began, fmt.Sprintf("e%d", i+1), p.load.Timeout)
-		if err != nil {
-			return actors, err
-		}
-		w.preferred = (i%len(ephemeral) + i/len(ephemeral)) % len(p.nodes)
-		c := newEphemeralClient(w, p.load, clients, i+1, ephemeral[i%len(ephemeral)])
-		actors = append(actors, c)
-		if err := p.connect(w, c.doneAgain); err != nil {
-			return actors, err
-		}
+		preferred := (i%len(ephemeral) + i/len(ephemeral)) % len(p.nodes)
+		join(fmt.Sprintf("e%d", i+1), preferred, p.load.Timeout, func(w *worker) (actor, error) {
+			c := newEphemeralClient(w, p.load, clients, i+1, ephemeral[i%len(ephemeral)])
+			return c, p.connect(w, c.doneAgain)
+		})
 	}
 	for i := range p.load.PersistentClients {
-		w, err := p.worker(printer, began, fmt.Sprintf("p%d", i+1), p.load.Timeout)
-		if err != nil {
-			return actors, err
-		}
-		w.preferred = (i%len(persistent) + i/len(persistent)) % len(p.nodes)
-		actors = append(actors, newPersistentClient(w, p.load, clients, i+1, persistent[i%len(persistent)]))
-		if err := p.connect(w, nil); err != nil {
-			return actors, err
-		}
+		preferred := (i%len(persistent) + i/len(persistent)) % len(p.nodes)
+		join(fmt.Sprintf("p%d", i+1), preferred, p.load.Timeout, func(w *worker) (actor, error) {
+			return newPersistentClient(w, p.load, clients, i+1, persistent[i%len(persistent)]), p.connect(w, nil)
+		})
 	}
 	for i := range p.load.Subscribers {
-		w, err := p.worker(printer, began, fmt.Sprintf("s%d", i+1), p.load.Timeout)
-		if err != nil {
-			return actors, err
-		}
-		w.preferred = i % len(p.nodes)
-		s := newSubscriber(w, p.load, ephemeral[i%len(ephemeral)])
-		actors = append(actors, s)
-		join := func() error { return s.overHTTP(p) }
-		if p.load.Protocol == model.GRPC {
-			join = func() error { return p.connect(w, nil) }
-		}
-		if err := join(); err != nil {
-			return actors, err
-		}
+		join(fmt.Sprintf("s%d", i+1), i%len(p.nodes), p.load.Timeout, func(w *worker) (actor, error) {
+			s := newSubscriber(w, p.load, ephemeral[i%len(ephemeral)])
+			if p.load.Protocol == model.GRPC || p.driver != nil {
+				return s, p.connect(w, nil)
+			}
+			return s, s.overHTTP(p)
+		})
 	}
 	for i := range p.load.Servers {
-		w, err := p.worker(printer, began, fmt.Sprintf("v%d", i+1), p.load.Timeout)
-		if err != nil {
-			return actors, err
-		}
-		w.preferred = i % len(p.nodes)
-		actors = append(actors, newServer(w, p, i+1))
+		join(fmt.Sprintf("v%d", i+1), i%len(p.nodes), p.load.Timeout, func(w *worker) (actor, error) {
+			return newServer(w, p, i+1), nil
+		})
 	}
 	if p.load.Servers > 0 {
-		persistent = append(persistent, p.service("probed", 0))
+		persistent = append(persistent, p.probed()...)
 	}
 	for _, script := range p.load.Scripted {
-		c, err := p.scripted(printer, began, script)
-		if err != nil {
-			return actors, err
+		if err != nil || script.Node <= len(p.nodes) && !p.plays(script.Node-1) {
+			continue
 		}
-		actors = append(actors, c)
+		var c *scriptedClient
+		if c, err = p.scripted(printer, began, script); err == nil {
+			actors = append(actors, c)
+		}
 	}
 	if p.load.ObserveInterval == 0 {
-		return actors, nil
+		return actors, err
 	}
 	for i, n := range p.nodes {
-		w, err := p.worker(printer, began, "observer-"+n.Name, min(p.load.Timeout, p.load.ObserveInterval))
-		if err != nil {
-			return actors, err
-		}
-		w.preferred = i
-		actors = append(actors, newObserver(w, p.load, ephemeral, persistent))
+		join("observer-"+n.Name, i, min(p.load.Timeout, p.load.ObserveInterval), func(w *worker) (actor, error) {
+			return newObserver(w, p.load, ephemeral, persistent), nil
+		})
 	}
-	return actors, nil
+	return actors, err
 }
+
+// unserved prints that something failed which a worker does by itself. Before the load begins, nodes may not be up yet.
+func (p play) unserved(w *worker, node int, service model.Service, err error) {
+	if time.Now().Before(w.at(p.load.WarmUp)) {
+		return
+	}
+	w.unserved(p.nodes[node].Name, service, err)
+}
+
+// plays reports whether the clients are played that prefer a node, by its place.
+func (p play) plays(node int) bool { return p.beside == "" || p.nodes[node].Name == p.beside }
 
 // connect gives a worker a connection of its own if the load wants that.
 func (p play) connect(w *worker, onRedo func(connected.Redo) func(client.Answer)) error {
 	if p.load.Protocol != model.GRPC {
 		return nil
 	}
-	var servers []string
-	for _, n := range p.nodes {
-		base, err := url.Parse(n.URL)
-		if err != nil {
-			return fmt.Errorf("node %s: %w", n.Name, err)
-		}
-		servers = append(servers, base.Host)
-	}
 	var err error
 	w.connection, err = connected.New(connected.Options{
-		Servers: servers, First: w.preferred, Namespace: cmp.Or(p.load.Namespace, model.DefaultNamespace), App: w.name,
+		Servers: p.hosts(), First: w.preferred,
+		Namespace: cmp.Or(p.load.Namespace, model.DefaultNamespace), App: w.name,
 		Timeout: p.load.Timeout, Dial: p.dial, OnRedo: onRedo, Session: w.session,
+		OnRefusal: func(server int, err error) { p.unserved(w, server, model.Service{}, err) },
 	})
 	return err
 }
@@ -176,15 +179,26 @@ func (p play) service(kind string, i int) model.Service {
 	return p.named(fmt.Sprintf("%s-%d", kind, i+1))
 }
 
-// named is the service of that bare name.
+// probed are the services in which servers register their instances.
+func (p play) probed() []model.Service {
+	services := []model.Service{p.service("probed", 0)}
+	if also := p.load.ServersAlsoIn; also != "" {
+		services = append(services, services[0])
+		services[1].Namespace = also
+	}
+	return services
+}
+
+// named returns the service of that bare name.
 func (p play) named(name string) model.Service {
 	return model.Service{
-		Namespace: cmp.Or(p.load.Namespace, model.DefaultNamespace), Group: model.DefaultGroup, Name: p.load.Prefix + name,
+		Namespace: cmp.Or(p.load.Namespace, model.DefaultNamespace), Group: model.DefaultGroup,
+		Name: p.load.Prefix + name,
 	}
 }
 
-// worker makes what every client needs. Each has connections of its own, as a process of its own would, and randomness of its
-// own, so that what one client does never changes what another draws.
+// worker makes what every client needs. Each has connections of its own, as a process of its own would, and randomness
+// of its own, so that what one client does never changes what another draws.
 func (p play) worker(printer *history, began time.Time, name string, timeout time.Duration) (*worker, error) {
 	session, err := p.session()
 	if err != nil {
@@ -201,16 +215,38 @@ func (p play) worker(printer *history, began time.Time, name string, timeout tim
 	stream := fnv.New64a()
 	io.WriteString(stream, name)
 	w.registry, w.random = registry, rand.New(rand.NewPCG(p.seed, stream.Sum64()))
+	if p.driver != nil {
+		driven, err := p.driver.Connect(registries.Options{
+			Nodes: p.hosts(), Lease: p.driver.Facts().Promises.Lease, Timeout: timeout,
+		})
+		if err != nil {
+			return nil, err
+		}
+		w.foreign = &foreign{driven, timeout}
+	}
 	return w, nil
 }
 
-// session is that of one client.
+// session returns what one client logs in by.
 func (p play) session() (*login.Session, error) {
-	return login.New(login.Options{Nodes: p.urls(), Name: p.name, Password: p.password, Timeout: loginTimeout, Dial: p.dial})
+	return login.New(login.Options{
+		Nodes: p.urls(), Name: p.name, Password: p.password, Timeout: loginTimeout, Dial: p.dial,
+	})
 }
 
 // loginTimeout is for one login at one node, which may have others to do before.
 const loginTimeout = 5 * time.Second
+
+// hosts returns where the nodes are, "host:port", in order.
+func (p play) hosts() []string {
+	hosts := p.urls()
+	for i, at := range hosts {
+		if base, err := url.Parse(at); err == nil && base.Host != "" { // else client.New has refused it
+			hosts[i] = base.Host
+		}
+	}
+	return hosts
+}
 
 // urls of the nodes, in order.
 func (p play) urls() []string {

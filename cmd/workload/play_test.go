@@ -14,7 +14,7 @@ import (
 	"muster/model"
 )
 
-// standard is a load of both kinds.
+// standard returns a load of both kinds.
 func standard() model.Load {
 	return model.Load{
 		EphemeralClients: 4, EphemeralServices: 2, PersistentClients: 6, PersistentServices: 2,
@@ -108,7 +108,8 @@ func TestCalm(t *testing.T) {
 				require.Len(t, nodes, 3, "%s reads everywhere", client)
 			}
 		}
-		require.ElementsMatch(t, []string{"e1", "e2", "e3", "e4", "p1", "p2", "p3", "p4", "p5", "p6"}, clientsOf(history, model.ClientStopped))
+		require.ElementsMatch(t, []string{"e1", "e2", "e3", "e4", "p1", "p2", "p3", "p4", "p5", "p6"},
+			clientsOf(history, model.ClientStopped))
 		for _, r := range history.Records {
 			if r.Phase == model.Event {
 				require.Equal(t, 35*time.Second, r.T)
@@ -179,7 +180,8 @@ func TestSeed(t *testing.T) {
 	}
 }
 
-// linesOf writes down what each client did. What a list showed is left out: that depends on what others have written meanwhile.
+// linesOf writes down what each client did. What a list showed is left out: that depends on what others have written
+// meanwhile.
 func linesOf(t *testing.T, history model.History) map[string][]string {
 	lines := map[string][]string{}
 	for _, r := range history.Records {
@@ -267,10 +269,12 @@ func TestObserverOfADeadNode(t *testing.T) {
 			}
 		}
 		require.Equal(t, 11, failed["observer-n1"], "once a second from 9 s on")
-		require.Contains(t, []int{2, 3}, failed["observer-n2"], "while it is silent a try takes the whole second, and the next round is skipped")
+		require.Contains(t, []int{2, 3}, failed["observer-n2"],
+			"while it is silent a try takes the whole second, and the next round is skipped")
 		require.Zero(t, failed["observer-n3"])
 		for i, at := range rounds["observer-n3"] {
-			require.InDelta(t, 5*time.Second+2*time.Second/3+time.Duration(i)*time.Second, at, 10, "a third of a second after the second observer")
+			require.InDelta(t, 5*time.Second+2*time.Second/3+time.Duration(i)*time.Second, at, 10,
+				"a third of a second after the second observer")
 		}
 	})
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"net/url"
 	"slices"
 	"sync"
 	"time"
@@ -22,7 +21,8 @@ const (
 	scriptedNetwork = 3
 	// firstPort from which on the ports of a scripted client's instances are looked for.
 	firstPort = 8080
-	// glance is how long a scripted client waits at most for a list: a node that does not answer shall cost few of the lists to come.
+	// glance is how long a scripted client waits at most for a list: a node that does not answer shall cost few of the
+	// lists to come.
 	glance = 500 * time.Millisecond
 	// connectBefore its first deed a client connects, so that the deed does not wait for the connection.
 	connectBefore = 500 * time.Millisecond
@@ -36,18 +36,17 @@ type scriptedClient struct {
 	interval time.Duration // of beats
 	ports    []int         // of its instances, in the order in which they are registered
 	beating  context.CancelFunc
-	// connect gives it a connection, nil if it needs none. It connects shortly before its first deed, when its node serves.
+	// connect gives it a connection, nil if it needs none. It connects shortly before its first deed, when its node
+	// serves.
 	connect func() error
-	// asking is how it is told over HTTP, by its node alone; nil if it is not.
-	asking *beating.Client
 	// working are the writes under way that nothing waits for, and the beats.
 	working sync.WaitGroup
 }
 
-// scripted makes a scripted client.
 func (p play) scripted(printer *history, began time.Time, script model.Scripted) (*scriptedClient, error) {
 	if script.Node > len(p.nodes) || script.Owner > len(p.nodes) {
-		return nil, fmt.Errorf("scripted client %q: node %d, owner %d: there are %d nodes", script.Name, script.Node, script.Owner, len(p.nodes))
+		return nil, fmt.Errorf("scripted client %q: node %d, owner %d: there are %d nodes",
+			script.Name, script.Node, script.Owner, len(p.nodes))
 	}
 	timeout := p.load.Timeout
 	if slices.ContainsFunc(script.Deeds, func(d model.Deed) bool { return d.Do == model.Observe }) {
@@ -81,19 +80,12 @@ func (p play) scripted(printer *history, began time.Time, script model.Scripted)
 	return c, nil
 }
 
-// portsOf are as many ports as a script may need for which its owner is responsible.
+// portsOf returns as many ports as a script may need for which its owner is responsible.
 func (p play) portsOf(script model.Scripted) ([]int, error) {
 	if script.Number == 0 {
 		return nil, nil
 	}
-	var members []string
-	for _, n := range p.nodes {
-		base, err := url.Parse(n.URL)
-		if err != nil {
-			return nil, fmt.Errorf("node %s: %w", n.Name, err)
-		}
-		members = append(members, base.Host)
-	}
+	members := p.hosts()
 	owner := ""
 	if script.Owner > 0 {
 		owner = members[script.Owner-1]
@@ -113,7 +105,8 @@ func (p play) portsOf(script model.Scripted) ([]int, error) {
 		}
 	}
 	if len(ports) < wanted {
-		return nil, fmt.Errorf("scripted client %q: found %d ports whose owner is node %d: want %d", script.Name, len(ports), script.Owner, wanted)
+		return nil, fmt.Errorf("scripted client %q: found %d ports whose owner is node %d: want %d",
+			script.Name, len(ports), script.Owner, wanted)
 	}
 	return ports, nil
 }
@@ -172,12 +165,14 @@ func (c *scriptedClient) do(ctx context.Context, deed model.Deed) {
 		if c.asking != nil {
 			c.asking.Subscribe(ctx, c.service, "", func(update beating.Update) {
 				if update.Pushed { // and not found by asking
-					c.learned(c.preferred, update.Instances)
+					c.learned(c.preferred, c.service, c.script.Ephemeral, update.Instances)
 				}
 			})
 			return
 		}
-		c.connection.Subscribe(ctx, c.service, "", func(update connected.Update) { c.learned(update.Server, update.Instances) })
+		c.connection.Subscribe(ctx, c.service, "", func(update connected.Update) {
+			c.learned(update.Server, c.service, c.script.Ephemeral, update.Instances)
+		})
 	case model.ClientSilent:
 		c.stopBeating()
 		c.happened(model.ClientSilent)
@@ -192,7 +187,8 @@ func (c *scriptedClient) do(ctx context.Context, deed model.Deed) {
 	}
 }
 
-// beat keeps the instance alive: a beat every interval, and where the registry does not know the instance, a registration.
+// beat keeps the instance alive: a beat every interval, and where the registry does not know the instance, a
+// registration.
 func (c *scriptedClient) beat(ctx context.Context, registered bool) {
 	for moment := time.Now().Add(c.interval); c.until(ctx, moment); moment = moment.Add(c.interval) {
 		if registered {
@@ -212,16 +208,6 @@ func (c *scriptedClient) stopBeating() {
 	}
 }
 
-// doneAgain prints what the connection does again by itself.
-func (c *scriptedClient) doneAgain(redo connected.Redo) func(client.Answer) {
-	operation := model.Record{Call: model.Register, Service: redo.Service, Ephemeral: true, Instance: &redo.Instances[0]}
-	if redo.Deregister {
-		operation.Call = model.Deregister
-	}
-	complete := c.invoke(redo.Server, operation)
-	return func(answer client.Answer) { complete(nil, answer) }
-}
-
 // operation on the instance that it is about now.
 func (c *scriptedClient) operation(call model.Call) model.Record {
 	instance := model.Instance{
@@ -229,22 +215,4 @@ func (c *scriptedClient) operation(call model.Call) model.Record {
 		Weight: 1, Healthy: true, Enabled: true, Ephemeral: c.script.Ephemeral,
 	}
 	return model.Record{Call: call, Service: c.service, Ephemeral: c.script.Ephemeral, Instance: &instance}
-}
-
-func (c *scriptedClient) close() {
-	if c.asking != nil {
-		_ = c.asking.Close() // the socket of one that has ended
-	}
-	c.worker.close()
-}
-
-// learned prints what the service's instances are, and which node said so.
-func (c *scriptedClient) learned(node int, instances []model.Instance) {
-	record := model.Record{
-		Client: c.name, Phase: model.Event, Call: model.Pushed, Service: c.service, Ephemeral: c.script.Ephemeral, Instances: instances,
-	}
-	if node >= 0 {
-		record.Node = c.nodes[node]
-	}
-	c.history.print(record)
 }

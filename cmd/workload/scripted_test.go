@@ -13,7 +13,6 @@ import (
 	"muster/nodes/membership"
 )
 
-// byClient are the operations of one client, of one kind.
 func byClient(history model.History, client string, call model.Call) (all []model.Operation) {
 	for _, o := range history.Operations() {
 		if o.Invoked.Client == client && o.Invoked.Call == call {
@@ -75,8 +74,9 @@ func TestScriptedWritesDoNotWait(t *testing.T) {
 			}
 			return nothing
 		}
-		load := model.Load{Timeout: 3 * time.Second, Scripted: []model.Scripted{{Name: "writer", Node: 1, Number: 1, Service: "durable", Deeds: []model.Deed{
-			{At: time.Second, Do: model.Register, Every: time.Second, Until: 6 * time.Second}}}}}
+		load := model.Load{Timeout: 3 * time.Second,
+			Scripted: []model.Scripted{{Name: "writer", Node: 1, Number: 1, Service: "durable", Deeds: []model.Deed{
+				{At: time.Second, Do: model.Register, Every: time.Second, Until: 6 * time.Second}}}}}
 		writes := byClient(s.run(t, load, 7, 20*time.Second), "writer", model.Register)
 		require.Len(t, writes, 5)
 		for i, o := range writes {
@@ -99,7 +99,8 @@ func TestScriptedClientComesBack(t *testing.T) {
 			return nothing
 		}
 		load := model.Load{Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, Scripted: []model.Scripted{{
-			Name: "web", Node: 1, Number: 1, Service: "web", Ephemeral: true, Deeds: []model.Deed{{At: time.Second, Do: model.Register}}}}}
+			Name: "web", Node: 1, Number: 1, Service: "web", Ephemeral: true,
+			Deeds: []model.Deed{{At: time.Second, Do: model.Register}}}}}
 		var came []time.Duration
 		for _, o := range byClient(s.run(t, load, 7, 20*time.Second), "web", model.Register) {
 			came = append(came, o.Invoked.T)
@@ -115,7 +116,9 @@ func TestScriptsThatCannotBePlayed(t *testing.T) {
 		"found": {Name: "busy", Node: 1, Owner: 1, Number: 1, Service: "web", Deeds: []model.Deed{
 			{Do: model.Register, Every: time.Millisecond, Until: 100 * time.Second}}},
 	} {
-		p := play{nodes: []node{{"n1", "http://10.0.0.1:8848"}, {"n2", "http://10.0.0.2:8848"}, {"n3", "http://10.0.0.3:8848"}},
+		p := play{nodes: []node{
+			{"n1", "http://10.0.0.1:8848"}, {"n2", "http://10.0.0.2:8848"}, {"n3", "http://10.0.0.3:8848"},
+		},
 			load: model.Load{Timeout: time.Second}}
 		_, err := p.scripted(newHistory(&strings.Builder{}, func(error) {}), time.Now(), script)
 		require.ErrorContains(t, err, want)

@@ -9,19 +9,19 @@ import (
 	"muster/model"
 )
 
-// server provides a persistent instance, as a database does: it listens, has the instance registered, and is not heard of again.
-// At times it does not listen, as if its process had died.
+// server provides a persistent instance, as a database does: it listens, has the instance registered, and is not heard
+// of again. At times it does not listen, as if its process had died.
 type server struct {
 	*worker
 	play     play
 	instance model.Instance
-	service  model.Service
+	services []model.Service
 	outages  []model.Outage
 	listener net.Listener
 }
 
 func newServer(w *worker, p play, number int) *server {
-	s := &server{worker: w, play: p, service: p.service("probed", 0)}
+	s := &server{worker: w, play: p, services: p.probed()}
 	s.instance = model.Instance{Cluster: model.DefaultCluster, Weight: 1, Healthy: true, Enabled: true}
 	for _, outage := range p.load.OutagesInOrder() {
 		if outage.Server == number {
@@ -50,8 +50,8 @@ func (s *server) work(ctx context.Context) {
 	}
 }
 
-// start listens, where it did before if it did, and says so. It tries until it can: a node must be there to be reached from somewhere,
-// and somebody may have taken the port. False if the run ends before.
+// start listens, where it did before if it did, and says so. It tries until it can: a node must be there to be reached
+// from somewhere, and somebody may have taken the port. False if the run ends before.
 func (s *server) start(ctx context.Context) bool {
 	for {
 		node := s.play.nodes[s.preferred]
@@ -89,10 +89,20 @@ func (s *server) stop() {
 	s.listener.Close()
 }
 
-// register asks one node after another until one has registered the instance. False if the run ends before.
+// register has the instance registered in each of its services. False if the run ends before.
 func (s *server) register(ctx context.Context) bool {
+	for _, service := range s.services {
+		if !s.registerIn(ctx, service) {
+			return false
+		}
+	}
+	return true
+}
+
+// registerIn asks one node after another until one has registered the instance. False if the run ends before.
+func (s *server) registerIn(ctx context.Context, service model.Service) bool {
 	instance := s.instance
-	operation := model.Record{Call: model.Register, Service: s.service, Instance: &instance}
+	operation := model.Record{Call: model.Register, Service: service, Instance: &instance}
 	for {
 		number := s.number()
 		if s.ask(ctx, s.preferred, operation).Outcome == model.OK {
@@ -111,7 +121,11 @@ func (s *server) register(ctx context.Context) bool {
 // tell prints what has become of the server.
 func (s *server) tell(event model.Call) {
 	instance := s.instance
-	s.history.print(model.Record{Client: s.name, Phase: model.Event, Call: event, Service: s.service, Instance: &instance})
+	for _, service := range s.services {
+		s.history.print(model.Record{
+			Client: s.name, Phase: model.Event, Call: event, Service: service, Instance: &instance,
+		})
+	}
 }
 
 func (s *server) close() {
@@ -121,7 +135,8 @@ func (s *server) close() {
 	s.worker.close()
 }
 
-// listenFor opens a port at the address of this machine from which a node is reached: by that the node can reach it, too.
+// listenFor opens a port at the address of this machine from which a node is reached: by that the node can reach it,
+// too.
 func listenFor(ctx context.Context, node string, port int) (net.Listener, error) {
 	to, err := url.Parse(node)
 	if err != nil {

@@ -38,13 +38,16 @@ func TestServersListenRegisterAndAreGone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
 		s.registry.disturb = func(node int, r *http.Request) disturbance {
-			if r.Method == "POST" && r.FormValue("serviceName") == "DEFAULT_GROUP@@probed-1" && r.FormValue("port") == "7001" && node == 0 {
+			if r.Method == "POST" && r.FormValue("serviceName") == "DEFAULT_GROUP@@probed-1" &&
+				r.FormValue("port") == "7001" && node == 0 {
 				return notDone
 			}
 			return nothing
 		}
 		load := standard()
-		load.Servers, load.Outages = 2, []model.Outage{{Server: 1, From: 40 * time.Second}, {Server: 1, From: 10 * time.Second, For: 5 * time.Second}}
+		load.Servers, load.Outages = 2, []model.Outage{
+			{Server: 1, From: 40 * time.Second}, {Server: 1, From: 10 * time.Second, For: 5 * time.Second},
+		}
 		var mu sync.Mutex
 		next, tries := 7000, 0
 		s.listen = func(_ context.Context, node string, wanted int) (net.Listener, error) {
@@ -78,7 +81,8 @@ func TestServersListenRegisterAndAreGone(t *testing.T) {
 				}
 			}
 		}
-		require.Equal(t, []told{{"v1", model.ServerGone, 10 * time.Second}, {"v1", model.ServerListens, 15 * time.Second}, {"v1", model.ServerGone, 40 * time.Second}}, events)
+		require.Equal(t, []told{{"v1", model.ServerGone, 10 * time.Second},
+			{"v1", model.ServerListens, 15 * time.Second}, {"v1", model.ServerGone, 40 * time.Second}}, events)
 		require.Len(t, ports["v1"], 1, "it comes back where it was")
 		require.Len(t, ports["v2"], 1)
 		registered, observed := map[string]int{}, false

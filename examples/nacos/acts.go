@@ -40,7 +40,8 @@ func (s *script) play() error {
 
 // orders is the instance that the publisher provides.
 func orders(weight float64, version string) vo.RegisterInstanceParam {
-	return vo.RegisterInstanceParam{Ip: "10.1.0.1", Port: 8080, ServiceName: "orders", Weight: weight, Enable: true, Healthy: true, Ephemeral: true,
+	return vo.RegisterInstanceParam{Ip: "10.1.0.1", Port: 8080, ServiceName: "orders", Weight: weight, Enable: true,
+		Healthy: true, Ephemeral: true,
 		Metadata: map[string]string{"version": version}}
 }
 
@@ -49,7 +50,9 @@ func (s *script) single(publisher, reader naming_client.INamingClient) error {
 	if err != nil {
 		return fmt.Errorf("subscribe orders: %w", err)
 	}
-	if err := repeatedly("registered", func() (bool, error) { return publisher.RegisterInstance(orders(2, "1")) }); err != nil {
+	if err := repeatedly("registered", func() (bool, error) {
+		return publisher.RegisterInstance(orders(2, "1"))
+	}); err != nil {
 		return err
 	}
 	if err := news.of("10.1.0.1:8080 weight 2 version 1"); err != nil {
@@ -57,7 +60,8 @@ func (s *script) single(publisher, reader naming_client.INamingClient) error {
 	}
 	if err := repeatedly("updated", func() (bool, error) {
 		new := orders(3, "2")
-		return publisher.UpdateInstance(vo.UpdateInstanceParam{Ip: new.Ip, Port: new.Port, ServiceName: new.ServiceName, Weight: new.Weight,
+		return publisher.UpdateInstance(vo.UpdateInstanceParam{Ip: new.Ip, Port: new.Port,
+			ServiceName: new.ServiceName, Weight: new.Weight,
 			Enable: true, Healthy: true, Ephemeral: true, Metadata: new.Metadata})
 	}); err != nil {
 		return err
@@ -66,7 +70,9 @@ func (s *script) single(publisher, reader naming_client.INamingClient) error {
 		return err
 	}
 	if err := repeatedly("deregistered", func() (bool, error) {
-		return publisher.DeregisterInstance(vo.DeregisterInstanceParam{Ip: "10.1.0.1", Port: 8080, ServiceName: "orders", Ephemeral: true})
+		return publisher.DeregisterInstance(vo.DeregisterInstanceParam{
+			Ip: "10.1.0.1", Port: 8080, ServiceName: "orders", Ephemeral: true,
+		})
 	}); err != nil {
 		return err
 	}
@@ -95,7 +101,9 @@ func (s *script) batch(publisher, reader naming_client.INamingClient) error {
 	if err := repeatedly("registered a batch", func() (bool, error) {
 		batch := vo.BatchRegisterInstanceParam{ServiceName: "carts"}
 		for port, weight := range map[uint64]float64{8081: 1, 8082: 1, 8083: 8} {
-			batch.Instances = append(batch.Instances, vo.RegisterInstanceParam{Ip: "10.1.0.1", Port: port, Weight: weight, Enable: true, Healthy: true, Ephemeral: true})
+			batch.Instances = append(batch.Instances, vo.RegisterInstanceParam{
+				Ip: "10.1.0.1", Port: port, Weight: weight, Enable: true, Healthy: true, Ephemeral: true,
+			})
 		}
 		return publisher.BatchRegisterInstance(batch)
 	}); err != nil {
@@ -132,8 +140,12 @@ func (s *script) choose(_, reader naming_client.INamingClient) error {
 }
 
 func (s *script) persistent(publisher, _ naming_client.INamingClient) error {
-	ledger := vo.RegisterInstanceParam{Ip: "10.1.0.9", Port: 9090, ServiceName: "ledger", Weight: 1, Enable: true, Healthy: true}
-	if err := repeatedly("registered a persistent instance", func() (bool, error) { return publisher.RegisterInstance(ledger) }); err != nil {
+	ledger := vo.RegisterInstanceParam{
+		Ip: "10.1.0.9", Port: 9090, ServiceName: "ledger", Weight: 1, Enable: true, Healthy: true,
+	}
+	if err := repeatedly("registered a persistent instance", func() (bool, error) {
+		return publisher.RegisterInstance(ledger)
+	}); err != nil {
 		return err
 	}
 	for node := 1; node <= 3; node++ {
@@ -150,8 +162,12 @@ func (s *script) death(publisher, reader naming_client.INamingClient) error {
 		return err
 	}
 	defer roamer.CloseClient()
-	stock := vo.RegisterInstanceParam{Ip: "10.1.0.5", Port: 8085, ServiceName: "stock", Weight: 1, Enable: true, Healthy: true, Ephemeral: true}
-	if err := repeatedly("a client of all three nodes registered", func() (bool, error) { return roamer.RegisterInstance(stock) }); err != nil {
+	stock := vo.RegisterInstanceParam{
+		Ip: "10.1.0.5", Port: 8085, ServiceName: "stock", Weight: 1, Enable: true, Healthy: true, Ephemeral: true,
+	}
+	if err := repeatedly("a client of all three nodes registered", func() (bool, error) {
+		return roamer.RegisterInstance(stock)
+	}); err != nil {
 		return err
 	}
 	news, _, err := subscribe(reader, "orders")
@@ -192,8 +208,12 @@ func (s *script) death(publisher, reader naming_client.INamingClient) error {
 			}
 		}
 	}
-	if err := repeatedly("registered", func() (bool, error) { return publisher.RegisterInstance(orders(5, "3")) }); err != nil {
+	if err := repeatedly("registered", func() (bool, error) {
+		return publisher.RegisterInstance(orders(5, "3"))
+	}); err != nil {
 		return err
 	}
-	return news.of(show([]model.Instance{{Ip: "10.1.0.1", Port: 8080, Weight: 5, Ephemeral: true, Metadata: map[string]string{"version": "3"}}}))
+	return news.of(show([]model.Instance{
+		{Ip: "10.1.0.1", Port: 8080, Weight: 5, Ephemeral: true, Metadata: map[string]string{"version": "3"}},
+	}))
 }

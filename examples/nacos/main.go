@@ -1,8 +1,10 @@
-// Command nacos is a day in the life of a service registry's clients, played with the official nacos-sdk-go, unmodified, against a
-// cluster of three nodes: they register, one by one and in a batch; subscribe at another node than the one that is registered at, and are
-// pushed to; select; deregister; and live through the death of a node, which has to come from outside while the script waits for it.
+// Command nacos is a day in the life of a service registry's clients, played with the official nacos-sdk-go,
+// unmodified, against a cluster of three nodes: they register, one by one and in a batch; subscribe at another node
+// than the one that is registered at, and are pushed to; select; deregister; and live through the death of a node,
+// which has to come from outside while the script waits for it.
 //
-// It prints what it saw, a line each, and nothing that depends on when. So it prints the same wherever it runs, if the registry is right.
+// It prints what it saw, a line each, and nothing that depends on when. So it prints the same wherever it runs, if the
+// registry is right.
 package main
 
 import (
@@ -27,11 +29,13 @@ import (
 	"github.com/nacos-group/nacos-sdk-go/v2/vo"
 )
 
-// patience is how long anything may take. What takes long takes seconds: a node that comes back first catches up with its peers.
+// patience is how long anything may take. What takes long takes seconds: a node that comes back first catches up with
+// its peers.
 const patience = 90 * time.Second
 
 func main() {
-	servers := flag.String("servers", "127.0.0.1:8848,127.0.0.1:8858,127.0.0.1:8868", "the three nodes of the cluster, ip:port, separated by commas")
+	servers := flag.String("servers", "127.0.0.1:8848,127.0.0.1:8858,127.0.0.1:8868",
+		"the three nodes of the cluster, ip:port, separated by commas")
 	folder := flag.String("folder", "nacos", "folder for what the SDK logs and caches")
 	flag.Parse()
 	s := script{folder: *folder}
@@ -75,8 +79,10 @@ type script struct {
 func (s *script) client(nodes ...int) (naming_client.INamingClient, error) {
 	s.clients++
 	folder := filepath.Join(s.folder, strconv.Itoa(s.clients))
-	config := constant.NewClientConfig(constant.WithTimeoutMs(5000), constant.WithNotLoadCacheAtStart(true), constant.WithUpdateCacheWhenEmpty(true),
-		constant.WithLogDir(filepath.Join(folder, "log")), constant.WithCacheDir(filepath.Join(folder, "cache")), constant.WithLogLevel("warn"))
+	config := constant.NewClientConfig(constant.WithTimeoutMs(5000), constant.WithNotLoadCacheAtStart(true),
+		constant.WithUpdateCacheWhenEmpty(true),
+		constant.WithLogDir(filepath.Join(folder, "log")), constant.WithCacheDir(filepath.Join(folder, "cache")),
+		constant.WithLogLevel("warn"))
 	var known []constant.ServerConfig
 	for _, number := range nodes {
 		known = append(known, s.servers[number-1])

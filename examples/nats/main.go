@@ -52,7 +52,8 @@ func main() {
 type notices struct{ *log.Logger }
 
 func (n notices) Noticef(format string, v ...any) {
-	if strings.Contains(format, "leader") || strings.Contains(format, "Server is ready") || strings.Contains(format, "Starting restore") {
+	if strings.Contains(format, "leader") || strings.Contains(format, "Server is ready") ||
+		strings.Contains(format, "Starting restore") {
 		n.Printf(format, v...)
 	}
 }

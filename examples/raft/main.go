@@ -1,5 +1,5 @@
-// Command raft is a replicated log over etcd's Raft library, go.etcd.io/raft, unmodified: messages go over plain TCP, the log to a
-// plain file, and whoever leads proposes a note every second.
+// Command raft is a replicated log over etcd's Raft library, go.etcd.io/raft, unmodified: messages go over plain TCP,
+// the log to a plain file, and whoever leads proposes a note every second.
 package main
 
 import (
@@ -19,7 +19,8 @@ import (
 func main() {
 	log.SetFlags(0)
 	id := flag.Uint64("id", 1, "the member's number, from 1")
-	peers := flag.String("peers", "127.0.0.1:7000", "the addresses of all members in the order of their numbers, separated by commas")
+	peers := flag.String("peers", "127.0.0.1:7000",
+		"the addresses of all members in the order of their numbers, separated by commas")
 	file := flag.String("log", "/raft.log", "the file for the log")
 	flag.Parse()
 	log.Fatalf("member %d: %v", *id, serve(*id, strings.Split(*peers, ","), *file))
@@ -33,7 +34,8 @@ func serve(id uint64, addresses []string, file string) error {
 		return err
 	}
 	config := &raft.Config{
-		ID: id, ElectionTick: 10, HeartbeatTick: 2, Storage: memory, MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 64, CheckQuorum: true, PreVote: true,
+		ID: id, ElectionTick: 10, HeartbeatTick: 2, Storage: memory, MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 64,
+		CheckQuorum: true, PreVote: true,
 		Logger: &raft.DefaultLogger{Logger: log.New(nowhere{}, "", 0)},
 	}
 	var node raft.Node

@@ -16,13 +16,11 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// writeFrame writes a length and so many bytes.
 func writeFrame(w io.Writer, content []byte) error {
 	_, err := w.Write(append(binary.BigEndian.AppendUint32(nil, uint32(len(content))), content...))
 	return err
 }
 
-// readFrame reads what writeFrame wrote.
 func readFrame(r io.Reader) ([]byte, error) {
 	var length [4]byte
 	if _, err := io.ReadFull(r, length[:]); err != nil {
@@ -77,7 +75,8 @@ func send(address string, outbox <-chan []byte) {
 	}
 }
 
-// logFile keeps what a member must not forget: frames of messages, of which each holds entries, and the term, vote and commit index.
+// logFile keeps what a member must not forget: frames of messages, of which each holds entries, and the term, vote and
+// commit index.
 type logFile struct {
 	file *os.File
 	// state is the last one that was saved.

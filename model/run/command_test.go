@@ -8,7 +8,8 @@ import (
 )
 
 func TestCommandLine(t *testing.T) {
-	require.Equal(t, "muster fork runs/calm-seed1 --at 20s", CommandLine("muster", "fork", "runs/calm-seed1", "--at", "20s"))
+	require.Equal(t, "muster fork runs/calm-seed1 --at 20s",
+		CommandLine("muster", "fork", "runs/calm-seed1", "--at", "20s"))
 	words := []string{"plain", "two words", "it's", "$HOME", "", "*", "a;b", "日本", "~", `back\slash`, "#"}
 	line := CommandLine(words...)
 	require.Equal(t, `plain 'two words' 'it'\''s' '$HOME' '' '*' 'a;b' '日本' '~' 'back\slash' '#'`, line)

@@ -5,10 +5,12 @@ import (
 	"time"
 )
 
-// Names of the events that a registry node writes to its log (standard error, one JSON object a line, log/slog's JSON form: the
-// name in "msg", the node's address in "node"). Roles, lanes and conditions are read from these, simulated and live alike.
+// Names of the events that a registry node writes to its log (standard error, one JSON object a line, log/slog's JSON
+// form: the name in "msg", the node's address in "node"). Roles, lanes and conditions are read from these, simulated
+// and live alike.
 const (
-	// EventNodeStart {members, build}: the process is up. EventNodeReady: it serves. EventNodeStop {reason}: it ends in good order.
+	// EventNodeStart {members, build}: the process is up. EventNodeReady: it serves. EventNodeStop {reason}: it ends in
+	// good order.
 	EventNodeStart = "node.start"
 	EventNodeReady = "node.ready"
 	EventNodeStop  = "node.stop"
@@ -16,27 +18,33 @@ const (
 	EventRaftState = "raft.state"
 	// EventRaftLeader {leader: "ip:port" or "", term}: this node now believes in that leader.
 	EventRaftLeader = "raft.leader"
-	// EventRaftMember {member, change: added|given a vote|removed, term}: this node, the leader, changed the Raft group's members.
-	// EventRaftJoin {members}: this node, whose folder was empty, was let into a cluster that had begun without it.
+	// EventRaftMember {member, change: added|given a vote|removed, term}: this node, the leader, changed the Raft
+	// group's members. EventRaftJoin {members}: this node, whose folder was empty, was let into a cluster that had
+	// begun without it.
 	EventRaftMember = "raft.member"
 	EventRaftJoin   = "raft.join"
-	// EventMemberState {member: "ip:port", state: UP|SUSPICIOUS|DOWN, failures, reason}: what this node thinks of a peer.
+	// EventMemberState {member: "ip:port", state: UP|SUSPICIOUS|DOWN, failures, reason}: what this node thinks of a
+	// peer.
 	EventMemberState = "member.state"
 	// EventMemberList {members, added, removed}: this node's list of members changed.
 	EventMemberList = "member.list"
-	// EventDistroSyncFailed {target, client, error}, EventDistroVerifyFailed {target, client}, EventDistroLoaded {from, clients}.
+	// EventDistroSyncFailed {target, client, error}, EventDistroVerifyFailed {target, client}, EventDistroLoaded {from,
+	// clients}.
 	EventDistroSyncFailed   = "distro.sync.failed"
 	EventDistroVerifyFailed = "distro.verify.failed"
 	EventDistroLoaded       = "distro.loaded"
-	// EventInstanceUnhealthy and EventInstanceExpired {service, instance, silent_ms}: the responsible node's beat check.
+	// EventInstanceUnhealthy and EventInstanceExpired {service, instance, silent_ms}: the responsible node's beat
+	// check.
 	EventInstanceUnhealthy = "instance.unhealthy"
 	EventInstanceExpired   = "instance.expired"
-	// EventInstanceProbed {service, instance, healthy, found}: this node, which is responsible, found a persistent instance's health
-	// changed, and all agreed.
+	// EventInstanceProbed {service, instance, healthy, found}: this node, which is responsible, found a persistent
+	// instance's health changed, and all agreed.
 	EventInstanceProbed = "instance.probed"
-	// EventClientExpired {client}: a connection gave no sign of life for so long that it was given up, with all that it registered.
+	// EventClientExpired {client}: a connection gave no sign of life for so long that it was given up, with all that it
+	// registered.
 	EventClientExpired = "client.expired"
-	// EventFailpointEnabled {name}: this node runs with a defect switched on. EventFailpointDisabled {name}: it does no more.
+	// EventFailpointEnabled {name}: this node runs with a defect switched on. EventFailpointDisabled {name}: it does no
+	// more.
 	EventFailpointEnabled  = "failpoint.enabled"
 	EventFailpointDisabled = "failpoint.disabled"
 )

@@ -3,115 +3,70 @@ package run
 import "slices"
 
 // Kind names a fault, or what undoes some. It is the one vocabulary of scenarios, plans, traces, reports and stages.
+// The table Faults tells all about each.
 type Kind string
 
-// Faults of the network. A heal undoes them all, but for reset-connections, which leaves nothing to undo.
+// Kinds of faults of the network.
 const (
-	// KindIsolate cuts machines off from all other nodes, both ways.
-	KindIsolate Kind = "isolate"
-	// KindPartition splits machines into sides that do not reach each other. Machines on no side reach everyone.
-	KindPartition Kind = "partition"
-	// KindBridge is a partition into halves with one node between them that reaches both.
-	KindBridge Kind = "bridge"
-	// KindMajorityRing has every node reach a majority, and no two the same one: each sees only its neighbours on a ring.
-	KindMajorityRing Kind = "majority-ring"
-	// KindCut stops what one side sends to the other; the way back stays open.
-	KindCut Kind = "cut"
-	// KindReset ends connections between two sides with a RST to both ends; new ones can be made at once.
-	KindReset Kind = "reset-connections"
-	// KindSlowLink delays all packets by a fixed time more.
-	KindSlowLink Kind = "slow-link"
-	// KindLongTail delays a few packets by much more than the others.
-	KindLongTail Kind = "long-tail"
-	// KindNarrowLink limits how many bytes a second pass; packets queue.
-	KindNarrowLink Kind = "narrow-link"
-	// KindCloggedLink holds all packets back until the heal, and delivers them then.
-	KindCloggedLink Kind = "clogged-link"
-	// KindLossyLink loses packets at random.
-	KindLossyLink Kind = "lossy-link"
-	// KindDuplicatingLink delivers datagrams twice at random.
+	KindIsolate         Kind = "isolate"
+	KindZone            Kind = "zone"
+	KindPartition       Kind = "partition"
+	KindBridge          Kind = "bridge"
+	KindMajorityRing    Kind = "majority-ring"
+	KindCut             Kind = "cut"
+	KindReset           Kind = "reset-connections"
+	KindSlowLink        Kind = "slow-link"
+	KindLongTail        Kind = "long-tail"
+	KindNarrowLink      Kind = "narrow-link"
+	KindCloggedLink     Kind = "clogged-link"
+	KindLossyLink       Kind = "lossy-link"
 	KindDuplicatingLink Kind = "duplicating-link"
-	// KindReorderingLink has datagrams overtake each other.
-	KindReorderingLink Kind = "reordering-link"
-	// KindSilentResolver has machines' questions for the addresses of names go unanswered.
-	KindSilentResolver Kind = "silent-resolver"
-	// KindFailingResolver has them answered with the word that the name server has failed.
+	KindReorderingLink  Kind = "reordering-link"
+	KindSilentResolver  Kind = "silent-resolver"
 	KindFailingResolver Kind = "failing-resolver"
-	// KindHeal undoes whatever the network suffers from.
-	KindHeal Kind = "heal"
+	KindHeal            Kind = "heal"
 )
 
-// Faults of clocks.
+// Kinds of faults of clocks.
 const (
-	// KindClockOffset puts wall clocks ahead of true time by a fixed offset (behind, if it is negative).
 	KindClockOffset Kind = "clock-offset"
-	// KindClockDrift has clocks run fast by some parts per million (slow, if negative), the monotonic clock included.
-	KindClockDrift Kind = "clock-drift"
-	// KindClockJump moves wall clocks on (or back) from wherever they are.
-	KindClockJump Kind = "clock-jump"
-	// KindClockFreeze has wall clocks stand still; the monotonic clock runs on.
+	KindClockDrift  Kind = "clock-drift"
+	KindClockJump   Kind = "clock-jump"
 	KindClockFreeze Kind = "clock-freeze"
-	// KindClockStrobe has wall clocks jump to and fro with a period.
 	KindClockStrobe Kind = "clock-strobe"
-	// KindClockReset sets clocks right again, at once.
-	KindClockReset Kind = "clock-reset"
+	KindClockReset  Kind = "clock-reset"
 )
 
-// Faults of machines and their programs.
+// Kinds of faults of machines and their programs.
 const (
-	// KindCrash is a loss of power: memory is lost, and of the disk what was not synced; peers are told nothing.
-	KindCrash Kind = "crash"
-	// KindTornCrash is a loss of power during a write: of what was appended and not synced, a random part is on the disk.
+	KindCrash     Kind = "crash"
 	KindTornCrash Kind = "torn-crash"
-	// KindKill ends the program as SIGKILL does: memory is lost, files stay as written, peers' connections are closed.
-	KindKill Kind = "kill"
-	// KindTerminate asks the program to end in good order, as SIGTERM does.
+	KindKill      Kind = "kill"
 	KindTerminate Kind = "terminate"
-	// KindRestart boots machines whose program was ended.
-	KindRestart Kind = "restart"
-	// KindMove boots them with another address: the machine came back elsewhere, with its disk.
-	KindMove Kind = "move"
-	// KindUpgrade boots them with the next build of the program.
-	KindUpgrade Kind = "upgrade"
-	// KindPause stops machines from running, as SIGSTOP or a long garbage collection does; packets queue up meanwhile.
-	KindPause Kind = "pause"
-	// KindSlowCPU has programs get a share of the processor only.
-	KindSlowCPU Kind = "slow-cpu"
-	// KindResume lets paused machines run on, and slowed ones at full speed.
-	KindResume Kind = "resume"
+	KindRestart   Kind = "restart"
+	KindMove      Kind = "move"
+	KindUpgrade   Kind = "upgrade"
+	KindPause     Kind = "pause"
+	KindSlowCPU   Kind = "slow-cpu"
+	KindResume    Kind = "resume"
 )
 
-// Faults of disks.
+// Kinds of faults of disks.
 const (
-	// KindLyingDisk has the disk say that data are synced that are not: the next crash loses them.
-	KindLyingDisk Kind = "lying-disk"
-	// KindDiskErrors has calls on files fail with EIO at random.
+	KindLyingDisk  Kind = "lying-disk"
 	KindDiskErrors Kind = "disk-errors"
-	// KindFullDisk leaves so much room on the disk; what needs more fails with ENOSPC.
-	KindFullDisk Kind = "full-disk"
-	// KindSlowDisk has every fsync take so much longer.
-	KindSlowDisk Kind = "slow-disk"
-	// KindBitRot turns over bits of files that lie on the disk. Nothing turns them back.
-	KindBitRot Kind = "bit-rot"
-	// KindDiskRepair has disks work again as they should.
+	KindFullDisk   Kind = "full-disk"
+	KindSlowDisk   Kind = "slow-disk"
+	KindBitRot     Kind = "bit-rot"
 	KindDiskRepair Kind = "disk-repair"
 )
 
-// Changes of the cluster, which nothing undoes: they are what an operator does, and the cluster is to withstand them.
+// Kinds of changes of the cluster, and of defects of its program.
 const (
-	// KindAddNode starts a node that is a member from now on.
-	KindAddNode Kind = "add-node"
-	// KindRemoveNode takes a node out of the member list and stops it.
-	KindRemoveNode Kind = "remove-node"
-	// KindReplaceNode takes one node out and starts another in its place.
-	KindReplaceNode Kind = "replace-node"
-)
-
-// Defects of the program itself.
-const (
-	// KindFailpoint switches a defect on that is built into the program.
-	KindFailpoint Kind = "failpoint"
-	// KindFailpointOff switches all defects off that were switched on so.
+	KindAddNode      Kind = "add-node"
+	KindRemoveNode   Kind = "remove-node"
+	KindReplaceNode  Kind = "replace-node"
+	KindFailpoint    Kind = "failpoint"
 	KindFailpointOff Kind = "failpoint-off"
 )
 
@@ -128,116 +83,108 @@ const (
 	DefectFamily     Family = "defect"
 )
 
-// kind is what one need know of a kind to read a plan.
-type kind struct {
-	name   Kind
-	family Family
-	// undoneBy are the kinds that undo it; none for what undoes others, and for what leaves nothing to undo.
-	undoneBy []Kind
-	// ends: it undoes others.
-	ends bool
-}
+// Naming is whom a scenario names for a fault.
+type Naming string
 
-// kinds are all there are, in the order in which they are listed.
-var kinds = []kind{
-	{name: KindIsolate, family: NetworkFamily, undoneBy: byHeal},
-	{name: KindPartition, family: NetworkFamily, undoneBy: byHeal},
-	{name: KindBridge, family: NetworkFamily, undoneBy: byHeal},
-	{name: KindMajorityRing, family: NetworkFamily, undoneBy: byHeal},
-	{name: KindCut, family: NetworkFamily, undoneBy: byHeal},
-	{name: KindReset, family: NetworkFamily},
-	{name: KindSlowLink, family: NetworkFamily, undoneBy: byHeal},
-	{name: KindLongTail, family: NetworkFamily, undoneBy: byHeal},
-	{name: KindNarrowLink, family: NetworkFamily, undoneBy: byHeal},
-	{name: KindCloggedLink, family: NetworkFamily, undoneBy: byHeal},
-	{name: KindLossyLink, family: NetworkFamily, undoneBy: byHeal},
-	{name: KindDuplicatingLink, family: NetworkFamily, undoneBy: byHeal},
-	{name: KindReorderingLink, family: NetworkFamily, undoneBy: byHeal},
-	{name: KindSilentResolver, family: NetworkFamily, undoneBy: byHeal},
-	{name: KindFailingResolver, family: NetworkFamily, undoneBy: byHeal},
-	{name: KindHeal, family: NetworkFamily, ends: true},
-
-	{name: KindClockOffset, family: ClockFamily, undoneBy: byClockReset},
-	{name: KindClockDrift, family: ClockFamily, undoneBy: byClockReset},
-	{name: KindClockJump, family: ClockFamily, undoneBy: byClockReset},
-	{name: KindClockFreeze, family: ClockFamily, undoneBy: byClockReset},
-	{name: KindClockStrobe, family: ClockFamily, undoneBy: byClockReset},
-	{name: KindClockReset, family: ClockFamily, ends: true},
-
-	{name: KindCrash, family: MachineFamily, undoneBy: byBoot},
-	{name: KindTornCrash, family: MachineFamily, undoneBy: byBoot},
-	{name: KindKill, family: MachineFamily, undoneBy: byBoot},
-	{name: KindTerminate, family: MachineFamily, undoneBy: byBoot},
-	{name: KindRestart, family: MachineFamily, ends: true},
-	{name: KindMove, family: MachineFamily, ends: true},
-	{name: KindUpgrade, family: MachineFamily, ends: true},
-	{name: KindPause, family: MachineFamily, undoneBy: byResume},
-	{name: KindSlowCPU, family: MachineFamily, undoneBy: byResume},
-	{name: KindResume, family: MachineFamily, ends: true},
-
-	{name: KindLyingDisk, family: DiskFamily, undoneBy: byRepair},
-	{name: KindDiskErrors, family: DiskFamily, undoneBy: byRepair},
-	{name: KindFullDisk, family: DiskFamily, undoneBy: byRepair},
-	{name: KindSlowDisk, family: DiskFamily, undoneBy: byRepair},
-	{name: KindBitRot, family: DiskFamily},
-	{name: KindDiskRepair, family: DiskFamily, ends: true},
-
-	{name: KindAddNode, family: MembershipFamily},
-	{name: KindRemoveNode, family: MembershipFamily},
-	{name: KindReplaceNode, family: MembershipFamily},
-
-	{name: KindFailpoint, family: DefectFamily, undoneBy: []Kind{KindFailpointOff}},
-	{name: KindFailpointOff, family: DefectFamily, ends: true},
-}
-
-var (
-	byHeal       = []Kind{KindHeal}
-	byClockReset = []Kind{KindClockReset}
-	byBoot       = []Kind{KindRestart, KindMove, KindUpgrade}
-	byResume     = []Kind{KindResume}
-	byRepair     = []Kind{KindDiskRepair}
+// The ways to name somebody.
+const (
+	// NamesMachines is one role or more, NamesOne just one, NamesNobody none.
+	NamesMachines Naming = "machines"
+	NamesOne      Naming = "one machine"
+	NamesNobody   Naming = "nobody"
+	// NamesSides is two sides or more. NamesWay is two: from whom, and to whom.
+	NamesSides Naming = "sides"
+	NamesWay   Naming = "from, to"
+	// NamesLinks is two sides, or none: then it is about all links.
+	NamesLinks Naming = "two sides, or none"
 )
 
-// Kinds are all kinds of faults, and of what undoes them, in the order in which they are listed.
-func Kinds() []Kind {
-	var names []Kind
-	for _, k := range kinds {
-		names = append(names, k.name)
-	}
-	return names
-}
+// Measure says how much of a fault there is. Its text is the key in a scenario file.
+type Measure string
 
-func (k Kind) known() kind {
-	for _, each := range kinds {
-		if each.name == k {
-			return each
-		}
-	}
-	return kind{name: k}
-}
+// The measures. Durations may also end in _ns, and are numbers then.
+const (
+	MeasureOffset    Measure = "offset"
+	MeasureDrift     Measure = "drift_ppm"
+	MeasureDelay     Measure = "delay"
+	MeasureShare     Measure = "share"
+	MeasureRate      Measure = "rate_bytes_per_second"
+	MeasureRoom      Measure = "room_bytes"
+	MeasureBits      Measure = "bits"
+	MeasurePeriod    Measure = "period"
+	MeasureFailpoint Measure = "failpoint"
+	MeasureTerm      Measure = "term"
+)
 
-// Known says whether there is such a kind.
-func (k Kind) Known() bool { return k.known().family != "" }
+// Need is what machines are booted with if a plan has a fault that would find them unprepared otherwise.
+type Need string
 
-// Family is what the kind befalls; empty for an unknown kind.
-func (k Kind) Family() Family { return k.known().family }
+// The needs.
+const (
+	// NeedsMembersFile: nodes read who is a member from a file, again and again.
+	NeedsMembersFile Need = "a file of members"
+	// NeedsFailpointsFile: nodes read from a file which defects are switched on.
+	NeedsFailpointsFile Need = "a file of failpoints"
+	// NeedsNames: clients know nodes by name.
+	NeedsNames Need = "names"
+	// NeedsNextBuild: there is another build of the node.
+	NeedsNextBuild Need = "a next build"
+	// NeedsZones: clients live beside the node that they ask first, on a machine of their own.
+	NeedsZones Need = "zones"
+)
 
-// Ends says whether the kind undoes others rather than doing harm: a heal, a restart, a resume.
-func (k Kind) Ends() bool { return k.known().ends }
+// Known reports whether there is such a kind.
+func (k Kind) Known() bool { return k.Fault().Kind != "" }
 
-// Lasts says whether the kind is in force until it is undone. The others are over once they are struck: a reset of connections, a heal.
-func (k Kind) Lasts() bool { return len(k.known().undoneBy) > 0 }
+// Family returns what the kind befalls; empty for an unknown kind.
+func (k Kind) Family() Family { return k.Fault().Family }
 
-// UndoneBy are the kinds that undo this one, the usual one first.
-func (k Kind) UndoneBy() []Kind { return slices.Clone(k.known().undoneBy) }
+// Ends reports whether the kind undoes others rather than doing harm: a heal, a restart, a resume.
+func (k Kind) Ends() bool { return len(k.Undoes()) > 0 }
 
-// Undoes are the kinds that this one undoes; none for a kind that does harm.
+// Lasts reports whether the kind is in force until it is undone. The others are over once they are struck: a reset of
+// connections, a heal.
+func (k Kind) Lasts() bool { return len(k.Fault().UndoneBy) > 0 }
+
+// Cuts reports whether the kind stops all packets on some ways. Such a fault may come and go, and may answer what it
+// stops.
+func (k Kind) Cuts() bool { return k.Fault().Cuts }
+
+// Needs reports whether machines must be booted with something for the kind to strike them.
+func (k Kind) Needs(need Need) bool { return slices.Contains(k.Fault().Needs, need) }
+
+// UndoneBy returns the kinds that undo this one, the usual one first.
+func (k Kind) UndoneBy() []Kind { return slices.Clone(k.Fault().UndoneBy) }
+
+// Undoes returns the kinds that this one undoes; none for a kind that does harm.
 func (k Kind) Undoes() []Kind {
 	var names []Kind
-	for _, other := range kinds {
-		if slices.Contains(other.undoneBy, k) {
-			names = append(names, other.name)
+	for i := range faults {
+		if slices.Contains(faults[i].UndoneBy, k) {
+			names = append(names, faults[i].Kind)
 		}
 	}
 	return names
 }
+
+// Fault returns what there is to know of the kind; the zero value for an unknown one.
+func (k Kind) Fault() Fault {
+	for i := range faults {
+		if faults[i].Kind == k {
+			return faults[i]
+		}
+	}
+	return Fault{}
+}
+
+// Kinds returns all kinds of faults, and of what undoes them, in the order in which they are listed.
+func Kinds() []Kind {
+	var names []Kind
+	for i := range faults {
+		names = append(names, faults[i].Kind)
+	}
+	return names
+}
+
+// Faults returns the table of all kinds, in the order in which they are listed.
+func Faults() []Fault { return slices.Clone(faults) }

@@ -1,7 +1,6 @@
 package run
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
@@ -16,6 +15,7 @@ import (
 	"github.com/google/renameio/v2"
 
 	"muster/model"
+	"muster/model/text"
 )
 
 // Folder is a run folder's path.
@@ -94,13 +94,13 @@ func (f Folder) NodeEvents() ([]NodeEvent, error) {
 	return events, nil
 }
 
-// ReadJSON reads one of the folder's JSON files.
+// ReadJSON reads one of the folder's JSON files, however it has been saved since (package text).
 func (f Folder) ReadJSON(name string, into any) error {
-	text, err := os.ReadFile(f.Path(name))
+	decoded, err := text.ReadFile(f.Path(name))
 	if err != nil {
 		return err
 	}
-	if err := json.Unmarshal(text, into); err != nil {
+	if err := json.Unmarshal(decoded, into); err != nil {
 		return fmt.Errorf("%s: %w", f.Path(name), err)
 	}
 	return nil
@@ -119,15 +119,16 @@ func (f Folder) WriteJSON(name string, value any) error {
 }
 
 // WriteFile writes one of the folder's files, whole or not at all.
-func (f Folder) WriteFile(name string, text []byte) error {
+func (f Folder) WriteFile(name string, content []byte) error {
 	path := f.Path(name)
 	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
 		return err
 	}
-	return renameio.WriteFile(path, text, 0o666, renameio.WithExistingPermissions())
+	return renameio.WriteFile(path, content, 0o666, renameio.WithExistingPermissions())
 }
 
-// RemoveCheckpoints deletes the checkpoints, if there are any, and says how many they were and how many bytes they took.
+// RemoveCheckpoints deletes the checkpoints, if there are any. It returns how many files they were and how many bytes
+// they took.
 func (f Folder) RemoveCheckpoints() (files int, bytes int64, err error) {
 	path := f.Path(CheckpointsFolder)
 	entries, err := os.ReadDir(path)
@@ -181,19 +182,22 @@ func readLines[T any](path string) ([]T, error) {
 	}
 	defer file.Close()
 	var values []T
-	lines := bufio.NewReader(file)
-	for number := 1; ; number++ {
-		text, err := lines.ReadBytes('\n')
+	for lines := text.NewLines(file); ; {
+		line, number, whole, err := lines.Next()
 		if errors.Is(err, io.EOF) {
 			return values, nil
 		}
-		if err != nil {
-			return values, fmt.Errorf("%s:%d: %w", path, number, err)
-		}
 		var value T
-		if err := json.Unmarshal(text, &value); err != nil {
+		if err == nil {
+			err = json.Unmarshal(line, &value)
+		}
+		switch {
+		case err == nil:
+			values = append(values, value)
+		case !whole && line != nil:
+			return values, nil
+		default:
 			return values, fmt.Errorf("%s:%d: %w", path, number, err)
 		}
-		values = append(values, value)
 	}
 }

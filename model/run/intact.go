@@ -42,8 +42,8 @@ func (f Folder) checksum(name string) (string, error) {
 	return hex.EncodeToString(hash.Sum(nil)), nil
 }
 
-// Intact fails if a file is not what the run left; the error names it. Of a run without checksums (Run.Checksums says which) only that can
-// be told that a finished one has a plan.
+// Intact fails if a file is not what the run left; the error names it. Of a run without checksums (Run.Checksums says
+// which) only that can be told that a finished one has a plan.
 func (f Folder) Intact(r Run) error {
 	for _, name := range summed {
 		want, known := r.Checksums[name]
@@ -67,7 +67,6 @@ func (f Folder) Intact(r Run) error {
 	return nil
 }
 
-// damaged is the error about a folder that is not what a run left.
 func (f Folder) damaged(r Run, how string) error {
 	err := fmt.Errorf("%s is damaged or edited: %s: want the folder as it was", f, how)
 	if r.Replay != "" {

@@ -22,13 +22,17 @@ func TestDamagedFoldersAreTold(t *testing.T) {
 		harm func(*testing.T, Folder)
 		want string // "": it is intact
 	}{
-		"as the run left it":          {summed, true, nothing, ""},
-		"judged":                      {summed, true, replace(VerdictsFile, "{}"), ""},
-		"a history that is edited":    {summed, true, replace(HistoryFile, "{}\n{\"t\":2}\n"), "history.jsonl is not what the run left"},
-		"a history that is gone":      {summed, true, remove(HistoryFile), "no history.jsonl, which the run left"},
-		"a trace that is cut":         {summed, true, replace(TraceFile, "{}"), "trace.jsonl is not what the run left"},
-		"a trace that is gone":        {summed, true, remove(TraceFile), "no trace.jsonl, which the run left"},
-		"a plan that is edited":       {summed, true, replace(PlanFile, `{"format":1,"strikes":[]}`), "plan.json is not what the run left"},
+		"as the run left it": {summed, true, nothing, ""},
+		"judged":             {summed, true, replace(VerdictsFile, "{}"), ""},
+		"a history that is edited": {
+			summed, true, replace(HistoryFile, "{}\n{\"t\":2}\n"), "history.jsonl is not what the run left",
+		},
+		"a history that is gone": {summed, true, remove(HistoryFile), "no history.jsonl, which the run left"},
+		"a trace that is cut":    {summed, true, replace(TraceFile, "{}"), "trace.jsonl is not what the run left"},
+		"a trace that is gone":   {summed, true, remove(TraceFile), "no trace.jsonl, which the run left"},
+		"a plan that is edited": {
+			summed, true, replace(PlanFile, `{"format":1,"strikes":[]}`), "plan.json is not what the run left",
+		},
 		"a plan that is gone":         {summed, true, remove(PlanFile), "no plan.json, which the run left"},
 		"an older run":                {older, false, replace(HistoryFile, "edited"), ""},
 		"an older run's plan is gone": {older, false, remove(PlanFile), "no plan.json, though every run leaves one"},
@@ -36,7 +40,8 @@ func TestDamagedFoldersAreTold(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			folder := Folder(t.TempDir())
-			for file, text := range map[string]string{PlanFile: "{}", HistoryFile: "{}\n{\"t\":1}\n", TraceFile: "{}\n"} {
+			for file, text := range map[string]string{PlanFile: "{}",
+				HistoryFile: "{}\n{\"t\":1}\n", TraceFile: "{}\n"} {
 				require.NoError(t, folder.WriteFile(file, []byte(text)))
 			}
 			if c.sums {
@@ -44,7 +49,8 @@ func TestDamagedFoldersAreTold(t *testing.T) {
 				c.run.Checksums, err = folder.Checksums()
 				require.NoError(t, err)
 				require.Len(t, c.run.Checksums, 3)
-				require.Equal(t, "44136fa355b3678a1146ad16f7e8649e94fb4fc21fe77e8310c060f61caaff8a", c.run.Checksums[PlanFile], "SHA-256 of {}")
+				require.Equal(t, "44136fa355b3678a1146ad16f7e8649e94fb4fc21fe77e8310c060f61caaff8a",
+					c.run.Checksums[PlanFile], "SHA-256 of {}")
 			}
 			c.harm(t, folder)
 			err := folder.Intact(c.run)

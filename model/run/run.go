@@ -8,8 +8,8 @@ import (
 // Format is the version of run.json and plan.json that this code writes. Older versions stay readable.
 const Format = 1
 
-// EnvUsername and EnvPassword are the environment variables by which clients are told as whom to log in: a command line would be seen by
-// everybody on the host, and kept with the run.
+// EnvUsername and EnvPassword are the environment variables by which clients are told as whom to log in: a command line
+// would be seen by everybody on the host, and kept with the run.
 const (
 	EnvUsername = "MUSTER_USERNAME"
 	EnvPassword = "MUSTER_PASSWORD"
@@ -38,8 +38,8 @@ const (
 // OptionDefects is the option that names what was broken in the nodes on purpose.
 const OptionDefects = "defects"
 
-// Run is run.json: what ran and how to run it again. Two simulated runs of one seed write it byte for byte alike, except Cost, and the
-// checksum of a compressed trace.
+// Run is run.json: what ran and how to run it again. Two simulated runs of one seed write it byte for byte alike,
+// except Cost, and the checksum of a compressed trace.
 type Run struct {
 	Format   int    `json:"format"`
 	Scenario string `json:"scenario"`
@@ -56,10 +56,13 @@ type Run struct {
 	// Lasted is the run's length in true time.
 	Lasted time.Duration `json:"lasted_ns"`
 	// Interrupted says why the run ended early, if it did.
-	Interrupted string            `json:"interrupted,omitempty"`
-	Machines    []Machine         `json:"machines"`
-	Guests      []Guest           `json:"guests,omitempty"`
-	Versions    map[string]string `json:"versions"`
+	Interrupted string    `json:"interrupted,omitempty"`
+	Machines    []Machine `json:"machines"`
+	// Clients are the names under which a workload's clients stand in the history, by its machine, if there are several
+	// workloads.
+	Clients  map[string][]string `json:"clients,omitempty"`
+	Guests   []Guest             `json:"guests,omitempty"`
+	Versions map[string]string   `json:"versions"`
 	// Options holds every option drawn from the seed or given by hand.
 	Options map[string]string `json:"options,omitempty"`
 	// Fork is set if the run has the past of a run with another seed.
@@ -70,17 +73,21 @@ type Run struct {
 	TraceHash string `json:"trace_hash,omitempty"`
 	// TraceRecords is how many records were hashed.
 	TraceRecords uint64 `json:"trace_records,omitempty"`
-	// HistoryRecords is how many records the history holds, so that a damaged one can be told; 0 in a run that was killed.
+	// HistoryRecords is how many records the history holds, so that a damaged one can be told; 0 in a run that was
+	// killed.
 	HistoryRecords int `json:"history_records,omitempty"`
-	// Checksums are the SHA-256, in hexadecimal digits, of the plan, the history and the trace by the names of their files, so that damaged
-	// and edited ones can be told (Folder.Intact). Runs that were interrupted have none, nor have those of older builds. Compressed traces
-	// that hold the same may differ: a fork's begins anew where it parts from its past.
+	// Checksums are the SHA-256, in hexadecimal digits, of the plan, the history and the trace by the names of their
+	// files, so that damaged and edited ones can be told (Folder.Intact). Runs that were interrupted have none, nor
+	// have those of older builds. Compressed traces that hold the same may differ: a fork's begins anew where it parts
+	// from its past.
 	Checksums map[string]string `json:"checksums,omitempty"`
 	// Cost is what the run cost the machine it ran on. It differs from run to run.
 	Cost Cost `json:"cost,omitzero"`
-	// Expect maps each property to the verdict that the scenario expects of it; properties that stand here only are judged.
+	// Expect maps each property to the verdict that the scenario expects of it; properties that stand here only are
+	// judged.
 	Expect map[string]string `json:"expect"`
-	// Details is the scenario itself as JSON (load, plan, bounds), so that a folder can be judged again without the catalog.
+	// Details is the scenario itself as JSON (load, plan, bounds), so that a folder can be judged again without the
+	// catalog.
 	Details json.RawMessage `json:"details,omitempty"`
 }
 
@@ -90,6 +97,9 @@ type Machine struct {
 	Address string `json:"address"`
 	// Role is "node" or "workload".
 	Role string `json:"role"`
+	// Beside is the node whose clients a workload has, those that ask it first, if each node's have a machine of their
+	// own. A zone is cut off with them. Empty: all clients run on this machine.
+	Beside string `json:"beside,omitempty"`
 }
 
 // Guest is a program that machines ran.
@@ -108,8 +118,8 @@ type Cost struct {
 	Shared time.Duration `json:"shared_cpu_ns,omitempty"`
 }
 
-// Fork says of which run another one is a future: it is the same up to a time, and from there on everything that is left to chance depends
-// on another seed.
+// Fork says of which run another one is a future: it is the same up to a time, and from there on everything that is
+// left to chance depends on another seed.
 type Fork struct {
 	// Seed is that of the past.
 	Seed uint64        `json:"seed"`
@@ -120,7 +130,7 @@ type Fork struct {
 	Of *Fork `json:"of,omitempty"`
 }
 
-// Nodes are the names of the machines with the role "node", in order.
+// Nodes returns the names of the machines with the role "node", in order.
 func (r Run) Nodes() []string {
 	var names []string
 	for _, m := range r.Machines {
@@ -139,8 +149,8 @@ type Plan struct {
 
 // Strike is one fault of a run.
 type Strike struct {
-	// At is when it was struck; Until when it was undone (a crash lasts until the machine's restart), zero if it lasted to the end.
-	// A fault that leaves nothing to undo, such as reset-connections, ends when it strikes.
+	// At is when it was struck; Until when it was undone (a crash lasts until the machine's restart), zero if it lasted
+	// to the end. A fault that leaves nothing to undo, such as reset-connections, ends when it strikes.
 	At    time.Duration `json:"at_ns"`
 	Until time.Duration `json:"until_ns,omitempty"`
 	Kind  Kind          `json:"kind"`
@@ -156,11 +166,11 @@ type Strike struct {
 	Evidence string `json:"evidence,omitempty"`
 }
 
-// Ends says whether this strike undoes others rather than doing harm: a heal, a restart, a resume.
+// Ends reports whether this strike undoes others rather than doing harm: a heal, a restart, a resume.
 func (s Strike) Ends() bool { return s.Kind.Ends() }
 
-// LastFaultEnds is the time from which on no fault was in force any more; zero if none was struck. A fault without an end
-// counts as lasting to the end of the run.
+// LastFaultEnds returns the time from which on no fault was in force any more; zero if none was struck. A fault without
+// an end counts as lasting to the end of the run.
 func (p Plan) LastFaultEnds(lasted time.Duration) time.Duration {
 	var end time.Duration
 	for _, s := range p.Strikes {

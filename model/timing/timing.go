@@ -12,13 +12,14 @@ const Seconds = "s"
 type Key struct {
 	// Experiment is its name: "isolate-leader-20s".
 	Experiment string `json:"experiment"`
-	// Quantity is what, and from when on: times count from the fault, after the colon of "after the heal: …" from there.
+	// Quantity is what, and from when on: times count from the fault, after the colon of "after the heal: …" from
+	// there.
 	Quantity string `json:"quantity"`
 	// At is at which node, or through which.
 	At string `json:"at"`
 }
 
-// String is the key in one line.
+// String returns the key in one line.
 func (k Key) String() string { return k.Experiment + ": " + k.Quantity + ", " + k.At }
 
 // Samples are the values of one quantity over several runs, nodes or instances.
@@ -39,7 +40,7 @@ type Spread struct {
 	Greatest float64 `json:"greatest"`
 }
 
-// Count is how many samples there are, those that never happened included.
+// Count returns how many samples there are, those that never happened included.
 func (s Samples) Count() int { return s.Summary().N + s.Never }
 
 // Summary sums the values up; all zero without any.
@@ -55,7 +56,7 @@ func (s Samples) Summary() Spread {
 	return Spread{N: n, Least: sorted[0], Median: (sorted[(n-1)/2] + sorted[n/2]) / 2, Greatest: sorted[n-1]}
 }
 
-// String is "least / median / greatest (n=…)"; of lengths of time, the greatest is the worst.
+// String returns "least / median / greatest (n=…)"; of lengths of time, the greatest is the worst.
 func (s Samples) String() string {
 	if s.Count() == 0 {
 		return "–"
@@ -78,7 +79,8 @@ type Row struct {
 	Unit      string  `json:"unit,omitempty"`
 	Measured  Samples `json:"measured"`
 	Simulated Samples `json:"simulated"`
-	// Reason says why the simulated cluster is not as the measured one where it is not; empty if nobody knows, or if it is.
+	// Reason says why the simulated cluster is not as the measured one where it is not; empty if nobody knows, or if it
+	// is.
 	Reason string `json:"reason,omitempty"`
 	// Kind says of which kind the reason is; empty without one.
 	Kind Kind `json:"kind,omitempty"`
@@ -117,8 +119,8 @@ const (
 	Unmeasured Standing = "nothing to compare"
 )
 
-// What spreads are widened by, in seconds and by which share, since both were found by polling, and the measured one on a busy machine; and how
-// many samples make a spread that the other side's median can be expected in.
+// What spreads are widened by, in seconds and by which share, since both were found by polling, and the measured one on
+// a busy machine; and how many samples make a spread that the other side's median can be expected in.
 const (
 	slack       = 0.2
 	slackShare  = 0.05
@@ -131,7 +133,8 @@ const Rule = "A figure is within if the median (p50) of each side lies in the sp
 	"was simulated. Spreads count 0.2 s and 5 % wider than they are, and a simulated one from 5 values on. Worst values are shown and not judged: the more " +
 	"runs, the worse the worst of them."
 
-// Standing compares spreads by their medians and not by their extremes, since the one side has few samples and the other as many as one likes.
+// Standing compares spreads by their medians and not by their extremes, since the one side has few samples and the
+// other as many as one likes.
 func (r Row) Standing() Standing {
 	there, here := r.Measured.Summary(), r.Simulated.Summary()
 	switch {
@@ -164,7 +167,7 @@ func (r Row) Standing() Standing {
 	return Within
 }
 
-// beside says whether a value lies below (-1), in (0) or above (1) a spread.
+// beside reports whether a value lies below (-1), in (0) or above (1) a spread.
 func (r Row) beside(value float64, s Spread) int {
 	low, high := s.Least*(1-slackShare), s.Greatest*(1+slackShare)
 	if r.Unit == "" {
@@ -179,13 +182,13 @@ func (r Row) beside(value float64, s Spread) int {
 	return 0
 }
 
-// Differs says whether the simulated cluster is not as the measured one.
+// Differs reports whether the simulated cluster is not as the measured one.
 func (r Row) Differs() bool {
 	standing := r.Standing()
 	return standing != Within && standing != Unmeasured
 }
 
-// Unexplained says whether the simulated cluster is not as the measured one and nobody has said why.
+// Unexplained reports whether the simulated cluster is not as the measured one and nobody has said why.
 func (r Row) Unexplained() bool { return r.Differs() && r.Reason == "" }
 
 // Tally counts rows.
@@ -198,7 +201,7 @@ type Tally struct {
 	Worse int
 }
 
-// Unexplained is how many rows differ and nobody has said why.
+// Unexplained returns how many rows differ and nobody has said why.
 func (t Tally) Unexplained() int {
 	n := t.Compared - t.Within
 	for _, explained := range t.Explained {

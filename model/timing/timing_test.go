@@ -23,12 +23,17 @@ func TestStanding(t *testing.T) {
 		"both never":                  {timing.Samples{Never: 3}, timing.Samples{Never: 8}, "", timing.Within},
 		"never there":                 {timing.Samples{Never: 3}, values(4), "", timing.Happens},
 		"never here":                  {values(4, 5), timing.Samples{Never: 3}, "", timing.Misses},
-		"now and then on both sides":  {timing.Samples{Values: []float64{4}, Never: 3}, timing.Samples{Never: 3}, "", timing.Within},
-		"a spread alone":              {timing.Samples{Spread: &timing.Spread{N: 9, Least: 1, Median: 2, Greatest: 3}}, values(2.5), "", timing.Within},
-		"a few beside each other":     {values(5, 6, 7, 11), values(5.1, 5.2), "", timing.Within},
-		"many on one side":            {values(5, 9, 10, 11), values(5.1, 5.2, 5.1, 5.3, 5.5), "", timing.PartlyBelow},
-		"many on the other side":      {values(5, 6, 7, 11), values(9.1, 9.2, 9.1, 9.3, 9.5), "", timing.PartlyAbove},
-		"not simulated":               {values(1), timing.Samples{}, "", timing.Unmeasured},
+		"now and then on both sides": {
+			timing.Samples{Values: []float64{4}, Never: 3}, timing.Samples{Never: 3}, "", timing.Within,
+		},
+		"a spread alone": {
+			timing.Samples{Spread: &timing.Spread{N: 9, Least: 1, Median: 2, Greatest: 3}},
+			values(2.5), "", timing.Within,
+		},
+		"a few beside each other": {values(5, 6, 7, 11), values(5.1, 5.2), "", timing.Within},
+		"many on one side":        {values(5, 9, 10, 11), values(5.1, 5.2, 5.1, 5.3, 5.5), "", timing.PartlyBelow},
+		"many on the other side":  {values(5, 6, 7, 11), values(9.1, 9.2, 9.1, 9.3, 9.5), "", timing.PartlyAbove},
+		"not simulated":           {values(1), timing.Samples{}, "", timing.Unmeasured},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.want, timing.Row{Measured: c.measured, Simulated: c.simulated, Unit: c.unit}.Standing())
@@ -37,7 +42,8 @@ func TestStanding(t *testing.T) {
 }
 
 func TestSamplesInWords(t *testing.T) {
-	require.Equal(t, "1.00 / 2.50 / 4.00 (n=5, 1 never)", timing.Samples{Values: []float64{4, 1, 3, 2}, Never: 1}.String())
+	require.Equal(t, "1.00 / 2.50 / 4.00 (n=5, 1 never)",
+		timing.Samples{Values: []float64{4, 1, 3, 2}, Never: 1}.String())
 	require.Equal(t, "never (n=2)", timing.Samples{Never: 2}.String())
 	require.Equal(t, "–", timing.Samples{}.String())
 }
@@ -53,6 +59,7 @@ func TestCount(t *testing.T) {
 		{Measured: timing.Samples{Never: 2}, Simulated: values(9)},
 		{Measured: values(5, 6)},
 	})
-	require.Equal(t, timing.Tally{Compared: 6, Within: 2, Explained: map[timing.Kind]int{timing.Better: 1, timing.Slower: 1}, Worse: 3}, count)
+	require.Equal(t, timing.Tally{Compared: 6, Within: 2,
+		Explained: map[timing.Kind]int{timing.Better: 1, timing.Slower: 1}, Worse: 3}, count)
 	require.Equal(t, 2, count.Unexplained())
 }

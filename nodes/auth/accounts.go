@@ -6,11 +6,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"time"
 
 	"golang.org/x/crypto/bcrypt"
+
+	"muster/model/text"
 )
 
 // AdminRole may do everything (Nacos: AuthConstants.GLOBAL_ADMIN_ROLE).
@@ -30,7 +31,8 @@ type Accounts struct {
 	TokenSeconds int `json:"token_seconds"`
 	// Identity is the header by which members know each other (nacos.core.auth.server.identity.key and .value).
 	Identity Identity `json:"identity"`
-	// Users and Roles are those that an empty cluster begins with. There may be none: then somebody makes the first administrator.
+	// Users and Roles are those that an empty cluster begins with. There may be none: then somebody makes the first
+	// administrator.
 	Users []User `json:"users"`
 	Roles []Role `json:"roles"`
 }
@@ -66,21 +68,21 @@ type Permission struct {
 
 // ReadAccounts reads the file of accounts.
 func ReadAccounts(path string) (Accounts, error) {
-	text, err := os.ReadFile(path)
+	content, err := text.ReadFile(path)
 	if err != nil {
 		return Accounts{}, fmt.Errorf("read the accounts: %w", err)
 	}
-	accounts, err := ParseAccounts(text)
+	accounts, err := ParseAccounts(content)
 	if err != nil {
 		return Accounts{}, fmt.Errorf("accounts of %s: %w", path, err)
 	}
 	return accounts, nil
 }
 
-// ParseAccounts reads accounts and says what is wrong with them, and what would be right. Fields that it does not know are an error: a
-// misspelt one must not leave a door open.
-func ParseAccounts(text []byte) (accounts Accounts, err error) {
-	decoder := json.NewDecoder(bytes.NewReader(text))
+// ParseAccounts reads accounts and says what is wrong with them, and what would be right. Fields that it does not know
+// are an error: a misspelt one must not leave a door open.
+func ParseAccounts(content []byte) (accounts Accounts, err error) {
+	decoder := json.NewDecoder(bytes.NewReader(content))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(&accounts); err != nil {
 		return accounts, fmt.Errorf("want a JSON object with secret_key, identity, users and roles: %w", err)

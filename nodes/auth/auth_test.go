@@ -197,3 +197,13 @@ func FuzzAccounts(f *testing.F) {
 		}
 	})
 }
+
+// The file of accounts is read as Windows saves it.
+func TestAccountsWithByteOrderMark(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "accounts.json")
+	content := "\ufeff{\r\n\"secret_key\": \"" + strings.Repeat("a2tr", 11) + "\",\r\n\"identity\": {\"key\": \"member\", \"value\": \"known\"}}\r\n"
+	require.NoError(t, os.WriteFile(path, []byte(content), 0o600))
+	accounts, err := auth.ReadAccounts(path)
+	require.NoError(t, err)
+	require.Equal(t, "known", accounts.Identity.Value)
+}

@@ -12,7 +12,8 @@ type CommandKind string
 
 // The kinds of commands (Nacos: the tables users, roles and permissions).
 const (
-	// SeedAccounts {Book} is what an empty cluster begins with; it does nothing once somebody has made a user, or seeded before.
+	// SeedAccounts {Book} is what an empty cluster begins with; it does nothing once somebody has made a user, or
+	// seeded before.
 	SeedAccounts CommandKind = "seed"
 	// CreateUser {User, Hash} makes a user.
 	CreateUser CommandKind = "user-create"
@@ -20,7 +21,8 @@ const (
 	CreateAdmin CommandKind = "admin-create"
 	// SetPassword {User, Hash} gives a user another password.
 	SetPassword CommandKind = "user-password"
-	// DeleteUser {User} forgets a user, and who he was; administrators stay. (In Nacos roles stay behind, for the next user of that name.)
+	// DeleteUser {User} forgets a user, and who he was; administrators stay. (In Nacos roles stay behind, for the next
+	// user of that name.)
 	DeleteUser CommandKind = "user-delete"
 	// GrantRole {User, Role} gives a user a role other than AdminRole.
 	GrantRole CommandKind = "role-grant"
@@ -32,8 +34,8 @@ const (
 	DropRight CommandKind = "right-drop"
 )
 
-// Command is one change of the accounts, as Raft's log holds it. Its JSON form is the log's format: fields may be added, never renamed.
-// Passwords are in it as bcrypt hashes only.
+// Command is one change of the accounts, as Raft's log holds it. Its JSON form is the log's format: fields may be
+// added, never renamed. Passwords are in it as bcrypt hashes only.
 type Command struct {
 	Kind     CommandKind `json:"kind"`
 	User     string      `json:"user,omitempty"`
@@ -65,8 +67,8 @@ func (c Command) Encode() ([]byte, error) {
 	return text, nil
 }
 
-// ApplyCommand applies one entry of Raft's log, which depends on nothing but the commands before it. The answer is nil, or an error: the
-// command was refused and changed nothing.
+// ApplyCommand applies one entry of Raft's log, which depends on nothing but the commands before it. The answer is nil,
+// or an error: the command was refused and changed nothing.
 func (d *Directory) ApplyCommand(text []byte) any {
 	var c Command
 	if err := json.Unmarshal(text, &c); err != nil {
@@ -173,7 +175,8 @@ func (b *Book) hasAdmin() bool {
 	return slices.ContainsFunc(b.Grants, func(g Grant) bool { return g.Role == AdminRole })
 }
 
-// Snapshot writes the whole state. Directories that applied the same commands write the same bytes: none before the first command.
+// Snapshot writes the whole state. Directories that applied the same commands write the same bytes: none before the
+// first command.
 func (d *Directory) Snapshot() ([]byte, error) {
 	d.mu.RLock()
 	defer d.mu.RUnlock()

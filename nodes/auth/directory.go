@@ -49,8 +49,8 @@ func (b Book) clone() Book {
 
 func (b Book) empty() bool { return !b.Seeded && len(b.Users)+len(b.Grants)+len(b.Rights) == 0 }
 
-// Directory holds the cluster's users, roles and permissions. It is a state machine: changed by ApplyCommand and Restore alone, so that it
-// is the same on every node that applied the same commands. It is safe for concurrent use.
+// Directory holds the cluster's users, roles and permissions. It is a state machine: changed by ApplyCommand and
+// Restore alone, so that it is the same on every node that applied the same commands. It is safe for concurrent use.
 type Directory struct {
 	passwords *passwords
 
@@ -96,7 +96,7 @@ func (d *Directory) use(book Book) {
 	}
 }
 
-// Seeded says whether this node knows the accounts that the cluster began with.
+// Seeded reports whether this node knows the accounts that the cluster began with.
 func (d *Directory) Seeded() bool {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
@@ -110,14 +110,14 @@ func (d *Directory) Book() Book {
 	return d.book.clone()
 }
 
-// IsAdmin says whether a user may do everything.
+// IsAdmin reports whether a user may do everything.
 func (d *Directory) IsAdmin(name string) bool {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
 	return d.isAdmin(name)
 }
 
-// HasAdmin says whether there is an administrator.
+// HasAdmin reports whether there is an administrator.
 func (d *Directory) HasAdmin() bool {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
@@ -136,7 +136,7 @@ func (d *Directory) knows(name string) bool {
 	return known
 }
 
-// may says whether a user may do that.
+// may reports whether a user may do that.
 func (d *Directory) may(name string, action Action, resource Resource) bool {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
@@ -162,7 +162,8 @@ func (d *Directory) may(name string, action Action, resource Resource) bool {
 
 // Resource is what somebody wants to do something with: a service, or an operator's command, or accounts.
 type Resource struct {
-	// Namespace, Group and Service name a service; what is blank stands for all there are, a blank namespace for the public one.
+	// Namespace, Group and Service name a service; what is blank stands for all there are, a blank namespace for the
+	// public one.
 	Namespace, Group, Service string
 	// Command is the path of an operator's command.
 	Command string

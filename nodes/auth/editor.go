@@ -20,11 +20,12 @@ const (
 	longestAction   = 8
 )
 
-// Editor changes the cluster's accounts. What it returns besides a Rejection, or ErrBusy, is the error with which the cluster did not take
-// the change on: then it may yet come true.
+// Editor changes the cluster's accounts. What it returns besides a Rejection, or ErrBusy, is the error with which the
+// cluster did not take the change on: then it may yet come true.
 type Editor struct {
 	*Directory
-	// Propose brings a command to the cluster and returns when it is applied; with a Rejection if the directory refused it.
+	// Propose brings a command to the cluster and returns when it is applied; with a Rejection if the directory refused
+	// it.
 	Propose func(context.Context, Command) error
 	// Barrier returns when this node's directory holds all that the cluster agreed on before the call.
 	Barrier func(context.Context) error
@@ -74,8 +75,8 @@ func (e *Editor) CreateUser(ctx context.Context, name, password string) error {
 	return e.withPassword(ctx, CreateUser, name, password)
 }
 
-// CreateAdmin makes the first administrator, FirstAdmin, and returns his password: a random one if none is given. Where there is an
-// administrator it is ErrAdminExists.
+// CreateAdmin makes the first administrator, FirstAdmin, and returns his password: a random one if none is given. Where
+// there is an administrator it is ErrAdminExists.
 func (e *Editor) CreateAdmin(ctx context.Context, password string) (string, error) {
 	if e.HasAdmin() { // or anybody could have passwords hashed
 		return "", ErrAdminExists
@@ -119,7 +120,8 @@ func (e *Editor) DropRight(ctx context.Context, right Right) error {
 // seedRetry is how long to wait before the cluster is asked for its accounts again.
 const seedRetry = 250 * time.Millisecond
 
-// Seed returns when this node knows the accounts that the cluster began with: those of the file, if it is the first to propose any.
+// Seed returns when this node knows the accounts that the cluster began with: those of the file, if it is the first to
+// propose any.
 func (e *Editor) Seed(ctx context.Context, accounts Accounts) error {
 	for !e.Seeded() {
 		err := e.Barrier(ctx)

@@ -63,7 +63,7 @@ func New(accounts Accounts, directory *Directory) (*Guard, error) {
 	return &Guard{key: key, life: accounts.life(), identity: accounts.Identity, directory: directory}, nil
 }
 
-// On says whether authentication is on.
+// On reports whether authentication is on.
 func (g *Guard) On() bool { return g != nil }
 
 // Permit returns an error if whoever shows these credentials may not do that: a Refusal, or ErrBusy or ErrNotReady.
@@ -78,8 +78,8 @@ func (g *Guard) Permit(ctx context.Context, who Credentials, action Action, reso
 	return nil
 }
 
-// Identify is the name of whoever shows these credentials, and errors are those of Permit. The token of a user who was deleted still says
-// his name, who may do nothing.
+// Identify is the name of whoever shows these credentials, and errors are those of Permit. The token of a user who was
+// deleted still says his name, who may do nothing.
 func (g *Guard) Identify(ctx context.Context, who Credentials) (string, error) {
 	switch {
 	case g == nil:
@@ -93,12 +93,12 @@ func (g *Guard) Identify(ctx context.Context, who Credentials) (string, error) {
 	return name, err
 }
 
-// May says whether a user, whom Identify named, may do that.
+// May reports whether a user, whom Identify named, may do that.
 func (g *Guard) May(name string, action Action, resource Resource) bool {
 	return g == nil || g.directory.may(name, action, resource)
 }
 
-// IsAdmin says whether a user may do everything.
+// IsAdmin reports whether a user may do everything.
 func (g *Guard) IsAdmin(name string) bool { return g == nil || g.directory.IsAdmin(name) }
 
 // Session is what a login brings.
@@ -110,7 +110,8 @@ type Session struct {
 	Admin bool
 }
 
-// Login makes a token for somebody who knows the password. Who has a token already gets it back, and no longer life for it.
+// Login makes a token for somebody who knows the password. Who has a token already gets it back, and no longer life for
+// it.
 func (g *Guard) Login(ctx context.Context, who Credentials) (Session, error) {
 	if g == nil { // as in Nacos, whose clients log in without asking whether they must
 		return Session{Token: "AUTH_DISABLED", Life: DefaultTokenSeconds * time.Second, Name: who.Name}, nil
@@ -140,7 +141,7 @@ func (g *Guard) Identity() (key, value string) {
 	return g.identity.Key, g.identity.Value
 }
 
-// FromMember says whether a request comes from a member, by its header of that name.
+// FromMember reports whether a request comes from a member, by its header of that name.
 func (g *Guard) FromMember(header func(name string) string) bool {
 	return g != nil && subtle.ConstantTimeCompare([]byte(header(g.identity.Key)), []byte(g.identity.Value)) == 1
 }

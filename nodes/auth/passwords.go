@@ -2,78 +2,96 @@ package auth
 
 import (
 	"context"
-	"errors"
+	"crypto/hmac"
+	"crypto/rand"
+	"crypto/sha256"
 	"fmt"
 	"sync"
+	"time"
 
 	"golang.org/x/crypto/bcrypt"
+	"golang.org/x/sync/singleflight"
 )
 
 const (
-	// passwordsAtOnce is how many passwords are hashed at the same time. Each takes a processor for a twentieth of a second: guessing must
-	// not keep the node from its work.
-	passwordsAtOnce = 1
-	// passwordsWaiting is how many more may wait for their turn, which has come after three or four seconds.
-	passwordsWaiting = 72
-	// passwordsPerAddress is how many of them may come from one address, so that whoever guesses there does not keep all others out. Behind
-	// one address there may be many clients that all begin at once.
-	passwordsPerAddress = 24
 	// longestPassword is how many bytes of a password bcrypt looks at.
 	longestPassword = 72
+	// rememberedFor is how long a password that was right is known without being hashed again.
+	rememberedFor = 10 * time.Minute
 )
 
-// ErrBusy refuses to check a password because too many are being checked.
-var ErrBusy = errors.New("too many passwords are being checked: want a token, or another try in a second")
-
-// passwords hashes passwords, few at a time.
+// passwords checks passwords and hashes new ones, few at a time. Clients that start together often share a user: those
+// who show the same wait for one check, and the next ones for none.
 type passwords struct {
-	// turns has a place for each that is hashed.
-	turns chan struct{}
+	turns  *turns
+	checks singleflight.Group
+	// key makes marks of passwords that nobody can make elsewhere.
+	key [sha256.Size]byte
 
 	mu sync.Mutex
-	// inside is how many are hashed or wait, from how many of them come from each address.
-	inside int
-	from   map[string]int
+	// right are the marks of passwords that were right, and when that was.
+	right map[string]time.Time
 }
 
 func newPasswords() *passwords {
-	return &passwords{turns: make(chan struct{}, passwordsAtOnce), from: map[string]int{}}
+	p := &passwords{turns: newTurns(hashedAtOnce()), right: map[string]time.Time{}}
+	_, _ = rand.Read(p.key[:]) // it never fails
+	return p
 }
 
-// inTurn does something that keeps a processor busy when its turn comes, or returns ErrBusy. from is the address that it is done for.
-func (p *passwords) inTurn(ctx context.Context, from string, do func() error) error {
-	if !p.enter(from) {
-		return ErrBusy
+// mark stands for a password that was tried on a hash. It is of no use for another hash, so one for a password that was
+// changed.
+func (p *passwords) mark(hash, password string) string {
+	mac := hmac.New(sha256.New, p.key[:])
+	fmt.Fprintf(mac, "%d %s%s", len(hash), hash, password)
+	return string(mac.Sum(nil))
+}
+
+// match reports whether a hash is that of a password, or returns ErrBusy. from is the address that it is asked for.
+func (p *passwords) match(ctx context.Context, from, hash, password string) (bool, error) {
+	mark := p.mark(hash, password)
+	if p.remembers(mark) {
+		return true, nil
 	}
-	defer p.leave(from)
+	check := p.checks.DoChan(mark, func() (any, error) {
+		// Others wait for it too, so it does not end with the request that began it.
+		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
+		defer cancel()
+		right := false
+		err := p.turns.do(limited, from, func() error {
+			right = bcrypt.CompareHashAndPassword([]byte(hash), []byte(password)) == nil
+			return nil
+		})
+		if right {
+			p.remember(mark)
+		}
+		return right, err
+	})
 	select {
-	case p.turns <- struct{}{}:
-		defer func() { <-p.turns }()
+	case checked := <-check:
+		return checked.Val.(bool), checked.Err
 	case <-ctx.Done():
-		return fmt.Errorf("%w: %w", ErrBusy, ctx.Err())
+		return false, fmt.Errorf("%w: %w", ErrBusy, ctx.Err())
 	}
-	return do()
 }
 
-// enter takes a place in the queue, if there is one for that address.
-func (p *passwords) enter(from string) bool {
+func (p *passwords) remembers(mark string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.inside >= passwordsAtOnce+passwordsWaiting || p.from[from] >= passwordsPerAddress {
-		return false
-	}
-	p.inside++
-	p.from[from]++
-	return true
+	at, known := p.right[mark]
+	return known && time.Since(at) < rememberedFor
 }
 
-func (p *passwords) leave(from string) {
+// remember notes a right password, and forgets those of long ago.
+func (p *passwords) remember(mark string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.inside--
-	if p.from[from]--; p.from[from] == 0 {
-		delete(p.from, from)
+	for old, at := range p.right {
+		if time.Since(at) >= rememberedFor {
+			delete(p.right, old)
+		}
 	}
+	p.right[mark] = time.Now()
 }
 
 // compare returns Unknown if the user is unknown or the password wrong.
@@ -87,25 +105,26 @@ func (d *Directory) compare(ctx context.Context, who Credentials) error {
 		hash = nobody(d.strongest)
 	}
 	d.mu.RUnlock()
-	return d.passwords.inTurn(ctx, who.From, func() error {
-		if bcrypt.CompareHashAndPassword([]byte(hash), []byte(who.Password)) != nil || !known {
-			return Unknown
-		}
-		return nil
-	})
+	right, err := d.passwords.match(ctx, who.From, hash, who.Password)
+	if err == nil && !(right && known) {
+		return Unknown
+	}
+	return err
 }
 
-// nobody is a hash of no known password, as costly as that of a user: how long an answer takes must not tell which users there are.
+// nobody is a hash of no known password, as costly as that of a user: how long an answer takes must not tell which
+// users there are.
 func nobody(cost int) string {
 	return fmt.Sprintf("$2a$%02d$%s", cost, "abcdefghijklmnopqrstuuABCDEFGHIJKLMNOPQRSTUVWXYZ01234")
 }
 
-// hash is a password as it is kept (Nacos: BCryptPasswordEncoder). Those who may set one share the places of one address.
+// hash is a password as it is kept (Nacos: BCryptPasswordEncoder). Those who may set one share the places of one
+// address.
 func (d *Directory) hash(ctx context.Context, password string) (hash string, err error) {
 	if len(password) > longestPassword {
 		return "", rejected("password: %d bytes; want at most %d, for the others would not count", len(password), longestPassword)
 	}
-	err = d.passwords.inTurn(ctx, "", func() error {
+	err = d.passwords.turns.do(ctx, "", func() error {
 		text, err := bcrypt.GenerateFromPassword([]byte(password), bcrypt.DefaultCost)
 		hash = string(text)
 		return err

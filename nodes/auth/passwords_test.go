@@ -6,60 +6,127 @@ import (
 	"fmt"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
+	"golang.org/x/crypto/bcrypt"
 )
 
-// While one password is hashed and as many wait as may, others are refused at once, and so is who has enough wait at the same address; who
-// is not waited for any more leaves the queue.
-func TestPasswordsQueue(t *testing.T) {
+// queue is a line of people before turns.
+type queue struct {
+	*turns
+	// work ends one that works; told are the answers, by who asked.
+	work chan struct{}
+	told chan string
+}
+
+func newQueue() queue {
+	return queue{newTurns(1), make(chan struct{}), make(chan string, 4*mostWaiting)}
+}
+
+func (q queue) ask(ctx context.Context, from string) {
+	go func() {
+		err := q.do(ctx, from, func() error { <-q.work; return nil })
+		if errors.Is(err, ErrBusy) {
+			from = "refused " + from
+		}
+		q.told <- from
+	}()
+}
+
+// Who guesses passwords at one address does not keep those at others waiting: each address has its turn.
+func TestAddressesTakeTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p, hashed := newPasswords(), make(chan struct{})
-		ctx, leave := context.WithCancel(t.Context())
-		var answers []error
-		told := make(chan error)
-		guess := func(from string) {
-			go func() { told <- p.inTurn(ctx, from, func() error { <-hashed; return nil }) }()
+		q := newQueue()
+		for _, from := range []string{"guesser", "guesser", "guesser", "guesser", "shop", "orders", "orders"} {
+			q.ask(t.Context(), from)
+			synctest.Wait()
 		}
-		hear := func() []error {
-			for {
-				synctest.Wait()
-				select {
-				case err := <-told:
-					answers = append(answers, err)
-					continue
-				default:
-				}
-				heard := answers
-				answers = nil
-				return heard
-			}
-		}
-		for range passwordsPerAddress + 12 {
-			guess("10.0.0.1")
-		}
-		require.Equal(t, repeated(ErrBusy, 12), hear())
-		for i := range passwordsAtOnce + passwordsWaiting {
-			guess(fmt.Sprintf("10.0.1.%d", i))
-		}
-		require.Equal(t, repeated(ErrBusy, passwordsPerAddress), hear())
+		left, leave := context.WithCancel(t.Context())
+		q.ask(left, "impatient")
+		synctest.Wait()
 		leave()
-		left := hear()
-		require.Len(t, left, passwordsWaiting)
-		for _, err := range left {
-			require.True(t, errors.Is(err, ErrBusy) && errors.Is(err, context.Canceled), err)
+		require.Equal(t, "refused impatient", <-q.told)
+		for _, next := range []string{"guesser", "guesser", "shop", "orders", "guesser", "orders", "guesser"} {
+			q.work <- struct{}{}
+			require.Equal(t, next, <-q.told)
 		}
-		close(hashed)
-		require.Equal(t, repeated(nil, 1), hear())
-		require.NoError(t, p.inTurn(t.Context(), "10.0.0.1", func() error { return nil }), "the queue is free again")
-		require.Empty(t, p.from)
+		q.ask(t.Context(), "late")
+		q.work <- struct{}{}
+		require.Equal(t, "late", <-q.told)
+		require.Zero(t, q.waiting+q.working+len(q.lines)+len(q.next), "all have gone")
 	})
 }
 
-func repeated(err error, times int) []error {
-	var all []error
-	for range times {
-		all = append(all, err)
+// There is room for thousands, and one address cannot take all of it.
+func TestRoomToWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := newQueue()
+		ctx, leave := context.WithCancel(t.Context())
+		q.ask(ctx, "works")
+		synctest.Wait()
+		for range mostWaitingPerAddress {
+			q.ask(ctx, "10.0.0.1")
+		}
+		synctest.Wait()
+		q.ask(ctx, "10.0.0.1")
+		require.Equal(t, "refused 10.0.0.1", <-q.told)
+		for i := range mostWaiting - mostWaitingPerAddress {
+			q.ask(ctx, fmt.Sprint(i))
+		}
+		synctest.Wait()
+		require.Empty(t, q.told)
+		q.ask(ctx, "last")
+		require.Equal(t, "refused last", <-q.told)
+		leave()
+		synctest.Wait()
+		close(q.work)
+		synctest.Wait()
+		require.Zero(t, q.waiting+q.working+len(q.lines)+len(q.next), "all have gone")
+	})
+}
+
+// Thousands of clients of one user that start at once cost one check; a wrong password is never let in, and the right
+// one no longer once it was changed.
+func TestManyOfOneUser(t *testing.T) {
+	hashed := func(password string) string {
+		text, err := bcrypt.GenerateFromPassword([]byte(password), bcrypt.MinCost)
+		require.NoError(t, err)
+		return string(text)
 	}
-	return all
+	synctest.Test(t, func(t *testing.T) {
+		d := NewDirectory()
+		d.use(Book{Seeded: true, Users: []Account{{Name: "shop", Hash: hashed("secret")}}})
+		ask := func(password string) error {
+			return d.compare(t.Context(), Credentials{Name: "shop", Password: password, From: "10.0.0.1"})
+		}
+		d.passwords.turns.atOnce = 1
+		busy := make(chan struct{})
+		go func() { _ = d.passwords.turns.do(t.Context(), "", func() error { <-busy; return nil }) }()
+		synctest.Wait()
+		answers := make(chan error, 5000)
+		for range cap(answers) {
+			go func() { answers <- ask("secret") }()
+		}
+		synctest.Wait()
+		require.Equal(t, 1, d.passwords.turns.waiting, "all wait for one check")
+		close(busy)
+		for range cap(answers) {
+			require.NoError(t, <-answers)
+		}
+
+		d.passwords.turns.working = 1 // nobody has a turn any more
+		require.NoError(t, ask("secret"), "it is remembered")
+		require.ErrorIs(t, ask("guess"), ErrBusy)
+		time.Sleep(rememberedFor)
+		require.ErrorIs(t, ask("secret"), ErrBusy, "but not for ever")
+		d.passwords.turns.working = 0
+		require.NoError(t, ask("secret"))
+		require.Equal(t, Unknown, ask("guess"))
+		d.use(Book{Seeded: true, Users: []Account{{Name: "shop", Hash: hashed("changed")}}})
+		require.Equal(t, Unknown, ask("secret"))
+		require.NoError(t, ask("changed"))
+		d.use(Book{Seeded: true})
+		require.Equal(t, Unknown, ask("changed"), "the user is gone")
+	})
 }

@@ -16,12 +16,14 @@ import (
 )
 
 const (
-	// apiPrefix is where Nacos serves its naming API (server.servlet.contextPath and UtilsAndCommons.NACOS_NAMING_CONTEXT).
+	// apiPrefix is where Nacos serves its naming API (server.servlet.contextPath and
+	// UtilsAndCommons.NACOS_NAMING_CONTEXT).
 	apiPrefix = "/nacos/v1/ns"
-	// javaAgent is the default User-Agent. Servers look at it: Nacos 1.4 takes a PUT from an unknown agent for a registration.
+	// javaAgent is the default User-Agent. Servers look at it: Nacos 1.4 takes a PUT from an unknown agent for a
+	// registration.
 	javaAgent = "Nacos-Java-Client:v1.4.8"
-	// idleTimeout is shorter than Tomcat's keep-alive of 20 s, so that the client is the one who hangs up. The other way round a
-	// write may go out on a connection that the server is closing, and its outcome is unknown for nothing.
+	// idleTimeout is shorter than Tomcat's keep-alive of 20 s, so that the client is the one who hangs up. The other
+	// way round a write may go out on a connection that the server is closing, and its outcome is unknown for nothing.
 	idleTimeout = 15 * time.Second
 	// answerLimit in bytes: a list longer than this is not believed.
 	answerLimit = 16 << 20
@@ -29,10 +31,11 @@ const (
 
 // Config says whom a client asks, and how patiently.
 type Config struct {
-	// Nodes are the base URLs of the cluster's nodes, such as http://10.0.0.1:8848. Routes name them by their place here.
+	// Nodes are the base URLs of the cluster's nodes, such as http://10.0.0.1:8848. Routes name them by their place
+	// here.
 	Nodes []string
-	// Timeout of one request to one node, from dialling to the last byte of the answer. A call that fails over may take it once
-	// for each node.
+	// Timeout of one request to one node, from dialling to the last byte of the answer. A call that fails over may take
+	// it once for each node.
 	Timeout time.Duration
 	// UserAgent that the client claims to be. Empty: Nacos's Java client of the 1.x line.
 	UserAgent string
@@ -42,8 +45,8 @@ type Config struct {
 	Session *login.Session
 }
 
-// Client asks one registry cluster. It keeps connections of its own, so that two clients are as separate as two processes. It is
-// safe for concurrent use.
+// Client asks one registry cluster. It keeps connections of its own, so that two clients are as separate as two
+// processes. It is safe for concurrent use.
 type Client struct {
 	nodes     []string
 	timeout   time.Duration
@@ -78,7 +81,8 @@ func New(config Config) (*Client, error) {
 	}
 	c.transport = &http.Transport{
 		DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
-			// The transport goes on dialling when the request has been given up, in case the next one can use the connection.
+			// The transport goes on dialling when the request has been given up, in case the next one can use the
+			// connection.
 			ctx, cancel := context.WithTimeout(ctx, config.Timeout)
 			defer cancel()
 			connection, err := dial(ctx, network, address)
@@ -106,8 +110,8 @@ type Route struct {
 // Only asks this node and no other.
 func Only(node int) Route { return Route{first: node} }
 
-// From asks this node first and the ones after it, in turn, while it is certain that asking again does no harm: a read fails over
-// from any node that gives no proper answer, a write only from one that it could not be sent to.
+// From asks this node first and the ones after it, in turn, while it is certain that asking again does no harm: a read
+// fails over from any node that gives no proper answer, a write only from one that it could not be sent to.
 func From(node int) Route { return Route{first: node, failover: true} }
 
 // request is one call of the API.
@@ -164,8 +168,8 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 		lost = model.Unknown
 	}
 	var wire wire
-	// Parameters go into the query and never into a body: Nacos 1.4 does not read the form of a POST, and a forwarding node
-	// stumbles over the body of a DELETE.
+	// Parameters go into the query and never into a body: Nacos 1.4 does not read the form of a POST, and a forwarding
+	// node stumbles over the body of a DELETE.
 	httpRequest, err := http.NewRequestWithContext(wire.watch(ctx), r.method, c.nodes[node]+r.path+"?"+r.parameters.Encode(), nil)
 	if err != nil {
 		return Answer{Outcome: model.Fail, Err: err}

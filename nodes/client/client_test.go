@@ -229,7 +229,8 @@ func TestBrokenConnections(t *testing.T) {
 	}
 }
 
-// A connection that is kept and dies unnoticed must not make a certain failure of what never left, nor send a write twice.
+// A connection that is kept and dies unnoticed must not make a certain failure of what never left, nor send a write
+// twice.
 func TestKeptConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var asked, dialled atomic.Int64

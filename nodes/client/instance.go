@@ -18,15 +18,16 @@ const (
 	beatNotRegistered = 20404
 )
 
-// Register adds an instance to a service, or replaces what was registered under its address (InstanceController.register).
+// Register adds an instance to a service, or replaces what was registered under its address
+// (InstanceController.register).
 func (c *Client) Register(ctx context.Context, route Route, service model.Service, instance model.Instance) Answer {
 	parameters := describe(service, instance)
 	parameters.Set("healthy", strconv.FormatBool(instance.Healthy))
 	return c.call(ctx, route, write(http.MethodPost, "/instance", parameters))
 }
 
-// Update writes operator metadata over an instance: weight, enabled and metadata, which from then on win over what is registered
-// (InstanceController.update).
+// Update writes operator metadata over an instance: weight, enabled and metadata, which from then on win over what is
+// registered (InstanceController.update).
 func (c *Client) Update(ctx context.Context, route Route, service model.Service, instance model.Instance) Answer {
 	return c.call(ctx, route, write(http.MethodPut, "/instance", describe(service, instance)))
 }
@@ -38,9 +39,9 @@ func (c *Client) Deregister(ctx context.Context, route Route, service model.Serv
 	return c.call(ctx, route, write(http.MethodDelete, "/instance", parameters))
 }
 
-// Beat says that an ephemeral instance lives (InstanceController.beat). It is a light beat, which names the instance and no more, as
-// the SDKs send it to every server that takes it: one for an unknown instance changes nothing and ends as Fail with
-// ErrNotRegistered. A full beat would register it on the side.
+// Beat says that an ephemeral instance lives (InstanceController.beat). It is a light beat, which names the instance
+// and no more, as the SDKs send it to every server that takes it: one for an unknown instance changes nothing and ends
+// as Fail with ErrNotRegistered. A full beat would register it on the side.
 func (c *Client) Beat(ctx context.Context, route Route, service model.Service, instance model.Instance) Answer {
 	_, answer := c.BeatTold(ctx, route, service, instance)
 	return answer

@@ -16,9 +16,9 @@ import (
 	"muster/nodes/jsonscan"
 )
 
-// List shows the instances of a service, sorted by address, healthy or not (InstanceController.list). An unknown service has none.
-// The read mode goes to the node as a parameter; a node that does not know it, as Nacos's, answers as for model.ReadLocal. With
-// an empty mode no parameter is sent.
+// List shows the instances of a service, sorted by address, healthy or not (InstanceController.list). An unknown
+// service has none. The read mode goes to the node as a parameter; a node that does not know it, as Nacos's, answers as
+// for model.ReadLocal. With an empty mode no parameter is sent.
 func (c *Client) List(ctx context.Context, route Route, service model.Service, read model.ReadMode) ([]model.Instance, Answer) {
 	parameters := url.Values{
 		"namespaceId": {service.Namespace},
@@ -72,14 +72,15 @@ type Listing struct {
 	Clusters string
 	// Instances by address.
 	Instances []model.Instance
-	// Made is when the node made it, by that node's clock, in milliseconds since 1970 (lastRefTime); 0 if it does not say.
+	// Made is when the node made it, by that node's clock, in milliseconds since 1970 (lastRefTime); 0 if it does not
+	// say.
 	Made int64
 	// CacheFor is how long the node wants it believed before it is asked for again (cacheMillis); 0 if it does not say.
 	CacheFor time.Duration
 }
 
-// listedService is the part of a ServiceInfo (api/naming/pojo/ServiceInfo.java) that matters here. Pointers tell a field that is
-// absent from one that is zero.
+// listedService is the part of a ServiceInfo (api/naming/pojo/ServiceInfo.java) that matters here. Pointers tell a
+// field that is absent from one that is zero.
 type listedService struct {
 	Name        *string           `json:"name"`
 	Clusters    string            `json:"clusters"`
@@ -100,8 +101,8 @@ type listedInstance struct {
 	Metadata  map[string]string `json:"metadata"`
 }
 
-// ParseListing reads what a registry lists of a service. It believes nothing that is incomplete or is about another service: what
-// it returns ends up in a history, as evidence.
+// ParseListing reads what a registry lists of a service. It believes nothing that is incomplete or is about another
+// service: what it returns ends up in a history, as evidence.
 func ParseListing(body []byte, service model.Service) (Listing, error) {
 	listed, ok := scanListed(body)
 	if !ok {
@@ -139,7 +140,8 @@ var (
 	hostFields = []string{"ip", "port", "weight", "healthy", "enabled", "ephemeral", "clusterName", "metadata"}
 )
 
-// scanListed reads a list as nodes write it, in a fraction of the time that encoding/json takes; not ok: it is written otherwise.
+// scanListed reads a list as nodes write it, in a fraction of the time that encoding/json takes; not ok: it is written
+// otherwise.
 func scanListed(body []byte) (listed listedService, ok bool) {
 	s := jsonscan.New(body)
 	for field := range s.Object(listFields) {

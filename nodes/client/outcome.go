@@ -11,14 +11,14 @@ import (
 	"muster/model"
 )
 
-// ErrNotRegistered is a beat's answer for an instance that the registry does not know (NamingResponseCode.RESOURCE_NOT_FOUND,
-// 20404): the client has to register it again.
+// ErrNotRegistered is a beat's answer for an instance that the registry does not know
+// (NamingResponseCode.RESOURCE_NOT_FOUND, 20404): the client has to register it again.
 var ErrNotRegistered = errors.New("the registry does not know this instance (code 20404)")
 
 // Answer is how a call ended.
 type Answer struct {
-	// Outcome is model.OK, model.Fail (it certainly did not happen) or model.Unknown (it may have happened, may happen later, or
-	// never). A read changes nothing, so it is never Unknown.
+	// Outcome is model.OK, model.Fail (it certainly did not happen) or model.Unknown (it may have happened, may happen
+	// later, or never). A read changes nothing, so it is never Unknown.
 	Outcome model.Phase
 	// Node is the place in Config.Nodes of the node that was asked last.
 	Node int
@@ -28,7 +28,8 @@ type Answer struct {
 	Err error
 }
 
-// worthAnotherNode says whether asking another node may help and does no harm. A refusal (4xx) would be the same elsewhere.
+// worthAnotherNode reports whether asking another node may help and does no harm. A refusal (4xx) would be the same
+// elsewhere.
 func (a Answer) worthAnotherNode(write bool) bool {
 	switch {
 	case a.Outcome != model.Fail || a.Status/100 == 4:
@@ -46,8 +47,9 @@ type wire struct {
 	before int64
 }
 
-// watch returns a context that lets the transport report the connection that it chose. If the transport takes another one, it
-// does so because a kept connection turned out to be dead; a write moves on only if nothing of it was sent on the first.
+// watch returns a context that lets the transport report the connection that it chose. If the transport takes another
+// one, it does so because a kept connection turned out to be dead; a write moves on only if nothing of it was sent on
+// the first.
 func (w *wire) watch(ctx context.Context) context.Context {
 	return httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(got httptrace.GotConnInfo) {
 		if connection, ok := got.Conn.(*countedConn); ok {
@@ -56,8 +58,8 @@ func (w *wire) watch(ctx context.Context) context.Context {
 	}})
 }
 
-// untouched says, after the request has failed, that no byte of it was sent and none will be. If the request was given up, the
-// transport may be writing at this very moment, so whatever had a connection then counts as sent.
+// untouched says, after the request has failed, that no byte of it was sent and none will be. If the request was given
+// up, the transport may be writing at this very moment, so whatever had a connection then counts as sent.
 func (w *wire) untouched(ctx context.Context) bool {
 	if w.connection == nil {
 		return true

@@ -21,12 +21,13 @@ var (
 	ErrUnknownOutcome = errors.New("it is unknown whether the command was committed")
 )
 
-// AckBeforeCommit has a leader acknowledge a command as soon as it has it, with the answer nil, before any other member does. It is
-// applied only when it is committed, if ever.
+// AckBeforeCommit has a leader acknowledge a command as soon as it has it, with the answer nil, before any other member
+// does. It is applied only when it is committed, if ever.
 const AckBeforeCommit defect.Name = "consensus/ackBeforeCommit"
 
-// Apply has a command committed and applied, and returns the state machine's answer: nil, or the error with which it refused the
-// command. Any member may be asked. err is one of ErrNoLeader, ErrNotCommitted and ErrUnknownOutcome, wrapped with the cause.
+// Apply has a command committed and applied, and returns the state machine's answer: nil, or the error with which it
+// refused the command. Any member may be asked. err is one of ErrNoLeader, ErrNotCommitted and ErrUnknownOutcome,
+// wrapped with the cause.
 func (n *Node) Apply(ctx context.Context, command []byte) (answer any, err error) {
 	ctx, cancel := context.WithTimeout(ctx, n.config.Timeout)
 	defer cancel()

@@ -77,7 +77,8 @@ func (l *list) all() []string {
 	return slices.Clone(l.items)
 }
 
-// proxy carries connections to an address; while it is cut, bytes wait. It keeps its own address for as long as the test runs.
+// proxy carries connections to an address; while it is cut, bytes wait. It keeps its own address for as long as the
+// test runs.
 type proxy struct {
 	listener net.Listener
 
@@ -271,7 +272,8 @@ func (c *cluster) isolate(name string, cut bool) {
 
 const (
 	patience = time.Minute
-	// electionTimeout is as short as a busy machine lets it be: its half without the processor costs a leader its office.
+	// electionTimeout is as short as a busy machine lets it be: its half without the processor costs a leader its
+	// office.
 	electionTimeout = time.Second
 )
 
@@ -301,8 +303,8 @@ func (c *cluster) others(name string) []string {
 	return slices.DeleteFunc(slices.Clone(c.names), func(other string) bool { return other == name })
 }
 
-// apply repeats a command until it succeeds, and returns the answer: leadership may move on a busy machine, and nobody know what became of
-// what was under way. It happens once.
+// apply repeats a command until it succeeds, and returns the answer: leadership may move on a busy machine, and nobody
+// know what became of what was under way. It happens once.
 func (c *cluster) apply(name, command string) any {
 	c.t.Helper()
 	for end := time.Now().Add(patience); ; time.Sleep(5 * time.Millisecond) {

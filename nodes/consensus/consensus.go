@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -28,38 +29,44 @@ type Caller interface {
 type Config struct {
 	// Self is this node's address, "ip:port" of its HTTP API, by which members are named.
 	Self string
-	// Members are the members that this node's list names, itself among them; see SetMembers. Members that have never run before
-	// begin a cluster when all of this list are there; from then on a majority will do. Empty: this node alone.
+	// Members are the members that this node's list names, itself among them; see SetMembers. Members that have never
+	// run before begin a cluster when all of this list are there; from then on a majority will do. Empty: this node
+	// alone.
 	Members []string
-	// ResetMembers has Members replace those that the data folder names, whatever the others think of it. It is the way back when a
-	// majority has lost its addresses, and safe only while no member runs without it.
+	// ResetMembers has Members replace those that the data folder names, whatever the others think of it. It is the way
+	// back when a majority has lost its addresses, and safe only while no member runs without it.
 	ResetMembers bool
 	// DataFolder holds raft's log, stable values and snapshots; no other process may use it.
 	DataFolder string
 	// Machine is the state machine.
 	Machine StateMachine
-	// Listener is where peers' raft messages come in. Open takes it over: it is closed with the node, and if Open fails.
+	// Listener is where peers' raft messages come in. Open takes it over: it is closed with the node, and if Open
+	// fails.
 	Listener net.Listener
 	// RaftAddress says where a member's raft messages go. Nil: to its port - 1000, as in Nacos.
 	RaftAddress func(member string) (string, error)
-	// Identity is a secret that members prove to know when they connect to each other's raft port, and want proved by whoever connects to
-	// theirs. It does not go over the network. "": every host that may be a member's may connect.
+	// Identity is a secret that members prove to know when they connect to each other's raft port, and want proved by
+	// whoever connects to theirs. It does not go over the network. "": every host that may be a member's may connect.
 	Identity string
 	// Peers carries what members ask each other of membership, and operators' commands.
 	Peers  Caller
 	Logger *slog.Logger
-	// Refusals are the state machine's errors that keep their identity (errors.Is) when they come back from another member.
+	// Refusals are the state machine's errors that keep their identity (errors.Is) when they come back from another
+	// member.
 	Refusals []error
 
-	// Timeout of Apply and ReadBarrier, where their context does not end earlier: 5 s (Nacos: 5 s to the leader, 10 s in all).
+	// Timeout of Apply and ReadBarrier, where their context does not end earlier: 5 s (Nacos: 5 s to the leader, 10 s
+	// in all).
 	Timeout time.Duration
-	// ElectionTimeout: a follower that heard nothing for one to two of these stands for election, and a leader that heard nothing
-	// from a majority for half of one steps down: 1 s. Heartbeats go out every tenth to fifth of it. (Nacos: 5 s.)
+	// ElectionTimeout: a follower that heard nothing for one to two of these stands for election, and a leader that
+	// heard nothing from a majority for half of one steps down: 1 s. Heartbeats go out every tenth to fifth of it.
+	// (Nacos: 5 s.)
 	ElectionTimeout time.Duration
-	// CommitInterval: a follower learns that the newest entry is committed after one to two of these, unless another entry brings
-	// the news: 100 ms. (Nacos: with the next heartbeat, within 500 ms.)
+	// CommitInterval: a follower learns that the newest entry is committed after one to two of these, unless another
+	// entry brings the news: 100 ms. (Nacos: with the next heartbeat, within 500 ms.)
 	CommitInterval time.Duration
-	// MessageTimeout is after how long a connection without an answer is given up: 2 s. It bounds how long a healed cut lasts on.
+	// MessageTimeout is after how long a connection without an answer is given up: 2 s. It bounds how long a healed cut
+	// lasts on.
 	MessageTimeout time.Duration
 	// SnapshotEvery is how many entries after a snapshot the next one is taken: 2048. Half as many stay in the log.
 	SnapshotEvery uint64
@@ -70,8 +77,8 @@ type Config struct {
 const (
 	// idleConnections are kept to each peer.
 	idleConnections = 2
-	// endTimeout is how long raft may take to end once its connections are closed. It has nothing to wait for then but the disk, which on a
-	// busy machine may take seconds.
+	// endTimeout is how long raft may take to end once its connections are closed. It has nothing to wait for then but
+	// the disk, which on a busy machine may take seconds.
 	endTimeout = 15 * time.Second
 )
 
@@ -81,11 +88,15 @@ type Node struct {
 	raft      *raft.Raft
 	store     *storage.Store
 	transport *transport
-	machine   *machine
-	gate      *gate
-	route     route
+	// network is what raft itself speaks over: the transport, unless the node is broken on purpose.
+	network raft.Transport
+	machine *machine
+	gate    *gate
+	route   route
 	// waits says what this node waits for, which has not found its place yet; nil: it has found it.
 	waits atomic.Pointer[string]
+	// proved is when this node last proved that it led; kept for LeaseReads alone.
+	proved atomic.Pointer[time.Time]
 
 	mu sync.Mutex
 	// wanted are the members of the newest list.
@@ -97,8 +108,8 @@ type Node struct {
 	loops sync.WaitGroup
 }
 
-// Open opens the data folder and begins to take part. A member whose folder is empty takes part when it has found out whether the
-// others began without it (see arrive).
+// Open opens the data folder and begins to take part. A member whose folder is empty takes part when it has found out
+// whether the others began without it (see arrive).
 func Open(config Config) (*Node, error) {
 	config.Timeout = cmp.Or(config.Timeout, 5*time.Second)
 	config.ElectionTimeout = cmp.Or(config.ElectionTimeout, time.Second)
@@ -146,6 +157,10 @@ func open(config Config) (*Node, error) {
 		gate:      gate,
 		wanted:    slices.Clone(config.Members),
 		poke:      make(chan struct{}, 1),
+	}
+	n.network = n.transport
+	if defect.On(KeepBrokenConnections) {
+		n.network = shareConnections(n.transport)
 	}
 	if err := n.start(servers, logger); err != nil {
 		return nil, errors.Join(err, n.transport.Close(), store.Close())
@@ -209,7 +224,7 @@ func (n *Node) start(servers []raft.Server, logger *raftLogger) error {
 	if err != nil {
 		return err
 	}
-	n.raft, err = raft.NewRaft(settings, n.machine, log, n.store.Stable, n.store.Snapshots, n.transport)
+	n.raft, err = raft.NewRaft(settings, n.machine, log, n.store.Stable, n.store.Snapshots, n.network)
 	if err != nil {
 		return fmt.Errorf("start raft from %s: %w", n.config.DataFolder, err)
 	}
@@ -242,14 +257,15 @@ func (n *Node) start(servers []raft.Server, logger *raftLogger) error {
 	return nil
 }
 
-// standAtOnce has raft here stand for election as if a leader had handed over to it: a node that is alone need not wait whether another
-// leads.
+// standAtOnce has raft here stand for election as if a leader had handed over to it: a node that is alone need not wait
+// whether another leads.
 func (n *Node) standAtOnce(ctx context.Context) {
 	n.transport.Inject(ctx, &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.config.Self)}})
 }
 
-// emptyFolder tells whether the folder holds nothing of raft's, and whether it never did. Raft stores the term 1 before the first entry,
-// so that a folder with nothing but this term is where power failed in between; elections begin with term 2, so nobody voted yet.
+// emptyFolder tells whether the folder holds nothing of raft's, and whether it never did. Raft stores the term 1 before
+// the first entry, so that a folder with nothing but this term is where power failed in between; elections begin with
+// term 2, so nobody voted yet.
 func (n *Node) emptyFolder() (empty, never bool, err error) {
 	last, err := n.store.Log.LastIndex()
 	if err != nil {
@@ -282,8 +298,9 @@ func (n *Node) begin(servers []raft.Server) error {
 	return nil
 }
 
-// checkMembers compares the members that the data folder names with the list, before raft runs. The two may differ, since lists change;
-// but where they have nothing in common, either the folder is another cluster's or all addresses have changed.
+// checkMembers compares the members that the data folder names with the list, before raft runs. The two may differ,
+// since lists change; but where they have nothing in common, either the folder is another cluster's or all addresses
+// have changed.
 func (n *Node) checkMembers(settings *raft.Config, want []raft.Server) error {
 	looking := *settings // for it is marked as no raft that runs
 	looking.NoSnapshotRestoreOnStart = true
@@ -308,15 +325,21 @@ func (n *Node) checkMembers(settings *raft.Config, want []raft.Server) error {
 		return nil
 	}
 	n.config.Logger.Warn("the list of members replaces that of the data folder", "had", have, "have", n.config.Members)
+	// The state machine only serves to write a snapshot here, and has to be as new when raft begins.
+	unused, err := n.config.Machine.Snapshot()
+	if err != nil {
+		return err
+	}
 	err = raft.RecoverCluster(settings, n.machine, n.store.Log, n.store.Stable, n.store.Snapshots, n.transport, raft.Configuration{Servers: want})
 	if err != nil {
 		return fmt.Errorf("put the members %v in place of %v in %s: %w", n.config.Members, have, n.config.DataFolder, err)
 	}
-	return nil
+	n.machine = &machine{inner: n.config.Machine}
+	return n.config.Machine.Restore(bytes.NewReader(unused))
 }
 
-// Close hands leadership over, if this node leads and the context leaves it the time, stops taking part and closes the data folder. If raft
-// does not end, which it should within moments, the folder stays locked, and that is an error.
+// Close hands leadership over, if this node leads and the context leaves it the time, stops taking part and closes the
+// data folder. If raft does not end, which it should within moments, the folder stays locked, and that is an error.
 func (n *Node) Close(ctx context.Context) error {
 	n.stop()
 	n.loops.Wait()
@@ -344,9 +367,11 @@ type Status struct {
 	State string
 	// Members are all voters, sorted.
 	Members []string
-	// Committed is the index of the newest entry known to be committed; Applied that of the newest command in the state machine.
+	// Committed is the index of the newest entry known to be committed; Applied that of the newest command in the state
+	// machine.
 	Committed, Applied uint64
-	// Refused counts what this node has turned away at its raft port: connections of strangers, and messages that no member sends.
+	// Refused counts what this node has turned away at its raft port: connections of strangers, and messages that no
+	// member sends.
 	Refused uint64
 }
 

@@ -321,7 +321,8 @@ func TestLeadersAreLoggedWithTheTermThatTheyLead(t *testing.T) {
 	}
 }
 
-// An answer proves leadership only at the moment its question was sent: one that waited in a socket proves nothing about now.
+// An answer proves leadership only at the moment its question was sent: one that waited in a socket proves nothing
+// about now.
 func TestTransportCountsOnlyAnswersToLaterMessages(t *testing.T) {
 	at := map[string]string{}
 	listen := func(self string) *transport {
@@ -443,9 +444,14 @@ func TestSnapshotIsNotWrittenOverTheLeaders(t *testing.T) {
 		return made
 	}
 	require.NoError(t, old.Persist(sink()))
-	require.NoError(t, m.Restore(io.NopCloser(strings.NewReader("\x09\x00\x00\x00\x00\x00\x00\x00a\nb"))))
+	restored := make(chan error)
+	go func() { restored <- m.Restore(io.NopCloser(strings.NewReader("\x09\x00\x00\x00\x00\x00\x00\x00a\nb"))) }()
+	require.EqualValues(t, 4, m.index(), "the leader's waits until raft has noted this one")
+	old.Release()
+	require.NoError(t, <-restored)
 	require.EqualValues(t, 9, m.index())
 	require.ErrorContains(t, old.Persist(sink()), "the leader's, which is newer, has come meanwhile")
+	old.Release()
 	latest, err := m.Snapshot()
 	require.NoError(t, err)
 	require.NoError(t, latest.Persist(sink()))

@@ -9,9 +9,9 @@ import (
 	"muster/model/run"
 )
 
-// watch logs this node's state and leader, and then each change of them. It does so where raft asks an observer's filter, for there
-// raft waits: read later, the term could be that of the next election, and a leader be logged with a term that it never led.
-// A candidate has the term before the one that it stands for.
+// watch logs this node's state and leader, and then each change of them. It does so where raft asks an observer's
+// filter, for there raft waits: read later, the term could be that of the next election, and a leader be logged with a
+// term that it never led. A candidate has the term before the one that it stands for.
 func (n *Node) watch() {
 	var order sync.Mutex // changes are logged after what was so before them
 	order.Lock()

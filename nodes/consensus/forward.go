@@ -13,7 +13,8 @@ import (
 	"muster/nodes/rpc"
 )
 
-// What members ask whoever leads goes over lines of its own to the Raft port (wire.Question). The first byte says what it is.
+// What members ask whoever leads goes over lines of its own to the Raft port (wire.Question). The first byte says what
+// it is.
 const (
 	// forwardCommand: the command follows.
 	forwardCommand byte = iota + 1
@@ -36,30 +37,13 @@ const (
 // errAnswer is for an answer that no leader gives.
 var errAnswer = errors.New("a malformed answer")
 
-// QuestionRequest is such a question over the port for peers, where connections are kept on purpose: what a cut swallowed on the one connection
-// that there is to a peer holds up all the rest.
-type QuestionRequest struct {
-	Text []byte `json:"text"`
-}
-
-// QuestionResponse is the answer.
-type QuestionResponse struct {
-	rpc.Result
-	Text []byte `json:"text"`
-}
-
 // ask asks a member. The error is wire.ErrNotTaken where it certainly did nothing.
 func (n *Node) ask(ctx context.Context, member raft.ServerID, question []byte) ([]byte, error) {
-	if !defect.On(KeepBrokenConnections) {
-		header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.config.Self)}
-		return n.transport.Ask(ctx, member, &wire.Question{RPCHeader: header, Text: question})
+	if defect.On(KeepBrokenConnections) {
+		return n.askBeside(ctx, member, question)
 	}
-	var response QuestionResponse
-	err := n.config.Peers.Call(ctx, string(member), QuestionRequest{question}, &response)
-	if errors.Is(err, rpc.ErrNotSent) {
-		err = fmt.Errorf("%w: %w", wire.ErrNotTaken, err)
-	}
-	return response.Text, err
+	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.config.Self)}
+	return n.transport.Ask(ctx, member, &wire.Question{RPCHeader: header, Text: question})
 }
 
 // forward has a leader apply a command; see Apply.
@@ -141,9 +125,7 @@ func (n *Node) answerCommand(ctx context.Context, command []byte) []byte {
 // Handle has a server take in what members ask each other.
 func (n *Node) Handle(server *rpc.Server) {
 	if defect.On(KeepBrokenConnections) {
-		rpc.Handle(server, func(_ context.Context, request *QuestionRequest) (QuestionResponse, error) {
-			return QuestionResponse{Result: rpc.OK(), Text: n.answer(request.Text)}, nil
-		})
+		n.answerBeside(server)
 	}
 	n.handleMembers(server)
 }

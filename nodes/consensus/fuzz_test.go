@@ -45,8 +45,8 @@ func onWire(do func(*wire.Transport)) []byte {
 	return recorder.said.Bytes()
 }
 
-// FuzzRaftPort sends anything to a raft port, past the introduction. Whatever it is, it does not end the program, what reaches raft is what the
-// gate checks, and it does not take much more memory than it is long.
+// FuzzRaftPort sends anything to a raft port, past the introduction. Whatever it is, it does not end the program, what
+// reaches raft is what the gate checks, and it does not take much more memory than it is long.
 func FuzzRaftPort(f *testing.F) {
 	header := raft.RPCHeader{ProtocolVersion: 3, ID: []byte("b:8848"), Addr: []byte("b:7848")}
 	for _, do := range []func(*wire.Transport){
@@ -128,7 +128,8 @@ func (i idle) Accept() (net.Conn, error) {
 
 func (i idle) Close() error { close(i.closed); return nil }
 
-// FuzzIntroduction says anything in the place of an introduction. Nobody who does not know the secret is taken for a member.
+// FuzzIntroduction says anything in the place of an introduction. Nobody who does not know the secret is taken for a
+// member.
 func FuzzIntroduction(f *testing.F) {
 	f.Add([]byte{})
 	f.Add(make([]byte, 64))

@@ -15,9 +15,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// gate decides which requests reach raft, which believes whatever comes in at its port: an entry that it cannot decode makes it
-// panic, once in the log at each restart too. Members come and go, so that the gate goes by what this node knows of them now: its own
-// list, and raft's newest configuration, which names those that joined or left by another node's list.
+// gate decides which requests reach raft, which believes whatever comes in at its port: an entry that it cannot decode
+// makes it panic, once in the log at each restart too. Members come and go, so that the gate goes by what this node
+// knows of them now: its own list, and raft's newest configuration, which names those that joined or left by another
+// node's list.
 type gate struct {
 	// self is which of the members this node is, address says where members' raft messages go.
 	self    raft.ServerID
@@ -99,9 +100,9 @@ func (g *gate) known() []raft.ServerID {
 	return known
 }
 
-// mayBeMember tells whether a connection may be a member's by the host that it comes from. Connections from this host may always be:
-// they can come from a member beside this one, or through a proxy. So may all where a member has a name, for what it resolves to may
-// change.
+// mayBeMember tells whether a connection may be a member's by the host that it comes from. Connections from this host
+// may always be: they can come from a member beside this one, or through a proxy. So may all where a member has a name,
+// for what it resolves to may change.
 func (g *gate) mayBeMember(from net.Addr) bool {
 	tcp, ok := from.(*net.TCPAddr)
 	if !ok {
@@ -170,8 +171,8 @@ func (g *gate) checkEntries(request *raft.AppendEntriesRequest) error {
 	return nil
 }
 
-// checkConfiguration wants members that can be reached, at least one with a vote. Which ones is the leader's business: a log tells of
-// members that have long gone, too.
+// checkConfiguration wants members that can be reached, at least one with a vote. Which ones is the leader's business:
+// a log tells of members that have long gone, too.
 func (g *gate) checkConfiguration(encoded []byte) (err error) {
 	defer func() {
 		if problem := recover(); problem != nil { // raft's way to say that it cannot decode

@@ -19,7 +19,7 @@ func forge(t *testing.T) *wire.Transport {
 	at := address(listener.Addr().String())
 	logger := newRaftLogger(slog.New(slog.DiscardHandler))
 	transport := wire.New(wire.Config{
-		Stream: stream{listener, at, newGate("", nil, nil), newKeeper(caller{ctx: t.Context()}.dial, patience), logger}, Timeout: patience, Logger: logger,
+		Stream: stream{listener, at, newGate("", nil, nil), caller{ctx: t.Context()}.dial, logger}, Timeout: patience, Logger: logger,
 	})
 	t.Cleanup(func() { transport.Close() })
 	return transport

@@ -14,8 +14,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// How members that have an identity prove it to each other before either says anything else on a connection. The secret itself never goes
-// over the network, and what does is of no use a second time:
+// How members that have an identity prove it to each other before either says anything else on a connection. The secret
+// itself never goes over the network, and what does is of no use a second time:
 //
 //	called  →  challenge
 //	caller  →  challenge of its own, HMAC-SHA256(secret, "caller", both challenges)
@@ -112,8 +112,9 @@ func within(connection net.Conn, timeout time.Duration, do func() error) error {
 	return connection.SetDeadline(time.Time{})
 }
 
-// wary has a connection that came in prove first that it is a member's, where members have an identity. It is asked when it is read, for
-// whoever accepts connections must not wait for one of them. It is nil if too many are being asked already.
+// wary has a connection that came in prove first that it is a member's, where members have an identity. It is asked
+// when it is read, for whoever accepts connections must not wait for one of them. It is nil if too many are being asked
+// already.
 func (s stream) wary(connection net.Conn) net.Conn {
 	if s.gate.identity == "" {
 		return connection

@@ -31,7 +31,8 @@ func TestWhoDoesNotProveTheIdentityIsNotHeard(t *testing.T) {
 	require.Contains(t, log.String(), "dropped a raft connection")
 }
 
-// called is the near end of a connection that a member with the secret "s" has taken in, and what its first Read returns.
+// called is the near end of a connection that a member with the secret "s" has taken in, and what its first Read
+// returns.
 func called(t *testing.T) (caller net.Conn, heard <-chan error) {
 	near, far := net.Pipe()
 	t.Cleanup(func() { near.Close() })

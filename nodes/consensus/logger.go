@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// raftLogger lets hashicorp/raft write to a slog.Logger, less loudly: raft calls each attempt to reach a dead peer an error, and its
-// elections warnings. The notable part of that is logged as events (see watch).
+// raftLogger lets hashicorp/raft write to a slog.Logger, less loudly: raft calls each attempt to reach a dead peer an
+// error, and its elections warnings. The notable part of that is logged as events (see watch).
 type raftLogger struct {
 	slog *slog.Logger
 	name string

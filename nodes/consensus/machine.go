@@ -12,8 +12,8 @@ import (
 
 // StateMachine is what the members agree on. Its methods are called by one goroutine at a time.
 type StateMachine interface {
-	// Apply applies a command and answers nil, or the error with which the state machine refuses it. It must depend on nothing but
-	// the commands before it, and must not panic on any bytes.
+	// Apply applies a command and answers nil, or the error with which the state machine refuses it. It must depend on
+	// nothing but the commands before it, and must not panic on any bytes.
 	Apply(command []byte) any
 	// Snapshot returns the whole state.
 	Snapshot() ([]byte, error)
@@ -21,8 +21,8 @@ type StateMachine interface {
 	Restore(snapshot io.Reader) error
 }
 
-// machine is a StateMachine as raft sees it. It keeps count of the commands, for raft's own count is of those handed over, not of
-// those applied.
+// machine is a StateMachine as raft sees it. It keeps count of the commands, for raft's own count is of those handed
+// over, not of those applied.
 type machine struct {
 	inner StateMachine
 
@@ -31,7 +31,7 @@ type machine struct {
 	// moved is closed when applied grows; nil while nobody waits.
 	moved chan struct{}
 
-	// saving is held while a snapshot is written; restored counts those that were put in place of the state.
+	// saving is held while a snapshot is written and noted; restored counts those that were put in place of the state.
 	saving   sync.Mutex
 	restored int
 }
@@ -88,7 +88,8 @@ func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
 	}
 	m.saving.Lock()
 	defer m.saving.Unlock()
-	return snapshot{m, m.restored, append(binary.LittleEndian.AppendUint64(nil, m.index()), state...)}, nil
+	content := append(binary.LittleEndian.AppendUint64(nil, m.index()), state...)
+	return &snapshot{machine: m, restored: m.restored, content: content}, nil
 }
 
 // Restore is the inverse of Snapshot.
@@ -114,13 +115,17 @@ type snapshot struct {
 	// restored is the machine's count when the state was taken.
 	restored int
 	content  []byte
+	// saving: it holds the machine's lock.
+	saving bool
 }
 
-// Persist writes it, unless a snapshot has come from the leader since it was taken. Raft would then take this older one for its last, which it
-// notes when both are there, and number the entries from there once more if this member is elected: nothing would be committed any more.
-func (s snapshot) Persist(sink raft.SnapshotSink) error {
+// Persist writes it, unless a snapshot has come from the leader since it was taken. Raft would then take this older one
+// for its last, which it notes when both are there, and number the entries from there once more if this member is
+// elected: nothing would be committed any more. From here on the leader's has to wait until raft has noted this one,
+// and releases it.
+func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	s.machine.saving.Lock()
-	defer s.machine.saving.Unlock()
+	s.saving = true
 	if s.machine.restored != s.restored {
 		return fmt.Errorf("write snapshot %s: the leader's, which is newer, has come meanwhile", sink.ID())
 	}
@@ -130,5 +135,10 @@ func (s snapshot) Persist(sink raft.SnapshotSink) error {
 	return sink.Close()
 }
 
-// Release has nothing to free.
-func (s snapshot) Release() {}
+// Release lets a snapshot of the leader's take the place of the state again.
+func (s *snapshot) Release() {
+	if s.saving {
+		s.saving = false
+		s.machine.saving.Unlock()
+	}
+}

@@ -25,8 +25,8 @@ const (
 	almost = 128
 	// stuckAfter is after how long without a leader a node says what could be done.
 	stuckAfter = 15 * time.Second
-	// waitsAfter is after how long a node that has not found its place says for the first time what it waits for; then it does so every
-	// stuckAfter.
+	// waitsAfter is after how long a node that has not found its place says for the first time what it waits for; then
+	// it does so every stuckAfter.
 	waitsAfter = 3 * time.Second
 )
 
@@ -36,17 +36,17 @@ type ProgressRequest struct{}
 // ProgressResponse is its answer.
 type ProgressResponse struct {
 	rpc.Result
-	// Last is the index of its newest entry: 0 before it has begun, 1 if all that it has is a beginning. Term is the newest that it knows of:
-	// above 1 there has been an election.
+	// Last is the index of its newest entry: 0 before it has begun, 1 if all that it has is a beginning. Term is the
+	// newest that it knows of: above 1 there has been an election.
 	Last uint64 `json:"last"`
 	Term uint64 `json:"term"`
 }
 
-// begun says whether a member knows of more than a beginning.
+// begun reports whether a member knows of more than a beginning.
 func (p ProgressResponse) begun() bool { return p.Last > 1 || p.Term > 1 }
 
-// JoinRequest asks the leader to take a member that has nothing on its disk out of the configuration, so that it can be added anew. It
-// must not vote before: it may have voted, and acknowledged entries, in a life that it has forgotten.
+// JoinRequest asks the leader to take a member that has nothing on its disk out of the configuration, so that it can be
+// added anew. It must not vote before: it may have voted, and acknowledged entries, in a life that it has forgotten.
 type JoinRequest struct {
 	Member string `json:"member"`
 }
@@ -54,8 +54,9 @@ type JoinRequest struct {
 // JoinResponse says that the member has no vote now, and that the leader's list names it.
 type JoinResponse struct{ rpc.Result }
 
-// SetMembers takes a new list of members. When this node leads, it adds and removes members one at a time until raft's are those of the
-// list: a new one gets the log before it gets a vote, and none is removed without whom a majority would not be there.
+// SetMembers takes a new list of members. When this node leads, it adds and removes members one at a time until raft's
+// are those of the list: a new one gets the log before it gets a vote, and none is removed without whom a majority
+// would not be there.
 func (n *Node) SetMembers(listed []string) {
 	n.mu.Lock()
 	n.wanted = slices.Clone(listed)
@@ -124,12 +125,13 @@ func (n *Node) letIn(ctx context.Context, member string) error {
 	return nil
 }
 
-// arrive finds an empty node its place. Either none of the members has got further than a beginning: then it begins with them. Or they began
-// without it, or it has lost what it had: then it asks the leader to be added. Until then it takes no part.
+// arrive finds an empty node its place. Either none of the members has got further than a beginning: then it begins
+// with them. Or they began without it, or it has lost what it had: then it asks the leader to be added. Until then it
+// takes no part.
 //
-// To begin it wants to hear of every other member that is listed. A majority would not do for a node whose disk is new: it may have
-// acknowledged entries, together with a member that does not answer now, to which those that do answer never listened. (Nacos begins with a
-// majority, and so forgets what it acknowledged where a disk was lost.)
+// To begin it wants to hear of every other member that is listed. A majority would not do for a node whose disk is new:
+// it may have acknowledged entries, together with a member that does not answer now, to which those that do answer
+// never listened. (Nacos begins with a majority, and so forgets what it acknowledged where a disk was lost.)
 func (n *Node) arrive(ctx context.Context, servers []raft.Server, mayBegin bool) {
 	defer n.waits.Store(nil)
 	say := time.Now().Add(waitsAfter)
@@ -173,7 +175,8 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// askProgress asks all other members how far they are: whether one has got further than a beginning, and which do not answer.
+// askProgress asks all other members how far they are: whether one has got further than a beginning, and which do not
+// answer.
 func (n *Node) askProgress(ctx context.Context) (begun bool, missing []string) {
 	listed := n.listed()
 	answers := n.progress(ctx, listed)

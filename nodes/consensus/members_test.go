@@ -136,7 +136,8 @@ func TestNodeThatLostItsDiskIsAddedAnew(t *testing.T) {
 	c.apply("c:3", "2")
 }
 
-// A node that has lost its disk may have acknowledged entries, with a member that is away, of which the one that is there never heard.
+// A node that has lost its disk may have acknowledged entries, with a member that is away, of which the one that is
+// there never heard.
 func TestNodeThatLostItsDiskDoesNotBeginAgainWithALaggard(t *testing.T) {
 	t.Parallel()
 	timeout := time.Hour
@@ -166,7 +167,8 @@ func TestNodeThatLostItsDiskDoesNotBeginAgainWithALaggard(t *testing.T) {
 	c.requireAll("1")
 }
 
-// A removal that is not committed can be undone by another leader, for whom the member votes still: it must not be let in on the strength of it.
+// A removal that is not committed can be undone by another leader, for whom the member votes still: it must not be let
+// in on the strength of it.
 func TestNobodyIsLetInBeforeTheRemovalIsCommitted(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, func(config *Config) { config.ElectionTimeout = 4 * time.Second }) // the leader leads on for half of it

@@ -14,8 +14,8 @@ import (
 	"muster/nodes/rpc"
 )
 
-// Operations are the commands of Operate (Nacos: core/distributed/raft/utils/JRaftConstants and JRaftOps), "restRaftCluster" spelt as
-// there.
+// Operations are the commands of Operate (Nacos: core/distributed/raft/utils/JRaftConstants and JRaftOps),
+// "restRaftCluster" spelt as there.
 var Operations = []string{"transferLeader", "restRaftCluster", "doSnapshot", "removePeer", "removePeers", "changePeers", "resetPeers"}
 
 // OperateRequest is an operator's command on its way to the member that it concerns.
@@ -27,11 +27,12 @@ type OperateRequest struct {
 // OperateResponse says that it was carried out.
 type OperateResponse struct{ rpc.Result }
 
-// Operate carries out one of Operations. Its value names members by the addresses of their Raft ports, one or several with commas between
-// them. Any member may be asked; the command goes to the one that it concerns, for most the leader.
+// Operate carries out one of Operations. Its value names members by the addresses of their Raft ports, one or several
+// with commas between them. Any member may be asked; the command goes to the one that it concerns, for most the leader.
 //
-// Members follow the list, so that commands which change them do nothing that the list does not say: removePeer takes out who is not on
-// it, and changePeers must name those who are. resetPeers, for a cluster without a majority, cannot be done to a node that runs.
+// Members follow the list, so that commands which change them do nothing that the list does not say: removePeer takes
+// out who is not on it, and changePeers must name those who are. resetPeers, for a cluster without a majority, cannot
+// be done to a node that runs.
 func (n *Node) Operate(ctx context.Context, command, value string) error {
 	to := ""
 	switch command {

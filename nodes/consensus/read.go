@@ -7,10 +7,24 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"muster/nodes/defect"
 )
 
-// ReadBarrier returns once the local state machine holds everything that was committed anywhere before the call, so that what is read
-// from it then is linearizable. It fails where no leader can prove that it leads.
+// LeaseReads has a leader answer reads for leaseTime after it last proved that it led, without another proof, as
+// leaders do that trust their clocks; but longer than it takes the others to elect the next one.
+const LeaseReads defect.Name = "consensus/leaseReads"
+
+const leaseTime = 10 * time.Second
+
+// leased reports whether this node has a lease, for LeaseReads.
+func (n *Node) leased() bool {
+	proved := n.proved.Load()
+	return proved != nil && defect.On(LeaseReads) && time.Since(*proved) < leaseTime
+}
+
+// ReadBarrier returns once the local state machine holds everything that was committed anywhere before the call, so
+// that what is read from it then is linearizable. It fails where no leader can prove that it leads.
 func (n *Node) ReadBarrier(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, n.config.Timeout)
 	defer cancel()
@@ -24,8 +38,8 @@ func (n *Node) ReadBarrier(ctx context.Context) error {
 	return nil
 }
 
-// catchUp waits until the state machine here has applied the command that a read must have seen. The entry may come in only after the
-// news that it is committed, so that raft is told again and again.
+// catchUp waits until the state machine here has applied the command that a read must have seen. The entry may come in
+// only after the news that it is committed, so that raft is told again and again.
 func (n *Node) catchUp(ctx context.Context, news readIndex) error {
 	const first, longest = 5 * time.Millisecond, 100 * time.Millisecond
 	for pause := first; n.machine.index() < news.index; pause = min(2*pause, longest) {
@@ -40,9 +54,9 @@ func (n *Node) catchUp(ctx context.Context, news readIndex) error {
 	return nil
 }
 
-// learnCommit tells raft here at once what the leader has committed; by itself it would learn with the next entry, or after the commit
-// interval. It is told in the leader's own words, a message without entries that names the newest committed one, so that raft checks as
-// ever that its log agrees up to there.
+// learnCommit tells raft here at once what the leader has committed; by itself it would learn with the next entry, or
+// after the commit interval. It is told in the leader's own words, a message without entries that names the newest
+// committed one, so that raft checks as ever that its log agrees up to there.
 func (n *Node) learnCommit(ctx context.Context, news readIndex) {
 	if news.leader == n.config.Self || news.committed == 0 {
 		return
@@ -59,6 +73,9 @@ func (n *Node) learnCommit(ctx context.Context, news readIndex) {
 
 // learnReadIndex learns from the leader, or as the leader, how far a read must have caught up.
 func (n *Node) learnReadIndex(ctx context.Context) (readIndex, error) {
+	if n.leased() {
+		return readIndex{}, nil
+	}
 	if n.raft.State() == raft.Leader {
 		return n.readIndex(ctx)
 	}
@@ -72,8 +89,8 @@ func (n *Node) learnReadIndex(ctx context.Context) (readIndex, error) {
 	return n.askReadIndexOf(ctx, leader)
 }
 
-// readIndex returns the index of the last command that was committed before the call. It proves, after having looked, that this node
-// led all the while: a majority followed a message of the same term that was sent later.
+// readIndex returns the index of the last command that was committed before the call. It proves, after having looked,
+// that this node led all the while: a majority followed a message of the same term that was sent later.
 func (n *Node) readIndex(ctx context.Context) (readIndex, error) {
 	news := readIndex{leader: n.config.Self, term: n.raft.CurrentTerm()}
 	if err := n.commitInTerm(ctx, news.term); err != nil {
@@ -98,12 +115,17 @@ func (n *Node) readIndex(ctx context.Context) (readIndex, error) {
 			return news, fmt.Errorf("the term moved on from %d", news.term)
 		}
 		if n.followedByMajority(news.term, moment) {
+			if defect.On(LeaseReads) {
+				now := time.Now()
+				n.proved.Store(&now)
+			}
 			return news, nil
 		}
 	}
 }
 
-// followedByMajority tells whether a majority of the voters, this node among them, followed a message that was sent after the moment.
+// followedByMajority tells whether a majority of the voters, this node among them, followed a message that was sent
+// after the moment.
 func (n *Node) followedByMajority(term, moment uint64) bool {
 	voters, following := n.voters(), 0
 	for _, voter := range voters {
@@ -114,8 +136,9 @@ func (n *Node) followedByMajority(term, moment uint64) bool {
 	return following > len(voters)/2
 }
 
-// commitInTerm makes sure that an entry of the leader's own term is committed: only then does its commit index cover what earlier
-// leaders acknowledged (Ongaro's thesis, section 6.4). Raft appends one when it becomes leader; that may still be on its way.
+// commitInTerm makes sure that an entry of the leader's own term is committed: only then does its commit index cover
+// what earlier leaders acknowledged (Ongaro's thesis, section 6.4). Raft appends one when it becomes leader; that may
+// still be on its way.
 func (n *Node) commitInTerm(ctx context.Context, term uint64) error {
 	var newest raft.Log
 	if err := n.store.Log.GetLog(n.raft.CommitIndex(), &newest); err == nil && newest.Term == term {
@@ -127,7 +150,8 @@ func (n *Node) commitInTerm(ctx context.Context, term uint64) error {
 	return nil
 }
 
-// lastCommand returns the index of the last command up to an index; entries of raft's own are not counted by the state machine.
+// lastCommand returns the index of the last command up to an index; entries of raft's own are not counted by the state
+// machine.
 func (n *Node) lastCommand(index uint64) (uint64, error) {
 	for ; index > 0; index-- {
 		var entry raft.Log

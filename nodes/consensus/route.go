@@ -11,11 +11,11 @@ import (
 	"muster/nodes/defect"
 )
 
-// ForwardToFormerLeader has a follower forward commands to the leader that it knew when it last looked, which it does every 5 to 10 s, and
-// go on with that as long as it knows no other: so Nacos's route table, which JRaft's elections do not touch (JRaftServer:
-// RouteTable.refreshLeader, every election time-out and up to 5 s more). What is forwarded into a cut is answered with an error; with
-// KeepBrokenConnections besides, it arrives and is carried out when the cut has healed and TCP sends it again. The node has to be started
-// with it.
+// ForwardToFormerLeader has a follower forward commands to the leader that it knew when it last looked, which it does
+// every 5 to 10 s, and go on with that as long as it knows no other: so Nacos's route table, which JRaft's elections do
+// not touch (JRaftServer: RouteTable.refreshLeader, every election time-out and up to 5 s more). What is forwarded into
+// a cut is answered with an error; with KeepBrokenConnections besides, it arrives and is carried out when the cut has
+// healed and TCP sends it again. The node has to be started with it.
 const ForwardToFormerLeader defect.Name = "consensus/forwardToFormerLeader"
 
 // How often a route is looked up, and how much more seldom a node may do it.

@@ -13,18 +13,18 @@ import (
 	"github.com/hashicorp/raft"
 
 	"muster/nodes/consensus/wire"
-	"muster/nodes/defect"
 )
 
-// transport carries raft's messages (package wire), those that the gate lets through. It also notes which peers followed a
-// leader's message that was sent after a given moment: raft's VerifyLeader counts answers to messages sent before it was asked, such
-// as one that waited in a socket while this process was stopped, and so can vouch for a leader that has long been replaced.
+// transport carries raft's messages (package wire), those that the gate lets through. It also notes which peers
+// followed a leader's message that was sent after a given moment: raft's VerifyLeader counts answers to messages sent
+// before it was asked, such as one that waited in a socket while this process was stopped, and so can vouch for a
+// leader that has long been replaced.
 type transport struct {
 	*wire.Transport
-	// ballots carries votes in its place; nil unless the node is broken on purpose.
-	ballots *ballots
-	gate    *gate
-	logger  hclog.Logger
+	config wire.Config
+	stream *stream
+	gate   *gate
+	logger hclog.Logger
 	// calls lasts until hangUp, which ends all connections that this node has made, and has it make no more.
 	calls  context.Context
 	hangUp context.CancelFunc
@@ -44,7 +44,8 @@ type transport struct {
 }
 
 const (
-	// failuresLeftToRaft: raft waits 10 ms after the second failure, and twice as long after each further one, 320 ms after these.
+	// failuresLeftToRaft: raft waits 10 ms after the second failure, and twice as long after each further one, 320 ms
+	// after these.
 	failuresLeftToRaft = 7
 	// reachEvery is how often it is tried after that to reach a peer.
 	reachEvery = 500 * time.Millisecond
@@ -54,9 +55,8 @@ type message struct{ term, sent uint64 }
 
 func newTransport(listener net.Listener, advertised string, gate *gate, timeout time.Duration, logger hclog.Logger) *transport {
 	calls, hangUp := context.WithCancel(context.Background())
-	dial := caller{calls, gate.identity}.dial
-	over := stream{listener, address(advertised), gate, newKeeper(dial, timeout), logger}
 	t := &transport{
+		stream:   &stream{listener, address(advertised), gate, caller{calls, gate.identity}.dial, logger},
 		gate:     gate,
 		logger:   logger,
 		calls:    calls,
@@ -64,10 +64,11 @@ func newTransport(listener net.Listener, advertised string, gate *gate, timeout 
 		followed: map[raft.ServerID]message{},
 		failures: map[raft.ServerID]int{},
 	}
-	config := wire.Config{
-		Stream: over,
+	t.config = wire.Config{
+		Stream: t.stream,
 		Idle:   idleConnections,
-		// Members are found by their names: what a configuration says of addresses was one node's view when it was made.
+		// Members are found by their names: what a configuration says of addresses was one node's view when it was
+		// made.
 		Addresses: gate,
 		Timeout:   timeout,
 		Admit:     t.admit,
@@ -77,13 +78,7 @@ func newTransport(listener net.Listener, advertised string, gate *gate, timeout 
 		},
 		Logger: logger,
 	}
-	t.Transport = wire.New(config)
-	if defect.On(KeepBrokenConnections) {
-		over.keeper = newKeeper(dial, timeout)
-		config.Stream = over
-		t.ballots = newBallots(config, gate)
-		go t.ballots.speakForOtherGroups(calls)
-	}
+	t.Transport = wire.New(t.config)
 	return t
 }
 
@@ -107,30 +102,12 @@ func (t *transport) answer(question []byte) []byte {
 // Close stops listening and sending. It may be called again.
 func (t *transport) Close() error {
 	t.hangUp()
-	if t.ballots != nil {
-		return errors.Join(t.Transport.Close(), t.ballots.Close())
-	}
 	return t.Transport.Close()
 }
 
-// RequestVote asks a peer for its vote.
-func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, request *raft.RequestVoteRequest, response *raft.RequestVoteResponse) error {
-	if t.ballots != nil {
-		return t.ballots.RequestVote(id, target, request, response)
-	}
-	return t.Transport.RequestVote(id, target, request, response)
-}
-
-// RequestPreVote asks a peer whether it would give it.
-func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, request *raft.RequestPreVoteRequest, response *raft.RequestPreVoteResponse) error {
-	if t.ballots != nil {
-		return t.ballots.RequestPreVote(id, target, request, response)
-	}
-	return t.Transport.RequestPreVote(id, target, request, response)
-}
-
-// AppendEntries sends entries, or none as a heartbeat. Entries for a peer that stays out of reach are sent again and again, as long as this
-// node leads: raft itself would try more and more seldom, every 10 s in the end, and leave who is back without what it missed for as long.
+// AppendEntries sends entries, or none as a heartbeat. Entries for a peer that stays out of reach are sent again and
+// again, as long as this node leads: raft itself would try more and more seldom, every 10 s in the end, and leave who
+// is back without what it missed for as long.
 func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) error {
 	for {
 		err := t.appendOnce(id, target, request, response)
@@ -145,7 +122,8 @@ func isHeartbeat(request *raft.AppendEntriesRequest) bool {
 	return len(request.Entries) == 0 && request.PrevLogEntry == 0 && request.LeaderCommitIndex == 0
 }
 
-// failsOften counts a message that was not answered, and tells whether there have been so many that raft would wait longer than it should.
+// failsOften counts a message that was not answered, and tells whether there have been so many that raft would wait
+// longer than it should.
 func (t *transport) failsOften(id raft.ServerID) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -196,7 +174,7 @@ type stream struct {
 	net.Listener
 	advertised address
 	gate       *gate
-	keeper     *keeper
+	dial       dialer
 	logger     hclog.Logger
 }
 
@@ -224,12 +202,11 @@ func (s stream) Addr() net.Addr { return s.advertised }
 
 // Dial connects to a peer.
 func (s stream) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	dial := s.keeper.dial
-	if defect.On(KeepBrokenConnections) {
-		dial = s.keeper.connect
-	}
-	return dial(string(to), timeout)
+	return s.dial(string(to), timeout)
 }
+
+// dialer connects to an address.
+type dialer func(to string, timeout time.Duration) (net.Conn, error)
 
 // caller makes connections that end with a context.
 type caller struct {

@@ -14,7 +14,7 @@ const prefix = "muster/nodes/"
 // Name is a defect, as "package/what". The package that has it defines it.
 type Name string
 
-// On says whether the node runs with the defect.
+// On reports whether the node runs with the defect.
 func On(name Name) bool {
 	_, err := failpoint.Eval(prefix + string(name))
 	return err == nil

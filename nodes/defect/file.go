@@ -13,7 +13,8 @@ import (
 	"github.com/pingcap/failpoint"
 )
 
-// File is a list of failpoints that is read anew while the node runs. Each of its lines is a name and a term of pingcap/failpoint, such as
+// File is a list of failpoints that is read anew while the node runs. Each of its lines is a name and a term of
+// pingcap/failpoint, such as
 //
 //	liveness/neverExpire=return(true)
 //
@@ -28,8 +29,8 @@ type File struct {
 // nameForm is what a failpoint is called in the file: the package below nodes/ that has it, and what it does.
 var nameForm = regexp.MustCompile(`^[a-z][a-z0-9]*/[A-Za-z][A-Za-z0-9]*$`)
 
-// Load reads the file and turns failpoints on and off so that just those are on that it names, besides those of the environment. It
-// returns what it turned on and off, in order. A file in which anything is wrong changes nothing.
+// Load reads the file and turns failpoints on and off so that just those are on that it names, besides those of the
+// environment. It returns what it turned on and off, in order. A file in which anything is wrong changes nothing.
 func (f *File) Load() (on, off []string, err error) {
 	text, err := os.ReadFile(f.Path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

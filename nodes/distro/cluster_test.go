@@ -230,7 +230,7 @@ func owned(by string, n int) registry.Published {
 	}
 }
 
-// has says whether a node knows the instance, whatever the delay of its views.
+// has reports whether a node knows the instance, whatever the delay of its views.
 func (n *node) has(instance registry.Published) bool {
 	_, known := n.registry.Published(orders, n.registry.InstanceClient(orders, instance.IP, instance.Port, instance.Cluster, true))
 	return known

@@ -18,11 +18,13 @@ import (
 const (
 	// SkipSync: the first of the node's peers (by address) is never told anything.
 	SkipSync defect.Name = "distro/skipSync"
-	// SnapshotOverNative: what a peer knew at the start wins over what clients told this node since (nacos issue 15857).
+	// SnapshotOverNative: what a peer knew at the start wins over what clients told this node since (nacos issue
+	// 15857).
 	SnapshotOverNative defect.Name = "distro/snapshotOverNative"
 	// ChangeFromAnyone: a peer's state of a client wins even if this node heard from the client later.
 	ChangeFromAnyone defect.Name = "distro/changeFromAnyone"
-	// OneQueue: peers are told one after another, and also those that are not UP, so that a dead one holds up all others (Nacos before 2.1.1).
+	// OneQueue: peers are told one after another, and also those that are not UP, so that a dead one holds up all
+	// others (Nacos before 2.1.1).
 	OneQueue defect.Name = "distro/oneQueue"
 	// DeleteFromAnyone: a peer's removal of a client wins even if this node heard from the client later.
 	DeleteFromAnyone defect.Name = "distro/deleteFromAnyone"
@@ -33,8 +35,8 @@ const (
 	batch = 1000
 	// mentions is how many are verified by one message at most.
 	mentions = 5_000
-	// dropGrace is how long a copy stays that its responsible node does not mention: while members disagree about who is responsible,
-	// nobody may mention it.
+	// dropGrace is how long a copy stays that its responsible node does not mention: while members disagree about who
+	// is responsible, nobody may mention it.
 	dropGrace = 15 * time.Second
 )
 
@@ -58,8 +60,8 @@ type Config struct {
 	Peers      Caller
 	Logger     *slog.Logger
 
-	// Lists: compare the lists of services with peers', by checksums, and not clients by revisions, and have a first change that is due
-	// wait a second for others to be told with it (Nacos 1.x).
+	// Lists: compare the lists of services with peers', by checksums, and not clients by revisions, and have a first
+	// change that is due wait a second for others to be told with it (Nacos 1.x).
 	Lists bool
 
 	// SyncDelay is how long after a first change a client is told: 1 s.
@@ -70,8 +72,8 @@ type Config struct {
 	RetryDelay time.Duration
 	// VerifyEvery is the time between two verifications: 5 s.
 	VerifyEvery time.Duration
-	// LoadRetry is the longest time between two attempts to load a snapshot: 30 s. The first come sooner, for the peers may
-	// be starting too.
+	// LoadRetry is the longest time between two attempts to load a snapshot: 30 s. The first come sooner, for the peers
+	// may be starting too.
 	LoadRetry time.Duration
 }
 
@@ -86,7 +88,8 @@ type Distro struct {
 	peers []*target
 	// start sets a target going; nil before Run.
 	start func(*target)
-	// tried says that each peer was asked once for what it knows; telling are those that have begun to say it. See Loading.
+	// tried says that each peer was asked once for what it knows; telling are those that have begun to say it. See
+	// Loading.
 	tried   bool
 	telling map[string]bool
 	// paged are the clients that peers are told of, page by page.
@@ -121,8 +124,8 @@ func New(config Config) *Distro {
 	return d
 }
 
-// retarget makes targets of new members, which learn of everything that this node is responsible for by the next verification, and
-// ends those of members that went.
+// retarget makes targets of new members, which learn of everything that this node is responsible for by the next
+// verification, and ends those of members that went.
 func (d *Distro) retarget() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -188,7 +191,7 @@ func (d *Distro) hasLoaded() bool {
 	}
 }
 
-// skipped says whether a peer is to be told nothing, for SkipSync.
+// skipped reports whether a peer is to be told nothing, for SkipSync.
 func (d *Distro) skipped(peer string) bool {
 	targets := d.targets()
 	return len(targets) > 0 && peer == targets[0].peer && defect.On(SkipSync)

@@ -217,8 +217,8 @@ func TestDeadPeerHoldsUpNobody(t *testing.T) {
 	})
 }
 
-// While a node is cut off, the others take over its clients, hear no beats, and judge them unhealthy, then dead. When the cut heals,
-// that must not reach the node where the client beats all the time; with the defects it does.
+// While a node is cut off, the others take over its clients, hear no beats, and judge them unhealthy, then dead. When
+// the cut heals, that must not reach the node where the client beats all the time; with the defects it does.
 func TestOneQueueHasADeadPeerHoldUpAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		enable(t, OneQueue)
@@ -289,7 +289,8 @@ func TestHealedCutSparesLiveInstances(t *testing.T) {
 	}
 }
 
-// To b, which a cut separates from a, c is responsible for some of a's clients. c, which sees both, takes a for it, and says nothing of them.
+// To b, which a cut separates from a, c is responsible for some of a's clients. c, which sees both, takes a for it, and
+// says nothing of them.
 func TestPeerThatSeesOtherMembersIsSilentWithoutMeaningIt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, names...)

@@ -14,7 +14,8 @@ import (
 	"muster/nodes/registry"
 )
 
-// facts are Nacos's figures and rules for Distro, from 2.5.1 unless stated otherwise, each with the test that measures it on the node.
+// facts are Nacos's figures and rules for Distro, from 2.5.1 unless stated otherwise, each with the test that measures
+// it on the node.
 var facts = []struct {
 	source, fact string
 	test         func(t *testing.T)
@@ -284,8 +285,8 @@ func connect(t *testing.T, c *cluster) (id string) {
 	return connection.ID
 }
 
-// A survivor looks every 5 s; the dead node verified up to 5 s before it died. In a real cluster the copies went 177.8 to 180.6 s after the
-// kill.
+// A survivor looks every 5 s; the dead node verified up to 5 s before it died. In a real cluster the copies went 177.8
+// to 180.6 s after the kill.
 func copiesOfDeadNodesLeave(t *testing.T) {
 	began := time.Now()
 	c := settled(t)

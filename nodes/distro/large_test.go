@@ -137,7 +137,8 @@ func TestSoManyAreMentioned(t *testing.T) {
 	}
 }
 
-// A verification of many clients takes several messages, each about some ids: what one does not mention of the others' stays.
+// A verification of many clients takes several messages, each about some ids: what one does not mention of the others'
+// stays.
 func TestManyClientsAreVerifiedPieceByPiece(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "a:1", "b:2")

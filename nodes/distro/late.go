@@ -9,11 +9,11 @@ import (
 // creep is how far clocks may run apart: one second in so many, which is 1000 ppm.
 const creep = 1000
 
-// delays tells how late messages are. What a message says of silence held when it was sent; it may have waited since, in a socket
-// while a cut lasted, or in a process that was stopped, and would then seem fresher than it is.
+// delays tells how late messages are. What a message says of silence held when it was sent; it may have waited since,
+// in a socket while a cut lasted, or in a process that was stopped, and would then seem fresher than it is.
 //
-// Each message says how long its sender had been running. A message that took no longer than its sender's quickest is not late. Clocks are
-// not compared, only how fast they run, and for that there is some allowance.
+// Each message says how long its sender had been running. A message that took no longer than its sender's quickest is
+// not late. Clocks are not compared, only how fast they run, and for that there is some allowance.
 type delays struct {
 	mu      sync.Mutex
 	began   time.Time

@@ -11,14 +11,15 @@ import (
 )
 
 const (
-	// firstLoadRetry is how soon after a failed attempt the second one comes; the time doubles from then on, up to LoadRetry.
+	// firstLoadRetry is how soon after a failed attempt the second one comes; the time doubles from then on, up to
+	// LoadRetry.
 	firstLoadRetry = time.Second
 	// loadPatience is how long a peer that is asked may be silent before the next one is asked, too.
 	loadPatience = 500 * time.Millisecond
 )
 
-// load asks peers for what they know. It is done when a peer has answered that has itself loaded. Where none has, as when all members
-// start at once, it is done when all have answered, or some have and LoadRetry is over.
+// load asks peers for what they know. It is done when a peer has answered that has itself loaded. Where none has, as
+// when all members start at once, it is done when all have answered, or some have and LoadRetry is over.
 func (d *Distro) load(ctx context.Context) {
 	began := time.Now()
 	answered := map[string]bool{}
@@ -37,7 +38,7 @@ func (d *Distro) load(ctx context.Context) {
 	}
 }
 
-// allIn says whether all peers have answered.
+// allIn reports whether all peers have answered.
 func (d *Distro) allIn(answered map[string]bool) bool {
 	return !slices.ContainsFunc(d.targets(), func(t *target) bool { return !answered[t.peer] })
 }
@@ -51,8 +52,8 @@ type snapshot struct {
 	err      error
 }
 
-// loadOnce asks each peer that has not answered yet, one after another, as each is likely to know all; but whoever says nothing holds up
-// nobody. It is true if one of them knew all.
+// loadOnce asks each peer that has not answered yet, one after another, as each is likely to know all; but whoever says
+// nothing holds up nobody. It is true if one of them knew all.
 func (d *Distro) loadOnce(ctx context.Context, answered map[string]bool) bool {
 	defer d.noteTried()
 	var peers []string
@@ -151,8 +152,8 @@ func (d *Distro) noteTried() {
 	d.tried = true
 }
 
-// Loading says whether there is more to learn from peers that can be reached: not all have been asked, or one has told a part of what it
-// knows. Where it is false before Loaded is closed, nobody answers who could tell.
+// Loading reports whether there is more to learn from peers that can be reached: not all have been asked, or one has
+// told a part of what it knows. Where it is false before Loaded is closed, nobody answers who could tell.
 func (d *Distro) Loading() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -160,16 +161,16 @@ func (d *Distro) Loading() bool {
 	return !d.hasLoaded() && (!d.tried || tells)
 }
 
-// tells says whether a peer has told a part of what it knows.
+// tells reports whether a peer has told a part of what it knows.
 func (d *Distro) tells(peer string) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.telling[peer]
 }
 
-// page answers a Snapshot: clients after an id, in order. If there are more, it is as full as it can be: an asker goes on after the last one.
-// Not every id makes an entry, since clients go meanwhile, and connections that have published nothing are not told of. A client that fills
-// more than a page comes alone, in parts.
+// page answers a Snapshot: clients after an id, in order. If there are more, it is as full as it can be: an asker goes
+// on after the last one. Not every id makes an entry, since clients go meanwhile, and connections that have published
+// nothing are not told of. A client that fills more than a page comes alone, in parts.
 func (d *Distro) page(request *DistroDataRequest) (response DistroDataResponse) {
 	ids := d.idsFor(request)
 	at, found := slices.BinarySearch(ids, request.After)
@@ -202,8 +203,8 @@ func (d *Distro) page(request *DistroDataRequest) (response DistroDataResponse) 
 	return response
 }
 
-// idsFor are the clients that a peer is told of, page by page: those of its first question, so that they are sorted once. What changes
-// meanwhile the peer is told as ever.
+// idsFor are the clients that a peer is told of, page by page: those of its first question, so that they are sorted
+// once. What changes meanwhile the peer is told as ever.
 func (d *Distro) idsFor(request *DistroDataRequest) []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()

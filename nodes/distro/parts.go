@@ -39,8 +39,8 @@ func mentionable(names []string) (count int) {
 	return count
 }
 
-// part cuts a client that no message has room for: it returns its number-th part, from 0, and whether others follow. A part that there is
-// not, whatever its number, is empty.
+// part cuts a client that no message has room for: it returns its number-th part, from 0, and whether others follow. A
+// part that there is not, whatever its number, is empty.
 func part(data registry.ClientData, number int) (piece registry.ClientData, more bool) {
 	all := data.Published
 	for at := 0; ; at++ {
@@ -57,7 +57,8 @@ func part(data registry.ClientData, number int) (piece registry.ClientData, more
 	}
 }
 
-// assembly puts clients together that peers tell in parts. A peer tells one after another, so there is one unfinished client of each.
+// assembly puts clients together that peers tell in parts. A peer tells one after another, so there is one unfinished
+// client of each.
 type assembly struct {
 	mu         sync.Mutex
 	unfinished map[string]*partial
@@ -69,8 +70,8 @@ type partial struct {
 	parts int
 }
 
-// add takes a part from a peer and returns the client once it is whole. Parts that do not follow each other, as those of a client that has
-// changed meanwhile, are no client.
+// add takes a part from a peer and returns the client once it is whole. Parts that do not follow each other, as those
+// of a client that has changed meanwhile, are no client.
 func (a *assembly) add(peer string, piece registry.ClientData, number int, more bool) (whole registry.ClientData, complete bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -103,7 +104,7 @@ func (a *assembly) forget(peer string) {
 	delete(a.unfinished, peer)
 }
 
-// awaits says whether a peer has begun a client and not ended it.
+// awaits reports whether a peer has begun a client and not ended it.
 func (a *assembly) awaits(peer string) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// queue says when to tell which client. To plan and to take one costs the logarithm of how many are planned: as many wait as clients change
-// in a second.
+// queue says when to tell which client. To plan and to take one costs the logarithm of how many are planned: as many
+// wait as clients change in a second.
 type queue struct {
 	due   map[string]time.Time
 	order dueOrder
@@ -21,7 +21,8 @@ type planned struct {
 
 func newQueue() queue { return queue{due: map[string]time.Time{}} }
 
-// plan has a client told at a time, unless it is told earlier anyway. It says whether that is now the next thing to do.
+// plan has a client told at a time, unless it is told earlier anyway. It reports whether that is now the next thing to
+// do.
 func (q *queue) plan(at time.Time, id string) bool {
 	if old, waits := q.due[id]; waits && !at.Before(old) {
 		return false

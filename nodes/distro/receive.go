@@ -63,9 +63,9 @@ func (d *Distro) change(request *DistroDataRequest, late time.Duration) {
 	}
 }
 
-// agrees says whether the sender decides by the same members as this node what it is responsible for. Where two see the members
-// differently, as for a while after a heal and as long as only some nodes see each other, the sender is silent about clients that this
-// node takes for the sender's, and they live all the same.
+// agrees reports whether the sender decides by the same members as this node what it is responsible for. Where two see
+// the members differently, as for a while after a heal and as long as only some nodes see each other, the sender is
+// silent about clients that this node takes for the sender's, and they live all the same.
 func (d *Distro) agrees(request *DistroDataRequest) bool {
 	return slices.Equal(request.Living, d.config.Membership.Living())
 }
@@ -85,7 +85,8 @@ func (d *Distro) apply(from string, data registry.ClientData, fresh defect.Name)
 	d.note(from, data.ID, d.config.Registry.ApplySync(data))
 }
 
-// note logs what the registry did not take. Stale news is none of it: the registry sees to it that the sender learns better.
+// note logs what the registry did not take. Stale news is none of it: the registry sees to it that the sender learns
+// better.
 func (d *Distro) note(from, clientID string, err error) {
 	if err != nil && !errors.Is(err, registry.ErrStale) {
 		d.config.Logger.Warn("a peer's news was refused", "from", from, "client", clientID, "error", err.Error())

@@ -14,12 +14,12 @@ import (
 	"muster/nodes/registry"
 )
 
-// tick is how long a peer is left alone at least after it was told something: what changes meanwhile goes into one message (Nacos's delay
-// engine looks every so long for what is due).
+// tick is how long a peer is left alone at least after it was told something: what changes meanwhile goes into one
+// message (Nacos's delay engine looks every so long for what is due).
 const tick = 100 * time.Millisecond
 
-// target is what is to be told to one peer. Each has a goroutine of its own, so that a dead peer holds up nobody else, and sends one
-// message at a time, so that an older state never overtakes a newer one.
+// target is what is to be told to one peer. Each has a goroutine of its own, so that a dead peer holds up nobody else,
+// and sends one message at a time, so that an older state never overtakes a newer one.
 type target struct {
 	distro *Distro
 	peer   string
@@ -58,9 +58,9 @@ func (t *target) add(due time.Time, clientIDs ...string) {
 	}
 }
 
-// take removes and returns the clients that are to be told now, in order, and says when the next ones will be; zero if there are none.
-// Where lists are compared, those that are due wait for others, listBatchDelay from the first of them, or until they fill a message (Nacos 1.x:
-// DistroHttpCombinedKeyDelayTask).
+// take removes and returns the clients that are to be told now, in order, and says when the next ones will be; zero if
+// there are none. Where lists are compared, those that are due wait for others, listBatchDelay from the first of them,
+// or until they fill a message (Nacos 1.x: DistroHttpCombinedKeyDelayTask).
 func (t *target) take(now time.Time) (clientIDs []string, next time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -120,8 +120,9 @@ func (t *target) run(ctx context.Context) {
 	}
 }
 
-// tell sends the state of clients as it is now, in as many messages as that takes. If one fails, all that is left is tried again together:
-// the peer or the network is to blame, and never one client, since what no message can hold is refused when a client sends it.
+// tell sends the state of clients as it is now, in as many messages as that takes. If one fails, all that is left is
+// tried again together: the peer or the network is to blame, and never one client, since what no message can hold is
+// refused when a client sends it.
 func (t *target) tell(ctx context.Context, clientIDs []string) {
 	if t.distro.skipped(t.peer) {
 		return
@@ -149,8 +150,8 @@ func (t *target) tell(ctx context.Context, clientIDs []string) {
 	}
 }
 
-// tellSome tells as many of the clients as one message has room for, and how many these were. A client that fills more than one is told
-// alone.
+// tellSome tells as many of the clients as one message has room for, and how many these were. A client that fills more
+// than one is told alone.
 func (t *target) tellSome(ctx context.Context, clientIDs []string) (told int, err error) {
 	now, size, request := time.Now(), 0, DistroDataRequest{DataOperation: Change}
 	for told < len(clientIDs) && told < batch {
@@ -197,8 +198,9 @@ func (t *target) send(ctx context.Context, now time.Time, request DistroDataRequ
 	return err
 }
 
-// verify tells all that this node is responsible for, and then in full what the peer has otherwise. It takes several messages where there
-// is much, each of which says which ids it is about. A node that has not loaded does not know what it is responsible for.
+// verify tells all that this node is responsible for, and then in full what the peer has otherwise. It takes several
+// messages where there is much, each of which says which ids it is about. A node that has not loaded does not know what
+// it is responsible for.
 func (t *target) verify(ctx context.Context) {
 	if !t.distro.hasLoaded() || !t.up() || t.distro.skipped(t.peer) {
 		return
@@ -257,7 +259,8 @@ func (t *target) verifyLists(ctx context.Context) {
 	}
 }
 
-// tellLists tells as many of the lists as one message has room for, and how many these were. A list that fills more than one is told alone.
+// tellLists tells as many of the lists as one message has room for, and how many these were. A list that fills more
+// than one is told alone.
 func (t *target) tellLists(ctx context.Context, names []string) (told int, err error) {
 	now, size, request := time.Now(), 0, DistroDataRequest{DataOperation: Change, Living: t.distro.config.Membership.Living()}
 	for told < len(names) && len(request.Changed) < batch {

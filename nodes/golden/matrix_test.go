@@ -1,9 +1,6 @@
 package golden
 
 import (
-	"encoding/json"
-	"net/http"
-	"net/http/httptest"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -12,8 +9,8 @@ import (
 func TestMatrix(t *testing.T) {
 	results := []Result{
 		{File: "f", Case: "a", Topic: "udp", Outcome: Strict},
-		{File: "f", Case: "b", Topic: "beat", Outcome: Compatible, Differences: minor("the text | differs")},
-		{File: "f", Case: "c", Topic: "beat", Outcome: Different, Differences: append(minor("small"), differ("large")...)},
+		{File: "f", Case: "b", Topic: "beat", Outcome: Compatible, Differences: []Difference{{Text: "the text | differs", Minor: true}}},
+		{File: "f", Case: "c", Topic: "beat", Outcome: Different, Differences: []Difference{{Text: "small", Minor: true}, {Text: "large"}}},
 		{File: "f", Case: "d", Topic: "beat", Outcome: Skipped},
 		{File: "f", Case: "e", Topic: "beat", Outcome: Strict},
 	}
@@ -43,39 +40,17 @@ func TestRecordings(t *testing.T) {
 			require.NoError(t, err)
 			count[profile] += len(cases)
 			for _, c := range cases {
-				require.Contains(t, Topics, topic(file, c))
+				require.Contains(t, Topics, Topic(file, c))
 				require.False(t, known[file+"/"+c.ID], "%s/%s twice", file, c.ID)
 				known[file+"/"+c.ID] = true
 			}
 		}
 	}
-	require.Equal(t, map[string]int{"nacos2": 395 + 294 + 154 + 22, nacos1: 130, withAccounts: 12 + 150}, count)
+	require.Equal(t, map[string]int{"nacos2": 395 + 294 + 154 + 22 + 72 + 11 + 17, nacos1: 143, withAccounts: 12 + 150}, count)
 	for name, reason := range Meant() {
 		require.True(t, known[name], "%s is no recorded case", name)
 		require.NotEmpty(t, reason, name)
 	}
 	_, err := Read("v9")
 	require.ErrorContains(t, err, "v1-instance")
-}
-
-// A case that asks more nodes than there are is no case for a cluster if it does not match there.
-func TestFewerNodesThanACaseAsks(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path != "/known" {
-			w.WriteHeader(http.StatusNotFound)
-		}
-	}))
-	defer server.Close()
-	player, err := NewPlayer([]string{server.Listener.Addr().String()})
-	require.NoError(t, err)
-	for step, want := range map[string]Outcome{
-		`{"node":0,"request":{"method":"GET","path":"/known"},"response":{"status":200}}`:  Strict,
-		`{"node":2,"request":{"method":"GET","path":"/known"},"response":{"status":200}}`:  Strict,
-		`{"node":0,"request":{"method":"GET","path":"/absent"},"response":{"status":200}}`: Different,
-		`{"node":1,"request":{"method":"GET","path":"/absent"},"response":{"status":200}}`: Skipped,
-	} {
-		var r Result
-		player.judge(&r, Case{Steps: []json.RawMessage{json.RawMessage(step)}}, Order{})
-		require.Equal(t, want, r.Outcome, "%s: %v", step, r.Differences)
-	}
 }

@@ -1,10 +1,8 @@
 package golden
 
 import (
-	"context"
 	"encoding/json"
 	"strings"
-	"sync"
 )
 
 // Outcome is how a case came out.
@@ -15,7 +13,8 @@ const (
 	Strict     Outcome = "strict"     // everything is as recorded
 	Compatible Outcome = "compatible" // no client would notice a difference
 	Different  Outcome = "different"
-	// Skipped cases hold for three members, and there are fewer or more; or they ask more nodes than there are, and do not match.
+	// Skipped cases hold for three members, and there are fewer or more; or they ask more nodes than there are, and do
+	// not match.
 	Skipped Outcome = "skipped"
 )
 
@@ -35,97 +34,20 @@ type Result struct {
 // Name is the case's, as lists of differences have it.
 func (r Result) Name() string { return r.File + "/" + r.Case }
 
-// Order says what to play, and how.
-type Order struct {
-	// Files are names that Files knows.
-	Files []string
-	// Only, if not empty, leaves out all cases whose names, file/case, it is no part of.
-	Only string
-	// SideBySide is how many cases are played at once: one after the other if less than 2.
-	SideBySide int
-	// Plays is how often a case that does not match strictly is played at most: once if less than 2. A busy machine may be late; and some
-	// recordings hold only if no periodic task of the nodes comes between two steps, such as the verification that tells a peer of a new
-	// list early.
-	Plays int
-	// Meant are cases that are known not to match, by file/case: they are played once.
-	Meant map[string]string
-	// Done, if not nil, is told each result as soon as it is there, one at a time.
-	Done func(Result)
-}
-
-// PlayAll plays recordings and returns the results in their order. Once the context has ended it begins no further case, and returns its
-// error.
-func (p *Player) PlayAll(ctx context.Context, o Order) ([]Result, error) {
-	var results []Result
-	var cases []Case
-	for _, file := range o.Files {
-		recorded, err := Read(file)
-		if err != nil {
-			return nil, err
-		}
-		for _, c := range recorded {
-			r := Result{File: file, Case: c.ID, About: c.About, Topic: topic(file, c)}
-			if strings.Contains(r.Name(), o.Only) {
-				results, cases = append(results, r), append(cases, c)
-			}
-		}
-	}
-	var telling sync.Mutex
-	var all sync.WaitGroup
-	slots := make(chan struct{}, max(o.SideBySide, 1))
-	for i := range results {
-		slots <- struct{}{}
-		if ctx.Err() != nil {
-			break
-		}
-		all.Go(func() {
-			defer func() { <-slots }()
-			p.judge(&results[i], cases[i], o)
-			if o.Done != nil {
-				telling.Lock()
-				defer telling.Unlock()
-				o.Done(results[i])
-			}
-		})
-	}
-	all.Wait()
-	return results, ctx.Err()
-}
-
-// judge plays a case as often as it takes.
-func (p *Player) judge(r *Result, c Case, o Order) {
-	r.Outcome = Skipped
-	if c.Members != "" && len(p.nodes) != members {
-		return
-	}
-	plays := max(o.Plays, 1)
-	if _, known := o.Meant[r.Name()]; known {
-		plays = 1
-	}
-	defer func() {
-		if r.Outcome != Strict && c.nodes() > len(p.nodes) {
-			r.Outcome = Skipped
-		}
-	}()
-	for range plays {
-		r.Plays++
-		r.Differences = p.Play(c)
-		switch {
-		case len(r.Differences) == 0:
-			r.Outcome = Strict
-			return
-		case alike(r.Differences):
-			r.Outcome = Compatible
-		default:
-			r.Outcome = Different
-		}
-	}
+// Difference is one way in which an answer is not as recorded.
+type Difference struct {
+	// Text says where and how.
+	Text string `json:"text"`
+	// Step is the number of the case's step, from 0.
+	Step int `json:"-"`
+	// Minor: no client acts on it.
+	Minor bool `json:"minor,omitempty"`
 }
 
 // Topics are what cases are about, in the order in which tables have them.
 var Topics = []string{
 	"instance", "beat", "list", "service", "operator", "client", "core", "console", "namespace", "access",
-	"grpc-connection", "grpc-instance", "grpc-query", "grpc-subscribe", "udp",
+	"grpc-connection", "grpc-instance", "grpc-query", "grpc-subscribe", "grpc-random", "udp",
 }
 
 // pathTopics are the topics of paths below /nacos/v1 and so on; the first that fits counts.
@@ -135,8 +57,8 @@ var pathTopics = []struct{ path, topic string }{
 	{"/ns/client", "client"}, {"/ns/", "operator"}, {"/console/namespace", "namespace"}, {"/console/", "console"},
 }
 
-// topic is what a case is about: what its name says, or what it asks for first.
-func topic(file string, c Case) string {
+// Topic is what a case of a file is about: what its name says, or what it asks for first.
+func Topic(file string, c Case) string {
 	switch {
 	case profileOf(file) == withAccounts:
 		return "access"

@@ -6,30 +6,45 @@ import (
 	"net/netip"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
-// The limits of a port that says nothing else.
+// The limits of a port that says nothing else. Behind one address there may be thousands of clients: a balancer, a host
+// of containers.
 const (
-	// DefaultAll is Tomcat's (maxConnections).
-	DefaultAll        = 8192
-	DefaultPerAddress = 1024
+	DefaultAll        = 32768
+	DefaultPerAddress = DefaultAll / 2
+)
+
+const (
+	// tellTimeout is how long a connection that is turned away has to hear why.
+	tellTimeout = 2 * time.Second
+	// toldAtOnce is how many hear it at the same time. Where still more come, they are closed without a word.
+	toldAtOnce = 1024
 )
 
 // Limits of a port. Zero values mean the defaults.
 type Limits struct {
 	// All is how many connections there are at once. More wait to be taken in.
 	All int
-	// PerAddress is how many of them come from one IP address. More are closed at once. (Nacos has such a limit for gRPC,
-	// countLimitPerClientIpDefault, which is off unless an operator sets it.)
+	// PerAddress is how many of them come from one IP address. More are told that they are too many, and closed. (Nacos
+	// has such a limit for gRPC, countLimitPerClientIpDefault, which is off unless an operator sets it.)
 	PerAddress int
+}
+
+// OrDefaults returns the limits with the defaults in place of zeros.
+func (l Limits) OrDefaults() Limits {
+	return Limits{All: cmp.Or(l.All, DefaultAll), PerAddress: cmp.Or(l.PerAddress, DefaultPerAddress)}
 }
 
 // Listener takes in only so many connections. Make it with Listen.
 type Listener struct {
 	net.Listener
 	limits Limits
-	// refused counts connections that were one too many from their address.
+	// refuse tells connections that they are one too many from their address, and refused counts them.
+	refuse  func(net.Conn)
 	refused *atomic.Uint64
+	telling chan struct{}
 	places  chan struct{}
 	closed  chan struct{}
 	close   func()
@@ -39,13 +54,15 @@ type Listener struct {
 	open map[netip.Addr]int
 }
 
-// Listen has a listener take in no more connections than the limits say. It adds to the count each that was closed since there were too
-// many from its address; several listeners may share one.
-func Listen(listener net.Listener, limits Limits, refused *atomic.Uint64) *Listener {
-	limits.All, limits.PerAddress = cmp.Or(limits.All, DefaultAll), cmp.Or(limits.PerAddress, DefaultPerAddress)
+// Listen returns a listener that takes in no more connections than the limits say. One that is too many from its
+// address is given to refuse, which says so in the port's protocol, and closed after two seconds at most. It is counted
+// in refused, which several listeners may share.
+func Listen(listener net.Listener, limits Limits, refuse func(net.Conn), refused *atomic.Uint64) *Listener {
+	limits = limits.OrDefaults()
 	closed := make(chan struct{})
 	return &Listener{
-		Listener: listener, limits: limits, refused: refused, places: make(chan struct{}, limits.All),
+		Listener: listener, limits: limits, refuse: refuse, refused: refused,
+		places: make(chan struct{}, limits.All), telling: make(chan struct{}, toldAtOnce),
 		closed: closed, close: sync.OnceFunc(func() { close(closed) }), open: map[netip.Addr]int{},
 	}
 }
@@ -68,7 +85,17 @@ func (l *Listener) Accept() (net.Conn, error) {
 			return &taken{Conn: connection, leave: sync.OnceFunc(func() { l.leaves(address) })}, nil
 		}
 		l.refused.Add(1)
-		_ = connection.Close() // it is not wanted anyway
+		select {
+		case l.telling <- struct{}{}:
+			go func() {
+				defer func() { <-l.telling }()
+				_ = connection.SetDeadline(time.Now().Add(tellTimeout)) // it fails if the connection has ended
+				l.refuse(connection)
+				_ = connection.Close()
+			}()
+		default:
+			_ = connection.Close() // it is not wanted anyway
+		}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -37,7 +38,7 @@ func TestListener(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := door{make(chan net.Conn, 99)}
 		var refused atomic.Uint64
-		listener := intake.Listen(d, intake.Limits{All: 3, PerAddress: 2}, &refused)
+		listener := intake.Listen(d, intake.Limits{All: 3, PerAddress: 2}, func(c net.Conn) { _, _ = io.WriteString(c, "too many") }, &refused)
 		came := make(chan net.Conn, 99)
 		ended := make(chan error)
 		go func() {
@@ -59,9 +60,13 @@ func TestListener(t *testing.T) {
 		comes("10.0.0.2")
 		comes("::ffff:10.0.0.2")
 		require.Len(t, came, 2)
-		_, err := comes("10.0.0.2").Read(make([]byte, 1))
-		require.ErrorIs(t, err, io.EOF, "a third from one address, however it is written")
-		require.EqualValues(t, 1, refused.Load())
+		third := comes("10.0.0.2")
+		said, err := io.ReadAll(third)
+		require.NoError(t, err)
+		require.Equal(t, "too many", string(said), "a third from one address, however it is written")
+		comes("10.0.0.2")
+		time.Sleep(time.Minute) // who does not listen is not waited for
+		require.EqualValues(t, 2, refused.Load())
 		comes("10.0.0.3")
 		require.Len(t, came, 3)
 		comes("10.0.0.4")

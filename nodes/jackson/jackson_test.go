@@ -32,38 +32,59 @@ func TestAppendTextAndMap(t *testing.T) {
 	require.Equal(t, `{"a":"1","b":"\""}`, string(jackson.AppendMap(nil, map[string]string{"b": `"`, "a": "1"})))
 }
 
-// read is everything that is read with leniency.
-type read struct {
-	I jackson.Int    `json:"i"`
-	D jackson.Double `json:"d"`
-	B jackson.Bool   `json:"b"`
-	T jackson.Texts  `json:"t"`
+// instance has a field of every kind.
+type instance struct {
+	IP        string             `json:"ip"`
+	Port      int                `json:"port"`
+	Weight    float64            `json:"weight"`
+	Ephemeral bool               `json:"ephemeral"`
+	Since     int64              `json:"since"`
+	Cluster   *string            `json:"clusterName"`
+	Metadata  map[string]string  `json:"metadata"`
+	Nullable  map[string]*string `json:"nullable"`
+	Others    []instance         `json:"others"`
 }
 
-func TestRead(t *testing.T) {
+func TestUnmarshal(t *testing.T) {
+	cluster := "5"
+	usual := instance{IP: "192.0.2.1", Port: 80, Weight: 1, Ephemeral: true}
 	for _, test := range []struct {
 		text string
-		want read
+		want instance
 		err  string
 	}{
-		{`{"i":8080,"d":2.5,"b":true,"t":{"k":"v"}}`, read{8080, 2.5, true, jackson.Texts{"k": "v"}}, ""},
-		{`{"i":"8080","d":"2.5","b":"true","t":{"k":1,"n":null,"b":true}}`, read{8080, 2.5, true, jackson.Texts{"k": "1", "b": "true"}}, ""},
-		{`{"i":7.9,"d":3,"b":1,"t":null}`, read{7, 3, true, nil}, ""},
-		{`{"i":null,"d":null,"b":null}`, read{}, ""},
-		{`{"i":"","d":"","b":"","t":{}}`, read{T: jackson.Texts{}}, ""},
-		{`{"b":false}`, read{}, ""},
-		{`{"i":"abc"}`, read{}, "want a whole number"},
-		{`{"i":1e10}`, read{}, "want a whole number"},
-		{`{"i":[]}`, read{}, "want a whole number"},
-		{`{"d":{}}`, read{}, "want a number"},
-		{`{"b":"yes"}`, read{}, "want true or false"},
-		{`{"t":[]}`, read{}, "cannot unmarshal array"},
-		{`{"t":{"k":[1]}}`, read{}, `"k": [1]: want a text`},
+		// as the SDKs for Python and Node send it
+		{text: `{"ip":"192.0.2.1","port":"80","weight":"1","ephemeral":"true"}`, want: usual},
+		{text: `{"ip":"192.0.2.1","port":80.0,"weight":1,"ephemeral":1}`, want: usual},
+		{text: `{"clusterName":5,"metadata":{"a":1,"b":true,"c":1.50,"d":null,"e":"x"}}`,
+			want: instance{Cluster: &cluster, Metadata: map[string]string{"a": "1", "b": "true", "c": "1.50", "e": "x"}}},
+		{text: "\ufeff {\"ip\":\"192.0.2.1\",\"port\":\" +80 \",\"weight\":\"1.0f\",\"ephemeral\":\"True\"} and more", want: usual},
+		{text: `{"ip":null,"port":null,"weight":"","ephemeral":" ","since":"null","clusterName":null,"metadata":null,"others":null}`},
+		{text: `{"port":7.9,"ephemeral":0,"since":-9.5,"IP":"other case","unknown":[{}]}`, want: instance{Port: 7, Since: -9}},
+		{text: `{"port":1,"port":2,"others":[{"ip":1},{"port":"3"}]}`, want: instance{Port: 2, Others: []instance{{IP: "1"}, {Port: 3}}}},
+		{text: `{"metadata":{},"nullable":{"a":null}}`, want: instance{Metadata: map[string]string{}, Nullable: map[string]*string{"a": nil}}},
+		{text: `null`},
+
+		{text: `{"port":"abc"}`, err: `port: want a whole number of 32 bits, got "abc"`},
+		{text: `{"port":"80.0"}`, err: `port: want a whole number of 32 bits, got "80.0"`},
+		{text: `{"port":1e10}`, err: `port: want a whole number of 32 bits, got 1e10`},
+		{text: `{"port":true}`, err: `port: want a whole number of 32 bits, got true`},
+		{text: `{"others":[{},{"weight":"much"}]}`, err: `others: element 2: weight: want a number, got "much"`},
+		{text: `{"ephemeral":"yes"}`, err: `ephemeral: want true or false, got "yes"`},
+		{text: `{"ephemeral":1.0}`, err: `ephemeral: want true or false, got 1.0`},
+		{text: `{"ip":{}}`, err: `ip: want a text, got {}`},
+		{text: `{"metadata":{"k":[1]}}`, err: `metadata: "k": want a text, got [1]`},
+		{text: `{"metadata":""}`, err: `metadata: want an object, got ""`},
+		{text: `{"others":{}}`, err: `others: want a list, got {}`},
+		{text: `[]`, err: `want an object, got []`},
+		{text: ``, err: `this is no JSON: it ends too early`},
+		{text: `{"ip":`, err: `this is no JSON: it ends too early`},
+		{text: `hello`, err: `this is no JSON: invalid character 'h' looking for beginning of value`},
 	} {
-		var got read
-		err := json.Unmarshal([]byte(test.text), &got)
+		var got instance
+		err := jackson.Unmarshal([]byte(test.text), &got)
 		if test.err != "" {
-			require.ErrorContains(t, err, test.err, test.text)
+			require.EqualError(t, err, test.err, test.text)
 			continue
 		}
 		require.NoError(t, err, test.text)
@@ -71,21 +92,31 @@ func TestRead(t *testing.T) {
 	}
 }
 
-func FuzzRead(f *testing.F) {
+// What is not named keeps the value that it had.
+func TestUnmarshalDefaults(t *testing.T) {
+	got := instance{Weight: 1, Ephemeral: true}
+	require.NoError(t, jackson.Unmarshal([]byte(`{"port":80,"ephemeral":null}`), &got))
+	require.Equal(t, instance{Port: 80, Weight: 1}, got)
+}
+
+// What was read is read again as it was.
+func FuzzUnmarshal(f *testing.F) {
 	for _, text := range []string{
-		`{"i":"8080","d":"2.5","b":"true","t":{"k":1,"n":null}}`, `{"i":1e10,"d":"NaN","b":2}`, `{"t":{"k":[1]}}`, `{"i":-0.5,"d":1e400}`, `null`,
+		`{"port":"8080","weight":"2.5","ephemeral":"true","metadata":{"k":1,"n":null}}`, `{"port":1e10,"weight":"NaN","ephemeral":2}`,
+		`{"metadata":{"k":[1]}}`, `{"since":-0.5,"weight":1e400}`, `null`, `{"others":[{},null]}`,
 	} {
 		f.Add([]byte(text))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		var got read
-		if json.Unmarshal(text, &got) != nil {
+		var first, second instance
+		if jackson.Unmarshal(text, &first) != nil {
 			return
 		}
-		written := jackson.AppendDouble([]byte(`{"d":`), float64(got.D))
-		written = jackson.AppendMap(append(written, `,"t":`...), got.T)
-		var again read
-		require.NoError(t, json.Unmarshal(append(written, '}'), &again), "%s", written)
-		require.Equal(t, len(got.T), len(again.T))
+		written, err := json.Marshal(first)
+		if err != nil {
+			return // a weight that JSON has no number for
+		}
+		require.NoError(t, jackson.Unmarshal(written, &second), "%s", written)
+		require.Equal(t, first, second)
 	})
 }

@@ -41,8 +41,8 @@ func AppendMap(b []byte, m map[string]string) []byte {
 	return append(b, '}')
 }
 
-// AppendDouble writes a number as Java's Double.toString does: always with a point, with an exponent below 0.001 and from ten million
-// on; what is no number is a text.
+// AppendDouble writes a number as Java's Double.toString does: always with a point, with an exponent below 0.001 and
+// from ten million on; what is no number is a text.
 func AppendDouble(b []byte, value float64) []byte { return appendNumber(b, value, 64) }
 
 // AppendFloat writes a number as Java's Float.toString does.

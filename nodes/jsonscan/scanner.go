@@ -11,8 +11,8 @@ import (
 // deepest is how deep objects and lists that nobody asked for may stand in each other.
 const deepest = 32
 
-// Scanner reads one JSON text, value after value. Once it has given up, every value is the zero value and every object and list has
-// ended. Make one with New.
+// Scanner reads one JSON text, value after value. Once it has given up, every value is the zero value and every object
+// and list has ended. Make one with New.
 type Scanner struct {
 	text []byte
 	at   int
@@ -60,7 +60,8 @@ func (s *Scanner) want(c byte) {
 	}
 }
 
-// more tells whether another element comes in an object or a list that ends with a character, and takes what is before it.
+// more tells whether another element comes in an object or a list that ends with a character, and takes what is before
+// it.
 func (s *Scanner) more(first bool, end byte) bool {
 	if s.take(end) {
 		return false
@@ -71,8 +72,8 @@ func (s *Scanner) more(first bool, end byte) bool {
 	return !s.odd
 }
 
-// Object reads an object. It goes through those of its fields that have one of the names, 64 at most; the value of each has to be read
-// before the next. Others are skipped.
+// Object reads an object. It goes through those of its fields that have one of the names, 64 at most; the value of each
+// has to be read before the next. Others are skipped.
 func (s *Scanner) Object(names []string) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		s.want('{')

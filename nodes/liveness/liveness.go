@@ -1,6 +1,7 @@
 package liveness
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"maps"
@@ -15,8 +16,8 @@ import (
 	"muster/nodes/registry"
 )
 
-// Nacos's times (api/common/Constants: DEFAULT_HEART_BEAT_INTERVAL and its siblings). An instance may set its own by preserved.*
-// metadata.
+// Nacos's times (api/common/Constants: DEFAULT_HEART_BEAT_INTERVAL and its siblings). An instance may set its own by
+// preserved.* metadata.
 const (
 	// CheckInterval is how often instances are checked, and how often clients beat.
 	CheckInterval = 5 * time.Second
@@ -24,7 +25,7 @@ const (
 	UnhealthyAfter = 15 * time.Second
 	// RemovedAfter is how long it may be silent before it is removed.
 	RemovedAfter = 30 * time.Second
-	// cleanInterval is how often empty services are looked for (Nacos: nacos.naming.clean.empty-service.interval).
+	// cleanInterval is how often empty services are looked for.
 	cleanInterval = 60 * time.Second
 )
 
@@ -38,23 +39,36 @@ const (
 	NeverExpire defect.Name = "liveness/neverExpire"
 	// BeatWrongInstance: a beat counts for another instance of the service, if it has one.
 	BeatWrongInstance defect.Name = "liveness/beatWrongInstance"
-	// TakeOverLastBeats: a node that becomes responsible counts silence from the last beat that it knows of, which is as old as the
-	// last news of the instance from a peer (Nacos 1.x; github.com/alibaba/nacos/issues/1873, 7697 and 12895).
+	// TakeOverLastBeats: a node that becomes responsible counts silence from the last beat that it knows of, which is
+	// as old as the last news of the instance from a peer (Nacos 1.x; github.com/alibaba/nacos/issues/1873, 7697 and
+	// 12895).
 	TakeOverLastBeats defect.Name = "liveness/takeOverLastBeats"
-	// CheckEverybody: a node checks the instances of all clients that it knows, not only of those that it is responsible for (Nacos 2.0.0).
+	// CheckEverybody: a node checks the instances of all clients that it knows, not only of those that it is
+	// responsible for (Nacos 2.0.0).
 	CheckEverybody defect.Name = "liveness/checkEverybody"
 )
+
+// Intervals are how often a node looks for what nobody needs. It looks at checks, so not more often than those come.
+type Intervals struct {
+	// EmptyServices is a minute, Metadata CheckInterval (Nacos: nacos.naming.clean.empty-service.interval and
+	// nacos.naming.clean.expired-metadata.interval).
+	EmptyServices, Metadata time.Duration
+}
 
 // Options of a Liveness.
 type Options struct {
 	Registry *registry.Registry
 	Log      *slog.Logger
-	// Propose brings a command to the Raft group; it is used to take operators' metadata off what is gone. Nil: they stay.
+	// KeepSilent leaves instances that are silent for too long in their lists.
+	KeepSilent bool
+	Intervals  Intervals
+	// Propose brings a command to the Raft group; it is used to take operators' metadata off what is gone. Nil: they
+	// stay.
 	Propose func(context.Context, registry.Command) error
-	// Since says from when on the checks of a client's instances are counted: they come every CheckInterval from then (Nacos 1.x: since
-	// the service was made, at its node). Nil: all are checked together.
+	// Since says from when on the checks of a client's instances are counted: they come every CheckInterval from then
+	// (Nacos 1.x: since the service was made, at its node). Nil: all are checked together.
 	Since func(clientID string) time.Time
-	// Leads says whether this node is to propose those commands; one in the cluster should. Nil: it is.
+	// Leads reports whether this node is to propose those commands; one in the cluster should. Nil: it is.
 	Leads func() bool
 }
 
@@ -63,17 +77,21 @@ type Liveness struct {
 	options Options
 	// owned are the clients that this node answered for at the last check, in order.
 	owned []string
-	// listening says of those that this node took over, or could not hear while it was stopped, since when it hears them.
+	// listening says of those that this node took over, or could not hear while it was stopped, since when it hears
+	// them.
 	listening map[string]time.Time
 	// publications is where those of one client are listed, again and again.
-	publications       []registry.Publication
-	checked, cleanedAt time.Time
+	publications []registry.Publication
+	// checked is when Check last looked at instances, cleaned and uncovered when clean last looked for empty services
+	// and for metadata.
+	checked, cleaned, uncovered time.Time
 }
 
 // New makes a Liveness; Run makes it check.
 func New(options Options) *Liveness {
 	now := time.Now()
-	return &Liveness{options: options, listening: map[string]time.Time{}, checked: now, cleanedAt: now}
+	options.Intervals.EmptyServices = cmp.Or(options.Intervals.EmptyServices, cleanInterval)
+	return &Liveness{options: options, listening: map[string]time.Time{}, checked: now, cleaned: now, uncovered: now}
 }
 
 // Run checks every CheckInterval until the context ends.
@@ -125,7 +143,7 @@ func (l *Liveness) nextAfter(now time.Time) time.Time {
 	return next
 }
 
-// due says whether a check of a client falls between the last one and now.
+// due reports whether a check of a client falls between the last one and now.
 func (l *Liveness) due(clientID string, last, now time.Time) bool {
 	if l.options.Since == nil {
 		return true
@@ -134,8 +152,8 @@ func (l *Liveness) due(clientID string, last, now time.Time) bool {
 	return now.Sub(since)/CheckInterval > last.Sub(since)/CheckInterval
 }
 
-// Beat takes a sign of life of an instance. It reports whether the instance is known; the client of an unknown one has to
-// register it.
+// Beat takes a sign of life of an instance. It reports whether the instance is known; the client of an unknown one has
+// to register it.
 func (l *Liveness) Beat(service model.Service, instance model.InstanceKey) bool {
 	id := l.options.Registry.InstanceClient(service, instance.IP, instance.Port, instance.Cluster, true)
 	if defect.On(BeatWrongInstance) {
@@ -162,7 +180,8 @@ func (l *Liveness) Check(now time.Time) {
 	owned = slices.DeleteFunc(owned, registry.IsConnection) // which live as long as they are connected, and do not beat
 	for _, id := range owned {
 		_, before := slices.BinarySearch(l.owned, id)
-		// What this node heard before the last check it heard before another was responsible, who may have heard more since.
+		// What this node heard before the last check it heard before another was responsible, who may have heard more
+		// since.
 		takenOver := !before && !l.options.Registry.HeardFirstHand(id, last)
 		if slept || takenOver && !defect.On(TakeOverLastBeats) {
 			l.listening[id] = now
@@ -184,8 +203,9 @@ func (l *Liveness) Check(now time.Time) {
 	})
 }
 
-// checkOne judges an instance by how long it has been silent, as far as any node has told, and for how much of that this node was listening,
-// which may be less: an instance is unhealthy by what this node could have heard alone, and removed by the whole if it is unhealthy by then.
+// checkOne judges an instance by how long it has been silent, as far as any node has told, and for how much of that
+// this node was listening, which may be less: an instance is unhealthy by what this node could have heard alone, and
+// removed by the whole if it is unhealthy by then.
 func (l *Liveness) checkOne(p registry.Publication, listening, now time.Time) {
 	if value, set := setting(p, skipKey); set && strings.EqualFold(value, "true") {
 		return
@@ -195,7 +215,7 @@ func (l *Liveness) checkOne(p registry.Publication, listening, now time.Time) {
 	unhealthyAfter, removedAfter := duration(p, registry.BeatTimeoutKey, UnhealthyAfter), duration(p, registry.DeleteTimeoutKey, RemovedAfter)
 	event := ""
 	switch {
-	case silent > removedAfter && unheard > min(unhealthyAfter, removedAfter) && !defect.On(NeverExpire):
+	case silent > removedAfter && unheard > min(unhealthyAfter, removedAfter) && !l.options.KeepSilent && !defect.On(NeverExpire):
 		if l.options.Registry.Expire(p.Service, p.ClientID, p.Beat) {
 			event = run.EventInstanceExpired
 		}
@@ -233,11 +253,13 @@ func duration(p registry.Publication, key string, otherwise time.Duration) time.
 // clean forgets empty services now and then, and takes operators' metadata off what is gone.
 func (l *Liveness) clean(ctx context.Context) {
 	var commands []registry.Command
-	if time.Since(l.cleanedAt) < cleanInterval {
-		commands = l.options.Registry.Uncovered()
-	} else {
-		l.cleanedAt = time.Now()
+	switch now := time.Now(); {
+	case now.Sub(l.cleaned) >= l.options.Intervals.EmptyServices:
+		l.cleaned, l.uncovered = now, now
 		commands = l.options.Registry.Clean()
+	case now.Sub(l.uncovered) >= l.options.Intervals.Metadata:
+		l.uncovered = now
+		commands = l.options.Registry.Uncovered()
 	}
 	if l.options.Propose == nil || l.options.Leads != nil && !l.options.Leads() {
 		return

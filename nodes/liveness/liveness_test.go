@@ -153,8 +153,8 @@ func TestOnlyTheResponsibleNodeChecks(t *testing.T) {
 	})
 }
 
-// A node that takes over could not hear for a while who beat: it has to miss a client for as long as makes it unhealthy. Then it removes
-// those that nobody has heard of for as long as removes them.
+// A node that takes over could not hear for a while who beat: it has to miss a client for as long as makes it
+// unhealthy. Then it removes those that nobody has heard of for as long as removes them.
 func TestTakeoverStartsListening(t *testing.T) {
 	for name, c := range map[string]struct {
 		told time.Duration // before the takeover
@@ -196,8 +196,8 @@ func TestBeatsAfterATakeover(t *testing.T) {
 	})
 }
 
-// A node that was responsible, was not, and is again has old beats of its own. Others may have heard newer ones meanwhile: it listens
-// anew, too.
+// A node that was responsible, was not, and is again has old beats of its own. Others may have heard newer ones
+// meanwhile: it listens anew, too.
 func TestResponsibleAgainStartsListening(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, n *node) {
 		n.register(t, 80, nil)
@@ -274,15 +274,21 @@ func TestHealthCheckSwitchedOff(t *testing.T) {
 }
 
 func TestCleaningProposesOnTheLeaderOnly(t *testing.T) {
-	for _, leads := range []bool{true, false} {
+	for _, test := range []struct {
+		leads bool
+		// every is how long services stay, and how often they are looked for; 0: as Nacos has it.
+		every    time.Duration
+		proposed int
+	}{{leads: true, proposed: 1}, {leads: false}, {leads: true, every: 20 * time.Second, proposed: 3}} {
 		synctest.Test(t, func(t *testing.T) {
-			r := registry.New(registry.Options{Self: self})
+			r := registry.New(registry.Options{Self: self, Ages: registry.Ages{EmptyService: test.every}})
 			metadata := registry.NewServiceMetadata(false)
 			text, err := registry.Command{Kind: registry.CreateService, Service: orders, ServiceMetadata: &metadata}.Encode()
 			require.NoError(t, err)
 			require.Nil(t, r.ApplyCommand(text))
 			proposed := 0
-			l := liveness.New(liveness.Options{Registry: r, Log: slog.New(slog.DiscardHandler), Leads: func() bool { return leads },
+			l := liveness.New(liveness.Options{Registry: r, Log: slog.New(slog.DiscardHandler), Leads: func() bool { return test.leads },
+				Intervals: liveness.Intervals{EmptyServices: test.every},
 				Propose: func(_ context.Context, c registry.Command) error {
 					require.Equal(t, registry.DropService, c.Kind)
 					proposed++
@@ -293,7 +299,7 @@ func TestCleaningProposesOnTheLeaderOnly(t *testing.T) {
 			time.Sleep(70 * time.Second)
 			cancel()
 			synctest.Wait()
-			require.Equal(t, leads, proposed == 1)
+			require.Equal(t, test.proposed, proposed)
 		})
 	}
 }

@@ -13,7 +13,8 @@ import (
 const (
 	lowestPort  = 12000
 	highestPort = 31000
-	// apart is how far the ports of two nodes of a call are from each other; most nodes at a time, or ports of two would meet.
+	// apart is how far the ports of two nodes of a call are from each other; most nodes at a time, or ports of two
+	// would meet.
 	apart = 10
 	most  = rpc.SDKOffset / apart
 	// attempts to find ports that are free.
@@ -23,8 +24,8 @@ const (
 // offsets are where a node listens, counted from its address.
 var offsets = []int{0, rpc.SDKOffset, rpc.ClusterOffset, rpc.RaftOffset}
 
-// Addresses are for that many nodes, "ip:port" each, at different ports of one host. All ports that the nodes need are free, and stay so
-// where the host is theirs alone.
+// Addresses are for that many nodes, "ip:port" each, at different ports of one host. All ports that the nodes need are
+// free, and stay so where the host is theirs alone.
 func Addresses(count int) ([]string, error) {
 	if count < 1 || count > most {
 		return nil, fmt.Errorf("addresses for %d nodes: want 1 to %d", count, most)
@@ -43,7 +44,8 @@ func Addresses(count int) ([]string, error) {
 		count, host, attempts, lowestPort, highestPort, rpc.SDKOffset, rpc.ClusterOffset, rpc.RaftOffset)
 }
 
-// ownHost draws a loopback host that nobody else is likely to draw. Systems that have but one, as macOS, have everybody share it.
+// ownHost draws a loopback host that nobody else is likely to draw. Systems that have but one, as macOS, have everybody
+// share it.
 func ownHost() string {
 	host := fmt.Sprintf("127.%d.%d.%d", 1+rand.IntN(254), rand.IntN(256), 1+rand.IntN(254))
 	listener, err := net.Listen("tcp", net.JoinHostPort(host, "0"))

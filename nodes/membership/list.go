@@ -8,15 +8,14 @@ import (
 	"net"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/model/run"
-	"muster/nodes/rpc"
 )
 
-// Set puts a new list in place of the members. Those that stay keep their state, new ones begin as UP. A node that is not in its own
-// list goes on as a member of its own view, as in Nacos (ServerMemberManager.memberChange): the others no longer know it.
+// Set puts a new list in place of the members. Those that stay keep their state, new ones begin as UP. A node that is
+// not in its own list goes on as a member of its own view, as in Nacos (ServerMemberManager.memberChange): the others
+// no longer know it.
 func (m *Membership) Set(listed []string) error {
 	if len(listed) == 0 {
 		return errors.New("the list of members is empty; want at least one ip:port")
@@ -50,7 +49,8 @@ func (m *Membership) Set(listed []string) error {
 	return nil
 }
 
-// OnChange has a function called with each list that Set takes, after the view has changed. Register it before Run and Follow.
+// OnChange has a function called with each list that Set takes, after the view has changed. Register it before Run and
+// Follow.
 func (m *Membership) OnChange(tell func(listed []string)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -105,54 +105,20 @@ func differences(before, after []Member) (added, removed []string) {
 	return added, removed
 }
 
-// ReadList reads members from a file like Nacos's cluster.conf: ip:port a line, or several with commas between them; # begins a
-// comment.
-func ReadList(path string) ([]string, error) {
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return nil, fmt.Errorf("read the list of members: %w", err)
-	}
-	listed, err := parseList(string(text))
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	return listed, nil
-}
-
-func parseList(text string) (listed []string, err error) {
-	for number, line := range strings.Split(text, "\n") {
-		line, _, _ = strings.Cut(line, "#")
-		for _, address := range strings.Split(line, ",") {
-			address = strings.TrimSpace(address)
-			if address == "" {
-				continue
-			}
-			for _, offset := range []int{rpc.RaftOffset, rpc.ClusterOffset} {
-				if _, err := rpc.Offset(address, offset); err != nil {
-					return nil, fmt.Errorf("line %d: %w", number+1, err)
-				}
-			}
-			if slices.Contains(listed, address) {
-				return nil, fmt.Errorf("line %d: %s is listed twice; want each member once", number+1, address)
-			}
-			listed = append(listed, address)
-		}
-	}
-	if len(listed) == 0 {
-		return nil, errors.New("it lists no member; want ip:port lines, for example 10.0.0.1:8848")
-	}
-	return listed, nil
-}
-
-// Follow reads the list of members from a file, again and again, until the context ends: every so often, and at once when now
-// delivers. A file that cannot be read or understood changes nothing, with a warning each time that it says something new.
+// Follow reads the list of members from a file, again and again, until the context ends: every so often, and at once
+// when now delivers. A file that cannot be read or understood changes nothing, with a warning each time that it says
+// something new.
 func (m *Membership) Follow(ctx context.Context, path string, every time.Duration, now <-chan os.Signal) {
 	tick := time.NewTicker(every)
 	defer tick.Stop()
 	var last []string
-	complaint := ""
+	complaint, named := "", false
 	for {
-		listed, err := ReadList(path)
+		listed, err := ReadList(path, m.port())
+		// A file that has never named this node lists its peers alone. One that no longer does has the node leave.
+		if named = named || slices.Contains(listed, m.config.Self); !named && err == nil {
+			listed = append(listed, m.config.Self)
+		}
 		if err == nil && !slices.Equal(listed, last) {
 			last = listed
 			err = m.Set(listed)
@@ -172,4 +138,10 @@ func (m *Membership) Follow(ctx context.Context, path string, every time.Duratio
 		case <-now:
 		}
 	}
+}
+
+// port is this node's own.
+func (m *Membership) port() string {
+	_, port, _ := net.SplitHostPort(m.config.Self) // checked by New
+	return port
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"golang.org/x/text/encoding/unicode"
 )
 
 func TestMembersComeAndGo(t *testing.T) {
@@ -80,35 +81,74 @@ func TestMemberThatWasAloneReportsToNewOnes(t *testing.T) {
 	})
 }
 
-func TestParseList(t *testing.T) {
-	for text, want := range map[string][]string{
-		"10.0.0.1:8848\n10.0.0.2:8848\n":                  {"10.0.0.1:8848", "10.0.0.2:8848"},
-		"# all\r\n\r\n 10.0.0.1:8848 # the first\r\n#a:1": {"10.0.0.1:8848"},
-		"10.0.0.1:8848, node.local:8848,[::1]:8848":       {"10.0.0.1:8848", "node.local:8848", "[::1]:8848"},
+// All these files start the same cluster.
+func TestReadList(t *testing.T) {
+	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String("10.0.0.1\r\n10.0.0.2:8848\r\n")
+	require.NoError(t, err)
+	path := filepath.Join(t.TempDir(), "cluster.conf")
+	for name, content := range map[string]string{
+		"as Nacos's example":   "#it is ip\n#example\n10.0.0.1:8848\n10.0.0.2:8848\n",
+		"no ports":             "10.0.0.1\n10.0.0.2",
+		"blank lines, CRLF":    "\r\n10.0.0.1:8848\r\n\r\n  10.0.0.2:8848\t\r\n\r\n",
+		"comments behind":      "10.0.0.1:8848 # the first\n10.0.0.2:8848#the second\n",
+		"doubles":              "10.0.0.1:8848\n10.0.0.2\n10.0.0.1\n10.0.0.2:8848\n",
+		"in one line":          "10.0.0.1:8848, 10.0.0.2:8848,",
+		"ports of Raft":        "10.0.0.1:8848?raft_port=7848\n10.0.0.2?raft_port=7848\n",
+		"UTF-8 with a mark":    "\ufeff10.0.0.1:8848\n10.0.0.2:8848\n",
+		"UTF-16 with a mark":   utf16,
+		"typed in Chinese":     "10.0.0.1：8848，10.0.0.2：8848",
+		"lines of an old Mac":  "10.0.0.1:8848\r10.0.0.2:8848\r",
+		"blanks that are none": "\u00a010.0.0.1:8848\u00a0\n10.0.0.2:8848",
 	} {
-		listed, err := parseList(text)
-		require.NoError(t, err)
-		require.Equal(t, want, listed)
+		require.NoError(t, os.WriteFile(path, []byte(content), 0o666))
+		listed, err := ReadList(path, "8848")
+		require.NoError(t, err, name)
+		require.Equal(t, []string{"10.0.0.1:8848", "10.0.0.2:8848"}, listed, name)
 	}
-	for text, want := range map[string]string{
-		"":                             "it lists no member; want ip:port lines",
-		"# nobody\n":                   "it lists no member",
-		"10.0.0.1:8848\n10.0.0.2":      `line 2: member "10.0.0.2"`,
-		"10.0.0.1:500":                 "line 1: member \"10.0.0.1:500\": want a port",
-		"10.0.0.1:8848\n10.0.0.1:8848": "line 2: 10.0.0.1:8848 is listed twice",
+	listed, err := ParseList("Node.local, ::1, [2001:DB8::1]:8858", "8848")
+	require.NoError(t, err)
+	require.Equal(t, []string{"Node.local:8848", "[::1]:8848", "[2001:DB8::1]:8858"}, listed)
+
+	for content, want := range map[string]string{
+		"":                               "it lists no member; want ip:port lines",
+		"# nobody\n":                     "it lists no member",
+		"10.0.0.1:8848\n10.0.0":          `line 2: member "10.0.0": want ip:port`,
+		"\n10.0.0.1:8848 the first":      `line 2: member "10.0.0.1:8848 the first": want ip:port or name:port, for example 10.0.0.1:8848, and # before a comment`,
+		"\nhttp://10.0.0.1:8848/nacos":   "line 2: member",
+		"10.0.0.2:8848\n10.0.0.1:500\n":  "line 2: member \"10.0.0.1:500\": want a port",
+		"10.0.0.2:8848\n10.0.0.1:port\n": "line 2: member \"10.0.0.1:port\": want a port",
 	} {
-		_, err := parseList(text)
+		require.NoError(t, os.WriteFile(path, []byte(content), 0o666))
+		_, err := ReadList(path, "8848")
+		require.ErrorContains(t, err, path+": ")
 		require.ErrorContains(t, err, want)
 	}
 }
 
 func FuzzParseList(f *testing.F) {
 	f.Add("10.0.0.1:8848\n# x\na:2000,b:3000")
-	f.Fuzz(func(t *testing.T, text string) {
-		if listed, err := parseList(text); err == nil {
+	f.Fuzz(func(t *testing.T, content string) {
+		if listed, err := ParseList(content, "8848"); err == nil {
 			require.NotEmpty(t, listed)
 			require.NoError(t, check(listed))
 		}
+	})
+}
+
+// A list of the others is one that this node belongs to, as long as it was never named there.
+func TestFollowAddsThisNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, nodes, _ := cluster(t)
+		m := nodes["a:1"]
+		path := filepath.Join(t.TempDir(), "cluster.conf")
+		require.NoError(t, os.WriteFile(path, []byte("b:2002\n"), 0o666))
+		var told [][]string
+		m.OnChange(func(listed []string) { told = append(told, listed) })
+		go m.Follow(t.Context(), path, 3*time.Second, nil)
+		synctest.Wait()
+		require.NoError(t, os.WriteFile(path, []byte("a:2001\n"), 0o666))
+		time.Sleep(5 * time.Second)
+		require.Equal(t, [][]string{{"b:2002", "a:1"}, {"a:2001", "a:1"}}, told)
 	})
 }
 
@@ -131,7 +171,7 @@ func TestFollowReadsTheFileAgain(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		require.Equal(t, []string{"a:2001", "b:2002", "c:2003"}, m.Peers())
 
-		write("nonsense")
+		write("non sense")
 		time.Sleep(10 * time.Second)
 		require.Equal(t, []string{"a:2001", "b:2002", "c:2003"}, m.Peers())
 		require.Contains(t, events.String(), "the list of members stays as it was")

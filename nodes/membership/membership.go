@@ -31,9 +31,10 @@ const (
 // nacos.core.member.fail-access-cnt).
 const failuresAllowed = 3
 
-// StartsSlowly has a node send and answer no reports for its first minute, in which all else works: its peers take it for DOWN, and it takes
-// itself for responsible. So a Nacos whose start takes long, whose checks begin when it has loaded its peers' clients, and which answers
-// "Server is starting" (GrpcRequestAcceptor) until all of it stands. The node has to be started with it.
+// StartsSlowly has a node send and answer no reports for its first minute, in which all else works: its peers take it
+// for DOWN, and it takes itself for responsible. So a Nacos whose start takes long, whose checks begin when it has
+// loaded its peers' clients, and which answers "Server is starting" (GrpcRequestAcceptor) until all of it stands. The
+// node has to be started with it.
 const StartsSlowly defect.Name = "membership/startsSlowly"
 
 // slowStart is how long that takes.
@@ -65,8 +66,9 @@ type Config struct {
 	Members []string
 	Peers   Caller
 	Logger  *slog.Logger
-	// DownWhenRefused has a report that is refused at the peer's port make it DOWN at once, as in Nacos 1.x (ServerMemberManager and
-	// MemberUtil.onFail: "Connection refused"). In 2.x reports go over gRPC, where it is a failure like others.
+	// DownWhenRefused has a report that is refused at the peer's port make it DOWN at once, as in Nacos 1.x
+	// (ServerMemberManager and MemberUtil.onFail: "Connection refused"). In 2.x reports go over gRPC, where it is a
+	// failure like others.
 	DownWhenRefused bool
 
 	// FirstReport is when, after Run, the first report goes out: 5 s.
@@ -154,17 +156,19 @@ func (m *Membership) State(address string) (State, bool) {
 	return "", false
 }
 
-// Owner returns the member that is responsible for a tag ("ip:port" of an instance, or a service's name), in this node's view.
+// Owner returns the member that is responsible for a tag ("ip:port" of an instance, or a service's name), in this
+// node's view.
 func (m *Membership) Owner(tag string) string {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	return OwnerAmong(tag, m.servers)
 }
 
-// Responsible says whether this node is responsible for a tag.
+// Responsible reports whether this node is responsible for a tag.
 func (m *Membership) Responsible(tag string) bool { return m.Owner(tag) == m.config.Self }
 
-// Living returns the addresses of the members that are not DOWN in this node's view, among which Owner chooses, as OwnerAmong wants them.
+// Living returns the addresses of the members that are not DOWN in this node's view, among which Owner chooses, as
+// OwnerAmong wants them.
 func (m *Membership) Living() []string {
 	m.mu.RLock()
 	defer m.mu.RUnlock()

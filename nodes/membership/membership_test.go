@@ -82,8 +82,8 @@ func TestNewRefuses(t *testing.T) {
 // errRefused is how a pool reports that nothing listens at the peer's port.
 var errRefused = fmt.Errorf("%w: %w: connection refused", rpc.ErrNotSent, rpc.ErrNotListening)
 
-// network carries reports between the members of one test. What reaches returns decides: nil delivers, errRefused refuses, anything
-// else lets the sender wait for its time-out.
+// network carries reports between the members of one test. What reaches returns decides: nil delivers, errRefused
+// refuses, anything else lets the sender wait for its time-out.
 type network struct {
 	mu      sync.Mutex
 	servers map[string]*rpc.Server

@@ -18,7 +18,8 @@ func JavaHash(text string) int32 {
 	return hash
 }
 
-// OwnerAmong returns which of the servers, sorted as strings, is responsible for a tag (Nacos: DistroMapper.mapSrv); "" if there are none.
+// OwnerAmong returns which of the servers, sorted as strings, is responsible for a tag (Nacos: DistroMapper.mapSrv); ""
+// if there are none.
 func OwnerAmong(tag string, servers []string) string {
 	if len(servers) == 0 {
 		return ""

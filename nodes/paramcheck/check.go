@@ -1,12 +1,14 @@
 package paramcheck
 
 import (
+	"cmp"
 	"errors"
 	"strconv"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
 
+	"muster/nodes/jackson"
 	"muster/nodes/push"
 	"muster/nodes/registry"
 )
@@ -19,7 +21,6 @@ const (
 	maxGroup     = 128
 	maxCluster   = 64
 	maxIP        = 128
-	maxMetadata  = 1024
 	// MaxPort is the highest port.
 	MaxPort = 65535
 )
@@ -33,8 +34,22 @@ type Params struct {
 	Metadata map[string]string
 }
 
+// DefaultMetadata is how long the metadata of an instance may be together.
+const DefaultMetadata = 1024
+
+// Rules are what a node's operator decides of the check. The zero value is Nacos's own.
+type Rules struct {
+	// Off lets everything pass (nacos.core.param.check.enabled=false).
+	Off bool
+	// Metadata is how long an instance's may be together: DefaultMetadata (nacos.naming.service.metadata.length).
+	Metadata int
+}
+
 // Check returns the first problem, in Nacos's order; nil if there is none.
-func (p Params) Check() error {
+func (rules Rules) Check(p Params) error {
+	if rules.Off {
+		return nil
+	}
 	for _, c := range []struct {
 		name, value string
 		most        int
@@ -57,22 +72,22 @@ func (p Params) Check() error {
 	if err := checkText("ip", p.IP, maxIP, legalIP); err != nil {
 		return err
 	}
-	if port, err := strconv.Atoi(p.Port); strings.TrimSpace(p.Port) != "" && (err != nil || port < 0 || port > MaxPort) {
+	if port, err := strconv.Atoi(p.Port); !jackson.Blank(p.Port) && (err != nil || port < 0 || port > MaxPort) {
 		return problem("port", "the value should be between 0 and "+strconv.Itoa(MaxPort)+".")
 	}
 	total := 0
 	for name, value := range p.Metadata {
 		total += units(name) + units(value)
 	}
-	if total > maxMetadata {
-		return tooLong("Metadata", maxMetadata)
+	if most := cmp.Or(rules.Metadata, DefaultMetadata); total > most {
+		return tooLong("Metadata", most)
 	}
 	return nil
 }
 
 func checkText(name, value string, most int, legal func(string) bool) error {
 	switch {
-	case strings.TrimSpace(value) == "":
+	case jackson.Blank(value):
 		return nil
 	case units(value) > most:
 		return tooLong(name, most)
@@ -82,7 +97,8 @@ func checkText(name, value string, most int, legal func(string) bool) error {
 	return nil
 }
 
-// legalService follows Nacos's ^(?!@).((?!@@)[^\u4E00-\u9FA5\s])*$ to the letter: the first character may be a blank or Chinese.
+// legalService follows Nacos's ^(?!@).((?!@@)[^\u4E00-\u9FA5\s])*$ to the letter: the first character may be a blank or
+// Chinese.
 func legalService(name string) bool {
 	_, first := utf8.DecodeRuneInString(name)
 	return !strings.HasPrefix(name, "@") && !strings.Contains(name[first:], "@@") && legalIP(name[first:])
@@ -91,16 +107,16 @@ func legalService(name string) bool {
 // legalIP is all that is asked of an address: no blanks, nothing Chinese.
 func legalIP(ip string) bool { return !strings.ContainsFunc(ip, isChineseOrBlank) }
 
-// The characters that are legal, as Nacos's regular expressions have them. Each request has its texts checked, and regular expressions take
-// ten times as long.
+// The characters that are legal, as Nacos's regular expressions have them. Each request has its texts checked, and
+// regular expressions take ten times as long.
 func legalShowName(name string) bool { return !strings.ContainsAny(name, "@#$%^&*") }
 func legalNamespace(id string) bool  { return !strings.ContainsFunc(id, isNoWord) }
 func legalGroup(group string) bool {
 	return !strings.ContainsFunc(group, func(c rune) bool { return isNoWord(c) && c != ':' && c != '.' })
 }
 
-// CheckInstance refuses what an instance must not be registered with, about which Check is laxer (Nacos: NamingUtils.checkInstanceIsLegal).
-// An empty cluster stands for the default one.
+// CheckInstance refuses what an instance must not be registered with, about which Check is laxer (Nacos:
+// NamingUtils.checkInstanceIsLegal). An empty cluster stands for the default one.
 func CheckInstance(metadata map[string]string, cluster string) error {
 	interval := push.Millis(metadata, registry.BeatIntervalKey)
 	if push.Millis(metadata, registry.BeatTimeoutKey) < interval || push.Millis(metadata, registry.DeleteTimeoutKey) < interval {
@@ -113,12 +129,12 @@ func CheckInstance(metadata map[string]string, cluster string) error {
 	return nil
 }
 
-// LegalCluster says whether an instance may be registered in a cluster of that name: of 0-9, a-z, A-Z and -.
+// LegalCluster reports whether an instance may be registered in a cluster of that name: of 0-9, a-z, A-Z and -.
 func LegalCluster(name string) bool {
 	return name != "" && !strings.ContainsFunc(name, func(c rune) bool { return isNoWord(c) || c == '_' })
 }
 
-// isNoWord says whether a character is none of a namespace's id, or of a cluster's name.
+// isNoWord reports whether a character is none of a namespace's id, or of a cluster's name.
 func isNoWord(c rune) bool {
 	return (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '_' && c != '-'
 }

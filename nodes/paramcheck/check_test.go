@@ -39,7 +39,7 @@ func TestCheck(t *testing.T) {
 		{paramcheck.Params{Metadata: map[string]string{"k": strings.Repeat("v", 1024)}}, "Param 'Metadata' is illegal, the param length should not exceed 1024."},
 		{paramcheck.Params{Metadata: map[string]string{"k": strings.Repeat("😀", 512)}}, "Param 'Metadata' is illegal, the param length should not exceed 1024."},
 	} {
-		err := test.params.Check()
+		err := paramcheck.Rules{}.Check(test.params)
 		if test.want == "" {
 			require.NoError(t, err, "%+v", test.params)
 		} else {
@@ -65,7 +65,7 @@ func TestCharactersAreThoseOfTheExpressions(t *testing.T) {
 	} {
 		for c := rune(0); c <= 0xffff; c++ {
 			text := "a" + string(c) + "z"
-			if err := rule.in(text).Check(); (err == nil) != rule.legal(text) {
+			if err := (paramcheck.Rules{}).Check(rule.in(text)); (err == nil) != rule.legal(text) {
 				require.Fail(t, "not as the expression has it", "%s %q: %v", rule.name, text, err)
 			}
 		}

@@ -15,9 +15,9 @@ import (
 // MysqlHealthCheckProcessor.CHECK_MYSQL_MASTER_SQL).
 const masterCommand = "show global variables where variable_name='read_only'"
 
-// checkMySQL logs in and has a command answered (Nacos: MysqlHealthCheckProcessor). Where the command is masterCommand, a server that
-// takes no writes does not pass. MySQL calls that ON; some that speak its protocol say 1. A time-out counts like any check's: Nacos takes it
-// for proof at once, as it does whatever the driver throws.
+// checkMySQL logs in and has a command answered (Nacos: MysqlHealthCheckProcessor). Where the command is masterCommand,
+// a server that takes no writes does not pass. MySQL calls that ON; some that speak its protocol say 1. A time-out
+// counts like any check's: Nacos takes it for proof at once, as it does whatever the driver throws.
 func (p *Prober) checkMySQL(ctx context.Context, settings registry.HealthChecker, ip string, port int) finding {
 	config := mysql.NewConfig()
 	config.User, config.Passwd = text(settings, "user"), text(settings, "pwd")

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -16,8 +17,8 @@ import (
 )
 
 const (
-	// firstInterval is the least time between the first two checks of a client; up to the most that the switches allow for TCP
-	// comes on top (Nacos: HealthCheckTaskV2.initCheckRT).
+	// firstInterval is the least time between the first two checks of a client; up to the most that the switches allow
+	// for TCP comes on top (Nacos: HealthCheckTaskV2.initCheckRT).
 	firstInterval = 2 * time.Second
 	// checkTimeout is how long a check may take (Nacos: TcpHealthCheckProcessor.CONNECT_TIMEOUT_MS and its like).
 	checkTimeout = 500 * time.Millisecond
@@ -29,6 +30,11 @@ const (
 
 // NeverProbe has a node check nothing: an instance keeps the health that it was registered with.
 const NeverProbe defect.Name = "probe/neverProbe"
+
+// AcrossNamespaces has what a check found count for one service only of all that have the same name in other
+// namespaces, and an instance there: the others keep the health that they have (Nacos before 2.4.1, which told checks
+// apart by names without the namespace: alibaba/nacos#12301).
+const AcrossNamespaces defect.Name = "probe/acrossNamespaces"
 
 // Options of a Prober.
 type Options struct {
@@ -78,7 +84,9 @@ func New(options Options) *Prober {
 	if options.Dial == nil {
 		options.Dial = new(net.Dialer).DialContext
 	}
-	p := &Prober{options: options, slots: make(chan struct{}, atOnce), wake: make(chan struct{}, 1), checks: map[string]int{}}
+	p := &Prober{
+		options: options, slots: make(chan struct{}, atOnce), wake: make(chan struct{}, 1), checks: map[string]int{},
+	}
 	options.Registry.OnPersistentClient(p.came)
 	return p
 }
@@ -159,10 +167,19 @@ func (p *Prober) check(ctx context.Context, t *task) bool {
 		clear(t.counts)
 		return true
 	}
-	for _, publication := range publications {
-		p.checkOne(ctx, t, publication, switches)
+	for i, publication := range publications {
+		if !defect.On(AcrossNamespaces) || !hasNamesake(publications[:i], publication.Service) {
+			p.checkOne(ctx, t, publication, switches)
+		}
 	}
 	return ctx.Err() == nil
+}
+
+// hasNamesake reports whether one of the publications is in a service of the same name, but another namespace.
+func hasNamesake(publications []registry.Publication, service model.Service) bool {
+	return slices.ContainsFunc(publications, func(other registry.Publication) bool {
+		return other.Service.GroupedName() == service.GroupedName()
+	})
 }
 
 // checkOne checks one instance and draws the conclusions.
@@ -195,8 +212,8 @@ func (p *Prober) checkOne(ctx context.Context, t *task, publication registry.Pub
 	}
 }
 
-// look carries a check out when it is its turn. What is then proposed is nobody's turn any more: where Raft has no leader that takes seconds, and
-// other checks go on.
+// look carries a check out when it is its turn. What is then proposed is nobody's turn any more: where Raft has no
+// leader that takes seconds, and other checks go on.
 func (p *Prober) look(ctx context.Context, check checker, ip string, port int) (found finding, took time.Duration) {
 	select {
 	case p.slots <- struct{}{}:
@@ -229,15 +246,21 @@ func (p *Prober) stays(t *task, publication registry.Publication, found finding,
 func (p *Prober) propose(ctx context.Context, publication registry.Publication, healthy bool, found finding) {
 	limited, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
-	instance := registry.Published{IP: publication.IP, Port: publication.Port, Cluster: publication.Cluster, Healthy: healthy}
-	err := p.options.Propose(limited, registry.Command{Kind: registry.SetHealth, Service: publication.Service, Instance: &instance})
+	instance := registry.Published{
+		IP: publication.IP, Port: publication.Port, Cluster: publication.Cluster, Healthy: healthy,
+	}
+	err := p.options.Propose(limited, registry.Command{
+		Kind: registry.SetHealth, Service: publication.Service, Instance: &instance,
+	})
 	if err != nil {
 		if ctx.Err() == nil {
-			p.options.Log.Info("a change of health was not agreed on", "service", publication.Service.String(), "error", err.Error())
+			p.options.Log.Info("a change of health was not agreed on", "service",
+				publication.Service.String(), "error", err.Error())
 		}
 		return
 	}
-	p.options.Log.Info(run.EventInstanceProbed, "service", publication.Service.String(), "instance", registry.Tag(publication.IP, publication.Port),
+	p.options.Log.Info(run.EventInstanceProbed, "service", publication.Service.String(), "instance",
+		registry.Tag(publication.IP, publication.Port),
 		"healthy", healthy, "found", found.text)
 }
 

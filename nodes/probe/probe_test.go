@@ -40,7 +40,7 @@ type world struct {
 	agree    error
 	proposed int
 
-	// responsible says whether this node checks anything; stalled has Raft not answer.
+	// responsible reports whether this node checks anything; stalled has Raft not answer.
 	responsible, stalled atomic.Bool
 }
 

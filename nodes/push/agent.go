@@ -11,8 +11,8 @@ import (
 // javaAgent is how a Java client calls itself, before ":v" and its version.
 const javaAgent = "Nacos-Java-Client"
 
-// Takes says whether a client that calls itself so takes pushes over UDP, as the switches have it (Nacos: UdpPushService.canEnablePush,
-// ClientInfo).
+// Takes reports whether a client that calls itself so takes pushes over UDP, as the switches have it (Nacos:
+// UdpPushService.canEnablePush, ClientInfo).
 func Takes(agent string, switches registry.Switches) bool {
 	if !switches.PushEnabled {
 		return false
@@ -29,8 +29,8 @@ func Takes(agent string, switches registry.Switches) bool {
 	return false
 }
 
-// KnowsGroups says whether a client is one of Java from 1.0.0 on, to which Nacos 1.x shows names with their groups (Nacos 1.x:
-// InstanceController.doSrvIpxt).
+// KnowsGroups reports whether a client is one of Java from 1.0.0 on, to which Nacos 1.x shows names with their groups
+// (Nacos 1.x: InstanceController.doSrvIpxt).
 func KnowsGroups(agent string) bool {
 	return strings.HasPrefix(agent, javaAgent) && atLeast(agent, "1.0.0")
 }

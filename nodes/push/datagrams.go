@@ -31,15 +31,16 @@ const (
 	receiveRetry = time.Second
 	// ackLimit is more than an acknowledgement needs, in bytes.
 	ackLimit = 64 << 10
-	// lookUpTimeout is how long it may take to find out where a subscriber is that gave a name for its address. (Nacos waits for the
-	// system's resolver, in the thread that pushes: UdpConnector.sendData, InetAddress.getByName.)
+	// lookUpTimeout is how long it may take to find out where a subscriber is that gave a name for its address. (Nacos
+	// waits for the system's resolver, in the thread that pushes: UdpConnector.sendData, InetAddress.getByName.)
 	lookUpTimeout = 2 * time.Second
-	// lookUpsAtOnce is how many names are looked up at the same time at most. Who is pushed to beyond that is told at the next change.
+	// lookUpsAtOnce is how many names are looked up at the same time at most. Who is pushed to beyond that is told at
+	// the next change.
 	lookUpsAtOnce = 16
 )
 
-// Datagrams tells subscribers over UDP, the way of 1.x clients: a datagram holds the service, a list is due in any case every ten
-// seconds or so, and what is not acknowledged is sent once more. Make it with NewDatagrams, and run Serve.
+// Datagrams tells subscribers over UDP, the way of 1.x clients: a datagram holds the service, a list is due in any case
+// every ten seconds or so, and what is not acknowledged is sent once more. Make it with NewDatagrams, and run Serve.
 type Datagrams struct {
 	socket net.PacketConn
 	format Format
@@ -74,7 +75,8 @@ type subscription struct{ client, service string }
 // datagram is a push under way.
 type datagram struct {
 	to net.Addr
-	// number stands in the datagram as lastRefTime, and in its acknowledgement.
+	// number stands in the datagram as lastRefTime, and in its acknowledgement: when it was made, in milliseconds since
+	// 1970, for JavaScript rounds what is beyond 2^53. No two have the same.
 	number        int64
 	text, content []byte
 	sends         int
@@ -85,7 +87,7 @@ type datagram struct {
 func NewDatagrams(state *registry.Registry, socket net.PacketConn, format Format, log *slog.Logger) *Datagrams {
 	d := &Datagrams{
 		socket: socket, format: format, log: log, waiting: map[subscription]*datagram{}, numbered: map[int64]subscription{},
-		number: time.Now().UnixNano(), lookUp: net.DefaultResolver.LookupNetIP, names: make(chan struct{}, lookUpsAtOnce),
+		lookUp: net.DefaultResolver.LookupNetIP, names: make(chan struct{}, lookUpsAtOnce),
 	}
 	state.OnView(d.push)
 	return d
@@ -184,13 +186,13 @@ func (d *Datagrams) failed(view *registry.View, subscriber registry.Subscriber, 
 	d.log.Info("a push over UDP failed", "to", registry.Tag(subscriber.IP, subscriber.Port), "service", view.Service.String(), "error", err.Error())
 }
 
-// start sends a push for the first time. What the subscriber has not acknowledged of the service before is of no use any more, and not
-// sent again.
+// start sends a push for the first time. What the subscriber has not acknowledged of the service before is of no use
+// any more, and not sent again.
 func (d *Datagrams) start(view *registry.View, subscriber registry.Subscriber, to net.Addr) (err error) {
 	data := d.format(view, subscriber)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.number++
+	d.number = max(d.number+1, time.Now().UnixMilli())
 	push := &datagram{to: to, number: d.number}
 	push.text = jackson.AppendText([]byte(`{"type":"dom","data":`), string(data))
 	push.text = append(strconv.AppendInt(append(push.text, `,"lastRefTime":`...), push.number, 10), '}')
@@ -228,7 +230,7 @@ func (d *Datagrams) again(key subscription, push *datagram) {
 	push.timer.Reset(udpAckTime)
 }
 
-// end forgets a subscription's push that is under way, and says whether there was one.
+// end forgets a subscription's push that is under way, and reports whether there was one.
 func (d *Datagrams) end(key subscription) bool {
 	push := d.waiting[key]
 	if push == nil {

@@ -76,7 +76,8 @@ func (w *wire) take(t *testing.T) (texts []string) {
 	}
 }
 
-// subscribed runs a test with a subscriber of orders at 127.0.0.1:4000, who has been shown the service without instances.
+// subscribed runs a test with a subscriber of orders at 127.0.0.1:4000, who has been shown the service without
+// instances.
 func subscribed(t *testing.T, test func(t *testing.T, state *registry.Registry, w *wire, d *push.Datagrams, first string)) {
 	synctest.Test(t, func(t *testing.T) {
 		state, w := registry.New(registry.Options{}), newWire()
@@ -101,6 +102,9 @@ func number(t *testing.T, text string) string {
 	require.NoError(t, json.Unmarshal([]byte(text), &shown))
 	require.Equal(t, "dom", shown.Type)
 	require.True(t, json.Valid([]byte(shown.Data)))
+	rounded, err := shown.LastRefTime.Float64() // which is all that JavaScript has
+	require.NoError(t, err)
+	require.Less(t, rounded, float64(1<<53))
 	return shown.LastRefTime.String()
 }
 

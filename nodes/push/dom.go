@@ -12,7 +12,8 @@ import (
 	"muster/nodes/registry"
 )
 
-// Dom is a service as Nacos 1.x lists it, the whole of it or of some clusters (Nacos 1.x: InstanceController.doSrvIpxt).
+// Dom is a service as Nacos 1.x lists it, the whole of it or of some clusters (Nacos 1.x:
+// InstanceController.doSrvIpxt).
 type Dom struct {
 	registry.Selection
 	// Env is shown as it was given.
@@ -78,8 +79,8 @@ func appendDomHost(b []byte, service string, h *registry.Host) []byte {
 	return append(strconv.AppendBool(append(b, `,"ephemeral":`...), h.Ephemeral), '}')
 }
 
-// Checksum of a service's settings and instances, the same at every node for the same content, and for the same content as Nacos 1.x's
-// (core/Service.recalculateChecksum; the settings come in the order of a Java HashMap).
+// Checksum of a service's settings and instances, the same at every node for the same content, and for the same content
+// as Nacos 1.x's (core/Service.recalculateChecksum; the settings come in the order of a Java HashMap).
 func Checksum(view *registry.View, metadata registry.ServiceMetadata) string {
 	unhealthy := 0
 	for _, h := range view.Hosts {

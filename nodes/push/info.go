@@ -26,8 +26,8 @@ func (s ServiceInfo) JSON(state *registry.Registry, view *registry.View) json.Ra
 	return s.Append(nil, state, view)
 }
 
-// Append writes it behind what is there. It is encoded by hand: this is most of what a node sends, and reflection costs a guest ten times
-// as much.
+// Append writes it behind what is there. It is encoded by hand: this is most of what a node sends, and reflection costs
+// a guest ten times as much.
 func (s ServiceInfo) Append(b []byte, state *registry.Registry, view *registry.View) []byte {
 	want := registry.Selection{HealthyOnly: s.HealthyOnly}
 	if s.Clusters != nil {
@@ -109,7 +109,8 @@ func AppendHosts(b []byte, service model.Service, hosts []*registry.Host) []byte
 	return append(b, ']')
 }
 
-// noAddress begins the id that was made of an instance whose client left the address out: there is no field for it then.
+// noAddress begins the id that was made of an instance whose client left the address out: there is no field for it
+// then.
 const noAddress = "null#"
 
 // appendHost writes an instance (Nacos: pojo/Instance).
@@ -142,7 +143,8 @@ func appendHost(b []byte, grouped string, h *registry.Host) []byte {
 	return append(b, '}')
 }
 
-// Millis is one of an instance's times in its metadata, in ms; Nacos's default where it is absent or not of digits alone.
+// Millis is one of an instance's times in its metadata, in ms; Nacos's default where it is absent or not of digits
+// alone.
 func Millis(metadata map[string]string, key string) int64 {
 	if text := metadata[key]; text != "" { // else the failure to parse it would cost more than all the rest
 		if n, err := strconv.ParseUint(text, 10, 63); err == nil {

@@ -40,8 +40,8 @@ type Pusher struct {
 
 // Tally counts pushes over connections.
 type Tally struct {
-	// Total are all, Empty those of services without instances, Failed those that were refused or not acknowledged in time, Acknowledged
-	// those that were.
+	// Total are all, Empty those of services without instances, Failed those that were refused or not acknowledged in
+	// time, Acknowledged those that were.
 	Total, Empty, Failed, Acknowledged int
 	// Took is how long acknowledgements took together, Longest the longest.
 	Took, Longest time.Duration
@@ -87,8 +87,8 @@ func New(state *registry.Registry, connections *rpc.SDK) *Pusher {
 	return p
 }
 
-// push tells the audience of a view. One that does not acknowledge it does not hold up the others, and is told again: what the
-// service is by then.
+// push tells the audience of a view. One that does not acknowledge it does not hold up the others, and is told again:
+// what the service is by then.
 func (p *Pusher) push(view *registry.View, audience []registry.Subscriber) {
 	infos := map[string]json.RawMessage{}
 	for _, subscriber := range audience {

@@ -7,11 +7,12 @@ import (
 	"muster/model"
 )
 
-// ViewDelay is how long after a change a view is computed again (Nacos: PushDelayTask, nacos.naming.push.pushTaskDelay).
+// ViewDelay is how long after a change a view is computed again (Nacos: PushDelayTask,
+// nacos.naming.push.pushTaskDelay).
 const ViewDelay = 500 * time.Millisecond
 
-// awaited is a view that will be computed, for queries and for subscribers. Whatever happens until then is covered by the same
-// computation, so that a burst of changes is one view and one push.
+// awaited is a view that will be computed, for queries and for subscribers. Whatever happens until then is covered by
+// the same computation, so that a burst of changes is one view and one push.
 type awaited struct {
 	due   time.Time
 	timer *time.Timer
@@ -26,16 +27,16 @@ func (a *awaited) merge(other *awaited) {
 	maps.Copy(a.clients, other.clients)
 }
 
-// OnView has shown called with each view that is computed for subscribers at this node, and with those who are to see it. Calls come
-// without locks held, possibly from several goroutines at once. Register before the first request.
+// OnView has shown called with each view that is computed for subscribers at this node, and with those who are to see
+// it. Calls come without locks held, possibly from several goroutines at once. Register before the first request.
 func (r *Registry) OnView(shown func(*View, []Subscriber)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.onView = append(r.onView, shown)
 }
 
-// ShowLater has one subscriber shown a service again after a while, for instance because it did not take the last view. One that
-// has unsubscribed or gone by then is shown nothing.
+// ShowLater has one subscriber shown a service again after a while, for instance because it did not take the last view.
+// One that has unsubscribed or gone by then is shown nothing.
 func (r *Registry) ShowLater(key model.Service, clientID string, delay time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -52,8 +53,8 @@ func (r *Registry) changed(s *service) {
 	r.viewLater(s.key, r.options.Profile.pushDelay(), "")
 }
 
-// viewLater has a view computed after the delay, or earlier if it is awaited earlier anyway, and a client shown it, or all if that
-// is "".
+// viewLater has a view computed after the delay, or earlier if it is awaited earlier anyway, and a client shown it, or
+// all if that is "".
 func (r *Registry) viewLater(key model.Service, delay time.Duration, clientID string) {
 	a := r.await(key, delay)
 	if clientID == "" {

@@ -21,8 +21,8 @@ type ClientInfo struct {
 	Updated time.Time
 }
 
-// Client returns a client; false if it is unknown. An ephemeral one whose last instance left is known, empty, for half a minute,
-// unless it had a connection: that is gone at once.
+// Client returns a client; false if it is unknown. An ephemeral one whose last instance left is known, empty, for half
+// a minute, unless it had a connection: that is gone at once.
 func (r *Registry) Client(id string) (ClientInfo, bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

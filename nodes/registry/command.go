@@ -16,29 +16,35 @@ import (
 // CommandKind names a change of the replicated state.
 type CommandKind string
 
-// The kinds of commands. Nacos keeps them in several Raft groups (naming_persistent_service_v2, naming_instance_metadata,
-// naming_service_metadata, naming_persistent_service); here one group decides the order of all.
+// The kinds of commands. Nacos keeps them in several Raft groups (naming_persistent_service_v2,
+// naming_instance_metadata, naming_service_metadata, naming_persistent_service); here one group decides the order of
+// all.
 const (
-	// RegisterPersistent {Service, Instance} takes a persistent instance on, in place of what the address published before.
+	// RegisterPersistent {Service, Instance} takes a persistent instance on, in place of what the address published
+	// before.
 	RegisterPersistent CommandKind = "register"
-	// DeregisterPersistent {Service, Instance: IP, Port, Cluster, MakesService} takes it off; no error if it is not there. With MakesService a
-	// service that nobody knows comes to be by it, empty, as in Nacos 2.x by a deregistration over gRPC.
+	// DeregisterPersistent {Service, Instance: IP, Port, Cluster, MakesService} takes it off; no error if it is not
+	// there. With MakesService a service that nobody knows comes to be by it, empty, as in Nacos 2.x by a
+	// deregistration over gRPC.
 	DeregisterPersistent CommandKind = "deregister"
-	// SetHealth {Service, Instance: IP, Port, Cluster, Healthy} notes a persistent instance's health; no error if it is not there.
+	// SetHealth {Service, Instance: IP, Port, Cluster, Healthy} notes a persistent instance's health; no error if it is
+	// not there.
 	SetHealth CommandKind = "health"
-	// SetInstanceMetadata {Service, MetadataID, InstanceMetadata} lays an operator's metadata over an instance, there or not.
+	// SetInstanceMetadata {Service, MetadataID, InstanceMetadata} lays an operator's metadata over an instance, there
+	// or not.
 	SetInstanceMetadata CommandKind = "instance-metadata"
 	// DropInstanceMetadata {Service, MetadataID, InstanceMetadata} takes them off, if they are still the same.
 	DropInstanceMetadata CommandKind = "instance-metadata-drop"
-	// CreateService {Service, ServiceMetadata} makes a persistent service; ErrServiceExists if an operator made it before.
+	// CreateService {Service, ServiceMetadata} makes a persistent service; ErrServiceExists if an operator made it
+	// before.
 	CreateService CommandKind = "service-create"
 	// UpdateService {Service, ServiceMetadata} replaces all but its clusters.
 	UpdateService CommandKind = "service-update"
-	// DeleteService {Service} forgets it and its metadata; ErrServiceNotEmpty if persistent instances are registered. In Nacos 1.x they
-	// go with it.
+	// DeleteService {Service} forgets it and its metadata; ErrServiceNotEmpty if persistent instances are registered.
+	// In Nacos 1.x they go with it.
 	DeleteService CommandKind = "service-delete"
-	// DropService {Service, ServiceMetadata} forgets an empty service if its metadata are still the same; otherwise it does
-	// nothing.
+	// DropService {Service, ServiceMetadata} forgets an empty service if its metadata are still the same; otherwise it
+	// does nothing.
 	DropService CommandKind = "service-drop"
 	// SetCluster {Service, ServiceMetadata: Clusters} sets the named clusters' settings.
 	SetCluster CommandKind = "cluster"
@@ -46,8 +52,8 @@ const (
 	SetSwitches CommandKind = "switches"
 )
 
-// Command is one change of the replicated state, as Raft's log holds it. Its JSON form is the log's format: fields may be added,
-// never renamed.
+// Command is one change of the replicated state, as Raft's log holds it. Its JSON form is the log's format: fields may
+// be added, never renamed.
 type Command struct {
 	Kind             CommandKind       `json:"kind"`
 	Service          model.Service     `json:"service,omitzero"`
@@ -81,8 +87,9 @@ var (
 	ErrServiceNotEmpty = errors.New("the service has persistent instances")
 )
 
-// ApplyCommand applies one entry of Raft's log. It depends on nothing but the commands before it, not on time or ephemeral state,
-// as far as replicated state and the answer go. The answer is nil, or an error: the command was refused and changed nothing.
+// ApplyCommand applies one entry of Raft's log. It depends on nothing but the commands before it, not on time or
+// ephemeral state, as far as replicated state and the answer go. The answer is nil, or an error: the command was
+// refused and changed nothing.
 func (r *Registry) ApplyCommand(text []byte) any {
 	c, ok := scanCommand(text)
 	if !ok {
@@ -243,8 +250,8 @@ func (r *Registry) deleteService(key model.Service) error {
 	return nil
 }
 
-// buryService removes the instances of a service that is deleted. For ephemeral ones it is as if they had deregistered: news of them
-// from before are stale.
+// buryService removes the instances of a service that is deleted. For ephemeral ones it is as if they had deregistered:
+// news of them from before are stale.
 func (r *Registry) buryService(key model.Service) {
 	s := r.services[key]
 	if s == nil {
@@ -264,7 +271,7 @@ func (r *Registry) buryService(key model.Service) {
 
 // compareInstances orders the instances of snapshots.
 func compareInstances(a, b ServicePublished) int {
-	return cmp.Or(compareServices(a.Service, b.Service), strings.Compare(Tag(a.IP, a.Port), Tag(b.IP, b.Port)), strings.Compare(a.Cluster, b.Cluster))
+	return cmp.Or(a.Service.Compare(b.Service), strings.Compare(Tag(a.IP, a.Port), Tag(b.IP, b.Port)), strings.Compare(a.Cluster, b.Cluster))
 }
 
 // persistentState is the replicated state in the form of Raft snapshots.
@@ -308,11 +315,11 @@ func (r *Registry) SnapshotPersistent() ([]byte, error) {
 	for key, metadata := range r.serviceMetadata {
 		state.Services = append(state.Services, serviceState{key, metadata})
 	}
-	slices.SortFunc(state.Services, func(a, b serviceState) int { return compareServices(a.Service, b.Service) })
+	slices.SortFunc(state.Services, func(a, b serviceState) int { return a.Service.Compare(b.Service) })
 	for key, covers := range r.instanceMetadata {
 		state.Covers = append(state.Covers, coverState{key, covers})
 	}
-	slices.SortFunc(state.Covers, func(a, b coverState) int { return compareServices(a.Service, b.Service) })
+	slices.SortFunc(state.Covers, func(a, b coverState) int { return a.Service.Compare(b.Service) })
 	text, err := json.Marshal(state)
 	if err != nil {
 		return nil, fmt.Errorf("snapshot of the persistent services: %w", err)

@@ -11,15 +11,17 @@ import (
 	"muster/model"
 )
 
-// Connection is a client that publishes and subscribes over a connection of its own to this node (Nacos: ConnectionBasedClient).
-// What it publishes is gone when the connection is. A subscriber over UDP is described by the same fields.
+// Connection is a client that publishes and subscribes over a connection of its own to this node (Nacos:
+// ConnectionBasedClient). What it publishes is gone when the connection is. A subscriber over UDP is described by the
+// same fields.
 type Connection struct {
 	// ID names the connection and the client, "<milliseconds>_<ip>_<port>"; of a socket it is a ClientID.
 	ID string
 	// App is the application's name as the client stated it, "-" if it did not; Agent is the SDK, for example
 	// "Nacos-Go-Client:v2.3.2".
 	App, Agent string
-	// IP is the address that the client stated; Port is the real remote port of the connection, or the port of the socket.
+	// IP is the address that the client stated; Port is the real remote port of the connection, or the port of the
+	// socket.
 	IP   string
 	Port int
 }
@@ -27,7 +29,8 @@ type Connection struct {
 // Subscription is a client's wish to be told of a service's changes.
 type Subscription struct {
 	Service model.Service
-	// Clusters, separated by commas, is what the client wants to see of the service; nil where it did not say, which is all.
+	// Clusters, separated by commas, is what the client wants to see of the service; nil where it did not say, which is
+	// all.
 	Clusters *string
 }
 
@@ -40,16 +43,16 @@ type Subscriber struct {
 // ErrNotConnected says that no such client is connected to this node.
 var ErrNotConnected = errors.New("the client is not connected to this node")
 
-// isConnectionID says whether a client is a connection, by its id; the ids of all others have a '#' (Nacos:
+// isConnectionID reports whether a client is a connection, by its id; the ids of all others have a '#' (Nacos:
 // ClientManagerDelegate).
 func isConnectionID(clientID string) bool { return !strings.Contains(clientID, "#") }
 
-// IsConnection says whether a client lives as long as a connection does, here or at another node, so that nobody is to expect
-// beats of it.
+// IsConnection reports whether a client lives as long as a connection does, here or at another node, so that nobody is
+// to expect beats of it.
 func IsConnection(clientID string) bool { return isConnectionID(clientID) }
 
-// answersFor says whether this node answers for a client: for a connection, the node that has it; for others, the owner of the
-// address.
+// answersFor reports whether this node answers for a client: for a connection, the node that has it; for others, the
+// owner of the address.
 func (r *Registry) answersFor(c *client) bool {
 	if isConnectionID(c.id) {
 		return c.connection != nil
@@ -91,23 +94,47 @@ func (r *Registry) Disconnect(id string) {
 	}
 }
 
-// PublishConnected has a connected client publish these instances of a service, and nothing else there: a client has one
-// publication a service, which may be a batch. The error is ErrNotConnected, ErrFull, ErrWeight or a KindError.
+// Enter is how a connected client's registration begins: the service is made if there is none yet, and stays even if
+// the rest of the registration is refused, as in Nacos. The error is a KindError or ErrNotConnected.
+func (r *Registry) Enter(id string, key model.Service) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	_, err := r.enter(id, key)
+	return err
+}
+
+// enter returns the client that may publish in the service.
+func (r *Registry) enter(id string, key model.Service) (*client, error) {
+	s := r.services[key]
+	if s == nil {
+		if err := r.fits("the service", sizeOfService(key), 0); err != nil {
+			return nil, err
+		}
+		s = r.singleton(key, true)
+	}
+	if !s.ephemeral {
+		return nil, KindError{Service: key, Ephemeral: false}
+	}
+	c := r.clients[id]
+	if c == nil || c.connection == nil {
+		return nil, ErrNotConnected
+	}
+	return c, nil
+}
+
+// PublishConnected has a connected client publish these instances of a service, and nothing else there: a client has
+// one publication a service, which may be a batch. The service exists afterwards even if this is refused (see Enter).
+// The error is ErrNotConnected, ErrFull, ErrWeight or a KindError.
 func (r *Registry) PublishConnected(id string, key model.Service, instances ...Published) error {
 	if err := checkWeights(instances...); err != nil {
 		return err
 	}
 	r.mu.Lock()
-	if s, known := r.services[key]; known && !s.ephemeral {
-		r.mu.Unlock()
-		return KindError{Service: key, Ephemeral: false}
+	c, err := r.enter(id, key)
+	if err == nil {
+		err = r.roomFor(c, key, instances)
 	}
-	c := r.clients[id]
-	if c == nil || c.connection == nil {
-		r.mu.Unlock()
-		return ErrNotConnected
-	}
-	if err := r.roomFor(c, key, instances); err != nil {
+	if err != nil {
 		r.mu.Unlock()
 		return err
 	}
@@ -117,8 +144,6 @@ func (r *Registry) PublishConnected(id string, key model.Service, instances ...P
 		r.publish(c, key, instances, c.verified)
 	case c.published.of(key) != nil:
 		r.unpublish(c, key)
-	default:
-		r.singleton(key, true)
 	}
 	c.revision = c.contentRevision()
 	r.mu.Unlock()
@@ -126,10 +151,14 @@ func (r *Registry) PublishConnected(id string, key model.Service, instances ...P
 	return nil
 }
 
-// DeregisterConnected takes off whatever a connected client publishes in a service; nothing there is no error. The client stays.
-// The error is ErrNotConnected.
+// DeregisterConnected takes off whatever a connected client publishes in a service; nothing there is no error, nor is a
+// service that nobody knows, whoever asks. The client stays. The error is ErrNotConnected.
 func (r *Registry) DeregisterConnected(id string, key model.Service) error {
 	r.mu.Lock()
+	if r.services[key] == nil {
+		r.mu.Unlock()
+		return nil
+	}
 	c := r.clients[id]
 	if c == nil || c.connection == nil {
 		r.mu.Unlock()
@@ -146,8 +175,9 @@ func (r *Registry) DeregisterConnected(id string, key model.Service) error {
 	return nil
 }
 
-// Subscribe has a connected client told of a service, which need not exist: once ViewDelay from now, and then after changes (see
-// OnView). Subscribing again replaces the wish and is not answered by a view of its own. The error is ErrNotConnected or ErrFull.
+// Subscribe has a connected client told of a service, which need not exist: once ViewDelay from now, and then after
+// changes (see OnView). Subscribing again replaces the wish and is not answered by a view of its own. The error is
+// ErrNotConnected or ErrFull.
 func (r *Registry) Subscribe(id string, wish Subscription) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -210,7 +240,8 @@ func (r *Registry) dropSubscriber(c *client, key model.Service) {
 	}
 }
 
-// SubscriberOf says who a client is that this node tells of changes, over its connection or over UDP; false if it is neither.
+// SubscriberOf says who a client is that this node tells of changes, over its connection or over UDP; false if it is
+// neither.
 func (r *Registry) SubscriberOf(clientID string) (Connection, bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -250,7 +281,7 @@ func (r *Registry) Subscriptions(clientID string) []Subscription {
 	for _, wish := range c.subscribed {
 		list = append(list, wish)
 	}
-	slices.SortFunc(list, func(a, b Subscription) int { return compareServices(a.Service, b.Service) })
+	slices.SortFunc(list, func(a, b Subscription) int { return a.Service.Compare(b.Service) })
 	return list
 }
 
@@ -261,13 +292,13 @@ func (r *Registry) Subscribers(key model.Service) []Subscriber {
 	return r.subscribersOf(key, func(string) bool { return true })
 }
 
-// SubscribersLike lists the clients at this node that subscribed a service of the namespace whose group and name contain these, in the
-// order of services and of ids.
+// SubscribersLike lists the clients at this node that subscribed a service of the namespace whose group and name
+// contain these, in the order of services and of ids.
 func (r *Registry) SubscribersLike(pattern model.Service) []Subscriber {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	var list []Subscriber
-	for _, key := range slices.SortedFunc(maps.Keys(r.subscribers), compareServices) {
+	for _, key := range slices.SortedFunc(maps.Keys(r.subscribers), model.Service.Compare) {
 		if key.Namespace == pattern.Namespace && strings.Contains(key.Group, pattern.Group) && strings.Contains(key.Name, pattern.Name) {
 			list = append(list, r.subscribersOf(key, func(string) bool { return true })...)
 		}

@@ -47,7 +47,7 @@ func TestConnectionOwnsWhatItPublishes(t *testing.T) {
 		told.of(a)
 		require.ErrorIs(t, a.PublishConnected(connected, orders, instance()), registry.ErrNotConnected)
 		_, made := a.Service(orders)
-		require.False(t, made, "what was refused leaves no service behind")
+		require.True(t, made, "what was refused leaves the service behind, as in Nacos")
 
 		a.Connect(connection())
 		require.Empty(t, a.ResponsibleClients(), "it has nothing to tell yet")

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// digest is a hash that grows (FNV-1a, 64 bits): the same on every computer for the same parts, unlike package maphash's. It is written
-// out here since it is made of every instance that is registered.
+// digest is a hash that grows (FNV-1a, 64 bits): the same on every computer for the same parts, unlike package
+// maphash's. It is written out here since it is made of every instance that is registered.
 type digest uint64
 
 const (
@@ -68,9 +68,9 @@ func (p *publication) content() digest {
 	return d.mixed()
 }
 
-// contentRevision is a hash of everything that the client publishes, health included: a copy whose health is wrong is found by
-// verification. (Nacos: DistroUtils.hash, without health.) It is kept up to date by put and drop, so that who publishes in many services can
-// change one at little cost.
+// contentRevision is a hash of everything that the client publishes, health included: a copy whose health is wrong is
+// found by verification. (Nacos: DistroUtils.hash, without health.) It is kept up to date by put and drop, so that who
+// publishes in many services can change one at little cost.
 func (c *client) contentRevision() int64 {
 	return int64(digestStart.text(c.id).number(uint64(c.content)) | 1)
 }

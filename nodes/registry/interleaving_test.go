@@ -21,8 +21,8 @@ func registerRaced(t *testing.T, r *Registry) {
 	require.NoError(t, r.RegisterEphemeral(raced, Published{IP: "10.1.0.1", Port: 80, Cluster: "DEFAULT", Healthy: true, Enabled: true}))
 }
 
-// A beat and an expiry wait for the lock together. Whoever comes first, a beat that was acknowledged must not be followed by the
-// removal of its instance. The rounds differ in the order that the lock is won in.
+// A beat and an expiry wait for the lock together. Whoever comes first, a beat that was acknowledged must not be
+// followed by the removal of its instance. The rounds differ in the order that the lock is won in.
 func TestNoExpiryAfterAnAcknowledgedBeat(t *testing.T) {
 	for range 2000 {
 		r := New(Options{})

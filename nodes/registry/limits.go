@@ -8,19 +8,22 @@ import (
 	"muster/model"
 )
 
-// Limits bound what a node keeps for its clients, none of whom it knows: what is beyond is refused with ErrFull. They hold for what clients
-// ask of this node. What peers and the Raft group tell counts, but is taken in: members differ in no such thing. Zero values mean the
-// defaults. (Nacos has no such limits but that of a request's size.)
+// Limits bound what a node keeps for its clients, none of whom it knows: what is beyond is refused with ErrFull. They
+// hold for what clients ask of this node. What peers and the Raft group tell counts, but is taken in: members differ in
+// no such thing. Zero values mean the defaults. (Nacos has no such limits but that of a request's size.)
 type Limits struct {
-	// Bytes is how much memory services, instances and subscriptions may take, and for some minutes what is remembered of those that went, by a
-	// rough count: 2 GiB, some two million instances. As long may a snapshot be of what the Raft group keeps.
+	// Bytes is how much memory services, instances and subscriptions may take, and for some minutes what is remembered
+	// of those that went, by a rough count: 2 GiB, some two million instances. As long may a snapshot be of what the
+	// Raft group keeps.
 	Bytes int64
-	// ServicesPerConnection is how many services one connection may publish in, and how many it may subscribe to: 20,000.
+	// ServicesPerConnection is how many services one connection may publish in, and how many it may subscribe to:
+	// 20,000.
 	ServicesPerConnection int
-	// SocketSubscriptions is how many subscriptions over UDP there may be, whose addresses are whatever a request says: 20,000.
+	// SocketSubscriptions is how many subscriptions over UDP there may be, whose addresses are whatever a request says:
+	// 200,000.
 	SocketSubscriptions int
-	// InstanceBytes is how much of that one instance may take, its service's name included: 256 KiB. Members tell each other of an instance in
-	// one message, whatever JSON makes of its texts.
+	// InstanceBytes is how much of that one instance may take, its service's name included: 256 KiB. Members tell each
+	// other of an instance in one message, whatever JSON makes of its texts.
 	InstanceBytes int64
 	// CommandBytes is how long a command for the Raft group may be, which all nodes keep in their logs: 256 KiB.
 	CommandBytes int
@@ -32,17 +35,26 @@ const DefaultBytes = 2 << 30
 func (l Limits) orDefaults() Limits {
 	l.Bytes = cmp.Or(l.Bytes, DefaultBytes)
 	l.ServicesPerConnection = cmp.Or(l.ServicesPerConnection, 20_000)
-	l.SocketSubscriptions = cmp.Or(l.SocketSubscriptions, 20_000)
+	l.SocketSubscriptions = cmp.Or(l.SocketSubscriptions, 200_000)
 	l.InstanceBytes = cmp.Or(l.InstanceBytes, 256<<10)
 	l.CommandBytes = cmp.Or(l.CommandBytes, 256<<10)
 	return l
 }
 
+// DescribeLimits says in words what a node keeps at most, besides Bytes.
+func DescribeLimits() string {
+	l := Limits{}.orDefaults()
+	return fmt.Sprintf("an instance %d KiB, its service's name included; a command for Raft %d KiB; a connection publishes in %d services "+
+		"and subscribes to as many; %d subscriptions over UDP: who has none is told when he asks again",
+		l.InstanceBytes>>10, l.CommandBytes>>10, l.ServicesPerConnection, l.SocketSubscriptions)
+}
+
 // ErrFull says that a node has no room for what a client wants kept.
 var ErrFull = errors.New("this node has no room for more")
 
-// What something takes of the memory besides its texts, in bytes: a service, an instance with the client that publishes it, one of its metadata
-// or a cluster of the service, a subscription; a client that was removed, and an instance that moved, as long as they are remembered.
+// What something takes of the memory besides its texts, in bytes: a service, an instance with the client that publishes
+// it, one of its metadata or a cluster of the service, a subscription; a client that was removed, and an instance that
+// moved, as long as they are remembered.
 const (
 	serviceSize      = 600
 	instanceSize     = 800
@@ -94,7 +106,8 @@ func (s Subscription) size() int64 {
 	return int64(bytes)
 }
 
-// fits says whether there is room for something in place of something else; what takes no more than before always fits.
+// fits reports whether there is room for something in place of something else; what takes no more than before always
+// fits.
 func (r *Registry) fits(what string, now, before int64) error {
 	if grows := now - before; grows > 0 && r.kept+grows > r.limits.Bytes {
 		return fmt.Errorf("%w: %s would take what clients have it keep beyond %d bytes", ErrFull, what, r.limits.Bytes)
@@ -102,7 +115,7 @@ func (r *Registry) fits(what string, now, before int64) error {
 	return nil
 }
 
-// roomFor says whether a client may publish instances in a service.
+// roomFor reports whether a client may publish instances in a service.
 func (r *Registry) roomFor(c *client, key model.Service, instances []Published) error {
 	var before *publication
 	if c != nil {
@@ -120,7 +133,8 @@ func (r *Registry) roomFor(c *client, key model.Service, instances []Published) 
 	return r.fits("the instance", size(instances...)+r.stays(key, instances, before), before.size())
 }
 
-// stays is what instances take besides themselves that a service has not had, and what may stay for a while when they go.
+// stays is what instances take besides themselves that a service has not had, and what may stay for a while when they
+// go.
 func (r *Registry) stays(key model.Service, instances []Published, before *publication) (bytes int64) {
 	s := r.services[key]
 	if s == nil {
@@ -139,7 +153,7 @@ func (r *Registry) stays(key model.Service, instances []Published, before *publi
 	return bytes
 }
 
-// roomToSubscribe says whether a client may have a wish; c is nil for one that is not known yet.
+// roomToSubscribe reports whether a client may have a wish; c is nil for one that is not known yet.
 func (r *Registry) roomToSubscribe(c *client, wish Subscription, overUDP bool) error {
 	var before int64
 	again := false
@@ -159,7 +173,8 @@ func (r *Registry) roomToSubscribe(c *client, wish Subscription, overUDP bool) e
 	return r.fits("the subscription", wish.size(), before)
 }
 
-// Admit says whether a command that clients want, as it was encoded, may go to the Raft group; if not, the error is ErrFull.
+// Admit reports whether a command that clients want, as it was encoded, may go to the Raft group; if not, the error is
+// ErrFull.
 func (r *Registry) Admit(c Command, encoded []byte) error {
 	if len(encoded) > r.limits.CommandBytes {
 		return fmt.Errorf("%w: the command %s of %s takes %d bytes; want at most %d", ErrFull, c.Kind, c.Service, len(encoded), r.limits.CommandBytes)

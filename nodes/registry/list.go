@@ -11,8 +11,9 @@ import (
 	"muster/model"
 )
 
-// SelectList returns the hosts of a view that a query of Nacos 1.x wants. Other than Select, it counts disabled hosts when it looks at
-// the threshold, needs nobody to have set one, and leaves unhealthy ones out only after that (Nacos 1.x: InstanceController.doSrvIpxt).
+// SelectList returns the hosts of a view that a query of Nacos 1.x wants. Other than Select, it counts disabled hosts
+// when it looks at the threshold, needs nobody to have set one, and leaves unhealthy ones out only after that (Nacos
+// 1.x: InstanceController.doSrvIpxt).
 func (v *View) SelectList(want Selection, threshold float32) []*Host {
 	wanted := wantedClusters(want.Clusters)
 	candidates, healthy := make([]*Host, 0, len(v.Hosts)), 0
@@ -66,7 +67,8 @@ func (r *Registry) MakeService(key model.Service) error {
 	return nil
 }
 
-// ApplyList takes an instance of a list that a member tells of, as ApplySync does, with the revision that its content has.
+// ApplyList takes an instance of a list that a member tells of, as ApplySync does, with the revision that its content
+// has.
 func (r *Registry) ApplyList(data ClientData) error {
 	c := &client{id: data.ID}
 	for _, p := range data.Published {
@@ -76,7 +78,8 @@ func (r *Registry) ApplyList(data ClientData) error {
 	return r.ApplySync(data)
 }
 
-// List is a service's ephemeral instances as members compare them (Nacos 1.x: a datum of the ephemeral consistency service).
+// List is a service's ephemeral instances as members compare them (Nacos 1.x: a datum of the ephemeral consistency
+// service).
 type List struct {
 	// Name is "<namespace>##<group>@@<service>".
 	Name string `json:"name"`
@@ -107,7 +110,8 @@ func (r *Registry) list(s *service) (List, []string) {
 	return List{listName(s.key), int64(h.Sum64())}, ids
 }
 
-// ListOf is the name of the list that a client's instance stands in, by the client's id, where each instance has a client of its own.
+// ListOf is the name of the list that a client's instance stands in, by the client's id, where each instance has a
+// client of its own.
 func ListOf(clientID string) string {
 	id := clientID[:max(strings.LastIndex(clientID, kindMark), 0)]
 	namespace := id[:max(strings.LastIndex(id, listMark), 0)]
@@ -162,8 +166,8 @@ func (r *Registry) List(name string) (List, []ClientData) {
 	return list, clients
 }
 
-// RenewList is a peer's verification of a list: it reports whether this node has the same, and which clients publish it here. That is
-// no sign of life of theirs.
+// RenewList is a peer's verification of a list: it reports whether this node has the same, and which clients publish it
+// here. That is no sign of life of theirs.
 func (r *Registry) RenewList(theirs List) (same bool, clientIDs []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -182,8 +186,8 @@ func (r *Registry) RenewList(theirs List) (same bool, clientIDs []string) {
 	return true, ids
 }
 
-// DropOthers removes the copies of those clients in some lists, for which a peer is responsible, that are not among theirs. Like DropUnlisted
-// it leaves what is recent.
+// DropOthers removes the copies of those clients in some lists, for which a peer is responsible, that are not among
+// theirs. Like DropUnlisted it leaves what is recent.
 func (r *Registry) DropOthers(peer string, lists []List, theirs map[string]bool, grace time.Duration) []string {
 	listed := maps.Clone(theirs)
 	r.mu.RLock()
@@ -202,8 +206,8 @@ func (r *Registry) DropOthers(peer string, lists []List, theirs map[string]bool,
 	return r.DropUnlisted(peer, listed, func(string) bool { return true }, grace)
 }
 
-// ServiceSince is since when this node knows the service of a client's instance, where each instance has a client of its own; zero if
-// there is no such client.
+// ServiceSince is since when this node knows the service of a client's instance, where each instance has a client of
+// its own; zero if there is no such client.
 func (r *Registry) ServiceSince(clientID string) time.Time {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

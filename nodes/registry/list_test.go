@@ -21,7 +21,8 @@ func inCluster(ip, cluster string) registry.Published {
 
 const ordersList = "public##DEFAULT_GROUP@@orders"
 
-// In the profile nacos1 an instance is ephemeral or not by itself, stands in a cluster by itself, and is listed at once.
+// In the profile nacos1 an instance is ephemeral or not by itself, stands in a cluster by itself, and is listed at
+// once.
 func TestInstancesByThemselves(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := member("a:1")

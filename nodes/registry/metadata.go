@@ -21,8 +21,8 @@ type ServiceMetadata struct {
 type Selector struct {
 	// Type is "none", "label" or "unknown".
 	Type string `json:"type"`
-	// Expression of a label selector, and the labels found in it.
-	Expression string   `json:"expression,omitempty"`
+	// Expression of a label selector, which may have none, and the labels found in it.
+	Expression *string  `json:"expression,omitempty"`
 	Labels     []string `json:"labels,omitempty"`
 }
 
@@ -42,7 +42,8 @@ type HealthChecker struct {
 	Settings map[string]json.RawMessage `json:"settings,omitempty"`
 }
 
-// InstanceMetadata is what an operator wrote over an instance (Nacos: InstanceMetadata). It covers what the client published.
+// InstanceMetadata is what an operator wrote over an instance (Nacos: InstanceMetadata). It covers what the client
+// published.
 type InstanceMetadata struct {
 	Weight  float64           `json:"weight"`
 	Enabled bool              `json:"enabled"`

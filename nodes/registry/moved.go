@@ -6,11 +6,11 @@ import (
 	"muster/model"
 )
 
-// A client of a node that died connects to another node and registers there what it had. Peers then have two publications of one
-// instance: that of the new connection, and the copy of the old one, of which nobody can say any more that it has ended. Nacos shows both
-// for three minutes, also when the client has long changed or deregistered its instance (alibaba/nacos#11602). Here the copy is not
-// shown: an instance that has moved to a new connection stays moved, until the node of the old one vouches for it again, as it does every
-// few seconds if it lives.
+// A client of a node that died connects to another node and registers there what it had. Peers then have two
+// publications of one instance: that of the new connection, and the copy of the old one, of which nobody can say any
+// more that it has ended. Nacos shows both for three minutes, also when the client has long changed or deregistered its
+// instance (alibaba/nacos#11602). Here the copy is not shown: an instance that has moved to a new connection stays
+// moved, until the node of the old one vouches for it again, as it does every few seconds if it lives.
 
 // move says which connection last began to publish an instance, and when this node learned of it.
 type move struct {
@@ -39,7 +39,8 @@ func (r *Registry) noteMoves(s *service, c *client, p *publication, old *publica
 	}
 }
 
-// outlived says whether an instance that a client publishes has moved to another connection since anybody vouched for this one.
+// outlived reports whether an instance that a client publishes has moved to another connection since anybody vouched
+// for this one.
 func (s *service) outlived(c *client, p *Published) bool {
 	if len(s.moved) == 0 || c.connection != nil || !isConnectionID(c.id) {
 		return false
@@ -48,7 +49,7 @@ func (s *service) outlived(c *client, p *Published) bool {
 	return ever && moved.to != c.id && c.verified.Before(moved.at)
 }
 
-// outlives says whether any instance that a client publishes in a service is not shown for that reason.
+// outlives reports whether any instance that a client publishes in a service is not shown for that reason.
 func (r *Registry) outlives(c *client, key model.Service) bool {
 	s := r.services[key]
 	if s == nil {
@@ -62,7 +63,8 @@ func (r *Registry) outlives(c *client, key model.Service) bool {
 	return false
 }
 
-// vouched notes that a client's node, or a peer that has heard of it, says that it lives: what was taken for outlived is shown again.
+// vouched notes that a client's node, or a peer that has heard of it, says that it lives: what was taken for outlived
+// is shown again.
 func (r *Registry) vouched(c *client, now, beat time.Time) {
 	var shown []*service
 	for _, key := range c.published.services() {

@@ -11,8 +11,8 @@ import (
 	"muster/nodes/registry"
 )
 
-// A client's node dies; the client registers at another what it had. What it says there counts, not the copy of its old connection,
-// unless the old node turns out to live.
+// A client's node dies; the client registers at another what it had. What it says there counts, not the copy of its old
+// connection, unless the old node turns out to live.
 func TestInstancesMoveToNewConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		died, survivor := registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeB})

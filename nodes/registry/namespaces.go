@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Namespace is one that an operator made. Services live in any namespace, made or not; making one only gives it a name (Nacos:
-// core/namespace, where it is a row of the table tenant_info).
+// Namespace is one that an operator made. Services live in any namespace, made or not; making one only gives it a name
+// (Nacos: core/namespace, where it is a row of the table tenant_info).
 type Namespace struct {
 	ID   string `json:"id"`
 	Name string `json:"name"`

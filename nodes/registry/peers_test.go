@@ -87,7 +87,8 @@ func TestPeersAgree(t *testing.T) {
 	require.Empty(t, hosts(b))
 }
 
-// While the link between the nodes is cut the client beats at b; a hears nothing. Nacos lets a's news win when the cut heals.
+// While the link between the nodes is cut the client beats at b; a hears nothing. Nacos lets a's news win when the cut
+// heals.
 func TestWhoHeardLastWins(t *testing.T) {
 	cases := map[string]struct {
 		// cut is what a does after hearing nothing for so long.

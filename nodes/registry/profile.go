@@ -13,14 +13,16 @@ type Profile string
 
 // The profiles. The zero value stands for Nacos2.
 const (
-	// Nacos2: a service is ephemeral or persistent as a whole, and clients own what they publish (Nacos 2.x: naming/core/v2).
+	// Nacos2: a service is ephemeral or persistent as a whole, and clients own what they publish (Nacos 2.x:
+	// naming/core/v2).
 	Nacos2 Profile = "nacos2"
-	// Nacos1: each instance is ephemeral or persistent by itself, and a service is a list of instances (Nacos 1.x: naming/core).
+	// Nacos1: each instance is ephemeral or persistent by itself, and a service is a list of instances (Nacos 1.x:
+	// naming/core).
 	Nacos1 Profile = "nacos1"
 )
 
-// pushDelay is how long after a change subscribers are told (Nacos 2.x: PushConfig, nacos.naming.push.pushTaskDelay; 1.x:
-// PushService.onApplicationEvent).
+// pushDelay is how long after a change subscribers are told (Nacos 2.x: PushConfig, nacos.naming.push.pushTaskDelay;
+// 1.x: PushService.onApplicationEvent).
 func (p Profile) pushDelay() time.Duration {
 	if p == Nacos1 {
 		return time.Second
@@ -37,11 +39,12 @@ func (p Profile) lease() time.Duration {
 	return emptyClientAge
 }
 
-// mixes says whether a service may hold instances of both kinds.
+// mixes reports whether a service may hold instances of both kinds.
 func (p Profile) mixes() bool { return p == Nacos1 }
 
-// clientID names the client that publishes an instance over HTTP. In Nacos 1.x, where there are no clients, each instance of a service
-// stands for one: so each is ephemeral or not by itself, and whoever was heard of last wins for each alone.
+// clientID names the client that publishes an instance over HTTP. In Nacos 1.x, where there are no clients, each
+// instance of a service stands for one: so each is ephemeral or not by itself, and whoever was heard of last wins for
+// each alone.
 func (p Profile) clientID(key model.Service, ip string, port int, cluster string, ephemeral bool) string {
 	if p != Nacos1 {
 		return ClientID(ip, port, ephemeral)
@@ -56,8 +59,8 @@ const (
 	kindMark  = "#"
 )
 
-// tagOf is what decides who is responsible for a client: its address, or the service of its instance (Nacos 1.x: DistroMapper is asked
-// by the grouped name).
+// tagOf is what decides who is responsible for a client: its address, or the service of its instance (Nacos 1.x:
+// DistroMapper is asked by the grouped name).
 func (p Profile) tagOf(clientID string) string {
 	if p == Nacos1 {
 		id := clientID[:max(strings.LastIndex(clientID, kindMark), 0)]
@@ -68,14 +71,14 @@ func (p Profile) tagOf(clientID string) string {
 	return TagOf(clientID)
 }
 
-// showsAtOnce says whether a query shows a change before subscribers are told of it.
+// showsAtOnce reports whether a query shows a change before subscribers are told of it.
 func (p Profile) showsAtOnce() bool { return p == Nacos1 }
 
-// pushesFirst says whether a new subscriber is shown the service without a change.
+// pushesFirst reports whether a new subscriber is shown the service without a change.
 func (p Profile) pushesFirst() bool { return p != Nacos1 }
 
-// subscriberID names who subscribes over UDP. In Nacos 2.x it is a client like one that publishes, with one wish a service; in 1.x the
-// same socket may have several (PushService.PushClient.toString).
+// subscriberID names who subscribes over UDP. In Nacos 2.x it is a client like one that publishes, with one wish a
+// service; in 1.x the same socket may have several (PushService.PushClient.toString).
 func (p Profile) subscriberID(at Connection, wish Subscription) string {
 	if p != Nacos1 {
 		return ClientID(at.IP, at.Port, true)

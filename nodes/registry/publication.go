@@ -61,7 +61,7 @@ func (p *publication) places() places {
 	return places{many: many}
 }
 
-// has says whether an instance is among them.
+// has reports whether an instance is among them.
 func (l places) has(q *Published) bool {
 	if l.many != nil {
 		return l.many[q.place()]
@@ -69,13 +69,13 @@ func (l places) has(q *Published) bool {
 	return l.one != nil && l.one.place() == q.place()
 }
 
-// publications are what a client publishes, in the order of services. There are as many of them as instances: most clients publish one,
-// for which a list takes a tenth of a map's memory.
+// publications are what a client publishes, in the order of services. There are as many of them as instances: most
+// clients publish one, for which a list takes a tenth of a map's memory.
 type publications []*publication
 
 // find is the place of a service's, or where it would be.
 func (l publications) find(key model.Service) (int, bool) {
-	return slices.BinarySearchFunc(l, key, func(p *publication, key model.Service) int { return compareServices(*p.service, key) })
+	return slices.BinarySearchFunc(l, key, func(p *publication, key model.Service) int { return p.service.Compare(key) })
 }
 
 // of is what is published in a service, nil if nothing.

@@ -1,19 +1,19 @@
 package registry
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
 	"math"
 	"strconv"
 	"strings"
+	"time"
 
 	"muster/model"
 )
 
-// Published is one instance as its client published it, before operators' metadata (Nacos: InstancePublishInfo). Its Metadata
-// must not be changed once it was handed to a Registry.
+// Published is one instance as its client published it, before operators' metadata (Nacos: InstancePublishInfo). Its
+// Metadata must not be changed once it was handed to a Registry.
 type Published struct {
 	IP      string `json:"ip"`
 	Port    int    `json:"port"`
@@ -30,7 +30,8 @@ type Published struct {
 	Metadata map[string]string `json:"metadata,omitzero"`
 }
 
-// ErrWeight refuses a weight that is no finite number: members could not tell each other of it, nor of whatever goes with it in one message.
+// ErrWeight refuses a weight that is no finite number: members could not tell each other of it, nor of whatever goes
+// with it in one message.
 var ErrWeight = errors.New("want a finite number as weight")
 
 // checkWeights returns ErrWeight if an instance has such a one.
@@ -46,7 +47,8 @@ func checkWeights(instances ...Published) error {
 // noMetadata is in place of all empty ones. Metadata are never changed.
 var noMetadata = map[string]string{}
 
-// owned is the instance with texts of its own. Those that it came with are often parts of a whole request, which would be kept with them.
+// owned is the instance with texts of its own. Those that it came with are often parts of a whole request, which would
+// be kept with them.
 func (p Published) owned() Published {
 	p.InstanceID, p.App = strings.Clone(p.InstanceID), strings.Clone(p.App)
 	if strings.HasPrefix(p.InstanceID, p.IP) { // as most ids do
@@ -70,7 +72,8 @@ func ClientID(ip string, port int, ephemeral bool) string {
 	return Tag(ip, port) + "#" + strconv.FormatBool(ephemeral)
 }
 
-// Tag is "ip:port", what decides which node is responsible for a client. An IPv6 address is not put in brackets: Nacos does not.
+// Tag is "ip:port", what decides which node is responsible for a client. An IPv6 address is not put in brackets: Nacos
+// does not.
 func Tag(ip string, port int) string { return ip + ":" + strconv.Itoa(port) }
 
 // TagOf is the tag of a client: its id up to the '#'.
@@ -79,7 +82,8 @@ func TagOf(clientID string) string {
 	return tag
 }
 
-// isEphemeralID says of what kind a client is (Nacos: ClientManagerDelegate: whatever does not end in "false" is ephemeral).
+// isEphemeralID says of what kind a client is (Nacos: ClientManagerDelegate: whatever does not end in "false" is
+// ephemeral).
 func isEphemeralID(clientID string) bool { return !strings.HasSuffix(clientID, "#false") }
 
 // MetadataID is the key of an operator's metadata over an instance (Nacos: InstancePublishInfo.genMetadataId).
@@ -104,7 +108,16 @@ const (
 	IDGeneratorKey   = "preserved.instance.id.generator"
 )
 
-// compareServices orders services by namespace, group and name.
-func compareServices(a, b model.Service) int {
-	return cmp.Or(strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Group, b.Group), strings.Compare(a.Name, b.Name))
+// NewInstanceID returns what an instance is known by that has no id: its address in its cluster, or a number if its
+// metadata ask for that. The error says that they ask for something else (Nacos: InstanceIdGeneratorManager).
+func NewInstanceID(ip string, port int, cluster, service string, metadata map[string]string) (string, error) {
+	suffix := "#" + cluster + "#" + service
+	switch metadata[IDGeneratorKey] {
+	case "", "simple":
+		return ip + "#" + strconv.Itoa(port) + suffix, nil
+	case "snowflake":
+		return strconv.FormatInt(time.Now().UnixNano(), 10) + suffix, nil
+	}
+	//lint:ignore ST1005 as Nacos has it
+	return "", errors.New("The InstanceIdGenerator type is not found ")
 }

@@ -65,7 +65,7 @@ func (r *Registry) Services(namespace string) []ServiceInfo {
 			services = append(services, r.info(s))
 		}
 	}
-	slices.SortFunc(services, func(a, b ServiceInfo) int { return compareServices(a.Service, b.Service) })
+	slices.SortFunc(services, func(a, b ServiceInfo) int { return a.Service.Compare(b.Service) })
 	return services
 }
 
@@ -85,8 +85,8 @@ func (r *Registry) CountServices(matches func(model.Service) bool) int {
 // Counts are the figures of GET /operator/metrics.
 type Counts struct {
 	Services, Instances, ResponsibleInstances, ResponsibleClients int
-	// EphemeralClients and PersistentClients are known by the address of their instance, Connections by their connection, here or
-	// at another node.
+	// EphemeralClients and PersistentClients are known by the address of their instance, Connections by their
+	// connection, here or at another node.
 	EphemeralClients, PersistentClients, Connections int
 	// Subscribers are the subscriptions at this node, one a client and service.
 	Subscribers int
@@ -156,7 +156,8 @@ func (r *Registry) AppendPublications(list []Publication, clientID string) []Pub
 	return list
 }
 
-// Published returns what a client publishes in a service, before operators' metadata, the first of a batch; false if nothing.
+// Published returns what a client publishes in a service, before operators' metadata, the first of a batch; false if
+// nothing.
 func (r *Registry) Published(key model.Service, clientID string) (Published, bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -166,7 +167,8 @@ func (r *Registry) Published(key model.Service, clientID string) (Published, boo
 	return Published{}, false
 }
 
-// LastBeat is when what a client publishes in a service last gave a sign of life, or was registered; zero if it publishes nothing.
+// LastBeat is when what a client publishes in a service last gave a sign of life, or was registered; zero if it
+// publishes nothing.
 func (r *Registry) LastBeat(key model.Service, clientID string) time.Time {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -176,7 +178,8 @@ func (r *Registry) LastBeat(key model.Service, clientID string) time.Time {
 	return time.Time{}
 }
 
-// HeardFirstHand says whether the last news of a client came to this node itself, not through a peer, and not before a moment.
+// HeardFirstHand reports whether the last news of a client came to this node itself, not through a peer, and not before
+// a moment.
 func (r *Registry) HeardFirstHand(clientID string, since time.Time) bool {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/nodes/defect"
 )
 
 // Options of a Registry.
@@ -16,13 +17,15 @@ type Options struct {
 	Profile Profile
 	// Self is this node's address, "ip:port".
 	Self string
-	// Owner says which node is responsible for a tag ("ip:port") in this node's view of the cluster. Nil: this node, for
-	// everything.
+	// Owner says which node is responsible for a tag ("ip:port") in this node's view of the cluster. Nil: this node,
+	// for everything.
 	Owner func(tag string) string
 	// QuietPersistent tells subscribers nothing of persistent services, as some releases of Nacos 2 are said to do.
 	QuietPersistent bool
 	// Limits are what clients may have the node keep.
 	Limits Limits
+	// Ages are how long what nobody needs stays.
+	Ages Ages
 }
 
 // Registry holds one node's state.
@@ -41,8 +44,8 @@ type Registry struct {
 	graves   map[string]grave
 	// orphans are services that are not here though operators' metadata lie over their instances.
 	orphans map[model.Service]time.Time
-	// serviceMetadata, instanceMetadata, namespaces and the persistent clients are written by ApplyCommand and RestorePersistent
-	// alone, so that they are the same on every node that applied the same commands.
+	// serviceMetadata, instanceMetadata, namespaces and the persistent clients are written by ApplyCommand and
+	// RestorePersistent alone, so that they are the same on every node that applied the same commands.
 	serviceMetadata  map[model.Service]ServiceMetadata
 	instanceMetadata map[model.Service]map[string]InstanceMetadata
 	namespaces       map[string]Namespace
@@ -88,10 +91,11 @@ type client struct {
 	published publications
 	// content is the sum of the digests of what is published.
 	content digest
-	// heard is when any node last heard from the client, as far as this one knows; heardHere when this node itself did, zero if
-	// never.
+	// heard is when any node last heard from the client, as far as this one knows; heardHere when this node itself did,
+	// zero if never.
 	heard, heardHere time.Time
-	// verified is when the client was made or last registered, beaten, synchronised or found equal by a peer's verification.
+	// verified is when the client was made or last registered, beaten, synchronised or found equal by a peer's
+	// verification.
 	verified time.Time
 	// connection is not nil while the client is connected to this node. It is then heard of at any time.
 	connection *Connection
@@ -108,6 +112,7 @@ type grave struct {
 
 // New makes an empty registry.
 func New(options Options) *Registry {
+	options.Ages = options.Ages.orDefaults()
 	return &Registry{
 		options:          options,
 		limits:           options.Limits.orDefaults(),
@@ -125,18 +130,19 @@ func New(options Options) *Registry {
 	}
 }
 
-// OnPersistentClient has came called with the id of each client that registers its first persistent instance. Calls come with locks held:
-// came must not ask the registry anything. Register before the first request.
+// OnPersistentClient has came called with the id of each client that registers its first persistent instance. Calls
+// come with locks held: came must not ask the registry anything. Register before the first request.
 func (r *Registry) OnPersistentClient(came func(clientID string)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.onPersistentClient = append(r.onPersistentClient, came)
 }
 
-// OnClientChange has changed called after each change of an ephemeral client that this node must tell its peers of: what it
-// published changed, or it is gone (removed). It is also called when a peer's stale news was refused, so that the peer learns
-// better; tell every peer, whoever is responsible. Calls come without locks held, possibly from several goroutines at once: read
-// the client's state with Snapshot when it is sent, not when it is reported. Register before the first request.
+// OnClientChange has changed called after each change of an ephemeral client that this node must tell its peers of:
+// what it published changed, or it is gone (removed). It is also called when a peer's stale news was refused, so that
+// the peer learns better; tell every peer, whoever is responsible. Calls come without locks held, possibly from several
+// goroutines at once: read the client's state with Snapshot when it is sent, not when it is reported. Register before
+// the first request.
 func (r *Registry) OnClientChange(changed func(clientID string, removed bool)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -170,7 +176,8 @@ func (e KindError) Error() string {
 	if e.Batch {
 		register = "batch register"
 	}
-	return fmt.Sprintf("Current service %s is %s service, can't %s %s instance.", e.Service.GroupedName(), is, register, wanted)
+	return fmt.Sprintf("Current service %s is %s service, can't %s %s instance.",
+		e.Service.GroupedName(), is, register, wanted)
 }
 
 // CheckKind returns a KindError if the service exists and is of the other kind.
@@ -183,8 +190,8 @@ func (r *Registry) CheckKind(key model.Service, ephemeral bool) error {
 	return nil
 }
 
-// RegisterEphemeral takes an instance on, in place of what the same address published in that service before. It counts as a sign
-// of life. The error is ErrFull, ErrWeight or a KindError.
+// RegisterEphemeral takes an instance on, in place of what the same address published in that service before. It counts
+// as a sign of life. The error is ErrFull, ErrWeight or a KindError.
 func (r *Registry) RegisterEphemeral(key model.Service, instance Published) error {
 	if err := checkWeights(instance); err != nil {
 		return err
@@ -217,7 +224,8 @@ func (r *Registry) InstanceClient(key model.Service, ip string, port int, cluste
 	return r.options.Profile.clientID(key, ip, port, cluster, ephemeral)
 }
 
-// DeregisterEphemeral takes an instance off where clients are known by addresses (Nacos2). It reports whether there was one.
+// DeregisterEphemeral takes an instance off where clients are known by addresses (Nacos2). It reports whether there was
+// one.
 func (r *Registry) DeregisterEphemeral(key model.Service, ip string, port int) bool {
 	return r.Deregister(key, ClientID(ip, port, true))
 }
@@ -231,13 +239,15 @@ func (r *Registry) Deregister(key model.Service, clientID string) bool {
 	})
 }
 
-// Expire takes an instance off because it gave no sign of life; unlike a deregistration this is no news from the client. It is
-// refused, with false, if the instance is gone or has given a sign of life since the beat that the caller judged by.
+// Expire takes an instance off because it gave no sign of life; unlike a deregistration this is no news from the
+// client. It is refused, with false, if the instance is gone or has given a sign of life since the beat that the caller
+// judged by.
 func (r *Registry) Expire(key model.Service, clientID string, beat time.Time) bool {
 	return r.takeOff(key, clientID, func(c *client) bool { return !c.published.of(key).beat.After(beat) })
 }
 
-// takeOff takes an instance off if there is one and it may go. That is asked under the lock that it goes under: nothing comes between.
+// takeOff takes an instance off if there is one and it may go. That is asked under the lock that it goes under: nothing
+// comes between.
 func (r *Registry) takeOff(key model.Service, clientID string, mayGo func(*client) bool) bool {
 	r.mu.Lock()
 	c := r.clients[clientID]
@@ -255,8 +265,8 @@ func (r *Registry) takeOff(key model.Service, clientID string, mayGo func(*clien
 	return true
 }
 
-// Beat notes a sign of life of the instance that a client publishes in a service. An unhealthy one becomes healthy. It reports whether
-// the instance is known.
+// Beat notes a sign of life of the instance that a client publishes in a service. An unhealthy one becomes healthy. It
+// reports whether the instance is known.
 func (r *Registry) Beat(key model.Service, id string) bool {
 	r.mu.Lock()
 	c := r.clients[id]
@@ -279,8 +289,8 @@ func (r *Registry) Beat(key model.Service, id string) bool {
 	return true
 }
 
-// MarkUnhealthy is what a missing beat leads to. It is refused, with false, if the instance is gone, unhealthy already, or has
-// given a sign of life since the beat that the caller judged by.
+// MarkUnhealthy is what a missing beat leads to. It is refused, with false, if the instance is gone, unhealthy already,
+// or has given a sign of life since the beat that the caller judged by.
 func (r *Registry) MarkUnhealthy(key model.Service, clientID string, beat time.Time) bool {
 	r.mu.Lock()
 	c := r.clients[clientID]
@@ -325,7 +335,10 @@ func (r *Registry) singleton(key model.Service, ephemeral bool) *service {
 	s := r.services[key]
 	if s == nil {
 		now := time.Now()
-		s = &service{key: key, ephemeral: ephemeral, made: now, touched: now, publishers: map[string]*client{}, clusters: map[string]bool{}}
+		s = &service{
+			key: key, ephemeral: ephemeral, made: now, touched: now, publishers: map[string]*client{},
+			clusters: map[string]bool{},
+		}
 		r.services[key] = s
 		r.take(s, sizeOfService(key))
 	} else if len(s.publishers) == 0 {
@@ -385,6 +398,9 @@ func (r *Registry) unpublish(c *client, key model.Service) {
 	s.touched = time.Now()
 	r.leave(s, old, s.touched)
 	r.changed(s)
+	if defect.On(ForgetLate) {
+		time.AfterFunc(lateBy, func() { r.forgetPublisher(key, c.id) })
+	}
 }
 
 // leave notes when instances went that an operator's metadata lie over.
@@ -431,7 +447,8 @@ func (r *Registry) clientIDs(matches func(*client) bool) []string {
 	return r.matching(matches)
 }
 
-// buryAll removes the clients that match and returns their ids, in order. No sign of life comes between the look and the removal.
+// buryAll removes the clients that match and returns their ids, in order. No sign of life comes between the look and
+// the removal.
 func (r *Registry) buryAll(matches func(*client) bool) []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -454,7 +471,7 @@ func (r *Registry) matching(matches func(*client) bool) []string {
 	return ids
 }
 
-// Responsible says whether this node answers for a client.
+// Responsible reports whether this node answers for a client.
 func (r *Registry) Responsible(clientID string) bool {
 	if isConnectionID(clientID) {
 		_, connected := r.ConnectionOf(clientID)
@@ -463,7 +480,7 @@ func (r *Registry) Responsible(clientID string) bool {
 	return r.owns(clientID)
 }
 
-// owns says whether the address of a client that has no connection is this node's to answer for.
+// owns reports whether the address of a client that has no connection is this node's to answer for.
 func (r *Registry) owns(clientID string) bool {
 	return r.options.Owner == nil || r.options.Owner(r.options.Profile.tagOf(clientID)) == r.options.Self
 }

@@ -11,8 +11,8 @@ var (
 	operatorsFields = []string{"weight", "enabled", "extend"}
 )
 
-// scanCommand reads a command about an instance as Encode writes it, in a fraction of the time that encoding/json takes; not ok: it is another,
-// or written otherwise.
+// scanCommand reads a command about an instance as Encode writes it, in a fraction of the time that encoding/json
+// takes; not ok: it is another, or written otherwise.
 func scanCommand(text []byte) (c Command, ok bool) {
 	s := jsonscan.New(text)
 	for field := range s.Object(commandFields) {

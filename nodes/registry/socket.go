@@ -6,9 +6,9 @@ import (
 	"muster/model"
 )
 
-// SubscribeSocket has whoever takes pushes at a UDP address told of a service, which need not exist. It is what asking for a list with
-// a port means, and holds until it has not been asked again for a while: 30 s. What at.ID says is not looked at. In Nacos 2.x a new
-// subscriber is shown the service ViewDelay from now. The error is ErrFull.
+// SubscribeSocket has whoever takes pushes at a UDP address told of a service, which need not exist. It is what asking
+// for a list with a port means, and holds until it has not been asked again for a while: 30 s. What at.ID says is not
+// looked at. In Nacos 2.x a new subscriber is shown the service ViewDelay from now. The error is ErrFull.
 func (r *Registry) SubscribeSocket(at Connection, wish Subscription) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -30,14 +30,14 @@ func (r *Registry) SubscribeSocket(at Connection, wish Subscription) error {
 	return nil
 }
 
-// reachable says whether a subscriber is still there, as far as this node can know: a connection ends in sight of it, a socket does
-// not.
+// reachable reports whether a subscriber is still there, as far as this node can know: a connection ends in sight of
+// it, a socket does not.
 func (r *Registry) reachable(c *client, now time.Time) bool {
 	return c.connection != nil || c.socket != nil && now.Sub(c.asked) <= r.options.Profile.lease()
 }
 
-// ExpireSockets forgets the subscribers over UDP that have not asked for a list for so long that they must be gone, and clients that
-// do nothing else. It returns the ids of the clients that are gone, in order.
+// ExpireSockets forgets the subscribers over UDP that have not asked for a list for so long that they must be gone, and
+// clients that do nothing else. It returns the ids of the clients that are gone, in order.
 func (r *Registry) ExpireSockets() []string {
 	now := time.Now()
 	r.mu.Lock()

@@ -10,7 +10,8 @@ import (
 	"muster/model"
 )
 
-// Host is one instance as a query shows it: what its client published, covered by operators' metadata (Nacos: Instance).
+// Host is one instance as a query shows it: what its client published, covered by operators' metadata (Nacos:
+// Instance).
 type Host struct {
 	// Published is shared with the client's publication unless something covers it. It is never changed.
 	*Published
@@ -31,22 +32,22 @@ type View struct {
 	Hosts []*Host
 	// Clusters are those that have or had instances since the service is known, in order.
 	Clusters []string
-	// Known says whether there is such a service.
+	// Known reports whether there is such a service.
 	Known bool
 
 	encoding sync.Once
 	encoded  []byte
 }
 
-// Encoded is what encode makes of the view's hosts. It is made when it is first asked for, and is then the same for all who ask: there
-// is one way to write all hosts of a view. It must not be changed.
+// Encoded is what encode makes of the view's hosts. It is made when it is first asked for, and is then the same for all
+// who ask: there is one way to write all hosts of a view. It must not be changed.
 func (v *View) Encoded(encode func() []byte) []byte {
 	v.encoding.Do(func() { v.encoded = encode() })
 	return v.encoded
 }
 
-// View returns the service's instances as they were when its view was last computed: at most ViewDelay behind. An unknown service
-// has none.
+// View returns the service's instances as they were when its view was last computed: at most ViewDelay behind. An
+// unknown service has none.
 func (r *Registry) View(key model.Service) *View {
 	r.mu.RLock()
 	s := r.services[key]
@@ -102,7 +103,8 @@ func (r *Registry) compute(s *service) *View {
 	return v
 }
 
-// compareHosts is an order that is total but for hosts that are equal: those of two clients, one of them gone perhaps, are shown as one.
+// compareHosts is an order that is total but for hosts that are equal: those of two clients, one of them gone perhaps,
+// are shown as one.
 func compareHosts(a, b *Host) int {
 	if order := cmp.Or(strings.Compare(a.IP, b.IP), cmp.Compare(a.Port, b.Port), strings.Compare(a.Cluster, b.Cluster)); order != 0 {
 		return order // as with nearly all, whose metadata are not looked at
@@ -176,9 +178,9 @@ type Selection struct {
 	HealthyOnly bool
 }
 
-// Select returns the enabled hosts of a view that a query wants. Where operators set metadata for the service and at most their
-// protect threshold of these hosts is healthy, all are shown as healthy, and protected is true: better some that may not answer
-// than an overload of the few that would (Nacos: ServiceUtil.selectInstancesWithHealthyProtection).
+// Select returns the enabled hosts of a view that a query wants. Where operators set metadata for the service and at
+// most their protect threshold of these hosts is healthy, all are shown as healthy, and protected is true: better some
+// that may not answer than an overload of the few that would (Nacos: ServiceUtil.selectInstancesWithHealthyProtection).
 func (v *View) Select(want Selection, metadata *ServiceMetadata) (hosts []*Host, protected bool) {
 	clusters := wantedClusters(want.Clusters)
 	hosts = make([]*Host, 0, len(v.Hosts))
@@ -203,17 +205,19 @@ func (v *View) Select(want Selection, metadata *ServiceMetadata) (hosts []*Host,
 	return hosts, true
 }
 
-// Protects says whether so few of all instances are healthy that a list shows all as healthy. Nobody protects an empty list.
+// Protects reports whether so few of all instances are healthy that a list shows all as healthy. Nobody protects an
+// empty list.
 func Protects(healthy, all int, threshold float32) bool {
 	return all > 0 && float32(healthy)/float32(all) <= max(threshold, 0)
 }
 
-// Find returns the host at an address, in a cluster. ok is false if there is none.
+// Find returns the host at an address, in a cluster; where a service may have one of either kind, the ephemeral one. ok
+// is false if there is none.
 func (v *View) Find(ip string, port int, cluster string) (host *Host, ok bool) {
 	for _, h := range v.Hosts {
-		if h.IP == ip && h.Port == port && h.Cluster == cluster {
-			return h, true
+		if h.IP == ip && h.Port == port && h.Cluster == cluster && (host == nil || h.Ephemeral) {
+			host = h
 		}
 	}
-	return nil, false
+	return host, host != nil
 }

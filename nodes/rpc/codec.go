@@ -1,14 +1,10 @@
 package rpc
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
-	"slices"
-	"strings"
-	"unicode"
 
 	"google.golang.org/protobuf/types/known/anypb"
 )
@@ -22,17 +18,18 @@ func TypeName(message any) string {
 	return t.Name()
 }
 
-// Attached is a message whose last field is written by hand: all that the message is sent for, and long. encoding/json would read all of
-// it once more, which takes longer than all the rest.
+// Attached is a message whose last field is written by hand: all that the message is sent for, and long. encoding/json
+// would read all of it once more, which takes longer than all the rest.
 type Attached interface {
-	// Attachment is the field's name, about how long it is, and what writes its JSON behind what is there; nil: the field is left out.
-	// The struct itself hides the field (`json:"-"`) and has others that are always there.
+	// Attachment is the field's name, about how long it is, and what writes its JSON behind what is there; nil: the
+	// field is left out. The struct itself hides the field (`json:"-"`) and has others that are always there.
 	Attachment() (field string, size int, write func([]byte) []byte)
 }
 
 // Shared is a message whose last field is the same in many messages: all of them hold the same bytes.
 type Shared interface {
-	// Shared is the field's name and its JSON, which must not be changed any more. As with Attached, the struct itself hides the field.
+	// Shared is the field's name and its JSON, which must not be changed any more. As with Attached, the struct itself
+	// hides the field.
 	Shared() (field string, value []byte)
 }
 
@@ -99,8 +96,11 @@ type Bounded interface {
 // errNull says that a body holds nothing.
 var errNull = errors.New("the body is null: want a JSON object")
 
-// decodeBody reads a JSON body into a message.
-func decodeBody(body []byte, into any) error {
+// decodeBody reads a JSON body that a member sent into a message.
+func decodeBody(body []byte, into any) error { return readBody(body, into, json.Unmarshal) }
+
+// readBody reads a body with read, unless the message can do so by itself.
+func readBody(body []byte, into any, read func([]byte, any) error) error {
 	if string(body) == "null" {
 		return errNull
 	}
@@ -112,45 +112,8 @@ func decodeBody(body []byte, into any) error {
 	if message, can := into.(Plain); can && message.ReadPlain(body) {
 		return nil
 	}
-	err := json.Unmarshal(body, into)
-	for lenience := 0; err != nil && lenience < mostLenient && lenience*len(body) < lenientBytes; lenience++ {
-		var able bool
-		if body, able = mended(body, err, lenience == 0); !able {
-			break
-		}
-		err = json.NewDecoder(bytes.NewReader(body)).Decode(into)
-	}
-	if err != nil {
+	if err := read(body, into); err != nil {
 		return fmt.Errorf("body of %s: %w", TypeName(into), err)
 	}
 	return nil
-}
-
-// A body is read again mostLenient times at most, and only as long as that comes to fewer than lenientBytes.
-const (
-	mostLenient  = 32
-	lenientBytes = 16 << 20
-)
-
-// byteOrderMark may stand before a text.
-var byteOrderMark = []byte("\ufeff")
-
-// mended is a body as Jackson would read it that could not be read for this error: without a byte order mark, without regard to what stands
-// behind the value, and with a number or boolean for a text where a text is wanted. It is false if Jackson could not read it either.
-func mended(body []byte, err error, first bool) ([]byte, bool) {
-	var syntax *json.SyntaxError
-	var mistyped *json.UnmarshalTypeError
-	switch {
-	case errors.As(err, &syntax):
-		return bytes.TrimPrefix(body, byteOrderMark), first
-	case !errors.As(err, &mistyped) || mistyped.Type.Kind() != reflect.String || mistyped.Offset > int64(len(body)):
-		return nil, false
-	case mistyped.Value != "bool" && !strings.HasPrefix(mistyped.Value, "number"):
-		return nil, false
-	}
-	end := int(mistyped.Offset)
-	start := 1 + bytes.LastIndexFunc(body[:end], func(c rune) bool {
-		return !unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune("+-.", c)
-	})
-	return slices.Concat(body[:start], []byte(`"`), body[start:end], []byte(`"`), body[end:]), true
 }

@@ -18,6 +18,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"muster/nodes/defect"
+	"muster/nodes/jackson"
 )
 
 // Connection is an SDK's, set up over its stream.
@@ -27,8 +28,8 @@ type Connection struct {
 	// IP is the address that the client stated, the real one if it did not; Port is the real remote port.
 	IP   string
 	Port int
-	// ClientVersion and Labels are what the client said of itself, for example "Nacos-Go-Client:v2.3.2" and source: sdk, module:
-	// naming.
+	// ClientVersion and Labels are what the client said of itself, for example "Nacos-Go-Client:v2.3.2" and source:
+	// sdk, module: naming.
 	ClientVersion string
 	Labels        map[string]string
 
@@ -66,7 +67,8 @@ type outbox struct {
 	closed chan struct{}
 }
 
-// How many messages, and bytes, wait for a slow client; more are dropped, and so go unanswered. One waits however long it is.
+// How many messages, and bytes, wait for a slow client; more are dropped, and so go unanswered. One waits however long
+// it is.
 const outboxSize, outboxBytes = 256, 16 << 20
 
 func newOutbox() *outbox {
@@ -103,9 +105,10 @@ func (o *outbox) flush(stream grpc.ServerStream) {
 
 func (o *outbox) close() { o.once.Do(func() { close(o.closed) }) }
 
-// Ask sends the client a request, made from the id that it is to have. done is called with nil when the client says that it has
-// carried it out, with ErrRefused when it says that it has not, with context.DeadlineExceeded when the time is over, and with ErrEnded
-// if the connection ends. As in Nacos, the time runs on after a refusal, so that the caller may hear of both.
+// Ask sends the client a request, made from the id that it is to have. done is called with nil when the client says
+// that it has carried it out, with ErrRefused when it says that it has not, with context.DeadlineExceeded when the time
+// is over, and with ErrEnded if the connection ends. As in Nacos, the time runs on after a refusal, so that the caller
+// may hear of both.
 func (c *Connection) Ask(request func(requestID string) any, wait time.Duration, done func(error)) {
 	id := strconv.FormatInt(c.sdk.asked.Add(1), 10)
 	c.mu.Lock()
@@ -172,7 +175,7 @@ func (c *Connection) answered(body []byte) {
 	}
 }
 
-// IsSDK says whether the other end says that it is an SDK, and so can be asked to connect elsewhere.
+// IsSDK reports whether the other end says that it is an SDK, and so can be asked to connect elsewhere.
 func (c *Connection) IsSDK() bool { return c.Labels["source"] == "sdk" }
 
 // Heard is when the client last gave a sign of life.
@@ -188,11 +191,11 @@ func (c *Connection) touch() {
 	c.heard = time.Now()
 }
 
-// NeverSuspect has a node ask no connection for a sign of life, so that one whose other end has vanished stays (alibaba/nacos#10909: Nacos 2.2.0
-// to 2.2.4).
+// NeverSuspect has a node ask no connection for a sign of life, so that one whose other end has vanished stays
+// (alibaba/nacos#10909: Nacos 2.2.0 to 2.2.4).
 const NeverSuspect defect.Name = "rpc/neverSuspect"
 
-// suspect says whether the client is to be asked for a sign of life; not again before that is decided.
+// suspect reports whether the client is to be asked for a sign of life; not again before that is decided.
 func (c *Connection) suspect() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -203,7 +206,7 @@ func (c *Connection) suspect() bool {
 	return true
 }
 
-// acquit ends a suspicion; it says whether the client was heard of since it began.
+// acquit ends a suspicion; it reports whether the client was heard of since it began.
 func (c *Connection) acquit(began time.Time) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -231,8 +234,8 @@ func (c *Connection) end() {
 	}
 }
 
-// converse serves a stream until either side ends it. On it clients set their connection up and answer what they are asked; anything
-// else is ignored.
+// converse serves a stream until either side ends it. On it clients set their connection up and answer what they are
+// asked; anything else is ignored.
 func (s *SDK) converse(stream grpc.ServerStream) error {
 	leave, err := s.talk(CallerOf(stream.Context()).ConnectionID)
 	if err != nil {
@@ -306,7 +309,7 @@ func endOf(err error) error {
 // setUp registers a connection, the first time; later ones only make this its stream.
 func (s *SDK) setUp(caller Caller, in *Payload, out *outbox) error {
 	request := ConnectionSetupRequest{Labels: map[string]string{}}
-	if decodeBody(in.GetBody().GetValue(), &request) != nil {
+	if readBody(in.GetBody().GetValue(), &request, jackson.Unmarshal) != nil {
 		return nil
 	}
 	if request.Labels == nil {

@@ -2,8 +2,9 @@ package rpc
 
 import "encoding/binary"
 
-// Of HTTP/2 (RFC 9113) what inflow reads of it: how long the client's preface and a frame's header are (3.4, 4.1), types of frames and
-// their flags (6.1, 6.2, 6.4). A gRPC message comes behind a byte that says whether it is compressed and four that say how long it is.
+// Of HTTP/2 (RFC 9113) what inflow reads of it: how long the client's preface and a frame's header are (3.4, 4.1),
+// types of frames and their flags (6.1, 6.2, 6.4). A gRPC message comes behind a byte that reports whether it is
+// compressed and four that say how long it is.
 const (
 	prefaceSize      = 24
 	frameHeaderSize  = 9
@@ -17,14 +18,16 @@ const (
 	streamSize = 128
 )
 
-// inflow reads along what comes in over a connection, and knows how many bytes of it belong to messages that are not complete.
+// inflow reads along what comes in over a connection, and knows how many bytes of it belong to messages that are not
+// complete.
 type inflow struct {
 	// preface is what has come in of it.
 	preface int
 	// header is that of the frame under way, of which so much has come in.
 	header     [frameHeaderSize]byte
 	headerRead int
-	// padded says that the next byte is how long the padding is; left and padding are what is to come of the frame and behind it.
+	// padded says that the next byte is how long the padding is; left and padding are what is to come of the frame and
+	// behind it.
 	padded        bool
 	left, padding int
 

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/nodes/jackson"
 )
 
 // Nacos's JSON library is lenient; what it takes and what it refuses was tried on Nacos 2.5.0.
@@ -25,7 +27,7 @@ func TestBodiesAreReadAsLenientlyAsByNacos(t *testing.T) {
 		{`{"list":[{"ip":false}],"name": 0 }x`, "", "0", "false"},
 	} {
 		var m message
-		require.NoError(t, decodeBody([]byte(test.body), &m), test.body)
+		require.NoError(t, readBody([]byte(test.body), &m, jackson.Unmarshal), test.body)
 		if m.Namespace == nil {
 			m.Namespace = new(string)
 		}
@@ -35,6 +37,6 @@ func TestBodiesAreReadAsLenientlyAsByNacos(t *testing.T) {
 		require.Equal(t, []string{test.namespace, test.name, test.ip}, []string{*m.Namespace, m.Name, *m.List[0].IP}, test.body)
 	}
 	for _, body := range []string{``, `null`, `{`, `{"name":}`, `{"name":[]}`, `{"name":{}}`, `{"port":"x"}`, `[]`, `"x"`, `1`, `{'name':'s'}`} {
-		require.Error(t, decodeBody([]byte(body), new(message)), body)
+		require.Error(t, readBody([]byte(body), new(message), jackson.Unmarshal), body)
 	}
 }

@@ -9,7 +9,8 @@ import (
 	"google.golang.org/grpc"
 )
 
-// link is the connection to a peer, made anew whenever it breaks. It notes how long the peer has been silent though it was asked.
+// link is the connection to a peer, made anew whenever it breaks. It notes how long the peer has been silent though it
+// was asked.
 type link struct {
 	*grpc.ClientConn
 	connect func(ctx context.Context, network, address string) (net.Conn, error)
@@ -51,8 +52,8 @@ func (l *link) doubt() {
 	}
 }
 
-// dial connects so that closing the connection drops what it has not sent yet: a request that was given up must not arrive after all,
-// once a cut has healed. Where the system has no such option, it may.
+// dial connects so that closing the connection drops what it has not sent yet: a request that was given up must not
+// arrive after all, once a cut has healed. Where the system has no such option, it may.
 func (l *link) dial(ctx context.Context, address string) (net.Conn, error) {
 	connection, err := l.connect(ctx, "tcp", address)
 	if err != nil {

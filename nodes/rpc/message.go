@@ -1,16 +1,12 @@
 package rpc
 
-import (
-	"fmt"
+import "fmt"
 
-	"muster/nodes/jackson"
-)
-
-// Request is what every request of a client begins with; embed it (Nacos: Request). Nobody looks at it, for headers come with the payload,
-// too; but a request in which it is of another type is none.
+// Request is what every request of a client begins with; embed it (Nacos: Request). Nobody looks at it, for headers
+// come with the payload, too; but a request in which it is of another type is none.
 type Request struct {
-	RequestID string        `json:"requestId,omitempty"`
-	Headers   jackson.Texts `json:"headers,omitempty"`
+	RequestID string            `json:"requestId,omitempty"`
+	Headers   map[string]string `json:"headers,omitempty"`
 }
 
 // Result is what every response begins with; embed it (Nacos: Response).
@@ -59,7 +55,8 @@ const (
 // ErrorResponse answers a request that failed.
 type ErrorResponse struct{ Result }
 
-// Error is a failure with one of the codes above. A handler returns it to choose the code; a caller gets what the peer answered.
+// Error is a failure with one of the codes above. A handler returns it to choose the code; a caller gets what the peer
+// answered.
 type Error struct {
 	Code    int
 	Message string
@@ -74,7 +71,8 @@ type ServerCheckRequest struct{ Request }
 type ServerCheckResponse struct {
 	Result
 	ConnectionID string `json:"connectionId"`
-	// SupportAbilityNegotiation is true in servers that send their abilities when a connection is set up (2.4 and later).
+	// SupportAbilityNegotiation is true in servers that send their abilities when a connection is set up (2.4 and
+	// later).
 	SupportAbilityNegotiation bool `json:"supportAbilityNegotiation"`
 }
 
@@ -96,10 +94,12 @@ func NewAsk(requestID, module string) Ask { return Ask{RequestID: requestID, Mod
 
 // ConnectionSetupRequest is a client's first message on its stream.
 type ConnectionSetupRequest struct {
+	Request
 	ClientVersion string            `json:"clientVersion"`
+	Tenant        string            `json:"tenant,omitempty"`
 	Labels        map[string]string `json:"labels"`
 	// AbilityTable is nil for clients that do not negotiate abilities.
-	AbilityTable map[string]any `json:"abilityTable"`
+	AbilityTable map[string]bool `json:"abilityTable"`
 }
 
 // SetupAckRequest tells a client that negotiates them what the server is able to do.

@@ -10,11 +10,12 @@ import (
 	gproto "google.golang.org/protobuf/proto"
 )
 
-// codec writes payloads as gRPC's own codec does, but hands a body over as it is. gRPC's copies it into memory that it has cleared before:
-// a megabyte for anything beyond 32 kB, such as a list of a hundred instances.
+// codec writes payloads as gRPC's own codec does, but hands a body over as it is. gRPC's copies it into memory that it
+// has cleared before: a megabyte for anything beyond 32 kB, such as a list of a hundred instances.
 type codec struct{ encoding.CodecV2 }
 
-// NewCodec makes a codec for connections on which payloads are written once: the body's memory is used again when it is sent.
+// NewCodec makes a codec for connections on which payloads are written once: the body's memory is used again when it is
+// sent.
 func NewCodec() encoding.CodecV2 { return codec{encoding.GetCodecV2(proto.Name)} }
 
 // bodies are where long bodies are written, to be used again. A body that is never sent is just forgotten.

@@ -19,19 +19,21 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// How connections to peers behave. A cut that has healed must be over for them within seconds: TCP alone would try again after up to
-// as long as the cut lasted.
+// How connections to peers behave. A cut that has healed must be over for them within seconds: TCP alone would try
+// again after up to as long as the cut lasted.
 const (
 	dialTimeout = 2 * time.Second
 	backoffBase = 200 * time.Millisecond
 	backoffMax  = time.Second
-	// silence is how long a peer that is asked may say nothing at all before a request that ends without an answer takes the connection
-	// with it, for the next one to connect anew. It stands for gRPC's keep-alive, which goes by the wall clock to tell whether the other
-	// end has answered (http2_client.go, keepalive): where that is set back, it closes connections that live.
+	// silence is how long a peer that is asked may say nothing at all before a request that ends without an answer
+	// takes the connection with it, for the next one to connect anew. It stands for gRPC's keep-alive, which goes by
+	// the wall clock to tell whether the other end has answered (http2_client.go, keepalive): where that is set back,
+	// it closes connections that live.
 	silence = 3 * time.Second
 )
 
-// ErrNotSent says that a request certainly did not reach the peer. Without it, a failed request may have been carried out.
+// ErrNotSent says that a request certainly did not reach the peer. Without it, a failed request may have been carried
+// out.
 var ErrNotSent = errors.New("the request was not sent")
 
 // ErrNotListening, beside ErrNotSent: the peer's machine answered that nothing listens there.
@@ -58,8 +60,8 @@ func NewPool(address func(peer string) (string, error)) *Pool {
 	return &Pool{address: address, connect: new(net.Dialer).DialContext, peers: map[string]*link{}}
 }
 
-// NewStubbornPool makes a pool that is broken on purpose: it keeps connections whatever becomes of them, and what was sent into a cut
-// arrives when TCP sends it again, long after the caller was told that it had failed.
+// NewStubbornPool makes a pool that is broken on purpose: it keeps connections whatever becomes of them, and what was
+// sent into a cut arrives when TCP sends it again, long after the caller was told that it had failed.
 func NewStubbornPool(address func(peer string) (string, error)) *Pool {
 	p := NewPool(address)
 	p.stubborn = true
@@ -74,9 +76,9 @@ func (p *Pool) SetHeader(name, value string) {
 	p.headers[name] = value
 }
 
-// Call sends a request to a peer and reads its response. It ends with the context, so give that a deadline. Errors: ErrNotSent where the
-// peer certainly got nothing, with ErrNotListening where it does not listen, an *Error that the peer answered, or anything else after which
-// the request may have been carried out.
+// Call sends a request to a peer and reads its response. It ends with the context, so give that a deadline. Errors:
+// ErrNotSent where the peer certainly got nothing, with ErrNotListening where it does not listen, an *Error that the
+// peer answered, or anything else after which the request may have been carried out.
 func (p *Pool) Call(ctx context.Context, to string, request any, response Response) error {
 	payload, err := Encode(request)
 	if err != nil {
@@ -123,8 +125,8 @@ func readable(err error) error {
 	return err
 }
 
-// ReadResponse reads the answer to a request into a response: a pointer to a struct of the type that is wanted. The error is an *Error
-// where the answer is that of a failure.
+// ReadResponse reads the answer to a request into a response: a pointer to a struct of the type that is wanted. The
+// error is an *Error where the answer is that of a failure.
 func ReadResponse(answer *Payload, response Response) error {
 	body := answer.GetBody().GetValue()
 	if name := answer.GetMetadata().GetType(); name != TypeName(response) {
@@ -143,7 +145,8 @@ func ReadResponse(answer *Payload, response Response) error {
 	return nil
 }
 
-// Reset drops the connection to a peer that has stopped answering; requests in progress on it fail, the next one connects anew.
+// Reset drops the connection to a peer that has stopped answering; requests in progress on it fail, the next one
+// connects anew.
 func (p *Pool) Reset(to string) {
 	if p.stubborn {
 		return

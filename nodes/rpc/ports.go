@@ -6,7 +6,8 @@ import (
 	"strconv"
 )
 
-// A node's ports, counted from the port of its HTTP API, by which it is named (Nacos: Constants.SDK_GRPC_PORT_DEFAULT_OFFSET and its like).
+// A node's ports, counted from the port of its HTTP API, by which it is named (Nacos:
+// Constants.SDK_GRPC_PORT_DEFAULT_OFFSET and its like).
 const (
 	SDKOffset     = 1000
 	ClusterOffset = 1001

@@ -74,8 +74,8 @@ func TestMembersAreKnownByAHeader(t *testing.T) {
 	require.Equal(t, "hello", answer.Text)
 }
 
-// The bytes were put together by hand from the message definitions: field 2 holds the metadata (type = 3, headers = 7, clientIp = 8),
-// field 3 the body (an Any, whose value is field 2).
+// The bytes were put together by hand from the message definitions: field 2 holds the metadata (type = 3, headers = 7,
+// clientIp = 8), field 3 the body (an Any, whose value is field 2).
 func TestPayloadBytes(t *testing.T) {
 	payload := &Payload{
 		Metadata: &Metadata{Type: "HealthCheckRequest", ClientIp: "10.0.0.1", Headers: map[string]string{"k": "v"}},

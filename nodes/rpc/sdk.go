@@ -19,7 +19,8 @@ import (
 	"muster/model/run"
 )
 
-// How long clients of the SDK port may be silent (Nacos: NacosRuntimeConnectionEjector, RuntimeConnectionEjector.KEEP_ALIVE_TIME).
+// How long clients of the SDK port may be silent (Nacos: NacosRuntimeConnectionEjector,
+// RuntimeConnectionEjector.KEEP_ALIVE_TIME).
 const (
 	// scanEvery is how often silent connections are looked for, while there are any connections.
 	scanEvery = 3 * time.Second
@@ -31,9 +32,11 @@ const (
 	closeGrace = 200 * time.Millisecond
 	// resetTime is how long a client has to answer a ConnectResetRequest.
 	resetTime = 3 * time.Second
-	// maxConversations is how many streams one connection may have: it needs one, and another when that has ended unnoticed.
+	// maxConversations is how many streams one connection may have: it needs one, and another when that has ended
+	// unnoticed.
 	maxConversations = 4
-	// maxRequests is how many requests and streams one connection may have under way, each of which may be MaxMessage bytes long.
+	// maxRequests is how many requests and streams one connection may have under way, each of which may be MaxMessage
+	// bytes long.
 	maxRequests = 256
 )
 
@@ -45,11 +48,11 @@ type SDKOptions struct {
 	Log *slog.Logger
 	// IP is this node's own, which what it asks of clients states.
 	IP string
-	// Opened is called when a connection was set up, before any of its requests is answered. Closed is called when it has ended;
-	// it does not come without the other.
+	// Opened is called when a connection was set up, before any of its requests is answered. Closed is called when it
+	// has ended; it does not come without the other.
 	Opened, Closed func(*Connection)
-	// Most is how many connections may be set up at once, MostPerIP how many from one address; 0: as many as there are (Nacos: the rule
-	// countLimit and countLimitPerClientIpDefault of its connection limit, both off by default).
+	// Most is how many connections may be set up at once, MostPerIP how many from one address; 0: as many as there are
+	// (Nacos: the rule countLimit and countLimitPerClientIpDefault of its connection limit, both off by default).
 	Most, MostPerIP int
 }
 
@@ -62,7 +65,8 @@ type SDK struct {
 
 	mu          sync.Mutex
 	connections map[string]*Connection
-	// entered are the ids of those and of the ones that are being set up; hosts counts them by the address that they come from.
+	// entered are the ids of those and of the ones that are being set up; hosts counts them by the address that they
+	// come from.
 	entered map[string]bool
 	hosts   map[string]int
 	// streams counts each connection's, set up or not.
@@ -75,8 +79,8 @@ type SDK struct {
 	scanning bool
 }
 
-// NewSDK makes a server that answers ServerCheckRequest to anybody, and HealthCheckRequest and what is handled (see Handle) to
-// connections that were set up.
+// NewSDK makes a server that answers ServerCheckRequest to anybody, and HealthCheckRequest and what is handled (see
+// Handle) to connections that were set up.
 func NewSDK(options SDKOptions) *SDK {
 	s := &SDK{Server: newServer(options.Log, maxRequests, idleTimeout), options: options, connections: map[string]*Connection{}, entered: map[string]bool{},
 		hosts: map[string]int{}, streams: map[string]int{}, sockets: map[string]net.Conn{}}
@@ -117,8 +121,9 @@ func (s *SDK) Connections() []*Connection {
 	return slices.SortedFunc(maps.Values(s.connections), func(a, b *Connection) int { return cmp.Compare(a.ID, b.ID) })
 }
 
-// Reset asks a client to connect to another node: to the one at redirect, "ip:port", or to whichever it likes. Unknown connections and
-// those that are not an SDK's are left alone. It waits for the answer, as long as clients have for that, and is content without one.
+// Reset asks a client to connect to another node: to the one at redirect, "ip:port", or to whichever it likes. Unknown
+// connections and those that are not an SDK's are left alone. It waits for the answer, as long as clients have for
+// that, and is content without one.
 func (s *SDK) Reset(ctx context.Context, id, redirect string) {
 	c := s.Connection(id)
 	if c == nil || !c.IsSDK() {
@@ -189,7 +194,8 @@ func (s *SDK) enter(c *Connection) error {
 	return nil
 }
 
-// Refused is how many connections were refused since there were too many, or closed since they had too much that was unfinished.
+// Refused is how many connections were refused since there were too many, or closed since they had too much that was
+// unfinished.
 func (s *SDK) Refused() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()

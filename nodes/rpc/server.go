@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -14,12 +15,15 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/peer"
+
+	"muster/nodes/jackson"
 )
 
 // MaxMessage is the size in bytes of the largest payload that is taken in or sent out (Nacos: 10 MiB).
 const MaxMessage = 10 << 20
 
-// Window is how many bytes either end of a connection may send ahead. One that gRPC finds by itself, the default, costs a ping a request.
+// Window is how many bytes either end of a connection may send ahead. One that gRPC finds by itself, the default, costs
+// a ping a request.
 const Window = 1 << 20
 
 // What a server puts up with from connections.
@@ -30,8 +34,8 @@ const (
 	idleTimeout = 30 * time.Second
 	// writeBuffer has a list of a hundred instances go out in one piece. A connection has it only while it writes.
 	writeBuffer = 64 << 10
-	// workers answer requests one after another, with stacks that have grown once; what finds none of them free gets a goroutine of its
-	// own.
+	// workers answer requests one after another, with stacks that have grown once; what finds none of them free gets a
+	// goroutine of its own.
 	workers = 4
 	// maxStreams is how many requests one member's connection may have under way; more wait at its other end.
 	maxStreams = 1000
@@ -51,7 +55,7 @@ type Server struct {
 	sdk *SDK
 	// unfinished counts what all connections hold of messages that are not complete.
 	unfinished *unfinished
-	// allowed says whether a request with these headers is answered; nil: all are.
+	// allowed reports whether a request with these headers is answered; nil: all are.
 	allowed func(header func(name string) string) bool
 
 	mu       sync.RWMutex
@@ -86,12 +90,12 @@ func CallerOf(ctx context.Context) Caller {
 	return Caller{}
 }
 
-// NewServer makes a server that answers ServerCheckRequest and HealthCheckRequest, and anything else with error 302 until a handler
-// is there for it (see Handle).
+// NewServer makes a server that answers ServerCheckRequest and HealthCheckRequest, and anything else with error 302
+// until a handler is there for it (see Handle).
 func NewServer(logger *slog.Logger) *Server { return newServer(logger, maxStreams, idleTimeout) }
 
-// NewStubbornServer makes a server that is broken on purpose: it keeps connections that nothing comes from, as a NewStubbornPool does at
-// their other end.
+// NewStubbornServer makes a server that is broken on purpose: it keeps connections that nothing comes from, as a
+// NewStubbornPool does at their other end.
 func NewStubbornServer(logger *slog.Logger) *Server { return newServer(logger, maxStreams, never) }
 
 func newServer(logger *slog.Logger, streams uint32, idle time.Duration) *Server {
@@ -102,9 +106,9 @@ func newServer(logger *slog.Logger, streams uint32, idle time.Duration) *Server 
 		grpc.StaticStreamWindowSize(Window), grpc.StaticConnWindowSize(Window),
 		grpc.NumStreamWorkers(workers),
 		grpc.ConnectionTimeout(connectionTimeout), grpc.MaxConcurrentStreams(streams), grpc.MaxHeaderListSize(maxHeaders),
-		// Clients may ask for a sign of life whenever they like. The server itself does not ask, but leaves that to TCP and to SDK.scan:
-		// grpc goes by the wall clock to tell who has answered (http2_server.go, keepalive), and closes connections that live when that is
-		// set back.
+		// Clients may ask for a sign of life whenever they like. The server itself does not ask, but leaves that to TCP
+		// and to SDK.scan: grpc goes by the wall clock to tell who has answered (http2_server.go, keepalive), and
+		// closes connections that live when that is set back.
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: time.Second, PermitWithoutStream: true}),
 		grpc.KeepaliveParams(keepalive.ServerParameters{MaxConnectionIdle: idle, Time: never}),
 	)
@@ -123,24 +127,30 @@ func newServer(logger *slog.Logger, streams uint32, idle time.Duration) *Server 
 	return s
 }
 
-// Require has a server refuse requests whose headers are not allowed, but those for a sign of life. Call it before Serve.
+// Require has a server refuse requests whose headers are not allowed, but those for a sign of life. Call it before
+// Serve.
 func (s *Server) Require(allowed func(header func(name string) string) bool) { s.allowed = allowed }
 
-// Handle has a server answer requests of one type with the given function, which may be called by several goroutines at once. An
-// error becomes an ErrorResponse with the code of an *Error, or 500.
+// Handle has a server answer requests of one type with the given function, which may be called by several goroutines at
+// once. An error becomes an ErrorResponse with the code of an *Error, or 500.
 func Handle[Request, Response any](s *Server, answer func(context.Context, *Request) (Response, error)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	read := json.Unmarshal
+	if s.sdk != nil { // clients are many kinds of programs
+		read = jackson.Unmarshal
+	}
 	s.handlers[TypeName(new(Request))] = func(ctx context.Context, body []byte) (any, error) {
 		request := new(Request)
-		if err := decodeBody(body, request); err != nil {
+		if err := readBody(body, request, read); err != nil {
 			return nil, s.unreadable(err)
 		}
 		return answer(ctx, request)
 	}
 }
 
-// unreadable is the answer to a body that does not parse, in Nacos's words. They do not say what is wrong with it; the log does.
+// unreadable is the answer to a body that does not parse, in Nacos's words. They do not say what is wrong with it; the
+// log does.
 func (s *Server) unreadable(err error) error {
 	s.logger.Debug("a request could not be read", "error", err.Error())
 	if errors.Is(err, errNull) {
@@ -216,8 +226,8 @@ func (s *Server) dispatch(ctx context.Context, in *Payload) (response any, err e
 	return answer(ctx, in.GetBody().GetValue())
 }
 
-// errorResult is as Nacos answers: 300 to 302 and 502 come from its acceptor, which says resultCode 500; errors of handlers have their
-// code in both places.
+// errorResult is as Nacos answers: 300 to 302 and 502 come from its acceptor, which says resultCode 500; errors of
+// handlers have their code in both places.
 func errorResult(err error) Result {
 	coded := &Error{Code: CodeServer, Message: err.Error()}
 	errors.As(err, &coded)

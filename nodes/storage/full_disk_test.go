@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"path/filepath"
 	"syscall"
 	"testing"
 
@@ -14,8 +15,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// inOwnProcess runs the calling test once more in a process of its own, where a limit on the size of files hits nobody else's, and
-// tells whether this is that process.
+// inOwnProcess runs the calling test once more in a process of its own, where a limit on the size of files hits nobody
+// else's, and tells whether this is that process.
 func inOwnProcess(t *testing.T) bool {
 	t.Helper()
 	const variable = "STORAGE_TEST_OWN_PROCESS"
@@ -80,21 +81,26 @@ func TestLogGoesOnAfterAFullDisk(t *testing.T) {
 	}
 }
 
-// Where not even the repair succeeds the log must not acknowledge anything more, and a restart finds all that it acknowledged.
-func TestLogStaysBrokenIfItCannotUndoAnAppend(t *testing.T) {
+// Where not even the repair succeeds the log acknowledges nothing more until it does, and a restart finds all that it
+// acknowledged.
+func TestLogThatCannotUndoAnAppend(t *testing.T) {
 	if !inOwnProcess(t) {
 		return
 	}
-	path := t.TempDir()
+	path := filepath.Join(t.TempDir(), "log")
 	log := openLog(t, path)
 	require.NoError(t, log.StoreLogs(entries(1, 3)))
-	log.path = path + " is gone"
 	withFilesUpTo(t, 300, func() {
+		log.path += " is gone"
 		lost := entry(4)
 		lost.Data = make([]byte, 400)
 		require.ErrorIs(t, log.StoreLog(lost), syscall.EFBIG)
 	})
-	require.ErrorContains(t, log.StoreLog(entry(4)), "change the files of the log")
-	require.ErrorContains(t, log.GetLog(1, new(raft.Log)), "change the files of the log")
+	require.ErrorContains(t, log.StoreLog(entry(4)), "set the files of the log")
 	requireEntries(t, openLog(t, path), 1, 3)
+	log.path = path
+	require.NoError(t, log.StoreLog(entry(4)), "it is there again")
+	requireEntries(t, log, 1, 4)
+	require.NoError(t, log.Close())
+	requireEntries(t, openLog(t, path), 1, 4)
 }

@@ -11,23 +11,36 @@ import (
 
 	"github.com/hashicorp/raft"
 	"github.com/tidwall/wal"
+
+	"muster/nodes/defect"
 )
 
 // segmentSize is the size at which the log begins another file, in bytes. The newest file's entries are held in memory.
 const segmentSize = 1 << 20
 
 // Log is raft's log on disk. It is a raft.LogStore. Entries are consecutive; raft clears it before it leaves a gap.
+//
+// What it holds is first to last, whatever the files say: a file operation that fails leaves them to be set right by
+// the next one that needs them. Entries that were removed from the front stay in their file until all of it can go, and
+// are there again after a restart.
 type Log struct {
-	path string
+	path   string
+	logger *slog.Logger
 
 	// mu is held for reads too: tidwall/wal loads older segments while it reads.
 	mu sync.Mutex
-	// entries is nil after a failure to open it anew; broken then says why.
+	// first and last are the indexes of the entries at both ends, 0 and 0 if there are none.
+	first, last uint64
+	// entries is nil while the files have to be set right.
 	entries *wal.Log
-	broken  error
+	closed  bool
 	// tail is the size of the newest segment.
 	tail int
+	// replaced: the last entries were removed, and none has been stored since.
+	replaced bool
 }
+
+var errClosed = errors.New("the log is closed")
 
 // OpenLog opens the log in a folder of its own. It cuts off a torn tail with a warning; other damage is an error.
 func OpenLog(path string, logger *slog.Logger) (*Log, error) {
@@ -37,75 +50,75 @@ func OpenLog(path string, logger *slog.Logger) (*Log, error) {
 	if err := repair(path, logger); err != nil {
 		return nil, err
 	}
-	l := &Log{path: path}
+	l := &Log{path: path, logger: logger}
 	if err := l.open(); err != nil {
 		return nil, err
+	}
+	first, err := l.entries.FirstIndex()
+	if err != nil {
+		return nil, err
+	}
+	last, err := l.entries.LastIndex()
+	if err != nil {
+		return nil, err
+	}
+	if first <= last {
+		l.first, l.last = first, last
 	}
 	return l, syncFolder(path)
 }
 
-func (l *Log) open() (err error) {
-	l.entries, err = wal.Open(l.path, &wal.Options{SegmentSize: segmentSize, AllowEmpty: true})
+// NeverSync has a node acknowledge entries that are not on its disk yet. It has to be started with it.
+const NeverSync defect.Name = "storage/neverSync"
+
+// open opens the files, which are in order.
+func (l *Log) open() error {
+	entries, err := wal.Open(l.path, &wal.Options{SegmentSize: segmentSize, AllowEmpty: true, NoSync: defect.On(NeverSync)})
 	if err != nil {
-		l.entries, l.broken = nil, fmt.Errorf("open the log in %s: %w", l.path, err)
-		return l.broken
+		return fmt.Errorf("open the log in %s: %w", l.path, err)
 	}
 	segments, err := listSegments(l.path)
 	if err != nil {
-		return err
+		return errors.Join(err, entries.Close())
 	}
 	info, err := os.Stat(segments[len(segments)-1].path)
 	if err != nil {
-		return err
+		return errors.Join(err, entries.Close())
 	}
-	l.tail = int(info.Size())
+	l.entries, l.tail = entries, int(info.Size())
 	return nil
-}
-
-// bounds returns the first and the last index, 0 and 0 if the log is empty. The caller holds mu.
-func (l *Log) bounds() (first, last uint64, err error) {
-	if l.entries == nil {
-		return 0, 0, l.broken
-	}
-	if first, err = l.entries.FirstIndex(); err != nil {
-		return 0, 0, err
-	}
-	if last, err = l.entries.LastIndex(); err != nil {
-		return 0, 0, err
-	}
-	if first > last {
-		return 0, 0, nil
-	}
-	return first, last, nil
 }
 
 // FirstIndex returns the index of the first entry, 0 if there is none.
 func (l *Log) FirstIndex() (uint64, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	first, _, err := l.bounds()
-	return first, err
+	return l.first, nil
 }
 
 // LastIndex returns the index of the last entry, 0 if there is none.
 func (l *Log) LastIndex() (uint64, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	_, last, err := l.bounds()
-	return last, err
+	return l.last, nil
 }
 
-// GetLog reads an entry; raft.ErrLogNotFound if it is not in the log.
+// GetLog reads an entry; raft.ErrLogNotFound if it is not in the log. Raft ends the process where it cannot read what
+// is committed, so that a disk that fails is asked again for a while.
 func (l *Log) GetLog(index uint64, into *raft.Log) error {
+	return insist(l.logger, "read an entry", func() error { return l.read(index, into) })
+}
+
+func (l *Log) read(index uint64, into *raft.Log) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.entries == nil {
-		return l.broken
-	}
-	record, err := l.entries.Read(index)
-	if errors.Is(err, wal.ErrNotFound) {
+	if l.last == 0 || index < l.first || index > l.last {
 		return raft.ErrLogNotFound
 	}
+	if err := l.settle(l.last + 1); err != nil {
+		return err
+	}
+	record, err := l.entries.Read(index)
 	if err == nil {
 		err = decodeEntry(record, index, into)
 	}
@@ -118,29 +131,42 @@ func (l *Log) GetLog(index uint64, into *raft.Log) error {
 // StoreLog appends one entry and syncs it.
 func (l *Log) StoreLog(entry *raft.Log) error { return l.StoreLogs([]*raft.Log{entry}) }
 
-// StoreLogs appends consecutive entries and syncs them. An empty log may begin at any index.
+// StoreLogs appends consecutive entries and syncs them. An empty log may begin at any index. An error leaves the log as
+// it was, and a leader steps down. A follower that has removed others to make room for these must not meet one, for
+// raft would go on believing in those that are gone: then a disk that fails is asked again for a while.
 func (l *Log) StoreLogs(entries []*raft.Log) error {
 	if len(entries) == 0 {
 		return nil
 	}
 	l.mu.Lock()
+	replaces := l.replaced
+	l.mu.Unlock()
+	if replaces {
+		return insist(l.logger, "replace entries", func() error { return l.store(entries) })
+	}
+	return l.store(entries)
+}
+
+func (l *Log) store(entries []*raft.Log) error {
+	l.mu.Lock()
 	defer l.mu.Unlock()
-	_, last, err := l.bounds()
-	if err != nil {
+	begin, end := entries[0].Index, entries[len(entries)-1].Index
+	if l.last != 0 && begin != l.last+1 {
+		return fmt.Errorf("append entries %d to %d to the log in %s: out of order, for it ends with %d", begin, end, l.path, l.last)
+	}
+	if err := l.settle(begin); err != nil {
 		return err
 	}
-	if last == 0 {
-		if err := l.beginAt(entries[0].Index); err != nil {
-			return err
-		}
-	}
 	if err := l.append(entries); err != nil {
-		err = fmt.Errorf("append entries %d to %d to the log in %s: %w", entries[0].Index, entries[len(entries)-1].Index, l.path, err)
-		if errors.Is(err, wal.ErrOutOfOrder) { // it was refused before anything was written
-			return err
-		}
-		return errors.Join(err, l.undo(entries[0].Index))
+		// tidwall/wal would keep in memory what it could not write, and go on behind half a record in the file.
+		err = fmt.Errorf("append entries %d to %d to the log in %s: %w", begin, end, l.path, err)
+		l.leave()
+		return errors.Join(err, l.settle(begin))
 	}
+	if l.last == 0 {
+		l.first = begin
+	}
+	l.last, l.replaced = end, false
 	return nil
 }
 
@@ -165,105 +191,116 @@ func (l *Log) append(entries []*raft.Log) error {
 	return nil
 }
 
-// undo removes what a failed append, as on a full disk, left behind from an index on. tidwall/wal would keep in memory what it could
-// not write, and go on behind half a record in the file. If the files cannot be set right the log is broken: it takes and
-// acknowledges nothing more until a restart repairs its tail. The caller holds mu.
-func (l *Log) undo(index uint64) error {
-	_ = l.entries.Close() // it fails where the append did; what stays is synced below
-	return l.change(func() error {
-		segments, err := listSegments(l.path)
-		if err != nil {
-			return err
-		}
-		for _, segment := range slices.Backward(segments) {
-			if segment.index <= index {
-				return cutBefore(segment, index)
-			}
-			if err := os.Remove(segment.path); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-}
-
-// beginAt makes an empty log take an entry of that index next. The caller holds mu.
-func (l *Log) beginAt(index uint64) error {
-	if last, err := l.entries.LastIndex(); err != nil || last+1 == index {
-		return err
+// leave closes the files, which are to be set right. The caller holds mu.
+func (l *Log) leave() {
+	if l.entries == nil {
+		return
 	}
-	return l.reopen(func() error {
-		segments, err := listSegments(l.path)
-		if err != nil {
-			return err
-		}
-		for _, segment := range segments {
-			if err := os.Remove(segment.path); err != nil {
-				return err
-			}
-		}
-		return os.WriteFile(filepath.Join(l.path, segmentName(index)), nil, 0o666)
-	})
-}
-
-// reopen closes the log, changes its files and opens it again. The caller holds mu.
-func (l *Log) reopen(change func() error) error {
-	err := l.entries.Close()
-	return l.change(func() error {
-		if err != nil {
-			return err
-		}
-		return change()
-	})
-}
-
-// change changes the files of the log, which the caller has closed, and opens it again. The caller holds mu.
-func (l *Log) change(change func() error) error {
+	if l.entries.Close() != nil {
+		_ = l.entries.Close() // it closes nothing if it cannot sync, which matters no more: what stays is synced by settle
+	}
 	l.entries = nil
-	err := change()
+}
+
+// settle sets the files right, if need be, so that they end with the last entry and take next behind it, and opens
+// them. The caller holds mu.
+func (l *Log) settle(next uint64) error {
+	if l.closed {
+		return errClosed
+	}
+	if l.entries != nil {
+		if last, err := l.entries.LastIndex(); err != nil || last+1 == next || l.last != 0 {
+			return err
+		}
+		l.leave() // it is empty, and would go on elsewhere
+	}
+	err := l.tidy(next)
 	if err == nil {
 		err = syncFolder(l.path)
 	}
 	if err != nil {
-		l.broken = fmt.Errorf("change the files of the log in %s: %w", l.path, err)
-		return l.broken
+		return fmt.Errorf("set the files of the log in %s right: %w", l.path, err)
 	}
 	return l.open()
 }
 
+// tidy removes from the files what is behind the last entry. It needs no room on the disk, and where it was interrupted
+// it can begin again.
+func (l *Log) tidy(next uint64) error {
+	segments, err := listSegments(l.path)
+	if err != nil {
+		return err
+	}
+	for _, segment := range slices.Backward(segments) {
+		if l.last != 0 && segment.index <= l.last+1 {
+			return cutBefore(segment, l.last+1)
+		}
+		if err := os.Remove(segment.path); err != nil {
+			return err
+		}
+	}
+	return os.WriteFile(filepath.Join(l.path, segmentName(next)), nil, 0o666)
+}
+
+// removeOld removes the files that hold nothing but entries before the first. What fails is done the next time. The
+// caller holds mu.
+func (l *Log) removeOld() error {
+	segments, err := listSegments(l.path)
+	if err != nil {
+		return err
+	}
+	for ; len(segments) > 1 && segments[1].index <= l.first; segments = segments[1:] {
+		if err := os.Remove(segments[0].path); err != nil {
+			return err
+		}
+	}
+	return syncFolder(l.path)
+}
+
 // DeleteRange removes entries from the front (they are in a snapshot) or from the back (another leader overruled them).
+// They are gone for raft even if the disk fails, which is asked again then before another entry is stored.
 func (l *Log) DeleteRange(low, high uint64) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	first, last, err := l.bounds()
-	if err != nil || first == 0 || high < first || low > last {
-		return err
-	}
 	switch {
-	case low <= first:
-		err = l.entries.TruncateFront(min(high, last) + 1)
-	case high >= last:
-		err = l.entries.TruncateBack(low - 1)
+	case l.closed:
+		return errClosed
+	case l.last == 0 || high < l.first || low > l.last || high < low:
+		return nil
+	case low <= l.first && high >= l.last:
+		l.first, l.last, l.replaced = 0, 0, true
+	case low <= l.first:
+		l.first = high + 1
+		if err := l.removeOld(); err != nil {
+			return fmt.Errorf("remove old files of the log in %s: %w", l.path, err)
+		}
+		return nil
+	case high >= l.last:
+		l.last, l.replaced = low-1, true
 	default:
-		err = errors.New("want a range at either end, for the log has no holes")
+		return fmt.Errorf("remove entries %d to %d from the log in %s, which holds %d to %d: want a range at either end, for the log has no holes",
+			low, high, l.path, l.first, l.last)
 	}
-	if err != nil {
-		return fmt.Errorf("remove entries %d to %d from the log in %s, which holds %d to %d: %w", low, high, l.path, first, last, err)
+	l.leave()
+	if err := l.settle(high + 1); err != nil {
+		l.logger.Warn("removed entries of the log are still in its files", "from", low, "to", high, "error", err.Error())
 	}
-	return l.reopen(func() error { return nil })
+	return nil
 }
 
-// IsMonotonic tells raft that the log cannot have holes, so that raft clears it when a snapshot takes the place of all entries.
+// IsMonotonic tells raft that the log cannot have holes, so that raft clears it when a snapshot takes the place of all
+// entries.
 func (l *Log) IsMonotonic() bool { return true }
 
 // Close syncs and closes the files.
 func (l *Log) Close() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.closed = true
 	if l.entries == nil {
 		return nil
 	}
 	err := l.entries.Close()
-	l.entries, l.broken = nil, errors.New("the log is closed")
+	l.entries = nil
 	return err
 }

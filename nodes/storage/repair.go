@@ -11,8 +11,8 @@ import (
 	"strconv"
 )
 
-// maxBatch is how many entries raft appends in one synced write at most, generously counted: so far behind a torn one may another
-// of the same write stand.
+// maxBatch is how many entries raft appends in one synced write at most, generously counted: so far behind a torn one
+// may another of the same write stand.
 const maxBatch = 1 << 12
 
 // segment is one file of the log, named by its first index.
@@ -23,7 +23,8 @@ type segment struct {
 
 func segmentName(index uint64) string { return fmt.Sprintf("%020d", index) }
 
-// listSegments returns the log's files in order. Files of an interrupted truncation (.START, .END) are tidwall/wal's business.
+// listSegments returns the log's files in order. Files of an interrupted truncation (.START, .END) are tidwall/wal's
+// business.
 func listSegments(path string) ([]segment, error) {
 	names, err := os.ReadDir(path)
 	if err != nil {
@@ -39,8 +40,8 @@ func listSegments(path string) ([]segment, error) {
 	return segments, nil
 }
 
-// repair cuts off the torn end of the newest segment. Older ones were synced before the newest was begun, so that damage in
-// them is the disk's doing; it is found when they are read.
+// repair cuts off the torn end of the newest segment. Older ones were synced before the newest was begun, so that
+// damage in them is the disk's doing; it is found when they are read.
 func repair(path string, logger *slog.Logger) error {
 	segments, err := listSegments(path)
 	if err != nil || len(segments) == 0 {
@@ -87,8 +88,8 @@ func cutBefore(segment segment, index uint64) (err error) {
 	return errors.Join(file.Truncate(int64(size)), file.Sync())
 }
 
-// scan goes through a segment that begins with the given entry. It returns how many bytes are sound, which entry should stand
-// there, and what is wrong with it; no damage means that the segment is sound to its end.
+// scan goes through a segment that begins with the given entry. It returns how many bytes are sound, which entry should
+// stand there, and what is wrong with it; no damage means that the segment is sound to its end.
 func scan(content []byte, index uint64) (sound int, next uint64, damage error) {
 	for sound < len(content) {
 		size, err := frameAt(content[sound:], index)
@@ -117,7 +118,8 @@ func frameAt(content []byte, index uint64) (int, error) {
 	return n + int(length), nil
 }
 
-// findEntry looks behind a damaged entry for an intact one, at any offset. A torn write has none: its later pages are missing.
+// findEntry looks behind a damaged entry for an intact one, at any offset. A torn write has none: its later pages are
+// missing.
 func findEntry(content []byte, damaged uint64) (at int, index uint64, found bool) {
 	for at := 1; at < len(content); at++ {
 		length, n := binary.Uvarint(content[at:])

@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// snapshots is raft's own file store, with two gaps closed: what an interrupted snapshot left behind is removed, and the names
-// inside a snapshot's folder are synced, not its content alone.
+// snapshots is raft's own file store, with two gaps closed: what an interrupted snapshot left behind is removed, and
+// the names inside a snapshot's folder are synced, not its content alone.
 type snapshots struct {
 	*raft.FileSnapshotStore
 	path string
@@ -19,20 +19,28 @@ type snapshots struct {
 
 func openSnapshots(folder string, logger hclog.Logger) (raft.SnapshotStore, error) {
 	path := filepath.Join(folder, "snapshots") // the name that raft's store uses
-	unfinished, err := filepath.Glob(filepath.Join(path, "*.tmp"))
-	if err != nil {
+	if err := removeUnfinished(path); err != nil {
 		return nil, err
-	}
-	for _, name := range unfinished {
-		if err := os.RemoveAll(name); err != nil {
-			return nil, fmt.Errorf("remove an unfinished snapshot: %w", err)
-		}
 	}
 	files, err := raft.NewFileSnapshotStoreWithLogger(folder, snapshotsRetained, logger)
 	if err != nil {
 		return nil, fmt.Errorf("open the snapshots in %s: %w", path, err)
 	}
 	return &snapshots{files, path}, nil
+}
+
+// removeUnfinished removes what interrupted snapshots left behind.
+func removeUnfinished(path string) error {
+	unfinished, err := filepath.Glob(filepath.Join(path, "*.tmp"))
+	if err != nil {
+		return err
+	}
+	for _, name := range unfinished {
+		if err := os.RemoveAll(name); err != nil {
+			return fmt.Errorf("remove an unfinished snapshot: %w", err)
+		}
+	}
+	return nil
 }
 
 // Create begins a snapshot.
@@ -48,7 +56,8 @@ func (s *snapshots) Create(version raft.SnapshotVersion, index, term uint64, con
 	return sink, nil
 }
 
-// newestUsable returns the index up to which a snapshot covers the log, 0 if there is none, and what is wrong with newer ones.
+// newestUsable returns the index up to which a snapshot covers the log, 0 if there is none, and what is wrong with
+// newer ones.
 func newestUsable(store raft.SnapshotStore) (covered uint64, damage, err error) {
 	list, err := store.List()
 	if err != nil {

@@ -7,17 +7,20 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io/fs"
+	"log/slog"
 	"maps"
 	"os"
 	"strconv"
 	"sync"
 )
 
-// Stable keeps raft's few stable values (its term, and for whom it voted in which) in one small file. It is a raft.StableStore.
+// Stable keeps raft's few stable values (its term, and for whom it voted in which) in one small file. It is a
+// raft.StableStore.
 //
 // The file is a line with the checksum of what follows, and a JSON object of base64 values.
 type Stable struct {
-	path string
+	path   string
+	logger *slog.Logger
 
 	mu     sync.Mutex
 	values map[string][]byte
@@ -30,8 +33,8 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 var errNoValue = errors.New("not found")
 
 // OpenStable reads the file; one that does not exist holds no values yet.
-func OpenStable(path string) (*Stable, error) {
-	s := &Stable{path: path, values: map[string][]byte{}}
+func OpenStable(path string, logger *slog.Logger) (*Stable, error) {
+	s := &Stable{path: path, logger: logger, values: map[string][]byte{}}
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return s, nil
@@ -49,8 +52,13 @@ func OpenStable(path string) (*Stable, error) {
 	return s, nil
 }
 
-// Set stores a value durably.
+// Set stores a value durably. Raft ends the process where it cannot store its term, so that a disk that fails is asked
+// again for a while.
 func (s *Stable) Set(key, value []byte) error {
+	return insist(s.logger, "store raft's "+string(key), func() error { return s.set(key, value) })
+}
+
+func (s *Stable) set(key, value []byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	values := maps.Clone(s.values)

@@ -11,11 +11,12 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// snapshotsRetained is how many snapshots are kept: one more than is needed, in case the newest turns out to be damaged.
+// snapshotsRetained is how many snapshots are kept: one more than is needed, in case the newest turns out to be
+// damaged.
 const snapshotsRetained = 2
 
-// wayOut is what to do about a damaged folder. An empty one is safe only because the others do not count its owner as the member that it was
-// (see package consensus): that one may have voted, and acknowledged, what is lost.
+// wayOut is what to do about a damaged folder. An empty one is safe only because the others do not count its owner as
+// the member that it was (see package consensus): that one may have voted, and acknowledged, what is lost.
 const wayOut = "restore the whole data folder from a copy of its last state; without one, start this node with an empty folder " +
 	"while a majority of the other members runs: they take it out and add it anew"
 
@@ -27,8 +28,8 @@ type Store struct {
 	lock      *os.File
 }
 
-// Open opens the data folder, making it if need be, and checks that its parts belong together. It fails if another process has
-// it open.
+// Open opens the data folder, making it if need be, and checks that its parts belong together. It fails if another
+// process has it open.
 func Open(folder string, logger *slog.Logger, raftLogger hclog.Logger) (*Store, error) {
 	if err := os.MkdirAll(folder, 0o777); err != nil {
 		return nil, fmt.Errorf("make the data folder: %w", err)
@@ -45,7 +46,7 @@ func Open(folder string, logger *slog.Logger, raftLogger hclog.Logger) (*Store, 
 }
 
 func (s *Store) open(folder string, logger *slog.Logger, raftLogger hclog.Logger) (err error) {
-	if s.Stable, err = OpenStable(filepath.Join(folder, "stable")); err != nil {
+	if s.Stable, err = OpenStable(filepath.Join(folder, "stable"), logger); err != nil {
 		return err
 	}
 	if s.Log, err = OpenLog(filepath.Join(folder, "log"), logger); err != nil {
@@ -61,6 +62,8 @@ func (s *Store) open(folder string, logger *slog.Logger, raftLogger hclog.Logger
 }
 
 // checkGap makes sure that the log goes on where the newest usable snapshot ends; raft would panic later if it did not.
+// A log that ends before is cleared: the leader's snapshot had taken its place when the power failed, and no entry
+// would fit behind it.
 func (s *Store) checkGap(folder string) error {
 	first, err := s.Log.FirstIndex()
 	if err != nil {
@@ -75,7 +78,10 @@ func (s *Store) checkGap(folder string) error {
 			"want the snapshot that was taken before the log was shortened: %s", folder, first, covered, wayOut)
 		return errors.Join(err, damage)
 	}
-	return nil
+	if last, err := s.Log.LastIndex(); err != nil || last >= covered {
+		return err
+	}
+	return s.Log.DeleteRange(first, covered)
 }
 
 // Close closes the log and lets another process open the folder. The caller stops raft first.

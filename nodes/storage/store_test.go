@@ -32,14 +32,14 @@ func takeSnapshot(t *testing.T, store *Store, index uint64) string {
 
 func TestStableValuesOutliveTheProcess(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "stable")
-	stable, err := OpenStable(path)
+	stable, err := OpenStable(path, discard())
 	require.NoError(t, err)
 	_, err = stable.GetUint64([]byte("CurrentTerm"))
 	require.EqualError(t, err, "not found")
 	require.NoError(t, stable.SetUint64([]byte("CurrentTerm"), 7))
 	require.NoError(t, stable.Set([]byte("LastVoteCand"), []byte("10.0.0.1:7848")))
 
-	again, err := OpenStable(path)
+	again, err := OpenStable(path, discard())
 	require.NoError(t, err)
 	term, err := again.GetUint64([]byte("CurrentTerm"))
 	require.NoError(t, err)
@@ -51,17 +51,31 @@ func TestStableValuesOutliveTheProcess(t *testing.T) {
 
 func TestStableValuesRefuseDamage(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "stable")
-	stable, err := OpenStable(path)
+	stable, err := OpenStable(path, discard())
 	require.NoError(t, err)
 	require.NoError(t, stable.SetUint64([]byte("CurrentTerm"), 7))
 	whole, err := os.ReadFile(path)
 	require.NoError(t, err)
 	for size := range whole {
 		require.NoError(t, os.WriteFile(path, whole[:size], 0o666))
-		_, err := OpenStable(path)
+		_, err := OpenStable(path, discard())
 		require.ErrorContains(t, err, path+" is damaged", "cut at byte %d", size)
 		require.ErrorContains(t, err, "they take it out and add it anew", "the way out")
 	}
+}
+
+// TestLogThatIsOlderThanItsSnapshot: the power failed when the leader's snapshot was there and the log not cleared yet.
+func TestLogThatIsOlderThanItsSnapshot(t *testing.T) {
+	folder := t.TempDir()
+	store := openStore(t, folder)
+	require.NoError(t, store.Log.StoreLogs(entries(1, 9)))
+	takeSnapshot(t, store, 500)
+	require.NoError(t, store.Close())
+	store = openStore(t, folder)
+	requireEntries(t, store.Log, 0, 0)
+	require.NoError(t, store.Log.StoreLogs(entries(501, 502)))
+	require.NoError(t, store.Close())
+	requireEntries(t, openStore(t, folder).Log, 501, 502)
 }
 
 func TestStoreIsForOneProcess(t *testing.T) {
@@ -110,7 +124,11 @@ func TestStoreChecksThatSnapshotAndLogMeet(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			folder := t.TempDir()
 			store := openStore(t, folder)
-			require.NoError(t, store.Log.StoreLogs(entries(1, 99)))
+			log := entries(1, 99)
+			for _, entry := range log[:40] { // which fill a file
+				entry.Data = make([]byte, segmentSize/40)
+			}
+			require.NoError(t, store.Log.StoreLogs(log))
 			older := takeSnapshot(t, store, 40)
 			newer := takeSnapshot(t, store, 77)
 			require.NoError(t, store.Log.DeleteRange(1, 40))
@@ -127,7 +145,8 @@ func TestStoreChecksThatSnapshotAndLogMeet(t *testing.T) {
 	}
 }
 
-// Whatever a power failure leaves of a snapshot, the folder opens, and raft finds this snapshot whole or the one before.
+// Whatever a power failure leaves of a snapshot, the folder opens, and raft finds this snapshot whole or the one
+// before.
 func TestStoreOpensWithAnyPartOfASnapshot(t *testing.T) {
 	members := raft.Configuration{Servers: []raft.Server{{ID: "a:1", Address: "a:1"}, {ID: "b:2", Address: "b:2", Suffrage: raft.Nonvoter}}}
 	folder := t.TempDir()

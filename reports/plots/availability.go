@@ -40,7 +40,9 @@ func Availability(t Timeline, kinds []Available) Picture {
 				share := 100 * float64(count) / total
 				if share > 0 {
 					// The gap between bars lets each second be seen.
-					bars[i] = append(bars[i], span{second.At.Seconds() + 0.04, second.At.Seconds() + 0.96, base, base + share, ""})
+					bars[i] = append(bars[i], span{
+						second.At.Seconds() + 0.04, second.At.Seconds() + 0.96, base, base + share, "",
+					})
 				}
 				base += share
 			}
@@ -82,5 +84,6 @@ func describe(outages []Outage) string {
 	if len(outages) == 1 {
 		return "unavailable for " + short(total)
 	}
-	return fmt.Sprintf("unavailable %d times, for %s in all, for %s at most", len(outages), short(total), short(longest))
+	return fmt.Sprintf("unavailable %d times, for %s in all, for %s at most",
+		len(outages), short(total), short(longest))
 }

@@ -15,7 +15,7 @@ type Pair struct {
 	One, Other *Extent
 }
 
-// Most is the greatest value of both sides; 0 without any.
+// Most returns the greatest value of both sides; 0 without any.
 func (p Pair) Most() float64 {
 	most := 0.0
 	for _, side := range []*Extent{p.One, p.Other} {
@@ -26,7 +26,8 @@ func (p Pair) Most() float64 {
 	return most
 }
 
-// Beside shows, row by row, where the values of two sides lie: a bar from the least to the greatest, with a line at the median.
+// Beside shows, row by row, where the values of two sides lie: a bar from the least to the greatest, with a line at the
+// median.
 func Beside(name, title, caption, unit, one, other string, pairs []Pair) Picture {
 	most := 0.0
 	for _, pair := range pairs {
@@ -53,7 +54,6 @@ type besideRow struct {
 	y    float64
 }
 
-// Plot implements plot.Plotter.
 func (r besideRow) Plot(c draw.Canvas, p *plot.Plot) {
 	toX, toY := p.Transforms(&c)
 	y := toY(r.y)
@@ -69,9 +69,11 @@ func (r besideRow) Plot(c draw.Canvas, p *plot.Plot) {
 		left, right := toX(side.extent.Least), toX(side.extent.Greatest)
 		right = max(right, left+narrowest)
 		c.FillPolygon(side.hue.solid(), []vg.Point{
-			{X: left, Y: side.bottom}, {X: right, Y: side.bottom}, {X: right, Y: side.bottom + thick}, {X: left, Y: side.bottom + thick},
+			{X: left, Y: side.bottom}, {X: right, Y: side.bottom}, {X: right, Y: side.bottom + thick},
+			{X: left, Y: side.bottom + thick},
 		})
 		median := toX(side.extent.Median)
-		c.StrokeLine2(draw.LineStyle{Color: ink.solid(), Width: 1.6}, median, side.bottom-1, median, side.bottom+thick+1)
+		c.StrokeLine2(draw.LineStyle{Color: ink.solid(), Width: 1.6}, median, side.bottom-1,
+			median, side.bottom+thick+1)
 	}
 }

@@ -71,7 +71,6 @@ type row struct {
 	y      float64
 }
 
-// Plot implements plot.Plotter.
 func (r row) Plot(c draw.Canvas, p *plot.Plot) {
 	toX, toY := p.Transforms(&c)
 	y := toY(r.y)
@@ -85,7 +84,7 @@ func (r row) Plot(c draw.Canvas, p *plot.Plot) {
 	c.StrokeLine2(draw.LineStyle{Color: ink.solid(), Width: 1.6}, median, y-8, median, y+8)
 }
 
-// rangeOf is an upper end for an axis from 0 that holds all values.
+// rangeOf returns an upper end for an axis from 0 that holds all values.
 func rangeOf(samples []Sample) float64 {
 	most := 0.0
 	for _, s := range samples {

@@ -55,7 +55,8 @@ type Lane struct {
 	Beliefs   []Belief
 }
 
-// Lanes shows who led when: each node's Raft state and term, whether its machine was up, and whom it took for the leader.
+// Lanes shows who led when: each node's Raft state and term, whether its machine was up, and whom it took for the
+// leader.
 func Lanes(t Timeline, lanes []Lane) Picture {
 	p := t.panel("", vg.Length(32*len(lanes)))
 	p.plot.Y.Min, p.plot.Y.Max = -float64(len(lanes))+0.5, 0.5
@@ -67,7 +68,9 @@ func Lanes(t Timeline, lanes []Lane) Picture {
 		for i, lane := range lanes {
 			for _, s := range lane.Stretches {
 				if s.State == look.state {
-					boxes = append(boxes, span{s.From.Seconds(), s.Until.Seconds(), -float64(i) - 0.12, -float64(i) + 0.38, s.Text})
+					boxes = append(boxes, span{
+						s.From.Seconds(), s.Until.Seconds(), -float64(i) - 0.12, -float64(i) + 0.38, s.Text,
+					})
 				}
 			}
 		}
@@ -80,7 +83,9 @@ func Lanes(t Timeline, lanes []Lane) Picture {
 		names = append(names, plot.Tick{Value: -float64(i) + 0.06, Label: lane.Node})
 		for _, b := range lane.Beliefs {
 			if b.Leader >= 0 && b.Leader < len(lanes) {
-				beliefs[b.Leader] = append(beliefs[b.Leader], span{b.From.Seconds(), b.Until.Seconds(), -float64(i) - 0.33, -float64(i) - 0.19, ""})
+				beliefs[b.Leader] = append(beliefs[b.Leader], span{
+					b.From.Seconds(), b.Until.Seconds(), -float64(i) - 0.33, -float64(i) - 0.19, "",
+				})
 			}
 		}
 	}

@@ -39,8 +39,8 @@ type Operation struct {
 	Outcome Outcome
 }
 
-// Latency shows how long each operation took, over the time of its invocation, one panel a kind in the order of kinds; kinds
-// without operations have none.
+// Latency shows how long each operation took, over the time of its invocation, one panel a kind in the order of kinds;
+// kinds without operations have none.
 func Latency(t Timeline, kinds []string, operations []Operation) Picture {
 	low, high := 1.0, 1.0
 	for i, o := range operations {

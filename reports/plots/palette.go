@@ -8,12 +8,12 @@ import (
 	"strings"
 )
 
-// hue is a colour with a meaning. Pictures are drawn with its light face; on a page, Picture.Inline swaps each light value for
-// the CSS variable --plot-<name>, so the light values must differ from each other.
+// hue is a colour with a meaning. Pictures are drawn with its light face; on a page, Picture.Inline swaps each light
+// value for the CSS variable --plot-<name>, so the light values must differ from each other.
 type hue struct{ name, light, dark string }
 
-// The palette. Outcomes and nodes take hues that people with the common kinds of colour blindness can tell apart; outcomes
-// differ in shape as well.
+// The palette. Outcomes and nodes take hues that people with the common kinds of colour blindness can tell apart;
+// outcomes differ in shape as well.
 var (
 	ink    = hue{"ink", "#1F2328", "#E6E8EB"}
 	faint  = hue{"faint", "#6B7280", "#9BA3AF"}
@@ -56,10 +56,11 @@ func palette() []hue {
 	}, nodeHues[:]...)
 }
 
-// nodeHue is the colour of the i-th node, the same in every picture of a run. With more nodes than hues, hues return.
+// nodeHue returns the colour of the i-th node, the same in every picture of a run. With more nodes than hues, hues
+// return.
 func nodeHue(i int) hue { return nodeHues[i%len(nodeHues)] }
 
-// solid is the hue's light face as gonum wants it; faded lets what lies beneath shine through.
+// solid returns the hue's light face as gonum wants it; faded lets what lies beneath shine through.
 func (h hue) solid() color.Color { return h.faded(1) }
 
 func (h hue) faded(opacity float64) color.Color {
@@ -76,7 +77,7 @@ func channels(value string) [3]uint8 {
 	return [3]uint8{uint8(rgb >> 16), uint8(rgb >> 8), uint8(rgb)}
 }
 
-// Variables are the palette as CSS custom properties, "--plot-ink:#1F2328;…", for a light or a dark page.
+// Variables returns the palette as CSS custom properties, "--plot-ink:#1F2328;…", for a light or a dark page.
 func Variables(dark bool) string {
 	var css strings.Builder
 	for _, h := range palette() {
@@ -104,7 +105,7 @@ func themed(svg string) string {
 	})
 }
 
-// alike says whether two colours are the same but for what premultiplying a faded colour by its opacity rounds off.
+// alike reports whether two colours are the same but for what premultiplying a faded colour by its opacity rounds off.
 func alike(one, other string) bool {
 	a, b := channels(one), channels(other)
 	for i := range a {

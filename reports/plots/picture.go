@@ -26,14 +26,15 @@ type Picture struct {
 	SVG []byte
 }
 
-// Inline is the picture for an HTML page: as wide as its place, in the page's theme and font, and with a text for those who
-// cannot see it.
+// Inline returns the picture for an HTML page: as wide as its place, in the page's theme and font, and with a text for
+// those who cannot see it.
 func (p Picture) Inline() string {
 	_, svg, _ := strings.Cut(string(p.SVG), "<svg ")
 	opening, rest, _ := strings.Cut(svg, ">")
 	_, box, _ := strings.Cut(opening, `viewBox="`)
 	box, _, _ = strings.Cut(box, `"`)
-	return fmt.Sprintf(`<svg role="img" aria-label="%s" viewBox="%s">%s`, escapeAttribute.Replace(p.Title), box, themed(rest))
+	return fmt.Sprintf(`<svg role="img" aria-label="%s" viewBox="%s">%s`,
+		escapeAttribute.Replace(p.Title), box, themed(rest))
 }
 
 var escapeAttribute = strings.NewReplacer("&", "&amp;", `"`, "&quot;", "<", "&lt;", ">", "&gt;")
@@ -106,7 +107,8 @@ func style(h hue) text.Style {
 	}
 }
 
-// render draws panels below each other. The header, if any, is drawn first: it takes its height and draws itself above them.
+// render draws panels below each other. The header, if any, is drawn first: it takes its height and draws itself above
+// them.
 func render(name, title, caption string, header *faultLabels, panels ...*panel) Picture {
 	picture := Picture{Name: name, Title: title, Caption: caption}
 	height := axisHeight
@@ -146,13 +148,14 @@ func render(name, title, caption string, header *faultLabels, panels ...*panel) 
 		panic(fmt.Sprintf("plots: a buffer refused %s: %v", name, err)) // a bytes.Buffer never does
 	}
 	// The pictures carry no font; name substitutes of the same widths.
-	picture.SVG = bytes.ReplaceAll(out.Bytes(), []byte("font-family:Liberation Sans;font-variant:normal;font-weight:normal;font-style:normal"),
+	picture.SVG = bytes.ReplaceAll(out.Bytes(),
+		[]byte("font-family:Liberation Sans;font-variant:normal;font-weight:normal;font-style:normal"),
 		[]byte("font-family:'Liberation Sans',Arial,Helvetica,sans-serif"))
 	return picture
 }
 
-// draw fits the plot's data between the margins that all panels share: gonum leaves room for labels plot by plot, so what it
-// would take is measured and given to it on top.
+// draw fits the plot's data between the margins that all panels share: gonum leaves room for labels plot by plot, so
+// what it would take is measured and given to it on top.
 func (p *panel) draw(whole draw.Canvas, bottom, top vg.Length) {
 	c := whole
 	c.Min.Y, c.Max.Y = bottom, top

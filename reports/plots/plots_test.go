@@ -18,7 +18,8 @@ import (
 var minute = Timeline{Lasted: time.Minute, Windows: []Window{
 	{From: 10 * time.Second, Until: 30 * time.Second, Label: "isolate n1", Family: run.NetworkFamily},
 	{From: 12 * time.Second, Until: 14 * time.Second, Label: "pause n2 & n3 <both>", Family: run.MachineFamily},
-	{From: 59 * time.Second, Until: time.Minute, Label: "a clock a long way off at the very end", Family: run.ClockFamily},
+	{From: 59 * time.Second, Until: time.Minute, Label: "a clock a long way off at the very end",
+		Family: run.ClockFamily},
 }}
 
 func requireWellFormed(t *testing.T, p Picture) {
@@ -40,7 +41,10 @@ func requireWellFormed(t *testing.T, p Picture) {
 func operations(count int) []Operation {
 	var all []Operation
 	for i := range count {
-		all = append(all, Operation{Kind: "reads", Invoked: time.Duration(i) * time.Minute / time.Duration(count), Took: time.Duration(1+i%7) * time.Millisecond, Outcome: Outcome(i % 3)})
+		all = append(all, Operation{
+			Kind: "reads", Invoked: time.Duration(i) * time.Minute / time.Duration(count),
+			Took: time.Duration(1+i%7) * time.Millisecond, Outcome: Outcome(i % 3),
+		})
 	}
 	return all
 }
@@ -51,13 +55,22 @@ func TestPicturesAreWellFormed(t *testing.T) {
 		Latency(minute, []string{"writes", "reads"}, operations(100)),
 		Latency(nothing, []string{"reads"}, nil),
 		Latency(nothing, []string{"reads"}, []Operation{{Kind: "reads"}}),
-		Views(minute, []NodeViews{{Node: "n1", Views: []View{{At: time.Second, Known: true, Listed: 3}, {At: 2 * time.Second}, {At: 3 * time.Second, Known: true, Missing: 3}}}, {Node: "n2"}}),
+		Views(minute, []NodeViews{
+			{Node: "n1", Views: []View{{At: time.Second, Known: true, Listed: 3}, {At: 2 * time.Second},
+				{At: 3 * time.Second, Known: true, Missing: 3}}}, {Node: "n2"},
+		}),
 		Views(nothing, nil),
 		Clocks(minute, []Clock{{Machine: "n1", Samples: []Offset{{0, 0}, {time.Second, -3 * time.Hour}}}}),
 		Clocks(nothing, []Clock{{Machine: "n1", Samples: []Offset{{0, 0}}}}),
-		Lanes(minute, []Lane{{Node: "n1", Stretches: []Stretch{{0, time.Minute, Leader, "term 1"}}, Beliefs: []Belief{{0, time.Minute, 0}, {0, time.Minute, 7}}}}),
+		Lanes(minute, []Lane{
+			{Node: "n1", Stretches: []Stretch{{0, time.Minute, Leader, "term 1"}},
+				Beliefs: []Belief{{0, time.Minute, 0}, {0, time.Minute, 7}}},
+		}),
 		Lanes(nothing, nil),
-		Availability(minute, []Available{{Kind: "writes", Seconds: []Second{{At: time.Second, OK: 1, Fail: 2, Unknown: 3}, {At: 2 * time.Second}}, Outages: []Outage{{time.Second, 2 * time.Second}}}}),
+		Availability(minute, []Available{
+			{Kind: "writes", Seconds: []Second{{At: time.Second, OK: 1, Fail: 2, Unknown: 3}, {At: 2 * time.Second}},
+				Outages: []Outage{{time.Second, 2 * time.Second}}},
+		}),
 		Cumulative("c", "t", "c", "seconds", []Sample{{"a", []float64{3, 1, 2}}, {"b", []float64{0}}}),
 		Strip("s", "t", "c", "seconds", []Sample{{"a", []float64{3, 1, 2}}, {"b", []float64{0}}}),
 	} {
@@ -66,7 +79,8 @@ func TestPicturesAreWellFormed(t *testing.T) {
 }
 
 func TestEqualInputGivesEqualBytes(t *testing.T) {
-	require.Equal(t, Latency(minute, []string{"reads"}, operations(1000)).SVG, Latency(minute, []string{"reads"}, operations(1000)).SVG)
+	require.Equal(t, Latency(minute, []string{"reads"}, operations(1000)).SVG,
+		Latency(minute, []string{"reads"}, operations(1000)).SVG)
 }
 
 func TestInlinePicturesFollowTheTheme(t *testing.T) {
@@ -81,7 +95,8 @@ func TestInlinePicturesFollowTheTheme(t *testing.T) {
 	}
 	for i, h := range palette() {
 		for _, other := range palette()[i+1:] {
-			require.Falsef(t, alike(h.light, other.light), "%s and %s look alike in the light, so themes cannot tell them apart", h.name, other.name)
+			require.Falsef(t, alike(h.light, other.light),
+				"%s and %s look alike in the light, so themes cannot tell them apart", h.name, other.name)
 		}
 		require.Equal(t, strings.ToUpper(h.light), h.light, "as vgsvg writes colours")
 	}
@@ -115,8 +130,10 @@ func TestAllPicturesShareTheirAxis(t *testing.T) {
 }
 
 func TestFaultsAreLabelledInEveryPicture(t *testing.T) {
-	for _, p := range []Picture{Latency(minute, []string{"reads"}, operations(10)), Clocks(minute, nil), Lanes(minute, nil)} {
-		for _, want := range []string{"isolate n1", "pause n2 &amp; n3 &lt;both&gt;", "a clock a long way off at the very end"} {
+	for _, p := range []Picture{Latency(minute, []string{"reads"}, operations(10)),
+		Clocks(minute, nil), Lanes(minute, nil)} {
+		for _, want := range []string{"isolate n1", "pause n2 &amp; n3 &lt;both&gt;",
+			"a clock a long way off at the very end"} {
 			require.Contains(t, string(p.SVG), want)
 		}
 	}
@@ -125,7 +142,10 @@ func TestFaultsAreLabelledInEveryPicture(t *testing.T) {
 func TestFaultLabelsDoNotMeet(t *testing.T) {
 	crowded := Timeline{Lasted: time.Minute}
 	for i := range 30 {
-		crowded.Windows = append(crowded.Windows, Window{From: time.Duration(i) * 2 * time.Second, Until: time.Duration(i)*2*time.Second + time.Second, Label: "crash and restart of a node"})
+		crowded.Windows = append(crowded.Windows, Window{
+			From: time.Duration(i) * 2 * time.Second, Until: time.Duration(i)*2*time.Second + time.Second,
+			Label: "crash and restart of a node",
+		})
 	}
 	labels := newFaultLabels(crowded)
 	require.Len(t, labels.rows, labelRows)

@@ -23,7 +23,8 @@ const (
 	block
 )
 
-// path adds the mark at a place; marks other than block are stroked. Thousands of marks in one path cost a few bytes each.
+// path adds the mark at a place; marks other than block are stroked. Thousands of marks in one path cost a few bytes
+// each.
 func (m mark) path(path *vg.Path, at vg.Point) {
 	switch m {
 	case square:
@@ -43,11 +44,8 @@ func (m mark) path(path *vg.Path, at vg.Point) {
 		path.Move(vg.Point{X: at.X - 5, Y: at.Y})
 		path.Line(vg.Point{X: at.X + 5, Y: at.Y})
 	case block:
-		path.Move(vg.Point{X: at.X - 4, Y: at.Y - 4})
-		path.Line(vg.Point{X: at.X + 4, Y: at.Y - 4})
-		path.Line(vg.Point{X: at.X + 4, Y: at.Y + 4})
-		path.Line(vg.Point{X: at.X - 4, Y: at.Y + 4})
-		path.Close()
+		*path = append(*path,
+			vg.Rectangle{Min: vg.Point{X: at.X - 4, Y: at.Y - 4}, Max: vg.Point{X: at.X + 4, Y: at.Y + 4}}.Path()...)
 	}
 }
 
@@ -96,7 +94,6 @@ const thinFrom = 3000
 // thinCell is the size of the cells, in points, of which each shows one mark when thinned: about half a mark's size.
 const thinCell = 1.2
 
-// Plot implements plot.Plotter.
 func (d *dots) Plot(c draw.Canvas, p *plot.Plot) {
 	toX, toY := p.Transforms(&c)
 	var path vg.Path
@@ -137,7 +134,6 @@ type steps struct {
 	width vg.Length
 }
 
-// Plot implements plot.Plotter.
 func (s steps) Plot(c draw.Canvas, p *plot.Plot) {
 	toX, toY := p.Transforms(&c)
 	var path vg.Path
@@ -182,19 +178,14 @@ type spans struct {
 	textHue hue
 }
 
-// Plot implements plot.Plotter.
 func (s spans) Plot(c draw.Canvas, p *plot.Plot) {
 	toX, toY := p.Transforms(&c)
 	var path vg.Path
 	for _, b := range s.boxes {
 		left, right := toX(max(b.from, p.X.Min)), toX(min(b.until, p.X.Max))
 		right = max(right, left+0.5)
-		low, high := toY(b.low), toY(b.high)
-		path.Move(vg.Point{X: left, Y: low})
-		path.Line(vg.Point{X: right, Y: low})
-		path.Line(vg.Point{X: right, Y: high})
-		path.Line(vg.Point{X: left, Y: high})
-		path.Close()
+		path = append(path,
+			vg.Rectangle{Min: vg.Point{X: left, Y: toY(b.low)}, Max: vg.Point{X: right, Y: toY(b.high)}}.Path()...)
 	}
 	paint(&c, s.hue, block, path)
 	if s.textHue.name == "" {
@@ -213,7 +204,6 @@ func (s spans) Plot(c draw.Canvas, p *plot.Plot) {
 // gridlines are thin lines at the ticks of both axes.
 type gridlines struct{ horizontal, vertical bool }
 
-// Plot implements plot.Plotter.
 func (g gridlines) Plot(c draw.Canvas, p *plot.Plot) {
 	toX, toY := p.Transforms(&c)
 	thin := draw.LineStyle{Color: rule.solid(), Width: 0.6}

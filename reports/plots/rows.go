@@ -5,7 +5,8 @@ import (
 	"gonum.org/v1/plot/vg"
 )
 
-// namedRows makes a panel of rows, the first at 0 and each a step below the one before it, over a horizontal axis from 0 that has a unit.
+// namedRows makes a panel of rows, the first at 0 and each a step below the one before it, over a horizontal axis from
+// 0 that has a unit.
 func namedRows(names []string, rowHeight vg.Length, unit string, xmax float64) *panel {
 	p := newPanel("", rowHeight*vg.Length(len(names)), 0, xmax)
 	p.plot.X.Label.Text = unit
@@ -29,7 +30,8 @@ const (
 	widestName = width/2 - nameGap
 )
 
-// shortened takes so much out of the middle of a name that it fits: its beginning says what it is of, and its end tells it from the others.
+// shortened takes so much out of the middle of a name that it fits: its beginning says what it is of, and its end tells
+// it from the others.
 func shortened(name string) string {
 	whole := []rune(name)
 	for left := len(whole) - 1; widthOf(name) > widestName; left-- {

@@ -12,7 +12,7 @@ import (
 	"muster/model/run"
 )
 
-// shade is how strongly a family's windows are shaded. Clocks are often off for most of a run: less is enough.
+// shade returns how strongly a family's windows are shaded. Clocks are often off for most of a run: less is enough.
 func shade(family run.Family) float64 {
 	if family == run.ClockFamily {
 		return 0.07
@@ -20,22 +20,19 @@ func shade(family run.Family) float64 {
 	return 0.14
 }
 
-// faultHue is the colour of what befalls a family; that of the network where it is not known.
+// faultHues are the colours of what befalls a family.
+var faultHues = map[run.Family]hue{
+	run.NetworkFamily: faultNetwork, run.MachineFamily: faultMachine, run.ClockFamily: faultClock,
+	run.DiskFamily:       faultDisk,
+	run.MembershipFamily: faultMembership, run.DefectFamily: faultDefect,
+}
+
+// faultHue returns the colour of what befalls a family; that of the network where it is not known.
 func faultHue(family run.Family) hue {
-	switch family {
-	case run.MachineFamily:
-		return faultMachine
-	case run.ClockFamily:
-		return faultClock
-	case run.DiskFamily:
-		return faultDisk
-	case run.MembershipFamily:
-		return faultMembership
-	case run.DefectFamily:
-		return faultDefect
-	default:
-		return faultNetwork
+	if known, ok := faultHues[family]; ok {
+		return known
 	}
+	return faultNetwork
 }
 
 // Window is a time in which a fault was in force.
@@ -54,7 +51,7 @@ type Timeline struct {
 	Windows []Window
 }
 
-// Fraction says where a moment stands in every picture of this timeline, as a share of the picture's width.
+// Fraction returns where a moment stands in every picture of this timeline, as a share of the picture's width.
 func (t Timeline) Fraction(at time.Duration) float64 {
 	share := float64(min(max(at, 0), t.Lasted)) / float64(t.length())
 	return (float64(marginLeft) + share*float64(width-marginLeft-marginRight)) / float64(width)
@@ -73,16 +70,13 @@ func (t Timeline) panel(title string, height vg.Length, below ...plot.Plotter) *
 	return p
 }
 
-// ticker makes a function a plot.Ticker.
 type ticker func(min, max float64) []plot.Tick
 
-// Ticks implements plot.Ticker.
 func (t ticker) Ticks(min, max float64) []plot.Tick { return t(min, max) }
 
 // roundTicks puts up to about a dozen labels at round values, the range's ends included only where they are round.
 func roundTicks(low, high float64) []plot.Tick { return ticksAbout(low, high, 12) }
 
-// fewTicks is roundTicks for a low panel.
 func fewTicks(low, high float64) []plot.Tick { return ticksAbout(low, high, 4) }
 
 func ticksAbout(low, high float64, most int) []plot.Tick {
@@ -115,7 +109,6 @@ func roundTo(value, step float64) float64 {
 // shading paints the fault windows behind everything else.
 type shading []Window
 
-// Plot implements plot.Plotter.
 func (s shading) Plot(c draw.Canvas, p *plot.Plot) {
 	toX, _ := p.Transforms(&c)
 	for _, w := range s {
@@ -125,7 +118,8 @@ func (s shading) Plot(c draw.Canvas, p *plot.Plot) {
 		}
 		c.SetColor(faultHue(w.Family).faded(shade(w.Family)))
 		c.Fill(vg.Rectangle{Min: vg.Point{X: left, Y: c.Min.Y}, Max: vg.Point{X: right, Y: c.Max.Y}}.Path())
-		c.StrokeLine2(draw.LineStyle{Color: faultHue(w.Family).faded(0.6), Width: 0.6, Dashes: []vg.Length{3, 2}}, left, c.Min.Y, left, c.Max.Y)
+		c.StrokeLine2(draw.LineStyle{Color: faultHue(w.Family).faded(0.6), Width: 0.6, Dashes: []vg.Length{3, 2}},
+			left, c.Min.Y, left, c.Max.Y)
 	}
 }
 
@@ -143,7 +137,8 @@ type placedLabel struct {
 
 const (
 	labelHeight vg.Length = 14
-	// labelLift puts a label's text into the middle of its window: gonum centres lines, which reach further down than most letters.
+	// labelLift puts a label's text into the middle of its window: gonum centres lines, which reach further down than
+	// most letters.
 	labelLift vg.Length = 2
 	// labelRows is how many rows of labels there are at most; the page's table has all faults.
 	labelRows = 5
@@ -171,7 +166,8 @@ func (l *faultLabels) place(label placedLabel, from, until vg.Length) {
 	for i, row := range l.rows {
 		free := true
 		for _, other := range row {
-			otherFrom, otherUntil := min(other.left, other.text-2), max(other.right, other.text+widthOf(other.window.Label)+8)
+			otherFrom, otherUntil := min(other.left, other.text-2),
+				max(other.right, other.text+widthOf(other.window.Label)+8)
 			if from < otherUntil && otherFrom < until {
 				free = false
 				break
@@ -202,7 +198,8 @@ func (l *faultLabels) draw(c draw.Canvas, top vg.Length) {
 		for _, label := range row {
 			h := faultHue(label.window.Family)
 			c.SetColor(h.faded(0.22))
-			c.Fill(vg.Rectangle{Min: vg.Point{X: label.left, Y: y - labelHeight + 1}, Max: vg.Point{X: max(label.right, label.left+2), Y: y}}.Path())
+			c.Fill(vg.Rectangle{Min: vg.Point{X: label.left, Y: y - labelHeight + 1},
+				Max: vg.Point{X: max(label.right, label.left+2), Y: y}}.Path())
 			c.FillText(sty, vg.Point{X: label.text, Y: y - labelHeight/2 + labelLift}, label.window.Label)
 		}
 	}

@@ -23,7 +23,8 @@ type NodeViews struct {
 	Views []View
 }
 
-// Views shows each node's view of the ephemeral instances: how many it lists, and by how many it differs from the union.
+// Views shows each node's view of the ephemeral instances: how many it lists, and by how many it differs from the
+// union.
 func Views(t Timeline, nodes []NodeViews) Picture {
 	listed := t.panel("instances that the node lists", 110)
 	missing := t.panel("of the union of all lists, missing from this node's", 90)

@@ -20,7 +20,8 @@ import (
 )
 
 // figuresFile is where the benchmarks leave what they measured, for machines to read; people get a table then, too.
-var figuresFile = flag.String("figures", "", "write the figures that benchmarks measured to this `FILE`, as JSON, and a table of them to the standard output")
+var figuresFile = flag.String("figures", "",
+	"write the figures that benchmarks measured to this `FILE`, as JSON, and a table of them to the standard output")
 
 // figure is what one benchmark measured.
 type figure struct {
@@ -31,12 +32,13 @@ type figure struct {
 	// Aim is what the value should be at least, or, for a cost, at most.
 	Aim  float64 `json:"aim"`
 	Cost bool    `json:"cost,omitempty"`
-	// Ratio says how many times as fast that is as with everything off that makes guests fast; 0 if that was not measured.
+	// Ratio says how many times as fast that is as with everything off that makes guests fast; 0 if that was not
+	// measured.
 	Ratio    float64 `json:"ratio,omitempty"`
 	RatioAim float64 `json:"ratio_aim,omitempty"`
 }
 
-// met says whether the figure is as good as it should be.
+// met reports whether the figure is as good as it should be.
 func (f figure) met() bool {
 	good := f.Value >= f.Aim
 	if f.Cost {
@@ -114,12 +116,14 @@ func printFigures(w io.Writer) error {
 		if !f.met() {
 			mark = "short"
 		}
-		fmt.Fprintf(table, "%s\t%.3g\t%s %g\t%s\t%s\t%s\t%s\t%s\n", f.Name, f.Value, bound, f.Aim, f.Unit, ratio, ratioAim, mark, f.What)
+		fmt.Fprintf(table, "%s\t%.3g\t%s %g\t%s\t%s\t%s\t%s\t%s\n", f.Name, f.Value, bound, f.Aim, f.Unit,
+			ratio, ratioAim, mark, f.What)
 	}
 	return table.Flush()
 }
 
-// report keeps a figure. If it was measured in several rounds, the median of them counts; slow are those of the same with everything off.
+// report keeps a figure. If it was measured in several rounds, the median of them counts; slow are those of the same
+// with everything off.
 func report(b *testing.B, name string, values []float64, slow ...float64) {
 	require.GreaterOrEqual(b, place(name), 0, "the table knows the figure %s", name)
 	f := aims[place(name)]
@@ -135,7 +139,7 @@ func report(b *testing.B, name string, values []float64, slow ...float64) {
 	slices.SortFunc(figures, func(a, b figure) int { return cmp.Compare(place(a.Name), place(b.Name)) })
 }
 
-// place is where a figure stands in the table; -1 if it has no place there.
+// place returns where a figure stands in the table; -1 if it has no place there.
 func place(name string) int {
 	return slices.IndexFunc(aims, func(f figure) bool { return f.Name == name })
 }
@@ -145,14 +149,14 @@ func median(values []float64) float64 {
 	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
 }
 
-// processTime is the processor time of this process, user and system, all threads.
+// processTime returns the processor time of this process, user and system, all threads.
 func processTime(b *testing.B) time.Duration {
 	var usage unix.Rusage
 	require.NoError(b, unix.Getrusage(unix.RUSAGE_SELF, &usage))
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
-// cost is the processor time that something takes.
+// cost returns the processor time that something takes.
 func cost(b *testing.B, something func()) time.Duration {
 	before := processTime(b)
 	something()

@@ -68,22 +68,24 @@ func BenchmarkIdle(b *testing.B) {
 	}
 }
 
-// load50 is ten clients with fifty operations a second and their beats, recorded into a run folder as any run is, but without observers,
-// which are the harness's and no client's.
+// load50 is ten clients with fifty operations a second and their beats, recorded into a run folder as any run is, but
+// without observers, which are the harness's and no client's.
 var load50 = scenarios.Scenario{
 	Name: "load50", Claim: "Fifty operations a second.", Source: "A benchmark.",
 	Profiles: []scenarios.Profile{scenarios.Nacos2}, Cluster: scenarios.Nodes(3),
 	Load: model.Load{
 		EphemeralClients: 5, PersistentClients: 5, EphemeralServices: 2, PersistentServices: 2,
-		OperationsPerSecond: 50, ReadShare: 0.5, Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, WarmUp: 2 * time.Second,
+		OperationsPerSecond: 50, ReadShare: 0.5, Timeout: 3 * time.Second,
+		BeatInterval: 5 * time.Second, WarmUp: 2 * time.Second,
 		Stop: 40 * time.Second,
 	},
 	Lasts:  40 * time.Second,
 	Expect: scenarios.Expect{checker.Linearizable: checker.Holds},
 }
 
-// BenchmarkLoad50 also holds the fast world against one that is slow but for the standard library: those are the same run. With the plain
-// library the nodes collect garbage at other moments and soon take another course, under the same load.
+// BenchmarkLoad50 also holds the fast world against one that is slow but for the standard library: those are the same
+// run. With the plain library the nodes collect garbage at other moments and soon take another course, under the same
+// load.
 func BenchmarkLoad50(b *testing.B) {
 	engine, err := checkedEngine()
 	require.NoError(b, err)
@@ -166,7 +168,7 @@ func BenchmarkMachines200(b *testing.B) {
 	}
 }
 
-// residentGigabytes is how much memory this process has.
+// residentGigabytes returns how much memory this process has.
 func residentGigabytes(b *testing.B) float64 {
 	text, err := os.ReadFile("/proc/self/status")
 	require.NoError(b, err, "resident memory is read from Linux's /proc")

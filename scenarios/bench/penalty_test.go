@@ -15,8 +15,8 @@ import (
 	"muster/sim"
 )
 
-// BenchmarkPenalty compares what programs cost as guests with what the same programs cost natively on one processor, in turn. Each does so much
-// that starting it does not matter.
+// BenchmarkPenalty compares what programs cost as guests with what the same programs cost natively on one processor, in
+// turn. Each does so much that starting it does not matter.
 func BenchmarkPenalty(b *testing.B) {
 	native := filepath.Join(b.TempDir(), "penalty")
 	build := exec.Command("go", "build", "-o", native, "./testdata/penalty")

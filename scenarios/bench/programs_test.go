@@ -19,8 +19,10 @@ import (
 type way bool
 
 const (
-	fast   way = false
-	allOff way = true // as the compiler made them, with the standard library's own atomic operations, and all loads and stores checked
+	fast way = false
+	// allOff: as the compiler made them, with the standard library's own atomic operations, and all loads and stores
+	// checked.
+	allOff way = true
 )
 
 var checkedEngine = sync.OnceValues(func() (*machine.Engine, error) {

@@ -11,8 +11,8 @@ import (
 	"muster/sim"
 )
 
-// raftMembers boots three members of hashicorp/raft, which keep their logs in memory and talk by TCP, and lets them elect a leader. Each tries
-// to add one to a counter so often; who leads succeeds.
+// raftMembers boots three members of hashicorp/raft, which keep their logs in memory and talk by TCP, and lets them
+// elect a leader. Each tries to add one to a counter so often; who leads succeeds.
 func raftMembers(b *testing.B, w way, every string) *sim.World {
 	program := load(b, w, "sim/testdata/raft")
 	world, err := sim.New(sim.Options{Seed: 1})
@@ -68,7 +68,8 @@ func warmRaft(b *testing.B, every string) *sim.Snapshot {
 	return past
 }
 
-// benchmarkForks measures how many futures of ten simulated seconds a processor plays in a second, each of another seed.
+// benchmarkForks measures how many futures of ten simulated seconds a processor plays in a second, each of another
+// seed.
 func benchmarkForks(b *testing.B, name, every string, futures uint64) {
 	for b.Loop() {
 		past := warmRaft(b, every)

@@ -19,7 +19,7 @@ import (
 	"muster/sim/guest"
 )
 
-// scripted is a scenario whose workload is testdata/script: one client that does one thing after another.
+// scripted returns a scenario whose workload is testdata/script: one client that does one thing after another.
 func scripted() scenarios.Scenario {
 	s := brief()
 	s.Name, s.Claim = "scripted", "A registry does the same on every stage."
@@ -28,8 +28,8 @@ func scripted() scenarios.Scenario {
 	return s
 }
 
-// TestStagesLeaveTheSameHistory holds the simulated stage against the live one: the same nodes and the same script must leave the same
-// history, but for times and addresses.
+// TestStagesLeaveTheSameHistory holds the simulated stage against the live one: the same nodes and the same script must
+// leave the same history, but for times and addresses.
 func TestStagesLeaveTheSameHistory(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
@@ -45,7 +45,9 @@ func TestStagesLeaveTheSameHistory(t *testing.T) {
 
 	guests, err := simulated.BuildPrograms(ctx, root)
 	require.NoError(t, err)
-	script, err := guest.Build(ctx, guest.Options{Package: "./testdata/script", Cache: filepath.Join(root, "build", "guests"), Tags: simulated.Tags})
+	script, err := guest.Build(ctx, guest.Options{
+		Package: "./testdata/script", Cache: filepath.Join(root, "build", "guests"), Tags: simulated.Tags,
+	})
 	require.NoError(t, err)
 	require.NoError(t, guests.UseWorkload(ctx, script))
 	require.Equal(t, lines(t, real), lines(t, story(ctx, t, simulated.New(guests, simulated.Options{}))))
@@ -55,8 +57,10 @@ func TestStagesLeaveTheSameHistory(t *testing.T) {
 		calls[string(record.Call)+" "+string(record.Phase)]++
 	}
 	require.Equal(t, "nowhere", real[len(real)-1].Node, "the script came to its end")
-	for _, call := range []string{"register ok", "register fail", "update ok", "deregister ok", "beat ok", "beat fail", "query ok", "query fail",
-		"observe ok", "create-service ok", "create-service fail", "delete-service ok", "delete-service fail", "list-services ok"} {
+	for _, call := range []string{"register ok", "register fail", "update ok", "deregister ok", "beat ok", "beat fail",
+		"query ok", "query fail",
+		"observe ok", "create-service ok", "create-service fail", "delete-service ok",
+		"delete-service fail", "list-services ok"} {
 		require.NotZero(t, calls[call], "no %q among %v", call, calls)
 	}
 }

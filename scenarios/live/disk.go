@@ -1,14 +1,12 @@
 package live
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"syscall"
 
 	"muster/scenarios"
 )
@@ -24,13 +22,13 @@ type disk struct {
 const diskSize = "256m"
 
 // mountDisks gives each node a disk of its own, where that is permitted.
-func mountDisks(ctx context.Context, scratch string, names []string) map[string]disk {
+func mountDisks(scratch string, names []string) map[string]disk {
 	disks := map[string]disk{}
 	for _, name := range names {
 		d := disk{folder: filepath.Join(scratch, name)}
 		err := os.MkdirAll(d.folder, 0o777)
 		if err == nil {
-			err = execute(ctx, "mount", "-t", "tmpfs", "-o", "size="+diskSize, "muster", d.folder)
+			err = mount(d.folder)
 		}
 		if err != nil {
 			d.reason = err.Error()
@@ -40,29 +38,21 @@ func mountDisks(ctx context.Context, scratch string, names []string) map[string]
 	return disks
 }
 
-// filler is the file that fills a disk.
+// filler returns the file that fills a disk.
 func (d disk) filler() string { return filepath.Join(d.folder, "filler") }
 
 // fill leaves so many bytes of room.
 func (d disk) fill(room int64) error {
 	if d.folder == "" || d.reason != "" {
-		return fmt.Errorf("%w: a disk that can be filled must be mounted, which is not permitted here: %s", scenarios.ErrUnsupported, d.reason)
+		return fmt.Errorf("%w: a disk that can be filled must be mounted, which is not permitted here: %s",
+			scenarios.ErrUnsupported, d.reason)
 	}
 	file, err := os.Create(d.filler()) // an earlier one is emptied before the room is counted
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	var space syscall.Statfs_t
-	if err := syscall.Statfs(d.folder, &space); err != nil {
-		return fmt.Errorf("asking for the room on %s: %w", d.folder, err)
-	}
-	if free := int64(space.Bavail) * space.Bsize; free > room {
-		if err := syscall.Fallocate(int(file.Fd()), 0, 0, free-room); err != nil {
-			return fmt.Errorf("filling %s: %w", d.folder, err)
-		}
-	}
-	return nil
+	return leave(room, file)
 }
 
 // empty makes room again.
@@ -78,7 +68,7 @@ func (d disk) close() error {
 	if d.reason != "" {
 		return nil
 	}
-	if err := syscall.Unmount(d.folder, syscall.MNT_DETACH); err != nil {
+	if err := unmount(d.folder); err != nil {
 		return fmt.Errorf("unmounting %s: %w", d.folder, err)
 	}
 	return nil

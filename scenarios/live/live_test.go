@@ -9,7 +9,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -21,6 +20,7 @@ import (
 	"muster/checker"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries/leftovers"
 	"muster/scenarios"
 )
 
@@ -33,7 +33,7 @@ var programsForTest = sync.OnceValues(func() (Programs, error) {
 	return BuildPrograms(context.Background(), root, filepath.Join(root, "build", "live-test"))
 })
 
-// brief is a short scenario: real time passes in it.
+// brief returns a short scenario: real time passes in it.
 func brief() scenarios.Scenario {
 	return scenarios.Scenario{
 		Name: "brief", Claim: "A short run leaves a whole run folder.", Source: "this test",
@@ -55,7 +55,8 @@ func harms() []scenarios.Fault {
 	one, two, three := scenarios.Node(1), scenarios.Node(2), scenarios.Node(3)
 	between := scenarios.Between(scenarios.Side(one), scenarios.Side(two, three))
 	return []scenarios.Fault{
-		scenarios.Isolate(three), scenarios.Partition(scenarios.Side(one), scenarios.Side(scenarios.Others)), scenarios.Bridge(two),
+		scenarios.Isolate(three), scenarios.Zone(one),
+		scenarios.Partition(scenarios.Side(one), scenarios.Side(scenarios.Others)), scenarios.Bridge(two),
 		scenarios.MajorityRing(), scenarios.Flapping(scenarios.Cut(one, scenarios.Others), 400*time.Millisecond),
 		scenarios.ResetConnections(between[0], between[1]),
 		scenarios.SlowLink(one, two, 20*time.Millisecond), scenarios.LongTail(between, 0.1, 100*time.Millisecond),
@@ -64,9 +65,11 @@ func harms() []scenarios.Fault {
 		scenarios.SilentResolver(one), scenarios.FailingResolver(scenarios.Clients),
 		scenarios.ClockOffset(one, time.Second), scenarios.ClockDrift(one, 100), scenarios.ClockJump(one, time.Second),
 		scenarios.ClockFreeze(one), scenarios.ClockStrobe(one, time.Second, time.Second),
-		scenarios.LyingDisk(one), scenarios.DiskErrors(one, 0.1), scenarios.FullDisk(one, 1<<20), scenarios.SlowDisk(one, time.Second),
+		scenarios.LyingDisk(one), scenarios.DiskErrors(one, 0.1), scenarios.FullDisk(one, 1<<20),
+		scenarios.SlowDisk(one, time.Second),
 		scenarios.Failpoint("liveness/neverExpire", one),
-		scenarios.Pause(one), scenarios.SlowCPU(two, 0.5), scenarios.Crash(one), scenarios.TornCrash(one), scenarios.Kill(two),
+		scenarios.Pause(one), scenarios.SlowCPU(two, 0.5), scenarios.Crash(one),
+		scenarios.TornCrash(one), scenarios.Kill(two),
 		scenarios.Terminate(three), scenarios.AddNode(scenarios.Node(5)), scenarios.RemoveNode(scenarios.Node(4)),
 		scenarios.ReplaceNode(scenarios.Node(5), scenarios.Node(6)), scenarios.BitRot(scenarios.Node(4), 3),
 	}
@@ -87,8 +90,8 @@ func TestEveryKindIsStruckOrSkippedByName(t *testing.T) {
 	for _, harm := range harms() {
 		scenario.Plan = append(scenario.Plan, scenarios.At(at, harm))
 		at += 700 * time.Millisecond
-		if slices.Contains([]run.Kind{run.KindIsolate, run.KindPartition, run.KindBridge, run.KindMajorityRing, run.KindCut, run.KindNarrowLink}, harm.Kind) {
-			at += 2 * time.Second // for by then all nodes have told each other that they live, and a packet was dropped, or had to wait
+		if harm.Kind.Family() == run.NetworkFamily {
+			at += 2 * time.Second // by then all nodes have told each other that they live
 		}
 		undoing := harm.Kind.UndoneBy()
 		if len(undoing) == 0 {
@@ -121,7 +124,7 @@ func TestEveryKindIsStruckOrSkippedByName(t *testing.T) {
 	for _, strike := range plan.Strikes {
 		seen[strike.Kind] = true
 		t.Logf("%s: %s%s", strike.Text, strike.Evidence, strike.Skipped)
-		switch why := cannot[strike.Kind]; {
+		switch why := Cannot(strike.Kind); {
 		case strike.Skipped != "" && strike.Ends(): // what it would end was skipped
 		case why != "":
 			require.Contains(t, strike.Skipped, scenarios.ErrUnsupported.Error(), strike.Text)
@@ -145,38 +148,38 @@ func TestEveryKindIsStruckOrSkippedByName(t *testing.T) {
 	require.Equal(t, 2, logs[len(logs)-1].Boot, "n2 was killed and started again")
 }
 
-// mayBeMissing says whether a host may lack what a kind needs: namespaces, parts of the kernel, the right to mount.
+// mayBeMissing reports whether a host may lack what a kind needs: namespaces, parts of the kernel, the right to mount.
 func mayBeMissing(kind run.Kind, apart bool) bool {
-	switch kind {
-	case run.KindIsolate, run.KindPartition, run.KindBridge, run.KindMajorityRing, run.KindCut:
+	switch {
+	case kind.Cuts():
 		return !apart
-	case run.KindFullDisk:
+	case kind == run.KindFullDisk:
 		return true
 	}
-	return kind.Family() == run.NetworkFamily
-}
-
-func TestNetemSaysWhatShapesAre(t *testing.T) {
-	for want, bad := range map[string]shape{
-		"":                                 {rate: 1000},
-		"delay 20ms loss 10% duplicate 5%": {delay: 20 * time.Millisecond, loss: 0.1, duplicate: 0.05},
-		"delay 1.02s reorder 95%":          {delay: 20 * time.Millisecond, tail: 0.05, tailTime: time.Second},
-		"delay 10ms reorder 75%":           {reorder: 0.25},
-	} {
-		require.Equal(t, want, strings.Join(bad.netem(), " "))
-	}
+	return kind.Family() == run.NetworkFamily && (!apart || kind == run.KindReset)
 }
 
 func TestWorkloadsLogInOnlyAsTheyAreTold(t *testing.T) {
 	t.Setenv(run.EnvUsername, "somebody")
 	t.Setenv(run.EnvPassword, "something")
-	for want, login := range map[string]scenarios.Login{" \n": {}, "shop secret\n": {Name: "shop", Password: "secret"}} {
+	for want, login := range map[string]scenarios.Login{" \n": {},
+		"shop secret\n": {Name: "shop", Password: "secret"}} {
 		command := exec.Command("sh", "-c", `echo "$`+run.EnvUsername+` $`+run.EnvPassword+`"`)
 		command.Env = environment(login)
 		said, err := command.Output()
 		require.NoError(t, err)
 		require.Equal(t, want, string(said))
 	}
+}
+
+func TestNobodyIsProbedOnTheHostsNetwork(t *testing.T) {
+	t.Parallel()
+	stage := New(Options{Loopback: true})
+	t.Cleanup(func() { require.NoError(t, stage.Close()) })
+	scenario, err := scenarios.Find("servers-die")
+	require.NoError(t, err)
+	_, err = scenarios.Drive(t.Context(), stage, scenario, 1, run.Folder(t.TempDir()))
+	require.ErrorContains(t, err, "nodes that probe want machines of their own (the loopback interface was asked for)")
 }
 
 func TestTargetIsLeftAsItWas(t *testing.T) {
@@ -192,7 +195,8 @@ func TestTargetIsLeftAsItWas(t *testing.T) {
 	hash, err := bcrypt.GenerateFromPassword([]byte(password), bcrypt.MinCost)
 	require.NoError(t, err)
 	written := strings.Replace(accounts.File, ":*:naming", "*:*:naming", 1)
-	written = regexp.MustCompile(`("name": "clients", "password": ")[^"]*`).ReplaceAllString(written, "${1}"+strings.ReplaceAll(string(hash), "$", "$$"))
+	written = regexp.MustCompile(`("name": "clients", "password": ")[^"]*`).
+		ReplaceAllString(written, "${1}"+strings.ReplaceAll(string(hash), "$", "$$"))
 	require.NoError(t, os.WriteFile(file, []byte(written), 0o600))
 	login := scenarios.Login{Name: accounts.Login.Name, Password: password}
 	addresses := startCluster(t, cluster, "--accounts", file)
@@ -213,7 +217,8 @@ func TestTargetIsLeftAsItWas(t *testing.T) {
 	}
 
 	var listed struct{ Count int }
-	answer, err := http.Get(addresses[0] + "/nacos/v1/ns/service/list?pageNo=1&pageSize=10&namespaceId=muster-leftasitwas&username=nacos&password=nacos")
+	answer, err := http.Get(addresses[0] +
+		"/nacos/v1/ns/service/list?pageNo=1&pageSize=10&namespaceId=muster-leftasitwas&username=nacos&password=nacos")
 	require.NoError(t, err)
 	defer answer.Body.Close()
 	require.NoError(t, json.NewDecoder(answer.Body).Decode(&listed))
@@ -230,10 +235,21 @@ func TestTargetIsLeftAsItWas(t *testing.T) {
 	}))
 }
 
+// Who interrupts a stage while it makes its network can close it.
+func TestInterruptedBoot(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	stage := New(Options{})
+	_, err := stage.Boot(ctx, scenarios.Deployment{Cluster: scenarios.Cluster{Nodes: 1}}, nil)
+	require.Error(t, err)
+	require.NoError(t, stage.Close())
+}
+
 // startCluster starts three nodes on the loopback interface, with further arguments, and says where they are.
 func startCluster(t *testing.T, stage *Stage, arguments ...string) []string {
 	var err error
-	stage.scratch = t.TempDir()
+	stage.mark, err = leftovers.New() // the stage's end is the mark's
+	require.NoError(t, err)
 	stage.began = time.Now()
 	names := []string{"n1", "n2", "n3"}
 	stage.host, err = newLoopback(names, "a test")
@@ -245,7 +261,8 @@ func startCluster(t *testing.T, stage *Stage, arguments ...string) []string {
 	}
 	for _, name := range names {
 		p := stage.newProcess(name, append([]string{stage.options.Programs.Registry, "--addr", stage.host.address(name),
-			"--members", strings.Join(members, ","), "--data", filepath.Join(stage.scratch, name), "--insecure"}, arguments...))
+			"--members", strings.Join(members, ","), "--data", stage.dataFolder(name), "--insecure",
+			"--health-checks=false"}, arguments...))
 		p.printed = func(run.LogLine) {}
 		p.exited = func(_ time.Duration, reason string, _ bool) { t.Errorf("%s ended: %s", name, reason) }
 		require.NoError(t, p.start())

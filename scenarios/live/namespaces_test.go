@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/registries/leftovers"
 	"muster/scenarios"
 )
 
@@ -27,8 +28,6 @@ func TestMain(m *testing.M) {
 		serveEcho(os.Args[1])
 	case "ping":
 		ping(os.Args[1])
-	case "flood":
-		flood(os.Args[1])
 	case "ready-then-sleep":
 		os.Stdout.WriteString("standard output\nwithout an end")
 		os.Stderr.WriteString(`{"msg":"node.ready","node":"127.0.0.1:1"}` + "\n")
@@ -78,28 +77,22 @@ func ping(address string) {
 	os.Exit(1)
 }
 
-// flood sends twenty large datagrams at once, whether anybody wants them or not.
-func flood(address string) {
-	conn, err := net.Dial("udp", address)
-	if err != nil {
-		panic(err)
-	}
-	for range 20 {
-		_, _ = conn.Write(make([]byte, 1000))
-	}
-}
-
 // machinesForTest makes namespaces, or skips where that is not permitted.
 func machinesForTest(t *testing.T, names ...string) *namespaces {
 	if os.Geteuid() != 0 {
-		t.Skip("SKIPPED: network namespaces need root; run this test as root to have partitions of the live stage tested")
+		t.Skip(
+			"SKIPPED: network namespaces need root; run this test as root to have partitions of the live stage tested")
 	}
 	if _, err := exec.LookPath("ip"); err != nil {
 		t.Skip("SKIPPED: install iproute2 to have partitions of the live stage tested")
 	}
-	made, err := newNamespaces(t.Context(), names)
+	mark, err := leftovers.New()
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, mark.Close()) })
+	made, err := newNamespaces(t.Context(), mark.Name, names, nil, nodePort)
 	if err != nil {
-		t.Skip("SKIPPED: network namespaces are not permitted here; run this where root may make them (in a container: with CAP_SYS_ADMIN and CAP_NET_ADMIN): " + err.Error())
+		t.Skip(
+			"SKIPPED: network namespaces are not permitted here; run this where root may make them (in a container: with CAP_SYS_ADMIN and CAP_NET_ADMIN): " + err.Error())
 	}
 	t.Cleanup(func() { require.NoError(t, made.close()) })
 	return made
@@ -124,7 +117,9 @@ func TestCutsLastUntilHealedAndGoOneWay(t *testing.T) {
 	reaches := func(from, to string) bool { return on(t, n, from, "ping", n.address(to)).Run() == nil }
 	reach := func(from, to, why string) { // on a busy machine an answer may take longer than a ping waits
 		t.Helper()
-		require.Eventually(t, func() bool { return reaches(from, to) }, time.Minute, time.Millisecond, "%s reaches %s: %s", from, to, why)
+		require.Eventually(t, func() bool {
+			return reaches(from, to)
+		}, time.Minute, time.Millisecond, "%s reaches %s: %s", from, to, why)
 	}
 	reach("n1", "n2", "before any cut")
 	reach("n2", "n1", "before any cut")

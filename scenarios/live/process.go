@@ -2,6 +2,7 @@ package live
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,21 +16,26 @@ import (
 	"time"
 
 	"muster/model/run"
+	"muster/scenarios"
 )
 
-// readyWithin is how long a node may take from its start to its first answer.
+// readyWithin is how long a node of ours may take from its start to its first answer.
 const readyWithin = 30 * time.Second
 
-// lineMax is how much of a line without end is kept together; programs print records of a few hundred bytes, lists of some more.
+// lineMax is how much of a line without end is kept together; programs print records of a few hundred bytes, lists of
+// some more.
 const lineMax = 1 << 20
 
 // process is a program that can be ended and started again.
 type process struct {
-	name        string
+	name string
+	// arguments are the command line; none if there is nothing to start.
 	arguments   []string
 	environment []string
 	// since is where true time begins.
-	since   time.Time
+	since time.Time
+	// starts is how long the program may take until it serves; 0: readyWithin.
+	starts  time.Duration
 	printed func(run.LogLine)
 	exited  func(t time.Duration, reason string, orderly bool)
 
@@ -59,6 +65,9 @@ func (p *process) start() error {
 	if p.runningLocked() {
 		return errors.New("it is running already")
 	}
+	if len(p.arguments) == 0 {
+		return fmt.Errorf("%w: only muster's own node can join a cluster that runs", scenarios.ErrUnsupported)
+	}
 	command := exec.Command(p.arguments[0], p.arguments[1:]...)
 	command.Env = p.environment
 	// A process group of its own keeps the terminal's Ctrl-C away: the stage ends its programs itself, in order.
@@ -76,7 +85,8 @@ func (p *process) start() error {
 	}
 	p.boot++
 	p.command, p.done, p.expected = command, make(chan struct{}), false
-	p.spoke, p.spokeOnce, p.ready, p.readyOnce = make(chan struct{}), new(sync.Once), make(chan struct{}), new(sync.Once)
+	p.spoke, p.spokeOnce, p.ready, p.readyOnce = make(chan struct{}), new(sync.Once),
+		make(chan struct{}), new(sync.Once)
 	go p.attend(command, p.boot, stdout, stderr, p.done)
 	return nil
 }
@@ -137,12 +147,20 @@ func (p *process) notice(line run.LogLine) {
 	}
 }
 
+// boots is how often the program has been started, and whether it runs.
+func (p *process) boots() (int, bool) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	return p.boot, p.runningLocked()
+}
+
 // awaitReady waits until a node says that it serves.
 func (p *process) awaitReady(ctx context.Context) error {
+	within := cmp.Or(p.starts, readyWithin)
 	p.mutex.Lock()
 	ready, done := p.ready, p.done
 	p.mutex.Unlock()
-	timer := time.NewTimer(readyWithin)
+	timer := time.NewTimer(within)
 	defer timer.Stop()
 	select {
 	case <-ready:
@@ -150,7 +168,7 @@ func (p *process) awaitReady(ctx context.Context) error {
 	case <-done:
 		return fmt.Errorf("%s ended before it served: %s", p.name, p.last())
 	case <-timer.C:
-		return fmt.Errorf("%s did not serve within %v: %s", p.name, readyWithin, p.last())
+		return fmt.Errorf("%s did not serve within %v: %s", p.name, within, p.last())
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -165,7 +183,15 @@ func (p *process) last() string {
 	return "its last words: " + p.lastWords
 }
 
-// running says whether the program runs, paused or not.
+// restart ends the program, which may be at it still if it was asked to, and starts it again.
+func (p *process) restart() error {
+	if err := p.end(orderlyEnd); err != nil {
+		return err
+	}
+	return p.start()
+}
+
+// running reports whether the program runs, paused or not.
 func (p *process) running() bool {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
@@ -266,7 +292,8 @@ func (p *process) signal(signal os.Signal) error {
 	return p.command.Process.Signal(signal)
 }
 
-// reread has a node that runs read its files again. It takes signals from its first line on, and would end of one that comes before.
+// reread has a node that runs read its files again. It takes signals from its first line on, and would end of one that
+// comes before.
 func (p *process) reread() error {
 	p.mutex.Lock()
 	running, spoke, done := p.runningLocked(), p.spoke, p.done
@@ -279,7 +306,8 @@ func (p *process) reread() error {
 	case <-done:
 		return nil
 	case <-time.After(readyWithin):
-		return fmt.Errorf("%s said nothing within %v of its start: it cannot be told to read its files again", p.name, readyWithin)
+		return fmt.Errorf("%s said nothing within %v of its start: it cannot be told to read its files again",
+			p.name, readyWithin)
 	}
 	if err := p.signal(syscall.SIGHUP); err != nil && !errors.Is(err, os.ErrProcessDone) && p.running() {
 		return fmt.Errorf("have %s read its files again: %w", p.name, err)
@@ -313,7 +341,7 @@ func (p *process) end(patience time.Duration) error {
 	}
 }
 
-// spent is the processor time of all boots that have ended.
+// spent returns the processor time of all boots that have ended.
 func (p *process) spent() time.Duration {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()

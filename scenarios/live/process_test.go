@@ -54,9 +54,15 @@ func TestProcessIsKilledAndStartedAgain(t *testing.T) {
 		require.NoError(t, p.awaitReady(t.Context()))
 		require.True(t, p.running())
 		require.NoError(t, p.pause())
-		require.Eventually(t, func() bool { now, err := p.standing(); return err == nil && now.stopped }, time.Minute, time.Millisecond)
+		require.Eventually(t, func() bool {
+			now, err := p.standing()
+			return err == nil && now.stopped
+		}, time.Minute, time.Millisecond)
 		require.NoError(t, p.resume())
-		require.Eventually(t, func() bool { now, err := p.standing(); return err == nil && !now.stopped }, time.Minute, time.Millisecond)
+		require.Eventually(t, func() bool {
+			now, err := p.standing()
+			return err == nil && !now.stopped
+		}, time.Minute, time.Millisecond)
 		require.NoError(t, p.kill())
 		require.False(t, p.running())
 	}
@@ -71,7 +77,8 @@ func TestProcessIsKilledAndStartedAgain(t *testing.T) {
 			boots[line.Boot] = append(boots[line.Boot], line.Text)
 		}
 	}
-	require.Equal(t, map[int][]string{1: {"standard output", "without an end"}, 2: {"standard output", "without an end"}}, boots)
+	require.Equal(t,
+		map[int][]string{1: {"standard output", "without an end"}, 2: {"standard output", "without an end"}}, boots)
 }
 
 // A node that has just been started would die of the signal that has it read its files again.
@@ -83,7 +90,9 @@ func TestWhoStartsIsNotToldToReadBeforeItListens(t *testing.T) {
 	require.NoError(t, p.reread())
 	<-p.done
 	require.Equal(t, []string{"in good order"}, w.ends)
-	require.True(t, slices.ContainsFunc(w.lines, func(line run.LogLine) bool { return line.Text == "it reads again" }), "%v", w.lines)
+	require.True(t, slices.ContainsFunc(w.lines, func(line run.LogLine) bool {
+		return line.Text == "it reads again"
+	}), "%v", w.lines)
 	require.NoError(t, p.reread(), "it has ended")
 }
 
@@ -99,7 +108,8 @@ func TestParseTargets(t *testing.T) {
 	addresses, err := ParseTargets("http://a:8848, http://b:8848/,c:8848,[::1]:8848")
 	require.NoError(t, err)
 	require.Equal(t, []string{"http://a:8848", "http://b:8848", "http://c:8848", "http://[::1]:8848"}, addresses)
-	for _, wrong := range []string{"", "localhost", ":8848", "http://", "https://a:8848", "http://a:8848/nacos", "http://a:8848,,", "a:b"} {
+	for _, wrong := range []string{"", "localhost", ":8848", "http://", "https://a:8848", "http://a:8848/nacos",
+		"http://a:8848,,", "a:b"} {
 		_, err := ParseTargets(wrong)
 		require.ErrorContains(t, err, "want the addresses of all nodes, such as", wrong)
 	}
@@ -110,5 +120,6 @@ func TestParseTargets(t *testing.T) {
 func TestSocketsThatWereDestroyedAreCounted(t *testing.T) {
 	require.Zero(t, socketsIn(""))
 	require.Zero(t, socketsIn("\n"))
-	require.Equal(t, 2, socketsIn("tcp   ESTAB 0 0 10.99.0.1:8848 10.99.0.2:40100\ntcp   ESTAB 0 0 10.99.0.1:40312 10.99.0.2:8848\n"))
+	require.Equal(t, 2,
+		socketsIn("tcp   ESTAB 0 0 10.99.0.1:8848 10.99.0.2:40100\ntcp   ESTAB 0 0 10.99.0.1:40312 10.99.0.2:8848\n"))
 }

@@ -7,16 +7,15 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
 
 	"muster/model/run"
+	"muster/scenarios"
 )
 
 // Programs are the executables that the stage starts.
 type Programs struct {
-	// Registry is the node's; unused against a target.
+	// Registry is the node's; empty if it does not run: against a target, and where another registry takes its place.
 	Registry string
 	// Workload is the clients'.
 	Workload string
@@ -27,25 +26,22 @@ type Programs struct {
 // BuildNext builds the node of the module at root once more, under another name, for nodes to be upgraded to.
 func (p Programs) BuildNext(ctx context.Context, root, into string) (Programs, error) {
 	p.Next = filepath.Join(into, "registry-next")
-	build := exec.CommandContext(ctx, "go", "build", "-tags", "nextbuild", "-o", p.Next, "./cmd/registry")
-	build.Dir = root
-	if output, err := build.CombinedOutput(); err != nil {
-		return Programs{}, fmt.Errorf("build the next registry: %w\n%s", err, strings.TrimSpace(string(output)))
-	}
-	return p, nil
+	return p, scenarios.BuildProgram(ctx, root, "./cmd/registry", p.Next, "-tags", "nextbuild")
 }
 
 // BuildPrograms builds the node and the workload from the module at root, into a folder.
 func BuildPrograms(ctx context.Context, root, into string) (Programs, error) {
 	programs := Programs{Registry: filepath.Join(into, "registry"), Workload: filepath.Join(into, "workload")}
-	for _, path := range []string{programs.Registry, programs.Workload} {
-		build := exec.CommandContext(ctx, "go", "build", "-o", path, "./cmd/"+filepath.Base(path))
-		build.Dir = root
-		if output, err := build.CombinedOutput(); err != nil {
-			return Programs{}, fmt.Errorf("build %s: %w\n%s", filepath.Base(path), err, strings.TrimSpace(string(output)))
-		}
+	if err := scenarios.BuildProgram(ctx, root, "./cmd/registry", programs.Registry); err != nil {
+		return Programs{}, err
 	}
-	return programs, nil
+	return programs, scenarios.BuildProgram(ctx, root, "./cmd/workload", programs.Workload)
+}
+
+// BuildWorkload builds the workload alone, for nodes of another registry.
+func BuildWorkload(ctx context.Context, root, into string) (Programs, error) {
+	programs := Programs{Workload: filepath.Join(into, "workload")}
+	return programs, scenarios.BuildProgram(ctx, root, "./cmd/workload", programs.Workload)
 }
 
 // identify hashes the programs, so that a run says what ran.
@@ -65,7 +61,9 @@ func (p Programs) identify() ([]run.Guest, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
-		guests = append(guests, run.Guest{Name: filepath.Base(path), SHA256: hex.EncodeToString(hash.Sum(nil)), Size: size})
+		guests = append(guests, run.Guest{
+			Name: filepath.Base(path), SHA256: hex.EncodeToString(hash.Sum(nil)), Size: size,
+		})
 	}
 	return guests, nil
 }

@@ -2,32 +2,31 @@ package live
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"muster/model/run"
+	"muster/registries/leftovers"
 	"muster/scenarios"
 )
 
 // orderlyEnd is how long a program may take to end after SIGTERM before it is killed.
 const orderlyEnd = 10 * time.Second
 
-// workloadName is the name of the machine that the clients run on.
-const workloadName = "clients"
-
 // Options says what the stage runs.
 type Options struct {
 	// Programs are the executables that it starts.
 	Programs Programs
+	// Release is the registry that runs in the place of Programs.Registry; nil: that one runs.
+	Release *Release
 	// Loopback keeps all processes on the loopback interface even where network namespaces could be made.
 	Loopback bool
 }
@@ -36,19 +35,28 @@ type Options struct {
 type Stage struct {
 	options Options
 	host    host
-	// scratch holds the nodes' data folders.
-	scratch   string
-	recorder  *scenarios.Recorder
-	began     time.Time
+	// mark is what all has that the stage starts and makes; its folder holds the nodes' data.
+	mark     *leftovers.Mark
+	recorder *scenarios.Recorder
+	began    time.Time
+	// ended is when the clients had ended, and the run with them; zero until then. What is cleared away afterwards
+	// takes time of its own.
+	ended     atomic.Int64 // a time.Duration
 	processes map[string]*process
+	// workloads are the machines that the clients run on.
+	workloads []string
 	// news is what the recorder is told; it is held back until the driver knows all machines.
 	news news
+	// waited is how long faults took until nodes served again.
+	waited time.Duration
 	// inForce are the strikes that have not been undone, and struck all there have been, by number.
 	inForce []scenarios.Strike
-	struck  map[int]*strikeState
+	struck  map[int]*struck
 	// members are the addresses of those that are members, and disks those that can be filled, by machine.
 	members []string
 	disks   map[string]disk
+	// watches are the questions to nodes that do not say by themselves how they stand.
+	watches watches
 	closed  bool
 }
 
@@ -57,33 +65,45 @@ func New(options Options) *Stage {
 	return &Stage{
 		options:   options,
 		processes: map[string]*process{},
-		struck:    map[int]*strikeState{},
+		struck:    map[int]*struck{},
 	}
 }
 
 // Name is "live".
 func (s *Stage) Name() string { return scenarios.StageLive }
 
-// Now is the time since Boot began.
+// Now returns the time since the run began, and stands still once the clients have ended.
 func (s *Stage) Now() time.Duration {
 	if s.began.IsZero() {
 		return 0
+	}
+	if ended := s.ended.Load(); ended > 0 {
+		return time.Duration(ended)
 	}
 	return time.Since(s.began)
 }
 
 // Boot starts the nodes, waits until each accepts connections, and starts the workload.
-func (s *Stage) Boot(ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder) ([]run.Machine, error) {
+func (s *Stage) Boot(
+	ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder,
+) ([]run.Machine, error) {
 	names := make([]string, deployment.Cluster.Nodes+deployment.Cluster.Spares)
 	for i := range names {
 		names[i] = scenarios.NodeName(i + 1)
 	}
 	var err error
-	if s.scratch, err = os.MkdirTemp("", "muster-live-"); err != nil {
-		return nil, fmt.Errorf("live stage: data folders: %w", err)
-	}
-	if s.host, err = newHost(ctx, names, workloadName, s.options.Loopback); err != nil {
+	if s.mark, err = leftovers.New(); err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
+	}
+	workloads := deployment.Workloads()
+	if s.host, err = newHost(ctx, s.mark.Name, names, namesOf(workloads), s.options.Release,
+		s.options.Loopback); err != nil {
+		return nil, fmt.Errorf("live stage: %w", err)
+	}
+	probes := deployment.Load.Servers > 0 || s.options.Release != nil && s.options.Release.Facts().Probes
+	if l, shared := s.host.(*loopback); shared && probes {
+		// They would look for clients' made-up addresses, too, on the network that this host is in.
+		return nil, fmt.Errorf("live stage: %w", probing(l.reason))
 	}
 	s.recorder, s.began = recorder, time.Now()
 
@@ -101,7 +121,7 @@ func (s *Stage) Boot(ctx context.Context, deployment scenarios.Deployment, recor
 		return nil, err
 	}
 	if slices.Contains(deployment.Faults, run.KindFullDisk) {
-		s.disks = mountDisks(ctx, s.scratch, names)
+		s.disks = mountDisks(s.mark.Folder, names)
 	}
 	if accounts := deployment.Cluster.Accounts; accounts != nil {
 		if err := os.WriteFile(s.accountsFile(), []byte(accounts.File), 0o600); err != nil {
@@ -109,8 +129,16 @@ func (s *Stage) Boot(ctx context.Context, deployment scenarios.Deployment, recor
 		}
 	}
 	running := names[:deployment.Cluster.Nodes]
-	for _, name := range names {
-		s.processes[name] = s.newProcess(name, s.nodeArguments(name, deployment), deployment.Cluster.FailpointEnvironment()...)
+	if s.options.Release != nil {
+		err = s.describeNodes(ctx, running, names[len(running):])
+	} else {
+		for _, name := range names {
+			s.processes[name] = s.newProcess(name, s.nodeArguments(name, deployment),
+				deployment.Cluster.FailpointEnvironment()...)
+		}
+	}
+	if err != nil {
+		return nil, fmt.Errorf("live stage: %w", err)
 	}
 	for _, name := range running {
 		if err := s.processes[name].start(); err != nil {
@@ -123,57 +151,89 @@ func (s *Stage) Boot(ctx context.Context, deployment scenarios.Deployment, recor
 		}
 	}
 
-	load, err := json.Marshal(deployment.Load)
-	if err != nil {
-		return nil, fmt.Errorf("live stage: load as JSON: %w", err)
+	if s.options.Release != nil {
+		s.began = time.Now() // some take longer to start than a scenario lasts
 	}
-	s.processes[workloadName] = s.newProcess(workloadName, []string{s.options.Programs.Workload,
-		"--nodes", strings.Join(urls, ","),
-		"--load", string(load),
-		"--seed", strconv.FormatUint(deployment.Seed, 10)})
-	s.processes[workloadName].environment = append(environment(deployment.Cluster.Login()), deployment.Cluster.FailpointEnvironment()...)
-	if err := s.processes[workloadName].start(); err != nil {
-		return nil, err
+
+	for _, clients := range workloads {
+		arguments, err := deployment.WorkloadArguments(clients, urls)
+		if err != nil {
+			return nil, fmt.Errorf("live stage: %w", err)
+		}
+		if s.options.Release.speaksItsOwn() {
+			arguments = append(arguments, "--registry", s.options.Release.Facts().Name)
+		}
+		p := s.newProcess(clients.Name, append([]string{s.options.Programs.Workload}, arguments...))
+		p.environment = slices.Concat(environment(deployment.Cluster.Login()),
+			deployment.Cluster.FailpointEnvironment(), []string{s.mark.Environment()})
+		s.processes[clients.Name] = p
+		s.workloads = append(s.workloads, clients.Name)
+		if err := p.start(); err != nil {
+			return nil, err
+		}
+		clients.Address = s.host.address(clients.Name)
+		machines = append(machines, clients)
 	}
-	return append(machines, run.Machine{Name: workloadName, Address: s.host.address(workloadName), Role: "workload"}), nil
+	return machines, nil
 }
 
-// nodeArguments are the command line of a node, with what the faults to come need.
+// namesOf returns the names of machines.
+func namesOf(machines []run.Machine) []string {
+	var names []string
+	for _, m := range machines {
+		names = append(names, m.Name)
+	}
+	return names
+}
+
+// nodeArguments returns the command line of a node, with what the faults to come need.
 func (s *Stage) nodeArguments(name string, deployment scenarios.Deployment) []string {
-	arguments := []string{s.options.Programs.Registry, "--addr", s.host.address(name), "--data", s.dataFolder(name), "--insecure"}
-	if slices.ContainsFunc(deployment.Faults, func(kind run.Kind) bool { return kind.Family() == run.MembershipFamily }) {
+	arguments := []string{
+		s.options.Programs.Registry, "--addr", s.host.address(name), "--data", s.dataFolder(name), "--insecure",
+	}
+	if deployment.Needs(run.NeedsMembersFile) {
 		arguments = append(arguments, "--members-file", s.membersFile())
 	} else {
 		arguments = append(arguments, "--members", strings.Join(s.members, ","))
 	}
-	if slices.Contains(deployment.Faults, run.KindFailpoint) {
+	if deployment.Needs(run.NeedsFailpointsFile) {
 		arguments = append(arguments, "--failpoints", s.failpointsFile(name))
 	}
 	if deployment.Cluster.Accounts != nil {
 		arguments = append(arguments, "--accounts", s.accountsFile())
 	}
+	// Instances stand at addresses that are made up. Machines of their own have no way there; this host may have one.
+	if _, shared := s.host.(*loopback); shared {
+		arguments = append(arguments, "--health-checks=false")
+	}
 	return append(arguments, deployment.Cluster.Arguments...)
 }
 
-func (s *Stage) dataFolder(name string) string { return filepath.Join(s.scratch, name) }
-func (s *Stage) membersFile() string           { return filepath.Join(s.scratch, "members") }
-func (s *Stage) accountsFile() string          { return filepath.Join(s.scratch, "accounts") }
+func (s *Stage) dataFolder(name string) string { return filepath.Join(s.mark.Folder, name) }
+func (s *Stage) membersFile() string           { return filepath.Join(s.mark.Folder, "members") }
+func (s *Stage) accountsFile() string          { return filepath.Join(s.mark.Folder, "accounts") }
 func (s *Stage) failpointsFile(name string) string {
-	return filepath.Join(s.scratch, name+".failpoints")
+	return filepath.Join(s.mark.Folder, name+".failpoints")
 }
 
 // newProcess describes a program that is to run on one of the host's machines.
 func (s *Stage) newProcess(name string, arguments []string, environment ...string) *process {
+	since := s.began
+	// The run may have begun later than the process; what it did before counts as done at the beginning.
+	trueTime := func(t time.Duration) time.Duration { return max(0, t-s.began.Sub(since)) }
 	return &process{
 		name:        name,
 		arguments:   s.host.command(name, arguments),
-		environment: append(os.Environ(), environment...),
-		since:       s.began,
+		environment: append(append(os.Environ(), s.mark.Environment()), environment...),
+		since:       since,
 		printed: func(line run.LogLine) {
-			s.news.tell(func() { s.recorder.Printed(name, line) })
+			s.news.tell(func() {
+				line.T = trueTime(line.T)
+				s.recorder.Printed(name, line)
+			})
 		},
 		exited: func(t time.Duration, reason string, orderly bool) {
-			s.news.tell(func() { s.recorder.Exited(name, t, reason, orderly) })
+			s.news.tell(func() { s.recorder.Exited(name, trueTime(t), reason, orderly) })
 		},
 	}
 }
@@ -182,6 +242,14 @@ func (s *Stage) newProcess(name string, arguments []string, environment ...strin
 func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
 	s.news.release()
 	return wait(ctx, until-s.Now())
+}
+
+// Delay returns how much longer nodes took to serve again than scenarios for them expect (ForRegistry).
+func (s *Stage) Delay() time.Duration {
+	if s.options.Release == nil {
+		return 0
+	}
+	return max(0, s.waited-s.options.Release.Facts().Restarts)
 }
 
 // wait lets real time pass.
@@ -205,13 +273,21 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*orderlyEnd)
 	defer cancel()
 	var failed []error
-	if workload := s.processes[workloadName]; workload != nil {
-		failed = append(failed, workload.end(orderlyEnd))
+	for _, name := range s.workloads {
+		failed = append(failed, s.processes[name].end(orderlyEnd))
 	}
+	s.ended.Store(int64(s.Now()))
+	s.watches.end()
 	var ending sync.WaitGroup
 	errs := make([]error, len(s.processes))
 	for i, name := range sortedNames(s.processes) {
-		ending.Go(func() { errs[i] = s.processes[name].end(orderlyEnd) })
+		ending.Go(func() {
+			if s.options.Release != nil {
+				errs[i] = s.processes[name].kill() // some take long to end, and nobody will read what they leave
+				return
+			}
+			errs[i] = s.processes[name].end(orderlyEnd)
+		})
 	}
 	ending.Wait()
 	guests, err := s.options.Programs.identify()
@@ -220,21 +296,32 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	for _, name := range sortedNames(s.processes) {
 		spent += s.processes[name].spent()
 	}
-	return scenarios.Ending{
+	said := scenarios.Ending{
 		Guests:   guests,
 		Versions: map[string]string{"go": runtime.Version()},
 		Options:  map[string]string{"network": s.host.describe()},
 		Flags:    s.flags(),
 		CPU:      spent,
-	}, errors.Join(append(failed, ctx.Err())...)
+	}
+	if load := loadAverage(); load != "" {
+		said.Options[OptionLoad] = load
+	}
+	if release := s.options.Release; release != nil {
+		said.Versions[release.Facts().Name], said.Options["node"] = release.Version, release.String()
+	}
+	return said, errors.Join(append(failed, ctx.Err())...)
 }
 
-// flags are those of the command that runs on such a stage.
+// flags returns those of the command that runs on such a stage.
 func (s *Stage) flags() []string {
-	if s.options.Loopback {
-		return []string{"--loopback"}
+	var flags []string
+	if s.options.Release != nil {
+		flags = append(flags, "--registry", s.options.Release.String())
 	}
-	return nil
+	if s.options.Loopback {
+		flags = append(flags, "--loopback")
+	}
+	return flags
 }
 
 // Close kills what still runs and removes the machines and their data.
@@ -243,6 +330,7 @@ func (s *Stage) Close() error {
 		return nil
 	}
 	s.closed = true
+	s.watches.end()
 	var failed []error
 	for _, name := range sortedNames(s.processes) {
 		failed = append(failed, s.processes[name].kill())
@@ -253,8 +341,8 @@ func (s *Stage) Close() error {
 	for _, name := range sortedNames(s.disks) {
 		failed = append(failed, s.disks[name].close())
 	}
-	if s.scratch != "" {
-		failed = append(failed, os.RemoveAll(s.scratch))
+	if s.mark != nil {
+		failed = append(failed, s.mark.Close())
 	}
 	return errors.Join(failed...)
 }
@@ -286,7 +374,7 @@ func (n *news) release() {
 	n.held = nil
 }
 
-// sortedNames are a map's keys in order.
+// sortedNames returns a map's keys in order.
 func sortedNames[V any](m map[string]V) []string {
 	names := make([]string, 0, len(m))
 	for name := range m {

@@ -3,6 +3,7 @@ package live
 import (
 	"fmt"
 	"os"
+	"runtime"
 	"strconv"
 	"strings"
 	"time"
@@ -10,6 +11,20 @@ import (
 	"muster/model/run"
 	"muster/scenarios"
 )
+
+// OptionLoad is the option of a live run that says how busy the computer was: its load average at the end, and how many
+// processors it has.
+const OptionLoad = "load"
+
+// loadAverage is that of the last minute, "" where the system does not tell.
+func loadAverage() string {
+	text, err := os.ReadFile("/proc/loadavg")
+	if err != nil {
+		return ""
+	}
+	average, _, _ := strings.Cut(string(text), " ")
+	return fmt.Sprintf("%s on %d processors", average, runtime.NumCPU())
+}
 
 // standing is how a program stands by the kernel's word.
 type standing struct {
@@ -80,31 +95,32 @@ func (s *Stage) note(strike scenarios.Strike) map[string]hold {
 	return holds
 }
 
-// holdEvidence says of programs that were paused or slowed down whether they stand still or were stopped since, and what they got of a
-// processor.
-func (s *Stage) holdEvidence(state *strikeState) scenarios.Evidence {
+// holdEvidence says of programs that were paused or slowed down whether they stand still or were stopped since, and
+// what they got of a processor.
+func (s *Stage) holdEvidence(now *struck) scenarios.Evidence {
 	var evidence scenarios.Evidence
 	var said []string
-	for _, name := range state.strike.Machines {
-		before, noted := state.holds[name]
-		now, err := s.processes[name].standing()
+	for _, name := range now.strike.Machines {
+		before, noted := now.holds[name]
+		stands, err := s.processes[name].standing()
 		if err != nil || !noted {
 			said = append(said, name+": the kernel does not say how it stands")
 			continue
 		}
-		if now.used < before.used {
+		if stands.used < before.used {
 			before.used = 0 // it was started again since
 		}
-		got := fmt.Sprintf("%v of a processor in %v", now.used-before.used, (s.Now() - before.at).Round(time.Millisecond))
-		if state.strike.Kind == run.KindSlowCPU {
+		got := fmt.Sprintf("%v of a processor in %v",
+			stands.used-before.used, (s.Now() - before.at).Round(time.Millisecond))
+		if now.strike.Kind == run.KindSlowCPU {
 			stops := s.processes[name].stops.Load() - before.stops
 			evidence.Bit = evidence.Bit || stops > 0
 			said = append(said, fmt.Sprintf("%s was stopped %d times and got %s", name, stops, got))
 			continue
 		}
-		evidence.Bit = evidence.Bit || now.stopped
+		evidence.Bit = evidence.Bit || stands.stopped
 		how := "is not stopped"
-		if now.stopped {
+		if stands.stopped {
 			how = "stands still"
 		}
 		said = append(said, fmt.Sprintf("%s %s and got %s", name, how, got))

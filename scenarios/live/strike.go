@@ -13,123 +13,285 @@ import (
 	"muster/scenarios"
 )
 
-// strikeState is what the stage remembers of a strike, to say in the end whether it bit.
-type strikeState struct {
+// translation says one kind of fault in what can be done to processes of a host, and to the network between them.
+type translation struct {
+	// each befalls every program that is struck; whole befalls all of them at once. A kind has one of the two.
+	each  func(s *Stage, now *struck, p *process) error
+	whole func(ctx context.Context, s *Stage, now *struck) error
+	// evidence tells what came of it; nil: whether the programs were running that it struck.
+	evidence func(s *Stage, now *struck) scenarios.Evidence
+	// unseen says what is not known of a program that was struck, where no other evidence is to be had.
+	unseen string
+}
+
+// translate returns the translation of a kind. All cuts have the same one, and so have all links that get worse, and
+// all changes of the cluster.
+func translate(kind run.Kind) (translation, bool) {
+	t, known := translations[kind]
+	switch {
+	case known:
+		return t, true
+	case kind.Cuts():
+		return cutting, true
+	case kind.Family() == run.NetworkFamily:
+		return worsening, true
+	case kind.Family() == run.MembershipFamily:
+		return changing, true
+	}
+	return translation{}, false
+}
+
+// cutting stops packets. Which ones, the strikes in force say (Stage.cuts).
+var cutting = translation{
+	whole: func(ctx context.Context, s *Stage, _ *struck) error { return s.host.cut(ctx, s.cuts()) },
+	evidence: func(s *Stage, now *struck) scenarios.Evidence {
+		swallowed, err := s.host.swallowed(context.Background())
+		if err != nil {
+			return scenarios.Evidence{Text: "packets were not counted: " + err.Error()}
+		}
+		lost := swallowed - now.lostBefore
+		return scenarios.Evidence{Bit: lost > 0, Text: fmt.Sprintf("%d packets dropped", lost)}
+	},
+}
+
+// worsening makes links slow, lossy or otherwise bad. How bad, the strikes in force say (Stage.shapes).
+var worsening = translation{
+	whole: func(ctx context.Context, s *Stage, now *struck) (err error) {
+		if err := s.host.shape(ctx, s.shapes()); err != nil {
+			return err
+		}
+		now.trafficBefore, err = s.host.traffic(ctx)
+		return err
+	},
+	evidence: func(s *Stage, now *struck) scenarios.Evidence {
+		traffic, err := s.host.traffic(context.Background())
+		if err != nil {
+			return scenarios.Evidence{Text: err.Error()}
+		}
+		return traffic.since(now.trafficBefore).evidence(now.strike.Kind)
+	},
+}
+
+// changing adds, removes and replaces nodes.
+var changing = translation{whole: changeMembers, evidence: done("%d members were listed then")}
+
+// translations are those of single kinds.
+var translations = map[run.Kind]translation{
+	run.KindReset: {
+		whole: func(ctx context.Context, s *Stage, now *struck) (err error) {
+			now.done, err = s.host.reset(ctx, now.strike.Ways)
+			return err
+		},
+		evidence: done("%d sockets were destroyed"),
+	},
+	run.KindHeal: {whole: func(ctx context.Context, s *Stage, _ *struck) error {
+		if err := s.host.cut(ctx, s.cuts()); err != nil {
+			return err
+		}
+		return s.host.shape(ctx, s.shapes())
+	}},
+	run.KindKill:      {each: simply((*process).kill)},
+	run.KindTerminate: {each: simply((*process).terminate)},
+	run.KindRestart:   {each: simply((*process).restart)},
+	run.KindUpgrade: {each: func(s *Stage, _ *struck, p *process) error {
+		next := s.options.Programs.Next
+		if next == "" {
+			return fmt.Errorf("%w: no next build was made", scenarios.ErrUnsupported)
+		}
+		if at := slices.Index(p.arguments, s.options.Programs.Registry); at >= 0 {
+			p.arguments[at] = next
+		}
+		return p.restart()
+	}},
+	run.KindPause: {
+		each:   simply((*process).pause),
+		unseen: ", and was told to stop; this host does not say how it stood",
+	},
+	run.KindSlowCPU: {
+		each: func(_ *Stage, now *struck, p *process) error {
+			p.throttle(now.strike.Share)
+			return nil
+		},
+		unseen: ", and was stopped again and again from then on; this host does not say what it lost by that",
+	},
+	run.KindResume: {each: func(_ *Stage, _ *struck, p *process) error {
+		p.unthrottle()
+		return p.resume()
+	}},
+	run.KindFullDisk: {
+		each:   func(s *Stage, now *struck, p *process) error { return s.disks[p.name].fill(now.strike.Room) },
+		unseen: ", and its disk was filled; whether a write found no room is not known",
+	},
+	run.KindDiskRepair: {each: func(s *Stage, _ *struck, p *process) error { return s.disks[p.name].empty() }},
+	run.KindBitRot: {
+		each: func(s *Stage, now *struck, p *process) error {
+			turned, err := rot(s.dataFolder(p.name), now.strike.Bits, uint64(now.strike.Number))
+			now.done += turned
+			return err
+		},
+		evidence: done("%d bits turned over"),
+	},
+	run.KindFailpoint: {
+		each:   switchFailpoints,
+		unseen: ", and was told to switch the defect on; whether it came by it is not known",
+	},
+	run.KindFailpointOff: {each: switchFailpoints},
+}
+
+// Cannot returns why a kind is struck on no process of a host; empty if it is struck, where the host allows it.
+func Cannot(kind run.Kind) string {
+	switch kind {
+	case run.KindCrash, run.KindTornCrash:
+		return "the power of a process cannot be cut: what it wrote is in the kernel's hands (kill ends a process)"
+	case run.KindMove, run.KindSilentResolver, run.KindFailingResolver:
+		return "clients of processes know them by their addresses"
+	case run.KindLyingDisk:
+		return "the kernel keeps what it was told to sync"
+	case run.KindDiskErrors:
+		return "the disk of a process fails only with its host's"
+	case run.KindSlowDisk:
+		return "the disk of a process is its host's"
+	case run.KindCloggedLink:
+		return "what it held back could not be let through again"
+	}
+	if kind.Family() == run.ClockFamily {
+		return "all processes of a host share its clock"
+	}
+	return ""
+}
+
+// struck is what the stage knows of a strike, to say later whether it had any effect.
+type struck struct {
 	strike scenarios.Strike
-	// lostBefore is the count of swallowed packets when it struck, trafficBefore that of those on bad ways.
+	// lostBefore is the count of swallowed packets when it struck, trafficBefore that of those on bad links.
 	lostBefore    uint64
 	trafficBefore traffic
+	// ran: every program that it struck was running then.
+	ran bool
 	// holds is how the programs stood that it pauses or slows down.
 	holds map[string]hold
-	// hit says that every machine it names was running when it struck.
-	hit bool
-	// away says that a cut that comes and goes is not there now.
+	// away: a cut that comes and goes is not there now.
 	away bool
 	// done counts what was done at once: bits turned over, members listed, sockets destroyed.
 	done int
 }
 
-// cannot says of the kinds that are struck on no process of a host why not.
-var cannot = map[run.Kind]string{
-	run.KindCrash:           "the power of a process cannot be cut: what it wrote is in the kernel's hands (kill ends a process)",
-	run.KindTornCrash:       "the power of a process cannot be cut: what it wrote is in the kernel's hands (kill ends a process)",
-	run.KindMove:            "clients of processes know them by their addresses",
-	run.KindLyingDisk:       "the kernel keeps what it was told to sync",
-	run.KindDiskErrors:      "the disk of a process fails only with its host's",
-	run.KindSlowDisk:        "the disk of a process is its host's",
-	run.KindCloggedLink:     "what it held back could not be let through again",
-	run.KindSilentResolver:  "clients of processes know them by their addresses",
-	run.KindFailingResolver: "clients of processes know them by their addresses",
-	run.KindClockOffset:     "all processes of a host share its clock",
-	run.KindClockDrift:      "all processes of a host share its clock",
-	run.KindClockJump:       "all processes of a host share its clock",
-	run.KindClockFreeze:     "all processes of a host share its clock",
-	run.KindClockStrobe:     "all processes of a host share its clock",
-	run.KindClockReset:      "all processes of a host share its clock",
-}
-
 // Strike does what can be done to processes and to the network between them.
 func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Duration, error) {
-	if why, there := cannot[strike.Kind]; there {
+	if why := Cannot(strike.Kind); why != "" {
 		return 0, fmt.Errorf("%w: %s", scenarios.ErrUnsupported, why)
 	}
-	state := &strikeState{strike: strike, hit: true}
+	if s.options.Release != nil && foreign(strike.Kind) {
+		return 0, fmt.Errorf("%w: only muster's own node can be told of it", scenarios.ErrUnsupported)
+	}
+	if strike.Rejects {
+		return 0, fmt.Errorf("%w: its cuts swallow what they stop", scenarios.ErrUnsupported)
+	}
+	now := &struck{strike: strike, ran: true}
 	var err error
-	if state.lostBefore, err = s.host.swallowed(ctx); err != nil {
+	if now.lostBefore, err = s.host.swallowed(ctx); err != nil {
 		return 0, fmt.Errorf("%s: counting the packets that vanished before: %w", strike.Kind, err)
 	}
 	for _, name := range strike.Machines {
-		if s.processes[name] == nil {
+		p := s.processes[name]
+		if p == nil {
 			return 0, fmt.Errorf("%s: there is no machine %q on this stage", strike.Kind, name)
 		}
+		now.ran = now.ran && p.running()
 	}
-	state.holds = s.note(strike)
+	now.holds = s.note(strike)
 	before := s.inForce
-	s.struck[strike.Number] = state
-	s.inForce = slices.DeleteFunc(slices.Clone(before), func(other scenarios.Strike) bool { return slices.Contains(strike.Undone, other.Number) })
+	s.struck[strike.Number] = now
+	s.inForce = slices.DeleteFunc(slices.Clone(before), func(other scenarios.Strike) bool {
+		return slices.Contains(strike.Undone, other.Number)
+	})
 	if strike.Kind.Lasts() {
 		s.inForce = append(s.inForce, strike)
 	}
-	if err := s.strike(ctx, strike, state); err != nil {
+	if err := s.do(ctx, now); err != nil {
 		delete(s.struck, strike.Number)
 		s.inForce = before
-		if strike.Kind.Family() == run.NetworkFamily && !isCut(strike.Kind) {
+		if strike.Kind.Family() == run.NetworkFamily && !strike.Kind.Cuts() {
 			// It may have been done in part.
 			err = errors.Join(err, s.host.shape(ctx, s.shapes()))
 		}
 		return 0, err
 	}
+	if s.options.Release != nil && strike.Kind.Ends() && len(s.inForce) == 0 {
+		if err := s.recover(ctx); err != nil {
+			return 0, fmt.Errorf("%s: %w", strike.Kind, err)
+		}
+	}
 	return s.Now(), nil
 }
 
-func (s *Stage) strike(ctx context.Context, strike scenarios.Strike, state *strikeState) error {
-	switch strike.Kind.Family() {
-	case run.NetworkFamily:
-		return s.strikeNetwork(ctx, strike, state)
-	case run.MembershipFamily:
-		err := s.strikeMembers(strike)
-		state.done = len(s.members)
-		return err
+// recover waits until all nodes that run serve: before, the last fault is not over. Some take longer to start than the
+// rest of a scenario lasts. One that does not come back at all is left to the verdicts.
+func (s *Stage) recover(ctx context.Context) error {
+	began := s.Now()
+	for _, name := range sortedNames(s.processes) {
+		if p := s.processes[name]; !slices.Contains(s.workloads, name) && p.running() {
+			if err := p.awaitReady(ctx); err != nil && ctx.Err() != nil {
+				return err
+			}
+		}
 	}
-	for _, name := range strike.Machines {
-		if err := s.strikeProcess(strike, state, s.processes[name]); err != nil {
-			return fmt.Errorf("%s %s: %w", strike.Kind, name, err)
+	s.waited += s.Now() - began
+	return nil
+}
+
+// do strikes by the translation of the strike's kind.
+func (s *Stage) do(ctx context.Context, now *struck) error {
+	t, known := translate(now.strike.Kind)
+	if !known {
+		return fmt.Errorf("%w: %s is unknown to the live stage", scenarios.ErrUnsupported, now.strike.Kind)
+	}
+	if t.whole != nil {
+		return t.whole(ctx, s, now)
+	}
+	for _, name := range now.strike.Machines {
+		if err := t.each(s, now, s.processes[name]); err != nil {
+			return fmt.Errorf("%s %s: %w", now.strike.Kind, name, err)
 		}
 	}
 	return nil
 }
 
-// strikeNetwork cuts, shapes and heals the ways between machines.
-func (s *Stage) strikeNetwork(ctx context.Context, strike scenarios.Strike, state *strikeState) error {
-	if strike.Rejects {
-		return fmt.Errorf("%w: its cuts swallow what they stop", scenarios.ErrUnsupported)
+// Evidence tells what came of a strike so far.
+func (s *Stage) Evidence(number int) scenarios.Evidence {
+	now, known := s.struck[number]
+	if !known {
+		return scenarios.Evidence{Text: "not struck"}
 	}
-	if strike.Kind == run.KindReset {
-		var err error
-		state.done, err = s.host.reset(ctx, strike.Ways)
-		return err
+	t, _ := translate(now.strike.Kind)
+	switch {
+	case t.evidence != nil:
+		return t.evidence(s, now)
+	case !now.ran:
+		return scenarios.Evidence{Text: "a program was not running when it struck"}
+	case len(now.holds) > 0:
+		return s.holdEvidence(now)
 	}
-	if isCut(strike.Kind) || strike.Kind == run.KindHeal {
-		if err := s.host.cut(ctx, s.cuts()); err != nil {
-			return err
-		}
-	}
-	if isCut(strike.Kind) {
-		return nil
-	}
-	if err := s.host.shape(ctx, s.shapes()); err != nil {
-		return err
-	}
-	var err error
-	state.trafficBefore, err = s.host.traffic(ctx)
-	return err
+	return scenarios.Evidence{Bit: true, Text: "the program was running when it struck" + t.unseen}
 }
 
-// shapes are how bad the ways between machines are by all strikes in force.
+// done is evidence of so many things that a strike did at once.
+func done(text string) func(*Stage, *struck) scenarios.Evidence {
+	return func(_ *Stage, now *struck) scenarios.Evidence {
+		return scenarios.Evidence{Bit: now.done > 0, Text: fmt.Sprintf(text, now.done)}
+	}
+}
+
+// simply does what takes nothing but the program.
+func simply(do func(*process) error) func(*Stage, *struck, *process) error {
+	return func(_ *Stage, _ *struck, p *process) error { return do(p) }
+}
+
+// shapes returns how bad the links between machines are by all strikes in force.
 func (s *Stage) shapes() map[scenarios.Way]shape {
 	shapes := map[scenarios.Way]shape{}
 	for _, strike := range s.inForce {
-		if strike.Kind.Family() != run.NetworkFamily || isCut(strike.Kind) {
+		if strike.Kind.Family() != run.NetworkFamily || strike.Kind.Cuts() {
 			continue
 		}
 		for _, way := range strike.Ways {
@@ -141,88 +303,29 @@ func (s *Stage) shapes() map[scenarios.Way]shape {
 	return shapes
 }
 
-// cuts are the ways on which packets must vanish: those of all cuts in force that are there now.
+// cuts returns the ways on which packets must vanish: those of all cuts in force that are there now.
 func (s *Stage) cuts() []scenarios.Way {
 	var cuts []scenarios.Way
 	for _, strike := range s.inForce {
-		if isCut(strike.Kind) && !s.struck[strike.Number].away {
+		if strike.Kind.Cuts() && !s.struck[strike.Number].away {
 			cuts = append(cuts, strike.Ways...)
 		}
 	}
 	return cuts
 }
 
-// isCut says whether a kind makes packets vanish.
-func isCut(kind run.Kind) bool {
-	switch kind {
-	case run.KindIsolate, run.KindPartition, run.KindBridge, run.KindMajorityRing, run.KindCut:
-		return true
-	}
-	return false
-}
-
-// Toggle has a cut go, or come back.
+// Toggle lets a cut go, or come back.
 func (s *Stage) Toggle(ctx context.Context, number int, there bool) error {
-	state := s.struck[number]
-	if state == nil || !isCut(state.strike.Kind) {
+	now := s.struck[number]
+	if now == nil || !now.strike.Kind.Cuts() {
 		return fmt.Errorf("strike %d cannot come and go: it is no cut in force", number)
 	}
-	state.away = !there
+	now.away = !there
 	return s.host.cut(ctx, s.cuts())
 }
 
-// strikeProcess does what befalls one program or its disk.
-func (s *Stage) strikeProcess(strike scenarios.Strike, state *strikeState, p *process) error {
-	switch boots := strike.Kind == run.KindRestart || strike.Kind == run.KindUpgrade; {
-	case boots:
-		// One that was asked to end may be at it still.
-		if err := p.end(orderlyEnd); err != nil {
-			return err
-		}
-	case strike.Kind != run.KindBitRot:
-		state.hit = state.hit && p.running()
-	}
-	switch strike.Kind {
-	case run.KindKill:
-		return p.kill()
-	case run.KindTerminate:
-		return p.terminate()
-	case run.KindRestart:
-		return p.start()
-	case run.KindUpgrade:
-		if s.options.Programs.Next == "" {
-			return fmt.Errorf("%w: no next build was made", scenarios.ErrUnsupported)
-		}
-		for i, argument := range p.arguments {
-			if argument == s.options.Programs.Registry {
-				p.arguments[i] = s.options.Programs.Next
-			}
-		}
-		return p.start()
-	case run.KindPause:
-		return p.pause()
-	case run.KindSlowCPU:
-		p.throttle(strike.Share)
-		return nil
-	case run.KindResume:
-		p.unthrottle()
-		return p.resume()
-	case run.KindFullDisk:
-		return s.disks[p.name].fill(strike.Room)
-	case run.KindDiskRepair:
-		return s.disks[p.name].empty()
-	case run.KindBitRot:
-		turned, err := rot(s.dataFolder(p.name), strike.Bits, uint64(strike.Number))
-		state.done += turned
-		return err
-	case run.KindFailpoint, run.KindFailpointOff:
-		return s.switchFailpoints(p)
-	}
-	return fmt.Errorf("%w: %s is unknown to the live stage", scenarios.ErrUnsupported, strike.Kind)
-}
-
-// switchFailpoints has a node run with just those failpoints that are in force.
-func (s *Stage) switchFailpoints(p *process) error {
+// switchFailpoints lets a node run with just those failpoints that are in force.
+func switchFailpoints(s *Stage, _ *struck, p *process) error {
 	text := ""
 	for _, strike := range s.inForce {
 		if strike.Kind == run.KindFailpoint && slices.Contains(strike.Machines, p.name) {
@@ -235,15 +338,9 @@ func (s *Stage) switchFailpoints(p *process) error {
 	return p.reread()
 }
 
-// strikeMembers adds, removes or replaces nodes.
-func (s *Stage) strikeMembers(strike scenarios.Strike) error {
-	comes, goes := strike.Machines, []string(nil)
-	switch strike.Kind {
-	case run.KindRemoveNode:
-		comes, goes = nil, strike.Machines
-	case run.KindReplaceNode:
-		goes, comes = strike.Sides[0], strike.Sides[1]
-	}
+// changeMembers lists who is a member from now on, ends those that go and starts those that come.
+func changeMembers(_ context.Context, s *Stage, now *struck) error {
+	comes, goes := now.strike.Change()
 	members := slices.Clone(s.members)
 	for _, name := range goes {
 		members = slices.DeleteFunc(members, func(member string) bool { return member == s.host.address(name) })
@@ -254,6 +351,7 @@ func (s *Stage) strikeMembers(strike scenarios.Strike) error {
 	if err := s.list(members); err != nil {
 		return err
 	}
+	now.done = len(members)
 	for _, name := range goes {
 		if p := s.processes[name]; p.running() {
 			if err := p.terminate(); err != nil {
@@ -269,7 +367,7 @@ func (s *Stage) strikeMembers(strike scenarios.Strike) error {
 	return nil
 }
 
-// list writes who is a member, and has the nodes that run look at it.
+// list writes who is a member, and lets the nodes that run look at it.
 func (s *Stage) list(members []string) error {
 	changed := !slices.Equal(members, s.members)
 	s.members = members
@@ -277,7 +375,7 @@ func (s *Stage) list(members []string) error {
 		return fmt.Errorf("live stage: list of members: %w", err)
 	}
 	for _, name := range sortedNames(s.processes) {
-		if !changed || name == workloadName {
+		if !changed || slices.Contains(s.workloads, name) {
 			continue
 		}
 		if err := s.processes[name].reread(); err != nil {
@@ -285,46 +383,4 @@ func (s *Stage) list(members []string) error {
 		}
 	}
 	return nil
-}
-
-// Evidence counts packets that vanished since a cut or went a bad way, looks how programs stand, or says whether the programs that a
-// strike named were there.
-func (s *Stage) Evidence(number int) scenarios.Evidence {
-	state := s.struck[number]
-	switch {
-	case state == nil:
-		return scenarios.Evidence{Text: "not struck"}
-	case isCut(state.strike.Kind):
-		swallowed, err := s.host.swallowed(context.Background())
-		if err != nil {
-			return scenarios.Evidence{Text: "packets were not counted: " + err.Error()}
-		}
-		lost := swallowed - state.lostBefore
-		return scenarios.Evidence{Bit: lost > 0, Text: fmt.Sprintf("%d packets dropped", lost)}
-	case state.strike.Kind == run.KindReset:
-		return scenarios.Evidence{Bit: state.done > 0, Text: fmt.Sprintf("%d sockets were destroyed", state.done)}
-	case state.strike.Kind.Family() == run.NetworkFamily:
-		now, err := s.host.traffic(context.Background())
-		if err != nil {
-			return scenarios.Evidence{Text: err.Error()}
-		}
-		return now.since(state.trafficBefore).evidence(state.strike.Kind)
-	case state.strike.Kind == run.KindBitRot:
-		return scenarios.Evidence{Bit: state.done > 0, Text: fmt.Sprintf("%d bits turned over", state.done)}
-	case state.strike.Kind.Family() == run.MembershipFamily:
-		return scenarios.Evidence{Bit: state.done > 0, Text: fmt.Sprintf("%d members were listed then", state.done)}
-	case !state.hit:
-		return scenarios.Evidence{Text: "a program was not running when it struck"}
-	case len(state.holds) > 0:
-		return s.holdEvidence(state)
-	}
-	return scenarios.Evidence{Bit: true, Text: "the program was running when it struck" + unmeasured[state.strike.Kind]}
-}
-
-// unmeasured says of kinds whose effect on the program cannot be seen from outside what is known of it, and what is not.
-var unmeasured = map[run.Kind]string{
-	run.KindPause:     ", and was told to stop; this host does not say how it stood",
-	run.KindSlowCPU:   ", and was stopped again and again from then on; this host does not say what it lost by that",
-	run.KindFailpoint: ", and was told to switch the defect on; whether it came by it is not known",
-	run.KindFullDisk:  ", and its disk was filled; whether a write found no room is not known",
 }

@@ -3,7 +3,6 @@ package live
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -12,8 +11,8 @@ import (
 	"os/exec"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"muster/checker"
@@ -25,8 +24,11 @@ import (
 // targetTimeout is how long the nodes of a target may take to answer a first time.
 const targetTimeout = 5 * time.Second
 
-// Target is the stage for a cluster that already runs. Only the workload is started; no fault is struck; everything that is
-// registered is registered in a namespace of the run's own, which is emptied in the end.
+// targetClients is the name of the machine that the clients of a target run on.
+const targetClients = "clients"
+
+// Target is the stage for a cluster that already runs. Only the workload is started; no fault is struck; everything
+// that is registered is registered in a namespace of the run's own, which is emptied in the end.
 type Target struct {
 	workload string
 	// addresses are the base URLs of the cluster's nodes.
@@ -35,13 +37,16 @@ type Target struct {
 	namespace string
 	recorder  *scenarios.Recorder
 	began     time.Time
-	clients   *process
-	news      news
-	nodes     string
+	// ended is when the clients had ended, and the run with them; zero until then. What is cleared away afterwards
+	// takes time of its own.
+	ended   atomic.Int64 // a time.Duration
+	clients *process
+	news    news
+	nodes   string
 }
 
-// ParseTargets reads where a cluster's nodes are from the form "a:8848,b:8848", each with or without http:// before it, and returns
-// their base URLs.
+// ParseTargets reads where a cluster's nodes are from the form "a:8848,b:8848", each with or without http:// before it,
+// and returns their base URLs.
 func ParseTargets(text string) ([]string, error) {
 	var addresses []string
 	for part := range strings.SplitSeq(text, ",") {
@@ -51,7 +56,8 @@ func ParseTargets(text string) ([]string, error) {
 			base = "http://" + part
 		}
 		address, err := url.Parse(base)
-		if err != nil || address.Scheme != "http" || address.Hostname() == "" || address.Port() == "" || strings.Trim(address.Path, "/") != "" {
+		if err != nil || address.Scheme != "http" || address.Hostname() == "" || address.Port() == "" ||
+			strings.Trim(address.Path, "/") != "" {
 			return nil, fmt.Errorf("%q: want the addresses of all nodes, such as 10.0.0.1:8848,10.0.0.2:8848", part)
 		}
 		if base = "http://" + address.Host; slices.Contains(addresses, base) {
@@ -62,9 +68,10 @@ func ParseTargets(text string) ([]string, error) {
 	return addresses, nil
 }
 
-// ForTarget fits a scenario to a cluster that already runs: as many nodes as there are, and reads as Nacos offers them, from each
-// node's memory. Without linearizable reads, linearizability of reads is not judged. The plan stays, and every fault of it will be
-// skipped by name: a scenario that is about a fault shows nothing here, and muster live refuses it.
+// ForTarget fits a scenario to a cluster that already runs: as many nodes as there are, and reads as Nacos offers them,
+// from each node's memory. Without linearizable reads, linearizability of reads is not judged. The plan stays, and
+// every fault of it will be skipped by name: a scenario that is about a fault shows nothing here, and muster live
+// refuses it.
 func ForTarget(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
 	scenario.Cluster = scenarios.Nodes(nodes)
 	scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
@@ -78,8 +85,9 @@ func ForTarget(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
 	return scenario
 }
 
-// NewTarget makes the stage. The token names the run's namespace; it must be new to the cluster, in small letters and digits. The
-// clients log in by a name and a password, if there are any; the password stands in nothing that the run leaves.
+// NewTarget makes the stage. The token names the run's namespace; it must be new to the cluster, in small letters and
+// digits. The clients log in by a name and a password, if there are any; the password stands in nothing that the run
+// leaves.
 func NewTarget(workload string, addresses []string, token string, login scenarios.Login) *Target {
 	return &Target{workload: workload, addresses: addresses, login: login, namespace: "muster-" + token}
 }
@@ -87,27 +95,29 @@ func NewTarget(workload string, addresses []string, token string, login scenario
 // Name is "live".
 func (t *Target) Name() string { return scenarios.StageLive }
 
-// Now is the time since Boot began.
+// Now returns the time since Boot began, and stands still once the clients have ended.
 func (t *Target) Now() time.Duration {
 	if t.began.IsZero() {
 		return 0
+	}
+	if ended := t.ended.Load(); ended > 0 {
+		return time.Duration(ended)
 	}
 	return time.Since(t.began)
 }
 
 // Boot starts the workload.
-func (t *Target) Boot(ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder) ([]run.Machine, error) {
+func (t *Target) Boot(
+	ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder,
+) ([]run.Machine, error) {
 	if deployment.Cluster.Nodes != len(t.addresses) {
-		return nil, fmt.Errorf("live stage: the scenario has %d nodes, the target %d: fit it with ForTarget", deployment.Cluster.Nodes, len(t.addresses))
+		return nil, fmt.Errorf("live stage: the scenario has %d nodes, the target %d: fit it with ForTarget",
+			deployment.Cluster.Nodes, len(t.addresses))
 	}
 	if err := AwaitTarget(ctx, t.addresses); err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
 	deployment.Load.Namespace = t.namespace
-	load, err := json.Marshal(deployment.Load)
-	if err != nil {
-		return nil, fmt.Errorf("live stage: load as JSON: %w", err)
-	}
 	var machines []run.Machine
 	var urls []string
 	for i, address := range t.addresses {
@@ -118,15 +128,19 @@ func (t *Target) Boot(ctx context.Context, deployment scenarios.Deployment, reco
 	}
 	t.nodes = strings.Join(urls, ",")
 	t.recorder, t.began = recorder, time.Now()
-	t.clients = t.newProcess([]string{t.workload, "--nodes", t.nodes, "--load", string(load), "--seed", strconv.FormatUint(deployment.Seed, 10)})
+	arguments, err := deployment.WorkloadArguments(run.Machine{}, urls)
+	if err != nil {
+		return nil, fmt.Errorf("live stage: %w", err)
+	}
+	t.clients = t.newProcess(append([]string{t.workload}, arguments...))
 	if err := t.clients.start(); err != nil {
 		return nil, err
 	}
-	return append(machines, run.Machine{Name: workloadName, Address: "", Role: "workload"}), nil
+	return append(machines, run.Machine{Name: targetClients, Address: "", Role: "workload"}), nil
 }
 
-// AwaitTarget makes sure that all nodes of a target answer as a registry, within seconds. Boot does so, too; who asks before a run has
-// a folder is spared one in which nothing happened.
+// AwaitTarget makes sure that all nodes of a target answer as a registry, within seconds. Boot does so, too; who asks
+// before a run has a folder is spared one in which nothing happened.
 func AwaitTarget(ctx context.Context, addresses []string) error {
 	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
 	defer cancel()
@@ -141,7 +155,8 @@ func AwaitTarget(ctx context.Context, addresses []string) error {
 		}
 		answer.Body.Close()
 		if answer.StatusCode != http.StatusOK {
-			return fmt.Errorf("the target %s answers %s where a Nacos registry tells its metrics", address, answer.Status)
+			return fmt.Errorf("the target %s answers %s where a Nacos registry tells its metrics",
+				address, answer.Status)
 		}
 	}
 	return nil
@@ -149,15 +164,15 @@ func AwaitTarget(ctx context.Context, addresses []string) error {
 
 func (t *Target) newProcess(arguments []string) *process {
 	return &process{
-		name:        workloadName,
+		name:        targetClients,
 		arguments:   arguments,
 		environment: environment(t.login),
 		since:       t.began,
 		printed: func(line run.LogLine) {
-			t.news.tell(func() { t.recorder.Printed(workloadName, line) })
+			t.news.tell(func() { t.recorder.Printed(targetClients, line) })
 		},
 		exited: func(at time.Duration, reason string, orderly bool) {
-			t.news.tell(func() { t.recorder.Exited(workloadName, at, reason, orderly) })
+			t.news.tell(func() { t.recorder.Exited(targetClients, at, reason, orderly) })
 		},
 	}
 }
@@ -189,6 +204,7 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 		return scenarios.Ending{}, nil
 	}
 	failed := []error{t.clients.end(orderlyEnd)}
+	t.ended.Store(int64(t.Now()))
 	spent := t.clients.spent()
 	if err := t.clean(ctx); err != nil {
 		failed = append(failed, err)
@@ -203,12 +219,13 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 	}, errors.Join(append(failed, err)...)
 }
 
-// environment is that of a workload. Who it logs in as is said even if that is nobody: muster's own environment may say otherwise.
+// environment returns that of a workload. Who it logs in as is said even if that is nobody: muster's own environment
+// may say otherwise.
 func environment(login scenarios.Login) []string {
 	return append(os.Environ(), run.EnvUsername+"="+login.Name, run.EnvPassword+"="+login.Password)
 }
 
-// flags are what has `muster live` run against this target again.
+// flags returns what has `muster live` run against this target again.
 func (t *Target) flags() []string {
 	flags := []string{"--target", strings.Join(t.addresses, ",")}
 	if t.login.Name != "" {

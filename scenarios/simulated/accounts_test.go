@@ -9,9 +9,11 @@ import (
 	"muster/scenarios"
 )
 
-// Nodes that were given accounts want them: clients that log in are served, and the same clients without a name are not.
+// Nodes that were given accounts want them: clients that log in are served, and the same clients without a name are
+// not.
 func TestOnlyClientsThatLogInAreServed(t *testing.T) {
-	for name, login := range map[string]scenarios.Login{"known": scenarios.Nodes(3).WithAccounts().Login(), "nobody": {}} {
+	for name, login := range map[string]scenarios.Login{"known": scenarios.Nodes(3).WithAccounts().Login(),
+		"nobody": {}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			scenario := short()

@@ -14,11 +14,12 @@ import (
 	"muster/sim/trace"
 )
 
-// A clock that is set back breaks no connection over gRPC, neither between nodes nor of clients: gRPC's own keep-alive would, since it tells by
-// the wall clock whether the other end has answered.
+// A clock that is set back breaks no connection over gRPC, neither between nodes nor of clients: gRPC's own keep-alive
+// would, since it tells by the wall clock whether the other end has answered.
 func TestClocksSetBackBreakNoConnection(t *testing.T) {
 	const struck = 4 * time.Second
-	scenario := short(scenarios.At(struck, scenarios.ClockJump(one, -40*time.Second)), scenarios.At(struck, scenarios.ClockJump(scenarios.Clients, -40*time.Second)))
+	scenario := short(scenarios.At(struck, scenarios.ClockJump(one, -40*time.Second)),
+		scenarios.At(struck, scenarios.ClockJump(scenarios.Clients, -40*time.Second)))
 	scenario.Profiles = []scenarios.Profile{scenarios.Nacos2}
 	scenario.Load.Protocol = model.GRPC
 	scenario.Lasts = 30 * time.Second

@@ -7,8 +7,8 @@ import (
 	"muster/sim/trace"
 )
 
-// FirstDifference compares the traces of two runs and returns the first record that differs, nil if none does. It finds more the more of
-// the traces was written (see Options.Trace).
+// FirstDifference compares the traces of two runs and returns where they first do something else, nil if they are the
+// same. It finds more the more of the traces was written (see Options.Trace).
 func FirstDifference(one, other run.Folder) (*trace.Difference, error) {
 	left, err := OpenTrace(one)
 	if err != nil {
@@ -20,7 +20,7 @@ func FirstDifference(one, other run.Folder) (*trace.Difference, error) {
 		return nil, err
 	}
 	defer right.Close()
-	difference, err := trace.Compare(left, right)
+	difference, err := trace.CompareBehaviour(left, right)
 	if err != nil {
 		return nil, fmt.Errorf("comparing the traces of %s (left) and %s (right): %w", one, other, err)
 	}

@@ -13,10 +13,12 @@ import (
 func TestEarlierFailpointsAreNoEvidence(t *testing.T) {
 	s := New(nil, Options{})
 	s.enabled["n1"] = 1
-	later := &struck{strike: scenarios.Strike{Kind: run.KindFailpoint, Machines: []string{"n1", "n2"}}, enabled: []int{1, 0}}
-	require.Equal(t, scenarios.Evidence{Text: "0 of 2 nodes switched it on"}, s.defectEvidence(later))
+	later := &struck{
+		strike: scenarios.Strike{Kind: run.KindFailpoint, Machines: []string{"n1", "n2"}}, enabled: []int{1, 0},
+	}
+	require.Equal(t, scenarios.Evidence{Text: "0 of 2 nodes switched it on"}, switchedOn(s, later))
 	s.enabled["n2"]++
-	require.Equal(t, scenarios.Evidence{Bit: true, Text: "1 of 2 nodes switched it on"}, s.defectEvidence(later))
+	require.Equal(t, scenarios.Evidence{Bit: true, Text: "1 of 2 nodes switched it on"}, switchedOn(s, later))
 }
 
 func TestTheCommandNamesOtherPrograms(t *testing.T) {

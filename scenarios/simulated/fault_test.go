@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -21,6 +22,7 @@ type bite struct {
 // bites says of each kind of fault what to strike.
 var bites = []bite{
 	{scenarios.Isolate(three), "# packets dropped"},
+	{scenarios.Zone(two), "# packets dropped"},
 	{scenarios.Partition(scenarios.Side(one), scenarios.Side(two, scenarios.Clients)), "# packets dropped"},
 	{scenarios.Bridge(two), "# packets dropped"},
 	{scenarios.MajorityRing(), "# packets dropped"},
@@ -31,7 +33,8 @@ var bites = []bite{
 	{scenarios.SlowLink(one, two, 50*time.Millisecond), "# packets sent over slow links"},
 	{scenarios.LongTail(scenarios.Everywhere, 0.2, 100*time.Millisecond), "# packets delayed"},
 	{scenarios.NarrowLink(scenarios.Everywhere, 10_000), "# packets queued"},
-	{scenarios.CloggedLink(scenarios.Between(scenarios.Side(one), scenarios.Side(scenarios.Others))), "# packets held back"},
+	{scenarios.CloggedLink(scenarios.Between(scenarios.Side(one), scenarios.Side(scenarios.Others))),
+		"# packets held back"},
 	{scenarios.LossyLink(scenarios.Everywhere, 0.2), "# packets lost"},
 	{scenarios.DuplicatingLink(scenarios.Everywhere, 1), "# datagrams delivered twice"},
 	{scenarios.ReorderingLink(scenarios.Everywhere, 1), "# datagrams held back for later ones"},
@@ -62,7 +65,8 @@ var bites = []bite{
 const one, two, three = scenarios.Role("node:1"), scenarios.Role("node:2"), scenarios.Role("node:3")
 
 // anew has clients look nodes up again, by ending the connections that they have.
-var anew = scenarios.At(3100*time.Millisecond, scenarios.ResetConnections(scenarios.Side(scenarios.Clients), scenarios.Side(scenarios.Others)))
+var anew = scenarios.At(3100*time.Millisecond,
+	scenarios.ResetConnections(scenarios.Side(scenarios.Clients), scenarios.Side(scenarios.Others)))
 
 // No kind is forgotten.
 func TestEveryKindIsStruck(t *testing.T) {
@@ -106,7 +110,8 @@ func TestEveryFaultBites(t *testing.T) {
 				evidence = numbers.ReplaceAllString(evidence, "#")
 			}
 			require.Equal(t, c.evidence, evidence)
-			require.LessOrEqual(t, struck.LastFaultEnds(scenario.Lasts), 4*time.Second, "nothing is in force at the end")
+			require.LessOrEqual(t, struck.LastFaultEnds(scenario.Lasts), 4*time.Second,
+				"nothing is in force at the end")
 
 			clocks, err := folder.ReadClocks()
 			require.NoError(t, err)
@@ -119,16 +124,48 @@ func TestEveryFaultBites(t *testing.T) {
 	}
 }
 
-// TestNodesMoveToAddressesThatNobodyHas moves a node, removes it, and moves another: the first keeps its address, though it is no member.
+// While a zone is cut off, its clients reach its nodes and no others, and all others reach all nodes but those.
+func TestAZoneIsCutOffWithItsClients(t *testing.T) {
+	scenario := short(scenarios.At(3*time.Second, scenarios.Zone(one)), scenarios.At(7*time.Second, scenarios.Heal()))
+	scenario.Lasts = 9 * time.Second
+	folder, err := drive(t.Context(), t, scenario)
+	require.NoError(t, err)
+	written, err := folder.ReadRun()
+	require.NoError(t, err)
+	beside := map[string]string{} // the node that a client lives beside
+	for _, m := range written.Machines {
+		for _, client := range written.Clients[m.Name] {
+			beside[client] = m.Beside
+		}
+	}
+	history, err := folder.ReadHistory()
+	require.NoError(t, err)
+	answered := map[string]int{}
+	for _, o := range history.Operations() {
+		require.NotEmpty(t, beside[o.Invoked.Client], "%s", o.Invoked.Client)
+		if o.Completed.Phase != model.OK || o.Invoked.T < 3100*time.Millisecond || o.Completed.T > 7*time.Second {
+			continue
+		}
+		within := beside[o.Invoked.Client] == "n1"
+		require.Equal(t, within, o.Completed.Node == "n1", "%+v", o)
+		answered[beside[o.Invoked.Client]]++
+	}
+	require.Len(t, answered, 3, "in each zone somebody was answered")
+}
+
+// TestNodesMoveToAddressesThatNobodyHas moves a node, removes it, and moves another: the first keeps its address,
+// though it is no member.
 func TestNodesMoveToAddressesThatNobodyHas(t *testing.T) {
 	at := func(tenths int, fault scenarios.Fault) scenarios.Step {
 		return scenarios.At(time.Duration(tenths)*100*time.Millisecond, fault)
 	}
 	folder, err := drive(t.Context(), t, short(
 		at(30, scenarios.Kill(two)), at(32, scenarios.Move(two)), at(40, scenarios.RemoveNode(two)),
-		at(50, scenarios.Kill(three)), at(52, scenarios.Restart(three)), at(60, scenarios.Kill(three)), at(62, scenarios.Move(three)),
+		at(50, scenarios.Kill(three)), at(52, scenarios.Restart(three)), at(60, scenarios.Kill(three)),
+		at(62, scenarios.Move(three)),
 		// A full disk has room for what is put there from outside.
-		at(70, scenarios.FullDisk(one, 0)), at(72, scenarios.Failpoint("liveness/neverExpire", one)), at(80, scenarios.DiskRepair(one)),
+		at(70, scenarios.FullDisk(one, 0)), at(72, scenarios.Failpoint("liveness/neverExpire", one)),
+		at(80, scenarios.DiskRepair(one)),
 	))
 	require.NoError(t, err)
 	var moved []string

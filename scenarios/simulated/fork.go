@@ -52,7 +52,7 @@ func (s *Stage) Fork(seed uint64, folder run.Folder, recorder *scenarios.Recorde
 	return f, nil
 }
 
-// take makes the stage's world that of a snapshot, and its memory that which was written.
+// take gives the stage the world of a snapshot, and the memory that was kept with it.
 func (s *Stage) take(past *sim.Snapshot, seed uint64, remembered []byte, recorder *scenarios.Recorder) error {
 	var m memory
 	if _, err := new(plain.Codec).Read(remembered, &m); err != nil {
@@ -67,13 +67,14 @@ func (s *Stage) take(past *sim.Snapshot, seed uint64, remembered []byte, recorde
 	return nil
 }
 
-// goOn says that the world is about to change.
+// goOn notes that the world is about to change.
 func (s *Stage) goOn() {
 	s.forget()
 	s.meter.start()
 }
 
-// Rest ends the measurement of what the run costs until it goes on. Whoever has run the stage calls it before others fork it.
+// Rest ends the measurement of what the run costs until it goes on. Whoever has run the stage calls it before others
+// fork it.
 func (s *Stage) Rest() { s.meter.stop() }
 
 // forget lets go of the snapshot that forks are made of.
@@ -116,8 +117,8 @@ func (s *Stage) Keep(w io.Writer) error {
 	return past.Write(w)
 }
 
-// Restore goes on from what Keep wrote. The trace in the run folder begins there, unless the deployment says where that of the time
-// before is.
+// Restore goes on from what Keep wrote. The trace in the run folder begins there, unless the deployment says where that
+// of the time before is.
 func (s *Stage) Restore(r io.Reader, deployment scenarios.Deployment, recorder *scenarios.Recorder) error {
 	s.meter.start()
 	in := bufio.NewReaderSize(r, 1<<16)
@@ -134,7 +135,8 @@ func (s *Stage) Restore(r io.Reader, deployment scenarios.Deployment, recorder *
 		return err
 	}
 	if c.Build != build {
-		return fmt.Errorf("another build of this program wrote the checkpoint: %.12s, and this is %.12s", c.Build, build)
+		return fmt.Errorf("another build of this program wrote the checkpoint: %.12s, and this is %.12s",
+			c.Build, build)
 	}
 	programs := []sim.Program{s.programs.registry, s.programs.workload}
 	if slices.Contains(deployment.Faults, run.KindUpgrade) {
@@ -163,7 +165,7 @@ func (s *Stage) Restore(r io.Reader, deployment scenarios.Deployment, recorder *
 	return s.world.SetTrace(s.trace)
 }
 
-// World is the world on stage, for looking at; nil before Boot.
+// World returns the world on stage, for looking at; nil before Boot.
 func (s *Stage) World() *sim.World { return s.world }
 
 // ownHash is the hash of the program that runs.

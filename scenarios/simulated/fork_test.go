@@ -28,9 +28,11 @@ func futures() []scenarios.Scenario {
 	one := scenarios.Node(1)
 	all := []scenarios.Scenario{
 		short(),
-		short(scenarios.Around(4*time.Second, time.Second, scenarios.Flapping(scenarios.Isolate(scenarios.Leader), 1400*time.Millisecond)), at(7, scenarios.Heal())),
+		short(scenarios.Around(4*time.Second, time.Second,
+			scenarios.Flapping(scenarios.Isolate(scenarios.Leader), 1400*time.Millisecond)), at(7, scenarios.Heal())),
 		short(at(4.25, scenarios.Crash(one)), at(6, scenarios.Restart(one))),
-		short(at(5.1, scenarios.SlowLink(one, scenarios.Node(2), 30*time.Millisecond)), at(6.5, scenarios.ClockJump(one, time.Second)), at(8, scenarios.Heal())),
+		short(at(5.1, scenarios.SlowLink(one, scenarios.Node(2), 30*time.Millisecond)),
+			at(6.5, scenarios.ClockJump(one, time.Second)), at(8, scenarios.Heal())),
 	}
 	for i, name := range []string{"calm", "isolated", "crashed", "slowed"} {
 		all[i].Name = name
@@ -58,7 +60,8 @@ func end(t *testing.T, play *scenarios.Play) run.Run {
 // compressedSum is the checksum of a compressed trace in run.json.
 var compressedSum = regexp.MustCompile(`"trace\.zst": "[0-9a-f]{64}"`)
 
-// left is what a run left in its folder, by file, but for what it cost and its compressed trace, which is compared by what it holds.
+// left returns what a run left in its folder, by file, but for what it cost and its compressed trace, which is compared
+// by what it holds.
 func left(t *testing.T, folder run.Folder) map[string]string {
 	files := map[string]string{}
 	require.NoError(t, filepath.WalkDir(string(folder), func(path string, entry fs.DirEntry, err error) error {
@@ -81,7 +84,8 @@ func left(t *testing.T, folder run.Folder) map[string]string {
 	return files
 }
 
-// TestSharedBeginnings runs scenarios that begin alike from one beginning and each from boot: everything that they leave is the same.
+// TestSharedBeginnings runs scenarios that begin alike from one beginning and each from boot: everything that they
+// leave is the same.
 func TestSharedBeginnings(t *testing.T) {
 	for _, seed := range []uint64{1, 2} {
 		level := trace.Normal
@@ -90,7 +94,8 @@ func TestSharedBeginnings(t *testing.T) {
 		}
 		all := futures()
 		trunk := begin(t, all[0], seed, level)
-		for i, until := range []time.Duration{5100 * time.Millisecond, 0, 4250 * time.Millisecond, 5100 * time.Millisecond} {
+		for i, until := range []time.Duration{5100 * time.Millisecond, 0, 4250 * time.Millisecond,
+			5100 * time.Millisecond} {
 			if i == 0 || (uint64(i) == 2) != (seed == 2) {
 				continue // the trunk itself, or left to the other seed
 			}
@@ -187,7 +192,8 @@ func TestKeptRunsGoOnExactly(t *testing.T) {
 			var kept bytes.Buffer
 			require.NoError(t, play.Keep(&kept))
 			stage := simulated.New(programs, simulated.Options{Trace: trace.Full})
-			restored, err := scenarios.Restore(bufio.NewReader(&kept), stage, scenario, seed, run.Folder(t.TempDir()), "")
+			restored, err := scenarios.Restore(bufio.NewReader(&kept), stage, scenario, seed,
+				run.Folder(t.TempDir()), "")
 			require.NoError(t, err)
 			require.Equal(t, at, restored.Now())
 			r := end(t, restored)
@@ -213,7 +219,8 @@ func TestKeptRunsOfAnotherBuildAreRefused(t *testing.T) {
 		kept.String()[:kept.Len()/2]: "restoring a run",
 	} {
 		stage := simulated.New(programs, simulated.Options{})
-		_, err := scenarios.Restore(bufio.NewReader(strings.NewReader(text)), stage, short(), 1, run.Folder(t.TempDir()), "")
+		_, err := scenarios.Restore(bufio.NewReader(strings.NewReader(text)), stage, short(), 1,
+			run.Folder(t.TempDir()), "")
 		require.ErrorContains(t, err, want)
 		require.NoError(t, stage.Close())
 	}

@@ -26,7 +26,9 @@ type besieged struct {
 }
 
 // Boot boots that machine last.
-func (b besieged) Boot(ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder) ([]run.Machine, error) {
+func (b besieged) Boot(
+	ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder,
+) ([]run.Machine, error) {
 	machines, err := b.Stage.Boot(ctx, deployment, recorder)
 	if err != nil {
 		return nil, err
@@ -46,22 +48,28 @@ func TestNodesServeOthersUnderAttack(t *testing.T) {
 	require.NoError(t, err)
 	programs, err := BuildPrograms(ctx, root)
 	require.NoError(t, err)
-	built, err := guest.Build(ctx, guest.Options{Package: "./testdata/hostile", Cache: filepath.Join(root, "build", "guests"), Tags: Tags})
+	built, err := guest.Build(ctx, guest.Options{
+		Package: "./testdata/hostile", Cache: filepath.Join(root, "build", "guests"), Tags: Tags,
+	})
 	require.NoError(t, err)
 	hostile, err := sim.Load(ctx, built)
 	require.NoError(t, err)
 
 	holds := scenarios.Expect{}
-	for _, property := range []checker.Property{checker.Linearizable, checker.Durable, checker.Converged, checker.NoLoss, checker.NoGhost} {
+	for _, property := range []checker.Property{checker.Linearizable, checker.Durable, checker.Converged,
+		checker.NoLoss, checker.NoGhost} {
 		holds[property] = checker.Holds
 	}
 	stage, folder := besieged{New(programs, Options{}), hostile}, run.Folder(t.TempDir())
 	_, err = scenarios.Drive(ctx, stage, scenarios.Scenario{
-		Name: "besieged", Claim: "A client that means harm changes nothing for the others.", Profiles: []scenarios.Profile{scenarios.Nacos2},
-		Cluster: scenarios.Cluster{Nodes: 3, Arguments: []string{"--connections-per-address", "100"}},
+		Name: "besieged", Claim: "A client that means harm changes nothing for the others.",
+		Profiles: []scenarios.Profile{scenarios.Nacos2},
+		Cluster:  scenarios.Cluster{Nodes: 3, Arguments: []string{"--connections-per-address", "100"}},
 		Load: model.Load{
-			EphemeralClients: 3, EphemeralServices: 2, PersistentClients: 3, PersistentServices: 2, OperationsPerSecond: 10, ReadShare: 0.5,
-			Timeout: 2 * time.Second, BeatInterval: 5 * time.Second, ObserveInterval: 2 * time.Second, WarmUp: 2 * time.Second,
+			EphemeralClients: 3, EphemeralServices: 2, PersistentClients: 3, PersistentServices: 2,
+			OperationsPerSecond: 10, ReadShare: 0.5,
+			Timeout: 2 * time.Second, BeatInterval: 5 * time.Second,
+			ObserveInterval: 2 * time.Second, WarmUp: 2 * time.Second,
 		},
 		Lasts: 30 * time.Second, Expect: holds,
 	}, 1, folder)

@@ -7,8 +7,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// meter measures the processor time of one run: that of the thread that runs its world, user and system time. The harness's own
-// garbage collection, which other threads do, is not in it; guests collect their garbage on the world's thread, so theirs is.
+// meter measures the processor time of one run: that of the thread that runs its world, user and system time. The
+// harness's own garbage collection, which other threads do, is not in it; guests collect their garbage on the world's
+// thread, so theirs is.
 type meter struct {
 	running bool
 	began   time.Duration

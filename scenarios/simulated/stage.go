@@ -2,9 +2,9 @@ package simulated
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"os"
 	"runtime"
@@ -26,8 +26,6 @@ const (
 	nodePort = 8848
 	// dataFolder is where a node keeps Raft's log and snapshots, on its machine's disk.
 	dataFolder = "/data"
-	// workloadName is the name of the machine that the clients run on.
-	workloadName = "clients"
 	// step is how much simulated time passes at most before the stage looks whether the run is to be interrupted.
 	step = 100 * time.Millisecond
 )
@@ -52,24 +50,27 @@ type Stage struct {
 	machines  []*sim.Machine
 	memory
 	meter meter
-	// past is the world as it stands since the last fork; nil if it has gone on since. shared is the processor time until then.
+	// past is the world as it stands since the last fork; nil if it has gone on since. shared is the processor time
+	// until then.
 	past   *sim.Snapshot
 	shared time.Duration
 }
 
-// memory is all that a stage remembers, besides its world, from one call to the next. It is plain data, which names machines: it is forked
-// and kept with the world.
+// memory is all that a stage remembers, besides its world, from one call to the next. It is plain data, which names
+// machines: it is forked and kept with the world.
 type memory struct {
 	// told holds the boot number of the last program of each machine whose end the recorder was told.
 	told map[string]int
-	// changed are the ways that strikes in force made slow, lossy or otherwise bad; cutting are the numbers of the cuts in force.
+	// changed are the ways that strikes in force made slow, lossy or otherwise bad; cutting are the numbers of the cuts
+	// in force.
 	changed []scenarios.Way
 	cutting []int
-	// unresolving are the machines whose resolver is silent or fails.
-	unresolving []string
+	// nodes is how many of the machines are nodes, spares included: the first ones.
+	nodes int
 	// members are the nodes' addresses as the nodes' files list them; empty where members do not change.
 	members []string
-	// failpoints are the lines of each machine's file of failpoints; enabled counts how often a machine said that it switched one on.
+	// failpoints are the lines of each machine's file of failpoints; enabled counts how often a machine said that it
+	// switched one on.
 	failpoints map[string][]string
 	enabled    map[string]int
 	// struck is what the stage knows of each strike, by number.
@@ -81,20 +82,25 @@ func New(programs *Programs, options Options) *Stage {
 	return &Stage{
 		programs: programs, options: options,
 		memory: memory{
-			told: map[string]int{}, failpoints: map[string][]string{}, enabled: map[string]int{}, struck: map[int]*struck{},
+			told: map[string]int{}, failpoints: map[string][]string{}, enabled: map[string]int{},
+			struck: map[int]*struck{},
 		},
 	}
 }
 
-// Name is "simulated".
+// Name returns "simulated".
 func (s *Stage) Name() string { return scenarios.StageSimulated }
 
 // Boot makes the world and boots all machines. Nothing runs before Advance.
-func (s *Stage) Boot(ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder) ([]run.Machine, error) {
+func (s *Stage) Boot(
+	ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder,
+) ([]run.Machine, error) {
 	s.recorder = recorder
 	s.meter.start()
-	if err := s.makeReady(ctx, deployment.Faults); err != nil {
-		return nil, err
+	if deployment.Needs(run.NeedsNextBuild) {
+		if _, _, err := s.programs.next.get(ctx); err != nil {
+			return nil, err
+		}
 	}
 	err := s.createTrace(deployment)
 	if err != nil {
@@ -108,44 +114,41 @@ func (s *Stage) Boot(ctx context.Context, deployment scenarios.Deployment, recor
 	if err != nil {
 		return nil, err
 	}
-	clients, err := s.bootWorkload(deployment, machines)
-	if err != nil {
-		return nil, err
+	var workloads []run.Machine
+	for _, clients := range deployment.Workloads() {
+		booted, err := s.bootWorkload(deployment, machines, clients)
+		if err != nil {
+			return nil, err
+		}
+		clients.Address = booted.Address().String()
+		workloads = append(workloads, clients)
 	}
-	return append(machines, clients), nil
+	return append(machines, workloads...), nil
 }
 
-// bootNodes boots the registry nodes.
 func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error) {
 	program := s.programs.registry
 	program.Env = slices.Concat(program.Env, deployment.Cluster.FailpointEnvironment())
 	var machines []run.Machine
 	var members []string
 	for number := 1; number <= deployment.Cluster.Nodes+deployment.Cluster.Spares; number++ {
-		address := fmt.Sprintf("10.0.0.%d:%d", number, nodePort)
+		address := fmt.Sprintf("10.0.0.%d:%d", number, s.programs.port())
 		if number <= deployment.Cluster.Nodes {
 			members = append(members, address)
 		}
 		machines = append(machines, run.Machine{Name: scenarios.NodeName(number), Address: address, Role: "node"})
 	}
 	for number, machine := range machines {
-		arguments := []string{"--addr", machine.Address, "--members", strings.Join(members, ","), "--data", dataFolder, "--insecure"}
-		if changesMembers(deployment.Faults) {
-			arguments[2], arguments[3] = "--members-file", membersFile
-		}
-		arguments = append(arguments, s.forFaults(deployment.Faults)...)
-		if deployment.Cluster.Accounts != nil {
-			arguments = append(arguments, "--accounts", accountsFile)
-		}
-		arguments = append(arguments, deployment.Cluster.Arguments...)
+		arguments, files := s.start(deployment, machine, machines, members)
 		booted, err := s.world.Boot(machine.Name, program, arguments...)
 		if err != nil {
 			return nil, err
 		}
-		if at := net.JoinHostPort(booted.Address().String(), strconv.Itoa(nodePort)); at != machine.Address {
-			return nil, fmt.Errorf("%s has the address %s, not %s as its peers were told", machine.Name, at, machine.Address)
+		if at := net.JoinHostPort(booted.Address().String(), strconv.Itoa(s.programs.port())); at != machine.Address {
+			return nil, fmt.Errorf("%s has the address %s, not %s as its peers were told",
+				machine.Name, at, machine.Address)
 		}
-		if err := giveAccounts(booted, deployment.Cluster.Accounts); err != nil {
+		if err := giveFiles(booted, files); err != nil {
 			return nil, err
 		}
 		s.machines = append(s.machines, booted)
@@ -155,7 +158,8 @@ func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error
 			}
 		}
 	}
-	if changesMembers(deployment.Faults) {
+	s.nodes = len(s.machines)
+	if deployment.Needs(run.NeedsMembersFile) {
 		return machines, s.list(members)
 	}
 	return machines, nil
@@ -164,45 +168,70 @@ func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error
 // accountsFile is where nodes find the accounts, if they have any.
 const accountsFile = "/accounts"
 
-// giveAccounts puts the accounts, if there are any, on a node's disk.
-func giveAccounts(m *sim.Machine, accounts *scenarios.Accounts) error {
-	if accounts == nil {
-		return nil
+// start returns the arguments with which a node's program starts, and the files on its disk.
+func (s *Stage) start(
+	d scenarios.Deployment, node run.Machine, all []run.Machine, members []string,
+) ([]string, map[string]string) {
+	if s.programs.server != nil {
+		arguments, files := s.programs.server.Start(node, all)
+		return slices.Concat(arguments, d.Cluster.Arguments), files
 	}
-	if err := m.Disk().WriteFile(accountsFile, []byte(accounts.File), m.Clock().Wall().UnixNano()); err != disk.OK {
-		return fmt.Errorf("writing %s on the disk of %s: error %d", accountsFile, m.Name(), err)
+	arguments, files := []string{"--addr", node.Address, "--members", strings.Join(members, ","), "--data", dataFolder,
+		"--insecure"}, map[string]string{}
+	if d.Needs(run.NeedsMembersFile) {
+		arguments[2], arguments[3] = "--members-file", membersFile
+	}
+	if d.Needs(run.NeedsFailpointsFile) {
+		arguments = append(arguments, "--failpoints", failpointsFile)
+	}
+	if accounts := d.Cluster.Accounts; accounts != nil {
+		arguments, files[accountsFile] = append(arguments, "--accounts", accountsFile), accounts.File
+	}
+	return append(arguments, d.Cluster.Arguments...), files
+}
+
+// giveFiles writes files to a node's disk.
+func giveFiles(m *sim.Machine, files map[string]string) error {
+	for _, path := range slices.Sorted(maps.Keys(files)) {
+		if err := giveFile(m, path, files[path]); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-// bootWorkload boots the machine that the clients run on.
-func (s *Stage) bootWorkload(deployment scenarios.Deployment, nodes []run.Machine) (run.Machine, error) {
-	load, err := json.Marshal(deployment.Load)
-	if err != nil {
-		return run.Machine{}, fmt.Errorf("load as JSON: %w", err)
+func giveFile(m *sim.Machine, path, text string) error {
+	if err := m.Disk().WriteFile(path, []byte(text), m.Clock().Wall().UnixNano()); err != disk.OK {
+		return fmt.Errorf("writing %s on the disk of %s: error %d", path, m.Name(), err)
 	}
-	var urls []string
-	for _, node := range nodes {
-		if slices.ContainsFunc(deployment.Faults, needsNames) {
-			urls = append(urls, fmt.Sprintf("%s=http://%s:%d", node.Name, node.Name, nodePort))
-			continue
-		}
-		urls = append(urls, node.Name+"=http://"+node.Address)
-	}
-	program := s.programs.workload
-	program.Env = slices.Concat(program.Env, deployment.Cluster.Login().Environment(), deployment.Cluster.FailpointEnvironment())
-	booted, err := s.world.Boot(workloadName, program,
-		"--nodes", strings.Join(urls, ","), "--load", string(load), "--seed", strconv.FormatUint(deployment.Seed, 10))
-	if err != nil {
-		return run.Machine{}, err
-	}
-	s.machines = append(s.machines, booted)
-	return run.Machine{Name: workloadName, Address: booted.Address().String(), Role: "workload"}, nil
+	return nil
 }
 
-// needsNames says whether clients must know nodes by name for a kind of fault: because addresses change, or because it befalls the names.
-func needsNames(kind run.Kind) bool {
-	return kind == run.KindMove || kind == run.KindSilentResolver || kind == run.KindFailingResolver
+// bootWorkload boots a machine that clients run on.
+func (s *Stage) bootWorkload(
+	deployment scenarios.Deployment, nodes []run.Machine, clients run.Machine,
+) (*sim.Machine, error) {
+	var urls []string
+	for _, node := range nodes {
+		address := node.Address
+		if deployment.Needs(run.NeedsNames) {
+			address = fmt.Sprintf("%s:%d", node.Name, s.programs.port())
+		}
+		urls = append(urls, node.Name+"="+s.programs.scheme()+"://"+address)
+	}
+	arguments, err := deployment.WorkloadArguments(clients, urls)
+	if err != nil {
+		return nil, err
+	}
+	program := s.programs.workload
+	program.Env = slices.Concat(program.Env, deployment.Cluster.Login().Environment(),
+		deployment.Cluster.FailpointEnvironment())
+	booted, err := s.world.Boot(clients.Name, program, arguments...)
+	if err != nil {
+		return nil, err
+	}
+	s.machines = append(s.machines, booted)
+	return booted, nil
 }
 
 // printed passes on what a program printed.
@@ -234,7 +263,7 @@ func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
 	return nil
 }
 
-// lookForEnds tells the recorder of programs that have ended by themselves.
+// lookForEnds gives the recorder the programs that have ended by themselves.
 func (s *Stage) lookForEnds() {
 	for _, m := range s.machines {
 		if m.Status() != sim.Exited || s.told[m.Name()] == m.BootNumber() {
@@ -253,7 +282,7 @@ func (s *Stage) lookForEnds() {
 	}
 }
 
-// Clocks says how far each machine's wall clock is off.
+// Clocks returns how far each machine's wall clock is off.
 func (s *Stage) Clocks() []run.ClockSample {
 	var samples []run.ClockSample
 	for _, m := range s.machines {
@@ -298,6 +327,9 @@ func (s *Stage) Close() error {
 // versions of what a simulated run depends on besides its guests.
 func versions() map[string]string {
 	found := map[string]string{"go": runtime.Version()}
+	if hash, err := ownHash(); err == nil {
+		found[versionBuild] = hash[:12]
+	}
 	if build, ok := debug.ReadBuildInfo(); ok {
 		if own := build.Main.Version; own != "" && own != "(devel)" { // else it was not built in its repository
 			found["muster"] = own

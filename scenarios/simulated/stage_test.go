@@ -23,12 +23,14 @@ var guests = sync.OnceValues(func() (*simulated.Programs, error) {
 	return simulated.BuildPrograms(context.Background(), root)
 })
 
-// short is a run of ten seconds.
+// short returns a run of ten seconds.
 func short(plan ...scenarios.Step) scenarios.Scenario {
 	return scenarios.Scenario{
-		Name: "short", Claim: "It is over soon.", Profiles: []scenarios.Profile{scenarios.Nacos1}, Cluster: scenarios.Nodes(3),
+		Name: "short", Claim: "It is over soon.", Profiles: []scenarios.Profile{scenarios.Nacos1},
+		Cluster: scenarios.Nodes(3),
 		Load: model.Load{
-			EphemeralClients: 2, EphemeralServices: 1, PersistentClients: 2, PersistentServices: 1, OperationsPerSecond: 20, ReadShare: 0.5,
+			EphemeralClients: 2, EphemeralServices: 1, PersistentClients: 2, PersistentServices: 1,
+			OperationsPerSecond: 20, ReadShare: 0.5,
 			Timeout: time.Second, BeatInterval: 5 * time.Second, ObserveInterval: time.Second, WarmUp: 2 * time.Second,
 		},
 		Plan: plan, Lasts: 10 * time.Second, Expect: scenarios.Expect{checker.Durable: checker.Holds},

@@ -1,6 +1,7 @@
 package simulated
 
 import (
+	"context"
 	"fmt"
 
 	"muster/model/run"
@@ -9,55 +10,58 @@ import (
 	"muster/sim/disk"
 )
 
-// strikeDisks has disks do wrong, on top of what they do wrong already, or repairs them.
-func (s *Stage) strikeDisks(now *struck) error {
-	strike := now.strike
-	return s.each(strike, func(m *sim.Machine) error {
-		faults := m.Disk().Faults()
-		switch strike.Kind {
-		case run.KindLyingDisk:
-			faults.SyncLies = 1
-		case run.KindDiskErrors:
-			faults.WriteFails, faults.SyncFails = strike.Share, strike.Share
-		case run.KindSlowDisk:
-			faults.SyncTakes = strike.Delay
-		case run.KindFullDisk:
-			// No capacity at all would be no limit.
-			return m.SetDiskCapacity(max(m.Disk().Used()+strike.Room, 1))
-		case run.KindBitRot:
-			damage, err := m.RotDisk(strike.Bits, dataFolder)
+// ofDisks breaks disks, on top of what is wrong with them already, or repairs them.
+var ofDisks = map[run.Kind]translation{
+	run.KindLyingDisk: {
+		each:     worse(func(f *disk.Faults, _ scenarios.Strike) { f.SyncLies = 1 }),
+		evidence: onDisks("%d syncs did nothing", func(c disk.Counters) uint64 { return c.Lied }),
+	},
+	run.KindDiskErrors: {
+		each:     worse(func(f *disk.Faults, s scenarios.Strike) { f.WriteFails, f.SyncFails = s.Share, s.Share }),
+		evidence: onDisks("%d calls failed", func(c disk.Counters) uint64 { return c.Failed }),
+	},
+	run.KindFullDisk: {
+		each: func(_ context.Context, _ *Stage, now *struck, m *sim.Machine) error {
+			return m.SetDiskCapacity(max(m.Disk().Used()+now.strike.Room, 1)) // no capacity at all would be no limit
+		},
+		evidence: onDisks("%d writes found no room", func(c disk.Counters) uint64 { return c.Full }),
+	},
+	run.KindSlowDisk: {
+		each:     worse(func(f *disk.Faults, s scenarios.Strike) { f.SyncTakes = s.Delay }),
+		evidence: onDisks("%d syncs were slow", func(c disk.Counters) uint64 { return c.Slowed }),
+	},
+	run.KindBitRot: {
+		each: func(_ context.Context, _ *Stage, now *struck, m *sim.Machine) error {
+			damage, err := m.RotDisk(now.strike.Bits, dataFolder)
 			now.hits += len(damage)
 			return err
-		case run.KindDiskRepair:
-			if err := m.SetDiskCapacity(0); err != nil {
-				return err
-			}
-			faults = disk.Faults{}
-		default:
-			return unknown(strike)
+		},
+		evidence: hits("%d bits turned over"),
+	},
+	run.KindDiskRepair: {each: func(_ context.Context, _ *Stage, _ *struck, m *sim.Machine) error {
+		if err := m.SetDiskCapacity(0); err != nil {
+			return err
 		}
-		return m.SetDiskFaults(faults)
-	})
+		return m.SetDiskFaults(disk.Faults{})
+	}},
 }
 
-// diskEvidence counts what disks did wrong since a strike.
-func (s *Stage) diskEvidence(now *struck) scenarios.Evidence {
-	counted := func(what func(disk.Counters) uint64, text string) scenarios.Evidence {
+// worse adds to what a disk does wrong.
+func worse(add func(*disk.Faults, scenarios.Strike)) func(context.Context, *Stage, *struck, *sim.Machine) error {
+	return func(_ context.Context, _ *Stage, now *struck, m *sim.Machine) error {
+		faults := m.Disk().Faults()
+		add(&faults, now.strike)
+		return m.SetDiskFaults(faults)
+	}
+}
+
+// onDisks counts what the struck disks did wrong since.
+func onDisks(text string, what func(disk.Counters) uint64) func(*Stage, *struck) scenarios.Evidence {
+	return func(s *Stage, now *struck) scenarios.Evidence {
 		var sum uint64
 		for i, name := range now.strike.Machines {
 			sum += what(s.world.Machine(name).Disk().Counters()) - what(now.disks[i])
 		}
 		return scenarios.Evidence{Bit: sum > 0, Text: fmt.Sprintf(text, sum)}
 	}
-	switch now.strike.Kind {
-	case run.KindLyingDisk:
-		return counted(func(c disk.Counters) uint64 { return c.Lied }, "%d syncs did nothing")
-	case run.KindDiskErrors:
-		return counted(func(c disk.Counters) uint64 { return c.Failed }, "%d calls failed")
-	case run.KindFullDisk:
-		return counted(func(c disk.Counters) uint64 { return c.Full }, "%d writes found no room")
-	case run.KindSlowDisk:
-		return counted(func(c disk.Counters) uint64 { return c.Slowed }, "%d syncs were slow")
-	}
-	return scenarios.Evidence{Bit: now.hits > 0, Text: fmt.Sprintf("%d bits turned over", now.hits)}
 }

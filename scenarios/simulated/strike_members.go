@@ -1,37 +1,23 @@
 package simulated
 
 import (
-	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
 
-	"muster/model/run"
 	"muster/sim"
-	"muster/sim/disk"
 	"muster/sim/machine"
 )
 
 // membersFile is where nodes whose members change find them listed.
 const membersFile = "/members"
 
-// changesMembers says whether some of these faults change who is a member, or under which address.
-func changesMembers(faults []run.Kind) bool {
-	return slices.ContainsFunc(faults, func(kind run.Kind) bool {
-		return kind.Family() == run.MembershipFamily || kind == run.KindMove
-	})
-}
-
-// list writes who is a member on every node's disk, and has those that run look at it.
+// list writes who is a member on every node's disk. Running nodes then read it again.
 func (s *Stage) list(members []string) error {
 	s.members = members
-	text := strings.Join(members, "\n") + "\n"
-	for _, m := range s.machines {
-		if m.Name() == workloadName {
-			continue
-		}
-		if err := m.Disk().WriteFile(membersFile, []byte(text), m.Clock().Wall().UnixNano()); err != disk.OK {
-			return fmt.Errorf("writing %s on the disk of %s: error %d", membersFile, m.Name(), err)
+	for _, m := range s.machines[:s.nodes] {
+		if err := giveFile(m, membersFile, strings.Join(members, "\n")+"\n"); err != nil {
+			return err
 		}
 		if m.Status() != sim.Running || s.world.Now() == 0 {
 			continue // it reads the file when it starts
@@ -43,22 +29,17 @@ func (s *Stage) list(members []string) error {
 	return nil
 }
 
-// strikeMembers adds, removes or replaces nodes.
-func (s *Stage) strikeMembers(now *struck) error {
-	strike := now.strike
-	comes, goes := strike.Machines, []string(nil)
-	switch strike.Kind {
-	case run.KindAddNode:
-	case run.KindRemoveNode:
-		comes, goes = nil, strike.Machines
-	case run.KindReplaceNode:
-		goes, comes = strike.Sides[0], strike.Sides[1]
-	default:
-		return unknown(strike)
-	}
+// changing adds, removes and replaces nodes.
+var changing = translation{whole: changeMembers, evidence: hits("%d members were listed then")}
+
+// changeMembers lists who is a member from now on, ends those that go and starts those that come.
+func changeMembers(s *Stage, now *struck) error {
+	comes, goes := now.strike.Change()
 	members := slices.Clone(s.members)
 	for _, name := range goes {
-		members = slices.DeleteFunc(members, func(member string) bool { return member == addressOf(s.world.Machine(name)) })
+		members = slices.DeleteFunc(members, func(member string) bool {
+			return member == addressOf(s.world.Machine(name))
+		})
 	}
 	for _, name := range comes {
 		members = append(members, addressOf(s.world.Machine(name)))
@@ -82,10 +63,11 @@ func (s *Stage) strikeMembers(now *struck) error {
 	return nil
 }
 
-// move boots a machine with another address, and has all nodes know it.
+// move boots a machine with another address, and gives that to all nodes.
 func (s *Stage) move(m *sim.Machine) error {
 	before := addressOf(m)
-	// Addresses that no machine has been given at boot. One that moved and is no member any more keeps its own all the same.
+	// Addresses that no machine has been given at boot. One that moved and is no member any more keeps its own all the
+	// same.
 	moved := netip.AddrFrom4([4]byte{10, 0, 200, byte(len(s.members) + m.BootNumber())})
 	for slices.ContainsFunc(s.machines, func(other *sim.Machine) bool { return other.Address() == moved }) {
 		moved = moved.Next()

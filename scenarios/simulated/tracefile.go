@@ -12,7 +12,8 @@ import (
 	"muster/sim/trace"
 )
 
-// createTrace begins the trace in the run folder. Full traces are compressed: they are some ten times as long as others.
+// createTrace begins the trace in the run folder. Full traces are compressed: they are some ten times as long as
+// others.
 func (s *Stage) createTrace(deployment scenarios.Deployment) error {
 	if err := s.createTraceFile(deployment.Folder); err != nil {
 		return err
@@ -81,8 +82,8 @@ func traceIsWhole(folder run.Folder) error {
 	return nil
 }
 
-// copyTrace begins the trace in the run folder with what the one in the folder of its past holds of the first so many records. That is
-// to be whole (traceIsWhole).
+// copyTrace begins the trace in the run folder with what the one in the folder of its past holds of the first so many
+// records. That is to be whole (traceIsWhole).
 func (s *Stage) copyTrace(deployment scenarios.Deployment, records uint64) error {
 	file, err := OpenTrace(deployment.Past)
 	if err != nil {
@@ -121,7 +122,8 @@ func OpenTrace(folder run.Folder) (*os.File, error) {
 	}
 	file, err := os.Open(folder.Path(run.TraceFile))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s: no trace: want the folder of a simulated run, with %s or %s: %w", folder, run.TraceFile, run.FullTraceFile, err)
+		return nil, fmt.Errorf("%s: no trace: want the folder of a simulated run, with %s or %s: %w",
+			folder, run.TraceFile, run.FullTraceFile, err)
 	}
 	return file, err
 }

@@ -17,8 +17,11 @@ import (
 	"muster/scenarios"
 )
 
-// Again begins a run again, for replays. A future of another run begins where it parted from that. It is closed with Play.Stage.
-func Again(ctx context.Context, programs *Programs, before run.Run, options Options, folder run.Folder) (*scenarios.Play, error) {
+// Again begins a run again, for replays. A future of another run begins where it parted from that one. The caller
+// closes Play.Stage.
+func Again(
+	ctx context.Context, programs *Programs, before run.Run, options Options, folder run.Folder,
+) (*scenarios.Play, error) {
 	scenario, err := scenarios.Parse(before.Details)
 	if err != nil {
 		return nil, err
@@ -47,14 +50,16 @@ func Again(ctx context.Context, programs *Programs, before run.Run, options Opti
 	return future, errors.Join(err, past.Abandon(), past.Stage().Close())
 }
 
-// interval is how much time lies between two checkpoints of a run. To go on from one takes some 0.5 s, to simulate two loaded seconds
-// 0.2 s; a checkpoint of three nodes takes 2 MB and 0.1 s, so that a run which leaves them takes twice as long.
+// interval is how much time lies between two checkpoints of a run. To go on from one takes some 0.5 s, to simulate two
+// loaded seconds 0.2 s; a checkpoint of three nodes takes 2 MB and 0.1 s, so that a run which leaves them takes twice
+// as long.
 const interval = 2 * time.Second
 
 // extension is that of checkpoints' files, which are named for the time: "35s.checkpoint".
 const extension = ".checkpoint"
 
-// Traveller visits moments of a run, soon if it has been there before: it leaves checkpoints in the run folder on its way.
+// Traveller visits moments of a run, soon if it has been there before: it leaves checkpoints in the run folder on its
+// way, if it can.
 type Traveller struct {
 	programs *Programs
 	folder   run.Folder
@@ -64,7 +69,8 @@ type Traveller struct {
 // ErrOtherBuild is the error about a run whose programs were other builds than those at hand.
 var ErrOtherBuild = errors.New("the run had another build of the guest")
 
-// NewTraveller returns the traveller through the run of a folder. The programs must be the run's own: ErrOtherBuild says that they are not.
+// NewTraveller returns the traveller through the run of a folder. The programs must be the run's own: ErrOtherBuild
+// says that they are not.
 func NewTraveller(programs *Programs, folder run.Folder) (*Traveller, error) {
 	before, err := folder.ReadRun()
 	if err != nil {
@@ -72,7 +78,8 @@ func NewTraveller(programs *Programs, folder run.Folder) (*Traveller, error) {
 	}
 	for i, guest := range programs.guests {
 		if i >= len(before.Guests) || before.Guests[i].SHA256 != guest.SHA256 {
-			return nil, fmt.Errorf("%s: %w %s: it cannot be visited, only be made again", folder, ErrOtherBuild, guest.Name)
+			return nil, fmt.Errorf("%s: %w %s: it cannot be visited, only be made again",
+				folder, ErrOtherBuild, guest.Name)
 		}
 	}
 	return &Traveller{programs: programs, folder: folder, before: before}, nil
@@ -86,24 +93,33 @@ type Journey struct {
 	Refused error
 }
 
-// Visit goes to a moment: after everything that happened by itself until then, and before the faults of that very moment. What happens on
-// the way, from the checkpoint that it begins with, is recorded into a folder. The caller closes the stage of the play.
-func (t *Traveller) Visit(ctx context.Context, at time.Duration, options Options, into run.Folder) (*scenarios.Play, Journey, error) {
+// Visit goes to a moment: after everything that happened by itself until then, and before the faults of that very
+// moment. What happens on the way, from the checkpoint that it begins with, is recorded into a folder. The caller
+// closes the stage of the play.
+func (t *Traveller) Visit(
+	ctx context.Context, at time.Duration, options Options, into run.Folder,
+) (*scenarios.Play, Journey, error) {
 	return t.goTo(ctx, at, options, into, "")
 }
 
-// Relive goes to a moment as Visit does, and its folder holds all that the run left until then: futures can be forked from there.
+// Relive goes to a moment as Visit does. Its folder holds all that the run left until then, so that futures can be
+// forked from there.
 func (t *Traveller) Relive(ctx context.Context, at time.Duration, into run.Folder) (*scenarios.Play, Journey, error) {
 	return t.goTo(ctx, at, Options{Trace: TraceLevelOf(t.before)}, into, t.folder)
 }
 
-// goTo goes to a moment. What the run left before the checkpoint that it begins with is copied from past, if that is not empty.
-func (t *Traveller) goTo(ctx context.Context, at time.Duration, options Options, into, past run.Folder) (*scenarios.Play, Journey, error) {
+// goTo goes to a moment. What the run left before the checkpoint that it begins with is copied from past, if that is
+// not empty.
+func (t *Traveller) goTo(
+	ctx context.Context, at time.Duration, options Options, into, past run.Folder,
+) (*scenarios.Play, Journey, error) {
 	if at < 0 || at > t.before.Lasted {
-		return nil, Journey{}, fmt.Errorf("%s: %v: want a time from 0 to %v, the run's end", t.folder, at, t.before.Lasted)
+		return nil, Journey{}, fmt.Errorf("%s: %v: want a time from 0 to %v, the run's end",
+			t.folder, at, t.before.Lasted)
 	}
 	if fork := t.before.Fork; fork != nil && at < fork.At {
-		return nil, Journey{}, fmt.Errorf("%s: %v: until %v it is the run with seed %d: visit that", t.folder, at, fork.At, fork.Seed)
+		return nil, Journey{}, fmt.Errorf("%s: %v: until %v it is the run with seed %d: visit that",
+			t.folder, at, fork.At, fork.Seed)
 	}
 	var journey Journey
 	if past != "" {
@@ -125,7 +141,12 @@ func (t *Traveller) goTo(ctx context.Context, at time.Duration, options Options,
 		}
 	}
 	play.KnownAs(t.folder)
-	if err := leaveCheckpoints(ctx, play, at, t.folder); err != nil {
+	err = leaveCheckpoints(ctx, play, at, t.folder)
+	if errors.Is(err, errNotKept) {
+		// Somebody else's folder, or a full disk: the next visit will take as long as this one.
+		err = play.To(ctx, at)
+	}
+	if err != nil {
 		return nil, journey, errors.Join(err, play.Abandon(), play.Stage().Close())
 	}
 	return play, journey, nil
@@ -136,19 +157,22 @@ func LeaveCheckpoints(ctx context.Context, play *scenarios.Play, until time.Dura
 	return leaveCheckpoints(ctx, play, until, play.Folder())
 }
 
+// errNotKept is the error about a checkpoint that could not be written.
+var errNotKept = errors.New("no checkpoint was left")
+
 func leaveCheckpoints(ctx context.Context, play *scenarios.Play, until time.Duration, folder run.Folder) error {
 	for next := (play.Now()/interval + 1) * interval; next <= until; next += interval {
 		if err := play.To(ctx, next); err != nil {
 			return err
 		}
 		if err := keep(play, folder); err != nil {
-			return err
+			return errors.Join(errNotKept, err)
 		}
 	}
 	return play.To(ctx, until)
 }
 
-// Checkpoints are the moments that have been kept.
+// Checkpoints returns the moments that have been kept.
 func (t *Traveller) Checkpoints() ([]time.Duration, error) {
 	entries, err := os.ReadDir(t.folder.Path(run.CheckpointsFolder))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -164,8 +188,11 @@ func (t *Traveller) Checkpoints() ([]time.Duration, error) {
 	return times, nil
 }
 
-// nearest goes on from the last checkpoint that is not after a time; nil if there is none that can be used. One that cannot is removed.
-func (t *Traveller) nearest(at time.Duration, options Options, into, past run.Folder, journey *Journey) (*scenarios.Play, error) {
+// nearest goes on from the last checkpoint that is not after a time; nil if there is none that can be used. One that
+// cannot is removed if the folder can be changed.
+func (t *Traveller) nearest(
+	at time.Duration, options Options, into, past run.Folder, journey *Journey,
+) (*scenarios.Play, error) {
 	times, err := t.Checkpoints()
 	if err != nil {
 		return nil, err
@@ -187,9 +214,7 @@ func (t *Traveller) nearest(at time.Duration, options Options, into, past run.Fo
 		}
 		journey.Refused = err
 		at = last - 1
-		if err := os.Remove(checkpointFile(t.folder, last)); err != nil {
-			return nil, err
-		}
+		_ = os.Remove(checkpointFile(t.folder, last)) // in a folder that cannot be changed it will be refused again
 	}
 }
 

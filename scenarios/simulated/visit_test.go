@@ -57,7 +57,8 @@ func TestVisitsAreExact(t *testing.T) {
 	require.Equal(t, 8*time.Second, journey.From)
 }
 
-// TestFuturesFromCheckpoints forks a run, and one of its futures, from boot and from a checkpoint: what is left is the same.
+// TestFuturesFromCheckpoints forks a run, and one of its futures, from boot and from a checkpoint: what is left is the
+// same.
 func TestFuturesFromCheckpoints(t *testing.T) {
 	programs, err := guests()
 	require.NoError(t, err)
@@ -101,7 +102,8 @@ func TestFuturesFromCheckpoints(t *testing.T) {
 	}
 }
 
-// TestCheckpointsBesideTheEndOfATrace forks a run of whose trace only the end was kept: it is made again, and its checkpoints stay.
+// TestCheckpointsBesideTheEndOfATrace forks a run of whose trace only the end was kept: it is made again, and its
+// checkpoints stay.
 func TestCheckpointsBesideTheEndOfATrace(t *testing.T) {
 	original := begin(t, short(), 1, trace.Full)
 	require.NoError(t, simulated.LeaveCheckpoints(t.Context(), original, 4*time.Second))

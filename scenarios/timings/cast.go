@@ -24,7 +24,7 @@ const (
 	strikeAt = 30 * time.Second
 )
 
-// load is a load of scripted clients alone.
+// load returns a load of scripted clients alone.
 func load(scripted ...[]model.Scripted) model.Load {
 	// A request that waits for a leader is answered within 5 s, and one that is forwarded within 2 s more.
 	l := model.Load{Timeout: 10 * time.Second, BeatInterval: 5 * time.Second}
@@ -41,10 +41,12 @@ func load(scripted ...[]model.Scripted) model.Load {
 	return l
 }
 
-// scenario is an experiment's, with what all have in common. Its verdict is only that it happened: how long things took is not judged.
+// scenario returns an experiment's, with what all have in common. Its verdict is only that it happened: how long things
+// took is not judged.
 func scenario(l model.Load, lasts time.Duration, plan ...scenarios.Step) scenarios.Scenario {
 	return scenarios.Scenario{
-		Load: l, Plan: plan, Lasts: lasts, Expect: scenarios.Expect{checker.Exercised: checker.Holds}, Bounds: checker.Bounds{MinOperations: 10},
+		Load: l, Plan: plan, Lasts: lasts, Expect: scenarios.Expect{checker.Exercised: checker.Holds},
+		Bounds: checker.Bounds{MinOperations: 10},
 	}
 }
 
@@ -62,14 +64,15 @@ func polls(service string, ephemeral bool, every time.Duration, from, until time
 	return all
 }
 
-// webClients each provide an instance over HTTP and beat through one node: one client for each owner and each node that it asks. They
-// register one after the other within 5 s, so that their beats come at all times.
+// webClients each provide an instance over HTTP and beat through one node: one client for each owner and each node that
+// it asks. They register one after the other within 5 s, so that their beats come at all times.
 func webClients(from time.Duration) []model.Scripted {
 	var all []model.Scripted
 	for owner := 1; owner <= nodes; owner++ {
 		for through := 1; through <= nodes; through++ {
 			all = append(all, model.Scripted{
-				Name: fmt.Sprintf("web-%d-%d", owner, through), Node: through, Owner: owner, Number: 1, Service: webService, Ephemeral: true,
+				Name: fmt.Sprintf("web-%d-%d", owner, through), Node: through, Owner: owner, Number: 1,
+				Service: webService, Ephemeral: true,
 				Deeds: []model.Deed{{At: from + time.Duration(len(all))*550*time.Millisecond, Do: model.Register}},
 			})
 		}
@@ -82,7 +85,8 @@ func rpcClients(name string, pinned bool, from time.Duration) []model.Scripted {
 	var all []model.Scripted
 	for node := 1; node <= nodes; node++ {
 		all = append(all, model.Scripted{
-			Name: fmt.Sprintf("%s-%d", name, node), Protocol: model.GRPC, Node: node, Pinned: pinned, Number: 1, Service: rpcService, Ephemeral: true,
+			Name: fmt.Sprintf("%s-%d", name, node), Protocol: model.GRPC, Node: node, Pinned: pinned, Number: 1,
+			Service: rpcService, Ephemeral: true,
 			Deeds: []model.Deed{{At: from + time.Duration(node)*300*time.Millisecond, Do: model.Register}},
 		})
 	}
@@ -92,17 +96,21 @@ func rpcClients(name string, pinned bool, from time.Duration) []model.Scripted {
 // span is a time in which something is done.
 type span struct{ from, until time.Duration }
 
-// writers register a persistent instance after the other: one writer for each owner of its instances and each node that it asks.
+// writers register a persistent instance after the other: one writer for each owner of its instances and each node that
+// it asks.
 func writers(every time.Duration, when ...span) []model.Scripted {
 	var all []model.Scripted
 	for owner := 1; owner <= nodes; owner++ {
 		for through := 1; through <= nodes; through++ {
 			s := model.Scripted{
-				Name: fmt.Sprintf("write-%d-%d", owner, through), Node: through, Owner: owner, Number: 1, Service: durableService,
+				Name: fmt.Sprintf("write-%d-%d", owner, through), Node: through, Owner: owner,
+				Number: 1, Service: durableService,
 			}
 			for _, w := range when {
 				turn := every * time.Duration(len(all)) / (nodes * nodes)
-				s.Deeds = append(s.Deeds, model.Deed{At: w.from + turn, Do: model.Register, Every: every, Until: w.until})
+				s.Deeds = append(s.Deeds, model.Deed{
+					At: w.from + turn, Do: model.Register, Every: every, Until: w.until,
+				})
 			}
 			all = append(all, s)
 		}

@@ -24,13 +24,15 @@ type Experiment struct {
 	measure func(*observed, *meter)
 }
 
-// shiftLimit and shiftStep: runs of neighbouring seeds are shifted against the timers that nodes start with, some of which come every 5 s.
+// shiftLimit and shiftStep: runs of neighbouring seeds are shifted against the timers that nodes start with, some of
+// which come every 5 s.
 const (
 	shiftLimit = 5 * time.Second
 	shiftStep  = 1618 * time.Millisecond
 )
 
-// Scenario is what is played with a seed. The whole script is shifted by it, so that faults meet the nodes' timers in different places.
+// Scenario returns what is played with a seed. The whole script is shifted by it, so that faults meet the nodes' timers
+// in different places.
 func (e Experiment) Scenario(seed uint64) scenarios.Scenario {
 	s := e.scenario(time.Duration(seed%1000) * shiftStep % shiftLimit)
 	s.Name, s.Claim, s.Command, s.Profiles = e.Name, e.Claim, "timings", []scenarios.Profile{e.Profile}
@@ -71,22 +73,28 @@ type meter struct {
 	samples    map[timing.Key]timing.Samples
 }
 
-// took notes how long something took; if it did not happen, that.
-func (m *meter) took(quantity, at string, length time.Duration, happened bool) {
-	if !happened {
-		key := timing.Key{Experiment: m.experiment, Quantity: quantity, At: at}
-		s := m.samples[key]
-		s.Never++
-		m.samples[key] = s
-		return
-	}
-	m.counted(quantity, at, float64(length.Round(time.Millisecond))/float64(time.Second))
+// lag is how long after a moment something happened, if it did.
+type lag struct {
+	after time.Duration
+	came  bool
 }
 
-// counted notes a value.
+// and returns how long after the moment both had happened, if both did.
+func (l lag) and(other lag) lag { return lag{max(l.after, other.after), l.came && other.came} }
+
+// took notes how long something took; if it did not happen, that.
+func (m *meter) took(quantity, at string, l lag) {
+	if l.came {
+		m.counted(quantity, at, float64(l.after.Round(time.Millisecond))/float64(time.Second))
+		return
+	}
+	m.add(quantity, at, timing.Samples{Never: 1})
+}
+
 func (m *meter) counted(quantity, at string, value float64) {
-	key := timing.Key{Experiment: m.experiment, Quantity: quantity, At: at}
-	s := m.samples[key]
-	s.Values = append(s.Values, value)
-	m.samples[key] = s
+	m.add(quantity, at, timing.Samples{Values: []float64{value}})
+}
+
+func (m *meter) add(quantity, at string, samples timing.Samples) {
+	Merge(m.samples, map[timing.Key]timing.Samples{{Experiment: m.experiment, Quantity: quantity, At: at}: samples})
 }

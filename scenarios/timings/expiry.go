@@ -35,14 +35,17 @@ func expiryScenario(shift time.Duration) scenarios.Scenario {
 			end = max(end, silent+expiredWithin)
 			deeds := []model.Deed{{At: at, Do: model.Register}, {At: silent, Do: model.ClientSilent}}
 			web = append(web, model.Scripted{
-				Name: fmt.Sprintf("web-%d-%d", node, i), Node: node, Owner: node, Number: 1, Service: webService, Ephemeral: true, Deeds: deeds,
+				Name: fmt.Sprintf("web-%d-%d", node, i), Node: node, Owner: node, Number: 1, Service: webService,
+				Ephemeral: true, Deeds: deeds,
 			})
 			rpc = append(rpc, model.Scripted{
-				Name: fmt.Sprintf("rpc-%d-%d", node, i), Node: node, Protocol: model.GRPC, Pinned: true, Number: 1, Service: rpcService, Ephemeral: true, Deeds: deeds,
+				Name: fmt.Sprintf("rpc-%d-%d", node, i), Node: node, Protocol: model.GRPC, Pinned: true, Number: 1,
+				Service: rpcService, Ephemeral: true, Deeds: deeds,
 			})
 		}
 	}
-	return scenario(load(web, rpc, polls(webService, true, expiryPoll, from, end), polls(rpcService, true, expiryPoll, from, end)), end)
+	return scenario(load(web, rpc, polls(webService, true, expiryPoll, from, end),
+		polls(rpcService, true, expiryPoll, from, end)), end)
 }
 
 func measureExpiry(o *observed, m *meter) {
@@ -55,21 +58,21 @@ func measureExpiry(o *observed, m *meter) {
 	for _, c := range o.clients(webService) {
 		instance, last := o.instanceOf(c.Name), o.lastSign(c.Name)
 		for _, node := range o.nodes {
-			after, ok := o.first(place{webService, node}, last, o.end, unhealthy(instance))
-			m.took("HTTP beats stop unhealthy", where(c, node), after, ok)
-			after, ok = o.first(place{webService, node}, last, o.end, unlisted(instance))
-			m.took("HTTP beats stop removed", where(c, node), after, ok)
+			m.took("HTTP beats stop unhealthy", where(c, node),
+				o.first(place{webService, node}, last, o.end, unhealthy(instance)))
+			m.took("HTTP beats stop removed", where(c, node),
+				o.first(place{webService, node}, last, o.end, unlisted(instance)))
 		}
 	}
 	for _, c := range o.clients(rpcService) {
 		for _, node := range o.nodes {
-			after, ok := o.first(place{rpcService, node}, o.silent[c.Name], o.end, unlisted(o.instanceOf(c.Name)))
-			m.took("gRPC silenced removed", where(c, node), after, ok)
+			m.took("gRPC silenced removed", where(c, node),
+				o.first(place{rpcService, node}, o.silent[c.Name], o.end, unlisted(o.instanceOf(c.Name))))
 		}
 	}
 }
 
-// lastSign is when a client's last beat, or its registration, was answered.
+// lastSign returns when a client's last beat, or its registration, was answered.
 func (o *observed) lastSign(client string) time.Duration {
 	last := time.Duration(0)
 	for _, call := range []model.Call{model.Register, model.Beat} {

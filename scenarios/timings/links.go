@@ -16,7 +16,9 @@ func links() []Experiment {
 	one := scenarios.Cut(scenarios.Node(1), scenarios.Node(2))
 	both := scenarios.Partition(scenarios.Side(scenarios.Node(1)), scenarios.Side(scenarios.Node(2)))
 	return []Experiment{
-		link("one-way", "What a cut of one direction between two nodes does while the third sees both: to TCP it is a cut of both.", one),
+		link("one-way",
+			"What a cut of one direction between two nodes does while the third sees both: to TCP it is a cut of both.",
+			one),
 		link("partial", "What a cut of both directions between two nodes does while the third sees both.", both),
 	}
 }
@@ -28,8 +30,10 @@ func link(name, claim string, cut scenarios.Fault) Experiment {
 			at := strikeAt + shift
 			heal := at + linkCutFor
 			end := heal + afterHeal(linkCutFor)
-			return scenario(load(webClients(registerFrom), rpcClients("rpc", true, registerFrom), late(rpcClients("rpc", true, 0), at), writers(2*time.Second, span{at - time.Second, heal}),
-				polls(webService, true, faultPoll, observeFrom, end), polls(rpcService, true, faultPoll, observeFrom, end),
+			return scenario(load(webClients(registerFrom), rpcClients("rpc", true, registerFrom),
+				late(rpcClients("rpc", true, 0), at), writers(2*time.Second, span{at - time.Second, heal}),
+				polls(webService, true, faultPoll, observeFrom, end),
+				polls(rpcService, true, faultPoll, observeFrom, end),
 				polls(durableService, false, 4*faultPoll, at-2*time.Second, end)), end,
 				scenarios.At(at, cut), scenarios.At(heal, scenarios.Heal()))
 		},
@@ -44,12 +48,7 @@ const (
 
 func measureLink(o *observed, m *meter) {
 	ends, cut, heal := o.strikes[0].Machines, o.strikes[0].At, o.strikes[0].Until
-	part := func(node string) string {
-		if slices.Contains(ends, node) {
-			return cutEnd
-		}
-		return thirdNode
-	}
+	part := parts(thirdNode, map[string]string{ends[0]: cutEnd, ends[1]: cutEnd})
 	for _, node := range o.nodes {
 		for _, peer := range o.others(node) {
 			at := cutEnd + " of the other"
@@ -59,14 +58,12 @@ func measureLink(o *observed, m *meter) {
 			case part(peer) == thirdNode:
 				at = "cut end of the third node"
 			}
-			after, ok := o.saw(node, peer, "SUSPICIOUS", cut, heal)
-			m.took("member suspicious", at, after, ok)
-			after, ok = o.saw(node, peer, "DOWN", cut, heal)
-			m.took("member down", at, after, ok)
+			m.took("member suspicious", at, o.saw(node, peer, "SUSPICIOUS", cut, heal))
+			m.took("member down", at, o.saw(node, peer, "DOWN", cut, heal))
 		}
 		for _, c := range o.clients(webService) {
-			after, ok := o.first(place{webService, node}, cut, heal, unlisted(o.instanceOf(c.Name)))
-			m.took("removed: living HTTP instance", part(node), after, ok)
+			m.took("removed: living HTTP instance", part(node),
+				o.first(place{webService, node}, cut, heal, unlisted(o.instanceOf(c.Name))))
 		}
 		for _, c := range o.clients(rpcService) {
 			own := scenarios.NodeName(c.Node)
@@ -80,8 +77,8 @@ func measureLink(o *observed, m *meter) {
 			case part(node) == thirdNode:
 				at = thirdNode
 			}
-			after, ok := o.first(place{rpcService, node}, cut, heal, listed(o.instanceOf(c.Name)))
-			m.took("new gRPC instance at a cut end appears", at, after, ok)
+			m.took("new gRPC instance at a cut end appears", at,
+				o.first(place{rpcService, node}, cut, heal, listed(o.instanceOf(c.Name))))
 		}
 	}
 	measureHeal(o, m, webService, "HTTP instances", heal, o.end, part)
@@ -101,12 +98,11 @@ func measureIdentical(o *observed, m *meter, heal time.Duration) {
 			}
 		}
 	}
-	last, everywhere := time.Duration(0), true
+	last := lag{came: true}
 	for _, node := range o.nodes {
-		after, ok := o.settled(place{durableService, node}, heal, o.end, allListed(wanted))
-		last, everywhere = max(last, after), everywhere && ok
+		last = last.and(o.settled(place{durableService, node}, heal, o.end, allListed(wanted)))
 	}
-	m.took("after the heal: persistent instances identical", "all", last, everywhere)
+	m.took("after the heal: persistent instances identical", "all", last)
 }
 
 // pausedFor is how long a node stands still.
@@ -120,10 +116,13 @@ func pause() Experiment {
 		scenario: func(shift time.Duration) scenarios.Scenario {
 			stop := strikeAt + shift
 			end := stop + pausedFor + 30*time.Second
-			return scenario(load(webClients(registerFrom), rpcClients("free", false, registerFrom), rpcClients("pinned", true, registerFrom),
+			return scenario(load(webClients(registerFrom), rpcClients("free", false, registerFrom),
+				rpcClients("pinned", true, registerFrom),
 				subscribers(webService, observeFrom), subscribers(rpcService, observeFrom),
-				polls(webService, true, faultPoll, observeFrom, end), polls(rpcService, true, faultPoll, observeFrom, end)), end,
-				scenarios.At(stop, scenarios.Pause(scenarios.Any)), scenarios.At(stop+pausedFor, scenarios.Resume(scenarios.Victims)))
+				polls(webService, true, faultPoll, observeFrom, end),
+				polls(rpcService, true, faultPoll, observeFrom, end)), end,
+				scenarios.At(stop, scenarios.Pause(scenarios.Any)),
+				scenarios.At(stop+pausedFor, scenarios.Resume(scenarios.Victims)))
 		},
 		measure: measurePause,
 	}
@@ -131,19 +130,11 @@ func pause() Experiment {
 
 func measurePause(o *observed, m *meter) {
 	paused, stop, resume := o.strikes[0].Machines[0], o.strikes[0].At, o.strikes[0].Until
-	part := func(node string) string {
-		if node == paused {
-			return "paused"
-		}
-		return "others"
-	}
+	part := parts("others", map[string]string{paused: "paused"})
 	for _, node := range o.others(paused) {
-		after, ok := o.saw(node, paused, "SUSPICIOUS", stop, resume)
-		m.took("member suspicious", "others of paused", after, ok)
-		after, ok = o.saw(node, paused, "DOWN", stop, resume)
-		m.took("member down", "others of paused", after, ok)
-		after, ok = o.saw(node, paused, "UP", resume, o.end)
-		m.took("after the resume: member up", "others of paused", after, ok)
+		m.took("member suspicious", "others of paused", o.saw(node, paused, "SUSPICIOUS", stop, resume))
+		m.took("member down", "others of paused", o.saw(node, paused, "DOWN", stop, resume))
+		m.took("after the resume: member up", "others of paused", o.saw(node, paused, "UP", resume, o.end))
 	}
 	for _, c := range o.clients(webService) {
 		class := pausedClass(c, paused)
@@ -152,10 +143,8 @@ func measurePause(o *observed, m *meter) {
 		}
 		for _, node := range o.nodes {
 			at := place{webService, node}
-			after, ok := o.first(at, stop, o.end, unhealthy(o.instanceOf(c.Name)))
-			m.took("unhealthy: "+class, part(node), after, ok)
-			after, ok = o.first(at, stop, o.end, unlisted(o.instanceOf(c.Name)))
-			m.took("removed: "+class, part(node), after, ok)
+			m.took("unhealthy: "+class, part(node), o.first(at, stop, o.end, unhealthy(o.instanceOf(c.Name))))
+			m.took("removed: "+class, part(node), o.first(at, stop, o.end, unlisted(o.instanceOf(c.Name))))
 		}
 	}
 	for _, c := range o.clients(rpcService) {
@@ -167,8 +156,8 @@ func measurePause(o *observed, m *meter) {
 			which = "client free, was on paused"
 		}
 		for _, node := range o.nodes {
-			after, ok := o.first(place{rpcService, node}, stop, o.end, unlisted(o.instanceOf(c.Name)))
-			m.took("gRPC removed: "+which, part(node), after, ok)
+			m.took("gRPC removed: "+which, part(node),
+				o.first(place{rpcService, node}, stop, o.end, unlisted(o.instanceOf(c.Name))))
 		}
 	}
 	for _, kind := range []struct{ service, name string }{{webService, "HTTP"}, {rpcService, "gRPC"}} {
@@ -176,24 +165,25 @@ func measurePause(o *observed, m *meter) {
 		m.counted("after the resume: living "+kind.name+" instances missing in pushes", "paused", float64(missing))
 	}
 	for _, node := range o.nodes {
-		after, ok := o.settled(place{webService, node}, resume, o.end, all(o.instances(webService)))
-		m.took("after the resume: HTTP instances complete", part(node), after, ok)
-		after, ok = o.settled(place{rpcService, node}, resume, o.end, all(o.instances(rpcService)))
-		m.took("after the resume: gRPC instances complete", part(node), after, ok)
+		m.took("after the resume: HTTP instances complete", part(node),
+			o.settled(place{webService, node}, resume, o.end, all(o.instances(webService))))
+		m.took("after the resume: gRPC instances complete", part(node),
+			o.settled(place{rpcService, node}, resume, o.end, all(o.instances(rpcService))))
 	}
 }
 
 // missingInPushes counts the instances of a service that some push of a node did not show.
 func (o *observed) missingInPushes(at place, from, until time.Duration) (missing int) {
 	for _, instance := range o.instances(at.service) {
-		if _, ok := o.told(at, from, until, without(instance)); ok {
+		if o.told(at, from, until, without(instance)).came {
 			missing++
 		}
 	}
 	return missing
 }
 
-// pausedClass says which of an instance's owner and the node that it beats through is paused; "" for what was not measured.
+// pausedClass returns which of an instance's owner and the node that it beats through is paused; "" for what was not
+// measured.
 func pausedClass(c model.Scripted, paused string) string {
 	owner, through := scenarios.NodeName(c.Owner), scenarios.NodeName(c.Node)
 	switch {

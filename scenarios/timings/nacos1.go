@@ -9,18 +9,21 @@ import (
 	"muster/scenarios"
 )
 
-// perOwner is how many services of each owner the experiments with Nacos 1.x have: there, services have owners, not instances.
+// perOwner is how many services of each owner the experiments with Nacos 1.x have: there, services have owners, not
+// instances.
 const perOwner = 3
 
-// older are the experiments with Nacos 1.x.
+// older returns the experiments with Nacos 1.x.
 func older() []Experiment {
 	return []Experiment{
 		{
-			Name: "nacos1-visibility", Profile: scenarios.Nacos1, Claim: "How soon nodes like those of 1.x list a registration, and its end.",
+			Name: "nacos1-visibility", Profile: scenarios.Nacos1,
+			Claim:    "How soon nodes like those of 1.x list a registration, and its end.",
 			scenario: olderVisibility, measure: measureOlderVisibility,
 		},
 		{
-			Name: "nacos1-expiry", Profile: scenarios.Nacos1, Claim: "When nodes like those of 1.x take a client without beats for unhealthy, and for gone.",
+			Name: "nacos1-expiry", Profile: scenarios.Nacos1,
+			Claim:    "When nodes like those of 1.x take a client without beats for unhealthy, and for gone.",
 			scenario: olderExpiry, measure: measureOlderExpiry,
 		},
 		{
@@ -31,7 +34,6 @@ func older() []Experiment {
 	}
 }
 
-// ownedService names the services of an owner, numbered from 1.
 func ownedService(kind string, owner, number int) string {
 	for i, found := 1, 0; ; i++ {
 		name := fmt.Sprintf("%s-%d", kind, i)
@@ -81,7 +83,8 @@ func olderVisibility(shift time.Duration) scenarios.Scenario {
 			at := from + time.Duration(s.place)*430*time.Millisecond
 			ephemeral := kind == webService
 			first := model.Scripted{
-				Name: s.service + "-first", Node: s.owner, Number: 1, Service: s.service, Ephemeral: ephemeral, Deeds: []model.Deed{{At: at, Do: model.Register}},
+				Name: s.service + "-first", Node: s.owner, Number: 1, Service: s.service, Ephemeral: ephemeral,
+				Deeds: []model.Deed{{At: at, Do: model.Register}},
 			}
 			until := at + visibleWithin
 			clients = append(clients, first)
@@ -89,7 +92,9 @@ func olderVisibility(shift time.Duration) scenarios.Scenario {
 				second := first
 				second.Name, second.Node = s.service+"-second", s.other
 				second.Deeds = []model.Deed{{At: at + olderStep, Do: model.Register}}
-				clients[len(clients)-1].Deeds = append(clients[len(clients)-1].Deeds, model.Deed{At: at + 2*olderStep, Do: model.Deregister})
+				clients[len(clients)-1].Deeds = append(clients[len(clients)-1].Deeds, model.Deed{
+					At: at + 2*olderStep, Do: model.Deregister,
+				})
 				clients = append(clients, second)
 				until = at + 2*olderStep + visibleWithin
 			}
@@ -104,8 +109,9 @@ func measureOlderVisibility(o *observed, m *meter) {
 		op := o.calls(client, call)[0]
 		name := ownerPart(s.owner, own)
 		for _, node := range o.nodes {
-			after, ok := o.first(place{s.service, node}, op.Completed.T, op.Completed.T+visibleWithin, shows(op.Invoked.Instance.Address()))
-			m.took(quantity, name(node), after, ok)
+			m.took(quantity, name(node),
+				o.first(place{s.service, node}, op.Completed.T, op.Completed.T+visibleWithin,
+					shows(op.Invoked.Instance.Address())))
 		}
 	}
 	const asked = "asked node (owner)"
@@ -125,7 +131,8 @@ func olderExpiry(shift time.Duration) scenarios.Scenario {
 	end := from + 60*time.Second
 	for _, s := range ownedServices(webService) {
 		at := from + time.Duration(s.place)*610*time.Millisecond
-		// The checks of a service are counted from its creation, by another client; from there the registration meets all their phases.
+		// The checks of a service are counted from its creation, by another client; from there the registration meets
+		// all their phases.
 		clients = append(clients, model.Scripted{
 			Name: s.service + "-creator", Node: s.owner, Number: 1, Service: s.service, Ephemeral: true,
 			Deeds: []model.Deed{{At: at - time.Duration(s.place+1)*510*time.Millisecond, Do: model.Register}},
@@ -144,10 +151,10 @@ func measureOlderExpiry(o *observed, m *meter) {
 		last, instance, name := o.lastSign(client), o.instanceOf(client), ownerPart(s.owner, "own node")
 		for _, node := range o.nodes {
 			// Nobody looks before 12 s have passed; what is not listed then has never come.
-			after, ok := o.first(place{s.service, node}, last, o.end, unhealthy(instance))
-			m.took("HTTP beats stop unhealthy", name(node), after, ok)
-			after, ok = o.first(place{s.service, node}, last, o.end, unlisted(instance))
-			m.took("HTTP beats stop removed", name(node), after, ok)
+			m.took("HTTP beats stop unhealthy", name(node),
+				o.first(place{s.service, node}, last, o.end, unhealthy(instance)))
+			m.took("HTTP beats stop removed", name(node),
+				o.first(place{s.service, node}, last, o.end, unlisted(instance)))
 		}
 	}
 }
@@ -168,13 +175,17 @@ func olderKill(shift time.Duration) scenarios.Scenario {
 		// Through a node that lives, whoever else is killed.
 		for _, through := range []int{s.other, s.other%nodes + 1} {
 			clients = append(clients, model.Scripted{
-				Name: fmt.Sprintf("%s-%d", s.service, through), Node: through, Number: 1, Service: s.service, Ephemeral: true,
-				Deeds: []model.Deed{{At: registerFrom + shift + time.Duration(len(clients)%9)*550*time.Millisecond, Do: model.Register}},
+				Name: fmt.Sprintf("%s-%d", s.service, through), Node: through, Number: 1,
+				Service: s.service, Ephemeral: true,
+				Deeds: []model.Deed{
+					{At: registerFrom + shift + time.Duration(len(clients)%9)*550*time.Millisecond, Do: model.Register},
+				},
 			})
 		}
 		clients = append(clients, polls(s.service, true, faultPoll, kill-time.Second, end)...)
 	}
-	return scenario(load(clients, writers(600*time.Millisecond, span{kill, kill + 20*time.Second}), polls(durableService, false, time.Second, kill, back)), end,
+	return scenario(load(clients, writers(600*time.Millisecond, span{kill, kill + 20*time.Second}),
+		polls(durableService, false, time.Second, kill, back)), end,
 		scenarios.At(kill, scenarios.Kill(scenarios.Leader)), scenarios.At(back, scenarios.Restart(scenarios.Victims)))
 }
 
@@ -182,25 +193,23 @@ func measureOlderKill(o *observed, m *meter) {
 	dead, killed, back := o.strikes[0].Machines[0], o.strikes[0].At, o.strikes[0].Until
 	survivors := o.others(dead)
 	for _, node := range survivors {
-		after, ok := o.saw(node, dead, "DOWN", killed, back)
-		m.took("member down", "survivor", after, ok)
-		_, after, ok = o.knew(node, dead, killed, back)
-		m.took("new leader known", "survivor", after, ok)
-		first, wrote := time.Duration(0), false
+		m.took("member down", "survivor", o.saw(node, dead, "DOWN", killed, back))
+		m.took("new leader known", "survivor", o.knew(node, dead, killed, back))
+		var wrote lag
 		for _, w := range o.clients(durableService) {
-			if after, ok := o.wrote(w.Name, killed, back); ok && scenarios.NodeName(w.Node) == node && (!wrote || after < first) {
-				first, wrote = after, true
+			if l := o.wrote(w.Name, killed, back); l.came && scenarios.NodeName(w.Node) == node &&
+				(!wrote.came || l.after < wrote.after) {
+				wrote = l
 			}
 		}
-		m.took("first write ok", "survivor", first, wrote)
+		m.took("first write ok", "survivor", wrote)
 		missing, first, last := o.missing(node, dead, killed, back)
-		m.took("beating instance of dead owner removed", "survivor", first, missing > 0)
-		m.took("last moment an instance was missing", "survivor", last, missing > 0)
+		m.took("beating instance of dead owner removed", "survivor", lag{first, missing > 0})
+		m.took("last moment an instance was missing", "survivor", lag{last, missing > 0})
 		missing, _, _ = o.missing(node, dead, back, o.end)
 		m.counted("after the return: beating instances removed", "survivor", float64(missing))
 	}
-	after, ok := o.lastBeatFailed(survivors, killed, back)
-	m.took("last beat that failed", "survivor", after, ok)
+	m.took("last beat that failed", "survivor", o.lastBeatFailed(survivors, killed, back))
 	measureReturn(o, m, dead, back)
 }
 
@@ -215,23 +224,23 @@ func measureReturn(o *observed, m *meter, node string, back time.Duration) {
 				beating = append(beating, o.instanceOf(c.Name))
 			}
 		}
-		after, listed := o.first(place{s.service, node}, answered, o.end, allListed(beating))
-		whole, ok = max(whole, after), ok && listed
+		listed := o.first(place{s.service, node}, answered, o.end, allListed(beating))
+		whole, ok = max(whole, listed.after), ok && listed.came
 	}
-	m.took("after the return: all instances listed", "returned node", whole, ok)
+	m.took("after the return: all instances listed", "returned node", lag{whole, ok})
 	var up time.Duration
 	known := true
 	for _, other := range o.others(node) {
-		after, ok := o.saw(other, node, "UP", back, o.end)
-		up, known = max(up, back+after-answered), known && ok
+		seen := o.saw(other, node, "UP", back, o.end)
+		up, known = max(up, back+seen.after-answered), known && seen.came
 	}
-	m.took("after the return: member up", "all survivors", up, known)
+	m.took("after the return: member up", "all survivors", lag{up, known})
 	missing, _, _ := o.missing(node, node, answered, o.end)
 	m.counted("after the return: beating instances removed", "returned node", float64(missing))
 }
 
-// missing counts the instances of a node's services that another listed at first and then not, though their clients beat on, and says when
-// it did not list one for the first and for the last time.
+// missing counts the instances of a node's services that another listed at first and then not, though their clients
+// beat on, and says when it did not list one for the first and for the last time.
 func (o *observed) missing(node, owner string, from, until time.Duration) (instances int, first, last time.Duration) {
 	for _, s := range ownedServices(webService) {
 		if scenarios.NodeName(s.owner) != owner {
@@ -256,12 +265,13 @@ func (o *observed) missing(node, owner string, from, until time.Duration) (insta
 	return instances, first, last
 }
 
-// lastBeatFailed is how long after a moment a beat last failed at some nodes.
-func (o *observed) lastBeatFailed(at []string, from, until time.Duration) (after time.Duration, ok bool) {
+// lastBeatFailed returns how long after a moment a beat last failed at some nodes.
+func (o *observed) lastBeatFailed(at []string, from, until time.Duration) (l lag) {
 	for _, op := range o.operations {
-		if op.Invoked.Call == model.Beat && op.Completed.Phase != model.OK && slices.Contains(at, op.Invoked.Node) && op.Invoked.T >= from && op.Completed.T <= until {
-			after, ok = max(after, op.Completed.T-from), true
+		if op.Invoked.Call == model.Beat && op.Completed.Phase != model.OK && slices.Contains(at, op.Invoked.Node) &&
+			op.Invoked.T >= from && op.Completed.T <= until {
+			l = lag{max(l.after, op.Completed.T-from), true}
 		}
 	}
-	return after, ok
+	return l
 }

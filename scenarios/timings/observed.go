@@ -38,7 +38,6 @@ type caller struct {
 	call   model.Call
 }
 
-// place is a service as one node lists it.
 type place struct{ service, node string }
 
 // look is what a node listed once.
@@ -48,7 +47,6 @@ type look struct {
 	healthy map[string]bool
 }
 
-// observe reads a run folder.
 func observe(folder run.Folder) (*observed, error) {
 	r, err := folder.ReadRun()
 	if err != nil {
@@ -78,7 +76,8 @@ func observe(folder run.Folder) (*observed, error) {
 		return nil, err
 	}
 	o := &observed{
-		strikes: plan.Strikes, operations: history.Operations(), made: map[caller][]model.Operation{}, scripts: map[string]model.Scripted{}, looks: map[place][]look{},
+		strikes: plan.Strikes, operations: history.Operations(), made: map[caller][]model.Operation{},
+		scripts: map[string]model.Scripted{}, looks: map[place][]look{},
 		names: map[string]string{}, nodes: history.Header.Nodes, end: r.Lasted, silent: map[string]time.Duration{},
 	}
 	if o.events, err = folder.NodeEvents(); err != nil {
@@ -114,7 +113,9 @@ func (o *observed) look() {
 		if op.Invoked.Call != model.Observe || op.Completed.Phase != model.OK {
 			continue
 		}
-		seen := look{asked: op.Invoked.T, told: op.Completed.T, healthy: make(map[string]bool, len(op.Completed.Instances))}
+		seen := look{
+			asked: op.Invoked.T, told: op.Completed.T, healthy: make(map[string]bool, len(op.Completed.Instances)),
+		}
 		for _, instance := range op.Completed.Instances {
 			seen.healthy[instance.Address()] = instance.Healthy
 		}
@@ -126,10 +127,12 @@ func (o *observed) look() {
 	}
 }
 
-// within are the looks that were asked for and told in a time.
+// within returns the looks that were asked for and told in a time.
 func (o *observed) within(at place, from, until time.Duration) []look {
 	looks := o.looks[at]
-	begin, _ := slices.BinarySearchFunc(looks, from, func(l look, from time.Duration) int { return cmp.Compare(l.told, from) })
+	begin, _ := slices.BinarySearchFunc(looks, from, func(l look, from time.Duration) int {
+		return cmp.Compare(l.told, from)
+	})
 	var found []look
 	for _, l := range looks[begin:] {
 		if l.told > until {
@@ -142,7 +145,7 @@ func (o *observed) within(at place, from, until time.Duration) []look {
 	return found
 }
 
-// answered is when a node first answered somebody who looked, since a moment.
+// answered returns when a node first answered somebody who looked, since a moment.
 func (o *observed) answered(node string, since time.Duration) (moment time.Duration, ok bool) {
 	for at, looks := range o.looks {
 		if at.node != node {
@@ -157,14 +160,14 @@ func (o *observed) answered(node string, since time.Duration) (moment time.Durat
 	return moment, ok
 }
 
-// first is how long after a moment a look first showed something, if it did before another.
-func (o *observed) first(at place, from, until time.Duration, shows func(look) bool) (time.Duration, bool) {
+// first returns how long after a moment a look first showed something, if it did before another.
+func (o *observed) first(at place, from, until time.Duration, shows func(look) bool) lag {
 	for _, l := range o.within(at, from, until) {
 		if shows(l) {
-			return l.told - from, true
+			return lag{l.told - from, true}
 		}
 	}
-	return 0, false
+	return lag{}
 }
 
 // Things that a look may show of an instance.
@@ -180,17 +183,18 @@ func unhealthy(instance string) func(look) bool {
 	return func(l look) bool { healthy, there := l.healthy[instance]; return there && !healthy }
 }
 
-// told is how long after a moment a push first showed something to a subscriber at a node, if one did before another.
-func (o *observed) told(at place, from, until time.Duration, shows func(model.Record) bool) (time.Duration, bool) {
+// told returns how long after a moment a push first showed something to a subscriber at a node, if one did before
+// another.
+func (o *observed) told(at place, from, until time.Duration, shows func(model.Record) bool) lag {
 	for _, push := range o.pushes {
 		if push.Node == at.node && push.Service.Name == at.service && push.T >= from && push.T <= until && shows(push) {
-			return push.T - from, true
+			return lag{push.T - from, true}
 		}
 	}
-	return 0, false
+	return lag{}
 }
 
-// listing says that a push shows an instance, without that it does not.
+// listing matches pushes that show an instance, and without those that do not.
 func listing(instance string) func(model.Record) bool {
 	return func(push model.Record) bool {
 		return slices.ContainsFunc(push.Instances, func(i model.Instance) bool { return i.Address() == instance })
@@ -201,8 +205,9 @@ func without(instance string) func(model.Record) bool {
 	return func(push model.Record) bool { return !listing(instance)(push) }
 }
 
-// settled is how long after a moment a look first showed something that all later ones showed, too; 0 if all did from the start.
-func (o *observed) settled(at place, from, until time.Duration, shows func(look) bool) (time.Duration, bool) {
+// settled returns how long after a moment a look first showed something that all later ones showed, too; 0 if all did
+// from the start.
+func (o *observed) settled(at place, from, until time.Duration, shows func(look) bool) lag {
 	looks := o.within(at, from, until)
 	last := -1
 	for i, l := range looks {
@@ -212,29 +217,30 @@ func (o *observed) settled(at place, from, until time.Duration, shows func(look)
 	}
 	switch {
 	case len(looks) == 0 || last == len(looks)-1:
-		return 0, false
+		return lag{}
 	case last < 0:
-		return 0, true
+		return lag{came: true}
 	}
-	return looks[last+1].told - from, true
+	return lag{looks[last+1].told - from, true}
 }
 
-// all says that a look shows all instances, healthy.
+// all matches looks that show all instances, healthy.
 func all(instances []string) func(look) bool {
 	return func(l look) bool {
 		return !slices.ContainsFunc(instances, func(i string) bool { return !l.healthy[i] })
 	}
 }
 
-// allListed says that a look shows all instances, in whatever health: nobody answers at the addresses of persistent ones, so that the nodes'
-// probes find them unhealthy after a while.
+// allListed matches looks that show all instances, healthy or not. Nobody answers at the addresses of persistent ones,
+// so that the nodes' probes find them unhealthy after a while.
 func allListed(instances []string) func(look) bool {
 	return func(l look) bool {
 		return !slices.ContainsFunc(instances, func(i string) bool { return !listed(i)(l) })
 	}
 }
 
-// healthyAt are the instances that a node listed as healthy when it was last asked before a moment, listedAt all that it listed.
+// healthyAt returns the instances that a node listed as healthy when it was last asked before a moment, listedAt all
+// that it listed.
 func (o *observed) healthyAt(at place, moment time.Duration) []string {
 	return o.lastListed(at, moment, func(healthy bool) bool { return healthy })
 }
@@ -258,7 +264,7 @@ func (o *observed) lastListed(at place, moment time.Duration, counts func(health
 	return instances
 }
 
-// registrations are a client's, in the order in which it sent them.
+// registrations returns a client's, in the order in which it sent them.
 func (o *observed) registrations(client string) []model.Operation {
 	return o.calls(client, model.Register)
 }
@@ -267,7 +273,7 @@ func (o *observed) calls(client string, call model.Call) []model.Operation {
 	return o.made[caller{client, call}]
 }
 
-// instanceOf is the first instance that a client registered, "" if it never tried.
+// instanceOf returns the first instance that a client registered, "" if it never tried.
 func (o *observed) instanceOf(client string) string {
 	for _, op := range o.registrations(client) {
 		return op.Invoked.Instance.Address()
@@ -275,7 +281,7 @@ func (o *observed) instanceOf(client string) string {
 	return ""
 }
 
-// clients are the scripted ones of a service that register, in the order of their names.
+// clients returns the scripted ones of a service that register, in the order of their names.
 func (o *observed) clients(service string) []model.Scripted {
 	var found []model.Scripted
 	for _, s := range o.scripts {
@@ -287,7 +293,6 @@ func (o *observed) clients(service string) []model.Scripted {
 	return found
 }
 
-// instances of all clients of a service.
 func (o *observed) instances(service string) []string {
 	var all []string
 	for _, s := range o.clients(service) {
@@ -296,7 +301,7 @@ func (o *observed) instances(service string) []string {
 	return all
 }
 
-// led is the node that led at a moment, by what nodes said of it in the highest term; "" if none did.
+// led returns the node that led at a moment, by what nodes said of it in the highest term; "" if none did.
 func (o *observed) led(moment time.Duration) string {
 	leader, term := "", 0.0
 	for _, e := range o.events {
@@ -307,40 +312,49 @@ func (o *observed) led(moment time.Duration) string {
 	return leader
 }
 
-// knew is how long after a moment a node first named another leader than the one before, and whom.
-func (o *observed) knew(node, before string, from, until time.Duration) (leader string, after time.Duration, ok bool) {
+// successor returns the first leader that a node named after another one, and how long after a moment.
+func (o *observed) successor(node, before string, from, until time.Duration) (leader string, l lag) {
 	for _, e := range o.events {
 		named := o.names[e.Text("leader")]
-		if e.Name == run.EventRaftLeader && e.Machine == node && e.T > from && e.T <= until && named != "" && named != before {
-			return named, e.T - from, true
+		if e.Name == run.EventRaftLeader && e.Machine == node && e.T > from && e.T <= until &&
+			named != "" && named != before {
+			return named, lag{e.T - from, true}
 		}
 	}
-	return "", 0, false
+	return "", lag{}
 }
 
-// saw is how long after a moment a node first took a peer for UP, SUSPICIOUS or DOWN.
-func (o *observed) saw(node, peer, state string, from, until time.Duration) (time.Duration, bool) {
+// knew returns how long after a moment a node first named another leader than the one before.
+func (o *observed) knew(node, before string, from, until time.Duration) lag {
+	_, l := o.successor(node, before, from, until)
+	return l
+}
+
+// saw returns how long after a moment a node first took a peer for UP, SUSPICIOUS or DOWN.
+func (o *observed) saw(node, peer, state string, from, until time.Duration) lag {
 	for _, e := range o.events {
-		if e.Name == run.EventMemberState && e.Machine == node && o.names[e.Text("member")] == peer && e.Text("state") == state && e.T > from && e.T <= until {
-			return e.T - from, true
+		if e.Name == run.EventMemberState && e.Machine == node && o.names[e.Text("member")] == peer &&
+			e.Text("state") == state && e.T > from && e.T <= until {
+			return lag{e.T - from, true}
 		}
 	}
-	return 0, false
+	return lag{}
 }
 
-// wrote is how long after a moment a writer first had an answer of success to a write that it sent since.
-func (o *observed) wrote(client string, from, until time.Duration) (time.Duration, bool) {
+// wrote returns how long after a moment a writer first had an answer of success to a write that it sent since.
+func (o *observed) wrote(client string, from, until time.Duration) lag {
 	first, ok := time.Duration(0), false
 	for _, op := range o.registrations(client) {
-		if op.Invoked.T >= from && op.Completed.Phase == model.OK && op.Completed.T <= until && (!ok || op.Completed.T < first) {
+		if op.Invoked.T >= from && op.Completed.Phase == model.OK && op.Completed.T <= until &&
+			(!ok || op.Completed.T < first) {
 			first, ok = op.Completed.T, true
 		}
 	}
-	return first - from, ok
+	return lag{first - from, ok}
 }
 
-// outcomes counts, of all persistent writes, those that were refused or got no answer and are listed by some nodes in the end, and those that
-// were acknowledged and are missing at one of them.
+// outcomes counts, of all persistent writes, those that were refused or got no answer and are listed by some nodes in
+// the end, and those that were acknowledged and are missing at one of them.
 func (o *observed) outcomes(living []string) (refusedListed, acknowledgedMissing int) {
 	for _, s := range o.clients(durableService) {
 		for _, op := range o.registrations(s.Name) {
@@ -363,7 +377,7 @@ func (o *observed) outcomes(living []string) (refusedListed, acknowledgedMissing
 	return refusedListed, acknowledgedMissing
 }
 
-// others are the nodes without some.
+// others returns the nodes without some.
 func (o *observed) others(without ...string) []string {
 	return slices.DeleteFunc(slices.Clone(o.nodes), func(node string) bool { return slices.Contains(without, node) })
 }

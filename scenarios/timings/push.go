@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// subscribedBefore a registration its subscribers subscribe: the list that they ask for a second time, a second later, has come, and the
-	// next one is far.
+	// subscribedBefore a registration its subscribers subscribe: the list that they ask for a second time, a second
+	// later, has come, and the next one is far.
 	subscribedBefore = 3 * time.Second
 	// pushedWithin is how long a push may take.
 	pushedWithin = 5 * time.Second
@@ -20,17 +20,19 @@ const (
 func pushes() []Experiment {
 	return []Experiment{
 		{
-			Name: "udp-push", Profile: scenarios.Nacos2, Claim: "How soon subscribers of 1.x are told of a registration, in datagrams.",
+			Name: "udp-push", Profile: scenarios.Nacos2,
+			Claim:    "How soon subscribers of 1.x are told of a registration, in datagrams.",
 			scenario: pushScenario, measure: measurePush,
 		},
 		{
-			Name: "nacos1-udp-push", Profile: scenarios.Nacos1, Claim: "How soon nodes like those of 1.x tell their subscribers of a registration.",
+			Name: "nacos1-udp-push", Profile: scenarios.Nacos1,
+			Claim:    "How soon nodes like those of 1.x tell their subscribers of a registration.",
 			scenario: pushScenario, measure: measurePush,
 		},
 	}
 }
 
-// pushScenario has a subscriber at each node for each of the services, whose owner, which owns the instance too, is asked to register one.
+// pushScenario subscribes each service at each node, and then registers an instance at its owner.
 func pushScenario(shift time.Duration) scenarios.Scenario {
 	from := strikeAt/2 + shift
 	var clients, told []model.Scripted
@@ -60,8 +62,9 @@ func measurePush(o *observed, m *meter) {
 		at := parts("subscriber at other node", map[string]string{scenarios.NodeName(s.owner): "subscriber at owner"})
 		for _, node := range o.nodes {
 			answered := registered.Completed.T
-			after, ok := o.told(place{s.service, node}, answered, answered+pushedWithin, listing(registered.Invoked.Instance.Address()))
-			m.took("HTTP register push", at(node), after, ok)
+			m.took("HTTP register push", at(node),
+				o.told(place{s.service, node}, answered, answered+pushedWithin,
+					listing(registered.Invoked.Instance.Address())))
 		}
 	}
 }

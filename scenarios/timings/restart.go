@@ -8,7 +8,8 @@ import (
 )
 
 const (
-	// deadBeforeRestart is how long a node is down: about as long as the measured ones took to start, and long enough to be DOWN.
+	// deadBeforeRestart is how long a node is down: about as long as the measured ones took to start, and long enough
+	// to be DOWN.
 	deadBeforeRestart = 20 * time.Second
 	// restartLooked is how long is looked after the start: a node whose start is slow begins to report after a minute.
 	restartLooked = 75 * time.Second
@@ -23,10 +24,13 @@ func restartOne() Experiment {
 			kill := strikeAt + shift
 			start := kill + deadBeforeRestart
 			end := start + restartLooked
-			return scenario(load(webClients(registerFrom), rpcClients("rpc", false, registerFrom), writers(time.Second, span{registerFrom, registerFrom + 4*time.Second}),
-				polls(webService, true, faultPoll, observeFrom, end), polls(rpcService, true, faultPoll, observeFrom, end),
+			return scenario(load(webClients(registerFrom), rpcClients("rpc", false, registerFrom),
+				writers(time.Second, span{registerFrom, registerFrom + 4*time.Second}),
+				polls(webService, true, faultPoll, observeFrom, end),
+				polls(rpcService, true, faultPoll, observeFrom, end),
 				polls(durableService, false, faultPoll, kill-2*time.Second, end)), end,
-				scenarios.At(kill, scenarios.Kill(scenarios.Follower)), scenarios.At(start, scenarios.Restart(scenarios.Victims)))
+				scenarios.At(kill, scenarios.Kill(scenarios.Follower)),
+				scenarios.At(start, scenarios.Restart(scenarios.Victims)))
 		},
 		measure: measureRestartOne,
 	}
@@ -37,12 +41,7 @@ func measureRestartOne(o *observed, m *meter) {
 	for _, kind := range restarted(o, killed) {
 		m.firstAnswers(o, kind, dead, started)
 	}
-	part := func(node string) string {
-		if node == dead {
-			return "restarted"
-		}
-		return "others"
-	}
+	part := parts("others", map[string]string{dead: "restarted"})
 	for _, node := range o.nodes {
 		removed := 0
 		answered, ok := o.answered(node, started)
@@ -52,7 +51,7 @@ func measureRestartOne(o *observed, m *meter) {
 			if scenarios.NodeName(c.Node) == dead {
 				continue
 			}
-			if _, ok := o.first(at, answered, o.end, unlisted(o.instanceOf(c.Name))); ok {
+			if o.first(at, answered, o.end, unlisted(o.instanceOf(c.Name))).came {
 				removed++
 			}
 		}
@@ -60,8 +59,7 @@ func measureRestartOne(o *observed, m *meter) {
 			m.counted("after the start: living HTTP instances removed", part(node), float64(removed))
 		}
 		if node != dead {
-			after, ok := o.saw(node, dead, "UP", started, o.end)
-			m.took("after the start: member up", part(node), after, ok)
+			m.took("after the start: member up", part(node), o.saw(node, dead, "UP", started, o.end))
 		}
 	}
 }
@@ -72,7 +70,7 @@ type complete struct {
 	shown         func(look) bool
 }
 
-// restarted are the kinds of instances that a node should list when it has started again.
+// restarted returns the kinds of instances that a node should list when it has started again.
 func restarted(o *observed, killed time.Duration) []complete {
 	durable := o.listedAt(place{durableService, o.nodes[0]}, killed)
 	return []complete{
@@ -86,13 +84,13 @@ func restarted(o *observed, killed time.Duration) []complete {
 func (m *meter) firstAnswers(o *observed, kind complete, node string, started time.Duration) {
 	answered, ok := o.answered(node, started)
 	if !ok {
-		m.took("from the first answer: "+kind.name+" complete", "restarted", 0, false)
+		m.took("from the first answer: "+kind.name+" complete", "restarted", lag{})
 		return
 	}
 	// It may have begun to answer right after it was last asked in vain.
 	from := answered - faultPoll
-	after, ok := o.settled(place{kind.service, node}, from, o.end, kind.shown)
-	m.took("from the first answer: "+kind.name+" complete", "restarted", max(0, after-faultPoll), ok)
+	l := o.settled(place{kind.service, node}, from, o.end, kind.shown)
+	m.took("from the first answer: "+kind.name+" complete", "restarted", lag{max(0, l.after-faultPoll), l.came})
 }
 
 // restartAll is of all three nodes at once.
@@ -107,7 +105,8 @@ func restartAll() Experiment {
 			every := []scenarios.Role{scenarios.Node(1), scenarios.Node(2), scenarios.Node(3)}
 			return scenario(load(webClients(registerFrom), subscribed(rpcClients("rpc", false, registerFrom)),
 				writers(time.Second, span{registerFrom, registerFrom + 4*time.Second}),
-				polls(webService, true, faultPoll, observeFrom, end), polls(rpcService, true, faultPoll, observeFrom, end),
+				polls(webService, true, faultPoll, observeFrom, end),
+				polls(rpcService, true, faultPoll, observeFrom, end),
 				polls(durableService, false, faultPoll, kill-2*time.Second, end)), end,
 				scenarios.At(kill, scenarios.Kill(every...)), scenarios.At(start, scenarios.Restart(every...)))
 		},
@@ -115,10 +114,12 @@ func restartAll() Experiment {
 	}
 }
 
-// subscribed has clients subscribe what they have registered.
+// subscribed makes clients subscribe the services that they registered in.
 func subscribed(clients []model.Scripted) []model.Scripted {
 	for i, c := range clients {
-		clients[i].Deeds = append(c.Deeds, model.Deed{At: c.Deeds[len(c.Deeds)-1].At + 100*time.Millisecond, Do: model.Pushed})
+		clients[i].Deeds = append(c.Deeds, model.Deed{
+			At: c.Deeds[len(c.Deeds)-1].At + 100*time.Millisecond, Do: model.Pushed,
+		})
 	}
 	return clients
 }
@@ -133,8 +134,10 @@ func measureRestartAll(o *observed, m *meter) {
 		if !ok {
 			continue
 		}
-		_, known, ok := o.knew(node, "", started, o.end)
-		m.took("from the first answer: leader known", "restarted", max(0, started+known-answered), ok)
+		known := o.knew(node, "", started, o.end)
+		m.took("from the first answer: leader known", "restarted", lag{
+			max(0, started+known.after-answered), known.came,
+		})
 	}
 	measurePushes(o, m, started)
 }
@@ -159,7 +162,7 @@ func measurePushes(o *observed, m *meter, from time.Duration) {
 				whole = push.T
 			}
 		}
-		m.took("from the first push: gRPC instances complete", "subscriber", whole-first, whole >= 0)
+		m.took("from the first push: gRPC instances complete", "subscriber", lag{whole - first, whole >= 0})
 	}
 	m.counted("subscribers that are pushed an empty list first", "all", float64(empty))
 }

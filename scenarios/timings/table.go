@@ -20,7 +20,6 @@ var measuredFile []byte
 //go:embed reasons.json
 var reasonsFile []byte
 
-// measurements is measured.json.
 type measurements struct {
 	// Source says where, how and on what was measured.
 	Source string `json:"source"`
@@ -42,7 +41,8 @@ type reason struct {
 
 func (r reason) matches(row timing.Row) bool {
 	return slices.ContainsFunc(r.Of, func(k timing.Key) bool {
-		return strings.HasPrefix(row.Experiment, k.Experiment) && strings.HasPrefix(row.Quantity, k.Quantity) && strings.HasPrefix(row.At, k.At)
+		return strings.HasPrefix(row.Experiment, k.Experiment) && strings.HasPrefix(row.Quantity, k.Quantity) &&
+			strings.HasPrefix(row.At, k.At)
 	})
 }
 
@@ -69,8 +69,8 @@ func Measured() []timing.Key {
 	return keys
 }
 
-// Table holds what runs came to against what was measured: experiments in the order of the catalog, in each first what was measured, in the
-// order of the measurements.
+// Table holds what runs came to against what was measured: experiments in the order of the catalog, in each first what
+// was measured, in the order of the measurements.
 func Table(simulated map[timing.Key]timing.Samples) []timing.Row {
 	rest := maps.Clone(simulated)
 	ran := map[string]bool{}
@@ -84,7 +84,9 @@ func Table(simulated map[timing.Key]timing.Samples) []timing.Row {
 		}
 		delete(rest, r.Key)
 	}
-	for _, key := range slices.SortedFunc(maps.Keys(rest), func(a, b timing.Key) int { return strings.Compare(a.String(), b.String()) }) {
+	for _, key := range slices.SortedFunc(maps.Keys(rest), func(a, b timing.Key) int {
+		return strings.Compare(a.String(), b.String())
+	}) {
 		rows = append(rows, timing.Row{Key: key, Unit: unitOf(key), Simulated: rest[key]})
 	}
 	for i := range rows {
@@ -98,12 +100,13 @@ func Table(simulated map[timing.Key]timing.Samples) []timing.Row {
 	return rows
 }
 
-// unitOf is the unit of a quantity of which the real cluster has no samples.
+// unitOf returns the unit of a quantity of which the real cluster has no samples.
 func unitOf(key timing.Key) string {
 	switch {
 	case strings.Contains(key.Quantity, "writes"):
 		return "writes"
-	case strings.Contains(key.Quantity, "instances removed"), strings.Contains(key.Quantity, "instances turned"), strings.Contains(key.Quantity, "missing in pushes"):
+	case strings.Contains(key.Quantity, "instances removed"), strings.Contains(key.Quantity, "instances turned"),
+		strings.Contains(key.Quantity, "missing in pushes"):
 		return "instances"
 	case strings.HasPrefix(key.Quantity, "subscribers"):
 		return "subscribers"
@@ -111,7 +114,7 @@ func unitOf(key timing.Key) string {
 	return ""
 }
 
-// reasonFor is the first reason that matches a row that needs one, and its kind.
+// reasonFor returns the first reason that matches a row that needs one, and its kind.
 func (m measurements) reasonFor(row timing.Row) (because string, kind timing.Kind) {
 	if !row.Differs() {
 		return "", ""

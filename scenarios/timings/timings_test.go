@@ -19,7 +19,8 @@ import (
 	"muster/sim/trace"
 )
 
-// To look at one experiment closely: go test ./scenarios/timings -v -run Experiments -experiment isolate-leader-20s -seed 7
+// To look at one experiment closely: go test ./scenarios/timings -v -run Experiments -experiment isolate-leader-20s
+// -seed 7
 var (
 	seedFlag       = flag.Uint64("seed", 1, "the seed of the experiments' runs")
 	experimentFlag = flag.String("experiment", "", "run this experiment instead of those that stand for all")
@@ -41,7 +42,6 @@ func played(t *testing.T, name string, seed uint64, defects ...string) []timing.
 	return playedAs(t, experiment.Profile, experiment, seed, defects...)
 }
 
-// named finds an experiment.
 func named(t *testing.T, name string) timings.Experiment {
 	t.Helper()
 	catalog := timings.Catalog()
@@ -51,7 +51,9 @@ func named(t *testing.T, name string) timings.Experiment {
 }
 
 // playedAs does so with nodes of a profile that may be another than the experiment's.
-func playedAs(t *testing.T, profile scenarios.Profile, experiment timings.Experiment, seed uint64, defects ...string) []timing.Row {
+func playedAs(
+	t *testing.T, profile scenarios.Profile, experiment timings.Experiment, seed uint64, defects ...string,
+) []timing.Row {
 	t.Helper()
 	programs, err := guests()
 	require.NoError(t, err)
@@ -68,7 +70,6 @@ func playedAs(t *testing.T, profile scenarios.Profile, experiment timings.Experi
 	return timings.Table(samples)
 }
 
-// find is the row of a quantity.
 func find(t *testing.T, rows []timing.Row, quantity, at string) timing.Row {
 	t.Helper()
 	i := slices.IndexFunc(rows, func(r timing.Row) bool { return r.Quantity == quantity && r.At == at })
@@ -76,8 +77,8 @@ func find(t *testing.T, rows []timing.Row, quantity, at string) timing.Row {
 	return rows[i]
 }
 
-// What was measured of a real cluster is found, and what lies outside its spread has a reason. `make timings` has all experiments, with
-// many seeds.
+// What was measured of a real cluster is found, and what lies outside its spread has a reason. `make timings` has all
+// experiments, with many seeds.
 func TestExperiments(t *testing.T) {
 	names := []string{"expiry", "visibility", "pause", "udp-push", "nacos1-expiry", "nacos1-udp-push"}
 	if *experimentFlag != "" {
@@ -89,7 +90,8 @@ func TestExperiments(t *testing.T) {
 			compared := 0
 			for _, row := range played(t, name, *seedFlag) {
 				t.Logf("%-16s %s: %v | %v %s", row.Standing(), row.Key, row.Measured, row.Simulated, row.Reason)
-				require.False(t, row.Unexplained(), "%s: measured %v, simulated %v", row.Key, row.Measured, row.Simulated)
+				require.False(t, row.Unexplained(), "%s: measured %v, simulated %v", row.Key,
+					row.Measured, row.Simulated)
 				if row.Standing() != timing.Unmeasured {
 					compared++
 				}
@@ -114,10 +116,12 @@ func TestSurprises(t *testing.T) {
 	}
 	t.Run("a follower is cut off for 60 s", func(t *testing.T) {
 		t.Parallel()
-		const experiment, caughtUp, removed, refused = "isolate-follower-60s", "after the heal: persistent instances caught up",
+		const experiment, caughtUp, removed, refused = "isolate-follower-60s",
+			"after the heal: persistent instances caught up",
 			"after the heal: living HTTP instances removed", "refused writes that are listed in the end"
 		right := played(t, experiment, 1)
-		require.Less(t, value(t, right, caughtUp, "isolated"), 15.0, "raft tries a peer that has failed often every 10 s")
+		require.Less(t, value(t, right, caughtUp, "isolated"), 15.0,
+			"raft tries a peer that has failed often every 10 s")
 		require.Zero(t, value(t, right, removed, "any node"))
 		require.Zero(t, value(t, right, refused, "all nodes"))
 
@@ -133,7 +137,8 @@ func TestSurprises(t *testing.T) {
 		t.Parallel()
 		harm := func(defects ...string) (caughtUp, removed, refused float64) {
 			rows := playedAs(t, scenarios.Nacos1, named(t, "isolate-follower-60s"), 1, defects...)
-			return value(t, rows, "after the heal: persistent instances caught up", "isolated"), value(t, rows, "after the heal: living HTTP instances removed", "any node"),
+			return value(t, rows, "after the heal: persistent instances caught up", "isolated"), value(t, rows,
+					"after the heal: living HTTP instances removed", "any node"),
 				value(t, rows, "refused writes that are listed in the end", "all nodes")
 		}
 		caughtUp, removed, refused := harm()
@@ -149,12 +154,14 @@ func TestSurprises(t *testing.T) {
 		t.Parallel()
 		const experiment, unhealthy = "isolate-leader-20s", "after the heal: living HTTP instances turned unhealthy"
 		require.Zero(t, value(t, played(t, experiment, 1), unhealthy, "any node"))
-		require.NotZero(t, value(t, played(t, experiment, 1, believing...), unhealthy, "any node"), "a heal turns the living unhealthy")
+		require.NotZero(t, value(t, played(t, experiment, 1, believing...), unhealthy, "any node"),
+			"a heal turns the living unhealthy")
 	})
 	t.Run("a link is cut for 60 s", func(t *testing.T) {
 		t.Parallel()
 		removed := func(defects ...string) int {
-			return find(t, played(t, "one-way", 1, defects...), "removed: living HTTP instance", "third node").Simulated.Summary().N
+			return find(t, played(t, "one-way", 1, defects...), "removed: living HTTP instance",
+				"third node").Simulated.Summary().N
 		}
 		require.Zero(t, removed())
 		require.NotZero(t, removed(believing...), "who sees everybody drops the living, too")
@@ -162,7 +169,8 @@ func TestSurprises(t *testing.T) {
 	t.Run("an owner of nodes like those of 1.x is killed", func(t *testing.T) {
 		t.Parallel()
 		removed := func(defects ...string) int {
-			return find(t, played(t, "nacos1-kill-leader", 1, defects...), "beating instance of dead owner removed", "survivor").Simulated.Summary().N
+			return find(t, played(t, "nacos1-kill-leader", 1, defects...), "beating instance of dead owner removed",
+				"survivor").Simulated.Summary().N
 		}
 		require.Zero(t, removed())
 		require.NotZero(t, removed("liveness/takeOverLastBeats"), "its heirs remove whom they have not heard")
@@ -181,7 +189,8 @@ func TestSurprises(t *testing.T) {
 	t.Run("a node starts slowly", func(t *testing.T) {
 		t.Parallel()
 		removed := func(defects ...string) timing.Samples {
-			return find(t, played(t, "restart-one", 1, append(defects, "membership/startsSlowly")...), "after the start: living HTTP instances removed", "others").Simulated
+			return find(t, played(t, "restart-one", 1, append(defects, "membership/startsSlowly")...),
+				"after the start: living HTTP instances removed", "others").Simulated
 		}
 		require.Zero(t, removed().Summary().Greatest)
 		require.NotZero(t, removed(believing...).Summary().Median, "its start removes the living everywhere")

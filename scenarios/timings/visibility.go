@@ -9,14 +9,15 @@ import (
 	"muster/scenarios"
 )
 
-// Steps of the visibility experiment: each service sees a first registration, a second, and the second go again, with time between for
-// every node to know, and for nothing to ride on what is still pending.
+// Steps of the visibility experiment: each service sees a first registration, a second, and the second go again, with
+// time between for every node to know, and for nothing to ride on what is still pending.
 const (
 	visibilityStep = 6500 * time.Millisecond
 	visibilityPoll = 45 * time.Millisecond
 	// visibleWithin is how long is looked.
 	visibleWithin = 3 * time.Second
-	// emptiedBefore is how long before its first step a persistent service is filled; half as long before it is empty again.
+	// emptiedBefore is how long before its first step a persistent service is filled; half as long before it is empty
+	// again.
 	emptiedBefore = 4 * time.Second
 )
 
@@ -29,7 +30,8 @@ func visibility() Experiment {
 	}
 }
 
-// script is a pair of clients of one service: what is registered first, and what comes and goes once the service is known.
+// script is a pair of clients of one service: what is registered first, and what comes and goes once the service is
+// known.
 type script struct {
 	service        string
 	through, owner int
@@ -58,20 +60,26 @@ func visibilityScenario(shift time.Duration) scenarios.Scenario {
 	var clients, looks []model.Scripted
 	for _, s := range scripts(from) {
 		first := model.Scripted{
-			Name: s.service + "-first", Protocol: s.protocol, Node: s.through, Pinned: true, Owner: s.owner, Number: 1, Service: s.service,
+			Name: s.service + "-first", Protocol: s.protocol, Node: s.through, Pinned: true, Owner: s.owner,
+			Number: 1, Service: s.service,
 			Ephemeral: s.ephemeral, Deeds: []model.Deed{{At: s.at, Do: model.Register}},
 		}
 		second := first
 		second.Name = s.service + "-second"
-		second.Deeds = []model.Deed{{At: s.at + visibilityStep, Do: model.Register}, {At: s.at + 2*visibilityStep, Do: model.Deregister}}
+		second.Deeds = []model.Deed{
+			{At: s.at + visibilityStep, Do: model.Register}, {At: s.at + 2*visibilityStep, Do: model.Deregister},
+		}
 		if !s.ephemeral {
 			// The service is known, and empty: nobody lists what nobody has ever registered.
 			first.Deeds = []model.Deed{
-				{At: s.at - emptiedBefore, Do: model.Register}, {At: s.at - emptiedBefore/2, Do: model.Deregister}, first.Deeds[0],
+				{At: s.at - emptiedBefore, Do: model.Register},
+				{At: s.at - emptiedBefore/2, Do: model.Deregister}, first.Deeds[0],
 			}
 		}
 		if s.protocol == model.GRPC {
-			first.Deeds = append(first.Deeds, model.Deed{At: s.at + 3*visibilityStep, Do: model.ClientSilent, HangUp: true})
+			first.Deeds = append(first.Deeds, model.Deed{
+				At: s.at + 3*visibilityStep, Do: model.ClientSilent, HangUp: true,
+			})
 		}
 		clients = append(clients, first, second)
 		looks = append(looks, looksAt(s)...)
@@ -101,7 +109,8 @@ func subscribers(service string, from time.Duration) []model.Scripted {
 	var all []model.Scripted
 	for node := 1; node <= nodes; node++ {
 		all = append(all, model.Scripted{
-			Name: fmt.Sprintf("subscriber-%s-%d", service, node), Protocol: model.GRPC, Node: node, Pinned: true, Service: service, Ephemeral: true,
+			Name: fmt.Sprintf("subscriber-%s-%d", service, node), Protocol: model.GRPC, Node: node, Pinned: true,
+			Service: service, Ephemeral: true,
 			Deeds: []model.Deed{{At: from, Do: model.Pushed}},
 		})
 	}
@@ -117,14 +126,14 @@ func measureVisibility(o *observed, m *meter) {
 		names := visibilityNames(o, s, arrival.Invoked.T)
 		seen := func(quantity, instance string, at time.Duration, shows func(string) func(look) bool) {
 			for _, node := range o.nodes {
-				after, ok := o.first(place{s.service, node}, at, at+visibleWithin, shows(instance))
-				m.took(quantity, names.place(node), after, ok)
+				m.took(quantity, names.place(node),
+					o.first(place{s.service, node}, at, at+visibleWithin, shows(instance)))
 			}
 		}
 		told := func(quantity string, at time.Duration, shows func(model.Record) bool) {
 			for _, node := range o.nodes {
-				after, ok := o.told(place{s.service, node}, at, at+visibleWithin, shows)
-				m.took(quantity, pushPlace(node == scenarios.NodeName(s.through)), after, ok)
+				m.took(quantity, pushPlace(node == scenarios.NodeName(s.through)),
+					o.told(place{s.service, node}, at, at+visibleWithin, shows))
 			}
 		}
 		seen(names.register+names.fresh, o.instanceOf(first), arrival.Invoked.T, listed)

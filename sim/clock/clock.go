@@ -12,7 +12,8 @@ var Epoch = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 // Never is the true time of what does not come.
 const Never int64 = math.MaxInt64
 
-// started is what a monotonic clock shows when its machine starts. It is not 0, which Go's runtime takes for a clock that does not work.
+// started is what a monotonic clock shows when its machine starts. It is not 0, which Go's runtime takes for a clock
+// that does not work.
 const started = int64(time.Second)
 
 // Clock is the clock of a machine. True times are nanoseconds since the world began. Use New.
@@ -26,7 +27,8 @@ type Clock struct {
 	strobe strobe
 }
 
-// strobe is a wall clock that jumps to and fro: for every second interval since the true time begin it shows so much more.
+// strobe is a wall clock that jumps to and fro: for every second interval since the true time begin it shows so much
+// more.
 type strobe struct {
 	begin, interval int64 // interval 0: it does not
 	amplitude       int64
@@ -51,7 +53,7 @@ func (c *Clock) run(now int64) {
 	c.mono, c.wall, c.base = c.Mono(now), c.steadyWall(now), now
 }
 
-// elapsed is what the clocks count from the base to the true time now.
+// elapsed returns what the clocks count from the base to the true time now.
 func (c *Clock) elapsed(now int64) int64 {
 	d := now - c.base
 	if c.ppb == 0 {
@@ -61,13 +63,13 @@ func (c *Clock) elapsed(now int64) int64 {
 	return d + d/1e9*c.ppb + d%1e9*c.ppb/1e9
 }
 
-// Mono is what the monotonic clock shows, in nanoseconds.
+// Mono returns what the monotonic clock shows, in nanoseconds.
 func (c *Clock) Mono(now int64) int64 { return c.mono + c.elapsed(now) }
 
-// Wall is what the wall clock shows, in nanoseconds since 1970.
+// Wall returns what the wall clock shows, in nanoseconds since 1970.
 func (c *Clock) Wall(now int64) int64 { return c.steadyWall(now) + c.strobe.at(now) }
 
-// steadyWall is what the wall clock would show if it did not jump to and fro.
+// steadyWall returns what the wall clock would show if it did not jump to and fro.
 func (c *Clock) steadyWall(now int64) int64 {
 	if c.frozen {
 		return c.wall
@@ -75,10 +77,11 @@ func (c *Clock) steadyWall(now int64) int64 {
 	return c.wall + c.elapsed(now)
 }
 
-// Skew is how far the wall clock is ahead of the true time.
+// Skew returns how far the wall clock is ahead of the true time.
 func (c *Clock) Skew(now int64) time.Duration { return time.Duration(c.Wall(now) - trueWall(now)) }
 
-// WhenMono is the first true time, not before now, at which the monotonic clock shows at least mono; Never if it stands still before.
+// WhenMono returns the first true time, not before now, at which the monotonic clock shows at least mono; Never if it
+// stands still before.
 func (c *Clock) WhenMono(now, mono int64) int64 {
 	missing := mono - c.Mono(now)
 	if missing <= 0 {
@@ -110,6 +113,20 @@ func (c *Clock) WhenMono(now, mono int64) int64 {
 	return late
 }
 
+// CatchUp makes the monotonic clock show at least mono, which a program has been shown, and lets the wall clock go on
+// by as much. Time that a program has worked through does not come back, even if the clock has been stopped meanwhile.
+func (c *Clock) CatchUp(now, mono int64) {
+	behind := mono - c.Mono(now)
+	if behind <= 0 {
+		return
+	}
+	c.run(now)
+	c.mono += behind
+	if !c.frozen {
+		c.wall += behind
+	}
+}
+
 // SetSkew sets the wall clock so that it is ahead of the true time by skew, besides what Strobe adds.
 func (c *Clock) SetSkew(now int64, skew time.Duration) {
 	c.run(now)
@@ -134,11 +151,11 @@ func (c *Clock) Unfreeze(now int64) {
 	c.frozen = false
 }
 
-// Frozen tells whether the wall clock stands still.
+// Frozen reports whether the wall clock stands still.
 func (c *Clock) Frozen() bool { return c.frozen }
 
-// Strobe has the wall clock jump by amplitude now, back after an interval, forth again after another, and so on. It replaces an earlier
-// Strobe; an amplitude of 0 ends it.
+// Strobe makes the wall clock jump by amplitude now, back after an interval, forth again after another, and so on. It
+// replaces an earlier Strobe; an amplitude of 0 ends it.
 func (c *Clock) Strobe(now int64, amplitude, interval time.Duration) error {
 	switch {
 	case amplitude == 0:
@@ -160,14 +177,15 @@ const (
 // SetDrift makes the clocks run faster than the true time by so many parts per million (slower, if negative).
 func (c *Clock) SetDrift(now int64, ppm float64) error {
 	if !(SlowestDrift <= ppm && ppm <= FastestDrift) {
-		return fmt.Errorf("clock drift of %v ppm: want %d (the clock stands still) to %d (it runs at twice the speed)", ppm, int(SlowestDrift), int(FastestDrift))
+		return fmt.Errorf("clock drift of %v ppm: want %d (the clock stands still) to %d (it runs at twice the speed)",
+			ppm, int(SlowestDrift), int(FastestDrift))
 	}
 	c.run(now)
 	c.ppb = int64(math.Round(ppm * 1000))
 	return nil
 }
 
-// Drift is how many parts per million faster than the true time the clocks run.
+// Drift returns how many parts per million faster than the true time the clocks run.
 func (c *Clock) Drift() float64 { return float64(c.ppb) / 1000 }
 
 // Reset sets the wall clock right and ends the drift, as a good time server would, and whatever else was done to it.

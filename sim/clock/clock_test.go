@@ -90,6 +90,16 @@ func TestWhenMonoIsTheFirstMoment(t *testing.T) {
 	}
 }
 
+func TestClockCatchesUp(t *testing.T) {
+	c := clock.New(0)
+	require.NoError(t, c.SetDrift(second, clock.SlowestDrift))
+	c.CatchUp(5*second, 4*second)
+	require.Equal(t, 4*second, c.Mono(9*second))
+	require.Equal(t, -6*time.Second, c.Skew(9*second), "one oscillator drives both clocks")
+	c.CatchUp(9*second, 3*second)
+	require.Equal(t, 4*second, c.Mono(9*second), "it does not go back")
+}
+
 func TestStoppedClock(t *testing.T) {
 	c := clock.New(0)
 	require.NoError(t, c.SetDrift(second, clock.SlowestDrift))

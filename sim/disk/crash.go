@@ -7,8 +7,8 @@ import (
 	"muster/sim/random"
 )
 
-// Tail says what a loss of power leaves of what was written to a file since its last Sync. But for ScatterPages it is about bytes that
-// were appended, where nothing else of the file was changed.
+// Tail says what a loss of power leaves of what was written to a file since its last Sync. But for ScatterPages it is
+// about bytes that were appended, where nothing else of the file was changed.
 type Tail uint8
 
 // The kinds of Tail.
@@ -16,24 +16,28 @@ const (
 	LoseTail Tail = iota // nothing
 	TearTail             // a part, cut off at a random byte
 	KeepTail             // all of it
-	// GarbleTail leaves a part, cut off at a random byte, whose end was not written though the file's size was: from a random sector on
-	// the bytes are zeros, or anything.
+	// GarbleTail leaves a part, cut off at a random byte, whose end was not written though the file's size was: from a
+	// random sector on the bytes are zeros, or anything.
 	GarbleTail
-	// ScatterPages leaves of each page of 4 KiB that was changed, wherever in the file, the old content or the new one, and of the file the
-	// old size or the new one: the kernel was about to write them back, in no order. Pages of a new end that were not written are zeros.
+	// ScatterPages leaves of each page of 4 KiB that was changed, wherever in the file, the old content or the new one,
+	// and of the file the old size or the new one: the kernel was about to write them back, in no order. Pages of a new
+	// end that were not written are zeros.
 	ScatterPages
 )
 
 // tails are the names of the kinds of Tail.
-var tails = [...]string{LoseTail: "lose", TearTail: "tear", KeepTail: "keep", GarbleTail: "garble", ScatterPages: "scatter"}
+var tails = [...]string{
+	LoseTail: "lose", TearTail: "tear", KeepTail: "keep", GarbleTail: "garble", ScatterPages: "scatter",
+}
 
-// String is the kind's name in traces.
+// String returns the kind's name in traces.
 func (t Tail) String() string { return tails[t] }
 
 // sectorBytes is what a disk writes at once or not at all.
 const sectorBytes = 512
 
-// Unsynced is how many bytes were appended to files since their last Sync, where nothing else of them was changed: what a Crash tears.
+// Unsynced returns how many bytes were appended to files since their last Sync, where nothing else of them was changed:
+// what a Crash tears.
 func (d *Disk) Unsynced() int64 {
 	var total int64
 	for _, n := range d.nodes {
@@ -54,8 +58,8 @@ func (d *Disk) Kill() {
 	}
 }
 
-// Crash is a loss of power: what is not durable is lost, and nothing is open. The stream decides where a tail is torn. What was
-// found afterwards is durable.
+// Crash is a loss of power: what is not durable is lost, and nothing is open. The stream decides where a tail is torn.
+// What was found afterwards is durable.
 func (d *Disk) Crash(tail Tail, stream *random.Stream) {
 	d.seal()
 	for _, i := range slices.Sorted(maps.Keys(d.nodes)) {
@@ -67,6 +71,9 @@ func (d *Disk) Crash(tail Tail, stream *random.Stream) {
 			continue
 		}
 		n.entries = maps.Clone(n.kept)
+		if n.lost != nil {
+			n.blocks, n.lost = n.written(), nil
+		}
 		survives := n.tail()
 		switch {
 		case tail == ScatterPages && n.changed():
@@ -91,7 +98,7 @@ func (d *Disk) Crash(tail Tail, stream *random.Stream) {
 	}
 }
 
-// changed tells whether anything was written to the file since it was synced.
+// changed reports whether anything was written to the file since it was synced.
 func (f *file) changed() bool { return f.dirty < len(f.blocks) || f.size != f.syncedSize }
 
 // scatter writes some of the changed pages back, and keeps what is there then.

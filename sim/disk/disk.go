@@ -29,6 +29,9 @@ type Disk struct {
 	stream   random.Stream
 	faults   Faults
 	counters Counters
+	failing  uint64 // the number of the call that fails once, see FailOnce; 0: none
+	once     Errno  // and what it meets
+	failure  Errno  // what the call meets for which fails was true
 	nodes    map[Inode]*node
 	last     Inode  // the last number given out
 	order    uint64 // the last place in a directory given out
@@ -42,10 +45,11 @@ type node struct {
 	directory          bool
 	link               string // where a symbolic link leads; "": it is none
 	uses               int    // how often it is open
+	failures           uint64 // see SyncFailures
 	accessed, modified int64
 
-	// Where it stands now, and where it will be found after a loss of power: a directory in one place, a file under all its names. They are
-	// replaced and never changed, since clones share them.
+	// Where it stands now, and where it will be found after a loss of power: a directory in one place, a file under all
+	// its names. They are replaced and never changed, since clones share them.
 	now, durable []place
 
 	file
@@ -76,8 +80,8 @@ func New(o Options) *Disk {
 	return d
 }
 
-// Clone returns a disk in the same state. Contents are shared until one of the two writes. A disk that was not written since it was
-// cloned, or since it came from Clone, may be cloned by several goroutines at once.
+// Clone returns a disk in the same state. Contents are shared until one of the two writes. A disk that was not written
+// since it was cloned, or since it came from Clone, may be cloned by several goroutines at once.
 func (d *Disk) Clone() *Disk {
 	d.seal()
 	c := *d
@@ -102,14 +106,14 @@ func (d *Disk) seal() {
 // Reseed makes the disk's random choices from now on come from another stream.
 func (d *Disk) Reseed(stream random.Stream) { d.stream = stream }
 
-// Used is how many bytes of the capacity are taken.
+// Used returns how many bytes of the capacity are taken.
 func (d *Disk) Used() int64 { return d.used }
 
-// Capacity is how many bytes of file content the disk has room for; 0: there is no limit.
+// Capacity returns how many bytes of file content the disk has room for; 0: there is no limit.
 func (d *Disk) Capacity() int64 { return d.capacity }
 
-// SetCapacity changes it, as if somebody else filled the disk or made room on it. What is there stays there, even if it is more than
-// that; only new blocks meet ENOSPC.
+// SetCapacity changes the capacity, as if somebody else filled the disk or made room on it. What is there stays there,
+// even if it is more than that; only new blocks meet ENOSPC.
 func (d *Disk) SetCapacity(bytes int64) { d.capacity = bytes }
 
 func (d *Disk) create(directory bool, now int64) *node {
@@ -139,12 +143,12 @@ func (d *Disk) leave(n *node, from place, now int64) {
 	n.now = without(n.now, []place{from})
 }
 
-// without is a list of places less some of them.
+// without returns a list of places less some of them.
 func without(list, less []place) []place {
 	return slices.DeleteFunc(slices.Clone(list), func(p place) bool { return slices.Contains(less, p) })
 }
 
-// above is the directory that lists another one; nil if that was removed.
+// above returns the directory that lists another one; nil if that was removed.
 func (d *Disk) above(directory *node) *node {
 	if len(directory.now) == 0 {
 		return nil
@@ -152,7 +156,8 @@ func (d *Disk) above(directory *node) *node {
 	return d.nodes[directory.now[0].parent]
 }
 
-// release frees a node that nothing refers to any more. One that a loss of power would bring back is kept, without its present content.
+// release frees a node that nothing refers to any more. One that a loss of power would bring back is kept, without its
+// present content.
 func (d *Disk) release(n *node) {
 	if n.uses > 0 || len(n.now) > 0 {
 		return
@@ -175,8 +180,9 @@ func (d *Disk) Close(i Inode) Errno {
 	return OK
 }
 
-// Sync makes a file's content durable, or what a directory lists, and its own name. A file that was removed while it was open has no
-// name to keep. Errors: EBADF, EIO.
+// Sync makes a file's content durable, or what a directory lists, and its own name. A file that was removed while it
+// was open has no name to keep. What it fails to write of a file it does not try again: see the package's comment.
+// Errors: EBADF, EIO.
 func (d *Disk) Sync(i Inode) Errno {
 	n := d.nodes[i]
 	if n == nil {
@@ -184,7 +190,12 @@ func (d *Disk) Sync(i Inode) Errno {
 	}
 	switch {
 	case d.fails(d.faults.SyncFails):
-		return EIO
+		if !n.directory {
+			n.failures++
+			d.seal()
+			n.lose()
+		}
+		return d.failure
 	case d.happens(d.faults.SyncLies):
 		d.counters.Lied++
 		return OK
@@ -202,6 +213,15 @@ func (d *Disk) Sync(i Inode) Errno {
 	return OK
 }
 
+// SyncFailures returns how many syncs of a file have failed. Linux tells each descriptor that was open then, with its
+// next sync, and only once.
+func (d *Disk) SyncFailures(i Inode) uint64 {
+	if n := d.nodes[i]; n != nil {
+		return n.failures
+	}
+	return 0
+}
+
 // keepLeavers makes durable that nodes have left a directory: where they stand now, if anywhere.
 func (d *Disk) keepLeavers(n *node) {
 	for _, name := range n.kept.names() {
@@ -212,7 +232,8 @@ func (d *Disk) keepLeavers(n *node) {
 	}
 }
 
-// keepPlace makes durable where a node stands: all its names, that it is gone from where it stood, and the directories above it.
+// keepPlace makes durable where a node stands: all its names, that it is gone from where it stood, and the directories
+// above it.
 func (d *Disk) keepPlace(n *node) {
 	if n.number == Root {
 		return
@@ -246,7 +267,7 @@ func (d *Disk) keepPlace(n *node) {
 	}
 }
 
-// names are the names in a listing in the order in which they were made.
+// names returns the names in a listing in the order in which they were made.
 func (l listing) names() []string {
 	names := make([]string, 0, len(l))
 	for name := range l {

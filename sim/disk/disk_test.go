@@ -108,7 +108,10 @@ func TestWhatSurvives(t *testing.T) {
 		want []string
 	}{
 		{"a file never synced does not", func(m machine) { m.write("log", "x") }, []string{}},
-		{"a file whose directory was synced is empty", func(m machine) { m.write("log", "x"); m.sync(disk.Root) }, []string{"log="}},
+		{"a file whose directory was synced is empty", func(m machine) {
+			m.write("log", "x")
+			m.sync(disk.Root)
+		}, []string{"log="}},
 		{"a synced file does, its name too", func(m machine) { m.sync(m.write("log", "x")) }, []string{"log=x"}},
 		{"and the directories above it", func(m machine) {
 			m.mkdir("a")
@@ -359,9 +362,16 @@ func TestReadAndWrite(t *testing.T) {
 		call func() disk.Errno
 		want disk.Errno
 	}{
-		{"read at the end", func() disk.Errno { n, err := m.ReadAt(i, make([]byte, 1), 10_003); require.Zero(t, n); return err }, disk.OK},
+		{"read at the end", func() disk.Errno {
+			n, err := m.ReadAt(i, make([]byte, 1), 10_003)
+			require.Zero(t, n)
+			return err
+		}, disk.OK},
 		{"read before the beginning", func() disk.Errno { _, err := m.ReadAt(i, nil, -1); return err }, disk.EINVAL},
-		{"write before the beginning", func() disk.Errno { _, err := m.WriteAt(i, nil, -1, 1); return err }, disk.EINVAL},
+		{"write before the beginning", func() disk.Errno {
+			_, err := m.WriteAt(i, nil, -1, 1)
+			return err
+		}, disk.EINVAL},
 		{"write far away", func() disk.Errno { _, err := m.WriteAt(i, []byte("x"), 1<<40, 1); return err }, disk.EFBIG},
 		{"truncate to nothing less", func() disk.Errno { return m.Truncate(i, -1, 1) }, disk.EINVAL},
 		{"truncate far away", func() disk.Errno { return m.Truncate(i, 1<<40, 1) }, disk.EFBIG},

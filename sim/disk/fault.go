@@ -10,11 +10,11 @@ import (
 
 // Faults are what the disk does wrong. The zero value is a disk that works.
 type Faults struct {
-	// ReadFails, WriteFails and SyncFails are probabilities with which such a call meets EIO. A sync that failed made nothing durable; a
-	// later one may.
+	// ReadFails, WriteFails and SyncFails are probabilities with which such a call meets EIO. A sync that failed made
+	// nothing durable, and a later one does not write again what it was to write, as the package's comment says.
 	ReadFails, WriteFails, SyncFails float64
-	// SyncLies is the probability with which a sync is acknowledged and does nothing, as on a drive that keeps in a volatile cache what it
-	// was told to flush. A later sync that does not lie makes durable what was left out.
+	// SyncLies is the probability with which a sync is acknowledged and does nothing, as on a drive that keeps in a
+	// volatile cache what it was told to flush. A later sync that does not lie makes durable what was left out.
 	SyncLies float64
 	// SyncTakes is how long a sync takes at least, and SyncVaries by how much more than that at most.
 	SyncTakes, SyncVaries time.Duration
@@ -22,7 +22,10 @@ type Faults struct {
 
 // chances lists the probabilities, each after what it is the probability of.
 func (f Faults) chances() []chance {
-	return []chance{{"reads fail", f.ReadFails}, {"writes fail", f.WriteFails}, {"syncs fail", f.SyncFails}, {"syncs lie", f.SyncLies}}
+	return []chance{
+		{"reads fail", f.ReadFails}, {"writes fail", f.WriteFails}, {"syncs fail", f.SyncFails},
+		{"syncs lie", f.SyncLies},
+	}
 }
 
 type chance struct {
@@ -30,7 +33,7 @@ type chance struct {
 	probability float64
 }
 
-// Check tells whether probabilities and times are possible ones.
+// Check returns an error if a probability or a time is impossible.
 func (f Faults) Check() error {
 	for _, c := range f.chances() {
 		if !(0 <= c.probability && c.probability <= 1) {
@@ -38,12 +41,13 @@ func (f Faults) Check() error {
 		}
 	}
 	if f.SyncTakes < 0 || f.SyncVaries < 0 {
-		return fmt.Errorf("disk whose syncs take %v and up to %v more: want times that are not negative", f.SyncTakes, f.SyncVaries)
+		return fmt.Errorf("disk whose syncs take %v and up to %v more: want times that are not negative",
+			f.SyncTakes, f.SyncVaries)
 	}
 	return nil
 }
 
-// String says what is wrong in a few words: "writes fail 0.1, syncs take 20ms to 50ms".
+// String returns what is wrong in a few words: "writes fail 0.1, syncs take 20ms to 50ms".
 func (f Faults) String() string {
 	var all []string
 	for _, c := range f.chances() {
@@ -65,17 +69,26 @@ func (f Faults) String() string {
 // SetFaults changes what the disk does wrong from now on.
 func (d *Disk) SetFaults(f Faults) { d.faults = f }
 
-// Faults are what the disk does wrong now.
+// Faults returns what the disk does wrong now.
 func (d *Disk) Faults() Faults { return d.faults }
 
-// happens decides whether a fault strikes. Nothing is drawn while it is not set.
+// happens decides whether a fault strikes. It draws nothing while the fault is not set.
 func (d *Disk) happens(probability float64) bool {
 	return probability > 0 && d.stream.Chance(probability)
 }
 
-// fails decides whether a call meets EIO.
+// FailOnce makes one call fail with an error such as EIO or ENOSPC: the one after so many others that could fail. It
+// replaces what an earlier FailOnce has set. Counters.Calls is how many calls there have been.
+func (d *Disk) FailOnce(after uint64, err Errno) { d.failing, d.once = d.counters.Calls+after+1, err }
+
+// fails decides whether a call meets an error, which is in failure then.
 func (d *Disk) fails(probability float64) bool {
+	d.counters.Calls++
 	failed := d.happens(probability)
+	d.failure = EIO
+	if d.counters.Calls == d.failing {
+		failed, d.failure = true, d.once
+	}
 	if failed {
 		d.counters.Failed++
 	}
@@ -84,8 +97,8 @@ func (d *Disk) fails(probability float64) bool {
 
 // Counters say how often faults have struck, so that they can prove that they did.
 type Counters struct {
-	// Failed counts calls that met EIO, Full writes that met ENOSPC.
-	Failed, Full uint64
+	// Calls counts those that can fail, Failed those that did, Full writes that met ENOSPC for want of room.
+	Calls, Failed, Full uint64
 	// Lied counts syncs that were acknowledged and did nothing, Slowed those that took longer.
 	Lied, Slowed uint64
 }
@@ -93,7 +106,7 @@ type Counters struct {
 // Counters returns how often faults have struck so far.
 func (d *Disk) Counters() Counters { return d.counters }
 
-// SyncTime is how long the next sync takes. Whoever syncs lets that time pass first, and calls Sync at its end.
+// SyncTime returns how long the next sync takes. Whoever syncs lets that time pass first, and calls Sync at its end.
 func (d *Disk) SyncTime() time.Duration {
 	takes := d.faults.SyncTakes
 	if takes > 0 || d.faults.SyncVaries > 0 {
@@ -114,12 +127,12 @@ type Damage struct {
 	Bit    int
 }
 
-// String is the damage in a few words: "/data/log byte 17 bit 3".
+// String returns the damage in a few words: "/data/log byte 17 bit 3".
 func (d Damage) String() string { return fmt.Sprintf("%s byte %d bit %d", d.Path, d.Offset, d.Bit) }
 
-// Rot flips so many bits of what lies on the disk, in files whose paths begin with prefix, wherever chance will have it: a file twice as
-// large is hit twice as often. Only what is durable is hit; what a program has changed since and not synced replaces it. If
-// there is no such byte, nothing happens.
+// Rot flips so many bits of what lies on the disk, in files whose paths begin with prefix, wherever chance will have
+// it: a file twice as large is hit twice as often. Only what is durable is hit; what a program has changed since and
+// not synced replaces it. If there is no such byte, nothing happens.
 func (d *Disk) Rot(bits int, prefix string) []Damage {
 	files, paths := d.atRest(prefix)
 	total := int64(0)
@@ -162,7 +175,7 @@ func (d *Disk) atRest(prefix string) (files []*file, paths []string) {
 	return files, paths
 }
 
-// bytesAtRest is how many bytes of a file lie on the disk. Its gaps do not.
+// bytesAtRest returns how many bytes of a file lie on the disk. Its gaps do not.
 func (f *file) bytesAtRest() int64 {
 	total := int64(0)
 	for i := range f.synced {
@@ -178,7 +191,7 @@ func (f *file) lengthAtRest(block int) int64 {
 	return min(blockBytes, f.syncedSize-int64(block)*blockBytes)
 }
 
-// byteAtRest is the offset of the byte with that number among those that lie on the disk.
+// byteAtRest returns the offset of the byte with that number among those that lie on the disk.
 func (f *file) byteAtRest(number int64) int64 {
 	block := 0
 	for ; number >= f.lengthAtRest(block); block++ {

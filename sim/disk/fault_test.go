@@ -15,10 +15,12 @@ import (
 
 func TestFaultsInWords(t *testing.T) {
 	for want, f := range map[string]disk.Faults{
-		"none":                                  {},
-		"reads fail 0.5, syncs lie 1":           {ReadFails: 0.5, SyncLies: 1},
-		"writes fail 0.1, syncs take 5ms":       {WriteFails: 0.1, SyncTakes: 5 * time.Millisecond},
-		"syncs fail 0.2, syncs take 5ms to 8ms": {SyncFails: 0.2, SyncTakes: 5 * time.Millisecond, SyncVaries: 3 * time.Millisecond},
+		"none":                            {},
+		"reads fail 0.5, syncs lie 1":     {ReadFails: 0.5, SyncLies: 1},
+		"writes fail 0.1, syncs take 5ms": {WriteFails: 0.1, SyncTakes: 5 * time.Millisecond},
+		"syncs fail 0.2, syncs take 5ms to 8ms": {
+			SyncFails: 0.2, SyncTakes: 5 * time.Millisecond, SyncVaries: 3 * time.Millisecond,
+		},
 	} {
 		require.Equal(t, want, f.String())
 		require.NoError(t, f.Check())
@@ -42,6 +44,48 @@ func TestSyncThatLies(t *testing.T) {
 	m.sync(i)
 	m.crash()
 	require.Equal(t, []string{"log=onetwo"}, tree(t, m.Disk), "a later sync makes up for it")
+}
+
+// TestSyncThatFailed: what it did not write is lost at the next loss of power, whatever later syncs say, unless it is
+// written again.
+func TestSyncThatFailed(t *testing.T) {
+	begin, end := strings.Repeat("a", 4096), strings.Repeat("b", 4096)
+	for _, test := range []struct {
+		name   string
+		after  func(machine, disk.Inode)
+		leaves string
+	}{
+		{"try again", func(m machine, i disk.Inode) { m.sync(i) }, begin + strings.Repeat("\x00", 4096)},
+		{"go on", func(m machine, i disk.Inode) {
+			m.append(i, "next")
+			m.sync(i)
+		}, begin + strings.Repeat("\x00", 4096) + "next"},
+		{"write again", func(m machine, i disk.Inode) {
+			_, err := m.WriteAt(i, []byte(end), 4096, 1)
+			require.Equal(t, disk.OK, err)
+			m.sync(i)
+		}, begin + end},
+		{"stop", func(machine, disk.Inode) {}, begin},
+		{"cut off", func(m machine, i disk.Inode) {
+			require.Equal(t, disk.OK, m.Truncate(i, 4096, 1))
+			m.sync(i)
+		}, begin},
+	} {
+		m := newMachine(t)
+		i := m.synced("log", begin)
+		m.append(i, end)
+		m.SetFaults(disk.Faults{SyncFails: 1})
+		require.Equal(t, disk.EIO, m.Sync(i))
+		require.EqualValues(t, 1, m.SyncFailures(i))
+		m.SetFaults(disk.Faults{})
+		content, _ := m.ReadFile("log")
+		require.Equal(t, begin+end, string(content), "nobody sees it")
+		test.after(m, i)
+		m.Kill()
+		m.crash()
+		content, _ = m.ReadFile("log")
+		require.Equal(t, test.leaves, string(content), test.name)
+	}
 }
 
 func TestSyncTime(t *testing.T) {
@@ -106,7 +150,8 @@ func TestRot(t *testing.T) {
 	require.InDelta(t, 3, float64(count["/data/large"])/float64(count["/data/small"]), 0.6)
 	require.Contains(t, count, "/data/dirty")
 	present, _ := m.ReadFile("data/dirty")
-	require.True(t, bytes.HasPrefix(present, []byte("D"+strings.Repeat("d", 4095))), "what was written since is not hit")
+	require.True(t, bytes.HasPrefix(present, []byte("D"+strings.Repeat("d", 4095))),
+		"what was written since is not hit")
 	require.NotEqual(t, strings.Repeat("d", 904), string(present[4096:]), "what lies on the disk is read")
 	for path := range want {
 		require.Equal(t, want[path], durable(m.Disk, path), path)
@@ -119,7 +164,7 @@ func TestRot(t *testing.T) {
 	require.Equal(t, "/log byte 17 bit 3", fmt.Sprint(disk.Damage{Path: "/log", Offset: 17, Bit: 3}))
 }
 
-// durable is what would be found after a loss of power.
+// durable returns what would be found after a loss of power.
 func durable(d *disk.Disk, path string) []byte {
 	lost := d.Clone()
 	lost.Crash(disk.LoseTail, nil)
@@ -157,7 +202,8 @@ func TestGarbledTail(t *testing.T) {
 
 func TestTailsHaveNames(t *testing.T) {
 	for want, tail := range map[string]disk.Tail{
-		"lose": disk.LoseTail, "tear": disk.TearTail, "keep": disk.KeepTail, "garble": disk.GarbleTail, "scatter": disk.ScatterPages,
+		"lose": disk.LoseTail, "tear": disk.TearTail, "keep": disk.KeepTail, "garble": disk.GarbleTail,
+		"scatter": disk.ScatterPages,
 	} {
 		require.Equal(t, want, tail.String())
 	}
@@ -193,7 +239,8 @@ func TestScatteredPages(t *testing.T) {
 		}
 		seen[shape]++
 		content, _ = m.ReadFile("cut")
-		require.Contains(t, []string{strings.Repeat("o", 10), strings.Repeat("o", 2*page), strings.Repeat("o", 10) + strings.Repeat("\x00", page-10) + strings.Repeat("o", page)}, string(content))
+		require.Contains(t, []string{strings.Repeat("o", 10), strings.Repeat("o", 2*page),
+			strings.Repeat("o", 10) + strings.Repeat("\x00", page-10) + strings.Repeat("o", page)}, string(content))
 		content, _ = m.ReadFile("still")
 		require.Equal(t, "x", string(content))
 		used := m.Used()
@@ -212,5 +259,5 @@ func TestFailedLinksAreCounted(t *testing.T) {
 	require.Equal(t, disk.EIO, d.Symlink("there", disk.Root, "other", 1))
 	_, err := d.Readlink(disk.Root, "link")
 	require.Equal(t, disk.EIO, err)
-	require.Equal(t, disk.Counters{Failed: 2}, d.Counters())
+	require.Equal(t, disk.Counters{Calls: 3, Failed: 2}, d.Counters())
 }

@@ -1,13 +1,15 @@
 package disk
 
+import "slices"
+
 const (
 	blockBytes = 4096
 	// largestFile keeps a stray offset from filling the simulator's memory with the table of a sparse file's blocks.
 	largestFile = 4 << 30
 )
 
-// block holds bytes of a file. It is changed in place only in the epoch in which it was made; later it may be shared, with what is
-// durable or with a clone.
+// block holds bytes of a file. It is changed in place only in the epoch in which it was made; later it may be shared,
+// with what is durable or with a clone.
 type block struct {
 	epoch uint64
 	data  [blockBytes]byte
@@ -22,6 +24,9 @@ type file struct {
 	syncedSize int64
 	dirty      int  // blocks before this one are the same as the synced ones
 	rewritten  bool // something below syncedSize has changed, too
+	// lost has, each in its place, the blocks that a failed sync did not write and nobody has changed since; nil: there
+	// are none. It is replaced and never changed.
+	lost []*block
 }
 
 func blocksFor(size int64) int { return int((size + blockBytes - 1) / blockBytes) }
@@ -36,26 +41,72 @@ func (f *file) blocksUsed() int64 {
 	return used
 }
 
-// keep makes the present content durable. The caller has sealed the disk.
+// keep makes the present content durable, but for what is lost. The caller has sealed the disk.
 func (f *file) keep() {
+	f.syncedSize, f.rewritten = f.size, false
+	if f.lost != nil {
+		f.synced = f.written()
+		f.dirty = 0
+		for f.dirty < len(f.blocks) && f.blocks[f.dirty] == f.synced[f.dirty] {
+			f.dirty++
+		}
+		if f.dirty == len(f.blocks) {
+			f.lost = nil // all of it has been written anew
+		}
+		return
+	}
 	f.synced = append(f.synced[:f.dirty], f.blocks[f.dirty:]...)
-	f.syncedSize = f.size
-	f.dirty, f.rewritten = len(f.blocks), false
+	f.dirty = len(f.blocks)
+}
+
+// lose takes what is not durable for written, though it was not. The caller has sealed the disk, so that what is
+// changed from now on is another block, and no longer lost.
+func (f *file) lose() {
+	lost := make([]*block, len(f.blocks))
+	copy(lost, f.lost)
+	for i := f.dirty; i < len(f.blocks); i++ {
+		if i >= len(f.synced) || f.blocks[i] != f.synced[i] {
+			lost[i] = f.blocks[i]
+		}
+	}
+	f.lost = lost
+}
+
+// written returns the present content as the disk would have it if everything were written that the kernel takes for
+// changed: where a block is lost, there is still the old one, or zeros.
+func (f *file) written() []*block {
+	blocks := slices.Clone(f.blocks)
+	for i, b := range blocks {
+		if b == nil || i >= len(f.lost) || b != f.lost[i] {
+			continue
+		}
+		blocks[i] = nil
+		if i < len(f.synced) {
+			blocks[i] = f.synced[i]
+		}
+		if end := f.size - int64(i)*blockBytes; blocks[i] != nil && end < blockBytes {
+			cut := *blocks[i]
+			cut.epoch = 0 // it is in two places from the beginning, so that it is copied before it is changed
+			clear(cut.data[end:])
+			blocks[i] = &cut
+		}
+	}
+	return blocks
 }
 
 // revert makes the durable content the present one.
 func (f *file) revert() {
 	f.blocks = append(f.blocks[:f.dirty], f.synced[f.dirty:]...)
 	f.size = f.syncedSize
-	f.dirty, f.rewritten = len(f.blocks), false
+	f.dirty, f.rewritten, f.lost = len(f.blocks), false, nil
 }
 
 // forget drops the present content, not the durable one.
 func (f *file) forget() {
-	f.blocks, f.size, f.dirty, f.rewritten = nil, 0, 0, true
+	f.blocks, f.size, f.dirty, f.rewritten, f.lost = nil, 0, 0, true, nil
 }
 
-// tail is how many bytes were appended since the last sync, if nothing else was changed.
+// tail returns how many bytes were appended since the last sync, if nothing else was changed.
 func (f *file) tail() int64 {
 	if f.rewritten {
 		return 0
@@ -63,14 +114,13 @@ func (f *file) tail() int64 {
 	return max(f.size-f.syncedSize, 0)
 }
 
-// touch remembers that bytes from offset on change. What lies between the end and an offset beyond it are zeros in new blocks, which
-// are dirty anyway, or in the last one, which has held zeros there all along.
+// touch remembers that bytes from offset on change. What lies between the end and an offset beyond it are zeros in new
+// blocks, which are dirty anyway, or in the last one, which has held zeros there all along.
 func (f *file) touch(offset int64) {
 	f.dirty = min(f.dirty, int(offset/blockBytes))
 	f.rewritten = f.rewritten || offset < f.syncedSize
 }
 
-// read copies bytes out.
 func (f *file) read(p []byte, offset int64) int {
 	if offset >= f.size {
 		return 0
@@ -170,7 +220,8 @@ func (d *Disk) file(i Inode) (*node, Errno) {
 	return n, OK
 }
 
-// ReadAt reads bytes from an offset on; 0 bytes are the end of the file. Errors: EBADF, EISDIR, EINVAL (negative offset), EIO.
+// ReadAt reads bytes from an offset on; 0 bytes are the end of the file. Errors: EBADF, EISDIR, EINVAL (negative
+// offset), EIO.
 func (d *Disk) ReadAt(i Inode, p []byte, offset int64) (int, Errno) {
 	n, err := d.file(i)
 	switch {
@@ -179,13 +230,13 @@ func (d *Disk) ReadAt(i Inode, p []byte, offset int64) (int, Errno) {
 	case offset < 0:
 		return 0, EINVAL
 	case d.fails(d.faults.ReadFails):
-		return 0, EIO
+		return 0, d.failure
 	}
 	return n.read(p, offset), OK
 }
 
-// WriteAt writes bytes from an offset on, which may lie beyond the end. A full disk takes some of them, or none with ENOSPC.
-// Other errors: EBADF, EISDIR, EINVAL, EFBIG (over 4 GiB), EIO.
+// WriteAt writes bytes from an offset on, which may lie beyond the end. A full disk takes some of them, or none with
+// ENOSPC. Other errors: EBADF, EISDIR, EINVAL, EFBIG (over 4 GiB), EIO.
 func (d *Disk) WriteAt(i Inode, p []byte, offset int64, now int64) (int, Errno) {
 	n, err := d.file(i)
 	switch {
@@ -196,7 +247,7 @@ func (d *Disk) WriteAt(i Inode, p []byte, offset int64, now int64) (int, Errno) 
 	case offset > largestFile-int64(len(p)):
 		return 0, EFBIG
 	case d.fails(d.faults.WriteFails):
-		return 0, EIO
+		return 0, d.failure
 	}
 	done := d.write(&n.file, p, offset)
 	if done == 0 && len(p) > 0 {
@@ -228,7 +279,7 @@ func (d *Disk) Truncate(i Inode, size, now int64) Errno {
 	case size > largestFile:
 		return EFBIG
 	case d.fails(d.faults.WriteFails):
-		return EIO
+		return d.failure
 	}
 	d.resize(&n.file, size)
 	n.modified = now

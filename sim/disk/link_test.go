@@ -20,8 +20,10 @@ import (
 
 // names are the errors that this disk and Linux number differently.
 var names = map[syscall.Errno]disk.Errno{
-	0: disk.OK, syscall.EBUSY: disk.EBUSY, syscall.EEXIST: disk.EEXIST, syscall.EINVAL: disk.EINVAL, syscall.EISDIR: disk.EISDIR,
-	syscall.ELOOP: disk.ELOOP, syscall.ENAMETOOLONG: disk.ENAMETOOLONG, syscall.ENOENT: disk.ENOENT, syscall.ENOTDIR: disk.ENOTDIR,
+	0: disk.OK, syscall.EBUSY: disk.EBUSY, syscall.EEXIST: disk.EEXIST, syscall.EINVAL: disk.EINVAL,
+	syscall.EISDIR: disk.EISDIR,
+	syscall.ELOOP:  disk.ELOOP, syscall.ENAMETOOLONG: disk.ENAMETOOLONG, syscall.ENOENT: disk.ENOENT,
+	syscall.ENOTDIR:   disk.ENOTDIR,
 	syscall.ENOTEMPTY: disk.ENOTEMPTY, syscall.EPERM: disk.EPERM,
 }
 
@@ -34,8 +36,8 @@ func errnoOf(t *testing.T, err error) disk.Errno {
 	return names[number]
 }
 
-// TestLinksAreAsOnTheHost does random things with symbolic and hard links to a disk and to a folder of the host's, and compares what
-// comes of it.
+// TestLinksAreAsOnTheHost does random things with symbolic and hard links to a disk and to a folder of the host's, and
+// compares what comes of it.
 func TestLinksAreAsOnTheHost(t *testing.T) {
 	loops, followed, named := 0, 0, 0
 	for seed := range uint64(60) {
@@ -84,7 +86,8 @@ func TestLinksAreAsOnTheHost(t *testing.T) {
 				fd, err := syscall.Open(on, syscall.O_CREAT|syscall.O_EXCL|syscall.O_RDWR, 0o644)
 				want = errnoOf(t, err)
 				var i disk.Inode
-				if i, got = d.Open(disk.Root, p, disk.Create|disk.Exclusive, true, 1); got == disk.OK && want == disk.OK {
+				if i, got = d.Open(disk.Root, p, disk.Create|disk.Exclusive, true, 1); got == disk.OK &&
+					want == disk.OK {
 					syscall.Close(fd)
 					d.Close(i)
 				}
@@ -130,7 +133,7 @@ func TestLinksAreAsOnTheHost(t *testing.T) {
 	require.Greater(t, named, 1)
 }
 
-// escapes tells whether a path might lead out of the folder.
+// escapes reports whether a path might lead out of the folder.
 func escapes(path string) bool {
 	return strings.Count(path, "..") > 1 || strings.HasPrefix(path, "w/..")
 }

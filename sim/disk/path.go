@@ -19,8 +19,8 @@ type found struct {
 // mostLinks is how many symbolic links may be followed for one path, as on Linux; one more meets ELOOP.
 const mostLinks = 40
 
-// walk follows a path from a directory, or from the root if it begins with a slash. ".." of the root is the root. A symbolic link on the
-// way is followed; one at the end only if follow says so.
+// walk follows a path from a directory, or from the root if it begins with a slash. ".." of the root is the root. A
+// symbolic link on the way is followed; one at the end only if follow says so.
 func (d *Disk) walk(at Inode, path string, follow bool) (found, Errno) {
 	start := d.nodes[at]
 	switch {
@@ -93,11 +93,12 @@ const (
 	Directory                       // fail unless it is a directory
 	Exclusive                       // with Create: fail if there is something
 	Truncate                        // empty the file
-	NoFollow                        // fail if it is a symbolic link; no flag of WASI's, which asks for it in another way
+	NoFollow                        // fail if it is a symbolic link; not a flag of WASI's
 )
 
-// Open finds a file or directory, or makes a file, and counts a use of it until Close. Paths are relative to the directory at.
-// Errors: ENOENT, ENOTDIR, EISDIR (a directory cannot be written), EEXIST, EINVAL, ENAMETOOLONG, ELOOP, EBADF (no directory at), EIO.
+// Open finds a file or directory, or makes a file, and counts a use of it until Close. Paths are relative to the
+// directory at. Errors: ENOENT, ENOTDIR, EISDIR (a directory cannot be written), EEXIST, EINVAL, ENAMETOOLONG, ELOOP,
+// EBADF (no directory at), EIO.
 func (d *Disk) Open(at Inode, path string, flags OpenFlags, write bool, now int64) (Inode, Errno) {
 	if flags&Create != 0 && flags&Directory != 0 {
 		return 0, EINVAL
@@ -112,7 +113,7 @@ func (d *Disk) Open(at Inode, path string, flags OpenFlags, write bool, now int6
 		return 0, EISDIR
 	case f.node == nil:
 		if d.fails(d.faults.WriteFails) {
-			return 0, EIO
+			return 0, d.failure
 		}
 		f.node = d.create(false, now)
 		d.enter(f.node, place{f.parent.number, f.name}, now)
@@ -142,13 +143,14 @@ func (d *Disk) Mkdir(at Inode, path string, now int64) Errno {
 	case f.node != nil:
 		return EEXIST
 	case d.fails(d.faults.WriteFails):
-		return EIO
+		return d.failure
 	}
 	d.enter(d.create(true, now), place{f.parent.number, f.name}, now)
 	return OK
 }
 
-// Symlink makes a symbolic link to a target, which need not be there. It becomes durable with its name. Errors: EEXIST and those of Open.
+// Symlink makes a symbolic link to a target, which need not be there. It becomes durable with its name. Errors: EEXIST
+// and those of Open.
 func (d *Disk) Symlink(target string, at Inode, path string, now int64) Errno {
 	f, err := d.walk(at, path, false)
 	switch {
@@ -161,7 +163,7 @@ func (d *Disk) Symlink(target string, at Inode, path string, now int64) Errno {
 	case strings.IndexByte(target, 0) >= 0:
 		return EINVAL
 	case d.fails(d.faults.WriteFails):
-		return EIO
+		return d.failure
 	}
 	n := d.create(false, now)
 	n.link = target
@@ -169,8 +171,8 @@ func (d *Disk) Symlink(target string, at Inode, path string, now int64) Errno {
 	return OK
 }
 
-// Link gives a file another name; with follow, a symbolic link at the end of the path to it is followed, and otherwise gets the name
-// itself. It becomes durable with the file. Errors: EPERM (a directory), EEXIST and those of Open.
+// Link gives a file another name; with follow, a symbolic link at the end of the path to it is followed, and otherwise
+// gets the name itself. It becomes durable with the file. Errors: EPERM (a directory), EEXIST and those of Open.
 func (d *Disk) Link(fromAt Inode, from string, follow bool, toAt Inode, to string, now int64) Errno {
 	source, err := d.walk(fromAt, from, follow)
 	switch {
@@ -190,7 +192,7 @@ func (d *Disk) Link(fromAt Inode, from string, follow bool, toAt Inode, to strin
 	case source.node.directory:
 		return EPERM
 	case d.fails(d.faults.WriteFails):
-		return EIO
+		return d.failure
 	}
 	d.enter(source.node, place{target.parent.number, target.name}, now)
 	return OK
@@ -207,7 +209,7 @@ func (d *Disk) Readlink(at Inode, path string) (string, Errno) {
 	case f.node.link == "":
 		return "", EINVAL
 	case d.fails(d.faults.ReadFails):
-		return "", EIO
+		return "", d.failure
 	}
 	return f.node.link, OK
 }
@@ -252,16 +254,16 @@ func (d *Disk) remove(at Inode, path string, now int64, refuse func(found) Errno
 		return err
 	}
 	if d.fails(d.faults.WriteFails) {
-		return EIO
+		return d.failure
 	}
 	d.leave(f.node, place{f.parent.number, f.name}, now)
 	d.release(f.node)
 	return OK
 }
 
-// Rename moves a file or directory, in one step. It replaces a file by a file, and an empty directory by a directory; two names of one file
-// both stay (rename(2)). Errors: EISDIR, ENOTDIR, ENOTEMPTY, EINVAL (a directory into itself; ".", ".."), EBUSY (the root), and those of
-// Open.
+// Rename moves a file or directory, in one step. It replaces a file by a file, and an empty directory by a directory;
+// two names of one file both stay (rename(2)). Errors: EISDIR, ENOTDIR, ENOTEMPTY, EINVAL (a directory into itself;
+// ".", ".."), EBUSY (the root), and those of Open.
 func (d *Disk) Rename(fromAt Inode, from string, toAt Inode, to string, now int64) Errno {
 	source, err := d.walk(fromAt, from, false)
 	if err != OK {
@@ -292,7 +294,7 @@ func (d *Disk) Rename(fromAt Inode, from string, toAt Inode, to string, now int6
 	case target.node != nil && len(target.node.entries) > 0:
 		return ENOTEMPTY
 	case d.fails(d.faults.WriteFails):
-		return EIO
+		return d.failure
 	}
 	at := place{target.parent.number, target.name}
 	if target.node != nil {
@@ -304,7 +306,7 @@ func (d *Disk) Rename(fromAt Inode, from string, toAt Inode, to string, now int6
 	return OK
 }
 
-// within tells whether n is the directory or somewhere below it.
+// within reports whether n is the directory or somewhere below it.
 func (d *Disk) within(n, directory *node) bool {
 	for n != directory {
 		if n.number == Root {
@@ -327,7 +329,8 @@ type Stat struct {
 }
 
 func (n *node) stat() Stat {
-	return Stat{Inode: n.number, Directory: n.directory, Link: n.link != "", Names: len(n.now), Size: n.size + int64(len(n.link)),
+	return Stat{Inode: n.number, Directory: n.directory, Link: n.link != "", Names: len(n.now),
+		Size:     n.size + int64(len(n.link)),
 		Accessed: n.accessed, Modified: n.modified}
 }
 
@@ -340,8 +343,8 @@ func (d *Disk) Stat(i Inode) (Stat, Errno) {
 	return n.stat(), OK
 }
 
-// StatPath describes what a path leads to: beyond a symbolic link at its end, or the link itself. Errors: ENOENT, ENOTDIR, EINVAL,
-// ENAMETOOLONG, ELOOP, EBADF (no directory at).
+// StatPath describes what a path leads to: beyond a symbolic link at its end, or the link itself. Errors: ENOENT,
+// ENOTDIR, EINVAL, ENAMETOOLONG, ELOOP, EBADF (no directory at).
 func (d *Disk) StatPath(at Inode, path string, follow bool) (Stat, Errno) {
 	f, err := d.walk(at, path, follow)
 	switch {
@@ -373,8 +376,9 @@ type Entry struct {
 	Next uint64
 }
 
-// ReadDir lists a directory from a cookie on, 0 being the beginning, in the order in which the names were made. "." and ".." are left out.
-// A cookie stays good whatever is made or removed meanwhile. Errors: EBADF, ENOTDIR, EIO.
+// ReadDir lists a directory from a cookie on, 0 being the beginning, in the order in which the names were made. "." and
+// ".." are left out. A cookie stays good whatever is made or removed meanwhile. Errors: EBADF, ENOTDIR, ENOENT (it was
+// removed), EIO.
 func (d *Disk) ReadDir(i Inode, cookie uint64) ([]Entry, Errno) {
 	n := d.nodes[i]
 	switch {
@@ -382,8 +386,10 @@ func (d *Disk) ReadDir(i Inode, cookie uint64) ([]Entry, Errno) {
 		return nil, EBADF
 	case !n.directory:
 		return nil, ENOTDIR
+	case len(n.now) == 0:
+		return nil, ENOENT
 	case d.fails(d.faults.ReadFails):
-		return nil, EIO
+		return nil, d.failure
 	}
 	list := []Entry{}
 	for name, e := range n.entries {

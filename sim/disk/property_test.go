@@ -3,6 +3,7 @@ package disk_test
 import (
 	"fmt"
 	"hash/crc32"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -18,7 +19,51 @@ import (
 type object struct {
 	directory       bool
 	content, synced string
+	dirty, lost     map[int]bool // pages that were changed since they were written, or that a sync failed to write
 	now, durable    []spot
+}
+
+const page = 4096
+
+// pageOf returns a page of a content; zeros where that has ended.
+func pageOf(content string, number int) string {
+	from, to := min(number*page, len(content)), min((number+1)*page, len(content))
+	return content[from:to] + strings.Repeat("\x00", page-(to-from))
+}
+
+// copied returns a copy of a set, which can be added to.
+func copied(set map[int]bool) map[int]bool {
+	c := map[int]bool{}
+	maps.Copy(c, set)
+	return c
+}
+
+// change notes that bytes have changed.
+func (o *object) change(from, to int) {
+	o.dirty, o.lost = copied(o.dirty), copied(o.lost)
+	for number := from / page; number*page < to; number++ {
+		o.dirty[number] = true
+		delete(o.lost, number)
+	}
+}
+
+// save is a sync of the content, which fails or writes what is not lost.
+func (o *object) save(fails bool) {
+	if fails {
+		o.lost = copied(o.lost)
+		maps.Copy(o.lost, o.dirty)
+		o.dirty = nil
+		return
+	}
+	var written strings.Builder
+	for number := 0; number*page < len(o.content); number++ {
+		if hole := strings.Trim(pageOf(o.content, number), "\x00") == ""; o.lost[number] && !hole {
+			written.WriteString(pageOf(o.synced, number))
+		} else {
+			written.WriteString(pageOf(o.content, number))
+		}
+	}
+	o.synced, o.dirty = written.String()[:len(o.content)], nil
 }
 
 // spot is a name in the directory with that number; the root is 0.
@@ -38,7 +83,7 @@ func (r reference) at(s spot) int {
 	return -1
 }
 
-// path is that of an object, by the first of its names.
+// path returns that of an object, by the first of its names.
 func (r reference) path(i int) string {
 	if i == 0 {
 		return ""
@@ -90,7 +135,7 @@ func (r reference) keep(i int) {
 	}
 }
 
-// lists tells whether one of the spots is in a directory.
+// lists reports whether one of the spots is in a directory.
 func (r reference) lists(directory int, spots []spot) bool {
 	return slices.ContainsFunc(spots, func(s spot) bool { return s.parent == directory })
 }
@@ -114,7 +159,7 @@ func short(tree []string) []string {
 func (r reference) sync(i int) {
 	r.keep(i)
 	if !r[i].directory {
-		r[i].synced = r[i].content
+		r[i].save(false)
 		return
 	}
 	for other := range r {
@@ -127,6 +172,7 @@ func (r reference) sync(i int) {
 func (r reference) crash() {
 	for i := range r {
 		r[i].now, r[i].content = r[i].durable, r[i].synced
+		r[i].dirty, r[i].lost = nil, nil
 	}
 }
 
@@ -174,6 +220,9 @@ func step(t *testing.T, random *rand.Rand, d *disk.Disk, r *reference) {
 		content := []byte((*r)[file].content)
 		if offset := random.IntN(9000); random.IntN(3) == 0 {
 			require.Equal(t, disk.OK, d.Truncate(number, int64(offset), 1))
+			if offset < len(content) && offset%page > 0 {
+				(*r)[file].change(offset, offset+1)
+			}
 			content = append(content, make([]byte, max(0, offset-len(content)))...)[:offset]
 		} else {
 			piece := make([]byte, random.IntN(6000))
@@ -189,6 +238,7 @@ func step(t *testing.T, random *rand.Rand, d *disk.Disk, r *reference) {
 			if n > 0 {
 				content = append(content, make([]byte, max(0, offset+n-len(content)))...)
 				copy(content[offset:], piece)
+				(*r)[file].change(offset, offset+n)
 			}
 		}
 		(*r)[file].content = string(content)
@@ -215,9 +265,16 @@ func step(t *testing.T, random *rand.Rand, d *disk.Disk, r *reference) {
 		}
 	case what < 17 && file >= 0:
 		number := open(file)
-		require.Equal(t, disk.OK, d.Sync(number))
+		if random.IntN(3) == 0 {
+			d.SetFaults(disk.Faults{SyncFails: 1})
+			require.Equal(t, disk.EIO, d.Sync(number))
+			d.SetFaults(disk.Faults{})
+			(*r)[file].save(true)
+		} else {
+			require.Equal(t, disk.OK, d.Sync(number))
+			r.sync(file)
+		}
 		require.Equal(t, disk.OK, d.Close(number))
-		r.sync(file)
 	case what < 18:
 		number := open(directory)
 		require.Equal(t, disk.OK, d.Sync(number))
@@ -234,7 +291,8 @@ func step(t *testing.T, random *rand.Rand, d *disk.Disk, r *reference) {
 	}
 }
 
-// TestDiskIsAsTheModelSays does random things to a disk and to a simple model of it, and compares them, also after losses of power.
+// TestDiskIsAsTheModelSays does random things to a disk and to a simple model of it, and compares them, also after
+// losses of power.
 func TestDiskIsAsTheModelSays(t *testing.T) {
 	for seed := range uint64(100) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -2,6 +2,7 @@ package guest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -10,6 +11,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"strings"
 	"time"
@@ -26,18 +28,22 @@ type Options struct {
 	Package string
 	// Dir is where the go command runs, in the module that the package belongs to; the current directory if empty.
 	Dir string
-	// Cache is the folder for what is built. Several processes may use it at once. What was not used for longest goes when it holds more
-	// than 2 GiB.
+	// Cache is the folder for what is built. Several processes may use it at once. What was not used for longest goes
+	// when it holds more than 2 GiB.
 	Cache string
 	// Tags are build tags.
 	Tags []string
-	// AsCompiled leaves the module as the Go compiler made it. It does the same then, but takes longer; and its work is not counted, so
-	// that no processor is slow for it, and if it runs for ever, so does the world.
+	// AsCompiled leaves the module as the Go compiler made it. It does the same then, but takes longer; and its work is
+	// not counted, so that no processor is slow for it, and if it runs for ever, so does the world.
 	AsCompiled bool
-	// PlainLibrary leaves out of the standard library's overlay what is there only for speed. The program takes longer then. It does the
-	// same, but for the places in its code that stack traces name, and as far as nothing depends on when it collects garbage: its stack
-	// frames have other sizes, which the collector goes by.
+	// PlainLibrary leaves out of what is changed in the standard library what is there only for speed. The program
+	// takes longer then. It does the same, but for the places in its code that stack traces name, and as far as nothing
+	// depends on when it collects garbage: its stack frames have other sizes, which the collector goes by.
 	PlainLibrary bool
+	// Packed takes the program from Cache, where it has been put with compiled code for it, in place of building it.
+	Packed bool
+	// Notes gets a line if another Go than the user's builds the program; os.Stderr if nil.
+	Notes io.Writer
 }
 
 // Program is a guest that has been built. The same sources make the same bytes, wherever they are.
@@ -50,6 +56,8 @@ type Program struct {
 	SHA256 string
 	// Size is its length in bytes.
 	Size int64
+	// Compiled is a folder with machine code of programs, as an engine keeps it; empty: there is none.
+	Compiled string
 }
 
 // Read returns the module's bytes. It fails if the file has been replaced since it was built.
@@ -71,8 +79,8 @@ const (
 	spareCached = time.Hour
 )
 
-// Build compiles a program for simulated machines. If nothing changed since the last time, it takes as long as the go command needs to
-// find that out. The error of a program that does not compile holds the compiler's messages.
+// Build compiles a program for simulated machines. If nothing changed since the last time, it takes as long as the go
+// command needs to find that out. The error of a program that does not compile holds the compiler's messages.
 func Build(ctx context.Context, o Options) (Program, error) {
 	program, err := build(ctx, o)
 	if err != nil {
@@ -89,19 +97,15 @@ func build(ctx context.Context, o Options) (Program, error) {
 	if err != nil {
 		return Program{}, err
 	}
+	if o.Packed {
+		return unpack(cache, path.Base(o.Package))
+	}
 	dir, err := filepath.Abs(o.Dir)
 	if err != nil {
 		return Program{}, err
 	}
-	tools, err := findToolchain(ctx, dir)
-	if err != nil {
-		return Program{}, err
-	}
-	if err := tools.check(); err != nil {
-		return Program{}, err
-	}
 	_ = prune.To(cache, mostCached, spareCached, time.Now()) // a cache from which nothing can be removed serves all the same
-	overlay, err := tools.writeOverlay(cache, o.PlainLibrary)
+	tools, overlay, err := chooseToolchain(ctx, dir, cache, o.PlainLibrary, o.Notes)
 	if err != nil {
 		return Program{}, err
 	}
@@ -117,13 +121,13 @@ func build(ctx context.Context, o Options) (Program, error) {
 		stem += "-plain"
 	}
 	file := stem + ".compiled.wasm"
-	content, err := compile(ctx, o, dir, cache, overlay, file)
+	content, with, err := compileWithShims(ctx, o, tools, dir, cache, overlay, stem, file)
 	if err != nil {
 		return Program{}, err
 	}
 	if !o.AsCompiled {
 		file = stem + ".wasm"
-		if content, err = restructured(content, file); err != nil {
+		if content, err = restructured(with.anonymous(content), file); err != nil {
 			return Program{}, err
 		}
 	}
@@ -155,8 +159,17 @@ func Find(cache, name, sum string) (Program, error) {
 	return Program{}, fmt.Errorf("finding the guest %s: no build of SHA-256 %.12s… is in %s: its sources have changed since", name, sum, cache)
 }
 
-// compile runs go build, which finds what it left in the file the last time. It works on a copy, so that the file itself is always whole.
-func compile(ctx context.Context, o Options, dir, cache, overlay, file string) ([]byte, error) {
+// Quick is the environment in which Go's compiler needs a seventh less processor time: it collects no garbage before it
+// holds this much, as it does for few packages.
+var Quick = []string{"GOGC=off", "GOMEMLIMIT=512MiB"}
+
+// building is held while the go command is at work. Two of them would compile what their programs have in common twice,
+// if it is not in Go's cache yet, which for most programs is the greater part.
+var building = make(chan struct{}, 1)
+
+// compile runs go build, which finds what it left in the file the last time. It works on a copy, so that the file
+// itself is always whole.
+func compile(ctx context.Context, o Options, tools toolchain, dir, cache string, with replacements, file string) ([]byte, error) {
 	work, err := os.MkdirTemp(cache, "build-")
 	if err != nil {
 		return nil, err
@@ -167,12 +180,24 @@ func compile(ctx context.Context, o Options, dir, cache, overlay, file string) (
 		return nil, err
 	}
 
-	command := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-w", "-overlay", overlay,
-		"-tags", strings.Join(o.Tags, ","), "-o", product, o.Package)
+	command := exec.CommandContext(ctx, cmp.Or(tools.program, "go"), "build", "-trimpath", "-buildvcs=false", "-ldflags=-w", "-overlay", with.overlay,
+		"-tags", strings.Join(o.Tags, ","), "-o", product)
+	if with.modfile != "" {
+		command.Args = append(command.Args, "-mod=readonly", "-modfile", with.modfile)
+	}
+	command.Args = append(command.Args, o.Package)
 	command.Dir = dir
 	// What would change the product is fixed. PWD makes the go command see Dir as we do.
-	command.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=", "GOWASM=", "GOEXPERIMENT=", "GOFIPS140=off", "CGO_ENABLED=0", "PWD="+dir)
-	if _, err := output(command); err != nil {
+	command.Env = append(tools.environment(), "GOWASM=", "GOEXPERIMENT=", "GOFIPS140=off", "PWD="+dir)
+	command.Env = append(command.Env, Quick...)
+	select {
+	case building <- struct{}{}:
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	_, err = output(command)
+	<-building
+	if err != nil {
 		return nil, err
 	}
 
@@ -186,8 +211,8 @@ func compile(ctx context.Context, o Options, dir, cache, overlay, file string) (
 	return content, os.Rename(product, file)
 }
 
-// restructured writes what package restructure makes of a module to a file, and a note beside it that says what it was made of; so the
-// next time it is there already.
+// restructured writes what package restructure makes of a module to a file, and a note beside it that says what it was
+// made of; so the next time it is there already.
 func restructured(compiled []byte, file string) ([]byte, error) {
 	hash := sha256.New()
 	hash.Write([]byte(restructure.Revision()))
@@ -233,7 +258,8 @@ func copyFile(to, from string) error {
 	return target.Close()
 }
 
-// output runs a go command; its error holds what it said, and of its arguments only the first, since the others are about files of ours.
+// output runs a go command; its error holds what it said, and of its arguments only the first, since the others are
+// about files of ours.
 func output(command *exec.Cmd) ([]byte, error) {
 	var stderr bytes.Buffer
 	command.Stderr = &stderr

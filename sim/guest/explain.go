@@ -59,8 +59,8 @@ func (u *Unbuildable) Error() string {
 // Unwrap returns the error of Build.
 func (u *Unbuildable) Unwrap() error { return u.Err }
 
-// Explain turns an error of Build into an Unbuildable if it knows what stands in the way, and leaves it alone otherwise, as if the
-// program has a mistake that it has on any system.
+// Explain turns an error of Build into an Unbuildable if it knows what stands in the way, and leaves it alone
+// otherwise, as if the program has a mistake that it has on any system.
 func Explain(ctx context.Context, o Options, err error) error {
 	packages, listErr := list(ctx, o)
 	if listErr != nil {
@@ -93,8 +93,8 @@ func Explain(ctx context.Context, o Options, err error) error {
 	return &Unbuildable{Package: packages.main, Obstacles: obstacles, Err: err}
 }
 
-// Doubts lists what a program that can be built may not get on a simulated machine: other programs, plugins, C code. Many a library
-// imports such things and never needs them, so nothing more than that is known.
+// Doubts lists what a program that can be built may not get on a simulated machine: other programs, plugins, C code.
+// Many a library imports such things and never needs them, so nothing more than that is known.
 func Doubts(ctx context.Context, o Options) ([]Obstacle, error) {
 	packages, err := list(ctx, o)
 	if err != nil {
@@ -130,14 +130,15 @@ var signs = []struct {
 	sign *regexp.Regexp
 	what string
 }{
-	{regexp.MustCompile(`(?i)m(un)?map|madvise|mlock|msync`), "wants mmap: the memory of a simulated machine has no files mapped into it"},
+	{regexp.MustCompile(`(?i)mremap|madvise|mlock|msync`), "wants more of mmap than simulated machines have: they map files for reading"},
 	{regexp.MustCompile(`StartProcess|ForkExec|SysProcAttr|Exec\b|Wait4|WaitStatus|Setpgid`), "wants to start and watch other programs: a simulated machine runs one"},
-	{regexp.MustCompile(`Flock|FcntlFlock`), "wants file locks, which Go does not know on this system"},
+	{regexp.MustCompile(`FcntlFlock|Flock_t`), "wants locks of parts of files: simulated machines lock whole ones (syscall.Flock)"},
 	{regexp.MustCompile(`syscall\.|unix\.|windows\.`), "wants raw system calls of another system: guests are GOOS=wasip1, where package syscall has less"},
 	{regexp.MustCompile(`missing function body|relocation target`), "has functions in assembly, and none in Go for this processor (GOARCH=wasm)"},
 }
 
-// wanted says what a package that cannot be compiled wants of a system, and false if it seems to be a mistake of its own.
+// wanted says what a package that cannot be compiled wants of a system, and false if it seems to be a mistake of its
+// own.
 func wanted(p *listed, detail string) (string, bool) {
 	switch {
 	case usesC(p):

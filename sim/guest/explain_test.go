@@ -10,7 +10,8 @@ import (
 	"muster/sim/guest"
 )
 
-// program writes a module of several packages, of which the top one imports "example/hello/way", and returns its folder.
+// program writes a module of several packages, of which the top one imports "example/hello/way", and returns its
+// folder.
 func program(t *testing.T, files map[string]string) string {
 	dir := module(t, "package main\n\nimport \"example/hello/way\"\n\nfunc main() { way.Go() }\n")
 	for name, content := range files {
@@ -27,11 +28,11 @@ func TestObstaclesAreNamedWithTheWayToThem(t *testing.T) {
 		far  map[string]string
 		want string
 	}{
-		"mmap": {map[string]string{"far/far.go": "package far\n\nimport \"syscall\"\n\nfunc Go() { syscall.Mmap(0, 0, 4096, 0, 0) }\n"},
-			"example/hello/far: wants mmap: the memory of a simulated machine has no files mapped into it\n  far/far.go:5:21: undefined: syscall.Mmap\n"},
+		"mmap": {map[string]string{"far/far.go": "package far\n\nimport \"syscall\"\n\nfunc Go() { syscall.Madvise(nil, 0) }\n"},
+			"example/hello/far: wants more of mmap than simulated machines have: they map files for reading\n  far/far.go:5:21: undefined: syscall.Madvise\n"},
 		"processes": {map[string]string{"far/far.go": "package far\n\nimport \"syscall\"\n\nfunc Go() { syscall.ForkExec(\"\", nil, nil) }\n"},
 			"wants to start and watch other programs"},
-		"file locks": {map[string]string{"far/far.go": "package far\n\nimport \"syscall\"\n\nfunc Go() { syscall.Flock(0, 0) }\n"}, "wants file locks"},
+		"file locks": {map[string]string{"far/far.go": "package far\n\nimport \"syscall\"\n\nfunc Go() { syscall.FcntlFlock(0, 0, nil) }\n"}, "wants locks of parts of files"},
 		"raw calls":  {map[string]string{"far/far.go": "package far\n\nimport \"syscall\"\n\nfunc Go() { syscall.Ptrace(0) }\n"}, "raw system calls of another system"},
 		"cgo":        {map[string]string{"far/far.go": "package far\n\nimport \"C\"\n\nfunc Go() {}\n"}, "example/hello/far: is written in C (cgo)"},
 		"assembly":   {map[string]string{"far/far.go": "package far\n\nfunc Go()\n"}, "has functions in assembly"},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 
@@ -130,4 +131,21 @@ func read(t *testing.T, p guest.Program) []byte {
 	content, err := p.Read()
 	require.NoError(t, err)
 	return content
+}
+
+// TestBuildsWithFetchedGo: a Go that the go command fetched lies in the module cache, where no file may be replaced.
+func TestBuildsWithFetchedGo(t *testing.T) {
+	if testing.Short() {
+		t.Skip("fetches a toolchain: run it without -short")
+	}
+	t.Setenv("GOTOOLCHAIN", "go1.27.5")
+	built, err := guest.Build(t.Context(), guest.Options{Package: ".", Dir: module(t, hello), Cache: t.TempDir()})
+	require.NoError(t, err)
+	require.Contains(t, string(read(t, built)), "go1.27.5")
+	compiled, err := os.ReadFile(strings.TrimSuffix(built.Path, ".wasm") + ".compiled.wasm")
+	require.NoError(t, err)
+	_, stats, err := restructure.Module(compiled)
+	require.NoError(t, err)
+	require.Greater(t, stats.Structured, 1000)
+	require.Less(t, stats.Left, 5, "what this compiler makes is understood")
 }

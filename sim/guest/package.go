@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// CheckPackage says what is wrong with Options.Package, as far as that can be told without building it: there is no such package, or it is
-// none that can be run. It takes a fraction of a second.
+// CheckPackage says what is wrong with Options.Package, as far as that can be told without building it: there is no
+// such package, or it is none that can be run. It takes a fraction of a second.
 func CheckPackage(ctx context.Context, o Options) error {
 	command := exec.CommandContext(ctx, "go", "list", "-e", "-find", "-tags", strings.Join(o.Tags, ","), "-json=Name,Error", o.Package)
 	command.Dir = o.Dir

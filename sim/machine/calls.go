@@ -32,7 +32,6 @@ type arguments []uint64
 
 func (a arguments) fd(i int) int32 { return int32(uint32(a[i])) }
 
-// call is a system call.
 type call func(p *Process, a arguments) errno
 
 // processContext is how a system call finds its process: wazero passes the context of the call that runs the program.
@@ -41,8 +40,8 @@ type processContext struct {
 	process *Process
 }
 
-// function is something that guests import. Its parameters are written as in "iiI": i for 32 bits, I for 64; its result likewise, if it
-// has one.
+// function is something that guests import. Its parameters are written as in "iiI": i for 32 bits, I for 64; its result
+// likewise, if it has one.
 type function struct {
 	module, name, parameters, result string
 	do                               func(p *Process, a arguments) uint64
@@ -54,7 +53,6 @@ type exporter struct {
 	all    *[]function
 }
 
-// add adds a system call.
 func (e exporter) add(name, parameters string, f call) {
 	e.export(name, parameters, "i", func(p *Process, a arguments) uint64 { return uint64(f(p, a)) })
 }
@@ -108,6 +106,7 @@ func functions() (all []function) {
 	sim := exporter{"sim", &all}
 	exportPollCalls(sim)
 	exportSyncTime(sim)
+	exportMappingCalls(sim)
 	exportSocketCalls(sim)
 	return all
 }
@@ -148,7 +147,8 @@ func exportProcessCalls(e exporter) {
 		panic(sys.NewExitError(uint32(a[0])))
 	})
 	e.add("proc_raise", "i", func(p *Process, a arguments) errno {
-		panic(sys.NewExitError(128 + uint32(a[0]))) // nobody handles signals here but Go's runtime, which knows nothing of this one
+		// Only Go's runtime handles signals here, and it does not know this one.
+		panic(sys.NewExitError(128 + uint32(a[0])))
 	})
 	e.add("sched_yield", "", func(*Process, arguments) errno { return ok })
 	e.add("clock_res_get", "ii", func(p *Process, a arguments) errno {
@@ -202,7 +202,7 @@ func (f fault) Error() string {
 	return fmt.Sprintf("it gave a system call %d bytes at address %d, which are outside of its memory", f.size, f.at)
 }
 
-// bytes is a piece of the program's memory. A piece outside of it ends the program.
+// bytes returns a piece of the program's memory. A piece outside of it ends the program.
 func (p *Process) bytes(at, size uint64) []byte {
 	if end := at + size; end < at || end > uint64(len(p.memory.data)) {
 		panic(fault{at, size})
@@ -218,7 +218,8 @@ func (p *Process) uint32(at uint64) uint32 { return binary.LittleEndian.Uint32(p
 
 func (p *Process) int64(at uint64) int64 { return int64(binary.LittleEndian.Uint64(p.bytes(at, 8))) }
 
-// vectors calls f for each piece of memory that an array of count WASI vectors names, until f is done or reports an error.
+// vectors calls f for each piece of memory that an array of count WASI vectors names, until f is done or reports an
+// error.
 func (p *Process) vectors(at, count uint64, f func(piece []byte) (done bool, err errno)) errno {
 	for ; count > 0; count-- {
 		done, err := f(p.bytes(uint64(p.uint32(at)), uint64(p.uint32(at+4))))

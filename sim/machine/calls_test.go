@@ -18,7 +18,7 @@ import (
 	"muster/sim/trace"
 )
 
-// bareProcess is a process without a program, whose system calls can be called.
+// bareProcess returns a process without a program, whose system calls can be called.
 func bareProcess(t *testing.T) *Process {
 	streams := random.New(1)
 	n := network.New(streams)
@@ -27,7 +27,8 @@ func bareProcess(t *testing.T) *Process {
 	c, stream, recorder := clock.New(0), streams.Stream("machine"), trace.NewRecorder(nil)
 	return &Process{
 		kernel: Kernel{
-			Queue: &queue.Queue{}, Network: n, Disk: disk.New(disk.Options{Capacity: 1 << 20}), Clock: &c, Random: &stream, Trace: &recorder,
+			Queue: &queue.Queue{}, Network: n, Disk: disk.New(disk.Options{Capacity: 1 << 20}), Clock: &c,
+			Random: &stream, Trace: &recorder,
 			Name: "n1", Host: 1, Address: address, Print: func(int, []byte) {},
 		},
 		memory: &linearMemory{data: make([]byte, pageSize)},
@@ -52,8 +53,8 @@ func try(p *Process, f function, stack []uint64) (ended error) {
 	return nil
 }
 
-// TestNoProgramBreaksTheSimulator makes random system calls with random arguments. Those that make no sense meet an error or end the
-// program; none may end us.
+// TestNoProgramBreaksTheSimulator makes random system calls with random arguments. Those that make no sense meet an
+// error or end the program; none may end us.
 func TestNoProgramBreaksTheSimulator(t *testing.T) {
 	all := functions()
 	for seed := range uint64(40) {
@@ -96,7 +97,8 @@ func TestNoProgramBreaksTheSimulator(t *testing.T) {
 	}
 }
 
-// TestCallsByName: all that WASI's first preview has is there, so that any program can be loaded; what Go does not use says ENOSYS.
+// TestCallsByName: all that WASI's first preview has is there, so that any program can be loaded; what Go does not use
+// says ENOSYS.
 func TestCallsByName(t *testing.T) {
 	names := map[string]function{}
 	for _, f := range functions() {
@@ -105,11 +107,16 @@ func TestCallsByName(t *testing.T) {
 		}
 	}
 	for _, name := range []string{
-		"args_get", "args_sizes_get", "clock_res_get", "clock_time_get", "environ_get", "environ_sizes_get", "fd_advise", "fd_allocate",
-		"fd_close", "fd_datasync", "fd_fdstat_get", "fd_fdstat_set_flags", "fd_fdstat_set_rights", "fd_filestat_get", "fd_filestat_set_size",
-		"fd_filestat_set_times", "fd_pread", "fd_prestat_dir_name", "fd_prestat_get", "fd_pwrite", "fd_read", "fd_readdir", "fd_renumber", "fd_seek",
-		"fd_sync", "fd_tell", "fd_write", "path_create_directory", "path_filestat_get", "path_filestat_set_times", "path_link", "path_open",
-		"path_readlink", "path_remove_directory", "path_rename", "path_symlink", "path_unlink_file", "poll_oneoff", "proc_exit", "proc_raise",
+		"args_get", "args_sizes_get", "clock_res_get", "clock_time_get", "environ_get", "environ_sizes_get",
+		"fd_advise", "fd_allocate",
+		"fd_close", "fd_datasync", "fd_fdstat_get", "fd_fdstat_set_flags", "fd_fdstat_set_rights",
+		"fd_filestat_get", "fd_filestat_set_size",
+		"fd_filestat_set_times", "fd_pread", "fd_prestat_dir_name", "fd_prestat_get", "fd_pwrite", "fd_read",
+		"fd_readdir", "fd_renumber", "fd_seek",
+		"fd_sync", "fd_tell", "fd_write", "path_create_directory", "path_filestat_get", "path_filestat_set_times",
+		"path_link", "path_open",
+		"path_readlink", "path_remove_directory", "path_rename", "path_symlink", "path_unlink_file", "poll_oneoff",
+		"proc_exit", "proc_raise",
 		"random_get", "sched_yield", "sock_accept", "sock_recv", "sock_send", "sock_shutdown",
 	} {
 		require.Contains(t, names, name)

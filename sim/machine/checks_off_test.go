@@ -40,7 +40,8 @@ var strayModule = []byte("\x00asm\x01\x00\x00\x00" +
 func TestChecksStayWithoutAddressSpace(t *testing.T) {
 	const little = "MUSTER_TEST_LITTLE_ADDRESS_SPACE"
 	if os.Getenv(little) == "" {
-		command := exec.Command("sh", "-c", `ulimit -v 7000000 && exec "$0" -test.run '^TestChecksStayWithoutAddressSpace$'`, os.Args[0])
+		command := exec.Command("sh", "-c",
+			`ulimit -v 7000000 && exec "$0" -test.run '^TestChecksStayWithoutAddressSpace$'`, os.Args[0])
 		command.Env = append(os.Environ(), little+"=1")
 		out, err := command.CombinedOutput()
 		require.NoError(t, err, "%s", out)

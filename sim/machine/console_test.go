@@ -11,7 +11,9 @@ import (
 
 func TestConsoleCutsLines(t *testing.T) {
 	var got []string
-	p := &Process{kernel: Kernel{Print: func(stream int, line []byte) { got = append(got, fmt.Sprintf("%d %s", stream, line)) }}}
+	p := &Process{kernel: Kernel{Print: func(stream int, line []byte) {
+		got = append(got, fmt.Sprintf("%d %s", stream, line))
+	}}}
 	p.print(stdout, []byte("one\ntwo\nthr"))
 	p.print(stderr, []byte("error\n"))
 	p.print(stdout, []byte("ee"))
@@ -23,7 +25,8 @@ func TestConsoleCutsLines(t *testing.T) {
 	got = nil
 	p.print(stdout, bytes.Repeat([]byte("x"), longestLine+5))
 	p.print(stdout, []byte("end\n"))
-	require.Equal(t, []string{"1 " + strings.Repeat("x", longestLine+5), "1 end"}, got, "a line without an end is passed on when it gets too long")
+	require.Equal(t, []string{"1 " + strings.Repeat("x", longestLine+5), "1 end"}, got,
+		"a line without an end is passed on when it gets too long")
 }
 
 func TestMemory(t *testing.T) {

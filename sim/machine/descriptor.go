@@ -35,8 +35,10 @@ type descriptor struct {
 	// Of a file or directory.
 	inode    disk.Inode
 	offset   int64
+	failures uint64 // of syncs, as far as the program has been told
 	readable bool
 	writable bool
+	locked   lock
 
 	// Of a socket.
 	socket network.Socket
@@ -51,7 +53,7 @@ const (
 	rootDirectory         = 3 // preopened, as "/"
 )
 
-// standardTable is the descriptor table of a process that starts.
+// standardTable returns the descriptor table of a process that starts.
 func standardTable() []descriptor {
 	return []descriptor{
 		stdin:         {kind: console},
@@ -61,10 +63,11 @@ func standardTable() []descriptor {
 	}
 }
 
-// mostDescriptors is how many descriptors a process can have, as setrlimit(RLIMIT_NOFILE) would say; one more meets EMFILE.
+// mostDescriptors is how many descriptors a process can have, as setrlimit(RLIMIT_NOFILE) would say; one more meets
+// EMFILE.
 const mostDescriptors = 1 << 16
 
-// full tells whether there is no place in the table.
+// full reports whether there is no place in the table.
 func (p *Process) full() bool {
 	for p.firstFree < len(p.table) && p.table[p.firstFree].kind != unused {
 		p.firstFree++

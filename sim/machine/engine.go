@@ -18,8 +18,8 @@ import (
 	"muster/sim/prune"
 )
 
-// Engine compiles programs to machine code and instantiates them. It is meant to live as long as the host's process, and many
-// worlds, each in a goroutine of its own, can share it.
+// Engine compiles programs to machine code and instantiates them. It is meant to live as long as the host's process,
+// and many worlds, each in a goroutine of its own, can share it.
 type Engine struct {
 	cache         string
 	alwaysChecked bool
@@ -46,14 +46,18 @@ type checking string
 const (
 	// checked: each of them is compared with the memory's size.
 	checked checking = "checked"
-	// unchecked: they cannot reach anything else. Only for memories that own all that they can reach (linearMemory.isolated).
+	// unchecked: they cannot reach anything else. Only for memories that own all that they can reach
+	// (linearMemory.isolated).
 	unchecked checking = "unchecked"
 )
+
+// CanLeaveOutChecks says whether there is an engine for this system that leaves out bounds checks.
+const CanLeaveOutChecks = goruntime.GOOS != "windows" && (goruntime.GOARCH == "amd64" || goruntime.GOARCH == "arm64")
 
 // maxMemory is the most memory that a program can be given: all that 32-bit addresses reach, but for the last page.
 const maxMemory = 4<<30 - pageSize
 
-// DefaultCache is the folder for compiled code if no other is named: muster/wazero in the user's cache folder.
+// DefaultCache returns the folder for compiled code if no other is named: muster/wazero in the user's cache folder.
 func DefaultCache() (string, error) {
 	dir, err := os.UserCacheDir()
 	if err != nil {
@@ -62,19 +66,20 @@ func DefaultCache() (string, error) {
 	return filepath.Join(dir, "muster", "wazero"), nil
 }
 
-// Of compiled code as much is kept as mostCached says: a registry node takes some 40 MB, with checks 100 MB, and each version of a
-// program has its own. None goes that was used in the last while.
+// Of compiled code as much is kept as mostCached says: a registry node takes some 40 MB, with checks 100 MB, and each
+// version of a program has its own. None goes that was used in the last while.
 const (
 	mostCached  = 4 << 30
 	spareCached = 10 * time.Minute
 )
 
-// NewEngine returns an engine that keeps compiled code in the folder cache. Several processes may share the folder. What was not used for
-// longest goes when it holds more than 4 GiB.
+// NewEngine returns an engine that keeps compiled code in the folder cache. Several processes may share the folder.
+// What was not used for longest goes when it holds more than 4 GiB.
 //
-// If this program is built with the tag "unchecked" and the wazero that goes with it, loads and stores of programs are not checked, but
-// where there is no address space for that; they are about twice as fast. A program that uses package unsafe to reach for what is not
-// its own then ends the whole process with a SIGSEGV, where it would end alone otherwise.
+// If this program is built with the tag "unchecked" and the wazero that goes with it, loads and stores of programs are
+// not checked, but where there is no address space for that; they are about twice as fast. A program that uses package
+// unsafe to reach for what is not its own then ends the whole process with a SIGSEGV, where it would end alone
+// otherwise.
 func NewEngine(cache string) (*Engine, error) {
 	return newEngine(cache, false)
 }
@@ -85,7 +90,8 @@ func NewCheckedEngine(cache string) (*Engine, error) {
 }
 
 func newEngine(cache string, alwaysChecked bool) (*Engine, error) {
-	_ = prune.To(cache, mostCached, spareCached, time.Now()) // a cache from which nothing can be removed serves all the same
+	// A cache from which nothing can be removed serves all the same.
+	_ = prune.To(cache, mostCached, spareCached, time.Now())
 	e := &Engine{
 		cache:         cache,
 		alwaysChecked: alwaysChecked,
@@ -98,7 +104,7 @@ func newEngine(cache string, alwaysChecked bool) (*Engine, error) {
 	return e, nil
 }
 
-// preferred is how loads and stores are checked if nothing stands against it.
+// preferred returns how loads and stores are checked if nothing stands against it.
 func (e *Engine) preferred() checking {
 	if reach == 0 || e.alwaysChecked {
 		return checked
@@ -108,7 +114,7 @@ func (e *Engine) preferred() checking {
 	return e.fit(probe)
 }
 
-// fit is how loads and stores to a memory are checked.
+// fit returns how loads and stores to a memory are checked.
 func (e *Engine) fit(m *linearMemory) checking {
 	if m.isolated() && !e.alwaysChecked {
 		return unchecked
@@ -128,7 +134,8 @@ func (e *Engine) compiler(ctx context.Context, c checking) (wazero.Runtime, erro
 	if err != nil {
 		return nil, fmt.Errorf("opening the folder of compiled code: %w", err)
 	}
-	config := wazero.NewRuntimeConfig().WithCompilationCache(compiled).WithMemoryLimitPages(maxMemory / pageSize).WithDebugInfoEnabled(false)
+	config := wazero.NewRuntimeConfig().WithCompilationCache(compiled).WithMemoryLimitPages(maxMemory / pageSize).
+		WithDebugInfoEnabled(false)
 	runtime := wazero.NewRuntimeWithConfig(ctx, config)
 	if err := exportCalls(ctx, runtime); err != nil {
 		return nil, fmt.Errorf("preparing the system calls of guests: %w", err)
@@ -139,6 +146,9 @@ func (e *Engine) compiler(ctx context.Context, c checking) (wazero.Runtime, erro
 
 // Load compiles a program, or finds that it has been compiled before.
 func (e *Engine) Load(ctx context.Context, wasm []byte) (*Code, error) {
+	if err := checkMemory(wasm); err != nil {
+		return nil, fmt.Errorf("compiling a guest: %w", err)
+	}
 	code := e.code(wasm)
 	if _, err := code.module(ctx, e.preferred()); err != nil {
 		return nil, fmt.Errorf("compiling a guest: %w", err)
@@ -162,7 +172,7 @@ func (e *Engine) code(wasm []byte) *Code {
 	return code
 }
 
-// SHA256 is the hash of the WebAssembly module, in hexadecimal digits.
+// SHA256 returns the hash of the WebAssembly module, in hexadecimal digits.
 func (c *Code) SHA256() string { return hex.EncodeToString(c.sum[:]) }
 
 // module compiles the program so that it is checked in this way, if that has not been done yet.
@@ -202,7 +212,8 @@ func (c *Code) instantiate(ctx context.Context, memory *linearMemory) (api.Modul
 	// wazero would panic.
 	for _, wanted := range compiled.ExportedMemories() {
 		if least := uint64(wanted.Min()) * pageSize; memory.limit < least {
-			return nil, fmt.Errorf("its memory limit of %d KiB is below the %d KiB that the program needs to start", memory.limit>>10, least>>10)
+			return nil, fmt.Errorf("its memory limit of %d KiB is below the %d KiB that the program needs to start",
+				memory.limit>>10, least>>10)
 		}
 	}
 	allocator := experimental.MemoryAllocatorFunc(func(_, _ uint64) experimental.LinearMemory { return memory })

@@ -16,20 +16,23 @@ const (
 	flagSync   = 1 << 4
 )
 
-// exportFileCalls exports the calls on open descriptors.
 func exportFileCalls(e exporter) {
 	e.add("fd_close", "i", func(p *Process, a arguments) errno { return p.close(a.fd(0)) })
 	e.add("fd_write", "iiii", fdWrite)
 	e.add("fd_read", "iiii", fdRead)
 	e.add("fd_pwrite", "iiiIi", func(p *Process, a arguments) errno {
 		d, err := p.file(a.fd(0))
-		if err != ok {
+		switch err {
+		case ok:
+		case eisdir:
+			return ebadf // it is never open for writing
+		default:
 			return err
 		}
 		offset, total := int64(a[3]), 0
 		err = p.vectors(a[1], a[2], func(piece []byte) (bool, errno) {
-			n, err := p.writeFile(d, piece, offset, false)
-			offset, total = offset+int64(n), total+n
+			n, err := p.writeFile(d, piece, &offset, false)
+			total += n
 			return n < len(piece), err
 		})
 		p.putUint32(a[4], uint32(total))
@@ -131,15 +134,19 @@ func exportFileCalls(e exporter) {
 	})
 	e.add("fd_filestat_set_size", "iI", func(p *Process, a arguments) errno {
 		d, err := p.file(a.fd(0))
-		if err != ok {
-			return err
-		}
-		if !d.writable {
+		switch {
+		case err == ebadf:
+			return ebadf
+		case err != ok || !d.writable:
 			return einval
 		}
 		size := int64(a[1])
 		p.kernel.note(trace.Record{Kind: trace.Disk, Number: int64(d.inode), Size: size, Text: "truncate"})
-		return errno(p.kernel.Disk.Truncate(d.inode, size, p.wall()))
+		failed := p.kernel.Disk.Truncate(d.inode, size, p.wall())
+		if failed == disk.OK {
+			p.showEnd(d.inode, size)
+		}
+		return errno(failed)
 	})
 	e.add("fd_prestat_get", "ii", func(p *Process, a arguments) errno {
 		if a.fd(0) != rootDirectory {
@@ -158,7 +165,7 @@ func exportFileCalls(e exporter) {
 	})
 }
 
-// exportSyncTime exports what _overlay/internal/poll imports.
+// exportSyncTime exports what guest/_library/internal/poll imports.
 func exportSyncTime(e exporter) {
 	e.export("sync_time", "i", "I", func(p *Process, a arguments) uint64 {
 		if d := p.get(a.fd(0)); d != nil && (d.kind == file || d.kind == directory) {
@@ -168,10 +175,9 @@ func exportSyncTime(e exporter) {
 	})
 }
 
-// wall is the time that the machine's files are stamped with.
+// wall returns the time that the machine's files are stamped with.
 func (p *Process) wall() int64 { return p.kernel.Clock.Wall(p.kernel.Queue.Now()) }
 
-// file finds the descriptor of a file.
 func (p *Process) file(fd int32) (*descriptor, errno) {
 	d := p.get(fd)
 	if d == nil {
@@ -204,7 +210,7 @@ func fdWrite(p *Process, a arguments) errno {
 		case stream, datagram:
 			n, err = p.send(fd, d, piece, netip.AddrPort{})
 		case file:
-			n, err = p.writeFile(d, piece, d.offset, d.flags&flagAppend != 0)
+			n, err = p.writeFile(d, piece, &d.offset, d.flags&flagAppend != 0)
 		default:
 			return true, ebadf // a directory is never open for writing
 		}
@@ -257,24 +263,23 @@ func (p *Process) readFile(d *descriptor, piece []byte, offset int64) (int, errn
 	return n, errno(err)
 }
 
-// writeFile writes to a file: at its end, or at an offset. It moves the descriptor's own offset if it is there.
-func (p *Process) writeFile(d *descriptor, piece []byte, offset int64, atEnd bool) (int, errno) {
+// writeFile writes to a file, at an offset or at its end, and moves the offset to behind what it has written.
+func (p *Process) writeFile(d *descriptor, piece []byte, offset *int64, atEnd bool) (int, errno) {
 	if !d.writable {
 		return 0, ebadf
 	}
 	var n int
 	var err disk.Errno
 	if atEnd {
-		n, d.offset, err = p.kernel.Disk.Append(d.inode, piece, p.wall())
+		n, *offset, err = p.kernel.Disk.Append(d.inode, piece, p.wall())
 	} else {
-		n, err = p.kernel.Disk.WriteAt(d.inode, piece, offset, p.wall())
-		if offset == d.offset {
-			d.offset += int64(n)
-		}
+		n, err = p.kernel.Disk.WriteAt(d.inode, piece, *offset, p.wall())
+		*offset += int64(n)
 	}
 	if err != disk.OK {
 		return n, errno(err)
 	}
+	p.show(d.inode, *offset-int64(n), piece[:n])
 	p.kernel.note(trace.Record{Kind: trace.Write, Number: int64(d.inode), Size: int64(n), Content: piece[:n]})
 	if d.flags&(flagSync|flagDsync) != 0 {
 		p.spend(p.kernel.Disk.SyncTime()) // the whole program waits, since a write cannot be left in its middle
@@ -285,7 +290,14 @@ func (p *Process) writeFile(d *descriptor, piece []byte, offset int64, atEnd boo
 
 func (p *Process) sync(d *descriptor) errno {
 	p.kernel.note(trace.Record{Kind: trace.Sync, Number: int64(d.inode)})
-	return errno(p.kernel.Disk.Sync(d.inode))
+	err := p.kernel.Disk.Sync(d.inode)
+	if told := d.failures; err != disk.EBADF {
+		d.failures = p.kernel.Disk.SyncFailures(d.inode)
+		if d.failures != told {
+			err = disk.EIO // another descriptor's sync has failed meanwhile
+		}
+	}
+	return errno(err)
 }
 
 func fdSeek(p *Process, a arguments) errno {
@@ -350,7 +362,7 @@ func fdReadDir(p *Process, a arguments) errno {
 	return ok
 }
 
-// kindOf is the WASI file type of what stands on a disk.
+// kindOf returns the WASI file type of what stands on a disk.
 func kindOf(isDirectory, isLink bool) kind {
 	switch {
 	case isDirectory:

@@ -2,12 +2,13 @@ package machine
 
 import "fmt"
 
-// Frozen is a process as it stood when it waited: its memory, and the kernel's tables of it. It never changes, so processes can be thawed
-// from it in several goroutines at once.
+// Frozen is a process as it stood when it waited: its memory, and the kernel's tables of it. It never changes, so
+// processes can be thawed from it in several goroutines at once.
 //
-// That is all there is to a process that waits. Its WebAssembly stack is unwound. Its module's tables are those that the linker wrote. Its
-// module's globals are registers of which none is of use across a pause: SP and g are kept in machineWords, PAUSE is cleared when _start
-// returns, and CTXT and RET0 to RET3 carry values into a call and out of one, while the pause is a call that has neither.
+// That is all there is to a process that waits. Its WebAssembly stack is unwound. Its module's tables are those that
+// the linker wrote. Its module's globals are registers of which none is of use across a pause: SP and g are kept in
+// machineWords, PAUSE is cleared when _start returns, and CTXT and RET0 to RET3 carry values into a call and out of
+// one, while the pause is a call that has neither.
 type Frozen struct {
 	code   *Code
 	limit  uint64

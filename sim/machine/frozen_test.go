@@ -9,10 +9,12 @@ import (
 	"muster/sim/guest"
 )
 
-// TestInstancesHoldNothingElse makes sure that a guest has no globals but the registers that Frozen knows, so that memory is all there is
-// to keep of an instance.
+// TestInstancesHoldNothingElse makes sure that a guest has no globals but the registers that Frozen knows, so that
+// memory is all there is to keep of an instance.
 func TestInstancesHoldNothingElse(t *testing.T) {
-	built, err := guest.Build(context.Background(), guest.Options{Package: "../testdata/hello", Cache: "../../build/guests"})
+	built, err := guest.Build(context.Background(), guest.Options{
+		Package: "../testdata/hello", Cache: "../../build/guests",
+	})
 	require.NoError(t, err)
 	wasm, err := built.Read()
 	require.NoError(t, err)
@@ -38,7 +40,8 @@ func TestInstancesHoldNothingElse(t *testing.T) {
 		for _, register := range []struct {
 			name string
 			kind byte
-		}{{"SP", i32}, {"CTXT", i64}, {"g", i64}, {"RET0", i64}, {"RET1", i64}, {"RET2", i64}, {"RET3", i64}, {"PAUSE", i32}} {
+		}{{"SP", i32}, {"CTXT", i64}, {"g", i64}, {"RET0", i64}, {"RET1", i64}, {"RET2", i64},
+			{"RET3", i64}, {"PAUSE", i32}} {
 			require.Equal(t, register.kind, section.byte(), register.name)
 			require.EqualValues(t, mutable, section.byte(), register.name)
 			section.byte() // constant

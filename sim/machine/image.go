@@ -12,8 +12,8 @@ import (
 type image struct {
 	size  uint64
 	users atomic.Int32 // the last one to let go of it frees it
-	// file is a file in the host's memory. Memories map it, so that filling one costs nothing but a copy of each page that is
-	// written to later. nil where there is no such thing: then content is a copy.
+	// file is a file in the host's memory. Memories map it, so that filling one costs nothing but a copy of each page
+	// that is written to later. nil where there is no such thing: then content is a copy.
 	file    *os.File
 	content []byte
 	// base is what the image differs from; file has only the pages that are different. nil: it has all of them.
@@ -24,14 +24,16 @@ type image struct {
 // span is a piece of memory, of whole pages.
 type span struct{ begin, end uint64 }
 
-// mostPieces is how many pieces an image is kept in. Each piece is a mapping in every memory that is filled from the image, and of those
-// the host allows a process some ten thousand (vm.max_map_count on Linux).
+// mostPieces is how many pieces an image is kept in. Each piece is a mapping in every memory that is filled from the
+// image, and of those the host allows a process some ten thousand (vm.max_map_count on Linux).
 const mostPieces = 64
 
-// smallestGap is how far pieces may always be apart that are kept and mapped as one: mapping a piece costs about as much as some pages.
+// smallestGap is how far pieces may always be apart that are kept and mapped as one: mapping a piece costs about as
+// much as some pages.
 const smallestGap = 32 << 10
 
-// union returns the pieces that are in either of two lists, in order, up to mostPieces of them. It includes small gaps between them.
+// union returns the pieces that are in either of two lists, in order, up to mostPieces of them. It includes small gaps
+// between them.
 func union(one, other []span) []span {
 	pieces := slices.Concat(one, other)
 	slices.SortFunc(pieces, func(a, b span) int { return cmp.Compare(a.begin, b.begin) })
@@ -74,7 +76,8 @@ func copiedImage(content []byte) *image {
 	return i
 }
 
-// changedImage keeps what is different from base in a memory that was filled from it, apart from pieces known to be different.
+// changedImage keeps what is different from base in a memory that was filled from it, apart from pieces known to be
+// different.
 func changedImage(content []byte, base *image, known []span) (*image, error) {
 	written, err := writtenPages(content)
 	if err != nil {
@@ -97,8 +100,8 @@ func changedImage(content []byte, base *image, known []span) (*image, error) {
 	return i, nil
 }
 
-// freeze keeps the content of a memory. The first time, the memory is made to share it, so that the next time only what has changed
-// since needs to be kept.
+// freeze keeps the content of a memory. The first time, the memory is made to share it, so that the next time only what
+// has changed since needs to be kept.
 func (m *linearMemory) freeze() *image {
 	if m.base != nil {
 		if i, err := changedImage(m.data, m.base, m.apart); err == nil {
@@ -110,8 +113,8 @@ func (m *linearMemory) freeze() *image {
 	return i
 }
 
-// shareWith maps an image that does not differ from another into a memory of the same size, or of which it is the beginning. It
-// returns false if that cannot be.
+// shareWith maps an image into a memory that does not differ from it, or begins with it. It reports whether that was
+// possible.
 func (m *linearMemory) shareWith(i *image) bool {
 	if m.reserved == nil || i.file == nil || mapFile(m.data, i.file, span{0, i.size}) != nil {
 		return false

@@ -52,8 +52,8 @@ func writeUsed(file *os.File, content []byte, piece span) error {
 	return nil
 }
 
-// mapFile puts a piece of a file in the place of the same piece of memory, which must not be the Go runtime's. What is written to it stays
-// there.
+// mapFile puts a piece of a file in the place of the same piece of memory, which must not be the Go runtime's. What is
+// written to it stays there.
 func mapFile(memory []byte, file *os.File, piece span) error {
 	at := memory[piece.begin:piece.end]
 	if len(at) == 0 {

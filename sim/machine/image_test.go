@@ -103,7 +103,8 @@ func TestSplitData(t *testing.T) {
 		name, module, rest string
 		data               map[int]string
 	}{
-		{"two segments", header + oneType + twoPages + data(helloAt3, worldAt) + custom, header + oneType + twoPages + custom, map[int]string{3: "hello", pageSize: "world"}},
+		{"two segments", header + oneType + twoPages + data(helloAt3, worldAt) + custom,
+			header + oneType + twoPages + custom, map[int]string{3: "hello", pageSize: "world"}},
 		{"a bounded memory", header + bounded + data(helloAt3), header + bounded, map[int]string{3: "hello"}},
 		{"no data", header + twoPages, header + twoPages, map[int]string{}},
 		{"no memory", header + oneType, "", nil},

@@ -21,7 +21,8 @@ type kept struct {
 // mostKept is the most that is read of a process's tables; they take some kilobytes.
 const mostKept = 256 << 20
 
-// Write writes the frozen process: its tables, and the pages of its memory that are not as the program has them to begin with.
+// Write writes the frozen process: its tables, and the pages of its memory that are not as the program has them to
+// begin with.
 func (f *Frozen) Write(w *bufio.Writer) error {
 	content, err := f.memory.read()
 	if err != nil {
@@ -139,7 +140,7 @@ func readFrozen(r *bufio.Reader, code *Code) (*Frozen, error) {
 	return &Frozen{code: code, limit: k.limit, memory: newImage(content), tables: k.tables}, nil
 }
 
-// initialMemory is the memory as the program has it to begin with; nil if that is not known.
+// initialMemory returns the memory as the program has it to begin with; nil if that is not known.
 func (c *Code) initialMemory() ([]byte, error) {
 	if c.initial == nil {
 		return nil, nil

@@ -35,7 +35,8 @@ func (m *linearMemory) Free() {
 	}
 }
 
-// isolated reports whether the memory owns all that a program can reach by its addresses, so that nothing else is there.
+// isolated reports whether the memory owns all that a program can reach by its addresses, so that nothing else is
+// there.
 func (m *linearMemory) isolated() bool { return reach > 0 && len(m.reserved) >= reach }
 
 // growByCopying grows a memory that has no address space of its own.

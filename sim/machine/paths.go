@@ -22,7 +22,6 @@ const (
 	setModifiedNow = 1 << 3
 )
 
-// exportPathCalls exports the calls on names.
 func exportPathCalls(e exporter) {
 	e.add("path_open", "iiiiiIIii", pathOpen)
 	for _, call := range []struct {
@@ -97,7 +96,8 @@ func exportPathCalls(e exporter) {
 		if err != ok {
 			return err
 		}
-		return p.changed(p.kernel.Disk.Link(fromAt, from, a[1]&lookupFollow != 0, toAt, to, p.wall()), "link "+from+" "+to)
+		return p.changed(p.kernel.Disk.Link(fromAt, from, a[1]&lookupFollow != 0, toAt, to, p.wall()),
+			"link "+from+" "+to)
 	})
 }
 
@@ -144,10 +144,14 @@ func pathOpen(p *Process, a arguments) errno {
 	if failed != disk.OK {
 		return errno(failed)
 	}
+	if flags&disk.Truncate != 0 {
+		p.showEnd(inode, 0)
+	}
 	if flags&(disk.Create|disk.Truncate) != 0 {
 		p.kernel.note(trace.Record{Kind: trace.Disk, Number: int64(inode), Text: "open " + path})
 	}
-	opened := descriptor{kind: file, flags: uint16(a[7]), inode: inode, readable: a[5]&rightRead != 0, writable: write}
+	opened := descriptor{kind: file, flags: uint16(a[7]), inode: inode, readable: a[5]&rightRead != 0, writable: write,
+		failures: p.kernel.Disk.SyncFailures(inode)}
 	// What was opened a moment ago has a description.
 	if stat, _ := p.kernel.Disk.Stat(inode); stat.Directory {
 		opened.kind = directory

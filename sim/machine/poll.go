@@ -2,7 +2,7 @@ package machine
 
 import "muster/sim/network"
 
-// exportPollCalls exports what _overlay/runtime imports.
+// exportPollCalls exports what guest/_library/runtime imports.
 func exportPollCalls(e exporter) {
 	e.export("words", "i", "", func(p *Process, a arguments) uint64 {
 		p.words = a[0]
@@ -69,7 +69,8 @@ func (p *Process) poll(at, n uint64) int {
 	return count
 }
 
-// SocketChanged tells a process that waits that a socket of its may have become ready. It returns whether the process wants to know.
+// SocketChanged wakes a process that waits, since one of its sockets may have become ready. It reports whether the
+// process wants to know.
 func (p *Process) SocketChanged(s network.Socket) bool {
 	fd, known := p.sockets[s]
 	if !known {

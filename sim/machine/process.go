@@ -45,9 +45,11 @@ type Program struct {
 	Code        *Code
 	Arguments   []string // the first is the program's name
 	Environment []string // NAME=value
-	// MemoryLimit is the most memory that it may have, in bytes, of which there are whole pages of 64 KiB; DefaultMemoryLimit if 0.
+	// MemoryLimit is the most memory that it may have, in bytes, of which there are whole pages of 64 KiB;
+	// DefaultMemoryLimit if 0.
 	MemoryLimit uint64
-	// WorkLimit is the most work that it may do before it waits, in units of very roughly a nanosecond each; DefaultWorkLimit if 0.
+	// WorkLimit is the most work that it may do before it waits, in units of very roughly a nanosecond each;
+	// DefaultWorkLimit if 0.
 	WorkLimit int64
 }
 
@@ -80,6 +82,7 @@ type tables struct {
 	firstFree   int // no place in the table before this one is free
 	sockets     map[network.Socket]int32
 	ready       []int32 // descriptors that the program is to be told of
+	mappings    []mapping
 	partial     [3][]byte
 	signals     uint64 // to be delivered, a bit each
 	words       uint64 // where machineWords are in the program's memory; 0: not known yet
@@ -89,6 +92,7 @@ type tables struct {
 func (t *tables) clone() tables {
 	c := *t
 	c.table, c.ready, c.sockets = slices.Clone(t.table), slices.Clone(t.ready), maps.Clone(t.sockets)
+	c.mappings = slices.Clone(t.mappings)
 	for i := range c.partial {
 		c.partial[i] = slices.Clone(t.partial[i])
 	}
@@ -103,7 +107,8 @@ type State struct {
 	Reason string
 	// Until is when a process that waits wants to go on by itself, by its monotonic clock; 0: never.
 	Until int64
-	// Busy is how long, by its clock, it was busy before it waited. Most of the time that is nothing, since running takes no time.
+	// Busy is how long, by its clock, it was busy before it waited. Most of the time that is nothing, since running
+	// takes no time.
 	Busy int64
 }
 
@@ -131,7 +136,8 @@ func Start(kernel Kernel, program Program) (*Process, error) {
 	return p, nil
 }
 
-// newProcess makes a process with empty tables. Its memory is as an image shows it; as the module leaves it, if there is no image.
+// newProcess makes a process with empty tables. Its memory is as an image shows it; as the module leaves it, if there
+// is no image.
 func newProcess(kernel Kernel, code *Code, limit uint64, memory *image) (*Process, error) {
 	p := &Process{kernel: kernel, code: code, memory: newLinearMemory(limit)}
 	p.ctx = &processContext{context.Background(), p}
@@ -172,7 +178,7 @@ func (p *Process) Close() {
 	p.memory.Free()
 }
 
-// MemorySize is how much memory the process has, in bytes.
+// MemorySize returns how much memory the process has, in bytes.
 func (p *Process) MemorySize() int { return len(p.memory.data) }
 
 // Run lets the program run until all its goroutines wait, or it ends.
@@ -203,7 +209,7 @@ func (p *Process) Run() State {
 	return state
 }
 
-// machineWords (_overlay/runtime/os_wasip1.go): where the fields are.
+// machineWords (guest/_library/runtime/sim_machine.go): where the fields are.
 const (
 	wordMono   = 0
 	wordWall   = 8
@@ -216,8 +222,8 @@ const (
 	wordsSize  = 80
 )
 
-// freeReads is how often a program may read its clock before that takes time. A program that works reads it some thousand times in a
-// row at most; one that waits for time to pass will read it for ever.
+// freeReads is how often a program may read its clock before that takes time. A program that works reads it some
+// thousand times in a row at most; one that waits for time to pass will read it for ever.
 const freeReads = 100_000
 
 // setWords writes what the program may know: the time, and whether there is anything to be told.
@@ -227,6 +233,7 @@ func (p *Process) setWords() {
 	}
 	words := p.bytes(p.words, wordsSize)
 	now := p.kernel.Queue.Now()
+	p.kernel.Clock.CatchUp(now, p.int64(p.words+wordMono))
 	binary.LittleEndian.PutUint64(words[wordMono:], uint64(p.kernel.Clock.Mono(now)))
 	binary.LittleEndian.PutUint64(words[wordWall:], uint64(p.kernel.Clock.Wall(now)))
 	binary.LittleEndian.PutUint64(words[wordReady:], uint64(len(p.ready)))
@@ -246,20 +253,21 @@ func (p *Process) spend(d time.Duration) {
 	}
 }
 
-// Reseed lets what the program draws from now on depend on Kernel.Random as it stands now, if it has drawn from it before.
+// Reseed makes what the program draws from now on depend on Kernel.Random as it stands now, if it has drawn from it
+// before.
 func (p *Process) Reseed() {
 	if p.words != 0 {
 		p.putUint64(p.words+wordReseed, 1)
 	}
 }
 
-// Pending tells whether there is something that the program wants to know, so that it should be run again.
+// Pending reports whether there is something that the program wants to know, so that it should be run again.
 func (p *Process) Pending() bool { return len(p.ready) > 0 || p.signals != 0 }
 
 // waiting reads what the program waits for.
 func (p *Process) waiting() State {
 	return State{
 		Until: p.int64(p.words + wordUntil),
-		Busy:  p.busy(),
+		Busy:  p.Busy(),
 	}
 }

@@ -13,9 +13,9 @@ const (
 	countSection  = 12 // announces the number of data segments, for instructions that refer to them
 )
 
-// splitData takes from a module what it would copy into its memory each time that it is instantiated. It returns the module
-// without it, and the memory as it is to begin with. A module that initializes its memory in another way than Go's linker has it do
-// is returned as it is, with a nil memory.
+// splitData takes from a module what it would copy into its memory each time that it is instantiated. It returns the
+// module without it, and the memory as it is to begin with. A module that initializes its memory in another way than
+// Go's linker has it do is returned as it is, with a nil memory.
 func splitData(wasm []byte) (rest, memory []byte) {
 	rest, memory, err := split(wasm)
 	if err != nil {
@@ -24,8 +24,8 @@ func splitData(wasm []byte) (rest, memory []byte) {
 	return rest, memory
 }
 
-// errOther is met by modules that are not as Go's linker writes them, be they broken or not: the engine knows what to say to those that
-// are.
+// errOther is met by modules that are not as Go's linker writes them, be they broken or not: the engine knows what to
+// say to those that are.
 var errOther = errors.New("not a module as Go's linker writes them")
 
 func split(wasm []byte) (rest, memory []byte, err error) {
@@ -79,7 +79,8 @@ func copySegments(memory []byte, r reader) error {
 		active, instruction, offset, ended := r.byte(), r.byte(), r.signed(), r.byte()
 		data, err := r.take(r.unsigned())
 		at := uint64(uint32(offset))
-		if err != nil || active != 0 || instruction != constant || ended != end || at+uint64(len(data)) > uint64(len(memory)) {
+		if err != nil || active != 0 || instruction != constant || ended != end ||
+			at+uint64(len(data)) > uint64(len(memory)) {
 			return errOther
 		}
 		copy(memory[at:], data)

@@ -9,50 +9,33 @@ import (
 	"muster/sim/trace"
 )
 
-// exportSocketCalls exports what _overlay/net imports.
+// exportSocketCalls exports what guest/_library/net imports.
 func exportSocketCalls(e exporter) {
 	e.export("address", "", "i", func(p *Process, _ arguments) uint64 {
 		a := p.kernel.Address.As4()
 		return uint64(binary.BigEndian.Uint32(a[:]))
 	})
 	e.add("sock_listen", "iii", func(p *Process, a arguments) errno {
-		if p.full() {
-			return emfile
-		}
-		s, err := p.kernel.Network.ListenTCP(p.kernel.Queue, p.kernel.Host, p.name(a[0]), int(a[1]))
-		if err != network.OK {
-			return errno(err)
-		}
-		p.putUint32(a[2], uint32(p.openSocket(stream, s)))
-		return ok
+		return p.openSocket(stream, a[2], func() (network.Socket, network.Errno) {
+			return p.kernel.Network.ListenTCP(p.kernel.Queue, p.kernel.Host, p.name(a[0]), int(a[1]))
+		})
 	})
 	e.add("sock_connect", "iii", func(p *Process, a arguments) errno {
-		if p.full() {
-			return emfile
-		}
-		s, err := p.kernel.Network.Connect(p.kernel.Queue, p.kernel.Host, p.name(a[0]), p.name(a[1]))
-		if err != network.OK {
-			return errno(err)
-		}
-		p.putUint32(a[2], uint32(p.openSocket(stream, s)))
-		return ok
+		return p.openSocket(stream, a[2], func() (network.Socket, network.Errno) {
+			return p.kernel.Network.Connect(p.kernel.Queue, p.kernel.Host, p.name(a[0]), p.name(a[1]))
+		})
 	})
 	e.add("sock_bind", "iii", func(p *Process, a arguments) errno {
-		if p.full() {
-			return emfile
-		}
-		s, err := p.kernel.Network.BindUDP(p.kernel.Queue, p.kernel.Host, p.name(a[0]))
-		if err != network.OK {
-			return errno(err)
-		}
-		if a[1] != 0 {
-			if err := p.kernel.Network.ConnectUDP(p.kernel.Queue, s, p.name(a[1])); err != network.OK {
-				p.kernel.Network.Close(p.kernel.Queue, s)
-				return errno(err)
+		return p.openSocket(datagram, a[2], func() (network.Socket, network.Errno) {
+			s, err := p.kernel.Network.BindUDP(p.kernel.Queue, p.kernel.Host, p.name(a[0]))
+			if err != network.OK || a[1] == 0 {
+				return s, err
 			}
-		}
-		p.putUint32(a[2], uint32(p.openSocket(datagram, s)))
-		return ok
+			if err = p.kernel.Network.ConnectUDP(p.kernel.Queue, s, p.name(a[1])); err != network.OK {
+				p.kernel.Network.Close(p.kernel.Queue, s)
+			}
+			return s, err
+		})
 	})
 	e.add("sock_error", "i", func(p *Process, a arguments) errno {
 		d, err := p.socket(a.fd(0))
@@ -96,13 +79,20 @@ func exportSocketCalls(e exporter) {
 	})
 }
 
-func (p *Process) openSocket(k kind, s network.Socket) int32 {
-	fd := p.open(descriptor{kind: k, socket: s, keep: network.DefaultKeepAlive})
-	p.sockets[s] = fd
-	return fd
+// openSocket makes a socket, if there is room for its descriptor, and writes that down in the program's memory.
+func (p *Process) openSocket(k kind, at uint64, make func() (network.Socket, network.Errno)) errno {
+	if p.full() {
+		return emfile
+	}
+	s, err := make()
+	if err != network.OK {
+		return errno(err)
+	}
+	p.sockets[s] = p.open(descriptor{kind: k, socket: s, keep: network.DefaultKeepAlive})
+	p.putUint32(at, uint32(p.sockets[s]))
+	return ok
 }
 
-// socket finds the descriptor of a socket.
 func (p *Process) socket(fd int32) (*descriptor, errno) {
 	d := p.get(fd)
 	if d == nil {
@@ -114,7 +104,7 @@ func (p *Process) socket(fd int32) (*descriptor, errno) {
 	return d, ok
 }
 
-// name reads a simName (_overlay/net/net_fake.go).
+// name reads a simName (guest/_library/net/sim_socket.go).
 func (p *Process) name(at uint64) netip.AddrPort {
 	var address [4]byte
 	binary.BigEndian.PutUint32(address[:], p.uint32(at))
@@ -141,7 +131,9 @@ func (p *Process) send(fd int32, d *descriptor, content []byte, to netip.AddrPor
 		n, err = p.kernel.Network.Send(p.kernel.Queue, d.socket, content)
 	}
 	if err == network.OK {
-		p.kernel.note(trace.Record{Kind: trace.Send, Number: int64(fd), Destination: to, Size: int64(n), Content: content[:n]})
+		p.kernel.note(trace.Record{
+			Kind: trace.Send, Number: int64(fd), Destination: to, Size: int64(n), Content: content[:n],
+		})
 	}
 	return n, errno(err)
 }
@@ -151,15 +143,9 @@ func sockAccept(p *Process, a arguments) errno {
 	if err != ok {
 		return err
 	}
-	if p.full() {
-		return emfile
-	}
-	s, failed := p.kernel.Network.Accept(p.kernel.Queue, d.socket)
-	if failed != network.OK {
-		return errno(failed)
-	}
-	p.putUint32(a[2], uint32(p.openSocket(stream, s)))
-	return ok
+	return p.openSocket(stream, a[2], func() (network.Socket, network.Errno) {
+		return p.kernel.Network.Accept(p.kernel.Queue, d.socket)
+	})
 }
 
 func sockShutdown(p *Process, a arguments) errno {
@@ -171,7 +157,7 @@ func sockShutdown(p *Process, a arguments) errno {
 	return errno(p.kernel.Network.Shutdown(p.kernel.Queue, d.socket, a[1]&read != 0, a[1]&write != 0))
 }
 
-// What sock_option can set (_overlay/net/sockopt_fake.go).
+// What sock_option can set (guest/_library/net/sim_options.go).
 const (
 	keepAliveOn = iota
 	keepAliveIdle

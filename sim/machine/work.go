@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// DefaultWorkLimit is how much work a program may do before it waits unless told otherwise: what takes a processor half a minute or so. A
-// program that has much to compute may well need some seconds.
+// DefaultWorkLimit is how much work a program may do before it waits unless told otherwise: what takes a processor half
+// a minute or so. A program that has much to compute may well need some seconds.
 const DefaultWorkLimit = 40_000_000_000
 
 // callWork is what a system call costs, in the same units (guest/restructure/meter.go).
@@ -41,11 +41,12 @@ func (p *Process) spendWork(units int64) {
 	}
 }
 
-// SetSlowdown has the program's work take so many times what it takes a real processor, on the machine's clock; 0: no time at all.
+// SetSlowdown makes the program's work take so many times what it takes a real processor, on the machine's clock; 0: no
+// time at all.
 func (p *Process) SetSlowdown(times float64) { p.slowdown = times }
 
-// takeTime lets the time pass that the program's work since the last call takes, while it runs. What it sends from now on leaves that
-// much later.
+// takeTime lets the time pass that the program's work since the last call takes, while it runs. What it sends from now
+// on leaves that much later.
 func (p *Process) takeTime() {
 	if p.slowdown == 0 || p.words == 0 {
 		return
@@ -53,15 +54,16 @@ func (p *Process) takeTime() {
 	done := p.workDone()
 	p.spend(time.Duration(float64(done-p.timed) * p.slowdown))
 	p.timed = done
-	p.kernel.Network.SetAhead(time.Duration(p.busy()))
+	p.kernel.Network.SetAhead(time.Duration(p.Busy()))
 }
 
-// busy is how far the program's clock is ahead of what it was when it went on.
-func (p *Process) busy() int64 {
+// Busy returns how far the program's clock is ahead of the machine's: how long, by that clock, its work keeps it from
+// going on.
+func (p *Process) Busy() int64 {
 	return p.int64(p.words+wordMono) - p.kernel.Clock.Mono(p.kernel.Queue.Now())
 }
 
-// workLeft is how much more the program may do.
+// workLeft returns how much more the program may do.
 func (p *Process) workLeft() int64 {
 	if p.meter == 0 {
 		return 0
@@ -69,7 +71,7 @@ func (p *Process) workLeft() int64 {
 	return p.int64(p.meter)
 }
 
-// workDone is how much the program has done since it went on.
+// workDone returns how much the program has done since it went on.
 func (p *Process) workDone() int64 {
 	if p.meter == 0 {
 		return 0
@@ -77,8 +79,8 @@ func (p *Process) workDone() int64 {
 	return p.workLimit - p.workLeft()
 }
 
-// spun says what a program did that was stopped, from what wazero says about where it was: a line for each function, the innermost first,
-// such as "	main.spin(i32) i32".
+// spun returns what a program did that was stopped, from what wazero says about where it was: a line for each function,
+// the innermost first, such as " main.spin(i32) i32".
 func (p *Process) spun(trap string) string {
 	var where []string
 	for line := range strings.Lines(trap) {

@@ -11,9 +11,9 @@ import (
 // timeToLive is how many seconds an answer may be kept. Go's resolver keeps none.
 const timeToLive = 1
 
-// Answer answers a question in DNS: A with a name's addresses, PTR with an address's names. Of other types, AAAA, SRV, TXT and MX among
-// them, there is nothing, and names that are unknown do not exist (NXDOMAIN). With failing, it answers that the server has failed
-// (SERVFAIL).
+// Answer answers a question in DNS: A with a name's addresses, PTR with an address's names. Of other types, AAAA, SRV,
+// TXT and MX among them, there is nothing, and names that are unknown do not exist (NXDOMAIN). With failing, it answers
+// that the server has failed (SERVFAIL).
 func (t *Table) Answer(question []byte, failing bool) ([]byte, error) {
 	var parser dnsmessage.Parser
 	header, err := parser.Start(question)
@@ -32,8 +32,9 @@ func (t *Table) Answer(question []byte, failing bool) ([]byte, error) {
 		answers, code = nil, dnsmessage.RCodeServerFailure
 	}
 	message := dnsmessage.Message{
-		Header: dnsmessage.Header{ID: header.ID, Response: true, RecursionDesired: header.RecursionDesired, RecursionAvailable: true,
-			RCode: code},
+		Header: dnsmessage.Header{ID: header.ID, Response: true, RecursionDesired: header.RecursionDesired,
+			RecursionAvailable: true,
+			RCode:              code},
 		Questions: []dnsmessage.Question{asked},
 		Answers:   answers,
 	}
@@ -44,7 +45,7 @@ func (t *Table) Answer(question []byte, failing bool) ([]byte, error) {
 	return packed, nil
 }
 
-// resources are what there is to be said in answer to a question.
+// resources returns what there is to be said in answer to a question.
 func (t *Table) resources(q dnsmessage.Question) ([]dnsmessage.Resource, dnsmessage.RCode) {
 	var answers []dnsmessage.Resource
 	add := func(body dnsmessage.ResourceBody) {

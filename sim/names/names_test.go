@@ -134,7 +134,11 @@ func TestLongNamesFit(t *testing.T) {
 func FuzzAnswer(f *testing.F) {
 	var table names.Table
 	require.NoError(f, table.Set("n1", at("10.0.0.1")))
-	question := dnsmessage.Message{Questions: []dnsmessage.Question{{Name: dnsmessage.MustNewName("n1."), Type: dnsmessage.TypeA, Class: dnsmessage.ClassINET}}}
+	question := dnsmessage.Message{
+		Questions: []dnsmessage.Question{
+			{Name: dnsmessage.MustNewName("n1."), Type: dnsmessage.TypeA, Class: dnsmessage.ClassINET},
+		},
+	}
 	packed, err := question.Pack()
 	require.NoError(f, err)
 	f.Add(packed)

@@ -29,8 +29,8 @@ func (t *Table) find(name string) (int, bool) {
 	return slices.BinarySearchFunc(t.entries, name, func(e entry, name string) int { return cmp.Compare(e.name, name) })
 }
 
-// Set lets a name stand for addresses, and no longer for others; without addresses the name is removed. Case does not matter. It refuses
-// what cannot be a host name, addresses that are not IPv4, and more than 32 of them.
+// Set lets a name stand for addresses, and no longer for others; without addresses the name is removed. Case does not
+// matter. It refuses what cannot be a host name, addresses that are not IPv4, and more than 32 of them.
 func (t *Table) Set(name string, addresses ...netip.Addr) error {
 	name, err := canonical(name)
 	if err != nil {
@@ -41,7 +41,8 @@ func (t *Table) Set(name string, addresses ...netip.Addr) error {
 	}
 	for _, a := range addresses {
 		if !a.Is4() || a.IsUnspecified() {
-			return fmt.Errorf("name %s with the address %s: want an IPv4 address of a machine, for example 10.0.0.1", name, a)
+			return fmt.Errorf("name %s with the address %s: want an IPv4 address of a machine, for example 10.0.0.1",
+				name, a)
 		}
 	}
 	i, found := t.find(name)
@@ -80,7 +81,8 @@ func (t *Table) Names(address netip.Addr) (names []string) {
 	return names
 }
 
-// canonical writes a name in one way only, and refuses what is none (RFC 1123, section 2.1, and underscores, which service names have).
+// canonical writes a name in one way only, and refuses what is none (RFC 1123, section 2.1, and underscores, which
+// service names have).
 func canonical(name string) (string, error) {
 	lower := strings.ToLower(strings.TrimSuffix(name, "."))
 	if len(lower) == 0 || len(lower) > 253 {

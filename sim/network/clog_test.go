@@ -53,7 +53,9 @@ func TestConnectionInAClog(t *testing.T) {
 	require.Greater(t, w.Counters(a, b).Clogged, uint64(5), "sent again and again")
 	begin := w.now()
 	w.Unclog(&w.q, a, b)
-	require.Equal(t, time.Millisecond, w.runUntil("readable", func() bool { return w.Readable(server) })-begin, "not when the back-off ends")
+	require.Equal(t, time.Millisecond, w.runUntil("readable", func() bool {
+		return w.Readable(server)
+	})-begin, "not when the back-off ends")
 	w.pass(time.Millisecond)
 	w.requireRead(server, "hello world")
 	w.send(client, "!")
@@ -69,7 +71,7 @@ func TestOneConnectionOfManyRequestsInAClog(t *testing.T) {
 	client := w.connect(a, "10.0.0.2:80")
 	w.pass(20 * time.Second)
 	require.False(t, w.Writable(client))
-	require.Equal(t, uint64(5), w.Counters(a, b).Clogged, "SYNs at 0, 1, 3, 7 and 15 s")
+	require.Equal(t, uint64(9), w.Counters(a, b).Clogged, "SYNs at 0, 1, 2, 3, 4, 5, 7, 11 and 19 s")
 	link := exact
 	link.Bandwidth = 10_000 // so that some of them come when the connection is open
 	w.SetLink(&w.q, a, b, link)

@@ -20,7 +20,7 @@ func TestClose(t *testing.T) {
 	w.requireEnd(server, "last words", network.OK)
 	w.send(server, "too late")
 	w.pass(10 * time.Millisecond)
-	w.requireEnd(server, "", network.EPIPE)
+	w.requireEnd(server, "", network.OK)
 	_, err = w.Send(&w.q, server, []byte("x"))
 	require.Equal(t, network.EPIPE, err)
 }

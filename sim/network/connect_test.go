@@ -44,14 +44,32 @@ func TestConnectFails(t *testing.T) {
 		after  time.Duration
 	}{
 		{"nobody listens", "10.0.0.2:80", func(w *world) {}, network.ECONNREFUSED, 2 * time.Millisecond},
-		{"nobody listens there", "10.0.0.2:80", func(w *world) { w.listen(b, "127.0.0.1:80", 1) }, network.ECONNREFUSED, 2 * time.Millisecond},
+		{"nobody listens there", "10.0.0.2:80", func(w *world) {
+			w.listen(b, "127.0.0.1:80", 1)
+		}, network.ECONNREFUSED, 2 * time.Millisecond},
 		{"no such machine", "10.0.0.9:80", func(w *world) {}, network.EHOSTUNREACH, 3 * time.Second},
-		{"way there cut", "10.0.0.2:80", func(w *world) { w.listen(b, "10.0.0.2:80", 1); w.Cut(&w.q, a, b) }, network.ETIMEDOUT, 127 * time.Second},
-		{"way back cut", "10.0.0.2:80", func(w *world) { w.listen(b, "10.0.0.2:80", 1); w.Cut(&w.q, b, a) }, network.ETIMEDOUT, 127 * time.Second},
-		{"machine down", "10.0.0.2:80", func(w *world) { w.HostDown(&w.q, b) }, network.ETIMEDOUT, 127 * time.Second},
-		{"rejected", "10.0.0.2:80", func(w *world) { w.listen(b, "10.0.0.2:80", 1); w.Reject(&w.q, a, b) }, network.ECONNREFUSED, time.Millisecond},
-		{"way back rejected", "10.0.0.2:80", func(w *world) { w.listen(b, "10.0.0.2:80", 1); w.Reject(&w.q, b, a) }, network.ETIMEDOUT, 127 * time.Second},
-		{"this machine, nobody listens", "127.0.0.1:80", func(w *world) { w.listen(a, "10.0.0.1:80", 1) }, network.ECONNREFUSED, 0},
+		{"way there cut", "10.0.0.2:80", func(w *world) {
+			w.listen(b, "10.0.0.2:80", 1)
+			w.Cut(&w.q, a, b)
+		}, network.ETIMEDOUT, 131 * time.Second},
+		{"way back cut", "10.0.0.2:80", func(w *world) {
+			w.listen(b, "10.0.0.2:80", 1)
+			w.Cut(&w.q, b, a)
+		}, network.ETIMEDOUT, 131 * time.Second},
+		{"machine down", "10.0.0.2:80", func(w *world) {
+			w.HostDown(&w.q, b)
+		}, network.EHOSTUNREACH, 3001 * time.Millisecond},
+		{"rejected", "10.0.0.2:80", func(w *world) {
+			w.listen(b, "10.0.0.2:80", 1)
+			w.Reject(&w.q, a, b)
+		}, network.ECONNREFUSED, time.Millisecond},
+		{"way back rejected", "10.0.0.2:80", func(w *world) {
+			w.listen(b, "10.0.0.2:80", 1)
+			w.Reject(&w.q, b, a)
+		}, network.ETIMEDOUT, 131 * time.Second},
+		{"this machine, nobody listens", "127.0.0.1:80", func(w *world) {
+			w.listen(a, "10.0.0.1:80", 1)
+		}, network.ECONNREFUSED, 0},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			w := newWorld(t)
@@ -70,9 +88,10 @@ func TestConnectFails(t *testing.T) {
 func TestSynIsSentAgain(t *testing.T) {
 	for _, test := range []struct{ healed, opened time.Duration }{
 		{500 * time.Millisecond, time.Second},
-		{2 * time.Second, 3 * time.Second},
-		{4 * time.Second, 7 * time.Second},
-		{40 * time.Second, 63 * time.Second},
+		{2500 * time.Millisecond, 3 * time.Second},
+		{4500 * time.Millisecond, 5 * time.Second},
+		{6 * time.Second, 7 * time.Second},
+		{40 * time.Second, 67 * time.Second},
 	} {
 		w := newWorld(t)
 		w.listen(b, "10.0.0.2:80", 1)
@@ -81,6 +100,37 @@ func TestSynIsSentAgain(t *testing.T) {
 		w.pass(test.healed)
 		w.Uncut(&w.q, a, b)
 		require.Equal(t, test.opened+2*time.Millisecond, w.runUntil("open", func() bool { return w.Writable(s) }))
+	}
+}
+
+// TestDeadNeighbour connects to a machine that was heard of before it lost its power: its address is known for a while,
+// then asked for.
+func TestDeadNeighbour(t *testing.T) {
+	for _, test := range []struct{ dead, takes time.Duration }{
+		{0, 70 * time.Second},                // the SYN at 67 s asks for it
+		{20 * time.Second, 22 * time.Second}, // that at 19 s does, the one at 11 s having found nobody
+		{time.Minute, 3 * time.Second},       // a probe of the connection from before has found nobody
+	} {
+		w := newWorld(t)
+		w.pair(a, b)
+		w.HostDown(&w.q, b)
+		w.pass(test.dead)
+		start, s := w.now(), w.connect(a, "10.0.0.2:81")
+		require.InDelta(t, test.takes, w.runUntil("decided", func() bool {
+			return w.Writable(s)
+		})-start, 1e7, "after %v", test.dead)
+		require.Equal(t, network.EHOSTUNREACH, w.TakeError(s))
+		start, s = w.now(), w.connect(a, "10.0.0.2:81")
+		require.InDelta(t, 3*time.Second, w.runUntil("decided", func() bool {
+			return w.Writable(s)
+		})-start, 1e7, "it has forgotten where it was")
+		s = w.connect(a, "10.0.0.2:80")
+		w.pass(1500 * time.Millisecond)
+		w.HostUp(&w.q, b)
+		w.listen(b, "10.0.0.2:80", 1)
+		w.pass(time.Second)
+		require.True(t, w.Writable(s))
+		require.Equal(t, network.OK, w.TakeError(s), "it is back in time")
 	}
 }
 
@@ -99,7 +149,8 @@ func TestFullBacklogDropsRequests(t *testing.T) {
 	require.Equal(t, time.Second+2*time.Millisecond, w.runUntil("open", func() bool { return w.Writable(third) })-start)
 }
 
-// TestBacklogThatFillsMeanwhile: who asked while there was room takes the connection for open, and it is once there is room again.
+// TestBacklogThatFillsMeanwhile: who asked while there was room takes the connection for open, and it is once there is
+// room again.
 func TestBacklogThatFillsMeanwhile(t *testing.T) {
 	w := newWorld(t)
 	l := w.listen(b, "10.0.0.2:80", 0)
@@ -180,7 +231,8 @@ func TestPortIsFreeAgain(t *testing.T) {
 	}
 }
 
-// TestLostThirdPacket shows a connection that only the client holds for open: what it sends opens it for the server, too.
+// TestLostThirdPacket shows a connection that only the client holds for open: what it sends opens it for the server,
+// too.
 func TestLostThirdPacket(t *testing.T) {
 	for _, speaks := range []bool{true, false} {
 		w := newWorld(t)

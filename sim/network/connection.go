@@ -9,29 +9,30 @@ import (
 
 // Linux's times and counts.
 const (
-	unreachableAfter = int64(3 * time.Second)        // three ARP requests
-	firstSyn         = int64(time.Second)            // TCP_TIMEOUT_INIT
-	firstRetry       = int64(200 * time.Millisecond) // TCP_RTO_MIN, which Linux adds to the round-trip time
-	longestRetry     = int64(120 * time.Second)      // TCP_RTO_MAX
-	synRetries       = 6                             // net.ipv4.tcp_syn_retries: 127 s in all
-	synAckRetries    = 5                             // net.ipv4.tcp_synack_retries: 63 s
-	retries          = 15                            // net.ipv4.tcp_retries2: 924 s
-	orphanRetries    = 8                             // net.ipv4.tcp_orphan_retries: 102 s
-	longestSilence   = int64(924 * time.Second)      // as retries, for a side that waits for a window
+	firstSyn       = int64(time.Second)            // TCP_TIMEOUT_INIT
+	firstRetry     = int64(200 * time.Millisecond) // TCP_RTO_MIN, which Linux adds to the round-trip time
+	longestRetry   = int64(120 * time.Second)      // TCP_RTO_MAX
+	evenSyns       = 4                             // net.ipv4.tcp_syn_linear_timeouts: the first come at even times
+	synRetries     = evenSyns + 6                  // and net.ipv4.tcp_syn_retries: 131 s in all
+	synAckRetries  = 5                             // net.ipv4.tcp_synack_retries: 63 s
+	retries        = 15                            // net.ipv4.tcp_retries2: 924 s
+	orphanRetries  = 8                             // net.ipv4.tcp_orphan_retries: 102 s
+	longestSilence = int64(924 * time.Second)      // as retries, for a side that waits for a window
 )
 
-// KeepAlive says how an idle connection is probed: after Idle without a sign of life, then every Interval, and after Probes without an
-// answer it fails with ETIMEDOUT. Idle 0: never.
+// KeepAlive says how an idle connection is probed: after Idle without a sign of life, then every Interval, and after
+// Probes without an answer it fails with ETIMEDOUT. Idle 0: never.
 type KeepAlive struct {
 	Idle, Interval time.Duration
 	Probes         int
 }
 
-// DefaultKeepAlive is what Go sets on every connection (net.KeepAliveConfig), and what connections have here from the start.
+// DefaultKeepAlive is what Go sets on every connection (net.KeepAliveConfig), and what connections have here from the
+// start.
 var DefaultKeepAlive = KeepAlive{Idle: 15 * time.Second, Interval: 15 * time.Second, Probes: 9}
 
-// SetKeepAlive changes how a connection is probed; one accepted from a listening socket starts with DefaultKeepAlive. Errors: EBADF,
-// ENOTCONN, EINVAL.
+// SetKeepAlive changes how a connection is probed; one accepted from a listening socket starts with DefaultKeepAlive.
+// Errors: EBADF, ENOTCONN, EINVAL.
 func (n *Network) SetKeepAlive(q *queue.Queue, id Socket, k KeepAlive) Errno {
 	s := n.get(id)
 	switch {
@@ -78,7 +79,8 @@ func (n *Network) arriveSyn(q *queue.Queue, p *packet) {
 	}
 	for _, child := range l.half {
 		if n.sockets[child].peer == p.source {
-			return // the answer was lost, and will be sent again at about this time
+			n.agree(q, n.sockets[child]) // the answer was lost
+			return
 		}
 	}
 	if l.full() {
@@ -94,7 +96,7 @@ func (n *Network) arriveSyn(q *queue.Queue, p *packet) {
 	n.agree(q, s)
 }
 
-// full tells whether no more connections can wait at a listening socket.
+// full reports whether no more connections can wait at a listening socket.
 func (s *socket) full() bool { return len(s.whole) > s.backlog }
 
 // connected opens the connection of a client.
@@ -107,9 +109,10 @@ func (n *Network) connected(q *queue.Queue, s *socket, p *packet) {
 	n.watch(q, s)
 }
 
-// accepted opens the connection of a server, when the third packet, or one after it, has come. If no more connections can wait, that packet
-// is as good as lost, as in Linux (tcp_abort_on_overflow = 0): the client takes the connection for open and sends again what is not
-// acknowledged; the server answers its SYN again until there is room, or gives up. It returns whether the connection is open.
+// accepted opens the connection of a server, when the third packet, or one after it, has come. If no more connections
+// can wait, that packet is as good as lost, as in Linux (tcp_abort_on_overflow = 0): the client takes the connection
+// for open and sends again what is not acknowledged; the server answers its SYN again until there is room, or gives up.
+// It returns whether the connection is open.
 func (n *Network) accepted(q *queue.Queue, s *socket, p *packet) bool {
 	if l := n.sockets[s.listener]; l != nil && l.full() {
 		n.notePacket(q.Now(), NoteDiscarded, p)
@@ -201,18 +204,20 @@ func (n *Network) acknowledged(q *queue.Queue, s *socket, received, edge uint64)
 		s.blocked = false
 		n.wake(s)
 	}
-	if s.orphan && s.done() && s.finished {
+	if s.orphan && s.over() {
 		n.remove(q, s)
 	}
 }
 
-// patience is how long s waits before it sends again.
+// patience returns how long s waits before it sends again.
 func (s *socket) patience() int64 {
-	first := firstRetry + s.roundTrip
-	if s.state == connecting || s.state == accepting {
-		first = firstSyn
+	switch s.state {
+	case connecting:
+		return min(firstSyn<<max(s.retries-evenSyns, 0), longestRetry)
+	case accepting:
+		return min(firstSyn<<s.retries, longestRetry)
 	}
-	return min(first<<min(s.retries, 20), longestRetry)
+	return min((firstRetry+s.roundTrip)<<min(s.retries, 20), longestRetry)
 }
 
 // arm starts the retransmission timer of s, if none runs, for something that it sent at a time.
@@ -270,7 +275,7 @@ func (n *Network) timeout(q *queue.Queue, s *socket) {
 	}
 }
 
-// sound tells whether the other end of a connection is there and everything reaches it and comes back.
+// sound reports whether the other end of a connection is there and everything reaches it and comes back.
 func (n *Network) sound(s *socket) bool {
 	if s.host == s.remoteHost {
 		return true
@@ -280,8 +285,8 @@ func (n *Network) sound(s *socket) bool {
 		n.link(s.host, s.remoteHost).sound() && n.link(s.remoteHost, s.host).sound()
 }
 
-// watch starts the keep-alive timer of s, if none runs and there is something to find out. On a sound connection every probe
-// would be answered, so none is sent: only that they would have been is reckoned with.
+// watch starts the keep-alive timer of s, if none runs and there is something to find out. On a sound connection every
+// probe would be answered, so none is sent: only that they would have been is reckoned with.
 func (n *Network) watch(q *queue.Queue, s *socket) {
 	if s.watching || s.orphan || s.state != open || s.keep.Idle == 0 || n.sound(s) {
 		return

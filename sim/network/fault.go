@@ -2,8 +2,8 @@ package network
 
 import "muster/sim/queue"
 
-// Cut makes packets from one machine to another vanish without a word, from now on; what is under way still arrives. The way
-// back is another link. A machine's way to itself cannot be cut.
+// Cut makes packets from one machine to another vanish without a word, from now on; what is under way still arrives.
+// The way back is another link. A machine's way to itself cannot be cut.
 func (n *Network) Cut(q *queue.Queue, from, to Host) {
 	if from == to {
 		return
@@ -12,8 +12,8 @@ func (n *Network) Cut(q *queue.Queue, from, to Host) {
 	n.watchBetween(q, from, to)
 }
 
-// Reject answers packets from one machine to another as a firewall does (iptables -j REJECT --reject-with tcp-reset): connections
-// and attempts at them meet a RST, datagrams an ICMP message.
+// Reject answers packets from one machine to another as a firewall does (iptables -j REJECT --reject-with tcp-reset):
+// connections and attempts at them meet a RST, datagrams an ICMP message.
 func (n *Network) Reject(q *queue.Queue, from, to Host) {
 	if from == to {
 		return
@@ -28,8 +28,9 @@ func (n *Network) Uncut(q *queue.Queue, from, to Host) {
 	l.cut, l.reject = false, false
 }
 
-// Clog makes packets from one machine to another wait, from now on; what is under way still arrives. None is lost, so Unclog lets
-// them all arrive; but senders do not know that, and send again what seems to be lost, and give up in the end.
+// Clog makes packets from one machine to another wait, from now on; what is under way still arrives. None is lost, so
+// Unclog lets them all arrive; but senders do not know that, and send again what seems to be lost, and give up in the
+// end.
 func (n *Network) Clog(q *queue.Queue, from, to Host) {
 	if from == to {
 		return
@@ -38,8 +39,8 @@ func (n *Network) Clog(q *queue.Queue, from, to Host) {
 	n.watchBetween(q, from, to)
 }
 
-// Unclog undoes Clog: what has waited travels on now, and arrives in the order in which it was sent. A Cut that was struck meanwhile does
-// not touch it.
+// Unclog undoes Clog: what has waited travels on now, and arrives in the order in which it was sent. A Cut that was
+// struck meanwhile does not touch it.
 func (n *Network) Unclog(q *queue.Queue, from, to Host) {
 	l := n.link(from, to)
 	held := l.held
@@ -71,7 +72,7 @@ func (n *Network) Reset(q *queue.Queue, a, b Host) int {
 // HostDown takes a machine's power away: its sockets vanish, packets to it are lost, and nobody is told.
 func (n *Network) HostDown(q *queue.Queue, h Host) {
 	if owner := n.hosts[h]; owner != nil {
-		owner.down = true
+		owner.down, owner.since = true, q.Now()
 	}
 	for _, s := range n.inOrder() {
 		if s.host == h {
@@ -83,7 +84,7 @@ func (n *Network) HostDown(q *queue.Queue, h Host) {
 // HostUp gives the power back. What arrives for connections from before is answered with a RST.
 func (n *Network) HostUp(q *queue.Queue, h Host) {
 	if owner := n.hosts[h]; owner != nil {
-		owner.down = false
+		owner.down, owner.since = false, q.Now()
 	}
 }
 
@@ -100,14 +101,15 @@ func (n *Network) ProcessDied(q *queue.Queue, h Host) {
 func (n *Network) between(a, b Host) []*socket {
 	var found []*socket
 	for _, s := range n.inOrder() {
-		if s.state != listening && s.state != udp && (s.host == a && s.remoteHost == b || s.host == b && s.remoteHost == a) {
+		if s.state != listening && s.state != udp &&
+			(s.host == a && s.remoteHost == b || s.host == b && s.remoteHost == a) {
 			found = append(found, s)
 		}
 	}
 	return found
 }
 
-// watchBetween has the connections between two machines find out, in time, that they do not reach each other.
+// watchBetween starts the timers by which connections between two machines find out that they do not reach each other.
 func (n *Network) watchBetween(q *queue.Queue, a, b Host) {
 	for _, s := range n.between(a, b) {
 		n.watch(q, s)

@@ -15,24 +15,30 @@ type Link struct {
 	Loss float64
 	// Duplicate is the probability that a datagram arrives twice. (A duplicate of a TCP segment is thrown away unseen.)
 	Duplicate float64
-	// Reorder is the probability that a datagram takes up to ten times as long as it would have, so that later ones overtake it. The others
-	// arrive in the order in which they were sent, as they do where there is one way for all.
+	// Reorder is the probability that a datagram takes up to ten times as long as it would have, so that later ones
+	// overtake it. The others arrive in the order in which they were sent, as they do where there is one way for all.
 	Reorder float64
 	// Bandwidth in bytes a second; packets wait for each other. 0: unlimited.
 	Bandwidth int64
 }
 
-// Latency is a distribution of one-way delays: Min, plus an exponential part that makes the average Mean, plus for a few packets
-// another exponential part, the tail, as queues and scheduling cause it.
+// Latency is a distribution of one-way delays: Min, plus an exponential part that makes the average Mean, plus for a
+// few packets another exponential part, the tail, as queues and scheduling cause it.
 type Latency struct {
 	Min, Mean time.Duration
-	// TailShare is the probability that a packet is in the tail; Tail is how much longer such a packet takes on average.
+	// TailShare is the probability that a packet is in the tail; Tail is how much longer such a packet takes on
+	// average.
 	TailShare float64
 	Tail      time.Duration
 }
 
-// LAN is the link between two machines of one data centre, and the default: mostly 0.2 to 0.6 ms, one packet in 200 some ms later.
-var LAN = Link{Latency: Latency{Min: 200 * time.Microsecond, Mean: 320 * time.Microsecond, TailShare: 0.005, Tail: 2 * time.Millisecond}}
+// LAN is the link between two machines of one data centre, and the default: mostly 0.2 to 0.6 ms, one packet in 200
+// some ms later.
+var LAN = Link{
+	Latency: Latency{
+		Min: 200 * time.Microsecond, Mean: 320 * time.Microsecond, TailShare: 0.005, Tail: 2 * time.Millisecond,
+	},
+}
 
 // loopback is the way from a machine to itself. No fault strikes it.
 var loopback = Link{Latency: Latency{Min: 15 * time.Microsecond, Mean: 25 * time.Microsecond}}
@@ -47,7 +53,8 @@ func (l Latency) draw(stream *random.Stream) (delay int64, inTail bool) {
 	return int64(max(d, 0)), inTail
 }
 
-// Counters say what became of the packets that were sent on a link. Each ends in exactly one of the others, or is under way.
+// Counters say what became of the packets that were sent on a link. Each ends in exactly one of the others, or is under
+// way.
 type Counters struct {
 	Sent uint64 `json:"sent"`
 	// Delivered counts packets that reached a running machine (also duplicates, each of which counts as sent).
@@ -88,6 +95,7 @@ type link struct {
 	reject   bool
 	clogged  bool
 	held     []packet // what waits in the clog, in order
+	doubted  int64    // when an absent receiver was first sent something after a long silence
 	counters Counters
 }
 
@@ -97,7 +105,7 @@ func (l link) clone() link {
 	return l
 }
 
-// sound tells whether everything that is sent gets through, without waiting for anybody.
+// sound reports whether everything that is sent gets through, without waiting for anybody.
 func (l *link) sound() bool { return !l.cut && !l.reject && !l.clogged && l.Loss == 0 }
 
 const (
@@ -173,8 +181,8 @@ func (n *Network) link(from, to Host) *link {
 // Link returns how packets travel from one machine to another.
 func (n *Network) Link(from, to Host) Link { return n.link(from, to).Link }
 
-// SetLink changes how packets travel from one machine to another from now on; what is under way arrives as it would have. SetDefaultLink
-// no longer touches this link.
+// SetLink changes how packets travel from one machine to another from now on; what is under way arrives as it would
+// have. SetDefaultLink no longer touches this link.
 func (n *Network) SetLink(q *queue.Queue, from, to Host, l Link) {
 	if from == to {
 		return

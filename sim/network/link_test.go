@@ -28,7 +28,9 @@ func TestCountersTellWhatBit(t *testing.T) {
 		count  func(c network.Counters) uint64
 	}{
 		{"cut", func(w *world) { w.Cut(&w.q, a, b) }, func(c network.Counters) uint64 { return c.Cut }},
-		{"loss", func(w *world) { w.SetLink(&w.q, a, b, network.Link{Loss: 1}) }, func(c network.Counters) uint64 { return c.Lost }},
+		{"loss", func(w *world) {
+			w.SetLink(&w.q, a, b, network.Link{Loss: 1})
+		}, func(c network.Counters) uint64 { return c.Lost }},
 		{"reject", func(w *world) { w.Reject(&w.q, a, b) }, func(c network.Counters) uint64 { return c.Rejected }},
 		{"power", func(w *world) { w.HostDown(&w.q, b) }, func(c network.Counters) uint64 { return c.Unheard }},
 	} {
@@ -105,7 +107,8 @@ func TestLatency(t *testing.T) {
 		{"LAN", network.LAN.Latency, 200 * time.Microsecond, 285 * time.Microsecond, 800 * time.Microsecond},
 		{"fixed", exact.Latency, time.Millisecond, time.Millisecond, time.Millisecond},
 		{"none", network.Latency{}, 0, 0, 0},
-		{"tail", network.Latency{Min: time.Millisecond, Mean: time.Millisecond, TailShare: 0.02, Tail: time.Second}, time.Millisecond, time.Millisecond, 700 * time.Millisecond},
+		{"tail", network.Latency{Min: time.Millisecond, Mean: time.Millisecond, TailShare: 0.02, Tail: time.Second},
+			time.Millisecond, time.Millisecond, 700 * time.Millisecond},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			const packets = 10_000
@@ -145,7 +148,11 @@ func TestBandwidth(t *testing.T) {
 	const size = 200_000
 	w.send(client, strings.Repeat("x", size))
 	got := 0
-	took := w.runUntil("delivered", func() bool { text, _ := w.read(server); got += len(text); return got == size }) - start
+	took := w.runUntil("delivered", func() bool {
+		text, _ := w.read(server)
+		got += len(text)
+		return got == size
+	}) - start
 	require.InEpsilon(t, 0.21, took.Seconds(), 0.02, "with headers")
 }
 
@@ -193,10 +200,15 @@ func TestCountersTellWhatHappenedOnTheWay(t *testing.T) {
 		link  network.Link
 		count func(c network.Counters) uint64
 	}{
-		{"tail", network.Link{Latency: network.Latency{TailShare: 1, Tail: time.Millisecond}}, func(c network.Counters) uint64 { return c.Delayed }},
+		{"tail", network.Link{Latency: network.Latency{TailShare: 1, Tail: time.Millisecond}},
+			func(c network.Counters) uint64 {
+				return c.Delayed
+			}},
 		{"bandwidth", network.Link{Bandwidth: 1000}, func(c network.Counters) uint64 { return c.Queued }},
 		{"duplicate", network.Link{Duplicate: 1}, func(c network.Counters) uint64 { return c.Duplicated }},
-		{"reorder", network.Link{Latency: exact.Latency, Reorder: 1}, func(c network.Counters) uint64 { return c.Reordered }},
+		{"reorder", network.Link{Latency: exact.Latency, Reorder: 1}, func(c network.Counters) uint64 {
+			return c.Reordered
+		}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			w := newWorld(t)

@@ -2,7 +2,7 @@ package network
 
 import "net/netip"
 
-// Connection is one end of a connection, or of an attempt at one, as somebody sees it who looks at the network from outside.
+// Connection is one end of a connection, or of an attempt at one, as seen from outside of the network.
 type Connection struct {
 	Host   Host
 	Local  netip.AddrPort
@@ -25,7 +25,8 @@ func (n *Network) Connections() []Connection {
 			continue // that end asked
 		}
 		found = append(found, Connection{
-			Host: s.host, Local: s.local, Remote: s.remote, Peer: s.remoteHost, Open: s.state == open, Unacknowledged: s.end - min(s.end, s.unacknowledged),
+			Host: s.host, Local: s.local, Remote: s.remote, Peer: s.remoteHost, Open: s.state == open,
+			Unacknowledged: s.end - min(s.end, s.unacknowledged),
 		})
 	}
 	return found

@@ -22,7 +22,7 @@ type Socket int32
 // The kinds of events that the network pushes and that must be given back to Handle.
 const (
 	KindPacket      = queue.FirstOfNetwork + iota // a packet reaches its host; ID is its place in the table of packets
-	KindTimer                                     // a socket's retransmission timer fires; Arg tells a timer from those before it
+	KindTimer                                     // a socket's retransmission timer fires; Arg is the timer's number
 	KindKeepAlive                                 // a socket's keep-alive timer fires; Arg likewise
 	KindUnreachable                               // a socket learns that nobody has the address that it connects to
 	KindLast        = queue.FirstOfNetwork + 63
@@ -55,12 +55,14 @@ type host struct {
 	address   netip.Addr
 	former    []netip.Addr // that it had before
 	down      bool
+	since     int64     // when it lost its power, or got it back, last
 	ephemeral [2]uint16 // the ephemeral port given out last, of TCP and UDP
 	resolver  ResolverMode
 	questions ResolverCounters
 }
 
-// New returns a network without machines, whose links are like LAN and whose random choices come from streams named "network/…".
+// New returns a network without machines, whose links are like LAN and whose random choices come from streams named
+// "network/…".
 func New(streams random.Streams) *Network {
 	return &Network{
 		streams:   streams,
@@ -112,7 +114,8 @@ func streamName(from, to Host) string {
 	return "network/" + strconv.Itoa(int(from)) + ">" + strconv.Itoa(int(to))
 }
 
-// AddHost connects a machine to the network under an address. Besides it, every machine has 127.0.0.0/8 and ::1 for itself.
+// AddHost connects a machine to the network under an address. Besides it, every machine has 127.0.0.0/8 and ::1 for
+// itself.
 func (n *Network) AddHost(h Host, address netip.Addr) error {
 	address = address.Unmap()
 	if err := n.checkAddress(address); err != nil {
@@ -126,7 +129,7 @@ func (n *Network) AddHost(h Host, address netip.Addr) error {
 	return nil
 }
 
-// checkAddress tells whether a machine can be given an address.
+// checkAddress returns an error if no machine can be given the address.
 func (n *Network) checkAddress(address netip.Addr) error {
 	if !address.IsValid() || address.IsUnspecified() || address.IsLoopback() || address.IsMulticast() {
 		return fmt.Errorf("address %q: want a unicast address other than loopback, for example 10.0.0.1", address)
@@ -137,8 +140,8 @@ func (n *Network) checkAddress(address netip.Addr) error {
 	return nil
 }
 
-// MoveHost gives a machine another address. What it had under the old one is gone without a word: its sockets, and packets that are on
-// their way there.
+// MoveHost gives a machine another address. What it had under the old one is gone without a word: its sockets, and
+// packets that are on their way there.
 func (n *Network) MoveHost(q *queue.Queue, h Host, address netip.Addr) error {
 	address = address.Unmap()
 	if err := n.checkAddress(address); err != nil {
@@ -161,8 +164,8 @@ func (n *Network) MoveHost(q *queue.Queue, h Host, address netip.Addr) error {
 	return nil
 }
 
-// SetAhead says that the program that runs now has been at work for so long since the world's clock stood still for it: what it sends
-// leaves that much later. 0 when it has run.
+// SetAhead sets how long the running program has been at work since the world's clock stood still for it. What it sends
+// leaves that much later. It is 0 when the program has run.
 func (n *Network) SetAhead(d time.Duration) { n.ahead = int64(d) }
 
 // hostAt finds the machine that has an address, seen from the machine from.
@@ -174,8 +177,8 @@ func (n *Network) hostAt(from Host, address netip.Addr) (Host, bool) {
 	return h, ok
 }
 
-// TakeReady returns the sockets whose readiness may have changed since the last call, each once, in the order in which it
-// happened. The slice is the caller's until the next call.
+// TakeReady returns the sockets whose readiness may have changed since the last call, each once, in the order in which
+// it happened. The slice is the caller's until the next call.
 func (n *Network) TakeReady() []Socket {
 	taken := n.ready
 	n.ready, n.spareReady = n.spareReady[:0], taken
@@ -223,8 +226,8 @@ func (n *Network) Handle(q *queue.Queue, e queue.Event) {
 			n.keepAlive(q, s)
 		}
 	case KindUnreachable:
-		if s := n.sockets[Socket(e.ID)]; s != nil && s.state == connecting {
-			n.fail(q, s, EHOSTUNREACH)
+		if s := n.sockets[Socket(e.ID)]; s != nil {
+			n.unanswered(q, s)
 		}
 	}
 }

@@ -22,16 +22,16 @@ const (
 	NoteLost                        // a packet was lost by chance
 	NoteRejected                    // a packet was rejected on its way
 	NoteUnheard                     // a packet came to a machine that is down
-	NoteDiscarded                   // a packet came and was thrown away: a full buffer or backlog, nobody to take it, or one before it missing
+	NoteDiscarded                   // a packet came and was thrown away: no room, nobody to take it, or a gap
 	NoteRetransmit                  // a packet is sent again
 	NoteClogged                     // a packet waits in a clog
 	noteKinds
 )
 
-var noteNames = [noteKinds]string{"connect", "established", "refused", "accept", "reset", "timed-out", "finished", "delivered",
-	"cut", "lost", "rejected", "unheard", "discarded", "retransmit", "clogged"}
+var noteNames = [noteKinds]string{"connect", "established", "refused", "accept", "reset",
+	"timed-out", "finished", "delivered", "cut", "lost", "rejected", "unheard", "discarded", "retransmit", "clogged"}
 
-// String is the name that traces and reports use.
+// String returns the name that traces and reports use.
 func (k NoteKind) String() string {
 	if k < noteKinds {
 		return noteNames[k]
@@ -51,7 +51,7 @@ func Set(kinds ...NoteKind) NoteSet {
 	return s
 }
 
-// Has tells whether k is in s.
+// Has reports whether k is in s.
 func (s NoteSet) Has(k NoteKind) bool { return s&(1<<k) != 0 }
 
 // AllNotes takes note of everything; ConnectionNotes leaves out what happens to single packets.
@@ -65,7 +65,8 @@ type Note struct {
 	At   int64 // true time in nanoseconds
 	Kind NoteKind
 	UDP  bool
-	// From and Source sent, or would have sent, To and Destination: for notes on a connection, From is the side that the note is about.
+	// From and Source sent, or would have sent, To and Destination: for notes on a connection, From is the side that
+	// the note is about.
 	From, To            Host
 	Source, Destination netip.AddrPort
 	// Size and Sum are those of the payload; Sum is its CRC-32C. Zero in notes on connections.
@@ -75,7 +76,7 @@ type Note struct {
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// SetNotes says of what to take notes. The default is of nothing, which costs nothing.
+// SetNotes sets of what notes are taken. The default is of nothing, which costs nothing.
 func (n *Network) SetNotes(wanted NoteSet) { n.wanted = wanted }
 
 // TakeNotes returns the notes since the last call, in order. The slice is the caller's until the next call.
@@ -85,13 +86,13 @@ func (n *Network) TakeNotes() []Note {
 	return taken
 }
 
-// notePacket takes note of what became of a packet.
 func (n *Network) notePacket(now int64, kind NoteKind, p *packet) {
 	if !n.wanted.Has(kind) {
 		return
 	}
 	n.notes = append(n.notes, Note{At: now, Kind: kind, UDP: p.kind == datagram, From: p.from, To: p.to,
-		Source: p.sourceAddress, Destination: p.destinationAddress, Size: len(p.data), Sum: crc32.Checksum(p.data, castagnoli)})
+		Source: p.sourceAddress, Destination: p.destinationAddress, Size: len(p.data),
+		Sum: crc32.Checksum(p.data, castagnoli)})
 }
 
 // noteSocket takes note of something about a connection, seen from its socket s.
@@ -99,5 +100,7 @@ func (n *Network) noteSocket(now int64, kind NoteKind, s *socket) {
 	if !n.wanted.Has(kind) {
 		return
 	}
-	n.notes = append(n.notes, Note{At: now, Kind: kind, From: s.host, To: s.remoteHost, Source: s.local, Destination: s.remote})
+	n.notes = append(n.notes, Note{
+		At: now, Kind: kind, From: s.host, To: s.remoteHost, Source: s.local, Destination: s.remote,
+	})
 }

@@ -6,9 +6,9 @@ const (
 	largestBuffer  = 208 << 10
 )
 
-// SetLinger says how a connection is closed: with linger false, Close sends a RST at once, and what has not left yet is lost (SO_LINGER
-// with a time of 0); otherwise as Close says. Closing never waits, as it would on Linux with a time above 0. Errors: EBADF, and EINVAL for
-// a UDP socket.
+// SetLinger sets how a connection is closed: with linger false, Close sends a RST at once, and what has not left yet
+// is lost (SO_LINGER with a time of 0); otherwise as Close says. Closing never waits, as it would on Linux with a time
+// above 0. Errors: EBADF, and EINVAL for a UDP socket.
 func (n *Network) SetLinger(id Socket, linger bool) Errno {
 	s := n.get(id)
 	switch {
@@ -21,7 +21,8 @@ func (n *Network) SetLinger(id Socket, linger bool) Errno {
 	return OK
 }
 
-// SetReceiveBuffer says how many bytes a socket holds for a program that does not read (SO_RCVBUF), within what Linux allows. Error: EBADF.
+// SetReceiveBuffer sets how many bytes a socket holds for a program that does not read (SO_RCVBUF), within what
+// Linux allows. Error: EBADF.
 func (n *Network) SetReceiveBuffer(id Socket, size int) Errno {
 	s := n.get(id)
 	if s == nil {
@@ -35,8 +36,8 @@ func (n *Network) SetReceiveBuffer(id Socket, size int) Errno {
 	return OK
 }
 
-// SetSendBuffer says how many bytes a connection takes before Send makes its program wait (SO_SNDBUF), within what Linux allows. Error:
-// EBADF.
+// SetSendBuffer sets how many bytes a connection takes before Send makes its program wait (SO_SNDBUF), within what
+// Linux allows. Error: EBADF.
 func (n *Network) SetSendBuffer(id Socket, size int) Errno {
 	s := n.get(id)
 	if s == nil {

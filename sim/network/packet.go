@@ -2,7 +2,6 @@ package network
 
 import (
 	"net/netip"
-	"slices"
 
 	"muster/sim/queue"
 )
@@ -119,8 +118,8 @@ func (n *Network) refuse(q *queue.Queue, p *packet) {
 	}
 }
 
-// lose starts the timers that will find out, in time, that a packet was lost. While nothing is lost no timer runs, because an
-// acknowledgement is certain to come first.
+// lose starts the timers that will find out, in time, that a packet was lost. While nothing is lost no timer runs,
+// because an acknowledgement is certain to come first.
 func (n *Network) lose(q *queue.Queue, p *packet) {
 	source, destination := n.sockets[p.source], n.sockets[p.destination]
 	switch p.kind {
@@ -151,10 +150,8 @@ func (n *Network) lose(q *queue.Queue, p *packet) {
 // arrive takes a packet off the link.
 func (n *Network) arrive(q *queue.Queue, p *packet) {
 	l := n.link(p.from, p.to)
-	if h := n.hosts[p.to]; h == nil || h.down || slices.Contains(h.former, p.destinationAddress.Addr()) {
-		l.counters.Unheard++
-		n.notePacket(q.Now(), NoteUnheard, p)
-		n.lose(q, p)
+	if !n.there(p.to, p.destinationAddress.Addr()) {
+		n.unheard(q, l, p)
 		return
 	}
 	l.counters.Delivered++
@@ -177,7 +174,6 @@ func (n *Network) arrive(q *queue.Queue, p *packet) {
 	n.arriveSegment(q, s, p)
 }
 
-// arriveSegment handles a packet for a connection, at its socket s.
 func (n *Network) arriveSegment(q *queue.Queue, s *socket, p *packet) {
 	s.heard, s.probes = q.Now(), 0
 	if s.state == accepting && p.kind != reset && !n.accepted(q, s, p) {
@@ -213,6 +209,11 @@ func (n *Network) arriveData(q *queue.Queue, s *socket, p *packet) {
 		return
 	}
 	end := p.sequence + uint64(len(p.data))
+	if s.received < end && s.deaf && s.finishing { // its program neither reads nor writes any more
+		n.sendFrom(q, s, s.packetFrom(reset, q.Now()))
+		n.reset(q, s)
+		return
+	}
 	if s.received < end {
 		fresh := p.data[s.received-p.sequence:]
 		s.unread = append(s.unread, fresh)
@@ -241,9 +242,9 @@ func (n *Network) arriveFin(q *queue.Queue, s *socket, p *packet) {
 	}
 }
 
-// acknowledge tells the other side what s has received and where its window ends. Where the other side does not wait for that, it
-// takes effect at once, without a packet of its own: that a sender's buffer drains some 0.3 ms early shows nowhere, and saves half of all
-// events.
+// acknowledge tells the other side what s has received and where its window ends. Where the other side does not wait
+// for that, it takes effect at once, without a packet of its own: that a sender's buffer drains some 0.3 ms early shows
+// nowhere, and saves half of all events.
 func (n *Network) acknowledge(q *queue.Queue, s *socket) {
 	peer := n.sockets[s.peer]
 	if peer == nil || peer.peer != s.id {
@@ -296,6 +297,9 @@ func (n *Network) reset(q *queue.Queue, s *socket) {
 
 // fail gives a connection up, or the attempt at one.
 func (n *Network) fail(q *queue.Queue, s *socket, err Errno) {
+	if err == ETIMEDOUT && n.forgotten(q.Now(), n.link(s.host, s.remoteHost), s) {
+		err = EHOSTUNREACH // known for some time, but not held for final
+	}
 	n.noteSocket(q.Now(), NoteTimedOut, s)
 	n.die(q, s, err)
 }

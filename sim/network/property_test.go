@@ -19,7 +19,7 @@ type stream struct {
 	closed, ended  bool
 }
 
-// octet is the byte that every stream has at an offset, so that no order but the right one passes.
+// octet returns the byte that every stream has at an offset, so that no order but the right one passes.
 func octet(offset int) byte { return byte(offset*7 + offset>>8*13 + offset>>16) }
 
 // chaos is a world in which random things happen.
@@ -127,8 +127,8 @@ func (c *chaos) heal() {
 	c.SetDefaultLink(&c.q, network.LAN)
 }
 
-// TestEverythingArrives shows that bytes arrive in order and once, whatever happens, and that all of them do when the links are
-// sound for long enough: for the longest back-off.
+// TestEverythingArrives shows that bytes arrive in order and once, whatever happens, and that all of them do when the
+// links are sound for long enough: for the longest back-off.
 func TestEverythingArrives(t *testing.T) {
 	for seed := range uint64(60) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"muster/sim/queue"
 )
 
-// ResolverAddress is where every machine's resolver takes questions, as that of a Linux machine with systemd-resolved does: on the
-// loopback, so that no fault of a link comes in between. It answers from the names of the world.
+// ResolverAddress is where every machine's resolver takes questions, as that of a Linux machine with systemd-resolved
+// does: on the loopback, so that no fault of a link comes in between. It answers from the names of the world.
 var ResolverAddress = netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 53}), 53)
 
 // ResolverMode is what a machine's resolver does with questions.
@@ -20,12 +20,13 @@ const (
 	ResolverFails                       // it answers that it has failed (SERVFAIL)
 )
 
-// String is the mode in one word.
+// String returns the mode in one word.
 func (m ResolverMode) String() string {
 	return [...]string{"answers", "silent", "fails"}[m]
 }
 
-// ResolverCounters say what became of the questions that a machine asked its resolver. Each ends in exactly one of the others.
+// ResolverCounters say what became of the questions that a machine asked its resolver. Each ends in exactly one of the
+// others.
 type ResolverCounters struct {
 	Asked uint64 `json:"asked"`
 	// Answered counts answers, also that a name is unknown.
@@ -67,7 +68,7 @@ func (n *Network) ResolverCounters(h Host) ResolverCounters {
 	return ResolverCounters{}
 }
 
-// arriveQuestion has a machine's resolver answer a datagram, or not.
+// arriveQuestion gives a datagram to a machine's resolver, which answers it or not.
 func (n *Network) arriveQuestion(q *queue.Queue, p *packet) {
 	owner := n.hosts[p.to]
 	owner.questions.Asked++

@@ -125,7 +125,6 @@ func canonical(a netip.AddrPort) netip.AddrPort {
 	return netip.AddrPortFrom(a.Addr().Unmap(), a.Port())
 }
 
-// create makes a socket.
 func (n *Network) create(h Host, st state) *socket {
 	n.last++
 	s := &socket{id: n.last, host: h, state: st, sendLimit: sendBuffer, receiveLimit: receiveBuffer}
@@ -178,7 +177,8 @@ func (n *Network) hold(s *socket) {
 	s.bound = true
 }
 
-// holder finds the socket of a state that an address belongs to: one bound to just this address before one bound to all.
+// holder finds the socket of a state that an address belongs to: one bound to just this address before one bound to
+// all.
 func (n *Network) holder(h Host, address netip.AddrPort, st state) *socket {
 	var general *socket
 	for _, id := range n.ports[port{h, st == udp, address.Port()}] {
@@ -222,8 +222,11 @@ func (n *Network) remove(q *queue.Queue, s *socket) {
 	}
 }
 
-// done tells whether everything that s was to send, its FIN too, has been acknowledged.
+// done reports whether everything that s was to send, its FIN too, has been acknowledged.
 func (s *socket) done() bool { return s.finishing && s.unacknowledged == s.end+1 }
+
+// over reports whether both sides have said all, and know it of each other.
+func (s *socket) over() bool { return s.finished && s.done() }
 
 // get returns a socket that its program still holds.
 func (n *Network) get(id Socket) *socket {
@@ -233,7 +236,7 @@ func (n *Network) get(id Socket) *socket {
 	return nil
 }
 
-// Readable tells whether Receive, ReceiveFrom or Accept would return at once with something other than EAGAIN.
+// Readable reports whether Receive, ReceiveFrom or Accept would return at once with something other than EAGAIN.
 func (n *Network) Readable(id Socket) bool {
 	s := n.get(id)
 	if s == nil {
@@ -250,8 +253,9 @@ func (n *Network) Readable(id Socket) bool {
 	return s.unreadSize > 0 || s.finished || s.deaf || s.err != OK || s.state == dead
 }
 
-// Writable tells whether Send would return at once with something other than EAGAIN, and take a good part of what it is given: a
-// third of the send buffer is free, as Linux has it. A connection that is being opened becomes writable when it is open or has failed.
+// Writable reports whether Send would return at once with something other than EAGAIN, and take a good part of what it
+// is given: a third of the send buffer is free, as Linux has it. A connection that is being opened becomes writable
+// when it is open or has failed.
 func (n *Network) Writable(id Socket) bool {
 	s := n.get(id)
 	if s == nil {

@@ -149,7 +149,9 @@ func TestLostConnectionIsGivenUp(t *testing.T) {
 		does  func(w *world, client network.Socket)
 		after time.Duration
 	}{
-		{"with something under way", func(w *world, client network.Socket) { w.send(client, "x") }, 924600 * time.Millisecond},
+		{"with something under way", func(w *world, client network.Socket) {
+			w.send(client, "x")
+		}, 924600 * time.Millisecond},
 		{"idle", func(w *world, client network.Socket) {}, 150 * time.Second},
 		{"idle, as asked for", func(w *world, client network.Socket) {
 			w.SetKeepAlive(&w.q, client, network.KeepAlive{Idle: time.Minute, Interval: time.Second, Probes: 3})
@@ -171,7 +173,11 @@ func TestLostConnectionIsGivenUp(t *testing.T) {
 				test.does(w, client)
 				when := w.runUntil("broken", func() bool { return w.Readable(client) }) - start
 				require.InEpsilon(t, test.after.Seconds(), when.Seconds(), 0.003)
-				w.requireEnd(client, "", network.ETIMEDOUT)
+				want := network.ETIMEDOUT
+				if fault == "power" && when > time.Minute+4*time.Second {
+					want = network.EHOSTUNREACH // by then it has forgotten where the other one was
+				}
+				w.requireEnd(client, "", want)
 				w.requireEnd(client, "", network.OK)
 			})
 		}

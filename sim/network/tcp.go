@@ -6,9 +6,9 @@ import (
 	"muster/sim/queue"
 )
 
-// ListenTCP opens a listening socket. An unspecified or invalid address means all of the machine's addresses, port 0 one that is
-// free. As many connections wait to be accepted as backlog says, and one more, as
-// in Linux. Errors: EADDRINUSE, EADDRNOTAVAIL, EINVAL (no such machine, or it is down).
+// ListenTCP opens a listening socket. An unspecified or invalid address means all of the machine's addresses, port 0
+// one that is free. As many connections wait to be accepted as backlog says, and one more, as in Linux. Errors:
+// EADDRINUSE, EADDRNOTAVAIL, EINVAL (no such machine, or it is down).
 func (n *Network) ListenTCP(q *queue.Queue, h Host, local netip.AddrPort, backlog int) (Socket, Errno) {
 	local, err := n.bind(h, canonical(local), false)
 	if err != OK {
@@ -20,9 +20,9 @@ func (n *Network) ListenTCP(q *queue.Queue, h Host, local netip.AddrPort, backlo
 	return s.id, OK
 }
 
-// Connect begins to open a connection. It is open, or has failed, when the socket is writable; TakeError then tells which:
-// ECONNREFUSED, ETIMEDOUT, EHOSTUNREACH (no machine has that address), ECONNRESET. An unspecified or invalid local address
-// is chosen, and so is port 0. Errors at once: EADDRINUSE, EADDRNOTAVAIL (also: no port is left), EINVAL.
+// Connect begins to open a connection. It is open, or has failed, when the socket is writable; TakeError then tells
+// which: ECONNREFUSED, ETIMEDOUT, EHOSTUNREACH (no machine has that address), ECONNRESET. An unspecified or invalid
+// local address is chosen, and so is port 0. Errors at once: EADDRINUSE, EADDRNOTAVAIL (also: no port is left), EINVAL.
 func (n *Network) Connect(q *queue.Queue, h Host, local, remote netip.AddrPort) (Socket, Errno) {
 	local, remote = canonical(local), canonical(remote)
 	if a := remote.Addr(); wildcard(a) { // connecting to 0.0.0.0 means this machine, in Linux and in Go
@@ -47,7 +47,7 @@ func (n *Network) Connect(q *queue.Queue, h Host, local, remote netip.AddrPort) 
 	s.remoteHost = to
 	n.noteSocket(q.Now(), NoteConnect, s)
 	if !known {
-		q.Push(unreachableAfter, queue.Event{Kind: KindUnreachable, Host: int32(h), ID: int32(s.id)})
+		n.ask(q, s)
 		return s.id, OK
 	}
 	n.synchronize(q, s)
@@ -85,8 +85,9 @@ func (n *Network) Accept(q *queue.Queue, id Socket) (Socket, Errno) {
 	return s.id, OK
 }
 
-// Send takes bytes to be sent: as many as the send buffer holds, at least one, or EAGAIN. Other errors: EPIPE (this side closed, or
-// the connection is gone), ECONNRESET, ETIMEDOUT (once; EPIPE afterwards), ENOTCONN, EBADF. On a connected UDP socket it sends a datagram.
+// Send takes bytes to be sent: as many as the send buffer holds, at least one, or EAGAIN. Other errors: EPIPE (this
+// side closed, or the connection is gone), ECONNRESET, ETIMEDOUT (once; EPIPE afterwards), ENOTCONN, EBADF. On a
+// connected UDP socket it sends a datagram.
 func (n *Network) Send(q *queue.Queue, id Socket, p []byte) (int, Errno) {
 	s := n.get(id)
 	if s == nil {
@@ -125,8 +126,8 @@ func (n *Network) Send(q *queue.Queue, id Socket, p []byte) (int, Errno) {
 	return len(p), OK
 }
 
-// Receive reads what has come. 0 bytes without an error mean that the other side sends no more. Errors: EAGAIN, ECONNRESET, ETIMEDOUT
-// (once; the end of the stream afterwards), ENOTCONN, EBADF. On a UDP socket it reads a datagram.
+// Receive reads what has come. 0 bytes without an error mean that the other side sends no more. Errors: EAGAIN,
+// ECONNRESET, ETIMEDOUT (once; the end of the stream afterwards), ENOTCONN, EBADF. On a UDP socket it reads a datagram.
 func (n *Network) Receive(q *queue.Queue, id Socket, p []byte) (int, Errno) {
 	s := n.get(id)
 	if s == nil {
@@ -143,7 +144,7 @@ func (n *Network) Receive(q *queue.Queue, id Socket, p []byte) (int, Errno) {
 	}
 	if s.unreadSize == 0 {
 		switch {
-		case s.err != OK:
+		case s.err != OK && !s.finished: // at the stream's end, reading cannot fail any more
 			return 0, s.takeError()
 		case s.finished || s.deaf || s.state == dead || len(p) == 0:
 			return 0, OK
@@ -168,16 +169,17 @@ func (n *Network) Receive(q *queue.Queue, id Socket, p []byte) (int, Errno) {
 	return size, OK
 }
 
-// window is the end of what s can receive now.
+// window returns the end of what s can receive now.
 func (s *socket) window() uint64 { return s.received + uint64(max(s.receiveLimit-s.unreadSize, 0)) }
 
-// Shutdown closes one direction of a connection, or both. The other side hears of the end of writing. Errors: ENOTCONN, EBADF.
+// Shutdown closes one direction of a connection, or both. The other side hears of the end of writing. Errors: ENOTCONN,
+// EBADF.
 func (n *Network) Shutdown(q *queue.Queue, id Socket, read, write bool) Errno {
 	s := n.get(id)
 	switch {
 	case s == nil:
 		return EBADF
-	case s.state != open:
+	case s.state != open || s.over():
 		return ENOTCONN
 	}
 	if read {
@@ -192,8 +194,9 @@ func (n *Network) Shutdown(q *queue.Queue, id Socket, read, write bool) Errno {
 	return OK
 }
 
-// Close gives a socket up. What was sent still arrives, and then a FIN; but if something unread is thrown away the other side is
-// told by a RST at once, as Linux does, and so it is if SetLinger says so. Connections that wait to be accepted are reset. Error: EBADF.
+// Close gives a socket up. What was sent still arrives, and then a FIN; but if something unread is thrown away the
+// other side is told by a RST at once, as Linux does, and so it is if SetLinger says so. Connections that wait to be
+// accepted are reset. Error: EBADF.
 func (n *Network) Close(q *queue.Queue, id Socket) Errno {
 	s := n.get(id)
 	if s == nil {
@@ -219,7 +222,7 @@ func (n *Network) Close(q *queue.Queue, id Socket) Errno {
 			s.finishing = true
 			n.transmit(q, s)
 		}
-		if !s.done() || !s.finished {
+		if !s.over() {
 			return OK
 		}
 	}

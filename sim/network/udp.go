@@ -6,8 +6,8 @@ import (
 	"muster/sim/queue"
 )
 
-// BindUDP opens a UDP socket. An unspecified or invalid address means all of the machine's addresses, port 0 one that is free.
-// Errors: EADDRINUSE, EADDRNOTAVAIL, EINVAL (no such machine, or it is down).
+// BindUDP opens a UDP socket. An unspecified or invalid address means all of the machine's addresses, port 0 one that
+// is free. Errors: EADDRINUSE, EADDRNOTAVAIL, EINVAL (no such machine, or it is down).
 func (n *Network) BindUDP(q *queue.Queue, h Host, local netip.AddrPort) (Socket, Errno) {
 	local, err := n.bind(h, canonical(local), true)
 	if err != OK {
@@ -19,8 +19,9 @@ func (n *Network) BindUDP(q *queue.Queue, h Host, local netip.AddrPort) (Socket,
 	return s.id, OK
 }
 
-// ConnectUDP makes a UDP socket send to one address unless told otherwise, and receive from it only. Such a socket also hears
-// that nobody listens there: ECONNREFUSED from a later call. Errors: EBADF, EINVAL (not a UDP socket), EADDRNOTAVAIL (no address).
+// ConnectUDP makes a UDP socket send to one address unless told otherwise, and receive from it only. Such a socket also
+// hears that nobody listens there: ECONNREFUSED from a later call. Errors: EBADF, EINVAL (not a UDP socket),
+// EADDRNOTAVAIL (no address).
 func (n *Network) ConnectUDP(q *queue.Queue, id Socket, remote netip.AddrPort) Errno {
 	s := n.get(id)
 	remote = canonical(remote)
@@ -37,9 +38,9 @@ func (n *Network) ConnectUDP(q *queue.Queue, id Socket, remote netip.AddrPort) E
 	return OK
 }
 
-// SendTo sends a datagram; to a connected socket's address where to is invalid. It succeeds when the datagram has left, whatever
-// becomes of it. Errors: EMSGSIZE (over 65507 bytes), EDESTADDRREQ, EINVAL (from loopback to elsewhere, or to port 0), EBADF, and what an
-// earlier datagram met: ECONNREFUSED.
+// SendTo sends a datagram; to a connected socket's address where to is invalid. It succeeds when the datagram has left,
+// whatever becomes of it. Errors: EMSGSIZE (over 65507 bytes), EDESTADDRREQ, EINVAL (from loopback to elsewhere, or to
+// port 0), EBADF, and what an earlier datagram met: ECONNREFUSED.
 func (n *Network) SendTo(q *queue.Queue, id Socket, p []byte, to netip.AddrPort) (int, Errno) {
 	s := n.get(id)
 	if s == nil || s.state != udp {
@@ -76,8 +77,8 @@ func (n *Network) SendTo(q *queue.Queue, id Socket, p []byte, to netip.AddrPort)
 	return len(p), OK
 }
 
-// ReceiveFrom reads the datagram that has waited longest and returns its size; what does not fit into p is lost. Errors: EAGAIN, EBADF,
-// ECONNREFUSED.
+// ReceiveFrom reads the datagram that has waited longest and returns its size; what does not fit into p is lost.
+// Errors: EAGAIN, EBADF, ECONNREFUSED.
 func (n *Network) ReceiveFrom(q *queue.Queue, id Socket, p []byte) (int, netip.AddrPort, Errno) {
 	s := n.get(id)
 	if s == nil || s.state != udp {
@@ -97,7 +98,6 @@ func (n *Network) ReceiveFrom(q *queue.Queue, id Socket, p []byte) (int, netip.A
 	return len(m.data), m.from, OK
 }
 
-// arriveDatagram gives a datagram to whom it is for.
 func (n *Network) arriveDatagram(q *queue.Queue, p *packet) {
 	if p.destinationAddress == ResolverAddress {
 		n.arriveQuestion(q, p)

@@ -54,7 +54,6 @@ func (w *world) run(until time.Duration) {
 	}
 }
 
-// pass lets time pass.
 func (w *world) pass(d time.Duration) { w.run(w.now() + d) }
 
 // runUntil lets time pass until something is so, and returns when that was. It fails the test if it never comes to be.
@@ -105,7 +104,6 @@ func (w *world) send(s network.Socket, text string) {
 	require.Equal(w.t, len(text), size)
 }
 
-// read reads what is there, to the end of it.
 func (w *world) read(s network.Socket) (string, network.Errno) {
 	var all []byte
 	for {

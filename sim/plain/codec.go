@@ -18,7 +18,8 @@ type external struct {
 	find func(string) (reflect.Value, error)
 }
 
-// External adds to a codec a type of things that are not written but named, and found again by their names. A nil T has no name.
+// External adds to a codec a type of things that are not written but named, and found again by their names. A nil T has
+// no name.
 func External[T comparable](c *Codec, name func(T) (string, error), find func(string) (T, error)) {
 	if c.outside == nil {
 		c.outside = map[reflect.Type]external{}

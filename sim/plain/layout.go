@@ -10,7 +10,7 @@ import (
 // layoutSize is how many bytes of the hash of a layout are written.
 const layoutSize = 16
 
-// layout is a hash over how a type is made: the names and types of all fields that can be reached.
+// layout returns a hash over how a type is made: the names and types of all fields that can be reached.
 func (c *Codec) layout(t reflect.Type) []byte {
 	h := sha256.New()
 	c.describe(h, t, map[reflect.Type]int{})

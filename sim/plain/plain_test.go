@@ -49,8 +49,9 @@ func some() *everything {
 	second.children = []*node{first, nil, second}
 	at := netip.MustParseAddrPort("10.0.0.1:7")
 	return &everything{
-		yes: true, small: -7, large: 1 << 63, delay: -time.Hour, share: 0.1, text: "text\x00", bytes: []byte{1, 0, 2}, flavours: []flavour{3, 4},
-		empty: []int{}, sums: [3]uint16{1, 2, 65535}, where: at, by: map[netip.AddrPort]*node{at: first, {}: nil},
+		yes: true, small: -7, large: 1 << 63, delay: -time.Hour, share: 0.1, text: "text\x00", bytes: []byte{1, 0, 2},
+		flavours: []flavour{3, 4},
+		empty:    []int{}, sums: [3]uint16{1, 2, 65535}, where: at, by: map[netip.AddrPort]*node{at: first, {}: nil},
 		counts: map[string]int{"a": 1, "b": 2, "c": 3}, ring: first, again: second,
 	}
 }

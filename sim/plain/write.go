@@ -11,8 +11,8 @@ import (
 	"slices"
 )
 
-// Append writes what a pointer points to, and all that can be reached from there. The same data makes the same bytes. Nothing may change
-// the data meanwhile.
+// Append writes what a pointer points to, and all that can be reached from there. The same data makes the same bytes.
+// Nothing may change the data meanwhile.
 func (c *Codec) Append(to []byte, pointer any) ([]byte, error) {
 	v := reflect.ValueOf(pointer)
 	if v.Kind() != reflect.Pointer || v.IsNil() {
@@ -152,8 +152,8 @@ func (w *writer) mapping(v reflect.Value, depth int) error {
 	return nil
 }
 
-// pointer writes 0 for nil, the pointer's number, from 1, if it has been written before, and otherwise the next number and what it points
-// to.
+// pointer writes 0 for nil, the pointer's number, from 1, if it has been written before, and otherwise the next number
+// and what it points to.
 func (w *writer) pointer(v reflect.Value, depth int) error {
 	if v.IsNil() {
 		w.unsigned(0)

@@ -1,5 +1,6 @@
-// Package prune keeps folders of things that can be made again, such as compiled programs, from growing without end: what was not used for
-// longest goes. Several processes may use and prune a folder at once. The package knows nothing of what lies in the folder.
+// Package prune keeps folders of things that can be made again, such as compiled programs, from growing without end:
+// what was not used for longest goes. Several processes may use and prune a folder at once. The package knows nothing
+// of what lies in the folder.
 package prune
 
 import (
@@ -21,9 +22,10 @@ type entry struct {
 	used time.Time
 }
 
-// To removes files below a folder, those first that were not used for longest, until the rest take no more than most bytes. It spares files
-// that were used in the last while, which others may be about to read. A file's use is when it was written, read or touched last, whichever
-// is known: many systems note reads at most once a day. Folders whose names begin with an underscore are left alone.
+// To removes files below a folder, those first that were not used for longest, until the rest take no more than most
+// bytes. It spares files that were used in the last while, which others may be about to read. A file's use is when it
+// was written, read or touched last, whichever is known: many systems note reads at most once a day. Folders whose
+// names begin with an underscore are left alone.
 func To(folder string, most int64, spare time.Duration, now time.Time) error {
 	files, total, err := list(folder)
 	if err != nil {

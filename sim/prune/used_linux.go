@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// used is when a file was written or read last, as far as the file system notes that.
+// used returns when a file was written or read last, as far as the file system notes that.
 func used(info fs.FileInfo) time.Time {
 	used := info.ModTime()
 	if stat, ok := info.Sys().(*syscall.Stat_t); ok {

@@ -7,5 +7,5 @@ import (
 	"time"
 )
 
-// used is when a file was written or touched last.
+// used returns when a file was written or touched last.
 func used(info fs.FileInfo) time.Time { return info.ModTime() }

@@ -36,14 +36,14 @@ type Queue struct {
 
 const fanout = 4
 
-// Now is the true time in nanoseconds since the world began: that of the event popped last.
+// Now returns the true time in nanoseconds since the world began: that of the event popped last.
 func (q *Queue) Now() int64 { return q.now }
 
-// Len is the number of events to come.
+// Len returns the number of events to come.
 func (q *Queue) Len() int { return len(q.heap) }
 
-// Push makes e due after a delay in nanoseconds. Events due at the same instant come in the order of their pushes. A negative
-// delay counts as none: time never runs back.
+// Push makes e due after a delay in nanoseconds. Events due at the same instant come in the order of their pushes. A
+// negative delay counts as none: time never runs back.
 func (q *Queue) Push(delay int64, e Event) {
 	e.At = q.now + max(delay, 0)
 	e.Seq = q.seq

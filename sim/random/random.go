@@ -15,10 +15,11 @@ type Streams struct {
 // New returns the streams of a seed.
 func New(seed uint64) Streams { return Streams{seed} }
 
-// Seed is what all streams are derived from.
+// Seed returns what all streams are derived from.
 func (s Streams) Seed() uint64 { return s.seed }
 
-// Stream returns the stream of that name, at its beginning. Streams of different names or seeds have nothing to do with each other.
+// Stream returns the stream of that name, at its beginning. Streams of different names or seeds have nothing to do with
+// each other.
 func (s Streams) Stream(name string) Stream {
 	var seed [8]byte
 	binary.LittleEndian.PutUint64(seed[:], s.seed)
@@ -33,8 +34,8 @@ func (s Streams) Stream(name string) Stream {
 	return stream
 }
 
-// Stream is a sequence of random numbers (xoshiro256++, by Blackman and Vigna, 2019). It is plain data: a copy goes on from the same
-// place on its own. Not for secrets. Get one from Streams; the zero value yields zeros only.
+// Stream is a sequence of random numbers (xoshiro256++, by Blackman and Vigna, 2019). It is plain data: a copy goes on
+// from the same place on its own. Not for secrets. Get one from Streams; the zero value yields zeros only.
 type Stream struct {
 	state [4]uint64
 }
@@ -74,12 +75,13 @@ func (s *Stream) IntN(n int) int { return int(s.Int64N(int64(n))) }
 // Float64 returns a number in [0, 1).
 func (s *Stream) Float64() float64 { return float64(s.Uint64()>>11) / (1 << 53) }
 
-// Chance is true with the given probability. It draws a number even when the answer is certain, so that changing a probability does
-// not shift what comes after.
+// Chance returns true with the given probability. It draws a number even when the answer is certain, so that changing a
+// probability does not shift what comes after.
 func (s *Stream) Chance(probability float64) bool { return s.Float64() < probability }
 
-// Exponential returns a duration with the given mean, exponentially distributed: the time between events that do not know of each
-// other. It uses von Neumann's comparisons (1951) in place of a logarithm, whose last bit differs between processors.
+// Exponential returns a duration with the given mean, exponentially distributed: the time between events that do not
+// know of each other. It uses von Neumann's comparisons (1951) in place of a logarithm, whose last bit differs between
+// processors.
 func (s *Stream) Exponential(mean time.Duration) time.Duration {
 	for whole := 0.0; ; whole++ {
 		first := s.Float64()

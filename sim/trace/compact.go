@@ -14,12 +14,13 @@ import (
 
 // Format 3 is binary, and compressed with zstd. After the header, which is a line of JSON, comes for each record:
 //
-//	a byte: its kind and one; footerTag ends the file, markTag begins a mark, resetTag a piece that stands on its own (see ring)
+//	a byte: its kind and one; footerTag ends the file, markTag begins a mark, resetTag an independent piece (see ring)
 //	a byte: which of its fields follow
 //	the time since the record before, and the fields in the order of the flags
 //
-// Numbers are varints; a record's number is the difference to the last one of that kind and machine, since most of them count. Names,
-// addresses and sums of contents are numbers of places in tables (see table), since they come again and again.
+// Numbers are varints; a record's number is the difference to the last one of that kind and machine, since most of them
+// count. Names, addresses and sums of contents are numbers of places in tables (see table), since they come again and
+// again.
 
 // Tags that are no kinds. A kind's tag is one more than its number.
 const (
@@ -39,14 +40,16 @@ const (
 	hasText
 )
 
-// Mark is the hash of all records before a moment, so that the stretch in which two long runs part is found without all records of them.
+// Mark is the hash of all records before a moment, so that the stretch in which two long runs part is found without all
+// records of them.
 type Mark struct {
 	At      time.Duration
 	Records uint64 // before it
 	Hash    uint64
 }
 
-// table gives values numbers when they come for the first time. When it is full it begins anew, at the same value for writer and reader.
+// table gives values numbers when they come for the first time. When it is full it begins anew, at the same value for
+// writer and reader.
 type table[K comparable] struct {
 	most   int
 	places map[K]uint64 // the writer's
@@ -110,57 +113,54 @@ type compact struct {
 
 func newCompact() *compact {
 	return &compact{
-		names: newTable[string](mostNames), addresses: newTable[netip.AddrPort](mostAddresses), sums: newTable[uint64](mostSums),
+		names: newTable[string](mostNames), addresses: newTable[netip.AddrPort](mostAddresses),
+		sums:    newTable[uint64](mostSums),
 		numbers: map[counted]int64{},
 	}
 }
 
 func (c *compact) clone() *compact {
-	return &compact{at: c.at, names: c.names.clone(), addresses: c.addresses.clone(), sums: c.sums.clone(), numbers: maps.Clone(c.numbers)}
+	return &compact{
+		at: c.at, names: c.names.clone(), addresses: c.addresses.clone(), sums: c.sums.clone(),
+		numbers: maps.Clone(c.numbers),
+	}
 }
 
 // append writes a record. index is nil if it is one more than that of the last record.
 func (c *compact) append(b []byte, index *uint64, r *Record) []byte {
-	of := counted{r.Kind, r.Machine}
-	step := r.Number - c.numbers[of]
-	flags := byte(0)
-	set := func(flag byte, there bool) {
-		if there {
-			flags |= flag
-		}
-	}
-	set(hasIndex, index != nil)
-	set(hasPeer, r.Peer != "")
-	set(hasSource, r.Source.IsValid())
-	set(hasDestination, r.Destination.IsValid())
-	set(hasNumber, step != 0)
-	set(hasSize, r.Size != 0)
-	set(hasSum, r.Sum != 0)
-	set(hasText, r.Text != "")
+	flags, at := byte(0), len(b)+1
 	b = append(b, byte(r.Kind)+1, flags)
 	b = binary.AppendVarint(b, int64(r.At-c.at))
 	c.at = r.At
 	if index != nil {
+		flags |= hasIndex
 		b = binary.AppendUvarint(b, *index)
 	}
 	b = c.appendName(b, r.Machine)
 	if r.Peer != "" {
+		flags |= hasPeer
 		b = c.appendName(b, r.Peer)
 	}
 	if r.Source.IsValid() {
+		flags |= hasSource
 		b = c.appendAddress(b, r.Source)
 	}
 	if r.Destination.IsValid() {
+		flags |= hasDestination
 		b = c.appendAddress(b, r.Destination)
 	}
-	if step != 0 {
+	of := counted{r.Kind, r.Machine}
+	if step := r.Number - c.numbers[of]; step != 0 {
+		flags |= hasNumber
 		b = binary.AppendVarint(b, step)
 		c.numbers[of] = r.Number
 	}
 	if r.Size != 0 {
+		flags |= hasSize
 		b = binary.AppendVarint(b, r.Size)
 	}
 	if r.Sum != 0 {
+		flags |= hasSum
 		place := c.sums.place(r.Sum)
 		b = binary.AppendUvarint(b, place)
 		if place == 0 {
@@ -168,8 +168,10 @@ func (c *compact) append(b []byte, index *uint64, r *Record) []byte {
 		}
 	}
 	if r.Text != "" {
+		flags |= hasText
 		b = appendText(b, r.Text)
 	}
+	b[at] = flags
 	return b
 }
 
@@ -207,181 +209,145 @@ func (m Mark) append(b []byte) []byte {
 // longestText is how long a text may be that is read. Programs' lines are cut at a megabyte.
 const longestText = 16 << 20
 
-// compactReader reads the records of format 3.
+// compactReader reads the records of format 3. Once something cannot be read, err says why.
 type compactReader struct {
 	compact
 	in    *bufio.Reader
 	marks []Mark
+	err   error
 }
 
-// next reads a record; index is nil if it is one more than that of the last one. At the end it returns the footer and io.EOF.
+// next reads a record; index is nil if it is one more than that of the last one. At the end it returns the footer and
+// io.EOF.
 func (c *compactReader) next() (index *uint64, r Record, end footer, err error) {
 	for {
-		tag, err := c.in.ReadByte()
-		if err != nil {
-			return nil, r, end, err
-		}
+		tag := c.byte()
 		switch {
+		case c.err != nil:
 		case tag == footerTag:
-			m, err := c.mark()
-			if err != nil {
-				return nil, r, end, err
+			if m := c.mark(); c.err == nil {
+				return nil, r, footer{Hash: FormatHash(m.Hash), Records: m.Records}, io.EOF
 			}
-			return nil, r, footer{Hash: FormatHash(m.Hash), Records: m.Records}, io.EOF
 		case tag == resetTag:
 			c.compact = *newCompact()
+			continue
 		case tag == markTag:
-			m, err := c.mark()
-			if err != nil {
-				return nil, r, end, err
+			if m := c.mark(); c.err == nil {
+				c.marks = append(c.marks, m)
 			}
-			c.marks = append(c.marks, m)
+			continue
 		case Kind(tag-1) >= kinds:
-			return nil, r, end, fmt.Errorf("trace record of unknown kind %d", tag-1)
+			c.err = fmt.Errorf("trace record of unknown kind %d", tag-1)
 		default:
-			index, r, err = c.record(Kind(tag - 1))
-			return index, r, end, err
+			index, r = c.record(Kind(tag - 1))
 		}
+		return index, r, end, c.err
 	}
 }
 
-func (c *compactReader) mark() (m Mark, err error) {
-	at, err := binary.ReadUvarint(c.in)
-	if err != nil {
-		return m, err
-	}
-	m.At = time.Duration(at)
-	if m.Records, err = binary.ReadUvarint(c.in); err != nil {
-		return m, err
-	}
-	m.Hash, err = c.fixed()
-	return m, err
-}
-
-func (c *compactReader) fixed() (uint64, error) {
-	var b [8]byte
-	if _, err := io.ReadFull(c.in, b[:]); err != nil {
-		return 0, err
-	}
-	return binary.LittleEndian.Uint64(b[:]), nil
-}
-
-func (c *compactReader) record(kind Kind) (index *uint64, r Record, err error) {
-	flags, err := c.in.ReadByte()
-	if err != nil {
-		return nil, r, err
-	}
-	step, err := binary.ReadVarint(c.in)
-	if err != nil {
-		return nil, r, err
-	}
-	c.at += time.Duration(step)
+func (c *compactReader) record(kind Kind) (index *uint64, r Record) {
+	flags := c.byte()
+	c.at += time.Duration(c.varint())
 	r.Kind, r.At = kind, c.at
 	if flags&hasIndex != 0 {
-		jump, err := binary.ReadUvarint(c.in)
-		if err != nil {
-			return nil, r, err
-		}
+		jump := c.uvarint()
 		index = &jump
 	}
-	if r.Machine, err = c.name(); err != nil {
-		return nil, r, err
-	}
+	r.Machine = c.name()
 	if flags&hasPeer != 0 {
-		if r.Peer, err = c.name(); err != nil {
-			return nil, r, err
-		}
+		r.Peer = c.name()
 	}
 	if flags&hasSource != 0 {
-		if r.Source, err = c.address(); err != nil {
-			return nil, r, err
-		}
+		r.Source = c.address()
 	}
 	if flags&hasDestination != 0 {
-		if r.Destination, err = c.address(); err != nil {
-			return nil, r, err
-		}
+		r.Destination = c.address()
 	}
-	if r.Number, err = c.number(flags, counted{kind, r.Machine}); err != nil {
-		return nil, r, err
+	of := counted{kind, r.Machine}
+	if flags&hasNumber != 0 {
+		c.numbers[of] += c.varint()
 	}
+	r.Number = c.numbers[of]
 	if flags&hasSize != 0 {
-		if r.Size, err = binary.ReadVarint(c.in); err != nil {
-			return nil, r, err
-		}
+		r.Size = c.varint()
 	}
 	if flags&hasSum != 0 {
-		if r.Sum, err = c.sum(); err != nil {
-			return nil, r, err
-		}
+		r.Sum = known(c, &c.sums, c.fixed)
 	}
 	if flags&hasText != 0 {
-		r.Text, err = c.text()
+		r.Text = c.text()
 	}
-	return index, r, err
+	return index, r
 }
 
-func (c *compactReader) number(flags byte, of counted) (int64, error) {
-	if flags&hasNumber == 0 {
-		return c.numbers[of], nil
-	}
-	step, err := binary.ReadVarint(c.in)
-	c.numbers[of] += step
-	return c.numbers[of], err
+func (c *compactReader) mark() Mark {
+	return Mark{At: time.Duration(c.uvarint()), Records: c.uvarint(), Hash: c.fixed()}
 }
 
-func (c *compactReader) text() (string, error) {
-	size, err := binary.ReadUvarint(c.in)
-	if err != nil {
-		return "", err
+func (c *compactReader) name() string { return known(c, &c.names, c.text) }
+
+func (c *compactReader) address() netip.AddrPort {
+	return known(c, &c.addresses, func() (address netip.AddrPort) {
+		c.fail(address.UnmarshalBinary([]byte(c.text())))
+		return address
+	})
+}
+
+// known reads a value by its place in a table; one that is new stands there itself.
+func known[K comparable](c *compactReader, in *table[K], read func() K) K {
+	place := c.uvarint()
+	if place == 0 {
+		value := read()
+		in.add(value)
+		return value
 	}
+	value, err := in.value(place)
+	c.fail(err)
+	return value
+}
+
+func (c *compactReader) text() string {
+	size := c.uvarint()
 	if size > longestText {
-		return "", fmt.Errorf("a text of %d bytes: the file is damaged", size)
+		c.fail(fmt.Errorf("a text of %d bytes: the file is damaged", size))
+	}
+	if c.err != nil {
+		return ""
 	}
 	text := make([]byte, size)
-	_, err = io.ReadFull(c.in, text)
-	return string(text), err
+	_, err := io.ReadFull(c.in, text)
+	c.fail(err)
+	return string(text)
 }
 
-func (c *compactReader) name() (string, error) {
-	place, err := binary.ReadUvarint(c.in)
-	if err != nil {
-		return "", err
+// fail keeps the first error.
+func (c *compactReader) fail(err error) {
+	if c.err == nil {
+		c.err = err
 	}
-	if place > 0 {
-		return c.names.value(place)
-	}
-	name, err := c.text()
-	c.names.add(name)
-	return name, err
 }
 
-func (c *compactReader) address() (address netip.AddrPort, err error) {
-	place, err := binary.ReadUvarint(c.in)
-	if err != nil {
-		return address, err
-	}
-	if place > 0 {
-		return c.addresses.value(place)
-	}
-	text, err := c.text()
-	if err != nil {
-		return address, err
-	}
-	err = address.UnmarshalBinary([]byte(text))
-	c.addresses.add(address)
-	return address, err
+func (c *compactReader) byte() byte {
+	b, err := c.in.ReadByte()
+	c.fail(err)
+	return b
 }
 
-func (c *compactReader) sum() (uint64, error) {
-	place, err := binary.ReadUvarint(c.in)
-	if err != nil {
-		return 0, err
-	}
-	if place > 0 {
-		return c.sums.value(place)
-	}
-	sum, err := c.fixed()
-	c.sums.add(sum)
-	return sum, err
+func (c *compactReader) varint() int64 {
+	n, err := binary.ReadVarint(c.in)
+	c.fail(err)
+	return n
+}
+
+func (c *compactReader) uvarint() uint64 {
+	n, err := binary.ReadUvarint(c.in)
+	c.fail(err)
+	return n
+}
+
+func (c *compactReader) fixed() uint64 {
+	var b [8]byte
+	_, err := io.ReadFull(c.in, b[:])
+	c.fail(err)
+	return binary.LittleEndian.Uint64(b[:])
 }

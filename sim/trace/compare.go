@@ -10,17 +10,21 @@ import (
 
 // Difference is where two traces part.
 type Difference struct {
+	// CommandsOnly: all records that were written out are the same, but for the arguments of programs
+	// (CompareBehaviour).
+	CommandsOnly bool
 	// Index is that of the first record that differs, among all records of its run.
 	Index uint64
 	At    time.Duration
 	// Left and Right are what each side has there; nil for a side that has ended.
 	Left, Right *Record
-	// LeftIndex and RightIndex differ from each other if there was more, which the files do not hold, on one side than on the other.
+	// LeftIndex and RightIndex differ from each other if there was more, which the files do not hold, on one side than
+	// on the other.
 	LeftIndex, RightIndex uint64
 	// Before are the last records that both sides have, the newest last; LeftAfter and RightAfter follow on each side.
 	Before, LeftAfter, RightAfter []Record
-	// LeftHash and RightHash are the hashes of the whole traces. They are only known, and the only difference, if the records that were
-	// written out are all the same.
+	// LeftHash and RightHash are the hashes of the whole traces. They are only known, and the only difference, if the
+	// records that were written out are all the same.
 	LeftHash, RightHash string
 }
 
@@ -33,7 +37,8 @@ const (
 // String tells a person what differs.
 func (d *Difference) String() string {
 	if d.Left == nil && d.Right == nil {
-		return fmt.Sprintf("the records written out are the same, but the hashes over all records differ: %s and %s; compare full traces", d.LeftHash, d.RightHash)
+		return fmt.Sprintf(
+			"the records written out are the same, but the hashes over all records differ: %s and %s; compare full traces", d.LeftHash, d.RightHash)
 	}
 	return fmt.Sprintf("the traces part at record %d:\n  %s\n  %s", d.Index, d.Left, d.Right)
 }
@@ -49,8 +54,10 @@ func (d *Difference) Fields() []string {
 		name    string
 		differs bool
 	}{
-		{"time", l.At != r.At}, {"machine", l.Machine != r.Machine}, {"kind", l.Kind != r.Kind}, {"peer", l.Peer != r.Peer},
-		{"source", l.Source != r.Source}, {"destination", l.Destination != r.Destination}, {"number", l.Number != r.Number},
+		{"time", l.At != r.At}, {"machine", l.Machine != r.Machine}, {"kind", l.Kind != r.Kind},
+		{"peer", l.Peer != r.Peer},
+		{"source", l.Source != r.Source}, {"destination", l.Destination != r.Destination},
+		{"number", l.Number != r.Number},
 		{"size", l.Size != r.Size}, {"content", l.Sum != r.Sum}, {"text", l.Text != r.Text},
 	} {
 		if field.differs {
@@ -60,7 +67,7 @@ func (d *Difference) Fields() []string {
 	return fields
 }
 
-// String is the record in one line.
+// String returns the record in one line.
 func (r *Record) String() string {
 	if r == nil {
 		return "(nothing: this run has ended)"
@@ -114,8 +121,30 @@ func (s *side) rest() []Record {
 	return records
 }
 
-// Compare reads two trace files and returns the first difference, or nil if there is none. Both must be of the same level.
-func Compare(left, right io.Reader) (*Difference, error) {
+// Compare reads two trace files and returns the first difference, or nil if there is none. Both must be of the same
+// level.
+func Compare(left, right io.Reader) (*Difference, error) { return compare(left, right, same) }
+
+// CompareBehaviour does so, but does not hold against two runs that their programs were started with other arguments:
+// it returns where they do something else. Difference.CommandsOnly tells of runs that nowhere do.
+func CompareBehaviour(left, right io.Reader) (*Difference, error) {
+	commands := false
+	d, err := compare(left, right, func(a, b *Record) bool {
+		if a.Kind == Boot && b.Kind == Boot && a.Text != b.Text {
+			commands = true
+			alike := *b
+			alike.Text = a.Text
+			return same(a, &alike)
+		}
+		return same(a, b)
+	})
+	if d != nil && d.Left == nil && d.Right == nil {
+		d.CommandsOnly = commands
+	}
+	return d, err
+}
+
+func compare(left, right io.Reader, same func(a, b *Record) bool) (*Difference, error) {
 	l, r := &side{name: "left"}, &side{name: "right"}
 	var err error
 	if l.reader, err = NewReader(left); err != nil {
@@ -125,7 +154,8 @@ func Compare(left, right io.Reader) (*Difference, error) {
 		return nil, fmt.Errorf("right: %w", err)
 	}
 	if l.reader.Level() != r.reader.Level() {
-		return nil, fmt.Errorf("cannot compare traces of different levels, %s and %s: write both at level full", l.reader.Level(), r.reader.Level())
+		return nil, fmt.Errorf("cannot compare traces of different levels, %s and %s: write both at level full",
+			l.reader.Level(), r.reader.Level())
 	}
 	var before []Record
 	for {
@@ -165,15 +195,22 @@ func part(before []Record, l, r *side) *Difference {
 	return d
 }
 
-// Explain tells a person at length where two runs part: what both did before, what each does then, and what is not the same.
+// Explain describes at length where two runs part: what both did before, what each does then, and what is not the same.
 func (d *Difference) Explain(left, right string) string {
 	var s strings.Builder
 	if len(d.Before) > 0 {
 		s.WriteString("Both:\n")
 		lines(&s, d.Before)
 	}
+	if d.CommandsOnly {
+		s.WriteString(
+			"All records that were written out are the same, but for the arguments that programs were started with.\n")
+		return s.String()
+	}
 	if d.Left == nil && d.Right == nil {
-		fmt.Fprintf(&s, "All records that were written out are the same, but not the hashes over all records: %s and %s.\n%s", d.LeftHash, d.RightHash, writeFull)
+		fmt.Fprintf(&s,
+			"All records that were written out are the same, but not the hashes over all records: %s and %s.\n%s",
+			d.LeftHash, d.RightHash, writeFull)
 		return s.String()
 	}
 	fmt.Fprintf(&s, "Then, %v after the world began, they part at record %d.\n", d.At, d.Index)
@@ -192,7 +229,8 @@ func (d *Difference) Explain(left, right string) string {
 		lines(&s, each.after)
 	}
 	if d.Left != nil && d.Right != nil && d.LeftIndex != d.RightIndex {
-		fmt.Fprintf(&s, "These are record %d on the left and %d on the right, so something else happened before.\n%s", d.LeftIndex, d.RightIndex, writeFull)
+		fmt.Fprintf(&s, "These are record %d on the left and %d on the right, so something else happened before.\n%s",
+			d.LeftIndex, d.RightIndex, writeFull)
 	} else if fields := d.Fields(); len(fields) > 0 {
 		fmt.Fprintf(&s, "The two records differ in: %s.\n", strings.Join(fields, ", "))
 	}
@@ -207,7 +245,7 @@ func lines(s *strings.Builder, records []Record) {
 	}
 }
 
-// Line is the record with time and machine, for a table.
+// Line returns the record with time and machine, for a table.
 func (r *Record) Line() string { return r.table(r.Describe()) }
 
 func (r *Record) table(what string) string {
@@ -220,8 +258,8 @@ const (
 	lettersAround = 40
 )
 
-// apart describes a record that is not the same as another. Of a long description that begins or ends as the other's does, it shows what
-// differs, between >> and <<, with a bit of what is around.
+// apart describes a record that is not the same as another. Of a long description that begins or ends as the other's
+// does, it shows what differs, between >> and <<, with a bit of what is around.
 func apart(r, other *Record) string {
 	text := []rune(r.Describe())
 	if other == nil || len(text) <= lettersShown {
@@ -253,7 +291,7 @@ func apart(r, other *Record) string {
 	return s.String()
 }
 
-// clipped is the beginning of a long text.
+// clipped returns the beginning of a long text.
 func clipped(text string) string {
 	letters := []rune(text)
 	if len(letters) <= lettersShown {
@@ -262,7 +300,7 @@ func clipped(text string) string {
 	return string(letters[:lettersShown]) + " …"
 }
 
-// same compares what files hold of two records.
+// same reports whether two records are equal in what files hold of them.
 func same(a, b *Record) bool {
 	return a.At == b.At && a.Kind == b.Kind && a.Machine == b.Machine && a.Peer == b.Peer && a.Source == b.Source &&
 		a.Destination == b.Destination && a.Number == b.Number && a.Size == b.Size && a.Sum == b.Sum && a.Text == b.Text

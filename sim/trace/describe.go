@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Describe says in words what happened, without the time and the machine: "sends 132 bytes (descriptor 7)".
+// Describe returns in words what happened, without the time and the machine: "sends 132 bytes (descriptor 7)".
 func (r *Record) Describe() string {
 	switch r.Kind {
 	case Boot:
@@ -124,7 +124,7 @@ func (r *Record) packet(fate string) string {
 	return fmt.Sprintf("packet to %s of %s%s %s", r.way(), amount(r.Size), r.sum(), fate)
 }
 
-// sum tells contents apart that are of the same length.
+// sum returns a checksum, by which contents of the same length can be told apart.
 func (r *Record) sum() string {
 	if r.Sum == 0 {
 		return ""
@@ -132,7 +132,7 @@ func (r *Record) sum() string {
 	return fmt.Sprintf(", content %08x", uint32(r.Sum))
 }
 
-// amount is a number of bytes.
+// amount returns a number of bytes.
 func amount(n int64) string {
 	if n == 1 {
 		return "1 byte"
@@ -140,7 +140,7 @@ func amount(n int64) string {
 	return fmt.Sprintf("%d bytes", n)
 }
 
-// capacity is a disk's; "" if it has no limit.
+// capacity returns a disk's; "" if it has no limit.
 func capacity(bytes int64) string {
 	if bytes == 0 {
 		return ""
@@ -165,27 +165,32 @@ func join(separator, text, more string) string {
 // groups are names for kinds that one wants to see together.
 var groups = map[string][]Kind{
 	"machine": {Boot, Exit, Crash, Kill, Pause, Resume, Terminate, Signal, Address, Slowdown},
-	"fault": {Crash, Kill, Pause, Resume, Terminate, Signal, Clock, Cut, Uncut, Link, Clog, Unclog, ResetConnections, DefaultLink,
+	"fault": {Crash, Kill, Pause, Resume, Terminate, Signal, Clock, Cut, Uncut, Link, Clog, Unclog,
+		ResetConnections, DefaultLink,
 		DiskFaults, DiskCapacity, DiskRot, Address, Slowdown, Name, Resolver},
 	"console": {Console},
-	"net": {Connect, Established, Refused, Accept, Reset, TimedOut, Finished, Send, Delivered, DroppedByCut, DroppedByChance, Rejected,
-		Unheard, Discarded, Retransmit, Cut, Uncut, Link, Clog, Unclog, ResetConnections, DefaultLink, Clogged, Name, Resolver},
+	"net": {Connect, Established, Refused, Accept, Reset, TimedOut, Finished, Send, Delivered, DroppedByCut,
+		DroppedByChance, Rejected,
+		Unheard, Discarded, Retransmit, Cut, Uncut, Link, Clog, Unclog, ResetConnections, DefaultLink,
+		Clogged, Name, Resolver},
 	"disk": {Write, Sync, Disk, DiskFaults, DiskCapacity, DiskRot},
 }
 
-// ParseKinds reads a kind's name, or a group's: machine, fault, console, net, or disk (which is more than the kind of that name).
+// ParseKinds reads a kind's name, or a group's: machine, fault, console, net, or disk (which is more than the kind of
+// that name).
 func ParseKinds(name string) ([]Kind, error) {
 	if kinds, ok := groups[name]; ok {
 		return slices.Clone(kinds), nil
 	}
 	var k Kind
 	if err := k.UnmarshalText([]byte(name)); err != nil {
-		return nil, fmt.Errorf("kind %q: want machine, fault, console, net, disk, or one of %s", name, strings.Join(names[:], ", "))
+		return nil, fmt.Errorf("kind %q: want machine, fault, console, net, disk, or one of %s",
+			name, strings.Join(names[:], ", "))
 	}
 	return []Kind{k}, nil
 }
 
-// Filter says which records of a trace one wants to see. The zero value wants all.
+// Filter selects records of a trace. The zero value selects all.
 type Filter struct {
 	// Machines, by name: records of what they do, and of what others do with them.
 	Machines []string
@@ -195,12 +200,13 @@ type Filter struct {
 	From, To time.Duration
 }
 
-// Wants tells whether a record is among those.
+// Wants reports whether a record is among those.
 func (f Filter) Wants(r *Record) bool {
 	return r.At >= f.From && !f.Over(r) &&
 		(len(f.Kinds) == 0 || slices.Contains(f.Kinds, r.Kind)) &&
-		(len(f.Machines) == 0 || slices.Contains(f.Machines, r.Machine) || r.Peer != "" && slices.Contains(f.Machines, r.Peer))
+		(len(f.Machines) == 0 || slices.Contains(f.Machines, r.Machine) ||
+			r.Peer != "" && slices.Contains(f.Machines, r.Peer))
 }
 
-// Over tells whether the filter wants neither this record nor any after it.
+// Over reports whether the filter wants neither this record nor any after it.
 func (f Filter) Over(r *Record) bool { return f.To > 0 && r.At > f.To }

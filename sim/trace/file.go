@@ -16,8 +16,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// Format is the latest version of trace files. Older versions stay readable: in version 1 every record has its index. Files that are not
-// compressed are of version 2, which is JSON lines; so are older ones that are compressed with gzip.
+// Format is the latest version of trace files. Older versions stay readable: in version 1 every record has its index.
+// Files that are not compressed are of version 2, which is JSON lines; so are older ones that are compressed with gzip.
 const (
 	Format      = 3
 	linesFormat = 2
@@ -68,7 +68,7 @@ type Writer struct {
 	ring       *ring // of a file that holds the end of a trace; it is not there yet then
 }
 
-// noIndex has the next record say which it is: a trace may begin in the middle of a run.
+// noIndex makes the next record say which it is: a trace may begin in the middle of a run.
 const noIndex = math.MaxUint64
 
 // NewWriter begins a trace file of JSON lines.
@@ -79,8 +79,8 @@ func NewWriter(w io.Writer, level Level, seed uint64) *Writer {
 	return writer
 }
 
-// NewCompactWriter begins a trace file of the latest format, which takes a twentieth of the room of JSON lines and a third of the time.
-// NewReader reads both.
+// NewCompactWriter begins a trace file of the latest format, which takes a twentieth of the room of JSON lines and a
+// third of the time. NewReader reads both.
 func NewCompactWriter(w io.Writer, level Level, seed uint64) *Writer {
 	writer := &Writer{level: level, next: noIndex, compact: newCompact()}
 	writer.compressTo(w)
@@ -89,11 +89,12 @@ func NewCompactWriter(w io.Writer, level Level, seed uint64) *Writer {
 	return writer
 }
 
-// compressTo has the file end in a new frame of a compressor.
+// compressTo begins a new frame of a compressor at the end of the file.
 func (w *Writer) compressTo(file io.Writer) {
 	w.file = file
 	var err error
-	w.compressor, err = zstd.NewWriter(file, zstd.WithEncoderLevel(zstd.SpeedDefault), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(window))
+	w.compressor, err = zstd.NewWriter(file, zstd.WithEncoderLevel(zstd.SpeedDefault), zstd.WithEncoderConcurrency(1),
+		zstd.WithWindowSize(window))
 	w.out = bufio.NewWriterSize(w.compressor, 64<<10)
 	w.err = errors.Join(w.err, err)
 }
@@ -128,8 +129,8 @@ func (w *Writer) write(b []byte) {
 	}
 }
 
-// Continue returns a writer that goes on where this one is, in another file. That file must hold a copy of this one's, as it is when
-// Continue has returned, before the writer writes to it. This one goes on, too.
+// Continue returns a writer that goes on where this one is, in another file. That file must hold a copy of this one's,
+// as it is when Continue has returned, before the writer writes to it. This one goes on, too.
 func (w *Writer) Continue(file io.Writer) (*Writer, error) {
 	w.flush()
 	c := &Writer{level: w.level, next: w.next}
@@ -171,7 +172,10 @@ func (w *Writer) Record(index uint64, r Record) {
 }
 
 func lineOf(index *uint64, r *Record) line {
-	l := line{At: r.At, Index: index, Kind: r.Kind, Machine: r.Machine, Peer: r.Peer, Number: r.Number, Size: r.Size, Text: r.Text}
+	l := line{
+		At: r.At, Index: index, Kind: r.Kind, Machine: r.Machine, Peer: r.Peer, Number: r.Number,
+		Size: r.Size, Text: r.Text,
+	}
 	if r.Source.IsValid() {
 		l.Source = &r.Source
 	}
@@ -195,7 +199,8 @@ func (w *Writer) Mark(m Mark) {
 	}
 }
 
-// Finish ends the file with the hash and number of all records that recorder has seen, and reports the first error there was.
+// Finish ends the file with the hash and number of all records that recorder has seen, and reports the first error
+// there was.
 func (w *Writer) Finish(recorder *Recorder) error {
 	if w.ring != nil {
 		w.unroll()
@@ -212,10 +217,10 @@ func (w *Writer) Finish(recorder *Recorder) error {
 	return nil
 }
 
-// JSON is the record as a line of a file of JSON lines has it, for tools that read those.
+// JSON returns the record as a line of a file of JSON lines has it, for tools that read those.
 func (r *Record) JSON(index uint64) ([]byte, error) { return json.Marshal(lineOf(&index, r)) }
 
-// FormatHash is how hashes are written: 16 hexadecimal digits.
+// FormatHash returns how hashes are written: 16 hexadecimal digits.
 func FormatHash(hash uint64) string { return fmt.Sprintf("%016x", hash) }
 
 // Reader reads a trace file record by record. Close it if it is not read to its end.
@@ -301,10 +306,10 @@ func (r *Reader) Close() {
 	}
 }
 
-// Level is the level that the file was written at.
+// Level returns the level that the file was written at.
 func (r *Reader) Level() Level { return r.level }
 
-// Seed is the seed of the world that the file is about.
+// Seed returns the seed of the world that the file is about.
 func (r *Reader) Seed() uint64 { return r.seed }
 
 // Next returns the next record with its index among all records; io.EOF after the last one.
@@ -336,7 +341,6 @@ func (r *Reader) Next() (uint64, Record, error) {
 	return r.next - 1, record, nil
 }
 
-// nextLine reads a record, or the footer, of a file of JSON lines.
 func (r *Reader) nextLine() (index *uint64, record Record, end footer, err error) {
 	var l struct {
 		line
@@ -345,7 +349,9 @@ func (r *Reader) nextLine() (index *uint64, record Record, end footer, err error
 	if err := r.json.Decode(&l); err != nil || l.Hash != "" {
 		return nil, record, l.footer, err
 	}
-	record = Record{At: l.At, Kind: l.Kind, Machine: l.Machine, Peer: l.Peer, Number: l.Number, Size: l.Size, Text: l.Text}
+	record = Record{
+		At: l.At, Kind: l.Kind, Machine: l.Machine, Peer: l.Peer, Number: l.Number, Size: l.Size, Text: l.Text,
+	}
 	if l.Source != nil {
 		record.Source = *l.Source
 	}
@@ -360,7 +366,7 @@ func (r *Reader) nextLine() (index *uint64, record Record, end footer, err error
 	return l.Index, record, end, nil
 }
 
-// Marks are the hashes on the way that have been read so far; none in a file of JSON lines.
+// Marks returns the hashes on the way that have been read so far; none in a file of JSON lines.
 func (r *Reader) Marks() []Mark {
 	if r.compact == nil {
 		return nil

@@ -8,12 +8,12 @@ type Kind uint8
 // The kinds of records. Their numbers are part of the hash: add new ones at the end.
 const (
 	Boot             Kind = iota // a program starts; Number is the machine's boot number, Text the arguments
-	Exit                         // a program ended; Number is its exit code, Text what stopped it if it did not end by itself
+	Exit                         // a program ended; Number is its exit code, Text what stopped it, if anything did
 	Crash                        // a machine lost its power
 	Kill                         // a program was killed
 	Pause                        // a machine was stopped
 	Resume                       // a machine goes on
-	Clock                        // a machine's clock was tampered with; Text says how, Number is the new skew in nanoseconds
+	Clock                        // a machine's clock was changed; Text says how, Number is the new skew in ns
 	Cut                          // packets from Machine to Peer vanish from now on
 	Uncut                        // and no longer
 	Link                         // packets from Machine to Peer travel in another way; Text says how
@@ -40,7 +40,7 @@ const (
 	Terminate                    // a program was asked to end
 	Clog                         // packets from Machine to Peer wait from now on
 	Unclog                       // and no longer: what has waited travels on
-	ResetConnections             // all connections between Machine and Peer are reset; Number is how many sides heard of it
+	ResetConnections             // connections between Machine and Peer are reset; Number is how many sides heard
 	DefaultLink                  // packets travel in another way wherever Link says nothing; Text says how
 	Clogged                      // a packet waits in a clog
 	Signal                       // a program was sent another signal; Text is its name
@@ -50,18 +50,19 @@ const (
 	Address                      // a machine has another address; Text is it
 	Name                         // a name stands for other addresses from now on; Text says for which
 	Resolver                     // a machine's resolver treats questions in another way; Text says how
-	Slowdown                     // a machine has another processor; Text says how many times slower than a real one, 0 being one that takes no time
+	Slowdown                     // a machine has another processor; Text is its slowdown, as in SetSlowdown
 	kinds
 )
 
 var names = [kinds]string{
-	"boot", "exit", "crash", "kill", "pause", "resume", "clock", "cut", "uncut", "link", "console", "connect", "established", "refused",
-	"accept", "reset", "timed-out", "finished", "wake", "send", "write", "sync", "disk", "delivered", "dropped-by-cut", "dropped-by-chance",
-	"rejected", "unheard", "discarded", "retransmit", "terminate", "clog", "unclog", "reset-connections", "default-link", "clogged",
-	"signal", "disk-faults", "disk-capacity", "disk-rot", "address", "name", "resolver", "slowdown",
+	"boot", "exit", "crash", "kill", "pause", "resume", "clock", "cut", "uncut", "link", "console", "connect",
+	"established", "refused", "accept", "reset", "timed-out", "finished", "wake", "send", "write", "sync", "disk",
+	"delivered", "dropped-by-cut", "dropped-by-chance", "rejected", "unheard", "discarded", "retransmit", "terminate",
+	"clog", "unclog", "reset-connections", "default-link", "clogged", "signal", "disk-faults", "disk-capacity",
+	"disk-rot", "address", "name", "resolver", "slowdown",
 }
 
-// String is the kind's name in trace files.
+// String returns the kind's name in trace files.
 func (k Kind) String() string {
 	if k < kinds {
 		return names[k]
@@ -100,13 +101,13 @@ const (
 
 var levelNames = [...]string{"none", "faults", "normal", "full"}
 
-// Levels are all levels, each including those before it.
+// Levels returns all levels, each including those before it.
 func Levels() []Level { return []Level{None, Faults, Normal, Full} }
 
 // LevelNames lists the levels' names, for usage texts and errors.
 func LevelNames() string { return "none, faults, normal or full" }
 
-// String is the level's name in trace files and flags.
+// String returns the level's name in trace files and flags.
 func (l Level) String() string {
 	if l < None || l > Full {
 		return fmt.Sprintf("level-%d", int8(l))
@@ -124,7 +125,7 @@ func ParseLevel(name string) (Level, error) {
 	return Normal, fmt.Errorf("trace level %q: want %s", name, LevelNames())
 }
 
-// Level is the lowest level at which records of this kind are written out.
+// Level returns the lowest level at which records of this kind are written out.
 func (k Kind) Level() Level {
 	switch {
 	case Wake <= k && k <= Retransmit || k == Clogged:

@@ -16,7 +16,6 @@ import (
 	"muster/sim/trace"
 )
 
-// records reads a whole file.
 func records(t *testing.T, file io.Reader) (indices []uint64, found []trace.Record) {
 	r, err := trace.NewReader(file)
 	require.NoError(t, err)
@@ -78,8 +77,10 @@ func TestIndicesAreWrittenOnlyWhereTheySaySomething(t *testing.T) {
 	require.Equal(t, written, read)
 
 	// A trace may begin in the middle of a run, and in version 1 each record has its index.
-	for _, header := range []string{`{"trace_format":1,"level":"full","seed":7}`, `{"trace_format":2,"level":"full","seed":7}`} {
-		read, _ = records(t, strings.NewReader(header+"\n"+`{"index":40,"kind":"kill"}{"index":41,"kind":"kill"}{"hash":"00"}`))
+	for _, header := range []string{`{"trace_format":1,"level":"full","seed":7}`,
+		`{"trace_format":2,"level":"full","seed":7}`} {
+		read, _ = records(t,
+			strings.NewReader(header+"\n"+`{"index":40,"kind":"kill"}{"index":41,"kind":"kill"}{"hash":"00"}`))
 		require.Equal(t, []uint64{40, 41}, read)
 	}
 }
@@ -87,19 +88,26 @@ func TestIndicesAreWrittenOnlyWhereTheySaySomething(t *testing.T) {
 func TestEveryKindIsPutIntoWords(t *testing.T) {
 	address := netip.MustParseAddrPort("10.0.0.2:7")
 	for kind := trace.Boot; !strings.HasPrefix(kind.String(), "kind-"); kind++ {
-		r := trace.Record{Kind: kind, Machine: "n1", Peer: "n2", Source: address, Destination: address, Number: 3, Size: 1, Sum: 5, Text: "why"}
+		r := trace.Record{
+			Kind: kind, Machine: "n1", Peer: "n2", Source: address, Destination: address, Number: 3,
+			Size: 1, Sum: 5, Text: "why",
+		}
 		require.NotEqual(t, r.String(), r.Describe(), kind.String())
 		require.NotContains(t, r.Describe(), "%!", kind.String())
 	}
 	for want, r := range map[string]trace.Record{
-		"ends with exit code 2: out of memory":                    {Kind: trace.Exit, Number: 2, Text: "out of memory"},
-		"has its clock changed (jump 1s): it is now 1.5s ahead":   {Kind: trace.Clock, Number: 15e8, Text: "jump 1s"},
-		"prints to standard error: panic":                         {Kind: trace.Console, Number: 2, Text: "panic"},
-		"connects to n2 (10.0.0.1:5 > 10.0.0.2:7)":                {Kind: trace.Connect, Peer: "n2", Source: netip.MustParseAddrPort("10.0.0.1:5"), Destination: address},
+		"ends with exit code 2: out of memory":                  {Kind: trace.Exit, Number: 2, Text: "out of memory"},
+		"has its clock changed (jump 1s): it is now 1.5s ahead": {Kind: trace.Clock, Number: 15e8, Text: "jump 1s"},
+		"prints to standard error: panic":                       {Kind: trace.Console, Number: 2, Text: "panic"},
+		"connects to n2 (10.0.0.1:5 > 10.0.0.2:7)": {
+			Kind: trace.Connect, Peer: "n2", Source: netip.MustParseAddrPort("10.0.0.1:5"), Destination: address,
+		},
 		"packet to somebody of 2 bytes, content 00000005 is lost": {Kind: trace.DroppedByChance, Size: 2, Sum: 5},
 		"sends 1 byte (descriptor 7)":                             {Kind: trace.Send, Size: 1, Number: 7},
 		"starts program number 1: no arguments":                   {Kind: trace.Boot, Number: 1},
-		"writes 3 bytes to the file of inode 9, content 00000001": {Kind: trace.Write, Size: 3, Number: 9, Sum: math.MaxUint32 + 2},
+		"writes 3 bytes to the file of inode 9, content 00000001": {
+			Kind: trace.Write, Size: 3, Number: 9, Sum: math.MaxUint32 + 2,
+		},
 	} {
 		require.Equal(t, want, r.Describe())
 	}
@@ -177,7 +185,8 @@ The two records differ in: time, content.
 	require.Contains(t, compare(trace.Full, some()[:4]).Explain("one", "two"), "two:\n  has ended\n")
 	require.Contains(t, compare(trace.Normal, other).Explain("one", "two"), "make both runs again with --trace full")
 	fewer := append(some()[:1:1], some()[2:]...)
-	require.Contains(t, compare(trace.Normal, fewer).Explain("one", "two"), "These are record 2 on the left and 1 on the right, so something else happened before.")
+	require.Contains(t, compare(trace.Normal, fewer).Explain("one", "two"),
+		"These are record 2 on the left and 1 on the right, so something else happened before.")
 }
 
 // long is a trace of so many seconds with ten records each.
@@ -211,7 +220,10 @@ func long(seconds int, sink trace.Sink) trace.Recorder {
 	for i := range seconds * 10 {
 		at := time.Duration(i) * 100 * time.Millisecond
 		address := netip.AddrPortFrom(netip.MustParseAddr("10.0.0.1"), uint16(i))
-		recorder.Add(trace.Record{At: at, Kind: trace.Send, Machine: "n1", Peer: "n2", Source: address, Number: int64(i), Size: 3, Content: []byte{byte(i), byte(i >> 8), byte(i % 7)}})
+		recorder.Add(trace.Record{
+			At: at, Kind: trace.Send, Machine: "n1", Peer: "n2", Source: address, Number: int64(i), Size: 3,
+			Content: []byte{byte(i), byte(i >> 8), byte(i % 7)},
+		})
 	}
 	return recorder
 }

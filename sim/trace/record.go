@@ -24,7 +24,8 @@ type Record struct {
 	Content []byte
 }
 
-// Recorder hashes records as they come and hands them to a sink. It is plain data, apart from the sink: a copy goes on on its own.
+// Recorder hashes records as they come and hands them to a sink. It is plain data, apart from the sink: a copy goes on
+// on its own.
 type Recorder struct {
 	hash   xxhash.Digest
 	count  uint64
@@ -60,10 +61,10 @@ func (r *Recorder) Clone(sink Sink) Recorder {
 	return c
 }
 
-// Hash is the hash of all records so far.
+// Hash returns the hash of all records so far.
 func (r *Recorder) Hash() uint64 { return r.hash.Sum64() }
 
-// Count is the number of records so far.
+// Count returns the number of records so far.
 func (r *Recorder) Count() uint64 { return r.count }
 
 // Add takes a record.
@@ -86,7 +87,8 @@ func (r *Recorder) Add(record Record) {
 	r.count++
 }
 
-// append writes the record's canonical form, which is what is hashed: fields of fixed width, and strings after their lengths.
+// append writes the record's canonical form, which is what is hashed: fields of fixed width, and strings after their
+// lengths.
 func (r *Record) append(b []byte) []byte {
 	b = append(b, byte(r.Kind))
 	b = binary.LittleEndian.AppendUint64(b, uint64(r.At))

@@ -13,8 +13,8 @@ const resetTag = 254
 // pieces is into how many pieces a ring divides what it keeps. It drops whole ones.
 const pieces = 8
 
-// ring keeps the end of a trace in memory, in pieces that stand on their own, until the file is finished. Of each piece that it dropped, it
-// keeps the hash of all records before it.
+// ring keeps the end of a trace in memory, in pieces that stand on their own, until the file is finished. Of each piece
+// that it dropped, it keeps the hash of all records before it.
 type ring struct {
 	keep    time.Duration
 	to      io.Writer
@@ -30,16 +30,16 @@ type piece struct {
 	content []byte
 }
 
-// NewRingWriter begins a compact trace file of the last stretch of a run, which may take years: records are kept for so long at least, in
-// memory, and written by Finish. The hashes of the whole trace at the beginnings of the pieces that were dropped are there, too
-// (Reader.Marks).
+// NewRingWriter begins a compact trace file of the last stretch of a run, which may take years: records are kept for so
+// long at least, in memory, and written by Finish. The hashes of the whole trace at the beginnings of the pieces that
+// were dropped are there, too (Reader.Marks).
 func NewRingWriter(w io.Writer, level Level, seed uint64, keep time.Duration) *Writer {
 	writer := &Writer{level: level, ring: &ring{keep: keep, to: w, seed: seed}}
 	writer.beginPiece(Mark{})
 	return writer
 }
 
-// beginPiece has the records to come stand in a piece of their own.
+// beginPiece begins a new piece for the records to come.
 func (w *Writer) beginPiece(m Mark) {
 	w.ring.begin, w.ring.now = m, new(bytes.Buffer)
 	w.compact = newCompact()
@@ -48,7 +48,6 @@ func (w *Writer) beginPiece(m Mark) {
 	w.write([]byte{resetTag})
 }
 
-// endPiece ends the present piece.
 func (w *Writer) endPiece() {
 	w.flush()
 	w.ring.older = append(w.ring.older, piece{w.ring.begin, w.ring.now.Bytes()})

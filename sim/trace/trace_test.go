@@ -18,7 +18,8 @@ func some() []trace.Record {
 	return []trace.Record{
 		{At: 0, Kind: trace.Boot, Machine: "n1", Number: 1, Text: "-listen :7"},
 		{At: 3, Kind: trace.Wake, Machine: "n1", Number: 1},
-		{At: 5, Kind: trace.Connect, Machine: "n1", Peer: "n2", Source: netip.MustParseAddrPort("10.0.0.1:5"), Destination: netip.MustParseAddrPort("10.0.0.2:7")},
+		{At: 5, Kind: trace.Connect, Machine: "n1", Peer: "n2", Source: netip.MustParseAddrPort("10.0.0.1:5"),
+			Destination: netip.MustParseAddrPort("10.0.0.2:7")},
 		{At: 7 * time.Second, Kind: trace.Write, Machine: "n1", Number: 12, Size: 3, Content: []byte("abc")},
 		{At: 7 * time.Second, Kind: trace.Console, Machine: "n1", Number: 2, Text: "<panic> \"x\""},
 	}
@@ -41,7 +42,9 @@ func TestEveryFieldCounts(t *testing.T) {
 		recorder.Add(r)
 		return recorder.Hash()
 	}
-	base := trace.Record{At: 1, Kind: trace.Send, Machine: "ab", Peer: "c", Number: 1, Size: 2, Sum: 3, Text: "t", Content: []byte("xy")}
+	base := trace.Record{
+		At: 1, Kind: trace.Send, Machine: "ab", Peer: "c", Number: 1, Size: 2, Sum: 3, Text: "t", Content: []byte("xy"),
+	}
 	seen := map[uint64]string{hash(base): "base"}
 	for name, change := range map[string]func(r *trace.Record){
 		"At":          func(r *trace.Record) { r.At++ },
@@ -133,11 +136,21 @@ func TestCompare(t *testing.T) {
 		says   string
 	}{
 		{"same", trace.Full, some(), false, 0, ""},
-		{"content", trace.Full, changed(func(r []trace.Record) []trace.Record { r[3].Content[0] = 'x'; return r }), true, 3, "n1 write"},
-		{"later", trace.Full, changed(func(r []trace.Record) []trace.Record { r[1].At++; return r }), true, 1, "4ns n1 wake"},
-		{"one more", trace.Full, append(some(), trace.Record{At: 9 * time.Second, Kind: trace.Crash, Machine: "n1"}), true, 5, "has ended"},
+		{"content", trace.Full, changed(func(r []trace.Record) []trace.Record {
+			r[3].Content[0] = 'x'
+			return r
+		}), true, 3, "n1 write"},
+		{"later", trace.Full, changed(func(r []trace.Record) []trace.Record {
+			r[1].At++
+			return r
+		}), true, 1, "4ns n1 wake"},
+		{"one more", trace.Full,
+			append(some(), trace.Record{At: 9 * time.Second, Kind: trace.Crash, Machine: "n1"}), true, 5, "has ended"},
 		{"one less", trace.Full, some()[:4], true, 4, "has ended"},
-		{"below the level", trace.Normal, changed(func(r []trace.Record) []trace.Record { r[1].At++; return r }), true, 0, "compare full traces"},
+		{"below the level", trace.Normal, changed(func(r []trace.Record) []trace.Record {
+			r[1].At++
+			return r
+		}), true, 0, "compare full traces"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			left, _ := write(t, test.level, some())

@@ -1,4 +1,5 @@
-// Command asker sends HTTP requests, one after the other, and prints the status of each and what came back on a line of its own.
+// Command asker sends HTTP requests, one after the other, and prints the status of each and what came back on a line of
+// its own.
 //
 //	asker "POST http://10.0.0.1:8848/nacos/v1/auth/login?username=nacos&password=nacos" …
 //

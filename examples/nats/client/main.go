@@ -1,5 +1,5 @@
-// Command client keeps a stream of three replicas in a NATS cluster, publishes a message a second, and tells which server leads the
-// stream and how many messages it holds. It uses the official client, unmodified.
+// Command client keeps a stream of three replicas in a NATS cluster, publishes a message a second, and tells which
+// server leads the stream and how many messages it holds. It uses the official client, unmodified.
 package main
 
 import (
@@ -18,7 +18,8 @@ func main() {
 	servers := flag.String("servers", "127.0.0.1", "the addresses of the servers, separated by commas")
 	flag.Parse()
 
-	connection, err := nats.Connect(*servers, nats.RetryOnFailedConnect(true), nats.MaxReconnects(-1), nats.ReconnectWait(500*time.Millisecond),
+	connection, err := nats.Connect(*servers, nats.RetryOnFailedConnect(true), nats.MaxReconnects(-1),
+		nats.ReconnectWait(500*time.Millisecond),
 		nats.DisconnectErrHandler(func(_ *nats.Conn, err error) { fmt.Println("disconnected:", err) }),
 		nats.ReconnectHandler(func(c *nats.Conn) { fmt.Println("connected to", c.ConnectedServerName()) }))
 	if err != nil {
@@ -35,7 +36,8 @@ func main() {
 	for number := 1; ; number++ {
 		// The same message until it is acknowledged; its number keeps it from being stored twice.
 		await(fmt.Sprintf("order %d", number), func(ctx context.Context) (*jetstream.PubAck, error) {
-			return js.Publish(ctx, "orders.new", fmt.Appendf(nil, "order %d", number), jetstream.WithMsgID(fmt.Sprint(number)))
+			return js.Publish(ctx, "orders.new", fmt.Appendf(nil, "order %d", number),
+				jetstream.WithMsgID(fmt.Sprint(number)))
 		})
 		info := await("info", func(ctx context.Context) (*jetstream.StreamInfo, error) { return stream.Info(ctx) })
 		fmt.Printf("order %d stored; %s leads and holds %d\n", number, info.Cluster.Leader, info.State.Msgs)

@@ -1,22 +1,25 @@
-// Command client counts in Redis, once a second, and tells each number. It uses redis/go-redis, unmodified.
+// Command client counts in Redis, once a second, and tells each number. It uses gomodule/redigo, unmodified.
 package main
 
 import (
-	"context"
 	"flag"
 	"fmt"
 	"time"
 
-	"github.com/redis/go-redis/v9"
+	"github.com/gomodule/redigo/redis"
 )
 
 func main() {
 	server := flag.String("server", "127.0.0.1:6379", "the server's address")
 	flag.Parse()
 
-	client := redis.NewClient(&redis.Options{Addr: *server, DialTimeout: time.Second, ReadTimeout: time.Second, MaxRetries: -1})
+	connections := redis.Pool{MaxIdle: 1, Dial: func() (redis.Conn, error) {
+		return redis.Dial("tcp", *server, redis.DialConnectTimeout(time.Second), redis.DialReadTimeout(time.Second))
+	}}
 	for {
-		count, err := client.Incr(context.Background(), "visits").Result()
+		connection := connections.Get() // another one if the last has failed
+		count, err := redis.Int(connection.Do("INCR", "visits"))
+		connection.Close()
 		if err != nil {
 			fmt.Println("visit not counted:", err)
 		} else {

@@ -36,6 +36,9 @@ type Options struct {
 	Pushes net.PacketConn
 	// Draw draws a number below n, to choose nodes by. Nil: at random.
 	Draw func(n int) int
+	// OnRefusal is called when no node, the last by its place in Nodes, told the client of a service that it has
+	// subscribed; it will ask again. Nil: nobody asks.
+	OnRefusal func(node int, service model.Service, err error)
 }
 
 // Client asks one registry cluster. Make it with New. It is safe for concurrent use.
@@ -132,11 +135,13 @@ type beat struct {
 	cancel   context.CancelFunc
 }
 
-// defaultBeat is how often an instance is beaten for until a node says how often it wants it (Constants.DEFAULT_HEART_BEAT_INTERVAL).
+// defaultBeat is how often an instance is beaten for until a node says how often it wants it
+// (Constants.DEFAULT_HEART_BEAT_INTERVAL).
 const defaultBeat = 5 * time.Second
 
-// Register adds an instance to a service, or replaces what was registered under its address. An ephemeral one is beaten for from then on,
-// whether that succeeded or not, and registered again where the nodes do not know it, until Deregister.
+// Register adds an instance to a service, or replaces what was registered under its address. An ephemeral one is beaten
+// for from then on, whether that succeeded or not, and registered again where the nodes do not know it, until
+// Deregister.
 func (c *Client) Register(ctx context.Context, service model.Service, instance model.Instance) client.Answer {
 	if !instance.Ephemeral {
 		return c.http.Register(ctx, c.route(), service, instance)
@@ -166,7 +171,8 @@ func (c *Client) Deregister(ctx context.Context, service model.Service, instance
 	return c.http.Deregister(ctx, c.route(), service, instance)
 }
 
-// keepAlive beats for an instance (BeatReactor.BeatTask). A beat that fails is not repeated: the next comes soon enough.
+// keepAlive beats for an instance (BeatReactor.BeatTask). A beat that fails is not repeated: the next comes soon
+// enough.
 func (c *Client) keepAlive(ctx context.Context, service model.Service, instance model.Instance) {
 	for interval := defaultBeat; pause(ctx, interval); {
 		wanted, answer := c.http.BeatTold(ctx, c.route(), service, instance)
@@ -182,7 +188,7 @@ func (c *Client) keepAlive(ctx context.Context, service model.Service, instance 
 	}
 }
 
-// unknown says whether a beat was for an instance that the nodes do not know.
+// unknown reports whether a beat was for an instance that the nodes do not know.
 func unknown(answer client.Answer) bool { return errors.Is(answer.Err, client.ErrNotRegistered) }
 
 // equal compares all of two instances.

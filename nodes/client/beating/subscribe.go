@@ -19,7 +19,8 @@ import (
 
 // Times of polling (HostReactor).
 const (
-	// firstPoll is how long after subscribing a service is listed for the second time, and how often while nothing else is known.
+	// firstPoll is how long after subscribing a service is listed for the second time, and how often while nothing else
+	// is known.
 	firstPoll = time.Second
 	// pollLimit is the longest wait between two lists; the wait doubles with each failure, at most failureLimit times.
 	pollLimit    = 60 * time.Second
@@ -56,9 +57,10 @@ type Update struct {
 	Pushed bool
 }
 
-// Subscribe has the client told of a service, whole or in some clusters, separated by commas, until Unsubscribe: as it is now,
-// or as the cache has it if no node answers, and then whenever it is found or pushed otherwise. told is called by one goroutine at
-// a time, and must not call the client. A second subscription of the same takes the place of the first.
+// Subscribe has the client told of a service, whole or in some clusters, separated by commas, until Unsubscribe: as it
+// is now, or as the cache has it if no node answers, and then whenever it is found or pushed otherwise. told is called
+// by one goroutine at a time, and must not call the client. A second subscription of the same takes the place of the
+// first.
 func (c *Client) Subscribe(ctx context.Context, service model.Service, clusters string, told func(Update)) client.Answer {
 	w := wish{service, clusters}
 	polling, cancel := context.WithCancel(c.ctx)
@@ -135,12 +137,15 @@ func (c *Client) poll(ctx context.Context, w wish, s *subscription) (client.Answ
 		c.take(w, s, Update{Listing: listing, Node: answer.Node}, c.hosts[answer.Node])
 	} else if ctx.Err() == nil {
 		c.log.Warn("client.poll", "service", w.service.String(), "error", answer.Err.Error())
+		if c.options.OnRefusal != nil {
+			c.options.OnRefusal(answer.Node, w.service, answer.Err)
+		}
 	}
 	return answer, listing
 }
 
-// take believes what came from a host. Datagrams can come twice, and late: one is not believed that is no newer than what came from the
-// same host before. The times of two hosts say nothing, since their clocks may differ.
+// take believes what came from a host. Datagrams can come twice, and late: one is not believed that is no newer than
+// what came from the same host before. The times of two hosts say nothing, since their clocks may differ.
 func (c *Client) take(w wish, s *subscription, update Update, from string) {
 	c.told.Lock()
 	defer c.told.Unlock()
@@ -191,7 +196,8 @@ func (c *Client) receive() {
 	}
 }
 
-// pushed takes in a datagram and returns its acknowledgement. One about a service that was not subscribed is acknowledged too.
+// pushed takes in a datagram and returns its acknowledgement. One about a service that was not subscribed is
+// acknowledged too.
 func (c *Client) pushed(datagram []byte, from net.Addr) (ack []byte, err error) {
 	text, err := unpack(datagram)
 	if err != nil {

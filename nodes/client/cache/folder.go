@@ -50,7 +50,8 @@ func (f Folder) Keep(listing client.Listing) error {
 	return nil
 }
 
-// Find reads what was kept of a service; false if that is nothing. What cannot be read is an error, and counts as nothing.
+// Find reads what was kept of a service; false if that is nothing. What cannot be read is an error, and counts as
+// nothing.
 func (f Folder) Find(service model.Service, clusters string) (client.Listing, bool, error) {
 	if f == "" {
 		return client.Listing{}, false, nil

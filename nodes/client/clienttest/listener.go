@@ -19,7 +19,8 @@ type listener struct {
 	address net.Addr
 }
 
-// Listen opens an address for a server that is not HTTP's, in place of one that listened there. Whoever serves closes it.
+// Listen opens an address for a server that is not HTTP's, in place of one that listened there. Whoever serves closes
+// it.
 func (n *Network) Listen(address string) net.Listener {
 	l := &listener{bufconn.Listen(lineBuffer), tcpAddress(address)}
 	n.mu.Lock()
@@ -72,8 +73,8 @@ func (n *Network) connect(ctx context.Context, network string, l *listener) (net
 	return one, nil
 }
 
-// Cut loses whatever clients send from now on to an address that was opened with Listen, over connections that there are and new
-// ones alike. What the server sends still arrives. Mend ends it for new connections.
+// Cut loses whatever clients send from now on to an address that was opened with Listen, over connections that there
+// are and new ones alike. What the server sends still arrives. Mend ends it for new connections.
 func (n *Network) Cut(address string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

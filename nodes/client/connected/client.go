@@ -22,7 +22,8 @@ import (
 const (
 	// keepAliveTime is after how much quiet a sign of life is given.
 	keepAliveTime = 5 * time.Second
-	// checkTimeout is for one sign of life, or one step of connecting; healthChecks is how many in a row may go unanswered.
+	// checkTimeout is for one sign of life, or one step of connecting; healthChecks is how many in a row may go
+	// unanswered.
 	checkTimeout = 3 * time.Second
 	healthChecks = 4
 	// ackTime is how long a node has to say what it is able to do; setupPause is given to one that does not say.
@@ -30,7 +31,8 @@ const (
 	setupPause = 100 * time.Millisecond
 	// redoEvery is how often what was lost is done again.
 	redoEvery = 3 * time.Second
-	// turnDelay times the number of turns around all nodes, up to turnLimit, is the wait between two attempts to connect.
+	// turnDelay times the number of turns around all nodes, up to turnLimit, is the wait between two attempts to
+	// connect.
 	turnDelay = 100 * time.Millisecond
 	turnLimit = 50
 	// DefaultTimeout of a request.
@@ -59,9 +61,12 @@ type Options struct {
 	Log *slog.Logger
 	// Dial opens connections. Nil: TCP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-	// OnRedo is called before a registration or deregistration is done again; what it returns, if anything, is called with how
-	// that ended. Nil: nobody asks.
+	// OnRedo is called before a registration or deregistration is done again; what it returns, if anything, is called
+	// with how that ended. Nil: nobody asks.
 	OnRedo func(Redo) func(client.Answer)
+	// OnRefusal is called when a server, by its place in Servers, did not take the client, or was lost to it; it then
+	// goes to the next. Nil: nobody asks.
+	OnRefusal func(server int, err error)
 }
 
 // Redo is something that the client does again by itself, on a new connection or because it failed.
@@ -140,14 +145,15 @@ func (c *Client) Close() {
 	c.working.Wait()
 }
 
-// Suspend has the client do nothing more, not even answer, as if its process were stopped or its machine off the network: the
-// connection stays as it is. Call nothing else until Resume.
+// Suspend has the client do nothing more, not even answer, as if its process were stopped or its machine off the
+// network: the connection stays as it is. Call nothing else until Resume.
 func (c *Client) Suspend() { c.gate.close() }
 
 // Resume has the client go on where it was.
 func (c *Client) Resume() { c.gate.open() }
 
-// Server is the place in Options.Servers of the node that the client is connected to, or was last; connected says which.
+// Server is the place in Options.Servers of the node that the client is connected to, or was last; connected says
+// which.
 func (c *Client) Server() (place int, connected bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -205,7 +211,7 @@ func (c *Client) id() string {
 
 // sortedServices of a map, for an order that does not depend on it.
 func sortedServices[V any](m map[model.Service]V) []model.Service {
-	return slices.SortedFunc(maps.Keys(m), compareServices)
+	return slices.SortedFunc(maps.Keys(m), model.Service.Compare)
 }
 
 // gate holds up whoever passes while it is closed. The zero gate is open.

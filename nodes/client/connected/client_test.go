@@ -17,10 +17,10 @@ import (
 	"muster/nodes/client/cache"
 	"muster/nodes/client/clienttest"
 	"muster/nodes/client/connected"
+	"muster/nodes/grpcapi"
 	"muster/nodes/push"
 	"muster/nodes/registry"
 	"muster/nodes/rpc"
-	"muster/nodes/sdk"
 )
 
 var (
@@ -61,7 +61,7 @@ func sdkAddress(name string) string { return strings.TrimSuffix(name, ":8848") +
 
 func (c *cluster) start(name string) {
 	n := &node{state: registry.New(registry.Options{Self: name, Owner: func(string) string { return name }})}
-	n.sdk = sdk.New(sdk.Options{Registry: n.state, Log: slog.New(slog.DiscardHandler), IP: strings.TrimSuffix(name, ":8848"), Auth: c.guard,
+	n.sdk = grpcapi.New(grpcapi.Options{Registry: n.state, Log: slog.New(slog.DiscardHandler), IP: strings.TrimSuffix(name, ":8848"), Auth: c.guard,
 		Propose: func(_ context.Context, command registry.Command) error {
 			text, err := command.Encode()
 			if err != nil {
@@ -76,7 +76,8 @@ func (c *cluster) start(name string) {
 	c.nodes[name] = n
 }
 
-// stop ends a node as the end of its process does, and waits until clients have noticed: what they send meanwhile may or may not arrive.
+// stop ends a node as the end of its process does, and waits until clients have noticed: what they send meanwhile may
+// or may not arrive.
 func (c *cluster) stop(name string) {
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()

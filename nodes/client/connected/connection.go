@@ -46,10 +46,12 @@ type connection struct {
 	acknowledge  sync.Once
 	ending       sync.Once
 	ended        chan struct{}
+	// reason is why it ended; it may be read once it has.
+	reason error
 }
 
-// connect makes a connection to a server and sets it up: it asks whether the node is up, opens the stream, says who it is, and waits
-// for the node to say what it is able to do (GrpcClient.connectToServer).
+// connect makes a connection to a server and sets it up: it asks whether the node is up, opens the stream, says who it
+// is, and waits for the node to say what it is able to do (GrpcClient.connectToServer).
 func (c *Client) connect(ctx context.Context, server int, address string) (*connection, error) {
 	n := &connection{
 		client: c, server: server, doubt: make(chan struct{}, 1), redirect: make(chan rpc.ConnectResetRequest, 1),
@@ -113,7 +115,7 @@ func (n *connection) setUp(ctx context.Context) error {
 	if n.client.options.App != "" {
 		labels["AppName"] = n.client.options.App
 	}
-	if err := n.send(rpc.ConnectionSetupRequest{ClientVersion: version, Labels: labels, AbilityTable: map[string]any{}}); err != nil {
+	if err := n.send(rpc.ConnectionSetupRequest{ClientVersion: version, Labels: labels, AbilityTable: map[string]bool{}}); err != nil {
 		return err
 	}
 	wait, acknowledged := ackTime, n.acknowledged
@@ -251,7 +253,7 @@ func (n *connection) doubted() {
 	}
 }
 
-// over says whether the connection has ended.
+// over reports whether the connection has ended.
 func (n *connection) over() bool {
 	select {
 	case <-n.ended:
@@ -266,6 +268,7 @@ func (n *connection) end(reason error) {
 	ends := false
 	n.ending.Do(func() {
 		n.client.log.Info("client.disconnected", "server", n.client.options.Servers[n.server], "connection", n.id, "reason", reason.Error())
+		n.reason = reason
 		close(n.ended)
 		ends = true
 	})

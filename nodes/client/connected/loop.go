@@ -3,6 +3,7 @@ package connected
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"strconv"
 	"time"
@@ -38,7 +39,8 @@ func (c *Client) stayConnected(ctx context.Context) {
 	}
 }
 
-// connectSomewhere asks one server after another until one takes the client; nil if the context ends before (RpcClient.reconnect).
+// connectSomewhere asks one server after another until one takes the client; nil if the context ends before
+// (RpcClient.reconnect).
 func (c *Client) connectSomewhere(ctx context.Context, server int) *connection {
 	for attempt := 0; ctx.Err() == nil; attempt++ {
 		c.gate.pass()
@@ -56,14 +58,22 @@ func (c *Client) try(ctx context.Context, to target) *connection {
 	n, err := c.connect(ctx, to.server, to.address)
 	if err != nil {
 		c.log.Info("client.refused", "server", c.options.Servers[to.server], "error", err.Error())
+		c.refused(ctx, to.server, err)
 		return nil
 	}
 	c.log.Info("client.connected", "server", c.options.Servers[to.server], "connection", n.id)
 	return n
 }
 
-// keep looks after a connection until it is over, and returns the place of the server to go to next. While it lasts, another may
-// have taken its place: the one that the node itself named.
+// refused tells whoever asks that a server does not serve the client.
+func (c *Client) refused(ctx context.Context, server int, err error) {
+	if c.options.OnRefusal != nil && ctx.Err() == nil {
+		c.options.OnRefusal(server, err)
+	}
+}
+
+// keep looks after a connection until it is over, and returns the place of the server to go to next. While it lasts,
+// another may have taken its place: the one that the node itself named.
 func (c *Client) keep(ctx context.Context, n *connection) (next int) {
 	n.active.Store(time.Now().UnixNano())
 	quiet := time.NewTimer(keepAliveTime)
@@ -74,6 +84,7 @@ func (c *Client) keep(ctx context.Context, n *connection) (next int) {
 		case <-ctx.Done():
 			return next
 		case <-n.ended:
+			c.refused(ctx, n.server, fmt.Errorf("the connection was lost: %w", n.reason))
 			return next
 		case reset := <-n.redirect:
 			c.gate.pass()
@@ -85,15 +96,13 @@ func (c *Client) keep(ctx context.Context, n *connection) (next int) {
 			c.adopt(other)
 			n = other
 		case <-n.doubt:
-			if !c.check(ctx, n) {
-				return next
-			}
+			c.check(ctx, n) // if it fails, the connection has ended
 		case <-quiet.C:
 			c.gate.pass()
 			since := time.Since(time.Unix(0, n.active.Load()))
 			if since >= keepAliveTime {
 				if !c.check(ctx, n) {
-					return next
+					continue
 				}
 				since = 0
 			}
@@ -121,14 +130,14 @@ func (c *Client) check(ctx context.Context, n *connection) bool {
 	return false
 }
 
-// unregistered says whether an error is a node's that does not know the connection.
+// unregistered reports whether an error is a node's that does not know the connection.
 func unregistered(err error) bool {
 	var answered *rpc.Error
 	return errors.As(err, &answered) && answered.Code == rpc.CodeUnregistered
 }
 
-// follow connects to the server that a node names, while the connection to that node still serves; nil if there is none or it does
-// not take the client.
+// follow connects to the server that a node names, while the connection to that node still serves; nil if there is none
+// or it does not take the client.
 func (c *Client) follow(ctx context.Context, n *connection, reset rpc.ConnectResetRequest) *connection {
 	if reset.ServerIP == "" {
 		return nil

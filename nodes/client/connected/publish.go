@@ -4,17 +4,17 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"muster/model"
 	"muster/nodes/client"
+	"muster/nodes/defect"
 	"muster/nodes/rpc"
 )
 
 // publication is what the client wants to have registered of one service, and where it is (redo/data/InstanceRedoData).
 type publication struct {
-	// turn holds a token while a request about it is under way. It is not a mutex: who waits for a turn waits as long as a request may
-	// take, and shall hear when its context ends.
+	// turn holds a token while a request about it is under way. It is not a mutex: who waits for a turn waits as long
+	// as a request may take, and shall hear when its context ends.
 	turn chan struct{}
 
 	// The rest is guarded by Client.mu.
@@ -22,10 +22,14 @@ type publication struct {
 	batch     bool
 	// wanted: the instances shall be there.
 	wanted bool
-	// touched is the connection that last carried a request about it; what was done over another has gone with that one.
+	// touched is the connection that last carried a request about it; what was done over another has gone with that
+	// one.
 	touched string
 	// registered says that all of it is there, over that connection.
 	registered bool
+	// former is what was deregistered last, over the connection formerOn; kept for RedoUnwanted alone.
+	former   []model.Instance
+	formerOn string
 }
 
 // takeTurn waits until no other request about the publication is under way. Until endTurn the turn is the caller's.
@@ -50,8 +54,8 @@ func (p *publication) tryTurn() bool {
 
 func (p *publication) endTurn() { <-p.turn }
 
-// Register adds an instance to a service, or replaces what the client registered there before: one a service and client, unless it is a
-// batch. If it fails, and whenever the connection is lost, it is done again until Deregister.
+// Register adds an instance to a service, or replaces what the client registered there before: one a service and
+// client, unless it is a batch. If it fails, and whenever the connection is lost, it is done again until Deregister.
 func (c *Client) Register(ctx context.Context, service model.Service, instance model.Instance) client.Answer {
 	return c.publish(ctx, service, []model.Instance{instance}, false)
 }
@@ -73,7 +77,9 @@ func (c *Client) turnOf(ctx context.Context, service model.Service) (*publicatio
 	return p, nil
 }
 
-func (c *Client) publish(ctx context.Context, service model.Service, instances []model.Instance, batch bool) client.Answer {
+func (c *Client) publish(
+	ctx context.Context, service model.Service, instances []model.Instance, batch bool,
+) client.Answer {
 	p, err := c.turnOf(ctx, service)
 	if err != nil {
 		return client.Answer{Outcome: model.Fail, Err: err}
@@ -85,7 +91,8 @@ func (c *Client) publish(ctx context.Context, service model.Service, instances [
 	return c.register(ctx, service, p)
 }
 
-// Deregister takes off whatever the client registered in a service. If it fails it is done again as long as the connection lasts.
+// Deregister takes off whatever the client registered in a service. If it fails it is done again as long as the
+// connection lasts.
 func (c *Client) Deregister(ctx context.Context, service model.Service) client.Answer {
 	p, err := c.turnOf(ctx, service)
 	if err != nil {
@@ -97,7 +104,10 @@ func (c *Client) Deregister(ctx context.Context, service model.Service) client.A
 	nothing := len(p.instances) == 0
 	c.mu.Unlock()
 	if nothing {
-		return client.Answer{Outcome: model.Fail, Err: fmt.Errorf("deregister from %s: the client has registered nothing there", service)}
+		return client.Answer{
+			Outcome: model.Fail,
+			Err:     fmt.Errorf("deregister from %s: the client has registered nothing there", service),
+		}
 	}
 	return c.deregister(ctx, service, p)
 }
@@ -187,6 +197,9 @@ func (c *Client) deregister(ctx context.Context, service model.Service, p *publi
 	defer c.mu.Unlock()
 	switch {
 	case answer.Outcome == model.OK:
+		if defect.On(RedoUnwanted) {
+			p.former, p.formerOn = p.instances, on
+		}
 		p.touched, p.registered, p.instances = "", false, nil
 	case on != "":
 		p.touched = on
@@ -194,17 +207,17 @@ func (c *Client) deregister(ctx context.Context, service model.Service, p *publi
 	return answer
 }
 
-// RegisterPersistent adds a persistent instance to a service, or replaces what was registered under its address. It is nobody's, so
-// it is not done again.
+// RegisterPersistent adds a persistent instance to a service, or replaces what was registered under its address. It is
+// nobody's, so it is not done again.
 func (c *Client) RegisterPersistent(ctx context.Context, service model.Service, i model.Instance) client.Answer {
-	answer, _ := c.request(ctx, PersistentInstanceRequest{name(service), registerInstance, describe(service, i)}, new(InstanceResponse), true)
+	answer, _ := c.request(ctx, PersistentInstanceRequest{name(service), registerInstance, describe(service, i)},
+		new(InstanceResponse), true)
 	return answer
 }
 
 // DeregisterPersistent takes a persistent instance off its service. It is OK, too, if there was none.
 func (c *Client) DeregisterPersistent(ctx context.Context, service model.Service, i model.Instance) client.Answer {
-	answer, _ := c.request(ctx, PersistentInstanceRequest{name(service), deregisterInstance, describe(service, i)}, new(InstanceResponse), true)
+	answer, _ := c.request(ctx, PersistentInstanceRequest{name(service), deregisterInstance, describe(service, i)},
+		new(InstanceResponse), true)
 	return answer
 }
-
-func compareServices(a, b model.Service) int { return strings.Compare(a.String(), b.String()) }

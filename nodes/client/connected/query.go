@@ -10,8 +10,8 @@ import (
 	"muster/nodes/rpc"
 )
 
-// List shows the instances of a service, sorted by address, healthy or not. An unknown service has none. A node that does not know
-// the read mode, as Nacos's, answers as for model.ReadLocal.
+// List shows the instances of a service, sorted by address, healthy or not. An unknown service has none. A node that
+// does not know the read mode, as Nacos's, answers as for model.ReadLocal.
 func (c *Client) List(ctx context.Context, service model.Service, read model.ReadMode) (client.Listing, client.Answer) {
 	var response QueryServiceResponse
 	answer, _ := c.request(ctx, ServiceQueryRequest{named: name(service), Read: read}, &response, false)
@@ -38,8 +38,9 @@ func (c *Client) ListServices(ctx context.Context, group string, page, size int)
 	return response.Names, response.Count, answer
 }
 
-// Beat gives a sign of life of what the client has registered in a service, and looks whether that is there still: it fails with
-// client.ErrNotRegistered where it is not, as far as the client knows. Such signs are given after five quiet seconds anyway.
+// Beat gives a sign of life of what the client has registered in a service, and looks whether that is there still: it
+// fails with client.ErrNotRegistered where it is not, as far as the client knows. Such signs are given after five quiet
+// seconds anyway.
 func (c *Client) Beat(ctx context.Context, service model.Service) client.Answer {
 	place, _ := c.Server()
 	if c.Published(service) != Registered {

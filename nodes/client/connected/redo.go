@@ -8,8 +8,13 @@ import (
 	"muster/nodes/defect"
 )
 
-// NeverRedo has a client do nothing again that was lost with a connection (Nacos's client before 2.0.3; nacos-sdk-go#587).
+// NeverRedo has a client do nothing again that was lost with a connection (Nacos's client before 2.0.3;
+// nacos-sdk-go#587).
 const NeverRedo defect.Name = "connected/neverRedo"
+
+// RedoUnwanted has a client also register again, once its connection is lost, what it had deregistered over that one,
+// and tell nobody (Nacos's client before 2.2.1, which did not keep what was wanted: alibaba/nacos#9816).
+const RedoUnwanted defect.Name = "connected/redoUnwanted"
 
 // redoAgainAndAgain does again what was lost, as long as the client lives (redo/RedoScheduledTask).
 func (c *Client) redoAgainAndAgain(ctx context.Context) {
@@ -50,13 +55,18 @@ func (c *Client) redoPublication(ctx context.Context, service model.Service, id 
 	}
 	defer p.endTurn()
 	state := c.Published(service)
+	if state == Absent && p.former != nil && defect.On(RedoUnwanted) {
+		c.redoFormer(ctx, service, p, id)
+	}
 	if state != Pending && state != Leaving {
 		return
 	}
 	var done func(client.Answer)
 	if c.options.OnRedo != nil {
 		place, _ := c.Server()
-		done = c.options.OnRedo(Redo{Server: place, Service: service, Instances: p.instances, Deregister: state == Leaving})
+		done = c.options.OnRedo(Redo{
+			Server: place, Service: service, Instances: p.instances, Deregister: state == Leaving,
+		})
 	}
 	send := c.register
 	if state == Leaving {
@@ -69,6 +79,15 @@ func (c *Client) redoPublication(ctx context.Context, service model.Service, id 
 	if done != nil {
 		done(answer)
 	}
+}
+
+// redoFormer registers again what nobody wants any more, unless it was deregistered over this connection.
+func (c *Client) redoFormer(ctx context.Context, service model.Service, p *publication, id string) {
+	if p.formerOn == id {
+		return
+	}
+	_, p.formerOn = c.request(ctx, InstanceRequest{name(service), registerInstance, describe(service, p.former[0])},
+		new(InstanceResponse), true)
 }
 
 // redoSubscription subscribes anew. What has changed meanwhile comes with the answer.

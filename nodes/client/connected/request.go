@@ -16,9 +16,9 @@ import (
 // retryDelay before a request that was not sent is tried again on the same connection.
 const retryDelay = 100 * time.Millisecond
 
-// request sends a request over whichever connection there is within the client's time-out. It is sent again only if it certainly was
-// not sent before, or if the node refused the token of the client's session and there is another. on is the id of the connection that it
-// was sent over, empty if it was not.
+// request sends a request over whichever connection there is within the client's time-out. It is sent again only if it
+// certainly was not sent before, or if the node refused the token of the client's session and there is another. on is
+// the id of the connection that it was sent over, empty if it was not.
 func (c *Client) request(ctx context.Context, request any, response rpc.Response, write bool) (answer client.Answer, on string) {
 	limited, cancel := context.WithTimeout(ctx, c.options.Timeout)
 	defer cancel()
@@ -52,8 +52,8 @@ func (c *Client) request(ctx context.Context, request any, response rpc.Response
 	}
 }
 
-// suspect draws the consequences of a request that failed: a node that does not know the connection has ended it, and one that did not
-// answer is asked for a sign of life.
+// suspect draws the consequences of a request that failed: a node that does not know the connection has ended it, and
+// one that did not answer is asked for a sign of life.
 func (n *connection) suspect(err error) {
 	var answered *rpc.Error
 	switch {
@@ -64,8 +64,8 @@ func (n *connection) suspect(err error) {
 	}
 }
 
-// outcome of a request. Whatever a node refused with one of its own codes it did not do; where it failed (500, or no answer at all) a
-// write may have been done, or be done later.
+// outcome of a request. Whatever a node refused with one of its own codes it did not do; where it failed (500, or no
+// answer at all) a write may have been done, or be done later.
 func outcome(err error, write bool) model.Phase {
 	var answered *rpc.Error
 	switch {

@@ -32,7 +32,8 @@ func guardFor(t *testing.T, seconds int) *auth.Guard {
 	return guard
 }
 
-// A client with a session registers, and does so again on a new connection long after its first token has expired; one without is refused.
+// A client with a session registers, and does so again on a new connection long after its first token has expired; one
+// without is refused.
 func TestConnectionsShowTokens(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		cluster := newCluster(t)

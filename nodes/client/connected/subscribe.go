@@ -39,9 +39,10 @@ type Update struct {
 	Pushed bool
 }
 
-// Subscribe has the client told of a service, whole or in some clusters, separated by commas: at once as it is, or as the cache has it if
-// no node answers, and then whenever it changes. told is called by one goroutine at a time, and must not call the client. If it fails, and
-// whenever the connection is lost, it is done again until Unsubscribe. A second subscription of the same takes the place of the first.
+// Subscribe has the client told of a service, whole or in some clusters, separated by commas: at once as it is, or as
+// the cache has it if no node answers, and then whenever it changes. told is called by one goroutine at a time, and
+// must not call the client. If it fails, and whenever the connection is lost, it is done again until Unsubscribe. A
+// second subscription of the same takes the place of the first.
 func (c *Client) Subscribe(ctx context.Context, service model.Service, clusters string, told func(Update)) client.Answer {
 	if err := c.mine(service); err != nil {
 		return client.Answer{Outcome: model.Fail, Err: err}
@@ -97,7 +98,8 @@ func (c *Client) Unsubscribe(ctx context.Context, service model.Service, cluster
 	return answer
 }
 
-// Held is what the client believes of a subscribed service; false if it was told nothing yet. It stays while there is no connection.
+// Held is what the client believes of a subscribed service; false if it was told nothing yet. It stays while there is
+// no connection.
 func (c *Client) Held(service model.Service, clusters string) (client.Listing, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -136,13 +138,15 @@ func (c *Client) pushed(n *connection, body []byte) error {
 	return nil
 }
 
-// NewestByClock: a client believes nothing that says to be made before what it holds, whoever made it (nacos-sdk-go, ServiceInfoHolder).
+// NewestByClock: a client believes nothing that says to be made before what it holds, whoever made it (nacos-sdk-go,
+// ServiceInfoHolder).
 const NewestByClock defect.Name = "connected/newestByClock"
 
-// take believes what came over a connection. Pushes come in order, over one stream, and are believed as they come; the same again, as
-// one that was not acknowledged in time, tells nothing. An answer that a push has overtaken is not believed. The time at which a node
-// says to have made something decides nothing else, since clocks jump, and differ between nodes. (nacos-sdk-go drops whatever is not
-// newer by it, and so holds on to the past after a change to a node whose clock is behind.)
+// take believes what came over a connection. Pushes come in order, over one stream, and are believed as they come; the
+// same again, as one that was not acknowledged in time, tells nothing. An answer that a push has overtaken is not
+// believed. The time at which a node says to have made something decides nothing else, since clocks jump, and differ
+// between nodes. (nacos-sdk-go drops whatever is not newer by it, and so holds on to the past after a change to a node
+// whose clock is behind.)
 func (c *Client) take(s *subscription, update Update, over string) {
 	if s.of == over && (update.Made == s.held.Made || !update.Pushed && update.Made < s.held.Made) {
 		return
@@ -161,6 +165,6 @@ func (c *Client) take(s *subscription, update Update, over string) {
 
 func sortedWishes(m map[subscriptionKey]*subscription) []subscriptionKey {
 	return slices.SortedFunc(maps.Keys(m), func(a, b subscriptionKey) int {
-		return cmp.Or(compareServices(a.service, b.service), strings.Compare(a.clusters, b.clusters))
+		return cmp.Or(a.service.Compare(b.service), strings.Compare(a.clusters, b.clusters))
 	})
 }

@@ -20,8 +20,8 @@ const (
 	path = "/nacos/v1/auth/login"
 	// window is the part of a token's life before whose end there should be another one: a tenth (SecurityProxy).
 	window = 10
-	// patience is how long a new token is believed in, though nodes refuse what is done with it, and how long to wait after a login that
-	// failed while the old token still holds.
+	// patience is how long a new token is believed in, though nodes refuse what is done with it, and how long to wait
+	// after a login that failed while the old token still holds.
 	patience = 5 * time.Second
 	// answerLimit in bytes: no answer to a login is longer.
 	answerLimit = 64 << 10
@@ -60,7 +60,8 @@ type Session struct {
 	got, renew, ends time.Time
 }
 
-// New makes a session, which logs in when a token is first wanted; nil, without an error, where there is no name to log in by.
+// New makes a session, which logs in when a token is first wanted; nil, without an error, where there is no name to log
+// in by.
 func New(options Options) (*Session, error) {
 	if options.Name == "" && options.Password == "" {
 		return nil, nil
@@ -129,8 +130,8 @@ func (s *Session) fresh() string {
 	return ""
 }
 
-// Refused says that a node refused what was done with a token. It answers whether that is worth another try with another token: not if the
-// token is new, for then it is what was done that nobody permits.
+// Refused says that a node refused what was done with a token. It answers whether that is worth another try with
+// another token: not if the token is new, for then it is what was done that nobody permits.
 func (s *Session) Refused(token string) bool {
 	if s == nil || token == "" {
 		return false

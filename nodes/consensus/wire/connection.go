@@ -10,17 +10,19 @@ import (
 	"net"
 )
 
-// greeting is what each end of a connection sends first: the caller ahead of its first request, the called ahead of its first answer. The
-// number is that of the format, of everything in this package that goes over the network, and changes with it.
+// greeting is what each end of a connection sends first: the caller ahead of its first request, the called ahead of its
+// first answer. The number is that of the format, of everything in this package that goes over the network, and changes
+// with it.
 const greeting = "muster raft 2\n"
 
-// A frame is a message: its length in four bytes, big-endian, and so many more, the first of which says what it is: a request's kind, or that it
-// is an answer or an error's text. Behind the frame of installSnapshot comes the snapshot.
+// A frame is a message: its length in four bytes, big-endian, and so many more, the first of which says what it is: a
+// request's kind, or that it is an answer or an error's text. Behind the frame of installSnapshot comes the snapshot.
 const (
 	lengthSize = 4
 	answered   = 0
 	failed     = 1
-	// mostFrame is the largest frame: raft sends 64 entries at most at a time, each a command, which nobody sends here of more than 10 MiB.
+	// mostFrame is the largest frame: raft sends 64 entries at most at a time, each a command, which nobody sends here
+	// of more than 10 MiB.
 	mostFrame = 1 << 30
 	// readAtOnce is how much of a frame has its memory before it is there.
 	readAtOnce = 64 << 10

@@ -22,8 +22,9 @@ const (
 	ask
 )
 
-// fields goes over the fields of a message in their order, which is the format, either to write or to read them. Numbers are varints, bytes have
-// their length before them. A message that is written is only looked at: raft sends one to several peers at once.
+// fields goes over the fields of a message in their order, which is the format, either to write or to read them.
+// Numbers are varints, bytes have their length before them. A message that is written is only looked at: raft sends one
+// to several peers at once.
 type fields struct {
 	reading bool
 	// text is what has been written, or what is left to read. What is read aliases it.
@@ -139,8 +140,8 @@ func (f *fields) entry(entry *raft.Log) {
 	}
 }
 
-// message goes over one of raft's, or a question, given by a pointer. What raft itself calls deprecated is left out: where it asks for it, it takes the header's
-// address in its place.
+// message goes over one of raft's, or a question, given by a pointer. What raft itself calls deprecated is left out:
+// where it asks for it, it takes the header's address in its place.
 func (f *fields) message(message any) {
 	switch m := message.(type) {
 	case *raft.AppendEntriesRequest:

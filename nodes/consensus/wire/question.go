@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// ErrNotTaken says that a question certainly was not answered: it did not arrive, or was not admitted. Without it, what was asked for may have
-// been done.
+// ErrNotTaken says that a question certainly was not answered: it did not arrive, or was not admitted. Without it, what
+// was asked for may have been done.
 var ErrNotTaken = errors.New("the question was not taken")
 
 // Question is what members ask each other beside raft. What it means is the caller's business.
@@ -26,8 +26,8 @@ func (q *Question) GetRPCHeader() raft.RPCHeader { return q.RPCHeader }
 // reply is the answer to a Question.
 type reply struct{ text []byte }
 
-// line is a connection for questions. A goroutine reads it all the time, so that its end is noticed while nobody uses it: what is sent to a
-// member that is gone may or may not have been done.
+// line is a connection for questions. A goroutine reads it all the time, so that its end is noticed while nobody uses
+// it: what is sent to a member that is gone may or may not have been done.
 type line struct {
 	*connection
 	// asked: a question is under way.
@@ -45,8 +45,8 @@ type answer struct {
 	text []byte
 }
 
-// Ask asks a member a question and waits for the answer, until the context ends. A question that was given up does not arrive any more, where
-// closing the connections of the Stream drops what they have not sent.
+// Ask asks a member a question and waits for the answer, until the context ends. A question that was given up does not
+// arrive any more, where closing the connections of the Stream drops what they have not sent.
 func (t *Transport) Ask(ctx context.Context, id raft.ServerID, question *Question) ([]byte, error) {
 	l, err := t.line(ctx, t.address(id, ""))
 	if err != nil {

@@ -107,7 +107,8 @@ func TestAnswersToNoQuestionEndTheLine(t *testing.T) {
 	require.ErrorContains(t, l.broken, "an answer to no question")
 }
 
-// Whoever takes a line from those that are kept must not find it ended: a question that is sent then may or may not have been done.
+// Whoever takes a line from those that are kept must not find it ended: a question that is sent then may or may not
+// have been done.
 func TestLinesThatEndAreNotKept(t *testing.T) {
 	near, far := net.Pipe()
 	defer far.Close()

@@ -24,7 +24,8 @@ type Config struct {
 	Idle int
 	// Timeout is how long a request may take, and each snapshotUnit of a snapshot.
 	Timeout time.Duration
-	// Admit says why raft must not see a request; nil if it may. Whoever sent it is answered with the error. Nil admits all.
+	// Admit says why raft must not see a request; nil if it may. Whoever sent it is answered with the error. Nil admits
+	// all.
 	Admit func(request any) error
 	// Answer answers questions that are admitted (see Ask). It is called by several goroutines at once.
 	Answer func(question []byte) []byte
@@ -36,10 +37,11 @@ type Config struct {
 const (
 	// snapshotUnit: a snapshot may take a Timeout for each of these, as with raft's own transport.
 	snapshotUnit = 256 << 10
-	// mostLines is how many lines for questions to an address are kept while nobody uses them. Each carries one question at a time.
+	// mostLines is how many lines for questions to an address are kept while nobody uses them. Each carries one
+	// question at a time.
 	mostLines = 8
-	// mostDials is how many lines to an address are made at once. The other end may let in only so many of whom it does not know yet who they
-	// are, and drop the others; and when one is made, another is often free.
+	// mostDials is how many lines to an address are made at once. The other end may let in only so many of whom it does
+	// not know yet who they are, and drop the others; and when one is made, another is often free.
 	mostDials = 8
 	// acceptPause is waited after a connection could not be accepted: 5 ms, and longer and longer while that goes on.
 	acceptPause, longestAcceptPause = 5 * time.Millisecond, time.Second
@@ -73,7 +75,8 @@ func New(config Config) *Transport {
 	return t
 }
 
-// Close closes the stream and all connections but those that a request is under way on: whoever made them ends those. It may be called again.
+// Close closes the stream and all connections but those that a request is under way on: whoever made them ends those.
+// It may be called again.
 func (t *Transport) Close() error {
 	t.mu.Lock()
 	idle, lines, taken := t.idle, t.lines, t.taken
@@ -125,8 +128,9 @@ func (t *Transport) EncodePeer(id raft.ServerID, address raft.ServerAddress) []b
 // DecodePeer reads it.
 func (t *Transport) DecodePeer(text []byte) raft.ServerAddress { return raft.ServerAddress(text) }
 
-// AppendEntriesPipeline is refused: raft's pipeline can lock itself up when a follower refuses entries. From then on that follower gets
-// heartbeats and no entries, until another leads (github.com/hashicorp/raft/issues/612), and raft does not end.
+// AppendEntriesPipeline is refused: raft's pipeline can lock itself up when a follower refuses entries. From then on
+// that follower gets heartbeats and no entries, until another leads (github.com/hashicorp/raft/issues/612), and raft
+// does not end.
 func (t *Transport) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raft.AppendPipeline, error) {
 	return nil, raft.ErrPipelineReplicationNotSupported
 }
@@ -236,8 +240,8 @@ func (t *Transport) connect(to string) (*connection, error) {
 	return newConnection(made, to), nil
 }
 
-// takeLast takes what was kept last for an address, if there is anything. It must be called, and not just begun, under the lock: what is kept
-// next is written to the same place.
+// takeLast takes what was kept last for an address, if there is anything. It must be called, and not just begun, under
+// the lock: what is kept next is written to the same place.
 func takeLast[T any](kept map[string][]T, to string) (last T, found bool) {
 	all := kept[to]
 	if len(all) == 0 {
@@ -347,7 +351,8 @@ func (t *Transport) answer(c *connection, answers chan raft.RPCResponse) (goesOn
 	return err == nil && rpc.Reader == nil, err
 }
 
-// consult has raft answer a request, or Config.Answer a question, unless it is not admitted; false if the transport was closed meanwhile.
+// consult has raft answer a request, or Config.Answer a question, unless it is not admitted; false if the transport was
+// closed meanwhile.
 func (t *Transport) consult(rpc raft.RPC, answers <-chan raft.RPCResponse) (raft.RPCResponse, bool) {
 	if t.config.Admit != nil {
 		if err := t.config.Admit(rpc.Command); err != nil {
@@ -380,8 +385,8 @@ func isHeartbeat(request any) bool {
 	return is && append.Term != 0 && len(append.Entries) == 0 && append.PrevLogEntry == 0 && append.PrevLogTerm == 0 && append.LeaderCommitIndex == 0
 }
 
-// Inject hands raft a message as if it had come in, without waiting for what it makes of it. Raft may be busy, say with its disk, until the
-// context ends.
+// Inject hands raft a message as if it had come in, without waiting for what it makes of it. Raft may be busy, say with
+// its disk, until the context ends.
 func (t *Transport) Inject(ctx context.Context, request any) {
 	select {
 	case t.consumer <- raft.RPC{Command: request, RespChan: make(chan raft.RPCResponse, 1)}:

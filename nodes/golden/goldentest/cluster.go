@@ -14,17 +14,17 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/nodes/golden"
+	"muster/nodes/golden/replay"
 	"muster/nodes/loopback"
 )
 
-// StartCluster runs three nodes as processes until the test ends, at the recorded addresses if these are free, with further arguments.
-// It returns their addresses.
+// StartCluster runs three nodes as processes until the test ends, at the recorded addresses if these are free, with
+// further arguments. It returns their addresses.
 func StartCluster(t *testing.T, arguments ...string) []string {
 	binary := filepath.Join(t.TempDir(), "registry")
 	output, err := exec.Command("go", "build", "-o", binary, "muster/cmd/registry").CombinedOutput()
 	require.NoError(t, err, "%s", output)
-	nodes := golden.Recorded()
+	nodes := replay.Recorded()
 	if !loopback.AllFree(nodes) {
 		nodes = freeAddresses(t)
 	}
@@ -45,7 +45,7 @@ func StartCluster(t *testing.T, arguments ...string) []string {
 	return nodes
 }
 
-// ready says whether a service can be made at each node.
+// ready reports whether a service can be made at each node.
 func ready(nodes []string) bool {
 	for i, address := range nodes {
 		response, err := http.Post("http://"+address+"/nacos/v1/ns/service?namespaceId=ready&serviceName=n"+strconv.Itoa(i), "", nil)
@@ -60,8 +60,8 @@ func ready(nodes []string) bool {
 	return true
 }
 
-// freeAddresses looks for three addresses all of whose ports are free, on the host of the recorded ones: answers tell it. They are below
-// the ports that systems give to outgoing connections.
+// freeAddresses looks for three addresses all of whose ports are free, on the host of the recorded ones: answers tell
+// it. They are below the ports that systems give to outgoing connections.
 func freeAddresses(t *testing.T) []string {
 	for range 100 {
 		base := 12000 + rand.IntN(19000)

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/nodes/golden"
+	"muster/nodes/golden/replay"
 )
 
 const (
@@ -16,20 +17,20 @@ const (
 	plays = 3
 )
 
-// Test plays files of recordings against a cluster, side by side, and demands that all match strictly but those that differ on purpose, and
-// that those do not match. It returns the results.
+// Test plays files of recordings against a cluster, side by side, and demands that all match strictly but those that
+// differ on purpose, and that those do not match. It returns the results.
 func Test(t *testing.T, nodes []string, files ...string) []golden.Result {
-	player, err := golden.NewPlayer(nodes)
+	player, err := replay.NewPlayer(nodes)
 	require.NoError(t, err)
 	meant := golden.Meant()
-	results, err := player.PlayAll(t.Context(), golden.Order{Files: files, SideBySide: sideBySide, Plays: plays, Meant: meant})
+	results, err := player.PlayAll(t.Context(), replay.Order{Files: files, SideBySide: sideBySide, Plays: plays, Meant: meant})
 	require.NoError(t, err)
 	Demand(t, results, meant)
 	return results
 }
 
-// Demand demands of results that they match strictly, but those that are meant not to, and that those do not, unless they differ sometimes
-// only.
+// Demand demands of results that they match strictly, but those that are meant not to, and that those do not, unless
+// they differ sometimes only.
 func Demand(t *testing.T, results []golden.Result, meant map[string]string) {
 	for _, r := range results {
 		reason, listed := meant[r.Name()]

@@ -37,8 +37,8 @@ func serverProgram(t *testing.T) string {
 	return ""
 }
 
-// serveReal runs a server on an empty folder until the test ends. Its tables are made by its own installer where there is one, as with
-// MariaDB, and by --initialize-insecure else.
+// serveReal runs a server on an empty folder until the test ends. Its tables are made by its own installer where there
+// is one, as with MariaDB, and by --initialize-insecure else.
 func serveReal(t *testing.T) *realServer {
 	program := serverProgram(t)
 	folder := t.TempDir()
@@ -49,6 +49,9 @@ func serveReal(t *testing.T) *realServer {
 	}
 	install := exec.Command(program, append([]string{"--no-defaults", "--initialize-insecure", "--datadir=" + data}, asRoot...)...)
 	if installer, err := exec.LookPath("mariadb-install-db"); err == nil {
+		if _, err := exec.LookPath("my_print_defaults"); err != nil {
+			t.Skip("SKIPPED: MariaDB's installer wants my_print_defaults (Debian: apt-get install mariadb-server), so that the MySQL check was held against no real server")
+		}
 		install = exec.Command(installer, append([]string{"--no-defaults", "--auth-root-authentication-method=normal", "--skip-test-db", "--datadir=" + data}, asRoot...)...)
 	}
 	text, err := install.CombinedOutput()

@@ -23,8 +23,8 @@ func (s *sketch) jumpTo(pcB, r, depth int) []byte {
 	return appendU32(append(code, opLocalSet, 0, opBr), depth+len(s.pieces)-1-r)
 }
 
-// callAndUnwind calls function 1, directly or by table, outside of all blocks of piece r; if it unwinds, the function goes on at a PC_B,
-// which is kept at address 8 as Go keeps return addresses on its stack.
+// callAndUnwind calls function 1, directly or by table, outside of all blocks of piece r; if it unwinds, the function
+// goes on at a PC_B, which is kept at address 8 as Go keeps return addresses on its stack.
 func (s *sketch) callAndUnwind(pcB, r int, indirect bool) []byte {
 	code := append([]byte{opI32Const, 8, opI32Const}, appendSigned(nil, int64(pcB))...)
 	code = append(code, opI32Store, 2, 0)
@@ -79,8 +79,8 @@ var callee = []byte{
 	opEnd,
 }
 
-// assemble makes a module of functions of type func(i32) i32, the first of which is exported as "f". It has a memory, a global for the
-// stack pointer, and a table that holds function 1.
+// assemble makes a module of functions of type func(i32) i32, the first of which is exported as "f". It has a memory, a
+// global for the stack pointer, and a table that holds function 1.
 func assemble(version string, bodies ...[]byte) []byte {
 	list := func(items ...[]byte) []byte {
 		out := appendU32(nil, len(items))
@@ -131,8 +131,8 @@ type drawn struct {
 	ways []int // each PC_B at which it may be entered
 }
 
-// draw makes a function of random pieces. Each of them mixes its number into the word at address 0, and into local 2 if control cannot
-// come from outside; jumps depend on that. The word at address 4 counts down; at 0 the function returns.
+// draw makes a function of random pieces. Each of them mixes its number into the word at address 0, and into local 2 if
+// control cannot come from outside; jumps depend on that. The word at address 4 counts down; at 0 the function returns.
 func draw(r *random) drawn {
 	d := drawn{sketch: sketch{pieces: make([][]byte, 2+r.below(9))}}
 	n := len(d.pieces)

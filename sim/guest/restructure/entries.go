@@ -1,13 +1,15 @@
 package restructure
 
-// dispatch is a node that leads on by PC_B: to the piece where the function is entered, or to another dispatch, in a loop further in.
+// dispatch is a node that leads on by PC_B: to the piece where the function is entered, or to another dispatch, in a
+// loop further in.
 type dispatch struct {
 	fresh int         // the node for PC_B 0
 	to    map[int]int // where the function is entered -> the next node
 	traps bool        // any other PC_B is a mistake; else it leads to fresh
 }
 
-// graph is the control flow from piece to piece. A root leads to the beginning, and to those ways in that are not reached from there.
+// graph is the control flow from piece to piece. A root leads to the beginning, and to those ways in that are not
+// reached from there.
 func (s *shape) graph() *graph {
 	n := len(s.pieces)
 	g := &graph{shape: s, root: n, successors: make([][]edge, n+1)}
@@ -36,9 +38,9 @@ func (s *shape) graph() *graph {
 	return g
 }
 
-// withDispatches is the flow's graph with all ways in: by a dispatch at the beginning, and by one before the header of each loop that is
-// entered anywhere else, be it when a goroutine goes on or by a jump from outside of the loop. Whatever leads to such a header leads to
-// its dispatch. So no loop is left that has two beginnings.
+// withDispatches is the flow's graph with all ways in: by a dispatch at the beginning, and by one before the header of
+// each loop that is entered anywhere else, be it when a goroutine goes on or by a jump from outside of the loop.
+// Whatever leads to such a header leads to its dispatch. So no loop is left that has two beginnings.
 func (f *flow) withDispatches() *graph {
 	s := f.shape
 	pieces := len(s.pieces)

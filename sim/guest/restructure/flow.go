@@ -28,8 +28,8 @@ type flow struct {
 
 	// header: a loop begins with the node.
 	header []bool
-	// merge: the node is reached by br, because control comes from several places, or from the middle of another node. All other nodes
-	// stand where the one jump to them is.
+	// merge: the node is reached by br, because control comes from several places, or from the middle of another node.
+	// All other nodes stand where the one jump to them is.
 	merge []bool
 	// merges are the merges that a node immediately dominates, the last in order first.
 	merges [][]int

@@ -1,6 +1,7 @@
 package restructure
 
-// loops is how the loops of a control flow are nested. A loop goes by the name of its header, the piece where it begins.
+// loops is how the loops of a control flow are nested. A loop goes by the name of its header, the piece where it
+// begins.
 type loops struct {
 	around []int // piece -> the innermost loop that it is in, for a header its own; none
 	outer  []int // loop -> the next one around it; none
@@ -8,9 +9,10 @@ type loops struct {
 
 const none = -1
 
-// findLoops finds the loops after B. Steensgaard, "Sequentializing Program Dependence Graphs for Irreducible Programs" (1993): the
-// strongly connected components of the flow; in each of them, without the ways to its header, the same again. A loop may be entered
-// elsewhere than at its header, which is piece 0 or else the first of its pieces in the order of the flow.
+// findLoops finds the loops after B. Steensgaard, "Sequentializing Program Dependence Graphs for Irreducible Programs"
+// (1993): the strongly connected components of the flow; in each of them, without the ways to its header, the same
+// again. A loop may be entered elsewhere than at its header, which is piece 0 or else the first of its pieces in the
+// order of the flow.
 func (f *flow) findLoops() loops {
 	n := len(f.successors)
 	l := loops{around: make([]int, n), outer: make([]int, n)}
@@ -39,8 +41,8 @@ func (l loops) search(f *flow, pieces []int, within int) {
 	}
 }
 
-// components are the strongly connected components of those nodes, which are all in the loop within, if its header is left out; only
-// those components that are loops. R. Tarjan, "Depth-First Search and Linear Graph Algorithms" (1972).
+// components are the strongly connected components of those nodes, which are all in the loop within, if its header is
+// left out; only those components that are loops. R. Tarjan, "Depth-First Search and Linear Graph Algorithms" (1972).
 func (f *flow) components(nodes []int, l loops, within int) [][]int {
 	index := make(map[int]int, len(nodes)) // node -> when it was found, from 1
 	low := make(map[int]int, len(nodes))

@@ -6,16 +6,17 @@ import (
 	"slices"
 )
 
-// MeterExport is the name of an exported global, a constant: the address of 8 bytes in which a program counts down how much more work it
-// may do. Whoever lets the program run writes a number there before and looks at it afterwards; when it falls below 0, the program
-// traps. See Meter.
+// MeterExport is the name of an exported global, a constant: the address of 8 bytes in which a program counts down how
+// much more work it may do. Whoever lets the program run writes a number there before and looks at it afterwards; when
+// it falls below 0, the program traps. See Meter.
 const MeterExport = "work_left"
 
 // meterAddress is in the part of the memory that Go's linker leaves free (cmd/link/internal/ld, wasmMinDataAddr).
 const meterAddress = 4096
 
-// The units of work, each very roughly a nanosecond of a real processor. A turn of a loop costs a unit, more if the loop is long, and a
-// callCost for each call in it. A goroutine that goes on, at wasm_pc_f_loop, has done something before.
+// The units of work, each very roughly a nanosecond of a real processor. A turn of a loop costs a unit, more if the
+// loop is long, and a callCost for each call in it. A goroutine that goes on, at wasm_pc_f_loop, has done something
+// before.
 const (
 	unitInstructions = 8
 	callCost         = 16
@@ -23,14 +24,14 @@ const (
 	chunk            = 1024 // so many units are spent at once
 )
 
-// Meter has a module that the compiler of GoVersion made, or one that Module made of it, count its work, so that a program that runs for
-// ever can be stopped, always at the same place, and a processor can be slow.
+// Meter has a module that one of goVersions made, or one that Module made of it, count its work, so that a program that
+// runs for ever can be stopped, always at the same place, and a processor can be slow.
 //
-// What runs for ever goes around in some loop for ever: in one and the same call of a function; or, if it is switched out and in again,
-// in the loop of wasm_pc_f_loop, which lets goroutines go on. (A recursion without end runs out of stack.) So it is enough that each call
-// counts what the turns of its loops cost in a local, which takes an addition and a comparison, and takes it off what is left a chunk at a
-// time. Loops that end before that are not counted, but for what they cost between two switches. A recursion that ends, though nobody
-// will see it, is not found.
+// What runs for ever goes around in some loop for ever: in one and the same call of a function; or, if it is switched
+// out and in again, in the loop of wasm_pc_f_loop, which lets goroutines go on. (A recursion without end runs out of
+// stack.) So it is enough that each call counts what the turns of its loops cost in a local, which takes an addition
+// and a comparison, and takes it off what is left a chunk at a time. Loops that end before that are not counted, but
+// for what they cost between two switches. A recursion that ends, though nobody will see it, is not found.
 func Meter(wasm []byte) ([]byte, error) {
 	m, err := parseGo(wasm)
 	if err != nil {
@@ -68,7 +69,8 @@ func (m *module) declareMeter() error {
 	return nil
 }
 
-// metered returns a function's body that counts. enterable is true if the function takes PC_B, as all do that the Go compiler makes.
+// metered returns a function's body that counts. enterable is true if the function takes PC_B, as all do that the Go
+// compiler makes.
 func metered(body []byte, parameters int, enterable bool) []byte {
 	c, err := decodeBody(body)
 	if err != nil || !c.loops() {

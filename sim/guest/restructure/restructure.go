@@ -2,11 +2,17 @@ package restructure
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
-// GoVersion is the version of the compiler whose habits this package knows.
+// GoVersion is the oldest version of the compiler whose habits this package knows.
+//
+// Deprecated: it knows several. Module says which, of a module that none of them made.
 const GoVersion = "go1.26"
+
+// goVersions are the versions of the compiler whose habits this package knows.
+var goVersions = []string{"go1.26", "go1.27"}
 
 // Stats say what became of a module's functions.
 type Stats struct {
@@ -16,7 +22,7 @@ type Stats struct {
 	Left       int // stayed as they are: their form was not foreseen
 }
 
-// Module rewrites a module that the compiler of GoVersion made. The error of any other module says what is wrong with it.
+// Module rewrites a module that one of goVersions made. The error of any other module says what is wrong with it.
 func Module(wasm []byte) ([]byte, Stats, error) {
 	m, err := parseGo(wasm)
 	if err != nil {
@@ -38,14 +44,15 @@ func Module(wasm []byte) ([]byte, Stats, error) {
 	return m.encode(), stats, nil
 }
 
-// parseGo takes a module apart that the compiler of GoVersion made.
+// parseGo takes a module apart that one of goVersions made.
 func parseGo(wasm []byte) (*module, error) {
 	m, err := parse(wasm)
 	if err != nil {
 		return nil, err
 	}
-	if version := m.goVersion(); version != GoVersion && !strings.HasPrefix(version, GoVersion+".") {
-		return nil, fmt.Errorf("it was made by %q, but want one that Go %s.x made, whose habits this knows", version, GoVersion)
+	version := m.goVersion()
+	if !slices.ContainsFunc(goVersions, func(known string) bool { return version == known || strings.HasPrefix(version, known+".") }) {
+		return nil, fmt.Errorf("it was made by %q, but want one of %s, whose habits this knows", version, strings.Join(goVersions, " or "))
 	}
 	return m, nil
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/tetratelabs/wazero/api"
 )
 
-const version = GoVersion + ".8"
+var version = goVersions[0] + ".8"
 
 // outcome is all that can be seen of a function that ran.
 type outcome struct {
@@ -168,7 +168,8 @@ func TestLoop(t *testing.T) {
 	require.Equal(t, uint32(0), binary.LittleEndian.Uint32([]byte(play(t, runtime, structured, 0, 1).memory[4:])))
 }
 
-// TestWrongWayIn: if a goroutine ever went on where this package thinks that none can, it must not go on somewhere else.
+// TestWrongWayIn: if a goroutine ever went on where this package thinks that none can, it must not go on somewhere
+// else.
 func TestWrongWayIn(t *testing.T) {
 	s := &sketch{pieces: make([][]byte, 3), entries: []int{0, 1, 2}, loops: true, unwinds: true}
 	s.pieces[0] = s.callAndUnwind(1, 0, false)
@@ -215,7 +216,7 @@ func TestErrors(t *testing.T) {
 		"empty":           {nil, "does not begin like a WebAssembly module"},
 		"something else":  {[]byte("#!/bin/sh\n"), "does not begin like a WebAssembly module"},
 		"no Go":           {[]byte(header), `made by ""`},
-		"a newer Go":      {assemble("go1.27.1", countdown().body(), callee), `it was made by "go1.27.1", but want one that Go go1.26.x made`},
+		"a newer Go":      {assemble("go1.28.1", countdown().body(), callee), `it was made by "go1.28.1", but want one of go1.26 or go1.27`},
 		"a confusing Go":  {assemble("go1.260", countdown().body(), callee), `made by "go1.260"`},
 		"a huge section":  {[]byte(header + "\x01\xff\xff\xff\xff\x0f"), "it ends too early"},
 		"an endless size": {[]byte(header + "\x01" + strings.Repeat("\xff", 9)), "a number is too long"},

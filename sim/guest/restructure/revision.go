@@ -12,8 +12,8 @@ import (
 //go:embed *.go
 var sources embed.FS
 
-// Revision names what this package does to modules: it is another one whenever the package's sources have changed. Whoever keeps results
-// of Module keeps it with them.
+// Revision names what this package does to modules: it is another one whenever the package's sources have changed.
+// Whoever keeps results of Module keeps it with them.
 var Revision = sync.OnceValue(func() string {
 	hash := sha256.New()
 	entries, err := sources.ReadDir(".")

@@ -63,9 +63,10 @@ type step struct {
 	opcode     byte
 	target     int // of a jump: the piece
 	start, end int // its place in the body
-	// final: of an unwind, that it always happens. A goroutine cannot go on inside of a piece's own block, so the compiler calls nothing
-	// there but runtime.sigpanic, for a nil pointer, and runtime.morestack, of which neither comes back (cmd/internal/obj/wasm,
-	// CALLNORESUME). It is told so that what follows the block need not provide for it.
+	// final: of an unwind, that it always happens. A goroutine cannot go on inside of a piece's own block, so the
+	// compiler calls nothing there but runtime.sigpanic, for a nil pointer, and runtime.morestack, of which neither
+	// comes back (cmd/internal/obj/wasm, CALLNORESUME). It is told so that what follows the block need not provide for
+	// it.
 	final bool
 }
 
@@ -180,7 +181,8 @@ func (s *shape) entry(pcB int64) int {
 	return s.entries[pcB]
 }
 
-// addPiece reads the next of count pieces from the instructions. It reports false if there is something in it that was not foreseen.
+// addPiece reads the next of count pieces from the instructions. It reports false if there is something in it that was
+// not foreseen.
 func (s *shape) addPiece(c code, from, to, count int) bool {
 	p := piece{live: -1}
 	depth := 0
@@ -229,7 +231,8 @@ func (s *shape) addPiece(c code, from, to, count int) bool {
 				return false // PC_B must be set anew after that, which it is at ways in
 			}
 		case opLocalGet, opLocalTee:
-			// What a jump has left in PC_B is not for the pieces to see. Indirect calls use it for something of their own.
+			// What a jump has left in PC_B is not for the pieces to see. Indirect calls use it for something of their
+			// own.
 			if in.operand == 0 && !c.borrowsPCB(i-2) {
 				return false
 			}
@@ -265,8 +268,9 @@ func (c code) borrowsPCB(i int) bool {
 	return c.has(i, opLocalSet, 0) && c.has(i+1, opI32Const, 0) && c.has(i+2, opLocalGet, 0) && c.is(i+3, opCallIndirect)
 }
 
-// wayIn reports whether a goroutine can go on at the beginning of a piece: after a call, at the call of runtime.deferreturn, which is
-// a piece of its own, and at the beginning of the function. Only there has the compiler nothing in locals.
+// wayIn reports whether a goroutine can go on at the beginning of a piece: after a call, at the call of
+// runtime.deferreturn, which is a piece of its own, and at the beginning of the function. Only there has the compiler
+// nothing in locals.
 func (s *shape) wayIn(r int) bool {
 	if r == 0 {
 		return true

@@ -29,10 +29,10 @@ const (
 	firstOfLocals = 1   // what comes before them is the parameter, PC_B
 )
 
-// simplify says in fewer steps what the Go compiler says in the steps of its virtual registers. The body is that of a function that takes
-// PC_B. Engines make calls of memory.copy and memory.fill, which is dear for the few bytes of a struct; Go's copies of a size known
-// beforehand are of places that are the same or do not overlap (cmd/compile/internal/ssagen, moveWhichMayOverlap), so that it does not
-// matter in which order their bytes are copied.
+// simplify says in fewer steps what the Go compiler says in the steps of its virtual registers. The body is that of a
+// function that takes PC_B. Engines make calls of memory.copy and memory.fill, which is dear for the few bytes of a
+// struct; Go's copies of a size known beforehand are of places that are the same or do not overlap
+// (cmd/compile/internal/ssagen, moveWhichMayOverlap), so that it does not matter in which order their bytes are copied.
 func simplify(body []byte) []byte {
 	c, err := decodeBody(body)
 	if err != nil {
@@ -80,7 +80,8 @@ func (s *simplifier) local(i uint32) uint32 {
 	return count + i
 }
 
-// step writes something simpler for the instructions that begin at one, and returns for how many; 0 if it knows nothing simpler.
+// step writes something simpler for the instructions that begin at one, and returns for how many; 0 if it knows nothing
+// simpler.
 func (s *simplifier) step(at int) int {
 	switch {
 	case s.has(at, opI32Const, 0) && s.size(at+1) && s.isBulk(at+2, bulkFill):

@@ -100,7 +100,8 @@ func FuzzSimplify(f *testing.F) {
 	})
 }
 
-// TestNilPointer: after runtime.sigpanic a function never goes on where it called it, so nothing needs to be ready for that.
+// TestNilPointer: after runtime.sigpanic a function never goes on where it called it, so nothing needs to be ready for
+// that.
 func TestNilPointer(t *testing.T) {
 	s := &sketch{pieces: make([][]byte, 2), entries: []int{0, 1}, loops: true, unwinds: true}
 	s.pieces[0] = append([]byte{opI32Const, 0, opI32Load, 2, 0, opI32Eqz, opIf, typeEmpty, opI32Const, 0, opCall, 1, opGlobalGet, 0, opLocalSet, 1, opBrIf, 3, opEnd},

@@ -1,7 +1,8 @@
 package restructure
 
-// structured writes the new body of a function: its nodes, nested by dominance. A node stands inside the blocks at whose ends the merges
-// that it dominates stand, and inside a loop if one begins with it; so every jump is a br outwards, or nothing at all.
+// structured writes the new body of a function: its nodes, nested by dominance. A node stands inside the blocks at
+// whose ends the merges that it dominates stand, and inside a loop if one begins with it; so every jump is a br
+// outwards, or nothing at all.
 func (f *flow) structured() []byte {
 	s := f.shape
 	w := &writer{flow: f, out: append(make([]byte, 0, len(s.body)), s.body[:s.prologue]...)}

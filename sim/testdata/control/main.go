@@ -1,5 +1,5 @@
-// Command control goes through a program's functions in every way that there is: jumps, calls, switches to other goroutines in the
-// middle, panics and their ends, stacks that grow. It prints what it computed.
+// Command control goes through a program's functions in every way that there is: jumps, calls, switches to other
+// goroutines in the middle, panics and their ends, stacks that grow. It prints what it computed.
 package main
 
 import (
@@ -145,7 +145,8 @@ func grow(n int) uint64 {
 
 func switches() uint64 {
 	var sum uint64
-	for i, v := range []any{1, "two", 3.0, errOdd, []byte("five"), map[string]int{"six": 6}, nil, struct{ a, b int }{7, 8}} {
+	for i, v := range []any{1, "two", 3.0, errOdd, []byte("five"), map[string]int{"six": 6}, nil,
+		struct{ a, b int }{7, 8}} {
 		switch v := v.(type) {
 		case int:
 			sum = mix(sum, uint64(v))

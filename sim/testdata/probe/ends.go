@@ -7,7 +7,6 @@ import (
 	"os"
 	"runtime/debug"
 	"syscall"
-	"unsafe"
 )
 
 // deepCalls lets a goroutine have 1 MB of stack, and needs more.
@@ -27,11 +26,11 @@ func deep(n int) error {
 }
 
 //go:wasmimport wasi_snapshot_preview1 random_get
-func randomGet(at unsafe.Pointer, size uint32) uint32
+func randomGet(at, size uint32) uint32
 
 // wild gives a system call a pointer that leads nowhere.
 func wild([]string) error {
-	randomGet(unsafe.Pointer(uintptr(1<<32-16)), 100)
+	randomGet(1<<32-16, 100)
 	return nil
 }
 

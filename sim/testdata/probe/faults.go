@@ -14,7 +14,8 @@ import (
 	"time"
 )
 
-// appendForEver writes a line to a file every 100 ms and syncs it, and says how long that took while another goroutine went on.
+// appendForEver writes a line to a file every 100 ms and syncs it, and says how long that took while another goroutine
+// went on.
 func appendForEver([]string) error {
 	f, err := os.OpenFile("/log", os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o644)
 	if err != nil {
@@ -147,6 +148,38 @@ func work([]string) error {
 			sink += sink * 5
 		}
 		time.Sleep(100 * time.Millisecond)
+	}
+}
+
+// back works whenever a datagram comes, and complains when its monotonic clock goes back. With an argument it sends the
+// datagrams there.
+func back(args []string) error {
+	if len(args) > 0 {
+		c, err := net.Dial("udp", args[0])
+		if err != nil {
+			return err
+		}
+		for range time.Tick(3 * time.Millisecond) {
+			c.Write([]byte("x")) // whether anybody listens yet or not
+		}
+	}
+	c, err := net.ListenPacket("udp", ":7")
+	if err != nil {
+		return err
+	}
+	begin, last := time.Now(), time.Duration(0)
+	for n := 0; ; n++ {
+		if _, _, err := c.ReadFrom(make([]byte, 1)); err != nil {
+			return err
+		}
+		now := time.Since(begin)
+		if now < last {
+			fmt.Println("the clock went back by", last-now)
+		}
+		for range n % 7 * 200_000 {
+			sink += sink * 5
+		}
+		last = time.Since(begin)
 	}
 }
 

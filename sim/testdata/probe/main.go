@@ -2,7 +2,6 @@
 package main
 
 import (
-	"fmt"
 	"log"
 	"os"
 )
@@ -10,6 +9,7 @@ import (
 var probes = map[string]func(args []string) error{
 	"ask":     ask,
 	"append":  appendForEver,
+	"back":    back,
 	"clock":   clock,
 	"crash":   crash,
 	"deep":    deepCalls,
@@ -18,9 +18,9 @@ var probes = map[string]func(args []string) error{
 	"endless": endless,
 	"exit":    exit,
 	"fetch":   fetch,
-	"files":   files,
 	"full":    manyFiles,
 	"hog":     hog,
+	"journal": journal,
 	"lookups": lookUps,
 	"names":   names,
 	"reply":   reply,
@@ -43,8 +43,4 @@ func main() {
 	if err := probes[os.Args[1]](os.Args[2:]); err != nil {
 		log.Fatal(err)
 	}
-}
-
-func check(what string, err error) {
-	fmt.Printf("%s: %v\n", what, err)
 }

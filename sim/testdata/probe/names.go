@@ -20,10 +20,12 @@ func names([]string) error {
 		}
 		fmt.Printf("%s: %v %v\n", what, found, err)
 	}
-	if err := os.WriteFile("/etc/hosts", []byte("127.0.0.1 localhost\n10.0.0.1 n1\n10.9.9.9 by-file by-file.example\n"), 0o644); err != nil {
+	if err := os.WriteFile("/etc/hosts",
+		[]byte("127.0.0.1 localhost\n10.0.0.1 n1\n10.9.9.9 by-file by-file.example\n"), 0o644); err != nil {
 		return err
 	}
-	for _, name := range []string{"other", "OTHER.", "registry.example", "by-file", "localhost", "n1", "nobody", "10.1.2.3"} {
+	for _, name := range []string{"other", "OTHER.", "registry.example", "by-file", "localhost",
+		"n1", "nobody", "10.1.2.3"} {
 		found, err := net.LookupHost(name)
 		show("host "+name, found, err)
 	}

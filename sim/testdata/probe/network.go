@@ -13,7 +13,6 @@ import (
 	"time"
 )
 
-// serve is an HTTP server.
 func serve([]string) error {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /hello/{name}", func(w http.ResponseWriter, r *http.Request) {
@@ -58,7 +57,8 @@ func fetch([]string) error {
 	return nil
 }
 
-// networkErrors meets every error that a program may look for.
+// networkErrors meets the errors that take other machines, and those of networks that there are not. Program reality
+// meets the others.
 func networkErrors([]string) error {
 	is := func(err error, want error) string {
 		var op *net.OpError
@@ -80,59 +80,6 @@ func networkErrors([]string) error {
 	_, err = new(net.Dialer).DialContext(ctx, "tcp", "10.0.9.9:81")
 	fmt.Println("cancelled:", err, time.Since(begin).Round(time.Millisecond))
 
-	l, err := net.Listen("tcp", "127.0.0.1:7")
-	if err != nil {
-		return err
-	}
-	_, err = net.Listen("tcp", "127.0.0.1:7")
-	fmt.Println("in use:", is(err, syscall.EADDRINUSE))
-	_, err = net.Listen("tcp", "10.1.2.3:7")
-	fmt.Println("not ours:", is(err, syscall.EADDRNOTAVAIL))
-
-	accepted := make(chan net.Conn)
-	go func() {
-		for {
-			c, err := l.Accept()
-			if err != nil {
-				fmt.Println("closed:", errors.Is(err, net.ErrClosed))
-				close(accepted)
-				return
-			}
-			accepted <- c
-		}
-	}()
-	near, err := net.Dial("tcp", "localhost:7")
-	if err != nil {
-		return err
-	}
-	far := <-accepted
-	near.SetReadDeadline(time.Now().Add(50 * time.Millisecond))
-	begin = time.Now()
-	_, err = near.Read(make([]byte, 1))
-	fmt.Println("deadline:", errors.Is(err, os.ErrDeadlineExceeded), time.Since(begin))
-	near.SetReadDeadline(time.Time{})
-
-	// A close with unread bytes is a reset for the other side.
-	near.Write([]byte("unread"))
-	time.Sleep(time.Millisecond)
-	far.Close()
-	time.Sleep(time.Millisecond)
-	_, err = near.Read(make([]byte, 1))
-	fmt.Println("reset:", is(err, syscall.ECONNRESET))
-	_, err = near.Write([]byte("more"))
-	fmt.Println("pipe:", is(err, syscall.EPIPE))
-	near.Close()
-	_, err = near.Write([]byte("more"))
-	fmt.Println("closed:", errors.Is(err, net.ErrClosed))
-	l.Close()
-	<-accepted
-
-	u, err := net.ListenUDP("udp", &net.UDPAddr{})
-	if err != nil {
-		return err
-	}
-	_, err = u.WriteTo(make([]byte, 70_000), &net.UDPAddr{IP: net.IPv4(10, 0, 0, 1), Port: 9})
-	fmt.Println("too long:", is(err, syscall.EMSGSIZE))
 	for _, address := range []string{"[::1]:7", "[fe80::1]:7"} {
 		_, err = net.Listen("tcp", address)
 		fmt.Println(err)

@@ -1,5 +1,5 @@
-// Raft is a member of a cluster that counts: the leader adds one at intervals, and everybody prints where it stands. Log, stable store
-// and snapshots are on ordinary files, unless it is told to keep all in memory.
+// Raft is a member of a cluster that counts: the leader adds one at intervals, and everybody prints where it stands.
+// Log, stable store and snapshots are on ordinary files, unless it is told to keep all in memory.
 package main
 
 import (
@@ -56,9 +56,12 @@ func run() error {
 
 	var cluster raft.Configuration
 	for _, m := range strings.Split(*members, ",") {
-		cluster.Servers = append(cluster.Servers, raft.Server{ID: raft.ServerID(m), Address: raft.ServerAddress(m + ":8300")})
+		cluster.Servers = append(cluster.Servers, raft.Server{
+			ID: raft.ServerID(m), Address: raft.ServerAddress(m + ":8300"),
+		})
 	}
-	if err := raft.BootstrapCluster(config, logs, stable, snapshots, transport, cluster); err != nil && !errors.Is(err, raft.ErrCantBootstrap) {
+	if err := raft.BootstrapCluster(config, logs, stable, snapshots, transport, cluster); err != nil &&
+		!errors.Is(err, raft.ErrCantBootstrap) {
 		return err
 	}
 	counter := &counter{}
@@ -87,7 +90,6 @@ func run() error {
 	}
 }
 
-// openStores opens what raft keeps its state in.
 func openStores() (raft.LogStore, raft.StableStore, raft.SnapshotStore, error) {
 	if *volatile {
 		store := raft.NewInmemStore()

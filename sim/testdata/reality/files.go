@@ -114,7 +114,8 @@ func files() {
 	say("change mode", os.Chmod("big", 0o400))
 	say("same file", os.SameFile(stat, must(os.Lstat("./one"))), os.SameFile(stat, must(os.Stat("big"))))
 	temporary := must(os.CreateTemp("", "pattern-*.txt"))
-	say("temporary", strings.HasPrefix(temporary.Name(), os.TempDir()+"/pattern-"), strings.HasSuffix(temporary.Name(), ".txt"))
+	say("temporary", strings.HasPrefix(temporary.Name(), os.TempDir()+"/pattern-"),
+		strings.HasSuffix(temporary.Name(), ".txt"))
 	temporary.Close()
 	mustDo(os.Remove(temporary.Name()))
 	f = must(os.Open("big"))
@@ -122,11 +123,15 @@ func files() {
 	raw := must(f.SyscallConn())
 	say("raw", raw.Control(func(uintptr) {}))
 	f.Close()
-	for i, err := range []error{syscall.ENOENT, syscall.EACCES, syscall.EEXIST, syscall.ENOSPC, syscall.EIO, syscall.EROFS, syscall.EMFILE,
-		syscall.ECONNREFUSED, syscall.ECONNRESET, syscall.EPIPE, syscall.ETIMEDOUT, syscall.EHOSTUNREACH, syscall.EADDRINUSE,
-		syscall.EADDRNOTAVAIL, syscall.EAGAIN, syscall.EINTR, syscall.ENOTEMPTY, syscall.ENAMETOOLONG, syscall.EINVAL, syscall.ENOSYS} {
+	for i, err := range []error{syscall.ENOENT, syscall.EACCES, syscall.EEXIST, syscall.ENOSPC, syscall.EIO,
+		syscall.EROFS, syscall.EMFILE,
+		syscall.ECONNREFUSED, syscall.ECONNRESET, syscall.EPIPE, syscall.ETIMEDOUT,
+		syscall.EHOSTUNREACH, syscall.EADDRINUSE,
+		syscall.EADDRNOTAVAIL, syscall.EAGAIN, syscall.EINTR, syscall.ENOTEMPTY, syscall.ENAMETOOLONG,
+		syscall.EINVAL, syscall.ENOSYS} {
 		timeout, _ := err.(interface{ Timeout() bool })
-		say(fmt.Sprint("error ", i), err, timeout.Timeout(), errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrPermission), errors.Is(err, fs.ErrExist))
+		say(fmt.Sprint("error ", i), err, timeout.Timeout(), errors.Is(err, fs.ErrNotExist),
+			errors.Is(err, fs.ErrPermission), errors.Is(err, fs.ErrExist))
 	}
 }
 
@@ -189,8 +194,9 @@ func folders() {
 	mustDo(os.Mkdir("empty", 0o755))
 	mustDo(os.Mkdir("full", 0o755))
 	mustDo(os.WriteFile("full/x", nil, 0o644))
-	say("rename a folder over an empty one", os.Rename("full", "empty"), must(os.Stat("empty/x")).Size())
-	say("rename a folder over a full one", os.Rename("empty", "a"))
+	say("rename a folder over an empty one", os.Rename("full", "empty"))
+	say("as the kernel does", syscall.Rename("full", "empty"), must(os.Stat("empty/x")).Size())
+	say("rename a folder over a full one", syscall.Rename("empty", "a"))
 	say("rename a folder into itself", os.Rename("a", "a/b/inside"))
 	say("rename to itself", os.Rename("file", "file"))
 
@@ -222,8 +228,10 @@ func paths() {
 	enter()
 	mustDo(os.MkdirAll("a/b", 0o755))
 	mustDo(os.WriteFile("a/file", []byte("x"), 0o644))
-	for _, path := range []string{"", ".", "./a/file", "a//file", "a/../a/file", "a/b/../file", "a/b/../../a/file", "a/file/", "a/file/..", "/", "//",
-		"/..", strings.Repeat("x", 255), strings.Repeat("x", 256), strings.Repeat("x/", 2100), "nul\x00byte", "a/./b/.", "a/nothing/../file"} {
+	for _, path := range []string{"", ".", "./a/file", "a//file", "a/../a/file", "a/b/../file", "a/b/../../a/file",
+		"a/file/", "a/file/..", "/", "//",
+		"/..", strings.Repeat("x", 255), strings.Repeat("x", 256), strings.Repeat("x/", 2100), "nul\x00byte",
+		"a/./b/.", "a/nothing/../file"} {
 		stat, err := os.Stat(path)
 		shown := path
 		if len(shown) > 20 {
@@ -261,13 +269,13 @@ func named(path string) uint64 {
 	return uint64(must(os.Stat(path)).Sys().(*syscall.Stat_t).Nlink)
 }
 
-// links makes links.
 func links() {
 	enter()
 	mustDo(os.WriteFile("file", []byte("x"), 0o644))
 	say("link", os.Link("file", "hard"), os.Link("file", "hard"), os.Link("nothing", "other"), os.Link(".", "folder"))
 	mustDo(os.WriteFile("hard", []byte("xy"), 0o644))
-	say("one file by two names", must(os.Stat("file")).Size(), os.SameFile(must(os.Stat("file")), must(os.Stat("hard"))), named("file"))
+	say("one file by two names", must(os.Stat("file")).Size(),
+		os.SameFile(must(os.Stat("file")), must(os.Stat("hard"))), named("file"))
 	say("one less", os.Remove("file"), named("hard"), os.Link("hard", "file"), named("file"))
 	say("rename to itself", os.Rename("file", "hard"), named("file"))
 	opened := must(os.Open("file"))

@@ -1,8 +1,8 @@
-// Reality is a set of small programs that must print the same on a real machine and on a simulated one (sim/reality_test.go, which also
-// says where they may differ, and why). The first argument says which one to run.
+// Reality is a set of small programs that must print the same on a real machine and on a simulated one
+// (sim/reality_test.go, which also says where they may differ, and why). The first argument says which one to run.
 //
-// They print nothing that chance or a busy machine could change: no times but whether they are long enough, no ports but under a name, and
-// what goes on at the same time is put in order first.
+// They print nothing that chance or a busy machine could change: no times but whether they are long enough, no ports
+// but under a name, and what goes on at the same time is put in order first.
 package main
 
 import (
@@ -14,6 +14,7 @@ import (
 )
 
 var programs = map[string]func(){
+	"changes": changes,
 	"clock":   clocks,
 	"context": contexts,
 	"dial":    dialing,
@@ -22,7 +23,10 @@ var programs = map[string]func(){
 	"folders": folders,
 	"http":    web,
 	"links":   links,
+	"locks":   locks,
 	"lookup":  lookUps,
+	"maps":    maps,
+	"orders":  orders,
 	"paths":   paths,
 	"pipes":   pipes,
 	"process": process,

@@ -324,8 +324,11 @@ func connections() {
 	mustDo(far.Close())
 
 	near, far = pair(l)
-	say("options", near.SetNoDelay(true), near.SetKeepAlive(true), near.SetKeepAlivePeriod(time.Second), near.SetReadBuffer(4096),
-		near.SetWriteBuffer(4096), near.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Idle: time.Second, Interval: time.Second, Count: 3}))
+	say("options", near.SetNoDelay(true), near.SetKeepAlive(true), near.SetKeepAlivePeriod(time.Second),
+		near.SetReadBuffer(4096),
+		near.SetWriteBuffer(4096), near.SetKeepAliveConfig(net.KeepAliveConfig{
+			Enable: true, Idle: time.Second, Interval: time.Second, Count: 3,
+		}))
 	label("eighth", near.LocalAddr())
 	say("a buffer of nothing", near.SetReadBuffer(-1))
 	raw, err := near.SyscallConn()

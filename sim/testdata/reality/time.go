@@ -7,7 +7,6 @@ import (
 	"time"
 )
 
-// clocks reads the clock.
 func clocks() {
 	begin := time.Now()
 	time.Sleep(20 * time.Millisecond)
@@ -42,7 +41,8 @@ func clocks() {
 // timers sets timers and tickers.
 func timers() {
 	begin := time.Now()
-	late, early, middle := time.NewTimer(60*time.Millisecond), time.NewTimer(10*time.Millisecond), time.After(30*time.Millisecond)
+	late, early, middle := time.NewTimer(60*time.Millisecond), time.NewTimer(10*time.Millisecond),
+		time.After(30*time.Millisecond)
 	for range 3 {
 		select {
 		case <-late.C:
@@ -97,7 +97,6 @@ func timers() {
 	}()
 }
 
-// contexts ends contexts.
 func contexts() {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Millisecond)
 	<-ctx.Done()

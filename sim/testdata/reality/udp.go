@@ -14,7 +14,6 @@ func bind() *net.UDPConn {
 	return must(net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)}))
 }
 
-// datagrams sends datagrams.
 func datagrams() {
 	server := bind()
 	label("server", server.LocalAddr())
@@ -134,7 +133,8 @@ func datagrams() {
 	small := bind()
 	mustDo(small.SetReadBuffer(8 << 10))
 	for i := range 100 {
-		must(stranger.WriteToUDPAddrPort(append([]byte{byte(i)}, make([]byte, 999)...), small.LocalAddr().(*net.UDPAddr).AddrPort()))
+		must(stranger.WriteToUDPAddrPort(append([]byte{byte(i)}, make([]byte, 999)...),
+			small.LocalAddr().(*net.UDPAddr).AddrPort()))
 	}
 	settle()
 	mustDo(small.SetReadDeadline(time.Now().Add(50 * time.Millisecond)))
@@ -191,13 +191,16 @@ func lookUps() {
 	say("known", addresses, err)
 	_, err = resolver.LookupNetIP(ctx(), "ip4", "unknown.example.")
 	var failed *net.DNSError
-	say("unknown", errors.As(err, &failed), failed.Err, failed.Name, failed.IsNotFound, failed.IsTimeout, failed.IsTemporary)
+	say("unknown", errors.As(err, &failed), failed.Err, failed.Name, failed.IsNotFound,
+		failed.IsTimeout, failed.IsTemporary)
 	mustDo(server.Close())
 	_, err = resolver.LookupNetIP(ctx(), "ip4", "known.example.")
-	say("refused", errors.As(err, &failed), errors.Is(err, syscall.ECONNREFUSED), failed.IsNotFound, failed.IsTimeout, failed.IsTemporary)
+	say("refused", errors.As(err, &failed), errors.Is(err, syscall.ECONNREFUSED), failed.IsNotFound,
+		failed.IsTimeout, failed.IsTemporary)
 
 	interfaces := must(net.Interfaces())
-	say("loopback", interfaces[0].Name, interfaces[0].Index, interfaces[0].Flags&net.FlagLoopback != 0, interfaces[0].MTU)
+	say("loopback", interfaces[0].Name, interfaces[0].Index,
+		interfaces[0].Flags&net.FlagLoopback != 0, interfaces[0].MTU)
 	own := must(interfaces[0].Addrs())
 	say("its address", own[0])
 	say("more than the loopback", len(must(net.InterfaceAddrs())) > 1)

@@ -24,7 +24,8 @@ import (
 func web() {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /hello/{name}", func(w http.ResponseWriter, r *http.Request) {
-		fmt.Fprintf(w, "hello %s, from %v, %s", r.PathValue("name"), strings.HasPrefix(r.RemoteAddr, "127.0.0.1:"), r.Proto)
+		fmt.Fprintf(w, "hello %s, from %v, %s", r.PathValue("name"),
+			strings.HasPrefix(r.RemoteAddr, "127.0.0.1:"), r.Proto)
 	})
 	mux.HandleFunc("POST /size", func(w http.ResponseWriter, r *http.Request) {
 		n, err := io.Copy(io.Discard, r.Body)
@@ -67,7 +68,8 @@ func web() {
 		}
 		defer response.Body.Close()
 		body, err := io.ReadAll(response.Body)
-		say(path, response.Status, strings.ReplaceAll(string(body), "\n", "/"), err, response.ContentLength, response.TransferEncoding)
+		say(path, response.Status, strings.ReplaceAll(string(body), "\n", "/"), err, response.ContentLength,
+			response.TransferEncoding)
 	}
 	for _, path := range []string{"/hello/world", "/nothing", "/stream", "/abort", "/hijack", "/hello/again"} {
 		ask(path)
@@ -113,7 +115,7 @@ func web() {
 	say("after it", err)
 }
 
-// certificate is one for 127.0.0.1 that nobody has signed but itself.
+// certificate returns one for 127.0.0.1 that nobody has signed but itself.
 func certificate() (tls.Certificate, *x509.CertPool) {
 	key := must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))
 	template := &x509.Certificate{
@@ -149,7 +151,8 @@ func secrets() {
 	say("a megabyte", response.Status, string(must(io.ReadAll(response.Body))))
 	transport.CloseIdleConnections()
 	_, err := http.Get("https://" + l.Addr().String())
-	say("a stranger's certificate", err != nil, strings.Contains(fmt.Sprint(err), "certificate signed by unknown authority"))
+	say("a stranger's certificate", err != nil,
+		strings.Contains(fmt.Sprint(err), "certificate signed by unknown authority"))
 	c := must(tls.Dial("tcp4", l.Addr().String(), &tls.Config{RootCAs: pool}))
 	state := c.ConnectionState()
 	say("handshake", tls.VersionName(state.Version), state.HandshakeComplete, state.PeerCertificates[0].Subject)

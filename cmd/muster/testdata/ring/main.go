@@ -1,4 +1,5 @@
-// Ring greets the next machine every second, and ends as it is told to: an ordinary program, which knows of no simulation.
+// Ring greets the next machine every second, and ends as it is told to: an ordinary program, which knows of no
+// simulation.
 package main
 
 import (

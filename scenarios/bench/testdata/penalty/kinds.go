@@ -20,9 +20,13 @@ func msgpack(times int) (int, error) {
 	decoder := codec.NewDecoder(&buffer, &handle)
 	sum := 0
 	for i := range times {
-		sent := raft.AppendEntriesRequest{Term: 3, PrevLogEntry: uint64(i), PrevLogTerm: 3, LeaderCommitIndex: uint64(i)}
+		sent := raft.AppendEntriesRequest{
+			Term: 3, PrevLogEntry: uint64(i), PrevLogTerm: 3, LeaderCommitIndex: uint64(i),
+		}
 		for j := range 2 {
-			sent.Entries = append(sent.Entries, &raft.Log{Index: uint64(i + j), Term: 3, Data: []byte("add one"), Extensions: []byte{1}})
+			sent.Entries = append(sent.Entries, &raft.Log{
+				Index: uint64(i + j), Term: 3, Data: []byte("add one"), Extensions: []byte{1},
+			})
 		}
 		if err := encoder.Encode(&sent); err != nil {
 			return 0, err

@@ -1,6 +1,6 @@
-// Command hostile is a client that means harm to the nodes of a registry, at all their ports, while others use them: it says half of
-// what it should, far too much, or what means nothing, and stays. It ends after a while and prints how often it did what, and how
-// often it was cut off.
+// Command hostile is a client that means harm to the nodes of a registry, at all their ports, while others use them: it
+// says half of what it should, far too much, or what means nothing, and stays. It ends after a while and prints how
+// often it did what, and how often it was cut off.
 package main
 
 import (
@@ -49,30 +49,38 @@ type deed struct {
 var deeds = []deed{
 	{"half a request line", []int{http}, say("POST /nacos/v1/ns/inst"), false},
 	{"half a body", []int{http}, say(request("POST", "/nacos/v1/ns/instance?"+instance(), 1000) + "ip=10."), true},
-	{"a giant header", []int{http}, say("GET / HTTP/1.1\r\nHost: x\r\nX: " + strings.Repeat("x", 200_000) + "\r\n\r\n"), false},
+	{"a giant header", []int{http},
+		say("GET / HTTP/1.1\r\nHost: x\r\nX: " + strings.Repeat("x", 200_000) + "\r\n\r\n"), false},
 	{"a giant body", []int{http}, flood(request("POST", "/nacos/v3/admin/ns/instance", 1<<30), 3<<20), false},
 	{"a slow header", []int{http}, drip("GET / HTTP/1.1\r\nHost: x\r\nX: "), false},
 	{"a slow body", []int{http}, drip(request("PUT", "/nacos/v2/ns/instance", 1000)), true},
-	{"a name as long as it can be", []int{http}, say(request("POST", "/nacos/v1/ns/instance?serviceName="+strings.Repeat("n", 30_000)+"&ip=1.1.1.1&port=80", 0)), true},
-	{"metadata that nests", []int{http}, say(request("POST", "/nacos/v1/ns/instance?"+instance()+"&metadata="+strings.Repeat("%7B%22a%22:", 3000), 0)), true},
+	{"a name as long as it can be", []int{http}, say(request("POST",
+		"/nacos/v1/ns/instance?serviceName="+strings.Repeat("n", 30_000)+"&ip=1.1.1.1&port=80", 0)), true},
+	{"metadata that nests", []int{http}, say(request("POST",
+		"/nacos/v1/ns/instance?"+instance()+"&metadata="+strings.Repeat("%7B%22a%22:", 3000), 0)), true},
 	{"a subscriber with a name nobody has", []int{http}, subscribe("nobody.example"), true},
 	{"a subscriber who is somebody else", []int{http}, subscribe("10.0.0.2"), true},
 	{"garbage", []int{http, sdk, cluster, raft}, noise, false},
 	{"nothing", []int{http, sdk, cluster, raft}, say(""), false},
 	{"half a preface", []int{sdk, cluster}, say(preface[:9]), false},
 	{"settings over and over", []int{sdk, cluster}, say(preface + strings.Repeat(frame(4, 0, 0, ""), 2000)), true},
-	{"pings over and over", []int{sdk, cluster}, say(preface + frame(4, 0, 0, "") + strings.Repeat(frame(6, 0, 0, "12345678"), 2000)), true},
+	{"pings over and over", []int{sdk, cluster},
+		say(preface + frame(4, 0, 0, "") + strings.Repeat(frame(6, 0, 0, "12345678"), 2000)), true},
 	{"streams that are reset", []int{sdk, cluster}, say(preface + frame(4, 0, 0, "") + resets(500)), true},
-	{"headers without an end", []int{sdk, cluster}, say(preface + frame(4, 0, 0, "") + frame(1, 0, 1, "\x82") + strings.Repeat(frame(9, 0, 1, strings.Repeat("x", 1000)), 100)), false},
-	{"headers that are none", []int{sdk, cluster}, say(preface + frame(4, 0, 0, "") + frame(1, 4, 1, "\xff\xff\xff\xff\xff")), false},
+	{"headers without an end", []int{sdk, cluster}, say(preface + frame(4, 0, 0, "") + frame(1, 0, 1,
+		"\x82") + strings.Repeat(frame(9, 0, 1, strings.Repeat("x", 1000)), 100)), false},
+	{"headers that are none", []int{sdk, cluster},
+		say(preface + frame(4, 0, 0, "") + frame(1, 4, 1, "\xff\xff\xff\xff\xff")), false},
 	{"a frame longer than allowed", []int{sdk, cluster}, say(preface + "\xff\xff\xff\x00\x00\x00\x00\x00\x01"), false},
 	{"half a vote", []int{raft}, say("\x01\x82\xa4Term"), false},
-	{"a leader's entries", []int{raft}, say("\x00\x84\xa4Term\xcf\x7f\xff\xff\xff\xff\xff\xff\xff\xa2ID\xa61.2.3.\xa7Entries\xdd\xff\xff\xff\xff"), false},
+	{"a leader's entries", []int{raft},
+		say("\x00\x84\xa4Term\xcf\x7f\xff\xff\xff\xff\xff\xff\xff\xa2ID\xa61.2.3.\xa7Entries\xdd\xff\xff\xff\xff"),
+		false},
 }
 
 const preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 
-// frame is one of HTTP/2's (RFC 9113, 4.1).
+// frame returns one of HTTP/2's (RFC 9113, 4.1).
 func frame(kind, flags byte, stream uint32, payload string) string {
 	head := []byte{byte(len(payload) >> 16), byte(len(payload) >> 8), byte(len(payload)), kind, flags}
 	return string(binary.BigEndian.AppendUint32(head, stream)) + payload
@@ -89,9 +97,10 @@ func resets(count int) string {
 	return b.String()
 }
 
-// request is the head of one of HTTP.
+// request returns the head of one of HTTP.
 func request(method, path string, length int) string {
-	return fmt.Sprintf("%s %s HTTP/1.1\r\nHost: x\r\nUser-Agent: Nacos-Java-Client:v1.4.8\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: %d\r\n\r\n",
+	return fmt.Sprintf(
+		"%s %s HTTP/1.1\r\nHost: x\r\nUser-Agent: Nacos-Java-Client:v1.4.8\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: %d\r\n\r\n",
 		method, path, length)
 }
 
@@ -137,7 +146,8 @@ func drip(text string) func(net.Conn) error {
 // subscribe has a node push to somebody.
 func subscribe(ip string) func(net.Conn) error {
 	return func(connection net.Conn) error {
-		path := fmt.Sprintf("/nacos/v1/ns/instance/list?serviceName=s%d&clientIP=%s&udpPort=%d", rand.IntN(1000), ip, 1+rand.IntN(65535))
+		path := fmt.Sprintf("/nacos/v1/ns/instance/list?serviceName=s%d&clientIP=%s&udpPort=%d",
+			rand.IntN(1000), ip, 1+rand.IntN(65535))
 		_, err := io.WriteString(connection, request("GET", path, 0))
 		return err
 	}
@@ -153,8 +163,8 @@ func noise(connection net.Conn) error {
 	return err
 }
 
-// tally is how often it did something, how often it was cut off, how often it was not though it should have been, and how often nobody took
-// it in.
+// tally is how often it did something, how often it was cut off, how often it was not though it should have been, and
+// how often nobody took it in.
 type tally struct{ Done, CutOff, Borne, Refused int }
 
 // culprit does all this to some nodes until a time.
@@ -276,7 +286,8 @@ func (c *culprit) acknowledge() {
 		if err != nil {
 			continue
 		}
-		_, _ = io.WriteString(connection, request("GET", "/nacos/v1/ns/instance/list?serviceName=hostile&udpPort=6000", 0))
+		_, _ = io.WriteString(connection,
+			request("GET", "/nacos/v1/ns/instance/list?serviceName=hostile&udpPort=6000", 0))
 		defer connection.Close()
 	}
 	content := make([]byte, 1<<16)
@@ -285,7 +296,8 @@ func (c *culprit) acknowledge() {
 		if err != nil {
 			return
 		}
-		for _, answer := range []string{"", "[", `{"lastRefTime":"x"}`, `{"lastRefTime":-1}`, strings.Repeat("[", 9000)} {
+		for _, answer := range []string{"", "[", `{"lastRefTime":"x"}`, `{"lastRefTime":-1}`,
+			strings.Repeat("[", 9000)} {
 			_, _ = socket.WriteTo([]byte(answer), from)
 		}
 		c.note("bad acknowledgements", 0, func(t *tally) { t.Done++ })

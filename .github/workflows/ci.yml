@@ -1,0 +1,60 @@
+# All tests, on the Go releases that the Go team supports.
+name: ci
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        go: [oldstable, stable]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: ${{ matrix.go }}
+      - run: .ci/run
+
+  # Installed, packed, as a tool of another module, under another path, in others' CI; and programs that another Go builds.
+  doors:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: stable
+      - run: make doors
+      - run: make releases
+
+  # Real servers of others, which all other jobs skip where they have not been fetched.
+  registries:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: stable
+      - run: MUSTER_FETCH=1 go test -count=1 -v ./registries/etcd/... ./registries/zookeeper/...
+      - run: go test -count=1 -v -run 'TestUp$|TestRealRegistry$' ./cmd/muster ./scenarios/live
+
+  # The catalog, as other projects have it run: action.yml.
+  catalog:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: stable
+      - uses: ./
+        with:
+          scenarios: leader-isolated leader-killed power-cut
+          seeds: "2"

@@ -1,0 +1,200 @@
+package checker
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/model"
+	"muster/model/kv"
+)
+
+// stored judges whether what a store acknowledged is still there in the end: each message of a stream, and of each key
+// what was written last. What the end is, the last reads of everything say, one for each node that answered:
+//
+//	publish a  [---]  acknowledged
+//	publish b  [------ - -  no answer
+//	the end               a, or a and b, at every node; without a is wrong
+func stored(_ context.Context, in Input) Verdict {
+	verdict := Verdict{Property: Stored, Guarantee: fmt.Sprintf(
+		"An acknowledged write is never lost: %s after the last fault, whoever reads everything finds each "+
+			"acknowledged message, and of each key what was written last.", bound(in.Bounds.Converge))}
+	writes := acknowledgedWrites(in)
+	if len(writes) == 0 {
+		return verdict.undecided("no write was acknowledged: there is nothing to lose")
+	}
+	last := lastReads(in)
+	if len(last) == 0 {
+		return verdict.undecided(
+			"nobody could read everything after %s, when faults must have settled: what is lost cannot be told",
+			seconds(timesOf(in).settled))
+	}
+	missing := map[*model.Operation]int{} // in how many of the last reads
+	judged, absent := 0, 0
+	for _, read := range last {
+		if read.Completed.Data.Absent {
+			absent++
+		}
+		finds, lacked := newFinding(read), 0
+		for _, write := range writes {
+			if write.Completed.T > read.Invoked.T {
+				continue
+			}
+			judged++
+			if finds.lacks(write, in.operations()) {
+				missing[write]++
+				lacked++
+			}
+		}
+		if lacked > 0 {
+			verdict.Evidence = append(verdict.Evidence, Evidence{
+				T: read.Completed.T, Client: read.Invoked.Client, Op: read.Invoked.Op, Node: read.Completed.Node,
+				Text: foundIn(read, lacked),
+			})
+		}
+	}
+	if judged == 0 {
+		return verdict.undecided("everything was written after the last reads")
+	}
+	if len(missing) == 0 {
+		return verdict.holds("%s acknowledged, and all of them found in the end, by %s",
+			counted(len(writes), "write"), readersOf(last))
+	}
+	var lost []*model.Operation
+	everywhere := 0
+	for _, write := range writes {
+		if missing[write] > 0 {
+			lost = append(lost, write)
+		}
+		if missing[write] == len(last) {
+			everywhere++
+		}
+	}
+	verdict.Evidence = append(verdict.Evidence, lostWrite(lost[0]))
+	if len(lost) > 1 {
+		verdict.Evidence = append(verdict.Evidence, lostWrite(lost[len(lost)-1]))
+	}
+	switch {
+	case absent == len(last):
+		return verdict.violated(
+			"%d of %d acknowledged writes are gone, with the store itself: servers answer that they have no %q",
+			len(lost), len(writes), last[0].Invoked.Data.Store)
+	case everywhere == 0:
+		return verdict.violated(
+			"%d of %d acknowledged writes are missing at some nodes, not at others: they differ for good", len(lost),
+			len(writes))
+	}
+	return verdict.violated("%d of %d acknowledged writes are gone", len(lost), len(writes))
+}
+
+// acknowledgedWrites returns those to stores, in the order of invocation.
+func acknowledgedWrites(in Input) []*model.Operation {
+	var writes []*model.Operation
+	for _, o := range in.operations() {
+		kind, ok := KindOf(o.Invoked)
+		if ok && kind == StoreWrite && o.Completed.Phase == model.OK && o.Invoked.Data != nil {
+			writes = append(writes, o)
+		}
+	}
+	return writes
+}
+
+// lastReads returns the last reads of everything after faults have settled: of each node that answered one, or of each
+// client where the server did not say who it was. They are in the order of invocation.
+func lastReads(in Input) []*model.Operation {
+	settled := timesOf(in).settled
+	last := map[string]*model.Operation{}
+	for _, o := range in.operations() {
+		everything := o.Invoked.Call == model.Consume ||
+			o.Invoked.Call == model.Range && o.Invoked.Data != nil && o.Invoked.Data.Key == ""
+		if everything && o.Completed.Phase == model.OK && o.Completed.Data != nil && o.Invoked.T >= settled {
+			last[cmp.Or(o.Completed.Node, o.Invoked.Client)] = o
+		}
+	}
+	var reads []*model.Operation
+	for _, name := range sortedKeys(last, strings.Compare) {
+		reads = append(reads, last[name])
+	}
+	slices.SortStableFunc(reads, func(a, b *model.Operation) int { return cmp.Compare(a.Invoked.T, b.Invoked.T) })
+	return reads
+}
+
+// finding is what a read of everything found.
+type finding struct {
+	values map[string]bool
+	keys   map[string]kv.Entry
+}
+
+func newFinding(read *model.Operation) finding {
+	f := finding{map[string]bool{}, map[string]kv.Entry{}}
+	for _, entry := range read.Completed.Data.Entries {
+		f.values[entry.Value] = true
+		f.keys[entry.Key] = entry
+	}
+	return f
+}
+
+// lacks reports whether an acknowledged write is certainly lost. A key's may have been written over since, or deleted.
+func (f finding) lacks(write *model.Operation, all []*model.Operation) bool {
+	asked := write.Invoked.Data
+	if f.values[asked.Value] {
+		return false
+	}
+	if write.Invoked.Call == model.Publish {
+		return true
+	}
+	for _, o := range all {
+		later := o.Completed.Phase != model.OK || o.Completed.T >= write.Invoked.T
+		if o == write || o.Completed.Phase == model.Fail || !later || o.Invoked.Data == nil ||
+			o.Invoked.Data.Key != asked.Key {
+			continue
+		}
+		entry, there := f.keys[asked.Key]
+		switch o.Invoked.Call {
+		case model.Delete:
+			if !there {
+				return false
+			}
+		case model.Put, model.Swap:
+			if there && entry.Value == o.Invoked.Data.Value {
+				return false
+			}
+		}
+	}
+	return write.Invoked.Call != model.Delete || f.keys[asked.Key].Key != ""
+}
+
+func lostWrite(write *model.Operation) Evidence {
+	asked := write.Invoked.Data
+	return Evidence{
+		T: write.Completed.T, Client: write.Invoked.Client, Op: write.Invoked.Op, Node: write.Completed.Node,
+		Text: fmt.Sprintf("%s was told at %s that its %s of %s to %s is stored, as number %d",
+			write.Invoked.Client, seconds(write.Completed.T), write.Invoked.Call, asked.Value, asked.Key,
+			write.Completed.Data.Revision),
+	}
+}
+
+// foundIn describes what a read of everything found, and how many acknowledged writes it lacked.
+func foundIn(read *model.Operation, lacked int) string {
+	text := fmt.Sprintf("%s read everything at %s", read.Invoked.Client, seconds(read.Completed.T))
+	if read.Completed.Node != "" {
+		text += " from " + read.Completed.Node
+	}
+	if read.Completed.Data.Absent {
+		return fmt.Sprintf("%s: there is no %q", text, read.Invoked.Data.Store)
+	}
+	return fmt.Sprintf("%s: %d found, %s missing",
+		text, len(read.Completed.Data.Entries), counted(lacked, "acknowledged write"))
+}
+
+// readersOf names the nodes, or else the clients, whose last reads were judged.
+func readersOf(last []*model.Operation) string {
+	var names []string
+	for _, read := range last {
+		names = append(names, cmp.Or(read.Completed.Node, read.Invoked.Client))
+	}
+	slices.Sort(names)
+	return listOf(names)
+}

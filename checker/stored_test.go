@@ -1,0 +1,109 @@
+package checker
+
+import (
+	"testing"
+
+	"muster/model"
+	"muster/model/kv"
+)
+
+// writesStore adds a write to a store: of a message, or of the key k.
+func (s *story) writesStore(call model.Call, value string, from, to float64, phase model.Phase) *story {
+	return s.does("c1", call, "", from, to, phase, func(invoked, completed *model.Record) {
+		invoked.Data, completed.Data = &kv.Data{Store: "orders", Key: "k", Value: value}, &kv.Data{}
+	})
+}
+
+// readsStore adds a read of everything, answered by a node, that finds those values of the key k.
+func (s *story) readsStore(call model.Call, node string, from float64, values ...string) *story {
+	return s.does("reader", call, node, from, from+0.1, model.OK, func(invoked, completed *model.Record) {
+		invoked.Data, completed.Data = &kv.Data{Store: "orders"}, &kv.Data{Entries: []kv.Entry{}}
+		for _, value := range values {
+			completed.Data.Entries = append(completed.Data.Entries, kv.Entry{Key: "k", Value: value})
+		}
+	})
+}
+
+// findsNoStore adds a read that is told that there is no such store.
+func (s *story) findsNoStore(from float64) *story {
+	return s.does("reader", model.Consume, "", from, from+0.1, model.OK, func(invoked, completed *model.Record) {
+		invoked.Data, completed.Data = &kv.Data{Store: "orders"}, &kv.Data{Absent: true}
+	})
+}
+
+// Faults last from 10 s to 20 s and have settled by 40 s.
+func TestStored(t *testing.T) {
+	struck := func() *story { return persistentStory().fault("crash", 10, 20) }
+	messages := func() *story {
+		return struck().writesStore(model.Publish, "a", 1, 2, model.OK).
+			writesStore(model.Publish, "b", 3, 4, model.Unknown).
+			writesStore(model.Publish, "c", 5, 6, model.OK)
+	}
+	tell(t, Stored, []chapter{
+		{"all messages are there", messages().readsStore(model.Consume, "n1", 50, "a", "c"), Holds,
+			"2 writes acknowledged"},
+		{"so is one without an answer", messages().readsStore(model.Consume, "n1", 50, "a", "b", "c"), Holds, ""},
+		{"the last message is gone", messages().readsStore(model.Consume, "n1", 50, "a", "b"), Violated,
+			"1 of 2 acknowledged writes are gone"},
+		{"the stream is gone", messages().findsNoStore(50), Violated,
+			`with the store itself: servers answer that they have no "orders"`},
+		{"one node lacks a message", messages().readsStore(model.Consume, "n1", 50, "a", "c").
+			readsStore(model.Consume, "n2", 50, "a"), Violated, "missing at some nodes"},
+		{"a node lacked a message at first", messages().readsStore(model.Consume, "n1", 45, "a").
+			readsStore(model.Consume, "n1", 50, "a", "c"), Holds, ""},
+		{"messages were missing while the fault lasted", messages().readsStore(model.Consume, "n1", 15),
+			Undecided, "after 40.000 s"},
+		{"a message after the last read", struck().readsStore(model.Consume, "n1", 50).
+			writesStore(model.Publish, "a", 60, 61, model.OK), Undecided, ""},
+		{"nothing was acknowledged", struck().writesStore(model.Publish, "a", 1, 2, model.Unknown).
+			readsStore(model.Consume, "n1", 50), Undecided, "nothing to lose"},
+
+		{"a key holds its last value",
+			struck().writesStore(model.Put, "a", 1, 2, model.OK).writesStore(model.Put, "b", 3, 4, model.OK).
+				readsStore(model.Range, "n1", 50, "b"), Holds, ""},
+		{"a key is back at an older value",
+			struck().writesStore(model.Put, "a", 1, 2, model.OK).writesStore(model.Put, "b", 3, 4, model.OK).
+				readsStore(model.Range, "n1", 50, "a"), Violated, "1 of 2"},
+		{"a key is gone",
+			struck().writesStore(model.Put, "a", 1, 2, model.OK).readsStore(model.Range, "n1", 50), Violated, ""},
+		{"a key was deleted",
+			struck().writesStore(model.Put, "a", 1, 2, model.OK).writesStore(model.Delete, "", 3, 4, model.OK).
+				readsStore(model.Range, "n1", 50), Holds, ""},
+		{"a deleted key is back",
+			struck().writesStore(model.Put, "a", 1, 2, model.OK).writesStore(model.Delete, "", 3, 4, model.OK).
+				readsStore(model.Range, "n1", 50, "a"), Violated, ""},
+		{"an older write of unknown outcome came late",
+			struck().writesStore(model.Put, "a", 1, 2, model.Unknown).writesStore(model.Put, "b", 3, 4, model.OK).
+				readsStore(model.Range, "n1", 50, "a"), Holds, ""},
+	})
+}
+
+// gets adds a read of the key k that shows a revision, 0 for none.
+func (s *story) gets(from float64, revision uint64) *story {
+	return s.does("c2", model.Get, "", from, from+0.1, model.OK, func(invoked, completed *model.Record) {
+		invoked.Data, completed.Data = &kv.Data{Key: "k"}, &kv.Data{Revision: revision}
+	})
+}
+
+// puts adds an acknowledged write of the key k that got a revision.
+func (s *story) puts(from, to float64, revision uint64) *story {
+	return s.does("c1", model.Put, "", from, to, model.OK, func(invoked, completed *model.Record) {
+		invoked.Data, completed.Data = &kv.Data{Key: "k", Value: "v"}, &kv.Data{Revision: revision}
+	})
+}
+
+// What was written 5 s ago must be there.
+func TestFresh(t *testing.T) {
+	twice := func() *story { return persistentStory().puts(1, 2, 7).puts(10, 11, 8) }
+	tell(t, Fresh, []chapter{
+		{"the newest", twice().gets(20, 8), Holds, "1 read"},
+		{"a newer one, of somebody who got no answer", twice().gets(20, 9), Holds, ""},
+		{"the one before, soon after", twice().gets(14, 7), Holds, ""},
+		{"the one before, too long after", twice().gets(17, 7), Violated, "up to 6.000 s old"},
+		{"before the write came back", twice().gets(10.5, 7), Holds, ""},
+		{"nothing, though it was written", twice().gets(20, 0), Violated, "revision 8 was acknowledged to c1"},
+		{"nothing, after somebody deleted it",
+			twice().writesStore(model.Delete, "", 12, 13, model.Unknown).gets(20, 0), Holds, ""},
+		{"no reads", twice(), Undecided, ""},
+	})
+}

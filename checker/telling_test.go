@@ -1,0 +1,145 @@
+package checker
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+	"muster/model/run"
+)
+
+// toldOf returns what is told of a story once a property of it has been judged.
+func toldOf(s *story, property Property) string {
+	in := s.input()
+	var text []string
+	for _, one := range Tell(in, Judge(context.Background(), in, map[Property]Outcome{property: Holds})) {
+		text = append(text, one.Text)
+	}
+	return strings.Join(text, " ")
+}
+
+func TestTheFailureIsToldInWords(t *testing.T) {
+	led := func(s *story) *story {
+		return s.logs(1, "n1", run.EventRaftState, map[string]any{"state": "leader"}).
+			logs(15.5, "n1", run.EventRaftState, map[string]any{"state": "follower"}).
+			logs(16.2, "n2", run.EventRaftState, map[string]any{"state": "leader"})
+	}
+	for name, c := range map[string]struct {
+		story    *story
+		property Property
+		want     []string
+	}{
+		"a write that was acknowledged and is gone": {
+			led(persistentStory()).fault(run.KindIsolate, 15, 36).registers("c4", instance(7, "1"), 15.3, 15.4).
+				observes("n1", 15.5, 36, instance(7, "1")).observes("n1", 36, 100).observes("n2", 15.5, 100).
+				observes("n3", 15.5, 100),
+			Durable, []string{
+				"n1 led from 1.0 s on. n1 was cut off from the other nodes from 15.0 s to 36.0 s. n1 gave up leading at 15.5 s. n2 was elected at 16.2 s.",
+				"n1 acknowledged c4's registration of 10.0.0.7:80 at 15.4 s; n1 listed it so until 35.5 s; n2 and n3 never listed it so.",
+			},
+		},
+		"a client that fell silent": {
+			ephemeralStory(100).registers("e1", instance(1, "1"), 1, 1.1).beats("e1", instance(1, "1"), 5, 20).
+				allObserve(2, 100, instance(1, "1")),
+			NoGhost, []string{
+				"e1 gave the last sign of life of 10.0.0.1:80 at 20.0 s, and it must be gone by 58.0 s; n1, n2 and n3 listed it to the end.",
+			},
+		},
+		"a list that has no place": {
+			persistentStory().registers("a", instance(1, "1"), 10, 11).registers("b", instance(1, "2"), 12, 13).
+				lists("c", 14, 15, instance(1, "1")),
+			Linearizable, []string{
+				`These three have no order: A, register 10.0.0.1:80#DEFAULT weight 1 {version: "1"} by a; B, register 10.0.0.1:80#DEFAULT weight 1 {version: "2"} by b; C, this list.`,
+				`A, B, C: C would show weight 1 {version: "2"}.`,
+				"B, A, C cannot be: A had taken effect by 11.000 s, and B not before 12.000 s.",
+				"C before B cannot be: B had taken effect by 13.000 s, and C was asked for at 14.000 s.",
+			},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			text := toldOf(c.story, c.property)
+			for _, want := range c.want {
+				require.Contains(t, text, want)
+			}
+		})
+	}
+}
+
+// Faults are told in the past tense, and each clause of the story says what shows it.
+func TestEachClauseSaysHowOneKnows(t *testing.T) {
+	s := persistentStory().registers("c4", instance(7, "1"), 15.3, 15.4).allObserve(15.5, 100).
+		logs(1, "n1", run.EventRaftState, map[string]any{"state": "leader"})
+	s.in.Plan.Strikes = []run.Strike{{
+		At: at(2), Until: at(9), Kind: run.KindSlowLink, Text: "slow the links between n1 and n2 by 10ms",
+		Machines: []string{"n1", "n2"}, Bit: true, Evidence: "44 packets delayed",
+	}}
+	in := s.input()
+	var clauses []Clause
+	for _, sentence := range Tell(in, Judge(context.Background(), in, map[Property]Outcome{Durable: Holds})) {
+		clauses = append(clauses, sentence.Clauses...)
+	}
+	require.Equal(t, []Clause{
+		{"n1 led from 1.0 s on.", "n1 logged raft.state at 1.000 s: leader"},
+		{
+			"muster slowed the links between n1 and n2 by 10ms from 2.0 s to 9.0 s.",
+			"fault of 2.000 s: slow the links between n1 and n2 by 10ms; 44 packets delayed",
+		},
+		{
+			"n1 acknowledged c4's registration of 10.0.0.7:80 at 15.4 s;",
+			"operation 1 of c4, register at n1, 15.300–15.400 s: ok",
+		},
+		{
+			"n1, n2 and n3 never listed it so.",
+			"0 of 169 lists of n1 show it; 0 of 169 lists of n2 show it; 0 of 169 lists of n3 show it",
+		},
+	}, clauses)
+	for _, fault := range run.Faults() {
+		verb, _, _ := strings.Cut(past(fault.Words), " ")
+		require.Regexp(t, `(ed|cut|let|set|left|lost)$`, verb, fault.Words)
+		require.NotRegexp(t, `(oped|oged|eted)$`, verb, fault.Words)
+	}
+}
+
+func TestFiguresOfEitherSideOfACut(t *testing.T) {
+	s := persistentStory().fault(run.KindIsolate, 15, 36)
+	for i := range 5 {
+		from := 16 + float64(i)
+		s.writes("p1", model.Register, instance(1, "1"), from, from+0.5, model.Fail) // at n1
+		s.reads("p2", "n2", model.ReadLinearizable, from, from+0.1)
+	}
+	figures := Measure(s.input())
+	require.Len(t, figures.Cuts, 1)
+	off, rest := figures.Cuts[0].Sides[0], figures.Cuts[0].Sides[1]
+	require.True(t, off.Off)
+	require.Equal(t, []string{"n1"}, off.Nodes)
+	require.Equal(t, []CallCount{{Kind: PersistentWrite, Total: 5, Unavailable: 4500}}, off.Calls)
+	require.Equal(t, []string{"n2", "n3"}, rest.Nodes)
+	require.Equal(t, []CallCount{{Kind: LinearizableRead, OK: 5, Total: 5}}, rest.Calls)
+	require.Equal(t, "n1", figures.Silent[0].Node, "it answered nobody with success")
+}
+
+func TestFiguresOfLivingInstancesThatAreMissing(t *testing.T) {
+	one := instance(1, "1")
+	healthy := ephemeralStory(60).registers("e1", one, 1, 1.1).beats("e1", one, 5, 60).allObserve(2, 60, one)
+	figures := Measure(healthy.input())
+	require.Empty(t, figures.Missing)
+	require.Equal(t, 1, figures.Living)
+
+	lossy := ephemeralStory(60).registers("e1", one, 1, 1.1).beats("e1", one, 5, 60).
+		observes("n1", 2, 60, one).observes("n2", 2, 60, one).observes("n3", 2, 20, one).observes("n3", 20, 30).
+		observes("n3", 30, 60, one)
+	figures = Measure(lossy.input())
+	require.Equal(t, []MissingFigures{{Node: "n3", Instances: 1, Longest: 9490, From: 20010}}, figures.Missing)
+}
+
+func TestAnInterruptedRunHoldsNothing(t *testing.T) {
+	s := persistentStory().registers("a", instance(1, "1"), 10, 11).lists("c", 14, 15, instance(1, "1"))
+	require.Equal(t, Holds, s.judged(t, Linearizable).Outcome)
+	s.in.Run.Interrupted = "not over: it still runs, or was killed"
+	verdict := s.judged(t, Linearizable)
+	require.Equal(t, Undecided, verdict.Outcome)
+	require.Contains(t, verdict.Reason, "the run was interrupted: as far as it got, ")
+}

@@ -1,0 +1,77 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+
+	"muster/scenarios"
+	"muster/sim/guest"
+	"muster/sim/machine"
+	"muster/sim/machine/unchecked"
+)
+
+// engineVariable is the environment variable by which a user keeps the engine that this program was built with (own).
+// runFast sets it.
+const engineVariable = "MUSTER_ENGINE"
+
+// simulating are the commands that runFast is worth its while for.
+var simulating = []string{
+	"simulate", "sweep", "worker", "run", "replay", "fork", "shrink", "timings", "conformance", "find",
+}
+
+// fastMuster builds this program once more, with the engine that leaves out bounds checks, unless it has that. That
+// engine is no module of its own that go install or go tool could find. It returns an empty path if the program at hand
+// should do the work itself.
+func fastMuster(ctx context.Context, arguments []string, progress io.Writer) string {
+	wanted := len(arguments) > 0 && slices.Contains(simulating, arguments[0]) && !slices.Contains(arguments, "--help")
+	lists := slices.Equal(arguments, []string{"find"})
+	if !wanted || lists || !machine.CanLeaveOutChecks || machine.LeavesOutChecks || os.Getenv(engineVariable) != "" {
+		return ""
+	}
+	sources := scenarios.OwnSources()
+	if _, err := exec.LookPath("go"); err != nil || sources == "" {
+		return "" // simulations take twice as long then
+	}
+	path, err := buildFast(ctx, sources, progress)
+	if err != nil {
+		fmt.Fprintf(progress,
+			"muster: simulations take twice as long as they could: the faster engine was not built: %v\n", err)
+		return ""
+	}
+	return path
+}
+
+func buildFast(ctx context.Context, sources string, progress io.Writer) (string, error) {
+	folder, err := scenarios.BuildFolder(sources)
+	if err != nil {
+		return "", err
+	}
+	path := filepath.Join(folder, "fast-muster-"+runtime.Version())
+	target := path
+	if !strings.HasPrefix(folder, sources) { // in Go's module cache, where sources never change
+		if _, err := os.Stat(path); err == nil {
+			return path, nil
+		}
+		target = fmt.Sprintf("%s.%d", path, os.Getpid()) // whatever is at path is whole
+	}
+	defer sayIfSlow(progress, "muster: building the faster engine; "+engineVariable+"=own does without …")()
+	flags, err := unchecked.Prepare(ctx, sources, folder)
+	if err != nil {
+		return "", err
+	}
+	command := exec.CommandContext(ctx, "go",
+		slices.Concat([]string{"build", "-buildvcs=false"}, flags, []string{"-o", target, "./cmd/muster"})...)
+	command.Dir = sources
+	command.Env = slices.Concat(os.Environ(), guest.Quick, []string{"GOFLAGS=", "GOOS=", "GOARCH="})
+	if said, err := command.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("go build: %w\n%s", err, strings.TrimSpace(string(said)))
+	}
+	return path, os.Rename(target, path)
+}

@@ -1,0 +1,101 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
+
+	"github.com/spf13/cobra"
+
+	"muster/registries/fetch"
+	"muster/registries/known"
+	"muster/scenarios"
+	"muster/scenarios/live"
+	"muster/sim/trace"
+)
+
+func registryNames() []string {
+	var names []string
+	for _, registry := range known.All() {
+		names = append(names, registry.Facts().Name)
+	}
+	return names
+}
+
+// registryFlag puts a registry that people run in the place of muster's node.
+func registryFlag(command *cobra.Command, name *string) {
+	command.Flags().StringVar(name, "registry", "",
+		"run nodes of this registry, `NAME` or NAME@VERSION, in the place of muster's own: "+
+			strings.Join(registryNames(), ", "))
+	completeFlag(command, "registry", registryNames()...)
+}
+
+// releaseOf finds a registry by NAME or NAME@VERSION, and fetches what its nodes run on if that is wanted and not
+// there.
+func releaseOf(command *cobra.Command, text string, fetched bool) (*live.Release, error) {
+	registry, version, err := known.Find(text)
+	if err != nil {
+		return nil, err
+	}
+	release := &live.Release{Registry: registry, Version: version}
+	if fetched {
+		var at atomic.Value
+		at.Store("")
+		defer sayIfSlow(command.ErrOrStderr(), fmt.Sprintf("fetching %s, once; it takes %s …", release,
+			registry.Facts().Fetching), func() string { return at.Load().(string) })()
+		release.Fetched, err = fetch.Registry(command.Context(), registry, version, func(doing string) {
+			at.Store(doing)
+		})
+	}
+	return release, err
+}
+
+// runForeign plays a scenario on nodes of another registry.
+func (f liveFlags) runForeign(command *cobra.Command, scenario scenarios.Scenario) error {
+	if f.target != "" || len(f.broken) > 0 || f.protocol != "" || f.profile != "" {
+		return errors.New(
+			"--registry starts nodes that are not muster's own: want it without --target, --defect, --protocol and --profile")
+	}
+	if _, err := f.login.read(false); err != nil {
+		return err
+	}
+	release, err := releaseOf(command, f.registry, false)
+	if err != nil {
+		return err
+	}
+	if scenario, err = live.ForRegistry(scenario, release); err != nil {
+		return err
+	}
+	if err := live.Refuses(command.Context(), release, f.loopback); err != nil {
+		return fmt.Errorf("%s: %w", release, err)
+	}
+	if release, err = releaseOf(command, f.registry, true); err != nil { // which may take minutes
+		return err
+	}
+	b, err := f.foreignBatch(command, release)
+	if err != nil {
+		return err
+	}
+	return b.report(command, f.out, []scenarios.Job{
+		{Scenario: scenario, Seed: f.seed, Folder: f.folder(scenario.Name, release.Facts().Name, nil)},
+	})
+}
+
+// foreignBatch builds the clients and makes runs on nodes of another registry, one at a time.
+func (f liveFlags) foreignBatch(command *cobra.Command, release *live.Release) (batch, error) {
+	root, err := scenarios.ModuleRoot(".")
+	if err != nil {
+		return batch{}, err
+	}
+	into, err := scenarios.BuildFolder(root)
+	if err != nil {
+		return batch{}, err
+	}
+	built := sayIfSlow(command.ErrOrStderr(), "building the clients …")
+	programs, err := live.BuildWorkload(command.Context(), root, into)
+	built()
+	return batch{parallel: 1, newStage: func(trace.Level) scenarios.Stage {
+		return live.New(live.Options{Programs: programs, Release: release, Loopback: f.loopback})
+	}}, err
+}

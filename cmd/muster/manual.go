@@ -1,0 +1,109 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/live"
+)
+
+//go:generate sh -c "go run . scenarios --faults > ../../docs/faults.md.new && mv ../../docs/faults.md.new ../../docs/faults.md"
+
+const faultsIntroduction = `# Faults and defects
+
+For people who write a scenario, or ask what a run can do to a cluster. [Scenarios](scenarios.md) shows whole files.
+` + "`muster scenarios --faults`" + ` prints this page.
+
+A step of a plan names a fault by its kind, says whom it strikes, and how much of it there is:
+
+` + "```" + `json
+{"at": "15s", "fault": {"kind": "slow-link", "sides": [["leader"], ["others"]], "delay": "150ms"}}
+` + "```" + `
+
+Whom it strikes stands under ` + "`on`" + `, a list of roles, or under ` + "`sides`" + `, a list of such lists. A fault that lasts is undone by another step
+of its family. Every fault leaves a record in the run folder, and has to prove that it had an effect.
+
+All faults are struck on simulated machines. On real processes (` + "`muster live`" + `) a fault is skipped by name where the last column says why.
+`
+
+const cutsExplained = `
+Those with a ¹ are cuts. A cut swallows what it stops. With ` + "`\"rejects\": true`" + ` it answers with a reset, as a firewall does (simulated only), and with a
+` + "`period`" + ` it comes and goes: it is there for half of each period.
+`
+
+// families are the families of faults, with what the manual calls them.
+var families = []struct {
+	family run.Family
+	title  string
+}{
+	{run.NetworkFamily, "The network"},
+	{run.ClockFamily, "Clocks"},
+	{run.MachineFamily, "Machines and their programs"},
+	{run.DiskFamily, "Disks"},
+	{run.MembershipFamily, "Changes of the cluster"},
+	{run.DefectFamily, "Defects of the program"},
+}
+
+// writeFaults writes the manual page of all faults and defects (docs/faults.md).
+func writeFaults(w io.Writer) error {
+	var page strings.Builder
+	page.WriteString(faultsIntroduction)
+	for _, f := range families {
+		fmt.Fprintf(&page,
+			"\n## %s\n\n| kind | what it does | names | measures | undone by | on real processes |\n|---|---|---|---|---|---|\n", f.title)
+		for _, fault := range run.Faults() {
+			if fault.Family == f.family {
+				page.WriteString(faultRow(fault))
+			}
+		}
+		if f.family == run.NetworkFamily {
+			page.WriteString(cutsExplained)
+		}
+	}
+	page.WriteString("\n## Defects that are built into the node\n\n" +
+		"A harness is worth what it catches. `--defect NAME` switches one on in every node and client; the fault `failpoint` does so while they run.\n" +
+		"*(varied)*: with other times or another load than in the catalog.\n\n" +
+		"| defect | what goes wrong | where it has gone wrong before | noticed by |\n|---|---|---|---|\n")
+	for _, d := range scenarios.Defects() {
+		fmt.Fprintf(&page, "| `%s` | %s | %s | %s |\n", d.Name, d.Does, d.Source, d.Noticed)
+	}
+	_, err := io.WriteString(w, page.String())
+	return err
+}
+
+// faultRow returns a kind's row in the manual.
+func faultRow(fault run.Fault) string {
+	names := "`on`: one role or more"
+	switch fault.Names {
+	case run.NamesOne:
+		names = "`on`: one role"
+	case run.NamesNobody:
+		names = "nobody"
+	case run.NamesSides:
+		names = "`sides`: two or more"
+	case run.NamesWay:
+		names = "`sides`: from whom, to whom"
+	case run.NamesLinks:
+		names = "`sides`: two, or none for all links"
+	}
+	var measures, undoing []string
+	for _, measure := range fault.Measures {
+		measures = append(measures, "`"+string(measure)+"`")
+	}
+	for _, kind := range fault.UndoneBy {
+		undoing = append(undoing, "`"+string(kind)+"`")
+	}
+	footnote := ""
+	if fault.Cuts {
+		footnote = "¹"
+	}
+	stage := "yes"
+	if why := live.Cannot(fault.Kind); why != "" {
+		stage = "no: " + why
+	}
+	return fmt.Sprintf("| `%s`%s | %s | %s | %s | %s | %s |\n", fault.Kind, footnote, fault.Does, names,
+		strings.Join(measures, ", "), strings.Join(undoing, ", "), stage)
+}

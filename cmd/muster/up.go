@@ -1,0 +1,93 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"muster/registries"
+	"muster/registries/cluster"
+	"muster/registries/known"
+	"muster/scenarios/live"
+)
+
+// ownHosts are the loopback addresses on which people look for a cluster first.
+const ownHosts = "127.0.0"
+
+func newUpCommand() *cobra.Command {
+	nodes := 0
+	command := &cobra.Command{
+		Use:   "up REGISTRY[@VERSION]",
+		Short: "Start a cluster of a registry that people run, ready to use",
+		Long: `Starts a real cluster on this host's loopback interface, prints how to reach it, and ends it at Ctrl-C, with all
+that it left. What its nodes run on is fetched the first time, by Go or Maven, and kept in the user's cache.
+
+` + registryTable(),
+		Example: `  muster up etcd                                   # three nodes
+  muster up etcd@3.6 --nodes 1`,
+		Args:              wants(1, 1, "a REGISTRY: "+strings.Join(registryNames(), ", ")),
+		ValidArgsFunction: cobra.FixedCompletions(registryNames(), cobra.ShellCompDirectiveNoFileComp),
+		RunE: func(command *cobra.Command, names []string) error {
+			defer outliveReaders()()
+			removeLeftovers(command.ErrOrStderr())
+			release, err := releaseOf(command, names[0], true)
+			if err != nil {
+				return err
+			}
+			return up(command, release, nodes)
+		},
+	}
+	countFlag(command, &nodes, "nodes", "n", 3, "how many nodes")
+	return command
+}
+
+// registryTable lists the registries and their versions.
+func registryTable() string {
+	var lines []string
+	for _, registry := range known.All() {
+		facts := registry.Facts()
+		lines = append(lines, fmt.Sprintf("  %-12s %s", facts.Name, strings.Join(facts.Versions, ", ")))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// up runs a cluster until the command is told to end.
+func up(command *cobra.Command, release *live.Release, nodes int) error {
+	ctx, out := command.Context(), command.OutOrStdout()
+	members, err := cluster.Place(release.Facts(), nodes, ownHosts)
+	if err != nil {
+		return err
+	}
+	starting := sayIfSlow(command.ErrOrStderr(), "starting "+release.String()+" …")
+	began := time.Now()
+	started, err := cluster.Start(ctx, release, release.Fetched, members)
+	starting()
+	if err != nil {
+		return err
+	}
+	tellMembers(out, release, members, time.Since(began))
+	select {
+	case <-ctx.Done():
+	case err = <-started.Ended:
+	}
+	return errors.Join(err, started.Close())
+}
+
+// tellMembers prints how a cluster is reached.
+func tellMembers(out io.Writer, release *live.Release, members []registries.Member, took time.Duration) {
+	facts := release.Facts()
+	fmt.Fprintf(out, "%s %s serves, %.1f s after its start:\n", facts.Name, release.Version, took.Seconds())
+	var all, hosts []string
+	for _, m := range members {
+		address := facts.Scheme + m.Address(0) + facts.Path
+		all, hosts = append(all, address), append(hosts, m.Address(0))
+		fmt.Fprintf(out, "  %s  %s\n", m.Name, address)
+	}
+	fmt.Fprintf(out, "\n  %s\n\nCtrl-C ends it and leaves nothing behind.\n",
+		strings.NewReplacer("{node}", all[0], "{nodes}", strings.Join(all, ","), "{hosts}", strings.Join(hosts, ",")).
+			Replace(facts.Use))
+}

@@ -1,0 +1,69 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/registries/etcd"
+	"muster/registries/fetch"
+)
+
+// A cluster is there when muster up says so, and gone with all it left when it is interrupted.
+func TestUp(t *testing.T) {
+	if version := (etcd.Registry{}).Facts().Versions[0]; !fetch.Done(etcd.Registry{}, version) {
+		t.Skipf("SKIPPED: etcd %s has not been fetched: run muster up etcd once", version)
+	}
+	left := t.TempDir()
+	t.Setenv("TMPDIR", left)
+	ctx, interrupt := context.WithCancel(t.Context())
+	out, printed := io.Pipe()
+	ended := make(chan int, 1)
+	go func() {
+		ended <- execute(ctx, []string{"up", "etcd@3.6", "--nodes", "1"}, printed, os.Stderr)
+		printed.Close()
+	}()
+	address := ""
+	lines := bufio.NewScanner(out)
+	for lines.Scan() && !strings.HasPrefix(lines.Text(), "Ctrl-C") {
+		if _, found, is := strings.Cut(lines.Text(), "n1  "); is {
+			address = found
+		}
+	}
+	require.NotEmpty(t, address, "it says how it is reached")
+	answer, err := http.Get(address + "/health")
+	require.NoError(t, err)
+	defer answer.Body.Close()
+	require.Equal(t, http.StatusOK, answer.StatusCode)
+	interrupt()
+	require.Equal(t, exitAsExpected, <-ended)
+	_, err = http.Get(address + "/health")
+	require.Error(t, err)
+	files, err := filepath.Glob(filepath.Join(left, "*"))
+	require.NoError(t, err)
+	require.Empty(t, files)
+}
+
+func TestUpSaysWhatThereIs(t *testing.T) {
+	for typed, want := range map[string]string{
+		"up":                                     "REGISTRY",
+		"up etcs":                                `there is no registry "etcs": want one of etcd, zookeeper, consul, eureka, nacos`,
+		"up etcd@2":                              `there is no etcd "2": want one of 3.6.16`,
+		"live calm --registry etcs":              `there is no registry "etcs"`,
+		"live calm --registry etcd --target a":   "want it without --target",
+		"live calm --registry etcd --username a": "are for a --target",
+		"live connections-move --registry etcd":  "connections-move is not for etcd: its clients speak Nacos's gRPC",
+		"registries --left --out " + t.TempDir(): "there are no runs",
+	} {
+		var said strings.Builder
+		require.Equal(t, exitFailed, execute(t.Context(), strings.Fields(typed), io.Discard, &said), typed)
+		require.Contains(t, said.String(), want, typed)
+	}
+}

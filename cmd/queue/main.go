@@ -1,0 +1,127 @@
+// Command queue is the server through which the work of a sweep is handed out: NATS with JetStream, as a library.
+// muster sweep starts it (sweep.Start), and it ends with whoever did.
+//
+//	queue FOLDER 127.0.0.1:0
+//
+// It reads from its standard input the password by which clients are let in, ends when that is closed, and prints its
+// address once it is ready.
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/gofrs/flock"
+	"github.com/nats-io/nats-server/v2/server"
+
+	"muster/sweep"
+)
+
+func main() {
+	// The terminal tells the whole group of Ctrl-C. The sweep still needs its queue to come to an end.
+	signal.Ignore(os.Interrupt, syscall.SIGHUP)
+	if len(os.Args) != 3 {
+		fmt.Fprintln(os.Stderr, "queue: want a folder and an address: muster sweep starts this program")
+		os.Exit(2)
+	}
+	if err := serve(os.Args[1], os.Args[2], os.Stdin, os.Stdout); err != nil {
+		fmt.Fprintln(os.Stderr, "queue:", err)
+		os.Exit(1)
+	}
+}
+
+// serve keeps a queue in a folder until from is at its end.
+func serve(folder, address string, from io.Reader, to io.Writer) error {
+	options, err := optionsOf(folder, address)
+	if err != nil {
+		return err
+	}
+	input := bufio.NewReader(from)
+	password, err := input.ReadString('\n')
+	if options.Username, options.Password = sweep.UserName, strings.TrimSpace(password); options.Password == "" {
+		return errors.Join(errors.New("want a password as the first line of the standard input"), err)
+	}
+	ctx, end := context.WithCancel(context.Background())
+	go func() {
+		io.Copy(io.Discard, input) // whoever started this program is there until then
+		end()
+	}()
+	release, err := lock(ctx, folder)
+	if err != nil {
+		return err
+	}
+	defer release()
+	queue, err := server.NewServer(options)
+	if err != nil {
+		return err
+	}
+	queue.SetLoggerV2(complaints{log.New(os.Stderr, "queue: ", 0)}, false, false, false)
+	queue.Start()
+	defer queue.WaitForShutdown()
+	defer queue.Shutdown()
+	for !queue.ReadyForConnections(time.Second) {
+		if ctx.Err() != nil || !queue.Running() {
+			return fmt.Errorf("the server did not get ready at %s", address)
+		}
+	}
+	if _, err := fmt.Fprintln(to, queue.Addr()); err != nil {
+		return err
+	}
+	<-ctx.Done()
+	return nil
+}
+
+func optionsOf(folder, address string) (*server.Options, error) {
+	host, digits, err := net.SplitHostPort(address)
+	if err != nil {
+		return nil, err
+	}
+	port, err := strconv.ParseUint(digits, 10, 16)
+	if err != nil {
+		return nil, fmt.Errorf("address %s: want a port from 0 to 65535", address)
+	}
+	options := &server.Options{
+		ServerName: "muster", Host: host, Port: int(port), NoSigs: true, JetStream: true, StoreDir: folder,
+		// What a queue needs in memory is small. Its disk is as large as it is.
+		JetStreamMaxMemory: 64 << 20, JetStreamMaxStore: 1 << 50,
+		AuthTimeout: 20, // seconds: simulations may keep all processors busy
+	}
+	if port == 0 {
+		options.Port = server.RANDOM_PORT
+	}
+	return options, nil
+}
+
+// lock waits until no other queue uses a folder: one whose sweep was killed takes a moment to end.
+func lock(ctx context.Context, folder string) (release func() error, err error) {
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		return nil, err
+	}
+	held := flock.New(filepath.Join(folder, "lock"))
+	if _, err := held.TryLockContext(ctx, 50*time.Millisecond); err != nil {
+		return nil, fmt.Errorf("%s is in use by another sweep: %w", folder, err)
+	}
+	return held.Unlock, nil
+}
+
+// complaints prints what goes wrong in the server, and nothing else.
+type complaints struct{ *log.Logger }
+
+func (c complaints) Errorf(format string, v ...any) { c.Printf(format, v...) }
+func (c complaints) Fatalf(format string, v ...any) { c.Logger.Fatalf(format, v...) }
+func (complaints) Noticef(string, ...any)           {}
+func (complaints) Warnf(string, ...any)             {}
+func (complaints) Debugf(string, ...any)            {}
+func (complaints) Tracef(string, ...any)            {}

@@ -1,0 +1,349 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/magiconair/properties"
+
+	"muster/model/text"
+	"muster/nodes/auth"
+	"muster/nodes/node"
+)
+
+// nacosSetting is a setting that Nacos's naming has, and this node too.
+type nacosSetting struct {
+	// properties are its names in application.properties and behind -D, the newest first; each is a variable of the
+	// environment too, as Spring has it.
+	properties []string
+	// variables are those of Nacos's Docker image.
+	variables []string
+	// flag is the one that wins over it; "" for none.
+	flag string
+	what string
+	// blank says that an empty value means something.
+	blank bool
+	use   func(s *nacosSettings, value string) error
+}
+
+// nacosSettings are what Nacos's settings say, until all are read.
+type nacosSettings struct {
+	*settings
+	host, port      string
+	auth, alone     bool
+	accounts        auth.Accounts
+	members, listen string
+}
+
+// nacosTable lists the settings. The manual's table is made of it.
+var nacosTable = []nacosSetting{
+	{properties: []string{"nacos.server.main.port", "server.port"},
+		variables: []string{"NACOS_APPLICATION_PORT"}, flag: "addr",
+		what: "port of HTTP; those of gRPC and Raft follow from it",
+		use:  func(s *nacosSettings, value string) error { s.port = value; return nil }},
+	{properties: []string{"nacos.server.ip", "nacos.inetutils.ip-address"},
+		variables: []string{"NACOS_SERVER_IP"}, flag: "addr",
+		what: "address that the node is known by; it then listens at all that the machine has",
+		use:  func(s *nacosSettings, value string) error { s.host = value; return nil }},
+	{properties: []string{"server.address"}, flag: "listen", what: "address to listen at",
+		use: func(s *nacosSettings, value string) error { s.listen = value; return nil }},
+	{properties: []string{"nacos.server.contextPath", "server.servlet.contextPath", "server.servlet.context-path"},
+		variables: []string{"SERVER_SERVLET_CONTEXTPATH"}, flag: "context-path", blank: true,
+		what: "what paths begin with besides /nacos",
+		use:  func(s *nacosSettings, value string) error { s.ContextPath = cmp.Or(value, "/"); return nil }},
+	{properties: []string{"nacos.member.list"}, variables: []string{"MEMBER_LIST", "NACOS_SERVERS"}, flag: "members",
+		what: "all members", use: func(s *nacosSettings, value string) error { s.members = value; return nil }},
+	{properties: []string{"nacos.standalone"}, flag: "members",
+		what: "`true`: a node alone, whatever the list of members says",
+		use:  func(s *nacosSettings, value string) error { return setBool(&s.alone, value) }},
+	{variables: []string{"MODE"}, flag: "members", what: "`standalone`: the same",
+		use: func(s *nacosSettings, value string) error { s.alone = s.alone || value == "standalone"; return nil }},
+	{properties: []string{"nacos.core.auth.enabled"}, variables: []string{"NACOS_AUTH_ENABLE"}, flag: "accounts",
+		what: "authentication; the first administrator is made by `POST /nacos/v1/auth/users/admin`",
+		use:  func(s *nacosSettings, value string) error { return setBool(&s.auth, value) }},
+	{properties: []string{
+		"nacos.plugin.auth.nacos.token.secret.key", "nacos.core.auth.plugin.nacos.token.secret.key",
+		"nacos.core.auth.default.token.secret.key",
+	},
+		variables: []string{"NACOS_AUTH_TOKEN"}, flag: "accounts",
+		what: "key of the tokens, 32 bytes or more in Base64",
+		use:  func(s *nacosSettings, value string) error { s.accounts.SecretKey = value; return nil }},
+	{properties: []string{
+		"nacos.plugin.auth.nacos.token.expire.seconds", "nacos.core.auth.plugin.nacos.token.expire.seconds",
+		"nacos.core.auth.default.token.expire.seconds",
+	},
+		variables: []string{"NACOS_AUTH_TOKEN_EXPIRE_SECONDS"}, flag: "accounts", what: "how long a token holds",
+		use: func(s *nacosSettings, value string) error { return setCount(&s.accounts.TokenSeconds, value) }},
+	{properties: []string{"nacos.core.auth.server.identity.key"},
+		variables: []string{"NACOS_AUTH_IDENTITY_KEY"}, flag: "accounts",
+		what: "header by which members know each other",
+		use:  func(s *nacosSettings, value string) error { s.accounts.Identity.Key = value; return nil }},
+	{properties: []string{"nacos.core.auth.server.identity.value"},
+		variables: []string{"NACOS_AUTH_IDENTITY_VALUE"}, flag: "accounts",
+		what: "its secret value", use: func(s *nacosSettings, value string) error {
+			s.accounts.Identity.Value = value
+			return nil
+		}},
+	{properties: []string{"nacos.core.param.check.enabled"}, variables: []string{"NACOS_CORE_PARAM_CHECK_ENABLED"},
+		what: "`false`: parameters may have any length and characters",
+		use:  func(s *nacosSettings, value string) error { return setNot(&s.ParamCheck.Off, value) }},
+	{properties: []string{"nacos.naming.service.metadata.length"},
+		what: "characters that an instance's metadata may have together, 1024",
+		use:  func(s *nacosSettings, value string) error { return setCount(&s.ParamCheck.Metadata, value) }},
+	{properties: []string{"nacos.naming.expireInstance"},
+		what: "`false`: instances without beats turn unhealthy, and stay",
+		use:  func(s *nacosSettings, value string) error { return setNot(&s.KeepSilent, value) }},
+	{properties: []string{"nacos.naming.empty-service.auto-clean"}, what: "`false`: services without instances stay",
+		use: func(s *nacosSettings, value string) error { return setNot(&s.Ages.KeepEmptyServices, value) }},
+	{properties: []string{"nacos.naming.clean.empty-service.expired-time"},
+		what: "ms that a service without instances stays, 60000",
+		use:  func(s *nacosSettings, value string) error { return setMillis(&s.Ages.EmptyService, value) }},
+	{properties: []string{"nacos.naming.clean.expired-metadata.expired-time"},
+		what: "ms that operators' metadata outlive an instance, 60000",
+		use:  func(s *nacosSettings, value string) error { return setMillis(&s.Ages.Metadata, value) }},
+	{properties: []string{"nacos.naming.clean.empty-service.interval"},
+		what: "ms between looks for services without instances, 60000; at least 5000",
+		use:  func(s *nacosSettings, value string) error { return setMillis(&s.CleanEvery.EmptyServices, value) }},
+	{properties: []string{"nacos.naming.clean.expired-metadata.interval"},
+		what: "ms between looks for metadata without an instance, 5000; at least that",
+		use:  func(s *nacosSettings, value string) error { return setMillis(&s.CleanEvery.Metadata, value) }},
+	{properties: []string{"nacos.naming.client.expired.time"},
+		what: "ms that a client stays of which its node says nothing more, 180000",
+		use:  func(s *nacosSettings, value string) error { return setMillis(&s.Ages.Copy, value) }},
+	{properties: []string{"management.endpoints.web.exposure.include"}, flag: "metrics",
+		what: "`*` or a list with `prometheus`: metrics",
+		use: func(s *nacosSettings, value string) error {
+			s.Metrics = strings.Contains(value, "*") || strings.Contains(value, "prometheus")
+			return nil
+		}},
+}
+
+func setBool(to *bool, value string) (err error) {
+	if *to, err = strconv.ParseBool(strings.ToLower(value)); err != nil {
+		return fmt.Errorf("%q; want true or false", value)
+	}
+	return nil
+}
+
+func setNot(to *bool, value string) error {
+	err := setBool(to, value)
+	*to = !*to
+	return err
+}
+
+func setCount(to *int, value string) error {
+	count, err := strconv.ParseInt(value, 10, 32)
+	if err != nil || count <= 0 {
+		return fmt.Errorf("%q; want a whole number from 1 on", value)
+	}
+	*to = int(count)
+	return nil
+}
+
+func setMillis(to *time.Duration, value string) error {
+	var millis int
+	err := setCount(&millis, value)
+	*to = time.Duration(millis) * time.Millisecond
+	return err
+}
+
+// sources are where Nacos's settings stand: -D wins over the environment, and that over the file.
+type sources struct {
+	defined map[string]string
+	path    string
+	file    *properties.Properties
+}
+
+// readSources takes what is behind -D from a command line and from JAVA_OPT, where users of
+// the Docker image have it. It returns the other arguments.
+func readSources(arguments []string) (from sources, rest []string) {
+	from = sources{defined: map[string]string{}, file: properties.NewProperties()}
+	define := func(argument string) bool {
+		name, value, assigned := strings.Cut(argument, "=")
+		name, defines := strings.CutPrefix(name, "-D")
+		if defines && assigned {
+			from.defined[name] = value
+		}
+		return defines && assigned
+	}
+	for _, argument := range strings.Fields(os.Getenv("JAVA_OPT")) {
+		define(argument)
+	}
+	return from, slices.DeleteFunc(slices.Clone(arguments), define)
+}
+
+// readFile reads an application.properties.
+func (from *sources) readFile(path string) error {
+	content, err := text.ReadFile(path)
+	if err != nil {
+		return fmt.Errorf("--config: %w", err)
+	}
+	loader := properties.Loader{Encoding: properties.UTF8, DisableExpansion: true}
+	if from.file, err = loader.LoadBytes(content); err != nil {
+		return fmt.Errorf("--config: %s: %w; want lines of name=value", path, err)
+	}
+	from.path = path
+	return nil
+}
+
+// variablesOf returns the names that Spring looks for in the environment in a property's place.
+func variablesOf(property string) []string {
+	upper := strings.ToUpper(strings.ReplaceAll(property, ".", "_"))
+	return []string{property, strings.ReplaceAll(upper, "-", "_"), strings.ReplaceAll(upper, "-", "")}
+}
+
+// variable returns the value of a variable of the environment. The links that Kubernetes sets for services are none:
+// for one called server, SERVER_PORT is tcp://192.0.2.1:80.
+func variable(name string) string {
+	value := os.Getenv(name)
+	if strings.HasPrefix(value, "tcp://") || strings.HasPrefix(value, "udp://") {
+		return ""
+	}
+	return value
+}
+
+// find returns a setting's value, and where it stands; nowhere if that is "".
+func (from sources) find(setting nacosSetting) (value, where string) {
+	for _, name := range setting.properties {
+		if value, found := from.defined[name]; found {
+			return value, "-D" + name
+		}
+	}
+	variables := slices.Clone(setting.variables)
+	for _, name := range setting.properties {
+		variables = append(variables, variablesOf(name)...)
+	}
+	for _, name := range variables {
+		if value := variable(name); value != "" {
+			return value, name
+		}
+	}
+	for _, name := range setting.properties {
+		if value, found := from.file.Get(name); found {
+			return value, from.path + ": " + name
+		}
+	}
+	return "", ""
+}
+
+// placeholder is ${name} or ${name:default}, without another one in it.
+var placeholder = regexp.MustCompile(`\$\{([^${}:]+)(:[^{}]*)?\}`)
+
+// resolve puts values in the places of ${name} and ${name:default}.
+func (from sources) resolve(value string) (string, error) {
+	const deepest = 10
+	var missing error
+	for range deepest {
+		if !placeholder.MatchString(value) {
+			break
+		}
+		value = placeholder.ReplaceAllStringFunc(value, func(match string) string {
+			parts := placeholder.FindStringSubmatch(match)
+			found, where := from.find(nacosSetting{properties: parts[1:2]})
+			if where == "" && parts[2] == "" {
+				missing = fmt.Errorf("%s: want that set, or a default: ${%s:…}", match, parts[1])
+			}
+			if where == "" {
+				found = strings.TrimPrefix(parts[2], ":")
+			}
+			return found
+		})
+	}
+	return strings.TrimSpace(value), missing
+}
+
+// apply lets Nacos's settings say what no flag says.
+func (from sources) apply(s *settings, flagged map[string]bool) error {
+	said := nacosSettings{settings: s}
+	for _, setting := range nacosTable {
+		value, where := from.find(setting)
+		if where == "" || flagged[setting.flag] || setting.flag == "members" && flagged["members-file"] {
+			continue
+		}
+		value, err := from.resolve(value)
+		if err == nil && (value != "" || setting.blank) {
+			err = setting.use(&said, value)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", where, err)
+		}
+	}
+	return said.finish(flagged)
+}
+
+// finish fills in what follows from several settings.
+func (said *nacosSettings) finish(flagged map[string]bool) error {
+	s := said.settings
+	if said.host != "" || said.port != "" {
+		host, port, err := net.SplitHostPort(node.DefaultAddress)
+		if err != nil {
+			return err
+		}
+		s.Address = net.JoinHostPort(cmp.Or(said.host, host), cmp.Or(said.port, port))
+	}
+	if !flagged["listen"] {
+		s.Listen = said.listen
+		if said.host != "" && s.Listen == "" {
+			s.Listen = "0.0.0.0"
+		}
+	}
+	if said.members != "" && !said.alone {
+		s.Members = strings.Fields(said.members)
+	}
+	if said.auth {
+		if said.accounts.SecretKey == "" || said.accounts.Identity.Value == "" {
+			return errors.New("nacos.core.auth.enabled is true; want nacos.core.auth.plugin.nacos.token.secret.key, " +
+				"nacos.core.auth.server.identity.key and .value too (NACOS_AUTH_TOKEN, NACOS_AUTH_IDENTITY_KEY, NACOS_AUTH_IDENTITY_VALUE)")
+		}
+		if _, err := auth.New(said.accounts, auth.NewDirectory()); err != nil {
+			return fmt.Errorf("nacos.core.auth: %w", err)
+		}
+		s.Accounts = &said.accounts
+	}
+	return nil
+}
+
+// kubernetes matches the other variables that Kubernetes sets for a service called nacos, or nacos-something.
+var kubernetes = regexp.MustCompile(`_SERVICE_(HOST|PORT)|_PORT_\d+_(TCP|UDP)`)
+
+// unused returns the names in the file, behind -D and of NACOS_… variables that say nothing to this node, sorted.
+func (from sources) unused() (names []string) {
+	known := map[string]bool{}
+	for _, setting := range nacosTable {
+		for _, name := range setting.variables {
+			known[name] = true
+		}
+		for _, name := range setting.properties {
+			known[name] = true
+			for _, name := range variablesOf(name) {
+				known[name] = true
+			}
+		}
+	}
+	for _, assigned := range os.Environ() {
+		name, _, _ := strings.Cut(assigned, "=")
+		if strings.HasPrefix(name, "NACOS_") && !known[name] && variable(name) != "" && !kubernetes.MatchString(name) {
+			names = append(names, name)
+		}
+	}
+	for _, name := range from.file.Keys() {
+		if !known[name] {
+			names = append(names, name)
+		}
+	}
+	for name := range from.defined {
+		if !known[name] && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}

@@ -1,0 +1,73 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"muster/model"
+	"muster/nodes/client"
+	"muster/registries"
+)
+
+// foreign is a client of a registry that does not speak Nacos's protocols.
+type foreign struct {
+	registries.Client
+	// timeout of one call.
+	timeout time.Duration
+}
+
+// notRegistered is a beat's answer for an instance that the registry does not know, whichever that is.
+type notRegistered struct{ error }
+
+func (notRegistered) Is(target error) bool { return target == client.ErrNotRegistered }
+
+// do does an operation at a node. What is updated is registered anew.
+func (f *foreign) do(ctx context.Context, node int, operation model.Record) ([]model.Instance, client.Answer) {
+	ctx, cancel := context.WithTimeout(ctx, f.timeout)
+	defer cancel()
+	var listed []model.Instance
+	var err error
+	answer := client.Answer{Node: node, Outcome: model.OK}
+	lost := model.Unknown
+	switch operation.Call {
+	case model.Register, model.Update:
+		err = f.Register(ctx, node, operation.Service, *operation.Instance)
+	case model.Deregister:
+		err = f.Deregister(ctx, node, operation.Service, *operation.Instance)
+	case model.Beat:
+		err = f.Renew(ctx, node, operation.Service, *operation.Instance)
+	default:
+		lost = model.Fail
+		listed, err = f.List(ctx, node, operation.Service, operation.Read)
+	}
+	switch {
+	case errors.Is(err, registries.ErrNotRegistered):
+		answer.Outcome, answer.Err = model.Fail, notRegistered{err}
+	case errors.Is(err, registries.ErrNotDone):
+		answer.Outcome, answer.Err = model.Fail, err
+	case err != nil:
+		answer.Outcome, answer.Err = lost, err
+	}
+	return listed, answer
+}
+
+// follow watches a subscriber's service at one node after another, until the run ends.
+func (s *subscriber) follow(ctx context.Context) {
+	for {
+		node := s.preferred
+		err := s.foreign.Watch(ctx, node, s.service, func(instances []model.Instance) {
+			s.learned(node, s.service, true, instances)
+		})
+		if ctx.Err() != nil {
+			return
+		}
+		if err != nil {
+			s.unserved(s.nodes[node], s.service, err)
+		}
+		s.moveOn()
+		if !s.until(ctx, time.Now().Add(retryDelay)) {
+			return
+		}
+	}
+}

@@ -1,0 +1,73 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+	"muster/nodes/client"
+	"muster/registries"
+	"muster/registries/known"
+)
+
+// answering is a registry's client that ends every call with one error.
+type answering struct {
+	registries.Client
+	err error
+}
+
+func (a answering) Register(context.Context, int, model.Service, model.Instance) error { return a.err }
+func (a answering) Renew(context.Context, int, model.Service, model.Instance) error    { return a.err }
+func (a answering) Deregister(context.Context, int, model.Service, model.Instance) error {
+	return a.err
+}
+func (a answering) List(context.Context, int, model.Service, model.ReadMode) ([]model.Instance, error) {
+	return []model.Instance{}, a.err
+}
+
+// What a driver's error leaves open stands in the history: whether a write may have happened, and who has to register
+// anew.
+func TestOutcomesOfDrivers(t *testing.T) {
+	for _, c := range []struct {
+		err                error
+		write, read        model.Phase
+		registersAnewAfter bool
+	}{
+		{nil, model.OK, model.OK, false},
+		{errors.New("no answer"), model.Unknown, model.Fail, false},
+		{context.DeadlineExceeded, model.Unknown, model.Fail, false},
+		{fmt.Errorf("%w: connection refused", registries.ErrNotDone), model.Fail, model.Fail, false},
+		{fmt.Errorf("%w: lease", registries.ErrNotRegistered), model.Fail, model.Fail, true},
+	} {
+		f := &foreign{Client: answering{err: c.err}, timeout: time.Second}
+		for call, want := range map[model.Call]model.Phase{
+			model.Register: c.write, model.Update: c.write, model.Deregister: c.write, model.Beat: c.write,
+			model.Query: c.read, model.Observe: c.read,
+		} {
+			_, answer := f.do(t.Context(), 2, model.Record{Call: call, Instance: &model.Instance{}})
+			require.Equal(t, want, answer.Outcome, "%s that ends with %v", call, c.err)
+			require.Equal(t, 2, answer.Node)
+			require.Equal(t, c.registersAnewAfter, errors.Is(answer.Err, client.ErrNotRegistered))
+		}
+	}
+}
+
+// Each registry whose clients speak something of their own has a driver.
+func TestDrivers(t *testing.T) {
+	for _, registry := range known.All() {
+		if facts := registry.Facts(); facts.Own {
+			driver, err := driverOf(facts.Name)
+			require.NoError(t, err)
+			require.Equal(t, facts.Name, driver.Facts().Name)
+		}
+	}
+	_, err := driverOf("nacos")
+	require.ErrorContains(t, err, "speaks Nacos's protocol")
+	_, err = driverOf("etcs")
+	require.ErrorContains(t, err, "want one of etcd")
+}

@@ -1,0 +1,75 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/nodes/golden/replay"
+)
+
+func TestSameSeedSameSequences(t *testing.T) {
+	for number := range uint64(2000) { // a parameter without values would panic
+		require.Equal(t, drawSequence(7, number, ""), drawSequence(7, number, ""))
+	}
+	require.NotEqual(t, drawSequence(7, 1, ""), drawSequence(8, 1, ""))
+	for _, step := range drawSequence(7, 1, "http") {
+		require.NotContains(t, string(step), `"conn"`)
+	}
+}
+
+// playerOf plays against a server that answers as it is told.
+func playerOf(t *testing.T, answer func(*http.Request) string) *replay.Player {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprint(w, answer(r))
+	}))
+	t.Cleanup(server.Close)
+	player, err := replay.NewPlayer([]string{strings.TrimPrefix(server.URL, "http://")})
+	require.NoError(t, err)
+	return player
+}
+
+// Of two servers one forgets weights. Six requests show it; two of them, with what they need, are left.
+func TestFindsAndReduces(t *testing.T) {
+	server := func(forgets bool) *replay.Player {
+		weights := map[string]string{}
+		return playerOf(t, func(r *http.Request) string {
+			ip, weight := r.FormValue("ip"), r.FormValue("weight")
+			if r.Method == http.MethodPost {
+				if ip != "" && weight != "" && !forgets {
+					weights[ip] = weight
+				}
+				return "ok"
+			}
+			return fmt.Sprintf(`{"weight":%q,"lastRefTime":%d}`, weights[ip], len(weights))
+		})
+	}
+	step := func(method string, query string) json.RawMessage {
+		return json.RawMessage(`{"node":0,"request":{"method":"` + method +
+			`","path":"/nacos/v1/ns/instance","query":` + query + `}}`)
+	}
+	h := &hunt{jobs: 1, kinds: map[string]*kind{}, theirs: server(false), ours: server(true),
+		draw: func(uint64) sequence {
+			return sequence{
+				step("GET", `{"ip":"198.18.0.1"}`),
+				step("POST", `{"ip":"198.18.0.2","port":"80"}`),
+				step("POST", `{"ip":"198.18.0.1","port":"80","weight":"2","serviceName":"s-${run}"}`),
+				step("GET", `{"ip":"198.18.0.2"}`),
+				step("GET", `{"ip":"198.18.0.1","port":"80"}`),
+			}
+		}}
+	h.run(t.Context(), 0, 3)
+	require.Equal(t, tally{Sequences: 3, Answers: 15, Alike: 12}, h.tally)
+	kinds := h.worst()
+	require.Len(t, kinds, 1)
+	require.Equal(t, 3, kinds[0].Count)
+	require.True(t, h.reduce(kinds[0]))
+	require.Len(t, kinds[0].Shortest, 2)
+	require.JSONEq(t, string(step("POST", `{"ip":"198.18.0.1","weight":"2"}`)), string(kinds[0].Shortest[0]))
+	require.JSONEq(t, string(step("GET", `{"ip":"198.18.0.1"}`)), string(kinds[0].Shortest[1]))
+}

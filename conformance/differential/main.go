@@ -1,0 +1,112 @@
+// Differential sends a real Nacos and this house's node the same random requests, over HTTP and gRPC, and compares the
+// answers, the pushes and the state that is left. Each kind of difference is reported once, with the shortest sequence
+// that shows it.
+//
+//	make differential SEED=7 FOR=1h                       # a Nacos 2.5.0 from the Maven repository
+//	make differential TARGET=127.0.0.1:8848               # any other, made for tests alone
+//
+// The requests are drawn from a grammar (grammar.go, messages.go): ordinary values mostly, odd ones now and then, in
+// sequences that build on one another. The same seed draws the same. What is known to differ, and why, stands in
+// known.go. What is found and mended becomes a recorded case of package golden.
+//
+// Its place in the house: package golden plays and compares; what is drawn, how it is made shorter, and how a Nacos is
+// started is here.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"syscall"
+	"time"
+
+	"muster/nodes/golden/replay"
+	"muster/nodes/loopback"
+)
+
+func main() {
+	err := run()
+	running.Wait()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "differential:", err)
+		os.Exit(1)
+	}
+}
+
+// errDiffers says that the answers are not alike.
+var errDiffers = errors.New("the two answer differently, for no reason that is known")
+
+func run() error {
+	target := flag.String("target", "",
+		"the `ip:port` of a Nacos that runs, made for tests alone: it gets switches and junk (default: one from the Maven repository)")
+	node := flag.String("node", "", "the `ip:port` of a node of this house that runs (default: one of -registry)")
+	registry := flag.String("registry", "build/registry", "the `program` of this house's node")
+	seed := flag.Uint64("seed", 1, "what is drawn: the same seed, the same sequences")
+	lasts := flag.Duration("for", 5*time.Minute, "how long to draw")
+	count := flag.Uint64("count", 1<<62, "how many sequences to draw at most")
+	first := flag.Uint64("first", 0, "the number of the first one")
+	jobs := flag.Int("jobs", 32, "how many to play at once; they wait most of the time")
+	only := flag.String("only", "",
+		"`http` or grpc: nothing else; nacos1: what a Nacos 1.4 knows, for a target and a node of that generation")
+	folder := flag.String("out", "build/differential", "the `folder` for what is found, and for what the servers keep")
+	shortest := flag.Int("reduce", 100, "of how many kinds of differences to look for the shortest sequence")
+	record := flag.String("record", "",
+		"do something else: put the Nacos's answers into the cases of this `file` of recordings")
+	flag.Parse()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	if err := startMissing(ctx, *folder, *registry, target, node); err != nil {
+		return err
+	}
+	h := &hunt{jobs: *jobs, kinds: map[string]*kind{}, draw: func(number uint64) sequence {
+		return drawSequence(*seed, number, *only)
+	}}
+	h.addresses.Store(uint32(time.Now().UnixMilli()))
+	var err error
+	if h.theirs, err = replay.NewPlayer([]string{*target}); err != nil {
+		return err
+	}
+	if h.ours, err = replay.NewPlayer([]string{*node}); err != nil {
+		return err
+	}
+	if *record != "" {
+		return h.record(*record)
+	}
+	drawing, end := context.WithTimeout(ctx, *lasts)
+	defer end()
+	h.run(drawing, *first, *count)
+	if err := h.report(ctx, filepath.Join(*folder, "differences.md"), *shortest); err != nil {
+		return err
+	}
+	if len(h.kinds) > 0 {
+		return errDiffers
+	}
+	return nil
+}
+
+// startMissing starts the servers that nobody named, puts their addresses into the place of the names, and readies
+// both.
+func startMissing(ctx context.Context, folder, registry string, target, node *string) error {
+	addresses, err := loopback.Addresses(2)
+	if err != nil {
+		return err
+	}
+	if *target == "" {
+		*target = addresses[0]
+		fmt.Println("starting a Nacos at", *target)
+		if err := startNacos(ctx, filepath.Join(folder, "nacos"), *target); err != nil {
+			return err
+		}
+	}
+	if *node == "" {
+		*node = addresses[1]
+		if err := startNode(ctx, filepath.Join(folder, "node"), registry, *node); err != nil {
+			return err
+		}
+	}
+	return errors.Join(quieten(ctx, *target), quieten(ctx, *node))
+}

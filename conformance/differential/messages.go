@@ -1,0 +1,119 @@
+package main
+
+import (
+	"iter"
+	"maps"
+	"slices"
+)
+
+func mapKeys(m map[string]any) iter.Seq[string] { return maps.Keys(m) }
+
+// setups are what clients say of themselves, the usual one more often.
+var setups = []any{
+	usual, usual, usual, usual, usual,
+	map[string]any{
+		"clientVersion": "Nacos-Java-Client:v2.5.0", "tenant": "", "labels": map[string]any{"source": "sdk",
+			"module": "naming", "AppName": "shop"}, "abilityTable": map[string]any{},
+	},
+	map[string]any{
+		"clientVersion": "Nacos-Java-Client:v2.5.0", "labels": map[string]any{"source": "sdk", "module": "config"},
+		"abilityTable": map[string]any{},
+	},
+	map[string]any{"clientVersion": "Nacos-Go-Client:v2.3.2", "labels": map[string]any{"source": "sdk"}},
+	map[string]any{"labels": map[string]any{"module": "naming"}},
+	map[string]any{},
+}
+
+var usual = map[string]any{
+	"clientVersion": "Nacos-Java-Client:v2.5.0", "tenant": "",
+	"labels": map[string]any{"source": "sdk", "module": "naming"}, "abilityTable": map[string]any{},
+}
+
+// rpc adds a gRPC request, and the connection that it needs.
+func (d *draw) rpc() {
+	name := pick(d, []string{"a", "a", "b"})
+	if !slices.Contains(d.open, name) {
+		setup := pick(d, setups)
+		if setup, object := setup.(map[string]any); object && d.chance(d.oddly/2) {
+			d.add(map[string]any{"node": 0, "conn": name, "open": map[string]any{"setup": d.spoilMembers(setup)}})
+		} else {
+			d.add(map[string]any{"node": 0, "conn": name, "open": map[string]any{"setup": setup}})
+		}
+		d.open = append(d.open, name)
+	}
+	service := map[string]any{
+		"namespace":   pick(d, []string{"n-${run}", "n-${run}", "n-${run}", "public"}),
+		"serviceName": pick(d, []string{"s-${run}", "s-${run}", "t-${run}"}),
+		"groupName":   pick(d, values["groupName"]), "module": "naming",
+	}
+	about := func(more map[string]any) map[string]any { maps.Copy(service, more); return service }
+	kind := pick(d, []string{
+		"InstanceRequest", "InstanceRequest", "InstanceRequest", "BatchInstanceRequest", "BatchInstanceRequest",
+		"PersistentInstanceRequest",
+		"ServiceQueryRequest", "ServiceQueryRequest", "ServiceListRequest", "SubscribeServiceRequest",
+		"SubscribeServiceRequest", "HealthCheckRequest",
+	})
+	var body map[string]any
+	switch kind {
+	case "InstanceRequest", "PersistentInstanceRequest":
+		body = about(map[string]any{
+			"type":     pick(d, []string{"registerInstance", "registerInstance", "deregisterInstance"}),
+			"instance": d.instance(),
+		})
+		d.wrote = true
+	case "BatchInstanceRequest":
+		list := []any{}
+		for range d.IntN(4) {
+			list = append(list, d.instance())
+		}
+		body = about(map[string]any{"type": "batchRegisterInstance", "instances": list})
+		d.wrote = true
+	case "ServiceQueryRequest":
+		d.settle()
+		body = about(map[string]any{"cluster": pick(d, values["clusters"]), "healthyOnly": d.chance(30), "udpPort": 0})
+	case "ServiceListRequest":
+		d.settle()
+		body = about(map[string]any{
+			"namespace": "n-${run}", "pageNo": 1, "pageSize": pick(d, []int{1, 10, 100}), "selector": "",
+		})
+	case "SubscribeServiceRequest":
+		d.settle()
+		body = about(map[string]any{"clusters": pick(d, values["clusters"]), "subscribe": d.chance(75)})
+		if !slices.Contains(d.pushed, name) {
+			d.pushed = append(d.pushed, name)
+		}
+		d.wrote = true
+	case "HealthCheckRequest":
+		body = map[string]any{"module": "internal"}
+	}
+	d.add(map[string]any{"conn": name, "grpc": map[string]any{"type": kind, "json": d.spoilMembers(body)}})
+}
+
+// spoilMembers changes members of an object now and then, but never the whole.
+func (d *draw) spoilMembers(object map[string]any) any {
+	for {
+		if spoilt, still := d.spoil(object).(map[string]any); still {
+			return spoilt
+		}
+	}
+}
+
+// instance is one as SDKs send it.
+func (d *draw) instance() map[string]any {
+	instance := map[string]any{
+		"ip": pick(d, values["ip"]), "port": pick(d, []int{8080, 8080, 80}), "weight": pick(d, []any{1.0, 2, 0.5}),
+		"healthy": d.chance(90), "enabled": d.chance(90),
+		"ephemeral": d.chance(90), "clusterName": pick(d, []string{"DEFAULT", "DEFAULT", "c1", ""}),
+		"metadata": map[string]any{},
+	}
+	if d.chance(30) {
+		instance["metadata"] = map[string]any{"version": "1"}
+	}
+	if d.chance(20) {
+		instance["serviceName"] = pick(d, []string{"s-${run}", "g-${run}@@s-${run}"})
+	}
+	if d.chance(5) {
+		instance["instanceId"] = "own"
+	}
+	return instance
+}

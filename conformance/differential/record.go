@@ -1,0 +1,127 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"strings"
+
+	"muster/nodes/golden/replay"
+	"muster/nodes/jackson"
+)
+
+// recorded is a file of cases as package golden has them.
+type recorded struct {
+	Source json.RawMessage `json:"source"`
+	Cases  []recordedCase  `json:"cases"`
+}
+
+type recordedCase struct {
+	ID    string            `json:"id"`
+	About string            `json:"about"`
+	Steps []json.RawMessage `json:"steps"`
+}
+
+// readTime is how long, in ms, a read may be repeated until it answers as recorded: in a cluster another node may have
+// been written to.
+const readTime = 3000
+
+// record puts a server's answers into a file of cases, in the place of those that are there, if there are any.
+func (h *hunt) record(path string) error {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	var file recorded
+	if err := json.Unmarshal(text, &file); err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	for i, c := range file.Cases {
+		asked, err := unanswered(c.Steps)
+		if err == nil {
+			asked, err = h.theirs.Record(h.fresh(asked, "${run}"))
+		}
+		if err != nil {
+			return fmt.Errorf("%s: case %s: %w", path, c.ID, err)
+		}
+		for at := range asked {
+			if asked[at], err = forClusters(asked[at]); err != nil {
+				return err
+			}
+		}
+		file.Cases[i].Steps = asked
+		fmt.Println("recorded", c.ID)
+	}
+	var written bytes.Buffer
+	fmt.Fprintf(&written, "{\"source\": %s,\n\"cases\": [\n", file.Source)
+	for i, c := range file.Cases {
+		steps := make([]string, len(c.Steps))
+		for at, step := range c.Steps {
+			steps[at] = "  " + string(step)
+		}
+		end := ","
+		if i == len(file.Cases)-1 {
+			end = ""
+		}
+		fmt.Fprintf(&written, "{\"id\": %s, \"about\": %s, \"steps\": [\n%s]}%s\n", quoted(c.ID), quoted(c.About),
+			strings.Join(steps, ",\n"), end)
+	}
+	written.WriteString("]}\n")
+	return os.WriteFile(path, written.Bytes(), 0o644)
+}
+
+// quoted is a text in JSON.
+func quoted(text string) []byte { return jackson.AppendText(nil, text) }
+
+// unanswered are steps without their answers: what came by itself is gathered anew.
+func unanswered(steps []json.RawMessage) (sequence, error) {
+	var asked sequence
+	for _, raw := range steps {
+		step, err := members(raw)
+		if err != nil {
+			return nil, err
+		}
+		if step["push"] != nil {
+			continue // it comes before the quiet
+		}
+		if quiet := step["quiet_ms"]; quiet != nil {
+			step = map[string]any{"conn": step["conn"], "gather_ms": quiet}
+		}
+		for _, answered := range []string{"response", "volatile", "unordered", "until_ms"} {
+			delete(step, answered)
+		}
+		text, err := replay.Step(step)
+		if err != nil {
+			return nil, err
+		}
+		asked = append(asked, text)
+	}
+	return asked, nil
+}
+
+// members are a step's, with numbers as they are written: 1.0 is not 1.
+func members(raw json.RawMessage) (map[string]any, error) {
+	var step map[string]any
+	decoder := json.NewDecoder(bytes.NewReader(raw))
+	decoder.UseNumber()
+	return step, decoder.Decode(&step)
+}
+
+// forClusters makes a step hold in a cluster, too, of which another member may answer for the instance: that one's
+// answer to a write is forwarded as another type, and what was written comes a little later.
+func forClusters(raw json.RawMessage) (json.RawMessage, error) {
+	step, err := members(raw)
+	if err != nil {
+		return nil, err
+	}
+	request, isHTTP := step["request"].(map[string]any)
+	answer, _ := step["response"].(map[string]any)
+	switch {
+	case step["grpc"] != nil && strings.Contains(string(raw), "QueryRequest"), isHTTP && request["method"] == "GET":
+		step["until_ms"] = readTime
+	case isHTTP:
+		delete(answer, "content_type")
+	}
+	return replay.Step(step)
+}

@@ -1,0 +1,121 @@
+package main
+
+import (
+	"encoding/json"
+	"slices"
+	"time"
+)
+
+// A sequence is played mostTrials times at most to make it shorter, and for longest at most.
+const (
+	mostTrials = 120
+	longest    = time.Minute
+)
+
+// reduce makes a kind's sequence as short as it can be: without steps, parameters and members that the difference does
+// not need. It is false if the difference does not come again.
+func (h *hunt) reduce(k *kind) bool {
+	trials, begun := 0, time.Now()
+	shows := func(s sequence) bool {
+		if trials >= mostTrials || time.Since(begun) > longest || len(s) == 0 {
+			return false
+		}
+		trials++
+		differences, _, err := h.differ(s)
+		if err != nil {
+			return false
+		}
+		for _, d := range differences {
+			if d.Kind == k.Name && d.unknown() {
+				k.Text = d.Text
+				return true
+			}
+		}
+		return false
+	}
+	if !shows(k.Shortest) && !shows(slices.Clone(k.Shortest)) { // once more: what timing decides does not always show
+		return false
+	}
+	if until := slices.Clone(k.Shortest[:min(k.Step+1, len(k.Shortest))]); shows(until) {
+		k.Shortest = until
+	}
+	for size := max(len(k.Shortest)/2, 1); ; size = max(size/2, 1) {
+		shorter := false
+		for end := len(k.Shortest); end > 0; end -= size {
+			end = min(end, len(k.Shortest))
+			without := slices.Delete(slices.Clone(k.Shortest), max(end-size, 0), end)
+			if shows(without) {
+				k.Shortest, shorter = without, true
+			}
+		}
+		if size == 1 && !shorter {
+			break
+		}
+	}
+	for number := range k.Shortest {
+		for at := 0; ; {
+			step, left := without(k.Shortest[number], at)
+			if !left {
+				break
+			}
+			shorter := slices.Clone(k.Shortest)
+			shorter[number] = step
+			if shows(shorter) {
+				k.Shortest = shorter
+			} else {
+				at++
+			}
+		}
+	}
+	return true
+}
+
+// without is a step without the member, or item, that has this number among all those that could be left out; false if
+// there is none.
+func without(raw json.RawMessage, number int) (json.RawMessage, bool) {
+	step, err := members(raw)
+	if err != nil {
+		return nil, false
+	}
+	var cut func(value any) (any, bool)
+	cut = func(value any) (any, bool) {
+		switch value := value.(type) {
+		case map[string]any:
+			for _, name := range slices.Sorted(mapKeys(value)) {
+				if number == 0 {
+					delete(value, name)
+					return value, true
+				}
+				number--
+				if inner, done := cut(value[name]); done {
+					value[name] = inner
+					return value, true
+				}
+			}
+		case []any:
+			for i := range value {
+				if number == 0 {
+					return slices.Delete(value, i, i+1), true
+				}
+				number--
+				if inner, done := cut(value[i]); done {
+					value[i] = inner
+					return value, true
+				}
+			}
+		}
+		return value, false
+	}
+	for _, place := range [][]string{{"request", "query"}, {"request", "form"}, {"grpc", "json"}, {"open", "setup"}} {
+		outer, is := step[place[0]].(map[string]any)
+		if !is || outer[place[1]] == nil {
+			continue
+		}
+		if inner, done := cut(outer[place[1]]); done {
+			outer[place[1]] = inner
+			text, err := json.Marshal(step)
+			return text, err == nil
+		}
+	}
+	return nil, false
+}

@@ -1,0 +1,192 @@
+package main
+
+import (
+	"context"
+	"embed"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+)
+
+// files are what a Nacos from the Maven repository needs beside itself: which modules, settings, and where to log.
+//
+//go:embed nacos
+var files embed.FS
+
+const (
+	// startTime is how long a server may take to start; a busy machine needs minutes for a Nacos.
+	startTime = 5 * time.Minute
+	// stopTime is how long it may take to end in good order.
+	stopTime = 10 * time.Second
+)
+
+// startNacos runs a Nacos 2.5.0 alone at an address until the context ends. It needs java 17 and mvn, which fetches the
+// modules once. Its home is below folder and made anew.
+func startNacos(ctx context.Context, folder, address string) error {
+	for _, program := range []string{"java", "mvn"} {
+		if _, err := exec.LookPath(program); err != nil {
+			return fmt.Errorf("%s is not installed; install it, or name a Nacos that runs with -target: %w",
+				program, err)
+		}
+	}
+	if err := writeFiles(folder); err != nil {
+		return err
+	}
+	host, port, err := net.SplitHostPort(address)
+	if err != nil {
+		return err
+	}
+	classes := filepath.Join(folder, "classpath")
+	if _, err := os.Stat(classes); err != nil {
+		fetch := exec.CommandContext(ctx, "mvn", "-q", "-B", "dependency:build-classpath",
+			"-Dmdep.outputFile=classpath")
+		fetch.Dir = folder
+		if output, err := fetch.CombinedOutput(); err != nil {
+			return fmt.Errorf("fetching Nacos from the Maven repository: %w\n%s", err, output)
+		}
+	}
+	classpath, err := os.ReadFile(classes)
+	if err != nil {
+		return err
+	}
+	home, err := filepath.Abs(filepath.Join(folder, "home"))
+	if err != nil {
+		return err
+	}
+	if err := os.RemoveAll(home); err != nil {
+		return err
+	}
+	err = start(ctx, folder, "java", "-Xms192m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+		"-Dnacos.standalone=true",
+		"-Dnacos.home="+home, "-Dderby.stream.error.file="+filepath.Join(home, "derby.log"),
+		"-Dnacos.server.ip="+host, "-Dserver.port="+port, "-Dnacos.functionMode=naming", "-cp",
+		strings.TrimSpace(string(classpath)),
+		"com.alibaba.nacos.Nacos", "--server.address="+host, "--spring.config.additional-location=file:./",
+		"--logging.config=logback.xml")
+	if err != nil {
+		return err
+	}
+	return await(ctx, address)
+}
+
+// writeFiles puts the embedded files into a folder.
+func writeFiles(folder string) error {
+	inside, err := fs.Sub(files, "nacos")
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(folder, 0o755); err != nil {
+		return err
+	}
+	return fs.WalkDir(inside, ".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		text, err := fs.ReadFile(inside, path)
+		if err != nil {
+			return err
+		}
+		return os.WriteFile(filepath.Join(folder, path), text, 0o644)
+	})
+}
+
+// startNode runs a node of this house alone at an address until the context ends.
+func startNode(ctx context.Context, folder, program, address string) error {
+	program, err := filepath.Abs(program)
+	if err != nil {
+		return err
+	}
+	data := filepath.Join(folder, "data") // made by the node
+	if err := os.RemoveAll(data); err != nil {
+		return err
+	}
+	if err := start(ctx, folder, program, "--addr", address, "--data", "data", "--log-level", "ERROR",
+		"--health-checks=false"); err != nil {
+		return err
+	}
+	return await(ctx, address)
+}
+
+// running are the servers that were started and have not ended.
+var running sync.WaitGroup
+
+// start starts a program that ends with the context; what it prints goes to a file of the folder.
+func start(ctx context.Context, folder, program string, arguments ...string) error {
+	if err := os.MkdirAll(folder, 0o755); err != nil {
+		return err
+	}
+	log, err := os.Create(filepath.Join(folder, filepath.Base(program)+".log"))
+	if err != nil {
+		return err
+	}
+	command := exec.CommandContext(ctx, program, arguments...)
+	command.Dir, command.Stdout, command.Stderr = folder, log, log
+	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) }
+	command.WaitDelay = stopTime
+	if err := command.Start(); err != nil {
+		return fmt.Errorf("start %s: %w", program, err)
+	}
+	running.Go(func() {
+		_ = command.Wait() // it was told to end, or whoever asks it will see that it is gone
+		log.Close()
+	})
+	return nil
+}
+
+// await waits until a server is ready.
+func await(ctx context.Context, address string) error {
+	ctx, cancel := context.WithTimeout(ctx, startTime)
+	defer cancel()
+	for {
+		if text, err := get(ctx, address, "/nacos/v1/ns/operator/metrics", nil); err == nil &&
+			strings.Contains(text, `"UP"`) {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("the server at %s is not ready after %v: its log says why", address, startTime)
+		case <-time.After(time.Second / 4):
+		}
+	}
+}
+
+// quieten has a server look after no instance's health: instances have addresses at which nobody is, and no beats.
+func quieten(ctx context.Context, address string) error {
+	_, err := get(ctx, address, "/nacos/v1/ns/operator/switches", url.Values{
+		"entry": {"healthCheckEnabled"}, "value": {"false"},
+	})
+	return err
+}
+
+// get asks a server, or puts what there is to put.
+func get(ctx context.Context, address, path string, put url.Values) (string, error) {
+	method := http.MethodGet
+	if put != nil {
+		method, path = http.MethodPut, path+"?"+put.Encode()
+	}
+	request, err := http.NewRequestWithContext(ctx, method, "http://"+address+path, nil)
+	if err != nil {
+		return "", err
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return "", err
+	}
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	if err == nil && response.StatusCode != http.StatusOK {
+		err = errors.New(method + " " + path + ": " + response.Status)
+	}
+	return string(text), err
+}

@@ -1,0 +1,83 @@
+package clients
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+	"muster/model/kv"
+)
+
+// server is a store of keys in memory. Every tenth operation gets no answer.
+type server struct {
+	keys     map[string]kv.Entry
+	revision uint64
+	calls    int
+}
+
+func (*server) Prepare(context.Context, string) error { return nil }
+
+func (s *server) Do(ctx context.Context, call model.Call, asked kv.Data) (kv.Data, string, error) {
+	if s.calls++; s.calls%10 == 0 {
+		<-ctx.Done()
+		return kv.Data{}, "", ctx.Err()
+	}
+	entry := s.keys[asked.Key]
+	switch call {
+	case model.Get:
+		return kv.Data{Revision: entry.Revision}, "n1", nil
+	case model.Delete:
+		delete(s.keys, asked.Key)
+		return kv.Data{}, "n1", nil
+	case model.Swap:
+		if entry.Revision != *asked.Expect {
+			return kv.Data{}, "n1", fmt.Errorf("%w: it is at %d", ErrRefused, entry.Revision)
+		}
+	}
+	s.revision++
+	s.keys[asked.Key] = kv.Entry{Key: asked.Key, Value: asked.Value, Revision: s.revision}
+	return kv.Data{Revision: s.revision}, "n1", nil
+}
+
+// What clients did and saw becomes a history: each value is written once, and what got no answer stays open.
+func TestClientsTellWhatTheyDo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var output bytes.Buffer
+		load := model.Load{
+			Store: model.Keys, PersistentClients: 1, PersistentServices: 3, OperationsPerSecond: 10, ReadShare: 0.3,
+			Timeout: time.Second, WarmUp: 2 * time.Second, Stop: time.Minute,
+		}
+		require.NoError(t, load.Validate())
+		began := time.Now()
+		w := &worker{
+			play: &play{load: load, began: began, output: &output},
+			name: "c1", client: &server{keys: map[string]kv.Entry{}},
+			random: rand.New(rand.NewPCG(1, 2)), seen: map[string]uint64{},
+		}
+		w.work()
+		require.InDelta(t, 60, time.Since(began).Seconds(), 2)
+
+		header := "{\"format\":1}\n"
+		history, err := model.ReadHistory(bytes.NewReader(append([]byte(header), output.Bytes()...)))
+		require.NoError(t, err)
+		ended, written := map[model.Phase]int{}, map[string]bool{}
+		for _, o := range history.Operations() {
+			ended[o.Completed.Phase]++
+			if value := o.Invoked.Data.Value; value != "" {
+				require.False(t, written[value], "%s is written twice", value)
+				written[value] = true
+			}
+			require.Equal(t, o.Completed.Phase == model.Fail, strings.HasPrefix(o.Completed.Error, ErrRefused.Error()))
+		}
+		require.Greater(t, ended[model.OK], 150)
+		require.InDelta(t, len(history.Operations())/10, ended[model.Unknown], 1)
+	})
+}

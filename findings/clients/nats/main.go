@@ -1,0 +1,146 @@
+// Command nats plays the clients of a NATS cluster: publishers and consumers of a stream, or users of a key-value
+// bucket, with three replicas on files. It uses the official client, unmodified, as its documentation shows it.
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"muster/findings/clients"
+	"muster/model"
+	"muster/model/kv"
+)
+
+func main() { clients.Main(connect) }
+
+// replicas of a stream or a bucket.
+const replicas = 3
+
+// client is a connection to a cluster.
+type client struct {
+	load   model.Load
+	js     jetstream.JetStream
+	bucket jetstream.KeyValue
+}
+
+func connect(name string, urls []string, load model.Load) (clients.Client, error) {
+	connection, err := nats.Connect(strings.Join(urls, ","), nats.Name(name), nats.DontRandomize(),
+		nats.RetryOnFailedConnect(true), nats.MaxReconnects(-1))
+	if err != nil {
+		return nil, err
+	}
+	js, err := jetstream.New(connection)
+	return &client{load: load, js: js}, err
+}
+
+// Prepare creates the stream or the bucket.
+func (c *client) Prepare(ctx context.Context, store string) (err error) {
+	if c.load.Store == model.Streams {
+		stream := jetstream.StreamConfig{Name: store, Subjects: []string{store + ".>"}, Replicas: replicas}
+		_, err = c.js.CreateOrUpdateStream(ctx, stream)
+		return err
+	}
+	c.bucket, err = c.js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: store, Replicas: replicas})
+	return err
+}
+
+func (c *client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer kv.Data, node string, err error) {
+	switch call {
+	case model.Publish:
+		ack, err := c.js.Publish(ctx, asked.Key, []byte(asked.Value))
+		if err != nil {
+			return answer, "", err
+		}
+		return kv.Data{Revision: ack.Sequence}, "", nil
+	case model.Consume:
+		return c.read(ctx, asked.Store, asked.Store+".>", jetstream.DeliverAllPolicy)
+	case model.Range:
+		subjects := "$KV." + asked.Store + "."
+		answer, node, err = c.read(ctx, "KV_"+asked.Store, subjects+">", jetstream.DeliverLastPerSubjectPolicy)
+		for i := range answer.Entries {
+			answer.Entries[i].Key = strings.TrimPrefix(answer.Entries[i].Key, subjects)
+		}
+		return answer, node, err
+	case model.Get:
+		entry, err := c.bucket.Get(ctx, asked.Key)
+		if errors.Is(err, jetstream.ErrKeyNotFound) {
+			return kv.Data{Entries: []kv.Entry{}}, "", nil
+		} else if err != nil {
+			return answer, "", err
+		}
+		found := kv.Entry{Key: asked.Key, Value: string(entry.Value()), Revision: entry.Revision()}
+		return kv.Data{Revision: found.Revision, Entries: []kv.Entry{found}}, "", nil
+	case model.Put:
+		answer.Revision, err = c.bucket.Put(ctx, asked.Key, []byte(asked.Value))
+	case model.Swap:
+		if *asked.Expect == 0 {
+			answer.Revision, err = c.bucket.Create(ctx, asked.Key, []byte(asked.Value))
+		} else {
+			answer.Revision, err = c.bucket.Update(ctx, asked.Key, []byte(asked.Value), *asked.Expect)
+		}
+		var refused *jetstream.APIError
+		if errors.Is(err, jetstream.ErrKeyExists) ||
+			errors.As(err, &refused) && refused.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequence {
+			err = fmt.Errorf("%w: %w", clients.ErrRefused, err)
+		}
+	case model.Delete:
+		err = c.bucket.Delete(ctx, asked.Key)
+	default:
+		err = fmt.Errorf("%w: no %s in NATS", clients.ErrRefused, call)
+	}
+	return answer, "", err
+}
+
+// operation is the header that tells what a message of a bucket's stream does to its key.
+const operation = "KV-Operation"
+
+// read reads what a stream holds of some subjects through a consumer of its own, and says which node read it out.
+func (c *client) read(
+	ctx context.Context, stream, subjects string, from jetstream.DeliverPolicy,
+) (answer kv.Data, node string, err error) {
+	answer.Entries = []kv.Entry{}
+	consumer, err := c.js.CreateConsumer(ctx, stream, jetstream.ConsumerConfig{
+		DeliverPolicy: from, FilterSubject: subjects, AckPolicy: jetstream.AckNonePolicy,
+		Replicas: 1, MemoryStorage: true, InactiveThreshold: 5 * time.Second,
+	})
+	if errors.Is(err, jetstream.ErrStreamNotFound) {
+		answer.Absent = true
+		return answer, "", nil
+	} else if err != nil {
+		return answer, "", err
+	}
+	info := consumer.CachedInfo()
+	if info.Cluster != nil {
+		node = info.Cluster.Leader
+	}
+	deadline, _ := ctx.Deadline()
+	for pending := int(info.NumPending); pending > 0; {
+		batch, err := consumer.Fetch(pending, jetstream.FetchMaxWait(time.Until(deadline)))
+		if err != nil {
+			return answer, node, err
+		}
+		got := 0
+		for message := range batch.Messages() {
+			got++
+			entry := kv.Entry{Key: message.Subject(), Value: string(message.Data())}
+			if metadata, err := message.Metadata(); err == nil {
+				entry.Revision = metadata.Sequence.Stream
+			}
+			if message.Headers().Get(operation) == "" {
+				answer.Entries = append(answer.Entries, entry)
+			}
+		}
+		if pending -= got; pending > 0 {
+			err := errors.Join(batch.Error(), ctx.Err())
+			return answer, node, fmt.Errorf("%d messages did not come: %w", pending, err)
+		}
+	}
+	_ = c.js.DeleteConsumer(ctx, stream, info.Name) // otherwise it goes by itself
+	return answer, node, nil
+}

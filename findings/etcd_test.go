@@ -1,0 +1,47 @@
+package findings_test
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/findings"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+)
+
+// TestEtcdAgain has three members of etcd elect a leader and serve its official client, loses one, and does it again:
+// the same seed is the same run.
+func TestEtcdAgain(t *testing.T) {
+	const wanted = "MUSTER_SERVERS"
+	if os.Getenv(wanted) == "" {
+		t.Skip("builds etcd's server, which takes minutes the first time: make examples runs it, or " + wanted + "=1")
+	}
+	finding, err := findings.Find("etcd#20221")
+	require.NoError(t, err)
+	programs, err := finding.Programs(t.Context(), finding.Has, "..", "../build/guests", os.Stderr)
+	require.NoError(t, err)
+	short := finding.Scenario
+	short.Plan = scenarios.Plan{scenarios.At(6*time.Second, scenarios.Kill(scenarios.Node(1)))}
+	short.Load.Stop, short.Lasts = 10*time.Second, 15*time.Second
+	hashes := map[string]bool{}
+	for range 2 {
+		folder := t.TempDir()
+		stage := simulated.New(programs, simulated.Options{})
+		r, err := scenarios.Drive(t.Context(), stage, short, 1, run.Folder(folder))
+		require.NoError(t, err)
+		require.NoError(t, stage.Close())
+		hashes[r.TraceHash] = true
+		verdicts, _, err := checker.JudgeFolder(t.Context(), run.Folder(folder))
+		require.NoError(t, err)
+		for _, verdict := range verdicts {
+			require.Equal(t, checker.Holds, verdict.Outcome, verdict.String())
+		}
+		t.Logf("%v simulated in %v of processor time", r.Lasted, r.Cost.CPU)
+	}
+	require.Len(t, hashes, 1)
+}

@@ -1,0 +1,174 @@
+package findings
+
+import (
+	"fmt"
+	"net/netip"
+	"strings"
+	"time"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+	"muster/sim/guest/release"
+)
+
+// nats is nats-server with JetStream, in a cluster.
+type nats struct{}
+
+func (nats) Release(version string) release.Release {
+	return release.Release{Module: "github.com/nats-io/nats-server/v2", Version: version}
+}
+
+func (nats) Clients() string { return "findings/clients/nats" }
+
+// natsFile is the configuration of a node, as the documentation of JetStream clustering has it.
+const natsFile = `server_name: %s
+listen: "%s"
+jetstream {
+  store_dir: "/data"
+  max_file_store: 1GB
+  max_memory_store: 64MB
+  %s
+}
+cluster {
+  name: muster
+  listen: "%s:6222"
+  routes: [%s]
+}
+`
+
+func (nats) Server(settings string) simulated.Server {
+	return simulated.Server{
+		Port: 4222, Scheme: "nats",
+		Start: func(node run.Machine, all []run.Machine) ([]string, map[string]string) {
+			address := func(m run.Machine) string { return netip.MustParseAddrPort(m.Address).Addr().String() }
+			var routes []string
+			for _, m := range all {
+				routes = append(routes, fmt.Sprintf(`"nats://%s:6222"`, address(m)))
+			}
+			file := fmt.Sprintf(natsFile, node.Name, node.Address, settings, address(node), strings.Join(routes, ", "))
+			return []string{"--config", "/nats.conf"}, map[string]string{"/nats.conf": file}
+		},
+	}
+}
+
+// publishing returns a load of five publishers on a stream, who stop at a time. At each node somebody reads the stream.
+func publishing(stop time.Duration) model.Load {
+	return model.Load{
+		Store: model.Streams, PersistentClients: 5, PersistentServices: 5, OperationsPerSecond: 50,
+		Timeout: 5 * time.Second, WarmUp: 3 * time.Second, Stop: stop, ObserveInterval: 5 * time.Second,
+	}
+}
+
+// everybody are the three nodes of a cluster.
+var everybody = []scenarios.Role{scenarios.Node(1), scenarios.Node(2), scenarios.Node(3)}
+
+// natsScenario returns what all scenarios of NATS have in common: three nodes, and nothing that was acknowledged may be
+// lost.
+func natsScenario(issue int, claim string) scenarios.Scenario {
+	return scenarios.Scenario{
+		Name:     fmt.Sprintf("nats-%d", issue),
+		Claim:    claim,
+		Source:   natsIssue(issue),
+		Command:  "find",
+		Profiles: []scenarios.Profile{"nats-server"},
+		Cluster:  scenarios.Nodes(3),
+		Load:     publishing(30 * time.Second),
+		Lasts:    60 * time.Second,
+		Bounds:   checker.Bounds{Converge: 12 * time.Second},
+		Expect:   scenarios.Expect{checker.Stored: checker.Holds, checker.Exercised: checker.Holds},
+	}
+}
+
+func natsIssue(number int) string {
+	return fmt.Sprintf("https://github.com/nats-io/nats-server/issues/%d", number)
+}
+
+// synced is the setting by which every write is synced to disk before it is acknowledged. The default is to sync every
+// two minutes.
+const synced = "sync_interval: always"
+
+// killedAgain returns a minute in which servers are killed and started again, one at a time.
+func killedAgain(issue int) scenarios.Scenario {
+	s := natsScenario(issue, "A stream keeps what it acknowledged while its servers are killed and restarted.")
+	s.Draw = &scenarios.Draw{From: 12 * time.Second, Until: 72 * time.Second, Kinds: []run.Kind{run.KindKill}}
+	s.Load, s.Lasts = publishing(75*time.Second), 100*time.Second
+	s.Load.OperationsPerSecond, s.Load.ObserveInterval = 20, 10*time.Second
+	return s
+}
+
+func ofNATS() []Finding {
+	powerCut := natsScenario(7564, "A stream keeps what it acknowledged, also if all its servers lose power.")
+	powerCut.Plan = scenarios.Plan{
+		scenarios.Around(10*time.Second, 20*time.Second, scenarios.Crash(everybody...)),
+		scenarios.At(32*time.Second, scenarios.Restart(scenarios.Victims)),
+	}
+
+	splitBrain := natsScenario(7567,
+		"A stream with three replicas keeps what it acknowledged, also if one loses power while others stand still.")
+	first, second, third := scenarios.Node(1), scenarios.Node(2), scenarios.Node(3)
+	splitBrain.Plan = scenarios.Plan{ // after two minutes, so that each has something on its disk
+		scenarios.At(130*time.Second, scenarios.Pause(first)),
+		scenarios.Around(135*time.Second, 10*time.Second, scenarios.Crash(third)),
+		scenarios.At(150*time.Second, scenarios.Pause(second)),
+		scenarios.At(150*time.Second, scenarios.Restart(third)),
+		scenarios.At(150*time.Second, scenarios.Resume(first)),
+		scenarios.At(180*time.Second, scenarios.Resume(second)),
+	}
+	splitBrain.Load, splitBrain.Lasts = publishing(190*time.Second), 235*time.Second
+	splitBrain.Load.OperationsPerSecond, splitBrain.Load.ObserveInterval = 10, 20*time.Second
+
+	restart := natsScenario(4351, "While servers are restarted one by one, nobody reads an old value of a key.")
+	restart.Cluster = scenarios.Nodes(5)
+	for number := range 5 {
+		at := time.Duration(15+30*number) * time.Second
+		restart.Plan = append(restart.Plan,
+			scenarios.Around(at, time.Second, scenarios.Terminate(scenarios.Node(number+1))),
+			scenarios.At(at+10*time.Second, scenarios.Restart(scenarios.Victims)))
+	}
+	restart.Load, restart.Lasts = publishing(165*time.Second), 170*time.Second
+	restart.Load.Store, restart.Load.OperationsPerSecond, restart.Load.ReadShare = model.Keys, 50, 0.95
+	restart.Bounds.Sync = time.Second
+	restart.Expect = scenarios.Expect{checker.Fresh: checker.Holds, checker.Exercised: checker.Holds}
+
+	return []Finding{
+		{
+			Name:     "nats#7564",
+			Lost:     "acknowledged messages, and mostly the stream that held them, if all servers lose power at once",
+			Source:   natsIssue(7564),
+			Has:      Build{nats{}, "v2.12.3", ""},
+			Mended:   Build{nats{}, "v2.12.3", synced},
+			Property: checker.Stored,
+			Scenario: powerCut,
+		},
+		{
+			Name:     "nats#7567",
+			Lost:     "acknowledged messages, each at some servers for good, if one loses power and others pause",
+			Source:   natsIssue(7567),
+			Has:      Build{nats{}, "v2.12.3", ""},
+			Mended:   Build{nats{}, "v2.12.3", synced},
+			Property: checker.Stored,
+			Scenario: splitBrain,
+		},
+		{
+			Name:     "nats#4351",
+			Lost:     "the present: after a restart of one server after the other, reads of a key show old values",
+			Source:   natsIssue(4351),
+			Has:      Build{nats{}, "v2.9.20", ""},
+			Mended:   Build{nats{}, "v2.12.3", ""},
+			Property: checker.Fresh,
+			Scenario: restart,
+		},
+		{
+			Name:     "nats#4174",
+			Lost:     "acknowledged messages, each at some servers for good, after servers were killed",
+			Source:   natsIssue(4174),
+			Has:      Build{nats{}, "v2.9.17", ""},
+			Mended:   Build{nats{}, "v2.12.3", ""},
+			Property: checker.Stored,
+			Scenario: killedAgain(4174),
+		},
+	}
+}

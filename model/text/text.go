@@ -1,0 +1,130 @@
+// Package text reads text files as people save them: with a byte-order mark or without, in UTF-8 or UTF-16, with the
+// line ends of any system. Whatever reads a file that somebody may have edited reads it through this package.
+//
+// It must not know what the text means.
+package text
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/encoding/unicode/utf32"
+)
+
+// ReadFile reads a file whole and decodes it. Its errors name the file.
+func ReadFile(path string) ([]byte, error) {
+	raw, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	decoded, err := Decode(raw)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return decoded, nil
+}
+
+// Decode returns a file's text as UTF-8 without a byte-order mark, with "\n" for line ends. UTF-16 and UTF-32 are told
+// by their mark, or by the zero bytes around a first character of ASCII. Other encodings cannot be told apart, so they
+// are an error, which names the line.
+func Decode(raw []byte) ([]byte, error) {
+	if wide := wideEncoding(raw); wide != nil {
+		decoded, err := wide.NewDecoder().Bytes(raw)
+		if err != nil {
+			return nil, fmt.Errorf("UTF-16 or UTF-32 that breaks off: %w", err)
+		}
+		raw = decoded
+	}
+	raw = bytes.TrimPrefix(raw, mark)
+	for number, line := 1, raw; len(line) > 0; number++ {
+		var rest []byte
+		line, rest, _ = bytes.Cut(line, []byte("\n"))
+		for at := 0; at < len(line); {
+			r, size := utf8.DecodeRune(line[at:])
+			switch {
+			case r == utf8.RuneError && size == 1:
+				return nil, fmt.Errorf("line %d: the byte 0x%02X is no UTF-8: save the file as UTF-8", number, line[at])
+			case r == 0:
+				return nil, fmt.Errorf("line %d holds a zero byte: want a text file", number)
+			}
+			at += size
+		}
+		line = rest
+	}
+	return bytes.ReplaceAll(bytes.ReplaceAll(raw, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n")), nil
+}
+
+// mark is the byte-order mark in UTF-8.
+var mark = []byte("\uFEFF")
+
+// wideEncoding returns how a text is encoded whose characters have two bytes or four; nil for any other.
+func wideEncoding(raw []byte) encoding.Encoding {
+	zero := func(places ...int) bool {
+		for at := range 4 {
+			is := at < len(raw) && raw[at] == 0
+			want := false
+			for _, place := range places {
+				want = want || place == at
+			}
+			if is != want {
+				return false
+			}
+		}
+		return len(raw) > 1
+	}
+	switch {
+	case bytes.HasPrefix(raw, []byte{0xFF, 0xFE, 0, 0}), zero(1, 2, 3):
+		return utf32.UTF32(utf32.LittleEndian, utf32.UseBOM)
+	case bytes.HasPrefix(raw, []byte{0, 0, 0xFE, 0xFF}), zero(0, 1, 2):
+		return utf32.UTF32(utf32.BigEndian, utf32.UseBOM)
+	case bytes.HasPrefix(raw, []byte{0xFF, 0xFE}), zero(1, 3), zero(1):
+		return unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
+	case bytes.HasPrefix(raw, []byte{0xFE, 0xFF}), zero(0, 2), zero(0):
+		return unicode.UTF16(unicode.BigEndian, unicode.UseBOM)
+	}
+	return nil
+}
+
+// Lines reads a text line by line, however long it is. Make one with NewLines.
+type Lines struct {
+	reader *bufio.Reader
+	number int
+}
+
+// NewLines returns the lines of a text in UTF-8, or in UTF-16 with a byte-order mark.
+func NewLines(r io.Reader) *Lines {
+	reader := bufio.NewReaderSize(r, 1<<16)
+	if first, _ := reader.Peek(2); bytes.Equal(first, []byte{0xFF, 0xFE}) || bytes.Equal(first, []byte{0xFE, 0xFF}) {
+		reader = bufio.NewReader(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Reader(reader))
+	}
+	if first, _ := reader.Peek(len(mark)); bytes.Equal(first, mark) {
+		_, _ = reader.Discard(len(mark)) // it has just been seen
+	}
+	return &Lines{reader: reader}
+}
+
+// Next returns the next line that is not blank, without its end, and its number from 1. whole is false for a last line
+// that has no end: it may be cut short. After the last line the error is io.EOF.
+func (l *Lines) Next() (line []byte, number int, whole bool, err error) {
+	for {
+		line, err = l.reader.ReadBytes('\n')
+		if err != nil && !errors.Is(err, io.EOF) {
+			return nil, l.number + 1, false, err
+		}
+		l.number++
+		whole = err == nil
+		if line = bytes.TrimSpace(line); len(line) > 0 {
+			return line, l.number, whole, nil
+		}
+		if !whole {
+			return nil, l.number, false, io.EOF
+		}
+	}
+}

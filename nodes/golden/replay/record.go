@@ -1,0 +1,256 @@
+package replay
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/grpc/status"
+
+	"muster/nodes/rpc"
+)
+
+// Names of JSON members by which a recording says how to compare: values that differ from run to run, and lists without
+// an order.
+var (
+	volatileNames = fieldsOf("lastRefTime lastUpdatedTime timestamp requestId extendInfo lastBeat")
+	setNames      = fieldsOf("hosts list ips data doms services serviceNames subscribers instances serviceList updated clusters META-INF/services")
+)
+
+// gatherKey is what makes a step that only Record knows.
+const gatherKey = "gather_ms"
+
+// Record plays steps that have no answers yet against a cluster and returns them as a case has them: with what was
+// answered and how to compare it. A step {"conn": "a", "gather_ms": 900} becomes the pushes that come until there are
+// none for so long.
+func (p *Player) Record(steps []json.RawMessage) ([]json.RawMessage, error) {
+	run := &play{player: p, names: p.newNames(), connections: map[string]*connection{}, sockets: map[string]*udpSocket{}}
+	defer run.end()
+	var recorded []json.RawMessage
+	for number, raw := range steps {
+		s, err := run.names.read([]byte(p.instead.in(string(raw))))
+		if err != nil {
+			return nil, err
+		}
+		made, err := run.record(s, raw)
+		if err != nil {
+			return nil, fmt.Errorf("step %d: %w", number, err)
+		}
+		recorded = append(recorded, made...)
+	}
+	return recorded, nil
+}
+
+// record plays one step and returns what stands for it in a recording.
+func (p *play) record(s step, raw json.RawMessage) ([]json.RawMessage, error) {
+	var written map[string]any
+	if err := decodeNumbers(raw, &written); err != nil {
+		return nil, err
+	}
+	if s.Connection != "" && s.Open == nil && p.connections[s.Connection] == nil {
+		return nil, fmt.Errorf("connection %s: no step opened it", s.Connection)
+	}
+	var err error
+	switch {
+	case s.Request != nil:
+		err = p.recordHTTP(s, written)
+	case s.Open != nil:
+		written["response"] = map[string]any{"type": rpc.TypeName(rpc.ServerCheckResponse{}), "json": map[string]any{}}
+		opened, _ := Step(written)
+		p.open(s, opened) // how it differs from an empty answer is of no interest
+		c := p.connections[s.Connection]
+		if c == nil {
+			return nil, fmt.Errorf("connection %s: nobody is there", s.Connection)
+		}
+		c.registered()
+		written["response"] = map[string]any{"type": rpc.TypeName(rpc.ServerCheckResponse{}), "json": map[string]any{
+			"resultCode": rpc.ResultSuccess, "errorCode": 0, "connectionId": "${conn:" + s.Connection + "}", "supportAbilityNegotiation": true, "success": true,
+		}}
+	case s.Call != nil:
+		err = p.recordCall(s, written)
+	case written[gatherKey] != nil:
+		return p.gather(s, written)
+	default:
+		_, failures := p.step(s, raw)
+		if len(failures) > 0 {
+			err = fmt.Errorf("%s", failures[0].Text)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	made, err := Step(written)
+	return []json.RawMessage{made}, err
+}
+
+// registered waits until the server has taken in the connection's setup, which it does not always tell: for a second at
+// most, since it need not take it in at all.
+func (c *connection) registered() {
+	for range 10 {
+		got, err := c.invoke(message{Type: rpc.TypeName(rpc.HealthCheckRequest{}), JSON: json.RawMessage("{}")})
+		if err != nil || got.GetMetadata().GetType() == rpc.TypeName(rpc.HealthCheckResponse{}) {
+			return
+		}
+		time.Sleep(unackedTime)
+	}
+}
+
+func (p *play) recordHTTP(s step, written map[string]any) error {
+	response, body, err := p.fetch(s)
+	if err != nil {
+		return err
+	}
+	answered := map[string]any{"status": response.StatusCode}
+	if kind := response.Header.Get("Content-Type"); kind != "" {
+		answered["content_type"] = kind
+	}
+	if !p.value(body, answered, written) {
+		answered["text"] = p.nameless(string(body))
+	}
+	written["response"] = answered
+	return nil
+}
+
+func (p *play) recordCall(s step, written map[string]any) error {
+	got, err := p.connections[s.Connection].invoke(*s.Call)
+	if err != nil {
+		written["response"] = map[string]any{"code": codeName(status.Code(err))}
+		return nil
+	}
+	answered := map[string]any{"type": got.GetMetadata().GetType()}
+	p.value(got.GetBody().GetValue(), answered, written)
+	written["response"] = answered
+	return nil
+}
+
+// gather makes a step of each push that comes.
+func (p *play) gather(s step, written map[string]any) ([]json.RawMessage, error) {
+	c := p.connections[s.Connection]
+	var most json.Number
+	most, _ = written[gatherKey].(json.Number)
+	limit, err := most.Int64()
+	if err != nil {
+		return nil, fmt.Errorf("%s: want a time in milliseconds", gatherKey)
+	}
+	var steps []json.RawMessage
+	for {
+		var got *rpc.Payload
+		came := c.await(milliseconds(int(limit)), func() bool {
+			at := slices.IndexFunc(c.inbox, func(m *rpc.Payload) bool {
+				kind := m.GetMetadata().GetType()
+				return kind != setupAck && kind != detection
+			})
+			if at < 0 {
+				return false
+			}
+			got = c.inbox[at]
+			c.inbox = slices.Delete(c.inbox, at, at+1)
+			return true
+		})
+		step := map[string]any{"conn": s.Connection}
+		if !came {
+			step["quiet_ms"] = limit
+			made, err := Step(step)
+			return append(steps, made), err
+		}
+		push := map[string]any{"type": got.GetMetadata().GetType()}
+		p.value(got.GetBody().GetValue(), push, step)
+		step["push"], step["until_ms"] = push, 2*limit
+		made, err := Step(step)
+		if err != nil {
+			return nil, err
+		}
+		steps = append(steps, made)
+	}
+}
+
+// value puts an answer's JSON into its place, and beside the step how to compare it; false if it is none.
+func (p *play) value(body []byte, into, step map[string]any) bool {
+	var value any
+	text := bytes.TrimSpace([]byte(p.nameless(string(body))))
+	if len(text) == 0 || text[0] != '{' && text[0] != '[' || decodeNumbers(text, &value) != nil {
+		return false
+	}
+	into["json"] = value
+	var volatile, unordered []string
+	note := func(list *[]string, at string) {
+		if !slices.Contains(*list, at) {
+			*list = append(*list, at)
+		}
+	}
+	var look func(value any, name, at string)
+	look = func(value any, name, at string) {
+		if volatileNames[name] || p.isPort(value) {
+			note(&volatile, at)
+			return
+		}
+		switch value := value.(type) {
+		case map[string]any:
+			for member, content := range value {
+				switch {
+				case member == metadata: // the user's
+				case name == "META-INF/services": // lists by namespace
+					look(content, name, at+"/"+member)
+				default:
+					look(content, member, at+"/"+member)
+				}
+			}
+		case []any:
+			if setNames[name] {
+				note(&unordered, at)
+			}
+			for _, member := range value {
+				look(member, "", at+"/*")
+			}
+		}
+	}
+	look(value, "", "")
+	for name, list := range map[string][]string{"volatile": volatile, "unordered": unordered} {
+		if len(list) > 0 {
+			slices.Sort(list)
+			step[name] = list
+		}
+	}
+	return true
+}
+
+// isPort reports whether a value is a connection's own port.
+func (p *play) isPort(value any) bool {
+	number, isNumber := value.(json.Number)
+	for name, is := range p.names {
+		if isNumber && strings.HasPrefix(name, "port:") && is == number.String() {
+			return true
+		}
+	}
+	return false
+}
+
+// nameless puts the names that steps may use in the place of what they stand for.
+func (p *play) nameless(text string) string {
+	var ports []string
+	for name, value := range p.names {
+		switch {
+		case strings.HasPrefix(name, "conn:"), name == "run":
+			text = strings.ReplaceAll(text, value, "${"+name+"}")
+		case strings.HasPrefix(name, "port:"):
+			ports = append(ports, `"`+value+`"`, `"${`+name+`}"`, ":"+value+`"`, ":${"+name+`}"`)
+		}
+	}
+	text = strings.NewReplacer(ports...).Replace(text)
+	node := p.player.node(0)
+	host, port, _ := net.SplitHostPort(node) // the player has taken it for an address
+	return strings.NewReplacer(node, Recorded()[0], `"ip":"`+host+`"`, `"ip":"`+recordedHost+`"`, `"port":`+port+",", fmt.Sprintf(`"port":%d,`, recordedPorts[0])).Replace(text)
+}
+
+// Step writes a step as recordings have them.
+func Step(step map[string]any) (json.RawMessage, error) {
+	var text bytes.Buffer
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false)
+	err := encoder.Encode(step)
+	return bytes.TrimSpace(text.Bytes()), err
+}

@@ -1,0 +1,301 @@
+package httpapi
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"muster/model"
+	"muster/nodes/jackson"
+	"muster/nodes/push"
+	"muster/nodes/registry"
+)
+
+// notFound is how the catalog says that it does not know something.
+func notFound(what, name string) *failure {
+	return plain(http.StatusNotFound, what+" "+name+" is not found!")
+}
+
+// inCatalog is the service that a catalog request of version 1 is about.
+func (s *Server) inCatalog(p *parameters) registry.ServiceInfo {
+	info, known := s.options.Registry.Service(p.wholeService())
+	if !known {
+		p.refuse(p.unfound("service", info.Service.GroupedName()))
+	}
+	return info
+}
+
+// unfound is notFound in the words of the request's dialect.
+func (r *request) unfound(what, name string) *failure {
+	failed := notFound(what, name)
+	if r.dialect == nacos1 {
+		failed.status = http.StatusInternalServerError
+	}
+	return failed
+}
+
+// catalogInstances is GET /catalog/instances: a cluster's instances as they are, disabled and unhealthy ones too.
+func (s *Server) catalogInstances(r *request) (answer, *failure) {
+	p := r.bound()
+	p.text("serviceName")
+	cluster := p.text("clusterName")
+	number, size := p.page()
+	if name := r.raw("serviceName"); r.dialect == v1 && name != "" && jackson.Blank(name) {
+		p.refuse(notFound("service", "@@"))
+	}
+	info := s.inCatalog(p)
+	if !slices.Contains(s.clustersOf(info), cluster) {
+		p.refuse(r.unfound("cluster", cluster))
+	}
+	if failed := p.failure(); failed != nil {
+		return nil, failed
+	}
+	hosts := slices.DeleteFunc(slices.Clone(s.options.Registry.View(info.Service).Hosts), func(h *registry.Host) bool {
+		return h.Cluster != cluster
+	})
+	b, page := []byte(`{"list":`), onPage(hosts, number, size)
+	if s.nacos1() {
+		b = s.appendInstancesNacos1(b, info.Service, page)
+	} else {
+		b = push.AppendHosts(b, info.Service, page)
+	}
+	b = strconv.AppendInt(append(b, `,"count":`...), int64(len(hosts)), 10)
+	return rawJSON(append(b, '}')), nil
+}
+
+// catalogService is GET /catalog/service.
+func (s *Server) catalogService(r *request) (answer, *failure) {
+	if r.dialect == v1 && jackson.Blank(r.raw("serviceName")) {
+		return nil, notFound("service", "@@")
+	}
+	p := r.bound()
+	info := s.inCatalog(p)
+	if failed := p.failure(); failed != nil {
+		return nil, failed
+	}
+	type cluster struct {
+		Service   string            `json:"serviceName"`
+		Name      string            `json:"name"`
+		Checker   checkerJSON       `json:"healthChecker"`
+		Port      int               `json:"defaultPort"`
+		CheckPort int               `json:"defaultCheckPort"`
+		UsePort   bool              `json:"useIPPort4Check"`
+		Metadata  map[string]string `json:"metadata"`
+		*clusterNacos1
+	}
+	type detail struct {
+		Name      string            `json:"name"`
+		Group     string            `json:"groupName"`
+		Threshold float             `json:"protectThreshold"`
+		Selector  any               `json:"selector"`
+		Metadata  map[string]string `json:"metadata"`
+	}
+	service, metadata, view := info.Service, metadataOf(info), s.options.Registry.View(info.Service)
+	clusters := []cluster{}
+	for _, name := range s.clustersOf(info) {
+		set := clusterOf(metadata, name)
+		shown := cluster{
+			service.GroupedName(), name, checkerJSON(set.Checker), defaultCheckPort, set.CheckPort,
+			set.UseInstancePort, notNil(set.Extend), nil,
+		}
+		if s.nacos1() {
+			shown.clusterNacos1 = &clusterNacos1{
+				CheckPort: set.CheckPort, Port: defaultCheckPort, Empty: !hasCluster(view, name),
+			}
+		}
+		clusters = append(clusters, shown)
+	}
+	return struct {
+		Service  detail    `json:"service"`
+		Clusters []cluster `json:"clusters"`
+	}{
+		detail{service.Name, service.Group, float(metadata.ProtectThreshold), s.selectorShown(metadata.Selector),
+			notNil(metadata.Extend)}, clusters,
+	}, nil
+}
+
+// clusterNacos1 is what only Nacos 1.x shows of a cluster.
+type clusterNacos1 struct {
+	SiteGroup string `json:"sitegroup"`
+	CheckPort int    `json:"defCkport"`
+	Empty     bool   `json:"empty"`
+	Port      int    `json:"defIPPort"`
+}
+
+// catalogServices is GET /catalog/services: a namespace's services with their counts, or with withInstances=true their
+// instances, and with hasIpCount=true those alone that have any. Where there are fewer than the size of a page, every
+// page holds them all.
+func (s *Server) catalogServices(r *request) (answer, *failure) {
+	number, size, failed := r.catalogPage()
+	if failed != nil {
+		return nil, failed
+	}
+	services, failed := s.search(r)
+	if failed != nil {
+		return nil, failed
+	}
+	if r.flag("hasIpCount", false) {
+		services = slices.DeleteFunc(services, func(info registry.ServiceInfo) bool {
+			return len(s.options.Registry.View(info.Service).Hosts) == 0
+		})
+	}
+	shown := services
+	if len(services) >= size {
+		shown = onPage(services, number, size)
+	}
+	if r.flag("withInstances", false) {
+		details := []catalogDetail{}
+		for _, info := range shown {
+			details = append(details, s.catalogDetail(info))
+		}
+		return details, nil
+	}
+	lines := []serviceLine{}
+	for _, info := range shown {
+		lines = append(lines, s.serviceLine(info))
+	}
+	return struct {
+		Count int           `json:"count"`
+		Lines []serviceLine `json:"serviceList"`
+	}{len(services), lines}, nil
+}
+
+// catalogPage is the page that GET /catalog/services is to answer with. Its other parameters must be of their types,
+// too.
+func (r *request) catalogPage() (number, size int, failed *failure) {
+	for _, name := range []string{"pageNo", "pageSize"} {
+		if !r.has(name) {
+			return 0, 0, plain(http.StatusInternalServerError,
+				"caused: Optional int parameter '"+name+"' is present but cannot be "+
+					"translated into a null value due to being declared as a primitive type. Consider declaring it as object wrapper for the corresponding primitive type.;")
+		}
+	}
+	p := r.bound()
+	p.flagOr("withInstances", false)
+	p.flagOr("hasIpCount", false)
+	number, size = p.page()
+	return number, size, p.failed
+}
+
+// catalogDetail is a service with its instances (Nacos: naming/pojo/ServiceDetailInfo, of which CatalogServiceV2Impl
+// fills in four fields).
+type catalogDetail struct {
+	Namespace *string                    `json:"namespace"`
+	Name      string                     `json:"serviceName"`
+	Group     string                     `json:"groupName"`
+	Clusters  map[string]*catalogCluster `json:"clusterMap"`
+	Metadata  map[string]string          `json:"metadata"`
+	Threshold float                      `json:"protectThreshold"`
+	Selector  any                        `json:"selector"`
+	Ephemeral *bool                      `json:"ephemeral"`
+}
+
+// catalogCluster is a cluster in it (naming/pojo/ClusterInfo), of which only the instances are filled in.
+type catalogCluster struct {
+	Name     *string           `json:"clusterName"`
+	Checker  *checkerJSON      `json:"healthChecker"`
+	Metadata map[string]string `json:"metadata"`
+	Hosts    []catalogHost     `json:"hosts"`
+}
+
+// catalogHost is an instance in it (naming/pojo/IpAddressInfo).
+type catalogHost struct {
+	Healthy  bool              `json:"valid"`
+	Metadata map[string]string `json:"metadata"`
+	Port     int               `json:"port"`
+	IP       string            `json:"ip"`
+	Weight   float             `json:"weight"`
+	Enabled  bool              `json:"enabled"`
+}
+
+func catalogHostOf(h *registry.Host) catalogHost {
+	return catalogHost{h.Healthy, notNil(h.Metadata), h.Port, h.IP, float(h.Weight), h.Enabled}
+}
+
+func (s *Server) catalogDetail(info registry.ServiceInfo) catalogDetail {
+	clusters := map[string]*catalogCluster{}
+	for _, h := range s.options.Registry.View(info.Service).Hosts {
+		cluster := clusters[h.Cluster]
+		if cluster == nil {
+			cluster = &catalogCluster{}
+			clusters[h.Cluster] = cluster
+		}
+		cluster.Hosts = append(cluster.Hosts, catalogHostOf(h))
+	}
+	return catalogDetail{
+		Name: info.Service.Name, Group: info.Service.Group, Clusters: clusters,
+		Metadata: notNil(metadataOf(info).Extend),
+	}
+}
+
+// instancesPage is /v2/ns/catalog/instances, by any verb: a service's instances as they are, disabled and unhealthy
+// ones too. A page ends where the list would without the filters healthyOnly and enabledOnly, so that it fails where
+// they leave less: so it is in Nacos, CatalogControllerV2.
+func (s *Server) instancesPage(r *request) (answer, *failure) {
+	p := r.bound()
+	name := p.text("serviceName")
+	p.flagOr("healthyOnly", false)
+	p.flagOr("enabledOnly", false)
+	number, size := p.page()
+	if p.failed != nil {
+		return nil, p.failed
+	}
+	service := model.Service{Namespace: r.namespace(), Group: model.DefaultGroup, Name: name}
+	if group, bare, grouped := strings.Cut(name, "@@"); grouped {
+		service.Group, service.Name = group, bare
+		if bare == "" {
+			return nil, plain(http.StatusInternalServerError,
+				fmt.Sprintf("caused: Index 1 out of bounds for length %d;", min(len(group), 1)))
+		}
+	}
+	all := s.options.Registry.View(service).Hosts
+	hosts := slices.DeleteFunc(slices.Clone(all), func(h *registry.Host) bool {
+		return p.flagOr("healthyOnly", h.Healthy) != h.Healthy || p.flagOr("enabledOnly", h.Enabled) != h.Enabled
+	})
+	start := min(max((number-1)*size, 0), len(all))
+	end := min(start+size, len(all))
+	b := []byte{'{'}
+	if start < len(hosts) {
+		switch {
+		case end > len(hosts):
+			return nil, plain(http.StatusInternalServerError, "caused: toIndex = "+strconv.Itoa(end)+";")
+		case end < start:
+			return nil, plain(http.StatusBadRequest, fmt.Sprintf("fromIndex(%d) > toIndex(%d)", start, end))
+		}
+		b = append(push.AppendHosts(append(b, `"instances":`...), service, hosts[start:end]), ',')
+	}
+	b = strconv.AppendInt(append(b, `"count":`...), int64(len(hosts)), 10)
+	return successJSON(append(b, '}')), nil
+}
+
+// serviceLine is a service with its counts (Nacos: pojo/maintainer/ServiceView).
+type serviceLine struct {
+	Name     string `json:"name"`
+	Group    string `json:"groupName"`
+	Clusters int    `json:"clusterCount"`
+	All      int    `json:"ipCount"`
+	Healthy  int    `json:"healthyInstanceCount"`
+	Trigger  string `json:"triggerFlag"`
+}
+
+func (s *Server) serviceLine(info registry.ServiceInfo) serviceLine {
+	view := s.options.Registry.View(info.Service)
+	healthy := countHealthy(view)
+	trigger := registry.Protects(healthy, len(view.Hosts), metadataOf(info).ProtectThreshold)
+	return serviceLine{
+		info.Service.Name, info.Service.Group, len(s.clustersOf(info)), len(view.Hosts), healthy,
+		strconv.FormatBool(trigger),
+	}
+}
+
+func countHealthy(view *registry.View) int {
+	healthy := 0
+	for _, h := range view.Hosts {
+		if h.Healthy {
+			healthy++
+		}
+	}
+	return healthy
+}

@@ -1,0 +1,185 @@
+package httpapi
+
+import (
+	"net/http"
+	"strconv"
+	"strings"
+
+	"muster/model"
+	"muster/nodes/registry"
+)
+
+// clientNamed is the client that a white-box probe asks for.
+func (s *Server) clientNamed(r *request) (registry.ClientInfo, *failure) {
+	given, failed := r.texts("clientId")
+	if failed != nil {
+		return registry.ClientInfo{}, failed
+	}
+	info, known := s.options.Registry.Client(given[0])
+	if !known {
+		return info, plain(http.StatusNotFound, "clientId [ "+given[0]+" ] not exist").as(codeUnknown)
+	}
+	return info, nil
+}
+
+// clientList is GET /v2/ns/client/list: the ids of all clients that this node knows, its own and its peers'.
+func (s *Server) clientList(*request) (answer, *failure) {
+	return append([]string{}, s.options.Registry.Clients()...), nil
+}
+
+// clientDetail is GET /v2/ns/client.
+func (s *Server) clientDetail(r *request) (answer, *failure) {
+	info, failed := s.clientNamed(r)
+	if failed != nil {
+		return nil, failed
+	}
+	shown := clientJSON{ID: info.ID, Ephemeral: info.Ephemeral, Updated: info.Updated.UnixMilli(), Type: "ipPort"}
+	if !registry.IsConnection(info.ID) {
+		address := registry.TagOf(info.ID)
+		colon := max(strings.LastIndexByte(address, ':'), 0)
+		shown.IP, shown.Port = address[:colon], strings.TrimPrefix(address[colon:], ":")
+		return shown, nil
+	}
+	connection, here := s.options.Registry.ConnectionOf(info.ID)
+	if !here { // only the node that has it can tell; the others fail in Nacos's words
+		return nil, thrown(`Cannot invoke "com.alibaba.nacos.core.remote.Connection.getMetaInfo()" because "connection" is null`)
+	}
+	shown.Type, shown.IP, shown.Port = "connection", connection.IP, strconv.Itoa(connection.Port)
+	shown.connectionMade = &connectionMade{"GRPC", connection.App, connection.Agent}
+	return shown, nil
+}
+
+// clientJSON is a client as probes show it.
+type clientJSON struct {
+	ID        string `json:"clientId"`
+	Ephemeral bool   `json:"ephemeral"`
+	Updated   int64  `json:"lastUpdatedTime"`
+	Type      string `json:"clientType"`
+	*connectionMade
+	IP   string `json:"clientIp"`
+	Port string `json:"clientPort"`
+}
+
+// connectionMade is what is known besides of a client that is a connection.
+type connectionMade struct {
+	Connect string `json:"connectType"`
+	App     string `json:"appName"`
+	Version string `json:"version"`
+}
+
+// fields are those of a JSON object that each version names otherwise.
+type fields map[string]any
+
+// publisherShown is who publishes an instance (Nacos 3: ClientPublisherInfo).
+func (r *request) publisherShown(id string, p registry.Published) fields {
+	if r.v3() {
+		return fields{"clientId": id, "ip": p.IP, "port": p.Port, "clusterName": p.Cluster}
+	}
+	return fields{"clientId": id, "ip": p.IP, "port": p.Port, "cluster": p.Cluster}
+}
+
+// subscriberShown is who subscribes (Nacos 3: ClientSubscriberInfo).
+func (r *request) subscriberShown(id string, who registry.Connection) fields {
+	if r.v3() {
+		return fields{"clientId": id, "appName": who.App, "agent": who.Agent, "address": addressOf(who)}
+	}
+	return fields{"app": who.App, "agent": who.Agent, "addr": addressOf(who)}
+}
+
+// serviceShown is a service that a client publishes or subscribes (Nacos 3: ClientServiceInfo).
+func (r *request) serviceShown(service model.Service, publisher, subscriber fields) fields {
+	if r.v3() {
+		return fields{
+			"namespaceId": service.Namespace, "groupName": service.Group, "serviceName": service.Name,
+			"publisherInfo": publisher, "subscriberInfo": subscriber,
+		}
+	}
+	shown := fields{"namespace": service.Namespace, "group": service.Group, "serviceName": service.Name}
+	if subscriber != nil {
+		shown["subscriberInfo"] = subscriber
+	} else {
+		delete(publisher, "clientId")
+		shown["registeredInstance"] = publisher
+	}
+	return shown
+}
+
+// published is GET /v2/ns/client/publish/list: what a client publishes.
+func (s *Server) published(r *request) (answer, *failure) {
+	info, failed := s.clientNamed(r)
+	if failed != nil {
+		return nil, failed
+	}
+	lines := []fields{}
+	data, _ := s.options.Registry.Snapshot(info.ID) // a client that has just gone publishes nothing
+	for _, p := range data.Published {
+		lines = append(lines, r.serviceShown(p.Service, r.publisherShown(info.ID, p.Published), nil))
+	}
+	return lines, nil
+}
+
+// subscribed is GET /v2/ns/client/subscribe/list: what a client subscribed at this node. Peers know of a client, not of
+// its wishes.
+func (s *Server) subscribed(r *request) (answer, *failure) {
+	info, failed := s.clientNamed(r)
+	if failed != nil {
+		return nil, failed
+	}
+	lines := []fields{}
+	who, _ := s.options.Registry.SubscriberOf(info.ID) // nobody has no subscriptions
+	for _, wish := range s.options.Registry.Subscriptions(info.ID) {
+		lines = append(lines, r.serviceShown(wish.Service, nil, r.subscriberShown(info.ID, who)))
+	}
+	return lines, nil
+}
+
+// addressed reads which service a list of clients is about, and at which address they are; at any where none is named.
+func (r *request) addressed() (service model.Service, at func(ip string, port int) bool, failed *failure) {
+	p := r.bound()
+	if r.v3() {
+		p = r.form("clientServiceForm", map[string]javaType{"port": javaInteger}, serviceNameField)
+	}
+	p.flagOr("ephemeral", true)
+	name, wantedIP, wantedPort := p.text("serviceName"), p.textOr("ip", ""), p.wholeOr("port", "")
+	anyPort := p.textOr("port", "") == "" || r.v3() && wantedPort == 0
+	return r.whole(name), func(ip string, port int) bool {
+		return (wantedIP == "" || wantedIP == ip) && (anyPort || wantedPort == port)
+	}, p.failed
+}
+
+// publishers is GET /v2/ns/client/service/publisher/list: who publishes the instance at an address. In version 2 that
+// is nobody where the address is not named whole.
+func (s *Server) publishers(r *request) (answer, *failure) {
+	service, at, failed := r.addressed()
+	if failed != nil {
+		return nil, failed
+	}
+	lines := []fields{}
+	for _, p := range s.options.Registry.Publishers(service) {
+		if at(p.IP, p.Port) && (r.v3() || r.raw("ip") != "" && r.raw("port") != "") {
+			lines = append(lines, r.publisherShown(p.ClientID, p.Published))
+		}
+	}
+	return lines, nil
+}
+
+// subscribers is GET /v2/ns/client/service/subscriber/list: who subscribed a service at this node. The port of one that
+// is told over its connection is 0.
+func (s *Server) subscribers(r *request) (answer, *failure) {
+	service, at, failed := r.addressed()
+	if failed != nil {
+		return nil, failed
+	}
+	lines := []fields{}
+	for _, who := range s.options.Registry.Subscribers(service) {
+		port := pushPort(who.Connection)
+		switch {
+		case !at(who.IP, port):
+		case r.v3():
+			lines = append(lines, r.subscriberShown(who.ID, who.Connection))
+		default:
+			lines = append(lines, fields{"clientId": who.ID, "ip": who.IP, "port": port})
+		}
+	}
+	return lines, nil
+}

@@ -1,0 +1,278 @@
+package httpapi
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"net"
+	"net/http"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"muster/model"
+	"muster/nodes/jackson"
+	"muster/nodes/registry"
+)
+
+// namespaceJSON is a namespace as the console shows it (Nacos: core/namespace/model/Namespace).
+type namespaceJSON struct {
+	ID          string  `json:"namespace"`
+	Name        string  `json:"namespaceShowName"`
+	Description *string `json:"namespaceDesc"`
+	Quota       int     `json:"quota"`
+	Configs     int     `json:"configCount"`
+	// Type is 0 for the namespace that is always there, 2 for one that an operator made.
+	Type int `json:"type"`
+}
+
+func shown(n registry.Namespace) namespaceJSON {
+	return namespaceJSON{ID: n.ID, Name: n.Name, Description: n.Description, Quota: 200, Type: 2}
+}
+
+// publicNamespace is always there. Its id is blank here, though the naming API calls it public.
+func publicNamespace() namespaceJSON {
+	description := "Default Namespace"
+	return namespaceJSON{Name: "public", Description: &description, Quota: 200}
+}
+
+func (s *Server) allNamespaces() []namespaceJSON {
+	list := []namespaceJSON{publicNamespace()}
+	for _, n := range s.options.Registry.Namespaces() {
+		list = append(list, shown(n))
+	}
+	return list
+}
+
+func (s *Server) namespaceOf(id string) (namespaceJSON, bool) {
+	if jackson.Blank(id) {
+		return publicNamespace(), true
+	}
+	n, made := s.options.Registry.Namespace(id)
+	return shown(n), made
+}
+
+func namespaceExists(id string) *failure {
+	return plain(http.StatusBadRequest, "the namespaceId is existed, namespaceId: "+id).as(codeNamespace)
+}
+
+// description is the parameter namespaceDesc, nil where it is absent.
+func (r *request) description() *string {
+	if !r.has("namespaceDesc") {
+		return nil
+	}
+	text := r.raw("namespaceDesc")
+	return &text
+}
+
+// newNamespaceID is a random UUID, for a namespace that was given no id.
+func newNamespaceID() string {
+	var b [16]byte
+	_, _ = rand.Read(b[:]) // never fails
+	b[6], b[8] = b[6]&0x0f|0x40, b[8]&0x3f|0x80
+	return fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:])
+}
+
+// changeNamespace has the Raft group change one. Whoever did that then sees it here, as in Nacos, which has a table of
+// them.
+func (s *Server) changeNamespace(r *request, kind registry.CommandKind, id, name string) *failure {
+	n := registry.Namespace{ID: id, Name: name, Description: r.description()}
+	failed := s.propose(r, registry.Command{Kind: kind, Namespace: &n})
+	if failed == nil {
+		s.catchUp(r)
+	}
+	return failed
+}
+
+// catchUpTime is how long a request about namespaces waits for this node to have what the Raft group has.
+const catchUpTime = time.Second
+
+// catchUp waits until this node has what the Raft group acknowledged by now, but not for long: without a leader it
+// never may.
+func (s *Server) catchUp(r *request) {
+	ctx, cancel := context.WithTimeout(r.Context(), catchUpTime)
+	defer cancel()
+	_ = s.options.Barrier(ctx) // what is late is seen later
+}
+
+// namespaceList is GET /v2/console/namespace/list, and of version 3.
+func (s *Server) namespaceList(r *request) (answer, *failure) {
+	list := s.allNamespaces()
+	if r.v3() {
+		for i := range list {
+			list[i] = named3(list[i])
+		}
+	}
+	return list, nil
+}
+
+// named3 is a namespace as version 3 shows it, whose id is never blank.
+func named3(n namespaceJSON) namespaceJSON {
+	if n.ID == "" {
+		n.ID = model.DefaultNamespace
+	}
+	return n
+}
+
+// namespaceDetail is GET /v2/console/namespace, and of version 3, where the id of the public namespace is not blank.
+func (s *Server) namespaceDetail(r *request) (answer, *failure) {
+	given, failed := r.texts("namespaceId")
+	if failed != nil {
+		return nil, failed
+	}
+	id := given[0]
+	if r.v3() && id == model.DefaultNamespace {
+		id = ""
+	}
+	n, made := s.namespaceOf(id)
+	if !made {
+		return nil, plain(http.StatusNotFound, "namespaceId [ "+id+" ] not exist").as(codeNamespaceUnknown)
+	}
+	if r.v3() {
+		n = named3(n)
+	}
+	return n, nil
+}
+
+// namespaceForm reads id and name of a namespace (Nacos: NamespaceForm).
+func (r *request) namespaceForm() (id, name string, failed *failure) {
+	for _, field := range []string{"namespaceId", "namespaceName"} {
+		if !r.has(field) {
+			return "", "", missing("required parameter '" + field + "' is missing")
+		}
+	}
+	if !legalNamespaceName(r.raw("namespaceName")) { // the parameter check lets an empty one pass
+		return "", "", plain(http.StatusBadRequest, "namespaceName ["+r.raw("namespaceName")+"] contains illegal char").as(codeNamespace)
+	}
+	return r.raw("namespaceId"), r.raw("namespaceName"), nil
+}
+
+// legalNamespaceName reports whether a namespace may be shown by a name.
+func legalNamespaceName(name string) bool { return name != "" && !strings.ContainsAny(name, "@#$%^&*") }
+
+// takesName reports whether version 1 lets a namespace be shown by a name: Nacos 1.x by any.
+func (s *Server) takesName(name string) bool { return s.nacos1() || legalNamespaceName(name) }
+
+// createNamespace is POST /v2/console/namespace.
+func (s *Server) createNamespace(r *request) (answer, *failure) {
+	id, name, failed := r.namespaceForm()
+	if failed != nil {
+		return nil, failed
+	}
+	switch id = jackson.Trim(id); {
+	case id == "":
+		id = newNamespaceID()
+	case !legalNamespace.MatchString(id): // the parameter check looks at one value alone
+		return nil, plain(http.StatusBadRequest, "namespaceId ["+id+"] mismatch the pattern").as(codeNamespace)
+	}
+	return true, s.changeNamespace(r, registry.CreateNamespace, id, name)
+}
+
+// updateNamespace is PUT /v2/console/namespace. Of one that is unknown nothing comes.
+func (s *Server) updateNamespace(r *request) (answer, *failure) {
+	id, name, failed := r.namespaceForm()
+	if failed != nil {
+		return nil, failed
+	}
+	return true, s.changeNamespace(r, registry.UpdateNamespace, id, name)
+}
+
+// deleteNamespace is DELETE /v2/console/namespace, and /v1/console/namespaces. What is registered in it stays.
+func (s *Server) deleteNamespace(r *request) (answer, *failure) {
+	given, failed := r.texts("namespaceId")
+	if failed != nil {
+		return nil, failed
+	}
+	return true, s.changeNamespace(r, registry.DeleteNamespace, given[0], "")
+}
+
+// oldNamespaces is GET /v1/console/namespaces: all, one (show=all), or whether there is one
+// (checkNamespaceIdExist=true).
+func (s *Server) oldNamespaces(r *request) (answer, *failure) {
+	switch {
+	case r.raw("show") == "all":
+		given, failed := r.texts("namespaceId")
+		if failed != nil {
+			return nil, failed
+		}
+		n, made := s.namespaceOf(given[0])
+		if !made {
+			return nil, r.restFailure("namespaceId [ " + given[0] + " ] not exist")
+		}
+		return n, nil
+	case r.raw("checkNamespaceIdExist") == "true":
+		given, failed := r.texts("customNamespaceId")
+		if failed != nil {
+			return nil, failed
+		}
+		_, made := s.options.Registry.Namespace(given[0])
+		return made, nil
+	}
+	return result(s.allNamespaces()), nil
+}
+
+var legalNamespace = regexp.MustCompile(`^[\w-]{1,128}$`)
+
+// oldCreateNamespace is POST /v1/console/namespaces. What version 2 refuses with a reason is false here.
+func (s *Server) oldCreateNamespace(r *request) (answer, *failure) {
+	given, failed := r.texts("customNamespaceId", "namespaceName")
+	if failed != nil {
+		return nil, failed
+	}
+	id, name := jackson.Trim(given[0]), given[1]
+	if jackson.Blank(id) {
+		id = newNamespaceID()
+	}
+	if _, made := s.options.Registry.Namespace(id); made || !legalNamespace.MatchString(id) || !s.takesName(name) {
+		return false, nil
+	}
+	return true, s.changeNamespace(r, registry.CreateNamespace, id, name)
+}
+
+// oldUpdateNamespace is PUT /v1/console/namespaces.
+func (s *Server) oldUpdateNamespace(r *request) (answer, *failure) {
+	given, failed := r.texts("namespace", "namespaceShowName")
+	if failed != nil || !s.takesName(given[1]) {
+		return false, failed
+	}
+	return true, s.changeNamespace(r, registry.UpdateNamespace, given[0], given[1])
+}
+
+// serverState is GET /v1/console/server/state: how this node is set up.
+func (s *Server) serverState(*request) (answer, *failure) {
+	mode := "standalone"
+	if len(s.options.Members()) > 1 {
+		mode = "cluster"
+	}
+	if s.nacos1() {
+		return map[string]string{"version": releases[registry.Nacos1], "standalone_mode": mode, "function_mode": "naming"}, nil
+	}
+	_, port, err := net.SplitHostPort(s.options.Self)
+	if err != nil {
+		port = ""
+	}
+	return map[string]string{
+		"startup_mode": mode, "version": releases[registry.Nacos2], "function_mode": "naming", "server_port": port, "auth_enabled": strconv.FormatBool(s.options.Auth.On()),
+		"login_page_enabled": "false", "console_ui_enabled": "false",
+	}, nil
+}
+
+const actuatorMedia = "application/vnd.spring-boot.actuator.v3+json"
+
+// actuator is GET /actuator: what can be asked there.
+func (s *Server) actuator(r *request) (answer, *failure) {
+	type link struct {
+		Reference string `json:"href"`
+		Templated bool   `json:"templated"`
+	}
+	self := "http://" + r.Host + "/nacos/actuator"
+	return typedJSON{actuatorMedia, map[string]map[string]link{"_links": {
+		"self": {Reference: self}, "health": {Reference: self + "/health"}, "health-path": {Reference: self + "/health/{*path}", Templated: true},
+	}}}, nil
+}
+
+// actuatorHealth is GET /actuator/health. A node that answers is up.
+func (s *Server) actuatorHealth(*request) (answer, *failure) {
+	return typedJSON{actuatorMedia, map[string]string{"status": "UP"}}, nil
+}

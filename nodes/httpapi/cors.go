@@ -1,0 +1,28 @@
+package httpapi
+
+import "net/http"
+
+// vary says what answers depend on. It is never changed.
+var vary = []string{"Origin", "Access-Control-Request-Method", "Access-Control-Request-Headers"}
+
+// allowOrigin lets pages of any origin ask in a browser (Nacos: ConsoleConfig.corsFilter). It reports whether the
+// request only asks for leave, and is answered by these headers.
+func allowOrigin(answered http.Header, r *http.Request) (asksLeave bool) {
+	answered["Vary"] = vary
+	origin := r.Header.Get("Origin")
+	if origin == "" || origin == "http://"+r.Host {
+		return false
+	}
+	answered.Set("Access-Control-Allow-Origin", origin)
+	answered.Set("Access-Control-Allow-Credentials", "true")
+	method := r.Header.Get("Access-Control-Request-Method")
+	if r.Method != http.MethodOptions || method == "" {
+		return false
+	}
+	answered.Set("Access-Control-Allow-Methods", method)
+	if headers := r.Header.Get("Access-Control-Request-Headers"); headers != "" {
+		answered.Set("Access-Control-Allow-Headers", headers)
+	}
+	answered.Set("Access-Control-Max-Age", "18000")
+	return true
+}

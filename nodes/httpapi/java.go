@@ -1,0 +1,43 @@
+package httpapi
+
+import (
+	"errors"
+	"strings"
+
+	"muster/nodes/jackson"
+)
+
+// word reports whether a text is one of the words for true (Nacos: ConvertUtils.toBoolean).
+func word(text string) bool {
+	switch strings.ToLower(text) {
+	case "true", "on", "yes", "t", "y":
+		return true
+	}
+	return false
+}
+
+// double and float are numbers that stand in JSON as Jackson writes them.
+type (
+	double float64
+	float  float32
+)
+
+// MarshalJSON writes a Java double.
+func (d double) MarshalJSON() ([]byte, error) { return jackson.AppendDouble(nil, float64(d)), nil }
+
+// MarshalJSON writes a Java float.
+func (f float) MarshalJSON() ([]byte, error) { return jackson.AppendFloat(nil, float32(f)), nil }
+
+// notRead refuses a parameter that is no JSON, or JSON of another type.
+func (r *request) notRead(name string, err error) *failure {
+	return r.filterFailed("Param '"+name+"' is illegal, "+err.Error(), nil)
+}
+
+// causes lists an error and what it wraps (Nacos: ExceptionUtil.getAllExceptionMsg).
+func causes(err error) string {
+	var b strings.Builder
+	for ; err != nil; err = errors.Unwrap(err) {
+		b.WriteString("caused: " + err.Error() + ";")
+	}
+	return b.String()
+}

@@ -1,0 +1,131 @@
+package httpapi
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"muster/model"
+	"muster/nodes/push"
+	"muster/nodes/registry"
+)
+
+// list is GET /instance/list. An unknown service has no hosts.
+func (s *Server) list(r *request) (answer, *failure) {
+	clusters, ip, port := "clusters", "clientIP", "udpPort"
+	if r.dialect == v2 {
+		clusters, ip, port = "clusterName", "ip", "port"
+	}
+	p := r.parameters()
+	service, from, at := p.service(), p.textOr(ip, ""), p.wholeOr(port, "0")
+	want := registry.Selection{Clusters: p.textOr(clusters, ""), HealthyOnly: p.isTrue("healthyOnly", false)}
+	if failed := p.failure(); failed != nil {
+		return nil, failed
+	}
+	pushed := s.subscribe(r, service, from, at, want.Clusters)
+	view, failed := s.view(r, service)
+	if failed != nil {
+		return nil, failed
+	}
+	if s.nacos1() {
+		return s.listNacos1(r, view, want, pushed)
+	}
+	list := lists.Get().(*lentJSON)
+	list.text = s.appendList(list.text[:0], service, view, want)
+	return list, nil
+}
+
+// lentJSON is an answer that is encoded already, in memory that is used again once it is written.
+type lentJSON struct{ text []byte }
+
+// lists are what was lent: an answer of 100 instances is 35 kB, and there may be thousands in a second.
+var lists = sync.Pool{New: func() any { return new(lentJSON) }}
+
+// appendList writes what a query wants of a view.
+func (s *Server) appendList(b []byte, service model.Service, view *registry.View, want registry.Selection) []byte {
+	grouped := service.GroupedName()
+	info := push.ServiceInfo{Name: &grouped, Group: &service.Group, Clusters: &want.Clusters, HealthyOnly: want.HealthyOnly}
+	return info.Append(b, s.options.Registry, view)
+}
+
+// equalsTrue is Java's Boolean.parseBoolean.
+func equalsTrue(text string) bool { return len(text) == 4 && word(text) }
+
+// wished reads which service's instances a request of version 3 wants (Nacos: InstanceListForm), and looks at it.
+func (s *Server) wished(r *request) (*registry.View, *failure) {
+	p := r.form("instanceListForm", map[string]javaType{"healthyOnly": javaBoolean}, serviceNameField)
+	service := p.service()
+	if failed := p.failure(); failed != nil {
+		return nil, failed
+	}
+	return s.view(r, service)
+}
+
+// clientList3 is GET /v3/client/ns/instance/list: the instances alone, of all clusters unless some are named.
+// healthyOnly is not looked at.
+func (s *Server) clientList3(r *request) (answer, *failure) {
+	view, failed := s.wished(r)
+	if failed != nil {
+		return nil, failed
+	}
+	want := registry.Selection{Clusters: r.optional("clusterName", "")}
+	hosts, _ := view.Select(want, s.options.Registry.ServiceMetadata(view.Service))
+	return rawJSON(push.AppendHosts(nil, view.Service, hosts)), nil
+}
+
+// adminList3 is GET /v3/admin/ns/instance/list: the instances of a cluster as they are, disabled ones too; of DEFAULT
+// unless another is named.
+func (s *Server) adminList3(r *request) (answer, *failure) {
+	view, failed := s.wished(r)
+	if failed != nil {
+		return nil, failed
+	}
+	cluster := r.optional("clusterName", model.DefaultCluster)
+	switch {
+	case !view.Known:
+		return nil, notFound("service", view.Service.GroupedName())
+	case !hasCluster(view, cluster):
+		return nil, notFound("cluster", cluster)
+	}
+	healthyOnly := r.flag("healthyOnly", false)
+	hosts := slices.DeleteFunc(slices.Clone(view.Hosts), func(h *registry.Host) bool { return h.Cluster != cluster || healthyOnly && !h.Healthy })
+	return rawJSON(push.AppendHosts(nil, view.Service, hosts)), nil
+}
+
+// statusesPath is followed by the key of a service.
+const statusesPath = "/v2/ns/instance/statuses/"
+
+// statuses is GET /instance/statuses: address and true health of a service's instances. The key is
+// namespace##group@@name.
+func (s *Server) statuses(r *request) (answer, *failure) {
+	key := strings.TrimPrefix(r.path, statusesPath)
+	if r.dialect != v2 {
+		p := r.bound()
+		if key = p.text("key"); p.failed != nil {
+			return nil, p.failed
+		}
+	}
+	namespace, name := model.DefaultNamespace, key
+	if parts := splitJava(key, "##"); len(parts) > 1 {
+		namespace, name = parts[0], parts[1]
+	} else if strings.Contains(key, "##") {
+		return nil, plain(http.StatusInternalServerError, fmt.Sprintf("caused: Index %[1]d out of bounds for length %[1]d;", len(parts)))
+	}
+	service, failed := r.grouped(name)
+	if failed != nil {
+		return nil, failed
+	}
+	service.Namespace = namespace
+	view := s.options.Registry.View(service)
+	if s.nacos1() && !view.Known {
+		return nil, exception("service: " + name + " not found.")
+	}
+	ips := []string{}
+	for _, h := range view.Hosts {
+		ips = append(ips, registry.Tag(h.IP, h.Port)+"_"+strconv.FormatBool(h.Healthy))
+	}
+	return map[string][]string{"ips": ips}, nil
+}

@@ -1,0 +1,269 @@
+package httpapi
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"muster/model"
+	"muster/nodes/jackson"
+	"muster/nodes/paramcheck"
+	"muster/nodes/push"
+	"muster/nodes/registry"
+)
+
+// defaultApp is the application of an instance that names none.
+const defaultApp = "DEFAULT"
+
+// leastWeight is what a weight between it and 0 is raised to (Nacos 1.x: Service.onChange).
+const leastWeight = 0.01
+
+// legalService is what a name with its group may be made of (Nacos 1.x: Service.validate).
+var legalService = regexp.MustCompile(`^[0-9a-zA-Z@.:_-]+$`)
+
+// checkNameNacos1 refuses a service of another name.
+func checkNameNacos1(service model.Service) *failure {
+	if name := service.GroupedName(); !legalService.MatchString(name) {
+		return plain(http.StatusBadRequest, "dom name can only have these characters: 0-9a-zA-Z-._:, current: "+name)
+	}
+	return nil
+}
+
+// publishedNacos1 is what a host was published as.
+func publishedNacos1(h *registry.Host) registry.Published {
+	return registry.Published{
+		IP: h.IP, Port: h.Port, Cluster: h.Cluster, Healthy: h.Healthy, Weight: h.Weight, Enabled: h.Enabled,
+		InstanceID: h.InstanceID,
+		App:        h.App, Metadata: h.Metadata,
+	}
+}
+
+// publishNacos1 takes an instance on, or puts it in the place of the one at its address in its cluster. Where the
+// cluster's name is refused, the service is there all the same, as in Nacos.
+func (s *Server) publishNacos1(r *request, service model.Service, p registry.Published, ephemeral bool) *failure {
+	if failed := checkNameNacos1(service); failed != nil {
+		return failed
+	}
+	if !paramcheck.LegalCluster(p.Cluster) {
+		if failed := s.makeServiceNacos1(r, service, ephemeral); failed != nil {
+			return failed
+		}
+		return illegalClusterNacos1(p.Cluster)
+	}
+	if p.Weight > 0 && p.Weight < leastWeight {
+		p.Weight = leastWeight
+	}
+	var failed *failure
+	if p.InstanceID, failed = s.instanceIDNacos1(service, p, ephemeral); failed != nil {
+		return failed
+	}
+	if ephemeral {
+		if err := s.options.Registry.RegisterEphemeral(service, p); err != nil {
+			return exception(err.Error())
+		}
+		return nil
+	}
+	return s.propose(r, registry.Command{Kind: registry.RegisterPersistent, Service: service, Instance: &p})
+}
+
+func illegalClusterNacos1(name string) *failure {
+	return plain(http.StatusBadRequest, "cluster name can only have these characters: 0-9a-zA-Z-, current: "+name)
+}
+
+// makeServiceNacos1 has the service that an instance is for, unless it is there: at this node if the instance is
+// ephemeral, else at all.
+func (s *Server) makeServiceNacos1(r *request, service model.Service, ephemeral bool) *failure {
+	if _, known := s.options.Registry.Service(service); known {
+		return nil
+	}
+	if !ephemeral {
+		metadata := registry.NewServiceMetadata(true)
+		return s.propose(r, registry.Command{
+			Kind: registry.CreateService, Service: service, ServiceMetadata: &metadata,
+		})
+	}
+	if err := s.options.Registry.MakeService(service); err != nil {
+		return exception(err.Error())
+	}
+	return nil
+}
+
+// instanceIDNacos1 is the id that an instance keeps, or gets: its address, or the least number that no other instance
+// has.
+func (s *Server) instanceIDNacos1(service model.Service, p registry.Published, ephemeral bool) (string, *failure) {
+	taken := map[string]bool{}
+	for _, h := range s.options.Registry.View(service).Hosts {
+		if h.Ephemeral != ephemeral {
+			continue
+		}
+		if h.IP == p.IP && h.Port == p.Port && h.Cluster == p.Cluster {
+			return h.InstanceID, nil
+		}
+		taken[h.InstanceID] = true
+	}
+	if p.Metadata[registry.IDGeneratorKey] != "snowflake" {
+		return p.IP + "#" + strconv.Itoa(p.Port) + "#" + p.Cluster + "#" + service.GroupedName(), nil
+	}
+	number := 0
+	for taken[strconv.Itoa(number)] {
+		number++
+	}
+	return strconv.Itoa(number), nil
+}
+
+// updateNacos1 registers an instance again, which Java clients from 1.0.0 on may only do of what is there.
+func (s *Server) updateNacos1(r *request, service model.Service, p registry.Published, ephemeral bool) *failure {
+	if push.KnowsGroups(r.agent()) {
+		view := s.options.Registry.View(service)
+		if !view.Known {
+			return exception("service not found, namespace: " + service.Namespace +
+				", service: " + service.GroupedName())
+		}
+		if _, there := view.Find(p.IP, p.Port, p.Cluster); !there {
+			return exception(fmt.Sprintf("instance not exist: %s:unknown:%s_%s_%t_false_%s",
+				registry.Tag(p.IP, p.Port), p.Cluster, jackson.AppendDouble(nil, p.Weight), p.Healthy, p.Cluster))
+		}
+	}
+	return s.publishNacos1(r, service, p, ephemeral)
+}
+
+// patchNacos1 is PATCH /instance: it changes what is given.
+func (s *Server) patchNacos1(r *request) (answer, *failure) {
+	p := r.parameters()
+	service := p.service()
+	ip, port := p.address()
+	if p.failed != nil {
+		return nil, p.failed
+	}
+	host, there := s.options.Registry.View(service).Find(ip, port, p.cluster())
+	if !there {
+		return nil, plain(http.StatusBadRequest, "instance not found")
+	}
+	i := publishedNacos1(host)
+	if r.optional("metadata", "") != "" {
+		i.Metadata = p.metadata()
+	}
+	i.App = p.textOr("app", i.App)
+	if r.optional("weight", "") != "" {
+		i.Weight = p.double("weight", javaDouble, "")
+		p.refuse(r.checkWeight(i.Weight))
+	}
+	i.Healthy, i.Enabled = p.flagOr("healthy", i.Healthy), p.flagOr("enabled", i.Enabled)
+	if p.failed != nil {
+		return nil, p.failed
+	}
+	return ok, s.publishNacos1(r, service, i, host.Ephemeral)
+}
+
+// listNacos1 is what GET /instance/list answers.
+func (s *Server) listNacos1(r *request, view *registry.View, want registry.Selection, pushed bool) (answer, *failure) {
+	if view.Known && equalsTrue(r.optional("isCheck", "false")) {
+		return rawJSON(`{}`), nil
+	}
+	switches := s.options.Registry.Switches()
+	dom := push.Dom{
+		Selection: want, Env: r.optional("env", ""), Grouped: push.KnowsGroups(r.agent()),
+		CacheMillis: switches.DefaultCacheMillis,
+	}
+	if pushed {
+		dom.CacheMillis = switches.DefaultPushCacheMillis
+	}
+	return rawJSON(dom.JSON(s.options.Registry, view)), nil
+}
+
+// beatNacos1 is PUT /instance/beat.
+func (s *Server) beatNacos1(r *request) (answer, *failure) {
+	p := r.parameters()
+	full, failed := r.fullBeat()
+	p.refuse(failed)
+	key := model.InstanceKey{
+		IP: p.textOr("ip", ""), Port: p.wholeOr("port", "0"), Cluster: p.textOr("clusterName", model.DefaultCluster),
+	}
+	service := p.service()
+	if p.failed != nil {
+		return nil, p.failed
+	}
+	if full != nil {
+		key = model.InstanceKey{IP: full.IP, Port: full.Port, Cluster: full.clusterOr(key.Cluster)}
+	}
+	switches := s.options.Registry.Switches()
+	type taken struct {
+		Interval   int64 `json:"clientBeatInterval"`
+		Code       int   `json:"code"`
+		LightBeats *bool `json:"lightBeatEnabled,omitempty"`
+	}
+	if _, there := s.options.Registry.View(service).Find(key.IP, key.Port, key.Cluster); there {
+		s.options.Liveness.Beat(service, key) // of a persistent instance nobody knows, nor needs to
+	} else if full == nil {
+		return taken{Interval: switches.ClientBeatInterval, Code: beatUnknown}, nil
+	} else if failed := s.publishNacos1(r, service, full.published(key), full.Ephemeral == nil ||
+		*full.Ephemeral); failed != nil {
+		return nil, failed
+	}
+	interval := switches.ClientBeatInterval
+	if host, there := s.options.Registry.View(service).Find(key.IP, key.Port, key.Cluster); there {
+		interval = millis(host.Metadata, registry.BeatIntervalKey, interval)
+	}
+	return taken{interval, beatTaken, &switches.LightBeatEnabled}, nil
+}
+
+// batchNacos1 is PUT or DELETE /instance/metadata/batch, by what is done with the metadata. Instances that cannot be
+// read are none.
+func (s *Server) batchNacos1(change func(extend, given map[string]string)) handler {
+	return func(r *request) (answer, *failure) {
+		p := r.parameters()
+		p.text("serviceName")
+		p.text("metadata")
+		given := p.metadata()
+		if p.failed != nil {
+			return nil, p.failed
+		}
+		targets, err := r.batchNamed()
+		if err != nil {
+			targets = nil
+		}
+		if slices.Contains(targets, nil) {
+			return nil, exception(errNullInstance.Error())
+		}
+		service, updated := r.sought(), []string{}
+		for _, host := range s.batchHostsNacos1(service, r.optional("consistencyType", ""), targets) {
+			i := publishedNacos1(host)
+			i.Metadata = maps.Clone(i.Metadata)
+			change(i.Metadata, given)
+			if failed := s.publishNacos1(r, service, i, host.Ephemeral); failed != nil {
+				return nil, failed
+			}
+			updated = append(updated, targetOf(host).changed())
+		}
+		return batchAnswer{updated}, nil
+	}
+}
+
+// batchHostsNacos1 are all instances of a kind, "ephemeral" or "persist", if one is named; of any other there are none.
+// Without a kind they are those of the targets that exist. One that has no metadata at all, as beats may register it,
+// gets none.
+func (s *Server) batchHostsNacos1(service model.Service, kind string, targets []*batchTarget) []*registry.Host {
+	var hosts []*registry.Host
+	for _, h := range s.options.Registry.View(service).Hosts {
+		if h.Metadata == nil {
+			continue
+		}
+		wanted := kind == "ephemeral" && h.Ephemeral || kind == "persist" && !h.Ephemeral
+		if kind == "" {
+			wanted = slices.ContainsFunc(targets, func(t *batchTarget) bool { return t.isOne(h) })
+		}
+		if wanted {
+			hosts = append(hosts, h)
+		}
+	}
+	return hosts
+}
+
+// isOne reports whether an instance is the one that is meant.
+func (t *batchTarget) isOne(h *registry.Host) bool {
+	return t.IP == h.IP && t.Port == h.Port && t.ephemeral() == h.Ephemeral &&
+		(t.Cluster == h.Cluster || jackson.Blank(t.Cluster) && h.Cluster == model.DefaultCluster)
+}

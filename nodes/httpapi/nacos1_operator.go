@@ -1,0 +1,165 @@
+package httpapi
+
+import (
+	"bytes"
+	"math"
+	"net/http"
+	"runtime"
+	"strconv"
+
+	"muster/model"
+	"muster/nodes/jackson"
+	"muster/nodes/push"
+	"muster/nodes/registry"
+	"muster/nodes/rpc"
+)
+
+// appendInstancesNacos1 writes instances as they are, with what only Nacos 1.x shows (naming/core/Instance).
+func (s *Server) appendInstancesNacos1(b []byte, service model.Service, hosts []*registry.Host) []byte {
+	b = append(b, '[')
+	for i, h := range hosts {
+		if i > 0 {
+			b = append(b, ',')
+		}
+		one := push.AppendHosts(nil, service, []*registry.Host{h})
+		id := s.options.Registry.InstanceClient(service, h.IP, h.Port, h.Cluster, h.Ephemeral)
+		if h.Metadata == nil {
+			one = bytes.Replace(one, []byte(`,"metadata":{}`), nil, 1)
+		}
+		b = append(b, one[1:len(one)-2]...) // without the brackets of the list and the last of the object
+		b = strconv.AppendInt(append(b, `,"lastBeat":`...), s.options.Registry.LastBeat(service, id).UnixMilli(), 10)
+		b = append(b, `,"marked":false`...)
+		if h.App != "" {
+			b = jackson.AppendText(append(b, `,"app":`...), h.App)
+		}
+		b = append(b, '}')
+	}
+	return append(b, ']')
+}
+
+// catalogPaceNacos1 is GET /catalog/rt/service: how long health checks take, and how often they are. No cluster's pace
+// is kept, so each is as one that has not been checked yet.
+func (s *Server) catalogPaceNacos1(r *request) (answer, *failure) {
+	info, known, failed := s.serviceNamed(r)
+	if failed != nil {
+		return nil, failed
+	}
+	if !known {
+		return nil, plain(http.StatusBadRequest, "request service doesn't exist")
+	}
+	type pace struct {
+		Name  string `json:"name"`
+		Best  int64  `json:"checkRTBest"`
+		Worst int64  `json:"checkRTWorst"`
+		Now   int64  `json:"checkRTNormalized"`
+	}
+	clusters, least := []pace{}, int64(s.options.Registry.Switches().TCPHealth.Min)
+	for _, name := range s.clustersOf(info) {
+		clusters = append(clusters, pace{Name: name, Best: math.MaxInt64, Now: least})
+	}
+	return map[string][]pace{"clusters": clusters}, nil
+}
+
+// metricsNacos1 is GET /operator/metrics. Raft has no queue of tasks to tell of.
+func (s *Server) metricsNacos1(*request) (answer, *failure) {
+	counts := s.options.Registry.Counts()
+	var memory runtime.MemStats
+	runtime.ReadMemStats(&memory)
+	return struct {
+		Status               string `json:"status"`
+		Services             int    `json:"serviceCount"`
+		Instances            int    `json:"instanceCount"`
+		RaftTasks            int    `json:"raftNotifyTaskCount"`
+		ResponsibleServices  int    `json:"responsibleServiceCount"`
+		ResponsibleInstances int    `json:"responsibleInstanceCount"`
+		CPU                  double `json:"cpu"`
+		Load                 double `json:"load"`
+		Memory               double `json:"mem"`
+	}{
+		s.status(), counts.Services, counts.Instances, 0, s.options.Registry.CountServices(func(service model.Service) bool {
+			return s.options.Owner(service.GroupedName()) == s.options.Self
+		}), counts.ResponsibleInstances, -1, -1, double(float64(memory.HeapInuse) / float64(memory.HeapSys)),
+	}, nil
+}
+
+// serversNacos1 is GET /operator/servers.
+func (s *Server) serversNacos1(r *request) (answer, *failure) {
+	onlyUp := equalsTrue(r.optional("healthy", "false"))
+	return map[string][]memberJSON{"servers": s.membersLike(func(m Member) bool { return !onlyUp || m.State == statusUp })}, nil
+}
+
+// serverStatusNacos1 is GET /operator/server/status, by which members reported before 1.4.0.
+func (s *Server) serverStatusNacos1(r *request) (answer, *failure) {
+	p := r.bound()
+	p.text("serverStatus")
+	return ok, p.failed
+}
+
+// distroStatusNacos1 is GET /operator/distro/status.
+func (s *Server) distroStatusNacos1(r *request) (answer, *failure) {
+	if r.optional("action", "view") != "view" {
+		return map[string]string{}, nil
+	}
+	return map[string][]memberJSON{"status": s.membersLike(func(Member) bool { return true })}, nil
+}
+
+// distroServerNacos1 is GET /operator/distro/server: who is responsible for a service.
+func (s *Server) distroServerNacos1(r *request) (answer, *failure) {
+	info, known, failed := s.serviceNamed(r)
+	if failed != nil {
+		return nil, failed
+	}
+	if !known {
+		return nil, plain(http.StatusBadRequest, "service not found")
+	}
+	return map[string]string{"responsibleServer": s.options.Owner(info.Service.GroupedName())}, nil
+}
+
+// clusterStateNacos1 is GET /operator/cluster/state: this node in the Raft group.
+func (s *Server) clusterStateNacos1(*request) (answer, *failure) {
+	raft, state := s.options.Raft(), "FOLLOWER"
+	if own, err := rpc.Offset(s.options.Self, rpc.RaftOffset); err == nil && raft.Leader == own {
+		state = "LEADER"
+	}
+	return struct {
+		Address string `json:"ip"`
+		Vote    string `json:"voteFor,omitempty"`
+		Term    uint64 `json:"term"`
+		State   string `json:"state"`
+	}{s.options.Self, raft.Leader, raft.Term, state}, nil
+}
+
+// clusterReportNacos1 is POST /v1/core/cluster/report. Members of this cluster report otherwise (package membership).
+func (s *Server) clusterReportNacos1(*request) (answer, *failure) {
+	problem := "Node information is illegal"
+	return restResult{Code: http.StatusBadRequest, Message: &problem}, nil
+}
+
+// namespaceLineNacos1 is a namespace in a list, which does not describe it.
+type namespaceLineNacos1 struct {
+	namespaceJSON
+	Description *string `json:"namespaceDesc,omitempty"`
+}
+
+// namespacesNacos1 is GET /v1/console/namespaces; one that is unknown fails without words.
+func (s *Server) namespacesNacos1(r *request) (answer, *failure) {
+	s.catchUp(r) // in Nacos all members read one table
+	switch {
+	case r.raw("show") == "all" && r.has("namespaceId"):
+		n, made := s.namespaceOf(r.raw("namespaceId"))
+		if !made {
+			return nil, exception("")
+		}
+		if n.ID == "" {
+			n.Name, *n.Description = "Public", "Public Namespace"
+		}
+		return n, nil
+	case r.raw("show") == "all" || r.raw("checkNamespaceIdExist") == "true":
+		return s.oldNamespaces(r)
+	}
+	lines := []namespaceLineNacos1{}
+	for _, n := range s.allNamespaces() {
+		lines = append(lines, namespaceLineNacos1{namespaceJSON: n})
+	}
+	return result(lines), nil
+}

@@ -1,0 +1,156 @@
+package httpapi
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"muster/model"
+	"muster/nodes/jackson"
+	"muster/nodes/paramcheck"
+	"muster/nodes/push"
+)
+
+// sought is the service that a request looks for. Only instances check the form of its name: of a name in another form
+// there is no service.
+func (r *request) sought() model.Service {
+	group, name, _ := strings.Cut(r.raw("serviceName"), "@@")
+	return model.Service{Namespace: r.namespace(), Group: group, Name: name}
+}
+
+// serviceNamesNacos1 is GET /service/names: the names that a regular expression finds, of all namespaces unless one is
+// named; the count is that of namespaces.
+func (s *Server) serviceNamesNacos1(r *request) (answer, *failure) {
+	matches, failed := matcher(r.raw("expr"))
+	names := map[string][]string{}
+	for _, namespace := range s.namespacesWanted(r) {
+		if len(s.options.Registry.Services(namespace)) == 0 {
+			return nil, exception("")
+		}
+		if failed != nil {
+			return nil, failed
+		}
+		names[namespace] = s.namesNacos1(r, namespace, matches)
+	}
+	return struct {
+		Names map[string][]string `json:"services"`
+		Count int                 `json:"count"`
+	}{names, len(names)}, nil
+}
+
+// allNamesNacos1 is /api/allDomNames: the names of all services by namespace.
+func (s *Server) allNamesNacos1(r *request) (answer, *failure) {
+	names, count := map[string][]string{}, 0
+	for _, namespace := range s.namespacesUsed() {
+		names[namespace] = s.namesNacos1(r, namespace, func(string) bool { return true })
+		count += len(names[namespace])
+	}
+	return struct {
+		Count int                 `json:"count"`
+		Names map[string][]string `json:"doms"`
+	}{count, names}, nil
+}
+
+// namesNacos1 are the names, without their groups and in the order of a Java HashSet, of a namespace's services that
+// match; with responsibleOnly=true of those that this node answers for.
+func (s *Server) namesNacos1(r *request, namespace string, matches func(string) bool) []string {
+	names := []string{}
+	for _, info := range s.options.Registry.Services(namespace) {
+		grouped := info.Service.GroupedName()
+		if matches(grouped) && (!equalsTrue(r.optional("responsibleOnly", "false")) || s.options.Owner(grouped) == s.options.Self) {
+			names = append(names, info.Service.Name)
+		}
+	}
+	return inHashSet(names)
+}
+
+// serviceChecksumNacos1 is PUT /service/checksum.
+func (s *Server) serviceChecksumNacos1(r *request) (answer, *failure) {
+	info, known, failed := s.serviceNamed(r)
+	if failed != nil {
+		return nil, failed
+	}
+	if !known {
+		return nil, exception("serviceName not found: " + info.Service.GroupedName())
+	}
+	return map[string]string{"checksum": push.Checksum(s.options.Registry.View(info.Service), metadataOf(info))}, nil
+}
+
+// serviceStatusNacos1 is POST /service/status, by which members of Nacos 1.x tell each other of health. Members of this
+// cluster do so otherwise (package distro), so what comes here changes nothing.
+func (s *Server) serviceStatusNacos1(r *request) (answer, *failure) {
+	var report struct {
+		Statuses string `json:"statuses"`
+		From     string `json:"clientIP"`
+	}
+	if jackson.Unmarshal(r.body, &report) != nil {
+		return nil, exception("errCode: 101, errMsg: Nacos deserialize failed.  ")
+	}
+	if !slices.ContainsFunc(s.options.Members(), func(m Member) bool { return m.Address == report.From }) {
+		return nil, exception("ip: " + report.From + " is not in serverlist")
+	}
+	return ok, nil
+}
+
+// subscriberNacos1JSON is a subscriber as Nacos 1.x shows it.
+type subscriberNacos1JSON struct {
+	Address   string `json:"addrStr"`
+	Agent     string `json:"agent"`
+	App       string `json:"app"`
+	IP        string `json:"ip"`
+	Namespace string `json:"namespaceId"`
+	Service   string `json:"serviceName"`
+}
+
+func subscribersNacos1(list []subscriberJSON) []subscriberNacos1JSON {
+	shown := []subscriberNacos1JSON{}
+	for _, s := range list {
+		shown = append(shown, subscriberNacos1JSON{s.Address, s.Agent, s.App, s.IP, s.Namespace, s.Service})
+	}
+	return shown
+}
+
+// setClusterNacos1 is PUT /cluster. The port 0 is set and then refused, as in Nacos.
+func (s *Server) setClusterNacos1(r *request) (answer, *failure) {
+	p := r.parameters()
+	name := p.text("clusterName")
+	p.text("serviceName")
+	port, service := number0(p.text("checkPort")), r.sought()
+	if _, known := s.options.Registry.Service(service); !known {
+		p.refuse(exception("service not found:" + service.GroupedName()))
+	}
+	p.text("useInstancePort4Check")
+	checker := p.text("healthChecker")
+	if p.failed != nil {
+		return nil, p.failed
+	}
+	if !paramcheck.LegalCluster(name) {
+		return nil, illegalClusterNacos1(name)
+	}
+	if failed := s.changeCluster(r, service, name, port, p.flagOr("useInstancePort4Check", true), checker); failed != nil {
+		failed.status = http.StatusInternalServerError
+		return nil, failed
+	}
+	if port == 0 {
+		return nil, exception("Param 'checkPort' is illegal, want a number from 1 to 65535")
+	}
+	return ok, nil
+}
+
+// setHealthNacos1 sets an instance's health by hand, where no checker looks after the cluster.
+func (s *Server) setHealthNacos1(r *request, service model.Service, ip string, port int, cluster string, healthy bool) *failure {
+	info, known := s.options.Registry.Service(service)
+	if !known || !slices.Contains(s.clustersOf(info), cluster) {
+		return exception("")
+	}
+	if clusterOf(metadataOf(info), cluster).Checker.Type != checkNone {
+		return plain(http.StatusBadRequest, "health check is still working, service: "+service.GroupedName())
+	}
+	host, there := s.options.Registry.View(service).Find(ip, port, cluster)
+	if !there {
+		return nil
+	}
+	p := publishedNacos1(host)
+	p.Healthy = healthy
+	return s.publishNacos1(r, service, p, host.Ephemeral)
+}

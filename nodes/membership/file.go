@@ -1,0 +1,84 @@
+package membership
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+	"unicode"
+
+	"muster/model/text"
+	"muster/nodes/rpc"
+)
+
+// ReadList reads members from a file like Nacos's cluster.conf: an address a line, or several with commas between them;
+// # begins a comment. See ParseList for the rest.
+func ReadList(path, port string) ([]string, error) {
+	content, err := text.ReadFile(path)
+	if err != nil {
+		return nil, fmt.Errorf("read the list of members: %w", err)
+	}
+	listed, err := ParseList(string(content), port)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return listed, nil
+}
+
+// ParseList reads members as Nacos does. Where no port is named, it is that of this node (Nacos:
+// MemberUtil.singleParse). What follows a question mark (?raft_port=) says nothing more: the port of Raft follows from
+// the first. Each member counts once.
+func ParseList(content, port string) (listed []string, err error) {
+	lines := strings.Split(content, "\n")
+	for number, line := range lines {
+		line, _, _ = strings.Cut(line, "#")
+		for _, item := range strings.FieldsFunc(line, func(c rune) bool { return c == ',' || c == ';' || c == '，' }) {
+			if item = strings.TrimSpace(item); item == "" {
+				continue
+			}
+			address, err := parseAddress(item, port)
+			switch {
+			case err != nil && len(lines) > 1:
+				return nil, fmt.Errorf("line %d: %w", number+1, err)
+			case err != nil:
+				return nil, err
+			case !slices.Contains(listed, address):
+				listed = append(listed, address)
+			}
+		}
+	}
+	if len(listed) == 0 {
+		return nil, errors.New("it lists no member; want ip:port lines, for example 10.0.0.1:8848")
+	}
+	return listed, nil
+}
+
+// parseAddress returns a member as "host:port". Its host stays as it is written: Raft knows members by that.
+func parseAddress(item, port string) (string, error) {
+	host, _, _ := strings.Cut(item, "?")
+	host = strings.Replace(host, "：", ":", 1)
+	if named, its, err := net.SplitHostPort(host); err == nil && !strings.ContainsFunc(its, unicode.IsSpace) {
+		host, port = named, its
+	}
+	host = strings.Trim(host, "[]")
+	if _, err := netip.ParseAddr(host); err != nil && !isHostName(host) {
+		return "", fmt.Errorf("member %q: want ip:port or name:port, for example 10.0.0.1:8848, and # before a comment", item)
+	}
+	address := net.JoinHostPort(host, port)
+	for _, offset := range []int{rpc.RaftOffset, rpc.ClusterOffset} {
+		if _, err := rpc.Offset(address, offset); err != nil {
+			return "", err
+		}
+	}
+	return address, nil
+}
+
+// isHostName reports whether a text can be the name of a host. One of numbers alone is an address that lacks something.
+func isHostName(host string) bool {
+	odd := func(c rune) bool {
+		return !unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune(".-_", c)
+	}
+	return !strings.ContainsFunc(host, odd) && strings.ContainsFunc(host, unicode.IsLetter)
+}

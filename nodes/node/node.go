@@ -1,0 +1,286 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"muster/nodes/auth"
+	"muster/nodes/balancer"
+	"muster/nodes/consensus"
+	"muster/nodes/defect"
+	"muster/nodes/distro"
+	"muster/nodes/grpcapi"
+	"muster/nodes/httpapi"
+	"muster/nodes/liveness"
+	"muster/nodes/membership"
+	"muster/nodes/probe"
+	"muster/nodes/push"
+	"muster/nodes/registry"
+	"muster/nodes/rpc"
+)
+
+// stopTimeout bounds how long a node that did not start takes to end in good order.
+const stopTimeout = 10 * time.Second
+
+// Node is one that runs. Make it with Start.
+type Node struct {
+	state      *registry.Registry
+	accounts   *auth.Editor
+	membership *membership.Membership
+	consensus  *consensus.Node
+	api        *httpapi.Server
+	// rpc answers members; api answers clients that speak HTTP, sdk those that speak gRPC.
+	rpc   *rpc.Server
+	sdk   *rpc.SDK
+	peers *rpc.Pool
+	// raftPeers are peers too, unless the node is broken on purpose.
+	raftPeers *rpc.Pool
+	// datagrams tells subscribers over UDP.
+	datagrams *push.Datagrams
+	// pusher tells those that have connections, prober looks after persistent instances.
+	pusher *push.Pusher
+	prober *probe.Prober
+	// crowded counts connections that were one too many from their address.
+	crowded *atomic.Uint64
+
+	started time.Time
+	// seeded is closed when the node knows the cluster's accounts.
+	seeded chan struct{}
+	// broken gets the error of the first part that stops by itself.
+	broken chan error
+	cancel context.CancelFunc
+	loops  sync.WaitGroup
+}
+
+// membersFileEvery is how often the file with the members is read again.
+const membersFileEvery = 3 * time.Second
+
+// Start starts a node and returns it once it serves clients, or when the context ends: then it serves what it knows.
+//
+// It makes the parts, each from those before it, and sets them going. Clients' requests are answered last, when
+// everything behind them works and the node knows what its peers know: until then they are refused, so that clients go
+// to another node at once instead of being shown an empty registry.
+func Start(ctx context.Context, o Options) (*Node, error) {
+	o, err := o.Complete()
+	if err != nil {
+		return nil, err
+	}
+	crowded := new(atomic.Uint64)
+	listeners, err := listen(o, crowded)
+	if err != nil {
+		return nil, err
+	}
+	n := &Node{started: time.Now(), crowded: crowded, broken: make(chan error, 1), peers: rpc.NewPool(rpc.ClusterAddress), rpc: rpc.NewServer(o.Log)}
+	n.raftPeers = n.peers
+	if defect.On(consensus.KeepBrokenConnections) {
+		n.raftPeers, n.rpc = rpc.NewStubbornPool(rpc.ClusterAddress), rpc.NewStubbornServer(o.Log)
+	}
+	replication, err := n.wire(o, listeners)
+	if err != nil {
+		return nil, errors.Join(err, listeners.close(), n.peers.Close(), n.raftPeers.Close())
+	}
+	catchUp(ctx, sources{
+		barrier: n.agreed, led: func() bool { return n.consensus.Status().Leader != "" },
+		loaded: replication.Loaded(), loading: replication.Loading,
+	}, o.Log)
+	type door struct {
+		offset int
+		serve  func(net.Listener) error
+	}
+	doors := []door{{0, n.api.Serve}}
+	if o.Profile != registry.Nacos1 {
+		doors = append(doors, door{rpc.SDKOffset, n.sdk.Serve})
+	}
+	for _, clients := range doors {
+		listener, err := listenAt(o, clients.offset, crowded)
+		if err != nil {
+			ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
+			defer cancel()
+			return nil, errors.Join(fmt.Errorf("listen for clients: %w", err), n.Stop(ctx))
+		}
+		n.loop(func() error { return clients.serve(listener) })
+	}
+	return n, nil
+}
+
+// wire makes the parts and sets all going but the one that answers clients.
+func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro, err error) {
+	guard, seed, err := n.authenticate(o.Accounts, o.Log)
+	if err != nil {
+		return nil, err
+	}
+	n.membership, err = membership.New(o.membership(membership.Config{
+		Self: o.Address, Members: o.Members, Peers: n.peers, Logger: o.Log,
+	}))
+	if err != nil {
+		return nil, err
+	}
+	n.state = registry.New(registry.Options{
+		Profile: o.Profile, Self: o.Address, Owner: n.membership.Owner, QuietPersistent: o.QuietPersistent, Ages: o.Ages,
+		Limits: registry.Limits{Bytes: o.DataMiB << 20},
+	})
+	n.consensus, err = consensus.Open(consensus.Config{
+		Self: o.Address, Members: o.Members, ResetMembers: o.ResetMembers, DataFolder: o.Data,
+		Machine:  machine{n.state, n.accounts.Directory},
+		Listener: listeners.raft, Identity: identityOf(guard), Peers: n.raftPeers, Logger: o.Log,
+		Refusals: []error{registry.ErrServiceExists, registry.ErrServiceNotEmpty, registry.ErrNamespaceExists},
+	})
+	if err != nil {
+		return nil, err
+	}
+	n.membership.OnChange(n.consensus.SetMembers)
+	n.prober = probe.New(probe.Options{Registry: n.state, Propose: n.propose, Log: o.Log})
+	living := liveness.New(o.liveness(liveness.Options{
+		Registry: n.state, KeepSilent: o.KeepSilent, Intervals: o.CleanEvery, Log: o.Log, Propose: n.propose, Leads: n.leads,
+	}))
+	host, _, err := net.SplitHostPort(o.Address)
+	if err != nil {
+		return nil, fmt.Errorf("this node's address %q: %w", o.Address, err)
+	}
+	n.sdk = grpcapi.New(grpcapi.Options{
+		Registry: n.state, Log: o.Log, IP: host, Rules: o.ParamCheck, Propose: n.propose, Barrier: n.consensus.ReadBarrier,
+		Auth: guard, Most: o.SDKConnections, MostPerIP: o.SDKConnectionsPerAddress,
+	})
+	connections := balancer.New(balancer.Options{Self: o.Address, SDK: n.sdk, Peers: n.peers, Members: n.addresses, Log: o.Log})
+	n.api = httpapi.New(httpapi.Options{
+		Self: o.Address, ContextPath: o.ContextPath, Profile: o.Profile, Rules: o.ParamCheck, Registry: n.state,
+		Liveness: living, Log: o.Log, Owner: n.membership.Owner, Members: n.members, Raft: n.raft,
+		Propose: n.propose, Barrier: n.consensus.ReadBarrier, Operate: n.consensus.Operate, RaftOperations: consensus.Operations,
+		Pushes: n.pushes, Balancer: connections, Auth: guard, Accounts: n.accounts, Metrics: o.Metrics, Counters: n.counters,
+	})
+	n.pusher = push.New(n.state, n.sdk)
+	n.datagrams = push.NewDatagrams(n.state, listeners.pushes, o.pushes(n.state), o.Log)
+	replication = distro.New(o.distro(distro.Config{Registry: n.state, Membership: n.membership, Peers: n.peers, Logger: o.Log}))
+	n.membership.Handle(n.rpc)
+	n.consensus.Handle(n.rpc)
+	replication.Handle(n.rpc)
+	connections.Handle(n.rpc)
+
+	ctx, cancel := context.WithCancel(context.Background())
+	n.cancel = cancel
+	n.loop(func() error { return n.rpc.Serve(listeners.cluster) })
+	n.loop(func() error { n.datagrams.Serve(); return nil })
+	n.loop(func() error { n.membership.Run(ctx); return nil })
+	if o.MembersFile != "" {
+		n.loop(func() error { n.membership.Follow(ctx, o.MembersFile, membersFileEvery, o.Reload); return nil })
+	}
+	n.loop(func() error { replication.Run(ctx); return nil })
+	n.loop(func() error { living.Run(ctx); return nil })
+	n.loop(func() error { seed(ctx); return nil })
+	if !o.NoHealthChecks {
+		n.loop(func() error { n.prober.Run(ctx); return nil })
+	}
+	return replication, nil
+}
+
+// loop runs a part until it ends by itself or by stop.
+func (n *Node) loop(part func() error) {
+	n.loops.Go(func() {
+		if err := part(); err != nil {
+			select {
+			case n.broken <- err:
+			default: // the first error ends the node; the others follow from it
+			}
+		}
+	})
+}
+
+// Broken delivers the error of the first part that stops by itself. The node is of no use then, and is to be stopped.
+func (n *Node) Broken() <-chan error { return n.broken }
+
+// Stop ends the parts in the order in which requests pass through them. It waits for those under way while the context
+// lasts.
+func (n *Node) Stop(ctx context.Context) error {
+	var errs []error
+	if err := n.api.Shutdown(ctx); err != nil {
+		errs = append(errs, fmt.Errorf("stop answering HTTP: %w", err))
+	}
+	n.cancel()
+	if err := n.consensus.Close(ctx); err != nil {
+		errs = append(errs, fmt.Errorf("stop Raft: %w", err))
+	}
+	n.sdk.Stop(ctx)
+	n.rpc.Stop(ctx)
+	if err := n.datagrams.Close(); err != nil {
+		errs = append(errs, fmt.Errorf("close the socket of pushes: %w", err))
+	}
+	if err := errors.Join(n.peers.Close(), n.raftPeers.Close()); err != nil {
+		errs = append(errs, fmt.Errorf("close the connections to peers: %w", err))
+	}
+	n.loops.Wait()
+	return errors.Join(errs...)
+}
+
+// propose brings a command to the Raft group. A refusal is an error like any other.
+func (n *Node) propose(ctx context.Context, command registry.Command) error {
+	text, err := command.Encode()
+	if err != nil {
+		return err
+	}
+	if err := n.state.Admit(command, text); err != nil {
+		return err
+	}
+	answer, err := n.consensus.Apply(ctx, text)
+	if refusal, refused := answer.(error); err == nil && refused {
+		return refusal
+	}
+	return err
+}
+
+func (n *Node) pushes(reset bool) push.State { return n.datagrams.State(reset) }
+
+// counters are what the parts have counted, for metrics.
+func (n *Node) counters() httpapi.Counters {
+	return httpapi.Counters{
+		Pushes: n.pusher.Tally(), Checks: n.prober.Checks(),
+		Refused: map[string]uint64{"raft": n.consensus.Status().Refused, "connection": n.crowded.Load(), "sdk-connection": n.sdk.Refused()},
+	}
+}
+
+func (n *Node) leads() bool { return n.consensus.Status().State == "leader" }
+
+// members are the cluster's members as the API shows them. Nobody reports to itself: this node's last sign of life is
+// its start.
+func (n *Node) members() []httpapi.Member {
+	var members []httpapi.Member
+	for _, m := range n.membership.Members() {
+		if m.Refreshed.IsZero() {
+			m.Refreshed = n.started
+		}
+		members = append(members, httpapi.Member{Address: m.Address, State: string(m.State), Failures: m.Failures, Refreshed: m.Refreshed})
+	}
+	return members
+}
+
+// addresses are those of the members.
+func (n *Node) addresses() []string {
+	var addresses []string
+	for _, m := range n.membership.Members() {
+		addresses = append(addresses, m.Address)
+	}
+	return addresses
+}
+
+// raft is the Raft group as the API shows it.
+func (n *Node) raft() httpapi.RaftGroup {
+	status := n.consensus.Status()
+	group := httpapi.RaftGroup{Leader: raftAddress(status.Leader), Term: status.Term}
+	for _, member := range status.Members {
+		group.Members = append(group.Members, raftAddress(member))
+	}
+	return group
+}
+
+// raftAddress is where a member answers Raft messages; "" for no member.
+func raftAddress(member string) string {
+	address, err := rpc.Offset(member, rpc.RaftOffset)
+	if err != nil {
+		return ""
+	}
+	return address
+}

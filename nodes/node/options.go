@@ -1,0 +1,253 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"muster/nodes/auth"
+	"muster/nodes/intake"
+	"muster/nodes/liveness"
+	"muster/nodes/membership"
+	"muster/nodes/paramcheck"
+	"muster/nodes/registry"
+	"muster/nodes/rpc"
+)
+
+// The defaults of Options.
+const (
+	DefaultAddress = "127.0.0.1:8848"
+	DefaultData    = "data"
+)
+
+// Options say how a node is to be. The zero value is a node alone on this machine, its data below the working
+// directory.
+type Options struct {
+	// Address is where the node is, "ip:port": its members and clients know it by that. Default: DefaultAddress, or the
+	// member that this machine is.
+	Address string
+	// Listen is the IP address or host name at which the node takes connections, where that is another one than in
+	// Address: in a container, behind NAT. "0.0.0.0" and "::" stand for all that the machine has. Default: the host of
+	// Address.
+	Listen string
+	// Members are the addresses of all members; this one may be missing. Default: this node alone.
+	Members []string
+	// MembersFile lists the members instead, whatever Members says. It is read again every 3 s, and at once when Reload
+	// delivers.
+	MembersFile string
+	Reload      <-chan os.Signal
+	// Data is the folder of Raft's log and snapshots, the node's own. Default: DefaultData.
+	Data string
+	// ResetMembers lets Members replace the members that Data holds. Use it when a majority has lost its addresses.
+	ResetMembers bool
+	// Profile is the generation of Nacos to be like. Default: registry.Nacos2.
+	Profile registry.Profile
+	// NoHealthChecks leaves persistent instances unprobed.
+	NoHealthChecks bool
+	// KeepSilent leaves instances that stopped beating in their lists, unhealthy (Nacos:
+	// nacos.naming.expireInstance=false).
+	KeepSilent bool
+	// ParamCheck says which parameters are refused.
+	ParamCheck paramcheck.Rules
+	// Ages are how long what nobody needs stays. Default: see registry.Ages.
+	Ages registry.Ages
+	// CleanEvery is how often it is looked for. Default: see liveness.Intervals.
+	CleanEvery liveness.Intervals
+	// ContextPath is what paths begin with besides /nacos; "/" for nothing.
+	ContextPath string
+	// QuietPersistent keeps changes of persistent services from their subscribers.
+	QuietPersistent bool
+	// Accounts turn authentication on, and are those that an empty cluster begins with. Nil: it is off.
+	Accounts *auth.Accounts
+	// Insecure permits a node without Accounts where other machines can connect.
+	Insecure bool
+	// Metrics opens /nacos/actuator/prometheus.
+	Metrics bool
+	// Connections bounds those at each port. Default: see intake.Limits.
+	Connections intake.Limits
+	// SDKConnections bounds clients' gRPC connections, SDKConnectionsPerAddress those from one IP address. Default: as
+	// many as the port takes.
+	SDKConnections, SDKConnectionsPerAddress int
+	// DataMiB bounds the memory, in MiB, that clients' data may take. Default: registry.DefaultBytes.
+	DataMiB int64
+	// Log is told what happens. Default: slog.Default().
+	Log *slog.Logger
+}
+
+// nameTimeout is how long it may take to find out whose the name of a member is.
+const nameTimeout = 2 * time.Second
+
+// mostLimit is the most that a limit may be: 2^30, which is none.
+const mostLimit = 1 << 30
+
+// OptionError says what is wrong with an option, and what would be right.
+type OptionError struct {
+	// Option is the name of the field of Options.
+	Option string
+	Err    error
+}
+
+func (e *OptionError) Error() string { return e.Option + ": " + e.Err.Error() }
+func (e *OptionError) Unwrap() error { return e.Err }
+
+// ErrOpen refuses a node that anybody could change.
+var ErrOpen = errors.New("other machines can connect, and authentication is off; want Accounts, or Insecure where the network keeps strangers out")
+
+// Complete returns the options with defaults and the members' file filled in, or an OptionError.
+func (o Options) Complete() (Options, error) {
+	o.Address = cmp.Or(o.Address, DefaultAddress)
+	o.Data = cmp.Or(o.Data, DefaultData)
+	o.ContextPath = cmp.Or(o.ContextPath, "/nacos")
+	o.Profile = cmp.Or(o.Profile, registry.Nacos2)
+	o.Connections = o.Connections.OrDefaults()
+	o.DataMiB = cmp.Or(o.DataMiB, registry.DefaultBytes>>20)
+	o.Log = cmp.Or(o.Log, slog.Default())
+	if err := checkAddress(o.Address); err != nil {
+		return o, &OptionError{"Address", err}
+	}
+	if o.Profile != registry.Nacos1 && o.Profile != registry.Nacos2 {
+		return o, &OptionError{"Profile", fmt.Errorf("%q; want %s or %s", o.Profile, registry.Nacos1, registry.Nacos2)}
+	}
+	if err := o.checkLimits(); err != nil {
+		return o, err
+	}
+	o, err := o.withMembers()
+	if err != nil {
+		return o, err
+	}
+	host, _, err := net.SplitHostPort(o.Address)
+	if err != nil {
+		return o, &OptionError{"Address", err}
+	}
+	o.Listen = cmp.Or(o.Listen, host)
+	if err := o.checkAccess(); err != nil {
+		return o, &OptionError{"Address", err}
+	}
+	return o, nil
+}
+
+// withMembers reads the members' file, if there is one, and completes the list. A list of the others is taken for one
+// that this node belongs to. Where others cannot reach Address, the node is the member that this machine is.
+func (o Options) withMembers() (Options, error) {
+	host, port, err := net.SplitHostPort(o.Address)
+	if err != nil {
+		return o, err
+	}
+	option, where := "Members", ""
+	if o.MembersFile != "" {
+		option, where = "MembersFile", o.MembersFile+": "
+		o.Members, err = membership.ReadList(o.MembersFile, port)
+	} else if len(o.Members) > 0 {
+		o.Members, err = membership.ParseList(strings.Join(o.Members, ","), port)
+	}
+	if err != nil {
+		return o, &OptionError{option, err}
+	}
+	if slices.Contains(o.Members, o.Address) {
+		return o, nil
+	}
+	if isLocal(host) && len(o.Members) > 0 && !slices.ContainsFunc(o.Members, isLocalMember) {
+		member := memberAt(o.Members, port, machineAddresses()...)
+		if member == "" {
+			return o, &OptionError{"Address", fmt.Errorf("%s, where the members %s cannot reach this node; want the address that they know it by",
+				o.Address, strings.Join(o.Members, ", "))}
+		}
+		o.Address = member
+		return o, nil
+	}
+	if name := memberAt(o.Members, port, host); name != "" {
+		return o, &OptionError{option, fmt.Errorf("%s%s is this node, whose address is %s; want it called the same in both", where, name, o.Address)}
+	}
+	o.Members = append(slices.Clone(o.Members), o.Address)
+	return o, nil
+}
+
+// memberAt returns the member that has this port, and one of these IP addresses itself or by its name; "" if there is
+// none.
+func memberAt(members []string, port string, addresses ...string) string {
+	for _, member := range members {
+		host, its, _ := net.SplitHostPort(member)
+		if its == port && slices.ContainsFunc(addressesOf(host), func(a string) bool { return slices.Contains(addresses, a) }) {
+			return member
+		}
+	}
+	return ""
+}
+
+// addressesOf are the IP addresses of a host; none if nobody knows its name.
+func addressesOf(host string) []string {
+	if net.ParseIP(host) != nil {
+		return []string{host}
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), nameTimeout)
+	defer cancel()
+	found, _ := net.DefaultResolver.LookupHost(ctx, host)
+	return found
+}
+
+// machineAddresses are the IP addresses of this machine, as far as it tells.
+func machineAddresses() (addresses []string) {
+	networks, _ := net.InterfaceAddrs()
+	for _, network := range networks {
+		if at, ok := network.(*net.IPNet); ok {
+			addresses = append(addresses, at.IP.String())
+		}
+	}
+	return addresses
+}
+
+// isLocal reports whether only this machine can connect to a host.
+func isLocal(host string) bool { return host == "localhost" || net.ParseIP(host).IsLoopback() }
+
+func isLocalMember(member string) bool {
+	host, _, _ := net.SplitHostPort(member)
+	return isLocal(host)
+}
+
+// checkAccess makes sure that nobody opens a node to the world by mistake.
+func (o Options) checkAccess() error {
+	if o.Accounts != nil || o.Insecure || isLocal(o.Listen) {
+		return nil
+	}
+	return fmt.Errorf("%s: %w", o.Listen, ErrOpen)
+}
+
+// checkLimits makes sure that limits leave room for something.
+func (o Options) checkLimits() error {
+	for _, limit := range []struct {
+		option       string
+		value, least int64
+	}{
+		{"Connections.All", int64(o.Connections.All), 1},
+		{"Connections.PerAddress", int64(o.Connections.PerAddress), 1},
+		{"SDKConnections", int64(o.SDKConnections), 0},
+		{"SDKConnectionsPerAddress", int64(o.SDKConnectionsPerAddress), 0},
+		{"DataMiB", o.DataMiB, 1},
+	} {
+		if limit.value < limit.least || limit.value > mostLimit {
+			return &OptionError{limit.option, fmt.Errorf("%d; want %d to %d", limit.value, limit.least, mostLimit)}
+		}
+	}
+	return nil
+}
+
+// checkAddress makes sure that an address and its three other ports can be listened on.
+func checkAddress(address string) error {
+	host, text, err := net.SplitHostPort(address)
+	if err != nil || host == "" {
+		return fmt.Errorf("%q; want ip:port, for example %s", address, DefaultAddress)
+	}
+	port, err := strconv.Atoi(text)
+	if err != nil || port+rpc.RaftOffset < 1 || port+rpc.ClusterOffset > 65535 {
+		return fmt.Errorf("port %q of %q; want a number from %d to %d", text, address, 1-rpc.RaftOffset, 65535-rpc.ClusterOffset)
+	}
+	return nil
+}

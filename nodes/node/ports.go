@@ -1,0 +1,79 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"sync/atomic"
+	"syscall"
+
+	"muster/nodes/intake"
+	"muster/nodes/rpc"
+)
+
+// listeners are the ports that a node's peers use, and the socket that pushes leave by; the ports of clients open last.
+type listeners struct {
+	cluster, raft net.Listener
+	pushes        net.PacketConn
+}
+
+// listen opens those ports of a node, or none.
+func listen(o Options, crowded *atomic.Uint64) (listeners, error) {
+	var l listeners
+	for _, port := range []struct {
+		offset int
+		into   *net.Listener
+	}{{rpc.ClusterOffset, &l.cluster}, {rpc.RaftOffset, &l.raft}} {
+		var err error
+		if *port.into, err = listenAt(o, port.offset, crowded); err != nil {
+			return l, errors.Join(err, l.close())
+		}
+	}
+	pushes, err := net.ListenPacket("udp", net.JoinHostPort(o.Listen, "0"))
+	if err != nil {
+		return l, errors.Join(fmt.Errorf("open a socket for pushes at %s: %w", o.Listen, err), l.close())
+	}
+	l.pushes = pushes
+	return l, nil
+}
+
+// listenAt opens one of the ports of a node, which takes in no more connections than its options say, and counts those
+// that are too many from their address.
+func listenAt(o Options, offset int, crowded *atomic.Uint64) (net.Listener, error) {
+	at, err := rpc.Offset(o.Address, offset)
+	if err != nil {
+		return nil, err
+	}
+	_, port, err := net.SplitHostPort(at)
+	if err != nil {
+		return nil, err
+	}
+	at = net.JoinHostPort(o.Listen, port)
+	listener, err := net.Listen("tcp", at)
+	switch {
+	case errors.Is(err, syscall.EADDRNOTAVAIL):
+		return nil, fmt.Errorf("listen on %s: %w; want --listen with an address of this machine, or 0.0.0.0 for all", at, err)
+	case err != nil:
+		return nil, fmt.Errorf("listen on %s, one of the ports of %s: %w", at, o.Address, err)
+	}
+	return intake.Listen(listener, o.Connections, refuser(offset, o.Connections.PerAddress), crowded), nil
+}
+
+// close closes those that are open still.
+func (l listeners) close() error {
+	var errs []error
+	for _, listener := range []net.Listener{l.cluster, l.raft} {
+		if listener == nil {
+			continue
+		}
+		if err := listener.Close(); !errors.Is(err, net.ErrClosed) {
+			errs = append(errs, err)
+		}
+	}
+	if l.pushes != nil {
+		if err := l.pushes.Close(); !errors.Is(err, net.ErrClosed) {
+			errs = append(errs, err)
+		}
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,184 @@
+// Package packaging holds what brings muster to others, and the tests that walk in as they would.
+package packaging
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+var doors = flag.Bool("doors", false, "try all ways in, which takes some minutes: make doors")
+
+// shell runs a command in a folder and wants it to succeed; the environment is this process's with the given changes.
+func shell(t *testing.T, folder string, environment []string, command string) string {
+	t.Helper()
+	said, _ := timed(t, folder, environment, command)
+	return said
+}
+
+// timed does so, and tells how long processors worked for it.
+func timed(t *testing.T, folder string, environment []string, command string) (said string, worked time.Duration) {
+	t.Helper()
+	began := time.Now()
+	c := exec.Command("bash", "-euo", "pipefail", "-c", command)
+	c.Dir = folder
+	c.Env = append(os.Environ(), environment...)
+	out, err := c.CombinedOutput()
+	worked = c.ProcessState.UserTime() + c.ProcessState.SystemTime()
+	t.Logf("%s\n(%.1f s, in which processors worked for %.1f s)\n%s", command, time.Since(began).Seconds(), worked.Seconds(), out)
+	require.NoError(t, err)
+	return string(out), worked
+}
+
+func skipUnlessAsked(t *testing.T) {
+	t.Helper()
+	if !*doors {
+		t.Skip("takes some minutes: make doors runs it")
+	}
+}
+
+// root is the top of the source tree.
+func root(t *testing.T) string {
+	t.Helper()
+	path, err := filepath.Abs("..")
+	require.NoError(t, err)
+	return path
+}
+
+// useEverything does with muster what it is for, in an empty folder: each command of the catalog, and a program that is
+// not muster's.
+func useEverything(t *testing.T, muster string, environment []string) {
+	folder := t.TempDir()
+	do := func(arguments string) string { return shell(t, folder, environment, muster+" "+arguments) }
+	require.NotContains(t, do("--version"), "unknown")
+	require.Contains(t, do("simulate leader-isolated --seed 7"), "every verdict as expected")
+	do("replay runs/leader-isolated-seed7")
+	require.Contains(t, do("sweep leader-isolated --seed 7 --seeds 1"), "1 runs, 0 not as expected")
+	do("fork runs/leader-isolated-seed7 --at 40s")
+	require.Contains(t, do("conformance --only v1-instance/register-defaults"), "1 (100.0 %)")
+	// As calm, in less than the minute that it takes in real time.
+	do("scenarios --json calm | sed 's/\"calm\"/\"short\"/; /no-ghost/d; s/\"warm_up_ns\": 8/\"warm_up_ns\": 4/; " +
+		"s/\"stop_ns\": 45/\"stop_ns\": 16/; s/\"lasts_ns\": 55/\"lasts_ns\": 24/' >short.json")
+	require.Contains(t, do("live short.json"), "every verdict as expected")
+}
+
+// TestInstalled uses muster as make install leaves it, on a computer without Go.
+func TestInstalled(t *testing.T) {
+	skipUnlessAsked(t)
+	prefix := filepath.Join(t.TempDir(), "usr")
+	shell(t, root(t), nil, "make install PREFIX="+prefix)
+	require.Empty(t, shell(t, prefix, nil, "find . -type f ! -perm -004 -o -type d ! -perm -005"), "root installs for all users")
+	requireLicences(t, prefix)
+	// A go command that always fails stands for none.
+	none := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(none, "go"), []byte("#!/bin/sh\nexit 1\n"), 0o755))
+	environment := []string{"PATH=" + none + ":/usr/bin:/bin:/usr/sbin:/sbin", "HOME=" + t.TempDir(), "XDG_CACHE_HOME=", "GOFLAGS="}
+	useEverything(t, filepath.Join(prefix, "bin", "muster"), environment)
+
+	project := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(project, "go.mod"), []byte("module example.com/hello\n"), 0o644))
+	require.NoError(t, os.WriteFile(filepath.Join(project, "main.go"), []byte("package main\n\nfunc main() { println(\"hello\") }\n"), 0o644))
+	require.Contains(t, shell(t, project, []string{"GOFLAGS="}, filepath.Join(prefix, "bin", "muster")+" run . --for 1s"), "hello")
+}
+
+// requireLicences wants what is passed on to say under which terms.
+func requireLicences(t *testing.T, prefix string) {
+	t.Helper()
+	for _, text := range []string{"LICENSE", "NOTICE", "licenses.txt"} {
+		require.FileExists(t, filepath.Join(prefix, "lib", "muster", text))
+	}
+}
+
+// TestPacked unpacks an archive into a folder and uses it from there as a container does, in which there is nothing
+// else.
+func TestPacked(t *testing.T) {
+	skipUnlessAsked(t)
+	if os.Getuid() != 0 || runtime.GOOS != "linux" {
+		t.Skip("SKIPPED: run this as root on Linux, to change the root folder")
+	}
+	shell(t, root(t), nil, "make dist VERSION=test PLATFORMS=linux-"+runtime.GOARCH)
+	container := t.TempDir()
+	shell(t, container, nil, "mkdir work tmp && tar xzf '"+root(t)+"'/build/dist/muster-test-linux-"+runtime.GOARCH+".tar.gz && mv muster-test-* usr")
+	requireLicences(t, filepath.Join(container, "usr"))
+	said, worked := timed(t, container, nil, "unshare --mount bash -c 'mkdir proc && mount --bind /proc proc && "+
+		"env -i HOME=/work PATH=/usr/bin:/usr/sbin chroot . /usr/bin/muster simulate leader-isolated --seed 7 --out /work/runs'")
+	require.Contains(t, said, "every verdict as expected")
+	require.Less(t, worked, 20*time.Second, "nothing is left to compile, so that two processors are done within 10 s")
+}
+
+// TestOthersCI runs the action's script in a checkout of somebody else's, with a scenario that there is, and one that
+// there is not.
+func TestOthersCI(t *testing.T) {
+	skipUnlessAsked(t)
+	t.Parallel()
+	project := t.TempDir()
+	summary := filepath.Join(project, "summary.md")
+	for _, c := range []struct {
+		scenarios, want string
+		code            int
+	}{
+		{"calm", "| ✅ | calm, seed 1<br>`calm-seed1/report.html` |", 0},
+		{"nonsense", "Nothing could be run", 2},
+	} {
+		command := exec.Command("bash", "-e", filepath.Join(root(t), "packaging", "ci"))
+		command.Dir = project
+		command.Env = append(os.Environ(), "SCENARIOS="+c.scenarios, "GITHUB_STEP_SUMMARY="+summary)
+		said, _ := command.CombinedOutput()
+		require.Equal(t, c.code, command.ProcessState.ExitCode(), "%s", said)
+		written, err := os.ReadFile(summary)
+		require.NoError(t, err)
+		require.Contains(t, string(written), c.want)
+	}
+	require.FileExists(t, filepath.Join(project, "muster-runs", "junit.xml"))
+}
+
+// TestToolOfAnotherModule uses muster as a tool that another module gets from a git server.
+func TestToolOfAnotherModule(t *testing.T) {
+	skipUnlessAsked(t)
+	t.Parallel()
+	server := t.TempDir()
+	shell(t, root(t), nil, "git clone -q --bare . "+server+"/muster && git -C "+server+"/muster branch -f main "+head(t))
+	project := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(project, "go.mod"), []byte("module example.com/shop\n\ngo 1.26\n"), 0o644))
+	environment := []string{
+		"GOFLAGS=", "GOPRIVATE=github.com/example", "HOME=" + t.TempDir(), "XDG_CACHE_HOME=", "GOMODCACHE=" + moduleCache(t), "GOCACHE=" + goCache(t),
+		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://" + server + "/.insteadOf", "GIT_CONFIG_VALUE_0=https://github.com/example/",
+	}
+	shell(t, project, environment, "go mod edit -replace muster=github.com/example/muster@main && go get -tool muster/cmd/muster")
+	useEverything(t, strings.TrimSpace(shell(t, project, environment, "go tool -n muster")), environment)
+}
+
+func head(t *testing.T) string {
+	t.Helper()
+	return strings.TrimSpace(shell(t, root(t), nil, "git rev-parse HEAD"))
+}
+
+func moduleCache(t *testing.T) string {
+	t.Helper()
+	return strings.TrimSpace(shell(t, root(t), nil, "go env GOMODCACHE"))
+}
+
+func goCache(t *testing.T) string {
+	t.Helper()
+	return strings.TrimSpace(shell(t, root(t), nil, "go env GOCACHE"))
+}
+
+// TestModule gives a copy of the module another path, and builds it.
+func TestModule(t *testing.T) {
+	skipUnlessAsked(t)
+	t.Parallel()
+	copied := filepath.Join(t.TempDir(), "copy")
+	shell(t, root(t), nil, "git clone -q . "+copied)
+	environment := []string{"GOFLAGS="}
+	shell(t, copied, environment, "make module MODULE=github.com/example/muster")
+	require.Equal(t, "github.com/example/muster\n", shell(t, copied, environment, "go list -m"))
+	require.NotContains(t, shell(t, copied, environment, "go list -deps -test ./... | grep ^muster || true"), "muster")
+	shell(t, copied, environment, "go build ./... && go test . && GOFLAGS=-mod=mod go -C examples/echo vet .")
+}

@@ -1,0 +1,64 @@
+package cluster
+
+import (
+	"fmt"
+	"net"
+	"strconv"
+
+	"muster/registries"
+)
+
+// Step is how far apart the ports of nodes on one host are.
+const step = 10
+
+// Place finds room for nodes n1, n2, … on the loopback interface: each on a host of its own in a network "127.x.y",
+// with the registry's usual ports, or on free ports of 127.0.0.1 where the system has no more hosts or somebody else is
+// there.
+func Place(facts registries.Facts, count int, network string) ([]registries.Member, error) {
+	var members []registries.Member
+	for number := 1; number <= count; number++ {
+		m := registries.Member{Name: fmt.Sprintf("n%d", number), Host: fmt.Sprintf("%s.%d", network, number),
+			Ports: facts.Ports}
+		if !free(m) {
+			break
+		}
+		members = append(members, m)
+	}
+	if len(members) == count {
+		return members, nil
+	}
+	if facts.Apart {
+		return nil, fmt.Errorf("nodes of %s want a loopback address each, with ports %v free: %s.1 to %s.%d are taken",
+			facts.Name, facts.Ports, network, network, count)
+	}
+	members = nil
+	for shift := 0; len(members) < count; shift += step {
+		m := registries.Member{Name: fmt.Sprintf("n%d", len(members)+1), Host: "127.0.0.1"}
+		for _, port := range facts.Ports {
+			m.Ports = append(m.Ports, port+shift)
+		}
+		if m.Ports[len(m.Ports)-1] > highest {
+			return nil, fmt.Errorf("no room for %d nodes of %s on 127.0.0.1: want ports %v free, or all some tens higher",
+				count, facts.Name, facts.Ports)
+		}
+		if free(m) {
+			members = append(members, m)
+		}
+	}
+	return members, nil
+}
+
+// highest port that is tried: above it are those that systems give to clients.
+const highest = 32_000
+
+// free reports whether a node can listen.
+func free(m registries.Member) bool {
+	for _, port := range m.Ports {
+		listener, err := net.Listen("tcp", net.JoinHostPort(m.Host, strconv.Itoa(port)))
+		if err != nil {
+			return false
+		}
+		listener.Close()
+	}
+	return true
+}

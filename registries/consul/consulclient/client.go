@@ -1,0 +1,291 @@
+// Package consulclient plays clients of Consul by its makers' own package api. They register as services do: at an
+// agent, with a check that turns critical unless they say in time that all is well.
+package consulclient
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/hashicorp/consul/api"
+
+	"muster/model"
+	"muster/registries"
+	"muster/registries/consul"
+)
+
+// Registry is Consul with its clients.
+type Registry struct{ consul.Registry }
+
+// client is one process that registers at Consul and looks up others there.
+type client struct {
+	options   registries.Options
+	transport *http.Transport
+	nodes     []*api.Client
+
+	mutex sync.Mutex
+	// connected ends when the client is suspended.
+	connected context.Context
+	suspend   context.CancelFunc
+}
+
+// Connect makes a client.
+func (Registry) Connect(options registries.Options) (registries.Client, error) {
+	c := &client{
+		options:   options,
+		transport: &http.Transport{DialContext: (&net.Dialer{Timeout: options.Timeout}).DialContext},
+	}
+	for _, node := range options.Nodes {
+		at, err := api.NewClient(&api.Config{
+			Address: node, Scheme: "http", HttpClient: &http.Client{Transport: c.transport},
+		})
+		if err != nil {
+			return nil, fmt.Errorf("client of %s: %w", node, err)
+		}
+		c.nodes = append(c.nodes, at)
+	}
+	c.Resume()
+	return c, nil
+}
+
+// begin returns the context of a call, which ends early if the client is suspended.
+func (c *client) begin(ctx context.Context) (context.Context, context.CancelFunc, error) {
+	c.mutex.Lock()
+	connected := c.connected
+	c.mutex.Unlock()
+	if connected.Err() != nil {
+		return nil, nil, fmt.Errorf("%w: the client is suspended", registries.ErrNotDone)
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	stop := context.AfterFunc(connected, cancel)
+	return ctx, func() { stop(); cancel() }, nil
+}
+
+// explain marks an error of a request that has changed nothing, and of one about an instance that is not there.
+func explain(err error) error {
+	var answer api.StatusError
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, syscall.ECONNREFUSED):
+		return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	case errors.As(err, &answer) && strings.Contains(answer.Body, "No cluster leader"):
+		return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	case errors.As(err, &answer) && (answer.Code == http.StatusNotFound || strings.Contains(answer.Body, "Unknown ")):
+		return fmt.Errorf("%w: %w", registries.ErrNotRegistered, err)
+	}
+	return err
+}
+
+const (
+	// clusterKey and weightKey are where metadata have what Consul has no place for: its weights are whole numbers.
+	clusterKey = "muster-cluster"
+	weightKey  = "muster-weight"
+	// externalKey marks a host without an agent, by the name that Consul's makers use for it.
+	externalKey = "external-node"
+	// forgotten is how long a service stays critical until its agent drops it; less is not possible.
+	forgotten = "1m"
+)
+
+// nameOf is a service's name, in what can stand in a host's name: Consul serves it by DNS, too.
+func nameOf(service model.Service) string {
+	return strings.NewReplacer("/", "-", "_", "-").Replace(service.String())
+}
+
+// idOf is what an instance is called at its agent.
+func idOf(service model.Service, instance model.Instance) string {
+	return nameOf(service) + "-" + instance.Address()
+}
+
+// Register registers an instance at an agent. One that is to stay has none, and stands in the catalog alone, as what
+// Consul calls an external service: an agent would forget it with its disk, and take it along when it dies.
+func (c *client) Register(ctx context.Context, node int, service model.Service, instance model.Instance) error {
+	ctx, end, err := c.begin(ctx)
+	if err != nil {
+		return err
+	}
+	defer end()
+	about := map[string]string{clusterKey: instance.Cluster, weightKey: strconv.FormatFloat(instance.Weight, 'g', -1, 64)}
+	for key, value := range instance.Metadata {
+		about[key] = value
+	}
+	if !instance.Ephemeral {
+		_, err := c.nodes[node].Catalog().Register(&api.CatalogRegistration{
+			Node: "external-" + instance.IP, Address: instance.IP, NodeMeta: map[string]string{externalKey: "true"},
+			Service: &api.AgentService{
+				ID: idOf(service, instance), Service: nameOf(service), Address: instance.IP, Port: instance.Port, Meta: about,
+			},
+		}, (&api.WriteOptions{}).WithContext(ctx))
+		return explain(err)
+	}
+	err = c.nodes[node].Agent().ServiceRegisterOpts(&api.AgentServiceRegistration{
+		ID: idOf(service, instance), Name: nameOf(service), Address: instance.IP, Port: instance.Port, Meta: about,
+		Check: &api.AgentServiceCheck{
+			TTL: c.options.Lease.String(), Status: api.HealthPassing, DeregisterCriticalServiceAfter: forgotten,
+		},
+	}, api.ServiceRegisterOpts{}.WithContext(ctx))
+	if err != nil {
+		return explain(err)
+	}
+	// Registering again leaves a check critical that is. Whatever becomes of this, something has been done.
+	if err := c.pass(ctx, node, service, instance); err != nil {
+		return fmt.Errorf("registered, but its check does not pass: %v", err)
+	}
+	return nil
+}
+
+// Renew tells an instance's agent that all is well. Another agent does not know it.
+func (c *client) Renew(ctx context.Context, node int, service model.Service, instance model.Instance) error {
+	ctx, end, err := c.begin(ctx)
+	if err != nil {
+		return err
+	}
+	defer end()
+	return explain(c.pass(ctx, node, service, instance))
+}
+
+func (c *client) pass(ctx context.Context, node int, service model.Service, instance model.Instance) error {
+	return c.nodes[node].Agent().UpdateTTLOpts("service:"+idOf(service, instance), "", api.HealthPassing,
+		(&api.QueryOptions{}).WithContext(ctx))
+}
+
+// Deregister takes an instance off at the agent that is asked, and out of the catalog where other agents have put it.
+// Such an agent may put it there again, until nobody has told it for the length of a lease that all is well.
+func (c *client) Deregister(ctx context.Context, node int, service model.Service, instance model.Instance) error {
+	ctx, end, err := c.begin(ctx)
+	if err != nil {
+		return err
+	}
+	defer end()
+	at, reading := c.nodes[node], (&api.QueryOptions{}).WithContext(ctx)
+	err = explain(at.Agent().ServiceDeregisterOpts(idOf(service, instance), reading))
+	if err != nil && !errors.Is(err, registries.ErrNotRegistered) {
+		return err
+	}
+	entries, _, err := at.Catalog().Service(nameOf(service), "", reading)
+	if err != nil {
+		return fmt.Errorf("looking for it at other agents: %v", err)
+	}
+	for _, entry := range entries {
+		if entry.ServiceID != idOf(service, instance) {
+			continue
+		}
+		if _, err := at.Catalog().Deregister(&api.CatalogDeregistration{Node: entry.Node, ServiceID: entry.ServiceID},
+			(&api.WriteOptions{}).WithContext(ctx)); err != nil {
+			return fmt.Errorf("taking off what %s has of it: %v", entry.Node, err)
+		}
+	}
+	return nil
+}
+
+// List reads what passes its checks, from the state of the agent that is asked, or through a majority if asked to.
+func (c *client) List(ctx context.Context, node int, service model.Service,
+	read model.ReadMode) ([]model.Instance, error) {
+	ctx, end, err := c.begin(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer end()
+	linearizable := read == model.ReadLinearizable
+	instances, _, err := c.list(ctx, node, service, &api.QueryOptions{
+		AllowStale: !linearizable, RequireConsistent: linearizable,
+	})
+	return instances, err
+}
+
+// list returns the catalog's index as well.
+func (c *client) list(ctx context.Context, node int, service model.Service,
+	options *api.QueryOptions) ([]model.Instance, uint64, error) {
+	entries, about, err := c.nodes[node].Health().Service(nameOf(service), "", true, options.WithContext(ctx))
+	if err != nil {
+		return nil, 0, explain(err)
+	}
+	// A client that has changed its agent is known to both until its lease at the former has run out.
+	newest := map[string]*api.ServiceEntry{}
+	for _, entry := range entries {
+		if before := newest[entry.Service.ID]; before == nil || before.Service.ModifyIndex < entry.Service.ModifyIndex {
+			newest[entry.Service.ID] = entry
+		}
+	}
+	instances := map[string]model.Instance{}
+	for id, entry := range newest {
+		if instances[id], err = parse(entry); err != nil {
+			return nil, 0, err
+		}
+	}
+	return registries.Sorted(instances), about.LastIndex, nil
+}
+
+func parse(entry *api.ServiceEntry) (model.Instance, error) {
+	weight, err := strconv.ParseFloat(entry.Service.Meta[weightKey], 64)
+	if err != nil {
+		return model.Instance{}, fmt.Errorf("weight of %s: %w", entry.Service.ID, err)
+	}
+	instance := model.Instance{
+		IP: entry.Service.Address, Port: entry.Service.Port, Cluster: entry.Service.Meta[clusterKey], Weight: weight,
+		Ephemeral: entry.Node.Meta[externalKey] == "", Healthy: true, Enabled: true,
+	}
+	for key, value := range entry.Service.Meta {
+		if key == clusterKey || key == weightKey {
+			continue
+		}
+		if instance.Metadata == nil {
+			instance.Metadata = map[string]string{}
+		}
+		instance.Metadata[key] = value
+	}
+	return instance, nil
+}
+
+// waits is how long an agent is asked to hold back its answer until something changes. It takes up to a sixteenth more.
+const waits = 16 * time.Second
+
+// Watch asks again and again for what has changed since the last answer.
+func (c *client) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
+	ctx, end, err := c.begin(ctx)
+	if err != nil {
+		return err
+	}
+	defer end()
+	last := ""
+	for index, longest := uint64(0), time.Duration(0); ; longest = waits + waits/16 {
+		asked, answered := context.WithTimeout(ctx, longest+c.options.Timeout)
+		instances, now, err := c.list(asked, node, service,
+			&api.QueryOptions{AllowStale: true, WaitIndex: index, WaitTime: waits})
+		answered()
+		if err != nil {
+			return cmp.Or(ctx.Err(), err)
+		}
+		if text := fmt.Sprint(instances); text != last {
+			last = text
+			learned(instances)
+		}
+		if now < index {
+			now = 0 // the server has begun anew
+		}
+		index = max(1, now) // 0 would not wait
+	}
+}
+
+func (c *client) Suspend() {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.suspend()
+	c.transport.CloseIdleConnections()
+}
+
+func (c *client) Resume() {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.connected, c.suspend = context.WithCancel(context.Background())
+}
+
+func (c *client) Close() { c.Suspend() }

@@ -1,0 +1,105 @@
+// Package consul runs Consul servers. Package consulclient below it plays their clients.
+package consul
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"muster/registries"
+	"muster/registries/fetch"
+)
+
+// Registry is Consul.
+type Registry struct{}
+
+// program is what Fetch builds.
+const program = "consul"
+
+// Ports by their place in Facts.Ports.
+const (
+	httpPort = iota
+	raftPort
+	gossipPort
+)
+
+// Facts of Consul. An agent answers a registration when the leader has it, which in a failover is later than clients
+// wait. A check turns critical as soon as its time is up, and its agent tells the leader at once. The others put out a
+// server that is cut off, which looks for them every 30 s (ReconnectInterval of Serf), and shows the past meanwhile. Of
+// newer versions those that were tried have no free licence, and cannot be built from their module.
+func (Registry) Facts() registries.Facts {
+	return registries.Facts{
+		Name:     "consul",
+		Versions: []string{"1.12.9"},
+		Ports:    []int{8500, 8300, 8301},
+		Scheme:   "http://",
+		Use:      "export CONSUL_HTTP_ADDR={node}",
+		Fetching: "four minutes of processor time, to build it",
+		Starts:   time.Minute,
+		Restarts: 5 * time.Second,
+		Own:      true,
+		Promises: registries.Promises{
+			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second, Bound: true,
+			Breaks: true, Persistent: true, Linearizable: true, Agrees: true, Converges: 50 * time.Second,
+		},
+	}
+}
+
+// Fetch builds the server from its module.
+func (Registry) Fetch(ctx context.Context, version, folder string, progress func(string)) error {
+	return fetch.Go(ctx, progress, folder, "github.com/hashicorp/consul", version, program)
+}
+
+// settings are those that have no flag. The timing of Raft is the one that Consul's makers advise for production; by
+// default it is five times as slow. Nothing is asked of their own servers.
+const settings = `performance { raft_multiplier = 1 }
+connect { enabled = false }
+disable_update_check = true`
+
+// Command starts an agent that is a server.
+func (Registry) Command(fetched string, members []registries.Member, self int,
+	data string) (registries.Command, error) {
+	own := members[self]
+	arguments := []string{
+		filepath.Join(fetched, program), "agent", "-server", fmt.Sprintf("-bootstrap-expect=%d", len(members)),
+		"-node=" + own.Name, "-data-dir=" + data, "-bind=" + own.Host, "-client=" + own.Host,
+		fmt.Sprintf("-http-port=%d", own.Ports[httpPort]), fmt.Sprintf("-server-port=%d", own.Ports[raftPort]),
+		fmt.Sprintf("-serf-lan-port=%d", own.Ports[gossipPort]), "-serf-wan-port=-1", "-dns-port=-1", "-grpc-port=-1",
+		"-retry-interval=1s", "-hcl=" + settings,
+	}
+	for i, m := range members {
+		if i != self {
+			arguments = append(arguments, "-retry-join="+m.Address(gossipPort))
+		}
+	}
+	return registries.Command{Arguments: arguments}, nil
+}
+
+// Ask asks the agent for itself.
+func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
+	var self struct {
+		Stats struct {
+			Consul struct {
+				Leads  string `json:"leader"`
+				Leader string `json:"leader_addr"`
+			} `json:"consul"`
+			Raft struct {
+				Term string `json:"term"`
+			} `json:"raft"`
+		}
+	}
+	url := "http://" + node.Address(httpPort) + "/v1/agent/self"
+	if err := registries.AskJSON(ctx, dial, http.MethodGet, url, "", &self); err != nil {
+		return registries.State{}, err
+	}
+	term, err := strconv.ParseUint(self.Stats.Raft.Term, 10, 64)
+	if err != nil {
+		return registries.State{}, fmt.Errorf("term %q of %s in Raft: want a number", self.Stats.Raft.Term, node.Name)
+	}
+	return registries.State{
+		Serves: self.Stats.Consul.Leader != "", Leads: self.Stats.Consul.Leads == "true", Term: term,
+	}, nil
+}

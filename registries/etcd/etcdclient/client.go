@@ -1,0 +1,305 @@
+// Package etcdclient plays clients of etcd, which register as etcd's own package naming/endpoints has it: a key
+// SERVICE/ADDRESS under a lease. It is a package of its own so that only what plays clients links etcd's library.
+package etcdclient
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/client/v3/naming/endpoints"
+	"go.uber.org/zap"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"muster/model"
+	"muster/registries"
+	"muster/registries/etcd"
+)
+
+// Registry is etcd with its clients.
+type Registry struct{ etcd.Registry }
+
+// reconnect is how long gRPC waits at most before it dials a node again that was down.
+const reconnect = time.Second
+
+// client is one process that registers at etcd and looks up others there.
+type client struct {
+	options registries.Options
+
+	mutex sync.Mutex
+	// nodes have a connection each, made when it is first needed.
+	nodes     map[int]*clientv3.Client
+	suspended bool
+	// leases of what the client has registered, by key.
+	leases map[string]clientv3.LeaseID
+}
+
+// Connect makes a client.
+func (Registry) Connect(options registries.Options) (registries.Client, error) {
+	return &client{options: options, nodes: map[int]*clientv3.Client{}, leases: map[string]clientv3.LeaseID{}}, nil
+}
+
+// at is the connection to a node. A request does not wait for a node that is down, so that the client can turn to
+// another.
+func (c *client) at(node int) (*clientv3.Client, error) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if c.suspended {
+		return nil, fmt.Errorf("%w: the client is suspended", registries.ErrNotDone)
+	}
+	if connected := c.nodes[node]; connected != nil {
+		return connected, nil
+	}
+	connected, err := clientv3.New(clientv3.Config{
+		Endpoints: c.options.Nodes[node : node+1], DialTimeout: c.options.Timeout, MaxUnaryRetries: 1, Logger: zap.NewNop(),
+		DialOptions: []grpc.DialOption{
+			grpc.WithConnectParams(grpc.ConnectParams{
+				Backoff:           backoff.Config{BaseDelay: reconnect / 10, Multiplier: 2, Jitter: 0.2, MaxDelay: reconnect},
+				MinConnectTimeout: c.options.Timeout,
+			}),
+			grpc.WithChainUnaryInterceptor(func(ctx context.Context, method string, request, reply any, to *grpc.ClientConn,
+				invoke grpc.UnaryInvoker,
+				options ...grpc.CallOption) error {
+				return invoke(ctx, method, request, reply, to, append(slices.Clone(options), grpc.WaitForReady(false))...)
+			}),
+		},
+	})
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	}
+	c.nodes[node] = connected
+	return connected, nil
+}
+
+// explain marks an error of a request that was never sent, and says in the registry's words what else matters.
+func explain(err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, rpctypes.ErrLeaseNotFound), status.Code(err) == codes.NotFound:
+		return fmt.Errorf("%w: %w", registries.ErrNotRegistered, err)
+	case status.Code(err) == codes.Unavailable && strings.Contains(err.Error(), "while dialing"):
+		return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	}
+	return err
+}
+
+// metadata is what stands beside an endpoint's address.
+type metadata struct {
+	Cluster  string            `json:"cluster"`
+	Weight   float64           `json:"weight"`
+	Metadata map[string]string `json:"metadata,omitempty"`
+	Lasting  bool              `json:"lasting,omitempty"`
+}
+
+func keyOf(service model.Service, instance model.Instance) string {
+	return service.String() + "/" + instance.Address()
+}
+
+func (c *client) Register(ctx context.Context, node int, service model.Service, instance model.Instance) error {
+	at, err := c.at(node)
+	if err != nil {
+		return err
+	}
+	manager, err := endpoints.NewManager(at, service.String())
+	if err != nil {
+		return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	}
+	key := keyOf(service, instance)
+	endpoint := endpoints.Endpoint{
+		Addr:     instance.Address(),
+		Metadata: metadata{instance.Cluster, instance.Weight, instance.Metadata, !instance.Ephemeral},
+	}
+	if !instance.Ephemeral {
+		return explain(manager.AddEndpoint(ctx, key, endpoint))
+	}
+	// Writing the key does not renew its lease.
+	if err := c.renew(ctx, at, key); errors.Is(err, registries.ErrNotRegistered) {
+		granted, err := at.Grant(ctx, int64(c.options.Lease/time.Second))
+		if err != nil {
+			return fmt.Errorf("%w: grant a lease: %w", registries.ErrNotDone, err)
+		}
+		c.mutex.Lock()
+		c.leases[key] = granted.ID
+		c.mutex.Unlock()
+	} else if err != nil {
+		return fmt.Errorf("%w: renew the lease: %w", registries.ErrNotDone, err)
+	}
+	return explain(manager.AddEndpoint(ctx, key, endpoint, clientv3.WithLease(c.lease(key))))
+}
+
+// lease returns that of a key, clientv3.NoLease if there is none.
+func (c *client) lease(key string) clientv3.LeaseID {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.leases[key]
+}
+
+func (c *client) Renew(ctx context.Context, node int, service model.Service, instance model.Instance) error {
+	at, err := c.at(node)
+	if err != nil {
+		return err
+	}
+	return c.renew(ctx, at, keyOf(service, instance))
+}
+
+// renew asks once. The client library's own KeepAliveOnce would go on asking a node that is down.
+func (c *client) renew(ctx context.Context, at *clientv3.Client, key string) error {
+	lease := c.lease(key)
+	if lease == clientv3.NoLease {
+		return registries.ErrNotRegistered
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stream, err := etcdserverpb.NewLeaseClient(at.ActiveConnection()).LeaseKeepAlive(ctx, grpc.WaitForReady(false))
+	if err != nil {
+		return explain(err)
+	}
+	if err := stream.Send(&etcdserverpb.LeaseKeepAliveRequest{ID: int64(lease)}); err != nil {
+		return explain(err)
+	}
+	answer, err := stream.Recv()
+	if err == nil && answer.TTL <= 0 {
+		err = rpctypes.ErrLeaseNotFound
+	}
+	return explain(err)
+}
+
+// Deregister deletes the key. Its lease runs out, since nobody renews it.
+func (c *client) Deregister(ctx context.Context, node int, service model.Service, instance model.Instance) error {
+	at, err := c.at(node)
+	if err != nil {
+		return err
+	}
+	manager, err := endpoints.NewManager(at, service.String())
+	if err != nil {
+		return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	}
+	key := keyOf(service, instance)
+	if err := manager.DeleteEndpoint(ctx, key); err != nil {
+		return explain(err)
+	}
+	c.mutex.Lock()
+	delete(c.leases, key)
+	c.mutex.Unlock()
+	return nil
+}
+
+// List reads as package endpoints does, from the node's own state, or through a majority if asked to.
+func (c *client) List(ctx context.Context, node int, service model.Service,
+	read model.ReadMode) ([]model.Instance, error) {
+	at, err := c.at(node)
+	if err != nil {
+		return nil, err
+	}
+	instances, _, err := list(ctx, at, service, read)
+	return instances, err
+}
+
+// list returns the revision as well.
+func list(ctx context.Context, at *clientv3.Client, service model.Service,
+	read model.ReadMode) ([]model.Instance, int64, error) {
+	options := []clientv3.OpOption{clientv3.WithPrefix()}
+	if read != model.ReadLinearizable {
+		options = append(options, clientv3.WithSerializable())
+	}
+	answer, err := at.Get(ctx, service.String()+"/", options...)
+	if err != nil {
+		return nil, 0, explain(err)
+	}
+	instances := []model.Instance{}
+	for _, pair := range answer.Kvs {
+		instance, err := parse(pair.Value)
+		if err != nil {
+			return nil, 0, fmt.Errorf("%s: %w", pair.Key, err)
+		}
+		instances = append(instances, instance)
+	}
+	return instances, answer.Header.Revision, nil
+}
+
+// parse reads what package endpoints writes.
+func parse(value []byte) (model.Instance, error) {
+	var endpoint struct {
+		Addr     string
+		Metadata metadata
+	}
+	if err := json.Unmarshal(value, &endpoint); err != nil {
+		return model.Instance{}, fmt.Errorf("want the JSON of an endpoint: %w", err)
+	}
+	about := endpoint.Metadata
+	return registries.InstanceAt(endpoint.Addr, model.Instance{
+		Cluster: about.Cluster, Weight: about.Weight, Metadata: about.Metadata,
+		Ephemeral: !about.Lasting, Healthy: true, Enabled: true,
+	})
+}
+
+// Watch lists, and again after each change. A watch whose node has lost its leader ends.
+func (c *client) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
+	at, err := c.at(node)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(clientv3.WithRequireLeader(ctx))
+	defer cancel()
+	instances, revision, err := c.first(ctx, at, service)
+	if err != nil {
+		return err
+	}
+	learned(instances)
+	known := map[string]model.Instance{}
+	for _, instance := range instances {
+		known[keyOf(service, instance)] = instance
+	}
+	for changes := range at.Watch(ctx, service.String()+"/", clientv3.WithPrefix(), clientv3.WithRev(revision+1)) {
+		if err := changes.Err(); err != nil {
+			return err
+		}
+		for _, event := range changes.Events {
+			if event.Type == clientv3.EventTypeDelete {
+				delete(known, string(event.Kv.Key))
+			} else if known[string(event.Kv.Key)], err = parse(event.Kv.Value); err != nil {
+				return fmt.Errorf("%s: %w", event.Kv.Key, err)
+			}
+		}
+		learned(registries.Sorted(known))
+	}
+	return ctx.Err()
+}
+
+// first is the list that a watch begins with.
+func (c *client) first(ctx context.Context, at *clientv3.Client,
+	service model.Service) ([]model.Instance, int64, error) {
+	ctx, cancel := context.WithTimeout(ctx, c.options.Timeout)
+	defer cancel()
+	return list(ctx, at, service, model.ReadLocal)
+}
+
+func (c *client) Suspend() {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.suspended = true
+	for node, connected := range c.nodes {
+		_ = connected.Close() // it says no goodbye
+		delete(c.nodes, node)
+	}
+}
+
+func (c *client) Resume() {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.suspended = false
+}
+
+func (c *client) Close() { c.Suspend() }

@@ -1,0 +1,14 @@
+package etcdclient_test
+
+import (
+	"testing"
+	"time"
+
+	"muster/registries/etcd/etcdclient"
+	"muster/registries/registrytest"
+)
+
+// A real cluster of three does what the workload asks of a registry.
+func TestDriver(t *testing.T) {
+	registrytest.Holds(t, etcdclient.Registry{}, registrytest.Cluster(t, etcdclient.Registry{}), 2*time.Second)
+}

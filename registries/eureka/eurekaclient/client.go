@@ -1,0 +1,243 @@
+// Package eurekaclient plays clients of Eureka over REST: they register with a lease, renew it, and read what all servers
+// copy to each other.
+package eurekaclient
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"muster/model"
+	"muster/registries"
+	"muster/registries/eureka"
+)
+
+// answerLimit in bytes: a longer list is not believed.
+const answerLimit = 16 << 20
+
+// Registry is Eureka with its clients.
+type Registry struct{ eureka.Registry }
+
+// client is one process that registers at Eureka and looks up others there.
+type client struct {
+	options registries.Options
+
+	mutex     sync.Mutex
+	suspended bool
+	transport *http.Transport
+}
+
+// Connect makes a client.
+func (Registry) Connect(options registries.Options) (registries.Client, error) {
+	return &client{options: options,
+		transport: &http.Transport{DialContext: (&net.Dialer{Timeout: options.Timeout}).DialContext}}, nil
+}
+
+// instance is what Eureka knows of an instance, in the form of its JSON.
+type instance struct {
+	ID       string            `json:"instanceId"`
+	Host     string            `json:"hostName"`
+	App      string            `json:"app"`
+	IP       string            `json:"ipAddr"`
+	Status   string            `json:"status"`
+	Port     endpoint          `json:"port"`
+	Where    where             `json:"dataCenterInfo"`
+	Lease    lease             `json:"leaseInfo"`
+	Metadata map[string]string `json:"metadata"`
+}
+
+type endpoint struct {
+	Number  int    `json:"$"`
+	Enabled string `json:"@enabled"`
+}
+
+type where struct {
+	Class string `json:"@class"`
+	Name  string `json:"name"`
+}
+
+type lease struct {
+	Renewal int `json:"renewalIntervalInSecs"`
+	Lasts   int `json:"durationInSecs"`
+}
+
+const (
+	up = "UP"
+	// clusterKey and weightKey are where metadata have what Eureka has no place for.
+	clusterKey = "muster-cluster"
+	weightKey  = "muster-weight"
+	// class of the data centre that is none of Amazon's.
+	class = "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo"
+)
+
+// application is a service's name: in capitals, as Eureka keeps them.
+func application(service model.Service) string {
+	return strings.ToUpper(strings.ReplaceAll(service.String(), "/", "."))
+}
+
+func resource(service model.Service, of model.Instance) string {
+	return application(service) + "/" + url.PathEscape(of.Address())
+}
+
+func (c *client) Register(ctx context.Context, node int, service model.Service, of model.Instance) error {
+	metadata := map[string]string{clusterKey: of.Cluster, weightKey: strconv.FormatFloat(of.Weight, 'g', -1, 64)}
+	for key, value := range of.Metadata {
+		metadata[key] = value
+	}
+	seconds := int(c.options.Lease / time.Second)
+	body, err := json.Marshal(map[string]instance{"instance": {
+		ID: of.Address(), Host: of.IP, App: application(service), IP: of.IP, Status: up, Port: endpoint{of.Port, "true"},
+		Where: where{class, "MyOwn"}, Lease: lease{max(1, seconds/3), seconds}, Metadata: metadata,
+	}})
+	if err != nil {
+		return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	}
+	_, err = c.call(ctx, node, http.MethodPost, application(service), body)
+	return err
+}
+
+func (c *client) Renew(ctx context.Context, node int, service model.Service, of model.Instance) error {
+	_, err := c.call(ctx, node, http.MethodPut, resource(service, of)+"?status="+up, nil)
+	return err
+}
+
+func (c *client) Deregister(ctx context.Context, node int, service model.Service, of model.Instance) error {
+	_, err := c.call(ctx, node, http.MethodDelete, resource(service, of), nil)
+	if errors.Is(err, registries.ErrNotRegistered) {
+		return nil
+	}
+	return err
+}
+
+// List reads what the server offers all readers.
+func (c *client) List(ctx context.Context, node int, service model.Service,
+	_ model.ReadMode) ([]model.Instance, error) {
+	instances := []model.Instance{}
+	body, err := c.call(ctx, node, http.MethodGet, application(service), nil)
+	if errors.Is(err, registries.ErrNotRegistered) {
+		return instances, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	var answer struct {
+		Application struct {
+			Instances []instance `json:"instance"`
+		} `json:"application"`
+	}
+	if err := json.Unmarshal(body, &answer); err != nil {
+		return nil, fmt.Errorf("want the JSON of an application: %w", err)
+	}
+	for _, found := range answer.Application.Instances {
+		weight, err := strconv.ParseFloat(found.Metadata[weightKey], 64)
+		if err != nil {
+			return nil, fmt.Errorf("weight of %s: %w", found.ID, err)
+		}
+		listed := model.Instance{
+			IP: found.IP, Port: found.Port.Number, Cluster: found.Metadata[clusterKey], Weight: weight,
+			Healthy: found.Status == up, Enabled: true, Ephemeral: true,
+		}
+		delete(found.Metadata, clusterKey)
+		delete(found.Metadata, weightKey)
+		delete(found.Metadata, "@class") // it says how Java keeps them
+		if len(found.Metadata) > 0 {
+			listed.Metadata = found.Metadata
+		}
+		instances = append(instances, listed)
+	}
+	slices.SortFunc(instances, func(a, b model.Instance) int { return cmp.Compare(a.Address(), b.Address()) })
+	return instances, nil
+}
+
+// fetchEvery is how often clients read the list anew. Spring's do so every 30 s unless told otherwise.
+const fetchEvery = time.Second
+
+// Watch reads the list again and again: Eureka pushes nothing.
+func (c *client) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
+	last := ""
+	for {
+		asked, answered := context.WithTimeout(ctx, c.options.Timeout)
+		instances, err := c.List(asked, node, service, model.ReadLocal)
+		answered()
+		if err != nil {
+			return err
+		}
+		if now := fmt.Sprint(instances); now != last {
+			last = now
+			learned(instances)
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(fetchEvery):
+		}
+	}
+}
+
+// call sends a request to one server and returns its body. Status 404 means that there is no such instance or
+// application.
+func (c *client) call(ctx context.Context, node int, method, at string, body []byte) ([]byte, error) {
+	c.mutex.Lock()
+	suspended := c.suspended
+	c.mutex.Unlock()
+	if suspended {
+		return nil, fmt.Errorf("%w: the client is suspended", registries.ErrNotDone)
+	}
+	request, err := http.NewRequestWithContext(ctx, method, "http://"+c.options.Nodes[node]+"/eureka/apps/"+at,
+		bytes.NewReader(body))
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	}
+	request.Header.Set("Accept", "application/json")
+	if body != nil {
+		request.Header.Set("Content-Type", "application/json")
+	}
+	answer, err := c.transport.RoundTrip(request)
+	if errors.Is(err, syscall.ECONNREFUSED) {
+		return nil, fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer answer.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(answer.Body, answerLimit))
+	switch {
+	case err != nil:
+		return nil, err
+	case answer.StatusCode == http.StatusNotFound:
+		return nil, registries.ErrNotRegistered
+	case answer.StatusCode/100 == 4:
+		return nil, fmt.Errorf("%w: %s", registries.ErrNotDone, answer.Status)
+	case answer.StatusCode/100 != 2:
+		return nil, errors.New(answer.Status)
+	}
+	return text, nil
+}
+
+// Suspend has the client send nothing. A call under way ends by itself: clients do one thing at a time.
+func (c *client) Suspend() { c.suspend(true) }
+
+// Resume ends that.
+func (c *client) Resume() { c.suspend(false) }
+
+func (c *client) suspend(suspended bool) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.suspended = suspended
+	c.transport.CloseIdleConnections()
+}
+
+func (c *client) Close() { c.Suspend() }

@@ -1,0 +1,101 @@
+// Package eureka runs Eureka servers, as Spring Cloud Netflix packs them. Package eurekaclient below it plays their
+// clients.
+package eureka
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"muster/registries"
+	"muster/registries/fetch"
+)
+
+// Registry is Eureka.
+type Registry struct{}
+
+// port is what every server listens on: they tell each other apart by their hosts alone.
+const port = 8761
+
+// boots are the releases of Spring Boot that belong to those of Spring Cloud.
+var boots = map[string]string{"2025.0.0": "3.5.6"}
+
+// Facts of Eureka. After a renewal a server keeps an instance for twice the length of its lease (Lease.renew and
+// isExpired each add it). It looks for leases that have run out once a second here, once a minute by default, and
+// copies lists for readers once a second, every 30 s by default. No server leads.
+func (Registry) Facts() registries.Facts {
+	return registries.Facts{
+		Name:     "eureka",
+		Versions: []string{"2025.0.0"},
+		Ports:    []int{port},
+		Scheme:   "http://",
+		Path:     "/eureka/",
+		Use:      "eureka.client.service-url.defaultZone={nodes}",
+		Fetching: "58 MB",
+		Starts:   5 * time.Minute,
+		Restarts: 30 * time.Second,
+		Own:      true,
+		Apart:    true,
+		Promises: registries.Promises{Lease: 10 * time.Second, Slack: 18 * time.Second, Renewal: 5 * time.Second},
+	}
+}
+
+// main is the class that makes a Spring application of the server.
+const main = "Server"
+
+// source of it; Spring wants it to stand in a package.
+const source = `package fetched;
+
+@org.springframework.boot.autoconfigure.SpringBootApplication
+@org.springframework.cloud.netflix.eureka.server.EnableEurekaServer
+public class Server {
+    public static void main(String[] arguments) {
+        org.springframework.boot.SpringApplication.run(Server.class, arguments);
+    }
+}
+`
+
+// Fetch has Maven fetch Spring Cloud's server, and compiles the few lines that start it.
+func (Registry) Fetch(ctx context.Context, version, folder string, progress func(string)) error {
+	err := fetch.Maven(ctx, progress, folder, fetch.Java{
+		Bills: []fetch.Coordinates{
+			fetch.Coordinates("org.springframework.boot:spring-boot-dependencies:" + boots[version]),
+			fetch.Coordinates("org.springframework.cloud:spring-cloud-dependencies:" + version),
+		},
+		Needs: []fetch.Coordinates{"org.springframework.cloud:spring-cloud-starter-netflix-eureka-server"},
+	})
+	if err != nil {
+		return err
+	}
+	return fetch.Compile(ctx, progress, folder, main, source)
+}
+
+// Command starts a server that knows its peers. Without self-preservation: with the few instances of a scenario, the
+// first that dies would keep all from ever being removed.
+func (Registry) Command(fetched string, members []registries.Member, self int, _ string) (registries.Command, error) {
+	archives, err := fetch.ClassPath(fetched)
+	if err != nil {
+		return registries.Command{}, err
+	}
+	var peers []string
+	for _, m := range members {
+		peers = append(peers, "http://"+m.Address(0)+"/eureka/")
+	}
+	own := members[self]
+	return registries.Command{Arguments: []string{
+		"java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", archives, "fetched." + main,
+		"--server.address=" + own.Host, fmt.Sprintf("--server.port=%d", own.Ports[0]),
+		"--eureka.instance.hostname=" + own.Host, "--eureka.instance.instance-id=" + own.Name,
+		"--eureka.client.service-url.defaultZone=" + strings.Join(peers, ","),
+		"--eureka.server.enable-self-preservation=false", "--eureka.server.eviction-interval-timer-in-ms=1000",
+		"--eureka.server.response-cache-update-interval-ms=1000", "--eureka.server.wait-time-in-ms-when-sync-empty=0",
+	}}, nil
+}
+
+// Ask reads the list of all applications.
+func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
+	err := registries.AskJSON(ctx, dial, http.MethodGet, "http://"+node.Address(0)+"/eureka/apps", "", nil)
+	return registries.State{Serves: err == nil}, err
+}

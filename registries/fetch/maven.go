@@ -1,0 +1,94 @@
+package fetch
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// Coordinates name an artefact of Maven's: "group:name:version", or "group:name" where a bill of materials has the
+// version.
+type Coordinates string
+
+// xml writes coordinates as a dependency, with what else belongs into it.
+func (c Coordinates) xml(more string) string {
+	parts := strings.Split(string(c), ":")
+	text := "<dependency><groupId>" + parts[0] + "</groupId><artifactId>" + parts[1] + "</artifactId>"
+	if len(parts) > 2 {
+		text += "<version>" + parts[2] + "</version>"
+	}
+	return text + more + "</dependency>"
+}
+
+// Java is what a program of Java's runs on.
+type Java struct {
+	// Bills are the bills of materials that say which versions belong together.
+	Bills []Coordinates
+	// Needs are the artefacts, with all that they depend on; Alone are those without.
+	Needs, Alone []Coordinates
+}
+
+// classPath is the file in which Maven leaves where the program's archives are.
+const classPath = "classpath"
+
+// Maven has Maven fetch what a program runs on into its own repository, and leaves in a folder where that is.
+func Maven(ctx context.Context, progress func(string), folder string, java Java) error {
+	if err := wanted("java", "apt-get install default-jdk, or brew install openjdk"); err != nil {
+		return err
+	}
+	if err := wanted("mvn", "apt-get install maven, or brew install maven"); err != nil {
+		return err
+	}
+	var project strings.Builder
+	project.WriteString("<project><modelVersion>4.0.0</modelVersion><groupId>muster</groupId>" +
+		"<artifactId>fetched</artifactId><version>1</version><packaging>pom</packaging><dependencyManagement><dependencies>")
+	for _, bill := range java.Bills {
+		project.WriteString(bill.xml("<type>pom</type><scope>import</scope>"))
+	}
+	project.WriteString("</dependencies></dependencyManagement><dependencies>")
+	for _, artefact := range java.Needs {
+		project.WriteString(artefact.xml(""))
+	}
+	for _, artefact := range java.Alone {
+		project.WriteString(artefact.xml(
+			"<exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>"))
+	}
+	project.WriteString("</dependencies></project>\n")
+	if err := os.WriteFile(filepath.Join(folder, "pom.xml"), []byte(project.String()), 0o666); err != nil {
+		return err
+	}
+	return execute(ctx, progress, folder, nil, "mvn", "--batch-mode", "dependency:build-classpath",
+		"-Dmdep.outputFile="+classPath)
+}
+
+// Compile compiles a class of ours, Java source, against what Maven fetched into the same folder.
+func Compile(ctx context.Context, progress func(string), folder, class, source string) error {
+	if err := wanted("javac", "apt-get install default-jdk, or brew install openjdk"); err != nil {
+		return err
+	}
+	archives, err := ClassPath(folder)
+	if err != nil {
+		return err
+	}
+	file := filepath.Join(folder, class+".java")
+	if err := os.WriteFile(file, []byte(source), 0o666); err != nil {
+		return err
+	}
+	return execute(ctx, progress, folder, nil, "javac", "-cp", archives, "-d", folder, file)
+}
+
+// ClassPath is what java is given as -cp to run what Maven fetched, with the folder's own classes first.
+func ClassPath(folder string) (string, error) {
+	text, err := os.ReadFile(filepath.Join(folder, classPath))
+	if err != nil {
+		return "", err
+	}
+	archives := strings.TrimSpace(string(text))
+	first, _, _ := strings.Cut(archives, string(os.PathListSeparator))
+	if _, err := os.Stat(first); err != nil {
+		return "", fmt.Errorf("what was fetched is gone: delete %s to have it fetched again: %w", folder, err)
+	}
+	return folder + string(os.PathListSeparator) + archives, nil
+}

@@ -1,0 +1,40 @@
+// Package known lists the registries that muster knows.
+package known
+
+import (
+	"fmt"
+	"strings"
+
+	"muster/registries"
+	"muster/registries/consul"
+	"muster/registries/etcd"
+	"muster/registries/eureka"
+	"muster/registries/nacos"
+	"muster/registries/zookeeper"
+)
+
+// All are the registries, in the order in which they are listed.
+func All() []registries.Registry {
+	return []registries.Registry{
+		etcd.Registry{}, zookeeper.Registry{}, consul.Registry{}, eureka.Registry{}, nacos.Registry{},
+	}
+}
+
+// Find returns the registry and the version that "NAME" or "NAME@VERSION" means. A version may be cut short: etcd@3.6.
+func Find(text string) (registries.Registry, string, error) {
+	name, wanted, versioned := strings.Cut(text, "@")
+	var names []string
+	for _, registry := range All() {
+		facts := registry.Facts()
+		if names = append(names, facts.Name); facts.Name != name {
+			continue
+		}
+		for _, version := range facts.Versions {
+			if !versioned || version == wanted || strings.HasPrefix(version, wanted+".") {
+				return registry, version, nil
+			}
+		}
+		return nil, "", fmt.Errorf("there is no %s %q: want one of %s", name, wanted, strings.Join(facts.Versions, ", "))
+	}
+	return nil, "", fmt.Errorf("there is no registry %q: want one of %s", name, strings.Join(names, ", "))
+}

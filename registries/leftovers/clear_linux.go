@@ -1,0 +1,126 @@
+package leftovers
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// clear ends the processes that have a mark, and removes its networks and mounts. It says what there was.
+func (m *Mark) clear() (found []string, err error) {
+	processes, err := m.kill()
+	if processes > 0 {
+		found = append(found, fmt.Sprintf("processes (%d)", processes))
+	}
+	if err != nil {
+		return found, err
+	}
+	if spaces := RemoveNetwork(m.Name); spaces > 0 {
+		found = append(found, fmt.Sprintf("network namespaces (%d)", spaces))
+	}
+	return found, m.unmount()
+}
+
+// dies is how long a killed process may take to go.
+const dies = 10 * time.Second
+
+// kill ends all processes that have the mark, and waits until they are gone.
+func (m *Mark) kill() (int, error) {
+	killed := map[string]bool{}
+	for limit := time.Now().Add(dies); ; time.Sleep(dies / 1000) {
+		paths, err := filepath.Glob("/proc/[0-9]*")
+		if err != nil {
+			return len(killed), err
+		}
+		left := 0
+		for _, path := range paths {
+			if m.killOne(filepath.Base(path)) {
+				killed[path] = true
+				left++
+			}
+		}
+		if left == 0 {
+			return len(killed), nil
+		}
+		if time.Now().After(limit) {
+			return len(killed), fmt.Errorf("%d processes do not end", left)
+		}
+	}
+}
+
+// killOne kills a process if it has the mark. It is found first and looked at then: its number cannot become another's
+// in between.
+func (m *Mark) killOne(number string) bool {
+	id, err := strconv.Atoi(number)
+	if err != nil {
+		return false
+	}
+	process, err := os.FindProcess(id)
+	if err != nil {
+		return false
+	}
+	defer process.Release()
+	environment, err := os.ReadFile("/proc/" + number + "/environ")
+	marked := slices.ContainsFunc(bytes.Split(environment, []byte{0}), func(one []byte) bool {
+		return string(one) == m.Environment()
+	})
+	return err == nil && marked && process.Signal(syscall.SIGKILL) == nil
+}
+
+// RemoveNetwork removes the network namespaces and interfaces whose names begin with a mark's name, and says how many
+// namespaces there were. It takes interfaces away by name: a namespace takes its own along some time after it has gone.
+func RemoveNetwork(mark string) int {
+	if len(mark) != nameLength { // what is shorter may begin the names of others' networks
+		return 0
+	}
+	for _, path := range named("/sys/class/net", mark) {
+		_ = ip("link", "del", filepath.Base(path)) // it may have gone with its other end
+	}
+	spaces := named("/run/netns", mark)
+	for _, path := range spaces {
+		_ = ip("netns", "del", filepath.Base(path))
+	}
+	return len(spaces)
+}
+
+// named returns what begins with a mark's name in a folder.
+func named(folder, mark string) []string {
+	entries, _ := os.ReadDir(folder) // there may be none
+	var paths []string
+	for _, entry := range entries {
+		if strings.HasPrefix(entry.Name(), mark) {
+			paths = append(paths, filepath.Join(folder, entry.Name()))
+		}
+	}
+	return paths
+}
+
+// ip runs iproute2's command where the terminal's Ctrl-C does not reach it.
+func ip(arguments ...string) error {
+	command := exec.Command("ip", arguments...)
+	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	return command.Run()
+}
+
+// unmount takes away what is mounted on the folders in the mark's.
+func (m *Mark) unmount() error {
+	var failed []error
+	for _, path := range named(m.Folder, "") {
+		err := unix.Unmount(path, unix.MNT_DETACH|unix.UMOUNT_NOFOLLOW)
+		// Nothing is mounted there, or this user may not mount anything.
+		if !errors.Is(err, unix.EINVAL) && !errors.Is(err, unix.EPERM) {
+			failed = append(failed, err)
+		}
+	}
+	return errors.Join(failed...)
+}

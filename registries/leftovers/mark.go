@@ -1,0 +1,169 @@
+// Package leftovers marks what muster starts and makes on this host. So what a muster has left that was killed can be
+// told from everything else, and the next one removes it.
+package leftovers
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+)
+
+// Mark stands in the names and in the environment of all that belongs to one run or cluster.
+type Mark struct {
+	// Name begins the names of network interfaces and namespaces: nameLength bytes, which no other mark has.
+	Name string
+	// Folder is for files, and removed with the mark.
+	Folder string
+	// record says where the folder is. It stays locked for as long as this process lives, however that ends.
+	record *os.File
+}
+
+const (
+	// variable of the environment that processes have a mark by.
+	variable = "MUSTER_MARK"
+	// prefix begins a mark's name; so many digits of base 36 follow.
+	prefix = "mu"
+	digits = "0123456789abcdefghijklmnopqrstuvwxyz"
+	// nameLength leaves interfaces 7 of the 15 bytes that their names may have.
+	nameLength = len(prefix) + 6
+	// folderPrefix begins the name of a mark's folder; the mark's own follows.
+	folderPrefix = "muster-"
+)
+
+// New makes a mark, and its folder.
+func New() (*Mark, error) {
+	name := prefix
+	for len(name) < nameLength {
+		name += string(digits[rand.IntN(len(digits))])
+	}
+	m := &Mark{Name: name, Folder: filepath.Join(os.TempDir(), folderPrefix+name)}
+	err := inRecords(func(records string) (err error) {
+		if m.record, err = os.OpenFile(filepath.Join(records, name), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600); err != nil {
+			return fmt.Errorf("%w: %w", errNoRecords, err)
+		}
+		if err := syscall.Flock(int(m.record.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+			return err
+		}
+		_, err = io.WriteString(m.record, m.Folder)
+		return err
+	})
+	if err == nil || errors.Is(err, errNoRecords) {
+		err = os.Mkdir(m.Folder, 0o700)
+	}
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("marking what is started here: %w", err), m.forget())
+	}
+	return m, nil
+}
+
+// Environment is what processes get that are started under the mark.
+func (m *Mark) Environment() string { return variable + "=" + m.Name }
+
+// Close removes the folder. Everything else that has the mark must be gone. A folder that cannot be removed is left to
+// the next Remove.
+func (m *Mark) Close() error {
+	if err := os.RemoveAll(m.Folder); err != nil {
+		if m.record != nil {
+			m.record.Close()
+		}
+		return err
+	}
+	return m.forget()
+}
+
+// forget removes the record.
+func (m *Mark) forget() error {
+	if m.record == nil {
+		return nil
+	}
+	err := os.Remove(m.record.Name())
+	if errors.Is(err, fs.ErrNotExist) {
+		err = nil
+	}
+	return errors.Join(err, m.record.Close())
+}
+
+// errNoRecords is returned where the user has no cache folder that can be written to. Marks are then made all the same,
+// but what a killed muster leaves is not found again.
+var errNoRecords = errors.New("no folder for records")
+
+// inRecords does something in the folder of all records while no other muster does.
+func inRecords(do func(records string) error) error {
+	cache, err := os.UserCacheDir()
+	records := filepath.Join(cache, "muster", "running")
+	if err == nil {
+		err = os.MkdirAll(records, 0o700)
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w", errNoRecords, err)
+	}
+	folder, err := os.Open(records)
+	if err != nil {
+		return err
+	}
+	defer folder.Close() // which unlocks it
+	if err := syscall.Flock(int(folder.Fd()), syscall.LOCK_EX); err != nil {
+		return fmt.Errorf("locking %s: %w", records, err)
+	}
+	return do(records)
+}
+
+// Remove removes all that has the mark of a muster that lives no more, and says what that was, a line for each mark.
+func Remove() (removed []string, err error) {
+	var dead []*Mark
+	err = inRecords(func(records string) error {
+		entries, err := os.ReadDir(records)
+		for _, entry := range entries {
+			if m := ofDead(filepath.Join(records, entry.Name())); m != nil {
+				dead = append(dead, m)
+			}
+		}
+		return err
+	})
+	if errors.Is(err, errNoRecords) {
+		return nil, nil
+	}
+	failed := []error{err}
+	for _, m := range dead {
+		found, err := m.clear()
+		if err != nil {
+			m.record.Close() // and the next one tries again
+		} else {
+			_, absent := os.Stat(m.Folder)
+			if err = m.Close(); err == nil && absent == nil {
+				found = append(found, "the folder "+m.Folder)
+			}
+		}
+		if err != nil {
+			failed = append(failed, fmt.Errorf("removing what a killed muster has left, marked %s: %w", m.Name, err))
+		}
+		if len(found) > 0 {
+			removed = append(removed, strings.Join(found, ", "))
+		}
+	}
+	return removed, errors.Join(failed...)
+}
+
+// ofDead is the mark of a record that nobody holds any more, and is held here from then on; nil if it is somebody's, or
+// no record.
+func ofDead(path string) *Mark {
+	name := filepath.Base(path)
+	record, err := os.OpenFile(path, os.O_RDWR, 0)
+	if err != nil {
+		return nil
+	}
+	if syscall.Flock(int(record.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) == nil {
+		folder, err := io.ReadAll(record)
+		if err == nil && len(name) == nameLength && filepath.Base(string(folder)) == folderPrefix+name {
+			return &Mark{Name: name, Folder: string(folder), record: record}
+		}
+	}
+	record.Close()
+	return nil
+}

@@ -1,0 +1,267 @@
+// Package registrytest holds a driver of a registry against what must work for the workload to play clients through it.
+// A test of a driver starts a cluster and calls Holds.
+package registrytest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+	"muster/registries"
+	"muster/registries/cluster"
+	"muster/registries/fetch"
+)
+
+const (
+	// patience is for one call, to a cluster on a machine that has other work.
+	patience = 10 * time.Second
+	// spreads is how soon all nodes show what one acknowledged.
+	spreads = 10 * time.Second
+	// look is how often a list is read until it is as it should be.
+	look = 50 * time.Millisecond
+)
+
+// Holds runs the list of what must work, with clients of a cluster that serves and is empty. Nodes are the addresses of
+// its nodes for clients. Leases last as long as given; the shortest that the registry allows saves time.
+func Holds(t *testing.T, registry registries.Connector, nodes []string, lease time.Duration) {
+	promises := registry.Facts().Promises
+	connect := func(t *testing.T) registries.Client {
+		client, err := registry.Connect(registries.Options{Nodes: nodes, Lease: lease, Timeout: patience})
+		require.NoError(t, err)
+		t.Cleanup(client.Close)
+		return client
+	}
+	for _, kind := range []struct {
+		name      string
+		ephemeral bool
+	}{{"ephemeral", true}, {"persistent", false}} {
+		if !kind.ephemeral && !promises.Persistent {
+			continue
+		}
+		t.Run(kind.name+" instances come, change and go, at every node", func(t *testing.T) {
+			c := check{t: t, client: connect(t), service: named("comes-" + kind.name), nodes: nodes}
+			one, other := instanceOf(1, kind.ephemeral), instanceOf(2, kind.ephemeral)
+			c.shows()
+			c.does(c.client.Register, 0, one)
+			c.does(c.client.Register, 0, other)
+			c.shows(one, other)
+			one.Metadata = map[string]string{"v": "2", "text": "ä \" /"}
+			c.does(c.client.Register, 0, one)
+			c.shows(one, other)
+			c.does(c.client.Deregister, len(nodes)-1, one)
+			c.shows(other)
+			c.does(c.client.Deregister, 0, one) // again
+			c.does(c.client.Register, 0, one)
+			c.does(c.client.Register, 0, other) // for its lease, which a busy computer may have used up
+			c.shows(one, other)
+			c.does(c.client.Deregister, 0, one)
+			c.does(c.client.Deregister, 0, other)
+			c.shows()
+		})
+	}
+	t.Run("a client's signs of life go by any node, and an instance outlives its lease by them", func(t *testing.T) {
+		c := check{t: t, client: connect(t), service: named("renews"), nodes: nodes}
+		one := instanceOf(1, true)
+		require.ErrorIs(t, c.client.Renew(c.context(), 0, c.service, one), registries.ErrNotRegistered)
+		signed := time.Now()
+		c.does(c.client.Register, 0, one)
+		for i := range 6 {
+			time.Sleep(lease / 3)
+			node := i % len(nodes)
+			if promises.Bound && node > 0 {
+				require.ErrorIs(t, c.client.Renew(c.context(), node, c.service, one), registries.ErrNotRegistered)
+				node = 0
+			}
+			signed = c.renews(node, one, signed.Add(lease))
+		}
+		c.shows(one)
+		time.Sleep(lease * 3 / 4)
+		again := time.Now()
+		c.does(c.client.Register, 0, one)
+		time.Sleep(lease / 2)
+		if list := c.list(0); time.Since(again) < lease { // otherwise this computer was too busy to tell
+			require.Equal(t, text(one), list, "registering again is a sign of life")
+		}
+	})
+	t.Run("an instance goes with its client, which is told when it wakes, or brings it back", func(t *testing.T) {
+		silent := check{t: t, client: connect(t), service: named("expires"), nodes: nodes}
+		living := silent
+		living.client = connect(t)
+		one, other := instanceOf(1, true), instanceOf(2, true)
+		silent.does(silent.client.Register, 0, one)
+		signed := time.Now()
+		living.does(living.client.Register, 0, other)
+		living.shows(one, other)
+		silent.client.Suspend()
+		suspended := time.Now()
+		require.Error(t, silent.client.Renew(silent.context(), 0, silent.service, one), "it is suspended")
+		for limit := suspended.Add(lease + promises.Slack + spreads); living.list(0) != text(other); {
+			require.True(t, time.Now().Before(limit), "%s is still listed %v after its client fell silent", one.Address(),
+				time.Since(suspended))
+			signed = living.renews(0, other, signed.Add(lease))
+			time.Sleep(lease / 10)
+		}
+		require.Greater(t, time.Since(suspended), lease/3, "it went long before its lease had run out")
+		silent.client.Resume()
+		require.Eventually(t, func() bool {
+			err := silent.client.Renew(silent.context(), 0, silent.service, one)
+			return isNotRegistered(err) || err == nil && strings.Contains(living.list(0), one.Address())
+		}, spreads, look)
+		silent.does(silent.client.Register, 0, one)
+		require.Eventually(t, func() bool { return strings.Contains(living.list(0), one.Address()) }, spreads, look)
+	})
+	t.Run("who watches a service learns of every change", func(t *testing.T) {
+		c := check{t: t, client: connect(t), service: named("watched"), nodes: nodes}
+		watching, stop := context.WithCancel(t.Context())
+		lists, ended := make(chan string, 100), make(chan error, 1)
+		go func() {
+			ended <- connect(t).Watch(watching, len(nodes)-1, c.service,
+				func(instances []model.Instance) { lists <- text(instances...) })
+		}()
+		one := instanceOf(1, true)
+		learns := func(wanted string) {
+			for timeout := time.After(spreads + lease); ; {
+				select {
+				case list := <-lists:
+					if list == wanted {
+						return
+					}
+				case err := <-ended:
+					require.NoError(t, err, "the watch ended")
+				case <-timeout:
+					require.Fail(t, "a watcher was not told", wanted)
+				}
+			}
+		}
+		learns(text())
+		c.does(c.client.Register, 0, one)
+		learns(text(one))
+		c.does(c.client.Deregister, 0, one)
+		learns(text())
+		stop()
+		select {
+		case <-ended:
+		case <-time.After(patience):
+			require.Fail(t, "a watch goes on after its context has ended")
+		}
+	})
+	t.Run("a node that is not there is told from one that may have acted", func(t *testing.T) {
+		client, err := registry.Connect(registries.Options{Nodes: []string{"127.0.0.1:1"}, Lease: lease,
+			Timeout: time.Second})
+		require.NoError(t, err)
+		defer client.Close()
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		require.ErrorIs(t, client.Register(ctx, 0, named("nowhere"), instanceOf(1, true)), registries.ErrNotDone)
+		_, err = client.List(ctx, 0, named("nowhere"), model.ReadLocal)
+		require.Error(t, err)
+	})
+}
+
+// Cluster starts a cluster of three for a test, of the first version of the registry that is there; which is fetched by
+// muster up, or here if the environment has MUSTER_FETCH=1. It returns the nodes' addresses for clients.
+func Cluster(t *testing.T, registry registries.Registry) []string {
+	facts := registry.Facts()
+	if !fetch.Done(registry, facts.Versions[0]) && os.Getenv("MUSTER_FETCH") == "" {
+		t.Skipf("SKIPPED: %s %s has not been fetched: run muster up %s once, or set MUSTER_FETCH=1", facts.Name,
+			facts.Versions[0], facts.Name)
+	}
+	fetched, err := fetch.Registry(t.Context(), registry, facts.Versions[0], func(string) {})
+	require.NoError(t, err)
+	members, err := cluster.Place(facts, 3, fmt.Sprintf("127.%d.%d", 1+rand.IntN(254), rand.IntN(256)))
+	require.NoError(t, err)
+	started, err := cluster.Start(t.Context(), registry, fetched, members)
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, started.Close()) })
+	var nodes []string
+	for _, member := range members {
+		nodes = append(nodes, member.Address(0))
+	}
+	return nodes
+}
+
+// check is one client at work on one service.
+type check struct {
+	t       *testing.T
+	client  registries.Client
+	service model.Service
+	nodes   []string
+}
+
+// context is that of one call.
+func (c check) context() context.Context {
+	ctx, cancel := context.WithTimeout(c.t.Context(), patience)
+	c.t.Cleanup(cancel)
+	return ctx
+}
+
+// does has a call succeed.
+func (c check) does(call func(context.Context, int, model.Service, model.Instance) error, node int,
+	instance model.Instance) {
+	c.t.Helper()
+	require.NoError(c.t, call(c.context(), node, c.service, instance))
+}
+
+// renews gives a sign of life and returns when. Only after the end of the lease may the instance be gone, since this
+// computer was too busy to give the sign in time; then it registers again.
+func (c check) renews(node int, instance model.Instance, leaseEnds time.Time) time.Time {
+	c.t.Helper()
+	now := time.Now()
+	err := c.client.Renew(c.context(), node, c.service, instance)
+	if isNotRegistered(err) && time.Now().After(leaseEnds) {
+		now = time.Now()
+		err = c.client.Register(c.context(), node, c.service, instance)
+	}
+	require.NoError(c.t, err)
+	return now
+}
+
+// shows waits until every node lists just these instances.
+func (c check) shows(instances ...model.Instance) {
+	c.t.Helper()
+	for node := range c.nodes {
+		last := ""
+		require.Eventually(c.t, func() bool { last = c.list(node); return last == text(instances...) }, spreads, look,
+			"node %d does not come to list %q", node+1, text(instances...))
+	}
+}
+
+// list is what a node lists, as text, or why it does not.
+func (c check) list(node int) string {
+	instances, err := c.client.List(c.context(), node, c.service, model.ReadLocal)
+	if err != nil {
+		return err.Error()
+	}
+	return text(instances...)
+}
+
+// text is what must arrive of instances.
+func text(instances ...model.Instance) string {
+	all := ""
+	for _, i := range instances {
+		all += fmt.Sprintf("%s ephemeral=%v healthy=%v %v\n", i.Address(), i.Ephemeral, i.Healthy, i.Metadata)
+	}
+	return all
+}
+
+func named(name string) model.Service {
+	return model.Service{Namespace: model.DefaultNamespace, Group: model.DefaultGroup, Name: "registrytest-" + name}
+}
+
+func instanceOf(number int, ephemeral bool) model.Instance {
+	return model.Instance{
+		IP: fmt.Sprintf("10.1.0.%d", number), Port: 8080, Cluster: model.DefaultCluster, Weight: 1,
+		Healthy: true, Enabled: true, Ephemeral: ephemeral,
+		Metadata: map[string]string{"v": "1"},
+	}
+}
+
+func isNotRegistered(err error) bool { return errors.Is(err, registries.ErrNotRegistered) }

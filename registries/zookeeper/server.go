@@ -1,0 +1,127 @@
+// Package zookeeper runs ZooKeeper ensembles. Package zookeeperclient below it plays their clients.
+package zookeeper
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"muster/registries"
+	"muster/registries/fetch"
+)
+
+// Registry is ZooKeeper.
+type Registry struct{}
+
+// Ports by their place in Facts.Ports.
+const (
+	clientPort = iota
+	peerPort
+	electionPort
+)
+
+// tick is ZooKeeper's unit of time, at its usual length. Sessions last 2 to 20 of them, and end at a multiple.
+const tick = 2 * time.Second
+
+// Facts of ZooKeeper. The client library gives signs of life of its own, so a session may outlive the last that muster
+// knows of by a third of its length, and by a tick.
+func (Registry) Facts() registries.Facts {
+	return registries.Facts{
+		Name:     "zookeeper",
+		Versions: []string{"3.9.5"},
+		Ports:    []int{2181, 2888, 3888},
+		Use:      "zkCli.sh -server {nodes}",
+		Fetching: "14 MB",
+		Starts:   2 * time.Minute,
+		Restarts: 10 * time.Second,
+		Own:      true,
+		Promises: registries.Promises{
+			Leads: true, Lease: 15 * time.Second, Slack: 10 * time.Second, Renewal: 5 * time.Second,
+			Breaks: true, Persistent: true, Agrees: true,
+		},
+	}
+}
+
+// Fetch has Maven fetch the server. Two archives that it starts with are no dependencies of its own.
+func (Registry) Fetch(ctx context.Context, version, folder string, progress func(string)) error {
+	return fetch.Maven(ctx, progress, folder, fetch.Java{Needs: []fetch.Coordinates{
+		fetch.Coordinates("org.apache.zookeeper:zookeeper:" + version),
+		"io.dropwizard.metrics:metrics-core:4.1.12.1",
+		"org.xerial.snappy:snappy-java:1.1.10.5", "org.slf4j:slf4j-simple:2.0.13",
+	}})
+}
+
+// Command writes the node's configuration, with the timing that ZooKeeper's own sample has.
+func (Registry) Command(fetched string, members []registries.Member, self int,
+	data string) (registries.Command, error) {
+	archives, err := fetch.ClassPath(fetched)
+	if err != nil {
+		return registries.Command{}, err
+	}
+	own := members[self]
+	var text strings.Builder
+	fmt.Fprintf(&text,
+		"tickTime=%d\ninitLimit=10\nsyncLimit=5\ndataDir=%s\nclientPort=%d\n"+
+			"clientPortAddress=%s\nadmin.enableServer=false\nmaxClientCnxns=0\n",
+		tick.Milliseconds(), data, own.Ports[clientPort], own.Host)
+	if len(members) > 1 {
+		for i, m := range members {
+			fmt.Fprintf(&text, "server.%d=%s:%d:%d\n", i+1, m.Host, m.Ports[peerPort], m.Ports[electionPort])
+		}
+	}
+	file := filepath.Join(data, "zoo.cfg")
+	err = errors.Join(os.WriteFile(file, []byte(text.String()), 0o666),
+		os.WriteFile(filepath.Join(data, "myid"), []byte(strconv.Itoa(self+1)), 0o666))
+	return registries.Command{Arguments: []string{
+		"java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", archives,
+		"org.apache.zookeeper.server.quorum.QuorumPeerMain", file,
+	}}, err
+}
+
+// Ask sends the four letters "srvr". The upper half of the last transaction's number counts the leaders.
+func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
+	conn, err := dial(ctx, "tcp", node.Address(clientPort))
+	if err != nil {
+		return registries.State{}, err
+	}
+	defer conn.Close()
+	if deadline, limited := ctx.Deadline(); limited {
+		_ = conn.SetDeadline(deadline)
+	}
+	if _, err := io.WriteString(conn, "srvr"); err != nil {
+		return registries.State{}, err
+	}
+	text, err := io.ReadAll(io.LimitReader(conn, answerLimit))
+	if err != nil {
+		return registries.State{}, err
+	}
+	return parseState(string(text))
+}
+
+// answerLimit is more than "srvr" is ever answered with, in bytes.
+const answerLimit = 1 << 16
+
+// parseState reads the answer to "srvr". A node that is outside of the ensemble says in a sentence that it does not
+// serve.
+func parseState(text string) (registries.State, error) {
+	said := map[string]string{}
+	for line := range strings.Lines(text) {
+		name, value, _ := strings.Cut(line, ":")
+		said[name] = strings.TrimSpace(value)
+	}
+	mode := said["Mode"]
+	if mode == "" {
+		return registries.State{}, nil
+	}
+	transaction, err := strconv.ParseUint(said["Zxid"], 0, 64)
+	if err != nil {
+		return registries.State{}, fmt.Errorf("the transaction Zxid is %q: want a number", said["Zxid"])
+	}
+	return registries.State{Serves: true, Leads: mode == "leader" || mode == "standalone", Term: transaction >> 32}, nil
+}

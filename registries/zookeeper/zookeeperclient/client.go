@@ -1,0 +1,321 @@
+// Package zookeeperclient plays clients of ZooKeeper, which register as Curator's service discovery has it: an
+// ephemeral node SERVICE/ADDRESS that goes with its client's session.
+package zookeeperclient
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"sync"
+
+	"github.com/go-zookeeper/zk"
+
+	"muster/model"
+	"muster/registries"
+	"muster/registries/zookeeper"
+)
+
+// base is the node below which all services are.
+const base = "/services"
+
+// flagLasting creates a node that stays, as zk.FlagEphemeral does one that goes with its session.
+const flagLasting = 0
+
+// Registry is ZooKeeper with its clients.
+type Registry struct{ zookeeper.Registry }
+
+// client is one process that registers at ZooKeeper and looks up others there.
+type client struct {
+	options registries.Options
+
+	mutex     sync.Mutex
+	suspended bool
+	// own is the session that what is ephemeral lives and dies with; it moves to the node that is asked.
+	own *session
+	// at are sessions that stay at a node each, for everything else.
+	at map[int]*session
+}
+
+// Connect makes a client.
+func (Registry) Connect(options registries.Options) (registries.Client, error) {
+	return &client{options: options, at: map[int]*session{}}, nil
+}
+
+// session is the one for a call to a node. What is ephemeral goes with the client's own.
+func (c *client) session(node int, ephemeral bool) (*session, error) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if c.suspended {
+		return nil, fmt.Errorf("%w: the client is suspended", registries.ErrNotDone)
+	}
+	if ephemeral && c.own != nil {
+		c.own.move(node)
+		return c.own, nil
+	}
+	if !ephemeral && c.at[node] != nil {
+		return c.at[node], nil
+	}
+	made, err := newSession(c.options.Nodes, node, c.options.Lease)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	}
+	if ephemeral {
+		c.own = made
+	} else {
+		c.at[node] = made
+	}
+	return made, nil
+}
+
+// payload is what a node of an instance holds, as Curator writes it, with what else there is to say as its payload.
+type payload struct {
+	Name    string `json:"name"`
+	ID      string `json:"id"`
+	Address string `json:"address"`
+	Port    int    `json:"port"`
+	Payload about  `json:"payload"`
+	Type    string `json:"serviceType"`
+}
+
+type about struct {
+	Cluster  string            `json:"cluster"`
+	Weight   float64           `json:"weight"`
+	Metadata map[string]string `json:"metadata,omitempty"`
+}
+
+// What an instance is to Curator: one that goes with its session, and one that stays.
+const (
+	dynamic = "DYNAMIC"
+	lasting = "STATIC"
+)
+
+func folderOf(service model.Service) string { return path.Join(base, service.String()) }
+
+func pathOf(service model.Service, instance model.Instance) string {
+	return path.Join(folderOf(service), instance.Address())
+}
+
+func (c *client) Register(ctx context.Context, node int, service model.Service, instance model.Instance) error {
+	s, err := c.session(node, instance.Ephemeral)
+	if err != nil {
+		return err
+	}
+	kind, flags := lasting, int32(flagLasting)
+	if instance.Ephemeral {
+		kind, flags = dynamic, zk.FlagEphemeral
+	}
+	data, err := json.Marshal(payload{
+		Name: service.Name, ID: instance.Address(), Address: instance.IP, Port: instance.Port, Type: kind,
+		Payload: about{instance.Cluster, instance.Weight, instance.Metadata},
+	})
+	if err != nil {
+		return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	}
+	return s.do(ctx, func() error { return s.put(pathOf(service, instance), data, flags) })
+}
+
+// put creates a node, or writes to the one that is there. One that an earlier session of the client has left would go
+// with that, and is replaced.
+func (s *session) put(at string, data []byte, flags int32) error {
+	for {
+		_, err := s.Create(at, data, flags, zk.WorldACL(zk.PermAll))
+		switch {
+		case errors.Is(err, zk.ErrNoNode):
+			if err := s.makeFolder(path.Dir(at)); err != nil {
+				return err
+			}
+			continue
+		case !errors.Is(err, zk.ErrNodeExists):
+			return err
+		}
+		_, there, err := s.Exists(at)
+		if err != nil {
+			return err
+		}
+		if flags == flagLasting || there.EphemeralOwner == s.SessionID() {
+			if _, err = s.Set(at, data, -1); !errors.Is(err, zk.ErrNoNode) {
+				return err
+			}
+			continue
+		}
+		if err := s.Delete(at, there.Version); err != nil && !errors.Is(err, zk.ErrNoNode) {
+			return err
+		}
+	}
+}
+
+// makeFolder creates a node and those above it.
+func (s *session) makeFolder(folder string) error {
+	for i := range folder {
+		if i == 0 || folder[i] != '/' {
+			continue
+		}
+		if err := s.makeNode(folder[:i]); err != nil {
+			return err
+		}
+	}
+	return s.makeNode(folder)
+}
+
+func (s *session) makeNode(at string) error {
+	_, err := s.Create(at, nil, flagLasting, zk.WorldACL(zk.PermAll))
+	if errors.Is(err, zk.ErrNodeExists) {
+		return nil
+	}
+	return err
+}
+
+// Renew looks whether the node still belongs to the client's session, which the library keeps up.
+func (c *client) Renew(ctx context.Context, node int, service model.Service, instance model.Instance) error {
+	s, err := c.session(node, true)
+	if err != nil {
+		return err
+	}
+	return s.do(ctx, func() error {
+		there, stat, err := s.Exists(pathOf(service, instance))
+		if err == nil && (!there || stat.EphemeralOwner != s.SessionID()) {
+			return registries.ErrNotRegistered
+		}
+		return err
+	})
+}
+
+func (c *client) Deregister(ctx context.Context, node int, service model.Service, instance model.Instance) error {
+	s, err := c.session(node, instance.Ephemeral)
+	if err != nil {
+		return err
+	}
+	return s.do(ctx, func() error {
+		if err := s.Delete(pathOf(service, instance), -1); !errors.Is(err, zk.ErrNoNode) {
+			return err
+		}
+		return nil
+	})
+}
+
+// List reads from the node's own state. ZooKeeper offers nothing newer: its sync reaches a leader that may be none.
+func (c *client) List(ctx context.Context, node int, service model.Service,
+	_ model.ReadMode) ([]model.Instance, error) {
+	s, err := c.session(node, false)
+	if err != nil {
+		return nil, err
+	}
+	var instances []model.Instance
+	err = s.do(ctx, func() (err error) {
+		instances, err = s.list(folderOf(service), false)
+		return err
+	})
+	if err != nil {
+		return nil, err // and not what may still be written to
+	}
+	return instances, nil
+}
+
+// list reads a service, and has the session told of the next change if it is to watch.
+func (s *session) list(folder string, watched bool) ([]model.Instance, error) {
+	instances := []model.Instance{}
+	children := s.Children
+	get := s.Get
+	if watched {
+		children = func(at string) ([]string, *zk.Stat, error) {
+			found, stat, _, err := s.ChildrenW(at)
+			return found, stat, err
+		}
+		get = func(at string) ([]byte, *zk.Stat, error) { data, stat, _, err := s.GetW(at); return data, stat, err }
+	}
+	names, _, err := children(folder)
+	if errors.Is(err, zk.ErrNoNode) && !watched {
+		return instances, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	slices.Sort(names)
+	for _, name := range names {
+		data, stat, err := get(path.Join(folder, name))
+		if errors.Is(err, zk.ErrNoNode) {
+			continue // it went meanwhile
+		}
+		if err != nil {
+			return nil, err
+		}
+		var said payload
+		if err := json.Unmarshal(data, &said); err != nil {
+			return nil, fmt.Errorf("%s/%s: want the JSON of a service instance: %w", folder, name, err)
+		}
+		instances = append(instances, model.Instance{
+			IP: said.Address, Port: said.Port, Cluster: said.Payload.Cluster, Weight: said.Payload.Weight,
+			Metadata:  said.Payload.Metadata,
+			Ephemeral: stat.EphemeralOwner != 0, Healthy: true, Enabled: true,
+		})
+	}
+	return instances, nil
+}
+
+// Watch has a session of its own, and ends when its node is lost.
+func (c *client) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
+	s, err := newSession(c.options.Nodes, node, c.options.Lease)
+	if err != nil {
+		return err
+	}
+	defer s.end()
+	for {
+		var instances []model.Instance
+		asked, answered := context.WithTimeout(ctx, c.options.Timeout)
+		err := s.do(asked, func() (err error) {
+			if err = s.makeFolder(folderOf(service)); err == nil {
+				instances, err = s.list(folderOf(service), true)
+			}
+			return err
+		})
+		answered()
+		if err != nil {
+			return err
+		}
+		learned(instances)
+		select {
+		case <-s.changed:
+		case <-s.lost:
+			return errors.New("the connection to the node is lost")
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+func (c *client) Suspend() { c.suspend(true) }
+func (c *client) Resume()  { c.suspend(false) }
+
+func (c *client) suspend(suspended bool) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.suspended = suspended
+	for _, s := range c.sessions() {
+		s.suspend(suspended)
+	}
+}
+
+// sessions are all that the client has.
+func (c *client) sessions() []*session {
+	var all []*session
+	if c.own != nil {
+		all = append(all, c.own)
+	}
+	for _, s := range c.at {
+		all = append(all, s)
+	}
+	return all
+}
+
+func (c *client) Close() {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.suspended = true
+	for _, s := range c.sessions() {
+		s.end()
+	}
+	c.own, c.at = nil, map[int]*session{}
+}

@@ -1,0 +1,14 @@
+package zookeeperclient_test
+
+import (
+	"testing"
+	"time"
+
+	"muster/registries/registrytest"
+	"muster/registries/zookeeper/zookeeperclient"
+)
+
+// A real ensemble of three does what the workload asks of a registry. Its sessions last 4 s at least.
+func TestDriver(t *testing.T) {
+	registrytest.Holds(t, zookeeperclient.Registry{}, registrytest.Cluster(t, zookeeperclient.Registry{}), 4*time.Second)
+}

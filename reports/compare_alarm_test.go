@@ -1,0 +1,147 @@
+package reports
+
+import (
+	"math"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// world draws runs that are like those of the committed baseline.
+type world struct {
+	random *rand.Rand
+	real   Set
+}
+
+func newWorld(t *testing.T, seed uint64) *world {
+	real, err := ReadSet("testdata/baseline.json")
+	require.NoError(t, err)
+	return &world{rand.New(rand.NewPCG(seed, 0)), real}
+}
+
+// set draws so many runs of some scenarios. A run is one of the real ones, so that what goes together there does so
+// here, with each figure moved by the difference of two others: what is constant stays so, what is often 0 is so here,
+// and outliers come as often.
+func (w *world) set(scenarios []int, runs int) Set {
+	set := Set{Format: SetFormat}
+	for _, at := range scenarios {
+		one := w.real.Scenarios[at]
+		one.Seeds, one.Figures = nil, nil
+		var like []int
+		for i := range runs {
+			one.Seeds = append(one.Seeds, uint64(i))
+			like = append(like, w.random.IntN(len(w.real.Scenarios[at].Seeds)))
+		}
+		for _, f := range w.real.Scenarios[at].Figures {
+			values := f.Values
+			f.Values = nil
+			for _, run := range like {
+				value := values[run%len(values)] + (values[w.random.IntN(len(values))]-values[w.random.IntN(len(values))])/2
+				if f.Unit == "operations" {
+					value = math.Round(value)
+				}
+				f.Values = append(f.Values, max(0, value))
+			}
+			one.Figures = append(one.Figures, f)
+		}
+		set.Scenarios = append(set.Scenarios, one)
+	}
+	return set
+}
+
+func (w *world) some(scenarios int) []int { return w.random.Perm(len(w.real.Scenarios))[:scenarios] }
+
+// thoroughness multiplies how many comparisons are drawn; 20 takes some minutes of processor time and shows the same.
+const thoroughness = 1
+
+func TestLikeAgainstLikeRaisesNoAlarm(t *testing.T) {
+	w := newWorld(t, 1)
+	comparisons, alarms := 0, 0
+	for _, size := range []struct{ scenarios, baseline, current, times int }{
+		{1, 3, 3, 100}, {1, 5, 5, 100}, {1, 8, 8, 100}, {1, 12, 4, 100}, {2, 8, 8, 100}, {2, 20, 3, 100}, {6, 5, 5, 50},
+		{6, 12, 4, 50}, {6, 8, 8, 50},
+		{6, 40, 40, 10}, {45, 2, 2, 10}, {45, 3, 3, 10}, {45, 5, 5, 10}, {45, 8, 8, 10},
+		{45, 20, 1, 10}, {45, 20, 6, 10},
+	} {
+		of := 0
+		for range size.times * thoroughness {
+			some := w.some(size.scenarios)
+			comparison, err := Compare(w.set(some, size.baseline), w.set(some, size.current), CompareOptions{})
+			require.NoError(t, err)
+			if comparison.Regressed() {
+				of++
+			}
+		}
+		t.Logf("%d of %d raise an alarm: %d scenarios, %d runs against %d",
+			of, size.times*thoroughness, size.scenarios, size.current, size.baseline)
+		comparisons, alarms = comparisons+size.times*thoroughness, alarms+of
+	}
+	require.LessOrEqual(t, alarms*100, comparisons, "at most 1 in 100")
+}
+
+func TestRealRegressionsAreFound(t *testing.T) {
+	w := newWorld(t, 2)
+	whole := w.some(len(w.real.Scenarios))
+	for name, c := range map[string]struct {
+		scenarios         []int
+		baseline, current int
+		changed           string // the scenario in which the figure changes; empty: in all
+		figure            string
+		factor            float64
+	}{
+		"one scenario, eight against eight, a failover takes twice as long": {
+			w.named("leader-isolated"), 8, 8, "", "failover_ms", 2,
+		},
+		"two scenarios, writes are slower by a quarter in one": {
+			w.named("leader-killed", "split"), 8, 8, "split", "persistent_write_latency_p50_ms", 1.25,
+		},
+		"the catalog, five against five, all writes slower by a sixth": {
+			whole, 5, 5, "", "persistent_write_latency_p50_ms", 1.16,
+		},
+		"the catalog, five against five, all failovers longer by half": {whole, 5, 5, "", "failover_ms", 1.5},
+		"the catalog, six against twenty, all failovers longer by half": {
+			whole, 20, 6, "", "failover_ms", 1.5,
+		},
+		"the catalog, six against twenty, writes slower in one scenario": {
+			whole, 20, 6, "calm", "persistent_write_latency_p50_ms", 1.25,
+		},
+		"the catalog, six against twenty, a failover takes twice as long in one": {
+			whole, 20, 6, "leader-isolated", "failover_ms", 2,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			found := 0
+			const times = 10 * thoroughness
+			for range times {
+				baseline, current := w.set(c.scenarios, c.baseline), w.set(c.scenarios, c.current)
+				for _, scenario := range current.Scenarios {
+					for _, f := range scenario.Figures {
+						if f.Name == c.figure && (c.changed == "" || c.changed == scenario.Scenario) {
+							for i := range f.Values {
+								f.Values[i] *= c.factor
+							}
+						}
+					}
+				}
+				comparison, err := Compare(baseline, current, CompareOptions{})
+				require.NoError(t, err)
+				if comparison.Regressed() {
+					found++
+				}
+			}
+			t.Logf("found in %d of %d", found, times)
+			require.GreaterOrEqual(t, found*10, times*8, "at least 8 in 10")
+		})
+	}
+}
+
+func (w *world) named(names ...string) (scenarios []int) {
+	for i, s := range w.real.Scenarios {
+		if slices.Contains(names, s.Scenario) {
+			scenarios = append(scenarios, i)
+		}
+	}
+	return scenarios
+}

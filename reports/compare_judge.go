@@ -1,0 +1,190 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"muster/checker"
+)
+
+// question is a change of which only the statistics of the whole comparison can say what it is.
+type question struct {
+	chance
+	// relevant: the change is large enough to matter.
+	relevant bool
+	// runs of the baseline and now; 0 where it is about several scenarios.
+	baseline, current int
+	settle            func(judgement Judgement, because string)
+}
+
+// judge settles everything that is still open. It comes last because the correction for many tests needs all of them at
+// once.
+func (c *Comparison) judge() {
+	known := ranking{}
+	questions := append(c.verdictQuestions(known), c.figureQuestions(known)...)
+	c.Tendencies = c.tendencies()
+	for i := range c.Tendencies {
+		questions = append(questions, c.tendencyQuestion(&c.Tendencies[i]))
+	}
+	worse, better := make([]float64, len(questions)), make([]float64, len(questions))
+	leastWorse, leastBetter := make([]float64, len(questions)), make([]float64, len(questions))
+	varying := 0
+	for i, q := range questions {
+		worse[i], better[i], leastWorse[i], leastBetter[i] = q.high, q.low, q.leastHigh, q.leastLow
+		if q.leastHigh < 1 {
+			varying++
+		}
+	}
+	isWorse, canTell := significant(worse, leastWorse, c.Options.FalseAlarm)
+	isBetter, _ := significant(better, leastBetter, c.Options.FalseAlarm)
+	for i, q := range questions {
+		switch {
+		case isWorse[i] && q.relevant:
+			q.settle(Regressed, fmt.Sprintf("p = %.2g", worse[i]))
+		case isBetter[i] && q.relevant:
+			q.settle(Improved, fmt.Sprintf("p = %.2g", better[i]))
+		case !q.relevant:
+			q.settle(Unclear, "the change is too small to matter")
+		default:
+			q.settle(Unclear, fmt.Sprintf("p = %.2g", min(worse[i], better[i])))
+			before, now := moreRuns(q.baseline, q.current, c.Options.FalseAlarm/float64(varying))
+			if !canTell[i] && q.baseline > 0 && before+now > 0 {
+				c.BaselineWants, c.CurrentWants = max(c.BaselineWants, before), max(c.CurrentWants, now)
+				q.settle(TooFew, fmt.Sprintf("%d against %d cannot be told from chance: want %s",
+					q.baseline, q.current, wanted(before, now)))
+			}
+		}
+	}
+}
+
+// moreRuns returns how many runs more the baseline and the current set need for a total change to be as improbable as
+// asked for: now alone if the baseline is large enough for that, otherwise so many that both are alike.
+func moreRuns(baseline, current int, probability float64) (before, now int) {
+	enough := func(n, m int) bool { return choices(n+m, m)*probability >= 1 }
+	alike := 1
+	for !enough(alike, alike) {
+		alike++
+	}
+	for m := current; m <= max(alike, current); m++ {
+		if enough(baseline, m) {
+			return 0, m - current
+		}
+	}
+	for n := baseline; ; n++ {
+		if m := max(current, alike); enough(n, m) {
+			return n - baseline, m - current
+		}
+	}
+}
+
+// wanted writes how many runs more there should be.
+func wanted(before, now int) string {
+	switch {
+	case before == 0:
+		return fmt.Sprintf("%d more now", now)
+	case now == 0:
+		return fmt.Sprintf("%d more in the baseline", before)
+	case before == now:
+		return fmt.Sprintf("%d more on each side", now)
+	}
+	return fmt.Sprintf("%d more in the baseline and %d more now", before, now)
+}
+
+// verdictQuestions settles the verdicts that are facts, and returns the others.
+func (c *Comparison) verdictQuestions(known ranking) []question {
+	var open []question
+	for i := range c.Verdicts {
+		change := &c.Verdicts[i]
+		if change.Judgement != "" {
+			continue
+		}
+		expected := change.Current.Expected
+		against := cmp.Or(expected, checker.Holds)
+		before, now := change.Baseline.badness(against), change.Current.badness(against)
+		settle := func(j Judgement, because string) { change.Judgement, change.Because = j, because }
+		switch {
+		case len(before) == 0 || len(now) == 0:
+			settle(TooFew, "one side has no runs of it")
+		case expected == "":
+			settle(Unclear, "nothing is expected of it")
+			if slices.Equal(slices.Compact(before), slices.Compact(now)) {
+				settle(Same, "")
+			}
+		case slices.Max(now) > slices.Max(before):
+			settle(Regressed,
+				change.Current.worst(expected)+change.Current.where()+", which never happened in the baseline")
+		case slices.Max(now) == 0 && slices.Max(before) == 0:
+			settle(Same, "")
+		default:
+			open = append(open, question{known.compare(before, now), true, len(before), len(now), settle})
+		}
+	}
+	return open
+}
+
+// figureQuestions settles the figures that are exactly the same, and returns the others.
+func (c *Comparison) figureQuestions(known ranking) []question {
+	var open []question
+	for i := range c.Figures {
+		change := &c.Figures[i]
+		settle := func(j Judgement, because string) { change.Judgement, change.Because = j, because }
+		switch before, now := change.Baseline.badness(), change.Current.badness(); {
+		case change.Judgement != "":
+		case slices.Equal(change.Baseline.Values, change.Current.Values):
+			settle(Same, "")
+		default:
+			open = append(open, question{
+				known.compare(before, now), c.Options.relevant(change.Baseline, before, now),
+				len(before), len(now), settle,
+			})
+		}
+	}
+	return open
+}
+
+// leastScenarios is over how many scenarios a figure is tested as one: with fewer the normal approximation may not
+// hold.
+const leastScenarios = 5
+
+// tendencies returns the figures that enough scenarios have on both sides, in the order in which they first come up.
+func (c *Comparison) tendencies() []FigureTendency {
+	var names []string
+	of := map[string][]FigureChange{}
+	for _, f := range c.Figures {
+		if f.Judgement == New || f.Judgement == Gone {
+			continue
+		}
+		if _, known := of[f.Baseline.Name]; !known {
+			names = append(names, f.Baseline.Name)
+		}
+		of[f.Baseline.Name] = append(of[f.Baseline.Name], f)
+	}
+	var all []FigureTendency
+	for _, name := range names {
+		t := FigureTendency{Name: name}
+		var changes []float64
+		for _, f := range of[name] {
+			before, now := f.Baseline.badness(), f.Current.badness()
+			t.ranks.add(before, now)
+			was, is := spreadOf(before).median, spreadOf(now).median
+			if is > was {
+				t.Worse++
+			}
+			if was != 0 {
+				changes = append(changes, (is-was)/math.Abs(was))
+			}
+		}
+		if t.Scenarios = t.ranks.pairs; t.Scenarios >= leastScenarios && len(changes) > 0 {
+			t.Change = spreadOf(changes).median
+			all = append(all, t)
+		}
+	}
+	return all
+}
+
+func (c *Comparison) tendencyQuestion(t *FigureTendency) question {
+	return question{chance: t.ranks.chance(), relevant: math.Abs(t.Change) >= c.Options.RelevantShare,
+		settle: func(j Judgement, because string) { t.Judgement, t.Because = j, because }}
+}

@@ -1,0 +1,98 @@
+package reports
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"muster/checker"
+	"muster/model/run"
+)
+
+// WriteMarkdown writes a table of runs for a CI job's summary, a row a run. Those that are not as expected come first,
+// with what happened, some figures and the command that runs it again. linked is the address at which the folder out
+// can be seen; each row links to its run's page there. Without an address the row only names the page.
+func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
+	var good, bad []string
+	for _, g := range groups(results) {
+		for _, r := range g.results {
+			page, err := relative(out, r.Folder.Path(run.ReportFile))
+			if err != nil {
+				return fmt.Errorf("the summary of %s cannot name the page of %s: %w", out, r.Folder, err)
+			}
+			row := r.markdownRow(g.title(), page, linked)
+			if len(r.unexpectedly()) > 0 {
+				bad = append(bad, row)
+			} else {
+				good = append(good, row)
+			}
+		}
+	}
+	headline := plural(len(results), "run", "runs") + ", every verdict as expected"
+	if len(bad) > 0 {
+		headline = fmt.Sprintf("%d of %s not as expected", len(bad), plural(len(results), "run", "runs"))
+	}
+	_, err := fmt.Fprintf(w,
+		"## muster: %s\n\n| | run | what happened | figures | again |\n|---|---|---|---|---|\n%s\n",
+		headline, strings.Join(slices.Concat(bad, good), ""))
+	return err
+}
+
+// markdownRow returns a run's row in the table of WriteMarkdown.
+func (r Result) markdownRow(title, page, linked string) string {
+	sign, happened := "✅", r.unexpectedly()
+	if len(happened) > 0 {
+		sign = "❌"
+	} else if len(r.Story) > 0 {
+		happened = []string{r.Story[0].Text}
+	} else if felt := r.felt(); len(felt) > 0 {
+		happened = felt[:1]
+	}
+	var figures []string
+	for i, median := range medians(NewSet([]Result{r}).Scenarios[0]) {
+		if median != "" {
+			figures = append(figures, overview[i].title+": "+median)
+		}
+	}
+	name := fmt.Sprintf("%s, seed %s", cell(title), r.Seed())
+	if linked != "" {
+		name = fmt.Sprintf("[%s](%s/%s)", name, strings.TrimSuffix(linked, "/"), page)
+	} else {
+		name += "<br>`" + page + "`"
+	}
+	again := ""
+	if r.Run.Replay != "" {
+		again = "`" + cell(r.Run.Replay) + "`"
+	}
+	return fmt.Sprintf("| %s | %s | %s | %s | %s |\n", sign, name, cells(happened), cells(figures), again)
+}
+
+// unexpectedly returns a line for each verdict that is not as expected. It is one for all that are undecided if the run
+// ended early.
+func (r Result) unexpectedly() []string {
+	var told []string
+	early := r.EndedEarly()
+	switch {
+	case early != "":
+		told = append(told, "ended early: "+early)
+	case !r.Judged:
+		return []string{"not judged"}
+	}
+	for _, v := range r.Unexpected() {
+		if early == "" || v.Outcome != checker.Undecided {
+			told = append(told,
+				fmt.Sprintf("%s is %s, expected %s: %s", v.Property, v.Outcome, v.Expected, r.happened(v)))
+		}
+	}
+	return told
+}
+
+// cells puts lines into one cell of a Markdown table.
+func cells(lines []string) string {
+	var escaped []string
+	for _, line := range lines {
+		escaped = append(escaped, cell(line))
+	}
+	return strings.Join(escaped, "<br>")
+}

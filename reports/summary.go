@@ -1,0 +1,136 @@
+package reports
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/checker"
+)
+
+// felt describes what clients felt of a run: what they got on either side of a cut, which nodes answered nobody, and
+// which living instances were not listed.
+func (r Result) felt() []string {
+	var said []string
+	for i, cut := range r.Figures.Cuts {
+		if i == mostCuts {
+			said = append(said,
+				plural(len(r.Figures.Cuts)-mostCuts, "more cut is", "more cuts are")+" in figures.json.")
+			break
+		}
+		var sides []string
+		for _, side := range cut.Sides {
+			var calls []string
+			for _, c := range side.Calls {
+				calls = append(calls, fmt.Sprintf("%d of %d %s", c.OK, c.Total, kindName(c.Kind)))
+			}
+			off := ""
+			if side.Off {
+				off = " (cut off)"
+			}
+			sides = append(sides,
+				fmt.Sprintf("%s%s: %s", strings.Join(side.Nodes, ", "), off, strings.Join(calls, ", ")))
+		}
+		said = append(said, fmt.Sprintf("%s, %s to %s. Calls that succeeded meanwhile, at %s.",
+			cut.Text, milliseconds(cut.From), milliseconds(cut.To), strings.Join(sides, "; at ")))
+	}
+	for _, node := range r.Figures.Silent {
+		for i, w := range node.Windows {
+			if i == mostCuts {
+				said = append(said, fmt.Sprintf("%s did so %s more.", node.Node, times(len(node.Windows)-mostCuts)))
+				break
+			}
+			said = append(said, fmt.Sprintf("%s answered no call with success for %s, from %s on.",
+				node.Node, milliseconds(w.To-w.From), milliseconds(w.From)))
+		}
+	}
+	for _, m := range r.Figures.Missing {
+		said = append(said, fmt.Sprintf("%s did not list %s, for up to %s from %s on.", m.Node,
+			plural(m.Instances, "living instance", "living instances"), milliseconds(m.Longest), milliseconds(m.From)))
+	}
+	if len(r.Figures.Missing) == 0 && r.Figures.Living > 0 {
+		during := "all the time"
+		if r.EndedEarly() != "" {
+			during = "as far as the run got"
+		}
+		said = append(said,
+			fmt.Sprintf("Every node listed all living instances %s, %d of them.", during, r.Figures.Living))
+	}
+	return said
+}
+
+// mostCuts is how many cuts, and silences of a node, a summary describes.
+const mostCuts = 3
+
+// missing writes for a cell of a table how many living instances were missing from whose list and for how long: "n1 3,
+// 12 s". A run that was interrupted says that instead: what it would have come to nobody knows.
+func (r Result) missing() string {
+	switch all := r.Figures.Missing; {
+	case r.Run.Interrupted != "":
+		return "interrupted"
+	case len(all) > 0:
+		return fmt.Sprintf("%s %d, %.0f s", all[0].Node, all[0].Instances, max(1, all[0].Longest/1000))
+	case r.Figures.Living > 0:
+		return "none"
+	}
+	return "–"
+}
+
+// told returns the story of a property in a run; of all that happened if the property is empty.
+func (r Result) told(property checker.Property) string {
+	tells := func(s checker.Sentence) bool { return s.Property == property }
+	if property != "" && !slices.ContainsFunc(r.Story, tells) {
+		return ""
+	}
+	var text []string
+	for _, s := range r.Story {
+		if property == "" || s.Property == "" || s.Property == property {
+			text = append(text, s.Text)
+		}
+	}
+	return strings.Join(text, " ")
+}
+
+// happened returns what is behind a verdict that is not as expected.
+func (r Result) happened(v checker.Verdict) string {
+	told := r.told(v.Property)
+	switch {
+	case told != "":
+		return told
+	case len(v.Evidence) > 0:
+		return v.Evidence[0].Text + "."
+	}
+	return v.Reason
+}
+
+// example describes a verdict that is not as expected, with the command that runs the run again.
+func (r Result) example(v checker.Verdict) string {
+	happened := r.happened(v)
+	if r.Run.Replay != "" {
+		happened = strings.TrimSpace(happened + " Again: `" + r.Run.Replay + "`")
+	}
+	return happened
+}
+
+// refused names the commonest reasons for which clients were refused, as the page of the run does.
+func (r Result) refused() string {
+	history, err := r.Folder.ReadHistory()
+	if err != nil {
+		return "" // the page says what the folder lacks
+	}
+	rows := refusalsOf(history.Operations())
+	total := 0
+	for _, row := range rows {
+		total += row.Count
+	}
+	var common []string
+	for _, row := range rows[:min(len(rows), mostCuts)] {
+		common = append(common,
+			fmt.Sprintf("%s at %s %s: %s (%s)", row.Kind, row.Node, row.Outcome, row.Text, times(row.Count)))
+	}
+	if total == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s did not succeed, most of them: %s.",
+		plural(total, "call", "calls"), strings.Join(common, "; "))
+}

@@ -1,0 +1,121 @@
+package compared
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// orders is the service of all operations here.
+var orders = model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
+
+// operation is one of client c, from and to in seconds; a read shows the instance in a version, a write writes it.
+func operation(
+	client string, number int64, call model.Call, from, to float64, phase model.Phase, version string,
+) []model.Record {
+	instance := model.Instance{IP: "10.1.0.1", Port: 8080, Metadata: map[string]string{"v": version}}
+	at := func(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
+	invoked := model.Record{
+		T: at(from), Client: client, Op: number, Phase: model.Invoke, Call: call, Service: orders, Ephemeral: true,
+	}
+	completed := model.Record{
+		T: at(to), Client: client, Op: number, Phase: phase, Call: call, Service: orders, Ephemeral: true,
+	}
+	if call == model.Query {
+		completed.Instances = []model.Instance{instance}
+	} else {
+		invoked.Instance = &instance
+	}
+	return []model.Record{invoked, completed}
+}
+
+func TestMeasure(t *testing.T) {
+	history := model.History{
+		Header: model.Header{Format: model.HistoryFormat, Nodes: []string{"n1"}, End: 30 * time.Second},
+	}
+	for _, records := range [][]model.Record{
+		operation("a", 1, model.Register, 1, 1.1, model.OK, "a-1"),
+		operation("b", 1, model.Query, 1.2, 1.3, model.OK, "a-1"),
+		operation("a", 2, model.Register, 2, 5, model.Unknown, "a-2"),
+		operation("a", 3, model.Register, 5.5, 6, model.OK, "a-3"), // 4 s after the first that failed
+		operation("b", 2, model.Query, 6.1, 6.2, model.OK, "a-3"),
+		operation("b", 3, model.Query, 6.3, 6.4, model.OK, "a-2"), // the past
+		operation("b", 4, model.Query, 7, 8.5, model.OK, "a-3"),   // slow
+		operation("c", 1, model.Query, 9, 9.1, model.OK, "a-2"),   // another client's past is none of this one's
+	} {
+		history.Records = append(history.Records, records...)
+	}
+	folder := run.Folder(t.TempDir())
+	var text strings.Builder
+	require.NoError(t, model.WriteHistory(&text, history))
+	require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{Format: run.Format}))
+	require.NoError(t, os.WriteFile(folder.Path(run.HistoryFile), []byte(text.String()), 0o600))
+	require.NoError(t, checker.WriteVerdicts(folder, []checker.Verdict{
+		{Property: checker.Durable, Outcome: checker.Holds},
+	}))
+	removed := 17_000.0
+	require.NoError(t, checker.WriteFigures(folder, checker.Figures{
+		Format: checker.FiguresFormat, Expiries: []checker.ExpiryFigures{{Node: "n1", Removed: &removed}},
+		Missing: []checker.MissingFigures{{Node: "n1", Instances: 2, Longest: 3100}},
+	}))
+	outage, err := Measure(folder)
+	require.NoError(t, err)
+	require.Equal(t, Outage{
+		Registering: []time.Duration{4 * time.Second}, Reading: []time.Duration{0, 1500 * time.Millisecond},
+		Dead: []time.Duration{17 * time.Second}, Missing: 2, MissingTime: 3100 * time.Millisecond,
+		Lost: checker.Holds, Back: 1, Reads: 5,
+	}, outage)
+
+	var page strings.Builder
+	require.NoError(t, Write(&page, []Row{
+		{Scenario: "leader-killed", Registry: "etcd 3.6.16", Command: "muster live leader-killed --seed 1",
+			Outages: []Outage{outage}, Loads: []string{"3.5 on 2 processors"}},
+		{Scenario: "leader-killed", Registry: "silent", Outages: []Outage{{}}},
+		{Scenario: "leader-killed", Registry: "not measured"},
+	}))
+	require.Contains(t, page.String(),
+		"| etcd 3.6.16 | 4.0 s, at worst 4.0 s | 0.0 s, at worst 1.5 s | "+
+			"17.0 s, at worst 17.0 s | 2 for 3.1 s | nothing | 1 of 5 | 1 | "+
+			"`muster live leader-killed --seed 1` |")
+	require.Contains(t, page.String(), "| silent | – | – | – | none | – |")
+	require.NotContains(t, page.String(), "not measured")
+	require.Contains(t, page.String(), "3.5 to 3.5, on 2 processors")
+}
+
+// A page keeps the rows of what was not measured again, and where they stood.
+func TestUpdate(t *testing.T) {
+	row := func(scenario, registry, load string, back int) Row {
+		return Row{Scenario: scenario, Registry: registry, Command: "muster live " + scenario,
+			Outages: []Outage{{Back: back, Reads: 9}}, Loads: []string{load + " on 2 processors"}}
+	}
+	write := func(rows ...Row) string {
+		var text strings.Builder
+		require.NoError(t, Write(&text, rows))
+		return text.String()
+	}
+	etcd, zookeeper := row("leader-killed", "etcd 3.6.15", "3.0", 1), row("leader-killed", "zookeeper 3.9.5", "4.0", 2)
+	silent := row("silent-clients", "etcd 3.6.15", "5.0", 3)
+	again, consul := row("leader-killed", "etcd 3.6.16", "1.0", 4), row("leader-killed", "consul 1.12.9", "2.0", 5)
+	page := write(etcd, zookeeper, silent)
+	require.Equal(t, page, Update(page, nil))
+	require.Equal(t, page, Update("", []Row{etcd, zookeeper, silent}))
+	updated := Update(page, []Row{consul, again})
+	require.Equal(t, write(again, zookeeper, consul, silent), updated)
+	require.Contains(t, Update(write(etcd), []Row{again}), "1.0 to 1.0", "nothing is left of what was measured earlier")
+}
+
+// What the table asks is in the catalog.
+func TestQuestions(t *testing.T) {
+	for _, question := range Questions() {
+		_, err := scenarios.Find(question.Scenario)
+		require.NoError(t, err)
+	}
+}

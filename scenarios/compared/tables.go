@@ -1,0 +1,134 @@
+package compared
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// tables are those of a page, in Markdown.
+type tables struct {
+	// lines are the rows of each question, by its text.
+	lines map[string][]string
+	busy
+}
+
+// busy is between which averages the computer's load was, since that makes everything slower.
+type busy struct {
+	least, most float64
+	// processors of the computer; 0: nothing is known.
+	processors int
+}
+
+const (
+	heading = "### "
+	columns = "| | could not register | could not read | the dead were listed | living were missing | " +
+		"acknowledged, then lost | reads went back | runs | again |\n|---|---|---|---|---|---|---|---|---|\n"
+	averages = "Load average of the computer meanwhile: "
+)
+
+// add takes in other averages.
+func (b *busy) add(other busy) {
+	switch {
+	case b.processors == 0:
+		*b = other
+	case other.processors != 0:
+		*b = busy{min(b.least, other.least), max(b.most, other.most), other.processors}
+	}
+}
+
+func tablesOf(rows []Row) tables {
+	t := tables{lines: map[string][]string{}}
+	for _, row := range rows {
+		for _, text := range row.Loads {
+			var of busy
+			if _, err := fmt.Sscanf(text, "%f on %d processors", &of.least, &of.processors); err == nil {
+				of.most = of.least
+				t.busy.add(of)
+			}
+		}
+		at := slices.IndexFunc(Questions(), func(q Question) bool { return q.Scenario == row.Scenario })
+		if at < 0 || len(row.Outages) == 0 {
+			continue
+		}
+		question := Questions()[at].Text
+		t.lines[question] = append(t.lines[question], fmt.Sprintf("| %s | %s | %s | %s | %s | %s | %s | %d | `%s` |\n",
+			row.Registry,
+			clients(row.Outages, func(o Outage) []time.Duration { return o.Registering }),
+			clients(row.Outages, func(o Outage) []time.Duration { return o.Reading }),
+			dead(row.Outages), missing(row.Outages), lost(row.Outages), back(row.Outages),
+			len(row.Outages), row.Command))
+	}
+	return t
+}
+
+// parseTables reads what String wrote.
+func parseTables(text string) tables {
+	t := tables{lines: map[string][]string{}}
+	question := ""
+	for line := range strings.Lines(text) {
+		if asked, begins := strings.CutPrefix(line, heading); begins {
+			question = strings.TrimSpace(asked)
+		}
+		if registryOf(line) != "" {
+			t.lines[question] = append(t.lines[question], line)
+		}
+		if between, says := strings.CutPrefix(line, averages); says {
+			// What is no such sentence says nothing.
+			_, _ = fmt.Sscanf(between, "%f to %f, on %d processors", &t.least, &t.most, &t.processors)
+		}
+	}
+	return t
+}
+
+// registryOf returns the name with which a row begins, "" if the line is none.
+func registryOf(line string) string {
+	cells := strings.Split(line, "|")
+	if len(cells) < 2 || strings.TrimSpace(cells[0]) != "" {
+		return ""
+	}
+	name, _, _ := strings.Cut(strings.TrimSpace(cells[1]), " ")
+	return strings.Trim(name, "-")
+}
+
+// put replaces the rows of the same questions and registries, and adds the others.
+func (t *tables) put(others tables) {
+	stay := false
+	for question, lines := range t.lines {
+		for _, line := range lines {
+			stay = stay || !slices.ContainsFunc(others.lines[question], sameRegistry(line))
+		}
+	}
+	if !stay {
+		t.busy = busy{}
+	}
+	t.busy.add(others.busy)
+	for question, lines := range others.lines {
+		for _, line := range lines {
+			if at := slices.IndexFunc(t.lines[question], sameRegistry(line)); at >= 0 {
+				t.lines[question][at] = line
+			} else {
+				t.lines[question] = append(t.lines[question], line)
+			}
+		}
+	}
+}
+
+func sameRegistry(line string) func(string) bool {
+	return func(other string) bool { return registryOf(line) == registryOf(other) }
+}
+
+// String returns the text of a page, without the questions that nothing is known about.
+func (t tables) String() string {
+	var text strings.Builder
+	for _, question := range Questions() {
+		if lines := t.lines[question.Text]; len(lines) > 0 {
+			fmt.Fprintf(&text, "\n%s%s\n\n%s%s", heading, question.Text, columns, strings.Join(lines, ""))
+		}
+	}
+	if t.processors > 0 {
+		fmt.Fprintf(&text, "\n%s%.1f to %.1f, on %d processors.\n", averages, t.least, t.most, t.processors)
+	}
+	return text.String()
+}

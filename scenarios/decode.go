@@ -1,0 +1,282 @@
+package scenarios
+
+import (
+	"bytes"
+	"encoding"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"reflect"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/tailscale/hujson"
+)
+
+// document is a text of JSON with comments and trailing commas, and where in it each value stands. Values are named by
+// their path from the top, such as plan[0].fault.kind; durations without their unit.
+type document struct {
+	text []byte
+	at   map[string]int
+	// wrong is what has been found wrong, in the order of the text.
+	wrong []error
+}
+
+// decodeDocument reads a text into what value points to. Keys may be in any letter case, as encoding/json has it; those
+// that the type does not have are an error. A duration may stand as text, under its key without _ns.
+func decodeDocument(text []byte, value any) (*document, error) {
+	d := &document{text: text, at: map[string]int{}}
+	parsed, err := hujson.Parse(text)
+	if err != nil {
+		return d, d.syntaxError(err)
+	}
+	d.decode(&parsed, reflect.ValueOf(value).Elem(), "")
+	return d, errors.Join(d.wrong...)
+}
+
+// complain notes what is wrong with the value at a path.
+func (d *document) complain(path string, format string, arguments ...any) {
+	d.wrong = append(d.wrong, d.locate(path, fmt.Errorf(format, arguments...)))
+}
+
+// locate puts the line, the column and the path of a value before an error. If the text does not have the value, those
+// that it is a part of stand for it.
+func (d *document) locate(path string, err error) error {
+	known := path
+	for {
+		if at, there := d.at[known]; there || known == "" {
+			line, column := lineAndColumn(d.text, at)
+			if path != "" {
+				path = " " + path + ":"
+			}
+			return fmt.Errorf("line %d, column %d:%s %w", line, column, path, err)
+		}
+		known = known[:max(0, strings.LastIndexAny(known, ".["))]
+	}
+}
+
+// lineAndColumn returns the line and the column of a place in a text, both from 1. Columns are characters.
+func lineAndColumn(text []byte, at int) (line, column int) {
+	before := string(text[:at])
+	return 1 + strings.Count(before, "\n"), 1 + utf8.RuneCountInString(before[strings.LastIndexByte(before, '\n')+1:])
+}
+
+// quotes are what word processors and chats make of quotes.
+const quotes = "“”„‟«»‘’‚'`´"
+
+// syntaxError puts an error of hujson into other words where a person may wonder.
+func (d *document) syntaxError(err error) error {
+	var line, column int
+	if _, scanErr := fmt.Sscanf(err.Error(), "hujson: line %d, column %d:", &line, &column); scanErr != nil {
+		return err
+	}
+	_, what, _ := strings.Cut(err.Error(), ": line")
+	_, what, _ = strings.Cut(what, ": ")
+	at := column - 1
+	for rest := d.text; line > 1; line-- {
+		end := strings.IndexByte(string(rest), '\n') + 1
+		at, rest = at+end, rest[end:]
+	}
+	if bytes.HasPrefix(d.text[at:], []byte("```")) {
+		what = "``` is of a Markdown page around the scenario: leave such lines out"
+	} else if found, _ := utf8.DecodeRune(d.text[at:]); strings.ContainsRune(quotes, found) {
+		what = fmt.Sprintf("%c is no quote of JSON: want \" (word processors and chats change it)", found)
+	}
+	if strings.Contains(what, "after top-level value") {
+		what = "something follows the scenario: want several in an array"
+	}
+	line, column = lineAndColumn(d.text, at)
+	return fmt.Errorf("line %d, column %d: %s",
+		line, column, strings.Replace(what, "unexpected EOF", "the text ends too early", 1))
+}
+
+// decode reads a value of the text.
+func (d *document) decode(from *hujson.Value, into reflect.Value, path string) {
+	d.at[path] = from.StartOffset
+	switch value := from.Value.(type) {
+	case *hujson.Object:
+		switch into.Kind() {
+		case reflect.Pointer:
+			into.Set(reflect.New(into.Type().Elem()))
+			d.decode(from, into.Elem(), path)
+			return
+		case reflect.Struct:
+			d.decodeObject(value, into, path)
+			return
+		case reflect.Map:
+			d.decodeMap(value, into, path)
+			return
+		}
+	case *hujson.Array:
+		if into.Kind() == reflect.Slice {
+			into.Set(reflect.MakeSlice(into.Type(), len(value.Elements), len(value.Elements)))
+			for i := range value.Elements {
+				d.decode(&value.Elements[i], into.Index(i), fmt.Sprintf("%s[%d]", path, i))
+			}
+			return
+		}
+	case hujson.Literal:
+		if value.Kind() == 'n' {
+			return // null says nothing
+		}
+		if number := value.Float(); value.Kind() == '0' && into.CanInt() && number == math.Trunc(number) &&
+			math.Abs(number) < 1<<53 {
+			into.SetInt(int64(number)) // also 5e9 and 3.0, as some programs write it
+			return
+		}
+		err := json.Unmarshal(value, into.Addr().Interface())
+		var mistyped *json.UnmarshalTypeError
+		switch {
+		case err == nil:
+			return
+		case !errors.As(err, &mistyped):
+			d.complain(path, "%s: %w", value, err)
+			return
+		}
+	}
+	d.complain(path, "%s: want %s", excerpt(d.text[from.StartOffset:from.EndOffset]), wanted(into))
+}
+
+// excerpt returns the beginning of a text.
+func excerpt(text []byte) string {
+	first, _, more := strings.Cut(string(text), "\n")
+	if runes := []rune(first); len(runes) > 30 {
+		first, more = string(runes[:30]), true
+	}
+	if more {
+		first += " …"
+	}
+	return first
+}
+
+// wanted returns what a value is read from.
+func wanted(into reflect.Value) string {
+	if _, text := into.Addr().Interface().(encoding.TextUnmarshaler); text {
+		return `text, such as "it"`
+	}
+	switch into.Kind() {
+	case reflect.String:
+		return `text in quotes`
+	case reflect.Bool:
+		return "true or false"
+	case reflect.Float64:
+		return "a number"
+	case reflect.Slice:
+		return "a list: […]"
+	case reflect.Struct, reflect.Map, reflect.Pointer:
+		return "an object: {…}"
+	}
+	if into.Type() == reflect.TypeFor[time.Duration]() {
+		return `a number of nanoseconds, or text such as "15s" under the key without ` + nanoseconds
+	}
+	return "a whole number"
+}
+
+// nanoseconds ends the keys of durations.
+const nanoseconds = "_ns"
+
+// decodeObject reads the members of an object into the fields of a struct.
+func (d *document) decodeObject(object *hujson.Object, into reflect.Value, path string) {
+	seen := map[string]string{}
+	for i := range object.Members {
+		member := &object.Members[i]
+		key := member.Name.Value.(hujson.Literal).String()
+		written := strings.TrimPrefix(path+"."+key, ".")
+		d.at[written] = member.Name.StartOffset
+		field, name, asText := fieldOf(into, key)
+		if !field.IsValid() {
+			d.complain(written, "unknown field %q: %s", key, meant(key, keysOf(into)))
+			continue
+		}
+		if before, twice := seen[name]; twice {
+			d.complain(written, "%s and %s: want one of them", strings.TrimPrefix(path+"."+before, "."), written)
+			continue
+		}
+		seen[name] = key
+		at := strings.TrimPrefix(path+"."+strings.TrimSuffix(name, nanoseconds), ".")
+		if asText {
+			d.decodeDuration(&member.Value, field, at)
+			continue
+		}
+		d.decode(&member.Value, field, at)
+	}
+}
+
+// fieldOf finds the field of a struct that a key is for, and the name that the field has in JSON. asText is true of a
+// duration whose key stands there without its unit.
+func fieldOf(into reflect.Value, key string) (field reflect.Value, name string, asText bool) {
+	for _, f := range reflect.VisibleFields(into.Type()) {
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		short, counted := strings.CutSuffix(name, nanoseconds)
+		switch {
+		case name == "":
+		case strings.EqualFold(name, key):
+			return into.FieldByIndex(f.Index), name, false
+		case counted && strings.EqualFold(short, key):
+			return into.FieldByIndex(f.Index), name, true
+		}
+	}
+	return reflect.Value{}, "", false
+}
+
+// keysOf returns the keys that an object may have, durations without their unit.
+func keysOf(into reflect.Value) []string {
+	var keys []string
+	for _, f := range reflect.VisibleFields(into.Type()) {
+		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" {
+			keys = append(keys, strings.TrimSuffix(name, nanoseconds))
+		}
+	}
+	return keys
+}
+
+// decodeDuration reads a duration that stands as text.
+func (d *document) decodeDuration(from *hujson.Value, into reflect.Value, path string) {
+	d.at[path] = from.StartOffset
+	text, literal := from.Value.(hujson.Literal)
+	if !literal || text.Kind() != '"' {
+		d.complain(path, `%s: want a duration as text, such as "15s", or nanoseconds as %s`,
+			excerpt(d.text[from.StartOffset:from.EndOffset]), path[strings.LastIndexByte(path, '.')+1:]+nanoseconds)
+		return
+	}
+	duration, err := time.ParseDuration(strings.ReplaceAll(text.String(), " ", ""))
+	if err != nil {
+		d.complain(path, `%q: want a duration such as "15s", "1m30s" or "250ms"`, text.String())
+		return
+	}
+	into.SetInt(int64(duration))
+}
+
+// decodeMap reads the members of an object into a map whose keys are text.
+func (d *document) decodeMap(object *hujson.Object, into reflect.Value, path string) {
+	into.Set(reflect.MakeMap(into.Type()))
+	for i := range object.Members {
+		member := &object.Members[i]
+		key := member.Name.Value.(hujson.Literal).String()
+		value := reflect.New(into.Type().Elem()).Elem()
+		at := path + "." + key
+		d.decode(&member.Value, value, at)
+		d.at[at] = member.Name.StartOffset
+		into.SetMapIndex(reflect.ValueOf(key).Convert(into.Type().Key()), value)
+	}
+}
+
+// meant returns which of some words somebody may have meant who wrote another, or else names them all.
+func meant[W ~string](typed W, words []W) string {
+	var names []string
+	for _, word := range words {
+		names = append(names, string(word))
+	}
+	folded := strings.ToLower(strings.NewReplacer("_", "-", " ", "-").Replace(string(typed)))
+	for _, name := range names {
+		if strings.ReplaceAll(name, "_", "-") == folded {
+			return fmt.Sprintf("did you mean %s?", name)
+		}
+	}
+	if found := near(string(typed), names); len(found) > 0 && len(found) < 4 {
+		return fmt.Sprintf("did you mean %s?", joinOr(found))
+	}
+	return "want one of " + strings.Join(names, ", ")
+}

@@ -1,0 +1,107 @@
+package live
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+	"muster/registries"
+	"muster/scenarios"
+)
+
+// quiet is how much longer the end of a run is left to nodes on a computer that may have other work.
+const quiet = 8 * time.Second
+
+// ForRegistry fits a scenario to a registry: clients give signs of life as often as its clients do, and what it does
+// not promise is not judged. Where no node leads, any takes the leader's place.
+func ForRegistry(scenario scenarios.Scenario, registry registries.Registry) (scenarios.Scenario, error) {
+	facts := registry.Facts()
+	if why := onlyOurs(scenario); why != "" {
+		return scenario, fmt.Errorf("%s is not for %s: %s", scenario.Name, facts.Name, why)
+	}
+	promises, load := facts.Promises, &scenario.Load
+	load.BeatInterval = promises.Renewal
+	if !promises.Linearizable {
+		load.ReadModes = []model.ReadMode{model.ReadLocal}
+	}
+	calm := len(scenario.Plan) == 0 && scenario.Draw == nil
+	kept := map[checker.Property]bool{
+		// A client that does not know whether it registered does not leave; if none leaves, nobody can be a ghost.
+		checker.NoGhost: calm || promises.Agrees && !promises.Breaks,
+		checker.NoLoss:  calm || promises.Agrees, checker.Expiry: true, checker.Exercised: true,
+		checker.Converged: promises.Agrees, checker.Kept: promises.Agrees,
+		checker.Durable: promises.Persistent, checker.Linearizable: promises.Persistent && promises.Linearizable,
+	}
+	if !promises.Persistent {
+		load.EphemeralClients += load.PersistentClients
+		load.PersistentClients, load.PersistentServices = 0, 0
+	}
+	expect := scenarios.Expect{}
+	for property, outcome := range scenario.Expect {
+		if kept[property] {
+			expect[property] = outcome
+		}
+	}
+	scenario.Expect = expect
+	scenario.Lasts += quiet
+	if scenario.Draw != nil || slices.Contains(scenario.Plan.Kinds(), run.KindRestart) {
+		if load.Stop > 0 {
+			load.Stop += facts.Restarts
+		}
+		scenario.Lasts += facts.Restarts
+	}
+	if more := promises.Converges - scenario.Bounds.OrDefaults().Converge; promises.Converges > 0 && !calm {
+		scenario.Bounds.Converge = promises.Converges
+		scenario.Lasts += max(0, more)
+	}
+	if promises.Lease > 0 {
+		scenario.Bounds.UnhealthyAfter, scenario.Bounds.RemovedAfter, scenario.Bounds.ExpirySlack = promises.Lease,
+			promises.Lease, promises.Slack
+	}
+	// Of what must come up, its nodes say no more than who leads.
+	scenario.Sometimes = slices.DeleteFunc(slices.Clone(scenario.Sometimes), func(c checker.Condition) bool {
+		return c != checker.LeaderChanged || !promises.Leads
+	})
+	if !promises.Leads {
+		scenario.Plan = slices.Clone(scenario.Plan)
+		for i := range scenario.Plan {
+			fault := &scenario.Plan[i].Fault
+			fault.On, fault.Sides = leaderless(fault.On), slices.Clone(fault.Sides)
+			for j := range fault.Sides {
+				fault.Sides[j] = leaderless(fault.Sides[j])
+			}
+		}
+	}
+	return scenario, nil
+}
+
+// onlyOurs says what a scenario has that only muster's own node knows, "" if nothing.
+func onlyOurs(scenario scenarios.Scenario) string {
+	switch load := scenario.Load; {
+	case scenario.Cluster.Accounts != nil:
+		return "its clients log in by Nacos's accounts"
+	case len(scenario.Cluster.Arguments) > 0 || len(scenario.Cluster.Failpoints) > 0:
+		return "it wants flags or defects of muster's own node"
+	case load.Protocol == model.GRPC:
+		return "its clients speak Nacos's gRPC"
+	case load.Servers > 0:
+		return "it has the registry probe its instances"
+	case len(load.Scripted) > 0:
+		return "its clients do what Nacos's do, step by step"
+	}
+	return ""
+}
+
+// leaderless has any node take the place of one that leads or follows.
+func leaderless(roles []scenarios.Role) []scenarios.Role {
+	roles = slices.Clone(roles)
+	for i, role := range roles {
+		if role == scenarios.Leader || role == scenarios.Follower {
+			roles[i] = scenarios.Any
+		}
+	}
+	return roles
+}

@@ -1,0 +1,92 @@
+package live
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"strconv"
+
+	"muster/model/run"
+	"muster/registries"
+)
+
+// Release is a registry that people run, in a version, which takes the place of muster's own node.
+type Release struct {
+	registries.Registry
+	Version string
+	// Fetched is the folder of what its nodes run on.
+	Fetched string
+}
+
+// String is "etcd@3.6.16", as commands call it.
+func (r Release) String() string { return r.Facts().Name + "@" + r.Version }
+
+// memberAt is a node of another registry, whose ports are as far from their usual places as the first is.
+func memberAt(name, address string, usual []int) (registries.Member, error) {
+	host, text, err := net.SplitHostPort(address)
+	if err != nil {
+		return registries.Member{}, err
+	}
+	first, err := strconv.Atoi(text)
+	if err != nil {
+		return registries.Member{}, err
+	}
+	m := registries.Member{Name: name, Host: host}
+	for _, port := range usual {
+		m.Ports = append(m.Ports, port+first-usual[0])
+	}
+	return m, nil
+}
+
+// newNode completes the description of a process that is to run a node.
+func (r Release) newNode(p *process, members []registries.Member, self int, data string) error {
+	if err := os.MkdirAll(data, 0o777); err != nil {
+		return fmt.Errorf("data folder of %s: %w", p.name, err)
+	}
+	command, err := r.Command(r.Fetched, members, self, data)
+	if err != nil {
+		return fmt.Errorf("command of %s: %w", p.name, err)
+	}
+	p.arguments, p.environment, p.starts = append(p.arguments, command.Arguments...),
+		append(p.environment, command.Environment...), r.Facts().Starts
+	return nil
+}
+
+// speaksItsOwn reports whether clients need the registry's own driver.
+func (r *Release) speaksItsOwn() bool { return r != nil && r.Facts().Own }
+
+// describeNodes makes the processes of the nodes of another registry, and begins to ask how they stand. Spare ones can
+// never be started.
+func (s *Stage) describeNodes(ctx context.Context, names, spares []string) error {
+	release := *s.options.Release
+	var members []registries.Member
+	for _, name := range names {
+		member, err := memberAt(name, s.host.address(name), release.Facts().Ports)
+		if err != nil {
+			return err
+		}
+		members = append(members, member)
+	}
+	for _, name := range spares {
+		p := s.newProcess(name, nil)
+		p.arguments = nil
+		s.processes[name] = p
+	}
+	// The questions end with the stage, not with the context, so that the end of the run is taken down, too.
+	ctx, s.watches.stop = context.WithCancel(context.WithoutCancel(ctx))
+	for i, name := range names {
+		p := s.newProcess(name, nil)
+		if err := release.newNode(p, members, i, s.dataFolder(name)); err != nil {
+			return err
+		}
+		s.processes[name] = p
+		s.watches.working.Go(func() { watch(ctx, release, p, members[i], s.host.dial(name)) })
+	}
+	return nil
+}
+
+// foreign are faults by what only muster's own node understands.
+func foreign(kind run.Kind) bool {
+	return kind.Family() == run.MembershipFamily || kind.Family() == run.DefectFamily || kind == run.KindUpgrade
+}

@@ -1,0 +1,140 @@
+package live
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+	"muster/registries/consul"
+	"muster/registries/etcd"
+	"muster/registries/eureka"
+	"muster/registries/fetch"
+	"muster/registries/nacos"
+	"muster/scenarios"
+)
+
+// A scenario asks of a registry what that promises, and no more.
+func TestForRegistry(t *testing.T) {
+	killed, err := scenarios.Find("leader-killed")
+	require.NoError(t, err)
+
+	fitted, err := ForRegistry(killed, etcd.Registry{})
+	require.NoError(t, err)
+	require.NoError(t, fitted.Validate())
+	require.Equal(t, killed.Expect, fitted.Expect, "etcd promises all of it")
+	require.Equal(t, killed.Plan, fitted.Plan)
+	require.Equal(t, []checker.Condition{checker.LeaderChanged}, fitted.Sometimes)
+	require.Equal(t, 15*time.Second, fitted.Bounds.RemovedAfter)
+
+	fitted, err = ForRegistry(killed, eureka.Registry{})
+	require.NoError(t, err)
+	require.NoError(t, fitted.Validate())
+	require.NotContains(t, fitted.Expect, checker.Linearizable)
+	require.NotContains(t, fitted.Expect, checker.Durable)
+	require.NotContains(t, fitted.Expect, checker.NoLoss, "its servers come to agree some time")
+	require.Zero(t, fitted.Load.PersistentClients)
+	require.Empty(t, fitted.Sometimes)
+	require.Equal(t, []scenarios.Role{scenarios.Any}, fitted.Plan[0].Fault.On, "nobody leads")
+	require.Equal(t, []scenarios.Role{scenarios.Leader}, killed.Plan[0].Fault.On, "the scenario itself is as it was")
+
+	fitted, err = ForRegistry(killed, consul.Registry{})
+	require.NoError(t, err)
+	require.NoError(t, fitted.Validate())
+	require.Equal(t, 50*time.Second, fitted.Bounds.Converge)
+	require.Greater(t, fitted.Lasts, 36*time.Second+fitted.Bounds.Converge, "there is time for it after the restart")
+
+	drawn, err := scenarios.Find("anything-goes")
+	require.NoError(t, err)
+	fitted, err = ForRegistry(drawn, eureka.Registry{})
+	require.NoError(t, err)
+	require.NoError(t, fitted.Validate())
+	require.NotContains(t, fitted.Expect, checker.NoLoss, "faults that the seed draws are faults, too")
+
+	fitted, err = ForRegistry(killed, nacos.Registry{})
+	require.NoError(t, err)
+	require.Equal(t, []model.ReadMode{model.ReadLocal}, fitted.Load.ReadModes)
+	require.NotContains(t, fitted.Expect, checker.Linearizable)
+	require.Equal(t, killed.Bounds, fitted.Bounds)
+
+	for name, why := range map[string]string{"connections-move": "gRPC", "members-change": ""} {
+		scenario, err := scenarios.Find(name)
+		require.NoError(t, err)
+		_, err = ForRegistry(scenario, etcd.Registry{})
+		if why == "" {
+			require.NoError(t, err, "what its nodes cannot be told of is skipped by name")
+			continue
+		}
+		require.ErrorContains(t, err, why)
+	}
+}
+
+// A scenario runs on a real cluster of etcd as on muster's own nodes: the leader is found, killed and replaced.
+func TestRealRegistry(t *testing.T) {
+	version := etcd.Registry{}.Facts().Versions[0]
+	if !fetch.Done(etcd.Registry{}, version) {
+		t.Skipf("SKIPPED: etcd %s has not been fetched: run muster up etcd once", version)
+	}
+	t.Parallel()
+	fetched, err := fetch.Registry(t.Context(), etcd.Registry{}, version, func(string) {})
+	require.NoError(t, err)
+	programs, err := programsForTest()
+	require.NoError(t, err)
+	programs.Registry = ""
+	scenario := brief()
+	scenario.Plan = scenarios.Plan{
+		scenarios.At(7*time.Second, scenarios.Kill(scenarios.Leader)),
+		scenarios.At(11*time.Second, scenarios.Restart(scenarios.Victims)),
+		scenarios.At(12*time.Second, scenarios.AddNode(scenarios.Node(4))),
+		scenarios.At(12*time.Second, scenarios.Restart(scenarios.Node(4))),
+	}
+	scenario.Cluster = scenario.Cluster.WithSpares(1)
+	scenario.Expect = scenarios.Expect{checker.Linearizable: checker.Holds, checker.Durable: checker.Holds}
+	scenario, err = ForRegistry(scenario, etcd.Registry{})
+	require.NoError(t, err)
+
+	stage := New(Options{
+		Programs: programs, Release: &Release{Registry: etcd.Registry{}, Version: version, Fetched: fetched},
+	})
+	t.Cleanup(func() { require.NoError(t, stage.Close()) })
+	folder := run.Folder(t.TempDir())
+	ran, err := scenarios.Drive(t.Context(), stage, scenario, 1, folder)
+	require.NoError(t, err)
+	require.Equal(t, "etcd@"+version, ran.Options["node"])
+	require.Contains(t, ran.Replay, "--registry etcd@"+version)
+	plan, err := folder.ReadPlan()
+	require.NoError(t, err)
+	require.Empty(t, plan.Strikes[0].Skipped, "etcd was asked who leads")
+	require.Contains(t, plan.Strikes[2].Skipped, "only muster's own node")
+	require.NotEmpty(t, plan.Strikes[3].Skipped, "there is no such node to start")
+	verdicts, figures, err := checker.JudgeFolder(t.Context(), folder)
+	require.NoError(t, err)
+	for _, verdict := range verdicts {
+		require.Equal(t, checker.Holds, verdict.Outcome, "%s", verdict)
+	}
+	require.NotEmpty(t, figures.Failovers, "another was elected")
+}
+
+// A fault lasts until the nodes serve again that it took away, and the end of the run is put off by what that takes.
+func TestAFaultLastsUntilNodesServeAgain(t *testing.T) {
+	stage := New(Options{Release: &Release{Registry: etcd.Registry{}}})
+	stage.host, stage.began = &loopback{}, time.Now()
+	var w witness
+	node := w.process(t, "ready-then-sleep")
+	stage.processes["n1"] = node
+	require.NoError(t, node.start())
+	for number, strike := range []scenarios.Strike{{Kind: run.KindKill}, {Kind: run.KindRestart, Undone: []int{1}}} {
+		strike.Number, strike.Machines = number+1, []string{"n1"}
+		_, err := stage.Strike(t.Context(), strike)
+		require.NoError(t, err)
+	}
+	select {
+	case <-node.ready:
+	default:
+		require.Fail(t, "the restart is over, and the node does not serve")
+	}
+	require.Positive(t, stage.Delay())
+}

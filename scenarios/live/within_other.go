@@ -1,0 +1,22 @@
+//go:build !linux
+
+package live
+
+import (
+	"net"
+
+	"muster/registries"
+	"muster/scenarios"
+)
+
+// Network namespaces are Linux's: nothing of this is ever asked for.
+
+func (n *namespaces) dial(string) registries.Dial { return new(net.Dialer).DialContext }
+
+type relay struct{}
+
+func (n *namespaces) newRelay() (*relay, error) { return nil, scenarios.ErrUnsupported }
+
+func (*relay) worsen(*namespaces, map[scenarios.Way]shape) {}
+func (*relay) traffic() traffic                            { return traffic{} }
+func (*relay) close() error                                { return nil }

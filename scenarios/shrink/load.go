@@ -1,0 +1,114 @@
+package shrink
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"muster/model"
+	"muster/scenarios"
+)
+
+// withLoad returns the scenario with a load that has been changed.
+func withLoad(s scenarios.Scenario, change func(*model.Load)) scenarios.Scenario {
+	s.Load.Silences, s.Load.Outages = slices.Clone(s.Load.Silences), slices.Clone(s.Load.Outages)
+	s.Load.Scripted = slices.Clone(s.Load.Scripted)
+	change(&s.Load)
+	return s
+}
+
+// withoutKindsOfClients leaves out all clients of a kind.
+func withoutKindsOfClients(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+	return []scenarios.Scenario{
+		withLoad(s, func(l *model.Load) { ephemeral(l, 0) }),
+		withLoad(s, func(l *model.Load) { persistent(l, 0) }),
+		withLoad(s, func(l *model.Load) { l.Subscribers = 0 }),
+		withLoad(s, func(l *model.Load) { l.Servers, l.Outages = 0, nil }),
+		withLoad(s, func(l *model.Load) { l.Leaving = 0 }),
+	}
+}
+
+// withFewerClients leaves out some clients of each kind, and services that are theirs.
+func withFewerClients(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+	var simpler []scenarios.Scenario
+	add := func(change func(*model.Load)) { simpler = append(simpler, withLoad(s, change)) }
+	for _, clients := range below(s.Load.EphemeralClients, 1, 1) {
+		add(func(l *model.Load) { ephemeral(l, clients) })
+	}
+	for _, clients := range below(s.Load.PersistentClients, 1, 1) {
+		add(func(l *model.Load) { persistent(l, clients) })
+	}
+	for _, services := range below(s.Load.EphemeralServices, 1, 1) {
+		add(func(l *model.Load) { l.EphemeralServices = services })
+	}
+	for _, services := range below(s.Load.PersistentServices, 1, 1) {
+		add(func(l *model.Load) { l.PersistentServices = services })
+	}
+	for _, subscribers := range below(s.Load.Subscribers, 1, 1) {
+		add(func(l *model.Load) { l.Subscribers = subscribers })
+	}
+	for _, servers := range below(s.Load.Servers, 1, 1) {
+		add(func(l *model.Load) {
+			l.Servers = servers
+			for i := range l.Outages {
+				l.Outages[i].Server = min(l.Outages[i].Server, servers)
+			}
+		})
+	}
+	return simpler
+}
+
+// ephemeral leaves so many ephemeral clients. Those that fall silent stay, as the first ones.
+func ephemeral(l *model.Load, clients int) {
+	var silent []int
+	for _, s := range l.Silences {
+		if !slices.Contains(silent, s.Client) {
+			silent = append(silent, s.Client)
+		}
+	}
+	l.Silences = slices.DeleteFunc(l.Silences, func(s model.Silence) bool {
+		return slices.Index(silent, s.Client) >= clients
+	})
+	for i, s := range l.Silences {
+		l.Silences[i].Client = slices.Index(silent, s.Client) + 1
+	}
+	l.EphemeralClients, l.Leaving = clients, min(l.Leaving, clients)
+	if l.Subscribers == 0 {
+		l.EphemeralServices = min(l.EphemeralServices, clients)
+	}
+}
+
+// persistent leaves so many persistent clients.
+func persistent(l *model.Load, clients int) {
+	l.PersistentClients, l.PersistentServices = clients, min(l.PersistentServices, clients)
+}
+
+// withFewerOperations has clients do less.
+func withFewerOperations(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+	var simpler []scenarios.Scenario
+	for _, rate := range below(int(math.Ceil(s.Load.OperationsPerSecond)), 0, 1) {
+		simpler = append(simpler, withLoad(s, func(l *model.Load) { l.OperationsPerSecond = float64(rate) }))
+	}
+	return simpler
+}
+
+// withFewerPauses has clients and servers fall silent less often, and leaves out clients that follow a script.
+func withFewerPauses(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+	var simpler []scenarios.Scenario
+	for _, without := range stretches(len(s.Load.Silences)) {
+		simpler = append(simpler, withLoad(s, func(l *model.Load) {
+			l.Silences = slices.Delete(l.Silences, without[0], without[1])
+		}))
+	}
+	for _, without := range stretches(len(s.Load.Outages)) {
+		simpler = append(simpler, withLoad(s, func(l *model.Load) {
+			l.Outages = slices.Delete(l.Outages, without[0], without[1])
+		}))
+	}
+	for _, without := range stretches(len(s.Load.Scripted)) {
+		simpler = append(simpler, withLoad(s, func(l *model.Load) {
+			l.Scripted = slices.Delete(l.Scripted, without[0], without[1])
+		}))
+	}
+	return simpler
+}

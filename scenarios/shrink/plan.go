@@ -1,0 +1,187 @@
+package shrink
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// withFewerFaults leaves out faults, and what would undo them.
+func withFewerFaults(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+	var simpler []scenarios.Scenario
+	for _, without := range stretches(len(s.Plan)) {
+		fewer := s
+		fewer.Plan = needed(slices.Delete(slices.Clone(s.Plan), without[0], without[1]))
+		simpler = append(simpler, fewer)
+	}
+	return simpler
+}
+
+// needed returns a plan without the steps that undo nothing.
+func needed(plan scenarios.Plan) scenarios.Plan {
+	var inForce []run.Kind
+	return slices.DeleteFunc(plan, func(step scenarios.Step) bool {
+		kind := step.Fault.Kind
+		if kind.Lasts() {
+			inForce = append(inForce, kind)
+		}
+		return kind.Ends() && !slices.ContainsFunc(inForce, func(k run.Kind) bool {
+			return slices.Contains(kind.Undoes(), k)
+		})
+	})
+}
+
+// withFewerNodes makes the cluster smaller. Faults on nodes that are gone befall the last that is left.
+func withFewerNodes(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+	var simpler []scenarios.Scenario
+	for _, spares := range below(s.Cluster.Spares, 0, 1) {
+		fewer := s
+		fewer.Cluster.Spares = spares
+		simpler = append(simpler, fewer)
+	}
+	for _, nodes := range below(s.Cluster.Nodes, 1, 1) {
+		fewer := withRoles(s, func(role scenarios.Role) scenarios.Role {
+			for gone := nodes + 1; gone <= s.Cluster.Nodes; gone++ {
+				if role == scenarios.Node(gone) {
+					return scenarios.Node(nodes)
+				}
+			}
+			return role
+		})
+		fewer.Cluster.Nodes = nodes
+		simpler = append(simpler, fewer)
+	}
+	return simpler
+}
+
+// withRoles returns the scenario with other roles in the place of those that its faults name.
+func withRoles(s scenarios.Scenario, other func(scenarios.Role) scenarios.Role) scenarios.Scenario {
+	s.Plan = slices.Clone(s.Plan)
+	for i := range s.Plan {
+		fault := &s.Plan[i].Fault
+		fault.On, fault.Sides = slices.Clone(fault.On), slices.Clone(fault.Sides)
+		for at, role := range fault.On {
+			fault.On[at] = other(role)
+		}
+		for side, roles := range fault.Sides {
+			fault.Sides[side] = slices.Clone(roles)
+			for at, role := range roles {
+				fault.Sides[side][at] = other(role)
+			}
+		}
+	}
+	return s
+}
+
+// withPlainRoles says leader or follower in the place of a node's name, which says more about why the fault matters.
+func withPlainRoles(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+	var simpler []scenarios.Scenario
+	for number := 1; number <= s.Cluster.Nodes; number++ {
+		for _, plain := range []scenarios.Role{scenarios.Leader, scenarios.Follower} {
+			simpler = append(simpler, withRoles(s, func(role scenarios.Role) scenarios.Role {
+				if role == scenarios.Node(number) {
+					return plain
+				}
+				return role
+			}))
+		}
+	}
+	return simpler
+}
+
+// withCalmerFaults makes each fault milder: shorter delays, fewer packets lost, clocks that are less wrong.
+func withCalmerFaults(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+	var simpler []scenarios.Scenario
+	for i := range s.Plan {
+		for _, milder := range calmer(s.Plan[i].Fault.Measures) {
+			calm := s
+			calm.Plan = slices.Clone(s.Plan)
+			calm.Plan[i].Fault.Measures = milder
+			simpler = append(simpler, calm)
+		}
+	}
+	return simpler
+}
+
+// calmer returns milder measures, each milder in one respect.
+func calmer(m scenarios.Measures) []scenarios.Measures {
+	var all []scenarios.Measures
+	add := func(change func(*scenarios.Measures)) {
+		milder := m
+		if change(&milder); milder != m {
+			all = append(all, milder)
+		}
+	}
+	add(func(m *scenarios.Measures) { m.Rejects = false })
+	add(func(m *scenarios.Measures) { m.Period = 0 }) // of a cut; clocks need one
+	for _, delay := range below(m.Delay, 10*time.Millisecond, 10*time.Millisecond) {
+		add(func(m *scenarios.Measures) { m.Delay = delay })
+	}
+	for _, offset := range below(m.Offset.Abs(), time.Second, time.Second) {
+		add(func(m *scenarios.Measures) { m.Offset = m.Offset / m.Offset.Abs() * offset })
+	}
+	for _, drift := range below(int(math.Abs(m.Drift)), 100, 100) {
+		add(func(m *scenarios.Measures) { m.Drift = math.Copysign(float64(drift), m.Drift) })
+	}
+	for _, percent := range below(int(m.Share*100), 1, 1) {
+		add(func(m *scenarios.Measures) { m.Share = float64(percent) / 100 })
+	}
+	for _, bits := range below(m.Bits, 1, 1) {
+		add(func(m *scenarios.Measures) { m.Bits = bits })
+	}
+	return all
+}
+
+// WithoutLastFault returns the scenario without the last fault that befalls its machines or clients, and what that was;
+// "" if it has none.
+func WithoutLastFault(s scenarios.Scenario) (scenarios.Scenario, string) {
+	for i, step := range slices.Backward(s.Plan) {
+		if !step.Fault.Kind.Ends() {
+			s.Plan = needed(slices.Delete(slices.Clone(s.Plan), i, i+1))
+			return s, fmt.Sprintf("%s at %v", step.Fault.Kind, step.At)
+		}
+	}
+	if last := len(s.Load.Silences) - 1; last >= 0 {
+		silence := s.Load.Silences[last]
+		return withLoad(s, func(l *model.Load) { l.Silences = l.Silences[:last] }),
+			fmt.Sprintf("the silence of client %d from %v on", silence.Client, silence.From)
+	}
+	if last := len(s.Load.Outages) - 1; last >= 0 {
+		outage := s.Load.Outages[last]
+		return withLoad(s, func(l *model.Load) { l.Outages = l.Outages[:last] }),
+			fmt.Sprintf("the outage of server %d from %v on", outage.Server, outage.From)
+	}
+	return s, ""
+}
+
+// withFewerDefects leaves out defects.
+func withFewerDefects(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+	var simpler []scenarios.Scenario
+	for _, name := range slices.Sorted(maps.Keys(s.Cluster.Failpoints)) {
+		fewer := s
+		fewer.Cluster.Failpoints = maps.Clone(s.Cluster.Failpoints)
+		if delete(fewer.Cluster.Failpoints, name); len(fewer.Cluster.Failpoints) > 0 {
+			simpler = append(simpler, fewer)
+		}
+	}
+	return simpler
+}
+
+// withoutSettings leaves out what only makes the scenario longer to read.
+func withoutSettings(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+	noBounds, noAccounts := s, s
+	noBounds.Bounds, noAccounts.Cluster.Accounts = checker.Bounds{}, nil
+	return []scenarios.Scenario{
+		noBounds, noAccounts,
+		withLoad(s, func(l *model.Load) { l.Stop = 0 }),
+		withLoad(s, func(l *model.Load) { l.ReadModes = nil }),
+		withLoad(s, func(l *model.Load) { l.ReadShare = 0 }),
+	}
+}

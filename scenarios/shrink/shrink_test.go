@@ -1,0 +1,146 @@
+package shrink_test
+
+import (
+	"errors"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/shrink"
+)
+
+// has reports whether a scenario has a fault of a kind.
+func has(s scenarios.Scenario, kind run.Kind) bool { return slices.Contains(s.Plan.Kinds(), kind) }
+
+// rich is a scenario with much more in it than any failure needs.
+func rich(t *testing.T) scenarios.Scenario {
+	s, err := scenarios.Find("far-leader")
+	require.NoError(t, err)
+	s.Plan = scenarios.Plan{
+		scenarios.At(12*time.Second, scenarios.ClockOffset(scenarios.Node(2), 40*time.Second)),
+		scenarios.At(15*time.Second, scenarios.Isolate(scenarios.Node(3))),
+		scenarios.At(20500*time.Millisecond, scenarios.Kill(scenarios.Node(1))),
+		scenarios.At(24*time.Second, scenarios.Heal()),
+		scenarios.At(26*time.Second, scenarios.Restart(scenarios.Victims)),
+		scenarios.At(30*time.Second, scenarios.SlowLink(scenarios.Node(1), scenarios.Others, 300*time.Millisecond)),
+	}
+	s.Load.Silences = []model.Silence{{Client: 2, From: 10 * time.Second}, {Client: 5, From: 20 * time.Second}}
+	return s
+}
+
+// What a failure needs stays, and all else goes.
+func TestSmallest(t *testing.T) {
+	for name, c := range map[string]struct {
+		fails func(scenarios.Scenario) bool
+		want  func(*testing.T, scenarios.Scenario)
+	}{
+		"two faults": {
+			func(s scenarios.Scenario) bool {
+				return s.Cluster.Nodes > 1 && has(s, run.KindIsolate) && has(s, run.KindSlowLink)
+			},
+			func(t *testing.T, s scenarios.Scenario) {
+				require.Equal(t, []run.Kind{run.KindIsolate, run.KindSlowLink}, s.Plan.Kinds())
+				require.Equal(t, scenarios.Leader, s.Plan[0].Fault.On[0], "a role says more than a node's name")
+				require.Equal(t, 10*time.Millisecond, s.Plan[1].Fault.Delay)
+				require.Equal(t, 2, s.Cluster.Nodes)
+			},
+		},
+		"a fault and its end": {
+			func(s scenarios.Scenario) bool { return has(s, run.KindKill) && has(s, run.KindRestart) },
+			func(t *testing.T, s scenarios.Scenario) {
+				require.Equal(t, []run.Kind{run.KindKill, run.KindRestart}, s.Plan.Kinds())
+				require.Equal(t, time.Second, s.Plan[1].At-s.Plan[0].At)
+			},
+		},
+		"a silent client among three": {
+			func(s scenarios.Scenario) bool { return s.Load.EphemeralClients >= 3 && len(s.Load.Silences) > 0 },
+			func(t *testing.T, s scenarios.Scenario) {
+				require.Empty(t, s.Plan)
+				require.Equal(t, 3, s.Load.EphemeralClients)
+				require.Zero(t, s.Load.PersistentClients)
+				require.Equal(t, 1, s.Load.Silences[0].Client)
+				require.Zero(t, s.Load.OperationsPerSecond)
+				require.Equal(t, 1, s.Cluster.Nodes)
+			},
+		},
+		"much to do": {
+			func(s scenarios.Scenario) bool { return s.Load.OperationsPerSecond*s.Lasts.Seconds() >= 200 },
+			func(t *testing.T, s scenarios.Scenario) {
+				require.InDelta(t, 200, s.Load.OperationsPerSecond*s.Lasts.Seconds(), 40)
+			},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			search := func() (scenarios.Scenario, int) {
+				runs := 0
+				smallest, err := shrink.Smallest(rich(t), shrink.Outcome{Fails: true},
+					func(s scenarios.Scenario) (shrink.Outcome, error) {
+						runs++
+						require.NoError(t, s.Validate())
+						return shrink.Outcome{Fails: c.fails(s)}, nil
+					}, func(s scenarios.Scenario) { require.True(t, c.fails(s)) })
+				require.NoError(t, err)
+				return smallest, runs
+			}
+			smallest, runs := search()
+			c.want(t, smallest)
+			require.Less(t, runs, 100)
+			again, _ := search()
+			require.Equal(t, smallest, again)
+		})
+	}
+}
+
+// A search that is ended has the best until then.
+func TestSmallestIsInterrupted(t *testing.T) {
+	stop, runs := errors.New("stop"), 0
+	var last scenarios.Scenario
+	smallest, err := shrink.Smallest(rich(t), shrink.Outcome{Fails: true},
+		func(scenarios.Scenario) (shrink.Outcome, error) {
+			if runs++; runs > 5 {
+				return shrink.Outcome{}, stop
+			}
+			return shrink.Outcome{Fails: true}, nil
+		}, func(s scenarios.Scenario) { last = s })
+	require.ErrorIs(t, err, stop)
+	require.Equal(t, last, smallest)
+}
+
+// Faults go on striking whom they struck, when they did, whatever else is left out.
+func TestSettled(t *testing.T) {
+	scenario := rich(t)
+	any, others := scenarios.Side(scenarios.Any), scenarios.Side(scenarios.Others)
+	scenario.Plan = scenarios.Plan{
+		scenarios.Around(10*time.Second, time.Second, scenarios.Isolate(scenarios.Follower)),
+		scenarios.At(12*time.Second, scenarios.Heal()),
+		scenarios.At(13*time.Second, scenarios.Resume(scenarios.Victims)),
+		scenarios.At(14*time.Second, scenarios.Cut(scenarios.Others, scenarios.Any)),
+		scenarios.At(15*time.Second, scenarios.Partition(any, others)),
+		scenarios.At(16*time.Second, scenarios.Bridge(scenarios.Any)),
+		scenarios.At(17*time.Second, scenarios.Kill(scenarios.Leader)),
+	}
+	settled := shrink.Settled(scenario, 1, run.Plan{Strikes: []run.Strike{
+		{At: 10300 * time.Millisecond, Machines: []string{"n3"}},
+		{At: 12 * time.Second},
+		{At: 13 * time.Second, Skipped: "nobody suffers"},
+		{At: 14 * time.Second, Machines: []string{"n1", "n3", "n2"}},
+		{At: 15 * time.Second, Machines: []string{"n2", "n1", "n3"}},
+		{At: 16 * time.Second, Machines: []string{"n3", "n2", "n1"}},
+		{At: 17 * time.Second, Machines: []string{"n1"}},
+	}})
+	one, two, three := scenarios.Node(1), scenarios.Node(2), scenarios.Node(3)
+	require.Equal(t, scenarios.Plan{
+		scenarios.At(10300*time.Millisecond, scenarios.Isolate(three)),
+		scenarios.At(12*time.Second, scenarios.Heal()),
+		scenarios.At(14*time.Second, scenarios.Cut(scenarios.Others, two)),
+		scenarios.At(15*time.Second, scenarios.Partition(scenarios.Side(two), others)),
+		scenarios.At(16*time.Second, scenarios.Partition(scenarios.Side(two), scenarios.Side(one))),
+		scenarios.At(17*time.Second, scenarios.Kill(scenarios.Leader)),
+	}, settled.Plan)
+	require.Equal(t, scenarios.Follower, scenario.Plan[0].Fault.On[0], "the scenario itself stays as it is")
+}

@@ -1,0 +1,71 @@
+package simulated
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// versionBuild is the version in run.json that differs between all builds of muster: some digits of the program's own
+// hash.
+const versionBuild = "build"
+
+// Repeats reports whether a finished run is the one that a stage with these options would make once more of a scenario
+// and seed: the same programs, driven by the same build of muster.
+func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Scenario, options Options) bool {
+	if r.Stage != scenarios.StageSimulated || r.Interrupted != "" || r.Fork != nil ||
+		r.Versions[versionBuild] == "" || options.Last != 0 {
+		return false
+	}
+	if !maps.Equal(r.Versions, versions()) || !maps.Equal(optionsOf(r), New(p, options).optionsGiven()) {
+		return false
+	}
+	before, err := scenarios.Parse(r.Details)
+	if err != nil {
+		return false
+	}
+	was, err := before.JSON()
+	if err != nil {
+		return false
+	}
+	is, err := scenario.Drawn(r.Seed).JSON()
+	if err != nil || string(was) != string(is) {
+		return false
+	}
+	guests := p.Guests()
+	if len(r.Guests) > len(guests) { // nodes were upgraded
+		_, next, err := p.next.get(ctx)
+		if err != nil {
+			return false
+		}
+		guests = append(guests, next)
+	}
+	return slices.Equal(r.Guests, guests)
+}
+
+// optionsOf returns those of a run's options that say how its stage was set.
+func optionsOf(r run.Run) map[string]string {
+	given := map[string]string{}
+	for _, name := range []string{optionTrace, optionNode, optionNext} {
+		if value, there := r.Options[name]; there {
+			given[name] = value
+		}
+	}
+	return given
+}
+
+// Build returns a hash of all that a run depends on besides its scenario, seed and options: the guests, and the program
+// that drives them.
+func (p *Programs) Build() (string, error) {
+	if _, err := ownHash(); err != nil {
+		return "", fmt.Errorf("hash of this program: %w", err)
+	}
+	text, err := json.Marshal([]any{versions(), p.guests})
+	return fmt.Sprintf("%x", sha256.Sum256(text))[:16], err
+}

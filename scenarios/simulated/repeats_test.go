@@ -1,0 +1,55 @@
+package simulated_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+	"muster/sim/trace"
+)
+
+func TestAFinishedRunIsKnownAgain(t *testing.T) {
+	scenario := short()
+	scenario.Lasts = time.Second
+	folder, err := drive(t.Context(), t, scenario)
+	require.NoError(t, err)
+	programs, err := guests()
+	require.NoError(t, err)
+	written, err := folder.ReadRun()
+	require.NoError(t, err)
+	other, later := scenario, scenario
+	other.Load.OperationsPerSecond++
+	later.Plan = scenarios.Plan{scenarios.At(500*time.Millisecond, scenarios.Kill(one))}
+	for name, c := range map[string]struct {
+		run      func(*run.Run)
+		scenario scenarios.Scenario
+		options  simulated.Options
+		want     bool
+	}{
+		"the same":       {nil, scenario, simulated.Options{}, true},
+		"another load":   {nil, other, simulated.Options{}, false},
+		"another plan":   {nil, later, simulated.Options{}, false},
+		"a fuller trace": {nil, scenario, simulated.Options{Trace: trace.Full}, false},
+		"cut short": {func(r *run.Run) {
+			r.Interrupted = "it was killed"
+		}, scenario, simulated.Options{}, false},
+		"another muster": {func(r *run.Run) {
+			r.Versions = map[string]string{"build": "other"}
+		}, scenario, simulated.Options{}, false},
+		"another node": {func(r *run.Run) {
+			r.Guests = []run.Guest{{}, r.Guests[1]}
+		}, scenario, simulated.Options{}, false},
+		"an older muster's":   {func(r *run.Run) { r.Versions = nil }, scenario, simulated.Options{}, false},
+		"a future of another": {func(r *run.Run) { r.Fork = &run.Fork{Seed: 2} }, scenario, simulated.Options{}, false},
+	} {
+		r := written
+		if c.run != nil {
+			c.run(&r)
+		}
+		require.Equal(t, c.want, programs.Repeats(t.Context(), r, c.scenario, c.options), name)
+	}
+}

@@ -1,0 +1,124 @@
+package scenarios
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+)
+
+// textWidth is where the lines of a scenario's text end.
+const textWidth = 120
+
+// Text returns the scenario as people write one into a file: durations in words, a fault a line, and without whatever
+// is zero. ReadFile reads it.
+func (s Scenario) Text() string {
+	var text strings.Builder
+	text.WriteString("{\n")
+	for _, m := range membersOf(reflect.ValueOf(s)) {
+		line := "  " + m.key + ": "
+		switch {
+		case m.value.Type() == reflect.TypeFor[Plan]():
+			line += "[\n"
+			for i := range m.value.Len() {
+				line += "    " + inline(m.value.Index(i)) + ",\n"
+			}
+			line += "  ]"
+		case m.value.Kind() == reflect.Struct:
+			line = wrapped(line+"{", m.value)
+		default:
+			line += inline(m.value)
+		}
+		text.WriteString(line + ",\n")
+	}
+	return text.String() + "}\n"
+}
+
+// wrapped writes the members of an object behind a line's beginning, on as many lines as they need.
+func wrapped(line string, object reflect.Value) string {
+	var lines []string
+	members := membersOf(object)
+	for i, m := range members {
+		text := m.key + ": " + inline(m.value)
+		if i < len(members)-1 {
+			text += ","
+		} else {
+			text += "}"
+		}
+		switch {
+		case i == 0:
+			line += text
+		case len(line)+1+len(text) < textWidth:
+			line += " " + text
+		default:
+			lines, line = append(lines, line), "    "+text
+		}
+	}
+	return strings.Join(append(lines, line), "\n")
+}
+
+// member is a field that is not zero, under its key.
+type member struct {
+	key   string
+	value reflect.Value
+}
+
+// membersOf returns the fields of a struct, those of embedded ones among them, or the entries of a map.
+func membersOf(object reflect.Value) []member {
+	var members []member
+	if object.Kind() == reflect.Map {
+		for _, key := range object.MapKeys() {
+			members = append(members, member{quoted(key.String()), object.MapIndex(key)})
+		}
+		slices.SortFunc(members, func(a, b member) int { return strings.Compare(a.key, b.key) })
+		return members
+	}
+	for _, field := range reflect.VisibleFields(object.Type()) {
+		key, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		value := object.FieldByIndex(field.Index)
+		if key == "" || value.IsZero() || value.Kind() == reflect.Slice && value.Len() == 0 {
+			continue
+		}
+		if value.Type() == reflect.TypeFor[time.Duration]() {
+			key = strings.TrimSuffix(key, nanoseconds)
+		}
+		members = append(members, member{quoted(key), value})
+	}
+	return members
+}
+
+// inline writes a value on one line.
+func inline(value reflect.Value) string {
+	var parts []string
+	switch value.Kind() {
+	case reflect.Pointer:
+		return inline(value.Elem())
+	case reflect.Slice:
+		for i := range value.Len() {
+			parts = append(parts, inline(value.Index(i)))
+		}
+		return "[" + strings.Join(parts, ", ") + "]"
+	case reflect.Struct, reflect.Map:
+		for _, m := range membersOf(value) {
+			parts = append(parts, m.key+": "+inline(m.value))
+		}
+		return "{" + strings.Join(parts, ", ") + "}"
+	case reflect.String:
+		return quoted(value.String())
+	}
+	if duration, is := value.Interface().(time.Duration); is {
+		return quoted(duration.String())
+	}
+	return fmt.Sprint(value.Interface())
+}
+
+// quoted writes text as JSON does, with all signs as they are.
+func quoted(text string) string {
+	var quoted strings.Builder
+	encoder := json.NewEncoder(&quoted)
+	encoder.SetEscapeHTML(false)
+	encoder.Encode(text) // of a string it does not fail
+	return strings.TrimSpace(quoted.String())
+}

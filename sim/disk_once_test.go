@@ -1,0 +1,107 @@
+package sim_test
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/sim"
+	"muster/sim/disk"
+	"muster/sim/machine"
+)
+
+var everyCall = flag.Bool("every-call", false, "TestDiskThatFailsOnce: fail each call in turn, not a sample")
+
+// sampled is how many calls fail without -every-call, for each error.
+const sampled = 3
+
+// TestDiskThatFailsOnce has one call of a registry node's storage fail, under load, while the node is cut off and comes
+// back: any call, and only once. Nothing may be left of it: no node ends, all add again, and nothing that was
+// acknowledged is lost.
+func TestDiskThatFailsOnce(t *testing.T) {
+	l := newLab(t, sim.Options{Seed: 1})
+	names := []string{"n1", "n2", "n3"}
+	for i, name := range names {
+		l.boot(name, load(t, "member"), fmt.Sprintf("10.0.0.%d:8848", i+1), "10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848")
+	}
+	l.run(8 * time.Second)
+	before := slices.Clone(l.lines)
+	past, err := l.Snapshot()
+	require.NoError(t, err)
+	defer past.Close()
+
+	// strike lives on from there for so long that the node, cut off meanwhile, has thrown entries away and caught up by
+	// a snapshot.
+	strike := func(t *testing.T, struck string, after uint64, with disk.Errno) (calls uint64) {
+		w, err := past.Fork(1)
+		require.NoError(t, err)
+		defer w.Close()
+		lines := slices.Clone(before)
+		w.SetOutput(func(line sim.Line) { lines = append(lines, line) })
+		m := w.Machine(struck)
+		begun := m.Disk().Counters()
+		if with != disk.OK {
+			require.NoError(t, m.FailDiskOnce(after, with))
+		}
+		require.NoError(t, w.Run(time.Second))
+		w.Isolate(m)
+		require.NoError(t, w.Run(4*time.Second))
+		w.Heal()
+		require.NoError(t, w.Run(6*time.Second))
+		calls = m.Disk().Counters().Calls - begun.Calls
+		require.Equal(t, with != disk.OK, m.Disk().Counters().Failed > begun.Failed, "the call has failed")
+
+		healed := len(lines)
+		require.NoError(t, w.Run(3*time.Second))
+		has, added := map[string][]string{}, map[string]int{}
+		for _, line := range lines[healed:] {
+			if strings.HasPrefix(line.Text, "added ") {
+				added[line.Machine]++
+			}
+		}
+		for _, name := range names {
+			require.Equal(t, sim.Running, w.Machine(name).Status(), "%s: %v", name, w.Machine(name).LastWords())
+			require.Greater(t, added[name], 10, "%s adds again: %v", name, w.Machine(name).LastWords())
+			require.NoError(t, w.Machine(name).Signal(machine.User1))
+		}
+		require.NoError(t, w.Run(5*time.Second))
+		for _, line := range lines {
+			if items, found := strings.CutPrefix(line.Text, "has "); found {
+				has[line.Machine] = strings.Fields(items)
+			}
+		}
+		require.NotEmpty(t, has["n1"])
+		require.Equal(t, has["n1"], has["n2"])
+		require.Equal(t, has["n1"], has["n3"])
+		there := map[string]bool{}
+		for _, item := range has["n1"] {
+			there[item] = true
+		}
+		for _, line := range lines {
+			if item, found := strings.CutPrefix(line.Text, "added "); found {
+				require.True(t, there[item], "%s was acknowledged and is lost", item)
+			}
+		}
+		return calls
+	}
+
+	for _, struck := range names[:2] {
+		calls := strike(t, struck, 0, disk.OK)
+		step := calls/sampled + 1
+		if *everyCall {
+			step = 1
+		}
+		for with, word := range map[disk.Errno]string{disk.EIO: "EIO", disk.ENOSPC: "ENOSPC"} {
+			for after := step / 2; after < calls*9/10; after += step { // a failure may leave less to do
+				t.Run(fmt.Sprintf("%s call %d of %d, %s", struck, after, calls, word), func(t *testing.T) {
+					strike(t, struck, after, with)
+				})
+			}
+		}
+	}
+}

@@ -1,0 +1,136 @@
+package graft
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"text/tabwriter"
+)
+
+// Accepted are the releases of an original that ours are known to fit, and the hashes of what ours touch in each.
+type Accepted map[string]map[string]string
+
+// absent stands for a declaration that a release does not have.
+const absent = "-"
+
+// ParseAccepted reads what String writes: a table with a column for each release.
+func ParseAccepted(text string) (Accepted, error) {
+	a := Accepted{}
+	var releases []string
+	for number, line := range strings.Split(text, "\n") {
+		columns := strings.Fields(line)
+		if len(columns) == 0 || columns[0] == "#" {
+			continue
+		}
+		if releases == nil {
+			releases = columns[1:]
+			for _, release := range releases {
+				a[release] = map[string]string{}
+			}
+			continue
+		}
+		if len(columns) != len(releases)+1 {
+			return nil, fmt.Errorf("line %d: want a declaration and %d hashes", number+1, len(releases))
+		}
+		for i, hash := range columns[1:] {
+			if hash != absent {
+				a[releases[i]][columns[0]] = hash
+			}
+		}
+	}
+	return a, nil
+}
+
+// Releases returns the names of the releases, in order.
+func (a Accepted) Releases() []string { return slices.Sorted(maps.Keys(a)) }
+
+func (a Accepted) declarations() []string {
+	all := map[string]bool{}
+	for _, hashes := range a {
+		for name := range hashes {
+			all[name] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(all))
+}
+
+// String writes the table.
+func (a Accepted) String() string {
+	var text bytes.Buffer
+	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
+	fmt.Fprintf(table, "declaration\t%s\n", strings.Join(a.Releases(), "\t"))
+	for _, name := range a.declarations() {
+		fmt.Fprint(table, name)
+		for _, release := range a.Releases() {
+			hash := a[release][name]
+			if hash == "" {
+				hash = absent
+			}
+			fmt.Fprintf(table, "\t%s", hash)
+		}
+		fmt.Fprintln(table)
+	}
+	table.Flush() // a buffer takes everything
+	return text.String()
+}
+
+// Changed names the declarations that are as in none of the accepted releases; none if ours fit.
+func (a Accepted) Changed(touched map[string]Declaration) []string {
+	var changed []string
+	names := slices.Collect(maps.Keys(touched))
+	names = append(names, a.declarations()...)
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		hash := ""
+		if declaration, ok := touched[name]; ok {
+			hash = declaration.Hash()
+		}
+		known := false
+		for _, hashes := range a {
+			known = known || hashes[name] == hash
+		}
+		if !known {
+			changed = append(changed, name)
+		}
+	}
+	return changed
+}
+
+// Accept adds a release.
+func (a Accepted) Accept(release string, touched map[string]Declaration) {
+	a[release] = map[string]string{}
+	for name, declaration := range touched {
+		a[release][name] = declaration.Hash()
+	}
+}
+
+// Difference shows how declarations changed from one release to another. A person then decides whether ours still fit.
+func Difference(before, after map[string]Declaration) string {
+	names := slices.Collect(maps.Keys(before))
+	names = append(names, slices.Collect(maps.Keys(after))...)
+	slices.Sort(names)
+	var text strings.Builder
+	for _, name := range slices.Compact(names) {
+		was, is := before[name], after[name]
+		if was.Hash() == is.Hash() {
+			continue
+		}
+		fmt.Fprintf(&text, "%s (%s)\n", name, cmp.Or(is.File, was.File))
+		lines := strings.Split(is.Text, "\n")
+		for _, line := range strings.Split(was.Text, "\n") {
+			if !slices.Contains(lines, line) {
+				fmt.Fprintf(&text, "- %s\n", line)
+			}
+		}
+		had := strings.Split(was.Text, "\n")
+		for _, line := range lines {
+			if !slices.Contains(had, line) {
+				fmt.Fprintf(&text, "+ %s\n", line)
+			}
+		}
+	}
+	return text.String()
+}

@@ -1,0 +1,170 @@
+package graft
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// What is done with a declaration of the original.
+type action int
+
+const (
+	replaced action = iota
+	kept
+	embedded
+	dropped
+	inlined
+	taken
+	called // nothing is done, but ours count on it
+)
+
+// want is what our files say of a declaration of the original.
+type want struct {
+	action action
+	as     string // kept: its new name; embedded: the type that it gets
+	built  []int  // on which systems
+	found  bool
+}
+
+// wanted is all that our files of a package say of the original, by names as go doc has them: F, or T.F for a method.
+type wanted map[string][]*want
+
+func newWanted() wanted { return wanted{} }
+
+func (w wanted) set(name string, x want) { w[name] = append(w[name], &x) }
+
+// of finds what is to be done with a declaration in a file that is built on the given systems.
+func (w wanted) of(name string, built []int) (want, bool) {
+	var most *want
+	for _, x := range w[name] {
+		together := slices.ContainsFunc(x.built, func(i int) bool { return slices.Contains(built, i) })
+		if together && (most == nil || most.action == called) {
+			most = x
+		}
+	}
+	if most == nil {
+		return want{}, false
+	}
+	most.found = true
+	return *most, true
+}
+
+// leftOver returns an error if something that ours want to keep, embed in, drop or inline is not there.
+func (w wanted) leftOver() error {
+	for _, name := range slices.Sorted(maps.Keys(w)) {
+		for _, x := range w[name] {
+			if !x.found && len(x.built) > 0 && x.action != replaced && x.action != called {
+				return fmt.Errorf("the original has no %s any more", name)
+			}
+		}
+	}
+	return nil
+}
+
+const directive = "//graft:"
+
+// add reads one of our files.
+func (w wanted) add(name string, source []byte, built []int) error {
+	if strings.HasSuffix(name, ".s") {
+		for _, match := range assembled.FindAllSubmatch(source, -1) {
+			w.set(string(match[1]), want{built: built})
+		}
+		for _, match := range mentioned.FindAllSubmatch(source, -1) {
+			w.set(string(match[1]), want{action: called, built: built})
+		}
+		return nil
+	}
+	file, err := parser.ParseFile(token.NewFileSet(), name, source, parser.ParseComments)
+	if err != nil {
+		return err
+	}
+	for _, group := range file.Comments {
+		for _, comment := range group.List {
+			text, ok := strings.CutPrefix(comment.Text, directive)
+			if !ok {
+				continue
+			}
+			words := strings.Fields(text)
+			how, ok := map[string]action{"drop": dropped, "inline": inlined, "take": taken}[words[0]]
+			if !ok {
+				continue // keep and embed belong to a declaration
+			}
+			for _, word := range words[1:] {
+				w.set(word, want{action: how, built: built})
+			}
+		}
+	}
+	for _, declaration := range file.Decls {
+		if function, ok := declaration.(*ast.FuncDecl); ok {
+			x := want{built: built}
+			if as := argument(function.Doc, "keep"); as != "" {
+				x.action, x.as = kept, as
+			}
+			if name := nameOf(function); name != "init" {
+				w.set(name, x)
+			}
+			continue
+		}
+		general := declaration.(*ast.GenDecl)
+		for _, spec := range general.Specs {
+			switch spec := spec.(type) {
+			case *ast.TypeSpec:
+				w.set(spec.Name.Name, want{built: built})
+				if into := argument(general.Doc, "embed"); into != "" {
+					w.set(into, want{action: embedded, as: spec.Name.Name, built: built})
+				}
+			case *ast.ValueSpec:
+				for _, name := range spec.Names {
+					w.set(name.Name, want{built: built})
+				}
+			}
+		}
+	}
+	// Functions of the original that ours call: whoever changes what they take breaks ours.
+	for _, identifier := range file.Unresolved {
+		w.set(identifier.Name, want{action: called, built: built})
+	}
+	return nil
+}
+
+// argument returns what follows a directive in the comment before a declaration.
+func argument(doc *ast.CommentGroup, name string) string {
+	if doc == nil {
+		return ""
+	}
+	for _, comment := range doc.List {
+		if rest, ok := strings.CutPrefix(comment.Text, directive+name+" "); ok {
+			return strings.TrimSpace(rest)
+		}
+	}
+	return ""
+}
+
+func nameOf(function *ast.FuncDecl) string {
+	if function.Recv == nil {
+		return function.Name.Name
+	}
+	of := function.Recv.List[0].Type
+	if pointer, ok := of.(*ast.StarExpr); ok {
+		of = pointer.X
+	}
+	switch generic := of.(type) {
+	case *ast.IndexExpr:
+		of = generic.X
+	case *ast.IndexListExpr:
+		of = generic.X
+	}
+	return of.(*ast.Ident).Name + "." + function.Name.Name
+}
+
+// assembled finds functions in assembler, without the name of their package.
+var assembled = regexp.MustCompile(`(?m)^TEXT\s+(?:[^\s(<·]*·)?([A-Za-z0-9_]+)(?:<[^>]*>)?\(SB\)`)
+
+// mentioned finds what assembler calls.
+var mentioned = regexp.MustCompile(`(?m)^\s+Call\s+(?:[^\s(·]*·)?([A-Za-z0-9_]+)\(SB\)`)

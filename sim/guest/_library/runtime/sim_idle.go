@@ -1,0 +1,92 @@
+//go:build wasip1
+
+package runtime
+
+import "unsafe"
+
+// _NSIG is one more than the highest signal that the simulator sends.
+const _NSIG = 32
+
+// lock2 keeps nobody out: there is one thread and no preemption, and nothing waits while it holds a lock. It counts, since that is what
+// the runtime asks about. It is small enough to be inlined.
+func lock2(l *mutex) { getg().m.locks += lockStep }
+
+func unlock2(l *mutex) { getg().m.locks -= lockStep }
+
+// The key of a note is one of these, or the g that waits for it.
+const (
+	noteCleared = 0
+	noteWoken   = 1
+)
+
+func noteclear(n *note) { n.key = noteCleared }
+
+func notewakeup(n *note) {
+	waiting := n.key
+	if waiting == noteWoken {
+		throw("a note was woken twice")
+	}
+	n.key = noteWoken
+	if waiting != noteCleared {
+		netpollAdjustWaiters(-1)
+		goready((*g)(unsafe.Pointer(waiting)), 1)
+	}
+}
+
+// notetsleepg is what signal handling and profiling wait with, for ever (ns < 0). The waiting goroutine counts as one that waits for
+// the outside, so that a program that only waits for a signal is not taken for a deadlock.
+func notetsleepg(n *note, ns int64) bool {
+	if ns >= 0 {
+		throw("simulated machines have no notes with a timeout")
+	}
+	if n.key == noteCleared {
+		n.key = uintptr(unsafe.Pointer(getg()))
+		netpollAdjustWaiters(1)
+		gopark(nil, nil, waitReasonZero, traceBlockGeneric, 1)
+	}
+	return true
+}
+
+// machinePause returns to the simulator, and comes back when the simulator calls _start again.
+func machinePause()
+
+// beforeIdle gets called by the scheduler if no goroutine can run. It pauses the program until one may be able to: when the timer
+// due next is due, or a file descriptor that a goroutine waits for is ready. Without any such thing it leaves the scheduler to
+// find the deadlock.
+func beforeIdle(now, pollUntil int64) (gp *g, otherReady bool) {
+	for {
+		if machine.ready != 0 {
+			if list, delta := netpoll(0); !list.empty() {
+				injectglist(&list)
+				netpollAdjustWaiters(delta)
+				return nil, true
+			}
+		}
+		if pollUntil == 0 && !netpollAnyWaiters() {
+			return nil, false
+		}
+		machine.until = pollUntil
+		machinePause()
+		if machine.reseed != 0 {
+			machine.reseed = 0
+			machineReseed()
+		}
+		if machine.signals != 0 {
+			machineSignals()
+			return nil, true
+		}
+		if pollUntil != 0 && nanotime() >= pollUntil {
+			return nil, true
+		}
+	}
+}
+
+// machineSignals hands signals to os/signal. One that is neither wanted nor ignored ends the program.
+func machineSignals() {
+	for signal := uint32(1); signal < _NSIG; signal++ {
+		if machine.signals&(1<<signal) != 0 && !sigsend(signal) && !signal_ignored(signal) {
+			exit(128 + int32(signal)) // as a shell reports it
+		}
+	}
+	machine.signals = 0
+}

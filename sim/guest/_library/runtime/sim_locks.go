@@ -1,0 +1,6 @@
+//go:build wasip1 && !go1.27
+
+package runtime
+
+// lockStep is by how much a lock of the runtime counts in m.locks.
+const lockStep = 1

@@ -1,0 +1,123 @@
+package guest
+
+import (
+	"bytes"
+	"encoding/json"
+	"flag"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/sim/graft"
+)
+
+var accept = flag.String("accept", "", "releases of Go for which releases.txt is made anew, such as go1.26.8,go1.27.5")
+
+// TestReleases shows that our part of the standard library fits each accepted release, which is fetched for it. With
+// -accept, it shows what has changed from one release to the next, and accepts that.
+func TestReleases(t *testing.T) {
+	known, err := graft.ParseAccepted(releasesText)
+	require.NoError(t, err)
+	releases := known.Releases()
+	if *accept != "" {
+		known, releases = graft.Accepted{}, strings.Split(*accept, ",")
+	} else if testing.Short() {
+		t.Skip("fetches toolchains: run it without -short")
+	}
+	var before graft.Result
+	for _, release := range releases {
+		tools, err := findToolchain(t.Context(), ".", release)
+		require.NoError(t, err)
+		made, err := tools.graft()
+		require.NoError(t, err)
+		if *accept == "" {
+			require.Empty(t, known.Changed(made.Touched), "%s is not what it was when it was accepted", release)
+			continue
+		}
+		if before.Touched != nil {
+			t.Log(graft.Difference(before.Touched, made.Touched))
+		}
+		known.Accept(release, made.Touched)
+		before = made
+	}
+	if *accept != "" {
+		require.NoError(t, os.WriteFile("releases.txt", []byte(known.String()), 0o644))
+	}
+}
+
+// TestAnotherGoIsFetched: a release whose library is not as ours need it is refused at once, by what has changed, and
+// one that fits builds.
+func TestAnotherGoIsFetched(t *testing.T) {
+	if testing.Short() {
+		t.Skip("fetches a toolchain: run it without -short")
+	}
+	own, err := findToolchain(t.Context(), ".", "")
+	require.NoError(t, err)
+	known, err := graft.ParseAccepted(releasesText)
+	require.NoError(t, err)
+	fitting := known.Releases()[len(known)-1]
+	if own.Version == fitting {
+		fitting = known.Releases()[0]
+	}
+	before := releasesText
+	defer func() { releasesText = before }()
+	releasesText = graft.Accepted{fitting: known[fitting]}.String()
+
+	var notes bytes.Buffer
+	for range 2 { // it is said once
+		tools, overlay, err := chooseToolchain(t.Context(), ".", t.TempDir(), false, &notes)
+		require.NoError(t, err)
+		require.Equal(t, fitting, tools.Version)
+		require.FileExists(t, overlay)
+	}
+	require.Regexp(t, `^muster: the standard library of `+own.Version+` differs from `+fitting+` in .*: programs for simulated machines are built with `+fitting+`\n$`, notes.String())
+}
+
+// TestPlainLibrary: what is there only for speed can be left out, and nothing else is.
+func TestPlainLibrary(t *testing.T) {
+	tools, err := findToolchain(t.Context(), ".", "")
+	require.NoError(t, err)
+	replaced := func(plain bool) map[string]string {
+		file, err := tools.library(t.TempDir(), plain)
+		require.NoError(t, err)
+		content, err := os.ReadFile(file)
+		require.NoError(t, err)
+		var list struct{ Replace map[string]string }
+		require.NoError(t, json.Unmarshal(content, &list))
+		return list.Replace
+	}
+	whole, plain := replaced(false), replaced(true)
+	for file := range whole {
+		if strings.Contains(filepath.ToSlash(file), "/atomic/") {
+			require.NotContains(t, plain, file)
+		} else {
+			require.Contains(t, plain, file)
+		}
+	}
+	require.Less(t, len(plain), len(whole))
+}
+
+func TestLibrariesThatNobodyUsesGo(t *testing.T) {
+	tools, err := findToolchain(t.Context(), ".", "")
+	require.NoError(t, err)
+	cache := t.TempDir()
+	file, err := tools.library(cache, false)
+	require.NoError(t, err)
+	now := time.Now()
+	for name, unused := range map[string]time.Duration{"_library-old": 8 * 24 * time.Hour, "_library-other": 6 * 24 * time.Hour, "program": 80 * 24 * time.Hour} {
+		folder := filepath.Join(cache, name)
+		require.NoError(t, os.MkdirAll(filepath.Join(folder, "net"), 0o777))
+		require.NoError(t, os.Chtimes(folder, now.Add(-unused), now.Add(-unused)))
+	}
+	require.NoError(t, os.Chtimes(filepath.Dir(file), now.Add(-8*24*time.Hour), now.Add(-8*24*time.Hour)))
+	_, err = tools.library(cache, false)
+	require.NoError(t, err)
+	require.NoDirExists(t, filepath.Join(cache, "_library-old"))
+	require.DirExists(t, filepath.Join(cache, "_library-other"), "another version, which somebody may use")
+	require.DirExists(t, filepath.Join(cache, "program"))
+	require.FileExists(t, file, "it is in use now")
+}

@@ -1,0 +1,129 @@
+// Package release builds released versions of programs that other people wrote as guests, as go install PACKAGE@VERSION
+// would build them natively: the sources come through the go command, with its checksums, and stay as they are.
+package release
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"strings"
+
+	"golang.org/x/mod/module"
+
+	"muster/sim/guest"
+)
+
+// Release is a main package in a released version of its module.
+type Release struct {
+	// Name is what people call the program; the last word of the module's path if empty.
+	Name string
+	// Module is the module's path: "github.com/nats-io/nats-server/v2".
+	Module string
+	// Version of the module: "v2.12.3".
+	Version string
+	// Package is the main package's import path; the module's own if empty.
+	Package string
+}
+
+// String is "nats-server v2.12.3".
+func (r Release) String() string { return r.name() + " " + r.Version }
+
+// Build builds a release into a cache of guests (guest.Options.Cache). The first time it fetches the module and what
+// that depends on; then it needs no network. Several processes may do it at once.
+func Build(ctx context.Context, r Release, cache string, notes io.Writer) (guest.Program, error) {
+	folder, err := r.fetch(ctx, cache)
+	if err != nil {
+		return guest.Program{}, fmt.Errorf("fetching %s %s: %w", r.Module, r.Version, err)
+	}
+	options := guest.Options{Package: r.pack(), Dir: folder, Cache: cache, Notes: notes}
+	program, err := guest.Build(ctx, options)
+	if err != nil {
+		return guest.Program{}, guest.Explain(ctx, options, err)
+	}
+	program.Name = r.name()
+	return program, nil
+}
+
+// name is what people call the program. A major version at the end of the module's path is no part of it.
+func (r Release) name() string {
+	if r.Name != "" {
+		return r.Name
+	}
+	prefix, _, _ := module.SplitPathVersion(r.Module)
+	return path.Base(prefix)
+}
+
+func (r Release) pack() string {
+	if r.Package == "" {
+		return r.Module
+	}
+	return r.Package
+}
+
+// fetch makes a module that depends on the release and nothing else, and returns its folder. One that is there is
+// whole.
+func (r Release) fetch(ctx context.Context, cache string) (string, error) {
+	if err := module.Check(r.Module, r.Version); err != nil {
+		return "", err
+	}
+	escaped, err := module.EscapePath(r.Module)
+	if err != nil {
+		return "", err
+	}
+	name := strings.ReplaceAll(escaped, "/", "-") + "@" + r.Version
+	if r.Package != "" {
+		key := sha256.Sum256([]byte(r.Package))
+		name += fmt.Sprintf("-%x", key[:4])
+	}
+	// The cache leaves folders with an underscore alone when it makes room.
+	folder := filepath.Join(cache, "_releases", name)
+	if _, err := os.Stat(folder); !errors.Is(err, fs.ErrNotExist) {
+		return folder, err
+	}
+	if err := os.MkdirAll(filepath.Dir(folder), 0o777); err != nil {
+		return "", err
+	}
+	work, err := os.MkdirTemp(filepath.Dir(folder), "fetch-")
+	if err != nil {
+		return "", err
+	}
+	defer os.RemoveAll(work)
+	// The release's own line "go" says by which rules its program runs (GODEBUG).
+	version, err := run(ctx, work, "list", "-m", "-f", "{{.GoVersion}}", r.Module+"@"+r.Version)
+	if err != nil {
+		return "", err
+	}
+	own := fmt.Appendf(nil, "module release\n\ngo %s\n", version)
+	if err := os.WriteFile(filepath.Join(work, "go.mod"), own, 0o666); err != nil {
+		return "", err
+	}
+	if _, err := run(ctx, work, "get", r.pack()+"@"+r.Version); err != nil {
+		return "", err
+	}
+	if err := os.Rename(work, folder); err != nil && !errors.Is(err, fs.ErrExist) { // somebody else was faster
+		return "", err
+	}
+	return folder, nil
+}
+
+// run runs the go command in a folder and returns what it prints.
+func run(ctx context.Context, folder string, arguments ...string) (string, error) {
+	command := exec.CommandContext(ctx, "go", arguments...)
+	command.Dir = folder
+	command.Env = append(os.Environ(), "GOFLAGS=-mod=mod", "GOWORK=off", "GOOS=", "GOARCH=", "PWD="+folder)
+	var complaints bytes.Buffer
+	command.Stderr = &complaints
+	out, err := command.Output()
+	if err != nil {
+		return "", fmt.Errorf("go %s: %w\n%s", arguments[0], err, bytes.TrimSpace(complaints.Bytes()))
+	}
+	return strings.TrimSpace(string(out)), nil
+}

@@ -1,0 +1,41 @@
+package machine
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// TestSandbox: programs that code without bounds checks could not be kept in are refused, however this program is
+// built.
+func TestSandbox(t *testing.T) {
+	const header = "\x00asm\x01\x00\x00\x00"
+	engine, err := NewEngine(t.TempDir())
+	require.NoError(t, err)
+	for name, test := range map[string]struct{ sections, refused string }{
+		"no page to begin with":           {"\x05\x03\x01\x00\x00", "has no page to begin with"},
+		"no page to begin with, but most": {"\x05\x04\x01\x01\x00\x10", "has no page to begin with"},
+		"shared":                          {"\x05\x04\x01\x03\x01\x10", "shared"},
+		"64 bits":                         {"\x05\x03\x01\x04\x01", "invalid byte for limits"},
+		"two":                             {"\x05\x05\x02\x00\x01\x00\x01", "at most one memory"},
+		"one page":                        {"\x05\x03\x01\x00\x01", ""},
+		"none":                            {"", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, err := engine.Load(t.Context(), []byte(header+test.sections))
+			if test.refused == "" {
+				require.NoError(t, err)
+			} else {
+				require.ErrorContains(t, err, test.refused)
+			}
+		})
+	}
+
+	imported, err := engine.Load(t.Context(), []byte(header+"\x02\x0b\x01\x03sim\x01m\x02\x00\x01"))
+	if err == nil {
+		memory := newLinearMemory(pageSize)
+		defer memory.Free()
+		_, err = imported.instantiate(t.Context(), memory)
+	}
+	require.Error(t, err, "nobody has a memory to give away")
+}

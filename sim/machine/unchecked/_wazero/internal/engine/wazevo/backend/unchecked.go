@@ -1,0 +1,10 @@
+//go:build unchecked
+
+package backend
+
+// Rewind forgets all that has been emitted for the function.
+func (c *compiler) Rewind() {
+	c.buf = c.buf[:0]
+	c.relocations = c.relocations[:0]
+	c.sourceOffsets = c.sourceOffsets[:0]
+}

@@ -1,0 +1,143 @@
+//go:build unchecked
+
+package ssa
+
+// placing says whether blocks that hardly ever run are placed after all others.
+//
+//graft:embed builder
+type placing struct{ coldLast bool }
+
+// SetColdLast sets whether blocks that hardly ever run are placed after all others.
+func SetColdLast(b Builder, coldLast bool) { b.(*builder).coldLast = coldLast }
+
+// ColdLast returns what SetColdLast has set.
+func ColdLast(b Builder) bool { return b.(*builder).coldLast }
+
+// warmth says whether a block hardly ever runs (findColdBlocks).
+//
+//graft:embed basicBlock
+type warmth struct{ cold bool }
+
+// Cold reports whether a block hardly ever runs.
+func Cold(b BasicBlock) bool { return b.(*basicBlock).cold }
+
+//graft:keep resetWarmBlock
+func resetBasicBlock(bb *basicBlock) {
+	resetWarmBlock(bb)
+	bb.cold = false
+}
+
+// passLayoutBlocks turns branches around by what will stand after them, before blocks are laid out.
+//
+//graft:keep layOutBlocks
+func passLayoutBlocks(b *builder) {
+	findColdBlocks(b)
+	order := placed(b.reversePostOrderedBasicBlocks)
+	for i, blk := range order[:len(order)-1] {
+		invertBranches(b, blk, order[i+1])
+	}
+	layOutBlocks(b)
+}
+
+// maybeInvertBranches has nothing left to do: passLayoutBlocks did it.
+//
+//graft:keep invertBranches
+func maybeInvertBranches(*builder, *basicBlock, *basicBlock) bool { return false }
+
+//graft:keep splitEdge
+func (b *builder) splitCriticalEdge(pred, succ *basicBlock, edge *basicBlockPredecessorInfo) *basicBlock {
+	trampoline := b.splitEdge(pred, succ, edge)
+	trampoline.cold = pred.cold || succ.cold
+	// A comparison before the branch stays one with it.
+	trampoline.preds[0].branch.gid = trampoline.rootInstr.gid
+	return trampoline
+}
+
+// markFallthroughJumps goes by how blocks are placed.
+//
+//graft:keep markFallthroughsInOrder
+func (b *builder) markFallthroughJumps() {
+	order := b.reversePostOrderedBasicBlocks
+	b.reversePostOrderedBasicBlocks = placed(order)
+	b.markFallthroughsInOrder()
+	b.reversePostOrderedBasicBlocks = order
+}
+
+// findColdBlocks finds the blocks that hardly ever run, which are placed after all others, so that what does run stands
+// close together:
+//
+//   - those that trap;
+//   - those that say by a constant result other than 0 that they failed. In programs of the Go compiler, that is how a
+//     goroutine leaves its functions when it waits;
+//   - those with a jump table. In the same programs, that is how a goroutine comes back to where it was;
+//   - those that lead to such blocks only, and those that are reached from such blocks only.
+func findColdBlocks(b *builder) {
+	if !b.coldLast {
+		return
+	}
+	blocks := b.reversePostOrderedBasicBlocks
+	for _, blk := range blocks[1:] {
+		blk.cold = blk.Valid() && b.endsCold(blk.currentInstr)
+	}
+	for changed := true; changed; {
+		changed = false
+		for i := len(blocks) - 1; i > 0; i-- {
+			if blk := blocks[i]; blk.Valid() && !blk.cold && (blk.leadsToColdOnly() || blk.comesFromColdOnly()) {
+				blk.cold, changed = true, true
+			}
+		}
+	}
+}
+
+// endsCold reports whether a block is cold by its last instruction.
+func (b *builder) endsCold(tail *Instruction) bool {
+	switch tail.opcode {
+	case OpcodeExitWithCode, OpcodeBrTable:
+		return true
+	case OpcodeReturn:
+	case OpcodeJump:
+		if !b.basicBlock(BasicBlockID(tail.rValue)).ReturnBlock() {
+			return false
+		}
+	default:
+		return false
+	}
+	results := tail.vs.View()
+	if len(results) != 1 {
+		return false
+	}
+	by := b.InstructionOfValue(results[0])
+	return by != nil && by.opcode == OpcodeIconst && by.ConstantVal() != 0
+}
+
+func (bb *basicBlock) leadsToColdOnly() bool {
+	for _, succ := range bb.success {
+		if !succ.cold {
+			return false
+		}
+	}
+	return len(bb.success) > 0
+}
+
+// comesFromColdOnly leaves out the ways back to the beginning of a loop.
+func (bb *basicBlock) comesFromColdOnly() bool {
+	for i := range bb.preds {
+		if pred := bb.preds[i].blk; pred.Valid() && !pred.cold && pred.reversePostOrder < bb.reversePostOrder {
+			return false
+		}
+	}
+	return true
+}
+
+// placed returns the valid blocks in the order in which they are placed, given all of them in reverse postorder.
+func placed(blocks []*basicBlock) []*basicBlock {
+	order := make([]*basicBlock, 0, len(blocks))
+	for _, cold := range []bool{false, true} {
+		for _, blk := range blocks {
+			if blk.Valid() && blk.cold == cold {
+				order = append(order, blk)
+			}
+		}
+	}
+	return order
+}

@@ -1,0 +1,229 @@
+package unchecked
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"embed"
+	"encoding/json"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/google/renameio/v2"
+	"golang.org/x/mod/modfile"
+
+	"muster/sim/graft"
+)
+
+const wazeroPath = "github.com/tetratelabs/wazero"
+
+// wazeroFiles are put into wazero, in the folders of its packages (package graft).
+//
+//go:embed _wazero
+var wazeroFiles embed.FS
+
+// releasesText is which releases of wazero wazeroFiles fit, as graft.Accepted has them: go test -run TestReleases
+// -accept v1.12.0,…
+//
+//go:embed releases.txt
+var releasesText string
+
+// tags are build tags: ours, and gonum's by which it links nothing but what draws plots as SVG.
+const tags = "unchecked,minimal"
+
+// Prepare makes what it takes to build programs of a module without bounds checks, and returns the flags that the go
+// command needs for it in the module's folder. The module may be this one, or another that requires it. In the folder
+// into, Prepare leaves the changed wazero, and fast.mod and fast.sum, which are the module's go.mod and go.sum but for
+// it. Several processes may do so at once.
+func Prepare(ctx context.Context, module, into string) (flags []string, err error) {
+	flags, err = prepare(ctx, module, into)
+	if err != nil {
+		return nil, fmt.Errorf("preparing wazero without bounds checks: %w", err)
+	}
+	return flags, nil
+}
+
+func prepare(ctx context.Context, module, into string) ([]string, error) {
+	into, err := filepath.Abs(into)
+	if err != nil {
+		return nil, err
+	}
+	if err := os.MkdirAll(into, 0o755); err != nil {
+		return nil, err
+	}
+	original, version, err := findWazero(ctx, module)
+	if err != nil {
+		return nil, err
+	}
+	// The folder is named by what is in it, so that nothing is taken away from a build that goes on.
+	revision, err := revisionOf(version)
+	if err != nil {
+		return nil, err
+	}
+	wazero := filepath.Join(into, "wazero-"+revision)
+	if _, err := os.Stat(wazero); err != nil {
+		if err := makeWazero(original, version, revision, wazero); err != nil {
+			return nil, err
+		}
+	}
+	modFile := filepath.Join(into, "fast.mod")
+	return []string{"-tags=" + tags, "-modfile=" + modFile}, writeModFile(ctx, module, modFile, wazero)
+}
+
+// revisionOf tells one changed wazero from another.
+func revisionOf(version string) (string, error) {
+	sum := sha256.New()
+	err := fs.WalkDir(wazeroFiles, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		source, err := wazeroFiles.ReadFile(name)
+		fmt.Fprintln(sum, name, len(source))
+		sum.Write(source)
+		return err
+	})
+	return fmt.Sprintf("%s-%x", version, sum.Sum(nil)[:4]), err
+}
+
+func makeWazero(original, version, revision, target string) error {
+	accepted, err := graft.ParseAccepted(releasesText)
+	if err != nil {
+		return fmt.Errorf("releases.txt: %w", err)
+	}
+	made, err := graftWazero(original)
+	if err != nil {
+		return err
+	}
+	if changed := accepted.Changed(made.Touched); len(changed) > 0 {
+		return fmt.Errorf("wazero %s differs from %s in %s: require one of those", version, strings.Join(accepted.Releases(), " and "), strings.Join(changed, ", "))
+	}
+	made.Files["experimental/unchecked_revision.go"] = fmt.Appendf(nil, `package experimental
+
+// UncheckedRevision tells this wazero from others that compile in another way.
+const UncheckedRevision = %q
+`, revision)
+
+	work, err := os.MkdirTemp(filepath.Dir(target), "new-wazero-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(work)
+	if err := copySources(work, original); err != nil {
+		return fmt.Errorf("copying %s: %w", original, err)
+	}
+	for name, source := range made.Files {
+		if err := os.WriteFile(filepath.Join(work, filepath.FromSlash(name)), source, 0o644); err != nil {
+			return err
+		}
+	}
+	err = os.Rename(work, target)
+	if _, made := os.Stat(target); made == nil {
+		return nil // perhaps by another process
+	}
+	return err
+}
+
+// graftWazero puts our files into the wazero in a folder.
+func graftWazero(original string) (graft.Result, error) {
+	ours, err := fs.Sub(wazeroFiles, "_wazero")
+	if err != nil {
+		return graft.Result{}, err
+	}
+	systems := []string{"linux/amd64", "linux/arm64", "darwin/amd64", "darwin/arm64", "windows/amd64"}
+	return graft.Scion{Ours: ours, Systems: systems, Tags: []string{"unchecked"}}.Into(original, 0)
+}
+
+// findWazero returns the folder of the wazero that the module in dir requires, and its version.
+func findWazero(ctx context.Context, dir string) (folder, version string, err error) {
+	out, err := run(ctx, dir, "list", "-m", "-f", "{{.Version}}", wazeroPath)
+	if err != nil {
+		return "", "", err
+	}
+	version = strings.TrimSpace(string(out))
+	folder, err = download(ctx, dir, version)
+	return folder, version, err
+}
+
+// download returns the folder of a version of wazero, which is downloaded if it is not there yet.
+func download(ctx context.Context, dir, version string) (string, error) {
+	out, err := run(ctx, dir, "mod", "download", "-json", wazeroPath+"@"+version)
+	if err != nil {
+		return "", err
+	}
+	var module struct{ Dir string }
+	return module.Dir, json.Unmarshal(out, &module)
+}
+
+// copySources copies what takes part in a build: neither tests nor what they read.
+func copySources(to, from string) error {
+	return filepath.WalkDir(from, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		relative, err := filepath.Rel(from, path)
+		if err != nil {
+			return err
+		}
+		target := filepath.Join(to, relative)
+		name := entry.Name()
+		switch {
+		case entry.IsDir() && (name == "testdata" || name == "examples"):
+			return filepath.SkipDir
+		case entry.IsDir():
+			return os.MkdirAll(target, 0o755)
+		case strings.HasSuffix(name, "_test.go"):
+			return nil
+		case strings.HasSuffix(name, ".go"), strings.HasSuffix(name, ".s"), name == "go.mod", name == "LICENSE", name == "NOTICE":
+			content, err := os.ReadFile(path)
+			if err != nil {
+				return err
+			}
+			return os.WriteFile(target, content, 0o644)
+		}
+		return nil
+	})
+}
+
+// writeModFile makes a go.mod and its go.sum of those of the module in dir, with another wazero.
+func writeModFile(ctx context.Context, dir, modFile, wazero string) error {
+	sums, err := os.ReadFile(filepath.Join(dir, "go.sum"))
+	if err != nil {
+		return err
+	}
+	requirements, err := os.ReadFile(filepath.Join(dir, "go.mod"))
+	if err != nil {
+		return err
+	}
+	parsed, err := modfile.Parse("go.mod", requirements, nil)
+	if err != nil {
+		return err
+	}
+	if err := parsed.AddReplace(wazeroPath, "", wazero, ""); err != nil {
+		return err
+	}
+	if requirements, err = parsed.Format(); err != nil {
+		return err
+	}
+	if err := renameio.WriteFile(strings.TrimSuffix(modFile, ".mod")+".sum", sums, 0o644); err != nil {
+		return err
+	}
+	return renameio.WriteFile(modFile, requirements, 0o644)
+}
+
+// run runs the go command in dir.
+func run(ctx context.Context, dir string, arguments ...string) ([]byte, error) {
+	command := exec.CommandContext(ctx, "go", arguments...)
+	command.Dir = dir
+	command.Env = append(os.Environ(), "GOFLAGS=") // it must see go.mod, not what is made of it
+	var stderr bytes.Buffer
+	command.Stderr = &stderr
+	out, err := command.Output()
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w\n%s", strings.Join(command.Args, " "), err, stderr.Bytes())
+	}
+	return out, nil
+}

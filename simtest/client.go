@@ -1,0 +1,181 @@
+package simtest
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/netip"
+	"strconv"
+	"strings"
+
+	"muster/sim"
+)
+
+// Client is the test itself as a machine among the others: faults reach its links, too. What it opens are ordinary
+// connections and listeners; waiting for them lets simulated time pass. All are closed when the test ends.
+type Client struct {
+	world   *World
+	machine *sim.Machine
+}
+
+// From returns a client on another machine: one of its own if none has that name, or one whose program it then speaks
+// to from beside it, as localhost. Goroutines of a test that connect at the same moment want a client each.
+func (w *World) From(machine string) *Client {
+	w.Helper()
+	m := w.Sim().Machine(machine)
+	if m == nil {
+		var err error
+		if m, err = w.referee.sim.Join(machine); err != nil {
+			w.Fatal(err)
+		}
+	}
+	return &Client{world: w, machine: m}
+}
+
+// Dial connects to "name:port" of a machine, like net.Dial. Networks are "tcp" and "udp".
+func (c *Client) Dial(network, address string) (net.Conn, error) {
+	return c.DialContext(context.Background(), network, address)
+}
+
+// DialContext is a Dial that ends when ctx does: for http.Transport, grpc.WithContextDialer, and all that takes such a
+// function.
+func (c *Client) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
+	opened, err := c.dial(ctx, network, address)
+	if err != nil {
+		return nil, &net.OpError{Op: "dial", Net: network, Addr: name(address), Err: err}
+	}
+	return opened, nil
+}
+
+// name is an address as the test has written it.
+type name string
+
+func (n name) Network() string { return "sim" }
+func (n name) String() string  { return string(n) }
+
+func (c *Client) dial(ctx context.Context, network, address string) (net.Conn, error) {
+	r := c.world.referee
+	what := "dial " + c.machine.Name() + " " + address
+	if err := r.wait(turn{what: what}); err != nil {
+		return nil, err
+	}
+	to, err := c.resolve(network, address)
+	if err != nil {
+		return nil, err
+	}
+	switch network {
+	case "udp", "udp4":
+		socket, err := c.machine.DialUDP(to)
+		if err != nil {
+			return nil, err
+		}
+		return r.open("udp", socket), nil
+	case "tcp", "tcp4":
+	default:
+		return nil, net.UnknownNetworkError(network)
+	}
+	socket, err := c.machine.Dial(to)
+	if err != nil {
+		return nil, err
+	}
+	deadline, _ := ctx.Deadline()
+	stop := context.AfterFunc(ctx, r.poke)
+	defer stop()
+	decided := func() bool { return socket.Writable() || ctx.Err() != nil }
+	err = r.wait(turn{what: what, ready: decided, deadline: &deadline})
+	if err = cmp.Or(err, ctx.Err()); err == nil {
+		err = socket.Err()
+	}
+	if err != nil {
+		_ = socket.Close()
+		return nil, err
+	}
+	return r.open("tcp", socket), nil
+}
+
+// resolve finds the address that a text stands for, without asking the machine's resolver.
+func (c *Client) resolve(network, address string) (netip.AddrPort, error) {
+	host, service, err := net.SplitHostPort(address)
+	if err != nil {
+		return netip.AddrPort{}, err
+	}
+	port, err := net.LookupPort(network, service)
+	if err != nil {
+		return netip.AddrPort{}, err
+	}
+	ip, err := netip.ParseAddr(host)
+	switch known := c.world.referee.sim.LookUp(host); {
+	case err == nil:
+	case host == "" || host == "localhost":
+		ip = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+	case len(known) == 0:
+		return netip.AddrPort{}, &net.DNSError{Err: "no such machine", Name: host, IsNotFound: true}
+	default:
+		ip = known[0]
+	}
+	return netip.AddrPortFrom(ip, uint16(port)), nil
+}
+
+// Listen takes connections from programs to ":port" of the client's machine, so that the test can stand for what they
+// depend on.
+func (c *Client) Listen(network, address string) (net.Listener, error) {
+	_, service, err := net.SplitHostPort(address)
+	if err != nil {
+		return nil, err
+	}
+	port, err := strconv.ParseUint(service, 10, 16)
+	if err != nil || network != "tcp" {
+		return nil, fmt.Errorf("listen %s %s: want tcp and a port, such as :80", network, address)
+	}
+	if err := c.world.referee.wait(turn{what: "listen " + c.machine.Name() + " " + address}); err != nil {
+		return nil, err
+	}
+	socket, err := c.machine.Listen(uint16(port))
+	if err != nil {
+		return nil, &net.OpError{Op: "listen", Net: network, Addr: name(address), Err: err}
+	}
+	return &listener{c.world.referee, socket, addressOf(network, socket.Local())}, nil
+}
+
+// HTTP returns an HTTP client whose requests go into the world: http://n1:8080/. Requests that goroutines make at the
+// same moment are sent in an order that depends on what they say.
+func (c *Client) HTTP() *http.Client {
+	transport := &http.Transport{DialContext: c.DialContext}
+	return &http.Client{Transport: inTurn{c, transport}}
+}
+
+// inTurn is a transport that begins requests one after the other.
+type inTurn struct {
+	client *Client
+	next   *http.Transport
+}
+
+func (t inTurn) RoundTrip(request *http.Request) (*http.Response, error) {
+	what := []string{"request", t.client.machine.Name(), request.Method, request.URL.String()}
+	if request.GetBody != nil {
+		if body, err := request.GetBody(); err == nil {
+			var content bytes.Buffer
+			_, _ = io.CopyN(&content, body, 1<<16)
+			_ = body.Close()
+			what = append(what, content.String())
+		}
+	}
+	if err := t.client.world.referee.wait(turn{what: strings.Join(what, " ")}); err != nil {
+		return nil, err
+	}
+	return t.next.RoundTrip(request)
+}
+
+// CloseIdleConnections makes http.Client's do so.
+func (t inTurn) CloseIdleConnections() { t.next.CloseIdleConnections() }
+
+func addressOf(network string, a netip.AddrPort) net.Addr {
+	if network == "udp" {
+		return net.UDPAddrFromAddrPort(a)
+	}
+	return net.TCPAddrFromAddrPort(a)
+}

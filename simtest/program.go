@@ -1,0 +1,84 @@
+package simtest
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+
+	"muster/scenarios/simulated"
+	"muster/sim"
+	"muster/sim/guest"
+)
+
+// once remembers what was made for each name, so that a process makes it once.
+type once[T any] struct{ made sync.Map }
+
+func (o *once[T]) get(name string, create func() (T, error)) (T, error) {
+	made, _ := o.made.LoadOrStore(name, sync.OnceValues(create))
+	return made.(func() (T, error))()
+}
+
+// programs are those that tests of this process have booted, by the name that the go command has for them.
+var programs once[sim.Program]
+
+// load builds a program for simulated machines and compiles it. What did not change since an earlier process is found
+// in the user's cache folder.
+func load(ctx context.Context, name string) (sim.Program, error) {
+	return programs.get(name, func() (sim.Program, error) {
+		built, err := buildGuest(ctx, name)
+		if err != nil {
+			return sim.Program{}, err
+		}
+		return sim.Load(ctx, built)
+	})
+}
+
+// buildGuest builds a program of the test's module for simulated machines.
+func buildGuest(ctx context.Context, name string) (guest.Program, error) {
+	cache, err := cacheFolder()
+	if err != nil {
+		return guest.Program{}, err
+	}
+	options := guest.Options{Package: name, Cache: cache, Tags: simulated.Tags}
+	if err := guest.CheckPackage(ctx, options); err != nil {
+		return guest.Program{}, fmt.Errorf("building %s: %w", name, err)
+	}
+	built, err := guest.Build(ctx, options)
+	if err != nil {
+		return guest.Program{}, err
+	}
+	return built, readSources(ctx, name)
+}
+
+func cacheFolder() (string, error) {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return "", fmt.Errorf("finding a folder for programs that are built: %w", err)
+	}
+	return filepath.Join(cache, "muster", "guests"), nil
+}
+
+// readSources opens the folders that a program's sources lie in. By that go test learns that the result of the test
+// depends on them, and does not take it from its cache when they have changed.
+func readSources(ctx context.Context, name string) error {
+	const format = `{{if not .Standard}}{{.Dir}}{{with .Module}}{{"\n"}}{{.GoMod}}{{end}}{{end}}`
+	command := exec.CommandContext(ctx, "go", "list", "-deps", "-f", format, name)
+	command.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=", "CGO_ENABLED=0")
+	out, err := command.Output()
+	if err != nil {
+		return fmt.Errorf("listing the sources of %s: %w", name, err)
+	}
+	for path := range strings.Lines(string(out)) {
+		if path = strings.TrimSpace(path); path == "" {
+			continue
+		}
+		if file, err := os.Open(path); err == nil { // go test notes that it was opened, and reads it itself
+			_ = file.Close()
+		}
+	}
+	return nil
+}

@@ -1,0 +1,101 @@
+package simtest_test
+
+import (
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/simtest"
+)
+
+// project copies testdata/project, a module of its own that requires this one, to where its tests may leave what they
+// like.
+func project(t *testing.T) (run func(command string, environment ...string) string) {
+	t.Helper()
+	folder := t.TempDir()
+	require.NoError(t, os.CopyFS(folder, os.DirFS("testdata/project")))
+	root, err := filepath.Abs("..")
+	require.NoError(t, err)
+	run = func(command string, environment ...string) string {
+		c := exec.Command("sh", "-c", command)
+		c.Dir = folder
+		c.Env = append(append(os.Environ(), "GOFLAGS=-mod=mod"), environment...) // not those of our own module
+		said, _ := c.CombinedOutput()
+		return string(said)
+	}
+	ours := path.Dir(reflect.TypeFor[simtest.World]().PkgPath())
+	require.Empty(t, run("go mod edit -replace '"+ours+"="+root+"' && cp '"+root+"/go.sum' ."))
+	return run
+}
+
+// results finds what go test -v says of subtests, in order.
+func results(said string) []string {
+	return regexp.MustCompile(`--- \w+: \w+/seed=\d+`).FindAllString(said, -1)
+}
+
+func TestFailingSeedIsKeptAndComesFirst(t *testing.T) {
+	run := project(t)
+
+	said := run("go test -v -parallel 1 -run TestSeedTwoFails -muster.seeds 3")
+	require.Equal(t, []string{
+		"--- PASS: TestSeedTwoFails/seed=1", "--- FAIL: TestSeedTwoFails/seed=2", "--- PASS: TestSeedTwoFails/seed=3",
+	},
+		results(said), said)
+	again := regexp.MustCompile(`the same again: (.*)`).FindStringSubmatch(said)
+	require.NotNil(t, again, said)
+	require.Equal(t, "go test example.com/project -run '^TestSeedTwoFails$/^seed=2$'", again[1])
+	require.Equal(t, again[1]+"\n", run("cat testdata/simtest/TestSeedTwoFails/2"))
+	require.Equal(t, []string{"--- FAIL: TestSeedTwoFails/seed=2"}, results(run(again[1]+" -v")))
+
+	said = run("go test -v -short -parallel 1 -run TestSeedTwoFails -muster.seeds 3", "MENDED=yes")
+	require.Equal(t,
+		[]string{"--- PASS: TestSeedTwoFails/seed=2", "--- PASS: TestSeedTwoFails/seed=1"}, results(said), said)
+
+	said = run("go test -v -run 'TestSeedTwoFails/seed=7$'")
+	require.Equal(t, []string{"--- PASS: TestSeedTwoFails/seed=7"}, results(said), said)
+}
+
+func TestWhatFailsIsNamed(t *testing.T) {
+	run := project(t)
+	for _, c := range []struct {
+		test string
+		want []string
+		kept bool
+	}{
+		{"TestDoesNotCompile", []string{"broken/main.go:4:15: undefined: undefined", "FAIL"}, false},
+		{"TestProgramPanics",
+			[]string{"1s n1: panic: out of tea", "n1 ended by itself at 1s: panic: out of tea", "--- FAIL"}, true},
+		{"TestWaitsForEver",
+			[]string{"the test has waited in vain for 1h0m0s of simulated time: accept 10.0.0.1:80", "--- FAIL"}, true},
+		{"TestHoldsAMutex", []string{"the world stands still: a goroutine of TestHoldsAMutex waits for a mutex",
+			"project_test.go:"}, false},
+		{"TestPanics", []string{"panic: a mistake in the test", "FAIL"}, true},
+	} {
+		t.Run(c.test, func(t *testing.T) {
+			said := run("go test -run '^" + c.test + "$'")
+			for _, want := range c.want {
+				require.Contains(t, said, want)
+			}
+			require.Equal(t, c.kept, run("ls testdata/simtest/"+c.test) == "1\n", said)
+		})
+	}
+}
+
+// The result of a test depends on the programs that it boots, which go test cannot know by itself.
+func TestResultsAreKeptUntilAProgramChanges(t *testing.T) {
+	run := project(t)
+	const command = "go test -run TestProgramWaits"
+	run("find . -type f -exec touch -d '2026-01-01' {} +") // what is new, go test does not trust
+	require.Contains(t, run(command+" ."), "ok")
+	require.Contains(t, run(command+" ."), "(cached)")
+	run("sed -i 's/out of tea/out of milk/' panics/main.go")
+	said := run(command + " .")
+	require.Contains(t, said, "ok")
+	require.NotContains(t, said, "(cached)")
+}

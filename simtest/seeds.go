@@ -1,0 +1,145 @@
+package simtest
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+)
+
+var (
+	first = flag.Uint64("muster.seed", 1, "the first `seed` of simulated tests")
+	count = flag.Int("muster.seeds", 1, "simulate each test with so many `seeds`")
+)
+
+// attempt is one run of a test with one seed.
+type attempt struct {
+	pack      string // the import path of the test's package
+	test      string
+	seed      uint64
+	blameless bool         // the test failed before the seed mattered
+	turns     atomic.Int64 // how often all of the test has waited
+	building  atomic.Value // the program, a string, that is built or compiled at the moment
+}
+
+// each runs a test for each seed, as many at a time as the flag -parallel says, and returns when all have ended.
+func each(t *testing.T, pack string, simulate func(*testing.T, *attempt)) {
+	t.Helper()
+	kept, err := keptSeeds(t.Name())
+	if err != nil {
+		t.Fatal(err)
+	}
+	sideBySide(choose(kept, flag.Lookup("test.run").Value.String()), func(seed uint64) {
+		t.Run(fmt.Sprintf("seed=%d", seed), func(inner *testing.T) {
+			slots := slots()
+			slots <- struct{}{}
+			defer func() { <-slots }()
+			a := &attempt{pack: pack, test: t.Name(), seed: seed}
+			defer func() {
+				if inner.Failed() && !a.blameless {
+					a.keep(inner)
+				}
+			}()
+			simulate(inner, a)
+		})
+	})
+}
+
+// slots are held by the worlds that run at the moment, of all tests.
+var slots = sync.OnceValue(func() chan struct{} { return make(chan struct{}, parallel()) })
+
+// sideBySide does something with all elements, in order, and with as many at a time as the flag -parallel says.
+func sideBySide[T any](all []T, do func(T)) {
+	next := make(chan T)
+	var workers sync.WaitGroup
+	for range min(parallel(), len(all)) {
+		workers.Go(func() {
+			for element := range next {
+				do(element)
+			}
+		})
+	}
+	for _, element := range all {
+		next <- element
+	}
+	close(next)
+	workers.Wait()
+}
+
+// parallel returns what the flag -parallel says.
+func parallel() int {
+	n, err := strconv.Atoi(flag.Lookup("test.parallel").Value.String())
+	if err != nil || n < 1 {
+		return runtime.GOMAXPROCS(0)
+	}
+	return n
+}
+
+// wanted finds the seeds in what the flag -run says.
+var wanted = regexp.MustCompile(`seed=(\d+)`)
+
+// choose lists the seeds to be run, in order.
+func choose(kept []uint64, pattern string) []uint64 {
+	seeds := slices.Clone(kept)
+	add := func(seed uint64) {
+		if !slices.Contains(seeds, seed) {
+			seeds = append(seeds, seed)
+		}
+	}
+	for _, found := range wanted.FindAllStringSubmatch(pattern, -1) {
+		if seed, err := strconv.ParseUint(found[1], 10, 64); err == nil {
+			add(seed)
+		}
+	}
+	n := *count
+	if testing.Short() {
+		n = min(n, 1)
+	}
+	for i := range uint64(max(n, 0)) {
+		add(*first + i)
+	}
+	return seeds
+}
+
+// keep notes that the test has failed with the seed, and says how to repeat it.
+func (a *attempt) keep(t *testing.T) {
+	again := fmt.Sprintf("go test %s -run '^%s$/^seed=%d$'", a.pack, strings.ReplaceAll(a.test, "/", "$/^"), a.seed)
+	file := filepath.Join(seedFolder(a.test), strconv.FormatUint(a.seed, 10))
+	err := os.MkdirAll(filepath.Dir(file), 0o755)
+	if err == nil {
+		err = os.WriteFile(file, []byte(again+"\n"), 0o644)
+	}
+	t.Log("the same again: " + again)
+	if err != nil {
+		t.Logf("the seed could not be kept: %v", err)
+	} else {
+		t.Log("go test begins with this seed from now on, since it is kept in " + file)
+	}
+}
+
+func seedFolder(test string) string {
+	return filepath.Join("testdata", "simtest", filepath.FromSlash(test))
+}
+
+func keptSeeds(test string) ([]uint64, error) {
+	files, err := os.ReadDir(seedFolder(test))
+	if err != nil && !os.IsNotExist(err) {
+		return nil, fmt.Errorf("looking for seeds with which the test has failed: %w", err)
+	}
+	var seeds []uint64
+	for _, f := range files {
+		if seed, err := strconv.ParseUint(f.Name(), 10, 64); err == nil {
+			seeds = append(seeds, seed)
+		}
+	}
+	slices.Sort(seeds)
+	return seeds, nil
+}

@@ -1,0 +1,68 @@
+// Package project has tests that fail, each in a way of its own; simtest's own tests run them.
+package project
+
+import (
+	"os"
+	"sync"
+	"testing"
+	"time"
+
+	"muster/simtest"
+)
+
+func TestSeedTwoFails(t *testing.T) {
+	simtest.Run(t, func(w *simtest.World) {
+		w.Run(time.Second)
+		if w.Seed() == 2 && os.Getenv("MENDED") == "" {
+			w.Fatal("two is bad luck")
+		}
+	})
+}
+
+func TestDoesNotCompile(t *testing.T) {
+	simtest.Run(t, func(w *simtest.World) { w.Boot("n1", "./broken") })
+}
+
+func TestProgramPanics(t *testing.T) {
+	simtest.Run(t, func(w *simtest.World) {
+		w.Boot("n1", "./panics", "1s")
+		w.Run(10 * time.Second)
+	})
+}
+
+func TestPanics(t *testing.T) {
+	simtest.Run(t, func(w *simtest.World) { panic("a mistake in the test") })
+}
+
+func TestWaitsForEver(t *testing.T) {
+	simtest.Run(t, func(w *simtest.World) {
+		w.Boot("n1", "./panics", "24h")
+		l, err := w.Listen("tcp", ":80")
+		if err != nil {
+			w.Fatal(err)
+		}
+		_, err = l.Accept()
+		w.Log(err)
+	})
+}
+
+func TestProgramWaits(t *testing.T) {
+	simtest.Run(t, func(w *simtest.World) {
+		w.Boot("n1", "./panics", "1h")
+		w.Run(time.Minute)
+	})
+}
+
+func TestHoldsAMutex(t *testing.T) {
+	simtest.Run(t, func(w *simtest.World) {
+		var mutex sync.Mutex
+		for range 2 {
+			go func() {
+				mutex.Lock()
+				defer mutex.Unlock()
+				w.Run(time.Second)
+			}()
+		}
+		w.Run(time.Minute)
+	})
+}

@@ -1,0 +1,168 @@
+package simtest
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"muster/sim"
+	"muster/sim/clock"
+)
+
+// World is a simulated world, and the test that is made in it: it has the methods of testing.TB, so that
+// require.Equal(w, …) works. Its time is the test's own: time.Now is what a machine with a right clock shows, and a
+// test that sleeps lets the world run.
+type World struct {
+	testing.TB
+	// Client speaks to the machines as one of them, named "test".
+	*Client
+
+	referee     *referee
+	random      *rand.Rand
+	machines    []*Machine
+	environment []string
+	attempt     *attempt
+}
+
+func newWorld(t testing.TB, a *attempt) *World {
+	time.Sleep(time.Until(clock.Epoch)) // a bubble begins in 2000, and its time costs nothing
+	w := &World{TB: t, attempt: a, random: rand.New(rand.NewPCG(a.seed, 0))}
+	world, err := sim.New(sim.Options{Seed: a.seed, Output: w.print})
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.referee = newReferee(world, &a.turns, func(complaint string) { t.Error(complaint) })
+	t.Cleanup(w.close)
+	w.Client = w.From("test")
+	return w
+}
+
+// print puts a line of a program into the test's log.
+func (w *World) print(l sim.Line) {
+	fmt.Fprintf(w.Output(), "%11s %s: %s\n", l.At.Round(time.Microsecond), l.Machine, l.Text)
+}
+
+// note puts what the test does to the world among what the programs print.
+func (w *World) note(what ...string) {
+	fmt.Fprintf(w.Output(), "%11s — %s\n", w.Now().Round(time.Microsecond), strings.Join(what, " "))
+}
+
+func (w *World) close() {
+	world := w.Sim()
+	for _, m := range w.machines {
+		if reason := m.complaint(); reason != "" {
+			w.Errorf("%s ended by itself at %v: %s\n(a test that expects this asks with Exit)",
+				m.Name(), m.machine.Exit().At, reason)
+		}
+	}
+	w.referee.end()
+	if err := world.Close(); err != nil {
+		w.Error(err)
+	}
+}
+
+// Setenv sets an environment variable of the programs that are booted from now on. They see nothing of the test's own
+// environment; HOME, PATH, PWD and TMPDIR are the machine's.
+func (w *World) Setenv(name, value string) {
+	w.environment = append(slices.DeleteFunc(slices.Clone(w.environment), func(variable string) bool {
+		return strings.HasPrefix(variable, name+"=")
+	}), name+"="+value)
+}
+
+// Boot adds a machine and starts a program on it: a main package of the test's module or of one that it requires, as
+// the go command names it, such as ./cmd/server. It begins to run when the test waits next. The others find the machine
+// by its name.
+func (w *World) Boot(name, program string, arguments ...string) *Machine {
+	w.Helper()
+	w.attempt.building.Store(program)
+	loaded, err := load(w.Context(), program)
+	w.attempt.building.Store("")
+	if err != nil {
+		w.attempt.blameless = true
+		w.Fatal(err)
+	}
+	loaded.Env = w.environment
+	started, err := w.Sim().Boot(name, loaded, arguments...)
+	if err != nil {
+		w.Fatal(err)
+	}
+	m := &Machine{world: w, machine: started}
+	w.machines = append(w.machines, m)
+	return m
+}
+
+// Run lets simulated time pass.
+func (w *World) Run(d time.Duration) {
+	w.Helper()
+	if d < 0 {
+		w.Fatalf("run for %v: time does not run back", d)
+	}
+	until := w.Now() + d
+	at := w.referee.began.Add(until)
+	passed := func() bool { return w.referee.sim.Now() >= until }
+	if err := w.referee.wait(turn{what: "run", ready: passed, deadline: &at}); err != nil {
+		w.Fatalf("run for %v: %v", d, err)
+	}
+}
+
+// Now returns how much time has passed since the world began.
+func (w *World) Now() time.Duration { return time.Since(w.referee.began) }
+
+// Seed decides everything that is left to chance.
+func (w *World) Seed() uint64 { return w.referee.sim.Seed() }
+
+// Rand draws what the test itself leaves to chance: whom a fault hits, and when. It depends on the seed alone.
+func (w *World) Rand() *rand.Rand { return w.random }
+
+// Sim returns the world in full, with clocks, disks, links and more that can be tampered with. It may be used until the
+// test waits for something.
+func (w *World) Sim() *sim.World {
+	_ = w.referee.wait(turn{what: ""}) // when the test is over, nobody else uses it
+	return w.referee.sim
+}
+
+// Cut lets nothing pass between two machines, in both directions, until Heal.
+func (w *World) Cut(a, b string) {
+	w.Helper()
+	world := w.Sim()
+	from, to := w.find(a), w.find(b)
+	w.note("cut", a, b)
+	world.Cut(from, to)
+	world.Cut(to, from)
+}
+
+// Isolate cuts a machine off from all others that run programs; the test's clients still reach it. Heal ends that.
+func (w *World) Isolate(name string) {
+	w.Helper()
+	world := w.Sim()
+	alone := w.find(name)
+	w.note("isolate", name)
+	for _, m := range w.machines {
+		world.Cut(alone, m.machine)
+		world.Cut(m.machine, alone)
+	}
+}
+
+// Heal ends all cuts.
+func (w *World) Heal() {
+	world := w.Sim()
+	w.note("heal")
+	world.Heal()
+}
+
+func (w *World) find(name string) *sim.Machine {
+	w.Helper()
+	m := w.referee.sim.Machine(name)
+	if m == nil {
+		var known []string
+		for _, m := range w.referee.sim.Machines() {
+			known = append(known, m.Name())
+		}
+		slices.Sort(known)
+		w.Fatalf("there is no machine %q: there are %q", name, known)
+	}
+	return m
+}

@@ -1,0 +1,222 @@
+package sweep
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+	"golang.org/x/sync/errgroup"
+)
+
+// Worker takes pieces of a sweep's work.
+type Worker struct {
+	Build Build
+	// Parallel is how many pieces it does at a time.
+	Parallel int
+	// Wait is how long it waits for a sweep to begin, and for a queue that does not answer.
+	Wait time.Duration
+	// Do does some jobs and hands in the content of each result, by the job's place, as soon as there is one. Jobs whose
+	// results were not handed in when it returns are done by others. An error ends the worker.
+	Do func(ctx context.Context, jobs []Job, handIn func(place int, content []byte) error) error
+}
+
+// ErrNoSweep is what a worker ends with for which there was nothing to do.
+var ErrNoSweep = errors.New("there was no sweep")
+
+// errOver ends a worker whose sweep is over.
+var errOver = errors.New("the sweep is over")
+
+// mostTries is how often a piece is taken before it counts as one that kills its workers.
+const mostTries = 10
+
+// Work takes pieces until the sweep is over or the context ends. It returns an error at once if the sweep is another
+// build's.
+func (q *Queue) Work(ctx context.Context, w Worker) error {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	over, err := q.connection.Subscribe(overSubject, func(*nats.Msg) { stop(errOver) })
+	if err != nil {
+		return fmt.Errorf("queue %s: %w", q.address, err)
+	}
+	defer over.Unsubscribe()
+	if _, err := q.join(ctx, w); err != nil {
+		return unlessOver(err)
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	for range w.Parallel {
+		group.Go(func() error { return q.workOn(ctx, w) })
+	}
+	return unlessOver(group.Wait())
+}
+
+func unlessOver(err error) error {
+	if errors.Is(err, errOver) {
+		return nil
+	}
+	return err
+}
+
+// join waits for a sweep and makes sure that it is of the same build.
+func (q *Queue) join(ctx context.Context, w Worker) (jetstream.Consumer, error) {
+	var consumer jetstream.Consumer
+	var other error
+	err := q.insist(ctx, w.Wait, func(ctx context.Context) error {
+		work, err := q.stream.Stream(ctx, workStream)
+		if errors.Is(err, jetstream.ErrStreamNotFound) {
+			return ErrNoSweep
+		}
+		if err != nil {
+			return err
+		}
+		switch theirs := work.CachedInfo().Config.Metadata; theirs[metaHash] {
+		case "":
+			return ErrNoSweep
+		case w.Build.Hash:
+			consumer, err = work.Consumer(ctx, workers)
+			return err
+		default:
+			// A sweep that was killed leaves its build there until the next one has begun.
+			if running, err := q.running(ctx); err != nil || running.Hash != theirs[metaHash] {
+				return ErrNoSweep
+			}
+			other = fmt.Errorf("the sweep at %s is of another build, whose results may differ: "+
+				"that is %s, hash %s; this is %s, hash %s",
+				q.address, theirs[metaName], theirs[metaHash], w.Build.Name, w.Build.Hash)
+			return nil
+		}
+	})
+	return consumer, errors.Join(err, other)
+}
+
+// workOn takes one piece after another.
+func (q *Queue) workOn(ctx context.Context, w Worker) error {
+	consumer, err := q.join(ctx, w)
+	if err != nil {
+		return err
+	}
+	for heard := time.Now(); ; {
+		attempt, stop := context.WithTimeout(ctx, 20*time.Second)
+		message, err := consumer.Next(jetstream.FetchContext(attempt))
+		stop()
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		if err == nil {
+			if err = q.do(ctx, w, message); err != nil {
+				message.Nak() // somebody else may go on at once
+				q.connection.FlushTimeout(time.Second)
+				return err
+			}
+			heard = time.Now()
+			continue
+		}
+		// The rest is with others, who may yet lose it; or the queue is restarted, or whoever began the sweep was killed.
+		if _, err := q.running(ctx); err == nil {
+			heard = time.Now()
+		}
+		if time.Since(heard) > w.Wait {
+			return fmt.Errorf("%w at %s for %v", ErrNoSweep, q.address, w.Wait)
+		}
+		if consumer, err = q.join(ctx, w); err != nil {
+			return err
+		}
+	}
+}
+
+// do does a piece as far as it is not done.
+func (q *Queue) do(ctx context.Context, w Worker, message jetstream.Msg) error {
+	var p piece
+	if err := json.Unmarshal(message.Data(), &p); err != nil {
+		return fmt.Errorf("a piece of work that this build cannot read: %w", err)
+	}
+	defer beat(message)()
+	jobs, err := q.missing(ctx, w, p)
+	if err != nil {
+		return err
+	}
+	if about, err := message.Metadata(); err == nil && about.NumDelivered > mostTries && len(jobs) > 0 {
+		if err := q.giveUp(ctx, w, message.Subject(), jobs, about.NumDelivered-1); err != nil {
+			return err
+		}
+		jobs = nil
+	}
+	left := len(jobs)
+	if left > 0 {
+		err = w.Do(ctx, jobs, func(place int, content []byte) error {
+			left--
+			return q.put(ctx, w.Wait, resultStream, jobs[place].subject(resultSubject, w.Build), content)
+		})
+	}
+	switch {
+	case err != nil:
+		return err
+	case ctx.Err() != nil:
+		return context.Cause(ctx)
+	case left > 0:
+		message.Nak()
+		return nil
+	}
+	message.Ack() // if that is lost, whoever gets the piece next finds it done
+	return nil
+}
+
+// giveUp deals with what is left of a piece that nobody gets to the end of. A single job is given up. Several are
+// handed out one by one, which shows the one that kills its workers.
+func (q *Queue) giveUp(ctx context.Context, w Worker, subject string, jobs []Job, taken uint64) error {
+	if len(jobs) == 1 {
+		why := fmt.Sprintf("given up: taken %d times, and nobody got to its end", taken)
+		return q.put(ctx, w.Wait, resultStream, jobs[0].subject(givenUp, w.Build), []byte(why))
+	}
+	for _, job := range jobs {
+		text, err := json.Marshal(piece{[]Task{job.Task}, []uint64{job.Seed}})
+		if err != nil {
+			return err
+		}
+		if err := q.put(ctx, w.Wait, workStream, job.subject(subject+".", w.Build), text); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// missing returns the jobs of a piece that have no result.
+func (q *Queue) missing(ctx context.Context, w Worker, p piece) ([]Job, error) {
+	var missing []Job
+	for _, job := range p.jobs() {
+		var is bool
+		err := q.insist(ctx, w.Wait, func(ctx context.Context) error {
+			results, err := q.stream.Stream(ctx, resultStream)
+			if err == nil {
+				is, err = there(ctx, results, job.subject(resultSubject, w.Build))
+			}
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+		if !is {
+			missing = append(missing, job)
+		}
+	}
+	return missing, nil
+}
+
+// beat tells the queue that a piece is being worked on, until stop is called.
+func beat(message jetstream.Msg) (stop func()) {
+	over := make(chan struct{})
+	go func() {
+		for {
+			select {
+			case <-time.After(5 * time.Second):
+				message.InProgress()
+			case <-over:
+				return
+			}
+		}
+	}()
+	return func() { close(over) }
+}
