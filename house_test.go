@@ -92,7 +92,7 @@ func TestArrows(t *testing.T) {
 }
 
 // TestMusterLinksLittle keeps libraries out of the command that everybody builds first, which only the programs need
-// that it starts: clients of registries are played by cmd/workload, recordings by conformance/player.
+// that it starts: clients of registries are played by cmd/workload, and the queue is cmd/queue.
 func TestMusterLinksLittle(t *testing.T) {
 	output, err := exec.Command("go", "list", "-deps", "./cmd/muster").Output()
 	require.NoError(t, err, "go list")
@@ -100,8 +100,7 @@ func TestMusterLinksLittle(t *testing.T) {
 	require.Contains(t, linked, "muster/registries/etcd")
 	for _, path := range linked {
 		for _, library := range []string{
-			"go.etcd.io/", "google.golang.org/grpc", "google.golang.org/protobuf", "go.uber.org/",
-			"golang.org/x/net/http2",
+			"go.etcd.io/", "go.uber.org/", "github.com/hashicorp/", "github.com/nats-io/nats-server",
 		} {
 			require.False(t, strings.HasPrefix(path, library),
 				"%s is linked: can what needs it be in a program that muster starts?", path)

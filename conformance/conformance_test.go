@@ -142,9 +142,7 @@ func TestTarget(t *testing.T) {
 	}
 	target := conformance.Target{Nodes: strings.Split(strings.ReplaceAll(*targetFlag, "http://", ""), ",")}
 	require.NoError(t, target.Reach(t.Context()))
-	player, err := conformance.BuildPlayer(t.Context(), "..")
-	require.NoError(t, err)
-	results, err := target.Play(t.Context(), player, golden.Files(*profileOf), *onlyFlag, func(golden.Result) {})
+	results, err := target.Play(t.Context(), golden.Files(*profileOf), *onlyFlag, func(golden.Result) {})
 	require.NoError(t, err)
 	for _, r := range results {
 		if r.Outcome == golden.Different {

@@ -1,27 +1,25 @@
 package conformance
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"net"
-	"os"
-	"os/exec"
-	"path/filepath"
-	"slices"
-	"strings"
 	"time"
 
-	"muster/model/run"
+	"muster/nodes/client/login"
 	"muster/nodes/golden"
+	"muster/nodes/golden/replay"
 	"muster/scenarios"
 )
 
-// reachTime is how long a node of a target may take to take a connection.
-const reachTime = 5 * time.Second
+const (
+	// reachTime is how long a node of a target may take to accept a connection or a login.
+	reachTime = 5 * time.Second
+	// targetPlays is how often a case is played at most.
+	targetPlays = 2
+	// targetSideBySide is how many cases are played at once. They wait most of the time.
+	targetSideBySide = 24
+)
 
 // Target is a cluster that runs, whoever's its nodes are.
 type Target struct {
@@ -44,60 +42,27 @@ func (t Target) Reach(ctx context.Context) error {
 	return nil
 }
 
-// BuildPlayer builds what plays recordings natively from the source tree at root, and returns its file.
-func BuildPlayer(ctx context.Context, root string) (string, error) {
-	folder, err := scenarios.BuildFolder(root)
-	if err != nil {
-		return "", err
-	}
-	file := filepath.Join(folder, playerName)
-	return file, scenarios.BuildProgram(ctx, root, "./conformance/player", file)
-}
-
-// Play has a player play files of recordings, many cases side by side, or of them only the cases in whose name,
-// file/case, a text is. Done is told each result as soon as it is there. All are returned in the files' order.
+// Play plays files of recordings, or of them only the cases in whose name, file/case, a text is. It calls done with
+// each result as soon as it is there, and returns all in the files' order.
 func (t Target) Play(
-	ctx context.Context, player string, files []string, only string, done func(golden.Result),
+	ctx context.Context, files []string, only string, done func(golden.Result),
 ) ([]golden.Result, error) {
-	order := map[string]int{}
-	for _, file := range files {
-		cases, err := golden.Read(file)
-		if err != nil {
-			return nil, err
-		}
-		for _, c := range cases {
-			order[file+"/"+c.ID] = len(order)
-		}
-	}
-	command := exec.CommandContext(ctx, player, "--target", "--nodes", strings.Join(t.Nodes, ","),
-		"--files", strings.Join(files, ","), "--only", only)
-	command.Env = append(os.Environ(), run.EnvUsername+"="+t.Login.Name, run.EnvPassword+"="+t.Login.Password)
-	var said bytes.Buffer
-	command.Stderr = &said
-	printed, err := command.StdoutPipe()
+	player, err := replay.NewPlayer(t.Nodes)
 	if err != nil {
 		return nil, err
 	}
-	if err := command.Start(); err != nil {
+	var urls []string
+	for _, node := range t.Nodes {
+		urls = append(urls, "http://"+node)
+	}
+	session, err := login.New(login.Options{
+		Nodes: urls, Name: t.Login.Name, Password: t.Login.Password, Timeout: reachTime,
+	})
+	if err != nil {
 		return nil, err
 	}
-	var results []golden.Result
-	decoder := json.NewDecoder(printed)
-	for err == nil {
-		var r golden.Result
-		if err = decoder.Decode(&r); err == nil {
-			results = append(results, r)
-			done(r)
-		}
-	}
-	if failed := command.Wait(); ctx.Err() != nil {
-		return nil, ctx.Err()
-	} else if failed != nil {
-		return nil, fmt.Errorf("%s (%w)", strings.TrimPrefix(strings.TrimSpace(said.String()), playerName+": "), failed)
-	}
-	if !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("results of the player: %w", err)
-	}
-	slices.SortFunc(results, func(a, b golden.Result) int { return order[a.Name()] - order[b.Name()] })
-	return results, nil
+	player.LogIn(session)
+	return player.PlayAll(ctx, replay.Order{
+		Files: files, Only: only, SideBySide: targetSideBySide, Plays: targetPlays, Done: done,
+	})
 }

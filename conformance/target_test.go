@@ -34,12 +34,10 @@ func TestTargetIsPlayedAgainst(t *testing.T) {
 		Nodes: []string{server.Listener.Addr().String()}, Login: scenarios.Login{Name: "ann", Password: "walnut"},
 	}
 	require.NoError(t, target.Reach(t.Context()))
-	player, err := conformance.BuildPlayer(t.Context(), "..")
-	require.NoError(t, err)
 
 	var told, returned, recorded []string
 	files := []string{"v2-errors", "v1-instance-errors"}
-	results, err := target.Play(t.Context(), player, files, "missing-port", func(r golden.Result) {
+	results, err := target.Play(t.Context(), files, "missing-port", func(r golden.Result) {
 		told = append(told, r.Name())
 	})
 	require.NoError(t, err)
@@ -61,8 +59,8 @@ func TestTargetIsPlayedAgainst(t *testing.T) {
 	require.ElementsMatch(t, recorded, told)
 	require.Zero(t, strangers.Load())
 
-	_, err = conformance.Target{Nodes: target.Nodes}.Play(t.Context(), player, []string{"v9"}, "", func(golden.Result) {})
+	_, err = conformance.Target{Nodes: target.Nodes}.Play(t.Context(), []string{"v9"}, "", func(golden.Result) {})
 	require.ErrorContains(t, err, `there are no recordings "v9"`)
-	_, err = conformance.Target{Nodes: []string{"127.0.0.1"}}.Play(t.Context(), player, files, "", func(golden.Result) {})
+	_, err = conformance.Target{Nodes: []string{"127.0.0.1"}}.Play(t.Context(), files, "", func(golden.Result) {})
 	require.ErrorContains(t, err, "missing port")
 }

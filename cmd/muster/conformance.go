@@ -153,19 +153,8 @@ func (f conformanceFlags) playTarget(
 	if err := logIn(command.Context(), urls, who); err != nil {
 		return nil, err
 	}
-	root, err := scenarios.ModuleRoot(".")
-	if err != nil {
-		return nil, err
-	}
-	built := sayIfSlow(command.ErrOrStderr(), "building what plays the recordings …")
-	player, err := conformance.BuildPlayer(command.Context(), root)
-	built()
-	if err != nil {
-		return nil, err
-	}
 	watch := newCounter(command.ErrOrStderr())
-	results, err := target.Play(command.Context(), player, golden.Files(profile), f.only,
-		func(golden.Result) { watch.count(1) })
+	results, err := target.Play(command.Context(), golden.Files(profile), f.only, func(golden.Result) { watch.count(1) })
 	if err != nil {
 		return nil, fmt.Errorf("--target: %w", err)
 	}

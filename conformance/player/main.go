@@ -3,9 +3,8 @@
 //
 //	player --nodes 10.0.0.1:8848,10.0.0.2:8858,10.0.0.3:8868 --files v1-instance,v1-udp
 //
-// It plays one case after the other, and one that does not match again. With --target it plays many side by side, for
-// nodes in real time, whoever's they are, and logs in as MUSTER_USERNAME with MUSTER_PASSWORD if they are set. Its exit
-// status is 0 whatever came out, and 2 if it could not play.
+// It plays one case after the other, and one that does not match again. Its exit status is 0 whatever came out, and 2
+// if it could not play.
 //
 // Its place in the house: package conformance starts it beside simulated nodes. All that it does is in package replay.
 package main
@@ -19,22 +18,13 @@ import (
 	"io"
 	"os"
 	"strings"
-	"time"
 
-	"muster/model/run"
-	"muster/nodes/client/login"
 	"muster/nodes/golden"
 	"muster/nodes/golden/replay"
 )
 
-const (
-	// plays is how often a case is played at most, and targetPlays so of a target.
-	plays, targetPlays = 3, 2
-	// targetSideBySide is how many cases a target is asked at once, for they wait most of the time.
-	targetSideBySide = 24
-	// loginTime is how long a login at one node may take.
-	loginTime = 5 * time.Second
-)
+// plays is how often a case is played at most.
+const plays = 3
 
 func main() {
 	if err := play(os.Args[1:], os.Stdout, os.Stderr); err != nil {
@@ -49,7 +39,6 @@ func play(arguments []string, stdout, stderr io.Writer) error {
 	nodes := flags.String("nodes", "", "the cluster: `ip:port,ip:port,ip:port`")
 	files := flags.String("files", "", "the recordings: `name,name,…`, such as v1-instance")
 	only := flags.String("only", "", "play only cases in whose name, file/case, this `text` is")
-	target := flags.Bool("target", false, "the nodes run in real time, and may be anybody's")
 	if err := flags.Parse(arguments); err != nil {
 		return err
 	}
@@ -64,20 +53,6 @@ func play(arguments []string, stdout, stderr io.Writer) error {
 	var unwritten error
 	order := replay.Order{Files: strings.Split(*files, ","), Only: *only, Plays: plays, Meant: golden.Meant(),
 		Done: func(r golden.Result) { unwritten = errors.Join(unwritten, encoder.Encode(r)) }}
-	if *target {
-		order.SideBySide, order.Plays, order.Meant = targetSideBySide, targetPlays, nil
-		session, err := login.New(login.Options{Nodes: urls(*nodes), Name: os.Getenv(run.EnvUsername),
-			Password: os.Getenv(run.EnvPassword), Timeout: loginTime})
-		if err != nil {
-			return err
-		}
-		player.LogIn(session)
-	}
 	_, err = player.PlayAll(context.Background(), order)
 	return errors.Join(err, unwritten)
-}
-
-// urls are the base URLs of nodes.
-func urls(nodes string) []string {
-	return strings.Split("http://"+strings.ReplaceAll(nodes, ",", ",http://"), ",")
 }
