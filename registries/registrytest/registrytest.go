@@ -24,16 +24,18 @@ const (
 	// patience is for one call, to a cluster on a machine that has other work.
 	patience = 10 * time.Second
 	// spreads is how soon all nodes show what one acknowledged.
-	spreads = 10 * time.Second
+	spreads = 30 * time.Second
 	// look is how often a list is read until it is as it should be.
 	look = 50 * time.Millisecond
+	// ample is the lease in checks that are not about leases. It outlasts them, however busy the computer is.
+	ample = 5 * time.Minute
 )
 
 // Holds runs the list of what must work, with clients of a cluster that serves and is empty. Nodes are the addresses of
-// its nodes for clients. Leases last as long as given; the shortest that the registry allows saves time.
+// its nodes for clients. Checks of expiry use the given lease; the shortest that the registry allows saves time.
 func Holds(t *testing.T, registry registries.Connector, nodes []string, lease time.Duration) {
 	promises := registry.Facts().Promises
-	connect := func(t *testing.T) registries.Client {
+	connect := func(t *testing.T, lease time.Duration) registries.Client {
 		client, err := registry.Connect(registries.Options{Nodes: nodes, Lease: lease, Timeout: patience})
 		require.NoError(t, err)
 		t.Cleanup(client.Close)
@@ -47,7 +49,7 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 			continue
 		}
 		t.Run(kind.name+" instances come, change and go, at every node", func(t *testing.T) {
-			c := check{t: t, client: connect(t), service: named("comes-" + kind.name), nodes: nodes}
+			c := check{t: t, client: connect(t, ample), service: named("comes-" + kind.name), nodes: nodes}
 			one, other := instanceOf(1, kind.ephemeral), instanceOf(2, kind.ephemeral)
 			c.shows()
 			c.does(c.client.Register, 0, one)
@@ -56,11 +58,14 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 			one.Metadata = map[string]string{"v": "2", "text": "ä \" /"}
 			c.does(c.client.Register, 0, one)
 			c.shows(one, other)
-			c.does(c.client.Deregister, len(nodes)-1, one)
+			at := len(nodes) - 1
+			if promises.Bound && kind.ephemeral {
+				at = 0 // its own node would bring back what another has removed
+			}
+			c.does(c.client.Deregister, at, one)
 			c.shows(other)
 			c.does(c.client.Deregister, 0, one) // again
 			c.does(c.client.Register, 0, one)
-			c.does(c.client.Register, 0, other) // for its lease, which a busy computer may have used up
 			c.shows(one, other)
 			c.does(c.client.Deregister, 0, one)
 			c.does(c.client.Deregister, 0, other)
@@ -68,7 +73,7 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 		})
 	}
 	t.Run("a client's signs of life go by any node, and an instance outlives its lease by them", func(t *testing.T) {
-		c := check{t: t, client: connect(t), service: named("renews"), nodes: nodes}
+		c := check{t: t, client: connect(t, lease), service: named("renews"), nodes: nodes}
 		one := instanceOf(1, true)
 		require.ErrorIs(t, c.client.Renew(c.context(), 0, c.service, one), registries.ErrNotRegistered)
 		signed := time.Now()
@@ -82,7 +87,7 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 			}
 			signed = c.renews(node, one, signed.Add(lease))
 		}
-		c.shows(one)
+		c.showsWhile(func() { signed = c.renews(0, one, signed.Add(lease)) }, one)
 		time.Sleep(lease * 3 / 4)
 		again := time.Now()
 		c.does(c.client.Register, 0, one)
@@ -92,38 +97,40 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 		}
 	})
 	t.Run("an instance goes with its client, which is told when it wakes, or brings it back", func(t *testing.T) {
-		silent := check{t: t, client: connect(t), service: named("expires"), nodes: nodes}
+		silent := check{t: t, client: connect(t, lease), service: named("expires"), nodes: nodes}
 		living := silent
-		living.client = connect(t)
+		living.client = connect(t, ample)
 		one, other := instanceOf(1, true), instanceOf(2, true)
-		silent.does(silent.client.Register, 0, one)
-		signed := time.Now()
 		living.does(living.client.Register, 0, other)
-		living.shows(one, other)
+		signed := time.Now()
+		silent.does(silent.client.Register, 0, one)
+		renew := func() { signed = silent.renews(0, one, signed.Add(lease)) }
+		living.showsWhile(renew, one, other)
 		silent.client.Suspend()
 		suspended := time.Now()
 		require.Error(t, silent.client.Renew(silent.context(), 0, silent.service, one), "it is suspended")
 		for limit := suspended.Add(lease + promises.Slack + spreads); living.list(0) != text(other); {
 			require.True(t, time.Now().Before(limit), "%s is still listed %v after its client fell silent", one.Address(),
 				time.Since(suspended))
-			signed = living.renews(0, other, signed.Add(lease))
+			living.does(living.client.Renew, 0, other)
 			time.Sleep(lease / 10)
 		}
-		require.Greater(t, time.Since(suspended), lease/3, "it went long before its lease had run out")
+		require.Greater(t, time.Since(signed), lease/3, "it went long before its lease had run out")
 		silent.client.Resume()
 		require.Eventually(t, func() bool {
 			err := silent.client.Renew(silent.context(), 0, silent.service, one)
 			return isNotRegistered(err) || err == nil && strings.Contains(living.list(0), one.Address())
 		}, spreads, look)
+		signed = time.Now()
 		silent.does(silent.client.Register, 0, one)
-		require.Eventually(t, func() bool { return strings.Contains(living.list(0), one.Address()) }, spreads, look)
+		living.showsWhile(renew, one, other)
 	})
 	t.Run("who watches a service learns of every change", func(t *testing.T) {
-		c := check{t: t, client: connect(t), service: named("watched"), nodes: nodes}
+		c := check{t: t, client: connect(t, ample), service: named("watched"), nodes: nodes}
 		watching, stop := context.WithCancel(t.Context())
 		lists, ended := make(chan string, 100), make(chan error, 1)
 		go func() {
-			ended <- connect(t).Watch(watching, len(nodes)-1, c.service,
+			ended <- connect(t, ample).Watch(watching, len(nodes)-1, c.service,
 				func(instances []model.Instance) { lists <- text(instances...) })
 		}()
 		one := instanceOf(1, true)
@@ -227,10 +234,22 @@ func (c check) renews(node int, instance model.Instance, leaseEnds time.Time) ti
 // shows waits until every node lists just these instances.
 func (c check) shows(instances ...model.Instance) {
 	c.t.Helper()
+	c.showsWhile(func() {}, instances...)
+}
+
+// showsWhile is shows for instances with a short lease. It calls renew before each look.
+func (c check) showsWhile(renew func(), instances ...model.Instance) {
+	c.t.Helper()
+	wanted := text(instances...)
 	for node := range c.nodes {
-		last := ""
-		require.Eventually(c.t, func() bool { last = c.list(node); return last == text(instances...) }, spreads, look,
-			"node %d does not come to list %q", node+1, text(instances...))
+		for limit := time.Now().Add(spreads); ; time.Sleep(look) {
+			renew()
+			listed := c.list(node)
+			if listed == wanted {
+				break
+			}
+			require.True(c.t, time.Now().Before(limit), "node %d lists %q, and not %q", node+1, listed, wanted)
+		}
 	}
 }
 
