@@ -56,8 +56,23 @@ type Facts struct {
 	Probes bool
 	// Own says that clients speak something of the registry's own, for which there is a Connector. Otherwise they speak
 	// Nacos's HTTP API, as all of muster's clients do.
-	Own      bool
+	Own bool
+	// Java says that nodes run on a JVM, whose wall clock libfaketime can move. Go programs do not ask the C library.
+	Java bool
+	// Guest is how it runs on simulated machines; nil: it runs live only.
+	Guest    *Guest
 	Promises Promises
+}
+
+// Guest is what simulated machines need to run a registry that is written in Go. Its Command must write no files.
+type Guest struct {
+	// Module is the one whose main package is the server.
+	Module string
+	// Arguments and Environment are added to those of Command.
+	Arguments, Environment []string
+	// Hear reads a line of a node's log, and reports whether that tells of a change: that the node now serves, or else
+	// whether it leads in a term. It takes the place of Ask, whose requests would change the run.
+	Hear func(line string) (State, bool)
 }
 
 // Promises are what a registry says of itself. What it does not promise is not judged.

@@ -319,5 +319,8 @@ func programsAsOf(command *cobra.Command, before run.Run) (*simulated.Programs, 
 	if finding, build, ok := findings.Of(before); ok {
 		return findingPrograms(command, finding, build)
 	}
+	if name := simulated.RegistryOf(before); name != "" {
+		return registryPrograms(command, name)
+	}
 	return simulatedPrograms(command, simulated.NodeOf(before), simulated.NextOf(before))
 }

@@ -24,11 +24,11 @@ func registryNames() []string {
 }
 
 // registryFlag puts a registry that people run in the place of muster's node.
-func registryFlag(command *cobra.Command, name *string) {
+func registryFlag(command *cobra.Command, name *string, names []string) {
 	command.Flags().StringVar(name, "registry", "",
 		"run nodes of this registry, `NAME` or NAME@VERSION, in the place of muster's own: "+
-			strings.Join(registryNames(), ", "))
-	completeFlag(command, "registry", registryNames()...)
+			strings.Join(names, ", "))
+	completeFlag(command, "registry", names...)
 }
 
 // releaseOf finds a registry by NAME or NAME@VERSION, and fetches what its nodes run on if that is wanted and not
@@ -67,23 +67,24 @@ func (f liveFlags) runForeign(command *cobra.Command, scenario scenarios.Scenari
 	if scenario, err = live.ForRegistry(scenario, release); err != nil {
 		return err
 	}
-	if err := live.Refuses(command.Context(), release, f.loopback); err != nil {
-		return fmt.Errorf("%s: %w", release, err)
-	}
-	if release, err = releaseOf(command, f.registry, true); err != nil { // which may take minutes
-		return err
-	}
 	b, err := f.foreignBatch(command, release)
 	if err != nil {
 		return err
 	}
 	return b.report(command, f.out, []scenarios.Job{
-		{Scenario: scenario, Seed: f.seed, Folder: f.folder(scenario.Name, release.Facts().Name, nil)},
+		{Scenario: scenario, Seed: f.seed, Folder: f.folder(scenario.Name, wordOf(release.String()), nil)},
 	})
 }
 
-// foreignBatch builds the clients and makes runs on nodes of another registry, one at a time.
+// foreignBatch fetches another registry, builds its clients, and makes runs on it, one at a time.
 func (f liveFlags) foreignBatch(command *cobra.Command, release *live.Release) (batch, error) {
+	if err := live.Refuses(command.Context(), release, f.loopback); err != nil {
+		return batch{}, fmt.Errorf("%s: %w", release, err)
+	}
+	release, err := releaseOf(command, release.String(), true) // which may take minutes
+	if err != nil {
+		return batch{}, err
+	}
 	root, err := scenarios.ModuleRoot(".")
 	if err != nil {
 		return batch{}, err

@@ -84,7 +84,7 @@ Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecide
 		"addresses `ip:port,ip:port,ip:port` of all nodes of a cluster that already runs")
 	flags.login.register(command)
 	flags.flagsOn(command)
-	registryFlag(command, &flags.registry)
+	registryFlag(command, &flags.registry, registryNames())
 	command.Flags().BoolVar(&flags.loopback, "loopback", false,
 		"stay on the loopback interface even where network namespaces could be made")
 	return command

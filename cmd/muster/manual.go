@@ -103,6 +103,8 @@ func faultRow(fault run.Fault) string {
 	stage := "yes"
 	if why := live.Cannot(fault.Kind); why != "" {
 		stage = "no: " + why
+	} else if fault.Kind.Family() == run.ClockFamily {
+		stage = "the wall clock of Java servers, by libfaketime"
 	}
 	return fmt.Sprintf("| `%s`%s | %s | %s | %s | %s | %s |\n", fault.Kind, footnote, fault.Does, names,
 		strings.Join(measures, ", "), strings.Join(undoing, ", "), stage)

@@ -4,17 +4,22 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"muster/model/run"
+	"muster/registries/known"
+	"muster/reports"
 	"muster/scenarios"
 	"muster/scenarios/compared"
-	"muster/scenarios/live"
 )
 
 type registriesFlags struct {
-	liveFlags
+	seed      uint64
+	out       string
+	stages    []string
 	seeds     int
 	scenarios []string
 	left      bool
@@ -26,32 +31,32 @@ func newRegistriesCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "registries [REGISTRY...]",
 		Short: "Put side by side what clients of different registries go through",
-		Long: `Runs the same scenarios live on each of the registries, or on all, and says in a table for how long clients could not
-register or read, how long the dead were listed, who was missing, and what was lost.
+		Long: `Runs the same scenarios on each of the registries, or on all, and says in a table for how long clients could not
+register or read, how long the dead were listed, who was missing, and what was lost. Registries run live, and simulated
+as well where they can. "muster" is muster's own node, simulated. OUT/registries.html links the rows to their runs.
 
-A run takes one to three minutes, by how long the registry takes to start, and there is one for each registry, scenario
+A live run takes one to three minutes, by how long the registry takes to start, and there is one for each registry, scenario
 and seed. Those that are in OUT already are kept, so that the command goes on where it was stopped.
 
 ` + registryTable(),
 		Example: `  muster registries
   muster registries etcd zookeeper --scenario leader-killed --seeds 3
+  muster registries --stage simulated --seeds 5         # no root, no Java, no waiting
   muster registries --left --page docs/registries.md    # write the table of what is there into a page`,
 		ValidArgsFunction: cobra.FixedCompletions(registryNames(), cobra.ShellCompDirectiveNoFileComp),
 		RunE: func(command *cobra.Command, names []string) error {
 			defer outliveReaders()()
 			if len(names) == 0 {
-				names = registryNames()
+				names = everyRegistry()
 			}
 			return flags.run(command, names)
 		},
 	}
-	var asked []string
-	for _, question := range compared.Questions() {
-		asked = append(asked, question.Scenario)
-	}
 	seedFlag(command, &flags.seed, 1, "the first seed")
 	countFlag(command, &flags.seeds, "seeds", "", 1, "how many seeds, counted on from the first")
-	command.Flags().StringSliceVar(&flags.scenarios, "scenario", asked, "the `SCENARIOS` to run")
+	command.Flags().StringSliceVar(&flags.scenarios, "scenario", askedScenarios(), "the `SCENARIOS` to run")
+	command.Flags().StringSliceVar(&flags.stages, "stage", []string{scenarios.StageLive, scenarios.StageSimulated},
+		"the `STAGES` to run them on")
 	command.Flags().
 		StringVarP(&flags.out, "out", "o", filepath.Join("runs", "registries"), "`folder` for the run folders")
 	command.Flags().
@@ -61,14 +66,62 @@ and seed. Those that are in OUT already are kept, so that the command goes on wh
 	return command
 }
 
+// everyRegistry returns muster's own node and each version of the others.
+func everyRegistry() []string {
+	names := []string{ownRegistry}
+	for _, registry := range known.All() {
+		for _, version := range registry.Facts().Versions {
+			names = append(names, registry.Facts().Name+"@"+version)
+		}
+	}
+	return names
+}
+
+// askedScenarios returns the names of the scenarios that the tables are about.
+func askedScenarios() []string {
+	var names []string
+	for _, question := range compared.Questions() {
+		names = append(names, question.Scenario)
+	}
+	return names
+}
+
+func (f registriesFlags) check() error {
+	for _, stage := range f.stages {
+		if stage != scenarios.StageLive && stage != scenarios.StageSimulated {
+			return fmt.Errorf("--stage %q: want %s or %s", stage, scenarios.StageLive, scenarios.StageSimulated)
+		}
+	}
+	for _, name := range f.scenarios {
+		if asked := askedScenarios(); !slices.Contains(asked, name) {
+			return fmt.Errorf("--scenario %q: want one of %s", name, strings.Join(asked, ", "))
+		}
+	}
+	return nil
+}
+
 func (f registriesFlags) run(command *cobra.Command, names []string) error {
+	if err := f.check(); err != nil {
+		return err
+	}
+	var all []contender
+	for _, name := range names {
+		some, err := f.contenders(command, name)
+		if err != nil {
+			return err
+		}
+		all = append(all, some...)
+	}
+	if len(all) == 0 {
+		return fmt.Errorf("%s is not compared on that stage: want it without --stage", strings.Join(names, ", "))
+	}
 	var rows []compared.Row
 	var failed []error
-	for _, name := range names {
-		made, err := f.rows(command, name)
+	for _, c := range all {
+		made, err := f.rows(command, c)
 		rows = append(rows, made...)
 		if err != nil {
-			failed = append(failed, fmt.Errorf("%s: %w", name, err))
+			failed = append(failed, fmt.Errorf("%s: %w", c.name, err))
 		}
 		if command.Context().Err() != nil {
 			break
@@ -77,74 +130,61 @@ func (f registriesFlags) run(command *cobra.Command, names []string) error {
 	if len(rows) == 0 {
 		return errors.Join(append(failed, fmt.Errorf("there are no runs in %s to put into a table", f.out))...)
 	}
-	if err := compared.Write(command.OutOrStdout(), rows); err != nil {
-		return err
-	}
+	failed = append(failed, compared.Write(command.OutOrStdout(), rows),
+		registriesPageOf(rows).Write(run.Folder(f.out), registriesPage))
+	fmt.Fprintln(command.ErrOrStderr(), filepath.Join(f.out, registriesPage))
 	if f.page != "" {
 		failed = append(failed, intoPage(f.page, rows))
 	}
 	return errors.Join(failed...)
 }
 
-// rows makes the runs of one registry that are missing, and measures all that there are. Its error says what is not
+// rows makes the runs of a contender that are missing, and measures all that there are. Its error says what is not
 // among them.
-func (f registriesFlags) rows(command *cobra.Command, name string) ([]compared.Row, error) {
-	release, err := releaseOf(command, name, false)
-	if err != nil {
-		return nil, err
-	}
-	var failed []error
+func (f registriesFlags) rows(command *cobra.Command, c contender) ([]compared.Row, error) {
 	var missing, all []scenarios.Job
 	for _, name := range f.scenarios {
 		scenario, err := scenarios.Find(name)
 		if err == nil {
-			scenario, err = live.ForRegistry(scenario, release)
+			scenario, err = c.fit(scenario)
 		}
 		if err != nil {
-			failed = append(failed, err)
-			continue
+			return nil, err
 		}
-		for i := range f.seeds {
-			one := f.liveFlags
-			one.seed += uint64(i)
-			j := scenarios.Job{
-				Scenario: scenario, Seed: one.seed, Folder: one.folder(scenario.Name, release.Facts().Name, nil),
-			}
-			if all = append(all, j); !whole(j.Folder, release) {
+		for i := range uint64(f.seeds) {
+			folder := folderOf(f.out, f.seed+i, append([]string{name}, c.words...)...)
+			j := scenarios.Job{Scenario: scenario, Seed: f.seed + i, Folder: folder}
+			if all = append(all, j); !measurable(folder) {
 				missing = append(missing, j)
 			}
 		}
 	}
+	var failed []error
 	if !f.left && len(missing) > 0 {
-		failed = append(failed, f.play(command, name, missing))
+		failed = append(failed, c.play(command, missing))
 	}
 	var rows []compared.Row
 	for _, j := range all {
-		if whole(j.Folder, release) {
-			rows, err = measured(rows, j, release)
-			failed = append(failed, err)
+		if !measurable(j.Folder) {
+			continue
+		}
+		if len(rows) == 0 || rows[len(rows)-1].Scenario != j.Scenario.Name {
+			rows = append(rows, compared.Row{Scenario: j.Scenario.Name, Registry: c.name})
+		}
+		if err := rows[len(rows)-1].Add(j.Folder); err != nil {
+			failed = append(failed, fmt.Errorf("%s: %w", j, err))
 		}
 	}
 	return rows, errors.Join(failed...)
 }
 
-// play makes runs on a registry, one after the other.
-func (f registriesFlags) play(command *cobra.Command, name string, jobs []scenarios.Job) error {
-	release, err := releaseOf(command, name, false)
+// play makes runs of a contender.
+func (c contender) play(command *cobra.Command, jobs []scenarios.Job) error {
+	b, err := c.batch()
 	if err != nil {
 		return err
 	}
-	if err := live.Refuses(command.Context(), release, f.loopback); err != nil {
-		return err
-	}
-	removeLeftovers(command.ErrOrStderr())
-	if release, err = releaseOf(command, name, true); err != nil {
-		return err
-	}
-	b, err := f.foreignBatch(command, release)
-	if err != nil {
-		return err
-	}
+	fmt.Fprintln(command.ErrOrStderr(), c.name)
 	b.progress = newProgress(command.ErrOrStderr(), len(jobs))
 	defer b.progress.close()
 	var failed []error
@@ -156,30 +196,32 @@ func (f registriesFlags) play(command *cobra.Command, name string, jobs []scenar
 	return errors.Join(failed...)
 }
 
-// measured adds what a run left to the rows, the last of which may be about its scenario.
-func measured(rows []compared.Row, j scenarios.Job, release *live.Release) ([]compared.Row, error) {
-	outage, err := compared.Measure(j.Folder)
-	if err != nil {
-		return rows, fmt.Errorf("%s: %w", j, err)
-	}
-	made, err := j.Folder.ReadRun()
-	if err != nil {
-		return rows, fmt.Errorf("%s: %w", j, err)
-	}
-	if last := len(rows) - 1; last < 0 || rows[last].Scenario != j.Scenario.Name {
-		rows = append(rows, compared.Row{
-			Scenario: j.Scenario.Name, Registry: release.Facts().Name + " " + release.Version, Command: made.Replay,
-		})
-	}
-	row := &rows[len(rows)-1]
-	row.Outages, row.Loads = append(row.Outages, outage), append(row.Loads, made.Options[live.OptionLoad])
-	return rows, nil
+// measurable reports whether a folder holds a run that came to its end and was judged.
+func measurable(folder run.Folder) bool {
+	result, err := reports.ReadResult(folder)
+	return err == nil && result.Judged && result.Run.Interrupted == ""
 }
 
-// whole reports whether a folder holds a run on a release that came to its end.
-func whole(folder run.Folder, release *live.Release) bool {
-	made, err := folder.ReadRun()
-	return err == nil && made.Interrupted == "" && made.Versions[release.Facts().Name] == release.Version
+// registriesPage is the file in OUT that shows the tables.
+const registriesPage = "registries.html"
+
+func registriesPageOf(rows []compared.Row) reports.TablesPage {
+	page := reports.TablesPage{Title: "Registries side by side", Notes: compared.Legend(), Columns: compared.Columns()}
+	for _, question := range compared.Questions() {
+		table := reports.PageTable{Heading: question.Text}
+		for _, row := range rows {
+			if row.Scenario == question.Scenario && len(row.Outages) > 0 {
+				table.Rows = append(table.Rows, reports.PageRow{
+					Name: row.Registry, Link: filepath.Base(string(row.Folder)) + "/" + run.ReportFile,
+					Cells: row.Cells(), Command: row.Command,
+				})
+			}
+		}
+		if len(table.Rows) > 0 {
+			page.Tables = append(page.Tables, table)
+		}
+	}
+	return page
 }
 
 // registriesBegin is the line in a page after which the table stands.

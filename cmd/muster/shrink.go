@@ -273,6 +273,7 @@ func (s *shrinking) prove(ctx context.Context, smallest scenarios.Scenario) ([]s
 	flags := ""
 	for _, given := range [][2]string{
 		{"--node", simulated.NodeOf(s.before)}, {"--node-next", simulated.NextOf(s.before)},
+		{"--registry", simulated.RegistryOf(s.before)},
 	} {
 		if given[1] != "" {
 			flags += " " + run.CommandLine(given[:]...)

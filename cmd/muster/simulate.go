@@ -31,6 +31,8 @@ type simulateFlags struct {
 	trace string
 	node  string
 	next  string
+	// registry is NAME or NAME@VERSION of one that people run; empty: nodes are ours, or what node names.
+	registry string
 	// last is how much of a full trace is kept; 0: all.
 	last time.Duration
 	// alone: runs do not share their beginnings.
@@ -66,6 +68,9 @@ flags, --addr IP:PORT, --members IP:PORT,…, --data FOLDER and --insecure. Faul
 leader, need it to log who has it, as cmd/registry does (package model/run lists the events); what clients see is
 judged anyway.
 
+--registry runs a released server and its official client, both unmodified. What it does not promise is not judged.
+The first time, building it takes some minutes.
+
 Runs with one seed, cluster and load are the same until the first fault strikes: that part is simulated once and the
 world forked, which changes nothing but the time that it takes. --alone does without. --checkpoints leaves in each run
 folder how the world stood every two simulated seconds, so that already the first muster replay --until or muster fork
@@ -88,6 +93,7 @@ func newSimulateCommand() *cobra.Command {
   muster simulate leader-killed --protocol grpc    # clients of the 2.x line in the place of 1.x
   muster simulate crash-restart --profile nacos1   # nodes like Nacos 1.4 in the place of 2.5
   muster simulate zone.json                        # a scenario of your own: muster scenarios --help says how to make one
+  muster simulate leader-isolated --registry etcd  # real etcd servers under virtual time
   muster simulate --verify                         # every run twice, traces compared
   muster simulate calm --node ../other/registry    # another registry's nodes in the place of ours`,
 		ValidArgsFunction: completeScenarios,
@@ -98,6 +104,11 @@ func newSimulateCommand() *cobra.Command {
 			}
 			if chosen, err = flags.of(chosen, len(names) == 0); err != nil {
 				return err
+			}
+			if flags.registry != "" {
+				if chosen, err = flags.fit(command, chosen, len(names) == 0); err != nil {
+					return err
+				}
 			}
 			if flags.next != "" && !slices.ContainsFunc(chosen, upgrades) {
 				return errors.New(
@@ -110,7 +121,7 @@ func newSimulateCommand() *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("--trace: %w", err)
 			}
-			programs, err := simulatedPrograms(command, flags.node, flags.next)
+			programs, err := flags.programs(command)
 			if err != nil {
 				return err
 			}
@@ -154,8 +165,17 @@ func newSimulateCommand() *cobra.Command {
 	command.Flags().StringVar(&flags.node, "node", "", "main `package` of another registry to put in the place of ours")
 	command.Flags().StringVar(&flags.next, "node-next", "",
 		"main `package` of the build that nodes are upgraded to (otherwise ours, under another name)")
+	registryFlag(command, &flags.registry, guestRegistryNames())
 	completeFlag(command, "trace", levels()...)
 	return command
+}
+
+// programs builds the guests that the flags ask for.
+func (f simulateFlags) programs(command *cobra.Command) (*simulated.Programs, error) {
+	if f.registry != "" {
+		return registryPrograms(command, f.registry)
+	}
+	return simulatedPrograms(command, f.node, f.next)
 }
 
 // upgrades reports whether a scenario upgrades nodes to another build.
@@ -171,7 +191,7 @@ func (f simulateFlags) plan(chosen []scenarios.Scenario) ([]scenarios.Job, error
 	for _, s := range chosen {
 		for i := range f.seeds {
 			seed := f.seed + uint64(i)
-			folder := folderOf(f.out, seed, s.Name, f.protocol, f.profile, f.broken.short(),
+			folder := folderOf(f.out, seed, s.Name, f.protocol, f.profile, f.broken.short(), wordOf(f.registry),
 				programName("node", f.node), programName("next", f.next))
 			jobs = append(jobs, scenarios.Job{Scenario: s, Seed: seed, Folder: folder})
 		}

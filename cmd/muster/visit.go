@@ -176,7 +176,7 @@ func (v *visit) travel(
 // programsOf finds the programs that a run had. Those that are not there any more are built from the source tree as it
 // is.
 func programsOf(command *cobra.Command, before run.Run) (*simulated.Programs, error) {
-	if _, _, found := findings.Of(before); !found && simulated.NodeOf(before) == "" {
+	if _, _, found := findings.Of(before); !found && simulated.NodeOf(before)+simulated.RegistryOf(before) == "" {
 		root, err := scenarios.ModuleRoot(".")
 		if err != nil {
 			return nil, err

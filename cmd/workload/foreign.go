@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"muster/model"
@@ -15,6 +16,18 @@ type foreign struct {
 	registries.Client
 	// timeout of one call.
 	timeout time.Duration
+}
+
+// driverOf returns the driver by which clients speak to a registry.
+func driverOf(name string) (registries.Connector, error) {
+	var names []string
+	for _, driver := range drivers {
+		if driver.Facts().Name == name {
+			return driver, nil
+		}
+		names = append(names, driver.Facts().Name)
+	}
+	return nil, fmt.Errorf("there is no driver %q: want one of %v, or none for Nacos's protocols", name, names)
 }
 
 // notRegistered is a beat's answer for an instance that the registry does not know, whichever that is.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -17,8 +18,8 @@ import (
 // Registry is etcd.
 type Registry struct{}
 
-// program is what Fetch builds.
-const program = "etcd"
+// module is what Fetch builds, and program what it calls the result.
+const module, program = "go.etcd.io/etcd/server/v3", "etcd"
 
 // Ports by their place in Facts.Ports.
 const (
@@ -38,6 +39,13 @@ func (Registry) Facts() registries.Facts {
 		Fetching: "a minute of processor time, to build it",
 		Starts:   time.Minute,
 		Own:      true,
+		Guest: &registries.Guest{
+			Module: module, Hear: hear,
+			// A guest's memory holds as much of the database as the quota allows.
+			Arguments: []string{"--quota-backend-bytes", "4194304"},
+			// etcd asks for this on processors that it is not tested on.
+			Environment: []string{"ETCD_UNSUPPORTED_ARCH=wasm"},
+		},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
 			Persistent: true, Linearizable: true, Agrees: true,
@@ -47,7 +55,7 @@ func (Registry) Facts() registries.Facts {
 
 // Fetch builds the server from its module.
 func (Registry) Fetch(ctx context.Context, version, folder string, progress func(string)) error {
-	return fetch.Go(ctx, progress, folder, "go.etcd.io/etcd/server/v3", version, program)
+	return fetch.Go(ctx, progress, folder, module, version, program)
 }
 
 // Command is etcd with its default timing.
@@ -86,4 +94,17 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 	}
 	led := status.Leader != "" && status.Leader != "0"
 	return registries.State{Serves: led, Leads: led && status.Leader == status.Header.Member, Term: term}, nil
+}
+
+// became matches what etcd's Raft logs when a member changes its role.
+var became = regexp.MustCompile(` became (leader|follower) at term (\d+)"`)
+
+// hear is Guest.Hear.
+func hear(line string) (registries.State, bool) {
+	if found := became.FindStringSubmatch(line); found != nil {
+		term, err := strconv.ParseUint(found[2], 10, 64)
+		return registries.State{Leads: found[1] == "leader", Term: term}, err == nil
+	}
+	serves := strings.Contains(line, `"serving client traffic`)
+	return registries.State{Serves: serves}, serves
 }

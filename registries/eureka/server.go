@@ -38,6 +38,7 @@ func (Registry) Facts() registries.Facts {
 		Restarts: 30 * time.Second,
 		Own:      true,
 		Apart:    true,
+		Java:     true,
 		Promises: registries.Promises{Lease: 10 * time.Second, Slack: 18 * time.Second, Renewal: 5 * time.Second},
 	}
 }

@@ -97,6 +97,16 @@ func Go(ctx context.Context, progress func(string), folder, main, version, progr
 	return nil
 }
 
+// Cargo builds the programs of a crate's version into the folder bin of a folder, with the dependencies that its
+// makers have locked. They are not optimised: that would take most of the time, and scenarios bring little load.
+func Cargo(ctx context.Context, progress func(string), folder, crate, version string) error {
+	if err := wanted("cargo", "install Rust from https://rustup.rs"); err != nil {
+		return err
+	}
+	return execute(ctx, progress, folder, []string{"CARGO_PROFILE_RELEASE_OPT_LEVEL=0"},
+		"cargo", "install", "--locked", "--root", folder, crate+"@"+version)
+}
+
 // wanted is an error that says how to install a program, if there is none.
 func wanted(program, install string) error {
 	if _, err := exec.LookPath(program); err != nil {

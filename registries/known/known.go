@@ -10,6 +10,8 @@ import (
 	"muster/registries/etcd"
 	"muster/registries/eureka"
 	"muster/registries/nacos"
+	"muster/registries/nats"
+	"muster/registries/rnacos"
 	"muster/registries/zookeeper"
 )
 
@@ -17,12 +19,13 @@ import (
 func All() []registries.Registry {
 	return []registries.Registry{
 		etcd.Registry{}, zookeeper.Registry{}, consul.Registry{}, eureka.Registry{}, nacos.Registry{},
+		rnacos.Registry{}, nats.Registry{},
 	}
 }
 
 // Find returns the registry and the version that "NAME" or "NAME@VERSION" means. A version may be cut short: etcd@3.6.
 func Find(text string) (registries.Registry, string, error) {
-	name, wanted, versioned := strings.Cut(text, "@")
+	name, wanted, versioned := strings.Cut(strings.ToLower(text), "@")
 	var names []string
 	for _, registry := range All() {
 		facts := registry.Facts()

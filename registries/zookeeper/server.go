@@ -41,6 +41,7 @@ func (Registry) Facts() registries.Facts {
 		Starts:   2 * time.Minute,
 		Restarts: 10 * time.Second,
 		Own:      true,
+		Java:     true,
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 10 * time.Second, Renewal: 5 * time.Second,
 			Breaks: true, Persistent: true, Agrees: true,

@@ -110,6 +110,21 @@ func TestUpdate(t *testing.T) {
 	updated := Update(page, []Row{consul, again})
 	require.Equal(t, write(again, zookeeper, consul, silent), updated)
 	require.Contains(t, Update(write(etcd), []Row{again}), "1.0 to 1.0", "nothing is left of what was measured earlier")
+
+	older, simulated := again, again
+	older.Registry, simulated.Registry = "etcd 3.5.1", "etcd 3.6.16, simulated"
+	require.Equal(t, write(again, older, simulated), Update(write(again), []Row{older, simulated}))
+}
+
+// One bad run of several does not vanish in the median.
+func TestCellsShowTheRange(t *testing.T) {
+	cells := Row{Outages: []Outage{
+		{Registering: []time.Duration{time.Second}},
+		{Registering: []time.Duration{9 * time.Second}, Missing: 2, MissingTime: 4 * time.Second},
+		{Registering: []time.Duration{2 * time.Second}},
+	}}.Cells()
+	require.Equal(t, "2.0 s, at worst 2.0 s (1.0–9.0)", cells[0])
+	require.Equal(t, "none (up to 2 for 4.0 s)", cells[3])
 }
 
 // What the table asks is in the catalog.

@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"time"
 
 	"muster/checker"
+	"muster/model/run"
+	"muster/scenarios/live"
 )
 
 // Question is a scenario and what people ask that it answers.
@@ -32,11 +35,57 @@ func Questions() []Question {
 // Row is what one registry did in one scenario.
 type Row struct {
 	Scenario, Registry string
-	// Command runs one of the runs again.
+	// Folder holds the first of the runs, and Command makes that again.
+	Folder  run.Folder
 	Command string
 	Outages []Outage
 	// Loads say how busy the computer was, run by run.
 	Loads []string
+}
+
+// Add measures a judged run and adds it to the row.
+func (r *Row) Add(folder run.Folder) error {
+	outage, err := Measure(folder)
+	if err != nil {
+		return err
+	}
+	made, err := folder.ReadRun()
+	if err != nil {
+		return err
+	}
+	if len(r.Outages) == 0 {
+		r.Folder, r.Command = folder, made.Replay
+	}
+	r.Outages, r.Loads = append(r.Outages, outage), append(r.Loads, made.Options[live.OptionLoad])
+	return nil
+}
+
+// Columns returns the headings over a row's registry, its Cells and its command.
+func Columns() []string {
+	return []string{
+		"", "could not register", "could not read", "the dead were listed", "living were missing",
+		"acknowledged, then lost", "reads went back", "runs", "again",
+	}
+}
+
+// Legend says what the columns mean.
+func Legend() []string {
+	return []string{
+		"Could not register, could not read: for how long a client tried in vain at a time, the median client and " +
+			"the unluckiest. The dead were listed: for how long after the last sign of life. Living were missing: " +
+			"how many instances a node did not list, and for how long at most. Reads went back: a client read what " +
+			"was older than what it had read before.",
+		"Figures are medians over the runs, with the range in brackets. " + nothing + " was not promised or measured.",
+	}
+}
+
+// Cells returns the figures of a row that has at least one run.
+func (r Row) Cells() []string {
+	return []string{
+		clients(r.Outages, func(o Outage) []time.Duration { return o.Registering }),
+		clients(r.Outages, func(o Outage) []time.Duration { return o.Reading }),
+		dead(r.Outages), missing(r.Outages), lost(r.Outages), back(r.Outages), strconv.Itoa(len(r.Outages)),
+	}
 }
 
 // Write writes a table for each question that there are rows of.
@@ -67,7 +116,7 @@ func clients(outages []Outage, of func(Outage) []time.Duration) string {
 	if len(worst) == 0 {
 		return nothing
 	}
-	return seconds(median(middle)) + ", at worst " + seconds(median(worst))
+	return seconds(median(middle)) + ", at worst " + spread(worst)
 }
 
 func dead(outages []Outage) string {
@@ -87,10 +136,13 @@ func missing(outages []Outage) string {
 	for _, o := range outages {
 		most, longest = append(most, o.Missing), append(longest, o.MissingTime)
 	}
-	if count := median(most); count > 0 {
-		return fmt.Sprintf("%d for %s", count, seconds(median(longest)))
+	switch {
+	case slices.Max(most) == 0:
+		return "none"
+	case median(most) == 0:
+		return fmt.Sprintf("none (up to %d for %s)", slices.Max(most), seconds(slices.Max(longest)))
 	}
-	return "none"
+	return fmt.Sprintf("%d for %s", median(most), spread(longest))
 }
 
 func lost(outages []Outage) string {
@@ -127,6 +179,15 @@ func back(outages []Outage) string {
 func median[T int | time.Duration](values []T) T {
 	sorted := slices.Sorted(slices.Values(values))
 	return sorted[(len(sorted)-1)/2]
+}
+
+// spread returns the median of times, and their range if they differ.
+func spread(times []time.Duration) string {
+	least, most := slices.Min(times), slices.Max(times)
+	if seconds(least) == seconds(most) {
+		return seconds(most)
+	}
+	return fmt.Sprintf("%s (%.1f–%.1f)", seconds(median(times)), least.Seconds(), most.Seconds())
 }
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }

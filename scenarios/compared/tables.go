@@ -2,9 +2,9 @@ package compared
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
-	"time"
 )
 
 // tables are those of a page, in Markdown.
@@ -22,9 +22,7 @@ type busy struct {
 }
 
 const (
-	heading = "### "
-	columns = "| | could not register | could not read | the dead were listed | living were missing | " +
-		"acknowledged, then lost | reads went back | runs | again |\n|---|---|---|---|---|---|---|---|---|\n"
+	heading  = "### "
 	averages = "Load average of the computer meanwhile: "
 )
 
@@ -53,12 +51,8 @@ func tablesOf(rows []Row) tables {
 			continue
 		}
 		question := Questions()[at].Text
-		t.lines[question] = append(t.lines[question], fmt.Sprintf("| %s | %s | %s | %s | %s | %s | %s | %d | `%s` |\n",
-			row.Registry,
-			clients(row.Outages, func(o Outage) []time.Duration { return o.Registering }),
-			clients(row.Outages, func(o Outage) []time.Duration { return o.Reading }),
-			dead(row.Outages), missing(row.Outages), lost(row.Outages), back(row.Outages),
-			len(row.Outages), row.Command))
+		t.lines[question] = append(t.lines[question],
+			fmt.Sprintf("| %s | %s | `%s` |\n", row.Registry, strings.Join(row.Cells(), " | "), row.Command))
 	}
 	return t
 }
@@ -82,15 +76,17 @@ func parseTables(text string) tables {
 	return t
 }
 
-// registryOf returns the name with which a row begins, "" if the line is none.
+// registryOf returns the registry, minor version and stage with which a row begins, "" if the line is none.
 func registryOf(line string) string {
 	cells := strings.Split(line, "|")
 	if len(cells) < 2 || strings.TrimSpace(cells[0]) != "" {
 		return ""
 	}
-	name, _, _ := strings.Cut(strings.TrimSpace(cells[1]), " ")
-	return strings.Trim(name, "-")
+	return patchLevel.ReplaceAllString(strings.Trim(cells[1], " -"), "$1")
 }
+
+// patchLevel matches a version. A row replaces that of another patch release.
+var patchLevel = regexp.MustCompile(`(\d+\.\d+)\.\d+`)
 
 // put replaces the rows of the same questions and registries, and adds the others.
 func (t *tables) put(others tables) {
@@ -122,6 +118,7 @@ func sameRegistry(line string) func(string) bool {
 // String returns the text of a page, without the questions that nothing is known about.
 func (t tables) String() string {
 	var text strings.Builder
+	columns := "| " + strings.Join(Columns(), " | ") + " |\n" + strings.Repeat("|---", len(Columns())) + "|\n"
 	for _, question := range Questions() {
 		if lines := t.lines[question.Text]; len(lines) > 0 {
 			fmt.Fprintf(&text, "\n%s%s\n\n%s%s", heading, question.Text, columns, strings.Join(lines, ""))

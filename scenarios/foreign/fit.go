@@ -1,9 +1,8 @@
-package live
+package foreign
 
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"muster/checker"
 	"muster/model"
@@ -12,12 +11,10 @@ import (
 	"muster/scenarios"
 )
 
-// quiet is how much longer the end of a run is left to nodes on a computer that may have other work.
-const quiet = 8 * time.Second
-
-// ForRegistry fits a scenario to a registry: clients give signs of life as often as its clients do, and what it does
-// not promise is not judged. Where no node leads, any takes the leader's place.
-func ForRegistry(scenario scenarios.Scenario, registry registries.Registry) (scenarios.Scenario, error) {
+// Fit fits a scenario to a registry: clients give signs of life as often as its clients do, and what it does
+// not promise is not judged. Where no node leads, any takes the leader's place. It returns an error for a scenario
+// that needs muster's own node.
+func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.Scenario, error) {
 	facts := registry.Facts()
 	if why := onlyOurs(scenario); why != "" {
 		return scenario, fmt.Errorf("%s is not for %s: %s", scenario.Name, facts.Name, why)
@@ -46,13 +43,6 @@ func ForRegistry(scenario scenarios.Scenario, registry registries.Registry) (sce
 		}
 	}
 	scenario.Expect = expect
-	scenario.Lasts += quiet
-	if scenario.Draw != nil || slices.Contains(scenario.Plan.Kinds(), run.KindRestart) {
-		if load.Stop > 0 {
-			load.Stop += facts.Restarts
-		}
-		scenario.Lasts += facts.Restarts
-	}
 	if more := promises.Converges - scenario.Bounds.OrDefaults().Converge; promises.Converges > 0 && !calm {
 		scenario.Bounds.Converge = promises.Converges
 		scenario.Lasts += max(0, more)
@@ -78,7 +68,16 @@ func ForRegistry(scenario scenarios.Scenario, registry registries.Registry) (sce
 	return scenario, nil
 }
 
-// onlyOurs says what a scenario has that only muster's own node knows, "" if nothing.
+// Takes returns scenarios.ErrUnsupported for a fault that only muster's own node can be told of.
+func Takes(kind run.Kind) error {
+	if family := kind.Family(); family == run.MembershipFamily || family == run.DefectFamily ||
+		kind == run.KindUpgrade || kind == run.KindMove {
+		return fmt.Errorf("%w: only muster's own node can be told of it", scenarios.ErrUnsupported)
+	}
+	return nil
+}
+
+// onlyOurs returns what a scenario has that only muster's own node knows, "" if nothing.
 func onlyOurs(scenario scenarios.Scenario) string {
 	switch load := scenario.Load; {
 	case scenario.Cluster.Accounts != nil:

@@ -126,6 +126,8 @@ func TestEveryKindIsStruckOrSkippedByName(t *testing.T) {
 		t.Logf("%s: %s%s", strike.Text, strike.Evidence, strike.Skipped)
 		switch why := Cannot(strike.Kind); {
 		case strike.Skipped != "" && strike.Ends(): // what it would end was skipped
+		case strike.Kind.Family() == run.ClockFamily:
+			require.Contains(t, strike.Skipped, sharedClock, strike.Text)
 		case why != "":
 			require.Contains(t, strike.Skipped, scenarios.ErrUnsupported.Error(), strike.Text)
 			require.Contains(t, strike.Skipped, why, strike.Text)

@@ -5,10 +5,14 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"slices"
 	"strconv"
+	"time"
 
 	"muster/model/run"
 	"muster/registries"
+	"muster/scenarios"
+	"muster/scenarios/foreign"
 )
 
 // Release is a registry that people run, in a version, which takes the place of muster's own node.
@@ -56,6 +60,9 @@ func (r Release) newNode(p *process, members []registries.Member, self int, data
 // speaksItsOwn reports whether clients need the registry's own driver.
 func (r *Release) speaksItsOwn() bool { return r != nil && r.Facts().Own }
 
+// java reports whether nodes are Java programs.
+func (r *Release) java() bool { return r != nil && r.Facts().Java }
+
 // describeNodes makes the processes of the nodes of another registry, and begins to ask how they stand. Spare ones can
 // never be started.
 func (s *Stage) describeNodes(ctx context.Context, names, spares []string) error {
@@ -86,7 +93,22 @@ func (s *Stage) describeNodes(ctx context.Context, names, spares []string) error
 	return nil
 }
 
-// foreign are faults by what only muster's own node understands.
-func foreign(kind run.Kind) bool {
-	return kind.Family() == run.MembershipFamily || kind.Family() == run.DefectFamily || kind == run.KindUpgrade
+// quiet is how much longer the end of a run is left to nodes on a computer that may have other work.
+const quiet = 8 * time.Second
+
+// ForRegistry fits a scenario to a registry (foreign.Fit), and adds the time that its real processes need.
+func ForRegistry(scenario scenarios.Scenario, registry registries.Registry) (scenarios.Scenario, error) {
+	scenario, err := foreign.Fit(scenario, registry)
+	if err != nil {
+		return scenario, err
+	}
+	facts, load := registry.Facts(), &scenario.Load
+	scenario.Lasts += quiet
+	if scenario.Draw != nil || slices.Contains(scenario.Plan.Kinds(), run.KindRestart) {
+		if load.Stop > 0 {
+			load.Stop += facts.Restarts
+		}
+		scenario.Lasts += facts.Restarts
+	}
+	return scenario, nil
 }

@@ -55,6 +55,8 @@ type Stage struct {
 	// members are the addresses of those that are members, and disks those that can be filled, by machine.
 	members []string
 	disks   map[string]disk
+	// clocks are those of the nodes that run under libfaketime.
+	clocks map[string]*fakeClock
 	// watches are the questions to nodes that do not say by themselves how they stand.
 	watches watches
 	closed  bool
@@ -66,6 +68,7 @@ func New(options Options) *Stage {
 		options:   options,
 		processes: map[string]*process{},
 		struck:    map[int]*struck{},
+		clocks:    map[string]*fakeClock{},
 	}
 }
 
@@ -136,6 +139,9 @@ func (s *Stage) Boot(
 			s.processes[name] = s.newProcess(name, s.nodeArguments(name, deployment),
 				deployment.Cluster.FailpointEnvironment()...)
 		}
+	}
+	if err == nil {
+		err = s.fakeClocks(running, deployment.Faults)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
@@ -241,6 +247,11 @@ func (s *Stage) newProcess(name string, arguments []string, environment ...strin
 // Advance waits until that true time.
 func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
 	s.news.release()
+	for len(s.clocks) > 0 && until-s.Now() > clockStep {
+		if err := errors.Join(wait(ctx, clockStep), s.setClocks()); err != nil {
+			return err
+		}
+	}
 	return wait(ctx, until-s.Now())
 }
 
@@ -263,9 +274,6 @@ func wait(ctx context.Context, duration time.Duration) error {
 		return nil
 	}
 }
-
-// Clocks says nothing: the processes share this host's clock, which cannot be compared with a better one.
-func (s *Stage) Clocks() []run.ClockSample { return nil }
 
 // Finish ends all programs in good order, the clients first, so that open operations are completed.
 func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {

@@ -11,6 +11,7 @@ import (
 
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/scenarios/foreign"
 )
 
 // translation says one kind of fault in what can be done to processes of a host, and to the network between them.
@@ -37,6 +38,8 @@ func translate(kind run.Kind) (translation, bool) {
 		return worsening, true
 	case kind.Family() == run.MembershipFamily:
 		return changing, true
+	case kind.Family() == run.ClockFamily:
+		return skewing, true
 	}
 	return translation{}, false
 }
@@ -154,9 +157,6 @@ func Cannot(kind run.Kind) string {
 	case run.KindCloggedLink:
 		return "what it held back could not be let through again"
 	}
-	if kind.Family() == run.ClockFamily {
-		return "all processes of a host share its clock"
-	}
 	return ""
 }
 
@@ -181,8 +181,8 @@ func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Durat
 	if why := Cannot(strike.Kind); why != "" {
 		return 0, fmt.Errorf("%w: %s", scenarios.ErrUnsupported, why)
 	}
-	if s.options.Release != nil && foreign(strike.Kind) {
-		return 0, fmt.Errorf("%w: only muster's own node can be told of it", scenarios.ErrUnsupported)
+	if err := foreign.Takes(strike.Kind); err != nil && s.options.Release != nil {
+		return 0, err
 	}
 	if strike.Rejects {
 		return 0, fmt.Errorf("%w: its cuts swallow what they stop", scenarios.ErrUnsupported)

@@ -2,13 +2,12 @@ package live
 
 import (
 	"context"
-	"encoding/json"
-	"maps"
 	"sync"
 	"time"
 
 	"muster/model/run"
 	"muster/registries"
+	"muster/scenarios/foreign"
 )
 
 const (
@@ -48,28 +47,18 @@ func watch(ctx context.Context, release Release, p *process, member registries.M
 			continue
 		}
 		if last == nil {
-			p.says(boot, member, run.EventNodeReady, nil)
+			p.says(boot, foreign.Ready(member.Address(0)))
 		}
 		if release.Facts().Promises.Leads && (last == nil || state.Leads != last.Leads || state.Term != last.Term) {
-			role := "follower"
-			if state.Leads {
-				role = "leader"
-			}
-			p.says(boot, member, run.EventRaftState, map[string]any{"state": role, "term": state.Term})
+			p.says(boot, foreign.Role(member.Address(0), state))
 		}
 		last = &state
 	}
 }
 
 // says takes down what a node was found to be when it was asked, as if it had said so on standard error.
-func (p *process) says(boot int, member registries.Member, event string, attributes map[string]any) {
-	line := map[string]any{"msg": event, "node": member.Address(0), "asked": true}
-	maps.Copy(line, attributes)
-	text, err := json.Marshal(line)
-	if err != nil {
-		return // it is made of words and numbers
-	}
-	said := run.LogLine{T: time.Since(p.since), Boot: boot, Stream: 2, Text: string(text)}
+func (p *process) says(boot int, text string) {
+	said := run.LogLine{T: time.Since(p.since), Boot: boot, Stream: 2, Text: text}
 	p.notice(said)
 	p.printed(said)
 }

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"muster/model/run"
+	"muster/registries"
 	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/guest"
@@ -19,8 +20,9 @@ import (
 // process.
 type Programs struct {
 	registry, workload sim.Program
-	node               string  // what UseNode was told; empty: the registry is ours
-	server             *Server // what runs in the place of a registry; nil: a registry does
+	node               string              // what UseNode was told; empty: the registry is ours
+	server             *Server             // what runs in the place of a registry; nil: a registry does
+	other              registries.Registry // the server, if it is a registry that people run
 	guests             []run.Guest
 	next               nextBuild
 }

@@ -52,7 +52,7 @@ func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Sc
 // optionsOf returns those of a run's options that say how its stage was set.
 func optionsOf(r run.Run) map[string]string {
 	given := map[string]string{}
-	for _, name := range []string{optionTrace, optionNode, optionNext} {
+	for _, name := range []string{optionTrace, optionNode, optionNext, optionRegistry} {
 		if value, there := r.Options[name]; there {
 			given[name] = value
 		}

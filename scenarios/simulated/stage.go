@@ -97,7 +97,7 @@ func (s *Stage) Boot(
 ) ([]run.Machine, error) {
 	s.recorder = recorder
 	s.meter.start()
-	if deployment.Needs(run.NeedsNextBuild) {
+	if deployment.Needs(run.NeedsNextBuild) && s.programs.other == nil {
 		if _, _, err := s.programs.next.get(ctx); err != nil {
 			return nil, err
 		}
@@ -139,7 +139,10 @@ func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error
 		machines = append(machines, run.Machine{Name: scenarios.NodeName(number), Address: address, Role: "node"})
 	}
 	for number, machine := range machines {
-		arguments, files := s.start(deployment, machine, machines, members)
+		arguments, files, err := s.start(deployment, machine, machines, members)
+		if err != nil {
+			return nil, err
+		}
 		booted, err := s.world.Boot(machine.Name, program, arguments...)
 		if err != nil {
 			return nil, err
@@ -171,10 +174,14 @@ const accountsFile = "/accounts"
 // start returns the arguments with which a node's program starts, and the files on its disk.
 func (s *Stage) start(
 	d scenarios.Deployment, node run.Machine, all []run.Machine, members []string,
-) ([]string, map[string]string) {
+) ([]string, map[string]string, error) {
+	if s.programs.other != nil {
+		arguments, err := argumentsOf(s.programs.other, slices.Index(all, node), all[:d.Cluster.Nodes])
+		return arguments, nil, err
+	}
 	if s.programs.server != nil {
 		arguments, files := s.programs.server.Start(node, all)
-		return slices.Concat(arguments, d.Cluster.Arguments), files
+		return slices.Concat(arguments, d.Cluster.Arguments), files, nil
 	}
 	arguments, files := []string{"--addr", node.Address, "--members", strings.Join(members, ","), "--data", dataFolder,
 		"--insecure"}, map[string]string{}
@@ -187,7 +194,7 @@ func (s *Stage) start(
 	if accounts := d.Cluster.Accounts; accounts != nil {
 		arguments, files[accountsFile] = append(arguments, "--accounts", accountsFile), accounts.File
 	}
-	return append(arguments, d.Cluster.Arguments...), files
+	return append(arguments, d.Cluster.Arguments...), files, nil
 }
 
 // giveFiles writes files to a node's disk.
@@ -223,6 +230,9 @@ func (s *Stage) bootWorkload(
 	if err != nil {
 		return nil, err
 	}
+	if other := s.programs.other; other != nil && other.Facts().Own {
+		arguments = append(arguments, "--registry", other.Facts().Name)
+	}
 	program := s.programs.workload
 	program.Env = slices.Concat(program.Env, deployment.Cluster.Login().Environment(),
 		deployment.Cluster.FailpointEnvironment())
@@ -238,6 +248,7 @@ func (s *Stage) bootWorkload(
 func (s *Stage) printed(line sim.Line) {
 	s.listen(line)
 	s.recorder.Printed(line.Machine, run.LogLine{T: line.At, Boot: line.Boot, Stream: line.Stream, Text: line.Text})
+	s.overhear(line)
 }
 
 // Now is virtual time.

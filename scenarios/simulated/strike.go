@@ -7,6 +7,7 @@ import (
 
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/scenarios/foreign"
 	"muster/sim"
 	"muster/sim/disk"
 	"muster/sim/network"
@@ -69,6 +70,9 @@ func On(world *sim.World) *Stage {
 
 // Strike strikes a fault.
 func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Duration, error) {
+	if err := foreign.Takes(strike.Kind); err != nil && s.programs.other != nil {
+		return 0, err
+	}
 	s.goOn()
 	now := &struck{strike: strike}
 	for _, name := range strike.Machines {

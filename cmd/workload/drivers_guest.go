@@ -1,0 +1,12 @@
+//go:build wasip1 && drivers
+
+package main
+
+import (
+	"muster/registries"
+	"muster/registries/etcd/etcdclient"
+	"muster/registries/nats/natsclient"
+)
+
+// drivers are those of the registries that run on simulated machines.
+var drivers = []registries.Connector{etcdclient.Registry{}, natsclient.Registry{}}

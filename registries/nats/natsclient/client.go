@@ -1,0 +1,256 @@
+// Package natsclient plays clients that use a key-value bucket of NATS as their registry, through the official nats.go.
+// An instance is a key SERVICE.ADDRESS with a time to live, and a sign of life writes it again.
+package natsclient
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	natsgo "github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"muster/model"
+	"muster/registries"
+	"muster/registries/nats"
+)
+
+// Registry is nats-server with its clients.
+type Registry struct{ nats.Registry }
+
+// replicas is how many servers hold the bucket at most.
+const replicas = 3
+
+// markerLife is how long the bucket keeps the marker of an expired key. A watcher that is away for longer misses it.
+const markerLife = 5 * time.Minute
+
+// client is one process that registers in the bucket and looks up others there.
+type client struct {
+	options registries.Options
+
+	mutex sync.Mutex
+	// nodes have a connection each, made when it is needed.
+	nodes     map[int]connection
+	suspended bool
+	// values are those of the ephemeral instances that the client has registered, by key.
+	values map[string][]byte
+}
+
+// connection is one to a node, with the bucket.
+type connection struct {
+	js     jetstream.JetStream
+	bucket jetstream.KeyValue
+}
+
+// Connect makes a client.
+func (Registry) Connect(options registries.Options) (registries.Client, error) {
+	return &client{options: options, nodes: map[int]connection{}, values: map[string][]byte{}}, nil
+}
+
+// at returns the connection to a node. Its errors wrap registries.ErrNotDone.
+func (c *client) at(ctx context.Context, node int) (connection, error) {
+	if had, there, err := c.known(node, connection{}); there || err != nil {
+		return had, err
+	}
+	made, err := c.dial(ctx, node)
+	if err != nil {
+		return connection{}, fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	}
+	had, there, err := c.known(node, made)
+	if there || err != nil {
+		made.js.Conn().Close()
+		return had, err
+	}
+	return made, nil
+}
+
+// known returns the open connection to a node. If there is none, it keeps the given one.
+func (c *client) known(node int, otherwise connection) (had connection, there bool, err error) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if c.suspended {
+		return had, false, fmt.Errorf("%w: the client is suspended", registries.ErrNotDone)
+	}
+	if had, there = c.nodes[node]; there && !had.js.Conn().IsClosed() {
+		return had, true, nil
+	}
+	if otherwise.js != nil {
+		c.nodes[node] = otherwise
+	}
+	return connection{}, false, nil
+}
+
+// dial connects to a node, and creates the bucket if nobody has. The library must not reconnect by itself: it would
+// turn to another node than the one that a call names.
+func (c *client) dial(ctx context.Context, node int) (connection, error) {
+	socket, err := natsgo.Connect(c.options.Nodes[node], natsgo.NoReconnect(), natsgo.Timeout(c.options.Timeout))
+	if err != nil {
+		return connection{}, err
+	}
+	var made connection
+	if made.js, err = jetstream.New(socket); err == nil {
+		made.bucket, err = made.js.KeyValue(ctx, nats.Bucket)
+	}
+	if errors.Is(err, jetstream.ErrBucketNotFound) {
+		made.bucket, err = made.js.CreateKeyValue(ctx, jetstream.KeyValueConfig{
+			Bucket: nats.Bucket, Replicas: min(replicas, len(c.options.Nodes)), LimitMarkerTTL: markerLife,
+		})
+	}
+	if err != nil {
+		socket.Close()
+	}
+	return made, err
+}
+
+// token encodes a text in what a key may hold between two dots.
+func token(text string) string { return base64.RawURLEncoding.EncodeToString([]byte(text)) }
+
+func keyOf(service model.Service, instance model.Instance) string {
+	return token(service.String()) + "." + token(instance.Address())
+}
+
+func (c *client) Register(ctx context.Context, node int, service model.Service, instance model.Instance) error {
+	at, err := c.at(ctx, node)
+	if err != nil {
+		return err
+	}
+	value, err := json.Marshal(instance)
+	if err != nil {
+		return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	}
+	key := keyOf(service, instance)
+	if !instance.Ephemeral {
+		_, err = at.bucket.Put(ctx, key, value)
+		return explain(err)
+	}
+	if err := c.lease(ctx, at, key, value); err != nil {
+		return err
+	}
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.values[key] = value
+	return nil
+}
+
+// lease writes a key that expires. The bucket's own Put takes no time to live, so it publishes to the key's subject.
+func (c *client) lease(ctx context.Context, at connection, key string, value []byte) error {
+	_, err := at.js.Publish(ctx, "$KV."+nats.Bucket+"."+key, value, jetstream.WithMsgTTL(c.options.Lease))
+	return explain(err)
+}
+
+// explain marks the error of a write that no server has taken.
+func explain(err error) error {
+	if errors.Is(err, jetstream.ErrNoStreamResponse) {
+		return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	}
+	return err
+}
+
+// Renew writes the key again. That brings back an instance that has expired.
+func (c *client) Renew(ctx context.Context, node int, service model.Service, instance model.Instance) error {
+	at, err := c.at(ctx, node)
+	if err != nil {
+		return err
+	}
+	key := keyOf(service, instance)
+	c.mutex.Lock()
+	value := c.values[key]
+	c.mutex.Unlock()
+	if value == nil {
+		return registries.ErrNotRegistered
+	}
+	return c.lease(ctx, at, key, value)
+}
+
+func (c *client) Deregister(ctx context.Context, node int, service model.Service, instance model.Instance) error {
+	at, err := c.at(ctx, node)
+	if err != nil {
+		return err
+	}
+	key := keyOf(service, instance)
+	c.mutex.Lock()
+	delete(c.values, key)
+	c.mutex.Unlock()
+	return explain(at.bucket.Delete(ctx, key))
+}
+
+// List returns the first list of a watch, as the library's own listing of keys does. Any replica may serve it.
+func (c *client) List(
+	ctx context.Context, node int, service model.Service, _ model.ReadMode,
+) (listed []model.Instance, err error) {
+	err = c.follow(ctx, node, service, func(instances []model.Instance) bool {
+		listed = instances
+		return false
+	})
+	return listed, err
+}
+
+func (c *client) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
+	return c.follow(ctx, node, service, func(instances []model.Instance) bool {
+		learned(instances)
+		return true
+	})
+}
+
+// follow calls more with a service's instances, and again after each change, for as long as that returns true.
+func (c *client) follow(ctx context.Context, node int, service model.Service, more func([]model.Instance) bool) error {
+	ctx, cancel := context.WithCancelCause(ctx) // its end stops the watcher
+	defer cancel(nil)
+	late := time.AfterFunc(c.options.Timeout, func() { cancel(context.DeadlineExceeded) })
+	defer late.Stop()
+	at, err := c.at(ctx, node)
+	if err != nil {
+		return err
+	}
+	watcher, err := at.bucket.Watch(ctx, token(service.String())+".*")
+	if err != nil {
+		return err
+	}
+	instances := map[string]model.Instance{}
+	whole, told := false, ""
+	for entry := range watcher.Updates() {
+		switch {
+		case entry == nil: // all that was there has come
+			whole = true
+			late.Stop()
+		case entry.Operation() == jetstream.KeyValuePut:
+			var instance model.Instance
+			if err := json.Unmarshal(entry.Value(), &instance); err != nil {
+				return fmt.Errorf("key %s: want the JSON of an instance: %w", entry.Key(), err)
+			}
+			instances[entry.Key()] = instance
+		default:
+			delete(instances, entry.Key())
+		}
+		// A sign of life is a write that changes nothing.
+		if list := registries.Sorted(instances); whole && fmt.Sprint(list) != told {
+			told = fmt.Sprint(list)
+			if !more(list) {
+				return nil
+			}
+		}
+	}
+	return cmp.Or(context.Cause(ctx), natsgo.ErrConnectionClosed)
+}
+
+func (c *client) Suspend() {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.suspended = true
+	for _, at := range c.nodes {
+		at.js.Conn().Close()
+	}
+}
+
+func (c *client) Resume() {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.suspended = false
+}
+
+func (c *client) Close() { c.Suspend() }

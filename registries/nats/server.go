@@ -1,0 +1,112 @@
+// Package nats runs clusters of nats-server with JetStream, whose key-value store serves as a registry. Package
+// natsclient below it plays their clients.
+package nats
+
+import (
+	"context"
+	"net/http"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"muster/registries"
+	"muster/registries/fetch"
+)
+
+// Registry is nats-server.
+type Registry struct{}
+
+// module is what Fetch builds, and program what it calls the result.
+const module, program = "github.com/nats-io/nats-server/v2", "nats-server"
+
+// Bucket is the key-value store that holds all instances, and Stream the stream behind it. The stream's leader is what
+// scenarios call the leader.
+const (
+	Bucket = "registry"
+	Stream = "KV_" + Bucket
+)
+
+// Ports by their place in Facts.Ports.
+const (
+	clientPort = iota
+	routePort
+	monitorPort
+)
+
+// Facts of nats-server. Any replica may answer a read, so none is linearizable. An election takes 4 to 9 s, longer than
+// clients wait.
+func (Registry) Facts() registries.Facts {
+	return registries.Facts{
+		Name:     "nats",
+		Versions: []string{"2.15.2"},
+		Ports:    []int{4222, 6222, 8222},
+		Scheme:   "nats://",
+		Use:      "export NATS_URL={nodes}",
+		Fetching: "a minute of processor time, to build it",
+		Starts:   time.Minute,
+		Own:      true,
+		Guest:    &registries.Guest{Module: module, Hear: hear},
+		Promises: registries.Promises{
+			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
+			Breaks: true, Persistent: true, Agrees: true,
+		},
+	}
+}
+
+// Fetch builds the server from its module.
+func (Registry) Fetch(ctx context.Context, version, folder string, progress func(string)) error {
+	return fetch.Go(ctx, progress, folder, module, version, program)
+}
+
+// Command is nats-server with JetStream as it comes, which syncs its files every two minutes.
+func (Registry) Command(
+	fetched string, members []registries.Member, self int, data string,
+) (registries.Command, error) {
+	own := members[self]
+	arguments := []string{
+		filepath.Join(fetched, program), "--name", own.Name, "--jetstream", "--store_dir", data, "--addr", own.Host,
+		"--port", strconv.Itoa(own.Ports[clientPort]), "--http_port", strconv.Itoa(own.Ports[monitorPort]),
+	}
+	var routes []string
+	for _, m := range members {
+		routes = append(routes, "nats://"+m.Address(routePort))
+	}
+	if len(members) > 1 {
+		arguments = append(arguments,
+			"--cluster_name", "muster", "--cluster", routes[self], "--routes", strings.Join(routes, ","))
+	}
+	return registries.Command{Arguments: arguments}, nil
+}
+
+// Ask reads what the server's monitor says of JetStream. That has no terms.
+func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
+	var status struct {
+		Accounts []struct {
+			Streams []struct {
+				Name    string
+				Cluster struct{ Leader string }
+			} `json:"stream_detail"`
+		} `json:"account_details"`
+	}
+	base := "http://" + node.Address(monitorPort)
+	if err := registries.AskJSON(ctx, dial, http.MethodGet, base+"/jsz?streams=true", "", &status); err != nil {
+		return registries.State{}, err
+	}
+	state := registries.State{Serves: registries.AskJSON(ctx, dial, http.MethodGet, base+"/healthz", "", nil) == nil}
+	for _, account := range status.Accounts {
+		for _, stream := range account.Streams {
+			state.Leads = state.Leads || stream.Name == Stream && stream.Cluster.Leader == node.Name
+		}
+	}
+	return state, nil
+}
+
+// hear is Guest.Hear. A server that is cut off logs that it has lost its quorum some seconds after it has stepped down.
+func hear(line string) (registries.State, bool) {
+	const stream = "'$G > " + Stream + "'"
+	state := registries.State{
+		Serves: strings.HasSuffix(line, "Server is ready"), Leads: strings.Contains(line, "new stream leader for "+stream),
+	}
+	return state, state.Serves || state.Leads || strings.Contains(line, stream+" has NO quorum")
+}

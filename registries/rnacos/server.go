@@ -1,0 +1,94 @@
+// Package rnacos runs servers of r-nacos, a Nacos written in Rust. Muster's own clients speak to them.
+package rnacos
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"time"
+
+	"muster/registries"
+	"muster/registries/fetch"
+)
+
+// Registry is r-nacos.
+type Registry struct{}
+
+// crate is what Fetch builds, and its program.
+const crate = "rnacos"
+
+// Ports by their place in Facts.Ports. Raft shares the port of gRPC.
+const (
+	httpPort = iota
+	grpcPort
+)
+
+// Facts of r-nacos. Its promises on time are those of Nacos.
+func (Registry) Facts() registries.Facts {
+	return registries.Facts{
+		Name:     "r-nacos",
+		Versions: []string{"0.8.8"},
+		Ports:    []int{8848, 9848},
+		Scheme:   "http://",
+		Path:     "/nacos",
+		Use:      "muster conformance --target {hosts}",
+		Fetching: "five minutes of processor time, to build it",
+		Starts:   2 * time.Minute,
+		Restarts: 5 * time.Second,
+		Promises: registries.Promises{Leads: true, Renewal: 5 * time.Second, Persistent: true, Agrees: true},
+	}
+}
+
+// Fetch builds the server from its crate.
+func (Registry) Fetch(ctx context.Context, version, folder string, progress func(string)) error {
+	return fetch.Cargo(ctx, progress, folder, crate, version)
+}
+
+// A new node asks the first one just once to let it join, and Raft takes one change of members at a time. So at their
+// first start, nodes begin staggerSeconds apart.
+const (
+	staggered      = `[ -d "$RNACOS_DATA_DIR" ] || sleep "$1"; exec "$0"`
+	staggerSeconds = 5
+)
+
+// Command starts a server without its console, and without probes of persistent instances.
+func (Registry) Command(
+	fetched string, members []registries.Member, self int, data string,
+) (registries.Command, error) {
+	own := members[self]
+	environment := []string{
+		"RNACOS_DATA_DIR=" + filepath.Join(data, "db"), "RNACOS_SDK_HOST=" + own.Host,
+		fmt.Sprint("RNACOS_HTTP_PORT=", own.Ports[httpPort]), fmt.Sprint("RNACOS_GRPC_PORT=", own.Ports[grpcPort]),
+		fmt.Sprint("RNACOS_RAFT_NODE_ID=", self+1), "RNACOS_RAFT_NODE_ADDR=" + own.Address(grpcPort),
+		"RNACOS_HTTP_CONSOLE_PORT=0", "RNACOS_NAMING_PERPETUAL_INSTANCE_PROBE_INTERVAL_SECOND=0", "RUST_LOG=warn",
+	}
+	if self > 0 {
+		environment = append(environment, "RNACOS_RAFT_JOIN_ADDR="+members[0].Address(grpcPort))
+	}
+	program := filepath.Join(fetched, "bin", crate)
+	return registries.Command{
+		Arguments: []string{"sh", "-c", staggered, program, strconv.Itoa(self * staggerSeconds)}, Environment: environment,
+	}, nil
+}
+
+// Ask reads the server's Raft metrics.
+func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
+	var raft struct {
+		ID         uint64
+		Term       uint64                     `json:"current_term"`
+		Leader     uint64                     `json:"current_leader"`
+		Membership struct{ Members []uint64 } `json:"membership_config"`
+	}
+	url := "http://" + node.Address(httpPort) + "/nacos/v1/raft/metrics"
+	if err := registries.AskJSON(ctx, dial, http.MethodGet, url, "", &raft); err != nil {
+		return registries.State{}, err
+	}
+	members := raft.Membership.Members
+	return registries.State{
+		Serves: slices.Contains(members, raft.Leader) && slices.Contains(members, raft.ID),
+		Leads:  raft.Leader == raft.ID, Term: raft.Term,
+	}, nil
+}

@@ -1,0 +1,144 @@
+package live
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/sim/clock"
+)
+
+// clockStep is how often a clock that is off is set anew. One that drifts or stands still moves in such steps.
+const clockStep = 50 * time.Millisecond
+
+// sharedClock is why other programs' clocks cannot be struck.
+const sharedClock = "only Java servers take their time from libfaketime; other processes share their host's clock"
+
+// fakeClock is the wall clock of a node that runs under libfaketime. The library reads its skew from a file whenever
+// the program asks for the time. The monotonic clock stays the host's.
+type fakeClock struct {
+	clock.Clock
+	file string
+	// skew is what the file says.
+	skew time.Duration
+	// lied is true once a skew was written, until the clock is reset.
+	lied bool
+}
+
+// fakeTimeLibrary returns the file of libfaketime for programs with threads, "" if it is not installed.
+func fakeTimeLibrary() string {
+	for _, folder := range []string{"/usr/lib/*/faketime", "/usr/lib*/faketime", "/usr/local/lib/faketime", "/usr/lib*"} {
+		if found, _ := filepath.Glob(filepath.Join(folder, "libfaketimeMT.so.1")); len(found) > 0 {
+			return found[0]
+		}
+	}
+	return ""
+}
+
+// fakeClocks puts Java servers under libfaketime if clocks are to be struck. It slows them, so otherwise it does not.
+func (s *Stage) fakeClocks(nodes []string, faults []run.Kind) error {
+	library := fakeTimeLibrary()
+	struck := slices.ContainsFunc(faults, func(kind run.Kind) bool { return kind.Family() == run.ClockFamily })
+	if !struck || library == "" || !s.options.Release.java() {
+		return nil
+	}
+	for _, name := range nodes {
+		c := &fakeClock{Clock: clock.New(0), file: filepath.Join(s.mark.Folder, name+".clock")}
+		if err := c.write(0); err != nil {
+			return err
+		}
+		s.clocks[name] = c
+		p := s.processes[name]
+		p.environment = append(p.environment, "LD_PRELOAD="+library, "FAKETIME_TIMESTAMP_FILE="+c.file,
+			"FAKETIME_NO_CACHE=1", "FAKETIME_DONT_FAKE_MONOTONIC=1",
+			"FAKETIME_FORCE_MONOTONIC_FIX=0") // with that fix, Java's timed waits return at once
+	}
+	return nil
+}
+
+// write replaces the file by a rename, so that the library never reads half of it.
+func (c *fakeClock) write(skew time.Duration) error {
+	c.skew, c.lied = skew, c.lied || skew != 0
+	if err := os.WriteFile(c.file+".new", fmt.Appendf(nil, "%+.3f\n", skew.Seconds()), 0o666); err != nil {
+		return err
+	}
+	return os.Rename(c.file+".new", c.file)
+}
+
+// setClocks writes the skews that have changed.
+func (s *Stage) setClocks() error {
+	var err error
+	for _, c := range s.clocks {
+		if skew := c.Skew(int64(s.Now())); skew != c.skew {
+			err = cmp.Or(err, c.write(skew))
+		}
+	}
+	return err
+}
+
+// skewing makes wall clocks lie, or sets them right.
+var skewing = translation{
+	whole: func(_ context.Context, s *Stage, now *struck) error {
+		for _, name := range now.strike.Machines {
+			if s.clocks[name] != nil {
+				continue
+			}
+			why := sharedClock
+			if s.options.Release.java() && len(s.clocks) == 0 {
+				why = "libfaketime is missing: apt-get install libfaketime"
+			}
+			return fmt.Errorf("%w: %s", scenarios.ErrUnsupported, why)
+		}
+		for _, name := range now.strike.Machines {
+			if err := s.clocks[name].strike(int64(s.Now()), now.strike); err != nil {
+				return err
+			}
+		}
+		return s.setClocks()
+	},
+	evidence: func(s *Stage, now *struck) scenarios.Evidence {
+		var texts []string
+		lied := false
+		for _, name := range now.strike.Machines {
+			c := s.clocks[name]
+			lied = lied || c.lied
+			texts = append(texts, fmt.Sprintf("the wall clock of %s was off by %v", name, c.skew.Round(time.Millisecond)))
+		}
+		return scenarios.Evidence{Bit: now.ran && lied, Text: strings.Join(texts, ", ")}
+	},
+}
+
+func (c *fakeClock) strike(now int64, strike scenarios.Strike) error {
+	switch strike.Kind {
+	case run.KindClockOffset:
+		c.SetSkew(now, strike.Offset)
+	case run.KindClockJump:
+		c.Jump(now, strike.Offset)
+	case run.KindClockDrift:
+		return c.SetDrift(now, strike.Drift)
+	case run.KindClockFreeze:
+		c.Freeze(now)
+	case run.KindClockStrobe:
+		return c.Strobe(now, strike.Offset, strike.Period/2)
+	case run.KindClockReset:
+		c.Reset(now)
+		c.lied = false
+	}
+	return nil
+}
+
+// Clocks returns how far off the wall clocks are of nodes under libfaketime. All others share this host's.
+func (s *Stage) Clocks() []run.ClockSample {
+	var samples []run.ClockSample
+	for _, name := range sortedNames(s.clocks) {
+		samples = append(samples, run.ClockSample{T: s.Now(), Machine: name, Offset: s.clocks[name].skew})
+	}
+	return samples
+}

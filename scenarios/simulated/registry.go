@@ -1,0 +1,97 @@
+package simulated
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/netip"
+	"slices"
+
+	"muster/model/run"
+	"muster/registries"
+	"muster/scenarios"
+	"muster/scenarios/foreign"
+	"muster/sim"
+	"muster/sim/guest"
+	"muster/sim/guest/release"
+)
+
+// optionRegistry is the option in run.json that names a registry that people run.
+const optionRegistry = "registry"
+
+// RegistryOf returns NAME@VERSION of the registry that a run's nodes ran; empty unless RegistryPrograms built them.
+func RegistryOf(r run.Run) string { return r.Options[optionRegistry] }
+
+// RegistryPrograms builds a version of a registry that people run, and the workload of the source tree at root with
+// that registry's client. Both stay in a cache (guest.Options.Cache). Scenarios for them come from foreign.Fit.
+func RegistryPrograms(
+	ctx context.Context, registry registries.Registry, version, root, cache string, notes io.Writer,
+) (*Programs, error) {
+	facts := registry.Facts()
+	switch {
+	case facts.Guest == nil:
+		return nil, fmt.Errorf("%s does not run on simulated machines", facts.Name)
+	case scenarios.Packed(root):
+		return nil, errors.New("clients of other registries are built from muster's sources, which this muster was " +
+			"packed without: run it in a checkout, or as a tool of a module")
+	}
+	server, err := release.Build(ctx,
+		release.Release{Name: facts.Name, Module: facts.Guest.Module, Version: "v" + version}, cache, notes)
+	if err != nil {
+		return nil, err
+	}
+	clients, err := guest.Build(ctx, guest.Options{
+		Package: "./cmd/workload", Dir: root, Cache: cache, Notes: notes,
+		Tags: append([]string{"drivers"}, Tags...),
+	})
+	if err != nil {
+		return nil, err
+	}
+	name := facts.Name + "@" + version
+	p, err := ServerPrograms(ctx, Server{
+		Program: server, Env: slices.Concat(facts.Guest.Environment, settings), Port: facts.Ports[0], Scheme: "http",
+		Options: map[string]string{optionRegistry: name}, Flags: []string{"--registry", name},
+	}, clients)
+	if err != nil {
+		return nil, err
+	}
+	p.other = registry
+	return p, nil
+}
+
+// argumentsOf returns the arguments of a registry's node, which is one of the members. A spare has none: it can never
+// join.
+func argumentsOf(registry registries.Registry, self int, nodes []run.Machine) ([]string, error) {
+	if self >= len(nodes) {
+		return nil, nil
+	}
+	facts := registry.Facts()
+	var members []registries.Member
+	for _, node := range nodes {
+		host := netip.MustParseAddrPort(node.Address).Addr().String()
+		members = append(members, registries.Member{Name: node.Name, Host: host, Ports: facts.Ports})
+	}
+	command, err := registry.Command("", members, self, dataFolder)
+	if err != nil {
+		return nil, fmt.Errorf("command of %s: %w", nodes[self].Name, err)
+	}
+	return slices.Concat(command.Arguments[1:], facts.Guest.Arguments), nil
+}
+
+// overhear records what a line of another registry's node says of its state, in the events of our own.
+func (s *Stage) overhear(line sim.Line) {
+	if s.programs.other == nil || line.Stream != 2 {
+		return
+	}
+	state, ok := s.programs.other.Facts().Guest.Hear(line.Text)
+	if !ok {
+		return
+	}
+	address := fmt.Sprintf("%s:%d", s.world.Machine(line.Machine).Address(), s.programs.port())
+	text := foreign.Role(address, state)
+	if state.Serves {
+		text = foreign.Ready(address)
+	}
+	s.recorder.Printed(line.Machine, run.LogLine{T: line.At, Boot: line.Boot, Stream: line.Stream, Text: text})
+}
