@@ -31,10 +31,10 @@ var arrows = map[string][]string{
 	// Drivers of registries that people run know neither who starts their nodes nor who plays their clients.
 	"registries": {"model"},
 	// It plays recordings against simulated nodes, and against real ones.
-	"conformance": {"model", "sim", "nodes", "scenarios"},
+	"conformance": {"model", "sim", "nodes", "scenarios", "registries"},
+	"packaging":   {"scenarios", "sim"},
 	// By it, tests of other modules simulate their programs, and have a registry judged.
-	"packaging": {"scenarios", "sim"},
-	"simtest":   {"model", "checker", "sim", "scenarios"},
+	"simtest": {"model", "checker", "sim", "scenarios"},
 }
 
 // narrower says what single packages may import of ours, besides their own room, where that is less than their room

@@ -2,13 +2,11 @@ package main
 
 import (
 	"context"
-	"embed"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"net"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"os"
 	"os/exec"
@@ -17,12 +15,11 @@ import (
 	"sync"
 	"syscall"
 	"time"
-)
 
-// files are what a Nacos from the Maven repository needs beside itself: which modules, settings, and where to log.
-//
-//go:embed nacos
-var files embed.FS
+	"muster/registries"
+	"muster/registries/fetch"
+	"muster/registries/nacos"
+)
 
 const (
 	// startTime is how long a server may take to start; a busy machine needs minutes for a Nacos.
@@ -31,32 +28,16 @@ const (
 	stopTime = 10 * time.Second
 )
 
-// startNacos runs a Nacos 2.5.0 alone at an address until the context ends. It needs java 17 and mvn, which fetches the
-// modules once. Its home is below folder and made anew.
+// nacosVersion is the one that is nearest to that of the recordings.
+const nacosVersion = "2.5.0"
+
+// startNacos runs a Nacos alone at an address until the context ends. Its home is below folder and made anew.
 func startNacos(ctx context.Context, folder, address string) error {
-	for _, program := range []string{"java", "mvn"} {
-		if _, err := exec.LookPath(program); err != nil {
-			return fmt.Errorf("%s is not installed; install it, or name a Nacos that runs with -target: %w",
-				program, err)
-		}
-	}
-	if err := writeFiles(folder); err != nil {
-		return err
-	}
-	host, port, err := net.SplitHostPort(address)
+	fetched, err := fetch.Registry(ctx, nacos.Registry{}, nacosVersion, func(string) {})
 	if err != nil {
-		return err
+		return fmt.Errorf("%w; or name a Nacos that runs with -target", err)
 	}
-	classes := filepath.Join(folder, "classpath")
-	if _, err := os.Stat(classes); err != nil {
-		fetch := exec.CommandContext(ctx, "mvn", "-q", "-B", "dependency:build-classpath",
-			"-Dmdep.outputFile=classpath")
-		fetch.Dir = folder
-		if output, err := fetch.CombinedOutput(); err != nil {
-			return fmt.Errorf("fetching Nacos from the Maven repository: %w\n%s", err, output)
-		}
-	}
-	classpath, err := os.ReadFile(classes)
+	at, err := netip.ParseAddrPort(address)
 	if err != nil {
 		return err
 	}
@@ -67,38 +48,15 @@ func startNacos(ctx context.Context, folder, address string) error {
 	if err := os.RemoveAll(home); err != nil {
 		return err
 	}
-	err = start(ctx, folder, "java", "-Xms192m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-		"-Dnacos.standalone=true",
-		"-Dnacos.home="+home, "-Dderby.stream.error.file="+filepath.Join(home, "derby.log"),
-		"-Dnacos.server.ip="+host, "-Dserver.port="+port, "-Dnacos.functionMode=naming", "-cp",
-		strings.TrimSpace(string(classpath)),
-		"com.alibaba.nacos.Nacos", "--server.address="+host, "--spring.config.additional-location=file:./",
-		"--logging.config=logback.xml")
+	alone := []registries.Member{{Host: at.Addr().String(), Ports: []int{int(at.Port())}}}
+	command, err := nacos.Registry{}.Command(fetched, alone, 0, home)
 	if err != nil {
+		return err
+	}
+	if err := start(ctx, folder, command.Arguments[0], command.Arguments[1:]...); err != nil {
 		return err
 	}
 	return await(ctx, address)
-}
-
-// writeFiles puts the embedded files into a folder.
-func writeFiles(folder string) error {
-	inside, err := fs.Sub(files, "nacos")
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return err
-	}
-	return fs.WalkDir(inside, ".", func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return err
-		}
-		text, err := fs.ReadFile(inside, path)
-		if err != nil {
-			return err
-		}
-		return os.WriteFile(filepath.Join(folder, path), text, 0o644)
-	})
 }
 
 // startNode runs a node of this house alone at an address until the context ends.
