@@ -107,10 +107,14 @@ mysql: ## hold the MySQL health check against a MySQL server in the test's own p
 findings: build/muster ## find the bugs of released servers again, and make the table in docs/findings.md anew (SEED=1 JOBS=2)
 	build/muster find --table docs/findings.md --seed $(SEED) --out build/findings $(if $(JOBS),--jobs $(JOBS))
 
+.PHONY: registries
+registries: build/muster ## put registries side by side, and make their rows in docs/registries.md anew (REGISTRY=etcd SEEDS=3)
+	build/muster registries $(REGISTRY) --seed $(SEED) --seeds $(SEEDS) --out $(OUT)/registries --page docs/registries.md
+
 .PHONY: examples
 examples: $(fast) ## run programs that are not ours on simulated machines, each twice (examples/README.md)
 	$(GO) test -count=1 -timeout 30m -run TestExamples -v ./cmd/muster -examples
-	MUSTER_SERVERS=1 $(GO) test -count=1 -timeout 30m -run TestEtcdAgain -v ./findings
+	MUSTER_SERVERS=1 $(GO) test -count=1 -timeout 30m -run 'TestEtcdAgain|TestSimulatedEtcd' -v ./findings ./cmd/muster
 	for example in echo orders; do (cd examples/$$example && GOFLAGS=-mod=mod $(GO) test -count=1 -v .) || exit 1; done
 
 PREFIX ?= /usr/local

@@ -2,6 +2,6 @@
 // had, started and asked how it stands, and how clients register, find each other and go. Each registry is a package
 // below, and package known lists them.
 //
-// Its place in the house: the live stage starts and asks nodes, the workload plays the clients. It knows neither, nor
+// Its place in the house: the stages start and ask nodes, the workload plays the clients. It knows neither, nor
 // what befalls a cluster.
 package registries

@@ -43,7 +43,7 @@ jobs:
         with:
           go-version: stable
       - run: MUSTER_FETCH=1 go test -count=1 -v ./registries/etcd/... ./registries/zookeeper/...
-      - run: go test -count=1 -v -run 'TestUp$|TestRealRegistry$' ./cmd/muster ./scenarios/live
+      - run: go test -count=1 -v -run 'TestUp$|TestRealRegistry' ./cmd/muster ./scenarios/live
 
   # The catalog, as other projects have it run: action.yml.
   catalog:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/conformance"
 	"muster/registries/fetch"
 	"muster/registries/known"
 	"muster/scenarios"
@@ -53,15 +54,18 @@ func releaseOf(command *cobra.Command, text string, fetched bool) (*live.Release
 
 // runForeign plays a scenario on nodes of another registry.
 func (f liveFlags) runForeign(command *cobra.Command, scenario scenarios.Scenario) error {
-	if f.target != "" || len(f.broken) > 0 || f.protocol != "" || f.profile != "" {
+	if len(f.broken) > 0 || f.protocol != "" || f.profile != "" {
 		return errors.New(
-			"--registry starts nodes that are not muster's own: want it without --target, --defect, --protocol and --profile")
-	}
-	if _, err := f.login.read(false); err != nil {
-		return err
+			"--registry starts nodes that are not muster's own: want it without --defect, --protocol and --profile")
 	}
 	release, err := releaseOf(command, f.registry, false)
 	if err != nil {
+		return err
+	}
+	if f.target != "" {
+		return f.runForeignTarget(command, scenario, release)
+	}
+	if _, err := f.login.read(false); err != nil {
 		return err
 	}
 	if scenario, err = live.ForRegistry(scenario, release); err != nil {
@@ -85,18 +89,57 @@ func (f liveFlags) foreignBatch(command *cobra.Command, release *live.Release) (
 	if err != nil {
 		return batch{}, err
 	}
-	root, err := scenarios.ModuleRoot(".")
-	if err != nil {
-		return batch{}, err
-	}
-	into, err := scenarios.BuildFolder(root)
-	if err != nil {
-		return batch{}, err
-	}
-	built := sayIfSlow(command.ErrOrStderr(), "building the clients …")
-	programs, err := live.BuildWorkload(command.Context(), root, into)
-	built()
+	programs, err := liveWorkload(command)
 	return batch{parallel: 1, newStage: func(trace.Level) scenarios.Stage {
 		return live.New(live.Options{Programs: programs, Release: release, Loopback: f.loopback})
 	}}, err
+}
+
+// runForeignTarget plays a scenario against a cluster of another registry that already runs.
+func (f liveFlags) runForeignTarget(command *cobra.Command, scenario scenarios.Scenario, release *live.Release) error {
+	facts := release.Facts()
+	if !facts.Own { // it is asked as any Nacos is
+		return f.run(command, scenario)
+	}
+	if login, err := f.login.read(true); err != nil || login.Name != "" {
+		return fmt.Errorf("clients of %s cannot log in: want a cluster without authentication, and no name", facts.Name)
+	}
+	addresses, err := live.ParseTargets(f.target)
+	if err != nil {
+		return fmt.Errorf("--target: %w", err)
+	}
+	var target conformance.Target
+	for _, address := range addresses {
+		target.Nodes = append(target.Nodes, strings.TrimPrefix(address, "http://"))
+	}
+	if err := target.Reach(command.Context()); err != nil {
+		return fmt.Errorf("--target: %w", err)
+	}
+	if scenario, err = live.ForRegistryTarget(scenario, release, len(addresses)); err != nil {
+		return err
+	}
+	programs, err := liveWorkload(command)
+	if err != nil {
+		return err
+	}
+	b := batch{parallel: 1, newStage: func(trace.Level) scenarios.Stage {
+		return live.NewRegistryTarget(programs.Workload, addresses, token(), release)
+	}}
+	return b.report(command, f.out, []scenarios.Job{
+		{Scenario: scenario, Seed: f.seed, Folder: f.folder(scenario.Name, facts.Name, addresses)},
+	})
+}
+
+// liveWorkload builds the program that plays the clients.
+func liveWorkload(command *cobra.Command) (live.Programs, error) {
+	root, err := scenarios.ModuleRoot(".")
+	if err != nil {
+		return live.Programs{}, err
+	}
+	into, err := scenarios.BuildFolder(root)
+	if err != nil {
+		return live.Programs{}, err
+	}
+	defer sayIfSlow(command.ErrOrStderr(), "building the clients …")()
+	return live.BuildWorkload(command.Context(), root, into)
 }

@@ -42,12 +42,14 @@ With --registry the nodes are those of a registry that people run, which package
 does not promise is not judged (muster up --help lists them).
 
 With --target the clients work against a cluster that already runs. It is not harmed: scenarios with faults are refused,
-and all that is registered is in a namespace of the run's own, which is emptied in the end.
+and all that is registered is in a namespace of the run's own, which is emptied in the end. If the cluster is no
+Nacos, --registry says what it is; then all instances are ephemeral, and expire after the run.
 
 Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecided, or it could not run.`,
 		Example: `  muster live leader-killed
   muster live leader-killed --registry etcd                     # what etcd's clients see
   muster live connections-move
+  muster live calm --registry etcd --target 127.0.0.1:2379
   muster live calm --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848
   MUSTER_PASSWORD=… muster live calm --target 10.0.0.1:8848 --username shop    # where clients must log in`,
 		Args:              wants(1, 1, "a SCENARIO (muster scenarios lists them) or the file of one"),

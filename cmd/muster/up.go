@@ -24,7 +24,7 @@ func newUpCommand() *cobra.Command {
 		Use:   "up REGISTRY[@VERSION]",
 		Short: "Start a cluster of a registry that people run, ready to use",
 		Long: `Starts a real cluster on this host's loopback interface, prints how to reach it, and ends it at Ctrl-C, with all
-that it left. What its nodes run on is fetched the first time, by Go or Maven, and kept in the user's cache.
+that it left. What its nodes run on is fetched the first time, by Go, Maven or Cargo, and kept in the user's cache.
 
 ` + registryTable(),
 		Example: `  muster up etcd                                   # three nodes
@@ -72,6 +72,7 @@ func up(command *cobra.Command, release *live.Release, nodes int) error {
 	tellMembers(out, release, members, time.Since(began))
 	select {
 	case <-ctx.Done():
+		fmt.Fprintln(command.ErrOrStderr(), "stopping the nodes …")
 	case err = <-started.Ended:
 	}
 	return errors.Join(err, started.Close())

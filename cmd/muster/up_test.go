@@ -57,7 +57,7 @@ func TestUpSaysWhatThereIs(t *testing.T) {
 		"up etcs":                                `there is no registry "etcs": want one of etcd, zookeeper, consul, eureka, nacos`,
 		"up etcd@2":                              `there is no etcd "2": want one of 3.6.16`,
 		"live calm --registry etcs":              `there is no registry "etcs"`,
-		"live calm --registry etcd --target a":   "want it without --target",
+		"live calm --registry etcd --target a":   "want the addresses of all nodes",
 		"live calm --registry etcd --username a": "are for a --target",
 		"live connections-move --registry etcd":  "connections-move is not for etcd: its clients speak Nacos's gRPC",
 		"registries --left --out " + t.TempDir(): "there are no runs",

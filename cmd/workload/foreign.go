@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"muster/model"
@@ -27,7 +28,8 @@ func driverOf(name string) (registries.Connector, error) {
 		}
 		names = append(names, driver.Facts().Name)
 	}
-	return nil, fmt.Errorf("there is no driver %q: want one of %v, or none for Nacos's protocols", name, names)
+	return nil, fmt.Errorf("there is no driver %q: want one of %s, or none if it speaks Nacos's protocol",
+		name, strings.Join(names, ", "))
 }
 
 // notRegistered is a beat's answer for an instance that the registry does not know, whichever that is.

@@ -23,7 +23,7 @@ const module, program = "github.com/nats-io/nats-server/v2", "nats-server"
 // Bucket is the key-value store that holds all instances, and Stream the stream behind it. The stream's leader is what
 // scenarios call the leader.
 const (
-	Bucket = "registry"
+	Bucket = "muster"
 	Stream = "KV_" + Bucket
 )
 

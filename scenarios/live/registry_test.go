@@ -1,6 +1,7 @@
 package live
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"muster/registries/eureka"
 	"muster/registries/fetch"
 	"muster/registries/nacos"
+	"muster/registries/registrytest"
 	"muster/scenarios"
 )
 
@@ -116,6 +118,36 @@ func TestRealRegistry(t *testing.T) {
 		require.Equal(t, checker.Holds, verdict.Outcome, "%s", verdict)
 	}
 	require.NotEmpty(t, figures.Failovers, "another was elected")
+}
+
+// A cluster of etcd that already runs is judged, and gets only instances that expire, in the run's own namespace.
+func TestRealRegistryAsTarget(t *testing.T) {
+	addresses, err := ParseTargets(strings.Join(registrytest.Cluster(t, etcd.Registry{}), ","))
+	require.NoError(t, err)
+	t.Parallel()
+	programs, err := programsForTest()
+	require.NoError(t, err)
+	scenario := brief()
+	scenario.Plan, scenario.Expect = nil, scenarios.Expect{checker.NoLoss: checker.Holds}
+	scenario, err = ForRegistryTarget(scenario, etcd.Registry{}, len(addresses))
+	require.NoError(t, err)
+	stage := NewRegistryTarget(programs.Workload, addresses, "test", etcd.Registry{})
+	t.Cleanup(func() { require.NoError(t, stage.Close()) })
+	folder := run.Folder(t.TempDir())
+	ran, err := scenarios.Drive(t.Context(), stage, scenario, 1, folder)
+	require.NoError(t, err)
+	require.Contains(t, ran.Replay, "--registry etcd")
+	history, err := folder.ReadHistory()
+	require.NoError(t, err)
+	registered := 0
+	for _, o := range history.Operations() {
+		require.Equal(t, "muster-test", o.Invoked.Service.Namespace)
+		if o.Invoked.Call == model.Register && o.Completed.Phase == model.OK {
+			require.True(t, o.Invoked.Instance.Ephemeral)
+			registered++
+		}
+	}
+	require.Positive(t, registered)
 }
 
 // A fault lasts until the nodes serve again that it took away, and the end of the run is put off by what that takes.

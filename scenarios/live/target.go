@@ -43,6 +43,8 @@ type Target struct {
 	clients *process
 	news    news
 	nodes   string
+	// driver is the flag that names the registry, for the workload and for muster; nil: it speaks Nacos's protocols.
+	driver []string
 }
 
 // ParseTargets reads where a cluster's nodes are from the form "a:8848,b:8848", each with or without http:// before it,
@@ -114,8 +116,10 @@ func (t *Target) Boot(
 		return nil, fmt.Errorf("live stage: the scenario has %d nodes, the target %d: fit it with ForTarget",
 			deployment.Cluster.Nodes, len(t.addresses))
 	}
-	if err := AwaitTarget(ctx, t.addresses); err != nil {
-		return nil, fmt.Errorf("live stage: %w", err)
+	if t.driver == nil {
+		if err := AwaitTarget(ctx, t.addresses); err != nil {
+			return nil, fmt.Errorf("live stage: %w", err)
+		}
 	}
 	deployment.Load.Namespace = t.namespace
 	var machines []run.Machine
@@ -132,7 +136,7 @@ func (t *Target) Boot(
 	if err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
-	t.clients = t.newProcess(append([]string{t.workload}, arguments...))
+	t.clients = t.newProcess(slices.Concat([]string{t.workload}, arguments, t.driver))
 	if err := t.clients.start(); err != nil {
 		return nil, err
 	}
@@ -231,11 +235,14 @@ func (t *Target) flags() []string {
 	if t.login.Name != "" {
 		flags = append(flags, "--username", t.login.Name)
 	}
-	return flags
+	return append(flags, t.driver...)
 }
 
 // clean empties the run's namespace.
 func (t *Target) clean(ctx context.Context) error {
+	if t.driver != nil {
+		return nil // all instances expire
+	}
 	command := exec.CommandContext(ctx, t.workload, "--nodes", t.nodes, "--clean", t.namespace)
 	command.Env = environment(t.login)
 	if output, err := command.CombinedOutput(); err != nil {
