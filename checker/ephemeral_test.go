@@ -150,6 +150,12 @@ func TestNoGhost(t *testing.T) {
 		{"deregistered and still listed", off(50).observes("n1", 2, 13, a).observes("n2", 2, 13, a).
 			observes("n1", 13, 50).observes("n2", 13, 50).observes("n3", 2, 50, a),
 			Violated, "n3 lists 10.0.0.1:80#DEFAULT: its deregistration by c1 was acknowledged at 12.100 s"},
+		{"a crash may take a fresh deregistration with it",
+			off(50).fault("crash", 13, 14).allObserve(2, 45, a).allObserve(45, 50), Undecided, ""},
+		{"or one that a cut has held up",
+			off(60).fault("isolate", 11, 25).fault("kill", 24, 25).allObserve(2, 60, a), Undecided, ""},
+		{"but none that had time to spread", off(50).fault("crash", 18, 19).allObserve(2, 50, a), Violated, "at 12.100 s"},
+		{"a cut alone loses none", off(50).fault("isolate", 11, 14).allObserve(2, 50, a), Violated, "at 12.100 s"},
 		{"a deregistration takes a moment", off(50).allObserve(2, 17, a).allObserve(17.5, 50), Holds, ""},
 		{"registered again", off(50).registers("c1", a, 14, 14.1).registers("c2", b, 1, 1.1).
 			deregisters("c2", b, 3, 3.1).allObserve(2, 50, a), Holds, "1 deregistered"},

@@ -3,6 +3,7 @@ package checker
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sort"
 	"time"
 
@@ -101,7 +102,7 @@ func absencesOf(actions []action, t times, bounds Bounds) absences {
 			}
 		}
 		all.arrived = append(all.arrived, last)
-		if a.call != model.Deregister || !a.acknowledged() {
+		if a.call != model.Deregister || !a.acknowledged() || mayBeForgotten(a, t, bounds) {
 			continue
 		}
 		// Beats register nothing.
@@ -116,6 +117,18 @@ func absencesOf(actions []action, t times, bounds Bounds) absences {
 		all.offs = append(all.offs, off)
 	}
 	return all
+}
+
+// mayBeForgotten reports whether a node lost its memory before a deregistration had to have reached all. Ephemeral
+// writes are acknowledged before they are replicated, so the instance may then stay until it expires.
+func mayBeForgotten(off action, t times, bounds Bounds) bool {
+	spread := off.returned + bounds.Sync
+	for _, fault := range t.severing {
+		if fault.from <= spread {
+			spread = max(spread, fault.to+t.converge)
+		}
+	}
+	return slices.ContainsFunc(t.forgetting, func(at time.Duration) bool { return off.invoked <= at && at <= spread })
 }
 
 // gone reports whether the instance must not stand in a view, and which deregistration is the reason, if one is.

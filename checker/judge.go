@@ -12,6 +12,7 @@ func All() []Checker {
 	return []Checker{
 		newLinearizable(), newLocalReads(), judge{Durable, durability}, judge{Converged, convergence},
 		judge{NoLoss, loss}, judge{Kept, kept}, judge{NoGhost, ghost}, judge{Expiry, expiry}, judge{Probed, probed},
+		judge{OneLeader, oneLeader},
 		judge{Stored, stored}, judge{KeysLinearizable, keys}, judge{Fresh, fresh}, judge{Watched, watched},
 		judge{Exercised, exercised},
 	}

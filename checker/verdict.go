@@ -47,6 +47,8 @@ const (
 	// Probed: a persistent instance is listed as unhealthy once its server no longer listens, and as healthy while it
 	// does; both were seen.
 	Probed Property = "probed"
+	// OneLeader: no two nodes log that they lead in the same term.
+	OneLeader Property = "one-leader"
 	// Stored: an acknowledged write to a store of keys or a stream is there in the end.
 	Stored Property = "stored"
 	// KeysLinearizable: writes and reads of each key behave as on one machine.
@@ -62,7 +64,7 @@ const (
 
 // Properties lists them all in the order in which reports show them.
 var Properties = []Property{
-	Linearizable, LocalReads, Durable, Converged, NoLoss, Kept, NoGhost, Expiry, Probed, Stored,
+	Linearizable, LocalReads, Durable, Converged, NoLoss, Kept, NoGhost, Expiry, Probed, OneLeader, Stored,
 	KeysLinearizable, Fresh, Watched, Exercised,
 }
 

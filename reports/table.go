@@ -18,7 +18,8 @@ import (
 var columns = map[checker.Property]string{
 	checker.Linearizable: "linear", checker.LocalReads: "local", checker.Durable: "durab", checker.Converged: "conv",
 	checker.NoLoss: "no-loss", checker.Kept: "kept", checker.NoGhost: "no-ghost", checker.Expiry: "expiry",
-	checker.Probed: "probed", checker.Stored: "stored", checker.KeysLinearizable: "keys", checker.Fresh: "fresh",
+	checker.OneLeader: "leader",
+	checker.Probed:    "probed", checker.Stored: "stored", checker.KeysLinearizable: "keys", checker.Fresh: "fresh",
 	checker.Watched: "watch", checker.Exercised: "exerc",
 }
 

@@ -1,6 +1,9 @@
 package scenarios
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // Defect is something that our nodes, or our clients, do wrong when told to (muster simulate --defect), and what
 // notices it. Package nodes/defect switches it on.
@@ -14,6 +17,14 @@ type Defect struct {
 	// Noticed names the scenarios, and their properties, that a run with the defect violates; or else what shows it,
 	// and why no scenario does. A scenario that is "(varied)" needs other times or another load (defects_test.go).
 	Noticed string `json:"noticed"`
+}
+
+// Violates reports whether the defect can violate a property by itself. The others show in timings, in conformance or in
+// a test of their package.
+func (d Defect) Violates() bool {
+	first, _, _ := strings.Cut(d.Noticed, " ")
+	_, err := Find(strings.TrimSuffix(first, ":"))
+	return err == nil || d.Noticed == byExploring
 }
 
 // FindDefect returns the defect of a name. The error says which one may have been meant.
@@ -31,7 +42,7 @@ func FindDefect(name string) (Defect, error) {
 // Defects returns all that our nodes have. TestDefectsAreNoticed switches on each whose Noticed begins with a scenario,
 // and demands that the property is violated.
 func Defects() []Defect {
-	return []Defect{
+	return append([]Defect{
 		{
 			"connected/neverRedo", "a client does nothing again that it lost with its connection",
 			"Nacos's client before 2.0.3; nacos-sdk-go#587: it comes back and registers nothing",
@@ -150,5 +161,5 @@ func Defects() []Defect {
 			"storage/neverSync", "entries of the log are acknowledged before they are on the disk",
 			"nats-io/nats-server#7564: acknowledged messages are synced later", "power-cut: durable",
 		},
-	}
+	}, exploredDefects...)
 }

@@ -127,6 +127,7 @@ func parseFlags(arguments []string, out io.Writer) (settings, error) {
 		"`most` of them from one IP address (0: no limit but that of the port)")
 	flags.Int64Var(&s.DataMiB, "data-limit", registry.DefaultBytes>>20,
 		"memory in `MiB` that what clients register and subscribe may take, roughly; more is refused")
+	flags.Uint64Var(&s.SnapshotEvery, "snapshot-every", 0, "`entries` of Raft's log between two snapshots (0: 2048)")
 	flags.TextVar(&s.level, "log-level", slog.LevelInfo, "`least` of DEBUG, INFO, WARN and ERROR to log")
 	err := flags.Parse(arguments)
 	if err == nil {

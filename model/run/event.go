@@ -23,6 +23,9 @@ const (
 	// begun without it.
 	EventRaftMember = "raft.member"
 	EventRaftJoin   = "raft.join"
+	// EventRaftSnapshot {state: taken|sent|restored}: this node took a snapshot, sent one to a follower, or put one in
+	// the place of its state.
+	EventRaftSnapshot = "raft.snapshot"
 	// EventMemberState {member: "ip:port", state: UP|SUSPICIOUS|DOWN, failures, reason}: what this node thinks of a
 	// peer.
 	EventMemberState = "member.state"

@@ -85,6 +85,8 @@ func (n *Node) applyHere(ctx context.Context, command []byte) (any, error) {
 		return future.Response(), nil
 	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipTransferInProgress), errors.Is(err, raft.ErrEnqueueTimeout):
 		return nil, fmt.Errorf("%w: %w", ErrNotCommitted, err)
+	case errors.Is(err, raft.ErrLeadershipLost) && defect.On(AckOnStepDown):
+		return nil, nil
 	default:
 		return nil, fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
 	}

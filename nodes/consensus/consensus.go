@@ -70,7 +70,8 @@ type Config struct {
 	MessageTimeout time.Duration
 	// SnapshotEvery is how many entries after a snapshot the next one is taken: 2048. Half as many stay in the log.
 	SnapshotEvery uint64
-	// SnapshotCheck is how often that is looked after (and up to twice as seldom): 30 s.
+	// SnapshotCheck is how often that is looked after (and up to twice as seldom): 15 ms for each of these entries,
+	// 30 s at most.
 	SnapshotCheck time.Duration
 }
 
@@ -95,8 +96,9 @@ type Node struct {
 	route   route
 	// waits says what this node waits for, which has not found its place yet; nil: it has found it.
 	waits atomic.Pointer[string]
-	// proved is when this node last proved that it led; kept for LeaseReads alone.
+	// proved is when this node last proved that it led; kept for LeaseReads and WallClockLease alone.
 	proved atomic.Pointer[time.Time]
+	broken readDefects
 
 	mu sync.Mutex
 	// wanted are the members of the newest list.
@@ -119,7 +121,8 @@ func Open(config Config) (*Node, error) {
 	config.CommitInterval = cmp.Or(config.CommitInterval, 100*time.Millisecond)
 	config.MessageTimeout = cmp.Or(config.MessageTimeout, 2*time.Second)
 	config.SnapshotEvery = cmp.Or(config.SnapshotEvery, 2048)
-	config.SnapshotCheck = cmp.Or(config.SnapshotCheck, 30*time.Second)
+	config.SnapshotCheck = cmp.Or(config.SnapshotCheck, time.Duration(min(config.SnapshotEvery, 2000))*15*time.Millisecond)
+	config.Machine = withDefects(config.Machine)
 	if len(config.Members) == 0 {
 		config.Members = []string{config.Self}
 	}
@@ -153,12 +156,13 @@ func open(config Config) (*Node, error) {
 		config:    config,
 		store:     store,
 		transport: newTransport(config.Listener, self, gate, config.MessageTimeout, logger),
-		machine:   &machine{inner: config.Machine},
+		machine:   &machine{inner: config.Machine, logger: config.Logger},
+		broken:    readDefectsOn(),
 		gate:      gate,
 		wanted:    slices.Clone(config.Members),
 		poke:      make(chan struct{}, 1),
 	}
-	n.network = n.transport
+	n.network, n.transport.events = n.transport, config.Logger
 	if defect.On(KeepBrokenConnections) {
 		n.network = shareConnections(n.transport)
 	}
@@ -216,6 +220,11 @@ func (n *Node) start(servers []raft.Server, logger *raftLogger) error {
 	}
 	if !empty {
 		if err := n.checkMembers(settings, servers); err != nil {
+			return err
+		}
+	}
+	if defect.On(ReplayUnheard) {
+		if n.machine.unheard, err = n.store.Log.LastIndex(); err != nil {
 			return err
 		}
 	}
@@ -334,7 +343,7 @@ func (n *Node) checkMembers(settings *raft.Config, want []raft.Server) error {
 	if err != nil {
 		return fmt.Errorf("put the members %v in place of %v in %s: %w", n.config.Members, have, n.config.DataFolder, err)
 	}
-	n.machine = &machine{inner: n.config.Machine}
+	n.machine = &machine{inner: n.config.Machine, logger: n.config.Logger}
 	return n.config.Machine.Restore(bytes.NewReader(unused))
 }
 

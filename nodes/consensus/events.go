@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"log/slog"
 	"strings"
 	"sync"
 
@@ -40,6 +41,13 @@ func (n *Node) logState(state raft.RaftState) {
 
 func (n *Node) logLeader(leader raft.ServerID) {
 	n.config.Logger.Info(run.EventRaftLeader, "leader", string(leader), "term", n.raft.CurrentTerm())
+}
+
+// logSnapshot logs what became of a snapshot, if there is a logger.
+func logSnapshot(logger *slog.Logger, state string) {
+	if logger != nil {
+		logger.Info(run.EventRaftSnapshot, "state", state)
+	}
 }
 
 func stateName(state raft.RaftState) string { return strings.ToLower(state.String()) }

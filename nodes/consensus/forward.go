@@ -52,6 +52,8 @@ func (n *Node) forward(ctx context.Context, leader raft.ServerID, command []byte
 	switch {
 	case errors.Is(err, wire.ErrNotTaken):
 		return nil, fmt.Errorf("%w: %w", ErrNotCommitted, err)
+	case err != nil && defect.On(AckLostForward):
+		return nil, nil
 	case err != nil:
 		return nil, fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
 	case len(told) == 0:

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
+	"log/slog"
 	"sync"
 
 	"github.com/hashicorp/raft"
@@ -24,7 +25,10 @@ type StateMachine interface {
 // machine is a StateMachine as raft sees it. It keeps count of the commands, for raft's own count is of those handed
 // over, not of those applied.
 type machine struct {
-	inner StateMachine
+	inner  StateMachine
+	logger *slog.Logger
+	// unheard is the last entry that inner is not given, with ReplayUnheard.
+	unheard uint64
 
 	mu      sync.Mutex
 	applied uint64
@@ -38,7 +42,10 @@ type machine struct {
 
 // Apply applies a committed command.
 func (m *machine) Apply(entry *raft.Log) any {
-	answer := m.inner.Apply(entry.Data)
+	var answer any
+	if entry.Index > m.unheard {
+		answer = m.inner.Apply(entry.Data)
+	}
 	m.advance(entry.Index)
 	return answer
 }
@@ -88,6 +95,7 @@ func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
 	}
 	m.saving.Lock()
 	defer m.saving.Unlock()
+	logSnapshot(m.logger, "taken")
 	content := append(binary.LittleEndian.AppendUint64(nil, m.index()), state...)
 	return &snapshot{machine: m, restored: m.restored, content: content}, nil
 }
@@ -106,6 +114,7 @@ func (m *machine) Restore(content io.ReadCloser) error {
 		return err
 	}
 	m.advance(binary.LittleEndian.Uint64(index[:]))
+	logSnapshot(m.logger, "restored")
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"muster/model/run"
+	"muster/nodes/defect"
 	"muster/nodes/rpc"
 )
 
@@ -144,6 +145,12 @@ func (n *Node) arrive(ctx context.Context, servers []raft.Server, mayBegin bool)
 				n.gate.open.Store(true)
 				n.config.Logger.Info(run.EventRaftJoin, "members", n.listed())
 				return
+			}
+			if defect.On(BeginsAlone) {
+				self := slices.IndexFunc(servers, func(s raft.Server) bool { return string(s.ID) == n.config.Self })
+				if n.begin(servers[self:self+1]) == nil {
+					return
+				}
 			}
 			waits = "the cluster has not let this node in yet, whose data folder was empty"
 		case mayBegin && len(missing) == 0:
@@ -315,10 +322,11 @@ func (n *Node) add(ctx context.Context, member string) error {
 	return n.changed(ctx, "added", member, n.raft.AddNonvoter(raft.ServerID(member), raft.ServerAddress(at), 0, n.config.Timeout))
 }
 
-// promote gives a member its vote once it has almost all of the log.
+// promote gives a member its vote once it has almost all of the log. One that has nothing has not been let in yet: it
+// takes no part, and with its vote counted there may be no majority left to let it in.
 func (n *Node) promote(ctx context.Context, server raft.Server) error {
 	answer, answered := n.progress(ctx, []string{string(server.ID)})[string(server.ID)]
-	if committed := n.raft.CommitIndex(); !answered || answer.Last+almost < committed {
+	if committed := n.raft.CommitIndex(); !answered || answer.Last == 0 || answer.Last+almost < committed {
 		return fmt.Errorf("%s has %d of %d entries", server.ID, answer.Last, committed)
 	}
 	return n.changed(ctx, "given a vote", string(server.ID), n.raft.AddVoter(server.ID, server.Address, 0, n.config.Timeout))

@@ -17,9 +17,12 @@ const LeaseReads defect.Name = "consensus/leaseReads"
 
 const leaseTime = 10 * time.Second
 
-// leased reports whether this node has a lease, for LeaseReads.
+// leased reports whether this node has a lease, for LeaseReads and WallClockLease.
 func (n *Node) leased() bool {
 	proved := n.proved.Load()
+	if proved != nil && n.broken.wallClockLease {
+		return time.Since(proved.Round(0)) < n.config.ElectionTimeout/2 // Round drops the monotonic reading
+	}
 	return proved != nil && defect.On(LeaseReads) && time.Since(*proved) < leaseTime
 }
 
@@ -31,6 +34,9 @@ func (n *Node) ReadBarrier(ctx context.Context) error {
 	news, err := n.learnReadIndex(ctx)
 	if err != nil {
 		return fmt.Errorf("linearizable read: %w", err)
+	}
+	if n.broken.beforeApply {
+		return nil
 	}
 	if err := n.catchUp(ctx, news); err != nil {
 		return fmt.Errorf("linearizable read: %w", err)
@@ -82,6 +88,9 @@ func (n *Node) learnReadIndex(ctx context.Context) (readIndex, error) {
 	leader := n.leader()
 	switch string(leader) {
 	case "":
+		if defect.On(ReadWithoutLeader) {
+			return readIndex{}, nil
+		}
 		return readIndex{}, n.noLeader()
 	case n.config.Self:
 		return readIndex{}, errors.New("leadership is changing")
@@ -106,6 +115,9 @@ func (n *Node) readIndex(ctx context.Context) (readIndex, error) {
 		news.committed = 0 // it is in a snapshot already; followers learn of it in their own time
 	}
 	news.committedTerm = newest.Term
+	if n.broken.withoutQuorum {
+		return news, nil
+	}
 	moment := n.transport.now()
 	for {
 		if err := await(ctx, n.raft.VerifyLeader()); err != nil {
@@ -115,7 +127,7 @@ func (n *Node) readIndex(ctx context.Context) (readIndex, error) {
 			return news, fmt.Errorf("the term moved on from %d", news.term)
 		}
 		if n.followedByMajority(news.term, moment) {
-			if defect.On(LeaseReads) {
+			if n.broken.wallClockLease || defect.On(LeaseReads) {
 				now := time.Now()
 				n.proved.Store(&now)
 			}
@@ -142,6 +154,9 @@ func (n *Node) followedByMajority(term, moment uint64) bool {
 func (n *Node) commitInTerm(ctx context.Context, term uint64) error {
 	var newest raft.Log
 	if err := n.store.Log.GetLog(n.raft.CommitIndex(), &newest); err == nil && newest.Term == term {
+		return nil
+	}
+	if defect.On(ReadBeforeOwnTerm) {
 		return nil
 	}
 	if err := await(ctx, n.raft.Barrier(n.config.Timeout)); err != nil {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"log/slog"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -13,6 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"muster/nodes/consensus/wire"
+	"muster/nodes/defect"
 )
 
 // transport carries raft's messages (package wire), those that the gate lets through. It also notes which peers
@@ -25,6 +28,8 @@ type transport struct {
 	stream *stream
 	gate   *gate
 	logger hclog.Logger
+	// events is told of snapshots that were sent.
+	events *slog.Logger
 	// calls lasts until hangUp, which ends all connections that this node has made, and has it make no more.
 	calls  context.Context
 	hangUp context.CancelFunc
@@ -84,6 +89,7 @@ func newTransport(listener net.Listener, advertised string, gate *gate, timeout 
 
 // admit says why the gate does not let a request through.
 func (t *transport) admit(request any) error {
+	overrateCandidate(request)
 	err := t.gate.check(request)
 	if err != nil && !errors.Is(err, errNotYet) {
 		t.gate.refuse(t.logger, "refused a raft message", "error", err)
@@ -111,10 +117,26 @@ func (t *transport) Close() error {
 func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) error {
 	for {
 		err := t.appendOnce(id, target, request, response)
+		if err != nil && len(request.Entries) > 0 && defect.On(AckLostAppend) {
+			response.Term, response.Success = request.Term, true
+			return nil
+		}
 		if err == nil || isHeartbeat(request) || !t.failsOften(id) || !t.leads(id, request.Term) || !sleep(t.calls, reachEvery) {
 			return err
 		}
 	}
+}
+
+// InstallSnapshot sends a snapshot, and logs that it did.
+func (t *transport) InstallSnapshot(
+	id raft.ServerID, target raft.ServerAddress,
+	request *raft.InstallSnapshotRequest, response *raft.InstallSnapshotResponse, content io.Reader,
+) error {
+	err := t.Transport.InstallSnapshot(id, target, request, response, content)
+	if err == nil {
+		logSnapshot(t.events, "sent")
+	}
+	return err
 }
 
 // isHeartbeat tells a message without content, which raft itself sends again, more often.

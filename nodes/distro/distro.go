@@ -96,7 +96,8 @@ type Distro struct {
 	paged map[string][]string
 
 	// parts are of clients that peers tell in parts.
-	parts assembly
+	parts  assembly
+	claims claims
 	// queue has a token while a peer is told, for OneQueue.
 	queue chan struct{}
 }

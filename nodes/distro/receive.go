@@ -37,6 +37,9 @@ func (d *Distro) Handle(server *rpc.Server) {
 	})
 }
 
+// RemovalIgnored has a node keep its copy of a client that a peer has removed.
+const RemovalIgnored defect.Name = "distro/removalIgnored"
+
 func (d *Distro) change(request *DistroDataRequest, late time.Duration) {
 	for _, data := range request.Changed {
 		data.Silent = older(data.Silent, late)
@@ -45,6 +48,9 @@ func (d *Distro) change(request *DistroDataRequest, late time.Duration) {
 		}
 	}
 	for _, gone := range request.Removed {
+		if defect.On(RemovalIgnored) {
+			break
+		}
 		silent := older(gone.silent(), late)
 		if defect.On(DeleteFromAnyone) {
 			silent = 0
@@ -94,6 +100,7 @@ func (d *Distro) note(from, clientID string, err error) {
 }
 
 func (d *Distro) verified(request *DistroDataRequest, late time.Duration) (unknown []string) {
+	sent := time.Now().Add(-late)
 	listed := make(map[string]bool, len(request.Verified))
 	for _, v := range request.Verified {
 		listed[v.ClientID] = true
@@ -116,6 +123,9 @@ func (d *Distro) verified(request *DistroDataRequest, late time.Duration) (unkno
 	}
 	if d.agrees(request) {
 		d.drop(request.Source, d.config.Registry.DropUnlisted(request.Source, listed, covered, dropGrace))
+	}
+	if since, spared, ok := d.claims.note(request, sent, unknown, d.config.Membership.Peers()); ok {
+		d.drop(request.Source, d.config.Registry.DropUnclaimed(since.Add(-claimGrace), spared))
 	}
 	return unknown
 }

@@ -124,9 +124,11 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 		Profile: o.Profile, Self: o.Address, Owner: n.membership.Owner, QuietPersistent: o.QuietPersistent, Ages: o.Ages,
 		Limits: registry.Limits{Bytes: o.DataMiB << 20},
 	})
+	// The prober comes before Raft, so that it hears of the instances in the snapshot.
+	n.prober = probe.New(probe.Options{Registry: n.state, Propose: n.propose, Log: o.Log})
 	n.consensus, err = consensus.Open(consensus.Config{
 		Self: o.Address, Members: o.Members, ResetMembers: o.ResetMembers, DataFolder: o.Data,
-		Machine:  machine{n.state, n.accounts.Directory},
+		Machine: machine{n.state, n.accounts.Directory}, SnapshotEvery: o.SnapshotEvery,
 		Listener: listeners.raft, Identity: identityOf(guard), Peers: n.raftPeers, Logger: o.Log,
 		Refusals: []error{registry.ErrServiceExists, registry.ErrServiceNotEmpty, registry.ErrNamespaceExists},
 	})
@@ -134,7 +136,6 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 		return nil, err
 	}
 	n.membership.OnChange(n.consensus.SetMembers)
-	n.prober = probe.New(probe.Options{Registry: n.state, Propose: n.propose, Log: o.Log})
 	living := liveness.New(o.liveness(liveness.Options{
 		Registry: n.state, KeepSilent: o.KeepSilent, Intervals: o.CleanEvery, Log: o.Log, Propose: n.propose, Leads: n.leads,
 	}))

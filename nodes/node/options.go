@@ -78,6 +78,8 @@ type Options struct {
 	SDKConnections, SDKConnectionsPerAddress int
 	// DataMiB bounds the memory, in MiB, that clients' data may take. Default: registry.DefaultBytes.
 	DataMiB int64
+	// SnapshotEvery is how many entries of Raft's log lie between two snapshots. Default: 2048.
+	SnapshotEvery uint64
 	// Log is told what happens. Default: slog.Default().
 	Log *slog.Logger
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/nodes/defect"
 )
 
 // CommandKind names a change of the replicated state.
@@ -328,6 +329,9 @@ func (r *Registry) SnapshotPersistent() ([]byte, error) {
 	return text, nil
 }
 
+// SnapshotMerged has a node keep the persistent instances that a snapshot no longer holds.
+const SnapshotMerged defect.Name = "registry/snapshotMerged"
+
 // RestorePersistent puts a snapshot in the place of all replicated state. Ephemeral instances stay.
 func (r *Registry) RestorePersistent(from io.Reader) error {
 	var state persistentState
@@ -341,8 +345,9 @@ func (r *Registry) RestorePersistent(from io.Reader) error {
 	r.replicated.Store(decoder.InputOffset())
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	merged := defect.On(SnapshotMerged)
 	for id, c := range r.clients {
-		if c.ephemeral {
+		if c.ephemeral || merged {
 			continue
 		}
 		for _, key := range c.published.services() {

@@ -231,6 +231,14 @@ func (r *Registry) DropUnlisted(peer string, listed map[string]bool, covered fun
 	})
 }
 
+// DropUnclaimed removes the copies of connections that nobody has vouched for since a time, but for those that are
+// spared. It returns the ids that it removed.
+func (r *Registry) DropUnclaimed(since time.Time, spared map[string]bool) []string {
+	return r.buryAll(func(c *client) bool {
+		return c.connection == nil && c.verified.Before(since) && isConnectionID(c.id) && !spared[c.id]
+	})
+}
+
 // syncJSON is ClientSyncData as Nacos's Jackson writes it. Two things differ: the attribute silentMillis, and an
 // instance's id, weight and enabled stand beside extendDatum, not in it, where a client's metadata of the same names
 // would take their place.

@@ -65,8 +65,16 @@ func OpenLog(path string, logger *slog.Logger) (*Log, error) {
 	if first <= last {
 		l.first, l.last = first, last
 	}
+	if first < last && defect.On(DropsLastEntry) {
+		if err := l.DeleteRange(last, last); err != nil {
+			return nil, err
+		}
+	}
 	return l, syncFolder(path)
 }
+
+// DropsLastEntry has a node that starts take the last entry of its log for torn, and cut it off.
+const DropsLastEntry defect.Name = "storage/dropsLastEntry"
 
 // NeverSync has a node acknowledge entries that are not on its disk yet. It has to be started with it.
 const NeverSync defect.Name = "storage/neverSync"

@@ -12,6 +12,8 @@ import (
 	"os"
 	"strconv"
 	"sync"
+
+	"muster/nodes/defect"
 )
 
 // Stable keeps raft's few stable values (its term, and for whom it voted in which) in one small file. It is a
@@ -52,9 +54,15 @@ func OpenStable(path string, logger *slog.Logger) (*Stable, error) {
 	return s, nil
 }
 
+// LostVote has a node not store whom it voted for, so that it may vote twice in a term.
+const LostVote defect.Name = "storage/lostVote"
+
 // Set stores a value durably. Raft ends the process where it cannot store its term, so that a disk that fails is asked
 // again for a while.
 func (s *Stable) Set(key, value []byte) error {
+	if string(key) == "LastVoteCand" && defect.On(LostVote) { // raft's name for it
+		return nil
+	}
 	return insist(s.logger, "store raft's "+string(key), func() error { return s.set(key, value) })
 }
 

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -148,7 +149,9 @@ const NewestByClock defect.Name = "connected/newestByClock"
 // between nodes. (nacos-sdk-go drops whatever is not newer by it, and so holds on to the past after a change to a node
 // whose clock is behind.)
 func (c *Client) take(s *subscription, update Update, over string) {
-	if s.of == over && (update.Made == s.held.Made || !update.Pushed && update.Made < s.held.Made) {
+	// A node whose clock stands still makes different lists at the same time.
+	again := update.Made == s.held.Made && reflect.DeepEqual(update.Instances, s.held.Instances)
+	if s.of == over && (again || !update.Pushed && update.Made <= s.held.Made) {
 		return
 	}
 	if s.of != "" && update.Made <= s.held.Made && defect.On(NewestByClock) {

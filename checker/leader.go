@@ -1,0 +1,38 @@
+package checker
+
+import (
+	"context"
+	"fmt"
+
+	"muster/model/run"
+)
+
+// oneLeader judges Raft's election safety by what nodes log. Two leaders of one term can commit different entries under
+// the same index and term. Clients see that only if both take a write before they hear of each other.
+func oneLeader(_ context.Context, in Input) Verdict {
+	verdict := Verdict{Property: OneLeader, Guarantee: "No two nodes lead in the same term."}
+	elected := map[float64]run.NodeEvent{}
+	for _, event := range in.Events {
+		term := event.Number("term")
+		if event.Name != run.EventRaftState || event.Text("state") != "leader" || term == 0 {
+			continue
+		}
+		switch first, taken := elected[term]; {
+		case !taken:
+			elected[term] = event
+		case first.Machine != event.Machine:
+			verdict.Evidence = append(verdict.Evidence, Evidence{
+				T: event.T, Node: event.Machine,
+				Text: fmt.Sprintf("%s leads in term %.0f, in which %s was elected at %s",
+					event.Machine, term, first.Machine, seconds(first.T)),
+			})
+		}
+	}
+	switch {
+	case len(verdict.Evidence) > 0:
+		return verdict.violated("a term had a second leader %s", counted(len(verdict.Evidence), "time"))
+	case len(elected) == 0:
+		return verdict.undecided("no node logged that it leads, and in which term")
+	}
+	return verdict.holds("%s with one leader each", counted(len(elected), "term"))
+}

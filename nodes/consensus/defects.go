@@ -1,0 +1,123 @@
+package consensus
+
+import (
+	"bytes"
+	"io"
+	"math"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"muster/nodes/defect"
+)
+
+// Defects of elections.
+const (
+	// VotesForShortLog has a member vote for a candidate whose log is behind its own.
+	VotesForShortLog defect.Name = "consensus/votesForShortLog"
+	// BeginsAlone has a new member begin a cluster of its own if no leader lets it in, as during an election.
+	BeginsAlone defect.Name = "consensus/beginsAlone"
+)
+
+// Defects of writes. Each takes an unknown outcome for a success.
+const (
+	// AckOnStepDown has a leader that steps down acknowledge the commands that still wait.
+	AckOnStepDown defect.Name = "consensus/ackOnStepDown"
+	// AckLostForward has a follower acknowledge a forwarded command that the leader did not answer.
+	AckLostForward defect.Name = "consensus/ackLostForward"
+	// AckLostAppend has a leader count entries as stored by a follower that did not answer.
+	AckLostAppend defect.Name = "consensus/ackLostAppend"
+)
+
+// Defects of linearizable reads. A node has to be started with the first three.
+const (
+	// WallClockLease has a leader answer reads without proof for half an election timeout, by its wall clock.
+	WallClockLease defect.Name = "consensus/wallClockLease"
+	// ReadWithoutQuorum has a leader answer reads without proof that it still leads.
+	ReadWithoutQuorum defect.Name = "consensus/readWithoutQuorum"
+	// ReadBeforeApply has a member answer a read before it has applied what the leader committed.
+	ReadBeforeApply defect.Name = "consensus/readBeforeApply"
+	// ReadBeforeOwnTerm has a new leader answer reads before it has committed an entry of its term.
+	ReadBeforeOwnTerm defect.Name = "consensus/readBeforeOwnTerm"
+	// ReadWithoutLeader has a member that knows no leader answer from its own state.
+	ReadWithoutLeader defect.Name = "consensus/readWithoutLeader"
+)
+
+// Defects of the state machine.
+const (
+	// SnapshotTwice installs a snapshot a second time, a second later, over what was applied since.
+	SnapshotTwice defect.Name = "consensus/snapshotTwice"
+	// StaleSnapshot saves the state of the previous snapshot under the index of the new one.
+	StaleSnapshot defect.Name = "consensus/staleSnapshot"
+	// ReplayUnheard keeps from the state machine the entries that the log holds at the start.
+	ReplayUnheard defect.Name = "consensus/replayUnheard"
+)
+
+// readDefects are looked up once, since every read would have to ask for them.
+type readDefects struct{ wallClockLease, withoutQuorum, beforeApply bool }
+
+func readDefectsOn() readDefects {
+	return readDefects{defect.On(WallClockLease), defect.On(ReadWithoutQuorum), defect.On(ReadBeforeApply)}
+}
+
+// overrateCandidate makes a candidate's log look newer than any, with VotesForShortLog.
+func overrateCandidate(request any) {
+	var lastTerm *uint64
+	switch request := request.(type) {
+	case *raft.RequestVoteRequest:
+		lastTerm = &request.LastLogTerm
+	case *raft.RequestPreVoteRequest:
+		lastTerm = &request.LastLogTerm
+	}
+	if lastTerm != nil && defect.On(VotesForShortLog) {
+		*lastTerm = math.MaxUint64
+	}
+}
+
+// withDefects returns the state machine with SnapshotTwice and StaleSnapshot, if they are on.
+func withDefects(m StateMachine) StateMachine {
+	if defect.On(SnapshotTwice) {
+		m = &restoresTwice{StateMachine: m}
+	}
+	if defect.On(StaleSnapshot) {
+		m = &savesStale{StateMachine: m}
+	}
+	return m
+}
+
+// restoresTwice is a state machine with SnapshotTwice.
+type restoresTwice struct {
+	StateMachine
+	again *bytes.Buffer
+	due   time.Time
+}
+
+func (m *restoresTwice) Restore(snapshot io.Reader) error {
+	m.again, m.due = new(bytes.Buffer), time.Now().Add(time.Second)
+	return m.StateMachine.Restore(io.TeeReader(snapshot, m.again))
+}
+
+func (m *restoresTwice) Apply(command []byte) any {
+	if again := m.again; again != nil && time.Now().After(m.due) {
+		m.again = nil
+		if err := m.StateMachine.Restore(again); err != nil {
+			return err
+		}
+	}
+	return m.StateMachine.Apply(command)
+}
+
+// savesStale is a state machine with StaleSnapshot.
+type savesStale struct {
+	StateMachine
+	previous []byte
+}
+
+func (m *savesStale) Snapshot() ([]byte, error) {
+	state, err := m.StateMachine.Snapshot()
+	if m.previous == nil {
+		m.previous = state
+	}
+	state, m.previous = m.previous, state
+	return state, err
+}

@@ -1,0 +1,76 @@
+package scenarios
+
+// byExploring is what notices a defect for which the catalog has no scenario.
+const byExploring = "muster explore searches for it: docs/explore.md has the result"
+
+// exploredDefects are left to the search. Most of them break one rule of Raft.
+var exploredDefects = []Defect{
+	{
+		"storage/lostVote", "a node does not store whom it voted for, and votes again in the same term",
+		"Raft's rule of one vote a term", byExploring,
+	},
+	{
+		"consensus/votesForShortLog", "a node votes for a candidate whose log is behind its own",
+		"Raft's election restriction", byExploring,
+	},
+	{
+		"consensus/beginsAlone", "a node that is added during an election begins a cluster of its own",
+		"Raft's rule that members change through the log", byExploring,
+	},
+	{
+		"consensus/ackOnStepDown", "a leader that steps down acknowledges the writes that still wait",
+		"an unknown outcome taken for a success", byExploring,
+	},
+	{
+		"consensus/ackLostForward", "a follower acknowledges a forwarded write that the leader did not answer",
+		"an unknown outcome taken for a success", byExploring,
+	},
+	{
+		"consensus/ackLostAppend", "a leader counts entries as stored by a follower that did not answer",
+		"Raft's rule that a majority commits", byExploring,
+	},
+	{
+		"consensus/wallClockLease", "a leader's lease for reads, of half a second, runs by its wall clock",
+		"leases that trust clocks", byExploring,
+	},
+	{
+		"consensus/readWithoutQuorum", "a leader answers reads without proof that it still leads",
+		"a step of Raft's read index left out", byExploring,
+	},
+	{
+		"consensus/readBeforeApply", "a node answers a read before it has applied what is committed",
+		"a step of Raft's read index left out", byExploring,
+	},
+	{
+		"consensus/readBeforeOwnTerm", "a new leader answers reads before it has committed an entry of its term",
+		"a step of Raft's read index left out", byExploring,
+	},
+	{
+		"consensus/readWithoutLeader", "a node that knows no leader answers linearizable reads from its own state",
+		"a fallback that trades consistency for availability", byExploring,
+	},
+	{
+		"consensus/snapshotTwice", "a snapshot is installed a second time, over what was applied since",
+		"a repeated message that is not recognised", byExploring,
+	},
+	{
+		"consensus/staleSnapshot", "a snapshot holds an older state than its index says",
+		"state and index that are not saved together", byExploring,
+	},
+	{
+		"registry/snapshotMerged", "a snapshot is added to the state, so that deregistered instances stay",
+		"Raft's rule that a snapshot replaces the state", byExploring,
+	},
+	{
+		"consensus/replayUnheard", "what a node replays from its log at the start does not reach its lists",
+		"Nacos up to 2.1.1: persistent instances vanished at a restart", byExploring,
+	},
+	{
+		"storage/dropsLastEntry", "a node that starts takes the last entry of its log for torn, and cuts it off",
+		"recovery that is off by one", byExploring,
+	},
+	{
+		"distro/removalIgnored", "a node keeps its copy of a client that a peer has removed",
+		"Nacos before 1.4.2: removed instances stayed listed at peers", byExploring,
+	},
+}
