@@ -15,7 +15,7 @@ REGRESS_SEEDS  := 6
 # (sim/machine/unchecked). CHECKED=1 does without, and finds the same. minimal is gonum's: plots are SVG and nothing else.
 ifeq ($(CHECKED),)
 fast := build/fast.mod
-build/muster test conformance bench examples fuzz install dist doors: export GOFLAGS += -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
+build/muster test conformance bench bench-explore defects examples fuzz install dist doors: export GOFLAGS += -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
 else
 export MUSTER_ENGINE := own
 endif
@@ -89,6 +89,14 @@ bench: $(fast) ## measure how fast worlds run: a table, and build/bench.json
 .PHONY: bench-node
 bench-node: build/registry ## measure what a native node costs: processor time an operation, memory; a table, and build/bench-node.json (ONLY=push)
 	$(GO) run ./cmd/benchnode --registry build/registry --figures build/bench-node.json $(if $(ONLY),--only $(ONLY))
+
+.PHONY: bench-explore
+bench-explore: $(fast) ## measure guided against random search, into docs/explore.md (SEARCHES=20 LIMIT=2m SEED=1)
+	$(GO) run ./cmd/benchexplore -page docs/explore.md -seed $(SEED) -limit $(or $(LIMIT),2m) -searches $(or $(SEARCHES),20) guidance
+
+.PHONY: defects
+defects: $(fast) ## search for each defect, and make their table in docs/explore.md anew (LIMIT=2m SEED=1)
+	$(GO) run ./cmd/benchexplore -page docs/explore.md -seed $(SEED) -limit $(or $(LIMIT),2m) defects
 
 .PHONY: picture
 picture: build/muster ## draw the README's pictures anew, with a headless chromium

@@ -67,6 +67,14 @@ var drawings = map[run.Kind]func(*rand.Rand) Fault{
 	run.KindSlowDisk: func(random *rand.Rand) Fault { return SlowDisk(Any, milliseconds(random, 5, 300)) },
 }
 
+// DrawFault returns a fault of a kind as a Draw makes it; false if a Draw has none of that kind.
+func DrawFault(kind run.Kind, random *rand.Rand) (Fault, bool) {
+	if draw := drawings[kind]; draw != nil {
+		return draw(random), true
+	}
+	return Fault{}, false
+}
+
 func milliseconds(random *rand.Rand, from, to int) time.Duration {
 	return time.Duration(from+random.IntN(to-from)) * time.Millisecond
 }

@@ -165,6 +165,9 @@ func (s Step) drawn(from seeding, number int) time.Duration {
 func (p *Play) advance(ctx context.Context, until time.Duration) error {
 	for now := p.stage.Now(); now < until; now = p.stage.Now() {
 		next := min(until, (now/tick+1)*tick, p.nextToggle())
+		if next <= now { // a strike took so long that a cut is overdue
+			next = min(until, now+time.Millisecond)
+		}
 		if err := p.stage.Advance(ctx, next); err != nil {
 			return fmt.Errorf("at %v: %w", p.stage.Now(), err)
 		}
@@ -187,6 +190,9 @@ func (p *Play) advance(ctx context.Context, until time.Duration) error {
 	return nil
 }
 
+// ErrDied is wrapped by the error of a run in which a program ended by itself.
+var ErrDied = errors.New("no fault struck it")
+
 // died returns an error if a program has ended that should not have: a node, whatever it printed, or a workload that
 // failed.
 func (p *Play) died() error {
@@ -196,8 +202,8 @@ func (p *Play) died() error {
 		if e.orderly && p.isWorkload(e.machine) {
 			continue
 		}
-		return fmt.Errorf("the program on %s ended at %v though no fault struck it: %s (what it said is in %s)",
-			e.machine, e.t, e.reason, path.Join(run.LogsFolder, e.machine+".jsonl"))
+		return fmt.Errorf("the program on %s ended at %v though %w: %s (what it said is in %s)",
+			e.machine, e.t, ErrDied, e.reason, path.Join(run.LogsFolder, e.machine+".jsonl"))
 	}
 	return nil
 }
@@ -210,6 +216,9 @@ func (p *Play) isWorkload(name string) bool {
 	}
 	return false
 }
+
+// ErrStrike is wrapped by the error of a run in which the stage failed to strike a fault.
+var ErrStrike = errors.New("strike")
 
 // strike resolves a fault's roles, has the stage strike it and records what became of it.
 func (p *Play) strike(ctx context.Context, number int, fault Fault) error {
@@ -226,7 +235,7 @@ func (p *Play) strike(ctx context.Context, number int, fault Fault) error {
 		case errors.Is(err, ErrUnsupported):
 			record.At, record.Skipped = p.stage.Now(), err.Error()
 		case err != nil:
-			return fmt.Errorf("at %v: strike %d, %s: %w", p.stage.Now(), number, text, err)
+			return fmt.Errorf("at %v: %w %d, %s: %w", p.stage.Now(), ErrStrike, number, text, err)
 		default:
 			p.recorder.struck(strike)
 			p.undo(&record, strike)

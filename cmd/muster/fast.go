@@ -23,7 +23,7 @@ const engineVariable = "MUSTER_ENGINE"
 
 // simulating are the commands that runFast is worth its while for.
 var simulating = []string{
-	"simulate", "sweep", "worker", "run", "replay", "fork", "shrink", "timings", "conformance", "find",
+	"simulate", "sweep", "worker", "run", "replay", "fork", "shrink", "explore", "timings", "conformance", "find",
 }
 
 // fastMuster builds this program once more, with the engine that leaves out bounds checks, unless it has that. That

@@ -107,7 +107,7 @@ Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecide
 		commands []*cobra.Command
 	}{
 		{"Find out how a registry does:", []*cobra.Command{
-			newScenariosCommand(), newSimulateCommand(), newSweepCommand(), newWorkerCommand(),
+			newScenariosCommand(), newSimulateCommand(), newExploreCommand(), newSweepCommand(), newWorkerCommand(),
 			newLiveCommand(), newConformanceCommand(),
 			newTimingsCommand(), newFindCommand(), newUpCommand(), newRegistriesCommand(),
 		}},

@@ -120,7 +120,9 @@ func makeAgain(
 	if err != nil {
 		return err
 	}
-	_, err = play.End(ctx)
+	if _, err = play.End(ctx); died(before) && errors.Is(err, scenarios.ErrDied) {
+		err = nil
+	}
 	return errors.Join(err, play.Stage().Close())
 }
 
@@ -130,7 +132,7 @@ func replayable(before run.Run) error {
 		return fmt.Errorf("it ran on the %s stage, in real time: only simulated runs can be replayed (%s runs it anew)",
 			before.Stage, before.Replay)
 	}
-	if before.Interrupted != "" {
+	if before.Interrupted != "" && !died(before) {
 		return fmt.Errorf("it was interrupted, so there is no whole run to compare with: %s", before.Interrupted)
 	}
 	_, err := scenarios.Parse(before.Details)

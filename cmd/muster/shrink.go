@@ -23,8 +23,9 @@ import (
 	"muster/sim/trace"
 )
 
-const shrinkHelp = `Takes a simulated run in which a property was violated, and leaves out what has nothing to do with it:
-faults, clients, operations, nodes, time. After each step it runs what is left, with the same seed, and goes on only if
+const shrinkHelp = `Takes a simulated run in which a property was violated or a program ended by itself.
+It leaves out what has nothing to do with that: faults, clients, operations, nodes, time.
+After each step it runs what is left, with the same seed, and goes on only if
 the same property is violated in the same way. What remains is printed as a scenario file, with what happened in it, in
 words, and what becomes of it without its last fault and without its defects.
 
@@ -71,7 +72,9 @@ func shrinkRun(command *cobra.Command, folder run.Folder, property checker.Prope
 	if err := shrinkable(before); err != nil {
 		return err
 	}
-	if property, err = violatedIn(folder, property); err != nil {
+	if died(before) && property == "" {
+		property = staysUp
+	} else if property, err = violatedIn(folder, property); err != nil {
 		return err
 	}
 	befell, err := folder.ReadPlan()
@@ -97,9 +100,15 @@ func shrinkRun(command *cobra.Command, folder run.Folder, property checker.Prope
 	return s.shrink(command.Context(), s.begin(scenario, befell))
 }
 
+// staysUp stands in for a property where a program ended by itself. No checker judges it.
+const staysUp checker.Property = "staying up"
+
+// died reports whether a run is over because a program ended by itself. Such a run repeats like a whole one.
+func died(r run.Run) bool { return strings.Contains(r.Interrupted, scenarios.ErrDied.Error()) }
+
 // shrinkable says why a run cannot be reduced.
 func shrinkable(before run.Run) error {
-	if before.Interrupted != "" {
+	if before.Interrupted != "" && !died(before) {
 		return fmt.Errorf("it did not come to its end, and only a property that was violated can be held on to: %s",
 			before.Interrupted)
 	}
@@ -166,7 +175,9 @@ func (s *shrinking) begin(scenario scenarios.Scenario, befell run.Plan) scenario
 	scenario.Source = fmt.Sprintf("%s with seed %d, as muster shrink has reduced it.", scenario.Name, s.before.Seed)
 	scenario.Name = strings.TrimSuffix(scenario.Name, suffix) + suffix
 	scenario.File, scenario.Profiles = "", scenario.Profiles[:1]
-	scenario.Expect, scenario.Sometimes = scenarios.Expect{s.property: checker.Holds}, nil
+	if scenario.Sometimes, scenario.Command = nil, ""; s.property != staysUp {
+		scenario.Expect = scenarios.Expect{s.property: checker.Holds}
+	}
 	return scenario
 }
 
@@ -238,6 +249,13 @@ func (s *shrinking) judged(ctx context.Context, scenario scenarios.Scenario) (ch
 	switch {
 	case ctx.Err() != nil || noRoom(err):
 		return checker.Verdict{}, "", err
+	case s.property == staysUp && died(made):
+		return checker.Verdict{
+			Outcome: checker.Violated, Guarantee: "No program ends unless a fault strikes it.",
+			Reason: made.Interrupted, Evidence: []checker.Evidence{{T: made.Lasted}},
+		}, "", nil
+	case s.property == staysUp && err == nil:
+		return checker.Verdict{Outcome: checker.Holds}, "", nil
 	case err != nil:
 		return checker.Verdict{Outcome: checker.Undecided, Reason: err.Error()}, "", nil
 	}

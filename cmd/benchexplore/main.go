@@ -1,0 +1,143 @@
+// Benchexplore measures how soon muster explore finds defects, and writes the tables of docs/explore.md.
+//
+//	benchexplore guidance   guided searches against unguided ones, on a fixed set of defects
+//	benchexplore defects    one guided search for each defect
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/signal"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/google/renameio/v2"
+
+	"muster/scenarios"
+	"muster/scenarios/explore"
+	"muster/scenarios/simulated"
+)
+
+// bench is what all searches share.
+type bench struct {
+	programs *simulated.Programs
+	searches int
+	seed     uint64
+	limit    time.Duration
+}
+
+func main() {
+	var b bench
+	flag.IntVar(&b.searches, "searches", 20, "how many searches of each sort, for each defect (guidance)")
+	flag.Uint64Var(&b.seed, "seed", 1, "the seed of the first search")
+	flag.DurationVar(&b.limit, "limit", 2*time.Minute, "the processor `time` after which a search gives up")
+	page := flag.String("page", "", "Markdown `file` in which to replace the table")
+	flag.Parse()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	if err := b.run(ctx, flag.Args(), *page); err != nil {
+		fmt.Fprintln(os.Stderr, "benchexplore:", err)
+		os.Exit(2)
+	}
+}
+
+// run prints a table. If it is interrupted, the table has what was measured until then.
+func (b *bench) run(ctx context.Context, arguments []string, page string) error {
+	tables := map[string]func(context.Context, []string) (string, error){"guidance": b.guidance, "defects": b.defects}
+	if len(arguments) == 0 || tables[arguments[0]] == nil || b.searches < 1 || b.limit <= 0 {
+		return errors.New("want [flags] guidance|defects [DEFECT...], with -searches and -limit above zero")
+	}
+	for _, name := range arguments[1:] {
+		if _, err := scenarios.FindDefect(name); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	root, err := scenarios.ModuleRoot(".")
+	if err != nil {
+		return err
+	}
+	if b.programs, err = simulated.BuildPrograms(ctx, root); err != nil {
+		return err
+	}
+	table, err := tables[arguments[0]](ctx, arguments[1:])
+	fmt.Print(table)
+	if err != nil || page == "" {
+		return err
+	}
+	return replace(page, arguments[0], table)
+}
+
+// replace puts a table between the two comments that name it in a page.
+func replace(page, name, table string) error {
+	text, err := os.ReadFile(page)
+	if err != nil {
+		return err
+	}
+	mark := "<!-- " + name + " -->\n"
+	parts := strings.Split(string(text), mark)
+	if len(parts) != 3 {
+		return fmt.Errorf("%s: want the line %q before and after the table", page, mark)
+	}
+	return renameio.WriteFile(page, []byte(parts[0]+mark+table+"\n"+mark+parts[2]), 0o666)
+}
+
+// result is what one search came to.
+type result struct {
+	runs int
+	cpu  time.Duration
+	// red says what failed; empty if nothing did.
+	red string
+}
+
+// search searches until the first failure that needs the defect.
+func (b *bench) search(ctx context.Context, defect string, seed uint64, unguided bool) (r result, err error) {
+	folder, err := os.MkdirTemp("", "muster-bench-")
+	if err != nil {
+		return r, err
+	}
+	defer os.RemoveAll(folder)
+	search, err := explore.Open(folder, b.programs, explore.Options{
+		Space: explore.Space{Defects: []string{defect}}, Seed: seed, Unguided: unguided,
+	})
+	if err != nil {
+		return r, err
+	}
+	defer search.Close()
+	began := processorTime()
+	err = search.Run(ctx, func(p explore.Progress) bool {
+		r.runs, r.cpu = p.Runs, processorTime()-began
+		return len(p.Findings) == 0 && r.cpu < b.limit
+	})
+	if err != nil {
+		return r, err
+	}
+	if found := search.Progress().Findings; len(found) > 0 {
+		healthy := found[0].Case
+		healthy.Scenario.Cluster.Failpoints = nil
+		control, err := search.Try(ctx, healthy)
+		if err != nil {
+			return r, err
+		}
+		if control.Failure == nil {
+			r.red = cmp.Or(string(found[0].Failure.Property), "a node ends")
+		} else {
+			fmt.Fprintf(os.Stderr, "not counted: with seed %d this fails without the defect, too:\n%s",
+				healthy.Seed, healthy.Scenario.Text())
+		}
+	}
+	fmt.Fprintf(os.Stderr, "%s, seed %d, guided %t: %s after %d runs, %.1f s\n",
+		defect, seed, !unguided, cmp.Or(r.red, "nothing"), r.runs, r.cpu.Seconds())
+	return r, nil
+}
+
+// processorTime returns that of the whole process: drawing, simulating, judging and collecting garbage.
+func processorTime() time.Duration {
+	var usage syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage) // it fails only for wrong arguments
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+}

@@ -1,0 +1,100 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"muster/scenarios"
+)
+
+// fixed are the defects that guidance is measured on. Each needs other faults to show.
+var fixed = []string{
+	"consensus/ackOnStepDown", "consensus/wallClockLease", "consensus/snapshotTwice", "storage/neverSync",
+	"connected/redoUnwanted",
+}
+
+// guidance compares guided searches with unguided ones.
+func (b *bench) guidance(ctx context.Context, defects []string) (table string, err error) {
+	if len(defects) == 0 {
+		defects = fixed
+	}
+	guided, unguided := map[string][]result{}, map[string][]result{}
+	for i := range b.searches * len(defects) {
+		defect, seed := defects[i%len(defects)], b.seed+uint64(i)
+		var with, without result
+		if with, err = b.search(ctx, defect, seed, false); err != nil {
+			break
+		}
+		if without, err = b.search(ctx, defect, seed, true); err != nil {
+			break
+		}
+		for _, row := range []string{defect, "all"} {
+			guided[row], unguided[row] = append(guided[row], with), append(unguided[row], without)
+		}
+	}
+	table = "| defect | guided: found | median CPU s | random: found | median CPU s | guided / random |\n" +
+		"|---|---|---|---|---|---|\n"
+	for _, row := range append(slices.Clone(defects), "all") {
+		if len(guided[row]) == 0 {
+			continue
+		}
+		ratio := "unknown"
+		if with, without := median(guided[row]), median(unguided[row]); !math.IsInf(with+without, 1) {
+			ratio = fmt.Sprintf("%.2f", with/without)
+		}
+		table += fmt.Sprintf("| %s | %s | %s | %s |\n", row, cells(guided[row]), cells(unguided[row]), ratio)
+	}
+	return table + fmt.Sprintf("\nSeeds from %d on. A search gave up after %v of CPU time.\n", b.seed, b.limit), err
+}
+
+// cells returns how many searches found the defect, and their median.
+func cells(results []result) string {
+	found := slices.DeleteFunc(slices.Clone(results), func(r result) bool { return r.red == "" })
+	middle := "unknown"
+	if m := median(results); !math.IsInf(m, 1) {
+		middle = fmt.Sprintf("%.1f", m)
+	}
+	return fmt.Sprintf("%d of %d | %s", len(found), len(results), middle)
+}
+
+// median returns that of the seconds to the first failure. A search that gave up counts as endless.
+func median(results []result) float64 {
+	seconds := make([]float64, len(results))
+	for i, r := range results {
+		if seconds[i] = r.cpu.Seconds(); r.red == "" {
+			seconds[i] = math.Inf(1)
+		}
+	}
+	slices.Sort(seconds)
+	return (seconds[len(seconds)/2] + seconds[(len(seconds)-1)/2]) / 2
+}
+
+// defects searches once for each defect that can violate a property.
+func (b *bench) defects(ctx context.Context, defects []string) (string, error) {
+	if len(defects) == 0 {
+		for _, d := range scenarios.Defects() {
+			if d.Violates() {
+				defects = append(defects, d.Name)
+			}
+		}
+		slices.Sort(defects)
+	}
+	table, found := "| defect | seed | first red | runs | CPU s |\n|---|---|---|---|---|\n", 0
+	for i, defect := range defects {
+		seed := b.seed + uint64(i)
+		r, err := b.search(ctx, defect, seed, false)
+		if err != nil {
+			return table, err
+		}
+		if r.red == "" {
+			r.red = "*not found*"
+		} else {
+			found++
+		}
+		table += fmt.Sprintf("| `%s` | %d | %s | %d | %.1f |\n", defect, seed, r.red, r.runs, r.cpu.Seconds())
+	}
+	return table + fmt.Sprintf("\nFound: %d of %d. A search gave up after %v of CPU time.\n",
+		found, len(defects), b.limit), nil
+}

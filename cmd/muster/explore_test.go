@@ -1,0 +1,90 @@
+package main
+
+import (
+	"context"
+	"io"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/scenarios/explore"
+)
+
+// foundIn returns the folder that a search offers to shrink, and wants it to replay.
+func foundIn(t *testing.T, stdout string) string {
+	t.Helper()
+	found := regexp.MustCompile(`muster shrink (\S+)`).FindStringSubmatch(stdout)
+	require.NotNil(t, found, stdout)
+	code, _, stderr := invoke(t, "replay", found[1])
+	require.Equal(t, exitAsExpected, code, stderr)
+	return found[1]
+}
+
+func TestExploreFindsADefect(t *testing.T) {
+	code, stdout, stderr := invoke(t, "explore", "--defect", "consensus/readBeforeApply", "--for", "24h",
+		"--runs", "30", "--jobs", "2", "--out", t.TempDir())
+	require.Equal(t, exitUnexpected, code, stderr)
+	require.Contains(t, stdout, "linearizable is violated")
+	foundIn(t, stdout)
+}
+
+func TestExploreFindsANodeThatEnds(t *testing.T) {
+	code, stdout, stderr := invoke(t, "explore", "--node", "./testdata/mortal", "--for", "24h", "--runs", "3",
+		"--jobs", "1", "--out", t.TempDir())
+	require.Equal(t, exitUnexpected, code, stderr)
+	require.Contains(t, stderr, "the node does not know the flag --snapshot-every")
+	require.Contains(t, stdout, "though no fault struck it")
+	code, stdout, stderr = invoke(t, "shrink", foundIn(t, stdout))
+	require.Equal(t, exitAsExpected, code, stderr)
+	require.Contains(t, stdout, `"nodes": 1`)
+	require.NotContains(t, stdout, `"plan"`)
+}
+
+// cancelAt ends a context when a text is written.
+type cancelAt struct {
+	strings.Builder
+	text   string
+	cancel context.CancelFunc
+}
+
+func (c *cancelAt) Write(p []byte) (int, error) {
+	if strings.Contains(string(p), c.text) {
+		c.cancel()
+	}
+	return c.Builder.Write(p)
+}
+
+func TestExploreIsInterrupted(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	stderr := &cancelAt{text: "exploring in", cancel: cancel}
+	require.Equal(t, exitFailed, execute(ctx, []string{"explore", "-j1", "--out", t.TempDir()}, io.Discard, stderr))
+	require.Contains(t, stderr.String(), "the same command goes on")
+}
+
+func TestExploreEnds(t *testing.T) {
+	flags := exploreFlags{patience: 10, stopAfter: 2, runs: 50}
+	for want, p := range map[string]explore.Progress{
+		"^$":                            {Runs: 49, Quiet: 9, Findings: make([]explore.Finding, 1)},
+		"nothing new came after run 20": {Runs: 30, Quiet: 10},
+		"--runs":                        {Runs: 50},
+		"--stop-after 3":                {Findings: make([]explore.Finding, 2)},
+	} {
+		require.Regexp(t, want, flags.enough(p))
+	}
+}
+
+func TestExploreRefusesWrongFlags(t *testing.T) {
+	for flags, want := range map[string]string{
+		"--for 0s":                         "--for 0s: want a time above zero",
+		"--defect storage/lostVot":         "storage/lostVote",
+		"--ignore speed":                   `cannot ignore "speed": want one of`,
+		"--protocol grpc --profile nacos1": "do not speak grpc",
+		"--ignore linearizable,durable,converged,no-loss,kept,no-ghost,expiry,probed,one-leader": "all properties",
+	} {
+		code, _, stderr := invoke(t, strings.Fields("explore "+flags)...)
+		require.Equal(t, exitFailed, code, flags)
+		require.Contains(t, stderr, want)
+	}
+}

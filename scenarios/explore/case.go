@@ -1,0 +1,188 @@
+package explore
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"time"
+
+	"muster/checker"
+	"muster/model"
+	"muster/scenarios"
+)
+
+// Space says which cases may be drawn. The zero value allows all.
+type Space struct {
+	// Defects are switched on in every run.
+	Defects []string
+	// Protocol and Profile are drawn if they are empty.
+	Protocol model.Protocol
+	Profile  scenarios.Profile
+	// Ignored properties are not judged.
+	Ignored []checker.Property
+	// lacks are the optional flags that the node does not know. Open finds them out.
+	lacks []string
+}
+
+// The optional flags of a node.
+const (
+	profileFlag  = "--profile"
+	snapshotFlag = "--snapshot-every"
+	membersFlag  = "--members-file"
+)
+
+func (s Space) has(flag string) bool { return !slices.Contains(s.lacks, flag) }
+
+// Case is a run that a search makes.
+type Case struct {
+	Scenario scenarios.Scenario `json:"scenario"`
+	Seed     uint64             `json:"seed"`
+	// Until is when all faults are undone.
+	Until time.Duration `json:"until_ns"`
+	// Aim says in words which fault was aimed at which moment; empty if none was.
+	Aim string `json:"aim,omitempty"`
+}
+
+const (
+	// warmUp is when clients begin. Nodes have elected a leader by then.
+	warmUp = 4 * time.Second
+	// faultsFrom is when the first fault may strike.
+	faultsFrom = warmUp + time.Second
+	// judgedFor is how long a run goes on after the time that nodes have to recover.
+	judgedFor = 8 * time.Second
+)
+
+// draw returns a case without faults. Most have one kind of client only, which makes their runs cheap.
+func (s Space) draw(random *rand.Rand) Case {
+	c := Case{Seed: 1 + random.Uint64N(999_999), Scenario: scenarios.Scenario{
+		Name:     "explored",
+		Claim:    "The registry keeps its promises under these faults, and recovers from them.",
+		Source:   "Drawn by muster explore.",
+		Profiles: []scenarios.Profile{scenarios.Nacos2},
+		Cluster:  scenarios.Nodes(oneOf(random, 3, 3, 3, 3, 3, 3, 4, 5)).With(s.Defects...),
+		Load:     model.Load{Timeout: 3 * time.Second, ObserveInterval: 2 * time.Second, WarmUp: warmUp},
+		Expect:   scenarios.Expect{checker.OneLeader: checker.Holds},
+	}}
+	for _, add := range oneOf(random,
+		[]clients{writers}, []clients{writers}, []clients{writers}, []clients{writers},
+		[]clients{providers}, []clients{providers}, []clients{providers},
+		[]clients{writers, providers, servers},
+	) {
+		add(&c, random)
+	}
+	cluster := &c.Scenario.Cluster
+	if c.writes() && s.has(snapshotFlag) && random.IntN(2) == 0 {
+		cluster.Arguments = []string{snapshotFlag, strconv.Itoa(oneOf(random, 8, 16, 64))}
+	}
+	s.drawGeneration(&c, random)
+	for _, property := range s.Ignored {
+		delete(c.Scenario.Expect, property)
+	}
+	if len(c.Scenario.Expect) == 0 {
+		return s.draw(random) // Validate makes sure that some clients have something to judge
+	}
+	return c
+}
+
+// drawGeneration draws the protocol and the profile. Nodes like Nacos 1 speak no gRPC.
+func (s Space) drawGeneration(c *Case, random *rand.Rand) {
+	switch {
+	case s.Protocol == model.GRPC,
+		s.Protocol == "" && s.Profile != scenarios.Nacos1 && c.provides() && random.IntN(5) < 2:
+		c.Scenario = c.Scenario.Over(model.GRPC)
+	case s.Profile == scenarios.Nacos1, s.Profile == "" && s.has(profileFlag) && random.IntN(3) == 0:
+		c.Scenario.Profiles[0] = scenarios.Nacos1
+		c.Scenario.Cluster.Arguments = append(c.Scenario.Cluster.Arguments, profileFlag, string(scenarios.Nacos1))
+	}
+}
+
+// clients adds a kind of client to a case, with the times that suit it and the properties that it shows.
+type clients func(*Case, *rand.Rand)
+
+// Properties are those that a search judges.
+var Properties = []checker.Property{
+	checker.Linearizable, checker.Durable, checker.Converged, checker.NoLoss, checker.Kept, checker.NoGhost,
+	checker.Expiry, checker.Probed, checker.OneLeader,
+}
+
+// writers adds clients of persistent instances. Raft reacts within a second, so they do much for a short time.
+func writers(c *Case, random *rand.Rand) {
+	load := &c.Scenario.Load
+	load.PersistentServices = 1 + random.IntN(2)
+	load.PersistentClients = load.PersistentServices * oneOf(random, 4, 5)
+	load.OperationsPerSecond, load.ReadShare = oneOf(random, 10.0, 25, 60), oneOf(random, 0.3, 0.5, 0.7)
+	load.Timeout = oneOf(random, time.Second/4, time.Second, 3*time.Second) // who waits long does little in a fault
+	c.Until = faultsFrom + seconds(random, 6, 16)
+	load.Stop, c.Scenario.Lasts = c.Until+3*time.Second, c.settled()+judgedFor
+	c.expect(checker.Linearizable, checker.Durable)
+}
+
+// providers adds clients of ephemeral instances. These expire after half a minute, so they do little for a long time.
+// Subscribers come with gRPC only: over HTTP they back off for up to a minute, which is no fault of the registry.
+func providers(c *Case, random *rand.Rand) {
+	load := &c.Scenario.Load
+	load.EphemeralServices = 1 + random.IntN(3)
+	load.EphemeralClients, load.Leaving = 6+random.IntN(4), random.IntN(4)
+	load.OperationsPerSecond, load.ReadShare = oneOf(random, 0.5, 2, 6), 0.3
+	load.Timeout, load.BeatInterval = 3*time.Second, 5*time.Second
+	c.Until = faultsFrom + seconds(random, 20, 70)
+	load.Stop, c.Scenario.Lasts = oneOf(random, c.Until/2, c.Until+4*time.Second), c.settled()+judgedFor
+	if random.IntN(3) == 0 {
+		load.Silences = []model.Silence{
+			{Client: 1, From: seconds(random, 8, 25)},
+			{Client: 2, From: seconds(random, 8, 25), For: seconds(random, 10, 40)},
+		}
+		c.Scenario.Lasts += checker.DefaultBounds().RemovedAfter + 5*time.Second
+	}
+	c.expect(checker.Converged, checker.NoLoss, checker.Kept, checker.NoGhost, checker.Expiry)
+}
+
+// servers adds servers that the registry has to probe. One is gone for a while, and one for good.
+func servers(c *Case, random *rand.Rand) {
+	load := &c.Scenario.Load
+	load.Servers, load.ServersAlsoIn = 3, oneOf(random, "", "staging")
+	load.Outages = []model.Outage{
+		{Server: 1, From: seconds(random, 8, 25), For: seconds(random, 5, 30)},
+		{Server: 2, From: seconds(random, 8, 45)},
+	}
+	c.Scenario.Lasts = max(c.Scenario.Lasts, c.settled()+checker.DefaultBounds().ProbedUp+judgedFor)
+	c.expect(checker.Probed)
+}
+
+func (c *Case) expect(properties ...checker.Property) {
+	for _, property := range properties {
+		c.Scenario.Expect[property] = checker.Holds
+	}
+}
+
+// settled returns when nodes must have recovered from all faults.
+func (c *Case) settled() time.Duration { return c.Until + checker.DefaultBounds().Converge }
+
+func (c *Case) writes() bool   { return c.Scenario.Load.PersistentClients > 0 }
+func (c *Case) provides() bool { return c.Scenario.Load.EphemeralClients > 0 }
+
+// traffic names the part of the registry that the clients use most.
+func (c *Case) traffic() string {
+	switch {
+	case !c.provides():
+		return "writes"
+	case c.Scenario.Load.Protocol == model.GRPC:
+		return "connections"
+	}
+	return "beats"
+}
+
+// cost estimates the work of a run, in requests. Unlike a measured time, it is the same on every computer.
+func (c *Case) cost() float64 {
+	load, nodes := c.Scenario.Load, float64(c.Scenario.Cluster.Nodes)
+	services := float64(load.EphemeralServices + load.PersistentServices + load.Servers/2)
+	idle := nodes * (1 + services/load.ObserveInterval.Seconds())
+	return idle*c.Scenario.Lasts.Seconds() + load.OperationsPerSecond*(load.Stop-load.WarmUp).Seconds()*nodes/2
+}
+
+func oneOf[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
+
+// seconds draws whole seconds, both ends included.
+func seconds(random *rand.Rand, from, to int) time.Duration {
+	return time.Duration(from+random.IntN(to-from+1)) * time.Second
+}

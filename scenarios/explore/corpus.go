@@ -1,0 +1,160 @@
+package explore
+
+import (
+	"math/rand/v2"
+	"slices"
+
+	"muster/checker"
+)
+
+// Entry is a case and what came of its run.
+type Entry struct {
+	Case
+	Features []Feature `json:"features,omitempty"`
+	Moments  []Moment  `json:"moments,omitempty"`
+	// Held are the properties that were judged, and hold.
+	Held []checker.Property `json:"held,omitempty"`
+	// Failure is what went wrong; nil if nothing did.
+	Failure *Failure `json:"failure,omitempty"`
+	// Unplayable says why the plan could not be carried out, such as a fault for a node that had just ended.
+	Unplayable string `json:"unplayable,omitempty"`
+}
+
+// Failure is a violated property, or a program that ended by itself.
+type Failure struct {
+	// Property is empty if a program ended.
+	Property checker.Property `json:"property,omitempty"`
+	// Wording is the same for failures of one kind.
+	Wording string `json:"wording,omitempty"`
+	Reason  string `json:"reason"`
+	// TraceHash names the run.
+	TraceHash string `json:"trace_hash"`
+}
+
+// Finding is the first run with a kind of failure.
+type Finding struct {
+	Entry
+	// Run is its number in the search, from 1. Count is how many runs failed so.
+	Run, Count int
+}
+
+// Progress is how far a search has come, earlier sittings included.
+type Progress struct {
+	// Runs have been made. Of these, so many were Aimed at a moment, were Unplayable, and reached something new (Novel).
+	Runs, Aimed, Unplayable, Novel int
+	// Quiet is how many runs have been made since the last that reached something new.
+	Quiet int
+	// Reached and Held count the runs that reached each feature, and in which each property held.
+	Reached  map[Feature]int
+	Held     map[checker.Property]int
+	Findings []Finding
+}
+
+// corpus is all that a search remembers. It follows from the entries, in their order.
+type corpus struct {
+	Progress
+	header
+	rounds int
+	// kept reached something new, and can be varied. Their Features are the new ones.
+	kept []Entry
+	// tried counts the runs with each trait.
+	tried map[string]int
+}
+
+func newCorpus(h header) *corpus {
+	return &corpus{
+		Progress: Progress{Reached: map[Feature]int{}, Held: map[checker.Property]int{}},
+		header:   h, tried: map[string]int{},
+	}
+}
+
+// add takes in the entries of a round.
+func (c *corpus) add(entries []Entry) {
+	c.rounds++
+	for _, e := range entries {
+		c.count(e)
+		var novel []Feature
+		for _, feature := range e.Features {
+			if c.Reached[feature]++; c.Reached[feature] == 1 {
+				novel = append(novel, feature)
+			}
+		}
+		if e.Features = novel; len(novel) > 0 {
+			c.Novel, c.Quiet = c.Novel+1, 0
+		}
+		switch {
+		case e.Failure != nil:
+			c.fail(e)
+		case len(novel) > 0 && len(e.Moments) > 0:
+			c.kept = append(c.kept, e)
+		}
+	}
+}
+
+func (c *corpus) count(e Entry) {
+	c.Runs, c.Quiet = c.Runs+1, c.Quiet+1
+	if e.Aim != "" {
+		c.Aimed++
+	}
+	if e.Unplayable != "" {
+		c.Unplayable++
+	}
+	for _, trait := range traitsOf(e.Case) {
+		c.tried[trait]++
+	}
+	for _, property := range e.Held {
+		c.Held[property]++
+	}
+}
+
+func (c *corpus) fail(e Entry) {
+	at := slices.IndexFunc(c.Findings, func(f Finding) bool {
+		return f.Failure.Property == e.Failure.Property && f.Failure.Wording == e.Failure.Wording
+	})
+	if at < 0 {
+		c.Findings = append(c.Findings, Finding{Entry: e, Run: c.Runs, Count: 1})
+	} else {
+		c.Findings[at].Count++
+	}
+}
+
+// rarity returns a sum to which traits add the more, the less they were tried.
+func (c *corpus) rarity(traits []string) (sum float64) {
+	for _, trait := range traits {
+		times := 1 + c.tried[trait]
+		sum += 1 / float64(times*times)
+	}
+	return sum
+}
+
+// parent draws an entry of some traffic to vary; an empty one if there is none. It prefers cheap ones whose features
+// few runs have reached since.
+func (c *corpus) parent(traffic string, random *rand.Rand) (drawn Entry) {
+	total := 0.0
+	for _, e := range c.kept {
+		if e.traffic() != traffic {
+			continue
+		}
+		weight := 0.0
+		for _, feature := range e.Features {
+			weight += 1 / float64(c.Reached[feature]) / e.cost()
+		}
+		if total += weight; random.Float64() < weight/total {
+			drawn = e
+		}
+	}
+	return drawn
+}
+
+// legacy returns the cases that are worth running on another build: first those that failed.
+func (c *corpus) legacy() []Case {
+	var cases []Case
+	for _, finding := range c.Findings {
+		cases = append(cases, finding.Case)
+	}
+	cases = append(cases, c.Inherited[min(c.rounds, len(c.Inherited)):]...)
+	for _, e := range c.kept {
+		cases = append(cases, e.Case)
+	}
+	return cases
+}

@@ -1,0 +1,268 @@
+package explore
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+)
+
+var built = sync.OnceValues(func() (*simulated.Programs, error) {
+	root, err := scenarios.ModuleRoot(".")
+	if err != nil {
+		return nil, err
+	}
+	return simulated.BuildPrograms(context.Background(), root)
+})
+
+func opened(t *testing.T, folder string) *Search {
+	t.Helper()
+	programs, err := built()
+	require.NoError(t, err)
+	s, err := Open(folder, programs, Options{Seed: 1})
+	require.NoError(t, err)
+	t.Cleanup(func() { s.Close() })
+	return s
+}
+
+// dry returns a search that can plan rounds, but not run them.
+func dry(options Options) *Search { return &Search{options: options, corpus: newCorpus(header{})} }
+
+// pretend returns the entry of a run that reached a feature and had an election.
+func pretend(c Case, feature Feature) Entry {
+	return Entry{
+		Case: c, Features: []Feature{logLine + ": " + elected, feature},
+		Moments: []Moment{{At: 7 * time.Second, Node: 2, Label: elected}},
+	}
+}
+
+func TestDrawnCasesAreValidAndEndHealed(t *testing.T) {
+	s, kinds := dry(Options{Unguided: true}), map[run.Kind]bool{}
+	for number := range 1000 {
+		c := s.next(number).trunk
+		require.NoError(t, c.validate())
+		require.Empty(t, inForce(c.Scenario.Plan))
+		for _, step := range c.Scenario.Plan {
+			require.LessOrEqual(t, step.At, c.Until)
+			kinds[step.Fault.Kind] = true
+		}
+	}
+	for _, class := range classes {
+		for _, kind := range class.kinds {
+			require.True(t, kinds[kind], kind)
+		}
+	}
+}
+
+func TestCasesStayInTheirSpace(t *testing.T) {
+	s := dry(Options{Unguided: true, Space: Space{
+		Protocol: model.HTTP, Ignored: []checker.Property{checker.Kept},
+		lacks: []string{profileFlag, snapshotFlag, membersFlag},
+	}})
+	s.corpus.add([]Entry{{Case: s.next(0).trunk}}) // nobody logged who leads
+	for number := range 200 {
+		require.NotRegexp(t, `grpc|"kept"|"--|-node"|"leader"|"follower"`, s.next(number).trunk.Scenario.Text())
+	}
+}
+
+func TestGuidanceTriesMoreForTheSameWork(t *testing.T) {
+	tried := func(unguided bool) (traits, aimed int) {
+		s := dry(Options{Unguided: unguided})
+		for work := 0.0; work < 30_000; {
+			r := s.next(s.corpus.rounds)
+			if len(r.branches) > 0 {
+				r.trunk = r.branches[0].Case
+			}
+			require.NoError(t, r.trunk.validate())
+			s.corpus.add([]Entry{pretend(r.trunk, Feature(r.trunk.traffic()))})
+			work += r.trunk.cost()
+		}
+		return len(s.corpus.tried), s.corpus.Aimed
+	}
+	guided, aimed := tried(false)
+	random, _ := tried(true)
+	require.Greater(t, guided, random*3/2)
+	require.Positive(t, aimed)
+}
+
+// small returns a cheap case with some clients and a plan that ends at 14 s.
+func small(plan scenarios.Plan, with ...clients) Case {
+	random := rand.New(rand.NewPCG(1, 1))
+	c := Space{}.draw(random)
+	s := &c.Scenario
+	s.Profiles[0], s.Cluster, s.Plan, s.Bounds = scenarios.Nacos2, scenarios.Nodes(3), plan, checker.Bounds{}
+	s.Load = model.Load{ObserveInterval: 2 * time.Second, WarmUp: warmUp}
+	for _, add := range with {
+		add(&c, random)
+	}
+	c.Until, s.Lasts = 14*time.Second, 42*time.Second
+	s.Load.OperationsPerSecond, s.Load.Stop, s.Load.Silences = 5, 12*time.Second, nil
+	return c
+}
+
+func TestAimedFaultsMeetTheirMomentAndForksRepeatAlone(t *testing.T) {
+	s := opened(t, t.TempDir())
+	parent, err := s.Try(t.Context(), small(scenarios.Plan{
+		scenarios.At(6*time.Second, scenarios.Isolate(scenarios.Leader)), scenarios.At(14*time.Second, scenarios.Heal()),
+	}, writers))
+	require.NoError(t, err)
+	at := slices.IndexFunc(parent.Moments, func(m Moment) bool { return m.Label == elected })
+	require.GreaterOrEqual(t, at, 0)
+	var b branch
+	for random, possible := rand.New(rand.NewPCG(1, 1)), false; !possible ||
+		b.Scenario.Plan[1].Fault.Kind != run.KindKill || len(b.Scenario.Plan) > 4; {
+		b, possible = s.aim(parent.Case, parent.Moments[at], random)
+	}
+	forked, err := s.play(t.Context(), round{parent.Case, []branch{b}})
+	require.NoError(t, err)
+	require.Contains(t, forked[0].Features, Feature("fault in a state: stop just after raft.state leader"))
+	alone, err := s.Try(t.Context(), b.Case)
+	require.NoError(t, err)
+	require.Equal(t, alone, forked[0])
+}
+
+func TestAKilledSearchGoesOnAsIfUndisturbed(t *testing.T) {
+	folder := t.TempDir()
+	path := filepath.Join(folder, JournalFile)
+	search := func(from int) []byte {
+		s := opened(t, folder)
+		require.Equal(t, from, s.Progress().Runs)
+		require.NoError(t, s.Run(t.Context(), func(p Progress) bool { return p.Runs < 2 }))
+		require.NoError(t, s.Close())
+		text, err := os.ReadFile(path)
+		require.NoError(t, err)
+		return text
+	}
+	whole := search(0)
+	require.NoError(t, os.Truncate(path, int64(len(whole)-100)))
+	require.Equal(t, string(whole), string(search(1)))
+}
+
+func TestAnotherBuildInheritsFailuresFirst(t *testing.T) {
+	folder, s := t.TempDir(), dry(Options{Unguided: true})
+	novel, dull, failed := pretend(s.next(0).trunk, "a"), pretend(s.next(1).trunk, "a"), pretend(s.next(2).trunk, "a")
+	failed.Failure = &Failure{Property: checker.Durable}
+	j, _, err := openJournal(folder, "first")
+	require.NoError(t, err)
+	require.NoError(t, j.write([]Entry{novel, dull, failed}))
+	_, _, err = openJournal(folder, "first")
+	require.ErrorContains(t, err, "another search uses")
+	require.NoError(t, j.close())
+	for _, build := range []string{"second", "third"} {
+		j, s.corpus, err = openJournal(folder, build)
+		require.NoError(t, err)
+		require.NoError(t, j.close())
+		require.Empty(t, s.Progress().Findings)
+		require.Equal(t, 2, s.Inherited())
+		require.Equal(t, []Case{failed.Case, novel.Case}, []Case{s.next(0).trunk, s.next(1).trunk})
+	}
+}
+
+func TestDamagedJournalsAreRefused(t *testing.T) {
+	for text, want := range map[string]string{
+		"":                         "line 1: the header is missing",
+		"{\"format\":9}\n":         "line 1: format 9: this build reads format 1",
+		"{\"format\":1}\n[]\nno\n": "line 3: invalid character",
+		"{\"format\":1}\n[{}]\n":   "line 2: faults until 0s",
+	} {
+		_, _, err := readJournal(bytes.NewBufferString(text))
+		require.ErrorContains(t, err, want)
+	}
+}
+
+// Whatever is taken for a journal can be searched on from.
+func FuzzJournal(f *testing.F) {
+	line, err := json.Marshal([]Entry{pretend(dry(Options{}).next(0).trunk, "a")})
+	require.NoError(f, err)
+	f.Add("{\"format\":1}\n" + string(line) + "\n")
+	f.Fuzz(func(t *testing.T, text string) {
+		c, whole, err := readJournal(bytes.NewBufferString(text))
+		if err != nil {
+			return
+		}
+		require.EqualValues(t, '\n', text[whole-1])
+		for _, parent := range c.kept {
+			(&Search{corpus: c}).vary(parent, rand.New(rand.NewPCG(1, 1)))
+		}
+	})
+}
+
+// What searches found in the undamaged node and its clients stays mended.
+func TestMended(t *testing.T) {
+	const second = time.Second
+	at, all := scenarios.At, scenarios.Others
+	restart := at(14*second, scenarios.Restart(scenarios.Victims))
+	for _, c := range []struct {
+		name  string
+		run   Case
+		more  func(*scenarios.Scenario)
+		holds checker.Property
+	}{
+		{
+			"a new member gets no vote before it takes part",
+			small(scenarios.Plan{
+				at(5*second, scenarios.Pause(scenarios.Follower)),
+				at(8*second, scenarios.ReplaceNode(scenarios.Follower, scenarios.Node(4))),
+				at(14*second, scenarios.Resume(scenarios.Victims)),
+			}, writers),
+			func(s *scenarios.Scenario) { s.Cluster.Spares = 1 }, checker.Durable,
+		},
+		{
+			"instances in a snapshot are probed after a restart",
+			small(scenarios.Plan{at(13*second, scenarios.Kill(all)), restart}, writers, servers),
+			func(s *scenarios.Scenario) {
+				s.Cluster.Arguments, s.Lasts = []string{snapshotFlag, "4"}, 60*second
+				s.Load.Outages = []model.Outage{{Server: 1, From: 5 * second, For: 10 * second}, {Server: 2, From: 15 * second}}
+			}, checker.Probed,
+		},
+		{
+			"the connections of a restarted node are dropped",
+			small(scenarios.Plan{at(13*second, scenarios.Kill(scenarios.Node(1))), restart}, providers),
+			func(s *scenarios.Scenario) {
+				*s = s.Over(model.GRPC)
+				s.Lasts, s.Load.OperationsPerSecond = 72*second, 0
+				for client := range 3 {
+					s.Load.Silences = append(s.Load.Silences, model.Silence{Client: client + 1, From: 11 * second})
+				}
+			}, checker.NoGhost,
+		},
+		{
+			"pushes of a node whose clock stands still are believed",
+			small(scenarios.Plan{
+				at(5*second, scenarios.ClockFreeze(all)), at(20*second, scenarios.ClockReset(scenarios.Victims)),
+			}, providers),
+			func(s *scenarios.Scenario) { *s = s.Over(model.GRPC); s.Lasts = 50 * second }, checker.Converged,
+		},
+		{
+			"a cut goes on flapping after a crash that waited for a write",
+			small(scenarios.Plan{
+				at(5*second, scenarios.Flapping(scenarios.Isolate(scenarios.Node(1)), second)),
+				at(6*second, scenarios.Pause(scenarios.Node(1))), at(7*second, scenarios.TornCrash(scenarios.Node(1))),
+				at(14*second, scenarios.Heal()), restart,
+			}, writers),
+			func(s *scenarios.Scenario) { s.Lasts = 15 * second }, checker.OneLeader,
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			c.more(&c.run.Scenario)
+			entry, err := opened(t, t.TempDir()).Try(t.Context(), c.run)
+			require.NoError(t, err)
+			require.Nil(t, entry.Failure)
+			require.Contains(t, entry.Held, c.holds)
+		})
+	}
+}

@@ -1,0 +1,161 @@
+package explore
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+)
+
+// Feature is something that a run reached, in words: its sort, a colon, and what it is. It names no node and no time.
+type Feature string
+
+// The sorts of features.
+const (
+	logLine      = "log line"
+	eventOrder   = "order of events"
+	faultInState = "fault in a state"
+	clientAnswer = "answer to a client"
+)
+
+// Sorts lists the sorts of features.
+var Sorts = []string{logLine, eventOrder, faultInState, clientAnswer}
+
+// Sort returns which of Sorts it is.
+func (f Feature) Sort() string {
+	sort, _, _ := strings.Cut(string(f), ": ")
+	return sort
+}
+
+// elected is the label of the event by which a node says that it leads.
+const elected = run.EventRaftState + " leader"
+
+// Moment is a time at which a node logged something.
+type Moment struct {
+	At time.Duration `json:"at_ns"`
+	// Node is its number, from 1.
+	Node  int    `json:"node"`
+	Label string `json:"label"`
+}
+
+// justAfter is how long after a moment a fault still counts as having met it.
+const justAfter = 100 * time.Millisecond
+
+// reached collects the features of a run.
+type reached map[Feature]bool
+
+func (r reached) add(sort, format string, arguments ...any) {
+	r[Feature(sort+": "+fmt.Sprintf(format, arguments...))] = true
+}
+
+// observe returns what a run reached, and the first moment of each label at which a fault could strike.
+func observe(in checker.Input, until time.Duration) ([]Feature, []Moment, error) {
+	features, first := reached{}, map[string]Moment{}
+	for i, node := range in.Run.Nodes() {
+		lines, err := in.Folder.ReadLogs(node)
+		if err != nil {
+			return nil, nil, err
+		}
+		var events []Moment
+		for _, line := range lines {
+			m := Moment{At: line.T, Node: i + 1, Label: labelOf(line)}
+			features.add(logLine, "%s", m.Label)
+			if known, there := first[m.Label]; m.At >= faultsFrom && m.At+justAfter < until &&
+				(!there || m.At < known.At) && !leaving(in.Plan, node, m.At) {
+				first[m.Label] = m
+			}
+			if notable(m.Label) {
+				events = append(events, m)
+			}
+		}
+		features.atNode(node, events, in.Plan)
+	}
+	features.ofClients(in)
+	moments := slices.SortedFunc(maps.Values(first), func(a, b Moment) int { return cmp.Compare(a.Label, b.Label) })
+	return slices.Sorted(maps.Keys(features)), moments, nil
+}
+
+// leaving reports whether a node has been asked to end.
+func leaving(plan run.Plan, node string, at time.Duration) bool {
+	return slices.ContainsFunc(plan.Strikes, func(s run.Strike) bool {
+		ends := s.Kind == run.KindRemoveNode || s.Kind == run.KindReplaceNode ||
+			s.Kind == run.KindTerminate && at < s.Until
+		return ends && s.Skipped == "" && s.At <= at && s.Machines[0] == node
+	})
+}
+
+// atNode adds the order of a node's events, and the states in which faults met it.
+func (r reached) atNode(node string, events []Moment, plan run.Plan) {
+	for i := 1; i < len(events); i++ {
+		r.add(eventOrder, "%s, then %s", events[i-1].Label, events[i].Label)
+	}
+	for _, strike := range plan.Strikes {
+		if !strike.Bit || strike.Ends() || !slices.Contains(strike.Machines, node) {
+			continue
+		}
+		state := "node"
+		for _, event := range events {
+			if event.At > strike.At {
+				break
+			}
+			if now, changed := strings.CutPrefix(event.Label, run.EventRaftState+" "); changed {
+				state = now
+			}
+			if strike.At-event.At <= justAfter {
+				r.add(faultInState, "%s just after %s", classOf(strike.Kind), event.Label)
+			}
+		}
+		r.add(faultInState, "%s at a %s", strike.Kind, state)
+		for _, other := range classesAt(plan, strike.At) {
+			r.add(faultInState, "%s at a %s during a %s", classOf(strike.Kind), state, other)
+		}
+	}
+}
+
+// ofClients adds how operations failed under each class of faults.
+func (r reached) ofClients(in checker.Input) {
+	for _, record := range in.History.Records {
+		if record.Phase == model.Fail || record.Phase == model.Unknown {
+			for _, class := range classesAt(in.Plan, record.T) {
+				r.add(clientAnswer, "%s %s with status %d during a %s", record.Call, record.Phase, record.Status, class)
+			}
+		}
+	}
+}
+
+// classesAt returns the classes of the faults that were in force just before a time.
+func classesAt(plan run.Plan, at time.Duration) []string {
+	var names []string
+	for _, strike := range plan.Strikes {
+		if strike.At < at && at <= strike.Until {
+			names = append(names, classOf(strike.Kind))
+		}
+	}
+	return names
+}
+
+// labelOf returns a log line without what varies between lines of one kind: its first words that hold no digit.
+func labelOf(line run.LogLine) string {
+	const mostWords = 8
+	text := line.Text
+	if event, ok := run.ParseNodeEvent("", line); ok {
+		text = event.Name + " " + event.Text("state") + " " + event.Text("change")
+	}
+	words := slices.DeleteFunc(strings.Fields(text), func(word string) bool {
+		return strings.ContainsFunc(word, unicode.IsDigit)
+	})
+	return strings.ToValidUTF8(strings.Join(words[:min(len(words), mostWords)], " "), "?")
+}
+
+// notable reports whether a label is that of a named event, such as raft.state, and not a sentence.
+func notable(label string) bool {
+	name, _, _ := strings.Cut(label, " ")
+	return strings.Contains(name, ".")
+}

@@ -1,0 +1,162 @@
+package explore
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/gofrs/flock"
+	"github.com/google/renameio/v2"
+)
+
+// JournalFile holds the corpus in a search's folder: a header, then the entries of each round on a line.
+const JournalFile = "corpus.jsonl"
+
+const journalFormat = 1
+
+// header is the first line of a journal.
+type header struct {
+	Format int `json:"format"`
+	// Build names the programs that made the runs. With others, the same cases are other runs.
+	Build string `json:"build"`
+	// Inherited are the cases of an earlier build. The first rounds run them again.
+	Inherited []Case `json:"inherited,omitempty"`
+}
+
+// journal is the corpus on disk. One search at a time has it.
+type journal struct {
+	file *os.File
+	lock *flock.Flock
+}
+
+// openJournal reads the journal in a folder, or begins one.
+func openJournal(folder, build string) (*journal, *corpus, error) {
+	if err := os.MkdirAll(folder, 0o777); err != nil {
+		return nil, nil, err
+	}
+	j := &journal{lock: flock.New(filepath.Join(folder, "lock"))}
+	switch locked, err := j.lock.TryLock(); {
+	case err != nil:
+		return nil, nil, err
+	case !locked:
+		return nil, nil, fmt.Errorf("another search uses %s: wait for it, or choose another folder", folder)
+	}
+	path := filepath.Join(folder, JournalFile)
+	c, err := recoverJournal(path, build)
+	if err == nil {
+		j.file, err = os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
+	}
+	if err != nil {
+		return nil, nil, errors.Join(err, j.lock.Close())
+	}
+	return j, c, nil
+}
+
+// recoverJournal leaves a journal of the build that ends with a whole line, and returns its corpus.
+func recoverJournal(path, build string) (*corpus, error) {
+	h := header{Format: journalFormat, Build: build}
+	file, err := os.Open(path)
+	if err == nil {
+		defer file.Close()
+		c, whole, err := readJournal(file)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w (remove the file to begin anew)", path, err)
+		}
+		if c.Build == build {
+			return c, os.Truncate(path, whole)
+		}
+		h.Inherited = c.legacy()
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	line, err := json.Marshal(h)
+	if err != nil {
+		return nil, err
+	}
+	return newCorpus(h), renameio.WriteFile(path, append(line, '\n'), 0o666)
+}
+
+// readJournal returns the corpus, and how many bytes the whole lines have. A search that was killed may leave half a
+// line behind them.
+func readJournal(r io.Reader) (c *corpus, whole int64, err error) {
+	lines := bufio.NewReader(r)
+	for number := 1; ; number++ {
+		line, err := lines.ReadBytes('\n')
+		switch {
+		case err == io.EOF && c != nil:
+			return c, whole, nil
+		case err == io.EOF:
+			err = errors.New("the header is missing")
+		case err == nil && c == nil:
+			c, err = decodeHeader(line)
+		case err == nil:
+			var entries []Entry
+			entries, err = decodeEntries(line)
+			c.add(entries)
+		}
+		if err != nil {
+			return nil, 0, fmt.Errorf("line %d: %w", number, err)
+		}
+		whole += int64(len(line))
+	}
+}
+
+func decodeHeader(line []byte) (*corpus, error) {
+	var h header
+	if err := json.Unmarshal(line, &h); err != nil {
+		return nil, err
+	}
+	if h.Format != journalFormat {
+		return nil, fmt.Errorf("format %d: this build reads format %d", h.Format, journalFormat)
+	}
+	for _, c := range h.Inherited {
+		if err := c.validate(); err != nil {
+			return nil, err
+		}
+	}
+	return newCorpus(h), nil
+}
+
+func decodeEntries(line []byte) ([]Entry, error) {
+	var entries []Entry
+	if err := json.Unmarshal(line, &entries); err != nil {
+		return nil, err
+	}
+	for _, e := range entries {
+		if err := e.validate(); err != nil {
+			return nil, err
+		}
+		for _, m := range e.Moments {
+			if m.At < 0 || m.At > e.Until-justAfter || m.Node < 1 ||
+				m.Node > e.Scenario.Cluster.Nodes+e.Scenario.Cluster.Spares {
+				return nil, fmt.Errorf("a moment of node %d at %v: want a node of the cluster, before %v",
+					m.Node, m.At, e.Until)
+			}
+		}
+	}
+	return entries, nil
+}
+
+// validate returns an error for a case that a search could not vary.
+func (c *Case) validate() error {
+	s := c.Scenario
+	switch {
+	case c.Until <= faultsFrom || c.Until >= min(s.Lasts, 10*time.Minute):
+		return fmt.Errorf("faults until %v: want a time after %v, within the run and 10m", c.Until, faultsFrom)
+	case s.Cluster.Nodes < 3 || s.Cluster.Nodes > 5:
+		return fmt.Errorf("%d nodes: want 3 to 5", s.Cluster.Nodes)
+	case s.Load.ObserveInterval <= 0 || s.Load.Stop <= s.Load.WarmUp:
+		return errors.New("a load without observers or without a stop: want both")
+	}
+	return s.Validate()
+}
+
+func (j *journal) write(entries []Entry) error { return json.NewEncoder(j.file).Encode(entries) }
+
+func (j *journal) close() error { return errors.Join(j.file.Close(), j.lock.Close()) }

@@ -1,0 +1,197 @@
+package explore
+
+import (
+	"math"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// class is a set of faults that do alike. Lying disks and bit rot are in none: Raft promises nothing with them.
+type class struct {
+	name  string
+	kinds []run.Kind
+}
+
+var classes = []class{
+	{"cut", []run.Kind{run.KindIsolate, run.KindPartition, run.KindCut, run.KindCloggedLink, run.KindZone}},
+	{"power loss", []run.Kind{run.KindCrash, run.KindTornCrash}},
+	{"bad link", []run.Kind{run.KindSlowLink, run.KindLongTail, run.KindLossyLink}},
+	{"reset", []run.Kind{run.KindReset}},
+	{"stop", []run.Kind{run.KindKill, run.KindTerminate}},
+	{"stall", []run.Kind{run.KindPause, run.KindSlowCPU}},
+	{"wrong clock", []run.Kind{
+		run.KindClockOffset, run.KindClockDrift, run.KindClockJump, run.KindClockFreeze, run.KindClockStrobe,
+	}},
+	{"bad disk", []run.Kind{run.KindSlowDisk, run.KindDiskErrors, run.KindFullDisk}},
+	{"member change", []run.Kind{run.KindAddNode, run.KindRemoveNode, run.KindReplaceNode}},
+}
+
+// classOf returns the name of a kind's class; "" for a kind that undoes others.
+func classOf(kind run.Kind) string {
+	for _, c := range classes {
+		if slices.Contains(c.kinds, kind) {
+			return c.name
+		}
+	}
+	return ""
+}
+
+const (
+	// mostInForce is how many faults overlap at most, an aimed one aside.
+	mostInForce = 3
+	// endsWithin is how long a node that was asked to end is left before it is restarted.
+	endsWithin = 8 * time.Second
+)
+
+// planner draws the rest of a case's plan.
+type planner struct {
+	Case
+	random *rand.Rand
+	// swarm are the kinds that it draws from, and roles whom they strike.
+	swarm []run.Kind
+	roles []scenarios.Role
+}
+
+// planner returns one with a few kinds of faults only. With all kinds in every plan, faults would hide each other, and
+// none would strike often (swarm testing).
+func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *planner {
+	p := &planner{Case: c, random: random, roles: roles}
+	from := classes
+	if c.writes() { // cuts and losses of power come up twice as often
+		from = append(slices.Clip(from), classes[:2]...)
+	}
+	for size := 1 + random.IntN(4); len(p.swarm) < size; {
+		kind := oneOf(random, oneOf(random, from...).kinds...)
+		ofDisk := kind.Family() == run.DiskFamily || kind == run.KindTornCrash
+		if (c.writes() || !ofDisk) && (s.has(membersFlag) || !kind.Needs(run.NeedsMembersFile)) {
+			p.swarm = append(p.swarm, kind)
+		}
+	}
+	return p
+}
+
+// finish strikes and undoes faults from a time on, undoes all at Until, and returns the case.
+func (p *planner) finish(from time.Duration) Case {
+	shortest, longest := oneOf(p.random, 50*time.Millisecond, 500*time.Millisecond), 4*time.Second
+	if p.provides() {
+		shortest, longest = oneOf(p.random, time.Second, 5*time.Second), 45*time.Second
+	}
+	for at := from + p.pause(shortest, longest/3); at < p.Until; at += p.pause(shortest, longest) {
+		open := inForce(p.Scenario.Plan)
+		if p.random.IntN(mostInForce) < len(open) {
+			p.undo(at, oneOf(p.random, open...).Fault.Kind)
+		} else {
+			p.strike(at, oneOf(p.random, p.swarm...), oneOf(p.random, p.roles...))
+		}
+	}
+	for open := inForce(p.Scenario.Plan); len(open) > 0; open = inForce(p.Scenario.Plan) {
+		p.undo(p.Until, open[0].Fault.Kind)
+	}
+	return p.Case
+}
+
+// pause draws a time, evenly on a logarithmic scale.
+func (p *planner) pause(shortest, longest time.Duration) time.Duration {
+	const steps = 64
+	factor := math.Pow(float64(longest)/float64(shortest), float64(p.random.IntN(steps))/steps)
+	return time.Duration(float64(shortest) * factor).Round(time.Millisecond)
+}
+
+// inForce returns the steps of a plan that no later one undoes.
+func inForce(plan scenarios.Plan) scenarios.Plan {
+	var open scenarios.Plan
+	for _, step := range plan {
+		open = slices.DeleteFunc(open, func(s scenarios.Step) bool { return remedyOf(s.Fault.Kind) == step.Fault.Kind })
+		if step.Fault.Kind.Lasts() {
+			open = append(open, step)
+		}
+	}
+	return open
+}
+
+func remedyOf(kind run.Kind) run.Kind { return kind.Fault().UndoneBy[0] }
+
+func (p *planner) add(at time.Duration, fault scenarios.Fault) {
+	p.Scenario.Plan = append(slices.Clip(p.Scenario.Plan), scenarios.At(at, fault))
+}
+
+// undo ends the faults of a kind, and all that have the same remedy. It does nothing while a node may still be ending.
+func (p *planner) undo(at time.Duration, kind run.Kind) {
+	if slices.ContainsFunc(p.Scenario.Plan, func(s scenarios.Step) bool {
+		return s.Fault.Kind == run.KindTerminate && at < min(s.At+endsWithin, p.Until)
+	}) {
+		return
+	}
+	remedy := scenarios.Fault{Kind: remedyOf(kind)}
+	if remedy.Kind != run.KindHeal {
+		remedy.On = []scenarios.Role{scenarios.Victims}
+	}
+	fell := remedy.Kind == run.KindDiskRepair && p.diskFails()
+	p.add(at, remedy)
+	if fell {
+		p.add(at, scenarios.Restart(scenarios.Victims))
+	}
+}
+
+// diskFails reports whether a disk is so broken that its node may have ended.
+func (p *planner) diskFails() bool {
+	return slices.ContainsFunc(inForce(p.Scenario.Plan), func(s scenarios.Step) bool {
+		return s.Fault.Kind.Fault().Fells
+	})
+}
+
+// strike adds a fault, and reports whether the plan allowed it.
+func (p *planner) strike(at time.Duration, kind run.Kind, role scenarios.Role) bool {
+	changes := func(k run.Kind) bool { return k.Family() == run.MembershipFamily }
+	switch {
+	case kind == run.KindTerminate && at+endsWithin > p.Until:
+		return false
+	case changes(kind) && (p.diskFails() || slices.ContainsFunc(p.Scenario.Plan.Kinds(), changes)):
+		// The list of members is a file. And a second change could take the majority away for good.
+		return false
+	case kind == run.KindAddNode || kind == run.KindReplaceNode:
+		p.Scenario.Cluster.Spares = 1
+	}
+	p.add(at, p.fault(kind, role))
+	return true
+}
+
+// fault draws a fault of a kind that strikes a role, and sometimes more nodes.
+func (p *planner) fault(kind run.Kind, role scenarios.Role) scenarios.Fault {
+	nodes := p.Scenario.Cluster.Nodes
+	some := func(count int) []scenarios.Role {
+		return append(scenarios.Side(role), slices.Repeat(scenarios.Side(scenarios.Any), count-1)...)
+	}
+	switch kind {
+	case run.KindCrash, run.KindKill:
+		return scenarios.Fault{Kind: kind, On: some(oneOf(p.random, 1, 1, nodes/2+1, nodes))}
+	case run.KindPartition:
+		return scenarios.Partition(some(nodes/2), scenarios.Side(oneOf(p.random, scenarios.Others, scenarios.Any)))
+	case run.KindReset:
+		return scenarios.ResetConnections(some(1), scenarios.Side(oneOf(p.random, scenarios.Others, scenarios.Clients)))
+	case run.KindSlowCPU:
+		return scenarios.SlowCPU(role, oneOf(p.random, 0.005, 0.05))
+	case run.KindDiskErrors:
+		return scenarios.DiskErrors(role, oneOf(p.random, 0.05, 0.3, 1))
+	case run.KindFullDisk:
+		return scenarios.FullDisk(role, p.random.Int64N(2000))
+	case run.KindAddNode:
+		return scenarios.AddNode(scenarios.Node(nodes + 1))
+	case run.KindReplaceNode:
+		return scenarios.ReplaceNode(role, scenarios.Node(nodes+1))
+	}
+	fault, measured := scenarios.DrawFault(kind, p.random)
+	if !measured {
+		return scenarios.Fault{Kind: kind, On: some(1)}
+	}
+	for _, side := range append([][]scenarios.Role{fault.On}, fault.Sides...) {
+		if at := slices.Index(side, scenarios.Any); at >= 0 {
+			side[at] = role
+		}
+	}
+	return fault
+}

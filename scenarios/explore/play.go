@@ -1,0 +1,111 @@
+package explore
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"muster/checker"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+	"muster/sim/trace"
+)
+
+// Try runs one case, and leaves the corpus as it is.
+func (s *Search) Try(ctx context.Context, c Case) (Entry, error) {
+	entries, err := s.play(ctx, round{trunk: c})
+	if err != nil {
+		return Entry{}, err
+	}
+	return entries[0], nil
+}
+
+// play makes the runs of a round, up to the first that fails.
+func (s *Search) play(ctx context.Context, r round) ([]Entry, error) {
+	scratch, err := os.MkdirTemp("", "muster-explore-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(scratch)
+	trunk, err := s.begin(ctx, r.trunk, run.Folder(filepath.Join(scratch, "trunk")))
+	if err != nil {
+		return nil, err
+	}
+	if len(r.branches) == 0 {
+		entry, err := conclude(ctx, trunk, r.trunk)
+		return []Entry{entry}, err
+	}
+	defer trunk.Stage().Close()
+	defer trunk.Abandon()
+	var entries []Entry
+	for _, b := range r.branches {
+		play, err := s.fork(ctx, trunk, b, run.Folder(filepath.Join(scratch, "branch")))
+		if err != nil {
+			return nil, err
+		}
+		entry, err := conclude(ctx, play, b.Case)
+		if err != nil {
+			return nil, err
+		}
+		if entries = append(entries, entry); entry.Failure != nil {
+			break
+		}
+	}
+	return entries, nil
+}
+
+func (s *Search) begin(ctx context.Context, c Case, folder run.Folder) (*scenarios.Play, error) {
+	stage := simulated.New(s.programs, simulated.Options{Trace: trace.None})
+	return scenarios.Begin(ctx, stage, c.Scenario, c.Seed, folder)
+}
+
+// fork leads the trunk to where a branch leaves it, and returns the branch's run.
+func (s *Search) fork(ctx context.Context, trunk *scenarios.Play, b branch, to run.Folder) (*scenarios.Play, error) {
+	if err := trunk.To(ctx, b.at); err != nil {
+		return nil, err
+	}
+	if trunk.Now() > b.at { // a torn crash has waited for a write
+		return s.begin(ctx, b.Case, to)
+	}
+	return trunk.Fork(b.Scenario, b.Seed, to)
+}
+
+// conclude plays a run to its end and judges it. An error is of this computer, not of the run.
+func conclude(ctx context.Context, play *scenarios.Play, c Case) (Entry, error) {
+	entry := Entry{Case: c}
+	made, ended := play.End(ctx)
+	if err := errors.Join(ctx.Err(), play.Stage().Close()); err != nil {
+		return entry, err
+	}
+	_, ofFiles := errors.AsType[*fs.PathError](ended)
+	switch {
+	case errors.Is(ended, scenarios.ErrDied):
+		entry.Failure = &Failure{Reason: ended.Error(), TraceHash: made.TraceHash}
+		return entry, nil
+	case errors.Is(ended, scenarios.ErrStrike) && !ofFiles:
+		entry.Unplayable = ended.Error()
+		return entry, nil
+	case ended != nil:
+		return entry, ended
+	}
+	in, expected, err := checker.ReadInput(play.Folder())
+	if err != nil {
+		return entry, err
+	}
+	if entry.Features, entry.Moments, err = observe(in, c.Until); err != nil {
+		return entry, err
+	}
+	in.Folder = "" // nobody looks at pictures
+	for _, v := range checker.Judge(ctx, in, expected) {
+		switch {
+		case v.Outcome == checker.Holds:
+			entry.Held = append(entry.Held, v.Property)
+		case v.Outcome == checker.Violated && entry.Failure == nil:
+			entry.Failure = &Failure{v.Property, v.Wording, v.Reason, made.TraceHash}
+		}
+	}
+	return entry, ctx.Err()
+}
