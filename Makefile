@@ -15,7 +15,7 @@ REGRESS_SEEDS  := 6
 # (sim/machine/unchecked). CHECKED=1 does without, and finds the same. minimal is gonum's: plots are SVG and nothing else.
 ifeq ($(CHECKED),)
 fast := build/fast.mod
-build/muster test conformance bench bench-explore defects examples fuzz install dist doors: export GOFLAGS += -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
+build/muster test conformance bench bench-explore bench-sweep defects examples fuzz install dist doors: export GOFLAGS += -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
 else
 export MUSTER_ENGINE := own
 endif
@@ -97,6 +97,16 @@ bench-explore: $(fast) ## measure guided against random search, into docs/explor
 .PHONY: defects
 defects: $(fast) ## search for each defect, and make their table in docs/explore.md anew (LIMIT=2m SEED=1)
 	$(GO) run ./cmd/benchexplore -page docs/explore.md -seed $(SEED) -limit $(or $(LIMIT),2m) defects
+
+.PHONY: bench-sweep
+bench-sweep: build/muster ## measure what a sweep's queue costs, and what a second worker brings; on Linux (ONLY=Workers SEEDS=40)
+	$(GO) test -timeout 30m -run '^$$' -bench 'Sweep/$(ONLY)' -benchtime 1x ./cmd/queue -seeds $(if $(filter 1,$(SEEDS)),20,$(SEEDS))
+
+.PHONY: sweep-examples
+sweep-examples: ## check examples/sweep against the schemas of Kubernetes and GitHub; needs kubernetes-validate, actionlint, shellcheck
+	kubernetes-validate --strict examples/sweep/kubernetes.yaml
+	actionlint examples/sweep/github.yaml
+	shellcheck examples/sweep/over-ssh
 
 .PHONY: picture
 picture: build/muster ## draw the README's pictures anew, with a headless chromium

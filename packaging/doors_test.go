@@ -60,7 +60,7 @@ func useEverything(t *testing.T, muster string, environment []string) {
 	require.NotContains(t, do("--version"), "unknown")
 	require.Contains(t, do("simulate leader-isolated --seed 7"), "every verdict as expected")
 	do("replay runs/leader-isolated-seed7")
-	require.Contains(t, do("sweep leader-isolated --seed 7 --seeds 1"), "1 runs, 0 not as expected")
+	require.Contains(t, do("sweep leader-isolated --seed 7 --seeds 1"), "1 run, every verdict as expected")
 	do("fork runs/leader-isolated-seed7 --at 40s")
 	require.Contains(t, do("conformance --only v1-instance/register-defaults"), "1 (100.0 %)")
 	// As calm, in less than the minute that it takes in real time.

@@ -9,14 +9,15 @@ import (
 	"muster/reports/plots"
 )
 
-// distributions draws how the times that matter most are distributed over the seeds.
-func distributions(set Set) []shownPicture {
+// distributions draws how the times that matter most are distributed over the seeds. samplesOf returns a
+// figure's samples in seconds, and oneRun is the sentence that explains the marks.
+func distributions(samplesOf func(figure string) []plots.Sample, oneRun string) []shownPicture {
 	var all []shownPicture
 	show := func(p plots.Picture) { all = append(all, shownPicture{Picture: p}) }
 	const failover, counted = "How long a failover takes",
 		"From the strike on the leader to the first persistent write that was acknowledged again, " +
 			"over the runs of each scenario that had one. "
-	if samples := samplesOf(set, "failover_ms"); len(samples) > plots.MostCurves {
+	if samples := samplesOf("failover_ms"); len(samples) > plots.MostCurves {
 		shown, note := longest(samples)
 		show(plots.Strip("failover", failover, counted+oneRun+note, "seconds", shown))
 	} else if len(samples) > 0 {
@@ -24,7 +25,7 @@ func distributions(set Set) []shownPicture {
 			counted+"A curve shows the share of the runs in which it took at most so long.", "seconds", samples))
 	}
 	for _, kind := range checker.Kinds {
-		samples := samplesOf(set, string(kind)+"_unavailable_total_ms")
+		samples := samplesOf(string(kind) + "_unavailable_total_ms")
 		samples = slices.DeleteFunc(samples, func(s plots.Sample) bool { return slices.Max(s.Values) == 0 })
 		if len(samples) > 0 {
 			shown, note := longest(samples)
@@ -34,7 +35,7 @@ func distributions(set Set) []shownPicture {
 				"seconds", shown))
 		}
 	}
-	if samples := samplesOf(set, "convergence_ms"); len(samples) > 0 {
+	if samples := samplesOf("convergence_ms"); len(samples) > 0 {
 		shown, note := longest(samples)
 		show(plots.Strip("convergence", "How long the nodes' views took to agree again",
 			"Counted from the end of the last fault. "+oneRun+note, "seconds", shown))
@@ -42,7 +43,7 @@ func distributions(set Set) []shownPicture {
 	return all
 }
 
-const oneRun = "Each triangle is one run, the number behind a name says how many there are."
+const everyRun = "Each triangle is one run, the number behind a name says how many there are."
 
 // mostRows is how many scenarios a picture shows at most, so that it can be taken in at a glance.
 const mostRows = 20
@@ -58,7 +59,7 @@ func longest(samples []plots.Sample) (shown []plots.Sample, note string) {
 }
 
 // samplesOf collects a figure over all scenarios that measured it, from milliseconds to seconds.
-func samplesOf(set Set, name string) []plots.Sample {
+func (set Set) samplesOf(name string) []plots.Sample {
 	var samples []plots.Sample
 	for _, scenario := range set.Scenarios {
 		for _, f := range scenario.Figures {

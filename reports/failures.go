@@ -49,10 +49,7 @@ func (f *Failures) Add(r Result) (fresh []Failure, shortest bool) {
 		if r.Run.Interrupted != "" && v.Outcome == checker.Undecided {
 			continue // for one reason, which has been told
 		}
-		seen := Sighting{r.Run.Lasted, v.Reason, r}
-		if len(v.Evidence) > 0 {
-			seen.T, seen.Says = v.Evidence[0].T, v.Evidence[0].Text
-		}
+		seen := r.sighting(v)
 		if f.add(Failure{Property: v.Property, Outcome: v.Outcome, Kind: kindOf(seen.Says)}, seen) {
 			shortest = true
 		}
@@ -61,6 +58,14 @@ func (f *Failures) Add(r Result) (fresh []Failure, shortest bool) {
 		fresh = append(fresh, *one)
 	}
 	return fresh, shortest
+}
+
+// sighting returns when and by what the run first shows a verdict.
+func (r Result) sighting(v checker.Verdict) Sighting {
+	if len(v.Evidence) > 0 {
+		return Sighting{v.Evidence[0].T, v.Evidence[0].Text, r}
+	}
+	return Sighting{r.Run.Lasted, v.Reason, r}
 }
 
 func (f *Failures) add(one Failure, seen Sighting) (shortest bool) {
@@ -73,9 +78,9 @@ func (f *Failures) add(one Failure, seen Sighting) (shortest bool) {
 	}
 	have := f.all[at]
 	have.Runs++
-	place, _ := slices.BinarySearchFunc(have.Shortest, seen, compareSightings)
-	if place == mostSightings {
-		return false
+	place, again := slices.BinarySearchFunc(have.Shortest, seen, compareSightings)
+	if again || place == mostSightings { // a run that was made twice must not push another one out
+		return again
 	}
 	have.Shortest = slices.Insert(have.Shortest, place, seen)
 	have.Shortest = have.Shortest[:min(len(have.Shortest), mostSightings)]

@@ -16,43 +16,24 @@ const IndexFile = "index.html"
 // WriteIndex writes the page over many runs, index.html, into the folder out; its links to the runs' pages are
 // relative.
 func WriteIndex(ctx context.Context, out string, folders []run.Folder) error {
-	shown, err := indexOfFolders(out, folders)
-	if err != nil {
-		return err
-	}
-	return shown.write(ctx, out)
-}
-
-// WriteSweepIndex writes index.html about a sweep of so many runs, of which failed were not as expected. It tells of each
-// failure, and shows the folders, which are those of the shortest runs.
-func WriteSweepIndex(
-	ctx context.Context, out string, folders []run.Folder, runs, failed int, failures []Failure,
-) error {
-	shown, err := indexOfFolders(out, folders)
-	if err != nil {
-		return err
-	}
-	shown.Headline = fmt.Sprintf("%d of %s not as expected", failed, plural(runs, "run", "runs"))
-	for _, f := range failures {
-		shown.Failures = append(shown.Failures, indexFailure{f.Runs, f.String(), f.Shortest[0].Run.Run.Replay})
-	}
-	return shown.write(ctx, out)
-}
-
-func indexOfFolders(out string, folders []run.Folder) (indexPage, error) {
 	results, err := ReadResults(folders)
 	if err != nil {
-		return indexPage{}, err
+		return err
 	}
-	return indexOf(out, results)
-}
-
-func (shown indexPage) write(ctx context.Context, out string) error {
-	text, err := page("index.html", shown)
+	shown, err := indexOf(out, results)
 	if err != nil {
 		return err
 	}
-	if err := writePictures(ctx, run.Folder(out), shown.Pictures); err != nil {
+	return writeIndex(ctx, out, "index.html", shown, shown.Pictures)
+}
+
+// writeIndex fills a template and writes it as the index page of a folder, with its pictures.
+func writeIndex(ctx context.Context, out, template string, shown any, pictures []shownPicture) error {
+	text, err := page(template, shown)
+	if err != nil {
+		return err
+	}
+	if err := writePictures(ctx, run.Folder(out), pictures); err != nil {
 		return err
 	}
 	if err := run.Folder(out).WriteFile(IndexFile, text); err != nil {
@@ -68,14 +49,6 @@ type indexPage struct {
 	Columns   []string
 	Scenarios []indexScenario
 	Pictures  []shownPicture
-	// Failures are those of a whole sweep, of which the page shows the shortest runs.
-	Failures []indexFailure
-}
-
-// indexFailure is what went wrong alike in some runs, and the command that makes the shortest of them again.
-type indexFailure struct {
-	Runs          int
-	Says, Command string
 }
 
 type indexScenario struct {
@@ -159,7 +132,7 @@ func indexOf(out string, results []Result) (indexPage, error) {
 		p.Headline, p.Mood = fmt.Sprintf("%d of %s not as expected", unexpected, plural(len(results), "run", "runs")),
 			"bad"
 	}
-	p.Pictures = distributions(NewSet(results))
+	p.Pictures = distributions(NewSet(results).samplesOf, everyRun)
 	return p, nil
 }
 

@@ -5,10 +5,8 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"net/url"
 	"time"
 
-	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 )
 
@@ -31,54 +29,6 @@ const (
 	metaHash = "muster-build"
 	metaName = "muster-build-name"
 )
-
-// Queue is a connection to a NATS server.
-type Queue struct {
-	connection *nats.Conn
-	stream     jetstream.JetStream
-	address    string
-}
-
-// Login is what a queue wants to see besides the name and password in its address. All may be empty.
-type Login struct {
-	// Credentials is a file as nsc writes it.
-	Credentials string
-	// Authority is a file with the certificates of those who may vouch for the server.
-	Authority string
-}
-
-// answerTime is how long a queue may take to let a client in, or to answer: simulations may keep all processors busy.
-const answerTime = 20 * time.Second
-
-// Connect connects to the queue at an address such as nats://name:password@host:4222, or tls://host:4222.
-func Connect(address string, login Login) (*Queue, error) {
-	shown := address
-	if parsed, err := url.Parse(address); err == nil {
-		shown = parsed.Redacted()
-	}
-	options := []nats.Option{
-		nats.Name("muster"), nats.Timeout(answerTime), nats.MaxReconnects(-1), nats.ReconnectWait(time.Second),
-	}
-	if login.Credentials != "" {
-		options = append(options, nats.UserCredentials(login.Credentials))
-	}
-	if login.Authority != "" {
-		options = append(options, nats.RootCAs(login.Authority))
-	}
-	connection, err := nats.Connect(address, options...)
-	if err != nil {
-		return nil, fmt.Errorf("no queue at %s: %w", shown, err)
-	}
-	stream, err := jetstream.New(connection, jetstream.WithDefaultTimeout(answerTime))
-	if err != nil {
-		connection.Close()
-		return nil, fmt.Errorf("queue %s: %w", shown, err)
-	}
-	return &Queue{connection, stream, shown}, nil
-}
-
-// Close ends the connection.
-func (q *Queue) Close() { q.connection.Close() }
 
 // Build is what results depend on besides the task and the seed.
 type Build struct {
@@ -107,6 +57,7 @@ func (j Job) subject(prefix string, b Build) string {
 
 // piece is a message of work: each of the tasks with each of the seeds.
 type piece struct {
+	Build Build    `json:"build"`
 	Tasks []Task   `json:"tasks"`
 	Seeds []uint64 `json:"seeds"`
 }
@@ -122,52 +73,6 @@ func (p piece) jobs() []Job {
 	return jobs
 }
 
-// Pauses between attempts at a queue that does not answer.
-const (
-	firstPause   = 50 * time.Millisecond
-	longestPause = 2 * time.Second
-)
-
-// insist does something with the queue again and again, since a queue may be restarted at any time. It gives up when
-// the context ends, after patience, and if the queue says that it has no room.
-func (q *Queue) insist(ctx context.Context, patience time.Duration, do func(context.Context) error) error {
-	began := time.Now()
-	for pause := firstPause; ; pause = min(2*pause, longestPause) {
-		attempt, stop := context.WithTimeout(ctx, 10*time.Second)
-		err := do(attempt)
-		stop()
-		switch {
-		case err == nil:
-			return nil
-		case ctx.Err() != nil:
-			return context.Cause(ctx)
-		case full(err):
-			return fmt.Errorf("queue %s has no room: %w", q.address, err)
-		case time.Since(began) > patience && errors.Is(err, ErrNoSweep):
-			return fmt.Errorf("%w at %s for %v", err, q.address, patience)
-		case time.Since(began) > patience:
-			return fmt.Errorf("queue %s did not answer for %v: %w", q.address, patience, err)
-		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-		}
-	}
-}
-
-// Codes by which JetStream says that it cannot store any more.
-const (
-	codeNoResources = 10023
-	codeNoStorage   = 10047
-	codeNotStored   = 10077
-)
-
-func full(err error) bool {
-	var said *jetstream.APIError
-	return errors.As(err, &said) &&
-		(said.ErrorCode == codeNoResources || said.ErrorCode == codeNoStorage || said.ErrorCode == codeNotStored)
-}
-
 // there reports whether a stream holds a message of a subject.
 func there(ctx context.Context, stream jetstream.Stream, subject string) (bool, error) {
 	_, err := stream.GetLastMsgForSubject(ctx, subject)
@@ -177,23 +82,18 @@ func there(ctx context.Context, stream jetstream.Stream, subject string) (bool, 
 	return err == nil, err
 }
 
-// Keep stores more of a job's result than goes into a message.
-func (q *Queue) Keep(ctx context.Context, b Build, job Job, content []byte) error {
-	bucket, err := q.stream.ObjectStore(ctx, keptBucket)
-	if err == nil {
-		_, err = bucket.PutBytes(ctx, job.subject("", b), content)
-	}
-	if err != nil {
-		return fmt.Errorf("keeping a result in the queue: %w", err)
-	}
-	return nil
-}
-
-// Kept returns what Keep stored.
-func (q *Queue) Kept(ctx context.Context, b Build, job Job) ([]byte, error) {
-	bucket, err := q.stream.ObjectStore(ctx, keptBucket)
-	if err != nil {
-		return nil, fmt.Errorf("what the queue has kept: %w", err)
-	}
-	return bucket.GetBytes(ctx, job.subject("", b))
+// put stores a message in a stream that takes one of each subject, unless it is there.
+func (q *Queue) put(ctx context.Context, patience time.Duration, stream, subject string, content []byte) error {
+	return q.insist(ctx, patience, func(ctx context.Context) error {
+		_, err := q.stream.Publish(ctx, subject, content)
+		if err == nil {
+			return nil
+		}
+		if into, failed := q.stream.Stream(ctx, stream); failed == nil {
+			if is, failed := there(ctx, into, subject); failed == nil && is {
+				return nil // it is the second, or this is the second attempt
+			}
+		}
+		return err
+	})
 }

@@ -31,11 +31,14 @@ type Server struct {
 const UserName = "muster"
 
 // Start starts the program cmd/queue, which keeps its queue in a folder, listens at an address and lets in who knows
-// the password. That lies in the folder, too, so that workers elsewhere find the queue again when it is started anew.
-func Start(ctx context.Context, program, folder, listen string) (*Server, error) {
-	password, err := passwordIn(folder)
-	if err != nil {
-		return nil, fmt.Errorf("queue: %w", err)
+// the password. An empty one stands for a random one. That is kept in the folder, so that workers elsewhere find the
+// queue again when it is started anew.
+func Start(ctx context.Context, program, folder, listen, password string) (*Server, error) {
+	if password = strings.TrimSpace(password); password == "" {
+		var err error
+		if password, err = passwordIn(folder); err != nil {
+			return nil, fmt.Errorf("queue: %w", err)
+		}
 	}
 	s := &Server{ended: make(chan struct{})}
 	command := exec.Command(program, folder, listen)
@@ -57,7 +60,9 @@ func Start(ctx context.Context, program, folder, listen string) (*Server, error)
 	fmt.Fprintln(input, password) // if it cannot read that, it does not get ready
 	address, err := bufio.NewReader(output).ReadString('\n')
 	go func() {
-		command.Wait()
+		if err := command.Wait(); err != nil {
+			fmt.Fprint(&s.said, err)
+		}
 		close(s.ended)
 	}()
 	if err != nil {

@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -21,6 +19,8 @@ type Plan struct {
 	// First of so many Seeds.
 	First uint64
 	Seeds int
+	// Files are what workers may ask Queue.File for. A name must always stand for the same content: use a hash.
+	Files map[string][]byte
 	// Silence is after how long a worker that says nothing counts as dead and its piece is handed out again; 0: 30 s.
 	// Workers say every 5 s that they live.
 	Silence time.Duration
@@ -38,11 +38,12 @@ type Result struct {
 }
 
 // patience is how long a sweep waits for a queue that does not answer.
-const patience = 2 * time.Minute
+const patience = 5 * time.Minute
 
-// Sweep hands out all jobs of a plan that have no result yet, and tells of each result once, of earlier ones too, until
-// there are all of them, tell returns false, or the context ends.
-func (q *Queue) Sweep(ctx context.Context, plan Plan, tell func(Result) bool) error {
+// Sweep tells of the results that a plan has from earlier, hands out its other jobs, and tells of their results, each
+// once. It returns when there are all of them, tell returns false, or the context ends. Workers end with it, unless it
+// returns an error: then they wait for it to be started again.
+func (q *Queue) Sweep(ctx context.Context, plan Plan, tell func(Result) bool) (err error) {
 	alone, err := q.claim(ctx, plan.Build)
 	if err != nil {
 		return err
@@ -52,35 +53,51 @@ func (q *Queue) Sweep(ctx context.Context, plan Plan, tell func(Result) bool) er
 	if err != nil {
 		return err
 	}
-	defer q.over(ctx)
-	done, last, err := doneIn(ctx, results, plan.Build)
+	defer func() { q.leave(ctx, err == nil) }()
+	if err := q.offer(ctx, plan.Files); err != nil {
+		return err
+	}
+	c, err := q.newCollector(ctx, plan, results, tell)
 	if err != nil {
 		return err
+	}
+	defer c.close()
+	for c.earlier > 0 {
+		if err := c.next(ctx); err != nil || c.left == 0 {
+			return err
+		}
 	}
 	ctx, stop := context.WithCancelCause(ctx)
 	handedOut := make(chan struct{})
 	go func() {
 		defer close(handedOut)
-		if err := q.handOut(ctx, plan, done); err != nil {
-			stop(err)
-		}
+		stop(q.supply(ctx, plan, &c.told))
 	}()
 	defer func() {
 		stop(nil)
 		<-handedOut
 	}()
-	return q.collect(ctx, plan, results, last, tell)
+	for c.left > 0 {
+		if err := c.next(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // claim makes sure that no other sweep uses the queue, and answers whoever asks for the one that does.
 func (q *Queue) claim(ctx context.Context, b Build) (*nats.Subscription, error) {
-	theirs, err := q.running(ctx)
-	if err == nil {
+	var theirs Build
+	err := q.insist(ctx, patience, func(ctx context.Context) (err error) {
+		theirs, err = q.running(ctx)
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("asking whether another sweep runs: %w", err)
+	}
+	if theirs.Hash != "" {
 		return nil, fmt.Errorf("queue %s is taken by a sweep of %s: wait for its end, or use another queue",
 			q.address, theirs.Name)
-	}
-	if !errors.Is(err, nats.ErrNoResponders) && !errors.Is(err, context.DeadlineExceeded) {
-		return nil, fmt.Errorf("queue %s: %w", q.address, err)
 	}
 	mine, err := json.Marshal(b)
 	if err != nil {
@@ -89,23 +106,17 @@ func (q *Queue) claim(ctx context.Context, b Build) (*nats.Subscription, error) 
 	return q.connection.Subscribe(whoSubject, func(m *nats.Msg) { m.Respond(mine) })
 }
 
-// running returns the build of the sweep that uses the queue. It returns an error if there is none, or none that
-// answers.
-func (q *Queue) running(ctx context.Context) (Build, error) {
-	var b Build
-	for range 5 { // a busy computer may take a while
-		attempt, stop := context.WithTimeout(ctx, time.Second)
-		answer, err := q.connection.RequestWithContext(attempt, whoSubject, nil)
-		stop()
-		if err == nil {
-			err = json.Unmarshal(answer.Data, &b)
-			return b, err
-		}
-		if !errors.Is(err, context.DeadlineExceeded) {
-			return b, err
-		}
+// running returns the build of the sweep that uses the queue, or the zero value if the server knows of none. A sweep
+// that is connected and does not answer is an error: it may only be slow.
+func (q *Queue) running(ctx context.Context) (b Build, err error) {
+	answer, err := q.connection.RequestWithContext(ctx, whoSubject, nil)
+	if errors.Is(err, nats.ErrNoResponders) {
+		return b, nil
 	}
-	return b, context.DeadlineExceeded
+	if err == nil {
+		err = json.Unmarshal(answer.Data, &b)
+	}
+	return b, err
 }
 
 // prepare makes the streams, without work from earlier.
@@ -158,133 +169,18 @@ func workOf(b Build) jetstream.StreamConfig {
 	}
 }
 
-// over tells all workers that the sweep is over, those that come later, too.
-func (q *Queue) over(ctx context.Context) {
-	ctx, stop := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
-	defer stop()
-	if work, err := q.stream.UpdateStream(ctx, workOf(Build{})); err == nil {
-		work.Purge(ctx)
+// leave takes back the work that is left. If the sweep is over, it tells all workers so.
+func (q *Queue) leave(ctx context.Context, over bool) {
+	if !q.connection.IsConnected() {
+		return
 	}
-	q.connection.Publish(overSubject, nil)
-	q.connection.FlushWithContext(ctx)
-}
-
-// doneIn returns the subjects of the results that a build has, and the number of the last message.
-func doneIn(ctx context.Context, results jetstream.Stream, b Build) (done map[string]uint64, last uint64, err error) {
-	ctx, stop := context.WithTimeout(ctx, patience) // there may be millions
-	defer stop()
-	info, err := results.Info(ctx, jetstream.WithSubjectFilter(resultSubject+b.Hash+".>"))
-	if err != nil {
-		return nil, 0, fmt.Errorf("reading what is done: %w", err)
-	}
-	return info.State.Subjects, info.State.LastSeq, nil
-}
-
-// Pieces hold so many seeds at most. Towards the end they are smaller, one shareth of what is left, so that all workers
-// come to their end together.
-const (
-	mostSeeds = 16
-	shares    = 512
-)
-
-// handOut puts all work into the queue that is not done yet.
-func (q *Queue) handOut(ctx context.Context, plan Plan, done map[string]uint64) error {
-	number := 0
-	for at := 0; at < plan.Seeds; {
-		count := min(max((plan.Seeds-at)/shares, 1), mostSeeds)
-		for _, group := range plan.Groups {
-			p := piece{Tasks: group}
-			for i := range count {
-				seed := plan.First + uint64(at+i)
-				for _, task := range group {
-					if _, is := done[(Job{task, seed}).subject(resultSubject, plan.Build)]; !is {
-						p.Seeds = append(p.Seeds, seed)
-						break
-					}
-				}
-			}
-			if len(p.Seeds) == 0 {
-				continue
-			}
-			text, err := json.Marshal(p)
-			if err != nil {
-				return err
-			}
-			number++
-			if err := q.put(ctx, patience, workStream, workSubject+strconv.Itoa(number), text); err != nil {
-				return fmt.Errorf("handing out work: %w", err)
-			}
+	q.attempt(context.WithoutCancel(ctx), answerTime, func(ctx context.Context) error {
+		if work, err := q.stream.UpdateStream(ctx, workOf(Build{})); err == nil {
+			work.Purge(ctx)
 		}
-		at += count
-	}
-	return nil
-}
-
-// put stores a message in a stream that takes one of each subject, unless it is there.
-func (q *Queue) put(ctx context.Context, patience time.Duration, stream, subject string, content []byte) error {
-	return q.insist(ctx, patience, func(ctx context.Context) error {
-		_, err := q.stream.Publish(ctx, subject, content)
-		if err == nil {
-			return nil
+		if over {
+			q.connection.Publish(overSubject, nil)
 		}
-		if into, failed := q.stream.Stream(ctx, stream); failed == nil {
-			if is, failed := there(ctx, into, subject); failed == nil && is {
-				return nil // it is the second, or this is the second attempt
-			}
-		}
-		return err
+		return q.connection.FlushWithContext(ctx)
 	})
-}
-
-// collect tells of each result once, until there are all.
-func (q *Queue) collect(
-	ctx context.Context, plan Plan, results jetstream.Stream, last uint64, tell func(Result) bool,
-) error {
-	tasks := map[string]Task{}
-	for _, group := range plan.Groups {
-		for _, task := range group {
-			tasks[task.Key()] = task
-		}
-	}
-	consumer, err := results.OrderedConsumer(ctx, jetstream.OrderedConsumerConfig{FilterSubjects: []string{
-		resultSubject + plan.Build.Hash + ".>", givenUp + plan.Build.Hash + ".>",
-	}})
-	if err != nil {
-		return fmt.Errorf("reading results: %w", err)
-	}
-	messages, err := consumer.Messages()
-	if err != nil {
-		return fmt.Errorf("reading results: %w", err)
-	}
-	defer messages.Stop()
-	told := map[string]bool{}
-	for len(told) < len(tasks)*plan.Seeds {
-		message, err := messages.Next(jetstream.NextContext(ctx))
-		if err != nil {
-			if cause := context.Cause(ctx); cause != nil {
-				return cause
-			}
-			return fmt.Errorf("reading results from %s: %w", q.address, err)
-		}
-		words := strings.Split(message.Subject(), ".") // muster.result.BUILD.TASK.SEED
-		task, ours := tasks[words[3]]
-		seed, err := strconv.ParseUint(words[4], 10, 64)
-		if err != nil || !ours || seed-plan.First >= uint64(plan.Seeds) { // also if seeds begin again at 0
-			continue // another sweep's
-		}
-		result := Result{Job: Job{task, seed}, Content: message.Data()}
-		if about, err := message.Metadata(); err == nil {
-			result.Earlier = about.Sequence.Stream <= last
-		}
-		if strings.HasPrefix(message.Subject(), givenUp) {
-			result.Content, result.GivenUp = nil, string(message.Data())
-		}
-		if name := words[3] + "." + words[4]; !told[name] {
-			told[name] = true
-			if !tell(result) {
-				return nil
-			}
-		}
-	}
-	return nil
 }

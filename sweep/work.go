@@ -83,13 +83,16 @@ func (q *Queue) join(ctx context.Context, w Worker) (jetstream.Consumer, error) 
 			if running, err := q.running(ctx); err != nil || running.Hash != theirs[metaHash] {
 				return ErrNoSweep
 			}
-			other = fmt.Errorf("the sweep at %s is of another build, whose results may differ: "+
-				"that is %s, hash %s; this is %s, hash %s",
-				q.address, theirs[metaName], theirs[metaHash], w.Build.Name, w.Build.Hash)
+			other = q.otherBuild(Build{theirs[metaHash], theirs[metaName]}, w.Build)
 			return nil
 		}
 	})
 	return consumer, errors.Join(err, other)
+}
+
+func (q *Queue) otherBuild(theirs, ours Build) error {
+	return fmt.Errorf("the sweep at %s is of another build, whose results may differ: "+
+		"that is %s, hash %s; this is %s, hash %s", q.address, theirs.Name, theirs.Hash, ours.Name, ours.Hash)
 }
 
 // workOn takes one piece after another.
@@ -98,15 +101,25 @@ func (q *Queue) workOn(ctx context.Context, w Worker) error {
 	if err != nil {
 		return err
 	}
+	var results jetstream.Stream
+	err = q.insist(ctx, w.Wait, func(ctx context.Context) (err error) {
+		results, err = q.stream.Stream(ctx, resultStream)
+		return err
+	})
+	if err != nil {
+		return err
+	}
 	for heard := time.Now(); ; {
-		attempt, stop := context.WithTimeout(ctx, 20*time.Second)
-		message, err := consumer.Next(jetstream.FetchContext(attempt))
-		stop()
+		var message jetstream.Msg
+		err := q.attempt(ctx, 20*time.Second, func(ctx context.Context) (err error) {
+			message, err = consumer.Next(jetstream.FetchContext(ctx))
+			return err
+		})
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
 		if err == nil {
-			if err = q.do(ctx, w, message); err != nil {
+			if err = q.do(ctx, w, results, message); err != nil {
 				message.Nak() // somebody else may go on at once
 				q.connection.FlushTimeout(time.Second)
 				return err
@@ -115,9 +128,13 @@ func (q *Queue) workOn(ctx context.Context, w Worker) error {
 			continue
 		}
 		// The rest is with others, who may yet lose it; or the queue is restarted, or whoever began the sweep was killed.
-		if _, err := q.running(ctx); err == nil {
-			heard = time.Now()
-		}
+		q.attempt(ctx, 10*time.Second, func(ctx context.Context) error {
+			running, err := q.running(ctx)
+			if running.Hash != "" {
+				heard = time.Now()
+			}
+			return err
+		})
 		if time.Since(heard) > w.Wait {
 			return fmt.Errorf("%w at %s for %v", ErrNoSweep, q.address, w.Wait)
 		}
@@ -128,13 +145,16 @@ func (q *Queue) workOn(ctx context.Context, w Worker) error {
 }
 
 // do does a piece as far as it is not done.
-func (q *Queue) do(ctx context.Context, w Worker, message jetstream.Msg) error {
+func (q *Queue) do(ctx context.Context, w Worker, results jetstream.Stream, message jetstream.Msg) error {
 	var p piece
 	if err := json.Unmarshal(message.Data(), &p); err != nil {
 		return fmt.Errorf("a piece of work that this build cannot read: %w", err)
 	}
+	if p.Build.Hash != w.Build.Hash { // the worker's sweep was killed, and another one has begun
+		return q.otherBuild(p.Build, w.Build)
+	}
 	defer beat(message)()
-	jobs, err := q.missing(ctx, w, p)
+	jobs, err := q.missing(ctx, w, results, p)
 	if err != nil {
 		return err
 	}
@@ -172,7 +192,7 @@ func (q *Queue) giveUp(ctx context.Context, w Worker, subject string, jobs []Job
 		return q.put(ctx, w.Wait, resultStream, jobs[0].subject(givenUp, w.Build), []byte(why))
 	}
 	for _, job := range jobs {
-		text, err := json.Marshal(piece{[]Task{job.Task}, []uint64{job.Seed}})
+		text, err := json.Marshal(piece{w.Build, []Task{job.Task}, []uint64{job.Seed}})
 		if err != nil {
 			return err
 		}
@@ -184,15 +204,12 @@ func (q *Queue) giveUp(ctx context.Context, w Worker, subject string, jobs []Job
 }
 
 // missing returns the jobs of a piece that have no result.
-func (q *Queue) missing(ctx context.Context, w Worker, p piece) ([]Job, error) {
+func (q *Queue) missing(ctx context.Context, w Worker, results jetstream.Stream, p piece) ([]Job, error) {
 	var missing []Job
 	for _, job := range p.jobs() {
 		var is bool
-		err := q.insist(ctx, w.Wait, func(ctx context.Context) error {
-			results, err := q.stream.Stream(ctx, resultStream)
-			if err == nil {
-				is, err = there(ctx, results, job.subject(resultSubject, w.Build))
-			}
+		err := q.insist(ctx, w.Wait, func(ctx context.Context) (err error) {
+			is, err = there(ctx, results, job.subject(resultSubject, w.Build))
 			return err
 		})
 		if err != nil {

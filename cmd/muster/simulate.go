@@ -110,9 +110,8 @@ func newSimulateCommand() *cobra.Command {
 					return err
 				}
 			}
-			if flags.next != "" && !slices.ContainsFunc(chosen, upgrades) {
-				return errors.New(
-					"--node-next is for scenarios that upgrade nodes, and none of these does: want one such as rolling-upgrade")
+			if err := checkNext(flags.next, chosen); err != nil {
+				return err
 			}
 			if _, err := flags.plan(chosen); err != nil { // before anything is built
 				return err
@@ -162,10 +161,8 @@ func newSimulateCommand() *cobra.Command {
 		"boot a cluster for every run, even for those that begin alike")
 	command.Flags().BoolVar(&flags.checkpoints, "checkpoints", false,
 		"leave checkpoints of each run, for visits and forks")
-	command.Flags().StringVar(&flags.node, "node", "", "main `package` of another registry to put in the place of ours")
-	command.Flags().StringVar(&flags.next, "node-next", "",
-		"main `package` of the build that nodes are upgraded to (otherwise ours, under another name)")
 	registryFlag(command, &flags.registry, guestRegistryNames())
+	nodeFlags(command, &flags.node, &flags.next)
 	completeFlag(command, "trace", levels()...)
 	return command
 }
@@ -176,6 +173,22 @@ func (f simulateFlags) programs(command *cobra.Command) (*simulated.Programs, er
 		return registryPrograms(command, f.registry)
 	}
 	return simulatedPrograms(command, f.node, f.next)
+}
+
+// nodeFlags adds the flags that put other programs in the place of our nodes.
+func nodeFlags(command *cobra.Command, node, next *string) {
+	command.Flags().StringVar(node, "node", "", "main `package` of another registry to put in the place of ours")
+	command.Flags().StringVar(next, "node-next", "",
+		"main `package` of the build that nodes are upgraded to (otherwise ours, under another name)")
+}
+
+// checkNext returns an error if there is a build to upgrade to, and no scenario would.
+func checkNext(next string, chosen []scenarios.Scenario) error {
+	if next != "" && !slices.ContainsFunc(chosen, upgrades) {
+		return errors.New(
+			"--node-next is for scenarios that upgrade nodes, and none of these does: want one such as rolling-upgrade")
+	}
+	return nil
 }
 
 // upgrades reports whether a scenario upgrades nodes to another build.

@@ -2,24 +2,19 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net"
-	"net/netip"
-	"net/url"
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
+	"sync"
 	"time"
 
 	"github.com/gofrs/flock"
 	"github.com/spf13/cobra"
 
 	"muster/model/run"
-	"muster/reports"
 	"muster/scenarios"
 	"muster/sweep"
 )
@@ -31,7 +26,8 @@ type sweepFlags struct {
 	jobs  int
 	out   string
 	variant
-	// stopAfter is after how many runs that are not as expected it ends; 0: never.
+	node, next string
+	// stopAfter is after how many new runs that are not as expected it ends; 0: never.
 	stopAfter int
 	listen    string
 	queue     queueFlags
@@ -39,7 +35,8 @@ type sweepFlags struct {
 
 const sweepHelp = `Runs scenarios with many seeds, on this computer and on others, and says what went wrong how often.
 Runs are those of muster simulate, bit for bit. Only of the shortest runs that show a failure is there a folder in
-OUT; of all others the verdicts are kept.
+OUT; of all others the verdicts and times are kept. OUT/index.html, junit.xml and summary.md sum up all seeds, and are
+updated while it runs.
 
 Work goes through a queue, a NATS server that is started along, which keeps what is done in OUT/queue. So the same
 command goes on where it stopped, however it did: with Ctrl-C, by a crash, by a full disk. More seeds or scenarios may
@@ -58,6 +55,7 @@ func newSweepCommand() *cobra.Command {
 		Example: `  muster sweep leader-isolated calm --seeds 200
   muster sweep --seeds 10000 --stop-after 3        # the whole catalog, until three runs are not as expected
   muster sweep far-leader --seeds 1000 --defect consensus/ackBeforeCommit
+  muster sweep calm --seeds 1000 --node ../other/registry
   muster sweep --seeds 100000 --listen 10.0.0.1:4222    # it prints how other computers can help`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) error {
@@ -68,7 +66,7 @@ func newSweepCommand() *cobra.Command {
 			if chosen, err = flags.of(chosen, len(names) == 0); err != nil {
 				return err
 			}
-			if err := flags.check(); err != nil {
+			if err := errors.Join(flags.check(), checkNext(flags.next, chosen)); err != nil {
 				return err
 			}
 			return flags.run(command, chosen)
@@ -81,7 +79,8 @@ func newSweepCommand() *cobra.Command {
 		"how many runs to make at a time on this computer; 0 leaves them to others")
 	command.Flags().StringVarP(&flags.out, "out", "o", "sweep", "`folder` for the results, and for going on")
 	flags.flagsOn(command)
-	countFlag(command, &flags.stopAfter, "stop-after", "", 0, "end after so many runs that are not as expected")
+	nodeFlags(command, &flags.node, &flags.next)
+	countFlag(command, &flags.stopAfter, "stop-after", "", 0, "end after so many new runs that are not as expected")
 	command.Flags().StringVar(&flags.listen, "listen", "",
 		"`IP:PORT` at which workers on other computers reach the queue (otherwise none do)")
 	flags.queue.flagsOn(command, "a NATS server with JetStream to use as the queue")
@@ -97,13 +96,16 @@ func (f *sweepFlags) check() error {
 	case f.jobs == 0 && f.listen == "" && f.queue.address == "":
 		return errors.New("--jobs 0 leaves all runs to other computers: want --listen or --queue, so that they can join")
 	}
+	if host, _, err := net.SplitHostPort(f.listen); f.listen != "" && (err != nil || host == "") {
+		return fmt.Errorf("--listen %q: want IP:PORT, such as 10.0.0.1:4222; 0.0.0.0 for all addresses", f.listen)
+	}
 	return nil
 }
 
 func (f *sweepFlags) run(command *cobra.Command, chosen []scenarios.Scenario) error {
 	ctx, stop := context.WithCancelCause(command.Context())
 	defer stop(nil)
-	tasks, err := tasksOf(chosen)
+	nodes, files, err := buildNodes(command, f.node, f.next)
 	if err != nil {
 		return err
 	}
@@ -128,29 +130,52 @@ func (f *sweepFlags) run(command *cobra.Command, chosen []scenarios.Scenario) er
 	}
 	defer closeQueue()
 	defer endAtSecondSignal(command.ErrOrStderr())()
-	m, err := newMaker(programs, queue, making)
+	m, err := newMaker(programs, queue, making, command.ErrOrStderr())
 	if err != nil {
 		return err
 	}
-	worked := make(chan struct{})
-	go func() {
-		defer close(worked)
-		if f.jobs == 0 {
-			return
+	if f.node != "" {
+		theirs, err := m.load(ctx, nodes, func(_ context.Context, name string) ([]byte, error) { return files[name], nil })
+		if err != nil {
+			return err
 		}
-		// It waits for longer than the sweep takes to begin, or to say that it cannot.
-		if err := queue.Work(ctx, m.worker(f.jobs, 5*time.Minute)); err != nil {
-			stop(err)
+		if chosen, err = playable(command, theirs, f.node, chosen); err != nil {
+			return err
 		}
-	}()
-	t := &tally{to: command.ErrOrStderr(), total: len(tasks) * f.seeds, began: time.Now(), stopAfter: f.stopAfter}
-	plan := sweep.Plan{Build: m.build, Groups: together(chosen, tasks), First: f.seed, Seeds: f.seeds}
-	swept := queue.Sweep(ctx, plan, t.take)
-	stop(nil)
-	<-worked
-	t.say()
-	f.fetch(command, queue, m.build, chosen, tasks, t)
-	return t.end(command, f.out, swept)
+	}
+	tasks, err := tasksOf(chosen, nodes)
+	if err != nil {
+		return err
+	}
+	plan := sweep.Plan{Build: m.build, Groups: together(chosen, tasks), First: f.seed, Seeds: f.seeds, Files: files}
+	t := newTally(command.ErrOrStderr(), f.out, len(tasks)*f.seeds, f.stopAfter)
+	t.fetch = func(ctx context.Context, r run.Run) (run.Folder, error) {
+		packed, err := queue.Kept(ctx, m.build, sweep.Job{Task: tasks[r.Scenario], Seed: r.Seed})
+		if err != nil {
+			return "", err
+		}
+		folder := f.folder(r)
+		return folder, errors.Join(os.RemoveAll(string(folder)), unpackFolder(packed, string(folder)))
+	}
+	return t.end(command, f.sweep(ctx, plan, m, t))
+}
+
+// sweep runs a plan, with this computer's workers and the reports on its progress beside it.
+func (f *sweepFlags) sweep(ctx context.Context, plan sweep.Plan, m *maker, t *tally) error {
+	var beside sync.WaitGroup
+	defer beside.Wait()
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	beside.Go(func() { t.watch(ctx) })
+	if f.jobs > 0 {
+		beside.Go(func() {
+			// It waits for longer than the sweep takes to begin, or to say that it cannot.
+			if err := m.queue.Work(ctx, m.worker(f.jobs, time.Hour)); err != nil {
+				stop(err)
+			}
+		})
+	}
+	return m.queue.Sweep(ctx, plan, t.take)
 }
 
 // claimFolder makes sure that no other sweep of this computer works in a folder, which would lose its runs.
@@ -166,257 +191,8 @@ func claimFolder(folder string) (release func() error, err error) {
 	return held.Unlock, err
 }
 
-// tasksOf writes scenarios down for workers that need not know them.
-func tasksOf(chosen []scenarios.Scenario) ([]sweep.Task, error) {
-	var tasks []sweep.Task
-	for _, s := range chosen {
-		text, err := s.JSON()
-		if err != nil {
-			return nil, err
-		}
-		tasks = append(tasks, sweep.Task(text))
-	}
-	return tasks, nil
-}
-
-// mostTogether is how many scenarios a piece of work has at most: so few that a catalog keeps many workers busy.
-const mostTogether = 8
-
-// together groups the tasks of scenarios that begin alike.
-func together(chosen []scenarios.Scenario, tasks []sweep.Task) [][]sweep.Task {
-	var jobs []scenarios.Job
-	for _, s := range chosen {
-		jobs = append(jobs, scenarios.Job{Scenario: s})
-	}
-	var groups [][]sweep.Task
-	for _, family := range scenarios.Families(jobs, mostTogether) {
-		var group []sweep.Task
-		for _, i := range family {
-			group = append(group, tasks[i])
-		}
-		groups = append(groups, group)
-	}
-	return groups
-}
-
-// open connects to the queue that the flags name, or starts one. If that ends, the sweep does.
-func (f *sweepFlags) open(ctx context.Context, command *cobra.Command, stop context.CancelCauseFunc) (
-	queue *sweep.Queue, closeQueue func(), err error) {
-	if f.queue.address != "" {
-		queue, err := sweep.Connect(f.queue.address, f.queue.login)
-		if err != nil {
-			return nil, nil, err
-		}
-		return queue, queue.Close, nil
-	}
-	listen := f.listen
-	if listen == "" {
-		listen = "127.0.0.1:0"
-	} else if host, _, err := net.SplitHostPort(listen); err != nil || host == "" {
-		return nil, nil, fmt.Errorf("--listen %q: want IP:PORT, such as 10.0.0.1:4222; 0.0.0.0 for all addresses", listen)
-	}
-	program, err := queueProgram(ctx, command.ErrOrStderr())
-	if err != nil {
-		return nil, nil, err
-	}
-	server, err := sweep.Start(ctx, program, filepath.Join(f.out, "queue"), listen)
-	if err != nil {
-		return nil, nil, err
-	}
-	if queue, err = sweep.Connect(server.Address, sweep.Login{}); err != nil {
-		server.Close()
-		return nil, nil, err
-	}
-	if f.listen != "" {
-		fmt.Fprintf(command.ErrOrStderr(), "workers on other computers join with: muster worker --queue %s\n",
-			fromElsewhere(server.Address))
-	}
-	closing := make(chan struct{})
-	go func() {
-		select {
-		case <-server.Ended():
-			stop(server.Err())
-		case <-closing:
-		}
-	}()
-	return queue, func() {
-		close(closing)
-		queue.Close()
-		server.Close()
-	}, nil
-}
-
-// fromElsewhere returns how other computers call a queue that may listen at all addresses of this one.
-func fromElsewhere(address string) string {
-	parsed, err := url.Parse(address)
-	if err != nil {
-		return address
-	}
-	name, err := os.Hostname()
-	if ip, notIP := netip.ParseAddr(parsed.Hostname()); err == nil && notIP == nil && ip.IsUnspecified() {
-		parsed.Host = net.JoinHostPort(name, parsed.Port())
-	}
-	return parsed.String()
-}
-
-// queueProgram builds the queue's server, or finds it where muster was packed.
-func queueProgram(ctx context.Context, progress io.Writer) (string, error) {
-	root, err := scenarios.ModuleRoot(".")
-	if err != nil {
-		return "", err
-	}
-	into, err := scenarios.BuildFolder(root)
-	if err != nil {
-		return "", err
-	}
-	program := filepath.Join(into, "queue")
-	defer sayIfSlow(progress,
-		"building the queue from which workers take runs; the first time that takes a minute or two …")()
-	return program, scenarios.BuildProgram(ctx, root, "./cmd/queue", program)
-}
-
-// fetch puts the folders of the shortest runs that show a failure into OUT, named as muster simulate would name them.
-func (f *sweepFlags) fetch(
-	command *cobra.Command, queue *sweep.Queue, build sweep.Build,
-	chosen []scenarios.Scenario, tasks []sweep.Task, t *tally,
-) {
-	ctx, stop := context.WithTimeout(context.WithoutCancel(command.Context()), time.Minute)
-	defer stop()
-	var missing []error
-	for _, failure := range t.failures.List() {
-		for _, seen := range failure.Shortest {
-			r := seen.Run.Run
-			i := slices.IndexFunc(chosen, func(s scenarios.Scenario) bool { return s.Name == r.Scenario })
-			folder := f.folder(r)
-			if slices.Contains(t.folders, folder) {
-				continue
-			}
-			packed, err := queue.Kept(ctx, build, sweep.Job{Task: tasks[i], Seed: r.Seed})
-			if err == nil {
-				err = errors.Join(os.RemoveAll(string(folder)), unpackFolder(packed, string(folder)))
-			}
-			if err != nil {
-				missing = append(missing, fmt.Errorf("%s seed %d: %w", r.Scenario, r.Seed, err))
-				continue
-			}
-			t.folders = append(t.folders, folder)
-		}
-	}
-	if len(missing) > 0 {
-		fmt.Fprintf(command.ErrOrStderr(), "some runs that are not as expected left no folder: %v\n", errors.Join(missing...))
-	}
-}
-
-// folder returns where a run's folder lies in OUT.
+// folder returns where a run's folder lies in OUT, named as muster simulate would name it.
 func (f *sweepFlags) folder(r run.Run) run.Folder {
-	return folderOf(f.out, r.Seed, r.Scenario, f.protocol, f.profile, f.broken.short())
-}
-
-// tally counts the results of a sweep and says how it stands.
-type tally struct {
-	to        io.Writer
-	total     int
-	stopAfter int
-	began     time.Time
-	said      time.Time
-
-	results  []reports.Result
-	earlier  int
-	failures reports.Failures
-	failed   int
-	// folders are those of the runs that stand for the failures.
-	folders []run.Folder
-}
-
-// take counts a result. It returns false if the sweep is to end.
-func (t *tally) take(r sweep.Result) bool {
-	result := readResult(r)
-	t.results = append(t.results, result)
-	if r.Earlier {
-		t.earlier++
-	}
-	fresh, _ := t.failures.Add(result)
-	for _, failure := range fresh {
-		fmt.Fprintf(t.to, "%s seed %d: %s\n", result.Run.Scenario, result.Run.Seed, failure)
-	}
-	if !result.AsExpected() {
-		t.failed++
-	}
-	if !r.Earlier && time.Since(t.said) > tellAgain {
-		t.say()
-	}
-	return t.stopAfter == 0 || t.failed < t.stopAfter
-}
-
-// readResult returns what a worker handed in, or what there is to say in its place.
-func readResult(r sweep.Result) reports.Result {
-	var s swept
-	none := r.GivenUp
-	if none == "" {
-		err := json.Unmarshal(r.Content, &s)
-		if err == nil {
-			return s.result()
-		}
-		none = "a result that cannot be read: " + err.Error()
-	}
-	scenario, _ := scenarios.Parse(json.RawMessage(r.Task)) // this sweep wrote it
-	return resultOf(outcome{job: scenarios.Job{Scenario: scenario, Seed: r.Seed}, err: errors.New(none)})
-}
-
-// say says in a line how far the sweep is, and when it will be done if it goes on like this.
-func (t *tally) say() {
-	t.said = time.Now()
-	made, left := len(t.results)-t.earlier, t.total-len(t.results)
-	line := fmt.Sprintf("%d of %d runs", len(t.results), t.total)
-	if t.earlier > 0 {
-		line += fmt.Sprintf(", %d of them from earlier", t.earlier)
-	}
-	if made > 0 {
-		each := time.Since(t.began) / time.Duration(made)
-		line += fmt.Sprintf("; %.1f a minute", time.Minute.Seconds()/each.Seconds())
-		if left > 0 {
-			toGo := each * time.Duration(left)
-			line += fmt.Sprintf(", %v to go, until %s", toGo.Round(time.Second), time.Now().Add(toGo).Format("Jan 2 15:04"))
-		}
-	}
-	fmt.Fprintf(t.to, "%s; %d not as expected\n", line, t.failed)
-}
-
-// end writes what there is to say in the end, and returns the error with which the command ends.
-func (t *tally) end(command *cobra.Command, out string, swept error) error {
-	if len(t.folders) > 0 {
-		if err := reports.WriteSweepIndex(context.WithoutCancel(command.Context()), out, t.folders,
-			len(t.results), t.failed, t.failures.List()); err != nil {
-			return err
-		}
-	}
-	if len(t.results) > 0 {
-		t.summarise(command.OutOrStdout())
-		if err := writeSweepJUnit(out, t.results); err != nil { // about all runs, not only those that left a folder
-			return err
-		}
-	}
-	if len(t.folders) > 0 {
-		fmt.Fprintln(command.OutOrStdout(), filepath.Join(out, reports.IndexFile))
-	}
-	if command.Context().Err() != nil {
-		return &statusError{exitFailed, fmt.Errorf("interrupted: %d of %d runs finished; the same command goes on",
-			len(t.results), t.total)}
-	}
-	if swept != nil {
-		return fmt.Errorf("%w; %d of %d runs finished, the same command goes on", swept, len(t.results), t.total)
-	}
-	if status := statusOf(t.results...); status != exitAsExpected {
-		return &statusError{code: status}
-	}
-	return nil
-}
-
-// summarise says what went wrong in how many runs.
-func (t *tally) summarise(to io.Writer) {
-	for _, failure := range t.failures.List() {
-		shortest := failure.Shortest[0].Run
-		fmt.Fprintf(to, "%d of %d runs: %s\n  shortest: %s\n", failure.Runs, len(t.results), failure, shortest.Run.Replay)
-	}
-	fmt.Fprintf(to, "%d runs, %d not as expected\n", len(t.results), t.failed)
+	return folderOf(f.out, r.Seed, r.Scenario, f.protocol, f.profile, f.broken.short(),
+		programName("node", f.node), programName("next", f.next))
 }

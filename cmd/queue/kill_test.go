@@ -4,10 +4,10 @@ import (
 	"bufio"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"slices"
@@ -19,10 +19,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/nodes/loopback"
 	"muster/sweep"
 )
 
-var kills = flag.Int("kills", 12, "how often TestNothingIsLostNorCountedTwice kills somebody")
+var kills = flag.Int("kills", 100, "how often TestNothingIsLostNorCountedTwice kills somebody")
 
 // The environment variables by which this test's own program becomes somebody whom the test kills.
 const (
@@ -53,7 +54,7 @@ var build = sweep.Build{Hash: "0123", Name: "a test"}
 // plan has so little to do that processes are all that it costs.
 func plan() sweep.Plan {
 	return sweep.Plan{
-		Build: build, Groups: [][]sweep.Task{{`{"a":1}`, `{"a":2}`}, {`"<b>"`}}, First: 5, Seeds: 200, Silence: time.Second,
+		Build: build, Groups: [][]sweep.Task{{`{"a":1}`, `{"a":2}`}, {`"<b>"`}}, First: 5, Seeds: 200,
 	}
 }
 
@@ -70,10 +71,17 @@ func sweepAll(address string) error {
 	}
 	defer queue.Close()
 	var told []string
-	err = queue.Sweep(context.Background(), plan(), func(r sweep.Result) bool {
-		told = append(told, fmt.Sprintf("%s %d %s%s", r.Task, r.Seed, r.Content, r.GivenUp))
+	var givenUp error
+	hasty := plan()
+	hasty.Silence = time.Second
+	err = queue.Sweep(context.Background(), hasty, func(r sweep.Result) bool {
+		told = append(told, fmt.Sprintf("%s %d %s", r.Task, r.Seed, r.Content))
+		if r.GivenUp != "" { // so many kills may hit one job ten times; the next sweep makes it
+			givenUp = errors.New(r.GivenUp)
+		}
 		return true
 	})
+	err = errors.Join(err, givenUp)
 	if err != nil {
 		return err
 	}
@@ -91,7 +99,7 @@ func workOnAll(address string) error {
 	defer queue.Close()
 	goOn := bufio.NewReader(os.Stdin)
 	return queue.Work(context.Background(), sweep.Worker{
-		Build: build, Parallel: 1, Wait: time.Minute,
+		Build: build, Parallel: 1, Wait: time.Hour,
 		Do: func(_ context.Context, jobs []sweep.Job, handIn func(int, []byte) error) error {
 			for i, job := range jobs {
 				fmt.Println(job.Seed)
@@ -121,7 +129,7 @@ func TestNothingIsLostNorCountedTwice(t *testing.T) {
 	slices.Sort(want)
 
 	folder := t.TempDir()
-	at := freeAddress(t)
+	at := must(loopback.Addresses(1))[0] // no other test takes it while the queue is away
 	queue, address := startQueue(t, folder, at)
 	// Workers wait before each job until it is received here that they have come to it.
 	made, over := make(chan struct{}), make(chan string, 1)
@@ -147,20 +155,20 @@ func TestNothingIsLostNorCountedTwice(t *testing.T) {
 	}
 
 	random := rand.New(rand.NewPCG(1, 2))
-	each := len(want) / (*kills + 1)
-	killed, after := 0, each
+	// Moments are counted in jobs begun. Every job is begun at least once, so all of them come.
+	moments := random.Perm(len(want))[:*kills]
+	killed, begun := 0, -1
 	for {
 		select {
 		case said := <-over:
 			require.Equal(t, strings.Join(want, "\n"), said)
-			require.Positive(t, killed)
-			t.Logf("killed somebody %d times", killed)
+			require.Equal(t, *kills, killed)
 			return
 		case <-made:
-			if after--; after > 0 || killed == *kills {
+			if begun++; !slices.Contains(moments, begun) {
 				continue
 			}
-			killed, after = killed+1, 1+random.IntN(2*each)
+			killed++
 			if whom := random.IntN(len(victims) + 1); whom < len(victims) {
 				if victim := victims[whom].Load(); victim != nil { // it may not have been started yet
 					victim.Kill()
@@ -205,22 +213,8 @@ func play(
 	return strings.Join(lines, "\n"), command.Wait()
 }
 
-// freeAddress returns an address below the ports that systems give to clients: one of those that look for the queue
-// while it is away could get the queue's.
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	for port := 20000 + os.Getpid()%10000; port < 32000; port++ {
-		if free, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port)); err == nil {
-			require.NoError(t, free.Close())
-			return free.Addr().String()
-		}
-	}
-	t.Fatal("no port is free")
-	return ""
-}
-
 // startQueue starts this test's program as the queue that keeps a folder, once nobody else does.
-func startQueue(t *testing.T, folder, listen string) (*os.Process, string) {
+func startQueue(t testing.TB, folder, listen string) (*os.Process, string) {
 	t.Helper()
 	command := exec.CommandContext(t.Context(), os.Args[0], folder, listen)
 	command.Env = append(os.Environ(), roleVariable+"=queue")

@@ -18,6 +18,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"runtime/debug"
 	"strconv"
 	"strings"
 	"syscall"
@@ -32,6 +33,7 @@ import (
 func main() {
 	// The terminal tells the whole group of Ctrl-C. The sweep still needs its queue to come to an end.
 	signal.Ignore(os.Interrupt, syscall.SIGHUP)
+	debug.SetGCPercent(25) // the queue is mostly idle, and its memory is wanted for simulations
 	if len(os.Args) != 3 {
 		fmt.Fprintln(os.Stderr, "queue: want a folder and an address: muster sweep starts this program")
 		os.Exit(2)
@@ -96,7 +98,7 @@ func optionsOf(folder, address string) (*server.Options, error) {
 		ServerName: "muster", Host: host, Port: int(port), NoSigs: true, JetStream: true, StoreDir: folder,
 		// What a queue needs in memory is small. Its disk is as large as it is.
 		JetStreamMaxMemory: 64 << 20, JetStreamMaxStore: 1 << 50,
-		AuthTimeout: 20, // seconds: simulations may keep all processors busy
+		AuthTimeout: 60, // seconds: simulations may keep all processors busy
 	}
 	if port == 0 {
 		options.Port = server.RANDOM_PORT

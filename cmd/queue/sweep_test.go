@@ -2,17 +2,17 @@ package main
 
 import (
 	"context"
-	"encoding/pem"
 	"errors"
-	"net/http/httptest"
-	"os"
-	"path/filepath"
+	"math"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
 	"muster/sweep"
@@ -22,7 +22,12 @@ import (
 func connect(t *testing.T) *sweep.Queue {
 	t.Helper()
 	_, address := startQueue(t, t.TempDir(), "127.0.0.1:0")
-	queue, err := sweep.Connect(address, sweep.Login{})
+	return connectTo(t, address, sweep.Login{})
+}
+
+func connectTo(t testing.TB, address string, login sweep.Login) *sweep.Queue {
+	t.Helper()
+	queue, err := sweep.Connect(address, login)
 	require.NoError(t, err)
 	t.Cleanup(queue.Close)
 	return queue
@@ -31,7 +36,7 @@ func connect(t *testing.T) *sweep.Queue {
 // answering does each job at once.
 func answering(b sweep.Build) sweep.Worker {
 	return sweep.Worker{
-		Build: b, Parallel: 1, Wait: time.Minute,
+		Build: b, Parallel: 1, Wait: time.Hour,
 		Do: func(_ context.Context, jobs []sweep.Job, handIn func(int, []byte) error) error {
 			for i, job := range jobs {
 				if err := handIn(i, []byte(contentOf(job))); err != nil {
@@ -123,63 +128,145 @@ func TestWhatKillsItsWorkersIsGivenUp(t *testing.T) {
 	<-worked
 }
 
-// TestASweepGoesOn: one that was ended early, and then asks for more, is told of each result once, and nothing is done
-// again.
+// sweepWith sweeps a plan with one worker, until it was told of so many results. The worker's error ends the sweep.
+func sweepWith(
+	t *testing.T, queue *sweep.Queue, p sweep.Plan, w sweep.Worker, most int,
+) (told []sweep.Result, err error) {
+	var worker sync.WaitGroup
+	defer worker.Wait()
+	ctx, stop := context.WithCancelCause(t.Context())
+	defer stop(nil) // a sweep that has nothing left to do may be over before its worker looks for it
+	worker.Go(func() {
+		if err := queue.Work(ctx, w); err != nil {
+			stop(err)
+		}
+	})
+	err = queue.Sweep(ctx, p, func(r sweep.Result) bool {
+		told = append(told, r)
+		return len(told) != most
+	})
+	return told, err
+}
+
+// single is a plan of one task.
+func single(seeds int) sweep.Plan {
+	return sweep.Plan{Build: build, Groups: [][]sweep.Task{{"a"}}, Seeds: seeds}
+}
+
+// TestASweepGoesOn: one that was ended early, and then asks for more or fewer seeds, is told of each result once.
 func TestASweepGoesOn(t *testing.T) {
 	queue := connect(t)
-	first, more := plan(), plan()
-	first.Seeds, more.Seeds = 20, 30
-	for _, c := range []struct {
-		plan          sweep.Plan
-		most, earlier int
-	}{{first, 7, 0}, {first, 60, 7}, {more, 90, 60}} {
-		worked := make(chan error)
-		go func() { worked <- queue.Work(t.Context(), answering(build)) }()
-		told, earlier := map[string]bool{}, 0
-		err := queue.Sweep(t.Context(), c.plan, func(r sweep.Result) bool {
-			require.Equal(t, contentOf(r.Job), string(r.Content))
-			told[string(r.Content)] = true
-			if r.Earlier {
-				earlier++
-			}
-			return len(told) < c.most
-		})
+	for _, c := range []struct{ seeds, most, want, earlier int }{
+		{70, 7, 7, 0}, {70, 0, 70, 7}, {200, 0, 200, 70}, {5, 0, 5, 5},
+	} {
+		p := single(c.seeds)
+		p.First = math.MaxUint64 - 2
+		told, err := sweepWith(t, queue, p, answering(build), c.most)
 		require.NoError(t, err)
-		require.Len(t, told, c.most)
-		require.GreaterOrEqual(t, earlier, c.earlier)
-		require.NoError(t, <-worked, "a worker ends with its sweep")
+		seeds := map[uint64]bool{}
+		for i, r := range told {
+			require.Equal(t, contentOf(r.Job), string(r.Content))
+			require.True(t, r.Earlier || i >= c.earlier)
+			require.False(t, r.Earlier && i >= 70)
+			seeds[r.Seed] = true
+		}
+		require.Len(t, told, c.want)
+		require.Len(t, seeds, c.want)
 	}
 }
 
-// TestAnyNATSServerIsAQueue: one of somebody's own, with TLS, whose authority must be known.
-func TestAnyNATSServerIsAQueue(t *testing.T) {
-	certified := httptest.NewTLSServer(nil)
-	defer certified.Close()
-	own, err := server.NewServer(&server.Options{
-		Host: "127.0.0.1", Port: server.RANDOM_PORT, NoSigs: true, NoLog: true, JetStream: true, StoreDir: t.TempDir(),
-		TLS: true, TLSConfig: certified.TLS.Clone(), TLSTimeout: 60, AuthTimeout: 60,
-	})
-	require.NoError(t, err)
-	own.Start()
-	defer own.WaitForShutdown()
-	defer own.Shutdown()
-	require.True(t, own.ReadyForConnections(time.Minute))
-	address := "tls://" + own.Addr().String()
-	_, err = sweep.Connect(address, sweep.Login{})
-	require.ErrorContains(t, err, "unknown authority")
+// TestWorkersWaitForAnInterruptedSweep, such as one whose pod is evicted.
+func TestWorkersWaitForAnInterruptedSweep(t *testing.T) {
+	queue := connect(t)
+	working, ended := context.WithCancelCause(t.Context())
+	go func() { ended(queue.Work(working, answering(build))) }()
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	require.ErrorIs(t, queue.Sweep(ctx, single(2), func(sweep.Result) bool { interrupt(); return true }), context.Canceled)
+	require.NoError(t, queue.Sweep(working, single(10), func(sweep.Result) bool { return true }))
+	<-working.Done()
+}
 
-	authority := filepath.Join(t.TempDir(), "ca.pem")
-	block := &pem.Block{Type: "CERTIFICATE", Bytes: certified.Certificate().Raw}
-	require.NoError(t, os.WriteFile(authority, pem.EncodeToMemory(block), 0o666))
-	queue, err := sweep.Connect(address, sweep.Login{Authority: authority})
+// TestALateWorkerChangesNothing: its piece goes to another, and what it hands in afterwards is refused.
+func TestALateWorkerChangesNothing(t *testing.T) {
+	queue := connect(t)
+	hasty := single(1)
+	hasty.Silence = 50 * time.Millisecond
+	late := answering(build)
+	late.Do = func(_ context.Context, _ []sweep.Job, handIn func(int, []byte) error) error {
+		ctx, stop := context.WithCancel(t.Context())
+		other := answering(build)
+		other.Do = func(_ context.Context, _ []sweep.Job, handIn func(int, []byte) error) error {
+			defer stop()
+			return handIn(0, []byte("in time"))
+		}
+		queue.Work(ctx, other)
+		return errors.Join(handIn(0, []byte("late")), errors.New("came back"))
+	}
+	back := make(chan error, 1)
+	go func() { back <- queue.Work(t.Context(), late) }()
+	require.NoError(t, queue.Sweep(t.Context(), hasty, func(sweep.Result) bool {
+		require.EqualError(t, <-back, "came back")
+		return true
+	}))
+	told, err := sweepWith(t, queue, hasty, answering(build), 0)
 	require.NoError(t, err)
-	defer queue.Close()
-	worked := make(chan error, 1)
-	go func() { worked <- queue.Work(t.Context(), answering(build)) }()
-	told := 0
-	few := plan()
-	few.Seeds = 3
-	require.NoError(t, queue.Sweep(t.Context(), few, func(sweep.Result) bool { told++; return true }))
-	require.Equal(t, 9, told)
-	require.NoError(t, <-worked)
+	require.Equal(t, "in time", string(told[0].Content))
+}
+
+// TestAWorkerThatOutlivesItsSweep does not take the work of the next one, of another build, for its own.
+func TestAWorkerThatOutlivesItsSweep(t *testing.T) {
+	_, address := startQueue(t, t.TempDir(), "127.0.0.1:0")
+	killed, queue := connectTo(t, address, sweep.Login{}), connectTo(t, address, sweep.Login{})
+	old := make(chan error, 1)
+	go func() { old <- queue.Work(t.Context(), answering(build)) }()
+	require.NoError(t, killed.Sweep(t.Context(), single(1), func(sweep.Result) bool { killed.Close(); return true }))
+
+	next, swept := single(3), make(chan error, 1)
+	next.Build = sweep.Build{Hash: "4567", Name: "the next build"}
+	go func() { swept <- queue.Sweep(t.Context(), next, func(sweep.Result) bool { return true }) }()
+	require.ErrorContains(t, <-old, "that is the next build, hash 4567; this is a test, hash 0123")
+	require.NoError(t, queue.Work(t.Context(), answering(next.Build)))
+	require.NoError(t, <-swept)
+}
+
+// TestAFullQueue ends the sweep, which goes on once there is room.
+func TestAFullQueue(t *testing.T) {
+	bulky := answering(build)
+	bulky.Do = func(_ context.Context, _ []sweep.Job, handIn func(int, []byte) error) error {
+		return handIn(0, make([]byte, 100_000))
+	}
+	folder := t.TempDir()
+	small := ownServer(t, &server.Options{StoreDir: folder, JetStreamMaxStore: 500_000})
+	queue := connectTo(t, small.ClientURL(), sweep.Login{})
+	_, err := sweepWith(t, queue, single(20), bulky, 0)
+	require.ErrorContains(t, err, "has no room")
+	queue.Close()
+	small.Shutdown()
+	small.WaitForShutdown()
+
+	queue = connectTo(t, ownServer(t, &server.Options{StoreDir: folder}).ClientURL(), sweep.Login{})
+	told, err := sweepWith(t, queue, single(20), bulky, 0)
+	require.NoError(t, err)
+	require.Len(t, told, 20)
+	require.True(t, told[0].Earlier)
+}
+
+// TestWorkThatTheQueueLostIsHandedOutAgain, by the sweep that runs.
+func TestWorkThatTheQueueLostIsHandedOutAgain(t *testing.T) {
+	address := ownServer(t, &server.Options{}).ClientURL()
+	admin := must(nats.Connect(address, nats.Timeout(time.Hour)))
+	defer admin.Close()
+	streams := must(jetstream.New(admin, jetstream.WithDefaultTimeout(time.Hour)))
+	worker, lost := answering(build), false
+	worker.Do = func(ctx context.Context, _ []sweep.Job, handIn func(int, []byte) error) error {
+		if lost {
+			return handIn(0, []byte("again"))
+		}
+		lost = true
+		return must(streams.Stream(ctx, "MUSTER_WORK")).Purge(ctx)
+	}
+	told, err := sweepWith(t, connectTo(t, address, sweep.Login{}), single(1), worker, 0)
+	require.NoError(t, err)
+	require.Equal(t, "again", string(told[0].Content))
 }

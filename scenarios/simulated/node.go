@@ -13,6 +13,15 @@ import (
 	"muster/sim/trace"
 )
 
+// Clone returns programs that share the compiled code of these. UseNode and UseNext change only the one that they are
+// called on.
+func (p *Programs) Clone() *Programs {
+	return &Programs{
+		registry: p.registry, workload: p.workload, node: p.node, server: p.server, guests: p.Guests(),
+		next: nextBuild{name: p.next.name, build: p.next.build},
+	}
+}
+
 // UseNode makes another registry run in the place of this source tree's. It is started as ours is, with --addr IP:PORT,
 // --members IP:PORT,IP:PORT,…, --data FOLDER and --insecure (no authentication), and after those with the scenario's
 // own arguments. Roles such as the leader, and properties that are read from what nodes log, are known only if it logs

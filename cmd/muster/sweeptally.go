@@ -1,0 +1,188 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"muster/model/run"
+	"muster/reports"
+	"muster/scenarios"
+	"muster/sweep"
+)
+
+// tally sums up the results of a sweep, and reports how it stands.
+type tally struct {
+	to        io.Writer
+	out       string
+	stopAfter int
+	// fetch puts a run's folder into out.
+	fetch func(context.Context, run.Run) (run.Folder, error)
+
+	mutex sync.Mutex
+	sum   reports.Sweep
+	// status is the exit code so far.
+	status int
+	// made counts the results that were not there before this command, and failed those of them not as expected.
+	made, failed int
+	// marks are how far it was at the last reports, the oldest first.
+	marks []tallyMark
+	// folders are those that were fetched, by the commands that replay their runs; empty where the queue has none.
+	folders map[string]run.Folder
+}
+
+type tallyMark struct {
+	at   time.Time
+	made int
+}
+
+// rateOver is how far back the rate looks, so that it follows when workers come and go.
+const rateOver = 5 * time.Minute
+
+func newTally(to io.Writer, out string, planned, stopAfter int) *tally {
+	return &tally{
+		to: to, out: out, stopAfter: stopAfter, sum: reports.Sweep{Planned: planned},
+		marks: []tallyMark{{at: time.Now()}}, folders: map[string]run.Folder{},
+	}
+}
+
+// take counts a result. It returns false if the sweep is to end.
+func (t *tally) take(r sweep.Result) bool {
+	digest := readDigest(r)
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	for _, failure := range t.sum.Add(digest) {
+		fmt.Fprintf(t.to, "%s seed %d: %s\n", digest.Scenario, digest.Seed, failure)
+	}
+	status := statusOf(digest.Result())
+	t.status = worse(t.status, status)
+	if !r.Earlier {
+		t.made++
+		if status != exitAsExpected {
+			t.failed++
+		}
+	}
+	return t.stopAfter == 0 || t.failed < t.stopAfter
+}
+
+// readDigest returns what a worker handed in, or what there is to say in its place.
+func readDigest(r sweep.Result) (digest reports.Digest) {
+	none := r.GivenUp
+	if none == "" {
+		err := json.Unmarshal(r.Content, &digest)
+		if err == nil {
+			return digest
+		}
+		none = "a result that cannot be read: " + err.Error()
+	}
+	task, _ := readTask(r.Task) // this sweep wrote it
+	digest = resultOf(outcome{job: scenarios.Job{Scenario: task.Scenario, Seed: r.Seed}, err: errors.New(none)}).Digest()
+	if node := task.Nodes.Node.Package; node != "" {
+		digest.Replay += " " + run.CommandLine("--node", node)
+	}
+	if next := task.Nodes.Next.Package; next != "" {
+		digest.Replay += " " + run.CommandLine("--node-next", next)
+	}
+	return digest
+}
+
+// watch prints the progress and updates the reports from time to time, until the context ends.
+func (t *tally) watch(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(reports.SweepRefresh):
+		}
+		t.mutex.Lock()
+		progress := t.progress(true)
+		fmt.Fprintf(t.to, "%s; %d not as expected\n", progress, t.sum.Failed)
+		if err := t.write(ctx, progress); err != nil && ctx.Err() == nil {
+			fmt.Fprintf(t.to, "the reports were not updated: %v\n", err)
+		}
+		t.mutex.Unlock()
+	}
+}
+
+// progress says in a line how far the sweep is and, if it goes on, when it will be done at its present rate.
+func (t *tally) progress(goesOn bool) string {
+	now := time.Now()
+	t.marks = append(t.marks, tallyMark{now, t.made})
+	for now.Sub(t.marks[1].at) >= rateOver {
+		t.marks = t.marks[1:]
+	}
+	line := fmt.Sprintf("%d of %d runs", t.sum.Runs, t.sum.Planned)
+	if earlier := t.sum.Runs - t.made; earlier > 0 {
+		line += fmt.Sprintf(", %d of them from earlier", earlier)
+	}
+	made := t.made - t.marks[0].made
+	if made == 0 {
+		return line
+	}
+	rate := float64(made) / now.Sub(t.marks[0].at).Minutes()
+	line += fmt.Sprintf("; %.1f a minute", rate)
+	const year = 365 * 24 * 60
+	switch minutes := float64(t.sum.Planned-t.sum.Runs) / rate; {
+	case goesOn && minutes > year:
+		line += ", more than a year to go"
+	case goesOn:
+		toGo := time.Duration(minutes * float64(time.Minute)).Round(time.Second)
+		line += fmt.Sprintf(", %v to go, until %s", toGo, now.Add(toGo).Format("Jan 2 15:04"))
+	}
+	return line
+}
+
+// write writes the reports, and fetches the folders that they link to. progress is empty at the end.
+func (t *tally) write(ctx context.Context, progress string) error {
+	return t.sum.Write(ctx, t.out, progress, func(r run.Run) run.Folder {
+		folder, known := t.folders[r.Replay]
+		if known {
+			return folder
+		}
+		folder, err := t.fetch(ctx, r)
+		if err != nil && !errors.Is(err, sweep.ErrNotKept) {
+			if progress == "" { // otherwise there is a next time
+				fmt.Fprintf(t.to, "%s seed %d left no folder: %v\n", r.Scenario, r.Seed, err)
+			}
+			return ""
+		}
+		t.folders[r.Replay] = folder
+		return folder
+	})
+}
+
+// end writes what there is to say in the end, and returns the error with which the command ends.
+func (t *tally) end(command *cobra.Command, swept error) error {
+	fmt.Fprintln(t.to, t.progress(false))
+	if to := command.OutOrStdout(); t.sum.Runs > 0 {
+		for _, failure := range t.sum.Failures() {
+			fmt.Fprintf(to, "%d of %d runs: %s\n  shortest: %s\n",
+				failure.Runs, t.sum.Runs, failure, failure.Shortest[0].Run.Run.Replay)
+		}
+		fmt.Fprintln(to, t.sum.Headline())
+		if err := t.write(context.WithoutCancel(command.Context()), ""); err != nil {
+			swept = errors.Join(swept, err)
+		} else {
+			fmt.Fprintln(to, filepath.Join(t.out, reports.IndexFile))
+		}
+	}
+	goesOn := fmt.Sprintf("%d of %d runs finished; the same command goes on", t.sum.Runs, t.sum.Planned)
+	switch {
+	case command.Context().Err() != nil:
+		return &statusError{exitFailed, errors.New("interrupted: " + goesOn)}
+	case swept != nil:
+		return fmt.Errorf("%w; %s", swept, goesOn)
+	case t.sum.Runs < t.sum.Planned:
+		return &statusError{t.status, fmt.Errorf("stopped by --stop-after %d: %s", t.stopAfter, goesOn)}
+	case t.status != exitAsExpected:
+		return &statusError{code: t.status}
+	}
+	return nil
+}

@@ -1,0 +1,164 @@
+package reports
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"muster/checker"
+)
+
+// Sweep sums up any number of runs without keeping them. The sum does not depend on the order in which they come.
+// The zero value is ready.
+type Sweep struct {
+	// Planned is how many runs there are to be.
+	Planned int
+	// Runs is how many were added, and Failed how many of them were not as expected.
+	Runs, Failed int
+
+	failures  Failures
+	scenarios map[string]*sweptScenario
+}
+
+// sweptScenario sums up the runs of one scenario.
+type sweptScenario struct {
+	title        string
+	runs, failed int
+	endedEarly   sightings
+	verdicts     map[checker.Property]*sweptVerdict
+	times        map[string]*histogram
+}
+
+// sweptVerdict counts the outcomes of a property.
+type sweptVerdict struct {
+	Property                   checker.Property
+	Expected                   checker.Outcome
+	Holds, Violated, Undecided int
+	unexpected                 sightings
+	// refuted: one of the unexpected outcomes was decided.
+	refuted bool
+}
+
+// sightings counts runs that went wrong, and keeps the shortest.
+type sightings struct {
+	runs     int
+	shortest Sighting
+}
+
+func (s *sightings) add(seen Sighting) {
+	if s.runs++; s.runs == 1 || compareSightings(seen, s.shortest) < 0 {
+		s.shortest = seen
+	}
+}
+
+// Add takes a run in. It returns the failures that no run before has shown.
+func (s *Sweep) Add(d Digest) (fresh []Failure) {
+	r, scenario := d.Result(), entryOf(&s.scenarios, d.Scenario)
+	scenario.title = max(scenario.title, d.Title) // a run that was never made has the bare name
+	s.Runs++
+	scenario.runs++
+	if !r.AsExpected() || d.Interrupted != "" {
+		s.Failed++
+		scenario.failed++
+	}
+	if !d.Judged || d.Interrupted != "" {
+		scenario.endedEarly.add(Sighting{d.Lasted, d.Interrupted, r})
+	}
+	for _, v := range r.Verdicts {
+		entryOf(&scenario.verdicts, v.Property).add(r, v)
+	}
+	for name, value := range d.Times {
+		entryOf(&scenario.times, name).add(value, d.Seed)
+	}
+	fresh, _ = s.failures.Add(r)
+	return fresh
+}
+
+func (s *sweptVerdict) add(r Result, v checker.Verdict) {
+	s.Property, s.Expected = v.Property, max(s.Expected, v.Expected) // with some seeds nothing may be expected
+	switch v.Outcome {
+	case checker.Holds:
+		s.Holds++
+	case checker.Violated:
+		s.Violated++
+	default:
+		s.Undecided++
+	}
+	if !v.AsExpected() {
+		s.unexpected.add(r.sighting(v))
+		s.refuted = s.refuted || v.Outcome != checker.Undecided
+	}
+}
+
+// entryOf returns a map's entry. It makes the map and the entry if they are missing.
+func entryOf[K comparable, V any](in *map[K]*V, key K) *V {
+	if *in == nil {
+		*in = map[K]*V{}
+	}
+	if (*in)[key] == nil {
+		(*in)[key] = new(V)
+	}
+	return (*in)[key]
+}
+
+// Failures returns what went wrong, that of most runs first.
+func (s *Sweep) Failures() []Failure { return s.failures.List() }
+
+// Headline says how many runs were not as expected.
+func (s *Sweep) Headline() string {
+	words, _ := sweepHeadline(s.Runs, s.Failed)
+	return words
+}
+
+func sweepHeadline(runs, failed int) (words, mood string) {
+	switch {
+	case runs == 0:
+		return "no runs yet", "quiet"
+	case failed == 0:
+		return plural(runs, "run", "runs") + ", every verdict as expected", "good"
+	}
+	return fmt.Sprintf("%d of %s not as expected", failed, plural(runs, "run", "runs")), "bad"
+}
+
+// sorted returns the scenarios by name.
+func (s *Sweep) sorted() []*sweptScenario {
+	var all []*sweptScenario
+	for _, name := range slices.Sorted(maps.Keys(s.scenarios)) {
+		all = append(all, s.scenarios[name])
+	}
+	return all
+}
+
+// histogram counts values by their first three digits: at most 900 counters for each power of ten.
+type histogram struct {
+	counts map[float64]int
+	runs   int
+	// greatest is the greatest value, and seed the least one that had it.
+	greatest float64
+	seed     uint64
+}
+
+func (h *histogram) add(value float64, seed uint64) {
+	if h.runs++; h.runs == 1 {
+		h.counts = map[float64]int{}
+	}
+	if h.runs == 1 || value > h.greatest || value == h.greatest && seed < h.seed {
+		h.greatest, h.seed = value, seed
+	}
+	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(value, 'e', 2, 64), 64)
+	h.counts[rounded]++
+}
+
+// quantiles returns steps+1 values by nearest rank: the least, and those that 1/steps, 2/steps, … of the runs do not
+// exceed.
+func (h *histogram) quantiles(steps int) []float64 {
+	var found []float64
+	below := 0
+	for _, value := range slices.Sorted(maps.Keys(h.counts)) {
+		for below += h.counts[value]; len(found)*h.runs <= below*steps; {
+			found = append(found, min(value, h.greatest))
+		}
+	}
+	return found
+}

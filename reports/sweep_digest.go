@@ -1,0 +1,82 @@
+package reports
+
+import (
+	"slices"
+	"time"
+
+	"muster/checker"
+	"muster/model/run"
+)
+
+// Digest is what a sweep keeps of a run. It is the same wherever the run was made.
+type Digest struct {
+	Scenario string `json:"scenario"`
+	// Title is the scenario's name with what sets the run apart from the ordinary one.
+	Title       string          `json:"title"`
+	Seed        uint64          `json:"seed"`
+	Replay      string          `json:"replay"`
+	Lasted      time.Duration   `json:"lasted_ns"`
+	Interrupted string          `json:"interrupted,omitempty"`
+	Judged      bool            `json:"judged"`
+	Verdicts    []DigestVerdict `json:"verdicts"`
+	// Times are the figures whose distributions a sweep shows, in milliseconds, by their names.
+	Times map[string]float64 `json:"times,omitempty"`
+}
+
+// DigestVerdict is a verdict. One that is not as expected also says when it first shows, and by what.
+type DigestVerdict struct {
+	Property checker.Property `json:"property"`
+	Outcome  checker.Outcome  `json:"outcome"`
+	Expected checker.Outcome  `json:"expected,omitempty"`
+	T        time.Duration    `json:"t,omitempty"`
+	Says     string           `json:"says,omitempty"`
+}
+
+// sweptTimes names the figures of a digest, in the order in which they are shown.
+var sweptTimes = func() []string {
+	names := []string{"election_ms", "failover_ms", "convergence_ms", "expiry_removed_max_ms"}
+	for _, figure := range []string{"_unavailable_total_ms", "_latency_p99_ms"} {
+		for _, kind := range checker.Kinds {
+			names = append(names, string(kind)+figure)
+		}
+	}
+	return names
+}()
+
+// Digest returns what a sweep keeps of the run.
+func (r Result) Digest() Digest {
+	d := Digest{
+		Scenario: r.Run.Scenario, Title: groups([]Result{r})[0].title(), Seed: r.Run.Seed, Replay: r.Run.Replay,
+		Lasted: r.Run.Lasted, Interrupted: r.Run.Interrupted, Judged: r.Judged, Times: map[string]float64{},
+	}
+	for _, v := range r.Verdicts {
+		short := DigestVerdict{Property: v.Property, Outcome: v.Outcome, Expected: v.Expected}
+		if !v.AsExpected() {
+			seen := r.sighting(v)
+			short.T, short.Says = seen.T, seen.Says
+		}
+		d.Verdicts = append(d.Verdicts, short)
+	}
+	for _, figure := range r.Figures.Values() {
+		// The times of a run that ended early are those of a part of it.
+		if slices.Contains(sweptTimes, figure.Name) && d.Interrupted == "" {
+			d.Times[figure.Name] = figure.Value
+		}
+	}
+	return d
+}
+
+// Result returns the run and its verdicts as far as the digest has them.
+func (d Digest) Result() Result {
+	r := Result{Judged: d.Judged, Run: run.Run{
+		Scenario: d.Scenario, Seed: d.Seed, Replay: d.Replay, Lasted: d.Lasted, Interrupted: d.Interrupted,
+	}}
+	for _, short := range d.Verdicts {
+		v := checker.Verdict{Property: short.Property, Outcome: short.Outcome, Expected: short.Expected}
+		if !v.AsExpected() {
+			v.Evidence = []checker.Evidence{{T: short.T, Text: short.Says}}
+		}
+		r.Verdicts = append(r.Verdicts, v)
+	}
+	return r
+}

@@ -1,0 +1,66 @@
+package reports
+
+import (
+	"fmt"
+	"strconv"
+)
+
+// junit returns a suite for each scenario, with a case for each property over all seeds and the distributions as its
+// properties. Names hold no counts, so that CI can follow a case from sweep to sweep. A sweep that is not complete has
+// one more case, which is skipped.
+func (s *Sweep) junit(unfinished string) junitSuites {
+	all := junitSuites{Name: "muster", Time: junitTime(0)}
+	for _, scenario := range s.sorted() {
+		all.add(scenario.suite())
+	}
+	if unfinished != "" {
+		suite := junitSuite{Name: "sweep", Time: junitTime(0), Skipped: 1}
+		suite.newCase("all runs are made").Skipped = &junitResult{Message: unfinished}
+		all.add(suite)
+	}
+	return all
+}
+
+func (s *sweptScenario) suite() junitSuite {
+	suite := junitSuite{Name: s.title, Time: junitTime(0), Properties: []junitProperty{{"runs", strconv.Itoa(s.runs)}}}
+	for _, name := range sweptTimes {
+		if h := s.times[name]; h != nil {
+			for i, value := range h.summary() {
+				suite.Properties = append(suite.Properties,
+					junitProperty{name + "." + summaryNames[i], strconv.FormatFloat(value, 'f', -1, 64)})
+			}
+		}
+	}
+	if whole := suite.newCase("runs get to their end"); s.endedEarly.runs > 0 {
+		whole.Error = s.endedEarly.result(s.runs, "ended early")
+		suite.Errors++
+	}
+	for _, property := range propertiesIn(s.verdicts) {
+		one, v := suite.newCase(string(property)), s.verdicts[property]
+		wrong := v.unexpected.result(s.runs, fmt.Sprintf("expected %s; it holds in %d, is violated in %d, undecided in %d",
+			v.Expected, v.Holds, v.Violated, v.Undecided))
+		switch {
+		case v.refuted:
+			one.Failure = wrong
+			suite.Failures++
+		case v.unexpected.runs > 0:
+			one.Error = wrong
+			suite.Errors++
+		}
+	}
+	return suite
+}
+
+// newCase adds a case that has passed, and returns it.
+func (s *junitSuite) newCase(name string) *junitCase {
+	s.Tests++
+	s.Cases = append(s.Cases, junitCase{Name: name, Classname: "muster." + anchor(s.Name), Time: junitTime(0)})
+	return &s.Cases[len(s.Cases)-1]
+}
+
+func (s sightings) result(runs int, what string) *junitResult {
+	return &junitResult{
+		Message: fmt.Sprintf("%d of %s: %s", s.runs, plural(runs, "run", "runs"), what),
+		Text:    fmt.Sprintf("at %s: %s\nreplay: %s\n", moment(s.shortest.T), s.shortest.Says, s.shortest.Run.Run.Replay),
+	}
+}

@@ -1,0 +1,163 @@
+package reports
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"muster/model/run"
+	"muster/reports/plots"
+)
+
+// SweepRefresh is how often the page of a sweep that runs loads itself again.
+const SweepRefresh = 20 * time.Second
+
+// Write writes index.html, junit.xml and summary.md into the folder out, each whole or not at all. progress says how a
+// sweep that still runs stands; it is empty at the end. folderOf returns a run's folder in out, or "" if it has none.
+func (s *Sweep) Write(ctx context.Context, out, progress string, folderOf func(run.Run) run.Folder) error {
+	shown := s.page(progress, folderOf)
+	var junit bytes.Buffer
+	if err := writeJUnit(&junit, s.junit(shown.Progress)); err != nil {
+		return err
+	}
+	return errors.Join(
+		run.Folder(out).WriteFile("junit.xml", junit.Bytes()),
+		run.Folder(out).WriteFile("summary.md", shown.markdown()),
+		writeIndex(ctx, out, "sweep.html", shown, shown.Pictures),
+	)
+}
+
+// sweepPage is what the template sweep.html and the Markdown summary show.
+type sweepPage struct {
+	Headline, Mood string
+	// Progress is empty once all runs are made. Refresh is in seconds, and zero once the sweep has ended.
+	Progress  string
+	Refresh   float64
+	Failures  []sweepFailure
+	Scenarios []sweepSection
+	Pictures  []shownPicture
+}
+
+type sweepFailure struct {
+	Runs          int
+	Says, Command string
+	Shortest      []sweepLink
+}
+
+type sweepLink struct{ Name, Link string }
+
+type sweepSection struct {
+	Title, Anchor, Headline, Mood string
+	Verdicts                      []*sweptVerdict
+	Times                         []sweepTime
+}
+
+// sweepTime is the distribution of a figure. Values are its least, median, 90th and 99th percentile and greatest.
+type sweepTime struct {
+	Name   string
+	Runs   int
+	Values []string
+	Seed   uint64
+}
+
+func (s *Sweep) page(progress string, folderOf func(run.Run) run.Folder) sweepPage {
+	p := sweepPage{Pictures: distributions(s.samplesOf, everyPercentile)}
+	p.Headline, p.Mood = sweepHeadline(s.Runs, s.Failed)
+	if progress != "" {
+		p.Progress, p.Refresh = "Running: "+progress+".", SweepRefresh.Seconds()
+	} else if s.Runs < s.Planned {
+		p.Progress = fmt.Sprintf("Stopped after %d of %d runs.", s.Runs, s.Planned)
+	}
+	for _, f := range s.Failures() {
+		one := sweepFailure{Runs: f.Runs, Says: f.String(), Command: f.Shortest[0].Run.Run.Replay}
+		for _, seen := range f.Shortest {
+			r := seen.Run.Run
+			link := sweepLink{Name: fmt.Sprintf("%s seed %d", r.Scenario, r.Seed)}
+			if folder := folderOf(r); folder != "" {
+				link.Link = filepath.Base(string(folder)) + "/" + run.ReportFile
+			}
+			one.Shortest = append(one.Shortest, link)
+		}
+		p.Failures = append(p.Failures, one)
+	}
+	for _, scenario := range s.sorted() {
+		p.Scenarios = append(p.Scenarios, scenario.section())
+	}
+	return p
+}
+
+func (s *sweptScenario) section() sweepSection {
+	one := sweepSection{Title: s.title, Anchor: anchor(s.title)}
+	one.Headline, one.Mood = sweepHeadline(s.runs, s.failed)
+	for _, property := range propertiesIn(s.verdicts) {
+		one.Verdicts = append(one.Verdicts, s.verdicts[property])
+	}
+	for _, name := range sweptTimes {
+		if h := s.times[name]; h != nil {
+			row := sweepTime{Name: figureName(name), Runs: h.runs, Seed: h.seed}
+			for _, value := range h.summary() {
+				row.Values = append(row.Values, milliseconds(value))
+			}
+			one.Times = append(one.Times, row)
+		}
+	}
+	return one
+}
+
+// summaryNames name the values of histogram.summary.
+var summaryNames = [...]string{"min", "p50", "p90", "p99", "max"}
+
+func (h *histogram) summary() [len(summaryNames)]float64 {
+	p := h.quantiles(100)
+	return [...]float64{p[0], p[50], p[90], p[99], h.greatest}
+}
+
+const everyPercentile = everyRun + " Of more than 100 runs, the one at each percentile is shown."
+
+// samplesOf returns a figure of all scenarios that measured it, in seconds.
+func (s *Sweep) samplesOf(name string) []plots.Sample {
+	var samples []plots.Sample
+	for _, scenario := range s.sorted() {
+		if h := scenario.times[name]; h != nil {
+			values := h.quantiles(min(h.runs, 100))[1:]
+			for i := range values {
+				values[i] /= 1000
+			}
+			sample := plots.Sample{Name: scenario.title, Values: values}
+			if h.runs > len(values) {
+				sample.Name += ", percentiles"
+			}
+			samples = append(samples, sample)
+		}
+	}
+	return samples
+}
+
+// markdown returns the page as the summary of a CI job.
+func (p sweepPage) markdown() []byte {
+	text := fmt.Appendf(nil, "## muster sweep: %s\n", p.Headline)
+	if p.Progress != "" {
+		text = fmt.Appendf(text, "\n%s\n", p.Progress)
+	}
+	if len(p.Failures) > 0 {
+		text = append(text, "\n| runs | what went wrong | the shortest run |\n|--:|---|---|\n"...)
+	}
+	for _, f := range p.Failures {
+		text = fmt.Appendf(text, "| %d | %s | `%s` |\n", f.Runs, cell(f.Says), cell(f.Command))
+	}
+	for _, s := range p.Scenarios {
+		text = fmt.Appendf(text, "\n### %s: %s\n", cell(s.Title), s.Headline)
+		if len(s.Times) > 0 {
+			text = append(text, "\n| time | runs | least | median | 90 % | 99 % | greatest | its seed |\n"+
+				"|---|--:|--:|--:|--:|--:|--:|--:|\n"...)
+		}
+		for _, t := range s.Times {
+			text = fmt.Appendf(text, "| %s | %d | %s | %d |\n", t.Name, t.Runs, strings.Join(t.Values, " | "), t.Seed)
+		}
+	}
+	return text
+}

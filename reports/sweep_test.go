@@ -1,0 +1,66 @@
+package reports_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/model/run"
+	"muster/reports"
+)
+
+// sweptFiles sums up seeds 0 to runs-1 in a shuffled order, and returns the reports. With seed N a failover takes N+1
+// ms. Seeds 7, 107, 207, … lose a write, the greater the sooner.
+func sweptFiles(t *testing.T, runs int, order uint64) map[string]string {
+	sum := reports.Sweep{Planned: 1000}
+	for _, seed := range rand.New(rand.NewPCG(order, 0)).Perm(runs) {
+		v := checker.Verdict{Property: checker.Durable, Outcome: checker.Holds, Expected: checker.Holds}
+		if seed%100 == 7 {
+			v.Outcome = checker.Violated
+			v.Evidence = []checker.Evidence{{T: time.Hour - time.Duration(seed), Text: fmt.Sprint("lost <write> ", seed)}}
+		}
+		sum.Add(reports.Result{
+			Run:    run.Run{Scenario: "calm", Protocol: "grpc", Seed: uint64(seed), Replay: fmt.Sprint("again ", seed)},
+			Judged: true, Verdicts: []checker.Verdict{v},
+			Figures: checker.Figures{Failovers: []checker.Failover{{Write: new(float64(seed + 1))}}},
+		}.Digest())
+	}
+	out := t.TempDir()
+	require.NoError(t, sum.Write(t.Context(), out, "", func(r run.Run) run.Folder {
+		return run.Folder(filepath.Join(out, fmt.Sprint("calm-seed", r.Seed)))
+	}))
+	files := map[string]string{}
+	for _, name := range []string{"index.html", "junit.xml", "summary.md"} {
+		text, err := os.ReadFile(filepath.Join(out, name))
+		require.NoError(t, err)
+		files[name] = string(text)
+	}
+	return files
+}
+
+func TestASweepShowsAllSeeds(t *testing.T) {
+	whole, part := sweptFiles(t, 1000, 1), sweptFiles(t, 3, 1)
+	require.Equal(t, whole, sweptFiles(t, 1000, 2), "the order of the runs changes nothing")
+	for _, c := range []struct{ text, want string }{
+		{whole["index.html"], "10 of 1000 runs not as expected"},
+		{whole["index.html"], `<a href="calm-seed707/report.html">`},
+		{whole["index.html"], "calm [grpc], percentiles (100)"},
+		{whole["junit.xml"], `name="failover_ms.p99" value="990"`},
+		{whole["junit.xml"], `tests="2" failures="1" errors="0" skipped="0"`},
+		{whole["junit.xml"], "10 of 1000 runs: expected holds; it holds in 990, is violated in 10, undecided in 0"},
+		{whole["summary.md"], "| 10 | durable violated: lost &lt;write> 907 | `again 907` |"},
+		{whole["summary.md"], "| 1000 | 1.00\u00a0ms | 500\u00a0ms | 900\u00a0ms | 990\u00a0ms | 1.00\u00a0s | 999 |"},
+		{part["index.html"], "Stopped after 3 of 1000 runs."},
+		{part["junit.xml"], `name="failover_ms.p50" value="2"`},
+		{part["junit.xml"], `tests="3" failures="0" errors="0" skipped="1"`},
+	} {
+		require.Contains(t, c.text, c.want)
+	}
+	require.NotContains(t, part["index.html"], `http-equiv="refresh"`)
+}

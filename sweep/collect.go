@@ -1,0 +1,143 @@
+package sweep
+
+import (
+	"context"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/nats-io/nats.go/jetstream"
+)
+
+// jobSet is a set of jobs that goroutines may share.
+type jobSet struct {
+	mutex sync.Mutex
+	bits  map[Job]uint64 // a key stands for 64 seeds in a row
+}
+
+func (s *jobSet) has(j Job) bool {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.bits[Job{j.Task, j.Seed / 64}]&(1<<(j.Seed%64)) != 0
+}
+
+func (s *jobSet) add(j Job) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.bits[Job{j.Task, j.Seed / 64}] |= 1 << (j.Seed % 64)
+}
+
+// collector reads the results of a build in the order in which they came, and tells of each of a plan's once.
+type collector struct {
+	plan  Plan
+	tasks map[string]Task // by their keys
+	tell  func(Result) bool
+	told  jobSet
+	// earlier is how many of the next messages were there before the sweep began.
+	earlier int
+	// left is how many results are still wanted.
+	left int
+
+	queue    *Queue
+	results  jetstream.Stream
+	messages jetstream.MessagesContext
+	// last is the number in the stream of the last message that was read.
+	last uint64
+}
+
+func (q *Queue) newCollector(
+	ctx context.Context, plan Plan, results jetstream.Stream, tell func(Result) bool,
+) (c *collector, err error) {
+	c = &collector{plan: plan, tasks: map[string]Task{}, tell: tell, queue: q, results: results}
+	c.told.bits = map[Job]uint64{}
+	for _, group := range plan.Groups {
+		for _, task := range group {
+			c.tasks[task.Key()] = task
+		}
+	}
+	c.left = len(c.tasks) * plan.Seeds
+	c.earlier, err = c.open(ctx)
+	return c, err
+}
+
+// open begins to read after the last message, and returns how many are there to be read.
+func (c *collector) open(ctx context.Context) (pending int, err error) {
+	err = c.queue.insist(ctx, patience, func(ctx context.Context) error {
+		consumer, err := c.results.OrderedConsumer(ctx, jetstream.OrderedConsumerConfig{
+			FilterSubjects: []string{resultSubject + c.plan.Build.Hash + ".>", givenUp + c.plan.Build.Hash + ".>"},
+			DeliverPolicy:  jetstream.DeliverByStartSequencePolicy, OptStartSeq: c.last + 1,
+			MaxResetAttempts: 1, // the library's own attempts never end, and heed no context
+		})
+		if err != nil {
+			return err
+		}
+		pending = int(consumer.CachedInfo().NumPending)
+		c.messages, err = consumer.Messages()
+		return err
+	})
+	return pending, err
+}
+
+func (c *collector) close() {
+	if c.messages != nil {
+		c.messages.Stop()
+		c.messages = nil
+	}
+}
+
+// read waits for the next message, across restarts of the queue.
+func (c *collector) read(ctx context.Context) (message jetstream.Msg, err error) {
+	for {
+		err = c.queue.attempt(ctx, patience, func(ctx context.Context) error {
+			if message, err = c.messages.Next(jetstream.NextContext(ctx)); err != nil {
+				return err
+			}
+			about, err := message.Metadata()
+			if err == nil {
+				c.last = about.Sequence.Stream
+			}
+			return err
+		})
+		if err == nil || ctx.Err() != nil {
+			return message, context.Cause(ctx)
+		}
+		c.close()
+		if _, err := c.open(ctx); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// next waits for one message, and tells of it if it is a result that is still wanted.
+func (c *collector) next(ctx context.Context) error {
+	message, err := c.read(ctx)
+	if err != nil {
+		return err
+	}
+	job, planned := c.jobOf(message.Subject())
+	result := Result{Job: job, Content: message.Data(), Earlier: c.earlier > 0}
+	c.earlier = max(c.earlier-1, 0)
+	if !planned || c.told.has(job) {
+		return nil
+	}
+	if strings.HasPrefix(message.Subject(), givenUp) {
+		result.Content, result.GivenUp = nil, string(message.Data())
+	}
+	c.told.add(job)
+	c.left--
+	if !c.tell(result) {
+		c.left = 0
+	}
+	return nil
+}
+
+// jobOf returns the job of a subject such as muster.result.BUILD.TASK.SEED, and whether it is one of the plan's.
+func (c *collector) jobOf(subject string) (job Job, planned bool) {
+	words := strings.Split(subject, ".")
+	if len(words) != 5 {
+		return Job{}, false
+	}
+	task, known := c.tasks[words[3]]
+	seed, err := strconv.ParseUint(words[4], 10, 64)
+	return Job{task, seed}, err == nil && known && seed-c.plan.First < uint64(c.plan.Seeds) // seeds may wrap around
+}

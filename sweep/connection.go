@@ -1,0 +1,151 @@
+package sweep
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/url"
+	"regexp"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+)
+
+// Queue is a connection to a NATS server.
+type Queue struct {
+	connection *nats.Conn
+	stream     jetstream.JetStream
+	// address is the one that messages show, without secrets.
+	address string
+
+	mutex sync.Mutex
+	// link is cancelled, and replaced, whenever the connection breaks.
+	link context.Context
+	cut  context.CancelFunc
+}
+
+// Login is what a queue wants to see besides the password or token in its address. All may be empty.
+type Login struct {
+	// Credentials is a file as nsc writes it.
+	Credentials string
+	// Authority is a PEM file with the certificate authorities that may sign the server's certificate.
+	Authority string
+	// Certificate and Key are the client's PEM files, for mutual TLS.
+	Certificate, Key string
+}
+
+// answerTime is how long a queue may take to let a client in, or to answer: simulations may keep all processors busy.
+const answerTime = time.Minute
+
+// ErrUnreachable is what Connect returns if no server answers. Unlike a refused login, that may pass.
+var ErrUnreachable = errors.New("no queue")
+
+// secrets matches the name and password, or the token, of an address. Of a list of addresses it leaves the last host.
+var secrets = regexp.MustCompile(`^(\w+://)?.*@`)
+
+// Connect connects to the queue at an address such as nats://name:password@host:4222, or tls://host:4222.
+func Connect(address string, login Login) (*Queue, error) {
+	q := &Queue{address: secrets.ReplaceAllString(address, "$1")}
+	q.link, q.cut = context.WithCancel(context.Background())
+	options := []nats.Option{
+		nats.Name("muster"), nats.Timeout(answerTime), nats.MaxReconnects(-1), nats.ReconnectWait(time.Second / 4),
+		nats.DisconnectErrHandler(q.disconnected),
+	}
+	if login.Credentials != "" {
+		options = append(options, nats.UserCredentials(login.Credentials))
+	}
+	if login.Authority != "" {
+		options = append(options, nats.RootCAs(login.Authority))
+	}
+	if login.Certificate != "" {
+		options = append(options, nats.ClientCert(login.Certificate, login.Key))
+	}
+	var err error
+	var malformed *url.Error // its text holds the password
+	var network *net.OpError
+	switch q.connection, err = nats.Connect(address, options...); {
+	case errors.As(err, &malformed):
+		return nil, fmt.Errorf("queue %s: want nats://NAME:PASSWORD@HOST:PORT, with the password URL-encoded", q.address)
+	case errors.Is(err, nats.ErrNoServers), errors.Is(err, io.EOF), errors.As(err, &network) && network.Op == "dial":
+		return nil, fmt.Errorf("%w at %s: %w", ErrUnreachable, q.address, err)
+	case err != nil:
+		return nil, fmt.Errorf("queue %s: %w", q.address, err)
+	}
+	if q.stream, err = jetstream.New(q.connection, jetstream.WithDefaultTimeout(answerTime)); err != nil {
+		q.Close()
+		return nil, fmt.Errorf("queue %s: %w", q.address, err)
+	}
+	return q, nil
+}
+
+// Close ends the connection.
+func (q *Queue) Close() { q.connection.Close() }
+
+func (q *Queue) disconnected(*nats.Conn, error) {
+	q.mutex.Lock()
+	defer q.mutex.Unlock()
+	q.cut()
+	q.link, q.cut = context.WithCancel(context.Background())
+}
+
+// attempt calls do with a context that ends after a time, or when the connection breaks: no answer will come then.
+func (q *Queue) attempt(ctx context.Context, limit time.Duration, do func(context.Context) error) error {
+	ctx, stop := context.WithTimeout(ctx, limit)
+	defer stop()
+	q.mutex.Lock()
+	forget := context.AfterFunc(q.link, stop)
+	q.mutex.Unlock()
+	defer forget()
+	return do(ctx)
+}
+
+// Pauses between attempts at a queue that does not answer.
+const (
+	firstPause   = 50 * time.Millisecond
+	longestPause = 2 * time.Second
+)
+
+// insist does something with the queue again and again, since a queue may be restarted at any time. It gives up when
+// the context ends, after patience, and if the queue says that it has no room.
+func (q *Queue) insist(ctx context.Context, patience time.Duration, do func(context.Context) error) error {
+	began := time.Now()
+	for pause := firstPause; ; pause = min(2*pause, longestPause) {
+		// Each attempt has more time than all before it, so that a large file gets through a slow network.
+		err := q.attempt(ctx, 10*time.Second+time.Since(began), do)
+		switch {
+		case err == nil:
+			return nil
+		case ctx.Err() != nil:
+			return context.Cause(ctx)
+		case q.connection.IsClosed():
+			return fmt.Errorf("queue %s: %w", q.address, err)
+		case full(err):
+			return fmt.Errorf("queue %s has no room: %w", q.address, err)
+		case time.Since(began) > patience && errors.Is(err, ErrNoSweep):
+			return fmt.Errorf("%w at %s for %v", err, q.address, patience)
+		case time.Since(began) > patience:
+			return fmt.Errorf("queue %s did not answer for %v: %w", q.address, patience, err)
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+		}
+	}
+}
+
+// Codes by which JetStream says that it cannot store any more.
+const (
+	codeNoResources = 10023
+	codeNoStorage   = 10047
+	codeNotStored   = 10077
+)
+
+func full(err error) bool {
+	var said *jetstream.APIError
+	return errors.As(err, &said) &&
+		(said.ErrorCode == codeNoResources || said.ErrorCode == codeNoStorage || said.ErrorCode == codeNotStored)
+}

@@ -1,0 +1,89 @@
+package sweep
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"time"
+)
+
+// Pieces hold so many seeds at most. Towards the end they are smaller, one shareth of what is left, so that all workers
+// come to their end together.
+const (
+	mostSeeds = 16
+	shares    = 512
+)
+
+// mostWaiting is how many pieces wait for a worker at most, so that the queue does not grow with the seeds to come.
+const mostWaiting = 2048
+
+// supply hands out what is not done, until the context ends or the queue fails. If the queue runs dry before, it may
+// have lost pieces in a crash: what is missing is handed out again.
+func (q *Queue) supply(ctx context.Context, plan Plan, done *jobSet) (err error) {
+	for err == nil {
+		if err = q.handOut(ctx, plan, done); err == nil {
+			err = q.await(ctx, longestPause, func(waiting, taken int) bool { return waiting+taken == 0 })
+		}
+	}
+	return fmt.Errorf("handing out work: %w", err)
+}
+
+// handOut puts all work into the queue that is not done yet.
+func (q *Queue) handOut(ctx context.Context, plan Plan, done *jobSet) error {
+	room := 0
+	hasRoom := func(waiting, _ int) bool {
+		room = mostWaiting - waiting
+		return room >= mostWaiting/4
+	}
+	for at := 0; at < plan.Seeds; {
+		count := min(max((plan.Seeds-at)/shares, 1), mostSeeds)
+		for _, group := range plan.Groups {
+			p := piece{Build: plan.Build, Tasks: group}
+			for i := range count {
+				seed := plan.First + uint64(at+i)
+				for _, task := range group {
+					if !done.has(Job{task, seed}) {
+						p.Seeds = append(p.Seeds, seed)
+						break
+					}
+				}
+			}
+			if len(p.Seeds) == 0 {
+				continue
+			}
+			text, err := json.Marshal(p)
+			if err != nil {
+				return err
+			}
+			if room == 0 {
+				if err := q.await(ctx, 0, hasRoom); err != nil {
+					return err
+				}
+			}
+			room--
+			if err := q.put(ctx, patience, workStream, workSubject+rand.Text(), text); err != nil {
+				return err
+			}
+		}
+		at += count
+	}
+	return nil
+}
+
+// await asks how many pieces wait and how many are taken, first after a pause, until ready is content.
+func (q *Queue) await(ctx context.Context, pause time.Duration, ready func(waiting, taken int) bool) (err error) {
+	for is := false; !is && err == nil; pause = longestPause {
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+		err = q.insist(ctx, patience, func(ctx context.Context) error {
+			consumer, err := q.stream.Consumer(ctx, workStream, workers)
+			is = err == nil && ready(int(consumer.CachedInfo().NumPending), consumer.CachedInfo().NumAckPending)
+			return err
+		})
+	}
+	return err
+}
