@@ -164,8 +164,8 @@ func (c linearizability) contradicted(
 		}
 		e := evidenceOf(f.read, service, text)
 		e.Instance = f.key.String()
-		if i == 0 {
-			e.Orders = f.orders()
+		if i == 0 && f.behind > 0 {
+			e.Orders = f.orders(steps, newBudget(ctx, maximumSteps, time.Now().Add(in.Bounds.Linearize)))
 		}
 		if i == drawn {
 			e = c.pictured(ctx, in, e, until(only(steps, f.key), f.read.returned), service)
@@ -189,9 +189,11 @@ func (c linearizability) disordered(
 	}
 	text := fmt.Sprintf("every order that explains the lists %s until then is at odds with this one: it shows %s",
 		of, culprit.listing)
-	return []wrongList{
-		{Evidence: c.pictured(ctx, in, evidenceOf(culprit, service, text), until(steps, culprit.returned), service)},
-	}
+	e := evidenceOf(culprit, service, text)
+	e.Orders = whyNoOrder(slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
+		return s.invoked > culprit.returned || s.reads && s.returned > culprit.returned
+	}), b)
+	return []wrongList{{Evidence: c.pictured(ctx, in, e, until(steps, culprit.returned), service)}}
 }
 
 // pictured adds a picture to a piece of evidence.

@@ -330,6 +330,7 @@ func BenchmarkLinearizable(b *testing.B) {
 			drawn{services: 1, keys: 20, clients: 10, operations: 3000, unknown: 0.02}, false},
 		{"3000 operations on one service, 2 % unknown, one stale list",
 			drawn{services: 1, keys: 20, clients: 10, operations: 3000, unknown: 0.02}, true},
+		{"100000 operations, one stale list", drawn{services: 5, keys: 5, clients: 10, operations: 100_000}, true},
 	}
 	for _, benchmark := range benchmarks {
 		b.Run(benchmark.name, func(b *testing.B) {

@@ -16,8 +16,6 @@ type contradiction struct {
 	key  model.InstanceKey
 	// why in words, beginning with what the list shows.
 	why string
-	// on are the writes on the instance.
-	on *writesOn
 	// behind is how old the news was that the list missed when it was asked for; 0 if it shows what nobody wrote.
 	behind time.Duration
 }
@@ -50,7 +48,7 @@ func contradictions(steps []step) []contradiction {
 			}
 			why, behind := contradict(sight{read.listing.Shows(key), read.invoked, read.returned}, on)
 			if why != "" {
-				found = append(found, contradiction{read, key, why, on, behind})
+				found = append(found, contradiction{read, key, why, behind})
 				break
 			}
 		}
@@ -90,33 +88,17 @@ func (of *writesOn) lastShowing(s sight) (last *step) {
 	return last
 }
 
-// orders explains a contradiction with the few operations that it takes to see it: the list, the last write that left
-// what it shows, and the write that replaced that. For each order of them it gives the reason why it cannot be. It is
-// empty if nobody wrote what the list shows.
-func (c contradiction) orders() string {
-	read := c.read
-	s := sight{read.listing.Shows(c.key), read.invoked, read.returned}
-	_, replaced := c.on.explain(s)
-	if replaced == nil {
-		return ""
+// orders explains a contradiction among the steps of its service. Other lists are left out, unless it takes them to
+// show when a write took effect.
+func (c contradiction) orders(steps []step, b *budget) string {
+	steps = only(steps, c.key)
+	alone := slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
+		return s.invoked > c.read.returned || s.reads && (s.client != c.read.client || s.op != c.read.op)
+	})
+	if search(alone, b) == unordered {
+		steps = alone
 	}
-	cause := c.on.lastShowing(s)
-	if cause == nil && s.shows != "" {
-		return ""
-	}
-	left := replaced.write.Shows()
-	if left == "" {
-		left = "nothing"
-	}
-	last := fmt.Sprintf("C before B cannot be: B had taken effect by %s, and C was asked for at %s",
-		seconds(replaced.returned), seconds(read.invoked))
-	b := fmt.Sprintf("B, %s by %s", replaced.write, replaced.client)
-	if cause == nil {
-		return fmt.Sprintf("These two have no order: %s; C, this list. B before C: C would show %s. %s.", b, left, last)
-	}
-	return fmt.Sprintf("These three have no order: A, %s by %s; %s; C, this list. A, B, C: C would show %s. "+
-		"B, A, C cannot be: A had taken effect by %s, and B not before %s. %s.",
-		cause.write, cause.client, b, left, seconds(cause.returned), seconds(replaced.invoked), last)
+	return whyNoOrder(steps, b)
 }
 
 // telling picks so many contradictions at most: the one that missed the oldest news first, then those that returned

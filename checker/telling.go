@@ -58,6 +58,11 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 		}
 		e := v.Evidence[0]
 		first = min(first, e.T)
+		shown := fmt.Sprintf("%s: %s", e.operation(), e.Text)
+		if e.Instance == "" && e.Orders != "" && !told[e.Orders] { // no one instance's life shows it
+			told[e.Orders] = true
+			lives = append(lives, sentence(e.T, v.Property, Clause{e.Orders, shown}))
+		}
 		if e.Service == nil || e.Instance == "" || told[e.Service.String()+e.Instance] || len(lives) == mostLives {
 			continue
 		}
@@ -67,12 +72,8 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 			if len(life) == 0 {
 				continue
 			}
-			shown := fmt.Sprintf("%s: %s", e.operation(), e.Text)
 			if e.Orders != "" {
-				life = append(life,
-					Clause{fmt.Sprintf("%s listed it to %s at %s as if that had not been.",
-						e.Node, e.Client, tenths(e.T)), shown},
-					Clause{e.Orders, shown})
+				life = append(life, Clause{e.Orders, shown})
 			}
 			if v.Property == Kept { // what is wrong is over soon, and shows in no one's list later
 				life = slices.Insert(life, 0, Clause{fmt.Sprintf("At %s %s.", tenths(e.T), e.Text), shown})
@@ -192,13 +193,17 @@ func lifeOf(in Input, ephemeral bool, e Evidence) (life []Clause, at time.Durati
 		return nil, 0
 	}
 	end := endOf(in)
+	// A list without a place in any order is held against the last write that it had to know of.
+	list := slices.IndexFunc(r.views, func(v view) bool {
+		return e.Orders != "" && v.client == e.Client && v.op == e.Op
+	})
 	var write, sign *action // the last acknowledged write before the evidence, and the last sign of life
 	for i := range actions {
 		a := &actions[i]
 		if a.invoked > e.T {
 			break
 		}
-		if a.call != model.Beat && a.acknowledged() {
+		if a.call != model.Beat && a.acknowledged() && (list < 0 || a.returned < r.views[list].asked) {
 			write = a
 		}
 		if signOfLife(*a) {
@@ -219,6 +224,9 @@ func lifeOf(in Input, ephemeral bool, e Evidence) (life []Clause, at time.Durati
 		since = write.invoked
 		did = Clause{fmt.Sprintf("%s acknowledged %s's %s of %s at %s",
 			write.node, write.client, nouns[write.call], name, tenths(write.returned)), write.operation()}
+	case actions[0].acknowledged():
+		did = Clause{fmt.Sprintf("%s asked to %s %s at %s",
+			actions[0].client, actions[0].call, name, tenths(since)), actions[0].operation()}
 	default:
 		did = Clause{fmt.Sprintf("%s tried to %s %s at %s and got no answer",
 			actions[0].client, actions[0].call, name, tenths(since)), actions[0].operation()}
@@ -246,6 +254,13 @@ func lifeOf(in Input, ephemeral bool, e Evidence) (life []Clause, at time.Durati
 	}
 	last := &life[len(life)-1]
 	last.Text = strings.TrimSuffix(last.Text, ";") + "."
+	if list >= 0 && write != nil &&
+		showing(r.views[list], write.id.key) != model.NewWrite(write.call, write.instance).Shows() {
+		life = append(life, Clause{
+			fmt.Sprintf("%s listed it to %s at %s as if that had not been.", e.Node, e.Client, tenths(e.T)),
+			fmt.Sprintf("%s: %s", e.operation(), e.Text),
+		})
+	}
 	return life, since
 }
 

@@ -52,10 +52,30 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 			persistentStory().registers("a", instance(1, "1"), 10, 11).registers("b", instance(1, "2"), 12, 13).
 				lists("c", 14, 15, instance(1, "1")),
 			Linearizable, []string{
-				`These three have no order: A, register 10.0.0.1:80#DEFAULT weight 1 {version: "1"} by a; B, register 10.0.0.1:80#DEFAULT weight 1 {version: "2"} by b; C, this list.`,
-				`A, B, C: C would show weight 1 {version: "2"}.`,
-				"B, A, C cannot be: A had taken effect by 11.000 s, and B not before 12.000 s.",
-				"C before B cannot be: B had taken effect by 13.000 s, and C was asked for at 14.000 s.",
+				`These 3 operations have no order: A, register 10.0.0.1:80 weight 1 {version: "1"} by a`,
+				"Their times put A before B and B before C.",
+				`In an order that begins ABC, C would show 10.0.0.1:80 weight 1 {version: "2"}.`,
+			},
+		},
+		"a list that goes back behind another": {
+			persistentStory().registers("z", instance(2, "1"), 1, 2).registers("a", instance(1, "1"), 10, 20).
+				lists("b", 11, 12, instance(1, "1"), instance(2, "1")).lists("c", 14, 15, instance(2, "1")),
+			Linearizable, []string{
+				"These 3 operations have no order", "by c, which shows nothing (14.000–15.000 s).",
+				"Their times put B before C.",
+				`In an order that begins ABC, C would show 10.0.0.1:80 weight 1 {version: "1"}.`,
+				"In an order that begins B, B would show no instances.",
+			},
+		},
+		"two lists that saw two writes in different orders": {
+			persistentStory().registers("z", instance(3, "1"), 1, 2).lists("z", 3, 4, instance(3, "1")).
+				registers("a", instance(1, "1"), 10, 20).registers("b", instance(2, "1"), 11, 20).
+				lists("c", 12, 15, instance(1, "1"), instance(3, "1")).
+				lists("d", 13, 16, instance(2, "1"), instance(3, "1")),
+			Linearizable, []string{
+				"These 4 operations have no order: A, register 10.0.0.1:80",
+				"In an order that begins ABC or BAC or BDAC, C would show 10.0.0.1:80",
+				"In an order that begins D, D would show no instances.",
 			},
 		},
 	} {

@@ -201,15 +201,20 @@ func (l Listing) Shows(key InstanceKey) string {
 }
 
 // Only returns the listing as far as one instance is concerned.
-func (l Listing) Only(key InstanceKey) Listing {
-	var only Listing
+func (l Listing) Only(key InstanceKey) Listing { return l.part(key, true) }
+
+// Without returns the listing as far as all other instances are concerned.
+func (l Listing) Without(key InstanceKey) Listing { return l.part(key, false) }
+
+// part returns the entries that have a key, or those that do not.
+func (l Listing) part(key InstanceKey, have bool) (part Listing) {
 	for _, e := range l.entries {
-		if e.key == key {
-			only.twice = only.twice || len(only.entries) > 0
-			only.entries = append(only.entries, e)
+		if n := len(part.entries); (e.key == key) == have {
+			part.twice = part.twice || n > 0 && part.entries[n-1].key == e.key
+			part.entries = append(part.entries, e)
 		}
 	}
-	return only
+	return part
 }
 
 // Keys of the listed instances, sorted.

@@ -1,0 +1,60 @@
+package checker
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+)
+
+// TestFewOperationsProveAViolation damages one list of a correct history. The few operations must have no order, must
+// need each of their lists, and must include the damaged one: leaving out made no violation up.
+func TestFewOperationsProveAViolation(t *testing.T) {
+	ample := func() *budget { return newBudget(t.Context(), maximumSteps, time.Now().Add(time.Hour)) }
+	violated, explained := 0, 0
+	for seed := range uint64(200) {
+		random := rand.New(rand.NewPCG(seed, 3))
+		d := drawn{services: 1, keys: 1 + random.IntN(3), clients: 2 + random.IntN(4), operations: 80, unknown: 0.05}
+		persistent := Input{History: linearizableHistory(random, d)}.record(false)
+		steps := stepsOf(persistent, persistent.services()[0], func(view) bool { return true })
+		var lists []*step
+		for i := range steps {
+			if steps[i].reads {
+				lists = append(lists, &steps[i])
+			}
+		}
+		at := 3 + random.IntN(len(lists)-3)
+		right := *lists[at]
+		lists[at].listing = lists[at-1-random.IntN(3)].listing
+		if search(steps, ample()) != unordered {
+			continue
+		}
+		violated++
+		few := smallest(steps, ample())
+		require.Equal(t, unordered, plainSearch(few, ample()), "seed %d", seed)
+		require.True(t, slices.ContainsFunc(few, func(s step) bool { return s.op == right.op }), "seed %d", seed)
+		for i, s := range few {
+			if s.reads {
+				require.Equal(t, ordered, plainSearch(slices.Concat(few[:i], few[i+1:]), ample()), "seed %d", seed)
+			}
+		}
+		if whyNoOrder(steps, ample()) != "" {
+			explained++
+		}
+	}
+	t.Logf("%d of %d violations are explained", explained, violated)
+	require.Greater(t, violated, 40)
+	require.Greater(t, explained, violated*9/10)
+}
+
+func TestAWriteStillUnderWayIsNotBlamed(t *testing.T) {
+	s := persistentStory().registers("a", instance(1, "1"), 10, 11).registers("b", instance(1, "2"), 12, 13).
+		registers("d", instance(1, "3"), 13.5, 18).reads("c", "n1", model.ReadLinearizable, 14, 15, instance(1, "1"))
+	text := toldOf(s, Linearizable)
+	require.Contains(t, text, "acknowledged b's registration")
+	require.Contains(t, text, "n1 listed it to c at 15.0 s as if that had not been.")
+}
