@@ -225,7 +225,7 @@ build/muster build/registry build/workload:
 # What dist and install pack for the sake of those whose work is linked in.
 build/licenses.txt: go.mod packaging/licenses/main.go
 	@mkdir -p build
-	GOFLAGS= GOOS= GOARCH= $(GO) run ./packaging/licenses ./cmd/muster ./cmd/registry ./cmd/workload ./cmd/queue ./conformance/player > $@.new && mv $@.new $@
+	GOFLAGS= GOOS= GOARCH= $(GO) run ./packaging/licenses ./cmd/muster ./cmd/registry ./cmd/workload ./cmd/queue ./cmd/decode ./conformance/player > $@.new && mv $@.new $@
 
 build/fast.mod: go.mod go.sum $(shell find sim/machine/unchecked sim/graft -type f)
 	@echo "preparing the engine …" >&2

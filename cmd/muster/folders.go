@@ -43,13 +43,15 @@ run folders stands for all of them; its index page and JUnit file are made anew,
 }
 
 func newReportCommand() *cobra.Command {
-	var markdown bool
+	var markdown, messages bool
+	var around moment
 	var linked string
 	command := &cobra.Command{
 		Use:   "report RUN_FOLDER...",
 		Short: "Make the reports of runs anew, without judging them again",
 		Example: `  muster report runs/leader-isolated-seed7
   muster report runs                               # all of them, and the index page
+  muster report --messages runs/split-seed7        # with decoded messages in its timeline
   muster report --markdown runs > summary.md       # a table instead, for the summary of a CI job`,
 		Args: wants(1, 0, "run folders, or folders that hold some"),
 		RunE: func(command *cobra.Command, paths []string) error {
@@ -57,6 +59,11 @@ func newReportCommand() *cobra.Command {
 				return writeMarkdown(command.OutOrStdout(), paths, linked)
 			}
 			return withRuns(command.Context(), paths, func(folder run.Folder) error {
+				if messages || command.Flags().Changed("around") {
+					if err := decodeMessages(command, folder, &around); err != nil {
+						return fmt.Errorf("messages of %s: %w", folder, err)
+					}
+				}
 				if err := reports.WriteRun(command.Context(), folder); err != nil {
 					return fmt.Errorf("report of %s: %w", folder, err)
 				}
@@ -69,6 +76,11 @@ func newReportCommand() *cobra.Command {
 		"write a table of the runs as Markdown, and leave their reports as they are")
 	command.Flags().StringVar(&linked, "link", "",
 		"with --markdown, the `address` under which the folder of runs is to be seen, for links to reports")
+	command.Flags().BoolVar(&messages, "messages", false,
+		"replay simulated runs, and put the messages between machines into their timelines, decoded")
+	command.Flags().Var(&around, "around", "as --messages, for a run with too many: those around this true time")
+	command.MarkFlagsMutuallyExclusive("markdown", "messages")
+	command.MarkFlagsMutuallyExclusive("markdown", "around")
 	return command
 }
 

@@ -14,7 +14,6 @@ import (
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
-	"muster/sim/trace"
 )
 
 func newReplayCommand() *cobra.Command {
@@ -87,7 +86,8 @@ func replay(command *cobra.Command, original run.Folder, keep string) error {
 		defer os.RemoveAll(scratch)
 		again = run.Folder(scratch)
 	}
-	err = makeAgain(command.Context(), programs, before, simulated.TraceLevelOf(before), again)
+	options := simulated.Options{Trace: simulated.TraceLevelOf(before)}
+	err = makeAgain(command.Context(), programs, before, options, again)
 	switch {
 	case keep != "" && errors.Is(err, context.Canceled):
 		return &statusError{exitFailed, fmt.Errorf("interrupted: what there is of the new run is kept in %s", keep)}
@@ -112,11 +112,11 @@ func sameFolder(one, other string) bool {
 	return err == nil && os.SameFile(first, second)
 }
 
-// makeAgain makes a run again, to its end, with so much of its trace.
+// makeAgain makes a run again, to its end.
 func makeAgain(
-	ctx context.Context, programs *simulated.Programs, before run.Run, level trace.Level, folder run.Folder,
+	ctx context.Context, programs *simulated.Programs, before run.Run, options simulated.Options, folder run.Folder,
 ) error {
-	play, err := simulated.Again(ctx, programs, before, simulated.Options{Trace: level}, folder)
+	play, err := simulated.Again(ctx, programs, before, options, folder)
 	if err != nil {
 		return err
 	}

@@ -48,6 +48,7 @@ func (s *Stage) Fork(seed uint64, folder run.Folder, recorder *scenarios.Recorde
 	if err := f.world.SetTrace(f.trace); err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
+	f.world.SetCapture(f.options.Capture)
 	f.meter.stop()
 	return f, nil
 }

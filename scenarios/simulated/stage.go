@@ -36,6 +36,8 @@ type Options struct {
 	Trace trace.Level
 	// Last, if not zero, keeps of a full trace only so much before the end, for runs of months.
 	Last time.Duration
+	// Capture, if not nil, takes what machines send from Boot on. It goes on in a fork, of which there may be one.
+	Capture *trace.Capture
 }
 
 // Stage plays one run on simulated machines. Make one with New for each run; use it from one goroutine.
@@ -110,6 +112,7 @@ func (s *Stage) Boot(
 	if err != nil {
 		return nil, err
 	}
+	s.world.SetCapture(s.options.Capture)
 	machines, err := s.bootNodes(deployment)
 	if err != nil {
 		return nil, err

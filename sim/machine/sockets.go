@@ -121,6 +121,15 @@ func (p *Process) putName(at uint64, name netip.AddrPort) {
 	p.putUint32(at+4, uint32(name.Port()))
 }
 
+// Addresses returns those of the two ends of a socket. They are invalid where it has none.
+func (p *Process) Addresses(fd int32) (local, remote netip.AddrPort) {
+	d, err := p.socket(fd)
+	if err != ok {
+		return local, remote
+	}
+	return p.kernel.Network.LocalAddr(d.socket), p.kernel.Network.RemoteAddr(d.socket)
+}
+
 // send sends bytes on a connection, or a datagram: to the connected peer if to is invalid.
 func (p *Process) send(fd int32, d *descriptor, content []byte, to netip.AddrPort) (int, errno) {
 	var n int

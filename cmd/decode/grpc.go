@@ -1,0 +1,99 @@
+package main
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"strings"
+
+	"golang.org/x/net/http2"
+	"golang.org/x/net/http2/hpack"
+	"google.golang.org/protobuf/proto"
+
+	"muster/nodes/rpc"
+)
+
+const (
+	// grpcPrefix is the size of what precedes each message: a flag for compression, and the length.
+	grpcPrefix = 5
+	// headerTable is the size that HPACK's table begins with.
+	headerTable = 4096
+)
+
+// readGRPC reads the messages of gRPC calls, and how calls failed. Frames that only keep the connection going yield
+// pieces without a summary.
+func readGRPC(out, back []byte) (requests, answers []piece) {
+	if !bytes.HasPrefix(out, []byte(http2.ClientPreface)) {
+		return nil, nil
+	}
+	methods := map[int]string{}
+	requests = grpcPieces(out, len(http2.ClientPreface), methods)
+	return requests, grpcPieces(back, 0, methods)
+}
+
+// grpcPieces reads one direction from an offset on. It notes each stream's method in methods.
+func grpcPieces(flow []byte, end int, methods map[int]string) (pieces []piece) {
+	left := bytes.NewReader(flow[end:])
+	framer := http2.NewFramer(nil, left)
+	framer.ReadMetaHeaders = hpack.NewDecoder(headerTable, nil)
+	unfinished, count := map[int][]byte{}, map[int]int{}
+	for {
+		frame, err := framer.ReadFrame()
+		if err != nil {
+			return append(pieces, piece{end: end})
+		}
+		end = len(flow) - left.Len()
+		stream := int(frame.Header().StreamID)
+		switch f := frame.(type) {
+		case *http2.MetaHeadersFrame:
+			fields := map[string]string{}
+			for _, field := range f.Fields {
+				fields[field.Name] = field.Value
+			}
+			if method := fields[":path"]; method != "" {
+				methods[stream] = method
+			}
+			if status := fields["grpc-status"]; status != "" && status != "0" {
+				pieces = append(pieces, piece{end, stream, "gRPC", "status " + status, fields["grpc-message"]})
+			}
+		case *http2.RSTStreamFrame:
+			pieces = append(pieces, piece{end, stream, "gRPC", "stream reset: " + f.ErrCode.String(), ""})
+		case *http2.DataFrame:
+			data := append(unfinished[stream], f.Data()...)
+			for len(data) >= grpcPrefix {
+				size := grpcPrefix + int(binary.BigEndian.Uint32(data[1:]))
+				if size > len(data) {
+					break
+				}
+				p := grpcMessage(methods[stream], unpacked(data[grpcPrefix:size]))
+				p.end, p.exchange = end, stream
+				if count[stream]++; count[stream] > 1 { // within a lasting stream, nothing says what answers what
+					p.exchange = alone
+				}
+				pieces, data = append(pieces, p), data[size:]
+			}
+			unfinished[stream] = data
+		}
+	}
+}
+
+// grpcMessage reads Nacos's payload: the name of a type, and JSON. Other services' messages stay as they are.
+func grpcMessage(method, content string) piece {
+	var payload rpc.Payload
+	nacos := method == "/Request/request" || method == "/BiRequestStream/requestBiStream"
+	if !nacos || proto.Unmarshal([]byte(content), &payload) != nil {
+		return piece{protocol: "gRPC", summary: fmt.Sprintf("%s, %d bytes", method, len(content)), body: content}
+	}
+	p := piece{protocol: "gRPC", summary: payload.GetMetadata().GetType(), body: string(payload.GetBody().GetValue())}
+	body := objectOf(p.body)
+	p.summary = strings.TrimSpace(p.summary + " " + body.text("dataOperation", "type"))
+	if strings.HasPrefix(p.summary, "Distro") {
+		p.protocol = "Distro"
+		for _, name := range []string{"changed", "removed", "verified", "lists", "unknown", "clients"} {
+			if n := len(body.list(name)); n > 0 {
+				p.summary += fmt.Sprintf(", %d %s", n, name)
+			}
+		}
+	}
+	return p
+}

@@ -1,0 +1,103 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+	"muster/sim/trace"
+)
+
+// messagesReach is how far before and after a moment messages are kept.
+const messagesReach = 2 * time.Minute
+
+// decodeMessages replays a run, and leaves the messages around a moment in its folder, decoded. The replay goes from
+// the beginning, where connections begin, to the end, where the hash proves that it is the same run.
+func decodeMessages(command *cobra.Command, folder run.Folder, around *moment) error {
+	before, err := runAt(folder)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(replayable(before), folder.Intact(before)); err != nil {
+		return err
+	}
+	if around.Duration < 0 || around.Duration > before.Lasted {
+		return fmt.Errorf("--around %v: want a time from 0 to %s, the run's end", around, inSeconds(before.Lasted))
+	}
+	kept := run.Messages{
+		TraceHash: before.TraceHash, Around: around.Duration,
+		From: max(0, around.Duration-messagesReach), Until: min(before.Lasted, around.Duration+messagesReach),
+	}
+	capture := &trace.Capture{Until: kept.Until}
+	if err := replayInto(command, before, capture); err != nil {
+		return err
+	}
+	all, err := runDecoder(command.Context(), capture)
+	if err != nil {
+		return err
+	}
+	kept.Messages = slices.DeleteFunc(all, func(m run.Message) bool { return m.Sent < kept.From })
+	return folder.WriteMessages(kept)
+}
+
+// replayInto makes a run again for a capture. It fails if that comes out as another run.
+func replayInto(command *cobra.Command, before run.Run, capture *trace.Capture) error {
+	programs, err := programsOf(command, before)
+	if err != nil {
+		return err
+	}
+	scratch, err := os.MkdirTemp("", "muster-messages-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(scratch)
+	options := simulated.Options{Trace: trace.None, Capture: capture}
+	if err := makeAgain(command.Context(), programs, before, options, run.Folder(scratch)); err != nil {
+		return err
+	}
+	now, err := run.Folder(scratch).ReadRun()
+	if err == nil && now.TraceHash != before.TraceHash {
+		return fmt.Errorf("this build makes another run of the seed, with other messages: "+
+			"want the build that made it, or a new run (%s)", before.Replay)
+	}
+	return err
+}
+
+// runDecoder builds cmd/decode and has it decode a capture.
+func runDecoder(ctx context.Context, capture *trace.Capture) (messages []run.Message, err error) {
+	root, err := scenarios.ModuleRoot(".")
+	if err != nil {
+		return nil, err
+	}
+	built, err := scenarios.BuildFolder(root)
+	if err != nil {
+		return nil, err
+	}
+	program := filepath.Join(built, "decode")
+	if err := scenarios.BuildProgram(ctx, root, "./cmd/decode", program); err != nil {
+		return nil, err
+	}
+	var in, out, said bytes.Buffer
+	if err := gob.NewEncoder(&in).Encode(capture); err != nil {
+		return nil, err
+	}
+	decoder := exec.CommandContext(ctx, program)
+	decoder.Stdin, decoder.Stdout, decoder.Stderr = &in, &out, &said
+	if err := decoder.Run(); err != nil {
+		return nil, fmt.Errorf("%s: %w\n%s", program, err, &said)
+	}
+	err = gob.NewDecoder(&out).Decode(&messages)
+	return messages, err
+}

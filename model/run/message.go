@@ -1,0 +1,75 @@
+package run
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"time"
+)
+
+// MessagesFile holds the decoded messages of a simulated run, once somebody has asked for them.
+const MessagesFile = "messages.json.gz"
+
+// Messages are all that machines sent each other in a stretch of a run, in the order of sending.
+type Messages struct {
+	// TraceHash names the run. Another run may have been written into the folder since.
+	TraceHash string        `json:"trace_hash"`
+	From      time.Duration `json:"from_ns"`
+	Until     time.Duration `json:"until_ns"`
+	// Around is the moment that was asked for. A page without room for all shows those nearest to it.
+	Around   time.Duration `json:"around_ns"`
+	Messages []Message     `json:"messages"`
+}
+
+// Message is a request, an answer or a datagram, decoded.
+type Message struct {
+	// Sent is when its last byte was written. Arrived is when that reached the receiver's socket; 0: never.
+	Sent    time.Duration `json:"sent_ns"`
+	Arrived time.Duration `json:"arrived_ns,omitempty"`
+	From    string        `json:"from"`
+	To      string        `json:"to"`
+	// Protocol is Raft, Distro, gRPC or HTTP; TCP or UDP if it is none of these.
+	Protocol string `json:"protocol"`
+	// Exchange is a number that a request shares with its answer.
+	Exchange int    `json:"exchange"`
+	Summary  string `json:"summary"`
+	Body     string `json:"body,omitempty"`
+	// About are the instances that it tells of, each by its service's name and its address: "orders 10.1.0.7:80".
+	About []string `json:"about,omitempty"`
+}
+
+// WriteMessages writes MessagesFile.
+func (f Folder) WriteMessages(m Messages) error {
+	var packed bytes.Buffer
+	out := gzip.NewWriter(&packed)
+	if err := errors.Join(json.NewEncoder(out).Encode(m), out.Close()); err != nil {
+		return err
+	}
+	return f.WriteFile(MessagesFile, packed.Bytes())
+}
+
+// ReadMessages reads the messages of the folder's run. There are none if the file is missing or is another run's.
+func (f Folder) ReadMessages(r Run) (Messages, error) {
+	packed, err := os.ReadFile(f.Path(MessagesFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return Messages{}, nil
+	} else if err != nil {
+		return Messages{}, err
+	}
+	var m Messages
+	in, err := gzip.NewReader(bytes.NewReader(packed))
+	if err == nil {
+		err = json.NewDecoder(in).Decode(&m)
+	}
+	if err != nil {
+		return Messages{}, fmt.Errorf("%s is damaged: %w; delete it", f.Path(MessagesFile), err)
+	}
+	if m.TraceHash != r.TraceHash {
+		return Messages{}, nil
+	}
+	return m, nil
+}
