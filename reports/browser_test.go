@@ -40,7 +40,7 @@ func profile(t *testing.T) string {
 
 // inBrowser opens a page in a real browser, without network, does something there, and returns what the page asked for
 // and what the browser complained of.
-func inBrowser(t *testing.T, path string, do func(ctx context.Context)) (requests, complaints []string) {
+func inBrowser(t *testing.T, address string, do func(ctx context.Context)) (requests, complaints []string) {
 	t.Helper()
 	program := ""
 	for _, name := range browsers {
@@ -84,7 +84,7 @@ func inBrowser(t *testing.T, path string, do func(ctx context.Context)) (request
 	require.NoError(t, err)
 	_, err = chromedp.Call(ctx, log.Enable, cdp.Empty{})
 	require.NoError(t, err)
-	require.NoError(t, chromedp.Do(ctx, chromedp.Navigate("file://"+path)))
+	require.NoError(t, chromedp.Do(ctx, chromedp.Navigate(address)))
 	do(ctx)
 	require.NoError(t, chromedp.Cancel(ctx))
 	lock.Lock()
@@ -100,6 +100,12 @@ func evaluate[T any](t *testing.T, ctx context.Context, script string) T {
 	return value
 }
 
+// await waits until the page has an element.
+func await(t *testing.T, ctx context.Context, selector string) {
+	t.Helper()
+	require.NoError(t, chromedp.Do(ctx, chromedp.WaitReady(chromedp.CSS(selector))), selector)
+}
+
 const picturesDrawn = `[...document.querySelectorAll("figure svg")].filter(svg => svg.getBoundingClientRect().height > 50).length`
 
 func TestRunPageInABrowser(t *testing.T) {
@@ -108,10 +114,11 @@ func TestRunPageInABrowser(t *testing.T) {
 	path := folder.Path(run.ReportFile)
 	const rowsShown = `[...document.querySelectorAll("#event-rows tr")].filter(row => row.offsetHeight > 0).length`
 
-	requests, complaints := inBrowser(t, path, func(ctx context.Context) {
+	requests, complaints := inBrowser(t, "file://"+path, func(ctx context.Context) {
+		await(t, ctx, "#timeline-details div") // it moves what is below it
 		require.Equal(t, 5, evaluate[int](t, ctx, picturesDrawn))
 		require.Greater(t, evaluate[int](t, ctx, rowsShown), 20)
-		require.NoError(t, chromedp.Do(ctx, chromedp.SendKeys(chromedp.CSS("input[type=search]"), "n3 raft.state")))
+		require.NoError(t, chromedp.Do(ctx, chromedp.SendKeys(chromedp.CSS("#events input"), "n3 raft.state")))
 		require.Equal(t, 2, evaluate[int](t, ctx, rowsShown), "n3 became a follower at each of its two starts")
 		require.NoError(t, chromedp.Do(ctx, chromedp.Click(chromedp.CSS("#evidence-3 a.at"))))
 		require.NoError(t, chromedp.Do(ctx, chromedp.WaitReady(chromedp.CSS("#mark-3.bad:target"))),
@@ -127,7 +134,7 @@ func TestIndexInABrowser(t *testing.T) {
 	folders := writeFolders(t, out, newFixture(1), newFixture(2), asExpected(1))
 	require.NoError(t, WriteIndex(t.Context(), out, folders))
 	path := run.Folder(out).Path(IndexFile)
-	requests, complaints := inBrowser(t, path, func(ctx context.Context) {
+	requests, complaints := inBrowser(t, "file://"+path, func(ctx context.Context) {
 		require.Equal(t, 7, evaluate[int](t, ctx, picturesDrawn),
 			"of failovers, of each kind of operation that was not served, and of convergence")
 	})

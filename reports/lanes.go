@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -41,10 +42,7 @@ func (s *story) lane(node string, nodes []string) plots.Lane {
 		belief = plots.Belief{From: at, Leader: leader}
 	}
 	var absences []absence
-	for _, e := range s.events {
-		if e.Machine != node {
-			continue
-		}
+	for _, e := range s.eventsOf(node) {
 		switch e.Name {
 		case run.EventNodeStart:
 			starts = append(starts, e.T)
@@ -88,7 +86,38 @@ func (s *story) lane(node string, nodes []string) plots.Lane {
 	return lane
 }
 
-func termOf(e run.NodeEvent) string { return fmt.Sprintf("term %.0f", e.Number("term")) }
+// eventsOf returns what a node logged. Other people's servers log no starts: those are taken from the plan.
+func (s *story) eventsOf(node string) (events []run.NodeEvent) {
+	for _, e := range s.events {
+		if e.Machine == node {
+			events = append(events, e)
+		}
+	}
+	if slices.ContainsFunc(events, func(e run.NodeEvent) bool { return e.Name == run.EventNodeStart }) {
+		return events
+	}
+	starts := []run.NodeEvent{{Name: run.EventNodeStart}}
+	for i, strike := range s.plan.Strikes {
+		if stops(strike, node) && strike.Kind != run.KindPause {
+			starts = append(starts, run.NodeEvent{T: endOf(s.plan, i, s.timeline.Lasted), Name: run.EventNodeStart})
+		}
+	}
+	events = append(starts, events...)
+	slices.SortStableFunc(events, func(a, b run.NodeEvent) int { return cmp.Compare(a.T, b.T) })
+	return events
+}
+
+func stops(strike run.Strike, node string) bool {
+	return strike.Skipped == "" && strike.Kind.Fault().Stops && slices.Contains(strike.Machines, node)
+}
+
+// termOf returns "" for a server that does not tell its term.
+func termOf(e run.NodeEvent) string {
+	if e.Attributes["term"] == nil {
+		return ""
+	}
+	return fmt.Sprintf("term %.0f", e.Number("term"))
+}
 
 // raftState reads a state as nodes log it.
 func raftState(text string) plots.State {
@@ -113,7 +142,7 @@ type absence struct {
 func (s *story) absencesOf(node string) []absence {
 	var all []absence
 	for i, strike := range s.plan.Strikes {
-		if strike.Skipped != "" || !strike.Kind.Fault().Stops || !slices.Contains(strike.Machines, node) {
+		if !stops(strike, node) {
 			continue
 		}
 		stopped := absence{from: strike.At, state: plots.Down}

@@ -9,6 +9,7 @@ import (
 
 	"muster/checker"
 	"muster/reports/plots"
+	"muster/reports/timeline"
 )
 
 //go:embed templates
@@ -20,10 +21,13 @@ var pages = template.Must(template.New("pages").Funcs(template.FuncMap{
 	"seconds": seconds,
 	"plural":  plural,
 	"symbol":  symbol,
-	"mood":    mood,
+	"mood":    runMood,
 	"inline":  func(p plots.Picture) template.HTML { return template.HTML(p.Inline()) },
 	"style":   stylesheet,
 	"script":  script,
+
+	"timelineStyle":  timeline.Style,
+	"timelineScript": timeline.Script,
 }).ParseFS(templateFiles, "templates/*.html"))
 
 func page(name string, data any) ([]byte, error) {
@@ -63,6 +67,15 @@ func mood(v checker.Verdict) string {
 	}
 }
 
+// runMood is the mood of a verdict on its run's page. That page is about what clients saw, so a violation is never
+// green there, expected or not.
+func runMood(v checker.Verdict) string {
+	if v.Outcome == checker.Violated && v.Expected == checker.Violated {
+		return "bad"
+	}
+	return mood(v)
+}
+
 // headline returns in a few words how a run went, and its mood, which is a class of the style sheet.
 func headline(r Result) (words, mood string) {
 	unexpected := r.Unexpected()
@@ -82,7 +95,7 @@ func headline(r Result) (words, mood string) {
 	default:
 		for _, v := range r.Verdicts {
 			if v.Outcome == checker.Violated { // which must not look as if nothing was wrong
-				return fmt.Sprintf("%s is violated, as expected: %s", v.Property, v.Reason), "good"
+				return fmt.Sprintf("%s is violated: %s", v.Property, v.Reason), runMood(v)
 			}
 		}
 		return fmt.Sprintf("all %d verdicts as expected", len(r.Verdicts)), "good"

@@ -29,7 +29,7 @@ func outcomeOf(phase model.Phase) plots.Outcome {
 func (s *story) pictures() []plots.Picture {
 	var all []plots.Picture
 	var timed []plots.Operation
-	for _, o := range s.history.Operations() {
+	for _, o := range s.operations() {
 		if kind, ok := checker.KindOf(o.Invoked); ok {
 			timed = append(timed, plots.Operation{
 				Kind: kindName(kind), Invoked: o.Invoked.T, Took: o.Completed.T - o.Invoked.T,

@@ -44,7 +44,7 @@ type shownRefusals struct {
 
 // refusals returns what clients were refused, the most frequent first.
 func (s *story) refusals() shownRefusals {
-	shown := shownRefusals{Rows: refusalsOf(s.history.Operations()), ClientsStay: cutsSpareClients(s.Run, s.plan)}
+	shown := shownRefusals{Rows: refusalsOf(s.operations()), ClientsStay: cutsSpareClients(s.Run, s.plan)}
 	for i, row := range shown.Rows {
 		shown.Total += row.Count
 		if i >= refusalsShown {

@@ -30,7 +30,7 @@ func WriteRun(ctx context.Context, folder run.Folder) error {
 	if err := writePictures(ctx, folder, shown.Pictures); err != nil {
 		return err
 	}
-	text, err := page("run.html", shown)
+	text, err := s.render(shown)
 	if err != nil {
 		return err
 	}
@@ -73,6 +73,11 @@ type runPage struct {
 	Options         []pair
 	Untold          []string
 	Length          time.Duration
+	// Foreseen is set if the headline tells of a violation that the scenario expects.
+	Foreseen bool
+	// Served is set if muster serve shows the page. NextSeed is the one that it offers for another future.
+	Served   bool
+	NextSeed uint64
 }
 
 type pair struct{ Name, Value string }
@@ -117,6 +122,7 @@ func (s *story) page() (runPage, error) {
 		Options: pairs(s.Run.Options),
 	}
 	p.Headline, p.Mood = headline(s.Result)
+	p.Foreseen = s.AsExpected() && p.Mood == "bad"
 	p.Story, p.Shown = clauses(s.Story)
 	for _, picture := range s.pictures() {
 		p.Pictures = append(p.Pictures, shownPicture{Picture: picture})
@@ -146,7 +152,8 @@ func (s *story) showVerdicts(p *runPage) {
 				number++
 				one.Mark = number
 				picture.Marks = append(picture.Marks, shownMark{
-					Number: number, Mood: mood(v), Text: fmt.Sprintf("%s at %s: %s", v.Property, moment(e.T), e.Text),
+					Number: number, Mood: runMood(v),
+					Text:  fmt.Sprintf("%s at %s: %s", v.Property, moment(e.T), e.Text),
 					Style: template.CSS(fmt.Sprintf("left:%.3f%%", 100*s.timeline.Fraction(e.T))),
 				})
 			}

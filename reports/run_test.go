@@ -349,7 +349,7 @@ func TestHeadline(t *testing.T) {
 		"all 1 verdicts as expected": {
 			Judged: true, Verdicts: []checker.Verdict{verdict(checker.Holds, checker.Holds)},
 		},
-		"stored is violated, as expected: 3 of 4 acknowledged writes are gone": {
+		"stored is violated: 3 of 4 acknowledged writes are gone": {
 			Judged: true, Verdicts: []checker.Verdict{verdict(checker.Holds, checker.Holds), {
 				Property: checker.Stored, Outcome: checker.Violated, Expected: checker.Violated,
 				Reason: "3 of 4 acknowledged writes are gone",

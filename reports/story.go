@@ -20,6 +20,7 @@ type story struct {
 	Result
 	plan    run.Plan
 	history model.History
+	joined  []model.Operation // see operations
 	// untold names the files that the folder lacks and that a picture or table would need.
 	untold   []string
 	events   []run.NodeEvent
@@ -67,6 +68,14 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	s.timeline.Windows = windows(s.plan, s.timeline.Lasted)
 	s.names = s.nodeNames()
 	return s, nil
+}
+
+// operations returns those of the history. They are joined once.
+func (s *story) operations() []model.Operation {
+	if s.joined == nil {
+		s.joined = s.history.Operations()
+	}
+	return s.joined
 }
 
 // lasted returns the run's length; of a run that was cut short before it could say, the last thing that is known of it.

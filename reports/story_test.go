@@ -56,6 +56,14 @@ func TestWindowsEndWhenTheyAreUndone(t *testing.T) {
 	}
 }
 
+func TestANodeThatLogsNoStartIsDownUntilItsRestart(t *testing.T) {
+	s := &story{plan: fixture{}.plan(), timeline: plots.Timeline{Lasted: lasted}}
+	require.ElementsMatch(t, []plots.Stretch{
+		{Until: crashed}, {From: crashed, Until: rebooted, State: plots.Down, Text: "down"},
+		{From: rebooted, Until: lasted},
+	}, s.lane("n3", fixtureNodes).Stretches)
+}
+
 func TestLanesTellANodesLife(t *testing.T) {
 	f := newFixture(1)
 	s, err := readStory(t.Context(), f.write(t, run.Folder(t.TempDir())))

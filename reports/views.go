@@ -24,7 +24,7 @@ func (s *story) views() []plots.NodeViews {
 	}
 	nodes := s.Run.Nodes()
 	var answers []answer
-	for _, o := range s.history.Operations() {
+	for _, o := range s.operations() {
 		if node := slices.Index(nodes, o.Invoked.Node); o.Invoked.Call == model.Observe &&
 			o.Invoked.Ephemeral && node >= 0 {
 			answers = append(answers, answer{o, node})

@@ -1,0 +1,183 @@
+package reports
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+)
+
+// How many characters a cell of a pair's tables has at most, and how many instances it names.
+const (
+	longestPairCell = 240
+	mostNamed       = 4
+)
+
+// WritePair writes Markdown about two runs of one seed, A and B: what was changed, where their behaviour parted, and
+// what it came to. The caller adds the partings that only it can find, such as that of traces.
+func WritePair(ctx context.Context, w io.Writer, one, other run.Folder, partings ...Parting) error {
+	a, err := readStory(ctx, one)
+	if err != nil {
+		return err
+	}
+	b, err := readStory(ctx, other)
+	if err != nil {
+		return err
+	}
+	var text strings.Builder
+	fmt.Fprintf(&text, "\n## The two runs side by side\n\nA is `%s`, B is `%s`.\n", one, other)
+	writeDiffering(&text, "What was changed", a.inputs(), b.inputs())
+	if a.Run.TraceHash != "" && a.Run.TraceHash == b.Run.TraceHash {
+		text.WriteString("\nThey are the same run, bit for bit.\n")
+	} else {
+		writePartings(&text, a, b, partings)
+	}
+	if !writeDiffering(&text, "What it came to", a.outcomes(), b.outcomes()) {
+		text.WriteString("\nThey came to the same verdicts.\n")
+	}
+	for side, s := range []*story{a, b} {
+		for _, v := range s.Verdicts {
+			if v.Outcome == checker.Violated {
+				told := fmt.Sprintf("%s is violated: %s. %s", v.Property, v.Reason, s.told(v.Property))
+				fmt.Fprintf(&text, "\nIn %c, %s\n", 'A'+side, strings.TrimSpace(told))
+			}
+		}
+	}
+	endA, endB := a.lastLists(), b.lastLists()
+	writeDiffering(&text, "Listed in the end by one run only", listedOnly(endA, endB), listedOnly(endB, endA))
+	writeDiffering(&text, "How often nodes logged an event", a.eventCounts(), b.eventCounts())
+	_, err = io.WriteString(w, text.String())
+	return err
+}
+
+func writePartings(text *strings.Builder, a, b *story, partings []Parting) {
+	partings = append(unsharedEvents(a, b), partings...)
+	var alike []string
+	for _, respect := range respects {
+		if p, parted := firstParting(respect.acts(a), respect.acts(b)); parted {
+			p.Respect = respect.name
+			partings = append(partings, p)
+		} else {
+			alike = append(alike, respect.name)
+		}
+	}
+	slices.SortStableFunc(partings, func(p, q Parting) int { return cmp.Compare(p.At, q.At) })
+	text.WriteString("\n### Where they parted\n\nThe first difference in each respect. Once two runs have parted, " +
+		"chance differs too.\n")
+	for _, p := range partings {
+		fmt.Fprintf(text, "\n- **%s**, %s\n", moment(p.At), p.Respect)
+		for side, s := range []*story{a, b} {
+			page := url.URL{Path: filepath.ToSlash(s.Folder.Path(run.ReportFile))}
+			fmt.Fprintf(text, "  - %c: `%s` [timeline](%s#timeline?at=%.6f)\n",
+				'A'+side, strings.ReplaceAll(clipped([]string{p.A, p.B}[side]), "`", "'"), &page, p.At.Seconds())
+		}
+	}
+	if len(alike) > 0 {
+		fmt.Fprintf(text, "\nAlike to the end, times aside: %s.\n", strings.Join(alike, "; "))
+	}
+}
+
+// clipped returns a text in one line of limited length.
+func clipped(text string) string {
+	line := []rune(strings.Join(strings.Fields(text), " "))
+	if len(line) > longestPairCell {
+		line = append(line[:longestPairCell], '…')
+	}
+	return string(line)
+}
+
+// writeDiffering writes a table of the names whose values differ, and reports whether there are any.
+func writeDiffering(text *strings.Builder, title string, a, b map[string]string) bool {
+	all := maps.Clone(a)
+	maps.Copy(all, b)
+	maps.DeleteFunc(all, func(name, _ string) bool { return a[name] == b[name] })
+	if len(all) > 0 {
+		fmt.Fprintf(text, "\n### %s\n\n| | A | B |\n|---|---|---|\n", title)
+	}
+	shown := func(value string) string { return cell(clipped(cmp.Or(value, "none"))) }
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		fmt.Fprintf(text, "| %s | %s | %s |\n", shown(name), shown(a[name]), shown(b[name]))
+	}
+	return len(all) > 0
+}
+
+// inputs returns what went into a run, by name.
+func (s *story) inputs() map[string]string {
+	r := s.Run
+	all := map[string]string{"seed": s.Seed(), "stage": r.Stage, "profile": r.Profile, "protocol": r.Protocol}
+	maps.Copy(all, r.Options)
+	for name, version := range r.Versions {
+		all["version of "+name] = version
+	}
+	for _, g := range r.Guests {
+		all["build of "+g.Name] = fmt.Sprintf("%.12s", g.SHA256)
+	}
+	var scenario map[string]json.RawMessage
+	_ = json.Unmarshal(r.Details, &scenario) // a run need not have any
+	for name, part := range scenario {
+		all["scenario's "+name] = string(part)
+	}
+	return all
+}
+
+// outcomes returns a run's verdicts and key figures, by name.
+func (s *story) outcomes() map[string]string {
+	all := map[string]string{}
+	for _, v := range s.Verdicts {
+		all["**"+string(v.Property)+"**"] = string(v.Outcome)
+	}
+	for _, figure := range keyFigures(s.Figures) {
+		all[figure.Name] = figure.Value
+	}
+	return all
+}
+
+func (s *story) eventCounts() map[string]string {
+	counts, texts := map[string]int{}, map[string]string{}
+	for _, e := range s.events {
+		if notable(e.Name) {
+			counts[e.Name]++
+			texts[e.Name] = fmt.Sprint(counts[e.Name])
+		}
+	}
+	return texts
+}
+
+// lastLists returns each node's last whole list of each service or store.
+func (s *story) lastLists() map[string]model.Record {
+	last := map[string]model.Record{}
+	for _, o := range s.operations() {
+		call := o.Invoked.Call
+		if o.Completed.Phase == model.OK && (call == model.Observe || call == model.Range || call == model.Consume) {
+			last[collectionOf(o.Invoked)+" at "+cmp.Or(o.Completed.Node, o.Invoked.Node, "any node")] = o.Completed
+		}
+	}
+	return last
+}
+
+// listedOnly names what is in each of some lists and not in its counterpart.
+func listedOnly(some, others map[string]model.Record) map[string]string {
+	only := map[string]string{}
+	for where, answer := range some {
+		listed := listedBy(answer)
+		for name := range listedBy(others[where]) {
+			delete(listed, name)
+		}
+		names := slices.Sorted(maps.Keys(listed))
+		if len(names) > mostNamed {
+			names = append(names[:mostNamed], fmt.Sprintf("and %d more", len(names)-mostNamed))
+		}
+		only[where] = strings.Join(names, ", ")
+	}
+	return only
+}

@@ -1,0 +1,39 @@
+package reports
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"muster/reports/timeline"
+)
+
+// pageLimit is how many bytes a run's page has at most. The timeline gets what the rest leaves, but at least leastRoom.
+const (
+	pageLimit = 5_000_000
+	leastRoom = 1_000_000
+)
+
+// render returns a run's page with the data of its timeline.
+func (s *story) render(shown runPage) ([]byte, error) {
+	text, err := page("run.html", shown)
+	if err != nil {
+		return nil, err
+	}
+	r := timeline.Run{
+		Timeline: s.timeline, Nodes: s.lanes(), History: s.history, Operations: s.operations(), Verdicts: s.Verdicts,
+	}
+	for _, e := range s.events {
+		r.Log = append(r.Log, timeline.Line{T: e.T, Node: e.Machine, Name: e.Name, Text: s.attributes(e)})
+	}
+	if r.Messages, err = s.Folder.ReadMessages(s.Run); err != nil {
+		return nil, err
+	}
+	packed, err := timeline.Pack(r, max(pageLimit-len(text), leastRoom))
+	if err != nil {
+		return nil, fmt.Errorf("packing the timeline: %w", err)
+	}
+	place := []byte(`<section id="timeline" data-packed="`)
+	before, after, _ := bytes.Cut(text, place)
+	return slices.Concat(before, place, packed, after), nil
+}

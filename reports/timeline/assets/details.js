@@ -1,0 +1,217 @@
+// Whatever comes from a run goes into the page as text, never as markup.
+function element(tag, properties, ...children) {
+  const made = Object.assign(document.createElement(tag), properties);
+  made.append(...children.flat(Infinity).filter(Boolean));
+  return made;
+}
+
+const aside = (text) => element("p", { className: "aside" }, text);
+const SOON = 1e6; // how long before a change a log line or a message may have brought it about unseen
+
+// paged fills a parent with the first rows, and returns a button that adds more.
+function paged(parent, all, first, row) {
+  const more = element("button", { type: "button", className: "more" });
+  const add = (count) => {
+    const shown = parent.children.length;
+    parent.append(...all.slice(shown, shown + count).map(row));
+    more.textContent = `${all.length - parent.children.length} more`;
+    more.hidden = parent.children.length === all.length;
+    return parent.children[shown];
+  };
+  more.onclick = () => add(100).querySelector("button")?.focus();
+  add(first);
+  return more;
+}
+
+// indented spreads JSON over lines. It keeps numbers as they are written, since revisions have 64 bits.
+function indented(body) {
+  const exact = (_, value, context) => (typeof value === "number" && JSON.rawJSON?.(context.source)) || value;
+  return body.split("\n").map((line) => {
+    try {
+      return JSON.stringify(JSON.parse(line, exact), null, 2);
+    } catch {
+      return line;
+    }
+  }).join("\n");
+}
+
+// leaves reports whether a write would leave a version; without a version, whether it removes.
+const leaves = (op, version) =>
+  (version ? WRITES.has(op.call) && op.version.content === version.content : REMOVALS.has(op.call));
+
+// Details tells what is behind marks. Each mark that it names is a button that calls follow.
+class Details {
+  constructor(run, follow) { Object.assign(this, { run, follow }); }
+
+  link(mark, ...text) {
+    const className = `link ${mark.lost ? "fail" : mark.outcome ?? ""}`;
+    return element("button", { type: "button", className, onclick: () => this.follow(mark) }, text);
+  }
+
+  list(heading, marks, otherwise) {
+    marks = marks.filter(Boolean);
+    if (!marks.length) return otherwise && [element("h4", {}, heading), aside(otherwise)];
+    const list = element("ul", { className: "marks" });
+    const row = (mark) => {
+      const slow = mark.end - mark.t >= 5e4 && { message: "arrived", operation: "ended" }[mark.kind];
+      const text = title(mark) + (slow ? `, ${slow} at ${seconds(mark.end)}` : "");
+      return element("li", {}, this.link(mark, element("time", {}, seconds(mark.t)), element("span", {}, text)));
+    };
+    return [element("h4", {}, heading), list, paged(list, marks, 12, row)];
+  }
+
+  // messages lists some that were sent around a time, or says why there are none.
+  messages(heading, t, messages) {
+    if (!this.run.messages.length) return undefined;
+    const whole = [...new Set(messages.flatMap((message) => message.exchange))].sort(byTime);
+    return this.list(heading, whole, decodedAt(this.run, t) ? "None." : "Those of this time are not in this page.");
+  }
+
+  // about returns the messages of a time that tell of an item. In a protocol that is not decoded, the bytes are
+  // searched for the value.
+  about(item, version, from, to) {
+    if (item.messages.length) return between(item.messages, from, to);
+    const named = naming(version?.content || item.name);
+    return between(this.run.messages, from, to).filter((message) => named(message.body));
+  }
+
+  of(mark) {
+    const when = seconds(mark.t, 6) + (mark.end > mark.t ? `, for ${duration(mark.end - mark.t)}` : "");
+    const faults = this.run.faults.filter((fault) => fault !== mark && fault.t <= mark.end && fault.end >= mark.t);
+    const behind = this[mark.kind]?.(mark) ?? this.moment(mark.t);
+    const facts = [when, mark.number && `operation ${mark.number}`, mark.note].filter(Boolean).join(" · ");
+    return [element("h3", {}, title(mark)), aside(facts), behind, this.list("Faults in force", faults)];
+  }
+
+  moment(t) {
+    const { operations, lines, messages } = this.run;
+    return [
+      this.list("Operations under way", operations.filter((op) => op.t <= t && op.end >= t)),
+      this.list("Logged within a second", between(lines, t - SOON, t + SOON)),
+      this.messages("Messages from 10 ms before on", t, between(messages, t - 1e4, t + SOON)),
+    ];
+  }
+
+  change({ t, item, node, was, version, before, after }) {
+    const earlier = between(item.operations, 0, t);
+    const written = earlier.filter((op) => writes(op) && op.outcome !== "fail");
+    const acknowledged = written.findLast((op) => op.outcome === "ok" && op.end < after.t);
+    let cause = written.findLast((op) => leaves(op, version));
+    // A removal explains nothing if what has gone now was written after it.
+    if (!version && cause?.outcome === "ok" && cause.end < written.find((op) => leaves(op, was))?.t) cause = undefined;
+    const overtaken = cause?.outcome === "ok" && acknowledged?.t > cause.end;
+    const byServer = was && version && was.content === version.content;
+    const since = cause && !byServer && !overtaken ? cause.t : (before?.t ?? 0) - SOON;
+    const named = naming(item.address);
+    const lines = between(this.run.lines, since - SOON, t).filter((line) => named(line.text) ||
+      line.name === "client.expired" || (line.node === node && /^(node|distro)\./.test(line.name)));
+    const told = this.about(item, version, since, t).filter((m) => m.internal || this.run.nodes.includes(m.to));
+    const word = (item.messages.length ? item.messages : told).filter((m) => m.to === node && !m.lost && m.end <= t)
+      .sort((a, b) => a.end - b.end);
+    const beat = earlier.findLast((op) => op.call === "beat" && op.outcome === "ok");
+    return [
+      was && element("p", {}, `Before: ${versionText(was)}.`),
+      this.list(version ? "Written by" : "Removed by", [cause], "No client's write in this page explains it."),
+      (overtaken || !cause) && this.list("The last acknowledged write", [acknowledged]),
+      (byServer || !cause) && this.list("The last acknowledged beat", [beat]),
+      this.list("Logged meanwhile", lines),
+      this.list(`The last that ${node} had heard of it`, [word.findLast((m) => !routine(m)) ?? word.at(-1)]),
+      this.messages("Who told whom", t, told),
+      // Distro also drops what a peer's verification does not mention.
+      !version && !cause && this.list(`All that Distro brought ${node} meanwhile`, this.run.messages.filter((m) =>
+        m.protocol === "Distro" && m.to === node && !m.lost && m.end >= before.t && m.end <= t)),
+      this.list(before ? "It changed between these two answers" : "The node's first answer", [before, after]),
+    ];
+  }
+
+  operation(op) {
+    const entries = element("ul", { className: "marks" });
+    const entry = (version) => {
+      const text = `${version.item.name} (${versionText(version)})`;
+      const write = version.item.operations.findLast((each) => each.t <= op.end && leaves(each, version));
+      return element("li", {}, write ? this.link(write, text) : text);
+    };
+    const listed = op.list &&
+      [element("h4", {}, `Entries: ${op.list.length}`), entries, paged(entries, op.list, 12, entry)];
+    if (op.item && writes(op)) return this.write(op);
+    const named = naming(op.service?.short ?? "");
+    const meanwhile = between(this.run.messages, op.outcome === "event" ? op.t - SOON : op.t, op.end)
+      .filter((m) => (!op.node || m.from === op.node || m.to === op.node))
+      .filter((m) => (m.internal ? op.end > op.t : named(m.body)));
+    return [listed, this.messages(`Messages of ${op.node || ANY} meanwhile`, op.t, meanwhile)];
+  }
+
+  write(op) {
+    const next = op.item.operations.find((each) => each.t >= op.end && each !== op && writes(each));
+    const removes = REMOVALS.has(op.call);
+    // All removals look alike. What goes after the next one is taken for that one's work.
+    const until = (removes && op.item.operations.find((each) => each.t > op.t && leaves(each))?.t) || Infinity;
+    const seen = op.item.changes.map((changes) => between(changes, op.t, until).find((c) => leaves(op, c.version)));
+    const never = this.run.viewers.filter((_, index) => !seen[index] && op.service.views[index].answers.length);
+    const end = Math.max(op.end, Math.min(op.end + 2 * SOON, (next?.t ?? Infinity) - 1), ...seen.map((c) => c?.t ?? 0));
+    const told = this.about(op.item, op.version, op.t, end).filter((m) => this.run.nodes.includes(m.to));
+    return [
+      this.list("First seen", seen.filter(Boolean).sort(byTime)),
+      never.length && element("p", {}, `No answer of ${never.join(", ")} shows a change by it.`),
+      this.messages("Who told whom", op.t, told),
+      this.list("The next write", [next]),
+    ];
+  }
+
+  message(message) {
+    const { exchange, items, body } = message;
+    return [
+      items.length && element("p", {}, `About ${items.map((item) => `${item.service.name} ${item.name}`).join(", ")}.`),
+      this.list(exchange[0] === message ? "Followed by" : "In answer to", exchange.filter((m) => m !== message)),
+      body && element("pre", {}, indented(body)),
+    ];
+  }
+
+  evidence({ t, op, item, text, orders }) {
+    const life = item ? [...item.operations.filter(writes), ...item.changes.flat()].sort(byTime) : [];
+    const now = countUntil(life, t);
+    return [
+      element("p", {}, text), this.list("Shown by", [op]),
+      this.list(`${item?.name} until then`, life.slice(Math.max(0, now - 6), now)),
+      this.list("Afterwards", life.slice(now, now + 6)),
+      orders && [element("h4", {}, "Why there is no order"), element("p", {}, orders)],
+    ];
+  }
+
+  // listsAt returns a table of what each node listed in its last answer before a moment. Differences come first.
+  listsAt(t, services, first) {
+    const { viewers, roles } = this.run;
+    const head = viewers.map((node) => element("th", { scope: "col" }, node, " ",
+      element("small", {}, roles.findLast((role) => role.node === node && role.t <= t && role.end >= t)?.role)));
+    const parts = services.map((service) => this.serviceAt(t, service)).filter((part) => part.rows.length > 1);
+    parts.sort((a, b) => (b.service === first) - (a.service === first) || b.differs - a.differs);
+    if (!parts.length) return aside("No node's last answer lists anything.");
+    const body = element("tbody");
+    return [
+      element("table", {}, element("thead", {}, element("tr", {}, element("td"), head)), body),
+      paged(body, parts.flatMap((part) => part.rows), 60, (row) => row()),
+    ];
+  }
+
+  serviceAt(t, service) {
+    const answers = service.views.map((view) => lastUntil(view.answers, t, "end"));
+    const states = sorted([...service.items.values()]).map((item) => {
+      const changes = item.changes.map((all) => lastUntil(all, t));
+      return { item, changes, differs: new Set(changes.filter((_, i) => answers[i]).map((c) => c?.version)).size > 1 };
+    }).filter(({ changes }) => changes.some((change) => change?.version)).sort((a, b) => b.differs - a.differs);
+    const row = (className, name, cells) => element("tr", { className },
+      element("th", { scope: "row" }, name), cells.map((cell) => element("td", {}, cell)));
+    const age = (op) => (op ? this.link(op, `${duration(t - op.end)} ago`) : "no answer yet");
+    const cell = (change, i) => (change ? this.link(change, change.version ? versionText(change.version) : "not listed")
+      : answers[i] && "not listed");
+    const rows = states.map(({ item, changes, differs }) =>
+      () => row(differs ? "differs" : "", (differs ? "≠ " : "") + item.name, changes.map(cell)));
+    rows.unshift(() => row("service", service.name, answers.map(age)));
+    return { service, differs: states[0]?.differs, rows };
+  }
+}
+
+function decodedAt(run, t) {
+  const [from, to] = run.partial.messages ?? [0, Infinity];
+  return run.messages.length > 0 && t >= from && t <= to;
+}

@@ -1,0 +1,91 @@
+// A lane is {kind, name, height, marks}, its marks sorted by time. A heading is a lane without marks.
+
+const STRIP = 6; // the height of one node's strip in an item's lane
+const ABOVE_STRIPS = 14;
+
+// groupsOf returns all lanes of a run, under their headings.
+function groupsOf(run) {
+  const lane = (kind, name, height, marks, more) => ({ kind, name, height, marks: marks.sort(byTime), ...more });
+  const nodes = run.nodes.map((node) => lane("node", node, 38, [
+    ...[...run.roles, ...run.lines, ...run.operations].filter((mark) => mark.node === node),
+    ...run.messages.filter((m) => m.from === node || (m.to === node && !m.internal)),
+  ]));
+  // What shows a violation comes first, next to the nodes.
+  const accused = run.evidence.flatMap(({ item }) => [item, item?.service]).reverse();
+  const ranked = (map) => sorted([...map.values()]).sort((a, b) => accused.lastIndexOf(b) - accused.lastIndexOf(a));
+  const services = ranked(run.services).map((service) => ({
+    name: service.name, service,
+    lanes: ranked(service.items).map((item) => lane("item", item.name, ABOVE_STRIPS + STRIP * run.viewers.length + 3, [
+      ...item.operations, ...item.changes.flat(), ...item.messages.filter((m) => m.internal && !routine(m)),
+      ...run.evidence.filter((evidence) => evidence.item === item),
+    ], { item })),
+  }));
+  const clients = new Map();
+  for (const op of run.operations) ensure(clients, op.client, () => []).push(op);
+  const faults = [];
+  for (const fault of run.faults) {
+    const free = faults.find(({ marks }) => marks.at(-1).end < fault.t);
+    if (free) free.marks.push(fault);
+    else faults.push(lane("run", "faults", 20, [fault]));
+  }
+  return [
+    { lanes: [...faults, lane("run", "violations", 20, [...run.evidence])] },
+    { name: "Nodes", lanes: nodes },
+    ...services,
+    { name: "Clients", lanes: sorted([...clients].map(([name, marks]) => lane("client", name, 18, marks))) },
+  ];
+}
+
+const sorted = (named) => named.sort((a, b) => byName(a.name, b.name));
+
+// routine reports whether a message comes again and again while nothing changes.
+const routine = (message) => /VERIFY|\/beat$/.test(message.summary);
+
+// matcher returns a test for the marks that filters let through. All words must be in a mark or in what it listed.
+function matcher({ search, service, node, call }) {
+  const words = search.toLowerCase().split(/\s+/).filter(Boolean);
+  const inLists = new Map();
+  const listed = (list) => ensure(inLists, list, () => {
+    const text = list.map((version) => `${version.item.name} ${versionText(version)}`).join(" ").toLowerCase();
+    return words.filter((word) => text.includes(word));
+  });
+  const namesService = naming(service.split("/").at(-1));
+  const ofService = (mark) => (mark.service ? mark.service.name === service
+    : mark.items?.some((item) => item.service.name === service) || namesService(mark.body ?? mark.text ?? ""));
+  return (mark) => {
+    if (node && mark.node !== node && mark.from !== node && mark.to !== node) return false;
+    if (call && (mark.call ?? mark.protocol) !== call) return false;
+    if (service && !ofService(mark)) return false;
+    if (!words.length) return true;
+    mark.searched ??= [title(mark), mark.note, mark.body, ...mark.items?.map((item) => item.name) ?? []]
+      .join(" ").toLowerCase();
+    return words.every((word) => mark.searched.includes(word) || (mark.list && listed(mark.list).includes(word)));
+  };
+}
+
+// arrange returns the lanes that filters leave, each with its top, and the marks that match. Faults, violations and
+// roles stay for orientation.
+function arrange(groups, filters) {
+  const matches = Object.values(filters).some(Boolean) && matcher(filters);
+  const found = new Set();
+  const lanes = [];
+  let top = 0;
+  const add = (lane) => {
+    lanes.push({ ...lane, top });
+    top += lane.height;
+  };
+  const narrow = (lane) => ({
+    ...lane,
+    marks: lane.marks.filter((mark) =>
+      (matches(mark) && found.add(mark)) || lane.kind === "run" || mark.kind === "role"),
+  });
+  // One message tells of many items. That alone is no reason to show them all.
+  const worthy = ({ kind, marks }) => kind === "node" || marks.some((mark) => mark.kind !== "message" || filters.call);
+  for (const group of groups) {
+    if (filters.service && group.service && group.name !== filters.service) continue;
+    const left = matches ? group.lanes.map(narrow).filter(worthy) : group.lanes.filter((lane) => lane.marks.length);
+    if (left.length && group.name) add({ kind: "heading", name: group.name, height: 22, marks: [] });
+    left.forEach(add);
+  }
+  return { lanes, height: top, found: matches ? [...found].sort(byTime) : undefined };
+}

@@ -1,0 +1,235 @@
+const section = document.getElementById("timeline");
+const part = (name) => document.getElementById(`timeline-${name}`);
+const FILTERS = ["search", "service", "node", "call"];
+const clamp = (value, least, most) => Math.max(least, Math.min(value, most));
+
+// Timeline keeps what is shown: the time in sight, the chosen moment, the filters, and the selected lane and mark.
+class Timeline {
+  constructor(run) {
+    this.run = run;
+    this.groups = groupsOf(run);
+    this.state = { from: 0, to: run.lasted, at: run.lasted / 2 };
+    this.trail = [];
+    this.chart = new Chart(part("chart"), run, this.state);
+    this.details = new Details(run, (mark) => {
+      if (this.state.selected) this.trail.push(this.state.selected);
+      this.select(mark);
+      part("details").focus({ preventScroll: true });
+    });
+  }
+
+  filter() {
+    const filters = Object.fromEntries(FILTERS.map((name) => [name, part(name).value.trim()]));
+    if (JSON.stringify(filters) === JSON.stringify(this.state.filters)) return;
+    const { found } = Object.assign(this.state, arrange(this.groups, filters), { filters, lane: undefined });
+    const count = (marks, what) => `${marks.length.toLocaleString("en")} ${what}`;
+    part("count").textContent = found ? count(found, "found") : count(this.run.operations, "operations");
+    this.moveTo(this.state.at);
+  }
+
+  look(from, length) {
+    length = clamp(length, 100, this.run.lasted);
+    this.state.from = clamp(from, 0, this.run.lasted - length);
+    this.state.to = this.state.from + length;
+    this.chart.draw();
+  }
+
+  zoom(factor, around = clamp(this.state.at, this.state.from, this.state.to)) {
+    const { from, to } = this.state;
+    const length = clamp((to - from) * factor, 100, this.run.lasted);
+    this.look(around - ((around - from) * length) / (to - from), length);
+  }
+
+  pan(by) { this.look(this.state.from + by, this.state.to - this.state.from); }
+
+  select(mark, lane) {
+    const holding = this.state.lanes.filter((each) => (mark.item && each.item === mark.item) ||
+      (!mark.item && each.marks.includes(mark)));
+    this.state.lane = lane ?? holding.find((each) => each === this.state.lane) ??
+      holding.at(mark.kind === "message" ? 0 : -1);
+    if (this.state.lane) this.chart.reveal(this.state.lane);
+    this.moveTo(mark.t, mark);
+    part("said").textContent = `${this.state.lane?.name ?? ""}, ${seconds(mark.t)}: ${title(mark)}`;
+  }
+
+  // moveTo chooses a moment, with or without a mark, and shows both.
+  moveTo(t, selected) {
+    const { state, details, run } = this;
+    const { at, from, to, found } = Object.assign(state, { at: Math.round(clamp(t, 0, run.lasted)), selected });
+    this.pan(at < from || at > to ? at - (from + to) / 2 : 0);
+    part("at").value = at / 1e6;
+    part("back").hidden = !this.trail.length;
+    const fill = (name, ...parts) => {
+      part(name).replaceChildren(element("div", {}, parts));
+      part(name).scrollTop = 0;
+    };
+    if (selected) fill("details", details.of(selected));
+    else if (found) fill("details", details.list("Found", found, "Nothing matches."));
+    else fill("details", aside("Select a mark to see what is behind it."), details.moment(at));
+    const services = sorted([...run.services.values()]).filter(({ name }) => name === (state.filters.service || name));
+    fill("lists", details.listsAt(at, services, selected?.service ?? selected?.item?.service));
+    if (part("decode")) part("decode").hidden = decodedAt(run, at);
+  }
+
+  // step selects the next of some marks, or the one before.
+  step(marks, direction, lane) {
+    const now = marks.indexOf(this.state.selected);
+    const next = now >= 0 ? now + direction : countUntil(marks, this.state.at) - (direction < 0);
+    const mark = lane ? marks[next] : marks.at(next % marks.length);
+    if (mark) this.select(mark, lane);
+  }
+
+  stepLane(by) {
+    const lanes = this.state.lanes.filter((lane) => lane.marks.length);
+    const lane = lanes[clamp(lanes.indexOf(this.state.lane) + by, 0, lanes.length - 1)];
+    if (!lane) return;
+    this.state.lane = lane;
+    this.chart.reveal(lane);
+    this.chart.draw();
+    part("said").textContent = `${lane.item?.service.name ?? lane.kind} ${lane.name}`;
+  }
+
+  // remember writes the view into the page's address, and recall reads it.
+  remember() {
+    const { at, from, to, filters, selected } = this.state;
+    const times = { at: at / 1e6, from: Math.round(from) / 1e6, to: Math.round(to) / 1e6 };
+    const all = Object.entries({ ...times, ...filters, mark: selected ? title(selected).slice(0, 60) : "" });
+    history.replaceState(null, "", `#timeline?${new URLSearchParams(all.filter(([, value]) => value !== ""))}`);
+  }
+
+  recall(hash) {
+    if (!hash.startsWith("#timeline?")) return;
+    const wanted = new URLSearchParams(hash.slice("#timeline?".length));
+    const time = (name) => Math.round(wanted.get(name) * 1e6) || 0;
+    for (const name of FILTERS) part(name).value = wanted.get(name) ?? "";
+    this.filter();
+    this.look(time("from"), (time("to") || this.run.lasted) - time("from"));
+    const mark = this.state.lanes.flatMap((lane) => between(lane.marks, time("at") - 1, time("at")))
+      .find((each) => wanted.has("mark") && title(each).startsWith(wanted.get("mark")));
+    if (mark) this.select(mark);
+    else this.moveTo(time("at"));
+    section.scrollIntoView();
+    part("chart").focus({ preventScroll: true });
+  }
+}
+
+function answerPointer(timeline) {
+  const { chart, state } = timeline;
+  const { canvas } = chart;
+  const tip = part("tip");
+  let press;
+  canvas.onpointerdown = (event) => {
+    if (event.button) return;
+    press = { x: event.offsetX, t: chart.time(event.offsetX), onAxis: event.offsetY < AXIS };
+    canvas.setPointerCapture(event.pointerId);
+  };
+  canvas.onpointermove = ({ offsetX: x, offsetY: y, clientX, clientY }) => {
+    const { mark } = press ? {} : chart.at(x, y);
+    tip.hidden = !mark;
+    canvas.style.cursor = mark ? "pointer" : "";
+    if (mark) {
+      tip.textContent = `${seconds(mark.t)} ${title(mark)}`;
+      tip.style.translate = `${Math.min(clientX + 12, innerWidth - tip.offsetWidth - 24)}px ${clientY + 16}px`;
+    }
+    if (!press || !(press.dragged ||= Math.abs(x - press.x) > 4)) return;
+    if (press.onAxis) timeline.moveTo(clamp(chart.time(x), state.from, state.to));
+    else timeline.pan(press.t - chart.time(x));
+  };
+  canvas.onpointerup = ({ offsetX: x, offsetY: y }) => {
+    const clicked = press && !press.dragged;
+    press = undefined;
+    if (!clicked) return;
+    const { lane, mark } = chart.at(x, y);
+    state.lane = lane;
+    // A long mark may have begun out of sight. The view stays where it is.
+    if (mark?.t >= state.from) timeline.select(mark, lane);
+    else timeline.moveTo(x < chart.left ? state.at : chart.time(x), mark);
+  };
+  canvas.onpointerleave = canvas.onpointercancel = () => { [press, tip.hidden] = [undefined, true]; };
+  canvas.ondblclick = (event) => timeline.zoom(1 / 4, chart.time(event.offsetX));
+  canvas.addEventListener("wheel", (event) => {
+    if (event.ctrlKey || event.metaKey) timeline.zoom(1.01 ** clamp(event.deltaY, -40, 40), chart.time(event.offsetX));
+    else if (Math.abs(event.deltaX) > Math.abs(event.deltaY)) timeline.pan(event.deltaX / chart.scale);
+    else return;
+    event.preventDefault();
+  }, { passive: false });
+}
+
+function answerKeys(timeline) {
+  const { state } = timeline;
+  const sideways = (direction) => ({ shiftKey }) => {
+    if (shiftKey || !state.lane) timeline.moveTo(state.at + (direction * (state.to - state.from)) / 50);
+    else timeline.step(state.lane.marks, direction, state.lane);
+  };
+  const keys = {
+    ArrowLeft: sideways(-1), ArrowRight: sideways(1),
+    ArrowUp: () => timeline.stepLane(-1), ArrowDown: () => timeline.stepLane(1),
+    PageUp: () => timeline.stepLane(-10), PageDown: () => timeline.stepLane(10),
+    Home: () => timeline.moveTo(0), End: () => timeline.moveTo(Infinity), Escape: () => timeline.moveTo(state.at),
+    "+": () => timeline.zoom(1 / 2), "=": () => timeline.zoom(1 / 2), "-": () => timeline.zoom(2),
+    0: () => timeline.zoom(Infinity), "/": () => part("search").focus(), Enter: () => part("details").focus(),
+  };
+  part("chart").onkeydown = (event) => {
+    if (!keys[event.key] || event.ctrlKey || event.metaKey || event.altKey) return;
+    event.preventDefault();
+    keys[event.key](event);
+  };
+  for (const button of section.querySelectorAll("[data-key]")) button.onclick = keys[button.dataset.key];
+  part("details").onkeydown = ({ key }) => { if (key === "Escape") part("chart").focus(); };
+  part("search").onkeydown = ({ key, shiftKey }) => {
+    if (key !== "Enter") return;
+    timeline.filter();
+    timeline.step(state.found ?? [], shiftKey ? -1 : 1);
+  };
+}
+
+function answerControls(timeline) {
+  const { run, chart } = timeline;
+  const offer = (name, values) => part(name).append(...[...new Set(values)].sort(byName).map((v) => new Option(v)));
+  offer("service", run.services.keys());
+  offer("node", run.nodes);
+  offer("call", run.operations.map((op) => op.call));
+  offer("call", run.messages.map((message) => message.protocol));
+  for (const name of FILTERS) part(name).onchange = () => timeline.filter();
+  let typing;
+  part("search").oninput = () => {
+    clearTimeout(typing);
+    typing = setTimeout(() => timeline.filter(), 150);
+  };
+  part("at").onchange = () => timeline.moveTo(part("at").value * 1e6);
+  part("back").onclick = () => {
+    timeline.select(timeline.trail.pop());
+    part("details").focus({ preventScroll: true });
+  };
+  part("link").onclick = () => {
+    timeline.remember();
+    navigator.clipboard?.writeText(location.href).catch(() => {}); // the address bar has it in any case
+  };
+  for (const link of document.querySelectorAll("a[data-at]")) {
+    link.hash = `timeline?${new URLSearchParams({ ...link.dataset })}`;
+    link.onclick = () => timeline.recall(link.hash);
+  }
+  addEventListener("hashchange", () => timeline.recall(location.hash));
+  part("chart").onscroll = matchMedia("(prefers-color-scheme: dark)").onchange = () => chart.draw();
+  new ResizeObserver(() => chart.draw()).observe(part("chart"));
+  if (part("reruns")) offerReruns(part("reruns"), timeline.state, () => timeline.remember());
+}
+
+async function start() {
+  const run = readRun(await unpack(section.dataset.packed));
+  const timeline = new Timeline(run);
+  part("body").hidden = false;
+  part("notice").textContent = Object.entries(run.partial)
+    .map(([what, [from, to]]) => `This page holds ${what} from ${seconds(from)} to ${seconds(to)} only.`).join(" ");
+  part("nodes").append(...run.viewers.map((node, index) =>
+    element("span", {}, element("i", { style: `color: var(--plot-${nodeHue(index)})` }, " ▬"), node)));
+  [answerControls, answerPointer, answerKeys].forEach((answer) => answer(timeline));
+  timeline.filter();
+  if (run.evidence.length) timeline.select(run.evidence[0]);
+  timeline.recall(location.hash);
+}
+
+start().catch((error) => {
+  part("notice").textContent = `The timeline cannot be shown in this browser: ${error.message}`;
+  throw error;
+});

@@ -1,0 +1,192 @@
+package timeline
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/klauspost/compress/gzip"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+	"muster/reports/plots"
+)
+
+// Run is what a timeline shows.
+type Run struct {
+	plots.Timeline
+	Nodes   []plots.Lane
+	History model.History
+	// Operations are what History.Operations returns.
+	Operations []model.Operation
+	Log        []Line
+	Verdicts   []checker.Verdict
+	Messages   run.Messages
+}
+
+// Line is something that a node logged.
+type Line struct {
+	T                time.Duration
+	Node, Name, Text string
+}
+
+// limits says how many operations, log lines and messages a timeline holds at most.
+type limits struct{ operations, lines, messages int }
+
+// few is how many log lines and messages stay before operations have to give way.
+const few = 5000
+
+// Pack returns a run as JSON under gzip and base64, in at most room bytes. Of a run that is too large it keeps what is
+// nearest to the moment whose messages were asked for, or else to the first violation. The timeline says so.
+func Pack(r Run, room int) ([]byte, error) {
+	operations := withEvents(r.Operations, r.History)
+	most := limits{min(len(operations), 250_000), min(len(r.Log), 50_000), min(len(r.Messages.Messages), 60_000)}
+	for {
+		text, err := r.tables(operations, most).encode()
+		switch {
+		case err != nil || len(text) <= room || most == limits{}:
+			return text, err
+		case most.messages > few:
+			most.messages /= 2
+		case most.lines > few:
+			most.lines /= 2
+		default:
+			most = limits{most.operations * 2 / 3, most.lines * 2 / 3, most.messages * 2 / 3}
+		}
+	}
+}
+
+// tables is what assets/data.js reads. Times are microseconds, and texts are indexes into Texts.
+type tables struct {
+	Lasted int64    `json:"lasted"`
+	Nodes  []string `json:"nodes"`
+	Texts  []string `json:"texts"`
+	// Partial holds, for each table that does not cover the whole run, from when to when it does.
+	Partial    map[string][2]int64 `json:"partial"`
+	Faults     table               `json:"faults"`
+	Roles      table               `json:"roles"`
+	Evidence   table               `json:"evidence"`
+	Lines      table               `json:"lines"`
+	Messages   table               `json:"messages"`
+	Operations table               `json:"operations"`
+	Versions   table               `json:"versions"`
+	// Lists hold numbers of versions, each as the difference to the one before.
+	Lists [][]int64 `json:"lists"`
+
+	texts, lists map[string]int64
+	versions     map[version]int64
+	latest       map[instanceOf]numbered
+}
+
+// table holds rows by column, which compresses better. The first column holds the differences between rows.
+type table struct {
+	Columns [][]int64 `json:"columns"`
+	last    int64
+}
+
+func (t *table) add(row ...int64) {
+	if t.Columns == nil {
+		t.Columns = make([][]int64, len(row))
+	}
+	row[0], t.last = row[0]-t.last, row[0]
+	for i, value := range row {
+		t.Columns[i] = append(t.Columns[i], value)
+	}
+}
+
+func (t *tables) text(s string) int64 {
+	number, known := t.texts[s]
+	if !known {
+		number = int64(len(t.Texts))
+		t.texts[s], t.Texts = number, append(t.Texts, s)
+	}
+	return number
+}
+
+func (t *tables) encode() ([]byte, error) {
+	var packed bytes.Buffer
+	out := gzip.NewWriter(&packed)
+	err := errors.Join(json.NewEncoder(out).Encode(t), out.Close())
+	return base64.StdEncoding.AppendEncode(nil, packed.Bytes()), err
+}
+
+func (r Run) tables(operations []operation, most limits) *tables {
+	t := &tables{
+		Lasted: r.Lasted.Microseconds(), Nodes: []string{}, Lists: [][]int64{}, Partial: map[string][2]int64{},
+		texts: map[string]int64{}, lists: map[string]int64{}, versions: map[version]int64{},
+		latest: map[instanceOf]numbered{},
+	}
+	for _, w := range r.Windows {
+		t.Faults.add(w.From.Microseconds(), w.Until.Microseconds(), t.text(w.Label), t.text(string(w.Family)))
+	}
+	for _, lane := range r.Nodes {
+		t.Nodes = append(t.Nodes, lane.Node)
+		for _, s := range lane.Stretches {
+			t.Roles.add(s.From.Microseconds(), s.Until.Microseconds(), t.text(lane.Node), int64(s.State),
+				t.text(s.Text))
+		}
+	}
+	focus := cmp.Or(r.Messages.Around, t.addEvidence(r.Verdicts))
+	for _, l := range nearest(t, "log lines", r.Log, most.lines, focus, func(l Line) time.Duration { return l.T }) {
+		t.Lines.add(l.T.Microseconds(), t.text(l.Node), t.text(l.Name), t.text(l.Text))
+	}
+	invoked := func(o operation) time.Duration { return o.invoked.T }
+	t.addOperations(nearest(t, "operations", operations, most.operations, focus, invoked))
+	if m := r.Messages; len(m.Messages) > 0 && m.Until-m.From < r.Lasted {
+		t.Partial["messages"] = [2]int64{m.From.Microseconds(), m.Until.Microseconds()}
+	}
+	sent := func(m run.Message) time.Duration { return m.Sent }
+	t.addMessages(nearest(t, "messages", r.Messages.Messages, most.messages, focus, sent))
+	return t
+}
+
+// addEvidence adds the evidence of violations, and returns the time of the first piece.
+func (t *tables) addEvidence(verdicts []checker.Verdict) (first time.Duration) {
+	for _, v := range verdicts {
+		for _, e := range v.Evidence {
+			if v.Outcome != checker.Violated || e.T == 0 {
+				continue
+			}
+			first = cmp.Or(first, e.T)
+			service := ""
+			if e.Service != nil {
+				service = serviceName(*e.Service)
+			}
+			t.Evidence.add(e.T.Microseconds(), t.text(string(v.Property)), t.text(e.Text), t.text(e.Orders),
+				t.text(e.Client), e.Op, t.text(e.Node), t.text(service), t.text(instanceName(e.Instance)))
+		}
+	}
+	return first
+}
+
+func (t *tables) addMessages(messages []run.Message) {
+	opened := map[int]int{} // exchange: the row of its first message
+	for row, m := range messages {
+		if _, known := opened[m.Exchange]; !known {
+			opened[m.Exchange] = row
+		}
+		took := int64(-1)
+		if m.Arrived > 0 {
+			took = m.Arrived.Microseconds() - m.Sent.Microseconds()
+		}
+		t.Messages.add(m.Sent.Microseconds(), took, t.text(m.From), t.text(m.To), t.text(m.Protocol),
+			int64(row-opened[m.Exchange]), t.text(m.Summary), t.text(m.Body), t.text(strings.Join(m.About, "\n")))
+	}
+}
+
+// nearest returns so many rows around a moment, and notes in the tables if these are not all.
+func nearest[T any](t *tables, name string, rows []T, most int, focus time.Duration, at func(T) time.Duration) []T {
+	if len(rows) <= most {
+		return rows
+	}
+	middle, _ := slices.BinarySearchFunc(rows, focus, func(r T, f time.Duration) int { return cmp.Compare(at(r), f) })
+	first := max(0, min(middle-most/2, len(rows)-max(most, 1)))
+	t.Partial[name] = [2]int64{at(rows[first]).Microseconds(), at(rows[first+max(most, 1)-1]).Microseconds()}
+	return rows[first : first+most]
+}
