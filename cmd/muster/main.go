@@ -112,6 +112,7 @@ Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecide
 			newTimingsCommand(), newFindCommand(), newUpCommand(), newRegistriesCommand(),
 		}},
 		{"Look into runs:", []*cobra.Command{
+			newServeCommand(),
 			newReplayCommand(), newForkCommand(), newShrinkCommand(), newTraceCommand(), newDiffCommand(),
 		}},
 		{"Judge, compare and keep runs:", []*cobra.Command{

@@ -1,0 +1,92 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"time"
+
+	"github.com/spf13/cobra"
+)
+
+func newServeCommand() *cobra.Command {
+	var port int
+	var futures string
+	command := &cobra.Command{
+		Use:   "serve [FOLDER]",
+		Short: "Open runs in a browser, and run them again from any moment",
+		Long: `Serves the pages of the runs in a folder (./runs by default) and prints the address. The timeline of a
+simulated run gets buttons there. They decode its messages, run another future from the chosen moment, trace a second
+in full, and show how the world stands. Each runs a muster command that you could type yourself.
+
+It listens on 127.0.0.1 only, and refuses requests that name another host or come from another site. It has no
+password: every user of this computer can reach it. From another computer, forward the port with ssh -L.`,
+		Example: `  muster serve
+  muster serve runs/leader-isolated-seed7 --port 8080`,
+		Args: wants(0, 1, "one folder: a run, or one that holds runs"),
+		RunE: func(command *cobra.Command, arguments []string) error {
+			folder := append(arguments, "runs")[0]
+			if info, err := os.Stat(folder); err == nil && !info.IsDir() {
+				return fmt.Errorf("%s is a file: want a run's folder, or one that holds runs", folder)
+			}
+			if _, err := foldersAt([]string{folder}); err != nil {
+				return err
+			}
+			listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+			if err != nil {
+				return fmt.Errorf("--port %d: %w; want a free one up to 65535, or 0 for any", port, err)
+			}
+			fmt.Fprintf(command.OutOrStdout(), "serving %s at http://%s/ until Ctrl-C\n", folder, listener.Addr())
+			return serveSite(command.Context(), listener, newSite(folder, futures, executeApart))
+		},
+	}
+	command.Flags().IntVar(&port, "port", 0, "the `number` of the port to listen on (otherwise any free one)")
+	command.Flags().StringVarP(&futures, "out", "o", "futures", "`folder` for the runs with other seeds")
+	return command
+}
+
+// serveSite answers until the context ends, and then waits for the commands that this interrupts.
+func serveSite(ctx context.Context, listener net.Listener, site http.Handler) error {
+	server := &http.Server{
+		Handler: site, ReadHeaderTimeout: time.Minute, BaseContext: func(net.Listener) context.Context { return ctx },
+	}
+	failed := make(chan error, 1)
+	go func() { failed <- server.Serve(listener) }()
+	select {
+	case err := <-failed:
+		return err
+	case <-ctx.Done():
+	}
+	patience, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*timeToEnd)
+	defer cancel()
+	if server.Shutdown(patience) != nil {
+		return server.Close()
+	}
+	return nil
+}
+
+// timeToEnd is how long an interrupted command may take before it is killed.
+const timeToEnd = 5 * time.Second
+
+// executeApart is execute in a process of its own, so that the server does not keep the memory of simulations.
+func executeApart(ctx context.Context, arguments []string, stdout, stderr io.Writer) int {
+	program, err := os.Executable()
+	if err == nil {
+		child := exec.CommandContext(ctx, program, arguments...)
+		child.Stdout, child.Stderr, child.WaitDelay = stdout, stderr, timeToEnd
+		child.Cancel = func() error { return child.Process.Signal(os.Interrupt) }
+		if err = child.Run(); err == nil {
+			return exitAsExpected
+		}
+	}
+	if ended, is := errors.AsType[*exec.ExitError](err); is && ended.Exited() {
+		return ended.ExitCode()
+	}
+	fmt.Fprintf(stderr, "muster: %v\n", err)
+	return exitFailed
+}

@@ -1,0 +1,126 @@
+package main
+
+import (
+	"context"
+	"io"
+	"io/fs"
+	"net/http"
+	"net/url"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"muster/model/run"
+	"muster/reports"
+)
+
+// executor runs a command line of muster and returns its exit code.
+type executor func(ctx context.Context, arguments []string, stdout, stderr io.Writer) int
+
+// site is what muster serve answers: the runs below /runs/, and their futures below /futures/.
+type site struct {
+	futures string
+	execute executor
+	// busy holds a token while a command runs. Two at a time could write the same files.
+	busy chan struct{}
+}
+
+func newSite(runs, futures string, execute executor) http.Handler {
+	s := &site{futures: futures, execute: execute, busy: make(chan struct{}, 1)}
+	mux := http.NewServeMux()
+	mux.Handle("GET /{$}", http.RedirectHandler("/runs/", http.StatusFound))
+	for prefix, folder := range map[string]string{"/runs/": runs, "/futures/": futures} {
+		answer := func(w http.ResponseWriter, r *http.Request) { s.answer(w, r, folder) }
+		mux.HandleFunc("GET "+prefix+"{path...}", answer)
+		mux.HandleFunc("POST "+prefix+"{path...}", answer)
+	}
+	return onlyLocal(http.NewCrossOriginProtection().Handler(mux))
+}
+
+// onlyLocal refuses what a page of another site can have a browser send: requests to a name of its own that it points
+// at 127.0.0.1, and requests from its origin. Any port will do, for the sake of ssh -L.
+func onlyLocal(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		host, origin := (&url.URL{Host: r.Host}).Hostname(), r.Header.Get("Origin")
+		switch {
+		case !slices.Contains([]string{"127.0.0.1", "localhost", "::1"}, host):
+			http.Error(w, "Host "+r.Host+": want 127.0.0.1 or localhost", http.StatusForbidden)
+		case origin != "" && origin != "http://"+r.Host:
+			http.Error(w, "Origin "+origin+": want a page of this server", http.StatusForbidden)
+		default:
+			w.Header().Set("X-Frame-Options", "DENY")
+			w.Header().Set("X-Content-Type-Options", "nosniff")
+			w.Header().Set("Cross-Origin-Resource-Policy", "same-origin")
+			w.Header().Set("Cache-Control", "no-cache")
+			next.ServeHTTP(w, r)
+		}
+	})
+}
+
+// answer serves a path below a folder. Pages are made anew, so that runs of older builds have a timeline, too.
+func (s *site) answer(w http.ResponseWriter, r *http.Request, below string) {
+	root, err := os.OpenRoot(below)
+	if err != nil {
+		http.NotFound(w, r)
+		return
+	}
+	defer root.Close()
+	files, wanted := root.FS(), r.PathValue("path")
+	within, name := path.Split(wanted)
+	within = path.Clean(within)
+	folder := filepath.Join(below, filepath.FromSlash(within))
+	_, err = fs.Stat(files, within)
+	runPage := holdsRun(files, within) && (name == "" || name == run.ReportFile)
+	switch {
+	case err != nil, r.Method == http.MethodPost && !runPage:
+		http.NotFound(w, r)
+	case r.Method == http.MethodPost:
+		s.rerun(w, r, folder)
+	case runPage:
+		page, err := reports.ServedRun(r.Context(), run.Folder(folder))
+		sendPage(w, page, err)
+	case name == "" || name == reports.IndexFile:
+		page, err := servedIndex(folder)
+		sendPage(w, page, err)
+	case partOfRun(files, wanted) || path.Base(within) == run.PlotsFolder && strings.HasSuffix(name, ".svg"):
+		// A folder may be somebody else's. Scripts in its files get no origin from which to ask for re-runs.
+		w.Header().Set("Content-Security-Policy", "sandbox allow-scripts")
+		http.ServeFileFS(w, r, files, wanted)
+	default:
+		http.NotFound(w, r)
+	}
+}
+
+func holdsRun(files fs.FS, folder string) bool {
+	_, err := fs.Stat(files, path.Join(folder, run.RunFile))
+	return err == nil
+}
+
+// partOfRun reports whether a path is a run folder, or lies in one or in one of its folders.
+func partOfRun(files fs.FS, name string) bool {
+	return holdsRun(files, name) || holdsRun(files, path.Dir(name)) || holdsRun(files, path.Dir(path.Dir(name)))
+}
+
+// servedIndex returns the page over those runs below a folder that can be read.
+func servedIndex(folder string) ([]byte, error) {
+	folders, err := run.Find(folder)
+	if err != nil {
+		return nil, err
+	}
+	results, err := reports.ReadResults(folders)
+	if len(results) == 0 {
+		return nil, err
+	}
+	return reports.ServedIndex(folder, results)
+}
+
+func sendPage(w http.ResponseWriter, page []byte, err error) {
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusUnprocessableEntity)
+		return
+	}
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	_, _ = w.Write(page) // the browser has gone
+}
