@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -16,6 +17,8 @@ import (
 	"muster/model"
 	"muster/scenarios"
 	"muster/scenarios/explore"
+	"muster/scenarios/simulated"
+	"muster/sweep"
 )
 
 const exploreHelp = `Searches for a run in which the registry breaks a promise. It draws cluster, load and faults from the seed.
@@ -29,10 +32,14 @@ All of it is in OUT/explore, or in a folder beside it that is named for --defect
 --ignore. The same command goes on from there, also after Ctrl-C or a kill. If the programs have changed, it first
 runs the cases of the corpus again, beginning with those that failed.
 
+Searches on several computers share their corpus and their failures through --queue. Each needs a seed of its own, and
+draws one unless --seed is given.
+
 Exit codes: 0 nothing failed; 1 something did; 2 it was interrupted, could judge nothing, or could not run.`
 
 type exploreFlags struct {
 	variant
+	queue                     queueFlags
 	node, out                 string
 	ignored                   []string
 	seed                      uint64
@@ -67,6 +74,7 @@ func newExploreCommand() *cobra.Command {
 	flags.StringSliceVar(&f.ignored, "ignore", nil, "a `PROPERTY` that the registry does not promise (repeatable)")
 	flags.BoolVar(&f.reached, "reached", false, "list in the end all that was reached, and by how many runs")
 	f.flagsOn(command)
+	f.queue.flagsOn(command, "a NATS server through which to share the corpus")
 	flags.Lookup("protocol").Usage = "what clients speak: http or grpc (otherwise both)"
 	flags.Lookup("profile").Usage = "which generation of Nacos the nodes are like: nacos1 or nacos2 (otherwise both)"
 	return command
@@ -106,6 +114,16 @@ func (f exploreFlags) explore(command *cobra.Command) error {
 		return err
 	}
 	defer endAtSecondSignal(command.ErrOrStderr())()
+	if f.queue.address != "" {
+		queue, err := sweep.Connect(f.queue.address, f.queue.login)
+		if err != nil {
+			return err
+		}
+		defer queue.Close()
+		if err := f.share(command, queue, programs, &options); err != nil {
+			return err
+		}
+	}
 	folder := filepath.Join(f.out, f.name())
 	search, err := explore.Open(folder, programs, options)
 	if err != nil {
@@ -124,20 +142,43 @@ func (f exploreFlags) explore(command *cobra.Command) error {
 	switch err = errors.Join(err, unsaved); {
 	case command.Context().Err() != nil:
 		why, err = "it was interrupted", &statusError{exitFailed, errors.New("interrupted: the same command goes on")}
-	case errors.Is(err, context.DeadlineExceeded):
+	case ctx.Err() != nil && errors.Is(err, ctx.Err()):
 		why, err = fmt.Sprintf("%v are over (--for)", f.lasts), nil
 	case err != nil:
 		return err
 	}
 	p := search.Progress()
+	if err == nil {
+		err = report.update(p) // the time may have run out between a failure and its report
+	}
 	report.conclude(p, why, f.reached)
 	switch {
 	case len(p.Findings) > 0:
-		return &statusError{code: exitUnexpected}
+		return &statusError{exitUnexpected, err}
 	case err == nil && !judgedClients(p):
 		return errors.New("no run judged what clients saw: want more time, or see why with muster simulate calm")
 	}
 	return err
+}
+
+// share has a search exchange its corpus with the others of its build and name.
+func (f exploreFlags) share(
+	command *cobra.Command, queue *sweep.Queue, programs *simulated.Programs, options *explore.Options,
+) error {
+	build, err := programs.Build()
+	if err != nil {
+		return err
+	}
+	f.node = "" // the build says which it is, wherever its sources lie
+	board, err := queue.Board(command.Context(), sweep.Build{Hash: build}, sweep.Task(f.name()))
+	if err != nil {
+		return err
+	}
+	if options.Exchange = board.Exchange; !command.Flags().Changed("seed") {
+		options.Seed = rand.Uint64()
+	}
+	fmt.Fprintf(command.ErrOrStderr(), "sharing with the searches of build %s, with seed %d\n", build, options.Seed)
+	return nil
 }
 
 // enough returns why the search is to end; "" if it goes on.

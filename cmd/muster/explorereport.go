@@ -120,6 +120,9 @@ func (r *exploreReport) conclude(p explore.Progress, why string, all bool) {
 	fmt.Fprintf(w, "\nThe search ended: %s.\n", why)
 	fmt.Fprintf(w, "  runs     %d: %d reached something new, %d aimed at a moment, %d could not be played\n",
 		p.Runs, p.Novel, p.Aimed, p.Unplayable)
+	if p.Taken > 0 {
+		fmt.Fprintf(w, "  shared   %d of these runs came from other searches\n", p.Taken)
+	}
 	fmt.Fprintf(w, "  reached  %s\n", countsOf(explore.Sorts, ofSort))
 	fmt.Fprintf(w, "  held     %s\n", countsOf(explore.Properties, p.Held))
 	for i, folder := range r.saved {

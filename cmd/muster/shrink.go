@@ -252,7 +252,8 @@ func (s *shrinking) judged(ctx context.Context, scenario scenarios.Scenario) (ch
 	case s.property == staysUp && died(made):
 		return checker.Verdict{
 			Outcome: checker.Violated, Guarantee: "No program ends unless a fault strikes it.",
-			Reason: made.Interrupted, Evidence: []checker.Evidence{{T: made.Lasted}},
+			Wording: fmt.Sprint("clients: ", strings.Contains(made.Interrupted, "the program on clients")),
+			Reason:  made.Interrupted, Evidence: []checker.Evidence{{T: made.Lasted}},
 		}, "", nil
 	case s.property == staysUp && err == nil:
 		return checker.Verdict{Outcome: checker.Holds}, "", nil

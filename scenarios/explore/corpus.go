@@ -18,6 +18,8 @@ type Entry struct {
 	Failure *Failure `json:"failure,omitempty"`
 	// Unplayable says why the plan could not be carried out, such as a fault for a node that had just ended.
 	Unplayable string `json:"unplayable,omitempty"`
+	// Taken says that another search made the run.
+	Taken bool `json:"taken,omitempty"`
 }
 
 // Failure is a violated property, or a program that ended by itself.
@@ -40,8 +42,10 @@ type Finding struct {
 
 // Progress is how far a search has come, earlier sittings included.
 type Progress struct {
-	// Runs have been made. Of these, so many were Aimed at a moment, were Unplayable, and reached something new (Novel).
+	// Runs have been made. So many were Aimed at a moment, were Unplayable, and reached something new (Novel).
 	Runs, Aimed, Unplayable, Novel int
+	// Taken is how many of the runs other searches made.
+	Taken int
 	// Quiet is how many runs have been made since the last that reached something new.
 	Quiet int
 	// Reached and Held count the runs that reached each feature, and in which each property held.
@@ -57,6 +61,8 @@ type corpus struct {
 	rounds int
 	// kept reached something new, and can be varied. Their Features are the new ones.
 	kept []Entry
+	// unshared are the entries of its own that brought something new, until they are handed to other searches.
+	unshared []Entry
 	// tried counts the runs with each trait.
 	tried map[string]int
 }
@@ -68,11 +74,16 @@ func newCorpus(h header) *corpus {
 	}
 }
 
-// add takes in the entries of a round.
+// add takes in the entries of a round, or one that was taken from another search.
 func (c *corpus) add(entries []Entry) {
-	c.rounds++
+	if len(entries) == 1 && entries[0].Taken {
+		c.Taken++
+	} else {
+		c.rounds++
+	}
 	for _, e := range entries {
 		c.count(e)
+		news := !e.Taken && c.lacks(e)
 		var novel []Feature
 		for _, feature := range e.Features {
 			if c.Reached[feature]++; c.Reached[feature] == 1 {
@@ -81,6 +92,9 @@ func (c *corpus) add(entries []Entry) {
 		}
 		if e.Features = novel; len(novel) > 0 {
 			c.Novel, c.Quiet = c.Novel+1, 0
+		}
+		if news {
+			c.unshared = append(c.unshared, e)
 		}
 		switch {
 		case e.Failure != nil:
@@ -107,11 +121,15 @@ func (c *corpus) count(e Entry) {
 	}
 }
 
-func (c *corpus) fail(e Entry) {
-	at := slices.IndexFunc(c.Findings, func(f Finding) bool {
-		return f.Failure.Property == e.Failure.Property && f.Failure.Wording == e.Failure.Wording
+// findingLike returns the place of the finding of a failure's kind; -1 if there is none.
+func (c *corpus) findingLike(failure *Failure) int {
+	return slices.IndexFunc(c.Findings, func(f Finding) bool {
+		return f.Failure.Property == failure.Property && f.Failure.Wording == failure.Wording
 	})
-	if at < 0 {
+}
+
+func (c *corpus) fail(e Entry) {
+	if at := c.findingLike(e.Failure); at < 0 {
 		c.Findings = append(c.Findings, Finding{Entry: e, Run: c.Runs, Count: 1})
 	} else {
 		c.Findings[at].Count++

@@ -172,6 +172,29 @@ func TestAnotherBuildInheritsFailuresFirst(t *testing.T) {
 	}
 }
 
+func TestSearchesShareWhatIsNew(t *testing.T) {
+	var board [][]byte
+	exchange := func(_ context.Context, notes [][]byte) ([][]byte, error) {
+		board = append(board, notes...)
+		return board, nil
+	}
+	one, other := opened(t, t.TempDir()), opened(t, t.TempDir())
+	c := one.next(0).trunk
+	require.NoError(t, one.record([]Entry{pretend(c, "a"), pretend(c, "a")}))
+	require.NoError(t, other.record([]Entry{pretend(c, "b"), {Case: c, Failure: &Failure{Property: checker.Durable}}}))
+	for _, s := range []*Search{one, other, one, other} {
+		s.options.Exchange = exchange
+		require.NoError(t, s.Run(t.Context(), func(Progress) bool { return false }))
+	}
+	require.Len(t, board, 3, "nothing that is known, and nothing twice")
+	for s, taken := range map[*Search]int{one: 2, other: 1} {
+		require.Equal(t, taken, s.Progress().Taken)
+		require.Len(t, s.corpus.kept, 2)
+		require.Len(t, s.Progress().Findings, 1)
+		require.Equal(t, 1, s.corpus.rounds)
+	}
+}
+
 func TestDamagedJournalsAreRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                         "line 1: the header is missing",

@@ -13,7 +13,7 @@ import (
 	"muster/scenarios/simulated"
 )
 
-// Options of a search. With the same options and programs it makes the same runs.
+// Options of a search. With the same options and programs it makes the same runs, unless it has an Exchange.
 type Options struct {
 	Space Space
 	Seed  uint64
@@ -21,6 +21,8 @@ type Options struct {
 	Jobs int
 	// Unguided draws every case anew and learns nothing. It is what guidance is measured against.
 	Unguided bool
+	// Exchange shares the corpus with searches of other seeds; nil: with none.
+	Exchange Exchange
 }
 
 // Search is a search with its corpus. Use it from one goroutine.
@@ -118,7 +120,10 @@ func (s *Search) Run(ctx context.Context, more func(Progress) bool) error {
 	defer cancel()
 	// Rounds are taken in by their numbers, so it does not matter which ends first.
 	var underWay []chan result
-	for more(s.Progress()) {
+	for {
+		if err := s.share(ctx); err != nil || !more(s.Progress()) {
+			return err
+		}
 		for len(underWay) < max(s.options.Jobs, 1) {
 			r, done := s.next(s.corpus.rounds+len(underWay)), make(chan result, 1)
 			underWay = append(underWay, done)
@@ -132,10 +137,17 @@ func (s *Search) Run(ctx context.Context, more func(Progress) bool) error {
 		if oldest.err != nil {
 			return oldest.err
 		}
-		if err := s.journal.write(oldest.entries); err != nil {
-			return fmt.Errorf("corpus: %w", err)
+		if err := s.record(oldest.entries); err != nil {
+			return err
 		}
-		s.corpus.add(oldest.entries)
 	}
+}
+
+// record adds entries to the corpus, on disk first.
+func (s *Search) record(entries []Entry) error {
+	if err := s.journal.write(entries); err != nil {
+		return fmt.Errorf("corpus: %w", err)
+	}
+	s.corpus.add(entries)
 	return nil
 }
