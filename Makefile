@@ -96,6 +96,7 @@ bench-explore: $(fast) ## measure guided against random search, into docs/explor
 
 .PHONY: defects
 defects: $(fast) ## search for each defect, and make their table in docs/explore.md anew (LIMIT=2m SEED=1)
+	$(GO) test ./scenarios -run TestRareDefects -rare
 	$(GO) run ./cmd/benchexplore -page docs/explore.md -seed $(SEED) -limit $(or $(LIMIT),2m) defects
 
 .PHONY: bench-sweep

@@ -1,0 +1,41 @@
+package scenarios_test
+
+import (
+	"flag"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/scenarios"
+	"muster/sim/trace"
+)
+
+var rareFlag = flag.Bool("rare", false, "run the scenarios of defects that take a search long")
+
+func TestRareDefectsAreNoticed(t *testing.T) {
+	all, err := scenarios.ReadFile("testdata/defects.json")
+	require.NoError(t, err)
+	if !*rareFlag {
+		t.Skip("make defects runs them, by the flag -rare")
+	}
+	for _, broken := range all {
+		t.Run(broken.Name, func(t *testing.T) {
+			outcome := func(s scenarios.Scenario, seed uint64) checker.Outcome {
+				_, folder := play(t, s, seed, trace.None)
+				verdicts, _, err := checker.JudgeFolder(t.Context(), folder)
+				require.NoError(t, err)
+				return verdicts[0].Outcome
+			}
+			healthy := broken
+			healthy.Cluster.Failpoints = nil
+			for seed := uint64(1); seed <= 8; seed++ {
+				if outcome(broken, seed) == checker.Violated {
+					require.Equal(t, checker.Holds, outcome(healthy, seed), "without the defect")
+					return
+				}
+			}
+			t.Error("noticed with none of eight seeds")
+		})
+	}
+}
