@@ -29,7 +29,13 @@ import (
 var shimFiles embed.FS
 
 // shimmed are the modules that shimFiles has something for.
-var shimmed = []string{"github.com/sirupsen/logrus", "go.etcd.io/bbolt", "golang.org/x/sys"}
+var shimmed = []string{
+	"github.com/boltdb/bolt", "github.com/sirupsen/logrus", "go.etcd.io/bbolt", "go.etcd.io/etcd/client/pkg/v3",
+	"golang.org/x/sys",
+}
+
+// lacking matches the compiler's complaints that a shim may answer: a name or a whole package is missing.
+var lacking = regexp.MustCompile(`undefined|build constraints exclude all Go files`)
 
 // replacements are what a program is built with in the place of what it has.
 type replacements struct {
@@ -65,7 +71,7 @@ func compileWithShims(
 	with := replacements{overlay: library}
 	if _, err := os.Stat(stem + ".mod"); err != nil {
 		content, err := compile(ctx, o, tools, dir, cache, with, file)
-		if err == nil || !strings.Contains(err.Error(), "undefined") {
+		if err == nil || !lacking.MatchString(err.Error()) {
 			return content, with, err
 		}
 		if _, _, none := tools.findShimmed(ctx, dir); none != nil {
@@ -204,6 +210,9 @@ func (t toolchain) shimModule(cache, path, at string, replace map[string]string)
 		if err := renameio.Symlink(at, link); err != nil {
 			return "", err
 		}
+	}
+	if _, err := os.Stat(filepath.Join(at, "go.mod")); errors.Is(err, fs.ErrNotExist) {
+		made.Files["go.mod"] = []byte("module " + path + "\n") // what replaces a module must have one
 	}
 	for name, source := range made.Files {
 		sum := sha256.Sum256(source)

@@ -4,6 +4,7 @@ package release
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -31,7 +32,14 @@ type Release struct {
 	Version string
 	// Package is the main package's import path; the module's own if empty.
 	Package string
+	// Main is the source of a main package, in one file, to build around a module that is only a library.
+	Main string
+	// Imports are the other modules that Main needs, as PATH@VERSION, with spaces between them.
+	Imports string
 }
+
+// defaultLanguage is the version of Go for Release.Main, and for a release whose own the go command does not tell.
+const defaultLanguage = "1.24"
 
 // String is "nats-server v2.12.3".
 func (r Release) String() string { return r.name() + " " + r.Version }
@@ -62,10 +70,10 @@ func (r Release) name() string {
 }
 
 func (r Release) pack() string {
-	if r.Package == "" {
-		return r.Module
+	if r.Main != "" {
+		return "."
 	}
-	return r.Package
+	return cmp.Or(r.Package, r.Module)
 }
 
 // fetch makes a module that depends on the release and nothing else, and returns its folder. One that is there is
@@ -79,8 +87,8 @@ func (r Release) fetch(ctx context.Context, cache string) (string, error) {
 		return "", err
 	}
 	name := strings.ReplaceAll(escaped, "/", "-") + "@" + r.Version
-	if r.Package != "" {
-		key := sha256.Sum256([]byte(r.Package))
+	if variant := r.Package + r.Main + r.Imports; variant != "" {
+		key := sha256.Sum256([]byte(variant))
 		name += fmt.Sprintf("-%x", key[:4])
 	}
 	// The cache leaves folders with an underscore alone when it makes room.
@@ -101,11 +109,19 @@ func (r Release) fetch(ctx context.Context, cache string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	own := fmt.Appendf(nil, "module release\n\ngo %s\n", version)
+	get := []string{"get", r.pack() + "@" + r.Version}
+	if r.Main != "" {
+		version = defaultLanguage
+		get = append([]string{"get", ".", r.Module + "@" + r.Version}, strings.Fields(r.Imports)...)
+		if err := os.WriteFile(filepath.Join(work, "main.go"), []byte(r.Main), 0o666); err != nil {
+			return "", err
+		}
+	}
+	own := fmt.Appendf(nil, "module release\n\ngo %s\n", cmp.Or(version, defaultLanguage))
 	if err := os.WriteFile(filepath.Join(work, "go.mod"), own, 0o666); err != nil {
 		return "", err
 	}
-	if _, err := run(ctx, work, "get", r.pack()+"@"+r.Version); err != nil {
+	if _, err := run(ctx, work, get...); err != nil {
 		return "", err
 	}
 	if err := os.Rename(work, folder); err != nil && !errors.Is(err, fs.ErrExist) { // somebody else was faster
