@@ -137,6 +137,7 @@ var claims = map[Property][]Kind{
 	Expiry:           {Heartbeat},
 	Stored:           {StoreWrite},
 	Fresh:            {StoreWrite, StoreRead},
+	Alike:            {StoreWrite},
 	Watched:          {StoreWrite},
 	KeysLinearizable: {StoreWrite, StoreRead},
 }

@@ -14,7 +14,7 @@ func All() []Checker {
 		judge{NoLoss, loss}, judge{Kept, kept}, judge{NoGhost, ghost}, judge{Expiry, expiry}, judge{Probed, probed},
 		judge{OneLeader, oneLeader},
 		judge{Stored, stored}, judge{KeysLinearizable, keys}, judge{Fresh, fresh}, judge{Watched, watched},
-		judge{Exercised, exercised},
+		judge{Leased, leased}, judge{Alike, replicasAlike}, judge{Running, running}, judge{Exercised, exercised},
 	}
 }
 

@@ -72,11 +72,22 @@ func touchesOf(in Input) (map[string][]touch, int) {
 	for _, o := range acknowledgedWrites(in) {
 		written[o.Completed.Data.Revision] = o.Invoked.Data.Value
 	}
+	shown := map[string]bool{}
+	for _, o := range in.operations() {
+		if o.Invoked.Call == model.Get && o.Completed.Phase == model.OK && o.Completed.Data != nil {
+			for _, e := range o.Completed.Data.Entries {
+				shown[e.Value] = true
+			}
+		}
+	}
 	touches, reads := map[string][]touch{}, 0
 	for _, o := range in.operations() {
 		asked := o.Invoked.Data
 		if asked == nil || asked.Key == "" || o.Completed.Phase == model.Fail {
 			continue
+		}
+		if o.Completed.Phase != model.OK && asked.Value != "" && !shown[asked.Value] {
+			continue // it explains nothing and may never have happened, but would double the orders to try
 		}
 		t := touch{Operation: o, value: asked.Value}
 		switch o.Invoked.Call {

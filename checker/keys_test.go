@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"strconv"
 	"testing"
 
 	"muster/model"
@@ -31,6 +32,10 @@ func TestKeysLinearizable(t *testing.T) {
 	swapped := func() *story {
 		return persistentStory().swaps("a", 1, 2, 0, 7, model.OK).swaps("b", 3, 4, 7, 8, model.OK)
 	}
+	unanswered := putAgain(4, model.OK)
+	for i := range 40 {
+		unanswered.writesStore(model.Put, strconv.Itoa(i), 5, 6, model.Unknown)
+	}
 	tell(t, KeysLinearizable, []chapter{
 		// [a] [r]
 		{"what was written is read", put().shows(3, 4, "a"), Holds, "1 read"},
@@ -52,6 +57,7 @@ func TestKeysLinearizable(t *testing.T) {
 		{"two swaps of one", swapped().swaps("c", 5, 6, 7, 9, model.OK).shows(7, 8, "c"), Violated, `its swap of "c"`},
 		{"one of them refused", swapped().swaps("c", 5, 6, 7, 0, model.Fail).shows(7, 8, "b"), Holds, ""},
 		{"one without an answer", swapped().swaps("c", 5, 6, 7, 0, model.Unknown).shows(7, 8, "b"), Holds, ""},
+		{"many writes without an answer hide no old value", unanswered.shows(7, 8, "a"), Violated, `read "a"`},
 		{"no reads", put(), Undecided, "nothing to order"},
 	})
 }

@@ -168,11 +168,14 @@ func (f finding) lacks(write *model.Operation, all []*model.Operation) bool {
 
 func lostWrite(write *model.Operation) Evidence {
 	asked := write.Invoked.Data
+	what := asked.Key
+	if asked.Value != "" {
+		what = asked.Value + " to " + what
+	}
 	return Evidence{
 		T: write.Completed.T, Client: write.Invoked.Client, Op: write.Invoked.Op, Node: write.Completed.Node,
-		Text: fmt.Sprintf("%s was told at %s that its %s of %s to %s is stored, as number %d",
-			write.Invoked.Client, seconds(write.Completed.T), write.Invoked.Call, asked.Value, asked.Key,
-			write.Completed.Data.Revision),
+		Text: fmt.Sprintf("%s was told at %s that its %s of %s is stored, as number %d",
+			write.Invoked.Client, seconds(write.Completed.T), write.Invoked.Call, what, write.Completed.Data.Revision),
 	}
 }
 

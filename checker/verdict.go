@@ -57,6 +57,12 @@ const (
 	Fresh Property = "fresh"
 	// Watched: watches tell of each change, once and in order.
 	Watched Property = "watched"
+	// Leased: the keys of a lease stay while it is renewed, and go when it is not.
+	Leased Property = "leased"
+	// Alike: the replicas of a store hold the same once faults have settled.
+	Alike Property = "alike"
+	// Running: no server ends by itself.
+	Running Property = "running"
 	// Exercised: there was enough traffic, every fault that the stage can strike was struck and bit, and every
 	// condition of Sometimes came up. A run in which it is not Holds has tested too little to mean anything.
 	Exercised Property = "exercised"
@@ -65,7 +71,7 @@ const (
 // Properties lists them all in the order in which reports show them.
 var Properties = []Property{
 	Linearizable, LocalReads, Durable, Converged, NoLoss, Kept, NoGhost, Expiry, Probed, OneLeader, Stored,
-	KeysLinearizable, Fresh, Watched, Exercised,
+	KeysLinearizable, Fresh, Watched, Leased, Alike, Running, Exercised,
 }
 
 // Verdict is what a checker says of one property of one run.

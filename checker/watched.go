@@ -1,70 +1,94 @@
 package checker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 
 	"muster/model"
 	"muster/model/kv"
 )
 
-// watched judges whether watches tell of what happened. Each is asked for changes from a revision on:
+// watched judges watches by the nine rules of etcd's robustness tests. For one from revision 5 on, with | between
+// answers, these are wrong:
 //
-//	watch from 5   5 6 6 8 …   told, in order
-//	               3           older than asked for
-//	               6 5, 6 6    back in time; twice in two answers
-//	               6 8         a gap, if somebody's write was acknowledged as 7
+//	ordered        6 5
+//	unique         6 | 6, of one key
+//	atomic         6 | 6, of two keys
+//	reliable       6 8, if 7 is known to be a change
+//	resumable      3; or 6 first, if 5 is known to be a change
+//	bookmarkable   "all up to 7 is told" | 7
+//	previous       a previous value that the key did not have
+//	created        a key that was there is called new, or the other way round
+//	filtered       a key that was not asked for
 func watched(_ context.Context, in Input) Verdict {
-	verdict := Verdict{Property: Watched,
-		Guarantee: "A watch tells of each change from the revision on that it was asked " +
-			"for, once and in order: none is older than asked for, none comes twice or behind a newer one, and none is left out."}
-	watches := map[watchKey]*watch{}
-	var order []watchKey
-	told, wrong := 0, 0
-	complain := func(r *model.Record, format string, arguments ...any) {
-		if wrong++; wrong <= mostWatchEvidence {
-			evidence := Evidence{T: r.T, Client: r.Client, Op: r.Op, Text: fmt.Sprintf(format, arguments...)}
-			verdict.Evidence = append(verdict.Evidence, evidence)
+	verdict := Verdict{Property: Watched, Guarantee: "A watch tells of each change of its keys from the revision on " +
+		"that it was asked for: once, in order, a revision at a time, as it happened, and before any progress " +
+		"notification that covers it."}
+	broken := map[string]int{}
+	complain := func(w *watch, r *model.Record, e kv.Entry, rule string) {
+		if broken[rule]++; broken[rule] <= evidencePerRule {
+			verdict.Evidence = append(verdict.Evidence, Evidence{T: r.T, Client: r.Client, Op: r.Op, Text: fmt.Sprintf(
+				"%s watches from revision %d on and has reached %d at %s; revision %d of %s: %s",
+				r.Client, w.asked.Revision, max(w.last, w.progress), seconds(r.T), e.Revision, e.Key, rule)})
 		}
 	}
+	log := changeLogOf(in)
+	watches := map[watchKey]*watch{}
+	var order []*watch
+	var compacted uint64
+	told := 0
 	for i := range in.History.Records {
 		r := &in.History.Records[i]
-		key := watchKey{r.Client, r.Op}
-		switch {
+		switch w := watches[watchKey{r.Client, r.Op}]; {
 		case r.Data == nil:
+		case r.Call == model.Compact && r.Phase == model.Invoke:
+			compacted = max(compacted, r.Data.Revision)
 		case r.Call == model.Watch && r.Phase == model.Invoke:
-			watches[key] = &watch{from: r.Data.Revision, told: map[uint64]bool{}}
-			order = append(order, key)
-		case r.Call == model.Watched && watches[key] != nil:
+			w = &watch{asked: r.Data, told: changeLog{}}
+			watches[watchKey{r.Client, r.Op}], order = w, append(order, w)
+		case r.Call == model.Watched && w != nil:
 			told += len(r.Data.Entries)
-			if text := watches[key].tell(r.Data.Entries); text != "" {
-				complain(r, "%s, which watches from revision %d on, was told at %s %s",
-					r.Client, watches[key].from, seconds(r.T), text)
+			earlier := w.last
+			for _, e := range r.Data.Entries {
+				if rule := cmp.Or(w.misplaced(e, earlier), w.untrue(e, log, compacted)); rule != "" {
+					complain(w, r, e, rule)
+				}
+				w.first, w.last = cmp.Or(w.first, e.Revision), max(w.last, e.Revision)
+				w.told[e.Revision] = append(w.told[e.Revision], e)
 			}
+			if len(r.Data.Entries) == 0 {
+				w.progress = max(w.progress, r.Data.Revision)
+			}
+			w.answer = r
 		}
 	}
-	for _, write := range acknowledgedWrites(in) {
-		revision := write.Completed.Data.Revision
-		if write.Invoked.Call == model.Delete || revision == 0 {
-			continue // one that finds nothing to delete changes nothing
-		}
-		for _, key := range order {
-			if w := watches[key]; w.from <= revision && revision < w.last && !w.told[revision] {
-				complain(&write.Completed,
-					"%s was told up to revision %d, but not that revision %d is %s's write of %s to %s",
-					key.client, w.last, revision, write.Invoked.Client,
-					write.Invoked.Data.Value, write.Invoked.Data.Key)
+	for _, revision := range sortedKeys(log, cmp.Compare[uint64]) {
+		for _, e := range log[revision] {
+			for _, w := range order {
+				if rule := w.skipped(e); rule != "" {
+					complain(w, w.answer, e, rule)
+				}
 			}
 		}
 	}
 	switch {
+	case len(broken) > 0:
+		slices.SortStableFunc(verdict.Evidence, func(a, b Evidence) int { return cmp.Compare(a.T, b.T) })
+		return verdict.violated("among %s told, "+listOf(sortedKeys(broken, strings.Compare)), counted(told, "change"))
 	case told == 0:
 		return verdict.undecided("no watch was told of anything")
-	case wrong > 0:
-		return verdict.violated("%s told wrongly or left out, of %d", counted(wrong, "change"), told)
 	}
 	return verdict.holds("%s told of %s", counted(len(order), "subscription"), counted(told, "change"))
 }
+
+// evidencePerRule is how many changes a verdict names for each way in which a rule is broken.
+const evidencePerRule = 3
+
+// earlyProgress is the complaint about a change that comes after a notification that covers it, or never.
+const earlyProgress = "a progress notification overtakes a change (bookmarkable)"
 
 type watchKey struct {
 	client string
@@ -73,29 +97,63 @@ type watchKey struct {
 
 // watch is what one has told so far.
 type watch struct {
-	from uint64 // the revision that was asked for
-	last uint64 // the newest revision that was told
-	told map[uint64]bool
+	asked       *kv.Data
+	told        changeLog
+	first, last uint64        // the first and the newest revision that it told of
+	progress    uint64        // up to which it said that it has told everything
+	answer      *model.Record // the latest
 }
 
-// mostWatchEvidence is how many wrong changes a verdict names.
-const mostWatchEvidence = 5
+func (w *watch) covers(key string) bool { return w.asked.Key == "" || w.asked.Key == key }
 
-// tell takes in one answer, and returns what is wrong with it.
-func (w *watch) tell(entries []kv.Entry) (wrong string) {
-	before := w.last
-	for _, e := range entries {
-		switch {
-		case wrong != "":
-		case e.Revision < w.from:
-			wrong = fmt.Sprintf("of revision %d (%s), which is older", e.Revision, e.Key)
-		case e.Revision < w.last:
-			wrong = fmt.Sprintf("of revision %d (%s) after revision %d", e.Revision, e.Key, w.last)
-		case e.Revision == before:
-			wrong = fmt.Sprintf("of revision %d (%s) in two answers", e.Revision, e.Key)
-		}
-		w.last = max(w.last, e.Revision)
-		w.told[e.Revision] = true
+// misplaced returns why a change must not come now, "" if it may. Earlier answers went up to the revision earlier.
+func (w *watch) misplaced(e kv.Entry, earlier uint64) string {
+	switch _, again := w.told.at(e.Revision, e.Key); {
+	case !w.covers(e.Key):
+		return "a key was not asked for (filtered)"
+	case e.Revision < w.asked.Revision:
+		return "a change is older than asked for (resumable)"
+	case again:
+		return "a change comes twice (unique)"
+	case e.Revision < w.last:
+		return "a change comes after a newer one (ordered)"
+	case e.Revision == earlier:
+		return "a revision is split over two answers (atomic)"
+	case e.Revision <= w.progress:
+		return earlyProgress
 	}
-	return wrong
+	return ""
+}
+
+// untrue returns in what a change is not as it happened, "" if it is. Values before compacted may be forgotten.
+func (w *watch) untrue(e kv.Entry, log changeLog, compacted uint64) string {
+	happened, _ := log.at(e.Revision, e.Key)
+	switch before, known := log.before(e); {
+	case happened.Value != e.Value || happened.Deleted != e.Deleted:
+		return "a change differs from what others know of it (reliable)"
+	case !w.asked.Detailed || !known:
+	case e.Created != before.Deleted:
+		return "a change is wrong about whether its key is new (created)"
+	case e.Previous != before.Value && (e.Previous != "" || e.Revision > compacted):
+		return "a change names a wrong previous value (previous)"
+	}
+	return ""
+}
+
+// skipped returns how a watch that has ended passed over a change, "" if it did not.
+func (w *watch) skipped(e kv.Entry) string {
+	what := "a write"
+	if e.Deleted {
+		what = "a deletion"
+	}
+	switch _, told := w.told.at(e.Revision, e.Key); {
+	case told || !w.covers(e.Key) || e.Revision < w.asked.Revision:
+	case e.Revision < w.first:
+		return "a watch begins behind " + what + " (resumable)"
+	case e.Revision <= w.last:
+		return what + " is left out (reliable)"
+	case e.Revision <= w.progress:
+		return earlyProgress
+	}
+	return ""
 }

@@ -7,22 +7,28 @@ import (
 	"muster/model/kv"
 )
 
-// watches adds a watch from a revision on, and an answer each second that tells of those revisions.
-func (s *story) watches(from uint64, answers ...[]uint64) *story {
+// hears adds a watch, and one of its answers each second.
+func (s *story) hears(asked kv.Data, answers ...kv.Data) *story {
 	s.does("watcher", model.Watch, "", 1, 100, model.OK, func(invoked, completed *model.Record) {
-		invoked.Data, completed.Data = &kv.Data{Store: "orders", Revision: from}, &kv.Data{}
+		invoked.Data, completed.Data = &asked, &kv.Data{}
 	})
-	op := s.op
-	for i, revisions := range answers {
-		told := &kv.Data{}
-		for _, revision := range revisions {
-			told.Entries = append(told.Entries, kv.Entry{Key: "k", Revision: revision})
-		}
+	for i, told := range answers {
 		s.records = append(s.records, model.Record{
-			T: at(float64(2 + i)), Client: "watcher", Op: op, Phase: model.Event, Call: model.Watched, Data: told,
+			T: at(float64(2 + i)), Client: "watcher", Op: s.op, Phase: model.Event, Call: model.Watched, Data: &told,
 		})
 	}
 	return s
+}
+
+// watches adds a watch from a revision on, whose answers tell of those revisions of the key k.
+func (s *story) watches(from uint64, answers ...[]uint64) *story {
+	told := make([]kv.Data, len(answers))
+	for i, revisions := range answers {
+		for _, revision := range revisions {
+			told[i].Entries = append(told[i].Entries, kv.Entry{Key: "k", Value: "v", Revision: revision})
+		}
+	}
+	return s.hears(kv.Data{Revision: from}, told...)
 }
 
 // putsAt adds a write that was acknowledged as a revision.
@@ -37,16 +43,51 @@ func TestWatched(t *testing.T) {
 	tell(t, Watched, []chapter{
 		{"each change once, in order", told(5, []uint64{5, 6}, []uint64{7}).putsAt(6), Holds,
 			"1 subscription told of 3 changes"},
-		{"two keys in one revision", told(5, []uint64{5, 5}, []uint64{7}), Holds, ""},
 		{"nothing was told", told(5), Undecided, ""},
-		{"older than asked for", told(5, []uint64{4}), Violated, "1 change told wrongly or left out, of 1"},
-		{"back in time", told(5, []uint64{5, 8}, []uint64{7}), Violated, ""},
+		{"older than asked for", told(5, []uint64{4}), Violated, "older than asked for (resumable)"},
+		{"back in time", told(5, []uint64{5, 8}, []uint64{7}), Violated, "(ordered)"},
 		{"back in time within an answer", told(5, []uint64{8, 7}), Violated, ""},
-		{"one revision in two answers", told(5, []uint64{5}, []uint64{5}), Violated, ""},
-		{"an acknowledged write is left out", told(5, []uint64{5}, []uint64{7}).putsAt(6), Violated, ""},
+		{"one change twice", told(5, []uint64{5}, []uint64{5}), Violated, "(unique)"},
+		{"an acknowledged write is left out", told(5, []uint64{5}, []uint64{7}).putsAt(6), Violated, "(reliable)"},
+		{"the first one is left out", told(5, []uint64{7}).putsAt(5), Violated, "begins behind a write (resumable)"},
+		{"one is left out that another watch told", told(5, []uint64{5, 7}).watches(6, []uint64{6}), Violated,
+			"(reliable)"},
 		{"it came before what was asked for", told(5, []uint64{5}, []uint64{7}).putsAt(4), Holds, ""},
 		{"it may still come", told(5, []uint64{5}).putsAt(6), Holds, ""},
 		{"the next watch goes on behind the last", told(5, []uint64{5, 6}).watches(7, []uint64{7}), Holds,
 			"2 subscriptions told of 3 changes"},
+	})
+}
+
+func TestWatchedInDetail(t *testing.T) {
+	of := func(entries ...kv.Entry) kv.Data { return kv.Data{Entries: entries} }
+	upTo := func(revision uint64) kv.Data { return kv.Data{Revision: revision} }
+	told := func(answers ...kv.Data) *story {
+		return persistentStory().hears(kv.Data{Revision: 5, Detailed: true}, answers...)
+	}
+	then := func(revision uint64, previous string, created bool) kv.Entry {
+		return kv.Entry{Key: "k", Value: "b", Revision: revision, Previous: previous, Created: created}
+	}
+	k := kv.Entry{Key: "k", Value: "a", Revision: 5, Created: true}
+	j := kv.Entry{Key: "j", Value: "x", Revision: 5, Created: true}
+	gone := kv.Entry{Key: "k", Revision: 6, Deleted: true, Previous: "a"}
+	onlyK := kv.Data{Key: "k", Revision: 5}
+	compacted := told(of(k, then(6, "", false))).does("c1", model.Compact, "", 1, 2, model.Unknown,
+		func(invoked, _ *model.Record) { invoked.Data = &kv.Data{Revision: 6} })
+	tell(t, Watched, []chapter{
+		{"a key's life", told(of(k, j), upTo(5), of(gone, then(7, "", true))), Holds, ""},
+		{"a revision in two answers", told(of(k), of(j)), Violated, "(atomic)"},
+		{"progress too early", told(of(k), upTo(6), of(gone)), Violated, "(bookmarkable)"},
+		{"progress past what never comes", told(of(k), upTo(6)).putsAt(6), Violated, "(bookmarkable)"},
+		{"a watch of one key", told(of(k, j)).hears(onlyK, of(k, gone)), Holds, ""},
+		{"it tells of another", told().hears(onlyK, of(j)), Violated, "(filtered)"},
+		{"a wrong previous value", told(of(k, then(6, "z", false))), Violated, "(previous)"},
+		{"it may be of a change that nobody knows", told(of(k, then(7, "z", false))), Holds, ""},
+		{"no previous value", told(of(k, then(6, "", false))), Violated, "(previous)"},
+		{"it may have been compacted", compacted, Holds, ""},
+		{"created, though it was there", told(of(k, then(6, "a", true))), Violated, "(created)"},
+		{"not created, though it was gone", told(of(k, gone, then(7, "", false))), Violated, "(created)"},
+		{"another value than was written", told(of(k)).putsAt(5), Violated, "differs"},
+		{"a deletion is skipped", told(of(k, gone)).watches(6, []uint64{7}), Violated, "begins behind a deletion"},
 	})
 }

@@ -90,9 +90,17 @@ const (
 	// first message to the last that it holds.
 	Publish Call = "publish"
 	Consume Call = "consume"
-	// Watch asks to be told of changes from a revision on; Watched (phase Event): it told of Entries.
+	// Watch asks to be told of changes from a revision on; Watched (phase Event): it told of Entries, or
+	// without any, that it has told of everything up to a Revision.
 	Watch   Call = "watch"
 	Watched Call = "watched"
+	// Compact lets the store forget the changes before a revision.
+	Compact Call = "compact"
+	// Grant takes a lease for a TTL and writes Entries, in one revision, that go when it ends. Renew prolongs it.
+	Grant Call = "grant"
+	Renew Call = "renew"
+	// Inspect reads all keys from one given Node's own replica, which may be behind.
+	Inspect Call = "inspect"
 )
 
 // ReadMode says which guarantee a query asked for.

@@ -71,9 +71,13 @@ type Load struct {
 	Scripted []Scripted `json:"scripted,omitempty"`
 	// Store makes the clients those of a server of keys or streams, and not of a registry: PersistentClients do
 	// OperationsPerSecond on PersistentServices keys or streams, of which ReadShare are reads, until Stop; every
-	// ObserveInterval somebody reads all that there is, and Subscribers watch all keys, to the end. Nothing else but
-	// Timeout and WarmUp counts then.
+	// ObserveInterval somebody reads all that there is, and Subscribers watch keys, to the end. EphemeralClients hold
+	// leases, which they renew every BeatInterval. Of the fields above, only Timeout and WarmUp count besides.
 	Store Store `json:"store,omitempty"`
+	// WatchFor is about how long a subscriber of a Store stays with a server. 0: until its watch breaks.
+	WatchFor time.Duration `json:"watch_for_ns,omitempty"`
+	// CompactInterval is how often somebody compacts a Store's history. 0: never.
+	CompactInterval time.Duration `json:"compact_interval_ns,omitempty"`
 	// Namespace in which everything is registered. Empty: DefaultNamespace.
 	Namespace string `json:"namespace,omitempty"`
 	// Prefix of service names, so that two runs against one cluster do not meet.
@@ -175,7 +179,10 @@ func (l Load) Validate() error {
 	for _, span := range []struct {
 		name string
 		time time.Duration
-	}{{"observe_interval_ns", l.ObserveInterval}, {"warm_up_ns", l.WarmUp}, {"stop_ns", l.Stop}} {
+	}{
+		{"observe_interval_ns", l.ObserveInterval}, {"warm_up_ns", l.WarmUp}, {"stop_ns", l.Stop},
+		{"watch_for_ns", l.WatchFor}, {"compact_interval_ns", l.CompactInterval},
+	} {
 		if span.time < 0 {
 			complain("%s is %v: want 0 or more", span.name, span.time)
 		}

@@ -44,7 +44,10 @@ func TestTheWidestTableFitsATerminal(t *testing.T) {
 	f := newFixture(1000)
 	f.scenario = "connections-rolling-restarts"
 	f.verdicts = nil
-	ofStores := []checker.Property{checker.Stored, checker.KeysLinearizable, checker.Fresh, checker.Watched}
+	ofStores := []checker.Property{
+		checker.Stored, checker.KeysLinearizable, checker.Fresh, checker.Watched, checker.Leased, checker.Alike,
+		checker.Running,
+	}
 	for _, property := range checker.Properties {
 		if !slices.Contains(ofStores, property) {
 			f.verdicts = append(f.verdicts, checker.Verdict{Property: property, Outcome: checker.Holds})

@@ -1,0 +1,71 @@
+package checker
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/model"
+)
+
+// replicasAlike judges what each node holds in its own replica:
+//
+//	n1 at revision 7: a b    n2 at revision 7: a c    wrong at any time
+//	n1 at revision 9         n2 at revision 7         wrong in the end, if n1 was there well before
+func replicasAlike(_ context.Context, in Input) Verdict {
+	verdict := Verdict{Property: Alike, Guarantee: fmt.Sprintf(
+		"Replicas at the same revision hold the same, and %s after the last fault none is more than %s behind another.",
+		bound(in.Bounds.Converge), bound(in.Bounds.Sync))}
+	complain := func(read *model.Operation, format string, arguments ...any) {
+		node := read.Invoked.Node
+		verdict.Evidence = append(verdict.Evidence, Evidence{
+			T: read.Completed.T, Client: read.Invoked.Client, Op: read.Invoked.Op, Node: node,
+			Text: fmt.Sprintf("%s is at revision %d at %s, ", node, read.Completed.Data.Revision,
+				seconds(read.Completed.T)) + fmt.Sprintf(format, arguments...),
+		})
+	}
+	settled := timesOf(in).settled
+	var reads []*model.Operation
+	first, last := map[uint64]*model.Operation{}, map[string]*model.Operation{} // by revision, by node
+	for _, read := range in.operations() {
+		found := read.Completed.Data
+		if read.Invoked.Call != model.Inspect || read.Completed.Phase != model.OK || found == nil {
+			continue
+		}
+		reads = append(reads, read)
+		if read.Invoked.T >= settled {
+			last[read.Invoked.Node] = read
+		}
+		if other := first[found.Revision]; other == nil {
+			first[found.Revision] = read
+		} else if !slices.Equal(found.Entries, other.Completed.Data.Entries) {
+			complain(read, "and holds other entries than %s did at that revision, at %s",
+				other.Invoked.Node, seconds(other.Completed.T))
+		}
+	}
+	if len(verdict.Evidence) > 0 {
+		return verdict.violated("replicas differ at the same revision, in %d of %d reads",
+			len(verdict.Evidence), len(reads))
+	}
+	var behind []string
+	nodes := sortedKeys(last, strings.Compare)
+	for _, node := range nodes {
+		for _, other := range slices.Backward(reads) {
+			read, ahead := last[node], other.Completed.Data.Revision
+			if ahead > read.Completed.Data.Revision && other.Completed.T+in.Bounds.Sync <= read.Invoked.T {
+				behind = append(behind, node)
+				complain(read, "though %s was at %d at %s", other.Invoked.Node, ahead, seconds(other.Completed.T))
+				break
+			}
+		}
+	}
+	switch all := len(in.History.Header.Nodes); {
+	case len(behind) > 0:
+		return verdict.violated("a replica stays behind after all faults have ended: %s", listOf(behind))
+	case len(nodes) < max(all, 2):
+		return verdict.undecided("%d of %s showed their replicas after %s, when faults must have settled",
+			len(nodes), counted(all, "node"), seconds(settled))
+	}
+	return verdict.holds("%s hold the same, by %s", listOf(nodes), counted(len(reads), "read"))
+}

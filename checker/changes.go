@@ -1,0 +1,51 @@
+package checker
+
+import (
+	"slices"
+
+	"muster/model"
+	"muster/model/kv"
+)
+
+// changeLog is what is known to have happened to a store's keys, by revision.
+type changeLog map[uint64][]kv.Entry
+
+// changeLogOf collects the changes that were acknowledged to their writers, and then those that any watch told of.
+func changeLogOf(in Input) changeLog {
+	log := changeLog{}
+	add := func(e kv.Entry) {
+		if _, known := log.at(e.Revision, e.Key); !known && e.Revision > 0 {
+			log[e.Revision] = append(log[e.Revision], e)
+		}
+	}
+	for _, write := range acknowledgedWrites(in) {
+		add(kv.Entry{
+			Key: write.Invoked.Data.Key, Value: write.Invoked.Data.Value, Revision: write.Completed.Data.Revision,
+			Deleted: write.Invoked.Call == model.Delete,
+		})
+	}
+	for _, r := range in.History.Records {
+		if r.Call == model.Watched && r.Data != nil {
+			for _, e := range r.Data.Entries {
+				add(e)
+			}
+		}
+	}
+	return log
+}
+
+// at returns what a revision did to a key.
+func (l changeLog) at(revision uint64, key string) (change kv.Entry, known bool) {
+	if i := slices.IndexFunc(l[revision], func(e kv.Entry) bool { return e.Key == key }); i >= 0 {
+		return l[revision][i], true
+	}
+	return kv.Entry{}, false
+}
+
+// before returns the change of the same key before one. It is known only if all revisions between them are.
+func (l changeLog) before(e kv.Entry) (change kv.Entry, known bool) {
+	for revision := e.Revision - 1; l[revision] != nil && !known; revision-- {
+		change, known = l.at(revision, e.Key)
+	}
+	return change, known
+}

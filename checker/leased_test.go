@@ -1,0 +1,35 @@
+package checker
+
+import (
+	"testing"
+	"time"
+
+	"muster/model"
+	"muster/model/kv"
+)
+
+// A lease of 10 s is granted at 1 s, and its key is seen at 5 s.
+func TestLeased(t *testing.T) {
+	renewed := func(from float64, phase model.Phase) *story {
+		s := persistentStory()
+		return s.does("holder", model.Grant, "", 1, 2, model.OK, func(invoked, completed *model.Record) {
+			invoked.Data = &kv.Data{TTL: 10 * time.Second, Entries: []kv.Entry{{Key: "k"}}}
+			completed.Data = &kv.Data{Lease: 7}
+		}).does("holder", model.Renew, "", from, from+1, phase, func(invoked, completed *model.Record) {
+			invoked.Data, completed.Data = &kv.Data{Lease: 7}, &kv.Data{}
+		}).readsStore(model.Range, "", 5, "a")
+	}
+	gone := func(s *story, from float64) *story {
+		return s.readsStore(model.Range, "", from).readsStore(model.Range, "", 90)
+	}
+	there := func(from float64) *story { return renewed(8, model.OK).readsStore(model.Range, "", from, "a") }
+	tell(t, Leased, []chapter{
+		{"it stays, then goes", gone(there(17), 19), Holds, "found 2 times"},
+		{"it goes early", gone(renewed(8, model.OK), 17), Violated, "keep it until 18.000 s"},
+		{"a renewal without an answer promises nothing", gone(renewed(8, model.Unknown), 17), Holds, ""},
+		{"nor does a late one", gone(renewed(12, model.OK), 17), Holds, ""},
+		{"it stays too long", there(30), Violated, "after they had run out"},
+		{"a fault prolongs it", gone(there(30).fault("crash", 15, 20), 60), Holds, ""},
+		{"nobody looks after its end", there(17), Undecided, "want both"},
+	})
+}

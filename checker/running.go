@@ -1,0 +1,21 @@
+package checker
+
+import (
+	"context"
+	"strings"
+)
+
+// running judges whether the servers kept running. The first that ends by itself interrupts the run, and package
+// scenarios words the reason.
+func running(_ context.Context, in Input) Verdict {
+	verdict := Verdict{
+		Property: Running, Guarantee: "No server ends by itself, and each starts again from what it left on its disk.",
+	}
+	for _, node := range in.History.Header.Nodes {
+		if strings.Contains(in.Run.Interrupted, "the program on "+node+" ended at ") {
+			verdict.Evidence = []Evidence{{T: endOf(in), Node: node, Text: in.Run.Interrupted}}
+			return verdict.violated("the server on %s ended by itself", node)
+		}
+	}
+	return verdict.holds("none of %s ended by itself", counted(len(in.History.Header.Nodes), "server"))
+}

@@ -1,0 +1,16 @@
+package checker
+
+import "testing"
+
+func TestRunning(t *testing.T) {
+	ended := func(machine string) *story {
+		s := persistentStory()
+		s.in.Run.Interrupted = "the program on " + machine + " ended at 3s though no fault struck it: panic: no log"
+		return s
+	}
+	tell(t, Running, []chapter{
+		{"the run comes to its end", persistentStory(), Holds, "none of 3 servers"},
+		{"a server panics", ended("n2"), Violated, "panic: no log"},
+		{"the clients do", ended("clients"), Undecided, "interrupted"},
+	})
+}
