@@ -123,8 +123,8 @@ mysql: ## hold the MySQL health check against a MySQL server in the test's own p
 	cd nodes/probe/mysqltest && CGO_ENABLED= GOFLAGS= $(GO) test -count=1 -v ./...
 
 .PHONY: findings
-findings: build/muster ## find the bugs of released servers again, and make the table in docs/findings.md anew (SEED=1 JOBS=2)
-	build/muster find --table docs/findings.md --seed $(SEED) --out build/findings $(if $(JOBS),--jobs $(JOBS))
+findings: build/muster ## find the bugs of released servers again, and make the table in docs/findings.md anew (BUG=raft-612 SEARCHES=20 JOBS=2)
+	build/muster find $(BUG) --table docs/findings.md --searches $(or $(SEARCHES),20) --seed $(SEED) --out build/findings $(if $(JOBS),--jobs $(JOBS))
 
 .PHONY: registries
 registries: build/muster ## put registries side by side, and make their rows in docs/registries.md anew (REGISTRY=etcd SEEDS=3)

@@ -48,6 +48,8 @@ var narrower = map[string][]string{
 	"muster/conformance/player":    {"model", "nodes"},
 	"muster/findings/clients":      {"model"},
 	"muster/findings/clients/nats": {"model"},
+	"muster/findings/clients/etcd": {"model"},
+	"muster/findings/clients/raft": {"model"},
 }
 
 // TestArrows keeps the walls of the house where they are: who may import whom, tests included.

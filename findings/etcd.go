@@ -3,6 +3,8 @@ package findings
 import (
 	"fmt"
 	"net/netip"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -40,6 +42,9 @@ func (etcd) Server(settings string) simulated.Server {
 				"--listen-client-urls", "http://" + node.Address, "--advertise-client-urls", "http://" + node.Address,
 				"--listen-peer-urls", peer(node), "--initial-advertise-peer-urls", peer(node),
 				"--initial-cluster", strings.Join(members, ","),
+				// Before 3.6, election timeouts are seeded by the clock. Members that start in the same nanosecond, as
+				// only simulated ones do, would split their votes for ever.
+				"--election-timeout", strconv.Itoa(1000 + 100*slices.Index(members, node.Name+"="+peer(node))),
 				// A program's memory holds as much of the database as this allows.
 				"--quota-backend-bytes", "4194304",
 			}
@@ -52,39 +57,123 @@ func (etcd) Server(settings string) simulated.Server {
 // that missed 5,000 writes.
 const lagging = "--snapshot-count 50 --experimental-snapshot-catchup-entries 5"
 
-func ofEtcd() []Finding {
-	third := scenarios.Node(3)
-	away := scenarios.Scenario{
-		Name: "etcd-20221",
-		Claim: "A watch tells of nothing older than it was asked for, also at a member that was cut off and catches up by a " +
-			"snapshot.",
-		Source:   "https://github.com/etcd-io/etcd/issues/20221",
-		Command:  "find",
-		Profiles: []scenarios.Profile{"etcd"},
-		Cluster:  scenarios.Nodes(3),
+func etcdIssue(number int) string {
+	return fmt.Sprintf("https://github.com/etcd-io/etcd/issues/%d", number)
+}
+
+// writing returns a scenario of three nodes, and clients who write keys until shortly before its end.
+func writing(claim string, lasts time.Duration) scenarios.Scenario {
+	return scenarios.Scenario{
+		Claim: claim, Cluster: scenarios.Nodes(3), Lasts: lasts,
 		Load: model.Load{
-			Store: model.Keys, PersistentClients: 15, PersistentServices: 10, OperationsPerSecond: 60, Subscribers: 12,
-			Timeout: time.Second, WarmUp: 3 * time.Second, Stop: 60 * time.Second, ObserveInterval: 10 * time.Second,
+			Store: model.Keys, PersistentClients: 6, PersistentServices: 10, OperationsPerSecond: 20,
+			Timeout: time.Second, WarmUp: 3 * time.Second, Stop: lasts - 3*time.Second,
+			ObserveInterval: 2 * time.Second,
 		},
-		Lasts:  75 * time.Second,
-		Bounds: checker.Bounds{Converge: 10 * time.Second},
-		Expect: scenarios.Expect{checker.Watched: checker.Holds, checker.Exercised: checker.Holds},
+		Bounds: checker.Bounds{Converge: 5 * time.Second},
 	}
-	for start := 8 * time.Second; start < 50*time.Second; start += 24 * time.Second {
-		away.Plan = append(away.Plan,
-			scenarios.At(start, scenarios.Isolate(third)),
-			scenarios.At(start+10*time.Second, scenarios.Heal()),
-			scenarios.At(start+10*time.Second, scenarios.SlowLink(scenarios.Node(1), third, 400*time.Millisecond)),
-			scenarios.At(start+10*time.Second, scenarios.SlowLink(scenarios.Node(2), third, 400*time.Millisecond)),
-			scenarios.At(start+20*time.Second, scenarios.Heal()))
+}
+
+func ofEtcd() []Finding {
+	return []Finding{
+		etcdEarlyAnswer(), etcdRevokedLeases(), etcdEarlyProgress(), etcdRepeatedChanges(),
+		etcdCompactedDeletion(), etcdOldChanges(),
 	}
-	return []Finding{{
-		Name:     "etcd#20221",
-		Lost:     "the order of changes: a watch tells of some that are older than it was asked for",
-		Source:   away.Source,
-		Has:      Build{etcd{}, "v3.6.1", lagging},
-		Mended:   Build{etcd{}, "v3.6.2", lagging},
-		Property: checker.Watched,
-		Scenario: away,
-	}}
+}
+
+func etcdEarlyAnswer() Finding {
+	s := writing("A cluster of one member keeps what it acknowledged when it loses power.", 20*time.Second)
+	s.Cluster, s.Load.Stop = scenarios.Nodes(1), 8*time.Second
+	s.Load.OperationsPerSecond, s.Load.PersistentServices = 50, 100
+	s.Plan = scenarios.Plan{
+		scenarios.At(4*time.Second, scenarios.SlowDisk(scenarios.Node(1), 10*time.Millisecond)),
+		scenarios.Around(7*time.Second, time.Second, scenarios.Crash(scenarios.Node(1))),
+		scenarios.At(10*time.Second, scenarios.Restart(scenarios.Victims)),
+		scenarios.At(10*time.Second, scenarios.DiskRepair(scenarios.Victims)),
+	}
+	return Finding{
+		Name: "etcd#14370", Source: etcdIssue(14370),
+		Lost: "the last acknowledged write, if a cluster of one member loses power",
+		Has:  Build{etcd{}, "v3.5.2", ""}, Mended: Build{etcd{}, "v3.5.7", ""},
+		Property: checker.Stored, Symptom: "writes are gone",
+	}.in(s)
+}
+
+func etcdRevokedLeases() Finding {
+	s := writing("Leases that are renewed outlive a leader whose disk hangs.", 55*time.Second)
+	s.Load.OperationsPerSecond = 4
+	s.Load.EphemeralClients, s.Load.EphemeralServices, s.Load.BeatInterval = 6, 1, time.Second
+	s.Plan = scenarios.Plan{
+		scenarios.At(8*time.Second, scenarios.SlowDisk(scenarios.Any, 10*time.Second)),
+		scenarios.At(10*time.Second, scenarios.DiskRepair(scenarios.Victims)), // a sync that has begun takes its time
+	}
+	s.Bounds.Converge = 15 * time.Second
+	return Finding{
+		Name: "etcd#15247", Source: etcdIssue(15247),
+		Lost: "the keys of living clients: a leader whose disk hung revokes leases that its successor has renewed",
+		Has:  Build{etcd{}, "v3.5.7", ""}, Mended: Build{etcd{}, "v3.5.13", ""},
+		Property: checker.Leased, Symptom: "while they were renewed",
+	}.in(s)
+}
+
+func etcdEarlyProgress() Finding {
+	s := writing("A watch says how far it has come only after it has told of all changes until there.", 12*time.Second)
+	s.Load.Subscribers, s.Load.WatchFor = 4, 3*time.Second
+	return Finding{
+		Name: "etcd#15220", Source: etcdIssue(15220),
+		Lost: "changes, for whoever trusts a progress notification: it overtakes them",
+		Has:  Build{etcd{}, "v3.5.7", ""}, Mended: Build{etcd{}, "v3.5.13", ""},
+		Property: checker.Watched, Symptom: "(bookmarkable)",
+	}.in(s)
+}
+
+func etcdRepeatedChanges() Finding {
+	s := writing("A watch tells of no change twice at a member that catches up by a snapshot.", 40*time.Second)
+	// A member gets a snapshot only if it has missed 5,000 writes. These releases have no flag for that.
+	s.Load.PersistentClients, s.Load.OperationsPerSecond, s.Load.Timeout = 20, 600, 50*time.Millisecond
+	s.Load.Subscribers, s.Load.Stop = 1, 28*time.Second
+	s.Plan = scenarios.Plan{
+		scenarios.At(4*time.Second, scenarios.Isolate(scenarios.Node(1))),
+		scenarios.At(4*time.Second, scenarios.ResetConnections(everybody[:1], everybody[1:])),
+		scenarios.At(28*time.Second, scenarios.Heal()),
+	}
+	const often = "--snapshot-count 100"
+	return Finding{
+		Name: "etcd#15271", Source: etcdIssue(15271),
+		Lost: "the order of changes: a watch goes back in time when its member catches up after a partition",
+		Has:  Build{etcd{}, "v3.5.7", often}, Mended: Build{etcd{}, "v3.5.13", often},
+		Property: checker.Watched, Symptom: "(unique)",
+	}.in(s)
+}
+
+func etcdCompactedDeletion() Finding {
+	s := writing("A watch from the oldest revision that a compaction left tells of that revision.", 20*time.Second)
+	s.Load.Subscribers, s.Load.WatchFor, s.Load.CompactInterval = 4, time.Second, time.Second/2
+	return Finding{
+		Name: "etcd#18089", Source: etcdIssue(18089),
+		Lost: "a deletion: a watch does not tell of it if the history was compacted at that revision",
+		Has:  Build{etcd{}, "v3.5.13", ""}, Mended: Build{etcd{}, "v3.6.2", ""},
+		Property: checker.Watched, Symptom: "begins behind a deletion",
+	}.in(s)
+}
+
+func etcdOldChanges() Finding {
+	s := writing("A watch tells of nothing older than it was asked for at a member that catches up by a snapshot.",
+		26*time.Second)
+	s.Load.PersistentClients, s.Load.OperationsPerSecond = 15, 40
+	s.Load.Subscribers, s.Load.WatchFor = 18, 3*time.Second
+	third := scenarios.Node(3)
+	s.Plan = scenarios.Plan{
+		scenarios.At(5*time.Second, scenarios.Isolate(third)),
+		scenarios.At(5*time.Second, scenarios.ResetConnections(everybody[:2], everybody[2:])),
+		scenarios.At(15*time.Second, scenarios.Heal()),
+		scenarios.At(15*time.Second, scenarios.SlowLink(scenarios.Others, third, 400*time.Millisecond)),
+		scenarios.At(24*time.Second, scenarios.Heal()),
+	}
+	return Finding{
+		Name: "etcd#20221", Source: etcdIssue(20221),
+		Lost: "the order of changes: a watch tells of some that are older than it was asked for",
+		Has:  Build{etcd{}, "v3.6.1", lagging}, Mended: Build{etcd{}, "v3.6.2", lagging},
+		Property: checker.Watched, Symptom: "a change is older than asked for",
+	}.in(s)
 }

@@ -28,6 +28,8 @@ func TestEtcdAgain(t *testing.T) {
 	short := finding.Scenario
 	short.Plan = scenarios.Plan{scenarios.At(6*time.Second, scenarios.Kill(scenarios.Node(1)))}
 	short.Load.Stop, short.Lasts = 10*time.Second, 15*time.Second
+	short.Load.Subscribers, short.Load.ReadShare = 4, 0.3
+	short.Expect[checker.KeysLinearizable] = checker.Holds
 	hashes := map[string]bool{}
 	for range 2 {
 		folder := t.TempDir()

@@ -16,7 +16,7 @@ import (
 	"muster/sim/guest/release"
 )
 
-// Finding is a bug of a released server.
+// Finding is a bug of a released server, or a hunt for any bug of it (see Hunts).
 type Finding struct {
 	// Name is its number in the server's tracker: "nats#7564".
 	Name string
@@ -30,6 +30,39 @@ type Finding struct {
 	Scenario scenarios.Scenario
 	// Property is what turns red.
 	Property checker.Property
+	// Symptom are words in its reason or evidence that tell this bug from others of the same release.
+	Symptom string
+}
+
+// IsHunt reports whether it looks for any bug, and knows of none.
+func (f Finding) IsHunt() bool { return f.Property == "" }
+
+// Shows reports whether a verdict is what the finding looks for.
+func (f Finding) Shows(v checker.Verdict) bool {
+	says := func(e checker.Evidence) bool { return strings.Contains(e.Text, f.Symptom) }
+	return v.Outcome == checker.Violated && (f.IsHunt() || v.Property == f.Property) &&
+		(strings.Contains(v.Reason, f.Symptom) || slices.ContainsFunc(v.Evidence, says))
+}
+
+// in returns the finding with a scenario, to which it adds what follows from the finding: name, source and verdict.
+func (f Finding) in(s scenarios.Scenario) Finding {
+	s.Name, s.Source, s.Command = strings.ReplaceAll(f.Name, "#", "-"), f.Source, "find"
+	server, _, _ := strings.Cut(f.Has.String(), " ")
+	s.Profiles = []scenarios.Profile{scenarios.Profile(server)}
+	if !f.IsHunt() {
+		s.Expect = holding(f.Property)
+	}
+	f.Scenario = s
+	return f
+}
+
+// holding expects properties to hold, in a run that tested enough.
+func holding(properties ...checker.Property) scenarios.Expect {
+	expect := scenarios.Expect{checker.Exercised: checker.Holds}
+	for _, property := range properties {
+		expect[property] = checker.Holds
+	}
+	return expect
 }
 
 // Build is a release of a server, set up in one way.
@@ -59,13 +92,13 @@ func (b Build) String() string {
 	return text
 }
 
-// All returns the findings, those first that take least time.
-func All() []Finding { return slices.Concat(ofNATS(), ofEtcd()) }
+// All returns the known bugs, server by server.
+func All() []Finding { return slices.Concat(ofNATS(), ofEtcd(), ofRaft()) }
 
 // Find returns the finding of a name, as trackers write it or with a hyphen: "nats#7564", "nats-7564".
 func Find(name string) (Finding, error) {
 	var names []string
-	for _, f := range All() {
+	for _, f := range slices.Concat(All(), Hunts()) {
 		if f.Name == name || f.Scenario.Name == name {
 			return f, nil
 		}
@@ -78,7 +111,7 @@ func Find(name string) (Finding, error) {
 func (f Finding) On(build Build) scenarios.Scenario {
 	s := f.Scenario
 	s.Expect = maps.Clone(s.Expect)
-	if build == f.Has {
+	if build == f.Has && !f.IsHunt() {
 		s.Expect[f.Property] = checker.Violated
 	}
 	return s
@@ -135,7 +168,7 @@ func Of(r run.Run) (f Finding, build Build, ok bool) {
 	switch {
 	case err != nil || version == "":
 		return Finding{}, Build{}, false
-	case r.Options[optionServer] == f.Mended.String():
+	case !f.IsHunt() && r.Options[optionServer] == f.Mended.String():
 		return f, f.Mended, true
 	}
 	return f, f.Release(version), true

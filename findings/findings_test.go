@@ -17,6 +17,7 @@ func TestFindings(t *testing.T) {
 	for _, f := range findings.All() {
 		t.Run(f.Name, func(t *testing.T) {
 			require.NoError(t, f.Scenario.Validate())
+			require.NotEmpty(t, f.Symptom)
 			require.NotEqual(t, f.Has, f.Mended)
 			require.DirExists(t, "../"+f.Has.Kind.Clients())
 			require.Equal(t, checker.Violated, f.On(f.Has).Expect[f.Property])
@@ -39,4 +40,43 @@ func TestFindings(t *testing.T) {
 	}
 	_, err := findings.Find("nats#1")
 	require.ErrorContains(t, err, "want one of nats#7564")
+}
+
+// A bug is shown only by its own symptom; a hunt takes any violation.
+func TestShows(t *testing.T) {
+	red := func(property checker.Property, reason, evidence string) checker.Verdict {
+		return checker.Verdict{
+			Property: property, Outcome: checker.Violated, Reason: reason,
+			Evidence: []checker.Evidence{{Text: evidence}},
+		}
+	}
+	for _, test := range []struct {
+		finding string
+		verdict checker.Verdict
+		want    bool
+	}{
+		{"etcd#15271", red(checker.Watched, "a change comes twice (unique)", ""), true},
+		{"etcd#15220", red(checker.Watched, "a change comes twice (unique)", ""), false},
+		{"raft#429", red(checker.Running, "", "panic: log not found"), true},
+		{"raft#429", red(checker.Running, "", "panic: failed to save current term"), false},
+		{"raft", red(checker.Running, "", "panic: failed to save current term"), true},
+		{"raft", checker.Verdict{Property: checker.Alike, Outcome: checker.Undecided}, false},
+	} {
+		f, err := findings.Find(test.finding)
+		require.NoError(t, err)
+		require.Equal(t, test.want, f.Shows(test.verdict), "%s by %v", test.finding, test.verdict)
+	}
+}
+
+// A hunt expects every promise to hold, and its runs can be replayed.
+func TestHunts(t *testing.T) {
+	for _, hunt := range findings.Hunts() {
+		require.NoError(t, hunt.Scenario.Validate())
+		for property, outcome := range hunt.On(hunt.Has).Expect {
+			require.Equal(t, checker.Holds, outcome, property)
+		}
+		options := map[string]string{"server-version": hunt.Has.Version}
+		_, build, _ := findings.Of(run.Run{Scenario: hunt.Scenario.Name, Options: options})
+		require.Equal(t, hunt.Has, build)
+	}
 }

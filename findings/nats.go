@@ -65,23 +65,6 @@ func publishing(stop time.Duration) model.Load {
 // everybody are the three nodes of a cluster.
 var everybody = []scenarios.Role{scenarios.Node(1), scenarios.Node(2), scenarios.Node(3)}
 
-// natsScenario returns what all scenarios of NATS have in common: three nodes, and nothing that was acknowledged may be
-// lost.
-func natsScenario(issue int, claim string) scenarios.Scenario {
-	return scenarios.Scenario{
-		Name:     fmt.Sprintf("nats-%d", issue),
-		Claim:    claim,
-		Source:   natsIssue(issue),
-		Command:  "find",
-		Profiles: []scenarios.Profile{"nats-server"},
-		Cluster:  scenarios.Nodes(3),
-		Load:     publishing(30 * time.Second),
-		Lasts:    60 * time.Second,
-		Bounds:   checker.Bounds{Converge: 12 * time.Second},
-		Expect:   scenarios.Expect{checker.Stored: checker.Holds, checker.Exercised: checker.Holds},
-	}
-}
-
 func natsIssue(number int) string {
 	return fmt.Sprintf("https://github.com/nats-io/nats-server/issues/%d", number)
 }
@@ -90,26 +73,39 @@ func natsIssue(number int) string {
 // two minutes.
 const synced = "sync_interval: always"
 
-// killedAgain returns a minute in which servers are killed and started again, one at a time.
-func killedAgain(issue int) scenarios.Scenario {
-	s := natsScenario(issue, "A stream keeps what it acknowledged while its servers are killed and restarted.")
-	s.Draw = &scenarios.Draw{From: 12 * time.Second, Until: 72 * time.Second, Kinds: []run.Kind{run.KindKill}}
-	s.Load, s.Lasts = publishing(75*time.Second), 100*time.Second
-	s.Load.OperationsPerSecond, s.Load.ObserveInterval = 20, 10*time.Second
-	return s
+// streaming returns a scenario of three nodes and publishers.
+func streaming(claim string, stop, lasts time.Duration) scenarios.Scenario {
+	return scenarios.Scenario{
+		Claim: claim, Cluster: scenarios.Nodes(3), Load: publishing(stop), Lasts: lasts,
+		Bounds: checker.Bounds{Converge: 12 * time.Second},
+	}
 }
 
 func ofNATS() []Finding {
-	powerCut := natsScenario(7564, "A stream keeps what it acknowledged, also if all its servers lose power.")
-	powerCut.Plan = scenarios.Plan{
+	return []Finding{natsPowerCut(), natsSplitBrain(), natsOldValues(), natsKilled()}
+}
+
+func natsPowerCut() Finding {
+	s := streaming("A stream keeps what it acknowledged, also if all its servers lose power.",
+		30*time.Second, time.Minute)
+	s.Plan = scenarios.Plan{
 		scenarios.Around(10*time.Second, 20*time.Second, scenarios.Crash(everybody...)),
 		scenarios.At(32*time.Second, scenarios.Restart(scenarios.Victims)),
 	}
+	return Finding{
+		Name: "nats#7564", Source: natsIssue(7564),
+		Lost: "acknowledged messages, and mostly the stream that held them, if all servers lose power at once",
+		Has:  Build{nats{}, "v2.12.3", ""}, Mended: Build{nats{}, "v2.12.3", synced},
+		Property: checker.Stored, Symptom: "writes are gone",
+	}.in(s)
+}
 
-	splitBrain := natsScenario(7567,
-		"A stream with three replicas keeps what it acknowledged, also if one loses power while others stand still.")
+func natsSplitBrain() Finding {
+	s := streaming("A stream keeps what it acknowledged, also if one replica loses power while others stand still.",
+		190*time.Second, 235*time.Second)
+	s.Load.OperationsPerSecond, s.Load.ObserveInterval = 10, 20*time.Second
 	first, second, third := scenarios.Node(1), scenarios.Node(2), scenarios.Node(3)
-	splitBrain.Plan = scenarios.Plan{ // after two minutes, so that each has something on its disk
+	s.Plan = scenarios.Plan{ // after two minutes, so that each has something on its disk
 		scenarios.At(130*time.Second, scenarios.Pause(first)),
 		scenarios.Around(135*time.Second, 10*time.Second, scenarios.Crash(third)),
 		scenarios.At(150*time.Second, scenarios.Pause(second)),
@@ -117,58 +113,41 @@ func ofNATS() []Finding {
 		scenarios.At(150*time.Second, scenarios.Resume(first)),
 		scenarios.At(180*time.Second, scenarios.Resume(second)),
 	}
-	splitBrain.Load, splitBrain.Lasts = publishing(190*time.Second), 235*time.Second
-	splitBrain.Load.OperationsPerSecond, splitBrain.Load.ObserveInterval = 10, 20*time.Second
+	return Finding{
+		Name: "nats#7567", Source: natsIssue(7567),
+		Lost: "acknowledged messages, each at some servers for good, if one loses power and others pause",
+		Has:  Build{nats{}, "v2.12.3", ""}, Mended: Build{nats{}, "v2.12.3", synced},
+		Property: checker.Stored, Symptom: "differ for good",
+	}.in(s)
+}
 
-	restart := natsScenario(4351, "While servers are restarted one by one, nobody reads an old value of a key.")
-	restart.Cluster = scenarios.Nodes(5)
+func natsOldValues() Finding {
+	s := streaming("While servers are restarted one by one, nobody reads an old value of a key.",
+		165*time.Second, 170*time.Second)
+	s.Cluster, s.Load.Store, s.Load.ReadShare, s.Bounds.Sync = scenarios.Nodes(5), model.Keys, 0.95, time.Second
 	for number := range 5 {
 		at := time.Duration(15+30*number) * time.Second
-		restart.Plan = append(restart.Plan,
+		s.Plan = append(s.Plan,
 			scenarios.Around(at, time.Second, scenarios.Terminate(scenarios.Node(number+1))),
 			scenarios.At(at+10*time.Second, scenarios.Restart(scenarios.Victims)))
 	}
-	restart.Load, restart.Lasts = publishing(165*time.Second), 170*time.Second
-	restart.Load.Store, restart.Load.OperationsPerSecond, restart.Load.ReadShare = model.Keys, 50, 0.95
-	restart.Bounds.Sync = time.Second
-	restart.Expect = scenarios.Expect{checker.Fresh: checker.Holds, checker.Exercised: checker.Holds}
+	return Finding{
+		Name: "nats#4351", Source: natsIssue(4351),
+		Lost: "the present: after a restart of one server after the other, reads of a key show old values",
+		Has:  Build{nats{}, "v2.9.20", ""}, Mended: Build{nats{}, "v2.12.3", ""},
+		Property: checker.Fresh, Symptom: "show the past",
+	}.in(s)
+}
 
-	return []Finding{
-		{
-			Name:     "nats#7564",
-			Lost:     "acknowledged messages, and mostly the stream that held them, if all servers lose power at once",
-			Source:   natsIssue(7564),
-			Has:      Build{nats{}, "v2.12.3", ""},
-			Mended:   Build{nats{}, "v2.12.3", synced},
-			Property: checker.Stored,
-			Scenario: powerCut,
-		},
-		{
-			Name:     "nats#7567",
-			Lost:     "acknowledged messages, each at some servers for good, if one loses power and others pause",
-			Source:   natsIssue(7567),
-			Has:      Build{nats{}, "v2.12.3", ""},
-			Mended:   Build{nats{}, "v2.12.3", synced},
-			Property: checker.Stored,
-			Scenario: splitBrain,
-		},
-		{
-			Name:     "nats#4351",
-			Lost:     "the present: after a restart of one server after the other, reads of a key show old values",
-			Source:   natsIssue(4351),
-			Has:      Build{nats{}, "v2.9.20", ""},
-			Mended:   Build{nats{}, "v2.12.3", ""},
-			Property: checker.Fresh,
-			Scenario: restart,
-		},
-		{
-			Name:     "nats#4174",
-			Lost:     "acknowledged messages, each at some servers for good, after servers were killed",
-			Source:   natsIssue(4174),
-			Has:      Build{nats{}, "v2.9.17", ""},
-			Mended:   Build{nats{}, "v2.12.3", ""},
-			Property: checker.Stored,
-			Scenario: killedAgain(4174),
-		},
-	}
+func natsKilled() Finding {
+	s := streaming("A stream keeps what it acknowledged while its servers are killed and restarted.",
+		75*time.Second, 100*time.Second)
+	s.Draw = &scenarios.Draw{From: 12 * time.Second, Until: 72 * time.Second, Kinds: []run.Kind{run.KindKill}}
+	s.Load.OperationsPerSecond, s.Load.ObserveInterval = 20, 10*time.Second
+	return Finding{
+		Name: "nats#4174", Source: natsIssue(4174),
+		Lost: "acknowledged messages, each at some servers for good, after servers were killed",
+		Has:  Build{nats{}, "v2.9.17", ""}, Mended: Build{nats{}, "v2.12.3", ""},
+		Property: checker.Stored, Symptom: "differ for good",
+	}.in(s)
 }

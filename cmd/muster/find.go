@@ -1,15 +1,12 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/sync/errgroup"
@@ -20,7 +17,6 @@ import (
 	"muster/reports"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
-	"muster/sim/trace"
 )
 
 type findFlags struct {
@@ -41,7 +37,7 @@ type findFlags struct {
 func newFindCommand() *cobra.Command {
 	flags := findFlags{built: map[findings.Build]*simulated.Programs{}}
 	command := &cobra.Command{
-		Use:   "find [BUG]",
+		Use:   "find [BUG | SERVER]",
 		Short: "Find a bug again that a released server of other people has",
 		Long: `Without BUG, lists the bugs that it knows: servers, what their users lost, and what mended it.
 
@@ -55,18 +51,25 @@ leaves them: muster replay, trace and report read them.
 
 --release searches another version of the server for the bug: yours, say.
 
+With SERVER (etcd, nats or raft) it hunts for unknown bugs: it runs a current release under faults that each seed draws,
+until any promise is broken.
+
 Exit codes: 0 the bug was found, and was not there where it is mended; 1 it was not found, or was there too; 2 it could
-not run. With --release: 0 it was not found; 1 that release has it.`,
+not run. With --release or SERVER: 0 nothing was found; 1 something was.`,
 		Example: `  muster find
   muster find nats#7564
   muster find nats#7564 --seed 4                   # begin with another seed
   muster find nats#7564 --seed 4 --mended          # only that seed, on the build that mended it
-  muster find nats#7564 --release v2.12.1 --seeds 20`,
+  muster find nats#7564 --release v2.12.1 --seeds 20
+  muster find etcd --seeds 500                     # hunt in a current release`,
 		Args: cobra.MaximumNArgs(1),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			var names []string
 			for _, f := range findings.All() {
 				names = append(names, f.Name+"\t"+f.Lost)
+			}
+			for _, f := range findings.Hunts() {
+				names = append(names, f.Name+"\tany bug of "+f.Has.String())
 			}
 			return names, cobra.ShellCompDirectiveNoFileComp
 		},
@@ -79,11 +82,14 @@ not run. With --release: 0 it was not found; 1 that release has it.`,
 			}
 			defer endAtSecondSignal(command.ErrOrStderr())()
 			if len(arguments) == 0 {
-				return flags.tabulate(command, flags.table)
+				return flags.tabulate(command, flags.table, findings.All()...)
 			}
 			finding, err := findings.Find(arguments[0])
 			if err != nil {
 				return err
+			}
+			if flags.table != "" {
+				return flags.tabulate(command, flags.table, finding)
 			}
 			return flags.find(command, finding)
 		},
@@ -95,7 +101,7 @@ not run. With --release: 0 it was not found; 1 that release has it.`,
 	command.Flags().BoolVar(&flags.mended, "mended", false, "run the first seed only, on the build that mended the bug")
 	command.Flags().StringVar(&flags.release, "release", "", "search another `version` of the server, such as v2.12.1")
 	command.Flags().StringVar(&flags.table, "table", "",
-		"without BUG: search for all, and write the table of `page` anew, such as docs/findings.md")
+		"measure BUG, or all bugs, for the table of `page`, such as docs/findings.md")
 	countFlag(command, &flags.searches, "searches", "", 5, "with --table: how many searches for each bug")
 	return command
 }
@@ -109,27 +115,21 @@ func listFindings(command *cobra.Command) error {
 			return err
 		}
 	}
+	for _, f := range findings.Hunts() {
+		if _, err := fmt.Fprintf(command.OutOrStdout(), "%-12s hunts for any bug of %s\n", f.Name, f.Has); err != nil {
+			return err
+		}
+	}
 	return nil
 }
-
-// attempt is one run of a search.
-type attempt struct {
-	seed   uint64
-	folder run.Folder
-	cost   time.Duration
-	// verdict of the property that the bug breaks.
-	verdict checker.Verdict
-	// interrupted is why the run did not come to its end.
-	interrupted error
-}
-
-func (a attempt) red() bool { return a.verdict.Outcome == checker.Violated }
 
 // find searches for a bug and shows that it is gone where it is mended.
 func (f findFlags) find(command *cobra.Command, finding findings.Finding) error {
 	out := command.OutOrStdout()
 	build := finding.Has
 	switch {
+	case f.mended && finding.IsHunt():
+		return fmt.Errorf("--mended: %s is a server, and nothing is known to mend it: want a bug", finding.Name)
 	case f.mended:
 		f.seeds = 1
 		attempts, err := f.try(command, finding, finding.Mended, false)
@@ -145,17 +145,20 @@ func (f findFlags) find(command *cobra.Command, finding findings.Finding) error 
 		return err
 	}
 	last := attempts[len(attempts)-1]
-	if !last.red() && f.release != "" {
+	if !last.found && (f.release != "" || finding.IsHunt()) {
+		bug := finding.Name
+		if finding.IsHunt() {
+			bug = "a bug"
+		}
 		if !slices.ContainsFunc(attempts, func(a attempt) bool { return a.verdict.Outcome == checker.Holds }) {
 			err := fmt.Errorf("nobody can tell whether %s has %s: with seed %d, %s (%s)",
-				build, finding.Name, last.seed, last.describe(), last.folder)
+				build, bug, last.seed, last.describe(), last.folder)
 			return &statusError{exitFailed, err}
 		}
-		_, err := fmt.Fprintf(out, "%s was not found in %s, with %d seeds from %d on.\n",
-			finding.Name, build, len(attempts), f.seed)
+		_, err := fmt.Fprintf(out, "Did not find %s in %s: %s.\n", bug, build, effortOf(attempts))
 		return err
 	}
-	if !last.red() {
+	if !last.found {
 		return unexpected("%s was not found with %d seeds from %d on; the last run is in %s",
 			finding.Name, len(attempts), f.seed, last.folder)
 	}
@@ -170,8 +173,11 @@ func (f findFlags) find(command *cobra.Command, finding findings.Finding) error 
 	for _, evidence := range last.verdict.Evidence {
 		fmt.Fprintf(out, "  %s\n", evidence.Text)
 	}
-	fmt.Fprintf(out, "  promised: %s\n  reported: %s\n  the run:  %s\n  again:    muster replay %s\n\n",
+	fmt.Fprintf(out, "  promised: %s\n  source:   %s\n  the run:  %s\n  again:    muster replay %s\n\n",
 		last.verdict.Guarantee, finding.Source, last.folder.Path(run.ReportFile), last.folder)
+	if finding.IsHunt() {
+		return unexpected("%s breaks a promise with seed %d, after %s", build, last.seed, effortOf(attempts))
+	}
 	if f.release != "" {
 		return unexpected("%s has %s", build, finding.Name)
 	}
@@ -203,7 +209,7 @@ func (f findFlags) conclude(command *cobra.Command, finding findings.Finding, at
 }
 
 // try makes a run for each seed, in order, several at a time, and returns those that it printed. A search ends with the
-// first run that shows the bug, and keeps only that.
+// first run that shows the bug, and keeps only that; a hunt keeps undecided runs, too.
 func (f findFlags) try(
 	command *cobra.Command, finding findings.Finding, build findings.Build, search bool,
 ) ([]attempt, error) {
@@ -233,7 +239,7 @@ func (f findFlags) try(
 			a := &together[i]
 			a.seed = f.seed + uint64(len(done)+i)
 			a.folder = run.Folder(filepath.Join(f.out, fmt.Sprintf("%s-seed%d", name, a.seed)))
-			group.Go(func() error { return a.make(command.Context(), programs, finding.On(build), finding.Property) })
+			group.Go(func() error { return a.make(command.Context(), programs, finding, build) })
 		}
 		if err := group.Wait(); err != nil {
 			return nil, err
@@ -244,7 +250,7 @@ func (f findFlags) try(
 			if !search {
 				continue
 			}
-			if a.red() {
+			if a.found {
 				var err error
 				for _, later := range together[i+1:] {
 					err = errors.Join(err, os.RemoveAll(string(later.folder)))
@@ -253,6 +259,9 @@ func (f findFlags) try(
 			}
 			if len(done) == f.seeds {
 				break // there is something to look at
+			}
+			if a.verdict.Outcome != checker.Holds && finding.IsHunt() {
+				continue // a cluster that never answers again leaves a verdict undecided
 			}
 			if err := os.RemoveAll(string(a.folder)); err != nil {
 				return nil, err
@@ -267,31 +276,6 @@ func (f findFlags) try(
 		}
 	}
 	return done, nil
-}
-
-// make makes and judges the run. That it was cut short is no error, unless whoever asked for it has stopped it.
-func (a *attempt) make(
-	ctx context.Context, programs *simulated.Programs, scenario scenarios.Scenario, property checker.Property,
-) error {
-	stage := simulated.New(programs, simulated.Options{Trace: trace.Normal})
-	r, err := drive(ctx, stage, scenarios.Job{Scenario: scenario, Seed: a.seed, Folder: a.folder})
-	if err != nil && (ctx.Err() != nil || r.Interrupted == "") {
-		return err
-	}
-	a.interrupted, a.cost = err, r.Cost.CPU
-	verdicts, _, err := checker.JudgeFolder(ctx, a.folder)
-	if i := slices.IndexFunc(verdicts, func(v checker.Verdict) bool { return v.Property == property }); i >= 0 {
-		a.verdict = verdicts[i]
-	}
-	return err
-}
-
-// describe returns in a few words how a run ended.
-func (a attempt) describe() string {
-	if a.interrupted != nil {
-		return "ended early: " + strings.SplitN(a.interrupted.Error(), "\n", 2)[0]
-	}
-	return fmt.Sprintf("%s %s", a.verdict.Property, a.verdict.Outcome)
 }
 
 // findingPrograms builds a server and its clients.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -57,11 +56,9 @@ func TestClientsTellWhatTheyDo(t *testing.T) {
 		}
 		require.NoError(t, load.Validate())
 		began := time.Now()
-		w := &worker{
-			play: &play{load: load, began: began, output: &output},
-			name: "c1", client: &server{keys: map[string]kv.Entry{}},
-			random: rand.New(rand.NewPCG(1, 2)), seen: map[string]uint64{},
-		}
+		p := &play{urls: []string{"n1"}, load: load, began: began, output: &output, prepared: make(chan struct{})}
+		w := p.newWorker("c", 0)
+		w.client = &server{keys: map[string]kv.Entry{}}
 		w.work()
 		require.InDelta(t, 60, time.Since(began).Seconds(), 2)
 
@@ -77,6 +74,7 @@ func TestClientsTellWhatTheyDo(t *testing.T) {
 			}
 			require.Equal(t, o.Completed.Phase == model.Fail, strings.HasPrefix(o.Completed.Error, ErrRefused.Error()))
 		}
+		require.Zero(t, ended[model.Fail], "a client that is alone wins every swap")
 		require.Greater(t, ended[model.OK], 150)
 		require.InDelta(t, len(history.Operations())/10, ended[model.Unknown], 1)
 	})

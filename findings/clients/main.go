@@ -28,6 +28,12 @@ type Client interface {
 	Do(ctx context.Context, call model.Call, asked kv.Data) (answer kv.Data, node string, err error)
 }
 
+// Inspector is a Client whose server lets one read its own replica.
+type Inspector interface {
+	// Inspect returns all keys of a store in their order, and the revision that the replica has reached.
+	Inspect(ctx context.Context, store string) (kv.Data, error)
+}
+
 // ErrRefused is the error of an operation that certainly did nothing.
 var ErrRefused = errors.New("refused")
 
@@ -36,11 +42,16 @@ type Connect func(name string, urls []string, load model.Load) (Client, error)
 
 // play is what the clients of a program share.
 type play struct {
-	urls    []string
-	load    model.Load
-	seed    uint64
-	connect Connect
-	began   time.Time
+	nodes, urls []string
+	load        model.Load
+	seed        uint64
+	connect     Connect
+	began       time.Time
+	// servers has a connection to each server alone, for the clients that choose theirs.
+	servers []Client
+	// prepared is closed when somebody has made the store.
+	prepared chan struct{}
+	announce sync.Once
 
 	mutex  sync.Mutex
 	output io.Writer
@@ -51,7 +62,7 @@ type play struct {
 func Main(connect Connect) {
 	nodes := flag.String("nodes", "", "the servers: `NAME=URL,…`")
 	load := flag.String("load", "", "what the clients do: `JSON` of model.Load")
-	p := &play{connect: connect, began: time.Now(), output: os.Stdout}
+	p := &play{connect: connect, began: time.Now(), output: os.Stdout, prepared: make(chan struct{})}
 	flag.Uint64Var(&p.seed, "seed", 1, "what the clients draw their choices from")
 	flag.Parse()
 	err := json.Unmarshal([]byte(*load), &p.load)
@@ -59,11 +70,11 @@ func Main(connect Connect) {
 		err = p.load.Validate()
 	}
 	for node := range strings.SplitSeq(*nodes, ",") {
-		_, url, found := strings.Cut(node, "=")
+		name, url, found := strings.Cut(node, "=")
 		if !found {
 			err = errors.Join(err, fmt.Errorf("--nodes: %q: want NAME=URL", node))
 		}
-		p.urls = append(p.urls, url)
+		p.nodes, p.urls = append(p.nodes, name), append(p.urls, url)
 	}
 	if err == nil {
 		err = p.run()
@@ -74,53 +85,55 @@ func Main(connect Connect) {
 
 // run begins all clients, and returns only if one cannot begin.
 func (p *play) run() error {
-	for i := range p.load.PersistentClients {
-		if err := p.begin(fmt.Sprintf("c%d", i+1), i, (*worker).work); err != nil {
-			return err
-		}
-	}
+	readers, compactors := 0, 0
 	if p.load.ObserveInterval > 0 {
-		for i := range p.urls {
-			if err := p.begin(fmt.Sprintf("reader%d", i+1), i, (*worker).read); err != nil {
-				return err
-			}
-		}
+		readers = len(p.urls)
 	}
-	for i := range p.load.Subscribers {
-		if err := p.beginWatching(fmt.Sprintf("watcher%d", i+1), i); err != nil {
-			return err
+	if p.load.CompactInterval > 0 {
+		compactors = 1
+	}
+	for i := range p.urls {
+		server, err := p.connect(p.nodes[i], p.urls[i:i+1], p.load)
+		if err != nil {
+			return fmt.Errorf("%s: %w", p.nodes[i], err)
+		}
+		p.servers = append(p.servers, server)
+	}
+	for _, role := range []struct {
+		name  string
+		count int
+		do    func(*worker)
+		roams bool // it has a connection of its own, and the library chooses the server
+	}{
+		{"c", p.load.PersistentClients, (*worker).work, true},
+		{"reader", readers, (*worker).read, true},
+		{"inspector", readers, (*worker).inspect, false},
+		{"compactor", compactors, (*worker).compact, true},
+		{"holder", p.load.EphemeralClients, (*worker).hold, false},
+		{"watcher", p.load.Subscribers, (*worker).watch, false},
+	} {
+		for i := range role.count {
+			w := p.newWorker(role.name, i)
+			var err error
+			if w.client = p.servers[w.at]; role.roams {
+				w.client, err = p.connect(w.name, slices.Concat(p.urls[w.at:], p.urls[:w.at]), p.load)
+			}
+			if err != nil {
+				return fmt.Errorf("%s: %w", w.name, err)
+			}
+			go role.do(w)
 		}
 	}
 	select {}
 }
 
-// beginWatching begins a subscriber that has a connection to each server, and goes to a certain one first.
-func (p *play) beginWatching(name string, first int) error {
-	var servers []Client
-	for i := range p.urls {
-		at := (first + i) % len(p.urls)
-		client, err := p.connect(name, p.urls[at:at+1], p.load)
-		if err != nil {
-			return fmt.Errorf("%s: %w", name, err)
-		}
-		servers = append(servers, client)
-	}
-	return p.begin(name, first, func(w *worker) { w.watch(servers) })
-}
-
-// begin begins a client that prefers a server.
-func (p *play) begin(name string, prefers int, do func(*worker)) error {
-	prefers %= len(p.urls)
-	client, err := p.connect(name, slices.Concat(p.urls[prefers:], p.urls[:prefers]), p.load)
-	if err != nil {
-		return fmt.Errorf("%s: %w", name, err)
-	}
+// newWorker returns one of the clients of a role, counted from 0. They prefer the servers in turn.
+func (p *play) newWorker(role string, number int) *worker {
+	name := fmt.Sprintf("%s%d", role, number+1)
 	own := fnv.New64a()
 	own.Write([]byte(name))
 	random := rand.New(rand.NewPCG(p.seed, own.Sum64()))
-	w := &worker{play: p, name: name, client: client, random: random, seen: map[string]uint64{}}
-	go do(w)
-	return nil
+	return &worker{play: p, name: name, number: number, at: number % len(p.urls), random: random}
 }
 
 // print writes a record, as a line of its own. What is not in the history must not be done, so that it ends the program

@@ -1,6 +1,7 @@
 package clients
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -11,38 +12,38 @@ import (
 // Watcher is a Client whose server tells of changes.
 type Watcher interface {
 	// Watch tells of changes of a store from a revision on, in the order in which the server tells of them, until ctx
-	// ends or the server ends it.
-	Watch(ctx context.Context, asked kv.Data, tell func(kv.Data)) error
+	// ends or the server ends it. If that is because changes are compacted, it returns the oldest revision still there.
+	Watch(ctx context.Context, asked kv.Data, tell func(kv.Data)) (oldest uint64, err error)
 }
 
-// watchFor is how long a subscriber stays with a server. Then it goes on at the next one.
-const watchFor = 5 * time.Second
-
-// watch has a subscriber learn of all changes. It goes from server to server, as clients do whose connections break,
-// and at each goes on behind the last change that it was told of.
-func (w *worker) watch(servers []Client) {
-	w.prepare()
-	next := uint64(1)
-	for at := 0; ; at++ {
-		watcher, ok := servers[at%len(servers)].(Watcher)
-		if !ok {
+// watch has a subscriber learn of changes: every fourth of one key's, the others of all. It goes from server to server,
+// as clients do whose connections break, and at each goes on behind the last change that it was told of.
+func (w *worker) watch() {
+	const reconnect, stay = 200 * time.Millisecond, 24 * time.Hour
+	<-w.prepared
+	asked := kv.Data{Store: store, Revision: 1, Detailed: true}
+	if w.number%4 == 3 {
+		asked.Key = w.key()
+	}
+	tell := func(told kv.Data) {
+		w.print(model.Record{Client: w.name, Op: w.op, Phase: model.Event, Call: model.Watched, Data: &told})
+		for _, e := range told.Entries {
+			asked.Revision = max(asked.Revision, e.Revision+1)
+		}
+	}
+	for {
+		watcher, can := w.client.(Watcher)
+		if !can {
 			return
 		}
-		w.op++
-		asked := kv.Data{Store: store, Revision: next}
-		record := model.Record{Client: w.name, Op: w.op, Phase: model.Invoke, Call: model.Watch, Data: &asked}
-		w.print(record)
-		ctx, cancel := context.WithTimeout(context.Background(),
-			watchFor/2+time.Duration(w.random.Int64N(int64(watchFor))))
-		err := watcher.Watch(ctx, asked, func(told kv.Data) {
-			w.print(model.Record{Client: w.name, Op: w.op, Phase: model.Event, Call: model.Watched, Data: &told})
-			next = max(next, told.Entries[len(told.Entries)-1].Revision+1)
-		})
-		cancel()
-		record.Phase, record.Data = model.OK, &kv.Data{}
-		if err != nil {
-			record.Phase, record.Data, record.Error = model.Unknown, nil, err.Error()
-		}
-		w.print(record)
+		lasts := w.about(cmp.Or(w.load.WatchFor, stay))
+		w.record(model.Record{Call: model.Watch, Node: w.nodes[w.at], Data: &asked}, lasts,
+			func(ctx context.Context) (kv.Data, string, error) {
+				oldest, err := watcher.Watch(ctx, asked, tell)
+				asked.Revision = max(asked.Revision, oldest)
+				return kv.Data{}, w.nodes[w.at], err
+			})
+		time.Sleep(w.about(reconnect))
+		w.moveOn()
 	}
 }

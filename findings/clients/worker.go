@@ -18,11 +18,30 @@ const store = "orders"
 type worker struct {
 	*play
 	name   string
+	number int // among those of its role
+	at     int // the server that it prefers
 	client Client
 	random *rand.Rand
 	op     int64
-	// seen is the revision that the client last saw of each key.
-	seen map[string]uint64
+}
+
+// moveOn takes the client to the next server.
+func (w *worker) moveOn() {
+	w.at = (w.at + 1) % len(w.servers)
+	w.client = w.servers[w.at]
+}
+
+// about draws a time between half and one and a half of a mean.
+func (w *worker) about(mean time.Duration) time.Duration {
+	return mean/2 + time.Duration(w.random.Int64N(int64(mean)+1))
+}
+
+// stopped reports whether the time for writing is over.
+func (w *worker) stopped() bool { return w.load.Stop > 0 && time.Since(w.began) >= w.load.Stop }
+
+// key draws one of the keys or subjects.
+func (w *worker) key() string {
+	return fmt.Sprintf("%s.%d", store, 1+w.random.IntN(w.load.PersistentServices))
 }
 
 // prepare makes the store, however long that takes.
@@ -33,9 +52,10 @@ func (w *worker) prepare() {
 		err := w.client.Prepare(ctx, store)
 		cancel()
 		if err == nil {
+			w.announce.Do(func() { close(w.prepared) })
 			return
 		}
-		time.Sleep(time.Second/2 + time.Duration(w.random.Int64N(int64(time.Second))))
+		time.Sleep(w.about(time.Second))
 	}
 }
 
@@ -43,66 +63,97 @@ func (w *worker) prepare() {
 func (w *worker) work() {
 	w.prepare()
 	every := time.Duration(float64(w.load.PersistentClients) / w.load.OperationsPerSecond * float64(time.Second))
-	for w.load.Stop == 0 || time.Since(w.began) < w.load.Stop {
-		w.do(w.next())
-		time.Sleep(every/2 + time.Duration(w.random.Int64N(int64(every))))
+	for !w.stopped() {
+		w.step()
+		time.Sleep(w.about(every))
 	}
 }
 
-// next draws what to do.
-func (w *worker) next() (model.Call, kv.Data) {
-	key := fmt.Sprintf("%s.%d", store, 1+w.random.IntN(w.load.PersistentServices))
-	asked := kv.Data{Store: store, Key: key}
+// step draws what to do, and does it.
+func (w *worker) step() {
+	key := kv.Data{Store: store, Key: w.key()}
+	write := key
+	write.Value = fmt.Sprintf("%s-%d", w.name, w.op+1)
 	reads := w.random.Float64() < w.load.ReadShare
-	value := fmt.Sprintf("%s-%d", w.name, w.op+1)
 	switch chance := w.random.IntN(10); {
 	case w.load.Store == model.Streams && reads:
-		return model.Consume, kv.Data{Store: store}
+		w.do(model.Consume, kv.Data{Store: store})
 	case w.load.Store == model.Streams:
-		asked.Value = value
-		return model.Publish, asked
+		w.do(model.Publish, write)
 	case reads:
-		return model.Get, asked
+		w.do(model.Get, key)
 	case chance == 0:
-		return model.Delete, asked
-	case chance < 5:
-		expected := w.seen[key]
-		asked.Value, asked.Expect = value, &expected
-		return model.Swap, asked
+		w.do(model.Delete, key)
+	case chance < 4:
+		if found, phase := w.do(model.Get, key); phase == model.OK {
+			write.Expect = &found.Revision
+			w.do(model.Swap, write)
+		}
+	default:
+		w.do(model.Put, write)
 	}
-	asked.Value = value
-	return model.Put, asked
 }
 
 // read reads all that there is, again and again, to the end.
 func (w *worker) read() {
-	time.Sleep(w.load.ObserveInterval)
+	<-w.prepared
 	call := model.Range
 	if w.load.Store == model.Streams {
 		call = model.Consume
 	}
 	for {
-		w.do(call, kv.Data{Store: store})
 		time.Sleep(w.load.ObserveInterval)
+		w.do(call, kv.Data{Store: store})
 	}
 }
 
-// do does one thing and tells of it.
-func (w *worker) do(call model.Call, asked kv.Data) {
+// inspect reads one server's replica, again and again, if the server lets it.
+func (w *worker) inspect() {
+	<-w.prepared
+	for inspector, can := w.client.(Inspector); can; {
+		time.Sleep(w.load.ObserveInterval)
+		w.record(model.Record{Call: model.Inspect, Node: w.nodes[w.at], Data: &kv.Data{Store: store}}, w.load.Timeout,
+			func(ctx context.Context) (kv.Data, string, error) {
+				found, err := inspector.Inspect(ctx, store)
+				return found, w.nodes[w.at], err
+			})
+	}
+}
+
+// compact has the store forget its history up to the present, again and again.
+func (w *worker) compact() {
+	<-w.prepared
+	for !w.stopped() {
+		time.Sleep(w.about(w.load.CompactInterval))
+		if now, phase := w.do(model.Range, kv.Data{Store: store}); phase == model.OK {
+			w.do(model.Compact, kv.Data{Store: store, Revision: now.Revision})
+		}
+	}
+}
+
+// do asks one thing of the client's connection, and returns the answer and how it ended.
+func (w *worker) do(call model.Call, asked kv.Data) (kv.Data, model.Phase) {
+	return w.record(model.Record{Call: call, Data: &asked}, w.load.Timeout,
+		func(ctx context.Context) (kv.Data, string, error) { return w.client.Do(ctx, call, asked) })
+}
+
+// record runs an operation between the records of its invocation and its end.
+func (w *worker) record(
+	r model.Record, timeout time.Duration, operation func(context.Context) (answer kv.Data, node string, err error),
+) (kv.Data, model.Phase) {
 	w.op++
-	record := model.Record{Client: w.name, Op: w.op, Phase: model.Invoke, Call: call, Data: &asked}
-	w.print(record)
-	ctx, cancel := context.WithTimeout(context.Background(), w.load.Timeout)
+	r.Client, r.Op, r.Phase = w.name, w.op, model.Invoke
+	w.print(r)
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	answer, node, err := w.client.Do(ctx, call, asked)
-	record.Node, record.Phase, record.Data = node, model.OK, &answer
+	answer, node, err := operation(ctx)
+	r.Node, r.Phase, r.Data = node, model.OK, &answer
 	switch {
 	case errors.Is(err, ErrRefused):
-		record.Phase, record.Data, record.Error = model.Fail, nil, err.Error()
+		r.Phase, r.Data, r.Error = model.Fail, nil, err.Error()
 	case err != nil:
-		record.Phase, record.Data, record.Error = model.Unknown, nil, err.Error()
-	case asked.Key != "":
-		w.seen[asked.Key] = answer.Revision
+		r.Phase, r.Data, r.Error = model.Unknown, nil, err.Error()
 	}
-	w.print(record)
+	w.print(r)
+	return answer, r.Phase
 }

@@ -1,14 +1,16 @@
-// Command etcd plays the clients of an etcd cluster: they write and read keys, compare and swap, and watch. It uses the
-// official client, unmodified, as its documentation shows it.
+// Command etcd plays the clients of an etcd cluster: they write and read keys, compare and swap, watch, compact and
+// hold leases. It uses the official client, unmodified, as its documentation shows it.
 package main
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"muster/findings/clients"
@@ -39,16 +41,24 @@ func (c client) Prepare(ctx context.Context, store string) error {
 
 func (c client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer kv.Data, node string, err error) {
 	switch call {
-	case model.Get, model.Range:
-		key, options := asked.Key, []clientv3.OpOption(nil)
-		if call == model.Range {
-			key, options = asked.Store, append(options, clientv3.WithPrefix())
+	case model.Get:
+		answer, err = c.read(ctx, asked.Key)
+		if answer.Revision = 0; len(answer.Entries) > 0 {
+			answer.Revision = answer.Entries[0].Revision
 		}
-		found, err := c.Get(ctx, key, options...)
-		if err != nil {
-			return answer, "", err
-		}
-		return kv.Data{Revision: uint64(found.Header.Revision), Entries: entries(found.Kvs)}, "", nil
+		return answer, "", err
+	case model.Range:
+		answer, err = c.read(ctx, asked.Store, clientv3.WithPrefix())
+		return answer, "", err
+	case model.Compact:
+		_, err = c.Compact(ctx, int64(asked.Revision))
+		return answer, "", refusedIf(err, rpctypes.ErrCompacted)
+	case model.Grant:
+		answer, err = c.grant(ctx, asked)
+		return answer, "", err
+	case model.Renew:
+		_, err = c.KeepAliveOnce(ctx, clientv3.LeaseID(asked.Lease))
+		return answer, "", refusedIf(err, rpctypes.ErrLeaseNotFound)
 	case model.Put:
 		written, err := c.Put(ctx, asked.Key, asked.Value)
 		if err != nil {
@@ -57,7 +67,7 @@ func (c client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer 
 		return kv.Data{Revision: uint64(written.Header.Revision)}, "", nil
 	case model.Delete:
 		deleted, err := c.Delete(ctx, asked.Key)
-		if err != nil {
+		if err != nil || deleted.Deleted == 0 {
 			return answer, "", err
 		}
 		return kv.Data{Revision: uint64(deleted.Header.Revision)}, "", nil
@@ -76,35 +86,84 @@ func (c client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer 
 	return answer, "", fmt.Errorf("%w: no %s in etcd", clients.ErrRefused, call)
 }
 
-func entries(found []*mvccpb.KeyValue) []kv.Entry {
-	all := []kv.Entry{}
-	for _, e := range found {
-		all = append(all, kv.Entry{Key: string(e.Key), Value: string(e.Value), Revision: uint64(e.ModRevision)})
+// refusedIf marks an error as a refusal if it is a certain one.
+func refusedIf(err, refusal error) error {
+	if errors.Is(err, refusal) {
+		return fmt.Errorf("%w: %w", clients.ErrRefused, err)
 	}
-	return all
+	return err
 }
 
-// Watch tells of changes of a store's keys from a revision on.
-func (c client) Watch(ctx context.Context, asked kv.Data, tell func(kv.Data)) error {
-	for answer := range c.Client.Watch(ctx, asked.Store, clientv3.WithPrefix(),
-		clientv3.WithRev(int64(asked.Revision))) {
-		if err := answer.Err(); err != nil {
-			return err
-		}
-		told := kv.Data{Revision: uint64(answer.Header.Revision)}
-		for _, event := range answer.Events {
-			e := kv.Entry{
-				Key: string(event.Kv.Key), Value: string(event.Kv.Value), Revision: uint64(event.Kv.ModRevision),
+// Inspect reads without asking the leader.
+func (c client) Inspect(ctx context.Context, store string) (kv.Data, error) {
+	return c.read(ctx, store, clientv3.WithPrefix(), clientv3.WithSerializable())
+}
+
+func (c client) read(ctx context.Context, key string, options ...clientv3.OpOption) (kv.Data, error) {
+	found, err := c.Get(ctx, key, options...)
+	if err != nil {
+		return kv.Data{}, err
+	}
+	answer := kv.Data{Revision: uint64(found.Header.Revision), Entries: []kv.Entry{}}
+	for _, e := range found.Kvs {
+		answer.Entries = append(answer.Entries, entry(e))
+	}
+	return answer, nil
+}
+
+func entry(e *mvccpb.KeyValue) kv.Entry {
+	return kv.Entry{Key: string(e.Key), Value: string(e.Value), Revision: uint64(e.ModRevision)}
+}
+
+// grant takes a lease and writes its keys in one transaction.
+func (c client) grant(ctx context.Context, asked kv.Data) (kv.Data, error) {
+	lease, err := c.Grant(ctx, int64(math.Ceil(asked.TTL.Seconds())))
+	if err != nil {
+		return kv.Data{}, err
+	}
+	var puts []clientv3.Op
+	for _, e := range asked.Entries {
+		puts = append(puts, clientv3.OpPut(e.Key, e.Value, clientv3.WithLease(lease.ID)))
+	}
+	written, err := c.Txn(ctx).Then(puts...).Commit()
+	if err != nil {
+		return kv.Data{}, err
+	}
+	return kv.Data{Lease: int64(lease.ID), Revision: uint64(written.Header.Revision)}, nil
+}
+
+// Watch tells of changes from a revision on. Like a cache, it asks how far it has come: at once, and every few seconds.
+func (c client) Watch(ctx context.Context, asked kv.Data, tell func(kv.Data)) (oldest uint64, err error) {
+	key, options := asked.Key, []clientv3.OpOption{clientv3.WithRev(int64(asked.Revision)), clientv3.WithPrevKV()}
+	if key == "" {
+		key, options = asked.Store, append(options, clientv3.WithPrefix())
+	}
+	stream := clientv3.NewWatcher(c.Client) // of its own, for progress is asked of a whole stream
+	defer stream.Close()
+	answers := stream.Watch(ctx, key, options...)
+	for ask := time.After(0); ; {
+		select {
+		case <-ask:
+			_ = stream.RequestProgress(ctx) // if the stream is broken, its answers say so
+			ask = time.After(3 * time.Second)
+		case answer, open := <-answers:
+			if !open || answer.Err() != nil {
+				return uint64(answer.CompactRevision), answer.Err()
 			}
-			e.Deleted = event.Type == clientv3.EventTypeDelete
-			told.Entries = append(told.Entries, e)
-		}
-		if len(told.Entries) > 0 {
-			tell(told)
+			tell(changes(answer))
 		}
 	}
-	if err := ctx.Err(); err != nil && !errors.Is(err, context.DeadlineExceeded) {
-		return err
+}
+
+func changes(answer clientv3.WatchResponse) kv.Data {
+	told := kv.Data{Revision: uint64(answer.Header.Revision)}
+	for _, event := range answer.Events {
+		e := entry(event.Kv)
+		e.Deleted, e.Created = event.Type == clientv3.EventTypeDelete, event.IsCreate()
+		if event.PrevKv != nil {
+			e.Previous = string(event.PrevKv.Value)
+		}
+		told.Entries = append(told.Entries, e)
 	}
-	return nil
+	return told
 }

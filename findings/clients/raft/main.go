@@ -1,0 +1,78 @@
+// Command raft plays the clients of the store of keys that package findings builds on hashicorp/raft.
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+
+	"muster/findings/clients"
+	"muster/model"
+	"muster/model/kv"
+)
+
+func main() { clients.Main(connect) }
+
+// client asks the servers in turn, as behind a load balancer, until it meets one that leads.
+type client struct {
+	http http.Client
+	urls []string
+	at   int
+}
+
+func connect(_ string, urls []string, _ model.Load) (clients.Client, error) {
+	return &client{http: http.Client{Transport: &http.Transport{}}, urls: urls}, nil
+}
+
+// Prepare finds the leader.
+func (c *client) Prepare(ctx context.Context, _ string) error {
+	_, _, err := c.Do(ctx, model.Range, kv.Data{})
+	return err
+}
+
+func (c *client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer kv.Data, node string, err error) {
+	for range c.urls {
+		var status int
+		c.at = (c.at + 1) % len(c.urls)
+		answer, status, err = c.post(ctx, call, asked)
+		if status != http.StatusMisdirectedRequest {
+			break
+		}
+	}
+	return answer, "", err
+}
+
+// Inspect reads without asking the leader.
+func (c *client) Inspect(ctx context.Context, _ string) (kv.Data, error) {
+	answer, _, err := c.post(ctx, model.Inspect, kv.Data{})
+	return answer, err
+}
+
+func (c *client) post(ctx context.Context, call model.Call, asked kv.Data) (answer kv.Data, status int, err error) {
+	body, err := json.Marshal(asked)
+	if err != nil {
+		return answer, 0, err
+	}
+	request, err := http.NewRequestWithContext(ctx, "POST", c.urls[c.at]+"/"+string(call), bytes.NewReader(body))
+	if err != nil {
+		return answer, 0, err
+	}
+	response, err := c.http.Do(request)
+	if err != nil {
+		return answer, 0, err
+	}
+	defer response.Body.Close()
+	switch body, err = io.ReadAll(response.Body); {
+	case err != nil:
+	case response.StatusCode == http.StatusOK:
+		err = json.Unmarshal(body, &answer)
+	case response.StatusCode < http.StatusInternalServerError:
+		err = fmt.Errorf("%w: %s", clients.ErrRefused, bytes.TrimSpace(body))
+	default:
+		err = fmt.Errorf("%s: %s", response.Status, bytes.TrimSpace(body))
+	}
+	return answer, response.StatusCode, err
+}

@@ -1,0 +1,83 @@
+package findings
+
+import (
+	_ "embed"
+	"net/netip"
+	"time"
+
+	"muster/checker"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+	"muster/sim/guest/release"
+)
+
+// raft is the library hashicorp/raft, under a small store of keys. Settings are members of a JSON object.
+type raft struct{}
+
+//go:embed _raftkv/main.go
+var raftStore string
+
+func (raft) Release(version string) release.Release {
+	return release.Release{
+		Module: "github.com/hashicorp/raft", Version: version,
+		Main: raftStore, Imports: "github.com/hashicorp/raft-boltdb/v2@v2.2.2 go.etcd.io/bbolt@v1.4.3",
+	}
+}
+
+func (raft) Clients() string { return "findings/clients/raft" }
+
+func (raft) Server(settings string) simulated.Server {
+	return simulated.Server{
+		Port: 8080, Scheme: "http",
+		Start: func(node run.Machine, all []run.Machine) ([]string, map[string]string) {
+			arguments := []string{"{" + settings + "}"}
+			for _, m := range append([]run.Machine{node}, all...) {
+				arguments = append(arguments, netip.MustParseAddrPort(m.Address).Addr().String())
+			}
+			return arguments, nil
+		},
+	}
+}
+
+// noPipeline is the setting that avoids a bug that no release has mended.
+const noPipeline = `"MaxRPCsInFlight": 1`
+
+func ofRaft() []Finding { return []Finding{raftHoleInLog(), raftStuckPipeline()} }
+
+// failingFollower returns a scenario in which some writes to a follower's disk fail, while its leader is 20 ms away.
+func failingFollower(claim string, lasts time.Duration) scenarios.Scenario {
+	s := writing(claim, lasts)
+	s.Load.OperationsPerSecond, s.Load.Stop = 50, 12*time.Second
+	s.Plan = scenarios.Plan{
+		scenarios.At(6*time.Second, scenarios.SlowLink(scenarios.Leader, scenarios.Others, 20*time.Millisecond)),
+		scenarios.At(7*time.Second, scenarios.DiskErrors(scenarios.Follower, 0.02)),
+		scenarios.At(10*time.Second, scenarios.DiskRepair(scenarios.Victims)),
+		scenarios.At(10*time.Second, scenarios.Heal()),
+	}
+	return s
+}
+
+func raftHoleInLog() Finding {
+	s := failingFollower("A follower whose disk has refused some writes can start again.", 18*time.Second)
+	s.Plan = append(s.Plan,
+		scenarios.At(13*time.Second, scenarios.Kill(everybody...)),
+		scenarios.At(14*time.Second, scenarios.Restart(scenarios.Victims)))
+	return Finding{
+		Name: "raft#429", Source: "https://github.com/hashicorp/raft/issues/429",
+		Lost: "a member: a failed write leaves a hole in its log, and it panics at its next start",
+		Has:  Build{raft{}, "v1.2.0", ""}, Mended: Build{raft{}, "v1.3.0", ""},
+		Property: checker.Running, Symptom: "panic: log not found",
+	}.in(s)
+}
+
+func raftStuckPipeline() Finding {
+	s := failingFollower("A follower whose disk has refused some writes catches up.", 45*time.Second)
+	s.Bounds.Converge = 30 * time.Second // longer than the transport's timeout and the longest backoff together
+	return Finding{
+		Name: "raft#612", Source: "https://github.com/hashicorp/raft/issues/612",
+		Lost: "a replica: after a failed write a follower gets heartbeats, and no entry any more",
+		Has:  Build{raft{}, "v1.8.0", ""}, Mended: Build{raft{}, "v1.8.0", noPipeline},
+		Property: checker.Alike, Symptom: "stays behind",
+	}.in(s)
+}
