@@ -20,7 +20,7 @@ var columns = map[checker.Property]string{
 	checker.NoLoss: "no-loss", checker.Kept: "kept", checker.NoGhost: "no-ghost", checker.Expiry: "expiry",
 	checker.Probed: "probed", checker.Stored: "stored", checker.KeysLinearizable: "keys", checker.Fresh: "fresh",
 	checker.Watched: "watch", checker.Leased: "lease", checker.Alike: "alike", checker.Running: "runs",
-	checker.OneLeader: "leader", checker.Exercised: "exerc",
+	checker.OneLeader: "lead", checker.Exercised: "exerc",
 }
 
 // Table writes results as a table of at most 120 columns, a row a run, and below it a line for every verdict that is
