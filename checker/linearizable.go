@@ -115,6 +115,10 @@ func (c linearizability) service(
 	if found := contradictions(narrow(steps)); len(found) > 0 {
 		return c.contradicted(ctx, in, service, steps, found), len(found), unordered
 	}
+	// Most histories have an order that is found at once, which spares a search for each instance.
+	if search(steps, newBudget(ctx, min(maximumSteps, briefSteps*len(steps)), deadline)) == ordered {
+		return nil, 0, ordered
+	}
 	// Each instance for itself is a small search, in which violations and unknown outcomes do not multiply.
 	tired := false
 	for _, key := range keysOf(steps) {

@@ -32,7 +32,12 @@ func draw(in Input, name string, steps []step, b *budget) (string, error) {
 		return "", nil
 	}
 	steps = narrow(steps)
-	_, info := porcupine.CheckOperationsVerbose(specification(b), operations(steps), 0)
+	drawn := operations(steps)
+	for i, s := range steps {
+		drawn[i].Metadata = fmt.Sprintf("%s, operation %d at %s, %s",
+			s.client, s.op, s.node, between(s.invoked, s.returned))
+	}
+	_, info := porcupine.CheckOperationsVerbose(specification(b), drawn, 0)
 	info.AddAnnotations(faultAnnotations(in, steps))
 	var page bytes.Buffer
 	if err := porcupine.Visualize(specification(nil), info, &page); err != nil {

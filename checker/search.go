@@ -17,6 +17,9 @@ import (
 // clock gives the same verdict on every machine, and bounds the memory, since every step that fits is remembered.
 const maximumSteps = 1_000_000
 
+// briefSteps is how many steps an operation the first, brief search may take.
+const briefSteps = 20
+
 // answer of a search for an order.
 type answer string
 
@@ -103,12 +106,11 @@ func operations(steps []step) []porcupine.Operation {
 	for number, client := range sortedKeys(clients, strings.Compare) {
 		clients[client] = number
 	}
-	var all []porcupine.Operation
+	all := make([]porcupine.Operation, 0, len(steps))
 	for i := range steps {
 		s := &steps[i]
 		all = append(all, porcupine.Operation{
 			ClientId: clients[s.client], Input: s, Call: int64(s.invoked), Return: int64(s.returned),
-			Metadata: fmt.Sprintf("%s, operation %d at %s, %s", s.client, s.op, s.node, between(s.invoked, s.returned)),
 		})
 	}
 	return all
