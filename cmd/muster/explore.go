@@ -21,7 +21,8 @@ import (
 	"muster/sweep"
 )
 
-const exploreHelp = `Searches for a run in which the registry breaks a promise. It draws cluster, load and faults from the seed.
+const exploreHelp = `Searches for a run in which the registry breaks a promise.
+It draws cluster, load and faults from the seed.
 Runs that reach something new are kept in a corpus and varied: the world is forked just after a node logged an event,
 and a fault strikes that node.
 

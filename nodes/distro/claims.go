@@ -27,8 +27,8 @@ type verification struct {
 	differing []string
 }
 
-// note takes in a message of a verification. If that completes it, and all peers have completed one, it returns when the
-// oldest of these began, and what differed in them.
+// note takes in a message of a verification. If that completes it, and all peers have completed one, it returns when
+// the oldest of these began, and what differed in them.
 func (c *claims) note(
 	request *DistroDataRequest, sent time.Time, differing, peers []string,
 ) (since time.Time, spared map[string]bool, complete bool) {

@@ -232,6 +232,10 @@ func (r *Registry) DeregisterEphemeral(key model.Service, ip string, port int) b
 
 // Deregister takes an ephemeral instance off, by the id of its client. It reports whether there was one.
 func (r *Registry) Deregister(key model.Service, clientID string) bool {
+	if r.buryUnknown(clientID) {
+		r.report(clientID, true)
+		return false
+	}
 	return r.takeOff(key, clientID, func(c *client) bool {
 		now := time.Now()
 		c.heard, c.heardHere = now, now

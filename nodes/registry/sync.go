@@ -201,6 +201,20 @@ func (r *Registry) bury(c *client) bool {
 	return true
 }
 
+// buryUnknown remembers that a client left which this node answers for but does not have, and reports whether it did.
+// After a cut a peer may still have it, and would bring it back. Like other removals it is forgotten after graveAge.
+func (r *Registry) buryUnknown(id string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.clients[id] != nil || r.options.Owner == nil || !r.owns(id) ||
+		r.fits("a removal", graveSize+int64(len(id)), 0) != nil {
+		return false
+	}
+	c := r.newClient(id)
+	c.heard, c.heardHere = c.verified, c.verified
+	return r.bury(c)
+}
+
 // Renew is a peer's verification: it reports whether this node knows the client in the same revision, and if so takes
 // it as a sign of life. After false the peer sends the whole client. Revision 0 matches any.
 func (r *Registry) Renew(clientID string, revision int64, silent time.Duration) bool {

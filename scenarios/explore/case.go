@@ -164,6 +164,8 @@ func (c *Case) provides() bool { return c.Scenario.Load.EphemeralClients > 0 }
 // traffic names the part of the registry that the clients use most.
 func (c *Case) traffic() string {
 	switch {
+	case c.Scenario.Load.Servers > 0:
+		return "probes"
 	case !c.provides():
 		return "writes"
 	case c.Scenario.Load.Protocol == model.GRPC:

@@ -117,7 +117,8 @@ func small(plan scenarios.Plan, with ...clients) Case {
 func TestAimedFaultsMeetTheirMomentAndForksRepeatAlone(t *testing.T) {
 	s := opened(t, t.TempDir())
 	parent, err := s.Try(t.Context(), small(scenarios.Plan{
-		scenarios.At(6*time.Second, scenarios.Isolate(scenarios.Leader)), scenarios.At(14*time.Second, scenarios.Heal()),
+		scenarios.At(6*time.Second, scenarios.Isolate(scenarios.Leader)),
+		scenarios.At(14*time.Second, scenarios.Heal()),
 	}, writers))
 	require.NoError(t, err)
 	at := slices.IndexFunc(parent.Moments, func(m Moment) bool { return m.Label == elected })
@@ -249,7 +250,9 @@ func TestMended(t *testing.T) {
 			small(scenarios.Plan{at(13*second, scenarios.Kill(all)), restart}, writers, servers),
 			func(s *scenarios.Scenario) {
 				s.Cluster.Arguments, s.Lasts = []string{snapshotFlag, "4"}, 60*second
-				s.Load.Outages = []model.Outage{{Server: 1, From: 5 * second, For: 10 * second}, {Server: 2, From: 15 * second}}
+				s.Load.Outages = []model.Outage{
+					{Server: 1, From: 5 * second, For: 10 * second}, {Server: 2, From: 15 * second},
+				}
 			}, checker.Probed,
 		},
 		{

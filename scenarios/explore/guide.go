@@ -26,7 +26,7 @@ type branch struct {
 
 const (
 	// candidates is how many cases are drawn for each that is run. Drawing one costs next to nothing.
-	candidates = 64
+	candidates = 96
 	// firstRounds draw new cases only. From then on one round in varyEvery varies the corpus.
 	firstRounds = 12
 	varyEvery   = 6
@@ -37,7 +37,7 @@ const (
 // next plans the round of a number. It depends on nothing else but the options and the corpus.
 func (s *Search) next(number int) round {
 	random := rand.New(rand.NewPCG(s.options.Seed, uint64(number)))
-	// The first draw decides on the traffic, so that the sort with the most traits does not crowd out the others.
+	// The first draw decides on traffic and silences. Otherwise cheap clients would crowd out the others.
 	best := s.fresh(random)
 	switch {
 	case number < len(s.corpus.Inherited):
@@ -52,7 +52,7 @@ func (s *Search) next(number int) round {
 	most := -1.0
 	for range candidates {
 		c := s.fresh(random)
-		if c.traffic() != best.traffic() {
+		if c.traffic() != best.traffic() || len(c.Scenario.Load.Silences) != len(best.Scenario.Load.Silences) {
 			continue
 		}
 		if worth := s.corpus.rarity(traitsOf(c)) / c.cost(); worth > most {
@@ -131,7 +131,9 @@ func traitsOf(c Case) []string {
 			add(class, "briefly") // nodes hardly notice it, whatever goes with it
 			continue
 		}
-		add(fault.Kind, leader)
+		for outlasted := range length + 1 { // a long fault leaves less room for others, and so counts several times
+			add(fault.Kind, leader, outlasted)
+		}
 		add(class, leader, len(fault.On) > 1, length)
 		add(class, "with snapshots", slices.Contains(c.Scenario.Cluster.Arguments, snapshotFlag))
 		add(class, "of nodes", c.Scenario.Cluster.Nodes)
