@@ -71,6 +71,6 @@ var exploredDefects = []Defect{
 	},
 	{
 		"distro/removalIgnored", "a node keeps its copy of a client that a peer has removed",
-		"Nacos before 1.4.2: removed instances stayed listed at peers", byExploring,
+		"Nacos before 1.4.2: removed instances stayed listed at peers", "silent-clients: converged, no-ghost",
 	},
 }

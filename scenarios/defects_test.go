@@ -29,6 +29,7 @@ var defective = []struct {
 	{"storage/neverSync", "power-cut", nil, []checker.Property{checker.Durable}},
 	{"distro/skipSync", "calm", nil, []checker.Property{checker.Converged, checker.NoLoss}},
 	{"liveness/neverExpire", "silent-clients", nil, []checker.Property{checker.Expiry, checker.NoGhost}},
+	{"distro/removalIgnored", "silent-clients", nil, []checker.Property{checker.Converged, checker.NoGhost}},
 	{"probe/neverProbe", "servers-die", nil, []checker.Property{checker.Probed}},
 	{"liveness/beatWrongInstance", "silent-clients", nil, []checker.Property{checker.Expiry, checker.NoLoss}},
 	{"liveness/takeOverLastBeats", "leader-killed", lateInNacos1, []checker.Property{checker.Kept}},
