@@ -83,6 +83,20 @@ func TestRejectResetsWhoSends(t *testing.T) {
 	w.requireEnd(server, "", network.ECONNRESET)
 }
 
+func TestRejectInBothDirectionsStillAnswers(t *testing.T) {
+	w := newWorld(t)
+	client, server := w.pair(a, b)
+	w.Reject(&w.q, a, b)
+	w.Reject(&w.q, b, a)
+	connecting := w.connect(a, "10.0.0.2:80")
+	w.send(client, "x")
+	w.send(server, "y")
+	w.pass(10 * time.Millisecond)
+	w.requireEnd(client, "", network.ECONNRESET)
+	w.requireEnd(server, "", network.ECONNRESET)
+	require.Equal(t, network.ECONNREFUSED, w.TakeError(connecting))
+}
+
 func TestResetStrikesBothSidesAtOnce(t *testing.T) {
 	w := newWorld(t)
 	w.Cut(&w.q, a, c)

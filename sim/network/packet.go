@@ -98,7 +98,7 @@ func (n *Network) drop(q *queue.Queue, l *link, f fate, p *packet) {
 	switch {
 	case f == isRejected:
 		n.notePacket(q.Now(), NoteRejected, p)
-		n.refuse(q, p)
+		n.reject(q, p)
 	case l.cut:
 		n.notePacket(q.Now(), NoteCut, p)
 	default:
@@ -107,14 +107,31 @@ func (n *Network) drop(q *queue.Queue, l *link, f fate, p *packet) {
 	n.lose(q, p)
 }
 
-// refuse tells the sender of a packet that there is nobody for it.
-func (n *Network) refuse(q *queue.Queue, p *packet) {
+// refusal returns the answer that there is nobody for a packet. A refusal itself gets none.
+func (p *packet) refusal(now int64) (answer packet, ok bool) {
 	switch p.kind {
 	case reset, unreachable:
+		return packet{}, false
 	case datagram:
-		n.post(q, p.answer(unreachable, q.Now()), 0)
-	default:
-		n.post(q, p.answer(reset, q.Now()), 0)
+		return p.answer(unreachable, now), true
+	}
+	return p.answer(reset, now), true
+}
+
+// refuse tells the sender of a packet that there is nobody for it.
+func (n *Network) refuse(q *queue.Queue, p *packet) {
+	if answer, ok := p.refusal(q.Now()); ok {
+		n.post(q, answer, 0)
+	}
+}
+
+// reject is refuse by a firewall. One that rejects in both directions does not reject its own answer.
+func (n *Network) reject(q *queue.Queue, p *packet) {
+	back := n.link(p.to, p.from)
+	if !back.reject || back.cut {
+		n.refuse(q, p)
+	} else if answer, ok := p.refusal(q.Now()); ok {
+		n.launch(q, back, answer, 0)
 	}
 }
 
