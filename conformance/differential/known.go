@@ -38,7 +38,15 @@ var meant = []struct{ how, step, reason string }{
 		"what is wrong with a name is said in other words"},
 	{`status 500 recorded, got 400`, `Cannot call sendError\(\)`,
 		"a service's name that is none is refused; in Nacos the refusal fails where parameters are odd besides"},
-	{`/instance/beat: status (200|500) recorded, got 400`, `"beat":"(null|\{)|beat=(null|%7B)`,
+	{``, `because \\"(targetInstances|pageSize|this.namespace)\\" is null|Invalid boolean value \[\]`,
+		"a null or blank value is refused in words, or taken for absent; Nacos answers with a Java exception"},
+	{`status (200|400) recorded, got (200|400)`, `"(serviceName|groupName)":"\\t"`,
+		"a name of one tab is blank on every route; in Nacos that depends on the route"},
+	{`/service/list.*: status 200 recorded, got 400`, `pageSize(=|":")-`,
+		"a negative size of a page is refused, even if there is nothing to list"},
+	{`/catalog/services.*: /serviceList/\S+/(groupName|name):`, `"pageSize":"1"`,
+		"pages of services are in a fixed order; in Nacos a hash table decides what a page holds"},
+	{`/instance/beat\S*: status (200|500) recorded, got 400`, `"beat":"(null|\{)|beat=(null|%7B)`,
 		"a beat without an address is refused; Nacos registers an instance that has none"},
 }
 
