@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/model"
+	"muster/model/run"
 )
 
 func TestConverged(t *testing.T) {
@@ -252,4 +253,14 @@ func TestExpiryOfADeregisteredInstance(t *testing.T) {
 		deregisters("e1", one, 22, 22.1)
 	verdict := s.allObserve(2, 22, one).allObserve(23, 60).judged(t, Expiry)
 	require.Equal(t, Undecided, verdict.Outcome, verdict.Evidence)
+}
+
+func TestWhatDiedWithItsNodesDidNotExpireEarly(t *testing.T) {
+	after := func(kind run.Kind) *story {
+		return ephemeralStory(26).registers("c1", instance(1, "1"), 1, 1.1).fault(kind, 2, 3).allObserve(24, 26)
+	}
+	tell(t, Expiry, []chapter{
+		{"a kill", after(run.KindKill), Undecided, ""},
+		{"a cut", after(run.KindIsolate), Violated, "too early"},
+	})
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"sort"
 	"time"
 
@@ -205,7 +206,11 @@ func (e expiries) early(id instanceID, v view) string {
 		if listed {
 			limit = l.healthyUntil
 		}
-		if v.asked >= since && v.answered <= limit {
+		// Nodes that died after the last beat may have been the only ones to know of it.
+		forgotten := slices.ContainsFunc(e.times.forgetting, func(at time.Duration) bool {
+			return l.listedUntil-soonest(e.bounds.RemovedAfter) <= at && at <= v.asked
+		})
+		if v.asked >= since && v.answered <= limit && !forgotten {
 			return fmt.Sprintf("at %s, though it was heard of so lately that this must not be before %s",
 				seconds(v.answered), seconds(limit))
 		}
