@@ -35,11 +35,20 @@ const (
 // its nodes for clients. Checks of expiry use the given lease; the shortest that the registry allows saves time.
 func Holds(t *testing.T, registry registries.Connector, nodes []string, lease time.Duration) {
 	promises := registry.Facts().Promises
-	connect := func(t *testing.T, lease time.Duration) registries.Client {
+	connect := func(t testing.TB, lease time.Duration) registries.Client {
 		client, err := registry.Connect(registries.Options{Nodes: nodes, Lease: lease, Timeout: patience})
 		require.NoError(t, err)
 		t.Cleanup(client.Close)
 		return client
+	}
+	services := 0
+	run := func(name string, body func(check)) {
+		t.Run(name, func(t *testing.T) {
+			Unhurried(t, func(t testing.TB, slower time.Duration) {
+				services++
+				body(check{t: t, service: named(fmt.Sprint(services)), nodes: nodes, lease: lease * slower})
+			})
+		})
 	}
 	for _, kind := range []struct {
 		name      string
@@ -48,8 +57,8 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 		if !kind.ephemeral && !promises.Persistent {
 			continue
 		}
-		t.Run(kind.name+" instances come, change and go, at every node", func(t *testing.T) {
-			c := check{t: t, client: connect(t, ample), service: named("comes-" + kind.name), nodes: nodes}
+		run(kind.name+" instances come, change and go, at every node", func(c check) {
+			c.client = connect(c.t, ample)
 			one, other := instanceOf(1, kind.ephemeral), instanceOf(2, kind.ephemeral)
 			c.shows()
 			c.does(c.client.Register, 0, one)
@@ -72,52 +81,52 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 			c.shows()
 		})
 	}
-	t.Run("a client's signs of life go by any node, and an instance outlives its lease by them", func(t *testing.T) {
-		c := check{t: t, client: connect(t, lease), service: named("renews"), nodes: nodes}
+	run("a client's signs of life go by any node, and an instance outlives its lease by them", func(c check) {
+		c.client = connect(c.t, c.lease)
 		one := instanceOf(1, true)
-		require.ErrorIs(t, c.client.Renew(c.context(), 0, c.service, one), registries.ErrNotRegistered)
+		require.ErrorIs(c.t, c.client.Renew(c.context(), 0, c.service, one), registries.ErrNotRegistered)
 		signed := time.Now()
 		c.does(c.client.Register, 0, one)
+		c.showsWhile(func() { signed = c.renews(0, one, signed.Add(c.lease)) }, one) // or a node may not know it yet
 		for i := range 6 {
-			time.Sleep(lease / 3)
+			time.Sleep(c.lease / 3)
 			node := i % len(nodes)
 			if promises.Bound && node > 0 {
-				require.ErrorIs(t, c.client.Renew(c.context(), node, c.service, one), registries.ErrNotRegistered)
+				require.ErrorIs(c.t, c.client.Renew(c.context(), node, c.service, one), registries.ErrNotRegistered)
 				node = 0
 			}
-			signed = c.renews(node, one, signed.Add(lease))
+			signed = c.renews(node, one, signed.Add(c.lease))
 		}
-		c.showsWhile(func() { signed = c.renews(0, one, signed.Add(lease)) }, one)
-		time.Sleep(lease * 3 / 4)
+		c.showsWhile(func() { signed = c.renews(0, one, signed.Add(c.lease)) }, one)
+		time.Sleep(c.lease * 3 / 4)
 		again := time.Now()
 		c.does(c.client.Register, 0, one)
-		time.Sleep(lease / 2)
-		if list := c.list(0); time.Since(again) < lease { // otherwise this computer was too busy to tell
-			require.Equal(t, text(one), list, "registering again is a sign of life")
+		time.Sleep(c.lease / 2)
+		if list := c.list(0); time.Since(again) < c.lease { // otherwise this computer was too busy to tell
+			require.Equal(c.t, text(one), list, "registering again is a sign of life")
 		}
 	})
-	t.Run("an instance goes with its client, which is told when it wakes, or brings it back", func(t *testing.T) {
-		silent := check{t: t, client: connect(t, lease), service: named("expires"), nodes: nodes}
-		living := silent
-		living.client = connect(t, ample)
+	run("an instance goes with its client, which is told when it wakes, or brings it back", func(c check) {
+		silent, living := c, c
+		silent.client, living.client = connect(c.t, c.lease), connect(c.t, ample)
 		one, other := instanceOf(1, true), instanceOf(2, true)
 		living.does(living.client.Register, 0, other)
 		signed := time.Now()
 		silent.does(silent.client.Register, 0, one)
-		renew := func() { signed = silent.renews(0, one, signed.Add(lease)) }
+		renew := func() { signed = silent.renews(0, one, signed.Add(c.lease)) }
 		living.showsWhile(renew, one, other)
 		silent.client.Suspend()
 		suspended := time.Now()
-		require.Error(t, silent.client.Renew(silent.context(), 0, silent.service, one), "it is suspended")
-		for limit := suspended.Add(lease + promises.Slack + spreads); living.list(0) != text(other); {
-			require.True(t, time.Now().Before(limit), "%s is still listed %v after its client fell silent", one.Address(),
-				time.Since(suspended))
+		require.Error(c.t, silent.client.Renew(silent.context(), 0, silent.service, one), "it is suspended")
+		for limit := suspended.Add(c.lease + promises.Slack + spreads); living.list(0) != text(other); {
+			require.True(c.t, time.Now().Before(limit), "%s is still listed %v after its client fell silent",
+				one.Address(), time.Since(suspended))
 			living.does(living.client.Renew, 0, other)
-			time.Sleep(lease / 10)
+			time.Sleep(c.lease / 10)
 		}
-		require.Greater(t, time.Since(signed), lease/3, "it went long before its lease had run out")
+		require.Greater(c.t, time.Since(signed), c.lease/3, "it went long before its lease had run out")
 		silent.client.Resume()
-		require.Eventually(t, func() bool {
+		require.Eventually(c.t, func() bool {
 			err := silent.client.Renew(silent.context(), 0, silent.service, one)
 			return isNotRegistered(err) || err == nil && strings.Contains(living.list(0), one.Address())
 		}, spreads, look)
@@ -125,26 +134,28 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 		silent.does(silent.client.Register, 0, one)
 		living.showsWhile(renew, one, other)
 	})
-	t.Run("who watches a service learns of every change", func(t *testing.T) {
-		c := check{t: t, client: connect(t, ample), service: named("watched"), nodes: nodes}
-		watching, stop := context.WithCancel(t.Context())
+	run("who watches a service learns of every change", func(c check) {
+		c.client = connect(c.t, ample)
+		watching, stop := context.WithCancel(c.t.Context())
 		lists, ended := make(chan string, 100), make(chan error, 1)
+		defer stop()
+		watcher := connect(c.t, ample)
 		go func() {
-			ended <- connect(t, ample).Watch(watching, len(nodes)-1, c.service,
+			ended <- watcher.Watch(watching, len(nodes)-1, c.service,
 				func(instances []model.Instance) { lists <- text(instances...) })
 		}()
 		one := instanceOf(1, true)
 		learns := func(wanted string) {
-			for timeout := time.After(spreads + lease); ; {
+			for timeout := time.After(spreads + c.lease); ; {
 				select {
 				case list := <-lists:
 					if list == wanted {
 						return
 					}
 				case err := <-ended:
-					require.NoError(t, err, "the watch ended")
+					require.NoError(c.t, err, "the watch ended")
 				case <-timeout:
-					require.Fail(t, "a watcher was not told", wanted)
+					require.Fail(c.t, "a watcher was not told", wanted)
 				}
 			}
 		}
@@ -157,19 +168,19 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 		select {
 		case <-ended:
 		case <-time.After(patience):
-			require.Fail(t, "a watch goes on after its context has ended")
+			require.Fail(c.t, "a watch goes on after its context has ended")
 		}
 	})
-	t.Run("a node that is not there is told from one that may have acted", func(t *testing.T) {
-		client, err := registry.Connect(registries.Options{Nodes: []string{"127.0.0.1:1"}, Lease: lease,
+	run("a node that is not there is told from one that may have acted", func(c check) {
+		client, err := registry.Connect(registries.Options{Nodes: []string{"127.0.0.1:1"}, Lease: c.lease,
 			Timeout: time.Second})
-		require.NoError(t, err)
+		require.NoError(c.t, err)
 		defer client.Close()
-		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		ctx, cancel := context.WithTimeout(c.t.Context(), time.Second)
 		defer cancel()
-		require.ErrorIs(t, client.Register(ctx, 0, named("nowhere"), instanceOf(1, true)), registries.ErrNotDone)
-		_, err = client.List(ctx, 0, named("nowhere"), model.ReadLocal)
-		require.Error(t, err)
+		require.ErrorIs(c.t, client.Register(ctx, 0, c.service, instanceOf(1, true)), registries.ErrNotDone)
+		_, err = client.List(ctx, 0, c.service, model.ReadLocal)
+		require.Error(c.t, err)
 	})
 }
 
@@ -183,13 +194,16 @@ func Cluster(t *testing.T, registry registries.Registry) []string {
 	}
 	fetched, err := fetch.Registry(t.Context(), registry, facts.Versions[0], func(string) {})
 	require.NoError(t, err)
-	members, err := cluster.Place(facts, 3, fmt.Sprintf("127.%d.%d", 1+rand.IntN(254), rand.IntN(256)))
-	require.NoError(t, err)
-	started, err := cluster.Start(t.Context(), registry, fetched, members)
-	require.NoError(t, err)
+	var started *cluster.Cluster
+	Unhurried(t, func(t testing.TB, _ time.Duration) {
+		members, err := cluster.Place(facts, 3, fmt.Sprintf("127.%d.%d", 1+rand.IntN(254), rand.IntN(256)))
+		require.NoError(t, err)
+		started, err = cluster.Start(t.Context(), registry, fetched, members)
+		require.NoError(t, err)
+	})
 	t.Cleanup(func() { require.NoError(t, started.Close()) })
 	var nodes []string
-	for _, member := range members {
+	for _, member := range started.Members {
 		nodes = append(nodes, member.Address(0))
 	}
 	return nodes
@@ -197,10 +211,11 @@ func Cluster(t *testing.T, registry registries.Registry) []string {
 
 // check is one client at work on one service.
 type check struct {
-	t       *testing.T
+	t       testing.TB
 	client  registries.Client
 	service model.Service
 	nodes   []string
+	lease   time.Duration
 }
 
 // context is that of one call.

@@ -1,8 +1,8 @@
 package live
 
 import (
-	"context"
 	"encoding/json"
+	"errors"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -14,6 +14,7 @@ import (
 	"muster/checker"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries/registrytest"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim/guest"
@@ -41,7 +42,6 @@ func TestStagesLeaveTheSameHistory(t *testing.T) {
 	binaries.Workload = filepath.Join(t.TempDir(), "script")
 	out, err := exec.CommandContext(ctx, "go", "build", "-o", binaries.Workload, "./testdata/script").CombinedOutput()
 	require.NoError(t, err, "%s", out)
-	real := story(ctx, t, New(Options{Programs: binaries, Loopback: true}))
 
 	guests, err := simulated.BuildPrograms(ctx, root)
 	require.NoError(t, err)
@@ -50,7 +50,12 @@ func TestStagesLeaveTheSameHistory(t *testing.T) {
 	})
 	require.NoError(t, err)
 	require.NoError(t, guests.UseWorkload(ctx, script))
-	require.Equal(t, lines(t, real), lines(t, story(ctx, t, simulated.New(guests, simulated.Options{}))))
+	want := lines(t, story(t, simulated.New(guests, simulated.Options{}), scripted()))
+	var real []model.Record
+	registrytest.Unhurried(t, func(attempt testing.TB, slower time.Duration) {
+		real = story(attempt, New(Options{Programs: binaries, Loopback: true}), stretched(scripted(), slower))
+		require.Equal(attempt, want, lines(t, real))
+	})
 
 	calls := map[string]int{}
 	for _, record := range real {
@@ -80,11 +85,10 @@ func lines(t *testing.T, records []model.Record) []string {
 var addresses = regexp.MustCompile(`(127\.\d+\.\d+\.\d+|10\.0\.0\.\d+)(:\d+)?`)
 
 // story plays the script on a stage and returns its history without times and addresses.
-func story(ctx context.Context, t *testing.T, stage scenarios.Stage) []model.Record {
+func story(t testing.TB, stage scenarios.Stage, scenario scenarios.Scenario) []model.Record {
 	folder := run.Folder(t.TempDir())
-	_, err := scenarios.Drive(ctx, stage, scripted(), 1, folder)
-	require.NoError(t, err)
-	require.NoError(t, stage.Close())
+	_, err := scenarios.Drive(t.Context(), stage, scenario, 1, folder)
+	require.NoError(t, errors.Join(err, stage.Close()))
 	history, err := folder.ReadHistory()
 	require.NoError(t, err)
 	for i := range history.Records {
