@@ -262,5 +262,8 @@ func TestWhatDiedWithItsNodesDidNotExpireEarly(t *testing.T) {
 	tell(t, Expiry, []chapter{
 		{"a kill", after(run.KindKill), Undecided, ""},
 		{"a cut", after(run.KindIsolate), Violated, "too early"},
+		{"a kill before the last sign of life, and a deregistration later",
+			ephemeralStory(30).fault(run.KindKill, 2, 3).registers("c1", instance(1, "1"), 10, 10.1).
+				allObserve(24, 26).deregisters("c1", instance(1, "1"), 28, 28.1), Violated, "too early"},
 	})
 }

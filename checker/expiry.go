@@ -104,6 +104,8 @@ type expiries struct {
 type life struct {
 	// since it must be listed; healthy until the first limit, listed until the second.
 	since, healthyUntil, listedUntil time.Duration
+	// lastBeat is when its last sign of life was sent.
+	lastBeat time.Duration
 }
 
 // silence is a stretch in which nothing was sent for an instance.
@@ -153,8 +155,9 @@ func livesOf(actions []action, t times, bounds Bounds) []life {
 		}
 		if n := len(lives); n > 0 && a.returned < lives[n-1].healthyUntil {
 			lives[n-1].healthyUntil, lives[n-1].listedUntil = a.invoked+healthy, a.invoked+listed
+			lives[n-1].lastBeat = a.invoked
 		} else {
-			lives = append(lives, life{a.returned + bounds.Sync, a.invoked + healthy, a.invoked + listed})
+			lives = append(lives, life{a.returned + bounds.Sync, a.invoked + healthy, a.invoked + listed, a.invoked})
 		}
 	}
 	return lives
@@ -208,7 +211,7 @@ func (e expiries) early(id instanceID, v view) string {
 		}
 		// Nodes that died after the last beat may have been the only ones to know of it.
 		forgotten := slices.ContainsFunc(e.times.forgetting, func(at time.Duration) bool {
-			return l.listedUntil-soonest(e.bounds.RemovedAfter) <= at && at <= v.asked
+			return l.lastBeat <= at && at <= v.asked
 		})
 		if v.asked >= since && v.answered <= limit && !forgotten {
 			return fmt.Sprintf("at %s, though it was heard of so lately that this must not be before %s",
