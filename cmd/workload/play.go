@@ -66,7 +66,13 @@ func (p play) run(ctx context.Context, output io.Writer) (operations int, err er
 	}
 	working.Wait()
 	// When all have done their work, there may still be somebody who expects this process to be there until the end.
-	<-ctx.Done()
+	// A guest waits for no signal, so without a timer Go's runtime would take this for a deadlock.
+	for ctx.Err() == nil {
+		select {
+		case <-ctx.Done():
+		case <-time.After(time.Hour):
+		}
+	}
 	if cause := context.Cause(ctx); cause != ctx.Err() {
 		return printer.operations(), cause
 	}

@@ -282,6 +282,13 @@ func TestMended(t *testing.T) {
 			}, writers),
 			func(s *scenarios.Scenario) { s.Lasts = 15 * second }, checker.OneLeader,
 		},
+		{
+			"a workload with nothing to do stays until the end", small(nil, writers),
+			func(s *scenarios.Scenario) {
+				s.Lasts, s.Load.OperationsPerSecond, s.Load.ObserveInterval = 15*second, 0, 0
+				s.Expect = scenarios.Expect{checker.OneLeader: checker.Holds}
+			}, checker.OneLeader,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.more(&c.run.Scenario)
