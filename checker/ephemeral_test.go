@@ -261,6 +261,9 @@ func TestWhatDiedWithItsNodesDidNotExpireEarly(t *testing.T) {
 	}
 	tell(t, Expiry, []chapter{
 		{"a kill", after(run.KindKill), Undecided, ""},
+		{"one node's death after the instance has spread",
+			ephemeralStory(29).registers("c1", instance(1, "1"), 1, 1.1).fault(run.KindKill, 7, 7.5).allObserve(28, 29),
+			Violated, "too early"},
 		{"a cut", after(run.KindIsolate), Violated, "too early"},
 		{"a kill before the last sign of life, and a deregistration later",
 			ephemeralStory(30).fault(run.KindKill, 2, 3).registers("c1", instance(1, "1"), 10, 10.1).

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"sort"
 	"time"
 
@@ -34,6 +33,7 @@ func expiry(_ context.Context, in Input) Verdict {
 			"A silent client's instance is removed %s after its last sign of life, at most %s later and never earlier.",
 			bound(in.Bounds.RemovedAfter), bound(in.Bounds.ExpirySlack))
 	}
+	verdict.Guarantee += " It may go sooner if all nodes died that can have known of it."
 	e := newExpiries(in)
 	early, wrong := 0, accusations{verdict: &verdict}
 	unhealthy, removed := map[silence]bool{}, map[silence]bool{}
@@ -93,6 +93,7 @@ func soonest(limit time.Duration) time.Duration { return limit - limit/clockTole
 type expiries struct {
 	bounds Bounds
 	times  times
+	nodes  []string
 	ids    []instanceID
 	views  map[model.Service][]view
 	// lives and silences of each instance.
@@ -104,8 +105,8 @@ type expiries struct {
 type life struct {
 	// since it must be listed; healthy until the first limit, listed until the second.
 	since, healthyUntil, listedUntil time.Duration
-	// lastBeat is when its last sign of life was sent.
-	lastBeat time.Duration
+	// lastBeat is its last sign of life.
+	lastBeat action
 }
 
 // silence is a stretch in which nothing was sent for an instance.
@@ -121,6 +122,7 @@ type silence struct {
 func newExpiries(in Input) expiries {
 	ephemeral := in.record(true)
 	e := expiries{
+		nodes:  in.History.Header.Nodes,
 		bounds: in.Bounds, times: timesOf(in), lives: map[instanceID][]life{}, silences: map[instanceID][]silence{},
 	}
 	e.views, _ = byService(ephemeral.observed())
@@ -155,9 +157,9 @@ func livesOf(actions []action, t times, bounds Bounds) []life {
 		}
 		if n := len(lives); n > 0 && a.returned < lives[n-1].healthyUntil {
 			lives[n-1].healthyUntil, lives[n-1].listedUntil = a.invoked+healthy, a.invoked+listed
-			lives[n-1].lastBeat = a.invoked
+			lives[n-1].lastBeat = a
 		} else {
-			lives = append(lives, life{a.returned + bounds.Sync, a.invoked + healthy, a.invoked + listed, a.invoked})
+			lives = append(lives, life{a.returned + bounds.Sync, a.invoked + healthy, a.invoked + listed, a})
 		}
 	}
 	return lives
@@ -209,11 +211,7 @@ func (e expiries) early(id instanceID, v view) string {
 		if listed {
 			limit = l.healthyUntil
 		}
-		// Nodes that died after the last beat may have been the only ones to know of it.
-		forgotten := slices.ContainsFunc(e.times.forgetting, func(at time.Duration) bool {
-			return l.lastBeat <= at && at <= v.asked
-		})
-		if v.asked >= since && v.answered <= limit && !forgotten {
+		if v.asked >= since && v.answered <= limit && !e.forgotten(l.lastBeat, v) {
 			return fmt.Sprintf("at %s, though it was heard of so lately that this must not be before %s",
 				seconds(v.answered), seconds(limit))
 		}
@@ -315,4 +313,9 @@ func (e expiries) measured() []expiryTime {
 		}
 	}
 	return all
+}
+
+// forgotten reports whether all nodes that knew of a sign of life may have died before a view.
+func (e expiries) forgotten(sign action, v view) bool {
+	return e.times.diedBeforeSpread(sign, e.bounds) || e.times.allDied(e.nodes, sign.invoked, v.asked)
 }

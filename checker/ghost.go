@@ -3,7 +3,6 @@ package checker
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sort"
 	"time"
 
@@ -21,7 +20,7 @@ import (
 func ghost(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: NoGhost, Guarantee: fmt.Sprintf(
 		"No node lists an ephemeral instance %s after its deregistration was acknowledged, or %s after its client's last sign of life, "+
-			"except while a fault is in force and %s after it.",
+			"except while a fault is in force and %s after it. A deregistration may die with a node before it has spread.",
 		bound(in.Bounds.Sync), bound(in.Bounds.RemovedAfter+in.Bounds.ExpirySlack), bound(in.Bounds.Converge))}
 	times := timesOf(in)
 	ephemeral := in.record(true)
@@ -102,7 +101,7 @@ func absencesOf(actions []action, t times, bounds Bounds) absences {
 			}
 		}
 		all.arrived = append(all.arrived, last)
-		if a.call != model.Deregister || !a.acknowledged() || mayBeForgotten(a, t, bounds) {
+		if a.call != model.Deregister || !a.acknowledged() || t.diedBeforeSpread(a, bounds) {
 			continue
 		}
 		// Beats register nothing.
@@ -117,18 +116,6 @@ func absencesOf(actions []action, t times, bounds Bounds) absences {
 		all.offs = append(all.offs, off)
 	}
 	return all
-}
-
-// mayBeForgotten reports whether a node lost its memory before a deregistration had to have reached all. Ephemeral
-// writes are acknowledged before they are replicated, so the instance may then stay until it expires.
-func mayBeForgotten(off action, t times, bounds Bounds) bool {
-	spread := off.returned + bounds.Sync
-	for _, fault := range t.severing {
-		if fault.from <= spread {
-			spread = max(spread, fault.to+t.converge)
-		}
-	}
-	return slices.ContainsFunc(t.forgetting, func(at time.Duration) bool { return off.invoked <= at && at <= spread })
 }
 
 // gone reports whether the instance must not stand in a view, and which deregistration is the reason, if one is.

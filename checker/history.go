@@ -430,8 +430,8 @@ type times struct {
 	// faults are the stretches in which faults of any kind were in force, severing those of them in which messages were
 	// held up or lost: all but lying clocks.
 	faults, severing []span
-	// forgetting are the moments at which a node lost its memory.
-	forgetting []time.Duration
+	// forgetting are the strikes by which nodes lost their memory.
+	forgetting []run.Strike
 	// healed is when the last fault was over; 0 if there was none.
 	healed time.Duration
 	// settled is when the registry must have got over all faults: healed and the bound for converging, or 0 without
@@ -450,7 +450,7 @@ func timesOf(in Input) times {
 		t.faults = append(t.faults, fault)
 		if slices.Contains(s.Kind.UndoneBy(), run.KindRestart) || s.Kind == run.KindRemoveNode ||
 			s.Kind == run.KindReplaceNode {
-			t.forgetting = append(t.forgetting, s.At)
+			t.forgetting = append(t.forgetting, s)
 		}
 		if s.Kind.Family() != run.ClockFamily {
 			t.severing = append(t.severing, fault)
