@@ -12,6 +12,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 	"github.com/spf13/cobra"
 
+	"muster/checker"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/explore"
@@ -124,7 +125,10 @@ func (r *exploreReport) conclude(p explore.Progress, why string, all bool) {
 		fmt.Fprintf(w, "  shared   %d of these runs came from other searches\n", p.Taken)
 	}
 	fmt.Fprintf(w, "  reached  %s\n", countsOf(explore.Sorts, ofSort))
-	fmt.Fprintf(w, "  held     %s\n", countsOf(explore.Properties, p.Held))
+	held := slices.DeleteFunc(slices.Clone(explore.Properties), func(of checker.Property) bool { return p.Held[of] == 0 })
+	if len(held) > 0 {
+		fmt.Fprintf(w, "  held     in so many runs: %s\n", countsOf(held, p.Held))
+	}
 	for i, folder := range r.saved {
 		fmt.Fprintf(w, "  failed   %d like %s\n", p.Findings[i].Count, folder)
 	}

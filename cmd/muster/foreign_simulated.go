@@ -87,6 +87,6 @@ func registryPrograms(command *cobra.Command, name string) (*simulated.Programs,
 		return nil, err
 	}
 	notes := command.ErrOrStderr()
-	defer sayIfSlow(notes, "building "+name+" for simulated machines; the first time that takes some minutes …")()
+	defer sayIfSlow(notes, "loading "+name+" for simulated machines; the first time it is built, in some minutes …")()
 	return simulated.RegistryPrograms(command.Context(), registry, version, root, options.Cache, notes)
 }

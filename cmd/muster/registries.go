@@ -97,7 +97,11 @@ func (f registriesFlags) check() error {
 			return fmt.Errorf("--scenario %q: want one of %s", name, strings.Join(asked, ", "))
 		}
 	}
-	return nil
+	if f.page == "" {
+		return nil
+	}
+	_, err := placeIn(f.page, "--page", registriesBegin)
+	return err
 }
 
 func (f registriesFlags) run(command *cobra.Command, names []string) error {
@@ -113,7 +117,8 @@ func (f registriesFlags) run(command *cobra.Command, names []string) error {
 		all = append(all, some...)
 	}
 	if len(all) == 0 {
-		return fmt.Errorf("%s is not compared on that stage: want it without --stage", strings.Join(names, ", "))
+		return fmt.Errorf("--stage leaves nothing to run: %s is simulated only, %s run on both stages, all others live",
+			ownRegistry, strings.Join(guestRegistryNames(), " and "))
 	}
 	var rows []compared.Row
 	var failed []error
