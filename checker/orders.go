@@ -20,10 +20,16 @@ func whyNoOrder(steps []step, b *budget) string {
 	if steps = smallest(steps, b); len(steps) > mostOrdered || len(steps) < 2 {
 		return ""
 	}
-	var named []string
+	// The steps are cut down to a few instances. A list that is empty here may have had others.
+	var keys, named []string
+	for _, key := range keysOf(steps) {
+		keys = append(keys, strings.TrimSuffix(key.String(), "#"+model.DefaultCluster))
+	}
 	for i, s := range steps {
 		what := s.describe() + " by " + s.client
-		if s.reads {
+		if s.reads && len(s.listing.Keys()) == 0 {
+			what += ", which lacks " + listOf(keys)
+		} else if s.reads {
 			what += ", which shows " + s.listing.String()
 		}
 		named = append(named, fmt.Sprintf("%s, %s (%s)", letter(i), what, between(s.invoked, s.returned)))
@@ -32,7 +38,7 @@ func whyNoOrder(steps []step, b *budget) string {
 	if fixed := precedences(steps); len(fixed) > 0 {
 		text += " Their times put " + listOf(fixed) + "."
 	}
-	for _, f := range failedOrders(steps) {
+	for _, f := range failedOrders(steps, keys) {
 		if len(f.orders) > mostAlike {
 			f.orders = append(f.orders[:mostAlike], counted(len(f.orders)-mostAlike, "other"))
 		}
@@ -66,7 +72,8 @@ type failedOrder struct {
 }
 
 // failedOrders follows every order that the steps' times allow, up to the first list that would show something else.
-func failedOrders(steps []step) (failed []failedOrder) {
+// keys name the steps' instances.
+func failedOrders(steps []step, keys []string) (failed []failedOrder) {
 	mayFollow := func(order string, next int) bool {
 		for i, s := range steps {
 			if s.precedes(steps[next]) && !strings.Contains(order, letter(i)) {
@@ -86,6 +93,9 @@ func failedOrders(steps []step) (failed []failedOrder) {
 				extend(order+letter(i), service)
 			default:
 				why := fmt.Sprintf("%s would show %s", letter(i), service)
+				if service.Allows(model.Listing{}) {
+					why = fmt.Sprintf("%s would lack %s", letter(i), listOf(keys))
+				}
 				at := slices.IndexFunc(failed, func(f failedOrder) bool { return f.why == why })
 				if at < 0 {
 					at, failed = len(failed), append(failed, failedOrder{why: why})

@@ -56,5 +56,5 @@ func TestAWriteStillUnderWayIsNotBlamed(t *testing.T) {
 		registers("d", instance(1, "3"), 13.5, 18).reads("c", "n1", model.ReadLinearizable, 14, 15, instance(1, "1"))
 	text := toldOf(s, Linearizable)
 	require.Contains(t, text, "acknowledged b's registration")
-	require.Contains(t, text, "n1 listed it to c at 15.0 s as if that had not been.")
+	require.Contains(t, text, "The list that n1 gave c at 15.0 s had another version of it.")
 }

@@ -88,7 +88,11 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 func befell(in Input, until time.Duration) []Sentence {
 	var told []Sentence
 	leader, leading := "", false
+	var elected time.Duration
 	for _, e := range in.Events {
+		if e.Name == run.EventNodeStart && e.Machine == leader {
+			leading = false
+		}
 		if e.Name != run.EventRaftState {
 			continue
 		}
@@ -100,7 +104,7 @@ func befell(in Input, until time.Duration) []Sentence {
 			text = "%s was elected at %s."
 		case leads:
 			text = "%s was elected again at %s."
-		case e.Machine == leader && leading && e.Text("state") != "shutdown":
+		case e.Machine == leader && leading && e.Text("state") != "shutdown" && !wentDown(in, leader, elected, e.T):
 			text, leading = "%s gave up leading at %s.", false
 		}
 		if text != "" {
@@ -110,7 +114,7 @@ func befell(in Input, until time.Duration) []Sentence {
 			}))
 		}
 		if e.Text("state") == "leader" {
-			leader, leading = e.Machine, true
+			leader, leading, elected = e.Machine, true, e.T
 		}
 	}
 	for _, s := range in.Plan.Strikes {
@@ -129,8 +133,16 @@ func befell(in Input, until time.Duration) []Sentence {
 		return told[:last]
 	}
 	left := last - mostTold + 1
-	return append([]Sentence{{T: told[0].T, Text: fmt.Sprintf("%s of elections and faults came before what follows.",
-		counted(left, "event"))}}, told[left:last]...)
+	return append(told[left:last],
+		Sentence{Text: fmt.Sprintf("The timeline has %d earlier faults and changes of leader.", left)})
+}
+
+// wentDown reports whether a fault ended a node's program, or started it again, between two moments.
+func wentDown(in Input, node string, from, to time.Duration) bool {
+	kinds := []run.Kind{run.KindCrash, run.KindTornCrash, run.KindKill, run.KindRestart}
+	return slices.ContainsFunc(in.Plan.Strikes, func(s run.Strike) bool {
+		return s.Bit && from < s.At && s.At <= to && slices.Contains(kinds, s.Kind) && slices.Contains(s.Machines, node)
+	})
 }
 
 // deeds are what befell machines, in the past tense.
@@ -254,10 +266,16 @@ func lifeOf(in Input, ephemeral bool, e Evidence) (life []Clause, at time.Durati
 	}
 	last := &life[len(life)-1]
 	last.Text = strings.TrimSuffix(last.Text, ";") + "."
-	if list >= 0 && write != nil &&
+	if list >= 0 && write != nil && write.call != model.Update &&
 		showing(r.views[list], write.id.key) != model.NewWrite(write.call, write.instance).Shows() {
+		wrong := "had another version of it"
+		if showing(r.views[list], write.id.key) == "" {
+			wrong = "lacked it"
+		} else if write.call == model.Deregister {
+			wrong = "still had it"
+		}
 		life = append(life, Clause{
-			fmt.Sprintf("%s listed it to %s at %s as if that had not been.", e.Node, e.Client, tenths(e.T)),
+			fmt.Sprintf("The list that %s gave %s at %s %s.", e.Node, e.Client, tenths(e.T), wrong),
 			fmt.Sprintf("%s: %s", e.operation(), e.Text),
 		})
 	}
@@ -287,13 +305,14 @@ var nouns = map[model.Call]string{
 	model.Register: "registration", model.Deregister: "deregistration", model.Update: "change",
 }
 
-// listings tell which nodes listed an instance, and when, from a moment on; nodes of which the same is true are named
-// together.
+// listings tell which nodes listed an instance to observers or clients, and when, from a moment on; nodes of which the
+// same is true are named together.
 func listings(
 	in Input, r record, service model.Service, what string, since, end time.Duration, shows func(view) string,
 ) []Clause {
-	observed := slices.DeleteFunc(r.observed(), func(v view) bool { return v.service != service || v.asked < since })
-	seen, _ := byNode(observed)
+	seen, _ := byNode(slices.DeleteFunc(slices.Clone(r.views), func(v view) bool {
+		return v.service != service || v.answered < since
+	}))
 	var order []string
 	alike, looks := map[string][]string{}, map[string][]string{}
 	for _, node := range nodes(in) {
@@ -301,9 +320,9 @@ func listings(
 			continue
 		}
 		var when []string
-		for _, s := range stretchesOf(seen[node], shows) {
+		for i, s := range stretchesOf(seen[node], shows) {
 			from := "from " + tenths(s.span.from) + " "
-			if s.span.from-since < soon {
+			if i == 0 && s.span.from-since < soon {
 				from = ""
 			}
 			switch {
@@ -316,7 +335,7 @@ func listings(
 				when = append(when, from+"until "+tenths(s.span.to))
 			}
 		}
-		said := "never " + what
+		said := "never " + what + " after that"
 		if len(when) > mostStretches {
 			when = append(when[:mostStretches], fmt.Sprintf("and %s more", counted(len(when)-mostStretches, "time")))
 		}
@@ -336,7 +355,7 @@ func listings(
 	return told
 }
 
-// looked counts what a node's observers saw: "12 of 40 lists of n1 show it, the last at 35.500 s (operation 71 of o1)".
+// looked counts what a node answered: "12 of 40 lists of n1 show it, the last at 35.500 s (operation 71 of o1)".
 func looked(node string, views []view, shows func(view) string) string {
 	count, last := 0, view{}
 	for _, v := range views {

@@ -38,7 +38,7 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 				observes("n3", 15.5, 100),
 			Durable, []string{
 				"n1 led from 1.0 s on. n1 was cut off from the other nodes from 15.0 s to 36.0 s. n1 gave up leading at 15.5 s. n2 was elected at 16.2 s.",
-				"n1 acknowledged c4's registration of 10.0.0.7:80 at 15.4 s; n1 listed it so until 35.5 s; n2 and n3 never listed it so.",
+				"n1 acknowledged c4's registration of 10.0.0.7:80 at 15.4 s; n1 listed it so until 35.5 s; n2 and n3 never listed it so after that.",
 			},
 		},
 		"a client that fell silent": {
@@ -47,6 +47,25 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 			NoGhost, []string{
 				"e1 gave the last sign of life of 10.0.0.1:80 at 20.0 s, and it must be gone by 58.0 s; n1, n2 and n3 listed it to the end.",
 			},
+		},
+		"a write that only a client saw": {
+			persistentStory().registers("a", instance(1, "1"), 10, 11).allObserve(16, 100).
+				reads("b", "n3", model.ReadLinearizable, 12, 12.1, instance(1, "1")).
+				reads("c", "n3", model.ReadLinearizable, 14, 15),
+			Linearizable, []string{
+				"n1 and n2 never listed it so after that; n3 listed it so at 12.1 s.",
+				"The list that n3 gave c at 15.0 s lacked it.",
+			},
+		},
+		"a deregistration that a list ignores": {
+			persistentStory().registers("a", instance(1, "1"), 10, 11).
+				writes("a", model.Deregister, instance(1, "1"), 12, 13, model.OK).
+				reads("c", "n3", model.ReadLinearizable, 14, 15, instance(1, "1")),
+			Linearizable, []string{"The list that n3 gave c at 15.0 s still had it."},
+		},
+		"a leader that crashed gave nothing up": {
+			led(persistentStory()).fault(run.KindCrash, 10, 15.5).allObserve(20, 100),
+			Durable, []string{"n1 lost power from 10.0 s to 15.5 s. n2 was elected"},
 		},
 		"a list that has no place": {
 			persistentStory().registers("a", instance(1, "1"), 10, 11).registers("b", instance(1, "2"), 12, 13).
@@ -61,10 +80,10 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 			persistentStory().registers("z", instance(2, "1"), 1, 2).registers("a", instance(1, "1"), 10, 20).
 				lists("b", 11, 12, instance(1, "1"), instance(2, "1")).lists("c", 14, 15, instance(2, "1")),
 			Linearizable, []string{
-				"These 3 operations have no order", "by c, which shows nothing (14.000–15.000 s).",
+				"These 3 operations have no order", "by c, which lacks 10.0.0.1:80 (14.000–15.000 s).",
 				"Their times put B before C.",
 				`In an order that begins ABC, C would show 10.0.0.1:80 weight 1 {version: "1"}.`,
-				"In an order that begins B, B would show no instances.",
+				"In an order that begins B, B would lack 10.0.0.1:80.",
 			},
 		},
 		"two lists that saw two writes in different orders": {
@@ -75,7 +94,7 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 			Linearizable, []string{
 				"These 4 operations have no order: A, register 10.0.0.1:80",
 				"In an order that begins ABC or BAC or BDAC, C would show 10.0.0.1:80",
-				"In an order that begins D, D would show no instances.",
+				"In an order that begins D, D would lack 10.0.0.1:80 and 10.0.0.2:80.",
 			},
 		},
 	} {
@@ -86,6 +105,14 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestOfManyFaultsTheLastAreTold(t *testing.T) {
+	s := persistentStory().allObserve(20, 100)
+	for i := range 10 {
+		s.fault(run.KindPause, float64(i+1), float64(i+2))
+	}
+	require.Regexp(t, `^n1 stood still from 4\.0 s .* 11\.0 s\. The timeline has 3 earlier faults`, toldOf(s, Durable))
 }
 
 // Faults are told in the past tense, and each clause of the story says what shows it.
@@ -112,7 +139,7 @@ func TestEachClauseSaysHowOneKnows(t *testing.T) {
 			"operation 1 of c4, register at n1, 15.300–15.400 s: ok",
 		},
 		{
-			"n1, n2 and n3 never listed it so.",
+			"n1, n2 and n3 never listed it so after that.",
 			"0 of 169 lists of n1 show it; 0 of 169 lists of n2 show it; 0 of 169 lists of n3 show it",
 		},
 	}, clauses)

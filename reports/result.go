@@ -153,10 +153,11 @@ func (r Result) Seed() string {
 // Defects names what was broken in the nodes on purpose, "" for nothing.
 func (r Result) Defects() string { return r.Run.Options[run.OptionDefects] }
 
-// The options of a simulated run that name other programs in the place of our nodes, by import path or folder.
+// The options of a run that name other programs in the place of our nodes, by import path, folder or release.
 const (
-	optionNode = "node"
-	optionNext = "node-next"
+	optionNode     = "node"
+	optionNext     = "node-next"
+	optionRegistry = "registry"
 )
 
 // Nodes returns what sets a run's nodes apart from ours as they are: what was broken in them on purpose, and which
@@ -166,7 +167,7 @@ func (r Result) Nodes() string {
 	if defects := r.Defects(); defects != "" {
 		apart = append(apart, "broken on purpose: "+defects)
 	}
-	for _, option := range []string{optionNode, optionNext} {
+	for _, option := range []string{optionRegistry, optionNode, optionNext} {
 		if program := r.Run.Options[option]; program != "" {
 			apart = append(apart, option+": "+filepath.Base(program))
 		}

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -35,9 +36,12 @@ func (r Result) felt() []string {
 			cut.Text, milliseconds(cut.From), milliseconds(cut.To), strings.Join(sides, "; at ")))
 	}
 	for _, node := range r.Figures.Silent {
-		for i, w := range node.Windows {
+		long := slices.DeleteFunc(slices.Clone(node.Windows), func(w checker.Window) bool {
+			return math.Round(w.To-w.From) < shortestSilence
+		})
+		for i, w := range long {
 			if i == mostCuts {
-				said = append(said, fmt.Sprintf("%s did so %s more.", node.Node, times(len(node.Windows)-mostCuts)))
+				said = append(said, fmt.Sprintf("%s did so %s more.", node.Node, times(len(long)-mostCuts)))
 				break
 			}
 			said = append(said, fmt.Sprintf("%s answered no call with success for %s, from %s on.",
@@ -49,15 +53,21 @@ func (r Result) felt() []string {
 			plural(m.Instances, "living instance", "living instances"), milliseconds(m.Longest), milliseconds(m.From)))
 	}
 	if len(r.Figures.Missing) == 0 && r.Figures.Living > 0 {
-		during := "all the time"
+		during := "whenever it answered"
 		if r.EndedEarly() != "" {
-			during = "as far as the run got"
+			during += ", as far as the run got"
 		}
 		said = append(said,
 			fmt.Sprintf("Every node listed all living instances %s, %d of them.", during, r.Figures.Living))
 	}
+	if registry := r.Run.Options[optionRegistry]; registry != "" {
+		said = append(said, "The nodes ran "+registry+".")
+	}
 	return said
 }
+
+// shortestSilence is how many milliseconds a node must go without a success for a summary to say so.
+const shortestSilence = 1000
 
 // mostCuts is how many cuts, and silences of a node, a summary describes.
 const mostCuts = 3
@@ -124,13 +134,18 @@ func (r Result) refused() string {
 		total += row.Count
 	}
 	var common []string
+	named := 0
 	for _, row := range rows[:min(len(rows), mostCuts)] {
+		named += row.Count
 		common = append(common,
 			fmt.Sprintf("%s at %s %s: %s (%s)", row.Kind, row.Node, row.Outcome, row.Text, times(row.Count)))
 	}
 	if total == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s did not succeed, most of them: %s.",
-		plural(total, "call", "calls"), strings.Join(common, "; "))
+	part := ""
+	if named < total {
+		part = fmt.Sprintf(", among them these %d", named)
+	}
+	return fmt.Sprintf("%s did not succeed%s: %s.", plural(total, "call", "calls"), part, strings.Join(common, "; "))
 }

@@ -89,7 +89,7 @@ func (s standing) beliefs(out io.Writer, events []run.NodeEvent) {
 	fmt.Fprintln(out, "\nWhat nodes have logged last (terms are those of that time)")
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	for _, node := range s.before.Nodes() {
-		raft, leader := "-", "-"
+		raft, leader := "-", ""
 		members := map[string]string{}
 		for _, e := range events {
 			if e.Machine != node || e.T > s.at.Duration {
@@ -97,12 +97,12 @@ func (s standing) beliefs(out io.Writer, events []run.NodeEvent) {
 			}
 			switch e.Name {
 			case run.EventNodeStart:
-				raft, leader = "-", "-"
+				raft, leader = "-", ""
 				clear(members)
 			case run.EventRaftState:
 				raft = fmt.Sprintf("%s since term %.0f", e.Text("state"), e.Number("term"))
 			case run.EventRaftLeader:
-				leader = fmt.Sprintf("%s (term %.0f)", named(e.Text("leader")), e.Number("term"))
+				leader = fmt.Sprintf("leader: %s (term %.0f)", named(e.Text("leader")), e.Number("term"))
 			case run.EventMemberState:
 				members[named(e.Text("member"))] = e.Text("state")
 			}
@@ -112,7 +112,8 @@ func (s standing) beliefs(out io.Writer, events []run.NodeEvent) {
 			states = append(states, member+" "+state)
 		}
 		slices.Sort(states)
-		fmt.Fprintf(table, "  %s\t%s\tleader: %s\t%s\n", node, raft, leader, orDash(strings.Join(states, ", ")))
+		row := strings.Join([]string{node, raft, leader, strings.Join(states, ", ")}, "\t")
+		fmt.Fprintf(table, "  %s\n", strings.TrimRight(row, "\t"))
 	}
 	table.Flush()
 }

@@ -57,6 +57,7 @@ class Chart {
   draw() {
     const { pen, state, frame, canvas } = this;
     canvas.parentElement.style.height = `${AXIS + state.height}px`;
+    frame.style.maxHeight = `${AXIS + state.height + 2 * frame.clientTop}px`;
     Object.assign(this, { width: frame.clientWidth, height: frame.clientHeight, scrolled: frame.scrollTop });
     Object.assign(this, { style: getComputedStyle(frame), hues: new Map() });
     Object.assign(canvas, { width: this.width * devicePixelRatio, height: this.height * devicePixelRatio });
