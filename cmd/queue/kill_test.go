@@ -176,6 +176,7 @@ func TestNothingIsLostNorCountedTwice(t *testing.T) {
 				continue
 			}
 			queue.Kill()
+			queue.Wait() // a dying process may release its folder before its port
 			queue, _ = startQueue(t, folder, at)
 		}
 	}
