@@ -146,8 +146,12 @@ func (h *histogram) add(value float64, seed uint64) {
 	if h.runs == 1 || value > h.greatest || value == h.greatest && seed < h.seed {
 		h.greatest, h.seed = value, seed
 	}
+	h.counts[threeDigits(value)]++
+}
+
+func threeDigits(value float64) float64 {
 	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(value, 'e', 2, 64), 64)
-	h.counts[rounded]++
+	return rounded
 }
 
 // quantiles returns steps+1 values by nearest rank: the least, and those that 1/steps, 2/steps, … of the runs do not

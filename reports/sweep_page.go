@@ -100,12 +100,23 @@ func (s *sweptScenario) section() sweepSection {
 		if h := s.times[name]; h != nil {
 			row := sweepTime{Name: figureName(name), Runs: h.runs, Seed: h.seed}
 			for _, value := range h.summary() {
-				row.Values = append(row.Values, milliseconds(value))
+				row.Values = append(row.Values, roundedTime(value))
 			}
 			one.Times = append(one.Times, row)
 		}
 	}
 	return one
+}
+
+// roundedTime writes milliseconds with the three digits that a histogram keeps.
+func roundedTime(ms float64) string {
+	switch ms = threeDigits(ms); {
+	case ms >= 100_000:
+		return fmt.Sprintf("%.0f\u00a0s", ms/1000)
+	case ms >= 10_000:
+		return fmt.Sprintf("%.1f\u00a0s", ms/1000)
+	}
+	return milliseconds(ms)
 }
 
 // summaryNames name the values of histogram.summary.

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -63,4 +64,16 @@ func TestASweepShowsAllSeeds(t *testing.T) {
 		require.Contains(t, c.text, c.want)
 	}
 	require.NotContains(t, part["index.html"], `http-equiv="refresh"`)
+}
+
+func TestASweepShowsThreeDigits(t *testing.T) {
+	for ms, want := range map[float64]string{999.7: "1.00", 9996: "10.0", 17_012: "17.0", 123_456: "123"} {
+		var sum reports.Sweep
+		sum.Add(reports.Digest{Scenario: "calm", Judged: true, Times: map[string]float64{"election_ms": ms}})
+		out := t.TempDir()
+		require.NoError(t, sum.Write(t.Context(), out, "", nil))
+		text, err := os.ReadFile(filepath.Join(out, "summary.md"))
+		require.NoError(t, err)
+		require.Contains(t, string(text), strings.Repeat("| "+want+"\u00a0s ", 5))
+	}
 }

@@ -43,6 +43,8 @@ type collector struct {
 	messages jetstream.MessagesContext
 	// last is the number in the stream of the last message that was read.
 	last uint64
+	// link is the connection for which last holds. A server that lost results in a crash uses their numbers again.
+	link context.Context
 }
 
 func (q *Queue) newCollector(
@@ -60,9 +62,13 @@ func (q *Queue) newCollector(
 	return c, err
 }
 
-// open begins to read after the last message, and returns how many are there to be read.
+// open begins to read after the last message, and returns how many are there to be read. If the connection broke
+// since, it begins with the first message.
 func (c *collector) open(ctx context.Context) (pending int, err error) {
 	err = c.queue.insist(ctx, patience, func(ctx context.Context) error {
+		if link := c.queue.currentLink(); link != c.link {
+			c.link, c.last = link, 0
+		}
 		consumer, err := c.results.OrderedConsumer(ctx, jetstream.OrderedConsumerConfig{
 			FilterSubjects: []string{resultSubject + c.plan.Build.Hash + ".>", givenUp + c.plan.Build.Hash + ".>"},
 			DeliverPolicy:  jetstream.DeliverByStartSequencePolicy, OptStartSeq: c.last + 1,
@@ -85,33 +91,37 @@ func (c *collector) close() {
 	}
 }
 
-// read waits for the next message, across restarts of the queue.
+// read waits for the next message. It fails once the connection has broken.
 func (c *collector) read(ctx context.Context) (message jetstream.Msg, err error) {
-	for {
-		err = c.queue.attempt(ctx, patience, func(ctx context.Context) error {
-			if message, err = c.messages.Next(jetstream.NextContext(ctx)); err != nil {
-				return err
-			}
-			about, err := message.Metadata()
-			if err == nil {
-				c.last = about.Sequence.Stream
-			}
+	err = c.queue.attempt(ctx, patience, func(ctx context.Context) error {
+		if err := c.link.Err(); err != nil {
+			return err // it broke between two reads, and the library would go on after the last number
+		}
+		if message, err = c.messages.Next(jetstream.NextContext(ctx)); err != nil {
 			return err
-		})
-		if err == nil || ctx.Err() != nil {
-			return message, context.Cause(ctx)
 		}
-		c.close()
-		if _, err := c.open(ctx); err != nil {
-			return nil, err
+		about, err := message.Metadata()
+		if err == nil {
+			c.last = about.Sequence.Stream
 		}
-	}
+		return err
+	})
+	return message, err
 }
 
-// next waits for one message, and tells of it if it is a result that is still wanted.
+// next waits for one message, and tells of it if it is a result that is still wanted. If reading fails, it opens the
+// stream anew instead.
 func (c *collector) next(ctx context.Context) error {
 	message, err := c.read(ctx)
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
 	if err != nil {
+		c.close()
+		pending, err := c.open(ctx)
+		if c.earlier > 0 { // no work has been handed out yet
+			c.earlier = pending
+		}
 		return err
 	}
 	job, planned := c.jobOf(message.Subject())

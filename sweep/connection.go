@@ -44,6 +44,9 @@ const answerTime = time.Minute
 // ErrUnreachable is what Connect returns if no server answers. Unlike a refused login, that may pass.
 var ErrUnreachable = errors.New("no queue")
 
+// ErrRefused is what Connect returns if the server does not accept the login.
+var ErrRefused = nats.ErrAuthorization
+
 // secrets matches the name and password, or the token, of an address. Of a list of addresses it leaves the last host.
 var secrets = regexp.MustCompile(`^(\w+://)?.*@`)
 
@@ -70,7 +73,8 @@ func Connect(address string, login Login) (*Queue, error) {
 	switch q.connection, err = nats.Connect(address, options...); {
 	case errors.As(err, &malformed):
 		return nil, fmt.Errorf("queue %s: want nats://NAME:PASSWORD@HOST:PORT, with the password URL-encoded", q.address)
-	case errors.Is(err, nats.ErrNoServers), errors.Is(err, io.EOF), errors.As(err, &network) && network.Op == "dial":
+	case errors.Is(err, nats.ErrNoServers), errors.Is(err, io.EOF),
+		errors.As(err, &network) && (network.Op == "dial" || network.Timeout()):
 		return nil, fmt.Errorf("%w at %s: %w", ErrUnreachable, q.address, err)
 	case err != nil:
 		return nil, fmt.Errorf("queue %s: %w", q.address, err)
@@ -80,6 +84,32 @@ func Connect(address string, login Login) (*Queue, error) {
 		return nil, fmt.Errorf("queue %s: %w", q.address, err)
 	}
 	return q, nil
+}
+
+// ConnectContext is Connect until the context ends. A queue that has not answered by its deadline is unreachable.
+func ConnectContext(ctx context.Context, address string, login Login) (*Queue, error) {
+	var q *Queue
+	connected := make(chan error)
+	go func() { // the library heeds no context while it connects
+		var err error
+		q, err = Connect(address, login)
+		select {
+		case connected <- err:
+		case <-ctx.Done():
+			if err == nil {
+				q.Close()
+			}
+		}
+	}()
+	select {
+	case err := <-connected:
+		return q, err
+	case <-ctx.Done():
+	}
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return nil, fmt.Errorf("%w at %s: no answer in time", ErrUnreachable, secrets.ReplaceAllString(address, "$1"))
+	}
+	return nil, ctx.Err()
 }
 
 // Close ends the connection.
@@ -92,13 +122,18 @@ func (q *Queue) disconnected(*nats.Conn, error) {
 	q.link, q.cut = context.WithCancel(context.Background())
 }
 
+// currentLink returns a context that ends when the connection next breaks.
+func (q *Queue) currentLink() context.Context {
+	q.mutex.Lock()
+	defer q.mutex.Unlock()
+	return q.link
+}
+
 // attempt calls do with a context that ends after a time, or when the connection breaks: no answer will come then.
 func (q *Queue) attempt(ctx context.Context, limit time.Duration, do func(context.Context) error) error {
 	ctx, stop := context.WithTimeout(ctx, limit)
 	defer stop()
-	q.mutex.Lock()
-	forget := context.AfterFunc(q.link, stop)
-	q.mutex.Unlock()
+	forget := context.AfterFunc(q.currentLink(), stop)
 	defer forget()
 	return do(ctx)
 }

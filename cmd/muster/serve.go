@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"muster/reports"
 )
 
 func newServeCommand() *cobra.Command {
@@ -23,6 +25,7 @@ func newServeCommand() *cobra.Command {
 		Long: `Serves the pages of the runs in a folder (./runs by default) and prints the address. The timeline of a
 simulated run gets buttons there. They decode its messages, run another future from the chosen moment, trace a second
 in full, and show how the world stands. Each runs a muster command that you could type yourself.
+The folder of a sweep opens with the sweep's own page.
 
 It listens on 127.0.0.1 only, and refuses requests that name another host or come from another site. It has no
 password: every user of this computer can reach it. From another computer, forward the port with ssh -L.`,
@@ -34,7 +37,7 @@ password: every user of this computer can reach it. From another computer, forwa
 			if info, err := os.Stat(folder); err == nil && !info.IsDir() {
 				return fmt.Errorf("%s is a file: want a run's folder, or one that holds runs", folder)
 			}
-			if _, err := foldersAt([]string{folder}); err != nil {
+			if _, err := foldersAt([]string{folder}); err != nil && reports.ServedSweep(os.DirFS(folder), ".") == nil {
 				return err
 			}
 			listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))

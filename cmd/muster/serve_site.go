@@ -82,15 +82,24 @@ func (s *site) answer(w http.ResponseWriter, r *http.Request, below string) {
 		page, err := reports.ServedRun(r.Context(), run.Folder(folder))
 		sendPage(w, page, err)
 	case name == "" || name == reports.IndexFile:
+		if page := reports.ServedSweep(files, within); page != nil {
+			sandbox(w)
+			sendPage(w, page, nil)
+			return
+		}
 		page, err := servedIndex(folder)
 		sendPage(w, page, err)
 	case partOfRun(files, wanted) || path.Base(within) == run.PlotsFolder && strings.HasSuffix(name, ".svg"):
-		// A folder may be somebody else's. Scripts in its files get no origin from which to ask for re-runs.
-		w.Header().Set("Content-Security-Policy", "sandbox allow-scripts")
+		sandbox(w)
 		http.ServeFileFS(w, r, files, wanted)
 	default:
 		http.NotFound(w, r)
 	}
+}
+
+// sandbox gives scripts in a stored file no origin from which to ask for re-runs: a folder may be somebody else's.
+func sandbox(w http.ResponseWriter) {
+	w.Header().Set("Content-Security-Policy", "sandbox allow-scripts")
 }
 
 func holdsRun(files fs.FS, folder string) bool {

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/model/run"
+	"muster/reports"
 )
 
 // askSite hands a site a GET, or a POST if there is a form. Headers are names and values by turns.
@@ -100,6 +101,21 @@ func TestServeListensOnLoopbackUntilInterrupted(t *testing.T) {
 	require.Contains(t, string(index), `href="one/report.html"`)
 	interrupt()
 	require.Equal(t, exitAsExpected, <-ended)
+}
+
+// TestServeShowsASweep by its own page, whether or not it kept runs.
+func TestServeShowsASweep(t *testing.T) {
+	interrupted, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	for _, out := range []string{t.TempDir(), string(bareRuns(t))} {
+		require.NoError(t, (&reports.Sweep{Planned: 9}).Write(t.Context(), out, "", nil))
+		require.Equal(t, exitAsExpected, execute(interrupted, []string{"serve", out}, io.Discard, io.Discard))
+		for _, path := range []string{"/runs/", "/runs/index.html"} {
+			answer := askSite(newSite(out, t.TempDir(), nil), path, "")
+			require.Contains(t, answer.Body.String(), "Stopped after 0 of 9 runs.")
+			require.Contains(t, answer.Header().Get("Content-Security-Policy"), "sandbox")
+		}
+	}
 }
 
 func TestServeRunsAgain(t *testing.T) {

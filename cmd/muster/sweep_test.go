@@ -234,6 +234,7 @@ func TestSweepsThatCannotBegin(t *testing.T) {
 		"--listen 4222":           "want IP:PORT",
 		"--node-next ../registry": "is for scenarios that upgrade nodes",
 		"--queue-cert client.pem": "missing [queue-key]",
+		"--queue-ca ca.pem":       "want its address in --queue",
 		"--jobs 0":                "want --listen or --queue",
 		"--listen 127.0.0.1:0 --queue nats://127.0.0.1:1": "want one of them",
 	} {

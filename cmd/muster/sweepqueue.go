@@ -39,13 +39,27 @@ func (f *queueFlags) flagsOn(command *cobra.Command, usage string) {
 	command.Flags().StringVar(&f.login.Certificate, "queue-cert", "", "PEM `file` of a client certificate for it")
 	command.Flags().StringVar(&f.login.Key, "queue-key", "", "PEM `file` of that certificate's key")
 	command.MarkFlagsRequiredTogether("queue-cert", "queue-key")
+	command.PreRunE = f.check
+}
+
+// check returns an error for a login without an address.
+func (f *queueFlags) check(command *cobra.Command, _ []string) error {
+	if err := command.ValidateFlagGroups(); err != nil || f.address != "" {
+		return err
+	}
+	for _, name := range []string{"queue-creds", "queue-ca", "queue-cert"} {
+		if command.Flag(name).Value.String() != "" {
+			return fmt.Errorf("--%s is for a NATS server of your own: want its address in --queue or %s", name, queueVariable)
+		}
+	}
+	return nil
 }
 
 // open connects to the queue that the flags name, or starts one. If that ends, the sweep does.
 func (f *sweepFlags) open(ctx context.Context, command *cobra.Command, stop context.CancelCauseFunc) (
 	queue *sweep.Queue, closeQueue func(), err error) {
 	if f.queue.address != "" {
-		queue, err := sweep.Connect(f.queue.address, f.queue.login)
+		queue, err := sweep.ConnectContext(ctx, f.queue.address, f.queue.login)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -60,7 +74,7 @@ func (f *sweepFlags) open(ctx context.Context, command *cobra.Command, stop cont
 	if err != nil {
 		return nil, nil, err
 	}
-	if queue, err = sweep.Connect(server.Address, sweep.Login{}); err != nil {
+	if queue, err = sweep.ConnectContext(ctx, server.Address, sweep.Login{}); err != nil {
 		server.Close()
 		return nil, nil, err
 	}

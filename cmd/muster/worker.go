@@ -1,6 +1,8 @@
 package main
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -19,7 +21,7 @@ of muster, so that its runs are the same: one of another build is told so, and e
 Workers may come and go at any time. What one that was killed had begun is given to another after half a minute. With
 Ctrl-C it gives its work back at once.
 
-Exit codes: 0 the sweep is over, or there was none; 2 it could not work.`
+Exit codes: 0 the sweep is over; 2 there was none for as long as --wait says, or it could not work.`
 
 func newWorkerCommand() *cobra.Command {
 	var queue queueFlags
@@ -60,10 +62,6 @@ func newWorkerCommand() *cobra.Command {
 			if command.Context().Err() != nil {
 				return &statusError{exitFailed, errors.New("interrupted: what it had begun is left to others")}
 			}
-			if errors.Is(err, sweep.ErrNoSweep) {
-				fmt.Fprintln(command.ErrOrStderr(), err)
-				return nil
-			}
 			return err
 		},
 	}
@@ -76,19 +74,26 @@ func newWorkerCommand() *cobra.Command {
 
 // awaitQueue connects to a queue, and waits for one that is not there yet: workers may start before their sweep.
 func awaitQueue(command *cobra.Command, at queueFlags, wait time.Duration) (*sweep.Queue, error) {
-	began := time.Now()
+	ctx, stop := context.WithTimeout(command.Context(), max(wait, time.Second)) // --wait 0 still gets an attempt
+	defer stop()
 	for first := true; ; first = false {
-		queue, err := sweep.Connect(at.address, at.login)
-		if !errors.Is(err, sweep.ErrUnreachable) || !first && time.Since(began) > wait {
+		answered := sayIfSlow(command.ErrOrStderr(), fmt.Sprintf("the queue is silent; waiting for up to %v", wait))
+		queue, err := sweep.ConnectContext(ctx, at.address, at.login)
+		answered()
+		if errors.Is(err, sweep.ErrRefused) && at.login.Credentials == "" {
+			return nil, fmt.Errorf("%w; want nats://%s:PASSWORD@HOST:PORT: a sweep's own queue has the password in "+
+				"that sweep's %s, or else in its OUT/queue/password", err, sweep.UserName, passwordVariable)
+		}
+		if !errors.Is(err, sweep.ErrUnreachable) || ctx.Err() != nil {
 			return queue, err
 		}
 		if first {
 			fmt.Fprintf(command.ErrOrStderr(), "%v; waiting for up to %v\n", err, wait)
 		}
 		select {
-		case <-time.After(min(wait, time.Second)):
-		case <-command.Context().Done():
-			return nil, command.Context().Err()
+		case <-time.After(time.Second):
+		case <-ctx.Done():
+			return nil, cmp.Or(command.Context().Err(), err)
 		}
 	}
 }

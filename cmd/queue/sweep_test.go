@@ -53,6 +53,7 @@ func TestWhoDoesNotBelongIsToldSo(t *testing.T) {
 	_, address := startQueue(t, t.TempDir(), "127.0.0.1:0")
 	_, err := sweep.Connect(strings.Replace(address, "secret", "guess", 1), sweep.Login{})
 	require.ErrorContains(t, err, "Authorization Violation")
+	require.ErrorIs(t, err, sweep.ErrRefused)
 	require.NotContains(t, err.Error(), "guess")
 
 	queue, err := sweep.Connect(address, sweep.Login{})
@@ -269,4 +270,33 @@ func TestWorkThatTheQueueLostIsHandedOutAgain(t *testing.T) {
 	told, err := sweepWith(t, connectTo(t, address, sweep.Login{}), single(1), worker, 0)
 	require.NoError(t, err)
 	require.Equal(t, "again", string(told[0].Content))
+}
+
+// TestResultsThatTakeTheNumbersOfLostOnes are read, as after a server's power loss. None is told of twice.
+func TestResultsThatTakeTheNumbersOfLostOnes(t *testing.T) {
+	own, ctx := ownServer(t, &server.Options{}), t.Context()
+	queue := connectTo(t, own.ClientURL(), sweep.Login{})
+	_, err := sweepWith(t, queue, single(1), answering(build), 0)
+	require.NoError(t, err)
+	admin := must(nats.Connect(own.ClientURL(), nats.Timeout(time.Hour)))
+	defer admin.Close()
+	streams := must(jetstream.New(admin, jetstream.WithDefaultTimeout(time.Hour)))
+	var told []uint64
+	require.NoError(t, queue.Sweep(ctx, single(3), func(r sweep.Result) bool {
+		if told = append(told, r.Seed); len(told) == 1 {
+			results := must(streams.Stream(ctx, "MUSTER_RESULTS")).CachedInfo().Config
+			require.NoError(t, streams.DeleteStream(ctx, results.Name))
+			must(streams.CreateStream(ctx, results))
+			for _, seed := range []string{"1", "0", "2"} {
+				must(streams.Publish(ctx, "muster.result."+build.Hash+"."+r.Task.Key()+"."+seed, nil))
+			}
+			for _, client := range must(own.Connz(nil)).Conns {
+				if client.Name == "muster" {
+					require.NoError(t, own.DisconnectClientByID(client.Cid))
+				}
+			}
+		}
+		return true
+	}))
+	require.ElementsMatch(t, []uint64{0, 1, 2}, told)
 }

@@ -71,7 +71,7 @@ spec:
   completions: 20
   parallelism: 20
   backoffLimitPerIndex: 3 # a worker that keeps failing does not end the others
-  successPolicy: # a worker succeeds when the sweep is over: those that still wait for a node are not needed
+  successPolicy: # a worker succeeds only when the sweep is over: those that still wait for a node are not needed
     rules:
       - succeededCount: 1
   podFailurePolicy:
@@ -87,7 +87,7 @@ spec:
       containers:
         - name: worker
           image: registry.example.com/muster:VERSION
-          args: [worker, --jobs=4] # as many as it requests CPUs: the default is all of the node's
+          args: [worker, --wait=1h, --jobs=4] # as many jobs as it requests CPUs: the default is all of the node's
           env:
             - name: PASSWORD
               valueFrom:
