@@ -116,7 +116,7 @@ func (f exploreFlags) explore(command *cobra.Command) error {
 	}
 	defer endAtSecondSignal(command.ErrOrStderr())()
 	if f.queue.address != "" {
-		queue, err := sweep.Connect(f.queue.address, f.queue.login)
+		queue, err := sweep.ConnectContext(command.Context(), f.queue.address, f.queue.login)
 		if err != nil {
 			return err
 		}
