@@ -91,7 +91,9 @@ func TestWhatFailsIsNamed(t *testing.T) {
 func TestResultsAreKeptUntilAProgramChanges(t *testing.T) {
 	run := project(t)
 	const command = "go test -run TestProgramWaits"
-	run("find . -type f -exec touch -d '2026-01-01' {} +") // what is new, go test does not trust
+	// go test keeps no result that depends on a file of the last two seconds, and its first run may write go.mod.
+	require.Contains(t, run(command+" -count=1 ."), "ok")
+	run("find . -type f -exec touch -t 202601010000 {} +")
 	require.Contains(t, run(command+" ."), "ok")
 	require.Contains(t, run(command+" ."), "(cached)")
 	run("sed -i 's/out of tea/out of milk/' panics/main.go")
