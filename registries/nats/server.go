@@ -43,7 +43,7 @@ func (Registry) Facts() registries.Facts {
 		Ports:    []int{4222, 6222, 8222},
 		Scheme:   "nats://",
 		Use:      "export NATS_URL={nodes}",
-		Fetching: "a minute of processor time, to build it",
+		Fetching: "a minute or two of processor time, to build it",
 		Starts:   time.Minute,
 		Own:      true,
 		Guest:    &registries.Guest{Module: module, Hear: hear},

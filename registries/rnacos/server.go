@@ -35,7 +35,7 @@ func (Registry) Facts() registries.Facts {
 		Scheme:   "http://",
 		Path:     "/nacos",
 		Use:      "muster conformance --target {hosts}",
-		Fetching: "five minutes of processor time, to build it",
+		Fetching: "many minutes of processor time, to build it",
 		Starts:   2 * time.Minute,
 		Restarts: 5 * time.Second,
 		Promises: registries.Promises{Leads: true, Renewal: 5 * time.Second, Persistent: true, Agrees: true},
