@@ -10,9 +10,11 @@ import (
 	"unicode/utf8"
 )
 
-// AppendJSON appends the record as one line of a history without its end, byte for byte what encoding/json makes of it
-// but for what that escapes because of HTML. It is written by hand since a workload writes two records for every
-// operation, and reflection cost as much as the request itself. The error is that of a weight that JSON cannot hold.
+// AppendJSON appends the record as one history line, without the newline. The bytes equal those of encoding/json with
+// HTML escaping off. It fails on a weight that JSON cannot represent.
+//
+// It is written by hand because a workload writes two records per operation, and reflection costs as much as the
+// request itself.
 func (r Record) AppendJSON(to []byte) ([]byte, error) {
 	to = append(to, '{')
 	if r.T != 0 {
@@ -98,7 +100,7 @@ func (i *Instance) appendJSON(to []byte) ([]byte, error) {
 	return append(to, '}'), nil
 }
 
-// appendPlain appends what encoding/json makes of a value, but for what that escapes because of HTML.
+// appendPlain appends value as encoded by encoding/json with HTML escaping off.
 func appendPlain(to []byte, value any) ([]byte, error) {
 	buffer := bytes.NewBuffer(to)
 	encoder := json.NewEncoder(buffer)
@@ -109,8 +111,7 @@ func appendPlain(to []byte, value any) ([]byte, error) {
 	return bytes.TrimSuffix(buffer.Bytes(), []byte("\n")), nil
 }
 
-// appendField appends a field that is not the first, appendSome and appendNumber one that is left out if there is
-// nothing to say.
+// appendField appends a comma and a string field. appendSome and appendNumber omit zero values.
 func appendField(to []byte, name, value string) []byte {
 	to = append(append(append(to, `,"`...), name...), `":`...)
 	return appendString(to, value)
@@ -133,7 +134,7 @@ func appendNumber(to []byte, name string, value int64) []byte {
 
 func appendString(to []byte, text string) []byte {
 	to = append(to, '"')
-	clean := 0 // up to here, text is written
+	clean := 0 // text[:clean] is already written
 	for i := 0; i < len(text); {
 		c := text[i]
 		if c >= ' ' && c != '"' && c != '\\' && c < utf8.RuneSelf {
@@ -149,7 +150,7 @@ func appendString(to []byte, text string) []byte {
 	return append(append(to, text[clean:]...), '"')
 }
 
-// appendCharacter appends one that may have to be escaped.
+// appendCharacter appends one character, escaped if necessary.
 func appendCharacter(to []byte, text string, char rune, size int) []byte {
 	const digits = "0123456789abcdef"
 	switch {

@@ -15,7 +15,7 @@ import (
 // HistoryFormat is the version of the history file that this code writes. Older versions stay readable.
 const HistoryFormat = 1
 
-// Phase says which moment of an operation a record stands for.
+// Phase is the step of an operation that a record describes.
 type Phase string
 
 // An operation is invoked once and then completes at most once. One that never completes, because its client died or
@@ -27,10 +27,10 @@ const (
 	OK Phase = "ok"
 	// Fail: it certainly did not happen (the registry refused it before doing anything, or it was never sent).
 	Fail Phase = "fail"
-	// Unknown: it may have happened, may happen later, or never. A time-out of a write is unknown, and so is a 5xx: a
-	// real Nacos cluster applied writes up to 112 s after it had answered 500.
+	// Unknown: it may have happened, may happen later, or may never happen. A write that times out or gets a 5xx is
+	// unknown: a real Nacos cluster applied writes up to 112 s after it had answered 500.
 	Unknown Phase = "unknown"
-	// Event: something about the client itself, which is no operation (see ClientSilent).
+	// Event: the record describes the client itself, not an operation (see ClientSilent).
 	Event Phase = "event"
 )
 
@@ -39,22 +39,21 @@ type Call string
 
 // The operations of a workload, and the events of its clients.
 const (
-	// Register adds an instance or replaces what it said before (POST /nacos/v1/ns/instance, InstanceRequest,
-	// PersistentInstanceRequest).
+	// Register adds or replaces an instance (POST /nacos/v1/ns/instance, InstanceRequest, PersistentInstanceRequest).
 	Register Call = "register"
-	// Deregister takes an instance off (DELETE /nacos/v1/ns/instance, or the same requests as above).
+	// Deregister removes an instance (DELETE /nacos/v1/ns/instance, or the same requests as above).
 	Deregister Call = "deregister"
 	// Update writes operator metadata over an instance (PUT /nacos/v1/ns/instance).
 	Update Call = "update"
-	// Beat says that an ephemeral instance lives (PUT /nacos/v1/ns/instance/beat). It is a light beat, which registers
-	// nothing: for an instance that the registry does not know it ends as Fail. Over gRPC it is a sign of life of the
-	// connection that the instance was registered over (HealthCheckRequest).
+	// Beat keeps an ephemeral instance alive (PUT /nacos/v1/ns/instance/beat). It is a light beat: it registers
+	// nothing, and fails for an unknown instance. Over gRPC it is a HealthCheckRequest on the connection that
+	// registered the instance.
 	Beat Call = "beat"
 	// Query lists a service (GET /nacos/v1/ns/instance/list, ServiceQueryRequest), at whichever node the client
 	// prefers.
 	Query Call = "query"
-	// Observe lists a service at one given node, never at another, so that a checker can follow each node's view. It is
-	// no load: unavailability and linearizability are not judged by it.
+	// Observe lists a service at one fixed node, so that a checker can follow that node's view. It does not count
+	// towards unavailability or linearizability.
 	Observe Call = "observe"
 
 	// ClientSilent (phase Event): from now on the client sends nothing, as if its process had died: no beats, no
@@ -62,48 +61,48 @@ const (
 	ClientSilent Call = "silent"
 	// ClientResumed (phase Event): the client beats and works again.
 	ClientResumed Call = "resumed"
-	// ClientStopped (phase Event): the client has finished its work in good order; what it registered stays registered,
-	// unless it is one of those that leave (see Load.Leaving).
+	// ClientStopped (phase Event): the client finished normally. Its instances stay registered unless it is one of
+	// Load.Leaving.
 	ClientStopped Call = "stopped"
-	// Pushed (phase Event): a subscriber learned what Instances of a Service there are, and from which Node; it
-	// believes that until it learns otherwise.
+	// Pushed (phase Event): a subscriber received the Instances of a Service from a Node. They remain its view until
+	// the next push.
 	Pushed Call = "pushed"
-	// ClientUnserved (phase Event): something failed that the client does by itself, between its operations: to connect
-	// to a Node over gRPC, or to look again at a Service that it has subscribed over HTTP. Error says why.
+	// ClientUnserved (phase Event): a background task of the client failed with Error. The task is connecting to a Node
+	// over gRPC, or polling a subscribed Service over HTTP.
 	ClientUnserved Call = "unserved"
-	// ServerListens (phase Event): a server listens from now on, where its persistent Instance of a Service says;
-	// ServerGone: from now on nobody listens there.
+	// ServerListens (phase Event): a server starts listening at the address of its persistent Instance. ServerGone: it
+	// stops.
 	ServerListens Call = "listens"
 	ServerGone    Call = "gone"
 )
 
-// The operations on stores of keys and on streams. What they are about stands in Record.Data.
+// The operations on key-value stores and streams. Their arguments and results are in Record.Data.
 const (
-	// Put writes a key, Swap writes it only if nobody has since the revision that it Expects, Delete removes it.
+	// Put writes a key. Swap writes it only if it is at the expected revision. Delete removes it.
 	Put    Call = "put"
 	Swap   Call = "swap"
 	Delete Call = "delete"
-	// Get reads a key, Range all keys of a store in one answer.
+	// Get reads a key. Range reads all keys of a store in one answer.
 	Get   Call = "get"
 	Range Call = "range"
 	// Publish appends a message to a stream, and is answered once the stream has it. Consume reads a stream from its
 	// first message to the last that it holds.
 	Publish Call = "publish"
 	Consume Call = "consume"
-	// Watch asks to be told of changes from a revision on; Watched (phase Event): it told of Entries, or
-	// without any, that it has told of everything up to a Revision.
+	// Watch subscribes to changes from a revision on. Watched (phase Event) delivers Entries. Without entries it is a
+	// progress notification: everything up to Revision has been delivered.
 	Watch   Call = "watch"
 	Watched Call = "watched"
 	// Compact lets the store forget the changes before a revision.
 	Compact Call = "compact"
-	// Grant takes a lease for a TTL and writes Entries, in one revision, that go when it ends. Renew prolongs it.
+	// Grant takes a lease for a TTL and writes Entries attached to it, in one revision. Renew extends the lease.
 	Grant Call = "grant"
 	Renew Call = "renew"
 	// Inspect reads all keys from one given Node's own replica, which may be behind.
 	Inspect Call = "inspect"
 )
 
-// ReadMode says which guarantee a query asked for.
+// ReadMode is the guarantee that a query asks for.
 type ReadMode string
 
 const (
@@ -131,26 +130,22 @@ type Header struct {
 
 // Record is one line of a history after the header. Fields that do not apply are left out.
 type Record struct {
-	// T is true time since the run began, whatever any machine's own clock said. Clients do not know it: the stage
-	// stamps what they print.
+	// T is true time since the start of the run, regardless of any machine's clock. The stage sets it, not the client.
 	T      time.Duration `json:"t,omitempty"`
 	Client string        `json:"client"`
-	// Op pairs an invocation with its completion; it is unique within a client and grows. A client does one thing at a
-	// time, but for what it does again over gRPC because it was lost with a connection, and for the writes of one that
-	// is scripted.
+	// Op pairs an invocation with its completion. It is unique within a client and increases. A client's operations do
+	// not overlap, except for gRPC redos after a lost connection and the writes of a scripted client.
 	Op int64 `json:"op,omitempty"`
-	// Repeats is the first of the client's operations that this one is sent again for, word for word, because its
-	// outcome was unknown; present at Invoke. 0: it repeats nothing. It tells a reader why a client says the same
-	// again. It settles nothing: a registry does not know that they belong together, and may apply the first long after
-	// it acknowledged the last. So each is a write of its own, and an unknown one stays unknown whatever became of its
-	// repetitions.
+	// Repeats is the Op of the first attempt, if this invocation retries a write with an unknown outcome. It only
+	// informs the reader. A registry cannot relate the attempts and may apply the first long after it acknowledged the
+	// last. So each attempt is a separate write, and an unknown one stays unknown.
 	Repeats int64 `json:"repeats,omitempty"`
 	Phase   Phase `json:"phase"`
 	Call    Call  `json:"call"`
 	// Node is the name of the node that was asked.
 	Node    string  `json:"node,omitempty"`
 	Service Service `json:"service,omitzero"`
-	// Ephemeral tells an operation on ephemeral instances from one on persistent ones.
+	// Ephemeral marks an operation on ephemeral instances.
 	Ephemeral bool `json:"ephemeral,omitempty"`
 	// Instance is the argument of Register, Deregister, Update and Beat; present at Invoke.
 	Instance *Instance `json:"instance,omitempty"`
@@ -158,11 +153,11 @@ type Record struct {
 	Read ReadMode `json:"read,omitempty"`
 	// Instances is what a Query or Observe listed, or what was Pushed; present at OK (an empty list is written as []).
 	Instances []Instance `json:"instances,omitzero"`
-	// Data is what an operation on a store of keys or a stream is about.
+	// Data holds the arguments or results of an operation on a key-value store or stream.
 	Data *kv.Data `json:"data,omitempty"`
 	// Status is the HTTP status of the answer, or the error code of one over gRPC (200 for a success); 0 if none came.
 	Status int `json:"status,omitempty"`
-	// Error says why a Fail or Unknown was one.
+	// Error is the reason for Fail or Unknown.
 	Error string `json:"error,omitempty"`
 }
 
@@ -176,13 +171,12 @@ type History struct {
 type Operation struct {
 	// Invoked is the Invoke record.
 	Invoked Record
-	// Completed is the OK, Fail or Unknown record; where none was written, its Phase is Unknown and its T
-	// the history's end.
+	// Completed is the OK, Fail or Unknown record. If the history has none, it is Unknown at the end of the history.
 	Completed Record
 }
 
-// Operations joins invocations with completions, in the order of invocation. Events are left out. If a client wrongly
-// invokes a number again that is still open, the earlier operation ends there as Unknown.
+// Operations joins invocations with completions, in the order of invocation. Events are left out. If a client reuses
+// the number of an open operation, that operation ends there as Unknown.
 func (h History) Operations() []Operation {
 	type id struct {
 		client string
@@ -202,7 +196,7 @@ func (h History) Operations() []Operation {
 		end = max(end, r.T)
 		switch r.Phase {
 		case Invoke:
-			if at, again := open[id{r.Client, r.Op}]; again { // its completion would be anybody's
+			if at, again := open[id{r.Client, r.Op}]; again { // the next completion would be ambiguous
 				operations[at].Completed = unanswered(operations[at].Invoked, r.T, "the client used its number again")
 			}
 			open[id{r.Client, r.Op}] = len(operations)
@@ -220,7 +214,7 @@ func (h History) Operations() []Operation {
 	return operations
 }
 
-// unanswered returns the completion of an operation that has none of its own: given up at a time, for a reason.
+// unanswered returns an Unknown completion for an operation that has none.
 func unanswered(invoked Record, at time.Duration, why string) Record {
 	invoked.T, invoked.Phase, invoked.Error = at, Unknown, why
 	return invoked
@@ -242,8 +236,8 @@ func WriteHistory(w io.Writer, h History) error {
 	return buffered.Flush()
 }
 
-// ReadHistory reads what WriteHistory wrote, however it has been saved since (package text). A last line that was cut
-// short, as a run that was killed leaves it, is dropped.
+// ReadHistory reads what WriteHistory wrote, in any encoding that package text accepts. It drops a truncated last line,
+// which a killed run may leave.
 func ReadHistory(r io.Reader) (History, error) {
 	var h History
 	lines := text.NewLines(r)

@@ -19,7 +19,7 @@ type Instance struct {
 	Metadata  map[string]string `json:"metadata,omitempty"`
 }
 
-// InstanceKey is what makes two registrations the same instance of a service: address and cluster.
+// InstanceKey identifies an instance within a service.
 type InstanceKey struct {
 	IP      string
 	Port    int

@@ -14,73 +14,69 @@ type Protocol string
 
 // The protocols.
 const (
-	// HTTP is that of the 1.x line: requests, and beats that keep ephemeral instances alive. An empty Protocol means
-	// it, too.
+	// HTTP is the protocol of Nacos 1.x: beats keep ephemeral instances alive. An empty Protocol also means HTTP.
 	HTTP Protocol = "http"
-	// GRPC is that of the 2.x line: ephemeral instances live as long as the connection that they were registered over.
+	// GRPC is the protocol of Nacos 2.x: an ephemeral instance lives as long as the connection that registered it.
 	GRPC Protocol = "grpc"
 )
 
-// Load says what the clients of a run do. A scenario holds one; the stage passes it, as JSON, to the workload program.
+// Load describes what the clients of a run do. The stage passes it to the workload program as JSON.
 type Load struct {
 	// EphemeralClients each own one ephemeral instance: they register it, beat, sometimes update or deregister and
 	// register it again, and query. PersistentClients each write persistent instances and query them.
 	EphemeralClients  int `json:"ephemeral_clients"`
 	PersistentClients int `json:"persistent_clients"`
-	// EphemeralServices and PersistentServices are how many services the clients of each kind share, in turn.
+	// EphemeralServices and PersistentServices count the services of each kind. Clients are assigned round-robin.
 	EphemeralServices  int `json:"ephemeral_services"`
 	PersistentServices int `json:"persistent_services"`
-	// Protocol that the clients speak; observers always use HTTP. Empty: HTTP.
+	// Protocol is what the clients speak. Empty means HTTP. Observers always use HTTP.
 	Protocol Protocol `json:"protocol,omitempty"`
-	// Subscribers each subscribe one of the ephemeral services, in turn, and tell whatever comes (see Pushed): over
-	// gRPC it is pushed; over HTTP they ask every 10 s, and it is pushed over UDP meanwhile.
+	// Subscribers each subscribe to one ephemeral service, round-robin, and record every update (see Pushed). Over HTTP
+	// they poll every 10 s and receive UDP pushes in between.
 	Subscribers int `json:"subscribers,omitempty"`
-	// OperationsPerSecond of all clients together, without beats and observers. 0: ephemeral clients register and beat,
-	// no more.
+	// OperationsPerSecond is the total rate, without beats and observers. At 0, ephemeral clients only register and
+	// beat.
 	OperationsPerSecond float64 `json:"operations_per_second"`
 	// ReadShare is the share of operations that are queries, 0 to 1.
 	ReadShare float64 `json:"read_share"`
-	// ReadModes are drawn from, evenly, for each query of a persistent service. Empty: ReadLinearizable alone.
+	// ReadModes are chosen from uniformly for each query of a persistent service. Empty means ReadLinearizable.
 	ReadModes []ReadMode `json:"read_modes,omitempty"`
-	// Timeout after which a request is given up; for a write its outcome is then unknown.
+	// Timeout limits each request. The outcome of a write that times out is unknown.
 	Timeout time.Duration `json:"timeout_ns"`
-	// BeatInterval of ephemeral instances; Nacos's clients use 5 s.
+	// BeatInterval is the time between beats. Nacos's clients use 5 s.
 	BeatInterval time.Duration `json:"beat_interval_ns"`
 	// ObserveInterval is how often the observer of each node lists each service. 0: no observers.
 	ObserveInterval time.Duration `json:"observe_interval_ns"`
 	// WarmUp is how long after the start of the workload all clients wait before their first operation.
 	WarmUp time.Duration `json:"warm_up_ns"`
-	// Stop is when, after the start of the workload, clients invoke no more operations. Beats and observers go on to
-	// the end, and so does what belongs to beating: a client registers again when it learns that its instance is gone.
-	// 0: never.
+	// Stop is when clients stop invoking operations, from the start of the workload. 0 means never. Beats and observers
+	// continue, and a client still registers again when a beat finds its instance gone.
 	Stop time.Duration `json:"stop_ns"`
-	// Leaving is how many of the ephemeral clients, the last ones, deregister for good when they stop, as a process
-	// does that is shut down. The others' instances stay.
+	// Leaving is how many ephemeral clients, counted from the last, deregister when they stop.
 	Leaving int `json:"leaving,omitempty"`
-	// Silences are times in which an ephemeral client is as good as dead.
+	// Silences are periods in which an ephemeral client sends nothing.
 	Silences []Silence `json:"silences,omitempty"`
-	// Servers each listen on a port of their own and register one persistent instance for it, in one service that they
-	// share. They never deregister it, nor send a beat: the registry has to find out by itself whether they listen.
+	// Servers each listen on their own port and register it as a persistent instance of one shared service. They never
+	// deregister or beat, so the registry has to probe them.
 	Servers int `json:"servers,omitempty"`
-	// ServersAlsoIn is a second namespace, in which servers register their instance too, under the same name. Empty:
-	// none.
+	// ServersAlsoIn is an optional second namespace in which the servers register under the same name.
 	ServersAlsoIn string `json:"servers_also_in,omitempty"`
 	// Outages are times in which a server does not listen.
 	Outages []Outage `json:"outages,omitempty"`
-	// Scripted are further clients, each of which does just what it is told.
+	// Scripted are additional clients that follow a script.
 	Scripted []Scripted `json:"scripted,omitempty"`
-	// Store makes the clients those of a server of keys or streams, and not of a registry: PersistentClients do
-	// OperationsPerSecond on PersistentServices keys or streams, of which ReadShare are reads, until Stop; every
-	// ObserveInterval somebody reads all that there is, and Subscribers watch keys, to the end. EphemeralClients hold
-	// leases, which they renew every BeatInterval. Of the fields above, only Timeout and WarmUp count besides.
+	// Store, if set, directs the clients at a key-value or stream server instead of a registry. PersistentClients then
+	// read and write PersistentServices keys or streams, according to OperationsPerSecond, ReadShare and Stop. An
+	// observer reads everything each ObserveInterval and Subscribers watch keys, both until the end. EphemeralClients
+	// hold leases and renew them each BeatInterval. Of the other fields above, only Timeout and WarmUp apply.
 	Store Store `json:"store,omitempty"`
 	// WatchFor is about how long a subscriber of a Store stays with a server. 0: until its watch breaks.
 	WatchFor time.Duration `json:"watch_for_ns,omitempty"`
-	// CompactInterval is how often somebody compacts a Store's history. 0: never.
+	// CompactInterval is how often a Store's history is compacted. 0: never.
 	CompactInterval time.Duration `json:"compact_interval_ns,omitempty"`
-	// Namespace in which everything is registered. Empty: DefaultNamespace.
+	// Namespace is where everything is registered. Empty: DefaultNamespace.
 	Namespace string `json:"namespace,omitempty"`
-	// Prefix of service names, so that two runs against one cluster do not meet.
+	// Prefix starts every service name, so that two runs against one cluster do not collide.
 	Prefix string `json:"prefix,omitempty"`
 }
 
@@ -113,7 +109,7 @@ type Outage struct {
 	For time.Duration `json:"for_ns,omitempty"`
 }
 
-// Validate returns an error with what is wrong with a load, and what would be right.
+// Validate returns an error that lists every invalid field and its valid values.
 func (l Load) Validate() error {
 	var wrong []error
 	complain := func(format string, arguments ...any) { wrong = append(wrong, fmt.Errorf(format, arguments...)) }
@@ -199,10 +195,10 @@ func (l Load) Validate() error {
 	return errors.Join(append(wrong, l.validatePauses()...)...)
 }
 
-// MaxClients of a kind, and services of a kind: each has an address of its own.
+// MaxClients limits the clients and the services of each kind. Each client needs its own address.
 const MaxClients = 10_000
 
-// pause is a silence or an outage of the client or server with a number.
+// pause is a client's silence or a server's outage.
 type pause struct {
 	number      int
 	from, lasts time.Duration
@@ -220,8 +216,7 @@ func (l Load) validatePauses() []error {
 		pausesInvalid(outages, "outage of server", "one of the servers", l.Servers)...)
 }
 
-// pausesInvalid returns what is wrong with pauses, in the order in which they begin, of those with the numbers from 1
-// to most.
+// pausesInvalid validates pauses, which are sorted by start. Valid numbers run from 1 to most.
 func pausesInvalid(pauses []pause, what, whose string, most int) []error {
 	var wrong []error
 	last := map[int]pause{}

@@ -11,21 +11,18 @@ import (
 	"strings"
 )
 
-// PersistentService is the executable specification of one persistent service: what a single correct machine would hold
-// of it. Its state is the set of its instances by key. Register adds an instance or replaces what it said before;
-// Deregister takes it off, and succeeds also when it is not there; Update hands the instance over to the operator. A
-// list shows every instance that is enabled, with its weight and metadata. Health is no part of it: health checks
-// change it whenever they like.
+// PersistentService is the sequential specification of one persistent service. Its state is a set of instances by key.
+// Register adds or replaces an instance. Deregister removes it, and succeeds even if it is absent. A list shows every
+// enabled instance with its weight and metadata. Health is not modelled, because health checks change it at any time.
 //
-// After an Update the specification says only whether the instance may be listed, not as what: the operator's metadata
-// lies over the published one and outlives the instance for a while (facts of Nacos 2.x:
+// After an Update the specification only decides whether the instance may be listed, not its content. The operator's
+// metadata overrides the published metadata and outlives the instance for a while (Nacos 2.x:
 // InstanceUtil.updateInstanceMetadata, ExpiredMetadataInfo).
 //
-// A PersistentService is a value: After returns a new one and leaves the old as it was. The zero value is the service
-// before anybody registered.
+// A PersistentService is immutable. The zero value is an empty service.
 type PersistentService struct {
 	entries []entry // sorted by key; each key once
-	hash    uint64  // of all entries, so that states can be told apart fast
+	hash    uint64  // of all entries, for fast comparison
 }
 
 // entry is what is known of one key.
@@ -33,13 +30,13 @@ type entry struct {
 	key InstanceKey
 	// content is weight and metadata in a canonical form.
 	content string
-	// registered: the instance is there. An entry that is not registered is kept only for being operated.
+	// registered: the instance exists. An unregistered entry is kept only to remember operated.
 	registered bool
 	// enabled: a list shows it.
 	enabled bool
-	// operated: an operator wrote over it, so a list may show anything of it, or hide it.
+	// operated: an operator updated it, so a list may show any content or hide it.
 	operated bool
-	// digest of key and content, made once since states are hashed far more often than made.
+	// digest caches the hash of key and content.
 	digest uint64
 }
 
@@ -54,14 +51,14 @@ func NewWrite(call Call, instance Instance) Write {
 	return Write{call: call, entry: entryOf(instance)}
 }
 
-// Key of the instance that it writes.
+// Key returns the key of the written instance.
 func (w Write) Key() InstanceKey { return w.entry.key }
 
-// Known reports whether it is known what a list shows of the instance once the write has taken effect.
+// Known reports whether the write determines what a list shows of the instance.
 func (w Write) Known() bool { return w.call == Register || w.call == Deregister }
 
-// Shows returns what a list shows of the instance after a write that is Known, and before any other: weight and
-// metadata, or "" for nothing. See Listing.Shows.
+// Shows returns what a list shows of the instance right after a Known write: weight and metadata, or "" if it is not
+// listed. See Listing.Shows.
 func (w Write) Shows() string {
 	if w.call != Register || !w.entry.enabled {
 		return ""
@@ -114,7 +111,7 @@ func (s PersistentService) After(w Write) PersistentService {
 	return next
 }
 
-// Allows reports whether the service, as it is, may be listed so.
+// Allows reports whether l is a valid listing of the current state.
 func (s PersistentService) Allows(l Listing) bool {
 	if l.twice {
 		return false
@@ -146,10 +143,10 @@ func (s PersistentService) Equal(other PersistentService) bool {
 	return s.hash == other.hash && slices.Equal(s.entries, other.entries)
 }
 
-// Hash is equal for equal states.
+// Hash returns a hash that is equal for equal states.
 func (s PersistentService) Hash() uint64 { return s.hash }
 
-// String lists the instances, for people.
+// String lists the registered instances.
 func (s PersistentService) String() string {
 	var texts []string
 	for _, e := range s.entries {
@@ -173,10 +170,10 @@ func compareKey(e entry, key InstanceKey) int { return e.key.Compare(key) }
 // Listing is what a list of a service showed, in a form that compares fast.
 type Listing struct {
 	entries []entry
-	twice   bool // an instance stands in it twice: no state is listed so
+	twice   bool // an instance appears twice, which no state allows
 }
 
-// NewListing takes a list's answer.
+// NewListing returns the listing of the given instances.
 func NewListing(instances []Instance) Listing {
 	var l Listing
 	for _, instance := range instances {
@@ -200,10 +197,10 @@ func (l Listing) Shows(key InstanceKey) string {
 	return l.entries[at].content
 }
 
-// Only returns the listing as far as one instance is concerned.
+// Only returns the listing restricted to one instance.
 func (l Listing) Only(key InstanceKey) Listing { return l.part(key, true) }
 
-// Without returns the listing as far as all other instances are concerned.
+// Without returns the listing with one instance removed.
 func (l Listing) Without(key InstanceKey) Listing { return l.part(key, false) }
 
 // part returns the entries that have a key, or those that do not.
@@ -217,7 +214,7 @@ func (l Listing) part(key InstanceKey, have bool) (part Listing) {
 	return part
 }
 
-// Keys of the listed instances, sorted.
+// Keys returns the keys of the listed instances, sorted.
 func (l Listing) Keys() []InstanceKey {
 	var keys []InstanceKey
 	for _, e := range l.entries {
@@ -226,7 +223,7 @@ func (l Listing) Keys() []InstanceKey {
 	return slices.Compact(keys)
 }
 
-// String lists the instances, for people.
+// String lists the instances.
 func (l Listing) String() string {
 	if len(l.entries) == 0 {
 		return "nothing"
@@ -280,5 +277,5 @@ func (e entry) sum() uint64 {
 			flags |= 1
 		}
 	}
-	return (e.digest + flags) * 0x9e3779b97f4a7c15 // the golden ratio's bits, so that near sums land far apart
+	return (e.digest + flags) * 0x9e3779b97f4a7c15 // the golden ratio, to spread close sums
 }

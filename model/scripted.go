@@ -7,51 +7,49 @@ import (
 	"time"
 )
 
-// Scripted is a client that does what its script says when it says so, and draws nothing: what follows can be timed.
+// Scripted is a client that follows a fixed schedule without randomness, so that its effects can be timed.
 type Scripted struct {
-	// Name of the client in the history.
+	// Name is the client's name in the history.
 	Name string `json:"name"`
-	// Protocol that it speaks. Empty: HTTP.
+	// Protocol is what it speaks. Empty: HTTP.
 	Protocol Protocol `json:"protocol,omitempty"`
-	// Node is the number, from 1, of the node that it asks. Over HTTP it asks no other; over gRPC it connects to it
-	// first, and to others when it has to, unless it is Pinned.
+	// Node is the number, from 1, of the node that it asks. Over HTTP it asks no other. Over gRPC it fails over to
+	// other nodes unless it is Pinned.
 	Node   int  `json:"node"`
 	Pinned bool `json:"pinned,omitempty"`
-	// Service is the bare name of the one service that it has to do with.
+	// Service is the bare name of the one service that it uses.
 	Service string `json:"service"`
-	// Ephemeral are its instances, or persistent.
+	// Ephemeral makes its instances ephemeral instead of persistent.
 	Ephemeral bool `json:"ephemeral,omitempty"`
-	// Number tells its instances from those of other clients: they stand at 10.3.x.y. Clients that register nothing
-	// need none.
+	// Number determines the address of its instances, 10.3.x.y. A client that registers nothing needs none.
 	Number int `json:"number,omitempty"`
-	// Owner is the number of the node that is responsible for its instances by their address while all nodes are up;
-	// their ports are chosen so. 0: whoever it is.
+	// Owner is the number of the node that shall be responsible for its instances while all nodes are up. Their ports
+	// are chosen accordingly. 0 means any node.
 	Owner int `json:"owner,omitempty"`
 	// Deeds are what it does, in the order of time.
 	Deeds []Deed `json:"deeds"`
 }
 
-// Deed is one thing that a scripted client does, or does again and again.
+// Deed is one step of a script, possibly repeated.
 type Deed struct {
 	// At is when, counted from the start of the workload.
 	At time.Duration `json:"at_ns"`
-	// Do is what: Register and Deregister its instance, Observe its service at its node, subscribe it (Pushed; over
-	// HTTP, in datagrams, of which it tells and not of the lists that it asks for besides), or fall silent for good
-	// (ClientSilent). An ephemeral instance that was registered over HTTP is kept alive by beats from then on.
+	// Do is Register, Deregister, Observe, Pushed or ClientSilent. Pushed subscribes; over HTTP only UDP pushes are
+	// recorded, not polls. ClientSilent is permanent. Registering an ephemeral instance over HTTP starts its beats.
 	Do Call `json:"do"`
-	// Every repeats it after so long, until Until; without waiting for the one before if it is a write, each of which
-	// is then about another instance.
+	// Every is the interval at which the step repeats until Until. Repeated writes do not wait for each other, and each
+	// uses another instance.
 	Every time.Duration `json:"every_ns,omitempty"`
 	Until time.Duration `json:"until_ns,omitempty"`
-	// HangUp closes the connections of a client that falls silent, as the system does for a process that died.
-	// Otherwise they stay open and mute, as behind a dead link.
+	// HangUp closes the connections of a client that falls silent, as when a process dies. Otherwise they stay open, as
+	// behind a dead link.
 	HangUp bool `json:"hang_up,omitempty"`
 }
 
 // scriptable is what a scripted client can do.
 var scriptable = []Call{Register, Deregister, Observe, Pushed, ClientSilent}
 
-// validate returns an error with what is wrong with a scripted client, and what would be right.
+// validate returns an error that lists every invalid field.
 func (s Scripted) validate() error {
 	var wrong []error
 	complain := func(format string, arguments ...any) {

@@ -42,7 +42,7 @@ func ParseService(text string) (Service, error) {
 	return Service{Namespace: parts[0], Group: parts[1], Name: parts[2]}, nil
 }
 
-// MarshalText and UnmarshalText let a Service stand in JSON as its "namespace/group/name" form.
+// MarshalText returns the "namespace/group/name" form, or nothing for the zero Service.
 func (s Service) MarshalText() ([]byte, error) {
 	if s == (Service{}) {
 		return nil, nil

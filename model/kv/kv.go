@@ -1,30 +1,30 @@
-// Package kv says what clients ask of a store of keys, or of a stream of messages, and what they are answered. Records
-// of a history carry it. The package knows nobody.
+// Package kv defines the arguments and results of operations on key-value stores and message streams, as history
+// records carry them. It imports nothing of this module.
 package kv
 
 import "time"
 
-// Data is what an operation on a store is about: at Invoke its arguments, at OK the answer. Fields that do not apply
-// are left out.
+// Data holds an operation's arguments at Invoke and its results at OK. Fields that do not apply are left out.
 type Data struct {
 	// Store is the bucket or stream: "orders"; empty if the server has one only.
 	Store string `json:"store,omitempty"`
-	// Key that is read, written or watched; the subject of a message. A watch without one is of all keys.
+	// Key is the key to read, write or watch, or the subject of a message. A watch without a key covers all keys.
 	Key string `json:"key,omitempty"`
-	// Value that is written. No two writes of a run have the same, so that a value says who wrote it.
+	// Value is the value to write. Values are unique within a run, so each identifies its write.
 	Value string `json:"value,omitempty"`
-	// Expect is the key's revision without which a Swap does nothing; 0: the key must not exist.
+	// Expect is the revision that the key must have for a Swap to succeed. 0 means that the key must not exist.
 	Expect *uint64 `json:"expect,omitempty"`
-	// Revision that a write got: the store's, which grows with every write; a stream's sequence number. A delete that
-	// found nothing gets none. Of a get, the key's. Of a range, the one that it was read at, if the server says it.
+	// Revision is, for a write, the store's new revision or the stream's sequence number. A delete that found nothing
+	// has none. For a get it is the key's revision. For a range it is the store's, if the server reports that.
 	Revision uint64 `json:"revision,omitempty"`
-	// Entries are what a read found, or a watch told, in the order of the answer (none is written as []).
+	// Entries are the results of a read or the events of a watch, in the order received. An empty list is written as
+	// [].
 	Entries []Entry `json:"entries,omitzero"`
 	// Absent: the server answered that it has no such store.
 	Absent bool `json:"absent,omitempty"`
 	// Detailed: a watch asks for Entry.Created and Entry.Previous.
 	Detailed bool `json:"detailed,omitempty"`
-	// Lease is the server's number for one that was granted or is renewed. TTL is how long it lasts without renewal.
+	// Lease is the ID of the granted or renewed lease. TTL is how long it lasts without renewal.
 	Lease int64         `json:"lease,omitempty,string"`
 	TTL   time.Duration `json:"ttl_ns,omitempty"`
 }
@@ -33,12 +33,12 @@ type Data struct {
 type Entry struct {
 	Key   string `json:"key,omitempty"`
 	Value string `json:"value,omitempty"`
-	// Revision of the write that left it.
+	// Revision is that of the write that produced the entry.
 	Revision uint64 `json:"revision,omitempty"`
-	// Deleted: a watch tells that the key is gone.
+	// Deleted marks a watch event for a deletion.
 	Deleted bool `json:"deleted,omitempty"`
-	// Created: a watch tells that the key was not there before.
+	// Created marks a watch event for a new key.
 	Created bool `json:"created,omitempty"`
-	// Previous is the value that a watch says the key had before.
+	// Previous is the key's former value, according to a watch event.
 	Previous string `json:"previous,omitempty"`
 }

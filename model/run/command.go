@@ -5,11 +5,10 @@ import (
 	"strings"
 )
 
-// bareWord is a word that shells take as it stands.
+// bareWord matches a word that needs no quoting.
 var bareWord = regexp.MustCompile(`^[a-zA-Z0-9_@%+=:,./-]+$`)
 
-// CommandLine writes the words of a command so that it can be pasted into a shell (POSIX, XCU 2.2): what a shell would
-// split or expand stands in quotes.
+// CommandLine joins words into a command for a POSIX shell (XCU 2.2), quoting those that it would split or expand.
 func CommandLine(words ...string) string {
 	written := make([]string, len(words))
 	for i, word := range words {

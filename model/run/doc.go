@@ -1,8 +1,8 @@
-// Package run is the run folder: what one run of a scenario leaves behind, and how to write and read it. Stages write
-// it, checkers and reports read it; none of them needs to know another's code.
+// Package run reads and writes the run folder: the files that one run of a scenario leaves. Stages write it, and
+// checkers and reports read it, so none of them depends on another.
 //
 //	run.json         what ran: versions, guest hashes, options, the command that replays it, checksums of the others
-//	plan.json        the faults as they were struck: when, on which machines, and whether they bit
+//	plan.json        the injected faults: when, on which machines, and whether they had an effect
 //	history.jsonl    what clients did and saw (model.History)
 //	trace.jsonl      what the world did (simulated stage only; written by package sim/trace);
 //	                 trace.zst instead if all of it was asked for
@@ -10,12 +10,11 @@
 //	clocks.jsonl     how far each machine's clock was off, sampled
 //	verdicts.json    what the checkers said (package checker)
 //	figures.json     measured figures: latencies, unavailability, failover, convergence (package checker)
-//	checkpoints/     how a simulated run stood at some moments, for going on from there with the same build
+//	checkpoints/     snapshots from which the same build can resume a simulated run
 //	report.html      for a person (package reports); plots/ its pictures
 //
-// The package also has the names of all kinds of faults, what each befalls and what undoes it (Kind): the one
-// vocabulary of plans, traces, reports and stages.
+// The package also defines the kinds of faults ([Kind]) that plans, traces, reports and stages share.
 //
-// Files appear by atomic rename, or grow line by line so that an interrupted run leaves what it had. It must not import
-// a runner, the simulator or a node.
+// Files appear by atomic rename or grow line by line, so an interrupted run keeps what it had. The package must not
+// import a stage, the simulator or a node.
 package run

@@ -5,26 +5,24 @@ import (
 	"time"
 )
 
-// Names of the events that a registry node writes to its log (standard error, one JSON object a line, log/slog's JSON
-// form: the name in "msg", the node's address in "node"). Roles, lanes and conditions are read from these, simulated
-// and live alike.
+// Names of the events that a registry node logs, with their attributes in braces. A node writes them to standard error
+// in log/slog's JSON format, with the name in "msg" and its address in "node". Roles, lanes and conditions are derived
+// from them on both stages.
 const (
-	// EventNodeStart {members, build}: the process is up. EventNodeReady: it serves. EventNodeStop {reason}: it ends in
-	// good order.
+	// EventNodeStart {members, build}: the process is up. EventNodeReady: it serves. EventNodeStop {reason}: it shuts
+	// down gracefully.
 	EventNodeStart = "node.start"
 	EventNodeReady = "node.ready"
 	EventNodeStop  = "node.stop"
 	// EventRaftState {state: follower|candidate|leader|shutdown, term}: this node's own Raft state changed.
 	EventRaftState = "raft.state"
-	// EventRaftLeader {leader: "ip:port" or "", term}: this node now believes in that leader.
+	// EventRaftLeader {leader: "ip:port" or "", term}: this node's view of the leader changed.
 	EventRaftLeader = "raft.leader"
-	// EventRaftMember {member, change: added|given a vote|removed, term}: this node, the leader, changed the Raft
-	// group's members. EventRaftJoin {members}: this node, whose folder was empty, was let into a cluster that had
-	// begun without it.
+	// EventRaftMember {member, change: added|given a vote|removed, term}: this leader changed the Raft membership.
+	// EventRaftJoin {members}: this node joined an existing cluster with an empty data folder.
 	EventRaftMember = "raft.member"
 	EventRaftJoin   = "raft.join"
-	// EventRaftSnapshot {state: taken|sent|restored}: this node took a snapshot, sent one to a follower, or put one in
-	// the place of its state.
+	// EventRaftSnapshot {state: taken|sent|restored}: this node took, sent or restored a snapshot.
 	EventRaftSnapshot = "raft.snapshot"
 	// EventMemberState {member: "ip:port", state: UP|SUSPICIOUS|DOWN, failures, reason}: what this node thinks of a
 	// peer.
@@ -40,14 +38,12 @@ const (
 	// check.
 	EventInstanceUnhealthy = "instance.unhealthy"
 	EventInstanceExpired   = "instance.expired"
-	// EventInstanceProbed {service, instance, healthy, found}: this node, which is responsible, found a persistent
-	// instance's health changed, and all agreed.
+	// EventInstanceProbed {service, instance, healthy, found}: the responsible node committed a change of a persistent
+	// instance's health.
 	EventInstanceProbed = "instance.probed"
-	// EventClientExpired {client}: a connection gave no sign of life for so long that it was given up, with all that it
-	// registered.
+	// EventClientExpired {client}: a silent connection was dropped, with everything that it registered.
 	EventClientExpired = "client.expired"
-	// EventFailpointEnabled {name}: this node runs with a defect switched on. EventFailpointDisabled {name}: it does no
-	// more.
+	// EventFailpointEnabled and EventFailpointDisabled {name}: a defect was switched on or off.
 	EventFailpointEnabled  = "failpoint.enabled"
 	EventFailpointDisabled = "failpoint.disabled"
 )
@@ -61,10 +57,10 @@ type NodeEvent struct {
 	Attributes map[string]any
 }
 
-// Text of an attribute, "" if it is absent or no string.
+// Text returns a string attribute, or "" if there is none.
 func (e NodeEvent) Text(name string) string { s, _ := e.Attributes[name].(string); return s }
 
-// Number of an attribute, 0 if it is absent or no number.
+// Number returns a numeric attribute, or 0 if there is none.
 func (e NodeEvent) Number(name string) float64 { n, _ := e.Attributes[name].(float64); return n }
 
 // ParseNodeEvent reads a log line as an event; ok is false for anything else that a program may print.

@@ -2,8 +2,7 @@ package run
 
 import "slices"
 
-// Kind names a fault, or what undoes some. It is the one vocabulary of scenarios, plans, traces, reports and stages.
-// The table Faults tells all about each.
+// Kind names a fault, or an action that undoes faults. [Faults] describes each kind.
 type Kind string
 
 // Kinds of faults of the network.
@@ -70,7 +69,7 @@ const (
 	KindFailpointOff Kind = "failpoint-off"
 )
 
-// Family is what a kind of fault befalls.
+// Family is the part of the system that a fault affects.
 type Family string
 
 // The families.
@@ -83,26 +82,26 @@ const (
 	DefectFamily     Family = "defect"
 )
 
-// Naming is whom a scenario names for a fault.
+// Naming is the form in which a scenario names the targets of a fault.
 type Naming string
 
-// The ways to name somebody.
+// The forms of targets.
 const (
 	// NamesMachines is one role or more, NamesOne just one, NamesNobody none.
 	NamesMachines Naming = "machines"
 	NamesOne      Naming = "one machine"
 	NamesNobody   Naming = "nobody"
-	// NamesSides is two sides or more. NamesWay is two: from whom, and to whom.
+	// NamesSides is two sides or more. NamesWay is a source and a destination.
 	NamesSides Naming = "sides"
 	NamesWay   Naming = "from, to"
-	// NamesLinks is two sides, or none: then it is about all links.
+	// NamesLinks is two sides, or none for all links.
 	NamesLinks Naming = "two sides, or none"
 )
 
-// Measure says how much of a fault there is. Its text is the key in a scenario file.
+// Measure is a parameter of a fault. Its value is the key in a scenario file.
 type Measure string
 
-// The measures. Durations may also end in _ns, and are numbers then.
+// The measures. The key of a duration may end in _ns; its value is then a number.
 const (
 	MeasureOffset    Measure = "offset"
 	MeasureDrift     Measure = "drift_ppm"
@@ -116,12 +115,12 @@ const (
 	MeasureTerm      Measure = "term"
 )
 
-// Need is what machines are booted with if a plan has a fault that would find them unprepared otherwise.
+// Need is something that must be set up at boot for a fault to work.
 type Need string
 
 // The needs.
 const (
-	// NeedsMembersFile: nodes read who is a member from a file, again and again.
+	// NeedsMembersFile: nodes poll a file for the member list.
 	NeedsMembersFile Need = "a file of members"
 	// NeedsFailpointsFile: nodes read from a file which defects are switched on.
 	NeedsFailpointsFile Need = "a file of failpoints"
@@ -136,21 +135,20 @@ const (
 // Known reports whether there is such a kind.
 func (k Kind) Known() bool { return k.Fault().Kind != "" }
 
-// Family returns what the kind befalls; empty for an unknown kind.
+// Family returns the kind's family, or "" for an unknown kind.
 func (k Kind) Family() Family { return k.Fault().Family }
 
 // Ends reports whether the kind undoes others rather than doing harm: a heal, a restart, a resume.
 func (k Kind) Ends() bool { return len(k.Undoes()) > 0 }
 
-// Lasts reports whether the kind is in force until it is undone. The others are over once they are struck: a reset of
-// connections, a heal.
+// Lasts reports whether the kind stays in force until it is undone. A connection reset or a heal does not.
 func (k Kind) Lasts() bool { return len(k.Fault().UndoneBy) > 0 }
 
-// Cuts reports whether the kind stops all packets on some ways. Such a fault may come and go, and may answer what it
-// stops.
+// Cuts reports whether the kind blocks all packets on some links. Such a fault can flap, and can reject packets instead
+// of dropping them.
 func (k Kind) Cuts() bool { return k.Fault().Cuts }
 
-// Needs reports whether machines must be booted with something for the kind to strike them.
+// Needs reports whether the kind requires need.
 func (k Kind) Needs(need Need) bool { return slices.Contains(k.Fault().Needs, need) }
 
 // UndoneBy returns the kinds that undo this one, the usual one first.
@@ -167,7 +165,7 @@ func (k Kind) Undoes() []Kind {
 	return names
 }
 
-// Fault returns what there is to know of the kind; the zero value for an unknown one.
+// Fault returns the kind's description, or the zero value for an unknown kind.
 func (k Kind) Fault() Fault {
 	for i := range faults {
 		if faults[i].Kind == k {
@@ -177,7 +175,7 @@ func (k Kind) Fault() Fault {
 	return Fault{}
 }
 
-// Kinds returns all kinds of faults, and of what undoes them, in the order in which they are listed.
+// Kinds returns all kinds in the order of [Faults].
 func Kinds() []Kind {
 	var names []Kind
 	for i := range faults {
@@ -186,5 +184,5 @@ func Kinds() []Kind {
 	return names
 }
 
-// Faults returns the table of all kinds, in the order in which they are listed.
+// Faults returns the descriptions of all kinds, in the order of the manual.
 func Faults() []Fault { return slices.Clone(faults) }

@@ -1,32 +1,31 @@
 package run
 
-// Fault is all that is the same about a kind of fault, whichever scenario has it and whichever stage strikes it. A new
-// kind is a row here and a function in each stage (scenarios/simulated, scenarios/live).
+// Fault describes a kind of fault, independent of scenario and stage. A new kind needs a row here and a function in
+// each stage (scenarios/simulated, scenarios/live).
 type Fault struct {
 	Kind   Kind
 	Family Family
-	// Does says what it does, for the manual.
+	// Does is the description for the manual.
 	Does string
-	// Words say one strike in a sentence. Package scenarios fills in what stands in braces.
+	// Words is the template of a strike's text. Package scenarios fills in the braces.
 	Words string
-	// Names is whom a scenario names for it; empty: NamesMachines.
+	// Names is the form of its targets. Empty means NamesMachines.
 	Names Naming
-	// Measures are those that it takes.
+	// Measures are its parameters.
 	Measures []Measure
-	// UndoneBy are the kinds that undo it, the usual one first; none for what undoes others, and for what leaves
-	// nothing to undo.
+	// UndoneBy are the kinds that undo it, the usual one first.
 	UndoneBy []Kind
 	// Needs are what machines must be booted with.
 	Needs []Need
-	// Nodes is how many the cluster must have at least; 0: one will do.
+	// Nodes is the minimum cluster size, if there is one.
 	Nodes int
-	// Cuts: it stops all packets on some ways.
+	// Cuts: it blocks all packets on some links.
 	Cuts bool
 	// Stops: a machine does not run while it is in force.
 	Stops bool
-	// Fells: a node may end by itself rather than go on with such a disk.
+	// Fells: a node may legitimately exit under this disk fault.
 	Fells bool
-	// Stays: nothing undoes it, and what it did stays so.
+	// Stays: its effect is permanent.
 	Stays bool
 }
 
@@ -38,17 +37,18 @@ var (
 	byRepair     = []Kind{KindDiskRepair}
 )
 
-// faults are all there are, in the order in which they are listed.
 var faults = []Fault{
 	{
 		Kind: KindIsolate, Family: NetworkFamily,
-		Does:     "Cuts each machine off from all other nodes, both ways. Two that are isolated do not reach each other. Clients reach all of them.",
+		Does: "Cuts each machine off from all other nodes, both ways. " +
+			"Two that are isolated do not reach each other. Clients reach all of them.",
 		Words:    "isolate {machines}{manner}",
 		UndoneBy: byHeal, Cuts: true,
 	},
 	{
 		Kind: KindZone, Family: NetworkFamily,
-		Does:     "Cuts nodes off from all others, together with the clients that live beside them. Within the zone, and outside of it, all reach each other.",
+		Does: "Cuts nodes off from all others, together with the clients that live beside them. " +
+			"Within the zone, and outside of it, all reach each other.",
 		Words:    "cut off the zone {from}{manner}",
 		UndoneBy: byHeal, Cuts: true, Needs: []Need{NeedsZones},
 	},
@@ -84,19 +84,19 @@ var faults = []Fault{
 	},
 	{
 		Kind: KindSlowLink, Family: NetworkFamily,
-		Does:  "Delays all packets by so much more, each way.",
+		Does:  "Adds a delay to all packets, each way.",
 		Words: "slow the links{links} by {delay}",
 		Names: NamesLinks, Measures: []Measure{MeasureDelay}, UndoneBy: byHeal,
 	},
 	{
 		Kind: KindLongTail, Family: NetworkFamily,
-		Does:  "Delays a share of the packets by so much on average, far more than the others.",
+		Does:  "Adds a long delay, given as its mean, to a share of the packets.",
 		Words: "delay {share} of the packets{links} by {delay} on average",
 		Names: NamesLinks, Measures: []Measure{MeasureShare, MeasureDelay}, UndoneBy: byHeal,
 	},
 	{
 		Kind: KindNarrowLink, Family: NetworkFamily,
-		Does:  "Lets so many bytes a second pass, each way; packets queue.",
+		Does:  "Limits the bytes per second, each way; packets queue.",
 		Words: "narrow the links{links} to {rate} bytes a second",
 		Names: NamesLinks, Measures: []Measure{MeasureRate}, UndoneBy: byHeal,
 	},
@@ -126,38 +126,38 @@ var faults = []Fault{
 	},
 	{
 		Kind: KindSilentResolver, Family: NetworkFamily,
-		Does:     "Leaves what machines ask the name server unanswered.",
+		Does:     "Leaves the machines' DNS queries unanswered.",
 		Words:    "leave what {machines} ask the name server unanswered",
 		UndoneBy: byHeal, Needs: []Need{NeedsNames},
 	},
 	{
 		Kind: KindFailingResolver, Family: NetworkFamily,
-		Does:     "Answers what machines ask the name server with a failure (SERVFAIL).",
+		Does:     "Answers the machines' DNS queries with SERVFAIL.",
 		Words:    "answer what {machines} ask the name server with a failure",
 		UndoneBy: byHeal, Needs: []Need{NeedsNames},
 	},
 	{
 		Kind: KindHeal, Family: NetworkFamily,
-		Does:  "Undoes whatever the network suffers from.",
+		Does:  "Undoes all network faults.",
 		Words: "heal the network",
 		Names: NamesNobody,
 	},
 
 	{
 		Kind: KindClockOffset, Family: ClockFamily,
-		Does:     "Puts wall clocks ahead of true time by so much; behind it, if that is negative.",
+		Does:     "Sets wall clocks ahead of true time by the offset, or behind if it is negative.",
 		Words:    "set the clock of {machines} {offset}",
 		Measures: []Measure{MeasureOffset}, UndoneBy: byClockReset,
 	},
 	{
 		Kind: KindClockDrift, Family: ClockFamily,
-		Does:     "Lets all clocks run fast by so many parts per million, the monotonic one included; slow, if that is negative.",
+		Does:     "Makes wall and monotonic clocks run fast, or slow if the drift is negative.",
 		Words:    "let the clock of {machines} drift by {drift} ppm",
 		Measures: []Measure{MeasureDrift}, UndoneBy: byClockReset,
 	},
 	{
 		Kind: KindClockJump, Family: ClockFamily,
-		Does:     "Moves wall clocks on by so much from wherever they are; back, if that is negative.",
+		Does:     "Moves wall clocks forward by the offset, or back if it is negative.",
 		Words:    "move the clock of {machines} {offset}",
 		Measures: []Measure{MeasureOffset}, UndoneBy: byClockReset,
 	},
@@ -169,7 +169,7 @@ var faults = []Fault{
 	},
 	{
 		Kind: KindClockStrobe, Family: ClockFamily,
-		Does:     "Moves wall clocks by so much and back again, once in each period.",
+		Does:     "Moves wall clocks by the offset and back again, once in each period.",
 		Words:    "let the clock of {machines} jump {offset} and again right every {period}",
 		Measures: []Measure{MeasurePeriod, MeasureOffset}, UndoneBy: byClockReset,
 	},
@@ -181,25 +181,25 @@ var faults = []Fault{
 
 	{
 		Kind: KindCrash, Family: MachineFamily,
-		Does:     "Takes the power away: memory is lost, and of the disk what was not synced. Peers are told nothing.",
+		Does:     "Cuts the power: memory and unsynced data are lost. Peers are not notified.",
 		Words:    "crash {machines}",
 		UndoneBy: byBoot, Stops: true,
 	},
 	{
 		Kind: KindTornCrash, Family: MachineFamily,
-		Does:     "Takes the power away during a write: of what was appended and not synced, a random part is on the disk.",
+		Does:     "Cuts the power during a write: a random part of the unsynced appends survives.",
 		Words:    "crash {machines} during a write",
 		UndoneBy: byBoot, Stops: true,
 	},
 	{
 		Kind: KindKill, Family: MachineFamily,
-		Does:     "Ends the program as SIGKILL does: memory is lost, files stay as written, peers' connections are closed.",
+		Does:     "Ends the program as SIGKILL does: memory is lost, files stay as written, connections are closed.",
 		Words:    "kill {machines}",
 		UndoneBy: byBoot, Stops: true,
 	},
 	{
 		Kind: KindTerminate, Family: MachineFamily,
-		Does:     "Asks the program to end in good order, as SIGTERM does.",
+		Does:     "Asks the program to shut down, as SIGTERM does.",
 		Words:    "terminate {machines}",
 		UndoneBy: byBoot, Stops: true,
 	},
@@ -222,7 +222,8 @@ var faults = []Fault{
 	},
 	{
 		Kind: KindPause, Family: MachineFamily,
-		Does:     "Stops machines from running, as SIGSTOP or a long garbage collection does; packets queue up meanwhile.",
+		Does: "Stops machines from running, as SIGSTOP or a long garbage collection does; " +
+			"packets queue up meanwhile.",
 		Words:    "pause {machines}",
 		UndoneBy: byResume, Stops: true,
 	},
@@ -240,7 +241,7 @@ var faults = []Fault{
 
 	{
 		Kind: KindLyingDisk, Family: DiskFamily,
-		Does:     "Lets the disk say that data are synced that are not: the next crash loses them.",
+		Does:     "Makes fsync succeed without syncing: the next crash loses the data.",
 		Words:    "let the disk of {machines} lie about what is synced",
 		UndoneBy: byRepair,
 	},
@@ -252,29 +253,28 @@ var faults = []Fault{
 	},
 	{
 		Kind: KindFullDisk, Family: DiskFamily,
-		Does:     "Leaves so many bytes of room on the disk; what needs more fails with ENOSPC.",
+		Does:     "Limits the free space on the disk; a write that needs more fails with ENOSPC.",
 		Words:    "fill the disk of {machines} but for {room} bytes",
 		Measures: []Measure{MeasureRoom}, UndoneBy: byRepair, Fells: true,
 	},
 	{
 		Kind: KindSlowDisk, Family: DiskFamily,
-		Does:     "Makes every fsync take so much longer.",
+		Does:     "Adds a delay to every fsync.",
 		Words:    "slow each fsync of {machines} by {delay}",
 		Measures: []Measure{MeasureDelay}, UndoneBy: byRepair,
 	},
 	{
 		Kind: KindBitRot, Family: DiskFamily,
-		Does:     "Turns over so many bits of files that lie on the disk. Nothing turns them back.",
+		Does:     "Flips bits in files on the disk, permanently.",
 		Words:    "turn over {bits} bits on the disk of {machines}",
 		Measures: []Measure{MeasureBits}, Stays: true, Fells: true,
 	},
 	{
 		Kind: KindDiskRepair, Family: DiskFamily,
-		Does:  "Lets disks work again as they should.",
+		Does:  "Undoes all disk faults but bit rot.",
 		Words: "repair the disk of {machines}",
 	},
 
-	// What an operator does, and what the cluster is to withstand.
 	{
 		Kind: KindAddNode, Family: MembershipFamily,
 		Does:  "Starts a spare node, which is a member from now on.",
@@ -298,9 +298,8 @@ var faults = []Fault{
 		Kind: KindFailpoint, Family: DefectFamily,
 		Does:     "Switches a defect on that is built into the program.",
 		Words:    "switch on {failpoint} in {machines}",
-		Measures: []Measure{MeasureFailpoint, MeasureTerm}, UndoneBy: []Kind{KindFailpointOff}, Needs: []Need{
-			NeedsFailpointsFile,
-		},
+		Measures: []Measure{MeasureFailpoint, MeasureTerm},
+		UndoneBy: []Kind{KindFailpointOff}, Needs: []Need{NeedsFailpointsFile},
 	},
 	{
 		Kind: KindFailpointOff, Family: DefectFamily,

@@ -2,6 +2,7 @@ package run
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,8 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"sort"
-	"strings"
+	"slices"
 
 	"github.com/google/renameio/v2"
 
@@ -21,7 +21,7 @@ import (
 // Folder is a run folder's path.
 type Folder string
 
-// Path of a file in the folder.
+// Path returns the path of a file in the folder.
 func (f Folder) Path(parts ...string) string {
 	return filepath.Join(append([]string{string(f)}, parts...)...)
 }
@@ -32,13 +32,18 @@ func (f Folder) ReadRun() (Run, error) {
 	if err := f.ReadJSON(RunFile, &r); err != nil {
 		return r, err
 	}
-	if r.Format < 1 || r.Format > Format {
-		return r, fmt.Errorf("%s: format %d: this build reads formats 1 to %d", f.Path(RunFile), r.Format, Format)
-	}
-	return r, nil
+	return r, f.CheckFormat(RunFile, r.Format, Format)
 }
 
-// ReadPlan reads plan.json; a run without one has no strikes as yet (Intact tells it from one that has lost its plan).
+// CheckFormat returns an error unless the format version of the named file is between 1 and newest.
+func (f Folder) CheckFormat(name string, format, newest int) error {
+	if format < 1 || format > newest {
+		return fmt.Errorf("%s: format %d: this build reads formats 1 to %d", f.Path(name), format, newest)
+	}
+	return nil
+}
+
+// ReadPlan reads plan.json. A missing file yields an empty plan; [Folder.Intact] detects one that was lost.
 func (f Folder) ReadPlan() (Plan, error) {
 	var p Plan
 	err := f.ReadJSON(PlanFile, &p)
@@ -72,7 +77,7 @@ func (f Folder) ReadLogs(machine string) ([]LogLine, error) {
 	return readLines[LogLine](f.Path(LogsFolder, machine+".jsonl"))
 }
 
-// NodeEvents reads the events that the nodes logged, all of them in the order of true time.
+// NodeEvents reads the events of all nodes, sorted by true time.
 func (f Folder) NodeEvents() ([]NodeEvent, error) {
 	r, err := f.ReadRun()
 	if err != nil {
@@ -90,11 +95,11 @@ func (f Folder) NodeEvents() ([]NodeEvent, error) {
 			}
 		}
 	}
-	sort.SliceStable(events, func(i, j int) bool { return events[i].T < events[j].T })
+	slices.SortStableFunc(events, func(a, b NodeEvent) int { return cmp.Compare(a.T, b.T) })
 	return events, nil
 }
 
-// ReadJSON reads one of the folder's JSON files, however it has been saved since (package text).
+// ReadJSON reads one of the folder's JSON files, in any encoding that package text accepts.
 func (f Folder) ReadJSON(name string, into any) error {
 	decoded, err := text.ReadFile(f.Path(name))
 	if err != nil {
@@ -106,7 +111,7 @@ func (f Folder) ReadJSON(name string, into any) error {
 	return nil
 }
 
-// WriteJSON writes one of the folder's JSON files, whole or not at all.
+// WriteJSON writes one of the folder's JSON files atomically.
 func (f Folder) WriteJSON(name string, value any) error {
 	var text bytes.Buffer
 	encoder := json.NewEncoder(&text)
@@ -118,7 +123,7 @@ func (f Folder) WriteJSON(name string, value any) error {
 	return f.WriteFile(name, text.Bytes())
 }
 
-// WriteFile writes one of the folder's files, whole or not at all.
+// WriteFile writes one of the folder's files atomically.
 func (f Folder) WriteFile(name string, content []byte) error {
 	path := f.Path(name)
 	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
@@ -127,8 +132,7 @@ func (f Folder) WriteFile(name string, content []byte) error {
 	return renameio.WriteFile(path, content, 0o666, renameio.WithExistingPermissions())
 }
 
-// RemoveCheckpoints deletes the checkpoints, if there are any. It returns how many files they were and how many bytes
-// they took.
+// RemoveCheckpoints deletes the checkpoints, if any, and returns their number and total size.
 func (f Folder) RemoveCheckpoints() (files int, bytes int64, err error) {
 	path := f.Path(CheckpointsFolder)
 	entries, err := os.ReadDir(path)
@@ -139,7 +143,7 @@ func (f Folder) RemoveCheckpoints() (files int, bytes int64, err error) {
 		return 0, 0, fmt.Errorf("removing checkpoints: %w", err)
 	}
 	for _, entry := range entries {
-		if info, err := entry.Info(); err == nil { // otherwise somebody else has removed it
+		if info, err := entry.Info(); err == nil { // otherwise it is already gone
 			files, bytes = files+1, bytes+info.Size()
 		}
 	}
@@ -149,7 +153,7 @@ func (f Folder) RemoveCheckpoints() (files int, bytes int64, err error) {
 	return files, bytes, nil
 }
 
-// Find lists the run folders at or below a path, sorted: those that hold a run.json.
+// Find returns the folders at or below path that hold a run.json, sorted. It fails if there are none.
 func Find(path string) ([]Folder, error) {
 	var folders []Folder
 	err := filepath.WalkDir(path, func(at string, entry fs.DirEntry, err error) error {
@@ -167,7 +171,7 @@ func Find(path string) ([]Folder, error) {
 	if len(folders) == 0 {
 		return nil, fmt.Errorf("%s: no run folder here: none holds a %s", path, RunFile)
 	}
-	sort.Slice(folders, func(i, j int) bool { return strings.Compare(string(folders[i]), string(folders[j])) < 0 })
+	slices.Sort(folders)
 	return folders, nil
 }
 

@@ -10,10 +10,10 @@ import (
 	"os"
 )
 
-// summed are the files that verdicts and replays rest on, and that nothing touches once a run is over.
+// summed are the files that verdicts and replays depend on. They do not change after the run.
 var summed = []string{PlanFile, HistoryFile, TraceFile, FullTraceFile}
 
-// Checksums of what a run has left, for Run.Checksums. Its files must be finished; those that it has not are left out.
+// Checksums computes Run.Checksums. The files must be complete. Missing ones are left out.
 func (f Folder) Checksums() (map[string]string, error) {
 	sums := map[string]string{}
 	for _, name := range summed {
@@ -42,8 +42,8 @@ func (f Folder) checksum(name string) (string, error) {
 	return hex.EncodeToString(hash.Sum(nil)), nil
 }
 
-// Intact fails if a file is not what the run left; the error names it. Of a run without checksums (Run.Checksums says
-// which) only that can be told that a finished one has a plan.
+// Intact returns an error that names a file changed or removed since the run. For a run without checksums it only
+// checks that a finished run has a plan.
 func (f Folder) Intact(r Run) error {
 	for _, name := range summed {
 		want, known := r.Checksums[name]

@@ -11,10 +11,10 @@ import (
 	"time"
 )
 
-// MessagesFile holds the decoded messages of a simulated run, once somebody has asked for them.
+// MessagesFile holds the decoded messages of a simulated run. It is written on request.
 const MessagesFile = "messages.json.gz"
 
-// Messages are all that machines sent each other in a stretch of a run, in the order of sending.
+// Messages holds what machines sent each other during part of a run, in the order of sending.
 type Messages struct {
 	// TraceHash names the run. Another run may have been written into the folder since.
 	TraceHash string        `json:"trace_hash"`
@@ -38,7 +38,7 @@ type Message struct {
 	Exchange int    `json:"exchange"`
 	Summary  string `json:"summary"`
 	Body     string `json:"body,omitempty"`
-	// About are the instances that it tells of, each by its service's name and its address: "orders 10.1.0.7:80".
+	// About lists the instances that it mentions, by service and address: "orders 10.1.0.7:80".
 	About []string `json:"about,omitempty"`
 }
 

@@ -8,8 +8,8 @@ import (
 // Format is the version of run.json and plan.json that this code writes. Older versions stay readable.
 const Format = 1
 
-// EnvUsername and EnvPassword are the environment variables by which clients are told as whom to log in: a command line
-// would be seen by everybody on the host, and kept with the run.
+// EnvUsername and EnvPassword are the environment variables that hold the clients' credentials. A command line would be
+// visible to everybody on the host, and stored with the run.
 const (
 	EnvUsername = "MUSTER_USERNAME"
 	EnvPassword = "MUSTER_PASSWORD"
@@ -23,7 +23,7 @@ const (
 	TraceFile   = "trace.jsonl"
 	// FullTraceFile takes the place of TraceFile if the whole trace was written.
 	FullTraceFile = "trace.zst"
-	// OlderFullTraceFile was its name while traces were JSON lines.
+	// OlderFullTraceFile is the full trace of older builds, in JSON lines.
 	OlderFullTraceFile = "trace.jsonl.gz"
 	ClocksFile         = "clocks.jsonl"
 	VerdictsFile       = "verdicts.json"
@@ -31,15 +31,26 @@ const (
 	ReportFile         = "report.html"
 	LogsFolder         = "logs"
 	PlotsFolder        = "plots"
-	// CheckpointsFolder holds how a simulated run stood at some moments, for going on from there.
+	// CheckpointsFolder holds snapshots from which a simulated run can resume.
 	CheckpointsFolder = "checkpoints"
 )
 
-// OptionDefects is the option that names what was broken in the nodes on purpose.
+// ViolationPicture returns the name of the file that draws the named violation of linearizability.
+func ViolationPicture(name string) string { return "porcupine-" + name + ".html" }
+
+// Unsupported appears in Strike.Skipped if the stage has no means to inject the fault. Checkers look for it, also in
+// old run folders, so the text must not change.
+const Unsupported = "this stage cannot strike it"
+
+// ProgramEnded returns the text that precedes the time in Run.Interrupted if a machine's program exited unexpectedly.
+// Like Unsupported, it must not change.
+func ProgramEnded(machine string) string { return "the program on " + machine + " ended at " }
+
+// OptionDefects is the key in Run.Options that lists the enabled defects.
 const OptionDefects = "defects"
 
-// Run is run.json: what ran and how to run it again. Two simulated runs of one seed write it byte for byte alike,
-// except Cost, and the checksum of a compressed trace.
+// Run is run.json: what ran and how to run it again. Two simulated runs with one seed write identical files, except for
+// Cost and the checksum of a compressed trace.
 type Run struct {
 	Format   int    `json:"format"`
 	Scenario string `json:"scenario"`
@@ -49,7 +60,7 @@ type Run struct {
 	// Stage is "simulated" or "live".
 	Stage   string `json:"stage"`
 	Profile string `json:"profile"`
-	// Protocol is what the clients spoke if that was not HTTP, as in model.Load; empty: HTTP.
+	// Protocol is the clients' model.Protocol. It is empty for HTTP.
 	Protocol string `json:"protocol,omitempty"`
 	// Began is the wall time of a live run's start; zero in a simulated one.
 	Began time.Time `json:"began,omitzero"`
@@ -58,14 +69,13 @@ type Run struct {
 	// Interrupted says why the run ended early, if it did.
 	Interrupted string    `json:"interrupted,omitempty"`
 	Machines    []Machine `json:"machines"`
-	// Clients are the names under which a workload's clients stand in the history, by its machine, if there are several
-	// workloads.
+	// Clients maps each workload machine to its clients' names in the history, if there are several such machines.
 	Clients  map[string][]string `json:"clients,omitempty"`
 	Guests   []Guest             `json:"guests,omitempty"`
 	Versions map[string]string   `json:"versions"`
 	// Options holds every option drawn from the seed or given by hand.
 	Options map[string]string `json:"options,omitempty"`
-	// Fork is set if the run has the past of a run with another seed.
+	// Fork is set if the run was forked from a run with another seed.
 	Fork *Fork `json:"fork,omitempty"`
 	// Replay is the command that runs this run again.
 	Replay string `json:"replay"`
@@ -73,18 +83,15 @@ type Run struct {
 	TraceHash string `json:"trace_hash,omitempty"`
 	// TraceRecords is how many records were hashed.
 	TraceRecords uint64 `json:"trace_records,omitempty"`
-	// HistoryRecords is how many records the history holds, so that a damaged one can be told; 0 in a run that was
-	// killed.
+	// HistoryRecords is the length of the history, for detecting damage. It is 0 in a killed run.
 	HistoryRecords int `json:"history_records,omitempty"`
-	// Checksums are the SHA-256, in hexadecimal digits, of the plan, the history and the trace by the names of their
-	// files, so that damaged and edited ones can be told (Folder.Intact). Runs that were interrupted have none, nor
-	// have those of older builds. Compressed traces that hold the same may differ: a fork's begins anew where it parts
-	// from its past.
+	// Checksums maps the file names of plan, history and trace to their hexadecimal SHA-256 (see Folder.Intact).
+	// Interrupted runs and runs of older builds have none. Equal traces may compress differently, because compression
+	// restarts at a fork.
 	Checksums map[string]string `json:"checksums,omitempty"`
 	// Cost is what the run cost the machine it ran on. It differs from run to run.
 	Cost Cost `json:"cost,omitzero"`
-	// Expect maps each property to the verdict that the scenario expects of it; properties that stand here only are
-	// judged.
+	// Expect maps properties to their expected verdicts. Only these properties are judged.
 	Expect map[string]string `json:"expect"`
 	// Details is the scenario itself as JSON (load, plan, bounds), so that a folder can be judged again without the
 	// catalog.
@@ -97,8 +104,8 @@ type Machine struct {
 	Address string `json:"address"`
 	// Role is "node" or "workload".
 	Role string `json:"role"`
-	// Beside is the node whose clients a workload has, those that ask it first, if each node's have a machine of their
-	// own. A zone is cut off with them. Empty: all clients run on this machine.
+	// Beside is the node that this workload's clients ask first. A zone fault cuts them off together. It is empty if
+	// all clients share one machine.
 	Beside string `json:"beside,omitempty"`
 }
 
@@ -114,19 +121,19 @@ type Cost struct {
 	Wall time.Duration `json:"wall_ns,omitempty"`
 	// CPU is the processor time from the beginning to the end.
 	CPU time.Duration `json:"cpu_ns,omitempty"`
-	// Shared is how much of CPU was spent once for several runs, of which this is one, that have the same beginning.
+	// Shared is the part of CPU spent on a beginning that several runs share.
 	Shared time.Duration `json:"shared_cpu_ns,omitempty"`
 }
 
-// Fork says of which run another one is a future: it is the same up to a time, and from there on everything that is
-// left to chance depends on another seed.
+// Fork identifies the run that another was forked from. The two are identical up to At, and use different seeds from
+// then on.
 type Fork struct {
-	// Seed is that of the past.
+	// Seed is the parent's seed.
 	Seed uint64        `json:"seed"`
 	At   time.Duration `json:"at_ns"`
-	// Folder is that of the past, as whoever forked it named it; empty in runs of older builds.
+	// Folder is the parent's folder, as the user named it. It is empty in runs of older builds.
 	Folder string `json:"folder,omitempty"`
-	// Of is set if the past is itself a future, of a run with yet another seed.
+	// Of is set if the parent is itself a fork.
 	Of *Fork `json:"of,omitempty"`
 }
 
@@ -149,28 +156,29 @@ type Plan struct {
 
 // Strike is one fault of a run.
 type Strike struct {
-	// At is when it was struck; Until when it was undone (a crash lasts until the machine's restart), zero if it lasted
-	// to the end. A fault that leaves nothing to undo, such as reset-connections, ends when it strikes.
+	// At is when the fault began. Until is when it was undone, or zero if it lasted to the end. A crash lasts until the
+	// restart. For an instantaneous fault, such as reset-connections, Until equals At.
 	At    time.Duration `json:"at_ns"`
 	Until time.Duration `json:"until_ns,omitempty"`
 	Kind  Kind          `json:"kind"`
-	// Text says it in words, roles resolved: "isolate n2 (leader)".
+	// Text describes it with roles resolved: "isolate n2 (leader)".
 	Text string `json:"text"`
-	// Machines it struck, resolved.
+	// Machines are the resolved targets.
 	Machines []string `json:"machines,omitempty"`
 	// Skipped says why this stage could not strike it, if so.
 	Skipped string `json:"skipped,omitempty"`
-	// Bit is false if the fault was struck and nothing came of it (no packet dropped, the machine was already down).
+	// Bit reports whether the fault had an effect. It is false if no packet was dropped or the machine was already
+	// down.
 	Bit bool `json:"bit"`
-	// Evidence says how one knows: "312 packets dropped".
+	// Evidence describes the effect: "312 packets dropped".
 	Evidence string `json:"evidence,omitempty"`
 }
 
 // Ends reports whether this strike undoes others rather than doing harm: a heal, a restart, a resume.
 func (s Strike) Ends() bool { return s.Kind.Ends() }
 
-// LastFaultEnds returns the time from which on no fault was in force any more; zero if none was struck. A fault without
-// an end counts as lasting to the end of the run.
+// LastFaultEnds returns when the last fault ended, or zero if there was none. A fault that is never undone ends at
+// lasted.
 func (p Plan) LastFaultEnds(lasted time.Duration) time.Duration {
 	var end time.Duration
 	for _, s := range p.Strikes {
@@ -196,7 +204,7 @@ type LogLine struct {
 	Text   string `json:"text"`
 }
 
-// ClockSample says how far a machine's wall clock was off at a moment.
+// ClockSample records the error of a machine's wall clock at one moment.
 type ClockSample struct {
 	T       time.Duration `json:"t"`
 	Machine string        `json:"machine"`

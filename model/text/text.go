@@ -1,7 +1,5 @@
-// Package text reads text files as people save them: with a byte-order mark or without, in UTF-8 or UTF-16, with the
-// line ends of any system. Whatever reads a file that somebody may have edited reads it through this package.
-//
-// It must not know what the text means.
+// Package text reads text files as people save them: in UTF-8 or UTF-16, with or without a byte-order mark, with any
+// line ending. Every file that a user may edit is read through it. It does not interpret the text.
 package text
 
 import (
@@ -11,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
@@ -31,9 +30,9 @@ func ReadFile(path string) ([]byte, error) {
 	return decoded, nil
 }
 
-// Decode returns a file's text as UTF-8 without a byte-order mark, with "\n" for line ends. UTF-16 and UTF-32 are told
-// by their mark, or by the zero bytes around a first character of ASCII. Other encodings cannot be told apart, so they
-// are an error, which names the line.
+// Decode returns raw as UTF-8 without a byte-order mark and with "\n" line endings. It detects UTF-16 and UTF-32 by
+// their mark, or by the zero bytes around a leading ASCII character. Other encodings are ambiguous and yield an error
+// that names the line.
 func Decode(raw []byte) ([]byte, error) {
 	if wide := wideEncoding(raw); wide != nil {
 		decoded, err := wide.NewDecoder().Bytes(raw)
@@ -64,16 +63,11 @@ func Decode(raw []byte) ([]byte, error) {
 // mark is the byte-order mark in UTF-8.
 var mark = []byte("\uFEFF")
 
-// wideEncoding returns how a text is encoded whose characters have two bytes or four; nil for any other.
+// wideEncoding detects UTF-16 and UTF-32. It returns nil for anything else.
 func wideEncoding(raw []byte) encoding.Encoding {
 	zero := func(places ...int) bool {
 		for at := range 4 {
-			is := at < len(raw) && raw[at] == 0
-			want := false
-			for _, place := range places {
-				want = want || place == at
-			}
-			if is != want {
+			if isZero := at < len(raw) && raw[at] == 0; isZero != slices.Contains(places, at) {
 				return false
 			}
 		}
@@ -105,13 +99,13 @@ func NewLines(r io.Reader) *Lines {
 		reader = bufio.NewReader(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Reader(reader))
 	}
 	if first, _ := reader.Peek(len(mark)); bytes.Equal(first, mark) {
-		_, _ = reader.Discard(len(mark)) // it has just been seen
+		_, _ = reader.Discard(len(mark)) // cannot fail after Peek
 	}
 	return &Lines{reader: reader}
 }
 
-// Next returns the next line that is not blank, without its end, and its number from 1. whole is false for a last line
-// that has no end: it may be cut short. After the last line the error is io.EOF.
+// Next returns the next non-blank line, trimmed, and its number from 1. whole is false for a last line without a
+// newline, which may be truncated. After the last line the error is io.EOF.
 func (l *Lines) Next() (line []byte, number int, whole bool, err error) {
 	for {
 		line, err = l.reader.ReadBytes('\n')

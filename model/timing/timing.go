@@ -8,14 +8,14 @@ import (
 // Seconds is the unit of a Row that names none.
 const Seconds = "s"
 
-// Key says what was measured.
+// Key identifies a measurement.
 type Key struct {
 	// Experiment is its name: "isolate-leader-20s".
 	Experiment string `json:"experiment"`
-	// Quantity is what, and from when on: times count from the fault, after the colon of "after the heal: …" from
-	// there.
+	// Quantity is what was measured. Times count from the fault, unless a prefix such as "after the heal:" says
+	// otherwise.
 	Quantity string `json:"quantity"`
-	// At is at which node, or through which.
+	// At is the node at or through which it was measured.
 	At string `json:"at"`
 }
 
@@ -24,15 +24,15 @@ func (k Key) String() string { return k.Experiment + ": " + k.Quantity + ", " + 
 
 // Samples are the values of one quantity over several runs, nodes or instances.
 type Samples struct {
-	// Values in the row's unit.
+	// Values are in the row's unit.
 	Values []float64 `json:"values,omitempty"`
-	// Never counts those that did not happen while somebody watched.
+	// Never counts the samples in which the event was not observed.
 	Never int `json:"never,omitempty"`
-	// Spread stands in the place of values that are not known one by one.
+	// Spread replaces Values if only a summary is known.
 	Spread *Spread `json:"spread,omitempty"`
 }
 
-// Spread sums samples up.
+// Spread summarizes samples.
 type Spread struct {
 	N        int     `json:"n"`
 	Least    float64 `json:"least"`
@@ -43,7 +43,7 @@ type Spread struct {
 // Count returns how many samples there are, those that never happened included.
 func (s Samples) Count() int { return s.Summary().N + s.Never }
 
-// Summary sums the values up; all zero without any.
+// Summary returns the spread of the values, or zero if there are none.
 func (s Samples) Summary() Spread {
 	if s.Spread != nil {
 		return *s.Spread
@@ -56,7 +56,7 @@ func (s Samples) Summary() Spread {
 	return Spread{N: n, Least: sorted[0], Median: (sorted[(n-1)/2] + sorted[n/2]) / 2, Greatest: sorted[n-1]}
 }
 
-// String returns "least / median / greatest (n=…)"; of lengths of time, the greatest is the worst.
+// String returns "least / median / greatest (n=…)".
 func (s Samples) String() string {
 	if s.Count() == 0 {
 		return "–"
@@ -72,37 +72,36 @@ func (s Samples) String() string {
 	return text + ")"
 }
 
-// Row holds a simulated cluster against a measured one.
+// Row compares one quantity between a simulated cluster and a real one.
 type Row struct {
 	Key
-	// Unit of the values; empty: Seconds.
+	// Unit is the unit of the values. Empty means Seconds.
 	Unit      string  `json:"unit,omitempty"`
 	Measured  Samples `json:"measured"`
 	Simulated Samples `json:"simulated"`
-	// Reason says why the simulated cluster is not as the measured one where it is not; empty if nobody knows, or if it
-	// is.
+	// Reason explains a difference. It is empty if there is none or the cause is unknown.
 	Reason string `json:"reason,omitempty"`
-	// Kind says of which kind the reason is; empty without one.
+	// Kind classifies Reason.
 	Kind Kind `json:"kind,omitempty"`
 }
 
-// Kind says what it means to users that a simulated cluster is not as the measured one.
+// Kind classifies a difference by its effect on users.
 type Kind string
 
 // The kinds.
 const (
 	// Better: it is faster, or does less harm, on purpose.
 	Better Kind = "better on purpose"
-	// Slower: users wait for longer, and the reason says what for.
+	// Slower: users wait longer.
 	Slower Kind = "slower"
-	// Different: neither: it does the same in another way, or other clients or machines were measured.
+	// Different: it does the same in another way, or other clients or machines were measured.
 	Different Kind = "different by design or set-up"
 )
 
-// Kinds lists them, in the order in which they are told.
+// Kinds returns all kinds in the order in which reports list them.
 func Kinds() []Kind { return []Kind{Better, Slower, Different} }
 
-// Standing says how the simulated cluster stands to the measured one.
+// Standing is the result of comparing simulated samples with measured ones.
 type Standing string
 
 // The standings; see Rule.
@@ -112,29 +111,31 @@ const (
 	PartlyAbove Standing = "partly above"
 	Below       Standing = "below"
 	Above       Standing = "above"
-	// Happens and Misses: it happens here and never did there, or the other way round.
+	// Happens: the event occurs only in simulation. Misses: it occurs only on the real cluster.
 	Happens Standing = "happens here only"
 	Misses  Standing = "never here"
 	// Unmeasured: one of the two has no samples.
 	Unmeasured Standing = "nothing to compare"
 )
 
-// What spreads are widened by, in seconds and by which share, since both were found by polling, and the measured one on
-// a busy machine; and how many samples make a spread that the other side's median can be expected in.
+// Spreads are widened by slack seconds and by slackShare, because both sides were polled and the real cluster ran on a
+// busy machine. A simulated spread counts from spreadCount samples on.
 const (
 	slack       = 0.2
 	slackShare  = 0.05
 	spreadCount = 5
 )
 
-// Rule says in words how rows are judged.
-const Rule = "A figure is within if the median (p50) of each side lies in the spread of the other, from the least value to the worst; below or above if " +
-	"the simulated median lies outside the measured spread; partly below or above if it lies within, but the measured median lies above or below all that " +
-	"was simulated. Spreads count 0.2 s and 5 % wider than they are, and a simulated one from 5 values on. Worst values are shown and not judged: the more " +
+// Rule explains to the reader of a report how rows are judged.
+const Rule = "A figure is within if the median (p50) of each side lies in the spread of the other, " +
+	"from the least value to the worst; below or above if " +
+	"the simulated median lies outside the measured spread; " +
+	"partly below or above if it lies within, but the measured median lies above or below all that " +
+	"was simulated. Spreads count 0.2 s and 5 % wider than they are, and a simulated one from 5 values on. " +
+	"Worst values are shown and not judged: the more " +
 	"runs, the worse the worst of them."
 
-// Standing compares spreads by their medians and not by their extremes, since the one side has few samples and the
-// other as many as one likes.
+// Standing applies Rule. It compares medians, not extremes, because the two sides differ widely in sample count.
 func (r Row) Standing() Standing {
 	there, here := r.Measured.Summary(), r.Simulated.Summary()
 	switch {
@@ -167,7 +168,7 @@ func (r Row) Standing() Standing {
 	return Within
 }
 
-// beside reports whether a value lies below (-1), in (0) or above (1) a spread.
+// beside returns -1, 0 or 1 for a value below, within or above a spread.
 func (r Row) beside(value float64, s Spread) int {
 	low, high := s.Least*(1-slackShare), s.Greatest*(1+slackShare)
 	if r.Unit == "" {
@@ -182,26 +183,26 @@ func (r Row) beside(value float64, s Spread) int {
 	return 0
 }
 
-// Differs reports whether the simulated cluster is not as the measured one.
+// Differs reports whether the simulated samples differ from the measured ones.
 func (r Row) Differs() bool {
 	standing := r.Standing()
 	return standing != Within && standing != Unmeasured
 }
 
-// Unexplained reports whether the simulated cluster is not as the measured one and nobody has said why.
+// Unexplained reports whether the row differs without a Reason.
 func (r Row) Unexplained() bool { return r.Differs() && r.Reason == "" }
 
 // Tally counts rows.
 type Tally struct {
-	// Compared are those of which both sides have samples, Within those of them that are alike.
+	// Compared counts the rows with samples on both sides. Within counts those that agree.
 	Compared, Within int
-	// Explained are those that differ for a reason, by its kind.
+	// Explained counts the rows that differ with a reason, by kind.
 	Explained map[Kind]int
-	// Worse are those, alike or not, whose worst simulated value is worse than the worst measured one.
+	// Worse counts the rows whose worst simulated value exceeds the worst measured one.
 	Worse int
 }
 
-// Unexplained returns how many rows differ and nobody has said why.
+// Unexplained returns how many rows differ without a reason.
 func (t Tally) Unexplained() int {
 	n := t.Compared - t.Within
 	for _, explained := range t.Explained {
@@ -210,7 +211,7 @@ func (t Tally) Unexplained() int {
 	return n
 }
 
-// Count counts rows.
+// Count returns the tally of rows.
 func Count(rows []Row) Tally {
 	t := Tally{Explained: map[Kind]int{}}
 	for _, r := range rows {
