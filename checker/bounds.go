@@ -2,12 +2,11 @@ package checker
 
 import (
 	"cmp"
-	"strconv"
 	"time"
 )
 
-// DefaultBounds returns the limits for a registry that keeps time as Nacos does. The reasons, recorded on a real Nacos
-// 2.5.1 cluster of three nodes:
+// DefaultBounds returns the limits for a registry with Nacos's timing. They derive from recordings of a three-node
+// Nacos 2.5.1 cluster:
 //
 //	Converge 20 s          lists were identical 5.6 to 11.2 s after a heal, and complete 6.2 to 14.8 s after a restart
 //	Sync 5 s               a change was listed everywhere after at most 2.0 s: 1 s sync delay, 0.1 s ticks, 0.5 s view
@@ -51,6 +50,3 @@ func (b Bounds) OrDefaults() Bounds {
 		Linearize:      cmp.Or(b.Linearize, defaults.Linearize),
 	}
 }
-
-// bound returns a limit in seconds for people, with no more digits than it has: "15 s", "2.5 s".
-func bound(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'f', -1, 64) + " s" }

@@ -7,10 +7,10 @@ import (
 	"muster/model/kv"
 )
 
-// changeLog is what is known to have happened to a store's keys, by revision.
+// changeLog holds the known changes of a store, by revision.
 type changeLog map[uint64][]kv.Entry
 
-// changeLogOf collects the changes that were acknowledged to their writers, and then those that any watch told of.
+// changeLogOf collects the acknowledged writes, then the changes that only watches reported.
 func changeLogOf(in Input) changeLog {
 	log := changeLog{}
 	add := func(e kv.Entry) {
@@ -42,7 +42,7 @@ func (l changeLog) at(revision uint64, key string) (change kv.Entry, known bool)
 	return kv.Entry{}, false
 }
 
-// before returns the change of the same key before one. It is known only if all revisions between them are.
+// before returns the previous change of e's key. It is known only if all revisions in between are.
 func (l changeLog) before(e kv.Entry) (change kv.Entry, known bool) {
 	for revision := e.Revision - 1; l[revision] != nil && !known; revision-- {
 		change, known = l.at(revision, e.Key)

@@ -6,16 +6,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
 	"muster/model"
 )
 
-// convergence judges whether all nodes list the same ephemeral instances once the last fault is over, and go on doing
-// so. A change takes a moment to reach every node, so views may differ for Bounds.Sync after an operation on the
-// instance, and after changes that no operation caused, such as an expiry.
+// convergence judges whether all nodes list the same ephemeral instances from Bounds.Converge after the last fault on.
+// Views may still differ for Bounds.Sync after an operation on an instance, or after a change such as an expiry.
 func convergence(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Converged, Guarantee: fmt.Sprintf(
 		"From %s after the last fault on, all nodes list the same ephemeral instances; a change reaches all within %s.",
@@ -29,7 +27,7 @@ func convergence(_ context.Context, in Input) Verdict {
 	instances, listed := compared(in, observed, ephemeral.actions, times.settled)
 	for _, d := range differences(observed, ephemeral.actions, 0, look) {
 		if d.span.to > times.settled && d.span.length() > in.Bounds.Sync {
-			verdict.Evidence = append(verdict.Evidence, d.evidence("lists"))
+			verdict.Evidence = append(verdict.Evidence, d.evidence())
 		}
 	}
 	switch {
@@ -40,7 +38,8 @@ func convergence(_ context.Context, in Input) Verdict {
 		return verdict.undecided("no node listed any ephemeral instance after %s", seconds(times.healed))
 	case instances == 0:
 		return verdict.undecided(
-			"nothing can be compared: of %s listed, none was left alone for longer than %s while all nodes were seen, after %s",
+			"nothing can be compared: "+
+				"of %s listed, none was left alone for longer than %s while all nodes were seen, after %s",
 			counted(listed, "instance"), in.Bounds.Sync, seconds(times.settled))
 	case times.healed == 0:
 		return verdict.holds("%s listed alike by %s", counted(instances, "instance"), counted(len(nodes(in)), "node"))
@@ -50,23 +49,23 @@ func convergence(_ context.Context, in Input) Verdict {
 		seconds(in.convergedAt(observed, times)-times.healed))
 }
 
-// convergedAt returns when views had become alike after the last fault, but for what had changed less than Bounds.Sync
-// before. observed are the observers' views from that fault's end on.
+// convergedAt returns when the views converged after the last fault, ignoring changes younger than Bounds.Sync.
+// observed must start at the end of that fault.
 func (in Input) convergedAt(observed []view, t times) time.Duration {
-	if in = in.apart(); in.taken.converged == 0 {
-		in.taken.converged = t.healed
+	if in = in.indexed(); in.index.converged == 0 {
+		in.index.converged = t.healed
 		for _, d := range differences(observed, in.record(true).actions, in.Bounds.Sync, look) {
 			if d.span.from <= t.settled || d.span.length() > in.Bounds.Sync {
-				in.taken.converged = max(in.taken.converged, d.span.to)
+				in.index.converged = max(in.index.converged, d.span.to)
 			}
 		}
 	}
-	return in.taken.converged
+	return in.index.converged
 }
 
-// compared counts the instances whose lists can be held against each other after a moment, out of those that were
-// listed: all nodes must have been seen for longer than Bounds.Sync in which no operation on the instance was under
-// way. An instance that is written more often than that may differ everywhere, and nobody would notice.
+// compared counts the listed instances, and those among them that can be compared after from. That requires observing
+// all nodes for longer than Bounds.Sync with no operation on the instance in flight. An instance that is written more
+// often could differ everywhere unnoticed.
 func compared(in Input, observed []view, actions []action, from time.Duration) (instances, listed int) {
 	changing := changingTimes(actions, 0)
 	ofService, services := byService(observed)
@@ -92,8 +91,7 @@ func compared(in Input, observed []view, actions []action, from time.Duration) (
 	return instances, listed
 }
 
-// changingTimes are, of each instance, the times in which an operation on it was under way, and for so long after it
-// returned; joined.
+// changingTimes returns, for each instance, the merged spans of its writes, each extended by after.
 func changingTimes(actions []action, after time.Duration) map[instanceID][]span {
 	changing := map[instanceID][]span{}
 	for _, a := range actions {
@@ -107,8 +105,8 @@ func changingTimes(actions []action, after time.Duration) map[instanceID][]span 
 	return changing
 }
 
-// unobserved returns which node was never seen from a moment on; "" if all were seen at least twice in each service
-// that any was seen in. One look does not show that nodes agree for some time.
+// unobserved explains which node was observed too little since from. It returns "" if every node listed every observed
+// service at least twice. A single list cannot show lasting agreement.
 func unobserved(in Input, observed []view, from time.Duration) string {
 	looks := map[place]int{}
 	services := map[model.Service]bool{}
@@ -135,32 +133,38 @@ func unobserved(in Input, observed []view, from time.Duration) string {
 	return ""
 }
 
-// difference is a stretch in which two nodes listed an instance differently.
+// difference is a period in which two nodes listed an instance differently.
 type difference struct {
 	id    instanceID
 	nodes [2]string
 	shows [2]string
-	// span of it in which no operation on the instance was on its way.
+	// span excludes the times at which a write of the instance was in flight.
 	span span
 }
 
-// evidence returns the difference as evidence. The verb is what nodes do with what they list.
-func (d difference) evidence(verb string) Evidence {
+// evidence returns the difference as evidence.
+func (d difference) evidence() Evidence {
+	says := func(i int) string {
+		if d.shows[i] == "" {
+			return d.nodes[i] + " does not list it"
+		}
+		return d.nodes[i] + " lists " + d.shows[i]
+	}
 	return Evidence{
 		T: d.span.from, Node: d.nodes[1], Service: &d.id.service, Instance: d.id.key.String(),
-		Text: fmt.Sprintf("%s: %s %s %s, but %s %s %s, from %s to %s", d.id.key,
-			d.nodes[0], verb, d.shows[0], d.nodes[1], verb, d.shows[1], seconds(d.span.from), seconds(d.span.to)),
+		Text: fmt.Sprintf("%s: %s, but %s, from %s to %s",
+			d.id.key, says(0), says(1), seconds(d.span.from), seconds(d.span.to)),
 	}
 }
 
-// stretch is a time in which a node listed an instance in the same way, as far as its observer could see.
+// stretch is a period in which a node was observed to list an instance unchanged.
 type stretch struct {
 	shows string
 	span  span
 }
 
-// differences finds all stretches in which nodes certainly listed an instance differently, as far as shown goes: both
-// ends were seen. The times of operations on the instance are left out, and so long after each.
+// differences returns the periods in which two nodes certainly disagreed on what shown returns for an instance. It
+// excludes the spans of writes to the instance, each extended by after.
 func differences(
 	observed []view, actions []action, after time.Duration, shown func(view, model.InstanceKey) string,
 ) []difference {
@@ -177,17 +181,16 @@ func differences(
 			}
 			for i, a := range seenNodes {
 				for _, b := range seenNodes[i+1:] {
-					found = append(found, apart(id, [2]string{a, b}, stretches[a], stretches[b], changing[id])...)
+					found = append(found, pairDifferences(id, [2]string{a, b}, stretches, changing[id])...)
 				}
 			}
 		}
 	}
-	sort.SliceStable(found, func(i, j int) bool { return found[i].span.from < found[j].span.from })
+	slices.SortStableFunc(found, func(a, b difference) int { return cmp.Compare(a.span.from, b.span.from) })
 	return found
 }
 
-// describing is shown for one instance, asked again only when the instance stands otherwise in a list than in the one
-// before.
+// describing binds shown to one instance and caches the result while consecutive views agree on it.
 func describing(key model.InstanceKey, shown func(view, model.InstanceKey) string) func(view) string {
 	var before view
 	text, asked := "", false
@@ -200,7 +203,7 @@ func describing(key model.InstanceKey, shown func(view, model.InstanceKey) strin
 	}
 }
 
-// alike reports whether an instance stands in two lists in the same way.
+// alike reports whether two views list an instance identically.
 func alike(a, b view, key model.InstanceKey) bool {
 	for i, j := 0, 0; ; i, j = i+1, j+1 {
 		i, j = a.next(key, i), b.next(key, j)
@@ -215,8 +218,9 @@ func alike(a, b view, key model.InstanceKey) bool {
 	}
 }
 
-// apart compares what two nodes listed of an instance.
-func apart(id instanceID, names [2]string, a, b []stretch, changing []span) []difference {
+// pairDifferences compares the stretches of two nodes for one instance.
+func pairDifferences(id instanceID, names [2]string, stretches map[string][]stretch, changing []span) []difference {
+	a, b := stretches[names[0]], stretches[names[1]]
 	var found []difference
 	for i, j := 0, 0; i < len(a) && j < len(b); {
 		overlap := span{max(a[i].span.from, b[j].span.from), min(a[i].span.to, b[j].span.to)}
@@ -236,8 +240,8 @@ func apart(id instanceID, names [2]string, a, b []stretch, changing []span) []di
 	return found
 }
 
-// stretchesOf joins a node's views that show the same. A stretch begins when the first of them was answered and
-// ends when the last was asked for.
+// stretchesOf merges consecutive views of a node that show the same. A stretch runs from the first view's answer to the
+// last view's request.
 func stretchesOf(views []view, shown func(view) string) []stretch {
 	views = slices.Clone(views)
 	slices.SortStableFunc(views, func(a, b view) int { return cmp.Compare(a.asked, b.asked) })
@@ -264,12 +268,12 @@ func listedKeys(views []view) []model.InstanceKey {
 	return sortedKeys(seen, model.InstanceKey.Compare)
 }
 
-// look returns all that matters of an ephemeral instance in a view, as text: weight, metadata, health, and whether it
-// is enabled.
+// look describes an instance's weight, metadata, health and enabled flag in a view. It returns "" if the instance is
+// not listed.
 func look(v view, key model.InstanceKey) string {
 	instance, listed := v.find(key)
 	if !listed {
-		return "nothing"
+		return ""
 	}
 	texts := []string{model.NewListing([]model.Instance{instance}).Shows(key)}
 	if !instance.Healthy {

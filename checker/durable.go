@@ -10,28 +10,24 @@ import (
 	"muster/model"
 )
 
-// durability judges whether acknowledged persistent writes are still there in the end. Of each instance, what the last
-// views of each node show must be the effect of a write that may have been the last one:
+// durability judges whether acknowledged persistent writes survive to the end. Each node's last view of an instance
+// must show the effect of a write that may have been the last:
 //
 //	register v1  [---]  acknowledged
 //	register v2     [------ - -  no answer
 //	register v3           [---]  acknowledged
 //	the end                             v2 or v3, by all nodes; v1 and nothing are wrong
 //
-// Which of them it was, all nodes must agree on: v2 by one and v3 by another for good is wrong too.
+// All nodes must also agree on which write it was.
 func durability(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Durable, Guarantee: fmt.Sprintf(
-		"An acknowledged persistent write is never lost: %s after the last fault, and %s after the write, every node that answers "+
+		"An acknowledged persistent write is never lost: "+
+			"%s after the last fault, and %s after the write, every node that answers "+
 			"lists what the last write left, and all the same.", bound(in.Bounds.Converge), bound(in.Bounds.Sync))}
 	times := timesOf(in)
 	persistent := in.record(false)
 	writes, ids := persistent.byInstance()
-	acknowledged := 0
-	for _, a := range persistent.actions {
-		if a.acknowledged() && a.call != model.Beat {
-			acknowledged++
-		}
-	}
+	acknowledged := persistent.acknowledgedWrites()
 	if acknowledged == 0 {
 		return verdict.undecided("no persistent write was acknowledged: there is nothing to lose")
 	}
@@ -54,11 +50,10 @@ func durability(_ context.Context, in Input) Verdict {
 			if why := missing(v, id, possible); why != "" {
 				lost++
 				verdict.Evidence = append(verdict.Evidence,
-					v.evidence(id, "shows %s of %s in the end, but %s", showsOf(v, id.key), id.key, why))
+					v.evidence(id, "%s in the end, but %s", listsAs(id.key, showing(v, id.key)), why))
 			}
 		}
-		// Whoever says nothing keeps nothing, for all one knows; only shortly before the end there is no time left to
-		// be heard.
+		// A node that never answers may have lost everything. Silence is excused only if the run ended too soon.
 		switch why := unobserved(in, observed[id.service], from); {
 		case why == "":
 			judged++
@@ -79,7 +74,8 @@ func durability(_ context.Context, in Input) Verdict {
 		return verdict.undecided("%s", unheard)
 	case judged == 0:
 		return verdict.undecided(
-			"nothing was left alone for long enough: faults must have settled by %s, writes %s after each, and the run ended at %s",
+			"nothing was left alone for long enough: "+
+				"faults must have settled by %s, writes %s after each, and the run ended at %s",
 			seconds(times.settled), in.Bounds.Sync, seconds(times.end))
 	}
 	return verdict.holds("%s acknowledged; %s stand in the end as their last writes left them, at %s",
@@ -87,26 +83,26 @@ func durability(_ context.Context, in Input) Verdict {
 		strings.Join(sortedKeys(answered, strings.Compare), ", "))
 }
 
-// disagreements returns the times for which nodes went on listing an instance differently, though faults were over and
-// no write was on its way. A write without an answer may still take effect at any time, but then at all nodes.
+// disagreements returns evidence of nodes that kept listing an instance differently, with no fault or write in
+// progress. An unanswered write may take effect at any time, but must do so at all nodes.
 func disagreements(persistent record, t times, bounds Bounds) []Evidence {
 	observed := slices.DeleteFunc(persistent.observed(), func(v view) bool { return v.asked < t.settled })
 	var evidence []Evidence
-	for _, d := range differences(observed, persistent.actions, 0, showsOf) {
+	for _, d := range differences(observed, persistent.actions, 0, showing) {
 		if d.span.length() > bounds.Sync {
-			evidence = append(evidence, d.evidence("shows"))
+			evidence = append(evidence, d.evidence())
 		}
 	}
 	return evidence
 }
 
-// place is a node's view of a service.
+// place identifies a service at a node.
 type place struct {
 	service model.Service
 	node    string
 }
 
-// lastViews returns each node's last lists of each service.
+// lastViews returns each node's last list of each service.
 func lastViews(views []view) map[place]view {
 	last := map[place]view{}
 	for _, v := range views {
@@ -118,9 +114,8 @@ func lastViews(views []view) map[place]view {
 	return last
 }
 
-// possiblyLast returns the writes of an instance after which no other acknowledged write came for certain, and when the
-// last of them returned. It is empty if nothing was acknowledged, or if an operator wrote over the instance: then
-// nobody knows what a list shows.
+// possiblyLast returns the writes of an instance that no acknowledged write certainly followed, and when the last of
+// them returned. It returns none if nothing was acknowledged, or if an Update made the listed content unknown.
 func possiblyLast(actions []action) (possible []action, settled time.Duration) {
 	acknowledged, latest := false, time.Duration(0) // when the last acknowledged one was invoked
 	for _, a := range actions {
@@ -163,12 +158,5 @@ func outcomeOf(a action) string {
 	return "left open"
 }
 
-// showing returns what a view shows of an instance, in the words of model.Write.Shows.
+// showing returns what a view shows of an instance, in the format of model.Write.Shows.
 func showing(v view, key model.InstanceKey) string { return model.NewListing(v.listed).Shows(key) }
-
-func showsOf(v view, key model.InstanceKey) string {
-	if shows := showing(v, key); shows != "" {
-		return shows
-	}
-	return "nothing"
-}

@@ -15,9 +15,9 @@ func TestDurable(t *testing.T) {
 			Holds, "1 write acknowledged; 1 instance"},
 		{"a node has lost it", persistentStory().registers("c1", a("1"), 1, 2).observes("n1", 50, 60, a("1")).
 			observes("n2", 50, 60).observes("n3", 50, 60, a("1")),
-			Violated, "n2 shows nothing of 10.0.0.1:80#DEFAULT in the end, but register"},
+			Violated, "n2 does not list 10.0.0.1:80#DEFAULT in the end, but register"},
 		{"a node lists other metadata", persistentStory().registers("c1", a("1"), 1, 2).allObserve(50, 60, a("0")),
-			Violated, "n1 shows weight 1 {version: \"0\"}"},
+			Violated, "n1 lists weight 1 {version: \"0\"}"},
 		// [w1] [w2]         1
 		{"a node lists what was replaced", persistentStory().registers("c1", a("1"), 1, 2).
 			registers("c1", a("2"), 3, 4).allObserve(50, 60, a("1")), Violated, "version: \"2\""},
@@ -35,7 +35,7 @@ func TestDurable(t *testing.T) {
 			persistentStory().registers("c1", a("1"), 1, 2).mayRegister("c1", a("2"), 3).
 				observes("n1", 50, 60, a("1")).observes("n2", 50, 60, a("2")).observes("n3", 50, 60, a("1")),
 			Violated,
-			"n1 shows weight 1 {version: \"1\"}, but n2 shows weight 1 {version: \"2\"}, from 50.010 s to 59.500 s"},
+			"n1 lists weight 1 {version: \"1\"}, but n2 lists weight 1 {version: \"2\"}, from 50.010 s to 59.500 s"},
 		{"an unknown write comes late, at one node after the other",
 			persistentStory().registers("c1", a("1"), 1, 2).mayRegister("c1", a("2"), 3).
 				observes("n1", 50, 70, a("1")).observes("n2", 50, 66, a("1")).observes("n2", 66, 70, a("2")).
@@ -89,7 +89,7 @@ func TestDurable(t *testing.T) {
 			"n2 listed public/DEFAULT_GROUP/persistent-1 to its observer 0 times after 40.000 s: want at least twice"},
 		{"a node answers once more, with something lost",
 			persistentStory().registers("c1", a("1"), 1, 2).observes("n1", 50, 60, a("1")).observes("n2", 50, 50.5),
-			Violated, "n2 shows nothing"},
+			Violated, "n2 does not list"},
 		{"a node falls silent after the faults, before the last write",
 			persistentStory().registers("c1", a("1"), 1, 2).registers("c1", a("2"), 60, 61).
 				allObserve(4, 59, a("1")).observes("n1", 61, 100, a("2")).observes("n2", 61, 100, a("2")), Undecided,

@@ -30,7 +30,7 @@ func TestConverged(t *testing.T) {
 		{"without a fault", ephemeralStory(50).allObserve(0, 50, a, b), Holds, "2 instances listed alike by 3 nodes"},
 		{"a node never gets over it", ephemeralStory(100).fault("isolate", 10, 40).
 			observes("n1", 0, 100, a).observes("n2", 0, 100, a).observes("n3", 0, 100),
-			Violated, "10.0.0.1:80#DEFAULT: n1 lists weight 1 {version: \"1\"}, but n3 lists nothing"},
+			Violated, "10.0.0.1:80#DEFAULT: n1 lists weight 1 {version: \"1\"}, but n3 does not list"},
 		{"a node gets over it too late", ephemeralStory(100).fault("isolate", 10, 40).
 			observes("n1", 0, 100, a).observes("n2", 0, 100, a).observes("n3", 0, 65).observes("n3", 65, 100, a),
 			Violated, "n3"},
@@ -47,7 +47,7 @@ func TestConverged(t *testing.T) {
 		{"a change is on its way for too long", ephemeralStory(50).registers("c1", a, 20, 20.1).
 			observes("n1", 0, 20).observes("n2", 0, 26).observes("n3", 0, 24).
 			observes("n1", 20.2, 50, a).observes("n2", 26, 50, a).observes("n3", 24, 50, a), Violated,
-			"n2 lists nothing, from 20.210 s to 25.500 s"},
+			"n2 does not list it, from 20.210 s to 25.500 s"},
 		{"an expiry is on its way", ephemeralStory(50).
 			observes("n1", 0, 20, a).observes("n2", 0, 24, a).observes("n3", 0, 24, a).
 			observes("n1", 20, 50, sick(a)).observes("n2", 24, 50, sick(a)).observes("n3", 24, 50, sick(a)), Holds, ""},
@@ -91,7 +91,7 @@ func TestNoLoss(t *testing.T) {
 			"1 live instance found healthy"},
 		{"a node does not list it", living(50).observes("n1", 2, 50, a).observes("n2", 2, 50, a).observes("n3", 2, 50),
 			Violated,
-			"n3 lists nothing of 10.0.0.1:80#DEFAULT, whose client lives: last beat acknowledged by c1 at 5.000 s"},
+			"n3 does not list 10.0.0.1:80#DEFAULT, whose client lives: last beat acknowledged by c1 at 5.000 s"},
 		{"a node misses it for a moment", living(50).observes("n1", 2, 50, a).observes("n2", 2, 50, a).
 			observes("n3", 2, 30, a).observes("n3", 30, 30.5).observes("n3", 30.5, 50, a),
 			Violated, "1 list of"},
@@ -100,14 +100,14 @@ func TestNoLoss(t *testing.T) {
 		{"a fault excuses it", living(100).fault("isolate", 10, 40).observes("n1", 6, 100, a).observes("n2", 6, 100, a).
 			observes("n3", 6, 10, a).observes("n3", 10, 55).observes("n3", 60, 100, a), Holds, ""},
 		{"but not for ever", living(100).fault("isolate", 10, 40).observes("n1", 6, 100, a).observes("n2", 6, 100, a).
-			observes("n3", 6, 100), Violated, "n3 lists nothing"},
+			observes("n3", 6, 100), Violated, "n3 does not list"},
 		{"a registration takes a moment", living(50).allObserve(0, 5).allObserve(5, 50, a), Holds, ""},
 		{"deregistered", living(50).deregisters("c1", a, 30, 30.1).allObserve(6, 30, a).allObserve(30, 50), Holds, ""},
 		{"perhaps deregistered",
 			living(50).mayDeregister("c1", a, 30).allObserve(6, 30, a).allObserve(30, 50), Holds, ""},
 		{"perhaps deregistered, and then registered again",
 			living(90).mayDeregister("c1", a, 10).registers("c1", a, 12, 12.1).allObserve(6, 10, a).
-				allObserve(10, 30).allObserve(60, 90), Violated, "lists nothing"},
+				allObserve(10, 30).allObserve(60, 90), Violated, "does not list"},
 		{"perhaps deregistered, which may come late",
 			living(90).mayDeregister("c1", a, 10).registers("c1", a, 12, 12.1).allObserve(6, 10, a).
 				allObserve(10, 30).allObserve(36, 90, a), Holds, ""},
@@ -124,7 +124,7 @@ func TestNoLoss(t *testing.T) {
 		{"its client came back, but not its instance",
 			ephemeralStory(100).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).event("c1", model.ClientSilent, 22).
 				event("c1", model.ClientResumed, 70).beats("c1", a, 70, 100).allObserve(6, 36, a).allObserve(36, 100),
-			Violated, "lists nothing"},
+			Violated, "does not list"},
 		{"its client beats no more, without a word", ephemeralStory(80).registers("c1", a, 1, 1.1).
 			beats("c1", a, 5, 20).allObserve(6, 36, a).allObserve(36, 80), Holds, ""},
 		{"never acknowledged", ephemeralStory(50).mayRegister("c1", a, 1).beats("c1", a, 5, 50).allObserve(0, 50),
@@ -155,8 +155,10 @@ func TestNoGhost(t *testing.T) {
 			off(50).fault("crash", 13, 14).allObserve(2, 45, a).allObserve(45, 50), Undecided, ""},
 		{"or one that a cut has held up",
 			off(60).fault("isolate", 11, 25).fault("kill", 24, 25).allObserve(2, 60, a), Undecided, ""},
-		{"but none that had time to spread", off(50).fault("crash", 18, 19).allObserve(2, 50, a), Violated, "at 12.100 s"},
-		{"a cut alone loses none", off(50).fault("isolate", 11, 14).allObserve(2, 50, a), Violated, "at 12.100 s"},
+		{"but none that had time to spread", off(50).fault("crash", 18, 19).allObserve(2, 50, a),
+			Violated, "at 12.100 s"},
+		{"a cut alone loses none", off(50).fault("isolate", 11, 14).allObserve(2, 50, a),
+			Violated, "at 12.100 s"},
 		{"a deregistration takes a moment", off(50).allObserve(2, 17, a).allObserve(17.5, 50), Holds, ""},
 		{"registered again", off(50).registers("c1", a, 14, 14.1).registers("c2", b, 1, 1.1).
 			deregisters("c2", b, 3, 3.1).allObserve(2, 50, a), Holds, "1 deregistered"},
@@ -198,7 +200,7 @@ func TestExpiry(t *testing.T) {
 		{"unhealthy too early", silent(80).allObserve(2, 34, a, b).allObserve(34, 51, sick(a), b).allObserve(51, 80, b),
 			Violated, "n1 lists weight 1 {version: \"1\"} unhealthy of 10.0.0.1:80#DEFAULT at 34.010 s"},
 		{"removed too early", silent(80).allObserve(2, 36, a, b).allObserve(36, 48, sick(a), b).allObserve(48, 80, b),
-			Violated, "lists nothing of 10.0.0.1:80#DEFAULT at 48.010 s"},
+			Violated, "does not list 10.0.0.1:80#DEFAULT at 48.010 s"},
 		{"unhealthy too late", silent(80).allObserve(2, 44, a, b).allObserve(44, 51, sick(a), b).allObserve(51, 80, b),
 			Violated, "must be unhealthy by 43.010 s"},
 		{"removed too late", silent(80).allObserve(2, 36, a, b).allObserve(36, 59, sick(a), b).allObserve(59, 80, b),
@@ -219,7 +221,7 @@ func TestExpiry(t *testing.T) {
 			Undecided, "1 silence ended by removal in time, but none"},
 		{"a beating client's instance is removed",
 			silent(80).allObserve(2, 30, a, b).allObserve(30, 31, a).allObserve(31, 36, a, b).
-				allObserve(36, 51, sick(a), b).allObserve(51, 80, b), Violated, "lists nothing of 10.0.0.2:80#DEFAULT"},
+				allObserve(36, 51, sick(a), b).allObserve(51, 80, b), Violated, "does not list 10.0.0.2:80#DEFAULT"},
 		{"an unanswered beat may have arrived", silent(80).writes("c1", model.Beat, a, 25, 26, model.Unknown).
 			allObserve(2, 46, a, b).allObserve(46, 51, sick(a), b).allObserve(51, 80, b), Holds, ""},
 		{"what happens in a fault is not judged", silent(100).fault("isolate", 24, 26).allObserve(2, 25, a, b).

@@ -1,9 +1,9 @@
 package checker
 
 import (
-	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -12,12 +12,14 @@ import (
 	"muster/model/run"
 )
 
-// exercised judges the run itself: a quiet run, a fault that changed nothing, or a situation that never came up must
-// not pass for a registry that withstood it. It is never Violated; what it finds wanting it calls Undecided.
+// exercised judges the run itself. A run with little traffic, an ineffective fault or an unmet condition proves nothing
+// about the registry. Such a run is Undecided, never Violated.
 func exercised(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Exercised, Guarantee: fmt.Sprintf(
-		"At least %s succeeded, a tenth of that many of each kind that the run claims to test; every fault of the plan was "+
-			"struck, as far as the stage can, and had an effect; and every situation that the scenario is about came up.",
+		"At least %s succeeded, a tenth of that many of each kind that the run claims to test; "+
+			"every fault of the plan was "+
+			"struck, as far as the stage can, and had an effect; "+
+			"and every situation that the scenario is about came up.",
 		counted(in.Bounds.MinOperations, "operation"))}
 	var wanting []string
 	want := func(e Evidence) {
@@ -66,20 +68,15 @@ func exercised(_ context.Context, in Input) Verdict {
 		counted(total, "operation"), counted(struck, "fault"), counted(len(in.Sometimes), "condition"))
 }
 
-// stageCannot is in the reason for skipping a fault that a stage has no means to strike, as scenarios.ErrUnsupported
-// words it. Other reasons, such as that no node led, are chances of the run.
-const stageCannot = "this stage cannot strike it"
-
-// excused reports whether a fault may have been skipped in a run that is to mean something. The simulated stage strikes
-// whatever a scenario can ask for; processes of one host have one clock, and cannot lose power. What was to end a
-// fault, and found none, hides nothing: the fault that is missing is judged for itself, and one that goes on counts as
-// lasting to the end of the run.
+// excused reports whether skipping a fault leaves the run meaningful. The live stage may skip what it cannot do: its
+// processes share one clock and cannot lose power. Skipping an undo hides nothing either: a missing fault is judged on
+// its own, and one that continues counts as lasting to the end.
 func excused(r run.Run, s run.Strike) bool {
-	return s.Ends() || r.Stage == "live" && strings.Contains(s.Skipped, stageCannot)
+	return s.Ends() || r.Stage == "live" && strings.Contains(s.Skipped, run.Unsupported)
 }
 
-// traffic holds the number of operations that succeeded, of each kind, against what the run claims to test. It returns
-// their sum, beats and observers left out.
+// traffic calls want if too few operations succeeded, in total or of a kind that the run claims to test. It returns the
+// total, without beats and observers.
 func traffic(in Input, want func(Evidence)) int {
 	succeeded, total := map[Kind]int{}, 0
 	for _, o := range in.operations() {
@@ -110,12 +107,12 @@ func traffic(in Input, want func(Evidence)) int {
 	return total
 }
 
-// silentTail is how long before the end of a run its history may end, if there are observers: they ask several times a
-// second, and an answer may take some seconds.
+// silentTail is how long before the end of a run a history with observers may stop. They ask several times a second,
+// but an answer may take seconds.
 const silentTail = 10 * time.Second
 
-// fellSilent returns when the workload stopped telling what it does, if it did so long before the end. Observers go on
-// to the end, so a history with observers that stops early is the history of a workload that hung or died.
+// fellSilent returns the time of the last record and reports whether it is too early. Observers run to the end, so an
+// early stop means that the workload hung or died.
 func fellSilent(h model.History, end time.Duration) (at time.Duration, silent bool) {
 	observed := false
 	for _, r := range h.Records {
@@ -125,7 +122,7 @@ func fellSilent(h model.History, end time.Duration) (at time.Duration, silent bo
 	return at, observed && at < end-silentTail
 }
 
-// claims are the kinds of operations without which a property cannot be tested.
+// claims lists the kinds of operations needed to test each property.
 var claims = map[Property][]Kind{
 	Linearizable:     {PersistentWrite, LinearizableRead},
 	LocalReads:       {PersistentWrite, LocalRead},
@@ -142,7 +139,7 @@ var claims = map[Property][]Kind{
 	KeysLinearizable: {StoreWrite, StoreRead},
 }
 
-// claimed returns the kinds of operations that a run claims to test, by what it expects a verdict of.
+// claimed returns the kinds of operations that the run's expected verdicts need.
 func claimed(r run.Run) []Kind {
 	var kinds []Kind
 	for _, kind := range Kinds {
@@ -156,7 +153,7 @@ func claimed(r run.Run) []Kind {
 	return kinds
 }
 
-// conditions return for each condition why it did not come up, "" if it did.
+// conditions holds a check for each condition. It returns why the condition was not met, or "".
 var conditions = map[Condition]func(Input) string{
 	LeaderChanged: func(in Input) string {
 		leaders := map[string]bool{}
@@ -182,7 +179,8 @@ var conditions = map[Condition]func(Input) string{
 		})
 	},
 	InstanceExpired: func(in Input) string {
-		const missing = "no node removed an instance for want of beats, nor gave up a connection for want of a sign of life"
+		const missing = "no node removed an instance for want of beats, " +
+			"nor gave up a connection for want of a sign of life"
 		return noEvent(in, missing, func(e run.NodeEvent) bool {
 			return e.Name == run.EventInstanceExpired || e.Name == run.EventClientExpired
 		})
@@ -203,11 +201,14 @@ var conditions = map[Condition]func(Input) string{
 	},
 }
 
-// missed explains why a condition did not come up, "" if it did.
+// Conditions returns all conditions, sorted.
+func Conditions() []Condition { return slices.Sorted(maps.Keys(conditions)) }
+
+// missed returns why a condition was not met, or "".
 func missed(condition Condition, in Input) string {
 	judge, known := conditions[condition]
 	if !known {
-		return fmt.Sprintf("this build knows only %v", sortedKeys(conditions, cmp.Compare[Condition]))
+		return fmt.Sprintf("this build knows only %v", Conditions())
 	}
 	return judge(in)
 }

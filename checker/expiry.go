@@ -18,15 +18,15 @@ import (
 //	     |<- RemovedAfter ---------->|<- ExpirySlack ->|
 //	      must be listed                                must be gone
 //
-// With both limits the same, instances go without turning unhealthy first, as those do that live as long as a
-// connection.
+// If both limits are equal, instances are removed without turning unhealthy, like those tied to a connection.
 //
-// What happens while nodes or clients cannot reach each other is not judged, nor in the time that the registry has to
-// get over it: beats do not reach whoever counts them. A clock that lies is no excuse.
+// Periods without connectivity and the recovery after them are not judged, because beats may not reach the responsible
+// node. Clock faults are no excuse.
 func expiry(_ context.Context, in Input) Verdict {
 	atOnce := in.Bounds.UnhealthyAfter == in.Bounds.RemovedAfter
 	verdict := Verdict{Property: Expiry, Guarantee: fmt.Sprintf(
-		"A silent client's instance turns unhealthy %s and is removed %s after its last beat, at most %s later and never earlier.",
+		"A silent client's instance turns unhealthy %s and is removed %s after its last beat, "+
+			"at most %s later and never earlier.",
 		bound(in.Bounds.UnhealthyAfter), bound(in.Bounds.RemovedAfter), bound(in.Bounds.ExpirySlack))}
 	if atOnce {
 		verdict.Guarantee = fmt.Sprintf(
@@ -35,7 +35,7 @@ func expiry(_ context.Context, in Input) Verdict {
 	}
 	verdict.Guarantee += " It may go sooner if all nodes died that can have known of it."
 	e := newExpiries(in)
-	early, wrong := 0, accusations{verdict: &verdict}
+	early, wrong := 0, wrongViews{verdict: &verdict}
 	unhealthy, removed := map[silence]bool{}, map[silence]bool{}
 	for _, id := range e.ids {
 		for _, v := range e.views[id.service] {
@@ -55,7 +55,7 @@ func expiry(_ context.Context, in Input) Verdict {
 				}
 			}
 			if why != "" {
-				wrong.add(v, id, "lists %s of %s %s", look(v, id.key), id.key, why)
+				wrong.add(v, id, "%s %s", listsAs(id.key, look(v, id.key)), why)
 			}
 		}
 	}
@@ -68,7 +68,8 @@ func expiry(_ context.Context, in Input) Verdict {
 			in.Bounds.UnhealthyAfter+in.Bounds.ExpirySlack)
 	case len(removed) == 0:
 		return verdict.undecided(
-			"%s unhealthy in time, but nothing was seen of any later than %s after the last beat, when the instance must be gone",
+			"%s unhealthy in time, but nothing was seen of any later than %s after the last beat, "+
+				"when the instance must be gone",
 			counted(len(unhealthy), "silence"), in.Bounds.RemovedAfter+in.Bounds.ExpirySlack)
 	case len(unhealthy) == 0 && !atOnce:
 		return verdict.undecided(
@@ -82,38 +83,36 @@ func expiry(_ context.Context, in Input) Verdict {
 		counted(len(unhealthy), "silence"), counted(len(removed), "silence"))
 }
 
-// clockTolerance is how much faster than true time a node's clock may run before an expiry is called early: one in so
-// many.
+// clockTolerance lets a node's clock run fast by one part in this many before an expiry counts as early.
 const clockTolerance = 50
 
-// soonest returns the true time after which a limit may be over by a node's clock.
+// soonest returns the least true time in which a node's clock may measure limit.
 func soonest(limit time.Duration) time.Duration { return limit - limit/clockTolerance }
 
-// expiries are what the clients of ephemeral instances sent, in the terms of expiring, and what observers saw.
+// expiries holds the beating and silent periods of ephemeral instances, and the observers' views.
 type expiries struct {
-	bounds Bounds
-	times  times
-	nodes  []string
-	ids    []instanceID
-	views  map[model.Service][]view
-	// lives and silences of each instance.
+	bounds   Bounds
+	times    times
+	nodes    []string
+	ids      []instanceID
+	views    map[model.Service][]view
 	lives    map[instanceID][]life
 	silences map[instanceID][]silence
 }
 
-// life is a stretch in which an instance was beating for certain.
+// life is a period in which an instance was certainly beating.
 type life struct {
-	// since it must be listed; healthy until the first limit, listed until the second.
+	// From since on, the instance must be healthy until healthyUntil and listed until listedUntil.
 	since, healthyUntil, listedUntil time.Duration
 	// lastBeat is its last sign of life.
 	lastBeat action
 }
 
-// silence is a stretch in which nothing was sent for an instance.
+// silence is a period in which nothing was sent for an instance.
 type silence struct {
 	id instanceID
-	// answered is when the last sign of life before it was acknowledged, arrived when the last of all can have arrived
-	// at the latest.
+	// answered is when the last sign of life was acknowledged. arrived is the latest time at which any can have
+	// arrived.
 	answered, arrived time.Duration
 	// until is when the next sign of life, or a deregistration, was sent.
 	until time.Duration
@@ -138,12 +137,12 @@ func newExpiries(in Input) expiries {
 	return e
 }
 
-// livesOf joins acknowledged signs of life that follow each other fast enough. A deregistration ends a life.
+// livesOf merges acknowledged signs of life that are close enough together. A deregistration ends a life.
 func livesOf(actions []action, t times, bounds Bounds) []life {
 	healthy := soonest(bounds.UnhealthyAfter)
 	listed := soonest(bounds.RemovedAfter)
 	var lives []life
-	var dead time.Duration // until which a deregistration may still take effect
+	var dead time.Duration // a deregistration may take effect until then
 	for _, a := range actions {
 		if a.call == model.Deregister {
 			dead = max(dead, lateUntil(a, t))
@@ -165,8 +164,7 @@ func livesOf(actions []action, t times, bounds Bounds) []life {
 	return lives
 }
 
-// silencesOf returns the stretches between signs of life, whatever became of them, that are long enough for something
-// to expire.
+// silencesOf returns the gaps between signs of life, acknowledged or not, that are long enough for an expiry.
 func silencesOf(actions []action, end time.Duration, bounds Bounds) []silence {
 	var all []silence
 	var open *silence
@@ -198,8 +196,7 @@ func silencesOf(actions []action, end time.Duration, bounds Bounds) []silence {
 	return all
 }
 
-// early explains why a view shows an instance as unhealthy, or no longer, although it was heard of lately; "" if it
-// does not.
+// early returns why it is too early for a view to show an instance as unhealthy or absent, or "".
 func (e expiries) early(id instanceID, v view) string {
 	instance, listed := v.find(id.key)
 	if listed && instance.Healthy || !e.times.connected(v.asked, v.answered) {
@@ -219,9 +216,8 @@ func (e expiries) early(id instanceID, v view) string {
 	return ""
 }
 
-// late looks at an instance in a view after which it must have turned unhealthy, or be gone. It returns the silence
-// that the view is in the time of, whether the instance must be gone or is, and why the view is wrong; an empty silence
-// if the view demands nothing.
+// late checks a view that is past an expiry deadline. It returns the silence that the view falls in, whether the
+// instance is or must be gone, and why the view is wrong. The silence is zero if no deadline applies.
 func (e expiries) late(id instanceID, v view) (s silence, gone bool, why string) {
 	if !e.times.connected(v.asked, v.answered) {
 		return silence{}, false, ""
@@ -231,7 +227,7 @@ func (e expiries) late(id instanceID, v view) (s silence, gone bool, why string)
 		if v.answered >= s.until || v.asked <= s.arrived {
 			continue
 		}
-		// Whoever counts the beats may have begun anew with the calm.
+		// The responsible node may have restarted its timer after a fault.
 		since := max(s.arrived, e.times.connectedSince(v.asked))
 		removed := since + e.bounds.RemovedAfter + e.bounds.ExpirySlack
 		unhealthy := since + e.bounds.UnhealthyAfter + e.bounds.ExpirySlack
@@ -251,9 +247,8 @@ func (e expiries) late(id instanceID, v view) (s silence, gone bool, why string)
 	return silence{}, false, ""
 }
 
-// unprotected reports whether a list shows health as it is. A registry with Nacos's protection shows all instances as
-// healthy once so few are that callers would overwhelm them, and a threshold of 0 protects a service of which none is:
-// so some other instance of the service must be beating for certain.
+// unprotected reports whether a view shows true health. Nacos's protect threshold lists all instances as healthy when
+// too few are; at 0 it does so when none is. So another instance of the service must certainly be beating.
 func (e expiries) unprotected(id instanceID, v view) bool {
 	for _, instance := range v.listed {
 		other := instanceID{id.service, instance.Key()}
@@ -269,8 +264,8 @@ func (e expiries) unprotected(id instanceID, v view) bool {
 	return false
 }
 
-// expiryTime is how long after the last answered beat a node was first seen to list an instance as unhealthy, and not
-// at all; 0 where it was not seen.
+// expiryTime is the time from the last answered beat until a node was seen to list an instance as unhealthy, and to
+// drop it. 0 means not observed.
 type expiryTime struct {
 	silence   silence
 	node      string

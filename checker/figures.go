@@ -14,19 +14,19 @@ import (
 // FiguresFormat is the version of figures.json that this code writes. Older versions stay readable.
 const FiguresFormat = 1
 
-// Figures are what one run measured: figures.json. Times are in milliseconds, units stand last in names.
+// Figures are the measurements of one run, stored in figures.json. Times are in milliseconds.
 type Figures struct {
 	Format int `json:"format"`
-	// Operations of each kind that there were any of, in the order of Kinds.
+	// Operations has an entry for each kind that occurred, in the order of Kinds.
 	Operations []OperationFigures `json:"operations,omitempty"`
-	// Failovers, one for each strike that hit the leader and after which another node became leader.
+	// Failovers has an entry for each strike on the leader after which another node was elected.
 	Failovers []Failover `json:"failovers,omitempty"`
-	// Convergence is how long after the last fault all nodes listed the same ephemeral instances; absent without a
-	// fault, or if they were not seen to.
+	// Convergence is the time from the last fault until all nodes listed the same ephemeral instances. It is nil
+	// without a fault, or if convergence was not observed.
 	Convergence *float64 `json:"convergence_ms,omitempty"`
-	// Expiries, one for each node that saw a silent instance expire while no fault was in force.
+	// Expiries has an entry for each node that expired a silent instance while no fault was in force.
 	Expiries []ExpiryFigures `json:"expiries,omitempty"`
-	// Cuts, one for each cut that was struck.
+	// Cuts has an entry for each cut that had an effect.
 	Cuts []CutFigures `json:"cuts,omitempty"`
 	// Silent are the nodes that answered nobody for a second or more.
 	Silent []NodeUnavailability `json:"silent_nodes,omitempty"`
@@ -43,15 +43,14 @@ type OperationFigures struct {
 	OK      int `json:"ok_count"`
 	Failed  int `json:"failed_count"`
 	Unknown int `json:"unknown_count"`
-	// Latency of those that succeeded; absent if none did.
+	// Latency covers the successful operations. It is nil if there are none.
 	Latency *Latency `json:"latency,omitempty"`
-	// Unavailable is when none succeeded anywhere, NodesUnavailable when none succeeded at one node, in the order of
-	// nodes.
+	// Unavailable covers the whole cluster. NodesUnavailable covers each node, in order.
 	Unavailable      Unavailability       `json:"unavailable"`
 	NodesUnavailable []NodeUnavailability `json:"nodes_unavailable,omitempty"`
 }
 
-// Latency of operations, from invocation to answer as the client saw it. Percentiles are by nearest rank.
+// Latency is the time from invocation to answer at the client. Percentiles are by nearest rank.
 type Latency struct {
 	P50 float64 `json:"p50_ms"`
 	P95 float64 `json:"p95_ms"`
@@ -59,17 +58,16 @@ type Latency struct {
 	Max float64 `json:"max_ms"`
 }
 
-// Unavailability are the windows in which operations of one kind were tried and none succeeded.
+// Unavailability holds the windows in which operations were tried and none succeeded.
 type Unavailability struct {
 	Total   float64 `json:"total_ms"`
 	Longest float64 `json:"longest_ms"`
-	// Windows in the order of time.
+	// Windows are sorted by time.
 	Windows []Window `json:"windows,omitempty"`
 }
 
-// Window is a stretch without a success. It begins with the first operation since the last success that was given up
-// before the next, or that was still waiting after a second; and it ends with the next success, or else when the last
-// operation was given up.
+// Window is a period without a success. It opens with the first operation after a success that fails before the next
+// success, or waits for a second or more. It closes at the next success, or else at the last failure.
 type Window struct {
 	From float64 `json:"from_ms"`
 	To   float64 `json:"to_ms"`
@@ -96,8 +94,8 @@ type Failover struct {
 	Write *float64 `json:"write_ms,omitempty"`
 }
 
-// ExpiryFigures say how long after the last answered beat a node was first seen to list an instance as unhealthy, and
-// no longer to list it; absent where it was not seen to.
+// ExpiryFigures hold the time from the last answered beat until a node was seen to list an instance as unhealthy, and
+// to drop it. A time that was not observed is nil.
 type ExpiryFigures struct {
 	Node      string   `json:"node"`
 	Service   string   `json:"service"`
@@ -108,7 +106,7 @@ type ExpiryFigures struct {
 
 // Figure is one number of a run, for comparing it with others.
 type Figure struct {
-	// Name is stable, its unit last: "persistent_write_latency_p99_ms".
+	// Name is stable and ends in the unit: "persistent_write_latency_p99_ms".
 	Name  string  `json:"name"`
 	Value float64 `json:"value"`
 	// Unit is "ms" or "operations".
@@ -118,7 +116,7 @@ type Figure struct {
 
 // Measure returns the figures of a run. What did not happen is left out, not zero.
 func Measure(in Input) Figures {
-	in = in.apart()
+	in = in.indexed()
 	in.Bounds = in.Bounds.OrDefaults()
 	figures := Figures{Format: FiguresFormat, Failovers: failovers(in), Convergence: convergenceOf(in)}
 	operations := in.operations()
@@ -142,7 +140,7 @@ func Measure(in Input) Figures {
 	return figures
 }
 
-// operationFigures returns the figures of operations of one kind, in the order of invocation.
+// operationFigures measures operations of one kind, which must be sorted by invocation.
 func operationFigures(kind Kind, operations []*model.Operation, nodes []string) OperationFigures {
 	figures := OperationFigures{Kind: kind, Unavailable: unavailability(operations)}
 	var latencies []time.Duration
@@ -175,13 +173,13 @@ func operationFigures(kind Kind, operations []*model.Operation, nodes []string) 
 	return figures
 }
 
-// percentile of sorted values by nearest rank: the smallest value that so many per cent of all do not exceed.
+// percentile returns the nearest-rank percentile of sorted values.
 func percentile(sorted []time.Duration, percent int) time.Duration {
 	rank := (len(sorted)*percent + 99) / 100
 	return sorted[max(rank, 1)-1]
 }
 
-// unavailability finds the windows of operations of one kind, which are in the order of invocation. See Window.
+// unavailability finds the windows among operations sorted by invocation. See Window.
 //
 //	ok  [--]                    [--]
 //	               [--- given up
@@ -194,7 +192,7 @@ func unavailability(operations []*model.Operation) Unavailability {
 	var lastSuccess time.Duration
 	from, givenUp := never, time.Duration(0) // of the window that is open, if from is not never
 	closeAt := func(to time.Duration) {
-		// The first that was tried since the last success has been waiting all the time.
+		// The first operation since the last success has been waiting throughout.
 		first, _ := slices.BinarySearchFunc(operations, lastSuccess, func(o *model.Operation, t time.Duration) int {
 			return cmp.Compare(o.Invoked.T, t)
 		})
@@ -250,7 +248,7 @@ func failovers(in Input) []Failover {
 	return found
 }
 
-// firstWrite returns how long after a strike the first persistent write was acknowledged that was invoked after it.
+// firstWrite returns the time from a strike until a persistent write invoked after it was acknowledged, or nil.
 func firstWrite(in Input, strike time.Duration) *float64 {
 	first := never
 	for _, o := range in.operations() {
@@ -262,11 +260,10 @@ func firstWrite(in Input, strike time.Duration) *float64 {
 	if first == never {
 		return nil
 	}
-	ms := milliseconds(first - strike)
-	return &ms
+	return new(milliseconds(first - strike))
 }
 
-// convergenceOf returns how long after the last fault views had become alike.
+// convergenceOf returns Figures.Convergence.
 func convergenceOf(in Input) *float64 {
 	times := timesOf(in)
 	ephemeral := in.record(true)
@@ -279,8 +276,7 @@ func convergenceOf(in Input) *float64 {
 	if instances == 0 || unobserved(in, observed, at) != "" {
 		return nil
 	}
-	ms := milliseconds(at - times.healed)
-	return &ms
+	return new(milliseconds(at - times.healed))
 }
 
 // Values returns the figures that are worth comparing between runs, in a fixed order.
@@ -303,47 +299,35 @@ func (f Figures) Values() []Figure {
 		add(o.Unavailable.Total, "ms", true, "%s_unavailable_total_ms", o.Kind)
 		add(o.Unavailable.Longest, "ms", true, "%s_unavailable_longest_ms", o.Kind)
 	}
-	elected, written := worst{}, worst{}
+	var elected, written, unhealthy, removed *float64
 	for _, failover := range f.Failovers {
-		elected.take(&failover.Elected)
-		written.take(failover.Write)
+		elected, written = larger(elected, &failover.Elected), larger(written, failover.Write)
 	}
-	if elected.any {
-		add(elected.value, "ms", true, "election_ms")
-	}
-	if written.any {
-		add(written.value, "ms", true, "failover_ms")
-	}
-	if f.Convergence != nil {
-		add(*f.Convergence, "ms", true, "convergence_ms")
-	}
-	unhealthy, removed := worst{}, worst{}
 	for _, e := range f.Expiries {
-		unhealthy.take(e.Unhealthy)
-		removed.take(e.Removed)
+		unhealthy, removed = larger(unhealthy, e.Unhealthy), larger(removed, e.Removed)
 	}
-	if unhealthy.any {
-		add(unhealthy.value, "ms", true, "expiry_unhealthy_max_ms")
+	addTime := func(name string, ms *float64) {
+		if ms != nil {
+			add(*ms, "ms", true, "%s_ms", name)
+		}
 	}
-	if removed.any {
-		add(removed.value, "ms", true, "expiry_removed_max_ms")
-	}
+	addTime("election", elected)
+	addTime("failover", written)
+	addTime("convergence", f.Convergence)
+	addTime("expiry_unhealthy_max", unhealthy)
+	addTime("expiry_removed_max", removed)
 	return values
 }
 
-// worst is the largest of some values, if there were any.
-type worst struct {
-	value float64
-	any   bool
-}
-
-func (w *worst) take(value *float64) {
-	if value != nil {
-		w.value, w.any = max(w.value, *value), true
+// larger returns the larger of two optional values.
+func larger(a, b *float64) *float64 {
+	if a == nil || b != nil && *b > *a {
+		return b
 	}
+	return a
 }
 
-// milliseconds to the microsecond.
+// milliseconds converts d, rounded to the microsecond.
 func milliseconds(d time.Duration) float64 { return rounded(float64(d) / float64(time.Millisecond)) }
 
 func rounded(ms float64) float64 { return math.Round(ms*1000) / 1000 }
@@ -352,6 +336,5 @@ func unlessZero(d time.Duration) *float64 {
 	if d == 0 {
 		return nil
 	}
-	ms := milliseconds(d)
-	return &ms
+	return new(milliseconds(d))
 }

@@ -11,8 +11,8 @@ import (
 // VerdictsFormat is the version of verdicts.json that this code writes. Older versions stay readable.
 const VerdictsFormat = 1
 
-// Judgement is what a run folder must hold, in the details of run.json, so that the run can be judged again without the
-// catalog that it came from. A scenario's own JSON has these fields among others.
+// Judgement is the part of a scenario that checkers need. It is read from the details in run.json, so that a run can be
+// judged without the catalog.
 type Judgement struct {
 	Bounds    Bounds      `json:"bounds,omitzero"`
 	Sometimes []Condition `json:"sometimes,omitempty"`
@@ -36,15 +36,14 @@ func ReadVerdicts(folder run.Folder) ([]Verdict, error) {
 	return verdicts, err
 }
 
-// ReadStory reads what verdicts.json tells of the run, besides the verdicts. Its error is that of ReadVerdicts.
+// ReadStory is like ReadVerdicts, but also returns the run's story.
 func ReadStory(folder run.Folder) ([]Sentence, []Verdict, error) {
 	var file verdictsFile
 	if err := folder.ReadJSON(run.VerdictsFile, &file); err != nil {
 		return nil, nil, err
 	}
-	if file.Format < 1 || file.Format > VerdictsFormat {
-		return nil, nil, fmt.Errorf("%s: format %d: this build reads formats 1 to %d",
-			folder.Path(run.VerdictsFile), file.Format, VerdictsFormat)
+	if err := folder.CheckFormat(run.VerdictsFile, file.Format, VerdictsFormat); err != nil {
+		return nil, nil, err
 	}
 	return file.Story, file.Verdicts, nil
 }
@@ -60,14 +59,13 @@ func ReadFigures(folder run.Folder) (Figures, error) {
 	if err := folder.ReadJSON(run.FiguresFile, &figures); err != nil {
 		return Figures{}, err
 	}
-	if figures.Format < 1 || figures.Format > FiguresFormat {
-		return Figures{}, fmt.Errorf("%s: format %d: this build reads formats 1 to %d",
-			folder.Path(run.FiguresFile), figures.Format, FiguresFormat)
+	if err := folder.CheckFormat(run.FiguresFile, figures.Format, FiguresFormat); err != nil {
+		return Figures{}, err
 	}
 	return figures, nil
 }
 
-// ReadInput reads from a run folder what checkers look at, and what the scenario expects of it.
+// ReadInput reads the checkers' input and the expected outcomes from a run folder. It fails if the folder is damaged.
 func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 	in := Input{Folder: folder}
 	var err error
@@ -105,14 +103,14 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 	return in, expected, nil
 }
 
-// JudgeFolder judges the run in a folder by what the folder itself says of bounds and expectations, and writes
-// verdicts.json and figures.json into it. It can be repeated at any time.
+// JudgeFolder judges a run by the bounds and expectations in its folder, and writes verdicts.json and figures.json
+// there. It can be repeated at any time.
 func JudgeFolder(ctx context.Context, folder run.Folder) ([]Verdict, Figures, error) {
 	in, expected, err := ReadInput(folder)
 	if err != nil {
 		return nil, Figures{}, fmt.Errorf("judging %s: %w", folder, err)
 	}
-	in = in.apart()
+	in = in.indexed()
 	verdicts, figures := Judge(ctx, in, expected), Measure(in)
 	told := verdictsFile{Format: VerdictsFormat, Story: Tell(in, verdicts), Verdicts: verdicts}
 	if err := folder.WriteJSON(run.VerdictsFile, told); err != nil {

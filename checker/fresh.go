@@ -10,8 +10,8 @@ import (
 	"muster/model"
 )
 
-// fresh judges whether reads of a key show what was written well before them. Servers that let every replica answer do
-// not promise more; revisions, which grow with every write, tell what is older:
+// fresh judges bounded staleness: a read must show what was written Bounds.Sync before it. Servers that let any replica
+// answer promise no more. Revisions give the order of writes:
 //
 //	put a  [---]  revision 7
 //	put b         [---]  revision 8
@@ -20,7 +20,7 @@ func fresh(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Fresh, Guarantee: fmt.Sprintf(
 		"A read shows no past: whoever reads a key finds what was acknowledged %s before, or something newer.",
 		bound(in.Bounds.Sync))}
-	writes := map[string][]*model.Operation{} // of each key, acknowledged ones in the order of revisions
+	writes := map[string][]*model.Operation{} // acknowledged, by key, sorted by revision
 	for _, o := range acknowledgedWrites(in) {
 		if o.Completed.Data.Revision > 0 {
 			writes[o.Invoked.Data.Key] = append(writes[o.Invoked.Data.Key], o)

@@ -9,8 +9,8 @@ import (
 	"muster/model"
 )
 
-// ghost judges whether ephemeral instances go away: those that were deregistered, and those whose client has fallen
-// silent. What observers see while faults are in force, and until they have been got over, does not count.
+// ghost judges whether ephemeral instances disappear after they are deregistered or their client falls silent. Views
+// taken during faults and the recovery after them are ignored.
 //
 //	beat      deregister [--] acknowledged         nothing sent after it
 //	                         |<-Sync->|== no list may show it ==
@@ -19,8 +19,10 @@ import (
 //	              |<-RemovedAfter + ExpirySlack->|== no list may show it ==
 func ghost(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: NoGhost, Guarantee: fmt.Sprintf(
-		"No node lists an ephemeral instance %s after its deregistration was acknowledged, or %s after its client's last sign of life, "+
-			"except while a fault is in force and %s after it. A deregistration may die with a node before it has spread.",
+		"No node lists an ephemeral instance %s after its deregistration was acknowledged, "+
+			"or %s after its client's last sign of life, "+
+			"except while a fault is in force and %s after it. "+
+			"A deregistration may die with a node before it has spread.",
 		bound(in.Bounds.Sync), bound(in.Bounds.RemovedAfter+in.Bounds.ExpirySlack), bound(in.Bounds.Converge))}
 	times := timesOf(in)
 	ephemeral := in.record(true)
@@ -30,7 +32,7 @@ func ghost(_ context.Context, in Input) Verdict {
 	}
 	actions, ids := ephemeral.byInstance()
 	views, services := byService(observed)
-	judged, ghosts := map[instanceID]bool{}, accusations{verdict: &verdict}
+	judged, ghosts := map[instanceID]bool{}, wrongViews{verdict: &verdict}
 	for _, id := range ids {
 		absent := absencesOf(actions[id], times, in.Bounds)
 		for _, v := range views[id.service] {
@@ -72,18 +74,17 @@ func ghost(_ context.Context, in Input) Verdict {
 	return verdict.holds("%s gone from every list", counted(len(judged), "deregistered or silent instance"))
 }
 
-// absences say when one instance must not stand in a list.
+// absences determines when an instance must not be listed.
 type absences struct {
 	actions []action
-	// arrived is, at each action, when the last sign of life until then can have arrived at the latest.
+	// arrived[i] is the latest possible arrival of a sign of life among actions[:i+1].
 	arrived []time.Duration
 	offs    []deregistered
 	times   times
 	bounds  Bounds
 }
 
-// deregistered is an acknowledged deregistration, and when the first registration was sent that may have taken effect
-// after it.
+// deregistered is an acknowledged deregistration. revived is when the first registration that may follow it was sent.
 type deregistered struct {
 	action
 	revived time.Duration
@@ -92,7 +93,7 @@ type deregistered struct {
 func absencesOf(actions []action, t times, bounds Bounds) absences {
 	all := absences{actions: actions, times: t, bounds: bounds}
 	var last time.Duration
-	revives := 0 // the first action that may revive; for a later deregistration it is never an earlier one
+	revives := 0 // index of the first action that may revive the instance; it only grows
 	for _, a := range actions {
 		if signOfLife(a) {
 			last = max(last, a.returned)
@@ -118,12 +119,12 @@ func absencesOf(actions []action, t times, bounds Bounds) absences {
 	return all
 }
 
-// gone reports whether the instance must not stand in a view, and which deregistration is the reason, if one is.
+// gone reports whether the instance must be absent from a view. If a deregistration is the reason, it returns that too.
 func (all absences) gone(v view) (gone bool, off *deregistered) {
 	if !heardBefore(all.actions, v.answered) {
 		return true, nil
 	}
-	// A fault that ended since may have brought a forgotten copy back to life, which then has to expire once more.
+	// The end of a fault may have revived a stale copy, which has to expire again.
 	last := max(all.arrived[sent(all.actions, v.answered)-1], all.times.connectedSince(v.asked))
 	if v.asked > last+all.bounds.RemovedAfter+all.bounds.ExpirySlack {
 		return true, nil
@@ -137,7 +138,7 @@ func (all absences) gone(v view) (gone bool, off *deregistered) {
 	return false, nil
 }
 
-// why returns in words why the instance must be gone from a view.
+// why explains why the instance must be absent from a view.
 func (all absences) why(v view, off *deregistered) string {
 	switch {
 	case !heardBefore(all.actions, v.answered):

@@ -167,7 +167,7 @@ func BenchmarkJudgeHour(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		taken := in.apart()
+		taken := in.indexed()
 		for _, verdict := range Judge(context.Background(), taken, expected) {
 			require.Equal(b, Holds, verdict.Outcome, verdict)
 		}

@@ -18,7 +18,7 @@ func All() []Checker {
 	}
 }
 
-// judge is a Checker that needs nothing but a function.
+// judge adapts a function to Checker.
 type judge struct {
 	property Property
 	check    func(context.Context, Input) Verdict
@@ -28,10 +28,10 @@ func (j judge) Property() Property { return j.property }
 
 func (j judge) Check(ctx context.Context, in Input) Verdict { return j.check(ctx, in) }
 
-// Judge judges a run by the checkers of the expected properties, in the order of Properties. Zero bounds mean the
-// defaults. A property that no checker knows is Undecided.
+// Judge runs the checkers of the expected properties, in the order of Properties. Zero bounds mean the defaults. An
+// unknown property is Undecided, and so is one that held in an interrupted run.
 func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdict {
-	in = in.apart()
+	in = in.indexed()
 	in.Bounds = in.Bounds.OrDefaults()
 	var verdicts []Verdict
 	known := map[Property]bool{}
@@ -42,7 +42,7 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 			continue
 		}
 		verdict := check(ctx, checker, in)
-		if in.Run.Interrupted != "" && verdict.Outcome == Holds { // nobody knows what would have come
+		if in.Run.Interrupted != "" && verdict.Outcome == Holds {
 			verdict = verdict.undecided("the run was interrupted: as far as it got, %s", verdict.Reason)
 		}
 		verdict.Expected = outcome

@@ -11,16 +11,17 @@ import (
 	"muster/model/run"
 )
 
-// kept judges whether a node goes on listing the instances whose beats it acknowledges. A takeover, a heal or the
-// return of another node is no reason to drop one. Unlike other checkers it looks while faults are in force, too. It
-// excuses only a node that was struck itself, and times in which clocks lie.
+// kept judges whether a node keeps listing the instances whose beats it acknowledges. A takeover, a heal or another
+// node's return is no reason to drop one. Unlike other checkers it also applies during faults. Only clock faults and
+// faults of the node itself are excused.
 //
 //	at one node:  beat      beat      beat        beat (acknowledged, each within UnhealthyAfter of the one before)
 //	              |<-- Converge -->|               |<- UnhealthyAfter ->|                 it is listed as healthy there
 //	                               |               |<-        RemovedAfter        ->|     it is listed there
 func kept(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Kept, Guarantee: fmt.Sprintf(
-		"A node lists an instance for %s after each beat that it acknowledged, and for %s as healthy, once it has acknowledged them for %s; "+
+		"A node lists an instance for %s after each beat that it acknowledged, and for %s as healthy, "+
+			"once it has acknowledged them for %s; "+
 			"faults of other nodes and of links are no excuse.",
 		bound(in.Bounds.RemovedAfter), bound(in.Bounds.UnhealthyAfter), bound(in.Bounds.Converge))}
 	times := timesOf(in)
@@ -36,7 +37,7 @@ func kept(_ context.Context, in Input) Verdict {
 			}
 		}
 	}
-	looks, dropped := 0, accusations{verdict: &verdict}
+	looks, dropped := 0, wrongViews{verdict: &verdict}
 	for _, service := range services {
 		for _, v := range views[service] {
 			for _, of := range heard[place{service, v.node}] {
@@ -51,8 +52,8 @@ func kept(_ context.Context, in Input) Verdict {
 				if listed && (instance.Healthy || silent >= soonest(in.Bounds.UnhealthyAfter)) {
 					continue
 				}
-				dropped.add(v, id, "lists %s of %s, of which it took a beat %s before",
-					look(v, id.key), id.key, seconds(silent))
+				dropped.add(v, id, "%s, of which it took a beat %s before",
+					listsAs(id.key, look(v, id.key)), seconds(silent))
 			}
 		}
 	}
@@ -66,22 +67,21 @@ func kept(_ context.Context, in Input) Verdict {
 	return verdict.holds("%s at nodes that take beats show the instance", counted(looks, "list"))
 }
 
-// beats are the signs of life of one instance that one node acknowledged, one soon enough after the other; the first of
-// them at from, the last one sent at last.
+// beats is an unbroken series of signs of life that one node acknowledged. The first was answered at from, and the
+// latest was sent at last.
 type beats struct{ from, last time.Duration }
 
 // heardBeats are the signs of life of one instance that one node acknowledged, and its deregistrations.
 type heardBeats struct {
 	id      instanceID
 	actions []action
-	// returned is, at each action, when the last until then had returned, and after is what they had come to then.
+	// returned[i] is when all of actions[:i+1] had returned. after[i] is the series at that point.
 	returned []time.Duration
 	after    []beats
 	bounds   Bounds
 }
 
-// beatsOf returns what each node heard of an instance. What comes after a deregistration that may still take effect
-// does not count.
+// beatsOf returns what each node heard of an instance, up to the first deregistration with an unknown outcome.
 func beatsOf(actions []action, bounds Bounds) map[string]heardBeats {
 	at := map[string]heardBeats{}
 	for _, a := range actions {
@@ -98,8 +98,9 @@ func beatsOf(actions []action, bounds Bounds) map[string]heardBeats {
 			}
 			last = max(last, a.returned)
 			b = b.and(a, bounds)
-			heard.actions, heard.returned, heard.after = append(heard.actions, a),
-				append(heard.returned, last), append(heard.after, b)
+			heard.actions = append(heard.actions, a)
+			heard.returned = append(heard.returned, last)
+			heard.after = append(heard.after, b)
 			if a.call == model.Deregister && !a.acknowledged() {
 				break
 			}
@@ -109,7 +110,7 @@ func beatsOf(actions []action, bounds Bounds) map[string]heardBeats {
 	return at
 }
 
-// and returns the beats with one more action, whose answer has come.
+// and returns the series after one more answered action.
 func (b beats) and(a action, bounds Bounds) beats {
 	switch {
 	case a.call == model.Deregister:
@@ -120,9 +121,8 @@ func (b beats) and(a action, bounds Bounds) beats {
 	return beats{a.returned, a.invoked}
 }
 
-// before returns the beats that the node had acknowledged when a view of its was asked for. They must be so fresh that
-// the node cannot have removed the instance when it answered; and nobody may have asked for something else since the
-// first of them.
+// before returns the series that the node had acknowledged when v was requested. beating is false if the instance may
+// have expired or been deregistered by the time of the answer.
 func (h heardBeats) before(v view) (b beats, beating bool) {
 	settled := sort.Search(len(h.returned), func(i int) bool { return h.returned[i] > v.asked })
 	if settled > 0 {
@@ -142,8 +142,7 @@ func (h heardBeats) before(v view) (b beats, beating bool) {
 	return b, b != beats{} && v.answered-b.last < soonest(h.bounds.RemovedAfter)
 }
 
-// strikes are the stretches in which a node may have forgotten what it knew, or time was wrong, by node; "" stands for
-// all.
+// strikes holds, by node, the periods in which kept excuses it. The key "" applies to all nodes.
 type strikes map[string][]span
 
 func strikesOn(in Input, t times) strikes {
@@ -170,7 +169,7 @@ func strikesOn(in Input, t times) strikes {
 	return on
 }
 
-// between reports whether a node was struck, or got over it, between two moments.
+// between reports whether a node is excused at any time in [from, to].
 func (on strikes) between(node string, from, to time.Duration) bool {
 	for _, name := range []string{node, ""} {
 		for _, stretch := range on[name] {

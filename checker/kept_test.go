@@ -22,11 +22,11 @@ func TestKept(t *testing.T) {
 	tell(t, Kept, []chapter{
 		{"its node lists it", beating(60).observes("n1", 30, 60, a), Holds, "60 lists"},
 		{"its node drops it", beating(60).observes("n1", 30, 40, a).observes("n1", 40, 41).observes("n1", 41, 60, a),
-			Violated, "n1 lists nothing of 10.0.0.1:80#DEFAULT, of which it took a beat 5.010 s before"},
+			Violated, "n1 does not list 10.0.0.1:80#DEFAULT, of which it took a beat 5.010 s before"},
 		{"its node calls it unhealthy", beating(60).observes("n1", 30, 60, sick(a)), Violated, "unhealthy"},
 		{"another node drops it", beating(60).observes("n1", 30, 60, a).observes("n2", 30, 60), Holds, "60 lists"},
 		{"a cut is no excuse", struck(beating(60), "isolate").observes("n1", 30, 45, a).observes("n1", 45, 60),
-			Violated, "n1 lists nothing"},
+			Violated, "n1 does not list"},
 		{"a crash is",
 			struck(beating(60), "crash").observes("n1", 30, 40, a).observes("n1", 45, 60), Holds, "20 lists"},
 		{"lying clocks are",
@@ -37,7 +37,7 @@ func TestKept(t *testing.T) {
 				observes("n1", 55, 69, sick(a)).observes("n1", 70, 90), Holds, ""},
 		{"it fell silent, and was removed at once",
 			ephemeralStory(90).registers("c1", a, 1, 1.1).beats("c1", a, 5, 40).observes("n1", 40, 54, a).
-				observes("n1", 55, 90), Violated, "lists nothing"},
+				observes("n1", 55, 90), Violated, "does not list"},
 		{"it was deregistered", beating(35).deregisters("c1", a, 36, 36.1).observes("n1", 30, 35, a).
 			observes("n1", 37, 60), Holds, "10 lists"},
 		{"it may have been deregistered",

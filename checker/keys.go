@@ -14,28 +14,27 @@ import (
 	"muster/model"
 )
 
-// keys judges whether each key of a store behaves as a register of one machine: its writes, swaps and reads have an
-// order in which every read shows what was written last, and every swap found the revision that it expected. An
-// operation takes effect between its invocation and its answer; a write without an answer at any time later, or never.
+// keys judges whether each key of a store is a linearizable register with compare-and-swap. An operation takes effect
+// between its invocation and its answer. An unanswered write may take effect at any later time, or never.
 func keys(ctx context.Context, in Input) Verdict {
 	verdict := Verdict{
 		Property: KeysLinearizable,
 		Guarantee: "Writes and reads of each key behave as if one machine did them one at a time, each between its " +
 			"invocation and its answer.",
 	}
-	touches, reads := touchesOf(in)
+	ops, reads := keyOpsOf(in)
 	if reads == 0 {
 		return verdict.undecided("no read of a key was answered: there is nothing to order")
 	}
 	all := 0
-	var wrong, tired []string
-	for _, key := range sortedKeys(touches, strings.Compare) {
-		of := touches[key]
+	var wrong, exhausted []string
+	for _, key := range sortedKeys(ops, strings.Compare) {
+		of := ops[key]
 		all += len(of)
 		b := newBudget(ctx, maximumSteps, time.Now().Add(in.Bounds.Linearize))
 		switch orderOf(of, b) {
 		case gaveUp:
-			tired = append(tired, key)
+			exhausted = append(exhausted, key)
 		case unordered:
 			wrong = append(wrong, key)
 			if e, ok := unexplainedRead(of, b); ok {
@@ -43,31 +42,32 @@ func keys(ctx context.Context, in Input) Verdict {
 			}
 		}
 	}
-	of := fmt.Sprintf("%s on %s", counted(all, "operation"), counted(len(touches), "key"))
+	of := fmt.Sprintf("%s on %s", counted(all, "operation"), counted(len(ops), "key"))
 	switch {
 	case len(wrong) > 0:
 		const reason = "of %s, those on %s have no order that one machine could have done them in"
 		return verdict.violated(reason, of, listOf(wrong))
-	case len(tired) > 0:
-		return verdict.undecided("of %s, those on %s have too many possible orders to try them all", of, listOf(tired))
+	case len(exhausted) > 0:
+		return verdict.undecided("of %s, those on %s have too many possible "+
+			"orders to try them all", of, listOf(exhausted))
 	}
 	return verdict.holds("%s, %s among them, have an order that explains every read", of, counted(reads, "read"))
 }
 
-// touch is an operation on one key.
-type touch struct {
+// keyOp is an operation on one key.
+type keyOp struct {
 	*model.Operation
 	reads bool
-	// value that is written or was read; "" if the key is gone.
+	// value is what was written or read; "" if the key is absent.
 	value string
-	// swaps: it writes only if the value is expected.
+	// swaps: it writes only if the current value equals expected.
 	swaps    bool
 	expected string
 }
 
-// touchesOf returns the operations on each key that did or may have done something, in the order of invocation, and how
-// many of them are reads.
-func touchesOf(in Input) (map[string][]touch, int) {
+// keyOpsOf returns, by key, the operations that matter for linearizability, in the order of invocation. It also counts
+// the reads.
+func keyOpsOf(in Input) (map[string][]keyOp, int) {
 	written := map[uint64]string{} // by revision
 	for _, o := range acknowledgedWrites(in) {
 		written[o.Completed.Data.Revision] = o.Invoked.Data.Value
@@ -80,16 +80,16 @@ func touchesOf(in Input) (map[string][]touch, int) {
 			}
 		}
 	}
-	touches, reads := map[string][]touch{}, 0
+	ops, reads := map[string][]keyOp{}, 0
 	for _, o := range in.operations() {
 		asked := o.Invoked.Data
 		if asked == nil || asked.Key == "" || o.Completed.Phase == model.Fail {
 			continue
 		}
 		if o.Completed.Phase != model.OK && asked.Value != "" && !shown[asked.Value] {
-			continue // it explains nothing and may never have happened, but would double the orders to try
+			continue // no read saw it, so it may never have happened; keeping it would double the search
 		}
-		t := touch{Operation: o, value: asked.Value}
+		t := keyOp{Operation: o, value: asked.Value}
 		switch o.Invoked.Call {
 		case model.Get:
 			if o.Completed.Phase != model.OK || o.Completed.Data == nil {
@@ -107,25 +107,25 @@ func touchesOf(in Input) (map[string][]touch, int) {
 		default:
 			continue
 		}
-		touches[asked.Key] = append(touches[asked.Key], t)
+		ops[asked.Key] = append(ops[asked.Key], t)
 	}
-	return touches, reads
+	return ops, reads
 }
 
-// returned is when an operation had certainly taken effect: never, if it got no answer.
-func (t touch) returned() time.Duration {
+// returned returns the time of the answer, or never.
+func (t keyOp) returned() time.Duration {
 	if t.Completed.Phase != model.OK {
 		return never
 	}
 	return t.Completed.T
 }
 
-// orderOf looks for an order of the operations on one key.
-func orderOf(touches []touch, b *budget) answer {
+// orderOf searches for a linearization of the operations on one key.
+func orderOf(ops []keyOp, b *budget) answer {
 	register := porcupine.Model{
 		Init: func() any { return "" },
 		Step: func(state, input, _ any) (bool, any) {
-			t := input.(*touch)
+			t := input.(*keyOp)
 			switch {
 			case !b.spend():
 				return false, state
@@ -139,8 +139,8 @@ func orderOf(touches []touch, b *budget) answer {
 	}
 	clients := map[string]int{}
 	var operations []porcupine.Operation
-	for i := range touches {
-		t := &touches[i]
+	for i := range ops {
+		t := &ops[i]
 		if _, known := clients[t.Invoked.Client]; !known {
 			clients[t.Invoked.Client] = len(clients)
 		}
@@ -158,13 +158,13 @@ func orderOf(touches []touch, b *budget) answer {
 	return unordered
 }
 
-// unexplainedRead returns the evidence of the first answer that leaves no order.
-func unexplainedRead(touches []touch, b *budget) (Evidence, bool) {
-	answered := slices.DeleteFunc(slices.Clone(touches), func(t touch) bool { return t.returned() == never })
-	slices.SortStableFunc(answered, func(a, b touch) int { return cmp.Compare(a.returned(), b.returned()) })
+// unexplainedRead returns evidence for the first answer that makes the history non-linearizable.
+func unexplainedRead(ops []keyOp, b *budget) (Evidence, bool) {
+	answered := slices.DeleteFunc(slices.Clone(ops), func(t keyOp) bool { return t.returned() == never })
+	slices.SortStableFunc(answered, func(a, b keyOp) int { return cmp.Compare(a.returned(), b.returned()) })
 	at := sort.Search(len(answered), func(i int) bool {
-		var until []touch
-		for _, t := range touches {
+		var until []keyOp
+		for _, t := range ops {
 			switch {
 			case t.returned() <= answered[i].returned():
 				until = append(until, t)
@@ -181,13 +181,13 @@ func unexplainedRead(touches []touch, b *budget) (Evidence, bool) {
 		return Evidence{}, false
 	}
 	t := answered[at]
-	did := fmt.Sprintf("read %q", t.value)
+	did := fmt.Sprintf("read %q of %s", t.value, t.Invoked.Data.Key)
 	if !t.reads {
-		did = fmt.Sprintf("was told that its %s of %q is stored", t.Invoked.Call, t.value)
+		did = fmt.Sprintf("was told that its %s is stored", describeWrite(t.Invoked))
 	}
 	return Evidence{
 		T: t.Completed.T, Client: t.Invoked.Client, Op: t.Invoked.Op, Node: t.Completed.Node,
-		Text: fmt.Sprintf("%s %s of %s, %s: no order of all that was done until then explains it",
-			t.Invoked.Client, did, t.Invoked.Data.Key, between(t.Invoked.T, t.Completed.T)),
+		Text: fmt.Sprintf("%s %s, %s: no order of all that was done until then explains it",
+			t.Invoked.Client, did, between(t.Invoked.T, t.Completed.T)),
 	}, true
 }

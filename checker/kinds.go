@@ -2,10 +2,10 @@ package checker
 
 import "muster/model"
 
-// Kind is a kind of operation, as exercising and figures tell them apart.
+// Kind is a class of operations that is counted and measured separately.
 type Kind string
 
-// The kinds. Observers are no load, so they are of no kind.
+// The kinds. Observers' operations have none.
 const (
 	PersistentWrite  Kind = "persistent_write"
 	LinearizableRead Kind = "linearizable_read"
@@ -13,7 +13,7 @@ const (
 	EphemeralWrite   Kind = "ephemeral_write"
 	EphemeralRead    Kind = "ephemeral_read"
 	Heartbeat        Kind = "beat"
-	// Of servers of keys and streams.
+	// Operations on key-value stores and streams.
 	StoreWrite Kind = "store_write"
 	StoreRead  Kind = "store_read"
 )

@@ -12,9 +12,9 @@ import (
 func oneLeader(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: OneLeader, Guarantee: "No two nodes lead in the same term."}
 	elected := map[float64]run.NodeEvent{}
-	for _, event := range in.Events {
+	for _, event := range leaderEvents(in.Events) {
 		term := event.Number("term")
-		if event.Name != run.EventRaftState || event.Text("state") != "leader" || term == 0 {
+		if term == 0 {
 			continue
 		}
 		switch first, taken := elected[term]; {

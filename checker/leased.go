@@ -10,14 +10,14 @@ import (
 	"muster/model/kv"
 )
 
-// leased judges the keys of leases by the reads of everything:
+// leased judges the lifetime of leased keys by range reads:
 //
 //	grant, renew   [-]  [-]  [-]
 //	TTL                      |---------|--sync--|
 //	its keys          must be there      either   must be gone
 //
-// Renewals count up to the first that was acknowledged too late. A new leader begins each TTL anew, so keys must be
-// gone only after a whole TTL without faults.
+// Renewals count up to the first that was acknowledged too late. A new leader restarts every TTL, so keys must be gone
+// only after a whole TTL without faults.
 func leased(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Leased, Guarantee: fmt.Sprintf(
 		"The keys of a lease stay as long as it is renewed within its TTL, and are gone %s after it has run out.",
@@ -69,14 +69,14 @@ func leased(_ context.Context, in Input) Verdict {
 		of, counted(kept, "time"), counted(expired, "time"))
 }
 
-// lease is one whose grant was acknowledged.
+// lease is a lease whose grant was acknowledged.
 type lease struct {
 	grant   *model.Operation
-	until   time.Duration // it lasts at least so long
+	until   time.Duration // its earliest possible expiry
 	touched time.Duration // when the last attempt to renew it ended
 }
 
-// leasesOf returns the leases of a run, and the reads that tell what became of them.
+// leasesOf returns the leases of a run and the answered range reads.
 func leasesOf(in Input) (leases []*lease, reads []*model.Operation) {
 	numbered := map[int64]*lease{}
 	for _, o := range in.operations() {

@@ -14,14 +14,14 @@ import (
 // linearizability judges whether persistent services behave as if one machine did their operations one at a time, each
 // between its invocation and its answer. Linearizable and LocalReads differ only in which lists they look at.
 //
-// A write of unknown outcome may take effect at any time after its invocation, or never. Failed writes and unanswered
-// lists are left out, and so are observers: they are no load.
+// A write of unknown outcome may take effect at any time after its invocation, or never. Failed writes, unanswered
+// lists and observers are left out.
 type linearizability struct {
 	property  Property
 	guarantee string
-	// judged says which queries count.
+	// judged selects the queries to check.
 	judged func(view) bool
-	// asked says which queries there must be for the run to have tested anything, in words and as a test.
+	// needs selects the queries without which the verdict is Undecided. needed names them.
 	needed string
 	needs  func(view) bool
 }
@@ -30,7 +30,8 @@ func newLinearizable() Checker {
 	linearizable := func(v view) bool { return v.read == model.ReadLinearizable }
 	return linearizability{
 		property: Linearizable,
-		guarantee: "Persistent writes and linearizable reads of each service behave as if one machine did them one at a time, " +
+		guarantee: "Persistent writes and linearizable reads of each service behave as if one machine " +
+			"did them one at a time, " +
 			"each between its invocation and its answer.",
 		judged: linearizable, needed: "linearizable read", needs: linearizable,
 	}
@@ -45,22 +46,17 @@ func newLocalReads() Checker {
 	}
 }
 
-// Property is Linearizable or LocalReads.
+// Property returns Linearizable or LocalReads.
 func (c linearizability) Property() Property { return c.property }
 
-// Check looks for an order of each service's operations.
+// Check searches for a linearization of each service's operations.
 func (c linearizability) Check(ctx context.Context, in Input) Verdict {
 	verdict := Verdict{Property: c.property, Guarantee: c.guarantee}
 	persistent := in.record(false)
-	lists, writes := 0, 0
+	lists, writes := 0, persistent.acknowledgedWrites()
 	for _, v := range persistent.views {
 		if v.call == model.Query && c.needs(v) {
 			lists++
-		}
-	}
-	for _, a := range persistent.actions {
-		if a.acknowledged() && a.call != model.Beat {
-			writes++
 		}
 	}
 	if lists == 0 || writes == 0 {
@@ -69,7 +65,7 @@ func (c linearizability) Check(ctx context.Context, in Input) Verdict {
 	}
 	var found []wrongList
 	operations, wrong, wrongLists := 0, []string{}, 0
-	var tired []string
+	var exhausted []string
 	for _, service := range persistent.services() {
 		steps := stepsOf(persistent, service, c.judged)
 		operations += len(steps)
@@ -80,7 +76,7 @@ func (c linearizability) Check(ctx context.Context, in Input) Verdict {
 			wrongLists += violations
 			found = append(found, evidence...)
 		case gaveUp:
-			tired = append(tired, service.String())
+			exhausted = append(exhausted, service.String())
 		}
 	}
 	of := fmt.Sprintf("%s on %s", counted(operations, "operation"), counted(len(persistent.services()), "service"))
@@ -92,15 +88,14 @@ func (c linearizability) Check(ctx context.Context, in Input) Verdict {
 		}
 		return verdict.violated("of %s, no order explains %s of %s",
 			of, atLeast(wrongLists, "list"), strings.Join(wrong, ", "))
-	case len(tired) > 0:
+	case len(exhausted) > 0:
 		return verdict.undecided("of %s, those on %s have too many possible orders to try them all",
-			of, strings.Join(tired, ", "))
+			of, strings.Join(exhausted, ", "))
 	}
 	return verdict.holds("%s, %s among them, have an order that explains every list", of, counted(lists, c.needed))
 }
 
-// wrongList is the evidence of a list that cannot be right, and how old the news was that it missed, as far as that is
-// known.
+// wrongList is evidence of an impossible list. behind is its staleness, if known.
 type wrongList struct {
 	Evidence
 	behind time.Duration
@@ -111,26 +106,26 @@ func (c linearizability) service(
 	ctx context.Context, in Input, service model.Service, steps []step,
 ) ([]wrongList, int, answer) {
 	deadline := time.Now().Add(in.Bounds.Linearize)
-	// What is wrong for sure needs no search, and shows best what is wrong.
+	// Direct contradictions need no search and make the clearest evidence.
 	if found := contradictions(narrow(steps)); len(found) > 0 {
 		return c.contradicted(ctx, in, service, steps, found), len(found), unordered
 	}
-	// Most histories have an order that is found at once, which spares a search for each instance.
+	// Most histories linearize at once, which saves a search per instance.
 	if search(steps, newBudget(ctx, min(maximumSteps, briefSteps*len(steps)), deadline)) == ordered {
 		return nil, 0, ordered
 	}
-	// Each instance for itself is a small search, in which violations and unknown outcomes do not multiply.
-	tired := false
+	// Searching each instance separately keeps unknown outcomes from multiplying.
+	exhausted := false
 	for _, key := range keysOf(steps) {
 		of := only(steps, key)
 		switch search(of, newBudget(ctx, maximumSteps, deadline)) {
 		case unordered:
 			return c.disordered(ctx, in, service, of, "of "+key.String()), 1, unordered
 		case gaveUp:
-			tired = true
+			exhausted = true
 		}
 	}
-	if tired {
+	if exhausted {
 		return nil, 0, gaveUp
 	}
 	// A list shows all instances at one moment, so they must fit together too.
@@ -140,8 +135,7 @@ func (c linearizability) service(
 	case unordered:
 		return c.disordered(ctx, in, service, steps, "of all instances together"), 1, unordered
 	}
-	// Too many orders to try. There may be one that does without most writes of unknown outcome; that there is none
-	// says nothing.
+	// The search is too large. Try without most writes of unknown outcome: success is a proof, failure is not.
 	spare := map[stepID]bool{}
 	for _, key := range keysOf(steps) {
 		for _, id := range spared(only(steps, key), newBudget(ctx, maximumSteps, deadline)) {
@@ -154,13 +148,12 @@ func (c linearizability) service(
 	return nil, 0, gaveUp
 }
 
-// contradicted returns the evidence of lists that are wrong for sure, the stalest first. The one that returned first is
-// drawn.
+// contradicted returns evidence of contradictions, the stalest first. The earliest gets a picture.
 func (c linearizability) contradicted(
 	ctx context.Context, in Input, service model.Service, steps []step, found []contradiction,
 ) []wrongList {
 	var evidence []wrongList
-	told, drawn := telling(found, evidencePerService)
+	told, drawn := pickContradictions(found, evidencePerService)
 	for i, f := range told {
 		text := fmt.Sprintf("%s %s", f.key, f.why)
 		if f.behind > 0 {
@@ -179,7 +172,7 @@ func (c linearizability) contradicted(
 	return evidence
 }
 
-// disordered returns the evidence of steps that have no order: the first list at which no order is left.
+// disordered returns evidence for the first list that makes the steps non-linearizable.
 func (c linearizability) disordered(
 	ctx context.Context, in Input, service model.Service, steps []step, of string,
 ) []wrongList {
@@ -191,8 +184,8 @@ func (c linearizability) disordered(
 				Text: fmt.Sprintf("no order explains the %d operations %s", len(steps), of)}},
 		}
 	}
-	text := fmt.Sprintf("every order that explains the lists %s until then is at odds with this one: it shows %s",
-		of, culprit.listing)
+	text := fmt.Sprintf("every order that explains the lists %s until then is at odds with this one: it %s",
+		of, culprit.showsOrLacks(instanceNames(steps)))
 	e := evidenceOf(culprit, service, text)
 	e.Orders = whyNoOrder(slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
 		return s.invoked > culprit.returned || s.reads && s.returned > culprit.returned
@@ -216,7 +209,7 @@ func (c linearizability) pictured(
 // evidencePerService is how many wrong lists of a service a verdict names.
 const evidencePerService = 3
 
-// evidenceOf points at a list.
+// evidenceOf returns evidence that points at a list.
 func evidenceOf(read step, service model.Service, text string) Evidence {
 	mode := "list"
 	if read.mode != "" {
@@ -232,5 +225,5 @@ func atLeast(n int, noun string) string {
 	if n == 1 {
 		return "at least 1 " + noun
 	}
-	return fmt.Sprintf("%d %ss", n, noun)
+	return counted(n, noun)
 }

@@ -27,7 +27,8 @@ func TestLinearizable(t *testing.T) {
 		// c2      [r-]
 		{"a list after a write misses it", persistentStory().registers("c1", a("1"), 1, 2).lists("c2", 3, 4),
 			Violated,
-			"10.0.0.1:80#DEFAULT shows nothing, yet register 10.0.0.1:80#DEFAULT weight 1 {version: \"1\"} by c1 had taken effect by 2.000 s"},
+			"10.0.0.1:80#DEFAULT is missing, yet register 10.0.0.1:80#DEFAULT weight 1 {version: \"1\"} " +
+				"by c1 had taken effect by 2.000 s"},
 		// c1 [w1] [w2]
 		// c2           [r1]
 		{"a list shows what was replaced",
@@ -43,7 +44,7 @@ func TestLinearizable(t *testing.T) {
 		// c3        [r-]
 		{"once seen, a write stays seen",
 			persistentStory().registers("c1", a("1"), 1, 9).lists("c2", 2, 3, a("1")).lists("c3", 4, 5),
-			Violated, "shows nothing, yet"},
+			Violated, "is missing, yet"},
 		// c1 [ w1 ]
 		// c2 [ w2 ]
 		// c3        [r1] [r2]

@@ -9,16 +9,17 @@ import (
 	"muster/model"
 )
 
-// loss judges whether every node lists, as healthy, each ephemeral instance whose client lives: its registration was
-// acknowledged, nobody has asked to take it off since, and the client goes on beating. What observers see while faults
-// are in force, and until they have been got over, does not count.
+// loss judges whether every node lists each live ephemeral instance as healthy. An instance is live if its registration
+// was acknowledged, no deregistration was sent since, and its client still beats. Views taken during faults and the
+// recovery after them are ignored.
 //
 //	register [--] acknowledged                                deregister [---
 //	                beat      beat      beat      beat      beat
 //	              |<-Sync->|== every list must show it, healthy ==|
 func loss(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: NoLoss, Guarantee: fmt.Sprintf(
-		"An acknowledged ephemeral instance whose client beats is listed as healthy by every node, except while a fault is in force and %s after it.",
+		"An acknowledged ephemeral instance whose client beats is listed as healthy by every node, "+
+			"except while a fault is in force and %s after it.",
 		bound(in.Bounds.Converge))}
 	times := timesOf(in)
 	ephemeral := in.record(true)
@@ -29,7 +30,7 @@ func loss(_ context.Context, in Input) Verdict {
 	views, _ := byService(observed)
 	silent := silences(in.History, times.end)
 	actions, ids := ephemeral.byInstance()
-	judged, looks, lost := 0, 0, accusations{verdict: &verdict}
+	judged, looks, lost := 0, 0, wrongViews{verdict: &verdict}
 	for _, id := range ids {
 		due := reaching(listedFor(actions[id], silent, times, in.Bounds))
 		seen := 0
@@ -39,8 +40,8 @@ func loss(_ context.Context, in Input) Verdict {
 			}
 			seen++
 			if instance, listed := v.find(id.key); !listed || !instance.Healthy {
-				lost.add(v, id, "lists %s of %s, whose client lives: %s",
-					look(v, id.key), id.key, signText(actions[id], v.asked))
+				lost.add(v, id, "%s, whose client lives: %s",
+					listsAs(id.key, look(v, id.key)), signText(actions[id], v.asked))
 			}
 		}
 		if seen > 0 {
@@ -59,8 +60,8 @@ func loss(_ context.Context, in Input) Verdict {
 	return verdict.holds("%s found healthy in all %s", counted(judged, "live instance"), counted(looks, "list"))
 }
 
-// listedFor returns the stretches in which an instance must be listed by every node, as far as its registrations go.
-// Without a fault to get over, a stretch begins Bounds.Sync after the acknowledgement.
+// listedFor returns the periods in which every node must list an instance, ignoring faults. Each begins Bounds.Sync
+// after a registration was acknowledged.
 func listedFor(actions []action, silent map[string][]span, t times, bounds Bounds) []span {
 	if disabled(actions) {
 		return nil
@@ -94,7 +95,7 @@ func listedFor(actions []action, silent map[string][]span, t times, bounds Bound
 		}
 		if before > 0 {
 			if latest[before-1].returned >= registered.invoked {
-				to = 0 // at the same time: either may have come last
+				to = 0 // concurrent: either may have come last
 			}
 			from = max(from, latest[before-1].late+bounds.Sync)
 		}
@@ -105,7 +106,7 @@ func listedFor(actions []action, silent map[string][]span, t times, bounds Bound
 			}
 			if s.from < stretch.to {
 				due = append(due, span{stretch.from, s.from})
-				// What a client left behind is listed again once it has been heard of.
+				// After a silence the instance is due again once a sign of life is acknowledged.
 				stretch.from = max(stretch.from, heardAgain(actions, s.to)+bounds.Sync)
 			}
 		}
@@ -114,12 +115,12 @@ func listedFor(actions []action, silent map[string][]span, t times, bounds Bound
 	return slices.DeleteFunc(due, func(s span) bool { return s.to <= s.from })
 }
 
-// off is what an instance's deregistrations until one of them come to: when the last that was acknowledged returned,
-// and how long one that was not may still take effect.
+// off summarizes an instance's deregistrations so far: when the last acknowledged one returned, and until when an
+// unacknowledged one may take effect.
 type off struct{ returned, late time.Duration }
 
-// lateUntil returns how long a write may still take effect: until it was acknowledged; or, if nobody knows what became
-// of it, for as long as a message may have been held up by a fault.
+// lateUntil returns the latest time at which an ephemeral write can take effect. If its outcome is unknown, a fault may
+// have delayed it until recovery.
 func lateUntil(a action, t times) time.Duration {
 	if a.acknowledged() {
 		return a.returned
@@ -148,14 +149,14 @@ func heardAgain(actions []action, after time.Duration) time.Duration {
 // signOfLife reports whether an action tells the registry that the instance lives.
 func signOfLife(a action) bool { return a.call == model.Register || a.call == model.Beat }
 
-// beating reports whether a client had sent a sign of life of an instance so lately that it cannot be taken for dead.
+// beating reports whether a sign of life was sent within Bounds.UnhealthyAfter before at.
 func beating(actions []action, at time.Duration, bounds Bounds) bool {
 	sign := lastSign(actions, at)
 	return sign != nil && sign.invoked+bounds.UnhealthyAfter > at
 }
 
-// disabled reports whether somebody asked for the instance to be hidden from lists. The operator's word stays in force
-// through later registrations, so nothing can be said of such an instance.
+// disabled reports whether any write disabled the instance. An operator's update overrides later registrations, so such
+// an instance is not judged.
 func disabled(actions []action) bool {
 	return slices.ContainsFunc(actions, func(a action) bool {
 		return (a.call == model.Register || a.call == model.Update) && !a.instance.Enabled

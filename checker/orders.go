@@ -8,29 +8,24 @@ import (
 	"muster/model"
 )
 
-// mostOrdered is how many operations are explained at most, and mostAlike how many orders are named that fail alike.
+// mostOrdered limits the operations in an explanation. mostAlike limits the orders listed per reason.
 const (
 	mostOrdered = 8
 	mostAlike   = 3
 )
 
-// whyNoOrder names the few steps that it takes to see that there is no order, and says why each order of them fails. It
-// returns "" if they are too many to follow.
+// whyNoOrder reduces non-linearizable steps to a minimal set and explains why each of its orders fails. It returns ""
+// if the set is too large to follow.
 func whyNoOrder(steps []step, b *budget) string {
 	if steps = smallest(steps, b); len(steps) > mostOrdered || len(steps) < 2 {
 		return ""
 	}
-	// The steps are cut down to a few instances. A list that is empty here may have had others.
-	var keys, named []string
-	for _, key := range keysOf(steps) {
-		keys = append(keys, strings.TrimSuffix(key.String(), "#"+model.DefaultCluster))
-	}
+	keys := instanceNames(steps)
+	var named []string
 	for i, s := range steps {
 		what := s.describe() + " by " + s.client
-		if s.reads && len(s.listing.Keys()) == 0 {
-			what += ", which lacks " + listOf(keys)
-		} else if s.reads {
-			what += ", which shows " + s.listing.String()
+		if s.reads {
+			what += ", which " + s.showsOrLacks(keys)
 		}
 		named = append(named, fmt.Sprintf("%s, %s (%s)", letter(i), what, between(s.invoked, s.returned)))
 	}
@@ -45,6 +40,22 @@ func whyNoOrder(steps []step, b *budget) string {
 		text += fmt.Sprintf(" In an order that begins %s, %s.", strings.Join(f.orders, " or "), f.why)
 	}
 	return strings.ReplaceAll(text, "#"+model.DefaultCluster+" ", " ")
+}
+
+// instanceNames returns the steps' instances, without the default cluster's name.
+func instanceNames(steps []step) (names []string) {
+	for _, key := range keysOf(steps) {
+		names = append(names, strings.TrimSuffix(key.String(), "#"+model.DefaultCluster))
+	}
+	return names
+}
+
+// showsOrLacks describes a list that was reduced to the named instances. If it is empty here, it may have had others.
+func (s step) showsOrLacks(names []string) string {
+	if len(s.listing.Keys()) == 0 {
+		return "lacks " + listOf(names)
+	}
+	return "shows " + s.listing.String()
 }
 
 func letter(i int) string { return string(rune('A' + i)) }
@@ -71,8 +82,8 @@ type failedOrder struct {
 	orders []string
 }
 
-// failedOrders follows every order that the steps' times allow, up to the first list that would show something else.
-// keys name the steps' instances.
+// failedOrders enumerates the orders that real time allows, each up to its first impossible list. keys names the steps'
+// instances.
 func failedOrders(steps []step, keys []string) (failed []failedOrder) {
 	mayFollow := func(order string, next int) bool {
 		for i, s := range steps {

@@ -7,26 +7,26 @@ import (
 	"time"
 
 	"github.com/anishathalye/porcupine"
+
+	"muster/model/run"
 )
 
-// pictureSteps and pictureDeadline, in real time, bound the search that a picture is made of: what it has found by then
-// is drawn.
+// pictureSteps and pictureDeadline (wall time) limit the search behind a picture. The partial result is drawn.
 const (
 	pictureSteps    = 50_000
 	pictureDeadline = 10 * time.Second
 )
 
-// unsafe is what does not belong into a file's name, whatever a service is called.
+// unsafe matches characters that do not belong in a file name.
 var unsafe = regexp.MustCompile(`[^A-Za-z0-9._-]+`)
 
 // pictureName returns the file that shows a property's violation in a service.
 func pictureName(property Property, service fmt.Stringer) string {
-	return fmt.Sprintf("porcupine-%s-%s.html", property, unsafe.ReplaceAllString(service.String(), "_"))
+	return run.ViolationPicture(string(property) + "-" + unsafe.ReplaceAllString(service.String(), "_"))
 }
 
-// draw writes porcupine's picture of steps that have no order into the run folder: the longest orders that it found,
-// and where they get stuck. The page needs nothing from elsewhere. It returns the file's name, "" if there is no
-// folder.
+// draw writes porcupine's visualization of non-linearizable steps into the run folder, as a self-contained page. It
+// returns the file name, or "" if there is no folder.
 func draw(in Input, name string, steps []step, b *budget) (string, error) {
 	if in.Folder == "" {
 		return "", nil
@@ -49,7 +49,7 @@ func draw(in Input, name string, steps []step, b *budget) (string, error) {
 	return name, nil
 }
 
-// faultAnnotations put the faults into a picture, as far as they fall into its time.
+// faultAnnotations returns annotations for the faults that overlap the steps.
 func faultAnnotations(in Input, steps []step) []porcupine.Annotation {
 	if len(steps) == 0 {
 		return nil

@@ -8,14 +8,13 @@ import (
 	"muster/model"
 )
 
-// probed judges whether the registry finds out by itself which servers of persistent instances are there.
+// probed judges whether the registry's health checks track the servers of persistent instances.
 //
 //	listens          gone                         listens
 //	   |              |<- ProbedDown ->|             |<- ProbedUp ->|
 //	    must be healthy                 must be not                  must be healthy
 //
-// What happens while nodes or servers cannot reach each other is not judged, nor in the time that the registry has to
-// get over it.
+// Periods without connectivity and the recovery after them are not judged.
 func probed(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Probed, Guarantee: fmt.Sprintf(
 		"A persistent instance is listed as unhealthy at most %s after its server stopped listening, not before, "+
@@ -24,7 +23,7 @@ func probed(_ context.Context, in Input) Verdict {
 	persistent := in.record(false)
 	p := probes{in.Bounds, timesOf(in), serversOf(in, persistent)}
 	views, _ := byService(persistent.observed())
-	wrong := accusations{verdict: &verdict}
+	wrong := wrongViews{verdict: &verdict}
 	type noticed struct {
 		id instanceID
 		span
@@ -36,18 +35,18 @@ func probed(_ context.Context, in Input) Verdict {
 			if !listed || !p.times.connected(v.asked, v.answered) {
 				continue
 			}
-			gone, mustBeSick := p.judges(v, s.down, s.confirmed, in.Bounds.ProbedDown)
-			back, mustBeWell := p.judges(v, s.up, s.confirmed, in.Bounds.ProbedUp)
+			gone, mustBeDown := p.judges(v, s.down, s.confirmed, in.Bounds.ProbedDown)
+			back, mustBeUp := p.judges(v, s.up, s.confirmed, in.Bounds.ProbedUp)
 			why := ""
 			switch {
-			case mustBeSick && !p.unprotected(s, v):
-			case mustBeSick && instance.Healthy:
+			case mustBeDown && !p.unprotected(s, v):
+			case mustBeDown && instance.Healthy:
 				why = fmt.Sprintf("though its server has been gone since %s", seconds(gone.from))
-			case mustBeSick:
+			case mustBeDown:
 				downs[noticed{s.id, gone}] = true
-			case mustBeWell && !instance.Healthy:
+			case mustBeUp && !instance.Healthy:
 				why = fmt.Sprintf("though its server has been there since %s", seconds(back.from))
-			case mustBeWell && len(s.down) > 0 && back.from > s.down[0].from:
+			case mustBeUp && len(s.down) > 0 && back.from > s.down[0].from:
 				ups[noticed{s.id, back}] = true
 			}
 			if why != "" {
@@ -69,14 +68,14 @@ func probed(_ context.Context, in Input) Verdict {
 		counted(len(downs), "outage"), counted(len(ups), "return"))
 }
 
-// served is one persistent instance and the times in which its server listened and did not.
+// served is a persistent instance with its server's up and down periods.
 type served struct {
 	id        instanceID
 	up, down  []span
 	confirmed time.Duration // when its registration was acknowledged; never if it was not
 }
 
-// serversOf returns the servers that the history tells of, in the order of their instances.
+// serversOf returns the servers whose registration was acknowledged, sorted by instance.
 func serversOf(in Input, persistent record) []served {
 	byID := map[instanceID]*served{}
 	end := endOf(in)
@@ -113,14 +112,14 @@ func serversOf(in Input, persistent record) []served {
 	return servers
 }
 
-// probes are the servers and what can be asked of those who look after them.
+// probes holds the servers and the bounds for detecting their health.
 type probes struct {
 	bounds  Bounds
 	times   times
 	servers []served
 }
 
-// judges finds the span in which a view falls, if it is so late in it that the registry must know.
+// judges returns the span that contains a view, if the registry has had longer than within to notice it.
 func (p probes) judges(v view, spans []span, confirmed, within time.Duration) (span, bool) {
 	for _, s := range spans {
 		since := max(s.from, confirmed, p.times.connectedSince(v.asked))
@@ -131,8 +130,8 @@ func (p probes) judges(v view, spans []span, confirmed, within time.Duration) (s
 	return span{}, false
 }
 
-// unprotected reports whether a list shows health as it is: a registry with Nacos's protection shows all instances as
-// healthy where none is, so that another one must be there for certain.
+// unprotected reports whether a view shows true health. Nacos lists all instances as healthy if none is, so another
+// server must certainly be up.
 func (p probes) unprotected(s served, v view) bool {
 	for _, other := range p.servers {
 		_, up := p.judges(v, other.up, other.confirmed, p.bounds.ProbedUp)

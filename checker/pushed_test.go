@@ -36,8 +36,8 @@ func TestPushesAreJudged(t *testing.T) {
 		says     string
 	}{
 		{"in time", tell().pushed("s1", 0.5).pushed("s1", 2, one), NoLoss, Holds, ""},
-		{"lost", tell().pushed("s1", 0.5), NoLoss, Violated, "s1 lists nothing"},
-		{"lost, and so not converged", tell().pushed("s1", 0.5), Converged, Violated, "s1 lists nothing"},
+		{"lost", tell().pushed("s1", 0.5), NoLoss, Violated, "s1 does not list"},
+		{"lost, and so not converged", tell().pushed("s1", 0.5), Converged, Violated, "s1 does not list"},
 		{"late", tell().pushed("s1", 0.5).pushed("s1", 30, one), Converged, Violated, "from 3.010 s to 30.000 s"},
 		{"of one that nobody registered", tell().pushed("s1", 2, one, instance(2, "v1")), NoGhost, Violated,
 			"s1 lists 10.0.0.2:80#DEFAULT"},
@@ -56,8 +56,8 @@ func TestASubscriberOfYears(t *testing.T) {
 	for _, end := range []time.Duration{10_000 * time.Hour, math.MaxInt64} {
 		s := ephemeralStory(60).pushed("s1", 1, instance(1, "v1"))
 		history := model.History{Header: model.Header{End: end}, Records: s.records}
-		views := believed(history)
-		require.InDelta(t, mostLooks, len(views), 2)
+		views := subscriberViews(history)
+		require.InDelta(t, mostSamples, len(views), 2)
 		require.Equal(t, end-1, views[len(views)-1].asked, "what it believed in the end is looked at")
 	}
 }

@@ -3,16 +3,17 @@ package checker
 import (
 	"context"
 	"strings"
+
+	"muster/model/run"
 )
 
-// running judges whether the servers kept running. The first that ends by itself interrupts the run, and package
-// scenarios words the reason.
+// running judges whether the servers kept running. The first unplanned exit interrupts the run.
 func running(_ context.Context, in Input) Verdict {
 	verdict := Verdict{
 		Property: Running, Guarantee: "No server ends by itself, and each starts again from what it left on its disk.",
 	}
 	for _, node := range in.History.Header.Nodes {
-		if strings.Contains(in.Run.Interrupted, "the program on "+node+" ended at ") {
+		if strings.Contains(in.Run.Interrupted, run.ProgramEnded(node)) {
 			verdict.Evidence = []Evidence{{T: endOf(in), Node: node, Text: in.Run.Interrupted}}
 			return verdict.violated("the server on %s ended by itself", node)
 		}

@@ -2,6 +2,7 @@ package checker
 
 import "testing"
 
+// The reason is spelled out as old run folders have it.
 func TestRunning(t *testing.T) {
 	ended := func(machine string) *story {
 		s := persistentStory()

@@ -1,8 +1,10 @@
 package checker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"sort"
 	"strings"
 	"time"
@@ -12,15 +14,15 @@ import (
 	"muster/model"
 )
 
-// maximumSteps is how many steps the search for an order may try for one service. Typical services take a few for each
-// operation. What explodes is a violation after many writes of unknown outcome; stopping it by its steps and not by the
-// clock gives the same verdict on every machine, and bounds the memory, since every step that fits is remembered.
+// maximumSteps limits one search for a linearization. Typical services need a few steps per operation, but a violation
+// after many unknown writes explodes. A step limit, unlike a timeout, gives the same verdict on every machine. It also
+// bounds memory, because the search caches its states.
 const maximumSteps = 1_000_000
 
-// briefSteps is how many steps an operation the first, brief search may take.
+// briefSteps is the budget per operation of the first, quick search.
 const briefSteps = 20
 
-// answer of a search for an order.
+// answer is the result of a search for a linearization.
 type answer string
 
 const (
@@ -29,7 +31,7 @@ const (
 	gaveUp    answer = "gave up"   // out of steps or out of time
 )
 
-// budget of a search: it may take so many steps, and run until a moment of real time.
+// budget limits a search by steps and by wall time.
 type budget struct {
 	ctx      context.Context
 	steps    int
@@ -66,8 +68,8 @@ func search(steps []step, b *budget) answer {
 	return unordered
 }
 
-// specification is model.PersistentService as porcupine wants it. Once the budget is spent no step fits any more, so
-// the search ends at once; without a budget it has no end.
+// specification returns model.PersistentService as a porcupine model. Once b is spent it rejects every step, which ends
+// the search. A nil b sets no limit.
 func specification(b *budget) porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return model.PersistentService{} },
@@ -97,7 +99,7 @@ func specification(b *budget) porcupine.Model {
 	}
 }
 
-// operations are steps as porcupine wants them.
+// operations converts steps for porcupine.
 func operations(steps []step) []porcupine.Operation {
 	clients := map[string]int{}
 	for _, s := range steps {
@@ -116,17 +118,11 @@ func operations(steps []step) []porcupine.Operation {
 	return all
 }
 
-// unexplained finds the list that no order explains: the history is linearizable until just before that list returned,
-// and no longer is when it has returned. The steps must be unordered; ok is false if the budget did not suffice to find
-// it.
+// unexplained finds, by binary search, the list whose answer first makes the history non-linearizable. The steps must
+// be unordered. ok is false if the budget runs out.
 func unexplained(steps []step, b *budget) (culprit step, ok bool) {
-	var lists []step
-	for _, s := range steps {
-		if s.reads {
-			lists = append(lists, s)
-		}
-	}
-	sort.SliceStable(lists, func(i, j int) bool { return lists[i].returned < lists[j].returned })
+	lists := slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return !s.reads })
+	slices.SortStableFunc(lists, func(a, b step) int { return cmp.Compare(a.returned, b.returned) })
 	at := sort.Search(len(lists), func(i int) bool {
 		return !b.spent && search(until(steps, lists[i].returned), b) != ordered
 	})
@@ -136,8 +132,7 @@ func unexplained(steps []step, b *budget) (culprit step, ok bool) {
 	return lists[at], true
 }
 
-// newBudget returns a budget that ends after so many steps, at a moment of real time, or with the context, whichever
-// comes first.
+// newBudget returns a budget that ends after steps, at deadline or with ctx, whichever comes first.
 func newBudget(ctx context.Context, steps int, deadline time.Time) *budget {
 	return &budget{ctx: ctx, steps: steps, deadline: deadline}
 }

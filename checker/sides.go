@@ -9,19 +9,19 @@ import (
 	"muster/model/run"
 )
 
-// CutFigures say what clients got on either side of a cut while it was in force. One figure over all clients would hide
-// that one side got nothing.
+// CutFigures hold the availability on each side of a cut. One figure over all clients would hide a side that got
+// nothing.
 type CutFigures struct {
 	// Text is the fault in words.
 	Text string  `json:"text"`
 	From float64 `json:"from_ms"`
 	To   float64 `json:"to_ms"`
-	// Sides, the part that was cut off first. Where several parts fell apart each node is a side of its own.
+	// Sides starts with the part that was cut off. If there is no single such part, each node is a side.
 	Sides []SideFigures `json:"sides"`
 }
 
-// SideFigures are the calls on one side: those that its nodes were asked, or, if the cut ran between clients, too,
-// those of the clients that live beside these nodes.
+// SideFigures count the calls to one side's nodes. If the cut also separated clients, they count the calls from the
+// clients beside those nodes instead.
 type SideFigures struct {
 	Nodes []string `json:"nodes"`
 	// Off: this part was cut off from the rest.
@@ -34,7 +34,7 @@ type CallCount struct {
 	Kind  Kind `json:"kind"`
 	OK    int  `json:"ok_count"`
 	Total int  `json:"total_count"`
-	// Unavailable is how long some were tried and none succeeded.
+	// Unavailable is how long calls were tried and none succeeded.
 	Unavailable float64 `json:"unavailable_ms"`
 }
 
@@ -79,14 +79,14 @@ func cutsOf(in Input, operations []*model.Operation) []CutFigures {
 	return found
 }
 
-// cutsClients reports whether a cut runs between machines that clients live on.
+// cutsClients reports whether a cut targets a workload machine.
 func cutsClients(r run.Run, s run.Strike) bool {
 	return slices.ContainsFunc(r.Machines, func(m run.Machine) bool {
 		return m.Role == "workload" && slices.Contains(s.Machines, m.Name)
 	})
 }
 
-// homes returns the nodes that clients live beside, by the clients' names.
+// homes maps each client to the node in its zone.
 func homes(r run.Run) map[string]string {
 	home := map[string]string{}
 	for _, m := range r.Machines {
@@ -97,7 +97,7 @@ func homes(r run.Run) map[string]string {
 	return home
 }
 
-// callsOf counts the calls that are asked for, by kind. Beats are left out: their clients try again by themselves.
+// callsOf counts the selected calls by kind. Beats are left out, because clients retry them on their own.
 func callsOf(operations []*model.Operation, counts func(*model.Operation) bool) []CallCount {
 	of := map[Kind][]*model.Operation{}
 	for _, o := range operations {
@@ -121,8 +121,8 @@ func callsOf(operations []*model.Operation, counts func(*model.Operation) bool) 
 	return calls
 }
 
-// silentNodes returns the nodes that answered nobody with success for a while, observers included, whatever the plan
-// says of them.
+// silentNodes returns the nodes that served no client or observer for a second or more, whether or not the plan struck
+// them.
 func silentNodes(in Input, operations []*model.Operation) []NodeUnavailability {
 	asked, _ := grouped(operations, func(o *model.Operation) string { return o.Invoked.Node }, strings.Compare)
 	var silent []NodeUnavailability
@@ -134,19 +134,18 @@ func silentNodes(in Input, operations []*model.Operation) []NodeUnavailability {
 	return silent
 }
 
-// MissingFigures say how many living instances a node did not list: instances whose registration it had had time to
-// hear of, and whose clients went on beating.
+// MissingFigures count the live instances that a node did not list. An instance is live if its registration has had
+// time to spread and its client still beats.
 type MissingFigures struct {
-	// Node, or the subscriber that was not told of them.
+	// Node names the node or subscriber.
 	Node      string `json:"node"`
 	Instances int    `json:"instances_count"`
-	// Longest is for how long one of them was missing, beginning at From.
+	// Longest is the longest absence of an instance. It began at From.
 	Longest float64 `json:"longest_ms"`
 	From    float64 `json:"from_ms"`
 }
 
-// missingOf follows each living instance through the lists of each node, the times of faults included. It also counts
-// them.
+// missingOf tracks each live instance through every node's lists, also during faults, and counts the live instances.
 func missingOf(in Input) (all []MissingFigures, living int) {
 	times := timesOf(in)
 	ephemeral := in.record(true)

@@ -2,11 +2,10 @@ package checker
 
 import "slices"
 
-// smallest reduces steps that have no order to a few that have none either, and of which none can be left out. It stops
-// short of that when the budget is spent.
+// smallest reduces non-linearizable steps to a minimal non-linearizable subset, as far as the budget allows.
 //
-// It leaves out only what cannot take an order away: a list, a whole instance, or a write that no remaining list may
-// have seen. So the few prove by themselves that all have no order.
+// It removes only what cannot create a violation: a list, a whole instance, or a write that no remaining list may have
+// seen. So the subset proves that the full history is not linearizable.
 func smallest(steps []step, b *budget) []step {
 	try := func(fewer []step) bool {
 		if search(fewer, b) != unordered {
@@ -62,7 +61,7 @@ func thinned(steps []step, from, to int) (fewer []step) {
 		}
 	}
 	for i, s := range steps {
-		if i < from || i >= to || !s.reads && (seen[&steps[i]] || writes[s.write.Key()].obscure) {
+		if i < from || i >= to || !s.reads && (seen[&steps[i]] || writes[s.write.Key()].updated) {
 			fewer = append(fewer, s)
 		}
 	}

@@ -9,14 +9,13 @@ type stepID struct {
 
 func (s step) id() stepID { return stepID{s.client, s.op} }
 
-// without returns the steps but for some.
+// without returns the steps that are not in spare.
 func without(steps []step, spare map[stepID]bool) []step {
 	return slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return spare[s.id()] })
 }
 
-// spared returns writes of unknown outcome that the steps can do without, all of them together: an order can still be
-// found. A write of unknown outcome may never have happened, so an order without it is as good as any; and every such
-// write that need not be tried everywhere halves the search. The steps must be ordered.
+// spared returns a set of unknown writes without which the steps still linearize. Such a write may never have happened,
+// and dropping one halves the search. The steps must be ordered.
 func spared(steps []step, b *budget) []stepID {
 	var open []stepID
 	spare := map[stepID]bool{}

@@ -9,27 +9,25 @@ import (
 	"muster/model"
 )
 
-// contradiction is a list that shows something of an instance which it cannot have been at any moment of the list,
-// whatever the order of operations.
+// contradiction is a list that shows an instance in a state that no order of operations allows.
 type contradiction struct {
 	read step
 	key  model.InstanceKey
-	// why in words, beginning with what the list shows.
+	// why is the explanation. It follows the instance's key.
 	why string
-	// behind is how old the news was that the list missed when it was asked for; 0 if it shows what nobody wrote.
+	// behind is how stale the list was when it was requested; 0 if it shows what nobody wrote.
 	behind time.Duration
 }
 
-// contradictions finds lists that are wrong for sure, without a search. What a list shows of an instance must be the
-// effect of some write that was invoked before the list returned, and that no other write with another effect had
-// replaced before the list began:
+// contradictions finds certainly wrong lists without a search. A list must show the effect of a write that was invoked
+// before the list returned, and was not overwritten before the list began:
 //
 //	register v1  [---]
 //	register v2         [---]
 //	list v1                    [---]   wrong: v2 stood before the list began
 //
-// Most violations in practice are of this kind: stale reads, lost writes, and instances that nobody registered. It
-// never accuses a correct list, and finds nothing in many wrong histories; those are left to the search.
+// Most violations are of this kind: stale reads, lost writes and instances that nobody registered. The check is sound
+// but incomplete; the search finds the rest.
 func contradictions(steps []step) []contradiction {
 	writes := writesIn(steps)
 	keys := keysOf(steps)
@@ -43,7 +41,7 @@ func contradictions(steps []step) []contradiction {
 			if on == nil {
 				on = &writesOn{}
 			}
-			if on.obscure {
+			if on.updated {
 				continue
 			}
 			why, behind := contradict(sight{read.listing.Shows(key), read.invoked, read.returned}, on)
@@ -56,8 +54,7 @@ func contradictions(steps []step) []contradiction {
 	return found
 }
 
-// contradict explains why a list cannot show what it shows of an instance, "" if it can as far as this check sees; and
-// how old the news was that it missed.
+// contradict returns why a sight is impossible and how stale it is. why is "" if this check finds nothing.
 func contradict(s sight, on *writesOn) (why string, behind time.Duration) {
 	causes, replaced := on.explain(s)
 	if len(causes) > 0 || s.shows == "" && replaced == nil {
@@ -66,16 +63,16 @@ func contradict(s sight, on *writesOn) (why string, behind time.Duration) {
 	if s.shows != "" && on.lastShowing(s) == nil {
 		return fmt.Sprintf("shows %s, which nobody had written by then", s.shows), 0
 	}
-	shows := s.shows
-	if shows == "" {
-		shows = "nothing"
+	why = "is missing"
+	if s.shows != "" {
+		why = "shows " + s.shows
 	}
-	return fmt.Sprintf("shows %s, yet %s by %s had taken effect by %s",
-			shows, replaced.write, replaced.client, seconds(replaced.returned)),
-		s.invoked - replaced.returned
+	why += fmt.Sprintf(", yet %s by %s had taken effect by %s",
+		replaced.write, replaced.client, seconds(replaced.returned))
+	return why, s.invoked - replaced.returned
 }
 
-// lastShowing returns the last write invoked before a list returned that left what it shows; nil if there is none.
+// lastShowing returns the last write that matches s and was invoked before s returned, or nil.
 func (of *writesOn) lastShowing(s sight) (last *step) {
 	if of.showing[s.shows] == nil {
 		return nil
@@ -88,8 +85,8 @@ func (of *writesOn) lastShowing(s sight) (last *step) {
 	return last
 }
 
-// orders explains a contradiction among the steps of its service. Other lists are left out, unless it takes them to
-// show when a write took effect.
+// orders explains a contradiction order by order. It includes other lists only if they are needed to show when a write
+// took effect.
 func (c contradiction) orders(steps []step, b *budget) string {
 	steps = only(steps, c.key)
 	alone := slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
@@ -101,9 +98,9 @@ func (c contradiction) orders(steps []step, b *budget) string {
 	return whyNoOrder(steps, b)
 }
 
-// telling picks so many contradictions at most: the one that missed the oldest news first, then those that returned
-// first. drawn is the place of the very first of them: a picture of what led to it is the smallest.
-func telling(found []contradiction, most int) (told []contradiction, drawn int) {
+// pickContradictions returns up to most contradictions: the stalest, then the earliest ones. drawn is the index of
+// the very earliest, which has the smallest picture.
+func pickContradictions(found []contradiction, most int) (told []contradiction, drawn int) {
 	byTime := slices.Clone(found)
 	slices.SortStableFunc(byTime, func(a, b contradiction) int { return cmp.Compare(a.read.returned, b.read.returned) })
 	stalest := 0
@@ -120,18 +117,10 @@ func telling(found []contradiction, most int) (told []contradiction, drawn int) 
 	return told[:min(len(told), most)], drawn
 }
 
-// describe returns a step in one sentence.
+// describe returns a short description of the step.
 func (s step) describe() string {
 	if !s.reads {
 		return s.write.String()
 	}
 	return fmt.Sprintf("list at %s", s.node)
-}
-
-// between returns the stretch of a step: "12.000–12.034 s".
-func between(from, to time.Duration) string {
-	if to == never {
-		return fmt.Sprintf("%.3f s, no answer", from.Seconds())
-	}
-	return fmt.Sprintf("%.3f–%.3f s", from.Seconds(), to.Seconds())
 }

@@ -11,10 +11,10 @@ import (
 	"muster/model"
 )
 
-// step is an operation on a persistent service, as the search for an order of operations sees it: a write or a list.
+// step is a write or a list of a persistent service, as input to the linearizability search.
 type step struct {
 	reads bool
-	// write of a step that does not read, listing of one that does.
+	// write is set for a write, listing for a list.
 	write   model.Write
 	listing model.Listing
 	// The step took effect at one moment between these two. A write of unknown outcome returns never.
@@ -27,8 +27,7 @@ type step struct {
 	mode   model.ReadMode
 }
 
-// stepsOf makes steps of one service's writes and of those of its queries that are to be judged, in the order of
-// invocation.
+// stepsOf returns a service's writes and judged queries, in the order of invocation.
 func stepsOf(r record, service model.Service, judged func(view) bool) []step {
 	var steps []step
 	for _, a := range r.actions {
@@ -65,9 +64,8 @@ func keysOf(steps []step) []model.InstanceKey {
 	return sortedKeys(seen, model.InstanceKey.Compare)
 }
 
-// only returns the steps as far as one instance is concerned: its writes, and what each list shows of it. A service is
-// linearizable only if each of its instances is; the reverse does not hold, since a list shows all instances at one
-// moment.
+// only projects steps onto one instance. A service is linearizable only if each instance is. The converse does not
+// hold, because a list shows all instances at one moment.
 func only(steps []step, key model.InstanceKey) []step {
 	var of []step
 	for _, s := range steps {
@@ -81,8 +79,8 @@ func only(steps []step, key model.InstanceKey) []step {
 	return of
 }
 
-// until returns the steps as they stood at a moment: what was invoked later is unheard of, and what had not returned
-// was open. A prefix of a linearizable history is linearizable.
+// until returns the prefix of the history at a moment, with writes in flight left open. A prefix of a linearizable
+// history is linearizable.
 func until(steps []step, moment time.Duration) []step {
 	var before []step
 	for _, s := range steps {
@@ -103,31 +101,29 @@ type sight struct {
 	invoked, returned time.Duration
 }
 
-// narrow makes the search for an order cheaper without changing what it finds. It rests on lists showing everything:
-// what a list shows of an instance is the effect of the last write before it. So some writes can be pinned down, and
-// some left out:
+// narrow makes the search cheaper without changing its result. A list shows the effect of the last write of every
+// instance, so some writes' intervals can be narrowed and some writes dropped:
 //
 //   - A list that only one write can explain comes after it, so the write took effect before the list returned; and the
 //     write comes after all others that had returned before the list began.
 //   - A list that shows something else, which no write after this one can explain, comes before it, so the write took
 //     effect after the list began.
-//   - A write of unknown outcome whose effect no list shows from then on may be left out. Were it ordered somewhere,
-//     then no list stands between it and the next write on its instance, or that list would show it; so without it
-//     every list shows the same.
+//   - A write of unknown outcome that no later list shows can be dropped. In any valid order no list lies between it
+//     and the next write of its instance, so every list is the same without it.
 //
-// A write of version 7 without an answer, say, which otherwise might be tried before and after everything that follows:
+// For example, an unanswered write of version 7 need not be tried around everything that follows:
 //
 //	register 7  [------------------------------------- - -
 //	list 6           [----]
 //	list 7                         [----]
 //	so               [------------------]
 //
-// Instances that an operator wrote over are left alone: it is not known what a list would show of them.
+// Instances with an Update are left alone, because their listed content is unknown.
 func narrow(steps []step) []step {
 	narrowed := slices.Clone(steps)
 	needless := map[*step]bool{}
 	for key, of := range writesIn(narrowed) {
-		if of.obscure {
+		if of.updated {
 			continue
 		}
 		sights := sightsOf(narrowed, key)
@@ -163,8 +159,8 @@ func sightsOf(steps []step, key model.InstanceKey) []sight {
 	return sights
 }
 
-// pinBefore lets writes return no later than the first list that they alone can explain, and begin no earlier than
-// other writes that come before that list for certain.
+// pinBefore narrows each write that alone explains a list. It must take effect before that list returns, and after the
+// writes that certainly precede the list.
 func pinBefore(writes *writesOn, sights []sight) {
 	for _, s := range sights {
 		causes, replaced := writes.explain(s)
@@ -179,7 +175,7 @@ func pinBefore(writes *writesOn, sights []sight) {
 	}
 }
 
-// pinAfter lets writes begin no earlier than lists that show something else which no later write can explain.
+// pinAfter moves a write's start past lists that show a state which neither it nor a later write explains.
 func pinAfter(writes *writesOn, sights []sight) {
 	for _, w := range writes.all.steps {
 		first, _ := slices.BinarySearchFunc(sights, w.invoked, func(s sight, t time.Duration) int {
@@ -200,12 +196,12 @@ func pinAfter(writes *writesOn, sights []sight) {
 	}
 }
 
-// writesOn are the writes on one instance, all of them and by what a list shows after them.
+// writesOn holds the writes of one instance, together and grouped by effect.
 type writesOn struct {
 	all     writes
 	showing map[string]*writes
-	// obscure: an operator wrote over the instance, so it is not known what a list would show of it.
-	obscure bool
+	// updated: an Update made the instance's listed content unknown.
+	updated bool
 }
 
 func writesIn(steps []step) map[model.InstanceKey]*writesOn {
@@ -225,7 +221,7 @@ func writesIn(steps []step) map[model.InstanceKey]*writesOn {
 		}
 		of.all.add(s)
 		of.showing[s.write.Shows()].add(s)
-		of.obscure = of.obscure || !s.write.Known()
+		of.updated = of.updated || !s.write.Known()
 	}
 	for _, of := range on {
 		of.all.index()
@@ -236,9 +232,9 @@ func writesIn(steps []step) map[model.InstanceKey]*writesOn {
 	return on
 }
 
-// explain finds the writes that may have been the last before a list: those with the effect that it shows, unless
-// another write with another effect had certainly replaced them before the list began. It also returns the latest such
-// replacement, nil if there is none: then the list may also show how the instance was before anybody wrote it.
+// explain returns the writes that may have caused a sight: those with its effect that were not certainly overwritten
+// before the list began. replaced is the latest overwriting write. If it is nil, the list may also show the initial
+// state.
 func (of *writesOn) explain(s sight) (causes []*step, replaced *step) {
 	since := time.Duration(math.MinInt64)
 	for w := range of.all.between(&since, s.invoked) {
@@ -252,12 +248,11 @@ func (of *writesOn) explain(s sight) (causes []*step, replaced *step) {
 	return causes, replaced
 }
 
-// writes on an instance in the order of invocation, indexed so that a search looks only at those near a moment. They
-// may be pinned down further after that, never widened.
+// writes holds an instance's writes in the order of invocation, indexed by time. After indexing, their intervals may
+// shrink but not grow.
 type writes struct {
 	steps, open, answered []*step
-	// returned is when the last of the answered ones until each had returned; invoked is when the first from each on
-	// was invoked.
+	// returned[i] is the latest return in answered[:i+1]. invoked[i] is the earliest invocation in answered[i:].
 	returned, invoked []time.Duration
 }
 
@@ -283,8 +278,8 @@ func (all *writes) index() {
 	}
 }
 
-// between yields the writes that may have taken effect between two moments, the first of which may move on meanwhile:
-// open ones first, then from the latest back.
+// between yields the writes that may have taken effect in [*since, until]: open ones first, then the latest first. The
+// caller may advance *since while iterating.
 func (all *writes) between(since *time.Duration, until time.Duration) iter.Seq[*step] {
 	return func(yield func(*step) bool) {
 		if all == nil {

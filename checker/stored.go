@@ -11,8 +11,8 @@ import (
 	"muster/model/kv"
 )
 
-// stored judges whether what a store acknowledged is still there in the end: each message of a stream, and of each key
-// what was written last. What the end is, the last reads of everything say, one for each node that answered:
+// stored judges whether acknowledged writes survive: every message of a stream, and the last write of every key. It
+// checks the last full read at each node that answered:
 //
 //	publish a  [---]  acknowledged
 //	publish b  [------ - -  no answer
@@ -89,7 +89,7 @@ func stored(_ context.Context, in Input) Verdict {
 	return verdict.violated("%d of %d acknowledged writes are gone", len(lost), len(writes))
 }
 
-// acknowledgedWrites returns those to stores, in the order of invocation.
+// acknowledgedWrites returns the acknowledged writes to stores, in the order of invocation.
 func acknowledgedWrites(in Input) []*model.Operation {
 	var writes []*model.Operation
 	for _, o := range in.operations() {
@@ -101,8 +101,8 @@ func acknowledgedWrites(in Input) []*model.Operation {
 	return writes
 }
 
-// lastReads returns the last reads of everything after faults have settled: of each node that answered one, or of each
-// client where the server did not say who it was. They are in the order of invocation.
+// lastReads returns each node's last full read after faults have settled, in the order of invocation. If the server
+// does not identify itself, reads are grouped by client.
 func lastReads(in Input) []*model.Operation {
 	settled := timesOf(in).settled
 	last := map[string]*model.Operation{}
@@ -121,7 +121,7 @@ func lastReads(in Input) []*model.Operation {
 	return reads
 }
 
-// finding is what a read of everything found.
+// finding indexes the result of a full read.
 type finding struct {
 	values map[string]bool
 	keys   map[string]kv.Entry
@@ -136,10 +136,10 @@ func newFinding(read *model.Operation) finding {
 	return f
 }
 
-// lacks reports whether an acknowledged write is certainly lost. A key's may have been written over since, or deleted.
+// lacks reports whether an acknowledged write is certainly lost, rather than overwritten or deleted.
 func (f finding) lacks(write *model.Operation, all []*model.Operation) bool {
 	asked := write.Invoked.Data
-	if f.values[asked.Value] {
+	if write.Invoked.Call != model.Delete && f.values[asked.Value] {
 		return false
 	}
 	if write.Invoked.Call == model.Publish {
@@ -166,20 +166,23 @@ func (f finding) lacks(write *model.Operation, all []*model.Operation) bool {
 	return write.Invoked.Call != model.Delete || f.keys[asked.Key].Key != ""
 }
 
-func lostWrite(write *model.Operation) Evidence {
-	asked := write.Invoked.Data
-	what := asked.Key
-	if asked.Value != "" {
-		what = asked.Value + " to " + what
+// describeWrite names a write to a store: "put of a to orders.2", "delete of orders.2".
+func describeWrite(invoked model.Record) string {
+	if invoked.Data.Value == "" {
+		return fmt.Sprintf("%s of %s", invoked.Call, invoked.Data.Key)
 	}
+	return fmt.Sprintf("%s of %s to %s", invoked.Call, invoked.Data.Value, invoked.Data.Key)
+}
+
+func lostWrite(write *model.Operation) Evidence {
 	return Evidence{
 		T: write.Completed.T, Client: write.Invoked.Client, Op: write.Invoked.Op, Node: write.Completed.Node,
-		Text: fmt.Sprintf("%s was told at %s that its %s of %s is stored, as number %d",
-			write.Invoked.Client, seconds(write.Completed.T), write.Invoked.Call, what, write.Completed.Data.Revision),
+		Text: fmt.Sprintf("%s was told at %s that its %s is stored, as number %d", write.Invoked.Client,
+			seconds(write.Completed.T), describeWrite(write.Invoked), write.Completed.Data.Revision),
 	}
 }
 
-// foundIn describes what a read of everything found, and how many acknowledged writes it lacked.
+// foundIn describes a full read and how many acknowledged writes it lacked.
 func foundIn(read *model.Operation, lacked int) string {
 	text := fmt.Sprintf("%s read everything at %s", read.Invoked.Client, seconds(read.Completed.T))
 	if read.Completed.Node != "" {

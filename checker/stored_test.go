@@ -71,7 +71,9 @@ func TestStored(t *testing.T) {
 				readsStore(model.Range, "n1", 50), Holds, ""},
 		{"a deleted key is back",
 			struck().writesStore(model.Put, "a", 1, 2, model.OK).writesStore(model.Delete, "", 3, 4, model.OK).
-				readsStore(model.Range, "n1", 50, "a"), Violated, ""},
+				readsStore(model.Range, "n1", 50, "a"), Violated, "its delete of k is stored"},
+		{"a deleted key is back without a value",
+			struck().writesStore(model.Delete, "", 3, 4, model.OK).readsStore(model.Range, "n1", 50, ""), Violated, ""},
 		{"an older write of unknown outcome came late",
 			struck().writesStore(model.Put, "a", 1, 2, model.Unknown).writesStore(model.Put, "b", 3, 4, model.OK).
 				readsStore(model.Range, "n1", 50, "a"), Holds, ""},

@@ -11,25 +11,25 @@ import (
 	"muster/model/run"
 )
 
-// Sentence is a piece of what happened in a run, in words. Each clause of it comes from what lies in the run folder.
+// Sentence is one sentence of a run's story. Each clause is backed by a record in the run folder.
 type Sentence struct {
 	// T is when it began; 0 if it is about the whole run.
 	T    time.Duration `json:"t,omitempty"`
 	Text string        `json:"text"`
-	// Property that was violated, if the sentence tells how; empty for what befell the cluster.
+	// Property is the violated property that the sentence explains. It is empty for faults and elections.
 	Property Property `json:"property,omitempty"`
-	// Clauses are what Text is made of, with a space between them; those of older builds have none.
+	// Clauses, joined by spaces, make up Text. Older builds wrote none.
 	Clauses []Clause `json:"clauses,omitempty"`
 }
 
-// Clause is a part of a sentence, and what shows that it is true.
+// Clause is a part of a sentence with its source.
 type Clause struct {
 	Text string `json:"text"`
-	// Shown is what a client, a node or the stage recorded, with its time, so that it can be found there.
+	// Shown cites the record of a client, a node or the stage that backs Text.
 	Shown string `json:"shown"`
 }
 
-// sentence puts clauses together.
+// sentence joins clauses.
 func sentence(t time.Duration, property Property, clauses ...Clause) Sentence {
 	var texts []string
 	for _, c := range clauses {
@@ -38,16 +38,16 @@ func sentence(t time.Duration, property Property, clauses ...Clause) Sentence {
 	return Sentence{T: t, Text: strings.Join(texts, " "), Property: property, Clauses: clauses}
 }
 
-// mostTold is how many sentences tell what befell the cluster, and mostLives of how many instances' lives is told.
+// mostTold limits the sentences about faults and elections. mostLives limits those about instances.
 const (
 	mostTold  = 8
 	mostLives = 3
 )
 
-// Tell returns what happened in a run as an engineer would: who led, what befell whom, and of each violated property,
-// what became of an instance that shows it.
+// Tell returns the story of a run: its elections and faults, then for each violated property the life of an instance
+// that shows the violation.
 func Tell(in Input, verdicts []Verdict) []Sentence {
-	in = in.apart()
+	in = in.indexed()
 	in.Bounds = in.Bounds.OrDefaults()
 	var lives []Sentence
 	told := map[string]bool{}
@@ -63,7 +63,7 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 			told[e.Orders] = true
 			lives = append(lives, sentence(e.T, v.Property, Clause{e.Orders, shown}))
 		}
-		if e.Service == nil || e.Instance == "" || told[e.Service.String()+e.Instance] || len(lives) == mostLives {
+		if e.Service == nil || e.Instance == "" || told[e.Service.String()+e.Instance] || len(lives) >= mostLives {
 			continue
 		}
 		told[e.Service.String()+e.Instance] = true
@@ -75,17 +75,17 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 			if e.Orders != "" {
 				life = append(life, Clause{e.Orders, shown})
 			}
-			if v.Property == Kept { // what is wrong is over soon, and shows in no one's list later
+			if v.Property == Kept { // the violation is brief, and later lists do not show it
 				life = slices.Insert(life, 0, Clause{fmt.Sprintf("At %s %s.", tenths(e.T), e.Text), shown})
 			}
 			lives = append(lives, sentence(at, v.Property, life...))
 		}
 	}
-	return append(befell(in, first), lives...)
+	return append(clusterStory(in, first), lives...)
 }
 
-// befell tells of leaders and faults up to a moment; of many, of those that came last before it.
-func befell(in Input, until time.Duration) []Sentence {
+// clusterStory describes the elections and faults up to a moment. If there are too many, it keeps the latest.
+func clusterStory(in Input, until time.Duration) []Sentence {
 	var told []Sentence
 	leader, leading := "", false
 	var elected time.Duration
@@ -145,7 +145,7 @@ func wentDown(in Input, node string, from, to time.Duration) bool {
 	})
 }
 
-// deeds are what befell machines, in the past tense.
+// deeds describes faults of one machine in the past tense.
 var deeds = map[run.Kind]string{
 	run.KindIsolate:   "was cut off from the other nodes",
 	run.KindCrash:     "lost power",
@@ -156,7 +156,7 @@ var deeds = map[run.Kind]string{
 	run.KindRestart:   "was started again",
 }
 
-// struck tells of one fault: "n1 was cut off from the other nodes from 15.0 s to 36.0 s."
+// struck describes one fault: "n1 was cut off from the other nodes from 15.0 s to 36.0 s."
 func struck(s run.Strike) string {
 	when := fmt.Sprintf("at %s", tenths(s.At))
 	switch {
@@ -175,13 +175,13 @@ func struck(s run.Strike) string {
 	return fmt.Sprintf("muster %s %s%s.", past(s.Text), when, bit)
 }
 
-// pasts are the past tenses of verbs that have one of their own; the words of all faults begin with a verb.
+// pasts holds the irregular verbs that a strike's text can begin with.
 var pasts = map[string]string{
 	"cut": "cut", "let": "let", "set": "set", "reset": "reset", "leave": "left", "lose": "lost", "clog": "clogged",
 	"stop": "stopped",
 }
 
-// past puts what a fault does, as in "slow the links", into the past tense.
+// past puts a strike's text, such as "slow the links", into the past tense.
 func past(text string) string {
 	verb, rest, _ := strings.Cut(text, " ")
 	did, own := pasts[verb]
@@ -191,8 +191,8 @@ func past(text string) string {
 	return did + " " + rest
 }
 
-// lifeOf returns what became of the instance that a piece of evidence is about: what its client did last before, and
-// which node listed it when. It is empty if the record does not know the instance.
+// lifeOf describes the instance that e is about: its client's last action, and when each node listed it. It returns
+// nothing if no client wrote the instance.
 func lifeOf(in Input, ephemeral bool, e Evidence) (life []Clause, at time.Duration) {
 	r := in.record(ephemeral)
 	var actions []action
@@ -205,7 +205,7 @@ func lifeOf(in Input, ephemeral bool, e Evidence) (life []Clause, at time.Durati
 		return nil, 0
 	}
 	end := endOf(in)
-	// A list without a place in any order is held against the last write that it had to know of.
+	// A non-linearizable list is compared with the last write that it had to reflect.
 	list := slices.IndexFunc(r.views, func(v view) bool {
 		return e.Orders != "" && v.client == e.Client && v.op == e.Op
 	})
@@ -282,7 +282,7 @@ func lifeOf(in Input, ephemeral bool, e Evidence) (life []Clause, at time.Durati
 	return life, since
 }
 
-// operation names an operation of a client as the history has it.
+// operation cites the action's place in the history.
 func (a action) operation() string {
 	outcome := string(a.phase)
 	if !a.acknowledged() {
@@ -300,13 +300,12 @@ func (e Evidence) operation() string {
 	return fmt.Sprintf("operation %d of %s, answered at %s", e.Op, e.Client, seconds(e.T))
 }
 
-// nouns of what clients ask for.
+// nouns names the writes.
 var nouns = map[model.Call]string{
 	model.Register: "registration", model.Deregister: "deregistration", model.Update: "change",
 }
 
-// listings tell which nodes listed an instance to observers or clients, and when, from a moment on; nodes of which the
-// same is true are named together.
+// listings describes when each node listed an instance after since. Nodes with the same description share a clause.
 func listings(
 	in Input, r record, service model.Service, what string, since, end time.Duration, shows func(view) string,
 ) []Clause {
@@ -373,20 +372,8 @@ func looked(node string, views []view, shows func(view) string) string {
 	return text
 }
 
-// soon is how long after a write observers may first look: what they see then has been there from the write on, for all
-// one knows.
+// soon is how long after a write the first view may come and still count as immediate.
 const soon = time.Second
 
-// mostStretches is of how many stretches of one node is told.
+// mostStretches limits the periods described per node.
 const mostStretches = 3
-
-// listOf writes names: "n1, n2 and n3".
-func listOf(names []string) string {
-	if len(names) < 2 {
-		return strings.Join(names, "")
-	}
-	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
-}
-
-// tenths writes a moment for a story: "15.4 s".
-func tenths(t time.Duration) string { return fmt.Sprintf("%.1f s", t.Seconds()) }

@@ -37,15 +37,18 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 				observes("n1", 15.5, 36, instance(7, "1")).observes("n1", 36, 100).observes("n2", 15.5, 100).
 				observes("n3", 15.5, 100),
 			Durable, []string{
-				"n1 led from 1.0 s on. n1 was cut off from the other nodes from 15.0 s to 36.0 s. n1 gave up leading at 15.5 s. n2 was elected at 16.2 s.",
-				"n1 acknowledged c4's registration of 10.0.0.7:80 at 15.4 s; n1 listed it so until 35.5 s; n2 and n3 never listed it so after that.",
+				"n1 led from 1.0 s on. n1 was cut off from the other nodes from 15.0 s to 36.0 s. " +
+					"n1 gave up leading at 15.5 s. n2 was elected at 16.2 s.",
+				"n1 acknowledged c4's registration of 10.0.0.7:80 at 15.4 s; n1 listed it so until 35.5 s; " +
+					"n2 and n3 never listed it so after that.",
 			},
 		},
 		"a client that fell silent": {
 			ephemeralStory(100).registers("e1", instance(1, "1"), 1, 1.1).beats("e1", instance(1, "1"), 5, 20).
 				allObserve(2, 100, instance(1, "1")),
 			NoGhost, []string{
-				"e1 gave the last sign of life of 10.0.0.1:80 at 20.0 s, and it must be gone by 58.0 s; n1, n2 and n3 listed it to the end.",
+				"e1 gave the last sign of life of 10.0.0.1:80 at 20.0 s, and it must be gone by 58.0 s; " +
+					"n1, n2 and n3 listed it to the end.",
 			},
 		},
 		"a write that only a client saw": {
@@ -166,6 +169,22 @@ func TestFiguresOfEitherSideOfACut(t *testing.T) {
 	require.Equal(t, []string{"n2", "n3"}, rest.Nodes)
 	require.Equal(t, []CallCount{{Kind: LinearizableRead, OK: 5, Total: 5}}, rest.Calls)
 	require.Equal(t, "n1", figures.Silent[0].Node, "it answered nobody with success")
+}
+
+func TestFiguresOfAZoneFollowItsClients(t *testing.T) {
+	in := persistentStory().fault(run.KindZone, 15, 36).
+		writes("inside", model.Register, instance(1, "1"), 16, 17, model.OK).
+		writes("outside", model.Register, instance(2, "1"), 18, 19, model.Fail). // both ask n1
+		input()
+	in.Plan.Strikes[0].Machines = []string{"n1", "w1"}
+	in.Run.Machines = []run.Machine{
+		{Name: "w1", Role: "workload", Beside: "n1"}, {Name: "w2", Role: "workload", Beside: "n2"},
+	}
+	in.Run.Clients = map[string][]string{"w1": {"inside"}, "w2": {"outside"}}
+	require.Equal(t, []SideFigures{
+		{Nodes: []string{"n1"}, Off: true, Calls: []CallCount{{PersistentWrite, 1, 1, 1000}}},
+		{Nodes: []string{"n2", "n3"}, Calls: []CallCount{{PersistentWrite, 0, 1, 1000}}},
+	}, Measure(in).Cuts[0].Sides)
 }
 
 func TestFiguresOfLivingInstancesThatAreMissing(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"muster/model/run"
 )
 
-// Outcome of one property in one run.
+// Outcome is the result of checking one property in one run.
 type Outcome string
 
 // The three outcomes. A scenario may expect a violation: some guarantees are not given, and a run must show it.
@@ -27,7 +27,7 @@ type Property string
 const (
 	// Linearizable: persistent writes and linearizable reads of each service behave as on one machine.
 	Linearizable Property = "linearizable"
-	// LocalReads: the same with local reads taken in. Nacos does not promise it; a scenario that cuts a follower off
+	// LocalReads: Linearizable including local reads. Nacos does not promise it, so a scenario that isolates a follower
 	// expects a violation.
 	LocalReads Property = "local-reads-linearizable"
 	// Durable: no acknowledged persistent write is missing in the end, and all nodes agree on what the last writes
@@ -37,15 +37,14 @@ const (
 	Converged Property = "converged"
 	// NoLoss: an acknowledged registration of a live, beating client is listed by every node in the end.
 	NoLoss Property = "no-loss"
-	// Kept: a node lists what it takes beats of, also while faults are in force and right after them.
+	// Kept: a node lists the instances whose beats it acknowledges, even during faults.
 	Kept Property = "kept"
 	// NoGhost: an instance whose client deregistered it, or died, is listed by no node in the end.
 	NoGhost Property = "no-ghost"
-	// Expiry: a silent client's instance turns unhealthy and goes away within the bounds, neither early nor late; both
-	// were seen.
+	// Expiry: a silent client's instance turns unhealthy and is removed, neither early nor late. Both must be observed.
 	Expiry Property = "expiry"
-	// Probed: a persistent instance is listed as unhealthy once its server no longer listens, and as healthy while it
-	// does; both were seen.
+	// Probed: a persistent instance is unhealthy while its server is down, and healthy while it is up. Both must be
+	// observed.
 	Probed Property = "probed"
 	// OneLeader: no two nodes log that they lead in the same term.
 	OneLeader Property = "one-leader"
@@ -53,9 +52,9 @@ const (
 	Stored Property = "stored"
 	// KeysLinearizable: writes and reads of each key behave as on one machine.
 	KeysLinearizable Property = "keys-linearizable"
-	// Fresh: a read of a key shows what was written some time before, or newer.
+	// Fresh: a read of a key is at most Bounds.Sync stale.
 	Fresh Property = "fresh"
-	// Watched: watches tell of each change, once and in order.
+	// Watched: watches deliver each change once and in order.
 	Watched Property = "watched"
 	// Leased: the keys of a lease stay while it is renewed, and go when it is not.
 	Leased Property = "leased"
@@ -63,8 +62,8 @@ const (
 	Alike Property = "alike"
 	// Running: no server ends by itself.
 	Running Property = "running"
-	// Exercised: there was enough traffic, every fault that the stage can strike was struck and bit, and every
-	// condition of Sometimes came up. A run in which it is not Holds has tested too little to mean anything.
+	// Exercised: there was enough traffic, every fault that the stage supports had an effect, and every condition in
+	// Sometimes was met. If it does not hold, the run tested too little to mean anything.
 	Exercised Property = "exercised"
 )
 
@@ -74,24 +73,24 @@ var Properties = []Property{
 	KeysLinearizable, Fresh, Watched, Leased, Alike, Running, Exercised,
 }
 
-// Verdict is what a checker says of one property of one run.
+// Verdict is a checker's result for one property of one run.
 type Verdict struct {
 	Property Property `json:"property"`
 	Outcome  Outcome  `json:"outcome"`
-	// Expected is what the scenario expects; empty where it expects nothing and the verdict only informs.
+	// Expected is the scenario's expectation. If it is empty, the verdict is informational.
 	Expected Outcome `json:"expected,omitempty"`
 	// Guarantee is the property in one sentence, with its bounds.
 	Guarantee string `json:"guarantee"`
 	// Reason says in one sentence why the outcome is what it is: "312 operations on 5 services".
 	Reason string `json:"reason"`
-	// Evidence is where to look, the first few only.
+	// Evidence holds the first few places to look.
 	Evidence []Evidence `json:"evidence,omitempty"`
-	// Wording is the reason with an ellipsis for each thing that it counts or names: two violations of one property
-	// that have it in common are of one kind. Verdicts of older builds have none.
+	// Wording is Reason with counts and names replaced by ellipses. Violations with equal Wording are of one kind.
+	// Older builds wrote none.
 	Wording string `json:"wording,omitempty"`
 }
 
-// SameKind reports whether two verdicts say the same of one property, but for what they count and name.
+// SameKind reports whether two verdicts differ only in counts and names.
 func (v Verdict) SameKind(other Verdict) bool {
 	return v.Property == other.Property && v.Outcome == other.Outcome && v.Wording == other.Wording
 }
@@ -110,11 +109,11 @@ type Evidence struct {
 	Op      int64          `json:"op,omitempty"`
 	Node    string         `json:"node,omitempty"`
 	Service *model.Service `json:"service,omitempty"`
-	// Instance that it is about, as model.InstanceKey writes it.
+	// Instance is the affected instance, in the format of model.InstanceKey.String.
 	Instance string `json:"instance,omitempty"`
-	// Orders says why the few operations that show a violation of linearizability have no order, order by order.
+	// Orders explains, for a violation of linearizability, why each order of a minimal set of operations fails.
 	Orders string `json:"orders,omitempty"`
-	// File in the run folder that shows more, such as porcupine's picture of a violation.
+	// File names a file in the run folder that shows more, such as porcupine's visualization.
 	File string `json:"file,omitempty"`
 }
 
@@ -124,23 +123,23 @@ type Bounds struct {
 	Converge time.Duration `json:"converge_ns,omitempty"`
 	// Sync: how long a change may take to be listed by every node while no fault is in force.
 	Sync time.Duration `json:"sync_ns,omitempty"`
-	// UnhealthyAfter and RemovedAfter: a silent instance must not turn unhealthy (be removed) earlier, and must within
-	// ExpirySlack more. Nacos: 15 s and 30 s, checked every 5 s.
+	// UnhealthyAfter and RemovedAfter are the earliest times at which a silent instance may turn unhealthy and be
+	// removed. Each must happen within ExpirySlack after that. Nacos: 15 s and 30 s, checked every 5 s.
 	UnhealthyAfter time.Duration `json:"unhealthy_after_ns,omitempty"`
 	RemovedAfter   time.Duration `json:"removed_after_ns,omitempty"`
 	ExpirySlack    time.Duration `json:"expiry_slack_ns,omitempty"`
-	// ProbedDown and ProbedUp: how long after a server has stopped listening its instance may still be listed as
-	// healthy, and how long after it listens again as unhealthy. Nacos checks every 1 to 7 s; one refused connection is
-	// enough, three good ones are needed.
+	// ProbedDown and ProbedUp limit the time to detect that a server stopped or resumed listening. Nacos checks every 1
+	// to 7 s, and needs one refused connection or three successful ones.
 	ProbedDown time.Duration `json:"probed_down_ns,omitempty"`
 	ProbedUp   time.Duration `json:"probed_up_ns,omitempty"`
 	// MinOperations: with fewer completed operations the run has tested too little.
 	MinOperations int `json:"min_operations,omitempty"`
-	// Linearize: how long (real time) porcupine may think about one service before the verdict is Undecided.
+	// Linearize limits the wall time of the search for one service. After it the verdict is Undecided.
 	Linearize time.Duration `json:"linearize_ns,omitempty"`
 }
 
-// Condition is something that must have come up at least once for a run to mean anything (Antithesis's Sometimes).
+// Condition is something that must occur at least once for a run to be meaningful, like Antithesis's Sometimes
+// assertions.
 type Condition string
 
 // The conditions that a scenario may ask for.
@@ -151,7 +150,7 @@ const (
 	WriteRefused Condition = "write-refused"
 	// MemberDown: a node saw a peer DOWN.
 	MemberDown Condition = "member-down"
-	// InstanceExpired: a node removed an instance for want of beats.
+	// InstanceExpired: a node removed an instance or connection that had fallen silent.
 	InstanceExpired Condition = "instance-expired"
 	// ViewsDiffered: two nodes listed different ephemeral instances of one service at the same time for over a second.
 	ViewsDiffered Condition = "views-differed"
@@ -168,10 +167,10 @@ type Input struct {
 	Bounds  Bounds
 	// Sometimes are the conditions that Exercised asks for.
 	Sometimes []Condition
-	// Folder to put pictures into; empty: none are made.
+	// Folder receives pictures of violations. If it is empty, none are drawn.
 	Folder run.Folder
 
-	taken *taken
+	index *historyIndex
 }
 
 // Checker judges one property.
@@ -195,7 +194,7 @@ func (v Verdict) undecided(reason string, arguments ...any) Verdict {
 	return v.concluded(Undecided, reason, arguments...)
 }
 
-// verbs are the places in a format at which fmt puts its arguments.
+// verbs matches fmt verbs.
 var verbs = regexp.MustCompile(`%[-+# 0-9.]*[a-zA-Z]`)
 
 func (v Verdict) concluded(outcome Outcome, reason string, arguments ...any) Verdict {

@@ -11,8 +11,8 @@ import (
 	"muster/model/kv"
 )
 
-// watched judges watches by the nine rules of etcd's robustness tests. For one from revision 5 on, with | between
-// answers, these are wrong:
+// watched judges watches by the nine rules of etcd's robustness tests. These examples violate them for a watch from
+// revision 5; | separates responses:
 //
 //	ordered        6 5
 //	unique         6 | 6, of one key
@@ -84,10 +84,10 @@ func watched(_ context.Context, in Input) Verdict {
 	return verdict.holds("%s told of %s", counted(len(order), "subscription"), counted(told, "change"))
 }
 
-// evidencePerRule is how many changes a verdict names for each way in which a rule is broken.
+// evidencePerRule limits the evidence for each broken rule.
 const evidencePerRule = 3
 
-// earlyProgress is the complaint about a change that comes after a notification that covers it, or never.
+// earlyProgress describes a progress notification that covers an undelivered change.
 const earlyProgress = "a progress notification overtakes a change (bookmarkable)"
 
 type watchKey struct {
@@ -95,18 +95,19 @@ type watchKey struct {
 	op     int64
 }
 
-// watch is what one has told so far.
+// watch is the state of one watch.
 type watch struct {
 	asked       *kv.Data
 	told        changeLog
-	first, last uint64        // the first and the newest revision that it told of
-	progress    uint64        // up to which it said that it has told everything
+	first, last uint64        // the first and the highest revision delivered
+	progress    uint64        // the highest progress notification
 	answer      *model.Record // the latest
 }
 
 func (w *watch) covers(key string) bool { return w.asked.Key == "" || w.asked.Key == key }
 
-// misplaced returns why a change must not come now, "" if it may. Earlier answers went up to the revision earlier.
+// misplaced returns the rule that delivering e now breaks, or "". earlier is the highest revision of previous
+// responses.
 func (w *watch) misplaced(e kv.Entry, earlier uint64) string {
 	switch _, again := w.told.at(e.Revision, e.Key); {
 	case !w.covers(e.Key):
@@ -125,7 +126,7 @@ func (w *watch) misplaced(e kv.Entry, earlier uint64) string {
 	return ""
 }
 
-// untrue returns in what a change is not as it happened, "" if it is. Values before compacted may be forgotten.
+// untrue returns how e contradicts the log, or "". Previous values up to compacted may be missing.
 func (w *watch) untrue(e kv.Entry, log changeLog, compacted uint64) string {
 	happened, _ := log.at(e.Revision, e.Key)
 	switch before, known := log.before(e); {
@@ -140,7 +141,7 @@ func (w *watch) untrue(e kv.Entry, log changeLog, compacted uint64) string {
 	return ""
 }
 
-// skipped returns how a watch that has ended passed over a change, "" if it did not.
+// skipped returns the rule that a finished watch broke by omitting e, or "".
 func (w *watch) skipped(e kv.Entry) string {
 	what := "a write"
 	if e.Deleted {
