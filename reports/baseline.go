@@ -18,23 +18,22 @@ import (
 // SetFormat is the version of the baseline file that this code writes. Older versions stay readable.
 const SetFormat = 1
 
-// Set is what a comparison needs of a set of runs. As JSON it is a baseline file, small enough for git.
+// Set summarizes runs for comparison. As JSON it is a baseline file, small enough to commit.
 type Set struct {
 	Format    int           `json:"format"`
 	Scenarios []ScenarioSet `json:"scenarios"`
 }
 
-// ScenarioSet is the runs of one scenario on one stage with one profile, one protocol of the clients and the same
-// nodes.
+// ScenarioSet summarizes the runs that share scenario, stage, profile, protocol and nodes.
 type ScenarioSet struct {
 	Scenario string `json:"scenario"`
 	Stage    string `json:"stage"`
 	Profile  string `json:"profile"`
 	// Protocol is empty for HTTP.
 	Protocol string `json:"protocol,omitempty"`
-	// Nodes is empty for ours, healthy; as Result.Nodes.
+	// Nodes is Result.Nodes: empty for muster's own nodes without defects.
 	Nodes string `json:"nodes,omitempty"`
-	// Seeds in order.
+	// Seeds are sorted.
 	Seeds    []uint64     `json:"seeds"`
 	Verdicts []VerdictSet `json:"verdicts"`
 	Figures  []FigureSet  `json:"figures,omitempty"`
@@ -48,13 +47,13 @@ type VerdictSet struct {
 	Holds     int             `json:"holds"`
 	Violated  int             `json:"violated"`
 	Undecided int             `json:"undecided"`
-	// UnexpectedSeeds are those of the runs whose outcome was not the expected one; older baselines do not say.
+	// UnexpectedSeeds are the seeds with an unexpected outcome. Older baselines lack them.
 	UnexpectedSeeds []uint64 `json:"unexpected_seeds,omitempty"`
-	// Example is what happened in the first of these runs, in words, and the command that runs it again.
+	// Example describes the first such run and gives its replay command.
 	Example string `json:"example,omitempty"`
 }
 
-// FigureSet is a figure's values, in the order of the seeds; runs that did not measure it have none.
+// FigureSet holds a figure's values in the order of the seeds. Runs that did not measure it are left out.
 type FigureSet struct {
 	Name          string    `json:"name"`
 	Unit          string    `json:"unit"`
@@ -62,7 +61,7 @@ type FigureSet struct {
 	Values        []float64 `json:"values"`
 }
 
-// NewSet sums up results.
+// NewSet summarizes results.
 func NewSet(results []Result) Set {
 	set := Set{Format: SetFormat, Scenarios: []ScenarioSet{}}
 	for _, g := range groups(results) {
@@ -115,12 +114,11 @@ func (s *ScenarioSet) measure(f checker.Figure) {
 	s.Figures[at].Values = append(s.Figures[at].Values, f.Value)
 }
 
-// title as reports show it.
 func (s ScenarioSet) title() string {
 	return setTitle(s.Scenario, s.Stage, s.Profile, s.Protocol, s.Nodes)
 }
 
-// WriteBaseline sums up run folders in one file, which ReadSet reads. The file appears whole or not at all.
+// WriteBaseline summarizes run folders in a file for ReadSet. It writes atomically.
 func WriteBaseline(path string, folders []run.Folder) error {
 	results, err := ReadResults(folders)
 	if err != nil {
@@ -136,8 +134,7 @@ func WriteBaseline(path string, folders []run.Folder) error {
 	return run.Folder(filepath.Dir(path)).WriteFile(filepath.Base(path), text)
 }
 
-// text returns the set as JSON with a line for each scenario's head, each property and each figure, so that a changed
-// baseline reads well in a diff.
+// text returns the set as JSON with one line per scenario, property and figure, for readable diffs.
 func (s Set) text() ([]byte, error) {
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "{\n\"format\": %d,\n\"scenarios\": [", s.Format)
@@ -184,8 +181,8 @@ func writeLines[T any](out *bytes.Buffer, name string, items []T) error {
 	return nil
 }
 
-// ReadSet reads a set of runs: a baseline file, or a folder in which run folders lie. Where some of those cannot be
-// read the error names them, and the set is of the others.
+// ReadSet reads a baseline file or a folder of run folders. If some runs cannot be read, it returns the set of the
+// others and an error that names them.
 func ReadSet(path string) (Set, error) {
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -208,7 +205,10 @@ func ReadSet(path string) (Set, error) {
 	}
 	var set Set
 	if err := json.Unmarshal(raw, &set); err != nil {
-		return Set{}, fmt.Errorf("%s is no baseline file: %w", path, err)
+		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+			err = fmt.Errorf("line %d: %w", 1+bytes.Count(raw[:syntax.Offset], []byte("\n")), err)
+		}
+		return Set{}, fmt.Errorf("%s is no baseline file: %w; muster compare --write makes one", path, err)
 	}
 	if set.Format < 1 || set.Format > SetFormat {
 		return Set{}, fmt.Errorf("%s: baseline format %d: this build reads formats 1 to %d",

@@ -106,7 +106,8 @@ func await(t *testing.T, ctx context.Context, selector string) {
 	require.NoError(t, chromedp.Do(ctx, chromedp.WaitReady(chromedp.CSS(selector))), selector)
 }
 
-const picturesDrawn = `[...document.querySelectorAll("figure svg")].filter(svg => svg.getBoundingClientRect().height > 50).length`
+const picturesDrawn = `[...document.querySelectorAll("figure svg")]
+	.filter(svg => svg.getBoundingClientRect().height > 50).length`
 
 func TestRunPageInABrowser(t *testing.T) {
 	folder := newFixture(1).write(t, run.Folder(t.TempDir()))

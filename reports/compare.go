@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -9,18 +10,18 @@ import (
 	"muster/checker"
 )
 
-// CompareOptions say when a difference counts. Zero values mean the defaults.
+// CompareOptions set the thresholds of a comparison. Zero values mean the defaults.
 type CompareOptions struct {
-	// FalseAlarm is the probability with which a whole comparison may cry wolf by chance. Default 0.01.
+	// FalseAlarm limits the probability that a whole comparison reports a regression by chance. Default 0.01.
 	FalseAlarm float64
 	// RelevantShare is the least change of a median that matters, as a share of the baseline's. Default 0.10.
 	RelevantShare float64
-	// Relevant is the least change that matters, by unit; it keeps trifles of figures near zero from counting.
-	// Default: RelevantSteps.
+	// Relevant is the least absolute change that matters, by unit. It filters out noise in figures near zero. Default:
+	// RelevantSteps.
 	Relevant map[string]float64
-	// GrossFactor has no effect: what few runs show may be chance, however gross it looks.
+	// GrossFactor has no effect: with few runs, even a large change may be chance.
 	//
-	// Deprecated: more runs tell.
+	// Deprecated: Use more runs.
 	GrossFactor float64
 }
 
@@ -28,19 +29,14 @@ type CompareOptions struct {
 var RelevantSteps = map[string]float64{"ms": 0.1, "operations": 5}
 
 func (o CompareOptions) withDefaults() CompareOptions {
-	if o.FalseAlarm == 0 {
-		o.FalseAlarm = 0.01
-	}
-	if o.RelevantShare == 0 {
-		o.RelevantShare = 0.10
-	}
+	o.FalseAlarm, o.RelevantShare = cmp.Or(o.FalseAlarm, 0.01), cmp.Or(o.RelevantShare, 0.10)
 	if o.Relevant == nil {
 		o.Relevant = RelevantSteps
 	}
 	return o
 }
 
-// Judgement of one compared verdict or figure.
+// Judgement is the result of comparing one verdict or figure.
 type Judgement string
 
 // The judgements.
@@ -49,7 +45,7 @@ const (
 	Unclear   Judgement = "no clear change"
 	Improved  Judgement = "improved"
 	Regressed Judgement = "REGRESSED"
-	// TooFew: with so few runs even a total change could not be told from chance.
+	// TooFew: with so few runs no change could be significant.
 	TooFew Judgement = "too few runs"
 	New    Judgement = "new"
 	Gone   Judgement = "gone"
@@ -62,7 +58,7 @@ type VerdictChange struct {
 	Scenario          string
 	Baseline, Current VerdictSet
 	Judgement         Judgement
-	// Because says why in a few words.
+	// Because is a short reason.
 	Because string
 }
 
@@ -74,14 +70,13 @@ type FigureChange struct {
 	Because           string
 }
 
-// FigureTendency compares a figure over all scenarios that have it on both sides: a small change that each of them
-// leaves open may be plain over all.
+// FigureTendency compares a figure across all scenarios that have it on both sides. A small change may be significant
+// overall though not in any one scenario.
 type FigureTendency struct {
 	Name string
-	// Scenarios in which the figure varied, and in how many of them its median got worse.
+	// Scenarios counts those in which the figure varied, Worse those in which its median got worse.
 	Scenarios, Worse int
-	// Change of the median, as a share of the baseline's: the middle one of the scenarios that it can be told of. Above
-	// 0 is worse.
+	// Change is the median, over the scenarios, of the relative change of the figure's median. Positive is worse.
 	Change    float64
 	Judgement Judgement
 	Because   string
@@ -89,34 +84,32 @@ type FigureTendency struct {
 	ranks tendency
 }
 
-// Comparison of two sets of runs.
+// Comparison is the result of Compare.
 type Comparison struct {
 	Verdicts   []VerdictChange
 	Figures    []FigureChange
 	Tendencies []FigureTendency
-	// Notes tell what could not be compared, or only with a grain of salt: scenarios that one side lacks, different
-	// seeds.
+	// Notes are caveats, such as scenarios that one side lacks or different seeds.
 	Notes   []string
 	Options CompareOptions
-	// BaselineWants and CurrentWants are how many runs more of a scenario it takes on either side to judge all that is
-	// TooFew.
+	// BaselineWants and CurrentWants are the additional runs per scenario that each side needs to resolve every TooFew.
 	BaselineWants, CurrentWants int
 }
 
 // Compare compares two sets of runs.
 //
-// A verdict gets worse when an outcome turns up that is worse than any the baseline has for that property (as expected,
-// then Undecided, then the opposite of what is expected): one broken guarantee is a fact and needs no statistics. Where
-// the baseline has such outcomes too, the shares are compared as figures are.
+// Outcomes rank as expected, then Undecided, then the opposite of expected. A verdict regresses if it has an outcome
+// worse than any in the baseline: one broken guarantee needs no statistics. If the baseline has such outcomes too,
+// their shares are compared like figures.
 //
 // A verdict that the baseline does not have, and that is not the one expected, is Failing.
 //
-// A figure regresses when its current values rank worse than the baseline's by the one-sided exact
-// Wilcoxon-Mann-Whitney test, and its median is worse by a relevant amount. It is tested in each scenario and over all
-// of them, and corrected for the number of tests, so that a whole comparison of like with like raises a false alarm
-// with a probability of FalseAlarm at most, however many runs and figures there are. The values of one scenario are one
-// sample: a changed program draws other random numbers from the same seed, so seeds are not paired. Where even a total
-// change could not be told from chance, the judgement is TooFew, and says how many more runs it takes.
+// A figure regresses if its values rank worse by the one-sided Wilcoxon-Mann-Whitney test and its median is worse by a
+// relevant amount. It is tested per scenario and across scenarios. A correction for multiple tests keeps the false
+// alarm rate of the whole comparison within FalseAlarm. If no change could be significant, the judgement is TooFew,
+// with the number of runs needed.
+//
+// Seeds are not paired, because a changed program draws different random numbers from the same seed.
 func Compare(baseline, current Set, options CompareOptions) (Comparison, error) {
 	comparison := Comparison{Options: options.withDefaults()}
 	if len(baseline.Scenarios) == 0 {
@@ -142,7 +135,7 @@ func Compare(baseline, current Set, options CompareOptions) (Comparison, error) 
 	for _, now := range current.Scenarios {
 		before, ok := baseline.find(now)
 		if ok {
-			// Runs of other nodes stand in for those that a side lacks, but only if it lacks them.
+			// Runs with other nodes are compared only if there is no exact match.
 			with, _ := current.find(before)
 			ok = with.Nodes == now.Nodes
 		}
@@ -155,10 +148,10 @@ func Compare(baseline, current Set, options CompareOptions) (Comparison, error) 
 	return comparison, nil
 }
 
-// Regressed reports whether anything got worse, or fails that the baseline does not have.
+// Regressed reports whether any judgement is Regressed or Failing.
 func (c Comparison) Regressed() bool { return c.count(Regressed)+c.count(Failing) > 0 }
 
-// find looks up the runs that are comparable: with the same nodes or else, the first with others.
+// find returns the runs to compare with like. It prefers those with the same nodes.
 func (s Set) find(like ScenarioSet) (found ScenarioSet, ok bool) {
 	for _, one := range s.Scenarios {
 		if one.Scenario != like.Scenario || one.Stage != like.Stage || one.Profile != like.Profile ||
@@ -175,18 +168,13 @@ func (s Set) find(like ScenarioSet) (found ScenarioSet, ok bool) {
 	return found, ok
 }
 
-// plain returns the set but for what its nodes were.
+// plain returns the set without Nodes.
 func (s ScenarioSet) plain() ScenarioSet {
 	s.Nodes = ""
 	return s
 }
 
-func (s ScenarioSet) nodesInWords() string {
-	if s.Nodes == "" {
-		return "ours, healthy"
-	}
-	return s.Nodes
-}
+func (s ScenarioSet) nodesInWords() string { return cmp.Or(s.Nodes, "ours, healthy") }
 
 func (c *Comparison) notef(format string, arguments ...any) {
 	c.Notes = append(c.Notes, fmt.Sprintf(format, arguments...))
@@ -201,9 +189,10 @@ func (c *Comparison) compareSeeds(before, now ScenarioSet) {
 
 func (c *Comparison) compareVerdicts(before, now ScenarioSet) {
 	for _, b := range before.Verdicts {
-		change := VerdictChange{Scenario: before.title(), Baseline: b,
-			Current: VerdictSet{Property: b.Property}, Judgement: Gone,
-			Because: "is not judged any more"}
+		change := VerdictChange{
+			Scenario: before.title(), Baseline: b, Current: VerdictSet{Property: b.Property},
+			Judgement: Gone, Because: "is not judged any more",
+		}
 		if at := slices.IndexFunc(now.Verdicts, func(v VerdictSet) bool { return v.Property == b.Property }); at >= 0 {
 			change.Current, change.Judgement, change.Because = now.Verdicts[at], "", ""
 		}
@@ -215,8 +204,8 @@ func (c *Comparison) compareVerdicts(before, now ScenarioSet) {
 				Scenario: now.title(), Baseline: VerdictSet{Property: n.Property}, Current: n, Judgement: New,
 			}
 			if n.unexpected() > 0 {
-				change.Judgement, change.Because = Failing,
-					n.worst(n.Expected)+n.where()+", and the baseline does not have it"
+				change.Judgement = Failing
+				change.Because = n.worst(n.Expected) + n.where() + ", and the baseline does not have it"
 			}
 			c.Verdicts = append(c.Verdicts, change)
 		}
@@ -225,15 +214,13 @@ func (c *Comparison) compareVerdicts(before, now ScenarioSet) {
 
 func (c *Comparison) compareFigures(before, now ScenarioSet) {
 	for _, b := range before.Figures {
-		change := FigureChange{Scenario: before.title(), Baseline: b, Current: FigureSet{
-			Name: b.Name, Unit: b.Unit, LowerIsBetter: b.LowerIsBetter,
-		},
-			Judgement: Gone, Because: "no run measured it"}
+		change := FigureChange{Scenario: before.title(), Baseline: b, Judgement: Gone, Because: "no run measured it"}
+		change.Current = FigureSet{Name: b.Name, Unit: b.Unit, LowerIsBetter: b.LowerIsBetter}
 		if at := slices.IndexFunc(now.Figures, func(f FigureSet) bool { return f.Name == b.Name }); at >= 0 {
 			change.Current, change.Judgement, change.Because = now.Figures[at], "", ""
 			if change.Current.Unit != b.Unit {
-				change.Judgement, change.Because = New,
-					fmt.Sprintf("was measured in %q, is now in %q", b.Unit, change.Current.Unit)
+				change.Judgement = New
+				change.Because = fmt.Sprintf("was measured in %q, is now in %q", b.Unit, change.Current.Unit)
 			}
 		}
 		c.Figures = append(c.Figures, change)
@@ -247,7 +234,7 @@ func (c *Comparison) compareFigures(before, now ScenarioSet) {
 	}
 }
 
-// badness of each outcome, against what is expected: 0 as expected, 1 Undecided, 2 the opposite.
+// badness grades each run's outcome: 0 as expected, 1 Undecided, 2 the opposite.
 func (v VerdictSet) badness(expected checker.Outcome) []float64 {
 	grades := map[checker.Outcome]float64{checker.Holds: 2, checker.Violated: 2, checker.Undecided: 1}
 	grades[expected] = 0
@@ -278,7 +265,7 @@ func (v VerdictSet) unexpected() int {
 	return n
 }
 
-// worst names the worst outcomes there are: "violated 2 times".
+// worst describes the worst outcome: "violated 2 times".
 func (v VerdictSet) worst(expected checker.Outcome) string {
 	opposite := checker.Violated
 	if expected == checker.Violated {
@@ -294,7 +281,7 @@ func (v VerdictSet) worst(expected checker.Outcome) string {
 	return ""
 }
 
-// where names the runs that were not as expected, so that they can be looked at: " (seeds 3, 8)".
+// where lists the unexpected seeds: " (seeds 3, 8)".
 func (v VerdictSet) where() string {
 	switch len(v.UnexpectedSeeds) {
 	case 0:
@@ -312,7 +299,7 @@ func times(n int) string {
 	return fmt.Sprintf("%d times", n)
 }
 
-// badness of the values: the greater, the worse.
+// badness returns the values, signed so that greater is worse.
 func (f FigureSet) badness() []float64 {
 	values := slices.Clone(f.Values)
 	if !f.LowerIsBetter {

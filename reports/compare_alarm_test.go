@@ -1,23 +1,32 @@
 package reports
 
 import (
+	"compress/gzip"
+	"encoding/json"
 	"math"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
 
-// world draws runs that are like those of the committed baseline.
+// world draws runs that resemble real ones. Its sample is a frozen baseline of the catalog, so that a new baseline for
+// make regress does not change these tests.
 type world struct {
 	random *rand.Rand
 	real   Set
 }
 
 func newWorld(t *testing.T, seed uint64) *world {
-	real, err := ReadSet("testdata/baseline.json")
+	file, err := os.Open("testdata/sample-runs.json.gz")
 	require.NoError(t, err)
+	defer file.Close()
+	unpacked, err := gzip.NewReader(file)
+	require.NoError(t, err)
+	var real Set
+	require.NoError(t, json.NewDecoder(unpacked).Decode(&real))
 	return &world{rand.New(rand.NewPCG(seed, 0)), real}
 }
 
@@ -38,7 +47,8 @@ func (w *world) set(scenarios []int, runs int) Set {
 			values := f.Values
 			f.Values = nil
 			for _, run := range like {
-				value := values[run%len(values)] + (values[w.random.IntN(len(values))]-values[w.random.IntN(len(values))])/2
+				noise := values[w.random.IntN(len(values))] - values[w.random.IntN(len(values))]
+				value := values[run%len(values)] + noise/2
 				if f.Unit == "operations" {
 					value = math.Round(value)
 				}

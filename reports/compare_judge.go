@@ -9,18 +9,17 @@ import (
 	"muster/checker"
 )
 
-// question is a change of which only the statistics of the whole comparison can say what it is.
+// question is a statistical test that awaits the correction for multiple tests.
 type question struct {
 	chance
 	// relevant: the change is large enough to matter.
 	relevant bool
-	// runs of the baseline and now; 0 where it is about several scenarios.
+	// baseline and current count the runs. They are 0 for a test across scenarios.
 	baseline, current int
 	settle            func(judgement Judgement, because string)
 }
 
-// judge settles everything that is still open. It comes last because the correction for many tests needs all of them at
-// once.
+// judge decides all open changes together, as the correction for multiple tests requires.
 func (c *Comparison) judge() {
 	known := ranking{}
 	questions := append(c.verdictQuestions(known), c.figureQuestions(known)...)
@@ -59,8 +58,8 @@ func (c *Comparison) judge() {
 	}
 }
 
-// moreRuns returns how many runs more the baseline and the current set need for a total change to be as improbable as
-// asked for: now alone if the baseline is large enough for that, otherwise so many that both are alike.
+// moreRuns returns how many more runs each side needs for the smallest possible p-value to reach probability. It grows
+// only the current side if that suffices, and otherwise balances the two.
 func moreRuns(baseline, current int, probability float64) (before, now int) {
 	enough := func(n, m int) bool { return choices(n+m, m)*probability >= 1 }
 	alike := 1
@@ -79,7 +78,7 @@ func moreRuns(baseline, current int, probability float64) (before, now int) {
 	}
 }
 
-// wanted writes how many runs more there should be.
+// wanted formats the result of moreRuns.
 func wanted(before, now int) string {
 	switch {
 	case before == 0:
@@ -92,7 +91,7 @@ func wanted(before, now int) string {
 	return fmt.Sprintf("%d more in the baseline and %d more now", before, now)
 }
 
-// verdictQuestions settles the verdicts that are facts, and returns the others.
+// verdictQuestions decides the verdicts that need no statistics and returns the rest.
 func (c *Comparison) verdictQuestions(known ranking) []question {
 	var open []question
 	for i := range c.Verdicts {
@@ -124,7 +123,7 @@ func (c *Comparison) verdictQuestions(known ranking) []question {
 	return open
 }
 
-// figureQuestions settles the figures that are exactly the same, and returns the others.
+// figureQuestions decides the figures that are identical and returns the rest.
 func (c *Comparison) figureQuestions(known ranking) []question {
 	var open []question
 	for i := range c.Figures {
@@ -144,11 +143,10 @@ func (c *Comparison) figureQuestions(known ranking) []question {
 	return open
 }
 
-// leastScenarios is over how many scenarios a figure is tested as one: with fewer the normal approximation may not
-// hold.
+// leastScenarios is the minimum for a test across scenarios. With fewer, the normal approximation may not hold.
 const leastScenarios = 5
 
-// tendencies returns the figures that enough scenarios have on both sides, in the order in which they first come up.
+// tendencies returns the figures that enough scenarios have on both sides, in order of first appearance.
 func (c *Comparison) tendencies() []FigureTendency {
 	var names []string
 	of := map[string][]FigureChange{}

@@ -1,14 +1,15 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 )
 
-// WriteMarkdown writes the comparison as a pull request shows it well: first whether anything got worse and what, then
-// all verdicts, then all figures folded away.
+// WriteMarkdown writes the comparison for a pull request: the changes first, then all verdicts, then all figures in a
+// collapsed section.
 func (c Comparison) WriteMarkdown(w io.Writer) error {
 	var text strings.Builder
 	fmt.Fprintf(&text, "## muster: %s\n\n", c.headline())
@@ -31,7 +32,7 @@ func (c Comparison) WriteMarkdown(w io.Writer) error {
 	return err
 }
 
-// headline returns in a line how the comparison came out. It also names what fails as it did in the baseline.
+// headline summarizes the comparison in a line, including verdicts that already fail in the baseline.
 func (c Comparison) headline() string {
 	var parts []string
 	if n := c.count(Regressed); n > 0 {
@@ -62,9 +63,12 @@ func (c Comparison) headline() string {
 func (c Comparison) Method() string {
 	o := c.Options
 	return fmt.Sprintf(
-		"A verdict got worse if an outcome turned up that is worse than any in the baseline. A figure regressed if its values rank "+
-			"worse than the baseline's, in one scenario or over all (Wilcoxon-Mann-Whitney test, corrected for the number of tests: like against "+
-			"like raises an alarm in %g of 100 comparisons at most), and its median is worse by at least %g %% and a relevant step.",
+		"A verdict got worse if an outcome turned up that is worse than any in the baseline. "+
+			"A figure regressed if its values rank "+
+			"worse than the baseline's, in one scenario or over all (Wilcoxon-Mann-Whitney test, "+
+			"corrected for the number of tests: like against "+
+			"like raises an alarm in %g of 100 comparisons at most), "+
+			"and its median is worse by at least %g %% and a relevant step.",
 		100*o.FalseAlarm, 100*o.RelevantShare)
 }
 
@@ -172,7 +176,7 @@ func because(j Judgement, why string) string {
 	return cell(fmt.Sprintf("%s: %s", j, why))
 }
 
-// sign returns a mark for the worst rows, so that they are seen first.
+// sign returns the symbol of a judgement.
 func sign(j Judgement) string {
 	switch j {
 	case Regressed, Failing:
@@ -188,7 +192,7 @@ func sign(j Judgement) string {
 	}
 }
 
-// counts writes outcomes: "18 hold, 2 undecided".
+// counts formats the outcomes: "18 holds, 2 undecided".
 func (v VerdictSet) counts() string {
 	var parts []string
 	for _, one := range v.outcomes() {
@@ -196,13 +200,10 @@ func (v VerdictSet) counts() string {
 			parts = append(parts, fmt.Sprintf("%d %s", one.count, one.outcome))
 		}
 	}
-	if len(parts) == 0 {
-		return "–"
-	}
-	return strings.Join(parts, ", ")
+	return cmp.Or(strings.Join(parts, ", "), "–")
 }
 
-// summary writes a sample: "3.2 s (2.9 to 4.1; 20)".
+// summary formats the values: "3.2 s (2.9 to 4.1; 20)".
 func (f FigureSet) summary() string {
 	if len(f.Values) == 0 {
 		return "–"
@@ -215,7 +216,7 @@ func (f FigureSet) summary() string {
 		quantity(s.median, f.Unit), quantity(s.least, ""), quantity(s.greatest, ""), len(f.Values))
 }
 
-// summary writes by how much a figure changed: "worse by 21 % in the middle, in 38 of them".
+// summary formats the change: "worse by 21 % in the middle, in 38 of them".
 func (t FigureTendency) summary() string {
 	if t.Change < 0 {
 		return fmt.Sprintf("better by %.3g %% in the middle", -100*t.Change)
@@ -242,7 +243,7 @@ func (f FigureChange) change() string {
 	}
 }
 
-// quantity writes a value with its unit, to three or four digits.
+// quantity formats a value with its unit, to about four digits.
 func quantity(value float64, unit string) string {
 	text := fmt.Sprintf("%.4g", value)
 	if value >= 1000 || value <= -1000 {
@@ -266,11 +267,9 @@ func cell(text string) string {
 	return strings.NewReplacer("|", "\\|", "\n", " ", "<", "&lt;").Replace(text)
 }
 
-// seedList writes seeds with runs of neighbours drawn together: "1-20, 42".
+// seedList formats seeds with ranges: "1-20, 42".
 func seedList(seeds []uint64) string {
-	sorted := slices.Clone(seeds)
-	slices.Sort(sorted)
-	sorted = slices.Compact(sorted)
+	sorted := slices.Compact(slices.Sorted(slices.Values(seeds)))
 	var parts []string
 	for i := 0; i < len(sorted); {
 		j := i

@@ -267,7 +267,8 @@ func TestMarkdownIsATable(t *testing.T) {
 	require.NoError(t, comparison.WriteMarkdown(&text))
 	require.True(t, strings.HasPrefix(text.String(), "## muster: 2 regressions\n"))
 	require.Contains(t, text.String(),
-		"| ❌ | leader-isolated | linearizable | 20 holds | 19 holds, 1 violated | violated once (seed 7), which never happened in the baseline |")
+		"| ❌ | leader-isolated | linearizable | 20 holds | 19 holds, 1 violated | violated once (seed 7), "+
+			"which never happened in the baseline |")
 	require.Contains(t, text.String(), "2475 ms (2000 to 2950; 20) | 3675 ms (3200 to 4150; 20)")
 	require.Contains(t, text.String(), "Wilcoxon-Mann-Whitney")
 	columns := 0
@@ -310,10 +311,12 @@ func TestABaselineFileIsTheSetItWasMadeOf(t *testing.T) {
 func TestReadSetSaysWhatIsWrong(t *testing.T) {
 	folder := run.Folder(t.TempDir())
 	for text, want := range map[string]string{
-		`nothing`:       "is no baseline file",
-		`{}`:            "baseline format 0: this build reads formats 1 to 1",
-		`{"format": 7}`: "baseline format 7",
-		`{"format": 1, "scenarios": [{"scenario": "x", "verdicts": [{"property": "durable", "holds": -1}]}]}`: "cannot be negative",
+		"{\n<<<<<<< HEAD": "line 2: invalid character '<'",
+		`{"format"`:       "line 1: unexpected end",
+		`nothing`:         "is no baseline file",
+		`{}`:              "baseline format 0: this build reads formats 1 to 1",
+		`{"format": 7}`:   "baseline format 7",
+		`{"format": 1, "scenarios": [{"scenario": "x", "verdicts": [{"holds": -1}]}]}`: "cannot be negative",
 	} {
 		require.NoError(t, folder.WriteFile("baseline.json", []byte(text)))
 		_, err := ReadSet(folder.Path("baseline.json"))

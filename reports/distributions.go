@@ -9,14 +9,14 @@ import (
 	"muster/reports/plots"
 )
 
-// distributions draws how the times that matter most are distributed over the seeds. samplesOf returns a
-// figure's samples in seconds, and oneRun is the sentence that explains the marks.
+// distributions plots the key times over the seeds. samplesOf returns a figure's samples in seconds. oneRun is the
+// sentence that explains the marks.
 func distributions(samplesOf func(figure string) []plots.Sample, oneRun string) []shownPicture {
 	var all []shownPicture
 	show := func(p plots.Picture) { all = append(all, shownPicture{Picture: p}) }
-	const failover, counted = "How long a failover takes",
-		"From the strike on the leader to the first persistent write that was acknowledged again, " +
-			"over the runs of each scenario that had one. "
+	const failover = "How long a failover takes"
+	const counted = "From the strike on the leader to the first persistent write that was acknowledged again, " +
+		"over the runs of each scenario that had one. "
 	if samples := samplesOf("failover_ms"); len(samples) > plots.MostCurves {
 		shown, note := longest(samples)
 		show(plots.Strip("failover", failover, counted+oneRun+note, "seconds", shown))
@@ -31,7 +31,8 @@ func distributions(samplesOf func(figure string) []plots.Sample, oneRun string) 
 			shown, note := longest(samples)
 			name := kindName(kind)
 			show(plots.Strip("unavailable-"+strings.ReplaceAll(name, " ", "-"), "How long "+name+" were not served",
-				"Times in which some were tried and none succeeded, added up over a run; scenarios in which they were always served are left out. "+oneRun+note,
+				"Times in which some were tried and none succeeded, added up over a run; "+
+					"scenarios in which they were always served are left out. "+oneRun+note,
 				"seconds", shown))
 		}
 	}
@@ -45,10 +46,10 @@ func distributions(samplesOf func(figure string) []plots.Sample, oneRun string) 
 
 const everyRun = "Each triangle is one run, the number behind a name says how many there are."
 
-// mostRows is how many scenarios a picture shows at most, so that it can be taken in at a glance.
+// mostRows limits the scenarios in one picture.
 const mostRows = 20
 
-// longest puts the samples with the greatest medians first, and leaves those out that find no place; the note says so.
+// longest returns the mostRows samples with the greatest medians, and a note if it left any out.
 func longest(samples []plots.Sample) (shown []plots.Sample, note string) {
 	slices.SortStableFunc(samples, func(a, b plots.Sample) int { return -cmp.Compare(a.Median(), b.Median()) })
 	if len(samples) <= mostRows {
@@ -58,7 +59,7 @@ func longest(samples []plots.Sample) (shown []plots.Sample, note string) {
 	return samples[:mostRows], " " + leftOut + " whose times are shorter; their figures stand above."
 }
 
-// samplesOf collects a figure over all scenarios that measured it, from milliseconds to seconds.
+// samplesOf returns a figure's values for each scenario that measured it, converted from milliseconds to seconds.
 func (set Set) samplesOf(name string) []plots.Sample {
 	var samples []plots.Sample
 	for _, scenario := range set.Scenarios {

@@ -1,16 +1,15 @@
-// Package reports shows what runs left: to a person as pages and a table in the terminal, to CI as JUnit and as a
-// comparison of two sets of runs.
+// Package reports presents run folders: as HTML pages and terminal tables for people, and as JUnit files and
+// comparisons for CI.
 //
 //	WriteRun       one run's page: verdicts, timeline, figures, refusals, pictures, faults, events, how to replay it
 //	WriteIndex     the page over many runs
 //	WriteJUnit     a test case for each property of each run
-//	WriteSuites    the same for what is not made of runs
-//	Table          the same for a terminal
-//	Compare        two sets of runs: did a verdict get worse, did a figure leave the baseline's spread?
-//	WritePair      two runs of one seed: where they parted, and what it came to
+//	WriteSuites    a JUnit file of other test results
+//	Table          a table of runs for a terminal
+//	Compare        two sets of runs: did a verdict or a figure get worse?
+//	WritePair      two runs of one seed: where they diverged, and with what result
 //	WriteBaseline  a set of runs as one small file, to be kept next to the code
 //
-// It reads run folders and nothing else, so it can report on old ones; it must know no stage, simulator, node or
-// scenario. Pages are self-contained, load nothing, and the same folder gives the same bytes. All but the timeline
-// works without JavaScript.
+// The package reads only run folders, so it works on old ones. It must not import a stage, the simulator, the node or
+// scenarios. Pages are self-contained, and the same folder gives the same bytes. Only the timeline needs JavaScript.
 package reports

@@ -23,17 +23,17 @@ type shownEvent struct {
 	Count int
 }
 
-// tables returns the members' state changes, and the nodes' other events with repetitions drawn together: of one node,
-// with one name and one text, no other event of that node in between. leftOut counts the rows that found no place.
+// tables returns the member state changes and the nodes' other events. Consecutive identical events of a node share a
+// row. leftOut counts the rows beyond eventsShown.
 func (s *story) tables() (members, events []shownEvent, leftOut int) {
 	latest := map[string]int{} // node: index of its latest row
 	for _, e := range s.events {
 		switch {
 		case e.Name == run.EventMemberState:
-			members = append(members, shownEvent{T: e.T, Node: e.Machine, Name: s.nodeName(e.Text("member")),
-				Text: s.attributes(e, "member", "state"),
-				Mood: memberMood(e.Text("state")), Count: 1})
-			members[len(members)-1].Name += " is " + e.Text("state")
+			members = append(members, shownEvent{
+				T: e.T, Node: e.Machine, Name: s.nodeName(e.Text("member")) + " is " + e.Text("state"),
+				Text: s.attributes(e, "member", "state"), Mood: memberMood(e.Text("state")), Count: 1,
+			})
 		case notable(e.Name):
 			row := shownEvent{T: e.T, Node: e.Machine, Name: e.Name, Text: s.attributes(e), Count: 1}
 			if at, ok := latest[e.Machine]; ok && events[at].Name == row.Name && events[at].Text == row.Text {
@@ -66,8 +66,8 @@ func memberMood(state string) string {
 	return "unsure"
 }
 
-// attributes of an event as text, by name, without what is empty or what the row says anyhow; addresses of nodes carry
-// the nodes' names.
+// attributes formats an event's attributes, sorted by name. It omits empty ones, the standard ones and those in but.
+// Node addresses get the node's name.
 func (s *story) attributes(e run.NodeEvent, but ...string) string {
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(e.Attributes)) {

@@ -10,35 +10,34 @@ import (
 	"muster/checker"
 )
 
-// Failure is what went wrong alike in some runs: the same outcome of the same property, with evidence of the same kind.
+// Failure groups the runs that failed in the same way: same property, outcome and kind of evidence.
 type Failure struct {
 	// Property is empty for runs that ended early or were never judged.
 	Property checker.Property
 	Outcome  checker.Outcome
 	// Kind is the evidence without what differs from run to run: "… lists … of …, whose client lives: …".
 	Kind string
-	// Runs is how many there are.
+	// Runs counts the runs.
 	Runs int
-	// Shortest are the runs that show it soonest, mostSightings at most.
+	// Shortest are up to three runs that show it soonest.
 	Shortest []Sighting
 }
 
 // Sighting is a run that shows a failure.
 type Sighting struct {
-	// T is when in the run it shows, and Says by what, in full.
+	// T and Says are the time and the full text of the evidence.
 	T    time.Duration
 	Says string
 	Run  Result
 }
 
-// mostSightings is how many runs stand for a failure.
+// mostSightings limits Failure.Shortest.
 const mostSightings = 3
 
-// Failures merges what went wrong in many runs. The zero value is ready.
+// Failures groups the failures of many runs. The zero value is ready to use.
 type Failures struct{ all []*Failure }
 
-// Add takes a run in. It returns the failures that no run before has shown, and whether the run is, so far, among the
-// shortest that show one of its own.
+// Add records a run. It returns the failures not seen before, and whether the run is now in any Failure.Shortest.
 func (f *Failures) Add(r Result) (fresh []Failure, shortest bool) {
 	had := len(f.all)
 	if r.Run.Interrupted != "" || !r.Judged {
@@ -47,7 +46,7 @@ func (f *Failures) Add(r Result) (fresh []Failure, shortest bool) {
 	}
 	for _, v := range r.Unexpected() {
 		if r.Run.Interrupted != "" && v.Outcome == checker.Undecided {
-			continue // for one reason, which has been told
+			continue // the interruption is already recorded
 		}
 		seen := r.sighting(v)
 		if f.add(Failure{Property: v.Property, Outcome: v.Outcome, Kind: kindOf(seen.Says)}, seen) {
@@ -60,7 +59,7 @@ func (f *Failures) Add(r Result) (fresh []Failure, shortest bool) {
 	return fresh, shortest
 }
 
-// sighting returns when and by what the run first shows a verdict.
+// sighting returns the first evidence of a verdict.
 func (r Result) sighting(v checker.Verdict) Sighting {
 	if len(v.Evidence) > 0 {
 		return Sighting{v.Evidence[0].T, v.Evidence[0].Text, r}
@@ -92,7 +91,7 @@ func compareSightings(a, b Sighting) int {
 		cmp.Compare(a.Run.Run.Seed, b.Run.Run.Seed))
 }
 
-// List returns the failures, those of most runs first.
+// List returns the failures, the most frequent first.
 func (f *Failures) List() []Failure {
 	var list []Failure
 	for _, one := range f.all {
@@ -105,7 +104,7 @@ func (f *Failures) List() []Failure {
 	return list
 }
 
-// String says what went wrong, as the shortest run shows it: "no-loss violated: n1 lists 0 of 3 instances of …".
+// String describes the failure by its shortest run: "no-loss violated: n1 does not list …".
 func (f Failure) String() string {
 	says := f.Kind
 	if len(f.Shortest) > 0 {
@@ -117,8 +116,7 @@ func (f Failure) String() string {
 	return string(f.Property) + " " + string(f.Outcome) + ": " + says
 }
 
-// kindOf leaves out of a text what differs from run to run: names, addresses and numbers, which all have a digit in
-// them, and several in a row at once.
+// kindOf replaces what varies between runs by an ellipsis: every sequence of words that contain a digit or a slash.
 func kindOf(text string) string {
 	var kind []string
 	for word := range strings.FieldsSeq(text) {

@@ -46,8 +46,8 @@ func operationsOf(f checker.Figures) []shownOperations {
 			row.P99, row.Max = milliseconds(o.Latency.P99), milliseconds(o.Latency.Max)
 		}
 		if n := len(o.Unavailable.Windows); n > 0 {
-			row.Unavailable, row.Longest, row.Times = milliseconds(o.Unavailable.Total),
-				milliseconds(o.Unavailable.Longest), times(n)
+			row.Unavailable, row.Longest = milliseconds(o.Unavailable.Total), milliseconds(o.Unavailable.Longest)
+			row.Times = times(n)
 		}
 		var nodes []string
 		for _, node := range o.NodesUnavailable {
@@ -61,8 +61,7 @@ func operationsOf(f checker.Figures) []shownOperations {
 	return rows
 }
 
-// milliseconds for people, to three digits: seconds from a second on. The space does not break, so that a value stays
-// with its unit.
+// milliseconds formats a time with a non-breaking space before the unit. From 1 s on the unit is seconds.
 func milliseconds(ms float64) string {
 	switch {
 	case ms == 0:
@@ -73,7 +72,7 @@ func milliseconds(ms float64) string {
 	return strings.TrimSuffix(fmt.Sprintf("%#.3g", ms), ".") + "\u00a0ms"
 }
 
-// figureName returns a figure's name as people read it: without its unit, which stands by its value.
+// figureName returns a figure's display name, without its unit.
 func figureName(name string) string {
 	return strings.ReplaceAll(strings.TrimSuffix(name, "_ms"), "_", " ")
 }

@@ -43,7 +43,8 @@ const (
 var fixtureNodes = []string{"n1", "n2", "n3"}
 
 // aViolation is a page with everything that could break the attribute which it is embedded in.
-const aViolation = `<!DOCTYPE html><html><body><p id='x'>it's "here" &amp; there</p><script>document.title = 'seen'</script></body></html>`
+const aViolation = `<!DOCTYPE html><html><body><p id='x'>it's "here" &amp; there</p>` +
+	`<script>document.title = 'seen'</script></body></html>`
 
 func newFixture(seed uint64) fixture {
 	f := fixture{scenario: "leader-isolated", seed: seed}

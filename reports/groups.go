@@ -7,19 +7,17 @@ import (
 	"muster/checker"
 )
 
-// group is the runs of one scenario on one stage with one profile, one protocol of the clients and the same nodes, in
-// the order of their seeds.
+// group holds the runs that share scenario, stage, profile, protocol and nodes, sorted by seed.
 type group struct {
 	scenario, stage, profile, protocol, nodes string
 	claim                                     string
 	results                                   []Result
 }
 
-// title returns the scenario's name, with what sets this group apart from the usual.
 func (g group) title() string { return setTitle(g.scenario, g.stage, g.profile, g.protocol, g.nodes) }
 
-// setTitle names what stands apart from the usual: simulated nodes like Nacos 2, ours and healthy, and clients that
-// speak HTTP.
+// setTitle returns the scenario's name, followed by whatever differs from the defaults: simulated, nacos2, HTTP, and
+// muster's own nodes without defects.
 func setTitle(scenario, stage, profile, protocol, nodes string) string {
 	title := scenario
 	if stage != "simulated" && stage != "" {
@@ -37,7 +35,7 @@ func setTitle(scenario, stage, profile, protocol, nodes string) string {
 	return title
 }
 
-// groups sorts results by scenario, stage, profile, protocol, nodes and seed.
+// groups sorts results into groups.
 func groups(results []Result) []group {
 	sorted := slices.Clone(results)
 	slices.SortStableFunc(sorted, func(a, b Result) int {
@@ -65,7 +63,7 @@ func (g group) has(r Result) bool {
 		g.protocol == r.Run.Protocol && g.nodes == r.Nodes()
 }
 
-// properties that any run of the group was judged by.
+// properties returns those that any run of the group was judged by.
 func (g group) properties() []checker.Property {
 	seen := map[checker.Property]bool{}
 	for _, r := range g.results {

@@ -57,7 +57,7 @@ type indexScenario struct {
 	Runs                 []indexRun
 	Rows                 []indexRow
 	Figures              []indexFigure
-	// Medians of the figures that the overview shows; empty where no run measured one.
+	// Medians has a cell for each column of the overview; empty if no run measured the figure.
 	Medians []string
 }
 
@@ -104,8 +104,7 @@ func indexOf(out string, results []Result) (indexPage, error) {
 		unexpected += wrong
 		one.Headline, one.Mood = fmt.Sprintf("%s as expected", plural(len(g.results), "run", "runs")), "good"
 		if wrong > 0 {
-			one.Headline, one.Mood = fmt.Sprintf("%d of %s not as expected",
-				wrong, plural(len(g.results), "run", "runs")), "bad"
+			one.Headline, one.Mood = runsHeadline(len(g.results), wrong)
 		}
 		for _, property := range g.properties() {
 			row := indexRow{Property: property}
@@ -129,14 +128,13 @@ func indexOf(out string, results []Result) (indexPage, error) {
 	p.Headline = fmt.Sprintf("%s of %s, every verdict as expected",
 		plural(len(results), "run", "runs"), plural(len(p.Scenarios), "scenario", "scenarios"))
 	if unexpected > 0 {
-		p.Headline, p.Mood = fmt.Sprintf("%d of %s not as expected", unexpected, plural(len(results), "run", "runs")),
-			"bad"
+		p.Headline, p.Mood = runsHeadline(len(results), unexpected)
 	}
 	p.Pictures = distributions(NewSet(results).samplesOf, everyRun)
 	return p, nil
 }
 
-// overview are the figures that stand beside each scenario at the top of the page: what its clients felt.
+// overview lists the figures shown beside each scenario at the top of the page.
 var overview = []struct{ figure, title string }{
 	{"failover_ms", "first write after a lost leader"},
 	{"persistent_write_unavailable_total_ms", "persistent writes unavailable"},
@@ -145,7 +143,7 @@ var overview = []struct{ figure, title string }{
 	{"convergence_ms", "views alike again after the last fault"},
 }
 
-// medians of the overview's figures over a scenario's seeds.
+// medians returns the medians of the overview's figures over a scenario's seeds.
 func medians(s ScenarioSet) []string {
 	var all []string
 	for _, column := range overview {
@@ -160,8 +158,7 @@ func medians(s ScenarioSet) []string {
 	return all
 }
 
-// relative returns the way from a folder to another as a link writes it, whichever of them is given relative to the
-// working directory.
+// relative returns a slash-separated relative path between two paths, each absolute or relative.
 func relative(from, to string) (string, error) {
 	from, err := filepath.Abs(from)
 	if err != nil {

@@ -12,8 +12,8 @@ import (
 	"muster/model/run"
 )
 
-// The elements of a JUnit file, as the schema of Jenkins's xUnit plug-in has them; properties of test cases come from
-// pytest and are read by GitLab, Azure and Buildkite, and skipped by others.
+// The elements of a JUnit file, after the schema of Jenkins's xUnit plug-in. Properties of test cases are a pytest
+// extension that GitLab, Azure and Buildkite read and others ignore.
 type (
 	junitSuites struct {
 		XMLName  xml.Name     `xml:"testsuites"`
@@ -55,9 +55,8 @@ type (
 	}
 )
 
-// WriteJUnit writes a test suite for each scenario and a test case for each property of each run. A verdict that is not
-// the one expected is a failure; one that is Undecided where something was expected is an error; one that is Undecided
-// where nothing was expected is skipped.
+// WriteJUnit writes a test suite for each scenario and a test case for each property of each run. An unexpected verdict
+// is a failure, or an error if it is Undecided. An Undecided verdict without an expectation is skipped.
 func WriteJUnit(w io.Writer, folders []run.Folder) error {
 	results, err := ReadResults(folders)
 	if err != nil {
@@ -78,7 +77,7 @@ func WriteJUnit(w io.Writer, folders []run.Folder) error {
 		}
 		suite.Time = junitTime(wall)
 		suite.Properties = []junitProperty{
-			{"claim", g.claim}, {"stage", g.stage}, {"profile", g.profile}, {"seeds", seedList(seeds)},
+			{"claim", g.claim}, {"stage", g.stage}, junitProperty(g.results[0].subject()), {"seeds", seedList(seeds)},
 		}
 		if g.protocol != "" {
 			suite.Properties = append(suite.Properties, junitProperty{"protocol", g.protocol})
@@ -90,7 +89,7 @@ func WriteJUnit(w io.Writer, folders []run.Folder) error {
 	return writeJUnit(w, all)
 }
 
-// add takes in a suite, with its counts.
+// add appends a suite and updates the totals.
 func (s *junitSuites) add(suite junitSuite) {
 	s.Tests += suite.Tests
 	s.Failures += suite.Failures
@@ -112,7 +111,7 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 		},
 	}
 	if r.Run.Protocol != "" {
-		// What shows cases by class and name alone must not take one for the other.
+		// Some viewers identify cases by class and name alone.
 		one.Classname += "-" + r.Run.Protocol
 	}
 	if nodes := r.Nodes(); nodes != "" {
@@ -144,7 +143,7 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 	s.Cases = append(s.Cases, one)
 }
 
-// explain returns what somebody needs who sees no more than the CI's page.
+// explain returns the details of a verdict for a reader who sees only the CI page.
 func explain(r Result, v checker.Verdict) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s\n%s\n", v.Guarantee, v.Reason)

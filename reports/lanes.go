@@ -10,7 +10,7 @@ import (
 	"muster/reports/plots"
 )
 
-// settling is the time at a run's beginning and end in which machines come and go without being called down.
+// settling is the margin at both ends of a run in which a node that is not running is not shown as down.
 const settling = time.Second
 
 // lanes returns the lanes of all nodes.
@@ -23,8 +23,7 @@ func (s *story) lanes() []plots.Lane {
 	return lanes
 }
 
-// lane returns a node's life from what it logged: its Raft state, whom it took for the leader, and when it was not
-// there.
+// lane derives a node's Raft states, its view of the leader and its downtime from its log and the plan.
 func (s *story) lane(node string, nodes []string) plots.Lane {
 	end := s.timeline.Lasted
 	lane := plots.Lane{Node: node}
@@ -57,8 +56,7 @@ func (s *story) lane(node string, nodes []string) plots.Lane {
 			change(e.T, raftState(e.Text("state")), termOf(e))
 		case run.EventRaftLeader:
 			believe(e.T, slices.Index(nodes, s.nodeName(e.Text("leader"))))
-			// A follower that stays one logs its new term here only; and one that was never anything else logs no
-			// state.
+			// A node that stays a follower logs its new term only here, and may never log a state.
 			following := state.State == plots.Follower ||
 				state.State == plots.Running && s.nodeName(e.Text("leader")) != node && e.Text("leader") != ""
 			if term := termOf(e); following && term != state.Text {
@@ -76,7 +74,7 @@ func (s *story) lane(node string, nodes []string) plots.Lane {
 		a = a.endedBy(starts, end)
 		lane.Stretches = without(lane.Stretches, a.from, a.until)
 		if a.state == plots.Down {
-			lane.Beliefs = unbelieved(lane.Beliefs, a.from, a.until)
+			lane.Beliefs = beliefsWithout(lane.Beliefs, a.from, a.until)
 		}
 		lane.Stretches = append(lane.Stretches, plots.Stretch{
 			From: a.from, Until: a.until, State: a.state, Text: a.text(),
@@ -86,7 +84,7 @@ func (s *story) lane(node string, nodes []string) plots.Lane {
 	return lane
 }
 
-// eventsOf returns what a node logged. Other people's servers log no starts: those are taken from the plan.
+// eventsOf returns a node's events. Third-party servers log no starts, so those are derived from the plan.
 func (s *story) eventsOf(node string) (events []run.NodeEvent) {
 	for _, e := range s.events {
 		if e.Machine == node {
@@ -111,7 +109,7 @@ func stops(strike run.Strike, node string) bool {
 	return strike.Skipped == "" && strike.Kind.Fault().Stops && slices.Contains(strike.Machines, node)
 }
 
-// termOf returns "" for a server that does not tell its term.
+// termOf returns "term N", or "" if the event has no term.
 func termOf(e run.NodeEvent) string {
 	if e.Attributes["term"] == nil {
 		return ""
@@ -119,7 +117,7 @@ func termOf(e run.NodeEvent) string {
 	return fmt.Sprintf("term %.0f", e.Number("term"))
 }
 
-// raftState reads a state as nodes log it.
+// raftState parses a logged state.
 func raftState(text string) plots.State {
 	switch text {
 	case "leader":
@@ -134,7 +132,7 @@ func raftState(text string) plots.State {
 
 // absence is a time in which a node does not run.
 type absence struct {
-	from, until time.Duration // until is zero where only the node's next start tells
+	from, until time.Duration // until is zero if the node's next start ends it
 	state       plots.State
 }
 
@@ -154,7 +152,7 @@ func (s *story) absencesOf(node string) []absence {
 	return all
 }
 
-// endedBy gives an absence without an end its end: the node's next start.
+// endedBy ends an open absence at the node's next start, or at end.
 func (a absence) endedBy(starts []time.Duration, end time.Duration) absence {
 	if a.until > 0 {
 		return a
@@ -187,8 +185,8 @@ func without(stretches []plots.Stretch, from, until time.Duration) []plots.Stret
 	return left
 }
 
-// unbelieved takes a time out of beliefs: a machine that is down believes nothing.
-func unbelieved(beliefs []plots.Belief, from, until time.Duration) []plots.Belief {
+// beliefsWithout removes an interval from beliefs.
+func beliefsWithout(beliefs []plots.Belief, from, until time.Duration) []plots.Belief {
 	var left []plots.Belief
 	for _, b := range beliefs {
 		for _, part := range (span{b.From, b.Until}).without(from, until) {
@@ -199,10 +197,10 @@ func unbelieved(beliefs []plots.Belief, from, until time.Duration) []plots.Belie
 	return left
 }
 
-// span is a time with a beginning and an end.
+// span is an interval of true time.
 type span struct{ from, until time.Duration }
 
-// without returns what is left when another time is taken out: nothing, one part or two.
+// without subtracts an interval, leaving up to two parts.
 func (s span) without(from, until time.Duration) []span {
 	parts := []span{{s.from, min(s.until, from)}, {max(s.from, until), s.until}}
 	return slices.DeleteFunc(parts, func(part span) bool { return part.from >= part.until })

@@ -10,9 +10,9 @@ import (
 	"muster/model/run"
 )
 
-// WriteMarkdown writes a table of runs for a CI job's summary, a row a run. Those that are not as expected come first,
-// with what happened, some figures and the command that runs it again. linked is the address at which the folder out
-// can be seen; each row links to its run's page there. Without an address the row only names the page.
+// WriteMarkdown writes a table of runs for a CI job's summary, unexpected ones first. Each row has the story, key
+// figures and the replay command. linked is the URL of the folder out. If it is empty, rows name their pages instead of
+// linking to them.
 func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 	var good, bad []string
 	for _, g := range groups(results) {
@@ -22,17 +22,14 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 				return fmt.Errorf("the summary of %s cannot name the page of %s: %w", out, r.Folder, err)
 			}
 			row := r.markdownRow(g.title(), page, linked)
-			if len(r.unexpectedly()) > 0 {
+			if len(r.unexpectedTexts()) > 0 {
 				bad = append(bad, row)
 			} else {
 				good = append(good, row)
 			}
 		}
 	}
-	headline := plural(len(results), "run", "runs") + ", every verdict as expected"
-	if len(bad) > 0 {
-		headline = fmt.Sprintf("%d of %s not as expected", len(bad), plural(len(results), "run", "runs"))
-	}
+	headline, _ := runsHeadline(len(results), len(bad))
 	_, err := fmt.Fprintf(w,
 		"## muster: %s\n\n| | run | what happened | figures | again |\n|---|---|---|---|---|\n%s\n",
 		headline, strings.Join(slices.Concat(bad, good), ""))
@@ -41,7 +38,7 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 
 // markdownRow returns a run's row in the table of WriteMarkdown.
 func (r Result) markdownRow(title, page, linked string) string {
-	sign, happened := "✅", r.unexpectedly()
+	sign, happened := "✅", r.unexpectedTexts()
 	if len(happened) > 0 {
 		sign = "❌"
 	} else if len(r.Story) > 0 {
@@ -68,9 +65,8 @@ func (r Result) markdownRow(title, page, linked string) string {
 	return fmt.Sprintf("| %s | %s | %s | %s | %s |\n", sign, name, cells(happened), cells(figures), again)
 }
 
-// unexpectedly returns a line for each verdict that is not as expected. It is one for all that are undecided if the run
-// ended early.
-func (r Result) unexpectedly() []string {
+// unexpectedTexts returns a line for each unexpected verdict. If the run ended early, the undecided ones share a line.
+func (r Result) unexpectedTexts() []string {
 	var told []string
 	early := r.EndedEarly()
 	switch {

@@ -5,6 +5,7 @@ import (
 	"embed"
 	"fmt"
 	"html/template"
+	"slices"
 	"strings"
 
 	"muster/checker"
@@ -15,7 +16,7 @@ import (
 //go:embed templates
 var templateFiles embed.FS
 
-// pages are the templates of both pages, with what they share.
+// pages holds the templates of all pages.
 var pages = template.Must(template.New("pages").Funcs(template.FuncMap{
 	"moment":  moment,
 	"seconds": seconds,
@@ -38,7 +39,7 @@ func page(name string, data any) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// stylesheet returns the pages' CSS, the pictures' palette included. It is part of every page: a page loads nothing.
+// stylesheet returns the CSS that every page embeds, including the plots' palette.
 func stylesheet() (template.CSS, error) {
 	css, err := templateFiles.ReadFile("templates/page.css")
 	return template.CSS(strings.NewReplacer(
@@ -46,14 +47,13 @@ func stylesheet() (template.CSS, error) {
 	).Replace(string(css))), err
 }
 
-// script returns the pages' few lines of JavaScript. Nothing on a page needs it.
+// script returns the pages' optional JavaScript.
 func script() (template.JS, error) {
 	js, err := templateFiles.ReadFile("templates/page.js")
 	return template.JS(js), err
 }
 
-// mood of a verdict decides its colour: good as expected, bad against what is expected, unsure if it is Undecided
-// against what is expected, quiet where nothing is expected.
+// mood returns the CSS class that colours a verdict.
 func mood(v checker.Verdict) string {
 	switch {
 	case v.Expected == "":
@@ -67,8 +67,7 @@ func mood(v checker.Verdict) string {
 	}
 }
 
-// runMood is the mood of a verdict on its run's page. That page is about what clients saw, so a violation is never
-// green there, expected or not.
+// runMood is mood for a run's own page. That page is about what clients saw, so even an expected violation is red.
 func runMood(v checker.Verdict) string {
 	if v.Outcome == checker.Violated && v.Expected == checker.Violated {
 		return "bad"
@@ -76,17 +75,22 @@ func runMood(v checker.Verdict) string {
 	return mood(v)
 }
 
-// headline returns in a few words how a run went, and its mood, which is a class of the style sheet.
+// runsHeadline summarizes many runs and returns the CSS class of the summary.
+func runsHeadline(runs, failed int) (words, mood string) {
+	switch {
+	case runs == 0:
+		return "no runs yet", "quiet"
+	case failed == 0:
+		return plural(runs, "run", "runs") + ", every verdict as expected", "good"
+	}
+	return fmt.Sprintf("%d of %s not as expected", failed, plural(runs, "run", "runs")), "bad"
+}
+
+// headline summarizes one run and returns the CSS class of the summary.
 func headline(r Result) (words, mood string) {
 	unexpected := r.Unexpected()
-	bad := 0
-	for _, v := range unexpected {
-		if v.Outcome != checker.Undecided {
-			bad++
-		}
-	}
 	switch {
-	case bad > 0:
+	case slices.ContainsFunc(unexpected, func(v checker.Verdict) bool { return v.Outcome != checker.Undecided }):
 		return fmt.Sprintf("%s not as expected", plural(len(unexpected), "verdict is", "verdicts are")), "bad"
 	case len(unexpected) > 0:
 		return plural(len(unexpected), "property is undecided", "properties are undecided"), "unsure"
@@ -94,7 +98,7 @@ func headline(r Result) (words, mood string) {
 		return "not judged", "unsure"
 	default:
 		for _, v := range r.Verdicts {
-			if v.Outcome == checker.Violated { // which must not look as if nothing was wrong
+			if v.Outcome == checker.Violated { // expected, but still a violation
 				return fmt.Sprintf("%s is violated: %s", v.Property, v.Reason), runMood(v)
 			}
 		}

@@ -17,14 +17,14 @@ import (
 	"muster/model/run"
 )
 
-// How many characters a cell of a pair's tables has at most, and how many instances it names.
+// Limits on the characters and on the instance names in a table cell.
 const (
 	longestPairCell = 240
 	mostNamed       = 4
 )
 
-// WritePair writes Markdown about two runs of one seed, A and B: what was changed, where their behaviour parted, and
-// what it came to. The caller adds the partings that only it can find, such as that of traces.
+// WritePair compares two runs of one seed in Markdown: what was changed, where their behaviour diverged, and the
+// results. partings are further divergences that the caller found, such as that of the traces.
 func WritePair(ctx context.Context, w io.Writer, one, other run.Folder, partings ...Parting) error {
 	a, err := readStory(ctx, one)
 	if err != nil {
@@ -87,7 +87,7 @@ func writePartings(text *strings.Builder, a, b *story, partings []Parting) {
 	}
 }
 
-// clipped returns a text in one line of limited length.
+// clipped collapses white space and truncates text to longestPairCell.
 func clipped(text string) string {
 	line := []rune(strings.Join(strings.Fields(text), " "))
 	if len(line) > longestPairCell {
@@ -96,7 +96,7 @@ func clipped(text string) string {
 	return string(line)
 }
 
-// writeDiffering writes a table of the names whose values differ, and reports whether there are any.
+// writeDiffering writes a table of the entries that differ, and reports whether there are any.
 func writeDiffering(text *strings.Builder, title string, a, b map[string]string) bool {
 	all := maps.Clone(a)
 	maps.Copy(all, b)
@@ -123,7 +123,7 @@ func (s *story) inputs() map[string]string {
 		all["build of "+g.Name] = fmt.Sprintf("%.12s", g.SHA256)
 	}
 	var scenario map[string]json.RawMessage
-	_ = json.Unmarshal(r.Details, &scenario) // a run need not have any
+	_ = json.Unmarshal(r.Details, &scenario) // details are optional
 	for name, part := range scenario {
 		all["scenario's "+name] = string(part)
 	}
@@ -165,7 +165,7 @@ func (s *story) lastLists() map[string]model.Record {
 	return last
 }
 
-// listedOnly names what is in each of some lists and not in its counterpart.
+// listedOnly returns, for each list in some, the items that the same list in others lacks.
 func listedOnly(some, others map[string]model.Record) map[string]string {
 	only := map[string]string{}
 	for where, answer := range some {

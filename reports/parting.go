@@ -20,8 +20,8 @@ type Parting struct {
 	A, B string
 }
 
-// act is something that somebody did in a run. Two runs are compared by each actor's acts in order, whatever their
-// times: a change of a program moves all times a little.
+// act is one step of an actor in a run. Runs are compared by each actor's sequence of acts. Times are ignored, because
+// any change to a program shifts them.
 type act struct {
 	at    time.Duration
 	actor string
@@ -29,7 +29,7 @@ type act struct {
 	gist, detail string
 }
 
-// respects are those in which two runs can part.
+// respects lists the aspects in which two runs are compared.
 var respects = []struct {
 	name string
 	acts func(*story) []act
@@ -41,7 +41,7 @@ var respects = []struct {
 	{"what fails", (*story).failureActs},
 }
 
-// firstParting finds the earliest act that the other run's actor did otherwise, or not at all.
+// firstParting returns the earliest act that differs or is missing in the other run.
 func firstParting(a, b []act) (first Parting, parted bool) {
 	byActor := map[string][2][]act{}
 	for side, acts := range [][]act{a, b} {
@@ -105,7 +105,7 @@ func (s *story) leaderActs() (acts []act) {
 	return acts
 }
 
-// logActs leaves out that a defect was switched on: that is the change itself, not what came of it.
+// logActs omits the enabling of defects, which is the change itself and not its effect.
 func (s *story) logActs() (acts []act) {
 	for _, e := range s.events {
 		if notable(e.Name) && e.Name != run.EventFailpointEnabled {
@@ -159,7 +159,7 @@ func collectionOf(asked model.Record) string {
 	return asked.Service.Name
 }
 
-// listedBy returns the instances or entries of an answer, each with what else it says of it; nil if it is no list.
+// listedBy maps an answer's instances or entries to their content. It returns nil if the answer is not a list.
 func listedBy(answer model.Record) map[string]string {
 	if answer.Instances == nil && (answer.Data == nil || answer.Data.Entries == nil) {
 		return nil

@@ -12,7 +12,7 @@ import (
 	"muster/reports/plots"
 )
 
-// kindName returns a kind as people read it: "persistent writes".
+// kindName returns a kind's display name: "persistent writes".
 func kindName(kind checker.Kind) string { return strings.ReplaceAll(string(kind), "_", " ") + "s" }
 
 func outcomeOf(phase model.Phase) plots.Outcome {
@@ -25,7 +25,7 @@ func outcomeOf(phase model.Phase) plots.Outcome {
 	return plots.Unknown
 }
 
-// pictures draws all pictures that the folder holds enough for.
+// pictures draws every plot for which the folder has data.
 func (s *story) pictures() []plots.Picture {
 	var all []plots.Picture
 	var timed []plots.Operation
@@ -58,8 +58,8 @@ func (s *story) pictures() []plots.Picture {
 	return all
 }
 
-// availability counts operations by second, and adds the outages that were measured. Beats are left out: their clients
-// try again on their own.
+// availability counts operations per second and adds the measured outages. Beats are left out, because clients retry
+// them on their own.
 func (s *story) availability(operations []plots.Operation) []plots.Available {
 	var all []plots.Available
 	for _, kind := range checker.Kinds {
@@ -107,7 +107,7 @@ func (s *story) availability(operations []plots.Operation) []plots.Available {
 
 func fromMilliseconds(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
 
-// offsets sorts the clocks' samples by machine, in the order of run.json.
+// offsets groups the clock samples by machine, in the order of run.json.
 func (s *story) offsets() []plots.Clock {
 	var clocks []plots.Clock
 	at := map[string]int{}

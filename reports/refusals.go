@@ -18,31 +18,30 @@ import (
 // refusalsShown is how many rows the table of refusals has at most.
 const refusalsShown = 20
 
-// refusal is a row of the table of what clients were refused: operations of one kind that one node was asked for, and
-// that ended alike.
+// refusal is a table row of unsuccessful operations with the same node, kind, outcome and reason.
 type refusal struct {
 	Node string
 	Kind string
 	// Outcome is "failed" or "unknown"; Mood is its colour.
 	Outcome, Mood string
-	// Text says why, without what differs between errors of one cause.
+	// Text is the normalized error.
 	Text  string
 	Count int
 	// First and Last are when clients learned of it, in true time.
 	First, Last time.Duration
 }
 
-// shownRefusals is the section about them.
+// shownRefusals is the page's section on refusals.
 type shownRefusals struct {
 	Rows []refusal
-	// Total counts all operations that were refused; RowsLeftOut and LeftOut are rows that found no place, and their
+	// Total counts all refused operations. RowsLeftOut counts the rows beyond refusalsShown, and LeftOut their
 	// operations.
 	Total, RowsLeftOut, LeftOut int
 	// ClientsStay: the run had cuts, and all of them were between nodes.
 	ClientsStay bool
 }
 
-// refusals returns what clients were refused, the most frequent first.
+// refusals returns the refused operations, the most frequent first.
 func (s *story) refusals() shownRefusals {
 	shown := shownRefusals{Rows: refusalsOf(s.operations()), ClientsStay: cutsSpareClients(s.Run, s.plan)}
 	for i, row := range shown.Rows {
@@ -58,7 +57,7 @@ func (s *story) refusals() shownRefusals {
 	return shown
 }
 
-// refusalsOf groups the operations that did not succeed. What observers asked is no client's operation.
+// refusalsOf groups the unsuccessful operations, except those of observers.
 func refusalsOf(operations []model.Operation) []refusal {
 	type alike struct {
 		node  string
@@ -98,8 +97,8 @@ func refusalsOf(operations []model.Operation) []refusal {
 	return rows
 }
 
-// cutsSpareClients reports whether faults cut nodes off, and none of them the machine that the clients run on. A cut
-// concerns the machines that it names and no others, so that clients reach both sides of it unless they stand on one.
+// cutsSpareClients reports whether the run had cuts and none targeted a workload machine. Clients then reach both sides
+// of every cut.
 func cutsSpareClients(r run.Run, plan run.Plan) bool {
 	cut := false
 	for _, strike := range plan.Strikes {
@@ -116,7 +115,7 @@ func cutsSpareClients(r run.Run, plan run.Plan) bool {
 	return cut
 }
 
-// reasonOf explains why an operation was refused, in words that are the same wherever the cause is.
+// reasonOf returns an operation's error, normalized so that one cause gives one text.
 func reasonOf(o model.Operation) string {
 	text := o.Completed.Error
 	if text == "" {
@@ -129,23 +128,20 @@ func reasonOf(o model.Operation) string {
 	if name := o.Invoked.Service.Name; name != "" && strings.Contains(text, name) {
 		text = regexp.MustCompile(`\b`+regexp.QuoteMeta(name)+`\b`).ReplaceAllString(text, "…")
 	}
-	return alikened(text, cut)
+	return normalized(text, cut)
 }
 
 var (
-	// request is what clients begin an error with: the request that it is about, which the operation's kind tells as
-	// well.
+	// request matches the prefix of an error that names the request.
 	request = regexp.MustCompile(`^(?:[A-Z]+ /\S*|[A-Za-z]+Request): `)
-	// body is an answer that an error ends with, in quotes; three dots follow where it was too long to be quoted whole.
+	// body matches a quoted response at the end of an error. An ellipsis follows if it was truncated.
 	body = regexp.MustCompile(`^(.*status \d+: )("(?:[^"\\]|\\.)*")(…?)$`)
-	// message is the field of an answer in JSON, the answers of Spring's error pages among them, that says what was
-	// wrong.
+	// message matches the message field of a JSON response, such as Spring's error page.
 	message = regexp.MustCompile(`"message":("(?:[^"\\]|\\.)*)("?)`)
-	// varying is what differs between errors of one cause. What it finds first, a code, does not: it tells causes
-	// apart.
+	// varying matches what differs between errors of one cause. The first alternative protects codes, which are kept.
 	varying = regexp.MustCompile(strings.Join([]string{
 		`\b(?:status|code|error) \d+\b`,
-		`"(?:[^"\\]|\\.)*(?:"|\\?$)`, // what is quoted, to the end where that was cut off
+		`"(?:[^"\\]|\\.)*(?:"|\\?$)`, // a quoted string, possibly truncated
 		`\B'[^']*'\B`,                // but no apostrophe
 		`\bhttps?://[^\s"']+`,
 		`[^\s"']*@@[^\s"',;]*`, // group@@service
@@ -159,7 +155,7 @@ var (
 	another = regexp.MustCompile(`…(?:(?:->|[-_.:#])?…)+`)
 )
 
-// unquoted replaces the answer that an error quotes by what it says; cut is true if its end is missing.
+// unquoted replaces a quoted response by its message, and reports whether that was truncated.
 func unquoted(text string) (string, bool) {
 	parts := body.FindStringSubmatch(text)
 	if parts == nil {
@@ -179,9 +175,9 @@ func unquoted(text string) (string, bool) {
 	return parts[1] + answer, cut
 }
 
-// alikened replaces what varies by three dots. A text whose end is missing ends with what is whole of it: how much more
-// there was room for depends on what varies.
-func alikened(text string, cut bool) string {
+// normalized replaces what varies by an ellipsis. A truncated text is cut back to its last complete part, because the
+// point of truncation varies too.
+func normalized(text string, cut bool) string {
 	text = varying.ReplaceAllStringFunc(text, func(found string) string {
 		if code.MatchString(found) {
 			return found

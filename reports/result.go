@@ -16,12 +16,11 @@ import (
 	"muster/model/run"
 )
 
-// Result is what summaries need to know of one run.
+// Result is the summary of one run.
 type Result struct {
 	Folder run.Folder
 	Run    run.Run
-	// Verdicts in the order of checker.Properties. A property of which the scenario expects something and that nobody
-	// judged stands here as Undecided.
+	// Verdicts are in the order of checker.Properties. An expected property that was not judged is Undecided.
 	Verdicts []checker.Verdict
 	Figures  checker.Figures
 	// Story is what happened, in words; runs that older builds judged have none.
@@ -127,8 +126,8 @@ func (r Result) Unexpected() []checker.Verdict {
 // AsExpected reports whether the run was judged and every verdict is the one that the scenario expects.
 func (r Result) AsExpected() bool { return r.Judged && len(r.Unexpected()) == 0 }
 
-// Speed returns how many simulated seconds one second of processor time bought; 0 if the run does not say. Of a future
-// it is about what came after the fork: its past may not have been simulated at all.
+// Speed returns simulated seconds per CPU second, or 0 if unknown. For a fork it covers only the time after the fork,
+// since the rest may have come from a checkpoint.
 func (r Result) Speed() float64 {
 	lasted, cpu := r.Run.Lasted, r.Run.Cost.CPU
 	if fork := r.Run.Fork; fork != nil {
@@ -140,8 +139,7 @@ func (r Result) Speed() float64 {
 	return float64(lasted) / float64(cpu)
 }
 
-// Seed returns what tells a run of a scenario from others: its seed, after those of its pasts if it is a future, as in
-// "7→8".
+// Seed returns the run's seed. For a fork, its ancestors' seeds come first: "7→8".
 func (r Result) Seed() string {
 	text := strconv.FormatUint(r.Run.Seed, 10)
 	for past := r.Run.Fork; past != nil; past = past.Of {
@@ -150,18 +148,31 @@ func (r Result) Seed() string {
 	return text
 }
 
-// Defects names what was broken in the nodes on purpose, "" for nothing.
+// Defects returns the names of the enabled defects, or "".
 func (r Result) Defects() string { return r.Run.Options[run.OptionDefects] }
 
-// The options of a run that name other programs in the place of our nodes, by import path, folder or release.
+// The run options that name a program in place of muster's node, by import path, folder or release.
 const (
 	optionNode     = "node"
 	optionNext     = "node-next"
 	optionRegistry = "registry"
 )
 
-// Nodes returns what sets a run's nodes apart from ours as they are: what was broken in them on purpose, and which
-// other programs ran in their place; "" for nothing.
+// subject names what was tested: another registry's release, or else the Nacos profile.
+func (r Result) subject() pair {
+	if registry := r.Run.Options[optionRegistry]; registry != "" {
+		return pair{"registry", registry}
+	}
+	// A live run has the release in place of the node, and again among its versions.
+	node := r.Run.Options[optionNode]
+	if name, version, ok := strings.Cut(node, "@"); ok && r.Run.Versions[name] == version {
+		return pair{"registry", node}
+	}
+	return pair{"profile", r.Run.Profile}
+}
+
+// Nodes describes how the run's nodes differ from muster's own: by defects, or by being other programs. It returns ""
+// if they do not.
 func (r Result) Nodes() string {
 	var apart []string
 	if defects := r.Defects(); defects != "" {
@@ -175,7 +186,7 @@ func (r Result) Nodes() string {
 	return strings.Join(apart, "; ")
 }
 
-// seconds writes a duration for people: tenths of seconds below a hundred, whole ones above.
+// seconds formats a duration, with tenths below 100 s.
 func seconds(d time.Duration) string {
 	if d < 100*time.Second && d%time.Second != 0 {
 		return fmt.Sprintf("%.1f s", d.Seconds())
@@ -183,5 +194,5 @@ func seconds(d time.Duration) string {
 	return fmt.Sprintf("%.0f s", d.Seconds())
 }
 
-// moment writes a point in true time, to the millisecond.
+// moment formats a true time to the millisecond.
 func moment(d time.Duration) string { return fmt.Sprintf("%.3f s", d.Seconds()) }

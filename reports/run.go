@@ -16,8 +16,8 @@ import (
 	"muster/reports/plots"
 )
 
-// WriteRun writes a run's page, report.html, and its pictures by themselves, plots/*.svg, into the run folder. Of the
-// folder's files only run.json must exist; what others would have shown is said to be missing.
+// WriteRun writes report.html and plots/*.svg into a run folder. The page names missing optional files. It fails if the
+// folder is damaged, or if an evidence file is a link that leads out of it.
 func WriteRun(ctx context.Context, folder run.Folder) error {
 	s, err := readStory(ctx, folder)
 	if err != nil {
@@ -40,7 +40,7 @@ func WriteRun(ctx context.Context, folder run.Folder) error {
 	return nil
 }
 
-// writePictures writes pictures by themselves, plots/*.svg, into a folder.
+// writePictures writes plots/*.svg into a folder.
 func writePictures(ctx context.Context, folder run.Folder, pictures []shownPicture) error {
 	for _, picture := range pictures {
 		if err := ctx.Err(); err != nil {
@@ -56,6 +56,7 @@ func writePictures(ctx context.Context, folder run.Folder, pictures []shownPictu
 // runPage is what the template run.html shows.
 type runPage struct {
 	Run             run.Run
+	Subject         string
 	Headline, Mood  string
 	Story           []shownSentence
 	Shown           []shownClause
@@ -73,9 +74,9 @@ type runPage struct {
 	Options         []pair
 	Untold          []string
 	Length          time.Duration
-	// Foreseen is set if the headline tells of a violation that the scenario expects.
+	// Foreseen is set if the headline reports a violation that the scenario expects.
 	Foreseen bool
-	// Served is set if muster serve shows the page. NextSeed is the one that it offers for another future.
+	// Served is set if muster serve shows the page. NextSeed is the seed that it suggests for a fork.
 	Served   bool
 	NextSeed uint64
 }
@@ -119,7 +120,7 @@ func (s *story) page() (runPage, error) {
 	p := runPage{
 		Run: s.Run, Figures: keyFigures(s.Figures), Operations: operationsOf(s.Figures), Refusals: s.refusals(),
 		Felt: s.felt(), Length: s.timeline.Lasted, Identity: s.identity(),
-		Options: pairs(s.Run.Options),
+		Options: pairs(s.Run.Options), Subject: s.subject().Value,
 	}
 	p.Headline, p.Mood = headline(s.Result)
 	p.Foreseen = s.AsExpected() && p.Mood == "bad"
@@ -138,7 +139,7 @@ func (s *story) page() (runPage, error) {
 	return p, err
 }
 
-// showVerdicts puts a mark for every piece of evidence that has a time into the picture that shows its property best.
+// showVerdicts adds the verdicts to the page and marks each timed piece of evidence in a picture.
 func (s *story) showVerdicts(p *runPage) {
 	number := 0
 	for _, v := range s.Verdicts {
@@ -163,7 +164,7 @@ func (s *story) showVerdicts(p *runPage) {
 	}
 }
 
-// pictureOf names the picture that shows best what a property is about.
+// pictureOf returns the name of the picture that best shows a property.
 func pictureOf(property checker.Property) string {
 	switch property {
 	case checker.Converged, checker.NoLoss, checker.Kept, checker.NoGhost, checker.Expiry, checker.Probed:
@@ -172,7 +173,7 @@ func pictureOf(property checker.Property) string {
 	return "latency"
 }
 
-// picture by name; the first if there is none of that name, nil if there is none at all.
+// picture returns the named picture, or else the first, or nil.
 func (p *runPage) picture(name string) *shownPicture {
 	for i := range p.Pictures {
 		if p.Pictures[i].Name == name {
@@ -216,10 +217,10 @@ func (s *story) untilOf(i int) string {
 	return moment(until)
 }
 
-// identity returns what makes the run this run.
+// identity returns the rows that identify the run.
 func (s *story) identity() []pair {
 	r := s.Run
-	all := []pair{{"scenario", r.Scenario}, {"seed", fmt.Sprint(r.Seed)}, {"stage", r.Stage}, {"profile", r.Profile}}
+	all := []pair{{"scenario", r.Scenario}, {"seed", fmt.Sprint(r.Seed)}, {"stage", r.Stage}, s.subject()}
 	if r.Protocol != "" {
 		all = append(all, pair{"protocol of the clients", r.Protocol})
 	}

@@ -10,7 +10,7 @@ import (
 	"muster/model/run"
 )
 
-func TestAServedRunEmbedsNoPictureFromOutside(t *testing.T) {
+func TestPagesEmbedNoPictureFromOutside(t *testing.T) {
 	folder := newFixture(1).write(t, run.Folder(t.TempDir()))
 	picture, outside := folder.Path("porcupine-orders.html"), filepath.Join(t.TempDir(), "private")
 	require.NoError(t, os.Rename(picture, outside))
@@ -19,4 +19,6 @@ func TestAServedRunEmbedsNoPictureFromOutside(t *testing.T) {
 	require.NoError(t, os.Symlink(outside, picture))
 	_, err = ServedRun(t.Context(), folder)
 	require.ErrorContains(t, err, "want a file within the run's folder")
+	require.ErrorContains(t, WriteRun(t.Context(), folder), "want a file within the run's folder")
+	require.NoFileExists(t, folder.Path(run.ReportFile))
 }

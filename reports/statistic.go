@@ -1,32 +1,32 @@
 package reports
 
 import (
+	"cmp"
 	"math"
 	"slices"
-	"sort"
+
+	"muster/reports/plots"
 )
 
-// exactLimit is the number of values of both samples together up to which ranks are counted exactly.
+// exactLimit is the largest pooled sample size for the exact test.
 const exactLimit = 60
 
-// chance answers: if the baseline and the current values came from one distribution, how probable would it be that the
-// current ones rank so high, or so low, or further, by chance alone?
+// chance holds the one-sided p-values for the current values ranking high and low.
 type chance struct {
 	high, low float64
-	// Values like these, in whatever order they had come, cannot give less than these two.
+	// leastHigh and leastLow are the smallest p-values that any split of the pooled values could give.
 	leastHigh, leastLow float64
 }
 
-// ranking does the Wilcoxon-Mann-Whitney test. Up to exactLimit values it is exact, ties included: every way of
-// dividing the pooled values is counted (by dynamic programming over rank sums). Beyond, the normal approximation with
-// correction for ties and continuity serves. It remembers what it counted, since most figures have no ties and as many
-// runs as the last.
+// ranking performs the Wilcoxon-Mann-Whitney test. Up to exactLimit values it is exact, ties included, by dynamic
+// programming over rank sums. Beyond that it uses the normal approximation with tie and continuity corrections. It
+// caches distributions, because most figures have the same size and no ties.
 type ranking map[string]rankSums
 
 // rankSums gives for each sum of doubled ranks the probability that it is reached or exceeded.
 type rankSums struct {
 	reached     []float64
-	least, most int // the sums that there are
+	least, most int // the range of possible sums
 }
 
 func (known ranking) compare(baseline, current []float64) chance {
@@ -34,12 +34,12 @@ func (known ranking) compare(baseline, current []float64) chance {
 	if n == 0 || m == 0 {
 		return chance{1, 1, 1, 1}
 	}
-	ranks, _ := doubledRanks(baseline, current)
 	if n+m > exactLimit {
 		var both tendency
 		both.add(baseline, current)
 		return both.chance()
 	}
+	ranks, _ := doubledRanks(baseline, current)
 	sums, observed := known.sums(ranks, m), sum(ranks[n:])
 	return chance{
 		high: sums.reached[observed], low: 1 - sums.reached[observed+1],
@@ -82,15 +82,14 @@ func (known ranking) sums(ranks []int, m int) rankSums {
 	return sums
 }
 
-// tendency adds up the ranks of several pairs of samples, such as one figure in many scenarios (van Elteren's test):
-// what is too small to be told from chance in each of them may be plain over all. Its probabilities are the normal
-// approximation's, corrected for ties.
+// tendency is van Elteren's stratified rank test over several pairs of samples, such as one figure in many scenarios.
+// It uses the normal approximation, corrected for ties.
 type tendency struct {
 	pairs                         int
 	above, variance, furthest, by float64
 }
 
-// add a pair of samples, with the weight that its size deserves.
+// add includes a pair of samples with weight 1/(n+m+1).
 func (t *tendency) add(baseline, current []float64) {
 	n, m := float64(len(baseline)), float64(len(current))
 	if n == 0 || m == 0 {
@@ -121,12 +120,12 @@ func (t tendency) chance() chance {
 // doubledRanks ranks the pooled values, baseline first, and doubles the ranks so that the mean ranks of ties stay
 // whole. ties is the sum of t³-t over groups of t equal values.
 func doubledRanks(baseline, current []float64) (ranks []int, ties float64) {
-	pooled := append(append([]float64(nil), baseline...), current...)
+	pooled := slices.Concat(baseline, current)
 	order := make([]int, len(pooled))
 	for i := range order {
 		order[i] = i
 	}
-	sort.SliceStable(order, func(i, j int) bool { return pooled[order[i]] < pooled[order[j]] })
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(pooled[a], pooled[b]) })
 	ranks = make([]int, len(pooled))
 	for first := 0; first < len(order); {
 		last := first
@@ -160,9 +159,8 @@ func choices(n, k int) float64 {
 	return ways
 }
 
-// significant returns which probabilities are so small that all of them together raise a false alarm with the given
-// probability only. Those that could not have become small enough, whatever had happened, are out of the running and
-// make it no harder for the others (Tarone 1990); over these, Holm's step-down correction of Bonferroni's holds.
+// significant returns which p-values are significant at the family-wise error rate alarm. It first excludes the tests
+// whose least possible p-value is too large (Tarone 1990), then applies Holm's method to those in the running.
 func significant(probabilities, least []float64, alarm float64) (found, inRunning []bool) {
 	found, inRunning = make([]bool, len(least)), make([]bool, len(least))
 	sorted := slices.Sorted(slices.Values(least))
@@ -179,7 +177,7 @@ func significant(probabilities, least []float64, alarm float64) (found, inRunnin
 			order = append(order, i)
 		}
 	}
-	sort.SliceStable(order, func(i, j int) bool { return probabilities[order[i]] < probabilities[order[j]] })
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(probabilities[a], probabilities[b]) })
 	for i, at := range order {
 		if probabilities[at] > alarm/float64(len(order)-i) {
 			break
@@ -189,15 +187,12 @@ func significant(probabilities, least []float64, alarm float64) (found, inRunnin
 	return found, inRunning
 }
 
-// spread is a sample's least, middle and greatest value.
+// spread is a sample's minimum, median and maximum.
 type spread struct{ least, median, greatest float64 }
 
 func spreadOf(values []float64) spread {
 	if len(values) == 0 {
 		return spread{math.NaN(), math.NaN(), math.NaN()}
 	}
-	sorted := append([]float64(nil), values...)
-	sort.Float64s(sorted)
-	n := len(sorted)
-	return spread{sorted[0], (sorted[(n-1)/2] + sorted[n/2]) / 2, sorted[n-1]}
+	return spread{slices.Min(values), plots.Sample{Values: values}.Median(), slices.Max(values)}
 }

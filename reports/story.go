@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,7 +16,7 @@ import (
 	"muster/reports/plots"
 )
 
-// story is everything that a run folder tells.
+// story holds the contents of a run folder.
 type story struct {
 	Result
 	plan    run.Plan
@@ -26,11 +27,11 @@ type story struct {
 	events   []run.NodeEvent
 	clocks   []run.ClockSample
 	timeline plots.Timeline
-	names    map[string]string // a node's address, as nodes log it: its name
+	names    map[string]string // node names by address
 }
 
-// readStory reads a run folder. Files that are there must be whole; run.json must be there, a finished run's plan.json,
-// and whatever else the run has a checksum of.
+// readStory reads a run folder. It requires run.json, a finished run's plan.json and every file with a checksum. Other
+// files may be missing, but not damaged.
 func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	result, err := ReadResult(folder)
 	if err != nil {
@@ -70,7 +71,7 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	return s, nil
 }
 
-// operations returns those of the history. They are joined once.
+// operations returns the history's operations, cached.
 func (s *story) operations() []model.Operation {
 	if s.joined == nil {
 		s.joined = s.history.Operations()
@@ -78,7 +79,7 @@ func (s *story) operations() []model.Operation {
 	return s.joined
 }
 
-// lasted returns the run's length; of a run that was cut short before it could say, the last thing that is known of it.
+// lasted returns the run's length. For a killed run it is the time of the last record.
 func (s *story) lasted() time.Duration {
 	last := max(s.Run.Lasted, s.history.Header.End)
 	if last > 0 {
@@ -93,27 +94,19 @@ func (s *story) lasted() time.Duration {
 	return last
 }
 
-// nodeNames learns which address is whose: from what nodes log of themselves, and from run.json.
+// nodeNames maps addresses to node names, from run.json and the nodes' logs.
 func (s *story) nodeNames() map[string]string {
 	names := map[string]string{}
 	hosts := map[string]int{}
 	for _, m := range s.Run.Machines {
-		if host, _, err := net.SplitHostPort(m.Address); err == nil {
-			hosts[host]++
-		} else {
-			hosts[m.Address]++
-		}
+		hosts[hostOf(m.Address)]++
 	}
 	for _, m := range s.Run.Machines {
 		if m.Role != "node" {
 			continue
 		}
 		names[m.Address], names[m.Name] = m.Name, m.Name
-		host, _, err := net.SplitHostPort(m.Address)
-		if err != nil {
-			host = m.Address
-		}
-		if hosts[host] == 1 {
+		if host := hostOf(m.Address); hosts[host] == 1 {
 			names[host] = m.Name
 		}
 	}
@@ -125,15 +118,15 @@ func (s *story) nodeNames() map[string]string {
 	return names
 }
 
-// nodeName returns the name of the node with an address, or the address where nobody knows better.
+// nodeName returns the name of the node at an address, or the address if it is unknown.
 func (s *story) nodeName(address string) string {
-	if name, ok := s.names[address]; ok {
-		return name
-	}
+	return cmp.Or(s.names[address], s.names[hostOf(address)], address)
+}
+
+// hostOf returns an address without its port, if it has one.
+func hostOf(address string) string {
 	if host, _, err := net.SplitHostPort(address); err == nil {
-		if name, ok := s.names[host]; ok {
-			return name
-		}
+		return host
 	}
 	return address
 }
@@ -159,8 +152,8 @@ func windows(plan run.Plan, lasted time.Duration) []plots.Window {
 	return all
 }
 
-// endOf returns when the i-th strike was over. A strike that does not know its own end is ended by the next one that
-// undoes its kind, or by the run's end.
+// endOf returns when the i-th strike ended. Without an Until, that is the next strike that undoes it, or the end of the
+// run.
 func endOf(plan run.Plan, i int, lasted time.Duration) time.Duration {
 	strike := plan.Strikes[i]
 	if strike.Until > 0 {

@@ -6,7 +6,7 @@ import (
 	"io"
 )
 
-// Suite is a test suite for CI that is not made of runs.
+// Suite is a JUnit test suite that does not come from run folders.
 type Suite struct {
 	Name  string
 	Cases []SuiteCase
@@ -15,8 +15,7 @@ type Suite struct {
 // SuiteCase is a test of a suite. It passed if it was neither skipped nor failed.
 type SuiteCase struct {
 	Name string
-	// Skipped is why it does not count; Failure is what went wrong, in a line, and Text the rest that there is to say
-	// of that.
+	// Skipped is the reason for skipping. Failure is a one-line error, and Text its details.
 	Skipped, Failure, Text string
 }
 

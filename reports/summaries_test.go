@@ -318,11 +318,14 @@ func TestRunsThatWereBrokenOnPurposeStandApart(t *testing.T) {
 		{healthy, healthy, nil},
 		{sick, sick, nil},
 		{healthy, sick,
-			[]string{"calm: not the same nodes: in the baseline ours, healthy, now broken on purpose: distro/skipSync"}},
+			[]string{"calm: not the same nodes: in the baseline ours, healthy, now broken on purpose: " +
+				"distro/skipSync"}},
 		{sick, healthy,
-			[]string{"calm: not the same nodes: in the baseline broken on purpose: distro/skipSync, now ours, healthy"}},
+			[]string{"calm: not the same nodes: in the baseline broken on purpose: " +
+				"distro/skipSync, now ours, healthy"}},
 		{healthy, NewSet(results),
-			[]string{"calm [broken on purpose: distro/skipSync] is new: the baseline does not have it, so its figures are not judged"}},
+			[]string{"calm [broken on purpose: distro/skipSync] is new: " +
+				"the baseline does not have it, so its figures are not judged"}},
 	} {
 		comparison, err := Compare(c.baseline, c.current, CompareOptions{})
 		require.NoError(t, err)
@@ -343,7 +346,8 @@ func TestTableOfARunThatEndedEarly(t *testing.T) {
 		Scenario: "calm", Seed: 1,
 		Interrupted: "the program on n1 ended: exit status 3 (what it said is in logs/n1.jsonl)",
 	}}
-	early := "calm seed 1 ended early, with %s undecided: the program on n1 ended: exit status 3 (what it said is in out/calm-seed1/logs/n1.jsonl)\n" +
+	early := "calm seed 1 ended early, with %s undecided: the program on n1 ended: " +
+		"exit status 3 (what it said is in out/calm-seed1/logs/n1.jsonl)\n" +
 		"    out/calm-seed1\n"
 	for name, test := range map[string]struct {
 		verdicts []checker.Verdict

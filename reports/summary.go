@@ -9,8 +9,8 @@ import (
 	"muster/checker"
 )
 
-// felt describes what clients felt of a run: what they got on either side of a cut, which nodes answered nobody, and
-// which living instances were not listed.
+// felt describes the run from the clients' side: availability on each side of a cut, silent nodes, and missing live
+// instances.
 func (r Result) felt() []string {
 	var said []string
 	for i, cut := range r.Figures.Cuts {
@@ -60,8 +60,8 @@ func (r Result) felt() []string {
 		said = append(said,
 			fmt.Sprintf("Every node listed all living instances %s, %d of them.", during, r.Figures.Living))
 	}
-	if registry := r.Run.Options[optionRegistry]; registry != "" {
-		said = append(said, "The nodes ran "+registry+".")
+	if subject := r.subject(); subject.Name == "registry" {
+		said = append(said, "The nodes ran "+subject.Value+".")
 	}
 	return said
 }
@@ -72,8 +72,7 @@ const shortestSilence = 1000
 // mostCuts is how many cuts, and silences of a node, a summary describes.
 const mostCuts = 3
 
-// missing writes for a cell of a table how many living instances were missing from whose list and for how long: "n1 3,
-// 12 s". A run that was interrupted says that instead: what it would have come to nobody knows.
+// missing returns the table cell for the longest absence of live instances, as node, count and time: "n1 3, 12 s".
 func (r Result) missing() string {
 	switch all := r.Figures.Missing; {
 	case r.Run.Interrupted != "":
@@ -86,7 +85,7 @@ func (r Result) missing() string {
 	return "–"
 }
 
-// told returns the story of a property in a run; of all that happened if the property is empty.
+// told returns the story of one property, or the whole story if property is empty.
 func (r Result) told(property checker.Property) string {
 	tells := func(s checker.Sentence) bool { return s.Property == property }
 	if property != "" && !slices.ContainsFunc(r.Story, tells) {
@@ -101,7 +100,7 @@ func (r Result) told(property checker.Property) string {
 	return strings.Join(text, " ")
 }
 
-// happened returns what is behind a verdict that is not as expected.
+// happened explains an unexpected verdict.
 func (r Result) happened(v checker.Verdict) string {
 	told := r.told(v.Property)
 	switch {
@@ -113,7 +112,7 @@ func (r Result) happened(v checker.Verdict) string {
 	return v.Reason
 }
 
-// example describes a verdict that is not as expected, with the command that runs the run again.
+// example explains an unexpected verdict and adds the replay command.
 func (r Result) example(v checker.Verdict) string {
 	happened := r.happened(v)
 	if r.Run.Replay != "" {

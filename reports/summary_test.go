@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -37,4 +38,67 @@ func TestRunsOfAnotherRegistryStandApart(t *testing.T) {
 	require.Len(t, all, 2)
 	require.Equal(t, "calm [registry: etcd@3.6.16]", all[1].title())
 	require.Equal(t, []string{"The nodes ran etcd@3.6.16."}, etcd.felt())
+}
+
+func TestReportsNameTheRegistryThatRan(t *testing.T) {
+	for name, c := range map[string]struct{ option, value, want, never string }{
+		"simulated":         {"registry", "etcd@3.6.16", "etcd@3.6.16", "nacos2"},
+		"live":              {"node", "etcd@3.6.16", "etcd@3.6.16", "nacos2"},
+		"a user's own node": {"node", "example.com/registry@v1", "nacos2", "The nodes ran"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			folder := run.Folder(t.TempDir())
+			require.NoError(t, folder.WriteJSON(run.PlanFile, run.Plan{Format: run.Format}))
+			require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{
+				Format: run.Format, Scenario: "calm", Profile: "nacos2",
+				Options: map[string]string{c.option: c.value}, Versions: map[string]string{"etcd": "3.6.16"},
+			}))
+			page, err := ServedRun(t.Context(), folder)
+			require.NoError(t, err)
+			require.Contains(t, string(page), "run · "+c.want+" · seed")
+			var junit strings.Builder
+			require.NoError(t, WriteJUnit(&junit, []run.Folder{folder}))
+			require.NotContains(t, string(page)+junit.String(), c.never)
+		})
+	}
+}
+
+// Green verdicts must not hide what clients went through, in the terminal or on the page's first screen.
+func TestTerminalAndPageSayWhatClientsSaw(t *testing.T) {
+	folder := asExpected(1).write(t, run.Folder(t.TempDir()))
+	silent := checker.NodeUnavailability{Node: "n3"}
+	silent.Windows = []checker.Window{{From: 40_000, To: 52_000}}
+	writes := func(ok, total int) []checker.CallCount {
+		return []checker.CallCount{{Kind: checker.PersistentWrite, OK: ok, Total: total}}
+	}
+	require.NoError(t, checker.WriteFigures(folder, checker.Figures{
+		Format: checker.FiguresFormat, Silent: []checker.NodeUnavailability{silent},
+		Missing: []checker.MissingFigures{{Node: "n2", Instances: 3, Longest: 8000, From: 20_000}},
+		Cuts: []checker.CutFigures{{Text: "isolate n1", Sides: []checker.SideFigures{
+			{Nodes: []string{"n1"}, Off: true, Calls: writes(0, 7)},
+			{Nodes: []string{"n2", "n3"}, Calls: writes(15, 17)},
+		}}},
+	}))
+	result, err := ReadResult(folder)
+	require.NoError(t, err)
+	var terminal strings.Builder
+	require.NoError(t, Table(&terminal, []Result{result}, false))
+	require.NoError(t, WriteRun(t.Context(), folder))
+	_, root := parsePage(t, folder.Path(run.ReportFile))
+	for _, text := range []string{terminal.String(), textOf(byID(t, root, "told"))} {
+		text = strings.Join(strings.Fields(text), " ")
+		require.Contains(t, text, "at n1 (cut off): 0 of 7 persistent writes; at n2, n3: 15 of 17 persistent writes")
+		require.Contains(t, text, "n3 answered no call with success for 12.00 s")
+		require.Contains(t, text, "n2 did not list 3 living instances, for up to 8.00 s")
+	}
+	require.Contains(t, terminal.String(), "n2 3, 8 s")
+	require.Contains(t, terminal.String(), "calls did not succeed")
+}
+
+func TestTableOfAKilledRun(t *testing.T) {
+	killed := Result{Run: run.Run{Scenario: "calm", Interrupted: "not over: it still runs, or was killed"}}
+	var terminal strings.Builder
+	require.NoError(t, Table(&terminal, []Result{killed}, false))
+	row := strings.Split(terminal.String(), "\n")[2]
+	require.Equal(t, []string{"calm", "0", "–", "interrupted"}, strings.Fields(row))
 }

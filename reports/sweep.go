@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -9,10 +8,10 @@ import (
 	"muster/checker"
 )
 
-// Sweep sums up any number of runs without keeping them. The sum does not depend on the order in which they come.
-// The zero value is ready.
+// Sweep aggregates any number of runs without keeping them. The result does not depend on their order. The zero value
+// is ready to use.
 type Sweep struct {
-	// Planned is how many runs there are to be.
+	// Planned is the number of runs to be made.
 	Planned int
 	// Runs is how many were added, and Failed how many of them were not as expected.
 	Runs, Failed int
@@ -21,7 +20,7 @@ type Sweep struct {
 	scenarios map[string]*sweptScenario
 }
 
-// sweptScenario sums up the runs of one scenario.
+// sweptScenario aggregates the runs of one scenario.
 type sweptScenario struct {
 	title        string
 	runs, failed int
@@ -52,7 +51,7 @@ func (s *sightings) add(seen Sighting) {
 	}
 }
 
-// Add takes a run in. It returns the failures that no run before has shown.
+// Add records a run and returns the failures not seen before.
 func (s *Sweep) Add(d Digest) (fresh []Failure) {
 	r, scenario := d.Result(), entryOf(&s.scenarios, d.Scenario)
 	scenario.title = max(scenario.title, d.Title) // a run that was never made has the bare name
@@ -102,23 +101,13 @@ func entryOf[K comparable, V any](in *map[K]*V, key K) *V {
 	return (*in)[key]
 }
 
-// Failures returns what went wrong, that of most runs first.
+// Failures returns the failures, the most frequent first.
 func (s *Sweep) Failures() []Failure { return s.failures.List() }
 
-// Headline says how many runs were not as expected.
+// Headline returns a line on how many runs were not as expected.
 func (s *Sweep) Headline() string {
-	words, _ := sweepHeadline(s.Runs, s.Failed)
+	words, _ := runsHeadline(s.Runs, s.Failed)
 	return words
-}
-
-func sweepHeadline(runs, failed int) (words, mood string) {
-	switch {
-	case runs == 0:
-		return "no runs yet", "quiet"
-	case failed == 0:
-		return plural(runs, "run", "runs") + ", every verdict as expected", "good"
-	}
-	return fmt.Sprintf("%d of %s not as expected", failed, plural(runs, "run", "runs")), "bad"
 }
 
 // sorted returns the scenarios by name.
@@ -134,7 +123,7 @@ func (s *Sweep) sorted() []*sweptScenario {
 type histogram struct {
 	counts map[float64]int
 	runs   int
-	// greatest is the greatest value, and seed the least one that had it.
+	// greatest is the exact maximum, and seed the lowest seed that reached it.
 	greatest float64
 	seed     uint64
 }

@@ -11,7 +11,7 @@ import (
 // Digest is what a sweep keeps of a run. It is the same wherever the run was made.
 type Digest struct {
 	Scenario string `json:"scenario"`
-	// Title is the scenario's name with what sets the run apart from the ordinary one.
+	// Title is the scenario's name with any non-default settings.
 	Title       string          `json:"title"`
 	Seed        uint64          `json:"seed"`
 	Replay      string          `json:"replay"`
@@ -23,7 +23,7 @@ type Digest struct {
 	Times map[string]float64 `json:"times,omitempty"`
 }
 
-// DigestVerdict is a verdict. One that is not as expected also says when it first shows, and by what.
+// DigestVerdict is a verdict in a Digest. An unexpected one has the time and text of its first evidence.
 type DigestVerdict struct {
 	Property checker.Property `json:"property"`
 	Outcome  checker.Outcome  `json:"outcome"`
@@ -58,7 +58,7 @@ func (r Result) Digest() Digest {
 		d.Verdicts = append(d.Verdicts, short)
 	}
 	for _, figure := range r.Figures.Values() {
-		// The times of a run that ended early are those of a part of it.
+		// An interrupted run's times are incomplete.
 		if slices.Contains(sweptTimes, figure.Name) && d.Interrupted == "" {
 			d.Times[figure.Name] = figure.Value
 		}

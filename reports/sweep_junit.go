@@ -37,8 +37,9 @@ func (s *sweptScenario) suite() junitSuite {
 	}
 	for _, property := range propertiesIn(s.verdicts) {
 		one, v := suite.newCase(string(property)), s.verdicts[property]
-		wrong := v.unexpected.result(s.runs, fmt.Sprintf("expected %s; it holds in %d, is violated in %d, undecided in %d",
-			v.Expected, v.Holds, v.Violated, v.Undecided))
+		outcomes := fmt.Sprintf("expected %s; it holds in %d, is violated in %d, undecided in %d",
+			v.Expected, v.Holds, v.Violated, v.Undecided)
+		wrong := v.unexpected.result(s.runs, outcomes)
 		switch {
 		case v.refuted:
 			one.Failure = wrong
@@ -61,6 +62,7 @@ func (s *junitSuite) newCase(name string) *junitCase {
 func (s sightings) result(runs int, what string) *junitResult {
 	return &junitResult{
 		Message: fmt.Sprintf("%d of %s: %s", s.runs, plural(runs, "run", "runs"), what),
-		Text:    fmt.Sprintf("at %s: %s\nreplay: %s\n", moment(s.shortest.T), s.shortest.Says, s.shortest.Run.Run.Replay),
+		Text: fmt.Sprintf("at %s: %s\nreplay: %s\n",
+			moment(s.shortest.T), s.shortest.Says, s.shortest.Run.Run.Replay),
 	}
 }

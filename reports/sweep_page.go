@@ -13,11 +13,11 @@ import (
 	"muster/reports/plots"
 )
 
-// SweepRefresh is how often the page of a sweep that runs loads itself again.
+// SweepRefresh is how often the page of a running sweep reloads.
 const SweepRefresh = 20 * time.Second
 
-// Write writes index.html, junit.xml and summary.md into the folder out, each whole or not at all. progress says how a
-// sweep that still runs stands; it is empty at the end. folderOf returns a run's folder in out, or "" if it has none.
+// Write writes index.html, junit.xml and summary.md into out, each atomically. progress is the status of a running
+// sweep, and empty at the end. folderOf returns a run's folder in out, or "" if it has none.
 func (s *Sweep) Write(ctx context.Context, out, progress string, folderOf func(run.Run) run.Folder) error {
 	shown := s.page(progress, folderOf)
 	var junit bytes.Buffer
@@ -66,7 +66,7 @@ type sweepTime struct {
 
 func (s *Sweep) page(progress string, folderOf func(run.Run) run.Folder) sweepPage {
 	p := sweepPage{Pictures: distributions(s.samplesOf, everyPercentile)}
-	p.Headline, p.Mood = sweepHeadline(s.Runs, s.Failed)
+	p.Headline, p.Mood = runsHeadline(s.Runs, s.Failed)
 	if progress != "" {
 		p.Progress, p.Refresh = "Running: "+progress+".", SweepRefresh.Seconds()
 	} else if s.Runs < s.Planned {
@@ -92,7 +92,7 @@ func (s *Sweep) page(progress string, folderOf func(run.Run) run.Folder) sweepPa
 
 func (s *sweptScenario) section() sweepSection {
 	one := sweepSection{Title: s.title, Anchor: anchor(s.title)}
-	one.Headline, one.Mood = sweepHeadline(s.runs, s.failed)
+	one.Headline, one.Mood = runsHeadline(s.runs, s.failed)
 	for _, property := range propertiesIn(s.verdicts) {
 		one.Verdicts = append(one.Verdicts, s.verdicts[property])
 	}
@@ -108,7 +108,7 @@ func (s *sweptScenario) section() sweepSection {
 	return one
 }
 
-// roundedTime writes milliseconds with the three digits that a histogram keeps.
+// roundedTime formats milliseconds to the three digits that a histogram keeps.
 func roundedTime(ms float64) string {
 	switch ms = threeDigits(ms); {
 	case ms >= 100_000:

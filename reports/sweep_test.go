@@ -24,7 +24,8 @@ func sweptFiles(t *testing.T, runs int, order uint64) map[string]string {
 		v := checker.Verdict{Property: checker.Durable, Outcome: checker.Holds, Expected: checker.Holds}
 		if seed%100 == 7 {
 			v.Outcome = checker.Violated
-			v.Evidence = []checker.Evidence{{T: time.Hour - time.Duration(seed), Text: fmt.Sprint("lost <write> ", seed)}}
+			text := fmt.Sprint("lost <write> ", seed)
+			v.Evidence = []checker.Evidence{{T: time.Hour - time.Duration(seed), Text: text}}
 		}
 		sum.Add(reports.Result{
 			Run:    run.Run{Scenario: "calm", Protocol: "grpc", Seed: uint64(seed), Replay: fmt.Sprint("again ", seed)},

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -14,7 +15,7 @@ import (
 	"muster/model/run"
 )
 
-// columns are the heads of the properties' columns: as narrow as can be read.
+// columns holds the abbreviated column heading of each property.
 var columns = map[checker.Property]string{
 	checker.Linearizable: "linear", checker.LocalReads: "local", checker.Durable: "durab", checker.Converged: "conv",
 	checker.NoLoss: "no-loss", checker.Kept: "kept", checker.NoGhost: "no-ghost", checker.Expiry: "expiry",
@@ -23,19 +24,11 @@ var columns = map[checker.Property]string{
 	checker.OneLeader: "lead", checker.Exercised: "exerc",
 }
 
-// Table writes results as a table of at most 120 columns, a row a run, and below it a line for every verdict that is
-// not the one expected; what is undecided in a run that ended early has one line. colour adds a terminal's colours;
-// symbols tell the same without them: ✓ holds, ✗ violated, ? undecided, each with a ! where something else was
-// expected, and – where a run was not judged by the property.
+// Table writes one row per run, in at most 120 columns, followed by a line for each unexpected verdict. The symbols are
+// ✓ holds, ✗ violated, ? undecided and – not judged, with ! for an unexpected outcome. colour adds ANSI colours.
 func Table(w io.Writer, results []Result, colour bool) error {
 	all := groups(results)
-	seen := map[checker.Property]bool{}
-	for _, g := range all {
-		for _, property := range g.properties() {
-			seen[property] = true
-		}
-	}
-	properties := propertiesIn(seen)
+	properties := group{results: results}.properties()
 	writer := emptyTable(properties)
 	var lines []string
 	broken := map[string]bool{}
@@ -95,7 +88,7 @@ func unexpectedLines(title string, r Result, colour bool) []string {
 	undecided := 0
 	for _, v := range r.Unexpected() {
 		if early != "" && v.Outcome == checker.Undecided {
-			undecided++ // for one reason, which is told once
+			undecided++ // the interruption is reported once
 			continue
 		}
 		lines = append(lines, fmt.Sprintf("%s seed %s: %s is %s, expected %s: %s\n    %s", title, r.Seed(), v.Property,
@@ -108,18 +101,24 @@ func unexpectedLines(title string, r Result, colour bool) []string {
 	return lines
 }
 
-// EndedEarly explains why the run ended early, with the paths of its logs from the working directory; "" if it did not.
+// EndedEarly returns why the run ended early, or "". Log paths in it are relative to the working directory.
 func (r Result) EndedEarly() string {
-	logs := run.LogsFolder + "/" // the run folder tells of its own files by their paths in it
+	logs := run.LogsFolder + "/" // run.json has paths relative to the run folder
 	return strings.ReplaceAll(r.Run.Interrupted, " "+logs, " "+r.Folder.Path(run.LogsFolder)+"/")
 }
 
-// emptyTable returns a table of runs that has its head only.
-func emptyTable(properties []checker.Property) table.Writer {
+// plainTable returns a table without borders.
+func plainTable() table.Writer {
 	writer := table.NewWriter()
 	writer.SetStyle(table.StyleLight)
 	writer.Style().Format.Header = text.FormatDefault
 	writer.Style().Options = table.Options{SeparateHeader: true}
+	return writer
+}
+
+// emptyTable returns a table of runs with only its header.
+func emptyTable(properties []checker.Property) table.Writer {
+	writer := plainTable()
 	writer.Style().Box.PaddingLeft = ""
 	head := table.Row{"scenario", "seed"}
 	aligned := []table.ColumnConfig{
@@ -127,11 +126,7 @@ func emptyTable(properties []checker.Property) table.Writer {
 		{Number: 2, Align: text.AlignRight, AlignHeader: text.AlignRight},
 	}
 	for _, property := range properties {
-		name, ok := columns[property]
-		if !ok {
-			name = string(property)
-		}
-		head = append(head, name)
+		head = append(head, cmp.Or(columns[property], string(property)))
 		aligned = append(aligned, table.ColumnConfig{
 			Number: len(head), Align: text.AlignCenter, AlignHeader: text.AlignCenter,
 		})
@@ -159,7 +154,7 @@ func tableCell(r Result, property checker.Property, colour bool) string {
 	return coloured(cell, v, colour)
 }
 
-// symbol of an outcome, the same in the terminal and on pages.
+// symbol returns an outcome's symbol, for terminals and pages.
 func symbol(o checker.Outcome) string {
 	switch o {
 	case checker.Holds:
@@ -171,20 +166,15 @@ func symbol(o checker.Outcome) string {
 	}
 }
 
+var moodColours = map[string]text.Colors{
+	"quiet": {text.Faint}, "good": {text.FgGreen}, "unsure": {text.FgYellow, text.Bold}, "bad": {text.FgRed, text.Bold},
+}
+
 func coloured(cell string, v checker.Verdict, colour bool) string {
 	if !colour {
 		return cell
 	}
-	switch {
-	case v.Expected == "":
-		return text.Colors{text.Faint}.EscapeSeq() + cell + text.EscapeReset
-	case v.AsExpected():
-		return text.Colors{text.FgGreen}.EscapeSeq() + cell + text.EscapeReset
-	case v.Outcome == checker.Undecided:
-		return text.Colors{text.FgYellow, text.Bold}.EscapeSeq() + cell + text.EscapeReset
-	default:
-		return text.Colors{text.FgRed, text.Bold}.EscapeSeq() + cell + text.EscapeReset
-	}
+	return moodColours[mood(v)].EscapeSeq() + cell + text.EscapeReset
 }
 
 // speedOf returns the range of the runs' speeds: "14 to 38"; "" where none has one.
@@ -207,16 +197,15 @@ func speedOf(results []Result) string {
 
 func lastedOf(r Result) string {
 	if r.Run.Lasted == 0 {
-		return "–" // it was killed before it could say
+		return "–" // the run was killed
 	}
 	return seconds(r.Run.Lasted)
 }
 
-// mostToldRuns is how many runs a table describes in words: all if they are so few, otherwise the first that are not as
-// expected.
+// mostToldRuns limits the runs described below a table. If there are more, only unexpected ones are described.
 const mostToldRuns = 3
 
-// tellRun returns what happened in a run; with all, also what clients felt and were refused.
+// tellRun returns a run's story. With all, it adds availability and refusals.
 func tellRun(g group, r Result, all bool) []string {
 	var said []string
 	if story := r.told(""); story != "" {

@@ -8,7 +8,8 @@ import (
 	"muster/reports/timeline"
 )
 
-// pageLimit is how many bytes a run's page has at most. The timeline gets what the rest leaves, but at least leastRoom.
+// pageLimit is the size limit of a run's page, in bytes. The timeline gets what the rest leaves, but at least
+// leastRoom.
 const (
 	pageLimit = 5_000_000
 	leastRoom = 1_000_000

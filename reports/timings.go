@@ -9,34 +9,32 @@ import (
 	"strings"
 
 	"github.com/jedib0t/go-pretty/v6/table"
-	"github.com/jedib0t/go-pretty/v6/text"
 
 	"muster/model/run"
 	"muster/model/timing"
 	"muster/reports/plots"
 )
 
-// TimingsFile is the name of the page that holds simulated times beside measured ones, TimingsMarkdownFile has the same
-// for a repository, and TimingsDataFile for machines.
+// The files that WriteTimings writes.
 const (
 	TimingsFile         = "timings.html"
 	TimingsMarkdownFile = "timings.md"
 	TimingsDataFile     = "timings.json"
 )
 
-// Timings is what experiments came to, beside what was measured of a real cluster.
+// Timings holds the results of experiments beside measurements of a real cluster.
 type Timings struct {
 	// Source says how the real cluster was measured.
 	Source string `json:"source"`
-	// Defects that the nodes ran with.
+	// Defects are those enabled in the nodes.
 	Defects []string `json:"defects,omitempty"`
-	// Experiments that were run, in order.
+	// Experiments are in the order in which they ran.
 	Experiments []TimedExperiment `json:"experiments"`
 	// Rows are the figures of all of them.
 	Rows []timing.Row `json:"rows"`
 }
 
-// TimedExperiment is one of them.
+// TimedExperiment describes one experiment.
 type TimedExperiment struct {
 	Name  string `json:"name"`
 	Claim string `json:"claim"`
@@ -74,7 +72,7 @@ func WriteTimings(ctx context.Context, out string, t Timings) error {
 	return folder.WriteJSON(TimingsDataFile, t)
 }
 
-// tallied sums up how many figures are alike, and why the others are not.
+// tallied formats a tally.
 func tallied(count timing.Tally) string {
 	text := fmt.Sprintf("%d of %s within the measured spread",
 		count.Within, plural(count.Compared, "figure", "figures"))
@@ -84,7 +82,7 @@ func tallied(count timing.Tally) string {
 	return text + fmt.Sprintf(", %d unexplained", count.Unexplained())
 }
 
-// worse returns how many figures are worse at their worst.
+// worse returns the sentence about worst cases.
 func worse(count timing.Tally) string {
 	return fmt.Sprintf("The worst simulated value is worse than the worst measured one in %d of %s.",
 		count.Worse, plural(count.Compared, "figure", "figures"))
@@ -110,8 +108,7 @@ func kinds(count timing.Tally) []countedKind {
 type timingsPage struct {
 	Timings
 	Headline, Mood string
-	// Within counts the figures that are alike, Kinds those of the reasons for which others differ; Rule says when they
-	// do.
+	// Within counts the figures that agree. Kinds counts the others by reason.
 	Within      int
 	Kinds       []countedKind
 	Rule, Worse string
@@ -168,11 +165,10 @@ func timedExperiment(e TimedExperiment, rows []timing.Row) shownExperiment {
 	return one
 }
 
-// scaleStep is how many times as long as all others some pairs must take to stand in a picture of their own: beside
-// them, the others would be mere dots.
+// scaleStep is the ratio from which long times get a picture of their own. They would shrink the others to dots.
 const scaleStep = 3
 
-// atScale parts pairs where there is the widest step between what they take at most, if it is wide enough.
+// atScale splits pairs at the largest ratio between neighbouring maxima, if that is at least scaleStep.
 func atScale(pairs []plots.Pair) (short, long []plots.Pair) {
 	var most []float64
 	for _, p := range pairs {
@@ -195,7 +191,7 @@ func atScale(pairs []plots.Pair) (short, long []plots.Pair) {
 	return short, long
 }
 
-// extent of samples, nil without any.
+// extent returns the extent of samples, or nil if there are none.
 func extent(s timing.Samples) *plots.Extent {
 	all := s.Summary()
 	if all.N == 0 {
@@ -204,8 +200,7 @@ func extent(s timing.Samples) *plots.Extent {
 	return &plots.Extent{Least: all.Least, Median: all.Median, Greatest: all.Greatest}
 }
 
-// timingMood decides the colour of a row: good within the measured spread, quiet outside of it for a reason, unsure
-// without one.
+// timingMood returns the CSS class that colours a row.
 func timingMood(r timing.Row) string {
 	switch {
 	case r.Standing() == timing.Within:
@@ -218,10 +213,7 @@ func timingMood(r timing.Row) string {
 
 // TimingsTable writes the figures as a table, and below it the reasons of those that lie outside the measured spread.
 func TimingsTable(w io.Writer, rows []timing.Row) error {
-	writer := table.NewWriter()
-	writer.SetStyle(table.StyleLight)
-	writer.Style().Format.Header = text.FormatDefault
-	writer.Style().Options = table.Options{SeparateHeader: true}
+	writer := plainTable()
 	writer.AppendHeader(table.Row{timingUnits, "measured", "simulated", ""})
 	experiment := ""
 	var reasons reasonList
@@ -242,7 +234,7 @@ func TimingsTable(w io.Writer, rows []timing.Row) error {
 	return err
 }
 
-// timingUnits says what the columns hold.
+// timingUnits is the heading of the first column.
 const timingUnits = "least / p50 / worst, seconds"
 
 func timingName(r timing.Row) string {
@@ -253,10 +245,10 @@ func timingName(r timing.Row) string {
 	return name
 }
 
-// reasonList are the reasons of a table, each once, in the order of the rows.
+// reasonList holds the first row of each distinct reason.
 type reasonList []timing.Row
 
-// number returns that of a row's reason, from 1; 0 without one.
+// number returns the number of a row's reason, from 1, adding it if it is new. It returns 0 if there is none.
 func (l *reasonList) number(r timing.Row) int {
 	if r.Reason == "" {
 		return 0
@@ -268,7 +260,7 @@ func (l *reasonList) number(r timing.Row) int {
 	return at + 1
 }
 
-// standing returns a row's, with the number of its reason.
+// standing formats a row's standing with the number of its reason.
 func (l *reasonList) standing(r timing.Row) string {
 	if number := l.number(r); number > 0 {
 		return fmt.Sprintf("%s [%d]", r.Standing(), number)

@@ -12,8 +12,9 @@ import (
 func (t Timings) markdown() []byte {
 	var text bytes.Buffer
 	count := timing.Count(t.Rows)
-	fmt.Fprintf(&text, "# Simulated times beside measured ones\n\n%s.\n\n%s\n\n%s %s\n\n", tallied(count),
-		cell(t.Source), timing.Rule, worse(count))
+	text.WriteString("# Simulated times beside measured ones\n\n" +
+		"For people who want to know how closely simulated nodes match the timing of real Nacos.\n\n")
+	fmt.Fprintf(&text, "%s.\n\n%s\n\n%s %s\n\n", tallied(count), cell(t.Source), timing.Rule, worse(count))
 	if len(t.Defects) > 0 {
 		fmt.Fprintf(&text, "The simulated nodes ran with %s.\n\n", strings.Join(t.Defects, ", "))
 	}

@@ -2,7 +2,7 @@ package reports
 
 import "muster/checker"
 
-// shownClause is a clause of what happened, and its number among them all, by which it links to what shows it.
+// shownClause is a clause of the story. Its number links it to its source.
 type shownClause struct {
 	checker.Clause
 	Number int
@@ -14,7 +14,7 @@ type shownSentence struct {
 	Clauses []shownClause
 }
 
-// clauses numbers the clauses of what happened, and returns them by sentence and all together.
+// clauses numbers the story's clauses and returns them by sentence and as one list.
 func clauses(story []checker.Sentence) (sentences []shownSentence, all []shownClause) {
 	for _, s := range story {
 		first := len(all)

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"muster/model"
@@ -14,9 +15,8 @@ type listing struct {
 	instance model.InstanceKey
 }
 
-// views follows each node's lists of the ephemeral services, as its observer saw them, and counts at each answer what
-// each node lists and what it lacks of the union of all lists. A node that does not answer is left out until it does
-// again.
+// views replays the observers' lists of ephemeral services. After each answer it counts what every node lists and what
+// it lacks of the union. A node is left out while it does not answer.
 func (s *story) views() []plots.NodeViews {
 	type answer struct {
 		operation model.Operation
@@ -47,20 +47,14 @@ func (s *story) views() []plots.NodeViews {
 			if lists[a.node] == nil {
 				lists[a.node] = map[listing]bool{}
 			}
-			for known := range lists[a.node] {
-				if known.service == o.Invoked.Service {
-					delete(lists[a.node], known)
-				}
-			}
+			maps.DeleteFunc(lists[a.node], func(l listing, _ bool) bool { return l.service == o.Invoked.Service })
 			for _, instance := range o.Completed.Instances {
 				lists[a.node][listing{o.Invoked.Service, instance.Key()}] = true
 			}
 		}
 		union := map[listing]bool{}
 		for _, list := range lists {
-			for one := range list {
-				union[one] = true
-			}
+			maps.Copy(union, list)
 		}
 		for i, list := range lists {
 			now := plots.View{At: o.Completed.T, Known: list != nil, Listed: len(list)}

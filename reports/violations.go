@@ -10,11 +10,10 @@ import (
 	"strings"
 )
 
-// embedLimit is how large porcupine's pictures may be, all of one page together, to become part of it. Larger ones are
-// linked.
+// embedLimit caps the total bytes of porcupine's pictures in a page. Pictures beyond it are linked.
 const embedLimit = 1_200_000
 
-// violation is porcupine's picture of one.
+// violation is porcupine's picture of a violation.
 type violation struct {
 	File string
 	// Frame is the iframe's attribute that holds the picture; empty where it is too large.
@@ -22,8 +21,14 @@ type violation struct {
 	Size  string
 }
 
-// violations returns the pictures that the verdicts' evidence names.
+// violations returns the pictures that the evidence names. It follows no link out of the run folder: the folder may
+// come from somebody else, and the page may be passed on.
 func (s *story) violations() ([]violation, error) {
+	root, err := os.OpenRoot(string(s.Folder))
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
 	var all []violation
 	seen := map[string]bool{}
 	embedded := 0
@@ -33,13 +38,14 @@ func (s *story) violations() ([]violation, error) {
 				continue
 			}
 			seen[e.File] = true
-			text, err := os.ReadFile(s.Folder.Path(e.File))
+			text, err := root.ReadFile(filepath.Clean(e.File))
 			if errors.Is(err, fs.ErrNotExist) {
 				s.untold = append(s.untold, e.File)
 				continue
 			}
 			if err != nil {
-				return nil, fmt.Errorf("reading the picture of a violation: %w", err)
+				return nil, fmt.Errorf("%s: evidence of %s: %w; want a file within the run's folder",
+					s.Folder, v.Property, err)
 			}
 			one := violation{File: filepath.ToSlash(e.File), Size: fmt.Sprintf("%d kB", (len(text)+999)/1000)}
 			if embedded+len(text) <= embedLimit {
@@ -52,22 +58,21 @@ func (s *story) violations() ([]violation, error) {
 	return all, nil
 }
 
-// The last line of porcupine's script, and what takes its place in a frame. A frame has no size yet when its script is
-// read, so that all texts would be measured as empty and drawn on top of each other; and its reader wants to see first
-// where the order breaks off.
+// The last line of porcupine's script, and its replacement in an iframe. The frame has no size yet when the script
+// runs, so all labels would overlap. The replacement waits for layout, then scrolls to the violation.
 const (
 	drawsAtOnce = "\n      render(data)\n"
 	drawsInTime = `
       addEventListener("load", () => requestAnimationFrame(() => {
         render(data)
-        const invalid = Array.from(document.querySelectorAll(":not(.hidden) > .linearization-invalid"), (mark) => mark.getBoundingClientRect().left)
+        const marks = document.querySelectorAll(":not(.hidden) > .linearization-invalid")
+        const invalid = Array.from(marks, (mark) => mark.getBoundingClientRect().left)
         if (invalid.length > 0) scrollBy(Math.min(...invalid) - innerWidth / 2, 0)
       }))
 `
 )
 
-// framed returns the attribute of an iframe that holds porcupine's picture. In single quotes only two characters need
-// escaping, so that the picture grows little.
+// framed returns the srcdoc attribute for a picture. Single quotes need the least escaping.
 func framed(picture string) template.HTMLAttr {
 	picture = strings.Replace(picture, drawsAtOnce, drawsInTime, 1)
 	return template.HTMLAttr("srcdoc='" + strings.NewReplacer("&", "&amp;", "'", "&#39;").Replace(picture) + "'")

@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// Second is what became of the operations invoked in one second.
+// Second counts the outcomes of the operations invoked in one second.
 type Second struct {
 	// At is the second's beginning.
 	At                time.Duration
 	OK, Fail, Unknown int
 }
 
-// Outage is a time in which nothing of a kind succeeded.
+// Outage is a period in which no operation of a kind succeeded.
 type Outage struct{ From, Until time.Duration }
 
 // Available is the availability of one kind of operation.
@@ -39,7 +39,7 @@ func Availability(t Timeline, kinds []Available) Picture {
 			for i, count := range []int{second.OK, second.Fail, second.Unknown} {
 				share := 100 * float64(count) / total
 				if share > 0 {
-					// The gap between bars lets each second be seen.
+					// Leave a gap between bars.
 					bars[i] = append(bars[i], span{
 						second.At.Seconds() + 0.04, second.At.Seconds() + 0.96, base, base + share, "",
 					})
@@ -54,7 +54,7 @@ func Availability(t Timeline, kinds []Available) Picture {
 			}
 			h := look.hue
 			if look.outcome == OK {
-				h = calm // so much of it would shout down what went wrong
+				h = calm // muted, so that failures stand out
 			}
 			p.add(spans{boxes: bars[i], hue: h})
 			p.legend = append(p.legend, entry{look.label, h, block})
@@ -70,7 +70,8 @@ func Availability(t Timeline, kinds []Available) Picture {
 		panels = append(panels, p)
 	}
 	return render("availability", "Whether clients were served",
-		"The share of the operations invoked in each second that succeeded, failed, or stayed unknown; seconds without operations are empty. "+
+		"The share of the operations invoked in each second that succeeded, failed, or stayed unknown; "+
+			"seconds without operations are empty. "+
 			"The bar on top marks the times in which not one succeeded.",
 		newFaultLabels(t), panels...)
 }

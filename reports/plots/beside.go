@@ -1,15 +1,17 @@
 package plots
 
 import (
+	"cmp"
+
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// Extent is where the values of a figure lie.
+// Extent is the range and median of a figure's values.
 type Extent struct{ Least, Median, Greatest float64 }
 
-// Pair is one figure as two sides found it; nil where a side has no value.
+// Pair holds one figure from two sources. A source without values is nil.
 type Pair struct {
 	Name       string
 	One, Other *Extent
@@ -26,21 +28,14 @@ func (p Pair) Most() float64 {
 	return most
 }
 
-// Beside shows, row by row, where the values of two sides lie: a bar from the least to the greatest, with a line at the
-// median.
+// Beside plots each pair as a row with two bars from least to greatest, each with a line at the median.
 func Beside(name, title, caption, unit, one, other string, pairs []Pair) Picture {
 	most := 0.0
-	for _, pair := range pairs {
-		most = max(most, pair.Most())
-	}
-	if most == 0 {
-		most = 1
-	}
 	var names []string
 	for _, pair := range pairs {
-		names = append(names, pair.Name)
+		most, names = max(most, pair.Most()), append(names, pair.Name)
 	}
-	p := namedRows(names, 26, unit, most*1.06)
+	p := namedRows(names, 26, unit, cmp.Or(most, 1)*1.06)
 	for i, pair := range pairs {
 		p.add(besideRow{pair, -float64(i)})
 	}

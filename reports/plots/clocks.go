@@ -67,6 +67,5 @@ func signed(d time.Duration) string {
 	}
 }
 
-// lineWidth makes earlier lines wider than later ones, so that lines which lie on top of each other can still be told
-// apart.
+// lineWidth makes earlier lines wider, so that overlapping lines stay visible.
 func lineWidth(i, of int) vg.Length { return 1.3 + 1.1*vg.Length(max(0, min(of, 5)-1-i)) }

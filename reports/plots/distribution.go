@@ -3,34 +3,30 @@ package plots
 import (
 	"fmt"
 	"math"
-	"sort"
+	"slices"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// Sample is what several runs measured of one figure: the values over the seeds.
+// Sample holds the values of one figure over several runs.
 type Sample struct {
 	Name   string
 	Values []float64
 }
 
-// Median of the values, NaN without any; of an even number it is the mean of the middle two.
+// Median returns the median of the values, or NaN if there are none.
 func (s Sample) Median() float64 {
-	sorted := append([]float64(nil), s.Values...)
-	sort.Float64s(sorted)
-	switch n := len(sorted); {
-	case n == 0:
+	n := len(s.Values)
+	if n == 0 {
 		return math.NaN()
-	case n%2 == 1:
-		return sorted[n/2]
-	default:
-		return (sorted[n/2-1] + sorted[n/2]) / 2
 	}
+	sorted := slices.Sorted(slices.Values(s.Values))
+	return (sorted[(n-1)/2] + sorted[n/2]) / 2
 }
 
-// Cumulative shows the distribution of each sample as a step function: the share of runs that measured at most so much.
+// Cumulative plots the empirical distribution function of each sample.
 func Cumulative(name, title, caption, unit string, samples []Sample) Picture {
 	p := newPanel("share of the runs in which it took at most so long", 220, 0, rangeOf(samples))
 	p.plot.X.Label.Text = unit
@@ -39,8 +35,7 @@ func Cumulative(name, title, caption, unit string, samples []Sample) Picture {
 	p.plot.Y.Tick.Marker = ticker(percents)
 	p.add(gridlines{horizontal: true, vertical: true})
 	for i, s := range samples {
-		sorted := append([]float64(nil), s.Values...)
-		sort.Float64s(sorted)
+		sorted := slices.Sorted(slices.Values(s.Values))
 		points := []point{{0, 0}}
 		for j, v := range sorted {
 			points = append(points, point{v, 100 * float64(j+1) / float64(len(sorted))})

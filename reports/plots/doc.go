@@ -1,8 +1,8 @@
-// Package plots draws a run's pictures, and those of many runs, as SVG: plain data in, a Picture out.
+// Package plots draws the pictures of one run or many as SVG.
 //
-// All pictures of one run share a Timeline: one axis of true time with equal margins, and the fault windows shaded in
-// each of them, so that a moment stands at the same place in every picture and a page can lay marks over them
-// (Timeline.Fraction). Colours come from one palette that has a light and a dark face; equal input gives equal bytes.
+// All pictures of a run share a [Timeline]: one time axis with equal margins and shaded fault windows. A moment is
+// therefore at the same position in each, and a page can overlay marks ([Timeline.Fraction]). Colours come from one
+// palette with a light and a dark theme. Equal input gives equal bytes.
 //
-// It is the reports' pencil: it knows neither run folders nor verdicts nor HTML, and reads no files.
+// The package takes plain data. It reads no files and knows nothing of verdicts.
 package plots

@@ -7,7 +7,7 @@ import (
 	"gonum.org/v1/plot/vg"
 )
 
-// State of a node in its lane.
+// State is the state of a node in its lane.
 type State int
 
 // The states. Running is a node that serves but has not said what its Raft role is.
@@ -33,22 +33,22 @@ var states = []struct {
 	{Down, "down", gone, paper},
 }
 
-// Stretch is a time in which a node was in one state.
+// Stretch is a period in which a node was in one state.
 type Stretch struct {
 	From, Until time.Duration
 	State       State
-	// Text stands in the stretch where there is room: "term 3".
+	// Text labels the stretch if there is room: "term 3".
 	Text string
 }
 
-// Belief is a time in which a node believed in one leader.
+// Belief is a period in which a node took one node for the leader.
 type Belief struct {
 	From, Until time.Duration
-	// Leader is the index of the node it believed in among the lanes; negative for none.
+	// Leader is the index of that node's lane, or negative for none.
 	Leader int
 }
 
-// Lane is one node's life.
+// Lane is one node's history.
 type Lane struct {
 	Node      string
 	Stretches []Stretch
@@ -61,7 +61,6 @@ func Lanes(t Timeline, lanes []Lane) Picture {
 	p := t.panel("", vg.Length(32*len(lanes)))
 	p.plot.Y.Min, p.plot.Y.Max = -float64(len(lanes))+0.5, 0.5
 	var names plot.ConstantTicks
-	used := map[State]bool{}
 	beliefs := make([][]span, len(lanes))
 	for _, look := range states {
 		var boxes []span
@@ -75,7 +74,7 @@ func Lanes(t Timeline, lanes []Lane) Picture {
 			}
 		}
 		if len(boxes) > 0 {
-			used[look.state] = true
+			p.legend = append(p.legend, entry{look.label, look.hue, block})
 			p.add(spans{boxes: boxes, hue: look.hue, textHue: look.text})
 		}
 	}
@@ -90,11 +89,6 @@ func Lanes(t Timeline, lanes []Lane) Picture {
 		}
 	}
 	p.plot.Y.Tick.Marker = names
-	for _, look := range states {
-		if used[look.state] {
-			p.legend = append(p.legend, entry{look.label, look.hue, block})
-		}
-	}
 	for i, boxes := range beliefs {
 		if len(boxes) > 0 {
 			p.add(spans{boxes: boxes, hue: nodeHue(i)})
@@ -102,6 +96,7 @@ func Lanes(t Timeline, lanes []Lane) Picture {
 		}
 	}
 	return render("leaders", "Who led",
-		"Each node's Raft state as it logged it, with its term where there is room; the thin line below shows whom the node took for the leader.",
+		"Each node's Raft state as it logged it, with its term where there is room; "+
+			"the thin line below shows whom the node took for the leader.",
 		newFaultLabels(t), p)
 }

@@ -8,7 +8,7 @@ import (
 	"gonum.org/v1/plot"
 )
 
-// Outcome of an operation.
+// Outcome is how an operation ended.
 type Outcome int
 
 // The outcomes, as histories have them.
@@ -18,7 +18,7 @@ const (
 	Unknown
 )
 
-// outcomes in the order of legends, with their look.
+// outcomes holds the style of each outcome, in legend order.
 var outcomes = []struct {
 	outcome Outcome
 	label   string
@@ -39,8 +39,7 @@ type Operation struct {
 	Outcome Outcome
 }
 
-// Latency shows how long each operation took, over the time of its invocation, one panel a kind in the order of kinds;
-// kinds without operations have none.
+// Latency plots each operation's latency against its invocation time. Each of kinds that has operations gets a panel.
 func Latency(t Timeline, kinds []string, operations []Operation) Picture {
 	low, high := 1.0, 1.0
 	for i, o := range operations {
@@ -80,12 +79,13 @@ func Latency(t Timeline, kinds []string, operations []Operation) Picture {
 		panels = append(panels, p)
 	}
 	return render("latency", "How long operations took",
-		"Each mark is one operation at the moment of its invocation; the scale is logarithmic. An operation is unknown that may have happened, or may still: "+
+		"Each mark is one operation at the moment of its invocation; the scale is logarithmic. "+
+			"An operation is unknown that may have happened, or may still: "+
 			"no answer came until its client gave up, or the answer was a server's error.",
 		newFaultLabels(t), panels...)
 }
 
-// milliseconds of a latency, at least a microsecond: a logarithmic axis has no zero.
+// milliseconds converts a latency. It returns at least 1 µs, because a logarithmic axis has no zero.
 func milliseconds(d time.Duration) float64 { return max(d, time.Microsecond).Seconds() * 1000 }
 
 // decades labels the powers of ten of a range in milliseconds.
@@ -98,7 +98,7 @@ func decades(low, high float64) []plot.Tick {
 	return ticks
 }
 
-// short writes a duration with its unit set off: "10 ms", "3.2 s".
+// short formats a duration: "10 ms", "3.2 s".
 func short(d time.Duration) string {
 	if d >= 1000*time.Second || d <= -1000*time.Second {
 		return fmt.Sprintf("%.0f s", d.Seconds())

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// hue is a colour with a meaning. Pictures are drawn with its light face; on a page, Picture.Inline swaps each light
-// value for the CSS variable --plot-<name>, so the light values must differ from each other.
+// hue is a named colour with a light and a dark value. Pictures are drawn with the light one. Picture.Inline replaces
+// that by the CSS variable --plot-<name>, so light values must be unique.
 type hue struct{ name, light, dark string }
 
 // The palette. Outcomes and nodes take hues that people with the common kinds of colour blindness can tell apart;
@@ -56,11 +56,10 @@ func palette() []hue {
 	}, nodeHues[:]...)
 }
 
-// nodeHue returns the colour of the i-th node, the same in every picture of a run. With more nodes than hues, hues
-// return.
+// nodeHue returns the colour of the i-th node. Colours repeat after MostCurves.
 func nodeHue(i int) hue { return nodeHues[i%len(nodeHues)] }
 
-// solid returns the hue's light face as gonum wants it; faded lets what lies beneath shine through.
+// solid returns the opaque light value.
 func (h hue) solid() color.Color { return h.faded(1) }
 
 func (h hue) faded(opacity float64) color.Color {
@@ -68,7 +67,7 @@ func (h hue) faded(opacity float64) color.Color {
 	return color.NRGBA{R: rgb[0], G: rgb[1], B: rgb[2], A: uint8(opacity*255 + 0.5)}
 }
 
-// channels of a colour written as #RRGGBB.
+// channels parses #RRGGBB.
 func channels(value string) [3]uint8 {
 	rgb, err := strconv.ParseUint(value[1:], 16, 32)
 	if err != nil {
@@ -105,7 +104,7 @@ func themed(svg string) string {
 	})
 }
 
-// alike reports whether two colours are the same but for what premultiplying a faded colour by its opacity rounds off.
+// alike reports whether two colours are equal up to the rounding of alpha premultiplication.
 func alike(one, other string) bool {
 	a, b := channels(one), channels(other)
 	for i := range a {

@@ -15,19 +15,19 @@ import (
 
 // Picture is one drawn picture.
 type Picture struct {
-	// Name is a file name without its ending: "latency".
+	// Name is a file name without extension: "latency".
 	Name string
 	// Title and Caption say what it shows and how to read it.
 	Title   string
 	Caption string
 	// Series names what is drawn, panel by panel, in the order of the legends: "persistent writes: ok".
 	Series []string
-	// SVG is the picture by itself: a document in light colours.
+	// SVG is a standalone document in light colours.
 	SVG []byte
 }
 
-// Inline returns the picture for an HTML page: as wide as its place, in the page's theme and font, and with a text for
-// those who cannot see it.
+// Inline returns the picture as an SVG element for a page. It scales to its container, follows the page's theme and has
+// an accessible label.
 func (p Picture) Inline() string {
 	_, svg, _ := strings.Cut(string(p.SVG), "<svg ")
 	opening, rest, _ := strings.Cut(svg, ">")
@@ -39,7 +39,7 @@ func (p Picture) Inline() string {
 
 var escapeAttribute = strings.NewReplacer("&", "&amp;", `"`, "&quot;", "<", "&lt;", ">", "&gt;")
 
-// Sizes of all pictures, in points. A picture is width wide; its data stand between marginLeft and width - marginRight.
+// Sizes in points. The data area runs from marginLeft to width - marginRight.
 const (
 	width       vg.Length = 960
 	marginLeft  vg.Length = 66
@@ -56,7 +56,7 @@ type entry struct {
 	mark  mark
 }
 
-// panel is one plot of a picture; the panels of a picture stand below each other over one horizontal axis.
+// panel is one plot of a picture. Panels are stacked and share the horizontal axis.
 type panel struct {
 	title  string
 	legend []entry
@@ -64,7 +64,7 @@ type panel struct {
 	// left is the left margin, the same in all panels of a picture.
 	left vg.Length
 	plot *plot.Plot
-	// notes are asked after drawing for what the reader should know: points left out.
+	// notes return remarks after drawing, such as how many points were left out.
 	notes []func() string
 }
 
@@ -96,7 +96,7 @@ func (p *panel) add(plotters ...plot.Plotter) {
 	}
 }
 
-// widthOf a text, with room to spare: browsers may draw it in a wider font than the one that is measured.
+// widthOf returns a label's width with some slack, because browsers may use a wider font.
 func widthOf(label string) vg.Length { return 1.12 * style(ink).Width(label) }
 
 func style(h hue) text.Style {
@@ -107,8 +107,7 @@ func style(h hue) text.Style {
 	}
 }
 
-// render draws panels below each other. The header, if any, is drawn first: it takes its height and draws itself above
-// them.
+// render stacks panels below an optional header.
 func render(name, title, caption string, header *faultLabels, panels ...*panel) Picture {
 	picture := Picture{Name: name, Title: title, Caption: caption}
 	height := axisHeight
@@ -147,15 +146,15 @@ func render(name, title, caption string, header *faultLabels, panels ...*panel) 
 	if _, err := svg.WriteTo(&out); err != nil {
 		panic(fmt.Sprintf("plots: a buffer refused %s: %v", name, err)) // a bytes.Buffer never does
 	}
-	// The pictures carry no font; name substitutes of the same widths.
+	// The font is not embedded, so name fallbacks with the same metrics.
 	picture.SVG = bytes.ReplaceAll(out.Bytes(),
 		[]byte("font-family:Liberation Sans;font-variant:normal;font-weight:normal;font-style:normal"),
 		[]byte("font-family:'Liberation Sans',Arial,Helvetica,sans-serif"))
 	return picture
 }
 
-// draw fits the plot's data between the margins that all panels share: gonum leaves room for labels plot by plot, so
-// what it would take is measured and given to it on top.
+// draw aligns the plot's data area with the shared margins. gonum sizes label space per plot, so the canvas is adjusted
+// iteratively.
 func (p *panel) draw(whole draw.Canvas, bottom, top vg.Length) {
 	c := whole
 	c.Min.Y, c.Max.Y = bottom, top

@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// point is a place in a panel's own units.
+// point is a position in data coordinates.
 type point struct{ x, y float64 }
 
 // mark is the shape of a point: outcomes differ in shape, so that colour is not needed to tell them apart.
@@ -23,8 +23,7 @@ const (
 	block
 )
 
-// path adds the mark at a place; marks other than block are stroked. Thousands of marks in one path cost a few bytes
-// each.
+// path appends the mark to a path. Sharing one path keeps thousands of marks small.
 func (m mark) path(path *vg.Path, at vg.Point) {
 	switch m {
 	case square:
@@ -88,10 +87,10 @@ type dots struct {
 	hidden int
 }
 
-// thinFrom is the number of points from which on those are left out that would stand on top of another of their kind.
+// thinFrom is the number of points above which overlapping ones are left out.
 const thinFrom = 3000
 
-// thinCell is the size of the cells, in points, of which each shows one mark when thinned: about half a mark's size.
+// thinCell is the grid size for thinning, in points: about half a mark. Each cell keeps one mark.
 const thinCell = 1.2
 
 func (d *dots) Plot(c draw.Canvas, p *plot.Plot) {
@@ -125,7 +124,7 @@ func (d *dots) note() string {
 	return fmt.Sprintf("%d of %d points lie on top of others and are left out", d.hidden, len(d.points))
 }
 
-// steps are values that hold until the next one; NaN interrupts the line.
+// steps is a step function. NaN interrupts the line.
 type steps struct {
 	points []point
 	// until is where the last value ends.
@@ -170,7 +169,7 @@ type span struct {
 	text        string
 }
 
-// spans are boxes of one hue, with a text in each that has room for it.
+// spans are boxes of one hue, labelled where there is room.
 type spans struct {
 	boxes []span
 	hue   hue

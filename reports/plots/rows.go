@@ -5,8 +5,7 @@ import (
 	"gonum.org/v1/plot/vg"
 )
 
-// namedRows makes a panel of rows, the first at 0 and each a step below the one before it, over a horizontal axis from
-// 0 that has a unit.
+// namedRows returns a panel with labelled rows at y = 0, -1, -2, … and a horizontal axis from 0 to xmax.
 func namedRows(names []string, rowHeight vg.Length, unit string, xmax float64) *panel {
 	p := newPanel("", rowHeight*vg.Length(len(names)), 0, xmax)
 	p.plot.X.Label.Text = unit
@@ -30,8 +29,7 @@ const (
 	widestName = width/2 - nameGap
 )
 
-// shortened takes so much out of the middle of a name that it fits: its beginning says what it is of, and its end tells
-// it from the others.
+// shortened elides the middle of a name until it fits. Both ends are needed to identify a row.
 func shortened(name string) string {
 	whole := []rune(name)
 	for left := len(whole) - 1; widthOf(name) > widestName; left-- {

@@ -1,7 +1,9 @@
 package plots
 
 import (
+	"cmp"
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
@@ -12,7 +14,7 @@ import (
 	"muster/model/run"
 )
 
-// shade returns how strongly a family's windows are shaded. Clocks are often off for most of a run: less is enough.
+// shade returns the opacity of a family's windows. Clock faults often cover most of a run, so they are fainter.
 func shade(family run.Family) float64 {
 	if family == run.ClockFamily {
 		return 0.07
@@ -20,38 +22,31 @@ func shade(family run.Family) float64 {
 	return 0.14
 }
 
-// faultHues are the colours of what befalls a family.
 var faultHues = map[run.Family]hue{
 	run.NetworkFamily: faultNetwork, run.MachineFamily: faultMachine, run.ClockFamily: faultClock,
-	run.DiskFamily:       faultDisk,
-	run.MembershipFamily: faultMembership, run.DefectFamily: faultDefect,
+	run.DiskFamily: faultDisk, run.MembershipFamily: faultMembership, run.DefectFamily: faultDefect,
 }
 
-// faultHue returns the colour of what befalls a family; that of the network where it is not known.
-func faultHue(family run.Family) hue {
-	if known, ok := faultHues[family]; ok {
-		return known
-	}
-	return faultNetwork
-}
+// faultHue returns the colour of a family of faults. An unknown family gets the network's.
+func faultHue(family run.Family) hue { return cmp.Or(faultHues[family], faultNetwork) }
 
-// Window is a time in which a fault was in force.
+// Window is a period in which a fault was in force.
 type Window struct {
 	From, Until time.Duration
 	Label       string
-	// Family is what the fault befalls, which decides the window's colour.
+	// Family selects the colour.
 	Family run.Family
 }
 
 // Timeline is the axis of true time that all pictures of one run share.
 type Timeline struct {
-	// Lasted is the axis's end; it begins with 0.
+	// Lasted is the end of the axis, which starts at 0.
 	Lasted time.Duration
 	// Windows are shaded.
 	Windows []Window
 }
 
-// Fraction returns where a moment stands in every picture of this timeline, as a share of the picture's width.
+// Fraction returns the horizontal position of a moment as a share of the picture's width.
 func (t Timeline) Fraction(at time.Duration) float64 {
 	share := float64(min(max(at, 0), t.Lasted)) / float64(t.length())
 	return (float64(marginLeft) + share*float64(width-marginLeft-marginRight)) / float64(width)
@@ -60,13 +55,12 @@ func (t Timeline) Fraction(at time.Duration) float64 {
 // length is never zero, so that a run that ended at once can be drawn.
 func (t Timeline) length() time.Duration { return max(t.Lasted, time.Millisecond) }
 
-// panel makes a panel over this axis, shaded and with a grid.
-func (t Timeline) panel(title string, height vg.Length, below ...plot.Plotter) *panel {
+// panel returns a panel over this axis, with the fault windows shaded.
+func (t Timeline) panel(title string, height vg.Length) *panel {
 	p := newPanel(title, height, 0, t.length().Seconds())
 	p.plot.X.Tick.Marker = ticker(roundTicks)
 	p.plot.X.Label.Text = "seconds since the run began"
 	p.add(shading(t.Windows))
-	p.add(below...)
 	return p
 }
 
@@ -74,7 +68,7 @@ type ticker func(min, max float64) []plot.Tick
 
 func (t ticker) Ticks(min, max float64) []plot.Tick { return t(min, max) }
 
-// roundTicks puts up to about a dozen labels at round values, the range's ends included only where they are round.
+// roundTicks returns up to about a dozen ticks at round values.
 func roundTicks(low, high float64) []plot.Tick { return ticksAbout(low, high, 12) }
 
 func fewTicks(low, high float64) []plot.Tick { return ticksAbout(low, high, 4) }
@@ -100,7 +94,7 @@ func ticksAbout(low, high float64, most int) []plot.Tick {
 	return ticks
 }
 
-// roundTo takes off what floating point added: 0.30000000000000004 in steps of 0.1 is 0.3.
+// roundTo removes floating-point noise: 0.30000000000000004 in steps of 0.1 is 0.3.
 func roundTo(value, step float64) float64 {
 	scale := math.Pow(10, math.Max(0, 2-math.Floor(math.Log10(step))))
 	return math.Round(value*scale) / scale
@@ -113,9 +107,7 @@ func (s shading) Plot(c draw.Canvas, p *plot.Plot) {
 	toX, _ := p.Transforms(&c)
 	for _, w := range s {
 		left, right := toX(w.From.Seconds()), toX(w.Until.Seconds())
-		if right-left < 1 {
-			right = left + 1
-		}
+		right = max(right, left+1)
 		c.SetColor(faultHue(w.Family).faded(shade(w.Family)))
 		c.Fill(vg.Rectangle{Min: vg.Point{X: left, Y: c.Min.Y}, Max: vg.Point{X: right, Y: c.Max.Y}}.Path())
 		c.StrokeLine2(draw.LineStyle{Color: faultHue(w.Family).faded(0.6), Width: 0.6, Dashes: []vg.Length{3, 2}},
@@ -123,7 +115,7 @@ func (s shading) Plot(c draw.Canvas, p *plot.Plot) {
 	}
 }
 
-// faultLabels names the windows above the first panel, in as many rows as it takes for no two labels to meet.
+// faultLabels labels the windows above the first panel, in enough rows to avoid overlaps.
 type faultLabels struct {
 	timeline Timeline
 	rows     [][]placedLabel
@@ -133,12 +125,12 @@ type placedLabel struct {
 	window      Window
 	left, right vg.Length
 	text        vg.Length
+	from, until vg.Length // the extent of box and text together
 }
 
 const (
 	labelHeight vg.Length = 14
-	// labelLift puts a label's text into the middle of its window: gonum centres lines, which reach further down than
-	// most letters.
+	// labelLift centres a label visually: gonum centres the line box, which includes descenders.
 	labelLift vg.Length = 2
 	// labelRows is how many rows of labels there are at most; the page's table has all faults.
 	labelRows = 5
@@ -154,26 +146,16 @@ func newFaultLabels(t Timeline) *faultLabels {
 		if text+extent > width-marginRight {
 			text = max(0, width-marginRight-extent)
 		}
-		placed := placedLabel{window: w, left: left, right: right, text: text}
-		from, until := min(left, text-2), max(right, text+extent)
-		labels.place(placed, from, until)
+		labels.place(placedLabel{w, left, right, text, min(left, text-2), max(right, text+extent)})
 	}
 	return labels
 }
 
-// place puts a label into the first row in which it meets no other.
-func (l *faultLabels) place(label placedLabel, from, until vg.Length) {
+// place puts a label into the first row in which it overlaps no other.
+func (l *faultLabels) place(label placedLabel) {
+	overlaps := func(other placedLabel) bool { return label.from < other.until && other.from < label.until }
 	for i, row := range l.rows {
-		free := true
-		for _, other := range row {
-			otherFrom, otherUntil := min(other.left, other.text-2),
-				max(other.right, other.text+widthOf(other.window.Label)+8)
-			if from < otherUntil && otherFrom < until {
-				free = false
-				break
-			}
-		}
-		if free {
+		if !slices.ContainsFunc(row, overlaps) {
 			l.rows[i] = append(row, label)
 			return
 		}

@@ -11,9 +11,9 @@ import (
 // View is what one node showed at a moment.
 type View struct {
 	At time.Duration
-	// Known is false from a moment on at which the node did not answer; the other fields then mean nothing.
+	// Known is false while the node does not answer. The other fields are then meaningless.
 	Known bool
-	// Listed is how many instances it lists, Missing how many of the union of all nodes' lists it does not.
+	// Listed counts the instances that it lists. Missing counts those that only other nodes list.
 	Listed, Missing int
 }
 
@@ -40,7 +40,6 @@ func Views(t Timeline, nodes []NodeViews) Picture {
 			listedPoints = append(listedPoints, point{v.At.Seconds(), l})
 			missingPoints = append(missingPoints, point{v.At.Seconds(), m})
 		}
-		// Nodes that agree would hide each other: earlier lines are wider and shine out behind later ones.
 		width := lineWidth(i, len(nodes))
 		end := t.length().Seconds()
 		listed.add(steps{listedPoints, end, nodeHue(i), width})
@@ -51,8 +50,10 @@ func Views(t Timeline, nodes []NodeViews) Picture {
 	listed.countTo(mostListed)
 	missing.countTo(mostMissing)
 	return render("views", "What each node lists",
-		"Each node's lists of the ephemeral services, as its observer saw them; a gap means that the node did not answer. Observers do not ask "+
-			"at the same instant, so a difference shorter than their interval means little. Where nodes agree, their lines lie on top of each other.",
+		"Each node's lists of the ephemeral services, as its observer saw them; "+
+			"a gap means that the node did not answer. Observers do not ask "+
+			"at the same instant, so a difference shorter than their interval means little. "+
+			"Where nodes agree, their lines lie on top of each other.",
 		newFaultLabels(t), listed, missing)
 }
 

@@ -1,4 +1,4 @@
-// Comforts only: copying a command, filtering a table. Without JavaScript their controls stay hidden.
+// Conveniences: copying a command, filtering a table. Without JavaScript their controls stay hidden.
 document.querySelectorAll("[data-copy]").forEach((button) => {
   const source = document.getElementById(button.dataset.copy);
   button.hidden = false;

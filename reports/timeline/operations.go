@@ -13,7 +13,7 @@ import (
 	"muster/model/kv"
 )
 
-// operation is one of a client, or one of its events: then both records are the same.
+// operation is a client's operation or event. For an event both records are the same.
 type operation struct{ invoked, completed *model.Record }
 
 // withEvents returns the operations of a history with its events between them.
@@ -39,7 +39,7 @@ type instanceOf struct {
 	key     model.InstanceKey
 }
 
-// numbered is an instance as it was seen last, with the number of that version. Most lists show it so again.
+// numbered caches an instance's latest version number, because most lists repeat it.
 type numbered struct {
 	*model.Instance
 	number int64
@@ -64,7 +64,7 @@ func (t *tables) addOperations(operations []operation) {
 	}
 }
 
-// note returns what else there is to say of an operation.
+// note returns an operation's further details.
 func (o operation) note() string {
 	var parts []string
 	if o.invoked.Read != "" {
@@ -100,7 +100,7 @@ func (t *tables) argument(service string, asked *model.Record) int64 {
 	return none
 }
 
-// list returns the number of the list that an operation was answered, or else wrote.
+// list returns the number of the list that an operation returned or wrote.
 func (t *tables) list(service string, o operation) int64 {
 	var entries []kv.Entry
 	for _, d := range []*kv.Data{o.invoked.Data, o.completed.Data} {

@@ -36,14 +36,14 @@ type Line struct {
 	Node, Name, Text string
 }
 
-// limits says how many operations, log lines and messages a timeline holds at most.
+// limits caps the operations, log lines and messages of a timeline.
 type limits struct{ operations, lines, messages int }
 
-// few is how many log lines and messages stay before operations have to give way.
+// few is how far log lines and messages are reduced before operations are.
 const few = 5000
 
-// Pack returns a run as JSON under gzip and base64, in at most room bytes. Of a run that is too large it keeps what is
-// nearest to the moment whose messages were asked for, or else to the first violation. The timeline says so.
+// Pack returns a run as gzipped JSON in base64, in at most room bytes. If the run is too large, it keeps the part
+// around Messages.Around, or else around the first violation. The timeline then says that it is partial.
 func Pack(r Run, room int) ([]byte, error) {
 	operations := withEvents(r.Operations, r.History)
 	most := limits{min(len(operations), 250_000), min(len(r.Log), 50_000), min(len(r.Messages.Messages), 60_000)}
@@ -67,7 +67,7 @@ type tables struct {
 	Lasted int64    `json:"lasted"`
 	Nodes  []string `json:"nodes"`
 	Texts  []string `json:"texts"`
-	// Partial holds, for each table that does not cover the whole run, from when to when it does.
+	// Partial holds the time range of each table that does not cover the whole run.
 	Partial    map[string][2]int64 `json:"partial"`
 	Faults     table               `json:"faults"`
 	Roles      table               `json:"roles"`
@@ -76,7 +76,7 @@ type tables struct {
 	Messages   table               `json:"messages"`
 	Operations table               `json:"operations"`
 	Versions   table               `json:"versions"`
-	// Lists hold numbers of versions, each as the difference to the one before.
+	// Lists hold version numbers, delta-encoded.
 	Lists [][]int64 `json:"lists"`
 
 	texts, lists map[string]int64
@@ -84,7 +84,7 @@ type tables struct {
 	latest       map[instanceOf]numbered
 }
 
-// table holds rows by column, which compresses better. The first column holds the differences between rows.
+// table stores rows by column, which compresses better. The first column is delta-encoded.
 type table struct {
 	Columns [][]int64 `json:"columns"`
 	last    int64
@@ -180,7 +180,7 @@ func (t *tables) addMessages(messages []run.Message) {
 	}
 }
 
-// nearest returns so many rows around a moment, and notes in the tables if these are not all.
+// nearest returns up to most rows around focus. If it drops any, it records the range in t.Partial.
 func nearest[T any](t *tables, name string, rows []T, most int, focus time.Duration, at func(T) time.Duration) []T {
 	if len(rows) <= most {
 		return rows

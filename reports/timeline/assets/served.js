@@ -1,5 +1,5 @@
-// offerReruns has the buttons of a page that muster serve made post their wishes to it. The server runs one command for
-// each, and answers {command, output, failed, page}.
+// offerReruns connects the buttons of a served page to muster serve. The server runs one command for each
+// request, and answers {command, output, failed, page}.
 function offerReruns(form, state, remember) {
   const result = form.querySelector("[role=status]");
   const show = (...parts) => result.replaceChildren(element("div", {}, parts));
