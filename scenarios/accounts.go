@@ -2,7 +2,7 @@ package scenarios
 
 import "muster/model/run"
 
-// Accounts are the users of a cluster with authentication, and whom its clients log in as.
+// Accounts holds the users of a cluster with authentication, and the clients' credentials.
 type Accounts struct {
 	// File is what the nodes read as --accounts.
 	File string `json:"file"`
@@ -16,7 +16,7 @@ type Login struct {
 	Password string `json:"password"`
 }
 
-// Environment returns the variables that tell a workload of it; none without a name.
+// Environment returns the variables that pass the login to a workload, or nil if Name is empty.
 func (l Login) Environment() []string {
 	if l.Name == "" {
 		return nil
@@ -24,15 +24,17 @@ func (l Login) Environment() []string {
 	return []string{run.EnvUsername + "=" + l.Name, run.EnvPassword + "=" + l.Password}
 }
 
-// WithAccounts returns the cluster with an administrator and a user as whom all clients log in, who may do anything in
-// the public namespace. Their passwords are their names. Tokens hold for so few seconds that each client has to log in
-// several times.
+// WithAccounts returns the cluster with an administrator and one user for all clients. That user has full access to the
+// public namespace. Passwords equal names. Tokens last 12 s, so every client logs in several times.
 func (c Cluster) WithAccounts() Cluster {
 	c.Accounts = &Accounts{Login: Login{Name: "clients", Password: "clients"}, File: `{
-  "secret_key": "bXVzdGVyJ3MgYWNjb3VudHMgaW4gc2NlbmFyaW9zISE=", "token_seconds": 12, "identity": {"key": "muster-member", "value": "known"},
+  "secret_key": "bXVzdGVyJ3MgYWNjb3VudHMgaW4gc2NlbmFyaW9zISE=", "token_seconds": 12, ` +
+		`"identity": {"key": "muster-member", "value": "known"},
   "users": [
-    {"name": "nacos", "password": "$2a$04$Tc.1F87mt2Qk.R6NlWQe2uh7ttT4eyApAecoLFDGICRksKZWe2VQW", "roles": ["ROLE_ADMIN"]},
-    {"name": "clients", "password": "$2a$04$aHVy0QizVyXiwfvrDlKwn.R7EwAmV7qoUph/beYJEDYtTL7HMJDnO", "roles": ["publishers"]}
+    {"name": "nacos", "password": "$2a$04$Tc.1F87mt2Qk.R6NlWQe2uh7ttT4eyApAecoLFDGICRksKZWe2VQW", ` +
+		`"roles": ["ROLE_ADMIN"]},
+    {"name": "clients", "password": "$2a$04$aHVy0QizVyXiwfvrDlKwn.R7EwAmV7qoUph/beYJEDYtTL7HMJDnO", ` +
+		`"roles": ["publishers"]}
   ],
   "roles": [{"name": "publishers", "permissions": [{"resource": ":*:naming/*", "action": "rw"}]}]
 }

@@ -7,42 +7,42 @@ import (
 	"muster/model/run"
 )
 
-// What a machine is, in run.json.
+// Values of run.Machine.Role.
 const (
 	roleNode     = "node"
 	roleWorkload = "workload"
 )
 
-// cast knows which machine plays which role now, from what the nodes have logged and what strikes have done to them.
+// cast tracks which machine has which role, from the nodes' logs and the strikes so far.
 type cast struct {
 	seeding   seeding
 	nodes     []string
 	workloads []string
-	// beside is which node's clients a workload has, if each node's have a machine of their own.
+	// beside maps each workload machine to the node in its zone, if there are zones.
 	beside map[string]string
-	// names of nodes by their present address, as nodes speak of each other.
+	// names maps current addresses to node names.
 	names map[string]string
-	// leader is the node that leads in the highest term heard of, "" if that term has none.
+	// leader is the leader of the highest term seen, or "".
 	leader string
 	term   float64
-	// suffering are the strikes in force, oldest first.
-	suffering []Strike
+	// inForce holds the strikes not yet undone, oldest first.
+	inForce []Strike
 }
 
 func newCast(nodes []string, seeding seeding) *cast {
 	return &cast{seeding: seeding, nodes: slices.Clone(nodes), names: map[string]string{}, beside: map[string]string{}}
 }
 
-// clone returns a cast of the same past, whose choices come from elsewhere.
+// clone returns a copy that draws from another seeding.
 func (c *cast) clone(seeding seeding) *cast {
 	other := *c
 	other.seeding = seeding
 	other.nodes, other.workloads = slices.Clone(c.nodes), slices.Clone(c.workloads)
-	other.names, other.suffering, other.beside = maps.Clone(c.names), slices.Clone(c.suffering), maps.Clone(c.beside)
+	other.names, other.inForce, other.beside = maps.Clone(c.names), slices.Clone(c.inForce), maps.Clone(c.beside)
 	return &other
 }
 
-// machines takes in which machine is what.
+// machines records the machines of the run.
 func (c *cast) machines(machines []run.Machine) {
 	for _, machine := range machines {
 		switch machine.Role {
@@ -57,19 +57,18 @@ func (c *cast) machines(machines []run.Machine) {
 	}
 }
 
-// members returns the nodes of the cluster now: those that it began with, those that were added since, and not those
-// that were removed.
+// members returns the cluster's current members.
 func (c *cast) members() []string {
 	members := c.nodes
-	for _, strike := range c.suffering {
+	for _, strike := range c.inForce {
 		comes, goes := strike.Change()
 		members = appendNew(without(members, goes), comes...)
 	}
 	return members
 }
 
-// logged takes in what a node said of itself. A later term outranks an earlier one: a leader that was cut off goes on
-// saying that it leads, long after the others have elected another.
+// logged updates the cast from a node's event. Events of older terms are ignored, because an isolated leader claims to
+// lead long after it was replaced.
 func (c *cast) logged(event run.NodeEvent) {
 	if event.Name == run.EventNodeStart {
 		c.moved(event.Machine, event.Text("node"))
@@ -93,7 +92,7 @@ func (c *cast) logged(event run.NodeEvent) {
 	}
 }
 
-// moved takes in under which address a node runs, as it says itself.
+// moved records the address that a node reports for itself.
 func (c *cast) moved(node, address string) {
 	if address == "" || c.names[address] == node {
 		return
@@ -102,50 +101,46 @@ func (c *cast) moved(node, address string) {
 	c.names[address] = node
 }
 
-// down reports whether a node does not run now, because it was crashed, killed or paused.
+// down reports whether a fault has stopped a node.
 func (c *cast) down(node string) bool {
-	for _, strike := range c.suffering {
-		if strike.Kind.Fault().Stops && slices.Contains(strike.Machines, node) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(c.inForce, func(s Strike) bool {
+		return s.Kind.Fault().Stops && slices.Contains(s.Machines, node)
+	})
 }
 
-// fell takes in that a node's program ended by itself. It reports whether that was to be expected: nodes end rather
-// than go on with a disk that lost or garbled what they wrote. Such a node counts as killed by its disk, so that a
-// later restart starts it again.
+// fell reports whether a disk fault explains a node's exit: nodes stop rather than use a disk that loses or corrupts
+// data. If so, it records the node as killed, so that a later restart starts it.
 func (c *cast) fell(node string) bool {
-	for _, strike := range c.suffering {
+	for _, strike := range c.inForce {
 		if strike.Kind.Fault().Fells && slices.Contains(strike.Machines, node) {
-			c.suffering = append(c.suffering, Strike{Kind: run.KindKill, Machines: []string{node}})
+			c.inForce = append(c.inForce, Strike{Kind: run.KindKill, Machines: []string{node}})
 			return true
 		}
 	}
 	return false
 }
 
-// mayEnd reports whether a node's program was asked to end, for a while or for good.
+// mayEnd reports whether a node was terminated or removed from the cluster.
 func (c *cast) mayEnd(node string) bool {
 	return !slices.Contains(c.workloads, node) && !slices.Contains(c.members(), node) ||
-		slices.ContainsFunc(c.suffering, func(s Strike) bool {
+		slices.ContainsFunc(c.inForce, func(s Strike) bool {
 			return s.Kind == run.KindTerminate && slices.Contains(s.Machines, node)
 		})
 }
 
-// struck takes in what was done to the machines.
+// struck records a strike.
 func (c *cast) struck(strike Strike) {
-	// Rot and changes of the cluster are over once they have struck, but what is rotten, or a member, stays so.
+	// Bit rot and membership changes are instantaneous, but their effect stays.
 	if strike.Kind.Lasts() || strike.Kind.Fault().Stays {
-		c.suffering = append(c.suffering, strike)
+		c.inForce = append(c.inForce, strike)
 	}
 	undoes := strike.Kind.Undoes()
-	for i, s := range c.suffering {
+	for i, s := range c.inForce {
 		if slices.Contains(undoes, s.Kind) {
-			c.suffering[i].Machines = without(s.Machines, strike.Machines)
+			c.inForce[i].Machines = without(s.Machines, strike.Machines)
 		}
 	}
-	c.suffering = slices.DeleteFunc(c.suffering, func(s Strike) bool {
+	c.inForce = slices.DeleteFunc(c.inForce, func(s Strike) bool {
 		return slices.Contains(strike.Undone, s.Number) || s.Number == 0 && len(s.Machines) == 0
 	})
 }

@@ -7,8 +7,8 @@ import (
 	"muster/model/run"
 )
 
-// rolling ends each of three nodes in turn, a stretch apart, and boots it again after a while. How they are ended and
-// booted is said by kinds of faults, such as run.KindTerminate and run.KindUpgrade.
+// rolling returns a rolling restart of three nodes. end and boot are the kinds that stop and start a node, such as
+// run.KindTerminate and run.KindUpgrade. every is the time between nodes, and down the minimum downtime.
 func rolling(end, boot run.Kind, every, down time.Duration) Plan {
 	var plan Plan
 	from := 14 * time.Second
@@ -21,34 +21,38 @@ func rolling(end, boot run.Kind, every, down time.Duration) Plan {
 	return plan
 }
 
-// machineTroubles returns what happens to machines and to the programs on them.
-func machineTroubles() []Scenario {
+// machineScenarios returns the scenarios of machine, process and membership faults.
+func machineScenarios() []Scenario {
 	return []Scenario{
 		{
-			Name:   "rolling-upgrade",
-			Claim:  "Nodes that are stopped in good order, one after another, and come back with the next build cost no acknowledged write and no living instance.",
-			Source: "How clusters are upgraded (kubectl rollout); alibaba/nacos#15857: what restarts of several nodes leave of clients' services.",
-			Load:   everyday(58 * time.Second),
-			Plan:   rolling(run.KindTerminate, run.KindUpgrade, 14*time.Second, 4*time.Second),
-			Lasts:  72 * time.Second,
-			Bounds: settled,
-			Sometimes: []checker.Condition{
-				checker.LeaderChanged, checker.SnapshotLoaded,
-			},
+			Name: "rolling-upgrade",
+			Claim: "Nodes that are stopped in good order, one after another, " +
+				"and come back with the next build cost no acknowledged write and no living instance.",
+			Source: "How clusters are upgraded (kubectl rollout); alibaba/nacos#15857: " +
+				"what restarts of several nodes leave of clients' services.",
+			Load:      everyday(58 * time.Second),
+			Plan:      rolling(run.KindTerminate, run.KindUpgrade, 14*time.Second, 4*time.Second),
+			Lasts:     72 * time.Second,
+			Bounds:    settled,
+			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
 		{
-			Name:      "moved-node",
-			Claim:     "A node that comes back under another address, with its disk, is a member again, and costs no acknowledged write and no living instance.",
-			Source:    "Pods and autoscaling groups; alibaba/nacos: a node whose address changed needs its protocol folder deleted before it finds its group again.",
+			Name: "moved-node",
+			Claim: "A node that comes back under another address, with its disk, is a member again, " +
+				"and costs no acknowledged write and no living instance.",
+			Source: "Pods and autoscaling groups; alibaba/nacos: " +
+				"a node whose address changed needs its protocol folder deleted before it finds its group again.",
 			Plan:      oneFault(Kill(Follower), 22*time.Second, Move(Victims)),
 			Lasts:     56 * time.Second,
 			Bounds:    settled,
 			Sometimes: []checker.Condition{checker.SnapshotLoaded},
 		},
 		{
-			Name:    "members-change",
-			Claim:   "A cluster that grows from three nodes to four and loses its leader for good loses no acknowledged write and no living instance.",
-			Source:  "Ongaro, Consensus: Bridging Theory and Practice, chapter 4: changes of a Raft group are where its safety is lost; Nacos reads cluster.conf anew while it runs.",
+			Name: "members-change",
+			Claim: "A cluster that grows from three nodes to four and loses its leader for good loses no " +
+				"acknowledged write and no living instance.",
+			Source: "Ongaro, Consensus: Bridging Theory and Practice, chapter 4: " +
+				"changes of a Raft group are where its safety is lost; Nacos reads cluster.conf anew while it runs.",
 			Cluster: Nodes(3).WithSpares(1),
 			Plan: Plan{
 				Around(strikeFrom, strikeWithin, AddNode(Node(4))),
@@ -59,9 +63,11 @@ func machineTroubles() []Scenario {
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
 		{
-			Name:    "members-change-crash",
-			Claim:   "Nodes that lose power in the very seconds in which members come, go and are replaced, the leader first, cost no acknowledged write; the members end as asked.",
-			Source:  "Ongaro's bug in single-server changes of 2015 needed a leader to fall in the middle of one; alibaba/nacos#11950: groups that never found a leader again.",
+			Name: "members-change-crash",
+			Claim: "Nodes that lose power in the very seconds in which members come, go and are replaced, " +
+				"the leader first, cost no acknowledged write; the members end as asked.",
+			Source: "Ongaro's bug in single-server changes of 2015 needed a leader to fall in the middle of one; " +
+				"alibaba/nacos#11950: groups that never found a leader again.",
 			Cluster: Nodes(3).WithSpares(2),
 			Load:    everyday(56 * time.Second),
 			Plan: Plan{
@@ -80,35 +86,43 @@ func machineTroubles() []Scenario {
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
 		{
-			Name:   "starved-leader",
-			Claim:  "A leader that gets half a percent of a processor is slow, or loses its place, and acknowledges nothing that is lost.",
-			Source: "CPU quotas of containers and noisy neighbours: a node too slow to lead, and not slow enough to be taken for dead.",
+			Name: "starved-leader",
+			Claim: "A leader that gets half a percent of a processor is slow, or loses its place, " +
+				"and acknowledges nothing that is lost.",
+			Source: "CPU quotas of containers and noisy neighbours: " +
+				"a node too slow to lead, and not slow enough to be taken for dead.",
 			Plan:   oneFault(SlowCPU(Leader, 0.005), 32*time.Second, Resume(Victims)),
 			Lasts:  56 * time.Second,
 			Bounds: settled,
 		},
 		{
-			Name:      "power-cut",
-			Claim:     "After a loss of power everywhere at once, all that was acknowledged is there again, and clients find their way back.",
-			Source:    "A rack's or a data centre's power; Raft's promise holds through it only if every node synced what it acknowledged.",
+			Name: "power-cut",
+			Claim: "After a loss of power everywhere at once, all that was acknowledged is there again, " +
+				"and clients find their way back.",
+			Source: "A rack's or a data centre's power; " +
+				"Raft's promise holds through it only if every node synced what it acknowledged.",
 			Plan:      oneFault(Crash(Leader, Others), 22*time.Second, Restart(Victims)),
 			Lasts:     56 * time.Second,
 			Bounds:    settled,
 			Sometimes: []checker.Condition{checker.WriteRefused},
 		},
 		{
-			Name:      "all-restarted",
-			Claim:     "All nodes killed at once and started again 6 s later have all that was acknowledged, and clients find their way back.",
-			Source:    "A deployment that restarts all pods together, or an operator who restarts a cluster that is stuck.",
+			Name: "all-restarted",
+			Claim: "All nodes killed at once and started again 6 s later have all that was acknowledged, " +
+				"and clients find their way back.",
+			Source: "A deployment that restarts all pods together, " +
+				"or an operator who restarts a cluster that is stuck.",
 			Plan:      oneFault(Kill(Leader, Others), 22*time.Second, Restart(Victims)),
 			Lasts:     56 * time.Second,
 			Bounds:    settled,
 			Sometimes: []checker.Condition{checker.WriteRefused},
 		},
 		{
-			Name:   "torn-write",
-			Claim:  "Nodes that lose power in the middle of a write, the leader first, come back with all that was acknowledged.",
-			Source: "Pillai et al., All File Systems Are Not Created Equal (OSDI 2014): what a crash leaves of an append is any part of it, or noise.",
+			Name: "torn-write",
+			Claim: "Nodes that lose power in the middle of a write, the leader first, " +
+				"come back with all that was acknowledged.",
+			Source: "Pillai et al., All File Systems Are Not Created Equal (OSDI 2014): " +
+				"what a crash leaves of an append is any part of it, or noise.",
 			Plan: Plan{
 				Around(strikeFrom, strikeWithin, TornCrash(Leader)),
 				At(22*time.Second, Restart(Victims)),

@@ -15,17 +15,17 @@ import (
 	"github.com/tailscale/hujson"
 )
 
-// document is a text of JSON with comments and trailing commas, and where in it each value stands. Values are named by
-// their path from the top, such as plan[0].fault.kind; durations without their unit.
+// document is JSON with comments and trailing commas, and the offset of each value. Values are identified by paths such
+// as plan[0].fault.kind. Paths of durations omit _ns.
 type document struct {
 	text []byte
 	at   map[string]int
-	// wrong is what has been found wrong, in the order of the text.
+	// wrong holds the errors in the order of the text.
 	wrong []error
 }
 
-// decodeDocument reads a text into what value points to. Keys may be in any letter case, as encoding/json has it; those
-// that the type does not have are an error. A duration may stand as text, under its key without _ns.
+// decodeDocument decodes text into value, which must be a pointer. Keys are case-insensitive, and unknown ones are
+// errors. A duration may be a string under its key without _ns.
 func decodeDocument(text []byte, value any) (*document, error) {
 	d := &document{text: text, at: map[string]int{}}
 	parsed, err := hujson.Parse(text)
@@ -36,13 +36,13 @@ func decodeDocument(text []byte, value any) (*document, error) {
 	return d, errors.Join(d.wrong...)
 }
 
-// complain notes what is wrong with the value at a path.
+// complain records an error about the value at a path.
 func (d *document) complain(path string, format string, arguments ...any) {
 	d.wrong = append(d.wrong, d.locate(path, fmt.Errorf(format, arguments...)))
 }
 
-// locate puts the line, the column and the path of a value before an error. If the text does not have the value, those
-// that it is a part of stand for it.
+// locate prefixes an error with a value's line, column and path. For an absent value it uses the position of the
+// nearest enclosing one.
 func (d *document) locate(path string, err error) error {
 	known := path
 	for {
@@ -57,16 +57,16 @@ func (d *document) locate(path string, err error) error {
 	}
 }
 
-// lineAndColumn returns the line and the column of a place in a text, both from 1. Columns are characters.
+// lineAndColumn converts a byte offset to a line and a column in characters, both from 1.
 func lineAndColumn(text []byte, at int) (line, column int) {
 	before := string(text[:at])
 	return 1 + strings.Count(before, "\n"), 1 + utf8.RuneCountInString(before[strings.LastIndexByte(before, '\n')+1:])
 }
 
-// quotes are what word processors and chats make of quotes.
+// quotes are the characters that word processors and chats substitute for JSON's quotes.
 const quotes = "“”„‟«»‘’‚'`´"
 
-// syntaxError puts an error of hujson into other words where a person may wonder.
+// syntaxError rewords an error of hujson, with hints for common mistakes.
 func (d *document) syntaxError(err error) error {
 	var line, column int
 	if _, scanErr := fmt.Sscanf(err.Error(), "hujson: line %d, column %d:", &line, &column); scanErr != nil {
@@ -76,7 +76,7 @@ func (d *document) syntaxError(err error) error {
 	_, what, _ = strings.Cut(what, ": ")
 	at := column - 1
 	for rest := d.text; line > 1; line-- {
-		end := strings.IndexByte(string(rest), '\n') + 1
+		end := bytes.IndexByte(rest, '\n') + 1
 		at, rest = at+end, rest[end:]
 	}
 	if bytes.HasPrefix(d.text[at:], []byte("```")) {
@@ -92,7 +92,7 @@ func (d *document) syntaxError(err error) error {
 		line, column, strings.Replace(what, "unexpected EOF", "the text ends too early", 1))
 }
 
-// decode reads a value of the text.
+// decode decodes one value and records its position.
 func (d *document) decode(from *hujson.Value, into reflect.Value, path string) {
 	d.at[path] = from.StartOffset
 	switch value := from.Value.(type) {
@@ -119,7 +119,7 @@ func (d *document) decode(from *hujson.Value, into reflect.Value, path string) {
 		}
 	case hujson.Literal:
 		if value.Kind() == 'n' {
-			return // null says nothing
+			return // null keeps the zero value
 		}
 		if number := value.Float(); value.Kind() == '0' && into.CanInt() && number == math.Trunc(number) &&
 			math.Abs(number) < 1<<53 {
@@ -151,7 +151,7 @@ func excerpt(text []byte) string {
 	return first
 }
 
-// wanted returns what a value is read from.
+// wanted describes the JSON that a value accepts.
 func wanted(into reflect.Value) string {
 	if _, text := into.Addr().Interface().(encoding.TextUnmarshaler); text {
 		return `text, such as "it"`
@@ -174,7 +174,7 @@ func wanted(into reflect.Value) string {
 	return "a whole number"
 }
 
-// nanoseconds ends the keys of durations.
+// nanoseconds is the suffix of the keys of durations.
 const nanoseconds = "_ns"
 
 // decodeObject reads the members of an object into the fields of a struct.
@@ -204,8 +204,7 @@ func (d *document) decodeObject(object *hujson.Object, into reflect.Value, path 
 	}
 }
 
-// fieldOf finds the field of a struct that a key is for, and the name that the field has in JSON. asText is true of a
-// duration whose key stands there without its unit.
+// fieldOf returns the struct field for a key, and its JSON name. asText is true for a duration's key without _ns.
 func fieldOf(into reflect.Value, key string) (field reflect.Value, name string, asText bool) {
 	for _, f := range reflect.VisibleFields(into.Type()) {
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
@@ -232,7 +231,7 @@ func keysOf(into reflect.Value) []string {
 	return keys
 }
 
-// decodeDuration reads a duration that stands as text.
+// decodeDuration decodes a duration such as "15s".
 func (d *document) decodeDuration(from *hujson.Value, into reflect.Value, path string) {
 	d.at[path] = from.StartOffset
 	text, literal := from.Value.(hujson.Literal)
@@ -263,7 +262,7 @@ func (d *document) decodeMap(object *hujson.Object, into reflect.Value, path str
 	}
 }
 
-// meant returns which of some words somebody may have meant who wrote another, or else names them all.
+// meant returns a hint for an unknown word: the similar valid words, or else all of them.
 func meant[W ~string](typed W, words []W) string {
 	var names []string
 	for _, word := range words {

@@ -5,17 +5,17 @@ import (
 	"strings"
 )
 
-// Defect is something that our nodes, or our clients, do wrong when told to (muster simulate --defect), and what
-// notices it. Package nodes/defect switches it on.
+// Defect is a deliberate bug in muster's node or clients, enabled by muster simulate --defect. Package nodes/defect
+// implements the switch.
 type Defect struct {
 	// Name is the package below nodes/ that has it, and what it does: "liveness/neverExpire".
 	Name string `json:"name"`
 	// Does says what goes wrong.
 	Does string `json:"does"`
-	// Source says where it has gone wrong before.
+	// Source names the real bug or the rule that it is modelled on.
 	Source string `json:"source"`
-	// Noticed names the scenarios, and their properties, that a run with the defect violates; or else what shows it,
-	// and why no scenario does. A scenario that is "(varied)" needs other times or another load (defects_test.go).
+	// Noticed names the scenarios and properties that catch it. If none does, it says what shows the defect instead.
+	// "(varied)" marks a scenario that needs other times or another load (defects_test.go).
 	Noticed string `json:"noticed"`
 }
 
@@ -27,7 +27,7 @@ func (d Defect) Violates() bool {
 	return err == nil || d.Noticed == byExploring
 }
 
-// FindDefect returns the defect of a name. The error says which one may have been meant.
+// FindDefect returns the defect with a name. If there is none, the error suggests similar names.
 func FindDefect(name string) (Defect, error) {
 	var names []string
 	for _, d := range Defects() {
@@ -39,8 +39,7 @@ func FindDefect(name string) (Defect, error) {
 	return Defect{}, fmt.Errorf("there is none of that name: %s", meant(name, names))
 }
 
-// Defects returns all that our nodes have. TestDefectsAreNoticed switches on each whose Noticed begins with a scenario,
-// and demands that the property is violated.
+// Defects returns all defects. TestDefectsAreNoticed checks every Noticed that begins with a scenario.
 func Defects() []Defect {
 	return append([]Defect{
 		{
@@ -98,7 +97,8 @@ func Defects() []Defect {
 			"distro/snapshotOverNative",
 			"what a peer knew at the start wins over what clients have told this node since",
 			"alibaba/nacos#15857",
-			"nodes/distro alone: clients would have to register between a node's start and its first answered question, some milliseconds",
+			"nodes/distro alone: clients would have to register between a node's start and its first answered " +
+				"question, some milliseconds",
 		},
 		{
 			"distro/changeFromAnyone", "a peer's state of a client wins over that of the node that hears its beats",

@@ -1,6 +1,6 @@
 package scenarios
 
-// byExploring is what notices a defect for which the catalog has no scenario.
+// byExploring is the Noticed of a defect that no scenario of the catalog catches.
 const byExploring = "muster explore searches for it: docs/explore.md has the result"
 
 // exploredDefects are left to the search. Most of them break one rule of Raft.

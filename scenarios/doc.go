@@ -1,13 +1,10 @@
-// Package scenarios is the catalog: what can befall a registry, each case a value that says which cluster, which load,
-// which faults when, and which verdicts are right. It also holds what all stages share: what a fault of each kind looks
-// like and how it is said in words (fault_*.go, a table for each family; the kinds themselves and what undoes them
-// stand in model/run, for reports and checkers too), the roles that faults may name ("whoever leads now"), plans drawn
-// from a seed, and the play that plays a scenario on a stage and leaves a run folder.
+// Package scenarios defines scenarios, holds their [Catalog] and plays them. A [Scenario] is a value: a cluster, a
+// load, a plan of faults and the expected verdicts. The files fault_*.go build faults, whose kinds are defined in
+// model/run. A fault names its targets by [Role], such as the current leader.
 //
-// A run under way is a Play: on a stage that can be forked or kept it can go on in several ways, or later. Runs that
-// begin alike are so made together (Together): their beginning once, and from there a fork for each.
+// [Drive] plays a scenario on a stage and writes a run folder. A run in progress is a [Play], which some stages can
+// fork or checkpoint. [Together] uses forks to simulate a shared beginning only once.
 //
-// A stage is where a scenario runs: scenarios/simulated on simulated machines, scenarios/live on real processes. This
-// package knows them only through the Stage interface. It imports model and checker; it must not import the simulator,
-// a node or a report.
+// A [Stage] is where a scenario runs: scenarios/simulated on simulated machines, scenarios/live on real processes. This
+// package imports model and checker. It must not import a stage, the simulator, the node or reports.
 package scenarios

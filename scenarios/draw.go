@@ -10,26 +10,24 @@ import (
 	"muster/model/run"
 )
 
-// Draw is a plan that is left to the run's seed: which faults strike, when, whom, how hard and for how long. It has
-// TigerBeetle's two phases: until a time anything may be broken, and everything must stay safe; then all is mended, and
-// everything must come right.
+// Draw generates a plan from the run's seed: kinds, times, targets, strength and duration. Like TigerBeetle's simulator
+// it has a safety phase, in which anything may break, and then a liveness phase without faults.
 type Draw struct {
 	// From is when the first fault may strike. All that are in force at Until are undone then.
 	From  time.Duration `json:"from_ns"`
 	Until time.Duration `json:"until_ns"`
-	// Kinds are drawn from. Of one family, one is in force at a time; one that is followed by another of its family is
-	// undone before.
+	// Kinds are the candidates. At most one fault of each family is in force at a time.
 	Kinds []run.Kind `json:"kinds"`
 }
 
-// Between one step of a drawn plan and the next. Most faults take some seconds to be noticed.
+// The range of the pause between two drawn steps. Most faults take seconds to be noticed.
 const (
 	drawnPauseMin = 2 * time.Second
 	drawnPauseMax = 7 * time.Second
 )
 
-// drawings make a fault of each kind that can be drawn, as hard as a registry must withstand. Whom it strikes is drawn
-// when it does.
+// drawings generates a fault of each supported kind, at a strength that a registry must withstand. Targets are drawn
+// when it strikes.
 var drawings = map[run.Kind]func(*rand.Rand) Fault{
 	run.KindIsolate:   func(*rand.Rand) Fault { return Isolate(Any) },
 	run.KindPartition: func(*rand.Rand) Fault { return Partition(Side(Any), Side(Others)) },
@@ -67,7 +65,7 @@ var drawings = map[run.Kind]func(*rand.Rand) Fault{
 	run.KindSlowDisk: func(random *rand.Rand) Fault { return SlowDisk(Any, milliseconds(random, 5, 300)) },
 }
 
-// DrawFault returns a fault of a kind as a Draw makes it; false if a Draw has none of that kind.
+// DrawFault generates a fault as a Draw does. It returns false if a Draw does not support the kind.
 func DrawFault(kind run.Kind, random *rand.Rand) (Fault, bool) {
 	if draw := drawings[kind]; draw != nil {
 		return draw(random), true
@@ -79,10 +77,10 @@ func milliseconds(random *rand.Rand, from, to int) time.Duration {
 	return time.Duration(from+random.IntN(to-from)) * time.Millisecond
 }
 
-// share draws a share between two numbers of percent.
+// share draws a share between two percentages.
 func share(random *rand.Rand, from, to int) float64 { return float64(from+random.IntN(to-from)) / 100 }
 
-// validate returns an error with what is wrong with a draw.
+// validate checks a draw against the run's length.
 func (d Draw) validate(lasts time.Duration) error {
 	if d.From < 0 || d.Until <= d.From || d.Until >= lasts {
 		return fmt.Errorf("draws faults from %v until %v: want a stretch within the run's %v", d.From, d.Until, lasts)
@@ -98,7 +96,7 @@ func (d Draw) validate(lasts time.Duration) error {
 	return nil
 }
 
-// Drawn returns the scenario with the faults that a seed draws in its plan. Scenarios without a Draw stay as they are.
+// Drawn returns the scenario with its Draw, if any, replaced by the plan for a seed.
 func (s Scenario) Drawn(seed uint64) Scenario {
 	if s.Draw == nil {
 		return s
@@ -122,8 +120,8 @@ func (d Draw) plan(seeding seeding) Plan {
 		}
 	}
 	pause := func() time.Duration {
-		return drawnPauseMin + time.Duration(random.Int64N(int64(drawnPauseMax-drawnPauseMin))).
-			Truncate(time.Millisecond)
+		extra := time.Duration(random.Int64N(int64(drawnPauseMax - drawnPauseMin)))
+		return drawnPauseMin + extra.Truncate(time.Millisecond)
 	}
 	for at := d.From; at < d.Until; at += pause() {
 		kind := d.Kinds[random.IntN(len(d.Kinds))]

@@ -5,8 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
+	"maps"
 	"path"
 	"slices"
 	"strconv"
@@ -17,15 +16,15 @@ import (
 	"muster/model/run"
 )
 
-// tick is how often clocks are sampled and the play looks whether a program has ended.
+// tick is how often a play samples clocks and checks for programs that exited.
 const tick = 500 * time.Millisecond
 
 // Drive plays a scenario on a stage and leaves a run folder. It returns what it wrote to run.json.
 //
-// The folder's growing files can be read at any time. If the context ends, a program dies that no fault struck, or the
-// stage breaks, the run ends there: the folder is completed as far as it got, run.json says why under "interrupted",
-// and Drive returns an error that says the same. The folder must be new, empty, or an earlier run's, which is then
-// replaced.
+// The folder must be new, empty or an earlier run's, which is replaced. It can be read during the run.
+//
+// The run ends early if ctx ends, a program exits unexpectedly or the stage fails. Drive then completes the folder as
+// far as it got, records the reason under "interrupted" in run.json, and returns it as an error.
 func Drive(ctx context.Context, stage Stage, scenario Scenario, seed uint64, folder run.Folder) (run.Run, error) {
 	play, err := Begin(ctx, stage, scenario, seed, folder)
 	if err != nil {
@@ -79,7 +78,7 @@ const (
 	StageLive      = "live"
 )
 
-// ReplayCommand returns the command that runs a run again.
+// ReplayCommand returns the command line that repeats a run.
 func ReplayCommand(stage string, scenario Scenario, seed uint64) string {
 	command := "simulate"
 	if stage == StageLive {
@@ -121,7 +120,7 @@ func (p *Play) boot(ctx context.Context) error {
 	return p.writeState()
 }
 
-// play goes through the plan, up to a time and what happens by itself then, or to what interrupts it.
+// play advances to until and strikes the faults due before it.
 func (p *Play) play(ctx context.Context, until time.Duration) error {
 	for done := len(p.plan.Strikes); done < len(p.scenario.Plan); done++ {
 		step := p.scenario.Plan[done]
@@ -139,11 +138,11 @@ func (p *Play) play(ctx context.Context, until time.Duration) error {
 	return p.advance(ctx, until)
 }
 
-// Names of options in run.json: what a strike came to, and when it was drawn to come.
+// Option names in run.json for a strike's text and its drawn time.
 func strikeOption(number int) string     { return fmt.Sprintf("strike-%d", number) }
 func strikeTimeOption(number int) string { return fmt.Sprintf("strike-%d-at", number) }
 
-// draw returns when a step strikes.
+// draw returns when a step strikes, and records the time if it is random.
 func (p *Play) draw(number int, step Step) time.Duration {
 	at := step.drawn(seeding{p.seed, p.scenario.Name}, number)
 	if step.Within > 0 {
@@ -152,7 +151,7 @@ func (p *Play) draw(number int, step Step) time.Duration {
 	return at
 }
 
-// drawn returns when a step, of that number from 1, strikes in a run.
+// drawn returns when the step strikes. number is its position in the plan, from 1.
 func (s Step) drawn(from seeding, number int) time.Duration {
 	if s.Within <= 0 {
 		return s.At
@@ -161,11 +160,11 @@ func (s Step) drawn(from seeding, number int) time.Duration {
 	return s.At + time.Duration(random.Int64N(int64(s.Within))).Truncate(time.Millisecond)
 }
 
-// advance lets the machines run until a time, looking around at every tick.
+// advance runs the machines until a time, tick by tick.
 func (p *Play) advance(ctx context.Context, until time.Duration) error {
 	for now := p.stage.Now(); now < until; now = p.stage.Now() {
 		next := min(until, (now/tick+1)*tick, p.nextToggle())
-		if next <= now { // a strike took so long that a cut is overdue
+		if next <= now { // a toggle is overdue after a slow strike
 			next = min(until, now+time.Millisecond)
 		}
 		if err := p.stage.Advance(ctx, next); err != nil {
@@ -193,8 +192,7 @@ func (p *Play) advance(ctx context.Context, until time.Duration) error {
 // ErrDied is wrapped by the error of a run in which a program ended by itself.
 var ErrDied = errors.New("no fault struck it")
 
-// died returns an error if a program has ended that should not have: a node, whatever it printed, or a workload that
-// failed.
+// died returns an error if a node exited unexpectedly or a workload failed.
 func (p *Play) died() error {
 	exits := p.recorder.ended()
 	for ; p.seen < len(exits); p.seen++ {
@@ -202,25 +200,22 @@ func (p *Play) died() error {
 		if e.orderly && p.isWorkload(e.machine) {
 			continue
 		}
-		return fmt.Errorf("the program on %s ended at %v though %w: %s (what it said is in %s)",
-			e.machine, e.t, ErrDied, e.reason, path.Join(run.LogsFolder, e.machine+".jsonl"))
+		return fmt.Errorf("%s%v though %w: %s (what it said is in %s)",
+			run.ProgramEnded(e.machine), e.t, ErrDied, e.reason, path.Join(run.LogsFolder, e.machine+".jsonl"))
 	}
 	return nil
 }
 
 func (p *Play) isWorkload(name string) bool {
-	for _, machine := range p.run.Machines {
-		if machine.Name == name {
-			return machine.Role == roleWorkload
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.run.Machines, func(m run.Machine) bool {
+		return m.Name == name && m.Role == roleWorkload
+	})
 }
 
 // ErrStrike is wrapped by the error of a run in which the stage failed to strike a fault.
 var ErrStrike = errors.New("strike")
 
-// strike resolves a fault's roles, has the stage strike it and records what became of it.
+// strike resolves a fault's roles, injects it and records the result.
 func (p *Play) strike(ctx context.Context, number int, fault Fault) error {
 	strike, text, err := p.recorder.resolve(number, fault)
 	record := run.Strike{At: p.stage.Now(), Kind: fault.Kind, Text: text, Machines: strike.Machines}
@@ -267,7 +262,7 @@ func (p *Play) undo(record *run.Strike, strike Strike) {
 	}
 }
 
-// gather asks the stage what came of strikes.
+// gather records the stage's evidence for the numbered strikes.
 func (p *Play) gather(numbers []int) {
 	for _, number := range numbers {
 		evidence := p.stage.Evidence(number)
@@ -301,7 +296,7 @@ func (p *Play) complete(ending Ending, wall time.Duration, interruption error) e
 	case interruption != nil:
 		p.run.Interrupted = interruption.Error()
 	}
-	if p.run.Fork == nil { // a fork takes everything from the run that it is of
+	if p.run.Fork == nil { // a fork inherits its parent's flags
 		p.run.Replay = strings.TrimSpace(p.run.Replay + " " + run.CommandLine(ending.Flags...))
 	}
 	p.run.HistoryRecords = p.recorder.records()
@@ -312,9 +307,7 @@ func (p *Play) complete(ending Ending, wall time.Duration, interruption error) e
 		}
 	}
 	p.run.Guests, p.run.Versions = ending.Guests, ending.Versions
-	for name, value := range ending.Options {
-		p.run.Options[name] = value
-	}
+	maps.Copy(p.run.Options, ending.Options)
 	p.run.TraceHash, p.run.TraceRecords = ending.TraceHash, ending.TraceRecords
 	p.run.Cost = run.Cost{Wall: wall, CPU: ending.CPU, Shared: ending.Shared}
 	err := p.recorder.close()
@@ -328,41 +321,4 @@ func (p *Play) complete(ending Ending, wall time.Duration, interruption error) e
 		return err
 	}
 	return p.folder.WriteJSON(run.RunFile, p.run)
-}
-
-// clearFolder makes room for a run: what an earlier run left goes away, and anything else is left alone.
-func clearFolder(folder run.Folder) error {
-	entries, err := os.ReadDir(string(folder))
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return os.MkdirAll(string(folder), 0o777)
-	case err != nil:
-		return err
-	case len(entries) == 0:
-		return nil
-	}
-	// A run that was cut short before it could say who it was has left other files than run.json.
-	strange := func(entry fs.DirEntry) bool { return !slices.Contains(runFiles, entry.Name()) }
-	if _, err := os.Stat(folder.Path(run.RunFile)); err != nil && slices.ContainsFunc(entries, strange) {
-		return fmt.Errorf("%s is neither empty nor an earlier run's (it has no %s): choose another or empty it",
-			folder, run.RunFile)
-	}
-	return emptyFolder(folder)
-}
-
-// runFiles are all that a run leaves in its folder, run.json last.
-var runFiles = []string{
-	run.PlanFile, run.HistoryFile, run.TraceFile, run.FullTraceFile, run.OlderFullTraceFile, run.ClocksFile,
-	run.VerdictsFile, run.FiguresFile, run.ReportFile, run.LogsFolder, run.PlotsFolder,
-	run.CheckpointsFolder, run.RunFile,
-}
-
-// emptyFolder removes what a run left.
-func emptyFolder(folder run.Folder) error {
-	for _, name := range runFiles {
-		if err := os.RemoveAll(folder.Path(name)); err != nil {
-			return err
-		}
-	}
-	return nil
 }

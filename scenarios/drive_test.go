@@ -228,8 +228,13 @@ func TestDriveReplacesRunsAndNothingElse(t *testing.T) {
 		&fakeStage{name: StageSimulated, script: []scripted{leads(0, "n1", 1)}}, small(), 1, folder)
 	require.NoError(t, err)
 	require.NoError(t, folder.WriteFile(run.VerdictsFile, []byte("{}")))
+	picture := run.ViolationPicture("linearizable-orders")
+	require.NoError(t, folder.WriteFile(picture, nil))
+	require.NoError(t, folder.WriteFile("notes.html", nil))
 	_, err = Drive(t.Context(), &fakeStage{name: StageSimulated}, small(), 1, folder)
 	require.NoError(t, err)
+	require.NoFileExists(t, folder.Path(picture))
+	require.FileExists(t, folder.Path("notes.html"))
 	require.NoFileExists(t, folder.Path(run.VerdictsFile), "an earlier run's verdicts are not this one's")
 	require.NoFileExists(t, folder.Path(run.LogsFolder, "n1.jsonl"))
 }

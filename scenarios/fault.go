@@ -10,56 +10,48 @@ import (
 	"muster/model/run"
 )
 
-// Fault is something that befalls machines, as a scenario states it: with roles. Build one with the functions of the
-// files fault_*.go, one file for each family; which fields count depends on the kind.
+// Fault is a fault as a scenario states it, with roles for targets. Build one with a function such as [Isolate] or
+// [Crash]. The kind decides which fields apply.
 type Fault struct {
 	Kind run.Kind `json:"kind"`
-	// On is whom it strikes; empty for the kinds that have sides and for a heal.
+	// On holds the targets. It is empty for kinds with sides and for a heal.
 	On []Role `json:"on,omitempty"`
-	// Sides of a partition. A cut and what befalls a link have two: from whom, to whom.
+	// Sides are the sides of a partition. Cuts and link faults have two: source and destination.
 	Sides [][]Role `json:"sides,omitempty"`
 	Measures
 }
 
-// Measures say how much of a fault there is. Which of them count depends on its kind.
+// Measures are a fault's parameters. The kind decides which apply.
 type Measures struct {
-	// Offset of a clock-offset, a clock-jump or a clock-strobe.
+	// Offset is the shift of a clock-offset, clock-jump or clock-strobe.
 	Offset time.Duration `json:"offset_ns,omitempty"`
-	// Drift of a clock-drift in parts per million: at 1000 a clock gains a millisecond a second.
+	// Drift is the rate of a clock-drift in parts per million. At 1000 a clock gains a millisecond a second.
 	Drift float64 `json:"drift_ppm,omitempty"`
-	// Delay of a slow-link and of a long-tail, each way, on top of the link's own; of a slow-disk, on top of each
-	// fsync.
+	// Delay is added in each direction by a slow-link or long-tail, and to each fsync by a slow-disk.
 	Delay time.Duration `json:"delay_ns,omitempty"`
-	// Share of the packets that a long-tail delays, or that a link loses, duplicates or reorders; of the calls that
-	// fail with disk-errors; of the processor that a slow-cpu leaves.
+	// Share is a fraction from 0 to 1: of the packets for link faults, of the calls for disk-errors, and of the
+	// processor that a slow-cpu leaves.
 	Share float64 `json:"share,omitempty"`
-	// Rate of a narrow-link in bytes a second, each way.
+	// Rate is the bandwidth of a narrow-link in bytes per second, each way.
 	Rate int64 `json:"rate_bytes_per_second,omitempty"`
-	// Room is how many bytes more a full-disk takes.
+	// Room is the free space that a full-disk leaves, in bytes.
 	Room int64 `json:"room_bytes,omitempty"`
-	// Bits is how many bits a bit-rot turns over on each disk.
+	// Bits is how many bits a bit-rot flips on each disk.
 	Bits int `json:"bits,omitempty"`
-	// Period of a clock-strobe, and of a cut that comes and goes (see Flapping): half of it the fault is there, half of
-	// it not.
+	// Period is the cycle of a clock-strobe or a Flapping cut. The fault is active for half of it.
 	Period time.Duration `json:"period_ns,omitempty"`
-	// Rejects: a cut answers what it stops with a reset, as a firewall does. Other cuts swallow it.
+	// Rejects makes a cut answer with resets, as a firewall does, instead of dropping packets.
 	Rejects bool `json:"rejects,omitempty"`
-	// Failpoint is the defect that a failpoint switches on, by its name: "liveness/neverExpire"; Term is what it does,
-	// in the words of pingcap/failpoint: "return(true)".
+	// Failpoint names the defect to enable: "liveness/neverExpire". Term is its pingcap/failpoint expression:
+	// "return(true)".
 	Failpoint string `json:"failpoint,omitempty"`
 	Term      string `json:"term,omitempty"`
 }
 
 // roles returns all roles that a fault names.
-func (f Fault) roles() []Role {
-	all := slices.Clone(f.On)
-	for _, side := range f.Sides {
-		all = append(all, side...)
-	}
-	return all
-}
+func (f Fault) roles() []Role { return slices.Concat(f.On, slices.Concat(f.Sides...)) }
 
-// validate returns what is wrong with the fault in a cluster of so many nodes and spares.
+// validate checks the fault against a cluster's size.
 func (f Fault) validate(nodes, spares int) error {
 	kind := f.Kind.Fault()
 	if kind.Kind == "" {
@@ -85,7 +77,7 @@ func (f Fault) validate(nodes, spares int) error {
 	return nil
 }
 
-// validateNames returns an error unless the fault names whom its kind needs, and nobody else.
+// validateNames checks that the fault's targets have the form that its kind needs.
 func (f Fault) validateNames(names run.Naming) error {
 	sides := len(f.Sides)
 	switch names {
@@ -143,10 +135,10 @@ func (f Fault) validateMeasures(kind run.Fault) error {
 	return errors.Join(wrong...)
 }
 
-// failpointName is what a defect is called: the package that has it, and what it does.
+// failpointName matches the name of a defect.
 var failpointName = regexp.MustCompile(`^[a-z]+/[A-Za-z]+$`)
 
-// check returns what is wrong with one measure.
+// check validates one measure.
 func (f Fault) check(measure run.Measure) error {
 	switch {
 	case measure == run.MeasureOffset && f.Offset == 0:

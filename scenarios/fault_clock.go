@@ -11,12 +11,12 @@ func ClockOffset(role Role, offset time.Duration) Fault {
 	return Fault{Kind: run.KindClockOffset, On: []Role{role}, Measures: Measures{Offset: offset}}
 }
 
-// ClockDrift makes a machine's clocks run fast by so many parts per million.
+// ClockDrift makes a machine's clocks run fast by ppm parts per million, or slow if that is negative.
 func ClockDrift(role Role, ppm float64) Fault {
 	return Fault{Kind: run.KindClockDrift, On: []Role{role}, Measures: Measures{Drift: ppm}}
 }
 
-// ClockJump moves a machine's wall clock on from wherever it is; back, by less than nothing.
+// ClockJump moves a machine's wall clock forward, or back if by is negative.
 func ClockJump(role Role, by time.Duration) Fault {
 	return Fault{Kind: run.KindClockJump, On: []Role{role}, Measures: Measures{Offset: by}}
 }

@@ -2,28 +2,28 @@ package scenarios
 
 import "muster/model/run"
 
-// Crash takes the power from machines.
+// Crash cuts the power of machines. Unsynced data is lost.
 func Crash(roles ...Role) Fault { return Fault{Kind: run.KindCrash, On: roles} }
 
-// TornCrash takes the power from machines while they write: of what was appended and not synced, a part is on the disk.
+// TornCrash is like Crash, but part of the unsynced appends survives.
 func TornCrash(roles ...Role) Fault { return Fault{Kind: run.KindTornCrash, On: roles} }
 
-// Kill ends the program on machines, at once and without a word.
+// Kill ends the program on machines, as SIGKILL does.
 func Kill(roles ...Role) Fault { return Fault{Kind: run.KindKill, On: roles} }
 
-// Terminate asks the program on machines to end in good order.
+// Terminate asks the program on machines to shut down, as SIGTERM does.
 func Terminate(roles ...Role) Fault { return Fault{Kind: run.KindTerminate, On: roles} }
 
 // Restart boots machines again.
 func Restart(roles ...Role) Fault { return Fault{Kind: run.KindRestart, On: roles} }
 
-// Move boots machines again with another address each, and with their disks.
+// Move reboots machines with new addresses and their old disks.
 func Move(roles ...Role) Fault { return Fault{Kind: run.KindMove, On: roles} }
 
 // Upgrade boots machines again with the next build of the program.
 func Upgrade(roles ...Role) Fault { return Fault{Kind: run.KindUpgrade, On: roles} }
 
-// Pause stops machines from running.
+// Pause suspends machines, as SIGSTOP does.
 func Pause(roles ...Role) Fault { return Fault{Kind: run.KindPause, On: roles} }
 
 // SlowCPU leaves a machine's program a share of the processor.
@@ -31,5 +31,5 @@ func SlowCPU(role Role, share float64) Fault {
 	return Fault{Kind: run.KindSlowCPU, On: []Role{role}, Measures: Measures{Share: share}}
 }
 
-// Resume lets paused machines run on, and slowed ones at full speed.
+// Resume undoes Pause and SlowCPU.
 func Resume(roles ...Role) Fault { return Fault{Kind: run.KindResume, On: roles} }

@@ -12,62 +12,60 @@ func Isolate(roles ...Role) Fault { return Fault{Kind: run.KindIsolate, On: role
 // Zone cuts nodes off from all others, together with the clients that live beside them.
 func Zone(roles ...Role) Fault { return Fault{Kind: run.KindZone, On: roles} }
 
-// Partition splits the cluster into sides. Clients reach all of them, unless they stand on one.
+// Partition splits the cluster into sides. Clients reach all sides unless they are part of one.
 func Partition(sides ...[]Role) Fault { return Fault{Kind: run.KindPartition, Sides: sides} }
 
 // Side returns one side of a partition or a link.
 func Side(roles ...Role) []Role { return roles }
 
-// Bridge splits the cluster into halves that reach each other only by way of one node, which sees all.
+// Bridge splits the cluster into halves, with one node that reaches both.
 func Bridge(role Role) Fault { return Fault{Kind: run.KindBridge, On: []Role{role}} }
 
-// MajorityRing lays the nodes on a ring, in an order drawn from the seed, and leaves each only as many neighbours as
-// make a majority.
+// MajorityRing arranges the nodes in a random ring. Each reaches just enough neighbours for a majority.
 func MajorityRing() Fault { return Fault{Kind: run.KindMajorityRing} }
 
-// Cut stops what the first sends to the second; the way back stays open.
+// Cut blocks the packets of one direction. The other stays open.
 func Cut(from, to Role) Fault { return Fault{Kind: run.KindCut, Sides: [][]Role{{from}, {to}}} }
 
-// Flapping makes a cut of any kind come and go: it is there for half of each period, beginning with its strike.
+// Flapping makes any kind of cut intermittent. It is active for the first half of each period.
 func Flapping(cut Fault, period time.Duration) Fault {
 	cut.Period = period
 	return cut
 }
 
-// Rejecting makes a cut of any kind answer with a reset, as a firewall or a closed port does. Other cuts swallow what
-// they stop.
+// Rejecting makes any kind of cut answer with resets, as a firewall does, instead of dropping packets.
 func Rejecting(cut Fault) Fault {
 	cut.Rejects = true
 	return cut
 }
 
-// ResetConnections ends all connections between two sides, at once. They can be made anew.
+// ResetConnections resets all connections between two sides. New ones can be opened at once.
 func ResetConnections(one, other []Role) Fault {
 	return Fault{Kind: run.KindReset, Sides: [][]Role{one, other}}
 }
 
-// SlowLink delays everything between two, each way.
+// SlowLink adds a delay between two roles, in both directions.
 func SlowLink(one, other Role, delay time.Duration) Fault {
 	return Fault{Kind: run.KindSlowLink, Sides: [][]Role{{one}, {other}}, Measures: Measures{Delay: delay}}
 }
 
-// Everywhere is for the sides of what befalls links: all links between the machines of a run, those of the clients too.
+// Everywhere selects all links of a run, including those of the clients.
 var Everywhere [][]Role
 
-// Between is for the sides of what befalls links: those between two sides, each way.
+// Between selects the links between two sides, in both directions.
 func Between(one, other []Role) [][]Role { return [][]Role{one, other} }
 
-// LongTail delays a share of the packets by so much on average.
+// LongTail delays a share of the packets. delay is the mean.
 func LongTail(links [][]Role, share float64, delay time.Duration) Fault {
 	return Fault{Kind: run.KindLongTail, Sides: links, Measures: Measures{Share: share, Delay: delay}}
 }
 
-// NarrowLink lets so many bytes a second pass, each way.
+// NarrowLink limits the bandwidth of links in each direction.
 func NarrowLink(links [][]Role, bytesPerSecond int64) Fault {
 	return Fault{Kind: run.KindNarrowLink, Sides: links, Measures: Measures{Rate: bytesPerSecond}}
 }
 
-// CloggedLink holds everything back until the heal, which lets it through.
+// CloggedLink holds all packets and delivers them at the heal.
 func CloggedLink(links [][]Role) Fault { return Fault{Kind: run.KindCloggedLink, Sides: links} }
 
 // LossyLink loses a share of the packets.
@@ -75,22 +73,22 @@ func LossyLink(links [][]Role, share float64) Fault {
 	return Fault{Kind: run.KindLossyLink, Sides: links, Measures: Measures{Share: share}}
 }
 
-// DuplicatingLink delivers a share of the datagrams twice. TCP throws duplicates away unseen.
+// DuplicatingLink delivers a share of the datagrams twice. It does not affect TCP.
 func DuplicatingLink(links [][]Role, share float64) Fault {
 	return Fault{Kind: run.KindDuplicatingLink, Sides: links, Measures: Measures{Share: share}}
 }
 
-// ReorderingLink delays a share of the datagrams so that later ones overtake them. TCP puts them in order unseen.
+// ReorderingLink delays a share of the datagrams so that later ones overtake them. It does not affect TCP.
 func ReorderingLink(links [][]Role, share float64) Fault {
 	return Fault{Kind: run.KindReorderingLink, Sides: links, Measures: Measures{Share: share}}
 }
 
-// SilentResolver leaves machines' questions for the addresses of names unanswered. In scenarios with it, clients know
-// nodes by name.
+// SilentResolver leaves the DNS queries of machines unanswered. In scenarios that use it, clients address nodes by
+// name.
 func SilentResolver(roles ...Role) Fault { return Fault{Kind: run.KindSilentResolver, On: roles} }
 
-// FailingResolver answers machines' questions for the addresses of names with a failure (SERVFAIL).
+// FailingResolver answers the DNS queries of machines with SERVFAIL.
 func FailingResolver(roles ...Role) Fault { return Fault{Kind: run.KindFailingResolver, On: roles} }
 
-// Heal undoes whatever the network suffers from.
+// Heal undoes all network faults.
 func Heal() Fault { return Fault{Kind: run.KindHeal} }

@@ -135,10 +135,10 @@ func TestEveryKind(t *testing.T) {
 				return // it stays so: TestNodesFallWithTheirDisks, TestMembersComeAndGo
 			}
 			if !kind.Lasts() {
-				require.Empty(t, c.suffering, "nothing is left in force")
+				require.Empty(t, c.inForce, "nothing is left in force")
 				return
 			}
-			require.Len(t, c.suffering, 1)
+			require.Len(t, c.inForce, 1)
 			for _, undoing := range kind.UndoneBy() {
 				remedy := Fault{Kind: undoing}
 				if undoing != run.KindHeal {

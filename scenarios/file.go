@@ -8,14 +8,16 @@ import (
 
 	"github.com/tailscale/hujson"
 
+	"muster/checker"
 	"muster/model/text"
 )
 
-// ReadFile reads scenarios of somebody's own from a file: one as JSON, or several in an array, as `muster scenarios
-// --json` writes those of the catalog. It takes comments and trailing commas, and whatever editors make of a text
-// (package text). Where JSON has nanoseconds, "at_ns": 15000000000, a duration may stand as text, "at": "15s".
-// Scenarios need names that the catalog does not have, so that neither their runs nor their figures are taken for its
-// own. Errors name the line, the column and the field.
+// ReadFile reads a scenario, or an array of them, in the format of `muster scenarios --json`. It accepts comments,
+// trailing commas and the encodings of package text. A duration may be written "at": "15s" instead of "at_ns":
+// 15000000000.
+//
+// Names must differ from the catalog's, so that runs and figures are not mixed up. Errors name the line, the column and
+// the field.
 func ReadFile(path string) ([]Scenario, error) {
 	written, err := text.ReadFile(path)
 	if err != nil {
@@ -31,7 +33,7 @@ func ReadFile(path string) ([]Scenario, error) {
 	return found, nil
 }
 
-// decodeFile reads the scenarios of a file's text, and finds out whether they can be run.
+// decodeFile decodes and validates the scenarios in a file's text.
 func decodeFile(written []byte) ([]Scenario, error) {
 	if len(bytes.TrimSpace(written)) == 0 {
 		return nil, errors.New("it is empty: want scenarios as `muster scenarios --json leader-isolated` writes one")
@@ -52,34 +54,37 @@ func decodeFile(written []byte) ([]Scenario, error) {
 	case len(found) == 0:
 		return nil, errors.New("it holds none: want scenarios as `muster scenarios --json leader-isolated` writes one")
 	}
-	var wrong []error
 	for i, s := range found {
 		within := ""
 		if several {
 			within = fmt.Sprintf("[%d].", i)
 		}
+		complain := func(field, format string, arguments ...any) { d.complain(within+field, format, arguments...) }
 		for _, p := range s.problems() {
-			wrong = append(wrong, d.locate(within+p.field, p.err))
+			complain(p.field, "%w", p.err)
+		}
+		for j, condition := range s.Sometimes {
+			if known := checker.Conditions(); !slices.Contains(known, condition) {
+				complain(fmt.Sprintf("sometimes[%d]", j), "unknown condition %q: %s",
+					condition, meant(condition, known))
+			}
 		}
 		if s.Load.Store != "" {
-			wrong = append(wrong, d.locate(within+"load.store", errors.New(
-				"only muster find has clients for a store, for the bugs that it knows: leave it out")))
+			complain("load.store", "only muster find has clients for a store, for the bugs that it knows: leave it out")
 		}
-		switch _, listed := Find(s.Name); {
-		case listed == nil:
-			wrong = append(wrong,
-				d.locate(within+"name", fmt.Errorf("the name %s is one of the catalog's: want another", s.Name)))
+		switch _, err := Find(s.Name); {
+		case err == nil:
+			complain("name", "the name %s is one of the catalog's: want another", s.Name)
 		case slices.ContainsFunc(found[:i], func(other Scenario) bool { return other.Name == s.Name }):
-			wrong = append(wrong,
-				d.locate(within+"name", fmt.Errorf("two scenarios are called %s: want a name for each", s.Name)))
+			complain("name", "two scenarios are called %s: want a name for each", s.Name)
 		}
 	}
-	return found, errors.Join(wrong...)
+	return found, errors.Join(d.wrong...)
 }
 
-// holdsArray reports whether the text is of an array, whatever comments come before.
+// holdsArray reports whether the top-level value is an array.
 func holdsArray(written []byte) bool {
-	parsed, _ := hujson.Parse(written) // decodeDocument tells what is wrong with it
+	parsed, _ := hujson.Parse(written) // decodeDocument reports the error
 	_, array := parsed.Value.(*hujson.Array)
 	return array
 }

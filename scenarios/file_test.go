@@ -95,6 +95,10 @@ func TestWrongScenarioFiles(t *testing.T) {
 			typed(`"converged"`, `"Converged"`),
 			`expects something of the unknown property "Converged": did you mean converged?`,
 		},
+		"a condition's": {
+			typed(`"load":`, "\n"+`"sometimes":["Leader Changed"],"load":`),
+			`line 2, column 14: sometimes[0]: unknown condition "Leader Changed": did you mean leader-changed?`,
+		},
 		"smart quotes": {
 			typed(`"name"`, "\n “name”"),
 			"line 2, column 2: “ is no quote of JSON: want \" (word processors and chats change it)",
@@ -223,4 +227,18 @@ func TestRunsOfFilesNameThemToRunAgain(t *testing.T) {
 	written, err := Drive(t.Context(), &fakeStage{name: StageSimulated}, scenario, 7, run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	require.Equal(t, "muster simulate 'my own/zone.json' --seed 7 --profile nacos1", written.Replay)
+}
+
+// Whatever a file holds, it is refused or yields scenarios that can be played.
+func FuzzScenarioFile(f *testing.F) {
+	f.Add(small(At(5*time.Second, SlowLink(Leader, Others, time.Second))).Text())
+	f.Add(`[{"draw": {"kinds": ["kill"]}, "sometimes": ["x"], "load": {"scripted": [{}]}}, null]`)
+	f.Add("{\n“name”: /* open")
+	f.Fuzz(func(t *testing.T, text string) {
+		if read, err := decodeFile([]byte(text)); err == nil {
+			for _, s := range read {
+				require.NoError(t, s.Validate())
+			}
+		}
+	})
 }

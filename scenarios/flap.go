@@ -7,17 +7,17 @@ import (
 	"time"
 )
 
-// flapping is a cut in force that comes and goes. It is plain data, which is kept with the run.
+// flapping is the state of an intermittent cut. It is stored in checkpoints.
 type flapping struct {
 	Number int
-	// Half of its period.
+	// Half is half of its period.
 	Half time.Duration
-	// There is true while packets are stopped; Next is when that changes.
+	// There is true while the cut is active. Next is when that changes.
 	There bool
 	Next  time.Duration
 }
 
-// flap takes in a strike that was struck: a cut that comes and goes, or what ends some.
+// flap updates the intermittent cuts after a strike.
 func (p *Play) flap(at time.Duration, strike Strike) {
 	p.flapping = slices.DeleteFunc(p.flapping, func(f flapping) bool {
 		return slices.Contains(strike.Undone, f.Number)
@@ -28,7 +28,7 @@ func (p *Play) flap(at time.Duration, strike Strike) {
 	}
 }
 
-// nextToggle returns when the next cut comes or goes.
+// nextToggle returns when the next intermittent cut switches.
 func (p *Play) nextToggle() time.Duration {
 	next := time.Duration(math.MaxInt64)
 	for _, f := range p.flapping {
@@ -37,7 +37,7 @@ func (p *Play) nextToggle() time.Duration {
 	return next
 }
 
-// toggle makes those cuts come and go whose time it is.
+// toggle switches the intermittent cuts that are due.
 func (p *Play) toggle(ctx context.Context) error {
 	for i := range p.flapping {
 		f := &p.flapping[i]

@@ -8,8 +8,8 @@ import (
 	"muster/model/run"
 )
 
-// StrikeOn returns a strike of a kind without measures on named machines, for worlds without roles. all are the
-// machines that there are; number counts the strikes from 1, and seed decides what is left to chance.
+// StrikeOn returns a strike on named machines, for worlds without roles. The kind must take no measures. all lists
+// every machine, number counts strikes from 1, and seed decides random choices.
 func StrikeOn(kind run.Kind, sides [][]string, all []string, number int, seed uint64) (Strike, error) {
 	c := newCast(all, seeding{seed, string(kind)})
 	strike := Strike{Number: number, Kind: kind, Machines: slices.Concat(sides...)}
@@ -19,7 +19,7 @@ func StrikeOn(kind run.Kind, sides [][]string, all []string, number int, seed ui
 	return strike, errors.Join(c.overlap(strike), c.lay(&strike))
 }
 
-// lay finds out which ways between machines a strike on the network is about.
+// lay fills in the sides and directed links that a network strike affects.
 func (c *cast) lay(strike *Strike) error {
 	switch strike.Kind {
 	case run.KindIsolate:
@@ -67,11 +67,11 @@ func (c *cast) lay(strike *Strike) error {
 	return nil
 }
 
-// layBetween lays a strike on what two sides or more have between them, or on all links if it names nobody.
+// layBetween selects the links between a strike's sides, or all links if it has none.
 func (c *cast) layBetween(strike *Strike) error {
 	switch names := strike.Kind.Fault().Names; {
 	case strike.Kind.Family() != run.NetworkFamily, names == "", names == run.NamesNobody:
-		return nil // it befalls machines, or heals all
+		return nil // it targets machines, or is a heal
 	case len(strike.Sides) == 0:
 		strike.Everywhere = true
 		strike.Machines = slices.Concat(c.members(), c.workloads)
@@ -98,8 +98,8 @@ func waysBetween(sides ...[]string) []Way {
 	return ways
 }
 
-// waysAcross returns the ways between those on a ring that are no neighbours. As many neighbours are left on either
-// hand of each that it reaches a majority, itself included.
+// waysAcross returns the links to cut in a ring. Each machine keeps enough neighbours on both sides to form a majority
+// with them.
 func waysAcross(ring []string) []Way {
 	n := len(ring)
 	majority := n/2 + 1
@@ -115,7 +115,7 @@ func waysAcross(ring []string) []Way {
 	return ways
 }
 
-// shuffled returns an order of machines that is drawn from the run's seed for a strike.
+// shuffled returns machines in an order drawn for one strike.
 func (c *cast) shuffled(number int, machines []string) []string {
 	order := slices.Clone(machines)
 	random := c.seeding.stream(fmt.Sprintf("strike %d: order", number))

@@ -19,9 +19,9 @@ import (
 	"golang.org/x/mod/modfile"
 )
 
-// ModuleRoot finds the source tree whose programs a stage builds and runs: the folder, from the given one upwards,
-// whose go.mod is this module's or, if there is none, what was packed with this program (Packed), or the tree that it
-// was built from, which may lie in Go's module cache.
+// ModuleRoot returns the tree that holds muster's programs. It looks for this module's go.mod in from and its parents.
+// Then it tries the tree installed with this program (see Packed), and the sources that it was built from, which may be
+// in Go's module cache.
 func ModuleRoot(from string) (string, error) {
 	return moduleRoot(from, packedTree(), OwnSources())
 }
@@ -49,15 +49,16 @@ func moduleRoot(from string, others ...string) (string, error) {
 		}
 	}
 	return "", fmt.Errorf("source tree: neither %s nor a folder above it is the module %s, whose programs are built "+
-		"for this, and the sources that this program was built from are gone: change into its source tree, or take all "+
+		"for this, and the sources that this program was built from are gone: "+
+		"change into its source tree, or take all "+
 		"that make install or make dist packs, and not the one program",
 		start, modulePath())
 }
 
-// modulePath is this module's path, whatever it was published as.
+// modulePath returns this module's path.
 func modulePath() string { return path.Dir(reflect.TypeFor[Scenario]().PkgPath()) }
 
-// OwnSources returns the source tree that this program was built from; empty if it is not there any more.
+// OwnSources returns the source tree that this program was built from, or "" if it is gone.
 func OwnSources() string {
 	_, file, _, _ := runtime.Caller(0)
 	root := filepath.Dir(filepath.Dir(filepath.FromSlash(file)))
@@ -67,8 +68,7 @@ func OwnSources() string {
 	return root
 }
 
-// packedTree returns where make install and make dist leave what they build, as seen from the program itself:
-// ../lib/muster.
+// packedTree returns ../lib/muster relative to this program, where make install and make dist put their output.
 func packedTree() string {
 	program, err := os.Executable()
 	if err == nil {
@@ -80,14 +80,14 @@ func packedTree() string {
 	return filepath.Join(filepath.Dir(filepath.Dir(program)), "lib", "muster")
 }
 
-// Packed reports whether the tree at root holds built programs and no sources. Then nothing can be built, nor need be.
+// Packed reports whether the tree at root holds prebuilt programs instead of sources.
 func Packed(root string) bool {
 	_, err := os.Stat(filepath.Join(root, "cmd"))
 	return errors.Is(err, fs.ErrNotExist)
 }
 
-// BuildProgram builds a main package of the source tree at root for this system, into a file. If the tree was packed,
-// the file is there already.
+// BuildProgram builds the main package pack of the tree at root into a native executable. For a packed tree it does
+// nothing.
 func BuildProgram(ctx context.Context, root, pack, file string, flags ...string) error {
 	if Packed(root) {
 		return nil
@@ -112,14 +112,14 @@ func isModule(folder string) (bool, error) {
 	return err == nil && modfile.ModulePath(text) == modulePath(), err
 }
 
-// BuildFolder returns the folder for what is built from the source tree at root: its folder build. For sources in Go's
-// module cache, which is not written to, it is one in the user's cache.
+// BuildFolder returns the folder for build output: build under root, or a folder in the user's cache if root is in Go's
+// module cache.
 func BuildFolder(root string) (string, error) {
 	info, err := os.Stat(root)
 	if err != nil {
 		return "", fmt.Errorf("source tree: %w", err)
 	}
-	// root may write anywhere, and GOFLAGS=-modcacherw lets everybody: there the version in the name tells.
+	// Permissions are not enough: with -modcacherw only the version in the name shows a cached module.
 	if info.Mode()&0o200 != 0 && !strings.Contains(filepath.Base(root), "@") {
 		return filepath.Join(root, "build"), nil
 	}

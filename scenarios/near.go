@@ -2,8 +2,8 @@ package scenarios
 
 import "strings"
 
-// near returns the names that somebody who typed another, in any letter case, may have meant: those that differ by few
-// letters, or else those of which it is a part or with which it shares a word.
+// near returns the names that resemble typed, ignoring case. It prefers those within a small edit distance, then those
+// that share a word with it.
 func near(typed string, names []string) []string {
 	typed = strings.ToLower(typed)
 	misspelt := func(name string) bool { return distance(typed, name) <= max(2, len(name)/4) }
@@ -21,7 +21,7 @@ func near(typed string, names []string) []string {
 	return nil
 }
 
-// sharesWord reports whether one name is part of the other, or nearly the same word stands in both.
+// sharesWord reports whether one name contains the other, or both contain nearly the same word.
 func sharesWord(typed, name string) bool {
 	if typed != "" && (strings.Contains(name, typed) || strings.Contains(typed, name)) {
 		return true
@@ -36,7 +36,7 @@ func sharesWord(typed, name string) bool {
 	return false
 }
 
-// distance returns how many letters must be put in, taken out or replaced to make one text of another (Levenshtein).
+// distance returns the Levenshtein distance in bytes.
 func distance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {

@@ -17,9 +17,10 @@ import (
 	"muster/model/run"
 )
 
-// Play is a run under way. It can be led to any time, go on from there in several ways (Fork), and be put away to go on
-// later (Keep, Restore). It is used from one goroutine; forks stand on their own. End completes its run folder; whoever
-// made the stage closes it.
+// Play is a run in progress. It can be advanced (To), forked (Fork) and checkpointed (Keep, Restore). End completes its
+// run folder. The caller closes the stage.
+//
+// A Play is not safe for concurrent use, but forks are independent of each other.
 type Play struct {
 	stage    Stage
 	scenario Scenario
@@ -28,13 +29,13 @@ type Play struct {
 	header   model.Header
 	recorder *Recorder
 	run      run.Run
-	// plan holds the strike of number n at place n-1; those are the steps of the scenario's plan that have been done.
+	// plan has a strike for each step done so far. Strike n is at index n-1.
 	plan run.Plan
-	// seen is how many ended programs have been looked at.
+	// seen counts the program exits already checked.
 	seen int
-	// flapping are the cuts in force that come and go.
+	// flapping holds the intermittent cuts in force.
 	flapping []flapping
-	// began is when the play was begun, by this computer's clock.
+	// began is the wall time of the start.
 	began time.Time
 	// interruption is what ended it early.
 	interruption error
@@ -42,8 +43,8 @@ type Play struct {
 	known run.Folder
 }
 
-// Begin boots the machines of a run. An error means that there is no run. If machines could not boot, To and End return
-// why, as with all that interrupts a run. See Drive for the rest.
+// Begin starts a run and boots its machines. It fails if the scenario is invalid or the folder is unusable. A failure
+// to boot interrupts the run instead, and To and End return it. See Drive.
 func Begin(ctx context.Context, stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*Play, error) {
 	p, err := prepare(stage, scenario, seed, folder)
 	if err != nil {
@@ -68,8 +69,8 @@ func prepare(stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*P
 	return p, nil
 }
 
-// KnownAs sets the folder of the run that this play makes again in another folder. Commands for its futures name that
-// one.
+// KnownAs sets the original folder of a run that this play repeats elsewhere. The replay commands of its forks name
+// that folder.
 func (p *Play) KnownAs(folder run.Folder) { p.known = folder }
 
 // Now returns the true time that has been reached.
@@ -90,8 +91,8 @@ func (p *Play) Next() (time.Duration, bool) {
 	return p.draw(done+1, p.scenario.Plan[done]), true
 }
 
-// To lets the machines run until a time, and strikes the faults that come before it; those of that very moment are
-// still to come. The error is what interrupted the run, now or earlier.
+// To advances the run to until, striking the faults due strictly before it. It returns the error that interrupted the
+// run, now or earlier.
 func (p *Play) To(ctx context.Context, until time.Duration) error {
 	if p.interruption == nil {
 		p.interruption = p.play(ctx, min(until, p.scenario.Lasts))
@@ -105,7 +106,7 @@ func (p *Play) End(ctx context.Context) (run.Run, error) {
 	if stage, may := p.stage.(Delayer); may && interruption == nil {
 		interruption = p.advance(ctx, p.scenario.Lasts+stage.Delay())
 	}
-	// What there is must be written even if the context has ended, and whatever went wrong before.
+	// Complete the folder even after an error or cancellation.
 	ending, err := p.stage.Finish(context.WithoutCancel(ctx))
 	if err != nil && interruption == nil {
 		interruption = fmt.Errorf("ending the run: %w", err)
@@ -116,12 +117,12 @@ func (p *Play) End(ctx context.Context) (run.Run, error) {
 	return p.run, interruption
 }
 
-// Abandon lets go of a run that need not come to its end. Its folder stays as it is.
+// Abandon closes the run's files without completing its folder.
 func (p *Play) Abandon() error { return p.recorder.close() }
 
-// Fork returns a run of the same past, in a folder of its own and on a stage of its own. End does not close that stage
-// (see Stage). The scenario must be the same up to now; what comes later may differ. With another seed, everything that
-// is left to chance from now on is different, the times and victims of faults to come included.
+// Fork returns a copy of the run with its own folder and stage. The caller must close that stage (see [Play.Stage]).
+// The scenario may differ only in what is still to come. Another seed changes all later random choices, including the
+// times and targets of faults.
 func (p *Play) Fork(scenario Scenario, seed uint64, folder run.Folder) (*Play, error) {
 	f, err := p.fork(scenario, seed, folder)
 	if err != nil {
@@ -166,7 +167,7 @@ func (p *Play) fork(scenario Scenario, seed uint64, folder run.Folder) (*Play, e
 	} else if at, more := f.Next(); more && at < p.Now() {
 		return nil, fmt.Errorf("%s has a fault at %v", scenario.Name, at)
 	}
-	// Until there is a run.json no other run could take the folder, so nothing is left there.
+	// Clean up on failure, so that another run can use the folder.
 	if f.recorder, err = p.recorder.fork(folder, f.header); err != nil {
 		return nil, errors.Join(err, emptyFolder(folder))
 	}
@@ -176,10 +177,10 @@ func (p *Play) fork(scenario Scenario, seed uint64, folder run.Folder) (*Play, e
 	return f, f.writeState()
 }
 
-// Stage returns what the play is played on.
+// Stage returns the play's stage.
 func (p *Play) Stage() Stage { return p.stage }
 
-// FirstStrike returns when the first fault of a run strikes; a run without faults ends before there is one.
+// FirstStrike returns the time of a run's first fault, or its length if it has none.
 func FirstStrike(scenario Scenario, seed uint64) time.Duration {
 	scenario = scenario.Drawn(seed)
 	if len(scenario.Plan) == 0 {
@@ -194,24 +195,16 @@ func SameBeginning(one, other Scenario) bool {
 		reflect.DeepEqual(one.Cluster, other.Cluster) && reflect.DeepEqual(one.Load, other.Load)
 }
 
-// samePlan reports whether two plans are the same for so many steps.
+// samePlan reports whether the first steps of two plans are equal.
 func samePlan(one, other Plan, steps int) bool {
-	if len(one) < steps || len(other) < steps {
-		return false
-	}
-	for i := range steps {
-		if !reflect.DeepEqual(one[i], other[i]) {
-			return false
-		}
-	}
-	return true
+	return min(len(one), len(other)) >= steps && (steps == 0 || reflect.DeepEqual(one[:steps], other[:steps]))
 }
 
-// kept is what is kept of a run besides the stage: who plays which role, and what has been struck.
-type kept struct {
+// checkpoint is a play's state apart from its stage.
+type checkpoint struct {
 	Machines []run.Machine `json:"machines"`
 	Strikes  []run.Strike  `json:"strikes"`
-	// Options of the run that strikes have drawn.
+	// Options holds the strikes' drawn times and texts.
 	Options   map[string]string `json:"options"`
 	Names     map[string]string `json:"names"`
 	Leader    string            `json:"leader"`
@@ -219,12 +212,12 @@ type kept struct {
 	Suffering []Strike          `json:"suffering"`
 	Flapping  []flapping        `json:"flapping"`
 	Fork      *run.Fork         `json:"fork,omitempty"`
-	Taken     taken             `json:"taken"`
+	Taken     lineCounts        `json:"taken"`
 	// Clients are the names of each workload's clients.
 	Clients map[string][]string `json:"clients"`
 }
 
-// Keep writes how the run stands, so that Restore can go on from there.
+// Keep writes a checkpoint for Restore. It fails if the stage is not a Keeper or the run was interrupted.
 func (p *Play) Keep(w io.Writer) error {
 	keeper, can := p.stage.(Keeper)
 	if !can {
@@ -233,7 +226,7 @@ func (p *Play) Keep(w io.Writer) error {
 	if p.interruption != nil {
 		return fmt.Errorf("keeping a run that was interrupted: %w", p.interruption)
 	}
-	state := kept{
+	state := checkpoint{
 		Machines: p.run.Machines, Strikes: p.plan.Strikes, Options: p.run.Options,
 		Flapping: p.flapping, Fork: p.run.Fork,
 	}
@@ -244,15 +237,14 @@ func (p *Play) Keep(w io.Writer) error {
 	return keeper.Keep(w)
 }
 
-// Restore goes on with a kept run of a scenario and seed, and records into a folder. What came before is copied there
-// from past, the folder that the run left; if that is empty, the folder lacks it. If Restore fails, the folder is as it
-// was.
+// Restore resumes a run from a checkpoint and records into folder. It copies the earlier records from past, the
+// original run folder, unless that is "". If it fails, it leaves no files of the new run.
 func Restore(r *bufio.Reader, stage Keeper, scenario Scenario, seed uint64, folder, past run.Folder) (*Play, error) {
 	line, err := r.ReadBytes('\n')
 	if err != nil {
 		return nil, fmt.Errorf("restoring a run: %w", err)
 	}
-	var state kept
+	var state checkpoint
 	if err := json.Unmarshal(line, &state); err != nil {
 		return nil, fmt.Errorf("restoring a run: %w", err)
 	}

@@ -1,32 +1,26 @@
 package scenarios
 
 import (
-	"bufio"
 	"encoding/json"
 	"errors"
-	"fmt"
-	"io"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"sync"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"muster/model"
 	"muster/model/run"
 )
 
-// Recorder writes what happens on a stage to the run folder's growing files, and keeps what the play needs to resolve
-// roles. A stage may call it from several goroutines.
+// Recorder writes a stage's output to the run folder and tracks what is needed to resolve roles. It is safe for
+// concurrent use.
 type Recorder struct {
 	folder run.Folder
 
 	mutex     sync.Mutex
 	workloads map[string]bool
-	// clients are the names of those that have printed something, by their workload's machine, sorted.
+	// clients holds the sorted names of the clients seen so far, by workload machine.
 	clients map[string][]string
 	cast    *cast
 	history *lineWriter
@@ -35,7 +29,7 @@ type Recorder struct {
 	exits   []exit
 	// recorded is how many records the history has.
 	recorded int
-	// failed is the first error in writing; the play asks for it, since a stage has nothing useful to do with it.
+	// failed is the first write error. The play collects it, because a stage could not act on it.
 	failed error
 }
 
@@ -44,11 +38,11 @@ type exit struct {
 	t       time.Duration
 	machine string
 	reason  string
-	// orderly: it ended by itself with status 0.
+	// orderly: the exit status was 0.
 	orderly bool
 }
 
-// newRecorder opens the growing files of a folder. The history begins with its header.
+// newRecorder creates the history, with its header, and the file of clock samples.
 func newRecorder(folder run.Folder, header model.Header) (*Recorder, error) {
 	r := &Recorder{
 		folder:    folder,
@@ -70,8 +64,7 @@ func newRecorder(folder run.Folder, header model.Header) (*Recorder, error) {
 	return r, nil
 }
 
-// fork returns a recorder that goes on in another folder, with a copy of what this one has taken down so far, under a
-// header of its own.
+// fork returns a recorder in another folder, with a new header and a copy of all records so far.
 func (r *Recorder) fork(folder run.Folder, header model.Header) (*Recorder, error) {
 	if err := r.flush(); err != nil {
 		return nil, err
@@ -87,31 +80,31 @@ func (r *Recorder) fork(folder run.Folder, header model.Header) (*Recorder, erro
 	for machine, names := range r.clients {
 		f.clients[machine] = slices.Clone(names)
 	}
-	if err := f.goOn(r.taken(), r.folder); err != nil {
+	if err := f.resume(r.lineCounts(), r.folder); err != nil {
 		return nil, errors.Join(err, f.close())
 	}
 	return f, nil
 }
 
-// taken is how much a recorder has taken down: the lines of its files, the history's header included.
-type taken struct {
+// lineCounts holds the lengths of a recorder's files. The history's includes its header.
+type lineCounts struct {
 	History int            `json:"history"`
 	Clocks  int            `json:"clocks"`
 	Logs    map[string]int `json:"logs"`
 }
 
-// taken counts the lines. The mutex is held.
-func (r *Recorder) taken() taken {
-	t := taken{History: r.history.lines, Clocks: r.clocks.lines, Logs: map[string]int{}}
+// lineCounts returns the current lengths. The caller holds the mutex.
+func (r *Recorder) lineCounts() lineCounts {
+	t := lineCounts{History: r.history.lines, Clocks: r.clocks.lines, Logs: map[string]int{}}
 	for machine, log := range r.logs {
 		t.Logs[machine] = log.lines
 	}
 	return t
 }
 
-// goOn makes a new recorder go on where another stopped. It copies what that has taken down, but for the header, from
-// its folder; without a folder it only counts on. The mutex is held, or not needed yet.
-func (r *Recorder) goOn(before taken, past run.Folder) error {
+// resume makes a new recorder continue after the given line counts. It copies those lines from past, except the header.
+// If past is "", it only adopts the counts. The caller must have exclusive access.
+func (r *Recorder) resume(before lineCounts, past run.Folder) error {
 	r.recorded = before.History - r.history.lines
 	err := errors.Join(r.history.follow(past, run.HistoryFile, before.History),
 		r.clocks.follow(past, run.ClocksFile, before.Clocks))
@@ -127,29 +120,29 @@ func (r *Recorder) goOn(before taken, past run.Folder) error {
 	return err
 }
 
-// keep notes who plays which role, and how much has been taken down.
-func (r *Recorder) keep(state *kept) {
+// keep stores the roles and line counts in a checkpoint.
+func (r *Recorder) keep(state *checkpoint) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	state.Names = r.cast.names
-	state.Leader, state.Term, state.Suffering = r.cast.leader, r.cast.term, r.cast.suffering
-	state.Taken, state.Clients = r.taken(), r.clients
+	state.Leader, state.Term, state.Suffering = r.cast.leader, r.cast.term, r.cast.inForce
+	state.Taken, state.Clients = r.lineCounts(), r.clients
 }
 
-// restore gives a new recorder what keep noted; see goOn.
-func (r *Recorder) restore(state kept, past run.Folder) error {
+// restore loads a checkpoint into a new recorder; see resume.
+func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	r.machines(state.Machines)
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	clear(r.cast.names)
 	maps.Copy(r.cast.names, state.Names)
 	maps.Copy(r.clients, state.Clients)
-	r.cast.leader, r.cast.term, r.cast.suffering = state.Leader, state.Term, state.Suffering
-	return r.goOn(state.Taken, past)
+	r.cast.leader, r.cast.term, r.cast.inForce = state.Leader, state.Term, state.Suffering
+	return r.resume(state.Taken, past)
 }
 
-// Printed takes down a line that a program printed. Lines of a workload's standard output that are history records go
-// into the history, stamped with the line's time; everything else goes into the machine's log.
+// Printed records a line of a program's output. History records on a workload's standard output go into the history,
+// with the line's time. Everything else goes into the machine's log.
 func (r *Recorder) Printed(machine string, line run.LogLine) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -179,9 +172,9 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 	r.note(log.write(line))
 }
 
-// Exited records that a machine's program ended at a time, for which reason ("exit status 2"), and whether in good
-// order, with status 0. A stage calls it for every end that no strike of its own brought about. It is no failure if the
-// program was asked to end, or if its disk is broken.
+// Exited records that a machine's program ended. reason is a text such as "exit status 2", and orderly means status 0.
+// A stage calls it for every exit that it did not force. The exit is ignored if the program was asked to end or has a
+// disk fault.
 func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderly bool) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -191,7 +184,7 @@ func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderl
 	r.exits = append(r.exits, exit{t: t, machine: machine, reason: reason, orderly: orderly})
 }
 
-// parseRecord reads a line that a workload printed.
+// parseRecord parses a workload's line as a history record.
 func parseRecord(text string) (model.Record, bool) {
 	var record model.Record
 	if len(text) == 0 || text[0] != '{' || json.Unmarshal([]byte(text), &record) != nil {
@@ -218,21 +211,21 @@ func (r *Recorder) machines(machines []run.Machine) {
 	r.cast.machines(machines)
 }
 
-// clientsOf returns the names of the clients that a workload's machine has, as far as they have printed something.
+// clientsOf returns the clients seen so far on a workload machine.
 func (r *Recorder) clientsOf(machine string) []string {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	return slices.Clone(r.clients[machine])
 }
 
-// resolve finds whom a fault strikes now.
+// resolve calls cast.resolve under the mutex.
 func (r *Recorder) resolve(number int, fault Fault) (strike Strike, text string, err error) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	return r.cast.resolve(number, fault)
 }
 
-// struck takes in what was done to the machines.
+// struck calls cast.struck under the mutex.
 func (r *Recorder) struck(strike Strike) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -261,7 +254,7 @@ func (r *Recorder) records() int {
 	return r.recorded
 }
 
-// flush brings everything to the files and returns the first error that there has been.
+// flush flushes all files and returns the first write error so far.
 func (r *Recorder) flush() error {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -283,99 +276,4 @@ func (r *Recorder) close() error {
 		err = errors.Join(err, r.logs[machine].close())
 	}
 	return err
-}
-
-// lineWriter writes a file of JSON lines that grows: whatever was flushed stays readable if the run is cut short.
-type lineWriter struct {
-	file     *os.File
-	buffered *bufio.Writer
-	encoder  *json.Encoder
-	// lines is how many the run has so far, wherever the first of them stand.
-	lines int
-}
-
-func newLineWriter(path string) (*lineWriter, error) {
-	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
-		return nil, err
-	}
-	file, err := os.Create(path)
-	if err != nil {
-		return nil, err
-	}
-	w := &lineWriter{file: file, buffered: bufio.NewWriterSize(file, 1<<16)}
-	w.encoder = json.NewEncoder(w.buffered)
-	w.encoder.SetEscapeHTML(false)
-	return w, nil
-}
-
-func (w *lineWriter) write(value any) error {
-	w.lines++
-	if err := w.encoder.Encode(value); err != nil {
-		return fmt.Errorf("%s: %w", w.file.Name(), err)
-	}
-	return nil
-}
-
-// follow makes the next line the one after so many. It copies those that the writer lacks from the file of that name in
-// another folder, if one is named.
-func (w *lineWriter) follow(past run.Folder, name string, lines int) error {
-	has := w.lines
-	w.lines = lines
-	if past == "" {
-		return nil
-	}
-	file, err := os.Open(past.Path(name))
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	rest := bufio.NewReader(file)
-	for number := range lines {
-		line, err := rest.ReadBytes('\n')
-		if err != nil {
-			return fmt.Errorf("%s: line %d of %d: %w", file.Name(), number+1, lines, err)
-		}
-		if number < has {
-			continue
-		}
-		if _, err := w.buffered.Write(line); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (w *lineWriter) flush() error { return w.buffered.Flush() }
-
-func (w *lineWriter) close() error { return errors.Join(w.buffered.Flush(), w.file.Close()) }
-
-// setHistoryEnd writes a finished history anew, with the time at which the run ended in its header.
-func setHistoryEnd(folder run.Folder, header model.Header, end time.Duration) error {
-	header.End = end
-	first, err := json.Marshal(header)
-	if err != nil {
-		return fmt.Errorf("history header: %w", err)
-	}
-	path := folder.Path(run.HistoryFile)
-	old, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer old.Close()
-	rest := bufio.NewReader(old)
-	if _, err := rest.ReadString('\n'); err != nil {
-		return fmt.Errorf("%s: header: %w", path, err)
-	}
-	pending, err := renameio.NewPendingFile(path, renameio.WithExistingPermissions())
-	if err != nil {
-		return err
-	}
-	defer pending.Cleanup()
-	if _, err := pending.Write(append(first, '\n')); err != nil {
-		return err
-	}
-	if _, err := io.Copy(pending, rest); err != nil {
-		return err
-	}
-	return pending.CloseAtomicallyReplace()
 }

@@ -5,14 +5,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sort"
 	"strconv"
 	"strings"
 
 	"muster/model/run"
 )
 
-// resolve makes a strike of a fault: it finds the machines that play its roles now. The text says it in words.
+// resolve turns a fault into a strike on the machines that have its roles now. It also returns a description.
 func (c *cast) resolve(number int, fault Fault) (strike Strike, text string, err error) {
 	strike = Strike{Number: number, Kind: fault.Kind, Measures: fault.Measures}
 	named := resolution{cast: c, number: number, undoes: fault.Kind.Undoes(), words: map[string]string{}}
@@ -20,20 +19,12 @@ func (c *cast) resolve(number int, fault Fault) (strike Strike, text string, err
 		return strike, "", err
 	}
 	for _, role := range fault.On {
-		machines, err := named.next(role)
-		if err != nil {
-			return strike, "", err
-		}
-		strike.Machines = appendNew(strike.Machines, machines...)
+		strike.Machines = appendNew(strike.Machines, named.next(role)...)
 	}
 	for _, roles := range fault.Sides {
 		var side []string
 		for _, role := range roles {
-			machines, err := named.next(role)
-			if err != nil {
-				return strike, "", err
-			}
-			side = appendNew(side, machines...)
+			side = appendNew(side, named.next(role)...)
 		}
 		strike.Sides = append(strike.Sides, side)
 		strike.Machines = appendNew(strike.Machines, side...)
@@ -51,7 +42,7 @@ func (c *cast) resolve(number int, fault Fault) (strike Strike, text string, err
 	return strike, describe(strike, named.words), nil
 }
 
-// overlap returns an error for sides that share a machine: nobody can be cut off from itself.
+// overlap returns an error if two sides share a machine.
 func (c *cast) overlap(strike Strike) error {
 	seen := map[string]bool{}
 	for _, side := range strike.Sides {
@@ -65,15 +56,14 @@ func (c *cast) overlap(strike Strike) error {
 	return nil
 }
 
-// needed returns an error for a fault that would undo nothing, because what it is meant to undo was not struck on this
-// stage.
+// needed returns an error if a strike has nothing to undo, for example because the stage skipped the fault.
 func (c *cast) needed(strike Strike) error {
 	undoes := strike.Kind.Undoes()
 	if len(undoes) == 0 {
 		return nil
 	}
 	suffers := func(machine string) bool {
-		return slices.ContainsFunc(c.suffering, func(s Strike) bool {
+		return slices.ContainsFunc(c.inForce, func(s Strike) bool {
 			return slices.Contains(undoes, s.Kind) && (machine == "" || slices.Contains(s.Machines, machine))
 		})
 	}
@@ -88,16 +78,15 @@ func (c *cast) needed(strike Strike) error {
 	return nil
 }
 
-// undone returns the strikes in force that a strike ends: a heal ends all of the network's, the others end what their
-// machines suffer from.
+// undone returns the numbers of the strikes that a strike ends completely. A heal ends all network faults.
 func (c *cast) undone(strike Strike) []int {
 	var numbers []int
-	for _, s := range c.suffering {
+	for _, s := range c.inForce {
 		if !slices.Contains(strike.Kind.Undoes(), s.Kind) {
 			continue
 		}
 		if s.Number == 0 {
-			continue // it is not a strike of the plan but what one led to
+			continue // an exit caused by a disk fault, not a step of the plan
 		}
 		if strike.Kind == run.KindHeal || len(without(s.Machines, strike.Machines)) == 0 {
 			numbers = append(numbers, s.Number)
@@ -111,9 +100,9 @@ type resolution struct {
 	cast   *cast
 	number int
 	undoes []run.Kind
-	// taken are machines that the fault names by whatever role, for Others and for the next Follower.
+	// taken holds the machines resolved so far. Others and drawn roles exclude them.
 	taken []string
-	// found is what each mention of a role came to, in the order of the mentions.
+	// found holds the result of each mention of a role.
 	found []found
 	words map[string]string
 }
@@ -123,8 +112,7 @@ type found struct {
 	machines []string
 }
 
-// take resolves all roles of a fault. Those that leave no choice come first, then those that are drawn, and Others at
-// last.
+// take resolves all roles of a fault: the fixed ones, then the drawn ones, then Others.
 func (r *resolution) take(roles []Role) error {
 	order := slices.Clone(roles)
 	rank := func(role Role) int {
@@ -136,7 +124,7 @@ func (r *resolution) take(roles []Role) error {
 		}
 		return 0
 	}
-	sort.SliceStable(order, func(i, j int) bool { return rank(order[i]) < rank(order[j]) })
+	slices.SortStableFunc(order, func(a, b Role) int { return rank(a) - rank(b) })
 	for _, role := range order {
 		machines, err := r.find(role)
 		if err != nil {
@@ -151,15 +139,12 @@ func (r *resolution) take(roles []Role) error {
 	return nil
 }
 
-// next returns what the next mention of a role came to.
-func (r *resolution) next(role Role) ([]string, error) {
-	for i, f := range r.found {
-		if f.role == role {
-			r.found = slices.Delete(r.found, i, i+1)
-			return f.machines, nil
-		}
-	}
-	return nil, fmt.Errorf("role %q was not resolved", role)
+// next consumes the result of one mention of a role, which take must have resolved.
+func (r *resolution) next(role Role) []string {
+	i := slices.IndexFunc(r.found, func(f found) bool { return f.role == role })
+	machines := r.found[i].machines
+	r.found = slices.Delete(r.found, i, i+1)
+	return machines
 }
 
 func (r *resolution) find(role Role) ([]string, error) {
@@ -184,7 +169,7 @@ func (r *resolution) find(role Role) ([]string, error) {
 		return nil, errors.New("there are no other nodes")
 	case Victims:
 		var victims []string
-		for _, strike := range c.suffering {
+		for _, strike := range c.inForce {
 			if slices.Contains(r.undoes, strike.Kind) {
 				victims = appendNew(victims, strike.Machines...)
 			}
@@ -212,7 +197,7 @@ func (r *resolution) find(role Role) ([]string, error) {
 	return nil, fmt.Errorf("unknown role %q", role)
 }
 
-// responsible returns the node that answers for an instance while all are up. Nacos takes the Java hash of "ip:port"
+// responsible returns the node responsible for an instance while all are up. Nacos takes the Java hash of "ip:port"
 // modulo the number of healthy members, sorted by address as text (DistroMapper.mapSrv).
 func (r *resolution) responsible(instance string) ([]string, error) {
 	members := r.cast.members()
@@ -225,8 +210,8 @@ func (r *resolution) responsible(instance string) ([]string, error) {
 	return []string{r.cast.names[addresses[Responsible(instance, len(addresses))]]}, nil
 }
 
-// Responsible returns the place, from 0, among so many members, sorted by address as text, of the one that answers for
-// an instance ("ip:port"), or in nacos1 for a service ("group@@name").
+// Responsible returns the index of the member responsible for a tag, among members sorted by address as text. The tag
+// is an instance's "ip:port", or in nacos1 a service's "group@@name".
 func Responsible(tag string, members int) int {
 	var hash int32
 	for _, character := range tag {
@@ -244,7 +229,7 @@ func (r *resolution) running() []string {
 	return slices.DeleteFunc(without(r.cast.members(), r.taken), r.cast.down)
 }
 
-// draw picks one machine, from a stream of the seed that belongs to this strike and this mention alone.
+// draw picks one machine, from a random stream specific to this strike and mention.
 func (r *resolution) draw(role Role, from []string) ([]string, error) {
 	if len(from) == 0 {
 		return nil, fmt.Errorf("no node is left to be %s", role)
@@ -262,7 +247,7 @@ func appendNew[T comparable](to []T, more ...T) []T {
 	return to
 }
 
-// without returns a list less some of its members.
+// without returns a copy of list without the elements of less.
 func without(list, less []string) []string {
 	return slices.DeleteFunc(slices.Clone(list), func(text string) bool { return slices.Contains(less, text) })
 }

@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// Role says whom a fault strikes. Roles other than a node's own name are resolved when the fault strikes, from what the
-// nodes have logged until then.
+// Role names the target of a fault. It is resolved when the fault strikes, from the nodes' logs so far.
 type Role string
 
 // The roles; see also Node and ResponsibleFor.
@@ -21,7 +20,7 @@ const (
 	Any Role = "any"
 	// Others are all nodes that the fault does not name otherwise.
 	Others Role = "others"
-	// Victims are the nodes that still suffer from what this fault undoes: Restart(Victims) boots whatever was crashed.
+	// Victims are the nodes affected by the faults that this one undoes: Restart(Victims) boots whatever was crashed.
 	Victims Role = "victims"
 	// Clients are the machines that the workload runs on. No fault strikes them unless they are named, or live in a
 	// zone.
@@ -34,15 +33,14 @@ const (
 	responsiblePrefix = "responsible-for:"
 )
 
-// Node returns one given node, counted from 1.
+// Node returns the role of a fixed node, counted from 1.
 func Node(number int) Role { return Role(nodePrefix + strconv.Itoa(number)) }
 
-// ResponsibleFor returns the node that answers for an ephemeral instance while all nodes are up: the one that Nacos's
-// hash of its tag picks. That is the instance's "ip:port", or in the profile nacos1 the "group@@name" of its service
-// (see Scenario.As).
+// ResponsibleFor returns the role of the node responsible for an ephemeral instance while all nodes are up. For the
+// tag, see [Responsible].
 func ResponsibleFor(tag string) Role { return Role(responsiblePrefix + tag) }
 
-// validate returns an error if a role cannot be resolved in a cluster of so many nodes.
+// validate checks a role against a cluster's size.
 func (r Role) validate(nodes int) error {
 	switch r {
 	case Leader, Follower, Any, Others, Victims, Clients:

@@ -15,41 +15,40 @@ import (
 	"muster/model/run"
 )
 
-// Scenario says what happens to a registry and which verdicts are then right. It is plain data and means the same on
-// every stage; everything that may vary from run to run is drawn from the run's seed.
+// Scenario describes a test of a registry and its expected verdicts. It is plain data and means the same on every
+// stage. Everything that varies between runs is drawn from the run's seed.
 type Scenario struct {
-	// Name is how commands, folders and reports call it: "leader-isolated".
+	// Name identifies it in commands, folders and reports: "leader-isolated".
 	Name string `json:"name"`
 	// Claim is what it shows, in one sentence.
 	Claim string `json:"claim"`
-	// Source says why it is here: a guarantee, a bug that somebody met, a paper.
+	// Source is its motivation: a guarantee, a known bug or a paper.
 	Source string `json:"source"`
-	// File that it was read from; empty: it is of the catalog, or of a command.
+	// File is the file that it was read from, if any.
 	File string `json:"file,omitempty"`
-	// Command of muster that runs it; empty: simulate or live, by its name in the catalog.
+	// Command is the muster subcommand that runs it. Empty means simulate or live.
 	Command string `json:"command,omitempty"`
-	// Profiles that it makes sense for; the first is the one that runs unless another is asked for. If the load is that
-	// of a store, it is the server's name.
+	// Profiles are those that it applies to. The first is the default. For a Load.Store it is the server's name.
 	Profiles []Profile `json:"profiles"`
 	// Cluster is what runs.
 	Cluster Cluster `json:"cluster"`
 	// Load is what the clients do.
 	Load model.Load `json:"load"`
-	// Plan is what befalls the machines, in the order of time.
+	// Plan lists the faults in the order of time.
 	Plan Plan `json:"plan,omitempty"`
-	// Draw leaves the plan to the run's seed.
+	// Draw generates the plan from the run's seed instead.
 	Draw *Draw `json:"draw,omitempty"`
 	// Lasts is the run's length in true time.
 	Lasts time.Duration `json:"lasts_ns"`
-	// Expect says which verdicts are right. Properties that do not stand here are not judged.
+	// Expect holds the expected verdicts. Other properties are not judged.
 	Expect Expect `json:"expect"`
-	// Bounds of the checkers; zero values mean the checkers' defaults.
+	// Bounds are the checkers' limits. Zero values mean the defaults.
 	Bounds checker.Bounds `json:"bounds,omitzero"`
-	// Sometimes must come up at least once, or the run has tested too little.
+	// Sometimes lists conditions that must occur at least once, or the run has tested too little.
 	Sometimes []checker.Condition `json:"sometimes,omitempty"`
 }
 
-// Profile is a generation of Nacos: what a service is to the nodes, and how they keep each other informed.
+// Profile is a generation of Nacos. It decides the nodes' data model and replication.
 type Profile string
 
 // The profiles.
@@ -65,15 +64,14 @@ const (
 type Cluster struct {
 	// Nodes is how many registry nodes there are, named n1, n2, ….
 	Nodes int `json:"nodes"`
-	// Spares are how many more there are that do not run at first: they can be added, or take another's place. They are
-	// numbered on.
+	// Spares counts further nodes that start only when added to the cluster. They are numbered after the others.
 	Spares int `json:"spares,omitempty"`
-	// Failpoints are defects that are switched on in every node, and in the clients: name to term, in the words of
-	// pingcap/failpoint, for example "muster/nodes/distro/skipSync": "return(true)".
+	// Failpoints maps the defects enabled in all nodes and clients to their pingcap/failpoint terms, for example
+	// "muster/nodes/distro/skipSync": "return(true)".
 	Failpoints map[string]string `json:"failpoints,omitempty"`
 	// Arguments are given to every node after those that the stage gives it (address, members, data folder).
 	Arguments []string `json:"arguments,omitempty"`
-	// Accounts, if there are any, are what nodes and clients know each other by.
+	// Accounts, if set, enables authentication.
 	Accounts *Accounts `json:"accounts,omitempty"`
 }
 
@@ -85,8 +83,7 @@ func (c Cluster) Login() Login {
 	return c.Accounts.Login
 }
 
-// FailpointEnvironment returns the environment variable GO_FAILPOINTS, by which a node or a client of ours switches the
-// defects on; none without defects.
+// FailpointEnvironment returns the GO_FAILPOINTS variable that enables the defects, or nil if there are none.
 func (c Cluster) FailpointEnvironment() []string {
 	if len(c.Failpoints) == 0 {
 		return nil
@@ -98,11 +95,10 @@ func (c Cluster) FailpointEnvironment() []string {
 	return []string{"GO_FAILPOINTS=" + strings.Join(terms, ";")}
 }
 
-// failpointPrefix stands before every failpoint of a node of ours.
+// failpointPrefix turns a defect's name into its failpoint's.
 const failpointPrefix = "muster/nodes/"
 
-// With returns the cluster with defects of our nodes and clients switched on, by their names:
-// "consensus/ackBeforeCommit".
+// With returns the cluster with defects enabled, such as "consensus/ackBeforeCommit".
 func (c Cluster) With(defects ...string) Cluster {
 	failpoints := maps.Clone(c.Failpoints)
 	for _, defect := range defects {
@@ -115,7 +111,7 @@ func (c Cluster) With(defects ...string) Cluster {
 	return c
 }
 
-// Defects names the failpoints that are on, those of our node without their prefix.
+// Defects returns the sorted names of the enabled defects.
 func (c Cluster) Defects() []string {
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(c.Failpoints)) {
@@ -124,10 +120,10 @@ func (c Cluster) Defects() []string {
 	return names
 }
 
-// Nodes returns a cluster of healthy nodes with nothing special about them.
+// Nodes returns a cluster of count nodes with default settings.
 func Nodes(count int) Cluster { return Cluster{Nodes: count} }
 
-// WithSpares returns the cluster with so many nodes more that do not run at first.
+// WithSpares returns the cluster with count spare nodes.
 func (c Cluster) WithSpares(count int) Cluster {
 	c.Spares = count
 	return c
@@ -136,7 +132,7 @@ func (c Cluster) WithSpares(count int) Cluster {
 // NodeName returns the name of a cluster's node, counted from 1.
 func NodeName(number int) string { return fmt.Sprintf("n%d", number) }
 
-// Expect maps properties to the outcomes that are right.
+// Expect maps properties to their expected outcomes.
 type Expect map[checker.Property]checker.Outcome
 
 // With returns a copy in which some properties have another outcome.
@@ -154,21 +150,19 @@ func (e Expect) Without(property checker.Property) Expect {
 	return rest
 }
 
-// Plan is what befalls the machines of a run.
+// Plan is a sequence of faults.
 type Plan []Step
 
-// Kinds returns the kinds of faults of a plan, in the order in which they come up first.
+// Kinds returns the plan's kinds of faults, in order of first appearance.
 func (p Plan) Kinds() []run.Kind {
 	var kinds []run.Kind
 	for _, step := range p {
-		if !slices.Contains(kinds, step.Fault.Kind) {
-			kinds = append(kinds, step.Fault.Kind)
-		}
+		kinds = appendNew(kinds, step.Fault.Kind)
 	}
 	return kinds
 }
 
-// needs returns what machines must be booted with for the plan, in order.
+// needs returns the needs of the plan's faults, sorted.
 func (p Plan) needs() []run.Need {
 	var needs []run.Need
 	for _, step := range p {
@@ -182,13 +176,13 @@ func (p Plan) needs() []run.Need {
 type Step struct {
 	// At is when it strikes, since the run began.
 	At time.Duration `json:"at_ns"`
-	// Within spreads it: the strike comes up to so much later, drawn from the run's seed.
+	// Within is the maximum random delay after At.
 	Within time.Duration `json:"within_ns,omitempty"`
 	// Fault is what strikes.
 	Fault Fault `json:"fault"`
 }
 
-// At returns a step of a plan that strikes at just that time.
+// At returns a step that strikes at an exact time.
 func At(at time.Duration, fault Fault) Step { return Step{At: at, Fault: fault} }
 
 // Around returns a step that strikes at a time between at and at+within, drawn from the run's seed.
@@ -196,8 +190,7 @@ func Around(at, within time.Duration, fault Fault) Step {
 	return Step{At: at, Within: within, Fault: fault}
 }
 
-// JSON returns the scenario as a run folder keeps it, in run.json's details: enough to run and to judge the run again
-// without the catalog that it came from.
+// JSON encodes the scenario for the details in run.json. That suffices to repeat and judge the run without the catalog.
 func (s Scenario) JSON() (json.RawMessage, error) {
 	text, err := json.Marshal(s)
 	if err != nil {
@@ -206,7 +199,7 @@ func (s Scenario) JSON() (json.RawMessage, error) {
 	return text, nil
 }
 
-// Parse reads what JSON wrote.
+// Parse decodes and validates what [Scenario.JSON] wrote.
 func Parse(details json.RawMessage) (Scenario, error) {
 	var s Scenario
 	if len(details) == 0 {
@@ -218,10 +211,10 @@ func Parse(details json.RawMessage) (Scenario, error) {
 	return s, s.Validate()
 }
 
-// nameForm is what a scenario's name looks like: it becomes part of a folder's name and a word on a command line.
+// nameForm matches a scenario's name, which must be safe in paths and on command lines.
 var nameForm = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
-// Validate returns an error with everything that is wrong with a scenario, and what would be right.
+// Validate returns an error that lists every invalid field and its valid values.
 func (s Scenario) Validate() error {
 	var wrong []error
 	for _, p := range s.problems() {
@@ -233,7 +226,7 @@ func (s Scenario) Validate() error {
 	return nil
 }
 
-// problem is something that is wrong with a field, which is named by its path in JSON: "plan[0].fault".
+// problem is an error in the field at a JSON path, such as "plan[0].fault".
 type problem struct {
 	field string
 	err   error
@@ -306,7 +299,7 @@ func (s Scenario) problems() []problem {
 	return wrong
 }
 
-// each returns the errors that are joined in one.
+// each splits a joined error.
 func each(err error) []error {
 	if joined, several := err.(interface{ Unwrap() []error }); several {
 		return joined.Unwrap()

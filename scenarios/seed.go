@@ -6,15 +6,15 @@ import (
 	"math/rand/v2"
 )
 
-// seeding is where a run's choices come from: its seed, and the scenario, so that one seed does not mean the same
-// moments in all.
+// seeding is the source of a run's random choices. It includes the scenario's name, so that one seed gives different
+// times in different scenarios.
 type seeding struct {
 	seed     uint64
 	scenario string
 }
 
-// stream returns a source of randomness of its own for one purpose. Streams do not touch each other: a fault added to a
-// plan does not change what another draws.
+// stream returns an independent random source for one purpose. Adding a fault to a plan does not change what others
+// draw.
 func (s seeding) stream(purpose string) *rand.Rand {
 	text := binary.LittleEndian.AppendUint64(nil, s.seed)
 	sum := sha256.Sum256(append(text, s.scenario+"/"+purpose...))

@@ -15,64 +15,62 @@ import (
 	"muster/model/run"
 )
 
-// ErrUnsupported is the error of a stage for a fault that it cannot strike, wrapped with the reason. The play records
-// the strike as skipped and goes on.
-var ErrUnsupported = errors.New("this stage cannot strike it")
+// ErrUnsupported is wrapped by a stage's error for a fault that it cannot inject. The play records the strike as
+// skipped and continues.
+var ErrUnsupported = errors.New(run.Unsupported)
 
-// Stage is where a scenario runs. The play calls Boot once, then Advance, Strike, Evidence and Clocks in turns, then
-// Finish once unless something failed, and Close always. All calls come from one goroutine.
+// Stage is where a scenario runs. A play calls Boot, then Advance, Strike, Toggle, Evidence and Clocks as needed, then
+// Finish. The stage's creator calls Close. All calls come from one goroutine.
 //
-// What happens on stage is told to the Recorder that Boot is given: every line that a program prints, and every program
-// that ends. A stage stamps both with true time: virtual time, or the time since Boot began.
+// A stage reports every line of output and every program exit to the Recorder. It stamps them with true time: virtual
+// time, or the time since Boot began.
 type Stage interface {
-	// Name is "simulated" or "live".
+	// Name returns StageSimulated or StageLive.
 	Name() string
 	// Boot starts the nodes and the workload, all at true time zero, and returns the machines.
 	Boot(ctx context.Context, deployment Deployment, recorder *Recorder) ([]run.Machine, error)
-	// Advance lets the machines run until that true time. It returns early with the context's error if that ends first,
-	// and with any other error if the stage itself broke. A program that ends is no error: it is told to the Recorder.
+	// Advance runs the machines until a true time. It returns an error if ctx ends or the stage itself fails. A
+	// program's exit is not an error; it goes to the Recorder.
 	Advance(ctx context.Context, until time.Duration) error
-	// Now is true time on stage.
+	// Now returns the true time.
 	Now() time.Duration
-	// Strike does a fault to machines, and returns the true time at which it was done. It returns ErrUnsupported,
-	// wrapped with the reason, for a fault that this stage cannot strike.
+	// Strike injects a fault and returns the true time at which it did. The error wraps ErrUnsupported if the stage
+	// cannot inject it.
 	Strike(ctx context.Context, strike Strike) (at time.Duration, err error)
-	// Toggle lets a cut that is in force and comes and goes (Measures.Period) go, or come back.
+	// Toggle switches an intermittent cut (Measures.Period) on or off.
 	Toggle(ctx context.Context, number int, there bool) error
-	// Evidence says whether a strike had any effect so far. The play asks once for each: just before it is undone, or
-	// at the end of the run.
+	// Evidence reports a strike's effect so far. The play asks once per strike: just before it is undone, or at the end
+	// of the run.
 	Evidence(number int) Evidence
-	// Clocks returns how far each machine's wall clock is off now; nothing if the stage cannot tell.
+	// Clocks returns the current error of each machine's wall clock, or nil if that is unknown.
 	Clocks() []run.ClockSample
-	// Finish ends the run in good order and returns what is known only then.
+	// Finish ends the run and returns its final details.
 	Finish(ctx context.Context) (Ending, error)
 	// Close releases what the stage holds: machines, processes, files. It may be called at any time, and twice.
 	Close() error
 }
 
-// Forker is a stage that can go on from one moment in several ways.
+// Forker is a stage that can be copied.
 type Forker interface {
 	Stage
-	// Fork returns a stage of the same past: with the same seed it goes on as this one would, with another seed as
-	// chance would have it. It tells the recorder what happens from now on, and leaves its files, with what they hold
-	// so far, in that folder.
+	// Fork returns a copy of the stage. With the same seed it continues identically; with another it diverges. The copy
+	// reports to recorder and writes its files, including their content so far, to folder.
 	Fork(seed uint64, folder run.Folder, recorder *Recorder) (Stage, error)
 }
 
-// Keeper is a stage whose present state can be written and read again.
+// Keeper is a stage that supports checkpoints.
 type Keeper interface {
 	Stage
-	// Keep writes it.
+	// Keep writes the stage's state.
 	Keep(w io.Writer) error
-	// Restore takes the place of Boot. It fails if anything but the same programs, driven by the same build, would go
-	// on from there.
+	// Restore replaces Boot. It fails unless the programs and the build are those that wrote the state.
 	Restore(r io.Reader, deployment Deployment, recorder *Recorder) error
 }
 
-// Delayer is a stage that may take longer for faults than scenarios expect, such as for nodes that start slowly.
+// Delayer is a stage on which faults may take longer than planned, for example because nodes start slowly.
 type Delayer interface {
 	Stage
-	// Delay returns by how much the run has to end later for that.
+	// Delay returns how much to extend the run.
 	Delay() time.Duration
 }
 
@@ -84,14 +82,14 @@ type Deployment struct {
 	Seed     uint64
 	Cluster  Cluster
 	Load     model.Load
-	// Faults are the kinds that may be struck, so that the stage can make ready for them.
+	// Faults are the kinds that the stage must prepare for.
 	Faults []run.Kind
-	// Lasts is how long the run goes, if nothing interrupts it.
+	// Lasts is the planned length of the run.
 	Lasts time.Duration
 	// Folder is the run folder. The stage may put files of its own there, such as a trace; the play writes the rest.
 	Folder run.Folder
-	// Past, if a stage is restored, is the folder that the run has left elsewhere: what it says of the time before
-	// belongs into Folder, too. Empty: Folder is to hold only what comes.
+	// Past is the original folder of a restored run. The stage copies its earlier records from there, unless Past is
+	// empty.
 	Past run.Folder
 }
 
@@ -109,7 +107,7 @@ func (d Deployment) Workloads() []run.Machine {
 	return machines
 }
 
-// Needs reports whether machines must be booted with something for one of the faults to strike them.
+// Needs reports whether any of the faults requires need.
 func (d Deployment) Needs(need run.Need) bool {
 	return slices.ContainsFunc(d.Faults, func(kind run.Kind) bool { return kind.Needs(need) })
 }
@@ -130,29 +128,29 @@ func (d Deployment) WorkloadArguments(clients run.Machine, nodes []string) ([]st
 	return arguments, nil
 }
 
-// workloadName is what the machine of the clients is called, or what its name begins with.
+// workloadName is the name of the clients' machine, or its prefix if there are several.
 const workloadName = "clients"
 
 // Strike is a fault with its roles resolved to machines: what a stage does.
 type Strike struct {
-	// Number counts the strikes of a run from 1; Evidence is asked by it.
+	// Number counts the strikes of a run from 1. It identifies them in Evidence and Toggle.
 	Number int
 	Kind   run.Kind
-	// Machines that it strikes; for the kinds with sides, all of them.
+	// Machines are the targets, including those of all sides.
 	Machines []string
-	// Sides of a partition that do not reach each other; machines on none reach everyone. An isolation has the struck
-	// machines on one side each and all other nodes on the last.
+	// Sides are the groups that are separated. Machines on no side reach everyone. An isolation has a side for each
+	// target, and a last one for all other nodes.
 	Sides [][]string
-	// Ways are all directions between two machines that a strike on the network changes.
+	// Ways are the directed links that a network strike affects.
 	Ways []Way
-	// Everywhere is true if Ways are all that there are.
+	// Everywhere is true if Ways holds all links.
 	Everywhere bool
 	// Undone are the numbers of the strikes that this one undoes.
 	Undone []int
 	Measures
 }
 
-// Change returns which nodes a change of the cluster brings in, and which it takes out; none for other kinds.
+// Change returns the nodes that a membership change adds and removes. Both are nil for other kinds.
 func (s Strike) Change() (comes, goes []string) {
 	switch s.Kind {
 	case run.KindAddNode:
@@ -168,10 +166,10 @@ func (s Strike) Change() (comes, goes []string) {
 // Way is one direction between two machines.
 type Way struct{ From, To string }
 
-// Evidence says whether a strike had any effect, and how one knows.
+// Evidence records whether a strike had an effect.
 type Evidence struct {
 	Bit bool
-	// Text in words: "312 packets dropped".
+	// Text describes the effect: "312 packets dropped".
 	Text string
 }
 
@@ -179,18 +177,17 @@ type Evidence struct {
 type Ending struct {
 	// Guests are the programs that ran.
 	Guests []run.Guest
-	// Versions of what ran them: "go", "wazero", ….
+	// Versions holds the versions of tools: "go", "wazero", ….
 	Versions map[string]string
-	// Options that the stage drew from the seed or was given by hand.
+	// Options are those that the stage drew from the seed or was given.
 	Options map[string]string
-	// Flags that the command which runs the run again needs besides scenario, seed and defects, a word each, such as
-	// "--node", "./registry".
+	// Flags are the replay command's arguments beyond scenario, seed and defects, such as "--node", "./registry".
 	Flags []string
-	// TraceHash and TraceRecords of a simulated run.
+	// TraceHash and TraceRecords identify the trace of a simulated run.
 	TraceHash    string
 	TraceRecords uint64
 	// CPU is the processor time that the run cost; 0 if the stage cannot tell.
 	CPU time.Duration
-	// Shared is how much of it was spent for several runs together.
+	// Shared is the part of CPU that several runs share.
 	Shared time.Duration
 }

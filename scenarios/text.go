@@ -9,11 +9,10 @@ import (
 	"time"
 )
 
-// textWidth is where the lines of a scenario's text end.
+// textWidth is the line width of Scenario.Text.
 const textWidth = 120
 
-// Text returns the scenario as people write one into a file: durations in words, a fault a line, and without whatever
-// is zero. ReadFile reads it.
+// Text formats the scenario as a file for ReadFile, with readable durations, one fault per line and no zero values.
 func (s Scenario) Text() string {
 	var text strings.Builder
 	text.WriteString("{\n")
@@ -36,7 +35,7 @@ func (s Scenario) Text() string {
 	return text.String() + "}\n"
 }
 
-// wrapped writes the members of an object behind a line's beginning, on as many lines as they need.
+// wrapped appends an object's members to line, wrapping at textWidth.
 func wrapped(line string, object reflect.Value) string {
 	var lines []string
 	members := membersOf(object)
@@ -59,13 +58,13 @@ func wrapped(line string, object reflect.Value) string {
 	return strings.Join(append(lines, line), "\n")
 }
 
-// member is a field that is not zero, under its key.
+// member is a non-zero field with its quoted key.
 type member struct {
 	key   string
 	value reflect.Value
 }
 
-// membersOf returns the fields of a struct, those of embedded ones among them, or the entries of a map.
+// membersOf returns a struct's non-zero fields, including embedded ones, or a map's entries.
 func membersOf(object reflect.Value) []member {
 	var members []member
 	if object.Kind() == reflect.Map {
@@ -89,7 +88,7 @@ func membersOf(object reflect.Value) []member {
 	return members
 }
 
-// inline writes a value on one line.
+// inline formats a value on one line.
 func inline(value reflect.Value) string {
 	var parts []string
 	switch value.Kind() {
@@ -114,11 +113,11 @@ func inline(value reflect.Value) string {
 	return fmt.Sprint(value.Interface())
 }
 
-// quoted writes text as JSON does, with all signs as they are.
+// quoted returns a JSON string without HTML escaping.
 func quoted(text string) string {
 	var quoted strings.Builder
 	encoder := json.NewEncoder(&quoted)
 	encoder.SetEscapeHTML(false)
-	encoder.Encode(text) // of a string it does not fail
+	encoder.Encode(text) // cannot fail for a string
 	return strings.TrimSpace(quoted.String())
 }

@@ -6,11 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"muster/model/run"
 )
 
-// Job is one run that is to be made.
+// Job is a run to be made.
 type Job struct {
 	Scenario Scenario
 	Seed     uint64
@@ -19,13 +20,12 @@ type Job struct {
 
 func (j Job) String() string { return fmt.Sprintf("%s seed %d", j.Scenario.Name, j.Seed) }
 
-func (j Job) firstStrike() int64 { return int64(FirstStrike(j.Scenario, j.Seed)) }
+func (j Job) firstStrike() time.Duration { return FirstStrike(j.Scenario, j.Seed) }
 
-// Family are jobs, by their places in a list, whose runs are the same until the first fault strikes. They are sorted by
-// when that is.
+// Family holds the indexes of jobs whose runs are identical until their first fault, sorted by the time of that fault.
 type Family []int
 
-// Families sorts jobs into families of so many at most.
+// Families groups jobs into families of at most largest.
 func Families(jobs []Job, largest int) []Family {
 	var found []Family
 	for i, j := range jobs {
@@ -47,9 +47,9 @@ func Families(jobs []Job, largest int) []Family {
 	return found
 }
 
-// Together makes the runs of a family. Each leaves what it would have left alone. The run whose first fault comes last
-// is made from its beginning; the others are forked from it, each just before its own first fault. What cannot be
-// forked is made by itself.
+// Together runs a family's jobs, with the same results as if each ran alone, and calls done for each. The job with the
+// latest first fault runs from the start. The others fork from it just before their own first fault, or run alone if
+// that fails.
 func Together(ctx context.Context, newStage func() Stage, jobs []Job, family Family, done func(i int, err error)) {
 	last := family[len(family)-1]
 	stage := newStage()
@@ -76,13 +76,9 @@ func Together(ctx context.Context, newStage func() Stage, jobs []Job, family Fam
 	}
 }
 
-// branch forks a job's run from the trunk; nil if that cannot be.
+// branch forks a job's run from the trunk. It returns nil if it cannot.
 func branch(ctx context.Context, trunk *Play, j Job) *Play {
-	if trunk == nil {
-		return nil
-	}
-	at := FirstStrike(j.Scenario, j.Seed)
-	if trunk.To(ctx, min(at, j.Scenario.Lasts)) != nil {
+	if trunk == nil || trunk.To(ctx, min(j.firstStrike(), j.Scenario.Lasts)) != nil {
 		return nil
 	}
 	branch, err := trunk.Fork(j.Scenario, j.Seed, j.Folder)

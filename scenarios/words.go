@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// roleWord returns how a text names the role that a machine plays, "" for roles that say nothing new.
+// roleWord returns a role's label in a strike's text, or "" if it adds nothing.
 func roleWord(role Role) string {
 	if address, ok := strings.CutPrefix(string(role), responsiblePrefix); ok {
 		return "responsible for " + address
@@ -18,7 +18,7 @@ func roleWord(role Role) string {
 	return ""
 }
 
-// describe returns a strike in the words of its kind: "isolate n2 (leader)". words are the roles that machines play.
+// describe fills in the template of a strike's kind: "isolate n2 (leader)". words maps machines to role labels.
 func describe(strike Strike, words map[string]string) string {
 	list := func(machines []string) string {
 		var texts []string
@@ -53,7 +53,7 @@ func describe(strike Strike, words map[string]string) string {
 	).Replace(strike.Kind.Fault().Words)
 }
 
-// manner returns the words for a cut that comes and goes, or that answers with a reset.
+// manner describes a cut's flapping and rejecting.
 func manner(s Strike) string {
 	text := ""
 	if s.Rejects {
@@ -73,7 +73,7 @@ func offsetWords(offset time.Duration) string {
 	return offset.String() + " ahead"
 }
 
-// describeUnresolved returns a fault in words whose roles nobody plays.
+// describeUnresolved describes a fault whose roles could not be resolved.
 func describeUnresolved(fault Fault) string {
 	if len(fault.roles()) == 0 {
 		return describe(Strike{Kind: fault.Kind, Everywhere: true, Measures: fault.Measures}, nil)

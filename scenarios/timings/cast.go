@@ -9,14 +9,14 @@ import (
 	"muster/scenarios"
 )
 
-// Services of the experiments. Each holds one kind of instances, so that a list tells of that kind alone.
+// The services of the experiments, one for each kind of instance.
 const (
 	webService     = "web"     // ephemeral, over HTTP, kept alive by beats
 	rpcService     = "rpc"     // ephemeral, over gRPC
 	durableService = "durable" // persistent
 )
 
-// When the clients of a run begin, before any shift: the cluster has elected by then.
+// The schedule of a run before its shift. The cluster has a leader by observeFrom.
 const (
 	observeFrom  = 9 * time.Second
 	registerFrom = 10 * time.Second
@@ -41,8 +41,7 @@ func load(scripted ...[]model.Scripted) model.Load {
 	return l
 }
 
-// scenario returns an experiment's, with what all have in common. Its verdict is only that it happened: how long things
-// took is not judged.
+// scenario builds an experiment's scenario. It expects only Exercised, since times are not judged.
 func scenario(l model.Load, lasts time.Duration, plan ...scenarios.Step) scenarios.Scenario {
 	return scenarios.Scenario{
 		Load: l, Plan: plan, Lasts: lasts, Expect: scenarios.Expect{checker.Exercised: checker.Holds},
@@ -50,11 +49,11 @@ func scenario(l model.Load, lasts time.Duration, plan ...scenarios.Step) scenari
 	}
 }
 
-// polls are clients that list a service again and again, one at each node.
+// polls returns one client per node that polls a service.
 func polls(service string, ephemeral bool, every time.Duration, from, until time.Duration) []model.Scripted {
 	var all []model.Scripted
 	for node := 1; node <= nodes; node++ {
-		// They take turns, as those did that measured a real cluster: the first node is not always seen first.
+		// Stagger the polls, as in the real measurement, so that the first node is not always seen first.
 		turn := every * time.Duration(node-1) / nodes
 		all = append(all, model.Scripted{
 			Name: fmt.Sprintf("poll-%s-%d", service, node), Node: node, Service: service, Ephemeral: ephemeral,
@@ -64,8 +63,8 @@ func polls(service string, ephemeral bool, every time.Duration, from, until time
 	return all
 }
 
-// webClients each provide an instance over HTTP and beat through one node: one client for each owner and each node that
-// it asks. They register one after the other within 5 s, so that their beats come at all times.
+// webClients returns a beating HTTP client for each pair of owner and entry node. They register over 5 s, which spreads
+// their beats.
 func webClients(from time.Duration) []model.Scripted {
 	var all []model.Scripted
 	for owner := 1; owner <= nodes; owner++ {
@@ -80,7 +79,7 @@ func webClients(from time.Duration) []model.Scripted {
 	return all
 }
 
-// rpcClients each provide an instance over gRPC, one at each node. Pinned ones know no other node.
+// rpcClients returns one gRPC client per node, each with an instance. Pinned clients do not fail over.
 func rpcClients(name string, pinned bool, from time.Duration) []model.Scripted {
 	var all []model.Scripted
 	for node := 1; node <= nodes; node++ {
@@ -93,11 +92,10 @@ func rpcClients(name string, pinned bool, from time.Duration) []model.Scripted {
 	return all
 }
 
-// span is a time in which something is done.
+// span is an interval of true time.
 type span struct{ from, until time.Duration }
 
-// writers register a persistent instance after the other: one writer for each owner of its instances and each node that
-// it asks.
+// writers returns a client for each pair of owner and entry node. Each keeps registering new persistent instances.
 func writers(every time.Duration, when ...span) []model.Scripted {
 	var all []model.Scripted
 	for owner := 1; owner <= nodes; owner++ {

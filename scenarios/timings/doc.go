@@ -1,10 +1,10 @@
-// Package timings repeats, on a stage, the experiments in which the pace of a real Nacos cluster was measured: how soon
-// a registration is seen elsewhere, how soon a dead leader is replaced, what a cut does while it lasts and when it
-// heals. Each is a scenario whose clients follow a script, and a function that reads from the run's folder just what
-// was measured: from when to when, at which nodes, by polling as often. Measured holds the samples of the real cluster,
-// and Table puts both beside each other, with the reasons where they differ.
+// Package timings repeats experiments that timed a real Nacos cluster: how soon a registration is visible, how soon a
+// dead leader is replaced, and what a cut does before and after it heals.
 //
-// Its place in the house: beside the catalog of package scenarios, whose stages play it; cmd/muster runs it and package
-// reports shows it. It must not know stages, and judges nothing: what is right of a registry is for checkers to say,
-// not how long it takes.
+// An [Experiment] is a scenario with scripted clients, and a function that measures the run folder as the real cluster
+// was measured: same intervals, nodes and polling rate. [Table] compares the results and gives the reasons for
+// differences.
+//
+// cmd/muster runs the experiments and package reports shows them. This package must not import a stage, and gives no
+// verdicts.
 package timings

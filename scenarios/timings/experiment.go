@@ -12,27 +12,26 @@ import (
 
 // Experiment is a scenario that is run to be timed.
 type Experiment struct {
-	// Name of the experiment and of its scenario.
+	// Name is also the name of its scenario.
 	Name string
 	// Claim says what it times.
 	Claim string
-	// Profile of the nodes.
+	// Profile is the nodes' profile.
 	Profile scenarios.Profile
-	// scenario is what happens if the faults strike, and the clients begin, so much later than in other runs.
+	// scenario returns the scenario with its schedule delayed by shift.
 	scenario func(shift time.Duration) scenarios.Scenario
 	// measure reads the figures of a run.
 	measure func(*observed, *meter)
 }
 
-// shiftLimit and shiftStep: runs of neighbouring seeds are shifted against the timers that nodes start with, some of
-// which come every 5 s.
+// Consecutive seeds shift the schedule by shiftStep, modulo shiftLimit, which is the period of some node timers.
 const (
 	shiftLimit = 5 * time.Second
 	shiftStep  = 1618 * time.Millisecond
 )
 
-// Scenario returns what is played with a seed. The whole script is shifted by it, so that faults meet the nodes' timers
-// in different places.
+// Scenario returns the scenario for a seed. The seed shifts the schedule, so that faults meet the nodes' timers at
+// different phases.
 func (e Experiment) Scenario(seed uint64) scenarios.Scenario {
 	s := e.scenario(time.Duration(seed%1000) * shiftStep % shiftLimit)
 	s.Name, s.Claim, s.Command, s.Profiles = e.Name, e.Claim, "timings", []scenarios.Profile{e.Profile}
@@ -44,10 +43,10 @@ func (e Experiment) Scenario(seed uint64) scenarios.Scenario {
 	return s
 }
 
-// nodes of every experiment, as of the clusters that were measured.
+// nodes is the cluster size, as in the real measurements.
 const nodes = 3
 
-// Measure reads what a run of the experiment came to.
+// Measure returns the samples of one run. It fails if the run was interrupted or a fault was skipped.
 func (e Experiment) Measure(folder run.Folder) (map[timing.Key]timing.Samples, error) {
 	seen, err := observe(folder)
 	if err != nil {
@@ -58,12 +57,12 @@ func (e Experiment) Measure(folder run.Folder) (map[timing.Key]timing.Samples, e
 	return m.samples, nil
 }
 
-// Catalog lists all experiments.
+// Catalog returns all experiments.
 func Catalog() []Experiment {
 	return slices.Concat(
 		[]Experiment{visibility(), expiry(), killLeader()},
 		isolations(), links(),
-		[]Experiment{pause(), restartOne(), restartAll()}, pushes(), older(),
+		[]Experiment{pause(), restartOne(), restartAll()}, pushes(), nacos1Experiments(),
 	)
 }
 
@@ -73,16 +72,16 @@ type meter struct {
 	samples    map[timing.Key]timing.Samples
 }
 
-// lag is how long after a moment something happened, if it did.
+// lag is the time until an event, if it came.
 type lag struct {
 	after time.Duration
 	came  bool
 }
 
-// and returns how long after the moment both had happened, if both did.
+// and returns the time until both events.
 func (l lag) and(other lag) lag { return lag{max(l.after, other.after), l.came && other.came} }
 
-// took notes how long something took; if it did not happen, that.
+// took records a lag in seconds, or that the event never came.
 func (m *meter) took(quantity, at string, l lag) {
 	if l.came {
 		m.counted(quantity, at, float64(l.after.Round(time.Millisecond))/float64(time.Second))

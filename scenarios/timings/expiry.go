@@ -10,11 +10,11 @@ import (
 
 const (
 	expiryPoll = 100 * time.Millisecond
-	// expiredWithin is how long is looked: 30 s of silence, 5 s between two checks, and the way to other nodes.
+	// expiredWithin is how long to observe: 30 s of silence, 5 s between checks, and replication.
 	expiredWithin = 45 * time.Second
 )
 
-// expiry is of clients that fall silent.
+// expiry times the expiry of silent clients.
 func expiry() Experiment {
 	return Experiment{
 		Name: "expiry", Profile: scenarios.Nacos2,
@@ -29,7 +29,7 @@ func expiryScenario(shift time.Duration) scenarios.Scenario {
 	end := time.Duration(0)
 	for node := 1; node <= nodes; node++ {
 		for i := range 2 {
-			// Moments that the nodes' checks, every 5 s, and the connections' own timers meet at all their phases.
+			// Spread the times over the phases of the 5 s check and the connection timers.
 			at := from + time.Duration(2*node+i)*730*time.Millisecond
 			silent := at + 20*time.Second + time.Duration(2*node+i)*410*time.Millisecond
 			end = max(end, silent+expiredWithin)

@@ -8,10 +8,10 @@ import (
 	"muster/scenarios"
 )
 
-// lateAfter is how long after a fault new clients come.
+// lateAfter is how long after a fault new clients register.
 const lateAfter = 5 * time.Second
 
-// isolations returns those of one node from both others.
+// isolations returns the experiments that isolate one node.
 func isolations() []Experiment {
 	return []Experiment{
 		isolation("isolate-leader-20s", "What a cut of the leader from both other nodes does in 20 s, and after it.",
@@ -23,20 +23,20 @@ func isolations() []Experiment {
 		isolation("isolate-follower-60s", "The same for 60 s.", scenarios.Follower, 60*time.Second),
 		{
 			Name: "isolate-leader-20s-soon-after-60s", Profile: scenarios.Nacos2,
-			Claim:    "Whether a majority finds a leader if the leader is cut off 22 s after a cut of the leader before it had healed.",
+			Claim: "Whether a majority finds a leader if the leader is cut off 22 s after a cut of the leader " +
+				"before it had healed.",
 			scenario: isolatedAgain, measure: measureIsolatedAgain,
 		},
 	}
 }
 
-// afterHeal returns how long is watched after a heal: TCP waits up to as long as a cut lasted until it sends again what
-// the cut swallowed.
+// afterHeal returns how long to observe after a heal. TCP's retransmission backoff can be as long as the cut.
 func afterHeal(cut time.Duration) time.Duration { return cut + 15*time.Second }
 
-// writeFor is for how long after a cut and after a heal is written: longer only makes lists long.
+// writeFor is how long clients write after a cut or heal. More would only lengthen the lists.
 const writeFor = 25 * time.Second
 
-// readAfter is how long after the last write lists are still read: what was written then must have come everywhere.
+// readAfter is how long polling continues after the last write, so that it reaches every node.
 const readAfter = 8 * time.Second
 
 func isolation(name, claim string, whom scenarios.Role, length time.Duration) Experiment {
@@ -66,7 +66,7 @@ func isolationLoad(cut, end time.Duration, writes ...span) model.Load {
 // latePrefix begins the names of clients that come during a fault.
 const latePrefix = "late-"
 
-// late are clients that come 5 s after a fault, all at once.
+// late renames clients and makes them all register lateAfter a fault.
 func late(clients []model.Scripted, fault time.Duration) []model.Scripted {
 	for i := range clients {
 		clients[i].Name = latePrefix + clients[i].Name
@@ -78,7 +78,7 @@ func late(clients []model.Scripted, fault time.Duration) []model.Scripted {
 // isLate reports whether a client comes during a fault.
 func isLate(c model.Scripted) bool { return strings.HasPrefix(c.Name, latePrefix) }
 
-// cutOff returns when and for whom a cut begins, and when it is over; number counts the plan's strikes from 0.
+// cutOff returns the target, start and end of the strike at an index.
 func (o *observed) cutOff(number int) (node string, cut, heal time.Duration) {
 	strike := o.strikes[number]
 	return strike.Machines[0], strike.At, strike.Until
@@ -133,7 +133,7 @@ func side(isolated bool) string {
 	return "majority"
 }
 
-// measureSuccession is about a leader that is gone: who knows the next one when, and who can write again when.
+// measureSuccession times the loss of a leader: when each survivor knows the next, and when writes succeed again.
 func measureSuccession(o *observed, m *meter, gone string, from, until time.Duration) {
 	survivors := o.others(gone)
 	next := ""
@@ -162,7 +162,7 @@ func measureSuccession(o *observed, m *meter, gone string, from, until time.Dura
 	}
 }
 
-// measureHeal is about when lists are complete after a heal, at each node and at all. at names a node's part.
+// measureHeal times how soon lists are complete after a heal, per node and overall. at labels a node.
 func measureHeal(o *observed, m *meter, service, name string, heal, end time.Duration, at func(node string) string) {
 	wanted := o.instances(service)
 	last := lag{came: true}
@@ -174,7 +174,7 @@ func measureHeal(o *observed, m *meter, service, name string, heal, end time.Dur
 	m.took("after the heal: "+name+" identical", "all", last)
 }
 
-// measureDuring is about what is listed while a node is isolated, by who owns an instance and through whom it beats.
+// measureDuring times changes of the lists during an isolation, by each instance's owner and entry node.
 func measureDuring(o *observed, m *meter, isolated string, cut, heal time.Duration) {
 	for _, c := range o.clients(webService) {
 		class, instance := classOf(c, isolated), o.instanceOf(c.Name)
@@ -200,7 +200,7 @@ func lateClassOf(c model.Scripted, isolated string) string {
 	return "new through " + side(scenarios.NodeName(c.Node) == isolated) + ", " + owner
 }
 
-// classOf returns where the owner of an instance is, and the node that it beats through.
+// classOf labels an instance by the sides of its owner and its entry node.
 func classOf(c model.Scripted, isolated string) string {
 	owner, through := scenarios.NodeName(c.Owner), scenarios.NodeName(c.Node)
 	switch {
@@ -216,8 +216,7 @@ func classOf(c model.Scripted, isolated string) string {
 	return "owner in majority, beats through the third"
 }
 
-// measureHarm counts the HTTP instances that a node listed as healthy when a cut healed, and some time afterwards did
-// not list, or listed as unhealthy, though their clients beat on.
+// measureHarm counts the beating HTTP instances that were healthy at the heal and later missing or unhealthy.
 func measureHarm(o *observed, m *meter, heal, end time.Duration) {
 	count := func(harmed func(instance string) func(look) bool) float64 {
 		found := map[string]bool{}
@@ -235,15 +234,15 @@ func measureHarm(o *observed, m *meter, heal, end time.Duration) {
 	m.counted("after the heal: living HTTP instances turned unhealthy", "any node", count(unhealthy))
 }
 
-// countOutcomes is about what became of persistent writes, by the lists of those nodes that live.
+// countOutcomes records the fate of persistent writes at the living nodes.
 func countOutcomes(o *observed, m *meter, living []string) {
 	refused, missing := o.outcomes(living)
 	m.counted("refused writes that are listed in the end", "all nodes", float64(refused))
 	m.counted("acknowledged writes missing in the end", "all nodes", float64(missing))
 }
 
-// betweenCuts is how long after the heal of a cut of 60 s the next one comes. What TCP could not send in the first is
-// sent again 42 s after its heal at the earliest, when the second is over.
+// betweenCuts is the time from the heal of a 60 s cut to the next cut. TCP retransmits the first cut's data no sooner
+// than 42 s after its heal, when the second is over.
 const betweenCuts = 22 * time.Second
 
 func isolatedAgain(shift time.Duration) scenarios.Scenario {

@@ -9,16 +9,16 @@ import (
 
 const (
 	faultPoll = 200 * time.Millisecond
-	// deadFor is how long the killed leader stays dead: until its peers have purged its clients, 180 s after they heard
-	// of them last.
+	// deadFor is long enough for peers to purge the dead leader's clients, which takes 180 s.
 	deadFor = 200 * time.Second
 )
 
-// killLeader returns the end of the leader's process, without a word.
+// killLeader times the recovery after the leader is killed.
 func killLeader() Experiment {
 	return Experiment{
 		Name: "kill-leader", Profile: scenarios.Nacos2,
-		Claim:    "Who leads and who can write after the leader was killed, and what becomes of the instances that it answered for.",
+		Claim: "Who leads and who can write after the leader was killed, " +
+			"and what becomes of the instances that it answered for.",
 		scenario: killScenario, measure: measureKill,
 	}
 }
@@ -77,8 +77,7 @@ func measureKill(o *observed, m *meter) {
 	countOutcomes(o, m, survivors)
 }
 
-// registeredAgain returns how long after a moment a client first had an answer of success to a registration that it
-// sent since.
+// registeredAgain returns the time until a client's first successful registration sent after from.
 func (o *observed) registeredAgain(client string, from time.Duration) lag {
 	for _, op := range o.registrations(client) {
 		if op.Invoked.T > from && op.Completed.Phase == model.OK {

@@ -1,7 +1,6 @@
 package timings
 
 import (
-	"slices"
 	"time"
 
 	"muster/model"
@@ -11,7 +10,7 @@ import (
 // linkCutFor is how long a link between two nodes is cut.
 const linkCutFor = time.Minute
 
-// links are cuts between two nodes, the third of which sees both.
+// links returns the experiments that cut two nodes apart while the third reaches both.
 func links() []Experiment {
 	one := scenarios.Cut(scenarios.Node(1), scenarios.Node(2))
 	both := scenarios.Partition(scenarios.Side(scenarios.Node(1)), scenarios.Side(scenarios.Node(2)))
@@ -40,7 +39,7 @@ func link(name, claim string, cut scenarios.Fault) Experiment {
 	}
 }
 
-// The parts that nodes have in a cut of a link.
+// Labels of the nodes in a cut of one link.
 const (
 	cutEnd    = "cut end"
 	thirdNode = "third node"
@@ -88,15 +87,11 @@ func measureLink(o *observed, m *meter) {
 	countOutcomes(o, m, o.nodes)
 }
 
-// measureIdentical is about when all nodes list the same persistent instances after a heal, and go on to.
+// measureIdentical times how soon after a heal all nodes list the same persistent instances for good.
 func measureIdentical(o *observed, m *meter, heal time.Duration) {
 	var wanted []string
 	for _, node := range o.nodes {
-		for _, instance := range o.listedAt(place{durableService, node}, o.end) {
-			if !slices.Contains(wanted, instance) {
-				wanted = append(wanted, instance)
-			}
-		}
+		wanted = append(wanted, o.listedAt(place{durableService, node}, o.end)...)
 	}
 	last := lag{came: true}
 	for _, node := range o.nodes {
@@ -105,10 +100,10 @@ func measureIdentical(o *observed, m *meter, heal time.Duration) {
 	m.took("after the heal: persistent instances identical", "all", last)
 }
 
-// pausedFor is how long a node stands still.
+// pausedFor is how long a node is suspended.
 const pausedFor = 30 * time.Second
 
-// pause is of a node's process, which then goes on.
+// pause times the effects of suspending and resuming a node.
 func pause() Experiment {
 	return Experiment{
 		Name: "pause", Profile: scenarios.Nacos2,
@@ -182,8 +177,8 @@ func (o *observed) missingInPushes(at place, from, until time.Duration) (missing
 	return missing
 }
 
-// pausedClass returns which of an instance's owner and the node that it beats through is paused; "" for what was not
-// measured.
+// pausedClass labels an instance by whether its owner and its entry node are paused. It returns "" for a case that was
+// not measured.
 func pausedClass(c model.Scripted, paused string) string {
 	owner, through := scenarios.NodeName(c.Owner), scenarios.NodeName(c.Node)
 	switch {

@@ -9,27 +9,27 @@ import (
 	"muster/scenarios"
 )
 
-// perOwner is how many services of each owner the experiments with Nacos 1.x have: there, services have owners, not
-// instances.
+// perOwner is the number of services per owner. In Nacos 1.x nodes own services, not instances.
 const perOwner = 3
 
-// older returns the experiments with Nacos 1.x.
-func older() []Experiment {
+// nacos1Experiments returns the experiments with Nacos 1.x.
+func nacos1Experiments() []Experiment {
 	return []Experiment{
 		{
 			Name: "nacos1-visibility", Profile: scenarios.Nacos1,
 			Claim:    "How soon nodes like those of 1.x list a registration, and its end.",
-			scenario: olderVisibility, measure: measureOlderVisibility,
+			scenario: nacos1Visibility, measure: measureNacos1Visibility,
 		},
 		{
 			Name: "nacos1-expiry", Profile: scenarios.Nacos1,
 			Claim:    "When nodes like those of 1.x take a client without beats for unhealthy, and for gone.",
-			scenario: olderExpiry, measure: measureOlderExpiry,
+			scenario: nacos1Expiry, measure: measureNacos1Expiry,
 		},
 		{
 			Name: "nacos1-kill-leader", Profile: scenarios.Nacos1,
-			Claim:    "What becomes of instances that beat on when the leader, which answered for them, is killed, and when it comes back.",
-			scenario: olderKill, measure: measureOlderKill,
+			Claim: "What becomes of instances that beat on when the leader, which answered for them, is killed, " +
+				"and when it comes back.",
+			scenario: nacos1Kill, measure: measureNacos1Kill,
 		},
 	}
 }
@@ -50,7 +50,7 @@ func ownedService(kind string, owner, number int) string {
 type owned struct {
 	service      string
 	owner, other int
-	// place in the order of all.
+	// place is its index among all services.
 	place int
 }
 
@@ -64,18 +64,18 @@ func ownedServices(kind string) []owned {
 	return all
 }
 
-// ownerPart names nodes by whether they own a service.
+// ownerPart labels nodes by whether they own a service.
 func ownerPart(owner int, own string) func(string) string {
 	return parts("other node", map[string]string{scenarios.NodeName(owner): own})
 }
 
 const (
-	// olderStep is the time between the steps of one service: what goes from node to node takes 2 s and more.
-	olderStep = 6 * time.Second
-	olderPoll = 40 * time.Millisecond
+	// nacos1Step is the time between the steps of one service. Replication takes 2 s or more.
+	nacos1Step = 6 * time.Second
+	nacos1Poll = 40 * time.Millisecond
 )
 
-func olderVisibility(shift time.Duration) scenarios.Scenario {
+func nacos1Visibility(shift time.Duration) scenarios.Scenario {
 	from := strikeAt/2 + shift
 	var clients []model.Scripted
 	for _, kind := range []string{webService, durableService} {
@@ -91,20 +91,20 @@ func olderVisibility(shift time.Duration) scenarios.Scenario {
 			if ephemeral {
 				second := first
 				second.Name, second.Node = s.service+"-second", s.other
-				second.Deeds = []model.Deed{{At: at + olderStep, Do: model.Register}}
+				second.Deeds = []model.Deed{{At: at + nacos1Step, Do: model.Register}}
 				clients[len(clients)-1].Deeds = append(clients[len(clients)-1].Deeds, model.Deed{
-					At: at + 2*olderStep, Do: model.Deregister,
+					At: at + 2*nacos1Step, Do: model.Deregister,
 				})
 				clients = append(clients, second)
-				until = at + 2*olderStep + visibleWithin
+				until = at + 2*nacos1Step + visibleWithin
 			}
-			clients = append(clients, polls(s.service, ephemeral, olderPoll, at-100*time.Millisecond, until)...)
+			clients = append(clients, polls(s.service, ephemeral, nacos1Poll, at-100*time.Millisecond, until)...)
 		}
 	}
-	return scenario(load(clients), from+4*olderStep)
+	return scenario(load(clients), from+4*nacos1Step)
 }
 
-func measureOlderVisibility(o *observed, m *meter) {
+func measureNacos1Visibility(o *observed, m *meter) {
 	step := func(quantity string, s owned, own, client string, call model.Call, shows func(string) func(look) bool) {
 		op := o.calls(client, call)[0]
 		name := ownerPart(s.owner, own)
@@ -125,14 +125,14 @@ func measureOlderVisibility(o *observed, m *meter) {
 	}
 }
 
-func olderExpiry(shift time.Duration) scenarios.Scenario {
+func nacos1Expiry(shift time.Duration) scenarios.Scenario {
 	from := registerFrom + shift + 5*time.Second
 	var clients []model.Scripted
 	end := from + 60*time.Second
 	for _, s := range ownedServices(webService) {
 		at := from + time.Duration(s.place)*610*time.Millisecond
-		// The checks of a service are counted from its creation, by another client; from there the registration meets
-		// all their phases.
+		// A service's checks are timed from its creation. Another client creates it, so that the registrations meet all
+		// phases.
 		clients = append(clients, model.Scripted{
 			Name: s.service + "-creator", Node: s.owner, Number: 1, Service: s.service, Ephemeral: true,
 			Deeds: []model.Deed{{At: at - time.Duration(s.place+1)*510*time.Millisecond, Do: model.Register}},
@@ -145,12 +145,12 @@ func olderExpiry(shift time.Duration) scenarios.Scenario {
 	return scenario(load(clients), end)
 }
 
-func measureOlderExpiry(o *observed, m *meter) {
+func measureNacos1Expiry(o *observed, m *meter) {
 	for _, s := range ownedServices(webService) {
 		client := s.service + "-client"
 		last, instance, name := o.lastSign(client), o.instanceOf(client), ownerPart(s.owner, "own node")
 		for _, node := range o.nodes {
-			// Nobody looks before 12 s have passed; what is not listed then has never come.
+			// Polling starts long after the registration, so an absence is no replication delay.
 			m.took("HTTP beats stop unhealthy", name(node),
 				o.first(place{s.service, node}, last, o.end, unhealthy(instance)))
 			m.took("HTTP beats stop removed", name(node),
@@ -159,17 +159,17 @@ func measureOlderExpiry(o *observed, m *meter) {
 	}
 }
 
-// The leader is killed as long after the registrations as in the measurement, and comes back when all is quiet.
+// The kill follows the registrations as in the real measurement. The leader returns after the cluster has settled.
 const (
-	olderKillAfter  = 35 * time.Second
-	olderDeadFor    = 35 * time.Second
-	olderBackLooked = 45 * time.Second
+	nacos1KillAfter  = 35 * time.Second
+	nacos1DeadFor    = 35 * time.Second
+	nacos1BackLooked = 45 * time.Second
 )
 
-func olderKill(shift time.Duration) scenarios.Scenario {
-	kill := registerFrom + olderKillAfter + shift
-	back := kill + olderDeadFor
-	end := back + olderBackLooked
+func nacos1Kill(shift time.Duration) scenarios.Scenario {
+	kill := registerFrom + nacos1KillAfter + shift
+	back := kill + nacos1DeadFor
+	end := back + nacos1BackLooked
 	var clients []model.Scripted
 	for _, s := range ownedServices(webService) {
 		// Through a node that lives, whoever else is killed.
@@ -189,7 +189,7 @@ func olderKill(shift time.Duration) scenarios.Scenario {
 		scenarios.At(kill, scenarios.Kill(scenarios.Leader)), scenarios.At(back, scenarios.Restart(scenarios.Victims)))
 }
 
-func measureOlderKill(o *observed, m *meter) {
+func measureNacos1Kill(o *observed, m *meter) {
 	dead, killed, back := o.strikes[0].Machines[0], o.strikes[0].At, o.strikes[0].Until
 	survivors := o.others(dead)
 	for _, node := range survivors {
@@ -213,7 +213,7 @@ func measureOlderKill(o *observed, m *meter) {
 	measureReturn(o, m, dead, back)
 }
 
-// measureReturn is about a node that is back: what it lists, and what the others think of it, from its first answer on.
+// measureReturn times a restarted node's lists and its peers' view of it, from its first answer.
 func measureReturn(o *observed, m *meter, node string, back time.Duration) {
 	answered, ok := o.answered(node, back)
 	whole := time.Duration(0)
@@ -239,8 +239,8 @@ func measureReturn(o *observed, m *meter, node string, back time.Duration) {
 	m.counted("after the return: beating instances removed", "returned node", float64(missing))
 }
 
-// missing counts the instances of a node's services that another listed at first and then not, though their clients
-// beat on, and says when it did not list one for the first and for the last time.
+// missing counts the instances in owner's services that node failed to list at least once. It also returns the first
+// and last such time, relative to from.
 func (o *observed) missing(node, owner string, from, until time.Duration) (instances int, first, last time.Duration) {
 	for _, s := range ownedServices(webService) {
 		if scenarios.NodeName(s.owner) != owner {
@@ -265,7 +265,7 @@ func (o *observed) missing(node, owner string, from, until time.Duration) (insta
 	return instances, first, last
 }
 
-// lastBeatFailed returns how long after a moment a beat last failed at some nodes.
+// lastBeatFailed returns the time until the last failed beat at the given nodes.
 func (o *observed) lastBeatFailed(at []string, from, until time.Duration) (l lag) {
 	for _, op := range o.operations {
 		if op.Invoked.Call == model.Beat && op.Completed.Phase != model.OK && slices.Contains(at, op.Invoked.Node) &&

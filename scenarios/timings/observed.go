@@ -13,7 +13,7 @@ import (
 	"muster/scenarios"
 )
 
-// observed is a run as those saw it who measured.
+// observed is a run, indexed for measuring.
 type observed struct {
 	strikes    []run.Strike
 	operations []model.Operation
@@ -22,13 +22,13 @@ type observed struct {
 	pushes  []model.Record
 	events  []run.NodeEvent
 	scripts map[string]model.Scripted
-	// looks at each service of each node, in the order of time.
+	// looks holds the polls of each service at each node, sorted by time.
 	looks map[place][]look
-	// names of nodes by their address.
+	// names maps addresses to node names.
 	names map[string]string
 	nodes []string
 	end   time.Duration
-	// silent says when clients fell silent.
+	// silent holds when each client fell silent.
 	silent map[string]time.Duration
 }
 
@@ -40,10 +40,10 @@ type caller struct {
 
 type place struct{ service, node string }
 
-// look is what a node listed once.
+// look is the result of one poll.
 type look struct {
 	asked, told time.Duration
-	// healthy says of each listed instance whether it is.
+	// healthy has an entry for each listed instance.
 	healthy map[string]bool
 }
 
@@ -123,11 +123,11 @@ func (o *observed) look() {
 		o.looks[at] = append(o.looks[at], seen)
 	}
 	for _, looks := range o.looks {
-		slices.SortStableFunc(looks, func(a, b look) int { return int(a.told - b.told) })
+		slices.SortStableFunc(looks, func(a, b look) int { return cmp.Compare(a.told, b.told) })
 	}
 }
 
-// within returns the looks that were asked for and told in a time.
+// within returns the polls requested and answered in [from, until].
 func (o *observed) within(at place, from, until time.Duration) []look {
 	looks := o.looks[at]
 	begin, _ := slices.BinarySearchFunc(looks, from, func(l look, from time.Duration) int {
@@ -145,7 +145,7 @@ func (o *observed) within(at place, from, until time.Duration) []look {
 	return found
 }
 
-// answered returns when a node first answered somebody who looked, since a moment.
+// answered returns when a node first answered a poll requested at or after since.
 func (o *observed) answered(node string, since time.Duration) (moment time.Duration, ok bool) {
 	for at, looks := range o.looks {
 		if at.node != node {
@@ -160,7 +160,7 @@ func (o *observed) answered(node string, since time.Duration) (moment time.Durat
 	return moment, ok
 }
 
-// first returns how long after a moment a look first showed something, if it did before another.
+// first returns the time until the first poll in [from, until] that matches shows.
 func (o *observed) first(at place, from, until time.Duration, shows func(look) bool) lag {
 	for _, l := range o.within(at, from, until) {
 		if shows(l) {
@@ -170,7 +170,7 @@ func (o *observed) first(at place, from, until time.Duration, shows func(look) b
 	return lag{}
 }
 
-// Things that a look may show of an instance.
+// listed, unlisted and unhealthy match polls by what they show of an instance.
 func listed(instance string) func(look) bool {
 	return func(l look) bool { _, there := l.healthy[instance]; return there }
 }
@@ -183,8 +183,7 @@ func unhealthy(instance string) func(look) bool {
 	return func(l look) bool { healthy, there := l.healthy[instance]; return there && !healthy }
 }
 
-// told returns how long after a moment a push first showed something to a subscriber at a node, if one did before
-// another.
+// told returns the time until the first push in [from, until] that matches shows.
 func (o *observed) told(at place, from, until time.Duration, shows func(model.Record) bool) lag {
 	for _, push := range o.pushes {
 		if push.Node == at.node && push.Service.Name == at.service && push.T >= from && push.T <= until && shows(push) {
@@ -205,8 +204,7 @@ func without(instance string) func(model.Record) bool {
 	return func(push model.Record) bool { return !listing(instance)(push) }
 }
 
-// settled returns how long after a moment a look first showed something that all later ones showed, too; 0 if all did
-// from the start.
+// settled returns the time until all further polls match shows. It is 0 if they all do.
 func (o *observed) settled(at place, from, until time.Duration, shows func(look) bool) lag {
 	looks := o.within(at, from, until)
 	last := -1
@@ -231,16 +229,15 @@ func all(instances []string) func(look) bool {
 	}
 }
 
-// allListed matches looks that show all instances, healthy or not. Nobody answers at the addresses of persistent ones,
-// so that the nodes' probes find them unhealthy after a while.
+// allListed matches polls that list all instances, healthy or not. Persistent instances have no server here, so they
+// turn unhealthy.
 func allListed(instances []string) func(look) bool {
 	return func(l look) bool {
 		return !slices.ContainsFunc(instances, func(i string) bool { return !listed(i)(l) })
 	}
 }
 
-// healthyAt returns the instances that a node listed as healthy when it was last asked before a moment, listedAt all
-// that it listed.
+// healthyAt returns the healthy instances in the last poll before a moment. listedAt returns all of them.
 func (o *observed) healthyAt(at place, moment time.Duration) []string {
 	return o.lastListed(at, moment, func(healthy bool) bool { return healthy })
 }
@@ -264,7 +261,7 @@ func (o *observed) lastListed(at place, moment time.Duration, counts func(health
 	return instances
 }
 
-// registrations returns a client's, in the order in which it sent them.
+// registrations returns a client's registrations in the order sent.
 func (o *observed) registrations(client string) []model.Operation {
 	return o.calls(client, model.Register)
 }
@@ -281,7 +278,7 @@ func (o *observed) instanceOf(client string) string {
 	return ""
 }
 
-// clients returns the scripted ones of a service that register, in the order of their names.
+// clients returns the clients that register in a service, sorted by name.
 func (o *observed) clients(service string) []model.Scripted {
 	var found []model.Scripted
 	for _, s := range o.scripts {
@@ -301,7 +298,7 @@ func (o *observed) instances(service string) []string {
 	return all
 }
 
-// led returns the node that led at a moment, by what nodes said of it in the highest term; "" if none did.
+// led returns the leader of the highest term logged by a moment, or "".
 func (o *observed) led(moment time.Duration) string {
 	leader, term := "", 0.0
 	for _, e := range o.events {
@@ -312,7 +309,7 @@ func (o *observed) led(moment time.Duration) string {
 	return leader
 }
 
-// successor returns the first leader that a node named after another one, and how long after a moment.
+// successor returns the first leader other than before that a node logged, and the time until then.
 func (o *observed) successor(node, before string, from, until time.Duration) (leader string, l lag) {
 	for _, e := range o.events {
 		named := o.names[e.Text("leader")]
@@ -324,13 +321,13 @@ func (o *observed) successor(node, before string, from, until time.Duration) (le
 	return "", lag{}
 }
 
-// knew returns how long after a moment a node first named another leader than the one before.
+// knew returns the lag of successor.
 func (o *observed) knew(node, before string, from, until time.Duration) lag {
 	_, l := o.successor(node, before, from, until)
 	return l
 }
 
-// saw returns how long after a moment a node first took a peer for UP, SUSPICIOUS or DOWN.
+// saw returns the time until a node logged a peer's state as UP, SUSPICIOUS or DOWN.
 func (o *observed) saw(node, peer, state string, from, until time.Duration) lag {
 	for _, e := range o.events {
 		if e.Name == run.EventMemberState && e.Machine == node && o.names[e.Text("member")] == peer &&
@@ -341,7 +338,7 @@ func (o *observed) saw(node, peer, state string, from, until time.Duration) lag 
 	return lag{}
 }
 
-// wrote returns how long after a moment a writer first had an answer of success to a write that it sent since.
+// wrote returns the time until a client's first acknowledged write sent at or after from.
 func (o *observed) wrote(client string, from, until time.Duration) lag {
 	first, ok := time.Duration(0), false
 	for _, op := range o.registrations(client) {
@@ -353,8 +350,8 @@ func (o *observed) wrote(client string, from, until time.Duration) lag {
 	return lag{first - from, ok}
 }
 
-// outcomes counts, of all persistent writes, those that were refused or got no answer and are listed by some nodes in
-// the end, and those that were acknowledged and are missing at one of them.
+// outcomes counts the unacknowledged persistent writes that all living nodes list in the end, and the acknowledged ones
+// that any of them lacks.
 func (o *observed) outcomes(living []string) (refusedListed, acknowledgedMissing int) {
 	for _, s := range o.clients(durableService) {
 		for _, op := range o.registrations(s.Name) {
@@ -377,7 +374,7 @@ func (o *observed) outcomes(living []string) (refusedListed, acknowledgedMissing
 	return refusedListed, acknowledgedMissing
 }
 
-// others returns the nodes without some.
+// others returns all nodes but the given ones.
 func (o *observed) others(without ...string) []string {
 	return slices.DeleteFunc(slices.Clone(o.nodes), func(node string) bool { return slices.Contains(without, node) })
 }

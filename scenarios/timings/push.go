@@ -9,14 +9,14 @@ import (
 )
 
 const (
-	// subscribedBefore a registration its subscribers subscribe: the list that they ask for a second time, a second
-	// later, has come, and the next one is far.
+	// subscribedBefore is how early subscribers start. Their second poll, after 1 s, is then over, and the next is far
+	// off.
 	subscribedBefore = 3 * time.Second
 	// pushedWithin is how long a push may take.
 	pushedWithin = 5 * time.Second
 )
 
-// pushes are of datagrams to subscribers of 1.x.
+// pushes returns the experiments on UDP pushes.
 func pushes() []Experiment {
 	return []Experiment{
 		{

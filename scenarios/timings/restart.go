@@ -11,15 +11,16 @@ const (
 	// deadBeforeRestart is how long a node is down: about as long as the measured ones took to start, and long enough
 	// to be DOWN.
 	deadBeforeRestart = 20 * time.Second
-	// restartLooked is how long is looked after the start: a node whose start is slow begins to report after a minute.
+	// restartLooked is how long to observe after a start. A slow node begins to report after a minute.
 	restartLooked = 75 * time.Second
 )
 
-// restartOne is of one node among others that stay.
+// restartOne times the restart of one follower.
 func restartOne() Experiment {
 	return Experiment{
 		Name: "restart-one", Profile: scenarios.Nacos2,
-		Claim: "What a follower that was killed lists when it has started again, and what its start does to the instances of others.",
+		Claim: "What a follower that was killed lists when it has started again, " +
+			"and what its start does to the instances of others.",
 		scenario: func(shift time.Duration) scenarios.Scenario {
 			kill := strikeAt + shift
 			start := kill + deadBeforeRestart
@@ -64,7 +65,7 @@ func measureRestartOne(o *observed, m *meter) {
 	}
 }
 
-// complete is one kind of instances, and what shows all of them.
+// complete holds the test for a complete list of one kind of instance.
 type complete struct {
 	service, name string
 	shown         func(look) bool
@@ -80,24 +81,25 @@ func restarted(o *observed, killed time.Duration) []complete {
 	}
 }
 
-// firstAnswers is about how long after a node's first answer it lists all of a kind, and goes on to.
+// firstAnswers records the time from a node's first answer until it lists all instances of a kind for good.
 func (m *meter) firstAnswers(o *observed, kind complete, node string, started time.Duration) {
 	answered, ok := o.answered(node, started)
 	if !ok {
 		m.took("from the first answer: "+kind.name+" complete", "restarted", lag{})
 		return
 	}
-	// It may have begun to answer right after it was last asked in vain.
+	// It may have been ready right after the previous poll.
 	from := answered - faultPoll
 	l := o.settled(place{kind.service, node}, from, o.end, kind.shown)
 	m.took("from the first answer: "+kind.name+" complete", "restarted", lag{max(0, l.after-faultPoll), l.came})
 }
 
-// restartAll is of all three nodes at once.
+// restartAll times the restart of all nodes at once.
 func restartAll() Experiment {
 	return Experiment{
 		Name: "restart-all", Profile: scenarios.Nacos2,
-		Claim: "What each node lists and pushes, and when all of it, after all three were killed and started again at once.",
+		Claim: "What each node lists and pushes, and when all of it, " +
+			"after all three were killed and started again at once.",
 		scenario: func(shift time.Duration) scenarios.Scenario {
 			kill := strikeAt + shift
 			start := kill + 2*time.Second
@@ -114,7 +116,7 @@ func restartAll() Experiment {
 	}
 }
 
-// subscribed makes clients subscribe the services that they registered in.
+// subscribed makes clients subscribe to their own service.
 func subscribed(clients []model.Scripted) []model.Scripted {
 	for i, c := range clients {
 		clients[i].Deeds = append(c.Deeds, model.Deed{
@@ -142,7 +144,7 @@ func measureRestartAll(o *observed, m *meter) {
 	measurePushes(o, m, started)
 }
 
-// measurePushes is about what subscribers are told after a moment, who knew all instances before.
+// measurePushes measures the pushes that existing subscribers receive after from.
 func measurePushes(o *observed, m *meter, from time.Duration) {
 	wanted := o.instances(rpcService)
 	empty := 0

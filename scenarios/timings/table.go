@@ -11,7 +11,7 @@ import (
 	"muster/model/timing"
 )
 
-// measured is what a real cluster took.
+// measured holds the real cluster's samples and the reasons for differences.
 var measured = read()
 
 //go:embed measured.json
@@ -21,7 +21,7 @@ var measuredFile []byte
 var reasonsFile []byte
 
 type measurements struct {
-	// Source says where, how and on what was measured.
+	// Source describes the measurement's set-up.
 	Source string `json:"source"`
 	Rows   []struct {
 		timing.Key
@@ -31,11 +31,11 @@ type measurements struct {
 	reasons []reason
 }
 
-// reason says why simulated clusters are not as the measured ones.
+// reason explains a difference between simulated and measured rows.
 type reason struct {
 	Because string      `json:"because"`
 	Kind    timing.Kind `json:"kind"`
-	// Of are the rows that it is the reason of: their experiments, quantities and places begin so.
+	// Of selects the rows, by a prefix of each field.
 	Of []timing.Key `json:"of"`
 }
 
@@ -57,10 +57,10 @@ func read() measurements {
 	return m
 }
 
-// Source says where, how and on what the measured samples were taken.
+// Source describes how the real cluster was measured.
 func Source() string { return measured.Source }
 
-// Measured lists what was measured.
+// Measured returns the keys of the real cluster's samples.
 func Measured() []timing.Key {
 	var keys []timing.Key
 	for _, r := range measured.Rows {
@@ -69,8 +69,8 @@ func Measured() []timing.Key {
 	return keys
 }
 
-// Table holds what runs came to against what was measured: experiments in the order of the catalog, in each first what
-// was measured, in the order of the measurements.
+// Table pairs simulated samples with the measured ones. Rows follow the order of Catalog. Within an experiment, the
+// measured quantities come first.
 func Table(simulated map[timing.Key]timing.Samples) []timing.Row {
 	rest := maps.Clone(simulated)
 	ran := map[string]bool{}

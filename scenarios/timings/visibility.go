@@ -1,6 +1,7 @@
 package timings
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -9,19 +10,18 @@ import (
 	"muster/scenarios"
 )
 
-// Steps of the visibility experiment: each service sees a first registration, a second, and the second go again, with
-// time between for every node to know, and for nothing to ride on what is still pending.
+// In the visibility experiment each service gets two registrations and one deregistration. The steps are far enough
+// apart that none shares a pending sync with the one before.
 const (
 	visibilityStep = 6500 * time.Millisecond
 	visibilityPoll = 45 * time.Millisecond
-	// visibleWithin is how long is looked.
+	// visibleWithin is how long to observe after a step.
 	visibleWithin = 3 * time.Second
-	// emptiedBefore is how long before its first step a persistent service is filled; half as long before it is empty
-	// again.
+	// emptiedBefore is how early a persistent service is created. It is emptied halfway to its first step.
 	emptiedBefore = 4 * time.Second
 )
 
-// visibility is without any fault.
+// visibility times the spread of changes without faults.
 func visibility() Experiment {
 	return Experiment{
 		Name: "visibility", Profile: scenarios.Nacos2,
@@ -30,8 +30,7 @@ func visibility() Experiment {
 	}
 }
 
-// script is a pair of clients of one service: what is registered first, and what comes and goes once the service is
-// known.
+// script describes the two clients of a service. The first creates it, and the second registers and deregisters later.
 type script struct {
 	service        string
 	through, owner int
@@ -40,7 +39,7 @@ type script struct {
 	at             time.Duration
 }
 
-// scripts of the visibility experiment. Those of one kind take turns.
+// scripts returns the visibility experiment's scripts, staggered by node.
 func scripts(from time.Duration) []script {
 	var all []script
 	for node := 1; node <= nodes; node++ {
@@ -70,7 +69,7 @@ func visibilityScenario(shift time.Duration) scenarios.Scenario {
 			{At: s.at + visibilityStep, Do: model.Register}, {At: s.at + 2*visibilityStep, Do: model.Deregister},
 		}
 		if !s.ephemeral {
-			// The service is known, and empty: nobody lists what nobody has ever registered.
+			// Create the service first: an unknown one cannot be listed.
 			first.Deeds = []model.Deed{
 				{At: s.at - emptiedBefore, Do: model.Register},
 				{At: s.at - emptiedBefore/2, Do: model.Deregister}, first.Deeds[0],
@@ -90,7 +89,7 @@ func visibilityScenario(shift time.Duration) scenarios.Scenario {
 	return scenario(load(clients, looks), from+8*visibilityStep)
 }
 
-// looksAt are polls at every node, from a little before each step until all is said.
+// looksAt returns the polls at every node around each step.
 func looksAt(s script) []model.Scripted {
 	all := polls(s.service, s.ephemeral, visibilityPoll, s.at-100*time.Millisecond, s.at+visibleWithin)
 	for i := range all {
@@ -104,7 +103,7 @@ func looksAt(s script) []model.Scripted {
 	return all
 }
 
-// subscribers are told of a service over gRPC, one at each node.
+// subscribers returns one gRPC subscriber per node.
 func subscribers(service string, from time.Duration) []model.Scripted {
 	var all []model.Scripted
 	for node := 1; node <= nodes; node++ {
@@ -150,7 +149,7 @@ func measureVisibility(o *observed, m *meter) {
 	}
 }
 
-// naming is how the figures of a script are called.
+// naming holds the labels of a script's figures.
 type naming struct {
 	register, fresh, deregister string
 	place                       func(node string) string
@@ -188,12 +187,7 @@ func visibilityNames(o *observed, s script, moment time.Duration) naming {
 	return n
 }
 
-// parts names nodes by their part, and those without one otherwise.
+// parts returns a function that labels nodes by named, with a default.
 func parts(otherwise string, named map[string]string) func(string) string {
-	return func(node string) string {
-		if part, ok := named[node]; ok {
-			return part
-		}
-		return otherwise
-	}
+	return func(node string) string { return cmp.Or(named[node], otherwise) }
 }

@@ -40,7 +40,7 @@ func msgpack(times int) (int, error) {
 	return sum, nil
 }
 
-// channels has two goroutines take turns.
+// channels passes a value back and forth between two goroutines.
 func channels(times int) (int, error) {
 	there, back := make(chan int), make(chan int)
 	go func() {

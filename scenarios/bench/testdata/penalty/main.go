@@ -1,4 +1,4 @@
-// Penalty does one kind of work over and over, and prints what came of it: penalty KIND TIMES.
+// Penalty repeats one kind of work and prints a checksum: penalty KIND TIMES.
 package main
 
 import (
@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// kinds of work. Each does it so many times and returns a number that depends on all of it.
+// kinds holds the workloads. Each returns a number that depends on all of its work.
 var kinds = map[string]func(times int) (int, error){
 	"msgpack":  msgpack,
 	"channels": channels,

@@ -1,0 +1,153 @@
+package scenarios
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/google/renameio/v2"
+
+	"muster/model"
+	"muster/model/run"
+)
+
+// lineWriter appends JSON lines to a file. Flushed lines stay readable if the run is killed.
+type lineWriter struct {
+	file     *os.File
+	buffered *bufio.Writer
+	encoder  *json.Encoder
+	// lines counts the run's lines, including those before a checkpoint that were not copied.
+	lines int
+}
+
+func newLineWriter(path string) (*lineWriter, error) {
+	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+		return nil, err
+	}
+	file, err := os.Create(path)
+	if err != nil {
+		return nil, err
+	}
+	w := &lineWriter{file: file, buffered: bufio.NewWriterSize(file, 1<<16)}
+	w.encoder = json.NewEncoder(w.buffered)
+	w.encoder.SetEscapeHTML(false)
+	return w, nil
+}
+
+func (w *lineWriter) write(value any) error {
+	w.lines++
+	if err := w.encoder.Encode(value); err != nil {
+		return fmt.Errorf("%s: %w", w.file.Name(), err)
+	}
+	return nil
+}
+
+// follow advances the writer to a line count. It copies the missing lines from the same file in past, unless past is
+// "".
+func (w *lineWriter) follow(past run.Folder, name string, lines int) error {
+	has := w.lines
+	w.lines = lines
+	if past == "" {
+		return nil
+	}
+	file, err := os.Open(past.Path(name))
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	rest := bufio.NewReader(file)
+	for number := range lines {
+		line, err := rest.ReadBytes('\n')
+		if err != nil {
+			return fmt.Errorf("%s: line %d of %d: %w", file.Name(), number+1, lines, err)
+		}
+		if number < has {
+			continue
+		}
+		if _, err := w.buffered.Write(line); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *lineWriter) flush() error { return w.buffered.Flush() }
+
+func (w *lineWriter) close() error { return errors.Join(w.buffered.Flush(), w.file.Close()) }
+
+// setHistoryEnd rewrites a finished history atomically, with the run's end in its header.
+func setHistoryEnd(folder run.Folder, header model.Header, end time.Duration) error {
+	header.End = end
+	first, err := json.Marshal(header)
+	if err != nil {
+		return fmt.Errorf("history header: %w", err)
+	}
+	path := folder.Path(run.HistoryFile)
+	old, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer old.Close()
+	rest := bufio.NewReader(old)
+	if _, err := rest.ReadString('\n'); err != nil {
+		return fmt.Errorf("%s: header: %w", path, err)
+	}
+	pending, err := renameio.NewPendingFile(path, renameio.WithExistingPermissions())
+	if err != nil {
+		return err
+	}
+	defer pending.Cleanup()
+	if _, err := pending.Write(append(first, '\n')); err != nil {
+		return err
+	}
+	if _, err := io.Copy(pending, rest); err != nil {
+		return err
+	}
+	return pending.CloseAtomicallyReplace()
+}
+
+// clearFolder creates a run folder or removes an earlier run's files from it. It refuses a folder that holds something
+// else.
+func clearFolder(folder run.Folder) error {
+	entries, err := os.ReadDir(string(folder))
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return os.MkdirAll(string(folder), 0o777)
+	case err != nil:
+		return err
+	case len(entries) == 0:
+		return nil
+	}
+	// A run killed early may have left its other files but no run.json.
+	strange := func(entry fs.DirEntry) bool { return !slices.Contains(runFiles, entry.Name()) }
+	if _, err := os.Stat(folder.Path(run.RunFile)); err != nil && slices.ContainsFunc(entries, strange) {
+		return fmt.Errorf("%s is neither empty nor an earlier run's (it has no %s): choose another or empty it",
+			folder, run.RunFile)
+	}
+	return emptyFolder(folder)
+}
+
+// runFiles are the fixed names in a run folder. run.json is removed last.
+var runFiles = []string{
+	run.PlanFile, run.HistoryFile, run.TraceFile, run.FullTraceFile, run.OlderFullTraceFile, run.ClocksFile,
+	run.VerdictsFile, run.FiguresFile, run.ReportFile, run.LogsFolder, run.PlotsFolder,
+	run.CheckpointsFolder, run.RunFile,
+}
+
+// emptyFolder removes what a run left.
+func emptyFolder(folder run.Folder) error {
+	pictures, _ := fs.Glob(os.DirFS(string(folder)), run.ViolationPicture("*")) // the pattern is valid
+	for _, name := range append(pictures, runFiles...) {
+		if err := os.RemoveAll(folder.Path(name)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,91 @@
+package scenarios
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+)
+
+// subscribersOver is the number of subscribers in scenarios that have any.
+const subscribersOver = 3
+
+// Over returns the scenario with clients that speak another protocol. It adapts bounds and expectations to that
+// protocol. For gRPC it also adds subscribers and drops the faults that affect only datagrams.
+func (s Scenario) Over(protocol model.Protocol) Scenario {
+	if s.Load.Protocol != model.GRPC && protocol == model.GRPC {
+		s.Bounds = connectionBounds(s.Bounds)
+	}
+	if s.Load.Protocol == model.GRPC && protocol != model.GRPC {
+		s.Bounds.UnhealthyAfter, s.Bounds.RemovedAfter, s.Bounds.ExpirySlack = 0, 0, 0
+	}
+	s.Load.Protocol = protocol
+	if protocol == model.GRPC {
+		s.Expect = s.Expect.Without(checker.Kept) // nobody beats
+		// gRPC clients receive no datagrams.
+		s.Plan = slices.DeleteFunc(slices.Clone(s.Plan), func(step Step) bool {
+			return step.Fault.Kind == run.KindDuplicatingLink || step.Fault.Kind == run.KindReorderingLink
+		})
+		if slices.ContainsFunc(s.Plan, s.crashesAll) {
+			// After such a crash, a client with a redo of unknown outcome does not deregister in the end. If none does,
+			// no-ghost has nothing to judge.
+			s.Expect = s.Expect.Without(checker.NoGhost)
+		}
+	}
+	if protocol == model.GRPC && s.Load.Subscribers == 0 && s.Load.EphemeralServices > 0 {
+		s.Load.Subscribers = subscribersOver
+	}
+	return s
+}
+
+// crashesAll reports whether a step crashes all nodes at once.
+func (s Scenario) crashesAll(step Step) bool {
+	return step.Fault.Kind == run.KindCrash &&
+		(slices.Contains(step.Fault.On, Others) || len(step.Fault.On) == s.Cluster.Nodes)
+}
+
+// As returns the scenario for one of its Profiles. It fails for any other profile, and for Nacos1 with gRPC clients.
+func (s Scenario) As(profile Profile) (Scenario, error) {
+	if !slices.Contains(s.Profiles, profile) {
+		return s, fmt.Errorf("%s: profile %q: want one of %v", s.Name, profile, s.Profiles)
+	}
+	if profile == Nacos1 && s.Load.Protocol == model.GRPC {
+		return s, fmt.Errorf("%s: profile %s: its clients speak %s, which came with %s",
+			s.Name, profile, model.GRPC, Nacos2)
+	}
+	s.Profiles = []Profile{profile}
+	s.Cluster.Arguments = append(slices.Clone(s.Cluster.Arguments), "--profile", string(profile))
+	if profile == Nacos1 {
+		s.Plan = slices.Clone(s.Plan)
+		for i := range s.Plan {
+			fault := &s.Plan[i].Fault
+			fault.On, fault.Sides = byService(fault.On), slices.Clone(fault.Sides)
+			for j := range fault.Sides {
+				fault.Sides[j] = byService(fault.Sides[j])
+			}
+		}
+	}
+	return s, nil
+}
+
+// byService adapts roles to nacos1, where nodes are responsible for services instead of instances.
+func byService(roles []Role) []Role {
+	roles = slices.Clone(roles)
+	for i, role := range roles {
+		if role == ResponsibleFor(firstInstance) {
+			roles[i] = ResponsibleFor(firstService)
+		}
+	}
+	return roles
+}
+
+// connectionBounds returns the bounds for instances tied to a connection. A connection silent for 20 s is noticed
+// within 3 s and has 5 s to answer. Its instances are then removed without turning unhealthy. Peers and views follow
+// within 1.7 s, or 4.7 s if a message was lost.
+func connectionBounds(bounds checker.Bounds) checker.Bounds {
+	bounds.UnhealthyAfter, bounds.RemovedAfter, bounds.ExpirySlack = 20*time.Second, 20*time.Second, 13*time.Second
+	return bounds
+}
