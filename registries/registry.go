@@ -82,6 +82,8 @@ type Promises struct {
 	// Lease is how long an instance is listed at least after its client's last sign of life, and Slack how much longer at
 	// most while nothing is wrong. Clients choose it where they can; Renewal is how often they give the sign.
 	Lease, Slack, Renewal time.Duration
+	// Preserves is set if nodes stop expiring instances when many fall silent at once. Slack does not hold then.
+	Preserves bool
 	// Bound says that just the node knows an instance that it was registered at. A client that turns to another registers
 	// there, and stays listed by its old node for the length of a lease.
 	Bound bool

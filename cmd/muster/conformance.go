@@ -64,7 +64,7 @@ node's differs that is not on the list of differences that are meant; 2 it could
   muster conformance --only grpc-subscribe          # one file of recordings
   muster conformance --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848 --out build/conformance
   muster conformance --target 127.0.0.1:8848 --profile nacos1 --compatible 90    # for CI: at least 90 %`,
-		Args: cobra.NoArgs,
+		Args: noArguments,
 		RunE: func(command *cobra.Command, _ []string) error {
 			defer endAtSecondSignal(command.ErrOrStderr())()
 			return flags.run(command)

@@ -29,9 +29,9 @@ and a fault strikes that node.
 The search ends at the first failure, when the time is over, or when nothing new comes. Each kind of failure leaves a
 scenario file and an ordinary run folder, for muster replay and muster shrink.
 
-All of it is in OUT/explore, or in a folder beside it that is named for --defect, --node, --protocol, --profile and
---ignore. The same command goes on from there, also after Ctrl-C or a kill. If the programs have changed, it first
-runs the cases of the corpus again, beginning with those that failed.
+All of it is in OUT/explore, or in a folder beside it that is named for --defect, --node, --registry, --protocol,
+--profile and --ignore. The same command goes on from there, also after Ctrl-C or a kill. If the programs have changed,
+it first runs the cases of the corpus again, beginning with those that failed.
 
 Searches on several computers share their corpus and their failures through --queue. Each needs a seed of its own, and
 draws one unless --seed is given.
@@ -41,7 +41,7 @@ Exit codes: 0 nothing failed; 1 something did; 2 it was interrupted, could judge
 type exploreFlags struct {
 	variant
 	queue                     queueFlags
-	node, out                 string
+	node, registry, out       string
 	ignored                   []string
 	seed                      uint64
 	lasts                     time.Duration
@@ -59,8 +59,9 @@ func newExploreCommand() *cobra.Command {
 		Example: `  muster explore --for 10m
   muster explore --defect consensus/snapshotTwice    # see it find a defect
   muster explore --node ../other/registry --protocol http --ignore probed
+  muster explore --registry etcd                     # real etcd servers under virtual time
   muster explore --for 8h --stop-after 5             # five kinds of failure`,
-		Args: cobra.NoArgs,
+		Args: noArguments,
 		RunE: func(command *cobra.Command, _ []string) error { return f.explore(command) },
 	}
 	flags := command.Flags()
@@ -74,6 +75,7 @@ func newExploreCommand() *cobra.Command {
 	flags.StringVar(&f.node, "node", "", "main `package` of another registry to put in the place of ours")
 	flags.StringSliceVar(&f.ignored, "ignore", nil, "a `PROPERTY` that the registry does not promise (repeatable)")
 	flags.BoolVar(&f.reached, "reached", false, "list in the end all that was reached, and by how many runs")
+	registryFlag(command, &f.registry, guestRegistryNames())
 	f.flagsOn(command)
 	f.queue.flagsOn(command, "a NATS server through which to share the corpus")
 	flags.Lookup("protocol").Usage = "what clients speak: http or grpc (otherwise both)"
@@ -82,7 +84,7 @@ func newExploreCommand() *cobra.Command {
 }
 
 // options checks the flags, and returns the search that they ask for.
-func (f exploreFlags) options() (explore.Options, error) {
+func (f *exploreFlags) options() (explore.Options, error) {
 	space := explore.Space{
 		Defects: f.broken, Protocol: model.Protocol(f.protocol), Profile: scenarios.Profile(f.profile),
 	}
@@ -90,6 +92,9 @@ func (f exploreFlags) options() (explore.Options, error) {
 		space.Ignored = append(space.Ignored, checker.Property(name))
 	}
 	_, err := f.of(nil, false)
+	if err == nil && f.registry != "" {
+		space.Registry, f.registry, err = f.guestRegistry(f.registry, f.node)
+	}
 	if f.lasts <= 0 {
 		err = fmt.Errorf("--for %v: want a time above zero, such as 10m", f.lasts)
 	}
@@ -98,7 +103,7 @@ func (f exploreFlags) options() (explore.Options, error) {
 
 // name returns what the search's folder is called. Searches of one name draw from the same cases.
 func (f exploreFlags) name() string {
-	words := []string{"explore", f.protocol, f.profile, f.broken.short(), programName("node", f.node)}
+	words := []string{"explore", f.protocol, f.profile, f.broken.short(), wordOf(f.registry), programName("node", f.node)}
 	if len(f.ignored) > 0 {
 		words = append(append(words, "ignoring"), slices.Compact(slices.Sorted(slices.Values(f.ignored)))...)
 	}
@@ -110,7 +115,7 @@ func (f exploreFlags) explore(command *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	programs, err := simulatedPrograms(command, f.node, "")
+	programs, err := simulateFlags{node: f.node, registry: f.registry}.programs(command)
 	if err != nil {
 		return err
 	}

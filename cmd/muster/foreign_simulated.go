@@ -36,20 +36,30 @@ func guestRegistry(text string) (registries.Registry, string, error) {
 	return registry, version, err
 }
 
+// guestRegistry checks --registry against the variant and the package of --node. It returns the registry and its full
+// NAME@VERSION, so that a run has one folder however the version was written.
+func (v variant) guestRegistry(text, node string) (registries.Registry, string, error) {
+	if len(v.broken) > 0 || cmp.Or(node, v.protocol, v.profile) != "" {
+		return nil, "", errors.New("--registry starts nodes that are not muster's own: " +
+			"want it without --node, --node-next, --defect, --protocol and --profile")
+	}
+	registry, version, err := guestRegistry(text)
+	if err != nil {
+		return nil, "", fmt.Errorf("--registry: %w", err)
+	}
+	return registry, registry.Facts().Name + "@" + version, nil
+}
+
 // fit fits scenarios to the registry of --registry. Of the whole catalog, it names and leaves out those that need
 // muster's own node.
 func (f *simulateFlags) fit(
 	command *cobra.Command, chosen []scenarios.Scenario, catalog bool,
 ) ([]scenarios.Scenario, error) {
-	if len(f.broken) > 0 || cmp.Or(f.node, f.next, f.protocol, f.profile) != "" {
-		return nil, errors.New("--registry starts nodes that are not muster's own: " +
-			"want it without --node, --node-next, --defect, --protocol and --profile")
-	}
-	registry, version, err := guestRegistry(f.registry)
+	registry, name, err := f.guestRegistry(f.registry, cmp.Or(f.node, f.next))
 	if err != nil {
-		return nil, fmt.Errorf("--registry: %w", err)
+		return nil, err
 	}
-	f.registry = registry.Facts().Name + "@" + version // one folder for a run, however the version was written
+	f.registry = name
 	var fitted []scenarios.Scenario
 	var skipped []string
 	for _, s := range chosen {

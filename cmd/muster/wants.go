@@ -20,3 +20,12 @@ func wants(least, most int, what string) cobra.PositionalArgs {
 		return fmt.Errorf("%s wants %s%s, for example:\n%s", command.CommandPath(), what, got, command.Example)
 	}
 }
+
+// noArguments refuses any argument, and shows the command's examples.
+func noArguments(command *cobra.Command, arguments []string) error {
+	if len(arguments) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%s takes only flags, not %q, for example:\n%s",
+		command.CommandPath(), arguments[0], command.Example)
+}

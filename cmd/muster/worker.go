@@ -33,7 +33,7 @@ func newWorkerCommand() *cobra.Command {
 		Long:  workerHelp,
 		Example: `  muster worker --queue nats://muster:PASSWORD@10.0.0.1:4222    # as muster sweep --listen prints it
   MUSTER_QUEUE=tls://nats.example.com muster worker --queue-creds muster.creds --jobs 8`,
-		Args: cobra.NoArgs,
+		Args: noArguments,
 		RunE: func(command *cobra.Command, _ []string) error {
 			if queue.address == "" {
 				return errors.New("--queue: want the address of a sweep's queue, as muster sweep --listen prints it")

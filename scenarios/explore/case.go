@@ -8,11 +8,15 @@ import (
 
 	"muster/checker"
 	"muster/model"
+	"muster/registries"
 	"muster/scenarios"
+	"muster/scenarios/foreign"
 )
 
 // Space says which cases may be drawn. The zero value allows all.
 type Space struct {
+	// Registry is what the nodes run if that is etcd or the like; nil for a node with muster's flags.
+	Registry registries.Registry
 	// Defects are switched on in every run.
 	Defects []string
 	// Protocol and Profile are drawn if they are empty.
@@ -74,7 +78,14 @@ func (s Space) draw(random *rand.Rand) Case {
 	if c.writes() && s.has(snapshotFlag) && random.IntN(2) == 0 {
 		cluster.Arguments = []string{snapshotFlag, strconv.Itoa(oneOf(random, 8, 16, 64))}
 	}
-	s.drawGeneration(&c, random)
+	if s.Registry == nil {
+		s.drawGeneration(&c, random)
+	} else {
+		var err error
+		if c.Scenario, err = foreign.Fit(c.Scenario, s.Registry); err != nil {
+			return s.draw(random) // it has servers to probe
+		}
+	}
 	for _, property := range s.Ignored {
 		delete(c.Scenario.Expect, property)
 	}

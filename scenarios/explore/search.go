@@ -10,6 +10,7 @@ import (
 	"muster/checker"
 	"muster/model"
 	"muster/scenarios"
+	"muster/scenarios/foreign"
 	"muster/scenarios/simulated"
 )
 
@@ -43,7 +44,9 @@ func Open(folder string, programs *simulated.Programs, options Options) (*Search
 	if err != nil {
 		return nil, err
 	}
-	if options.Space.lacks, err = lacking(programs); err != nil {
+	if options.Space.Registry != nil {
+		options.Space.lacks = []string{profileFlag, snapshotFlag, membersFlag}
+	} else if options.Space.lacks, err = lacking(programs); err != nil {
 		return nil, err
 	}
 	if options.Space.Profile == scenarios.Nacos1 && !options.Space.has(profileFlag) {
@@ -64,7 +67,8 @@ func (s Space) Validate() error {
 		}
 	}
 	if !slices.ContainsFunc(Properties, func(p checker.Property) bool {
-		return !slices.Contains(s.Ignored, p) && (p != checker.Kept || s.Protocol != model.GRPC)
+		return !slices.Contains(s.Ignored, p) && (p != checker.Kept || s.Protocol != model.GRPC) &&
+			(s.Registry == nil || foreign.Promises(s.Registry, p))
 	}) {
 		return errors.New("all properties are ignored: want one to be judged")
 	}
@@ -102,7 +106,12 @@ func (s *Search) Close() error { return s.journal.close() }
 func (s *Search) Progress() Progress { return s.corpus.Progress }
 
 // Lacks returns the optional flags that the node does not know. The search leaves out what needs them.
-func (s *Search) Lacks() []string { return s.options.Space.lacks }
+func (s *Search) Lacks() []string {
+	if s.options.Space.Registry != nil {
+		return nil // it was not expected to know any
+	}
+	return s.options.Space.lacks
+}
 
 // Inherited returns how many cases of an earlier build are still to be run again.
 func (s *Search) Inherited() int { return max(len(s.corpus.Inherited)-s.corpus.rounds, 0) }

@@ -25,20 +25,16 @@ func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.S
 		load.ReadModes = []model.ReadMode{model.ReadLocal}
 	}
 	calm := len(scenario.Plan) == 0 && scenario.Draw == nil
-	kept := map[checker.Property]bool{
-		// A client that does not know whether it registered does not leave; if none leaves, nobody can be a ghost.
-		checker.NoGhost: calm || promises.Agrees && !promises.Breaks,
-		checker.NoLoss:  calm || promises.Agrees, checker.Expiry: true, checker.Exercised: true,
-		checker.Converged: promises.Agrees, checker.Kept: promises.Agrees,
-		checker.Durable: promises.Persistent, checker.Linearizable: promises.Persistent && promises.Linearizable,
-	}
 	if !promises.Persistent {
 		load.EphemeralClients += load.PersistentClients
 		load.PersistentClients, load.PersistentServices = 0, 0
 	}
 	expect := scenarios.Expect{}
 	for property, outcome := range scenario.Expect {
-		if kept[property] {
+		// Without faults every registry lists the living, and drops the dead unless it preserves them.
+		obvious := property == checker.NoLoss ||
+			property == checker.NoGhost && (len(load.Silences) == 0 || !promises.Preserves)
+		if Promises(registry, property) || calm && obvious {
 			expect[property] = outcome
 		}
 	}
@@ -66,6 +62,25 @@ func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.S
 		}
 	}
 	return scenario, nil
+}
+
+// Promises reports whether a registry is judged by a property under faults.
+func Promises(registry registries.Registry, property checker.Property) bool {
+	promises := registry.Facts().Promises
+	switch property {
+	case checker.NoGhost:
+		// A client that does not know whether it registered does not leave. If none leaves, nobody can be a ghost.
+		return promises.Agrees && !promises.Breaks
+	case checker.NoLoss, checker.Converged, checker.Kept:
+		return promises.Agrees
+	case checker.Expiry:
+		return !promises.Preserves
+	case checker.Durable:
+		return promises.Persistent
+	case checker.Linearizable:
+		return promises.Persistent && promises.Linearizable
+	}
+	return property == checker.Exercised
 }
 
 // Takes returns scenarios.ErrUnsupported for a fault that only muster's own node can be told of.
