@@ -9,11 +9,10 @@ import (
 	"strings"
 )
 
-// answerLimit in bytes: a node that says more of itself is not believed.
+// answerLimit is the longest status answer that is read, in bytes.
 const answerLimit = 1 << 20
 
-// AskJSON sends a request over a connection of its own and decodes the answer. Without a body there is none to send,
-// and without into nothing is decoded.
+// AskJSON sends a request over a new connection and decodes the answer. The body may be empty, and into nil.
 func AskJSON(ctx context.Context, dial Dial, method, url, body string, into any) error {
 	request, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
 	if err != nil {

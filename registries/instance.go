@@ -11,7 +11,7 @@ import (
 	"muster/model"
 )
 
-// InstanceAt is an instance at an address "ip:port".
+// InstanceAt returns an instance at an address "ip:port".
 func InstanceAt(address string, instance model.Instance) (model.Instance, error) {
 	host, port, err := net.SplitHostPort(address)
 	if err == nil {
@@ -24,7 +24,7 @@ func InstanceAt(address string, instance model.Instance) (model.Instance, error)
 	return instance, nil
 }
 
-// Sorted are the instances of a map in the order of their addresses.
+// Sorted returns the instances of a map, ordered by address.
 func Sorted[K comparable](instances map[K]model.Instance) []model.Instance {
 	return slices.SortedFunc(maps.Values(instances), func(a, b model.Instance) int {
 		return cmp.Compare(a.Address(), b.Address())

@@ -12,19 +12,18 @@ import (
 
 // Registry is one kind of registry.
 type Registry interface {
-	// Facts are what there is to know before any node runs.
+	// Facts returns the registry's fixed description.
 	Facts() Facts
-	// Fetch has package managers put what a node of a version runs on into a folder that is empty. It tells progress what
-	// they are at.
+	// Fetch installs a version into an empty folder, through a package manager. It reports each step to progress.
 	Fetch(ctx context.Context, version, folder string, progress func(string)) error
-	// Command is what starts a node. Fetched is the folder that Fetch filled; data is the node's own, which stays when it
-	// is started again.
+	// Command returns how to start members[self]. The folder fetched is the one that Fetch filled. The folder data is
+	// the node's own, and survives restarts.
 	Command(fetched string, members []Member, self int, data string) (Command, error)
-	// Ask asks a node how it stands. An error says that it did not answer.
+	// Ask returns a node's state, or an error if the node does not answer.
 	Ask(ctx context.Context, dial Dial, node Member) (State, error)
 }
 
-// Connector is a registry with its clients, which speak something of its own (Facts.Own).
+// Connector is a registry with a client protocol of its own (Facts.Own).
 type Connector interface {
 	Registry
 	// Connect makes a client. It connects when it is first used.
@@ -35,14 +34,14 @@ type Connector interface {
 type Facts struct {
 	// Name as commands call it: "etcd".
 	Name string
-	// Versions that have been tried, the one first that runs unless another is asked for.
+	// Versions are those that have been tried. The first is the default.
 	Versions []string
 	// Ports that a node listens on, the clients' first.
 	Ports []int
-	// Scheme and Path stand around a node's address in what people are told to use, such as "http://"; or nothing does.
+	// Scheme and Path turn a node's address into the URL that users are given. Both may be empty.
 	Scheme, Path string
-	// Use is what somebody who knows the registry tries first, with {nodes} for those addresses, {node} for the first
-	// of them, and {hosts} for bare ones.
+	// Use is a first command to try. In it, {nodes} stands for all URLs, {node} for the first, and {hosts} for the bare
+	// addresses.
 	Use string
 	// Fetching says what it takes to fetch a version, such as "a minute of processor time".
 	Fetching string
@@ -50,14 +49,13 @@ type Facts struct {
 	Starts time.Duration
 	// Restarts is how long it usually takes. Scenarios that start nodes again are longer by that.
 	Restarts time.Duration
-	// Apart says that nodes are told apart by their host alone, so that each needs one of its own.
+	// Apart is set if peers identify a node by its host alone, so that no two nodes can share one.
 	Apart bool
-	// Probes says that nodes look for persistent instances at their addresses.
+	// Probes is set if nodes connect to persistent instances to check their health.
 	Probes bool
-	// Own says that clients speak something of the registry's own, for which there is a Connector. Otherwise they speak
-	// Nacos's HTTP API, as all of muster's clients do.
+	// Own is set if clients need a Connector. Otherwise they speak Nacos's HTTP API.
 	Own bool
-	// Java says that nodes run on a JVM, whose wall clock libfaketime can move. Go programs do not ask the C library.
+	// Java is set if nodes run on a JVM, whose wall clock libfaketime can move. Go programs bypass the C library.
 	Java bool
 	// Guest is how it runs on simulated machines; nil: it runs live only.
 	Guest    *Guest
@@ -70,31 +68,30 @@ type Guest struct {
 	Module string
 	// Arguments and Environment are added to those of Command.
 	Arguments, Environment []string
-	// Hear reads a line of a node's log, and reports whether that tells of a change: that the node now serves, or else
-	// whether it leads in a term. It takes the place of Ask, whose requests would change the run.
+	// Hear parses a line of a node's log. It reports whether the line announces that the node serves, or that its role
+	// has changed. It replaces Ask, whose requests would change the run.
 	Hear func(line string) (State, bool)
 }
 
-// Promises are what a registry says of itself. What it does not promise is not judged.
+// Promises are a registry's documented guarantees. What it does not promise is not judged.
 type Promises struct {
 	// Leads says that one node leads, which others replace.
 	Leads bool
-	// Lease is how long an instance is listed at least after its client's last sign of life, and Slack how much longer at
-	// most while nothing is wrong. Clients choose it where they can; Renewal is how often they give the sign.
+	// Lease is the least time for which an instance stays listed after its last renewal. Without faults it is gone
+	// within Slack after that. Renewal is the interval between renewals.
 	Lease, Slack, Renewal time.Duration
 	// Preserves is set if nodes stop expiring instances when many fall silent at once. Slack does not hold then.
 	Preserves bool
-	// Bound says that just the node knows an instance that it was registered at. A client that turns to another registers
-	// there, and stays listed by its old node for the length of a lease.
+	// Bound is set if an instance can be renewed only at the node that registered it. A client that changes its node
+	// registers again, and the old entry stays for a lease.
 	Bound bool
-	// Breaks says that clients do not learn what became of the writes under way when the leader fails: they lose their
-	// connections, or are not answered in time.
+	// Breaks is set if writes in flight during a failover have unknown outcomes.
 	Breaks bool
-	// Persistent instances stay without any sign of life, and what was acknowledged of them is never lost.
+	// Persistent is set if instances can be registered without a lease, and such writes are durable.
 	Persistent bool
-	// Linearizable reads can be had.
+	// Linearizable is set if the registry offers linearizable reads.
 	Linearizable bool
-	// Agrees says that lists of nodes that reach each other become alike, and right, soon after a fault.
+	// Agrees is set if the nodes' lists converge soon after a fault.
 	Agrees bool
 	// Converges is how long that may take; 0: as long as at Nacos (checker.DefaultBounds).
 	Converges time.Duration
@@ -107,7 +104,7 @@ type Member struct {
 	Ports []int
 }
 
-// Address is "host:port" for a port by its place in Facts.Ports.
+// Address returns "host:port" for an index into Facts.Ports.
 func (m Member) Address(port int) string {
 	return net.JoinHostPort(m.Host, strconv.Itoa(m.Ports[port]))
 }
@@ -131,7 +128,7 @@ type State struct {
 	Term  uint64
 }
 
-// Options are what a client is told.
+// Options configure a client.
 type Options struct {
 	// Nodes are the addresses "host:port" at which the cluster's nodes serve clients. Calls name them by their place.
 	Nodes []string
@@ -160,12 +157,11 @@ type Client interface {
 	Deregister(ctx context.Context, node int, service model.Service, instance model.Instance) error
 	// List returns a service's instances, in the order of their addresses.
 	List(ctx context.Context, node int, service model.Service, read model.ReadMode) ([]model.Instance, error)
-	// Watch tells of a service's instances, now and whenever they change, until the context ends or the node fails.
+	// Watch calls learned with a service's instances, now and after each change, until ctx ends or the node fails.
 	Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error
-	// Suspend breaks all connections without a goodbye and has the client send nothing, as if its process had died,
-	// until Resume.
+	// Suspend drops all connections and stops sending until Resume, as if the process had died.
 	Suspend()
 	Resume()
-	// Close lets go of the connections. What is registered stays for as long as it does without a sign of life.
+	// Close closes the connections. It deregisters nothing.
 	Close()
 }

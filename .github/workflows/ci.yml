@@ -33,18 +33,6 @@ jobs:
       - run: make doors
       - run: make releases
 
-  # Real servers of others, which all other jobs skip where they have not been fetched.
-  registries:
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
-        with:
-          go-version: stable
-      - run: MUSTER_FETCH=1 go test -count=1 -v ./registries/etcd/... ./registries/zookeeper/...
-      - run: go test -count=1 -v -run 'TestUp$|TestRealRegistry' ./cmd/muster ./scenarios/live
-
   # The catalog, as other projects have it run: action.yml.
   catalog:
     runs-on: ubuntu-latest

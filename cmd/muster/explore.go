@@ -103,7 +103,9 @@ func (f *exploreFlags) options() (explore.Options, error) {
 
 // name returns what the search's folder is called. Searches of one name draw from the same cases.
 func (f exploreFlags) name() string {
-	words := []string{"explore", f.protocol, f.profile, f.broken.short(), wordOf(f.registry), programName("node", f.node)}
+	words := []string{
+		"explore", f.protocol, f.profile, f.broken.short(), wordOf(f.registry), programName("node", f.node),
+	}
 	if len(f.ignored) > 0 {
 		words = append(append(words, "ignoring"), slices.Compact(slices.Sorted(slices.Values(f.ignored)))...)
 	}

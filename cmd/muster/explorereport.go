@@ -125,7 +125,9 @@ func (r *exploreReport) conclude(p explore.Progress, why string, all bool) {
 		fmt.Fprintf(w, "  shared   %d of these runs came from other searches\n", p.Taken)
 	}
 	fmt.Fprintf(w, "  reached  %s\n", countsOf(explore.Sorts, ofSort))
-	held := slices.DeleteFunc(slices.Clone(explore.Properties), func(of checker.Property) bool { return p.Held[of] == 0 })
+	held := slices.DeleteFunc(slices.Clone(explore.Properties), func(of checker.Property) bool {
+		return p.Held[of] == 0
+	})
 	if len(held) > 0 {
 		fmt.Fprintf(w, "  held     in so many runs: %s\n", countsOf(held, p.Held))
 	}

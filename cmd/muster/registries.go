@@ -31,12 +31,13 @@ func newRegistriesCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "registries [REGISTRY...]",
 		Short: "Put side by side what clients of different registries go through",
-		Long: `Runs the same scenarios on each of the registries, or on all, and says in a table for how long clients could not
-register or read, how long the dead were listed, who was missing, and what was lost. Registries run live, and simulated
-as well where they can. "muster" is muster's own node, simulated. OUT/registries.html links the rows to their runs.
+		Long: `Runs the same scenarios on the named registries, or on all, and prints a table for each scenario:
+how long clients could not register or read, how long the dead were listed, who was missing, and what was lost.
+Registries run live, and also simulated where they can. "muster" is muster's own node, simulated.
+OUT/registries.html links the rows to their runs.
 
-A live run takes one to three minutes, by how long the registry takes to start, and there is one for each registry, scenario
-and seed. Those that are in OUT already are kept, so that the command goes on where it was stopped.
+There is one run for each registry, scenario and seed. A live run takes one to three minutes. Runs that are already in
+OUT are kept, so the command resumes where it was stopped.
 
 ` + registryTable(),
 		Example: `  muster registries

@@ -50,7 +50,7 @@ func registryTable() string {
 	var lines []string
 	for _, registry := range known.All() {
 		facts := registry.Facts()
-		lines = append(lines, fmt.Sprintf("  %-12s %s", facts.Name, strings.Join(facts.Versions, ", ")))
+		lines = append(lines, fmt.Sprintf("  %-18s %s", facts.Name, strings.Join(facts.Versions, ", ")))
 	}
 	return strings.Join(lines, "\n")
 }

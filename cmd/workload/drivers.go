@@ -6,6 +6,7 @@ import (
 	"muster/registries"
 	"muster/registries/consul/consulclient"
 	"muster/registries/etcd/etcdclient"
+	"muster/registries/eureka"
 	"muster/registries/eureka/eurekaclient"
 	"muster/registries/nats/natsclient"
 	"muster/registries/zookeeper/zookeeperclient"
@@ -14,5 +15,5 @@ import (
 // drivers are the registries whose clients speak something of their own.
 var drivers = []registries.Connector{
 	etcdclient.Registry{}, zookeeperclient.Registry{}, consulclient.Registry{}, eurekaclient.Registry{},
-	natsclient.Registry{},
+	eurekaclient.Registry{Registry: eureka.Registry{Preserving: true}}, natsclient.Registry{},
 }

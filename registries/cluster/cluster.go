@@ -1,5 +1,4 @@
-// Package cluster starts clusters of registries on the loopback interface of this host, for people and tests to use,
-// and ends them. Nothing befalls them; for that there are scenarios.
+// Package cluster runs real clusters on the loopback interface, without faults, for muster up and for tests.
 package cluster
 
 import (
@@ -29,7 +28,7 @@ const (
 	lastWords = 1000
 )
 
-// Cluster is one that runs.
+// Cluster is a running cluster.
 type Cluster struct {
 	// Members are its nodes.
 	Members []registries.Member
@@ -45,8 +44,7 @@ type node struct {
 	done    chan struct{}
 }
 
-// Start starts nodes that run on what was fetched, and waits until all serve. Their data and what they print stand in a
-// folder that Close removes.
+// Start starts the nodes and waits until all serve. Their data and output are in a folder that Close removes.
 func Start(ctx context.Context, registry registries.Registry, fetched string,
 	members []registries.Member) (*Cluster, error) {
 	mark, err := leftovers.New()
@@ -115,8 +113,8 @@ func (c *Cluster) await(ctx context.Context, registry registries.Registry) error
 			case err := <-c.Ended:
 				return err
 			case <-ctx.Done():
-				return fmt.Errorf("%s does not serve: %w (asked, it says: %v); it said last: %s", member.Name, context.Cause(ctx),
-					err, c.last(member.Name))
+				return fmt.Errorf("%s does not serve: %w (asked, it says: %v); it said last: %s",
+					member.Name, context.Cause(ctx), err, c.last(member.Name))
 			case <-time.After(askEvery):
 			}
 		}
@@ -126,7 +124,7 @@ func (c *Cluster) await(ctx context.Context, registry registries.Registry) error
 
 func (c *Cluster) log(name string) string { return filepath.Join(c.mark.Folder, name+".log") }
 
-// last is the end of what a node printed.
+// last returns the end of a node's output.
 func (c *Cluster) last(name string) string {
 	text, err := os.ReadFile(c.log(name))
 	if err != nil {

@@ -11,9 +11,8 @@ import (
 // Step is how far apart the ports of nodes on one host are.
 const step = 10
 
-// Place finds room for nodes n1, n2, … on the loopback interface: each on a host of its own in a network "127.x.y",
-// with the registry's usual ports, or on free ports of 127.0.0.1 where the system has no more hosts or somebody else is
-// there.
+// Place chooses loopback addresses for nodes n1, n2, …. Each gets its own host in a network "127.x.y", with the
+// registry's usual ports. If those are not available, nodes get free ports of 127.0.0.1.
 func Place(facts registries.Facts, count int, network string) ([]registries.Member, error) {
 	var members []registries.Member
 	for number := 1; number <= count; number++ {
@@ -38,7 +37,8 @@ func Place(facts registries.Facts, count int, network string) ([]registries.Memb
 			m.Ports = append(m.Ports, port+shift)
 		}
 		if m.Ports[len(m.Ports)-1] > highest {
-			return nil, fmt.Errorf("no room for %d nodes of %s on 127.0.0.1: want ports %v free, or all some tens higher",
+			return nil, fmt.Errorf(
+				"no room for %d nodes of %s on 127.0.0.1: want ports %v free, or all some tens higher",
 				count, facts.Name, facts.Ports)
 		}
 		if free(m) {
@@ -48,7 +48,7 @@ func Place(facts registries.Facts, count int, network string) ([]registries.Memb
 	return members, nil
 }
 
-// highest port that is tried: above it are those that systems give to clients.
+// highest is the last port that is tried. Ephemeral ports lie above it.
 const highest = 32_000
 
 // free reports whether a node can listen.

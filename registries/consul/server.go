@@ -26,10 +26,10 @@ const (
 	gossipPort
 )
 
-// Facts of Consul. An agent answers a registration when the leader has it, which in a failover is later than clients
-// wait. A check turns critical as soon as its time is up, and its agent tells the leader at once. The others put out a
-// server that is cut off, which looks for them every 30 s (ReconnectInterval of Serf), and shows the past meanwhile. Of
-// newer versions those that were tried have no free licence, and cannot be built from their module.
+// Facts describes Consul. An agent acknowledges a registration once the leader has it, so clients time out in a
+// failover. A server that is cut off is evicted. It tries to rejoin every 30 s (Serf's ReconnectInterval), and serves
+// stale lists until then. The newer versions that were tried have no free licence, and cannot be built from their
+// module.
 func (Registry) Facts() registries.Facts {
 	return registries.Facts{
 		Name:     "consul",
@@ -53,8 +53,8 @@ func (Registry) Fetch(ctx context.Context, version, folder string, progress func
 	return fetch.Go(ctx, progress, folder, "github.com/hashicorp/consul", version, program)
 }
 
-// settings are those that have no flag. The timing of Raft is the one that Consul's makers advise for production; by
-// default it is five times as slow. Nothing is asked of their own servers.
+// settings are those that have no flag. Raft's timing is as advised for production; the default is five times as slow.
+// The update check is off.
 const settings = `performance { raft_multiplier = 1 }
 connect { enabled = false }
 disable_update_check = true`

@@ -84,8 +84,8 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 		Leader string `json:"leader"`
 		Term   string `json:"raftTerm"`
 	}
-	if err := registries.AskJSON(ctx, dial, http.MethodPost, "http://"+node.Address(clientPort)+"/v3/maintenance/status",
-		"{}", &status); err != nil {
+	url := "http://" + node.Address(clientPort) + "/v3/maintenance/status"
+	if err := registries.AskJSON(ctx, dial, http.MethodPost, url, "{}", &status); err != nil {
 		return registries.State{}, err
 	}
 	term, err := strconv.ParseUint(status.Term, 10, 64)

@@ -14,7 +14,11 @@ import (
 )
 
 // Registry is Eureka.
-type Registry struct{}
+type Registry struct {
+	// Preserving leaves self-preservation on, as Eureka does by default. A server then expires nobody unless it got more
+	// than 85 % of the expected renewals in its last full minute.
+	Preserving bool
+}
 
 // port is what every server listens on: they tell each other apart by their hosts alone.
 const port = 8761
@@ -25,9 +29,13 @@ var boots = map[string]string{"2025.0.0": "3.5.6"}
 // Facts of Eureka. After a renewal a server keeps an instance for twice the length of its lease (Lease.renew and
 // isExpired each add it). It looks for leases that have run out once a second here, once a minute by default, and
 // copies lists for readers once a second, every 30 s by default. No server leads.
-func (Registry) Facts() registries.Facts {
+func (r Registry) Facts() registries.Facts {
+	name := "eureka"
+	if r.Preserving {
+		name = "eureka-preserving"
+	}
 	return registries.Facts{
-		Name:     "eureka",
+		Name:     name,
 		Versions: []string{"2025.0.0"},
 		Ports:    []int{port},
 		Scheme:   "http://",
@@ -39,14 +47,16 @@ func (Registry) Facts() registries.Facts {
 		Own:      true,
 		Apart:    true,
 		Java:     true,
-		Promises: registries.Promises{Lease: 10 * time.Second, Slack: 18 * time.Second, Renewal: 5 * time.Second},
+		Promises: registries.Promises{
+			Lease: 10 * time.Second, Slack: 18 * time.Second, Renewal: 5 * time.Second, Preserves: r.Preserving,
+		},
 	}
 }
 
 // main is the class that makes a Spring application of the server.
 const main = "Server"
 
-// source of it; Spring wants it to stand in a package.
+// source is the text of that class. Spring requires a named package.
 const source = `package fetched;
 
 @org.springframework.boot.autoconfigure.SpringBootApplication
@@ -58,7 +68,7 @@ public class Server {
 }
 `
 
-// Fetch has Maven fetch Spring Cloud's server, and compiles the few lines that start it.
+// Fetch gets Spring Cloud's server through Maven, and compiles its main class.
 func (Registry) Fetch(ctx context.Context, version, folder string, progress func(string)) error {
 	err := fetch.Maven(ctx, progress, folder, fetch.Java{
 		Bills: []fetch.Coordinates{
@@ -73,9 +83,10 @@ func (Registry) Fetch(ctx context.Context, version, folder string, progress func
 	return fetch.Compile(ctx, progress, folder, main, source)
 }
 
-// Command starts a server that knows its peers. Without self-preservation: with the few instances of a scenario, the
-// first that dies would keep all from ever being removed.
-func (Registry) Command(fetched string, members []registries.Member, self int, _ string) (registries.Command, error) {
+// Command starts a server that knows its peers.
+func (r Registry) Command(
+	fetched string, members []registries.Member, self int, _ string,
+) (registries.Command, error) {
 	archives, err := fetch.ClassPath(fetched)
 	if err != nil {
 		return registries.Command{}, err
@@ -90,7 +101,11 @@ func (Registry) Command(fetched string, members []registries.Member, self int, _
 		"--server.address=" + own.Host, fmt.Sprintf("--server.port=%d", own.Ports[0]),
 		"--eureka.instance.hostname=" + own.Host, "--eureka.instance.instance-id=" + own.Name,
 		"--eureka.client.service-url.defaultZone=" + strings.Join(peers, ","),
-		"--eureka.server.enable-self-preservation=false", "--eureka.server.eviction-interval-timer-in-ms=1000",
+		fmt.Sprint("--eureka.server.enable-self-preservation=", r.Preserving),
+		// Self-preservation expects one rate of renewals from all instances, and the servers are instances too.
+		"--eureka.server.expected-client-renewal-interval-seconds=5",
+		"--eureka.instance.lease-renewal-interval-in-seconds=5",
+		"--eureka.server.eviction-interval-timer-in-ms=1000",
 		"--eureka.server.response-cache-update-interval-ms=1000", "--eureka.server.wait-time-in-ms-when-sync-empty=0",
 	}}, nil
 }

@@ -1,5 +1,5 @@
-// Package fetch has package managers fetch what nodes of registries run on, with the checksums that those keep, into
-// the user's cache. Nothing is downloaded in any other way.
+// Package fetch installs registries into the user's cache. All downloads go through Go, Maven or Cargo, which verify
+// checksums.
 package fetch
 
 import (
@@ -18,8 +18,7 @@ import (
 	"muster/registries"
 )
 
-// Registry returns the folder that holds what a node of a version runs on. It is fetched the first time; then progress
-// is told what goes on.
+// Registry returns the folder in which a version is installed. It installs it if necessary, and reports progress.
 func Registry(ctx context.Context, registry registries.Registry, version string,
 	progress func(string)) (string, error) {
 	name := registry.Facts().Name + "-" + version
@@ -65,8 +64,8 @@ func cached(name string) (folder string, there bool, err error) {
 	return folder, err == nil, err
 }
 
-// Go builds a main package of a module's version as a program in a folder. The module gets a main module of its
-// own, since many cannot be installed from elsewhere for their replace directives.
+// Go builds a main package of a module's version into a folder. It uses a main module of its own, since go install
+// refuses modules with replace directives.
 func Go(ctx context.Context, progress func(string), folder, main, version, program string) error {
 	if err := wanted("go", "install Go from https://go.dev/dl"); err != nil {
 		return err
@@ -107,7 +106,7 @@ func Cargo(ctx context.Context, progress func(string), folder, crate, version st
 		"cargo", "install", "--locked", "--root", folder, crate+"@"+version)
 }
 
-// wanted is an error that says how to install a program, if there is none.
+// wanted returns an error with the install command if a program is missing.
 func wanted(program, install string) error {
 	if _, err := exec.LookPath(program); err != nil {
 		return fmt.Errorf("the program %s is missing: %s", program, install)

@@ -22,7 +22,7 @@ func (c Coordinates) xml(more string) string {
 	return text + more + "</dependency>"
 }
 
-// Java is what a program of Java's runs on.
+// Java lists the dependencies of a Java program.
 type Java struct {
 	// Bills are the bills of materials that say which versions belong together.
 	Bills []Coordinates
@@ -30,10 +30,10 @@ type Java struct {
 	Needs, Alone []Coordinates
 }
 
-// classPath is the file in which Maven leaves where the program's archives are.
+// classPath is the file into which Maven writes the class path.
 const classPath = "classpath"
 
-// Maven has Maven fetch what a program runs on into its own repository, and leaves in a folder where that is.
+// Maven downloads a program's dependencies into Maven's local repository, and writes their class path into a folder.
 func Maven(ctx context.Context, progress func(string), folder string, java Java) error {
 	if err := wanted("java", "apt-get install default-jdk, or brew install openjdk"); err != nil {
 		return err
@@ -43,7 +43,8 @@ func Maven(ctx context.Context, progress func(string), folder string, java Java)
 	}
 	var project strings.Builder
 	project.WriteString("<project><modelVersion>4.0.0</modelVersion><groupId>muster</groupId>" +
-		"<artifactId>fetched</artifactId><version>1</version><packaging>pom</packaging><dependencyManagement><dependencies>")
+		"<artifactId>fetched</artifactId><version>1</version><packaging>pom</packaging>" +
+		"<dependencyManagement><dependencies>")
 	for _, bill := range java.Bills {
 		project.WriteString(bill.xml("<type>pom</type><scope>import</scope>"))
 	}
@@ -79,7 +80,7 @@ func Compile(ctx context.Context, progress func(string), folder, class, source s
 	return execute(ctx, progress, folder, nil, "javac", "-cp", archives, "-d", folder, file)
 }
 
-// ClassPath is what java is given as -cp to run what Maven fetched, with the folder's own classes first.
+// ClassPath returns the value of java's -cp for a folder that Maven filled. The folder's own classes come first.
 func ClassPath(folder string) (string, error) {
 	text, err := os.ReadFile(filepath.Join(folder, classPath))
 	if err != nil {

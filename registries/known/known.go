@@ -15,11 +15,11 @@ import (
 	"muster/registries/zookeeper"
 )
 
-// All are the registries, in the order in which they are listed.
+// All returns the registries, in the order in which they are listed.
 func All() []registries.Registry {
 	return []registries.Registry{
-		etcd.Registry{}, zookeeper.Registry{}, consul.Registry{}, eureka.Registry{}, nacos.Registry{},
-		rnacos.Registry{}, nats.Registry{},
+		etcd.Registry{}, zookeeper.Registry{}, consul.Registry{}, eureka.Registry{},
+		eureka.Registry{Preserving: true}, nacos.Registry{}, rnacos.Registry{}, nats.Registry{},
 	}
 }
 
@@ -37,7 +37,8 @@ func Find(text string) (registries.Registry, string, error) {
 				return registry, version, nil
 			}
 		}
-		return nil, "", fmt.Errorf("there is no %s %q: want one of %s", name, wanted, strings.Join(facts.Versions, ", "))
+		return nil, "", fmt.Errorf("there is no %s %q: want one of %s",
+			name, wanted, strings.Join(facts.Versions, ", "))
 	}
 	return nil, "", fmt.Errorf("there is no registry %q: want one of %s", name, strings.Join(names, ", "))
 }

@@ -58,8 +58,7 @@ func (m *Mark) kill() (int, error) {
 	}
 }
 
-// killOne kills a process if it has the mark. It is found first and looked at then: its number cannot become another's
-// in between.
+// killOne kills a process if it has the mark. It takes a handle first, so that the pid cannot be reused in between.
 func (m *Mark) killOne(number string) bool {
 	id, err := strconv.Atoi(number)
 	if err != nil {
@@ -77,8 +76,8 @@ func (m *Mark) killOne(number string) bool {
 	return err == nil && marked && process.Signal(syscall.SIGKILL) == nil
 }
 
-// RemoveNetwork removes the network namespaces and interfaces whose names begin with a mark's name, and says how many
-// namespaces there were. It takes interfaces away by name: a namespace takes its own along some time after it has gone.
+// RemoveNetwork removes the network namespaces and interfaces of a mark, and returns the number of namespaces. It
+// removes interfaces by name, since the kernel frees those of a deleted namespace only later.
 func RemoveNetwork(mark string) int {
 	if len(mark) != nameLength { // what is shorter may begin the names of others' networks
 		return 0

@@ -1,5 +1,5 @@
-// Package leftovers marks what muster starts and makes on this host. So what a muster has left that was killed can be
-// told from everything else, and the next one removes it.
+// Package leftovers marks the processes, networks and folders that muster creates. If muster is killed, the next one
+// finds them by their mark and removes them.
 package leftovers
 
 import (
@@ -25,7 +25,7 @@ type Mark struct {
 }
 
 const (
-	// variable of the environment that processes have a mark by.
+	// variable is the environment variable that marks a process.
 	variable = "MUSTER_MARK"
 	// prefix begins a mark's name; so many digits of base 36 follow.
 	prefix = "mu"
@@ -44,7 +44,8 @@ func New() (*Mark, error) {
 	}
 	m := &Mark{Name: name, Folder: filepath.Join(os.TempDir(), folderPrefix+name)}
 	err := inRecords(func(records string) (err error) {
-		if m.record, err = os.OpenFile(filepath.Join(records, name), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600); err != nil {
+		m.record, err = os.OpenFile(filepath.Join(records, name), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
+		if err != nil {
 			return fmt.Errorf("%w: %w", errNoRecords, err)
 		}
 		if err := syscall.Flock(int(m.record.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
@@ -62,7 +63,7 @@ func New() (*Mark, error) {
 	return m, nil
 }
 
-// Environment is what processes get that are started under the mark.
+// Environment returns the environment entry that marks a process.
 func (m *Mark) Environment() string { return variable + "=" + m.Name }
 
 // Close removes the folder. Everything else that has the mark must be gone. A folder that cannot be removed is left to
@@ -93,7 +94,7 @@ func (m *Mark) forget() error {
 // but what a killed muster leaves is not found again.
 var errNoRecords = errors.New("no folder for records")
 
-// inRecords does something in the folder of all records while no other muster does.
+// inRecords runs a function with the folder of records locked.
 func inRecords(do func(records string) error) error {
 	cache, err := os.UserCacheDir()
 	records := filepath.Join(cache, "muster", "running")
@@ -114,7 +115,7 @@ func inRecords(do func(records string) error) error {
 	return do(records)
 }
 
-// Remove removes all that has the mark of a muster that lives no more, and says what that was, a line for each mark.
+// Remove cleans up after every muster that has died. It returns a line for each.
 func Remove() (removed []string, err error) {
 	var dead []*Mark
 	err = inRecords(func(records string) error {
@@ -150,8 +151,7 @@ func Remove() (removed []string, err error) {
 	return removed, errors.Join(failed...)
 }
 
-// ofDead is the mark of a record that nobody holds any more, and is held here from then on; nil if it is somebody's, or
-// no record.
+// ofDead locks a record whose owner has died, and returns its mark. It returns nil for any other file.
 func ofDead(path string) *Mark {
 	name := filepath.Base(path)
 	record, err := os.OpenFile(path, os.O_RDWR, 0)

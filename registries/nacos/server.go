@@ -16,7 +16,7 @@ import (
 // Registry is Nacos.
 type Registry struct{}
 
-// Ports by their place in Facts.Ports: what Nacos takes are distances from the first.
+// Indexes into Facts.Ports. Nacos derives all ports from the first by fixed offsets.
 const (
 	httpPort = iota
 	_        // clients' gRPC
@@ -24,7 +24,7 @@ const (
 	raftPort
 )
 
-// Facts of Nacos. Its promises on time are those that the checkers begin with.
+// Facts describes Nacos. Its expiry times are the checkers' defaults.
 func (Registry) Facts() registries.Facts {
 	return registries.Facts{
 		Name:     "nacos",
@@ -42,7 +42,7 @@ func (Registry) Facts() registries.Facts {
 	}
 }
 
-// Command starts a server that keeps its data itself.
+// Command starts a server with embedded storage.
 func (Registry) Command(fetched string, members []registries.Member, self int,
 	data string) (registries.Command, error) {
 	archives, err := fetch.ClassPath(fetched)
@@ -58,21 +58,23 @@ func (Registry) Command(fetched string, members []registries.Member, self int,
 		mode = []string{"-Dnacos.standalone=true"}
 	}
 	own := members[self]
-	arguments := append([]string{"java", "-Xms192m", "-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"}, mode...)
+	java := []string{"java", "-Xms192m", "-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"}
+	arguments := append(java, mode...)
 	return registries.Command{Arguments: append(arguments,
 		"-Dnacos.home="+data, "-Dderby.stream.error.file="+filepath.Join(data, "derby.log"),
 		"-Dnacos.server.ip="+own.Host, "-Dserver.address="+own.Host,
 		fmt.Sprintf("-Dserver.port=%d", own.Ports[httpPort]),
 		fmt.Sprintf("-Dnacos.server.main.port=%d", own.Ports[httpPort]), // its name since 3.0
 		"-Dnacos.functionMode=naming", "-cp", archives, mainOf(fetched),
-		"--spring.config.additional-location=file:"+fetched+"/", "--logging.config="+filepath.Join(fetched, "logback.xml"),
+		"--spring.config.additional-location=file:"+fetched+"/",
+		"--logging.config="+filepath.Join(fetched, "logback.xml"),
 	)}, nil
 }
 
 // group is the one of Nacos's Raft groups that keeps persistent instances.
 const group = "naming_persistent_service_v2"
 
-// Ask asks the server for itself. One that stands alone has no groups, and leads.
+// Ask reads the server's status and Raft role. A standalone server counts as the leader.
 func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
 	base := "http://" + node.Address(httpPort) + "/nacos/v1/"
 	var metrics struct {

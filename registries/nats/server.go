@@ -106,7 +106,8 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 func hear(line string) (registries.State, bool) {
 	const stream = "'$G > " + Stream + "'"
 	state := registries.State{
-		Serves: strings.HasSuffix(line, "Server is ready"), Leads: strings.Contains(line, "new stream leader for "+stream),
+		Serves: strings.HasSuffix(line, "Server is ready"),
+		Leads:  strings.Contains(line, "new stream leader for "+stream),
 	}
 	return state, state.Serves || state.Leads || strings.Contains(line, stream+" has NO quorum")
 }

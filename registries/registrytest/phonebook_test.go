@@ -31,8 +31,8 @@ type phonebook struct{}
 func (phonebook) Facts() registries.Facts {
 	return registries.Facts{
 		Name: "phonebook", Versions: []string{"1.0"}, Ports: []int{17001}, Starts: time.Minute, Own: true,
-		Promises: registries.Promises{Lease: time.Second, Slack: time.Second, Renewal: time.Second / 3, Persistent: true,
-			Agrees: true},
+		Promises: registries.Promises{Lease: time.Second, Slack: time.Second, Renewal: time.Second / 3,
+			Persistent: true, Agrees: true},
 	}
 }
 
@@ -51,7 +51,9 @@ func (phonebook) Ask(ctx context.Context, dial registries.Dial, node registries.
 
 func (phonebook) Connect(options registries.Options) (registries.Client, error) {
 	return &caller{options: options,
-		http: &http.Client{Transport: &http.Transport{DialContext: (&net.Dialer{Timeout: options.Timeout}).DialContext}}}, nil
+		http: &http.Client{Transport: &http.Transport{
+			DialContext: (&net.Dialer{Timeout: options.Timeout}).DialContext,
+		}}}, nil
 }
 
 // caller is a client of the phonebook.

@@ -1,5 +1,4 @@
-// Package registrytest holds a driver of a registry against what must work for the workload to play clients through it.
-// A test of a driver starts a cluster and calls Holds.
+// Package registrytest tests that a driver does all that the workload needs. A test starts a cluster and calls Holds.
 package registrytest
 
 import (
@@ -184,8 +183,8 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 	})
 }
 
-// Cluster starts a cluster of three for a test, of the first version of the registry that is there; which is fetched by
-// muster up, or here if the environment has MUSTER_FETCH=1. It returns the nodes' addresses for clients.
+// Cluster starts three nodes of the registry's default version, and returns their client addresses. It skips the test
+// if that version is not installed, unless MUSTER_FETCH=1 allows installing it.
 func Cluster(t *testing.T, registry registries.Registry) []string {
 	facts := registry.Facts()
 	if !fetch.Done(registry, facts.Versions[0]) && os.Getenv("MUSTER_FETCH") == "" {
@@ -225,7 +224,7 @@ func (c check) context() context.Context {
 	return ctx
 }
 
-// does has a call succeed.
+// does requires a call to succeed.
 func (c check) does(call func(context.Context, int, model.Service, model.Instance) error, node int,
 	instance model.Instance) {
 	c.t.Helper()

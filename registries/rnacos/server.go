@@ -70,7 +70,8 @@ func (Registry) Command(
 	}
 	program := filepath.Join(fetched, "bin", crate)
 	return registries.Command{
-		Arguments: []string{"sh", "-c", staggered, program, strconv.Itoa(self * staggerSeconds)}, Environment: environment,
+		Arguments:   []string{"sh", "-c", staggered, program, strconv.Itoa(self * staggerSeconds)},
+		Environment: environment,
 	}, nil
 }
 

@@ -29,8 +29,8 @@ const (
 // tick is ZooKeeper's unit of time, at its usual length. Sessions last 2 to 20 of them, and end at a multiple.
 const tick = 2 * time.Second
 
-// Facts of ZooKeeper. The client library gives signs of life of its own, so a session may outlive the last that muster
-// knows of by a third of its length, and by a tick.
+// Facts describes ZooKeeper. The client library pings by itself, so a session may outlive muster's last renewal by a
+// third of its timeout and a tick.
 func (Registry) Facts() registries.Facts {
 	return registries.Facts{
 		Name:     "zookeeper",
@@ -49,7 +49,7 @@ func (Registry) Facts() registries.Facts {
 	}
 }
 
-// Fetch has Maven fetch the server. Two archives that it starts with are no dependencies of its own.
+// Fetch gets the server through Maven, with two archives that it needs and does not declare.
 func (Registry) Fetch(ctx context.Context, version, folder string, progress func(string)) error {
 	return fetch.Maven(ctx, progress, folder, fetch.Java{Needs: []fetch.Coordinates{
 		fetch.Coordinates("org.apache.zookeeper:zookeeper:" + version),
@@ -85,7 +85,7 @@ func (Registry) Command(fetched string, members []registries.Member, self int,
 	}}, err
 }
 
-// Ask sends the four letters "srvr". The upper half of the last transaction's number counts the leaders.
+// Ask sends the four-letter word "srvr". The upper half of the zxid is the epoch.
 func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
 	conn, err := dial(ctx, "tcp", node.Address(clientPort))
 	if err != nil {

@@ -10,7 +10,9 @@ import (
 
 func TestState(t *testing.T) {
 	for text, want := range map[string]registries.State{
-		"Zookeeper version: 3.9.5\nZxid: 0x300000007\nMode: leader\nNode count: 5\n":   {Serves: true, Leads: true, Term: 3},
+		"Zookeeper version: 3.9.5\nZxid: 0x300000007\nMode: leader\nNode count: 5\n": {
+			Serves: true, Leads: true, Term: 3,
+		},
 		"Zookeeper version: 3.9.5\nZxid: 0x300000007\nMode: follower\nNode count: 5\n": {Serves: true, Term: 3},
 		"This ZooKeeper instance is not currently serving requests\n":                  {},
 	} {

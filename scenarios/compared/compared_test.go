@@ -134,3 +134,32 @@ func TestQuestions(t *testing.T) {
 		require.NoError(t, err)
 	}
 }
+
+// A registry that never drops the dead, or brings them back, does not look like one that was not measured.
+func TestTheDeadThatStayOrReturn(t *testing.T) {
+	for lists, want := range map[string]string{ // a second each: x lists the instance, r is its client's return
+		"xx..":  nothing,
+		".x..":  nothing,
+		"xxxx":  "still there at the end, after 4.0 s",
+		"x.x.":  "1 came back",
+		"x.rxx": nothing,
+	} {
+		records := append(operation("a", 1, model.Register, 0, 0.5, model.OK, "a-1"),
+			model.Record{T: time.Second, Client: "a", Phase: model.Event, Call: model.ClientSilent})
+		for i, mark := range lists {
+			list := operation("observer", int64(i+1), model.Query, float64(i+2), float64(i+2), model.OK, "a-1")
+			list[0].Call, list[1].Call = model.Observe, model.Observe
+			switch mark {
+			case '.':
+				list[1].Instances = nil
+			case 'r':
+				list = []model.Record{{T: list[0].T, Client: "a", Phase: model.Event, Call: model.ClientResumed}}
+			}
+			records = append(records, list...)
+		}
+		history := model.History{Records: records}
+		var outage Outage
+		outage.Lingered, outage.Returned = afterDeath(history, history.Operations())
+		require.Equal(t, want, Row{Outages: []Outage{outage}}.Cells()[2], lists)
+	}
+}

@@ -18,10 +18,14 @@ type Outage struct {
 	// Dead is how long after its last sign of life a dead client's instance was still listed somewhere, for each node
 	// that was seen to drop it; sorted.
 	Dead []time.Duration
+	// Lingered is for how long a client had been dead whose instance was still listed when the run ended; 0 if none was.
+	Lingered time.Duration
+	// Returned counts the dead clients' instances that a node dropped and then listed again.
+	Returned int
 	// Missing are how many living instances some node did not list, and for how long at most.
 	Missing     int
 	MissingTime time.Duration
-	// Lost says whether an acknowledged write was lost: the outcome of checker.Durable; empty if it was not judged.
+	// Lost is the outcome of checker.Durable; empty if it was not judged.
 	Lost checker.Outcome
 	// Back is how many of so many Reads showed an instance as it was before what the same client had read earlier.
 	Back, Reads int
@@ -45,6 +49,7 @@ func Measure(folder run.Folder) (Outage, error) {
 	outage := Outage{
 		Registering: inVain(operations, checker.EphemeralWrite), Reading: inVain(operations, checker.EphemeralRead),
 	}
+	outage.Lingered, outage.Returned = afterDeath(history, operations)
 	outage.Back, outage.Reads = wentBack(operations)
 	for _, expiry := range figures.Expiries {
 		if expiry.Removed != nil {

@@ -1,10 +1,12 @@
 package compared
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"muster/checker"
@@ -122,13 +124,22 @@ func clients(outages []Outage, of func(Outage) []time.Duration) string {
 
 func dead(outages []Outage) string {
 	var all []time.Duration
+	var lingered time.Duration
+	returned := 0
 	for _, o := range outages {
-		all = append(all, o.Dead...)
+		all, lingered, returned = append(all, o.Dead...), max(lingered, o.Lingered), returned+o.Returned
 	}
-	if len(all) == 0 {
-		return nothing
+	var parts []string
+	if len(all) > 0 {
+		parts = append(parts, seconds(median(all))+", at worst "+seconds(slices.Max(all)))
 	}
-	return seconds(median(all)) + ", at worst " + seconds(slices.Max(all))
+	if returned > 0 {
+		parts = append(parts, fmt.Sprintf("%d came back", returned))
+	}
+	if lingered > 0 {
+		parts = append(parts, "still there at the end, after "+seconds(lingered))
+	}
+	return cmp.Or(strings.Join(parts, "; "), nothing)
 }
 
 func missing(outages []Outage) string {

@@ -1,5 +1,4 @@
-// Package consulclient plays clients of Consul by its makers' own package api. They register as services do: at an
-// agent, with a check that turns critical unless they say in time that all is well.
+// Package consulclient registers services at a Consul agent with a TTL check, through the official package api.
 package consulclient
 
 import (
@@ -69,7 +68,7 @@ func (c *client) begin(ctx context.Context) (context.Context, context.CancelFunc
 	return ctx, func() { stop(); cancel() }, nil
 }
 
-// explain marks an error of a request that has changed nothing, and of one about an instance that is not there.
+// explain wraps registries.ErrNotDone or registries.ErrNotRegistered around an error, where one applies.
 func explain(err error) error {
 	var answer api.StatusError
 	switch {
@@ -86,7 +85,7 @@ func explain(err error) error {
 }
 
 const (
-	// clusterKey and weightKey are where metadata have what Consul has no place for: its weights are whole numbers.
+	// clusterKey and weightKey are metadata keys. Consul has no clusters, and only integer weights.
 	clusterKey = "muster-cluster"
 	weightKey  = "muster-weight"
 	// externalKey marks a host without an agent, by the name that Consul's makers use for it.
@@ -95,7 +94,7 @@ const (
 	forgotten = "1m"
 )
 
-// nameOf is a service's name, in what can stand in a host's name: Consul serves it by DNS, too.
+// nameOf returns a service's name as a DNS label, since Consul also serves it by DNS.
 func nameOf(service model.Service) string {
 	return strings.NewReplacer("/", "-", "_", "-").Replace(service.String())
 }
@@ -105,15 +104,16 @@ func idOf(service model.Service, instance model.Instance) string {
 	return nameOf(service) + "-" + instance.Address()
 }
 
-// Register registers an instance at an agent. One that is to stay has none, and stands in the catalog alone, as what
-// Consul calls an external service: an agent would forget it with its disk, and take it along when it dies.
+// Register registers an ephemeral instance at an agent. A persistent one goes into the catalog as an external service,
+// because an agent's services are lost with the agent.
 func (c *client) Register(ctx context.Context, node int, service model.Service, instance model.Instance) error {
 	ctx, end, err := c.begin(ctx)
 	if err != nil {
 		return err
 	}
 	defer end()
-	about := map[string]string{clusterKey: instance.Cluster, weightKey: strconv.FormatFloat(instance.Weight, 'g', -1, 64)}
+	weight := strconv.FormatFloat(instance.Weight, 'g', -1, 64)
+	about := map[string]string{clusterKey: instance.Cluster, weightKey: weight}
 	for key, value := range instance.Metadata {
 		about[key] = value
 	}
@@ -121,7 +121,8 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 		_, err := c.nodes[node].Catalog().Register(&api.CatalogRegistration{
 			Node: "external-" + instance.IP, Address: instance.IP, NodeMeta: map[string]string{externalKey: "true"},
 			Service: &api.AgentService{
-				ID: idOf(service, instance), Service: nameOf(service), Address: instance.IP, Port: instance.Port, Meta: about,
+				ID: idOf(service, instance), Service: nameOf(service),
+				Address: instance.IP, Port: instance.Port, Meta: about,
 			},
 		}, (&api.WriteOptions{}).WithContext(ctx))
 		return explain(err)
@@ -135,14 +136,14 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 	if err != nil {
 		return explain(err)
 	}
-	// Registering again leaves a check critical that is. Whatever becomes of this, something has been done.
+	// Registering again does not reset a critical check. If this renewal fails, the registration has still happened.
 	if err := c.pass(ctx, node, service, instance); err != nil {
 		return fmt.Errorf("registered, but its check does not pass: %v", err)
 	}
 	return nil
 }
 
-// Renew tells an instance's agent that all is well. Another agent does not know it.
+// Renew passes the instance's TTL check. Only its own agent knows the check.
 func (c *client) Renew(ctx context.Context, node int, service model.Service, instance model.Instance) error {
 	ctx, end, err := c.begin(ctx)
 	if err != nil {
@@ -157,8 +158,8 @@ func (c *client) pass(ctx context.Context, node int, service model.Service, inst
 		(&api.QueryOptions{}).WithContext(ctx))
 }
 
-// Deregister takes an instance off at the agent that is asked, and out of the catalog where other agents have put it.
-// Such an agent may put it there again, until nobody has told it for the length of a lease that all is well.
+// Deregister removes an instance from the given agent, and other agents' entries from the catalog. Those agents may
+// restore their entries until the TTL runs out.
 func (c *client) Deregister(ctx context.Context, node int, service model.Service, instance model.Instance) error {
 	ctx, end, err := c.begin(ctx)
 	if err != nil {
@@ -245,10 +246,10 @@ func parse(entry *api.ServiceEntry) (model.Instance, error) {
 	return instance, nil
 }
 
-// waits is how long an agent is asked to hold back its answer until something changes. It takes up to a sixteenth more.
+// waits is the wait time of a blocking query. Consul adds up to a sixteenth.
 const waits = 16 * time.Second
 
-// Watch asks again and again for what has changed since the last answer.
+// Watch follows a service with blocking queries.
 func (c *client) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
 	ctx, end, err := c.begin(ctx)
 	if err != nil {

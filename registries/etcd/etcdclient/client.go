@@ -1,5 +1,5 @@
-// Package etcdclient plays clients of etcd, which register as etcd's own package naming/endpoints has it: a key
-// SERVICE/ADDRESS under a lease. It is a package of its own so that only what plays clients links etcd's library.
+// Package etcdclient registers instances as etcd's package naming/endpoints does: a key SERVICE/ADDRESS under a lease.
+// It is separate from package etcd so that only the workload links clientv3.
 package etcdclient
 
 import (
@@ -50,8 +50,7 @@ func (Registry) Connect(options registries.Options) (registries.Client, error) {
 	return &client{options: options, nodes: map[int]*clientv3.Client{}, leases: map[string]clientv3.LeaseID{}}, nil
 }
 
-// at is the connection to a node. A request does not wait for a node that is down, so that the client can turn to
-// another.
+// at returns the connection to a node. Requests fail fast, so that the client can try another node.
 func (c *client) at(node int) (*clientv3.Client, error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -62,16 +61,20 @@ func (c *client) at(node int) (*clientv3.Client, error) {
 		return connected, nil
 	}
 	connected, err := clientv3.New(clientv3.Config{
-		Endpoints: c.options.Nodes[node : node+1], DialTimeout: c.options.Timeout, MaxUnaryRetries: 1, Logger: zap.NewNop(),
+		Endpoints: c.options.Nodes[node : node+1], DialTimeout: c.options.Timeout,
+		MaxUnaryRetries: 1, Logger: zap.NewNop(),
 		DialOptions: []grpc.DialOption{
 			grpc.WithConnectParams(grpc.ConnectParams{
-				Backoff:           backoff.Config{BaseDelay: reconnect / 10, Multiplier: 2, Jitter: 0.2, MaxDelay: reconnect},
+				Backoff: backoff.Config{
+					BaseDelay: reconnect / 10, Multiplier: 2, Jitter: 0.2, MaxDelay: reconnect,
+				},
 				MinConnectTimeout: c.options.Timeout,
 			}),
-			grpc.WithChainUnaryInterceptor(func(ctx context.Context, method string, request, reply any, to *grpc.ClientConn,
-				invoke grpc.UnaryInvoker,
+			grpc.WithChainUnaryInterceptor(func(ctx context.Context, method string, request, reply any,
+				to *grpc.ClientConn, invoke grpc.UnaryInvoker,
 				options ...grpc.CallOption) error {
-				return invoke(ctx, method, request, reply, to, append(slices.Clone(options), grpc.WaitForReady(false))...)
+				options = append(slices.Clone(options), grpc.WaitForReady(false))
+				return invoke(ctx, method, request, reply, to, options...)
 			}),
 		},
 	})
@@ -82,7 +85,7 @@ func (c *client) at(node int) (*clientv3.Client, error) {
 	return connected, nil
 }
 
-// explain marks an error of a request that was never sent, and says in the registry's words what else matters.
+// explain wraps registries.ErrNotDone or registries.ErrNotRegistered around an error, where one applies.
 func explain(err error) error {
 	switch {
 	case err == nil:

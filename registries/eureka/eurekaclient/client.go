@@ -1,5 +1,4 @@
-// Package eurekaclient plays clients of Eureka over REST: they register with a lease, renew it, and read what all servers
-// copy to each other.
+// Package eurekaclient registers, renews and lists instances over Eureka's REST interface.
 package eurekaclient
 
 import (
@@ -25,7 +24,7 @@ import (
 	"muster/registries/eureka"
 )
 
-// answerLimit in bytes: a longer list is not believed.
+// answerLimit is the longest list that is read, in bytes.
 const answerLimit = 16 << 20
 
 // Registry is Eureka with its clients.
@@ -76,10 +75,10 @@ type lease struct {
 
 const (
 	up = "UP"
-	// clusterKey and weightKey are where metadata have what Eureka has no place for.
+	// clusterKey and weightKey are metadata keys. Eureka has no such fields.
 	clusterKey = "muster-cluster"
 	weightKey  = "muster-weight"
-	// class of the data centre that is none of Amazon's.
+	// class is the Java class of a data centre outside AWS.
 	class = "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo"
 )
 
@@ -99,8 +98,8 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 	}
 	seconds := int(c.options.Lease / time.Second)
 	body, err := json.Marshal(map[string]instance{"instance": {
-		ID: of.Address(), Host: of.IP, App: application(service), IP: of.IP, Status: up, Port: endpoint{of.Port, "true"},
-		Where: where{class, "MyOwn"}, Lease: lease{max(1, seconds/3), seconds}, Metadata: metadata,
+		ID: of.Address(), Host: of.IP, App: application(service), IP: of.IP, Port: endpoint{of.Port, "true"},
+		Status: up, Where: where{class, "MyOwn"}, Lease: lease{max(1, seconds/3), seconds}, Metadata: metadata,
 	}})
 	if err != nil {
 		return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
@@ -162,10 +161,10 @@ func (c *client) List(ctx context.Context, node int, service model.Service,
 	return instances, nil
 }
 
-// fetchEvery is how often clients read the list anew. Spring's do so every 30 s unless told otherwise.
+// fetchEvery is the polling interval. Spring's default is 30 s.
 const fetchEvery = time.Second
 
-// Watch reads the list again and again: Eureka pushes nothing.
+// Watch polls, since Eureka pushes nothing.
 func (c *client) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
 	last := ""
 	for {
@@ -227,10 +226,10 @@ func (c *client) call(ctx context.Context, node int, method, at string, body []b
 	return text, nil
 }
 
-// Suspend has the client send nothing. A call under way ends by itself: clients do one thing at a time.
+// Suspend refuses further calls. None is in flight, since a client makes one call at a time.
 func (c *client) Suspend() { c.suspend(true) }
 
-// Resume ends that.
+// Resume allows calls again.
 func (c *client) Resume() { c.suspend(false) }
 
 func (c *client) suspend(suspended bool) {

@@ -1,5 +1,4 @@
-// Package zookeeperclient plays clients of ZooKeeper, which register as Curator's service discovery has it: an
-// ephemeral node SERVICE/ADDRESS that goes with its client's session.
+// Package zookeeperclient registers instances as Curator's service discovery does: an ephemeral znode SERVICE/ADDRESS.
 package zookeeperclient
 
 import (
@@ -117,8 +116,7 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 	return s.do(ctx, func() error { return s.put(pathOf(service, instance), data, flags) })
 }
 
-// put creates a node, or writes to the one that is there. One that an earlier session of the client has left would go
-// with that, and is replaced.
+// put creates or updates a znode. It replaces one of an earlier session, which would vanish with that session.
 func (s *session) put(at string, data []byte, flags int32) error {
 	for {
 		_, err := s.Create(at, data, flags, zk.WorldACL(zk.PermAll))
@@ -196,7 +194,7 @@ func (c *client) Deregister(ctx context.Context, node int, service model.Service
 	})
 }
 
-// List reads from the node's own state. ZooKeeper offers nothing newer: its sync reaches a leader that may be none.
+// List reads the node's local state. Even sync would not make it linearizable, since the leader may be deposed.
 func (c *client) List(ctx context.Context, node int, service model.Service,
 	_ model.ReadMode) ([]model.Instance, error) {
 	s, err := c.session(node, false)
@@ -214,7 +212,7 @@ func (c *client) List(ctx context.Context, node int, service model.Service,
 	return instances, nil
 }
 
-// list reads a service, and has the session told of the next change if it is to watch.
+// list reads a service, and sets watches if asked to.
 func (s *session) list(folder string, watched bool) ([]model.Instance, error) {
 	instances := []model.Instance{}
 	children := s.Children

@@ -10,5 +10,6 @@ import (
 
 // A real ensemble of three does what the workload asks of a registry. Its sessions last 4 s at least.
 func TestDriver(t *testing.T) {
-	registrytest.Holds(t, zookeeperclient.Registry{}, registrytest.Cluster(t, zookeeperclient.Registry{}), 4*time.Second)
+	registry := zookeeperclient.Registry{}
+	registrytest.Holds(t, registry, registrytest.Cluster(t, registry), 4*time.Second)
 }

@@ -13,7 +13,7 @@ import (
 	"muster/registries"
 )
 
-// session is one session with the ensemble. The client library keeps it up by itself; at which node is said here.
+// session is a ZooKeeper session that is pinned to one server at a time.
 type session struct {
 	*zk.Conn
 	// changed gets something whenever a watch has fired, and lost when the node is.
@@ -36,7 +36,8 @@ type session struct {
 func newSession(servers []string, server int, length time.Duration) (*session, error) {
 	s := &session{servers: servers, server: server, changed: make(chan struct{}, 1), lost: make(chan struct{}, 1)}
 	var err error
-	s.Conn, _, err = zk.Connect(servers, length, zk.WithHostProvider(s), zk.WithDialer(s.dial), zk.WithLogger(silence{}),
+	s.Conn, _, err = zk.Connect(servers, length, zk.WithHostProvider(s), zk.WithDialer(s.dial),
+		zk.WithLogger(silence{}),
 		zk.WithLogInfo(false),
 		zk.WithEventCallback(func(event zk.Event) {
 			switch {
@@ -49,7 +50,7 @@ func newSession(servers []string, server int, length time.Duration) (*session, e
 	return s, err
 }
 
-// tell leaves word, once.
+// tell signals on a channel without blocking.
 func tell(whom chan struct{}) {
 	select {
 	case whom <- struct{}{}:
@@ -68,8 +69,7 @@ func (silence) Printf(string, ...any) {}
 func (s *session) Init([]string) error { return nil }
 func (s *session) Len() int            { return 1 }
 
-// Next has the library wait a moment, and give up what it has not sent, before it dials a server again that did not
-// take the session.
+// Next returns the server to dial. After a failed attempt it makes the library pause and drop unsent requests.
 func (s *session) Next() (server string, again bool) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -104,7 +104,7 @@ func (s *session) dial(network, address string, timeout time.Duration) (net.Conn
 	return wire, nil
 }
 
-// move has another server take the session over, as happens when one has failed.
+// move reconnects the session to another server, as after a failure.
 func (s *session) move(server int) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -140,8 +140,8 @@ func (s *session) end() {
 // look is how often a call looks whether its session has been taken.
 const look = 5 * time.Millisecond
 
-// do runs what the library does without a limit of time, and no longer than the context lasts. Nothing is asked before
-// a server has taken the session, nor of one that the last attempt did not reach.
+// do runs a call of the library, which has no timeouts, until ctx ends. It waits until a server has accepted the
+// session, and fails if the last dial did.
 func (s *session) do(ctx context.Context, call func() error) error {
 	for {
 		taken, err := s.taken()
