@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"muster/model"
 	"muster/model/run"
 )
 
@@ -22,6 +23,8 @@ type cast struct {
 	beside map[string]string
 	// names maps current addresses to node names.
 	names map[string]string
+	// serving maps each client to its NodeOf.
+	serving map[string]string
 	// leader is the leader of the highest term seen, or "".
 	leader string
 	term   float64
@@ -30,13 +33,16 @@ type cast struct {
 }
 
 func newCast(nodes []string, seeding seeding) *cast {
-	return &cast{seeding: seeding, nodes: slices.Clone(nodes), names: map[string]string{}, beside: map[string]string{}}
+	return &cast{
+		seeding: seeding, nodes: slices.Clone(nodes),
+		names: map[string]string{}, beside: map[string]string{}, serving: map[string]string{},
+	}
 }
 
 // clone returns a copy that draws from another seeding.
 func (c *cast) clone(seeding seeding) *cast {
 	other := *c
-	other.seeding = seeding
+	other.seeding, other.serving = seeding, maps.Clone(c.serving)
 	other.nodes, other.workloads = slices.Clone(c.nodes), slices.Clone(c.workloads)
 	other.names, other.inForce, other.beside = maps.Clone(c.names), slices.Clone(c.inForce), maps.Clone(c.beside)
 	return &other
@@ -89,6 +95,13 @@ func (c *cast) logged(event run.NodeEvent) {
 		if leader, known := c.names[event.Text("leader")]; known {
 			c.leader, c.term = leader, term
 		}
+	}
+}
+
+// recorded updates the cast from a record of the history.
+func (c *cast) recorded(r model.Record) {
+	if r.Phase == model.OK && (r.Call == model.Register || r.Call == model.Beat) && r.Node != "" {
+		c.serving[r.Client] = r.Node
 	}
 }
 

@@ -207,6 +207,7 @@ type checkpoint struct {
 	// Options holds the strikes' drawn times and texts.
 	Options   map[string]string `json:"options"`
 	Names     map[string]string `json:"names"`
+	Serving   map[string]string `json:"serving"`
 	Leader    string            `json:"leader"`
 	Term      float64           `json:"term"`
 	Suffering []Strike          `json:"suffering"`

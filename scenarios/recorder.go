@@ -124,7 +124,7 @@ func (r *Recorder) resume(before lineCounts, past run.Folder) error {
 func (r *Recorder) keep(state *checkpoint) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	state.Names = r.cast.names
+	state.Names, state.Serving = r.cast.names, r.cast.serving
 	state.Leader, state.Term, state.Suffering = r.cast.leader, r.cast.term, r.cast.inForce
 	state.Taken, state.Clients = r.lineCounts(), r.clients
 }
@@ -136,6 +136,7 @@ func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	defer r.mutex.Unlock()
 	clear(r.cast.names)
 	maps.Copy(r.cast.names, state.Names)
+	maps.Copy(r.cast.serving, state.Serving)
 	maps.Copy(r.clients, state.Clients)
 	r.cast.leader, r.cast.term, r.cast.inForce = state.Leader, state.Term, state.Suffering
 	return r.resume(state.Taken, past)
@@ -150,6 +151,7 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 		if record, ok := parseRecord(line.Text); ok {
 			record.T = line.T
 			r.recorded++
+			r.cast.recorded(record)
 			if at, known := slices.BinarySearch(r.clients[machine], record.Client); !known {
 				r.clients[machine] = slices.Insert(r.clients[machine], at, record.Client)
 			}

@@ -194,6 +194,12 @@ func (r *resolution) find(role Role) ([]string, error) {
 	if address, ok := strings.CutPrefix(string(role), responsiblePrefix); ok {
 		return r.responsible(address)
 	}
+	if client, ok := strings.CutPrefix(string(role), nodeOfPrefix); ok {
+		if node, known := c.serving[client]; known {
+			return []string{node}, nil
+		}
+		return nil, fmt.Errorf("no node has acknowledged a registration of client %s", client)
+	}
 	return nil, fmt.Errorf("unknown role %q", role)
 }
 

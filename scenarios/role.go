@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 )
@@ -9,7 +10,7 @@ import (
 // Role names the target of a fault. It is resolved when the fault strikes, from the nodes' logs so far.
 type Role string
 
-// The roles; see also Node and ResponsibleFor.
+// The roles; see also Node, NodeOf and ResponsibleFor.
 const (
 	// Leader is the node that leads the Raft group.
 	Leader Role = "leader"
@@ -30,15 +31,23 @@ const (
 // Prefixes of the roles that carry an argument.
 const (
 	nodePrefix        = "node:"
+	nodeOfPrefix      = "node-of:"
 	responsiblePrefix = "responsible-for:"
 )
 
 // Node returns the role of a fixed node, counted from 1.
 func Node(number int) Role { return Role(nodePrefix + strconv.Itoa(number)) }
 
+// NodeOf returns the role of the node that last acknowledged a client's registration or beat. Clients have the names
+// that the history gives them: "e3" is the third with an ephemeral instance, "p1" the first with persistent ones.
+func NodeOf(client string) Role { return Role(nodeOfPrefix + client) }
+
 // ResponsibleFor returns the role of the node responsible for an ephemeral instance while all nodes are up. For the
 // tag, see [Responsible].
 func ResponsibleFor(tag string) Role { return Role(responsiblePrefix + tag) }
+
+// registrant matches the names of clients that register instances.
+var registrant = regexp.MustCompile(`^[ep][1-9][0-9]*$`)
 
 // validate checks a role against a cluster's size.
 func (r Role) validate(nodes int) error {
@@ -56,6 +65,14 @@ func (r Role) validate(nodes int) error {
 	if address, ok := strings.CutPrefix(string(r), responsiblePrefix); ok && address != "" {
 		return nil
 	}
-	words := []Role{Leader, Follower, Any, Others, Victims, Clients, "node:1", "responsible-for:10.1.0.1:8080"}
+	if client, ok := strings.CutPrefix(string(r), nodeOfPrefix); ok {
+		if !registrant.MatchString(client) {
+			return fmt.Errorf("role %q: want a client that registers, such as %s or %s", r, NodeOf("e3"), NodeOf("p1"))
+		}
+		return nil
+	}
+	words := []Role{
+		Leader, Follower, Any, Others, Victims, Clients, Node(1), ResponsibleFor("10.1.0.1:8080"), NodeOf("e3"),
+	}
 	return fmt.Errorf("role %q: %s", r, meant(r, words))
 }

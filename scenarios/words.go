@@ -11,6 +11,9 @@ func roleWord(role Role) string {
 	if address, ok := strings.CutPrefix(string(role), responsiblePrefix); ok {
 		return "responsible for " + address
 	}
+	if client, ok := strings.CutPrefix(string(role), nodeOfPrefix); ok {
+		return "node of " + client
+	}
 	switch role {
 	case Leader, Follower:
 		return string(role)

@@ -54,9 +54,8 @@ func releaseOf(command *cobra.Command, text string, fetched bool) (*live.Release
 
 // runForeign plays a scenario on nodes of another registry.
 func (f liveFlags) runForeign(command *cobra.Command, scenario scenarios.Scenario) error {
-	if len(f.broken) > 0 || f.protocol != "" || f.profile != "" {
-		return errors.New(
-			"--registry starts nodes that are not muster's own: want it without --defect, --protocol and --profile")
+	if len(f.broken) > 0 || f.profile != "" {
+		return errors.New("--registry starts nodes that are not muster's own: want it without --defect and --profile")
 	}
 	release, err := releaseOf(command, f.registry, false)
 	if err != nil {

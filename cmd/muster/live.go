@@ -71,11 +71,11 @@ Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecide
 					chosen[0].Name, strings.Join(faultless(), ", "))
 			}
 			removeLeftovers(command.ErrOrStderr())
-			if flags.registry != "" {
-				return flags.runForeign(command, chosen[0])
-			}
 			if chosen, err = flags.of(chosen, false); err != nil {
 				return err
+			}
+			if flags.registry != "" {
+				return flags.runForeign(command, chosen[0])
 			}
 			return flags.run(command, chosen[0])
 		},

@@ -52,6 +52,7 @@ func TestSimulatedEtcd(t *testing.T) {
 	}{
 		{[]string{"simulate", "leader-isolated", "--registry", "etcd", "--out", out}, "was elected"},
 		{[]string{"replay", folder}, "the same run, bit for bit"},
+		{[]string{"explore", "--registry", "etcd", "--runs", "2", "--jobs", "1", "--out", out}, "failed none"},
 	} {
 		code, stdout, stderr := invoke(t, step.arguments...)
 		require.Equal(t, exitAsExpected, code, stdout+stderr)

@@ -31,7 +31,7 @@ func Questions() []Question {
 		{"node-paused", "The leader stands still for 12 s"},
 		{"all-restarted", "All nodes are killed at once, and started again 6 s later"},
 		{"silent-clients", "Three of six clients die silently"},
-		{"long-isolation", "A follower is cut off from the other nodes for 58 s"},
+		{"long-isolation", "A follower is cut off from the other nodes for 43 s"},
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 // that needs muster's own node.
 func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.Scenario, error) {
 	facts := registry.Facts()
-	if why := onlyOurs(scenario); why != "" {
+	if why := onlyOurs(scenario, facts); why != "" {
 		return scenario, fmt.Errorf("%s is not for %s: %s", scenario.Name, facts.Name, why)
 	}
 	promises, load := facts.Promises, &scenario.Load
@@ -92,14 +92,14 @@ func Takes(kind run.Kind) error {
 	return nil
 }
 
-// onlyOurs returns what a scenario has that only muster's own node knows, "" if nothing.
-func onlyOurs(scenario scenarios.Scenario) string {
+// onlyOurs returns why a scenario does not fit a registry, or "" if it does.
+func onlyOurs(scenario scenarios.Scenario, facts registries.Facts) string {
 	switch load := scenario.Load; {
 	case scenario.Cluster.Accounts != nil:
 		return "its clients log in by Nacos's accounts"
 	case len(scenario.Cluster.Arguments) > 0 || len(scenario.Cluster.Failpoints) > 0:
 		return "it wants flags or defects of muster's own node"
-	case load.Protocol == model.GRPC:
+	case load.Protocol == model.GRPC && facts.Own:
 		return "its clients speak Nacos's gRPC"
 	case load.Servers > 0:
 		return "it has the registry probe its instances"
@@ -109,7 +109,7 @@ func onlyOurs(scenario scenarios.Scenario) string {
 	return ""
 }
 
-// leaderless has any node take the place of one that leads or follows.
+// leaderless replaces the roles Leader and Follower by Any.
 func leaderless(roles []scenarios.Role) []scenarios.Role {
 	roles = slices.Clone(roles)
 	for i, role := range roles {

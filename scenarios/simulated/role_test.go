@@ -1,0 +1,40 @@
+package simulated_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+	"muster/scenarios"
+)
+
+// A fault follows a client from node to node.
+func TestTheNodeOfAClientIsStruck(t *testing.T) {
+	scenario := short(
+		scenarios.At(4*time.Second, scenarios.Kill(scenarios.NodeOf("p1"))),
+		scenarios.At(12*time.Second, scenarios.Kill(scenarios.NodeOf("p1"))),
+		scenarios.At(12*time.Second, scenarios.Kill(scenarios.NodeOf("p99"))))
+	scenario.Load.Stop, scenario.Lasts = 12*time.Second, 13*time.Second
+	folder, err := drive(t.Context(), t, scenario)
+	require.NoError(t, err)
+	plan, err := folder.ReadPlan()
+	require.NoError(t, err)
+	history, err := folder.ReadHistory()
+	require.NoError(t, err)
+	for _, strike := range plan.Strikes[:2] {
+		var last string
+		for _, r := range history.Records {
+			if r.Client == "p1" && r.Call == model.Register && r.Phase == model.OK && r.T <= strike.At {
+				last = r.Node
+			}
+		}
+		require.Contains(t, strike.Text, last+" (node of p1)")
+	}
+	require.NotEqual(t, plan.Strikes[0].Machines, plan.Strikes[1].Machines)
+	require.Contains(t, plan.Strikes[2].Skipped, "no node has acknowledged a registration of client p99")
+
+	scenario.Plan[0].Fault = scenarios.Kill(scenarios.NodeOf("3"))
+	require.ErrorContains(t, scenario.Validate(), "such as node-of:e3")
+}
