@@ -15,10 +15,11 @@ import (
 	"muster/scenarios/simulated"
 )
 
-// Catalog judges a registry: any main package that takes --addr, --members, --data and --insecure and speaks as Nacos
-// does. Clusters of it meet muster's scenarios, or those that are named, each in a subtest, with seeds as Run chooses
-// them; then the test fails if a client saw what it should not have. A scenario that says nothing of this registry is
-// skipped, with the reason. With -short, a few are run.
+// Catalog runs muster's scenarios against a registry and fails the test if a property is violated. program is a main
+// package that speaks Nacos's API and accepts --addr, --members, --data and --insecure.
+//
+// It runs the named scenarios, or else all of them, or a few with -short. Each is a subtest with seeds as in [Run]. A
+// scenario with an undecided verdict is skipped, with the reason.
 func Catalog(t *testing.T, program string, names ...string) {
 	t.Helper()
 	chosen, err := chooseScenarios(names, testing.Short())
@@ -36,13 +37,13 @@ func Catalog(t *testing.T, program string, names ...string) {
 	})
 }
 
-// soon are the scenarios that tell most in a short time.
-var soon = []string{"calm", "leader-isolated", "leader-killed", "crash-restart", "silent-clients"}
+// shortScenarios are the scenarios for -short.
+var shortScenarios = []string{"calm", "leader-isolated", "leader-killed", "crash-restart", "silent-clients"}
 
 func chooseScenarios(names []string, short bool) ([]scenarios.Scenario, error) {
 	catalog := scenarios.Catalog()
 	if len(names) == 0 && short {
-		names = soon
+		names = shortScenarios
 	}
 	if len(names) == 0 {
 		return catalog, nil
@@ -58,7 +59,7 @@ func chooseScenarios(names []string, short bool) ([]scenarios.Scenario, error) {
 	return chosen, nil
 }
 
-// registries are the programs of runs, by the registry whose nodes they have.
+// registries caches the built programs by registry package.
 var registries once[*simulated.Programs]
 
 func registry(ctx context.Context, program string) (*simulated.Programs, error) {
@@ -85,7 +86,7 @@ func registry(ctx context.Context, program string) (*simulated.Programs, error) 
 	})
 }
 
-// judge makes and judges one run.
+// judge runs and checks one scenario with one seed.
 func judge(t *testing.T, programs *simulated.Programs, s scenarios.Scenario, seed uint64) {
 	folder := run.Folder(filepath.Join(t.ArtifactDir(), fmt.Sprintf("%s-seed%d", s.Name, seed)))
 	stage := simulated.New(programs, simulated.Options{})
@@ -100,7 +101,7 @@ func judge(t *testing.T, programs *simulated.Programs, s scenarios.Scenario, see
 	var undecided []string
 	for _, v := range verdicts {
 		switch {
-		case v.AsExpected(), v.Outcome == checker.Holds: // perhaps more than is expected of muster's node
+		case v.AsExpected(), v.Outcome == checker.Holds: // holding is fine even where muster's node is expected not to
 		case v.Outcome == checker.Undecided:
 			undecided = append(undecided, fmt.Sprintf("%s: %s", v.Property, v.Reason))
 		default:

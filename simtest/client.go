@@ -15,15 +15,15 @@ import (
 	"muster/sim"
 )
 
-// Client is the test itself as a machine among the others: faults reach its links, too. What it opens are ordinary
-// connections and listeners; waiting for them lets simulated time pass. All are closed when the test ends.
+// Client connects the test to the world from one machine, whose links are subject to faults. Its connections and
+// listeners are ordinary ones, and blocking on them lets simulated time pass. They are closed when the test ends.
 type Client struct {
 	world   *World
 	machine *sim.Machine
 }
 
-// From returns a client on another machine: one of its own if none has that name, or one whose program it then speaks
-// to from beside it, as localhost. Goroutines of a test that connect at the same moment want a client each.
+// From returns a client on the named machine, which is added if it does not exist. On a program's machine the client
+// reaches it as localhost. Goroutines that dial at the same moment need one client each.
 func (w *World) From(machine string) *Client {
 	w.Helper()
 	m := w.Sim().Machine(machine)
@@ -41,8 +41,7 @@ func (c *Client) Dial(network, address string) (net.Conn, error) {
 	return c.DialContext(context.Background(), network, address)
 }
 
-// DialContext is a Dial that ends when ctx does: for http.Transport, grpc.WithContextDialer, and all that takes such a
-// function.
+// DialContext is like Dial with a context. It fits http.Transport.DialContext.
 func (c *Client) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	opened, err := c.dial(ctx, network, address)
 	if err != nil {
@@ -97,7 +96,7 @@ func (c *Client) dial(ctx context.Context, network, address string) (net.Conn, e
 	return r.open("tcp", socket), nil
 }
 
-// resolve finds the address that a text stands for, without asking the machine's resolver.
+// resolve resolves an address, bypassing the machine's resolver.
 func (c *Client) resolve(network, address string) (netip.AddrPort, error) {
 	host, service, err := net.SplitHostPort(address)
 	if err != nil {
@@ -120,8 +119,7 @@ func (c *Client) resolve(network, address string) (netip.AddrPort, error) {
 	return netip.AddrPortFrom(ip, uint16(port)), nil
 }
 
-// Listen takes connections from programs to ":port" of the client's machine, so that the test can stand for what they
-// depend on.
+// Listen listens on ":port" of the client's machine, so that the test can mock a program's dependency.
 func (c *Client) Listen(network, address string) (net.Listener, error) {
 	_, service, err := net.SplitHostPort(address)
 	if err != nil {
@@ -141,8 +139,7 @@ func (c *Client) Listen(network, address string) (net.Listener, error) {
 	return &listener{c.world.referee, socket, addressOf(network, socket.Local())}, nil
 }
 
-// HTTP returns an HTTP client whose requests go into the world: http://n1:8080/. Requests that goroutines make at the
-// same moment are sent in an order that depends on what they say.
+// HTTP returns an HTTP client for URLs such as http://n1:8080/. Simultaneous requests are ordered by their content.
 func (c *Client) HTTP() *http.Client {
 	transport := &http.Transport{DialContext: c.DialContext}
 	return &http.Client{Transport: inTurn{c, transport}}
@@ -170,7 +167,7 @@ func (t inTurn) RoundTrip(request *http.Request) (*http.Response, error) {
 	return t.next.RoundTrip(request)
 }
 
-// CloseIdleConnections makes http.Client's do so.
+// CloseIdleConnections supports http.Client.CloseIdleConnections.
 func (t inTurn) CloseIdleConnections() { t.next.CloseIdleConnections() }
 
 func addressOf(network string, a netip.AddrPort) net.Addr {

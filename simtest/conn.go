@@ -11,15 +11,15 @@ import (
 	"muster/sim"
 )
 
-// The ends of a wait that are nobody's turn.
+// Errors that end a wait.
 var (
 	errLate     error = os.ErrDeadlineExceeded
 	errOver           = net.ErrClosed
 	errPatience       = errors.New("nothing has come for an hour of simulated time")
 )
 
-// conn is the test's end of a connection into the world. Writing and closing do not wait, since the test may hold a
-// mutex meanwhile: they are done as soon as all of the test waits.
+// conn is the test's end of a connection. Write and Close never block, because the caller may hold a mutex. They take
+// effect once all of the test's goroutines block.
 type conn struct {
 	referee *referee
 	socket  sim.Socket
@@ -31,11 +31,11 @@ type conn struct {
 	unsent           [][]byte
 	finishing        bool // CloseWrite was called
 	closed           bool
-	failed           error // what became of an earlier Write
+	failed           error // the error of an earlier Write
 	reading, writing time.Time
 }
 
-// open makes a connection of a socket. It is the caller's turn.
+// open wraps a socket. The caller holds the turn.
 func (r *referee) open(network string, socket sim.Socket) *conn {
 	c := &conn{referee: r, socket: socket, network: network,
 		local: addressOf(network, socket.Local()), remote: addressOf(network, socket.Remote())}
@@ -45,8 +45,7 @@ func (r *referee) open(network string, socket sim.Socket) *conn {
 	return c
 }
 
-// flush sends what was written, as far as there is room. It reports whether the connection is done with. The referee
-// calls it.
+// flush sends as much buffered data as fits, and reports whether the connection is closed. The referee calls it.
 func (c *conn) flush() bool {
 	for len(c.unsent) > 0 {
 		n, err := c.socket.Write(c.unsent[0])
@@ -72,14 +71,15 @@ func (c *conn) flush() bool {
 	return false
 }
 
-// Read waits until something has come, and lets simulated time pass meanwhile.
+// Read blocks in simulated time until data arrives.
 func (c *conn) Read(p []byte) (int, error) {
 	what := "read " + c.local.String() + " " + c.remote.String()
+	ready := func() bool { return c.closed || c.socket.Readable() } // called under the referee's mutex
 	for {
 		if c.isClosed() {
 			return 0, c.fail("read", net.ErrClosed)
 		}
-		err := c.referee.wait(turn{what: what, ready: c.socket.Readable, deadline: &c.reading})
+		err := c.referee.wait(turn{what: what, ready: ready, deadline: &c.reading})
 		if err != nil {
 			return 0, c.fail("read", err)
 		}
@@ -102,7 +102,7 @@ func (c *conn) isClosed() bool {
 	return c.closed
 }
 
-// Write takes all bytes at once, as a kernel with a large buffer does. What becomes of them, a later call says.
+// Write buffers all of p. A failure to send it is returned by a later Write.
 func (c *conn) Write(p []byte) (int, error) {
 	err := c.change(func() error {
 		switch {
@@ -122,12 +122,12 @@ func (c *conn) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// CloseWrite tells the other side that nothing more comes.
+// CloseWrite shuts down the sending side.
 func (c *conn) CloseWrite() error {
 	return c.change(func() error { c.finishing = true; return nil })
 }
 
-// Close lets what was written arrive.
+// Close closes the connection after sending the buffered data.
 func (c *conn) Close() error {
 	err := c.change(func() error {
 		if c.closed {
@@ -142,7 +142,7 @@ func (c *conn) Close() error {
 	return nil
 }
 
-// change does something to c that the referee has to look at.
+// change calls do under the referee's mutex and wakes the referee.
 func (c *conn) change(do func() error) error {
 	c.referee.mutex.Lock()
 	defer c.referee.mutex.Unlock()

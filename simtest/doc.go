@@ -12,25 +12,25 @@
 //		})
 //	}
 //
-// The programs are ordinary ones, which know of no simulation: package sim says what they run on. They are built for it
-// when they are booted, and again only if something changed. What they print stands in the test's log, with the
-// simulated time.
+// The programs need no changes; see package sim for what they run on. They are built when first booted, and cached.
+// Their output appears in the test's log with the simulated time.
 //
 // # Time
 //
-// A test and its world share one time, which is simulated (see testing/synctest): it passes only while all goroutines
-// of the test wait, be it in World.Run, for an answer, or in time.Sleep. So time.Now, deadlines and time-outs in the
-// test mean what they mean to the programs, and an hour may take a moment.
+// The test and its world share simulated time (see testing/synctest). It advances only while all of the test's
+// goroutines block: in [World.Run], on a connection, or in time.Sleep. time.Now, deadlines and timeouts in the test
+// therefore agree with the programs' clocks.
 //
-// # One seed, one run
+// A test fails if it waits on the world for an hour without a deadline. Use World.Run for longer pauses, because an
+// idle connection or listener also counts as waiting.
 //
-// Whatever is left to chance depends on the seed: when packets arrive, how goroutines of the programs take turns, what
-// they draw. A test with one goroutine, and the HTTP clients that it uses, does the same with the same seed each time,
-// to the last bit (sim.World.TraceHash). Goroutines of the test reach into the world one at a time, in an order that
-// depends on what they do, not on who comes first. Two things are left to the test: goroutines that Dial the same
-// address at the same moment are told apart only if each has a client of its own (World.From); and what goroutines do
-// to each other, other than through the world, no seed decides.
+// # Determinism
 //
-// A goroutine that waits for a sync.Mutex does not count as waiting. So nobody may hold one that others want while an
-// answer is awaited: the world would stand still.
+// The seed determines packet delays and the programs' scheduling and random numbers. A test with one goroutine,
+// including its HTTP clients, repeats bit for bit (sim.World.TraceHash). Several goroutines access the world one at a
+// time, ordered by what they do. There are two limits:
+//   - Goroutines that dial the same address at the same moment need separate clients ([World.From]).
+//   - The seed does not control how the test's goroutines interact outside the world.
+//
+// Waiting for a sync.Mutex does not let time advance. Do not hold a contended mutex while waiting for the world.
 package simtest

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -8,29 +9,29 @@ import (
 	"muster/sim/disk"
 )
 
-// Machine is a simulated computer that runs one program. What cannot be done to it, such as killing a program that has
+// Machine is a simulated computer that runs one program. An invalid operation, such as killing a program that has
 // ended, fails the test.
 type Machine struct {
-	world   *World
-	machine *sim.Machine
-	asked   int  // the boot whose end the test has asked for
-	stopped bool // the test asked the program to end
+	world    *World
+	machine  *sim.Machine
+	expected int // the boot whose exit is expected or was reported already
 }
 
-// Name is its host name.
+// Name returns the machine's host name.
 func (m *Machine) Name() string { return m.machine.Name() }
 
-// do does something to the machine.
+// do logs and performs an operation.
 func (m *Machine) do(what string, how func() error) {
 	m.world.Helper()
 	m.world.Sim()
+	m.reportFailure() // before a crash or restart erases it
 	m.world.note(what, m.Name())
 	if err := how(); err != nil {
 		m.world.Fatal(err)
 	}
 }
 
-// Crash takes its power away: memory is lost, and what was written to its disk without a sync.
+// Crash cuts the machine's power. Its memory and unsynced writes are lost.
 func (m *Machine) Crash() { m.world.Helper(); m.do("crash", m.machine.Crash) }
 
 // Kill ends its program as kill -9 does. The disk keeps all that was written.
@@ -39,26 +40,25 @@ func (m *Machine) Kill() { m.world.Helper(); m.do("kill", m.machine.Kill) }
 // Terminate asks its program to end, as SIGTERM does.
 func (m *Machine) Terminate() {
 	m.world.Helper()
-	m.stopped = true
 	m.do("terminate", m.machine.Terminate)
+	m.expected = m.machine.BootNumber()
 }
 
 // Pause stops its program, as SIGSTOP or a long garbage collection does, until Resume.
 func (m *Machine) Pause() { m.world.Helper(); m.do("pause", m.machine.Pause) }
 
-// Resume lets a paused program go on.
+// Resume continues a paused program.
 func (m *Machine) Resume() { m.world.Helper(); m.do("resume", m.machine.Resume) }
 
-// Restart starts its program again on the same disk, after a Crash, a Kill or its end: with the same arguments if none
-// are given.
+// Restart starts the program again on the same disk, after a Crash, a Kill or its exit. Without arguments it reuses the
+// previous ones.
 func (m *Machine) Restart(arguments ...string) {
 	m.world.Helper()
-	m.stopped = false
 	m.do("restart", func() error { return m.machine.Restart(arguments...) })
 }
 
-// Exit waits until its program has ended by itself, and returns how. A program that fails and is not asked for its Exit
-// fails the test.
+// Exit waits for the program to exit and returns how it did. A program that fails without a call of Exit fails the
+// test.
 func (m *Machine) Exit() sim.Exit {
 	m.world.Helper()
 	ended := func() bool { return m.machine.Status() != sim.Running && m.machine.Status() != sim.Paused }
@@ -68,23 +68,24 @@ func (m *Machine) Exit() sim.Exit {
 	if status := m.machine.Status(); status != sim.Exited {
 		m.world.Fatalf("%s did not end by itself: it is %s", m.Name(), status)
 	}
-	m.asked = m.machine.BootNumber()
+	m.expected = m.machine.BootNumber()
 	return m.machine.Exit()
 }
 
-// complaint returns why a program failed that nobody expected to fail; "" if none did.
-func (m *Machine) complaint() string {
+// reportFailure fails the test if the program has failed unexpectedly.
+func (m *Machine) reportFailure() {
+	m.world.Helper()
 	exit := m.machine.Exit()
-	if m.machine.Status() != sim.Exited || m.asked == m.machine.BootNumber() || m.stopped || exit.Code == 0 {
-		return ""
+	if m.machine.Status() != sim.Exited || m.expected == m.machine.BootNumber() || exit.Code == 0 {
+		return
 	}
-	if exit.Reason != "" {
-		return exit.Reason
-	}
-	return fmt.Sprintf("exit status %d\n%s", exit.Code, strings.Join(m.machine.LastWords(), "\n"))
+	m.expected = m.machine.BootNumber()
+	output := fmt.Sprintf("exit status %d\n%s", exit.Code, strings.Join(m.machine.LastWords(), "\n"))
+	m.world.Errorf("%s ended by itself at %v: %s\n(a test that expects this asks with Exit)",
+		m.Name(), exit.At, cmp.Or(exit.Reason, output))
 }
 
-// ReadFile returns what is in a file on its disk, synced or not.
+// ReadFile returns a file's content, synced or not.
 func (m *Machine) ReadFile(path string) []byte {
 	m.world.Helper()
 	m.world.Sim()
@@ -93,7 +94,7 @@ func (m *Machine) ReadFile(path string) []byte {
 	return content
 }
 
-// WriteFile puts a file on its disk, with the folders that it needs. After Boot, it is there before the program begins.
+// WriteFile creates a file and its directories. Called right after Boot, it does so before the program starts.
 func (m *Machine) WriteFile(path string, content []byte) {
 	m.world.Helper()
 	m.world.Sim()

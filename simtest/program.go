@@ -14,7 +14,7 @@ import (
 	"muster/sim/guest"
 )
 
-// once remembers what was made for each name, so that a process makes it once.
+// once memoizes a result by name.
 type once[T any] struct{ made sync.Map }
 
 func (o *once[T]) get(name string, create func() (T, error)) (T, error) {
@@ -22,11 +22,10 @@ func (o *once[T]) get(name string, create func() (T, error)) (T, error) {
 	return made.(func() (T, error))()
 }
 
-// programs are those that tests of this process have booted, by the name that the go command has for them.
+// programs caches the loaded programs by package name.
 var programs once[sim.Program]
 
-// load builds a program for simulated machines and compiles it. What did not change since an earlier process is found
-// in the user's cache folder.
+// load builds and compiles a program. Builds are cached in the user's cache directory.
 func load(ctx context.Context, name string) (sim.Program, error) {
 	return programs.get(name, func() (sim.Program, error) {
 		built, err := buildGuest(ctx, name)
@@ -62,8 +61,7 @@ func cacheFolder() (string, error) {
 	return filepath.Join(cache, "muster", "guests"), nil
 }
 
-// readSources opens the folders that a program's sources lie in. By that go test learns that the result of the test
-// depends on them, and does not take it from its cache when they have changed.
+// readSources opens a program's source directories, so that go test invalidates its cached result when they change.
 func readSources(ctx context.Context, name string) error {
 	const format = `{{if not .Standard}}{{.Dir}}{{with .Module}}{{"\n"}}{{.GoMod}}{{end}}{{end}}`
 	command := exec.CommandContext(ctx, "go", "list", "-deps", "-f", format, name)

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -57,12 +58,16 @@ func TestFailingSeedIsKeptAndComesFirst(t *testing.T) {
 	require.Equal(t,
 		[]string{"--- PASS: TestSeedTwoFails/seed=2", "--- PASS: TestSeedTwoFails/seed=1"}, results(said), said)
 
-	said = run("go test -v -run 'TestSeedTwoFails/seed=7$'")
-	require.Equal(t, []string{"--- PASS: TestSeedTwoFails/seed=7"}, results(said), said)
+	said = run("go test -v -count 2 -run 'TestSeedTwoFails/seed=7$'")
+	require.Equal(t, slices.Repeat([]string{"--- PASS: TestSeedTwoFails/seed=7"}, 2), results(said), said)
+
+	run("go test -run TestOddName")
+	require.Contains(t, run("sh testdata/simtest/TestOddName/*/1"), "found again", "the command quotes the name")
 }
 
 func TestWhatFailsIsNamed(t *testing.T) {
 	run := project(t)
+	run("go test -c -o project.test") // linked once
 	for _, c := range []struct {
 		test string
 		want []string
@@ -73,12 +78,14 @@ func TestWhatFailsIsNamed(t *testing.T) {
 			[]string{"1s n1: panic: out of tea", "n1 ended by itself at 1s: panic: out of tea", "--- FAIL"}, true},
 		{"TestWaitsForEver",
 			[]string{"the test has waited in vain for 1h0m0s of simulated time: accept 10.0.0.1:80", "--- FAIL"}, true},
+		{"TestWaitsInAnIdleWorld", []string{"the test has waited in vain for 1h0m0s"}, true},
+		{"TestRestartsAfterAPanic", []string{"n1 ended by itself at 1s: panic: out of tea"}, true},
 		{"TestHoldsAMutex", []string{"the world stands still: a goroutine of TestHoldsAMutex waits for a mutex",
 			"project_test.go:"}, false},
 		{"TestPanics", []string{"panic: a mistake in the test", "FAIL"}, true},
 	} {
 		t.Run(c.test, func(t *testing.T) {
-			said := run("go test -run '^" + c.test + "$'")
+			said := run("./project.test -test.timeout 10m -test.run '^" + c.test + "$' || echo FAIL")
 			for _, want := range c.want {
 				require.Contains(t, said, want)
 			}

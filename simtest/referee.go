@@ -12,38 +12,36 @@ import (
 	"muster/sim"
 )
 
-// referee is the goroutine that runs the world, in the same bubble of testing/synctest as the test. It moves only when
-// all goroutines of the test wait, so it never runs beside them; and it lets them go on one at a time, in an order that
-// does not depend on which came first.
+// referee runs the world in the test's synctest bubble. It acts only when all of the test's goroutines block, and then
+// releases them one at a time in a deterministic order.
 type referee struct {
 	sim      *sim.World
 	began    time.Time
 	complain func(string)
 	turns    *atomic.Int64
 
-	mutex   sync.Mutex // held for moments only: a goroutine that waits for a mutex does not count as waiting
+	mutex   sync.Mutex // held only briefly: synctest does not count a mutex wait as blocking
 	waiting []*turn
 	conns   []*conn       // that the test has opened, the oldest first
-	heard   time.Duration // when somebody last went on
+	heard   time.Duration // when a wait last began or ended
 	over    bool
 
 	poked chan struct{} // something changed while the referee slept
 	ended chan struct{}
 }
 
-// turn is a goroutine of the test that waits to reach into the world.
+// turn is a goroutine's request to access the world.
 type turn struct {
-	// what it is about to do, in words by which turns of one moment are put in order.
+	// what describes the operation. Simultaneous turns are sorted by it.
 	what string
-	// ready reports whether it can go on; nil: at once, before anything else happens in the world.
+	// ready reports whether the operation can proceed. If it is nil, the turn comes before the world's next event.
 	ready func() bool
 	// deadline, if there is one, ends the wait.
 	deadline *time.Time
 	granted  chan error
 }
 
-// patience is how much simulated time may pass while the test waits for something that does not come and has no
-// deadline.
+// patience limits waiting without a deadline, in simulated time.
 const patience = time.Hour
 
 func newReferee(world *sim.World, turns *atomic.Int64, complain func(string)) *referee {
@@ -72,13 +70,18 @@ func (r *referee) run() {
 			return
 		}
 		_ = r.sim.Run(now - r.sim.Now()) // it fails in a closed world only
+		r.flush()                        // acknowledgements may have made room
 		if r.grant(func(t *turn) bool { return t.ready != nil && t.ready() }, nil) || r.grant(r.late, errLate) {
 			continue
 		}
-		next, ok := r.next()
-		if ok && next > r.heard+patience {
+		limit, waits := r.limit()
+		if waits && limit <= now { // no deadline has passed, so patience has run out
 			r.giveUp()
 			continue
+		}
+		next, ok := r.sim.Next()
+		if waits && (!ok || limit < next) {
+			next, ok = limit, true
 		}
 		if ok {
 			alarm.Reset(next - now)
@@ -90,8 +93,8 @@ func (r *referee) run() {
 	}
 }
 
-// wait returns when it is the caller's turn: until it waits for something else, nobody but it touches the world. An
-// error says that the deadline has passed, or that the test is over.
+// wait blocks until the caller's turn. The caller then has exclusive access to the world until it blocks again. wait
+// fails if the deadline passes or the test ends.
 func (r *referee) wait(t turn) error {
 	t.granted = make(chan error, 1)
 	r.mutex.Lock()
@@ -99,7 +102,7 @@ func (r *referee) wait(t turn) error {
 		r.mutex.Unlock()
 		return errOver
 	}
-	r.waiting = append(r.waiting, &t)
+	r.waiting, r.heard = append(r.waiting, &t), time.Since(r.began)
 	r.mutex.Unlock()
 	r.poke()
 	return <-t.granted
@@ -112,13 +115,13 @@ func (r *referee) flush() {
 	r.conns = slices.DeleteFunc(r.conns, (*conn).flush)
 }
 
-// grant lets the first of the turns that can go on do so. It reports whether there was one.
+// grant releases the first turn that satisfies can, and reports whether there was one.
 func (r *referee) grant(can func(*turn) bool, result error) bool {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	var first *turn
 	for _, t := range r.waiting {
-		if (first == nil || strings.Compare(t.what, first.what) < 0) && can(t) {
+		if (first == nil || t.what < first.what) && can(t) {
 			first = t
 		}
 	}
@@ -131,11 +134,10 @@ func (r *referee) grant(can func(*turn) bool, result error) bool {
 	return true
 }
 
-// giveUp ends all waits of a test that has waited for too long without saying until when.
+// giveUp fails the test and all its waits.
 func (r *referee) giveUp() {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	r.heard = r.sim.Now()
 	var what []string
 	for _, t := range r.waiting {
 		what = append(what, t.what)
@@ -150,21 +152,21 @@ func (r *referee) late(t *turn) bool {
 	return t.deadline != nil && !t.deadline.IsZero() && !time.Now().Before(*t.deadline)
 }
 
-// next returns when the referee has something to do, if nobody pokes it.
-func (r *referee) next() (time.Duration, bool) {
+// limit returns the earliest deadline of the waits, or the end of patience if none has one. It returns false if
+// nothing waits.
+func (r *referee) limit() (time.Duration, bool) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	next, ok := r.sim.Next()
+	limit, found := r.heard+patience, false
 	for _, t := range r.waiting {
 		if t.deadline == nil || t.deadline.IsZero() {
 			continue
 		}
-		r.heard = r.sim.Now() // somebody knows how long to wait
-		if at := t.deadline.Sub(r.began); !ok || at < next {
-			next, ok = at, true
+		if at := t.deadline.Sub(r.began); !found || at < limit {
+			limit, found = at, true
 		}
 	}
-	return next, ok
+	return limit, len(r.waiting) > 0
 }
 
 func (r *referee) poke() {
@@ -180,7 +182,7 @@ func (r *referee) isOver() bool {
 	return r.over
 }
 
-// end sends who still waits away, and returns when the referee has gone.
+// end fails the remaining waits and stops the referee.
 func (r *referee) end() {
 	r.mutex.Lock()
 	r.over = true

@@ -8,11 +8,11 @@ import (
 	"testing/synctest"
 )
 
-// Run simulates a test once for each seed, in a subtest of the seed's name: the seeds with which it has failed before,
-// and then those that the flags -muster.seed and -muster.seeds say: 1, unless told otherwise. With -short, there is one
-// besides those that have failed. As many run at a time as -parallel says, so f keeps to itself what it remembers.
+// Run calls f once per seed, each in a subtest with a new world. Seeds that failed before come first. Then come
+// -muster.seeds seeds from -muster.seed on; both default to 1, and -short limits the count to 1. Up to -parallel seeds
+// run at once, so calls of f must not share state.
 //
-// A seed with which the test fails is kept in testdata/simtest, to be committed with what mends it.
+// A failing seed is saved in testdata/simtest. Commit it with the fix.
 func Run(t *testing.T, f func(w *World)) {
 	t.Helper()
 	each(t, packageOf(f), func(t *testing.T, a *attempt) {

@@ -26,11 +26,11 @@ type attempt struct {
 	test      string
 	seed      uint64
 	blameless bool         // the test failed before the seed mattered
-	turns     atomic.Int64 // how often all of the test has waited
+	turns     atomic.Int64 // counts the referee's rounds
 	building  atomic.Value // the program, a string, that is built or compiled at the moment
 }
 
-// each runs a test for each seed, as many at a time as the flag -parallel says, and returns when all have ended.
+// each runs a subtest per seed, up to -parallel at a time, and waits for all.
 func each(t *testing.T, pack string, simulate func(*testing.T, *attempt)) {
 	t.Helper()
 	kept, err := keptSeeds(t.Name())
@@ -53,10 +53,10 @@ func each(t *testing.T, pack string, simulate func(*testing.T, *attempt)) {
 	})
 }
 
-// slots are held by the worlds that run at the moment, of all tests.
+// slots is the semaphore of running worlds, across all tests.
 var slots = sync.OnceValue(func() chan struct{} { return make(chan struct{}, parallel()) })
 
-// sideBySide does something with all elements, in order, and with as many at a time as the flag -parallel says.
+// sideBySide calls do for each element in order, up to -parallel at a time.
 func sideBySide[T any](all []T, do func(T)) {
 	next := make(chan T)
 	var workers sync.WaitGroup
@@ -74,7 +74,7 @@ func sideBySide[T any](all []T, do func(T)) {
 	workers.Wait()
 }
 
-// parallel returns what the flag -parallel says.
+// parallel returns the value of -parallel.
 func parallel() int {
 	n, err := strconv.Atoi(flag.Lookup("test.parallel").Value.String())
 	if err != nil || n < 1 {
@@ -83,7 +83,7 @@ func parallel() int {
 	return n
 }
 
-// wanted finds the seeds in what the flag -run says.
+// wanted matches the seeds named in -run.
 var wanted = regexp.MustCompile(`seed=(\d+)`)
 
 // choose lists the seeds to be run, in order.
@@ -109,9 +109,10 @@ func choose(kept []uint64, pattern string) []uint64 {
 	return seeds
 }
 
-// keep notes that the test has failed with the seed, and says how to repeat it.
+// keep saves a failing seed and logs the command that repeats it.
 func (a *attempt) keep(t *testing.T) {
-	again := fmt.Sprintf("go test %s -run '^%s$/^seed=%d$'", a.pack, strings.ReplaceAll(a.test, "/", "$/^"), a.seed)
+	pattern := strings.NewReplacer("/", "$/^", "'", `'\''`).Replace(regexp.QuoteMeta(a.test))
+	again := fmt.Sprintf("go test %s -run '^%s$/^seed=%d$'", a.pack, pattern, a.seed)
 	file := filepath.Join(seedFolder(a.test), strconv.FormatUint(a.seed, 10))
 	err := os.MkdirAll(filepath.Dir(file), 0o755)
 	if err == nil {

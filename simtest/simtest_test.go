@@ -154,3 +154,40 @@ func TestProgramThatEndsAsExpected(t *testing.T) {
 func TestCatalog(t *testing.T) {
 	simtest.Catalog(t, "../cmd/registry", "calm")
 }
+
+func TestLongPausesInAnIdleWorld(t *testing.T) {
+	simtest.Run(t, func(w *simtest.World) {
+		w.Boot("server", "./testdata/echo", ":7")
+		w.Run(24 * time.Hour)
+		time.Sleep(24 * time.Hour)
+		c, err := w.Dial("tcp", "server:7")
+		require.NoError(w, err)
+		require.NoError(w, c.SetReadDeadline(time.Now().Add(24*time.Hour)))
+		_, err = c.Read(make([]byte, 1))
+		require.ErrorIs(w, err, os.ErrDeadlineExceeded)
+		require.Equal(w, 72*time.Hour, w.Now().Round(time.Second))
+	})
+}
+
+func TestWriteLargerThanTheSendBuffer(t *testing.T) {
+	simtest.Run(t, func(w *simtest.World) {
+		listener, err := w.From("sink").Listen("tcp", ":9")
+		require.NoError(w, err)
+		sender, err := w.Dial("tcp", "sink:9")
+		require.NoError(w, err)
+		receiver, err := listener.Accept()
+		require.NoError(w, err)
+		content := make([]byte, 4<<20)
+		_, err = sender.Write(content)
+		require.NoError(w, err)
+		_, err = io.ReadFull(receiver, content)
+		require.NoError(w, err)
+		require.Less(w, w.Now(), 100*time.Millisecond, "each acknowledgement makes room at once")
+
+		_, err = sender.Write(content)
+		require.NoError(w, err)
+		time.AfterFunc(time.Second, func() { sender.Close() })
+		_, err = sender.Read(content)
+		require.ErrorIs(w, err, net.ErrClosed, "Close ends a Read although the peer takes no more data")
+	})
+}

@@ -9,13 +9,11 @@ import (
 	"time"
 )
 
-// patienceWithMutexes is how much real time a goroutine of a test may wait for a mutex while its world stands still.
+// patienceWithMutexes is how much real time a stalled world may wait for a mutex.
 const patienceWithMutexes = 5 * time.Second
 
-// watch ends the process if a world stands still for good, since a goroutine of its test waits for a mutex: that does
-// not count as waiting, so that no time passes, and who holds the mutex gets no answer. It says of a program that takes
-// long to build why nothing happens. It returns when the world has ended. It stands outside of the test's bubble, in
-// real time.
+// watch is a real-time watchdog outside the bubble. It panics if the world stalls on a mutex whose holder waits for
+// simulated time. It also reports slow builds. It returns when ended is closed.
 func (a *attempt) watch(ended <-chan struct{}) {
 	var turns int64
 	told := ""
@@ -43,8 +41,7 @@ func (a *attempt) watch(ended <-chan struct{}) {
 
 var mutexInBubble = regexp.MustCompile(`^goroutine \d+ \[sync\.(RW)?Mutex\.[^]]*synctest bubble`)
 
-// waitingForMutex returns the stack of a test's goroutine that waits for a mutex of the test's own; empty if there is
-// none.
+// waitingForMutex returns the stack of a test goroutine that is blocked on a mutex, or "".
 func waitingForMutex() string {
 	stacks := make([]byte, 16<<20)
 	for stack := range strings.SplitSeq(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {

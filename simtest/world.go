@@ -12,12 +12,11 @@ import (
 	"muster/sim/clock"
 )
 
-// World is a simulated world, and the test that is made in it: it has the methods of testing.TB, so that
-// require.Equal(w, …) works. Its time is the test's own: time.Now is what a machine with a right clock shows, and a
-// test that sleeps lets the world run.
+// World is a simulated world together with its test. It implements testing.TB, so require.Equal(w, …) works. time.Now
+// returns the world's time, and sleeping lets the world run.
 type World struct {
 	testing.TB
-	// Client speaks to the machines as one of them, named "test".
+	// Client is the default client, on a machine named "test".
 	*Client
 
 	referee     *referee
@@ -45,7 +44,7 @@ func (w *World) print(l sim.Line) {
 	fmt.Fprintf(w.Output(), "%11s %s: %s\n", l.At.Round(time.Microsecond), l.Machine, l.Text)
 }
 
-// note puts what the test does to the world among what the programs print.
+// note logs an action of the test among the programs' output.
 func (w *World) note(what ...string) {
 	fmt.Fprintf(w.Output(), "%11s — %s\n", w.Now().Round(time.Microsecond), strings.Join(what, " "))
 }
@@ -53,10 +52,7 @@ func (w *World) note(what ...string) {
 func (w *World) close() {
 	world := w.Sim()
 	for _, m := range w.machines {
-		if reason := m.complaint(); reason != "" {
-			w.Errorf("%s ended by itself at %v: %s\n(a test that expects this asks with Exit)",
-				m.Name(), m.machine.Exit().At, reason)
-		}
+		m.reportFailure()
 	}
 	w.referee.end()
 	if err := world.Close(); err != nil {
@@ -64,17 +60,16 @@ func (w *World) close() {
 	}
 }
 
-// Setenv sets an environment variable of the programs that are booted from now on. They see nothing of the test's own
-// environment; HOME, PATH, PWD and TMPDIR are the machine's.
+// Setenv sets an environment variable for programs booted afterwards. They inherit nothing from the test's environment.
+// HOME, PATH, PWD and TMPDIR are fixed.
 func (w *World) Setenv(name, value string) {
 	w.environment = append(slices.DeleteFunc(slices.Clone(w.environment), func(variable string) bool {
 		return strings.HasPrefix(variable, name+"=")
 	}), name+"="+value)
 }
 
-// Boot adds a machine and starts a program on it: a main package of the test's module or of one that it requires, as
-// the go command names it, such as ./cmd/server. It begins to run when the test waits next. The others find the machine
-// by its name.
+// Boot adds a machine with the given host name and starts a program on it. program is a main package of the test's
+// module or its dependencies, such as ./cmd/server. It starts to run when the test next blocks.
 func (w *World) Boot(name, program string, arguments ...string) *Machine {
 	w.Helper()
 	w.attempt.building.Store(program)
@@ -111,20 +106,19 @@ func (w *World) Run(d time.Duration) {
 // Now returns how much time has passed since the world began.
 func (w *World) Now() time.Duration { return time.Since(w.referee.began) }
 
-// Seed decides everything that is left to chance.
+// Seed returns the seed of this run.
 func (w *World) Seed() uint64 { return w.referee.sim.Seed() }
 
-// Rand draws what the test itself leaves to chance: whom a fault hits, and when. It depends on the seed alone.
+// Rand returns a generator for the test's own random choices. It depends only on the seed.
 func (w *World) Rand() *rand.Rand { return w.random }
 
-// Sim returns the world in full, with clocks, disks, links and more that can be tampered with. It may be used until the
-// test waits for something.
+// Sim returns the underlying world, for faults of clocks, disks and links. It may be used until the test next blocks.
 func (w *World) Sim() *sim.World {
 	_ = w.referee.wait(turn{what: ""}) // when the test is over, nobody else uses it
 	return w.referee.sim
 }
 
-// Cut lets nothing pass between two machines, in both directions, until Heal.
+// Cut drops all packets between two machines, in both directions, until Heal.
 func (w *World) Cut(a, b string) {
 	w.Helper()
 	world := w.Sim()

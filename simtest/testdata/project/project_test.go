@@ -66,3 +66,28 @@ func TestHoldsAMutex(t *testing.T) {
 		w.Run(time.Minute)
 	})
 }
+
+func TestRestartsAfterAPanic(t *testing.T) {
+	simtest.Run(t, func(w *simtest.World) {
+		n1 := w.Boot("n1", "./panics", "1s")
+		w.Run(10 * time.Second)
+		n1.Crash()
+		n1.Restart("1h")
+	})
+}
+
+func TestWaitsInAnIdleWorld(t *testing.T) {
+	simtest.Run(t, func(w *simtest.World) {
+		l, err := w.Listen("tcp", ":80")
+		if err == nil {
+			_, err = l.Accept()
+		}
+		w.Log(err)
+	})
+}
+
+func TestOddName(t *testing.T) {
+	t.Run("it's (1+1)", func(t *testing.T) {
+		simtest.Run(t, func(w *simtest.World) { w.Fatal("found again") })
+	})
+}
