@@ -5,8 +5,8 @@ import (
 	"context"
 	"log/slog"
 	"maps"
+	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -16,78 +16,68 @@ import (
 	"muster/nodes/registry"
 )
 
-// Nacos's times (api/common/Constants: DEFAULT_HEART_BEAT_INTERVAL and its siblings). An instance may set its own by
-// preserved.* metadata.
+// Nacos's times (api/common/Constants). See registry.ParseMillis for an instance's timeouts.
 const (
 	// CheckInterval is how often instances are checked, and how often clients beat.
 	CheckInterval = 5 * time.Second
-	// UnhealthyAfter is how long an instance may be silent before it is unhealthy.
-	UnhealthyAfter = 15 * time.Second
-	// RemovedAfter is how long it may be silent before it is removed.
-	RemovedAfter = 30 * time.Second
 	// cleanInterval is how often empty services are looked for.
 	cleanInterval = 60 * time.Second
 )
 
-// skipKey is metadata that keeps an instance from being checked. (Its name promises the opposite: so it is in Nacos,
-// InstanceEnableBeatCheckInterceptor.)
+// skipKey is the metadata key that exempts an instance from checks, despite its name (Nacos:
+// InstanceEnableBeatCheckInterceptor).
 const skipKey = "enableClientBeat"
 
 // The defects of this package.
 const (
-	// NeverExpire: instances that stopped beating stay.
+	// NeverExpire keeps instances that stopped beating.
 	NeverExpire defect.Name = "liveness/neverExpire"
-	// BeatWrongInstance: a beat counts for another instance of the service, if it has one.
+	// BeatWrongInstance credits a beat to another instance of the service, if there is one.
 	BeatWrongInstance defect.Name = "liveness/beatWrongInstance"
-	// TakeOverLastBeats: a node that becomes responsible counts silence from the last beat that it knows of, which is
-	// as old as the last news of the instance from a peer (Nacos 1.x; github.com/alibaba/nacos/issues/1873, 7697 and
-	// 12895).
+	// TakeOverLastBeats makes a newly responsible node count silence from the last beat it knows of, which is as old as
+	// the last sync (Nacos 1.x; github.com/alibaba/nacos/issues/1873, 7697 and 12895).
 	TakeOverLastBeats defect.Name = "liveness/takeOverLastBeats"
-	// CheckEverybody: a node checks the instances of all clients that it knows, not only of those that it is
-	// responsible for (Nacos 2.0.0).
+	// CheckEverybody makes a node check all clients, whichever node is responsible (Nacos 2.0.0).
 	CheckEverybody defect.Name = "liveness/checkEverybody"
 )
 
-// Intervals are how often a node looks for what nobody needs. It looks at checks, so not more often than those come.
+// Intervals holds the cleanup intervals. Cleanup runs at most once per CheckInterval.
 type Intervals struct {
-	// EmptyServices is a minute, Metadata CheckInterval (Nacos: nacos.naming.clean.empty-service.interval and
-	// nacos.naming.clean.expired-metadata.interval).
+	// EmptyServices defaults to a minute, and Metadata to CheckInterval (Nacos:
+	// nacos.naming.clean.empty-service.interval and nacos.naming.clean.expired-metadata.interval).
 	EmptyServices, Metadata time.Duration
 }
 
-// Options of a Liveness.
+// Options configures a Liveness.
 type Options struct {
 	Registry *registry.Registry
 	Log      *slog.Logger
-	// KeepSilent leaves instances that are silent for too long in their lists.
+	// KeepSilent turns off the removal of silent instances.
 	KeepSilent bool
 	Intervals  Intervals
-	// Propose brings a command to the Raft group; it is used to take operators' metadata off what is gone. Nil: they
-	// stay.
+	// Propose submits the commands that delete expired metadata to Raft. If it is nil, the metadata stay.
 	Propose func(context.Context, registry.Command) error
-	// Since says from when on the checks of a client's instances are counted: they come every CheckInterval from then
-	// (Nacos 1.x: since the service was made, at its node). Nil: all are checked together.
+	// Since returns the origin of a client's check schedule (Nacos 1.x: the creation of its service). If it is nil, all
+	// clients are checked together.
 	Since func(clientID string) time.Time
-	// Leads reports whether this node is to propose those commands; one in the cluster should. Nil: it is.
+	// Leads reports whether this node should call Propose. One node of the cluster should. Nil means true.
 	Leads func() bool
 }
 
 // Liveness takes beats and checks for missing ones.
 type Liveness struct {
 	options Options
-	// owned are the clients that this node answered for at the last check, in order.
+	// owned holds the clients that this node was responsible for at the last check, sorted.
 	owned []string
-	// listening says of those that this node took over, or could not hear while it was stopped, since when it hears
-	// them.
+	// listening records since when this node could hear a client, after a takeover or a pause.
 	listening map[string]time.Time
-	// publications is where those of one client are listed, again and again.
+	// publications is a reused buffer.
 	publications []registry.Publication
-	// checked is when Check last looked at instances, cleaned and uncovered when clean last looked for empty services
-	// and for metadata.
+	// The times of the last check, the last cleanup of services, and the last cleanup of metadata.
 	checked, cleaned, uncovered time.Time
 }
 
-// New makes a Liveness; Run makes it check.
+// New returns a Liveness. Run starts its checks.
 func New(options Options) *Liveness {
 	now := time.Now()
 	options.Intervals.EmptyServices = cmp.Or(options.Intervals.EmptyServices, cleanInterval)
@@ -120,10 +110,10 @@ func (l *Liveness) Run(ctx context.Context) {
 	}
 }
 
-// pace is how close to each other checks come that are not due at the same time.
+// pace is the minimum interval between checks.
 const pace = CheckInterval / 20
 
-// nextAfter is when to check next. Whoever registers until then is due later.
+// nextAfter returns the time of the next check. A client that registers meanwhile is due after it.
 func (l *Liveness) nextAfter(now time.Time) time.Time {
 	next := now.Add(CheckInterval)
 	if l.options.Since == nil {
@@ -152,8 +142,7 @@ func (l *Liveness) due(clientID string, last, now time.Time) bool {
 	return now.Sub(since)/CheckInterval > last.Sub(since)/CheckInterval
 }
 
-// Beat takes a sign of life of an instance. It reports whether the instance is known; the client of an unknown one has
-// to register it.
+// Beat records a heartbeat. It returns false for an unknown instance, which the client must register again.
 func (l *Liveness) Beat(service model.Service, instance model.InstanceKey) bool {
 	id := l.options.Registry.InstanceClient(service, instance.IP, instance.Port, instance.Cluster, true)
 	if defect.On(BeatWrongInstance) {
@@ -167,7 +156,7 @@ func (l *Liveness) Beat(service model.Service, instance model.InstanceKey) bool 
 	return l.options.Registry.Beat(service, id)
 }
 
-// Check marks and removes what has been silent for too long as of now. Run calls it; it must not run twice at once.
+// Check marks and removes the instances that have been silent too long. Run calls it. It must not run concurrently.
 func (l *Liveness) Check(now time.Time) {
 	last := l.checked
 	slept := now.Sub(last) > 2*CheckInterval
@@ -177,11 +166,10 @@ func (l *Liveness) Check(now time.Time) {
 	if defect.On(CheckEverybody) {
 		owned = l.options.Registry.EphemeralClients()
 	}
-	owned = slices.DeleteFunc(owned, registry.IsConnection) // which live as long as they are connected, and do not beat
+	owned = slices.DeleteFunc(owned, registry.IsConnection) // connections do not beat
 	for _, id := range owned {
 		_, before := slices.BinarySearch(l.owned, id)
-		// What this node heard before the last check it heard before another was responsible, who may have heard more
-		// since.
+		// News from before the last check may be stale, because another node was responsible since.
 		takenOver := !before && !l.options.Registry.HeardFirstHand(id, last)
 		if slept || takenOver && !defect.On(TakeOverLastBeats) {
 			l.listening[id] = now
@@ -203,19 +191,19 @@ func (l *Liveness) Check(now time.Time) {
 	})
 }
 
-// checkOne judges an instance by how long it has been silent, as far as any node has told, and for how much of that
-// this node was listening, which may be less: an instance is unhealthy by what this node could have heard alone, and
-// removed by the whole if it is unhealthy by then.
+// checkOne checks one instance. Only silence since listening makes it unhealthy. Once that holds, all known silence
+// counts towards its removal.
 func (l *Liveness) checkOne(p registry.Publication, listening, now time.Time) {
 	if value, set := setting(p, skipKey); set && strings.EqualFold(value, "true") {
 		return
 	}
 	silent := now.Sub(p.Beat)
 	unheard := min(silent, now.Sub(listening))
-	unhealthyAfter, removedAfter := duration(p, registry.BeatTimeoutKey, UnhealthyAfter), duration(p, registry.DeleteTimeoutKey, RemovedAfter)
+	unhealthyAfter, removedAfter := duration(p, registry.BeatTimeoutKey), duration(p, registry.DeleteTimeoutKey)
 	event := ""
 	switch {
-	case silent > removedAfter && unheard > min(unhealthyAfter, removedAfter) && !l.options.KeepSilent && !defect.On(NeverExpire):
+	case silent > removedAfter && unheard > min(unhealthyAfter, removedAfter) &&
+		!l.options.KeepSilent && !defect.On(NeverExpire):
 		if l.options.Registry.Expire(p.Service, p.ClientID, p.Beat) {
 			event = run.EventInstanceExpired
 		}
@@ -226,11 +214,12 @@ func (l *Liveness) checkOne(p registry.Publication, listening, now time.Time) {
 	}
 	if event != "" {
 		instance := model.InstanceKey{IP: p.IP, Port: p.Port, Cluster: p.Cluster}
-		l.options.Log.Info(event, "service", p.Service.String(), "instance", instance.String(), "silent_ms", silent.Milliseconds())
+		l.options.Log.Info(event,
+			"service", p.Service.String(), "instance", instance.String(), "silent_ms", silent.Milliseconds())
 	}
 }
 
-// setting finds a key in the operator's metadata over the instance, else in its own.
+// setting looks up a key in the operator's overrides, then in the instance's metadata.
 func setting(p registry.Publication, key string) (string, bool) {
 	if p.Cover != nil {
 		if value, set := p.Cover.Extend[key]; set {
@@ -241,16 +230,14 @@ func setting(p registry.Publication, key string) (string, bool) {
 	return value, set
 }
 
-// duration is a setting in milliseconds; the default where it is absent or no number.
-func duration(p registry.Publication, key string, otherwise time.Duration) time.Duration {
+// duration returns one of the instance's timeouts.
+func duration(p registry.Publication, key string) time.Duration {
 	value, _ := setting(p, key)
-	if milliseconds, err := strconv.ParseInt(value, 10, 32); err == nil {
-		return time.Duration(milliseconds) * time.Millisecond
-	}
-	return otherwise
+	const longest = math.MaxInt64 / int64(time.Millisecond)
+	return time.Duration(min(registry.ParseMillis(key, value), longest)) * time.Millisecond
 }
 
-// clean forgets empty services now and then, and takes operators' metadata off what is gone.
+// clean removes empty services and expired metadata when they are due.
 func (l *Liveness) clean(ctx context.Context) {
 	var commands []registry.Command
 	switch now := time.Now(); {

@@ -37,8 +37,12 @@ func inVirtualTime(t *testing.T, test func(t *testing.T, n *node)) {
 	synctest.Test(t, func(t *testing.T) {
 		n := &node{}
 		n.owner.Store(self)
-		n.registry = registry.New(registry.Options{Self: self, Owner: func(string) string { return n.owner.Load().(string) }})
-		n.liveness = liveness.New(liveness.Options{Registry: n.registry, Log: slog.New(slog.NewJSONHandler(&n.log, nil))})
+		n.registry = registry.New(registry.Options{
+			Self: self, Owner: func(string) string { return n.owner.Load().(string) },
+		})
+		n.liveness = liveness.New(liveness.Options{
+			Registry: n.registry, Log: slog.New(slog.NewJSONHandler(&n.log, nil)),
+		})
 		ctx, cancel := context.WithCancel(t.Context())
 		go n.liveness.Run(ctx)
 		test(t, n)
@@ -48,8 +52,9 @@ func inVirtualTime(t *testing.T, test func(t *testing.T, n *node)) {
 }
 
 func (n *node) register(t *testing.T, port int, metadata map[string]string) {
-	require.NoError(t, n.registry.RegisterEphemeral(orders, registry.Published{IP: "10.1.0.1", Port: port, Cluster: "DEFAULT", Healthy: true, Enabled: true,
-		Weight: 1, Metadata: metadata}))
+	require.NoError(t, n.registry.RegisterEphemeral(orders,
+		registry.Published{IP: "10.1.0.1", Port: port, Cluster: "DEFAULT", Healthy: true, Enabled: true,
+			Weight: 1, Metadata: metadata}))
 }
 
 // state is "healthy", "unhealthy" or "gone".
@@ -79,6 +84,18 @@ func (n *node) requireEvents(t *testing.T, names ...string) {
 	require.Equal(t, names, found)
 }
 
+// receiveCopy gives the node a peer's copy of the instance at port 80.
+func (n *node) receiveCopy(t *testing.T) {
+	t.Helper()
+	p := registry.Published{IP: "10.1.0.1", Port: 80, Cluster: "DEFAULT", Healthy: true, Enabled: true, Weight: 1}
+	require.NoError(t, n.registry.ApplySync(registry.ClientData{
+		ID: "10.1.0.1:80#true", Revision: 1, Published: []registry.ServicePublished{{Service: orders, Published: p}},
+	}))
+}
+
+// Nacos's default timeouts.
+const unhealthyAfter, removedAfter = 15 * time.Second, 30 * time.Second
+
 func TestSilentInstances(t *testing.T) {
 	const never = time.Hour
 	cases := map[string]struct {
@@ -87,14 +104,22 @@ func TestSilentInstances(t *testing.T) {
 	}{
 		"by default": {nil, nil, 15 * time.Second, 30 * time.Second},
 		"with times of its own": {
-			map[string]string{registry.BeatTimeoutKey: "3000", registry.DeleteTimeoutKey: "9000"}, nil, 3 * time.Second, 9 * time.Second,
+			map[string]string{registry.BeatTimeoutKey: "3000", registry.DeleteTimeoutKey: "9000"},
+			nil, 3 * time.Second, 9 * time.Second,
 		},
 		"the operator's go first": {
-			map[string]string{registry.BeatTimeoutKey: "3000"}, map[string]string{registry.BeatTimeoutKey: "20000"}, 20 * time.Second, 30 * time.Second,
+			map[string]string{registry.BeatTimeoutKey: "3000"},
+			map[string]string{registry.BeatTimeoutKey: "20000"}, 20 * time.Second, 30 * time.Second,
 		},
-		"times that are no times": {map[string]string{registry.BeatTimeoutKey: "soon"}, nil, 15 * time.Second, 30 * time.Second},
-		"unchecked":               {map[string]string{"enableClientBeat": "true"}, nil, never, never},
-		"checked, says the name":  {map[string]string{"enableClientBeat": "false"}, nil, 15 * time.Second, 30 * time.Second},
+		"times that are no times": {map[string]string{registry.BeatTimeoutKey: "soon"},
+			nil, 15 * time.Second, 30 * time.Second},
+		"times beyond 32 bits, and beyond a time.Duration": {
+			map[string]string{registry.BeatTimeoutKey: "2592000000", registry.DeleteTimeoutKey: "9223372036854775807"},
+			nil, never, never,
+		},
+		"unchecked": {map[string]string{"enableClientBeat": "true"}, nil, never, never},
+		"checked, says the name": {map[string]string{"enableClientBeat": "false"},
+			nil, 15 * time.Second, 30 * time.Second},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -102,8 +127,11 @@ func TestSilentInstances(t *testing.T) {
 				time.Sleep(1700 * time.Millisecond)
 				n.register(t, 80, c.metadata)
 				if c.operator != nil {
-					text, err := registry.Command{Kind: registry.SetInstanceMetadata, Service: orders, MetadataID: "10.1.0.1:80:DEFAULT",
-						InstanceMetadata: &registry.InstanceMetadata{Weight: 1, Enabled: true, Extend: c.operator}}.Encode()
+					text, err := registry.Command{Kind: registry.SetInstanceMetadata,
+						Service: orders, MetadataID: "10.1.0.1:80:DEFAULT",
+						InstanceMetadata: &registry.InstanceMetadata{
+							Weight: 1, Enabled: true, Extend: c.operator,
+						}}.Encode()
 					require.NoError(t, err)
 					require.Nil(t, n.registry.ApplyCommand(text))
 				}
@@ -166,15 +194,14 @@ func TestTakeoverStartsListening(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inVirtualTime(t, func(t *testing.T, n *node) {
 				n.owner.Store("10.0.0.2:8848")
-				require.NoError(t, n.registry.ApplySync(registry.ClientData{ID: "10.1.0.1:80#true", Revision: 1, Published: []registry.ServicePublished{
-					{Service: orders, Published: registry.Published{IP: "10.1.0.1", Port: 80, Cluster: "DEFAULT", Healthy: true, Enabled: true, Weight: 1}}}}))
+				n.receiveCopy(t)
 				time.Sleep(c.told)
 				n.owner.Store(self)
-				time.Sleep(liveness.UnhealthyAfter)
+				time.Sleep(unhealthyAfter)
 				require.Equal(t, "healthy", n.state(80))
 				time.Sleep(2*liveness.CheckInterval + time.Second)
 				require.Equal(t, c.then, n.state(80))
-				time.Sleep(liveness.RemovedAfter - liveness.UnhealthyAfter)
+				time.Sleep(removedAfter - unhealthyAfter)
 				require.Equal(t, "gone", n.state(80), "a client that died with its node goes too")
 			})
 		})
@@ -189,7 +216,7 @@ func TestBeatsAfterATakeover(t *testing.T) {
 		time.Sleep(time.Minute)
 		n.owner.Store(self)
 		for range 12 {
-			time.Sleep(liveness.UnhealthyAfter - time.Second)
+			time.Sleep(unhealthyAfter - time.Second)
 			require.Equal(t, "healthy", n.state(80))
 			require.True(t, n.liveness.Beat(orders, model.InstanceKey{IP: "10.1.0.1", Port: 80}))
 		}
@@ -205,7 +232,7 @@ func TestResponsibleAgainStartsListening(t *testing.T) {
 		n.owner.Store("10.0.0.2:8848")
 		time.Sleep(time.Minute)
 		n.owner.Store(self)
-		time.Sleep(liveness.UnhealthyAfter)
+		time.Sleep(unhealthyAfter)
 		require.Equal(t, "healthy", n.state(80))
 		time.Sleep(2*liveness.CheckInterval + time.Second)
 		require.Equal(t, "gone", n.state(80))
@@ -216,19 +243,26 @@ func TestResponsibleAgainStartsListening(t *testing.T) {
 func TestChecksCountFromTheService(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		state := registry.New(registry.Options{Profile: registry.Nacos1, Self: self})
-		checks := liveness.New(liveness.Options{Registry: state, Log: slog.New(slog.DiscardHandler), Since: state.ServiceSince})
+		checks := liveness.New(liveness.Options{
+			Registry: state, Log: slog.New(slog.DiscardHandler), Since: state.ServiceSince,
+		})
 		ctx, cancel := context.WithCancel(t.Context())
 		go checks.Run(ctx)
-		quick := registry.Published{IP: "10.1.0.1", Port: 80, Cluster: "DEFAULT", Healthy: true, Enabled: true, Weight: 1,
+		quick := registry.Published{IP: "10.1.0.1", Port: 80, Cluster: "DEFAULT",
+			Healthy: true, Enabled: true, Weight: 1,
 			Metadata: map[string]string{registry.BeatTimeoutKey: "3000", registry.DeleteTimeoutKey: "6000"}}
 		time.Sleep(3300 * time.Millisecond)
-		require.NoError(t, state.RegisterEphemeral(orders, registry.Published{IP: "10.1.0.2", Port: 80, Cluster: "DEFAULT"}))
+		require.NoError(t,
+			state.RegisterEphemeral(orders, registry.Published{IP: "10.1.0.2", Port: 80, Cluster: "DEFAULT"}))
 		time.Sleep(2500 * time.Millisecond)
 		require.NoError(t, state.RegisterEphemeral(orders, quick))
 		for _, step := range []struct {
 			after     time.Duration
 			instances int
-		}{{2600 * time.Millisecond, 2}, {4800 * time.Millisecond, 2}, {200 * time.Millisecond, 1}} { // 5.1 s, 9.9 s, 10.1 s after the service
+		}{
+			// 5.1 s, 9.9 s and 10.1 s after the service
+			{2600 * time.Millisecond, 2}, {4800 * time.Millisecond, 2}, {200 * time.Millisecond, 1},
+		} {
 			time.Sleep(step.after)
 			synctest.Wait()
 			require.Len(t, state.Publishers(orders), step.instances)
@@ -283,11 +317,14 @@ func TestCleaningProposesOnTheLeaderOnly(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			r := registry.New(registry.Options{Self: self, Ages: registry.Ages{EmptyService: test.every}})
 			metadata := registry.NewServiceMetadata(false)
-			text, err := registry.Command{Kind: registry.CreateService, Service: orders, ServiceMetadata: &metadata}.Encode()
+			text, err := registry.Command{
+				Kind: registry.CreateService, Service: orders, ServiceMetadata: &metadata,
+			}.Encode()
 			require.NoError(t, err)
 			require.Nil(t, r.ApplyCommand(text))
 			proposed := 0
-			l := liveness.New(liveness.Options{Registry: r, Log: slog.New(slog.DiscardHandler), Leads: func() bool { return test.leads },
+			l := liveness.New(liveness.Options{Registry: r, Log: slog.New(slog.DiscardHandler),
+				Leads:     func() bool { return test.leads },
 				Intervals: liveness.Intervals{EmptyServices: test.every},
 				Propose: func(_ context.Context, c registry.Command) error {
 					require.Equal(t, registry.DropService, c.Kind)
@@ -324,8 +361,7 @@ func TestTakeOverLastBeats(t *testing.T) {
 	enable(t, liveness.TakeOverLastBeats)
 	inVirtualTime(t, func(t *testing.T, n *node) {
 		n.owner.Store("10.0.0.2:8848")
-		require.NoError(t, n.registry.ApplySync(registry.ClientData{ID: "10.1.0.1:80#true", Revision: 1, Published: []registry.ServicePublished{
-			{Service: orders, Published: registry.Published{IP: "10.1.0.1", Port: 80, Cluster: "DEFAULT", Healthy: true, Enabled: true, Weight: 1}}}}))
+		n.receiveCopy(t)
 		time.Sleep(31 * time.Second)
 		require.Equal(t, "healthy", n.state(80))
 		n.owner.Store(self)

@@ -8,11 +8,11 @@ import (
 	"muster/nodes/registry"
 )
 
-// javaAgent is how a Java client calls itself, before ":v" and its version.
+// javaAgent is the Java client's User-Agent, up to ":v" and the version.
 const javaAgent = "Nacos-Java-Client"
 
-// Takes reports whether a client that calls itself so takes pushes over UDP, as the switches have it (Nacos:
-// UdpPushService.canEnablePush, ClientInfo).
+// Takes reports whether the switches allow UDP pushes to a User-Agent (Nacos: UdpPushService.canEnablePush,
+// ClientInfo).
 func Takes(agent string, switches registry.Switches) bool {
 	if !switches.PushEnabled {
 		return false
@@ -29,8 +29,8 @@ func Takes(agent string, switches registry.Switches) bool {
 	return false
 }
 
-// KnowsGroups reports whether a client is one of Java from 1.0.0 on, to which Nacos 1.x shows names with their groups
-// (Nacos 1.x: InstanceController.doSrvIpxt).
+// KnowsGroups reports whether the agent is a Java client of 1.0.0 or later. Nacos 1.x sends those grouped names
+// (InstanceController.doSrvIpxt).
 func KnowsGroups(agent string) bool {
 	return strings.HasPrefix(agent, javaAgent) && atLeast(agent, "1.0.0")
 }
@@ -41,13 +41,12 @@ func atLeast(agent, version string) bool {
 	return slices.Compare(numbers[:], least[:]) >= 0
 }
 
-// versionOf reads the numbers that the first three parts of a version begin with; 0 for one that is not there (Jackson:
-// VersionUtil.parseVersion).
+// versionOf returns the leading numbers of a version's first three parts (Jackson: VersionUtil.parseVersion).
 func versionOf(text string) (numbers [3]int) {
 	parts := strings.FieldsFunc(text, func(c rune) bool { return strings.ContainsRune("-_./;:", c) })
 	for i := range min(len(parts), len(numbers)) {
 		digits := parts[i][:len(parts[i])-len(strings.TrimLeft(parts[i], "0123456789"))]
-		numbers[i], _ = strconv.Atoi(digits) // no digits are none
+		numbers[i], _ = strconv.Atoi(digits) // 0 if there are no digits
 	}
 	return numbers
 }

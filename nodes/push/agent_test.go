@@ -12,8 +12,10 @@ import (
 func TestTakes(t *testing.T) {
 	switches := registry.DefaultSwitches()
 	for agent, takes := range map[string]bool{
-		"Nacos-Java-Client:v1.4.0": true, "Nacos-Java-Client:v1.4.0-SNAPSHOT": true, "Nacos-Java-Client:v0.0.9": false, "Nacos-Java-Client": false,
-		"Nacos-Go-Client:v0.1": true, "Nacos-Go-Client:v0": false, "Nacos-DNS:v0.4.2": false, "Nacos-DNS:v0.5": true, "curl/8": false, "": false,
+		"Nacos-Java-Client:v1.4.0": true, "Nacos-Java-Client:v1.4.0-SNAPSHOT": true,
+		"Nacos-Java-Client:v0.0.9": false, "Nacos-Java-Client": false,
+		"Nacos-Go-Client:v0.1": true, "Nacos-Go-Client:v0": false, "Nacos-DNS:v0.4.2": false,
+		"Nacos-DNS:v0.5": true, "curl/8": false, "": false,
 	} {
 		require.Equal(t, takes, push.Takes(agent, switches), agent)
 	}

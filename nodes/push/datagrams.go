@@ -23,77 +23,76 @@ import (
 const (
 	// udpAckTime is how long a subscriber has to acknowledge a datagram before it is sent again, once.
 	udpAckTime = 10 * time.Second
-	// udpSends is how often it is sent at most.
+	// udpSends is the maximum number of sends of a datagram.
 	udpSends = 2
-	// compressFrom is the size from which on it is compressed, in bytes.
+	// compressFrom is the smallest datagram that is compressed, in bytes.
 	compressFrom = 1024
 	// receiveRetry is how long to wait after an error of the socket.
 	receiveRetry = time.Second
 	// ackLimit is more than an acknowledgement needs, in bytes.
 	ackLimit = 64 << 10
-	// lookUpTimeout is how long it may take to find out where a subscriber is that gave a name for its address. (Nacos
-	// waits for the system's resolver, in the thread that pushes: UdpConnector.sendData, InetAddress.getByName.)
+	// lookUpTimeout limits resolving a subscriber's host name. Nacos blocks its push thread instead
+	// (UdpConnector.sendData, InetAddress.getByName).
 	lookUpTimeout = 2 * time.Second
-	// lookUpsAtOnce is how many names are looked up at the same time at most. Who is pushed to beyond that is told at
-	// the next change.
+	// lookUpsAtOnce limits concurrent lookups. Further pushes to host names are dropped until the next change.
 	lookUpsAtOnce = 16
 )
 
-// Datagrams tells subscribers over UDP, the way of 1.x clients: a datagram holds the service, a list is due in any case
-// every ten seconds or so, and what is not acknowledged is sent once more. Make it with NewDatagrams, and run Serve.
+// Datagrams pushes to 1.x clients over UDP. Each datagram holds a whole service and is resent once if it is not
+// acknowledged. Call NewDatagrams, then Serve.
 type Datagrams struct {
 	socket net.PacketConn
 	format Format
 	log    *slog.Logger
-	// lookUp finds the addresses of a name; names has a place for each that is being looked up.
+	// lookUp resolves a host name. names is the semaphore of lookups.
 	lookUp func(ctx context.Context, network, name string) ([]netip.Addr, error)
 	names  chan struct{}
 
 	mu sync.Mutex
-	// waiting are the pushes that are not acknowledged, the last one of each subscription.
+	// waiting holds each subscription's latest unacknowledged push.
 	waiting map[subscription]*datagram
-	// numbered says whose push has a number.
+	// numbered indexes waiting by push number.
 	numbered map[int64]subscription
 	number   int64
 	state    State
 }
 
-// Format writes a service as a subscriber over UDP wants to see it.
+// Format encodes a service for a UDP subscriber.
 type Format func(*registry.View, registry.Subscriber) json.RawMessage
 
 // State counts pushes over UDP.
 type State struct {
-	// Total are all, repetitions aside; Failed those that were never acknowledged.
+	// Total counts pushes, without resends. Failed counts those never acknowledged.
 	Total, Failed int
-	// Waiting are those not acknowledged yet, as they were sent but for compression.
+	// Waiting holds the uncompressed text of the unacknowledged pushes.
 	Waiting []string
 }
 
-// subscription is one subscriber's of one service.
 type subscription struct{ client, service string }
 
-// datagram is a push under way.
+// datagram is a push in progress.
 type datagram struct {
 	to net.Addr
-	// number stands in the datagram as lastRefTime, and in its acknowledgement: when it was made, in milliseconds since
-	// 1970, for JavaScript rounds what is beyond 2^53. No two have the same.
+	// number is the unique lastRefTime that the acknowledgement echoes. It is in Unix milliseconds, because JavaScript
+	// rounds numbers beyond 2^53.
 	number        int64
 	text, content []byte
 	sends         int
 	timer         *time.Timer
 }
 
-// NewDatagrams makes a pusher that tells a registry's subscribers through a socket of its own.
+// NewDatagrams returns a pusher for the registry's UDP subscribers. It takes ownership of socket.
 func NewDatagrams(state *registry.Registry, socket net.PacketConn, format Format, log *slog.Logger) *Datagrams {
 	d := &Datagrams{
-		socket: socket, format: format, log: log, waiting: map[subscription]*datagram{}, numbered: map[int64]subscription{},
+		socket: socket, format: format, log: log,
+		waiting: map[subscription]*datagram{}, numbered: map[int64]subscription{},
 		lookUp: net.DefaultResolver.LookupNetIP, names: make(chan struct{}, lookUpsAtOnce),
 	}
 	state.OnView(d.push)
 	return d
 }
 
-// Serve takes acknowledgements until the socket is closed.
+// Serve reads acknowledgements until the socket is closed.
 func (d *Datagrams) Serve() {
 	content := make([]byte, ackLimit)
 	for {
@@ -122,7 +121,7 @@ func (d *Datagrams) Close() error {
 	return d.socket.Close()
 }
 
-// State counts; with reset, the next count begins now.
+// State returns the counts, and clears them if reset is true.
 func (d *Datagrams) State(reset bool) State {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -137,30 +136,31 @@ func (d *Datagrams) State(reset bool) State {
 	return state
 }
 
-// push tells those of the audience that subscribed over UDP.
+// push sends a view to the UDP subscribers in audience.
 func (d *Datagrams) push(view *registry.View, audience []registry.Subscriber) {
 	for _, subscriber := range audience {
 		if registry.IsConnection(subscriber.ID) {
 			continue
 		}
 		if ip, err := netip.ParseAddr(subscriber.IP); err == nil {
-			d.tell(view, subscriber, ip)
+			d.pushTo(view, subscriber, ip)
 			continue
 		}
 		select {
 		case d.names <- struct{}{}:
 			go func() {
 				defer func() { <-d.names }()
-				d.tellNamed(view, subscriber)
+				d.pushToName(view, subscriber)
 			}()
 		default:
-			d.failed(view, subscriber, fmt.Errorf("%q is a name, and %d others are being looked up", subscriber.IP, lookUpsAtOnce))
+			err := fmt.Errorf("%q is a name, and %d others are being looked up", subscriber.IP, lookUpsAtOnce)
+			d.failed(view, subscriber, err)
 		}
 	}
 }
 
-// tellNamed sends a service to a subscriber that gave a name for its address.
-func (d *Datagrams) tellNamed(view *registry.View, subscriber registry.Subscriber) {
+// pushToName resolves a subscriber's host name and pushes to it.
+func (d *Datagrams) pushToName(view *registry.View, subscriber registry.Subscriber) {
 	ctx, cancel := context.WithTimeout(context.Background(), lookUpTimeout)
 	defer cancel()
 	ips, err := d.lookUp(ctx, "ip", subscriber.IP)
@@ -171,11 +171,11 @@ func (d *Datagrams) tellNamed(view *registry.View, subscriber registry.Subscribe
 		d.failed(view, subscriber, fmt.Errorf("where the subscriber is: %w", err))
 		return
 	}
-	d.tell(view, subscriber, ips[0])
+	d.pushTo(view, subscriber, ips[0])
 }
 
-// tell sends a service to a subscriber at an address.
-func (d *Datagrams) tell(view *registry.View, subscriber registry.Subscriber, ip netip.Addr) {
+// pushTo sends a view to a subscriber at an IP address.
+func (d *Datagrams) pushTo(view *registry.View, subscriber registry.Subscriber, ip netip.Addr) {
 	to := net.UDPAddrFromAddrPort(netip.AddrPortFrom(ip, uint16(subscriber.Port)))
 	if err := d.start(view, subscriber, to); err != nil {
 		d.failed(view, subscriber, err)
@@ -183,11 +183,11 @@ func (d *Datagrams) tell(view *registry.View, subscriber registry.Subscriber, ip
 }
 
 func (d *Datagrams) failed(view *registry.View, subscriber registry.Subscriber, err error) {
-	d.log.Info("a push over UDP failed", "to", registry.Tag(subscriber.IP, subscriber.Port), "service", view.Service.String(), "error", err.Error())
+	d.log.Info("a push over UDP failed",
+		"to", registry.Tag(subscriber.IP, subscriber.Port), "service", view.Service.String(), "error", err.Error())
 }
 
-// start sends a push for the first time. What the subscriber has not acknowledged of the service before is of no use
-// any more, and not sent again.
+// start sends a push for the first time. It supersedes the subscription's unacknowledged push.
 func (d *Datagrams) start(view *registry.View, subscriber registry.Subscriber, to net.Addr) (err error) {
 	data := d.format(view, subscriber)
 	d.mu.Lock()
@@ -205,7 +205,7 @@ func (d *Datagrams) start(view *registry.View, subscriber registry.Subscriber, t
 	}
 	d.waiting[key], d.numbered[push.number] = push, key
 	d.state.Total++
-	push.timer = time.AfterFunc(udpAckTime, func() { d.again(key, push) })
+	push.timer = time.AfterFunc(udpAckTime, func() { d.resend(key, push) })
 	return d.send(push)
 }
 
@@ -215,8 +215,8 @@ func (d *Datagrams) send(push *datagram) error {
 	return err
 }
 
-// again sends what was not acknowledged once more, and then gives it up.
-func (d *Datagrams) again(key subscription, push *datagram) {
+// resend resends an unacknowledged push, or gives up after udpSends.
+func (d *Datagrams) resend(key subscription, push *datagram) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.waiting[key] != push {
@@ -230,7 +230,7 @@ func (d *Datagrams) again(key subscription, push *datagram) {
 	push.timer.Reset(udpAckTime)
 }
 
-// end forgets a subscription's push that is under way, and reports whether there was one.
+// end forgets a subscription's push that is in progress, and reports whether there was one.
 func (d *Datagrams) end(key subscription) bool {
 	push := d.waiting[key]
 	if push == nil {
@@ -242,7 +242,7 @@ func (d *Datagrams) end(key subscription) bool {
 	return true
 }
 
-// acknowledged ends the push to an address that has the number of the acknowledgement. Nothing else in it counts.
+// acknowledged ends the push whose number and address match an acknowledgement.
 func (d *Datagrams) acknowledged(content []byte, from net.Addr) {
 	var ack struct {
 		LastRefTime json.Number `json:"lastRefTime"`
@@ -261,7 +261,7 @@ func (d *Datagrams) acknowledged(content []byte, from net.Addr) {
 	}
 }
 
-// packed is a datagram's content: the text, compressed if it is long.
+// packed returns text, compressed if it is long.
 func packed(text []byte) ([]byte, error) {
 	if len(text) < compressFrom {
 		return text, nil

@@ -78,13 +78,16 @@ func (w *wire) take(t *testing.T) (texts []string) {
 
 // subscribed runs a test with a subscriber of orders at 127.0.0.1:4000, who has been shown the service without
 // instances.
-func subscribed(t *testing.T, test func(t *testing.T, state *registry.Registry, w *wire, d *push.Datagrams, first string)) {
+func subscribed(
+	t *testing.T, test func(t *testing.T, state *registry.Registry, w *wire, d *push.Datagrams, first string),
+) {
 	synctest.Test(t, func(t *testing.T) {
 		state, w := registry.New(registry.Options{}), newWire()
 		d := push.NewDatagrams(state, w, push.UDP(state), slog.New(slog.DiscardHandler))
 		go d.Serve()
 		clusters := ""
-		require.NoError(t, state.SubscribeSocket(registry.Connection{IP: "127.0.0.1", Port: 4000}, registry.Subscription{Service: orders, Clusters: &clusters}))
+		require.NoError(t, state.SubscribeSocket(registry.Connection{IP: "127.0.0.1", Port: 4000},
+			registry.Subscription{Service: orders, Clusters: &clusters}))
 		time.Sleep(registry.ViewDelay)
 		texts := w.take(t)
 		require.Len(t, texts, 1)
@@ -124,7 +127,8 @@ func TestDatagramAgain(t *testing.T) {
 }
 
 func TestDatagramAcknowledged(t *testing.T) {
-	there, elsewhere := &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 4000}, &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 4001}
+	there := &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 4000}
+	elsewhere := &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 4001}
 	for _, test := range []struct {
 		name  string
 		text  string

@@ -12,19 +12,18 @@ import (
 	"muster/nodes/registry"
 )
 
-// Dom is a service as Nacos 1.x lists it, the whole of it or of some clusters (Nacos 1.x:
-// InstanceController.doSrvIpxt).
+// Dom holds the options of an instance list in the format of Nacos 1.x (InstanceController.doSrvIpxt).
 type Dom struct {
 	registry.Selection
-	// Env is shown as it was given.
+	// Env is echoed.
 	Env string
 	// Grouped shows names with their groups (KnowsGroups).
 	Grouped bool
-	// CacheMillis is for how long the client need not ask again.
+	// CacheMillis is how long the client may cache the list.
 	CacheMillis int64
 }
 
-// JSON writes it. By hand, as ServiceInfo is.
+// JSON encodes a view. Like ServiceInfo.Append, it avoids reflection.
 func (d Dom) JSON(state *registry.Registry, view *registry.View) json.RawMessage {
 	grouped := view.Service.GroupedName()
 	if !view.Known {
@@ -67,7 +66,7 @@ func appendDomHost(b []byte, service string, h *registry.Host) []byte {
 	b = strconv.AppendBool(append(b, `,"healthy":`...), h.Healthy)
 	b = jackson.AppendText(append(b, `,"marked":false,"instanceId":`...), h.InstanceID)
 	b = append(b, `,"metadata":`...)
-	if h.Metadata == nil { // of a beat without any
+	if h.Metadata == nil { // registered by a beat without metadata
 		b = append(b, "null"...)
 	} else {
 		b = jackson.AppendMap(b, h.Metadata)
@@ -79,8 +78,8 @@ func appendDomHost(b []byte, service string, h *registry.Host) []byte {
 	return append(strconv.AppendBool(append(b, `,"ephemeral":`...), h.Ephemeral), '}')
 }
 
-// Checksum of a service's settings and instances, the same at every node for the same content, and for the same content
-// as Nacos 1.x's (core/Service.recalculateChecksum; the settings come in the order of a Java HashMap).
+// Checksum returns Nacos 1.x's checksum of a service's settings and instances (core/Service.recalculateChecksum). The
+// settings are hashed in the order of a Java HashMap.
 func Checksum(view *registry.View, metadata registry.ServiceMetadata) string {
 	unhealthy := 0
 	for _, h := range view.Hosts {
@@ -116,7 +115,7 @@ func Checksum(view *registry.View, metadata registry.ServiceMetadata) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// UDPList is the Format of Nacos 1.x.
+// UDPList returns the Format of Nacos 1.x.
 func UDPList(state *registry.Registry) Format {
 	return func(view *registry.View, subscriber registry.Subscriber) json.RawMessage {
 		dom := Dom{Grouped: KnowsGroups(subscriber.Agent), CacheMillis: state.Switches().DefaultPushCacheMillis}

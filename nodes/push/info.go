@@ -12,22 +12,22 @@ import (
 	"muster/nodes/registry"
 )
 
-// ServiceInfo is a service as SDKs get it (Nacos: pojo/ServiceInfo). Fields that are nil are not shown.
+// ServiceInfo holds the options of an instance list for SDKs (Nacos: pojo/ServiceInfo). Nil fields are omitted.
 type ServiceInfo struct {
 	Name, Group *string
-	// Clusters, separated by commas, chooses instances; blank or nil: all.
+	// Clusters is a comma-separated filter. Blank or nil means all.
 	Clusters *string
 	// HealthyOnly leaves unhealthy instances out.
 	HealthyOnly bool
 }
 
-// JSON writes it.
+// JSON encodes a view.
 func (s ServiceInfo) JSON(state *registry.Registry, view *registry.View) json.RawMessage {
 	return s.Append(nil, state, view)
 }
 
-// Append writes it behind what is there. It is encoded by hand: this is most of what a node sends, and reflection costs
-// a guest ten times as much.
+// Append appends the JSON of a view to b. Lists are most of what a node sends, and reflection would cost a guest ten
+// times as much.
 func (s ServiceInfo) Append(b []byte, state *registry.Registry, view *registry.View) []byte {
 	want := registry.Selection{HealthyOnly: s.HealthyOnly}
 	if s.Clusters != nil {
@@ -51,19 +51,19 @@ func (s ServiceInfo) Append(b []byte, state *registry.Registry, view *registry.V
 	return append(b, `,"valid":true}`...)
 }
 
-// Attached has a message end with the service (see rpc.Attached). It is written when the message is.
+// Attached returns an rpc.Attached that encodes the view when its message is encoded.
 func (s ServiceInfo) Attached(state *registry.Registry, view *registry.View) *Shown {
 	return &Shown{s, state, view}
 }
 
-// Shown is a service at the end of a message.
+// Shown is the serviceInfo field of a message.
 type Shown struct {
 	info  ServiceInfo
 	state *registry.Registry
 	view  *registry.View
 }
 
-// Attachment is the field with the service; nobody writes it if there is none.
+// Attachment implements rpc.Attached. A nil Shown omits the field.
 func (a *Shown) Attachment() (field string, size int, write func([]byte) []byte) {
 	if a == nil {
 		return "", 0, nil
@@ -71,10 +71,10 @@ func (a *Shown) Attachment() (field string, size int, write func([]byte) []byte)
 	return "serviceInfo", sizeOf(len(a.view.Hosts)), func(b []byte) []byte { return a.info.Append(b, a.state, a.view) }
 }
 
-// sizeOf is about how long a service of so many instances is.
+// sizeOf estimates the encoded size of a service, in bytes.
 func sizeOf(hosts int) int { return 384 + 360*hosts }
 
-// UDP is the Format of Nacos 2.x.
+// UDP returns the Format of Nacos 2.x.
 func UDP(state *registry.Registry) Format {
 	return func(view *registry.View, subscriber registry.Subscriber) json.RawMessage {
 		grouped := view.Service.GroupedName()
@@ -89,13 +89,6 @@ func appendField(b []byte, name string, value *string) []byte {
 	return append(jackson.AppendText(append(b, name...), *value), ',')
 }
 
-// The times of an instance that sets none, in ms.
-const (
-	defaultBeatInterval  = 5000
-	defaultBeatTimeout   = 15000
-	defaultDeleteTimeout = 30000
-)
-
 // AppendHosts writes instances of a service as a JSON array.
 func AppendHosts(b []byte, service model.Service, hosts []*registry.Host) []byte {
 	grouped := service.GroupedName()
@@ -109,8 +102,7 @@ func AppendHosts(b []byte, service model.Service, hosts []*registry.Host) []byte
 	return append(b, ']')
 }
 
-// noAddress begins the id that was made of an instance whose client left the address out: there is no field for it
-// then.
+// noAddress is the id prefix of an instance registered without an IP. Its ip field is omitted.
 const noAddress = "null#"
 
 // appendHost writes an instance (Nacos: pojo/Instance).
@@ -130,7 +122,8 @@ func appendHost(b []byte, grouped string, h *registry.Host) []byte {
 	b = jackson.AppendText(append(b, `,"clusterName":`...), h.Cluster)
 	b = jackson.AppendText(append(b, `,"serviceName":`...), grouped)
 	b = jackson.AppendMap(append(b, `,"metadata":`...), h.Metadata)
-	b = strconv.AppendInt(append(b, `,"instanceHeartBeatInterval":`...), Millis(h.Metadata, registry.BeatIntervalKey), 10)
+	interval := Millis(h.Metadata, registry.BeatIntervalKey)
+	b = strconv.AppendInt(append(b, `,"instanceHeartBeatInterval":`...), interval, 10)
 	b = strconv.AppendInt(append(b, `,"instanceHeartBeatTimeOut":`...), Millis(h.Metadata, registry.BeatTimeoutKey), 10)
 	b = strconv.AppendInt(append(b, `,"ipDeleteTimeout":`...), Millis(h.Metadata, registry.DeleteTimeoutKey), 10)
 	generator := h.Metadata[registry.IDGeneratorKey]
@@ -143,19 +136,7 @@ func appendHost(b []byte, grouped string, h *registry.Host) []byte {
 	return append(b, '}')
 }
 
-// Millis is one of an instance's times in its metadata, in ms; Nacos's default where it is absent or not of digits
-// alone.
+// Millis returns one of an instance's times from its metadata; see registry.ParseMillis.
 func Millis(metadata map[string]string, key string) int64 {
-	if text := metadata[key]; text != "" { // else the failure to parse it would cost more than all the rest
-		if n, err := strconv.ParseUint(text, 10, 63); err == nil {
-			return int64(n)
-		}
-	}
-	switch key {
-	case registry.BeatIntervalKey:
-		return defaultBeatInterval
-	case registry.BeatTimeoutKey:
-		return defaultBeatTimeout
-	}
-	return defaultDeleteTimeout
+	return registry.ParseMillis(key, metadata[key])
 }

@@ -50,7 +50,9 @@ func TestNamesAreLookedUpAFewAtATimeAndNotForLong(t *testing.T) {
 			return nil, ctx.Err()
 		}
 		subscribe := func(ip string) {
-			require.NoError(t, state.SubscribeSocket(registry.Connection{IP: ip, Port: 4000}, registry.Subscription{Service: model.Service{Namespace: "public", Group: "g", Name: "s"}}))
+			require.NoError(t, state.SubscribeSocket(registry.Connection{IP: ip, Port: 4000}, registry.Subscription{
+				Service: model.Service{Namespace: "public", Group: "g", Name: "s"},
+			}))
 		}
 		subscribe("known")
 		subscribe("nowhere")

@@ -14,22 +14,22 @@ import (
 const (
 	// AckTime is how long a subscriber has to acknowledge a push.
 	AckTime = 5 * time.Second
-	// RetryDelay is how long after a push has failed the subscriber is pushed to again.
+	// RetryDelay is the pause after a failed push.
 	RetryDelay = time.Second
 )
 
-// NotifySubscriberRequest is a push. It carries the service as the subscriber wants to see it.
+// NotifySubscriberRequest is a push. It carries the service, filtered for the subscriber.
 type NotifySubscriberRequest struct {
 	rpc.Ask
 	ServiceInfo json.RawMessage `json:"-"`
 }
 
-// Shared is the service.
+// Shared implements rpc.Shared.
 func (r NotifySubscriberRequest) Shared() (field string, value []byte) {
 	return "serviceInfo", r.ServiceInfo
 }
 
-// Pusher tells subscribers. Make it with New.
+// Pusher pushes over gRPC connections. Create it with New.
 type Pusher struct {
 	registry    *registry.Registry
 	connections *rpc.SDK
@@ -40,10 +40,9 @@ type Pusher struct {
 
 // Tally counts pushes over connections.
 type Tally struct {
-	// Total are all, Empty those of services without instances, Failed those that were refused or not acknowledged in
-	// time, Acknowledged those that were.
+	// Empty counts pushes without instances. Failed counts those refused or not acknowledged in time.
 	Total, Empty, Failed, Acknowledged int
-	// Took is how long acknowledgements took together, Longest the longest.
+	// Took and Longest are the sum and the maximum of the acknowledgement latencies.
 	Took, Longest time.Duration
 }
 
@@ -54,7 +53,7 @@ func (p *Pusher) Tally() Tally {
 	return p.tally
 }
 
-// began counts a push, and returns what is to be told how it ended: once, or once more after a refusal.
+// began counts a push and returns a function that records its outcome. Only the first outcome counts.
 func (p *Pusher) began(view *registry.View) (ended func(error)) {
 	at, over := time.Now(), false
 	p.mu.Lock()
@@ -80,15 +79,15 @@ func (p *Pusher) began(view *registry.View) (ended func(error)) {
 	}
 }
 
-// New makes a Pusher that tells a registry's subscribers over a server's connections.
+// New returns a Pusher for the registry's connected subscribers.
 func New(state *registry.Registry, connections *rpc.SDK) *Pusher {
 	p := &Pusher{registry: state, connections: connections}
 	state.OnView(p.push)
 	return p
 }
 
-// push tells the audience of a view. One that does not acknowledge it does not hold up the others, and is told again:
-// what the service is by then.
+// push sends a view to the connected subscribers in audience, without waiting. A failed push is retried with the view
+// that is current then.
 func (p *Pusher) push(view *registry.View, audience []registry.Subscriber) {
 	infos := map[string]json.RawMessage{}
 	for _, subscriber := range audience {
@@ -96,13 +95,14 @@ func (p *Pusher) push(view *registry.View, audience []registry.Subscriber) {
 		if c == nil {
 			continue // it has just gone
 		}
-		key := "" // of its own: no filter and a blank one are shown differently
+		key := "" // a nil filter and a blank one are encoded differently
 		if subscriber.Clusters != nil {
 			key = "=" + *subscriber.Clusters
 		}
 		info, ready := infos[key]
 		if !ready {
-			info = ServiceInfo{Name: &view.Service.Name, Group: &view.Service.Group, Clusters: subscriber.Clusters}.JSON(p.registry, view)
+			options := ServiceInfo{Name: &view.Service.Name, Group: &view.Service.Group, Clusters: subscriber.Clusters}
+			info = options.JSON(p.registry, view)
 			infos[key] = info
 		}
 		ended := p.began(view)

@@ -22,7 +22,8 @@ import (
 var orders = model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
 
 func instance() registry.Published {
-	return registry.Published{IP: "10.1.0.1", Port: 80, Cluster: "c1", Healthy: true, Weight: 2, Enabled: true, InstanceID: "i",
+	return registry.Published{IP: "10.1.0.1", Port: 80, Cluster: "c1",
+		Healthy: true, Weight: 2, Enabled: true, InstanceID: "i",
 		Metadata: map[string]string{registry.BeatTimeoutKey: "3000", registry.DeleteTimeoutKey: "-1"}}
 }
 
@@ -30,8 +31,9 @@ func TestServiceInfo(t *testing.T) {
 	state := registry.New(registry.Options{})
 	require.NoError(t, state.RegisterEphemeral(orders, instance()))
 	all, other := "", "c2"
-	host := `{"instanceId":"i","ip":"10.1.0.1","port":80,"weight":2.0,"healthy":true,"enabled":true,"ephemeral":true,"clusterName":"c1",
-		"serviceName":"DEFAULT_GROUP@@orders","metadata":{"preserved.heart.beat.timeout":"3000","preserved.ip.delete.timeout":"-1"},
+	host := `{"instanceId":"i","ip":"10.1.0.1","port":80,"weight":2.0,"healthy":true,"enabled":true,
+		"ephemeral":true,"clusterName":"c1","serviceName":"DEFAULT_GROUP@@orders",
+		"metadata":{"preserved.heart.beat.timeout":"3000","preserved.ip.delete.timeout":"-1"},
 		"instanceHeartBeatInterval":5000,"instanceHeartBeatTimeOut":3000,"ipDeleteTimeout":30000}`
 	for _, test := range []struct {
 		info push.ServiceInfo
@@ -48,7 +50,8 @@ func TestServiceInfo(t *testing.T) {
 		delete(got, "lastRefTime")
 		var want map[string]any
 		require.NoError(t, json.Unmarshal([]byte(
-			`{"cacheMillis":10000,"checksum":"","allIPs":false,"reachProtectionThreshold":false,"valid":true,`+test.want+`}`), &want))
+			`{"cacheMillis":10000,"checksum":"","allIPs":false,"reachProtectionThreshold":false,"valid":true,`+
+				test.want+`}`), &want))
 		require.Equal(t, want, got)
 	}
 }
@@ -70,13 +73,16 @@ func TestPushUntilTaken(t *testing.T) {
 		defer cancel()
 		server.Stop(ctx)
 	})
-	transport, err := grpc.NewClient("passthrough:///"+listener.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	transport, err := grpc.NewClient("passthrough:///"+listener.Addr().String(),
+		grpc.WithTransportCredentials(insecure.NewCredentials()))
 	require.NoError(t, err)
 	defer transport.Close()
-	stream, err := transport.NewStream(t.Context(), &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, "/BiRequestStream/requestBiStream")
+	stream, err := transport.NewStream(t.Context(), &grpc.StreamDesc{ClientStreams: true, ServerStreams: true},
+		"/BiRequestStream/requestBiStream")
 	require.NoError(t, err)
 	send := func(kind, body string) {
-		require.NoError(t, stream.SendMsg(&rpc.Payload{Metadata: &rpc.Metadata{Type: kind}, Body: &anypb.Any{Value: []byte(body)}}))
+		require.NoError(t,
+			stream.SendMsg(&rpc.Payload{Metadata: &rpc.Metadata{Type: kind}, Body: &anypb.Any{Value: []byte(body)}}))
 	}
 	send("ConnectionSetupRequest", `{"labels":{}}`)
 	for hosts := range 2 {

@@ -11,32 +11,31 @@ import (
 // nacos.naming.push.pushTaskDelay).
 const ViewDelay = 500 * time.Millisecond
 
-// awaited is a view that will be computed, for queries and for subscribers. Whatever happens until then is covered by
-// the same computation, so that a burst of changes is one view and one push.
+// awaited is a scheduled computation of a view. It covers all changes until it is due, so a burst causes one push.
 type awaited struct {
 	due   time.Time
 	timer *time.Timer
-	// all subscribers are to see it, or clients alone.
+	// The view is pushed to all subscribers, or only to these clients.
 	all     bool
 	clients map[string]bool
 }
 
-// merge adds those who are to see another view.
+// merge adds the recipients of other.
 func (a *awaited) merge(other *awaited) {
 	a.all = a.all || other.all
 	maps.Copy(a.clients, other.clients)
 }
 
-// OnView has shown called with each view that is computed for subscribers at this node, and with those who are to see
-// it. Calls come without locks held, possibly from several goroutines at once. Register before the first request.
+// OnView registers a callback for each view to push, with its recipients. It is called without locks, possibly
+// concurrently. Register it before the first request.
 func (r *Registry) OnView(shown func(*View, []Subscriber)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.onView = append(r.onView, shown)
 }
 
-// ShowLater has one subscriber shown a service again after a while, for instance because it did not take the last view.
-// One that has unsubscribed or gone by then is shown nothing.
+// ShowLater schedules another push to one subscriber, for example after a failed one. Nothing is pushed if the
+// subscription has ended by then.
 func (r *Registry) ShowLater(key model.Service, clientID string, delay time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -45,7 +44,7 @@ func (r *Registry) ShowLater(key model.Service, clientID string, delay time.Dura
 	}
 }
 
-// changed has the view computed again after a while, and all subscribers shown it.
+// changed schedules a new view and its push to all subscribers.
 func (r *Registry) changed(s *service) {
 	if r.options.Profile.showsAtOnce() {
 		s.view = nil
@@ -53,8 +52,7 @@ func (r *Registry) changed(s *service) {
 	r.viewLater(s.key, r.options.Profile.pushDelay(), "")
 }
 
-// viewLater has a view computed after the delay, or earlier if it is awaited earlier anyway, and a client shown it, or
-// all if that is "".
+// viewLater schedules a view and its push to a client, or to all subscribers if clientID is "".
 func (r *Registry) viewLater(key model.Service, delay time.Duration, clientID string) {
 	a := r.await(key, delay)
 	if clientID == "" {
@@ -64,7 +62,7 @@ func (r *Registry) viewLater(key model.Service, delay time.Duration, clientID st
 	}
 }
 
-// await has a view computed after the delay, or earlier if it is awaited earlier anyway.
+// await schedules a view after delay, unless one is due earlier.
 func (r *Registry) await(key model.Service, delay time.Duration) *awaited {
 	due := time.Now().Add(delay)
 	a := r.awaited[key]
@@ -79,7 +77,7 @@ func (r *Registry) await(key model.Service, delay time.Duration) *awaited {
 	return a
 }
 
-// release shows what was held back while an operator had switched pushes off.
+// release schedules the pushes that were held while pushing was switched off.
 func (r *Registry) release() {
 	for key, held := range r.held {
 		r.await(key, ViewDelay).merge(held)
@@ -87,7 +85,7 @@ func (r *Registry) release() {
 	clear(r.held)
 }
 
-// compose computes a view that was awaited and shows it.
+// compose computes a scheduled view and pushes it.
 func (r *Registry) compose(key model.Service, a *awaited) {
 	r.mu.Lock()
 	delete(r.awaited, key)

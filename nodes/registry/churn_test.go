@@ -32,7 +32,9 @@ func TestChurnLeavesNothing(t *testing.T) {
 				if i%1000 == 0 {
 					time.Sleep(100 * time.Millisecond) // or all views would be computed at once
 				}
-				instance := Published{IP: fmt.Sprintf("10.%d.%d.%d", i>>16, i>>8&255, i&255), Port: 80, Cluster: "DEFAULT"}
+				instance := Published{
+					IP: fmt.Sprintf("10.%d.%d.%d", i>>16, i>>8&255, i&255), Port: 80, Cluster: "DEFAULT",
+				}
 				require.NoError(t, r.RegisterEphemeral(key(i%100), instance))
 				if i%2 == 0 { // the others expire
 					require.True(t, r.DeregisterEphemeral(key(i%100), instance.IP, instance.Port))
@@ -47,7 +49,8 @@ func TestChurnLeavesNothing(t *testing.T) {
 				require.NoError(t, r.PublishConnected(id, key(count+i), instance))
 				require.NoError(t, r.Subscribe(id, Subscription{Service: key(i % 100)}))
 				r.Disconnect(id)
-				require.NoError(t, r.SubscribeSocket(Connection{IP: instance.IP, Port: 99}, Subscription{Service: key(i)}))
+				require.NoError(t,
+					r.SubscribeSocket(Connection{IP: instance.IP, Port: 99}, Subscription{Service: key(i)}))
 			}
 		}
 		churn(100)
@@ -58,7 +61,7 @@ func TestChurnLeavesNothing(t *testing.T) {
 		rest()
 		require.Zero(t, r.Counts())
 		require.Empty(t, r.clients)
-		require.Empty(t, r.graves)
+		require.Empty(t, r.tombstones)
 		require.Empty(t, r.services)
 		require.Empty(t, r.subscribers)
 		require.Empty(t, r.awaited)

@@ -10,8 +10,7 @@ import (
 	"muster/model"
 )
 
-// How long things nobody needs stay (Nacos: EmptyServiceAutoCleanerV2, ExpiredMetadataCleaner,
-// nacos.naming.client.expired.time).
+// Default retention times (Nacos: EmptyServiceAutoCleanerV2, ExpiredMetadataCleaner, nacos.naming.client.expired.time).
 const (
 	// EmptyServiceAge is how long a service without instances stays.
 	EmptyServiceAge = 60 * time.Second
@@ -19,18 +18,17 @@ const (
 	MetadataAge = 60 * time.Second
 	// copyAge is how long the copy of another node's client stays without being synchronised or verified.
 	copyAge = 180 * time.Second
-	// graveAge is how long removed clients are remembered.
-	graveAge = 180 * time.Second
+	// tombstoneAge is how long removed clients are remembered.
+	tombstoneAge = 180 * time.Second
 )
 
-// Ages are how long what nobody needs stays, at this node.
+// Ages holds a node's retention times. Zero values select the defaults.
 type Ages struct {
-	// EmptyService is that of a service without instances: EmptyServiceAge. Metadata is how long an operator's outlive
-	// the instance: MetadataAge.
+	// EmptyService and Metadata default to EmptyServiceAge and MetadataAge.
 	EmptyService, Metadata time.Duration
-	// Copy is that of another node's client of which that node says nothing: three minutes.
+	// Copy is how long another node's client is kept without a sync or verification. The default is three minutes.
 	Copy time.Duration
-	// KeepEmptyServices has them stay for ever.
+	// KeepEmptyServices turns off the removal of empty services.
 	KeepEmptyServices bool
 }
 
@@ -40,26 +38,25 @@ func (a Ages) orDefaults() Ages {
 	return a
 }
 
-// ExpireCopies forgets the copies of clients that their owners have not spoken of for the age of a copy: an owner that
-// died cannot say that its connections have ended. It returns their ids, in order.
+// ExpireCopies removes the copies of clients that were not confirmed for Ages.Copy and returns their ids, sorted. A
+// dead owner cannot report that its connections have ended.
 func (r *Registry) ExpireCopies() []string {
 	now := time.Now()
-	return r.buryAll(func(c *client) bool {
-		return c.ephemeral && c.socket == nil && now.Sub(c.verified) > r.options.Ages.Copy && !r.answersFor(c)
+	return r.removeClients(func(c *client) bool {
+		return c.ephemeral && c.socket == nil && now.Sub(c.verified) > r.options.Ages.Copy && !r.responsibleFor(c)
 	})
 }
 
-// Clean forgets services that have been empty for their age, and the memory of clients removed long ago. It returns the
-// commands that take operators' metadata off services and instances that are gone; the caller proposes them to the Raft
-// group, on one node of the cluster. A service made by hand stays as long as its metadata do, which is until the
-// DropService command among these is applied.
+// Clean removes expired empty services and tombstones. It returns the commands that delete the metadata of departed
+// services and instances; one node of the cluster should propose them. A service with metadata stays until its
+// DropService command is applied.
 func (r *Registry) Clean() []Command {
 	now := time.Now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for id, g := range r.graves {
-		if now.Sub(g.dug) > graveAge {
-			r.forget(id)
+	for id, g := range r.tombstones {
+		if now.Sub(g.created) > tombstoneAge {
+			r.dropTombstone(id)
 		}
 	}
 	r.trim()
@@ -67,7 +64,8 @@ func (r *Registry) Clean() []Command {
 	var commands []Command
 	for key, s := range r.services {
 		r.forgetMoves(s, now)
-		if len(s.publishers) > 0 || r.options.Ages.KeepEmptyServices || now.Sub(s.touched) < r.options.Ages.EmptyService {
+		if len(s.publishers) > 0 || r.options.Ages.KeepEmptyServices ||
+			now.Sub(s.touched) < r.options.Ages.EmptyService {
 			continue
 		}
 		if metadata := r.metadata(key); metadata != nil {
@@ -81,15 +79,13 @@ func (r *Registry) Clean() []Command {
 	return commands
 }
 
-// trim gives back the memory of what is gone: a map keeps room for the most that it ever held. A burst of clients would
-// otherwise be paid for until the node ends.
+// trim rebuilds the maps to free memory after a burst of clients. Go's maps never shrink.
 func (r *Registry) trim() {
-	r.clients, r.graves, r.services = trimmed(r.clients), trimmed(r.graves), trimmed(r.services)
+	r.clients, r.tombstones, r.services = trimmed(r.clients), trimmed(r.tombstones), trimmed(r.services)
 	r.subscribers, r.awaited = trimmed(r.subscribers), trimmed(r.awaited)
 }
 
-// trimmed is a map of the same entries without any room besides, unless it holds much still: then it would take long to
-// make.
+// trimmed returns a compact copy of m, or m itself if it is too large to copy quickly.
 func trimmed[K comparable, V any](m map[K]V) map[K]V {
 	const much = 4096
 	if len(m) > much {
@@ -100,8 +96,8 @@ func trimmed[K comparable, V any](m map[K]V) map[K]V {
 	return fresh
 }
 
-// Uncovered returns the commands that take operators' metadata off instances that have been gone for a minute (Nacos:
-// ExpiredMetadataCleaner, which looks every five seconds), in the order of services. They are among those of Clean.
+// Uncovered returns the commands that delete the metadata of instances gone for Ages.Metadata, sorted by service. Clean
+// returns them too. (Nacos: ExpiredMetadataCleaner, every five seconds.)
 func (r *Registry) Uncovered() []Command {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -122,14 +118,15 @@ func (r *Registry) uncovered(now time.Time) (commands []Command) {
 			if !gone || now.Sub(left) < r.options.Ages.Metadata {
 				continue
 			}
-			commands = append(commands, Command{Kind: DropInstanceMetadata, Service: key, MetadataID: id, InstanceMetadata: &cover})
+			commands = append(commands,
+				Command{Kind: DropInstanceMetadata, Service: key, MetadataID: id, InstanceMetadata: &cover})
 		}
 	}
 	return commands
 }
 
-// orphaned is since when operators' metadata have lain over instances of a service that is not here; a service may be
-// still on its way to this node.
+// orphaned returns since when instance metadata have existed without their service. The service may still be on its way
+// to this node.
 func (r *Registry) orphaned(key model.Service, absent bool, now time.Time) time.Time {
 	if !absent {
 		delete(r.orphans, key)

@@ -9,28 +9,28 @@ import (
 	"muster/model"
 )
 
-// emptyClientAge is how long an ephemeral client that publishes nothing any more is shown (Nacos:
-// EphemeralIpPortClientManager.isExpireClient, 30 s).
+// emptyClientAge is how long an ephemeral client without instances stays listed (Nacos:
+// EphemeralIpPortClientManager.isExpireClient).
 const emptyClientAge = 30 * time.Second
 
-// ClientInfo is what is known of a client besides what it publishes.
+// ClientInfo describes a client, without its instances.
 type ClientInfo struct {
 	ID        string
 	Ephemeral bool
-	// Updated is when it was made, registered, beaten, synchronised or verified last.
+	// Updated is the time of its last creation, registration, beat, sync or verification.
 	Updated time.Time
 }
 
-// Client returns a client; false if it is unknown. An ephemeral one whose last instance left is known, empty, for half
-// a minute, unless it had a connection: that is gone at once.
+// Client returns a client, or false if it is unknown. An ephemeral HTTP client stays known for 30 s after its last
+// instance left. A closed connection is unknown at once.
 func (r *Registry) Client(id string) (ClientInfo, bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	if c := r.clients[id]; c != nil {
 		return ClientInfo{ID: id, Ephemeral: c.ephemeral, Updated: c.updated()}, true
 	}
-	if g, buried := r.graves[id]; buried && !isConnectionID(id) && time.Since(g.dug) < emptyClientAge {
-		return ClientInfo{ID: id, Ephemeral: true, Updated: g.dug}, true
+	if g, found := r.tombstones[id]; found && !IsConnection(id) && time.Since(g.created) < emptyClientAge {
+		return ClientInfo{ID: id, Ephemeral: true, Updated: g.created}, true
 	}
 	return ClientInfo{}, false
 }
@@ -49,8 +49,8 @@ func (c *client) updated() time.Time {
 func (r *Registry) Clients() []string {
 	ids := r.clientIDs(func(*client) bool { return true })
 	r.mu.RLock()
-	for id, g := range r.graves {
-		if !isConnectionID(id) && time.Since(g.dug) < emptyClientAge {
+	for id, g := range r.tombstones {
+		if !IsConnection(id) && time.Since(g.created) < emptyClientAge {
 			ids = append(ids, id)
 		}
 	}
@@ -65,7 +65,7 @@ type ClientPublished struct {
 	Published
 }
 
-// Publishers lists who publishes a service, and what, before operators' metadata; in the order of ids.
+// Publishers returns a service's instances as published, without operators' metadata, sorted by client id.
 func (r *Registry) Publishers(key model.Service) []ClientPublished {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -17,35 +18,30 @@ import (
 // CommandKind names a change of the replicated state.
 type CommandKind string
 
-// The kinds of commands. Nacos keeps them in several Raft groups (naming_persistent_service_v2,
-// naming_instance_metadata, naming_service_metadata, naming_persistent_service); here one group decides the order of
-// all.
+// The kinds of commands, each with the fields of Command that it uses. One Raft group orders them all. Nacos has
+// several: naming_persistent_service_v2, naming_instance_metadata, naming_service_metadata and
+// naming_persistent_service.
 const (
-	// RegisterPersistent {Service, Instance} takes a persistent instance on, in place of what the address published
-	// before.
+	// RegisterPersistent {Service, Instance} adds a persistent instance or replaces the one at its address.
 	RegisterPersistent CommandKind = "register"
-	// DeregisterPersistent {Service, Instance: IP, Port, Cluster, MakesService} takes it off; no error if it is not
-	// there. With MakesService a service that nobody knows comes to be by it, empty, as in Nacos 2.x by a
-	// deregistration over gRPC.
+	// DeregisterPersistent {Service, Instance: IP, Port, Cluster, MakesService} removes an instance, if it exists.
 	DeregisterPersistent CommandKind = "deregister"
-	// SetHealth {Service, Instance: IP, Port, Cluster, Healthy} notes a persistent instance's health; no error if it is
-	// not there.
+	// SetHealth {Service, Instance: IP, Port, Cluster, Healthy} sets a persistent instance's health, if it exists.
 	SetHealth CommandKind = "health"
-	// SetInstanceMetadata {Service, MetadataID, InstanceMetadata} lays an operator's metadata over an instance, there
-	// or not.
+	// SetInstanceMetadata {Service, MetadataID, InstanceMetadata} sets an operator's metadata. The instance need not
+	// exist.
 	SetInstanceMetadata CommandKind = "instance-metadata"
-	// DropInstanceMetadata {Service, MetadataID, InstanceMetadata} takes them off, if they are still the same.
+	// DropInstanceMetadata {Service, MetadataID, InstanceMetadata} deletes the metadata if they are unchanged.
 	DropInstanceMetadata CommandKind = "instance-metadata-drop"
-	// CreateService {Service, ServiceMetadata} makes a persistent service; ErrServiceExists if an operator made it
-	// before.
+	// CreateService {Service, ServiceMetadata} creates a service. It fails with ErrServiceExists if the service has
+	// metadata.
 	CreateService CommandKind = "service-create"
-	// UpdateService {Service, ServiceMetadata} replaces all but its clusters.
+	// UpdateService {Service, ServiceMetadata} replaces a service's metadata, except for its clusters.
 	UpdateService CommandKind = "service-update"
-	// DeleteService {Service} forgets it and its metadata; ErrServiceNotEmpty if persistent instances are registered.
-	// In Nacos 1.x they go with it.
+	// DeleteService {Service} deletes a service and its metadata. It fails with ErrServiceNotEmpty if there are
+	// persistent instances. In profile nacos1 it deletes the instances too.
 	DeleteService CommandKind = "service-delete"
-	// DropService {Service, ServiceMetadata} forgets an empty service if its metadata are still the same; otherwise it
-	// does nothing.
+	// DropService {Service, ServiceMetadata} deletes an empty service if its metadata are unchanged.
 	DropService CommandKind = "service-drop"
 	// SetCluster {Service, ServiceMetadata: Clusters} sets the named clusters' settings.
 	SetCluster CommandKind = "cluster"
@@ -64,11 +60,11 @@ type Command struct {
 	ServiceMetadata  *ServiceMetadata  `json:"service_metadata,omitempty"`
 	Switches         *Switches         `json:"switches,omitempty"`
 	Namespace        *Namespace        `json:"namespace,omitempty"`
-	// MakesService is said of DeregisterPersistent alone.
+	// MakesService makes DeregisterPersistent create an unknown service, as a gRPC deregistration does in Nacos 2.x.
 	MakesService bool `json:"makes_service,omitempty"`
 }
 
-// Encode writes the command as the log holds it. It refuses numbers that JSON has no words for.
+// Encode returns the command in the log's format. It fails on NaN and infinite numbers.
 func (c Command) Encode() ([]byte, error) {
 	if c.Instance != nil {
 		if err := checkWeights(*c.Instance); err != nil {
@@ -82,15 +78,14 @@ func (c Command) Encode() ([]byte, error) {
 	return text, nil
 }
 
-// Refusals of commands. They are decided by the replicated state alone, so every node decides alike.
+// Errors of commands. They depend only on replicated state, so every node returns the same.
 var (
 	ErrServiceExists   = errors.New("the service exists already")
 	ErrServiceNotEmpty = errors.New("the service has persistent instances")
 )
 
-// ApplyCommand applies one entry of Raft's log. It depends on nothing but the commands before it, not on time or
-// ephemeral state, as far as replicated state and the answer go. The answer is nil, or an error: the command was
-// refused and changed nothing.
+// ApplyCommand applies one entry of the Raft log. It returns nil, or an error if the command was refused and changed
+// nothing. The result and the replicated state depend only on earlier commands, never on time or ephemeral state.
 func (r *Registry) ApplyCommand(text []byte) any {
 	c, ok := scanCommand(text)
 	if !ok {
@@ -131,8 +126,8 @@ func (r *Registry) apply(c Command) error {
 		if c.ServiceMetadata == nil {
 			return missing("service_metadata")
 		}
-		if old, exists := r.serviceMetadata[c.Service]; exists && old.equal(*c.ServiceMetadata) && r.deleteService(c.Service) != nil {
-			return nil // persistent instances came meanwhile
+		if old, exists := r.serviceMetadata[c.Service]; exists && old.equal(*c.ServiceMetadata) {
+			_ = r.deleteService(c.Service) // it stays if persistent instances were registered meanwhile
 		}
 	case SetSwitches:
 		if c.Switches == nil {
@@ -213,9 +208,7 @@ func (r *Registry) applyService(kind CommandKind, key model.Service, metadata Se
 			old = NewServiceMetadata(metadata.Ephemeral)
 		}
 		changed := old.clone()
-		for name, cluster := range metadata.Clusters {
-			changed.Clusters[name] = cluster
-		}
+		maps.Copy(changed.Clusters, metadata.Clusters)
 		metadata = changed
 	}
 	r.serviceMetadata[key] = metadata
@@ -225,7 +218,7 @@ func (r *Registry) applyService(kind CommandKind, key model.Service, metadata Se
 
 func (r *Registry) deleteService(key model.Service) error {
 	if r.options.Profile.mixes() {
-		r.buryService(key)
+		r.removeInstances(key)
 	}
 	s := r.services[key]
 	if s != nil {
@@ -238,22 +231,22 @@ func (r *Registry) deleteService(key model.Service) error {
 	delete(r.serviceMetadata, key)
 	delete(r.instanceMetadata, key)
 	if s != nil {
-		if len(s.publishers) > 0 { // ephemeral instances came meanwhile, at whichever node
+		if len(s.publishers) > 0 { // ephemeral instances were registered meanwhile
 			r.changed(s)
 		} else {
 			r.dropService(s)
 		}
 	}
 	if a := r.awaited[key]; a != nil && r.options.Profile.mixes() {
-		a.timer.Stop() // nobody is told of a deletion
+		a.timer.Stop() // Nacos 1.x does not push a deletion
 		delete(r.awaited, key)
 	}
 	return nil
 }
 
-// buryService removes the instances of a service that is deleted. For ephemeral ones it is as if they had deregistered:
-// news of them from before are stale.
-func (r *Registry) buryService(key model.Service) {
+// removeInstances removes the instances of a deleted service. Ephemeral ones count as deregistered now, so earlier
+// syncs of them are stale.
+func (r *Registry) removeInstances(key model.Service) {
 	s := r.services[key]
 	if s == nil {
 		return
@@ -262,7 +255,7 @@ func (r *Registry) buryService(key model.Service) {
 	for _, c := range s.publishers {
 		if c.ephemeral {
 			c.heard, c.heardHere = now, now
-			r.bury(c)
+			r.removeClient(c)
 		} else {
 			r.unpublish(c, key)
 			delete(r.clients, c.id)
@@ -272,18 +265,19 @@ func (r *Registry) buryService(key model.Service) {
 
 // compareInstances orders the instances of snapshots.
 func compareInstances(a, b ServicePublished) int {
-	return cmp.Or(a.Service.Compare(b.Service), strings.Compare(Tag(a.IP, a.Port), Tag(b.IP, b.Port)), strings.Compare(a.Cluster, b.Cluster))
+	return cmp.Or(a.Service.Compare(b.Service), strings.Compare(Tag(a.IP, a.Port), Tag(b.IP, b.Port)),
+		strings.Compare(a.Cluster, b.Cluster))
 }
 
 // persistentState is the replicated state in the form of Raft snapshots.
 type persistentState struct {
 	Format    int                `json:"format"`
 	Instances []ServicePublished `json:"instances"`
-	// Services and Covers are lists, in order: equal states are equal bytes.
+	// Services and Covers are sorted, so that equal states encode to equal bytes.
 	Services []serviceState `json:"services"`
 	Covers   []coverState   `json:"instance_metadata"`
 	Switches Switches       `json:"switches"`
-	// Namespaces came later: older snapshots have none.
+	// Namespaces is absent from older snapshots.
 	Namespaces []Namespace `json:"namespaces,omitempty"`
 }
 
@@ -299,7 +293,7 @@ type coverState struct {
 
 const persistentFormat = 1
 
-// SnapshotPersistent writes the replicated state. Nodes that applied the same commands write the same bytes.
+// SnapshotPersistent encodes the replicated state. Nodes that applied the same commands return the same bytes.
 func (r *Registry) SnapshotPersistent() ([]byte, error) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -329,10 +323,10 @@ func (r *Registry) SnapshotPersistent() ([]byte, error) {
 	return text, nil
 }
 
-// SnapshotMerged has a node keep the persistent instances that a snapshot no longer holds.
+// SnapshotMerged makes a node keep the persistent instances that a snapshot no longer holds.
 const SnapshotMerged defect.Name = "registry/snapshotMerged"
 
-// RestorePersistent puts a snapshot in the place of all replicated state. Ephemeral instances stay.
+// RestorePersistent replaces all replicated state with a snapshot. Ephemeral instances stay.
 func (r *Registry) RestorePersistent(from io.Reader) error {
 	var state persistentState
 	decoder := json.NewDecoder(from)
@@ -340,7 +334,8 @@ func (r *Registry) RestorePersistent(from io.Reader) error {
 		return fmt.Errorf("snapshot of the persistent services: %w", err)
 	}
 	if state.Format != persistentFormat {
-		return fmt.Errorf("snapshot of the persistent services: format %d: this build reads format %d", state.Format, persistentFormat)
+		return fmt.Errorf("snapshot of the persistent services: format %d: this build reads format %d",
+			state.Format, persistentFormat)
 	}
 	r.replicated.Store(decoder.InputOffset())
 	r.mu.Lock()

@@ -36,7 +36,9 @@ func script() []registry.Command {
 	settings.ProtectThreshold = 0.3
 	settings.Extend = map[string]string{"a": "b"}
 	clusters := registry.NewServiceMetadata(false)
-	clusters.Clusters = map[string]registry.ClusterMetadata{"c1": {CheckPort: 80, Checker: registry.HealthChecker{Type: "NONE"}}}
+	clusters.Clusters = map[string]registry.ClusterMetadata{
+		"c1": {CheckPort: 80, Checker: registry.HealthChecker{Type: "NONE"}},
+	}
 	switches := registry.DefaultSwitches()
 	switches.ClientBeatInterval = 7000
 	cover := registry.InstanceMetadata{Weight: 3, Enabled: true, Extend: map[string]string{"op": "1"}}
@@ -51,8 +53,14 @@ func script() []registry.Command {
 	return append(commands,
 		registry.Command{Kind: registry.UpdateService, Service: orders, ServiceMetadata: &settings},
 		registry.Command{Kind: registry.SetCluster, Service: orders, ServiceMetadata: &clusters},
-		registry.Command{Kind: registry.SetInstanceMetadata, Service: orders, MetadataID: "10.1.0.1:80:DEFAULT", InstanceMetadata: &cover},
-		registry.Command{Kind: registry.DeregisterPersistent, Service: orders, Instance: &registry.Published{IP: "10.1.0.1", Port: 81}},
+		registry.Command{
+			Kind: registry.SetInstanceMetadata, Service: orders,
+			MetadataID: "10.1.0.1:80:DEFAULT", InstanceMetadata: &cover,
+		},
+		registry.Command{
+			Kind: registry.DeregisterPersistent, Service: orders,
+			Instance: &registry.Published{IP: "10.1.0.1", Port: 81},
+		},
 		registry.Command{Kind: registry.CreateService, Service: other, ServiceMetadata: &settings},
 		registry.Command{Kind: registry.SetSwitches, Switches: &switches},
 	)
@@ -62,7 +70,10 @@ func script() []registry.Command {
 func TestDeregistrationMakesService(t *testing.T) {
 	other := orders
 	other.Name = "other"
-	deregister := registry.Command{Kind: registry.DeregisterPersistent, Service: other, Instance: &registry.Published{IP: instance().IP, Port: instance().Port}}
+	deregister := registry.Command{
+		Kind: registry.DeregisterPersistent, Service: other,
+		Instance: &registry.Published{IP: instance().IP, Port: instance().Port},
+	}
 	for _, test := range []struct {
 		name    string
 		profile registry.Profile
@@ -95,7 +106,8 @@ func TestEqualCommandsMakeEqualStates(t *testing.T) {
 		apply(t, plain, c)
 		apply(t, busy, c)
 	}
-	require.Equal(t, string(snapshot(t, plain)), string(snapshot(t, busy)), "ephemeral instances are no part of the replicated state")
+	require.Equal(t, string(snapshot(t, plain)), string(snapshot(t, busy)),
+		"ephemeral instances are no part of the replicated state")
 	require.Equal(t, hosts(plain), hosts(busy))
 	require.Len(t, hosts(plain), 4)
 	require.Equal(t, 3.0, hosts(plain)[0].Weight)
@@ -123,7 +135,8 @@ func TestRefusals(t *testing.T) {
 	apply(t, r, create)
 	require.Equal(t, registry.ErrServiceExists, answer(t, r, create))
 	apply(t, r, registry.Command{Kind: registry.RegisterPersistent, Service: orders, Instance: new(instance())})
-	require.Equal(t, registry.ErrServiceNotEmpty, answer(t, r, registry.Command{Kind: registry.DeleteService, Service: orders}))
+	require.Equal(t, registry.ErrServiceNotEmpty,
+		answer(t, r, registry.Command{Kind: registry.DeleteService, Service: orders}))
 	apply(t, r, registry.Command{Kind: registry.DropService, Service: orders, ServiceMetadata: &metadata})
 	require.NotNil(t, r.ServiceMetadata(orders), "a service that is in use is not dropped")
 
@@ -131,7 +144,8 @@ func TestRefusals(t *testing.T) {
 	other.Name = "other"
 	var kind registry.KindError
 	require.ErrorAs(t, r.RegisterEphemeral(orders, instance()), &kind)
-	require.Equal(t, "Current service DEFAULT_GROUP@@orders is persistent service, can't register ephemeral instance.", kind.Error())
+	require.Equal(t, "Current service DEFAULT_GROUP@@orders is persistent service, can't register ephemeral instance.",
+		kind.Error())
 	require.NoError(t, r.RegisterEphemeral(other, instance()))
 	require.ErrorAs(t, r.CheckKind(other, false), &kind)
 	require.NoError(t, r.CheckKind(other, true))
@@ -180,7 +194,8 @@ func FuzzRestore(f *testing.F) {
 	text, err := r.SnapshotPersistent()
 	require.NoError(f, err)
 	f.Add(text)
-	f.Add([]byte(`{"format":1,"instances":[{"Service":"a/b/c"},{"Service":""}],"services":[{"service":"a/b/c","metadata":null}],"switches":null}`))
+	f.Add([]byte(`{"format":1,"instances":[{"Service":"a/b/c"},{"Service":""}],` +
+		`"services":[{"service":"a/b/c","metadata":null}],"switches":null}`))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		r, again := registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeA})
 		if r.RestorePersistent(bytes.NewReader(text)) != nil {
@@ -199,7 +214,8 @@ func TestClean(t *testing.T) {
 		metadata := registry.NewServiceMetadata(false)
 		apply(t, r, registry.Command{Kind: registry.CreateService, Service: made, ServiceMetadata: &metadata})
 		require.NoError(t, r.RegisterEphemeral(orders, instance()))
-		cover := registry.Command{Kind: registry.SetInstanceMetadata, Service: orders, MetadataID: "10.1.0.1:80:DEFAULT",
+		cover := registry.Command{Kind: registry.SetInstanceMetadata,
+			Service: orders, MetadataID: "10.1.0.1:80:DEFAULT",
 			InstanceMetadata: &registry.InstanceMetadata{Weight: 2, Enabled: true}}
 		early := cover
 		early.MetadataID = "10.1.0.1:81:DEFAULT"

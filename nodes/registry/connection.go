@@ -11,56 +11,47 @@ import (
 	"muster/model"
 )
 
-// Connection is a client that publishes and subscribes over a connection of its own to this node (Nacos:
-// ConnectionBasedClient). What it publishes is gone when the connection is. A subscriber over UDP is described by the
-// same fields.
+// Connection describes a client connected to this node (Nacos: ConnectionBasedClient), or a UDP subscriber. A
+// connection's instances are removed when it ends.
 type Connection struct {
-	// ID names the connection and the client, "<milliseconds>_<ip>_<port>"; of a socket it is a ClientID.
+	// ID is the client id: "<milliseconds>_<ip>_<port>" for a connection, a ClientID for a UDP subscriber.
 	ID string
-	// App is the application's name as the client stated it, "-" if it did not; Agent is the SDK, for example
-	// "Nacos-Go-Client:v2.3.2".
+	// App is the application name that the client stated, or "-". Agent is the SDK, such as "Nacos-Go-Client:v2.3.2".
 	App, Agent string
-	// IP is the address that the client stated; Port is the real remote port of the connection, or the port of the
-	// socket.
+	// IP is the address that the client stated. Port is the connection's actual remote port, or the UDP port.
 	IP   string
 	Port int
 }
 
-// Subscription is a client's wish to be told of a service's changes.
+// Subscription is a client's request for pushes of a service.
 type Subscription struct {
 	Service model.Service
-	// Clusters, separated by commas, is what the client wants to see of the service; nil where it did not say, which is
-	// all.
+	// Clusters is a comma-separated filter. Nil means all clusters.
 	Clusters *string
 }
 
-// Subscriber is a client with what it subscribed.
+// Subscriber is a client with one of its subscriptions.
 type Subscriber struct {
 	Connection
 	Subscription
 }
 
-// ErrNotConnected says that no such client is connected to this node.
+// ErrNotConnected means that no such client is connected to this node.
 var ErrNotConnected = errors.New("the client is not connected to this node")
 
-// isConnectionID reports whether a client is a connection, by its id; the ids of all others have a '#' (Nacos:
-// ClientManagerDelegate).
-func isConnectionID(clientID string) bool { return !strings.Contains(clientID, "#") }
+// IsConnection reports whether an id belongs to a connection, on any node. Such clients send no beats. All other ids
+// contain '#' (Nacos: ClientManagerDelegate).
+func IsConnection(clientID string) bool { return !strings.Contains(clientID, "#") }
 
-// IsConnection reports whether a client lives as long as a connection does, here or at another node, so that nobody is
-// to expect beats of it.
-func IsConnection(clientID string) bool { return isConnectionID(clientID) }
-
-// answersFor reports whether this node answers for a client: for a connection, the node that has it; for others, the
-// owner of the address.
-func (r *Registry) answersFor(c *client) bool {
-	if isConnectionID(c.id) {
+// responsibleFor reports whether this node holds the client's connection or, for an HTTP client, owns its tag.
+func (r *Registry) responsibleFor(c *client) bool {
+	if IsConnection(c.id) {
 		return c.connection != nil
 	}
 	return r.owns(c.id)
 }
 
-// Connect adds the client of a new connection. It has published nothing, so peers are not told yet.
+// Connect adds the client of a new connection. Peers learn of it when it first publishes.
 func (r *Registry) Connect(connection Connection) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -87,15 +78,15 @@ func (r *Registry) Disconnect(id string) {
 	c.heard = time.Now()
 	c.heardHere = c.heard
 	c.connection = nil
-	r.bury(c)
+	r.removeClient(c)
 	r.mu.Unlock()
 	if told {
 		r.report(id, true)
 	}
 }
 
-// Enter is how a connected client's registration begins: the service is made if there is none yet, and stays even if
-// the rest of the registration is refused, as in Nacos. The error is a KindError or ErrNotConnected.
+// Enter is the first step of a connected client's registration. It creates the service if necessary. As in Nacos, the
+// service stays even if the registration then fails. The error is a KindError, ErrNotConnected or ErrFull.
 func (r *Registry) Enter(id string, key model.Service) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -122,9 +113,8 @@ func (r *Registry) enter(id string, key model.Service) (*client, error) {
 	return c, nil
 }
 
-// PublishConnected has a connected client publish these instances of a service, and nothing else there: a client has
-// one publication a service, which may be a batch. The service exists afterwards even if this is refused (see Enter).
-// The error is ErrNotConnected, ErrFull, ErrWeight or a KindError.
+// PublishConnected replaces what a connected client publishes in a service. It creates the service even if it then
+// fails (see Enter). The error is ErrNotConnected, ErrFull, ErrWeight or a KindError.
 func (r *Registry) PublishConnected(id string, key model.Service, instances ...Published) error {
 	if err := checkWeights(instances...); err != nil {
 		return err
@@ -151,8 +141,8 @@ func (r *Registry) PublishConnected(id string, key model.Service, instances ...P
 	return nil
 }
 
-// DeregisterConnected takes off whatever a connected client publishes in a service; nothing there is no error, nor is a
-// service that nobody knows, whoever asks. The client stays. The error is ErrNotConnected.
+// DeregisterConnected removes what a connected client publishes in a service, if anything. The client stays. It returns
+// ErrNotConnected for an unknown client, unless the service is unknown too.
 func (r *Registry) DeregisterConnected(id string, key model.Service) error {
 	r.mu.Lock()
 	if r.services[key] == nil {
@@ -175,44 +165,44 @@ func (r *Registry) DeregisterConnected(id string, key model.Service) error {
 	return nil
 }
 
-// Subscribe has a connected client told of a service, which need not exist: once ViewDelay from now, and then after
-// changes (see OnView). Subscribing again replaces the wish and is not answered by a view of its own. The error is
-// ErrNotConnected or ErrFull.
-func (r *Registry) Subscribe(id string, wish Subscription) error {
+// Subscribe subscribes a connected client to a service, which need not exist. The client gets a push after ViewDelay
+// and after changes (see OnView). Subscribing again replaces the filter without a push. The error is ErrNotConnected or
+// ErrFull.
+func (r *Registry) Subscribe(id string, sub Subscription) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	c := r.clients[id]
 	if c == nil || c.connection == nil {
 		return ErrNotConnected
 	}
-	if err := r.roomToSubscribe(c, wish, false); err != nil {
+	if err := r.roomToSubscribe(c, sub, false); err != nil {
 		return err
 	}
-	r.subscribe(c, wish, true)
+	r.subscribe(c, sub, true)
 	return nil
 }
 
-// subscribe notes a wish; one that is new is answered by a view if it is to be.
-func (r *Registry) subscribe(c *client, wish Subscription, first bool) {
-	old, again := c.subscribed[wish.Service]
-	c.subscribed[wish.Service] = wish
-	r.kept += wish.size()
+// subscribe records a subscription. If first is true, a new one gets an initial push.
+func (r *Registry) subscribe(c *client, sub Subscription, first bool) {
+	old, again := c.subscribed[sub.Service]
+	c.subscribed[sub.Service] = sub
+	r.kept += sub.size()
 	switch {
 	case again:
 		r.kept -= old.size()
 	case c.connection == nil:
 		r.overUDP++
 	}
-	if r.subscribers[wish.Service] == nil {
-		r.subscribers[wish.Service] = map[string]*client{}
+	if r.subscribers[sub.Service] == nil {
+		r.subscribers[sub.Service] = map[string]*client{}
 	}
-	r.subscribers[wish.Service][c.id] = c
+	r.subscribers[sub.Service][c.id] = c
 	if first && !again {
-		r.viewLater(wish.Service, ViewDelay, c.id)
+		r.viewLater(sub.Service, ViewDelay, c.id)
 	}
 }
 
-// Unsubscribe ends a subscription; one that never was ends without an error. The error is ErrNotConnected.
+// Unsubscribe ends a subscription, if it exists. The error is ErrNotConnected.
 func (r *Registry) Unsubscribe(id string, key model.Service) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -225,11 +215,11 @@ func (r *Registry) Unsubscribe(id string, key model.Service) error {
 }
 
 func (r *Registry) dropSubscriber(c *client, key model.Service) {
-	wish, subscribed := c.subscribed[key]
+	sub, subscribed := c.subscribed[key]
 	if !subscribed {
 		return
 	}
-	r.kept -= wish.size()
+	r.kept -= sub.size()
 	if c.connection == nil {
 		r.overUDP--
 	}
@@ -240,8 +230,7 @@ func (r *Registry) dropSubscriber(c *client, key model.Service) {
 	}
 }
 
-// SubscriberOf says who a client is that this node tells of changes, over its connection or over UDP; false if it is
-// neither.
+// SubscriberOf returns the connection or UDP socket at which a client receives pushes, or false if it has neither.
 func (r *Registry) SubscriberOf(clientID string) (Connection, bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -251,7 +240,7 @@ func (r *Registry) SubscriberOf(clientID string) (Connection, bool) {
 	return Connection{}, false
 }
 
-// pushedTo is where a client takes pushes, nil if nowhere.
+// pushedTo returns where the client receives pushes, or nil.
 func (c *client) pushedTo() *Connection {
 	if c.connection != nil {
 		return c.connection
@@ -269,7 +258,7 @@ func (r *Registry) ConnectionOf(clientID string) (Connection, bool) {
 	return Connection{}, false
 }
 
-// Subscriptions lists what a client subscribed at this node, in the order of services.
+// Subscriptions returns a client's subscriptions at this node, sorted by service.
 func (r *Registry) Subscriptions(clientID string) []Subscription {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -277,29 +266,27 @@ func (r *Registry) Subscriptions(clientID string) []Subscription {
 	if c == nil {
 		return nil
 	}
-	list := make([]Subscription, 0, len(c.subscribed))
-	for _, wish := range c.subscribed {
-		list = append(list, wish)
-	}
+	list := slices.AppendSeq(make([]Subscription, 0, len(c.subscribed)), maps.Values(c.subscribed))
 	slices.SortFunc(list, func(a, b Subscription) int { return a.Service.Compare(b.Service) })
 	return list
 }
 
-// Subscribers lists the clients at this node that subscribed a service, in the order of their ids.
+// Subscribers returns a service's subscribers at this node, sorted by id.
 func (r *Registry) Subscribers(key model.Service) []Subscriber {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return r.subscribersOf(key, func(string) bool { return true })
 }
 
-// SubscribersLike lists the clients at this node that subscribed a service of the namespace whose group and name
-// contain these, in the order of services and of ids.
+// SubscribersLike returns this node's subscribers of all matching services, sorted by service and id. The namespace
+// must be equal; group and name match as substrings.
 func (r *Registry) SubscribersLike(pattern model.Service) []Subscriber {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	var list []Subscriber
 	for _, key := range slices.SortedFunc(maps.Keys(r.subscribers), model.Service.Compare) {
-		if key.Namespace == pattern.Namespace && strings.Contains(key.Group, pattern.Group) && strings.Contains(key.Name, pattern.Name) {
+		if key.Namespace == pattern.Namespace &&
+			strings.Contains(key.Group, pattern.Group) && strings.Contains(key.Name, pattern.Name) {
 			list = append(list, r.subscribersOf(key, func(string) bool { return true })...)
 		}
 	}

@@ -187,7 +187,9 @@ func TestSubscribersAreShownViews(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		mu.Lock()
 		defer mu.Unlock()
-		require.Equal(t, shown{[]int{1, 2, 0}, []time.Duration{500 * time.Millisecond, 2500 * time.Millisecond, 4500 * time.Millisecond}}, seen)
+		require.Equal(t, shown{
+			[]int{1, 2, 0}, []time.Duration{500 * time.Millisecond, 2500 * time.Millisecond, 4500 * time.Millisecond},
+		}, seen)
 	})
 }
 
@@ -198,8 +200,12 @@ func TestSubscriptions(t *testing.T) {
 	stock := model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "stock"}
 	require.NoError(t, a.Subscribe(connected, registry.Subscription{Service: stock}))
 	require.NoError(t, a.Subscribe(connected, registry.Subscription{Service: orders, Clusters: &clusters}))
-	require.Equal(t, []registry.Subscription{{Service: orders, Clusters: &clusters}, {Service: stock}}, a.Subscriptions(connected))
-	require.Equal(t, []registry.Subscriber{{Connection: connection(), Subscription: registry.Subscription{Service: stock}}}, a.Subscribers(stock))
+	require.Equal(t, []registry.Subscription{{Service: orders, Clusters: &clusters}, {Service: stock}},
+		a.Subscriptions(connected))
+	require.Equal(t,
+		[]registry.Subscriber{
+			{Connection: connection(), Subscription: registry.Subscription{Service: stock}},
+		}, a.Subscribers(stock))
 	found, here := a.ConnectionOf(connected)
 	require.True(t, here)
 	require.Equal(t, connection(), found)

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// digest is a hash that grows (FNV-1a, 64 bits): the same on every computer for the same parts, unlike package
-// maphash's. It is written out here since it is made of every instance that is registered.
+// digest is a running 64-bit FNV-1a hash. Unlike maphash, it is the same on every machine. It is inlined because it
+// runs for every registration.
 type digest uint64
 
 const (
@@ -15,7 +15,7 @@ const (
 	digestPrime digest = 1099511628211
 )
 
-// text adds a text. Its length goes first, so that no two lists of texts are the same bytes.
+// text adds a string, prefixed by its length to keep sequences unambiguous.
 func (d digest) text(text string) digest {
 	d = d.number(uint64(len(text)))
 	for i := range len(text) {
@@ -52,14 +52,14 @@ func (d digest) content(p *Published) digest {
 	return d
 }
 
-// mixed spreads a digest over all its bits, so that a sum of digests tells its parts (the end of MurmurHash3, 64 bits).
+// mixed applies MurmurHash3's 64-bit finalizer, so that digests can be summed safely.
 func (d digest) mixed() digest {
 	d = (d ^ d>>33) * 0xff51afd7ed558ccd
 	d = (d ^ d>>33) * 0xc4ceb9fe1a85ec53
 	return d ^ d>>33
 }
 
-// content is the digest of all instances that a client publishes in a service.
+// content returns the digest of the publication's instances.
 func (p *publication) content() digest {
 	d := digestStart.text(p.service.Namespace).text(p.service.Group).text(p.service.Name)
 	for i := range p.count() {
@@ -68,9 +68,8 @@ func (p *publication) content() digest {
 	return d.mixed()
 }
 
-// contentRevision is a hash of everything that the client publishes, health included: a copy whose health is wrong is
-// found by verification. (Nacos: DistroUtils.hash, without health.) It is kept up to date by put and drop, so that who
-// publishes in many services can change one at little cost.
+// contentRevision returns a hash of everything the client publishes. Unlike Nacos's DistroUtils.hash it includes
+// health, so verification finds a copy with the wrong health. put and drop maintain it incrementally.
 func (c *client) contentRevision() int64 {
 	return int64(digestStart.text(c.id).number(uint64(c.content)) | 1)
 }

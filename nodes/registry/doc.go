@@ -1,46 +1,42 @@
-// Package registry is what one node knows: which services exist, which clients published which instances, what
-// operators wrote over them, and the view of a service that a query returns. It is Nacos 2.x's object model
-// (naming/core/v2 there):
+// Package registry holds one node's state: services, clients and their instances, operators' metadata, and the views
+// that queries return. It follows the object model of Nacos 2.x (naming/core/v2):
 //
-//   - A service is a singleton by namespace, group and name. Whether it holds ephemeral or persistent instances is a
-//     property of the service; its first registration decides.
-//   - A client owns what it publishes, one instance a service. Clients that speak HTTP are known by the address of
-//     their instance: "ip:port#true" publishes ephemeral instances, "ip:port#false" persistent ones.
-//   - Operators' metadata (weight, enabled, key-value pairs of an instance; threshold, selector, clusters of a service)
-//     lie beside the published values and cover them in the view.
-//   - A client with a connection to this node (Connect) publishes in as many services as it likes, and subscribes them,
-//     up to Limits; both end with the connection. Subscriptions are known to this node alone.
-//   - A client over HTTP may take pushes at a UDP port (SubscribeSocket). It is a client like one that publishes, and
-//     is gone when it has not asked for a list for half a minute.
-//   - A view is computed when it is first asked for, and half a second after a change (ViewDelay), so that a burst of
-//     changes costs one computation. Subscribers are then shown it (OnView). A fresh view is computed at once.
+//   - A service is identified by namespace, group and name. Its first registration makes it ephemeral or persistent.
+//   - A client owns what it publishes: one instance or batch per service. An HTTP client is identified by its
+//     instance's address, as "ip:port#true" (ephemeral) or "ip:port#false" (persistent).
+//   - Operators' metadata are stored apart from published values and override ("cover") them in the view. For an
+//     instance they are weight, enabled and key-value pairs; for a service, threshold, selector and clusters.
+//   - A connected client ([Registry.Connect]) publishes and subscribes until its connection ends. Subscriptions are not
+//     replicated.
+//   - An HTTP client may subscribe with a UDP port ([Registry.SubscribeSocket]). It expires 30 s after its last query.
+//   - A view is computed on the first query and [ViewDelay] after a change, so a burst of changes costs one
+//     computation. It is then pushed to subscribers ([Registry.OnView]).
 //
 // # Profiles
 //
-// In the profile nacos1 (Nacos 1.x: naming/core) a service is a list of instances, each ephemeral or persistent by
-// itself and known by address and cluster. Each instance then has a client of its own, so that all else is as above;
-// file profile.go says all that differs: the ids of clients, what decides who is responsible, whether kinds mix, when a
-// change is shown and pushed, and how long a subscriber over UDP lasts. Operators' metadata are not used: an update
-// registers the instance anew. Members compare lists, not clients (file list.go).
+// In profile nacos1 (Nacos 1.x: naming/core) a service is a list of instances. Each is identified by address and
+// cluster and is ephemeral or persistent on its own. Each gets its own client, so the model above still applies;
+// profile.go holds the differences. An update registers the instance again instead of setting operators' metadata.
+// Members compare lists instead of clients (list.go).
 //
-// State reaches a registry in three ways. What clients tell this node goes through RegisterEphemeral,
-// DeregisterEphemeral and Beat; each change is reported to the function given to OnClientChange, for Distro to carry to
-// the peers. What peers tell goes through ApplySync, RemoveSynced, Renew and DropUnlisted. What the Raft group decided
-// goes through ApplyCommand, and is the same on every node: persistent instances, services that were created by hand,
-// and all operators' metadata.
+// # Sources of state
 //
-// What clients ask this node to keep is refused with ErrFull where it is beyond Limits; what peers tell and the Raft
-// group decided never is, so that members do not part over it. A command is looked at before it goes to the group
-// (Admit).
+// State changes in three ways:
+//   - From clients: RegisterEphemeral, DeregisterEphemeral and Beat. OnClientChange reports each change to Distro.
+//   - From peers: ApplySync, RemoveSynced, Renew and DropUnlisted.
+//   - From Raft: ApplyCommand. This state is the same on every node: persistent instances, explicitly created services
+//     and operators' metadata.
 //
-// # Who wins when two nodes disagree about a client
+// A client's request beyond [Limits] fails with [ErrFull]. Updates from peers and Raft never do, so that members do not
+// diverge. [Registry.Admit] checks a command before it is proposed.
 //
-// Nacos applies whatever a peer sends. A node that was cut off therefore deletes, once the cut heals, instances that
-// beat all the time on the other side. Here the node that heard from the client last wins: every message says for how
-// long the sender has not heard of the client (registration, deregistration, beat), and is refused where the client was
-// heard of since then. A duration, not a time of day, is compared, so clocks do not matter.
+// # Conflicts between nodes
 //
-// A Registry is safe for concurrent use. It starts no goroutines but the timers of views that wait to be computed. It
-// must not know how requests arrive (httpapi), who lives (liveness), how peers are reached (distro) or how agreement is
-// reached (consensus).
+// Nacos applies whatever a peer sends. When a partition heals, an isolated node therefore deletes instances that kept
+// beating on the other side. Here the node that last heard from the client wins. Every message states the time since
+// the client's last registration, deregistration or beat, and a receiver with later news refuses it. Only durations are
+// compared, so clock offsets do not matter.
+//
+// A Registry is safe for concurrent use. It starts no goroutines other than timers. It must not know about requests
+// (httpapi), expiry (liveness), peers (distro) or Raft (consensus).
 package registry

@@ -18,7 +18,9 @@ var raced = model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "ra
 const racedClient = "10.1.0.1:80#true"
 
 func registerRaced(t *testing.T, r *Registry) {
-	require.NoError(t, r.RegisterEphemeral(raced, Published{IP: "10.1.0.1", Port: 80, Cluster: "DEFAULT", Healthy: true, Enabled: true}))
+	require.NoError(t, r.RegisterEphemeral(raced, Published{
+		IP: "10.1.0.1", Port: 80, Cluster: "DEFAULT", Healthy: true, Enabled: true,
+	}))
 }
 
 // A beat and an expiry wait for the lock together. Whoever comes first, a beat that was acknowledged must not be
@@ -83,7 +85,8 @@ func TestNoRemovalAfterAnAcknowledgedSign(t *testing.T) {
 				looking = true
 				removed := c.remove(r)
 				wait.Wait()
-				require.NotEqual(t, acknowledged, len(removed) == 1, "the sign was acknowledged, or the copy removed, and not both")
+				require.NotEqual(t, acknowledged, len(removed) == 1,
+					"the sign was acknowledged, or the copy removed, and not both")
 			})
 		})
 	}

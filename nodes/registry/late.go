@@ -7,15 +7,15 @@ import (
 	"muster/nodes/defect"
 )
 
-// ForgetLate has a service forget a publisher once more, a moment after it left: one that came back meanwhile is in no
-// list any more, though it is registered and its beats are answered. So it went where registrations and deregistrations
-// waited in queues of their own (Nacos before 2.0.2).
+// ForgetLate removes a publisher from its service a second time, shortly after it left. An instance that registered
+// again in between is no longer listed, although its beats succeed. Nacos before 2.0.2 had this bug, because it queued
+// registrations and deregistrations separately.
 const ForgetLate defect.Name = "registry/forgetLate"
 
-// lateBy is how long the queue of deregistrations is behind, with ForgetLate.
+// lateBy is the delay of ForgetLate.
 const lateBy = time.Second
 
-// forgetPublisher takes a client off the index of a service, whatever it publishes there.
+// forgetPublisher removes a client from a service's index, even if it publishes there.
 func (r *Registry) forgetPublisher(key model.Service, clientID string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

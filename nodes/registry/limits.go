@@ -8,28 +8,26 @@ import (
 	"muster/model"
 )
 
-// Limits bound what a node keeps for its clients, none of whom it knows: what is beyond is refused with ErrFull. They
-// hold for what clients ask of this node. What peers and the Raft group tell counts, but is taken in: members differ in
-// no such thing. Zero values mean the defaults. (Nacos has no such limits but that of a request's size.)
+// Limits bounds what untrusted clients can make a node store. Requests beyond a limit fail with ErrFull. Updates from
+// peers and Raft count too, but are never refused. Zero values select the defaults. Nacos limits only the size of a
+// request.
 type Limits struct {
-	// Bytes is how much memory services, instances and subscriptions may take, and for some minutes what is remembered
-	// of those that went, by a rough count: 2 GiB, some two million instances. As long may a snapshot be of what the
-	// Raft group keeps.
+	// Bytes limits the estimated memory of services, instances, subscriptions and tombstones, and also the size of a
+	// Raft snapshot. The default is 2 GiB, about two million instances.
 	Bytes int64
-	// ServicesPerConnection is how many services one connection may publish in, and how many it may subscribe to:
+	// ServicesPerConnection limits a connection's publications, and separately its subscriptions. The default is
 	// 20,000.
 	ServicesPerConnection int
-	// SocketSubscriptions is how many subscriptions over UDP there may be, whose addresses are whatever a request says:
-	// 200,000.
+	// SocketSubscriptions limits UDP subscriptions, whose addresses are unverified. The default is 200,000.
 	SocketSubscriptions int
-	// InstanceBytes is how much of that one instance may take, its service's name included: 256 KiB. Members tell each
-	// other of an instance in one message, whatever JSON makes of its texts.
+	// InstanceBytes limits one instance with its service's name. The default is 256 KiB. An instance must fit into one
+	// peer message even after JSON escaping.
 	InstanceBytes int64
-	// CommandBytes is how long a command for the Raft group may be, which all nodes keep in their logs: 256 KiB.
+	// CommandBytes limits an encoded Raft command. The default is 256 KiB.
 	CommandBytes int
 }
 
-// DefaultBytes is Limits.Bytes where nobody says anything else.
+// DefaultBytes is the default of Limits.Bytes.
 const DefaultBytes = 2 << 30
 
 func (l Limits) orDefaults() Limits {
@@ -41,38 +39,38 @@ func (l Limits) orDefaults() Limits {
 	return l
 }
 
-// DescribeLimits says in words what a node keeps at most, besides Bytes.
+// DescribeLimits returns the default limits other than Bytes as help text.
 func DescribeLimits() string {
 	l := Limits{}.orDefaults()
-	return fmt.Sprintf("an instance %d KiB, its service's name included; a command for Raft %d KiB; a connection publishes in %d services "+
-		"and subscribes to as many; %d subscriptions over UDP: who has none is told when he asks again",
+	return fmt.Sprintf("an instance %d KiB, its service's name included; a command for Raft %d KiB; "+
+		"a connection publishes in %d services "+
+		"and subscribes to as many; %d subscriptions over UDP, beyond which clients only poll",
 		l.InstanceBytes>>10, l.CommandBytes>>10, l.ServicesPerConnection, l.SocketSubscriptions)
 }
 
-// ErrFull says that a node has no room for what a client wants kept.
+// ErrFull means that a request exceeds the node's Limits.
 var ErrFull = errors.New("this node has no room for more")
 
-// What something takes of the memory besides its texts, in bytes: a service, an instance with the client that publishes
-// it, one of its metadata or a cluster of the service, a subscription; a client that was removed, and an instance that
-// moved, as long as they are remembered.
+// Estimated memory of each kind of object in bytes, excluding its strings. instanceSize includes the client.
+// metadataSize is for one key-value pair or cluster name.
 const (
 	serviceSize      = 600
 	instanceSize     = 800
 	metadataSize     = 64
 	subscriptionSize = 400
-	graveSize        = 200
+	tombstoneSize    = 200
 	moveSize         = 150
 )
 
-// sizeOfService is what a service takes that has nothing yet.
+// sizeOfService estimates the memory of an empty service.
 func sizeOfService(key model.Service) int64 {
 	return int64(serviceSize + len(key.Namespace) + len(key.Group) + len(key.Name))
 }
 
-// sizeOfCluster is what the name of a service's cluster takes.
+// sizeOfCluster estimates the memory of a cluster name.
 func sizeOfCluster(name string) int64 { return int64(metadataSize + len(name)) }
 
-// size is about how much memory instances take that are published together.
+// size estimates the memory of instances.
 func size(instances ...Published) (bytes int64) {
 	for i := range instances {
 		bytes += instances[i].size()
@@ -106,8 +104,7 @@ func (s Subscription) size() int64 {
 	return int64(bytes)
 }
 
-// fits reports whether there is room for something in place of something else; what takes no more than before always
-// fits.
+// fits returns ErrFull if growing from before to now bytes exceeds the limit. Shrinking always fits.
 func (r *Registry) fits(what string, now, before int64) error {
 	if grows := now - before; grows > 0 && r.kept+grows > r.limits.Bytes {
 		return fmt.Errorf("%w: %s would take what clients have it keep beyond %d bytes", ErrFull, what, r.limits.Bytes)
@@ -115,7 +112,7 @@ func (r *Registry) fits(what string, now, before int64) error {
 	return nil
 }
 
-// roomFor reports whether a client may publish instances in a service.
+// roomFor returns ErrFull if the client may not publish the instances. c is nil for a new client.
 func (r *Registry) roomFor(c *client, key model.Service, instances []Published) error {
 	var before *publication
 	if c != nil {
@@ -130,12 +127,11 @@ func (r *Registry) roomFor(c *client, key model.Service, instances []Published) 
 			return fmt.Errorf("%w: an instance takes %d bytes; want at most %d", ErrFull, takes, r.limits.InstanceBytes)
 		}
 	}
-	return r.fits("the instance", size(instances...)+r.stays(key, instances, before), before.size())
+	return r.fits("the instance", size(instances...)+r.overhead(key, instances, before), before.size())
 }
 
-// stays is what instances take besides themselves that a service has not had, and what may stay for a while when they
-// go.
-func (r *Registry) stays(key model.Service, instances []Published, before *publication) (bytes int64) {
+// overhead estimates the memory of the service, clusters and moves that new instances add. It can outlast them.
+func (r *Registry) overhead(key model.Service, instances []Published, before *publication) (bytes int64) {
 	s := r.services[key]
 	if s == nil {
 		s, bytes = &service{}, sizeOfService(key)
@@ -153,13 +149,13 @@ func (r *Registry) stays(key model.Service, instances []Published, before *publi
 	return bytes
 }
 
-// roomToSubscribe reports whether a client may have a wish; c is nil for one that is not known yet.
-func (r *Registry) roomToSubscribe(c *client, wish Subscription, overUDP bool) error {
+// roomToSubscribe returns ErrFull if the client may not subscribe. c is nil for a new client.
+func (r *Registry) roomToSubscribe(c *client, sub Subscription, overUDP bool) error {
 	var before int64
 	again := false
 	if c != nil {
 		var old Subscription
-		if old, again = c.subscribed[wish.Service]; again {
+		if old, again = c.subscribed[sub.Service]; again {
 			before = old.size()
 		}
 	}
@@ -170,19 +166,20 @@ func (r *Registry) roomToSubscribe(c *client, wish Subscription, overUDP bool) e
 	case !overUDP && len(c.subscribed) >= r.limits.ServicesPerConnection:
 		return fmt.Errorf("%w: a connection subscribes to at most %d services", ErrFull, r.limits.ServicesPerConnection)
 	}
-	return r.fits("the subscription", wish.size(), before)
+	return r.fits("the subscription", sub.size(), before)
 }
 
-// Admit reports whether a command that clients want, as it was encoded, may go to the Raft group; if not, the error is
-// ErrFull.
+// Admit returns ErrFull if a client's command must not be proposed to Raft.
 func (r *Registry) Admit(c Command, encoded []byte) error {
 	if len(encoded) > r.limits.CommandBytes {
-		return fmt.Errorf("%w: the command %s of %s takes %d bytes; want at most %d", ErrFull, c.Kind, c.Service, len(encoded), r.limits.CommandBytes)
+		return fmt.Errorf("%w: the command %s of %s takes %d bytes; want at most %d",
+			ErrFull, c.Kind, c.Service, len(encoded), r.limits.CommandBytes)
 	}
 	switch c.Kind {
 	case RegisterPersistent, CreateService, UpdateService, SetCluster, SetInstanceMetadata, CreateNamespace:
 		if size := r.replicated.Load(); size > r.limits.Bytes {
-			return fmt.Errorf("%w: what all members keep took %d bytes in the last snapshot; want at most %d", ErrFull, size, r.limits.Bytes)
+			return fmt.Errorf("%w: what all members keep took %d bytes in the last snapshot; want at most %d",
+				ErrFull, size, r.limits.Bytes)
 		}
 	}
 	r.mu.RLock()

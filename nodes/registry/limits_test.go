@@ -48,11 +48,16 @@ func TestRoomForInstances(t *testing.T) {
 				r := registry.New(registry.Options{Limits: registry.Limits{Bytes: 10_000}})
 				count := fill(t, r)
 				require.Equal(t, 11, count)
-				require.NoError(t, r.RegisterEphemeral(orders, registry.Published{IP: "10.0.0.1", Port: 1}), "what is there may come again")
-				long := registry.Published{IP: "10.0.0.1", Port: 1, Metadata: map[string]string{"long": strings.Repeat("x", 1000)}}
+				require.NoError(t, r.RegisterEphemeral(orders, registry.Published{IP: "10.0.0.1", Port: 1}),
+					"what is there may come again")
+				long := registry.Published{
+					IP: "10.0.0.1", Port: 1, Metadata: map[string]string{"long": strings.Repeat("x", 1000)},
+				}
 				require.ErrorIs(t, r.RegisterEphemeral(orders, long), registry.ErrFull)
 				require.NoError(t, r.ApplySync(registry.ClientData{ID: "10.0.0.2:1#true", Revision: 1,
-					Published: []registry.ServicePublished{{Service: orders, Published: registry.Published{IP: "10.0.0.2", Port: 1}}}}), "what peers say is taken in")
+					Published: []registry.ServicePublished{
+						{Service: orders, Published: registry.Published{IP: "10.0.0.2", Port: 1}},
+					}}), "what peers say is taken in")
 				leave(r, count)
 				require.NoError(t, r.RemoveSynced("10.0.0.2:1#true", 0))
 				time.Sleep(4 * time.Minute)
@@ -77,8 +82,12 @@ func TestRoomForWhatIsRemembered(t *testing.T) {
 			r.DeregisterEphemeral(named(fmt.Sprint(i)), "10.0.0.1", 1)
 			return err
 		},
-		"services that nobody registers in": func(r *registry.Registry, i int) error { return r.MakeService(named(fmt.Sprint(i))) },
-		"services of a connection":          func(r *registry.Registry, i int) error { return r.PublishConnected(id, named(fmt.Sprint(i))) },
+		"services that nobody registers in": func(r *registry.Registry, i int) error {
+			return r.MakeService(named(fmt.Sprint(i)))
+		},
+		"services of a connection": func(r *registry.Registry, i int) error {
+			return r.PublishConnected(id, named(fmt.Sprint(i)))
+		},
 		"clusters": func(r *registry.Registry, i int) error {
 			return r.RegisterEphemeral(orders, registry.Published{IP: "10.0.0.1", Port: 1, Cluster: fmt.Sprint(i)})
 		},
@@ -139,7 +148,9 @@ func TestRoomForPersistentInstances(t *testing.T) {
 func TestRoomForServicesMadeByDeregistrations(t *testing.T) {
 	r := registry.New(registry.Options{Limits: registry.Limits{Bytes: 1000}})
 	gone := registry.Published{IP: "10.0.0.1", Port: 1}
-	deregister := registry.Command{Kind: registry.DeregisterPersistent, Service: orders, Instance: &gone, MakesService: true}
+	deregister := registry.Command{
+		Kind: registry.DeregisterPersistent, Service: orders, Instance: &gone, MakesService: true,
+	}
 	require.NoError(t, r.Admit(deregister, nil))
 	apply(t, r, deregister)
 	require.NoError(t, r.Admit(deregister, nil), "it is there already")
@@ -154,11 +165,13 @@ func TestRoomForOneInstance(t *testing.T) {
 	long := strings.Repeat("x", 2000)
 	r.Connect(registry.Connection{ID: "1_10.0.0.1_5000"})
 	for name, p := range map[string]registry.Published{
-		"its address": {IP: long, Port: 1}, "its id": {IP: "10.0.0.1", Port: 1, InstanceID: long}, "its application": {IP: "10.0.0.1", Port: 1, App: long},
-		"its metadata": {IP: "10.0.0.1", Port: 1, Metadata: map[string]string{"k": long}},
+		"its address": {IP: long, Port: 1}, "its id": {IP: "10.0.0.1", Port: 1, InstanceID: long},
+		"its application": {IP: "10.0.0.1", Port: 1, App: long},
+		"its metadata":    {IP: "10.0.0.1", Port: 1, Metadata: map[string]string{"k": long}},
 	} {
 		require.ErrorContains(t, r.RegisterEphemeral(orders, p), "want at most 2000", name)
-		require.ErrorIs(t, r.PublishConnected("1_10.0.0.1_5000", orders, registry.Published{IP: "10.0.0.1", Port: 2}, p), registry.ErrFull, name)
+		require.ErrorIs(t, r.PublishConnected("1_10.0.0.1_5000", orders,
+			registry.Published{IP: "10.0.0.1", Port: 2}, p), registry.ErrFull, name)
 	}
 	require.ErrorIs(t, r.RegisterEphemeral(named(long), registry.Published{IP: "10.0.0.1", Port: 1}), registry.ErrFull)
 	require.NoError(t, r.RegisterEphemeral(orders, registry.Published{IP: "10.0.0.1", Port: 1, App: long[:1000]}))
@@ -217,7 +230,8 @@ func TestRoomForSocketSubscriptions(t *testing.T) {
 			r := registry.New(registry.Options{Profile: profile, Limits: registry.Limits{SocketSubscriptions: 3}})
 			subscribe := func(port int, service string) error {
 				clusters := ""
-				return r.SubscribeSocket(registry.Connection{IP: "10.0.0.1", Port: port}, registry.Subscription{Service: named(service), Clusters: &clusters})
+				return r.SubscribeSocket(registry.Connection{IP: "10.0.0.1", Port: port},
+					registry.Subscription{Service: named(service), Clusters: &clusters})
 			}
 			for range 2 {
 				require.NoError(t, subscribe(1, "a"))
@@ -231,7 +245,8 @@ func TestRoomForSocketSubscriptions(t *testing.T) {
 			}
 			r.Connect(registry.Connection{ID: "1_10.0.0.1_5000"})
 			for i := range 5 {
-				require.NoError(t, r.Subscribe("1_10.0.0.1_5000", registry.Subscription{Service: named(fmt.Sprint(i))}), "connections do not count")
+				require.NoError(t, r.Subscribe("1_10.0.0.1_5000", registry.Subscription{Service: named(fmt.Sprint(i))}),
+					"connections do not count")
 			}
 		})
 	}

@@ -11,9 +11,8 @@ import (
 	"muster/model"
 )
 
-// SelectList returns the hosts of a view that a query of Nacos 1.x wants. Other than Select, it counts disabled hosts
-// when it looks at the threshold, needs nobody to have set one, and leaves unhealthy ones out only after that (Nacos
-// 1.x: InstanceController.doSrvIpxt).
+// SelectList returns the hosts that match a Nacos 1.x query (InstanceController.doSrvIpxt). Unlike Select, it always
+// applies the threshold, and does so before it filters out disabled and unhealthy hosts.
 func (v *View) SelectList(want Selection, threshold float32) []*Host {
 	wanted := wantedClusters(want.Clusters)
 	candidates, healthy := make([]*Host, 0, len(v.Hosts)), 0
@@ -47,14 +46,14 @@ func wantedClusters(clusters string) []string {
 	return strings.Split(clusters, ",")
 }
 
-// ClusterNames joins those clusters that are known by instances and those that have settings, in order.
+// ClusterNames returns the sorted union of known and the clusters that have settings.
 func ClusterNames(known []string, metadata ServiceMetadata) []string {
 	names := slices.AppendSeq(slices.Clone(known), maps.Keys(metadata.Clusters))
 	slices.Sort(names)
 	return slices.Compact(names)
 }
 
-// MakeService has an ephemeral service that nobody has registered in, unless it is there. The error is ErrFull.
+// MakeService creates an empty ephemeral service unless the service exists. The error is ErrFull.
 func (r *Registry) MakeService(key model.Service) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -67,8 +66,7 @@ func (r *Registry) MakeService(key model.Service) error {
 	return nil
 }
 
-// ApplyList takes an instance of a list that a member tells of, as ApplySync does, with the revision that its content
-// has.
+// ApplyList is like ApplySync for an instance of a peer's list. It computes the revision from the content.
 func (r *Registry) ApplyList(data ClientData) error {
 	c := &client{id: data.ID}
 	for _, p := range data.Published {
@@ -78,22 +76,22 @@ func (r *Registry) ApplyList(data ClientData) error {
 	return r.ApplySync(data)
 }
 
-// List is a service's ephemeral instances as members compare them (Nacos 1.x: a datum of the ephemeral consistency
+// List summarises a service's ephemeral instances for verification (Nacos 1.x: a datum of the ephemeral consistency
 // service).
 type List struct {
 	// Name is "<namespace>##<group>@@<service>".
 	Name string `json:"name"`
-	// Checksum is equal where the instances are, health included. (Nacos 1.x: Instances.recalculateChecksum.)
+	// Checksum covers the instances and their health (Nacos 1.x: Instances.recalculateChecksum).
 	Checksum int64 `json:"checksum"`
 }
 
 func listName(key model.Service) string { return key.Namespace + listMark + key.GroupedName() }
 
-// listed are the ids of the clients that publish a service's ephemeral instances, in order.
+// listed returns the sorted ids of the service's ephemeral HTTP clients.
 func (s *service) listed() []string {
 	ids := make([]string, 0, len(s.publishers))
 	for id, c := range s.publishers {
-		if c.ephemeral && !isConnectionID(id) {
+		if c.ephemeral && !IsConnection(id) {
 			ids = append(ids, id)
 		}
 	}
@@ -110,15 +108,14 @@ func (r *Registry) list(s *service) (List, []string) {
 	return List{listName(s.key), int64(h.Sum64())}, ids
 }
 
-// ListOf is the name of the list that a client's instance stands in, by the client's id, where each instance has a
-// client of its own.
+// ListOf returns the name of the list that a nacos1 client id belongs to.
 func ListOf(clientID string) string {
 	id := clientID[:max(strings.LastIndex(clientID, kindMark), 0)]
 	namespace := id[:max(strings.LastIndex(id, listMark), 0)]
 	return id[strings.LastIndex(namespace, placeMark)+1:]
 }
 
-// ResponsibleLists are the lists that this node answers for, but for empty ones, in the order of their names.
+// ResponsibleLists returns the non-empty lists that this node is responsible for, sorted by name.
 func (r *Registry) ResponsibleLists() []List {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -149,7 +146,7 @@ func cutLast(text, separator string) (before, after string, found bool) {
 	return "", text, false
 }
 
-// List returns a list by its name, with all that is to be told of it now; an unknown one is empty.
+// List returns the named list and the snapshots of its clients. An unknown list is empty.
 func (r *Registry) List(name string) (List, []ClientData) {
 	r.mu.RLock()
 	s, list, ids := r.named(name), List{Name: name}, []string(nil)
@@ -166,8 +163,8 @@ func (r *Registry) List(name string) (List, []ClientData) {
 	return list, clients
 }
 
-// RenewList is a peer's verification of a list: it reports whether this node has the same, and which clients publish it
-// here. That is no sign of life of theirs.
+// RenewList handles a peer's verification of a list. It reports whether the checksums match and returns the list's
+// local clients. It does not count as a beat.
 func (r *Registry) RenewList(theirs List) (same bool, clientIDs []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -186,8 +183,7 @@ func (r *Registry) RenewList(theirs List) (same bool, clientIDs []string) {
 	return true, ids
 }
 
-// DropOthers removes the copies of those clients in some lists, for which a peer is responsible, that are not among
-// theirs. Like DropUnlisted it leaves what is recent.
+// DropOthers is like DropUnlisted, restricted to the given lists. theirs holds the clients that the peer has.
 func (r *Registry) DropOthers(peer string, lists []List, theirs map[string]bool, grace time.Duration) []string {
 	listed := maps.Clone(theirs)
 	r.mu.RLock()
@@ -206,8 +202,7 @@ func (r *Registry) DropOthers(peer string, lists []List, theirs map[string]bool,
 	return r.DropUnlisted(peer, listed, func(string) bool { return true }, grace)
 }
 
-// ServiceSince is since when this node knows the service of a client's instance, where each instance has a client of
-// its own; zero if there is no such client.
+// ServiceSince returns when this node created the service of a nacos1 client, or zero for an unknown client.
 func (r *Registry) ServiceSince(clientID string) time.Time {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

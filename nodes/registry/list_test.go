@@ -12,7 +12,9 @@ import (
 
 // member makes a node of the profile nacos1 that takes a:1 for the owner of everything.
 func member(self string) *registry.Registry {
-	return registry.New(registry.Options{Profile: registry.Nacos1, Self: self, Owner: func(string) string { return "a:1" }})
+	return registry.New(registry.Options{
+		Profile: registry.Nacos1, Self: self, Owner: func(string) string { return "a:1" },
+	})
 }
 
 func inCluster(ip, cluster string) registry.Published {
@@ -76,7 +78,8 @@ func TestLists(t *testing.T) {
 		require.False(t, same)
 		require.Len(t, clients, 1)
 		theirs := map[string]bool{clients[0].ID: true}
-		require.Empty(t, peer.DropOthers("a:1", []registry.List{list}, theirs, 15*time.Second), "they may disagree about who is responsible")
+		require.Empty(t, peer.DropOthers("a:1", []registry.List{list}, theirs, 15*time.Second),
+			"they may disagree about who is responsible")
 		time.Sleep(16 * time.Second)
 		require.Empty(t, peer.DropOthers("c:1", []registry.List{list}, theirs, 15*time.Second), "none of c's business")
 		require.Equal(t, []string{ids[0]}, peer.DropOthers("a:1", []registry.List{list}, theirs, 15*time.Second))

@@ -9,7 +9,7 @@ import (
 type ServiceMetadata struct {
 	// Ephemeral is the kind of the service that the metadata were written for.
 	Ephemeral bool `json:"ephemeral"`
-	// ProtectThreshold: when healthy instances are at most this share of all, a list shows all of them as healthy.
+	// ProtectThreshold is the healthy share at or below which a query shows all instances as healthy.
 	ProtectThreshold float32           `json:"protect_threshold"`
 	Selector         Selector          `json:"selector"`
 	Extend           map[string]string `json:"extend,omitempty"`
@@ -17,11 +17,11 @@ type ServiceMetadata struct {
 	Clusters map[string]ClusterMetadata `json:"clusters,omitempty"`
 }
 
-// Selector chooses which instances a consumer sees. Without a CMDB, as here, all kinds choose everything.
+// Selector chooses which instances a consumer sees. There is no CMDB here, so every selector matches all.
 type Selector struct {
 	// Type is "none", "label" or "unknown".
 	Type string `json:"type"`
-	// Expression of a label selector, which may have none, and the labels found in it.
+	// Expression is a label selector's optional expression. Labels holds the labels found in it.
 	Expression *string  `json:"expression,omitempty"`
 	Labels     []string `json:"labels,omitempty"`
 }
@@ -34,7 +34,7 @@ type ClusterMetadata struct {
 	Extend          map[string]string `json:"extend,omitempty"`
 }
 
-// HealthChecker says how instances of a cluster are probed.
+// HealthChecker configures the probes of a cluster's instances.
 type HealthChecker struct {
 	// Type is "TCP", "HTTP", "MYSQL" or "NONE".
 	Type string `json:"type"`
@@ -42,35 +42,31 @@ type HealthChecker struct {
 	Settings map[string]json.RawMessage `json:"settings,omitempty"`
 }
 
-// InstanceMetadata is what an operator wrote over an instance (Nacos: InstanceMetadata). It covers what the client
-// published.
+// InstanceMetadata holds an operator's overrides for an instance (Nacos: InstanceMetadata).
 type InstanceMetadata struct {
 	Weight  float64           `json:"weight"`
 	Enabled bool              `json:"enabled"`
 	Extend  map[string]string `json:"extend,omitempty"`
 }
 
-// NewServiceMetadata is what a service has whose operator set nothing.
+// NewServiceMetadata returns the default metadata of a service.
 func NewServiceMetadata(ephemeral bool) ServiceMetadata {
 	return ServiceMetadata{Ephemeral: ephemeral, Selector: Selector{Type: "none"}}
 }
 
-// clone copies the maps, so that the copy can be changed.
+// clone returns a copy whose Clusters can be modified.
 func (m ServiceMetadata) clone() ServiceMetadata {
 	clusters := make(map[string]ClusterMetadata, len(m.Clusters))
-	for name, cluster := range m.Clusters {
-		clusters[name] = cluster
-	}
+	maps.Copy(clusters, m.Clusters)
 	m.Clusters = clusters
 	return m
 }
 
-// equal compares operator metadata.
 func (m InstanceMetadata) equal(n InstanceMetadata) bool {
 	return m.Weight == n.Weight && m.Enabled == n.Enabled && maps.Equal(m.Extend, n.Extend)
 }
 
-// equal compares service metadata by what is written of them.
+// equal compares the JSON encodings.
 func (m ServiceMetadata) equal(n ServiceMetadata) bool {
 	a, errA := json.Marshal(m)
 	b, errB := json.Marshal(n)

@@ -6,21 +6,20 @@ import (
 	"muster/model"
 )
 
-// A client of a node that died connects to another node and registers there what it had. Peers then have two
-// publications of one instance: that of the new connection, and the copy of the old one, of which nobody can say any
-// more that it has ended. Nacos shows both for three minutes, also when the client has long changed or deregistered its
-// instance (alibaba/nacos#11602). Here the copy is not shown: an instance that has moved to a new connection stays
-// moved, until the node of the old one vouches for it again, as it does every few seconds if it lives.
+// When a node dies, its clients reconnect elsewhere and register again. Peers then hold each instance twice: under the
+// new connection, and under the old one whose end nobody can report. Nacos lists both for three minutes, even after the
+// client has changed or deregistered the instance (alibaba/nacos#11602). Here the old copy is hidden until its node
+// confirms it again, which a live node does every few seconds.
 
-// move says which connection last began to publish an instance, and when this node learned of it.
+// move records which connection last began to publish an instance, and when this node learned of it.
 type move struct {
 	to string
 	at time.Time
 }
 
-// noteMoves notes which instances a connection begins to publish.
+// noteMoves records which instances a connection begins to publish.
 func (r *Registry) noteMoves(s *service, c *client, p *publication, old *publication) {
-	if !isConnectionID(c.id) {
+	if !IsConnection(c.id) {
 		return
 	}
 	had := old.places()
@@ -33,42 +32,40 @@ func (r *Registry) noteMoves(s *service, c *client, p *publication, old *publica
 		}
 		id := p.at(i).metadataID()
 		if _, known := s.moved[id]; !known {
-			r.take(s, moveSize+int64(len(id)))
+			r.account(s, moveSize+int64(len(id)))
 		}
 		s.moved[id] = move{to: c.id, at: time.Now()}
 	}
 }
 
-// outlived reports whether an instance that a client publishes has moved to another connection since anybody vouched
-// for this one.
-func (s *service) outlived(c *client, p *Published) bool {
-	if len(s.moved) == 0 || c.connection != nil || !isConnectionID(c.id) {
+// superseded reports whether an instance moved to another connection after c was last confirmed.
+func (s *service) superseded(c *client, p *Published) bool {
+	if len(s.moved) == 0 || c.connection != nil || !IsConnection(c.id) {
 		return false
 	}
 	moved, ever := s.moved[p.metadataID()]
 	return ever && moved.to != c.id && c.verified.Before(moved.at)
 }
 
-// outlives reports whether any instance that a client publishes in a service is not shown for that reason.
-func (r *Registry) outlives(c *client, key model.Service) bool {
+// anySuperseded reports whether any of the client's instances in a service is superseded.
+func (r *Registry) anySuperseded(c *client, key model.Service) bool {
 	s := r.services[key]
 	if s == nil {
 		return false
 	}
 	for i := range c.published.of(key).count() {
-		if s.outlived(c, c.published.of(key).at(i)) {
+		if s.superseded(c, c.published.of(key).at(i)) {
 			return true
 		}
 	}
 	return false
 }
 
-// vouched notes that a client's node, or a peer that has heard of it, says that it lives: what was taken for outlived
-// is shown again.
-func (r *Registry) vouched(c *client, now, beat time.Time) {
+// confirm records a peer's report that the client is alive. Its superseded instances become visible again.
+func (r *Registry) confirm(c *client, now, beat time.Time) {
 	var shown []*service
 	for _, key := range c.published.services() {
-		if r.outlives(c, key) {
+		if r.anySuperseded(c, key) {
 			shown = append(shown, r.services[key])
 		}
 	}
@@ -78,12 +75,12 @@ func (r *Registry) vouched(c *client, now, beat time.Time) {
 	}
 }
 
-// forgetMoves drops moves that can matter to no copy any more.
+// forgetMoves drops the moves that are older than any copy they could hide.
 func (r *Registry) forgetMoves(s *service, now time.Time) {
 	for id, moved := range s.moved {
-		if now.Sub(moved.at) > copyAge {
+		if now.Sub(moved.at) > max(copyAge, r.options.Ages.Copy) {
 			delete(s.moved, id)
-			r.take(s, -moveSize-int64(len(id)))
+			r.account(s, -moveSize-int64(len(id)))
 		}
 	}
 }

@@ -46,3 +46,22 @@ func TestInstancesMoveToNewConnections(t *testing.T) {
 		require.EqualValues(t, 2, shows.Load())
 	})
 }
+
+func TestMovedInstanceStaysHiddenAsLongAsItsCopyLasts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		died := registry.New(registry.Options{Self: nodeA})
+		survivor := registry.New(registry.Options{Self: nodeB, Ages: registry.Ages{Copy: time.Hour}})
+		died.Connect(connection())
+		require.NoError(t, died.PublishConnected(connected, orders, at("10.1.0.1")))
+		require.NoError(t, carry(t, died, survivor))
+		time.Sleep(time.Second)
+
+		const reconnected = "1700000009000_10.1.0.1_50001"
+		survivor.Connect(registry.Connection{ID: reconnected})
+		require.NoError(t, survivor.PublishConnected(reconnected, orders, at("10.1.0.1")))
+		require.NoError(t, survivor.DeregisterConnected(reconnected, orders))
+		time.Sleep(30 * time.Minute)
+		survivor.Clean()
+		require.Empty(t, survivor.FreshView(orders).Hosts)
+	})
+}

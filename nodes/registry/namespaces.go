@@ -3,11 +3,12 @@ package registry
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"slices"
 )
 
-// Namespace is one that an operator made. Services live in any namespace, made or not; making one only gives it a name
-// (Nacos: core/namespace, where it is a row of the table tenant_info).
+// Namespace is a namespace created by an operator. Services can use any namespace id; creating one only names it
+// (Nacos: core/namespace, table tenant_info).
 type Namespace struct {
 	ID   string `json:"id"`
 	Name string `json:"name"`
@@ -17,18 +18,18 @@ type Namespace struct {
 
 // The commands about namespaces, each with {Namespace}.
 const (
-	// CreateNamespace makes one; ErrNamespaceExists if there is one of its id.
+	// CreateNamespace creates a namespace, or fails with ErrNamespaceExists.
 	CreateNamespace CommandKind = "namespace-create"
-	// UpdateNamespace gives one another name and description; it does nothing if there is none.
+	// UpdateNamespace sets the name and description of a namespace, if it exists.
 	UpdateNamespace CommandKind = "namespace-update"
-	// DeleteNamespace forgets one. The services in it stay.
+	// DeleteNamespace deletes a namespace. Its services stay.
 	DeleteNamespace CommandKind = "namespace-delete"
 )
 
-// ErrNamespaceExists refuses to make a namespace again.
+// ErrNamespaceExists means that the namespace id is taken.
 var ErrNamespaceExists = errors.New("the namespace exists already")
 
-// Namespace returns one by its id; false if nobody made it.
+// Namespace returns a namespace, or false if it was never created.
 func (r *Registry) Namespace(id string) (Namespace, bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -36,7 +37,7 @@ func (r *Registry) Namespace(id string) (Namespace, bool) {
 	return n, made
 }
 
-// Namespaces lists those that operators made, by id.
+// Namespaces returns the created namespaces, sorted by id.
 func (r *Registry) Namespaces() []Namespace {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -44,12 +45,7 @@ func (r *Registry) Namespaces() []Namespace {
 }
 
 func (r *Registry) sortedNamespaces() []Namespace {
-	var list []Namespace
-	for _, n := range r.namespaces {
-		list = append(list, n)
-	}
-	slices.SortFunc(list, func(a, b Namespace) int { return cmp.Compare(a.ID, b.ID) })
-	return list
+	return slices.SortedFunc(maps.Values(r.namespaces), func(a, b Namespace) int { return cmp.Compare(a.ID, b.ID) })
 }
 
 func (r *Registry) applyNamespace(kind CommandKind, n Namespace) error {

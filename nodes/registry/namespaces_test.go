@@ -12,15 +12,19 @@ import (
 func TestNamespaces(t *testing.T) {
 	r := registry.New(registry.Options{})
 	about := "the second"
-	first, second := registry.Namespace{ID: "a", Name: "one"}, registry.Namespace{ID: "b", Name: "two", Description: &about}
+	first := registry.Namespace{ID: "a", Name: "one"}
+	second := registry.Namespace{ID: "b", Name: "two", Description: &about}
 	apply(t, r, registry.Command{Kind: registry.CreateNamespace, Namespace: &second})
 	apply(t, r, registry.Command{Kind: registry.CreateNamespace, Namespace: &first})
 	require.Equal(t, []registry.Namespace{first, second}, r.Namespaces())
-	require.Equal(t, registry.ErrNamespaceExists, answer(t, r, registry.Command{Kind: registry.CreateNamespace, Namespace: &first}))
+	require.Equal(t, registry.ErrNamespaceExists,
+		answer(t, r, registry.Command{Kind: registry.CreateNamespace, Namespace: &first}))
 
 	renamed := registry.Namespace{ID: "a", Name: "uno"}
 	apply(t, r, registry.Command{Kind: registry.UpdateNamespace, Namespace: &renamed})
-	apply(t, r, registry.Command{Kind: registry.UpdateNamespace, Namespace: &registry.Namespace{ID: "c", Name: "three"}})
+	apply(t, r, registry.Command{
+		Kind: registry.UpdateNamespace, Namespace: &registry.Namespace{ID: "c", Name: "three"},
+	})
 	found, made := r.Namespace("a")
 	require.True(t, made)
 	require.Equal(t, renamed, found)

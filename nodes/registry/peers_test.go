@@ -95,10 +95,13 @@ func TestWhoHeardLastWins(t *testing.T) {
 		silence time.Duration
 		cut     func(*registry.Registry, registry.Publication) bool
 	}{
-		"a removed what lives at b": {31 * time.Second, func(a *registry.Registry, p registry.Publication) bool { return a.Expire(orders, client, p.Beat) }},
-		"a marked unhealthy what beats at b": {16 * time.Second, func(a *registry.Registry, p registry.Publication) bool {
-			return a.MarkUnhealthy(orders, client, p.Beat)
+		"a removed what lives at b": {31 * time.Second, func(a *registry.Registry, p registry.Publication) bool {
+			return a.Expire(orders, client, p.Beat)
 		}},
+		"a marked unhealthy what beats at b": {16 * time.Second,
+			func(a *registry.Registry, p registry.Publication) bool {
+				return a.MarkUnhealthy(orders, client, p.Beat)
+			}},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -184,7 +187,8 @@ func TestDropUnlisted(t *testing.T) {
 		time.Sleep(grace + time.Second)
 		require.Empty(t, b.DropUnlisted(nodeA, map[string]bool{client: true}, everyID, grace), "listed")
 		require.Empty(t, b.DropUnlisted("10.0.0.3:8848", nil, everyID, grace), "another node's client")
-		require.Empty(t, b.DropUnlisted(nodeA, nil, func(id string) bool { return id > client }, grace), "nothing was said of it")
+		require.Empty(t, b.DropUnlisted(nodeA, nil, func(id string) bool { return id > client }, grace),
+			"nothing was said of it")
 		require.Equal(t, []string{client}, b.DropUnlisted(nodeA, nil, everyID, grace))
 		require.Empty(t, hosts(b))
 	})
@@ -201,21 +205,28 @@ func TestPersistentClientsAreNotForDistro(t *testing.T) {
 
 func TestClientDataJSON(t *testing.T) {
 	p := instance()
-	p.Weight, p.Enabled, p.InstanceID, p.Metadata = 2.5, false, "id", map[string]string{"customInstanceId": "mine", "é": `"`}
-	data := registry.ClientData{ID: client, Revision: 7, Silent: 1500 * time.Millisecond, Published: []registry.ServicePublished{{Service: orders, Published: p}}}
+	p.Weight, p.Enabled, p.InstanceID = 2.5, false, "id"
+	p.Metadata = map[string]string{"customInstanceId": "mine", "é": `"`}
+	data := registry.ClientData{
+		ID: client, Revision: 7, Silent: 1500 * time.Millisecond,
+		Published: []registry.ServicePublished{{Service: orders, Published: p}},
+	}
 	text, err := json.Marshal(data)
 	require.NoError(t, err)
-	require.JSONEq(t, `{"clientId":"10.1.0.1:80#true","attributes":{"clientAttributes":{"revision":7,"silentMillis":1500}},
+	require.JSONEq(t, `{"clientId":"10.1.0.1:80#true",
+		"attributes":{"clientAttributes":{"revision":7,"silentMillis":1500}},
 		"namespaces":["public"],"groupNames":["DEFAULT_GROUP"],"serviceNames":["orders"],
-		"instancePublishInfos":[{"ip":"10.1.0.1","port":80,"healthy":true,"cluster":"DEFAULT","weight":2.5,"enabled":false,"instanceId":"id",
+		"instancePublishInfos":[{"ip":"10.1.0.1","port":80,"healthy":true,"cluster":"DEFAULT","weight":2.5,
+		"enabled":false,"instanceId":"id",
 		"extendDatum":{"customInstanceId":"mine","é":"\""}}]}`, string(text))
 	var back registry.ClientData
 	require.NoError(t, json.Unmarshal(text, &back))
 	require.Equal(t, data, back)
 
 	for name, text := range map[string]string{
-		"no object":     `[]`,
-		"uneven":        `{"clientId":"x#true","namespaces":["a"],"groupNames":[],"serviceNames":[],"instancePublishInfos":[]}`,
+		"no object": `[]`,
+		"uneven": `{"clientId":"x#true","namespaces":["a"],"groupNames":[],"serviceNames":[],` +
+			`"instancePublishInfos":[]}`,
 		"port a string": `{"instancePublishInfos":[{"port":"80"}]}`,
 		// A time.Duration holds 9223372036854 ms.
 		"silent for longer than can be": `{"attributes":{"clientAttributes":{"silentMillis":9223372036855}}}`,
@@ -224,9 +235,12 @@ func TestClientDataJSON(t *testing.T) {
 	} {
 		require.Error(t, json.Unmarshal([]byte(text), &back), name)
 	}
-	require.ErrorContains(t, json.Unmarshal([]byte(`{"clientId":"x#true","attributes":{"clientAttributes":{"silentMillis":9223372036855}}}`), &back),
+	require.ErrorContains(t,
+		json.Unmarshal([]byte(`{"clientId":"x#true","attributes":{"clientAttributes":{"silentMillis":9223372036855}}}`),
+			&back),
 		`client data of "x#true": silentMillis is 9223372036855: want 0 to 9223372036854`)
-	require.NoError(t, json.Unmarshal([]byte(`{"attributes":{"clientAttributes":{"silentMillis":9223372036854}}}`), &back))
+	require.NoError(t,
+		json.Unmarshal([]byte(`{"attributes":{"clientAttributes":{"silentMillis":9223372036854}}}`), &back))
 	require.Greater(t, back.Silent, 292*365*24*time.Hour)
 }
 

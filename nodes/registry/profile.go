@@ -8,21 +8,19 @@ import (
 	"muster/model"
 )
 
-// Profile is a generation of Nacos. What state is differs between the two only in what the methods below say.
+// Profile is a generation of Nacos. Its methods hold all differences in the state model.
 type Profile string
 
 // The profiles. The zero value stands for Nacos2.
 const (
-	// Nacos2: a service is ephemeral or persistent as a whole, and clients own what they publish (Nacos 2.x:
-	// naming/core/v2).
+	// Nacos2 makes a whole service ephemeral or persistent, and clients own what they publish (naming/core/v2).
 	Nacos2 Profile = "nacos2"
-	// Nacos1: each instance is ephemeral or persistent by itself, and a service is a list of instances (Nacos 1.x:
-	// naming/core).
+	// Nacos1 treats a service as a list of instances, each ephemeral or persistent (Nacos 1.x: naming/core).
 	Nacos1 Profile = "nacos1"
 )
 
-// pushDelay is how long after a change subscribers are told (Nacos 2.x: PushConfig, nacos.naming.push.pushTaskDelay;
-// 1.x: PushService.onApplicationEvent).
+// pushDelay returns the delay from a change to its push (Nacos 2.x: PushConfig, nacos.naming.push.pushTaskDelay; 1.x:
+// PushService.onApplicationEvent).
 func (p Profile) pushDelay() time.Duration {
 	if p == Nacos1 {
 		return time.Second
@@ -30,7 +28,7 @@ func (p Profile) pushDelay() time.Duration {
 	return ViewDelay
 }
 
-// lease is for how long a subscriber over UDP is told of changes without asking for the list again (Nacos 2.x:
+// lease returns how long a UDP subscription lasts after the last query (Nacos 2.x:
 // EphemeralIpPortClientManager.isExpireClient; 1.x: PushService.PushClient.zombie).
 func (p Profile) lease() time.Duration {
 	if p == Nacos1 {
@@ -42,25 +40,25 @@ func (p Profile) lease() time.Duration {
 // mixes reports whether a service may hold instances of both kinds.
 func (p Profile) mixes() bool { return p == Nacos1 }
 
-// clientID names the client that publishes an instance over HTTP. In Nacos 1.x, where there are no clients, each
-// instance of a service stands for one: so each is ephemeral or not by itself, and whoever was heard of last wins for
-// each alone.
+// clientID returns the id of the HTTP client that publishes an instance. Nacos 1.x has no clients, so each instance
+// gets its own. Its kind and its conflicts are then independent of the others.
 func (p Profile) clientID(key model.Service, ip string, port int, cluster string, ephemeral bool) string {
 	if p != Nacos1 {
 		return ClientID(ip, port, ephemeral)
 	}
-	return MetadataID(ip, port, cluster) + placeMark + key.Namespace + listMark + key.GroupedName() + kindMark + strconv.FormatBool(ephemeral)
+	return MetadataID(ip, port, cluster) + placeMark + key.Namespace + listMark + key.GroupedName() +
+		kindMark + strconv.FormatBool(ephemeral)
 }
 
-// What stands in a client's id before the namespace, the name of the service and the kind.
+// Separators in a nacos1 client id: before the namespace, the service name and the kind.
 const (
 	placeMark = "@"
 	listMark  = "##"
 	kindMark  = "#"
 )
 
-// tagOf is what decides who is responsible for a client: its address, or the service of its instance (Nacos 1.x:
-// DistroMapper is asked by the grouped name).
+// tagOf returns the key that selects a client's responsible node: its address, or in Nacos 1.x the grouped service name
+// (DistroMapper).
 func (p Profile) tagOf(clientID string) string {
 	if p == Nacos1 {
 		id := clientID[:max(strings.LastIndex(clientID, kindMark), 0)]
@@ -71,26 +69,27 @@ func (p Profile) tagOf(clientID string) string {
 	return TagOf(clientID)
 }
 
-// showsAtOnce reports whether a query shows a change before subscribers are told of it.
+// showsAtOnce reports whether queries see a change before it is pushed.
 func (p Profile) showsAtOnce() bool { return p == Nacos1 }
 
-// pushesFirst reports whether a new subscriber is shown the service without a change.
+// pushesFirst reports whether a new subscriber gets an initial push.
 func (p Profile) pushesFirst() bool { return p != Nacos1 }
 
-// subscriberID names who subscribes over UDP. In Nacos 2.x it is a client like one that publishes, with one wish a
-// service; in 1.x the same socket may have several (PushService.PushClient.toString).
-func (p Profile) subscriberID(at Connection, wish Subscription) string {
+// subscriberID returns the client id of a UDP subscriber. In Nacos 2.x a socket has one subscription per service. In
+// 1.x it may have several (PushService.PushClient.toString).
+func (p Profile) subscriberID(at Connection, sub Subscription) string {
 	if p != Nacos1 {
 		return ClientID(at.IP, at.Port, true)
 	}
 	clusters := ""
-	if wish.Clusters != nil {
-		clusters = *wish.Clusters
+	if sub.Clusters != nil {
+		clusters = *sub.Clusters
 	}
 	return strings.Join([]string{Tag(at.IP, at.Port), at.Agent, clusters}, "#") + "#true"
 }
 
-// subscriberRevision is that of a client that only subscribes. Not zero: verification tells the peers of it.
+// subscriberRevision returns the revision of a client that only subscribes. Unless it is zero, the client is
+// replicated.
 func (p Profile) subscriberRevision(c *client) int64 {
 	if p == Nacos1 {
 		return 0

@@ -7,20 +7,20 @@ import (
 	"muster/model"
 )
 
-// publication is what a client publishes in a service, with what only the responsible node needs.
+// publication is the instance or batch that a client publishes in one service.
 type publication struct {
 	Published
-	// service is the key of the service: that of the service itself, so that it is held once.
+	// service points to the service's own key, to save memory.
 	service *model.Service
 	// more are the further instances of a batch.
 	more []Published
-	// beat is when the instance last gave a sign of life (Nacos: lastHeartBeatTime).
+	// beat is the time of the last heartbeat (Nacos: lastHeartBeatTime).
 	beat time.Time
-	// digest is that of its content, as it is part of the client's; see client.put.
+	// digest is this publication's share of client.content.
 	digest digest
 }
 
-// count is how many instances there are; at returns one of them.
+// count returns the number of instances.
 func (p *publication) count() int { return 1 + len(p.more) }
 
 func (p *publication) at(i int) *Published {
@@ -30,12 +30,13 @@ func (p *publication) at(i int) *Published {
 	return &p.more[i-1]
 }
 
-// publishes compares with everything that a client published.
+// publishes reports whether the publication consists of exactly these instances.
 func (p *publication) publishes(instances []Published) bool {
-	return p.count() == len(instances) && p.equal(instances[0]) && slices.EqualFunc(p.more, instances[1:], Published.equal)
+	return p.count() == len(instances) && p.equal(instances[0]) &&
+		slices.EqualFunc(p.more, instances[1:], Published.equal)
 }
 
-// place is what tells one instance of a service from the others.
+// place identifies an instance within a service.
 type place struct {
 	ip, cluster string
 	port        int
@@ -43,13 +44,13 @@ type place struct {
 
 func (p *Published) place() place { return place{p.IP, p.Cluster, p.Port} }
 
-// places are the instances of a publication. Most have one, for which nothing is made.
+// places is the set of a publication's instances. The usual set of one needs no allocation.
 type places struct {
 	one  *publication
 	many map[place]bool
 }
 
-// places of a publication, or of nil, which has none.
+// places returns the set of instances. p may be nil.
 func (p *publication) places() places {
 	if p == nil || len(p.more) == 0 {
 		return places{one: p}
@@ -69,16 +70,18 @@ func (l places) has(q *Published) bool {
 	return l.one != nil && l.one.place() == q.place()
 }
 
-// publications are what a client publishes, in the order of services. There are as many of them as instances: most
-// clients publish one, for which a list takes a tenth of a map's memory.
+// publications holds what a client publishes, sorted by service. Most clients publish one instance, for which a slice
+// takes a tenth of a map's memory.
 type publications []*publication
 
-// find is the place of a service's, or where it would be.
+// find returns the index of a service's publication, or where it would be inserted.
 func (l publications) find(key model.Service) (int, bool) {
-	return slices.BinarySearchFunc(l, key, func(p *publication, key model.Service) int { return p.service.Compare(key) })
+	return slices.BinarySearchFunc(l, key, func(p *publication, key model.Service) int {
+		return p.service.Compare(key)
+	})
 }
 
-// of is what is published in a service, nil if nothing.
+// of returns the publication in a service, or nil.
 func (l publications) of(key model.Service) *publication {
 	if at, found := l.find(key); found {
 		return l[at]
@@ -86,7 +89,7 @@ func (l publications) of(key model.Service) *publication {
 	return nil
 }
 
-// put has a client publish something, in place of what it published in that service before.
+// put adds or replaces a publication and updates the client's digest.
 func (c *client) put(p *publication) {
 	if old := c.published.of(*p.service); old != nil {
 		c.content -= old.digest
@@ -96,7 +99,7 @@ func (c *client) put(p *publication) {
 	c.published.put(p)
 }
 
-// drop has a client publish nothing in a service.
+// drop removes a publication and updates the client's digest.
 func (c *client) drop(key model.Service) {
 	if old := c.published.of(key); old != nil {
 		c.content -= old.digest
@@ -104,7 +107,7 @@ func (c *client) drop(key model.Service) {
 	c.published.drop(key)
 }
 
-// put adds a publication, in place of what was published in the service before.
+// put adds or replaces a publication.
 func (l *publications) put(p *publication) {
 	at, found := l.find(*p.service)
 	if found {
@@ -125,7 +128,7 @@ func (l *publications) drop(key model.Service) {
 	}
 }
 
-// services are those that are published in, in order.
+// services returns the services, sorted.
 func (l publications) services() []model.Service {
 	keys := make([]model.Service, len(l))
 	for i, p := range l {

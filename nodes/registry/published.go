@@ -20,7 +20,7 @@ type Published struct {
 	Cluster string `json:"cluster"`
 	Healthy bool   `json:"healthy"`
 	Enabled bool   `json:"enabled"`
-	// Weight is 0 to 10000 where it came by registration; beats may bring anything.
+	// Weight is 0 to 10000 after a registration. A beat may set any finite value.
 	Weight float64 `json:"weight"`
 	// InstanceID is what lists show as instanceId, for example "10.0.0.1#8080#DEFAULT#DEFAULT_GROUP@@orders".
 	InstanceID string `json:"instance_id,omitempty"`
@@ -30,11 +30,10 @@ type Published struct {
 	Metadata map[string]string `json:"metadata,omitzero"`
 }
 
-// ErrWeight refuses a weight that is no finite number: members could not tell each other of it, nor of whatever goes
-// with it in one message.
+// ErrWeight means that a weight is NaN or infinite. JSON cannot encode it, so it would block a whole peer message.
 var ErrWeight = errors.New("want a finite number as weight")
 
-// checkWeights returns ErrWeight if an instance has such a one.
+// checkWeights returns ErrWeight if any weight is not finite.
 func checkWeights(instances ...Published) error {
 	for i := range instances {
 		if weight := instances[i].Weight; math.IsNaN(weight) || math.IsInf(weight, 0) {
@@ -44,11 +43,10 @@ func checkWeights(instances ...Published) error {
 	return nil
 }
 
-// noMetadata is in place of all empty ones. Metadata are never changed.
+// noMetadata is shared by all instances with empty metadata. It is never modified.
 var noMetadata = map[string]string{}
 
-// owned is the instance with texts of its own. Those that it came with are often parts of a whole request, which would
-// be kept with them.
+// owned returns p with its strings cloned. They are often substrings that would keep a whole request alive.
 func (p Published) owned() Published {
 	p.InstanceID, p.App = strings.Clone(p.InstanceID), strings.Clone(p.App)
 	if strings.HasPrefix(p.InstanceID, p.IP) { // as most ids do
@@ -67,37 +65,35 @@ func (p Published) owned() Published {
 	return p
 }
 
-// ClientID is the id of the client that publishes an instance over HTTP (Nacos: IpPortBasedClient.getClientId).
+// ClientID returns the id of the client that publishes an instance over HTTP (Nacos: IpPortBasedClient.getClientId).
 func ClientID(ip string, port int, ephemeral bool) string {
 	return Tag(ip, port) + "#" + strconv.FormatBool(ephemeral)
 }
 
-// Tag is "ip:port", what decides which node is responsible for a client. An IPv6 address is not put in brackets: Nacos
-// does not.
+// Tag returns "ip:port", the key that selects a client's responsible node. As in Nacos, IPv6 has no brackets.
 func Tag(ip string, port int) string { return ip + ":" + strconv.Itoa(port) }
 
-// TagOf is the tag of a client: its id up to the '#'.
+// TagOf returns a client's tag: its id up to the '#'.
 func TagOf(clientID string) string {
 	tag, _, _ := strings.Cut(clientID, "#")
 	return tag
 }
 
-// isEphemeralID says of what kind a client is (Nacos: ClientManagerDelegate: whatever does not end in "false" is
-// ephemeral).
+// isEphemeralID reports whether an id belongs to an ephemeral client (Nacos: ClientManagerDelegate).
 func isEphemeralID(clientID string) bool { return !strings.HasSuffix(clientID, "#false") }
 
-// MetadataID is the key of an operator's metadata over an instance (Nacos: InstancePublishInfo.genMetadataId).
+// MetadataID returns the key of an instance's InstanceMetadata (Nacos: InstancePublishInfo.genMetadataId).
 func MetadataID(ip string, port int, cluster string) string {
 	return Tag(ip, port) + ":" + cluster
 }
 
-// metadataID is the key of the operator's metadata over this instance.
 func (p Published) metadataID() string { return MetadataID(p.IP, p.Port, p.Cluster) }
 
 // equal compares everything that a client published.
 func (p Published) equal(q Published) bool {
-	return p.IP == q.IP && p.Port == q.Port && p.Cluster == q.Cluster && p.Healthy == q.Healthy && p.Weight == q.Weight &&
-		p.Enabled == q.Enabled && p.InstanceID == q.InstanceID && p.App == q.App && maps.Equal(p.Metadata, q.Metadata)
+	return p.IP == q.IP && p.Port == q.Port && p.Cluster == q.Cluster && p.Healthy == q.Healthy &&
+		p.Weight == q.Weight && p.Enabled == q.Enabled && p.InstanceID == q.InstanceID && p.App == q.App &&
+		maps.Equal(p.Metadata, q.Metadata)
 }
 
 // Preserved metadata keys by which an instance sets its own times, in milliseconds (Nacos: PreservedMetadataKeys).
@@ -108,8 +104,25 @@ const (
 	IDGeneratorKey   = "preserved.instance.id.generator"
 )
 
-// NewInstanceID returns what an instance is known by that has no id: its address in its cluster, or a number if its
-// metadata ask for that. The error says that they ask for something else (Nacos: InstanceIdGeneratorManager).
+// ParseMillis parses the value of BeatIntervalKey, BeatTimeoutKey or DeleteTimeoutKey. It returns Nacos's default for
+// the key unless the value consists of digits.
+func ParseMillis(key, value string) int64 {
+	if value != "" { // a parse error is expensive, and most instances set nothing
+		if n, err := strconv.ParseUint(value, 10, 63); err == nil {
+			return int64(n)
+		}
+	}
+	switch key {
+	case BeatIntervalKey:
+		return 5000
+	case BeatTimeoutKey:
+		return 15000
+	}
+	return 30000
+}
+
+// NewInstanceID generates an instance id from the address, or from a number if the metadata select "snowflake". It
+// fails for an unknown generator (Nacos: InstanceIdGeneratorManager).
 func NewInstanceID(ip string, port int, cluster, service string, metadata map[string]string) (string, error) {
 	suffix := "#" + cluster + "#" + service
 	switch metadata[IDGeneratorKey] {

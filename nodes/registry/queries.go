@@ -7,13 +7,13 @@ import (
 	"muster/model"
 )
 
-// ServiceInfo is what is known of a service besides its instances.
+// ServiceInfo describes a service, without its instances.
 type ServiceInfo struct {
 	Service   model.Service
 	Ephemeral bool
 	// Metadata is nil where no operator set any.
 	Metadata *ServiceMetadata
-	// Instances is how many are published.
+	// Instances is the number of publishers.
 	Instances int
 }
 
@@ -29,10 +29,12 @@ func (r *Registry) Service(key model.Service) (ServiceInfo, bool) {
 }
 
 func (r *Registry) info(s *service) ServiceInfo {
-	return ServiceInfo{Service: s.key, Ephemeral: s.ephemeral, Metadata: r.metadata(s.key), Instances: len(s.publishers)}
+	return ServiceInfo{
+		Service: s.key, Ephemeral: s.ephemeral, Metadata: r.metadata(s.key), Instances: len(s.publishers),
+	}
 }
 
-// metadata of a service, nil where none were set.
+// metadata returns a service's metadata, or nil.
 func (r *Registry) metadata(key model.Service) *ServiceMetadata {
 	if m, set := r.serviceMetadata[key]; set {
 		return &m
@@ -47,7 +49,7 @@ func (r *Registry) ServiceMetadata(key model.Service) *ServiceMetadata {
 	return r.metadata(key)
 }
 
-// InstanceMetadata returns what an operator wrote over an instance; false if nothing.
+// InstanceMetadata returns an operator's overrides for an instance, or false if there are none.
 func (r *Registry) InstanceMetadata(key model.Service, metadataID string) (InstanceMetadata, bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -85,16 +87,15 @@ func (r *Registry) CountServices(matches func(model.Service) bool) int {
 // Counts are the figures of GET /operator/metrics.
 type Counts struct {
 	Services, Instances, ResponsibleInstances, ResponsibleClients int
-	// EphemeralClients and PersistentClients are known by the address of their instance, Connections by their
-	// connection, here or at another node.
+	// EphemeralClients and PersistentClients count HTTP clients. Connections counts connected clients on all nodes.
 	EphemeralClients, PersistentClients, Connections int
-	// Subscribers are the subscriptions at this node, one a client and service.
+	// Subscribers counts this node's subscriptions, one per client and service.
 	Subscribers int
-	// SocketSubscribers are those of them over UDP.
+	// SocketSubscribers counts the UDP subscriptions among them.
 	SocketSubscribers int
 }
 
-// Counts counts what this node knows.
+// Counts returns the current figures.
 func (r *Registry) Counts() Counts {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -107,14 +108,14 @@ func (r *Registry) Counts() Counts {
 		counts.Instances += instances
 		counts.Subscribers += len(c.subscribed)
 		switch {
-		case isConnectionID(c.id):
+		case IsConnection(c.id):
 			counts.Connections++
 		case c.ephemeral:
 			counts.EphemeralClients++
 		default:
 			counts.PersistentClients++
 		}
-		if r.answersFor(c) {
+		if r.responsibleFor(c) {
 			counts.ResponsibleClients++
 			counts.ResponsibleInstances += instances
 		}
@@ -127,9 +128,9 @@ type Publication struct {
 	Service  model.Service
 	ClientID string
 	Published
-	// Beat is when it last gave a sign of life.
+	// Beat is the time of its last heartbeat.
 	Beat time.Time
-	// Cover is what an operator wrote over it, nil if nothing.
+	// Cover holds an operator's overrides, or nil.
 	Cover *InstanceMetadata
 }
 
@@ -138,7 +139,7 @@ func (r *Registry) Publications(clientID string) []Publication {
 	return r.AppendPublications(nil, clientID)
 }
 
-// AppendPublications lists what a client publishes behind what is there.
+// AppendPublications appends a client's publications to list.
 func (r *Registry) AppendPublications(list []Publication, clientID string) []Publication {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -147,7 +148,9 @@ func (r *Registry) AppendPublications(list []Publication, clientID string) []Pub
 		return list
 	}
 	for _, published := range c.published {
-		p := Publication{Service: *published.service, ClientID: clientID, Published: published.Published, Beat: published.beat}
+		p := Publication{
+			Service: *published.service, ClientID: clientID, Published: published.Published, Beat: published.beat,
+		}
 		if cover, set := r.instanceMetadata[p.Service][p.metadataID()]; set {
 			p.Cover = &cover
 		}
@@ -156,8 +159,8 @@ func (r *Registry) AppendPublications(list []Publication, clientID string) []Pub
 	return list
 }
 
-// Published returns what a client publishes in a service, before operators' metadata, the first of a batch; false if
-// nothing.
+// Published returns a client's instance in a service without operators' metadata, or false if there is none. For a
+// batch it returns the first.
 func (r *Registry) Published(key model.Service, clientID string) (Published, bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -167,8 +170,7 @@ func (r *Registry) Published(key model.Service, clientID string) (Published, boo
 	return Published{}, false
 }
 
-// LastBeat is when what a client publishes in a service last gave a sign of life, or was registered; zero if it
-// publishes nothing.
+// LastBeat returns the time of an instance's last beat or registration, or zero for an unknown instance.
 func (r *Registry) LastBeat(key model.Service, clientID string) time.Time {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -178,8 +180,7 @@ func (r *Registry) LastBeat(key model.Service, clientID string) time.Time {
 	return time.Time{}
 }
 
-// HeardFirstHand reports whether the last news of a client came to this node itself, not through a peer, and not before
-// a moment.
+// HeardFirstHand reports whether the client's latest request reached this node directly, at or after since.
 func (r *Registry) HeardFirstHand(clientID string, since time.Time) bool {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

@@ -11,79 +11,75 @@ import (
 	"muster/nodes/defect"
 )
 
-// Options of a Registry.
+// Options configures a Registry.
 type Options struct {
 	// Profile is Nacos2 if it is not set.
 	Profile Profile
 	// Self is this node's address, "ip:port".
 	Self string
-	// Owner says which node is responsible for a tag ("ip:port") in this node's view of the cluster. Nil: this node,
-	// for everything.
+	// Owner returns the node responsible for a tag. If it is nil, this node is responsible for everything.
 	Owner func(tag string) string
-	// QuietPersistent tells subscribers nothing of persistent services, as some releases of Nacos 2 are said to do.
+	// QuietPersistent turns off pushes of persistent services, as reported of some Nacos 2 releases.
 	QuietPersistent bool
-	// Limits are what clients may have the node keep.
-	Limits Limits
-	// Ages are how long what nobody needs stays.
-	Ages Ages
+	Limits          Limits
+	Ages            Ages
 }
 
 // Registry holds one node's state.
 type Registry struct {
 	options Options
 	limits  Limits
-	// replicated is how long the last snapshot was that was written or restored.
+	// replicated is the size in bytes of the last snapshot written or restored.
 	replicated atomic.Int64
 
 	mu sync.RWMutex
-	// kept is about how much memory all takes that Limits count; overUDP is how many of the subscriptions are over UDP.
-	kept     int64
-	overUDP  int
-	services map[model.Service]*service
-	clients  map[string]*client
-	graves   map[string]grave
-	// orphans are services that are not here though operators' metadata lie over their instances.
+	// kept is the estimated memory that counts against Limits.Bytes. overUDP counts the UDP subscriptions.
+	kept       int64
+	overUDP    int
+	services   map[model.Service]*service
+	clients    map[string]*client
+	tombstones map[string]tombstone
+	// orphans records since when instance metadata have existed without their service.
 	orphans map[model.Service]time.Time
 	// serviceMetadata, instanceMetadata, namespaces and the persistent clients are written by ApplyCommand and
 	// RestorePersistent alone, so that they are the same on every node that applied the same commands.
-	serviceMetadata  map[model.Service]ServiceMetadata
-	instanceMetadata map[model.Service]map[string]InstanceMetadata
-	namespaces       map[string]Namespace
-	switches         Switches
-	onClientChange   []func(clientID string, removed bool)
-	// onPersistentClient are told of new persistent clients.
+	serviceMetadata    map[model.Service]ServiceMetadata
+	instanceMetadata   map[model.Service]map[string]InstanceMetadata
+	namespaces         map[string]Namespace
+	switches           Switches
+	onClientChange     []func(clientID string, removed bool)
 	onPersistentClient []func(clientID string)
 
-	// subscribers is the index from services, here or not, to the connected clients that are to be told of them.
+	// subscribers indexes the subscribed clients by service. The service need not exist.
 	subscribers map[model.Service]map[string]*client
-	// awaited are the views that will be computed.
+	// awaited holds the scheduled views.
 	awaited map[model.Service]*awaited
-	// held are those whose turn came while an operator had switched pushes off.
+	// held holds the views that fell due while pushing was switched off.
 	held   map[model.Service]*awaited
 	onView []func(*View, []Subscriber)
 }
 
-// service is a singleton by its key.
+// service is the state of one service.
 type service struct {
 	key       model.Service
 	ephemeral bool
-	// made is when this node first knew the service; touched when that was or it last lost its last publisher.
+	// made is when this node created the service. touched is when it was created or updated, or lost a publisher.
 	made, touched time.Time
-	// takes is about how much memory it takes besides its instances.
+	// takes is the estimated memory, excluding instances.
 	takes int64
-	// publishers is the index from the service to the clients that publish an instance of it.
+	// publishers holds the clients with an instance of the service, by id.
 	publishers map[string]*client
 	// clusters are those that have had instances.
 	clusters map[string]bool
-	// left is when instances went, by the id of the operators' metadata over them.
+	// left records when instances with operators' metadata left, by metadata id.
 	left map[string]time.Time
-	// moved are the connections that began to publish instances last, by metadata id.
+	// moved holds the latest move of each instance, by metadata id.
 	moved map[string]move
 	// view is what queries get; nil until it is first computed.
 	view *View
 }
 
-// client is whoever published instances.
+// client is a publisher or subscriber.
 type client struct {
 	id        string
 	ephemeral bool
@@ -94,23 +90,22 @@ type client struct {
 	// heard is when any node last heard from the client, as far as this one knows; heardHere when this node itself did,
 	// zero if never.
 	heard, heardHere time.Time
-	// verified is when the client was made or last registered, beaten, synchronised or found equal by a peer's
-	// verification.
+	// verified is the time of the last creation, registration, beat, sync or matching verification.
 	verified time.Time
-	// connection is not nil while the client is connected to this node. It is then heard of at any time.
+	// connection is set while the client is connected to this node. The client then always counts as just heard from.
 	connection *Connection
-	// socket is where the client takes pushes over UDP, nil if nowhere; asked is when it last asked for a list.
+	// socket is the client's UDP push address, or nil. asked is the time of its last query.
 	socket     *Connection
 	asked      time.Time
 	subscribed map[model.Service]Subscription
 }
 
-// grave remembers a client that this node removed, so that late news of its life can be told from new ones.
-type grave struct {
-	heard, heardHere, dug time.Time
+// tombstone remembers a removed client, so that a stale sync does not bring it back.
+type tombstone struct {
+	heard, heardHere, created time.Time
 }
 
-// New makes an empty registry.
+// New returns an empty registry.
 func New(options Options) *Registry {
 	options.Ages = options.Ages.orDefaults()
 	return &Registry{
@@ -118,7 +113,7 @@ func New(options Options) *Registry {
 		limits:           options.Limits.orDefaults(),
 		services:         map[model.Service]*service{},
 		clients:          map[string]*client{},
-		graves:           map[string]grave{},
+		tombstones:       map[string]tombstone{},
 		orphans:          map[model.Service]time.Time{},
 		serviceMetadata:  map[model.Service]ServiceMetadata{},
 		instanceMetadata: map[model.Service]map[string]InstanceMetadata{},
@@ -130,19 +125,19 @@ func New(options Options) *Registry {
 	}
 }
 
-// OnPersistentClient has came called with the id of each client that registers its first persistent instance. Calls
-// come with locks held: came must not ask the registry anything. Register before the first request.
+// OnPersistentClient registers a callback for each new persistent client. It is called with the lock held and must not
+// call the registry. Register it before the first request.
 func (r *Registry) OnPersistentClient(came func(clientID string)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.onPersistentClient = append(r.onPersistentClient, came)
 }
 
-// OnClientChange has changed called after each change of an ephemeral client that this node must tell its peers of:
-// what it published changed, or it is gone (removed). It is also called when a peer's stale news was refused, so that
-// the peer learns better; tell every peer, whoever is responsible. Calls come without locks held, possibly from several
-// goroutines at once: read the client's state with Snapshot when it is sent, not when it is reported. Register before
-// the first request.
+// OnClientChange registers a callback for each change or removal of an ephemeral client that peers must learn of. It is
+// also called after a stale sync was refused; the client must then go to every peer, whichever node is responsible.
+//
+// It is called without locks, possibly concurrently. Call Snapshot when sending the client, not in the callback.
+// Register it before the first request.
 func (r *Registry) OnClientChange(changed func(clientID string, removed bool)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -158,12 +153,12 @@ func (r *Registry) report(clientID string, removed bool) {
 	}
 }
 
-// KindError says that an instance of one kind was to be registered in a service of the other.
+// KindError reports an ephemeral registration in a persistent service, or the reverse.
 type KindError struct {
 	Service model.Service
 	// Ephemeral is the kind of the service.
 	Ephemeral bool
-	// Batch says that several instances were to be registered at once.
+	// Batch is true for a batch registration.
 	Batch bool
 }
 
@@ -190,8 +185,8 @@ func (r *Registry) CheckKind(key model.Service, ephemeral bool) error {
 	return nil
 }
 
-// RegisterEphemeral takes an instance on, in place of what the same address published in that service before. It counts
-// as a sign of life. The error is ErrFull, ErrWeight or a KindError.
+// RegisterEphemeral adds an instance or replaces the one at its address. It counts as a beat. The error is ErrFull,
+// ErrWeight or a KindError.
 func (r *Registry) RegisterEphemeral(key model.Service, instance Published) error {
 	if err := checkWeights(instance); err != nil {
 		return err
@@ -219,40 +214,37 @@ func (r *Registry) RegisterEphemeral(key model.Service, instance Published) erro
 	return nil
 }
 
-// InstanceClient is the id of the client that publishes an instance of a service over HTTP.
+// InstanceClient returns the id of the client that publishes an instance over HTTP.
 func (r *Registry) InstanceClient(key model.Service, ip string, port int, cluster string, ephemeral bool) string {
 	return r.options.Profile.clientID(key, ip, port, cluster, ephemeral)
 }
 
-// DeregisterEphemeral takes an instance off where clients are known by addresses (Nacos2). It reports whether there was
-// one.
+// DeregisterEphemeral removes an instance by address, in profile nacos2. It reports whether there was one.
 func (r *Registry) DeregisterEphemeral(key model.Service, ip string, port int) bool {
 	return r.Deregister(key, ClientID(ip, port, true))
 }
 
-// Deregister takes an ephemeral instance off, by the id of its client. It reports whether there was one.
+// Deregister removes an ephemeral instance by client id. It reports whether there was one.
 func (r *Registry) Deregister(key model.Service, clientID string) bool {
-	if r.buryUnknown(clientID) {
+	if r.tombstoneUnknown(clientID) {
 		r.report(clientID, true)
 		return false
 	}
-	return r.takeOff(key, clientID, func(c *client) bool {
+	return r.removeInstance(key, clientID, func(c *client) bool {
 		now := time.Now()
 		c.heard, c.heardHere = now, now
 		return true
 	})
 }
 
-// Expire takes an instance off because it gave no sign of life; unlike a deregistration this is no news from the
-// client. It is refused, with false, if the instance is gone or has given a sign of life since the beat that the caller
-// judged by.
+// Expire removes an instance whose beats have stopped. Unlike Deregister, it does not count as hearing from the client.
+// It returns false if the instance is gone or has sent a beat after the given one.
 func (r *Registry) Expire(key model.Service, clientID string, beat time.Time) bool {
-	return r.takeOff(key, clientID, func(c *client) bool { return !c.published.of(key).beat.After(beat) })
+	return r.removeInstance(key, clientID, func(c *client) bool { return !c.published.of(key).beat.After(beat) })
 }
 
-// takeOff takes an instance off if there is one and it may go. That is asked under the lock that it goes under: nothing
-// comes between.
-func (r *Registry) takeOff(key model.Service, clientID string, mayGo func(*client) bool) bool {
+// removeInstance removes an instance if it exists and mayGo approves. Check and removal are atomic.
+func (r *Registry) removeInstance(key model.Service, clientID string, mayGo func(*client) bool) bool {
 	r.mu.Lock()
 	c := r.clients[clientID]
 	if c == nil || c.published.of(key) == nil || !mayGo(c) {
@@ -260,7 +252,7 @@ func (r *Registry) takeOff(key model.Service, clientID string, mayGo func(*clien
 		return false
 	}
 	r.unpublish(c, key)
-	removed := len(c.published) == 0 && r.bury(c)
+	removed := len(c.published) == 0 && r.removeClient(c)
 	if !removed {
 		c.revision = c.contentRevision()
 	}
@@ -269,8 +261,7 @@ func (r *Registry) takeOff(key model.Service, clientID string, mayGo func(*clien
 	return true
 }
 
-// Beat notes a sign of life of the instance that a client publishes in a service. An unhealthy one becomes healthy. It
-// reports whether the instance is known.
+// Beat records a heartbeat and marks the instance healthy. It reports whether the instance is known.
 func (r *Registry) Beat(key model.Service, id string) bool {
 	r.mu.Lock()
 	c := r.clients[id]
@@ -293,8 +284,8 @@ func (r *Registry) Beat(key model.Service, id string) bool {
 	return true
 }
 
-// MarkUnhealthy is what a missing beat leads to. It is refused, with false, if the instance is gone, unhealthy already,
-// or has given a sign of life since the beat that the caller judged by.
+// MarkUnhealthy marks an instance whose beats are overdue. It returns false if the instance is gone, is unhealthy
+// already, or has sent a beat after the given one.
 func (r *Registry) MarkUnhealthy(key model.Service, clientID string, beat time.Time) bool {
 	r.mu.Lock()
 	c := r.clients[clientID]
@@ -308,7 +299,7 @@ func (r *Registry) MarkUnhealthy(key model.Service, clientID string, beat time.T
 	return true
 }
 
-// renew notes that a client was confirmed now, and that its instances gave a sign of life then.
+// renew marks the client as verified at now, and advances its instances' last beat.
 func (c *client) renew(now, beat time.Time) {
 	c.verified = now
 	for _, p := range c.published {
@@ -318,23 +309,22 @@ func (c *client) renew(now, beat time.Time) {
 	}
 }
 
-// newClient adds a client that has published nothing yet. That one of the same id was removed is forgotten.
+// newClient adds an empty client and drops its tombstone.
 func (r *Registry) newClient(id string) *client {
-	r.forget(id)
+	r.dropTombstone(id)
 	c := &client{id: id, ephemeral: isEphemeralID(id), verified: time.Now()}
 	r.clients[id] = c
 	return c
 }
 
-// forget forgets that a client was removed.
-func (r *Registry) forget(id string) {
-	if _, buried := r.graves[id]; buried {
-		delete(r.graves, id)
-		r.kept -= graveSize + int64(len(id))
+func (r *Registry) dropTombstone(id string) {
+	if _, found := r.tombstones[id]; found {
+		delete(r.tombstones, id)
+		r.kept -= tombstoneSize + int64(len(id))
 	}
 }
 
-// singleton finds a service or makes it. A service that nobody publishes takes the kind of whoever comes next.
+// singleton finds or creates a service. An empty service takes on the given kind.
 func (r *Registry) singleton(key model.Service, ephemeral bool) *service {
 	s := r.services[key]
 	if s == nil {
@@ -344,7 +334,7 @@ func (r *Registry) singleton(key model.Service, ephemeral bool) *service {
 			clusters: map[string]bool{},
 		}
 		r.services[key] = s
-		r.take(s, sizeOfService(key))
+		r.account(s, sizeOfService(key))
 	} else if len(s.publishers) == 0 {
 		s.ephemeral = ephemeral
 	}
@@ -357,13 +347,13 @@ func (r *Registry) dropService(s *service) {
 	r.kept -= s.takes
 }
 
-// take counts memory that a service takes besides its instances; less than none gives it back.
-func (r *Registry) take(s *service, bytes int64) {
+// account adds to the memory counted for a service. bytes may be negative.
+func (r *Registry) account(s *service, bytes int64) {
 	s.takes += bytes
 	r.kept += bytes
 }
 
-// publish has a client publish some instances, one at least, in place of what it published in that service before.
+// publish replaces a client's publication in a service. There must be at least one instance.
 func (r *Registry) publish(c *client, key model.Service, instances []Published, now time.Time) {
 	s := r.singleton(key, c.ephemeral)
 	old := c.published.of(key)
@@ -384,7 +374,7 @@ func (r *Registry) publish(c *client, key model.Service, instances []Published, 
 		}
 		if cluster := p.at(i).Cluster; !s.clusters[cluster] {
 			s.clusters[cluster] = true
-			r.take(s, sizeOfCluster(cluster))
+			r.account(s, sizeOfCluster(cluster))
 		}
 	}
 	r.changed(s)
@@ -407,7 +397,7 @@ func (r *Registry) unpublish(c *client, key model.Service) {
 	}
 }
 
-// leave notes when instances went that an operator's metadata lie over.
+// leave records the departure of the instances that have operators' metadata.
 func (r *Registry) leave(s *service, old *publication, now time.Time) {
 	covers := r.instanceMetadata[s.key]
 	if len(covers) == 0 {
@@ -451,14 +441,13 @@ func (r *Registry) clientIDs(matches func(*client) bool) []string {
 	return r.matching(matches)
 }
 
-// buryAll removes the clients that match and returns their ids, in order. No sign of life comes between the look and
-// the removal.
-func (r *Registry) buryAll(matches func(*client) bool) []string {
+// removeClients atomically removes the matching clients and returns their ids, sorted.
+func (r *Registry) removeClients(matches func(*client) bool) []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	ids := r.matching(matches)
 	for _, id := range ids {
-		r.bury(r.clients[id])
+		r.removeClient(r.clients[id])
 	}
 	return ids
 }
@@ -475,16 +464,16 @@ func (r *Registry) matching(matches func(*client) bool) []string {
 	return ids
 }
 
-// Responsible reports whether this node answers for a client.
+// Responsible reports whether this node is responsible for a client.
 func (r *Registry) Responsible(clientID string) bool {
-	if isConnectionID(clientID) {
+	if IsConnection(clientID) {
 		_, connected := r.ConnectionOf(clientID)
 		return connected
 	}
 	return r.owns(clientID)
 }
 
-// owns reports whether the address of a client that has no connection is this node's to answer for.
+// owns reports whether this node is responsible for an HTTP client's tag.
 func (r *Registry) owns(clientID string) bool {
 	return r.options.Owner == nil || r.options.Owner(r.options.Profile.tagOf(clientID)) == r.options.Self
 }

@@ -4,15 +4,20 @@ import (
 	"muster/nodes/jsonscan"
 )
 
-// The fields that are read of the commands that come with every operation; see scanCommand.
+// The JSON fields that scanCommand knows.
 var (
-	commandFields   = []string{"kind", "service", "instance", "metadata_id", "instance_metadata", "service_metadata", "switches", "namespace", "makes_service"}
-	instanceFields  = []string{"ip", "port", "cluster", "healthy", "enabled", "weight", "instance_id", "app", "metadata"}
+	commandFields = []string{
+		"kind", "service", "instance", "metadata_id", "instance_metadata",
+		"service_metadata", "switches", "namespace", "makes_service",
+	}
+	instanceFields = []string{
+		"ip", "port", "cluster", "healthy", "enabled", "weight", "instance_id", "app", "metadata",
+	}
 	operatorsFields = []string{"weight", "enabled", "extend"}
 )
 
-// scanCommand reads a command about an instance as Encode writes it, in a fraction of the time that encoding/json
-// takes; not ok: it is another, or written otherwise.
+// scanCommand is a fast path for decoding an instance command as Encode writes it. It returns false for any other
+// input.
 func scanCommand(text []byte) (c Command, ok bool) {
 	s := jsonscan.New(text)
 	for field := range s.Object(commandFields) {

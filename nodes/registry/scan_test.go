@@ -14,16 +14,20 @@ func instanceCommands() []Command {
 	service := model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
 	instance := Published{
 		IP: "10.0.0.1", Port: 8080, Cluster: "DEFAULT", Healthy: true, Enabled: true, Weight: 1.5,
-		InstanceID: "10.0.0.1#8080#DEFAULT#DEFAULT_GROUP@@orders", App: "shop", Metadata: map[string]string{"zone": "ä"},
+		InstanceID: "10.0.0.1#8080#DEFAULT#DEFAULT_GROUP@@orders",
+		App:        "shop", Metadata: map[string]string{"zone": "ä"},
 	}
 	return []Command{
 		{Kind: RegisterPersistent, Service: service, Instance: &instance},
-		{Kind: DeregisterPersistent, Service: service, Instance: &Published{IP: "10.0.0.1", Port: 8080, Metadata: map[string]string{}}},
+		{Kind: DeregisterPersistent, Service: service, Instance: &Published{
+			IP: "10.0.0.1", Port: 8080, Metadata: map[string]string{},
+		}},
 		{Kind: DeregisterPersistent, Service: service, Instance: &Published{IP: "10.0.0.1"}, MakesService: true},
 		{Kind: SetHealth, Service: service, Instance: &Published{}},
-		{Kind: SetInstanceMetadata, Service: service, MetadataID: "10.0.0.1:8080:DEFAULT", InstanceMetadata: &InstanceMetadata{
-			Weight: 2, Enabled: true, Extend: map[string]string{"version": "2"},
-		}},
+		{Kind: SetInstanceMetadata, Service: service, MetadataID: "10.0.0.1:8080:DEFAULT",
+			InstanceMetadata: &InstanceMetadata{
+				Weight: 2, Enabled: true, Extend: map[string]string{"version": "2"},
+			}},
 		{Kind: DropInstanceMetadata, Service: service, InstanceMetadata: &InstanceMetadata{}},
 	}
 }
@@ -38,7 +42,8 @@ func TestScanCommand(t *testing.T) {
 		require.Equal(t, command, scanned)
 	}
 	for _, other := range []string{
-		`{"kind":"namespace-create","namespace":{"id":"a"}}`, `{"service":"orders"}`, `{"instance":null}`, `{"instance":{"IP":"10.0.0.1"}}`, `{"kind":"register"`,
+		`{"kind":"namespace-create","namespace":{"id":"a"}}`, `{"service":"orders"}`,
+		`{"instance":null}`, `{"instance":{"IP":"10.0.0.1"}}`, `{"kind":"register"`,
 	} {
 		_, ok := scanCommand([]byte(other))
 		require.False(t, ok, other)

@@ -6,16 +6,16 @@ import (
 	"muster/model"
 )
 
-// SubscribeSocket has whoever takes pushes at a UDP address told of a service, which need not exist. It is what asking
-// for a list with a port means, and holds until it has not been asked again for a while: 30 s. What at.ID says is not
-// looked at. In Nacos 2.x a new subscriber is shown the service ViewDelay from now. The error is ErrFull.
-func (r *Registry) SubscribeSocket(at Connection, wish Subscription) error {
+// SubscribeSocket subscribes a UDP address to a service, which need not exist. A query with a UDP port calls it. The
+// subscription lasts 30 s after the last call, or 10 s in profile nacos1. In nacos2 a new subscriber gets a push after
+// ViewDelay. at.ID is ignored. The error is ErrFull.
+func (r *Registry) SubscribeSocket(at Connection, sub Subscription) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	at.ID = r.options.Profile.subscriberID(at, wish)
+	at.ID = r.options.Profile.subscriberID(at, sub)
 	now := time.Now()
 	c := r.clients[at.ID]
-	if err := r.roomToSubscribe(c, wish, true); err != nil {
+	if err := r.roomToSubscribe(c, sub, true); err != nil {
 		return err
 	}
 	if c == nil {
@@ -26,24 +26,24 @@ func (r *Registry) SubscribeSocket(at Connection, wish Subscription) error {
 		c.subscribed = map[model.Service]Subscription{}
 	}
 	c.socket, c.asked = &at, now
-	r.subscribe(c, wish, r.options.Profile.pushesFirst())
+	r.subscribe(c, sub, r.options.Profile.pushesFirst())
 	return nil
 }
 
-// reachable reports whether a subscriber is still there, as far as this node can know: a connection ends in sight of
-// it, a socket does not.
+// reachable reports whether a subscriber is connected or has an unexpired UDP lease.
 func (r *Registry) reachable(c *client, now time.Time) bool {
 	return c.connection != nil || c.socket != nil && now.Sub(c.asked) <= r.options.Profile.lease()
 }
 
-// ExpireSockets forgets the subscribers over UDP that have not asked for a list for so long that they must be gone, and
-// clients that do nothing else. It returns the ids of the clients that are gone, in order.
+// ExpireSockets ends the UDP subscriptions whose lease has expired, and removes the clients left idle. It returns their
+// ids, sorted.
 func (r *Registry) ExpireSockets() []string {
 	now := time.Now()
 	r.mu.Lock()
 	var told []string
 	gone := r.matching(func(c *client) bool {
-		return c.ephemeral && c.connection == nil && !isConnectionID(c.id) && len(c.published) == 0 && !r.reachable(c, now) &&
+		return c.ephemeral && c.connection == nil && !IsConnection(c.id) &&
+			len(c.published) == 0 && !r.reachable(c, now) &&
 			now.Sub(c.updated()) > r.options.Profile.lease()
 	})
 	for _, c := range r.clients {
@@ -52,7 +52,7 @@ func (r *Registry) ExpireSockets() []string {
 		}
 	}
 	for _, id := range gone {
-		if c := r.clients[id]; c.revision != 0 && r.answersFor(c) {
+		if c := r.clients[id]; c.revision != 0 && r.responsibleFor(c) {
 			told = append(told, id)
 		}
 		delete(r.clients, id)

@@ -10,13 +10,12 @@ import (
 	"muster/model"
 )
 
-// ClientData is what one node tells another of an ephemeral client (Nacos: ClientSyncData, which is also its JSON
-// form).
+// ClientData is the replicated state of an ephemeral client. Its JSON form is Nacos's ClientSyncData.
 type ClientData struct {
 	ID string
-	// Revision is equal where the content is; it is never 0.
+	// Revision is a hash of the content. It is never 0.
 	Revision int64
-	// Silent is for how long the sender has not heard of the client, from whichever node.
+	// Silent is the time since any node heard from the client, as far as the sender knows.
 	Silent time.Duration
 	// Published is what the client publishes, in the order of services; the instances of a batch follow each other.
 	Published []ServicePublished
@@ -28,12 +27,11 @@ type ServicePublished struct {
 	Published
 }
 
-// ErrStale refuses news of a client that this node has heard from more recently than the sender. The sender must not
-// send the same news again; the client's true state is on its way to it (see OnClientChange).
+// ErrStale means that this node heard from the client more recently than the sender. The sender must not retry; it will
+// receive the newer state (see OnClientChange).
 var ErrStale = errors.New("this node has heard from the client more recently than the sender")
 
-// Snapshot returns what is to be told of a client now; false if there is no such client, or it has never published
-// anything.
+// Snapshot returns a client's state for a sync, or false if the client is unknown or has never published.
 func (r *Registry) Snapshot(clientID string) (ClientData, bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -44,7 +42,7 @@ func (r *Registry) Snapshot(clientID string) (ClientData, bool) {
 	data := ClientData{ID: c.id, Revision: c.revision, Silent: time.Since(c.lastHeard())}
 	for _, p := range c.published {
 		for i := range p.count() {
-			if s := r.services[*p.service]; s != nil && s.outlived(c, p.at(i)) {
+			if s := r.services[*p.service]; s != nil && s.superseded(c, p.at(i)) {
 				continue
 			}
 			data.Published = append(data.Published, ServicePublished{Service: *p.service, Published: *p.at(i)})
@@ -64,45 +62,41 @@ func (r *Registry) Revision(clientID string) (int64, bool) {
 	return c.revision, true
 }
 
-// Silent says for how long nobody has heard from a client, as far as this node knows. It goes along with the news that
-// the client is gone, so it knows clients for some minutes after they were removed. One that it does not know has been
-// silent forever.
+// Silent returns the time since any node heard from a client. It also works for some minutes after a removal, whose
+// sync needs it. For an unknown client it returns the maximum duration.
 func (r *Registry) Silent(clientID string) time.Duration {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	if c := r.clients[clientID]; c != nil {
 		return time.Since(c.lastHeard())
 	}
-	if g, buried := r.graves[clientID]; buried {
+	if g, found := r.tombstones[clientID]; found {
 		return time.Since(g.heard)
 	}
 	return math.MaxInt64
 }
 
-// EphemeralClients lists the ephemeral clients that this node knows, its own and its peers', in order: what a Distro
-// snapshot holds.
+// EphemeralClients returns the sorted ids of all ephemeral clients, for a Distro snapshot.
 func (r *Registry) EphemeralClients() []string {
 	return r.clientIDs(func(c *client) bool { return c.ephemeral })
 }
 
-// ResponsibleClients lists the ephemeral clients that this node answers for, in order: what a Distro verification
-// holds.
+// ResponsibleClients returns the sorted ids of the ephemeral clients that this node is responsible for, for a Distro
+// verification.
 func (r *Registry) ResponsibleClients() []string {
-	return r.clientIDs(func(c *client) bool { return c.ephemeral && r.answersFor(c) && c.revision != 0 })
+	return r.clientIDs(func(c *client) bool { return c.ephemeral && r.responsibleFor(c) && c.revision != 0 })
 }
 
-// tolerance is how much later than its peer a node may believe to have heard from a client through others: messages
-// take time.
+// tolerance allows for message delay when a second-hand time is compared with a peer's.
 const tolerance = 2 * time.Second
 
-// knowsBetter reports whether a node that heard from a client at these times has later news of it than a peer that
-// heard from it at theirs.
+// knowsBetter reports whether this node's news of a client is later than a peer's.
 func knowsBetter(heard, heardHere, theirs time.Time) bool {
 	return heardHere.After(theirs) || heard.Add(-tolerance).After(theirs)
 }
 
-// ApplySync replaces what this node knows of a client by what a peer tells. It returns ErrStale if the client was heard
-// from after the peer last did; then it also reports the client as changed, so that the peer learns better.
+// ApplySync replaces a client's state with a peer's. It returns ErrStale if this node has later news, and then reports
+// the client as changed so that the peer is corrected.
 func (r *Registry) ApplySync(data ClientData) error {
 	if !isEphemeralID(data.ID) {
 		return fmt.Errorf("client %q is persistent: Distro carries ephemeral clients only", data.ID)
@@ -119,7 +113,7 @@ func (r *Registry) ApplySync(data ClientData) error {
 		}
 		return ErrStale
 	}
-	if g, buried := r.graves[data.ID]; c == nil && buried && knowsBetter(g.heard, g.heardHere, theirs) {
+	if g, found := r.tombstones[data.ID]; c == nil && found && knowsBetter(g.heard, g.heardHere, theirs) {
 		r.mu.Unlock()
 		r.report(data.ID, true)
 		return ErrStale
@@ -129,7 +123,7 @@ func (r *Registry) ApplySync(data ClientData) error {
 	}
 	r.replace(c, data.Published, theirs)
 	c.heard, c.revision = theirs, data.Revision
-	r.vouched(c, now, theirs)
+	r.confirm(c, now, theirs)
 	r.mu.Unlock()
 	return nil
 }
@@ -163,9 +157,8 @@ func (c *client) knownBetter(theirs time.Time) bool {
 	return c.connection != nil || knowsBetter(c.heard, c.heardHere, theirs)
 }
 
-// RemoveSynced forgets a client that a peer removed, having not heard from it for so long (the peer's Silent). It
-// returns ErrStale if the client was heard from since, and then also reports the client as changed. A client that is
-// not known is gone already.
+// RemoveSynced applies a peer's removal of a client; silent is the peer's Silent. It returns ErrStale if this node has
+// later news, and then reports the client as changed. An unknown client is not an error.
 func (r *Registry) RemoveSynced(clientID string, silent time.Duration) error {
 	theirs := time.Now().Add(-max(silent, 0))
 	r.mu.Lock()
@@ -180,14 +173,14 @@ func (r *Registry) RemoveSynced(clientID string, silent time.Duration) error {
 		return ErrStale
 	}
 	c.heard = theirs
-	r.bury(c)
+	r.removeClient(c)
 	r.mu.Unlock()
 	return nil
 }
 
-// bury removes a client with all that it published, and reports whether it is gone: one that still subscribes stays,
-// empty.
-func (r *Registry) bury(c *client) bool {
+// removeClient removes a client and its instances and leaves a tombstone. A UDP subscriber only loses its instances,
+// and the result is then false.
+func (r *Registry) removeClient(c *client) bool {
 	for _, key := range c.published.services() {
 		r.unpublish(c, key)
 	}
@@ -196,27 +189,27 @@ func (r *Registry) bury(c *client) bool {
 		return false
 	}
 	delete(r.clients, c.id)
-	r.graves[c.id] = grave{heard: c.heard, heardHere: c.heardHere, dug: time.Now()}
-	r.kept += graveSize + int64(len(c.id))
+	r.tombstones[c.id] = tombstone{heard: c.heard, heardHere: c.heardHere, created: time.Now()}
+	r.kept += tombstoneSize + int64(len(c.id))
 	return true
 }
 
-// buryUnknown remembers that a client left which this node answers for but does not have, and reports whether it did.
-// After a cut a peer may still have it, and would bring it back. Like other removals it is forgotten after graveAge.
-func (r *Registry) buryUnknown(id string) bool {
+// tombstoneUnknown leaves a tombstone for an unknown client that this node is responsible for, and reports whether it
+// did. After a partition a peer may still have the client and would bring it back.
+func (r *Registry) tombstoneUnknown(id string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.clients[id] != nil || r.options.Owner == nil || !r.owns(id) ||
-		r.fits("a removal", graveSize+int64(len(id)), 0) != nil {
+		r.fits("a removal", tombstoneSize+int64(len(id)), 0) != nil {
 		return false
 	}
 	c := r.newClient(id)
 	c.heard, c.heardHere = c.verified, c.verified
-	return r.bury(c)
+	return r.removeClient(c)
 }
 
-// Renew is a peer's verification: it reports whether this node knows the client in the same revision, and if so takes
-// it as a sign of life. After false the peer sends the whole client. Revision 0 matches any.
+// Renew handles a peer's verification. If the revision matches, it renews the client and returns true. Otherwise the
+// peer must send the whole client. Revision 0 matches any.
 func (r *Registry) Renew(clientID string, revision int64, silent time.Duration) bool {
 	now := time.Now()
 	r.mu.Lock()
@@ -228,34 +221,34 @@ func (r *Registry) Renew(clientID string, revision int64, silent time.Duration) 
 	if theirs := now.Add(-max(silent, 0)); theirs.After(c.heard) {
 		c.heard = theirs
 	}
-	r.vouched(c, now, c.heard)
+	r.confirm(c, now, c.heard)
 	return true
 }
 
-// DropUnlisted removes the copies of clients that a peer is responsible for (in this node's view) but does not have:
-// listed are those that it mentioned, of all whose ids are covered. Nacos lacks this, so that a copy whose removal was
-// lost stays for three minutes. Copies that were synchronised or verified within grace, or that this node itself heard
-// from within it, stay; 15 s covers a change of responsibility. It returns the ids that it removed.
-func (r *Registry) DropUnlisted(peer string, listed map[string]bool, covered func(clientID string) bool, grace time.Duration) []string {
+// DropUnlisted removes the copies that a peer is responsible for but did not list, among the covered ids. It returns
+// their ids. It spares copies that were confirmed or heard from within grace; 15 s covers a change of responsibility.
+// Nacos lacks this step, so a copy whose removal was lost stays for three minutes.
+func (r *Registry) DropUnlisted(
+	peer string, listed map[string]bool, covered func(clientID string) bool, grace time.Duration,
+) []string {
 	now := time.Now()
-	return r.buryAll(func(c *client) bool {
-		return c.ephemeral && !isConnectionID(c.id) && c.socket == nil && covered(c.id) && !listed[c.id] &&
+	return r.removeClients(func(c *client) bool {
+		return c.ephemeral && !IsConnection(c.id) && c.socket == nil && covered(c.id) && !listed[c.id] &&
 			now.Sub(c.verified) > grace && now.Sub(c.heardHere) > grace &&
 			r.options.Owner != nil && r.options.Owner(r.options.Profile.tagOf(c.id)) == peer
 	})
 }
 
-// DropUnclaimed removes the copies of connections that nobody has vouched for since a time, but for those that are
-// spared. It returns the ids that it removed.
+// DropUnclaimed removes the copies of connections last confirmed before since, except the spared ones. It returns their
+// ids.
 func (r *Registry) DropUnclaimed(since time.Time, spared map[string]bool) []string {
-	return r.buryAll(func(c *client) bool {
-		return c.connection == nil && c.verified.Before(since) && isConnectionID(c.id) && !spared[c.id]
+	return r.removeClients(func(c *client) bool {
+		return c.connection == nil && c.verified.Before(since) && IsConnection(c.id) && !spared[c.id]
 	})
 }
 
-// syncJSON is ClientSyncData as Nacos's Jackson writes it. Two things differ: the attribute silentMillis, and an
-// instance's id, weight and enabled stand beside extendDatum, not in it, where a client's metadata of the same names
-// would take their place.
+// syncJSON is Nacos's ClientSyncData with two differences. It adds the attribute silentMillis. It keeps id, weight and
+// enabled outside extendDatum, where a client's metadata could overwrite them.
 type syncJSON struct {
 	ClientID   string `json:"clientId"`
 	Attributes struct {
@@ -270,8 +263,8 @@ type syncJSON struct {
 	Instances  []publishJSON `json:"instancePublishInfos"`
 }
 
-// mostMillis is what a time.Duration can hold. A silence beyond it would read as none at all.
-const mostMillis = math.MaxInt64 / int64(time.Millisecond)
+// maxMillis is the largest number of milliseconds that fits a time.Duration.
+const maxMillis = math.MaxInt64 / int64(time.Millisecond)
 
 type publishJSON struct {
 	IP         string            `json:"ip"`
@@ -295,8 +288,10 @@ func (d ClientData) MarshalJSON() ([]byte, error) {
 		out.Namespaces = append(out.Namespaces, p.Service.Namespace)
 		out.Groups = append(out.Groups, p.Service.Group)
 		out.Names = append(out.Names, p.Service.Name)
-		out.Instances = append(out.Instances, publishJSON{IP: p.IP, Port: p.Port, Healthy: p.Healthy, Cluster: p.Cluster,
-			Weight: p.Weight, Enabled: p.Enabled, InstanceID: p.InstanceID, App: p.App, Metadata: p.Metadata})
+		out.Instances = append(out.Instances, publishJSON{
+			IP: p.IP, Port: p.Port, Healthy: p.Healthy, Cluster: p.Cluster,
+			Weight: p.Weight, Enabled: p.Enabled, InstanceID: p.InstanceID, App: p.App, Metadata: p.Metadata,
+		})
 	}
 	return json.Marshal(out)
 }
@@ -309,19 +304,24 @@ func (d *ClientData) UnmarshalJSON(text []byte) error {
 	}
 	n := len(in.Instances)
 	if len(in.Namespaces) != n || len(in.Groups) != n || len(in.Names) != n {
-		return fmt.Errorf("client data of %q: %d namespaces, %d groups, %d names for %d instances: want as many of each",
+		return fmt.Errorf("client data of %q: %d namespaces, %d groups, %d names for %d instances: "+
+			"want as many of each",
 			in.ClientID, len(in.Namespaces), len(in.Groups), len(in.Names), n)
 	}
 	attributes := in.Attributes.ClientAttributes
-	if attributes.SilentMillis < 0 || attributes.SilentMillis > mostMillis {
-		return fmt.Errorf("client data of %q: silentMillis is %d: want 0 to %d", in.ClientID, attributes.SilentMillis, mostMillis)
+	if attributes.SilentMillis < 0 || attributes.SilentMillis > maxMillis {
+		return fmt.Errorf("client data of %q: silentMillis is %d: want 0 to %d",
+			in.ClientID, attributes.SilentMillis, maxMillis)
 	}
-	*d = ClientData{ID: in.ClientID, Revision: attributes.Revision, Silent: time.Duration(attributes.SilentMillis) * time.Millisecond}
+	silent := time.Duration(attributes.SilentMillis) * time.Millisecond
+	*d = ClientData{ID: in.ClientID, Revision: attributes.Revision, Silent: silent}
 	for i, p := range in.Instances {
 		d.Published = append(d.Published, ServicePublished{
 			Service: model.Service{Namespace: in.Namespaces[i], Group: in.Groups[i], Name: in.Names[i]},
-			Published: Published{IP: p.IP, Port: p.Port, Cluster: p.Cluster, Healthy: p.Healthy, Weight: p.Weight, Enabled: p.Enabled,
-				InstanceID: p.InstanceID, App: p.App, Metadata: p.Metadata},
+			Published: Published{
+				IP: p.IP, Port: p.Port, Healthy: p.Healthy, Cluster: p.Cluster,
+				Weight: p.Weight, Enabled: p.Enabled, InstanceID: p.InstanceID, App: p.App, Metadata: p.Metadata,
+			},
 		})
 	}
 	return nil

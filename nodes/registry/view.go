@@ -10,15 +10,14 @@ import (
 	"muster/model"
 )
 
-// Host is one instance as a query shows it: what its client published, covered by operators' metadata (Nacos:
-// Instance).
+// Host is an instance as a query returns it, with operators' overrides applied (Nacos: Instance).
 type Host struct {
-	// Published is shared with the client's publication unless something covers it. It is never changed.
+	// Published is shared with the publication unless there are overrides. It must not be modified.
 	*Published
 	Ephemeral bool
 }
 
-// asHealthy is the host as a protected list shows it.
+// asHealthy returns a copy marked healthy, for a protected list.
 func (h *Host) asHealthy() *Host {
 	shown := *h.Published
 	shown.Healthy = true
@@ -28,9 +27,9 @@ func (h *Host) asHealthy() *Host {
 // View is a service as queries show it. It is shared and never changed (Nacos: ServiceInfo, kept by ServiceStorage).
 type View struct {
 	Service model.Service
-	// Hosts are all instances, disabled and unhealthy ones too, by address and cluster.
+	// Hosts holds all instances, including disabled and unhealthy ones, sorted by address and cluster.
 	Hosts []*Host
-	// Clusters are those that have or had instances since the service is known, in order.
+	// Clusters holds every cluster that has had an instance, sorted.
 	Clusters []string
 	// Known reports whether there is such a service.
 	Known bool
@@ -39,15 +38,14 @@ type View struct {
 	encoded  []byte
 }
 
-// Encoded is what encode makes of the view's hosts. It is made when it is first asked for, and is then the same for all
-// who ask: there is one way to write all hosts of a view. It must not be changed.
+// Encoded calls encode once and caches the result, so all callers must use the same encoding. The result must not be
+// modified.
 func (v *View) Encoded(encode func() []byte) []byte {
 	v.encoding.Do(func() { v.encoded = encode() })
 	return v.encoded
 }
 
-// View returns the service's instances as they were when its view was last computed: at most ViewDelay behind. An
-// unknown service has none.
+// View returns a service's cached view, which is at most ViewDelay behind. An unknown service has an empty view.
 func (r *Registry) View(key model.Service) *View {
 	r.mu.RLock()
 	s := r.services[key]
@@ -75,14 +73,17 @@ func (r *Registry) FreshView(key model.Service) *View {
 }
 
 func (r *Registry) compute(s *service) *View {
-	v := &View{Service: s.key, Hosts: make([]*Host, 0, len(s.publishers)), Clusters: slices.Sorted(maps.Keys(s.clusters)), Known: true}
+	v := &View{
+		Service: s.key, Hosts: make([]*Host, 0, len(s.publishers)),
+		Clusters: slices.Sorted(maps.Keys(s.clusters)), Known: true,
+	}
 	covers := r.instanceMetadata[s.key]
-	var hosts []Host // together, which takes less memory than one by one
+	var hosts []Host // allocated in bulk to save memory
 	for _, c := range s.publishers {
 		publication := c.published.of(s.key)
 		for i := range publication.count() {
 			p := publication.at(i)
-			if s.outlived(c, p) {
+			if s.superseded(c, p) {
 				continue
 			}
 			if cap(hosts) == len(hosts) {
@@ -103,21 +104,22 @@ func (r *Registry) compute(s *service) *View {
 	return v
 }
 
-// compareHosts is an order that is total but for hosts that are equal: those of two clients, one of them gone perhaps,
-// are shown as one.
+// compareHosts orders hosts so that equal ones are adjacent. Equal hosts of two clients are listed once.
 func compareHosts(a, b *Host) int {
-	if order := cmp.Or(strings.Compare(a.IP, b.IP), cmp.Compare(a.Port, b.Port), strings.Compare(a.Cluster, b.Cluster)); order != 0 {
-		return order // as with nearly all, whose metadata are not looked at
+	order := cmp.Or(strings.Compare(a.IP, b.IP), cmp.Compare(a.Port, b.Port), strings.Compare(a.Cluster, b.Cluster))
+	if order != 0 {
+		return order // the usual case, without comparing metadata
 	}
-	return cmp.Or(strings.Compare(a.InstanceID, b.InstanceID), cmp.Compare(a.Weight, b.Weight), compareBools(a.Healthy, b.Healthy),
-		compareBools(a.Enabled, b.Enabled), compareBools(a.Ephemeral, b.Ephemeral), compareMaps(a.Metadata, b.Metadata))
+	return cmp.Or(strings.Compare(a.InstanceID, b.InstanceID), cmp.Compare(a.Weight, b.Weight),
+		compareBools(a.Healthy, b.Healthy), compareBools(a.Enabled, b.Enabled),
+		compareBools(a.Ephemeral, b.Ephemeral), compareMaps(a.Metadata, b.Metadata))
 }
 
 // equal compares everything that is shown of a host.
 func (h *Host) equal(other *Host) bool {
 	return h.IP == other.IP && h.Port == other.Port && h.Cluster == other.Cluster && h.InstanceID == other.InstanceID &&
-		h.Weight == other.Weight && h.Healthy == other.Healthy && h.Enabled == other.Enabled && h.Ephemeral == other.Ephemeral &&
-		maps.Equal(h.Metadata, other.Metadata)
+		h.Weight == other.Weight && h.Healthy == other.Healthy && h.Enabled == other.Enabled &&
+		h.Ephemeral == other.Ephemeral && maps.Equal(h.Metadata, other.Metadata)
 }
 
 func compareBools(a, b bool) int {
@@ -135,12 +137,7 @@ func compareMaps(a, b map[string]string) int {
 	if maps.Equal(a, b) {
 		return 0
 	}
-	names := slices.Sorted(maps.Keys(a))
-	for _, name := range slices.Sorted(maps.Keys(b)) {
-		if _, both := a[name]; !both {
-			names = append(names, name)
-		}
-	}
+	names := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
 	slices.Sort(names)
 	for _, name := range names {
 		valueA, inA := a[name]
@@ -152,7 +149,7 @@ func compareMaps(a, b map[string]string) int {
 	return 0
 }
 
-// cover lays an operator's metadata over a host (Nacos: InstanceUtil.updateInstanceMetadata).
+// cover applies an operator's overrides (Nacos: InstanceUtil.updateInstanceMetadata).
 func (h *Host) cover(metadata InstanceMetadata) {
 	covered := *h.Published
 	h.Published = &covered
@@ -161,26 +158,22 @@ func (h *Host) cover(metadata InstanceMetadata) {
 		return
 	}
 	joined := make(map[string]string, len(h.Metadata)+len(metadata.Extend))
-	for name, value := range h.Metadata {
-		joined[name] = value
-	}
-	for name, value := range metadata.Extend {
-		joined[name] = value
-	}
+	maps.Copy(joined, h.Metadata)
+	maps.Copy(joined, metadata.Extend)
 	h.Metadata = joined
 }
 
-// Selection says which hosts of a view a query wants.
+// Selection is a query's filter.
 type Selection struct {
-	// Clusters, separated by commas; blank: all.
+	// Clusters is a comma-separated list. Blank means all.
 	Clusters string
 	// HealthyOnly leaves unhealthy hosts out.
 	HealthyOnly bool
 }
 
-// Select returns the enabled hosts of a view that a query wants. Where operators set metadata for the service and at
-// most their protect threshold of these hosts is healthy, all are shown as healthy, and protected is true: better some
-// that may not answer than an overload of the few that would (Nacos: ServiceUtil.selectInstancesWithHealthyProtection).
+// Select returns the enabled hosts that match a query. If the service has metadata and the healthy share is at most its
+// protect threshold, all hosts are shown as healthy and protected is true. That keeps the few healthy ones from being
+// overloaded (Nacos: ServiceUtil.selectInstancesWithHealthyProtection).
 func (v *View) Select(want Selection, metadata *ServiceMetadata) (hosts []*Host, protected bool) {
 	clusters := wantedClusters(want.Clusters)
 	hosts = make([]*Host, 0, len(v.Hosts))
@@ -205,14 +198,13 @@ func (v *View) Select(want Selection, metadata *ServiceMetadata) (hosts []*Host,
 	return hosts, true
 }
 
-// Protects reports whether so few of all instances are healthy that a list shows all as healthy. Nobody protects an
-// empty list.
+// Protects reports whether the healthy share is at or below the threshold. An empty list is never protected.
 func Protects(healthy, all int, threshold float32) bool {
 	return all > 0 && float32(healthy)/float32(all) <= max(threshold, 0)
 }
 
-// Find returns the host at an address, in a cluster; where a service may have one of either kind, the ephemeral one. ok
-// is false if there is none.
+// Find returns the host with the given address and cluster, or false. If both kinds exist, it returns the ephemeral
+// one.
 func (v *View) Find(ip string, port int, cluster string) (host *Host, ok bool) {
 	for _, h := range v.Hosts {
 		if h.IP == ip && h.Port == port && h.Cluster == cluster && (host == nil || h.Ephemeral) {

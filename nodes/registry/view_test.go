@@ -57,24 +57,35 @@ func TestSelect(t *testing.T) {
 		shown     string // per host, its last digit of the port and its health
 		protected bool
 	}{
-		"all":                              {[]string{"c1:H:E", "c2:-:E"}, registry.Selection{}, nil, "0H 1-", false},
-		"one cluster":                      {[]string{"c1:H:E", "c2:-:E"}, registry.Selection{Clusters: "c2"}, nil, "1-", false},
-		"two clusters":                     {[]string{"c1:H:E", "c2:H:E", "c3:H:E"}, registry.Selection{Clusters: "c1,c3"}, nil, "0H 2H", false},
-		"blank clusters":                   {[]string{"c1:H:E"}, registry.Selection{Clusters: " "}, nil, "0H", false},
-		"unknown cluster":                  {[]string{"c1:H:E"}, registry.Selection{Clusters: "c9"}, threshold(1), "", false},
-		"disabled are hidden":              {[]string{"c1:H:-", "c1:H:E"}, registry.Selection{}, nil, "1H", false},
-		"healthy only":                     {[]string{"c1:H:E", "c1:-:E"}, registry.Selection{HealthyOnly: true}, nil, "0H", false},
+		"all": {[]string{"c1:H:E", "c2:-:E"}, registry.Selection{}, nil, "0H 1-", false},
+		"one cluster": {[]string{"c1:H:E", "c2:-:E"},
+			registry.Selection{Clusters: "c2"}, nil, "1-", false},
+		"two clusters": {[]string{"c1:H:E", "c2:H:E", "c3:H:E"},
+			registry.Selection{Clusters: "c1,c3"}, nil, "0H 2H", false},
+		"blank clusters": {[]string{"c1:H:E"}, registry.Selection{Clusters: " "}, nil, "0H", false},
+		"unknown cluster": {[]string{"c1:H:E"},
+			registry.Selection{Clusters: "c9"}, threshold(1), "", false},
+		"disabled are hidden": {[]string{"c1:H:-", "c1:H:E"}, registry.Selection{}, nil, "1H", false},
+		"healthy only": {[]string{"c1:H:E", "c1:-:E"},
+			registry.Selection{HealthyOnly: true}, nil, "0H", false},
 		"without metadata nothing is kept": {[]string{"c1:-:E"}, registry.Selection{}, nil, "0-", false},
-		"at the threshold":                 {[]string{"c1:H:E", "c1:-:E"}, registry.Selection{}, threshold(0.5), "0H 1H", true},
-		"above the threshold":              {[]string{"c1:H:E", "c1:-:E"}, registry.Selection{}, threshold(0.4), "0H 1-", false},
-		"0 of some at threshold 0":         {[]string{"c1:-:E"}, registry.Selection{}, threshold(0), "0H", true},
-		"negative is 0":                    {[]string{"c1:H:E", "c1:-:E"}, registry.Selection{}, threshold(-1), "0H 1-", false},
-		"all healthy at threshold 1":       {[]string{"c1:H:E"}, registry.Selection{}, threshold(1), "0H", true},
-		"disabled do not count":            {[]string{"c1:H:E", "c1:-:E", "c1:-:-"}, registry.Selection{}, threshold(0.4), "0H 1-", false},
-		"other clusters do not count":      {[]string{"c1:H:E", "c2:-:E"}, registry.Selection{Clusters: "c2"}, threshold(0.3), "1H", true},
-		"healthy only, threshold 1":        {[]string{"c1:H:E", "c1:-:E"}, registry.Selection{HealthyOnly: true}, threshold(1), "0H", true},
-		"healthy only, none is":            {[]string{"c1:-:E"}, registry.Selection{HealthyOnly: true}, threshold(1), "", false},
-		"nobody":                           {nil, registry.Selection{}, threshold(1), "", false},
+		"at the threshold": {[]string{"c1:H:E", "c1:-:E"},
+			registry.Selection{}, threshold(0.5), "0H 1H", true},
+		"above the threshold": {[]string{"c1:H:E", "c1:-:E"},
+			registry.Selection{}, threshold(0.4), "0H 1-", false},
+		"0 of some at threshold 0": {[]string{"c1:-:E"}, registry.Selection{}, threshold(0), "0H", true},
+		"negative is 0": {[]string{"c1:H:E", "c1:-:E"},
+			registry.Selection{}, threshold(-1), "0H 1-", false},
+		"all healthy at threshold 1": {[]string{"c1:H:E"}, registry.Selection{}, threshold(1), "0H", true},
+		"disabled do not count": {[]string{"c1:H:E", "c1:-:E", "c1:-:-"},
+			registry.Selection{}, threshold(0.4), "0H 1-", false},
+		"other clusters do not count": {[]string{"c1:H:E", "c2:-:E"},
+			registry.Selection{Clusters: "c2"}, threshold(0.3), "1H", true},
+		"healthy only, threshold 1": {[]string{"c1:H:E", "c1:-:E"},
+			registry.Selection{HealthyOnly: true}, threshold(1), "0H", true},
+		"healthy only, none is": {[]string{"c1:-:E"},
+			registry.Selection{HealthyOnly: true}, threshold(1), "", false},
+		"nobody": {nil, registry.Selection{}, threshold(1), "", false},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -107,9 +118,12 @@ func TestOperatorsCover(t *testing.T) {
 	p.Enabled = false
 	require.NoError(t, r.RegisterEphemeral(orders, p))
 	apply(t, r, registry.Command{Kind: registry.SetInstanceMetadata, Service: orders, MetadataID: "10.1.0.1:80:DEFAULT",
-		InstanceMetadata: &registry.InstanceMetadata{Weight: 5, Enabled: true, Extend: map[string]string{"both": "operator"}}})
-	apply(t, r, registry.Command{Kind: registry.SetInstanceMetadata, Service: orders, MetadataID: "10.1.0.1:80:elsewhere",
-		InstanceMetadata: &registry.InstanceMetadata{Weight: 9}})
+		InstanceMetadata: &registry.InstanceMetadata{
+			Weight: 5, Enabled: true, Extend: map[string]string{"both": "operator"},
+		}})
+	apply(t, r,
+		registry.Command{Kind: registry.SetInstanceMetadata, Service: orders, MetadataID: "10.1.0.1:80:elsewhere",
+			InstanceMetadata: &registry.InstanceMetadata{Weight: 9}})
 	host := hosts(r)[0]
 	require.Equal(t, 5.0, host.Weight)
 	require.True(t, host.Enabled)
