@@ -13,38 +13,38 @@ import (
 )
 
 const (
-	// askTimeout is how long a member has to tell how many connections it has.
+	// askTimeout limits a request to another member.
 	askTimeout = time.Second
-	// DefaultFactor is by how much a member's connections may differ from the average, 1 being the whole of it (Nacos:
+	// DefaultFactor is the tolerated deviation from the average connection count, as a fraction (Nacos:
 	// RemoteUtils.LOADER_FACTOR).
 	DefaultFactor = 0.1
 )
 
-// Options of a Balancer.
+// Options configures a Balancer.
 type Options struct {
 	// Self is this node's address, "ip:port".
 	Self string
 	// SDK has the connections.
 	SDK *rpc.SDK
-	// Peers reaches the other members, which Members lists by address, this one among them.
+	// Peers calls other members. Members lists all addresses, including this node's.
 	Peers   *rpc.Pool
 	Members func() []string
 	Log     *slog.Logger
 }
 
-// Balancer moves connections. Make it with New.
+// Balancer moves connections. Create it with New.
 type Balancer struct{ options Options }
 
-// New makes a Balancer.
+// New returns a Balancer.
 func New(options Options) *Balancer { return &Balancer{options} }
 
-// Load is how many connections a member has: all, and those that are an SDK's.
+// Load counts a member's connections, and the SDK connections among them.
 type Load struct {
 	Address          string
 	Connections, SDK int
 }
 
-// Handle has a server for members answer what they ask a Balancer.
+// Handle registers the handlers for other members' requests.
 func (l *Balancer) Handle(server *rpc.Server) {
 	rpc.Handle(server, func(context.Context, *ServerLoaderInfoRequest) (ServerLoaderInfoResponse, error) {
 		return ServerLoaderInfoResponse{rpc.OK(), l.load().Metrics()}, nil
@@ -58,16 +58,16 @@ func (l *Balancer) Handle(server *rpc.Server) {
 	})
 }
 
-// Connections are those of this node, in the order of their ids.
+// Connections returns this node's connections, sorted by id.
 func (l *Balancer) Connections() []*rpc.Connection { return l.options.SDK.Connections() }
 
-// Reset asks one client to connect to another node, at redirect ("ip:port") or wherever it likes, and waits until it
-// has answered or had its time.
+// Reset asks one client to reconnect to redirect ("ip:port"), or to any node if redirect is empty. It waits for the
+// response or a timeout.
 func (l *Balancer) Reset(ctx context.Context, connectionID, redirect string) {
 	l.options.SDK.Reset(ctx, connectionID, redirect)
 }
 
-// Remain asks SDKs to connect elsewhere until that many remain here. It does not wait for them.
+// Remain asks all but count SDKs to reconnect elsewhere. It does not wait for them.
 func (l *Balancer) Remain(count int, redirect string) {
 	var clients []*rpc.Connection
 	for _, c := range l.Connections() {
@@ -80,7 +80,7 @@ func (l *Balancer) Remain(count int, redirect string) {
 	}
 }
 
-// shed has clients go as a peer asks, but only the tenth of them at once. It reports whether any have to.
+// shed is like Remain, but moves at most a tenth of the clients. It reports whether there were too many.
 func (l *Balancer) shed(remain int, redirect string) bool {
 	count := l.load().SDK
 	if count <= remain {
@@ -90,7 +90,7 @@ func (l *Balancer) shed(remain int, redirect string) bool {
 	return true
 }
 
-// load is this node's own.
+// load returns this node's load.
 func (l *Balancer) load() Load {
 	load := Load{Address: l.options.Self}
 	for _, c := range l.Connections() {
@@ -102,8 +102,7 @@ func (l *Balancer) load() Load {
 	return load
 }
 
-// Loads asks all members, and returns what those say that answer in time, in the order of their addresses; all says
-// whether every one did.
+// Loads returns the loads of the members that respond in time, sorted by address, and whether all did.
 func (l *Balancer) Loads(ctx context.Context) (loads []Load, all bool) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
@@ -133,8 +132,8 @@ func (l *Balancer) Loads(ctx context.Context) (loads []Load, all bool) {
 	return loads, len(loads) == len(members)
 }
 
-// Balance has the members with the most SDKs send some to those with the fewest. factor is by how much they may differ
-// from the average. It reports whether all members that have to took their orders.
+// Balance moves SDKs from the fullest members to the emptiest. factor is the tolerated deviation from the average. It
+// reports whether every request succeeded.
 func (l *Balancer) Balance(ctx context.Context, factor float64) bool {
 	loads, _ := l.Loads(ctx)
 	above, below := Unequal(loads, factor)
@@ -147,17 +146,19 @@ func (l *Balancer) Balance(ctx context.Context, factor float64) bool {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(ctx, askTimeout)
-		err := l.options.Peers.Call(ctx, above[i].Address, ServerReloadRequest{Count: limit, Server: to}, &ServerReloadResponse{})
+		request := ServerReloadRequest{Count: limit, Server: to}
+		err := l.options.Peers.Call(ctx, above[i].Address, request, &ServerReloadResponse{})
 		cancel()
 		if err != nil {
-			l.options.Log.Warn("a member does not send connections away", "member", above[i].Address, "error", err.Error())
+			l.options.Log.Warn("a member does not send connections away",
+				"member", above[i].Address, "error", err.Error())
 			taken = false
 		}
 	}
 	return taken
 }
 
-// Average is how many SDKs a member has, rounded down.
+// Average returns the mean number of SDKs per member, rounded down.
 func Average(loads []Load) int {
 	total := 0
 	for _, load := range loads {
@@ -166,8 +167,7 @@ func Average(loads []Load) int {
 	return total / max(len(loads), 1)
 }
 
-// Unequal lists the members that have more SDKs than the average by more than the factor, the fullest first, and those
-// that have fewer, the emptiest first.
+// Unequal returns the members that deviate from the average by more than factor, the most extreme first.
 func Unequal(loads []Load, factor float64) (above, below []Load) {
 	average := float64(Average(loads))
 	high, low := int(average*(1+factor)), int(average*(1-factor))
@@ -184,26 +184,27 @@ func Unequal(loads []Load, factor float64) (above, below []Load) {
 	return above, below
 }
 
-// unmeasured is what stands for the load of the machine and its processor, as in Java where they cannot be measured.
+// unmeasured is Java's value for an unavailable system load or CPU usage.
 const unmeasured = "-1.0"
 
-// Metrics are a load in Nacos's words.
+// Metrics returns the load under Nacos's keys.
 func (l Load) Metrics() map[string]string {
 	return map[string]string{
-		"conCount": strconv.Itoa(l.Connections), "sdkConCount": strconv.Itoa(l.SDK), "load": unmeasured, "cpu": unmeasured,
+		"conCount": strconv.Itoa(l.Connections), "sdkConCount": strconv.Itoa(l.SDK),
+		"load": unmeasured, "cpu": unmeasured,
 	}
 }
 
 // ServerLoaderInfoRequest asks a member how many connections it has.
 type ServerLoaderInfoRequest struct{}
 
-// ServerLoaderInfoResponse answers it.
+// ServerLoaderInfoResponse is the response to a ServerLoaderInfoRequest.
 type ServerLoaderInfoResponse struct {
 	rpc.Result
 	Metrics map[string]string `json:"loaderMetrics"`
 }
 
-// load reads what a member said; what is no number counts as none.
+// load parses the metrics. A malformed number counts as 0.
 func (r ServerLoaderInfoResponse) load(member string) Load {
 	load := Load{Address: member}
 	load.Connections, _ = strconv.Atoi(r.Metrics["conCount"])
@@ -211,11 +212,11 @@ func (r ServerLoaderInfoResponse) load(member string) Load {
 	return load
 }
 
-// ServerReloadRequest asks a member to keep that many SDKs and to send others to Server, "ip:port".
+// ServerReloadRequest asks a member to keep Count SDKs and redirect the others to Server ("ip:port").
 type ServerReloadRequest struct {
 	Count  int    `json:"reloadCount"`
 	Server string `json:"reloadServer"`
 }
 
-// ServerReloadResponse answers it.
+// ServerReloadResponse is the response to a ServerReloadRequest.
 type ServerReloadResponse struct{ rpc.Result }

@@ -33,7 +33,9 @@ func serve(t *testing.T, names ...string) []*member {
 	for _, name := range names {
 		m := &member{t: t, name: name}
 		sdk := rpc.NewSDK(rpc.SDKOptions{Log: log})
-		m.Balancer = balancer.New(balancer.Options{Self: name, SDK: sdk, Peers: peers, Members: func() []string { return names }, Log: log})
+		m.Balancer = balancer.New(balancer.Options{
+			Self: name, SDK: sdk, Peers: peers, Members: func() []string { return names }, Log: log,
+		})
 		cluster := rpc.NewServer(log)
 		m.Handle(cluster)
 		for listening, server := range map[*string]interface {
@@ -60,10 +62,12 @@ func serve(t *testing.T, names ...string) []*member {
 
 // connect sets a client up whose label says what it is, and returns what the server asks of it.
 func (m *member) connect(source string) (asked chan rpc.ConnectResetRequest) {
-	transport, err := grpc.NewClient("passthrough:///"+m.sdkAddress, grpc.WithTransportCredentials(insecure.NewCredentials()))
+	transport, err := grpc.NewClient("passthrough:///"+m.sdkAddress,
+		grpc.WithTransportCredentials(insecure.NewCredentials()))
 	require.NoError(m.t, err)
 	m.t.Cleanup(func() { transport.Close() })
-	stream, err := transport.NewStream(context.Background(), &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, "/BiRequestStream/requestBiStream")
+	stream, err := transport.NewStream(context.Background(),
+		&grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, "/BiRequestStream/requestBiStream")
 	require.NoError(m.t, err)
 	setup, err := rpc.Encode(rpc.ConnectionSetupRequest{Labels: map[string]string{"source": source}})
 	require.NoError(m.t, err)
@@ -78,7 +82,8 @@ func (m *member) connect(source string) (asked chan rpc.ConnectResetRequest) {
 				return
 			}
 			var request rpc.ConnectResetRequest
-			if got.GetMetadata().GetType() == rpc.TypeName(request) && json.Unmarshal(got.GetBody().GetValue(), &request) == nil {
+			if got.GetMetadata().GetType() == rpc.TypeName(request) &&
+				json.Unmarshal(got.GetBody().GetValue(), &request) == nil {
 				asked <- request
 			}
 		}
@@ -93,9 +98,12 @@ func TestLoadsOfAllMembers(t *testing.T) {
 	members[0].connect("cluster")
 	loads, all := members[1].Loads(t.Context())
 	require.True(t, all)
-	require.Equal(t, []balancer.Load{{Address: "10.0.0.1:8848", Connections: 3, SDK: 2}, {Address: "10.0.0.2:8848"}}, loads)
+	require.Equal(t, []balancer.Load{
+		{Address: "10.0.0.1:8848", Connections: 3, SDK: 2}, {Address: "10.0.0.2:8848"},
+	}, loads)
 	require.Equal(t, 1, balancer.Average(loads))
-	require.Equal(t, map[string]string{"conCount": "3", "sdkConCount": "2", "load": "-1.0", "cpu": "-1.0"}, loads[0].Metrics())
+	require.Equal(t, map[string]string{"conCount": "3", "sdkConCount": "2", "load": "-1.0", "cpu": "-1.0"},
+		loads[0].Metrics())
 }
 
 func TestAMemberThatDoesNotAnswerIsLeftOut(t *testing.T) {
@@ -103,7 +111,8 @@ func TestAMemberThatDoesNotAnswerIsLeftOut(t *testing.T) {
 	peers := rpc.NewPool(func(string) (string, error) { return "127.0.0.1:1", nil })
 	defer peers.Close()
 	l := balancer.New(balancer.Options{
-		Self: "a", SDK: rpc.NewSDK(rpc.SDKOptions{Log: log}), Peers: peers, Members: func() []string { return []string{"a", "b"} }, Log: log,
+		Self: "a", SDK: rpc.NewSDK(rpc.SDKOptions{Log: log}), Peers: peers,
+		Members: func() []string { return []string{"a", "b"} }, Log: log,
 	})
 	loads, all := l.Loads(t.Context())
 	require.False(t, all)
@@ -118,7 +127,8 @@ func TestBalanceMovesSDKsToTheEmptiest(t *testing.T) {
 		go func() { asked <- <-from }()
 	}
 	members[2].connect("sdk")
-	require.True(t, members[2].Balance(t.Context(), balancer.DefaultFactor), "asked at another member than the full one")
+	require.True(t, members[2].Balance(t.Context(), balancer.DefaultFactor),
+		"asked at another member than the full one")
 	request := <-asked
 	require.Equal(t, "10.0.0.2", request.ServerIP)
 	require.Equal(t, "8848", request.ServerPort)
@@ -137,7 +147,10 @@ func TestRemainAsksOnlySDKs(t *testing.T) {
 }
 
 func TestUnequal(t *testing.T) {
-	loads := []balancer.Load{{Address: "a", SDK: 10}, {Address: "b", SDK: 34}, {Address: "c"}, {Address: "d", SDK: 12}, {Address: "e", SDK: 40}, {Address: "f", SDK: 3}}
+	loads := []balancer.Load{
+		{Address: "a", SDK: 10}, {Address: "b", SDK: 34}, {Address: "c"},
+		{Address: "d", SDK: 12}, {Address: "e", SDK: 40}, {Address: "f", SDK: 3},
+	}
 	above, below := balancer.Unequal(loads, 0.1)
 	require.Equal(t, []balancer.Load{loads[4], loads[1]}, above)
 	require.Equal(t, []balancer.Load{loads[2], loads[5], loads[0], loads[3]}, below)

@@ -1,7 +1,6 @@
-// Package balancer moves SDKs' connections between nodes: it asks clients to connect elsewhere, one, all above a
-// number, or as many as level the cluster (Nacos: core/service/NacosServerLoaderService and the handlers of
+// Package balancer moves SDK connections between nodes by asking clients to reconnect. It can move one client, all
+// above a count, or enough to level the cluster (Nacos: core/service/NacosServerLoaderService and the handlers of
 // ServerLoaderInfoRequest and ServerReloadRequest).
 //
-// Its place in the house: httpapi asks it for operators, members ask it over gRPC. It must not know what clients
-// registered, and decides nothing by itself.
+// It acts only on request, from operators (httpapi) or other members. It must not know what clients registered.
 package balancer

@@ -14,18 +14,24 @@ import (
 // FuzzQuestions orders anything in a member's name.
 func FuzzQuestions(f *testing.F) {
 	f.Add(false, []byte(`{}`))
-	for _, body := range []string{`{"reloadCount":0,"reloadServer":"b:2"}`, `{"reloadCount":-9,"reloadServer":""}`, `{"reloadCount":"7"}`, `null`, `[`} {
+	for _, body := range []string{
+		`{"reloadCount":0,"reloadServer":"b:2"}`, `{"reloadCount":-9,"reloadServer":""}`,
+		`{"reloadCount":"7"}`, `null`, `[`,
+	} {
 		f.Add(true, []byte(body))
 	}
 	f.Fuzz(func(t *testing.T, reload bool, body []byte) {
 		log := slog.New(slog.DiscardHandler)
 		server := rpc.NewServer(log)
-		New(Options{Self: "a:1", SDK: rpc.NewSDK(rpc.SDKOptions{Log: log}), Members: func() []string { return nil }, Log: log}).Handle(server)
+		New(Options{Self: "a:1", SDK: rpc.NewSDK(rpc.SDKOptions{Log: log}),
+			Members: func() []string { return nil }, Log: log}).Handle(server)
 		kind := rpc.TypeName(ServerLoaderInfoRequest{})
 		if reload {
 			kind = rpc.TypeName(ServerReloadRequest{})
 		}
-		answer, err := server.Answer(context.Background(), &rpc.Payload{Metadata: &rpc.Metadata{Type: kind}, Body: &anypb.Any{Value: body}})
+		answer, err := server.Answer(context.Background(), &rpc.Payload{
+			Metadata: &rpc.Metadata{Type: kind}, Body: &anypb.Any{Value: body},
+		})
 		require.NoError(t, err)
 		require.NotContains(t, string(answer.GetBody().GetValue()), "panicked")
 	})

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,31 +23,28 @@ const (
 	// javaAgent is the default User-Agent. Servers look at it: Nacos 1.4 takes a PUT from an unknown agent for a
 	// registration.
 	javaAgent = "Nacos-Java-Client:v1.4.8"
-	// idleTimeout is shorter than Tomcat's keep-alive of 20 s, so that the client is the one who hangs up. The other
-	// way round a write may go out on a connection that the server is closing, and its outcome is unknown for nothing.
+	// idleTimeout is shorter than Tomcat's keep-alive of 20 s, so that the client closes first. A write on a connection
+	// that the server is closing would have an unknown outcome.
 	idleTimeout = 15 * time.Second
-	// answerLimit in bytes: a list longer than this is not believed.
+	// answerLimit is the maximum size of a response, in bytes.
 	answerLimit = 16 << 20
 )
 
-// Config says whom a client asks, and how patiently.
+// Config configures a Client.
 type Config struct {
-	// Nodes are the base URLs of the cluster's nodes, such as http://10.0.0.1:8848. Routes name them by their place
-	// here.
+	// Nodes holds the nodes' base URLs, such as http://10.0.0.1:8848. Routes refer to them by index.
 	Nodes []string
-	// Timeout of one request to one node, from dialling to the last byte of the answer. A call that fails over may take
-	// it once for each node.
+	// Timeout limits one request to one node, from dialing to the last byte. With failover it applies per node.
 	Timeout time.Duration
-	// UserAgent that the client claims to be. Empty: Nacos's Java client of the 1.x line.
+	// UserAgent defaults to that of Nacos's 1.x Java client.
 	UserAgent string
-	// Dial opens connections. Nil: plain TCP.
+	// Dial opens connections. The default is plain TCP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-	// Session says who the client is. Nil: nobody.
+	// Session authenticates the client. It may be nil.
 	Session *login.Session
 }
 
-// Client asks one registry cluster. It keeps connections of its own, so that two clients are as separate as two
-// processes. It is safe for concurrent use.
+// Client calls one registry cluster. It shares no connections with other clients. It is safe for concurrent use.
 type Client struct {
 	nodes     []string
 	timeout   time.Duration
@@ -55,7 +53,7 @@ type Client struct {
 	transport *http.Transport
 }
 
-// New makes a client; it connects when it is first used.
+// New returns a client; it connects when it is first used.
 func New(config Config) (*Client, error) {
 	if len(config.Nodes) == 0 {
 		return nil, errors.New("client without nodes: want at least one base URL such as http://10.0.0.1:8848")
@@ -63,13 +61,11 @@ func New(config Config) (*Client, error) {
 	if config.Timeout <= 0 {
 		return nil, fmt.Errorf("client with a time-out of %v: want more than 0", config.Timeout)
 	}
-	c := &Client{timeout: config.Timeout, agent: config.UserAgent, session: config.Session}
-	if c.agent == "" {
-		c.agent = javaAgent
-	}
+	c := &Client{timeout: config.Timeout, agent: cmp.Or(config.UserAgent, javaAgent), session: config.Session}
 	for _, node := range config.Nodes {
 		base, err := url.Parse(node)
-		if err != nil || base.Scheme != "http" || base.Host == "" || strings.Trim(base.Path, "/") != "" || base.RawQuery != "" {
+		if err != nil || base.Scheme != "http" || base.Host == "" ||
+			strings.Trim(base.Path, "/") != "" || base.RawQuery != "" {
 			return nil, fmt.Errorf("node %q: want a base URL such as http://10.0.0.1:8848", node)
 		}
 		c.nodes = append(c.nodes, "http://"+base.Host+apiPrefix)
@@ -81,8 +77,7 @@ func New(config Config) (*Client, error) {
 	}
 	c.transport = &http.Transport{
 		DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
-			// The transport goes on dialling when the request has been given up, in case the next one can use the
-			// connection.
+			// The transport keeps dialing after the request is canceled, so the dial needs its own timeout.
 			ctx, cancel := context.WithTimeout(ctx, config.Timeout)
 			defer cancel()
 			connection, err := dial(ctx, network, address)
@@ -101,17 +96,17 @@ func New(config Config) (*Client, error) {
 // HangUp closes the connections that are not in use, as the end of a process would. The client stays usable.
 func (c *Client) HangUp() { c.transport.CloseIdleConnections() }
 
-// Route says which nodes a call may ask.
+// Route selects the nodes that a call may use.
 type Route struct {
 	first    int
 	failover bool
 }
 
-// Only asks this node and no other.
+// Only returns a route to one node, without failover.
 func Only(node int) Route { return Route{first: node} }
 
-// From asks this node first and the ones after it, in turn, while it is certain that asking again does no harm: a read
-// fails over from any node that gives no proper answer, a write only from one that it could not be sent to.
+// From returns a route that starts at node and fails over to the following ones while that is safe. A read fails over
+// after any failure but a 4xx, a write only if it was not sent.
 func From(node int) Route { return Route{first: node, failover: true} }
 
 // request is one call of the API.
@@ -121,14 +116,15 @@ type request struct {
 	parameters url.Values
 	// write is set if the request may change something.
 	write bool
-	// accept reads the body of a 2xx answer; its error says what is wrong with it.
+	// accept parses and validates the body of a 2xx response.
 	accept func(body []byte) error
 }
 
 // call sends a request along a route.
 func (c *Client) call(ctx context.Context, route Route, r request) Answer {
 	if route.first < 0 || route.first >= len(c.nodes) {
-		return Answer{Outcome: model.Fail, Err: fmt.Errorf("%s %s: node %d: want 0 to %d", r.method, r.path, route.first, len(c.nodes)-1)}
+		err := fmt.Errorf("%s %s: node %d: want 0 to %d", r.method, r.path, route.first, len(c.nodes)-1)
+		return Answer{Outcome: model.Fail, Err: err}
 	}
 	for attempt := 0; ; attempt++ {
 		node := (route.first + attempt) % len(c.nodes)
@@ -144,7 +140,7 @@ func (c *Client) call(ctx context.Context, route Route, r request) Answer {
 	}
 }
 
-// send asks one node, and again with another token if it refuses that of the client's session.
+// send calls one node. It retries with a new token if the node refuses the session's.
 func (c *Client) send(ctx context.Context, node int, r request) Answer {
 	for {
 		token, err := c.session.Token(ctx)
@@ -162,15 +158,16 @@ func (c *Client) send(ctx context.Context, node int, r request) Answer {
 func (c *Client) sendWith(parent context.Context, node int, r request, token string) Answer {
 	ctx, cancel := context.WithTimeout(parent, c.timeout)
 	defer cancel()
-	// What the request may have done if anything goes wrong from here on.
+	// The outcome if anything goes wrong from here on.
 	lost := model.Fail
 	if r.write {
 		lost = model.Unknown
 	}
 	var wire wire
-	// Parameters go into the query and never into a body: Nacos 1.4 does not read the form of a POST, and a forwarding
-	// node stumbles over the body of a DELETE.
-	httpRequest, err := http.NewRequestWithContext(wire.watch(ctx), r.method, c.nodes[node]+r.path+"?"+r.parameters.Encode(), nil)
+	// Parameters always go into the query. Nacos 1.4 ignores the form of a POST, and a forwarding node fails on the
+	// body of a DELETE.
+	target := c.nodes[node] + r.path + "?" + r.parameters.Encode()
+	httpRequest, err := http.NewRequestWithContext(wire.watch(ctx), r.method, target, nil)
 	if err != nil {
 		return Answer{Outcome: model.Fail, Err: err}
 	}
@@ -188,14 +185,15 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 	}
 	defer response.Body.Close()
 	var body []byte
-	// Nacos's controllers can end in a 101 by mistake, and the body of that is the connection itself: it has no end.
+	// Nacos's controllers can return 101 by mistake. Its body is the connection itself and never ends.
 	if response.StatusCode != http.StatusSwitchingProtocols {
 		body, err = io.ReadAll(io.LimitReader(response.Body, answerLimit+1))
 	}
 	answer := Answer{Outcome: lost, Status: response.StatusCode}
 	switch {
 	case response.StatusCode/100 == 4:
-		answer.Outcome, answer.Err = model.Fail, fmt.Errorf("refused with status %d: %s", response.StatusCode, quote(body))
+		answer.Outcome = model.Fail
+		answer.Err = fmt.Errorf("refused with status %d: %s", response.StatusCode, quote(body))
 	case response.StatusCode/100 != 2:
 		answer.Err = fmt.Errorf("status %d: %s", response.StatusCode, quote(body))
 	case err != nil:
@@ -213,7 +211,7 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 	return answer
 }
 
-// explain says in plain words why a request got no answer.
+// explain rewords a cancellation or timeout error.
 func (c *Client) explain(parent context.Context, connected bool, err error) error {
 	var timeout interface{ Timeout() bool }
 	switch {

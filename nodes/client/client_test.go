@@ -25,7 +25,9 @@ import (
 
 var (
 	orders   = model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
-	instance = model.Instance{IP: "10.1.0.1", Port: 8080, Cluster: "DEFAULT", Weight: 1, Healthy: true, Enabled: true, Ephemeral: true}
+	instance = model.Instance{
+		IP: "10.1.0.1", Port: 8080, Cluster: "DEFAULT", Weight: 1, Healthy: true, Enabled: true, Ephemeral: true,
+	}
 )
 
 const (
@@ -67,9 +69,13 @@ func TestTokensAreShown(t *testing.T) {
 			}
 			io.WriteString(w, "ok")
 		}))
-		session, err := login.New(login.Options{Nodes: []string{"http://" + first}, Name: "shop", Password: "pass", Timeout: patience, Dial: network.Dial})
+		session, err := login.New(login.Options{
+			Nodes: []string{"http://" + first}, Name: "shop", Password: "pass", Timeout: patience, Dial: network.Dial,
+		})
 		require.NoError(t, err)
-		c, err := client.New(client.Config{Nodes: []string{"http://" + first}, Timeout: patience, Dial: network.Dial, Session: session})
+		c, err := client.New(client.Config{
+			Nodes: []string{"http://" + first}, Timeout: patience, Dial: network.Dial, Session: session,
+		})
 		require.NoError(t, err)
 		defer c.HangUp()
 		require.Equal(t, model.OK, c.Register(t.Context(), client.Only(0), orders, instance).Outcome)
@@ -123,16 +129,19 @@ func TestOutcomes(t *testing.T) {
 		{"refused", nil, model.Fail, model.Fail, 0, "connection refused"},
 		{"hangs up after the request", http.HandlerFunc(hangingUp), model.Unknown, model.Fail, 0, "EOF"},
 		{"never answers", http.HandlerFunc(hanging), model.Unknown, model.Fail, 0, "no answer within 3s"},
-		{"bad request", answering(400, "Param 'ip' is required."), model.Fail, model.Fail, 400, `refused with status 400: "Param 'ip' is required."`},
+		{"bad request", answering(400, "Param 'ip' is required."), model.Fail, model.Fail,
+			400, `refused with status 400: "Param 'ip' is required."`},
 		{"not found", answering(404, "no matched ip found!"), model.Fail, model.Fail, 404, "refused with status 404"},
 		{"refused and breaking off", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Length", "1000")
 			w.WriteHeader(400)
 		}), model.Fail, model.Fail, 400, "refused with status 400"},
-		{"server error", answering(500, "did not find the Leader node"), model.Unknown, model.Fail, 500, `status 500: "did not find the Leader node"`},
+		{"server error", answering(500, "did not find the Leader node"), model.Unknown,
+			model.Fail, 500, `status 500: "did not find the Leader node"`},
 		{"no such call", answering(501, "no such api"), model.Unknown, model.Fail, 501, "status 501"},
 		{"starting", answering(503, "server is STARTING now"), model.Unknown, model.Fail, 503, "status 503"},
-		{"redirect", http.RedirectHandler("http://"+second, http.StatusFound), model.Unknown, model.Fail, 302, "status 302"},
+		{"redirect", http.RedirectHandler("http://"+second, http.StatusFound),
+			model.Unknown, model.Fail, 302, "status 302"},
 		{"switching protocols", answering(101, ""), model.Unknown, model.Fail, 101, "status 101"},
 		{"garbage", answering(200, "<html>"), model.Unknown, model.Fail, 200, `got "<html>"`},
 		{"nothing", answering(200, ""), model.Unknown, model.Fail, 200, `got ""`},
@@ -386,16 +395,21 @@ func TestRequests(t *testing.T) {
 		}))
 		registry := newClient(t, network.Dial)
 		ctx, at := t.Context(), client.Only(0)
-		described := model.Instance{IP: "10.1.0.1", Port: 8080, Weight: 0.5, Enabled: true, Metadata: map[string]string{"b": "2", "a": "1&\"ä"}}
+		described := model.Instance{
+			IP: "10.1.0.1", Port: 8080, Weight: 0.5, Enabled: true, Metadata: map[string]string{"b": "2", "a": "1&\"ä"},
+		}
 		const address = "namespaceId=public&serviceName=DEFAULT_GROUP@@orders&clusterName=DEFAULT&ip=10.1.0.1&port=8080"
-		const description = address + "&groupName=DEFAULT_GROUP&weight=0.5&enabled=true&ephemeral=false" + `&metadata={"a":"1\u0026\"ä","b":"2"}`
+		const description = address + "&groupName=DEFAULT_GROUP&weight=0.5&enabled=true&ephemeral=false" +
+			`&metadata={"a":"1\u0026\"ä","b":"2"}`
 		for _, c := range []struct {
 			call               func()
 			method, path, want string
 		}{
-			{func() { registry.Register(ctx, at, orders, described) }, "POST", "/nacos/v1/ns/instance", description + "&healthy=false"},
+			{func() { registry.Register(ctx, at, orders, described) }, "POST",
+				"/nacos/v1/ns/instance", description + "&healthy=false"},
 			{func() { registry.Update(ctx, at, orders, described) }, "PUT", "/nacos/v1/ns/instance", description},
-			{func() { registry.Deregister(ctx, at, orders, described) }, "DELETE", "/nacos/v1/ns/instance", address + "&ephemeral=false"},
+			{func() { registry.Deregister(ctx, at, orders, described) }, "DELETE",
+				"/nacos/v1/ns/instance", address + "&ephemeral=false"},
 			{func() { registry.Beat(ctx, at, orders, instance) }, "PUT", "/nacos/v1/ns/instance/beat", address},
 			{func() { registry.List(ctx, at, orders, model.ReadLinearizable) }, "GET", "/nacos/v1/ns/instance/list",
 				"namespaceId=public&serviceName=DEFAULT_GROUP@@orders&healthyOnly=false&read=linearizable"},
@@ -434,7 +448,8 @@ func TestListServicesReadsAllPages(t *testing.T) {
 			}
 			fmt.Fprintf(w, `{"count":501,"doms":[%s]}`, names)
 		}))
-		services, answer := newClient(t, network.Dial).ListServices(t.Context(), client.Only(0), "public", "DEFAULT_GROUP")
+		services, answer := newClient(t, network.Dial).ListServices(t.Context(),
+			client.Only(0), "public", "DEFAULT_GROUP")
 		require.NoError(t, answer.Err)
 		require.Len(t, services, 501)
 		require.Equal(t, model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "s001"}, services[0])
@@ -467,7 +482,9 @@ func TestOverTCP(t *testing.T) {
 	server := http.Server{Handler: answering(200, emptyList)}
 	go server.Serve(listener)
 	defer server.Close()
-	registry, err := client.New(client.Config{Nodes: []string{"http://" + listener.Addr().String()}, Timeout: time.Minute})
+	registry, err := client.New(client.Config{
+		Nodes: []string{"http://" + listener.Addr().String()}, Timeout: time.Minute,
+	})
 	require.NoError(t, err)
 	instances, answer := registry.List(t.Context(), client.Only(0), orders, model.ReadLocal)
 	require.NoError(t, answer.Err)

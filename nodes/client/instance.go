@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -26,29 +27,30 @@ func (c *Client) Register(ctx context.Context, route Route, service model.Servic
 	return c.call(ctx, route, write(http.MethodPost, "/instance", parameters))
 }
 
-// Update writes operator metadata over an instance: weight, enabled and metadata, which from then on win over what is
-// registered (InstanceController.update).
+// Update sets an instance's weight, enabled flag and metadata as an operator. They override the registered values from
+// then on (InstanceController.update).
 func (c *Client) Update(ctx context.Context, route Route, service model.Service, instance model.Instance) Answer {
 	return c.call(ctx, route, write(http.MethodPut, "/instance", describe(service, instance)))
 }
 
-// Deregister takes an instance off its service. It is OK, too, if there was none (InstanceController.deregister).
+// Deregister removes an instance. It succeeds even if there was none (InstanceController.deregister).
 func (c *Client) Deregister(ctx context.Context, route Route, service model.Service, instance model.Instance) Answer {
 	parameters := address(service, instance)
 	parameters.Set("ephemeral", strconv.FormatBool(instance.Ephemeral))
 	return c.call(ctx, route, write(http.MethodDelete, "/instance", parameters))
 }
 
-// Beat says that an ephemeral instance lives (InstanceController.beat). It is a light beat, which names the instance
-// and no more, as the SDKs send it to every server that takes it: one for an unknown instance changes nothing and ends
-// as Fail with ErrNotRegistered. A full beat would register it on the side.
+// Beat sends a light beat, which only names the instance, as the SDKs do (InstanceController.beat). For an unknown
+// instance it fails with ErrNotRegistered, where a full beat would register it.
 func (c *Client) Beat(ctx context.Context, route Route, service model.Service, instance model.Instance) Answer {
 	_, answer := c.BeatTold(ctx, route, service, instance)
 	return answer
 }
 
-// BeatTold is Beat, and says how often the node wants beats (clientBeatInterval); 0 if it does not say.
-func (c *Client) BeatTold(ctx context.Context, route Route, service model.Service, instance model.Instance) (interval time.Duration, answer Answer) {
+// BeatTold is like Beat and also returns the node's clientBeatInterval, or 0.
+func (c *Client) BeatTold(
+	ctx context.Context, route Route, service model.Service, instance model.Instance,
+) (interval time.Duration, answer Answer) {
 	r := write(http.MethodPut, "/instance/beat", address(service, instance))
 	r.accept = func(body []byte) (err error) {
 		interval, err = acceptBeat(body)
@@ -58,7 +60,7 @@ func (c *Client) BeatTold(ctx context.Context, route Route, service model.Servic
 	return interval, answer
 }
 
-// longestBeat in milliseconds: a node that wants beats more seldom is not believed.
+// longestBeat is the longest beat interval accepted from a node, in milliseconds.
 const longestBeat = int64(24 * time.Hour / time.Millisecond)
 
 func acceptBeat(body []byte) (interval time.Duration, err error) {
@@ -81,7 +83,7 @@ func acceptBeat(body []byte) (interval time.Duration, err error) {
 	return 0, fmt.Errorf("want code %d or %d in a beat's answer, got %s", beatTaken, beatNotRegistered, quote(body))
 }
 
-// write is a request that changes something and is answered "ok".
+// write returns a modifying request that expects the response "ok".
 func write(method, path string, parameters url.Values) request {
 	return request{method: method, path: path, parameters: parameters, write: true, accept: func(body []byte) error {
 		if string(body) != "ok" {
@@ -91,18 +93,19 @@ func write(method, path string, parameters url.Values) request {
 	}}
 }
 
-// address names an instance as the Java client does: the group in the service's name.
+// address returns the parameters that identify an instance. Like the Java client, it puts the group into the service
+// name.
 func address(service model.Service, instance model.Instance) url.Values {
 	return url.Values{
 		"namespaceId": {service.Namespace},
 		"serviceName": {service.GroupedName()},
-		"clusterName": {clusterOf(instance)},
+		"clusterName": {cmp.Or(instance.Cluster, model.DefaultCluster)},
 		"ip":          {instance.IP},
 		"port":        {strconv.Itoa(instance.Port)},
 	}
 }
 
-// describe says all of an instance.
+// describe returns the parameters of a full instance.
 func describe(service model.Service, instance model.Instance) url.Values {
 	parameters := address(service, instance)
 	parameters.Set("groupName", service.Group)
@@ -115,11 +118,4 @@ func describe(service model.Service, instance model.Instance) url.Values {
 	}
 	parameters.Set("metadata", string(metadata))
 	return parameters
-}
-
-func clusterOf(instance model.Instance) string {
-	if instance.Cluster == "" {
-		return model.DefaultCluster
-	}
-	return instance.Cluster
 }

@@ -16,10 +16,11 @@ import (
 	"muster/nodes/jsonscan"
 )
 
-// List shows the instances of a service, sorted by address, healthy or not (InstanceController.list). An unknown
-// service has none. The read mode goes to the node as a parameter; a node that does not know it, as Nacos's, answers as
-// for model.ReadLocal. With an empty mode no parameter is sent.
-func (c *Client) List(ctx context.Context, route Route, service model.Service, read model.ReadMode) ([]model.Instance, Answer) {
+// List returns a service's healthy and unhealthy instances, sorted by address (InstanceController.list). An unknown
+// service has none. A non-empty read mode is sent as a parameter; Nacos ignores it and reads locally.
+func (c *Client) List(
+	ctx context.Context, route Route, service model.Service, read model.ReadMode,
+) ([]model.Instance, Answer) {
 	parameters := url.Values{
 		"namespaceId": {service.Namespace},
 		"serviceName": {service.GroupedName()},
@@ -32,16 +33,16 @@ func (c *Client) List(ctx context.Context, route Route, service model.Service, r
 	return listing.Instances, answer
 }
 
-// Follower is whom a node pushes to that lists a service for it.
+// Follower describes a UDP subscriber.
 type Follower struct {
-	// IP and Port take pushes over UDP. A port of 0: none are wanted.
+	// IP and Port receive the pushes. Port 0 asks for none.
 	IP   string
 	Port int
-	// Clusters of the service that are wanted, separated by commas; empty: all.
+	// Clusters is a comma-separated filter. Empty means all.
 	Clusters string
 }
 
-// Follow lists a service, and for some time has the node push its changes (parameters clientIP and udpPort).
+// Follow lists a service and renews a UDP subscription to it (parameters clientIP and udpPort).
 func (c *Client) Follow(ctx context.Context, route Route, service model.Service, follower Follower) (Listing, Answer) {
 	return c.list(ctx, route, service, url.Values{
 		"namespaceId": {service.Namespace},
@@ -53,7 +54,9 @@ func (c *Client) Follow(ctx context.Context, route Route, service model.Service,
 	})
 }
 
-func (c *Client) list(ctx context.Context, route Route, service model.Service, parameters url.Values) (Listing, Answer) {
+func (c *Client) list(
+	ctx context.Context, route Route, service model.Service, parameters url.Values,
+) (Listing, Answer) {
 	var listing Listing
 	answer := c.call(ctx, route, request{
 		method: http.MethodGet, path: "/instance/list", parameters: parameters,
@@ -68,14 +71,13 @@ func (c *Client) list(ctx context.Context, route Route, service model.Service, p
 // Listing is a service as a registry lists it, in an answer or in a push (api/naming/pojo/ServiceInfo.java).
 type Listing struct {
 	Service model.Service
-	// Clusters to which it is confined, separated by commas; empty: all.
+	// Clusters is the comma-separated filter that was applied. Empty means all.
 	Clusters string
-	// Instances by address.
+	// Instances is sorted by address.
 	Instances []model.Instance
-	// Made is when the node made it, by that node's clock, in milliseconds since 1970 (lastRefTime); 0 if it does not
-	// say.
+	// Made is the node's timestamp in Unix milliseconds (lastRefTime), or 0.
 	Made int64
-	// CacheFor is how long the node wants it believed before it is asked for again (cacheMillis); 0 if it does not say.
+	// CacheFor is how long the listing may be cached (cacheMillis), or 0.
 	CacheFor time.Duration
 }
 
@@ -101,8 +103,8 @@ type listedInstance struct {
 	Metadata  map[string]string `json:"metadata"`
 }
 
-// ParseListing reads what a registry lists of a service. It believes nothing that is incomplete or is about another
-// service: what it returns ends up in a history, as evidence.
+// ParseListing decodes a service's instance list. The result becomes evidence in a history, so an incomplete list or
+// one of another service is an error.
 func ParseListing(body []byte, service model.Service) (Listing, error) {
 	listed, ok := scanListed(body)
 	if !ok {
@@ -140,8 +142,7 @@ var (
 	hostFields = []string{"ip", "port", "weight", "healthy", "enabled", "ephemeral", "clusterName", "metadata"}
 )
 
-// scanListed reads a list as nodes write it, in a fraction of the time that encoding/json takes; not ok: it is written
-// otherwise.
+// scanListed is a fast path for decoding a list as nodes write it. It returns false for any other input.
 func scanListed(body []byte) (listed listedService, ok bool) {
 	s := jsonscan.New(body)
 	for field := range s.Object(listFields) {
@@ -193,8 +194,10 @@ func scanHost(s *jsonscan.Scanner) (host listedInstance) {
 
 func (h listedInstance) instance() (model.Instance, error) {
 	switch {
-	case h.IP == nil || h.Port == nil || h.Weight == nil || h.Healthy == nil || h.Enabled == nil || h.Ephemeral == nil || h.Cluster == nil:
-		return model.Instance{}, errors.New("want the fields ip, port, weight, healthy, enabled, ephemeral and clusterName")
+	case h.IP == nil || h.Port == nil || h.Weight == nil ||
+		h.Healthy == nil || h.Enabled == nil || h.Ephemeral == nil || h.Cluster == nil:
+		return model.Instance{}, errors.New(
+			"want the fields ip, port, weight, healthy, enabled, ephemeral and clusterName")
 	case *h.IP == "":
 		return model.Instance{}, errors.New("its ip is empty")
 	case *h.Port < 0 || *h.Port > 65535:

@@ -25,7 +25,8 @@ func TestParseListing(t *testing.T) {
 	listing, err := ParseListing([]byte(nacos2List), orders)
 	require.NoError(t, err)
 	require.Equal(t, []model.Instance{{
-		IP: "198.18.144.1", Port: 8080, Cluster: "DEFAULT", Weight: 2, Healthy: true, Enabled: true, Metadata: map[string]string{"a": "1"},
+		IP: "198.18.144.1", Port: 8080, Cluster: "DEFAULT", Weight: 2, Healthy: true,
+		Enabled: true, Metadata: map[string]string{"a": "1"},
 	}}, listing.Instances)
 	require.EqualValues(t, 1795254387279, listing.Made)
 	require.Equal(t, 10*time.Second, listing.CacheFor)
@@ -99,8 +100,10 @@ func FuzzScanListed(f *testing.F) {
 		f.Add([]byte(list))
 	}
 	for _, seed := range []string{
-		`{"name":"a","NAME":"b"}`, `{"hosts":[{"ip":"a"},{}],"hosts":[{"port":1}]}`, `{"name":null,"x":[{"y":null},-1.5e+3,"ü"]}`,
-		`{"hosts":[{"weight":1e999}]}`, `{"hosts":[{"metadata":{"a":"\u0041"}}]}`, "{\"name\":\"\xff\"}", `{"lastRefTime":01}`, `{"name":"a"}x`,
+		`{"name":"a","NAME":"b"}`, `{"hosts":[{"ip":"a"},{}],"hosts":[{"port":1}]}`,
+		`{"name":null,"x":[{"y":null},-1.5e+3,"ü"]}`,
+		`{"hosts":[{"weight":1e999}]}`, `{"hosts":[{"metadata":{"a":"\u0041"}}]}`,
+		"{\"name\":\"\xff\"}", `{"lastRefTime":01}`, `{"name":"a"}x`,
 	} {
 		f.Add([]byte(seed))
 	}
@@ -121,7 +124,9 @@ func TestScanListed(t *testing.T) {
 		_, ok := scanListed([]byte(list))
 		require.True(t, ok, list)
 	}
-	for _, odd := range []string{`{"name":null}`, `{"Name":"orders"}`, `{"name":"a","name":"b"}`, `{"name":"\n"}`, `{"name":"a"`, `[]`} {
+	for _, odd := range []string{
+		`{"name":null}`, `{"Name":"orders"}`, `{"name":"a","name":"b"}`, `{"name":"\n"}`, `{"name":"a"`, `[]`,
+	} {
 		_, ok := scanListed([]byte(odd))
 		require.False(t, ok, odd)
 	}

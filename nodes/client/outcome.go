@@ -17,14 +17,14 @@ var ErrNotRegistered = errors.New("the registry does not know this instance (cod
 
 // Answer is how a call ended.
 type Answer struct {
-	// Outcome is model.OK, model.Fail (it certainly did not happen) or model.Unknown (it may have happened, may happen
-	// later, or never). A read changes nothing, so it is never Unknown.
+	// Outcome is model.OK, model.Fail (no effect) or model.Unknown (may have taken effect, or may later). A read is
+	// never Unknown.
 	Outcome model.Phase
-	// Node is the place in Config.Nodes of the node that was asked last.
+	// Node is the index in Config.Nodes of the last node called.
 	Node int
 	// Status is the HTTP status of the answer, or the error code of one over gRPC (200 for a success); 0 if none came.
 	Status int
-	// Err says why the outcome is not OK; nil if it is.
+	// Err is non-nil unless the outcome is OK.
 	Err error
 }
 
@@ -43,13 +43,12 @@ func (a Answer) worthAnotherNode(write bool) bool {
 // wire watches what one request leaves on its connection, to tell "never sent" from "perhaps received".
 type wire struct {
 	connection *countedConn
-	// before is how many bytes the connection had carried when the request got it: connections are used again.
+	// before is the connection's byte count before this request. Connections are reused.
 	before int64
 }
 
-// watch returns a context that lets the transport report the connection that it chose. If the transport takes another
-// one, it does so because a kept connection turned out to be dead; a write moves on only if nothing of it was sent on
-// the first.
+// watch returns a context that records the transport's choice of connection. The transport switches only from a dead
+// idle connection, and for a write only if nothing was sent.
 func (w *wire) watch(ctx context.Context) context.Context {
 	return httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(got httptrace.GotConnInfo) {
 		if connection, ok := got.Conn.(*countedConn); ok {
@@ -58,8 +57,8 @@ func (w *wire) watch(ctx context.Context) context.Context {
 	}})
 }
 
-// untouched says, after the request has failed, that no byte of it was sent and none will be. If the request was given
-// up, the transport may be writing at this very moment, so whatever had a connection then counts as sent.
+// untouched reports whether a failed request certainly sent nothing. After a cancellation the transport may still be
+// writing, so a request that had a connection counts as sent.
 func (w *wire) untouched(ctx context.Context) bool {
 	if w.connection == nil {
 		return true
@@ -73,7 +72,7 @@ type countedConn struct {
 	written atomic.Int64
 }
 
-// Write counts before it reports an error: half of a request may have arrived as well.
+// Write counts the bytes of a failed write too, because they may have arrived.
 func (c *countedConn) Write(bytes []byte) (int, error) {
 	n, err := c.Conn.Write(bytes)
 	c.written.Add(int64(n))

@@ -13,13 +13,12 @@ import (
 	"muster/model"
 )
 
-// CreateService makes an empty persistent service. One that exists is refused, as Fail (ServiceController.create).
+// CreateService creates an empty persistent service. It fails if the service exists (ServiceController.create).
 func (c *Client) CreateService(ctx context.Context, route Route, service model.Service) Answer {
 	return c.call(ctx, route, write(http.MethodPost, "/service", nameService(service)))
 }
 
-// DeleteService removes a service. One that has instances, or does not exist, is refused, as Fail
-// (ServiceController.remove).
+// DeleteService removes a service. It fails if the service has instances or does not exist (ServiceController.remove).
 func (c *Client) DeleteService(ctx context.Context, route Route, service model.Service) Answer {
 	return c.call(ctx, route, write(http.MethodDelete, "/service", nameService(service)))
 }
@@ -31,8 +30,8 @@ func nameService(service model.Service) url.Values {
 // listPage is how many names ListServices asks for at once.
 const listPage = 500
 
-// ListServices names the services of a group, sorted (ServiceController.list). It reads page after page, so a change
-// meanwhile may show by halves.
+// ListServices returns the services of a group, sorted (ServiceController.list). It reads page by page, so the result
+// is not atomic.
 func (c *Client) ListServices(ctx context.Context, route Route, namespace, group string) ([]model.Service, Answer) {
 	var services []model.Service
 	for page := 1; ; page++ {

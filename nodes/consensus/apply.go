@@ -11,23 +11,22 @@ import (
 	"muster/nodes/defect"
 )
 
-// What may become of a command that did not succeed.
+// Errors of [Node.Apply].
 var (
-	// ErrNoLeader: this member knows no leader, or has not found its place in the cluster yet. Nothing was done.
+	// ErrNoLeader means that this member knows no leader or has not joined yet. The command had no effect.
 	ErrNoLeader = errors.New("no leader is known")
-	// ErrNotCommitted: the command was refused before anything was done with it.
+	// ErrNotCommitted means that the command was refused and had no effect.
 	ErrNotCommitted = errors.New("the command was not committed")
-	// ErrUnknownOutcome: the command may have been applied, may be applied later, or never.
+	// ErrUnknownOutcome means that the command may have been applied, or may be applied later.
 	ErrUnknownOutcome = errors.New("it is unknown whether the command was committed")
 )
 
-// AckBeforeCommit has a leader acknowledge a command as soon as it has it, with the answer nil, before any other member
-// does. It is applied only when it is committed, if ever.
+// AckBeforeCommit makes the leader acknowledge a command before it is replicated. The command is still applied only if
+// it commits.
 const AckBeforeCommit defect.Name = "consensus/ackBeforeCommit"
 
-// Apply has a command committed and applied, and returns the state machine's answer: nil, or the error with which it
-// refused the command. Any member may be asked. err is one of ErrNoLeader, ErrNotCommitted and ErrUnknownOutcome,
-// wrapped with the cause.
+// Apply commits and applies a command, on any member. The answer is the state machine's: nil, or the error with which
+// it refused the command. A non-nil err wraps ErrNoLeader, ErrNotCommitted or ErrUnknownOutcome.
 func (n *Node) Apply(ctx context.Context, command []byte) (answer any, err error) {
 	ctx, cancel := context.WithTimeout(ctx, n.config.Timeout)
 	defer cancel()
@@ -44,13 +43,13 @@ func (n *Node) Apply(ctx context.Context, command []byte) (answer any, err error
 	return n.forward(ctx, leader, command)
 }
 
-// leader is the member that this one believes to lead; "" if it knows none.
+// leader returns the leader that this member knows, or "".
 func (n *Node) leader() raft.ServerID {
 	_, leader := n.raft.LeaderWithID()
 	return leader
 }
 
-// noLeader is ErrNoLeader with what this member waits for, if that is known.
+// noLeader returns ErrNoLeader, with what this member is waiting for if that is known.
 func (n *Node) noLeader() error {
 	if waits := n.waits.Load(); waits != nil {
 		return fmt.Errorf("%w: %s", ErrNoLeader, *waits)
@@ -58,13 +57,13 @@ func (n *Node) noLeader() error {
 	return ErrNoLeader
 }
 
-// leading tells whether this member leads another in a term.
+// leading reports whether this member leads follower in the given term.
 func (n *Node) leading(follower raft.ServerID, term uint64) bool {
 	return n.raft.State() == raft.Leader && n.raft.CurrentTerm() == term &&
 		slices.ContainsFunc(n.configured(), func(s raft.Server) bool { return s.ID == follower })
 }
 
-// refusal is the state machine's error again that had this text at the leader.
+// refusal turns an error text from the leader back into the state machine's error.
 func (n *Node) refusal(text string) error {
 	for _, known := range n.config.Refusals {
 		if known.Error() == text {
@@ -83,7 +82,8 @@ func (n *Node) applyHere(ctx context.Context, command []byte) (any, error) {
 	switch err := await(ctx, future); {
 	case err == nil:
 		return future.Response(), nil
-	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipTransferInProgress), errors.Is(err, raft.ErrEnqueueTimeout):
+	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipTransferInProgress),
+		errors.Is(err, raft.ErrEnqueueTimeout):
 		return nil, fmt.Errorf("%w: %w", ErrNotCommitted, err)
 	case errors.Is(err, raft.ErrLeadershipLost) && defect.On(AckOnStepDown):
 		return nil, nil

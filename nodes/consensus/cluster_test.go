@@ -185,7 +185,9 @@ func newCluster(t *testing.T, tune func(*Config)) *cluster {
 func newClusterOf(t *testing.T, names, later []string, tune func(*Config)) *cluster {
 	c := &cluster{t: t, names: names, members: map[string]*member{}, links: map[string][]*proxy{}, tune: tune}
 	for _, name := range slices.Concat(names, later) {
-		c.members[name] = &member{name: name, folder: t.TempDir(), raftTo: map[string]string{}, rpcTo: map[string]string{}}
+		c.members[name] = &member{
+			name: name, folder: t.TempDir(), raftTo: map[string]string{}, rpcTo: map[string]string{},
+		}
 	}
 	for _, from := range c.members {
 		for _, to := range c.members {
@@ -322,7 +324,9 @@ func (c *cluster) apply(name, command string) any {
 // readBarrier repeats a read barrier until it succeeds: leadership may move on a busy machine.
 func (c *cluster) readBarrier(name string) {
 	c.t.Helper()
-	require.Eventually(c.t, func() bool { return c.members[name].node.ReadBarrier(c.t.Context()) == nil }, patience, 5*time.Millisecond)
+	require.Eventually(c.t, func() bool {
+		return c.members[name].node.ReadBarrier(c.t.Context()) == nil
+	}, patience, 5*time.Millisecond)
 }
 
 func (c *cluster) requireAll(want ...string) {
@@ -331,7 +335,9 @@ func (c *cluster) requireAll(want ...string) {
 		if m.node == nil {
 			continue
 		}
-		require.Eventually(c.t, func() bool { return slices.Equal(want, m.machine.all()) }, patience, 5*time.Millisecond,
+		require.Eventually(c.t, func() bool {
+			return slices.Equal(want, m.machine.all())
+		}, patience, 5*time.Millisecond,
 			"%s has %v, want %v", m.name, m.machine.all(), want)
 	}
 }

@@ -20,98 +20,90 @@ import (
 	"muster/nodes/storage"
 )
 
-// Caller sends a request to a peer: an *rpc.Pool.
+// Caller sends a request to a peer. *rpc.Pool implements it.
 type Caller interface {
 	Call(ctx context.Context, to string, request any, response rpc.Response) error
 }
 
-// Config of a Node. Zero times and counts mean the defaults.
+// Config configures a Node. Zero durations and counts select the defaults.
 type Config struct {
-	// Self is this node's address, "ip:port" of its HTTP API, by which members are named.
+	// Self is this member's name: the "ip:port" of its HTTP API.
 	Self string
-	// Members are the members that this node's list names, itself among them; see SetMembers. Members that have never
-	// run before begin a cluster when all of this list are there; from then on a majority will do. Empty: this node
-	// alone.
+	// Members is the initial member list, including Self; see SetMembers. Bootstrapping needs all of them, and later a
+	// majority is enough. An empty list means a cluster of one.
 	Members []string
-	// ResetMembers has Members replace those that the data folder names, whatever the others think of it. It is the way
-	// back when a majority has lost its addresses, and safe only while no member runs without it.
+	// ResetMembers replaces the members stored in DataFolder with Members, without consensus. It recovers a cluster
+	// whose majority changed addresses. It is safe only if no member runs without it.
 	ResetMembers bool
 	// DataFolder holds raft's log, stable values and snapshots; no other process may use it.
 	DataFolder string
-	// Machine is the state machine.
-	Machine StateMachine
-	// Listener is where peers' raft messages come in. Open takes it over: it is closed with the node, and if Open
-	// fails.
+	Machine    StateMachine
+	// Listener accepts peers' Raft connections. It is closed with the node, or when Open fails.
 	Listener net.Listener
-	// RaftAddress says where a member's raft messages go. Nil: to its port - 1000, as in Nacos.
+	// RaftAddress returns a member's Raft address. The default subtracts 1000 from the port, as Nacos does.
 	RaftAddress func(member string) (string, error)
-	// Identity is a secret that members prove to know when they connect to each other's raft port, and want proved by
-	// whoever connects to theirs. It does not go over the network. "": every host that may be a member's may connect.
+	// Identity is a shared secret that both ends of a Raft connection must prove. It is never sent. If it is empty, any
+	// member's host may connect.
 	Identity string
-	// Peers carries what members ask each other of membership, and operators' commands.
+	// Peers carries membership requests and operators' commands.
 	Peers  Caller
 	Logger *slog.Logger
 	// Refusals are the state machine's errors that keep their identity (errors.Is) when they come back from another
 	// member.
 	Refusals []error
 
-	// Timeout of Apply and ReadBarrier, where their context does not end earlier: 5 s (Nacos: 5 s to the leader, 10 s
-	// in all).
+	// Timeout limits Apply and ReadBarrier. The default is 5 s (Nacos: 5 s to the leader, 10 s in all).
 	Timeout time.Duration
-	// ElectionTimeout: a follower that heard nothing for one to two of these stands for election, and a leader that
-	// heard nothing from a majority for half of one steps down: 1 s. Heartbeats go out every tenth to fifth of it.
-	// (Nacos: 5 s.)
+	// ElectionTimeout defaults to 1 s (Nacos: 5 s). A follower starts an election after one to two timeouts of silence.
+	// A leader steps down after half a timeout without a majority. Heartbeats go out every tenth to fifth of it.
 	ElectionTimeout time.Duration
-	// CommitInterval: a follower learns that the newest entry is committed after one to two of these, unless another
-	// entry brings the news: 100 ms. (Nacos: with the next heartbeat, within 500 ms.)
+	// CommitInterval defaults to 100 ms. An idle follower learns of a commit after one to two intervals (Nacos: with
+	// the next heartbeat, within 500 ms).
 	CommitInterval time.Duration
-	// MessageTimeout is after how long a connection without an answer is given up: 2 s. It bounds how long a healed cut
-	// lasts on.
+	// MessageTimeout is how long to wait for a response before dropping the connection. It bounds the recovery from a
+	// partition. The default is 2 s.
 	MessageTimeout time.Duration
-	// SnapshotEvery is how many entries after a snapshot the next one is taken: 2048. Half as many stay in the log.
+	// SnapshotEvery is the number of entries between snapshots. Half as many stay in the log. The default is 2048.
 	SnapshotEvery uint64
-	// SnapshotCheck is how often that is looked after (and up to twice as seldom): 15 ms for each of these entries,
-	// 30 s at most.
+	// SnapshotCheck is the interval between checks for a due snapshot; jitter can double it. The default is 15 ms times
+	// SnapshotEvery, at most 30 s.
 	SnapshotCheck time.Duration
 }
 
 const (
 	// idleConnections are kept to each peer.
 	idleConnections = 2
-	// endTimeout is how long raft may take to end once its connections are closed. It has nothing to wait for then but
-	// the disk, which on a busy machine may take seconds.
+	// endTimeout limits Raft's shutdown once its connections are closed. Raft then waits only for the disk, which can
+	// take seconds on a busy machine.
 	endTimeout = 15 * time.Second
 )
 
-// Node is one member's part in the agreement. It is safe for concurrent use.
+// Node is one member of a Raft group. It is safe for concurrent use.
 type Node struct {
 	config    Config
 	raft      *raft.Raft
 	store     *storage.Store
 	transport *transport
-	// network is what raft itself speaks over: the transport, unless the node is broken on purpose.
+	// network is the transport as Raft sees it. A defect may wrap it.
 	network raft.Transport
 	machine *machine
 	gate    *gate
 	route   route
-	// waits says what this node waits for, which has not found its place yet; nil: it has found it.
+	// waits describes what this node needs before it can join. It is nil afterwards.
 	waits atomic.Pointer[string]
-	// proved is when this node last proved that it led; kept for LeaseReads and WallClockLease alone.
+	// proved is when leadership was last verified. Only LeaseReads and WallClockLease use it.
 	proved atomic.Pointer[time.Time]
 	broken readDefects
 
-	mu sync.Mutex
-	// wanted are the members of the newest list.
-	wanted []string
-	// poke wakes the loop that has raft's members follow the list.
+	// poke wakes the follow loop.
 	poke chan struct{}
 	// stop ends the loops.
 	stop  context.CancelFunc
 	loops sync.WaitGroup
 }
 
-// Open opens the data folder and begins to take part. A member whose folder is empty takes part when it has found out
-// whether the others began without it (see arrive).
+// Open opens the data folder and starts Raft. A member with an empty folder first finds out whether to bootstrap or to
+// join (see arrive).
 func Open(config Config) (*Node, error) {
 	config.Timeout = cmp.Or(config.Timeout, 5*time.Second)
 	config.ElectionTimeout = cmp.Or(config.ElectionTimeout, time.Second)
@@ -121,7 +113,8 @@ func Open(config Config) (*Node, error) {
 	config.CommitInterval = cmp.Or(config.CommitInterval, 100*time.Millisecond)
 	config.MessageTimeout = cmp.Or(config.MessageTimeout, 2*time.Second)
 	config.SnapshotEvery = cmp.Or(config.SnapshotEvery, 2048)
-	config.SnapshotCheck = cmp.Or(config.SnapshotCheck, time.Duration(min(config.SnapshotEvery, 2000))*15*time.Millisecond)
+	config.SnapshotCheck = cmp.Or(config.SnapshotCheck,
+		time.Duration(min(config.SnapshotEvery, 2000))*15*time.Millisecond)
 	config.Machine = withDefects(config.Machine)
 	if len(config.Members) == 0 {
 		config.Members = []string{config.Self}
@@ -159,7 +152,6 @@ func open(config Config) (*Node, error) {
 		machine:   &machine{inner: config.Machine, logger: config.Logger},
 		broken:    readDefectsOn(),
 		gate:      gate,
-		wanted:    slices.Clone(config.Members),
 		poke:      make(chan struct{}, 1),
 	}
 	n.network, n.transport.events = n.transport, config.Logger
@@ -172,7 +164,7 @@ func open(config Config) (*Node, error) {
 	return n, nil
 }
 
-// closeListener closes one that may be closed already.
+// closeListener closes a listener that may be closed already.
 func closeListener(listener net.Listener) error {
 	if err := listener.Close(); !errors.Is(err, net.ErrClosed) {
 		return err
@@ -180,12 +172,12 @@ func closeListener(listener net.Listener) error {
 	return nil
 }
 
-// voters lists the members as raft does, sorted, so that all members begin with the same bytes.
+// voters returns the members as Raft servers. They are sorted so that all members bootstrap with the same bytes.
 func voters(config Config) ([]raft.Server, error) {
-	members := slices.Clone(config.Members)
-	slices.Sort(members)
+	members := slices.Sorted(slices.Values(config.Members))
 	if !slices.Contains(members, config.Self) {
-		return nil, fmt.Errorf("this node, %s, is not among the members %v; want its own address listed too", config.Self, members)
+		return nil, fmt.Errorf("this node, %s, is not among the members %v; want its own address listed too",
+			config.Self, members)
 	}
 	if len(slices.Compact(slices.Clone(members))) != len(members) {
 		return nil, fmt.Errorf("members %v: one is listed twice; want each member once", members)
@@ -196,7 +188,9 @@ func voters(config Config) ([]raft.Server, error) {
 		if err != nil {
 			return nil, err
 		}
-		servers = append(servers, raft.Server{Suffrage: raft.Voter, ID: raft.ServerID(member), Address: raft.ServerAddress(address)})
+		servers = append(servers, raft.Server{
+			Suffrage: raft.Voter, ID: raft.ServerID(member), Address: raft.ServerAddress(address),
+		})
 	}
 	return servers, nil
 }
@@ -250,7 +244,7 @@ func (n *Node) start(servers []raft.Server, logger *raftLogger) error {
 	case !empty:
 		n.gate.open.Store(true)
 	case mayBegin && len(servers) == 1:
-		if err := n.begin(servers); err != nil {
+		if err := n.bootstrap(servers); err != nil {
 			return errors.Join(err, n.raft.Shutdown().Error())
 		}
 	default:
@@ -266,15 +260,19 @@ func (n *Node) start(servers []raft.Server, logger *raftLogger) error {
 	return nil
 }
 
-// standAtOnce has raft here stand for election as if a leader had handed over to it: a node that is alone need not wait
-// whether another leads.
+// standAtOnce starts an election, as after a leadership transfer. A cluster of one need not wait for a timeout.
 func (n *Node) standAtOnce(ctx context.Context) {
-	n.transport.Inject(ctx, &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.config.Self)}})
+	n.transport.Inject(ctx, &raft.TimeoutNowRequest{RPCHeader: headerFrom(n.config.Self)})
 }
 
-// emptyFolder tells whether the folder holds nothing of raft's, and whether it never did. Raft stores the term 1 before
-// the first entry, so that a folder with nothing but this term is where power failed in between; elections begin with
-// term 2, so nobody voted yet.
+// headerFrom returns the header of a message from the given member.
+func headerFrom(member string) raft.RPCHeader {
+	return raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(member)}
+}
+
+// emptyFolder reports whether the folder has neither log nor snapshot, and whether it never had any. Raft stores term 1
+// before the first entry, so a folder with only that term lost power during bootstrap. It has never voted, because
+// elections start at term 2.
 func (n *Node) emptyFolder() (empty, never bool, err error) {
 	last, err := n.store.Log.LastIndex()
 	if err != nil {
@@ -292,14 +290,14 @@ func (n *Node) emptyFolder() (empty, never bool, err error) {
 	if err != nil {
 		term = 0 // none was stored; the file itself was read when it was opened
 	}
-	if term == 1 { // or raft takes the folder for begun
+	if term == 1 { // reset it, or Raft refuses to bootstrap
 		return true, true, n.store.Stable.SetUint64(termKey, 0)
 	}
 	return true, term == 0, nil
 }
 
-// begin stores the members as the first entry of a log that all of them begin with.
-func (n *Node) begin(servers []raft.Server) error {
+// bootstrap stores the members as the first log entry.
+func (n *Node) bootstrap(servers []raft.Server) error {
 	if err := n.raft.BootstrapCluster(raft.Configuration{Servers: servers}).Error(); err != nil {
 		return fmt.Errorf("begin a cluster of %v in %s: %w", n.config.Members, n.config.DataFolder, err)
 	}
@@ -307,13 +305,13 @@ func (n *Node) begin(servers []raft.Server) error {
 	return nil
 }
 
-// checkMembers compares the members that the data folder names with the list, before raft runs. The two may differ,
-// since lists change; but where they have nothing in common, either the folder is another cluster's or all addresses
-// have changed.
+// checkMembers compares the stored members with the list before Raft starts. They may differ, because lists change. If
+// they are disjoint, the folder belongs to another cluster or all addresses have changed.
 func (n *Node) checkMembers(settings *raft.Config, want []raft.Server) error {
-	looking := *settings // for it is marked as no raft that runs
+	looking := *settings // GetConfiguration modifies its argument
 	looking.NoSnapshotRestoreOnStart = true
-	configuration, err := raft.GetConfiguration(&looking, n.machine, n.store.Log, n.store.Stable, n.store.Snapshots, n.transport)
+	configuration, err := raft.GetConfiguration(
+		&looking, n.machine, n.store.Log, n.store.Stable, n.store.Snapshots, n.transport)
 	if err != nil {
 		return fmt.Errorf("read raft's members from %s: %w", n.config.DataFolder, err)
 	}
@@ -324,31 +322,34 @@ func (n *Node) checkMembers(settings *raft.Config, want []raft.Server) error {
 	reset := n.config.ResetMembers
 	if !slices.ContainsFunc(have, func(id string) bool { return slices.Contains(n.config.Members, id) }) && !reset {
 		if len(have) != 1 || len(want) != 1 {
-			return fmt.Errorf("the data folder %s belongs to a cluster of %v, not of %v; if these are the same nodes at new addresses, stop all "+
-				"of them and start each once with --reset-members; else want the folder of one of these members, or an empty one to join them",
+			return fmt.Errorf("the data folder %s belongs to a cluster of %v, not of %v; "+
+				"if these are the same nodes at new addresses, stop all of them and start each once with "+
+				"--reset-members; else want the folder of one of these members, or an empty one to join them",
 				n.config.DataFolder, have, n.config.Members)
 		}
-		reset = true // a node that was alone has a new address, and nobody else can know better
+		reset = true // a cluster of one has a new address
 	}
 	if !reset {
 		return nil
 	}
 	n.config.Logger.Warn("the list of members replaces that of the data folder", "had", have, "have", n.config.Members)
-	// The state machine only serves to write a snapshot here, and has to be as new when raft begins.
+	// RecoverCluster fills the state machine to write a snapshot. It must be reset before Raft starts.
 	unused, err := n.config.Machine.Snapshot()
 	if err != nil {
 		return err
 	}
-	err = raft.RecoverCluster(settings, n.machine, n.store.Log, n.store.Stable, n.store.Snapshots, n.transport, raft.Configuration{Servers: want})
+	err = raft.RecoverCluster(settings, n.machine, n.store.Log, n.store.Stable, n.store.Snapshots, n.transport,
+		raft.Configuration{Servers: want})
 	if err != nil {
-		return fmt.Errorf("put the members %v in place of %v in %s: %w", n.config.Members, have, n.config.DataFolder, err)
+		return fmt.Errorf("put the members %v in place of %v in %s: %w",
+			n.config.Members, have, n.config.DataFolder, err)
 	}
 	n.machine = &machine{inner: n.config.Machine, logger: n.config.Logger}
 	return n.config.Machine.Restore(bytes.NewReader(unused))
 }
 
-// Close hands leadership over, if this node leads and the context leaves it the time, stops taking part and closes the
-// data folder. If raft does not end, which it should within moments, the folder stays locked, and that is an error.
+// Close stops Raft and closes the data folder. A leader first tries to transfer leadership, until ctx ends. If Raft
+// does not stop within 15 s, Close returns an error and the folder stays locked.
 func (n *Node) Close(ctx context.Context) error {
 	n.stop()
 	n.loops.Wait()
@@ -362,29 +363,28 @@ func (n *Node) Close(ctx context.Context) error {
 	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), endTimeout)
 	defer cancel()
 	if err := await(limited, ending); err != nil {
-		return errors.Join(fmt.Errorf("raft has not ended, so that %s stays locked: %w", n.config.DataFolder, err), n.transport.Close())
+		err = fmt.Errorf("raft has not ended, so that %s stays locked: %w", n.config.DataFolder, err)
+		return errors.Join(err, n.transport.Close())
 	}
 	return n.store.Close()
 }
 
-// Status is what a node tells of its part in the agreement.
+// Status is a node's view of the Raft group.
 type Status struct {
-	// Leader is the member that this node believes to lead; "" if it knows none.
+	// Leader is "" if no leader is known.
 	Leader string
 	Term   uint64
 	// State is "follower", "candidate", "leader" or "shutdown".
 	State string
 	// Members are all voters, sorted.
 	Members []string
-	// Committed is the index of the newest entry known to be committed; Applied that of the newest command in the state
-	// machine.
+	// Committed is the commit index. Applied is the index of the last command in the state machine.
 	Committed, Applied uint64
-	// Refused counts what this node has turned away at its raft port: connections of strangers, and messages that no
-	// member sends.
+	// Refused counts the connections and messages refused at the Raft port.
 	Refused uint64
 }
 
-// Status returns a snapshot that may be out of date at once.
+// Status returns the node's current view of the group.
 func (n *Node) Status() Status {
 	leader := n.leader()
 	var members []string
@@ -403,7 +403,7 @@ func (n *Node) Status() Status {
 	}
 }
 
-// await waits for a future no longer than the context.
+// await waits for a future or for the end of ctx.
 func await(ctx context.Context, future raft.Future) error {
 	done := make(chan error, 1)
 	go func() { done <- future.Error() }()

@@ -27,7 +27,8 @@ func TestAnyMemberTakesCommands(t *testing.T) {
 	leader := c.leader()
 	for i, name := range append([]string{leader}, c.others(leader)...) {
 		require.Nil(t, c.apply(name, numbers(1, 3)[i]))
-		require.Equal(t, errBad, c.apply(name, "bad"), "a refused command is committed all the same, and the refusal keeps its identity")
+		require.Equal(t, errBad, c.apply(name, "bad"),
+			"a refused command is committed all the same, and the refusal keeps its identity")
 	}
 	c.requireAll("1", "2", "3")
 	leader = c.leader()
@@ -84,7 +85,8 @@ func TestWithoutAMajorityNothingSucceeds(t *testing.T) {
 	m := c.members[leader]
 	for range 3 {
 		_, err := m.node.Apply(t.Context(), []byte("2"))
-		require.True(t, errors.Is(err, ErrUnknownOutcome) || errors.Is(err, ErrNotCommitted) || errors.Is(err, ErrNoLeader), "%v", err)
+		known := errors.Is(err, ErrUnknownOutcome) || errors.Is(err, ErrNotCommitted) || errors.Is(err, ErrNoLeader)
+		require.True(t, known, "%v", err)
 		require.Error(t, m.node.ReadBarrier(t.Context()))
 	}
 	require.Eventually(t, func() bool {
@@ -154,7 +156,11 @@ func TestAnswersToForwards(t *testing.T) {
 	nobody, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	find := func(string) (string, error) { return listener.Addr().String(), nil }
-	asking := &Node{config: Config{Self: "b", Refusals: []error{errBad}}, transport: newTransport(nobody, "b", newGate("b", nil, find), patience, newRaftLogger(slog.New(slog.DiscardHandler)))}
+	logger := newRaftLogger(slog.New(slog.DiscardHandler))
+	asking := &Node{
+		config:    Config{Self: "b", Refusals: []error{errBad}},
+		transport: newTransport(nobody, "b", newGate("b", nil, find), patience, logger),
+	}
 	defer asking.transport.Close()
 	_, err = asking.forward(t.Context(), "a", []byte("x"))
 	require.ErrorIs(t, err, ErrNotCommitted, "raft does not run yet")
@@ -188,10 +194,12 @@ func TestAnswersToForwards(t *testing.T) {
 
 	want := readIndex{index: 1, term: 2, committed: 3, committedTerm: 4, leader: "a"}
 	answers <- want.encode([]byte{carriedOut})
-	news, err := asking.askReadIndexOf(t.Context(), "a")
+	read, err := asking.askReadIndexOf(t.Context(), "a")
 	require.NoError(t, err)
-	require.Equal(t, want, news)
-	for answer, contains := range map[string]string{"": "no bytes", "\x03no": "the leader a says: no", "\x01short": "a malformed answer of 5 bytes; want 4 numbers"} {
+	require.Equal(t, want, read)
+	for answer, contains := range map[string]string{
+		"": "no bytes", "\x03no": "the leader a says: no", "\x01short": "a malformed answer of 5 bytes; want 4 numbers",
+	} {
 		answers <- []byte(answer)
 		_, err := asking.askReadIndexOf(t.Context(), "a")
 		require.ErrorContains(t, err, contains)
@@ -210,7 +218,10 @@ func TestSnapshotsShortenTheLogAndReachLaggards(t *testing.T) {
 		c.apply(leader, command)
 	}
 	log := c.members[leader].node.store.Log
-	require.Eventually(t, func() bool { first, err := log.FirstIndex(); return err == nil && first > 40 }, patience, 5*time.Millisecond)
+	require.Eventually(t, func() bool {
+		first, err := log.FirstIndex()
+		return err == nil && first > 40
+	}, patience, 5*time.Millisecond)
 	c.start(laggard)
 	c.requireAll(numbers(1, 100)...)
 	c.readBarrier(laggard) // it counts as applied what the snapshot brought
@@ -229,7 +240,8 @@ func TestAckBeforeCommitLosesAcknowledgedCommands(t *testing.T) {
 	require.NoError(t, failpoint.Enable("muster/nodes/"+string(AckBeforeCommit), "return(true)"))
 	defer failpoint.Disable("muster/nodes/" + string(AckBeforeCommit))
 	old, err := "", ErrNoLeader
-	for attempt := 0; err != nil && attempt < 20; attempt++ { // on a busy machine who is cut off may notice before it is asked
+	// On a busy machine the isolated node may notice before it is asked.
+	for attempt := 0; err != nil && attempt < 20; attempt++ {
 		if old != "" {
 			c.isolate(old, false)
 		}
@@ -264,16 +276,16 @@ func TestClosesWhileAnswersAreMissing(t *testing.T) {
 }
 
 // told is what members logged of a term: who said to lead it, and whom each believed to.
-type told struct {
+type reply struct {
 	slog.Handler
 	member  string
 	mu      *sync.Mutex
 	leaders map[uint64][]string
 }
 
-func (w told) Enabled(context.Context, slog.Level) bool { return true }
+func (w reply) Enabled(context.Context, slog.Level) bool { return true }
 
-func (w told) Handle(_ context.Context, record slog.Record) error {
+func (w reply) Handle(_ context.Context, record slog.Record) error {
 	var state, leader string
 	var term uint64
 	record.Attrs(func(a slog.Attr) bool {
@@ -298,11 +310,11 @@ func (w told) Handle(_ context.Context, record slog.Record) error {
 	return nil
 }
 
-func (w told) WithAttrs([]slog.Attr) slog.Handler { return slog.DiscardHandler } // raft's own lines
+func (w reply) WithAttrs([]slog.Attr) slog.Handler { return slog.DiscardHandler } // raft's own lines
 
 func TestLeadersAreLoggedWithTheTermThatTheyLead(t *testing.T) {
 	t.Parallel()
-	log := told{mu: &sync.Mutex{}, leaders: map[uint64][]string{}}
+	log := reply{mu: &sync.Mutex{}, leaders: map[uint64][]string{}}
 	c := newCluster(t, func(config *Config) {
 		own := log
 		own.member = config.Self
@@ -339,7 +351,9 @@ func TestTransportCountsOnlyAnswersToLaterMessages(t *testing.T) {
 	send := func() <-chan error {
 		done := make(chan error, 1)
 		go func() {
-			request := &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: 3, ID: []byte("a")}, Term: 7}
+			request := &raft.AppendEntriesRequest{
+				RPCHeader: raft.RPCHeader{ProtocolVersion: 3, ID: []byte("a")}, Term: 7,
+			}
 			done <- leader.AppendEntries("b", follower.LocalAddr(), request, new(raft.AppendEntriesResponse))
 		}()
 		return done
@@ -390,7 +404,9 @@ func TestTransportGoesOnTryingWhoIsOutOfReach(t *testing.T) {
 	}
 	leader.leading.Store(&leading)
 	send := func(entries ...*raft.Log) error {
-		request := &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: 3, ID: []byte("a")}, Term: 7, Entries: entries}
+		request := &raft.AppendEntriesRequest{
+			RPCHeader: raft.RPCHeader{ProtocolVersion: 3, ID: []byte("a")}, Term: 7, Entries: entries,
+		}
 		return leader.AppendEntries("b", raft.ServerAddress(at["b"]), request, new(raft.AppendEntriesResponse))
 	}
 	entry := &raft.Log{Index: 1, Term: 7}
@@ -444,6 +460,7 @@ func TestSnapshotIsNotWrittenOverTheLeaders(t *testing.T) {
 		return made
 	}
 	require.NoError(t, old.Persist(sink()))
+	require.False(t, m.saving.TryLock(), "Restore is blocked between Persist and Release")
 	restored := make(chan error)
 	go func() { restored <- m.Restore(io.NopCloser(strings.NewReader("\x09\x00\x00\x00\x00\x00\x00\x00a\nb"))) }()
 	require.EqualValues(t, 4, m.index(), "the leader's waits until raft has noted this one")

@@ -13,33 +13,33 @@ import (
 
 // Defects of elections.
 const (
-	// VotesForShortLog has a member vote for a candidate whose log is behind its own.
+	// VotesForShortLog makes a member vote for a candidate whose log is behind its own.
 	VotesForShortLog defect.Name = "consensus/votesForShortLog"
-	// BeginsAlone has a new member begin a cluster of its own if no leader lets it in, as during an election.
+	// BeginsAlone makes a new member bootstrap its own cluster if no leader admits it, as during an election.
 	BeginsAlone defect.Name = "consensus/beginsAlone"
 )
 
 // Defects of writes. Each takes an unknown outcome for a success.
 const (
-	// AckOnStepDown has a leader that steps down acknowledge the commands that still wait.
+	// AckOnStepDown makes a leader acknowledge its pending commands when it steps down.
 	AckOnStepDown defect.Name = "consensus/ackOnStepDown"
-	// AckLostForward has a follower acknowledge a forwarded command that the leader did not answer.
+	// AckLostForward makes a follower acknowledge a forwarded command that the leader did not answer.
 	AckLostForward defect.Name = "consensus/ackLostForward"
-	// AckLostAppend has a leader count entries as stored by a follower that did not answer.
+	// AckLostAppend makes a leader count entries as stored by a follower that did not answer.
 	AckLostAppend defect.Name = "consensus/ackLostAppend"
 )
 
-// Defects of linearizable reads. A node has to be started with the first three.
+// Defects of linearizable reads. The first three must be on at startup.
 const (
-	// WallClockLease has a leader answer reads without proof for half an election timeout, by its wall clock.
+	// WallClockLease gives the leader a read lease of half an election timeout, measured by its wall clock.
 	WallClockLease defect.Name = "consensus/wallClockLease"
-	// ReadWithoutQuorum has a leader answer reads without proof that it still leads.
+	// ReadWithoutQuorum makes a leader serve reads without verifying its leadership.
 	ReadWithoutQuorum defect.Name = "consensus/readWithoutQuorum"
-	// ReadBeforeApply has a member answer a read before it has applied what the leader committed.
+	// ReadBeforeApply makes a member serve a read before it has applied what the leader committed.
 	ReadBeforeApply defect.Name = "consensus/readBeforeApply"
-	// ReadBeforeOwnTerm has a new leader answer reads before it has committed an entry of its term.
+	// ReadBeforeOwnTerm makes a new leader serve reads before it has committed an entry of its term.
 	ReadBeforeOwnTerm defect.Name = "consensus/readBeforeOwnTerm"
-	// ReadWithoutLeader has a member that knows no leader answer from its own state.
+	// ReadWithoutLeader makes a member that knows no leader serve reads from its own state.
 	ReadWithoutLeader defect.Name = "consensus/readWithoutLeader"
 )
 
@@ -49,11 +49,11 @@ const (
 	SnapshotTwice defect.Name = "consensus/snapshotTwice"
 	// StaleSnapshot saves the state of the previous snapshot under the index of the new one.
 	StaleSnapshot defect.Name = "consensus/staleSnapshot"
-	// ReplayUnheard keeps from the state machine the entries that the log holds at the start.
+	// ReplayUnheard skips the entries already in the log at startup instead of applying them.
 	ReplayUnheard defect.Name = "consensus/replayUnheard"
 )
 
-// readDefects are looked up once, since every read would have to ask for them.
+// readDefects caches the defects that every read would otherwise look up.
 type readDefects struct{ wallClockLease, withoutQuorum, beforeApply bool }
 
 func readDefectsOn() readDefects {

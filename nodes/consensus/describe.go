@@ -8,7 +8,7 @@ import (
 	"muster/nodes/consensus/wire"
 )
 
-// Describe puts the message of a wire.Frame into a line for people, and returns the commands that it carries.
+// Describe returns a one-line description of a wire.Frame's message, and the commands in it.
 func Describe(message any) (line string, commands [][]byte) {
 	switch m := message.(type) {
 	case *raft.AppendEntriesRequest:
@@ -71,17 +71,17 @@ func describeEntries(m *raft.AppendEntriesRequest) (line string, commands [][]by
 	return line, commands
 }
 
-func describeAnswer(told []byte) string {
-	if len(told) == 0 {
+func describeAnswer(reply []byte) string {
+	if len(reply) == 0 {
 		return errAnswer.Error()
 	}
-	switch outcome, text := told[0], told[1:]; outcome {
+	switch outcome, text := reply[0], reply[1:]; outcome {
 	case carriedOut:
 		if r, err := decodeReadIndex(text); err == nil {
 			return fmt.Sprintf("read index %d, term %d, committed %d", r.index, r.term, r.committed)
 		}
 		return "done"
-	case perhaps:
+	case outcomeUnknown:
 		return fmt.Sprintf("outcome unknown: %s", text)
 	default:
 		return fmt.Sprintf("refused: %s", text)

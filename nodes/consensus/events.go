@@ -10,11 +10,11 @@ import (
 	"muster/model/run"
 )
 
-// watch logs this node's state and leader, and then each change of them. It does so where raft asks an observer's
-// filter, for there raft waits: read later, the term could be that of the next election, and a leader be logged with a
-// term that it never led. A candidate has the term before the one that it stands for.
+// watch logs this node's state and leader, and then every change. It logs inside the observer's filter, which Raft
+// calls synchronously. Read any later, the term could belong to the next election. A candidate is logged with the term
+// before the one it campaigns for.
 func (n *Node) watch() {
-	var order sync.Mutex // changes are logged after what was so before them
+	var order sync.Mutex // the initial state is logged before any change
 	order.Lock()
 	defer order.Unlock()
 	n.raft.RegisterObserver(raft.NewObserver(nil, false, func(change *raft.Observation) bool {
@@ -43,7 +43,7 @@ func (n *Node) logLeader(leader raft.ServerID) {
 	n.config.Logger.Info(run.EventRaftLeader, "leader", string(leader), "term", n.raft.CurrentTerm())
 }
 
-// logSnapshot logs what became of a snapshot, if there is a logger.
+// logSnapshot logs a snapshot event. The logger may be nil.
 func logSnapshot(logger *slog.Logger, state string) {
 	if logger != nil {
 		logger.Info(run.EventRaftSnapshot, "state", state)

@@ -13,42 +13,37 @@ import (
 	"muster/nodes/rpc"
 )
 
-// What members ask whoever leads goes over lines of its own to the Raft port (wire.Question). The first byte says what
-// it is.
+// Kinds of request to the leader: the first byte of a wire.Question.
 const (
-	// forwardCommand: the command follows.
+	// forwardCommand is followed by the command.
 	forwardCommand byte = iota + 1
-	// askReadIndex: nothing follows.
+	// askReadIndex has no payload.
 	askReadIndex
 )
 
-// The first byte of an answer says what became of it. Behind all but carriedOut comes a text.
+// Outcomes: the first byte of a response. An error text follows all but carriedOut.
 const (
-	// carriedOut: behind that of askReadIndex come the numbers of a readIndex.
+	// carriedOut is success. For askReadIndex an encoded readIndex follows.
 	carriedOut byte = iota + 1
-	// refusedByMachine: the command was committed, and the state machine refused it with this error.
+	// refusedByMachine means that the command was committed and the state machine refused it.
 	refusedByMachine
-	// certainlyNot was it committed.
-	certainlyNot
-	// perhaps it was, or will be.
-	perhaps
+	notCommitted
+	outcomeUnknown
 )
 
-// errAnswer is for an answer that no leader gives.
 var errAnswer = errors.New("a malformed answer")
 
-// ask asks a member. The error is wire.ErrNotTaken where it certainly did nothing.
+// ask sends a question to a member. The error wraps wire.ErrNotTaken if the question certainly had no effect.
 func (n *Node) ask(ctx context.Context, member raft.ServerID, question []byte) ([]byte, error) {
 	if defect.On(KeepBrokenConnections) {
 		return n.askBeside(ctx, member, question)
 	}
-	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.config.Self)}
-	return n.transport.Ask(ctx, member, &wire.Question{RPCHeader: header, Text: question})
+	return n.transport.Ask(ctx, member, &wire.Question{RPCHeader: headerFrom(n.config.Self), Text: question})
 }
 
-// forward has a leader apply a command; see Apply.
+// forward sends a command to the leader; see Apply.
 func (n *Node) forward(ctx context.Context, leader raft.ServerID, command []byte) (refusal any, err error) {
-	told, err := n.ask(ctx, leader, append([]byte{forwardCommand}, command...))
+	reply, err := n.ask(ctx, leader, append([]byte{forwardCommand}, command...))
 	switch {
 	case errors.Is(err, wire.ErrNotTaken):
 		return nil, fmt.Errorf("%w: %w", ErrNotCommitted, err)
@@ -56,40 +51,41 @@ func (n *Node) forward(ctx context.Context, leader raft.ServerID, command []byte
 		return nil, nil
 	case err != nil:
 		return nil, fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
-	case len(told) == 0:
+	case len(reply) == 0:
 		return nil, fmt.Errorf("%w: %s: %w of no bytes", ErrUnknownOutcome, leader, errAnswer)
 	}
-	outcome, text := told[0], told[1:]
+	outcome, text := reply[0], reply[1:]
 	switch outcome {
 	case carriedOut:
 		return nil, nil
 	case refusedByMachine:
 		return n.refusal(string(text)), nil
-	case certainlyNot:
+	case notCommitted:
 		return nil, fmt.Errorf("%w: the leader %s says: %s", ErrNotCommitted, leader, text)
-	case perhaps:
+	case outcomeUnknown:
 		return nil, fmt.Errorf("%w: the leader %s says: %s", ErrUnknownOutcome, leader, text)
 	}
-	return nil, fmt.Errorf("%w: %s: %w of kind %d; want %d to %d", ErrUnknownOutcome, leader, errAnswer, outcome, carriedOut, perhaps)
+	return nil, fmt.Errorf("%w: %s: %w of kind %d; want %d to %d",
+		ErrUnknownOutcome, leader, errAnswer, outcome, carriedOut, outcomeUnknown)
 }
 
-// askReadIndexOf learns from a leader how far a read must have caught up.
+// askReadIndexOf requests a read index from the leader.
 func (n *Node) askReadIndexOf(ctx context.Context, leader raft.ServerID) (readIndex, error) {
-	told, err := n.ask(ctx, leader, []byte{askReadIndex})
+	reply, err := n.ask(ctx, leader, []byte{askReadIndex})
 	switch {
 	case err != nil:
 		return readIndex{}, err
-	case len(told) == 0:
+	case len(reply) == 0:
 		return readIndex{}, fmt.Errorf("%s: %w of no bytes", leader, errAnswer)
-	case told[0] != carriedOut:
-		return readIndex{}, fmt.Errorf("the leader %s says: %s", leader, told[1:])
+	case reply[0] != carriedOut:
+		return readIndex{}, fmt.Errorf("the leader %s says: %s", leader, reply[1:])
 	}
-	news, err := decodeReadIndex(told[1:])
-	news.leader = string(leader)
-	return news, err
+	read, err := decodeReadIndex(reply[1:])
+	read.leader = string(leader)
+	return read, err
 }
 
-// answer answers what another member asks. It takes no longer than Config.Timeout.
+// answer handles another member's question within Config.Timeout.
 func (n *Node) answer(question []byte) []byte {
 	ctx, cancel := context.WithTimeout(context.Background(), n.config.Timeout)
 	defer cancel()
@@ -97,34 +93,34 @@ func (n *Node) answer(question []byte) []byte {
 	case len(question) > 0 && question[0] == forwardCommand:
 		return n.answerCommand(ctx, question[1:])
 	case len(question) == 1 && question[0] == askReadIndex:
-		news, err := n.readIndex(ctx)
+		read, err := n.readIndex(ctx)
 		if err != nil {
-			return append([]byte{certainlyNot}, err.Error()...)
+			return append([]byte{notCommitted}, err.Error()...)
 		}
-		return news.encode([]byte{carriedOut})
+		return read.encode([]byte{carriedOut})
 	}
-	return append([]byte{certainlyNot}, "it does not know what is asked; want members of the same version"...)
+	return append([]byte{notCommitted}, "it does not know what is asked; want members of the same version"...)
 }
 
-// answerCommand applies a command that another member forwarded: once, never in circles.
+// answerCommand applies a forwarded command. It never forwards it again, which rules out loops.
 func (n *Node) answerCommand(ctx context.Context, command []byte) []byte {
 	if n.raft.State() != raft.Leader {
-		return append([]byte{certainlyNot}, raft.ErrNotLeader.Error()...)
+		return append([]byte{notCommitted}, raft.ErrNotLeader.Error()...)
 	}
 	answer, err := n.applyHere(ctx, command)
 	refusal, refused := answer.(error)
 	switch {
 	case errors.Is(err, ErrNotCommitted):
-		return append([]byte{certainlyNot}, err.Error()...)
+		return append([]byte{notCommitted}, err.Error()...)
 	case err != nil:
-		return append([]byte{perhaps}, err.Error()...)
+		return append([]byte{outcomeUnknown}, err.Error()...)
 	case refused:
 		return append([]byte{refusedByMachine}, refusal.Error()...)
 	}
 	return []byte{carriedOut}
 }
 
-// Handle has a server take in what members ask each other.
+// Handle registers the handlers for other members' requests.
 func (n *Node) Handle(server *rpc.Server) {
 	if defect.On(KeepBrokenConnections) {
 		n.answerBeside(server)
@@ -136,10 +132,10 @@ func (n *Node) Handle(server *rpc.Server) {
 type readIndex struct {
 	// index is that of the last command which a read must have seen.
 	index uint64
-	// term is the leader's. committed is its newest committed entry, of committedTerm; 0 if only a snapshot holds it.
+	// term is the leader's term. committed and committedTerm identify its last committed entry; they are 0 if only a
+	// snapshot holds it.
 	term, committed, committedTerm uint64
-	// leader is who says so.
-	leader string
+	leader                         string
 }
 
 // encode appends the numbers.

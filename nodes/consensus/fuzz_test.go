@@ -25,10 +25,10 @@ import (
 // recorder is the far end of a connection: it keeps what is said, and answers nothing.
 type recorder struct {
 	net.Conn
-	said bytes.Buffer
+	logged bytes.Buffer
 }
 
-func (r *recorder) Write(text []byte) (int, error)                           { return r.said.Write(text) }
+func (r *recorder) Write(text []byte) (int, error)                           { return r.logged.Write(text) }
 func (r *recorder) Read([]byte) (int, error)                                 { return 0, io.EOF }
 func (r *recorder) Close() error                                             { return nil }
 func (r *recorder) SetDeadline(time.Time) error                              { return nil }
@@ -42,7 +42,7 @@ func onWire(do func(*wire.Transport)) []byte {
 	transport := wire.New(wire.Config{Stream: recorder, Logger: hclog.NewNullLogger()})
 	defer transport.Close()
 	do(transport)
-	return recorder.said.Bytes()
+	return recorder.logged.Bytes()
 }
 
 // FuzzRaftPort sends anything to a raft port, past the introduction. Whatever it is, it does not end the program, what
@@ -51,7 +51,10 @@ func FuzzRaftPort(f *testing.F) {
 	header := raft.RPCHeader{ProtocolVersion: 3, ID: []byte("b:8848"), Addr: []byte("b:7848")}
 	for _, do := range []func(*wire.Transport){
 		func(to *wire.Transport) {
-			to.AppendEntries("", "", &raft.AppendEntriesRequest{RPCHeader: header, Term: 2, PrevLogEntry: 1, Entries: []*raft.Log{{Index: 2, Term: 2, Data: []byte("x")}}}, nil)
+			to.AppendEntries("", "", &raft.AppendEntriesRequest{
+				RPCHeader: header, Term: 2, PrevLogEntry: 1,
+				Entries: []*raft.Log{{Index: 2, Term: 2, Data: []byte("x")}},
+			}, nil)
 		},
 		func(to *wire.Transport) {
 			to.AppendEntries("", "", &raft.AppendEntriesRequest{RPCHeader: header, Term: 2}, nil)
@@ -65,17 +68,21 @@ func FuzzRaftPort(f *testing.F) {
 		func(to *wire.Transport) { to.TimeoutNow("", "", &raft.TimeoutNowRequest{RPCHeader: header}, nil) },
 		func(to *wire.Transport) {
 			to.InstallSnapshot("", "", &raft.InstallSnapshotRequest{RPCHeader: header, SnapshotVersion: 1, Size: 3,
-				Configuration: raft.EncodeConfiguration(raft.Configuration{Servers: []raft.Server{{ID: "b:8848"}}})}, nil, strings.NewReader("abc"))
+				Configuration: raft.EncodeConfiguration(raft.Configuration{
+					Servers: []raft.Server{{ID: "b:8848"}},
+				})}, nil, strings.NewReader("abc"))
 		},
 	} {
 		f.Add(onWire(do))
 	}
 	greeting := "muster raft 2\n"
-	f.Add([]byte(greeting + "\xff\xff\xff\xff"))                                                 // a message of 4 GiB
-	f.Add([]byte(greeting + "\x3f\xff\xff\xff\x01"))                                             // one of 1 GiB, of which there is a byte
+	f.Add([]byte(greeting + "\xff\xff\xff\xff")) // a message of 4 GiB
+	// A frame of 1 GiB, of which one byte arrives.
+	f.Add([]byte(greeting + "\x3f\xff\xff\xff\x01"))
 	f.Add([]byte(greeting + "\x00\x00\x00\x0c\x01\x03\x00\x00\x02\x00\x00\x00\xff\xff\xff\x7f")) // 2^28 entries
 	f.Add([]byte(greeting + "\x00\x00\x00\x01\x63"))                                             // of no kind
-	f.Add([]byte("\x00\x8a\xa4Addr"))                                                            // as hashicorp/raft's own transport says it
+	// The start of a message of hashicorp/raft's own transport.
+	f.Add([]byte("\x00\x8a\xa4Addr"))
 
 	waiting := make(chan net.Conn)
 	gate := openGate("a:8848", "b:8848")
@@ -134,20 +141,22 @@ func FuzzIntroduction(f *testing.F) {
 	f.Add([]byte{})
 	f.Add(make([]byte, 64))
 	f.Add(bytes.Repeat([]byte("x"), 200))
-	f.Fuzz(func(t *testing.T, said []byte) {
+	f.Fuzz(func(t *testing.T, logged []byte) {
 		near, far := net.Pipe()
 		go func() {
 			_, _ = bufio.NewReader(near).Discard(len(challenge{}))
-			_, _ = near.Write(said)
+			_, _ = near.Write(logged)
 			near.Close()
 		}()
-		require.Error(t, meet(far, "secret"))
+		require.Error(t, serverHandshake(far, "secret"))
 	})
 }
 
 // FuzzConfiguration decodes anything as raft's members.
 func FuzzConfiguration(f *testing.F) {
-	f.Add(raft.EncodeConfiguration(raft.Configuration{Servers: []raft.Server{{ID: "b:8848", Address: "b:7848"}, {Suffrage: raft.Nonvoter, ID: "c:8848"}}}))
+	f.Add(raft.EncodeConfiguration(raft.Configuration{
+		Servers: []raft.Server{{ID: "b:8848", Address: "b:7848"}, {Suffrage: raft.Nonvoter, ID: "c:8848"}},
+	}))
 	f.Add([]byte("\x81\xa7Servers\xdd\xff\xff\xff\xff"))
 	f.Add([]byte{})
 	gate := openGate("a:8848", "b:8848")
@@ -163,7 +172,8 @@ func loneNode(f *testing.F) *Node {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(f, err)
 	node, err := Open(Config{
-		Self: "127.0.0.1:8848", DataFolder: f.TempDir(), Machine: &list{}, Listener: listener, Logger: slog.New(slog.DiscardHandler), Timeout: 50 * time.Millisecond,
+		Self: "127.0.0.1:8848", DataFolder: f.TempDir(), Machine: &list{}, Listener: listener,
+		Logger: slog.New(slog.DiscardHandler), Timeout: 50 * time.Millisecond,
 		RaftAddress: func(string) (string, error) { return listener.Addr().String(), nil },
 	})
 	require.NoError(f, err)
@@ -175,7 +185,9 @@ func loneNode(f *testing.F) *Node {
 // FuzzQuestions asks a member anything that members ask each other.
 func FuzzQuestions(f *testing.F) {
 	kinds := []string{"ProgressRequest", "JoinRequest", "OperateRequest"}
-	for i, body := range []string{`{}`, `{"member":"b:8848"}`, `{"command":"transferLeader","value":"127.0.0.1:7848,x"}`, `null`} {
+	for i, body := range []string{
+		`{}`, `{"member":"b:8848"}`, `{"command":"transferLeader","value":"127.0.0.1:7848,x"}`, `null`,
+	} {
 		f.Add(uint8(i), []byte(body))
 	}
 	f.Add(uint8(2), []byte(`{"command":"changePeers","value":"127.0.0.1:7848"}`))
@@ -184,7 +196,9 @@ func FuzzQuestions(f *testing.F) {
 	server := rpc.NewServer(slog.New(slog.DiscardHandler))
 	node.Handle(server)
 	f.Fuzz(func(t *testing.T, kind uint8, body []byte) {
-		answer, err := server.Answer(t.Context(), &rpc.Payload{Metadata: &rpc.Metadata{Type: kinds[int(kind)%len(kinds)]}, Body: &anypb.Any{Value: body}})
+		answer, err := server.Answer(t.Context(), &rpc.Payload{
+			Metadata: &rpc.Metadata{Type: kinds[int(kind)%len(kinds)]}, Body: &anypb.Any{Value: body},
+		})
 		require.NoError(t, err)
 		require.True(t, json.Valid(answer.GetBody().GetValue()))
 		require.NotContains(t, string(answer.GetBody().GetValue()), "panicked")
@@ -204,7 +218,7 @@ func FuzzForwards(f *testing.F) {
 		switch answer[0] {
 		case carriedOut, refusedByMachine:
 			require.Contains(t, []byte{forwardCommand, askReadIndex}, question[0])
-		case certainlyNot:
+		case notCommitted:
 			require.NotEmpty(t, answer[1:])
 		default:
 			require.Fail(t, "a node that is alone always knows", "%q", answer)

@@ -15,42 +15,41 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// gate decides which requests reach raft, which believes whatever comes in at its port: an entry that it cannot decode
-// makes it panic, once in the log at each restart too. Members come and go, so that the gate goes by what this node
-// knows of them now: its own list, and raft's newest configuration, which names those that joined or left by another
-// node's list.
+// gate filters requests before they reach Raft. Raft panics on an entry that it cannot decode, and once the entry is in
+// the log it panics at every restart. The gate accepts members of this node's list and of Raft's latest configuration,
+// which may follow another node's list.
 type gate struct {
-	// self is which of the members this node is, address says where members' raft messages go.
+	// self is this member. address is Config.RaftAddress.
 	self    raft.ServerID
 	address func(member string) (string, error)
 	// configured is raft's newest configuration; nil before raft runs.
 	configured atomic.Pointer[func() []raft.Server]
-	// identity is the secret by which members know each other; "": they have none.
+	// identity is Config.Identity.
 	identity string
-	// strangers is how many connections have not proved it yet.
+	// strangers counts the connections that are still in their handshake.
 	strangers atomic.Int64
-	// refused counts the connections and messages that were turned away for good.
+	// refused counts refused connections and messages, except for errNotYet.
 	refused atomic.Uint64
-	// open is false as long as this node must not take part: before raft runs, and see Node.arrive.
+	// open is false until Raft runs and this node has joined; see Node.arrive.
 	open atomic.Bool
 
 	mu sync.RWMutex
-	// listed are the members that this node's list names.
+	// listed is this node's member list.
 	listed []string
-	// said is when a refusal was logged last.
-	said time.Time
+	// logged is when a refusal was last logged.
+	logged time.Time
 }
 
-// refusalsEvery is how often a refusal is logged at most: who floods the port shall not flood the log.
+// refusalsEvery is the minimum interval between logged refusals, so that a flood does not fill the log.
 const refusalsEvery = time.Second
 
-// refuse counts what is turned away, and logs it, if the last such line is not too new.
+// refuse counts a refusal and logs it at a limited rate.
 func (g *gate) refuse(logger hclog.Logger, what string, details ...any) {
 	count := g.refused.Add(1)
 	g.mu.Lock()
-	silent := time.Since(g.said) < refusalsEvery
+	silent := time.Since(g.logged) < refusalsEvery
 	if !silent {
-		g.said = time.Now()
+		g.logged = time.Now()
 	}
 	g.mu.Unlock()
 	if !silent {
@@ -62,27 +61,27 @@ func newGate(self string, listed []string, address func(string) (string, error))
 	return &gate{self: raft.ServerID(self), address: address, listed: slices.Clone(listed)}
 }
 
-// list puts a new list of members in place of the old one.
+// list replaces the member list.
 func (g *gate) list(listed []string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.listed = slices.Clone(listed)
 }
 
-// lists tells whether a member is on this node's list.
+// lists reports whether a member is on this node's list.
 func (g *gate) lists(member raft.ServerID) bool {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
 	return slices.Contains(g.listed, string(member))
 }
 
-// ServerAddr says where a member's raft messages go (raft.ServerAddressProvider).
+// ServerAddr implements raft.ServerAddressProvider.
 func (g *gate) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	at, err := g.address(string(id))
 	return raft.ServerAddress(at), err
 }
 
-// known are all that may be members, those of the list first.
+// known returns the listed members, followed by the others in Raft's configuration.
 func (g *gate) known() []raft.ServerID {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
@@ -100,9 +99,8 @@ func (g *gate) known() []raft.ServerID {
 	return known
 }
 
-// mayBeMember tells whether a connection may be a member's by the host that it comes from. Connections from this host
-// may always be: they can come from a member beside this one, or through a proxy. So may all where a member has a name,
-// for what it resolves to may change.
+// mayBeMember reports whether a remote address may be a member's. Loopback is always accepted, for proxies and members
+// on the same host. If any member has a host name, every address is accepted, because DNS records change.
 func (g *gate) mayBeMember(from net.Addr) bool {
 	tcp, ok := from.(*net.TCPAddr)
 	if !ok {
@@ -125,7 +123,7 @@ func (g *gate) mayBeMember(from net.Addr) bool {
 	return false
 }
 
-// check says why raft must not see a request; nil if it may.
+// check returns an error if Raft must not see the request.
 func (g *gate) check(command any) error {
 	if !g.open.Load() {
 		return errNotYet
@@ -156,7 +154,8 @@ func (g *gate) checkEntries(request *raft.AppendEntriesRequest) error {
 	for i, entry := range request.Entries {
 		want := request.PrevLogEntry + 1 + uint64(i)
 		if entry.Index != want {
-			return fmt.Errorf("the entries do not follow on each other behind entry %d; want entry %d at place %d", request.PrevLogEntry, want, i)
+			return fmt.Errorf("the entries do not follow on each other behind entry %d; want entry %d at place %d",
+				request.PrevLogEntry, want, i)
 		}
 		switch entry.Type {
 		case raft.LogCommand, raft.LogNoop, raft.LogBarrier:
@@ -165,17 +164,18 @@ func (g *gate) checkEntries(request *raft.AppendEntriesRequest) error {
 				return fmt.Errorf("entry %d: %w", entry.Index, err)
 			}
 		default:
-			return fmt.Errorf("entry %d is of type %d; want a command, a no-op, a barrier or a configuration", entry.Index, entry.Type)
+			return fmt.Errorf("entry %d is of type %d; want a command, a no-op, a barrier or a configuration",
+				entry.Index, entry.Type)
 		}
 	}
 	return nil
 }
 
-// checkConfiguration wants members that can be reached, at least one with a vote. Which ones is the leader's business:
-// a log tells of members that have long gone, too.
+// checkConfiguration requires valid addresses and at least one voter. It accepts unknown members, because the log also
+// names members that left long ago.
 func (g *gate) checkConfiguration(encoded []byte) (err error) {
 	defer func() {
-		if problem := recover(); problem != nil { // raft's way to say that it cannot decode
+		if problem := recover(); problem != nil { // DecodeConfiguration panics on bad input
 			err = fmt.Errorf("a configuration of %d bytes: %v", len(encoded), problem)
 		}
 	}()
@@ -194,5 +194,5 @@ func (g *gate) checkConfiguration(encoded []byte) (err error) {
 	return nil
 }
 
-// errNotYet is for messages to a node that must not take part yet.
+// errNotYet refuses messages to a node that has not joined yet.
 var errNotYet = errors.New("this node has not found its place in the cluster yet")

@@ -19,7 +19,8 @@ func forge(t *testing.T) *wire.Transport {
 	at := address(listener.Addr().String())
 	logger := newRaftLogger(slog.New(slog.DiscardHandler))
 	transport := wire.New(wire.Config{
-		Stream: stream{listener, at, newGate("", nil, nil), caller{ctx: t.Context()}.dial, logger}, Timeout: patience, Logger: logger,
+		Stream:  stream{listener, at, newGate("", nil, nil), caller{ctx: t.Context()}.dial, logger},
+		Timeout: patience, Logger: logger,
 	})
 	t.Cleanup(func() { transport.Close() })
 	return transport
@@ -44,9 +45,13 @@ func TestForgedEntriesDoNotReachRaft(t *testing.T) {
 		{"a heartbeat of a stranger", "evil", `the sender calls itself "evil"`, nil},
 		{"a heartbeat of nobody", "", `the sender calls itself ""`, nil},
 		{"a heartbeat of the receiver", victim.name, "the sender calls itself", nil},
-		{"a junk configuration", leader, "failed to decode configuration", []*raft.Log{{Index: index, Type: raft.LogConfiguration, Data: junk}}},
-		{"another cluster's configuration", leader, `a configuration with the member "evil"`, []*raft.Log{{Index: index, Type: raft.LogConfiguration, Data: others}}},
-		{"an old way to change members", leader, "is of type 2", []*raft.Log{{Index: index, Type: raft.LogAddPeerDeprecated, Data: junk}}},
+		{"a junk configuration", leader, "failed to decode configuration",
+			[]*raft.Log{{Index: index, Type: raft.LogConfiguration, Data: junk}}},
+		{"another cluster's configuration", leader, `a configuration with the member "evil"`,
+			[]*raft.Log{{Index: index, Type: raft.LogConfiguration, Data: others}}},
+		{"an old way to change members", leader, "is of type 2", []*raft.Log{
+			{Index: index, Type: raft.LogAddPeerDeprecated, Data: junk},
+		}},
 		{"an unknown type", leader, "is of type 99", []*raft.Log{{Index: index, Type: 99}}},
 		{"a gap", leader, "do not follow on each other", []*raft.Log{{Index: index}, {Index: index + 2}}},
 	} {
@@ -62,8 +67,11 @@ func TestForgedEntriesDoNotReachRaft(t *testing.T) {
 			require.ErrorContains(t, err, test.want)
 		})
 	}
-	vote := &raft.RequestVoteRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: 3, ID: []byte("evil")}, Term: term, LeadershipTransfer: true}
-	require.ErrorContains(t, stranger.RequestVote("", raft.ServerAddress(victim.raft), vote, new(raft.RequestVoteResponse)), "the sender calls itself")
+	vote := &raft.RequestVoteRequest{
+		RPCHeader: raft.RPCHeader{ProtocolVersion: 3, ID: []byte("evil")}, Term: term, LeadershipTransfer: true,
+	}
+	require.ErrorContains(t, stranger.RequestVote("", raft.ServerAddress(victim.raft),
+		vote, new(raft.RequestVoteResponse)), "the sender calls itself")
 
 	require.Less(t, victim.node.Status().Term, uint64(term))
 	c.apply(victim.name, "2")
@@ -92,16 +100,24 @@ func TestGateChecksSnapshots(t *testing.T) {
 		configuration []byte
 		want          string
 	}{
-		{"the members as the sender finds them", 1, raft.EncodeConfiguration(raft.Configuration{Servers: []raft.Server{voter("a:8848"), voter("b:8848")}}), ""},
-		{"members of other times", 1, raft.EncodeConfiguration(raft.Configuration{Servers: []raft.Server{voter("b:8848"), voter("c:8848")}}), ""},
-		{"nowhere to be found", 1, raft.EncodeConfiguration(raft.Configuration{Servers: []raft.Server{voter("a:8848"), voter("evil")}}), `the member "evil"`},
-		{"nobody has a vote", 1, raft.EncodeConfiguration(raft.Configuration{Servers: []raft.Server{{ID: "a:8848", Suffrage: raft.Nonvoter}}}), "without voters"},
+		{"the members as the sender finds them", 1,
+			raft.EncodeConfiguration(raft.Configuration{Servers: []raft.Server{voter("a:8848"), voter("b:8848")}}), ""},
+		{"members of other times", 1,
+			raft.EncodeConfiguration(raft.Configuration{Servers: []raft.Server{voter("b:8848"), voter("c:8848")}}), ""},
+		{"nowhere to be found", 1,
+			raft.EncodeConfiguration(raft.Configuration{Servers: []raft.Server{voter("a:8848"), voter("evil")}}),
+			`the member "evil"`},
+		{"nobody has a vote", 1,
+			raft.EncodeConfiguration(raft.Configuration{
+				Servers: []raft.Server{{ID: "a:8848", Suffrage: raft.Nonvoter}},
+			}), "without voters"},
 		{"junk", 1, []byte("junk"), "failed to decode configuration"},
 		{"nothing", 1, nil, "a configuration"},
 		{"an old version", 0, nil, "a snapshot of version 0"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			err := openGate("a:8848", "b:8848").check(&raft.InstallSnapshotRequest{RPCHeader: raft.RPCHeader{ID: []byte("b:8848")},
+			gate := openGate("a:8848", "b:8848")
+			err := gate.check(&raft.InstallSnapshotRequest{RPCHeader: raft.RPCHeader{ID: []byte("b:8848")},
 				SnapshotVersion: test.version, Configuration: test.configuration})
 			if test.want == "" {
 				require.NoError(t, err)
@@ -122,10 +138,13 @@ func TestGateKnowsMembersByTheirHosts(t *testing.T) {
 		from string
 		want bool
 	}{
-		{numbers, "10.0.0.2", true}, {numbers, "::ffff:10.0.0.2", true}, {numbers, "10.0.0.3", false}, {numbers, "fe80::1", false},
-		{numbers, "127.0.0.1", true}, {numbers, "::1", true}, {names, "10.0.0.3", true}, {joined, "10.0.0.9", true}, {joined, "10.0.0.2", false},
+		{numbers, "10.0.0.2", true}, {numbers, "::ffff:10.0.0.2", true},
+		{numbers, "10.0.0.3", false}, {numbers, "fe80::1", false},
+		{numbers, "127.0.0.1", true}, {numbers, "::1", true}, {names, "10.0.0.3", true},
+		{joined, "10.0.0.9", true}, {joined, "10.0.0.2", false},
 	} {
-		require.Equal(t, test.want, test.gate.mayBeMember(&net.TCPAddr{IP: net.ParseIP(test.from), Port: 5000}), test.from)
+		require.Equal(t, test.want, test.gate.mayBeMember(&net.TCPAddr{IP: net.ParseIP(test.from), Port: 5000}),
+			test.from)
 	}
 	require.True(t, numbers.mayBeMember(address("somewhere:1")), "not decidable")
 	numbers.list([]string{"10.0.0.3:8848"})

@@ -14,38 +14,39 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// How members that have an identity prove it to each other before either says anything else on a connection. The secret
-// itself never goes over the network, and what does is of no use a second time:
+// Members with a shared secret start each connection with a challenge-response handshake. The secret is never sent, and
+// the messages cannot be replayed:
 //
 //	called  →  challenge
 //	caller  →  challenge of its own, HMAC-SHA256(secret, "caller", both challenges)
 //	called  →  HMAC-SHA256(secret, "called", both challenges)
 //
-// Who can change what goes over the network can still do so afterwards: that takes TLS, or a network of one's own.
+// The handshake does not protect later traffic from tampering. That needs TLS or a private network.
 const (
 	roleCaller = "caller"
 	roleCalled = "called"
-	// introductionTimeout is how long an introduction may take that the other end began.
-	introductionTimeout = 2 * time.Second
-	// strangersLimit is how many connections may be in their introduction; more are dropped.
-	strangersLimit = 64
+	// handshakeTimeout limits the handshake of an incoming connection.
+	handshakeTimeout = 2 * time.Second
+	// maxHandshakes limits concurrent incoming handshakes. Further connections are dropped.
+	maxHandshakes = 64
 )
 
-// errStranger is for connections whose other end does not prove to be a member's.
-var errStranger = errors.New("the other end did not prove the identity of this cluster's members; want all of them started with the same --accounts")
+// errStranger means that the other end failed the handshake.
+var errStranger = errors.New("the other end did not prove the identity of this cluster's members; " +
+	"want all of them started with the same --accounts")
 
 type (
 	challenge [sha256.Size]byte
 	proof     [sha256.Size]byte
 )
 
-// newChallenge is one that never was before.
+// newChallenge returns a random challenge.
 func newChallenge() (c challenge) {
 	_, _ = rand.Read(c[:]) // it never fails
 	return c
 }
 
-// prove makes the proof of one end, which holds for one connection.
+// prove returns one end's proof, which is valid for one connection.
 func prove(secret, role string, called, caller challenge) proof {
 	mac := hmac.New(sha256.New, []byte(secret))
 	for _, part := range [][]byte{[]byte("muster raft " + role + "\n"), called[:], caller[:]} {
@@ -54,8 +55,8 @@ func prove(secret, role string, called, caller challenge) proof {
 	return proof(mac.Sum(nil))
 }
 
-// introduce proves to whom this node has called that it is a member, and has them prove it, too.
-func introduce(connection net.Conn, secret string, timeout time.Duration) error {
+// clientHandshake performs the handshake on an outgoing connection.
+func clientHandshake(connection net.Conn, secret string, timeout time.Duration) error {
 	return within(connection, timeout, func() error {
 		var theirs challenge
 		if _, err := io.ReadFull(connection, theirs[:]); err != nil {
@@ -77,9 +78,9 @@ func introduce(connection net.Conn, secret string, timeout time.Duration) error 
 	})
 }
 
-// meet has whoever called prove to be a member, and proves it to them.
-func meet(connection net.Conn, secret string) error {
-	return within(connection, introductionTimeout, func() error {
+// serverHandshake performs the handshake on an incoming connection.
+func serverHandshake(connection net.Conn, secret string) error {
+	return within(connection, handshakeTimeout, func() error {
 		ours := newChallenge()
 		if _, err := connection.Write(ours[:]); err != nil {
 			return fmt.Errorf("send the challenge: %w", err)
@@ -101,7 +102,7 @@ func meet(connection net.Conn, secret string) error {
 	})
 }
 
-// within has what is done on a connection end in time.
+// within calls do with a deadline set on the connection.
 func within(connection net.Conn, timeout time.Duration, do func() error) error {
 	if err := connection.SetDeadline(time.Now().Add(timeout)); err != nil {
 		return err
@@ -112,35 +113,34 @@ func within(connection net.Conn, timeout time.Duration, do func() error) error {
 	return connection.SetDeadline(time.Time{})
 }
 
-// wary has a connection that came in prove first that it is a member's, where members have an identity. It is asked
-// when it is read, for whoever accepts connections must not wait for one of them. It is nil if too many are being asked
-// already.
-func (s stream) wary(connection net.Conn) net.Conn {
+// guard wraps an incoming connection so that its first Read performs the handshake; the accept loop must not block. It
+// returns nil if too many handshakes are in progress.
+func (s stream) guard(connection net.Conn) net.Conn {
 	if s.gate.identity == "" {
 		return connection
 	}
-	if s.gate.strangers.Add(1) > strangersLimit {
+	if s.gate.strangers.Add(1) > maxHandshakes {
 		s.gate.strangers.Add(-1)
 		return nil
 	}
 	leave := sync.OnceFunc(func() { s.gate.strangers.Add(-1) })
-	return &suspect{Conn: connection, gate: s.gate, leave: leave, logger: s.logger}
+	return &guardedConn{Conn: connection, gate: s.gate, leave: leave, logger: s.logger}
 }
 
-// suspect is a connection of which it is not known whose it is, until it has been read. Only one goroutine reads it.
-type suspect struct {
+// guardedConn is an incoming connection that authenticates on its first Read. Only one goroutine reads it.
+type guardedConn struct {
 	net.Conn
 	gate *gate
-	// leave says that it is not in its introduction any more.
+	// leave releases the handshake slot.
 	leave  func()
 	logger hclog.Logger
 	known  bool
 }
 
-// Read reads what follows on the introduction.
-func (s *suspect) Read(into []byte) (int, error) {
+// Read completes the handshake if necessary, and then reads.
+func (s *guardedConn) Read(into []byte) (int, error) {
 	if !s.known {
-		if err := meet(s.Conn, s.gate.identity); err != nil {
+		if err := serverHandshake(s.Conn, s.gate.identity); err != nil {
 			s.gate.refuse(s.logger, "dropped a raft connection", "from", s.RemoteAddr().String(), "error", err)
 			return 0, errors.Join(err, s.Close())
 		}
@@ -150,8 +150,8 @@ func (s *suspect) Read(into []byte) (int, error) {
 	return s.Conn.Read(into)
 }
 
-// Close ends the connection.
-func (s *suspect) Close() error {
+// Close releases the handshake slot and closes the connection.
+func (s *guardedConn) Close() error {
 	s.leave()
 	return s.Conn.Close()
 }

@@ -24,7 +24,10 @@ func TestWhoDoesNotProveTheIdentityIsNotHeard(t *testing.T) {
 	victim := c.members[c.others(leader)[0]]
 	stranger := forge(t)
 	refused := victim.node.Status().Refused // members are slow to introduce themselves on a busy machine
-	vote := &raft.RequestVoteRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: 3, ID: []byte(leader), Addr: make([]byte, 64)}, Term: 100, LeadershipTransfer: true}
+	vote := &raft.RequestVoteRequest{
+		RPCHeader: raft.RPCHeader{ProtocolVersion: 3, ID: []byte(leader), Addr: make([]byte, 64)},
+		Term:      100, LeadershipTransfer: true,
+	}
 	require.Error(t, stranger.RequestVote("", raft.ServerAddress(victim.raft), vote, new(raft.RequestVoteResponse)))
 	require.Eventually(t, func() bool { return victim.node.Status().Refused > refused }, patience, time.Millisecond)
 	require.Less(t, victim.node.Status().Term, uint64(100))
@@ -38,7 +41,7 @@ func called(t *testing.T) (caller net.Conn, heard <-chan error) {
 	t.Cleanup(func() { near.Close() })
 	gate := openGate("10.0.0.1:8848")
 	gate.identity = "s"
-	taken := stream{gate: gate, logger: newRaftLogger(slog.New(slog.DiscardHandler))}.wary(far)
+	taken := stream{gate: gate, logger: newRaftLogger(slog.New(slog.DiscardHandler))}.guard(far)
 	done := make(chan error, 1)
 	go func() {
 		_, err := taken.Read(make([]byte, 1))
@@ -51,14 +54,14 @@ func called(t *testing.T) (caller net.Conn, heard <-chan error) {
 func TestIntroductions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		caller, heard := called(t)
-		require.NoError(t, introduce(caller, "s", time.Second))
+		require.NoError(t, clientHandshake(caller, "s", time.Second))
 		time.Sleep(time.Hour) // no deadline is left
 		_, err := caller.Write([]byte("!"))
 		require.NoError(t, err)
 		require.NoError(t, <-heard)
 
 		caller, heard = called(t)
-		require.Error(t, introduce(caller, "another", time.Second))
+		require.Error(t, clientHandshake(caller, "another", time.Second))
 		require.ErrorIs(t, <-heard, errStranger)
 	})
 }
@@ -109,19 +112,19 @@ func TestIntroductionsEndInTime(t *testing.T) {
 				_, _ = caller.Write(make([]byte, says))
 			}()
 			require.ErrorContains(t, <-heard, "timeout")
-			require.Equal(t, introductionTimeout, time.Since(began))
+			require.Equal(t, handshakeTimeout, time.Since(began))
 		}
 		near, far := net.Pipe()
 		defer far.Close()
 		began := time.Now()
-		require.ErrorContains(t, introduce(near, "s", time.Second), "read the challenge: ")
+		require.ErrorContains(t, clientHandshake(near, "s", time.Second), "read the challenge: ")
 		require.Equal(t, time.Second, time.Since(began))
 	})
 }
 
 // A crowd of strangers does not fill the node's memory; members come in again when it is gone.
 func TestSoManyStrangersAtOnce(t *testing.T) {
-	waiting := make(chan net.Conn, strangersLimit+2)
+	waiting := make(chan net.Conn, maxHandshakes+2)
 	gate := openGate("10.0.0.1:8848")
 	gate.identity = "s"
 	s := stream{offered{nil, waiting}, "", gate, nil, newRaftLogger(slog.New(slog.DiscardHandler))}
@@ -131,7 +134,7 @@ func TestSoManyStrangersAtOnce(t *testing.T) {
 		return far
 	}
 	var crowd []net.Conn
-	for range strangersLimit {
+	for range maxHandshakes {
 		offer()
 		taken, err := s.Accept()
 		require.NoError(t, err)
@@ -147,7 +150,7 @@ func TestSoManyStrangersAtOnce(t *testing.T) {
 	require.ErrorIs(t, err, io.EOF)
 	require.NoError(t, crowd[0].Close())
 	require.NoError(t, crowd[0].Close(), "and it counts but once")
-	require.EqualValues(t, strangersLimit-1, gate.strangers.Load())
+	require.EqualValues(t, maxHandshakes-1, gate.strangers.Load())
 	offer()
 	require.NotNil(t, <-accepted)
 	require.EqualValues(t, 1, gate.refused.Load())

@@ -16,23 +16,20 @@ import (
 	"muster/nodes/rpc"
 )
 
-// Here stands what makes raft err as Nacos's JRaft does, if it is asked for by its name. The transport knows nothing of
-// it.
+// This file holds the defects that imitate Nacos's JRaft. The transport does not know about them.
 
-// KeepBrokenConnections has raft keep its connections whatever becomes of them, one to each peer as it were. What a cut
-// swallowed then waits for TCP to send it again, which it does less and less often: after a cut of 60 s a peer may stay
-// out of reach for 50 s more, and a second cut soon after the first may leave a majority without a leader, as with a
-// real Nacos, whose JRaft connections have no keep-alive. The node has to be started with it.
+// KeepBrokenConnections makes Raft keep a stuck connection instead of replacing it, like JRaft, which has no
+// keep-alive. Recovery then depends on TCP's retransmission backoff. After a partition of 60 s a peer can stay
+// unreachable for another 50 s, and a second partition can leave a majority without a leader. It must be on at startup.
 const KeepBrokenConnections defect.Name = "consensus/keepBrokenConnections"
 
-// PatientElections has followers wait as long for their leader as Nacos's do before they stand for election: 5 s at
-// least (JRaft: NodeOptions.electionTimeoutMs, which Nacos lets nobody lower). The node has to be started with it.
+// PatientElections raises the election timeout to Nacos's minimum of 5 s (JRaft: NodeOptions.electionTimeoutMs). It
+// must be on at startup.
 const PatientElections defect.Name = "consensus/patientElections"
 
-// patientElectionTimeout is the election time-out with it.
 const patientElectionTimeout = 5 * time.Second
 
-// keeper dials, and refuses to while an earlier connection to the same address waits for an answer.
+// keeper is a dialer that fails while an earlier connection to the same address is stuck.
 type keeper struct {
 	dial dialer
 	// patience is how long an answer may take before a connection counts as broken.
@@ -42,13 +39,12 @@ type keeper struct {
 	kept map[string][]*keptConn
 }
 
-// keptConn takes no deadlines.
+// keptConn is a connection that ignores deadlines.
 type keptConn struct {
 	net.Conn
 	keeper *keeper
 	to     string
-	// asked is when something was written to which nothing has been read yet; zero if there is nothing of the kind.
-	// keeper.mu guards it.
+	// asked is the time of the first unanswered write, or zero. keeper.mu guards it.
 	asked time.Time
 }
 
@@ -59,10 +55,13 @@ func newKeeper(dial dialer, patience time.Duration) *keeper {
 // connect dials an address.
 func (k *keeper) connect(to string, timeout time.Duration) (net.Conn, error) {
 	k.mu.Lock()
-	stuck := slices.ContainsFunc(k.kept[to], func(c *keptConn) bool { return !c.asked.IsZero() && time.Since(c.asked) > k.patience })
+	stuck := slices.ContainsFunc(k.kept[to], func(c *keptConn) bool {
+		return !c.asked.IsZero() && time.Since(c.asked) > k.patience
+	})
 	k.mu.Unlock()
 	if stuck {
-		return nil, fmt.Errorf("dial %s: the connection that there is waits for an answer, and is kept on purpose (%s)", to, KeepBrokenConnections)
+		return nil, fmt.Errorf("dial %s: the connection that there is waits for an answer, and is kept on purpose (%s)",
+			to, KeepBrokenConnections)
 	}
 	connection, err := k.dial(to, timeout)
 	if err != nil {
@@ -75,7 +74,7 @@ func (k *keeper) connect(to string, timeout time.Duration) (net.Conn, error) {
 	return kept, nil
 }
 
-// Write notes that an answer is waited for.
+// Write marks the connection as waiting for a response.
 func (c *keptConn) Write(text []byte) (int, error) {
 	c.keeper.mu.Lock()
 	if c.asked.IsZero() {
@@ -85,7 +84,7 @@ func (c *keptConn) Write(text []byte) (int, error) {
 	return c.Conn.Write(text)
 }
 
-// Read notes that one came.
+// Read clears the mark that Write set.
 func (c *keptConn) Read(into []byte) (int, error) {
 	n, err := c.Conn.Read(into)
 	c.keeper.mu.Lock()
@@ -111,24 +110,23 @@ func (c *keptConn) SetReadDeadline(time.Time) error { return nil }
 // SetWriteDeadline does nothing.
 func (c *keptConn) SetWriteDeadline(time.Time) error { return nil }
 
-// A JRaft process has one connection to each peer, over which all its groups speak, four in Nacos's naming: what any of
-// them sends into a cut blocks it for all. With KeepBrokenConnections votes go over such a connection, made when the
-// node starts and always in use.
+// JRaft has one connection per peer, shared by all Raft groups (four in Nacos's naming). A message that one group loses
+// to a partition blocks them all. With KeepBrokenConnections, votes use such a connection. It is opened at startup and
+// kept busy.
 const (
-	// otherGroupsVote is how often the groups that this node does not have would vote if they were without a leader, as
-	// some of them are in a cut (JRaft: NodeOptions.electionTimeoutMs, 5 s in Nacos).
+	// otherGroupsVote is how often the imitated groups request votes while they have no leader (JRaft:
+	// NodeOptions.electionTimeoutMs, 5 s in Nacos).
 	otherGroupsVote = 5 * time.Second
-	// oneConnection to each peer.
-	oneConnection = 1
+	oneConnection   = 1
 )
 
-// ballots is a transport of votes alone, and of those of other groups. It listens to nobody.
+// ballots is an outgoing transport for the votes of this group and the imitated ones.
 type ballots struct {
 	*wire.Transport
 	gate *gate
 
 	mu sync.Mutex
-	// waiting are the peers to which the other groups' vote is under way.
+	// waiting holds the peers that have not answered an imitated vote yet.
 	waiting map[raft.ServerID]bool
 }
 
@@ -138,31 +136,34 @@ type shared struct {
 	ballots *ballots
 }
 
-// shareConnections has a transport keep its connections from now on.
+// shareConnections applies KeepBrokenConnections to t.
 func shareConnections(t *transport) shared {
 	own, dial, config := *t.stream, t.stream.dial, t.config
 	t.stream.dial = newKeeper(dial, config.Timeout).connect
 	own.dial = newKeeper(dial, config.Timeout).connect
-	config.Idle, config.Stream = oneConnection, deaf{&own, make(chan struct{})}
+	config.Idle, config.Stream = oneConnection, dialOnly{&own, make(chan struct{})}
 	b := &ballots{Transport: wire.New(config), gate: t.gate, waiting: map[raft.ServerID]bool{}}
-	context.AfterFunc(t.calls, func() { _ = b.Close() }) // it holds nothing that could fail to be given back
+	context.AfterFunc(t.calls, func() { _ = b.Close() }) // it has no listener, so Close cannot fail
 	go b.speakForOtherGroups(t.calls)
 	return shared{t, b}
 }
 
 // RequestVote asks a peer for its vote.
-func (s shared) RequestVote(id raft.ServerID, target raft.ServerAddress, request *raft.RequestVoteRequest, response *raft.RequestVoteResponse) error {
+func (s shared) RequestVote(
+	id raft.ServerID, target raft.ServerAddress, request *raft.RequestVoteRequest, response *raft.RequestVoteResponse,
+) error {
 	return s.ballots.RequestVote(id, target, request, response)
 }
 
-// RequestPreVote asks a peer whether it would give it.
+// RequestPreVote asks a peer whether it would grant its vote.
 func (s shared) RequestPreVote(
-	id raft.ServerID, target raft.ServerAddress, request *raft.RequestPreVoteRequest, response *raft.RequestPreVoteResponse,
+	id raft.ServerID, target raft.ServerAddress,
+	request *raft.RequestPreVoteRequest, response *raft.RequestPreVoteResponse,
 ) error {
 	return s.ballots.RequestPreVote(id, target, request, response)
 }
 
-// speakForOtherGroups has them vote until the context ends.
+// speakForOtherGroups sends the imitated groups' votes until ctx ends.
 func (b *ballots) speakForOtherGroups(ctx context.Context) {
 	for {
 		for _, peer := range b.gate.known() {
@@ -176,7 +177,7 @@ func (b *ballots) speakForOtherGroups(ctx context.Context) {
 	}
 }
 
-// begin notes that a vote is sent; false if the one before has not been answered.
+// begin marks a vote as in flight. It returns false if the previous one still is.
 func (b *ballots) begin(peer raft.ServerID) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -185,11 +186,11 @@ func (b *ballots) begin(peer raft.ServerID) bool {
 	return free
 }
 
-// vote sends a peer a message that changes nothing, and waits for the answer: in place of what another group would
-// send, a question for a vote in a term before all terms.
+// vote imitates another group's traffic with a pre-vote for term 0, which changes nothing. It waits for the response.
 func (b *ballots) vote(peer raft.ServerID) {
 	question := raft.RequestPreVoteRequest{RPCHeader: raft.RPCHeader{
-		ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(b.gate.self), Addr: b.EncodePeer(b.gate.self, b.LocalAddr()),
+		ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(b.gate.self),
+		Addr: b.EncodePeer(b.gate.self, b.LocalAddr()),
 	}}
 	// A peer that is out of reach is asked again.
 	_ = b.RequestPreVote(peer, "", &question, new(raft.RequestPreVoteResponse))
@@ -198,37 +199,37 @@ func (b *ballots) vote(peer raft.ServerID) {
 	delete(b.waiting, peer)
 }
 
-// deaf accepts no connections.
-type deaf struct {
+// dialOnly is a stream layer that accepts no connections.
+type dialOnly struct {
 	raft.StreamLayer
 	closed chan struct{}
 }
 
 // Accept waits until the stream is closed.
-func (d deaf) Accept() (net.Conn, error) {
+func (d dialOnly) Accept() (net.Conn, error) {
 	<-d.closed
 	return nil, net.ErrClosed
 }
 
-// Close leaves the listener, which is another transport's, alone.
-func (d deaf) Close() error {
+// Close unblocks Accept. It does not close the listener, which belongs to another transport.
+func (d dialOnly) Close() error {
 	close(d.closed)
 	return nil
 }
 
-// QuestionRequest is what members ask whoever leads, over the port for peers: what a cut swallowed on the one
-// connection that there is to a peer would hold it up.
+// QuestionRequest carries a question to the leader over the peer port. With KeepBrokenConnections it would otherwise
+// wait behind the stuck Raft connection.
 type QuestionRequest struct {
 	Text []byte `json:"text"`
 }
 
-// QuestionResponse is the answer.
+// QuestionResponse is the response to a QuestionRequest.
 type QuestionResponse struct {
 	rpc.Result
 	Text []byte `json:"text"`
 }
 
-// askBeside asks a member over that port.
+// askBeside sends a question over the peer port.
 func (n *Node) askBeside(ctx context.Context, member raft.ServerID, question []byte) ([]byte, error) {
 	var response QuestionResponse
 	err := n.config.Peers.Call(ctx, string(member), QuestionRequest{question}, &response)
@@ -238,7 +239,7 @@ func (n *Node) askBeside(ctx context.Context, member raft.ServerID, question []b
 	return response.Text, err
 }
 
-// answerBeside has a server answer such questions.
+// answerBeside registers the handler for QuestionRequest.
 func (n *Node) answerBeside(server *rpc.Server) {
 	rpc.Handle(server, func(_ context.Context, request *QuestionRequest) (QuestionResponse, error) {
 		return QuestionResponse{Result: rpc.OK(), Text: n.answer(request.Text)}, nil

@@ -2,7 +2,8 @@ package consensus
 
 import "fmt"
 
-// DescribeLimits says in words who may connect to the port of Raft.
+// DescribeLimits returns the limits of the Raft port as help text.
 func DescribeLimits() string {
-	return fmt.Sprintf("only from members' hosts; with authentication an introduction in %v, %d at a time", introductionTimeout, strangersLimit)
+	return fmt.Sprintf("only from members' hosts; with authentication an introduction in %v, %d at a time",
+		handshakeTimeout, maxHandshakes)
 }

@@ -11,23 +11,23 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// StateMachine is what the members agree on. Its methods are called by one goroutine at a time.
+// StateMachine is the replicated state. Its methods are called by one goroutine at a time.
 type StateMachine interface {
-	// Apply applies a command and answers nil, or the error with which the state machine refuses it. It must depend on
-	// nothing but the commands before it, and must not panic on any bytes.
+	// Apply applies a command. It returns nil, or an error if it refuses the command. It must depend only on earlier
+	// commands and must not panic on any input.
 	Apply(command []byte) any
 	// Snapshot returns the whole state.
 	Snapshot() ([]byte, error)
-	// Restore puts a snapshot in place of the state.
+	// Restore replaces the state with a snapshot.
 	Restore(snapshot io.Reader) error
 }
 
-// machine is a StateMachine as raft sees it. It keeps count of the commands, for raft's own count is of those handed
-// over, not of those applied.
+// machine adapts a StateMachine to raft.FSM. It tracks the applied index itself, because Raft's includes entries that
+// are only queued.
 type machine struct {
 	inner  StateMachine
 	logger *slog.Logger
-	// unheard is the last entry that inner is not given, with ReplayUnheard.
+	// unheard is the last entry that ReplayUnheard skips.
 	unheard uint64
 
 	mu      sync.Mutex
@@ -35,7 +35,7 @@ type machine struct {
 	// moved is closed when applied grows; nil while nobody waits.
 	moved chan struct{}
 
-	// saving is held while a snapshot is written and noted; restored counts those that were put in place of the state.
+	// saving is held from a snapshot's Persist to its Release. restored counts the calls of Restore.
 	saving   sync.Mutex
 	restored int
 }
@@ -66,7 +66,7 @@ func (m *machine) index() uint64 {
 	return m.applied
 }
 
-// wait returns when the command at an index, and all before it, were applied.
+// wait blocks until the command at index is applied.
 func (m *machine) wait(ctx context.Context, index uint64) error {
 	for {
 		m.mu.Lock()
@@ -118,20 +118,19 @@ func (m *machine) Restore(content io.ReadCloser) error {
 	return nil
 }
 
-// snapshot is a state on its way to the disk.
+// snapshot implements raft.FSMSnapshot.
 type snapshot struct {
 	machine *machine
 	// restored is the machine's count when the state was taken.
 	restored int
 	content  []byte
-	// saving: it holds the machine's lock.
+	// saving is true while the snapshot holds machine.saving.
 	saving bool
 }
 
-// Persist writes it, unless a snapshot has come from the leader since it was taken. Raft would then take this older one
-// for its last, which it notes when both are there, and number the entries from there once more if this member is
-// elected: nothing would be committed any more. From here on the leader's has to wait until raft has noted this one,
-// and releases it.
+// Persist writes the snapshot, unless a newer one has arrived from the leader. Raft would record the older one as its
+// latest, reuse indexes if this member is elected, and never commit again. For the same reason Persist blocks Restore
+// until Release, when Raft has recorded this snapshot.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	s.machine.saving.Lock()
 	s.saving = true
@@ -144,7 +143,7 @@ func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	return sink.Close()
 }
 
-// Release lets a snapshot of the leader's take the place of the state again.
+// Release unblocks Restore.
 func (s *snapshot) Release() {
 	if s.saving {
 		s.saving = false

@@ -14,65 +14,66 @@ import (
 	"muster/nodes/rpc"
 )
 
-// How members come and go.
+// Parameters of membership changes.
 const (
 	// arrivalRetry is how long an empty node waits before it asks the members again.
 	arrivalRetry = 200 * time.Millisecond
-	// changeRetry is how long the leader waits before it tries again to make raft's members those of the list.
+	// changeRetry is the leader's pause between attempts to change the configuration.
 	changeRetry = 500 * time.Millisecond
-	// questionTimeout is for questions between members.
+	// questionTimeout limits a ProgressRequest.
 	questionTimeout = time.Second
-	// almost is by how many entries a new member may lag behind and get a vote all the same.
-	almost = 128
-	// stuckAfter is after how long without a leader a node says what could be done.
+	// maxLag is how many entries a new member may be behind when it becomes a voter.
+	maxLag = 128
+	// stuckAfter is how long a node goes without a leader before it logs advice.
 	stuckAfter = 15 * time.Second
-	// waitsAfter is after how long a node that has not found its place says for the first time what it waits for; then
-	// it does so every stuckAfter.
+	// waitsAfter is when a node that has not joined first logs why. It repeats that every stuckAfter.
 	waitsAfter = 3 * time.Second
 )
 
-// ProgressRequest asks a member how far it is.
+// ProgressRequest asks a member for its last index and term.
 type ProgressRequest struct{}
 
-// ProgressResponse is its answer.
+// ProgressResponse is the response to a ProgressRequest.
 type ProgressResponse struct {
 	rpc.Result
-	// Last is the index of its newest entry: 0 before it has begun, 1 if all that it has is a beginning. Term is the
-	// newest that it knows of: above 1 there has been an election.
+	// Last is the last log index: 0 before bootstrap, 1 right after it. A Term above 1 means that there was an
+	// election.
 	Last uint64 `json:"last"`
 	Term uint64 `json:"term"`
 }
 
-// begun reports whether a member knows of more than a beginning.
+// begun reports whether the member is past bootstrap.
 func (p ProgressResponse) begun() bool { return p.Last > 1 || p.Term > 1 }
 
-// JoinRequest asks the leader to take a member that has nothing on its disk out of the configuration, so that it can be
-// added anew. It must not vote before: it may have voted, and acknowledged entries, in a life that it has forgotten.
+// JoinRequest asks the leader to remove a member with an empty disk and add it again. Until then the member must not
+// vote, because it may have forgotten earlier votes and acknowledgements.
 type JoinRequest struct {
 	Member string `json:"member"`
 }
 
-// JoinResponse says that the member has no vote now, and that the leader's list names it.
+// JoinResponse confirms that the member is on the leader's list and is not a voter.
 type JoinResponse struct{ rpc.Result }
 
-// SetMembers takes a new list of members. When this node leads, it adds and removes members one at a time until raft's
-// are those of the list: a new one gets the log before it gets a vote, and none is removed without whom a majority
-// would not be there.
+// SetMembers replaces the member list. While this node leads, it adds and removes members one at a time until Raft's
+// configuration matches. A new member catches up before it becomes a voter. No member is removed if that would lose the
+// quorum.
 func (n *Node) SetMembers(listed []string) {
-	n.mu.Lock()
-	n.wanted = slices.Clone(listed)
-	n.mu.Unlock()
 	n.gate.list(listed)
 	n.wake()
 }
 
 func (n *Node) listed() []string {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return slices.Clone(n.wanted)
+	n.gate.mu.RLock()
+	defer n.gate.mu.RUnlock()
+	return slices.Clone(n.gate.listed)
 }
 
-// wake has the members looked at again.
+// named returns a predicate that matches one member's server.
+func named(member string) func(raft.Server) bool {
+	return func(s raft.Server) bool { return string(s.ID) == member }
+}
+
+// wake triggers a round of the follow loop.
 func (n *Node) wake() {
 	select {
 	case n.poke <- struct{}{}:
@@ -80,10 +81,10 @@ func (n *Node) wake() {
 	}
 }
 
-// configured is raft's newest configuration.
+// configured returns Raft's latest configuration.
 func (n *Node) configured() []raft.Server { return n.raft.GetConfiguration().Configuration().Servers }
 
-// voters are the members with a vote in raft's newest configuration.
+// voters returns the voters in Raft's latest configuration.
 func (n *Node) voters() (voters []raft.ServerID) {
 	for _, server := range n.configured() {
 		if server.Suffrage == raft.Voter {
@@ -93,7 +94,7 @@ func (n *Node) voters() (voters []raft.ServerID) {
 	return voters
 }
 
-// handleMembers has a server answer the questions above.
+// handleMembers registers the handlers for membership and operator requests.
 func (n *Node) handleMembers(server *rpc.Server) {
 	rpc.Handle(server, func(context.Context, *ProgressRequest) (ProgressResponse, error) {
 		return ProgressResponse{rpc.OK(), n.raft.LastIndex(), n.raft.CurrentTerm()}, nil
@@ -106,39 +107,39 @@ func (n *Node) handleMembers(server *rpc.Server) {
 	})
 }
 
-// letIn makes sure that a member has no vote, as the leader, and then has it added anew if it is on the list.
+// letIn handles a JoinRequest on the leader. It removes the member, which the follow loop then adds again.
 func (n *Node) letIn(ctx context.Context, member string) error {
 	if n.raft.State() != raft.Leader {
 		return &rpc.Error{Code: rpc.CodeInvalid, Message: n.config.Self + " does not lead"}
 	}
 	if member == n.config.Self || !slices.Contains(n.listed(), member) {
-		return &rpc.Error{Code: rpc.CodeInvalid, Message: fmt.Sprintf("%q is not among the members %v", member, n.listed())}
+		message := fmt.Sprintf("%q is not among the members %v", member, n.listed())
+		return &rpc.Error{Code: rpc.CodeInvalid, Message: message}
 	}
-	if slices.ContainsFunc(n.configured(), func(server raft.Server) bool { return string(server.ID) == member }) {
+	if slices.ContainsFunc(n.configured(), named(member)) {
 		if err := n.remove(ctx, member); err != nil {
 			return err
 		}
 	} else if err := await(ctx, n.raft.Barrier(n.config.Timeout)); err != nil {
-		// An earlier removal may not be committed yet, and then another leader may undo it; or another leads already.
+		// Without the barrier another leader could undo an uncommitted removal, or could be leading already.
 		return fmt.Errorf("make sure that %s has no vote: %w", member, err)
 	}
 	n.wake()
 	return nil
 }
 
-// arrive finds an empty node its place. Either none of the members has got further than a beginning: then it begins
-// with them. Or they began without it, or it has lost what it had: then it asks the leader to be added. Until then it
-// takes no part.
+// arrive brings an empty node into the cluster. If no member is past bootstrap, it bootstraps with them. Otherwise it
+// asks the leader to join. Until then it takes no part in Raft.
 //
-// To begin it wants to hear of every other member that is listed. A majority would not do for a node whose disk is new:
-// it may have acknowledged entries, together with a member that does not answer now, to which those that do answer
-// never listened. (Nacos begins with a majority, and so forgets what it acknowledged where a disk was lost.)
+// Bootstrapping needs an answer from every listed member. A majority is not enough: before losing its disk, this node
+// may have committed entries with a member that is silent now. Nacos bootstraps with a majority and loses such entries.
 func (n *Node) arrive(ctx context.Context, servers []raft.Server, mayBegin bool) {
 	defer n.waits.Store(nil)
 	say := time.Now().Add(waitsAfter)
 	for {
 		begun, missing := n.askProgress(ctx)
-		waits := fmt.Sprintf("an empty node joins or begins a cluster when it has word of all members; it has none of %v", missing)
+		waits := fmt.Sprintf("an empty node joins or begins a cluster when it has word of all members; "+
+			"it has none of %v", missing)
 		switch {
 		case begun:
 			if n.join(ctx) {
@@ -147,19 +148,20 @@ func (n *Node) arrive(ctx context.Context, servers []raft.Server, mayBegin bool)
 				return
 			}
 			if defect.On(BeginsAlone) {
-				self := slices.IndexFunc(servers, func(s raft.Server) bool { return string(s.ID) == n.config.Self })
-				if n.begin(servers[self:self+1]) == nil {
+				self := slices.IndexFunc(servers, named(n.config.Self))
+				if n.bootstrap(servers[self:self+1]) == nil {
 					return
 				}
 			}
 			waits = "the cluster has not let this node in yet, whose data folder was empty"
 		case mayBegin && len(missing) == 0:
-			if err := n.begin(servers); err != nil {
+			if err := n.bootstrap(servers); err != nil {
 				n.config.Logger.Error("the cluster cannot begin", "error", err.Error())
 			}
 			return
 		case !mayBegin:
-			waits = "this node's data folder has lost its log, and there is no cluster to join: want the folder restored, or an empty one"
+			waits = "this node's data folder has lost its log, and there is no cluster to join: " +
+				"want the folder restored, or an empty one"
 		}
 		n.waits.Store(&waits)
 		if now := time.Now(); now.After(say) {
@@ -182,8 +184,7 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// askProgress asks all other members how far they are: whether one has got further than a beginning, and which do not
-// answer.
+// askProgress reports whether any other member is past bootstrap, and which members did not answer.
 func (n *Node) askProgress(ctx context.Context) (begun bool, missing []string) {
 	listed := n.listed()
 	answers := n.progress(ctx, listed)
@@ -197,7 +198,7 @@ func (n *Node) askProgress(ctx context.Context) (begun bool, missing []string) {
 	return begun, missing
 }
 
-// progress asks members, but for this node, how far they are; those that do not answer are not in the result.
+// progress sends a ProgressRequest to the given members, except this one, and returns the responses that arrive.
 func (n *Node) progress(ctx context.Context, members []string) map[string]ProgressResponse {
 	ctx, cancel := context.WithTimeout(ctx, questionTimeout)
 	defer cancel()
@@ -221,7 +222,7 @@ func (n *Node) progress(ctx context.Context, members []string) map[string]Progre
 	return answers
 }
 
-// join asks each member whether it leads and lets this one in.
+// join sends a JoinRequest to each member in turn and reports whether one accepted it.
 func (n *Node) join(ctx context.Context) bool {
 	for _, member := range n.listed() {
 		if member == n.config.Self {
@@ -238,7 +239,7 @@ func (n *Node) join(ctx context.Context) bool {
 	return false
 }
 
-// follow makes raft's members those of the list whenever this node leads, until the context ends.
+// follow reconciles Raft's configuration with the list whenever this node leads, until ctx ends.
 func (n *Node) follow(ctx context.Context) {
 	var again <-chan time.Time
 	leaderless := time.Now()
@@ -265,7 +266,7 @@ func (n *Node) follow(ctx context.Context) {
 	}
 }
 
-// sayStuck says what can be done where there is no leader and raft's members are not those of the list.
+// sayStuck logs advice if some voters are missing from the list, and reports whether it did.
 func (n *Node) sayStuck() bool {
 	var gone []string
 	have := n.voters()
@@ -275,25 +276,26 @@ func (n *Node) sayStuck() bool {
 		}
 	}
 	if len(gone) > 0 {
-		n.config.Logger.Error("no leader: raft's members are not those of the list. If a majority of raft's members is gone for good, or has new addresses, "+
+		n.config.Logger.Error("no leader: raft's members are not those of the list. "+
+			"If a majority of raft's members is gone for good, or has new addresses, "+
 			"stop all nodes and start each once with --reset-members", "raft", have, "list", n.listed(), "gone", gone)
 	}
 	return len(gone) > 0
 }
 
-// nextChange makes one change of raft's members, if one is due; done says that none is, for this node.
+// nextChange makes at most one configuration change. done is true if this node has nothing left to do.
 func (n *Node) nextChange(ctx context.Context) (done bool, err error) {
 	listed, servers := n.listed(), n.configured()
 	isListed := func(server raft.Server) bool { return slices.Contains(listed, string(server.ID)) }
 	if n.raft.State() != raft.Leader {
-		// Whoever leads sees to it; this node may have to say that nobody does.
+		// The leader makes the changes. This node keeps looping only to report that there is no leader.
 		return !slices.ContainsFunc(servers, func(s raft.Server) bool { return !isListed(s) }), nil
 	}
 	if !slices.ContainsFunc(servers, isListed) {
 		return false, fmt.Errorf("the list %v names none of raft's members %v", listed, servers)
 	}
 	for _, member := range listed {
-		if !slices.ContainsFunc(servers, func(s raft.Server) bool { return string(s.ID) == member }) {
+		if !slices.ContainsFunc(servers, named(member)) {
 			return false, n.add(ctx, member)
 		}
 	}
@@ -313,26 +315,29 @@ func (n *Node) nextChange(ctx context.Context) (done bool, err error) {
 	return lagging == nil, lagging
 }
 
-// add lets a member have the log, without a vote.
+// add adds a member as a non-voter.
 func (n *Node) add(ctx context.Context, member string) error {
 	at, err := n.config.RaftAddress(member)
 	if err != nil {
 		return err
 	}
-	return n.changed(ctx, "added", member, n.raft.AddNonvoter(raft.ServerID(member), raft.ServerAddress(at), 0, n.config.Timeout))
+	change := n.raft.AddNonvoter(raft.ServerID(member), raft.ServerAddress(at), 0, n.config.Timeout)
+	return n.changed(ctx, "added", member, change)
 }
 
-// promote gives a member its vote once it has almost all of the log. One that has nothing has not been let in yet: it
-// takes no part, and with its vote counted there may be no majority left to let it in.
+// promote makes a member a voter once it has nearly caught up. A member with an empty log has not joined yet. Counting
+// its vote could cost the quorum that must let it in.
 func (n *Node) promote(ctx context.Context, server raft.Server) error {
 	answer, answered := n.progress(ctx, []string{string(server.ID)})[string(server.ID)]
-	if committed := n.raft.CommitIndex(); !answered || answer.Last == 0 || answer.Last+almost < committed {
+	if committed := n.raft.CommitIndex(); !answered || answer.Last == 0 || answer.Last+maxLag < committed {
 		return fmt.Errorf("%s has %d of %d entries", server.ID, answer.Last, committed)
 	}
-	return n.changed(ctx, "given a vote", string(server.ID), n.raft.AddVoter(server.ID, server.Address, 0, n.config.Timeout))
+	change := n.raft.AddVoter(server.ID, server.Address, 0, n.config.Timeout)
+	return n.changed(ctx, "given a vote", string(server.ID), change)
 }
 
-// remove takes a member out, if a majority of those that stay is there. A leader hands leadership over before it goes.
+// remove removes a member if a majority of the remaining voters answers. The leader does not remove itself; it
+// transfers leadership.
 func (n *Node) remove(ctx context.Context, member string) error {
 	if member == n.config.Self {
 		return await(ctx, n.raft.LeadershipTransfer())

@@ -33,7 +33,9 @@ func (c *cluster) requireVoters(want ...string) {
 		if node == nil {
 			continue
 		}
-		require.Eventually(c.t, func() bool { return slices.Equal(want, node.Status().Members) }, patience, 5*time.Millisecond,
+		require.Eventually(c.t, func() bool {
+			return slices.Equal(want, node.Status().Members)
+		}, patience, 5*time.Millisecond,
 			"%s has the voters %v, want %v", name, node.Status().Members, want)
 	}
 }
@@ -129,7 +131,9 @@ func TestNodeThatLostItsDiskIsAddedAnew(t *testing.T) {
 	c.leader()
 	c.requireAll("1")
 	for _, line := range []string{"raft.join", `member=c:3 change=removed`, `member=c:3 change="given a vote"`} {
-		require.Eventually(t, func() bool { return strings.Contains(log.String(), line) }, patience, 5*time.Millisecond, line)
+		require.Eventually(t, func() bool {
+			return strings.Contains(log.String(), line)
+		}, patience, 5*time.Millisecond, line)
 	}
 	c.requireVoters(three...)
 	c.stop("b:2")
@@ -143,7 +147,9 @@ func TestNodeThatLostItsDiskDoesNotBeginAgainWithALaggard(t *testing.T) {
 	timeout := time.Hour
 	c := newClusterOf(t, three, nil, func(config *Config) { config.ElectionTimeout = timeout })
 	for _, name := range three {
-		require.Eventually(t, func() bool { return c.members[name].node.raft.LastIndex() == 1 }, patience, time.Millisecond, "all begin, and nobody leads")
+		require.Eventually(t, func() bool {
+			return c.members[name].node.raft.LastIndex() == 1
+		}, patience, time.Millisecond, "all begin, and nobody leads")
 	}
 	for _, name := range three {
 		c.stop(name)
@@ -171,7 +177,8 @@ func TestNodeThatLostItsDiskDoesNotBeginAgainWithALaggard(t *testing.T) {
 // in on the strength of it.
 func TestNobodyIsLetInBeforeTheRemovalIsCommitted(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, func(config *Config) { config.ElectionTimeout = 4 * time.Second }) // the leader leads on for half of it
+	// The leader keeps leading for half of the timeout.
+	c := newCluster(t, func(config *Config) { config.ElectionTimeout = 4 * time.Second })
 	leader := c.leader()
 	c.apply(leader, "1")
 	rest := c.others(leader)
@@ -248,7 +255,8 @@ func TestNodeThatWasAloneHasANewAddress(t *testing.T) {
 
 func TestNobodyIsRemovedWithoutWhomThereIsNoMajority(t *testing.T) {
 	t.Parallel()
-	c := newClusterOf(t, three, nil, func(config *Config) { config.ElectionTimeout = 4 * time.Second }) // who leads shall go on
+	// The leader must keep leading.
+	c := newClusterOf(t, three, nil, func(config *Config) { config.ElectionTimeout = 4 * time.Second })
 	leader := c.leader()
 	c.apply(leader, "1")
 	dead, alive := c.others(leader)[0], c.others(leader)[1]
@@ -291,7 +299,9 @@ func TestFollowerDoesNotTakeAnothersCommitForItsOwn(t *testing.T) {
 	c.requireAll("1")
 	follower := c.members[c.others(leader)[0]].node
 	committed, term := follower.Status().Committed, follower.raft.CurrentTerm()
-	follower.learnCommit(t.Context(), readIndex{leader: leader, term: term, committed: committed + 10, committedTerm: 1})
+	follower.learnCommit(t.Context(), readIndex{
+		leader: leader, term: term, committed: committed + 10, committedTerm: 1,
+	})
 	follower.learnCommit(t.Context(), readIndex{leader: leader, term: term, committed: committed, committedTerm: 99})
 	c.readBarrier(follower.config.Self)
 	led := follower.raft.CurrentTerm() - term // a new leader begins with an entry of its own
@@ -300,7 +310,9 @@ func TestFollowerDoesNotTakeAnothersCommitForItsOwn(t *testing.T) {
 
 func TestSnapshotsHoldTheMembers(t *testing.T) {
 	t.Parallel()
-	c := newClusterOf(t, three, []string{"d:4"}, func(config *Config) { config.SnapshotEvery, config.SnapshotCheck = 16, 20*time.Millisecond })
+	c := newClusterOf(t, three, []string{"d:4"}, func(config *Config) {
+		config.SnapshotEvery, config.SnapshotCheck = 16, 20*time.Millisecond
+	})
 	c.leader()
 	laggard := other(c, "")
 	c.stop(laggard)
@@ -311,7 +323,10 @@ func TestSnapshotsHoldTheMembers(t *testing.T) {
 		c.apply(c.leader(), command)
 	}
 	store := c.members[c.leader()].node.store
-	require.Eventually(t, func() bool { first, err := store.Log.FirstIndex(); return err == nil && first > 20 }, patience, 5*time.Millisecond)
+	require.Eventually(t, func() bool {
+		first, err := store.Log.FirstIndex()
+		return err == nil && first > 20
+	}, patience, 5*time.Millisecond)
 	c.start(laggard)
 	c.requireAll(numbers(1, 60)...)
 	c.requireVoters(c.names...)
@@ -319,7 +334,8 @@ func TestSnapshotsHoldTheMembers(t *testing.T) {
 	for _, name := range c.names {
 		c.stop(name)
 	}
-	opened, err := storage.Open(c.members[laggard].folder, slog.New(slog.DiscardHandler), newRaftLogger(slog.New(slog.DiscardHandler)))
+	opened, err := storage.Open(c.members[laggard].folder, slog.New(slog.DiscardHandler),
+		newRaftLogger(slog.New(slog.DiscardHandler)))
 	require.NoError(t, err)
 	snapshots, err := opened.Snapshots.List()
 	require.NoError(t, err)

@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"bytes"
+	"io"
 	"log/slog"
 	"net"
 	"os"
@@ -35,7 +36,8 @@ func tryAlone(t *testing.T, folder string, change func(*Config)) (*Node, error) 
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
-	config := Config{Self: "127.0.0.1:8848", DataFolder: folder, Machine: &list{}, Listener: listener, Logger: slog.New(slog.DiscardHandler),
+	config := Config{Self: "127.0.0.1:8848", DataFolder: folder, Machine: &list{},
+		Listener: listener, Logger: slog.New(slog.DiscardHandler),
 		ElectionTimeout: 50 * time.Millisecond}
 	change(&config)
 	node, err := Open(config)
@@ -58,13 +60,19 @@ func TestOpenRefuses(t *testing.T) {
 		name, want string
 		change     func(*Config)
 	}{
-		{"not a member", "this node, 127.0.0.1:8848, is not among the members", func(c *Config) { c.Members = []string{"127.0.0.1:8858"} }},
+		{"not a member", "this node, 127.0.0.1:8848, is not among the members", func(c *Config) {
+			c.Members = []string{"127.0.0.1:8858"}
+		}},
 		{"listed twice", "one is listed twice", func(c *Config) { c.Members = []string{c.Self, c.Self} }},
 		{"no raft port", "want a port", func(c *Config) { c.Self = "127.0.0.1:500" }},
-		{"another cluster's folder", "belongs to a cluster of [127.0.0.1:8848], not of [127.0.0.1:8858 127.0.0.1:8868]; if these are the same nodes at new addresses, stop all of them and start each once with --reset-members", func(c *Config) {
+		{"another cluster's folder", "belongs to a cluster of [127.0.0.1:8848], " +
+			"not of [127.0.0.1:8858 127.0.0.1:8868]; if these are the same nodes at new addresses, " +
+			"stop all of them and start each once with --reset-members", func(c *Config) {
 			c.Self, c.Members = "127.0.0.1:8858", []string{"127.0.0.1:8858", "127.0.0.1:8868"}
 		}},
-		{"a file where the folder should be", "data folder", func(c *Config) { c.DataFolder = filepath.Join(used, "stable") }},
+		{"a file where the folder should be", "data folder", func(c *Config) {
+			c.DataFolder = filepath.Join(used, "stable")
+		}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			_, err := tryAlone(t, used, test.change)
@@ -87,7 +95,8 @@ func TestBeginsAgainWherePowerFailedWhileBeginning(t *testing.T) {
 		{"while beginning again", storeTerm(0)},
 		{"within the first entry", func(t *testing.T, folder string) {
 			storeTerm(1)(t, folder)
-			require.NoError(t, os.WriteFile(filepath.Join(folder, "log", "00000000000000000001"), []byte("\x50torn"), 0o666))
+			require.NoError(t,
+				os.WriteFile(filepath.Join(folder, "log", "00000000000000000001"), []byte("\x50torn"), 0o666))
 		}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -95,7 +104,9 @@ func TestBeginsAgainWherePowerFailedWhileBeginning(t *testing.T) {
 			test.left(t, folder)
 			for _, command := range []string{"1", "2"} {
 				node, machine, _ := openAlone(t, folder, nil)
-				require.Eventually(t, func() bool { return node.Status().State == "leader" }, patience, time.Millisecond)
+				require.Eventually(t, func() bool {
+					return node.Status().State == "leader"
+				}, patience, time.Millisecond)
 				_, err := node.Apply(t.Context(), []byte(command))
 				require.NoError(t, err)
 				require.Equal(t, command, machine.all()[len(machine.all())-1])
@@ -158,10 +169,39 @@ func TestLoneNodeLeadsAtOnce(t *testing.T) {
 		_, err := node.Apply(t.Context(), []byte("entry"))
 		require.NoError(t, err)
 		if start == 0 {
-			require.Eventually(t, func() bool { return node.raft.Stats()["last_snapshot_index"] != "0" }, patience, time.Millisecond)
+			require.Eventually(t, func() bool {
+				return node.raft.Stats()["last_snapshot_index"] != "0"
+			}, patience, time.Millisecond)
 		} else {
 			require.Equal(t, 1, machine.restored)
 		}
 		require.NoError(t, node.Close(t.Context()))
 	}
+}
+
+// watchedList records what the state was before the latest Restore.
+type watchedList struct {
+	list
+	replaced []string
+}
+
+func (l *watchedList) Restore(from io.Reader) error {
+	l.replaced = l.all()
+	return l.list.Restore(from)
+}
+
+func TestRaftStartsWithACleanMachineAfterRecovery(t *testing.T) {
+	t.Parallel()
+	folder := t.TempDir()
+	node, _, _ := openAlone(t, folder, nil)
+	require.Eventually(t, func() bool { return node.Status().State == "leader" }, patience, time.Millisecond)
+	_, err := node.Apply(t.Context(), []byte("1"))
+	require.NoError(t, err)
+	require.NoError(t, node.Close(t.Context()))
+
+	machine := &watchedList{}
+	node, _, _ = openAlone(t, folder, func(c *Config) { c.Machine, c.ResetMembers = machine, true })
+	require.NoError(t, node.Close(t.Context()))
+	require.NotContains(t, machine.replaced, "1", "what RecoverCluster applied was cleared")
+	require.Equal(t, []string{"1"}, machine.all())
 }

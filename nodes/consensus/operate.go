@@ -14,30 +14,32 @@ import (
 	"muster/nodes/rpc"
 )
 
-// Operations are the commands of Operate (Nacos: core/distributed/raft/utils/JRaftConstants and JRaftOps),
-// "restRaftCluster" spelt as there.
-var Operations = []string{"transferLeader", "restRaftCluster", "doSnapshot", "removePeer", "removePeers", "changePeers", "resetPeers"}
+// Operations lists the commands of Operate (Nacos: core/distributed/raft/utils/JRaftConstants and JRaftOps).
+// "restRaftCluster" is Nacos's spelling.
+var Operations = []string{
+	"transferLeader", "restRaftCluster", "doSnapshot", "removePeer", "removePeers", "changePeers", "resetPeers",
+}
 
-// OperateRequest is an operator's command on its way to the member that it concerns.
+// OperateRequest forwards an operator's command to the member that must run it.
 type OperateRequest struct {
 	Command string `json:"command"`
 	Value   string `json:"value"`
 }
 
-// OperateResponse says that it was carried out.
+// OperateResponse is the response to an OperateRequest.
 type OperateResponse struct{ rpc.Result }
 
-// Operate carries out one of Operations. Its value names members by the addresses of their Raft ports, one or several
-// with commas between them. Any member may be asked; the command goes to the one that it concerns, for most the leader.
+// Operate runs one of Operations. The value is a comma-separated list of Raft addresses. Any member accepts the command
+// and forwards it, usually to the leader.
 //
-// Members follow the list, so that commands which change them do nothing that the list does not say: removePeer takes
-// out who is not on it, and changePeers must name those who are. resetPeers, for a cluster without a majority, cannot
-// be done to a node that runs.
+// Commands cannot contradict the member list: removePeer removes only unlisted members, and changePeers must name
+// exactly the listed ones. resetPeers always fails; see Config.ResetMembers.
 func (n *Node) Operate(ctx context.Context, command, value string) error {
 	to := ""
 	switch command {
 	case "resetPeers":
-		return errors.New("a node that runs cannot forget raft's members: stop all nodes and start each once with --reset-members")
+		return errors.New("a node that runs cannot forget raft's members: " +
+			"stop all nodes and start each once with --reset-members")
 	case "doSnapshot":
 		members, err := n.members(value)
 		if err != nil {
@@ -59,7 +61,7 @@ func (n *Node) Operate(ctx context.Context, command, value string) error {
 	return n.config.Peers.Call(ctx, to, OperateRequest{command, value}, new(OperateResponse))
 }
 
-// operate carries a command out here.
+// operate runs a command on this member.
 func (n *Node) operate(ctx context.Context, command, value string) error {
 	ctx, cancel := context.WithTimeout(ctx, n.config.Timeout)
 	defer cancel()
@@ -88,7 +90,7 @@ func (n *Node) operate(ctx context.Context, command, value string) error {
 	return fmt.Errorf("command %q: want one of %v", command, Operations)
 }
 
-// members reads a command's value. A member's name is the address of its HTTP API.
+// members converts a comma-separated list of Raft addresses to member names.
 func (n *Node) members(value string) (members []string, err error) {
 	for _, peer := range strings.Split(value, ",") {
 		host, text, err := net.SplitHostPort(strings.TrimSpace(peer))
@@ -112,37 +114,40 @@ func (n *Node) transfer(ctx context.Context, to []string) error {
 	if to[0] == n.config.Self {
 		return nil
 	}
-	at := slices.IndexFunc(n.configured(), func(s raft.Server) bool { return string(s.ID) == to[0] && s.Suffrage == raft.Voter })
-	if at < 0 {
+	servers := n.configured()
+	at := slices.IndexFunc(servers, named(to[0]))
+	if at < 0 || servers[at].Suffrage != raft.Voter {
 		return fmt.Errorf("transferLeader to %s: it is none of %v, who have a vote", to[0], n.voters())
 	}
-	server := n.configured()[at]
-	return await(ctx, n.raft.LeadershipTransferToServer(server.ID, server.Address))
+	return await(ctx, n.raft.LeadershipTransferToServer(servers[at].ID, servers[at].Address))
 }
 
 // removeUnlisted removes a member, unless the list names it.
 func (n *Node) removeUnlisted(ctx context.Context, member string) error {
 	if slices.Contains(n.listed(), member) {
-		return fmt.Errorf("%s is in the list of members, which raft's members follow; want it taken off the list", member)
+		return fmt.Errorf("%s is in the list of members, which raft's members follow; want it taken off the list",
+			member)
 	}
-	if !slices.ContainsFunc(n.configured(), func(s raft.Server) bool { return string(s.ID) == member }) {
+	if !slices.ContainsFunc(n.configured(), named(member)) {
 		return nil
 	}
 	return n.remove(ctx, member)
 }
 
-// changeTo waits until raft's members are those of the list.
+// changeTo waits until the voters match the list.
 func (n *Node) changeTo(ctx context.Context, members []string) error {
 	want := n.listed()
 	slices.Sort(want)
 	slices.Sort(members)
 	if !slices.Equal(want, members) {
-		return fmt.Errorf("members %v are not those of the list %v, which raft's members follow; want the list changed", members, want)
+		return fmt.Errorf("members %v are not those of the list %v, which raft's members follow; want the list changed",
+			members, want)
 	}
 	n.wake()
 	for {
 		have := n.voters()
-		if len(have) == len(want) && !slices.ContainsFunc(have, func(id raft.ServerID) bool { return !slices.Contains(want, string(id)) }) {
+		unwanted := func(id raft.ServerID) bool { return !slices.Contains(want, string(id)) }
+		if len(have) == len(want) && !slices.ContainsFunc(have, unwanted) {
 			return nil
 		}
 		if !sleep(ctx, changeRetry) {

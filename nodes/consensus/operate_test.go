@@ -54,6 +54,8 @@ func TestOperatorsCommands(t *testing.T) {
 	c.stop(follower)
 	c.stop(c.others(follower)[0])
 	last := c.others(follower)[1]
-	require.Eventually(t, func() bool { return c.members[last].node.Status().Leader == "" }, patience, 5*time.Millisecond)
+	require.Eventually(t, func() bool {
+		return c.members[last].node.Status().Leader == ""
+	}, patience, 5*time.Millisecond)
 	require.ErrorIs(t, operate(last, "transferLeader", ports(last)), ErrNoLeader)
 }

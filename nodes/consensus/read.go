@@ -11,8 +11,8 @@ import (
 	"muster/nodes/defect"
 )
 
-// LeaseReads has a leader answer reads for leaseTime after it last proved that it led, without another proof, as
-// leaders do that trust their clocks; but longer than it takes the others to elect the next one.
+// LeaseReads lets a leader serve reads for leaseTime after it last verified its leadership. That is longer than the
+// others need to elect a new leader.
 const LeaseReads defect.Name = "consensus/leaseReads"
 
 const leaseTime = 10 * time.Second
@@ -26,32 +26,32 @@ func (n *Node) leased() bool {
 	return proved != nil && defect.On(LeaseReads) && time.Since(*proved) < leaseTime
 }
 
-// ReadBarrier returns once the local state machine holds everything that was committed anywhere before the call, so
-// that what is read from it then is linearizable. It fails where no leader can prove that it leads.
+// ReadBarrier waits until the local state machine holds everything committed before the call, so that the next read is
+// linearizable. It fails if no leader can verify its leadership.
 func (n *Node) ReadBarrier(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, n.config.Timeout)
 	defer cancel()
-	news, err := n.learnReadIndex(ctx)
+	read, err := n.learnReadIndex(ctx)
 	if err != nil {
 		return fmt.Errorf("linearizable read: %w", err)
 	}
 	if n.broken.beforeApply {
 		return nil
 	}
-	if err := n.catchUp(ctx, news); err != nil {
+	if err := n.catchUp(ctx, read); err != nil {
 		return fmt.Errorf("linearizable read: %w", err)
 	}
 	return nil
 }
 
-// catchUp waits until the state machine here has applied the command that a read must have seen. The entry may come in
-// only after the news that it is committed, so that raft is told again and again.
-func (n *Node) catchUp(ctx context.Context, news readIndex) error {
+// catchUp waits until the read index is applied locally. The entry may arrive after the news of its commit, so catchUp
+// repeats that news.
+func (n *Node) catchUp(ctx context.Context, read readIndex) error {
 	const first, longest = 5 * time.Millisecond, 100 * time.Millisecond
-	for pause := first; n.machine.index() < news.index; pause = min(2*pause, longest) {
-		n.learnCommit(ctx, news)
+	for pause := first; n.machine.index() < read.index; pause = min(2*pause, longest) {
+		n.learnCommit(ctx, read)
 		limited, cancel := context.WithTimeout(ctx, pause)
-		err := n.machine.wait(limited, news.index)
+		err := n.machine.wait(limited, read.index)
 		cancel()
 		if err != nil && ctx.Err() != nil {
 			return err
@@ -60,24 +60,24 @@ func (n *Node) catchUp(ctx context.Context, news readIndex) error {
 	return nil
 }
 
-// learnCommit tells raft here at once what the leader has committed; by itself it would learn with the next entry, or
-// after the commit interval. It is told in the leader's own words, a message without entries that names the newest
-// committed one, so that raft checks as ever that its log agrees up to there.
-func (n *Node) learnCommit(ctx context.Context, news readIndex) {
-	if news.leader == n.config.Self || news.committed == 0 {
+// learnCommit passes the leader's commit index to the local Raft, which would otherwise wait for the next entry or the
+// commit interval. It injects an empty AppendEntries, so Raft still checks that the logs match.
+func (n *Node) learnCommit(ctx context.Context, read readIndex) {
+	if read.leader == n.config.Self || read.committed == 0 {
 		return
 	}
-	at, err := n.config.RaftAddress(news.leader)
+	at, err := n.config.RaftAddress(read.leader)
 	if err != nil {
 		return
 	}
 	n.transport.Inject(ctx, &raft.AppendEntriesRequest{
-		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(news.leader), Addr: []byte(at)},
-		Term:      news.term, PrevLogEntry: news.committed, PrevLogTerm: news.committedTerm, LeaderCommitIndex: news.committed,
+		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(read.leader), Addr: []byte(at)},
+		Term:      read.term, PrevLogEntry: read.committed, PrevLogTerm: read.committedTerm,
+		LeaderCommitIndex: read.committed,
 	})
 }
 
-// learnReadIndex learns from the leader, or as the leader, how far a read must have caught up.
+// learnReadIndex obtains a read index from the leader, which may be this node.
 func (n *Node) learnReadIndex(ctx context.Context) (readIndex, error) {
 	if n.leased() {
 		return readIndex{}, nil
@@ -98,46 +98,45 @@ func (n *Node) learnReadIndex(ctx context.Context) (readIndex, error) {
 	return n.askReadIndexOf(ctx, leader)
 }
 
-// readIndex returns the index of the last command that was committed before the call. It proves, after having looked,
-// that this node led all the while: a majority followed a message of the same term that was sent later.
+// readIndex returns the index of the last command committed before the call. After reading the index it verifies
+// leadership: a majority must accept a later message of the same term.
 func (n *Node) readIndex(ctx context.Context) (readIndex, error) {
-	news := readIndex{leader: n.config.Self, term: n.raft.CurrentTerm()}
-	if err := n.commitInTerm(ctx, news.term); err != nil {
-		return news, err
+	read := readIndex{leader: n.config.Self, term: n.raft.CurrentTerm()}
+	if err := n.commitInTerm(ctx, read.term); err != nil {
+		return read, err
 	}
-	news.committed = n.raft.CommitIndex()
+	read.committed = n.raft.CommitIndex()
 	var err error
-	if news.index, err = n.lastCommand(news.committed); err != nil {
-		return news, err
+	if read.index, err = n.lastCommand(read.committed); err != nil {
+		return read, err
 	}
 	var newest raft.Log
-	if n.store.Log.GetLog(news.committed, &newest) != nil {
-		news.committed = 0 // it is in a snapshot already; followers learn of it in their own time
+	if n.store.Log.GetLog(read.committed, &newest) != nil {
+		read.committed = 0 // compacted into a snapshot; followers learn of the commit the usual way
 	}
-	news.committedTerm = newest.Term
+	read.committedTerm = newest.Term
 	if n.broken.withoutQuorum {
-		return news, nil
+		return read, nil
 	}
 	moment := n.transport.now()
 	for {
 		if err := await(ctx, n.raft.VerifyLeader()); err != nil {
-			return news, fmt.Errorf("verify leadership: %w", err)
+			return read, fmt.Errorf("verify leadership: %w", err)
 		}
-		if n.raft.CurrentTerm() != news.term {
-			return news, fmt.Errorf("the term moved on from %d", news.term)
+		if n.raft.CurrentTerm() != read.term {
+			return read, fmt.Errorf("the term moved on from %d", read.term)
 		}
-		if n.followedByMajority(news.term, moment) {
+		if n.followedByMajority(read.term, moment) {
 			if n.broken.wallClockLease || defect.On(LeaseReads) {
 				now := time.Now()
 				n.proved.Store(&now)
 			}
-			return news, nil
+			return read, nil
 		}
 	}
 }
 
-// followedByMajority tells whether a majority of the voters, this node among them, followed a message that was sent
-// after the moment.
+// followedByMajority reports whether a majority of voters, counting this node, accepted a message sent after moment.
 func (n *Node) followedByMajority(term, moment uint64) bool {
 	voters, following := n.voters(), 0
 	for _, voter := range voters {
@@ -148,9 +147,9 @@ func (n *Node) followedByMajority(term, moment uint64) bool {
 	return following > len(voters)/2
 }
 
-// commitInTerm makes sure that an entry of the leader's own term is committed: only then does its commit index cover
-// what earlier leaders acknowledged (Ongaro's thesis, section 6.4). Raft appends one when it becomes leader; that may
-// still be on its way.
+// commitInTerm waits until an entry of the leader's own term is committed. Only then does its commit index cover what
+// earlier leaders acknowledged (Ongaro's thesis, section 6.4). A new leader appends such an entry, but it may still be
+// in flight.
 func (n *Node) commitInTerm(ctx context.Context, term uint64) error {
 	var newest raft.Log
 	if err := n.store.Log.GetLog(n.raft.CommitIndex(), &newest); err == nil && newest.Term == term {
@@ -165,8 +164,8 @@ func (n *Node) commitInTerm(ctx context.Context, term uint64) error {
 	return nil
 }
 
-// lastCommand returns the index of the last command up to an index; entries of raft's own are not counted by the state
-// machine.
+// lastCommand returns the index of the last command at or before index. It skips Raft's own entries, which the state
+// machine never sees.
 func (n *Node) lastCommand(index uint64) (uint64, error) {
 	for ; index > 0; index-- {
 		var entry raft.Log

@@ -11,23 +11,22 @@ import (
 	"muster/nodes/defect"
 )
 
-// ForwardToFormerLeader has a follower forward commands to the leader that it knew when it last looked, which it does
-// every 5 to 10 s, and go on with that as long as it knows no other: so Nacos's route table, which JRaft's elections do
-// not touch (JRaftServer: RouteTable.refreshLeader, every election time-out and up to 5 s more). What is forwarded into
-// a cut is answered with an error; with KeepBrokenConnections besides, it arrives and is carried out when the cut has
-// healed and TCP sends it again. The node has to be started with it.
+// ForwardToFormerLeader makes a follower forward commands to a cached leader. The cache is refreshed every 5 to 10 s,
+// and only if a leader is known, like Nacos's route table (JRaftServer: RouteTable.refreshLeader). A command forwarded
+// into a partition fails. With KeepBrokenConnections, TCP still delivers it after the partition heals. It must be on at
+// startup.
 const ForwardToFormerLeader defect.Name = "consensus/forwardToFormerLeader"
 
-// How often a route is looked up, and how much more seldom a node may do it.
+// The refresh interval of a route, and the most that a node adds to it.
 const (
 	routeEvery  = 5 * time.Second
 	routeJitter = 5 * time.Second
 )
 
-// route is where commands are forwarded to.
+// route is the cached leader of ForwardToFormerLeader.
 type route struct{ former atomic.Pointer[raft.ServerID] }
 
-// follow looks for the leader, again and again, until the context ends.
+// follow refreshes the route until ctx ends.
 func (r *route) follow(ctx context.Context, known func() raft.ServerID) {
 	every := routeEvery + rand.N(routeJitter)
 	for {
@@ -40,7 +39,7 @@ func (r *route) follow(ctx context.Context, known func() raft.ServerID) {
 	}
 }
 
-// leader is whom a member that believes in a leader, or in none, forwards to.
+// leader returns the member to forward to, given the leader that Raft knows.
 func (r *route) leader(believed raft.ServerID) raft.ServerID {
 	if former := r.former.Load(); former != nil && defect.On(ForwardToFormerLeader) {
 		return *former

@@ -18,47 +18,47 @@ import (
 	"muster/nodes/defect"
 )
 
-// transport carries raft's messages (package wire), those that the gate lets through. It also notes which peers
-// followed a leader's message that was sent after a given moment: raft's VerifyLeader counts answers to messages sent
-// before it was asked, such as one that waited in a socket while this process was stopped, and so can vouch for a
-// leader that has long been replaced.
+// transport adds the gate to a wire.Transport and records the latest message that each peer accepted. Reads need that
+// record. Raft's VerifyLeader also counts responses to earlier messages, such as one that sat in a socket while this
+// process was paused, and so can confirm a deposed leader.
 type transport struct {
 	*wire.Transport
 	config wire.Config
 	stream *stream
 	gate   *gate
 	logger hclog.Logger
-	// events is told of snapshots that were sent.
+	// events logs sent snapshots.
 	events *slog.Logger
-	// calls lasts until hangUp, which ends all connections that this node has made, and has it make no more.
+	// calls is the context of outgoing connections. hangUp closes them all and prevents new ones.
 	calls  context.Context
 	hangUp context.CancelFunc
 
 	mu sync.Mutex
 	// sent counts messages; it serves as a clock.
 	sent uint64
-	// followed holds, by peer, the newest message that it answered as a follower.
+	// followed holds the latest message that each peer accepted.
 	followed map[raft.ServerID]message
-	// failures counts, by peer, the messages in a row that it has not answered.
+	// failures counts each peer's consecutive failed messages.
 	failures map[raft.ServerID]int
 
-	// leading tells whether this node leads a peer in a term; nil before raft runs.
+	// leading reports whether this node leads a peer in a term; nil before raft runs.
 	leading atomic.Pointer[func(raft.ServerID, uint64) bool]
-	// answers answers what members ask each other; nil before raft runs.
+	// answers handles other members' questions. It is nil before Raft runs.
 	answers atomic.Pointer[func([]byte) []byte]
 }
 
 const (
-	// failuresLeftToRaft: raft waits 10 ms after the second failure, and twice as long after each further one, 320 ms
-	// after these.
+	// failuresLeftToRaft is how many failures are left to Raft's backoff, which doubles from 10 ms to 320 ms by then.
 	failuresLeftToRaft = 7
-	// reachEvery is how often it is tried after that to reach a peer.
+	// reachEvery is the retry interval after that.
 	reachEvery = 500 * time.Millisecond
 )
 
 type message struct{ term, sent uint64 }
 
-func newTransport(listener net.Listener, advertised string, gate *gate, timeout time.Duration, logger hclog.Logger) *transport {
+func newTransport(
+	listener net.Listener, advertised string, gate *gate, timeout time.Duration, logger hclog.Logger,
+) *transport {
 	calls, hangUp := context.WithCancel(context.Background())
 	t := &transport{
 		stream:   &stream{listener, address(advertised), gate, caller{calls, gate.identity}.dial, logger},
@@ -72,8 +72,7 @@ func newTransport(listener net.Listener, advertised string, gate *gate, timeout 
 	t.config = wire.Config{
 		Stream: t.stream,
 		Idle:   idleConnections,
-		// Members are found by their names: what a configuration says of addresses was one node's view when it was
-		// made.
+		// Addresses are derived from names. Those in a configuration are one node's view from the past.
 		Addresses: gate,
 		Timeout:   timeout,
 		Admit:     t.admit,
@@ -87,7 +86,7 @@ func newTransport(listener net.Listener, advertised string, gate *gate, timeout 
 	return t
 }
 
-// admit says why the gate does not let a request through.
+// admit passes a request through the gate and counts a refusal.
 func (t *transport) admit(request any) error {
 	overrateCandidate(request)
 	err := t.gate.check(request)
@@ -97,12 +96,12 @@ func (t *transport) admit(request any) error {
 	return err
 }
 
-// answer answers a question of another member.
+// answer handles another member's question.
 func (t *transport) answer(question []byte) []byte {
 	if answers := t.answers.Load(); answers != nil {
 		return (*answers)(question)
 	}
-	return append([]byte{certainlyNot}, errNotYet.Error()...)
+	return append([]byte{notCommitted}, errNotYet.Error()...)
 }
 
 // Close stops listening and sending. It may be called again.
@@ -111,17 +110,20 @@ func (t *transport) Close() error {
 	return t.Transport.Close()
 }
 
-// AppendEntries sends entries, or none as a heartbeat. Entries for a peer that stays out of reach are sent again and
-// again, as long as this node leads: raft itself would try more and more seldom, every 10 s in the end, and leave who
-// is back without what it missed for as long.
-func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) error {
+// AppendEntries sends entries or a heartbeat. While this node leads, it retries entries for an unreachable peer itself.
+// Raft's backoff grows to 10 s and would leave a returning peer behind for that long.
+func (t *transport) AppendEntries(
+	id raft.ServerID, target raft.ServerAddress,
+	request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse,
+) error {
 	for {
 		err := t.appendOnce(id, target, request, response)
 		if err != nil && len(request.Entries) > 0 && defect.On(AckLostAppend) {
 			response.Term, response.Success = request.Term, true
 			return nil
 		}
-		if err == nil || isHeartbeat(request) || !t.failsOften(id) || !t.leads(id, request.Term) || !sleep(t.calls, reachEvery) {
+		if err == nil || isHeartbeat(request) || !t.failsOften(id) ||
+			!t.leads(id, request.Term) || !sleep(t.calls, reachEvery) {
 			return err
 		}
 	}
@@ -139,13 +141,12 @@ func (t *transport) InstallSnapshot(
 	return err
 }
 
-// isHeartbeat tells a message without content, which raft itself sends again, more often.
+// isHeartbeat reports whether the request is a heartbeat, which Raft retries often enough.
 func isHeartbeat(request *raft.AppendEntriesRequest) bool {
 	return len(request.Entries) == 0 && request.PrevLogEntry == 0 && request.LeaderCommitIndex == 0
 }
 
-// failsOften counts a message that was not answered, and tells whether there have been so many that raft would wait
-// longer than it should.
+// failsOften counts a failure and reports whether Raft's backoff would now be too long.
 func (t *transport) failsOften(id raft.ServerID) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -153,13 +154,16 @@ func (t *transport) failsOften(id raft.ServerID) bool {
 	return t.failures[id] > failuresLeftToRaft
 }
 
-// leads tells whether this node leads in a term, and the peer is one of its followers.
+// leads reports whether this node leads in a term, and the peer is one of its followers.
 func (t *transport) leads(id raft.ServerID, term uint64) bool {
 	leads := t.leading.Load()
 	return leads != nil && (*leads)(id, term)
 }
 
-func (t *transport) appendOnce(id raft.ServerID, target raft.ServerAddress, request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) error {
+func (t *transport) appendOnce(
+	id raft.ServerID, target raft.ServerAddress,
+	request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse,
+) error {
 	t.mu.Lock()
 	t.sent++
 	sent := t.sent
@@ -176,14 +180,14 @@ func (t *transport) appendOnce(id raft.ServerID, target raft.ServerAddress, requ
 	return nil
 }
 
-// now is a moment; messages sent later have a greater count.
+// now returns the logical time. Messages sent later have a greater count.
 func (t *transport) now() uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.sent
 }
 
-// hasFollowed tells whether a peer answered a message of the term that was sent after the moment.
+// hasFollowed reports whether a peer answered a message of the term that was sent after the moment.
 func (t *transport) hasFollowed(id raft.ServerID, term, moment uint64) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -191,7 +195,7 @@ func (t *transport) hasFollowed(id raft.ServerID, term, moment uint64) bool {
 	return answered.term == term && answered.sent > moment
 }
 
-// stream dials and listens; raft tells peers the advertised address.
+// stream implements raft.StreamLayer.
 type stream struct {
 	net.Listener
 	advertised address
@@ -209,8 +213,8 @@ func (s stream) Accept() (net.Conn, error) {
 		}
 		reason := "its host is no member's"
 		if s.gate.mayBeMember(connection.RemoteAddr()) {
-			if wary := s.wary(connection); wary != nil {
-				return wary, nil
+			if guard := s.guard(connection); guard != nil {
+				return guard, nil
 			}
 			reason = "too many others have yet to prove that they are members"
 		}
@@ -219,7 +223,7 @@ func (s stream) Accept() (net.Conn, error) {
 	}
 }
 
-// Addr is the advertised address.
+// Addr returns the advertised address.
 func (s stream) Addr() net.Addr { return s.advertised }
 
 // Dial connects to a peer.
@@ -233,7 +237,7 @@ type dialer func(to string, timeout time.Duration) (net.Conn, error)
 // caller makes connections that end with a context.
 type caller struct {
 	ctx context.Context
-	// identity is proved to whom it calls, and they to it; "": nothing is.
+	// identity is the secret of the handshake. If it is empty, there is no handshake.
 	identity string
 }
 
@@ -246,13 +250,14 @@ func (c caller) dial(to string, timeout time.Duration) (net.Conn, error) {
 		return nil, err
 	}
 	if tcp, ok := connection.(*net.TCPConn); ok {
-		_ = tcp.SetLinger(0) // what was given up must not arrive once a cut has healed; where the system lacks the option, it may
+		// Abandoned data must not arrive after a partition heals. Not every system has this option.
+		_ = tcp.SetLinger(0)
 	}
 	made := call{connection, context.AfterFunc(c.ctx, func() { connection.Close() })}
 	if c.identity == "" {
 		return made, nil
 	}
-	if err := introduce(made, c.identity, timeout); err != nil {
+	if err := clientHandshake(made, c.identity, timeout); err != nil {
 		return nil, errors.Join(fmt.Errorf("introduce this member to %s: %w", to, err), made.Close())
 	}
 	return made, nil
@@ -261,11 +266,11 @@ func (c caller) dial(to string, timeout time.Duration) (net.Conn, error) {
 // call is a connection that a caller made.
 type call struct {
 	net.Conn
-	// forget has the context's end leave the connection alone.
+	// forget detaches the connection from the context.
 	forget func() bool
 }
 
-// Close ends it before the context does.
+// Close detaches the connection from the context and closes it.
 func (c call) Close() error {
 	c.forget()
 	return c.Conn.Close()
@@ -274,8 +279,8 @@ func (c call) Close() error {
 // address is "ip:port" of a TCP listener.
 type address string
 
-// Network is "tcp".
+// Network returns "tcp".
 func (a address) Network() string { return "tcp" }
 
-// String is the address.
+// String returns the address.
 func (a address) String() string { return string(a) }

@@ -8,7 +8,7 @@ import (
 	"github.com/pingcap/failpoint"
 )
 
-// prefix stands before every name in GO_FAILPOINTS.
+// prefix precedes every name in GO_FAILPOINTS.
 const prefix = "muster/nodes/"
 
 // Name is a defect, as "package/what". The package that has it defines it.

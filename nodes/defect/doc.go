@@ -1,11 +1,10 @@
-// Package defect holds the failpoints by which a node, or a client, is broken on purpose, so that it can be shown that
-// the checkers notice. They are always compiled in and off unless the environment variable GO_FAILPOINTS turns them on
-// (github.com/pingcap/failpoint), for example
+// Package defect switches on deliberate bugs in nodes and clients, to show that the checkers catch them. Defects are
+// always compiled in and off by default. They are failpoints (github.com/pingcap/failpoint), enabled by the
+// environment:
 //
 //	GO_FAILPOINTS='muster/nodes/liveness/neverExpire=return(true)' registry …
 //
-// or a File that the node reads again when it is told to.
+// A [File] can switch them while the node runs.
 //
-// Its place in the house: any package below nodes/ may ask it, and it asks nobody. It must not know what a defect does:
-// the package that has it says where it strikes.
+// Each package defines its own defects. This package must not know what they do.
 package defect

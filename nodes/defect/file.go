@@ -13,24 +13,24 @@ import (
 	"github.com/pingcap/failpoint"
 )
 
-// File is a list of failpoints that is read anew while the node runs. Each of its lines is a name and a term of
-// pingcap/failpoint, such as
+// File is a list of failpoints that can be reloaded while the node runs. Each line holds a name and a pingcap/failpoint
+// term:
 //
 //	liveness/neverExpire=return(true)
 //
-// Empty lines, and those that begin with #, say nothing. Use it from one goroutine.
+// Blank lines and lines that start with # are ignored. A File is not safe for concurrent use.
 type File struct {
-	// Path of the file. One that is not there names no failpoint.
+	// Path names the file. A missing file is an empty list.
 	Path string
-	// on are the failpoints that it has turned on.
+	// on holds the terms of the enabled failpoints, by name.
 	on map[string]string
 }
 
-// nameForm is what a failpoint is called in the file: the package below nodes/ that has it, and what it does.
+// nameForm matches "package/defect".
 var nameForm = regexp.MustCompile(`^[a-z][a-z0-9]*/[A-Za-z][A-Za-z0-9]*$`)
 
-// Load reads the file and turns failpoints on and off so that just those are on that it names, besides those of the
-// environment. It returns what it turned on and off, in order. A file in which anything is wrong changes nothing.
+// Load reads the file, enables the failpoints in it, and disables those no longer in it. It returns both sets of
+// changes, sorted. An invalid file changes nothing.
 func (f *File) Load() (on, off []string, err error) {
 	text, err := os.ReadFile(f.Path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -67,7 +67,7 @@ func (f *File) Load() (on, off []string, err error) {
 	return on, off, nil
 }
 
-// parse reads the lines of a file, and tries their terms.
+// parse parses and validates a file.
 func parse(text string) (map[string]string, error) {
 	wanted := map[string]string{}
 	lines := bufio.NewScanner(strings.NewReader(text))
@@ -78,7 +78,8 @@ func parse(text string) (map[string]string, error) {
 		}
 		name, term, _ := strings.Cut(line, "=")
 		if !nameForm.MatchString(name) || term == "" {
-			return nil, fmt.Errorf("line %d is %q: want name=term, for example liveness/neverExpire=return(true)", number, line)
+			return nil, fmt.Errorf("line %d is %q: want name=term, for example liveness/neverExpire=return(true)",
+				number, line)
 		}
 		if _, twice := wanted[name]; twice {
 			return nil, fmt.Errorf("line %d: %s stands there twice", number, name)
@@ -91,7 +92,7 @@ func parse(text string) (map[string]string, error) {
 	return wanted, lines.Err()
 }
 
-// try enables a term where nobody sees it. The library panics on some that do not end, such as "(0".
+// try validates a term on a private set of failpoints. The library panics on some malformed terms, such as "(0".
 func try(name, term string) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {

@@ -6,29 +6,29 @@ import (
 	"time"
 )
 
-// claimGrace is how much older than all verifications a copy must be to be dropped: messages take time.
+// claimGrace is how much older than all verifications a copy must be to be dropped. It allows for message delay.
 const claimGrace = 2 * time.Second
 
-// claims finds copies of connections that no node has any more. A node that restarts or leaves cannot say that its
-// connections have ended, and their ids do not say whose they were. But each peer names all of its own in every
-// verification, so a connection that none has named is gone. While a peer is silent, nothing is concluded.
+// claims finds copies of connections that no node has any more. A node that restarts or leaves cannot report its closed
+// connections, and a connection id does not name its node. But every verification lists all of the sender's
+// connections, so one that no peer lists is gone. Nothing is concluded while a peer is silent.
 type claims struct {
 	mu sync.Mutex
-	// open holds each peer's verification that is under way, and whole its last complete one.
+	// open holds each peer's verification in progress, and whole its last complete one.
 	open, whole map[string]verification
 }
 
-// verification is what is noted of one, which may take several messages.
+// verification is the state of one verification, which may span several messages.
 type verification struct {
 	began time.Time
-	// until is the id up to which it has come.
+	// until is the last id covered so far.
 	until string
-	// differing were named with another revision. They live, though their copies were not renewed.
+	// differing holds the clients listed with another revision. They are alive, though their copies were not renewed.
 	differing []string
 }
 
-// note takes in a message of a verification. If that completes it, and all peers have completed one, it returns when
-// the oldest of these began, and what differed in them.
+// note records one message of a verification. complete is true if it was the last one and every peer has completed a
+// verification. since is then the start of the oldest, and spared holds the clients that differed.
 func (c *claims) note(
 	request *DistroDataRequest, sent time.Time, differing, peers []string,
 ) (since time.Time, spared map[string]bool, complete bool) {

@@ -114,7 +114,9 @@ func (w wire) Reset(string) {}
 func (w wire) Hurry(string) {}
 
 func newCluster(t *testing.T, start ...string) *cluster {
-	c := &cluster{t: t, nodes: map[string]*node{}, lost: map[string]bool{}, last: map[string]int{}, messages: map[Operation]int{}}
+	c := &cluster{
+		t: t, nodes: map[string]*node{}, lost: map[string]bool{}, last: map[string]int{}, messages: map[Operation]int{},
+	}
 	for _, name := range start {
 		c.start(name)
 	}
@@ -130,10 +132,14 @@ func (c *cluster) start(name string) *node {
 	n := &node{name: name, log: &bytes.Buffer{}, server: rpc.NewServer(slog.New(slog.DiscardHandler))}
 	logger := slog.New(slog.NewJSONHandler(n.log, nil))
 	var err error
-	n.membership, err = membership.New(membership.Config{Self: name, Members: names, Peers: wire{c, name}, Logger: logger})
+	n.membership, err = membership.New(membership.Config{
+		Self: name, Members: names, Peers: wire{c, name}, Logger: logger,
+	})
 	require.NoError(c.t, err)
 	n.registry = registry.New(registry.Options{Profile: c.profile, Self: name, Owner: n.membership.Owner})
-	config := Config{Registry: n.registry, Membership: n.membership, Peers: wire{c, name}, Logger: logger, SyncDelay: c.syncDelay}
+	config := Config{
+		Registry: n.registry, Membership: n.membership, Peers: wire{c, name}, Logger: logger, SyncDelay: c.syncDelay,
+	}
 	config.Lists = c.profile == registry.Nacos1
 	n.distro = New(config)
 	n.membership.Handle(n.server)
@@ -183,7 +189,9 @@ func (c *cluster) delivered(operation Operation) int {
 }
 
 // sent are the messages of an operation over a link since a time, and when each was sent, counted from then.
-func (c *cluster) sent(link string, operation Operation, since time.Time) (requests []DistroDataRequest, after []time.Duration) {
+func (c *cluster) sent(
+	link string, operation Operation, since time.Time,
+) (requests []DistroDataRequest, after []time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, call := range c.calls {
@@ -224,7 +232,9 @@ func owned(by string, n int) registry.Published {
 	for port := 1000; ; port++ {
 		if membership.OwnerAmong(registry.Tag("10.0.0.9", port), names) == by {
 			if n--; n == 0 {
-				return registry.Published{IP: "10.0.0.9", Port: port, Cluster: "DEFAULT", Healthy: true, Weight: 1, Enabled: true}
+				return registry.Published{
+					IP: "10.0.0.9", Port: port, Cluster: "DEFAULT", Healthy: true, Weight: 1, Enabled: true,
+				}
 			}
 		}
 	}
@@ -232,7 +242,8 @@ func owned(by string, n int) registry.Published {
 
 // has reports whether a node knows the instance, whatever the delay of its views.
 func (n *node) has(instance registry.Published) bool {
-	_, known := n.registry.Published(orders, n.registry.InstanceClient(orders, instance.IP, instance.Port, instance.Cluster, true))
+	_, known := n.registry.Published(orders,
+		n.registry.InstanceClient(orders, instance.IP, instance.Port, instance.Cluster, true))
 	return known
 }
 

@@ -14,95 +14,92 @@ import (
 	"muster/nodes/rpc"
 )
 
-// Defects that a node can be run with.
+// Defects of replication.
 const (
-	// SkipSync: the first of the node's peers (by address) is never told anything.
+	// SkipSync sends nothing to the peer with the lowest address.
 	SkipSync defect.Name = "distro/skipSync"
-	// SnapshotOverNative: what a peer knew at the start wins over what clients told this node since (nacos issue
-	// 15857).
+	// SnapshotOverNative lets the startup snapshot overwrite newer local registrations (alibaba/nacos#15857).
 	SnapshotOverNative defect.Name = "distro/snapshotOverNative"
-	// ChangeFromAnyone: a peer's state of a client wins even if this node heard from the client later.
+	// ChangeFromAnyone accepts a peer's state of a client even if this node heard from the client later.
 	ChangeFromAnyone defect.Name = "distro/changeFromAnyone"
-	// OneQueue: peers are told one after another, and also those that are not UP, so that a dead one holds up all
-	// others (Nacos before 2.1.1).
+	// OneQueue syncs to one peer at a time, UP or not, so that a dead peer delays all others (Nacos before 2.1.1).
 	OneQueue defect.Name = "distro/oneQueue"
-	// DeleteFromAnyone: a peer's removal of a client wins even if this node heard from the client later.
+	// DeleteFromAnyone accepts a peer's removal of a client even if this node heard from the client later.
 	DeleteFromAnyone defect.Name = "distro/deleteFromAnyone"
 )
 
 const (
-	// batch is how many clients go into one message at most.
+	// batch is the maximum number of clients in a message.
 	batch = 1000
-	// mentions is how many are verified by one message at most.
+	// mentions is the maximum number of clients that one message verifies.
 	mentions = 5_000
-	// dropGrace is how long a copy stays that its responsible node does not mention: while members disagree about who
-	// is responsible, nobody may mention it.
+	// dropGrace is how long a copy survives without a mention by its responsible node. While members disagree about
+	// responsibility, it may get no mention at all.
 	dropGrace = 15 * time.Second
 )
 
-// What Nacos 1.x does otherwise (naming/misc/GlobalConfig).
+// Timings of Nacos 1.x (naming/misc/GlobalConfig).
 const (
-	// listBatchDelay is how long it gathers what is to be told to a peer (getTaskDispatchPeriod, halved).
+	// listBatchDelay is how long syncs to a peer are batched (getTaskDispatchPeriod, halved).
 	listBatchDelay = time.Second
-	// listRetryDelay is when it tries again (getSyncRetryDelay).
+	// listRetryDelay is the pause before a retry (getSyncRetryDelay).
 	listRetryDelay = 5 * time.Second
 )
 
-// Caller sends a request to a peer: an *rpc.Pool.
+// Caller sends a request to a peer. *rpc.Pool implements it.
 type Caller interface {
 	Call(ctx context.Context, to string, request any, response rpc.Response) error
 }
 
-// Config of a Distro. Zero times mean Nacos's.
+// Config configures a Distro. Zero durations select Nacos's defaults.
 type Config struct {
 	Registry   *registry.Registry
 	Membership *membership.Membership
 	Peers      Caller
 	Logger     *slog.Logger
 
-	// Lists: compare the lists of services with peers', by checksums, and not clients by revisions, and have a first
-	// change that is due wait a second for others to be told with it (Nacos 1.x).
+	// Lists selects the behaviour of Nacos 1.x: verify services by checksum instead of clients by revision, and batch
+	// syncs for a further second.
 	Lists bool
 
-	// SyncDelay is how long after a first change a client is told: 1 s.
+	// SyncDelay is the delay from a client's first change to its sync. The default is 1 s.
 	SyncDelay time.Duration
-	// SyncTimeout of one message: 3 s.
+	// SyncTimeout limits one request. The default is 3 s.
 	SyncTimeout time.Duration
-	// RetryDelay after a message that failed: 3 s, 5 s with Lists.
+	// RetryDelay is the pause after a failed sync. The default is 3 s, or 5 s with Lists.
 	RetryDelay time.Duration
-	// VerifyEvery is the time between two verifications: 5 s.
+	// VerifyEvery is the interval between verifications. The default is 5 s.
 	VerifyEvery time.Duration
-	// LoadRetry is the longest time between two attempts to load a snapshot: 30 s. The first come sooner, for the peers
-	// may be starting too.
+	// LoadRetry is the longest pause between attempts to load a snapshot. The default is 30 s. Early attempts come
+	// sooner, because the peers may be starting too.
 	LoadRetry time.Duration
 }
 
-// Distro is one node's part in it. Make it with New, register its handler with Handle, start it with Run.
+// Distro runs the protocol for one node. Call New, then Handle, then Run.
 type Distro struct {
 	config Config
 	loaded chan struct{}
 	delays delays
 
 	mu sync.Mutex
-	// peers are the targets, sorted by address; they come and go with the members.
+	// peers holds a target for each other member, sorted by address.
 	peers []*target
-	// start sets a target going; nil before Run.
+	// start starts a target's goroutine. It is nil outside Run.
 	start func(*target)
-	// tried says that each peer was asked once for what it knows; telling are those that have begun to say it. See
+	// tried is true once every peer was asked for a snapshot. sending holds the peers in the middle of one. See
 	// Loading.
 	tried   bool
-	telling map[string]bool
-	// paged are the clients that peers are told of, page by page.
+	sending map[string]bool
+	// paged holds the client ids of the snapshot that each peer is fetching.
 	paged map[string][]string
 
-	// parts are of clients that peers tell in parts.
 	parts  assembly
 	claims claims
-	// queue has a token while a peer is told, for OneQueue.
+	// queue is the semaphore of OneQueue.
 	queue chan struct{}
 }
 
-// New makes a Distro that listens to the registry's changes.
+// New returns a Distro that listens to the registry's changes.
 func New(config Config) *Distro {
 	config.SyncDelay = cmp.Or(config.SyncDelay, time.Second)
 	config.SyncTimeout = cmp.Or(config.SyncTimeout, 3*time.Second)
@@ -112,8 +109,10 @@ func New(config Config) *Distro {
 	config.RetryDelay = cmp.Or(config.RetryDelay, 3*time.Second)
 	config.VerifyEvery = cmp.Or(config.VerifyEvery, 5*time.Second)
 	config.LoadRetry = cmp.Or(config.LoadRetry, 30*time.Second)
-	d := &Distro{config: config, loaded: make(chan struct{}), delays: delays{began: time.Now(), senders: map[string]sender{}},
-		telling: map[string]bool{}, paged: map[string][]string{}, queue: make(chan struct{}, 1)}
+	d := &Distro{
+		config: config, loaded: make(chan struct{}), delays: delays{began: time.Now(), senders: map[string]sender{}},
+		sending: map[string]bool{}, paged: map[string][]string{}, queue: make(chan struct{}, 1),
+	}
 	d.retarget()
 	config.Membership.OnChange(func([]string) { d.retarget() })
 	config.Registry.OnClientChange(func(clientID string, _ bool) {
@@ -125,12 +124,12 @@ func New(config Config) *Distro {
 	return d
 }
 
-// retarget makes targets of new members, which learn of everything that this node is responsible for by the next
-// verification, and ends those of members that went.
+// retarget starts targets for new members and stops those of former members. A new member catches up at the next
+// verification.
 func (d *Distro) retarget() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	peers := d.config.Membership.Peers() // under the lock, so that of two changes at once the later counts
+	peers := d.config.Membership.Peers() // under the lock, so that the later of two concurrent changes wins
 	var targets []*target
 	for _, peer := range peers {
 		at := slices.IndexFunc(d.peers, func(t *target) bool { return t.peer == peer })
@@ -148,7 +147,7 @@ func (d *Distro) retarget() {
 		if !slices.Contains(peers, t.peer) {
 			close(t.gone)
 			delete(d.paged, t.peer)
-			delete(d.telling, t.peer)
+			delete(d.sending, t.peer)
 			d.parts.forget(t.peer)
 			d.delays.forget(t.peer)
 		}
@@ -156,14 +155,14 @@ func (d *Distro) retarget() {
 	d.peers = targets
 }
 
-// targets are the peers of this moment.
+// targets returns the current targets.
 func (d *Distro) targets() []*target {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return slices.Clone(d.peers)
 }
 
-// Run loads what the peers know and tells them of changes until the context ends.
+// Run loads a snapshot from the peers and syncs changes to them until ctx ends.
 func (d *Distro) Run(ctx context.Context) {
 	var wait sync.WaitGroup
 	d.mu.Lock()
@@ -180,7 +179,7 @@ func (d *Distro) Run(ctx context.Context) {
 	wait.Wait()
 }
 
-// Loaded is closed when this node has learned what its peers knew.
+// Loaded returns a channel that is closed once the startup snapshot is loaded.
 func (d *Distro) Loaded() <-chan struct{} { return d.loaded }
 
 func (d *Distro) hasLoaded() bool {
@@ -192,14 +191,16 @@ func (d *Distro) hasLoaded() bool {
 	}
 }
 
-// skipped reports whether a peer is to be told nothing, for SkipSync.
+// skipped reports whether SkipSync applies to a peer.
 func (d *Distro) skipped(peer string) bool {
 	targets := d.targets()
 	return len(targets) > 0 && peer == targets[0].peer && defect.On(SkipSync)
 }
 
-// call sends a request to a peer within SyncTimeout. The time given is when what it says was true.
-func (d *Distro) call(ctx context.Context, peer string, sent time.Time, request DistroDataRequest) (DistroDataResponse, error) {
+// call sends a request to a peer within SyncTimeout. sent is when the request's content was read.
+func (d *Distro) call(
+	ctx context.Context, peer string, sent time.Time, request DistroDataRequest,
+) (DistroDataResponse, error) {
 	limited, cancel := context.WithTimeout(ctx, d.config.SyncTimeout)
 	defer cancel()
 	request.Source, request.Boot = d.config.Membership.Self(), d.delays.began.UnixNano()

@@ -47,7 +47,8 @@ func TestChangesReachAllAfterASecond(t *testing.T) {
 		}
 		time.Sleep(1100 * time.Millisecond)
 		c.requireKnown(owned("a:1", 101), all)
-		require.LessOrEqual(t, c.delivered(Change)-before, 2*11, "what changes within a second costs ten messages to each peer")
+		require.LessOrEqual(t, c.delivered(Change)-before, 2*11,
+			"what changes within a second costs ten messages to each peer")
 
 		c.nodes["a:1"].registry.DeregisterEphemeral(orders, instance.IP, instance.Port)
 		time.Sleep(1100 * time.Millisecond)
@@ -68,7 +69,8 @@ func TestLostMessagesAreToldAgain(t *testing.T) {
 		time.Sleep(4100 * time.Millisecond)
 		c.requireKnown(instance, all)
 		require.Contains(t, c.nodes["a:1"].log.String(),
-			`"msg":"distro.sync.failed","target":"b:2","client":"`+registry.ClientID(instance.IP, instance.Port, true)+`","clients":1,"error":"context deadline exceeded"`)
+			`"msg":"distro.sync.failed","target":"b:2","client":"`+registry.ClientID(instance.IP, instance.Port, true)+
+				`","clients":1,"error":"context deadline exceeded"`)
 	})
 }
 
@@ -160,7 +162,9 @@ func TestSnapshotComesInPages(t *testing.T) {
 		c := newCluster(t, "a:1")
 		synctest.Wait() // it has asked, and nobody was there
 		for port := range 2*batch + 7 {
-			c.register("a:1", registry.Published{IP: "10.0.0.9", Port: port, Cluster: "DEFAULT", Healthy: true, Weight: 1, Enabled: true})
+			c.register("a:1", registry.Published{
+				IP: "10.0.0.9", Port: port, Cluster: "DEFAULT", Healthy: true, Weight: 1, Enabled: true,
+			})
 		}
 		n := c.start("b:2")
 		synctest.Wait()
@@ -175,7 +179,8 @@ func TestSnapshotGoesOnAfterIdleConnections(t *testing.T) {
 		c := newCluster(t, "a:1", "b:2")
 		time.Sleep(41 * time.Second)
 		for port := range 2*batch + 7 {
-			c.nodes["a:1"].registry.Connect(registry.Connection{ID: fmt.Sprintf("0_10.9.0.1_%d", port)}) // comes before all others
+			// These ids sort before all others.
+			c.nodes["a:1"].registry.Connect(registry.Connection{ID: fmt.Sprintf("0_10.9.0.1_%d", port)})
 		}
 		instance := owned("a:1", 1)
 		c.register("a:1", instance)
@@ -193,9 +198,9 @@ func TestPeerThatNamesNoFurtherClientsHasNotAnswered(t *testing.T) {
 		rpc.Handle(c.nodes["a:1"].server, func(context.Context, *DistroDataRequest) (DistroDataResponse, error) {
 			return DistroDataResponse{Result: rpc.OK(), More: true, Loaded: true}, nil
 		})
-		told := c.nodes["b:2"].distro.loadFrom(t.Context(), "a:1")
-		require.ErrorContains(t, told.err, `a:1 has more clients after ""`)
-		require.False(t, told.complete)
+		sent := c.nodes["b:2"].distro.loadFrom(t.Context(), "a:1")
+		require.ErrorContains(t, sent.err, `a:1 has more clients after ""`)
+		require.False(t, sent.complete)
 	})
 }
 
@@ -242,8 +247,12 @@ func TestHealedCutSparesLiveInstances(t *testing.T) {
 		defect defect.Name
 		judge  func(r *registry.Registry, id string) bool
 	}{
-		{"judged dead", DeleteFromAnyone, func(r *registry.Registry, id string) bool { return r.Expire(orders, id, time.Now()) }},
-		{"judged unhealthy", ChangeFromAnyone, func(r *registry.Registry, id string) bool { return r.MarkUnhealthy(orders, id, time.Now()) }},
+		{"judged dead", DeleteFromAnyone, func(r *registry.Registry, id string) bool {
+			return r.Expire(orders, id, time.Now())
+		}},
+		{"judged unhealthy", ChangeFromAnyone, func(r *registry.Registry, id string) bool {
+			return r.MarkUnhealthy(orders, id, time.Now())
+		}},
 	} {
 		for _, broken := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s, defect %v", test.name, broken), func(t *testing.T) {
@@ -296,7 +305,8 @@ func TestPeerThatSeesOtherMembersIsSilentWithoutMeaningIt(t *testing.T) {
 		c := newCluster(t, names...)
 		time.Sleep(6 * time.Second)
 		number := 1
-		for membership.OwnerAmong(registry.Tag(owned("a:1", number).IP, owned("a:1", number).Port), []string{"b:2", "c:3"}) != "c:3" {
+		for membership.OwnerAmong(registry.Tag(owned("a:1", number).IP, owned("a:1", number).Port),
+			[]string{"b:2", "c:3"}) != "c:3" {
 			number++
 		}
 		instance := owned("a:1", number)
@@ -364,7 +374,8 @@ func TestNewsFromStrangersIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, names...)
 		for _, request := range []DistroDataRequest{
-			{DataOperation: Verify, Source: "x:9"}, {DataOperation: Verify, Source: "a:1"}, {DataOperation: "NONSENSE", Source: "b:2"},
+			{DataOperation: Verify, Source: "x:9"}, {DataOperation: Verify, Source: "a:1"},
+			{DataOperation: "NONSENSE", Source: "b:2"},
 		} {
 			payload, err := rpc.Encode(request)
 			require.NoError(t, err)
@@ -454,7 +465,8 @@ func TestNewMembersLearnAndFormerOnesAreLeftAlone(t *testing.T) {
 		for _, name := range []string{"a:1", "b:2"} {
 			require.NoError(t, c.nodes[name].membership.Set(names))
 		}
-		time.Sleep(12 * time.Second) // the first verification comes 5 s after the target; the peer may have to turn UP first
+		// The first verification comes 5 s after the target starts. The peer may have to turn UP first.
+		time.Sleep(12 * time.Second)
 		c.requireKnown(late, all)
 	})
 }

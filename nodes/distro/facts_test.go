@@ -20,22 +20,37 @@ var facts = []struct {
 	source, fact string
 	test         func(t *testing.T)
 }{
-	{"DistroConstants.DEFAULT_DATA_SYNC_DELAY_MILLISECONDS", "a change is told 1 s after the first that has not been told", toldASecondAfterTheFirst},
-	{"DistroClientDataProcessor.getDistroData", "what is told is the state at that moment, not the change", toldAsItIsThen},
-	{"DistroConstants.DEFAULT_DATA_SYNC_RETRY_DELAY_MILLISECONDS", "what was refused is told again 3 s later, for as long as it takes", toldAgainAfterThreeSeconds},
-	{"GlobalConfig.getSyncRetryDelay, 1.4.8", "a list that was refused is told again 5 s later, and waits for others 1 s", listsToldAgainAfterFiveSeconds},
-	{"GlobalConfig.getBatchSyncKeyCount, 1.4.8", "1000 changes fill a message, which waits for no more", fullBatchWaitsForNobody},
-	{"DistroConstants.DEFAULT_DATA_SYNC_TIMEOUT_MILLISECONDS", "a message has failed after 3 s, and is told again 3 s later", lostMessageCostsSixSeconds},
-	{"DistroConstants.DEFAULT_DATA_VERIFY_INTERVAL_MILLISECONDS", "verification begins 5 s after the start and comes every 5 s", verifiesEveryFiveSeconds},
-	{"DistroClientDataProcessor.getVerifyData", "a verification carries id and revision of what its sender is responsible for", verifiesWhatItIsResponsibleFor},
+	{"DistroConstants.DEFAULT_DATA_SYNC_DELAY_MILLISECONDS",
+		"a change is told 1 s after the first that has not been told", toldASecondAfterTheFirst},
+	{"DistroClientDataProcessor.getDistroData",
+		"what is told is the state at that moment, not the change", toldAsItIsThen},
+	{"DistroConstants.DEFAULT_DATA_SYNC_RETRY_DELAY_MILLISECONDS",
+		"what was refused is told again 3 s later, for as long as it takes", toldAgainAfterThreeSeconds},
+	{"GlobalConfig.getSyncRetryDelay, 1.4.8",
+		"a list that was refused is told again 5 s later, and waits for others 1 s", listsToldAgainAfterFiveSeconds},
+	{"GlobalConfig.getBatchSyncKeyCount, 1.4.8", "1000 changes fill a message, which waits for no more",
+		fullBatchWaitsForNobody},
+	{"DistroConstants.DEFAULT_DATA_SYNC_TIMEOUT_MILLISECONDS",
+		"a message has failed after 3 s, and is told again 3 s later", lostMessageCostsSixSeconds},
+	{"DistroConstants.DEFAULT_DATA_VERIFY_INTERVAL_MILLISECONDS",
+		"verification begins 5 s after the start and comes every 5 s", verifiesEveryFiveSeconds},
+	{"DistroClientDataProcessor.getVerifyData",
+		"a verification carries id and revision of what its sender is responsible for", verifiesWhatItIsResponsibleFor},
 	{"DistroVerifyTimedTask.run", "a node that has not loaded verifies nothing", verifiesNothingBeforeItHasLoaded},
-	{"DistroClientDataProcessor.onEvent, ClientVerifyFailedEvent", "what the peer has otherwise is told at once, and to it alone", toldAtOnceWhenVerificationFails},
-	{"DistroLoadDataTask.loadAllDataSnapshotFromRemote", "a starting node asks peers in order until one has answered in full", loadsFromTheFirstThatKnows},
-	{"DistroClientDataProcessor.getDatumSnapshot", "a snapshot holds all ephemeral clients, whoever is responsible", snapshotHoldsAll},
-	{"ConnectionBasedClientManager.isExpireClient, nacos.naming.client.expired.time", "copies of a dead node's connections leave 180 s after its last verification", copiesOfDeadNodesLeave},
-	{"ConnectionBasedClientManager.verifyClient", "copies of connections stay as long as their node verifies them", copiesOfLivingNodesStay},
-	{"DistroMapper.onEvent", "SUSPICIOUS members are responsible, DOWN ones are not, and what they had is another's", responsibilityMovesWithDown},
-	{"DistroMapper.mapSrv", "who is responsible depends on the address, or in 1.x on the service", responsibleByAddressOrService},
+	{"DistroClientDataProcessor.onEvent, ClientVerifyFailedEvent",
+		"what the peer has otherwise is told at once, and to it alone", toldAtOnceWhenVerificationFails},
+	{"DistroLoadDataTask.loadAllDataSnapshotFromRemote",
+		"a starting node asks peers in order until one has answered in full", loadsFromTheFirstThatKnows},
+	{"DistroClientDataProcessor.getDatumSnapshot",
+		"a snapshot holds all ephemeral clients, whoever is responsible", snapshotHoldsAll},
+	{"ConnectionBasedClientManager.isExpireClient, nacos.naming.client.expired.time",
+		"copies of a dead node's connections leave 180 s after its last verification", copiesOfDeadNodesLeave},
+	{"ConnectionBasedClientManager.verifyClient",
+		"copies of connections stay as long as their node verifies them", copiesOfLivingNodesStay},
+	{"DistroMapper.onEvent", "SUSPICIOUS members are responsible, DOWN ones are not, and what they had is another's",
+		responsibilityMovesWithDown},
+	{"DistroMapper.mapSrv", "who is responsible depends on the address, or in 1.x on the service",
+		responsibleByAddressOrService},
 }
 
 func TestFacts(t *testing.T) {
@@ -106,14 +121,18 @@ func toldAgainAfterThreeSeconds(t *testing.T) {
 	failed := c.failed("a:1", began)
 	require.Len(t, failed, 200)
 	for i, after := range failed {
-		require.InDelta(t, time.Second+time.Duration(i)*3*time.Second, after, float64(time.Duration(i+1)*5*time.Millisecond))
+		require.InDelta(t, time.Second+time.Duration(i)*3*time.Second, after,
+			float64(time.Duration(i+1)*5*time.Millisecond))
 	}
 
 	c.start("b:2")
 	time.Sleep(time.Second)
 	synctest.Wait()
 	began = time.Now()
-	require.Eventually(t, func() bool { told, _ := c.sent("a:1>b:2", Change, began); return len(told) > 0 }, 30*time.Second, time.Second,
+	require.Eventually(t, func() bool {
+		told, _ := c.sent("a:1>b:2", Change, began)
+		return len(told) > 0
+	}, 30*time.Second, time.Second,
 		"it has loaded what it was not told, and is told all the same")
 }
 
@@ -134,7 +153,9 @@ func fullBatchWaitsForNobody(t *testing.T) {
 	synctest.Wait()
 	began := time.Now()
 	for port := range batch {
-		c.register(owner, registry.Published{IP: "10.0.0.9", Port: port, Cluster: "DEFAULT", Healthy: true, Weight: 1, Enabled: true})
+		c.register(owner, registry.Published{
+			IP: "10.0.0.9", Port: port, Cluster: "DEFAULT", Healthy: true, Weight: 1, Enabled: true,
+		})
 	}
 	time.Sleep(3 * time.Second)
 	_, after := c.sent(owner+">"+other, Change, began)
@@ -259,7 +280,8 @@ func snapshotHoldsAll(t *testing.T) {
 	time.Sleep(2 * time.Second)
 	synctest.Wait()
 	var response DistroDataResponse
-	require.NoError(t, wire{c, "c:3"}.Call(t.Context(), "a:1", DistroDataRequest{DataOperation: Snapshot, Source: "c:3"}, &response))
+	require.NoError(t,
+		wire{c, "c:3"}.Call(t.Context(), "a:1", DistroDataRequest{DataOperation: Snapshot, Source: "c:3"}, &response))
 	var ids []string
 	for _, data := range response.Clients {
 		ids = append(ids, data.ID)
@@ -346,7 +368,9 @@ func responsibilityMovesWithDown(t *testing.T) {
 	}
 	heir := view.Owner(tag)
 	require.Equal(t, membership.OwnerAmong(tag, []string{"a:1", "b:2"}), heir)
-	require.Eventually(t, func() bool { return c.nodes["b:2"].membership.Owner(tag) == heir }, 20*time.Second, time.Second)
+	require.Eventually(t, func() bool {
+		return c.nodes["b:2"].membership.Owner(tag) == heir
+	}, 20*time.Second, time.Second)
 	require.Equal(t, []string{id}, c.nodes[heir].registry.ResponsibleClients())
 
 	c.start("c:3")

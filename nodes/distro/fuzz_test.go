@@ -36,13 +36,18 @@ func FuzzRequest(f *testing.F) {
 	f.Fuzz(func(t *testing.T, body []byte) {
 		for _, profile := range []registry.Profile{registry.Nacos1, registry.Nacos2} {
 			log := slog.New(slog.DiscardHandler)
-			members, err := membership.New(membership.Config{Self: "a:1", Members: []string{"a:1", "b:2"}, Peers: nobody{}, Logger: log})
+			members, err := membership.New(membership.Config{
+				Self: "a:1", Members: []string{"a:1", "b:2"}, Peers: nobody{}, Logger: log,
+			})
 			require.NoError(t, err)
 			state := registry.New(registry.Options{Profile: profile, Self: "a:1", Owner: members.Owner})
 			server := rpc.NewServer(log)
-			New(Config{Registry: state, Membership: members, Peers: nobody{}, Logger: log, Lists: profile == registry.Nacos1}).Handle(server)
+			New(Config{Registry: state, Membership: members, Peers: nobody{}, Logger: log,
+				Lists: profile == registry.Nacos1}).Handle(server)
 			ask := func(body []byte) string {
-				answer, err := server.Answer(t.Context(), &rpc.Payload{Metadata: &rpc.Metadata{Type: rpc.TypeName(DistroDataRequest{})}, Body: &anypb.Any{Value: body}})
+				answer, err := server.Answer(t.Context(), &rpc.Payload{
+					Metadata: &rpc.Metadata{Type: rpc.TypeName(DistroDataRequest{})}, Body: &anypb.Any{Value: body},
+				})
 				require.NoError(t, err)
 				text := answer.GetBody().GetValue()
 				require.True(t, json.Valid(text))

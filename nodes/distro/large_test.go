@@ -23,7 +23,8 @@ func publishMuch(t *testing.T, at *node, connection string, services int) {
 		key := model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: fmt.Sprintf("large-%02d", service)}
 		batch := make([]registry.Published, 500)
 		for i := range batch {
-			batch[i] = registry.Published{IP: "10.0.0.9", Port: i, Cluster: "DEFAULT", Healthy: true, Weight: 1, Enabled: true,
+			batch[i] = registry.Published{IP: "10.0.0.9", Port: i, Cluster: "DEFAULT",
+				Healthy: true, Weight: 1, Enabled: true,
 				Metadata: map[string]string{"k": strings.Repeat("<", 400)}}
 		}
 		require.NoError(t, at.registry.PublishConnected(connection, key, batch...))
@@ -69,7 +70,9 @@ func TestPartsThatDoNotFollowEachOtherAreNoClient(t *testing.T) {
 	data := func(revision int64, ports ...int) registry.ClientData {
 		d := registry.ClientData{ID: "x", Revision: revision}
 		for _, port := range ports {
-			d.Published = append(d.Published, registry.ServicePublished{Service: orders, Published: registry.Published{Port: port}})
+			d.Published = append(d.Published, registry.ServicePublished{
+				Service: orders, Published: registry.Published{Port: port},
+			})
 		}
 		return d
 	}
@@ -131,9 +134,11 @@ func TestPartsHoldEverythingOnce(t *testing.T) {
 
 func TestSoManyAreMentioned(t *testing.T) {
 	for _, test := range []struct{ clients, length, want int }{
-		{0, 20, 0}, {1, 20, 1}, {mentions, 20, mentions}, {mentions + 1, 20, mentions}, {3, 2 * room, 1}, {200, room / 10, 9},
+		{0, 20, 0}, {1, 20, 1}, {mentions, 20, mentions}, {mentions + 1, 20, mentions},
+		{3, 2 * room, 1}, {200, room / 10, 9},
 	} {
-		require.Equal(t, test.want, mentionable(slices.Repeat([]string{strings.Repeat("x", test.length)}, test.clients)), "%+v", test)
+		require.Equal(t, test.want,
+			mentionable(slices.Repeat([]string{strings.Repeat("x", test.length)}, test.clients)), "%+v", test)
 	}
 }
 
@@ -146,7 +151,10 @@ func TestManyClientsAreVerifiedPieceByPiece(t *testing.T) {
 		a, b := c.nodes["a:1"].registry, c.nodes["b:2"].registry
 		count := 0
 		for host := 0; count < 2*mentions+7; host++ {
-			instance := registry.Published{IP: fmt.Sprintf("10.%d.%d.%d", host>>16, host>>8&255, host&255), Port: 80, Cluster: "DEFAULT", Healthy: true}
+			instance := registry.Published{
+				IP:   fmt.Sprintf("10.%d.%d.%d", host>>16, host>>8&255, host&255),
+				Port: 80, Cluster: "DEFAULT", Healthy: true,
+			}
 			if c.nodes["a:1"].membership.Responsible(registry.Tag(instance.IP, instance.Port)) {
 				require.NoError(t, a.RegisterEphemeral(orders, instance))
 				count++
@@ -161,7 +169,9 @@ func TestManyClientsAreVerifiedPieceByPiece(t *testing.T) {
 		before := c.delivered(Verify)
 		time.Sleep(25 * time.Second)
 		require.Positive(t, c.delivered(Verify)-before)
-		want := slices.DeleteFunc(slices.Clone(a.EphemeralClients()), func(id string) bool { return slices.Contains(gone, id) })
+		want := slices.DeleteFunc(slices.Clone(a.EphemeralClients()), func(id string) bool {
+			return slices.Contains(gone, id)
+		})
 		require.Equal(t, want, b.EphemeralClients())
 	})
 }
@@ -204,8 +214,9 @@ func TestListsBeyondAMessage(t *testing.T) {
 		c, owner, other := listed(t)
 		from, to := c.nodes[owner].registry, c.nodes[other].registry
 		for port := range 4500 {
-			require.NoError(t, from.RegisterEphemeral(orders, registry.Published{IP: "10.0.0.9", Port: port, Cluster: "DEFAULT", Healthy: true,
-				Metadata: map[string]string{"k": strings.Repeat("<", 400)}}))
+			require.NoError(t, from.RegisterEphemeral(orders,
+				registry.Published{IP: "10.0.0.9", Port: port, Cluster: "DEFAULT", Healthy: true,
+					Metadata: map[string]string{"k": strings.Repeat("<", 400)}}))
 		}
 		time.Sleep(4 * time.Second)
 		ids := from.EphemeralClients()

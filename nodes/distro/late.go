@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// creep is how far clocks may run apart: one second in so many, which is 1000 ppm.
+// creep is the tolerated clock drift: one part in 1000.
 const creep = 1000
 
-// delays tells how late messages are. What a message says of silence held when it was sent; it may have waited since,
-// in a socket while a cut lasted, or in a process that was stopped, and would then seem fresher than it is.
+// delays estimates how late messages are. A message can wait in a socket during a partition, or in a paused process.
+// The silence that it reports would then seem shorter than it is.
 //
-// Each message says how long its sender had been running. A message that took no longer than its sender's quickest is
-// not late. Clocks are not compared, only how fast they run, and for that there is some allowance.
+// Each message carries its sender's uptime. Lateness is measured against that sender's quickest message. Clock offsets
+// therefore do not matter, and drift is tolerated up to creep.
 type delays struct {
 	mu      sync.Mutex
 	began   time.Time
@@ -22,9 +22,9 @@ type delays struct {
 
 // sender is what is known of one peer's messages.
 type sender struct {
-	// boot tells one run of the peer's process from the next.
+	// boot identifies one run of the peer's process.
 	boot int64
-	// quickest is this node's running time less the sender's, for its quickest message; known as of seen.
+	// quickest is the smallest difference between this node's uptime and the sender's, as of seen.
 	quickest time.Duration
 	seen     time.Time
 }
@@ -45,14 +45,14 @@ func (d *delays) of(source string, boot int64, running time.Duration) time.Durat
 	return took - known.quickest
 }
 
-// forget drops what is known of a peer's messages, who is no peer any more.
+// forget drops the state of a former peer.
 func (d *delays) forget(source string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	delete(d.senders, source)
 }
 
-// older adds to a silence what has passed since it was measured.
+// older returns silent + late, saturating on overflow.
 func older(silent, late time.Duration) time.Duration {
 	if sum := silent + late; sum >= silent {
 		return sum

@@ -11,19 +11,19 @@ import (
 )
 
 const (
-	// firstLoadRetry is how soon after a failed attempt the second one comes; the time doubles from then on, up to
-	// LoadRetry.
+	// firstLoadRetry is the first pause between attempts. It doubles up to LoadRetry.
 	firstLoadRetry = time.Second
-	// loadPatience is how long a peer that is asked may be silent before the next one is asked, too.
+	// loadPatience is how long a peer may be silent before the next one is asked too.
 	loadPatience = 500 * time.Millisecond
 )
 
-// load asks peers for what they know. It is done when a peer has answered that has itself loaded. Where none has, as
-// when all members start at once, it is done when all have answered, or some have and LoadRetry is over.
+// load fetches snapshots until it has one from a peer that has itself loaded. When all members start at once there is
+// no such peer. It then ends once all have answered, or once some have and LoadRetry has passed.
 func (d *Distro) load(ctx context.Context) {
 	began := time.Now()
 	answered := map[string]bool{}
-	for pause := firstLoadRetry; !d.loadOnce(ctx, answered) && ctx.Err() == nil; pause = min(2*pause, d.config.LoadRetry) {
+	pause := firstLoadRetry
+	for ; !d.loadOnce(ctx, answered) && ctx.Err() == nil; pause = min(2*pause, d.config.LoadRetry) {
 		if d.allIn(answered) || len(answered) > 0 && time.Since(began) >= d.config.LoadRetry {
 			break
 		}
@@ -43,17 +43,17 @@ func (d *Distro) allIn(answered map[string]bool) bool {
 	return !slices.ContainsFunc(d.targets(), func(t *target) bool { return !answered[t.peer] })
 }
 
-// snapshot is how asking a peer for all that it knows ended.
+// snapshot is the result of loading from one peer.
 type snapshot struct {
 	from    string
 	clients int
-	// complete: the peer has itself loaded what others knew.
+	// complete is true if the peer has itself loaded.
 	complete bool
 	err      error
 }
 
-// loadOnce asks each peer that has not answered yet, one after another, as each is likely to know all; but whoever says
-// nothing holds up nobody. It is true if one of them knew all.
+// loadOnce asks the peers that have not answered yet and reports whether one had a complete snapshot. It asks them in
+// turn, since one is usually enough, but waits only loadPatience for a silent one.
 func (d *Distro) loadOnce(ctx context.Context, answered map[string]bool) bool {
 	defer d.noteTried()
 	var peers []string
@@ -66,13 +66,13 @@ func (d *Distro) loadOnce(ctx context.Context, answered map[string]bool) bool {
 	var wait sync.WaitGroup
 	defer wait.Wait()
 	ctx, stop := context.WithCancel(ctx)
-	defer stop() // who is still asked does not matter any more
+	defer stop() // cancels the remaining requests
 	silent := time.NewTimer(0)
 	defer silent.Stop()
 	for asked := []string(nil); len(peers)+len(asked) > 0; {
 		select {
 		case <-silent.C:
-			if len(peers) > 0 && !slices.ContainsFunc(asked, d.tells) {
+			if len(peers) > 0 && !slices.ContainsFunc(asked, d.isSending) {
 				peer := peers[0]
 				peers, asked = peers[1:], append(asked, peer)
 				wait.Go(func() { ended <- d.loadFrom(ctx, peer) })
@@ -135,14 +135,14 @@ func (d *Distro) loadFrom(ctx context.Context, peer string) (s snapshot) {
 	}
 }
 
-// progress notes whether a peer is telling what it knows.
-func (d *Distro) progress(peer string, tells bool) {
+// progress records whether a peer is in the middle of sending its snapshot.
+func (d *Distro) progress(peer string, isSending bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if tells {
-		d.telling[peer] = true
+	if isSending {
+		d.sending[peer] = true
 	} else {
-		delete(d.telling, peer)
+		delete(d.sending, peer)
 	}
 }
 
@@ -152,25 +152,24 @@ func (d *Distro) noteTried() {
 	d.tried = true
 }
 
-// Loading reports whether there is more to learn from peers that can be reached: not all have been asked, or one has
-// told a part of what it knows. Where it is false before Loaded is closed, nobody answers who could tell.
+// Loading reports whether reachable peers may have more to send: some were not asked yet, or one is in the middle of
+// its snapshot. If it is false before Loaded is closed, no peer with a complete snapshot answers.
 func (d *Distro) Loading() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	tells := slices.ContainsFunc(d.peers, func(t *target) bool { return d.telling[t.peer] })
-	return !d.hasLoaded() && (!d.tried || tells)
+	isSending := slices.ContainsFunc(d.peers, func(t *target) bool { return d.sending[t.peer] })
+	return !d.hasLoaded() && (!d.tried || isSending)
 }
 
-// tells reports whether a peer has told a part of what it knows.
-func (d *Distro) tells(peer string) bool {
+// isSending reports whether a peer is in the middle of sending its snapshot.
+func (d *Distro) isSending(peer string) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.telling[peer]
+	return d.sending[peer]
 }
 
-// page answers a Snapshot: clients after an id, in order. If there are more, it is as full as it can be: an asker goes
-// on after the last one. Not every id makes an entry, since clients go meanwhile, and connections that have published
-// nothing are not told of. A client that fills more than a page comes alone, in parts.
+// page answers a Snapshot request with the clients after request.After, in order. Every page but the last is full. It
+// skips clients that have gone or never published. A client larger than a page is sent alone, in parts.
 func (d *Distro) page(request *DistroDataRequest) (response DistroDataResponse) {
 	ids := d.idsFor(request)
 	at, found := slices.BinarySearch(ids, request.After)
@@ -203,8 +202,8 @@ func (d *Distro) page(request *DistroDataRequest) (response DistroDataResponse) 
 	return response
 }
 
-// idsFor are the clients that a peer is told of, page by page: those of its first question, so that they are sorted
-// once. What changes meanwhile the peer is told as ever.
+// idsFor returns the client ids of a peer's snapshot. They are collected and sorted once, at its first request. Later
+// changes reach the peer by sync.
 func (d *Distro) idsFor(request *DistroDataRequest) []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()

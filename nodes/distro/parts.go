@@ -6,12 +6,14 @@ import (
 	"muster/nodes/registry"
 )
 
-// room is about how many bytes a message's clients take. JSON can make six of one, and rpc.MaxMessage must hold them.
+// room is the approximate size limit of a message's clients, in bytes. JSON escaping can multiply it by six, which must
+// still fit rpc.MaxMessage.
 const room = 1 << 20
 
-// sizeOf is about how many bytes of JSON tell an instance, or a client with all that it publishes.
+// sizeOf estimates the JSON size of an instance, in bytes.
 func sizeOf(p registry.ServicePublished) int {
-	size := 256 + len(p.Service.Namespace) + len(p.Service.Group) + len(p.Service.Name) + len(p.IP) + len(p.Cluster) + len(p.InstanceID) + len(p.App)
+	size := 256 + len(p.Service.Namespace) + len(p.Service.Group) + len(p.Service.Name) +
+		len(p.IP) + len(p.Cluster) + len(p.InstanceID) + len(p.App)
 	for name, value := range p.Metadata {
 		size += len(name) + len(value) + len(`"":"",`)
 	}
@@ -26,10 +28,10 @@ func sizeOfClient(data registry.ClientData) int {
 	return size
 }
 
-// sizeOfMention is about how many bytes of JSON mention a client, or a list.
+// sizeOfMention estimates the JSON size of a Mention or List, in bytes.
 func sizeOfMention(name string) int { return 96 + len(name) }
 
-// mentionable is how many of some clients, or lists, one message mentions.
+// mentionable returns how many of the names fit into one message.
 func mentionable(names []string) (count int) {
 	for size := 0; count < min(mentions, len(names)); count++ {
 		if size += sizeOfMention(names[count]); size > room && count > 0 {
@@ -39,8 +41,7 @@ func mentionable(names []string) (count int) {
 	return count
 }
 
-// part cuts a client that no message has room for: it returns its number-th part, from 0, and whether others follow. A
-// part that there is not, whatever its number, is empty.
+// part returns one part of a large client, counted from 0, and whether more follow. A part out of range is empty.
 func part(data registry.ClientData, number int) (piece registry.ClientData, more bool) {
 	all := data.Published
 	for at := 0; ; at++ {
@@ -57,22 +58,23 @@ func part(data registry.ClientData, number int) (piece registry.ClientData, more
 	}
 }
 
-// assembly puts clients together that peers tell in parts. A peer tells one after another, so there is one unfinished
-// client of each.
+// assembly reassembles clients sent in parts. A peer sends one client at a time.
 type assembly struct {
 	mu         sync.Mutex
 	unfinished map[string]*partial
 }
 
-// partial is what has come of a client.
+// partial holds the parts received so far.
 type partial struct {
 	data  registry.ClientData
 	parts int
 }
 
-// add takes a part from a peer and returns the client once it is whole. Parts that do not follow each other, as those
-// of a client that has changed meanwhile, are no client.
-func (a *assembly) add(peer string, piece registry.ClientData, number int, more bool) (whole registry.ClientData, complete bool) {
+// add adds a part and returns the client once it is complete. It discards the client if a part is out of sequence or
+// has another revision.
+func (a *assembly) add(
+	peer string, piece registry.ClientData, number int, more bool,
+) (whole registry.ClientData, complete bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	p := a.unfinished[peer]
@@ -97,14 +99,14 @@ func (a *assembly) add(peer string, piece registry.ClientData, number int, more 
 	return registry.ClientData{}, false
 }
 
-// forget drops what a peer has begun to tell, who is no peer any more.
+// forget drops a former peer's unfinished client.
 func (a *assembly) forget(peer string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	delete(a.unfinished, peer)
 }
 
-// awaits reports whether a peer has begun a client and not ended it.
+// awaits reports whether a peer has an unfinished client.
 func (a *assembly) awaits(peer string) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()

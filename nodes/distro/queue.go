@@ -6,14 +6,13 @@ import (
 	"time"
 )
 
-// queue says when to tell which client. To plan and to take one costs the logarithm of how many are planned: as many
-// wait as clients change in a second.
+// queue schedules the syncs of clients. It holds a second's worth of changes, so operations are O(log n).
 type queue struct {
 	due   map[string]time.Time
 	order dueOrder
 }
 
-// planned is an entry of the queue. One whose time is not that of its client any more is left over.
+// planned is a heap entry. It is obsolete if its time differs from that in queue.due.
 type planned struct {
 	at time.Time
 	id string
@@ -21,8 +20,8 @@ type planned struct {
 
 func newQueue() queue { return queue{due: map[string]time.Time{}} }
 
-// plan has a client told at a time, unless it is told earlier anyway. It reports whether that is now the next thing to
-// do.
+// plan schedules a client, unless it is due earlier already. It reports whether the client became the head of the
+// queue.
 func (q *queue) plan(at time.Time, id string) bool {
 	if old, waits := q.due[id]; waits && !at.Before(old) {
 		return false
@@ -32,7 +31,7 @@ func (q *queue) plan(at time.Time, id string) bool {
 	return q.order[0].id == id
 }
 
-// take removes and returns the clients that are due, the first one first.
+// take removes and returns the due clients, earliest first.
 func (q *queue) take(now time.Time) (ids []string) {
 	for at, waits := q.next(); waits && !at.After(now); at, waits = q.next() {
 		first := heap.Pop(&q.order).(planned)
@@ -40,12 +39,12 @@ func (q *queue) take(now time.Time) (ids []string) {
 		ids = append(ids, first.id)
 	}
 	if len(q.due) == 0 && len(ids) > batch {
-		*q = newQueue() // a map keeps room for the most that it ever held
+		*q = newQueue() // a map never shrinks
 	}
 	return ids
 }
 
-// next is when the next client is due; false if none waits.
+// next returns when the next client is due, or false if the queue is empty.
 func (q *queue) next() (time.Time, bool) {
 	for len(q.order) > 0 {
 		if first := q.order[0]; q.due[first.id].Equal(first.at) {
@@ -56,7 +55,7 @@ func (q *queue) next() (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// dueOrder is a heap of entries, those that are due first in front.
+// dueOrder is a min-heap by due time.
 type dueOrder []planned
 
 func (o dueOrder) Len() int      { return len(o) }

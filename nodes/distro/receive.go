@@ -12,7 +12,7 @@ import (
 	"muster/nodes/rpc"
 )
 
-// Handle has a server take in what peers tell and ask.
+// Handle registers the handler for peers' requests.
 func (d *Distro) Handle(server *rpc.Server) {
 	rpc.Handle(server, func(_ context.Context, request *DistroDataRequest) (DistroDataResponse, error) {
 		if !slices.ContainsFunc(d.targets(), func(t *target) bool { return t.peer == request.Source }) {
@@ -31,13 +31,14 @@ func (d *Distro) Handle(server *rpc.Server) {
 			response.Result, response.Loaded = rpc.OK(), d.hasLoaded()
 		default:
 			return DistroDataResponse{}, &rpc.Error{Code: rpc.CodeInvalid,
-				Message: fmt.Sprintf("operation %q; want %s, %s or %s", request.DataOperation, Change, Verify, Snapshot)}
+				Message: fmt.Sprintf("operation %q; want %s, %s or %s",
+					request.DataOperation, Change, Verify, Snapshot)}
 		}
 		return response, nil
 	})
 }
 
-// RemovalIgnored has a node keep its copy of a client that a peer has removed.
+// RemovalIgnored makes a node keep its copy of a client that a peer has removed.
 const RemovalIgnored defect.Name = "distro/removalIgnored"
 
 func (d *Distro) change(request *DistroDataRequest, late time.Duration) {
@@ -69,21 +70,20 @@ func (d *Distro) change(request *DistroDataRequest, late time.Duration) {
 	}
 }
 
-// agrees reports whether the sender decides by the same members as this node what it is responsible for. Where two see
-// the members differently, as for a while after a heal and as long as only some nodes see each other, the sender is
-// silent about clients that this node takes for the sender's, and they live all the same.
+// agrees reports whether the sender and this node see the same living members. They may not, after a partition or
+// during a partial one. The sender then omits live clients that this node attributes to it.
 func (d *Distro) agrees(request *DistroDataRequest) bool {
 	return slices.Equal(request.Living, d.config.Membership.Living())
 }
 
-// drop logs which copies a peer's word has removed.
+// drop logs the copies that a peer's message removed.
 func (d *Distro) drop(from string, clientIDs []string) {
 	for _, id := range clientIDs {
 		d.config.Logger.Info("dropped the copy of a client that its node no longer has", "from", from, "client", id)
 	}
 }
 
-// apply takes a client's state over. With the given defect it pretends that the sender has just heard from the client.
+// apply stores a client's state. If the defect fresh is on, it pretends that the sender just heard from the client.
 func (d *Distro) apply(from string, data registry.ClientData, fresh defect.Name) {
 	if defect.On(fresh) {
 		data.Silent = 0
@@ -91,8 +91,7 @@ func (d *Distro) apply(from string, data registry.ClientData, fresh defect.Name)
 	d.note(from, data.ID, d.config.Registry.ApplySync(data))
 }
 
-// note logs what the registry did not take. Stale news is none of it: the registry sees to it that the sender learns
-// better.
+// note logs an update that the registry refused. It ignores ErrStale, for which the registry corrects the sender.
 func (d *Distro) note(from, clientID string, err error) {
 	if err != nil && !errors.Is(err, registry.ErrStale) {
 		d.config.Logger.Warn("a peer's news was refused", "from", from, "client", clientID, "error", err.Error())

@@ -14,24 +14,24 @@ import (
 	"muster/nodes/registry"
 )
 
-// tick is how long a peer is left alone at least after it was told something: what changes meanwhile goes into one
-// message (Nacos's delay engine looks every so long for what is due).
+// tick is the minimum interval between syncs to a peer, so that changes are batched. It is the period of Nacos's delay
+// engine.
 const tick = 100 * time.Millisecond
 
-// target is what is to be told to one peer. Each has a goroutine of its own, so that a dead peer holds up nobody else,
-// and sends one message at a time, so that an older state never overtakes a newer one.
+// target sends to one peer. It has its own goroutine, so that a dead peer delays no other. It sends one message at a
+// time, so that an older state never overtakes a newer one.
 type target struct {
 	distro *Distro
 	peer   string
 
 	mu    sync.Mutex
 	queue queue
-	// batched are those that were due and wait for others until batchAt.
+	// batched holds due clients that wait for others until batchAt.
 	batched []string
 	batchAt time.Time
-	// wake says that something was added that comes before all else.
+	// wake signals that the queue has a new head.
 	wake chan struct{}
-	// gone is closed when the peer is no member any more.
+	// gone is closed when the peer leaves the cluster.
 	gone chan struct{}
 }
 
@@ -41,7 +41,7 @@ func newTarget(d *Distro, peer string) *target {
 
 var errNotUp = errors.New("the peer is not UP")
 
-// add plans to tell clients, unless they are to be told earlier anyway.
+// add schedules the sync of clients, unless they are due earlier already.
 func (t *target) add(due time.Time, clientIDs ...string) {
 	sooner := false
 	t.mu.Lock()
@@ -58,9 +58,8 @@ func (t *target) add(due time.Time, clientIDs ...string) {
 	}
 }
 
-// take removes and returns the clients that are to be told now, in order, and says when the next ones will be; zero if
-// there are none. Where lists are compared, those that are due wait for others, listBatchDelay from the first of them,
-// or until they fill a message (Nacos 1.x: DistroHttpCombinedKeyDelayTask).
+// take removes and returns the clients to sync now, sorted, and the time of the next sync, or zero. With Config.Lists,
+// due clients wait for listBatchDelay or a full message (Nacos 1.x: DistroHttpCombinedKeyDelayTask).
 func (t *target) take(now time.Time) (clientIDs []string, next time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -84,9 +83,9 @@ func (t *target) take(now time.Time) (clientIDs []string, next time.Time) {
 	return slices.Compact(clientIDs), next
 }
 
-// run tells and verifies until the context ends or the peer is no member any more.
+// run syncs and verifies until ctx ends or the peer leaves.
 func (t *target) run(ctx context.Context) {
-	verifyAt, toldAt := time.Now().Add(t.distro.config.VerifyEvery), time.Time{}
+	verifyAt, sentAt := time.Now().Add(t.distro.config.VerifyEvery), time.Time{}
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
@@ -98,14 +97,14 @@ func (t *target) run(ctx context.Context) {
 		case <-t.wake:
 		case <-timer.C:
 		}
-		next := toldAt.Add(tick)
+		next := sentAt.Add(tick)
 		if now := time.Now(); !now.Before(next) {
 			var clientIDs []string
 			if clientIDs, next = t.take(now); len(clientIDs) > 0 {
-				toldAt = now
-				t.tell(ctx, clientIDs)
+				sentAt = now
+				t.sendClients(ctx, clientIDs)
 			}
-			if limit := toldAt.Add(tick); !next.IsZero() && next.Before(limit) {
+			if limit := sentAt.Add(tick); !next.IsZero() && next.Before(limit) {
 				next = limit
 			}
 		}
@@ -120,10 +119,9 @@ func (t *target) run(ctx context.Context) {
 	}
 }
 
-// tell sends the state of clients as it is now, in as many messages as that takes. If one fails, all that is left is
-// tried again together: the peer or the network is to blame, and never one client, since what no message can hold is
-// refused when a client sends it.
-func (t *target) tell(ctx context.Context, clientIDs []string) {
+// sendClients sends the current state of clients in as many messages as needed. If one fails, all remaining clients are
+// retried together. No single client can be the cause, because oversized instances are refused at registration.
+func (t *target) sendClients(ctx context.Context, clientIDs []string) {
 	if t.distro.skipped(t.peer) {
 		return
 	}
@@ -136,7 +134,7 @@ func (t *target) tell(ctx context.Context, clientIDs []string) {
 		}
 	}
 	for len(clientIDs) > 0 {
-		told, err := t.tellSome(ctx, clientIDs)
+		sent, err := t.sendBatch(ctx, clientIDs)
 		if ctx.Err() != nil {
 			return
 		}
@@ -146,42 +144,45 @@ func (t *target) tell(ctx context.Context, clientIDs []string) {
 			t.add(time.Now().Add(t.distro.config.RetryDelay), clientIDs...)
 			return
 		}
-		clientIDs = clientIDs[told:]
+		clientIDs = clientIDs[sent:]
 	}
 }
 
-// tellSome tells as many of the clients as one message has room for, and how many these were. A client that fills more
-// than one is told alone.
-func (t *target) tellSome(ctx context.Context, clientIDs []string) (told int, err error) {
+// sendBatch sends as many clients as fit into one message and returns their number. A larger client is sent alone, in
+// parts.
+func (t *target) sendBatch(ctx context.Context, clientIDs []string) (sent int, err error) {
 	now, size, request := time.Now(), 0, DistroDataRequest{DataOperation: Change}
-	for told < len(clientIDs) && told < batch {
-		id := clientIDs[told]
+	for sent < len(clientIDs) && sent < batch {
+		id := clientIDs[sent]
 		data, exists := t.distro.config.Registry.Snapshot(id)
 		if exists {
-			if size += sizeOfClient(data); size > room && told > 0 {
+			if size += sizeOfClient(data); size > room && sent > 0 {
 				break
 			}
 			if size > room {
-				return 1, t.tellParts(ctx, now, data)
+				return 1, t.sendParts(ctx, now, data)
 			}
 			request.Changed = append(request.Changed, data)
 		} else {
-			if size += sizeOfMention(id); size > room && told > 0 {
+			if size += sizeOfMention(id); size > room && sent > 0 {
 				break
 			}
-			request.Removed = append(request.Removed, Mention{ClientID: id, SilentMillis: t.distro.config.Registry.Silent(id).Milliseconds()})
+			silent := t.distro.config.Registry.Silent(id)
+			request.Removed = append(request.Removed, Mention{ClientID: id, SilentMillis: silent.Milliseconds()})
 		}
-		told++
+		sent++
 	}
-	return told, t.send(ctx, now, request)
+	return sent, t.send(ctx, now, request)
 }
 
-// tellParts tells a client that one message has no room for.
-func (t *target) tellParts(ctx context.Context, now time.Time, data registry.ClientData) error {
+// sendParts sends a client that does not fit into one message.
+func (t *target) sendParts(ctx context.Context, now time.Time, data registry.ClientData) error {
 	for number, more := 0, true; more; number++ {
 		var piece registry.ClientData
 		piece, more = part(data, number)
-		request := DistroDataRequest{DataOperation: Change, Changed: []registry.ClientData{piece}, Part: number, MoreParts: more}
+		request := DistroDataRequest{
+			DataOperation: Change, Changed: []registry.ClientData{piece}, Part: number, MoreParts: more,
+		}
 		if err := t.send(ctx, now, request); err != nil {
 			return fmt.Errorf("part %d: %w", number+1, err)
 		}
@@ -189,7 +190,7 @@ func (t *target) tellParts(ctx context.Context, now time.Time, data registry.Cli
 	return nil
 }
 
-// send sends a message if the peer is there to take it. What it says was true at the time given.
+// send sends a request if the peer is UP. now is when its content was read.
 func (t *target) send(ctx context.Context, now time.Time, request DistroDataRequest) error {
 	if !t.up() && !defect.On(OneQueue) {
 		return errNotUp
@@ -198,9 +199,8 @@ func (t *target) send(ctx context.Context, now time.Time, request DistroDataRequ
 	return err
 }
 
-// verify tells all that this node is responsible for, and then in full what the peer has otherwise. It takes several
-// messages where there is much, each of which says which ids it is about. A node that has not loaded does not know what
-// it is responsible for.
+// verify sends the revisions of this node's clients and schedules a sync of those that differ. Each message covers a
+// range of ids. It does nothing before the node has loaded, since the list would be incomplete.
 func (t *target) verify(ctx context.Context) {
 	if !t.distro.hasLoaded() || !t.up() || t.distro.skipped(t.peer) {
 		return
@@ -211,7 +211,8 @@ func (t *target) verify(ctx context.Context) {
 	}
 	ids := t.distro.config.Registry.ResponsibleClients()
 	for after, last := "", false; !last; {
-		now, request := time.Now(), DistroDataRequest{DataOperation: Verify, Living: t.distro.config.Membership.Living(), After: after}
+		now := time.Now()
+		request := DistroDataRequest{DataOperation: Verify, Living: t.distro.config.Membership.Living(), After: after}
 		some := ids[:mentionable(ids)]
 		if last = len(some) == len(ids); !last {
 			request.Until = some[len(some)-1]
@@ -219,7 +220,8 @@ func (t *target) verify(ctx context.Context) {
 		ids, after = ids[len(some):], request.Until
 		for _, id := range some {
 			if revision, exists := t.distro.config.Registry.Revision(id); exists {
-				request.Verified = append(request.Verified, Mention{id, revision, t.distro.config.Registry.Silent(id).Milliseconds()})
+				silent := t.distro.config.Registry.Silent(id)
+				request.Verified = append(request.Verified, Mention{id, revision, silent.Milliseconds()})
 			}
 		}
 		response, err := t.distro.call(ctx, t.peer, now, request)
@@ -233,7 +235,7 @@ func (t *target) verify(ctx context.Context) {
 	}
 }
 
-// verifyLists is verify where lists are compared. A list that the peer has otherwise is told whole, at once.
+// verifyLists is verify for Config.Lists. A list that differs is sent whole, at once.
 func (t *target) verifyLists(ctx context.Context) {
 	lists := t.distro.config.Registry.ResponsibleLists()
 	names := make([]string, len(lists))
@@ -249,9 +251,9 @@ func (t *target) verifyLists(ctx context.Context) {
 		request.Lists, lists, names, after = lists[:count], lists[count:], names[count:], request.Until
 		response, err := t.distro.call(ctx, t.peer, time.Now(), request)
 		for err == nil && len(response.Unknown) > 0 {
-			var told int
-			told, err = t.tellLists(ctx, response.Unknown)
-			response.Unknown = response.Unknown[told:]
+			var sent int
+			sent, err = t.sendLists(ctx, response.Unknown)
+			response.Unknown = response.Unknown[sent:]
 		}
 		if err != nil {
 			return // the next verification comes soon
@@ -259,31 +261,31 @@ func (t *target) verifyLists(ctx context.Context) {
 	}
 }
 
-// tellLists tells as many of the lists as one message has room for, and how many these were. A list that fills more
-// than one is told alone.
-func (t *target) tellLists(ctx context.Context, names []string) (told int, err error) {
-	now, size, request := time.Now(), 0, DistroDataRequest{DataOperation: Change, Living: t.distro.config.Membership.Living()}
-	for told < len(names) && len(request.Changed) < batch {
-		list, clients := t.distro.config.Registry.List(names[told])
+// sendLists sends as many lists as fit into one message and returns their number. A larger list is sent alone.
+func (t *target) sendLists(ctx context.Context, names []string) (sent int, err error) {
+	now, size := time.Now(), 0
+	request := DistroDataRequest{DataOperation: Change, Living: t.distro.config.Membership.Living()}
+	for sent < len(names) && len(request.Changed) < batch {
+		list, clients := t.distro.config.Registry.List(names[sent])
 		for _, data := range clients {
 			size += sizeOfClient(data)
 		}
-		if size > room && told > 0 {
+		if size > room && sent > 0 {
 			break
 		}
 		t.distro.config.Logger.Info(run.EventDistroVerifyFailed, "target", t.peer, "list", list.Name)
 		if size > room {
-			return 1, t.tellLongList(ctx, list, clients)
+			return 1, t.sendLongList(ctx, list, clients)
 		}
 		request.Lists, request.Changed = append(request.Lists, list), append(request.Changed, clients...)
-		told++
+		sent++
 	}
 	_, err = t.distro.call(ctx, t.peer, now, request)
-	return told, err
+	return sent, err
 }
 
-// tellLongList tells a list that one message has no room for: instances go ahead, and the last message names them all.
-func (t *target) tellLongList(ctx context.Context, list registry.List, clients []registry.ClientData) error {
+// sendLongList sends a list in several messages. The last one names all instances.
+func (t *target) sendLongList(ctx context.Context, list registry.List, clients []registry.ClientData) error {
 	now, size, request := time.Now(), 0, DistroDataRequest{DataOperation: Change}
 	for _, data := range clients {
 		if size += sizeOfClient(data); size > room {

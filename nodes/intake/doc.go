@@ -1,6 +1,4 @@
-// Package intake bounds how many connections a port takes in, in all and from one address, so that one client that
-// opens too many leaves room for the others.
+// Package intake limits a port's connections, in total and per address, so that one client cannot crowd out the others.
 //
-// Its place in the house: package node wraps the listeners of a node's four ports with it. It must know nothing of what
-// is spoken on them.
+// Package node wraps its four listeners with it. It must not know their protocols.
 package intake

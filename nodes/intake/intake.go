@@ -9,26 +9,25 @@ import (
 	"time"
 )
 
-// The limits of a port that says nothing else. Behind one address there may be thousands of clients: a balancer, a host
-// of containers.
+// The default limits. Thousands of clients may share one address, behind a load balancer or on a container host.
 const (
 	DefaultAll        = 32768
 	DefaultPerAddress = DefaultAll / 2
 )
 
 const (
-	// tellTimeout is how long a connection that is turned away has to hear why.
-	tellTimeout = 2 * time.Second
-	// toldAtOnce is how many hear it at the same time. Where still more come, they are closed without a word.
-	toldAtOnce = 1024
+	// refusalTimeout limits sending the reason to a refused connection.
+	refusalTimeout = 2 * time.Second
+	// maxRefusals limits concurrent refusals. Further connections are closed silently.
+	maxRefusals = 1024
 )
 
-// Limits of a port. Zero values mean the defaults.
+// Limits bounds a port's connections. Zero values select the defaults.
 type Limits struct {
-	// All is how many connections there are at once. More wait to be taken in.
+	// All limits open connections. Further ones wait in the backlog.
 	All int
-	// PerAddress is how many of them come from one IP address. More are told that they are too many, and closed. (Nacos
-	// has such a limit for gRPC, countLimitPerClientIpDefault, which is off unless an operator sets it.)
+	// PerAddress limits open connections from one IP address. Further ones get an error and are closed. (Nacos:
+	// countLimitPerClientIpDefault, for gRPC only and off by default.)
 	PerAddress int
 }
 
@@ -37,32 +36,31 @@ func (l Limits) OrDefaults() Limits {
 	return Limits{All: cmp.Or(l.All, DefaultAll), PerAddress: cmp.Or(l.PerAddress, DefaultPerAddress)}
 }
 
-// Listener takes in only so many connections. Make it with Listen.
+// Listener is a net.Listener that enforces Limits. Create it with Listen.
 type Listener struct {
 	net.Listener
 	limits Limits
-	// refuse tells connections that they are one too many from their address, and refused counts them.
-	refuse  func(net.Conn)
-	refused *atomic.Uint64
-	telling chan struct{}
-	places  chan struct{}
-	closed  chan struct{}
-	close   func()
+	// See Listen for refuse and refused.
+	refuse   func(net.Conn)
+	refused  *atomic.Uint64
+	refusing chan struct{}
+	slots    chan struct{}
+	closed   chan struct{}
+	close    func()
 
 	mu sync.Mutex
 	// open counts the connections from each address.
 	open map[netip.Addr]int
 }
 
-// Listen returns a listener that takes in no more connections than the limits say. One that is too many from its
-// address is given to refuse, which says so in the port's protocol, and closed after two seconds at most. It is counted
-// in refused, which several listeners may share.
+// Listen wraps a listener. A connection beyond Limits.PerAddress is passed to refuse, which sends an error in the
+// port's protocol, and is closed within two seconds. It is counted in refused, which listeners may share.
 func Listen(listener net.Listener, limits Limits, refuse func(net.Conn), refused *atomic.Uint64) *Listener {
 	limits = limits.OrDefaults()
 	closed := make(chan struct{})
 	return &Listener{
 		Listener: listener, limits: limits, refuse: refuse, refused: refused,
-		places: make(chan struct{}, limits.All), telling: make(chan struct{}, toldAtOnce),
+		slots: make(chan struct{}, limits.All), refusing: make(chan struct{}, maxRefusals),
 		closed: closed, close: sync.OnceFunc(func() { close(closed) }), open: map[netip.Addr]int{},
 	}
 }
@@ -70,31 +68,31 @@ func Listen(listener net.Listener, limits Limits, refuse func(net.Conn), refused
 // Accept waits for the next connection for which there is room.
 func (l *Listener) Accept() (net.Conn, error) {
 	select {
-	case l.places <- struct{}{}:
+	case l.slots <- struct{}{}:
 	case <-l.closed:
 		return nil, net.ErrClosed
 	}
 	for {
 		connection, err := l.Listener.Accept()
 		if err != nil {
-			<-l.places
+			<-l.slots
 			return nil, err
 		}
 		address := addressOf(connection)
 		if l.enters(address) {
-			return &taken{Conn: connection, leave: sync.OnceFunc(func() { l.leaves(address) })}, nil
+			return &accepted{Conn: connection, leave: sync.OnceFunc(func() { l.leaves(address) })}, nil
 		}
 		l.refused.Add(1)
 		select {
-		case l.telling <- struct{}{}:
+		case l.refusing <- struct{}{}:
 			go func() {
-				defer func() { <-l.telling }()
-				_ = connection.SetDeadline(time.Now().Add(tellTimeout)) // it fails if the connection has ended
+				defer func() { <-l.refusing }()
+				_ = connection.SetDeadline(time.Now().Add(refusalTimeout)) // it fails if the connection has ended
 				l.refuse(connection)
 				_ = connection.Close()
 			}()
 		default:
-			_ = connection.Close() // it is not wanted anyway
+			_ = connection.Close()
 		}
 	}
 }
@@ -105,7 +103,7 @@ func (l *Listener) Close() error {
 	return l.Listener.Close()
 }
 
-// addressOf is where a connection comes from; the zero Addr, which is one like others, if that is no IP address.
+// addressOf returns the remote IP address. Connections without one share the zero Addr.
 func addressOf(connection net.Conn) netip.Addr {
 	at, err := netip.ParseAddrPort(connection.RemoteAddr().String())
 	if err != nil {
@@ -131,24 +129,24 @@ func (l *Listener) leaves(address netip.Addr) {
 		delete(l.open, address)
 	}
 	l.mu.Unlock()
-	<-l.places
+	<-l.slots
 }
 
-// taken is a connection that was taken in.
-type taken struct {
+// accepted is a connection that holds a slot.
+type accepted struct {
 	net.Conn
-	// leave makes room for another, once.
+	// leave releases the slot, once.
 	leave func()
 }
 
-// Close ends it.
-func (t *taken) Close() error {
+// Close releases the slot and closes the connection.
+func (t *accepted) Close() error {
 	t.leave()
 	return t.Conn.Close()
 }
 
-// CloseWrite ends what is sent, so that the other end reads all of it. Where the connection cannot, it does nothing.
-func (t *taken) CloseWrite() error {
+// CloseWrite half-closes the connection, if it supports that.
+func (t *accepted) CloseWrite() error {
 	if half, ok := t.Conn.(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()
 	}

@@ -38,7 +38,8 @@ func TestListener(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := door{make(chan net.Conn, 99)}
 		var refused atomic.Uint64
-		listener := intake.Listen(d, intake.Limits{All: 3, PerAddress: 2}, func(c net.Conn) { _, _ = io.WriteString(c, "too many") }, &refused)
+		listener := intake.Listen(d, intake.Limits{All: 3, PerAddress: 2},
+			func(c net.Conn) { _, _ = io.WriteString(c, "too many") }, &refused)
 		came := make(chan net.Conn, 99)
 		ended := make(chan error)
 		go func() {

@@ -1,9 +1,8 @@
 // Package loopback finds addresses on this machine for nodes that tests and measurements start as processes.
 //
-// A node listens at four ports, which must be free at its start and once more when it starts again. So nodes get a
-// loopback host of their own, where the system has more than one: no other program listens there, and no connection
-// that leaves 127.0.0.1 takes a port away.
+// A node needs four ports, which must still be free when it restarts. Nodes therefore get their own loopback address if
+// the system has several. No other program listens there, and outgoing connections from 127.0.0.1 cannot take its
+// ports.
 //
-// Its place in the house: tests of the node, and programs that measure it, ask it; a node does not. It knows a node's
-// ports (rpc), and must not know what a node does.
+// Only tests and benchmarks use this package. It must know nothing about a node but its ports.
 package loopback

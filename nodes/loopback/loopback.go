@@ -9,26 +9,23 @@ import (
 	"muster/nodes/rpc"
 )
 
-// Where nodes' ports are looked for: below those that systems give to outgoing connections (from 32768 on Linux).
+// The port range. It lies below the ephemeral ports, which start at 32768 on Linux.
 const (
 	lowestPort  = 12000
 	highestPort = 31000
-	// apart is how far the ports of two nodes of a call are from each other; most nodes at a time, or ports of two
-	// would meet.
-	apart = 10
-	most  = rpc.SDKOffset / apart
-	// attempts to find ports that are free.
+	// apart is the distance between two nodes' ports. With more than maxNodes nodes, ports would collide.
+	apart    = 10
+	maxNodes = rpc.SDKOffset / apart
 	attempts = 100
 )
 
-// offsets are where a node listens, counted from its address.
+// offsets holds the offsets of a node's four ports.
 var offsets = []int{0, rpc.SDKOffset, rpc.ClusterOffset, rpc.RaftOffset}
 
-// Addresses are for that many nodes, "ip:port" each, at different ports of one host. All ports that the nodes need are
-// free, and stay so where the host is theirs alone.
+// Addresses returns count "ip:port" addresses on one host. All ports that the nodes need are free.
 func Addresses(count int) ([]string, error) {
-	if count < 1 || count > most {
-		return nil, fmt.Errorf("addresses for %d nodes: want 1 to %d", count, most)
+	if count < 1 || count > maxNodes {
+		return nil, fmt.Errorf("addresses for %d nodes: want 1 to %d", count, maxNodes)
 	}
 	host := ownHost()
 	for range attempts {
@@ -40,12 +37,12 @@ func Addresses(count int) ([]string, error) {
 			return addresses, nil
 		}
 	}
-	return nil, fmt.Errorf("ports for %d nodes at %s: tried %d times between %d and %d, want four free ones for each (p, p%+d, p%+d, p%+d)",
+	return nil, fmt.Errorf("ports for %d nodes at %s: tried %d times between %d and %d, "+
+		"want four free ones for each (p, p%+d, p%+d, p%+d)",
 		count, host, attempts, lowestPort, highestPort, rpc.SDKOffset, rpc.ClusterOffset, rpc.RaftOffset)
 }
 
-// ownHost draws a loopback host that nobody else is likely to draw. Systems that have but one, as macOS, have everybody
-// share it.
+// ownHost returns a random loopback address, or 127.0.0.1 on systems that have no other, such as macOS.
 func ownHost() string {
 	host := fmt.Sprintf("127.%d.%d.%d", 1+rand.IntN(254), rand.IntN(256), 1+rand.IntN(254))
 	listener, err := net.Listen("tcp", net.JoinHostPort(host, "0"))
@@ -56,7 +53,7 @@ func ownHost() string {
 	return host
 }
 
-// AllFree tells whether nodes could listen at these addresses now, each at all its ports.
+// AllFree reports whether all ports of the nodes at these addresses are free.
 func AllFree(addresses []string) bool {
 	for _, address := range addresses {
 		for _, offset := range offsets {

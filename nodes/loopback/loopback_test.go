@@ -10,9 +10,9 @@ import (
 )
 
 func TestAddressesAreLoopbacksAndFree(t *testing.T) {
-	addresses, err := Addresses(most)
+	addresses, err := Addresses(maxNodes)
 	require.NoError(t, err)
-	require.Len(t, addresses, most)
+	require.Len(t, addresses, maxNodes)
 	taken := map[string]bool{}
 	for _, address := range addresses {
 		host, _, err := net.SplitHostPort(address)
@@ -28,7 +28,7 @@ func TestAddressesAreLoopbacksAndFree(t *testing.T) {
 			defer listener.Close()
 		}
 	}
-	require.False(t, AllFree(addresses[most-1:]), "they are taken now")
+	require.False(t, AllFree(addresses[maxNodes-1:]), "they are taken now")
 }
 
 func TestHostsAreNotShared(t *testing.T) {
@@ -39,7 +39,7 @@ func TestHostsAreNotShared(t *testing.T) {
 }
 
 func TestWrongCounts(t *testing.T) {
-	for _, wrong := range []int{-1, 0, most + 1} {
+	for _, wrong := range []int{-1, 0, maxNodes + 1} {
 		_, err := Addresses(wrong)
 		require.ErrorContains(t, err, "want 1 to 100")
 	}

@@ -1,13 +1,14 @@
-// Package membership is one node's own view of the cluster: who its members are, which of them live, and which of them
-// is responsible for what.
+// Package membership holds one node's view of the cluster: its members, their health, and which is responsible for a
+// tag.
 //
-// Members come from a list, which may change while the node runs: Set takes a new one, Follow re-reads a file. Nodes
-// report to each other (Nacos: MemberInfoReportTask): every two seconds to one peer in turn, and every five seconds to
-// all that are not UP. A failed report makes a peer SUSPICIOUS, more than three in a row make it DOWN (or, as in Nacos
-// 1.x, one that is refused), and a report from it, or an answer to one, makes it UP. Nacos does not count a time-out,
-// so that a half-open link keeps a peer UP for a while; here it counts, and the connection is given up.
+// The member list can change at run time, through Set or a file that Follow watches.
 //
-// Views differ: in a partition each side is responsible for everything in its own.
+// A node sends a report to one peer in turn every two seconds, and to all peers that are not UP every five (Nacos:
+// MemberInfoReportTask). One failed report makes a peer SUSPICIOUS, and four in a row make it DOWN. Any report or
+// response from it makes it UP. A timeout counts as a failure and resets the connection. Nacos ignores timeouts, so a
+// half-open link keeps a peer UP for a while.
 //
-// Its place in the house: distro, liveness and httpapi ask it who is responsible. It must know nothing of what for.
+// Views can differ. In a partition, each side divides all responsibility among itself.
+//
+// Packages distro, liveness and httpapi ask who is responsible. This package must not know what for.
 package membership

@@ -13,8 +13,8 @@ import (
 	"muster/nodes/rpc"
 )
 
-// ReadList reads members from a file like Nacos's cluster.conf: an address a line, or several with commas between them;
-// # begins a comment. See ParseList for the rest.
+// ReadList reads a file like Nacos's cluster.conf. Addresses are separated by newlines or commas, and # starts a
+// comment. See ParseList.
 func ReadList(path, port string) ([]string, error) {
 	content, err := text.ReadFile(path)
 	if err != nil {
@@ -27,9 +27,8 @@ func ReadList(path, port string) ([]string, error) {
 	return listed, nil
 }
 
-// ParseList reads members as Nacos does. Where no port is named, it is that of this node (Nacos:
-// MemberUtil.singleParse). What follows a question mark (?raft_port=) says nothing more: the port of Raft follows from
-// the first. Each member counts once.
+// ParseList parses a member list as Nacos does (MemberUtil.singleParse). port is the default port. Duplicates are
+// dropped. A suffix such as ?raft_port= is ignored, because the Raft port is derived.
 func ParseList(content, port string) (listed []string, err error) {
 	lines := strings.Split(content, "\n")
 	for number, line := range lines {
@@ -55,7 +54,7 @@ func ParseList(content, port string) (listed []string, err error) {
 	return listed, nil
 }
 
-// parseAddress returns a member as "host:port". Its host stays as it is written: Raft knows members by that.
+// parseAddress returns a member as "host:port". The host is not normalized, because it is part of the Raft id.
 func parseAddress(item, port string) (string, error) {
 	host, _, _ := strings.Cut(item, "?")
 	host = strings.Replace(host, "：", ":", 1)
@@ -64,7 +63,8 @@ func parseAddress(item, port string) (string, error) {
 	}
 	host = strings.Trim(host, "[]")
 	if _, err := netip.ParseAddr(host); err != nil && !isHostName(host) {
-		return "", fmt.Errorf("member %q: want ip:port or name:port, for example 10.0.0.1:8848, and # before a comment", item)
+		return "", fmt.Errorf("member %q: want ip:port or name:port, for example 10.0.0.1:8848, and # before a comment",
+			item)
 	}
 	address := net.JoinHostPort(host, port)
 	for _, offset := range []int{rpc.RaftOffset, rpc.ClusterOffset} {
@@ -75,7 +75,7 @@ func parseAddress(item, port string) (string, error) {
 	return address, nil
 }
 
-// isHostName reports whether a text can be the name of a host. One of numbers alone is an address that lacks something.
+// isHostName reports whether host can be a host name. Without a letter it is a malformed IP address.
 func isHostName(host string) bool {
 	odd := func(c rune) bool {
 		return !unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune(".-_", c)

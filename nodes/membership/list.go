@@ -13,9 +13,8 @@ import (
 	"muster/model/run"
 )
 
-// Set puts a new list in place of the members. Those that stay keep their state, new ones begin as UP. A node that is
-// not in its own list goes on as a member of its own view, as in Nacos (ServerMemberManager.memberChange): the others
-// no longer know it.
+// Set replaces the member list. Remaining members keep their state, and new ones start as UP. A node that is not listed
+// stays in its own view, as in Nacos (ServerMemberManager.memberChange).
 func (m *Membership) Set(listed []string) error {
 	if len(listed) == 0 {
 		return errors.New("the list of members is empty; want at least one ip:port")
@@ -28,7 +27,7 @@ func (m *Membership) Set(listed []string) error {
 	m.members = m.view(listed)
 	m.servers = m.living()
 	added, removed := differences(before, m.members)
-	told := slices.Clone(m.onChange)
+	listeners := slices.Clone(m.onChange)
 	m.mu.Unlock()
 	if !slices.Contains(listed, m.config.Self) {
 		m.config.Logger.Warn("this node is not in its list of members", "members", listed)
@@ -43,21 +42,20 @@ func (m *Membership) Set(listed []string) error {
 	case m.joined <- struct{}{}:
 	default:
 	}
-	for _, tell := range told {
-		tell(slices.Clone(listed))
+	for _, notify := range listeners {
+		notify(slices.Clone(listed))
 	}
 	return nil
 }
 
-// OnChange has a function called with each list that Set takes, after the view has changed. Register it before Run and
-// Follow.
-func (m *Membership) OnChange(tell func(listed []string)) {
+// OnChange registers a callback that Set calls after updating the view. Register it before Run and Follow.
+func (m *Membership) OnChange(notify func(listed []string)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.onChange = append(m.onChange, tell)
+	m.onChange = append(m.onChange, notify)
 }
 
-// view makes members of a list, sorted, and of this node. The caller holds mu, or is the only one to know m.
+// view returns the listed members and this node, sorted. The caller holds mu.
 func (m *Membership) view(listed []string) []Member {
 	var members []Member
 	for _, address := range append(slices.Clone(listed), m.config.Self) {
@@ -74,7 +72,7 @@ func (m *Membership) view(listed []string) []Member {
 	return members
 }
 
-// check says what is wrong with a list.
+// check validates a member list.
 func check(listed []string) error {
 	for i, address := range listed {
 		if _, _, err := net.SplitHostPort(address); err != nil {
@@ -87,7 +85,7 @@ func check(listed []string) error {
 	return nil
 }
 
-// differences are the addresses that came and that went.
+// differences returns the added and removed addresses.
 func differences(before, after []Member) (added, removed []string) {
 	in := func(members []Member, address string) bool {
 		return slices.ContainsFunc(members, func(m Member) bool { return m.Address == address })
@@ -105,9 +103,8 @@ func differences(before, after []Member) (added, removed []string) {
 	return added, removed
 }
 
-// Follow reads the list of members from a file, again and again, until the context ends: every so often, and at once
-// when now delivers. A file that cannot be read or understood changes nothing, with a warning each time that it says
-// something new.
+// Follow reloads the member list from a file periodically and on each signal, until ctx ends. A bad file changes
+// nothing. Each new error is logged once.
 func (m *Membership) Follow(ctx context.Context, path string, every time.Duration, now <-chan os.Signal) {
 	tick := time.NewTicker(every)
 	defer tick.Stop()
@@ -115,7 +112,7 @@ func (m *Membership) Follow(ctx context.Context, path string, every time.Duratio
 	complaint, named := "", false
 	for {
 		listed, err := ReadList(path, m.port())
-		// A file that has never named this node lists its peers alone. One that no longer does has the node leave.
+		// A file that never named this node lists only its peers. A file that stops naming it removes it.
 		if named = named || slices.Contains(listed, m.config.Self); !named && err == nil {
 			listed = append(listed, m.config.Self)
 		}
@@ -140,7 +137,7 @@ func (m *Membership) Follow(ctx context.Context, path string, every time.Duratio
 	}
 }
 
-// port is this node's own.
+// port returns this node's port.
 func (m *Membership) port() string {
 	_, port, _ := net.SplitHostPort(m.config.Self) // checked by New
 	return port

@@ -18,8 +18,8 @@ func TestMembersComeAndGo(t *testing.T) {
 		n.set(isolated("b:2", errRefused))
 		time.Sleep(15 * time.Second)
 		requireState(t, nodes["a:1"], "b:2", Down)
-		var told [][]string
-		nodes["a:1"].OnChange(func(listed []string) { told = append(told, listed) })
+		var listeners [][]string
+		nodes["a:1"].OnChange(func(listed []string) { listeners = append(listeners, listed) })
 
 		require.NoError(t, nodes["a:1"].Set([]string{"a:1", "b:2", "d:4"}))
 		requireState(t, nodes["a:1"], "b:2", Down)
@@ -28,8 +28,9 @@ func TestMembersComeAndGo(t *testing.T) {
 		require.False(t, known)
 		require.Equal(t, []string{"a:1", "d:4"}, servers(nodes["a:1"]), "ownership follows")
 		require.Equal(t, []string{"b:2", "d:4"}, nodes["a:1"].Peers())
-		require.Equal(t, [][]string{{"a:1", "b:2", "d:4"}}, told)
-		require.Contains(t, events.String(), `"msg":"member.list","node":"a:1","members":["a:1","b:2","d:4"],"added":["d:4"],"removed":["c:3"]`)
+		require.Equal(t, [][]string{{"a:1", "b:2", "d:4"}}, listeners)
+		require.Contains(t, events.String(),
+			`"msg":"member.list","node":"a:1","members":["a:1","b:2","d:4"],"added":["d:4"],"removed":["c:3"]`)
 
 		n.mu.Lock()
 		require.Contains(t, n.resets, "a:1>c:3", "the connection to a former member is closed")
@@ -83,7 +84,8 @@ func TestMemberThatWasAloneReportsToNewOnes(t *testing.T) {
 
 // All these files start the same cluster.
 func TestReadList(t *testing.T) {
-	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String("10.0.0.1\r\n10.0.0.2:8848\r\n")
+	encoder := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder()
+	utf16, err := encoder.String("10.0.0.1\r\n10.0.0.2:8848\r\n")
 	require.NoError(t, err)
 	path := filepath.Join(t.TempDir(), "cluster.conf")
 	for name, content := range map[string]string{
@@ -110,10 +112,11 @@ func TestReadList(t *testing.T) {
 	require.Equal(t, []string{"Node.local:8848", "[::1]:8848", "[2001:DB8::1]:8858"}, listed)
 
 	for content, want := range map[string]string{
-		"":                               "it lists no member; want ip:port lines",
-		"# nobody\n":                     "it lists no member",
-		"10.0.0.1:8848\n10.0.0":          `line 2: member "10.0.0": want ip:port`,
-		"\n10.0.0.1:8848 the first":      `line 2: member "10.0.0.1:8848 the first": want ip:port or name:port, for example 10.0.0.1:8848, and # before a comment`,
+		"":                      "it lists no member; want ip:port lines",
+		"# nobody\n":            "it lists no member",
+		"10.0.0.1:8848\n10.0.0": `line 2: member "10.0.0": want ip:port`,
+		"\n10.0.0.1:8848 the first": `line 2: member "10.0.0.1:8848 the first": want ip:port or name:port, ` +
+			`for example 10.0.0.1:8848, and # before a comment`,
 		"\nhttp://10.0.0.1:8848/nacos":   "line 2: member",
 		"10.0.0.2:8848\n10.0.0.1:500\n":  "line 2: member \"10.0.0.1:500\": want a port",
 		"10.0.0.2:8848\n10.0.0.1:port\n": "line 2: member \"10.0.0.1:port\": want a port",
@@ -142,13 +145,13 @@ func TestFollowAddsThisNode(t *testing.T) {
 		m := nodes["a:1"]
 		path := filepath.Join(t.TempDir(), "cluster.conf")
 		require.NoError(t, os.WriteFile(path, []byte("b:2002\n"), 0o666))
-		var told [][]string
-		m.OnChange(func(listed []string) { told = append(told, listed) })
+		var listeners [][]string
+		m.OnChange(func(listed []string) { listeners = append(listeners, listed) })
 		go m.Follow(t.Context(), path, 3*time.Second, nil)
 		synctest.Wait()
 		require.NoError(t, os.WriteFile(path, []byte("a:2001\n"), 0o666))
 		time.Sleep(5 * time.Second)
-		require.Equal(t, [][]string{{"b:2002", "a:1"}, {"a:2001", "a:1"}}, told)
+		require.Equal(t, [][]string{{"b:2002", "a:1"}, {"a:2001", "a:1"}}, listeners)
 	})
 }
 

@@ -17,7 +17,7 @@ import (
 	"muster/nodes/rpc"
 )
 
-// State is what a node thinks of a member (Nacos: NodeState).
+// State is a member's health as one node sees it (Nacos: NodeState).
 type State string
 
 // The states. UP and SUSPICIOUS members are responsible for their share, DOWN ones for nothing.
@@ -31,73 +31,69 @@ const (
 // nacos.core.member.fail-access-cnt).
 const failuresAllowed = 3
 
-// StartsSlowly has a node send and answer no reports for its first minute, in which all else works: its peers take it
-// for DOWN, and it takes itself for responsible. So a Nacos whose start takes long, whose checks begin when it has
-// loaded its peers' clients, and which answers "Server is starting" (GrpcRequestAcceptor) until all of it stands. The
-// node has to be started with it.
+// StartsSlowly makes a node neither send nor answer reports in its first minute. Its peers mark it DOWN while it
+// considers itself responsible. A slow Nacos does this: its checks begin after loading, but it answers "Server is
+// starting" (GrpcRequestAcceptor) until it is fully up. It must be on at startup.
 const StartsSlowly defect.Name = "membership/startsSlowly"
 
-// slowStart is how long that takes.
 const slowStart = time.Minute
 
 // Member is one member in a node's view.
 type Member struct {
-	// Address is "ip:port" of its HTTP API, by which it is named everywhere.
+	// Address is the member's name: the "ip:port" of its HTTP API.
 	Address string
 	State   State
 	// Failures counts the failed reports in a row.
 	Failures int
-	// Refreshed is when it last gave a sign of life; zero if it never did.
+	// Refreshed is the time of its last report or response, or zero.
 	Refreshed time.Time
 }
 
-// Caller sends a request to a peer: an *rpc.Pool.
+// Caller sends a request to a peer. *rpc.Pool implements it.
 type Caller interface {
 	Call(ctx context.Context, to string, request any, response rpc.Response) error
 	Reset(to string)
 	Hurry(to string)
 }
 
-// Config of a Membership. Zero times mean Nacos's.
+// Config configures a Membership. Zero durations select Nacos's defaults.
 type Config struct {
 	// Self is this node's address, "ip:port".
 	Self string
-	// Members are all members to begin with, this node among them; see Set. Empty: this node alone.
+	// Members is the initial list, including Self; see Set. An empty list means a cluster of one.
 	Members []string
 	Peers   Caller
 	Logger  *slog.Logger
-	// DownWhenRefused has a report that is refused at the peer's port make it DOWN at once, as in Nacos 1.x
-	// (ServerMemberManager and MemberUtil.onFail: "Connection refused"). In 2.x reports go over gRPC, where it is a
-	// failure like others.
+	// DownWhenRefused marks a peer DOWN at the first refused connection, as Nacos 1.x does (ServerMemberManager and
+	// MemberUtil.onFail). In 2.x that is an ordinary failure.
 	DownWhenRefused bool
 
-	// FirstReport is when, after Run, the first report goes out: 5 s.
+	// FirstReport is the delay before the first report. The default is 5 s.
 	FirstReport time.Duration
-	// ReportEvery is how long after a report the next one goes out, to the next peer: 2 s.
+	// ReportEvery is the pause between reports. The default is 2 s.
 	ReportEvery time.Duration
-	// ReportUnhealthyEvery is how often peers that are not UP get a report besides: 5 s.
+	// ReportUnhealthyEvery is the interval of extra reports to peers that are not UP. The default is 5 s.
 	ReportUnhealthyEvery time.Duration
-	// ReportTimeout is after how long a report has failed: 3 s.
+	// ReportTimeout limits a report. The default is 3 s.
 	ReportTimeout time.Duration
 }
 
-// Membership is safe for concurrent use. Make it with New, register its handler with Handle, start it with Run.
+// Membership is one node's view of the cluster. Call New, then Handle, then Run. It is safe for concurrent use.
 type Membership struct {
 	config Config
 
 	mu sync.RWMutex
 	// members are sorted by address; servers are the addresses of those that are not DOWN.
-	members []Member
-	servers []string
-	// onChange are told of each new list.
+	members  []Member
+	servers  []string
 	onChange []func(listed []string)
-	// serves is when reports are answered from.
+	// serves is when this node starts to answer reports.
 	serves time.Time
-	// unwell wakes the loop that reports to members that are not UP, joined the one that reports to all.
-	unwell, joined chan struct{}
+	// unhealthy wakes reportToUnhealthy, and joined wakes Run.
+	unhealthy, joined chan struct{}
 }
 
-// New checks the configuration. All members begin as UP, as in Nacos.
+// New validates the configuration and returns a Membership. All members start as UP, as in Nacos.
 func New(config Config) (*Membership, error) {
 	config.FirstReport = cmp.Or(config.FirstReport, 5*time.Second)
 	config.ReportEvery = cmp.Or(config.ReportEvery, 2*time.Second)
@@ -111,19 +107,20 @@ func New(config Config) (*Membership, error) {
 		config.FirstReport = slowStart
 		serves = serves.Add(slowStart)
 	}
-	m := &Membership{config: config, serves: serves, unwell: make(chan struct{}, 1), joined: make(chan struct{}, 1)}
+	m := &Membership{config: config, serves: serves, unhealthy: make(chan struct{}, 1), joined: make(chan struct{}, 1)}
 	if err := check(config.Members); err != nil {
 		return nil, err
 	}
 	if !slices.Contains(config.Members, config.Self) {
-		return nil, fmt.Errorf("this node, %s, is not among the members %v; want its own address listed too", config.Self, config.Members)
+		return nil, fmt.Errorf("this node, %s, is not among the members %v; want its own address listed too",
+			config.Self, config.Members)
 	}
 	m.members = m.view(config.Members)
 	m.servers = m.living()
 	return m, nil
 }
 
-// Self is this node's address.
+// Self returns this node's address.
 func (m *Membership) Self() string { return m.config.Self }
 
 // Members returns the view, sorted by address.
@@ -146,7 +143,7 @@ func (m *Membership) Peers() []string {
 	return peers
 }
 
-// State returns what this node thinks of a member; false if it is none.
+// State returns a member's state, or false for an unknown address.
 func (m *Membership) State(address string) (State, bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -167,23 +164,24 @@ func (m *Membership) Owner(tag string) string {
 // Responsible reports whether this node is responsible for a tag.
 func (m *Membership) Responsible(tag string) bool { return m.Owner(tag) == m.config.Self }
 
-// Living returns the addresses of the members that are not DOWN in this node's view, among which Owner chooses, as
-// OwnerAmong wants them.
+// Living returns the sorted addresses of the members that are not DOWN. Owner chooses among them.
 func (m *Membership) Living() []string {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	return slices.Clone(m.servers)
 }
 
-// Handle has a server take in peers' reports.
+// Handle registers the handler for peers' reports.
 func (m *Membership) Handle(server *rpc.Server) {
 	rpc.Handle(server, func(_ context.Context, request *MemberReportRequest) (MemberReportResponse, error) {
 		if time.Now().Before(m.serves) {
-			return MemberReportResponse{}, &rpc.Error{Code: rpc.CodeInvalid, Message: m.config.Self + " is starting, please try later"}
+			message := m.config.Self + " is starting, please try later"
+			return MemberReportResponse{}, &rpc.Error{Code: rpc.CodeInvalid, Message: message}
 		}
 		from := request.Node.Address
 		if from == m.config.Self || !m.alive(from) {
-			return MemberReportResponse{}, &rpc.Error{Code: rpc.CodeInvalid, Message: fmt.Sprintf("%q is not a peer of %s", from, m.config.Self)}
+			message := fmt.Sprintf("%q is not a peer of %s", from, m.config.Self)
+			return MemberReportResponse{}, &rpc.Error{Code: rpc.CodeInvalid, Message: message}
 		}
 		m.config.Peers.Hurry(from)
 		return MemberReportResponse{Result: rpc.OK(), Node: m.describe()}, nil
@@ -194,7 +192,7 @@ func (m *Membership) Handle(server *rpc.Server) {
 func (m *Membership) Run(ctx context.Context) {
 	var wait sync.WaitGroup
 	defer wait.Wait()
-	wait.Go(func() { m.reportToUnwell(ctx) })
+	wait.Go(func() { m.reportToUnhealthy(ctx) })
 	pause := m.config.FirstReport
 	for turn := 0; ; turn++ {
 		for len(m.Peers()) == 0 {
@@ -214,13 +212,13 @@ func (m *Membership) Run(ctx context.Context) {
 	}
 }
 
-// reportToUnwell sleeps as long as all members are UP.
-func (m *Membership) reportToUnwell(ctx context.Context) {
+// reportToUnhealthy sends the extra reports. It sleeps while all members are UP.
+func (m *Membership) reportToUnhealthy(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-m.unwell:
+		case <-m.unhealthy:
 		}
 		tick := time.NewTicker(m.config.ReportUnhealthyEvery)
 		for !m.allUp() {
@@ -229,14 +227,14 @@ func (m *Membership) reportToUnwell(ctx context.Context) {
 				tick.Stop()
 				return
 			case <-tick.C:
-				m.reportToAllUnwell(ctx)
+				m.reportToAllUnhealthy(ctx)
 			}
 		}
 		tick.Stop()
 	}
 }
 
-func (m *Membership) reportToAllUnwell(ctx context.Context) {
+func (m *Membership) reportToAllUnhealthy(ctx context.Context) {
 	var wait sync.WaitGroup
 	for _, member := range m.Members() {
 		if member.State != Up {
@@ -269,7 +267,7 @@ func (m *Membership) describe() ReportedMember {
 	return ReportedMember{IP: host, Port: port, State: Up, Address: m.config.Self}
 }
 
-// alive notes a sign of life; false if it is from no member.
+// alive marks a member UP. It returns false for an unknown address.
 func (m *Membership) alive(address string) bool {
 	return m.update(address, "", func(member *Member) {
 		member.State, member.Failures, member.Refreshed = Up, 0, time.Now()
@@ -287,7 +285,7 @@ func (m *Membership) failed(address string, cause error) {
 		}
 	})
 	select {
-	case m.unwell <- struct{}{}:
+	case m.unhealthy <- struct{}{}:
 	default:
 	}
 }
@@ -305,12 +303,13 @@ func (m *Membership) update(address, reason string, change func(*Member)) bool {
 	m.servers = m.living()
 	m.mu.Unlock()
 	if after.State != before {
-		m.config.Logger.Info(run.EventMemberState, "member", address, "state", string(after.State), "failures", after.Failures, "reason", reason)
+		m.config.Logger.Info(run.EventMemberState,
+			"member", address, "state", string(after.State), "failures", after.Failures, "reason", reason)
 	}
 	return true
 }
 
-// find returns where a member stands, -1 if nowhere. The caller holds mu.
+// find returns a member's index, or -1. The caller holds mu.
 func (m *Membership) find(address string) int {
 	return slices.IndexFunc(m.members, func(member Member) bool { return member.Address == address })
 }

@@ -254,7 +254,8 @@ func TestTimeOutsCountAndGiveTheConnectionUp(t *testing.T) {
 		n.mu.Lock()
 		require.Contains(t, n.resets, "a:1>b:2")
 		n.mu.Unlock()
-		require.Contains(t, events.String(), `"msg":"member.state","node":"a:1","member":"b:2","state":"DOWN","failures":4,"reason":"context deadline exceeded"`)
+		require.Contains(t, events.String(), `"msg":"member.state","node":"a:1","member":"b:2",`+
+			`"state":"DOWN","failures":4,"reason":"context deadline exceeded"`)
 	})
 }
 

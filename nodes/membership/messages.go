@@ -2,12 +2,12 @@ package membership
 
 import "muster/nodes/rpc"
 
-// MemberReportRequest tells a peer that the sender lives (Nacos: MemberReportRequest).
+// MemberReportRequest tells a peer that the sender is alive.
 type MemberReportRequest struct {
 	Node ReportedMember `json:"node"`
 }
 
-// MemberReportResponse answers it with the receiver.
+// MemberReportResponse describes the receiver of a MemberReportRequest.
 type MemberReportResponse struct {
 	rpc.Result
 	Node ReportedMember `json:"node"`

@@ -5,7 +5,7 @@ import (
 	"unicode/utf16"
 )
 
-// JavaHash is Java's String.hashCode: over UTF-16 units, in wrapping 32-bit arithmetic.
+// JavaHash returns Java's String.hashCode, which runs over UTF-16 units in 32-bit arithmetic.
 func JavaHash(text string) int32 {
 	var hash int32
 	for _, r := range text {
@@ -27,5 +27,5 @@ func OwnerAmong(tag string, servers []string) string {
 	return servers[abs(JavaHash(tag)%math.MaxInt32)%int32(len(servers))]
 }
 
-// abs is safe, for a remainder of the division by MaxInt32 is never MinInt32.
+// abs cannot overflow here, because a remainder modulo MaxInt32 is never MinInt32.
 func abs(n int32) int32 { return max(n, -n) }

@@ -25,23 +25,23 @@ const (
 	MaxPort = 65535
 )
 
-// Params are what is checked; blank ones pass.
+// Params holds the parameters to check. Blank ones are valid.
 type Params struct {
 	Namespace, Service, Group, IP, Port string
-	// ShowName is that of a namespace.
+	// ShowName is a namespace's display name.
 	ShowName string
 	Clusters []string
 	Metadata map[string]string
 }
 
-// DefaultMetadata is how long the metadata of an instance may be together.
+// DefaultMetadata is the default of Rules.Metadata.
 const DefaultMetadata = 1024
 
-// Rules are what a node's operator decides of the check. The zero value is Nacos's own.
+// Rules holds the operator's settings. The zero value is Nacos's default.
 type Rules struct {
 	// Off lets everything pass (nacos.core.param.check.enabled=false).
 	Off bool
-	// Metadata is how long an instance's may be together: DefaultMetadata (nacos.naming.service.metadata.length).
+	// Metadata limits the total length of an instance's metadata (nacos.naming.service.metadata.length).
 	Metadata int
 }
 
@@ -104,37 +104,38 @@ func legalService(name string) bool {
 	return !strings.HasPrefix(name, "@") && !strings.Contains(name[first:], "@@") && legalIP(name[first:])
 }
 
-// legalIP is all that is asked of an address: no blanks, nothing Chinese.
+// legalIP only excludes white space and Chinese characters, as Nacos does.
 func legalIP(ip string) bool { return !strings.ContainsFunc(ip, isChineseOrBlank) }
 
-// The characters that are legal, as Nacos's regular expressions have them. Each request has its texts checked, and
-// regular expressions take ten times as long.
+// These functions match Nacos's regular expressions, which would take ten times as long on every request.
 func legalShowName(name string) bool { return !strings.ContainsAny(name, "@#$%^&*") }
 func legalNamespace(id string) bool  { return !strings.ContainsFunc(id, isNoWord) }
 func legalGroup(group string) bool {
 	return !strings.ContainsFunc(group, func(c rune) bool { return isNoWord(c) && c != ':' && c != '.' })
 }
 
-// CheckInstance refuses what an instance must not be registered with, about which Check is laxer (Nacos:
-// NamingUtils.checkInstanceIsLegal). An empty cluster stands for the default one.
+// CheckInstance applies the stricter rules of a registration (Nacos: NamingUtils.checkInstanceIsLegal). An empty
+// cluster means the default.
 func CheckInstance(metadata map[string]string, cluster string) error {
 	interval := push.Millis(metadata, registry.BeatIntervalKey)
-	if push.Millis(metadata, registry.BeatTimeoutKey) < interval || push.Millis(metadata, registry.DeleteTimeoutKey) < interval {
+	if push.Millis(metadata, registry.BeatTimeoutKey) < interval ||
+		push.Millis(metadata, registry.DeleteTimeoutKey) < interval {
 		//lint:ignore ST1005 Nacos says it with its full stop
 		return errors.New("Instance 'heart beat interval' must less than 'heart beat timeout' and 'ip delete timeout'.")
 	}
 	if cluster != "" && !LegalCluster(cluster) {
-		return errors.New("Instance 'clusterName' should be characters with only 0-9a-zA-Z-. (current: " + cluster + ")")
+		return errors.New(
+			"Instance 'clusterName' should be characters with only 0-9a-zA-Z-. (current: " + cluster + ")")
 	}
 	return nil
 }
 
-// LegalCluster reports whether an instance may be registered in a cluster of that name: of 0-9, a-z, A-Z and -.
+// LegalCluster reports whether a cluster name is non-empty and consists of 0-9, a-z, A-Z and '-'.
 func LegalCluster(name string) bool {
 	return name != "" && !strings.ContainsFunc(name, func(c rune) bool { return isNoWord(c) || c == '_' })
 }
 
-// isNoWord reports whether a character is none of a namespace's id, or of a cluster's name.
+// isNoWord reports whether c is illegal in a namespace id or cluster name.
 func isNoWord(c rune) bool {
 	return (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '_' && c != '-'
 }

@@ -1,5 +1,5 @@
-// Package paramcheck refuses parameters that no request may hold, in Nacos's words
+// Package paramcheck validates request parameters with Nacos's rules and messages
 // (common/paramcheck/DefaultParamChecker).
 //
-// Its place in the house: whatever takes requests of SDKs in asks it first. It must not know how requests arrive.
+// The HTTP and gRPC APIs share it. It must not know how requests arrive.
 package paramcheck

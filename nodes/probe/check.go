@@ -17,31 +17,30 @@ import (
 	"muster/nodes/registry"
 )
 
-// verdict of one check.
+// verdict is the outcome of one check.
 type verdict int
 
 const (
-	// passed: the instance is as it should be.
 	passed verdict = iota
-	// failed: it is not, this time.
+	// failed may be temporary.
 	failed
-	// refused: it certainly is not.
+	// refused is conclusive.
 	refused
 )
 
 // finding is what a check found.
 type finding struct {
 	verdict verdict
-	// busy: there was no answer in time, or one that asks for patience.
+	// busy is true after a timeout or a response that asks to retry.
 	busy bool
-	// text says it in words, for the log.
+	// text describes the result for the log.
 	text string
 }
 
 // checker looks at one instance.
 type checker func(ctx context.Context, ip string, port int) finding
 
-// checker makes the check that the settings ask for; nil where nothing is to be checked.
+// checker returns the check that the settings select, or nil for none.
 func (p *Prober) checker(settings registry.HealthChecker) checker {
 	switch settings.Type {
 	case "TCP":
@@ -59,7 +58,7 @@ func hostPort(ip string, port int) string {
 	return net.JoinHostPort(strings.Trim(ip, "[]"), strconv.Itoa(port))
 }
 
-// checkTCP connects, and says nothing (Nacos: TcpHealthCheckProcessor).
+// checkTCP connects and closes (Nacos: TcpHealthCheckProcessor).
 func (p *Prober) checkTCP(ctx context.Context, ip string, port int) finding {
 	connection, err := p.options.Dial(ctx, "tcp", hostPort(ip, port))
 	if err != nil {
@@ -69,23 +68,24 @@ func (p *Prober) checkTCP(ctx context.Context, ip string, port int) finding {
 	return finding{passed, false, "connected"}
 }
 
-// unreachable tells a refused connection, which leaves no doubt, from others that may be the network's fault.
+// unreachable classifies a connection error. Only a refusal is conclusive.
 func unreachable(err error) finding {
 	var timeout net.Error
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return finding{refused, false, err.Error()}
-	case errors.As(err, &timeout) && timeout.Timeout(), errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded):
+	case errors.As(err, &timeout) && timeout.Timeout(),
+		errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded):
 		return finding{failed, true, err.Error()}
 	}
 	return finding{failed, false, err.Error()}
 }
 
-// userAgent is what HTTP checks call themselves (Nacos: HttpClientManager, ProcessorHttpClientFactory).
+// userAgent is the User-Agent of HTTP checks (Nacos: HttpClientManager, ProcessorHttpClientFactory).
 const userAgent = "VIPServer"
 
-// checkHTTP asks for a path and looks at the status alone (Nacos: HttpHealthCheckProcessor). Nacos keeps the setting
-// expectedResponseCode and goes by 200 all the same; here it counts.
+// checkHTTP sends a GET and checks the status (Nacos: HttpHealthCheckProcessor). It honours expectedResponseCode, which
+// Nacos stores but ignores.
 func (p *Prober) checkHTTP(ctx context.Context, settings registry.HealthChecker, ip string, port int) finding {
 	target, err := (&url.URL{Scheme: "http", Host: hostPort(ip, port), Path: "/"}).Parse(text(settings, "path"))
 	if err != nil {
@@ -107,7 +107,7 @@ func (p *Prober) checkHTTP(ctx context.Context, settings registry.HealthChecker,
 	if err != nil {
 		return unreachable(err)
 	}
-	_, _ = io.CopyN(io.Discard, response.Body, 1<<16) // so that the server is not cut off in the middle of a word
+	_, _ = io.CopyN(io.Discard, response.Body, 1<<16) // let the server finish its response
 	response.Body.Close()
 	switch code := response.StatusCode; {
 	case code == expectedCode(settings):
@@ -137,7 +137,7 @@ func headers(text string) map[string]string {
 	return list
 }
 
-// text is a setting, whether it was given as text or as a number; "" if it was not given.
+// text returns a string or number setting as a string, or "" if it is absent.
 func text(settings registry.HealthChecker, name string) string {
 	raw := settings.Settings[name]
 	var value string

@@ -4,29 +4,26 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"net"
 
 	"github.com/go-sql-driver/mysql"
 
 	"muster/nodes/registry"
 )
 
-// masterCommand asks a MySQL server whether it takes writes; the only command whose answer is looked at (Nacos:
+// masterCommand asks whether a MySQL server is read-only. It is the only command whose result is checked (Nacos:
 // MysqlHealthCheckProcessor.CHECK_MYSQL_MASTER_SQL).
 const masterCommand = "show global variables where variable_name='read_only'"
 
-// checkMySQL logs in and has a command answered (Nacos: MysqlHealthCheckProcessor). Where the command is masterCommand,
-// a server that takes no writes does not pass. MySQL calls that ON; some that speak its protocol say 1. A time-out
-// counts like any check's: Nacos takes it for proof at once, as it does whatever the driver throws.
+// checkMySQL logs in and runs a command (Nacos: MysqlHealthCheckProcessor). With masterCommand a read-only server
+// fails; MySQL reports ON, and some compatible servers 1. A timeout is an ordinary failure, although Nacos treats every
+// driver error as conclusive.
 func (p *Prober) checkMySQL(ctx context.Context, settings registry.HealthChecker, ip string, port int) finding {
 	config := mysql.NewConfig()
 	config.User, config.Passwd = text(settings, "user"), text(settings, "pwd")
 	config.Net, config.Addr = "tcp", hostPort(ip, port)
 	config.Timeout, config.ReadTimeout, config.WriteTimeout = checkTimeout, checkTimeout, checkTimeout
-	config.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
-		return p.options.Dial(ctx, network, address)
-	}
-	config.Logger = silent{}
+	config.DialFunc = p.options.Dial
+	config.Logger = &mysql.NopLogger{}
 	connector, err := mysql.NewConnector(config)
 	if err != nil {
 		return finding{failed, false, err.Error()}
@@ -65,9 +62,3 @@ func ask(ctx context.Context, database *sql.DB, command string) (first, second s
 	err = rows.Scan(into...)
 	return cells[0].String, cells[1].String, errors.Join(err, rows.Err())
 }
-
-// silent keeps the driver from writing to standard error what comes back as an error anyway.
-type silent struct{}
-
-// Print drops it.
-func (silent) Print(...any) {}

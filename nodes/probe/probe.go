@@ -17,43 +17,42 @@ import (
 )
 
 const (
-	// firstInterval is the least time between the first two checks of a client; up to the most that the switches allow
-	// for TCP comes on top (Nacos: HealthCheckTaskV2.initCheckRT).
+	// firstInterval is the minimum interval between a client's first two checks. Jitter up to the TCP maximum is added
+	// (Nacos: HealthCheckTaskV2.initCheckRT).
 	firstInterval = 2 * time.Second
 	// checkTimeout is how long a check may take (Nacos: TcpHealthCheckProcessor.CONNECT_TIMEOUT_MS and its like).
 	checkTimeout = 500 * time.Millisecond
-	// proposeTimeout is how long Raft may take to note a change. If it takes longer, the next check tries again.
+	// proposeTimeout limits recording a change through Raft. The next check retries it.
 	proposeTimeout = 5 * time.Second
-	// atOnce is how many checks are under way at the same time at most; others wait.
-	atOnce = 256
+	// maxChecks limits concurrent checks. Others wait.
+	maxChecks = 256
 )
 
-// NeverProbe has a node check nothing: an instance keeps the health that it was registered with.
+// NeverProbe turns off all checks, so an instance keeps its registered health.
 const NeverProbe defect.Name = "probe/neverProbe"
 
-// AcrossNamespaces has what a check found count for one service only of all that have the same name in other
-// namespaces, and an instance there: the others keep the health that they have (Nacos before 2.4.1, which told checks
-// apart by names without the namespace: alibaba/nacos#12301).
+// AcrossNamespaces checks only the first of a client's services that differ only in namespace (Nacos before 2.4.1;
+// alibaba/nacos#12301).
 const AcrossNamespaces defect.Name = "probe/acrossNamespaces"
 
-// Options of a Prober.
+// Options configures a Prober.
 type Options struct {
-	// Registry says what there is to check, and what of it is this node's to check.
+	// Registry supplies the instances and decides responsibility.
 	Registry *registry.Registry
-	// Propose brings a command to the Raft group.
+	// Propose submits a command to Raft.
 	Propose func(context.Context, registry.Command) error
 	Log     *slog.Logger
-	// Dial connects to an instance. Nil: a net.Dialer.
+	// Dial connects to an instance. The default is a net.Dialer.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
-// Prober checks persistent instances. Make it with New, start it with Run.
+// Prober checks persistent instances. Create it with New, start it with Run.
 type Prober struct {
 	options Options
 	slots   chan struct{}
 
 	mu sync.Mutex
-	// arrived are clients that may have to be checked from now on; wake says that there are some.
+	// arrived queues new clients, and wake signals them.
 	arrived []string
 	wake    chan struct{}
 	// checks counts those that were made, by kind.
@@ -67,32 +66,32 @@ func (p *Prober) Checks() map[string]int {
 	return maps.Clone(p.checks)
 }
 
-// task is the checks of one client.
+// task holds the check state of one client.
 type task struct {
 	clientID string
 	// interval until the next check (Nacos: checkRtNormalized).
 	interval time.Duration
-	// counts of each service's instance.
+	// counts holds the streak of each service's instance.
 	counts map[model.Service]*count
 }
 
-// count is how many checks in a row went one way.
+// count holds the consecutive successes or failures.
 type count struct{ ok, failed int }
 
-// New makes a Prober that learns of clients from the registry.
+// New returns a Prober that learns of clients from the registry.
 func New(options Options) *Prober {
 	if options.Dial == nil {
 		options.Dial = new(net.Dialer).DialContext
 	}
 	p := &Prober{
-		options: options, slots: make(chan struct{}, atOnce), wake: make(chan struct{}, 1), checks: map[string]int{},
+		options: options, slots: make(chan struct{}, maxChecks), wake: make(chan struct{}, 1), checks: map[string]int{},
 	}
-	options.Registry.OnPersistentClient(p.came)
+	options.Registry.OnPersistentClient(p.enqueue)
 	return p
 }
 
-// came notes a client; the registry calls it with its lock held.
-func (p *Prober) came(clientID string) {
+// enqueue queues a new client. The registry calls it with its lock held.
+func (p *Prober) enqueue(clientID string) {
 	p.mu.Lock()
 	p.arrived = append(p.arrived, clientID)
 	p.mu.Unlock()
@@ -156,7 +155,7 @@ func (p *Prober) watch(ctx context.Context, clientID string) {
 	}
 }
 
-// check looks once at all that a client publishes; false if it publishes nothing any more.
+// check checks each of a client's instances once. It returns false if there are none left.
 func (p *Prober) check(ctx context.Context, t *task) bool {
 	publications := p.options.Registry.Publications(t.clientID)
 	if len(publications) == 0 {
@@ -182,7 +181,7 @@ func hasNamesake(publications []registry.Publication, service model.Service) boo
 	})
 }
 
-// checkOne checks one instance and draws the conclusions.
+// checkOne checks one instance and proposes any change of health.
 func (p *Prober) checkOne(ctx context.Context, t *task, publication registry.Publication, switches registry.Switches) {
 	cluster := registry.ClusterMetadata{UseInstancePort: true, Checker: registry.HealthChecker{Type: "TCP"}}
 	if metadata := p.options.Registry.ServiceMetadata(publication.Service); metadata != nil {
@@ -199,7 +198,7 @@ func (p *Prober) checkOne(ctx context.Context, t *task, publication registry.Pub
 		port = cluster.CheckPort
 	}
 	params := healthParams(cluster.Checker.Type, switches)
-	found, took := p.look(ctx, check, publication.IP, port)
+	found, took := p.runCheck(ctx, check, publication.IP, port)
 	if ctx.Err() != nil {
 		return
 	}
@@ -207,14 +206,13 @@ func (p *Prober) checkOne(ctx context.Context, t *task, publication registry.Pub
 	p.checks[cluster.Checker.Type]++
 	p.mu.Unlock()
 	t.adapt(found, took, params)
-	if publication.Healthy != p.stays(t, publication, found, switches.CheckTimes) {
+	if publication.Healthy != p.healthAfter(t, publication, found, switches.CheckTimes) {
 		p.propose(ctx, publication, !publication.Healthy, found)
 	}
 }
 
-// look carries a check out when it is its turn. What is then proposed is nobody's turn any more: where Raft has no
-// leader that takes seconds, and other checks go on.
-func (p *Prober) look(ctx context.Context, check checker, ip string, port int) (found finding, took time.Duration) {
+// runCheck runs a check in a free slot. The slot is released before the proposal, which takes seconds without a leader.
+func (p *Prober) runCheck(ctx context.Context, check checker, ip string, port int) (found finding, took time.Duration) {
 	select {
 	case p.slots <- struct{}{}:
 		defer func() { <-p.slots }()
@@ -227,8 +225,8 @@ func (p *Prober) look(ctx context.Context, check checker, ip string, port int) (
 	return check(limited, ip, port), time.Since(began)
 }
 
-// stays returns the health that an instance is to have after a check (Nacos: HealthCheckCommonV2).
-func (p *Prober) stays(t *task, publication registry.Publication, found finding, times int) (healthy bool) {
+// healthAfter counts a result and returns the instance's new health (Nacos: HealthCheckCommonV2).
+func (p *Prober) healthAfter(t *task, publication registry.Publication, found finding, times int) (healthy bool) {
 	c := t.counts[publication.Service]
 	if c == nil {
 		c = &count{}
@@ -242,7 +240,7 @@ func (p *Prober) stays(t *task, publication registry.Publication, found finding,
 	return publication.Healthy && found.verdict != refused && c.failed < times
 }
 
-// propose has all nodes note a change of health.
+// propose submits a change of health to Raft.
 func (p *Prober) propose(ctx context.Context, publication registry.Publication, healthy bool, found finding) {
 	limited, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
@@ -279,7 +277,7 @@ func (t *task) adapt(found finding, took time.Duration, params registry.HealthPa
 	t.interval = max(min(t.interval, most), least, time.Millisecond)
 }
 
-// healthParams are the bounds for a kind of check.
+// healthParams returns the interval bounds for a kind of check.
 func healthParams(kind string, switches registry.Switches) registry.HealthParams {
 	switch kind {
 	case "HTTP":

@@ -149,7 +149,8 @@ func TestRefusedAtOnceAndBackAfterThreeChecks(t *testing.T) {
 		w.register("10.0.0.1", 80)
 		require.False(t, w.healthy("10.0.0.1", 80), "the first check comes at once")
 		require.Equal(t, []string{"10.0.0.1:80"}, w.dialed)
-		require.Contains(t, w.log.String(), `"msg":"instance.probed","service":"public/DEFAULT_GROUP/orders","instance":"10.0.0.1:80","healthy":false,"found":"dial: connection refused"`)
+		require.Contains(t, w.log.String(), `"msg":"instance.probed","service":"public/DEFAULT_GROUP/orders",`+
+			`"instance":"10.0.0.1:80","healthy":false,"found":"dial: connection refused"`)
 
 		w.set(func() { w.answer = nil })
 		before := w.dials()
@@ -170,7 +171,8 @@ func TestHealthIsThatOfTheInstanceOfItsCluster(t *testing.T) {
 		w.set(func() { w.answer = refuse })
 		w.register("10.0.0.1", 80)
 		synctest.Wait()
-		published, found := w.registry.Published(orders, w.registry.InstanceClient(orders, "10.0.0.1", 80, "DEFAULT", false))
+		published, found := w.registry.Published(orders,
+			w.registry.InstanceClient(orders, "10.0.0.1", 80, "DEFAULT", false))
 		require.True(t, found)
 		require.False(t, published.Healthy)
 	})
@@ -217,7 +219,9 @@ func TestOnlyTheResponsibleNodeChecks(t *testing.T) {
 
 func TestNothingIsCheckedWhereNothingIsToBe(t *testing.T) {
 	for name, prepare := range map[string]func(*world){
-		"a cluster without checks": func(w *world) { w.cluster(registry.ClusterMetadata{Checker: registry.HealthChecker{Type: "NONE"}}) },
+		"a cluster without checks": func(w *world) {
+			w.cluster(registry.ClusterMetadata{Checker: registry.HealthChecker{Type: "NONE"}})
+		},
 		"the switch is off": func(w *world) {
 			switches := registry.DefaultSwitches()
 			switches.HealthCheckEnabled = false
@@ -265,7 +269,7 @@ func TestWhatWasNotAgreedOnIsTriedAgain(t *testing.T) {
 // Where Raft has no leader a proposal takes as long as it may. That is no reason to look at nothing else meanwhile.
 func TestChecksGoOnWhileProposalsWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const clients = 3 * atOnce
+		const clients = 3 * maxChecks
 		w := newWorld(t)
 		w.stalled.Store(true)
 		w.set(func() { w.answer = refuse })
@@ -285,7 +289,10 @@ func TestClientsThatGoAreLeftAlone(t *testing.T) {
 		w := newWorld(t)
 		w.register("10.0.0.1", 80)
 		time.Sleep(10 * time.Second)
-		w.apply(registry.Command{Kind: registry.DeregisterPersistent, Service: orders, Instance: &registry.Published{IP: "10.0.0.1", Port: 80}})
+		w.apply(registry.Command{
+			Kind: registry.DeregisterPersistent, Service: orders,
+			Instance: &registry.Published{IP: "10.0.0.1", Port: 80},
+		})
 		time.Sleep(10 * time.Second)
 		before := w.dials()
 		time.Sleep(time.Minute)
@@ -297,7 +304,8 @@ func TestClientsThatGoAreLeftAlone(t *testing.T) {
 }
 
 func TestIntervalFollowsWhatChecksTake(t *testing.T) {
-	tcp, mysql := registry.HealthParams{Min: 1000, Max: 5000, Factor: 0.75}, registry.HealthParams{Min: 2000, Max: 3000, Factor: 0.65}
+	tcp := registry.HealthParams{Min: 1000, Max: 5000, Factor: 0.75}
+	mysql := registry.HealthParams{Min: 2000, Max: 3000, Factor: 0.65}
 	const ms = time.Millisecond
 	for _, test := range []struct {
 		name   string
@@ -380,7 +388,9 @@ func TestServersThatDoNotAnswer(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t)
 			w.serve = func(connection net.Conn) { _, _ = io.Copy(io.Discard, connection) }
-			w.cluster(registry.ClusterMetadata{UseInstancePort: true, Checker: settings(kind, `{"user":"u","cmd":"select 1"}`)})
+			w.cluster(registry.ClusterMetadata{
+				UseInstancePort: true, Checker: settings(kind, `{"user":"u","cmd":"select 1"}`),
+			})
 			w.register("10.0.0.1", 80)
 			time.Sleep(20 * time.Second)
 			require.GreaterOrEqual(t, w.dials(), 4, kind)

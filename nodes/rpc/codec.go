@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 )
 
-// TypeName is the name by which a request or response travels: that of its Go type, as Nacos uses its Java class's.
+// TypeName returns a message's name on the wire: its Go type name, which matches Nacos's Java class name.
 func TypeName(message any) string {
 	t := reflect.TypeOf(message)
 	for t.Kind() == reflect.Pointer {
@@ -18,41 +18,40 @@ func TypeName(message any) string {
 	return t.Name()
 }
 
-// Attached is a message whose last field is written by hand: all that the message is sent for, and long. encoding/json
-// would read all of it once more, which takes longer than all the rest.
+// Attached is a message that encodes its large last field itself. With a json.Marshaler, encoding/json would validate
+// the field again, which takes longer than all the rest.
 type Attached interface {
-	// Attachment is the field's name, about how long it is, and what writes its JSON behind what is there; nil: the
-	// field is left out. The struct itself hides the field (`json:"-"`) and has others that are always there.
+	// Attachment returns the field's name, its estimated size, and a function that appends its JSON, or nil to omit it.
+	// The struct must hide the field (`json:"-"`) and have another that is always present.
 	Attachment() (field string, size int, write func([]byte) []byte)
 }
 
-// Shared is a message whose last field is the same in many messages: all of them hold the same bytes.
+// Shared is a message whose last field's bytes are shared with other messages.
 type Shared interface {
-	// Shared is the field's name and its JSON, which must not be changed any more. As with Attached, the struct itself
-	// hides the field.
+	// Shared returns the field's name and its JSON, which must not be modified. The struct must hide the field.
 	Shared() (field string, value []byte)
 }
 
-// letter is a payload whose body goes on behind the payload.
-type letter struct {
+// outgoing is a payload whose body continues in rest.
+type outgoing struct {
 	*Payload
 	rest []byte
 }
 
-// size is how long its body is.
-func (l letter) size() int { return len(l.Body.Value) + len(l.rest) }
+// size returns the length of the body.
+func (l outgoing) size() int { return len(l.Body.Value) + len(l.rest) }
 
-// newLetter makes the payload of a message that is sent to many.
-func newLetter(message any) (letter, error) {
+// newOutgoing encodes a message without copying its Shared field.
+func newOutgoing(message any) (outgoing, error) {
 	payload, err := Encode(message)
 	shared, can := message.(Shared)
 	if err != nil || !can {
-		return letter{Payload: payload}, err
+		return outgoing{Payload: payload}, err
 	}
 	field, value := shared.Shared()
 	body := payload.Body.Value
 	payload.Body.Value = append(append(append(body[:len(body)-1], `,"`...), field...), `":`...)
-	return letter{payload, value}, nil
+	return outgoing{payload, value}, nil
 }
 
 // encodeBody writes a message as JSON.
@@ -72,7 +71,7 @@ func encodeBody(message any) ([]byte, error) {
 	return append(write(whole), '}'), nil
 }
 
-// Encode makes the payload of a request or response: a struct that JSON can hold.
+// Encode returns the payload of a request or response, which must be a JSON-encodable struct.
 func Encode(message any) (*Payload, error) {
 	body, err := encodeBody(message)
 	if err != nil {
@@ -81,25 +80,24 @@ func Encode(message any) (*Payload, error) {
 	return &Payload{Metadata: &Metadata{Type: TypeName(message)}, Body: &anypb.Any{Value: body}}, nil
 }
 
-// Plain is a message that can read its body by itself where that is plain JSON (see package plain).
+// Plain is a message with a fast path for decoding simple JSON (see package jsonscan).
 type Plain interface {
-	// ReadPlain reads a body as encoding/json would, or returns false and leaves the message as it was made.
+	// ReadPlain decodes a body as encoding/json would, or returns false and leaves the message unchanged.
 	ReadPlain(body []byte) bool
 }
 
-// Bounded is a message whose body is looked at before it is read: a short text can stand for a large value.
+// Bounded is a message whose body is checked before decoding, because a short text can decode to a large value.
 type Bounded interface {
-	// Bound says why a body is not to be read, for example with an *Error; nil if it is.
+	// Bound returns an error, such as an *Error, if the body must not be decoded.
 	Bound(body []byte) error
 }
 
-// errNull says that a body holds nothing.
 var errNull = errors.New("the body is null: want a JSON object")
 
 // decodeBody reads a JSON body that a member sent into a message.
 func decodeBody(body []byte, into any) error { return readBody(body, into, json.Unmarshal) }
 
-// readBody reads a body with read, unless the message can do so by itself.
+// readBody decodes a body with read, unless the message's fast path succeeds.
 func readBody(body []byte, into any, read func([]byte, any) error) error {
 	if string(body) == "null" {
 		return errNull

@@ -21,15 +21,15 @@ import (
 	"muster/nodes/jackson"
 )
 
-// Connection is an SDK's, set up over its stream.
+// Connection is an SDK client's connection, after its setup.
 type Connection struct {
 	// ID is "<milliseconds>_<ip>_<port>", with the real address of the other end.
 	ID string
-	// IP is the address that the client stated, the real one if it did not; Port is the real remote port.
+	// IP is the address that the client stated, or else its actual one. Port is the actual remote port.
 	IP   string
 	Port int
-	// ClientVersion and Labels are what the client said of itself, for example "Nacos-Go-Client:v2.3.2" and source:
-	// sdk, module: naming.
+	// ClientVersion and Labels come from the setup request, such as "Nacos-Go-Client:v2.3.2" and source=sdk,
+	// module=naming.
 	ClientVersion string
 	Labels        map[string]string
 
@@ -38,19 +38,19 @@ type Connection struct {
 	host string
 
 	mu sync.Mutex
-	// heard is when the client last gave a sign of life; suspected says that it has been asked for one.
+	// heard is the time of the client's last message. suspected is true while it is being probed.
 	heard     time.Time
 	suspected bool
 	// stream is the newest one; a client may open another when its first has ended.
 	stream *outbox
-	// asked are the requests that wait for an answer. It is nil when the connection has ended.
+	// asked holds the pending requests to the client. It is nil after the connection has ended.
 	asked map[string]*question
 }
 
-// ErrRefused says that a client answered a request with a failure.
+// ErrRefused means that a client answered a request with a failure.
 var ErrRefused = errors.New("the client refused the request")
 
-// ErrEnded says that a connection ended before its client answered.
+// ErrEnded means that a connection ended before its client answered.
 var ErrEnded = errors.New("the connection has ended")
 
 type question struct {
@@ -58,43 +58,43 @@ type question struct {
 	done  func(error)
 }
 
-// outbox is what goes out over one stream.
+// outbox is the send queue of one stream.
 type outbox struct {
-	letters chan letter
+	queue chan outgoing
 	// size is how many bytes wait.
 	size   atomic.Int64
 	once   sync.Once
 	closed chan struct{}
 }
 
-// How many messages, and bytes, wait for a slow client; more are dropped, and so go unanswered. One waits however long
-// it is.
+// The limits of an outbox, in messages and bytes. Further messages are dropped. An empty outbox accepts a message of
+// any size.
 const outboxSize, outboxBytes = 256, 16 << 20
 
 func newOutbox() *outbox {
-	return &outbox{letters: make(chan letter, outboxSize), closed: make(chan struct{})}
+	return &outbox{queue: make(chan outgoing, outboxSize), closed: make(chan struct{})}
 }
 
-// put has a message wait, if there is room.
-func (o *outbox) put(message letter) {
+// put queues a message if there is room.
+func (o *outbox) put(message outgoing) {
 	size := int64(message.size())
 	if before := o.size.Add(size) - size; before > 0 && before+size > outboxBytes {
 		o.size.Add(-size)
 		return
 	}
 	select {
-	case o.letters <- message:
+	case o.queue <- message:
 	default:
 		o.size.Add(-size)
 	}
 }
 
-// flush sends what waits, such as why the stream ends, if the other end still takes it.
+// flush tries to send the queued messages, which may explain why the stream ends.
 func (o *outbox) flush(stream grpc.ServerStream) {
 	for {
 		select {
-		case letter := <-o.letters:
-			if stream.SendMsg(letter) != nil {
+		case outgoing := <-o.queue:
+			if stream.SendMsg(outgoing) != nil {
 				return
 			}
 		default:
@@ -105,10 +105,9 @@ func (o *outbox) flush(stream grpc.ServerStream) {
 
 func (o *outbox) close() { o.once.Do(func() { close(o.closed) }) }
 
-// Ask sends the client a request, made from the id that it is to have. done is called with nil when the client says
-// that it has carried it out, with ErrRefused when it says that it has not, with context.DeadlineExceeded when the time
-// is over, and with ErrEnded if the connection ends. As in Nacos, the time runs on after a refusal, so that the caller
-// may hear of both.
+// Ask sends the client the request that request builds for a new id. It calls done with nil, ErrRefused,
+// context.DeadlineExceeded or ErrEnded. As in Nacos, the timer keeps running after a refusal, so done may be called
+// twice.
 func (c *Connection) Ask(request func(requestID string) any, wait time.Duration, done func(error)) {
 	id := strconv.FormatInt(c.sdk.asked.Add(1), 10)
 	c.mu.Lock()
@@ -126,7 +125,7 @@ func (c *Connection) Ask(request func(requestID string) any, wait time.Duration,
 	c.send(request(id))
 }
 
-// forget takes a question off; false if it is not there any more.
+// forget removes a pending request and reports whether it was there.
 func (c *Connection) forget(id string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -135,21 +134,21 @@ func (c *Connection) forget(id string) bool {
 	return waiting
 }
 
-// send puts a message out. One that the client cannot take goes unanswered.
+// send queues a message. It is dropped if the outbox is full.
 func (c *Connection) send(message any) {
-	letter, err := newLetter(message)
+	outgoing, err := newOutgoing(message)
 	if err != nil {
 		c.sdk.options.Log.Error("a message for a client is lost", "client", c.ID, "error", err.Error())
 		return
 	}
-	letter.Metadata.ClientIp = c.sdk.options.IP
+	outgoing.Metadata.ClientIp = c.sdk.options.IP
 	c.mu.Lock()
 	stream := c.stream
 	c.mu.Unlock()
-	stream.put(letter)
+	stream.put(outgoing)
 }
 
-// answered takes a response of the client's.
+// answered handles a response from the client.
 func (c *Connection) answered(body []byte) {
 	response := struct {
 		RequestID  string `json:"requestId"`
@@ -175,10 +174,10 @@ func (c *Connection) answered(body []byte) {
 	}
 }
 
-// IsSDK reports whether the other end says that it is an SDK, and so can be asked to connect elsewhere.
+// IsSDK reports whether the client is labelled as an SDK. Only those can be redirected.
 func (c *Connection) IsSDK() bool { return c.Labels["source"] == "sdk" }
 
-// Heard is when the client last gave a sign of life.
+// Heard returns the time of the client's last message.
 func (c *Connection) Heard() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -191,12 +190,12 @@ func (c *Connection) touch() {
 	c.heard = time.Now()
 }
 
-// NeverSuspect has a node ask no connection for a sign of life, so that one whose other end has vanished stays
-// (alibaba/nacos#10909: Nacos 2.2.0 to 2.2.4).
+// NeverSuspect turns off the probing of idle connections, so dead ones stay (alibaba/nacos#10909: Nacos 2.2.0 to
+// 2.2.4).
 const NeverSuspect defect.Name = "rpc/neverSuspect"
 
-// suspect reports whether the client is to be asked for a sign of life; not again before that is decided.
-func (c *Connection) suspect() bool {
+// startProbe reports whether the client is due for a probe, and if so marks it as being probed.
+func (c *Connection) startProbe() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.suspected || time.Since(c.heard) < idleTime || defect.On(NeverSuspect) {
@@ -206,22 +205,22 @@ func (c *Connection) suspect() bool {
 	return true
 }
 
-// acquit ends a suspicion; it reports whether the client was heard of since it began.
-func (c *Connection) acquit(began time.Time) bool {
+// endProbe ends a probe and reports whether the client was heard from since it began.
+func (c *Connection) endProbe(began time.Time) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.suspected = false
 	return !c.heard.Before(began)
 }
 
-// hangUp ends the stream in good order.
+// hangUp ends the stream gracefully.
 func (c *Connection) hangUp() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.stream.close()
 }
 
-// end tells whoever waits for an answer that none will come.
+// end ends the stream and fails the pending requests.
 func (c *Connection) end() {
 	c.hangUp()
 	c.mu.Lock()
@@ -234,10 +233,9 @@ func (c *Connection) end() {
 	}
 }
 
-// converse serves a stream until either side ends it. On it clients set their connection up and answer what they are
-// asked; anything else is ignored.
-func (s *SDK) converse(stream grpc.ServerStream) error {
-	leave, err := s.talk(CallerOf(stream.Context()).ConnectionID)
+// serveStream serves a stream until either side ends it. It ignores everything but setup requests and responses.
+func (s *SDK) serveStream(stream grpc.ServerStream) error {
+	leave, err := s.acquireStream(CallerOf(stream.Context()).ConnectionID)
 	if err != nil {
 		return err
 	}
@@ -251,21 +249,22 @@ func (s *SDK) converse(stream grpc.ServerStream) error {
 			return err
 		case <-out.closed:
 			return nil
-		case letter := <-out.letters:
-			out.size.Add(int64(-letter.size()))
-			if err := stream.SendMsg(letter); err != nil {
+		case outgoing := <-out.queue:
+			out.size.Add(int64(-outgoing.size()))
+			if err := stream.SendMsg(outgoing); err != nil {
 				return err
 			}
 		}
 	}
 }
 
-// talk counts a connection's streams.
-func (s *SDK) talk(id string) (leave func(), err error) {
+// acquireStream counts a stream against the connection's limit. leave releases it.
+func (s *SDK) acquireStream(id string) (leave func(), err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.streams[id] >= maxConversations {
-		return nil, status.Errorf(codes.ResourceExhausted, "the connection has %d streams under way: want one", maxConversations)
+		return nil, status.Errorf(codes.ResourceExhausted,
+			"the connection has %d streams under way: want one", maxConversations)
 	}
 	s.streams[id]++
 	return func() {
@@ -298,7 +297,7 @@ func (s *SDK) listen(stream grpc.ServerStream, out *outbox) error {
 	}
 }
 
-// endOf is how a stream ends whose client has ended it: in good order, if it did.
+// endOf maps io.EOF, a graceful end, to nil.
 func endOf(err error) error {
 	if errors.Is(err, io.EOF) {
 		return nil
@@ -306,7 +305,7 @@ func endOf(err error) error {
 	return err
 }
 
-// setUp registers a connection, the first time; later ones only make this its stream.
+// setUp registers a connection. A repeated setup only replaces its stream.
 func (s *SDK) setUp(caller Caller, in *Payload, out *outbox) error {
 	request := ConnectionSetupRequest{Labels: map[string]string{}}
 	if readBody(in.GetBody().GetValue(), &request, jackson.Unmarshal) != nil {
@@ -317,8 +316,11 @@ func (s *SDK) setUp(caller Caller, in *Payload, out *outbox) error {
 	}
 	c := s.Connection(caller.ConnectionID)
 	if c == nil {
-		c = &Connection{ID: caller.ConnectionID, IP: in.GetMetadata().GetClientIp(), ClientVersion: request.ClientVersion, Labels: request.Labels,
-			sdk: s, heard: time.Now(), stream: out, asked: map[string]*question{}}
+		c = &Connection{
+			ID: caller.ConnectionID, IP: in.GetMetadata().GetClientIp(),
+			ClientVersion: request.ClientVersion, Labels: request.Labels,
+			sdk: s, heard: time.Now(), stream: out, asked: map[string]*question{},
+		}
 		if host, port, err := net.SplitHostPort(caller.Address.String()); err == nil {
 			c.IP, c.host = cmp.Or(c.IP, host), host
 			c.Port, _ = strconv.Atoi(port) // an address that the network layer made
@@ -334,7 +336,8 @@ func (s *SDK) setUp(caller Caller, in *Payload, out *outbox) error {
 		c.mu.Unlock()
 	}
 	if request.AbilityTable != nil {
-		c.send(SetupAckRequest{Ask: NewAsk("", "internal"), AbilityTable: map[string]bool{"supportPersistentInstanceByGrpc": true}})
+		abilities := map[string]bool{"supportPersistentInstanceByGrpc": true}
+		c.send(SetupAckRequest{Ask: NewAsk("", "internal"), AbilityTable: abilities})
 	}
 	return nil
 }

@@ -1,18 +1,18 @@
-// Package rpc is how nodes talk to each other, and SDKs to nodes: Nacos 2.x's gRPC wire. One unary method,
-// /Request/request, carries every kind of request as a Payload: the type's simple name beside a JSON body.
+// Package rpc implements the gRPC protocol of Nacos 2.x, between nodes and from SDKs to nodes. One unary method,
+// /Request/request, carries every request as a [Payload]: a type name and a JSON body.
 //
-// An SDK is a Server that SDKs connect to. Each opens one stream, /BiRequestStream/requestBiStream, over which it sets
-// its connection up; from then on its requests are answered, and the server may ask it in turn. Who gives no sign of
-// life is asked for one, and cut off without it.
+// A [Server] dispatches requests by type name. A [Pool] calls peers over one connection each. Its errors show whether a
+// failed request may have reached the peer.
 //
-// A Server answers on a port: it has handlers by type name. A Pool calls peers: it keeps one connection to each, gives
-// up within the caller's time, and reports whether a failed request may have reached the peer.
+// An [SDK] is a Server for SDK clients. Each client opens one stream, /BiRequestStream/requestBiStream, and sets up its
+// connection there. The server sends its own requests on that stream. An idle client is probed, and disconnected if it
+// does not answer.
 //
-// What a server keeps of messages that have not come in whole is bounded over all its connections: each reads along
-// what comes in (inflow), and when there is too much, the one with most of it is closed (unfinished).
+// A server limits the total size of partly received messages. Beyond the limit it closes the connection that holds the
+// most (inflow.go, unfinished.go).
 //
-// Its place in the house: membership, distro and consensus define what they ask of peers, and grpcapi and push what
-// they exchange with SDKs; all register their handlers here. It must know nothing of what requests mean.
+// Packages membership, distro, consensus, grpcapi and push define the requests. This package must not know what they
+// mean.
 package rpc
 
 //go:generate protoc --go_out=. --go_opt=paths=source_relative payload.proto

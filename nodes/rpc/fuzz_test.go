@@ -38,22 +38,29 @@ func (s *script) RecvMsg(message any) error {
 // FuzzStream has a client say anything on its stream: to set itself up, as an answer to what it is asked, as anything
 // else.
 func FuzzStream(f *testing.F) {
-	f.Add("ConnectionSetupRequest", `{"clientVersion":"v","labels":{"source":"sdk","module":"naming"},"abilityTable":{}}`, "ClientDetectionResponse", `{"requestId":"1","resultCode":200}`)
+	f.Add("ConnectionSetupRequest",
+		`{"clientVersion":"v","labels":{"source":"sdk","module":"naming"},"abilityTable":{}}`,
+		"ClientDetectionResponse", `{"requestId":"1","resultCode":200}`)
 	f.Add("ConnectionSetupRequest", `{"labels":null}`, "", "")
-	f.Add("ConnectionSetupRequest", `{"labels":{},"abilityTable":{"a":null}}`, "ConnectionSetupRequest", `{"labels":{"x":"y"}}`)
+	f.Add("ConnectionSetupRequest", `{"labels":{},"abilityTable":{"a":null}}`,
+		"ConnectionSetupRequest", `{"labels":{"x":"y"}}`)
 	f.Add("XResponse", `{"requestId":1}`, "Response", `[`)
 	f.Fuzz(func(t *testing.T, first, firstBody, second, secondBody string) {
 		synctest.Test(t, func(t *testing.T) {
 			s := NewSDK(SDKOptions{Log: slog.New(slog.DiscardHandler), Opened: func(c *Connection) {
-				c.Ask(func(id string) any { return ClientDetectionRequest{NewAsk(id, "internal")} }, detectionTime, func(error) {})
+				c.Ask(func(id string) any { return ClientDetectionRequest{NewAsk(id, "internal")} },
+					detectionTime, func(error) {})
 			}})
 			defer s.Stop(t.Context())
-			caller := Caller{ConnectionID: "1_10.0.0.1_5000", Address: &net.TCPAddr{IP: net.IPv4(10, 0, 0, 1), Port: 5000}}
+			caller := Caller{
+				ConnectionID: "1_10.0.0.1_5000", Address: &net.TCPAddr{IP: net.IPv4(10, 0, 0, 1), Port: 5000},
+			}
 			stream := &script{ctx: context.WithValue(t.Context(), callerKey{}, caller), says: []*Payload{
-				{Metadata: &Metadata{Type: first}, Body: &anypb.Any{Value: []byte(firstBody)}}, {Metadata: &Metadata{Type: second}, Body: &anypb.Any{Value: []byte(secondBody)}},
+				{Metadata: &Metadata{Type: first}, Body: &anypb.Any{Value: []byte(firstBody)}},
+				{Metadata: &Metadata{Type: second}, Body: &anypb.Any{Value: []byte(secondBody)}},
 			}}
-			_ = s.converse(stream) // how it ends is the client's business
-			synctest.Wait()        // a stream may end while what was said last is still being read
+			_ = s.serveStream(stream) // how it ends is the client's business
+			synctest.Wait()           // a stream may end while what was said last is still being read
 			require.LessOrEqual(t, len(s.Connections()), 1)
 			s.unregister(caller.ConnectionID)
 			require.Empty(t, s.Connections())
@@ -66,7 +73,10 @@ func FuzzStream(f *testing.F) {
 // FuzzCodec reads anything as a payload, and writes what it has read: the same bytes as gRPC's own codec means by them.
 func FuzzCodec(f *testing.F) {
 	for _, size := range []int{0, 1, shortBody, 2 * longBody} {
-		sound, err := proto.Marshal(&Payload{Metadata: &Metadata{Type: "EchoRequest", Headers: map[string]string{"a": "b"}}, Body: &anypb.Any{Value: make([]byte, size)}})
+		sound, err := proto.Marshal(&Payload{
+			Metadata: &Metadata{Type: "EchoRequest", Headers: map[string]string{"a": "b"}},
+			Body:     &anypb.Any{Value: make([]byte, size)},
+		})
 		require.NoError(f, err)
 		f.Add(sound)
 	}

@@ -54,11 +54,12 @@ func TestHalfOpenConnectionsAreDropped(t *testing.T) {
 		// open is for how long the connection stays.
 		open time.Duration
 	}{
-		"says nothing":                           {"", connectionTimeout},
-		"stops in its greeting":                  {preface[:9], connectionTimeout},
-		"stops after it":                         {preface, connectionTimeout},
-		"speaks of other things":                 {"GET / HTTP/1.1\r\nHost: x\r\n\r\n", 0},
-		"is set up, and vanishes without a word": {preface + emptySettings, idleTimeout + 6*time.Second}, // in which grpc waits for an answer to its goodbye
+		"says nothing":           {"", connectionTimeout},
+		"stops in its greeting":  {preface[:9], connectionTimeout},
+		"stops after it":         {preface, connectionTimeout},
+		"speaks of other things": {"GET / HTTP/1.1\r\nHost: x\r\n\r\n", 0},
+		// gRPC waits the extra seconds for an answer to its GOAWAY.
+		"is set up, and vanishes without a word": {preface + emptySettings, idleTimeout + 6*time.Second},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -98,7 +99,8 @@ func TestOneConnectionCarriesSoManyRequestsAtOnce(t *testing.T) {
 		var wait sync.WaitGroup
 		for range maxStreams + 5 {
 			wait.Go(func() {
-				assert.NoError(t, client.Invoke(t.Context(), "/Request/request", payloadOf("EchoRequest", "{}"), new(Payload)))
+				assert.NoError(t,
+					client.Invoke(t.Context(), "/Request/request", payloadOf("EchoRequest", "{}"), new(Payload)))
 			})
 		}
 		synctest.Wait()

@@ -2,9 +2,8 @@ package rpc
 
 import "encoding/binary"
 
-// Of HTTP/2 (RFC 9113) what inflow reads of it: how long the client's preface and a frame's header are (3.4, 4.1),
-// types of frames and their flags (6.1, 6.2, 6.4). A gRPC message comes behind a byte that reports whether it is
-// compressed and four that say how long it is.
+// HTTP/2 framing (RFC 9113, sections 3.4, 4.1, 6.1, 6.2 and 6.4). A gRPC message starts with a compression flag and a
+// four-byte length.
 const (
 	prefaceSize      = 24
 	frameHeaderSize  = 9
@@ -14,20 +13,18 @@ const (
 	endStreamFlag    = 1
 	paddedFlag       = 8
 	messageStartSize = 5
-	// streamSize is what a message takes besides its bytes as long as it is not there.
+	// streamSize is the estimated overhead of an incomplete message, in bytes.
 	streamSize = 128
 )
 
-// inflow reads along what comes in over a connection, and knows how many bytes of it belong to messages that are not
-// complete.
+// inflow parses a connection's incoming frames to count the bytes of incomplete messages.
 type inflow struct {
-	// preface is what has come in of it.
+	// preface counts the bytes read of the client preface.
 	preface int
-	// header is that of the frame under way, of which so much has come in.
+	// header is the current frame's header, of which headerRead bytes have arrived.
 	header     [frameHeaderSize]byte
 	headerRead int
-	// padded says that the next byte is how long the padding is; left and padding are what is to come of the frame and
-	// behind it.
+	// padded is true if the next byte is the pad length. left and padding count the frame's remaining bytes.
 	padded        bool
 	left, padding int
 
@@ -39,14 +36,14 @@ type inflow struct {
 type arriving struct {
 	start     [messageStartSize]byte
 	startRead int
-	// left is what is to come of the message.
+	// left counts the message's remaining bytes.
 	left int64
 	held int64
-	// refused says that gRPC takes nothing more of this stream: its message is too long.
+	// refused is true if the message is too long, so that gRPC discards the stream.
 	refused bool
 }
 
-// read takes in what came next.
+// read consumes the next bytes of the connection.
 func (i *inflow) read(text []byte) {
 	for len(text) > 0 {
 		n := 1
@@ -100,7 +97,7 @@ func (i *inflow) end() {
 	}
 }
 
-// take has the frame's stream go on with some bytes.
+// take consumes data of the current frame.
 func (i *inflow) take(text []byte) {
 	stream := i.stream()
 	m := i.streams[stream]
@@ -139,7 +136,7 @@ func (i *inflow) take(text []byte) {
 	}
 }
 
-// forget takes a stream's message off the count: it is there, or will not come.
+// forget stops counting a stream's message, which is complete or canceled.
 func (i *inflow) forget(stream uint32) {
 	if m := i.streams[stream]; m != nil {
 		i.held -= m.held

@@ -28,19 +28,23 @@ func TestInflow(t *testing.T) {
 		text string
 		held int64
 	}{
-		"nothing":             {"", 0},
-		"other frames":        {frame(settings, 0, 0, strings.Repeat("x", 30)) + frame(headersFrame, 0, 1, "headers"), 0},
-		"a whole message":     {frame(dataFrame, endStreamFlag, 1, message(3, "abc")), 0},
-		"one of a stream":     {frame(dataFrame, 0, 1, message(3, "abc")), 0},
-		"empty":               {frame(dataFrame, 0, 1, message(0, "")), 0},
-		"a part":              {frame(dataFrame, 0, 1, message(9, "abc")), streamSize + 3},
-		"two parts":           {frame(dataFrame, 0, 1, message(9, "abc")) + frame(dataFrame, 0, 1, "defg"), streamSize + 7},
-		"all parts":           {frame(dataFrame, 0, 1, message(5, "abc")) + frame(dataFrame, 0, 1, "de"), 0},
-		"the second's part":   {frame(dataFrame, 0, 1, message(3, "abc")+message(4, "d")), streamSize + 1},
-		"half a beginning":    {frame(dataFrame, 0, 1, "\x00\x00"), streamSize},
-		"two streams":         {frame(dataFrame, 0, 1, message(9, "abc")) + frame(dataFrame, 0, 3, message(9, "ab")), 2*streamSize + 5},
-		"given up":            {frame(dataFrame, 0, 1, message(9, "abc")) + frame(resetFrame, 0, 1, "code"), 0},
-		"ended too early":     {frame(dataFrame, 0, 1, message(9, "abc")) + frame(headersFrame, endStreamFlag, 1, ""), 0},
+		"nothing": {"", 0},
+		"other frames": {frame(settings, 0, 0, strings.Repeat("x", 30)) + frame(headersFrame, 0, 1, "headers"),
+			0},
+		"a whole message": {frame(dataFrame, endStreamFlag, 1, message(3, "abc")), 0},
+		"one of a stream": {frame(dataFrame, 0, 1, message(3, "abc")), 0},
+		"empty":           {frame(dataFrame, 0, 1, message(0, "")), 0},
+		"a part":          {frame(dataFrame, 0, 1, message(9, "abc")), streamSize + 3},
+		"two parts": {frame(dataFrame, 0, 1, message(9, "abc")) + frame(dataFrame, 0, 1, "defg"),
+			streamSize + 7},
+		"all parts":         {frame(dataFrame, 0, 1, message(5, "abc")) + frame(dataFrame, 0, 1, "de"), 0},
+		"the second's part": {frame(dataFrame, 0, 1, message(3, "abc")+message(4, "d")), streamSize + 1},
+		"half a beginning":  {frame(dataFrame, 0, 1, "\x00\x00"), streamSize},
+		"two streams": {frame(dataFrame, 0, 1, message(9, "abc")) + frame(dataFrame, 0, 3, message(9, "ab")),
+			2*streamSize + 5},
+		"given up": {frame(dataFrame, 0, 1, message(9, "abc")) + frame(resetFrame, 0, 1, "code"), 0},
+		"ended too early": {frame(dataFrame, 0, 1, message(9, "abc")) + frame(headersFrame, endStreamFlag, 1, ""),
+			0},
 		"padded":              {frame(dataFrame, paddedFlag, 1, "\x04"+message(9, "abc")+"pad."), streamSize + 3},
 		"padded by too much":  {frame(dataFrame, paddedFlag, 1, "\xff"+message(9, "abc")), 0},
 		"nothing but padding": {frame(dataFrame, paddedFlag, 1, "\x02xx"), 0},
@@ -73,7 +77,8 @@ func chunks(text []byte, size int) func(yield func([]byte) bool) {
 
 // Whatever comes in, it is the same in whatever pieces it comes, and never less than nothing.
 func FuzzInflow(f *testing.F) {
-	f.Add([]byte(preface+frame(dataFrame, paddedFlag, 1, "\x04"+message(9, "abc")+"pad.")+frame(resetFrame, 0, 1, "")), 3)
+	f.Add([]byte(preface+frame(dataFrame, paddedFlag, 1, "\x04"+message(9, "abc")+"pad.")+frame(resetFrame, 0, 1, "")),
+		3)
 	f.Add([]byte(preface+frame(dataFrame, 0, 1, message(2, "ab")+message(5, ""))), 1)
 	f.Fuzz(func(t *testing.T, text []byte, size int) {
 		var whole, pieces inflow

@@ -34,9 +34,12 @@ func TestBodiesAreReadAsLenientlyAsByNacos(t *testing.T) {
 		if len(m.List) == 0 {
 			m.List = []inner{{new(string)}}
 		}
-		require.Equal(t, []string{test.namespace, test.name, test.ip}, []string{*m.Namespace, m.Name, *m.List[0].IP}, test.body)
+		require.Equal(t, []string{test.namespace, test.name, test.ip},
+			[]string{*m.Namespace, m.Name, *m.List[0].IP}, test.body)
 	}
-	for _, body := range []string{``, `null`, `{`, `{"name":}`, `{"name":[]}`, `{"name":{}}`, `{"port":"x"}`, `[]`, `"x"`, `1`, `{'name':'s'}`} {
+	for _, body := range []string{
+		``, `null`, `{`, `{"name":}`, `{"name":[]}`, `{"name":{}}`, `{"port":"x"}`, `[]`, `"x"`, `1`, `{'name':'s'}`,
+	} {
 		require.Error(t, readBody([]byte(body), new(message), jackson.Unmarshal), body)
 	}
 }

@@ -48,12 +48,13 @@ func newCrowd(t *testing.T, options SDKOptions) *crowd {
 // comes connects a client from an address.
 func (c *crowd) comes(ip string) *sdkClient {
 	port := 5000 + len(c.server.sockets)
-	transport, err := grpc.NewClient("passthrough:///pipe", grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithContextDialer(
-		func(context.Context, string) (net.Conn, error) {
-			ours, theirs := net.Pipe()
-			c.listener.connections <- guest{theirs, ip, port}
-			return ours, nil
-		}))
+	transport, err := grpc.NewClient("passthrough:///pipe",
+		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithContextDialer(
+			func(context.Context, string) (net.Conn, error) {
+				ours, theirs := net.Pipe()
+				c.listener.connections <- guest{theirs, ip, port}
+				return ours, nil
+			}))
 	require.NoError(c.t, err)
 	c.t.Cleanup(func() { transport.Close() })
 	return &sdkClient{t: c.t, transport: transport}
@@ -144,7 +145,8 @@ func TestSoLongARequest(t *testing.T) {
 	require.NoError(t, err)
 	go server.Serve(listener)
 	defer stop(server)
-	client, err := grpc.NewClient("passthrough:///"+listener.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	client, err := grpc.NewClient("passthrough:///"+listener.Addr().String(),
+		grpc.WithTransportCredentials(insecure.NewCredentials()))
 	require.NoError(t, err)
 	defer client.Close()
 	call := func(ctx context.Context, body string) codes.Code {
@@ -152,7 +154,8 @@ func TestSoLongARequest(t *testing.T) {
 	}
 	ctx := within(t, patience)
 	require.Equal(t, codes.OK, call(ctx, `{}`))
-	require.NotEqual(t, codes.OK, call(metadata.AppendToOutgoingContext(ctx, "long", strings.Repeat("x", maxHeaders)), `{}`))
+	require.NotEqual(t, codes.OK,
+		call(metadata.AppendToOutgoingContext(ctx, "long", strings.Repeat("x", maxHeaders)), `{}`))
 	require.Equal(t, codes.ResourceExhausted, call(ctx, `{"text":"`+strings.Repeat("x", MaxMessage)+`"}`))
 	require.Equal(t, codes.OK, call(ctx, `{}`))
 }

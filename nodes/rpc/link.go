@@ -9,20 +9,19 @@ import (
 	"google.golang.org/grpc"
 )
 
-// link is the connection to a peer, made anew whenever it breaks. It notes how long the peer has been silent though it
-// was asked.
+// link is a reconnecting connection to a peer. It tracks how long requests have gone unanswered.
 type link struct {
 	*grpc.ClientConn
 	connect func(ctx context.Context, network, address string) (net.Conn, error)
 
 	mu sync.Mutex
-	// wire is the connection of the moment, nil before the first.
+	// wire is the current connection, or nil before the first.
 	wire net.Conn
-	// asked is since when there is a request after which nothing has come in; zero if there is none.
+	// asked is the time of the first request since the last received byte, or zero.
 	asked time.Time
 }
 
-// ask notes that a request goes out.
+// ask records that a request goes out.
 func (l *link) ask() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -31,29 +30,29 @@ func (l *link) ask() {
 	}
 }
 
-// heard notes that something came in.
+// heard records that something came in.
 func (l *link) heard() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.asked = time.Time{}
 }
 
-// doubt is told of a request without an answer. It ends the connection of the moment if that has been silent for long.
+// doubt is called after an unanswered request. It closes the connection if that has been silent too long.
 func (l *link) doubt() {
 	l.mu.Lock()
 	wire := l.wire
 	broken := !l.asked.IsZero() && time.Since(l.asked) >= silence
 	if broken {
-		l.asked = time.Time{} // the next connection has a time of its own
+		l.asked = time.Time{} // the next connection starts afresh
 	}
 	l.mu.Unlock()
 	if broken && wire != nil {
-		_ = wire.Close() // its other end does not answer anyway
+		_ = wire.Close()
 	}
 }
 
-// dial connects so that closing the connection drops what it has not sent yet: a request that was given up must not
-// arrive after all, once a cut has healed. Where the system has no such option, it may.
+// dial connects with SO_LINGER 0 where the system supports it. An abandoned request must not arrive after a partition
+// heals.
 func (l *link) dial(ctx context.Context, address string) (net.Conn, error) {
 	connection, err := l.connect(ctx, "tcp", address)
 	if err != nil {
@@ -75,7 +74,7 @@ type wire struct {
 	link *link
 }
 
-// Read tells the link that the peer lives.
+// Read records that the peer is alive.
 func (w wire) Read(into []byte) (int, error) {
 	n, err := w.Conn.Read(into)
 	if n > 0 {

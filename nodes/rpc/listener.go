@@ -7,9 +7,8 @@ import (
 	"time"
 )
 
-// namingListener names each connection when it comes in, and tells when it has ended. gRPC tells of connections too
-// (package stats), but then tells of each request besides, which takes a thirtieth of the time that a request takes in
-// all.
+// namingListener gives each connection an id and reports its end. gRPC's stats handler could do that, but it also runs
+// for every request and adds about 3% to each.
 type namingListener struct {
 	net.Listener
 	server *Server
@@ -34,13 +33,13 @@ func (l namingListener) Accept() (net.Conn, error) {
 	return named, nil
 }
 
-// namedAddress is the remote end of a connection, by which gRPC's contexts bring along what the connection is called.
+// namedAddress is a remote address that carries the connection id into gRPC's contexts.
 type namedAddress struct {
 	net.Addr
 	connectionID string
 }
 
-// namedConn is a connection of a server's.
+// namedConn is an accepted connection.
 type namedConn struct {
 	net.Conn
 	address namedAddress
@@ -49,17 +48,17 @@ type namedConn struct {
 	closed  atomic.Bool
 }
 
-// RemoteAddr is a namedAddress.
+// RemoteAddr returns a namedAddress.
 func (c *namedConn) RemoteAddr() net.Addr { return c.address }
 
-// Read reads, and counts what is unfinished. One goroutine of gRPC's reads a connection.
+// Read also counts the bytes of incomplete messages. gRPC calls it from one goroutine.
 func (c *namedConn) Read(into []byte) (int, error) {
 	n, err := c.Conn.Read(into)
 	before := c.inflow.held
 	c.inflow.read(into[:n])
 	if more := c.inflow.held - before; more != 0 {
 		c.server.unfinished.add(c, more)
-		if c.closed.Load() { // meanwhile
+		if c.closed.Load() { // closed concurrently
 			c.server.unfinished.forget(c)
 		}
 	}

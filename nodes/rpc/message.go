@@ -2,14 +2,14 @@ package rpc
 
 import "fmt"
 
-// Request is what every request of a client begins with; embed it (Nacos: Request). Nobody looks at it, for headers
-// come with the payload, too; but a request in which it is of another type is none.
+// Request is embedded in every client request (Nacos: Request). Its fields are unused, since the payload carries
+// headers too, but a request with the wrong JSON types in them is refused.
 type Request struct {
 	RequestID string            `json:"requestId,omitempty"`
 	Headers   map[string]string `json:"headers,omitempty"`
 }
 
-// Result is what every response begins with; embed it (Nacos: Response).
+// Result is embedded in every response (Nacos: Response).
 type Result struct {
 	ResultCode int    `json:"resultCode"`
 	ErrorCode  int    `json:"errorCode"`
@@ -29,34 +29,34 @@ const (
 	ResultFail    = 500
 )
 
-// OK is the Result of a success.
+// OK returns a successful Result.
 func OK() Result { return Result{ResultCode: ResultSuccess, Success: true} }
 
 // Codes of errors (Nacos: NacosException).
 const (
-	// CodeStarting: the server is not ready yet.
+	// CodeStarting means that the server is not ready yet.
 	CodeStarting = 300
-	// CodeUnregistered: the caller's connection was not set up.
+	// CodeUnregistered means that the caller's connection was not set up.
 	CodeUnregistered = 301
-	// CodeNoHandler: the server knows no such request.
+	// CodeNoHandler means that the server knows no such request.
 	CodeNoHandler = 302
-	// CodeInvalid: the request is wrong.
+	// CodeInvalid means that the request is wrong.
 	CodeInvalid = 400
-	// CodeForbidden: the caller may not do that.
+	// CodeForbidden means that the caller may not do that.
 	CodeForbidden = 403
-	// CodeServer: the server failed.
+	// CodeServer means that the server failed.
 	CodeServer = 500
-	// CodeUnreadable: the body could not be read.
+	// CodeUnreadable means that the body could not be read.
 	CodeUnreadable = 502
-	// CodeFull: the server has no room for what the request wants kept (Nacos: OVER_THRESHOLD).
+	// CodeFull means that the request exceeds a limit (Nacos: OVER_THRESHOLD).
 	CodeFull = 503
 )
 
 // ErrorResponse answers a request that failed.
 type ErrorResponse struct{ Result }
 
-// Error is a failure with one of the codes above. A handler returns it to choose the code; a caller gets what the peer
-// answered.
+// Error is a failure with an error code. A handler returns it to choose the code, and a caller receives it from the
+// peer.
 type Error struct {
 	Code    int
 	Message string
@@ -67,7 +67,7 @@ func (e *Error) Error() string { return fmt.Sprintf("error %d: %s", e.Code, e.Me
 // ServerCheckRequest asks whether the server is up and which connection this is.
 type ServerCheckRequest struct{ Request }
 
-// ServerCheckResponse answers it.
+// ServerCheckResponse is the response to a ServerCheckRequest.
 type ServerCheckResponse struct {
 	Result
 	ConnectionID string `json:"connectionId"`
@@ -79,17 +79,17 @@ type ServerCheckResponse struct {
 // HealthCheckRequest keeps a connection alive.
 type HealthCheckRequest struct{ Request }
 
-// HealthCheckResponse answers it.
+// HealthCheckResponse is the response to a HealthCheckRequest.
 type HealthCheckResponse struct{ Result }
 
-// Ask is what every request of a server to a client begins with; embed it (Nacos: ServerRequest).
+// Ask is embedded in every request from server to client (Nacos: ServerRequest).
 type Ask struct {
 	Headers   struct{} `json:"headers"`
 	RequestID string   `json:"requestId,omitempty"`
 	Module    string   `json:"module"`
 }
 
-// NewAsk makes the beginning of a request. module is "internal" or "naming".
+// NewAsk returns an Ask. module is "internal" or "naming".
 func NewAsk(requestID, module string) Ask { return Ask{RequestID: requestID, Module: module} }
 
 // ConnectionSetupRequest is a client's first message on its stream.
@@ -102,13 +102,13 @@ type ConnectionSetupRequest struct {
 	AbilityTable map[string]bool `json:"abilityTable"`
 }
 
-// SetupAckRequest tells a client that negotiates them what the server is able to do.
+// SetupAckRequest sends the server's abilities to a client that negotiates them.
 type SetupAckRequest struct {
 	Ask
 	AbilityTable map[string]bool `json:"abilityTable"`
 }
 
-// ClientDetectionRequest asks a client for a sign of life.
+// ClientDetectionRequest probes whether a client is alive.
 type ClientDetectionRequest struct{ Ask }
 
 // ConnectResetRequest asks a client to connect to another node: the one named, or any if none is.

@@ -10,24 +10,23 @@ import (
 	gproto "google.golang.org/protobuf/proto"
 )
 
-// codec writes payloads as gRPC's own codec does, but hands a body over as it is. gRPC's copies it into memory that it
-// has cleared before: a megabyte for anything beyond 32 kB, such as a list of a hundred instances.
+// codec encodes payloads like gRPC's codec, but without copying the body. gRPC's clears a megabyte for every message
+// over 32 kB, such as a list of a hundred instances.
 type codec struct{ encoding.CodecV2 }
 
-// NewCodec makes a codec for connections on which payloads are written once: the body's memory is used again when it is
-// sent.
+// NewCodec returns a codec that reuses a body's memory after sending it. Each payload can be sent only once.
 func NewCodec() encoding.CodecV2 { return codec{encoding.GetCodecV2(proto.Name)} }
 
-// bodies are where long bodies are written, to be used again. A body that is never sent is just forgotten.
+// bodies pools the buffers of long bodies. An unsent body is left to the garbage collector.
 var bodies bodyPool
 
 // bodyPool is a mem.BufferPool for bodies of ordinary size.
 type bodyPool struct{ pool sync.Pool }
 
-// Bodies of these sizes are worth to be used again. Longer ones are seldom and would be kept for long.
+// Only bodies within these sizes are pooled. Longer ones are rare and would pin memory.
 const shortBody, longBody = 4 << 10, 256 << 10
 
-// Get makes room for so many bytes.
+// Get returns a buffer of the given length.
 func (p *bodyPool) Get(size int) *[]byte {
 	if size >= shortBody && size <= longBody {
 		if b, ok := p.pool.Get().(*[]byte); ok && cap(*b) >= size {
@@ -39,14 +38,14 @@ func (p *bodyPool) Get(size int) *[]byte {
 	return &b
 }
 
-// Put takes them back.
+// Put returns a buffer to the pool.
 func (p *bodyPool) Put(b *[]byte) {
 	if cap(*b) >= shortBody && cap(*b) <= longBody {
 		p.pool.Put(b)
 	}
 }
 
-// The numbers of the fields that a payload's body is in: Payload.body, and Any.value in it.
+// The field numbers of Payload.body and Any.value.
 const (
 	bodyField  protowire.Number = 3
 	valueField protowire.Number = 2
@@ -55,11 +54,11 @@ const (
 // closing ends a body whose last field is shared.
 var closing = mem.SliceBuffer("}")
 
-// Marshal writes a message. A payload's body must not be used any more.
+// Marshal encodes a message. It takes ownership of a payload's body.
 func (c codec) Marshal(message any) (mem.BufferSlice, error) {
 	payload, ok := message.(*Payload)
 	var rest mem.BufferSlice
-	if long, is := message.(letter); is {
+	if long, is := message.(outgoing); is {
 		payload, ok = long.Payload, true
 		if len(long.rest) > 0 {
 			rest = mem.BufferSlice{mem.SliceBuffer(long.rest), closing}
@@ -83,7 +82,7 @@ func (c codec) Marshal(message any) (mem.BufferSlice, error) {
 	return append(mem.BufferSlice{mem.SliceBuffer(head), mem.NewBuffer(&value, &bodies)}, rest...), nil
 }
 
-// Unmarshal reads a message, with no more memory than it takes.
+// Unmarshal decodes a message without gRPC's oversized buffers.
 func (c codec) Unmarshal(data mem.BufferSlice, into any) error {
 	message, ok := into.(*Payload)
 	if !ok || data.Len() < shortBody {

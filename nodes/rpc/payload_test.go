@@ -12,14 +12,15 @@ import (
 func TestCodecWritesWhatProtobufWrites(t *testing.T) {
 	metadata := &Metadata{Type: "ServerCheckRequest", ClientIp: "10.0.0.1"}
 	for name, payload := range map[string]*Payload{
-		"empty":        {},
-		"no body":      {Metadata: metadata},
-		"empty body":   {Metadata: metadata, Body: &anypb.Any{}},
-		"no metadata":  {Body: &anypb.Any{Value: []byte("{}")}},
-		"short":        {Metadata: metadata, Body: &anypb.Any{Value: []byte(`{"a":1}`)}},
-		"long":         {Metadata: metadata, Body: &anypb.Any{Value: bytes.Repeat([]byte("x"), 100_000)}},
-		"typed body":   {Metadata: metadata, Body: &anypb.Any{TypeUrl: "a/b", Value: []byte("{}")}},
-		"with headers": {Metadata: &Metadata{Type: "A", Headers: map[string]string{"app": "unknown"}}, Body: &anypb.Any{Value: []byte("{}")}},
+		"empty":       {},
+		"no body":     {Metadata: metadata},
+		"empty body":  {Metadata: metadata, Body: &anypb.Any{}},
+		"no metadata": {Body: &anypb.Any{Value: []byte("{}")}},
+		"short":       {Metadata: metadata, Body: &anypb.Any{Value: []byte(`{"a":1}`)}},
+		"long":        {Metadata: metadata, Body: &anypb.Any{Value: bytes.Repeat([]byte("x"), 100_000)}},
+		"typed body":  {Metadata: metadata, Body: &anypb.Any{TypeUrl: "a/b", Value: []byte("{}")}},
+		"with headers": {Metadata: &Metadata{Type: "A", Headers: map[string]string{"app": "unknown"}},
+			Body: &anypb.Any{Value: []byte("{}")}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			want, err := proto.Marshal(payload)
@@ -79,9 +80,9 @@ func (s shared) Shared() (string, []byte) { return "list", s.list }
 func TestSharedFieldsAreSentWithoutCopies(t *testing.T) {
 	for _, length := range []int{1, shortBody, 3 * longBody} {
 		list := []byte(`"` + string(bytes.Repeat([]byte("x"), length)) + `"`)
-		letter, err := newLetter(shared{"n", list})
+		outgoing, err := newOutgoing(shared{"n", list})
 		require.NoError(t, err)
-		got, err := NewCodec().Marshal(letter)
+		got, err := NewCodec().Marshal(outgoing)
 		require.NoError(t, err)
 		require.Same(t, &list[0], &got[len(got)-2].ReadOnlyData()[0])
 
@@ -92,26 +93,29 @@ func TestSharedFieldsAreSentWithoutCopies(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, string(want), string(got.Materialize()))
 	}
-	letter, err := newLetter(attached{"n", "1"})
+	outgoing, err := newOutgoing(attached{"n", "1"})
 	require.NoError(t, err)
-	require.Equal(t, `{"name":"n","list":1}`, string(letter.Body.Value), "others are as ever")
-	require.Empty(t, letter.rest)
+	require.Equal(t, `{"name":"n","list":1}`, string(outgoing.Body.Value), "others are as ever")
+	require.Empty(t, outgoing.rest)
 }
 
 func TestSlowClientsHaveLittleWaiting(t *testing.T) {
-	send := func(size int) letter {
-		l, err := newLetter(shared{"n", make([]byte, size)})
+	send := func(size int) outgoing {
+		l, err := newOutgoing(shared{"n", make([]byte, size)})
 		require.NoError(t, err)
 		return l
 	}
 	for _, c := range []struct {
 		name       string
 		size, want int
-	}{{"short ones", 10, outboxSize}, {"long ones", outboxBytes/4 - 100, 4}, {"one beyond all bounds", 2 * outboxBytes, 1}} {
+	}{
+		{"short ones", 10, outboxSize}, {"long ones", outboxBytes/4 - 100, 4},
+		{"one beyond all bounds", 2 * outboxBytes, 1},
+	} {
 		out := newOutbox()
 		for range 2 * outboxSize {
 			out.put(send(c.size))
 		}
-		require.Len(t, out.letters, c.want, c.name)
+		require.Len(t, out.queue, c.want, c.name)
 	}
 }

@@ -19,24 +19,21 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// How connections to peers behave. A cut that has healed must be over for them within seconds: TCP alone would try
-// again after up to as long as the cut lasted.
+// Timings of peer connections. They must recover within seconds of a partition's end. TCP's own backoff can last as
+// long as the partition did.
 const (
 	dialTimeout = 2 * time.Second
 	backoffBase = 200 * time.Millisecond
 	backoffMax  = time.Second
-	// silence is how long a peer that is asked may say nothing at all before a request that ends without an answer
-	// takes the connection with it, for the next one to connect anew. It stands for gRPC's keep-alive, which goes by
-	// the wall clock to tell whether the other end has answered (http2_client.go, keepalive): where that is set back,
-	// it closes connections that live.
+	// silence is how long a peer may send nothing before an unanswered request closes the connection. It replaces
+	// gRPC's keep-alive, which uses the wall clock (http2_client.go) and closes live connections when that is set back.
 	silence = 3 * time.Second
 )
 
-// ErrNotSent says that a request certainly did not reach the peer. Without it, a failed request may have been carried
-// out.
+// ErrNotSent means that a request certainly did not reach the peer. After other errors it may have.
 var ErrNotSent = errors.New("the request was not sent")
 
-// ErrNotListening, beside ErrNotSent: the peer's machine answered that nothing listens there.
+// ErrNotListening accompanies ErrNotSent if the connection was refused.
 var ErrNotListening = errors.New("nothing listens there")
 
 // Pool calls peers, over one connection to each. It is safe for concurrent use.
@@ -44,8 +41,7 @@ type Pool struct {
 	address func(peer string) (string, error)
 	// stubborn never gives a connection up.
 	stubborn bool
-	// connect makes a connection.
-	connect func(ctx context.Context, network, address string) (net.Conn, error)
+	connect  func(ctx context.Context, network, address string) (net.Conn, error)
 	// headers go with every request.
 	headers map[string]string
 
@@ -55,20 +51,20 @@ type Pool struct {
 	closed bool
 }
 
-// NewPool makes a pool. The function says to which address, "ip:port", requests for a peer go; see ClusterAddress.
+// NewPool returns a pool. address maps a peer to the "ip:port" to dial; see ClusterAddress.
 func NewPool(address func(peer string) (string, error)) *Pool {
 	return &Pool{address: address, connect: new(net.Dialer).DialContext, peers: map[string]*link{}}
 }
 
-// NewStubbornPool makes a pool that is broken on purpose: it keeps connections whatever becomes of them, and what was
-// sent into a cut arrives when TCP sends it again, long after the caller was told that it had failed.
+// NewStubbornPool returns a deliberately broken pool that never drops a connection. A request sent into a partition is
+// then delivered by TCP long after it was reported as failed.
 func NewStubbornPool(address func(peer string) (string, error)) *Pool {
 	p := NewPool(address)
 	p.stubborn = true
 	return p
 }
 
-// SetHeader has all requests carry a header. Call it before the first one.
+// SetHeader adds a header to all requests. Call it before the first one.
 func (p *Pool) SetHeader(name, value string) {
 	if p.headers == nil {
 		p.headers = map[string]string{}
@@ -76,9 +72,8 @@ func (p *Pool) SetHeader(name, value string) {
 	p.headers[name] = value
 }
 
-// Call sends a request to a peer and reads its response. It ends with the context, so give that a deadline. Errors:
-// ErrNotSent where the peer certainly got nothing, with ErrNotListening where it does not listen, an *Error that the
-// peer answered, or anything else after which the request may have been carried out.
+// Call sends a request to a peer and decodes its response. ctx should have a deadline. The error wraps ErrNotSent if
+// the peer certainly received nothing, and an *Error if the peer refused. After any other error the outcome is unknown.
 func (p *Pool) Call(ctx context.Context, to string, request any, response Response) error {
 	payload, err := Encode(request)
 	if err != nil {
@@ -94,8 +89,8 @@ func (p *Pool) Call(ctx context.Context, to string, request any, response Respon
 	answer := new(Payload)
 	err = connection.Invoke(ctx, "/Request/request", payload, answer, grpc.Peer(&reached))
 	if err != nil {
-		refused := strings.Contains(err.Error(), syscall.ECONNREFUSED.Error()) // all that gRPC leaves of it
-		err = fmt.Errorf("%s to %s: %w", TypeName(request), to, readable(err))
+		refused := strings.Contains(err.Error(), syscall.ECONNREFUSED.Error()) // gRPC keeps only the error's text
+		err = fmt.Errorf("%s to %s: %w", TypeName(request), to, contextError(err))
 		if errors.Is(err, context.DeadlineExceeded) && !p.stubborn {
 			connection.doubt()
 		}
@@ -114,8 +109,8 @@ func (p *Pool) Call(ctx context.Context, to string, request any, response Respon
 	return nil
 }
 
-// readable gives a deadline its usual error, so that callers can ask for it with errors.Is.
-func readable(err error) error {
+// contextError converts gRPC's deadline and cancellation errors to those of package context.
+func contextError(err error) error {
 	switch status.Code(err) {
 	case codes.DeadlineExceeded:
 		return context.DeadlineExceeded
@@ -125,8 +120,7 @@ func readable(err error) error {
 	return err
 }
 
-// ReadResponse reads the answer to a request into a response: a pointer to a struct of the type that is wanted. The
-// error is an *Error where the answer is that of a failure.
+// ReadResponse decodes a payload into response. It returns an *Error if the payload reports a failure.
 func ReadResponse(answer *Payload, response Response) error {
 	body := answer.GetBody().GetValue()
 	if name := answer.GetMetadata().GetType(); name != TypeName(response) {
@@ -145,8 +139,7 @@ func ReadResponse(answer *Payload, response Response) error {
 	return nil
 }
 
-// Reset drops the connection to a peer that has stopped answering; requests in progress on it fail, the next one
-// connects anew.
+// Reset drops the connection to an unresponsive peer. Pending requests fail, and the next one reconnects.
 func (p *Pool) Reset(to string) {
 	if p.stubborn {
 		return
@@ -160,7 +153,7 @@ func (p *Pool) Reset(to string) {
 	}
 }
 
-// Hurry has a waiting connection try again at once, since the peer has given a sign of life.
+// Hurry skips the reconnect backoff for a peer that is known to be alive.
 func (p *Pool) Hurry(to string) {
 	p.mu.Lock()
 	connection := p.peers[to]
@@ -178,7 +171,7 @@ func (p *Pool) Close() error {
 	p.peers = nil
 	p.mu.Unlock()
 	var failures []error
-	for _, connection := range connections { // each may take seconds to say goodbye to who does not listen
+	for _, connection := range connections { // outside the lock: closing can block for seconds on a dead peer
 		failures = append(failures, connection.Close())
 	}
 	return errors.Join(failures...)
@@ -209,7 +202,9 @@ func (p *Pool) connection(to string) (*link, error) {
 		grpc.WithStaticStreamWindowSize(Window), grpc.WithStaticConnWindowSize(Window),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(MaxMessage), grpc.MaxCallSendMsgSize(MaxMessage)),
 		grpc.WithConnectParams(grpc.ConnectParams{
-			Backoff:           backoff.Config{BaseDelay: backoffBase, Multiplier: 1.6, Jitter: 0.2, MaxDelay: backoffMax},
+			Backoff: backoff.Config{
+				BaseDelay: backoffBase, Multiplier: 1.6, Jitter: 0.2, MaxDelay: backoffMax,
+			},
 			MinConnectTimeout: dialTimeout,
 		}))...)
 	if err != nil {

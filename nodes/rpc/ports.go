@@ -6,15 +6,14 @@ import (
 	"strconv"
 )
 
-// A node's ports, counted from the port of its HTTP API, by which it is named (Nacos:
-// Constants.SDK_GRPC_PORT_DEFAULT_OFFSET and its like).
+// The offsets of a node's ports from its HTTP port (Nacos: Constants.SDK_GRPC_PORT_DEFAULT_OFFSET and others).
 const (
 	SDKOffset     = 1000
 	ClusterOffset = 1001
 	RaftOffset    = -1000
 )
 
-// Offset returns the address of another port of a node: of "10.0.0.1:8848" and RaftOffset, "10.0.0.1:7848".
+// Offset returns the address of another port of a node. For "10.0.0.1:8848" and RaftOffset it is "10.0.0.1:7848".
 func Offset(member string, offset int) (string, error) {
 	host, text, err := net.SplitHostPort(member)
 	if err != nil {
@@ -27,5 +26,5 @@ func Offset(member string, offset int) (string, error) {
 	return net.JoinHostPort(host, strconv.Itoa(port+offset)), nil
 }
 
-// ClusterAddress is where a member answers its peers.
+// ClusterAddress returns the address of a member's peer port.
 func ClusterAddress(member string) (string, error) { return Offset(member, ClusterOffset) }

@@ -68,7 +68,8 @@ func TestMembersAreKnownByAHeader(t *testing.T) {
 	var answer EchoResponse
 	err := pool.Call(within(t, patience), "peer", EchoRequest{"hello"}, &answer)
 	require.ErrorContains(t, err, "error 403: Invalid server identity")
-	require.NoError(t, pool.Call(within(t, patience), "peer", HealthCheckRequest{}, &HealthCheckResponse{}), "signs of life are anybody's")
+	require.NoError(t, pool.Call(within(t, patience), "peer", HealthCheckRequest{}, &HealthCheckResponse{}),
+		"signs of life are anybody's")
 	pool.SetHeader("member", "secret")
 	require.NoError(t, pool.Call(within(t, patience), "peer", EchoRequest{"hello"}, &answer))
 	require.Equal(t, "hello", answer.Text)
@@ -104,10 +105,12 @@ func TestAnswers(t *testing.T) {
 		return EchoResponse{}, &Error{CodeInvalid, "Service name is required"}
 	})
 	for _, test := range []struct{ name, request, body, response, want string }{
-		{"echo", "EchoRequest", `{"text":"a"}`, "EchoResponse", `{"resultCode":200,"errorCode":0,"success":true,"text":"a"}`},
+		{"echo", "EchoRequest", `{"text":"a"}`, "EchoResponse",
+			`{"resultCode":200,"errorCode":0,"success":true,"text":"a"}`},
 		{"server check never reads the body", "ServerCheckRequest", `{not json`, "ServerCheckResponse",
 			`{"resultCode":200,"errorCode":0,"success":true,"connectionId":"","supportAbilityNegotiation":true}`},
-		{"health check", "HealthCheckRequest", `{}`, "HealthCheckResponse", `{"resultCode":200,"errorCode":0,"success":true}`},
+		{"health check", "HealthCheckRequest", `{}`, "HealthCheckResponse",
+			`{"resultCode":200,"errorCode":0,"success":true}`},
 		{"unknown type", "NoSuchRequest", `{}`, "ErrorResponse",
 			`{"resultCode":500,"errorCode":302,"message":"RequestHandler Not Found","success":false}`},
 		{"no type", "", ``, "ErrorResponse",
@@ -115,7 +118,8 @@ func TestAnswers(t *testing.T) {
 		{"null", "HealthCheckRequest", `null`, "ErrorResponse",
 			`{"resultCode":500,"errorCode":502,"message":"Invalid request","success":false}`},
 		{"unreadable", "HealthCheckRequest", `{broken`, "ErrorResponse",
-			`{"resultCode":500,"errorCode":502,"message":"errCode: 101, errMsg: Nacos deserialize failed.  ","success":false}`},
+			`{"resultCode":500,"errorCode":502,` +
+				`"message":"errCode: 101, errMsg: Nacos deserialize failed.  ","success":false}`},
 		{"panic", "BrokenRequest", `{}`, "ErrorResponse",
 			`{"resultCode":500,"errorCode":500,"message":"the handler of BrokenRequest panicked","success":false}`},
 		{"refused", "RefusedRequest", `{}`, "ErrorResponse",
@@ -167,7 +171,8 @@ func TestCallSaysWhetherItWasSent(t *testing.T) {
 	var echo EchoResponse
 
 	err := ErrNotSent
-	for wait := 100 * time.Millisecond; errors.Is(err, ErrNotSent) && wait < patience; wait *= 2 { // a busy machine may take longer to connect
+	// A busy machine may take longer to connect.
+	for wait := 100 * time.Millisecond; errors.Is(err, ErrNotSent) && wait < patience; wait *= 2 {
 		err = pool.Call(within(t, wait), "peer", EchoRequest{}, &echo)
 	}
 	require.ErrorIs(t, err, context.DeadlineExceeded)

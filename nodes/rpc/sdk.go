@@ -19,44 +19,45 @@ import (
 	"muster/model/run"
 )
 
-// How long clients of the SDK port may be silent (Nacos: NacosRuntimeConnectionEjector,
+// Timings and limits of SDK connections (Nacos: NacosRuntimeConnectionEjector,
 // RuntimeConnectionEjector.KEEP_ALIVE_TIME).
 const (
-	// scanEvery is how often silent connections are looked for, while there are any connections.
+	// scanEvery is the interval of the scan for idle connections.
 	scanEvery = 3 * time.Second
-	// idleTime is how long a client may be silent before it is asked for a sign of life.
+	// idleTime is how long a client may be silent before it is probed.
 	idleTime = 20 * time.Second
-	// detectionTime is how long it then has for that.
+	// detectionTime is the timeout of the probe.
 	detectionTime = 5 * time.Second
-	// closeGrace is how long after the end of its stream a connection is closed that the server gives up.
+	// closeGrace is the delay between ending a dead client's stream and closing its socket.
 	closeGrace = 200 * time.Millisecond
 	// resetTime is how long a client has to answer a ConnectResetRequest.
 	resetTime = 3 * time.Second
-	// maxConversations is how many streams one connection may have: it needs one, and another when that has ended
-	// unnoticed.
+	// maxConversations limits a connection's streams. It needs one, and another if that ended unnoticed.
 	maxConversations = 4
-	// maxRequests is how many requests and streams one connection may have under way, each of which may be MaxMessage
-	// bytes long.
+	// maxRequests limits a connection's concurrent requests and streams, each of up to MaxMessage bytes.
 	maxRequests = 256
 )
 
 // clusterTypes are requests that only members may send, and only to the cluster's port.
-var clusterTypes = map[string]bool{"DistroDataRequest": true, "MemberReportRequest": true, "ServerLoaderInfoRequest": true, "ServerReloadRequest": true}
+var clusterTypes = map[string]bool{
+	"DistroDataRequest": true, "MemberReportRequest": true,
+	"ServerLoaderInfoRequest": true, "ServerReloadRequest": true,
+}
 
-// SDKOptions of an SDK.
+// SDKOptions configures an SDK.
 type SDKOptions struct {
 	Log *slog.Logger
-	// IP is this node's own, which what it asks of clients states.
+	// IP is this node's address, which is sent with requests to clients.
 	IP string
-	// Opened is called when a connection was set up, before any of its requests is answered. Closed is called when it
-	// has ended; it does not come without the other.
+	// Opened is called after a connection's setup, before its first request. Closed is called when an opened connection
+	// ends.
 	Opened, Closed func(*Connection)
-	// Most is how many connections may be set up at once, MostPerIP how many from one address; 0: as many as there are
-	// (Nacos: the rule countLimit and countLimitPerClientIpDefault of its connection limit, both off by default).
+	// Most limits the set-up connections, and MostPerIP those from one address. Zero means no limit (Nacos: countLimit
+	// and countLimitPerClientIpDefault).
 	Most, MostPerIP int
 }
 
-// SDK is the server for SDKs: it keeps a register of connections, and answers only those in it. Make it with NewSDK.
+// SDK is the server for SDK clients. It serves only connections that are set up. Create it with NewSDK.
 type SDK struct {
 	*Server
 	options SDKOptions
@@ -65,32 +66,33 @@ type SDK struct {
 
 	mu          sync.Mutex
 	connections map[string]*Connection
-	// entered are the ids of those and of the ones that are being set up; hosts counts them by the address that they
-	// come from.
+	// entered holds the connections that are set up or in setup. hosts counts them by remote host.
 	entered map[string]bool
 	hosts   map[string]int
-	// streams counts each connection's, set up or not.
+	// streams counts each connection's open streams.
 	streams map[string]int
-	// refused counts those that were one too many.
+	// refused counts the connections beyond the limits.
 	refused uint64
-	// sockets are the transports by the ids of their connections, to close those that are given up.
+	// sockets holds the open sockets by connection id.
 	sockets map[string]net.Conn
-	// scanning says that a timer waits to look for silent connections.
+	// scanning is true while a scan is scheduled.
 	scanning bool
 }
 
-// NewSDK makes a server that answers ServerCheckRequest to anybody, and HealthCheckRequest and what is handled (see
-// Handle) to connections that were set up.
+// NewSDK returns a server for SDK clients. Only ServerCheckRequest is served before a connection's setup.
 func NewSDK(options SDKOptions) *SDK {
-	s := &SDK{Server: newServer(options.Log, maxRequests, idleTimeout), options: options, connections: map[string]*Connection{}, entered: map[string]bool{},
-		hosts: map[string]int{}, streams: map[string]int{}, sockets: map[string]net.Conn{}}
+	s := &SDK{
+		Server: newServer(options.Log, maxRequests, idleTimeout), options: options,
+		connections: map[string]*Connection{}, entered: map[string]bool{},
+		hosts: map[string]int{}, streams: map[string]int{}, sockets: map[string]net.Conn{},
+	}
 	s.sdk = s
 	s.grpc.RegisterService(&grpc.ServiceDesc{
 		ServiceName: "BiRequestStream",
 		HandlerType: (*any)(nil),
 		Streams: []grpc.StreamDesc{{
 			StreamName: "requestBiStream", ServerStreams: true, ClientStreams: true,
-			Handler: func(_ any, stream grpc.ServerStream) error { return s.converse(stream) },
+			Handler: func(_ any, stream grpc.ServerStream) error { return s.serveStream(stream) },
 		}},
 		Metadata: "nacos_grpc_service.proto",
 	}, s)
@@ -107,23 +109,22 @@ func (s *SDK) Stop(ctx context.Context) {
 	s.Server.Stop(ctx)
 }
 
-// Connection finds a connection that was set up; nil if there is none of this id.
+// Connection returns a set-up connection, or nil.
 func (s *SDK) Connection(id string) *Connection {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.connections[id]
 }
 
-// Connections are all that were set up and have not ended, in the order of their ids.
+// Connections returns the set-up connections, sorted by id.
 func (s *SDK) Connections() []*Connection {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.SortedFunc(maps.Values(s.connections), func(a, b *Connection) int { return cmp.Compare(a.ID, b.ID) })
 }
 
-// Reset asks a client to connect to another node: to the one at redirect, "ip:port", or to whichever it likes. Unknown
-// connections and those that are not an SDK's are left alone. It waits for the answer, as long as clients have for
-// that, and is content without one.
+// Reset asks a client to reconnect to redirect ("ip:port"), or to any node if redirect is empty. It waits up to three
+// seconds for a response. Unknown and non-SDK connections are ignored.
 func (s *SDK) Reset(ctx context.Context, id, redirect string) {
 	c := s.Connection(id)
 	if c == nil || !c.IsSDK() {
@@ -143,7 +144,7 @@ func (s *SDK) Reset(ctx context.Context, id, redirect string) {
 	}
 }
 
-// touch notes a sign of life; false if the connection was not set up.
+// touch records activity on a connection. It returns false if the connection is not set up.
 func (s *SDK) touch(id string) bool {
 	c := s.Connection(id)
 	if c != nil {
@@ -168,18 +169,19 @@ func (s *SDK) register(c *Connection) error {
 		time.AfterFunc(scanEvery, s.scan)
 	}
 	s.mu.Unlock()
-	if !open { // it has ended meanwhile, and nobody else would forget it
+	if !open { // the socket closed during the setup
 		s.unregister(c.ID)
 	}
 	return nil
 }
 
-// enter counts a connection, once: it may set itself up over several streams at the same time.
+// enter counts a connection against the limits. It refuses a concurrent setup on another stream.
 func (s *SDK) enter(c *Connection) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.entered[c.ID] {
-		return status.Error(codes.AlreadyExists, "the connection is being set up: want one ConnectionSetupRequest at a time")
+		return status.Error(codes.AlreadyExists,
+			"the connection is being set up: want one ConnectionSetupRequest at a time")
 	}
 	if most := s.options.Most; most > 0 && len(s.entered) >= most {
 		s.refused++
@@ -187,15 +189,15 @@ func (s *SDK) enter(c *Connection) error {
 	}
 	if most := s.options.MostPerIP; most > 0 && s.hosts[c.host] >= most {
 		s.refused++
-		return status.Errorf(codes.ResourceExhausted, "this node has its %d connections from %s: want fewer, or another node", most, c.host)
+		return status.Errorf(codes.ResourceExhausted,
+			"this node has its %d connections from %s: want fewer, or another node", most, c.host)
 	}
 	s.entered[c.ID] = true
 	s.hosts[c.host]++
 	return nil
 }
 
-// Refused is how many connections were refused since there were too many, or closed since they had too much that was
-// unfinished.
+// Refused counts the connections that exceeded a connection limit or the limit on incomplete messages.
 func (s *SDK) Refused() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -224,13 +226,13 @@ func (s *SDK) unregister(id string) {
 	}
 }
 
-// scan asks silent clients for a sign of life. It comes back as long as there are connections.
+// scan probes the idle clients. It reschedules itself while there are connections.
 func (s *SDK) scan() {
 	s.mu.Lock()
 	s.scanning = len(s.connections) > 0
 	var silent []*Connection
 	for _, c := range s.connections {
-		if c.suspect() {
+		if c.startProbe() {
 			silent = append(silent, c)
 		}
 	}
@@ -240,8 +242,9 @@ func (s *SDK) scan() {
 	s.mu.Unlock()
 	for _, c := range silent {
 		began := time.Now()
-		c.Ask(func(requestID string) any { return ClientDetectionRequest{NewAsk(requestID, "internal")} }, detectionTime, func(err error) {
-			if !c.acquit(began) && errors.Is(err, context.DeadlineExceeded) {
+		probe := func(requestID string) any { return ClientDetectionRequest{NewAsk(requestID, "internal")} }
+		c.Ask(probe, detectionTime, func(err error) {
+			if !c.endProbe(began) && errors.Is(err, context.DeadlineExceeded) {
 				s.options.Log.Info(run.EventClientExpired, "client", c.ID)
 				s.giveUp(c)
 			}
@@ -257,12 +260,12 @@ func (s *SDK) giveUp(c *Connection) {
 		socket := s.sockets[c.ID]
 		s.mu.Unlock()
 		if socket != nil {
-			_ = socket.Close() // its other end is given up anyway
+			_ = socket.Close()
 		}
 	})
 }
 
-// opened notes a transport that has come in.
+// opened records an accepted socket.
 func (s *SDK) opened(id string, transport net.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -33,7 +33,8 @@ func serveSDK(t *testing.T) (server *SDK, client *sdkClient, opened, closed chan
 	require.NoError(t, err)
 	go server.Serve(listener)
 	client = &sdkClient{t: t}
-	client.transport, err = grpc.NewClient("passthrough:///"+listener.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	client.transport, err = grpc.NewClient("passthrough:///"+listener.Addr().String(),
+		grpc.WithTransportCredentials(insecure.NewCredentials()))
 	require.NoError(t, err)
 	t.Cleanup(func() {
 		client.transport.Close()
@@ -63,7 +64,8 @@ func (c *sdkClient) send(kind, body string) {
 // open opens a stream, in place of the one that there may be.
 func (c *sdkClient) open() {
 	var err error
-	c.stream, err = c.transport.NewStream(context.Background(), &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, "/BiRequestStream/requestBiStream")
+	c.stream, err = c.transport.NewStream(context.Background(),
+		&grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, "/BiRequestStream/requestBiStream")
 	require.NoError(c.t, err)
 }
 
@@ -77,7 +79,9 @@ func (c *sdkClient) receive() *Payload {
 func TestOnlyConnectionsThatWereSetUpAreAnswered(t *testing.T) {
 	_, client, opened, closed := serveSDK(t)
 	for _, test := range []struct{ request, want string }{
-		{"DistroDataRequest", `{"resultCode":500,"errorCode":502,"message":" invoke DistroDataRequest from sdk is forbidden","success":false}`},
+		{"DistroDataRequest",
+			`{"resultCode":500,"errorCode":502,` +
+				`"message":" invoke DistroDataRequest from sdk is forbidden","success":false}`},
 		{"NoSuchRequest", `{"resultCode":500,"errorCode":302,"message":"RequestHandler Not Found","success":false}`},
 		{"EchoRequest", `{"resultCode":500,"errorCode":301,"message":"Connection is unregistered.","success":false}`},
 	} {
@@ -93,7 +97,8 @@ func TestOnlyConnectionsThatWereSetUpAreAnswered(t *testing.T) {
 	ack := client.receive()
 	require.Equal(t, "SetupAckRequest", ack.GetMetadata().GetType())
 	require.Equal(t, "10.0.0.1", ack.GetMetadata().GetClientIp())
-	require.JSONEq(t, `{"headers":{},"module":"internal","abilityTable":{"supportPersistentInstanceByGrpc":true}}`, string(ack.GetBody().GetValue()))
+	require.JSONEq(t, `{"headers":{},"module":"internal","abilityTable":{"supportPersistentInstanceByGrpc":true}}`,
+		string(ack.GetBody().GetValue()))
 	c := <-opened
 	require.Contains(t, check, c.ID)
 	require.Equal(t, "10.9.9.9", c.IP)
@@ -122,7 +127,8 @@ func TestAsk(t *testing.T) {
 	c := client.setUp(opened, `{}`)
 	heard := make(chan error, 9)
 	ask := func(wait time.Duration) string {
-		c.Ask(func(id string) any { return ClientDetectionRequest{NewAsk(id, "internal")} }, wait, func(err error) { heard <- err })
+		c.Ask(func(id string) any { return ClientDetectionRequest{NewAsk(id, "internal")} },
+			wait, func(err error) { heard <- err })
 		var asked Ask
 		require.NoError(t, json.Unmarshal(client.receive().GetBody().GetValue(), &asked))
 		return asked.RequestID
@@ -134,9 +140,12 @@ func TestAsk(t *testing.T) {
 		want []error
 	}{
 		{"done", "ClientDetectionResponse", `{"resultCode":200,"requestId":"ID"}`, patience, []error{nil}},
-		{"success does not count, nor does the type", "HealthCheckResponse", `{"success":false,"requestId":"ID"}`, patience, []error{nil}},
-		{"refused, and then late", "ClientDetectionResponse", `{"resultCode":500,"requestId":"ID"}`, 2 * time.Second, []error{ErrRefused, context.DeadlineExceeded}},
-		{"another's", "ClientDetectionResponse", `{"resultCode":200,"requestId":"no"}`, 300 * time.Millisecond, []error{context.DeadlineExceeded}},
+		{"success does not count, nor does the type", "HealthCheckResponse",
+			`{"success":false,"requestId":"ID"}`, patience, []error{nil}},
+		{"refused, and then late", "ClientDetectionResponse", `{"resultCode":500,"requestId":"ID"}`,
+			2 * time.Second, []error{ErrRefused, context.DeadlineExceeded}},
+		{"another's", "ClientDetectionResponse", `{"resultCode":200,"requestId":"no"}`,
+			300 * time.Millisecond, []error{context.DeadlineExceeded}},
 		{"broken", "ClientDetectionResponse", `{broken`, 300 * time.Millisecond, []error{context.DeadlineExceeded}},
 	} {
 		id := ask(test.wait)
@@ -194,13 +203,13 @@ func TestStopEndsStreams(t *testing.T) {
 // A client that is silent is suspected once, and acquitted by any sign of life.
 func TestSuspicion(t *testing.T) {
 	c := &Connection{heard: time.Now().Add(-idleTime)}
-	require.True(t, c.suspect())
-	require.False(t, c.suspect(), "already")
+	require.True(t, c.startProbe())
+	require.False(t, c.startProbe(), "already")
 	began := time.Now()
-	require.False(t, c.acquit(began))
+	require.False(t, c.endProbe(began))
 	c.touch()
-	require.True(t, c.acquit(began))
-	require.False(t, c.suspect())
+	require.True(t, c.endProbe(began))
+	require.False(t, c.startProbe())
 }
 
 func TestLabelsThatAreNullEndTheStream(t *testing.T) {

@@ -19,43 +19,42 @@ import (
 	"muster/nodes/jackson"
 )
 
-// MaxMessage is the size in bytes of the largest payload that is taken in or sent out (Nacos: 10 MiB).
+// MaxMessage is the maximum size of a payload, in bytes, as in Nacos.
 const MaxMessage = 10 << 20
 
-// Window is how many bytes either end of a connection may send ahead. One that gRPC finds by itself, the default, costs
-// a ping a request.
+// Window is the static flow-control window, in bytes. gRPC's default dynamic window costs a ping per request.
 const Window = 1 << 20
 
-// What a server puts up with from connections.
+// Limits and buffers of a server.
 const (
 	// connectionTimeout is how long a connection may take to be set up.
 	connectionTimeout = 5 * time.Second
-	// idleTimeout is how long a connection may have no request or stream under way.
+	// idleTimeout is how long a connection may have no request or stream in progress.
 	idleTimeout = 30 * time.Second
-	// writeBuffer has a list of a hundred instances go out in one piece. A connection has it only while it writes.
+	// writeBuffer fits a list of a hundred instances. A connection holds it only while writing.
 	writeBuffer = 64 << 10
-	// workers answer requests one after another, with stacks that have grown once; what finds none of them free gets a
-	// goroutine of its own.
+	// workers is the number of reused goroutines, whose stacks have already grown. Further requests get a new
+	// goroutine.
 	workers = 4
-	// maxStreams is how many requests one member's connection may have under way; more wait at its other end.
+	// maxStreams is how many requests one member's connection may have in progress; more wait at its other end.
 	maxStreams = 1000
 	// maxHeaders is how many bytes the headers of a request may take.
 	maxHeaders = 64 << 10
 )
 
-// never is for times that are not to come.
+// never disables a timeout.
 const never = time.Duration(math.MaxInt64)
 
-// Server answers requests on one port, for example that of the cluster or that of SDKs. Make it with NewServer.
+// Server answers requests on one port, for example that of the cluster or that of SDKs. Create it with NewServer.
 type Server struct {
 	logger *slog.Logger
 	grpc   *grpc.Server
 
-	// sdk is nil on a port that has no registered connections.
+	// sdk is nil on the peer port.
 	sdk *SDK
 	// unfinished counts what all connections hold of messages that are not complete.
 	unfinished *unfinished
-	// allowed reports whether a request with these headers is answered; nil: all are.
+	// allowed authorizes a request by its headers. Nil allows all.
 	allowed func(header func(name string) string) bool
 
 	mu       sync.RWMutex
@@ -65,7 +64,7 @@ type Server struct {
 // handler reads a body and answers it.
 type handler func(ctx context.Context, body []byte) (any, error)
 
-// Caller is whoever sent a request.
+// Caller describes the sender of a request.
 type Caller struct {
 	// ConnectionID names its connection: "<milliseconds>_<ip>_<port>".
 	ConnectionID string
@@ -90,25 +89,24 @@ func CallerOf(ctx context.Context) Caller {
 	return Caller{}
 }
 
-// NewServer makes a server that answers ServerCheckRequest and HealthCheckRequest, and anything else with error 302
-// until a handler is there for it (see Handle).
+// NewServer returns a server for ServerCheckRequest and HealthCheckRequest. Other requests get error 302 until Handle
+// registers them.
 func NewServer(logger *slog.Logger) *Server { return newServer(logger, maxStreams, idleTimeout) }
 
-// NewStubbornServer makes a server that is broken on purpose: it keeps connections that nothing comes from, as a
-// NewStubbornPool does at their other end.
+// NewStubbornServer returns a deliberately broken server that never closes an idle connection; see NewStubbornPool.
 func NewStubbornServer(logger *slog.Logger) *Server { return newServer(logger, maxStreams, never) }
 
 func newServer(logger *slog.Logger, streams uint32, idle time.Duration) *Server {
-	s := &Server{logger: logger, handlers: map[string]handler{}, unfinished: newUnfinished(mostUnfinished)}
+	s := &Server{logger: logger, handlers: map[string]handler{}, unfinished: newUnfinished(maxUnfinished)}
 	s.grpc = grpc.NewServer(
 		grpc.MaxRecvMsgSize(MaxMessage), grpc.MaxSendMsgSize(MaxMessage),
 		grpc.ForceServerCodecV2(NewCodec()), grpc.WriteBufferSize(writeBuffer),
 		grpc.StaticStreamWindowSize(Window), grpc.StaticConnWindowSize(Window),
 		grpc.NumStreamWorkers(workers),
-		grpc.ConnectionTimeout(connectionTimeout), grpc.MaxConcurrentStreams(streams), grpc.MaxHeaderListSize(maxHeaders),
-		// Clients may ask for a sign of life whenever they like. The server itself does not ask, but leaves that to TCP
-		// and to SDK.scan: grpc goes by the wall clock to tell who has answered (http2_server.go, keepalive), and
-		// closes connections that live when that is set back.
+		grpc.ConnectionTimeout(connectionTimeout),
+		grpc.MaxConcurrentStreams(streams), grpc.MaxHeaderListSize(maxHeaders),
+		// Clients may ping freely. The server does not, and relies on TCP and SDK.scan: gRPC's keep-alive uses the wall
+		// clock (http2_server.go) and closes live connections when that is set back.
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: time.Second, PermitWithoutStream: true}),
 		grpc.KeepaliveParams(keepalive.ServerParameters{MaxConnectionIdle: idle, Time: never}),
 	)
@@ -119,7 +117,8 @@ func newServer(logger *slog.Logger, streams uint32, idle time.Duration) *Server 
 		Metadata:    "nacos_grpc_service.proto",
 	}, s)
 	s.handlers[TypeName(ServerCheckRequest{})] = func(ctx context.Context, _ []byte) (any, error) {
-		return ServerCheckResponse{Result: OK(), ConnectionID: CallerOf(ctx).ConnectionID, SupportAbilityNegotiation: true}, nil
+		id := CallerOf(ctx).ConnectionID
+		return ServerCheckResponse{Result: OK(), ConnectionID: id, SupportAbilityNegotiation: true}, nil
 	}
 	Handle(s, func(context.Context, *HealthCheckRequest) (HealthCheckResponse, error) {
 		return HealthCheckResponse{OK()}, nil
@@ -127,17 +126,16 @@ func newServer(logger *slog.Logger, streams uint32, idle time.Duration) *Server 
 	return s
 }
 
-// Require has a server refuse requests whose headers are not allowed, but those for a sign of life. Call it before
-// Serve.
+// Require refuses requests whose headers fail allowed, except server and health checks. Call it before Serve.
 func (s *Server) Require(allowed func(header func(name string) string) bool) { s.allowed = allowed }
 
-// Handle has a server answer requests of one type with the given function, which may be called by several goroutines at
-// once. An error becomes an ErrorResponse with the code of an *Error, or 500.
+// Handle registers the handler of a request type. It may be called concurrently. Its error becomes an ErrorResponse
+// with the code of an *Error, or 500.
 func Handle[Request, Response any](s *Server, answer func(context.Context, *Request) (Response, error)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	read := json.Unmarshal
-	if s.sdk != nil { // clients are many kinds of programs
+	if s.sdk != nil { // SDKs rely on Jackson's coercions
 		read = jackson.Unmarshal
 	}
 	s.handlers[TypeName(new(Request))] = func(ctx context.Context, body []byte) (any, error) {
@@ -149,8 +147,7 @@ func Handle[Request, Response any](s *Server, answer func(context.Context, *Requ
 	}
 }
 
-// unreadable is the answer to a body that does not parse, in Nacos's words. They do not say what is wrong with it; the
-// log does.
+// unreadable returns Nacos's error for a malformed body. That gives no details, so they are logged.
 func (s *Server) unreadable(err error) error {
 	s.logger.Debug("a request could not be read", "error", err.Error())
 	if errors.Is(err, errNull) {
@@ -184,7 +181,7 @@ func (s *Server) unary(_ any, ctx context.Context, decode func(any) error, _ grp
 	return s.Answer(ctx, in)
 }
 
-// Answer answers one payload as if it had come in from the network. The error is of gRPC's making only.
+// Answer handles one payload as if it came from the network. It fails only if the response cannot be encoded.
 func (s *Server) Answer(ctx context.Context, in *Payload) (*Payload, error) {
 	response, err := s.dispatch(ctx, in)
 	if err != nil {
@@ -216,7 +213,8 @@ func (s *Server) dispatch(ctx context.Context, in *Payload) (response any, err e
 	headers := in.GetMetadata().GetHeaders()
 	if s.allowed != nil && name != TypeName(ServerCheckRequest{}) && name != TypeName(HealthCheckRequest{}) &&
 		!s.allowed(func(name string) string { return headers[name] }) {
-		return nil, &Error{CodeForbidden, "Invalid server identity key or value, Please make sure all members have the same"}
+		const message = "Invalid server identity key or value, Please make sure all members have the same"
+		return nil, &Error{CodeForbidden, message}
 	}
 	if len(headers) > 0 {
 		caller := CallerOf(ctx)
@@ -226,8 +224,8 @@ func (s *Server) dispatch(ctx context.Context, in *Payload) (response any, err e
 	return answer(ctx, in.GetBody().GetValue())
 }
 
-// errorResult is as Nacos answers: 300 to 302 and 502 come from its acceptor, which says resultCode 500; errors of
-// handlers have their code in both places.
+// errorResult converts an error as Nacos does. Codes 300 to 302 and 502 come from its acceptor and have resultCode 500.
+// A handler's code appears in both fields.
 func errorResult(err error) Result {
 	coded := &Error{Code: CodeServer, Message: err.Error()}
 	errors.As(err, &coded)

@@ -5,9 +5,8 @@ import (
 	"sync"
 )
 
-// mostUnfinished is how many bytes a server keeps of messages that have not come in whole. gRPC keeps MaxMessage for
-// every stream. When there are more, the connection that has most of them is closed.
-const mostUnfinished = 128 << 20
+// maxUnfinished limits a server's incomplete messages, in bytes. gRPC alone allows MaxMessage per stream.
+const maxUnfinished = 128 << 20
 
 // unfinished counts what a server keeps of unfinished messages.
 type unfinished struct {
@@ -15,7 +14,7 @@ type unfinished struct {
 
 	mu   sync.Mutex
 	held int64
-	// holders are the open connections by how many bytes they have; those that have none are not among them.
+	// holders maps connections to their non-zero byte counts.
 	holders map[net.Conn]int64
 	// closed is how many connections were closed because there were too many bytes.
 	closed uint64
@@ -25,14 +24,14 @@ func newUnfinished(most int64) *unfinished {
 	return &unfinished{most: most, holders: map[net.Conn]int64{}}
 }
 
-// add counts more bytes of a connection, or fewer. If that is too much, it closes the connection that has most.
+// add adjusts a connection's count. Beyond the limit it closes the connection that holds the most.
 func (u *unfinished) add(to net.Conn, more int64) {
 	if greatest := u.count(to, more); greatest != nil {
-		_ = greatest.Close() // its other end is not listened to any more
+		_ = greatest.Close()
 	}
 }
 
-// count adds, and returns the connection that is to be closed; nil if there is room.
+// count adjusts a connection's count and returns the connection to close, or nil.
 func (u *unfinished) count(to net.Conn, more int64) (greatest net.Conn) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -61,7 +60,7 @@ func (u *unfinished) refused() uint64 {
 	return u.closed
 }
 
-// forget takes a connection's bytes off the count: it has been closed.
+// forget stops counting a closed connection.
 func (u *unfinished) forget(connection net.Conn) {
 	u.mu.Lock()
 	defer u.mu.Unlock()

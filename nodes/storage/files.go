@@ -7,8 +7,7 @@ import (
 	"path/filepath"
 )
 
-// replaceFile puts content in a file's place so that, whenever power fails, either the old content or all of the new is
-// found.
+// replaceFile replaces a file atomically and durably.
 func replaceFile(path string, content []byte) error {
 	temporary := path + ".new"
 	file, err := os.Create(temporary)

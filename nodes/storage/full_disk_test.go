@@ -60,7 +60,8 @@ func TestLogGoesOnAfterAFullDisk(t *testing.T) {
 		{"half of the record fits", 3, []*raft.Log{big(4, 400)}, 400},
 		{"the first of two records fits", 3, []*raft.Log{entry(4), big(5, 400)}, 400},
 		{"the log was empty", 0, []*raft.Log{big(1, 400)}, 100},
-		{"the segment before fits", 3, []*raft.Log{big(4, segmentSize), big(5, segmentSize), big(6, 2*segmentSize)}, segmentSize + 1000},
+		{"the segment before fits", 3, []*raft.Log{big(4, segmentSize), big(5, segmentSize), big(6, 2*segmentSize)},
+			segmentSize + 1000},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			path := t.TempDir()

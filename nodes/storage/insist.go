@@ -7,15 +7,14 @@ import (
 	"time"
 )
 
-// A disk that fails may do better soon: somebody makes room, or a path to it comes back.
+// How long and how often insist retries. A disk may recover when space is freed or its path comes back.
 const (
 	patience   = time.Minute
 	retryAfter = 100 * time.Millisecond
 )
 
-// insist does something with files until it succeeds, for as long as patience lasts. It is for what raft cannot go on
-// without: it would end the process, or go on with a wrong idea of what is stored. Errors other than the system's are
-// returned at once.
+// insist retries a file operation until it succeeds or patience runs out. It is for operations whose failure would make
+// Raft panic or lose track of what is stored. Errors other than a syscall.Errno are returned at once.
 func insist(logger *slog.Logger, what string, do func() error) error {
 	begin := time.Now()
 	for {

@@ -18,11 +18,10 @@ import (
 // segmentSize is the size at which the log begins another file, in bytes. The newest file's entries are held in memory.
 const segmentSize = 1 << 20
 
-// Log is raft's log on disk. It is a raft.LogStore. Entries are consecutive; raft clears it before it leaves a gap.
+// Log is a raft.LogStore on disk. Its entries are consecutive; Raft clears the log instead of leaving a gap.
 //
-// What it holds is first to last, whatever the files say: a file operation that fails leaves them to be set right by
-// the next one that needs them. Entries that were removed from the front stay in their file until all of it can go, and
-// are there again after a restart.
+// The range first to last is authoritative. After a failed file operation, the next operation repairs the files.
+// Entries deleted from the front stay on disk until their whole segment can go, and reappear after a restart.
 type Log struct {
 	path   string
 	logger *slog.Logger
@@ -31,12 +30,12 @@ type Log struct {
 	mu sync.Mutex
 	// first and last are the indexes of the entries at both ends, 0 and 0 if there are none.
 	first, last uint64
-	// entries is nil while the files have to be set right.
+	// entries is nil while the files need repair.
 	entries *wal.Log
 	closed  bool
 	// tail is the size of the newest segment.
 	tail int
-	// replaced: the last entries were removed, and none has been stored since.
+	// replaced is true if the tail was deleted and nothing was stored since.
 	replaced bool
 }
 
@@ -73,15 +72,16 @@ func OpenLog(path string, logger *slog.Logger) (*Log, error) {
 	return l, syncFolder(path)
 }
 
-// DropsLastEntry has a node that starts take the last entry of its log for torn, and cut it off.
+// DropsLastEntry makes a starting node cut off its last log entry as if it were torn.
 const DropsLastEntry defect.Name = "storage/dropsLastEntry"
 
-// NeverSync has a node acknowledge entries that are not on its disk yet. It has to be started with it.
+// NeverSync makes a node acknowledge entries without syncing them. It must be on at startup.
 const NeverSync defect.Name = "storage/neverSync"
 
-// open opens the files, which are in order.
+// open opens the files, which must be intact.
 func (l *Log) open() error {
-	entries, err := wal.Open(l.path, &wal.Options{SegmentSize: segmentSize, AllowEmpty: true, NoSync: defect.On(NeverSync)})
+	options := wal.Options{SegmentSize: segmentSize, AllowEmpty: true, NoSync: defect.On(NeverSync)}
+	entries, err := wal.Open(l.path, &options)
 	if err != nil {
 		return fmt.Errorf("open the log in %s: %w", l.path, err)
 	}
@@ -111,8 +111,8 @@ func (l *Log) LastIndex() (uint64, error) {
 	return l.last, nil
 }
 
-// GetLog reads an entry; raft.ErrLogNotFound if it is not in the log. Raft ends the process where it cannot read what
-// is committed, so that a disk that fails is asked again for a while.
+// GetLog reads an entry, or returns raft.ErrLogNotFound. It retries disk errors, because Raft panics if it cannot read
+// a committed entry.
 func (l *Log) GetLog(index uint64, into *raft.Log) error {
 	return insist(l.logger, "read an entry", func() error { return l.read(index, into) })
 }
@@ -139,9 +139,11 @@ func (l *Log) read(index uint64, into *raft.Log) error {
 // StoreLog appends one entry and syncs it.
 func (l *Log) StoreLog(entry *raft.Log) error { return l.StoreLogs([]*raft.Log{entry}) }
 
-// StoreLogs appends consecutive entries and syncs them. An empty log may begin at any index. An error leaves the log as
-// it was, and a leader steps down. A follower that has removed others to make room for these must not meet one, for
-// raft would go on believing in those that are gone: then a disk that fails is asked again for a while.
+// StoreLogs appends consecutive entries and syncs them. An empty log may begin at any index. After an error the log is
+// unchanged, and a leader steps down.
+//
+// If the entries replace a deleted tail, disk errors are retried. Raft would otherwise assume that the deleted entries
+// still exist.
 func (l *Log) StoreLogs(entries []*raft.Log) error {
 	if len(entries) == 0 {
 		return nil
@@ -160,15 +162,16 @@ func (l *Log) store(entries []*raft.Log) error {
 	defer l.mu.Unlock()
 	begin, end := entries[0].Index, entries[len(entries)-1].Index
 	if l.last != 0 && begin != l.last+1 {
-		return fmt.Errorf("append entries %d to %d to the log in %s: out of order, for it ends with %d", begin, end, l.path, l.last)
+		return fmt.Errorf("append entries %d to %d to the log in %s: out of order, for it ends with %d",
+			begin, end, l.path, l.last)
 	}
 	if err := l.settle(begin); err != nil {
 		return err
 	}
 	if err := l.append(entries); err != nil {
-		// tidwall/wal would keep in memory what it could not write, and go on behind half a record in the file.
+		// Reopen the files: tidwall/wal would keep the unwritten entries in memory and append after a partial record.
 		err = fmt.Errorf("append entries %d to %d to the log in %s: %w", begin, end, l.path, err)
-		l.leave()
+		l.invalidate()
 		return errors.Join(err, l.settle(begin))
 	}
 	if l.last == 0 {
@@ -199,19 +202,19 @@ func (l *Log) append(entries []*raft.Log) error {
 	return nil
 }
 
-// leave closes the files, which are to be set right. The caller holds mu.
-func (l *Log) leave() {
+// invalidate closes the files so that settle repairs them. The caller holds mu.
+func (l *Log) invalidate() {
 	if l.entries == nil {
 		return
 	}
 	if l.entries.Close() != nil {
-		_ = l.entries.Close() // it closes nothing if it cannot sync, which matters no more: what stays is synced by settle
+		// The first Close gives up if it cannot sync. settle syncs what is kept.
+		_ = l.entries.Close()
 	}
 	l.entries = nil
 }
 
-// settle sets the files right, if need be, so that they end with the last entry and take next behind it, and opens
-// them. The caller holds mu.
+// settle repairs and opens the files if necessary, so that they end at l.last and accept next. The caller holds mu.
 func (l *Log) settle(next uint64) error {
 	if l.closed {
 		return errClosed
@@ -220,7 +223,7 @@ func (l *Log) settle(next uint64) error {
 		if last, err := l.entries.LastIndex(); err != nil || last+1 == next || l.last != 0 {
 			return err
 		}
-		l.leave() // it is empty, and would go on elsewhere
+		l.invalidate() // the empty log expects another index
 	}
 	err := l.tidy(next)
 	if err == nil {
@@ -232,8 +235,7 @@ func (l *Log) settle(next uint64) error {
 	return l.open()
 }
 
-// tidy removes from the files what is behind the last entry. It needs no room on the disk, and where it was interrupted
-// it can begin again.
+// tidy removes everything after the last entry from the files. It needs no free space and is safe to repeat.
 func (l *Log) tidy(next uint64) error {
 	segments, err := listSegments(l.path)
 	if err != nil {
@@ -250,8 +252,7 @@ func (l *Log) tidy(next uint64) error {
 	return os.WriteFile(filepath.Join(l.path, segmentName(next)), nil, 0o666)
 }
 
-// removeOld removes the files that hold nothing but entries before the first. What fails is done the next time. The
-// caller holds mu.
+// removeOld removes the segments before the first entry. What fails is retried by the next call. The caller holds mu.
 func (l *Log) removeOld() error {
 	segments, err := listSegments(l.path)
 	if err != nil {
@@ -265,8 +266,8 @@ func (l *Log) removeOld() error {
 	return syncFolder(l.path)
 }
 
-// DeleteRange removes entries from the front (they are in a snapshot) or from the back (another leader overruled them).
-// They are gone for raft even if the disk fails, which is asked again then before another entry is stored.
+// DeleteRange removes entries from the front (compaction) or the back (a conflict with the leader). They count as
+// deleted even if the disk fails. The files are then repaired before the next append.
 func (l *Log) DeleteRange(low, high uint64) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -286,18 +287,19 @@ func (l *Log) DeleteRange(low, high uint64) error {
 	case high >= l.last:
 		l.last, l.replaced = low-1, true
 	default:
-		return fmt.Errorf("remove entries %d to %d from the log in %s, which holds %d to %d: want a range at either end, for the log has no holes",
+		return fmt.Errorf("remove entries %d to %d from the log in %s, which holds %d to %d: "+
+			"want a range at either end, for the log has no holes",
 			low, high, l.path, l.first, l.last)
 	}
-	l.leave()
+	l.invalidate()
 	if err := l.settle(high + 1); err != nil {
-		l.logger.Warn("removed entries of the log are still in its files", "from", low, "to", high, "error", err.Error())
+		l.logger.Warn("removed entries of the log are still in its files",
+			"from", low, "to", high, "error", err.Error())
 	}
 	return nil
 }
 
-// IsMonotonic tells raft that the log cannot have holes, so that raft clears it when a snapshot takes the place of all
-// entries.
+// IsMonotonic tells Raft that the log cannot have gaps. Raft then clears it after installing a snapshot.
 func (l *Log) IsMonotonic() bool { return true }
 
 // Close syncs and closes the files.

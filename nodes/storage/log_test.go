@@ -18,7 +18,10 @@ import (
 func discard() *slog.Logger { return slog.New(slog.DiscardHandler) }
 
 func entry(index uint64) *raft.Log {
-	return &raft.Log{Index: index, Term: 3, Type: raft.LogCommand, Data: fmt.Appendf(nil, "command %d", index), AppendedAt: time.Unix(0, 42)}
+	return &raft.Log{
+		Index: index, Term: 3, Type: raft.LogCommand,
+		Data: fmt.Appendf(nil, "command %d", index), AppendedAt: time.Unix(0, 42),
+	}
 }
 
 func entries(from, to uint64) (list []*raft.Log) {
@@ -198,7 +201,8 @@ func TestLogFindsDamageInOlderSegmentsWhenRead(t *testing.T) {
 	_, err = file.WriteAt([]byte{1}, 100)
 	require.NoError(t, err)
 	require.NoError(t, file.Close())
-	require.ErrorContains(t, openLog(t, path).GetLog(1, new(raft.Log)), "log in "+path+", entry 1: the checksum does not match")
+	require.ErrorContains(t, openLog(t, path).GetLog(1, new(raft.Log)),
+		"log in "+path+", entry 1: the checksum does not match")
 }
 
 func FuzzDecodeEntry(f *testing.F) {
@@ -228,4 +232,31 @@ func FuzzScan(f *testing.F) {
 		require.NoError(t, damage)
 		require.Equal(t, [2]uint64{uint64(sound), next}, [2]uint64{uint64(again), sameNext})
 	})
+}
+
+func TestLogGoesOnAfterAFailedDeleteRange(t *testing.T) {
+	for name, test := range map[string]struct {
+		low, high, first, next uint64
+		fails                  bool
+	}{
+		"front": {1, 2, 3, 6, true},
+		"back":  {4, 5, 1, 4, false},
+		"all":   {1, 5, 9, 9, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), "log")
+			log := openLog(t, path)
+			require.NoError(t, log.StoreLogs(entries(1, 5)))
+			require.NoError(t, os.Rename(path, path+".away"))
+			require.Equal(t, test.fails, log.DeleteRange(test.low, test.high) != nil)
+			require.NoError(t, os.Rename(path+".away", path))
+
+			require.NoError(t, log.StoreLog(entry(test.next)))
+			requireEntries(t, log, test.first, test.next)
+			require.NoError(t, log.Close())
+			last, err := openLog(t, path).LastIndex()
+			require.NoError(t, err)
+			require.Equal(t, test.next, last)
+		})
+	}
 }

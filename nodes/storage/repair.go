@@ -11,8 +11,7 @@ import (
 	"strconv"
 )
 
-// maxBatch is how many entries raft appends in one synced write at most, generously counted: so far behind a torn one
-// may another of the same write stand.
+// maxBatch is a generous upper bound on the entries in one synced write.
 const maxBatch = 1 << 12
 
 // segment is one file of the log, named by its first index.
@@ -23,8 +22,8 @@ type segment struct {
 
 func segmentName(index uint64) string { return fmt.Sprintf("%020d", index) }
 
-// listSegments returns the log's files in order. Files of an interrupted truncation (.START, .END) are tidwall/wal's
-// business.
+// listSegments returns the log's files in order. It leaves .START and .END files of an interrupted truncation to
+// tidwall/wal.
 func listSegments(path string) ([]segment, error) {
 	names, err := os.ReadDir(path)
 	if err != nil {
@@ -40,8 +39,8 @@ func listSegments(path string) ([]segment, error) {
 	return segments, nil
 }
 
-// repair cuts off the torn end of the newest segment. Older ones were synced before the newest was begun, so that
-// damage in them is the disk's doing; it is found when they are read.
+// repair cuts off the torn tail of the newest segment. Older segments were synced, so damage there is corruption. It is
+// detected when they are read.
 func repair(path string, logger *slog.Logger) error {
 	segments, err := listSegments(path)
 	if err != nil || len(segments) == 0 {
@@ -57,7 +56,8 @@ func repair(path string, logger *slog.Logger) error {
 		return nil
 	}
 	if at, index, found := findEntry(content[sound:], next); found {
-		return fmt.Errorf("%s is damaged at byte %d, entry %d: %w; entry %d stands intact %d bytes further, so this is no torn write "+
+		return fmt.Errorf("%s is damaged at byte %d, entry %d: %w; "+
+			"entry %d stands intact %d bytes further, so this is no torn write "+
 			"and cutting it off could lose acknowledged entries: %s",
 			newest.path, sound, next, damage, index, at, wayOut)
 	}
@@ -66,7 +66,7 @@ func repair(path string, logger *slog.Logger) error {
 	return replaceFile(newest.path, content[:sound])
 }
 
-// cutBefore shortens a segment, in place for the disk may be full, so that it ends before the entry of an index.
+// cutBefore truncates a segment before the given entry. It works in place, because the disk may be full.
 func cutBefore(segment segment, index uint64) (err error) {
 	file, err := os.OpenFile(segment.path, os.O_RDWR, 0)
 	if err != nil {
@@ -88,8 +88,8 @@ func cutBefore(segment segment, index uint64) (err error) {
 	return errors.Join(file.Truncate(int64(size)), file.Sync())
 }
 
-// scan goes through a segment that begins with the given entry. It returns how many bytes are sound, which entry should
-// stand there, and what is wrong with it; no damage means that the segment is sound to its end.
+// scan checks a segment that begins with the given entry. It returns the length of the intact prefix, the index
+// expected after it, and the damage found there, if any.
 func scan(content []byte, index uint64) (sound int, next uint64, damage error) {
 	for sound < len(content) {
 		size, err := frameAt(content[sound:], index)
@@ -118,8 +118,8 @@ func frameAt(content []byte, index uint64) (int, error) {
 	return n + int(length), nil
 }
 
-// findEntry looks behind a damaged entry for an intact one, at any offset. A torn write has none: its later pages are
-// missing.
+// findEntry searches every offset after a damaged entry for an intact one. A torn write has none, because its later
+// pages are missing.
 func findEntry(content []byte, damaged uint64) (at int, index uint64, found bool) {
 	for at := 1; at < len(content); at++ {
 		length, n := binary.Uvarint(content[at:])

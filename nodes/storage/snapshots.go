@@ -3,6 +3,7 @@ package storage
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 
@@ -10,8 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// snapshots is raft's own file store, with two gaps closed: what an interrupted snapshot left behind is removed, and
-// the names inside a snapshot's folder are synced, not its content alone.
+// snapshots extends Raft's file store. It removes interrupted snapshots and syncs a snapshot's directory entries.
 type snapshots struct {
 	*raft.FileSnapshotStore
 	path string
@@ -31,12 +31,12 @@ func openSnapshots(folder string, logger hclog.Logger) (raft.SnapshotStore, erro
 
 // removeUnfinished removes what interrupted snapshots left behind.
 func removeUnfinished(path string) error {
-	unfinished, err := filepath.Glob(filepath.Join(path, "*.tmp"))
+	unfinished, err := fs.Glob(os.DirFS(path), "*.tmp") // path itself is not a pattern
 	if err != nil {
 		return err
 	}
 	for _, name := range unfinished {
-		if err := os.RemoveAll(name); err != nil {
+		if err := os.RemoveAll(filepath.Join(path, name)); err != nil {
 			return fmt.Errorf("remove an unfinished snapshot: %w", err)
 		}
 	}
@@ -44,8 +44,10 @@ func removeUnfinished(path string) error {
 }
 
 // Create begins a snapshot.
-func (s *snapshots) Create(version raft.SnapshotVersion, index, term uint64, configuration raft.Configuration, configurationIndex uint64,
-	transport raft.Transport) (raft.SnapshotSink, error) {
+func (s *snapshots) Create(
+	version raft.SnapshotVersion, index, term uint64,
+	configuration raft.Configuration, configurationIndex uint64, transport raft.Transport,
+) (raft.SnapshotSink, error) {
 	sink, err := s.FileSnapshotStore.Create(version, index, term, configuration, configurationIndex, transport)
 	if err != nil {
 		return nil, err

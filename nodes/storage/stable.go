@@ -16,8 +16,7 @@ import (
 	"muster/nodes/defect"
 )
 
-// Stable keeps raft's few stable values (its term, and for whom it voted in which) in one small file. It is a
-// raft.StableStore.
+// Stable is a raft.StableStore. It keeps the term and the vote in one small file.
 //
 // The file is a line with the checksum of what follows, and a JSON object of base64 values.
 type Stable struct {
@@ -46,7 +45,8 @@ func OpenStable(path string, logger *slog.Logger) (*Stable, error) {
 	}
 	checksum, content, found := bytes.Cut(text, []byte("\n"))
 	if want := fmt.Sprintf("%08x", crc32.Checksum(content, castagnoli)); !found || string(checksum) != want {
-		return nil, fmt.Errorf("%s is damaged: its first line should be the checksum %s of the rest; %s", path, want, wayOut)
+		return nil, fmt.Errorf("%s is damaged: its first line should be the checksum %s of the rest; %s",
+			path, want, wayOut)
 	}
 	if err := json.Unmarshal(content, &s.values); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
@@ -54,11 +54,10 @@ func OpenStable(path string, logger *slog.Logger) (*Stable, error) {
 	return s, nil
 }
 
-// LostVote has a node not store whom it voted for, so that it may vote twice in a term.
+// LostVote makes a node forget its vote, so that it may vote twice in a term.
 const LostVote defect.Name = "storage/lostVote"
 
-// Set stores a value durably. Raft ends the process where it cannot store its term, so that a disk that fails is asked
-// again for a while.
+// Set stores a value durably. It retries disk errors, because Raft panics if it cannot store its term.
 func (s *Stable) Set(key, value []byte) error {
 	if string(key) == "LastVoteCand" && defect.On(LostVote) { // raft's name for it
 		return nil

@@ -15,9 +15,10 @@ import (
 // damaged.
 const snapshotsRetained = 2
 
-// wayOut is what to do about a damaged folder. An empty one is safe only because the others do not count its owner as
-// the member that it was (see package consensus): that one may have voted, and acknowledged, what is lost.
-const wayOut = "restore the whole data folder from a copy of its last state; without one, start this node with an empty folder " +
+// wayOut is the advice for a damaged folder. An empty folder is safe only because package consensus removes the member
+// and adds it again.
+const wayOut = "restore the whole data folder from a copy of its last state; " +
+	"without one, start this node with an empty folder " +
 	"while a majority of the other members runs: they take it out and add it anew"
 
 // Store is an open data folder.
@@ -28,8 +29,7 @@ type Store struct {
 	lock      *os.File
 }
 
-// Open opens the data folder, making it if need be, and checks that its parts belong together. It fails if another
-// process has it open.
+// Open opens or creates the data folder and checks its consistency. It fails if another process has it open.
 func Open(folder string, logger *slog.Logger, raftLogger hclog.Logger) (*Store, error) {
 	if err := os.MkdirAll(folder, 0o777); err != nil {
 		return nil, fmt.Errorf("make the data folder: %w", err)
@@ -61,9 +61,8 @@ func (s *Store) open(folder string, logger *slog.Logger, raftLogger hclog.Logger
 	return syncFolder(folder)
 }
 
-// checkGap makes sure that the log goes on where the newest usable snapshot ends; raft would panic later if it did not.
-// A log that ends before is cleared: the leader's snapshot had taken its place when the power failed, and no entry
-// would fit behind it.
+// checkGap checks that the log continues where the newest usable snapshot ends; Raft would panic otherwise. It clears a
+// log that ends before the snapshot, as after a crash during a snapshot's installation.
 func (s *Store) checkGap(folder string) error {
 	first, err := s.Log.FirstIndex()
 	if err != nil {

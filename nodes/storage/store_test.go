@@ -88,7 +88,7 @@ func TestStoreIsForOneProcess(t *testing.T) {
 }
 
 func TestStoreRemovesUnfinishedSnapshots(t *testing.T) {
-	folder := t.TempDir()
+	folder := filepath.Join(t.TempDir(), "node[1]") // not a pattern
 	store := openStore(t, folder)
 	_, transport := raft.NewInmemTransport("")
 	_, err := store.Snapshots.Create(1, 5, 1, raft.Configuration{}, 1, transport)
@@ -118,7 +118,9 @@ func TestStoreChecksThatSnapshotAndLogMeet(t *testing.T) {
 			}
 			return nil
 		}, "the log begins with entry 41, but the snapshots reach only to entry 0"},
-		{"both lost", func(folder, older, newer string) error { return os.RemoveAll(filepath.Join(folder, "snapshots")) },
+		{"both lost", func(folder, older, newer string) error {
+			return os.RemoveAll(filepath.Join(folder, "snapshots"))
+		},
 			"the log begins with entry 41, but the snapshots reach only to entry 0"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -148,7 +150,9 @@ func TestStoreChecksThatSnapshotAndLogMeet(t *testing.T) {
 // Whatever a power failure leaves of a snapshot, the folder opens, and raft finds this snapshot whole or the one
 // before.
 func TestStoreOpensWithAnyPartOfASnapshot(t *testing.T) {
-	members := raft.Configuration{Servers: []raft.Server{{ID: "a:1", Address: "a:1"}, {ID: "b:2", Address: "b:2", Suffrage: raft.Nonvoter}}}
+	members := raft.Configuration{
+		Servers: []raft.Server{{ID: "a:1", Address: "a:1"}, {ID: "b:2", Address: "b:2", Suffrage: raft.Nonvoter}},
+	}
 	folder := t.TempDir()
 	store := openStore(t, folder)
 	require.NoError(t, store.Log.StoreLogs(entries(1, 99)))

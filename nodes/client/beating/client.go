@@ -18,30 +18,29 @@ import (
 	"muster/nodes/client/login"
 )
 
-// Options of a client.
+// Options configures a Client.
 type Options struct {
 	// Nodes are the base URLs of the cluster's nodes, such as http://10.0.0.1:8848.
 	Nodes []string
-	// Timeout of one request to one node.
+	// Timeout limits one request to one node.
 	Timeout time.Duration
-	// Cache is where what the client believes is kept; empty: nowhere.
+	// Cache is the folder of the failover cache. Empty means no cache.
 	Cache cache.Folder
-	// Log takes notice of what goes wrong in the background. Nil: nobody does.
+	// Log receives background errors. It may be nil.
 	Log *slog.Logger
-	// Dial opens connections. Nil: TCP.
+	// Dial opens connections. The default is plain TCP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-	// Session says who the client is. Nil: nobody.
+	// Session authenticates the client. It may be nil.
 	Session *login.Session
-	// Pushes is the socket at which pushes arrive; the client closes it. Nil: there are none.
+	// Pushes is the optional socket for pushes. The client closes it.
 	Pushes net.PacketConn
-	// Draw draws a number below n, to choose nodes by. Nil: at random.
+	// Draw returns a number below n to choose a node. The default is random.
 	Draw func(n int) int
-	// OnRefusal is called when no node, the last by its place in Nodes, told the client of a service that it has
-	// subscribed; it will ask again. Nil: nobody asks.
+	// OnRefusal, if not nil, is called when a poll fails, with the index of the last node tried. Polling continues.
 	OnRefusal func(node int, service model.Service, err error)
 }
 
-// Client asks one registry cluster. Make it with New. It is safe for concurrent use.
+// Client asks one registry cluster. Create it with New. It is safe for concurrent use.
 type Client struct {
 	options Options
 	http    *client.Client
@@ -53,15 +52,18 @@ type Client struct {
 
 	mu            sync.Mutex
 	local         string
-	beats         map[provided]*beat
-	subscriptions map[wish]*subscription
-	// told is held while a subscriber is told.
-	told sync.Mutex
+	beats         map[provided]context.CancelFunc
+	subscriptions map[subscriptionKey]*subscription
+	// notify serializes the subscribers' callbacks.
+	notify sync.Mutex
 }
 
-// New makes a client. Close it in the end.
+// New returns a client. Close it in the end.
 func New(options Options) (*Client, error) {
-	c := &Client{options: options, log: options.Log, beats: map[provided]*beat{}, subscriptions: map[wish]*subscription{}}
+	c := &Client{
+		options: options, log: options.Log, beats: map[provided]context.CancelFunc{},
+		subscriptions: map[subscriptionKey]*subscription{},
+	}
 	if c.log == nil {
 		c.log = slog.New(slog.DiscardHandler)
 	}
@@ -72,15 +74,16 @@ func New(options Options) (*Client, error) {
 	if dial == nil {
 		dial = (&net.Dialer{KeepAlive: -1}).DialContext
 	}
-	var err error
-	c.http, err = client.New(client.Config{Nodes: options.Nodes, Timeout: options.Timeout, Session: options.Session, Dial: func(ctx context.Context, network, address string) (net.Conn, error) {
+	config := client.Config{Nodes: options.Nodes, Timeout: options.Timeout, Session: options.Session}
+	config.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := dial(ctx, network, address)
 		if err == nil {
 			c.seenFrom(conn.LocalAddr())
 		}
 		return conn, err
-	}})
-	if err != nil {
+	}
+	var err error
+	if c.http, err = client.New(config); err != nil {
 		return nil, err
 	}
 	for _, node := range options.Nodes {
@@ -109,7 +112,7 @@ func (c *Client) Close() error {
 	return err
 }
 
-// seenFrom notes this end's address, which nodes are told to push to.
+// seenFrom records the local address, which is where nodes should push.
 func (c *Client) seenFrom(local net.Addr) {
 	host, _, err := net.SplitHostPort(local.String())
 	if err != nil {
@@ -120,7 +123,7 @@ func (c *Client) seenFrom(local net.Addr) {
 	c.local = host
 }
 
-// route begins at any node and goes on to the others.
+// route returns a failover route from a random node.
 func (c *Client) route() client.Route { return client.From(c.options.Draw(len(c.options.Nodes))) }
 
 // provided names an instance that the client beats for.
@@ -129,19 +132,11 @@ type provided struct {
 	key     model.InstanceKey
 }
 
-// beat is what goes on for one.
-type beat struct {
-	instance model.Instance
-	cancel   context.CancelFunc
-}
-
-// defaultBeat is how often an instance is beaten for until a node says how often it wants it
-// (Constants.DEFAULT_HEART_BEAT_INTERVAL).
+// defaultBeat is the beat interval until a node sets one (Constants.DEFAULT_HEART_BEAT_INTERVAL).
 const defaultBeat = 5 * time.Second
 
-// Register adds an instance to a service, or replaces what was registered under its address. An ephemeral one is beaten
-// for from then on, whether that succeeded or not, and registered again where the nodes do not know it, until
-// Deregister.
+// Register adds an instance or replaces the one at its address. For an ephemeral instance the client beats until
+// Deregister, even if this call fails. It registers again whenever the nodes do not know the instance.
 func (c *Client) Register(ctx context.Context, service model.Service, instance model.Instance) client.Answer {
 	if !instance.Ephemeral {
 		return c.http.Register(ctx, c.route(), service, instance)
@@ -149,22 +144,22 @@ func (c *Client) Register(ctx context.Context, service model.Service, instance m
 	id := provided{service, instance.Key()}
 	beating, cancel := context.WithCancel(c.ctx)
 	c.mu.Lock()
-	if old := c.beats[id]; old != nil {
-		old.cancel()
+	if stop := c.beats[id]; stop != nil {
+		stop()
 	}
-	c.beats[id] = &beat{instance, cancel}
+	c.beats[id] = cancel
 	c.mu.Unlock()
 	answer := c.http.Register(ctx, c.route(), service, instance)
 	c.working.Go(func() { c.keepAlive(beating, service, instance) })
 	return answer
 }
 
-// Deregister takes an instance off its service, and beats for it no more. It is OK, too, if there was none.
+// Deregister removes an instance and stops its beats. It succeeds even if there was none.
 func (c *Client) Deregister(ctx context.Context, service model.Service, instance model.Instance) client.Answer {
 	id := provided{service, instance.Key()}
 	c.mu.Lock()
-	if old := c.beats[id]; old != nil {
-		old.cancel()
+	if stop := c.beats[id]; stop != nil {
+		stop()
 		delete(c.beats, id)
 	}
 	c.mu.Unlock()
@@ -183,7 +178,8 @@ func (c *Client) keepAlive(ctx context.Context, service model.Service, instance 
 			answer = c.http.Register(ctx, c.route(), service, instance)
 		}
 		if answer.Outcome != model.OK && ctx.Err() == nil {
-			c.log.Warn("client.beat", "service", service.String(), "instance", instance.Address(), "error", answer.Err.Error())
+			c.log.Warn("client.beat",
+				"service", service.String(), "instance", instance.Address(), "error", answer.Err.Error())
 		}
 	}
 }
@@ -191,13 +187,13 @@ func (c *Client) keepAlive(ctx context.Context, service model.Service, instance 
 // unknown reports whether a beat was for an instance that the nodes do not know.
 func unknown(answer client.Answer) bool { return errors.Is(answer.Err, client.ErrNotRegistered) }
 
-// equal compares all of two instances.
+// equal compares all fields of two instances.
 func equal(a, b model.Instance) bool {
-	return a.Key() == b.Key() && a.Weight == b.Weight && a.Healthy == b.Healthy && a.Enabled == b.Enabled && a.Ephemeral == b.Ephemeral &&
-		maps.Equal(a.Metadata, b.Metadata)
+	return a.Key() == b.Key() && a.Weight == b.Weight && a.Healthy == b.Healthy && a.Enabled == b.Enabled &&
+		a.Ephemeral == b.Ephemeral && maps.Equal(a.Metadata, b.Metadata)
 }
 
-// pause waits; false if the context ends before.
+// pause sleeps. It returns false if ctx ends first.
 func pause(ctx context.Context, length time.Duration) bool {
 	timer := time.NewTimer(length)
 	defer timer.Stop()

@@ -25,7 +25,9 @@ import (
 
 var (
 	orders = model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
-	first  = model.Instance{IP: "10.1.0.1", Port: 8080, Cluster: "DEFAULT", Weight: 1, Healthy: true, Enabled: true, Ephemeral: true}
+	first  = model.Instance{
+		IP: "10.1.0.1", Port: 8080, Cluster: "DEFAULT", Weight: 1, Healthy: true, Enabled: true, Ephemeral: true,
+	}
 )
 
 const one, two = "10.0.0.1:8848", "10.0.0.2:8848"
@@ -42,7 +44,9 @@ type fake struct {
 }
 
 func newFake() *fake {
-	return &fake{began: time.Now(), asked: map[string][]float64{}, hosts: `[]`, interval: 5000, query: map[string]string{}}
+	return &fake{
+		began: time.Now(), asked: map[string][]float64{}, hosts: `[]`, interval: 5000, query: map[string]string{},
+	}
 }
 
 func (f *fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -69,10 +73,12 @@ func (f *fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func listing(hosts string, made time.Time) string {
-	return fmt.Sprintf(`{"name":"DEFAULT_GROUP@@orders","clusters":"","cacheMillis":10000,"hosts":%s,"lastRefTime":%d}`, hosts, made.UnixMilli())
+	return fmt.Sprintf(`{"name":"DEFAULT_GROUP@@orders","clusters":"","cacheMillis":10000,"hosts":%s,"lastRefTime":%d}`,
+		hosts, made.UnixMilli())
 }
 
-const someHosts = `[{"ip":"10.1.0.1","port":8080,"weight":1.0,"healthy":true,"enabled":true,"ephemeral":true,"clusterName":"DEFAULT","metadata":{}}]`
+const someHosts = `[{"ip":"10.1.0.1","port":8080,"weight":1.0,"healthy":true,` +
+	`"enabled":true,"ephemeral":true,"clusterName":"DEFAULT","metadata":{}}]`
 
 func (f *fake) set(change func()) {
 	f.mu.Lock()
@@ -87,7 +93,10 @@ func (f *fake) when(call string) []float64 {
 }
 
 func newClient(t *testing.T, network *clienttest.Network, change func(*beating.Options)) *beating.Client {
-	options := beating.Options{Nodes: []string{"http://" + one}, Timeout: 3 * time.Second, Dial: network.Dial, Draw: func(int) int { return 0 }}
+	options := beating.Options{
+		Nodes: []string{"http://" + one}, Timeout: 3 * time.Second,
+		Dial: network.Dial, Draw: func(int) int { return 0 },
+	}
 	if change != nil {
 		change(&options)
 	}
@@ -138,7 +147,8 @@ func TestPollsAndBacksOff(t *testing.T) {
 		folder := cache.Folder(filepath.Join(t.TempDir(), "cache"))
 		c := newClient(t, network, func(o *beating.Options) { o.Cache = folder })
 		var sizes []int
-		require.Equal(t, model.OK, c.Subscribe(t.Context(), orders, "", func(u beating.Update) { sizes = append(sizes, len(u.Instances)) }).Outcome)
+		require.Equal(t, model.OK, c.Subscribe(t.Context(), orders, "",
+			func(u beating.Update) { sizes = append(sizes, len(u.Instances)) }).Outcome)
 		time.Sleep(22 * time.Second)
 		require.Equal(t, []float64{0, 1, 11, 21}, node.when("GET /list"))
 		require.Equal(t, []int{1}, sizes, "told once: nothing changed")
@@ -213,7 +223,8 @@ func TestTakesPushes(t *testing.T) {
 		network.Serve(one, node)
 		c := newClient(t, network, func(o *beating.Options) { o.Pushes = socket })
 		updates := make(chan beating.Update, 9)
-		require.Equal(t, model.OK, c.Subscribe(t.Context(), orders, "", func(u beating.Update) { updates <- u }).Outcome)
+		require.Equal(t, model.OK,
+			c.Subscribe(t.Context(), orders, "", func(u beating.Update) { updates <- u }).Outcome)
 		require.False(t, (<-updates).Pushed)
 		require.Equal(t, "50000", node.query["udpPort"])
 
@@ -223,7 +234,8 @@ func TestTakesPushes(t *testing.T) {
 			datagram []byte
 			told     int
 		}{
-			{"long enough to be compressed", packed(t, datagram(t, listing(someHosts, began.Add(time.Millisecond)), 0)), 1},
+			{"long enough to be compressed",
+				packed(t, datagram(t, listing(someHosts, began.Add(time.Millisecond)), 0)), 1},
 			{"the same again", packed(t, datagram(t, listing(someHosts, began.Add(time.Millisecond)), 1)), 0},
 			{"an older one, overtaken", datagram(t, listing(`[]`, began), 2), 0},
 			{"a newer one", datagram(t, listing(`[]`, began.Add(2*time.Millisecond)), 3), 1},
@@ -238,7 +250,8 @@ func TestTakesPushes(t *testing.T) {
 				require.True(t, (<-updates).Pushed)
 			}
 		}
-		for _, broken := range []string{"", "{", `{"type":"dom","data":"{"}`, `{"type":"dump","data":"{}"}`, "\x1f\x8bnonsense",
+		for _, broken := range []string{"", "{", `{"type":"dom","data":"{"}`,
+			`{"type":"dump","data":"{}"}`, "\x1f\x8bnonsense",
 			`{"type":"dom","data":"{\"name\":\"DEFAULT_GROUP@@orders\"}","lastRefTime":1}`} {
 			socket.in <- []byte(broken)
 		}

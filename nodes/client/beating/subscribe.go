@@ -19,52 +19,54 @@ import (
 
 // Times of polling (HostReactor).
 const (
-	// firstPoll is how long after subscribing a service is listed for the second time, and how often while nothing else
-	// is known.
+	// firstPoll is the polling interval until a node sets one.
 	firstPoll = time.Second
 	// pollLimit is the longest wait between two lists; the wait doubles with each failure, at most failureLimit times.
 	pollLimit    = 60 * time.Second
 	failureLimit = 6
-	// pushLimit in bytes: no datagram is longer; unpackedLimit: no list that came in one is believed if it is longer.
+	// pushLimit is the maximum size of a datagram, and unpackedLimit of its decompressed content, in bytes.
 	pushLimit     = 64 << 10
 	unpackedLimit = 16 << 20
 	// receiveRetry is the wait after a socket has failed.
 	receiveRetry = 100 * time.Millisecond
 )
 
-// wish is what is subscribed: a service, whole or in some clusters.
-type wish struct {
+// subscriptionKey identifies a subscription.
+type subscriptionKey struct {
 	service  model.Service
 	clusters string
 }
 
-// subscription is a service that the client wants to be told of, and what it believes of it.
+// subscription holds a subscriber's callback and its latest list.
 type subscription struct {
-	told   func(Update)
+	notify func(Update)
 	cancel context.CancelFunc
 	held   client.Listing
-	// from is the host that held came from; empty if it came from nowhere or from the cache.
+	// from is the host that sent held, or "" if none did.
 	from string
 	any  bool
 }
 
-// Update is what a subscriber is told.
+// Update is a new list for a subscriber.
 type Update struct {
 	client.Listing
-	// Node is the place in Options.Nodes of the node that said so; -1 if it came from the cache.
+	// Node is the sender's index in Options.Nodes, or -1 for the cache.
 	Node int
-	// Pushed tells a push from the answer to a list request.
+	// Pushed is true for a push and false for a poll.
 	Pushed bool
 }
 
-// Subscribe has the client told of a service, whole or in some clusters, separated by commas, until Unsubscribe: as it
-// is now, or as the cache has it if no node answers, and then whenever it is found or pushed otherwise. told is called
-// by one goroutine at a time, and must not call the client. A second subscription of the same takes the place of the
-// first.
-func (c *Client) Subscribe(ctx context.Context, service model.Service, clusters string, told func(Update)) client.Answer {
-	w := wish{service, clusters}
+// Subscribe calls notify with a service's current list and with every change, until Unsubscribe. If no node answers,
+// the first list comes from the cache. clusters is an optional comma-separated filter. Subscribing again replaces the
+// subscription.
+//
+// notify is called by one goroutine at a time and must not call the client.
+func (c *Client) Subscribe(
+	ctx context.Context, service model.Service, clusters string, notify func(Update),
+) client.Answer {
+	w := subscriptionKey{service, clusters}
 	polling, cancel := context.WithCancel(c.ctx)
-	s := &subscription{told: told, cancel: cancel}
+	s := &subscription{notify: notify, cancel: cancel}
 	c.mu.Lock()
 	if old := c.subscriptions[w]; old != nil {
 		old.cancel()
@@ -85,9 +87,9 @@ func (c *Client) Subscribe(ctx context.Context, service model.Service, clusters 
 	return answer
 }
 
-// Unsubscribe ends a subscription. Nodes that push find out when the client asks them no more.
+// Unsubscribe ends a subscription. Nodes stop pushing when its lease expires.
 func (c *Client) Unsubscribe(service model.Service, clusters string) {
-	w := wish{service, clusters}
+	w := subscriptionKey{service, clusters}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if s := c.subscriptions[w]; s != nil {
@@ -96,19 +98,19 @@ func (c *Client) Unsubscribe(service model.Service, clusters string) {
 	}
 }
 
-// Held is what the client believes of a subscribed service; false if it knows nothing.
+// Held returns the latest list of a subscription, or false if there is none yet.
 func (c *Client) Held(service model.Service, clusters string) (client.Listing, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	s := c.subscriptions[wish{service, clusters}]
+	s := c.subscriptions[subscriptionKey{service, clusters}]
 	if s == nil || !s.any {
 		return client.Listing{}, false
 	}
 	return s.held, true
 }
 
-// keepPolling lists a service again and again. An empty list counts as a failure too.
-func (c *Client) keepPolling(ctx context.Context, w wish, s *subscription) {
+// keepPolling polls a service until ctx ends. An empty list counts as a failure for the backoff.
+func (c *Client) keepPolling(ctx context.Context, w subscriptionKey, s *subscription) {
 	failures := 0
 	for wait := firstPoll; pause(ctx, min(wait<<failures, pollLimit)); {
 		answer, listing := c.poll(ctx, w, s)
@@ -123,7 +125,7 @@ func (c *Client) keepPolling(ctx context.Context, w wish, s *subscription) {
 	}
 }
 
-func (c *Client) poll(ctx context.Context, w wish, s *subscription) (client.Answer, client.Listing) {
+func (c *Client) poll(ctx context.Context, w subscriptionKey, s *subscription) (client.Answer, client.Listing) {
 	c.mu.Lock()
 	follower := client.Follower{IP: c.local, Clusters: w.clusters}
 	c.mu.Unlock()
@@ -144,11 +146,11 @@ func (c *Client) poll(ctx context.Context, w wish, s *subscription) (client.Answ
 	return answer, listing
 }
 
-// take believes what came from a host. Datagrams can come twice, and late: one is not believed that is no newer than
-// what came from the same host before. The times of two hosts say nothing, since their clocks may differ.
-func (c *Client) take(w wish, s *subscription, update Update, from string) {
-	c.told.Lock()
-	defer c.told.Unlock()
+// take accepts an update. Datagrams can be duplicated or late, so it ignores a push that is no newer than the same
+// host's last list. Timestamps of different hosts are not comparable.
+func (c *Client) take(w subscriptionKey, s *subscription, update Update, from string) {
+	c.notify.Lock()
+	defer c.notify.Unlock()
 	c.mu.Lock()
 	stale := update.Pushed && s.from == from && update.Made <= s.held.Made
 	if c.subscriptions[w] != s || stale {
@@ -167,8 +169,8 @@ func (c *Client) take(w wish, s *subscription, update Update, from string) {
 			c.log.Warn("client.cache", "error", err.Error())
 		}
 	}
-	if s.told != nil {
-		s.told(update)
+	if s.notify != nil {
+		s.notify(update)
 	}
 }
 
@@ -196,8 +198,7 @@ func (c *Client) receive() {
 	}
 }
 
-// pushed takes in a datagram and returns its acknowledgement. One about a service that was not subscribed is
-// acknowledged too.
+// pushed handles a datagram and returns its acknowledgement, even for a service that is not subscribed.
 func (c *Client) pushed(datagram []byte, from net.Addr) (ack []byte, err error) {
 	text, err := unpack(datagram)
 	if err != nil {
@@ -212,16 +213,16 @@ func (c *Client) pushed(datagram []byte, from net.Addr) (ack []byte, err error) 
 		return nil, fmt.Errorf("where a push came from: %w", err)
 	}
 	c.mu.Lock()
-	var wishes []wish
+	var keys []subscriptionKey
 	for w := range c.subscriptions {
 		if w.service.GroupedName() == push.name && w.clusters == push.clusters {
-			wishes = append(wishes, w)
+			keys = append(keys, w)
 		}
 	}
 	c.mu.Unlock()
-	// A push does not name the namespace. One of several must not be taken for another's.
-	if len(wishes) == 1 {
-		w := wishes[0]
+	// A push does not name its namespace, so an ambiguous one is ignored.
+	if len(keys) == 1 {
+		w := keys[0]
 		listing, err := client.ParseListing([]byte(push.data), w.service)
 		if err != nil {
 			return nil, err
@@ -236,7 +237,7 @@ func (c *Client) pushed(datagram []byte, from net.Addr) (ack []byte, err error) 
 	return json.Marshal(map[string]any{"type": "push-ack", "lastRefTime": push.number.String(), "data": ""})
 }
 
-// push is what a datagram says.
+// push is a decoded datagram.
 type push struct {
 	number         json.Number
 	data           string

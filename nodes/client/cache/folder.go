@@ -14,7 +14,7 @@ import (
 	"muster/nodes/client"
 )
 
-// Folder is where lists are kept, a file each. The zero Folder keeps nothing.
+// Folder is a directory with one file per list. The zero Folder stores nothing.
 type Folder string
 
 // kept is the content of a file.
@@ -30,7 +30,7 @@ func (f Folder) file(service model.Service, clusters string) string {
 	return filepath.Join(string(f), url.PathEscape(service.String()+"@@"+clusters)+".json")
 }
 
-// Keep writes a list in place of the one that was kept of the same service and clusters.
+// Keep replaces the stored list of the same service and clusters. After an error the old list remains.
 func (f Folder) Keep(listing client.Listing) error {
 	if f == "" {
 		return nil
@@ -43,15 +43,17 @@ func (f Folder) Keep(listing client.Listing) error {
 	if err := os.MkdirAll(string(f), 0o777); err != nil {
 		return fmt.Errorf("keep the list of %s: %w", listing.Service, err)
 	}
-	// A reader finds the one or the other, never half of it. What a crash takes away was a cache.
-	if err := errors.Join(os.WriteFile(path+".new", text, 0o666), os.Rename(path+".new", path)); err != nil {
+	// The rename keeps readers from seeing half a file. A cache needs no fsync.
+	if err = os.WriteFile(path+".new", text, 0o666); err == nil {
+		err = os.Rename(path+".new", path)
+	}
+	if err != nil {
 		return fmt.Errorf("keep the list of %s: %w", listing.Service, err)
 	}
 	return nil
 }
 
-// Find reads what was kept of a service; false if that is nothing. What cannot be read is an error, and counts as
-// nothing.
+// Find returns a stored list, or false if there is none or it is unreadable. An unreadable list is also an error.
 func (f Folder) Find(service model.Service, clusters string) (client.Listing, bool, error) {
 	if f == "" {
 		return client.Listing{}, false, nil
@@ -68,7 +70,8 @@ func (f Folder) Find(service model.Service, clusters string) (client.Listing, bo
 		err = fmt.Errorf("it is about %s in %q", found.Service, found.Clusters)
 	}
 	if err != nil {
-		return client.Listing{}, false, fmt.Errorf("the list of %s that was kept in %s: %w", service, f.file(service, clusters), err)
+		return client.Listing{}, false, fmt.Errorf("the list of %s that was kept in %s: %w",
+			service, f.file(service, clusters), err)
 	}
 	return client.Listing(found), true, nil
 }

@@ -17,7 +17,9 @@ func TestKeepsAndFinds(t *testing.T) {
 	folder := cache.Folder(filepath.Join(t.TempDir(), "made", "when needed"))
 	odd := model.Service{Namespace: "up", Group: "..", Name: "../a/b:c"}
 	want := client.Listing{Service: odd, Clusters: "c1,c2", Made: 7, CacheFor: time.Second,
-		Instances: []model.Instance{{IP: "10.1.0.1", Port: 80, Cluster: "c1", Weight: 2, Healthy: true, Metadata: map[string]string{"a": "b"}}}}
+		Instances: []model.Instance{
+			{IP: "10.1.0.1", Port: 80, Cluster: "c1", Weight: 2, Healthy: true, Metadata: map[string]string{"a": "b"}},
+		}}
 	_, found, err := folder.Find(odd, "c1,c2")
 	require.NoError(t, err)
 	require.False(t, found)
@@ -44,4 +46,19 @@ func TestKeepsAndFinds(t *testing.T) {
 	require.NoError(t, err)
 	require.False(t, found)
 	require.NoError(t, cache.Folder("").Keep(want))
+}
+
+func TestFailedWriteLeavesTheOldList(t *testing.T) {
+	path := t.TempDir()
+	folder, orders := cache.Folder(path), model.Service{Namespace: "public", Group: "g", Name: "orders"}
+	require.NoError(t, folder.Keep(client.Listing{Service: orders, Made: 1}))
+	files, err := os.ReadDir(path)
+	require.NoError(t, err)
+	// As on a full disk, the temporary file exists but cannot be written.
+	require.NoError(t, os.Symlink("missing/file", filepath.Join(path, files[0].Name()+".new")))
+
+	require.Error(t, folder.Keep(client.Listing{Service: orders, Made: 2}))
+	got, _, err := folder.Find(orders, "")
+	require.NoError(t, err)
+	require.EqualValues(t, 1, got.Made)
 }

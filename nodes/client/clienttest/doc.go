@@ -1,6 +1,5 @@
-// Package clienttest is a network in memory for tests of registry clients and of what is built on them: servers without
-// sockets, so that a test can run in virtual time (testing/synctest), where a time-out costs nothing.
+// Package clienttest is an in-memory network for testing registry clients. It uses no sockets, so tests can run in
+// virtual time (testing/synctest).
 //
-// Its place in the house: tests of client and of the workload use it, and no program does. It knows HTTP; it must not
-// know what a registry is, nor what its clients want of it.
+// Only tests use it. It must not know what a registry is.
 package clienttest

@@ -10,17 +10,16 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 )
 
-// lineBuffer is how many bytes wait on a line in one direction.
+// lineBuffer is a connection's buffer size per direction, in bytes.
 const lineBuffer = 1 << 20
 
-// listener takes in connections that have buffers and addresses, as those of TCP have.
+// listener accepts buffered connections with TCP addresses.
 type listener struct {
 	*bufconn.Listener
 	address net.Addr
 }
 
-// Listen opens an address for a server that is not HTTP's, in place of one that listened there. Whoever serves closes
-// it.
+// Listen returns a listener for a non-HTTP server, replacing any at the address. The caller closes it.
 func (n *Network) Listen(address string) net.Listener {
 	l := &listener{bufconn.Listen(lineBuffer), tcpAddress(address)}
 	n.mu.Lock()
@@ -36,7 +35,7 @@ func (n *Network) listener(address string) *listener {
 	return n.listeners[address]
 }
 
-// Addr is what was opened.
+// Addr returns the address passed to Listen.
 func (l *listener) Addr() net.Addr { return l.address }
 
 // Accept waits for the next connection.
@@ -73,8 +72,8 @@ func (n *Network) connect(ctx context.Context, network string, l *listener) (net
 	return one, nil
 }
 
-// Cut loses whatever clients send from now on to an address that was opened with Listen, over connections that there
-// are and new ones alike. What the server sends still arrives. Mend ends it for new connections.
+// Cut drops everything that clients send to an address opened with Listen, on existing and new connections. The
+// server's data still arrives.
 func (n *Network) Cut(address string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -86,7 +85,7 @@ func (n *Network) Cut(address string) {
 	}
 }
 
-// Mend lets new connections to an address that was cut through again.
+// Mend undoes Cut for new connections.
 func (n *Network) Mend(address string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -117,10 +116,10 @@ type ends struct {
 func (e ends) LocalAddr() net.Addr  { return e.local }
 func (e ends) RemoteAddr() net.Addr { return e.remote }
 
-// farAddress is that of the client end of the connection of a number.
+// farAddress returns the client address of the numbered connection.
 func farAddress(number int) net.Addr { return tcpAddress(fmt.Sprintf("10.9.0.1:%d", 20000+number)) }
 
-// tcpAddress reads "ip:port", which a test writes.
+// tcpAddress parses "ip:port" or panics.
 func tcpAddress(text string) net.Addr {
 	address, err := net.ResolveTCPAddr("tcp", text)
 	if err != nil {

@@ -18,13 +18,13 @@ type Network struct {
 	mu      sync.Mutex
 	servers map[string]*server
 	silent  map[string]bool
-	// lines are the connections to servers of other protocols (Listen).
+	// listeners and lines are the non-HTTP servers and the connections to them.
 	listeners map[string]*listener
 	lines     []*line
 	dialled   int
 }
 
-// New makes a network without servers. When the test ends, it ends the servers.
+// New returns a network without servers. When the test ends, it ends the servers.
 func New(t testing.TB) *Network {
 	return &Network{t: t, servers: map[string]*server{}, silent: map[string]bool{}, listeners: map[string]*listener{}}
 }

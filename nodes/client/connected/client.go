@@ -1,6 +1,7 @@
 package connected
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,66 +21,62 @@ import (
 
 // The client's times (common/remote/client/RpcClientConfig, client/naming/remote/gprc/redo).
 const (
-	// keepAliveTime is after how much quiet a sign of life is given.
+	// keepAliveTime is the idle time before a health check.
 	keepAliveTime = 5 * time.Second
-	// checkTimeout is for one sign of life, or one step of connecting; healthChecks is how many in a row may go
-	// unanswered.
+	// checkTimeout limits one health check or server check. healthChecks is how many may fail in a row.
 	checkTimeout = 3 * time.Second
 	healthChecks = 4
-	// ackTime is how long a node has to say what it is able to do; setupPause is given to one that does not say.
+	// ackTime limits the wait for a SetupAckRequest. setupPause is the wait for a node that sends none.
 	ackTime    = 5 * time.Second
 	setupPause = 100 * time.Millisecond
-	// redoEvery is how often what was lost is done again.
+	// redoEvery is the interval of the redo loop.
 	redoEvery = 3 * time.Second
-	// turnDelay times the number of turns around all nodes, up to turnLimit, is the wait between two attempts to
-	// connect.
+	// The pause between connection attempts is turnDelay times the rounds over all nodes, at most turnLimit.
 	turnDelay = 100 * time.Millisecond
 	turnLimit = 50
-	// DefaultTimeout of a request.
+	// DefaultTimeout is the default of Options.Timeout.
 	DefaultTimeout = 3 * time.Second
-	// version is what the client says it is. Nodes look at the language only.
+	// version is the client version sent to nodes. They look only at the language.
 	version = "Nacos-Java-Client:v2.5.1"
 )
 
-// Options of a client.
+// Options configures a Client.
 type Options struct {
-	// Servers are the nodes' addresses by which they are named: those of their HTTP API, such as 10.0.0.1:8848.
+	// Servers holds the nodes' HTTP addresses, such as 10.0.0.1:8848.
 	Servers []string
-	// First is the place of the server that is tried first. Java's clients draw it.
+	// First is the index of the server to try first. The Java client picks it at random.
 	First int
-	// Namespace that the client speaks for. Pushes do not say which they are about. Empty: model.DefaultNamespace.
+	// Namespace is the client's only namespace, since pushes do not name theirs. The default is model.DefaultNamespace.
 	Namespace string
 	// App is the name of the application; may be empty.
 	App string
-	// Timeout of a request, the wait for a connection included. 0: DefaultTimeout.
+	// Timeout limits a request, including the wait for a connection. The default is DefaultTimeout.
 	Timeout time.Duration
-	// Session says who the client is. Nil: nobody.
+	// Session authenticates the client. It may be nil.
 	Session *login.Session
-	// Cache is where what is believed of subscribed services is kept; empty: nowhere.
+	// Cache is the folder of the failover cache. Empty means no cache.
 	Cache cache.Folder
-	// Log takes notice of connections that come and go. Nil: nobody does.
+	// Log receives connection events. It may be nil.
 	Log *slog.Logger
-	// Dial opens connections. Nil: TCP.
+	// Dial opens connections. The default is plain TCP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-	// OnRedo is called before a registration or deregistration is done again; what it returns, if anything, is called
-	// with how that ended. Nil: nobody asks.
+	// OnRedo, if not nil, is called before each redo. It may return a function that receives the outcome.
 	OnRedo func(Redo) func(client.Answer)
-	// OnRefusal is called when a server, by its place in Servers, did not take the client, or was lost to it; it then
-	// goes to the next. Nil: nobody asks.
+	// OnRefusal, if not nil, is called with a server's index when connecting fails or the connection is lost.
 	OnRefusal func(server int, err error)
 }
 
-// Redo is something that the client does again by itself, on a new connection or because it failed.
+// Redo is a registration or deregistration that the client repeats after a failure or a reconnect.
 type Redo struct {
-	// Server is the place in Options.Servers of the node that is asked.
+	// Server is the node's index in Options.Servers.
 	Server    int
 	Service   model.Service
 	Instances []model.Instance
-	// Deregister: they are taken off. Otherwise they are registered.
+	// Deregister is false for a registration.
 	Deregister bool
 }
 
-// Client speaks to one node of a cluster at a time. Make it with New. It is safe for concurrent use.
+// Client speaks to one node of a cluster at a time. Create it with New. It is safe for concurrent use.
 type Client struct {
 	options   Options
 	addresses []string
@@ -91,13 +88,13 @@ type Client struct {
 	mu sync.Mutex
 	// current is nil while there is none.
 	current *connection
-	// changed is closed, and made anew, when current changes.
+	// changed is closed and replaced when current changes.
 	changed       chan struct{}
 	publications  map[model.Service]*publication
 	subscriptions map[subscriptionKey]*subscription
 }
 
-// New makes a client, which begins to connect at once. Close it in the end.
+// New returns a client, which begins to connect at once. Close it in the end.
 func New(options Options) (*Client, error) {
 	if len(options.Servers) == 0 {
 		return nil, errors.New("client without servers: want at least one address such as 10.0.0.1:8848")
@@ -106,14 +103,11 @@ func New(options Options) (*Client, error) {
 		return nil, fmt.Errorf("first server %d: want 0 to %d", options.First, len(options.Servers)-1)
 	}
 	if options.Timeout < 0 {
-		return nil, fmt.Errorf("client with a time-out of %v: want more than 0, or 0 for %v", options.Timeout, DefaultTimeout)
+		return nil, fmt.Errorf("client with a time-out of %v: want more than 0, or 0 for %v",
+			options.Timeout, DefaultTimeout)
 	}
-	if options.Timeout == 0 {
-		options.Timeout = DefaultTimeout
-	}
-	if options.Namespace == "" {
-		options.Namespace = model.DefaultNamespace
-	}
+	options.Timeout = cmp.Or(options.Timeout, DefaultTimeout)
+	options.Namespace = cmp.Or(options.Namespace, model.DefaultNamespace)
 	if options.Dial == nil {
 		options.Dial = (&net.Dialer{KeepAlive: -1}).DialContext
 	}
@@ -134,27 +128,25 @@ func New(options Options) (*Client, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	c.cancel = cancel
 	c.working.Go(func() { c.stayConnected(ctx) })
-	c.working.Go(func() { c.redoAgainAndAgain(ctx) })
+	c.working.Go(func() { c.redoLoop(ctx) })
 	return c, nil
 }
 
-// Close ends the connection; the node then takes off what was registered over it.
+// Close ends the connection. The node then removes the client's instances.
 func (c *Client) Close() {
 	c.cancel()
 	c.gate.open()
 	c.working.Wait()
 }
 
-// Suspend has the client do nothing more, not even answer, as if its process were stopped or its machine off the
-// network: the connection stays as it is. Call nothing else until Resume.
+// Suspend freezes the client as if its process were stopped. The connection stays open. Call nothing else until Resume.
 func (c *Client) Suspend() { c.gate.close() }
 
-// Resume has the client go on where it was.
+// Resume undoes Suspend.
 func (c *Client) Resume() { c.gate.open() }
 
-// Server is the place in Options.Servers of the node that the client is connected to, or was last; connected says
-// which.
-func (c *Client) Server() (place int, connected bool) {
+// Server returns the index of the current or last server, and whether the client is connected.
+func (c *Client) Server() (index int, connected bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.current == nil {
@@ -169,7 +161,7 @@ func (c *Client) Await(ctx context.Context) error {
 	return err
 }
 
-// connection waits for one that is not over.
+// connection waits for a live connection.
 func (c *Client) connection(ctx context.Context) (*connection, error) {
 	for {
 		c.mu.Lock()
@@ -199,7 +191,7 @@ func (c *Client) adopt(next *connection) {
 	}
 }
 
-// id of the current connection; empty if there is none that lives.
+// id returns the id of the live connection, or "".
 func (c *Client) id() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -209,12 +201,12 @@ func (c *Client) id() string {
 	return c.current.id
 }
 
-// sortedServices of a map, for an order that does not depend on it.
+// sortedServices returns the map's keys in a deterministic order.
 func sortedServices[V any](m map[model.Service]V) []model.Service {
 	return slices.SortedFunc(maps.Keys(m), model.Service.Compare)
 }
 
-// gate holds up whoever passes while it is closed. The zero gate is open.
+// gate blocks callers of pass while it is closed. The zero gate is open.
 type gate struct {
 	mu     sync.Mutex
 	closed chan struct{}

@@ -25,8 +25,12 @@ import (
 
 var (
 	orders = model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
-	first  = model.Instance{IP: "10.1.0.1", Port: 8080, Cluster: "DEFAULT", Weight: 1, Healthy: true, Enabled: true, Ephemeral: true}
-	second = model.Instance{IP: "10.1.0.2", Port: 8080, Cluster: "DEFAULT", Weight: 2, Healthy: true, Enabled: true, Ephemeral: true}
+	first  = model.Instance{
+		IP: "10.1.0.1", Port: 8080, Cluster: "DEFAULT", Weight: 1, Healthy: true, Enabled: true, Ephemeral: true,
+	}
+	second = model.Instance{
+		IP: "10.1.0.2", Port: 8080, Cluster: "DEFAULT", Weight: 2, Healthy: true, Enabled: true, Ephemeral: true,
+	}
 )
 
 // cluster is a network with nodes that know nothing of each other: the parts of a node that SDKs speak to.
@@ -61,7 +65,8 @@ func sdkAddress(name string) string { return strings.TrimSuffix(name, ":8848") +
 
 func (c *cluster) start(name string) {
 	n := &node{state: registry.New(registry.Options{Self: name, Owner: func(string) string { return name }})}
-	n.sdk = grpcapi.New(grpcapi.Options{Registry: n.state, Log: slog.New(slog.DiscardHandler), IP: strings.TrimSuffix(name, ":8848"), Auth: c.guard,
+	n.sdk = grpcapi.New(grpcapi.Options{Registry: n.state, Log: slog.New(slog.DiscardHandler),
+		IP: strings.TrimSuffix(name, ":8848"), Auth: c.guard,
 		Propose: func(_ context.Context, command registry.Command) error {
 			text, err := command.Encode()
 			if err != nil {
@@ -148,7 +153,8 @@ func TestRegistersAndFinds(t *testing.T) {
 		require.Equal(t, model.Fail, refused.Outcome)
 		require.ErrorContains(t, refused.Err, "is persistent service")
 		require.NoError(t, c.DeregisterPersistent(ctx, persistent, stays).Err)
-		require.Equal(t, model.Fail, c.Register(ctx, model.Service{Namespace: "other", Group: "g", Name: "s"}, first).Outcome)
+		require.Equal(t, model.Fail,
+			c.Register(ctx, model.Service{Namespace: "other", Group: "g", Name: "s"}, first).Outcome)
 	})
 }
 
@@ -316,11 +322,14 @@ func TestFindsInTheCache(t *testing.T) {
 		require.NoError(t, c.Subscribe(t.Context(), orders, "", nil).Err)
 		c.Close()
 		cluster.stop(one)
-		other, err := connected.New(connected.Options{Servers: cluster.names, Dial: cluster.network.Dial, Cache: folder})
+		other, err := connected.New(connected.Options{
+			Servers: cluster.names, Dial: cluster.network.Dial, Cache: folder,
+		})
 		require.NoError(t, err)
 		defer other.Close()
 		told := make(chan connected.Update, 9)
-		require.Equal(t, model.Fail, other.Subscribe(t.Context(), orders, "", func(u connected.Update) { told <- u }).Outcome)
+		require.Equal(t, model.Fail,
+			other.Subscribe(t.Context(), orders, "", func(u connected.Update) { told <- u }).Outcome)
 		require.Equal(t, -1, (<-told).Server)
 		held, any := other.Held(orders, "")
 		require.True(t, any)

@@ -24,34 +24,34 @@ var (
 	errSecond   = errors.New("a connection is made once: another would not be set up")
 )
 
-// connection is one to one node, set up.
+// connection is a connection to one node.
 type connection struct {
 	client    *Client
 	server    int
 	id        string
 	transport *grpc.ClientConn
 	stream    grpc.ClientStream
-	// local is this end's address without its port, which the node is told.
+	// local is the local IP address, which is sent with each message.
 	local atomic.Value
-	// sending: one at a time over the stream.
+	// sending serializes sends on the stream.
 	sending sync.Mutex
 	// active is when the node was last heard of, in ns since 1970.
 	active atomic.Int64
-	// doubt is sent to when a request got no answer: is the node still there?
+	// doubt requests a health check after an unanswered request.
 	doubt chan struct{}
-	// redirect is sent to when the node wants the client to be elsewhere.
+	// redirect receives the node's request to reconnect elsewhere.
 	redirect chan rpc.ConnectResetRequest
-	// acknowledged is closed when the node has said what it is able to do.
+	// acknowledged is closed when the SetupAckRequest arrives.
 	acknowledged chan struct{}
 	acknowledge  sync.Once
 	ending       sync.Once
 	ended        chan struct{}
-	// reason is why it ended; it may be read once it has.
+	// reason may be read once ended is closed.
 	reason error
 }
 
-// connect makes a connection to a server and sets it up: it asks whether the node is up, opens the stream, says who it
-// is, and waits for the node to say what it is able to do (GrpcClient.connectToServer).
+// connect dials a server, sends a server check, opens the stream, sends the setup request and waits for its
+// acknowledgement (GrpcClient.connectToServer).
 func (c *Client) connect(ctx context.Context, server int, address string) (*connection, error) {
 	n := &connection{
 		client: c, server: server, doubt: make(chan struct{}, 1), redirect: make(chan rpc.ConnectResetRequest, 1),
@@ -115,7 +115,8 @@ func (n *connection) setUp(ctx context.Context) error {
 	if n.client.options.App != "" {
 		labels["AppName"] = n.client.options.App
 	}
-	if err := n.send(rpc.ConnectionSetupRequest{ClientVersion: version, Labels: labels, AbilityTable: map[string]bool{}}); err != nil {
+	setup := rpc.ConnectionSetupRequest{ClientVersion: version, Labels: labels, AbilityTable: map[string]bool{}}
+	if err := n.send(setup); err != nil {
 		return err
 	}
 	wait, acknowledged := ackTime, n.acknowledged
@@ -143,7 +144,7 @@ func (n *connection) call(ctx context.Context, request any, response rpc.Respons
 	return n.callWith(ctx, "", request, response)
 }
 
-// callWith does so and shows a token, if that is not empty.
+// callWith is like call, with an optional access token.
 func (n *connection) callWith(ctx context.Context, token string, request any, response rpc.Response) error {
 	payload, err := n.encode(request)
 	if err != nil {
@@ -170,7 +171,7 @@ func (n *connection) callWith(ctx context.Context, token string, request any, re
 	return nil
 }
 
-// send puts a message out on the stream.
+// send sends a message on the stream.
 func (n *connection) send(message any) error {
 	payload, err := n.encode(message)
 	if err != nil {
@@ -189,7 +190,7 @@ func (n *connection) encode(message any) (*rpc.Payload, error) {
 	return payload, err
 }
 
-// listen answers what the node asks, until the stream ends.
+// listen handles the node's requests until the stream ends.
 func (n *connection) listen() {
 	for {
 		in := new(rpc.Payload)
@@ -200,12 +201,12 @@ func (n *connection) listen() {
 			return
 		}
 		n.active.Store(time.Now().UnixNano())
-		n.asked(in)
+		n.handle(in)
 	}
 }
 
-// asked is a request of the node's. One that cannot be read is left unanswered, as one of an unknown kind is.
-func (n *connection) asked(in *rpc.Payload) {
+// handle handles a request from the node. Malformed and unknown requests get no response.
+func (n *connection) handle(in *rpc.Payload) {
 	body := in.GetBody().GetValue()
 	var ask struct {
 		RequestID string `json:"requestId"`
@@ -227,7 +228,7 @@ func (n *connection) asked(in *rpc.Payload) {
 		if json.Unmarshal(body, &reset) == nil {
 			select {
 			case n.redirect <- reset:
-			default: // it is on its way already
+			default: // a redirect is already pending
 			}
 		}
 		err = n.send(ConnectResetResponse{done})
@@ -245,7 +246,7 @@ func (n *connection) asked(in *rpc.Payload) {
 	}
 }
 
-// doubted has the client look whether the node is still there.
+// doubted requests a health check.
 func (n *connection) doubted() {
 	select {
 	case n.doubt <- struct{}{}:
@@ -263,16 +264,18 @@ func (n *connection) over() bool {
 	}
 }
 
-// end gives the connection up, for a reason.
+// end closes the connection and records the reason.
 func (n *connection) end(reason error) {
 	ends := false
 	n.ending.Do(func() {
-		n.client.log.Info("client.disconnected", "server", n.client.options.Servers[n.server], "connection", n.id, "reason", reason.Error())
+		n.client.log.Info("client.disconnected",
+			"server", n.client.options.Servers[n.server], "connection", n.id, "reason", reason.Error())
 		n.reason = reason
 		close(n.ended)
 		ends = true
 	})
-	if ends { // out of the Once: it may take seconds to say goodbye to who does not listen, for which nobody else shall wait
-		_ = n.transport.Close() // its other end is given up anyway
+	// Close outside the Once: it can block for seconds on a dead peer, and other callers must not wait.
+	if ends {
+		_ = n.transport.Close()
 	}
 }

@@ -1,16 +1,14 @@
-// Package connected is a client of the 2.x line: it lives by its gRPC connection. What it registers is there as long as
-// the connection is, and what it subscribes is pushed to it over that connection.
+// Package connected is a Nacos 2.x client. Its instances live as long as its gRPC connection, which also carries
+// pushes.
 //
-// It looks after itself, as Nacos's Java client does (common/remote/client/RpcClient, client/naming/remote/gprc): it
-// connects to one node after another until one takes it; it gives a sign of life after five seconds of quiet, and
-// leaves a node that does not answer it; it goes where a node sends it; and every three seconds it does again, on the
-// connection that it then has, what was lost with the last one. What was deregistered stays so: nothing that the client
-// no longer wants is done again.
+// It follows Nacos's Java client (common/remote/client/RpcClient, client/naming/remote/gprc):
+//   - It tries the nodes in turn until one accepts it, and follows a node's redirect.
+//   - It sends a health check after five idle seconds and leaves a node that does not answer.
+//   - Every three seconds it redoes the registrations and subscriptions that a lost connection took with it. It never
+//     redoes what was deregistered.
 //
-// One thing it does otherwise than that client, for the sake of whoever judges what came of its requests: it repeats a
-// request only if the one before was certainly never sent, so that nothing takes effect after it was told to have
-// failed.
+// Unlike the Java client, it retries a request only if it certainly was not sent. Checkers can therefore rely on a
+// failed request having no effect.
 //
-// Its place in the house: the workload plays 2.x clients with it. It knows the wire from package rpc, and the terms in
-// which calls end from package client; it must not know how a node works.
+// The workload uses it for 2.x clients. It builds on packages rpc and client and must not know how a node works.
 package connected

@@ -11,13 +11,13 @@ import (
 	"muster/nodes/rpc"
 )
 
-// target is where to connect: a server by its place, or any address that a node names.
+// target is a server's index and gRPC address.
 type target struct {
 	server  int
 	address string
 }
 
-// stayConnected has the client connected as long as it lives (RpcClient.start).
+// stayConnected keeps the client connected until ctx ends (RpcClient.start).
 func (c *Client) stayConnected(ctx context.Context) {
 	next := c.options.First
 	for {
@@ -39,8 +39,7 @@ func (c *Client) stayConnected(ctx context.Context) {
 	}
 }
 
-// connectSomewhere asks one server after another until one takes the client; nil if the context ends before
-// (RpcClient.reconnect).
+// connectSomewhere tries the servers in turn. It returns nil if ctx ends first (RpcClient.reconnect).
 func (c *Client) connectSomewhere(ctx context.Context, server int) *connection {
 	for attempt := 0; ctx.Err() == nil; attempt++ {
 		c.gate.pass()
@@ -65,15 +64,15 @@ func (c *Client) try(ctx context.Context, to target) *connection {
 	return n
 }
 
-// refused tells whoever asks that a server does not serve the client.
+// refused calls Options.OnRefusal.
 func (c *Client) refused(ctx context.Context, server int, err error) {
 	if c.options.OnRefusal != nil && ctx.Err() == nil {
 		c.options.OnRefusal(server, err)
 	}
 }
 
-// keep looks after a connection until it is over, and returns the place of the server to go to next. While it lasts,
-// another may have taken its place: the one that the node itself named.
+// keep runs health checks and follows redirects until the connection is lost. It returns the index of the next server
+// to try.
 func (c *Client) keep(ctx context.Context, n *connection) (next int) {
 	n.active.Store(time.Now().UnixNano())
 	quiet := time.NewTimer(keepAliveTime)
@@ -111,7 +110,7 @@ func (c *Client) keep(ctx context.Context, n *connection) (next int) {
 	}
 }
 
-// check gives a sign of life. A node that takes none of several has lost the client (RpcClient.healthCheck).
+// check sends health checks until one succeeds. If none does, it ends the connection (RpcClient.healthCheck).
 func (c *Client) check(ctx context.Context, n *connection) bool {
 	var err error
 	for range healthChecks {
@@ -130,14 +129,14 @@ func (c *Client) check(ctx context.Context, n *connection) bool {
 	return false
 }
 
-// unregistered reports whether an error is a node's that does not know the connection.
+// unregistered reports whether err means that the node does not know the connection.
 func unregistered(err error) bool {
 	var answered *rpc.Error
 	return errors.As(err, &answered) && answered.Code == rpc.CodeUnregistered
 }
 
-// follow connects to the server that a node names, while the connection to that node still serves; nil if there is none
-// or it does not take the client.
+// follow connects to a redirect's target while the old connection stays open. It returns nil if there is no target or
+// connecting fails.
 func (c *Client) follow(ctx context.Context, n *connection, reset rpc.ConnectResetRequest) *connection {
 	if reset.ServerIP == "" {
 		return nil
@@ -148,18 +147,18 @@ func (c *Client) follow(ctx context.Context, n *connection, reset rpc.ConnectRes
 		return nil
 	}
 	to := target{n.server, net.JoinHostPort(reset.ServerIP, strconv.Itoa(port+rpc.SDKOffset))}
-	for place, address := range c.addresses {
+	for index, address := range c.addresses {
 		if address == to.address {
-			to.server = place
+			to.server = index
 			return c.try(ctx, to)
 		}
 	}
-	// It is none of the servers that the client was given, and must not count as one of them.
+	// An unknown server has no index to report.
 	c.log.Warn("client.redirect", "error", to.address+" is none of the client's servers")
 	return nil
 }
 
-// pause waits, less if the context ends.
+// pause sleeps until length has passed or ctx ends.
 func pause(ctx context.Context, length time.Duration) {
 	timer := time.NewTimer(length)
 	defer timer.Stop()

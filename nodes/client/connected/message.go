@@ -1,13 +1,14 @@
 package connected
 
 import (
+	"cmp"
 	"encoding/json"
 
 	"muster/model"
 	"muster/nodes/rpc"
 )
 
-// module that all of these requests belong to, and the kinds of registrations (Nacos: NamingRemoteConstants).
+// The module and the request types of naming (Nacos: NamingRemoteConstants).
 const (
 	module             = "naming"
 	registerInstance   = "registerInstance"
@@ -15,7 +16,7 @@ const (
 	batchRegister      = "batchRegisterInstance"
 )
 
-// named is what every naming request says (Nacos: AbstractNamingRequest).
+// named holds the fields of every naming request (Nacos: AbstractNamingRequest).
 type named struct {
 	Module    string `json:"module"`
 	Namespace string `json:"namespace"`
@@ -27,7 +28,7 @@ func name(service model.Service) named {
 	return named{module, service.Namespace, service.Name, service.Group}
 }
 
-// instance is one as SDKs send it (Nacos: pojo/Instance).
+// instance is the wire form of an instance (Nacos: pojo/Instance).
 type instance struct {
 	IP        string            `json:"ip"`
 	Port      int               `json:"port"`
@@ -43,10 +44,7 @@ type instance struct {
 func describe(service model.Service, i model.Instance) instance {
 	described := instance{
 		IP: i.IP, Port: i.Port, Weight: i.Weight, Healthy: i.Healthy, Enabled: i.Enabled, Ephemeral: i.Ephemeral,
-		Cluster: i.Cluster, Service: service.GroupedName(), Metadata: i.Metadata,
-	}
-	if described.Cluster == "" {
-		described.Cluster = model.DefaultCluster
+		Cluster: cmp.Or(i.Cluster, model.DefaultCluster), Service: service.GroupedName(), Metadata: i.Metadata,
 	}
 	if described.Metadata == nil {
 		described.Metadata = map[string]string{}
@@ -61,20 +59,20 @@ type InstanceRequest struct {
 	Instance instance `json:"instance"`
 }
 
-// PersistentInstanceRequest does so with a persistent instance.
+// PersistentInstanceRequest registers or deregisters a persistent instance.
 type PersistentInstanceRequest InstanceRequest
 
-// InstanceResponse answers both.
+// InstanceResponse is the response to an InstanceRequest or PersistentInstanceRequest.
 type InstanceResponse struct{ rpc.Result }
 
-// BatchInstanceRequest registers all instances of a service that are the client's.
+// BatchInstanceRequest replaces the client's instances of a service.
 type BatchInstanceRequest struct {
 	named
 	Type      string     `json:"type"`
 	Instances []instance `json:"instances"`
 }
 
-// BatchInstanceResponse answers it.
+// BatchInstanceResponse is the response to a BatchInstanceRequest.
 type BatchInstanceResponse struct{ rpc.Result }
 
 // ServiceQueryRequest asks for the instances of a service.
@@ -83,11 +81,11 @@ type ServiceQueryRequest struct {
 	Cluster     string `json:"cluster"`
 	HealthyOnly bool   `json:"healthyOnly"`
 	UDPPort     int    `json:"udpPort"`
-	// Read is the read mode; a node that does not know it, as Nacos's, answers as for model.ReadLocal.
+	// Read is the read mode. Nacos ignores it and reads locally.
 	Read model.ReadMode `json:"read,omitempty"`
 }
 
-// QueryServiceResponse answers it.
+// QueryServiceResponse is the response to a ServiceQueryRequest.
 type QueryServiceResponse struct {
 	rpc.Result
 	ServiceInfo json.RawMessage `json:"serviceInfo"`
@@ -100,7 +98,7 @@ type ServiceListRequest struct {
 	Size int `json:"pageSize"`
 }
 
-// ServiceListResponse answers it.
+// ServiceListResponse is the response to a ServiceListRequest.
 type ServiceListResponse struct {
 	rpc.Result
 	Count int      `json:"count"`
@@ -114,16 +112,16 @@ type SubscribeServiceRequest struct {
 	Clusters  string `json:"clusters"`
 }
 
-// SubscribeServiceResponse answers it.
+// SubscribeServiceResponse is the response to a SubscribeServiceRequest.
 type SubscribeServiceResponse struct {
 	rpc.Result
 	ServiceInfo json.RawMessage `json:"serviceInfo"`
 }
 
-// ClientDetectionResponse says that the client is there.
+// ClientDetectionResponse answers a node's liveness probe.
 type ClientDetectionResponse struct{ rpc.Result }
 
-// ConnectResetResponse says that the client will go elsewhere.
+// ConnectResetResponse acknowledges a redirect.
 type ConnectResetResponse struct{ rpc.Result }
 
 // NotifySubscriberResponse acknowledges a push.

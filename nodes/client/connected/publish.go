@@ -11,28 +11,26 @@ import (
 	"muster/nodes/rpc"
 )
 
-// publication is what the client wants to have registered of one service, and where it is (redo/data/InstanceRedoData).
+// publication is the desired and the known state of the client's instances in one service (redo/data/InstanceRedoData).
 type publication struct {
-	// turn holds a token while a request about it is under way. It is not a mutex: who waits for a turn waits as long
-	// as a request may take, and shall hear when its context ends.
+	// turn serializes requests. It is a channel instead of a mutex so that waiting can be canceled.
 	turn chan struct{}
 
 	// The rest is guarded by Client.mu.
 	instances []model.Instance
 	batch     bool
-	// wanted: the instances shall be there.
+	// wanted is true if the instances should be registered.
 	wanted bool
-	// touched is the connection that last carried a request about it; what was done over another has gone with that
-	// one.
+	// touched is the id of the connection that carried the last request. Registrations end with their connection.
 	touched string
-	// registered says that all of it is there, over that connection.
+	// registered is true if registration succeeded on that connection.
 	registered bool
-	// former is what was deregistered last, over the connection formerOn; kept for RedoUnwanted alone.
+	// former holds the instances last deregistered, on connection formerOn. Only RedoUnwanted uses them.
 	former   []model.Instance
 	formerOn string
 }
 
-// takeTurn waits until no other request about the publication is under way. Until endTurn the turn is the caller's.
+// takeTurn locks the publication until endTurn.
 func (p *publication) takeTurn(ctx context.Context) error {
 	select {
 	case p.turn <- struct{}{}:
@@ -42,7 +40,7 @@ func (p *publication) takeTurn(ctx context.Context) error {
 	}
 }
 
-// tryTurn is takeTurn for those who would rather not wait.
+// tryTurn is like takeTurn but does not wait.
 func (p *publication) tryTurn() bool {
 	select {
 	case p.turn <- struct{}{}:
@@ -54,20 +52,20 @@ func (p *publication) tryTurn() bool {
 
 func (p *publication) endTurn() { <-p.turn }
 
-// Register adds an instance to a service, or replaces what the client registered there before: one a service and
-// client, unless it is a batch. If it fails, and whenever the connection is lost, it is done again until Deregister.
+// Register replaces the client's instances in a service with one instance. It is redone after a failure or a lost
+// connection, until Deregister.
 func (c *Client) Register(ctx context.Context, service model.Service, instance model.Instance) client.Answer {
 	return c.publish(ctx, service, []model.Instance{instance}, false)
 }
 
-// RegisterBatch registers all instances of a service that are to be the client's, in place of any that were.
+// RegisterBatch is like Register for several instances.
 func (c *Client) RegisterBatch(ctx context.Context, service model.Service, instances []model.Instance) client.Answer {
 	return c.publish(ctx, service, slices.Clone(instances), true)
 }
 
-// turnOf is what the client publishes in a service, when it is the caller's turn with it.
+// turnOf returns the locked publication of a service.
 func (c *Client) turnOf(ctx context.Context, service model.Service) (*publication, error) {
-	if err := c.mine(service); err != nil {
+	if err := c.checkNamespace(service); err != nil {
 		return nil, err
 	}
 	p := c.publicationOf(service)
@@ -91,8 +89,7 @@ func (c *Client) publish(
 	return c.register(ctx, service, p)
 }
 
-// Deregister takes off whatever the client registered in a service. If it fails it is done again as long as the
-// connection lasts.
+// Deregister removes the client's instances from a service. After a failure it is redone while the connection lasts.
 func (c *Client) Deregister(ctx context.Context, service model.Service) client.Answer {
 	p, err := c.turnOf(ctx, service)
 	if err != nil {
@@ -112,22 +109,22 @@ func (c *Client) Deregister(ctx context.Context, service model.Service) client.A
 	return c.deregister(ctx, service, p)
 }
 
-// State is how a publication stands.
+// State is the state of a publication.
 type State int
 
 // The states of a publication.
 const (
-	// Absent: nothing is registered, nor wanted.
+	// Absent is neither wanted nor registered.
 	Absent State = iota
-	// Pending: it shall be there, and is not as far as the client knows.
+	// Pending is wanted but not known to be registered.
 	Pending
-	// Registered: it is there.
+	// Registered is wanted and registered.
 	Registered
-	// Leaving: it shall not be there any more, but may be.
+	// Leaving is no longer wanted but may still be registered.
 	Leaving
 )
 
-// Published says how what the client wants to have registered in a service stands.
+// Published returns the state of the client's publication in a service.
 func (c *Client) Published(service model.Service) State {
 	id := c.id()
 	c.mu.Lock()
@@ -146,7 +143,7 @@ func (c *Client) Published(service model.Service) State {
 	return Absent
 }
 
-func (c *Client) mine(service model.Service) error {
+func (c *Client) checkNamespace(service model.Service) error {
 	if service.Namespace != c.options.Namespace {
 		return fmt.Errorf("%s: this client speaks for the namespace %s", service, c.options.Namespace)
 	}
@@ -164,7 +161,7 @@ func (c *Client) publicationOf(service model.Service) *publication {
 	return p
 }
 
-// register sends a registration. Its turn is the caller's.
+// register sends a registration. The caller holds the turn.
 func (c *Client) register(ctx context.Context, service model.Service, p *publication) client.Answer {
 	var message any
 	response := rpc.Response(new(InstanceResponse))
@@ -172,7 +169,8 @@ func (c *Client) register(ctx context.Context, service model.Service, p *publica
 		all := make([]instance, 0, len(p.instances))
 		for _, i := range p.instances {
 			described := describe(service, i)
-			described.Service = "" // a batch whose instances name their group, too, is refused (BatchInstanceRequestParamExtractor)
+			// Nacos refuses a batch whose instances have grouped names (BatchInstanceRequestParamExtractor).
+			described.Service = ""
 			all = append(all, described)
 		}
 		message, response = BatchInstanceRequest{name(service), batchRegister, all}, new(BatchInstanceResponse)
@@ -189,7 +187,7 @@ func (c *Client) register(ctx context.Context, service model.Service, p *publica
 	return answer
 }
 
-// deregister sends a deregistration. Its turn is the caller's.
+// deregister sends a deregistration. The caller holds the turn.
 func (c *Client) deregister(ctx context.Context, service model.Service, p *publication) client.Answer {
 	message := InstanceRequest{name(service), deregisterInstance, describe(service, p.instances[0])}
 	answer, on := c.request(ctx, message, new(InstanceResponse), true)
@@ -207,15 +205,15 @@ func (c *Client) deregister(ctx context.Context, service model.Service, p *publi
 	return answer
 }
 
-// RegisterPersistent adds a persistent instance to a service, or replaces what was registered under its address. It is
-// nobody's, so it is not done again.
+// RegisterPersistent adds a persistent instance or replaces the one at its address. It does not belong to the
+// connection and is never redone.
 func (c *Client) RegisterPersistent(ctx context.Context, service model.Service, i model.Instance) client.Answer {
 	answer, _ := c.request(ctx, PersistentInstanceRequest{name(service), registerInstance, describe(service, i)},
 		new(InstanceResponse), true)
 	return answer
 }
 
-// DeregisterPersistent takes a persistent instance off its service. It is OK, too, if there was none.
+// DeregisterPersistent removes a persistent instance. It succeeds even if there was none.
 func (c *Client) DeregisterPersistent(ctx context.Context, service model.Service, i model.Instance) client.Answer {
 	answer, _ := c.request(ctx, PersistentInstanceRequest{name(service), deregisterInstance, describe(service, i)},
 		new(InstanceResponse), true)

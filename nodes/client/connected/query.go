@@ -10,15 +10,15 @@ import (
 	"muster/nodes/rpc"
 )
 
-// List shows the instances of a service, sorted by address, healthy or not. An unknown service has none. A node that
-// does not know the read mode, as Nacos's, answers as for model.ReadLocal.
+// List returns a service's healthy and unhealthy instances, sorted by address. An unknown service has none. Nacos
+// ignores the read mode and reads locally.
 func (c *Client) List(ctx context.Context, service model.Service, read model.ReadMode) (client.Listing, client.Answer) {
 	var response QueryServiceResponse
 	answer, _ := c.request(ctx, ServiceQueryRequest{named: name(service), Read: read}, &response, false)
 	return listing(response.ServiceInfo, service, answer)
 }
 
-// listing reads what an answer lists.
+// listing parses the list of a successful response.
 func listing(body []byte, service model.Service, answer client.Answer) (client.Listing, client.Answer) {
 	if answer.Outcome != model.OK {
 		return client.Listing{}, answer
@@ -30,21 +30,24 @@ func listing(body []byte, service model.Service, answer client.Answer) (client.L
 	return listed, answer
 }
 
-// ListServices names the services of a group on one page, which are counted from 1, and says how many there are in all.
-func (c *Client) ListServices(ctx context.Context, group string, page, size int) (names []string, count int, answer client.Answer) {
+// ListServices returns one page of a group's service names, and their total count. Pages start at 1.
+func (c *Client) ListServices(
+	ctx context.Context, group string, page, size int,
+) (names []string, count int, answer client.Answer) {
 	var response ServiceListResponse
-	request := ServiceListRequest{named: named{Module: module, Namespace: c.options.Namespace, Group: group}, Page: page, Size: size}
+	scope := named{Module: module, Namespace: c.options.Namespace, Group: group}
+	request := ServiceListRequest{named: scope, Page: page, Size: size}
 	answer, _ = c.request(ctx, request, &response, false)
 	return response.Names, response.Count, answer
 }
 
-// Beat gives a sign of life of what the client has registered in a service, and looks whether that is there still: it
-// fails with client.ErrNotRegistered where it is not, as far as the client knows. Such signs are given after five quiet
-// seconds anyway.
+// Beat sends a health check now, in addition to the automatic ones. It fails with client.ErrNotRegistered unless the
+// service's publication is Registered.
 func (c *Client) Beat(ctx context.Context, service model.Service) client.Answer {
-	place, _ := c.Server()
+	index, _ := c.Server()
 	if c.Published(service) != Registered {
-		return client.Answer{Outcome: model.Fail, Node: place, Err: fmt.Errorf("beat for %s: %w", service, client.ErrNotRegistered)}
+		err := fmt.Errorf("beat for %s: %w", service, client.ErrNotRegistered)
+		return client.Answer{Outcome: model.Fail, Node: index, Err: err}
 	}
 	c.mu.Lock()
 	n := c.current

@@ -8,16 +8,15 @@ import (
 	"muster/nodes/defect"
 )
 
-// NeverRedo has a client do nothing again that was lost with a connection (Nacos's client before 2.0.3;
-// nacos-sdk-go#587).
+// NeverRedo turns off the redo loop (Nacos's client before 2.0.3; nacos-sdk-go#587).
 const NeverRedo defect.Name = "connected/neverRedo"
 
-// RedoUnwanted has a client also register again, once its connection is lost, what it had deregistered over that one,
-// and tell nobody (Nacos's client before 2.2.1, which did not keep what was wanted: alibaba/nacos#9816).
+// RedoUnwanted makes a reconnecting client silently register what it had deregistered (Nacos's client before 2.2.1;
+// alibaba/nacos#9816).
 const RedoUnwanted defect.Name = "connected/redoUnwanted"
 
-// redoAgainAndAgain does again what was lost, as long as the client lives (redo/RedoScheduledTask).
-func (c *Client) redoAgainAndAgain(ctx context.Context) {
+// redoLoop calls redo periodically until ctx ends (redo/RedoScheduledTask).
+func (c *Client) redoLoop(ctx context.Context) {
 	for {
 		pause(ctx, redoEvery)
 		c.gate.pass()
@@ -34,16 +33,16 @@ func (c *Client) redoAgainAndAgain(ctx context.Context) {
 func (c *Client) redo(ctx context.Context) {
 	c.mu.Lock()
 	services := sortedServices(c.publications)
-	wishes := sortedWishes(c.subscriptions)
+	keys := sortedKeys(c.subscriptions)
 	c.mu.Unlock()
 	for _, service := range services {
 		if id := c.id(); id != "" && ctx.Err() == nil {
 			c.redoPublication(ctx, service, id)
 		}
 	}
-	for _, wish := range wishes {
+	for _, key := range keys {
 		if id := c.id(); id != "" && ctx.Err() == nil {
-			c.redoSubscription(ctx, wish, id)
+			c.redoSubscription(ctx, key, id)
 		}
 	}
 }
@@ -51,7 +50,7 @@ func (c *Client) redo(ctx context.Context) {
 func (c *Client) redoPublication(ctx context.Context, service model.Service, id string) {
 	p := c.publicationOf(service)
 	if !p.tryTurn() {
-		return // a request is under way, whose outcome decides
+		return // a request is in progress, whose outcome decides
 	}
 	defer p.endTurn()
 	state := c.Published(service)
@@ -63,9 +62,9 @@ func (c *Client) redoPublication(ctx context.Context, service model.Service, id 
 	}
 	var done func(client.Answer)
 	if c.options.OnRedo != nil {
-		place, _ := c.Server()
+		index, _ := c.Server()
 		done = c.options.OnRedo(Redo{
-			Server: place, Service: service, Instances: p.instances, Deregister: state == Leaving,
+			Server: index, Service: service, Instances: p.instances, Deregister: state == Leaving,
 		})
 	}
 	send := c.register
@@ -81,7 +80,7 @@ func (c *Client) redoPublication(ctx context.Context, service model.Service, id 
 	}
 }
 
-// redoFormer registers again what nobody wants any more, unless it was deregistered over this connection.
+// redoFormer implements RedoUnwanted. It does nothing on the connection that deregistered the instance.
 func (c *Client) redoFormer(ctx context.Context, service model.Service, p *publication, id string) {
 	if p.formerOn == id {
 		return
@@ -90,16 +89,16 @@ func (c *Client) redoFormer(ctx context.Context, service model.Service, p *publi
 		new(InstanceResponse), true)
 }
 
-// redoSubscription subscribes anew. What has changed meanwhile comes with the answer.
-func (c *Client) redoSubscription(ctx context.Context, wish subscriptionKey, id string) {
+// redoSubscription subscribes on a new connection. The response carries any missed changes.
+func (c *Client) redoSubscription(ctx context.Context, key subscriptionKey, id string) {
 	c.mu.Lock()
-	s := c.subscriptions[wish]
+	s := c.subscriptions[key]
 	due := s != nil && s.on != id
 	c.mu.Unlock()
 	if !due {
 		return
 	}
-	if answer := c.subscribe(ctx, wish, s); answer.Outcome != model.OK {
-		c.log.Info("client.redo", "service", wish.service.String(), "connection", id, "error", answer.Err.Error())
+	if answer := c.subscribe(ctx, key, s); answer.Outcome != model.OK {
+		c.log.Info("client.redo", "service", key.service.String(), "connection", id, "error", answer.Err.Error())
 	}
 }

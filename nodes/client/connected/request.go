@@ -13,25 +13,28 @@ import (
 	"muster/nodes/rpc"
 )
 
-// retryDelay before a request that was not sent is tried again on the same connection.
+// retryDelay is the pause before an unsent request is retried.
 const retryDelay = 100 * time.Millisecond
 
-// request sends a request over whichever connection there is within the client's time-out. It is sent again only if it
-// certainly was not sent before, or if the node refused the token of the client's session and there is another. on is
-// the id of the connection that it was sent over, empty if it was not.
-func (c *Client) request(ctx context.Context, request any, response rpc.Response, write bool) (answer client.Answer, on string) {
+// request waits for a connection and sends a request, within the client's timeout. It retries only if the request was
+// not sent, or if the token was refused and can be renewed. on is the id of the connection used, or "" if nothing was
+// sent.
+func (c *Client) request(
+	ctx context.Context, request any, response rpc.Response, write bool,
+) (answer client.Answer, on string) {
 	limited, cancel := context.WithTimeout(ctx, c.options.Timeout)
 	defer cancel()
 	for {
 		n, err := c.connection(limited)
 		if err != nil {
-			place, _ := c.Server()
+			index, _ := c.Server()
 			err = fmt.Errorf("%s: not connected within %v: %w", rpc.TypeName(request), c.options.Timeout, err)
-			return client.Answer{Outcome: model.Fail, Node: place, Err: err}, on
+			return client.Answer{Outcome: model.Fail, Node: index, Err: err}, on
 		}
 		token, err := c.options.Session.Token(limited)
 		if err != nil {
-			return client.Answer{Outcome: model.Fail, Node: n.server, Err: fmt.Errorf("%s: %w", rpc.TypeName(request), err)}, on
+			err = fmt.Errorf("%s: %w", rpc.TypeName(request), err)
+			return client.Answer{Outcome: model.Fail, Node: n.server, Err: err}, on
 		}
 		err = n.callWith(limited, token, request, response)
 		if err != nil {
@@ -52,8 +55,8 @@ func (c *Client) request(ctx context.Context, request any, response rpc.Response
 	}
 }
 
-// suspect draws the consequences of a request that failed: a node that does not know the connection has ended it, and
-// one that did not answer is asked for a sign of life.
+// suspect reacts to a failed request. It ends a connection that the node does not know, and requests a health check if
+// there was no response.
 func (n *connection) suspect(err error) {
 	var answered *rpc.Error
 	switch {
@@ -64,8 +67,8 @@ func (n *connection) suspect(err error) {
 	}
 }
 
-// outcome of a request. Whatever a node refused with one of its own codes it did not do; where it failed (500, or no
-// answer at all) a write may have been done, or be done later.
+// outcome classifies a request's error. A refusal had no effect. After code 500 or no response, a write's outcome is
+// unknown.
 func outcome(err error, write bool) model.Phase {
 	var answered *rpc.Error
 	switch {
@@ -73,7 +76,8 @@ func outcome(err error, write bool) model.Phase {
 		return model.OK
 	case !write || errors.Is(err, rpc.ErrNotSent):
 		return model.Fail
-	case errors.As(err, &answered) && (answered.Code != rpc.CodeServer || strings.HasPrefix(answered.Message, refusedParameter)):
+	case errors.As(err, &answered) &&
+		(answered.Code != rpc.CodeServer || strings.HasPrefix(answered.Message, refusedParameter)):
 		return model.Fail
 	}
 	return model.Unknown
@@ -82,7 +86,7 @@ func outcome(err error, write bool) model.Phase {
 // refusedParameter begins the message of a request that was refused before anything was done (ParamCheckRule).
 const refusedParameter = "Param check invalid:"
 
-// code of the answer, as in HTTP; 0 if there was none.
+// code returns the response's code, 200 for success, or 0 if there was no response.
 func code(err error) int {
 	var answered *rpc.Error
 	switch {

@@ -44,12 +44,16 @@ func TestConnectionsShowTokens(t *testing.T) {
 		logins := 0
 		cluster.network.Serve(one, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			logins++
-			session, err := guard.Login(r.Context(), auth.Credentials{Name: r.PostFormValue("username"), Password: r.PostFormValue("password")})
+			session, err := guard.Login(r.Context(), auth.Credentials{
+				Name: r.PostFormValue("username"), Password: r.PostFormValue("password"),
+			})
 			if err != nil {
 				w.WriteHeader(http.StatusForbidden)
 				return
 			}
-			_ = json.NewEncoder(w).Encode(map[string]any{"accessToken": session.Token, "tokenTtl": int(session.Life.Seconds())})
+			_ = json.NewEncoder(w).Encode(map[string]any{
+				"accessToken": session.Token, "tokenTtl": int(session.Life.Seconds()),
+			})
 		}))
 		stranger := cluster.client(nil)
 		answer := stranger.Register(t.Context(), orders, first)
@@ -57,7 +61,8 @@ func TestConnectionsShowTokens(t *testing.T) {
 		require.Equal(t, 403, answer.Status)
 
 		session, err := login.New(login.Options{
-			Nodes: []string{"http://" + one}, Name: "shop", Password: "pass", Timeout: time.Second, Dial: cluster.network.Dial,
+			Nodes: []string{"http://" + one}, Name: "shop", Password: "pass",
+			Timeout: time.Second, Dial: cluster.network.Dial,
 		})
 		require.NoError(t, err)
 		shop := cluster.client(func(o *connected.Options) { o.Session = session })

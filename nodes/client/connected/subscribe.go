@@ -15,40 +15,43 @@ import (
 	"muster/nodes/defect"
 )
 
-// subscriptionKey is what is subscribed: a service, whole or in some clusters.
+// subscriptionKey identifies a subscription.
 type subscriptionKey struct {
 	service  model.Service
 	clusters string
 }
 
-// subscription is a service that the client wants to be told of, and what it was told last.
+// subscription holds a subscriber's callback and its latest list.
 type subscription struct {
-	told func(Update)
-	// on is the connection that it is subscribed over.
+	notify func(Update)
+	// on is the id of the subscribed connection.
 	on string
-	// held is what is believed; of is the connection that it came over, empty if nothing came yet.
+	// held is the latest list. of is the id of the connection that delivered it, or "" if there is no list yet.
 	held client.Listing
 	of   string
 }
 
-// Update is what a subscriber is told.
+// Update is a new list for a subscriber.
 type Update struct {
 	client.Listing
-	// Server is the place in Options.Servers of the node that said so; -1 if it came from the cache.
+	// Server is the sender's index in Options.Servers, or -1 for the cache.
 	Server int
-	// Pushed tells a push from the answer to a subscription.
+	// Pushed is true for a push and false for the response to a subscription.
 	Pushed bool
 }
 
-// Subscribe has the client told of a service, whole or in some clusters, separated by commas: at once as it is, or as
-// the cache has it if no node answers, and then whenever it changes. told is called by one goroutine at a time, and
-// must not call the client. If it fails, and whenever the connection is lost, it is done again until Unsubscribe. A
-// second subscription of the same takes the place of the first.
-func (c *Client) Subscribe(ctx context.Context, service model.Service, clusters string, told func(Update)) client.Answer {
-	if err := c.mine(service); err != nil {
+// Subscribe calls notify with a service's current list and with every change. If no node answers, the first list comes
+// from the cache. clusters is an optional comma-separated filter. The subscription is redone after a failure or a lost
+// connection, until Unsubscribe. Subscribing again replaces it.
+//
+// notify is called by one goroutine at a time and must not call the client.
+func (c *Client) Subscribe(
+	ctx context.Context, service model.Service, clusters string, notify func(Update),
+) client.Answer {
+	if err := c.checkNamespace(service); err != nil {
 		return client.Answer{Outcome: model.Fail, Err: err}
 	}
-	key, s := subscriptionKey{service, clusters}, &subscription{told: told}
+	key, s := subscriptionKey{service, clusters}, &subscription{notify: notify}
 	c.mu.Lock()
 	c.subscriptions[key] = s
 	c.mu.Unlock()
@@ -64,14 +67,14 @@ func (c *Client) Subscribe(ctx context.Context, service model.Service, clusters 
 	defer c.mu.Unlock()
 	if found && c.subscriptions[key] == s && s.of == "" {
 		s.held, s.of = listing, fromCache
-		if told != nil {
-			told(Update{Listing: listing, Server: -1})
+		if notify != nil {
+			notify(Update{Listing: listing, Server: -1})
 		}
 	}
 	return answer
 }
 
-// fromCache stands in the place of a connection's id.
+// fromCache is the value of subscription.of for a cached list.
 const fromCache = "cache"
 
 func (c *Client) subscribe(ctx context.Context, key subscriptionKey, s *subscription) client.Answer {
@@ -90,17 +93,17 @@ func (c *Client) subscribe(ctx context.Context, key subscriptionKey, s *subscrip
 	return answer
 }
 
-// Unsubscribe ends a subscription. If it fails, pushes that still come are acknowledged, and nobody is told.
+// Unsubscribe ends a subscription. If it fails, later pushes are acknowledged and discarded.
 func (c *Client) Unsubscribe(ctx context.Context, service model.Service, clusters string) client.Answer {
 	c.mu.Lock()
 	delete(c.subscriptions, subscriptionKey{service, clusters})
 	c.mu.Unlock()
-	answer, _ := c.request(ctx, SubscribeServiceRequest{name(service), false, clusters}, new(SubscribeServiceResponse), false)
+	request := SubscribeServiceRequest{name(service), false, clusters}
+	answer, _ := c.request(ctx, request, new(SubscribeServiceResponse), false)
 	return answer
 }
 
-// Held is what the client believes of a subscribed service; false if it was told nothing yet. It stays while there is
-// no connection.
+// Held returns the latest list of a subscription, or false if there is none yet. It survives a lost connection.
 func (c *Client) Held(service model.Service, clusters string) (client.Listing, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -111,7 +114,7 @@ func (c *Client) Held(service model.Service, clusters string) (client.Listing, b
 	return s.held, true
 }
 
-// pushed takes in a push.
+// pushed handles a push.
 func (c *Client) pushed(n *connection, body []byte) error {
 	var push struct {
 		ServiceInfo json.RawMessage `json:"serviceInfo"`
@@ -139,15 +142,12 @@ func (c *Client) pushed(n *connection, body []byte) error {
 	return nil
 }
 
-// NewestByClock: a client believes nothing that says to be made before what it holds, whoever made it (nacos-sdk-go,
-// ServiceInfoHolder).
+// NewestByClock returns a client ignore any list with an older timestamp, even from another node (nacos-sdk-go,
+// ServiceInfoHolder). After moving to a node whose clock is behind, the client keeps a stale list.
 const NewestByClock defect.Name = "connected/newestByClock"
 
-// take believes what came over a connection. Pushes come in order, over one stream, and are believed as they come; the
-// same again, as one that was not acknowledged in time, tells nothing. An answer that a push has overtaken is not
-// believed. The time at which a node says to have made something decides nothing else, since clocks jump, and differ
-// between nodes. (nacos-sdk-go drops whatever is not newer by it, and so holds on to the past after a change to a node
-// whose clock is behind.)
+// take accepts an update. Pushes arrive in order on one stream, so it ignores only a duplicate, and a response that a
+// push has overtaken. Timestamps decide nothing else, because clocks jump and differ between nodes.
 func (c *Client) take(s *subscription, update Update, over string) {
 	// A node whose clock stands still makes different lists at the same time.
 	again := update.Made == s.held.Made && reflect.DeepEqual(update.Instances, s.held.Instances)
@@ -161,12 +161,12 @@ func (c *Client) take(s *subscription, update Update, over string) {
 	if err := c.options.Cache.Keep(update.Listing); err != nil {
 		c.log.Warn("client.cache", "error", err.Error())
 	}
-	if s.told != nil {
-		s.told(update)
+	if s.notify != nil {
+		s.notify(update)
 	}
 }
 
-func sortedWishes(m map[subscriptionKey]*subscription) []subscriptionKey {
+func sortedKeys(m map[subscriptionKey]*subscription) []subscriptionKey {
 	return slices.SortedFunc(maps.Keys(m), func(a, b subscriptionKey) int {
 		return cmp.Or(a.service.Compare(b.service), strings.Compare(a.clusters, b.clusters))
 	})

@@ -1,8 +1,7 @@
-// Package login keeps a client of a Nacos registry logged in: it gets a token for a name and a password, and another
-// one in time before that expires, or when a node refuses it (SecurityProxy, HttpLoginProcessor).
+// Package login keeps a Nacos client logged in. It obtains a token and renews it before it expires or when a node
+// refuses it (SecurityProxy, HttpLoginProcessor).
 //
-// A token is good at every node of a cluster, whichever gave it out.
+// A token is valid at every node of a cluster.
 //
-// In the house it serves the clients of both kinds, and whoever else asks clusters that have authentication. It must
-// not know what tokens are for.
+// The HTTP and gRPC clients share this package. It must not know what tokens are used for.
 package login

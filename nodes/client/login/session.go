@@ -18,50 +18,48 @@ import (
 const (
 	// path is where Nacos logs clients in; version 3 keeps it for older ones.
 	path = "/nacos/v1/auth/login"
-	// window is the part of a token's life before whose end there should be another one: a tenth (SecurityProxy).
+	// A token is renewed in the last 1/window of its lifetime (SecurityProxy).
 	window = 10
-	// patience is how long a new token is believed in, though nodes refuse what is done with it, and how long to wait
-	// after a login that failed while the old token still holds.
+	// patience is how long a new token is kept despite refusals. It is also the pause after a failed renewal.
 	patience = 5 * time.Second
-	// answerLimit in bytes: no answer to a login is longer.
+	// answerLimit is the maximum size of a login response, in bytes.
 	answerLimit = 64 << 10
 )
 
-// ErrRefused is a wrong name or password: another node would say the same.
+// ErrRefused means that the name or password is wrong.
 var ErrRefused = errors.New("the registry knows no such name and password")
 
-// Options of a Session.
+// Options configures a Session.
 type Options struct {
 	// Nodes are the base URLs of the cluster's nodes, such as http://10.0.0.1:8848.
 	Nodes []string
 	// Name and Password are the user's.
 	Name, Password string
-	// Timeout of one login at one node.
+	// Timeout limits one login at one node.
 	Timeout time.Duration
-	// Dial opens connections. Nil: TCP.
+	// Dial opens connections. The default is plain TCP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-	// Log takes notice of logins that fail. Nil: nobody does.
+	// Log receives failed renewals. It may be nil.
 	Log *slog.Logger
 }
 
-// Session is a client's. It is safe for concurrent use; nil is that of a client that shows nobody who it is.
+// Session holds a client's token. It is safe for concurrent use. A nil Session is anonymous.
 type Session struct {
 	options Options
 	http    *http.Client
 	log     *slog.Logger
-	// turn is held by who logs in, so that others wait for the token that he gets, each as long as he has time.
+	// turn serializes logins. It is a channel so that waiting can be canceled.
 	turn chan struct{}
-	// first is the node to ask first: the one that answered last. It is his who has the turn.
+	// first is the index of the node that answered last. turn guards it.
 	first int
 
 	mu    sync.Mutex
 	token string
-	// got is when the token came; it holds until ends, and should be replaced from renew on.
+	// The token was received at got, is renewed from renew on, and expires at ends.
 	got, renew, ends time.Time
 }
 
-// New makes a session, which logs in when a token is first wanted; nil, without an error, where there is no name to log
-// in by.
+// New returns a session that logs in on first use. It returns nil, nil if name and password are empty.
 func New(options Options) (*Session, error) {
 	if options.Name == "" && options.Password == "" {
 		return nil, nil
@@ -70,7 +68,8 @@ func New(options Options) (*Session, error) {
 		return nil, errors.New("name and password to log in: want both or none")
 	}
 	if len(options.Nodes) == 0 || options.Timeout <= 0 {
-		return nil, fmt.Errorf("log in at %d nodes within %v: want at least one, and a time", len(options.Nodes), options.Timeout)
+		return nil, fmt.Errorf("log in at %d nodes within %v: want at least one, and a time",
+			len(options.Nodes), options.Timeout)
 	}
 	s := &Session{options: options, log: options.Log, turn: make(chan struct{}, 1)}
 	if s.log == nil {
@@ -88,7 +87,7 @@ func New(options Options) (*Session, error) {
 	return s, nil
 }
 
-// Token is one that holds; empty for a nil session. It logs in if need be.
+// Token returns a valid token, logging in if necessary. A nil session returns "".
 func (s *Session) Token(ctx context.Context) (string, error) {
 	if s == nil {
 		return "", nil
@@ -120,7 +119,7 @@ func (s *Session) Token(ctx context.Context) (string, error) {
 	return "", err
 }
 
-// fresh is the token, if there is one that need not be replaced yet.
+// fresh returns the token, or "" if it is due for renewal.
 func (s *Session) fresh() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -130,8 +129,8 @@ func (s *Session) fresh() string {
 	return ""
 }
 
-// Refused says that a node refused what was done with a token. It answers whether that is worth another try with
-// another token: not if the token is new, for then it is what was done that nobody permits.
+// Refused records that a node refused a token, and reports whether a retry with a new one may help. If the token is
+// recent, the refusal is about permissions and the result is false.
 func (s *Session) Refused(token string) bool {
 	if s == nil || token == "" {
 		return false
@@ -167,7 +166,8 @@ func (s *Session) logIn(ctx context.Context) (token string, err error) {
 
 func (s *Session) logInAt(ctx context.Context, node string) (token string, err error) {
 	form := url.Values{"username": {s.options.Name}, "password": {s.options.Password}}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, strings.TrimSuffix(node, "/")+path, strings.NewReader(form.Encode()))
+	target := strings.TrimSuffix(node, "/") + path
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, target, strings.NewReader(form.Encode()))
 	if err != nil {
 		return "", fmt.Errorf("log in: %w", err)
 	}
@@ -191,7 +191,8 @@ func (s *Session) logInAt(ctx context.Context, node string) (token string, err e
 	case response.StatusCode != http.StatusOK:
 		return "", fmt.Errorf("log in as %s at %s: status %d: %.200q", s.options.Name, node, response.StatusCode, body)
 	case json.Unmarshal(body, &said) != nil || said.Token == "" || said.Life <= 0:
-		return "", fmt.Errorf("log in as %s at %s: want an answer with accessToken and tokenTtl, got %d bytes without", s.options.Name, node, len(body))
+		return "", fmt.Errorf("log in as %s at %s: want an answer with accessToken and tokenTtl, got %d bytes without",
+			s.options.Name, node, len(body))
 	}
 	life := time.Duration(said.Life) * time.Second
 	s.mu.Lock()

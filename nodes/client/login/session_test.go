@@ -50,7 +50,8 @@ const one, two = "10.0.0.1:8848", "10.0.0.2:8848"
 
 func newSession(t *testing.T, network *clienttest.Network, password string) *login.Session {
 	s, err := login.New(login.Options{
-		Nodes: []string{"http://" + one, "http://" + two}, Name: "shop", Password: password, Timeout: 3 * time.Second, Dial: network.Dial,
+		Nodes: []string{"http://" + one, "http://" + two}, Name: "shop",
+		Password: password, Timeout: 3 * time.Second, Dial: network.Dial,
 	})
 	require.NoError(t, err)
 	return s
@@ -114,7 +115,10 @@ func TestLoggingInElsewhereOrNotAtAll(t *testing.T) {
 		_, err = newSession(t, network, "wrong").Token(t.Context())
 		require.ErrorIs(t, err, login.ErrRefused)
 		require.NotContains(t, err.Error(), "wrong", "passwords stand in no error")
-		for body, problem := range map[string]string{`{}`: "want an answer with accessToken", `x`: "want an answer with accessToken", `{"accessToken":"t"}`: "tokenTtl"} {
+		for body, problem := range map[string]string{
+			`{}`: "want an answer with accessToken", `x`: "want an answer with accessToken",
+			`{"accessToken":"t"}`: "tokenTtl",
+		} {
 			first.answer(200, body)
 			second.answer(200, body)
 			_, err = newSession(t, network, "pass").Token(t.Context())

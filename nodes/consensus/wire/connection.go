@@ -10,41 +10,36 @@ import (
 	"net"
 )
 
-// greeting is what each end of a connection sends first: the caller ahead of its first request, the called ahead of its
-// first answer. The number is that of the format, of everything in this package that goes over the network, and changes
-// with it.
+// greeting precedes the first frame in each direction. The number is the version of the wire format.
 const greeting = "muster raft 2\n"
 
-// A frame is a message: its length in four bytes, big-endian, and so many more, the first of which says what it is: a
-// request's kind, or that it is an answer or an error's text. Behind the frame of installSnapshot comes the snapshot.
+// A frame is a four-byte big-endian length followed by that many bytes. The first of them is a request's kind, or
+// answered or failed. An installSnapshot frame is followed by the snapshot.
 const (
 	lengthSize = 4
 	answered   = 0
 	failed     = 1
-	// mostFrame is the largest frame: raft sends 64 entries at most at a time, each a command, which nobody sends here
-	// of more than 10 MiB.
-	mostFrame = 1 << 30
-	// readAtOnce is how much of a frame has its memory before it is there.
+	// maxFrame is the largest frame. Raft sends at most 64 entries at a time, and no command exceeds 10 MiB.
+	maxFrame = 1 << 30
+	// readAtOnce is the most memory allocated for a frame before its bytes arrive.
 	readAtOnce = 64 << 10
 )
 
 // Errors of connections.
 var (
-	// errOtherVersion is for an other end that speaks otherwise.
 	errOtherVersion = errors.New("want members that speak the same version of it")
-	// errForm is for what is no message.
-	errForm = errors.New("a malformed message")
+	errMalformed    = errors.New("a malformed message")
 )
 
-// connection is one end of one. It is used by one goroutine at a time.
+// connection reads and writes frames. It is used by one goroutine at a time.
 type connection struct {
 	net.Conn
 	reader *bufio.Reader
-	// to is the address that was called.
+	// to is the dialed address.
 	to string
-	// out is what the last frame was sent from, unless it was large.
+	// out is the reused write buffer. A large one is not kept.
 	out []byte
-	// greeted: this end has sent its greeting; met: the other's was read.
+	// greeted is true once this end's greeting is sent, met once the other end's is read.
 	greeted, met bool
 }
 
@@ -52,7 +47,7 @@ func newConnection(over net.Conn, to string) *connection {
 	return &connection{Conn: over, reader: bufio.NewReader(over), to: to}
 }
 
-// write sends a frame: a message of raft's, or an error's text.
+// write sends a frame. The message is a Raft message, or a string for an error.
 func (c *connection) write(what byte, message any) error {
 	out := c.out[:0]
 	if !c.greeted {
@@ -69,8 +64,8 @@ func (c *connection) write(what byte, message any) error {
 		}
 	}
 	size := len(out) - start - lengthSize
-	if size > mostFrame {
-		return fmt.Errorf("a message of %d bytes; want %d at most", size, mostFrame)
+	if size > maxFrame {
+		return fmt.Errorf("a message of %d bytes; want %d at most", size, maxFrame)
 	}
 	binary.BigEndian.PutUint32(out[start:], uint32(size))
 	if c.out = out; cap(out) > readAtOnce {
@@ -81,7 +76,7 @@ func (c *connection) write(what byte, message any) error {
 	return err
 }
 
-// read waits for a frame. io.EOF: the other end has said all, and nothing else is missing.
+// read returns the next frame, or io.EOF if the connection ended between frames.
 func (c *connection) read() (what byte, text []byte, err error) {
 	if !c.met {
 		if err := c.meet(); err != nil {
@@ -91,19 +86,19 @@ func (c *connection) read() (what byte, text []byte, err error) {
 	head, err := c.reader.Peek(lengthSize)
 	if err != nil {
 		if len(head) > 0 {
-			err = partly(err)
+			err = unexpectedEOF(err)
 		}
 		return 0, nil, err
 	}
 	size := binary.BigEndian.Uint32(head)
-	if size == 0 || size > mostFrame {
-		return 0, nil, fmt.Errorf("%w of %d bytes; want 1 to %d", errForm, size, mostFrame)
+	if size == 0 || size > maxFrame {
+		return 0, nil, fmt.Errorf("%w of %d bytes; want 1 to %d", errMalformed, size, maxFrame)
 	}
 	if _, err := c.reader.Discard(lengthSize); err != nil {
 		return 0, nil, err
 	}
 	if text, err = readAll(c.reader, int(size)); err != nil {
-		return 0, nil, partly(err)
+		return 0, nil, unexpectedEOF(err)
 	}
 	return text[0], text[1:], nil
 }
@@ -112,7 +107,8 @@ func (c *connection) read() (what byte, text []byte, err error) {
 func (c *connection) meet() error {
 	said, err := c.reader.Peek(len(greeting))
 	if string(said) != greeting[:len(said)] {
-		return fmt.Errorf("the other end begins with %q where members of this version say %q: %w", said, greeting, errOtherVersion)
+		return fmt.Errorf("the other end begins with %q where members of this version say %q: %w",
+			said, greeting, errOtherVersion)
 	}
 	if err == nil {
 		c.met = true
@@ -121,15 +117,15 @@ func (c *connection) meet() error {
 	return err
 }
 
-// partly says that the other end left within a message.
-func partly(err error) error {
+// unexpectedEOF converts io.EOF to io.ErrUnexpectedEOF.
+func unexpectedEOF(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
 	}
 	return err
 }
 
-// readAll reads so many bytes. It takes no more memory than about twice of what arrives.
+// readAll reads size bytes. It allocates at most about twice as much as has arrived.
 func readAll(from io.Reader, size int) ([]byte, error) {
 	if size <= readAtOnce {
 		text := make([]byte, size)

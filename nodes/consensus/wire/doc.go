@@ -1,16 +1,14 @@
-// Package wire carries Raft's messages between members over TCP: a raft.Transport.
+// Package wire implements raft.Transport over TCP.
 //
-// It does what hashicorp/raft's own NetworkTransport does, one request at a time on a connection, with an encoding made
-// for these few messages (see message.go) in the place of MessagePack by reflection, which cost loaded nodes a tenth of
-// their processor time and half a megabyte of buffers a connection. Both ends begin a connection by saying which
-// version of it they speak, and part with a clear error where they differ.
+// Like hashicorp/raft's NetworkTransport, it sends one request at a time per connection. It has its own encoding
+// (message.go): MessagePack by reflection cost loaded nodes a tenth of their CPU time and half a megabyte of buffers
+// per connection. Both ends first send their protocol version and disconnect with a clear error if the versions differ.
 //
-// Members also ask each other questions over such connections (Ask). What followers forward to the leader goes this
-// way: by calls of gRPC it took a tenth more of the processor time of three loaded nodes.
+// [Transport.Ask] carries other requests, such as commands forwarded to the leader. Over gRPC those cost three loaded
+// nodes a tenth more CPU time.
 //
-// It believes nothing of what comes in but its form: what a message takes in memory grows with what has arrived of it,
-// and Config.Admit decides about each before raft hears of it.
+// Input is untrusted. A message takes memory only as its bytes arrive, and Config.Admit sees it before Raft does.
 //
-// Its place in the house: package consensus alone uses it, gives it connections, and decides whom to believe. It must
-// not know what members, commands or leaders are.
+// Package consensus supplies the connections and decides whom to trust. This package must not know about members,
+// commands or leaders.
 package wire

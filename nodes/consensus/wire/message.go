@@ -9,10 +9,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// kind says what a request is.
+// kind is the type of a request.
 type kind byte
 
-// Zero is none, so that a zeroed message is refused.
+// Zero is invalid, so that a zeroed message is refused.
 const (
 	appendEntries kind = iota + 1
 	requestVote
@@ -22,17 +22,15 @@ const (
 	ask
 )
 
-// fields goes over the fields of a message in their order, which is the format, either to write or to read them.
-// Numbers are varints, bytes have their length before them. A message that is written is only looked at: raft sends one
-// to several peers at once.
+// fields encodes or decodes a message by visiting its fields in wire order. Numbers are varints, and byte strings are
+// length-prefixed. Encoding must not modify the message, because Raft sends it to several peers at once.
 type fields struct {
 	reading bool
-	// text is what has been written, or what is left to read. What is read aliases it.
+	// text is the output so far, or the remaining input. Decoded values alias it.
 	text []byte
 	err  error
 }
 
-// errShort says that a message ends within a field.
 var errShort = errors.New("the message ends too early")
 
 func (f *fields) number(n *uint64) {
@@ -48,7 +46,7 @@ func (f *fields) number(n *uint64) {
 	*n, f.text = value, f.text[size:]
 }
 
-// bytes reads no bytes as nil.
+// bytes visits a byte string. An empty one decodes as nil.
 func (f *fields) bytes(b *[]byte) {
 	size := uint64(len(*b))
 	f.number(&size)
@@ -76,7 +74,7 @@ func (f *fields) flag(b *bool) {
 	}
 }
 
-// fail keeps the first error; nothing is read any more.
+// fail records the first error and discards the remaining input.
 func (f *fields) fail(err error) {
 	if f.err == nil {
 		f.err = err
@@ -94,14 +92,14 @@ func (f *fields) header(h *raft.RPCHeader) {
 	f.bytes(&h.Addr)
 }
 
-// leastEntry is how many bytes an entry takes at least: one for each field.
-const leastEntry = 6
+// minEntry is the smallest size of an entry: one byte per field.
+const minEntry = 6
 
 func (f *fields) entries(entries *[]*raft.Log) {
 	count := uint64(len(*entries))
 	f.number(&count)
 	if f.reading {
-		if count > uint64(len(f.text)/leastEntry) {
+		if count > uint64(len(f.text)/minEntry) {
 			f.fail(fmt.Errorf("%d bytes cannot hold %d entries", len(f.text), count))
 		}
 		if f.err != nil || count == 0 {
@@ -140,8 +138,8 @@ func (f *fields) entry(entry *raft.Log) {
 	}
 }
 
-// message goes over one of raft's, or a question, given by a pointer. What raft itself calls deprecated is left out:
-// where it asks for it, it takes the header's address in its place.
+// message visits a pointer to a Raft message, Question or reply. It omits deprecated fields; Raft uses the header's
+// address instead.
 func (f *fields) message(message any) {
 	switch m := message.(type) {
 	case *raft.AppendEntriesRequest:
@@ -219,7 +217,7 @@ func encode(to []byte, message any) ([]byte, error) {
 	return f.text, f.err
 }
 
-// decode reads a message that takes all of the text, and aliases it.
+// decode decodes text, which must be exactly one message. The result aliases text.
 func decode(text []byte, into any) error {
 	f := fields{reading: true, text: text}
 	f.message(into)
@@ -232,7 +230,7 @@ func decode(text []byte, into any) error {
 	return nil
 }
 
-// newRequest makes the request of a kind; nil if there is none of it.
+// newRequest returns an empty request of kind k, or nil for an unknown kind.
 func newRequest(k kind) any {
 	switch k {
 	case appendEntries:

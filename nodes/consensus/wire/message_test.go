@@ -13,8 +13,10 @@ import (
 
 // messages are one of each type.
 var messages = []any{
-	&raft.AppendEntriesRequest{}, &raft.AppendEntriesResponse{}, &raft.RequestVoteRequest{}, &raft.RequestVoteResponse{},
-	&raft.RequestPreVoteRequest{}, &raft.RequestPreVoteResponse{}, &raft.InstallSnapshotRequest{}, &raft.InstallSnapshotResponse{},
+	&raft.AppendEntriesRequest{}, &raft.AppendEntriesResponse{},
+	&raft.RequestVoteRequest{}, &raft.RequestVoteResponse{},
+	&raft.RequestPreVoteRequest{}, &raft.RequestPreVoteResponse{},
+	&raft.InstallSnapshotRequest{}, &raft.InstallSnapshotResponse{},
 	&raft.TimeoutNowRequest{}, &raft.TimeoutNowResponse{}, &Question{},
 }
 
@@ -29,7 +31,8 @@ func random(t *testing.T, like any, with *rand.Rand) any {
 			entries := make([]*raft.Log, 1+with.Intn(3))
 			for i := range entries {
 				entries[i] = &raft.Log{
-					Index: with.Uint64(), Term: with.Uint64(), Type: raft.LogType(with.Intn(256)), Data: []byte{byte(with.Int())}, Extensions: []byte("extension"),
+					Index: with.Uint64(), Term: with.Uint64(), Type: raft.LogType(with.Intn(256)),
+					Data: []byte{byte(with.Int())}, Extensions: []byte("extension"),
 					AppendedAt: time.Unix(0, with.Int63()),
 				}
 			}
@@ -66,7 +69,8 @@ func TestMessagesAreReadAsTheyWereWritten(t *testing.T) {
 
 				require.ErrorContains(t, decode(append(text, 0), got), "1 bytes are left behind the message")
 				for size := range text {
-					require.Error(t, decode(text[:size:size], reflect.New(reflect.TypeOf(like).Elem()).Interface()), "of %d bytes %d", len(text), size)
+					require.Error(t, decode(text[:size:size], reflect.New(reflect.TypeOf(like).Elem()).Interface()),
+						"of %d bytes %d", len(text), size)
 				}
 			}
 		})
@@ -82,11 +86,15 @@ func TestMessagesThatCannotBe(t *testing.T) {
 		into       any
 		text       []byte
 	}{
-		{"more entries than bytes", "4 bytes cannot hold 200 entries", new(raft.AppendEntriesRequest), []byte{1, 0, 0, 0, 200, 1, 0, 0, 0, 0}},
-		{"an entry of a type beyond all", "an entry of type 256", new(raft.AppendEntriesRequest), []byte{1, 0, 0, 0, 1, 1, 1, 128, 2, 0, 0, 0}},
+		{"more entries than bytes", "4 bytes cannot hold 200 entries",
+			new(raft.AppendEntriesRequest), []byte{1, 0, 0, 0, 200, 1, 0, 0, 0, 0}},
+		{"an entry of a type beyond all", "an entry of type 256", new(raft.AppendEntriesRequest),
+			[]byte{1, 0, 0, 0, 1, 1, 1, 128, 2, 0, 0, 0}},
 		{"neither true nor false", "a boolean of 2", new(raft.RequestVoteResponse), []byte{1, 2}},
-		{"less than no snapshot", "a snapshot of -1 bytes", new(raft.InstallSnapshotRequest), []byte{1, 1, 1, 1, 0, 1, 255, 255, 255, 255, 255, 255, 255, 255, 255, 1}},
-		{"a number beyond 64 bits", "too early", new(raft.InstallSnapshotResponse), []byte{255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 1, 1}},
+		{"less than no snapshot", "a snapshot of -1 bytes", new(raft.InstallSnapshotRequest),
+			[]byte{1, 1, 1, 1, 0, 1, 255, 255, 255, 255, 255, 255, 255, 255, 255, 1}},
+		{"a number beyond 64 bits", "too early", new(raft.InstallSnapshotResponse),
+			[]byte{255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 1, 1}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			require.ErrorContains(t, decode(append(head[:3:3], test.text...), test.into), test.want)

@@ -10,31 +10,31 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// ErrNotTaken says that a question certainly was not answered: it did not arrive, or was not admitted. Without it, what
-// was asked for may have been done.
+// ErrNotTaken means that a question had no effect: it was not sent or not admitted. After any other error the outcome
+// is unknown.
 var ErrNotTaken = errors.New("the question was not taken")
 
-// Question is what members ask each other beside raft. What it means is the caller's business.
+// Question is a request outside the Raft protocol. Its text is opaque to this package.
 type Question struct {
 	raft.RPCHeader
 	Text []byte
 }
 
-// GetRPCHeader says who asks.
+// GetRPCHeader implements raft.WithRPCHeader.
 func (q *Question) GetRPCHeader() raft.RPCHeader { return q.RPCHeader }
 
 // reply is the answer to a Question.
 type reply struct{ text []byte }
 
-// line is a connection for questions. A goroutine reads it all the time, so that its end is noticed while nobody uses
-// it: what is sent to a member that is gone may or may not have been done.
+// line is a connection for questions. A goroutine always reads it, to notice if it closes while idle. A question sent
+// on a dead connection would have an unknown outcome.
 type line struct {
 	*connection
-	// asked: a question is under way.
+	// asked is true while a question is in flight.
 	asked atomic.Bool
-	// ended: it is of no use any more. It is guarded by Transport.mu.
+	// ended is true once the line is closed. Transport.mu guards it.
 	ended bool
-	// answers is closed when the connection has ended, of which broken says why.
+	// answers is closed when the connection ends. broken then holds the reason.
 	answers chan answer
 	broken  error
 }
@@ -45,8 +45,8 @@ type answer struct {
 	text []byte
 }
 
-// Ask asks a member a question and waits for the answer, until the context ends. A question that was given up does not
-// arrive any more, where closing the connections of the Stream drops what they have not sent.
+// Ask sends a question to a member and waits for the answer until ctx ends. An abandoned question is not delivered
+// later, provided that the Stream's connections discard unsent data on Close.
 func (t *Transport) Ask(ctx context.Context, id raft.ServerID, question *Question) ([]byte, error) {
 	l, err := t.line(ctx, t.address(id, ""))
 	if err != nil {
@@ -76,9 +76,9 @@ func (t *Transport) Ask(ctx context.Context, id raft.ServerID, question *Questio
 	return told.text, nil
 }
 
-// line takes a line that nobody uses, or makes one, when few others are being made.
+// line returns an idle line or dials a new one, with at most maxDials dials at a time.
 func (t *Transport) line(ctx context.Context, to string) (*line, error) {
-	kept, dials := t.keptLine(to)
+	kept, dials := t.idleLine(to)
 	if kept != nil {
 		return kept, nil
 	}
@@ -90,7 +90,7 @@ func (t *Transport) line(ctx context.Context, to string) (*line, error) {
 	case <-t.closed:
 		return nil, raft.ErrTransportShutdown
 	}
-	if kept, _ := t.keptLine(to); kept != nil { // meanwhile
+	if kept, _ := t.idleLine(to); kept != nil { // one became idle meanwhile
 		return kept, nil
 	}
 	timeout := t.config.Timeout
@@ -102,31 +102,31 @@ func (t *Transport) line(ctx context.Context, to string) (*line, error) {
 		return nil, err
 	}
 	l := &line{connection: newConnection(made, to), answers: make(chan answer, 1)}
-	go t.hear(l)
+	go t.readLoop(l)
 	return l, nil
 }
 
-// keptLine takes a line that nobody uses, nil if there is none, and says who may make one: whoever finds room in dials.
-func (t *Transport) keptLine(to string) (kept *line, dials chan struct{}) {
+// idleLine takes an idle line, if there is one. It also returns the semaphore that limits dials to the address.
+func (t *Transport) idleLine(to string) (kept *line, dials chan struct{}) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.dials[to] == nil {
-		t.dials[to] = make(chan struct{}, mostDials)
+		t.dials[to] = make(chan struct{}, maxDials)
 	}
 	kept, _ = takeLast(t.lines, to)
 	return kept, t.dials[to]
 }
 
-// hear reads a line until it ends.
-func (t *Transport) hear(l *line) {
+// readLoop reads a line until it ends.
+func (t *Transport) readLoop(l *line) {
 	for {
 		what, text, err := l.read()
 		switch {
 		case err != nil:
 		case what != answered && what != failed:
-			err = fmt.Errorf("%w: an answer of kind %d; want %d or %d", errForm, what, answered, failed)
+			err = fmt.Errorf("%w: an answer of kind %d; want %d or %d", errMalformed, what, answered, failed)
 		case !l.asked.CompareAndSwap(true, false):
-			err = fmt.Errorf("%w: an answer to no question", errForm)
+			err = fmt.Errorf("%w: an answer to no question", errMalformed)
 		}
 		if err != nil {
 			l.broken = err
@@ -138,10 +138,10 @@ func (t *Transport) hear(l *line) {
 	}
 }
 
-// keepLine keeps a line for the next question, if there are not enough, and it has not ended behind its last answer.
+// keepLine returns a line to the pool. It closes the line if the pool is full or the line has ended.
 func (t *Transport) keepLine(l *line) {
 	t.mu.Lock()
-	kept := t.idle != nil && !l.ended && len(t.lines[l.to]) < mostLines
+	kept := t.idle != nil && !l.ended && len(t.lines[l.to]) < maxLines
 	if kept {
 		t.lines[l.to] = append(t.lines[l.to], l)
 	}
@@ -151,7 +151,7 @@ func (t *Transport) keepLine(l *line) {
 	}
 }
 
-// hangUp ends a line, and all that nobody uses to the same address: they have probably ended with it.
+// hangUp closes a line and the idle lines to the same address, which are probably dead too.
 func (t *Transport) hangUp(l *line) {
 	t.mu.Lock()
 	l.ended = true

@@ -79,7 +79,8 @@ func TestQuestionsEndWithTheirContext(t *testing.T) {
 	close(goOn)
 	_, err = asking.Ask(t.Context(), "b", &Question{RPCHeader: header})
 	require.NoError(t, err)
-	require.Equal(t, before+1, over.dialled.Load(), "a line of its own: the answer to another question may yet come over the old one")
+	require.Equal(t, before+1, over.dialled.Load(),
+		"a line of its own: the answer to another question may yet come over the old one")
 }
 
 func TestAnswersToNoQuestionEndTheLine(t *testing.T) {
@@ -103,7 +104,7 @@ func TestAnswersToNoQuestionEndTheLine(t *testing.T) {
 	near, far := net.Pipe()
 	l := &line{connection: newConnection(near, "b"), answers: make(chan answer, 1)}
 	go func() { _, _ = io.WriteString(far, once) }()
-	told(t, "").hear(l)
+	told(t, "").readLoop(l)
 	require.ErrorContains(t, l.broken, "an answer to no question")
 }
 
@@ -160,7 +161,7 @@ type crowded struct {
 }
 
 func (c *crowded) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	if c.inside.Add(1) > mostDials {
+	if c.inside.Add(1) > maxDials {
 		c.tooMany.Store(true)
 	}
 	defer c.inside.Add(-1)
@@ -176,13 +177,13 @@ func TestFewLinesAreMadeAtOnce(t *testing.T) {
 		config.Stream, config.Addresses = over, at(asked.LocalAddr())
 	})
 	var wait sync.WaitGroup
-	for range 5 * mostDials {
+	for range 5 * maxDials {
 		wait.Go(func() {
 			_, err := asking.Ask(t.Context(), "b", &Question{RPCHeader: header})
 			assert.NoError(t, err)
 		})
 	}
-	require.Eventually(t, func() bool { return over.inside.Load() == mostDials }, patience, time.Millisecond)
+	require.Eventually(t, func() bool { return over.inside.Load() == maxDials }, patience, time.Millisecond)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	_, err := asking.Ask(ctx, "b", &Question{RPCHeader: header})

@@ -12,16 +12,15 @@ import (
 type Frame struct {
 	// End is the offset after its last byte.
 	End int
-	// Message is a pointer to one of raft's or to a Question, the []byte that answer a Question, or an error that was
-	// answered.
+	// Message is a pointer to a Raft message or a Question, the []byte answer to a Question, or an error response.
 	Message any
 }
 
-// mostPreamble is how many bytes may precede the greeting. Members with a secret prove it first.
-const mostPreamble = 64
+// maxPreamble is how many bytes of handshake may precede the greeting.
+const maxPreamble = 64
 
-// ReadRecorded decodes what the caller of a connection sent, and what it was sent back, as far as the frames are whole.
-// The i-th answer is that of the i-th request. A connection of another protocol has neither.
+// ReadRecorded decodes the complete frames in both directions of a connection. answers[i] belongs to requests[i]. Both
+// are empty for another protocol.
 func ReadRecorded(out, back []byte) (requests, answers []Frame) {
 	requests = recordedFrames(out, func(_ int, what byte) any { return newRequest(kind(what)) })
 	answers = recordedFrames(back, func(i int, what byte) any {
@@ -36,9 +35,9 @@ func ReadRecorded(out, back []byte) (requests, answers []Frame) {
 	return requests, answers
 }
 
-// recordedFrames decodes each frame into what empty returns for it, up to the first that does not fit.
+// recordedFrames decodes each frame into the value that empty returns. It stops at the first bad frame.
 func recordedFrames(stream []byte, empty func(i int, what byte) any) (frames []Frame) {
-	at := bytes.Index(stream[:min(len(stream), mostPreamble+len(greeting))], []byte(greeting))
+	at := bytes.Index(stream[:min(len(stream), maxPreamble+len(greeting))], []byte(greeting))
 	if at < 0 {
 		return nil
 	}
@@ -62,7 +61,7 @@ func recordedFrames(stream []byte, empty func(i int, what byte) any) (frames []F
 	return frames
 }
 
-// newAnswer makes the answer to a request.
+// newAnswer returns an empty response for a request.
 func newAnswer(request any) any {
 	switch request.(type) {
 	case *raft.AppendEntriesRequest:

@@ -14,36 +14,34 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Config of a Transport.
+// Config configures a Transport.
 type Config struct {
-	// Stream makes connections, and takes them in.
+	// Stream dials and accepts connections.
 	Stream raft.StreamLayer
-	// Addresses says where a member's messages go.
+	// Addresses maps members to addresses.
 	Addresses raft.ServerAddressProvider
-	// Idle is how many connections to an address are kept while nobody uses them.
+	// Idle is the number of idle connections kept per address.
 	Idle int
-	// Timeout is how long a request may take, and each snapshotUnit of a snapshot.
+	// Timeout limits a request, and each snapshotUnit of a snapshot.
 	Timeout time.Duration
-	// Admit says why raft must not see a request; nil if it may. Whoever sent it is answered with the error. Nil admits
-	// all.
+	// Admit, if not nil, filters requests. Its error is returned to the sender, and Raft does not see the request.
 	Admit func(request any) error
-	// Answer answers questions that are admitted (see Ask). It is called by several goroutines at once.
+	// Answer handles admitted questions (see Ask). It is called concurrently.
 	Answer func(question []byte) []byte
-	// Refused is told of connections that are given up for what came in. Nil: nobody is.
+	// Refused, if not nil, is called when a connection is dropped for malformed input or a wrong version.
 	Refused func(from net.Addr, err error)
 	Logger  hclog.Logger
 }
 
 const (
-	// snapshotUnit: a snapshot may take a Timeout for each of these, as with raft's own transport.
+	// snapshotUnit is the number of snapshot bytes per Timeout, as in Raft's own transport.
 	snapshotUnit = 256 << 10
-	// mostLines is how many lines for questions to an address are kept while nobody uses them. Each carries one
-	// question at a time.
-	mostLines = 8
-	// mostDials is how many lines to an address are made at once. The other end may let in only so many of whom it does
-	// not know yet who they are, and drop the others; and when one is made, another is often free.
-	mostDials = 8
-	// acceptPause is waited after a connection could not be accepted: 5 ms, and longer and longer while that goes on.
+	// maxLines is the number of idle lines kept per address. Each carries one question at a time.
+	maxLines = 8
+	// maxDials limits concurrent dials of lines per address. The peer limits concurrent handshakes, and a line often
+	// becomes idle during the wait.
+	maxDials = 8
+	// The backoff after a failed Accept.
 	acceptPause, longestAcceptPause = 5 * time.Millisecond, time.Second
 )
 
@@ -55,32 +53,33 @@ type Transport struct {
 	closed    chan struct{}
 
 	mu sync.Mutex
-	// idle are the connections to each address that nobody uses. Nil once the transport is closed.
+	// idle holds the idle Raft connections by address. It is nil after Close.
 	idle map[string][]*connection
-	// lines are the lines for questions to each address that nobody uses.
+	// lines holds the idle lines by address.
 	lines map[string][]*line
-	// dials has a token for each line to an address that is being made.
+	// dials holds a semaphore for each address; see maxDials.
 	dials map[string]chan struct{}
-	// taken are the connections that came in.
-	taken map[net.Conn]bool
+	// incoming holds the accepted connections.
+	incoming map[net.Conn]bool
 }
 
-// New makes a transport, which takes in connections from then on.
+// New returns a transport and starts accepting connections.
 func New(config Config) *Transport {
 	t := &Transport{
 		config: config, consumer: make(chan raft.RPC), closed: make(chan struct{}),
-		idle: map[string][]*connection{}, lines: map[string][]*line{}, dials: map[string]chan struct{}{}, taken: map[net.Conn]bool{},
+		idle: map[string][]*connection{}, lines: map[string][]*line{},
+		dials: map[string]chan struct{}{}, incoming: map[net.Conn]bool{},
 	}
 	go t.listen()
 	return t
 }
 
-// Close closes the stream and all connections but those that a request is under way on: whoever made them ends those.
-// It may be called again.
+// Close closes the stream and all idle and incoming connections. Outgoing connections in use are left to the dialer.
+// Close may be called more than once.
 func (t *Transport) Close() error {
 	t.mu.Lock()
-	idle, lines, taken := t.idle, t.lines, t.taken
-	t.idle, t.lines, t.taken = nil, nil, nil
+	idle, lines, incoming := t.idle, t.lines, t.incoming
+	t.idle, t.lines, t.incoming = nil, nil, nil
 	t.mu.Unlock()
 	if idle == nil {
 		return nil
@@ -97,16 +96,16 @@ func (t *Transport) Close() error {
 			l.Close()
 		}
 	}
-	for c := range taken {
+	for c := range incoming {
 		c.Close()
 	}
 	return err
 }
 
-// Consumer is where raft takes requests from.
+// Consumer returns the channel of incoming requests.
 func (t *Transport) Consumer() <-chan raft.RPC { return t.consumer }
 
-// SetHeartbeatHandler has raft take heartbeats past the Consumer, where it is busy with its disk at times.
+// SetHeartbeatHandler lets heartbeats bypass Consumer, whose reader may be blocked on the disk.
 func (t *Transport) SetHeartbeatHandler(handle func(raft.RPC)) {
 	if handle == nil {
 		t.heartbeat.Store(nil)
@@ -115,54 +114,64 @@ func (t *Transport) SetHeartbeatHandler(handle func(raft.RPC)) {
 	t.heartbeat.Store(&handle)
 }
 
-// LocalAddr is the address that other members are told.
+// LocalAddr returns the advertised address.
 func (t *Transport) LocalAddr() raft.ServerAddress {
 	return raft.ServerAddress(t.config.Stream.Addr().String())
 }
 
-// EncodePeer writes where a member is for the header of a message.
+// EncodePeer encodes a member's address for a message header.
 func (t *Transport) EncodePeer(id raft.ServerID, address raft.ServerAddress) []byte {
 	return []byte(t.address(id, address))
 }
 
-// DecodePeer reads it.
+// DecodePeer is the inverse of EncodePeer.
 func (t *Transport) DecodePeer(text []byte) raft.ServerAddress { return raft.ServerAddress(text) }
 
-// AppendEntriesPipeline is refused: raft's pipeline can lock itself up when a follower refuses entries. From then on
-// that follower gets heartbeats and no entries, until another leads (github.com/hashicorp/raft/issues/612), and raft
-// does not end.
+// AppendEntriesPipeline always fails. Raft's pipeline can deadlock when a follower refuses entries
+// (github.com/hashicorp/raft/issues/612). That follower then gets only heartbeats until the leader changes, and Raft
+// cannot shut down.
 func (t *Transport) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raft.AppendPipeline, error) {
 	return nil, raft.ErrPipelineReplicationNotSupported
 }
 
 // AppendEntries sends entries, or none as a heartbeat.
-func (t *Transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) error {
+func (t *Transport) AppendEntries(
+	id raft.ServerID, to raft.ServerAddress, request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse,
+) error {
 	return t.call(id, to, appendEntries, request, response)
 }
 
 // RequestVote asks a peer for its vote.
-func (t *Transport) RequestVote(id raft.ServerID, to raft.ServerAddress, request *raft.RequestVoteRequest, response *raft.RequestVoteResponse) error {
+func (t *Transport) RequestVote(
+	id raft.ServerID, to raft.ServerAddress, request *raft.RequestVoteRequest, response *raft.RequestVoteResponse,
+) error {
 	return t.call(id, to, requestVote, request, response)
 }
 
-// RequestPreVote asks a peer whether it would give it.
-func (t *Transport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, request *raft.RequestPreVoteRequest, response *raft.RequestPreVoteResponse) error {
+// RequestPreVote asks a peer whether it would grant its vote.
+func (t *Transport) RequestPreVote(
+	id raft.ServerID, to raft.ServerAddress, request *raft.RequestPreVoteRequest, response *raft.RequestPreVoteResponse,
+) error {
 	return t.call(id, to, requestPreVote, request, response)
 }
 
 // TimeoutNow hands leadership over.
-func (t *Transport) TimeoutNow(id raft.ServerID, to raft.ServerAddress, request *raft.TimeoutNowRequest, response *raft.TimeoutNowResponse) error {
+func (t *Transport) TimeoutNow(
+	id raft.ServerID, to raft.ServerAddress, request *raft.TimeoutNowRequest, response *raft.TimeoutNowResponse,
+) error {
 	return t.call(id, to, timeoutNow, request, response)
 }
 
 // InstallSnapshot sends a snapshot.
-func (t *Transport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, request *raft.InstallSnapshotRequest, response *raft.InstallSnapshotResponse,
-	snapshot io.Reader) error {
+func (t *Transport) InstallSnapshot(
+	id raft.ServerID, to raft.ServerAddress,
+	request *raft.InstallSnapshotRequest, response *raft.InstallSnapshotResponse, snapshot io.Reader,
+) error {
 	c, err := t.connect(t.address(id, to))
 	if err != nil {
 		return err
 	}
-	defer c.Close() // nobody knows what is under way on it if this fails
+	defer c.Close() // after a failure, part of the snapshot may still be in flight
 	timeout := max(t.config.Timeout, t.config.Timeout*time.Duration(request.Size/snapshotUnit))
 	if err := c.SetDeadline(time.Now().Add(timeout)); err != nil {
 		return err
@@ -196,7 +205,7 @@ func (t *Transport) call(id raft.ServerID, to raft.ServerAddress, what kind, req
 	return err
 }
 
-// receive reads the answer to a request, and tells whether the next one can go over the same connection.
+// receive reads a response and reports whether the connection can be reused.
 func receive(c *connection, response any) (usable bool, err error) {
 	what, text, err := c.read()
 	switch {
@@ -207,7 +216,7 @@ func receive(c *connection, response any) (usable bool, err error) {
 	case what == failed:
 		return true, errors.New(string(text))
 	case what != answered:
-		return false, fmt.Errorf("%w: an answer of kind %d; want %d or %d", errForm, what, answered, failed)
+		return false, fmt.Errorf("%w: an answer of kind %d; want %d or %d", errMalformed, what, answered, failed)
 	}
 	err = decode(text, response)
 	return err == nil, err
@@ -219,13 +228,14 @@ func (t *Transport) address(id raft.ServerID, otherwise raft.ServerAddress) stri
 	}
 	at, err := t.config.Addresses.ServerAddr(id)
 	if err != nil {
-		t.config.Logger.Warn("a member's address is not known; the configuration's is taken", "id", id, "address", otherwise, "error", err)
+		t.config.Logger.Warn("a member's address is not known; the configuration's is taken",
+			"id", id, "address", otherwise, "error", err)
 		return string(otherwise)
 	}
 	return string(at)
 }
 
-// connect takes a connection that nobody uses, the one used last, or makes one.
+// connect returns the most recently used idle connection, or dials a new one.
 func (t *Transport) connect(to string) (*connection, error) {
 	t.mu.Lock()
 	kept, found := takeLast(t.idle, to)
@@ -240,8 +250,7 @@ func (t *Transport) connect(to string) (*connection, error) {
 	return newConnection(made, to), nil
 }
 
-// takeLast takes what was kept last for an address, if there is anything. It must be called, and not just begun, under
-// the lock: what is kept next is written to the same place.
+// takeLast pops the last element of kept[to]. The caller must hold the lock, because the next append reuses the slot.
 func takeLast[T any](kept map[string][]T, to string) (last T, found bool) {
 	all := kept[to]
 	if len(all) == 0 {
@@ -251,7 +260,7 @@ func takeLast[T any](kept map[string][]T, to string) (last T, found bool) {
 	return last, true
 }
 
-// keep keeps a connection for others; false if there are enough.
+// keep returns a connection to the pool. It returns false if the pool is full or closed.
 func (t *Transport) keep(c *connection) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -262,7 +271,7 @@ func (t *Transport) keep(c *connection) bool {
 	return true
 }
 
-// listen takes in connections.
+// listen accepts connections until Close.
 func (t *Transport) listen() {
 	pause := acceptPause
 	for {
@@ -278,29 +287,29 @@ func (t *Transport) listen() {
 			continue
 		}
 		pause = acceptPause
-		if t.take(accepted) {
+		if t.track(accepted) {
 			go t.serve(accepted)
 		}
 	}
 }
 
-// take notes a connection that came in, for Close; false if it came too late.
-func (t *Transport) take(accepted net.Conn) bool {
+// track records an incoming connection for Close. After Close it closes the connection and returns false.
+func (t *Transport) track(accepted net.Conn) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.taken == nil {
+	if t.incoming == nil {
 		accepted.Close()
 		return false
 	}
-	t.taken[accepted] = true
+	t.incoming[accepted] = true
 	return true
 }
 
-// serve answers what comes in on a connection until it ends.
+// serve handles the requests of a connection until it ends.
 func (t *Transport) serve(accepted net.Conn) {
 	defer func() {
 		t.mu.Lock()
-		delete(t.taken, accepted)
+		delete(t.incoming, accepted)
 		t.mu.Unlock()
 		accepted.Close()
 	}()
@@ -308,7 +317,7 @@ func (t *Transport) serve(accepted net.Conn) {
 	answers := make(chan raft.RPCResponse, 1)
 	for {
 		goesOn, err := t.answer(c, answers)
-		if errors.Is(err, errOtherVersion) || errors.Is(err, errForm) {
+		if errors.Is(err, errOtherVersion) || errors.Is(err, errMalformed) {
 			if t.config.Refused != nil {
 				t.config.Refused(accepted.RemoteAddr(), err)
 			}
@@ -319,27 +328,27 @@ func (t *Transport) serve(accepted net.Conn) {
 	}
 }
 
-// answer waits for a request, has raft answer it, and tells whether another may follow.
+// answer handles one request and reports whether another may follow.
 func (t *Transport) answer(c *connection, answers chan raft.RPCResponse) (goesOn bool, err error) {
 	what, text, err := c.read()
 	if errors.Is(err, errOtherVersion) {
-		_, _ = io.WriteString(c, greeting) // for the other end to say what it wants
+		_, _ = io.WriteString(c, greeting) // lets the other end report the mismatch
 	}
 	if err != nil {
 		return false, err
 	}
 	request := newRequest(kind(what))
 	if request == nil {
-		return false, fmt.Errorf("%w of kind %d; want %d to %d", errForm, what, appendEntries, ask)
+		return false, fmt.Errorf("%w of kind %d; want %d to %d", errMalformed, what, appendEntries, ask)
 	}
 	if err := decode(text, request); err != nil {
-		return false, fmt.Errorf("%w: %w", errForm, err)
+		return false, fmt.Errorf("%w: %w", errMalformed, err)
 	}
 	rpc := raft.RPC{Command: request, RespChan: answers}
 	if snapshot, is := request.(*raft.InstallSnapshotRequest); is {
 		rpc.Reader = io.LimitReader(c.reader, snapshot.Size)
 	}
-	response, served := t.consult(rpc, answers)
+	response, served := t.dispatch(rpc, answers)
 	if !served {
 		return false, raft.ErrTransportShutdown
 	}
@@ -351,9 +360,9 @@ func (t *Transport) answer(c *connection, answers chan raft.RPCResponse) (goesOn
 	return err == nil && rpc.Reader == nil, err
 }
 
-// consult has raft answer a request, or Config.Answer a question, unless it is not admitted; false if the transport was
-// closed meanwhile.
-func (t *Transport) consult(rpc raft.RPC, answers <-chan raft.RPCResponse) (raft.RPCResponse, bool) {
+// dispatch passes an admitted request to Raft, or a question to Config.Answer. It returns false if the transport closes
+// first.
+func (t *Transport) dispatch(rpc raft.RPC, answers <-chan raft.RPCResponse) (raft.RPCResponse, bool) {
 	if t.config.Admit != nil {
 		if err := t.config.Admit(rpc.Command); err != nil {
 			return raft.RPCResponse{Error: err}, true
@@ -379,14 +388,14 @@ func (t *Transport) consult(rpc raft.RPC, answers <-chan raft.RPCResponse) (raft
 	}
 }
 
-// isHeartbeat tells a message without content, for which raft needs nothing but its term.
+// isHeartbeat reports whether the request is an AppendEntries with nothing but a term.
 func isHeartbeat(request any) bool {
 	append, is := request.(*raft.AppendEntriesRequest)
-	return is && append.Term != 0 && len(append.Entries) == 0 && append.PrevLogEntry == 0 && append.PrevLogTerm == 0 && append.LeaderCommitIndex == 0
+	return is && append.Term != 0 && len(append.Entries) == 0 &&
+		append.PrevLogEntry == 0 && append.PrevLogTerm == 0 && append.LeaderCommitIndex == 0
 }
 
-// Inject hands raft a message as if it had come in, without waiting for what it makes of it. Raft may be busy, say with
-// its disk, until the context ends.
+// Inject delivers a request to the local Raft and ignores the response. It blocks while Raft is busy, until ctx ends.
 func (t *Transport) Inject(ctx context.Context, request any) {
 	select {
 	case t.consumer <- raft.RPC{Command: request, RespChan: make(chan raft.RPCResponse, 1)}:

@@ -56,14 +56,20 @@ func TestRequestsAreAnswered(t *testing.T) {
 	}
 	failed := make(chan error, 1)
 
-	large := &raft.AppendEntriesRequest{RPCHeader: header, Term: 7, PrevLogEntry: 3, Entries: []*raft.Log{{Index: 4, Data: bytes.Repeat([]byte("x"), 1<<20)}}}
+	large := &raft.AppendEntriesRequest{
+		RPCHeader: header, Term: 7, PrevLogEntry: 3, Entries: []*raft.Log{
+			{Index: 4, Data: bytes.Repeat([]byte("x"), 1<<20)},
+		},
+	}
 	var followed raft.AppendEntriesResponse
 	go func() { failed <- caller.AppendEntries("b", to, large, &followed) }()
 	require.Equal(t, large, answer(&raft.AppendEntriesResponse{Term: 7, LastLog: 4, Success: true}, nil))
 	require.NoError(t, <-failed)
 	require.Equal(t, raft.AppendEntriesResponse{Term: 7, LastLog: 4, Success: true}, followed)
 
-	vote := &raft.RequestVoteRequest{RPCHeader: header, Term: 8, LastLogIndex: 4, LastLogTerm: 7, LeadershipTransfer: true}
+	vote := &raft.RequestVoteRequest{
+		RPCHeader: header, Term: 8, LastLogIndex: 4, LastLogTerm: 7, LeadershipTransfer: true,
+	}
 	go func() { failed <- caller.RequestVote("b", to, vote, new(raft.RequestVoteResponse)) }()
 	require.Equal(t, vote, answer(nil, errors.New("not today")))
 	require.EqualError(t, <-failed, "not today")
@@ -90,7 +96,8 @@ func TestSnapshotsFollowOnTheirRequest(t *testing.T) {
 	for i := range 2 {
 		go func() {
 			request := &raft.InstallSnapshotRequest{RPCHeader: header, SnapshotVersion: 1, Size: int64(len(content))}
-			failed <- caller.InstallSnapshot("b", called.LocalAddr(), request, new(raft.InstallSnapshotResponse), strings.NewReader(content))
+			failed <- caller.InstallSnapshot("b", called.LocalAddr(), request,
+				new(raft.InstallSnapshotResponse), strings.NewReader(content))
 		}()
 		request := <-called.Consumer()
 		got, err := io.ReadAll(request.Reader)
@@ -123,7 +130,8 @@ func TestWhatIsNotAdmittedIsAnswered(t *testing.T) {
 	caller, over := listen(t, nil)
 	called, _ := listen(t, func(config *Config) { config.Admit = func(any) error { return errors.New("a stranger") } })
 	for range 2 {
-		err := caller.RequestVote("b", called.LocalAddr(), &raft.RequestVoteRequest{RPCHeader: header}, new(raft.RequestVoteResponse))
+		err := caller.RequestVote("b", called.LocalAddr(),
+			&raft.RequestVoteRequest{RPCHeader: header}, new(raft.RequestVoteResponse))
 		require.EqualError(t, err, "a stranger")
 	}
 	require.EqualValues(t, 1, over.dialled.Load())
@@ -134,13 +142,16 @@ func TestMalformedMessagesEndTheConnection(t *testing.T) {
 	refusals := make(chan error, 1)
 	called, _ := listen(t, func(config *Config) { config.Refused = func(_ net.Addr, err error) { refusals <- err } })
 	for _, test := range []struct{ name, said, want string }{
-		{"another protocol", "GET / HTTP/1.1\r\n\r\n", `the other end begins with "GET / HTTP/1.1" where members of this version say "muster raft 2\n"`},
-		{"raft's own transport", "\x00\x8a\xa4Addr\xa6b:7848\xa7Entries", "want members that speak the same version of it"},
+		{"another protocol", "GET / HTTP/1.1\r\n\r\n",
+			`the other end begins with "GET / HTTP/1.1" where members of this version say "muster raft 2\n"`},
+		{"raft's own transport", "\x00\x8a\xa4Addr\xa6b:7848\xa7Entries",
+			"want members that speak the same version of it"},
 		{"an earlier version", "muster raft 1\n", "want members that speak the same version of it"},
 		{"nothing", greeting + "\x00\x00\x00\x00", "a malformed message of 0 bytes; want 1 to 1073741824"},
 		{"too much", greeting + "\x40\x00\x00\x01\x01", "a malformed message of 1073741825 bytes"},
 		{"no kind", greeting + "\x00\x00\x00\x01\x63", "a malformed message of kind 99; want 1 to 6"},
-		{"too short for its kind", greeting + "\x00\x00\x00\x02\x05\x03", "read a *raft.TimeoutNowRequest: the message ends too early"},
+		{"too short for its kind", greeting + "\x00\x00\x00\x02\x05\x03",
+			"read a *raft.TimeoutNowRequest: the message ends too early"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			connection, err := net.Dial("tcp", string(called.LocalAddr()))
@@ -183,7 +194,8 @@ func TestAnswersThatCannotBe(t *testing.T) {
 		{"junk", greeting + "\x00\x00\x00\x02\x00\xff", "read a *raft.RequestVoteResponse: the message ends too early"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			err := told(t, test.answer).RequestVote("b", "b:1", &raft.RequestVoteRequest{RPCHeader: header}, new(raft.RequestVoteResponse))
+			err := told(t, test.answer).RequestVote("b", "b:1",
+				&raft.RequestVoteRequest{RPCHeader: header}, new(raft.RequestVoteResponse))
 			require.ErrorContains(t, err, test.want)
 		})
 	}
@@ -192,7 +204,8 @@ func TestAnswersThatCannotBe(t *testing.T) {
 func TestRequestsEndInTime(t *testing.T) {
 	caller, _ := listen(t, func(config *Config) { config.Timeout = time.Millisecond })
 	called, _ := listen(t, nil)
-	err := caller.RequestVote("b", called.LocalAddr(), &raft.RequestVoteRequest{RPCHeader: header}, new(raft.RequestVoteResponse))
+	err := caller.RequestVote("b", called.LocalAddr(),
+		&raft.RequestVoteRequest{RPCHeader: header}, new(raft.RequestVoteResponse))
 	var timeout net.Error
 	require.ErrorAs(t, err, &timeout)
 	require.True(t, timeout.Timeout())
@@ -203,7 +216,8 @@ func TestCloseEndsConnectionsThatCameIn(t *testing.T) {
 	called, _ := listen(t, nil)
 	failed := make(chan error, 1)
 	go func() {
-		failed <- caller.RequestVote("b", called.LocalAddr(), &raft.RequestVoteRequest{RPCHeader: header}, new(raft.RequestVoteResponse))
+		failed <- caller.RequestVote("b", called.LocalAddr(),
+			&raft.RequestVoteRequest{RPCHeader: header}, new(raft.RequestVoteResponse))
 	}()
 	<-called.Consumer()
 	require.NoError(t, called.Close())

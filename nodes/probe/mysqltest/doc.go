@@ -1,4 +1,3 @@
-// Package mysqltest holds the MySQL health check against a MySQL server that runs in the test's own process
-// (dolthub/go-mysql-server), and against a real MariaDB or MySQL where one is installed. It is a module of its own, so
-// that nobody who wants a registry has to fetch a database.
+// Package mysqltest tests the MySQL health check against an in-process server (dolthub/go-mysql-server), and against
+// MariaDB or MySQL if one is installed. It is a separate module to keep the database out of muster's dependencies.
 package mysqltest

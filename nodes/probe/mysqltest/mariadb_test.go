@@ -33,7 +33,8 @@ func serverProgram(t *testing.T) string {
 			return path
 		}
 	}
-	t.Skip("SKIPPED: neither mariadbd nor mysqld is installed (Debian: apt-get install mariadb-server), so that the MySQL check was held against no real server")
+	t.Skip("SKIPPED: neither mariadbd nor mysqld is installed (Debian: apt-get install mariadb-server), " +
+		"so that the MySQL check was held against no real server")
 	return ""
 }
 
@@ -47,12 +48,16 @@ func serveReal(t *testing.T) *realServer {
 	if os.Getuid() == 0 {
 		asRoot = []string{"--user=root"} // or it refuses to run
 	}
-	install := exec.Command(program, append([]string{"--no-defaults", "--initialize-insecure", "--datadir=" + data}, asRoot...)...)
+	install := exec.Command(program,
+		append([]string{"--no-defaults", "--initialize-insecure", "--datadir=" + data}, asRoot...)...)
 	if installer, err := exec.LookPath("mariadb-install-db"); err == nil {
 		if _, err := exec.LookPath("my_print_defaults"); err != nil {
-			t.Skip("SKIPPED: MariaDB's installer wants my_print_defaults (Debian: apt-get install mariadb-server), so that the MySQL check was held against no real server")
+			t.Skip("SKIPPED: MariaDB's installer wants my_print_defaults (Debian: apt-get install mariadb-server), " +
+				"so that the MySQL check was held against no real server")
 		}
-		install = exec.Command(installer, append([]string{"--no-defaults", "--auth-root-authentication-method=normal", "--skip-test-db", "--datadir=" + data}, asRoot...)...)
+		install = exec.Command(installer,
+			append([]string{"--no-defaults", "--auth-root-authentication-method=normal",
+				"--skip-test-db", "--datadir=" + data}, asRoot...)...)
 	}
 	text, err := install.CombinedOutput()
 	require.NoError(t, err, "%s", text)
@@ -61,9 +66,11 @@ func serveReal(t *testing.T) *realServer {
 	require.NoError(t, err)
 	s := &realServer{at: free.Addr().(*net.TCPAddr), ended: make(chan struct{})}
 	require.NoError(t, free.Close())
-	s.process = exec.Command(program, append([]string{"--no-defaults", "--datadir=" + data, "--socket=" + socket, "--log-error=" + log,
-		"--pid-file=" + filepath.Join(folder, "pid"), "--bind-address=127.0.0.1", "--skip-name-resolve", fmt.Sprintf("--port=%d", s.at.Port),
-		"--innodb-buffer-pool-size=8M"}, asRoot...)...)
+	s.process = exec.Command(program,
+		append([]string{"--no-defaults", "--datadir=" + data, "--socket=" + socket, "--log-error=" + log,
+			"--pid-file=" + filepath.Join(folder, "pid"), "--bind-address=127.0.0.1",
+			"--skip-name-resolve", fmt.Sprintf("--port=%d", s.at.Port),
+			"--innodb-buffer-pool-size=8M"}, asRoot...)...)
 	require.NoError(t, s.process.Start())
 	go func() { _ = s.process.Wait(); close(s.ended) }()
 	t.Cleanup(s.kill)
@@ -112,7 +119,8 @@ func TestRealServer(t *testing.T) {
 	turns("a stranger", checked(t, s.at, true, as("stranger", "secret", "select 1")), false)
 	turns("a query that fails", checked(t, s.at, true, as("watcher", "secret", "select nonsense from nowhere")), false)
 
-	asked, other := checked(t, s.at, false, as("watcher", "secret", master)), checked(t, s.at, false, as("watcher", "secret", "select 1"))
+	asked := checked(t, s.at, false, as("watcher", "secret", master))
+	other := checked(t, s.at, false, as("watcher", "secret", "select 1"))
 	turns("it takes writes", asked, true)
 	turns("it answers", other, true)
 	s.do(t, "set global read_only = 1")

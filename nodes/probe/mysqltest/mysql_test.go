@@ -31,7 +31,9 @@ func serve(t *testing.T) *net.TCPAddr {
 	engine.Analyzer.Catalog.MySQLDb.AddRootAccount()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
-	mysql, err := server.NewServer(server.Config{Protocol: "tcp", Listener: listener, Address: listener.Addr().String()},
+	mysql, err := server.NewServer(server.Config{
+		Protocol: "tcp", Listener: listener, Address: listener.Addr().String(),
+	},
 		engine, sql.NewContext, memory.NewSessionBuilder(databases), nil)
 	require.NoError(t, err)
 	go mysql.Start()
@@ -58,7 +60,9 @@ func checked(t *testing.T, at *net.TCPAddr, healthy bool, fields string) func() 
 	checker := registry.HealthChecker{Type: "MYSQL"}
 	require.NoError(t, json.Unmarshal([]byte(fields), &checker.Settings))
 	metadata.Clusters = map[string]registry.ClusterMetadata{"DEFAULT": {UseInstancePort: true, Checker: checker}}
-	instance := &registry.Published{IP: "127.0.0.1", Port: at.Port, Cluster: "DEFAULT", Healthy: healthy, Weight: 1, Enabled: true}
+	instance := &registry.Published{
+		IP: "127.0.0.1", Port: at.Port, Cluster: "DEFAULT", Healthy: healthy, Weight: 1, Enabled: true,
+	}
 	for _, command := range []registry.Command{
 		{Kind: registry.SetSwitches, Switches: &switches},
 		{Kind: registry.SetCluster, Service: service, ServiceMetadata: &metadata},
