@@ -2,8 +2,8 @@ package sim
 
 import "muster/sim/trace"
 
-// SetCapture has what machines send added to a capture from now on; nil: to none. The run and its trace stay the same.
-// SetTrace ends it, and a fork does not inherit it.
+// SetCapture starts recording the bytes that machines send, or stops if capture is nil. It does not affect the run or
+// its trace. SetTrace stops it too, and forks do not inherit it.
 func (w *World) SetCapture(capture *trace.Capture) {
 	sink := sinkOf(w.options.Trace)
 	if capture != nil {
@@ -12,7 +12,7 @@ func (w *World) SetCapture(capture *trace.Capture) {
 	w.trace = w.trace.Clone(sink)
 }
 
-// tap is a sink that shows all records to a capture, and passes on those that the next sink wants.
+// tap is a sink that feeds all records to a capture and forwards those within the next sink's level.
 type tap struct {
 	world   *World
 	capture *trace.Capture

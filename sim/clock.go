@@ -7,7 +7,7 @@ import (
 	"muster/sim/trace"
 )
 
-// Clock is the clock of a machine, to be tampered with. See package clock for what a machine's clocks are.
+// Clock controls a machine's clocks. See package clock for the model.
 type Clock struct{ machine *Machine }
 
 // Clock returns the machine's clock.
@@ -19,7 +19,7 @@ func (c Clock) Skew() time.Duration { return c.machine.clock.Skew(c.now()) }
 // Wall returns what the machine's wall clock shows.
 func (c Clock) Wall() time.Time { return time.Unix(0, c.machine.clock.Wall(c.now())).UTC() }
 
-// Offset sets the wall clock so that it is ahead of the true time by so much (behind, if negative).
+// Offset sets the wall clock to the true time plus skew.
 func (c Clock) Offset(skew time.Duration) {
 	c.machine.clock.SetSkew(c.now(), skew)
 	c.changed("offset %v", skew)
@@ -31,8 +31,7 @@ func (c Clock) Jump(by time.Duration) {
 	c.changed("jump %v", by)
 }
 
-// Drift makes the machine's clocks run faster than true time by so many parts per million (slower, if negative; -1e6
-// stops them).
+// Drift makes the machine's clocks run ppm parts per million fast, or slow if ppm is negative. -1e6 stops them.
 func (c Clock) Drift(ppm float64) error {
 	if err := c.machine.clock.SetDrift(c.now(), ppm); err != nil {
 		return c.machine.fail("drift of", err)
@@ -41,20 +40,20 @@ func (c Clock) Drift(ppm float64) error {
 	return nil
 }
 
-// Freeze stops the wall clock alone: timers and durations go on.
+// Freeze stops the wall clock. Timers and the monotonic clock keep running.
 func (c Clock) Freeze() {
 	c.machine.clock.Freeze(c.now())
 	c.changed("freeze")
 }
 
-// Unfreeze lets the wall clock go on from what it shows, which is late then.
+// Unfreeze restarts the wall clock from the time it shows.
 func (c Clock) Unfreeze() {
 	c.machine.clock.Unfreeze(c.now())
 	c.changed("unfreeze")
 }
 
-// Strobe makes the wall clock jump by amplitude now, back after an interval, forth again after another, and so on,
-// until Reset or a Strobe with an amplitude of 0.
+// Strobe makes the wall clock jump by amplitude now, and then back and forth every interval. Reset or an amplitude of 0
+// ends it.
 func (c Clock) Strobe(amplitude, interval time.Duration) error {
 	if err := c.machine.clock.Strobe(c.now(), amplitude, interval); err != nil {
 		return c.machine.fail("strobe of", err)
@@ -63,7 +62,7 @@ func (c Clock) Strobe(amplitude, interval time.Duration) error {
 	return nil
 }
 
-// Reset sets the wall clock right and ends drift, Freeze and Strobe.
+// Reset corrects the wall clock and ends Drift, Freeze and Strobe.
 func (c Clock) Reset() {
 	c.machine.clock.Reset(c.now())
 	c.changed("reset")
@@ -71,7 +70,7 @@ func (c Clock) Reset() {
 
 func (c Clock) now() int64 { return c.machine.world.queue.Now() }
 
-// changed finds out anew when the machine goes on, since its clock was changed.
+// changed records a change of the clock and reschedules the machine.
 func (c Clock) changed(format string, args ...any) {
 	m := c.machine
 	if m.process != nil && m.busy > c.now() {

@@ -105,3 +105,31 @@ func TestDiskThatFailsOnce(t *testing.T) {
 		}
 	}
 }
+
+// TestStorageSurvivesEachCallFailing fails every disk call of a short life of a data folder, one per run, and then cuts
+// the power. Without a cluster that is cheap enough to need no sampling.
+func TestStorageSurvivesEachCallFailing(t *testing.T) {
+	strike := func(t *testing.T, after uint64, with disk.Errno) (calls uint64) {
+		l := newLab(t, sim.Options{Seed: 1})
+		m := l.boot("n1", load(t, "member"), "write")
+		before := m.Disk().Counters().Calls
+		if with != disk.OK {
+			require.NoError(t, m.FailDiskOnce(after, with))
+		}
+		l.run(time.Second)
+		require.Equal(t, []string{"done: <nil>"}, m.LastWords())
+		require.Equal(t, with != disk.OK, m.Disk().Counters().Failed == 1, "the call has failed")
+		calls = m.Disk().Counters().Calls - before
+
+		require.NoError(t, m.Crash())
+		require.NoError(t, m.Restart("read"))
+		l.run(time.Second)
+		require.Equal(t, []string{
+			"2 <nil>", "state at 11", "entry 12 of term 1", "entry 13 of term 2", "entry 14 of term 2", "done: <nil>",
+		}, m.LastWords())
+		return calls
+	}
+	for after := range strike(t, 0, disk.OK) {
+		t.Run(fmt.Sprint("call ", after), func(t *testing.T) { strike(t, after, disk.EIO) })
+	}
+}

@@ -1,4 +1,4 @@
-// Package sim is a world of simulated machines that run ordinary Go programs.
+// Package sim runs ordinary Go programs on simulated machines.
 //
 // A program that knows nothing of simulation, such as
 //
@@ -6,58 +6,66 @@
 //	…
 //	c, err := net.DialTimeout("tcp", "server:7", time.Second)
 //
-// is built for wasip1 (package guest) and booted on machines, each with an address, a disk and a clock of its own. Time
-// is simulated: it passes from event to event, and running takes none of it. One seed decides everything that is left
-// to chance, so that a run can be repeated bit for bit, on any computer, which TraceHash proves. The example shows a
-// world whole.
+// is built for wasip1 (package guest) and booted on machines. Each machine has its own address, disk and clock.
+// Simulated time jumps from event to event. One seed determines all randomness, so a run repeats bit for bit on any
+// computer; [World.TraceHash] verifies that.
 //
-// Between two calls of World.Run, faults can be struck: on the network (Cut, Clog, Partition, SetLink, …), on names
-// (SetName, SetResolver), on machines (Crash, Kill, Pause, Signal, RestartAt, …), on their disks (SetDiskFaults,
-// SetDiskCapacity, RotDisk, CrashWith) and on their clocks (Clock). A World is used from one goroutine; worlds in
-// several goroutines do not know of each other.
+// Faults are injected between calls of [World.Run]:
+//   - network: Cut, Clog, Partition, SetLink
+//   - DNS: SetName, SetResolver
+//   - machines: Crash, Kill, Pause, Signal, RestartAt
+//   - disks: SetDiskFaults, SetDiskCapacity, RotDisk, CrashWith
+//   - clocks: [Clock]
+//
+// A World is used from one goroutine. Separate worlds are independent and can run in parallel.
 //
 // # Time
 //
-// A program runs until all its goroutines wait. That takes no time, with two exceptions: from the 100,000th time on
-// that a program reads its clock without waiting in between, each read takes a microsecond, so that a loop that waits
-// for time to pass comes to an end; and Machine.SetSlowdown gives a machine a processor on which work takes time. A
-// program that works on and on and never waits is ended (Program.WorkLimit); its Exit says so and names the function
-// that it was in. One that was built with guest.Options.AsCompiled hangs the world.
+// A program runs until all its goroutines block. That takes no simulated time, with two exceptions. After 100,000 clock
+// reads without blocking, each read takes a microsecond, so that a busy wait ends. And [Machine.SetSlowdown] makes
+// computation take time.
 //
-// # Futures
+// A program that never blocks is ended (Program.WorkLimit), and its [Exit] names the function it was in. If it was
+// built with guest.Options.AsCompiled, it hangs the world instead.
 //
-// A world that waits between two calls of Run is plain data. World.Snapshot keeps it, and Snapshot.Fork makes worlds of
-// the same past from it, as many as are wanted: with the same seed one that goes on exactly as the original, which
-// TraceHash proves; with another seed another future. So runs can share what takes long to reach, and one moment can be
-// tried with many faults. A Timeline keeps snapshots of a run on the way, so that any moment of it can be visited soon;
-// Snapshot.Write and ReadSnapshot keep them longer than a process lives. Forks have machines of their own, which are
-// found by their names, and share the memory of their programs until one of them writes to it.
+// # Snapshots and forks
 //
-// # Reality
+// Between calls of Run a world is plain data. [World.Snapshot] saves it, and [Snapshot.Fork] creates any number of
+// worlds from it. A fork with the same seed continues exactly like the original; another seed gives another future.
+// Runs can therefore share a slow start, or try many faults at one moment. A fork has its own machines, found by name,
+// whose memory is copy-on-write.
 //
-// TestReality runs a table of small programs natively and on simulated machines: clocks and timers, files and folders,
-// TCP and UDP, names, HTTP and TLS, signals, and every way to end. They must print the same, down to the texts of
-// errors. Where they do not, the table says why: a machine runs one program, guests are built for wasip1, and there is
-// no IPv6.
+// A [Timeline] keeps snapshots along a run for quick access to any moment. [Snapshot.Write] and [ReadSnapshot] store a
+// snapshot in a file.
 //
-// Machines boot from their programs' beginnings, not from an image of an initialized program: before main a Go program
-// reads its arguments, its environment, the clock and random numbers, so one image would not do for all, or would
-// change what they draw. There is little to win: three registry nodes boot in 33 ms of processor time, half a percent
-// of what their loaded minute takes.
+// # Fidelity
+//
+// TestReality runs small programs natively and on simulated machines. They cover clocks, timers, files, TCP, UDP, DNS,
+// HTTP, TLS, signals and exits, and must print the same, including error texts. The test lists each difference with its
+// reason: a machine runs one program, guests are built for wasip1, and there is no IPv6.
+//
+// Machines boot from scratch, not from an initialized image. A Go program reads its arguments, environment, clock and
+// random numbers before main, so no image fits all machines. Booting is cheap anyway: three registry nodes take 33 ms
+// of CPU time.
 //
 // # Speed
 //
-// Four fifths of what a loaded cluster costs are its guests' own machine code, spread over thousands of functions of
-// which none takes three percent. So what pays is what makes all code better: memory without checks (package machine),
-// structured control flow (package restructure), and code that does run standing together (sim/machine/unchecked).
-// Without gain, in runs that took turns and left the same trace, were: profiles for the Go compiler, which inlines more
-// by them, so that there is more code; additions to the stack pointer folded into the offsets of loads and stores, and
-// constants stored without a register, for which there is six percent less code.
+// Guest code takes four fifths of a loaded cluster's CPU time, and no function takes 3%. The optimizations are
+// therefore general: no bounds checks (package machine), structured control flow (package restructure), and hot code
+// laid out together (sim/machine/unchecked). Profile-guided compilation, folding stack pointer additions into offsets,
+// and storing constants without a register bring no measurable gain.
 //
-// # House
+// # Packages
 //
-// The package keeps the order of events and the states of machines. What else there is, each alone decides: package
-// network what becomes of packets, names what names stand for, disk what survives, clock what a machine believes,
-// machine how a program runs and what its system calls mean, guest how it is built, trace what is remembered, random
-// and queue what comes when, plain how all of that is kept. None of them knows registries.
+// This package orders events and holds the machines' states. Each subpackage alone decides one thing, and none knows
+// about registries:
+//   - network: what happens to packets
+//   - names: how DNS queries are answered
+//   - disk: what survives a crash
+//   - clock: what time a machine sees
+//   - machine: how a program runs, and its system calls
+//   - guest: how a program is built
+//   - trace: what is recorded
+//   - random, queue: random numbers and the order of events
+//   - plain: how state is serialized
 package sim

@@ -12,8 +12,8 @@ import (
 // way is one direction between two machines.
 type way struct{ from, to network.Host }
 
-// strike records a fault of one way between two machines, or its end, and makes the network follow. ways are those that
-// have the fault. A machine's way to itself has none.
+// strike records the start or end of a one-way fault, updates ways, and applies it to the network with follow. A
+// machine's link to itself has no faults.
 func (w *World) strike(
 	ways *[]way, from, to *Machine, fault trace.Record, follow func(*queue.Queue, network.Host, network.Host),
 ) {
@@ -32,7 +32,7 @@ func (w *World) strike(
 	w.settle()
 }
 
-// Cut makes packets from one machine to another vanish without a word. The way back is not touched.
+// Cut silently drops packets from one machine to another. The reverse direction is unaffected.
 func (w *World) Cut(from, to *Machine) {
 	w.strike(&w.cuts, from, to, trace.Record{Kind: trace.Cut}, w.network.Cut)
 }
@@ -42,28 +42,28 @@ func (w *World) Uncut(from, to *Machine) {
 	w.strike(&w.cuts, from, to, trace.Record{Kind: trace.Uncut}, w.network.Uncut)
 }
 
-// Reject answers packets from one machine to another as a firewall does: connections meet a reset, datagrams an error.
+// Reject rejects packets from one machine to another, like a firewall. Connections are reset, and datagrams fail.
 func (w *World) Reject(from, to *Machine) {
 	w.strike(&w.cuts, from, to, trace.Record{Kind: trace.Cut, Text: "reject"}, w.network.Reject)
 }
 
-// Clog makes packets from one machine to another wait until Unclog, as in a network that is stuck. None is lost.
+// Clog holds packets from one machine to another until Unclog. None is lost.
 func (w *World) Clog(from, to *Machine) {
 	w.strike(&w.clogs, from, to, trace.Record{Kind: trace.Clog}, w.network.Clog)
 }
 
-// Unclog lets what waits between two machines travel on. It arrives in the order in which it was sent.
+// Unclog releases the held packets in the order they were sent.
 func (w *World) Unclog(from, to *Machine) {
 	w.strike(&w.clogs, from, to, trace.Record{Kind: trace.Unclog}, w.network.Unclog)
 }
 
-// IsClogged reports whether packets from one machine to another have to wait.
+// IsClogged reports whether packets from one machine to another are being held.
 func (w *World) IsClogged(from, to *Machine) bool {
 	return slices.Contains(w.clogs, way{from.host, to.host})
 }
 
-// Reset makes both ends of all connections between two machines hear a reset, now, as a firewall that forgets its state
-// brings about. New connections are not touched. It returns how many ends heard of it: 0 if there was nothing to reset.
+// Reset resets all open connections between two machines, like a firewall that loses its state. New connections are
+// unaffected. It returns the number of sockets reset.
 func (w *World) Reset(a, b *Machine) int {
 	count := w.network.Reset(&w.queue, a.host, b.host)
 	w.record(trace.Record{Kind: trace.ResetConnections, Machine: a.name, Peer: b.name, Number: int64(count)})
@@ -79,7 +79,7 @@ func (w *World) Isolate(m *Machine) {
 	}
 }
 
-// Partition cuts all ways between machines of different groups. Machines in no group are not touched.
+// Partition cuts all links between machines of different groups. Machines in no group are unaffected.
 func (w *World) Partition(groups ...[]*Machine) {
 	for i, group := range groups {
 		for _, other := range groups[i+1:] {
@@ -103,40 +103,40 @@ func (w *World) Heal() {
 	}
 }
 
-// IsCut reports whether a Cut, or a Reject, lies on the way from one machine to another.
+// IsCut reports whether Cut or Reject applies from one machine to another.
 func (w *World) IsCut(from, to *Machine) bool {
 	return slices.Contains(w.cuts, way{from.host, to.host})
 }
 
-// Link returns how packets travel from one machine to another.
+// Link returns the parameters of the link from one machine to another.
 func (w *World) Link(from, to *Machine) network.Link { return w.network.Link(from.host, to.host) }
 
-// SetLink changes how packets travel from one machine to another, until UnsetLink.
+// SetLink sets the parameters of the link from one machine to another, until UnsetLink.
 func (w *World) SetLink(from, to *Machine, l network.Link) {
 	w.record(trace.Record{Kind: trace.Link, Machine: from.name, Peer: to.name, Text: describe(l)})
 	w.network.SetLink(&w.queue, from.host, to.host, l)
 	w.settle()
 }
 
-// UnsetLink undoes SetLink: packets travel as SetDefaultLink says.
+// UnsetLink returns a link to the default parameters.
 func (w *World) UnsetLink(from, to *Machine) {
 	w.network.UnsetLink(&w.queue, from.host, to.host)
 	w.record(trace.Record{Kind: trace.Link, Machine: from.name, Peer: to.name, Text: describe(w.Link(from, to))})
 	w.settle()
 }
 
-// DefaultLink returns how packets travel between machines for which SetLink has said nothing.
+// DefaultLink returns the parameters of links that SetLink has not set.
 func (w *World) DefaultLink() network.Link { return w.network.DefaultLink() }
 
-// SetDefaultLink changes how packets travel between all machines for which SetLink has said nothing, also those that
-// are booted later. It is how a fork gets another network than the world that it was forked from.
+// SetDefaultLink sets the parameters of all links that SetLink has not set, including those of future machines. Use it
+// to give a fork a different network.
 func (w *World) SetDefaultLink(l network.Link) {
 	w.record(trace.Record{Kind: trace.DefaultLink, Text: describe(l)})
 	w.network.SetDefaultLink(&w.queue, l)
 	w.settle()
 }
 
-// Counters say what became of the packets from one machine to another, so that a fault can prove that it bit.
+// Counters returns the packet counts from one machine to another. They show whether a fault had any effect.
 func (w *World) Counters(from, to *Machine) network.Counters {
 	return w.network.Counters(from.host, to.host)
 }

@@ -12,8 +12,8 @@ import (
 	"muster/sim/network"
 )
 
-// Join adds a machine that runs no program. Whoever runs the world holds its sockets, and so speaks to programs as
-// another machine does: over links with faults and delays. Package simtest makes ordinary connections of them.
+// Join adds a machine without a program. The caller operates its sockets, which are subject to faults and delays like
+// any others. Package simtest wraps them as net.Conn.
 func (w *World) Join(name string) (*Machine, error) {
 	m, err := w.prepare(name)
 	if err != nil {
@@ -26,34 +26,33 @@ func (w *World) Join(name string) (*Machine, error) {
 	return m, nil
 }
 
-// Next returns when something happens by itself next; false if nothing does.
+// Next returns the time of the next event, or false if there is none.
 func (w *World) Next() (time.Duration, bool) {
 	e, ok := w.queue.Peek()
 	return time.Duration(e.At), ok
 }
 
-// Skip moves the time forward to at, or to when the next thing happens if that is sooner. Nothing happens meanwhile:
-// what is due at that very moment is left to Run.
+// Skip advances the time to at, or to the next event if that is sooner. It runs no events.
 func (w *World) Skip(at time.Duration) { w.queue.Advance(int64(at)) }
 
-// Socket is a socket of a machine that joined. Its methods do not wait: where one would have to, it returns ErrWait.
+// Socket is a non-blocking socket of a machine added with Join. Its methods return ErrWait instead of blocking.
 type Socket struct {
 	machine   *Machine
 	id        network.Socket
 	datagrams bool
 }
 
-// ErrWait says that a socket has nothing to give yet, or no room: run the world until it is Readable, or Writable.
+// ErrWait means that an operation would block. Run the world until the socket is Readable or Writable.
 var ErrWait error = syscall.EAGAIN
 
-// Dial begins to connect to an address. The connection is open, or has failed, when it is Writable; Err says which.
+// Dial starts a TCP connection. The attempt is complete when the socket is Writable, and Err returns its result.
 func (m *Machine) Dial(to netip.AddrPort) (Socket, error) {
 	w := m.world
 	id, err := w.network.Connect(&w.queue, m.host, netip.AddrPort{}, to)
 	return m.opened(id, err)
 }
 
-// DialUDP makes a socket whose datagrams go to an address, and come from it.
+// DialUDP returns a UDP socket connected to an address.
 func (m *Machine) DialUDP(to netip.AddrPort) (Socket, error) {
 	w := m.world
 	id, err := w.network.BindUDP(&w.queue, m.host, netip.AddrPort{})
@@ -65,7 +64,7 @@ func (m *Machine) DialUDP(to netip.AddrPort) (Socket, error) {
 	return s, failed
 }
 
-// Listen takes connections on a port; 0: on one that is free.
+// Listen listens on a TCP port, or on a free one if port is 0.
 func (m *Machine) Listen(port uint16) (Socket, error) {
 	w := m.world
 	id, err := w.network.ListenTCP(&w.queue, m.host, netip.AddrPortFrom(m.address, port), backlog)
@@ -90,7 +89,7 @@ func (s Socket) Accept() (Socket, error) {
 	return s.machine.opened(id, err)
 }
 
-// Read reads what has come; io.EOF if the other side sends no more.
+// Read reads the available bytes. It returns io.EOF after the peer's FIN.
 func (s Socket) Read(p []byte) (int, error) {
 	w := s.machine.world
 	n, err := w.network.Receive(&w.queue, s.id, p)
@@ -101,7 +100,7 @@ func (s Socket) Read(p []byte) (int, error) {
 	return n, errorOf(err)
 }
 
-// Write sends bytes: as many as there is room for, which it returns.
+// Write sends as many bytes as fit into the buffer and returns their number.
 func (s Socket) Write(p []byte) (int, error) {
 	w := s.machine.world
 	n, err := w.network.Send(&w.queue, s.id, p)
@@ -109,7 +108,7 @@ func (s Socket) Write(p []byte) (int, error) {
 	return n, errorOf(err)
 }
 
-// CloseWrite tells the other side that nothing more is sent.
+// CloseWrite shuts down the sending side.
 func (s Socket) CloseWrite() error {
 	w := s.machine.world
 	err := w.network.Shutdown(&w.queue, s.id, false, true)
@@ -117,7 +116,7 @@ func (s Socket) CloseWrite() error {
 	return errorOf(err)
 }
 
-// Close gives the socket up. What was sent still arrives.
+// Close closes the socket. Data already written is still delivered.
 func (s Socket) Close() error {
 	w := s.machine.world
 	err := w.network.Close(&w.queue, s.id)
@@ -125,13 +124,13 @@ func (s Socket) Close() error {
 	return errorOf(err)
 }
 
-// Readable reports whether Read, or Accept, returns at once.
+// Readable reports whether Read or Accept would not return ErrWait.
 func (s Socket) Readable() bool { return s.machine.world.network.Readable(s.id) }
 
-// Writable reports whether Write returns at once.
+// Writable reports whether Write would not return ErrWait.
 func (s Socket) Writable() bool { return s.machine.world.network.Writable(s.id) }
 
-// Err returns what went wrong since the last call.
+// Err returns and clears the pending error (SO_ERROR).
 func (s Socket) Err() error { return errorOf(s.machine.world.network.TakeError(s.id)) }
 
 // Local returns the socket's own address.
@@ -140,7 +139,7 @@ func (s Socket) Local() netip.AddrPort { return s.machine.world.network.LocalAdd
 // Remote returns the address of the other side.
 func (s Socket) Remote() netip.AddrPort { return s.machine.world.network.RemoteAddr(s.id) }
 
-// errorOf returns an error of the network as Go's standard library has it, by which errors.Is finds it.
+// errorOf converts a network.Errno to the standard library's error, for errors.Is.
 func errorOf(err network.Errno) error {
 	switch err {
 	case network.OK:

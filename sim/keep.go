@@ -15,15 +15,14 @@ import (
 	"muster/sim/trace"
 )
 
-// snapshotMark is what a snapshot's bytes begin with: what they are, and the version of how they are written.
+// snapshotMark starts a serialized snapshot and holds its format version.
 const snapshotMark = "muster snapshot 1\n"
 
-// mostState is the most that is read of a world's state without the memories of its programs.
-const mostState = 4 << 30
+// maxState limits the decoded state in bytes, excluding the programs' memory.
+const maxState = 4 << 30
 
-// Write writes a snapshot so that ReadSnapshot makes it again, also in another process of the same build: the state of
-// the world, and of each program's memory what is different from its beginning, all compressed. Three registry nodes
-// and their clients take some 10 MB.
+// Write serializes the snapshot for ReadSnapshot, which must run in the same build. It writes the world's state and
+// each program's changed memory pages, compressed. Three registry nodes and their clients take about 10 MB.
 func (s *Snapshot) Write(w io.Writer) error {
 	s.mutex.RLock()
 	defer s.mutex.RUnlock()
@@ -65,8 +64,8 @@ func (s *Snapshot) write(w io.Writer) error {
 	return errors.Join(out.Flush(), compressor.Close())
 }
 
-// ReadSnapshot reads what Snapshot.Write wrote. It needs the programs that ran on the machines, or were to run after a
-// restart: the same builds of them.
+// ReadSnapshot reads what Snapshot.Write wrote. It needs the same builds of all machines' programs, including those of
+// stopped machines.
 func ReadSnapshot(r io.Reader, programs ...Program) (*Snapshot, error) {
 	s, err := readSnapshot(r, programs)
 	if err != nil {
@@ -80,7 +79,7 @@ func readSnapshot(r io.Reader, programs []Program) (*Snapshot, error) {
 	if _, err := io.ReadFull(r, mark); err != nil || string(mark) != snapshotMark {
 		return nil, fmt.Errorf("it begins with %q: want %q", mark, snapshotMark)
 	}
-	decompressor, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(mostState))
+	decompressor, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxState))
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +89,7 @@ func readSnapshot(r io.Reader, programs []Program) (*Snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	state, err := io.ReadAll(io.LimitReader(in, int64(min(length, mostState))))
+	state, err := io.ReadAll(io.LimitReader(in, int64(min(length, maxState))))
 	if err != nil {
 		return nil, err
 	}
@@ -98,37 +97,40 @@ func readSnapshot(r io.Reader, programs []Program) (*Snapshot, error) {
 	if _, err := codec(programs).Read(state, s.world); err != nil {
 		return nil, err
 	}
-	for _, m := range s.world.machines {
-		there, err := in.ReadByte()
-		if err != nil {
-			s.Close()
-			return nil, err
-		}
-		if there == 0 {
-			continue
-		}
-		if m == nil || m.program.code == nil {
-			s.Close()
-			return nil, errors.New("it is damaged: there is a process without a program")
-		}
-		frozen, err := machine.ReadFrozen(in, m.program.code)
-		if err != nil {
-			s.Close()
-			return nil, err
-		}
-		s.frozen[m] = frozen
-	}
-	// Only at the end it turns out whether the checksum is right, without which nobody knows what the state is.
-	if _, err := in.ReadByte(); err != io.EOF {
+	if err := s.readProcesses(in); err != nil {
 		s.Close()
-		return nil, fmt.Errorf("it is damaged: it does not end as it was written: %w",
-			cmp.Or(err, errors.New("there is more")))
+		return nil, err
 	}
 	return s, nil
 }
 
-// codec returns what of a world's state is outside of it: compiled programs, which are found by their hashes, and the
-// trace's writer, which a snapshot has not.
+// readProcesses reads the machines' frozen processes, which end the stream.
+func (s *Snapshot) readProcesses(in *bufio.Reader) error {
+	for _, m := range s.world.machines {
+		present, err := in.ReadByte()
+		switch {
+		case err != nil:
+			return err
+		case present == 0:
+			continue
+		case m == nil || m.program.code == nil:
+			return errors.New("it is damaged: there is a process without a program")
+		}
+		frozen, err := machine.ReadFrozen(in, m.program.code)
+		if err != nil {
+			return err
+		}
+		s.frozen[m] = frozen
+	}
+	// The checksum is verified only at the end of the stream.
+	if _, err := in.ReadByte(); err != io.EOF {
+		return fmt.Errorf("it is damaged: it does not end as it was written: %w",
+			cmp.Or(err, errors.New("there is more")))
+	}
+	return nil
+}
+
+// codec returns the codec of a world's state. Compiled programs are stored by hash. A snapshot has no trace writer.
 func codec(programs []Program) *plain.Codec {
 	c := new(plain.Codec)
 	plain.External(c, func(code *machine.Code) (string, error) {

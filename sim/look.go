@@ -5,10 +5,10 @@ import "net/netip"
 // Way is one direction between two machines.
 type Way struct{ From, To *Machine }
 
-// Cuts returns the ways on which packets vanish or are rejected, in the order in which they were cut.
+// Cuts returns the directions that are cut or rejected, oldest first.
 func (w *World) Cuts() []Way { return w.ways(w.cuts) }
 
-// Clogs returns the ways on which packets wait.
+// Clogs returns the clogged directions.
 func (w *World) Clogs() []Way { return w.ways(w.clogs) }
 
 func (w *World) ways(of []way) []Way {
@@ -21,15 +21,15 @@ func (w *World) ways(of []way) []Way {
 
 // Connection is a connection between two machines, or an attempt at one.
 type Connection struct {
-	Machine       *Machine // that asked for it
-	Peer          *Machine // nil if nobody has the address
+	Machine       *Machine // the dialer
+	Peer          *Machine // nil if no machine has the address
 	Local, Remote netip.AddrPort
 	Open          bool
 	// Unacknowledged is what Machine has sent and Peer has not acknowledged, in bytes.
 	Unacknowledged uint64
 }
 
-// Connections returns those of running programs, the oldest first.
+// Connections returns the connections of running programs, oldest first.
 func (w *World) Connections() []Connection {
 	var found []Connection
 	for _, c := range w.network.Connections() {

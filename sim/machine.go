@@ -17,7 +17,7 @@ import (
 	"muster/sim/trace"
 )
 
-// Status says how a machine stands.
+// Status is the state of a machine.
 type Status uint8
 
 // A machine is in one of these states.
@@ -34,13 +34,12 @@ func (s Status) String() string {
 	return [...]string{"running", "paused", "exited", "killed", "crashed"}[s]
 }
 
-// Exit says how a program ended.
+// Exit describes how a program ended.
 type Exit struct {
 	At   time.Duration // true time since the world began
 	Code int
-	// Reason says what stopped a program that did not end by itself: the panic or fatal error that Go's runtime
-	// printed, such as "fatal error: all goroutines are asleep - deadlock!"; that it spins (Program.WorkLimit); or a
-	// pointer that led outside of its memory.
+	// Reason explains an abnormal end. It is the first line of a panic or fatal error, an exceeded Program.WorkLimit,
+	// or an access outside the program's memory.
 	Reason string
 }
 
@@ -65,17 +64,17 @@ type Machine struct {
 	exit    Exit
 	words   []string // the last lines that it printed
 
-	complaint string // the first line of a panic or fatal error of its
+	complaint string // the first line of a panic or fatal error
 
-	// When the process goes on.
-	running   bool  // it runs at this very moment
-	begun     bool  // it has run at all
-	until     int64 // it waits for this, by its monotonic clock; 0: for events only
-	told      bool  // it waits no more, since there is something to tell it
-	busy      int64 // it does not go on before this true time
-	timerAt   int64 // there is a timer for this true time; 0: there is none
+	// Scheduling state.
+	running   bool  // the process is executing
+	begun     bool  // its start event has fired
+	until     int64 // its next timer, by its monotonic clock; 0 if none
+	told      bool  // it has an event to handle
+	busy      int64 // it does not resume before this true time
+	timerAt   int64 // the true time of the queued timer event; 0 if none
 	timer     uint64
-	isDue     bool // it stands in World.due
+	isDue     bool // it is in World.due
 	wakeCount int64
 }
 
@@ -85,22 +84,22 @@ func (m *Machine) Name() string { return m.name }
 // Address returns the machine's address on the network.
 func (m *Machine) Address() netip.Addr { return m.address }
 
-// Status returns how the machine stands.
+// Status returns the machine's state.
 func (m *Machine) Status() Status { return m.status }
 
 // BootNumber counts the programs that were started on the machine.
 func (m *Machine) BootNumber() int { return m.boot }
 
-// Arguments returns what the present program, or the last one, was started with.
+// Arguments returns the arguments of the current or last program.
 func (m *Machine) Arguments() []string { return slices.Clone(m.args) }
 
-// Exit returns how the program ended; only if Status is Exited.
+// Exit returns how the program ended. It is valid only if Status is Exited.
 func (m *Machine) Exit() Exit { return m.exit }
 
-// Disk returns the machine's disk, for looking at what is on it.
+// Disk returns the machine's disk, for inspection.
 func (m *Machine) Disk() *disk.Disk { return m.disk }
 
-// Wakes returns how often the present program, or the last one, has gone on after waiting.
+// Wakes returns how often the current or last program was woken.
 func (m *Machine) Wakes() int64 { return m.wakeCount }
 
 // MemorySize returns how much memory the program has, in bytes; 0 if none runs.
@@ -117,16 +116,16 @@ const panicCode = 2
 // lastWords is how many lines LastWords keeps.
 const lastWords = 50
 
-// LastWords returns the last lines, up to 50, that the present program, or the last one, printed.
+// LastWords returns up to 50 last lines of the current or last program's output.
 func (m *Machine) LastWords() []string { return append([]string(nil), m.words...) }
 
-// seed makes what is left to chance on this machine depend on streams.
+// seed derives the machine's random streams from streams.
 func (m *Machine) seed(streams random.Streams) {
 	m.disk.Reseed(streams.Stream("disk/" + m.name))
 	m.random, m.tears = streams.Stream("machine/"+m.name), streams.Stream("crash/"+m.name)
 }
 
-// load makes a process, and changes nothing.
+// load creates a process without changing the machine.
 func (m *Machine) load(program Program, args []string) (*machine.Process, error) {
 	if program.code == nil {
 		return nil, errors.New("there is no program to start: Load makes one")
@@ -140,7 +139,7 @@ func (m *Machine) load(program Program, args []string) (*machine.Process, error)
 	})
 }
 
-// start puts a process in the place of the last one, with an event that begins it.
+// start installs a process and queues its start event.
 func (m *Machine) start(process *machine.Process, program Program, args []string) {
 	process.SetSlowdown(m.slowdown)
 	m.process, m.program, m.args = process, program, slices.Clone(args)
@@ -200,7 +199,7 @@ func (m *Machine) begin(boot int) {
 	m.schedule()
 }
 
-// schedule makes the process go on when it can.
+// schedule marks the process as due, or queues a timer for when it will be.
 func (m *Machine) schedule() {
 	if m.process == nil || !m.begun || m.status == Paused || m.isDue {
 		return
@@ -218,8 +217,8 @@ func (m *Machine) schedule() {
 		m.world.due = append(m.world.due, m)
 		return
 	}
-	// A timer that fires too early asks again; so one that is there already is good enough, and a process that is woken
-	// often does not fill the queue.
+	// An early timer only reschedules, so a queued one is good enough. That keeps a busy process from filling the
+	// queue.
 	if at != clock.Never && (m.timerAt == 0 || at < m.timerAt) {
 		m.timer++
 		m.timerAt = at
@@ -241,10 +240,10 @@ func (m *Machine) socketChanged(s network.Socket) {
 	}
 }
 
-// run lets the process go on until it waits again or ends.
+// run resumes the process until it blocks or exits.
 func (m *Machine) run() {
 	if m.process == nil || m.status == Paused {
-		return // something happened to it at this very instant
+		return // a fault struck at this same instant
 	}
 	m.told = false
 	m.wakeCount++
@@ -268,8 +267,8 @@ func (m *Machine) run() {
 	m.schedule()
 }
 
-// keepBusy holds the process back until so much time has passed by its clock, or, if that stands still, by the true
-// one. What it is told again, when the clock's rate changes, replaces what it was told before.
+// keepBusy suspends the process for d by its own clock, or by true time if its clock is stopped. A call after a change
+// of the clock's rate replaces the earlier one.
 func (m *Machine) keepBusy(d int64) {
 	now := m.world.queue.Now()
 	at := m.clock.WhenMono(now, m.clock.Mono(now)+d)
@@ -289,7 +288,7 @@ func (m *Machine) end(status Status) {
 	m.world.network.ProcessDied(&m.world.queue, m.host)
 }
 
-// drop makes the process vanish.
+// drop frees the process.
 func (m *Machine) drop() {
 	if m.process != nil {
 		m.process.Close()
@@ -301,7 +300,7 @@ func (m *Machine) fail(what string, err error) error {
 	return fmt.Errorf("%s %s: %w", what, m.name, err)
 }
 
-// usable returns an error if the machine cannot be tampered with.
+// usable returns an error if the machine cannot be changed now.
 func (m *Machine) usable() error {
 	switch {
 	case m.world.closed:
@@ -312,7 +311,7 @@ func (m *Machine) usable() error {
 	return nil
 }
 
-// alive returns an error if the machine cannot be tampered with or has no program.
+// alive is like usable and also requires a process.
 func (m *Machine) alive() error {
 	if err := m.usable(); err != nil {
 		return err
@@ -325,12 +324,11 @@ func (m *Machine) alive() error {
 
 var errDown = errors.New("no program runs on it: Restart it first")
 
-// Crash takes the machine's power away: its memory is gone, and what it wrote to its disk without syncing it. The
-// others hear nothing. A machine that is never restarted is out of the world for good; its name remains, as it does in
-// a name server. What happens to unsynced tails of files, Options.Tail says.
+// Crash cuts the machine's power. Its memory and unsynced writes are lost; see Options.Tail. Peers get no FIN or RST.
+// Its name stays in DNS.
 func (m *Machine) Crash() error { return m.crash(m.world.options.Tail, "") }
 
-// CrashWith is a Crash that leaves unsynced tails of files as it is told, whatever Options.Tail says.
+// CrashWith is like Crash, with tail instead of Options.Tail.
 func (m *Machine) CrashWith(tail disk.Tail) error { return m.crash(tail, tail.String()) }
 
 func (m *Machine) crash(tail disk.Tail, text string) error {
@@ -364,7 +362,8 @@ func (m *Machine) Kill() error {
 	return nil
 }
 
-// Restart starts the machine's program again, on the same disk and address: with the same arguments if none are given.
+// Restart starts the machine's program again with the same disk and address. Without args it reuses the previous
+// arguments.
 func (m *Machine) Restart(args ...string) error {
 	if len(args) == 0 {
 		args = m.args
@@ -389,7 +388,7 @@ func (m *Machine) RestartWith(program Program, args ...string) error {
 	return nil
 }
 
-// Pause stops the program as SIGSTOP does. Its kernel still takes bytes for it and acknowledges them.
+// Pause stops the program as SIGSTOP does. Its kernel still receives and acknowledges data.
 func (m *Machine) Pause() error {
 	if err := m.alive(); err != nil {
 		return m.fail("pause", err)
@@ -402,7 +401,7 @@ func (m *Machine) Pause() error {
 	return nil
 }
 
-// Resume lets a paused program go on. Timers that were due meanwhile fire now.
+// Resume continues a paused program. Overdue timers fire at once.
 func (m *Machine) Resume() error {
 	if err := m.usable(); err != nil {
 		return m.fail("resume", err)

@@ -12,8 +12,8 @@ import (
 	"muster/sim/trace"
 )
 
-// Signal sends the program a signal, which package os/signal has for it. One that neither handles nor ignores it ends
-// with exit code 128 and the signal's number; that holds for SIGHUP and SIGUSR1, too, as on Linux.
+// Signal sends a signal to the program, which receives it through os/signal. If the program neither handles nor ignores
+// it, it exits with code 128 plus the signal's number. That includes SIGHUP and SIGUSR1, as on Linux.
 func (m *Machine) Signal(s machine.Signal) error {
 	if err := s.Check(); err != nil {
 		return m.fail("signal", err)
@@ -33,13 +33,11 @@ func (m *Machine) Signal(s machine.Signal) error {
 	return nil
 }
 
-// Terminate asks the program to end, as SIGTERM does. One that does not handle the signal ends with exit code 143; one
-// that handles it may take its time.
+// Terminate sends SIGTERM. A program that does not handle it exits with code 143.
 func (m *Machine) Terminate() error { return m.Signal(machine.Terminate) }
 
-// RestartAt is a Restart under another address, as a machine, container or pod gets it that is started anew elsewhere
-// with its old disk. All machines find the new address under its name; what was on its way to the old one is lost. If
-// address is the zero Addr, the machine gets one that nobody has.
+// RestartAt is like Restart with a new address, as when a pod is rescheduled with its disk. DNS is updated, and packets
+// in flight to the old address are lost. The zero Addr selects a free address.
 func (m *Machine) RestartAt(address netip.Addr, args ...string) error {
 	if err := m.down(); err != nil {
 		return m.fail("restart", err)
@@ -58,7 +56,7 @@ func (m *Machine) RestartAt(address netip.Addr, args ...string) error {
 	return m.Restart(args...)
 }
 
-// freeAddress returns an address that no machine has: from the upper half of 10.0.0.0/16, whose lower half Boot fills.
+// freeAddress returns an unused address from the upper half of 10.0.0.0/16. Boot fills the lower half.
 func (w *World) freeAddress() netip.Addr {
 	address := netip.AddrFrom4([4]byte{10, 0, 128, 1})
 	for slices.ContainsFunc(w.machines, func(m *Machine) bool { return m.address == address }) {
@@ -78,13 +76,11 @@ func (m *Machine) down() error {
 	return nil
 }
 
-// SetSlowdown makes the program's work take about so many times what it would take on a real processor: while it works
-// its clock goes on, what it sends leaves later, and what comes waits. 0, as machines begin, is a processor that takes
-// no time at all.
+// SetSlowdown makes computation take about the given multiple of its time on a real processor. Meanwhile the clock
+// advances, output is delayed and input waits. With 0, the default, computation takes no time.
 //
-// Work is counted roughly, always alike, and in chunks (restructure.Meter), so a program that does little before it
-// waits may take no time. A program that was built with guest.Options.AsCompiled does not count its work and is never
-// slow.
+// Work is counted deterministically but in chunks (restructure.Meter), so a short burst may take no time. A program
+// built with guest.Options.AsCompiled is not metered and is never slow.
 func (m *Machine) SetSlowdown(times float64) error {
 	err := m.usable()
 	if !(0 <= times && times <= 1e6) {
@@ -101,7 +97,7 @@ func (m *Machine) SetSlowdown(times float64) error {
 	return nil
 }
 
-// SetDiskFaults changes what the machine's disk does wrong; the zero value of disk.Faults ends that.
+// SetDiskFaults sets the faults of the machine's disk. The zero value clears them.
 func (m *Machine) SetDiskFaults(f disk.Faults) error {
 	if err := errors.Join(m.usable(), f.Check()); err != nil {
 		return m.fail("disk faults of", err)
@@ -111,8 +107,7 @@ func (m *Machine) SetDiskFaults(f disk.Faults) error {
 	return nil
 }
 
-// FailDiskOnce makes one of the program's calls to its disk fail: the one after so many others that could. See
-// disk.Disk.FailOnce.
+// FailDiskOnce lets after disk operations pass and fails the next one with err. See disk.Disk.FailOnce.
 func (m *Machine) FailDiskOnce(after uint64, err disk.Errno) error {
 	if err := m.usable(); err != nil {
 		return m.fail("disk faults of", err)
@@ -125,8 +120,8 @@ func (m *Machine) FailDiskOnce(after uint64, err disk.Errno) error {
 	return nil
 }
 
-// SetDiskCapacity changes how many bytes of file content the machine's disk has room for; 0: there is no limit. If that
-// is less than what is there, nothing is lost, but nothing can be added (ENOSPC). See disk.Disk.Used.
+// SetDiskCapacity limits the disk's file content, in bytes. Zero means no limit. Content beyond the limit is kept, but
+// further growth fails with ENOSPC. See disk.Disk.Used.
 func (m *Machine) SetDiskCapacity(bytes int64) error {
 	err := m.usable()
 	if bytes < 0 {
@@ -140,8 +135,8 @@ func (m *Machine) SetDiskCapacity(bytes int64) error {
 	return nil
 }
 
-// RotDisk flips so many bits of the files whose paths begin with prefix ("/": of all files), and returns which. Only
-// what has been synced can rot. If there is nothing to be hit, that is no error.
+// RotDisk flips random bits in the synced content of files whose paths start with prefix, and returns them. It is not
+// an error if there is no such content.
 func (m *Machine) RotDisk(bits int, prefix string) ([]disk.Damage, error) {
 	err := m.usable()
 	if bits < 1 {

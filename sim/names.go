@@ -9,10 +9,9 @@ import (
 	"muster/sim/trace"
 )
 
-// SetName lets a name stand for addresses, in the place of those that it stood for, on all machines and from their next
-// question on; without addresses the name becomes unknown. A machine's own name stands for its address from its Boot
-// on, and can be changed too. What a machine has in its /etc/hosts (itself and localhost, to begin with) its programs
-// find there and do not ask for.
+// SetName replaces a name's DNS records for all machines. Without addresses it deletes the name. Boot registers each
+// machine's name, which can be changed too. /etc/hosts takes precedence; it initially lists the machine itself and
+// localhost.
 func (w *World) SetName(name string, addresses ...netip.Addr) error {
 	if err := w.network.SetName(name, addresses...); err != nil {
 		return fmt.Errorf("setting a name: %w", err)
@@ -25,7 +24,7 @@ func (w *World) SetName(name string, addresses ...netip.Addr) error {
 	return nil
 }
 
-// takeName lets the machine's name stand for its address: everywhere, and in its own /etc/hosts.
+// takeName registers the machine's name in DNS and in its /etc/hosts.
 func (m *Machine) takeName() error {
 	if err := m.world.network.SetName(m.name, m.address); err != nil {
 		return err
@@ -33,21 +32,20 @@ func (m *Machine) takeName() error {
 	return m.writeFile("/etc/hosts", "127.0.0.1 localhost\n"+m.address.String()+" "+m.name+"\n")
 }
 
-// LookUp returns the addresses that a name stands for; none if it is unknown.
+// LookUp returns a name's addresses, or none if it is unknown.
 func (w *World) LookUp(name string) []netip.Addr { return w.network.NameAddresses(name) }
 
-// SetResolver changes what the machine's resolver does with questions: network.ResolverSilent and ResolverFails are
-// faults, and ResolverAnswers undoes them. Programs wait for a silent one as long as Go's resolver does: twice 5 s.
+// SetResolver sets the mode of the machine's DNS resolver. network.ResolverSilent and ResolverFails are faults, and
+// ResolverAnswers ends them. Go programs wait twice 5 s for a silent resolver.
 func (m *Machine) SetResolver(mode network.ResolverMode) {
 	m.world.record(trace.Record{Kind: trace.Resolver, Machine: m.name, Text: mode.String()})
 	m.world.network.SetResolver(m.host, mode)
 }
 
-// Resolver returns what the machine's resolver does with questions.
+// Resolver returns the mode of the machine's DNS resolver.
 func (m *Machine) Resolver() network.ResolverMode { return m.world.network.Resolver(m.host) }
 
-// ResolverCounters say what became of the questions that the machine asked its resolver, so that a fault can prove that
-// it bit.
+// ResolverCounters returns the counts of the machine's DNS queries. They show whether a fault had any effect.
 func (m *Machine) ResolverCounters() network.ResolverCounters {
 	return m.world.network.ResolverCounters(m.host)
 }

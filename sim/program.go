@@ -8,26 +8,24 @@ import (
 	"muster/sim/machine"
 )
 
-// Program is a guest that is ready to run on machines. It is a value: change Env or a limit of a copy to boot a machine
-// differently.
+// Program is a compiled guest. Copy it to boot a machine with another Env or other limits.
 type Program struct {
-	// Name is the program's own first argument.
+	// Name is the program's os.Args[0].
 	Name string
 	// SHA256 is the hash of the WebAssembly module.
 	SHA256 string
-	// Env are environment variables, as NAME=value, besides those that every guest has: HOME, PATH, PWD and TMPDIR.
+	// Env holds environment variables as NAME=value, in addition to HOME, PATH, PWD and TMPDIR.
 	Env []string
-	// MemoryLimit is the most memory that the program may have, in bytes; machine.DefaultMemoryLimit if 0.
+	// MemoryLimit is in bytes. The default is machine.DefaultMemoryLimit.
 	MemoryLimit uint64
-	// WorkLimit is the most work that the program may do without waiting, before it is taken for one that will never
-	// wait, and ended: turns of loops, roughly. machine.DefaultWorkLimit if 0.
+	// WorkLimit ends a program that does this much work without blocking, in units of roughly one loop iteration. The
+	// default is machine.DefaultWorkLimit.
 	WorkLimit int64
 
 	code *machine.Code
 }
 
-// Load compiles a guest to machine code with the engine that all worlds of this process share, once; compiled code is
-// kept in machine.DefaultCache.
+// Load compiles a guest to machine code with the process's shared engine. The code is cached in machine.DefaultCache.
 func Load(ctx context.Context, g guest.Program) (Program, error) {
 	engine, err := sharedEngine()
 	if err != nil {
@@ -44,7 +42,7 @@ var sharedEngine = sync.OnceValues(func() (*machine.Engine, error) {
 	return machine.NewEngine(cache)
 })
 
-// LoadWith compiles a guest with an engine of the caller's.
+// LoadWith is like Load with the given engine.
 func LoadWith(ctx context.Context, engine *machine.Engine, g guest.Program) (Program, error) {
 	if g.Compiled != "" {
 		engine.Adopt(g.Compiled)
@@ -60,7 +58,7 @@ func LoadWith(ctx context.Context, engine *machine.Engine, g guest.Program) (Pro
 	return Program{Name: g.Name, SHA256: g.SHA256, code: code}, nil
 }
 
-// environment returns what a program finds in its environment. Nothing of the host's gets in.
+// environment returns a guest's environment. It inherits nothing from the host.
 func environment(more []string) []string {
 	return append([]string{"HOME=/root", "PATH=/bin", "PWD=/", "TMPDIR=/tmp"}, more...)
 }

@@ -40,6 +40,7 @@ var realities = []struct {
 	{"locks", nil},
 	{"maps", nil},
 	{"changes 30", nil},
+	{"offsets", nil},
 	{"folders", nil},
 	{"paths", []difference{
 		{"stat : stat no such file or directory", "stat : stat invalid argument", lexical},

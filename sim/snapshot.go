@@ -12,16 +12,16 @@ import (
 	"muster/sim/trace"
 )
 
-// Snapshot is a world as it stood at one moment. Worlds can be forked from it, in several goroutines at once. It
-// outlives the world that it was taken of. Close it when no more forks are wanted.
+// Snapshot is the saved state of a world. It outlives that world and may be forked concurrently. Close it when no more
+// forks are needed.
 type Snapshot struct {
-	mutex  sync.RWMutex // of closed and what Close takes away
+	mutex  sync.RWMutex // guards closed and frozen
 	closed bool
-	world  *World                       // whose machines have no processes
-	frozen map[*Machine]*machine.Frozen // but these
+	world  *World                       // its machines have no processes
+	frozen map[*Machine]*machine.Frozen // their processes
 }
 
-// Snapshot notes how the world stands, between two calls of Run. The world itself goes on as if nothing had been.
+// Snapshot saves the world's state without affecting it. Call it between calls of Run.
 func (w *World) Snapshot() (*Snapshot, error) {
 	switch {
 	case w.closed:
@@ -48,10 +48,11 @@ func (s *Snapshot) Seed() uint64 { return s.world.Seed() }
 // TraceHash returns the hash of everything that had happened until then.
 func (s *Snapshot) TraceHash() uint64 { return s.world.TraceHash() }
 
-// Fork makes a world of the same past. With the snapshot's own Seed it goes on exactly as the world did that the
-// snapshot was taken of, and its TraceHash goes on, too. With another seed, everything that is left to chance is
-// different from here on: what happens to packets, what the disks do wrong, and what the programs draw, but for
-// generators that they have seeded themselves. The fork has neither Output nor Trace; see SetOutput and SetTrace.
+// Fork returns a world that continues from the snapshot. With the snapshot's Seed it behaves exactly like the original,
+// down to the TraceHash. Another seed changes all randomness from here on: packets, disk faults, and the programs'
+// random numbers, except for generators that they seeded themselves.
+//
+// The fork has no Output or Trace; see SetOutput and SetTrace.
 func (s *Snapshot) Fork(seed uint64) (*World, error) {
 	s.mutex.RLock()
 	defer s.mutex.RUnlock()
@@ -80,7 +81,7 @@ func (s *Snapshot) Fork(seed uint64) (*World, error) {
 	return w, nil
 }
 
-// Close gives back the memory that the snapshot takes. Worlds that were forked from it live on.
+// Close frees the snapshot's memory. Its forks are unaffected.
 func (s *Snapshot) Close() {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -115,7 +116,7 @@ func (m *Machine) clone(w *World) *Machine {
 	return &c
 }
 
-// reseed makes everything that is left to chance depend on another seed from now on.
+// reseed derives all future randomness from seed.
 func (w *World) reseed(seed uint64) {
 	w.options.Seed, w.streams = seed, random.New(seed)
 	w.network.Reseed(w.streams)
@@ -124,10 +125,10 @@ func (w *World) reseed(seed uint64) {
 	}
 }
 
-// SetOutput sets who receives each line that a program prints from now on, as Options.Output; nil: nobody.
+// SetOutput replaces Options.Output.
 func (w *World) SetOutput(output func(Line)) { w.options.Output = output }
 
-// SetTrace sets who receives the trace from now on, as Options.Trace; nil: nobody. The writer before is finished.
+// SetTrace replaces Options.Trace and finishes the previous writer.
 func (w *World) SetTrace(writer *trace.Writer) error {
 	err := w.finishTrace()
 	w.options.Trace = writer

@@ -8,16 +8,15 @@ import (
 	"time"
 )
 
-// Step is something that is done to a world at a time: a fault, a restart, a machine that joins. It may be done to
-// several worlds of the same past, so what it does depends on nothing but the world that it is given; it finds machines
-// by their names.
+// Step is an action at a point in time, such as a fault or a restart. It may run on several forks, so it must depend
+// only on the world it is given and find machines by name.
 type Step struct {
 	At time.Duration // true time since the world began
 	Do func(w *World) error
 }
 
-// Timeline is a run in which every moment can be visited, and soon again: it keeps snapshots on the way and goes on
-// from the nearest one. It is used from one goroutine; the worlds that it returns stand on their own.
+// Timeline gives quick access to any moment of a run. It keeps snapshots and resumes from the nearest one. It is used
+// from one goroutine, and the worlds it returns are independent.
 type Timeline struct {
 	steps  []Step
 	limit  int
@@ -26,12 +25,12 @@ type Timeline struct {
 	closed bool
 }
 
-// firstInterval is how much time lies between two snapshots of a timeline until there are too many of them.
+// firstInterval is the initial interval between snapshots.
 const firstInterval = time.Second
 
-// NewTimeline returns the timeline of a run that begins with a world as it stands now, with the steps that are done
-// from then on. It keeps up to limit snapshots, at least 2, which lie further apart the longer the run is. Each takes
-// as much memory as the programs of the world do. The world itself stays the caller's.
+// NewTimeline returns the timeline that starts at w's current state and applies the steps. It keeps up to limit
+// snapshots, at least 2, spaced more widely as the run grows. Each can take as much memory as the world's programs. The
+// caller still owns w.
 func NewTimeline(w *World, limit int, steps ...Step) (*Timeline, error) {
 	if limit < 2 {
 		return nil, fmt.Errorf("timeline of at most %d snapshots: want 2 or more", limit)
@@ -48,9 +47,8 @@ func NewTimeline(w *World, limit int, steps ...Step) (*Timeline, error) {
 	return &Timeline{steps: steps, limit: limit, every: firstInterval, past: []*Snapshot{beginning}}, nil
 }
 
-// Visit returns a world at a time of the run, after everything that happened by itself until then and before the steps
-// of that very moment. It has neither Output nor Trace. The caller may do with it what he likes, and closes it; Run
-// goes on with it.
+// Visit returns a world at the given time, after that instant's events and before its steps. The world has no Output or
+// Trace. The caller owns it and must close it. [Timeline.Run] continues it.
 func (t *Timeline) Visit(at time.Duration) (*World, error) {
 	if t.closed {
 		return nil, errors.New("visit: the timeline is closed")
@@ -75,7 +73,7 @@ func (t *Timeline) Visit(at time.Duration) (*World, error) {
 	return w, nil
 }
 
-// advance runs a world of this past to a time, and takes snapshots where there are none yet.
+// advance runs a world until the given time and takes the missing snapshots.
 func (t *Timeline) advance(w *World, until time.Duration) error {
 	for {
 		next := t.past[len(t.past)-1].Now() + t.every
@@ -93,7 +91,7 @@ func (t *Timeline) advance(w *World, until time.Duration) error {
 	}
 }
 
-// keep adds a snapshot. If there are too many, every other one is given up.
+// keep adds a snapshot. Beyond the limit it drops every second one.
 func (t *Timeline) keep(s *Snapshot) {
 	t.past = append(t.past, s)
 	if len(t.past) <= t.limit {
@@ -111,8 +109,8 @@ func (t *Timeline) keep(s *Snapshot) {
 	t.past = kept
 }
 
-// Run goes on with a world until a time and does the steps that are due, but for those of its last moment: they are
-// what the next Run begins with.
+// Run runs a world until the given time and applies the steps before it. Steps at exactly that time are left to the
+// next Run.
 func (t *Timeline) Run(w *World, until time.Duration) error {
 	first, _ := slices.BinarySearchFunc(t.steps, w.Now(), func(s Step, now time.Duration) int {
 		return cmp.Compare(s.At, now)
@@ -140,7 +138,7 @@ func (t *Timeline) Snapshots() []time.Duration {
 	return times
 }
 
-// Close gives back the memory that the snapshots take. Worlds that were visited live on.
+// Close frees the snapshots. Worlds from Visit are unaffected.
 func (t *Timeline) Close() {
 	t.closed = true
 	for _, s := range t.past {

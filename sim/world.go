@@ -15,18 +15,18 @@ import (
 	"muster/sim/trace"
 )
 
-// Options of a world.
+// Options configures a World.
 type Options struct {
-	// Seed decides everything that is left to chance.
+	// Seed determines all randomness.
 	Seed uint64
-	// Output receives each line that a program prints; nil: nobody does. It is called while the program runs, so it may
-	// strike faults, but neither end that program nor run or close the world.
+	// Output, if not nil, receives each line that a program prints. It is called while the program runs. It may inject
+	// faults, but must not end that program or run or close the world.
 	Output func(Line)
-	// Trace receives the trace; nil: it is only hashed. Close finishes it.
+	// Trace receives the trace, and Close finishes it. If it is nil, the trace is only hashed.
 	Trace *trace.Writer
-	// Link is how packets travel between two machines unless SetLink says otherwise; network.LAN if zero.
+	// Link is the default link between machines. The zero value means network.LAN.
 	Link network.Link
-	// Tail is what a crash leaves of bytes that were appended to a file and not synced: nothing unless told otherwise.
+	// Tail selects what a crash leaves of unsynced writes. By default they are lost.
 	Tail disk.Tail
 }
 
@@ -66,7 +66,7 @@ func New(o Options) (*World, error) {
 	return w, nil
 }
 
-// sinkOf returns where a recorder sends its records: nil if there is no writer.
+// sinkOf converts a writer, which may be nil, to a sink.
 func sinkOf(writer *trace.Writer) trace.Sink {
 	if writer == nil {
 		return nil // and not an interface that holds a nil
@@ -80,13 +80,13 @@ func (w *World) Now() time.Duration { return time.Duration(w.queue.Now()) }
 // WallTime returns what a true wall clock shows now. Worlds begin at clock.Epoch.
 func (w *World) WallTime() time.Time { return clock.Epoch.Add(w.Now()) }
 
-// Seed returns what everything left to chance depends on.
+// Seed returns the world's seed.
 func (w *World) Seed() uint64 { return w.options.Seed }
 
 // TraceHash returns the hash of everything that has happened so far. Two runs with the same hash were the same.
 func (w *World) TraceHash() uint64 { return w.trace.Hash() }
 
-// TraceRecords returns the number of things that the hash covers.
+// TraceRecords returns the number of records in the trace.
 func (w *World) TraceRecords() uint64 { return w.trace.Count() }
 
 // Machines returns all machines in the order in which they were booted.
@@ -102,9 +102,8 @@ func (w *World) Machine(name string) *Machine {
 	return nil
 }
 
-// Boot adds a machine and starts a program on it: now, but running begins with the next Run. The machine gets a disk, a
-// clock that is right, and an address: 10.0.0.1 for the first machine, and so on. All machines find each other by name
-// (SetName).
+// Boot adds a machine and starts a program on it, which first runs in the next Run. The machine gets a disk, a correct
+// clock, a DNS name, and the next address from 10.0.0.1 on.
 func (w *World) Boot(name string, program Program, args ...string) (*Machine, error) {
 	m, err := w.prepare(name)
 	if err != nil {
@@ -133,8 +132,8 @@ func (w *World) prepare(name string) (*Machine, error) {
 		return nil, fmt.Errorf("%s: there is a machine of that name already", name)
 	}
 	number := len(w.machines) + 1
-	if number > mostMachines {
-		return nil, fmt.Errorf("%s: a world has %d machines at most", name, mostMachines)
+	if number > maxMachines {
+		return nil, fmt.Errorf("%s: a world has %d machines at most", name, maxMachines)
 	}
 	m := &Machine{
 		world:   w,
@@ -148,17 +147,17 @@ func (w *World) prepare(name string) (*Machine, error) {
 	return m, nil
 }
 
-// add gives a machine that was prepared its place on the network, and its files.
+// add attaches a prepared machine to the network and writes its system files.
 func (w *World) add(m *Machine) error {
 	if err := w.network.AddHost(m.host, m.address); err != nil {
 		return err
 	}
 	w.machines = append(w.machines, m)
-	return m.furnish()
+	return m.writeSystemFiles()
 }
 
-// mostMachines is how many addresses 10.0.0.0/16 has, without the first and the last.
-const mostMachines = 1<<16 - 2
+// maxMachines is how many addresses 10.0.0.0/16 has, without the first and the last.
+const maxMachines = 1<<16 - 2
 
 // checkName returns an error if a name cannot be a host name.
 func checkName(name string) error {
@@ -174,8 +173,8 @@ func checkName(name string) error {
 	return nil
 }
 
-// furnish gives a machine the files that every machine has.
-func (m *Machine) furnish() error {
+// writeSystemFiles creates the files and directories that every machine has.
+func (m *Machine) writeSystemFiles() error {
 	for _, file := range []struct{ path, content string }{
 		{"/etc/hostname", m.name + "\n"},
 		{"/etc/nsswitch.conf", "hosts: files dns\n"},
@@ -199,7 +198,7 @@ func (m *Machine) furnish() error {
 	return nil
 }
 
-// Run lets simulated time pass. It returns when nothing is left to happen in it.
+// Run advances simulated time by d and runs all events until then.
 func (w *World) Run(d time.Duration) error {
 	if w.closed {
 		return errors.New("run: the world is closed")
@@ -226,7 +225,7 @@ func (w *World) Run(d time.Duration) error {
 // The world's own kinds of events. Host is the machine's.
 const (
 	kindStart = queue.FirstOfWorld + iota // a program starts; Arg is the machine's boot number
-	kindTimer                             // a program that waits may go on; Arg tells a timer from those before it
+	kindTimer                             // a program's timer fires; Arg is the timer's generation
 )
 
 func (w *World) handle(e queue.Event) {
@@ -243,8 +242,8 @@ func (w *World) handle(e queue.Event) {
 
 func (w *World) machineOf(h network.Host) *Machine { return w.machines[h-1] }
 
-// settle does everything that follows at once from what happened: it takes notes of what the network did, and runs the
-// machines that can go on. Called by what Output does while a program runs, it leaves that to who is at it.
+// settle handles all immediate consequences of an event: it traces the network's notes and runs the machines that are
+// due. A nested call, from Output, leaves that to the outer one.
 func (w *World) settle() {
 	if w.settling {
 		return
@@ -268,13 +267,13 @@ func (w *World) settle() {
 	}
 }
 
-// record adds to the trace something that happens now.
+// record adds a record at the current time.
 func (w *World) record(r trace.Record) {
 	r.At = w.Now()
 	w.trace.Add(r)
 }
 
-// kindOfNote is how the trace names what the network takes note of.
+// kindOfNote maps the network's notes to trace kinds.
 var kindOfNote = [...]trace.Kind{
 	network.NoteConnect:     trace.Connect,
 	network.NoteEstablished: trace.Established,
@@ -304,7 +303,7 @@ func (w *World) takeNotes() {
 	}
 }
 
-// Close ends the world: its machines vanish without a word, and the trace is finished.
+// Close frees all machines, without notifying their programs, and finishes the trace.
 func (w *World) Close() error {
 	if w.closed {
 		return nil

@@ -9,11 +9,10 @@ import (
 // Epoch is what a true wall clock shows when a world begins.
 var Epoch = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// Never is the true time of what does not come.
+// Never is the time of an event that does not happen.
 const Never int64 = math.MaxInt64
 
-// started is what a monotonic clock shows when its machine starts. It is not 0, which Go's runtime takes for a clock
-// that does not work.
+// started is the monotonic time at boot. Go's runtime treats 0 as a broken clock.
 const started = int64(time.Second)
 
 // Clock is the clock of a machine. True times are nanoseconds since the world began. Use New.
@@ -27,10 +26,9 @@ type Clock struct {
 	strobe strobe
 }
 
-// strobe is a wall clock that jumps to and fro: for every second interval since the true time begin it shows so much
-// more.
+// strobe adds amplitude to the wall clock during every other interval from the true time begin.
 type strobe struct {
-	begin, interval int64 // interval 0: it does not
+	begin, interval int64 // an interval of 0 means no strobe
 	amplitude       int64
 }
 
@@ -48,8 +46,8 @@ func New(now int64) Clock {
 
 func trueWall(now int64) int64 { return Epoch.UnixNano() + now }
 
-// run moves the base to now, so that what changes then leaves the past alone.
-func (c *Clock) run(now int64) {
+// rebase moves the base to now, so that a change does not affect the past.
+func (c *Clock) rebase(now int64) {
 	c.mono, c.wall, c.base = c.Mono(now), c.steadyWall(now), now
 }
 
@@ -69,7 +67,7 @@ func (c *Clock) Mono(now int64) int64 { return c.mono + c.elapsed(now) }
 // Wall returns what the wall clock shows, in nanoseconds since 1970.
 func (c *Clock) Wall(now int64) int64 { return c.steadyWall(now) + c.strobe.at(now) }
 
-// steadyWall returns what the wall clock would show if it did not jump to and fro.
+// steadyWall returns the wall time without the strobe.
 func (c *Clock) steadyWall(now int64) int64 {
 	if c.frozen {
 		return c.wall
@@ -80,15 +78,14 @@ func (c *Clock) steadyWall(now int64) int64 {
 // Skew returns how far the wall clock is ahead of the true time.
 func (c *Clock) Skew(now int64) time.Duration { return time.Duration(c.Wall(now) - trueWall(now)) }
 
-// WhenMono returns the first true time, not before now, at which the monotonic clock shows at least mono; Never if it
-// stands still before.
+// WhenMono returns the first true time from now on at which the monotonic clock shows at least mono, or Never.
 func (c *Clock) WhenMono(now, mono int64) int64 {
 	missing := mono - c.Mono(now)
 	if missing <= 0 {
 		return now
 	}
 	if c.ppb == 0 {
-		return now + missing
+		return now + min(missing, Never-now)
 	}
 	rate := 1 + float64(c.ppb)/1e9
 	if rate <= 0 {
@@ -113,14 +110,14 @@ func (c *Clock) WhenMono(now, mono int64) int64 {
 	return late
 }
 
-// CatchUp makes the monotonic clock show at least mono, which a program has been shown, and lets the wall clock go on
-// by as much. Time that a program has worked through does not come back, even if the clock has been stopped meanwhile.
+// CatchUp advances both clocks until the monotonic one shows at least mono, a value that the program has already seen.
+// Monotonic time thus never goes back, even if the clock was slowed meanwhile.
 func (c *Clock) CatchUp(now, mono int64) {
 	behind := mono - c.Mono(now)
 	if behind <= 0 {
 		return
 	}
-	c.run(now)
+	c.rebase(now)
 	c.mono += behind
 	if !c.frozen {
 		c.wall += behind
@@ -129,33 +126,33 @@ func (c *Clock) CatchUp(now, mono int64) {
 
 // SetSkew sets the wall clock so that it is ahead of the true time by skew, besides what Strobe adds.
 func (c *Clock) SetSkew(now int64, skew time.Duration) {
-	c.run(now)
+	c.rebase(now)
 	c.wall = trueWall(now) + int64(skew)
 }
 
 // Jump moves the wall clock.
 func (c *Clock) Jump(now int64, by time.Duration) {
-	c.run(now)
+	c.rebase(now)
 	c.wall += int64(by)
 }
 
-// Freeze stops the wall clock, and Unfreeze lets it go on from what it shows. The monotonic clock does not care.
+// Freeze stops the wall clock. The monotonic clock keeps running.
 func (c *Clock) Freeze(now int64) {
-	c.run(now)
+	c.rebase(now)
 	c.frozen = true
 }
 
-// Unfreeze ends a Freeze.
+// Unfreeze restarts the wall clock from the time it shows.
 func (c *Clock) Unfreeze(now int64) {
-	c.run(now)
+	c.rebase(now)
 	c.frozen = false
 }
 
 // Frozen reports whether the wall clock stands still.
 func (c *Clock) Frozen() bool { return c.frozen }
 
-// Strobe makes the wall clock jump by amplitude now, back after an interval, forth again after another, and so on. It
-// replaces an earlier Strobe; an amplitude of 0 ends it.
+// Strobe makes the wall clock jump by amplitude now, and then back and forth every interval. It replaces an earlier
+// strobe. An amplitude of 0 ends it.
 func (c *Clock) Strobe(now int64, amplitude, interval time.Duration) error {
 	switch {
 	case amplitude == 0:
@@ -174,13 +171,13 @@ const (
 	FastestDrift = 1e6
 )
 
-// SetDrift makes the clocks run faster than the true time by so many parts per million (slower, if negative).
+// SetDrift makes the clocks run ppm parts per million fast, or slow if ppm is negative.
 func (c *Clock) SetDrift(now int64, ppm float64) error {
 	if !(SlowestDrift <= ppm && ppm <= FastestDrift) {
 		return fmt.Errorf("clock drift of %v ppm: want %d (the clock stands still) to %d (it runs at twice the speed)",
 			ppm, int(SlowestDrift), int(FastestDrift))
 	}
-	c.run(now)
+	c.rebase(now)
 	c.ppb = int64(math.Round(ppm * 1000))
 	return nil
 }
@@ -188,14 +185,14 @@ func (c *Clock) SetDrift(now int64, ppm float64) error {
 // Drift returns how many parts per million faster than the true time the clocks run.
 func (c *Clock) Drift() float64 { return float64(c.ppb) / 1000 }
 
-// Reset sets the wall clock right and ends the drift, as a good time server would, and whatever else was done to it.
+// Reset corrects the wall clock and ends drift, freeze and strobe.
 func (c *Clock) Reset(now int64) {
-	c.run(now)
+	c.rebase(now)
 	c.ppb, c.wall, c.frozen, c.strobe = 0, trueWall(now), false, strobe{}
 }
 
-// Reboot starts the monotonic clock anew. The wall clock goes on, as its battery makes it do.
+// Reboot restarts the monotonic clock. The battery-backed wall clock keeps running.
 func (c *Clock) Reboot(now int64) {
-	c.run(now)
+	c.rebase(now)
 	c.mono = started
 }

@@ -1,6 +1,7 @@
 package clock_test
 
 import (
+	"math"
 	"testing"
 	"time"
 
@@ -120,4 +121,10 @@ func TestRebootKeepsTheWallClock(t *testing.T) {
 	c.Reboot(50 * second)
 	require.Equal(t, time.Minute, c.Skew(50*second))
 	require.Equal(t, second, c.Mono(50*second))
+}
+
+// Go's runtime waits for this time in time.Sleep(math.MaxInt64).
+func TestLargestMonotonicTimeNeverComes(t *testing.T) {
+	c := clock.New(10 * second)
+	require.Equal(t, clock.Never, c.WhenMono(10*second, math.MaxInt64))
 }

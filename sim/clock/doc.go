@@ -1,7 +1,7 @@
-// Package clock is the clock of one machine: what the machine believes, given the true time that only the world knows.
+// Package clock computes a machine's clock readings from the world's true time.
 //
-// A machine has a wall clock, which can be wrong by any amount, jump, jump to and fro, and stand still; and a monotonic
-// clock, which counts from the machine's start and does none of this. Both are driven by one oscillator, so drift makes
-// both run fast or slow, and timers with them. A Clock is plain data. It does not know who waits for it: whoever
-// changes a clock must look again at the machine's timers.
+// The wall clock can be offset, jump, strobe and freeze. The monotonic clock counts from boot and does none of that.
+// One oscillator drives both, so drift affects both, and timers too.
+//
+// A Clock is plain data and knows no timers. The caller must reschedule them after changing it.
 package clock

@@ -7,8 +7,8 @@ import (
 	"muster/sim/random"
 )
 
-// Tail says what a loss of power leaves of what was written to a file since its last Sync. But for ScatterPages it is
-// about bytes that were appended, where nothing else of the file was changed.
+// Tail selects what a power loss leaves of a file's unsynced writes. Except for ScatterPages, it applies only to files
+// that were just appended to.
 type Tail uint8
 
 // The kinds of Tail.
@@ -16,12 +16,11 @@ const (
 	LoseTail Tail = iota // nothing
 	TearTail             // a part, cut off at a random byte
 	KeepTail             // all of it
-	// GarbleTail leaves a part, cut off at a random byte, whose end was not written though the file's size was: from a
-	// random sector on the bytes are zeros, or anything.
+	// GarbleTail is like TearTail, but from a random sector on the data is zeros or noise. The size reached the disk
+	// before the data.
 	GarbleTail
-	// ScatterPages leaves of each page of 4 KiB that was changed, wherever in the file, the old content or the new one,
-	// and of the file the old size or the new one: the kernel was about to write them back, in no order. Pages of a new
-	// end that were not written are zeros.
+	// ScatterPages keeps the old or the new content of each changed 4 KiB page, and the old or the new size, as after
+	// unordered writeback. Unwritten new pages are zeros.
 	ScatterPages
 )
 
@@ -33,11 +32,10 @@ var tails = [...]string{
 // String returns the kind's name in traces.
 func (t Tail) String() string { return tails[t] }
 
-// sectorBytes is what a disk writes at once or not at all.
+// sectorBytes is the size of an atomic write.
 const sectorBytes = 512
 
-// Unsynced returns how many bytes were appended to files since their last Sync, where nothing else of them was changed:
-// what a Crash tears.
+// Unsynced returns the number of bytes that Crash could tear: unsynced appends to otherwise unchanged files.
 func (d *Disk) Unsynced() int64 {
 	var total int64
 	for _, n := range d.nodes {
@@ -48,7 +46,7 @@ func (d *Disk) Unsynced() int64 {
 	return total
 }
 
-// Kill ends all uses, as the end of a process does. Nothing is lost.
+// Kill closes all open files, as the end of a process does. Nothing is lost.
 func (d *Disk) Kill() {
 	for _, i := range slices.Sorted(maps.Keys(d.nodes)) {
 		if n := d.nodes[i]; n != nil && n.uses > 0 {
@@ -58,8 +56,8 @@ func (d *Disk) Kill() {
 	}
 }
 
-// Crash is a loss of power: what is not durable is lost, and nothing is open. The stream decides where a tail is torn.
-// What was found afterwards is durable.
+// Crash simulates a power loss. It closes all files and discards what is not durable, subject to tail and stream. All
+// that remains is durable.
 func (d *Disk) Crash(tail Tail, stream *random.Stream) {
 	d.seal()
 	for _, i := range slices.Sorted(maps.Keys(d.nodes)) {
@@ -101,7 +99,7 @@ func (d *Disk) Crash(tail Tail, stream *random.Stream) {
 // changed reports whether anything was written to the file since it was synced.
 func (f *file) changed() bool { return f.dirty < len(f.blocks) || f.size != f.syncedSize }
 
-// scatter writes some of the changed pages back, and keeps what is there then.
+// scatter makes a random subset of the changed pages durable.
 func (d *Disk) scatter(f *file, stream *random.Stream) {
 	size := f.syncedSize
 	if stream.Chance(0.5) {
@@ -121,7 +119,7 @@ func (d *Disk) scatter(f *file, stream *random.Stream) {
 	f.keep()
 }
 
-// garble puts zeros or noise in the place of the end of what was appended, from the beginning of a sector on.
+// garble overwrites the appended data with zeros or noise, from a random sector on.
 func (d *Disk) garble(f *file, stream *random.Stream) {
 	from := f.syncedSize + stream.Int64N(f.size-f.syncedSize+1)
 	from = max(from/sectorBytes*sectorBytes, f.syncedSize)
@@ -132,7 +130,7 @@ func (d *Disk) garble(f *file, stream *random.Stream) {
 	d.overwrite(f, noise, from)
 }
 
-// overwrite writes bytes also where the disk is full.
+// overwrite writes regardless of the capacity.
 func (d *Disk) overwrite(f *file, p []byte, offset int64) {
 	capacity := d.capacity
 	d.capacity = 0

@@ -14,11 +14,11 @@ type Inode uint64
 // Root is the directory "/".
 const Root Inode = 1
 
-// Options of a new disk.
+// Options configures a Disk.
 type Options struct {
-	// Capacity in bytes of file content; what does not fit meets ENOSPC. 0: no limit.
+	// Capacity limits the file content, in bytes. Writes beyond it fail with ENOSPC. Zero means no limit.
 	Capacity int64
-	// Stream is where the disk's random choices come from: Faults.
+	// Stream supplies the randomness of Faults.
 	Stream random.Stream
 }
 
@@ -30,11 +30,11 @@ type Disk struct {
 	faults   Faults
 	counters Counters
 	failing  uint64 // the number of the call that fails once, see FailOnce; 0: none
-	once     Errno  // and what it meets
-	failure  Errno  // what the call meets for which fails was true
+	once     Errno  // its error
+	failure  Errno  // the error to return after fails reported true
 	nodes    map[Inode]*node
 	last     Inode  // the last number given out
-	order    uint64 // the last place in a directory given out
+	order    uint64 // the last directory cookie given out
 	epoch    uint64 // blocks made in an earlier one may be shared and must not be changed
 	fresh    bool   // there are blocks made in this one
 }
@@ -43,13 +43,13 @@ type Disk struct {
 type node struct {
 	number             Inode
 	directory          bool
-	link               string // where a symbolic link leads; "": it is none
+	link               string // the target of a symbolic link, or ""
 	uses               int    // how often it is open
 	failures           uint64 // see SyncFailures
 	accessed, modified int64
 
-	// Where it stands now, and where it will be found after a loss of power: a directory in one place, a file under all
-	// its names. They are replaced and never changed, since clones share them.
+	// The current and the durable names; a directory has at most one. Clones share these slices, so they are never
+	// modified.
 	now, durable []place
 
 	file
@@ -63,12 +63,12 @@ type place struct {
 	name   string
 }
 
-// listing maps names to what they stand for.
+// listing holds a directory's entries by name.
 type listing map[string]entry
 
 type entry struct {
 	inode Inode
-	order uint64 // when it was made, compared with the others; a cookie for ReadDir
+	order uint64 // creation order; the cookie for ReadDir
 }
 
 // New returns an empty disk.
@@ -80,8 +80,8 @@ func New(o Options) *Disk {
 	return d
 }
 
-// Clone returns a disk in the same state. Contents are shared until one of the two writes. A disk that was not written
-// since it was cloned, or since it came from Clone, may be cloned by several goroutines at once.
+// Clone returns a copy-on-write copy of the disk. Concurrent calls are safe if the disk was not written since it was
+// last cloned or was created by Clone.
 func (d *Disk) Clone() *Disk {
 	d.seal()
 	c := *d
@@ -95,7 +95,7 @@ func (d *Disk) Clone() *Disk {
 	return &c
 }
 
-// seal begins a new epoch: from now on present blocks are copied before they are changed.
+// seal starts a new epoch, which makes all existing blocks copy-on-write.
 func (d *Disk) seal() {
 	if d.fresh {
 		d.epoch++
@@ -103,17 +103,16 @@ func (d *Disk) seal() {
 	}
 }
 
-// Reseed makes the disk's random choices from now on come from another stream.
+// Reseed replaces the disk's random stream.
 func (d *Disk) Reseed(stream random.Stream) { d.stream = stream }
 
 // Used returns how many bytes of the capacity are taken.
 func (d *Disk) Used() int64 { return d.used }
 
-// Capacity returns how many bytes of file content the disk has room for; 0: there is no limit.
+// Capacity returns the limit on file content in bytes, or 0 for no limit.
 func (d *Disk) Capacity() int64 { return d.capacity }
 
-// SetCapacity changes the capacity, as if somebody else filled the disk or made room on it. What is there stays there,
-// even if it is more than that; only new blocks meet ENOSPC.
+// SetCapacity changes the capacity. Content beyond it is kept; only new blocks fail with ENOSPC.
 func (d *Disk) SetCapacity(bytes int64) { d.capacity = bytes }
 
 func (d *Disk) create(directory bool, now int64) *node {
@@ -126,7 +125,7 @@ func (d *Disk) create(directory bool, now int64) *node {
 	return n
 }
 
-// enter puts a node under a name, which may be one more, into a directory.
+// enter adds a directory entry for a node.
 func (d *Disk) enter(n *node, at place, now int64) {
 	d.order++
 	parent := d.nodes[at.parent]
@@ -135,7 +134,7 @@ func (d *Disk) enter(n *node, at place, now int64) {
 	n.now = append(slices.Clip(n.now), at)
 }
 
-// leave takes a node's name out of the directory that lists it.
+// leave removes one of a node's directory entries.
 func (d *Disk) leave(n *node, from place, now int64) {
 	parent := d.nodes[from.parent]
 	delete(parent.entries, from.name)
@@ -148,7 +147,7 @@ func without(list, less []place) []place {
 	return slices.DeleteFunc(slices.Clone(list), func(p place) bool { return slices.Contains(less, p) })
 }
 
-// above returns the directory that lists another one; nil if that was removed.
+// above returns a directory's parent, or nil if the directory was removed.
 func (d *Disk) above(directory *node) *node {
 	if len(directory.now) == 0 {
 		return nil
@@ -169,7 +168,7 @@ func (d *Disk) release(n *node) {
 	}
 }
 
-// Close ends a use of a file or directory that Open began.
+// Close releases a reference taken by Open.
 func (d *Disk) Close(i Inode) Errno {
 	n := d.nodes[i]
 	if n == nil || n.uses == 0 {
@@ -180,9 +179,8 @@ func (d *Disk) Close(i Inode) Errno {
 	return OK
 }
 
-// Sync makes a file's content durable, or what a directory lists, and its own name. A file that was removed while it
-// was open has no name to keep. What it fails to write of a file it does not try again: see the package's comment.
-// Errors: EBADF, EIO.
+// Sync makes a file's content or a directory's entries durable, along with its own names. Data that a failed Sync did
+// not write is not retried; see the package documentation. Errors: EBADF, EIO.
 func (d *Disk) Sync(i Inode) Errno {
 	n := d.nodes[i]
 	if n == nil {
@@ -200,21 +198,21 @@ func (d *Disk) Sync(i Inode) Errno {
 		d.counters.Lied++
 		return OK
 	}
-	d.keepPlace(n)
+	d.syncNames(n)
 	if !n.directory {
 		d.seal()
 		n.keep()
 		return OK
 	}
-	d.keepLeavers(n)
+	d.syncRemovals(n)
 	for _, name := range n.entries.names() {
-		d.keepPlace(d.nodes[n.entries[name].inode])
+		d.syncNames(d.nodes[n.entries[name].inode])
 	}
 	return OK
 }
 
-// SyncFailures returns how many syncs of a file have failed. Linux tells each descriptor that was open then, with its
-// next sync, and only once.
+// SyncFailures counts a file's failed syncs. Linux reports a failure once to each descriptor that was open at the time,
+// at its next sync.
 func (d *Disk) SyncFailures(i Inode) uint64 {
 	if n := d.nodes[i]; n != nil {
 		return n.failures
@@ -222,30 +220,29 @@ func (d *Disk) SyncFailures(i Inode) uint64 {
 	return 0
 }
 
-// keepLeavers makes durable that nodes have left a directory: where they stand now, if anywhere.
-func (d *Disk) keepLeavers(n *node) {
+// syncRemovals makes the removals and renames out of a directory durable.
+func (d *Disk) syncRemovals(n *node) {
 	for _, name := range n.kept.names() {
 		kept, still := n.kept[name]
 		if still && n.entries[name].inode != kept.inode {
-			d.keepPlace(d.nodes[kept.inode])
+			d.syncNames(d.nodes[kept.inode])
 		}
 	}
 }
 
-// keepPlace makes durable where a node stands: all its names, that it is gone from where it stood, and the directories
-// above it.
-func (d *Disk) keepPlace(n *node) {
+// syncNames makes a node's current names durable, with the removal of its old ones and the names of its ancestors.
+func (d *Disk) syncNames(n *node) {
 	if n.number == Root {
 		return
 	}
 	for _, at := range n.now {
-		d.keepPlace(d.nodes[at.parent])
+		d.syncNames(d.nodes[at.parent])
 	}
 	if slices.Equal(n.now, n.durable) {
 		return
 	}
 	if len(n.now) == 0 && n.directory {
-		d.keepLeavers(n) // it was emptied before it was removed
+		d.syncRemovals(n) // it was emptied before it was removed
 	}
 	gone, came := without(n.durable, n.now), without(n.now, n.durable)
 	n.durable = n.now
@@ -261,7 +258,7 @@ func (d *Disk) keepPlace(n *node) {
 	for _, at := range came {
 		parent := d.nodes[at.parent]
 		if replaced := d.nodes[parent.kept[at.name].inode]; replaced != nil {
-			d.keepPlace(replaced) // its name is taken; it is found where it stands now, if anywhere
+			d.syncNames(replaced) // it loses this name, so its own rename or removal becomes durable
 		}
 		parent.kept[at.name] = parent.entries[at.name]
 	}
@@ -269,10 +266,5 @@ func (d *Disk) keepPlace(n *node) {
 
 // names returns the names in a listing in the order in which they were made.
 func (l listing) names() []string {
-	names := make([]string, 0, len(l))
-	for name := range l {
-		names = append(names, name)
-	}
-	slices.SortFunc(names, func(a, b string) int { return cmp.Compare(l[a].order, l[b].order) })
-	return names
+	return slices.SortedFunc(maps.Keys(l), func(a, b string) int { return cmp.Compare(l[a].order, l[b].order) })
 }

@@ -1,6 +1,6 @@
 package disk
 
-// Errno is an error as WASI numbers them (Go: syscall/tables_wasip1.go). 0 is success.
+// Errno is a WASI error number (Go: syscall/tables_wasip1.go). 0 is success.
 type Errno uint16
 
 // The errors that this package returns.

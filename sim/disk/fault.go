@@ -8,19 +8,19 @@ import (
 	"time"
 )
 
-// Faults are what the disk does wrong. The zero value is a disk that works.
+// Faults configures a disk's faults. The zero value has none.
 type Faults struct {
-	// ReadFails, WriteFails and SyncFails are probabilities with which such a call meets EIO. A sync that failed made
-	// nothing durable, and a later one does not write again what it was to write, as the package's comment says.
+	// ReadFails, WriteFails and SyncFails are the probabilities of EIO. A later sync does not retry the data of a
+	// failed one; see the package documentation.
 	ReadFails, WriteFails, SyncFails float64
-	// SyncLies is the probability with which a sync is acknowledged and does nothing, as on a drive that keeps in a
-	// volatile cache what it was told to flush. A later sync that does not lie makes durable what was left out.
+	// SyncLies is the probability that a sync succeeds without doing anything, like a drive with a volatile cache. A
+	// later honest sync makes the data durable.
 	SyncLies float64
-	// SyncTakes is how long a sync takes at least, and SyncVaries by how much more than that at most.
+	// A sync takes SyncTakes plus a random time up to SyncVaries.
 	SyncTakes, SyncVaries time.Duration
 }
 
-// chances lists the probabilities, each after what it is the probability of.
+// chances returns the probabilities with their labels.
 func (f Faults) chances() []chance {
 	return []chance{
 		{"reads fail", f.ReadFails}, {"writes fail", f.WriteFails}, {"syncs fail", f.SyncFails},
@@ -66,10 +66,10 @@ func (f Faults) String() string {
 	return strings.Join(all, ", ")
 }
 
-// SetFaults changes what the disk does wrong from now on.
+// SetFaults replaces the disk's faults.
 func (d *Disk) SetFaults(f Faults) { d.faults = f }
 
-// Faults returns what the disk does wrong now.
+// Faults returns the disk's current faults.
 func (d *Disk) Faults() Faults { return d.faults }
 
 // happens decides whether a fault strikes. It draws nothing while the fault is not set.
@@ -77,11 +77,11 @@ func (d *Disk) happens(probability float64) bool {
 	return probability > 0 && d.stream.Chance(probability)
 }
 
-// FailOnce makes one call fail with an error such as EIO or ENOSPC: the one after so many others that could fail. It
-// replaces what an earlier FailOnce has set. Counters.Calls is how many calls there have been.
+// FailOnce lets after operations pass and fails the next one with err, such as EIO or ENOSPC. It counts the same
+// operations as Counters.Calls, and replaces an earlier FailOnce.
 func (d *Disk) FailOnce(after uint64, err Errno) { d.failing, d.once = d.counters.Calls+after+1, err }
 
-// fails decides whether a call meets an error, which is in failure then.
+// fails decides whether an operation fails. If so, d.failure is its error.
 func (d *Disk) fails(probability float64) bool {
 	d.counters.Calls++
 	failed := d.happens(probability)
@@ -95,9 +95,9 @@ func (d *Disk) fails(probability float64) bool {
 	return failed
 }
 
-// Counters say how often faults have struck, so that they can prove that they did.
+// Counters shows whether the faults had any effect.
 type Counters struct {
-	// Calls counts those that can fail, Failed those that did, Full writes that met ENOSPC for want of room.
+	// Calls counts the operations that can fail, Failed those that did, and Full the writes beyond the capacity.
 	Calls, Failed, Full uint64
 	// Lied counts syncs that were acknowledged and did nothing, Slowed those that took longer.
 	Lied, Slowed uint64
@@ -106,7 +106,7 @@ type Counters struct {
 // Counters returns how often faults have struck so far.
 func (d *Disk) Counters() Counters { return d.counters }
 
-// SyncTime returns how long the next sync takes. Whoever syncs lets that time pass first, and calls Sync at its end.
+// SyncTime draws the duration of the next sync. The caller waits that long and then calls Sync.
 func (d *Disk) SyncTime() time.Duration {
 	takes := d.faults.SyncTakes
 	if takes > 0 || d.faults.SyncVaries > 0 {
@@ -120,9 +120,8 @@ func (d *Disk) SyncTime() time.Duration {
 
 // Damage is a bit that has flipped.
 type Damage struct {
-	// Path is the file's.
 	Path string
-	// Offset is the byte's, and Bit its number in it, from 0, the lowest.
+	// Offset is the byte's position in the file. Bit 0 is the least significant.
 	Offset int64
 	Bit    int
 }
@@ -130,9 +129,8 @@ type Damage struct {
 // String returns the damage in a few words: "/data/log byte 17 bit 3".
 func (d Damage) String() string { return fmt.Sprintf("%s byte %d bit %d", d.Path, d.Offset, d.Bit) }
 
-// Rot flips so many bits of what lies on the disk, in files whose paths begin with prefix, wherever chance will have
-// it: a file twice as large is hit twice as often. Only what is durable is hit; what a program has changed since and
-// not synced replaces it. If there is no such byte, nothing happens.
+// Rot flips bits chosen uniformly from the durable content of files whose paths start with prefix. Unsynced changes
+// hide the damage and overwrite it. If there is no such content, Rot does nothing.
 func (d *Disk) Rot(bits int, prefix string) []Damage {
 	files, paths := d.atRest(prefix)
 	total := int64(0)
@@ -157,7 +155,7 @@ func (d *Disk) Rot(bits int, prefix string) []Damage {
 	return all
 }
 
-// atRest finds the files that would be found after a loss of power under paths that begin with prefix, and their paths.
+// atRest returns the files whose durable paths start with prefix, and those paths.
 func (d *Disk) atRest(prefix string) (files []*file, paths []string) {
 	var list func(directory *node, path string)
 	list = func(directory *node, path string) {
@@ -175,7 +173,7 @@ func (d *Disk) atRest(prefix string) (files []*file, paths []string) {
 	return files, paths
 }
 
-// bytesAtRest returns how many bytes of a file lie on the disk. Its gaps do not.
+// bytesAtRest returns the size of the durable content, excluding holes.
 func (f *file) bytesAtRest() int64 {
 	total := int64(0)
 	for i := range f.synced {
@@ -191,7 +189,7 @@ func (f *file) lengthAtRest(block int) int64 {
 	return min(blockBytes, f.syncedSize-int64(block)*blockBytes)
 }
 
-// byteAtRest returns the offset of the byte with that number among those that lie on the disk.
+// byteAtRest converts an index into the durable bytes to a file offset.
 func (f *file) byteAtRest(number int64) int64 {
 	block := 0
 	for ; number >= f.lengthAtRest(block); block++ {
@@ -200,12 +198,12 @@ func (f *file) byteAtRest(number int64) int64 {
 	return int64(block)*blockBytes + number
 }
 
-// flip changes a bit of what is durable, and of what is read if that is the same.
+// flip flips a durable bit. Reads see it unless the block has unsynced changes.
 func (f *file) flip(offset int64, bit int) {
 	i := int(offset / blockBytes)
 	old := f.synced[i]
 	changed := *old
-	changed.epoch = 0 // it is in two places from the beginning, so that it is copied before it is changed
+	changed.epoch = 0 // shared from the start, so copy on write
 	changed.data[offset%blockBytes] ^= 1 << bit
 	f.synced[i] = &changed
 	if i < len(f.blocks) && f.blocks[i] == old {

@@ -8,8 +8,8 @@ const (
 	largestFile = 4 << 30
 )
 
-// block holds bytes of a file. It is changed in place only in the epoch in which it was made; later it may be shared,
-// with what is durable or with a clone.
+// block holds bytes of a file. It is modified in place only in its own epoch. Later it may be shared with the durable
+// state or a clone.
 type block struct {
 	epoch uint64
 	data  [blockBytes]byte
@@ -24,8 +24,8 @@ type file struct {
 	syncedSize int64
 	dirty      int  // blocks before this one are the same as the synced ones
 	rewritten  bool // something below syncedSize has changed, too
-	// lost has, each in its place, the blocks that a failed sync did not write and nobody has changed since; nil: there
-	// are none. It is replaced and never changed.
+	// lost holds, by index, the blocks that a failed sync did not write and that are unchanged since. It may be nil and
+	// is never modified in place.
 	lost []*block
 }
 
@@ -41,7 +41,7 @@ func (f *file) blocksUsed() int64 {
 	return used
 }
 
-// keep makes the present content durable, but for what is lost. The caller has sealed the disk.
+// keep makes the content durable, except for lost blocks. The caller has sealed the disk.
 func (f *file) keep() {
 	f.syncedSize, f.rewritten = f.size, false
 	if f.lost != nil {
@@ -51,7 +51,7 @@ func (f *file) keep() {
 			f.dirty++
 		}
 		if f.dirty == len(f.blocks) {
-			f.lost = nil // all of it has been written anew
+			f.lost = nil // all lost blocks were rewritten
 		}
 		return
 	}
@@ -59,8 +59,8 @@ func (f *file) keep() {
 	f.dirty = len(f.blocks)
 }
 
-// lose takes what is not durable for written, though it was not. The caller has sealed the disk, so that what is
-// changed from now on is another block, and no longer lost.
+// lose marks the dirty blocks as lost. The caller has sealed the disk, so a later write creates a new block that is not
+// lost.
 func (f *file) lose() {
 	lost := make([]*block, len(f.blocks))
 	copy(lost, f.lost)
@@ -72,8 +72,7 @@ func (f *file) lose() {
 	f.lost = lost
 }
 
-// written returns the present content as the disk would have it if everything were written that the kernel takes for
-// changed: where a block is lost, there is still the old one, or zeros.
+// written returns the content after a writeback. Lost blocks have their old content, or zeros.
 func (f *file) written() []*block {
 	blocks := slices.Clone(f.blocks)
 	for i, b := range blocks {
@@ -86,7 +85,7 @@ func (f *file) written() []*block {
 		}
 		if end := f.size - int64(i)*blockBytes; blocks[i] != nil && end < blockBytes {
 			cut := *blocks[i]
-			cut.epoch = 0 // it is in two places from the beginning, so that it is copied before it is changed
+			cut.epoch = 0 // shared from the start, so copy on write
 			clear(cut.data[end:])
 			blocks[i] = &cut
 		}
@@ -114,8 +113,8 @@ func (f *file) tail() int64 {
 	return max(f.size-f.syncedSize, 0)
 }
 
-// touch remembers that bytes from offset on change. What lies between the end and an offset beyond it are zeros in new
-// blocks, which are dirty anyway, or in the last one, which has held zeros there all along.
+// touch marks the content from offset on as dirty. A hole before offset needs no mark: new blocks are dirty anyway, and
+// the last block is already zero beyond the end.
 func (f *file) touch(offset int64) {
 	f.dirty = min(f.dirty, int(offset/blockBytes))
 	f.rewritten = f.rewritten || offset < f.syncedSize
@@ -235,8 +234,8 @@ func (d *Disk) ReadAt(i Inode, p []byte, offset int64) (int, Errno) {
 	return n.read(p, offset), OK
 }
 
-// WriteAt writes bytes from an offset on, which may lie beyond the end. A full disk takes some of them, or none with
-// ENOSPC. Other errors: EBADF, EISDIR, EINVAL, EFBIG (over 4 GiB), EIO.
+// WriteAt writes at an offset, which may be beyond the end. On a full disk the write is short or fails with ENOSPC.
+// Other errors: EBADF, EISDIR, EINVAL, EFBIG (over 4 GiB), EIO.
 func (d *Disk) WriteAt(i Inode, p []byte, offset int64, now int64) (int, Errno) {
 	n, err := d.file(i)
 	switch {
@@ -258,7 +257,7 @@ func (d *Disk) WriteAt(i Inode, p []byte, offset int64, now int64) (int, Errno) 
 	return done, OK
 }
 
-// Append writes bytes at the end of a file and returns where the end is then. Errors are those of WriteAt.
+// Append writes at the end of a file. It returns the bytes written and the new size. Errors are those of WriteAt.
 func (d *Disk) Append(i Inode, p []byte, now int64) (int, int64, Errno) {
 	n, err := d.file(i)
 	if err != OK {

@@ -2,8 +2,7 @@ package disk
 
 import "strings"
 
-// ReadFile returns the content of a file, for whoever looks at the disk from outside. It meets no faults. Errors are
-// those of StatPath, and EISDIR.
+// ReadFile returns a file's content for inspection, bypassing faults. Errors are those of StatPath, and EISDIR.
 func (d *Disk) ReadFile(path string) ([]byte, Errno) {
 	f, err := d.walk(Root, path, true)
 	switch {
@@ -19,8 +18,8 @@ func (d *Disk) ReadFile(path string) ([]byte, Errno) {
 	return content, OK
 }
 
-// WriteFile puts a file on the disk from outside, with the directories that it needs, durable as if it had always been
-// there. It meets no faults, and finds room also on a full disk. Errors are those of StatPath, and EISDIR.
+// WriteFile durably creates or replaces a file and its parent directories, bypassing faults and capacity. Errors are
+// those of StatPath, and EISDIR.
 func (d *Disk) WriteFile(path string, content []byte, now int64) Errno {
 	for i, c := range path {
 		if c != '/' || strings.Trim(path[:i], "/") == "" {
@@ -47,7 +46,7 @@ func (d *Disk) WriteFile(path string, content []byte, now int64) Errno {
 	d.resize(&f.node.file, 0)
 	d.overwrite(&f.node.file, content, 0)
 	f.node.modified = now
-	d.keepPlace(f.node)
+	d.syncNames(f.node)
 	d.seal()
 	f.node.keep()
 	return OK

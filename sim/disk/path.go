@@ -8,7 +8,7 @@ import (
 
 const longestName = 255
 
-// found is what a path leads to.
+// found is the result of resolving a path.
 type found struct {
 	parent *node  // the directory that lists it, or would; nil for a path without a name of its own: "/", ".", ".."
 	name   string // its name there
@@ -16,11 +16,11 @@ type found struct {
 	slash  bool   // the path ends in a slash, and so means a directory
 }
 
-// mostLinks is how many symbolic links may be followed for one path, as on Linux; one more meets ELOOP.
-const mostLinks = 40
+// maxLinks is Linux's limit on symbolic links in one path. More fail with ELOOP.
+const maxLinks = 40
 
-// walk follows a path from a directory, or from the root if it begins with a slash. ".." of the root is the root. A
-// symbolic link on the way is followed; one at the end only if follow says so.
+// walk resolves a path relative to the directory at. The root is its own parent. A final symbolic link is followed only
+// if follow is true.
 func (d *Disk) walk(at Inode, path string, follow bool) (found, Errno) {
 	start := d.nodes[at]
 	switch {
@@ -50,7 +50,7 @@ func (d *Disk) walk(at Inode, path string, follow bool) (found, Errno) {
 		if f.node == nil || f.node.link == "" || rest == "" && !follow {
 			continue
 		}
-		if links++; links > mostLinks {
+		if links++; links > maxLinks {
 			return found{}, ELOOP
 		}
 		link := f.node.link
@@ -84,7 +84,7 @@ func (d *Disk) step(f *found, name string) {
 	}
 }
 
-// OpenFlags say how to open, with the values of WASI's oflags.
+// OpenFlags holds the flags of Open. The values are WASI's oflags.
 type OpenFlags uint16
 
 // The flags of Open.
@@ -96,9 +96,8 @@ const (
 	NoFollow                        // fail if it is a symbolic link; not a flag of WASI's
 )
 
-// Open finds a file or directory, or makes a file, and counts a use of it until Close. Paths are relative to the
-// directory at. Errors: ENOENT, ENOTDIR, EISDIR (a directory cannot be written), EEXIST, EINVAL, ENAMETOOLONG, ELOOP,
-// EBADF (no directory at), EIO.
+// Open opens or creates a file, or opens a directory, and holds a reference until Close. path is relative to the
+// directory at. Errors: ENOENT, ENOTDIR, EISDIR, EEXIST, EINVAL, ENAMETOOLONG, ELOOP, EBADF (at does not exist), EIO.
 func (d *Disk) Open(at Inode, path string, flags OpenFlags, write bool, now int64) (Inode, Errno) {
 	if flags&Create != 0 && flags&Directory != 0 {
 		return 0, EINVAL
@@ -171,8 +170,8 @@ func (d *Disk) Symlink(target string, at Inode, path string, now int64) Errno {
 	return OK
 }
 
-// Link gives a file another name; with follow, a symbolic link at the end of the path to it is followed, and otherwise
-// gets the name itself. It becomes durable with the file. Errors: EPERM (a directory), EEXIST and those of Open.
+// Link creates a hard link, which becomes durable with the file. If follow is true, a final symbolic link in from is
+// followed. Errors: EPERM (a directory), EEXIST and those of Open.
 func (d *Disk) Link(fromAt Inode, from string, follow bool, toAt Inode, to string, now int64) Errno {
 	source, err := d.walk(fromAt, from, follow)
 	switch {
@@ -198,7 +197,7 @@ func (d *Disk) Link(fromAt Inode, from string, follow bool, toAt Inode, to strin
 	return OK
 }
 
-// Readlink returns the target of a symbolic link. Errors: EINVAL (it is none) and those of StatPath.
+// Readlink returns the target of a symbolic link. Errors: EINVAL (not a link) and those of StatPath.
 func (d *Disk) Readlink(at Inode, path string) (string, Errno) {
 	f, err := d.walk(at, path, false)
 	switch {
@@ -214,7 +213,7 @@ func (d *Disk) Readlink(at Inode, path string) (string, Errno) {
 	return f.node.link, OK
 }
 
-// Unlink removes a name of a file or symbolic link; who has it open keeps it. Errors: EISDIR and those of Open.
+// Unlink removes a name of a file or symbolic link. An open file stays usable. Errors: EISDIR and those of Open.
 func (d *Disk) Unlink(at Inode, path string, now int64) Errno {
 	return d.remove(at, path, now, func(f found) Errno {
 		if f.node.directory {
@@ -241,7 +240,7 @@ func (d *Disk) Rmdir(at Inode, path string, now int64) Errno {
 	})
 }
 
-// remove takes away what a path leads to, unless that is refused.
+// remove removes a directory entry unless refuse returns an error.
 func (d *Disk) remove(at Inode, path string, now int64, refuse func(found) Errno) Errno {
 	f, err := d.walk(at, path, false)
 	switch {
@@ -317,14 +316,14 @@ func (d *Disk) within(n, directory *node) bool {
 	return true
 }
 
-// Stat is what is known of a file or directory.
+// Stat describes a file or directory.
 type Stat struct {
 	Inode     Inode
 	Directory bool
 	Link      bool // it is a symbolic link
-	Names     int  // under how many it stands; 1 for a directory, as on btrfs
+	Names     int  // the link count; 1 for a directory, as on btrfs
 	Size      int64
-	// Accessed and Modified are what callers said that the time was.
+	// Accessed and Modified are nanoseconds on the caller's clock.
 	Accessed, Modified int64
 }
 
@@ -343,8 +342,8 @@ func (d *Disk) Stat(i Inode) (Stat, Errno) {
 	return n.stat(), OK
 }
 
-// StatPath describes what a path leads to: beyond a symbolic link at its end, or the link itself. Errors: ENOENT,
-// ENOTDIR, EINVAL, ENAMETOOLONG, ELOOP, EBADF (no directory at).
+// StatPath is like stat(2) if follow is true, and like lstat(2) otherwise. Errors: ENOENT, ENOTDIR, EINVAL,
+// ENAMETOOLONG, ELOOP, EBADF (at does not exist).
 func (d *Disk) StatPath(at Inode, path string, follow bool) (Stat, Errno) {
 	f, err := d.walk(at, path, follow)
 	switch {
@@ -356,7 +355,7 @@ func (d *Disk) StatPath(at Inode, path string, follow bool) (Stat, Errno) {
 	return f.node.stat(), OK
 }
 
-// SetTimes sets what Stat tells. Error: EBADF.
+// SetTimes sets the access and modification times. Error: EBADF.
 func (d *Disk) SetTimes(i Inode, accessed, modified int64) Errno {
 	n := d.nodes[i]
 	if n == nil {
@@ -372,13 +371,12 @@ type Entry struct {
 	Inode     Inode
 	Directory bool
 	Link      bool // it is a symbolic link
-	// Next is the cookie with which ReadDir goes on after this entry.
+	// Next is the cookie that resumes ReadDir after this entry.
 	Next uint64
 }
 
-// ReadDir lists a directory from a cookie on, 0 being the beginning, in the order in which the names were made. "." and
-// ".." are left out. A cookie stays good whatever is made or removed meanwhile. Errors: EBADF, ENOTDIR, ENOENT (it was
-// removed), EIO.
+// ReadDir lists a directory in creation order, without "." and "..". It starts at cookie, or at the beginning for 0.
+// Cookies stay valid when the directory changes. Errors: EBADF, ENOTDIR, ENOENT (removed), EIO.
 func (d *Disk) ReadDir(i Inode, cookie uint64) ([]Entry, Errno) {
 	n := d.nodes[i]
 	switch {

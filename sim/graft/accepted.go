@@ -10,7 +10,7 @@ import (
 	"text/tabwriter"
 )
 
-// Accepted are the releases of an original that ours are known to fit, and the hashes of what ours touch in each.
+// Accepted maps each reviewed release to the hashes of the declarations that the patch touches.
 type Accepted map[string]map[string]string
 
 // absent stands for a declaration that a release does not have.
@@ -65,19 +65,15 @@ func (a Accepted) String() string {
 	for _, name := range a.declarations() {
 		fmt.Fprint(table, name)
 		for _, release := range a.Releases() {
-			hash := a[release][name]
-			if hash == "" {
-				hash = absent
-			}
-			fmt.Fprintf(table, "\t%s", hash)
+			fmt.Fprintf(table, "\t%s", cmp.Or(a[release][name], absent))
 		}
 		fmt.Fprintln(table)
 	}
-	table.Flush() // a buffer takes everything
+	table.Flush() // writing to a buffer cannot fail
 	return text.String()
 }
 
-// Changed names the declarations that are as in none of the accepted releases; none if ours fit.
+// Changed returns the declarations that match no accepted release. The patch fits if there are none.
 func (a Accepted) Changed(touched map[string]Declaration) []string {
 	var changed []string
 	names := slices.Collect(maps.Keys(touched))
@@ -107,7 +103,7 @@ func (a Accepted) Accept(release string, touched map[string]Declaration) {
 	}
 }
 
-// Difference shows how declarations changed from one release to another. A person then decides whether ours still fit.
+// Difference returns a line diff of the declarations that changed between two releases, for review.
 func Difference(before, after map[string]Declaration) string {
 	names := slices.Collect(maps.Keys(before))
 	names = append(names, slices.Collect(maps.Keys(after))...)

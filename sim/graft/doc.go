@@ -1,19 +1,19 @@
-// Package graft puts declarations of ours in the place of others' in copies of their Go packages, without holding any
-// of their text.
+// Package graft patches copies of third-party Go packages by replacing declarations by name. The patch contains none of
+// the original's text.
 //
-// Ours stand in ordinary Go files, in folders named as the packages are. Whatever they declare at the top level is cut
-// out of the original, by its name; all else of it stays, on the lines where it was. Comments of this form say more:
+// A patch consists of ordinary Go files, in folders named like the original packages. Each top-level declaration
+// removes the original's declaration of the same name. Everything else keeps its line number. Directives do more:
 //
-//	//graft:keep NAME     before a function: the original is kept as NAME, so that ours can call it
-//	//graft:embed TYPE    before a struct: it is embedded in that of the original
-//	//graft:drop NAME…    these go without anything of ours in their place; a NAME that ends in .go is a file
-//	//graft:take FILE…    these files are built, whatever systems they are for
-//	//graft:inline NAME…  these functions lose their go:noinline
+//	//graft:keep NAME     before a function: rename the original to NAME, so that the patch can call it
+//	//graft:embed TYPE    before a struct: embed it in the original's struct TYPE
+//	//graft:drop NAME…    remove these declarations, or files if NAME ends in .go
+//	//graft:take FILE…    build these files regardless of their build constraints
+//	//graft:inline NAME…  remove go:noinline from these functions
 //
-// In assembler files, functions that ours declare are cut out likewise.
+// Assembly functions are replaced by name too.
 //
-// What ours were written to replace is known by hashes, for each release of the original that somebody has looked at
-// (Accepted). Another release fits if all that ours touch is as in one of those, whatever else of it has changed.
+// [Accepted] holds the hashes of the touched declarations in each reviewed release of the original. Another release
+// fits if every touched declaration matches one of them.
 //
-// Its place in the house: packages guest and unchecked build with what it makes. It must not know what for.
+// Packages guest and unchecked use it. It must not know what their patches are for.
 package graft

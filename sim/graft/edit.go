@@ -13,13 +13,13 @@ import (
 	"strings"
 )
 
-// edit puts a text in the place of what stands between two offsets.
+// edit replaces the text between two offsets.
 type edit struct {
 	from, to int
 	text     string
 }
 
-// original is a Go file on its way to be changed.
+// original is a Go file with its pending edits.
 type original struct {
 	source []byte
 	set    *token.FileSet
@@ -27,7 +27,7 @@ type original struct {
 	edits  []edit
 }
 
-// graft changes one file of the original, and tells what is touched in it. It returns nil if nothing changes.
+// graft patches one file and calls touch for each touched declaration. It returns nil if nothing changes.
 func (w wanted) graft(name string, source []byte, built []int, touch func(name, text string)) ([]byte, error) {
 	if strings.HasSuffix(name, ".s") {
 		return w.graftAssembler(source, built, touch), nil
@@ -38,7 +38,7 @@ func (w wanted) graft(name string, source []byte, built []int, touch func(name, 
 	if o.file, err = parser.ParseFile(o.set, name, source, how); err != nil {
 		return nil, err
 	}
-	if x, ok := w.of(name, built); ok && x.action == dropped { // all of it
+	if x, ok := w.of(name, built); ok && x.action == dropped { // the whole file
 		var signatures []string
 		for _, declaration := range o.file.Decls {
 			function, ok := declaration.(*ast.FuncDecl)
@@ -72,7 +72,7 @@ func (w wanted) graft(name string, source []byte, built []int, touch func(name, 
 	return o.result(), nil
 }
 
-// graftFunction does with a function what is wanted, and returns what of it matters.
+// graftFunction applies an action to a function and returns the text to hash.
 func (o *original) graftFunction(function *ast.FuncDecl, x want) string {
 	switch x.action {
 	case called:
@@ -80,7 +80,7 @@ func (o *original) graftFunction(function *ast.FuncDecl, x want) string {
 	case kept:
 		o.replace(function.Name.Pos(), function.Name.End(), x.as)
 	case inlined:
-		for _, comment := range function.Doc.List {
+		for _, comment := range cmp.Or(function.Doc, &ast.CommentGroup{}).List {
 			if comment.Text == "//go:noinline" {
 				o.replace(comment.Pos(), comment.End(), "//")
 			}
@@ -118,7 +118,7 @@ func (w wanted) graftGeneral(o *original, general *ast.GenDecl, built []int, tou
 			for _, name := range spec.Names {
 				if x, ok := w.of(name.Name, built); ok && x.action != called {
 					touch(name.Name, o.values(spec))
-					o.replace(name.Pos(), name.End(), "_") // whoever counts with iota goes on to
+					o.replace(name.Pos(), name.End(), "_") // a blank name keeps iota's count
 				}
 			}
 		}
@@ -133,10 +133,10 @@ func (o *original) values(spec *ast.ValueSpec) string {
 	return strings.Join(all, ",")
 }
 
-// text is source code without the comments in it.
+// text returns a node's source without comments.
 func (o *original) text(node ast.Node) string {
 	var text bytes.Buffer
-	// It fails only for what is no syntax tree, such as the type of a variable that has none.
+	// It fails only for a nil node, such as an omitted type.
 	_ = printer.Fprint(&text, o.set, node)
 	return text.String()
 }
@@ -147,7 +147,7 @@ func (o *original) replace(from, to token.Pos, text string) {
 	o.edits = append(o.edits, edit{o.offset(from), o.offset(to), text})
 }
 
-// cut takes a declaration out with the comment before it, but leaves its lines.
+// cut replaces a declaration and its doc comment with blank lines.
 func (o *original) cut(doc *ast.CommentGroup, node ast.Node) {
 	o.edits = append(o.edits, o.blank(node))
 	if doc != nil {
@@ -160,7 +160,7 @@ func (o *original) blank(node ast.Node) edit {
 	return edit{from, to, strings.Repeat("\n", bytes.Count(o.source[from:to], []byte("\n")))}
 }
 
-// quietenImports has packages that are not used any more imported without a name.
+// quietenImports turns imports that became unused into blank imports.
 func (o *original) quietenImports() {
 	used := map[string]bool{}
 	ast.Inspect(o.file, func(node ast.Node) bool {
@@ -212,7 +212,7 @@ func (o *original) result() []byte {
 	return result.Bytes()
 }
 
-// graftAssembler cuts functions out: each reaches to the next.
+// graftAssembler removes assembly functions. Each extends to the next TEXT.
 func (w wanted) graftAssembler(source []byte, built []int, touch func(name, text string)) []byte {
 	var result bytes.Buffer
 	at := 0

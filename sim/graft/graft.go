@@ -17,40 +17,38 @@ import (
 	"strings"
 )
 
-// Scion is what is put into an original.
+// Scion is a patch.
 type Scion struct {
-	// Ours has our files, in folders that are named as the original's are.
+	// Ours holds the patch's files, in folders named like the original's.
 	Ours fs.FS
-	// Systems are those that the result is built for, each as GOOS/GOARCH. Ours replace declarations only where both
-	// are built.
+	// Systems lists the targets as GOOS/GOARCH. A declaration is replaced only if both files build for a common target.
 	Systems []string
-	// Tags are the build tags that it is built with.
+	// Tags lists the build tags.
 	Tags []string
 }
 
-// Result is what comes of an original.
+// Result is the outcome of applying a patch.
 type Result struct {
-	// Files are those that ours add or change, by their slash-separated paths in the original's folder.
+	// Files holds the added and changed files by slash-separated relative path.
 	Files map[string][]byte
-	// Touched are the declarations that ours replace, keep or call, by the package's folder and their names.
+	// Touched holds the declarations that the patch replaces, keeps or calls, by "folder.name".
 	Touched map[string]Declaration
 }
 
-// Declaration is a piece of the original, as far as it matters to ours.
+// Declaration is the part of an original declaration that the patch depends on.
 type Declaration struct {
 	File string
-	Text string // without comments; of a function that ours only call, what it takes and returns
+	Text string // without comments; only the signature if the patch just calls it
 }
 
-// Hash is of its text, whatever the white space in it.
+// Hash returns a hash of the text that ignores the amount of white space.
 func (d Declaration) Hash() string {
 	sum := sha256.Sum256([]byte(strings.Join(strings.Fields(d.Text), " ")))
 	return hex.EncodeToString(sum[:4])
 }
 
-// Into makes the files that an original with ours in it has. The original stands in the folder dir, and stays as it is.
-// If release is not empty, it is how release tags such as go1.27 are to be taken: all up to that minor version of Go
-// are set.
+// Into applies the patch to the original in dir, without modifying dir. If release is positive, build constraints are
+// evaluated for that minor version of Go.
 func (s Scion) Into(dir string, release int) (Result, error) {
 	r := Result{Files: map[string][]byte{}, Touched: map[string]Declaration{}}
 	folders := map[string][]string{}
@@ -76,7 +74,7 @@ func (s Scion) graftPackage(r Result, dir, folder string, names []string, releas
 	if err != nil {
 		return err
 	}
-	wanted := newWanted()
+	wanted := wanted{}
 	for _, name := range names {
 		source, err := fs.ReadFile(s.Ours, path.Join(folder, name))
 		if err != nil {
@@ -90,7 +88,7 @@ func (s Scion) graftPackage(r Result, dir, folder string, names []string, releas
 
 	entries, err := os.ReadDir(filepath.Join(dir, filepath.FromSlash(folder)))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil // the package is all ours
+		return nil // the patch adds the whole package
 	}
 	if err != nil {
 		return err
@@ -129,7 +127,7 @@ func (s Scion) graftPackage(r Result, dir, folder string, names []string, releas
 	return wanted.leftOver()
 }
 
-// contexts returns how the go command sees files on each of the systems.
+// contexts returns a build context for each system.
 func (s Scion) contexts(release int) ([]build.Context, error) {
 	var all []build.Context
 	for _, system := range s.Systems {
@@ -170,5 +168,5 @@ func everywhere(contexts []build.Context) []int {
 	return all
 }
 
-// constraint is what says for which systems a file is built.
+// constraint matches a build constraint.
 var constraint = regexp.MustCompile(`(?m)^//go:build .*$`)

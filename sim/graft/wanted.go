@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// What is done with a declaration of the original.
+// action is what a patch does to a declaration.
 type action int
 
 const (
@@ -21,10 +21,10 @@ const (
 	dropped
 	inlined
 	taken
-	called // nothing is done, but ours count on it
+	called // unchanged, but the patch depends on it
 )
 
-// want is what our files say of a declaration of the original.
+// want is a patch's action on one declaration.
 type want struct {
 	action action
 	as     string // kept: its new name; embedded: the type that it gets
@@ -32,10 +32,8 @@ type want struct {
 	found  bool
 }
 
-// wanted is all that our files of a package say of the original, by names as go doc has them: F, or T.F for a method.
+// wanted holds a patch's actions on one package, by name: F, or T.F for a method.
 type wanted map[string][]*want
-
-func newWanted() wanted { return wanted{} }
 
 func (w wanted) set(name string, x want) { w[name] = append(w[name], &x) }
 
@@ -55,7 +53,7 @@ func (w wanted) of(name string, built []int) (want, bool) {
 	return *most, true
 }
 
-// leftOver returns an error if something that ours want to keep, embed in, drop or inline is not there.
+// leftOver returns an error if the target of a directive was not found.
 func (w wanted) leftOver() error {
 	for _, name := range slices.Sorted(maps.Keys(w)) {
 		for _, x := range w[name] {
@@ -69,7 +67,7 @@ func (w wanted) leftOver() error {
 
 const directive = "//graft:"
 
-// add reads one of our files.
+// add reads one file of the patch.
 func (w wanted) add(name string, source []byte, built []int) error {
 	if strings.HasSuffix(name, ".s") {
 		for _, match := range assembled.FindAllSubmatch(source, -1) {
@@ -126,7 +124,7 @@ func (w wanted) add(name string, source []byte, built []int) error {
 			}
 		}
 	}
-	// Functions of the original that ours call: whoever changes what they take breaks ours.
+	// The patch depends on the signatures of the functions that it calls.
 	for _, identifier := range file.Unresolved {
 		w.set(identifier.Name, want{action: called, built: built})
 	}
@@ -163,8 +161,8 @@ func nameOf(function *ast.FuncDecl) string {
 	return of.(*ast.Ident).Name + "." + function.Name.Name
 }
 
-// assembled finds functions in assembler, without the name of their package.
+// assembled matches the unqualified name of an assembly function.
 var assembled = regexp.MustCompile(`(?m)^TEXT\s+(?:[^\s(<·]*·)?([A-Za-z0-9_]+)(?:<[^>]*>)?\(SB\)`)
 
-// mentioned finds what assembler calls.
+// mentioned matches a call in assembly.
 var mentioned = regexp.MustCompile(`(?m)^\s+Call\s+(?:[^\s(·]*·)?([A-Za-z0-9_]+)\(SB\)`)

@@ -9,8 +9,8 @@ import (
 	"github.com/google/renameio/v2"
 )
 
-// Adopt copies compiled code from the cache of another engine, as far as this one's lacks it. What is of no use here,
-// since the processor is another, or cannot be copied, is compiled again.
+// Adopt copies missing compiled code from another engine's cache folder. It ignores errors: code that is missing or
+// made for another processor is compiled again.
 func (e *Engine) Adopt(from string) {
 	_ = filepath.WalkDir(from, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.Type().IsRegular() {

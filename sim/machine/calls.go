@@ -10,7 +10,7 @@ import (
 	"github.com/tetratelabs/wazero/sys"
 )
 
-// errno is an error as WASI numbers them (Go: syscall/tables_wasip1.go). 0 is success.
+// errno is a WASI error number (Go: syscall/tables_wasip1.go). 0 is success.
 type errno uint16
 
 const (
@@ -27,7 +27,7 @@ const (
 	espipe       errno = 70
 )
 
-// arguments of a system call; those of 32 bits have their upper half cleared.
+// arguments holds a system call's arguments. 32-bit values are zero-extended.
 type arguments []uint64
 
 func (a arguments) fd(i int) int32 { return int32(uint32(a[i])) }
@@ -40,8 +40,7 @@ type processContext struct {
 	process *Process
 }
 
-// function is something that guests import. Its parameters are written as in "iiI": i for 32 bits, I for 64; its result
-// likewise, if it has one.
+// function is a host function. parameters and result have a letter per value: i for 32 bits, I for 64.
 type function struct {
 	module, name, parameters, result string
 	do                               func(p *Process, a arguments) uint64
@@ -57,16 +56,16 @@ func (e exporter) add(name, parameters string, f call) {
 	e.export(name, parameters, "i", func(p *Process, a arguments) uint64 { return uint64(f(p, a)) })
 }
 
-// export adds any function.
+// export adds a function whose result is not an errno.
 func (e exporter) export(name, parameters, result string, f func(p *Process, a arguments) uint64) {
 	*e.all = append(*e.all, function{e.module, name, parameters, result, f})
 }
 
-// call lets a process call the function. Arguments and result are in the stack.
+// call runs the function. stack holds the arguments and receives the result.
 func (f function) call(p *Process, stack []uint64) {
 	for i, letter := range f.parameters {
 		if letter == 'i' {
-			stack[i] = uint64(uint32(stack[i])) // wazero leaves anything in the upper half
+			stack[i] = uint64(uint32(stack[i])) // wazero leaves garbage in the upper half
 		}
 	}
 	p.spendWork(callWork)
@@ -96,7 +95,7 @@ func functions() (all []function) {
 	exportPathCalls(wasi)
 	wasi.add("sock_accept", "iii", sockAccept)
 	wasi.add("sock_shutdown", "ii", sockShutdown)
-	// What Go's packages os and syscall do not use is there by name only.
+	// Calls that Go's os and syscall packages do not use return ENOSYS.
 	missing := func(*Process, arguments) errno { return enosys }
 	wasi.add("fd_allocate", "iII", missing)
 	wasi.add("fd_renumber", "ii", missing)
@@ -111,7 +110,7 @@ func functions() (all []function) {
 	return all
 }
 
-// exportCalls makes everything that guests import.
+// exportCalls instantiates the host modules.
 func exportCalls(ctx context.Context, runtime wazero.Runtime) error {
 	builders := map[string]wazero.HostModuleBuilder{}
 	for _, f := range functions() {
@@ -195,14 +194,14 @@ func exportStrings(e exporter, name string, list func(p *Process) []string) {
 	})
 }
 
-// fault is a pointer of a program's that led outside of its memory.
+// fault is a system call argument that points outside the program's memory.
 type fault struct{ at, size uint64 }
 
 func (f fault) Error() string {
 	return fmt.Sprintf("it gave a system call %d bytes at address %d, which are outside of its memory", f.size, f.at)
 }
 
-// bytes returns a piece of the program's memory. A piece outside of it ends the program.
+// bytes returns a slice of the program's memory. An out-of-range slice ends the program.
 func (p *Process) bytes(at, size uint64) []byte {
 	if end := at + size; end < at || end > uint64(len(p.memory.data)) {
 		panic(fault{at, size})
@@ -218,8 +217,7 @@ func (p *Process) uint32(at uint64) uint32 { return binary.LittleEndian.Uint32(p
 
 func (p *Process) int64(at uint64) int64 { return int64(binary.LittleEndian.Uint64(p.bytes(at, 8))) }
 
-// vectors calls f for each piece of memory that an array of count WASI vectors names, until f is done or reports an
-// error.
+// vectors calls f for each of count WASI iovecs, until f is done or fails.
 func (p *Process) vectors(at, count uint64, f func(piece []byte) (done bool, err errno)) errno {
 	for ; count > 0; count-- {
 		done, err := f(p.bytes(uint64(p.uint32(at)), uint64(p.uint32(at+4))))

@@ -8,19 +8,17 @@ import (
 	"github.com/tetratelabs/wazero/experimental"
 )
 
-// reach is how much address space a memory must own for unchecked code: a 32-bit address plus a 32-bit offset, and what
-// is loaded there.
+// reach is the address space that unchecked code can touch: a 32-bit address plus a 32-bit offset plus the access
+// itself.
 const reach = 8<<30 + pageSize
 
-// LeavesOutChecks says whether this program is built with an engine that can leave out bounds checks, which makes it
-// twice as fast.
+// LeavesOutChecks reports whether this build's engine can omit bounds checks, which doubles its speed.
 const LeavesOutChecks = true
 
-// withoutChecks lets wazero compile code in which loads and stores are not checked. The wazero that comes with this
-// module's go.mod has no such thing: to build with the tag "unchecked", use the go.mod that package
-// muster/sim/machine/unchecked makes, as the Makefile does.
+// withoutChecks makes wazero omit bounds checks. Stock wazero cannot, so the tag "unchecked" needs the go.mod that
+// package muster/sim/machine/unchecked generates. The Makefile uses it.
 func withoutChecks(ctx context.Context) context.Context { return experimental.WithUncheckedMemory(ctx) }
 
-// engineFolder returns the name of a folder for code that is checked in this way. It tells code of one changed wazero
-// from another's, which wazero itself cannot.
+// engineFolder returns the cache folder of a checking mode. It includes the patch's revision, which wazero does not
+// know.
 func engineFolder(c checking) string { return string(c) + "-" + experimental.UncheckedRevision }

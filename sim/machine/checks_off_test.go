@@ -34,7 +34,8 @@ var strayModule = []byte("\x00asm\x01\x00\x00\x00" +
 	"\x03\x02\x01\x00" + // a function of that type
 	"\x05\x03\x01\x00\x01" + // a memory of a page
 	"\x07\x0a\x01\x06_start\x00\x00" +
-	"\x0a\x0e\x01\x0c\x00\x41\x7f\x28\x02\xff\xff\xff\xff\x0f\x1a\x0b") // i32.const -1; i32.load offset=0xffffffff; drop
+	// i32.const -1; i32.load offset=0xffffffff; drop
+	"\x0a\x0e\x01\x0c\x00\x41\x7f\x28\x02\xff\xff\xff\xff\x0f\x1a\x0b")
 
 // TestChecksStayWithoutAddressSpace runs itself with less of it than a memory would have to own.
 func TestChecksStayWithoutAddressSpace(t *testing.T) {

@@ -4,15 +4,13 @@ package machine
 
 import "context"
 
-// reach is how much address space a memory must own for unchecked code: none does.
+// reach is 0 because this build has no unchecked code.
 const reach = 0
 
-// LeavesOutChecks says whether this program is built with an engine that can leave out bounds checks, which makes it
-// twice as fast.
+// LeavesOutChecks reports whether this build's engine can omit bounds checks, which doubles its speed.
 const LeavesOutChecks = false
 
 func withoutChecks(ctx context.Context) context.Context { return ctx }
 
-// engineFolder returns the name of a folder for code that is checked in this way. In it, wazero keeps what its versions
-// compiled apart.
+// engineFolder returns the cache folder of a checking mode. wazero separates its own versions inside it.
 func engineFolder(c checking) string { return string(c) }

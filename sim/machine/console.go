@@ -2,10 +2,10 @@ package machine
 
 import "bytes"
 
-// longestLine is where a line is cut that never ends.
+// longestLine is the length at which an unterminated line is flushed.
 const longestLine = 1 << 20
 
-// print takes what the program writes to a standard stream and passes on the lines that are whole.
+// print buffers output to a standard stream and emits the complete lines.
 func (p *Process) print(stream int32, text []byte) {
 	for {
 		end := bytes.IndexByte(text, '\n')
@@ -29,7 +29,7 @@ func (p *Process) print(stream int32, text []byte) {
 	}
 }
 
-// Flush passes on what the program printed last without ending the line.
+// Flush emits any unterminated output lines.
 func (p *Process) Flush() {
 	p.flushStream(stdout)
 	p.flushStream(stderr)

@@ -5,7 +5,7 @@ import (
 	"muster/sim/network"
 )
 
-// kind says what a descriptor stands for. Its values are WASI file types, as far as there are any.
+// kind is a descriptor's WASI file type.
 type kind uint8
 
 const (
@@ -16,7 +16,7 @@ const (
 	datagram  kind = 5
 	stream    kind = 6
 
-	symbolicLink kind = 7 // which no descriptor stands for
+	symbolicLink kind = 7 // never a descriptor's kind
 )
 
 // direction is a set of directions in which a descriptor can be ready.
@@ -35,17 +35,17 @@ type descriptor struct {
 	// Of a file or directory.
 	inode    disk.Inode
 	offset   int64
-	failures uint64 // of syncs, as far as the program has been told
+	failures uint64 // sync failures already reported
 	readable bool
 	writable bool
 	locked   lock
 
 	// Of a socket.
 	socket network.Socket
-	keep   network.KeepAlive // how it is to be probed,
-	silent bool              // unless the program asked for silence
+	keep   network.KeepAlive // the keep-alive settings
+	silent bool              // keep-alive is off
 	armed  direction         // directions that the program wants to be woken for
-	ready  direction         // directions that it will be told of
+	ready  direction         // directions to report at the next poll
 }
 
 const (
@@ -63,19 +63,18 @@ func standardTable() []descriptor {
 	}
 }
 
-// mostDescriptors is how many descriptors a process can have, as setrlimit(RLIMIT_NOFILE) would say; one more meets
-// EMFILE.
-const mostDescriptors = 1 << 16
+// maxDescriptors is the process's RLIMIT_NOFILE. More fail with EMFILE.
+const maxDescriptors = 1 << 16
 
-// full reports whether there is no place in the table.
+// full reports whether the descriptor table is full.
 func (p *Process) full() bool {
 	for p.firstFree < len(p.table) && p.table[p.firstFree].kind != unused {
 		p.firstFree++
 	}
-	return p.firstFree >= mostDescriptors
+	return p.firstFree >= maxDescriptors
 }
 
-// open puts d into the lowest free place of the table.
+// open stores d under the lowest free descriptor.
 func (p *Process) open(d descriptor) int32 {
 	for fd := p.firstFree; ; fd++ {
 		if fd == len(p.table) {
@@ -90,7 +89,7 @@ func (p *Process) open(d descriptor) int32 {
 	}
 }
 
-// get finds an open descriptor; nil if there is none of that number. The pointer is good until the next open.
+// get returns an open descriptor, or nil. The pointer is valid until the next open.
 func (p *Process) get(fd int32) *descriptor {
 	if fd < 0 || int(fd) >= len(p.table) || p.table[fd].kind == unused {
 		return nil

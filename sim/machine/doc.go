@@ -1,17 +1,14 @@
-// Package machine runs one program on one simulated machine: the WebAssembly instance, its linear memory, and the
-// system calls by which it reaches its disk, its clock, its network card and its console.
+// Package machine runs one program on a simulated machine. It holds the WebAssembly instance and its memory, and
+// implements the system calls for disk, clock, network and console.
 //
-// A process runs until all its goroutines wait; then it unwinds to us (Process.Run returns), and it goes on when it is
-// run again. So a process that waits is plain data: its linear memory, in which the runtime has left what it takes to
-// go on, and the kernel's tables.
+// A process runs until all its goroutines block. It then unwinds its stack, and [Process.Run] returns. A blocked
+// process is therefore plain data: its linear memory and the kernel's tables.
 //
-// A process counts its own work (package restructure), by which one that never waits is found, and by which work can
-// take time.
+// A process meters its own work (package restructure). That detects endless loops and lets computation take time.
 //
-// Memories are kept as images and shared page by page until somebody writes (image): each process begins with that of
-// its program's data, and a frozen process is thawed from its own. Machines cannot have more of a beginning in common:
-// nearly the first thing that Go's runtime does, before it sets up its heap, is to draw what its hashes depend on, and
-// every machine draws other numbers.
+// Memories are copy-on-write mappings of an image: the program's data for a new process, or a [Frozen] process's
+// memory. New processes cannot share more than that, because Go's runtime seeds its hashes randomly before it sets up
+// the heap.
 //
-// The package knows neither other machines nor when it is time to run: that is the world's business.
+// The package knows nothing of other machines or of scheduling. Package sim does that.
 package machine

@@ -18,8 +18,8 @@ import (
 	"muster/sim/prune"
 )
 
-// Engine compiles programs to machine code and instantiates them. It is meant to live as long as the host's process,
-// and many worlds, each in a goroutine of its own, can share it.
+// Engine compiles and instantiates programs. It is meant to live as long as the host process, and is safe for
+// concurrent use by many worlds.
 type Engine struct {
 	cache         string
 	alwaysChecked bool
@@ -34,30 +34,29 @@ type Code struct {
 	engine  *Engine
 	sum     [sha256.Size]byte // of the whole module
 	wasm    []byte
-	initial *image // the memory as it is to begin with, which wasm leaves to us; nil if it does not
+	initial *image // the initial memory, split out of wasm; nil if wasm still has its data
 
 	mutex   sync.Mutex
 	modules map[checking]wazero.CompiledModule
 }
 
-// checking says how loads and stores are kept inside of a program's memory. A folder for compiled code is named by it.
+// checking is a mode of bounds checking. It also names a cache folder.
 type checking string
 
 const (
-	// checked: each of them is compared with the memory's size.
+	// checked code compares each access with the memory's size.
 	checked checking = "checked"
-	// unchecked: they cannot reach anything else. Only for memories that own all that they can reach
-	// (linearMemory.isolated).
+	// unchecked code needs a memory that reserves all reachable addresses (linearMemory.isolated).
 	unchecked checking = "unchecked"
 )
 
-// CanLeaveOutChecks says whether there is an engine for this system that leaves out bounds checks.
+// CanLeaveOutChecks reports whether an engine without bounds checks exists for this platform.
 const CanLeaveOutChecks = goruntime.GOOS != "windows" && (goruntime.GOARCH == "amd64" || goruntime.GOARCH == "arm64")
 
-// maxMemory is the most memory that a program can be given: all that 32-bit addresses reach, but for the last page.
+// maxMemory is the largest memory: the 32-bit address space less one page.
 const maxMemory = 4<<30 - pageSize
 
-// DefaultCache returns the folder for compiled code if no other is named: muster/wazero in the user's cache folder.
+// DefaultCache returns the default folder for compiled code: muster/wazero in the user's cache directory.
 func DefaultCache() (string, error) {
 	dir, err := os.UserCacheDir()
 	if err != nil {
@@ -66,20 +65,19 @@ func DefaultCache() (string, error) {
 	return filepath.Join(dir, "muster", "wazero"), nil
 }
 
-// Of compiled code as much is kept as mostCached says: a registry node takes some 40 MB, with checks 100 MB, and each
-// version of a program has its own. None goes that was used in the last while.
+// The cache is pruned to maxCached bytes, sparing files used within spareCached. Each version of a registry node takes
+// about 40 MB, or 100 MB with checks.
 const (
-	mostCached  = 4 << 30
+	maxCached   = 4 << 30
 	spareCached = 10 * time.Minute
 )
 
-// NewEngine returns an engine that keeps compiled code in the folder cache. Several processes may share the folder.
-// What was not used for longest goes when it holds more than 4 GiB.
+// NewEngine returns an engine that caches compiled code in a folder, which processes may share. Beyond 4 GiB the least
+// recently used code is removed.
 //
-// If this program is built with the tag "unchecked" and the wazero that goes with it, loads and stores of programs are
-// not checked, but where there is no address space for that; they are about twice as fast. A program that uses package
-// unsafe to reach for what is not its own then ends the whole process with a SIGSEGV, where it would end alone
-// otherwise.
+// With the build tag "unchecked" and its patched wazero, guests run about twice as fast without bounds checks, if there
+// is enough address space. A guest that uses package unsafe to reach outside its memory then crashes the host process
+// with SIGSEGV, instead of only itself.
 func NewEngine(cache string) (*Engine, error) {
 	return newEngine(cache, false)
 }
@@ -90,8 +88,8 @@ func NewCheckedEngine(cache string) (*Engine, error) {
 }
 
 func newEngine(cache string, alwaysChecked bool) (*Engine, error) {
-	// A cache from which nothing can be removed serves all the same.
-	_ = prune.To(cache, mostCached, spareCached, time.Now())
+	// The cache works even if pruning fails.
+	_ = prune.To(cache, maxCached, spareCached, time.Now())
 	e := &Engine{
 		cache:         cache,
 		alwaysChecked: alwaysChecked,
@@ -104,7 +102,7 @@ func newEngine(cache string, alwaysChecked bool) (*Engine, error) {
 	return e, nil
 }
 
-// preferred returns how loads and stores are checked if nothing stands against it.
+// preferred returns the checking mode that a new memory would get.
 func (e *Engine) preferred() checking {
 	if reach == 0 || e.alwaysChecked {
 		return checked
@@ -114,7 +112,7 @@ func (e *Engine) preferred() checking {
 	return e.fit(probe)
 }
 
-// fit returns how loads and stores to a memory are checked.
+// fit returns the checking mode for a memory.
 func (e *Engine) fit(m *linearMemory) checking {
 	if m.isolated() && !e.alwaysChecked {
 		return unchecked
@@ -122,14 +120,14 @@ func (e *Engine) fit(m *linearMemory) checking {
 	return checked
 }
 
-// compiler returns the wazero runtime that checks in this way, with all that guests import.
+// compiler returns the wazero runtime for a checking mode.
 func (e *Engine) compiler(ctx context.Context, c checking) (wazero.Runtime, error) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	if runtime, ok := e.compilers[c]; ok {
 		return runtime, nil
 	}
-	// wazero takes code that was compiled in one way for code compiled in another, if they share a folder.
+	// The modes need separate folders, because wazero's cache keys do not include the mode.
 	compiled, err := wazero.NewCompilationCacheWithDir(filepath.Join(e.cache, engineFolder(c)))
 	if err != nil {
 		return nil, fmt.Errorf("opening the folder of compiled code: %w", err)
@@ -144,7 +142,7 @@ func (e *Engine) compiler(ctx context.Context, c checking) (wazero.Runtime, erro
 	return runtime, nil
 }
 
-// Load compiles a program, or finds that it has been compiled before.
+// Load compiles a program or returns its cached code.
 func (e *Engine) Load(ctx context.Context, wasm []byte) (*Code, error) {
 	if err := checkMemory(wasm); err != nil {
 		return nil, fmt.Errorf("compiling a guest: %w", err)
@@ -175,7 +173,7 @@ func (e *Engine) code(wasm []byte) *Code {
 // SHA256 returns the hash of the WebAssembly module, in hexadecimal digits.
 func (c *Code) SHA256() string { return hex.EncodeToString(c.sum[:]) }
 
-// module compiles the program so that it is checked in this way, if that has not been done yet.
+// module returns the program compiled for a checking mode. It compiles on first use.
 func (c *Code) module(ctx context.Context, as checking) (wazero.CompiledModule, error) {
 	runtime, err := c.engine.compiler(ctx, as)
 	if err != nil {

@@ -144,7 +144,7 @@ func exportFileCalls(e exporter) {
 		p.kernel.note(trace.Record{Kind: trace.Disk, Number: int64(d.inode), Size: size, Text: "truncate"})
 		failed := p.kernel.Disk.Truncate(d.inode, size, p.wall())
 		if failed == disk.OK {
-			p.showEnd(d.inode, size)
+			p.truncateMappings(d.inode, size)
 		}
 		return errno(failed)
 	})
@@ -218,7 +218,7 @@ func fdWrite(p *Process, a arguments) errno {
 		return n < len(piece), err
 	})
 	if total > 0 && err == eagain {
-		err = ok // a part is better than nothing
+		err = ok // a short write
 	}
 	p.putUint32(a[3], uint32(total))
 	return err
@@ -234,7 +234,7 @@ func fdRead(p *Process, a arguments) errno {
 		var n int
 		err := ok
 		switch d.kind {
-		case console: // nobody types
+		case console: // standard input is empty
 		case stream, datagram:
 			var failed network.Errno
 			n, failed = p.kernel.Network.Receive(p.kernel.Queue, d.socket, piece)
@@ -263,7 +263,7 @@ func (p *Process) readFile(d *descriptor, piece []byte, offset int64) (int, errn
 	return n, errno(err)
 }
 
-// writeFile writes to a file, at an offset or at its end, and moves the offset to behind what it has written.
+// writeFile writes at *offset, or at the end, and moves *offset past the written bytes.
 func (p *Process) writeFile(d *descriptor, piece []byte, offset *int64, atEnd bool) (int, errno) {
 	if !d.writable {
 		return 0, ebadf
@@ -279,10 +279,10 @@ func (p *Process) writeFile(d *descriptor, piece []byte, offset *int64, atEnd bo
 	if err != disk.OK {
 		return n, errno(err)
 	}
-	p.show(d.inode, *offset-int64(n), piece[:n])
+	p.updateMappings(d.inode, *offset-int64(n), piece[:n])
 	p.kernel.note(trace.Record{Kind: trace.Write, Number: int64(d.inode), Size: int64(n), Content: piece[:n]})
 	if d.flags&(flagSync|flagDsync) != 0 {
-		p.spend(p.kernel.Disk.SyncTime()) // the whole program waits, since a write cannot be left in its middle
+		p.spend(p.kernel.Disk.SyncTime()) // the whole program waits, because a write cannot yield
 		return n, p.sync(d)
 	}
 	return n, ok
@@ -362,7 +362,7 @@ func fdReadDir(p *Process, a arguments) errno {
 	return ok
 }
 
-// kindOf returns the WASI file type of what stands on a disk.
+// kindOf returns the WASI file type of a directory entry.
 func kindOf(isDirectory, isLink bool) kind {
 	switch {
 	case isDirectory:

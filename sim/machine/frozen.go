@@ -2,13 +2,12 @@ package machine
 
 import "fmt"
 
-// Frozen is a process as it stood when it waited: its memory, and the kernel's tables of it. It never changes, so
-// processes can be thawed from it in several goroutines at once.
+// Frozen is the saved state of a blocked process: its memory and kernel tables. It is immutable and may be thawed
+// concurrently.
 //
-// That is all there is to a process that waits. Its WebAssembly stack is unwound. Its module's tables are those that
-// the linker wrote. Its module's globals are registers of which none is of use across a pause: SP and g are kept in
-// machineWords, PAUSE is cleared when _start returns, and CTXT and RET0 to RET3 carry values into a call and out of
-// one, while the pause is a call that has neither.
+// Nothing else needs saving. The WebAssembly stack is unwound, and the module's tables are constant. No global is live
+// across a pause: SP and g are saved in machineWords, PAUSE is cleared when _start returns, and CTXT and RET0 to RET3
+// only carry a call's values.
 type Frozen struct {
 	code   *Code
 	limit  uint64
@@ -16,12 +15,12 @@ type Frozen struct {
 	tables tables
 }
 
-// Freeze notes how a process stands that is not being run.
+// Freeze saves the state of a process that is not running.
 func (p *Process) Freeze() *Frozen {
 	return &Frozen{code: p.code, limit: p.memory.limit, memory: p.memory.freeze(), tables: p.tables.clone()}
 }
 
-// Thaw makes a process that goes on where the frozen one stood, on a kernel that stands as its did.
+// Thaw returns a process that resumes from the frozen state. The kernel must be in the matching state.
 func (f *Frozen) Thaw(kernel Kernel) (*Process, error) {
 	p, err := newProcess(kernel, f.code, f.limit, f.memory)
 	if err != nil {
@@ -31,5 +30,5 @@ func (f *Frozen) Thaw(kernel Kernel) (*Process, error) {
 	return p, nil
 }
 
-// Free gives back what the frozen process takes. Those that were thawed from it live on.
+// Free releases the frozen state. Thawed processes are unaffected.
 func (f *Frozen) Free() { f.memory.free() }

@@ -8,44 +8,41 @@ import (
 	"sync/atomic"
 )
 
-// image is the content of a memory. It never changes, so several memories can be filled from it at once.
+// image is the immutable content of a memory. Memories can be filled from it concurrently.
 type image struct {
 	size  uint64
-	users atomic.Int32 // the last one to let go of it frees it
-	// file is a file in the host's memory. Memories map it, so that filling one costs nothing but a copy of each page
-	// that is written to later. nil where there is no such thing: then content is a copy.
+	users atomic.Int32 // reference count
+	// file is a memfd that memories map copy-on-write. If it is nil, content holds a copy instead.
 	file    *os.File
 	content []byte
-	// base is what the image differs from; file has only the pages that are different. nil: it has all of them.
+	// If base is not nil, file holds only the changed pages.
 	base    *image
 	changed []span
 }
 
-// span is a piece of memory, of whole pages.
+// span is a range of whole pages.
 type span struct{ begin, end uint64 }
 
-// mostPieces is how many pieces an image is kept in. Each piece is a mapping in every memory that is filled from the
-// image, and of those the host allows a process some ten thousand (vm.max_map_count on Linux).
-const mostPieces = 64
+// maxPieces limits an image's spans. Each is a mapping in every memory filled from it, and hosts allow only tens of
+// thousands per process (vm.max_map_count on Linux).
+const maxPieces = 64
 
-// smallestGap is how far pieces may always be apart that are kept and mapped as one: mapping a piece costs about as
-// much as some pages.
+// smallestGap is the gap up to which spans are always merged. A mapping costs about as much as a few pages.
 const smallestGap = 32 << 10
 
-// union returns the pieces that are in either of two lists, in order, up to mostPieces of them. It includes small gaps
-// between them.
+// union merges two lists into at most maxPieces sorted spans, bridging small gaps.
 func union(one, other []span) []span {
 	pieces := slices.Concat(one, other)
 	slices.SortFunc(pieces, func(a, b span) int { return cmp.Compare(a.begin, b.begin) })
 	for gap := uint64(smallestGap); ; gap *= 2 {
 		pieces = join(pieces, gap)
-		if len(pieces) <= mostPieces {
+		if len(pieces) <= maxPieces {
 			return pieces
 		}
 	}
 }
 
-// join makes one of pieces that are no further apart than gap.
+// join merges sorted spans that are at most gap apart.
 func join(pieces []span, gap uint64) []span {
 	joined := pieces[:0]
 	for _, s := range pieces {
@@ -58,7 +55,7 @@ func join(pieces []span, gap uint64) []span {
 	return joined
 }
 
-// newImage keeps the content of a memory, for one user.
+// newImage returns an image of content, with one reference.
 func newImage(content []byte) *image {
 	file, err := memoryFile(content, []span{{0, uint64(len(content))}})
 	if err != nil {
@@ -69,15 +66,14 @@ func newImage(content []byte) *image {
 	return i
 }
 
-// copiedImage keeps the content where there are no files in memory, or no more of them.
+// copiedImage is the fallback for when no memfd is available.
 func copiedImage(content []byte) *image {
 	i := &image{size: uint64(len(content)), content: slices.Clone(content)}
 	i.users.Store(1)
 	return i
 }
 
-// changedImage keeps what is different from base in a memory that was filled from it, apart from pieces known to be
-// different.
+// changedImage returns a memory's difference from base: its written pages and the known spans.
 func changedImage(content []byte, base *image, known []span) (*image, error) {
 	written, err := writtenPages(content)
 	if err != nil {
@@ -100,8 +96,8 @@ func changedImage(content []byte, base *image, known []span) (*image, error) {
 	return i, nil
 }
 
-// freeze keeps the content of a memory. The first time, the memory is made to share it, so that the next time only what
-// has changed since needs to be kept.
+// freeze returns an image of the memory. After a full image the memory is remapped from it, so that the next image can
+// be a difference.
 func (m *linearMemory) freeze() *image {
 	if m.base != nil {
 		if i, err := changedImage(m.data, m.base, m.apart); err == nil {
@@ -113,8 +109,7 @@ func (m *linearMemory) freeze() *image {
 	return i
 }
 
-// shareWith maps an image into a memory that does not differ from it, or begins with it. It reports whether that was
-// possible.
+// shareWith maps an image over a memory that is new or has the same content. It reports whether it succeeded.
 func (m *linearMemory) shareWith(i *image) bool {
 	if m.reserved == nil || i.file == nil || mapFile(m.data, i.file, span{0, i.size}) != nil {
 		return false
@@ -126,7 +121,7 @@ func (m *linearMemory) shareWith(i *image) bool {
 	return true
 }
 
-// fill makes the content of a memory of the same size, which has not been used yet, the image's.
+// fill initializes an unused memory of the same size from the image.
 func (i *image) fill(m *linearMemory) error {
 	whole := i
 	if i.base != nil {
@@ -161,20 +156,20 @@ func (i *image) copyTo(m *linearMemory, s span) error {
 	return nil
 }
 
-// share adds a user.
+// share adds a reference.
 func (i *image) share() *image {
 	i.users.Add(1)
 	return i
 }
 
-// free takes a user away. Memories that were filled from the image stay as they are.
+// free drops a reference. Memories filled from the image are unaffected.
 func (i *image) free() {
 	if i.users.Add(-1) > 0 {
 		return
 	}
 	i.content = nil
 	if i.file != nil {
-		// It was written long ago, so closing it cannot lose anything.
+		// Closing a memfd cannot lose data.
 		_ = i.file.Close()
 	}
 	if i.base != nil {

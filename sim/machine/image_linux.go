@@ -11,12 +11,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// hostPage is the size of the pieces of memory that are looked at on their own.
+// hostPage is the granularity at which changes are tracked.
 const hostPage = 4 << 10
 
 var emptyPage [hostPage]byte
 
-// memoryFile returns a file that is only in memory and has those pieces of content, and zeros in place of the others.
+// memoryFile returns a memfd with the given spans of content, and holes elsewhere.
 func memoryFile(content []byte, pieces []span) (*os.File, error) {
 	descriptor, err := unix.MemfdCreate("machine", unix.MFD_CLOEXEC)
 	if err != nil {
@@ -33,7 +33,7 @@ func memoryFile(content []byte, pieces []span) (*os.File, error) {
 	return file, nil
 }
 
-// writeUsed writes those pages of a piece to an empty file that are not all zeros.
+// writeUsed writes a span's non-zero pages to a sparse file.
 func writeUsed(file *os.File, content []byte, piece span) error {
 	used := func(at uint64) bool { return !bytes.Equal(content[at:at+hostPage], emptyPage[:]) }
 	for begin := piece.begin; begin < piece.end; begin += hostPage {
@@ -52,8 +52,7 @@ func writeUsed(file *os.File, content []byte, piece span) error {
 	return nil
 }
 
-// mapFile puts a piece of a file in the place of the same piece of memory, which must not be the Go runtime's. What is
-// written to it stays there.
+// mapFile privately maps a span of a file over the same span of memory, which must not be on the Go heap.
 func mapFile(memory []byte, file *os.File, piece span) error {
 	at := memory[piece.begin:piece.end]
 	if len(at) == 0 {
@@ -64,7 +63,7 @@ func mapFile(memory []byte, file *os.File, piece span) error {
 	return os.NewSyscallError("mmap", err)
 }
 
-// openPageMap opens what Linux tells of this process's pages (Documentation/admin-guide/mm/pagemap.rst).
+// openPageMap opens this process's page map (Linux: Documentation/admin-guide/mm/pagemap.rst).
 var openPageMap = sync.OnceValues(func() (*os.File, error) {
 	if os.Getpagesize() != hostPage {
 		return nil, errors.ErrUnsupported
@@ -72,7 +71,7 @@ var openPageMap = sync.OnceValues(func() (*os.File, error) {
 	return os.Open("/proc/self/pagemap")
 })
 
-// What the page map says of a page, in 64 bits.
+// The size and flags of a page map entry.
 const (
 	pageEntry   = 8       // bytes
 	pagePresent = 1 << 63 // it is in memory
@@ -80,7 +79,7 @@ const (
 	pageOfFile  = 1 << 61 // it belongs to a file
 )
 
-// writtenPages finds what was written to since memory was mapped: the pages that are there and not a file's any more.
+// writtenPages returns the pages written since they were mapped: those that exist and are no longer file-backed.
 func writtenPages(memory []byte) ([]span, error) {
 	pageMap, err := openPageMap()
 	if err != nil {

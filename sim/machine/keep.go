@@ -18,11 +18,10 @@ type kept struct {
 	tables tables
 }
 
-// mostKept is the most that is read of a process's tables; they take some kilobytes.
-const mostKept = 256 << 20
+// maxKept limits the encoded tables of a process, which normally take a few kilobytes.
+const maxKept = 256 << 20
 
-// Write writes the frozen process: its tables, and the pages of its memory that are not as the program has them to
-// begin with.
+// Write serializes the tables and the pages that differ from the program's initial memory.
 func (f *Frozen) Write(w *bufio.Writer) error {
 	content, err := f.memory.read()
 	if err != nil {
@@ -47,7 +46,7 @@ func (f *Frozen) Write(w *bufio.Writer) error {
 	}
 	writeUnsigned(w, 0)
 	writeUnsigned(w, 0)
-	return w.Flush() // which tells of any error before
+	return w.Flush() // also reports earlier write errors
 }
 
 func writeUnsigned(w *bufio.Writer, n uint64) {
@@ -55,10 +54,10 @@ func writeUnsigned(w *bufio.Writer, n uint64) {
 	w.Write(b[:binary.PutUvarint(b[:], n)])
 }
 
-// keptPage is the size of the pieces of memory that are written or not.
+// keptPage is the granularity of serialized memory.
 const keptPage = 4 << 10
 
-// differences finds the pages of a memory that are not as they were to begin with: zero, where there was no memory yet.
+// differences returns the pages that differ from initial, which is extended with zeros.
 func differences(content, initial []byte) []span {
 	var found []span
 	var zeros [keptPage]byte
@@ -79,7 +78,7 @@ func differences(content, initial []byte) []span {
 	return found
 }
 
-// ReadFrozen reads what Write wrote of a process of a program.
+// ReadFrozen reads what Frozen.Write wrote. code must be the same program.
 func ReadFrozen(r *bufio.Reader, code *Code) (*Frozen, error) {
 	f, err := readFrozen(r, code)
 	if err != nil {
@@ -95,7 +94,7 @@ func readFrozen(r *bufio.Reader, code *Code) (*Frozen, error) {
 	if err != nil {
 		return nil, err
 	}
-	if length > mostKept {
+	if length > maxKept {
 		return nil, errDamaged
 	}
 	head, err := io.ReadAll(io.LimitReader(r, int64(length)))
@@ -140,7 +139,7 @@ func readFrozen(r *bufio.Reader, code *Code) (*Frozen, error) {
 	return &Frozen{code: code, limit: k.limit, memory: newImage(content), tables: k.tables}, nil
 }
 
-// initialMemory returns the memory as the program has it to begin with; nil if that is not known.
+// initialMemory returns the program's initial memory, or nil if it is unknown.
 func (c *Code) initialMemory() ([]byte, error) {
 	if c.initial == nil {
 		return nil, nil

@@ -2,7 +2,7 @@ package machine
 
 import "muster/sim/disk"
 
-// mapping is a piece of a file that a program has in its memory, and reads there.
+// mapping is a read-only memory mapping of a file range.
 type mapping struct {
 	inode  disk.Inode
 	offset int64  // of the piece, in the file
@@ -43,12 +43,12 @@ func exportMappingCalls(e exporter) {
 				return ok
 			}
 		}
-		return einval // it did not follow its file
+		return einval // no shared mapping starts there
 	})
 }
 
-// show writes into the program's memory what has been written to a file that it has mapped.
-func (p *Process) show(inode disk.Inode, offset int64, written []byte) {
+// updateMappings copies a write into the file's mappings.
+func (p *Process) updateMappings(inode disk.Inode, offset int64, written []byte) {
 	for _, m := range p.mappings {
 		if m.inode != inode {
 			continue
@@ -63,8 +63,8 @@ func (p *Process) show(inode disk.Inode, offset int64, written []byte) {
 	}
 }
 
-// showEnd clears what the program has mapped of a file behind its end.
-func (p *Process) showEnd(inode disk.Inode, size int64) {
+// truncateMappings zeroes a file's mappings beyond its new size.
+func (p *Process) truncateMappings(inode disk.Inode, size int64) {
 	for _, m := range p.mappings {
 		if from := uint64(max(size-m.offset, 0)); m.inode == inode && from < m.size {
 			clear(p.bytes(m.at, m.size)[from:])
@@ -72,7 +72,7 @@ func (p *Process) showEnd(inode disk.Inode, size int64) {
 	}
 }
 
-// lock is how a descriptor keeps others out of its file.
+// lock is a descriptor's flock state.
 type lock uint8
 
 const (
@@ -81,15 +81,15 @@ const (
 	exclusiveLock
 )
 
-// What a program asks of a lock, as Linux numbers it.
+// The operations of flock(2).
 const (
 	wantShared    = 1
 	wantExclusive = 2
-	wantAtOnce    = 4 // as it is always answered: who wants to wait asks again
+	wantAtOnce    = 4 // always implied: a blocking caller polls
 	wantNone      = 8
 )
 
-// lock gives a descriptor the lock of its file that it asks for, or says EAGAIN. Closing it gives the lock back.
+// lock implements flock(2). It returns EAGAIN on a conflict. Closing the descriptor releases the lock.
 func (p *Process) lock(d *descriptor, how uint64) errno {
 	var wanted lock
 	switch how &^ wantAtOnce {

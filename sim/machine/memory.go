@@ -7,10 +7,10 @@ const pageSize = 64 << 10
 type linearMemory struct {
 	// data is what the program sees now. System calls read and write it.
 	data     []byte
-	reserved []byte // address space that data begins in; nil if there is none to be had
+	reserved []byte // the address space reserved for data, or nil
 	limit    uint64 // in bytes
-	base     *image // what the beginning of data was mapped from; nil: nothing
-	apart    []span // pieces that were different from base then already
+	base     *image // the image that data is mapped from, or nil
+	apart    []span // spans that already differed from base when they were mapped
 }
 
 // Reallocate grows the memory to size bytes; it returns nil if that is more than the program may have.
@@ -35,8 +35,7 @@ func (m *linearMemory) Free() {
 	}
 }
 
-// isolated reports whether the memory owns all that a program can reach by its addresses, so that nothing else is
-// there.
+// isolated reports whether the memory reserves every address that the program can reach.
 func (m *linearMemory) isolated() bool { return reach > 0 && len(m.reserved) >= reach }
 
 // growByCopying grows a memory that has no address space of its own.

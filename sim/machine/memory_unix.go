@@ -4,8 +4,8 @@ package machine
 
 import "golang.org/x/sys/unix"
 
-// newLinearMemory reserves address space for a memory, so that it grows where it is and costs no more than what the
-// program touches. All that the program can reach by its addresses is reserved, if there is that much.
+// newLinearMemory reserves address space, so that the memory grows in place and only touched pages cost anything. If
+// possible it reserves every reachable address.
 func newLinearMemory(limit uint64) *linearMemory {
 	m := &linearMemory{limit: limit}
 	for _, size := range []uint64{max(limit, reach), limit} {

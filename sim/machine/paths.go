@@ -5,16 +5,16 @@ import (
 	"muster/sim/trace"
 )
 
-// Rights that path_open is asked for, as WASI numbers them. Only these two matter here.
+// The WASI rights that path_open honours.
 const (
 	rightRead  = 1 << 1
 	rightWrite = 1 << 6
 )
 
-// lookupFollow asks for what a symbolic link at the end of a path leads to.
+// lookupFollow follows a final symbolic link.
 const lookupFollow = 1 << 0
 
-// What path_filestat_set_times is to set.
+// The flags of path_filestat_set_times.
 const (
 	setAccessed    = 1 << 0
 	setAccessedNow = 1 << 1
@@ -119,7 +119,7 @@ func (p *Process) path(a arguments, directoryAt, pathAt int) (disk.Inode, string
 // longestPath is Linux's PATH_MAX, which counts a zero at the end.
 const longestPath = 4096
 
-// changed notes a change of a directory, if it came about.
+// changed traces a successful change of a directory.
 func (p *Process) changed(err disk.Errno, what string) errno {
 	if err == disk.OK {
 		p.kernel.note(trace.Record{Kind: trace.Disk, Text: what})
@@ -145,14 +145,14 @@ func pathOpen(p *Process, a arguments) errno {
 		return errno(failed)
 	}
 	if flags&disk.Truncate != 0 {
-		p.showEnd(inode, 0)
+		p.truncateMappings(inode, 0)
 	}
 	if flags&(disk.Create|disk.Truncate) != 0 {
 		p.kernel.note(trace.Record{Kind: trace.Disk, Number: int64(inode), Text: "open " + path})
 	}
 	opened := descriptor{kind: file, flags: uint16(a[7]), inode: inode, readable: a[5]&rightRead != 0, writable: write,
 		failures: p.kernel.Disk.SyncFailures(inode)}
-	// What was opened a moment ago has a description.
+	// Stat cannot fail for an open inode.
 	if stat, _ := p.kernel.Disk.Stat(inode); stat.Directory {
 		opened.kind = directory
 	}
@@ -172,7 +172,7 @@ func pathSetTimes(p *Process, a arguments) errno {
 	return p.setTimes(stat.Inode, int64(a[4]), int64(a[5]), a[6])
 }
 
-// setTimes sets those of a file's times that are named.
+// setTimes sets the times that which selects.
 func (p *Process) setTimes(i disk.Inode, accessed, modified int64, which uint64) errno {
 	stat, err := p.kernel.Disk.Stat(i)
 	if err != disk.OK {

@@ -24,19 +24,19 @@ func exportPollCalls(e exporter) {
 	})
 }
 
-// arm notes that the program wants to be told once when a descriptor becomes ready.
+// arm requests one notification when a descriptor becomes ready.
 func (p *Process) arm(fd int32, wanted direction) {
 	d := p.get(fd)
 	if d == nil {
 		return
 	}
 	d.armed |= wanted & (toRead | toWrite)
-	p.look(fd, d)
+	p.checkReady(fd, d)
 	p.putUint64(p.words+wordReady, uint64(len(p.ready)))
 }
 
-// look finds out whether a descriptor is ready for what it is armed for.
-func (p *Process) look(fd int32, d *descriptor) {
+// checkReady queues a descriptor that is ready in an armed direction.
+func (p *Process) checkReady(fd int32, d *descriptor) {
 	now := d.armed // files and consoles are always ready
 	if d.kind == stream || d.kind == datagram {
 		if now&toRead != 0 && !p.kernel.Network.Readable(d.socket) {
@@ -60,7 +60,7 @@ func (p *Process) look(fd int32, d *descriptor) {
 func (p *Process) poll(at, n uint64) int {
 	count := min(int(n), len(p.ready))
 	for i, fd := range p.ready[:count] {
-		// A descriptor may have been closed since, and perhaps opened again: then there is nothing to tell.
+		// A descriptor that was closed meanwhile is reported with no direction.
 		p.putUint32(at+uint64(i)*4, uint32(fd)<<2|uint32(p.table[fd].ready))
 		p.table[fd].ready = 0
 	}
@@ -69,8 +69,7 @@ func (p *Process) poll(at, n uint64) int {
 	return count
 }
 
-// SocketChanged wakes a process that waits, since one of its sockets may have become ready. It reports whether the
-// process wants to know.
+// SocketChanged rechecks a socket's readiness and reports whether the process should be woken.
 func (p *Process) SocketChanged(s network.Socket) bool {
 	fd, known := p.sockets[s]
 	if !known {
@@ -78,7 +77,7 @@ func (p *Process) SocketChanged(s network.Socket) bool {
 	}
 	d := &p.table[fd]
 	if d.armed != 0 {
-		p.look(fd, d)
+		p.checkReady(fd, d)
 	}
 	return d.ready != 0
 }

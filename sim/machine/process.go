@@ -36,24 +36,22 @@ type Kernel struct {
 	Host    network.Host
 	Address netip.Addr
 
-	// Print receives each line that the program prints, without its end, and the stream: 1 or 2.
+	// Print receives each output line without its newline. stream is 1 or 2.
 	Print func(stream int, line []byte)
 }
 
-// Program says what a process runs and how.
+// Program configures a process.
 type Program struct {
 	Code        *Code
 	Arguments   []string // the first is the program's name
 	Environment []string // NAME=value
-	// MemoryLimit is the most memory that it may have, in bytes, of which there are whole pages of 64 KiB;
-	// DefaultMemoryLimit if 0.
+	// MemoryLimit is in bytes, rounded up to pages of 64 KiB. The default is DefaultMemoryLimit.
 	MemoryLimit uint64
-	// WorkLimit is the most work that it may do before it waits, in units of very roughly a nanosecond each;
-	// DefaultWorkLimit if 0.
+	// WorkLimit limits the work between two waits, in units of roughly a nanosecond. The default is DefaultWorkLimit.
 	WorkLimit int64
 }
 
-// DefaultMemoryLimit is how much memory a process may have unless told otherwise.
+// DefaultMemoryLimit is the default of Program.MemoryLimit.
 const DefaultMemoryLimit = 512 << 20
 
 // Process is a running program.
@@ -66,29 +64,29 @@ type Process struct {
 	module api.Module
 	start  api.Function
 	memory *linearMemory
-	meter  uint64 // where the program counts down how much work it may do; 0: it does not
+	meter  uint64 // the address of the work counter; 0 if the program is not metered
 
 	tables
 }
 
-// tables are what the kernel knows of a process: plain data.
+// tables holds the kernel's state of a process, as plain data.
 type tables struct {
 	workLimit   int64
 	slowdown    float64
-	timed       int64 // how much of the work has taken its time
+	timed       int64 // the work already converted to time
 	arguments   []string
 	environment []string
 	table       []descriptor
-	firstFree   int // no place in the table before this one is free
+	firstFree   int // no lower descriptor is free
 	sockets     map[network.Socket]int32
-	ready       []int32 // descriptors that the program is to be told of
+	ready       []int32 // descriptors to report at the next poll
 	mappings    []mapping
 	partial     [3][]byte
 	signals     uint64 // to be delivered, a bit each
 	words       uint64 // where machineWords are in the program's memory; 0: not known yet
 }
 
-// clone returns tables that have nothing in common with t that either of them changes.
+// clone returns a copy that shares no mutable state.
 func (t *tables) clone() tables {
 	c := *t
 	c.table, c.ready, c.sockets = slices.Clone(t.table), slices.Clone(t.ready), maps.Clone(t.sockets)
@@ -99,28 +97,24 @@ func (t *tables) clone() tables {
 	return c
 }
 
-// State says how a process stands after Run.
+// State is the result of Process.Run.
 type State struct {
-	// Exited: it has ended, with this Code. Reason says what stopped it, if it did not end by itself.
+	// Exited is true if the process ended, with Code. Reason explains an abnormal end.
 	Exited bool
 	Code   int
 	Reason string
-	// Until is when a process that waits wants to go on by itself, by its monotonic clock; 0: never.
+	// Until is the monotonic time of a blocked process's next timer, or 0 for none.
 	Until int64
-	// Busy is how long, by its clock, it was busy before it waited. Most of the time that is nothing, since running
-	// takes no time.
+	// Busy is how long it ran by its own clock, in nanoseconds. It is usually 0.
 	Busy int64
 }
 
-// TrapCode is the exit code of a process that did not end by itself: what a shell reports for SIGABRT.
+// TrapCode is the exit code after a WebAssembly trap. A shell reports the same for SIGABRT.
 const TrapCode = 134
 
 // Start makes a process. It does not run before Run.
 func Start(kernel Kernel, program Program) (*Process, error) {
-	limit := program.MemoryLimit
-	if limit == 0 {
-		limit = DefaultMemoryLimit
-	}
+	limit := cmp.Or(program.MemoryLimit, DefaultMemoryLimit)
 	pages := (min(limit, maxMemory) + pageSize - 1) / pageSize
 	p, err := newProcess(kernel, program.Code, pages*pageSize, program.Code.initial)
 	if err != nil {
@@ -136,8 +130,7 @@ func Start(kernel Kernel, program Program) (*Process, error) {
 	return p, nil
 }
 
-// newProcess makes a process with empty tables. Its memory is as an image shows it; as the module leaves it, if there
-// is no image.
+// newProcess returns a process with empty tables. Its memory is filled from the image, if there is one.
 func newProcess(kernel Kernel, code *Code, limit uint64, memory *image) (*Process, error) {
 	p := &Process{kernel: kernel, code: code, memory: newLinearMemory(limit)}
 	p.ctx = &processContext{context.Background(), p}
@@ -151,7 +144,7 @@ func newProcess(kernel Kernel, code *Code, limit uint64, memory *image) (*Proces
 		p.Close()
 		return nil, errors.New("the module exports no _start: want a main package built for wasip1")
 	}
-	if err := p.remember(memory); err != nil {
+	if err := p.loadImage(memory); err != nil {
 		p.Close()
 		return nil, err
 	}
@@ -159,8 +152,8 @@ func newProcess(kernel Kernel, code *Code, limit uint64, memory *image) (*Proces
 	return p, nil
 }
 
-// remember gives the process, which has not run yet, the memory that an image shows.
-func (p *Process) remember(i *image) error {
+// loadImage fills a new process's memory from an image, which may be nil.
+func (p *Process) loadImage(i *image) error {
 	if i == nil {
 		return nil
 	}
@@ -171,7 +164,7 @@ func (p *Process) remember(i *image) error {
 	return i.fill(p.memory)
 }
 
-// Close ends a process without a word: its sockets and files stay as they are. It must not be run any more.
+// Close frees the process without closing its sockets or files. It must not run again.
 func (p *Process) Close() {
 	// Closing an instance calls nothing of the guest and cannot fail.
 	_ = p.module.Close(p.ctx)
@@ -181,7 +174,7 @@ func (p *Process) Close() {
 // MemorySize returns how much memory the process has, in bytes.
 func (p *Process) MemorySize() int { return len(p.memory.data) }
 
-// Run lets the program run until all its goroutines wait, or it ends.
+// Run runs the program until all its goroutines block or it exits.
 func (p *Process) Run() State {
 	p.setWords()
 	p.deliverSignals()
@@ -209,7 +202,7 @@ func (p *Process) Run() State {
 	return state
 }
 
-// machineWords (guest/_library/runtime/sim_machine.go): where the fields are.
+// The field offsets of machineWords (guest/_library/runtime/sim_machine.go).
 const (
 	wordMono   = 0
 	wordWall   = 8
@@ -222,11 +215,11 @@ const (
 	wordsSize  = 80
 )
 
-// freeReads is how often a program may read its clock before that takes time. A program that works reads it some
-// thousand times in a row at most; one that waits for time to pass will read it for ever.
+// freeReads is how many consecutive clock reads take no time. Real work needs a few thousand at most, and a busy wait
+// never stops.
 const freeReads = 100_000
 
-// setWords writes what the program may know: the time, and whether there is anything to be told.
+// setWords publishes the time and the number of ready descriptors to the program.
 func (p *Process) setWords() {
 	if p.words == 0 {
 		return
@@ -245,7 +238,7 @@ func (p *Process) setWords() {
 	binary.LittleEndian.PutUint64(words[wordFrozen:], frozen)
 }
 
-// spend lets time pass on the program's clock while it runs.
+// spend advances the running program's clocks.
 func (p *Process) spend(d time.Duration) {
 	p.putUint64(p.words+wordMono, uint64(p.int64(p.words+wordMono)+int64(d)))
 	if !p.kernel.Clock.Frozen() {
@@ -253,18 +246,17 @@ func (p *Process) spend(d time.Duration) {
 	}
 }
 
-// Reseed makes what the program draws from now on depend on Kernel.Random as it stands now, if it has drawn from it
-// before.
+// Reseed makes the program's runtime reseed itself from Kernel.Random.
 func (p *Process) Reseed() {
 	if p.words != 0 {
 		p.putUint64(p.words+wordReseed, 1)
 	}
 }
 
-// Pending reports whether there is something that the program wants to know, so that it should be run again.
+// Pending reports whether the program has a ready descriptor or a signal, and so should run again.
 func (p *Process) Pending() bool { return len(p.ready) > 0 || p.signals != 0 }
 
-// waiting reads what the program waits for.
+// waiting returns the state of a blocked program.
 func (p *Process) waiting() State {
 	return State{
 		Until: p.int64(p.words + wordUntil),

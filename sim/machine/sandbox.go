@@ -2,16 +2,15 @@ package machine
 
 import "errors"
 
-// errNoPage is the error of a program that could leave its sandbox: as long as a memory has no page, the engine takes
-// it to begin at address 0, and code without bounds checks reads and writes the simulator's own memory there.
+// errNoPage refuses a program that could escape its sandbox. The engine puts an empty memory at address 0, where
+// unchecked code would access the host's memory.
 var errNoPage = errors.New("its memory has no page to begin with: want a minimum of 1")
 
-// checkMemory refuses programs whose memory could not be kept apart if loads and stores were not checked, whether they
-// are or not. The engine itself refuses what else could get around that: memories that are imported, shared or of 64
-// bits, and more than one. It goes on checking accesses to tables, and those that copy or fill memory.
+// checkMemory refuses a module whose memory cannot be isolated without bounds checks, in either mode. The engine itself
+// refuses imported, shared, 64-bit and multiple memories. It always checks table accesses, memory.copy and memory.fill.
 func checkMemory(wasm []byte) error {
 	if len(wasm) < moduleHeader {
-		return nil // the engine knows what to say
+		return nil // the engine reports malformed modules
 	}
 	for r := (reader{wasm[moduleHeader:]}); len(r.rest) > 0; {
 		id := r.byte()

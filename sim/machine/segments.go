@@ -13,9 +13,8 @@ const (
 	countSection  = 12 // announces the number of data segments, for instructions that refer to them
 )
 
-// splitData takes from a module what it would copy into its memory each time that it is instantiated. It returns the
-// module without it, and the memory as it is to begin with. A module that initializes its memory in another way than
-// Go's linker has it do is returned as it is, with a nil memory.
+// splitData removes a module's data segments and returns them as its initial memory, which saves copying them for every
+// instance. A module that Go's linker would not write is returned unchanged, with a nil memory.
 func splitData(wasm []byte) (rest, memory []byte) {
 	rest, memory, err := split(wasm)
 	if err != nil {
@@ -24,8 +23,7 @@ func splitData(wasm []byte) (rest, memory []byte) {
 	return rest, memory
 }
 
-// errOther is met by modules that are not as Go's linker writes them, be they broken or not: the engine knows what to
-// say to those that are.
+// errOther means that a module has an unexpected form. If it is malformed, the engine reports that.
 var errOther = errors.New("not a module as Go's linker writes them")
 
 func split(wasm []byte) (rest, memory []byte, err error) {
@@ -62,10 +60,10 @@ func split(wasm []byte) (rest, memory []byte, err error) {
 	return rest, memory, nil
 }
 
-// emptyMemory reads how much memory a module wants to begin with.
+// emptyMemory returns a zeroed memory of the declared minimum size.
 func emptyMemory(r reader) ([]byte, error) {
 	count, flags, pages := r.unsigned(), r.byte(), r.unsigned()
-	const withMost = 1 // the most memory that it can use follows
+	const withMost = 1 // a maximum size follows
 	if count != 1 || flags&^withMost != 0 || pages > DefaultMemoryLimit/pageSize {
 		return nil, errOther
 	}

@@ -2,10 +2,10 @@ package machine
 
 import "fmt"
 
-// Signal is a signal that can be sent to a program, by the number that Linux and WASI agree on.
+// Signal is a signal number, which is the same in Linux and WASI.
 type Signal uint8
 
-// The signals that programs are sent from outside.
+// The supported signals.
 const (
 	Hangup    Signal = 1  // SIGHUP
 	Interrupt Signal = 2  // SIGINT
@@ -26,7 +26,7 @@ func (s Signal) String() string {
 	return fmt.Sprintf("signal %d", uint8(s))
 }
 
-// Check returns an error if programs cannot be sent the signal.
+// Check returns an error for an unsupported signal.
 func (s Signal) Check() error {
 	if _, ok := signalNames[s]; !ok {
 		return fmt.Errorf("%s: want SIGHUP, SIGINT, SIGUSR1, SIGUSR2 or SIGTERM", s)
@@ -34,12 +34,11 @@ func (s Signal) Check() error {
 	return nil
 }
 
-// Signal sends the program a signal, which it finds when it is run next. A program that neither handles nor ignores it
-// ends with the code 128 plus the signal's number. A signal that is sent again before it was found is found once, as on
-// Linux.
+// Signal queues a signal for the next Run. If the program neither handles nor ignores it, it exits with code 128 plus
+// the signal's number. Pending duplicates are merged, as on Linux.
 func (p *Process) Signal(s Signal) { p.signals |= 1 << s }
 
-// deliverSignals gives a program that has paused its signals. Earlier it would not look.
+// deliverSignals passes pending signals to the program, once its runtime has registered its words.
 func (p *Process) deliverSignals() {
 	if p.signals != 0 && p.words != 0 {
 		p.putUint64(p.words+wordSignal, p.signals)

@@ -79,7 +79,7 @@ func exportSocketCalls(e exporter) {
 	})
 }
 
-// openSocket makes a socket, if there is room for its descriptor, and writes that down in the program's memory.
+// openSocket creates a socket and stores its descriptor at the given address.
 func (p *Process) openSocket(k kind, at uint64, make func() (network.Socket, network.Errno)) errno {
 	if p.full() {
 		return emfile
@@ -121,7 +121,7 @@ func (p *Process) putName(at uint64, name netip.AddrPort) {
 	p.putUint32(at+4, uint32(name.Port()))
 }
 
-// Addresses returns those of the two ends of a socket. They are invalid where it has none.
+// Addresses returns a socket's local and remote addresses. A missing one is the zero value.
 func (p *Process) Addresses(fd int32) (local, remote netip.AddrPort) {
 	d, err := p.socket(fd)
 	if err != ok {
@@ -211,7 +211,7 @@ func sockOption(p *Process, a arguments) errno {
 	return errno(p.kernel.Network.SetKeepAlive(p.kernel.Queue, d.socket, keep))
 }
 
-// note adds to the trace something that this machine's program did.
+// note adds a record for this machine to the trace.
 func (k *Kernel) note(r trace.Record) {
 	r.At, r.Machine = time.Duration(k.Queue.Now()), k.Name
 	k.Trace.Add(r)

@@ -6,27 +6,27 @@ import (
 	"time"
 )
 
-// DefaultWorkLimit is how much work a program may do before it waits unless told otherwise: what takes a processor half
-// a minute or so. A program that has much to compute may well need some seconds.
+// DefaultWorkLimit is the default of Program.WorkLimit: about half a minute of CPU time. Legitimate computation can
+// take several seconds.
 const DefaultWorkLimit = 40_000_000_000
 
 // callWork is what a system call costs, in the same units (guest/restructure/meter.go).
 const callWork = 100
 
-// SpinCode is the exit code of a process that did more work than it may: what a shell reports for SIGXCPU.
+// SpinCode is the exit code of a process that exceeded its work limit. A shell reports the same for SIGXCPU.
 const SpinCode = 152
 
-// meterExport is the name under which a program says where it counts its work (guest/restructure/meter.go).
+// meterExport is the global that holds the work counter's address (guest/restructure/meter.go).
 const meterExport = "work_left"
 
-// findMeter finds out where the program counts its work, if it does.
+// findMeter locates the work counter, if there is one.
 func (p *Process) findMeter() {
 	if at := p.module.ExportedGlobal(meterExport); at != nil && at.Get()+8 <= uint64(len(p.memory.data)) {
 		p.meter = at.Get()
 	}
 }
 
-// allowWork lets the program do as much as it may before it waits.
+// allowWork resets the work counter to the limit.
 func (p *Process) allowWork() {
 	p.timed = 0
 	if p.meter != 0 {
@@ -34,19 +34,17 @@ func (p *Process) allowWork() {
 	}
 }
 
-// spendWork takes something off what the program may do. If that was too much, the program finds out soon.
+// spendWork charges work to the counter. If that exhausts it, the program traps at its next check.
 func (p *Process) spendWork(units int64) {
 	if p.meter != 0 {
 		p.putUint64(p.meter, uint64(p.int64(p.meter)-units))
 	}
 }
 
-// SetSlowdown makes the program's work take so many times what it takes a real processor, on the machine's clock; 0: no
-// time at all.
+// SetSlowdown makes work take the given multiple of its time on a real processor. With 0 it takes no time.
 func (p *Process) SetSlowdown(times float64) { p.slowdown = times }
 
-// takeTime lets the time pass that the program's work since the last call takes, while it runs. What it sends from now
-// on leaves that much later.
+// takeTime advances the program's clock by its work since the last call. Later sends are delayed accordingly.
 func (p *Process) takeTime() {
 	if p.slowdown == 0 || p.words == 0 {
 		return
@@ -57,8 +55,8 @@ func (p *Process) takeTime() {
 	p.kernel.Network.SetAhead(time.Duration(p.Busy()))
 }
 
-// Busy returns how far the program's clock is ahead of the machine's: how long, by that clock, its work keeps it from
-// going on.
+// Busy returns how far the program's clock is ahead of the machine's, in nanoseconds. It cannot resume before that time
+// has passed.
 func (p *Process) Busy() int64 {
 	return p.int64(p.words+wordMono) - p.kernel.Clock.Mono(p.kernel.Queue.Now())
 }
@@ -71,7 +69,7 @@ func (p *Process) workLeft() int64 {
 	return p.int64(p.meter)
 }
 
-// workDone returns how much the program has done since it went on.
+// workDone returns the work since the program resumed.
 func (p *Process) workDone() int64 {
 	if p.meter == 0 {
 		return 0
@@ -79,8 +77,8 @@ func (p *Process) workDone() int64 {
 	return p.workLimit - p.workLeft()
 }
 
-// spun returns what a program did that was stopped, from what wazero says about where it was: a line for each function,
-// the innermost first, such as " main.spin(i32) i32".
+// spun describes where a program exceeded its work limit. trap is wazero's stack trace, with lines such as
+// "\tmain.spin(i32) i32", innermost first.
 func (p *Process) spun(trap string) string {
 	var where []string
 	for line := range strings.Lines(trap) {

@@ -8,12 +8,11 @@ import (
 	"golang.org/x/net/dns/dnsmessage"
 )
 
-// timeToLive is how many seconds an answer may be kept. Go's resolver keeps none.
+// timeToLive is the TTL of answers, in seconds. Go's resolver does not cache.
 const timeToLive = 1
 
-// Answer answers a question in DNS: A with a name's addresses, PTR with an address's names. Of other types, AAAA, SRV,
-// TXT and MX among them, there is nothing, and names that are unknown do not exist (NXDOMAIN). With failing, it answers
-// that the server has failed (SERVFAIL).
+// Answer answers a DNS query. It serves A and PTR records. Other types get an empty answer, and unknown names NXDOMAIN.
+// If failing is true, every query gets SERVFAIL.
 func (t *Table) Answer(question []byte, failing bool) ([]byte, error) {
 	var parser dnsmessage.Parser
 	header, err := parser.Start(question)
@@ -45,7 +44,7 @@ func (t *Table) Answer(question []byte, failing bool) ([]byte, error) {
 	return packed, nil
 }
 
-// resources returns what there is to be said in answer to a question.
+// resources returns the records and the response code for a question.
 func (t *Table) resources(q dnsmessage.Question) ([]dnsmessage.Resource, dnsmessage.RCode) {
 	var answers []dnsmessage.Resource
 	add := func(body dnsmessage.ResourceBody) {
@@ -59,7 +58,7 @@ func (t *Table) resources(q dnsmessage.Question) ([]dnsmessage.Resource, dnsmess
 		if len(names) == 0 {
 			return nil, dnsmessage.RCodeNameError
 		}
-		for _, name := range names[:min(len(names), 4)] { // more would not be sure to fit
+		for _, name := range names[:min(len(names), 4)] { // more might not fit
 			if pointer, err := dnsmessage.NewName(name + "."); err == nil && q.Type == dnsmessage.TypePTR {
 				add(&dnsmessage.PTRResource{PTR: pointer})
 			}
@@ -78,7 +77,7 @@ func (t *Table) resources(q dnsmessage.Question) ([]dnsmessage.Resource, dnsmess
 	return answers, dnsmessage.RCodeSuccess
 }
 
-// reversed reads the address out of the name under which its names are looked up: 1.0.0.10.in-addr.arpa. for 10.0.0.1.
+// reversed parses a reverse lookup name, such as 1.0.0.10.in-addr.arpa. for 10.0.0.1.
 func reversed(name string) (netip.Addr, bool) {
 	digits, found := strings.CutSuffix(strings.ToLower(name), ".in-addr.arpa.")
 	if !found {

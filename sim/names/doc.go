@@ -1,7 +1,5 @@
-// Package names is the name service of a world: which names stand for which addresses, and how a resolver answers
-// questions about them.
+// Package names is a world's DNS server (RFC 1035).
 //
-// It speaks DNS (RFC 1035), because that is what programs speak to their resolver: Go's own resolver sends its
-// questions as datagrams to the address in /etc/resolv.conf. A Table is plain data. It knows neither machines nor the
-// network that questions and answers travel on.
+// Guests use Go's own resolver, which sends UDP queries to the address in /etc/resolv.conf. A Table is plain data and
+// knows nothing of machines or the network.
 package names

@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// mostAddresses is how many addresses a name may have: as many as fit into one answer that needs no TCP.
-const mostAddresses = 32
+// maxAddresses limits a name's addresses, so that an answer fits into one datagram.
+const maxAddresses = 32
 
-// Table says which names stand for which addresses. The zero value is empty. It is copied by Clone.
+// Table maps names to addresses. The zero value is empty. Copy it with Clone.
 type Table struct {
 	entries []entry // in the order of names
 }
@@ -22,22 +22,22 @@ type entry struct {
 	addresses []netip.Addr
 }
 
-// Clone returns a table of its own with the same names.
+// Clone returns an independent copy.
 func (t *Table) Clone() Table { return Table{slices.Clone(t.entries)} }
 
 func (t *Table) find(name string) (int, bool) {
 	return slices.BinarySearchFunc(t.entries, name, func(e entry, name string) int { return cmp.Compare(e.name, name) })
 }
 
-// Set lets a name stand for addresses, and no longer for others; without addresses the name is removed. Case does not
-// matter. It refuses what cannot be a host name, addresses that are not IPv4, and more than 32 of them.
+// Set replaces a name's addresses, or removes the name if there are none. Names are case-insensitive. It fails for an
+// invalid host name, an address that is not IPv4, or more than 32 addresses.
 func (t *Table) Set(name string, addresses ...netip.Addr) error {
 	name, err := canonical(name)
 	if err != nil {
 		return err
 	}
-	if len(addresses) > mostAddresses {
-		return fmt.Errorf("name %s with %d addresses: want %d at most", name, len(addresses), mostAddresses)
+	if len(addresses) > maxAddresses {
+		return fmt.Errorf("name %s with %d addresses: want %d at most", name, len(addresses), maxAddresses)
 	}
 	for _, a := range addresses {
 		if !a.Is4() || a.IsUnspecified() {
@@ -58,7 +58,7 @@ func (t *Table) Set(name string, addresses ...netip.Addr) error {
 	return nil
 }
 
-// Addresses returns what a name stands for; nothing if it is unknown.
+// Addresses returns a name's addresses, or nil.
 func (t *Table) Addresses(name string) []netip.Addr {
 	name, err := canonical(name)
 	if err != nil {
@@ -71,7 +71,7 @@ func (t *Table) Addresses(name string) []netip.Addr {
 	return slices.Clone(t.entries[i].addresses)
 }
 
-// Names returns the names that stand for an address, among others perhaps, in alphabetical order.
+// Names returns the names that have an address, sorted.
 func (t *Table) Names(address netip.Addr) (names []string) {
 	for _, e := range t.entries {
 		if slices.Contains(e.addresses, address) {
@@ -81,8 +81,8 @@ func (t *Table) Names(address netip.Addr) (names []string) {
 	return names
 }
 
-// canonical writes a name in one way only, and refuses what is none (RFC 1123, section 2.1, and underscores, which
-// service names have).
+// canonical validates and normalizes a host name (RFC 1123, section 2.1). It also allows underscores, for service
+// names.
 func canonical(name string) (string, error) {
 	lower := strings.ToLower(strings.TrimSuffix(name, "."))
 	if len(lower) == 0 || len(lower) > 253 {

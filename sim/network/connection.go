@@ -12,27 +12,25 @@ const (
 	firstSyn       = int64(time.Second)            // TCP_TIMEOUT_INIT
 	firstRetry     = int64(200 * time.Millisecond) // TCP_RTO_MIN, which Linux adds to the round-trip time
 	longestRetry   = int64(120 * time.Second)      // TCP_RTO_MAX
-	evenSyns       = 4                             // net.ipv4.tcp_syn_linear_timeouts: the first come at even times
-	synRetries     = evenSyns + 6                  // and net.ipv4.tcp_syn_retries: 131 s in all
+	linearSyns     = 4                             // net.ipv4.tcp_syn_linear_timeouts: retries without backoff
+	synRetries     = linearSyns + 6                // and net.ipv4.tcp_syn_retries: 131 s in all
 	synAckRetries  = 5                             // net.ipv4.tcp_synack_retries: 63 s
 	retries        = 15                            // net.ipv4.tcp_retries2: 924 s
 	orphanRetries  = 8                             // net.ipv4.tcp_orphan_retries: 102 s
 	longestSilence = int64(924 * time.Second)      // as retries, for a side that waits for a window
 )
 
-// KeepAlive says how an idle connection is probed: after Idle without a sign of life, then every Interval, and after
-// Probes without an answer it fails with ETIMEDOUT. Idle 0: never.
+// KeepAlive configures TCP keep-alive. Probing starts after Idle and repeats every Interval. After Probes unanswered
+// probes the connection fails with ETIMEDOUT. An Idle of 0 turns it off.
 type KeepAlive struct {
 	Idle, Interval time.Duration
 	Probes         int
 }
 
-// DefaultKeepAlive is what Go sets on every connection (net.KeepAliveConfig), and what connections have here from the
-// start.
+// DefaultKeepAlive is Go's default (net.KeepAliveConfig). Every connection starts with it.
 var DefaultKeepAlive = KeepAlive{Idle: 15 * time.Second, Interval: 15 * time.Second, Probes: 9}
 
-// SetKeepAlive changes how a connection is probed; one accepted from a listening socket starts with DefaultKeepAlive.
-// Errors: EBADF, ENOTCONN, EINVAL.
+// SetKeepAlive sets a connection's keep-alive. Errors: EBADF, ENOTCONN, EINVAL.
 func (n *Network) SetKeepAlive(q *queue.Queue, id Socket, k KeepAlive) Errno {
 	s := n.get(id)
 	switch {
@@ -49,20 +47,11 @@ func (n *Network) SetKeepAlive(q *queue.Queue, id Socket, k KeepAlive) Errno {
 	return OK
 }
 
-// synchronize sends the SYN of s.
-func (n *Network) synchronize(q *queue.Queue, s *socket) {
+// sendSyn sends a packet of kind syn or synAck.
+func (n *Network) sendSyn(q *queue.Queue, s *socket, kind packetKind) {
 	s.sent = q.Now()
 	s.advertised = s.window()
-	p := s.packetFrom(syn, q.Now())
-	p.edge = s.advertised
-	n.sendFrom(q, s, p)
-}
-
-// agree answers a SYN.
-func (n *Network) agree(q *queue.Queue, s *socket) {
-	s.sent = q.Now()
-	s.advertised = s.window()
-	p := s.packetFrom(synAck, q.Now())
+	p := s.packetFrom(kind, q.Now())
 	p.edge = s.advertised
 	n.sendFrom(q, s, p)
 }
@@ -75,11 +64,11 @@ func (n *Network) arriveSyn(q *queue.Queue, p *packet) {
 		return
 	}
 	if client := n.sockets[p.source]; client != nil && client.state != connecting {
-		return // it was sent again while an earlier one waited somewhere, and that one has opened the connection
+		return // a delayed duplicate; an earlier SYN has opened the connection
 	}
 	for _, child := range l.half {
 		if n.sockets[child].peer == p.source {
-			n.agree(q, n.sockets[child]) // the answer was lost
+			n.sendSyn(q, n.sockets[child], synAck) // the answer was lost
 			return
 		}
 	}
@@ -93,10 +82,10 @@ func (n *Network) arriveSyn(q *queue.Queue, p *packet) {
 	s.remoteHost, s.peer = p.from, p.source
 	s.keep, s.listener, s.edge = DefaultKeepAlive, l.id, p.edge
 	l.half = append(l.half, s.id)
-	n.agree(q, s)
+	n.sendSyn(q, s, synAck)
 }
 
-// full reports whether no more connections can wait at a listening socket.
+// full reports whether a listener's accept queue is full.
 func (s *socket) full() bool { return len(s.whole) > s.backlog }
 
 // connected opens the connection of a client.
@@ -109,10 +98,9 @@ func (n *Network) connected(q *queue.Queue, s *socket, p *packet) {
 	n.watch(q, s)
 }
 
-// accepted opens the connection of a server, when the third packet, or one after it, has come. If no more connections
-// can wait, that packet is as good as lost, as in Linux (tcp_abort_on_overflow = 0): the client takes the connection
-// for open and sends again what is not acknowledged; the server answers its SYN again until there is room, or gives up.
-// It returns whether the connection is open.
+// accepted completes the server's handshake on the third or a later packet, and reports whether it did. If the accept
+// queue is full, the packet is dropped, as in Linux (tcp_abort_on_overflow = 0). Both sides then retransmit until there
+// is room or the server gives up.
 func (n *Network) accepted(q *queue.Queue, s *socket, p *packet) bool {
 	if l := n.sockets[s.listener]; l != nil && l.full() {
 		n.notePacket(q.Now(), NoteDiscarded, p)
@@ -121,7 +109,7 @@ func (n *Network) accepted(q *queue.Queue, s *socket, p *packet) bool {
 		return false
 	}
 	s.state = open
-	if !s.timing { // nothing was lost, so that this is the answer to the last packet
+	if !s.timing { // no retransmission, so the RTT sample is valid
 		s.roundTrip = q.Now() - s.sent
 	}
 	s.timing, s.retries = false, 0
@@ -134,7 +122,7 @@ func (n *Network) accepted(q *queue.Queue, s *socket, p *packet) bool {
 	return true
 }
 
-// transmit sends what s has and the other side has room for.
+// transmit sends as much queued data as the peer's window allows.
 func (n *Network) transmit(q *queue.Queue, s *socket) {
 	for !s.recovering || s.next == s.unacknowledged {
 		switch {
@@ -152,7 +140,7 @@ func (n *Network) transmit(q *queue.Queue, s *socket) {
 			n.sendFrom(q, s, p)
 		default:
 			if s.next == s.unacknowledged && s.next < s.end {
-				n.arm(q, s, q.Now()) // to ask for the window, should the word that it has opened be lost
+				n.arm(q, s, q.Now()) // the persist timer, in case the window update is lost
 			}
 			return
 		}
@@ -168,7 +156,7 @@ func (s *socket) advance(next uint64) {
 	}
 }
 
-// release lets go of what has been acknowledged.
+// release frees the acknowledged chunks.
 func (s *socket) release() {
 	for len(s.chunks) > 0 && s.base+uint64(len(s.chunks[0])) <= s.unacknowledged {
 		s.base += uint64(len(s.chunks[0]))
@@ -182,7 +170,7 @@ func (s *socket) release() {
 	s.advance(max(s.next, s.unacknowledged))
 }
 
-// acknowledged takes in what the other side has received and where its window ends.
+// acknowledged handles an ACK and its window edge.
 func (n *Network) acknowledged(q *queue.Queue, s *socket, received, edge uint64) {
 	s.heard, s.probes = q.Now(), 0
 	if s.state != open {
@@ -196,7 +184,7 @@ func (n *Network) acknowledged(q *queue.Queue, s *socket, received, edge uint64)
 		s.release()
 		s.progress, s.retries, s.recovering = q.Now(), 0, false
 	}
-	if news && s.next == s.unacknowledged { // nothing is under way; what is sent next has a timer of its own
+	if news && s.next == s.unacknowledged { // nothing is in flight, so stop the timer
 		s.timing, s.retries = false, 0
 	}
 	n.transmit(q, s)
@@ -209,28 +197,28 @@ func (n *Network) acknowledged(q *queue.Queue, s *socket, received, edge uint64)
 	}
 }
 
-// patience returns how long s waits before it sends again.
-func (s *socket) patience() int64 {
+// rto returns the current retransmission timeout, in nanoseconds.
+func (s *socket) rto() int64 {
 	switch s.state {
 	case connecting:
-		return min(firstSyn<<max(s.retries-evenSyns, 0), longestRetry)
+		return min(firstSyn<<max(s.retries-linearSyns, 0), longestRetry)
 	case accepting:
 		return min(firstSyn<<s.retries, longestRetry)
 	}
 	return min((firstRetry+s.roundTrip)<<min(s.retries, 20), longestRetry)
 }
 
-// arm starts the retransmission timer of s, if none runs, for something that it sent at a time.
+// arm starts the retransmission timer for a packet sent at since, unless it is running.
 func (n *Network) arm(q *queue.Queue, s *socket, since int64) {
 	if s == nil || s.timing || s.state == dead {
 		return
 	}
 	s.timing = true
 	s.timer++
-	q.Push(since+s.patience()-q.Now(), queue.Event{Kind: KindTimer, Host: int32(s.host), ID: int32(s.id), Arg: s.timer})
+	q.Push(since+s.rto()-q.Now(), queue.Event{Kind: KindTimer, Host: int32(s.host), ID: int32(s.id), Arg: s.timer})
 }
 
-// timeout sends again what was lost, or gives up.
+// timeout handles the retransmission timer: it retransmits or gives up.
 func (n *Network) timeout(q *queue.Queue, s *socket) {
 	now := q.Now()
 	switch {
@@ -239,15 +227,15 @@ func (n *Network) timeout(q *queue.Queue, s *socket) {
 			n.fail(q, s, ETIMEDOUT)
 			return
 		}
-		n.synchronize(q, s)
+		n.sendSyn(q, s, syn)
 	case s.state == accepting:
 		if s.retries++; s.retries > synAckRetries {
 			n.remove(q, s)
 			return
 		}
-		n.agree(q, s)
+		n.sendSyn(q, s, synAck)
 	case s.next > s.unacknowledged:
-		if s.retries == 0 && s.progress+s.patience() > now {
+		if s.retries == 0 && s.progress+s.rto() > now {
 			n.arm(q, s, s.progress) // something else has been acknowledged since
 			return
 		}
@@ -275,7 +263,7 @@ func (n *Network) timeout(q *queue.Queue, s *socket) {
 	}
 }
 
-// sound reports whether the other end of a connection is there and everything reaches it and comes back.
+// sound reports whether the peer socket exists and both links are free of faults.
 func (n *Network) sound(s *socket) bool {
 	if s.host == s.remoteHost {
 		return true
@@ -285,8 +273,8 @@ func (n *Network) sound(s *socket) bool {
 		n.link(s.host, s.remoteHost).sound() && n.link(s.remoteHost, s.host).sound()
 }
 
-// watch starts the keep-alive timer of s, if none runs and there is something to find out. On a sound connection every
-// probe would be answered, so none is sent: only that they would have been is reckoned with.
+// watch starts the keep-alive timer, unless it is running. A sound connection would answer every probe, so it gets no
+// timer. Its skipped probes are accounted for when it stops being sound.
 func (n *Network) watch(q *queue.Queue, s *socket) {
 	if s.watching || s.orphan || s.state != open || s.keep.Idle == 0 || n.sound(s) {
 		return
@@ -307,7 +295,7 @@ func (n *Network) keepAlive(q *queue.Queue, s *socket) {
 	now, idle := q.Now(), int64(s.keep.Idle)
 	switch {
 	case s.state != open || s.orphan:
-	case s.next > s.unacknowledged || s.next < s.end: // what is under way finds out
+	case s.next > s.unacknowledged || s.next < s.end: // the retransmission timer applies instead
 		n.watchAfter(q, s, idle)
 	case s.probes == 0 && now-s.heard < idle:
 		if !n.sound(s) {

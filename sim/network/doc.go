@@ -1,71 +1,58 @@
-// Package network is the network of a world: TCP and UDP as the kernels of its machines keep them, and the links
-// between machines, with all their faults. It alone decides what becomes of a packet.
+// Package network simulates the TCP and UDP stacks of a world's machines, and the links between them with their faults.
 //
-// Everything is plain data: packets in flight stand in a table and are named by events in the queue; Clone copies a
-// network exactly, and clone and original then live alike as long as they are treated alike. Random choices come from
-// one stream a link, so that a fault on one does not move what happens on another.
+// All state is plain data. Packets in flight are table entries that queued events refer to, so Clone makes an exact
+// copy. Each link has its own random stream, so a fault on one does not affect the others.
 //
-// The world calls it from one goroutine: programs' system calls (Connect, Send, …) when they happen, Handle for each
-// event of kind KindPacket to KindLast, and TakeReady afterwards to learn whom to wake. Every event that the network
-// pushed must come back to Handle, also those for machines that are down. Nothing blocks: what would block returns
-// EAGAIN.
+// The world calls it from one goroutine: Connect, Send and the like for system calls, Handle for each event from
+// KindPacket to KindLast, and then TakeReady to learn whom to wake. Every event must be passed to Handle, even for a
+// machine that is down. No call blocks; it returns EAGAIN instead.
 //
 // # TCP
 //
-// As Linux 6.18 has it with its default settings, with what a program or an operator can notice:
+// The model is the observable behaviour of Linux 6.18 with default settings:
 //
-//   - Three packets open a connection. A lost SYN is sent again after 1, 2, 3, 4, 5, 7, 11, 19, 35 and 67 s; after 131
-//     s Connect fails with ETIMEDOUT. An address where nobody listens refuses.
-//   - All machines are in one subnet. One without power, or an address that nobody has, meets EHOSTUNREACH after 3 s:
-//     nobody answers ARP. Who had to do with the machine before sends to where it was for 38 s or more, until it has
-//     doubts and asks. A connection that was open goes on trying, and ends with EHOSTUNREACH in place of ETIMEDOUT. A
-//     Cut is a firewall's or a router's, and lets ARP pass.
-//   - A listener whose backlog is full drops SYNs. Who had asked before takes the connection for open, sends in vain,
-//     and is served once there is room, or reset after a minute.
-//   - Bytes arrive in order and once. Send fills a send buffer, the peer's window closes when its program does not
-//     read; programs may choose how large both are.
-//   - What is lost is sent again after about 200 ms, then 400 ms, doubling up to 120 s, one packet at a time, until
-//     something is acknowledged. So a connection may stay dead for as long again as a cut lasted. After 15 tries (924
-//     s) it fails with ETIMEDOUT.
-//   - An idle connection is probed as Go programs ask for by default: after 15 s, every 15 s, and given up after 9
-//     probes.
-//   - FIN and RST, half-close, reset by data to a closed socket, by a close with unread data and by a close without
-//     linger, as in Linux.
+//   - A three-way handshake opens a connection. A lost SYN is resent at 1, 2, 3, 4, 5, 7, 11, 19, 35 and 67 s, and
+//     Connect fails with ETIMEDOUT at 131 s. A port without a listener refuses.
+//   - All machines share a subnet. Connecting to a dead machine or an unused address fails with EHOSTUNREACH after 3 s
+//     of unanswered ARP. A cached ARP entry delays that by 38 s or more. An open connection keeps retransmitting and
+//     ends with EHOSTUNREACH instead of ETIMEDOUT. A Cut acts like a firewall and lets ARP pass.
+//   - A listener with a full backlog drops SYNs. A client in mid-handshake considers itself connected and retransmits.
+//     It is served once there is room, or reset after a minute.
+//   - Bytes arrive once and in order. Send fills a send buffer, and the peer's window closes if it does not read.
+//     Programs can set both sizes.
+//   - The retransmission timeout starts at about 200 ms and doubles up to 120 s, with one packet in flight. After a cut
+//     a connection can therefore stall for as long as the cut lasted. After 15 tries (924 s) it fails with ETIMEDOUT.
+//   - Keep-alive has Go's defaults: the first probe after 15 s, then every 15 s, and failure after 9.
+//   - Half-close works. A RST follows data to a closed socket, a close with unread data, and a close with linger 0.
 //
-// Left out, because nothing here would notice: sequence numbers and segments on the wire (a Send is one packet, though
-// its chance of loss grows with its size). An acknowledgement is no event of its own unless the sender waits for it;
-// otherwise it takes effect when the data arrives, if the way back lets it pass.
+// Segmentation is not modelled. A Send is one packet, whose chance of loss grows with its size. An ACK is a separate
+// event only if the sender waits for it. Otherwise it takes effect when the data arrives, if the reverse link passes
+// it.
 //
-// Left out are congestion control and fast retransmission, too: packets on a link that is too narrow wait for each
-// other, and none is dropped for want of room, so there is no congestion to find out about. Requests of some kilobytes,
-// which is what nodes exchange, fit into the window that Linux begins with. Only bulk differs: megabytes over a long
-// link arrive some round trips earlier than after a slow start, and on a lossy one later, since each loss costs a
-// time-out.
+// Congestion control and fast retransmit are not modelled. A narrow link queues packets without dropping them, and
+// requests of a few kilobytes fit Linux's initial window. Only bulk transfers differ. They are a few round trips faster
+// without slow start, and slower on a lossy link, where each loss costs a timeout.
 //
-// TIME_WAIT is left out, too. It guards a port against packets of a connection that is over, and here no packet can be
-// mistaken for another connection's, since packets name sockets and no number is used twice. Listeners would not notice
-// it, for Go sets SO_REUSEADDR on all of them: a server can bind its port again at once, in Linux as here. Nor would
-// clients that leave the choice of a port to the kernel, unless they open some 28,000 connections to one address within
-// a minute, and have no port left then. Only one that dials again from a port of its own choice succeeds here where
-// Linux says EADDRINUSE for a minute.
+// TIME_WAIT is not modelled, since packets address sockets by unique numbers. Listeners are unaffected because Go sets
+// SO_REUSEADDR. Two things succeed here that fail on Linux: more than about 28,000 connections to one address within a
+// minute, and redialing from a fixed local port within a minute.
 //
 // # Ports
 //
-// TCP and UDP have ports of their own. Two sockets may have one port if their addresses differ and none is for all
-// addresses; otherwise the second meets EADDRINUSE. A port that the kernel chooses is the next free one of 32768 to
-// 60999, so that a run can be read; when none is left, binding meets EADDRINUSE and connecting EADDRNOTAVAIL. Linux
-// would then give a port to connections to different addresses at once.
+// TCP and UDP ports are separate. Two sockets can share a port if they have different, specific addresses; otherwise
+// the second gets EADDRINUSE. Ephemeral ports are assigned in order from 32768 to 60999, which keeps traces readable.
+// When they run out, bind fails with EADDRINUSE and connect with EADDRNOTAVAIL. Linux would reuse them for other
+// destinations.
 //
 // # UDP
 //
-// A datagram of up to 65507 bytes arrives whole or not at all, and in order with those before it on its link, unless
-// Link.Reorder holds it back. Where nobody takes it, a connected sender hears ECONNREFUSED from a later call, and
-// others hear nothing. What does not fit into the receive buffer is thrown away.
+// A datagram of up to 65507 bytes arrives whole or not at all. A link keeps their order unless Link.Reorder is set. If
+// nothing listens, a connected sender gets ECONNREFUSED from a later call. A full receive buffer drops datagrams.
 //
 // # Names
 //
-// Every machine has a resolver at ResolverAddress, which answers questions in DNS from the names of the world
-// (SetName). It can be made to fall silent or to fail (SetResolver).
+// Every machine has a DNS resolver at ResolverAddress, which serves the names from SetName. SetResolver makes it silent
+// or failing.
 //
-// It must know neither what runs on the machines nor who strikes faults, and when.
+// The package must not know what runs on the machines, or who injects faults.
 package network

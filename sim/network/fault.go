@@ -2,8 +2,8 @@ package network
 
 import "muster/sim/queue"
 
-// Cut makes packets from one machine to another vanish without a word, from now on; what is under way still arrives.
-// The way back is another link. A machine's way to itself cannot be cut.
+// Cut silently drops packets from one machine to another. Packets in flight still arrive, and the reverse link is
+// unaffected. Loopback cannot be cut.
 func (n *Network) Cut(q *queue.Queue, from, to Host) {
 	if from == to {
 		return
@@ -12,8 +12,8 @@ func (n *Network) Cut(q *queue.Queue, from, to Host) {
 	n.watchBetween(q, from, to)
 }
 
-// Reject answers packets from one machine to another as a firewall does (iptables -j REJECT --reject-with tcp-reset):
-// connections and attempts at them meet a RST, datagrams an ICMP message.
+// Reject rejects packets from one machine to another, like iptables -j REJECT --reject-with tcp-reset. TCP gets a RST,
+// and UDP an ICMP error.
 func (n *Network) Reject(q *queue.Queue, from, to Host) {
 	if from == to {
 		return
@@ -22,15 +22,14 @@ func (n *Network) Reject(q *queue.Queue, from, to Host) {
 	n.watchBetween(q, from, to)
 }
 
-// Uncut undoes Cut and Reject. Connections find out when they send next: perhaps only when their back-off ends.
+// Uncut undoes Cut and Reject. A connection recovers at its next transmission, which may wait for its backoff.
 func (n *Network) Uncut(q *queue.Queue, from, to Host) {
 	l := n.link(from, to)
 	l.cut, l.reject = false, false
 }
 
-// Clog makes packets from one machine to another wait, from now on; what is under way still arrives. None is lost, so
-// Unclog lets them all arrive; but senders do not know that, and send again what seems to be lost, and give up in the
-// end.
+// Clog holds packets from one machine to another until Unclog. Packets in flight still arrive. Senders see this as
+// loss, so they retransmit and eventually give up.
 func (n *Network) Clog(q *queue.Queue, from, to Host) {
 	if from == to {
 		return
@@ -39,8 +38,7 @@ func (n *Network) Clog(q *queue.Queue, from, to Host) {
 	n.watchBetween(q, from, to)
 }
 
-// Unclog undoes Clog: what has waited travels on now, and arrives in the order in which it was sent. A Cut that was
-// struck meanwhile does not touch it.
+// Unclog releases the held packets in the order they were sent, even if the link was cut meanwhile.
 func (n *Network) Unclog(q *queue.Queue, from, to Host) {
 	l := n.link(from, to)
 	held := l.held
@@ -57,7 +55,7 @@ func (n *Network) Unclog(q *queue.Queue, from, to Host) {
 	}
 }
 
-// Reset makes both sides of every connection between two machines see a RST, at once. It returns how many sides did.
+// Reset resets both ends of every connection between two machines. It returns the number of sockets reset.
 func (n *Network) Reset(q *queue.Queue, a, b Host) int {
 	count := 0
 	for _, s := range n.between(a, b) {
@@ -69,7 +67,7 @@ func (n *Network) Reset(q *queue.Queue, a, b Host) int {
 	return count
 }
 
-// HostDown takes a machine's power away: its sockets vanish, packets to it are lost, and nobody is told.
+// HostDown powers a machine off. Its sockets vanish without FIN or RST, and packets to it are lost.
 func (n *Network) HostDown(q *queue.Queue, h Host) {
 	if owner := n.hosts[h]; owner != nil {
 		owner.down, owner.since = true, q.Now()
@@ -81,14 +79,14 @@ func (n *Network) HostDown(q *queue.Queue, h Host) {
 	}
 }
 
-// HostUp gives the power back. What arrives for connections from before is answered with a RST.
+// HostUp powers a machine on. Packets of its former connections get a RST.
 func (n *Network) HostUp(q *queue.Queue, h Host) {
 	if owner := n.hosts[h]; owner != nil {
 		owner.down, owner.since = false, q.Now()
 	}
 }
 
-// ProcessDied ends a machine's program while its kernel lives on: every socket is closed, as Close does it.
+// ProcessDied closes all of a machine's sockets, as the kernel does when a process ends.
 func (n *Network) ProcessDied(q *queue.Queue, h Host) {
 	for _, s := range n.inOrder() {
 		if s.host == h && s.listener == 0 {
@@ -109,7 +107,7 @@ func (n *Network) between(a, b Host) []*socket {
 	return found
 }
 
-// watchBetween starts the timers by which connections between two machines find out that they do not reach each other.
+// watchBetween starts the keep-alive timers of the connections between two machines.
 func (n *Network) watchBetween(q *queue.Queue, a, b Host) {
 	for _, s := range n.between(a, b) {
 		n.watch(q, s)

@@ -8,22 +8,22 @@ import (
 	"muster/sim/random"
 )
 
-// Link is one direction between two machines. A value: read it with Network.Link, change it, set it with SetLink.
+// Link holds the parameters of one direction between two machines. See Network.Link and Network.SetLink.
 type Link struct {
 	Latency Latency
 	// Loss is the probability that a packet of up to 1448 bytes is lost; a larger one is lost when any of its parts is.
 	Loss float64
-	// Duplicate is the probability that a datagram arrives twice. (A duplicate of a TCP segment is thrown away unseen.)
+	// Duplicate is the probability that a datagram arrives twice. TCP would discard a duplicate.
 	Duplicate float64
-	// Reorder is the probability that a datagram takes up to ten times as long as it would have, so that later ones
-	// overtake it. The others arrive in the order in which they were sent, as they do where there is one way for all.
+	// Reorder is the probability that a datagram takes up to ten times as long, so that later ones overtake it. The
+	// others keep their order.
 	Reorder float64
-	// Bandwidth in bytes a second; packets wait for each other. 0: unlimited.
+	// Bandwidth is in bytes per second. Excess packets queue. Zero means unlimited.
 	Bandwidth int64
 }
 
-// Latency is a distribution of one-way delays: Min, plus an exponential part that makes the average Mean, plus for a
-// few packets another exponential part, the tail, as queues and scheduling cause it.
+// Latency is a distribution of one-way delays: Min plus an exponential part, with the average Mean. A few packets get
+// another exponential delay, the tail.
 type Latency struct {
 	Min, Mean time.Duration
 	// TailShare is the probability that a packet is in the tail; Tail is how much longer such a packet takes on
@@ -40,7 +40,7 @@ var LAN = Link{
 	},
 }
 
-// loopback is the way from a machine to itself. No fault strikes it.
+// loopback is a machine's link to itself. It has no faults.
 var loopback = Link{Latency: Latency{Min: 15 * time.Microsecond, Mean: 25 * time.Microsecond}}
 
 // draw returns a delay, and whether it is one of the tail.
@@ -53,8 +53,8 @@ func (l Latency) draw(stream *random.Stream) (delay int64, inTail bool) {
 	return int64(max(d, 0)), inTail
 }
 
-// Counters say what became of the packets that were sent on a link. Each ends in exactly one of the others, or is under
-// way.
+// Counters counts a link's packets. Each sent packet is in flight or in exactly one of Delivered, Cut, Lost, Rejected
+// and Unheard.
 type Counters struct {
 	Sent uint64 `json:"sent"`
 	// Delivered counts packets that reached a running machine (also duplicates, each of which counts as sent).
@@ -68,7 +68,7 @@ type Counters struct {
 	// Unheard counts packets to a machine that was down.
 	Unheard uint64 `json:"unheard"`
 
-	// These say what happened to packets on their way, whatever became of them in the end.
+	// The following counts are independent of a packet's final outcome.
 
 	// Clogged counts packets that had to wait in a Clog.
 	Clogged uint64 `json:"clogged"`
@@ -89,13 +89,13 @@ type link struct {
 	Link
 	stream   random.Stream
 	byHand   bool  // it was set by SetLink, and is not touched by SetDefaultLink
-	ordered  int64 // when the last datagram arrives that keeps the order
+	ordered  int64 // the arrival time of the last in-order datagram
 	free     int64 // when the last byte of the last packet has left; with a Bandwidth only
 	cut      bool
 	reject   bool
 	clogged  bool
 	held     []packet // what waits in the clog, in order
-	doubted  int64    // when an absent receiver was first sent something after a long silence
+	doubted  int64    // when the stale ARP entry of a dead receiver was first used
 	counters Counters
 }
 
@@ -105,7 +105,7 @@ func (l link) clone() link {
 	return l
 }
 
-// sound reports whether everything that is sent gets through, without waiting for anybody.
+// sound reports whether the link delivers every packet without holding it.
 func (l *link) sound() bool { return !l.cut && !l.reject && !l.clogged && l.Loss == 0 }
 
 const (
@@ -178,11 +178,10 @@ func (n *Network) link(from, to Host) *link {
 	return l
 }
 
-// Link returns how packets travel from one machine to another.
+// Link returns the parameters of the link from one machine to another.
 func (n *Network) Link(from, to Host) Link { return n.link(from, to).Link }
 
-// SetLink changes how packets travel from one machine to another from now on; what is under way arrives as it would
-// have. SetDefaultLink no longer touches this link.
+// SetLink sets a link's parameters, overriding SetDefaultLink. Packets in flight are unaffected.
 func (n *Network) SetLink(q *queue.Queue, from, to Host, l Link) {
 	if from == to {
 		return
@@ -192,7 +191,7 @@ func (n *Network) SetLink(q *queue.Queue, from, to Host, l Link) {
 	n.watchBetween(q, from, to)
 }
 
-// UnsetLink undoes SetLink: the link is again what SetDefaultLink says.
+// UnsetLink returns a link to the default parameters.
 func (n *Network) UnsetLink(q *queue.Queue, from, to Host) {
 	if from == to {
 		return
@@ -218,5 +217,5 @@ func (n *Network) SetDefaultLink(q *queue.Queue, l Link) {
 	}
 }
 
-// Counters returns what became of the packets sent from one machine to another so far.
+// Counters returns the packet counts from one machine to another.
 func (n *Network) Counters(from, to Host) Counters { return n.link(from, to).counters }

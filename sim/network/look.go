@@ -2,19 +2,19 @@ package network
 
 import "net/netip"
 
-// Connection is one end of a connection, or of an attempt at one, as seen from outside of the network.
+// Connection describes one end of a TCP connection.
 type Connection struct {
 	Host   Host
 	Local  netip.AddrPort
 	Remote netip.AddrPort
-	Peer   Host // 0 if nobody has the remote address
-	// Open: both ends have agreed on it; otherwise one is still trying.
+	Peer   Host // 0 if no machine has the remote address
+	// Open is false during the handshake.
 	Open bool
-	// Unacknowledged is what the host has sent, or was told to send, and the other has not acknowledged, in bytes.
+	// Unacknowledged counts the bytes in the send buffer.
 	Unacknowledged uint64
 }
 
-// Connections lists the connections of running programs by the end that asked for them, the oldest first.
+// Connections returns the connections of running programs from the dialer's side, oldest first.
 func (n *Network) Connections() []Connection {
 	var found []Connection
 	for _, s := range n.inOrder() {
@@ -22,7 +22,7 @@ func (n *Network) Connections() []Connection {
 			continue
 		}
 		if peer := n.sockets[s.peer]; s.state == open && peer != nil && peer.id < s.id {
-			continue // that end asked
+			continue // the peer dialed
 		}
 		found = append(found, Connection{
 			Host: s.host, Local: s.local, Remote: s.remote, Peer: s.remoteHost, Open: s.state == open,

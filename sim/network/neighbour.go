@@ -8,30 +8,28 @@ import (
 	"muster/sim/queue"
 )
 
-// A machine finds the others of its subnet, which is all of them, by ARP. While they live that is of no account. Of one
-// that has lost its power or its address, the others still know where it was for a while; then they ask for it, and
-// nobody answers. Linux's settings are those below neigh/default.
+// ARP matters only for a machine that lost its power or its address. The others use their cached entry for a while, and
+// then send requests that go unanswered. The times are Linux's net.ipv4.neigh.default settings.
 const (
 	unreachableAfter = int64(3 * time.Second)  // three requests (mcast_solicit), a second apart (retrans_time_ms)
 	neighbourTrusted = int64(30 * time.Second) // since it was last heard, on average: base_reachable_time_ms
-	neighbourDoubted = int64(8 * time.Second)  // since it was then sent something: delay_first_probe_time, ucast_solicit
+	neighbourDoubted = int64(8 * time.Second)  // from the next send: delay_first_probe_time, ucast_solicit
 )
 
-// there reports whether a machine has power, and an address.
-func (n *Network) there(h Host, address netip.Addr) bool {
+// isUp reports whether a machine is powered and still has the address.
+func (n *Network) isUp(h Host, address netip.Addr) bool {
 	owner := n.hosts[h]
 	return owner != nil && !owner.down && !slices.Contains(owner.former, address)
 }
 
-// forgotten reports whether the machine of a socket does not know any more where the other one is, since that is not
-// there.
-func (n *Network) forgotten(now int64, l *link, s *socket) bool {
-	if n.there(s.remoteHost, s.remote.Addr()) {
+// arpExpired reports whether the socket's peer is gone and no ARP entry for it remains.
+func (n *Network) arpExpired(now int64, l *link, s *socket) bool {
+	if n.isUp(s.remoteHost, s.remote.Addr()) {
 		return false
 	}
 	gone := n.hosts[s.remoteHost].since
 	if l.counters.Delivered == 0 || n.hosts[s.host].since > gone {
-		return true // it never knew
+		return true // there never was an entry
 	}
 	if now < gone+neighbourTrusted {
 		return false
@@ -42,25 +40,24 @@ func (n *Network) forgotten(now int64, l *link, s *socket) bool {
 	return now >= l.doubted+neighbourDoubted
 }
 
-// unheard does what follows from a packet that was sent to a machine that is not there.
+// unheard handles a packet to a machine that is gone.
 func (n *Network) unheard(q *queue.Queue, l *link, p *packet) {
 	l.counters.Unheard++
 	n.notePacket(q.Now(), NoteUnheard, p)
 	n.lose(q, p)
-	if s := n.sockets[p.source]; s != nil && s.state != udp && n.forgotten(q.Now(), l, s) && s.state == connecting {
-		n.ask(q, s)
+	if s := n.sockets[p.source]; s != nil && s.state != udp && n.arpExpired(q.Now(), l, s) && s.state == connecting {
+		n.startARP(q, s)
 	}
 }
 
-// ask tells a socket that connects, after some seconds, that nobody has the address. Other connections go on trying, as
-// after any loss.
-func (n *Network) ask(q *queue.Queue, s *socket) {
+// startARP schedules the ARP timeout of a connecting socket. Open connections keep retransmitting instead.
+func (n *Network) startARP(q *queue.Queue, s *socket) {
 	q.Push(unreachableAfter, queue.Event{Kind: KindUnreachable, Host: int32(s.host), ID: int32(s.id)})
 }
 
-// unanswered ends the attempt of a socket to connect, unless the machine is there by now: then the next SYN reaches it.
-func (n *Network) unanswered(q *queue.Queue, s *socket) {
-	if s.state == connecting && !n.there(s.remoteHost, s.remote.Addr()) {
+// arpTimeout fails a connection attempt, unless the machine is up again and the next SYN will reach it.
+func (n *Network) arpTimeout(q *queue.Queue, s *socket) {
+	if s.state == connecting && !n.isUp(s.remoteHost, s.remote.Addr()) {
 		n.fail(q, s, EHOSTUNREACH)
 	}
 }

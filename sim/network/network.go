@@ -24,7 +24,7 @@ const (
 	KindPacket      = queue.FirstOfNetwork + iota // a packet reaches its host; ID is its place in the table of packets
 	KindTimer                                     // a socket's retransmission timer fires; Arg is the timer's number
 	KindKeepAlive                                 // a socket's keep-alive timer fires; Arg likewise
-	KindUnreachable                               // a socket learns that nobody has the address that it connects to
+	KindUnreachable                               // ARP times out for a connecting socket
 	KindLast        = queue.FirstOfNetwork + 63
 )
 
@@ -41,10 +41,10 @@ type Network struct {
 	ports   map[port][]Socket
 	names   names.Table
 
-	packets []packet // under way, and holes
-	holes   []int32  // places in packets that are free
+	packets []packet // in flight, with unused slots
+	holes   []int32  // the unused slots of packets
 
-	ahead             int64 // of the world's clock: that of the program that runs
+	ahead             int64 // see SetAhead
 	ready, spareReady []Socket
 	wanted            NoteSet
 	notes, spareNotes []Note
@@ -55,14 +55,13 @@ type host struct {
 	address   netip.Addr
 	former    []netip.Addr // that it had before
 	down      bool
-	since     int64     // when it lost its power, or got it back, last
+	since     int64     // when it last went down or up
 	ephemeral [2]uint16 // the ephemeral port given out last, of TCP and UDP
 	resolver  ResolverMode
 	questions ResolverCounters
 }
 
-// New returns a network without machines, whose links are like LAN and whose random choices come from streams named
-// "network/…".
+// New returns an empty network with LAN links. It uses the random streams named "network/…".
 func New(streams random.Streams) *Network {
 	return &Network{
 		streams:   streams,
@@ -75,7 +74,7 @@ func New(streams random.Streams) *Network {
 	}
 }
 
-// Clone returns a network that is in the same state and has nothing else in common with n.
+// Clone returns an independent copy of the network.
 func (n *Network) Clone() *Network {
 	c := *n
 	c.links = cloneValues(n.links, link.clone)
@@ -102,7 +101,7 @@ func cloneValues[K comparable, V any](m map[K]*V, clone func(V) V) map[K]*V {
 	return c
 }
 
-// Reseed makes all random choices from now on depend on other streams: the same past with another future.
+// Reseed replaces the random streams of all links.
 func (n *Network) Reseed(streams random.Streams) {
 	n.streams = streams
 	for key, l := range n.links {
@@ -114,8 +113,7 @@ func streamName(from, to Host) string {
 	return "network/" + strconv.Itoa(int(from)) + ">" + strconv.Itoa(int(to))
 }
 
-// AddHost connects a machine to the network under an address. Besides it, every machine has 127.0.0.0/8 and ::1 for
-// itself.
+// AddHost adds a machine with an address. Every machine also has 127.0.0.0/8 and ::1.
 func (n *Network) AddHost(h Host, address netip.Addr) error {
 	address = address.Unmap()
 	if err := n.checkAddress(address); err != nil {
@@ -140,8 +138,7 @@ func (n *Network) checkAddress(address netip.Addr) error {
 	return nil
 }
 
-// MoveHost gives a machine another address. What it had under the old one is gone without a word: its sockets, and
-// packets that are on their way there.
+// MoveHost changes a machine's address. Its sockets, and packets in flight to the old address, are silently dropped.
 func (n *Network) MoveHost(q *queue.Queue, h Host, address netip.Addr) error {
 	address = address.Unmap()
 	if err := n.checkAddress(address); err != nil {
@@ -164,8 +161,8 @@ func (n *Network) MoveHost(q *queue.Queue, h Host, address netip.Addr) error {
 	return nil
 }
 
-// SetAhead sets how long the running program has been at work since the world's clock stood still for it. What it sends
-// leaves that much later. It is 0 when the program has run.
+// SetAhead sets how far the running program's clock is ahead of the world's. Its packets leave that much later. Reset
+// it to 0 when the program blocks.
 func (n *Network) SetAhead(d time.Duration) { n.ahead = int64(d) }
 
 // hostAt finds the machine that has an address, seen from the machine from.
@@ -177,8 +174,8 @@ func (n *Network) hostAt(from Host, address netip.Addr) (Host, bool) {
 	return h, ok
 }
 
-// TakeReady returns the sockets whose readiness may have changed since the last call, each once, in the order in which
-// it happened. The slice is the caller's until the next call.
+// TakeReady returns the sockets whose readiness may have changed since the last call, in order and without duplicates.
+// The slice is valid until the next call.
 func (n *Network) TakeReady() []Socket {
 	taken := n.ready
 	n.ready, n.spareReady = n.spareReady[:0], taken
@@ -207,7 +204,7 @@ func (n *Network) inOrder() []*socket {
 	return all
 }
 
-// Handle does what an event says that the network pushed. Events of other kinds are ignored.
+// Handle handles an event that the network pushed. It ignores other kinds.
 func (n *Network) Handle(q *queue.Queue, e queue.Event) {
 	switch e.Kind {
 	case KindPacket:
@@ -227,7 +224,7 @@ func (n *Network) Handle(q *queue.Queue, e queue.Event) {
 		}
 	case KindUnreachable:
 		if s := n.sockets[Socket(e.ID)]; s != nil {
-			n.unanswered(q, s)
+			n.arpTimeout(q, s)
 		}
 	}
 }

@@ -5,24 +5,24 @@ import (
 	"net/netip"
 )
 
-// NoteKind says what a Note is about.
+// NoteKind is the type of a Note.
 type NoteKind uint8
 
-// The things that the network takes note of.
+// The kinds of notes.
 const (
 	NoteConnect     NoteKind = iota // a program begins to connect
 	NoteEstablished                 // its connection is open
 	NoteRefused                     // its connection was refused
 	NoteAccept                      // a program accepted a connection
-	NoteReset                       // a machine heard that its connection was reset
-	NoteTimedOut                    // a machine gave a connection up, or an attempt at one
-	NoteFinished                    // a machine heard that the other side sends no more
+	NoteReset                       // a socket received a RST
+	NoteTimedOut                    // a connection or an attempt timed out
+	NoteFinished                    // a socket received a FIN
 	NoteDelivered                   // bytes, or a datagram, reached a socket
 	NoteCut                         // a packet vanished in a cut
 	NoteLost                        // a packet was lost by chance
 	NoteRejected                    // a packet was rejected on its way
 	NoteUnheard                     // a packet came to a machine that is down
-	NoteDiscarded                   // a packet came and was thrown away: no room, nobody to take it, or a gap
+	NoteDiscarded                   // an arriving packet was dropped: no room, no socket, or out of order
 	NoteRetransmit                  // a packet is sent again
 	NoteClogged                     // a packet waits in a clog
 	noteKinds
@@ -54,7 +54,7 @@ func Set(kinds ...NoteKind) NoteSet {
 // Has reports whether k is in s.
 func (s NoteSet) Has(k NoteKind) bool { return s&(1<<k) != 0 }
 
-// AllNotes takes note of everything; ConnectionNotes leaves out what happens to single packets.
+// AllNotes holds every kind. ConnectionNotes omits the per-packet kinds.
 var (
 	AllNotes        = NoteSet(1<<noteKinds - 1)
 	ConnectionNotes = Set(NoteConnect, NoteEstablished, NoteRefused, NoteAccept, NoteReset, NoteTimedOut, NoteFinished)
@@ -65,8 +65,7 @@ type Note struct {
 	At   int64 // true time in nanoseconds
 	Kind NoteKind
 	UDP  bool
-	// From and Source sent, or would have sent, To and Destination: for notes on a connection, From is the side that
-	// the note is about.
+	// From and Source are a packet's sender. In a note on a connection they are the socket concerned.
 	From, To            Host
 	Source, Destination netip.AddrPort
 	// Size and Sum are those of the payload; Sum is its CRC-32C. Zero in notes on connections.
@@ -76,10 +75,10 @@ type Note struct {
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// SetNotes sets of what notes are taken. The default is of nothing, which costs nothing.
+// SetNotes selects the kinds of notes to record. By default there are none, at no cost.
 func (n *Network) SetNotes(wanted NoteSet) { n.wanted = wanted }
 
-// TakeNotes returns the notes since the last call, in order. The slice is the caller's until the next call.
+// TakeNotes returns the notes since the last call, in order. The slice is valid until the next call.
 func (n *Network) TakeNotes() []Note {
 	taken := n.notes
 	n.notes, n.spareNotes = n.spareNotes[:0], taken
@@ -95,7 +94,7 @@ func (n *Network) notePacket(now int64, kind NoteKind, p *packet) {
 		Sum: crc32.Checksum(p.data, castagnoli)})
 }
 
-// noteSocket takes note of something about a connection, seen from its socket s.
+// noteSocket records a note on a connection from the side of s.
 func (n *Network) noteSocket(now int64, kind NoteKind, s *socket) {
 	if !n.wanted.Has(kind) {
 		return

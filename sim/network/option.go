@@ -1,14 +1,13 @@
 package network
 
-// Linux's bounds for what a program may ask for, of what it counts as bytes of payload: net.core.rmem_max and wmem_max.
+// Linux's bounds on socket buffers, in payload bytes (net.core.rmem_max and wmem_max).
 const (
 	smallestBuffer = 2304
 	largestBuffer  = 208 << 10
 )
 
-// SetLinger sets how a connection is closed: with linger false, Close sends a RST at once, and what has not left yet
-// is lost (SO_LINGER with a time of 0); otherwise as Close says. Closing never waits, as it would on Linux with a time
-// above 0. Errors: EBADF, and EINVAL for a UDP socket.
+// SetLinger with false sets SO_LINGER to 0: Close then discards unsent data and sends a RST. Close never blocks, unlike
+// on Linux with a positive linger time. Errors: EBADF, and EINVAL for a UDP socket.
 func (n *Network) SetLinger(id Socket, linger bool) Errno {
 	s := n.get(id)
 	switch {
@@ -21,8 +20,7 @@ func (n *Network) SetLinger(id Socket, linger bool) Errno {
 	return OK
 }
 
-// SetReceiveBuffer sets how many bytes a socket holds for a program that does not read (SO_RCVBUF), within what
-// Linux allows. Error: EBADF.
+// SetReceiveBuffer sets SO_RCVBUF in bytes, within Linux's bounds. Error: EBADF.
 func (n *Network) SetReceiveBuffer(id Socket, size int) Errno {
 	s := n.get(id)
 	if s == nil {
@@ -30,14 +28,13 @@ func (n *Network) SetReceiveBuffer(id Socket, size int) Errno {
 	}
 	size = min(max(size, smallestBuffer), largestBuffer)
 	if s.state == udp {
-		size *= 2 // Linux doubles it, for what a datagram costs besides its bytes
+		size *= 2 // Linux doubles it to allow for overhead
 	}
 	s.receiveLimit = size
 	return OK
 }
 
-// SetSendBuffer sets how many bytes a connection takes before Send makes its program wait (SO_SNDBUF), within what
-// Linux allows. Error: EBADF.
+// SetSendBuffer sets SO_SNDBUF in bytes, within Linux's bounds. Error: EBADF.
 func (n *Network) SetSendBuffer(id Socket, size int) Errno {
 	s := n.get(id)
 	if s == nil {

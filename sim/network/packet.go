@@ -9,19 +9,19 @@ import (
 type packetKind uint8
 
 const (
-	syn         packetKind = iota // opens a connection; from here on in the order of a connection's life
-	synAck                        // agrees to it
-	opened                        // the third packet
-	data                          // bytes from sequence on
-	fin                           // the end of the stream, at sequence
-	ack                           // acknowledges, or tells that the window has opened
-	probe                         // asks for an ack
-	reset                         // RST
-	datagram                      // UDP
-	unreachable                   // ICMP: nobody takes datagrams there
+	syn packetKind = iota
+	synAck
+	opened      // the ACK that completes the handshake
+	data        // bytes from sequence on
+	fin         // the end of the stream, at sequence
+	ack         // an acknowledgement or window update
+	probe       // asks for an ack
+	reset       // RST
+	datagram    // UDP
+	unreachable // ICMP port unreachable
 )
 
-// packet is something under way from one machine to another.
+// packet is a packet in flight.
 type packet struct {
 	kind                              packetKind
 	from, to                          Host
@@ -45,12 +45,13 @@ func (p *packet) answer(kind packetKind, now int64) packet {
 		sourceAddress: p.destinationAddress, destinationAddress: p.sourceAddress, left: now}
 }
 
-// sendFrom sends a packet of a connection, after all that it sent before.
+// sendFrom sends a connection's packet, keeping its packets in order.
 func (n *Network) sendFrom(q *queue.Queue, s *socket, p packet) {
 	s.arrival = n.post(q, p, s.arrival)
 }
 
-// post sends a packet, to arrive not before a time. It returns when it arrives, and notBefore if it does not.
+// post sends a packet through its link's faults. It returns the arrival time, which is at least notBefore, or notBefore
+// if the packet does not get through.
 func (n *Network) post(q *queue.Queue, p packet, notBefore int64) int64 {
 	l := n.link(p.from, p.to)
 	switch f := l.fate(len(p.data)); f {
@@ -66,7 +67,7 @@ func (n *Network) post(q *queue.Queue, p packet, notBefore int64) int64 {
 	return notBefore
 }
 
-// launch puts a packet on its way, to arrive not before a time. It returns when it arrives.
+// launch schedules a packet's arrival, no earlier than notBefore, and returns that time.
 func (n *Network) launch(q *queue.Queue, l *link, p packet, notBefore int64) int64 {
 	now := q.Now() + n.ahead // by the clock of the program that sends it
 	delay := l.delay(now, len(p.data))
@@ -93,7 +94,7 @@ func (n *Network) launch(q *queue.Queue, l *link, p packet, notBefore int64) int
 	return at
 }
 
-// drop does what follows from a packet that did not get through its link.
+// drop handles a packet that its link lost, cut or rejected.
 func (n *Network) drop(q *queue.Queue, l *link, f fate, p *packet) {
 	switch {
 	case f == isRejected:
@@ -107,7 +108,7 @@ func (n *Network) drop(q *queue.Queue, l *link, f fate, p *packet) {
 	n.lose(q, p)
 }
 
-// refusal returns the answer that there is nobody for a packet. A refusal itself gets none.
+// refusal returns the RST or ICMP error for a packet. A refusal itself gets none.
 func (p *packet) refusal(now int64) (answer packet, ok bool) {
 	switch p.kind {
 	case reset, unreachable:
@@ -118,14 +119,14 @@ func (p *packet) refusal(now int64) (answer packet, ok bool) {
 	return p.answer(reset, now), true
 }
 
-// refuse tells the sender of a packet that there is nobody for it.
+// refuse answers a packet that has no socket.
 func (n *Network) refuse(q *queue.Queue, p *packet) {
 	if answer, ok := p.refusal(q.Now()); ok {
 		n.post(q, answer, 0)
 	}
 }
 
-// reject is refuse by a firewall. One that rejects in both directions does not reject its own answer.
+// reject refuses a packet as a firewall does. The firewall does not reject its own answer.
 func (n *Network) reject(q *queue.Queue, p *packet) {
 	back := n.link(p.to, p.from)
 	if !back.reject || back.cut {
@@ -135,8 +136,8 @@ func (n *Network) reject(q *queue.Queue, p *packet) {
 	}
 }
 
-// lose starts the timers that will find out, in time, that a packet was lost. While nothing is lost no timer runs,
-// because an acknowledgement is certain to come first.
+// lose starts the timers that will detect a packet's loss. Without loss no timer is needed, because the ACK always
+// comes first.
 func (n *Network) lose(q *queue.Queue, p *packet) {
 	source, destination := n.sockets[p.source], n.sockets[p.destination]
 	switch p.kind {
@@ -167,7 +168,7 @@ func (n *Network) lose(q *queue.Queue, p *packet) {
 // arrive takes a packet off the link.
 func (n *Network) arrive(q *queue.Queue, p *packet) {
 	l := n.link(p.from, p.to)
-	if !n.there(p.to, p.destinationAddress.Addr()) {
+	if !n.isUp(p.to, p.destinationAddress.Addr()) {
 		n.unheard(q, l, p)
 		return
 	}
@@ -215,18 +216,18 @@ func (n *Network) arriveSegment(q *queue.Queue, s *socket, p *packet) {
 	}
 }
 
-// arriveData takes bytes in.
+// arriveData handles a data packet.
 func (n *Network) arriveData(q *queue.Queue, s *socket, p *packet) {
 	if s.orphan { // nobody will read them
 		n.abort(q, s)
 		return
 	}
 	if p.sequence > s.received {
-		n.notePacket(q.Now(), NoteDiscarded, p) // what came before was lost; the timer that sends both again runs
+		n.notePacket(q.Now(), NoteDiscarded, p) // out of order; the sender's timer is already running
 		return
 	}
 	end := p.sequence + uint64(len(p.data))
-	if s.received < end && s.deaf && s.finishing { // its program neither reads nor writes any more
+	if s.received < end && s.readClosed && s.finishing { // its program neither reads nor writes any more
 		n.sendFrom(q, s, s.packetFrom(reset, q.Now()))
 		n.reset(q, s)
 		return
@@ -242,7 +243,7 @@ func (n *Network) arriveData(q *queue.Queue, s *socket, p *packet) {
 	n.acknowledge(q, s)
 }
 
-// arriveFin takes in that the other side sends no more.
+// arriveFin handles a FIN.
 func (n *Network) arriveFin(q *queue.Queue, s *socket, p *packet) {
 	if p.sequence > s.received {
 		return // as in arriveData
@@ -259,9 +260,8 @@ func (n *Network) arriveFin(q *queue.Queue, s *socket, p *packet) {
 	}
 }
 
-// acknowledge tells the other side what s has received and where its window ends. Where the other side does not wait
-// for that, it takes effect at once, without a packet of its own: that a sender's buffer drains some 0.3 ms early shows
-// nowhere, and saves half of all events.
+// acknowledge sends an ACK. If the peer is not waiting for it, it takes effect at once without an event. The send
+// buffer then drains about 0.3 ms early, which is unobservable and halves the number of events.
 func (n *Network) acknowledge(q *queue.Queue, s *socket) {
 	peer := n.sockets[s.peer]
 	if peer == nil || peer.peer != s.id {
@@ -290,7 +290,7 @@ func (n *Network) sendAck(q *queue.Queue, s *socket) {
 	n.sendFrom(q, s, p)
 }
 
-// reset ends a connection because the other side, or somebody on the way, said so.
+// reset handles a RST.
 func (n *Network) reset(q *queue.Queue, s *socket) {
 	switch {
 	case s.state == accepting:
@@ -300,7 +300,7 @@ func (n *Network) reset(q *queue.Queue, s *socket) {
 		n.noteSocket(q.Now(), NoteRefused, s)
 		n.die(q, s, ECONNREFUSED)
 		return
-	case s.finished && s.finishing: // both sides had said all
+	case s.finished && s.finishing: // both sides had sent their FIN
 		n.die(q, s, OK)
 		return
 	}
@@ -314,8 +314,8 @@ func (n *Network) reset(q *queue.Queue, s *socket) {
 
 // fail gives a connection up, or the attempt at one.
 func (n *Network) fail(q *queue.Queue, s *socket, err Errno) {
-	if err == ETIMEDOUT && n.forgotten(q.Now(), n.link(s.host, s.remoteHost), s) {
-		err = EHOSTUNREACH // known for some time, but not held for final
+	if err == ETIMEDOUT && n.arpExpired(q.Now(), n.link(s.host, s.remoteHost), s) {
+		err = EHOSTUNREACH // a soft error, which Linux reports only at the timeout
 	}
 	n.noteSocket(q.Now(), NoteTimedOut, s)
 	n.die(q, s, err)

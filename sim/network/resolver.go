@@ -6,11 +6,11 @@ import (
 	"muster/sim/queue"
 )
 
-// ResolverAddress is where every machine's resolver takes questions, as that of a Linux machine with systemd-resolved
-// does: on the loopback, so that no fault of a link comes in between. It answers from the names of the world.
+// ResolverAddress is every machine's DNS resolver, as with systemd-resolved. It is on loopback, so link faults do not
+// affect it.
 var ResolverAddress = netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 53}), 53)
 
-// ResolverMode is what a machine's resolver does with questions.
+// ResolverMode selects how a resolver treats queries.
 type ResolverMode uint8
 
 // The modes of a resolver.
@@ -25,34 +25,33 @@ func (m ResolverMode) String() string {
 	return [...]string{"answers", "silent", "fails"}[m]
 }
 
-// ResolverCounters say what became of the questions that a machine asked its resolver. Each ends in exactly one of the
-// others.
+// ResolverCounters counts a machine's DNS queries. Asked is the sum of the other fields.
 type ResolverCounters struct {
 	Asked uint64 `json:"asked"`
-	// Answered counts answers, also that a name is unknown.
+	// Answered includes NXDOMAIN.
 	Answered uint64 `json:"answered"`
-	// Unanswered counts questions that met ResolverSilent, and what was no question.
+	// Unanswered counts malformed queries and those dropped by ResolverSilent.
 	Unanswered uint64 `json:"unanswered"`
-	// Failed counts questions that met ResolverFails.
+	// Failed counts SERVFAIL answers.
 	Failed uint64 `json:"failed"`
 }
 
-// SetName lets a name stand for addresses, from the next question on, or for none (names.Table.Set).
+// SetName replaces a name's addresses; see names.Table.Set.
 func (n *Network) SetName(name string, addresses ...netip.Addr) error {
 	return n.names.Set(name, addresses...)
 }
 
-// NameAddresses returns the addresses that a name stands for.
+// NameAddresses returns a name's addresses.
 func (n *Network) NameAddresses(name string) []netip.Addr { return n.names.Addresses(name) }
 
-// SetResolver changes what a machine's resolver does with questions from now on.
+// SetResolver sets the mode of a machine's resolver.
 func (n *Network) SetResolver(h Host, mode ResolverMode) {
 	if owner := n.hosts[h]; owner != nil {
 		owner.resolver = mode
 	}
 }
 
-// Resolver returns what a machine's resolver does with questions.
+// Resolver returns the mode of a machine's resolver.
 func (n *Network) Resolver(h Host) ResolverMode {
 	if owner := n.hosts[h]; owner != nil {
 		return owner.resolver
@@ -60,7 +59,7 @@ func (n *Network) Resolver(h Host) ResolverMode {
 	return ResolverAnswers
 }
 
-// ResolverCounters returns what became of a machine's questions so far.
+// ResolverCounters returns the counts of a machine's DNS queries.
 func (n *Network) ResolverCounters(h Host) ResolverCounters {
 	if owner := n.hosts[h]; owner != nil {
 		return owner.questions
@@ -68,7 +67,7 @@ func (n *Network) ResolverCounters(h Host) ResolverCounters {
 	return ResolverCounters{}
 }
 
-// arriveQuestion gives a datagram to a machine's resolver, which answers it or not.
+// arriveQuestion passes a datagram to a machine's resolver.
 func (n *Network) arriveQuestion(q *queue.Queue, p *packet) {
 	owner := n.hosts[p.to]
 	owner.questions.Asked++
@@ -78,7 +77,7 @@ func (n *Network) arriveQuestion(q *queue.Queue, p *packet) {
 		return
 	}
 	answer, err := n.names.Answer(p.data, owner.resolver == ResolverFails)
-	if err != nil { // it was no question, so that there is nothing to answer
+	if err != nil { // a malformed query
 		owner.questions.Unanswered++
 		n.notePacket(q.Now(), NoteDiscarded, p)
 		return

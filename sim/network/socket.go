@@ -18,36 +18,36 @@ const (
 	udp
 )
 
-// Linux's defaults, about.
+// Approximately Linux's defaults.
 const (
-	sendBuffer      = 256 << 10 // bytes that a connection takes before Send makes its program wait
-	receiveBuffer   = 256 << 10 // bytes that a connection holds for a program that does not read: its largest window
+	sendBuffer      = 256 << 10 // bytes
+	receiveBuffer   = 256 << 10 // bytes; also the largest window
 	datagramBuffer  = 208 << 10 // net.core.rmem_default
-	datagramCharge  = 768       // what a datagram costs of it besides its bytes (SKB_TRUESIZE)
+	datagramCharge  = 768       // the overhead per datagram (SKB_TRUESIZE)
 	largestDatagram = 65507
 
 	firstEphemeral uint16 = 32768 // net.ipv4.ip_local_port_range
 	lastEphemeral  uint16 = 60999
 )
 
-// socket is one socket as its machine's kernel keeps it. Offsets count the bytes of a stream from its beginning.
+// socket is a kernel socket. Sequence numbers are byte offsets from the start of the stream.
 type socket struct {
 	id            Socket
 	host          Host
 	state         state
 	local, remote netip.AddrPort
-	bound         bool  // it stands in Network.ports
-	listed        bool  // it stands in Network.ready
-	orphan        bool  // its program closed it; the kernel brings what was sent to an end
+	bound         bool  // it is in Network.ports
+	listed        bool  // it is in Network.ready
+	orphan        bool  // closed by its program, but still sending
 	err           Errno // what SO_ERROR holds
 	sendLimit     int   // bytes; see SetSendBuffer
 	receiveLimit  int   // bytes; see SetReceiveBuffer
-	abrupt        bool  // closing it resets it
+	abrupt        bool  // SO_LINGER is 0
 
 	// Of a listening socket.
 	backlog int      // see ListenTCP
-	half    []Socket // children that are accepting
-	whole   []Socket // children that are open, for Accept
+	half    []Socket // the SYN queue
+	whole   []Socket // the accept queue
 
 	// Of a connection.
 	remoteHost Host
@@ -56,11 +56,11 @@ type socket struct {
 	roundTrip  int64  // as measured while connecting
 	arrival    int64  // when the last packet sent arrives; none overtakes another
 	sent       int64  // when the last SYN left
-	heard      int64  // when the other side last gave a sign of life
+	heard      int64  // when the last packet from the peer arrived
 
-	// What it sends.
-	unacknowledged uint64   // the other side has everything before
-	next           uint64   // the next byte to transmit
+	// The sending side.
+	unacknowledged uint64   // SND.UNA
+	next           uint64   // SND.NXT
 	end            uint64   // the end of what Send took
 	edge           uint64   // the end of the other side's window
 	chunks         [][]byte // the bytes from base to end, as Send took them; immutable
@@ -75,23 +75,23 @@ type socket struct {
 	retries        int      // how often it fired since the last progress
 	progress       int64    // when something was acknowledged last
 
-	// What it receives.
-	received   uint64 // it has everything before
-	advertised uint64 // the end of the window as last told to the other side
+	// The receiving side.
+	received   uint64 // RCV.NXT
+	advertised uint64 // the window edge last advertised
 	unread     [][]byte
 	unreadSize int
 	finished   bool // a FIN came
-	deaf       bool // its program closed the reading side
+	readClosed bool // its program closed the reading side
 
 	// Keep-alive.
 	keep     KeepAlive
 	watching bool   // a keep-alive timer runs
 	watch    uint64 // and this is its number
-	probes   int    // sent since it heard something
+	probes   int    // unanswered probes
 
 	// Of a UDP socket.
 	datagrams []message
-	charge    int // of receive buffer
+	charge    int // bytes used of the receive buffer
 }
 
 // message is a datagram that waits to be read.
@@ -120,7 +120,7 @@ func overlap(a, b netip.Addr) bool {
 
 func wildcard(a netip.Addr) bool { return !a.IsValid() || a.IsUnspecified() }
 
-// canonical writes an IPv4 address in one way only, so that addresses can be compared.
+// canonical unmaps an IPv4 address, so that addresses can be compared.
 func canonical(a netip.AddrPort) netip.AddrPort {
 	return netip.AddrPortFrom(a.Addr().Unmap(), a.Port())
 }
@@ -135,7 +135,7 @@ func (n *Network) create(h Host, st state) *socket {
 	return s
 }
 
-// bind finds out whether a machine may use an address, and chooses a port where it asks for port 0.
+// bind checks a local address and picks an ephemeral port for port 0.
 func (n *Network) bind(h Host, local netip.AddrPort, isUDP bool) (netip.AddrPort, Errno) {
 	owner, ok := n.hosts[h]
 	if !ok || owner.down {
@@ -177,8 +177,7 @@ func (n *Network) hold(s *socket) {
 	s.bound = true
 }
 
-// holder finds the socket of a state that an address belongs to: one bound to just this address before one bound to
-// all.
+// holder returns the socket in state st that is bound to an address. An exact match beats a wildcard.
 func (n *Network) holder(h Host, address netip.AddrPort, st state) *socket {
 	var general *socket
 	for _, id := range n.ports[port{h, st == udp, address.Port()}] {
@@ -194,7 +193,7 @@ func (n *Network) holder(h Host, address netip.AddrPort, st state) *socket {
 	return general
 }
 
-// remove takes a socket away without a word. If the other end of a connection was not told, it will have to find out.
+// remove deletes a socket without sending anything. Its peer finds out by keep-alive.
 func (n *Network) remove(q *queue.Queue, s *socket) {
 	if n.sockets[s.id] != s {
 		return
@@ -222,10 +221,10 @@ func (n *Network) remove(q *queue.Queue, s *socket) {
 	}
 }
 
-// done reports whether everything that s was to send, its FIN too, has been acknowledged.
+// done reports whether all data and the FIN of s are acknowledged.
 func (s *socket) done() bool { return s.finishing && s.unacknowledged == s.end+1 }
 
-// over reports whether both sides have said all, and know it of each other.
+// over reports whether both directions are closed and acknowledged.
 func (s *socket) over() bool { return s.finished && s.done() }
 
 // get returns a socket that its program still holds.
@@ -250,12 +249,11 @@ func (n *Network) Readable(id Socket) bool {
 	case udp:
 		return len(s.datagrams) > 0 || s.err != OK
 	}
-	return s.unreadSize > 0 || s.finished || s.deaf || s.err != OK || s.state == dead
+	return s.unreadSize > 0 || s.finished || s.readClosed || s.err != OK || s.state == dead
 }
 
-// Writable reports whether Send would return at once with something other than EAGAIN, and take a good part of what it
-// is given: a third of the send buffer is free, as Linux has it. A connection that is being opened becomes writable
-// when it is open or has failed.
+// Writable reports whether Send would not return EAGAIN and, as in Linux, a third of the send buffer is free. A
+// connecting socket becomes writable when it is open or has failed.
 func (n *Network) Writable(id Socket) bool {
 	s := n.get(id)
 	if s == nil {
@@ -274,7 +272,7 @@ func (s *socket) writable() bool {
 	return true
 }
 
-// TakeError returns what went wrong with a socket since the last call, as getsockopt(SO_ERROR) does.
+// TakeError returns and clears a socket's pending error, like getsockopt(SO_ERROR).
 func (n *Network) TakeError(id Socket) Errno {
 	s := n.get(id)
 	if s == nil {
@@ -289,7 +287,7 @@ func (s *socket) takeError() Errno {
 	return err
 }
 
-// LocalAddr returns the address of a socket itself; of a wildcard listener, the wildcard. Zero for no socket.
+// LocalAddr returns a socket's local address, which may be a wildcard, or zero for an unknown socket.
 func (n *Network) LocalAddr(id Socket) netip.AddrPort {
 	if s := n.sockets[id]; s != nil {
 		return s.local
@@ -297,7 +295,7 @@ func (n *Network) LocalAddr(id Socket) netip.AddrPort {
 	return netip.AddrPort{}
 }
 
-// RemoteAddr returns the address that a socket is connected to; zero if to none.
+// RemoteAddr returns a socket's peer address, or zero.
 func (n *Network) RemoteAddr(id Socket) netip.AddrPort {
 	if s := n.sockets[id]; s != nil {
 		return s.remote

@@ -6,9 +6,9 @@ import (
 	"muster/sim/queue"
 )
 
-// ListenTCP opens a listening socket. An unspecified or invalid address means all of the machine's addresses, port 0
-// one that is free. As many connections wait to be accepted as backlog says, and one more, as in Linux. Errors:
-// EADDRINUSE, EADDRNOTAVAIL, EINVAL (no such machine, or it is down).
+// ListenTCP opens a listening socket. An unspecified or invalid address is the wildcard, and port 0 picks a free port.
+// As in Linux, backlog+1 connections can wait. Errors: EADDRINUSE, EADDRNOTAVAIL, EINVAL (the machine is unknown or
+// down).
 func (n *Network) ListenTCP(q *queue.Queue, h Host, local netip.AddrPort, backlog int) (Socket, Errno) {
 	local, err := n.bind(h, canonical(local), false)
 	if err != OK {
@@ -20,9 +20,9 @@ func (n *Network) ListenTCP(q *queue.Queue, h Host, local netip.AddrPort, backlo
 	return s.id, OK
 }
 
-// Connect begins to open a connection. It is open, or has failed, when the socket is writable; TakeError then tells
-// which: ECONNREFUSED, ETIMEDOUT, EHOSTUNREACH (no machine has that address), ECONNRESET. An unspecified or invalid
-// local address is chosen, and so is port 0. Errors at once: EADDRINUSE, EADDRNOTAVAIL (also: no port is left), EINVAL.
+// Connect starts a connection. The attempt is complete when the socket is writable. TakeError then returns OK,
+// ECONNREFUSED, ETIMEDOUT, EHOSTUNREACH or ECONNRESET. A missing local address or port is chosen automatically.
+// Immediate errors: EADDRINUSE, EADDRNOTAVAIL (also if no port is left), EINVAL.
 func (n *Network) Connect(q *queue.Queue, h Host, local, remote netip.AddrPort) (Socket, Errno) {
 	local, remote = canonical(local), canonical(remote)
 	if a := remote.Addr(); wildcard(a) { // connecting to 0.0.0.0 means this machine, in Linux and in Go
@@ -47,14 +47,14 @@ func (n *Network) Connect(q *queue.Queue, h Host, local, remote netip.AddrPort) 
 	s.remoteHost = to
 	n.noteSocket(q.Now(), NoteConnect, s)
 	if !known {
-		n.ask(q, s)
+		n.startARP(q, s)
 		return s.id, OK
 	}
-	n.synchronize(q, s)
+	n.sendSyn(q, s, syn)
 	return s.id, OK
 }
 
-// sourceFor fills in the address from which a machine speaks to another.
+// sourceFor replaces a wildcard with the source address for reaching remote.
 func (n *Network) sourceFor(h Host, local, remote netip.AddrPort) netip.AddrPort {
 	owner := n.hosts[h]
 	if owner == nil || !wildcard(local.Addr()) {
@@ -85,9 +85,9 @@ func (n *Network) Accept(q *queue.Queue, id Socket) (Socket, Errno) {
 	return s.id, OK
 }
 
-// Send takes bytes to be sent: as many as the send buffer holds, at least one, or EAGAIN. Other errors: EPIPE (this
-// side closed, or the connection is gone), ECONNRESET, ETIMEDOUT (once; EPIPE afterwards), ENOTCONN, EBADF. On a
-// connected UDP socket it sends a datagram.
+// Send queues as many bytes as fit into the send buffer, or returns EAGAIN if none do. On a connected UDP socket it
+// sends a datagram. Other errors: EPIPE (shut down or closed), ECONNRESET and ETIMEDOUT (once, then EPIPE), ENOTCONN,
+// EBADF.
 func (n *Network) Send(q *queue.Queue, id Socket, p []byte) (int, Errno) {
 	s := n.get(id)
 	if s == nil {
@@ -126,8 +126,8 @@ func (n *Network) Send(q *queue.Queue, id Socket, p []byte) (int, Errno) {
 	return len(p), OK
 }
 
-// Receive reads what has come. 0 bytes without an error mean that the other side sends no more. Errors: EAGAIN,
-// ECONNRESET, ETIMEDOUT (once; the end of the stream afterwards), ENOTCONN, EBADF. On a UDP socket it reads a datagram.
+// Receive reads the available bytes, or one datagram from a UDP socket. Zero bytes with OK mean EOF. Errors: EAGAIN,
+// ECONNRESET and ETIMEDOUT (once, then EOF), ENOTCONN, EBADF.
 func (n *Network) Receive(q *queue.Queue, id Socket, p []byte) (int, Errno) {
 	s := n.get(id)
 	if s == nil {
@@ -144,9 +144,9 @@ func (n *Network) Receive(q *queue.Queue, id Socket, p []byte) (int, Errno) {
 	}
 	if s.unreadSize == 0 {
 		switch {
-		case s.err != OK && !s.finished: // at the stream's end, reading cannot fail any more
+		case s.err != OK && !s.finished: // after a FIN, reads return EOF instead of the error
 			return 0, s.takeError()
-		case s.finished || s.deaf || s.state == dead || len(p) == 0:
+		case s.finished || s.readClosed || s.state == dead || len(p) == 0:
 			return 0, OK
 		}
 		return 0, EAGAIN
@@ -169,11 +169,10 @@ func (n *Network) Receive(q *queue.Queue, id Socket, p []byte) (int, Errno) {
 	return size, OK
 }
 
-// window returns the end of what s can receive now.
+// window returns the right edge of the receive window.
 func (s *socket) window() uint64 { return s.received + uint64(max(s.receiveLimit-s.unreadSize, 0)) }
 
-// Shutdown closes one direction of a connection, or both. The other side hears of the end of writing. Errors: ENOTCONN,
-// EBADF.
+// Shutdown closes one or both directions of a connection. Closing the write side sends a FIN. Errors: ENOTCONN, EBADF.
 func (n *Network) Shutdown(q *queue.Queue, id Socket, read, write bool) Errno {
 	s := n.get(id)
 	switch {
@@ -183,7 +182,7 @@ func (n *Network) Shutdown(q *queue.Queue, id Socket, read, write bool) Errno {
 		return ENOTCONN
 	}
 	if read {
-		s.deaf = true // what comes nevertheless is acknowledged and can be read, as in Linux
+		s.readClosed = true // later data is still acknowledged and readable, as in Linux
 		n.wake(s)
 	}
 	if write && !s.finishing {
@@ -194,9 +193,8 @@ func (n *Network) Shutdown(q *queue.Queue, id Socket, read, write bool) Errno {
 	return OK
 }
 
-// Close gives a socket up. What was sent still arrives, and then a FIN; but if something unread is thrown away the
-// other side is told by a RST at once, as Linux does, and so it is if SetLinger says so. Connections that wait to be
-// accepted are reset. Error: EBADF.
+// Close closes a socket. Queued data is still sent, followed by a FIN. With unread data or a linger of 0 it sends a RST
+// instead, as Linux does. A listener's queued connections are reset. Error: EBADF.
 func (n *Network) Close(q *queue.Queue, id Socket) Errno {
 	s := n.get(id)
 	if s == nil {

@@ -6,8 +6,8 @@ import (
 	"muster/sim/queue"
 )
 
-// BindUDP opens a UDP socket. An unspecified or invalid address means all of the machine's addresses, port 0 one that
-// is free. Errors: EADDRINUSE, EADDRNOTAVAIL, EINVAL (no such machine, or it is down).
+// BindUDP opens a UDP socket. An unspecified or invalid address is the wildcard, and port 0 picks a free port. Errors:
+// EADDRINUSE, EADDRNOTAVAIL, EINVAL (the machine is unknown or down).
 func (n *Network) BindUDP(q *queue.Queue, h Host, local netip.AddrPort) (Socket, Errno) {
 	local, err := n.bind(h, canonical(local), true)
 	if err != OK {
@@ -19,9 +19,8 @@ func (n *Network) BindUDP(q *queue.Queue, h Host, local netip.AddrPort) (Socket,
 	return s.id, OK
 }
 
-// ConnectUDP makes a UDP socket send to one address unless told otherwise, and receive from it only. Such a socket also
-// hears that nobody listens there: ECONNREFUSED from a later call. Errors: EBADF, EINVAL (not a UDP socket),
-// EADDRNOTAVAIL (no address).
+// ConnectUDP sets a UDP socket's default destination and only source. If nothing listens there, a later call returns
+// ECONNREFUSED. Errors: EBADF, EINVAL (not UDP), EADDRNOTAVAIL (no address).
 func (n *Network) ConnectUDP(q *queue.Queue, id Socket, remote netip.AddrPort) Errno {
 	s := n.get(id)
 	remote = canonical(remote)
@@ -38,9 +37,9 @@ func (n *Network) ConnectUDP(q *queue.Queue, id Socket, remote netip.AddrPort) E
 	return OK
 }
 
-// SendTo sends a datagram; to a connected socket's address where to is invalid. It succeeds when the datagram has left,
-// whatever becomes of it. Errors: EMSGSIZE (over 65507 bytes), EDESTADDRREQ, EINVAL (from loopback to elsewhere, or to
-// port 0), EBADF, and what an earlier datagram met: ECONNREFUSED.
+// SendTo sends a datagram, to the connected peer if to is invalid. Success does not imply delivery. Errors: EMSGSIZE
+// (over 65507 bytes), EDESTADDRREQ, EINVAL (from loopback to another host, or to port 0), EBADF, and ECONNREFUSED for
+// an earlier datagram.
 func (n *Network) SendTo(q *queue.Queue, id Socket, p []byte, to netip.AddrPort) (int, Errno) {
 	s := n.get(id)
 	if s == nil || s.state != udp {
@@ -120,7 +119,7 @@ func (n *Network) arriveDatagram(q *queue.Queue, p *packet) {
 	n.wake(s)
 }
 
-// arriveUnreachable tells a connected socket that nobody listens. Others do not hear of it, as in Linux.
+// arriveUnreachable handles an ICMP error. As in Linux, only a connected socket sees it.
 func (n *Network) arriveUnreachable(p *packet) {
 	if s := n.sockets[p.destination]; s != nil && s.state == udp && s.remote == p.sourceAddress {
 		s.err = ECONNREFUSED

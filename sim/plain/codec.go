@@ -7,19 +7,18 @@ import (
 	"unsafe"
 )
 
-// Codec says what is outside of the data. The zero value knows of nothing outside.
+// Codec encodes and decodes plain data. The zero value has no external types.
 type Codec struct {
 	outside map[reflect.Type]external
 }
 
-// external is how a thing of one type is named and found.
+// external converts values of one type to and from names.
 type external struct {
 	name func(reflect.Value) (string, error)
 	find func(string) (reflect.Value, error)
 }
 
-// External adds to a codec a type of things that are not written but named, and found again by their names. A nil T has
-// no name.
+// External makes a codec store values of type T by name. The functions are not called for a zero T.
 func External[T comparable](c *Codec, name func(T) (string, error), find func(string) (T, error)) {
 	if c.outside == nil {
 		c.outside = map[reflect.Type]external{}
@@ -33,12 +32,12 @@ func External[T comparable](c *Codec, name func(T) (string, error), find func(st
 	}
 }
 
-// deepest is how far structures may be nested, so that bytes that somebody made up cannot exhaust the stack.
-const deepest = 10_000
+// maxDepth limits nesting, so that crafted input cannot exhaust the stack.
+const maxDepth = 10_000
 
 var addressType = reflect.TypeFor[netip.Addr]()
 
-// reference is a pointer: two of different types may have the same address, as a structure and its first field do.
+// reference identifies a pointer. The type matters, because a struct and its first field share an address.
 type reference struct {
 	at unsafe.Pointer
 	of reflect.Type
@@ -56,7 +55,7 @@ func addressable(v reflect.Value) reflect.Value {
 	return copied
 }
 
-// errorAt says where in the data something is wrong.
+// errorAt is an error with a path into the data.
 type errorAt struct {
 	path string
 	err  error
@@ -66,7 +65,7 @@ func (e *errorAt) Error() string { return fmt.Sprintf("%s: %v", e.path, e.err) }
 
 func (e *errorAt) Unwrap() error { return e.err }
 
-// within puts a step before the path of an error.
+// within prepends a step to an error's path.
 func within(step string, err error) error {
 	if at, ok := err.(*errorAt); ok {
 		return &errorAt{step + at.path, at.err}

@@ -1,13 +1,10 @@
-// Package plain writes values of plain data to bytes and reads them back: structures of numbers, strings, slices, maps
-// and pointers, with the fields that nobody exports, pointers that lead in circles, and two pointers to one thing as
-// just that.
+// Package plain serializes plain data by reflection: numbers, strings, structs, slices, maps and pointers. It includes
+// unexported fields and preserves shared and cyclic pointers.
 //
-// The state of a world is plain data by design, so it can be kept without each part of the simulator having to say how,
-// and a field that somebody adds is kept, too. What is not plain data, such as a function, an interface or a channel,
-// is refused by its path unless it is nil; for what lives outside, such as a program's code, the caller says by which
-// name it is found again (External).
+// A world's state is plain data, so no part of the simulator needs its own encoder and new fields are saved
+// automatically. A non-nil function, interface or channel is an error that names its path. [External] stores other
+// values by name, such as a program's code.
 //
-// Bytes belong to the types that they were written of: they begin with a hash of the types' layout, and are refused
-// where it is another. So they are for going on later with the same build, not for handing on. The package knows no
-// world.
+// The encoding starts with a hash of the types' layout and is refused if that differs. It is meant for the same build,
+// not for exchange.
 package plain

@@ -10,7 +10,7 @@ import (
 // layoutSize is how many bytes of the hash of a layout are written.
 const layoutSize = 16
 
-// layout returns a hash over how a type is made: the names and types of all fields that can be reached.
+// layout returns a hash of the names and types of all fields reachable from t.
 func (c *Codec) layout(t reflect.Type) []byte {
 	h := sha256.New()
 	c.describe(h, t, map[reflect.Type]int{})

@@ -10,10 +10,10 @@ import (
 	"reflect"
 )
 
-// ErrLayout is met by bytes that were written of types that are made in another way than those of this build.
+// ErrLayout means that the data was written by a build with different types.
 var ErrLayout = errors.New("written by another build, whose data is laid out differently")
 
-// Read reads into what a pointer points to, which should be empty, and returns the bytes that are left.
+// Read decodes into *pointer, which should be zero, and returns the remaining bytes.
 func (c *Codec) Read(from []byte, pointer any) (rest []byte, err error) {
 	v := reflect.ValueOf(pointer)
 	if v.Kind() != reflect.Pointer || v.IsNil() {
@@ -66,7 +66,7 @@ func (r *reader) text() ([]byte, error) {
 
 // value reads into a value, which must be empty and can be set.
 func (r *reader) value(v reflect.Value, depth int) error {
-	if depth > deepest {
+	if depth > maxDepth {
 		return errors.New("nested too deeply")
 	}
 	if outside, ok := r.codec.outside[v.Type()]; ok {
@@ -127,7 +127,7 @@ func (r *reader) value(v reflect.Value, depth int) error {
 	case reflect.Pointer:
 		return r.pointer(v, depth)
 	}
-	return nil // what was nil is nil
+	return nil // functions, interfaces and channels stay nil
 }
 
 func (r *reader) external(v reflect.Value, outside external) error {

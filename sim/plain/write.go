@@ -11,8 +11,8 @@ import (
 	"slices"
 )
 
-// Append writes what a pointer points to, and all that can be reached from there. The same data makes the same bytes.
-// Nothing may change the data meanwhile.
+// Append appends the encoding of everything reachable from pointer. Equal data gives equal bytes. The data must not
+// change during the call.
 func (c *Codec) Append(to []byte, pointer any) ([]byte, error) {
 	v := reflect.ValueOf(pointer)
 	if v.Kind() != reflect.Pointer || v.IsNil() {
@@ -40,7 +40,7 @@ func (w *writer) text(s string) {
 
 // value writes a value, which must be addressable and open.
 func (w *writer) value(v reflect.Value, depth int) error {
-	if depth > deepest {
+	if depth > maxDepth {
 		return errors.New("nested too deeply")
 	}
 	if outside, ok := w.codec.outside[v.Type()]; ok {
@@ -152,8 +152,7 @@ func (w *writer) mapping(v reflect.Value, depth int) error {
 	return nil
 }
 
-// pointer writes 0 for nil, the pointer's number, from 1, if it has been written before, and otherwise the next number
-// and what it points to.
+// pointer writes a pointer's number, or 0 for nil. The value follows its first occurrence.
 func (w *writer) pointer(v reflect.Value, depth int) error {
 	if v.IsNil() {
 		w.unsigned(0)

@@ -1,6 +1,5 @@
-// Package prune keeps folders of things that can be made again, such as compiled programs, from growing without end:
-// what was not used for longest goes. Several processes may use and prune a folder at once. The package knows nothing
-// of what lies in the folder.
+// Package prune bounds cache folders by removing the least recently used files. Several processes may use and prune a
+// folder at once.
 package prune
 
 import (
@@ -15,18 +14,17 @@ import (
 	"time"
 )
 
-// entry is a file that could go.
+// entry is a candidate for removal.
 type entry struct {
 	path string
 	size int64
 	used time.Time
 }
 
-// To removes files below a folder, those first that were not used for longest, until the rest take no more than most
-// bytes. It spares files that were used in the last while, which others may be about to read. A file's use is when it
-// was written, read or touched last, whichever is known: many systems note reads at most once a day. Folders whose
-// names begin with an underscore are left alone.
-func To(folder string, most int64, spare time.Duration, now time.Time) error {
+// To removes the least recently used files below folder until at most limit bytes remain. It keeps files used within
+// spare, which may be about to be read, and skips folders that start with an underscore. Use is the later of
+// modification and access time; many systems update the latter only daily.
+func To(folder string, limit int64, spare time.Duration, now time.Time) error {
 	files, total, err := list(folder)
 	if err != nil {
 		return fmt.Errorf("pruning %s: %w", folder, err)
@@ -34,7 +32,7 @@ func To(folder string, most int64, spare time.Duration, now time.Time) error {
 	slices.SortFunc(files, func(a, b entry) int { return cmp.Or(a.used.Compare(b.used), cmp.Compare(a.path, b.path)) })
 	var failed []error
 	for _, file := range files {
-		if total <= most || now.Sub(file.used) < spare {
+		if total <= limit || now.Sub(file.used) < spare {
 			break
 		}
 		if err := os.Remove(file.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -46,7 +44,7 @@ func To(folder string, most int64, spare time.Duration, now time.Time) error {
 	return errors.Join(failed...)
 }
 
-// list finds the files below a folder. One that another process removes meanwhile is none.
+// list returns the files below a folder and their total size. It ignores files removed meanwhile.
 func list(folder string) (files []entry, total int64, err error) {
 	err = filepath.WalkDir(folder, func(path string, at fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {

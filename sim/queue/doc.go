@@ -1,7 +1,5 @@
-// Package queue is the order in which things happen in a world: a heap of events, and the true time that popping them
-// defines.
+// Package queue is a world's event queue. Popping an event advances the true time.
 //
-// Events are values, never closures: who handles an event is decided by its kind, so that a queue can be copied
-// together with the rest of a world. The package knows neither machines nor networks nor disks; each of them owns a
-// range of kinds.
+// Events are values, never closures, so a queue can be copied with its world. An event's kind selects its handler.
+// Machines, network and disks each own a range of kinds.
 package queue

@@ -2,7 +2,7 @@ package queue
 
 import "slices"
 
-// Kind says what an event is and thereby who handles it.
+// Kind is the type of an event. It selects the handler.
 type Kind uint8
 
 // Each part of a world has kinds of its own.
@@ -18,8 +18,8 @@ type Event struct {
 	Seq  uint64 // order of pushing, which decides between events of the same instant; set by Push
 	Kind Kind
 	Host int32  // the machine that it concerns
-	ID   int32  // a socket, a file: what the kind says
-	Arg  uint64 // what the kind says
+	ID   int32  // depends on the kind: a socket, a file
+	Arg  uint64 // depends on the kind
 	Data []byte // immutable once pushed, because clones of a queue share it
 }
 
@@ -42,8 +42,8 @@ func (q *Queue) Now() int64 { return q.now }
 // Len returns the number of events to come.
 func (q *Queue) Len() int { return len(q.heap) }
 
-// Push makes e due after a delay in nanoseconds. Events due at the same instant come in the order of their pushes. A
-// negative delay counts as none: time never runs back.
+// Push schedules e after a delay in nanoseconds. Simultaneous events keep their push order. A negative delay counts as
+// zero.
 func (q *Queue) Push(delay int64, e Event) {
 	e.At = q.now + max(delay, 0)
 	e.Seq = q.seq
@@ -109,7 +109,7 @@ func (q *Queue) sink(e Event) {
 	q.heap[i] = e
 }
 
-// Advance moves the time forward to at when nothing is due before it, so that a run can end between two events.
+// Advance moves the time forward to at, or to the next event if that is sooner.
 func (q *Queue) Advance(at int64) {
 	if len(q.heap) > 0 {
 		at = min(at, q.heap[0].At)

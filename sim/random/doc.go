@@ -1,6 +1,5 @@
-// Package random makes every random choice of a world from one seed.
+// Package random derives all of a world's randomness from one seed.
 //
-// The seed is split into named streams ("network/n1>n2", "machine/n2", …): what is drawn from one does not move any
-// other, so that a fault more or a machine less changes only what it touches. Streams are plain data: copying one
-// copies its future.
+// The seed is split into independent named streams, such as "machine/n2". Adding a fault or a machine therefore does
+// not disturb the others. Streams are plain data, and a copy yields the same numbers.
 package random

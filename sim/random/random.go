@@ -15,11 +15,10 @@ type Streams struct {
 // New returns the streams of a seed.
 func New(seed uint64) Streams { return Streams{seed} }
 
-// Seed returns what all streams are derived from.
+// Seed returns the seed.
 func (s Streams) Seed() uint64 { return s.seed }
 
-// Stream returns the stream of that name, at its beginning. Streams of different names or seeds have nothing to do with
-// each other.
+// Stream returns the start of the named stream. Different names and seeds give independent streams.
 func (s Streams) Stream(name string) Stream {
 	var seed [8]byte
 	binary.LittleEndian.PutUint64(seed[:], s.seed)
@@ -34,8 +33,8 @@ func (s Streams) Stream(name string) Stream {
 	return stream
 }
 
-// Stream is a sequence of random numbers (xoshiro256++, by Blackman and Vigna, 2019). It is plain data: a copy goes on
-// from the same place on its own. Not for secrets. Get one from Streams; the zero value yields zeros only.
+// Stream is a xoshiro256++ generator (Blackman and Vigna, 2019). A copy continues independently from the same state. It
+// is not for secrets. Get one from Streams; the zero value yields only zeros.
 type Stream struct {
 	state [4]uint64
 }
@@ -79,9 +78,8 @@ func (s *Stream) Float64() float64 { return float64(s.Uint64()>>11) / (1 << 53) 
 // probability does not shift what comes after.
 func (s *Stream) Chance(probability float64) bool { return s.Float64() < probability }
 
-// Exponential returns a duration with the given mean, exponentially distributed: the time between events that do not
-// know of each other. It uses von Neumann's comparisons (1951) in place of a logarithm, whose last bit differs between
-// processors.
+// Exponential returns an exponentially distributed duration with the given mean. It uses von Neumann's method (1951),
+// because a logarithm's last bit differs between processors.
 func (s *Stream) Exponential(mean time.Duration) time.Duration {
 	for whole := 0.0; ; whole++ {
 		first := s.Float64()

@@ -10,7 +10,7 @@ import (
 // Capture holds the bytes that machines sent each other, by connection. Trace files hold only their hashes. The zero
 // value captures a whole run.
 type Capture struct {
-	// Until, if not zero, is the time after which nothing more that is sent is kept.
+	// Until, if not zero, ends the capture of sent data.
 	Until       time.Duration
 	Connections []*Connection
 	Datagrams   []*Flow
@@ -30,7 +30,7 @@ type Flow struct {
 	Sent, Arrived []Progress
 }
 
-// Progress says how many bytes of a flow had been sent, or had arrived, at a time.
+// Progress is a flow's cumulative byte count at a time.
 type Progress struct {
 	At    time.Duration
 	Bytes int
@@ -53,7 +53,7 @@ func packetSum(payload []byte) uint64 {
 	return uint64(crc32.Checksum(payload, crc32.MakeTable(crc32.Castagnoli)))
 }
 
-// Add takes a record. One of the kind Send must have its Content, and its socket's Source and Destination.
+// Add adds a record. A Send record must have Content, Source and Destination.
 func (c *Capture) Add(r Record) {
 	if c.open == nil {
 		c.open, c.inFlight = map[route]*Flow{}, map[datagram]*Flow{}
@@ -83,8 +83,7 @@ func (c *Capture) Add(r Record) {
 	}
 }
 
-// arrive notes a delivered packet. A retransmission may begin with bytes that have arrived before, where an earlier
-// packet began; the checksum tells where.
+// arrive records a delivered packet. A retransmission may overlap earlier packets; its checksum locates its start.
 func (f *Flow) arrive(r Record) {
 	if r.Peer != "" {
 		f.To = r.Peer
@@ -107,7 +106,7 @@ func (f *Flow) arrive(r Record) {
 	}
 }
 
-// Times returns when the first so many bytes had been sent, and when they had arrived: 0 if they never did.
+// Times returns when the given number of bytes had been sent and had arrived, or 0 if they never did.
 func (f *Flow) Times(bytes int) (sent, arrived time.Duration) {
 	when := func(steps []Progress) time.Duration {
 		i, _ := slices.BinarySearchFunc(steps, bytes, func(p Progress, n int) int { return p.Bytes - n })

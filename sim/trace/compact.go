@@ -18,11 +18,10 @@ import (
 //	a byte: which of its fields follow
 //	the time since the record before, and the fields in the order of the flags
 //
-// Numbers are varints; a record's number is the difference to the last one of that kind and machine, since most of them
-// count. Names, addresses and sums of contents are numbers of places in tables (see table), since they come again and
-// again.
+// Numbers are varints. Record.Number is usually a counter, so it is delta-coded per kind and machine. Names, addresses
+// and content sums repeat, so they are dictionary-coded (see table).
 
-// Tags that are no kinds. A kind's tag is one more than its number.
+// Special tags. A record's tag is its kind plus one.
 const (
 	footerTag = 0
 	markTag   = 255
@@ -40,16 +39,14 @@ const (
 	hasText
 )
 
-// Mark is the hash of all records before a moment, so that the stretch in which two long runs part is found without all
-// records of them.
+// Mark is the hash of all records before a moment. Marks locate where two long runs diverge without their full traces.
 type Mark struct {
 	At      time.Duration
 	Records uint64 // before it
 	Hash    uint64
 }
 
-// table gives values numbers when they come for the first time. When it is full it begins anew, at the same value for
-// writer and reader.
+// table is a dictionary of values. When it is full, writer and reader clear it at the same point.
 type table[K comparable] struct {
 	most   int
 	places map[K]uint64 // the writer's
@@ -58,9 +55,9 @@ type table[K comparable] struct {
 
 // Sizes of tables.
 const (
-	mostNames     = 1 << 12
-	mostAddresses = 1 << 12
-	mostSums      = 1 << 8
+	maxNames     = 1 << 12
+	maxAddresses = 1 << 12
+	maxSums      = 1 << 8
 )
 
 func newTable[K comparable](most int) table[K] { return table[K]{most: most, places: map[K]uint64{}} }
@@ -81,7 +78,7 @@ func (t *table[K]) place(value K) uint64 {
 	return 0
 }
 
-// add is told of a new value that was read.
+// add appends a new value on the reader's side.
 func (t *table[K]) add(value K) {
 	if len(t.values) == t.most {
 		t.values = t.values[:0]
@@ -96,13 +93,13 @@ func (t *table[K]) value(place uint64) (value K, err error) {
 	return t.values[place-1], nil
 }
 
-// counted is what a record's number counts.
+// counted is the key for delta-coding Record.Number.
 type counted struct {
 	kind    Kind
 	machine string
 }
 
-// compact is what writer and reader of format 3 remember of the records before.
+// compact is the coding state of format 3.
 type compact struct {
 	at        time.Duration
 	names     table[string]
@@ -113,8 +110,8 @@ type compact struct {
 
 func newCompact() *compact {
 	return &compact{
-		names: newTable[string](mostNames), addresses: newTable[netip.AddrPort](mostAddresses),
-		sums:    newTable[uint64](mostSums),
+		names: newTable[string](maxNames), addresses: newTable[netip.AddrPort](maxAddresses),
+		sums:    newTable[uint64](maxSums),
 		numbers: map[counted]int64{},
 	}
 }
@@ -206,10 +203,10 @@ func (m Mark) append(b []byte) []byte {
 	return binary.LittleEndian.AppendUint64(b, m.Hash)
 }
 
-// longestText is how long a text may be that is read. Programs' lines are cut at a megabyte.
+// longestText limits a decoded text. Programs' lines are cut at a megabyte.
 const longestText = 16 << 20
 
-// compactReader reads the records of format 3. Once something cannot be read, err says why.
+// compactReader decodes format 3. err holds the first error.
 type compactReader struct {
 	compact
 	in    *bufio.Reader
@@ -293,7 +290,7 @@ func (c *compactReader) address() netip.AddrPort {
 	})
 }
 
-// known reads a value by its place in a table; one that is new stands there itself.
+// known reads a dictionary-coded value.
 func known[K comparable](c *compactReader, in *table[K], read func() K) K {
 	place := c.uvarint()
 	if place == 0 {

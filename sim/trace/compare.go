@@ -8,42 +8,41 @@ import (
 	"time"
 )
 
-// Difference is where two traces part.
+// Difference describes where two traces diverge.
 type Difference struct {
-	// CommandsOnly: all records that were written out are the same, but for the arguments of programs
-	// (CompareBehaviour).
+	// CommandsOnly is true if the written records differ only in programs' arguments; see CompareBehaviour.
 	CommandsOnly bool
 	// Index is that of the first record that differs, among all records of its run.
 	Index uint64
 	At    time.Duration
 	// Left and Right are what each side has there; nil for a side that has ended.
 	Left, Right *Record
-	// LeftIndex and RightIndex differ from each other if there was more, which the files do not hold, on one side than
-	// on the other.
+	// LeftIndex and RightIndex differ if one run had more records above the files' level.
 	LeftIndex, RightIndex uint64
 	// Before are the last records that both sides have, the newest last; LeftAfter and RightAfter follow on each side.
 	Before, LeftAfter, RightAfter []Record
-	// LeftHash and RightHash are the hashes of the whole traces. They are only known, and the only difference, if the
-	// records that were written out are all the same.
+	// LeftHash and RightHash are set only if all written records match but the full hashes do not.
 	LeftHash, RightHash string
 }
 
-// How many records of what came before and after are kept.
+// The number of context records around a difference.
 const (
 	recordsBefore = 5
 	recordsAfter  = 3
 )
 
-// String tells a person what differs.
+// String returns a short description of the difference.
 func (d *Difference) String() string {
 	if d.Left == nil && d.Right == nil {
 		return fmt.Sprintf(
-			"the records written out are the same, but the hashes over all records differ: %s and %s; compare full traces", d.LeftHash, d.RightHash)
+			"the records written out are the same, but the hashes over all records differ: %s and %s; "+
+				"compare full traces",
+			d.LeftHash, d.RightHash)
 	}
 	return fmt.Sprintf("the traces part at record %d:\n  %s\n  %s", d.Index, d.Left, d.Right)
 }
 
-// Fields names what is not the same in the two records; nothing if a side has ended.
+// Fields returns the names of the differing fields, or nil if a side has ended.
 func (d *Difference) Fields() []string {
 	if d.Left == nil || d.Right == nil {
 		return nil
@@ -112,7 +111,7 @@ func (s *side) next() error {
 	return nil
 }
 
-// rest reads some records on. A file that is broken after the difference is good enough.
+// rest reads the context after a difference. It ignores read errors.
 func (s *side) rest() []Record {
 	var records []Record
 	for len(records) < recordsAfter && s.record != nil && s.next() == nil && s.record != nil {
@@ -125,8 +124,8 @@ func (s *side) rest() []Record {
 // level.
 func Compare(left, right io.Reader) (*Difference, error) { return compare(left, right, same) }
 
-// CompareBehaviour does so, but does not hold against two runs that their programs were started with other arguments:
-// it returns where they do something else. Difference.CommandsOnly tells of runs that nowhere do.
+// CompareBehaviour is like Compare but ignores programs' arguments. If nothing else differs, the result has
+// CommandsOnly set.
 func CompareBehaviour(left, right io.Reader) (*Difference, error) {
 	commands := false
 	d, err := compare(left, right, func(a, b *Record) bool {
@@ -171,7 +170,7 @@ func compare(left, right io.Reader, same func(a, b *Record) bool) (*Difference, 
 			return nil, nil
 		}
 		if l.record == nil || r.record == nil || l.index != r.index || !same(l.record, r.record) {
-			return part(before, l, r), nil
+			return divergence(before, l, r), nil
 		}
 		if len(before) == recordsBefore {
 			before = before[:copy(before, before[1:])]
@@ -180,8 +179,8 @@ func compare(left, right io.Reader, same func(a, b *Record) bool) (*Difference, 
 	}
 }
 
-// part describes where two sides part that stand at records that differ.
-func part(before []Record, l, r *side) *Difference {
+// divergence returns the Difference at the sides' current records.
+func divergence(before []Record, l, r *side) *Difference {
 	d := &Difference{Left: l.record, Right: r.record, LeftIndex: l.index, RightIndex: r.index, Before: before}
 	switch {
 	case l.record == nil:
@@ -195,7 +194,7 @@ func part(before []Record, l, r *side) *Difference {
 	return d
 }
 
-// Explain describes at length where two runs part: what both did before, what each does then, and what is not the same.
+// Explain describes the difference in detail, with the records before and after it. left and right name the runs.
 func (d *Difference) Explain(left, right string) string {
 	var s strings.Builder
 	if len(d.Before) > 0 {
@@ -225,7 +224,7 @@ func (d *Difference) Explain(left, right string) string {
 			s.WriteString("  has ended\n")
 			continue
 		}
-		s.WriteString("  " + each.record.table(apart(each.record, each.other)) + "\n")
+		s.WriteString("  " + each.record.table(highlight(each.record, each.other)) + "\n")
 		lines(&s, each.after)
 	}
 	if d.Left != nil && d.Right != nil && d.LeftIndex != d.RightIndex {
@@ -252,15 +251,14 @@ func (r *Record) table(what string) string {
 	return fmt.Sprintf("%14.9fs  %-8s  %s", r.At.Seconds(), r.Machine, what)
 }
 
-// How many letters of a record an explanation shows, and how many of those around what differs in a longer one.
+// The most characters shown of a record, and the context around its differing part.
 const (
 	lettersShown  = 160
 	lettersAround = 40
 )
 
-// apart describes a record that is not the same as another. Of a long description that begins or ends as the other's
-// does, it shows what differs, between >> and <<, with a bit of what is around.
-func apart(r, other *Record) string {
+// highlight describes a record. In a long description it marks the part that differs from other with >> and <<.
+func highlight(r, other *Record) string {
 	text := []rune(r.Describe())
 	if other == nil || len(text) <= lettersShown {
 		return clipped(string(text))

@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,7 +12,7 @@ import (
 func (r *Record) Describe() string {
 	switch r.Kind {
 	case Boot:
-		return join(" ", fmt.Sprintf("starts program number %d:", r.Number), orNone(r.Text, "no arguments"))
+		return join(" ", fmt.Sprintf("starts program number %d:", r.Number), cmp.Or(r.Text, "no arguments"))
 	case Exit:
 		return join(": ", fmt.Sprintf("ends with exit code %d", r.Number), r.Text)
 	case Crash:
@@ -29,7 +30,7 @@ func (r *Record) Describe() string {
 	case DiskFaults:
 		return "has other faults of its disk: " + r.Text
 	case DiskCapacity:
-		return "has a disk of " + orNone(capacity(r.Size), "any size")
+		return "has a disk of " + cmp.Or(capacity(r.Size), "any size")
 	case DiskRot:
 		return "has a bit of its disk flipped: " + r.Text
 	case Address:
@@ -111,9 +112,9 @@ func (r *Record) Describe() string {
 	return r.String()
 }
 
-// way is to whom a connection or packet goes, and between which addresses.
+// way describes the peer and the addresses.
 func (r *Record) way() string {
-	who := orNone(r.Peer, "somebody")
+	who := cmp.Or(r.Peer, "somebody")
 	if r.Source.IsValid() || r.Destination.IsValid() {
 		who += fmt.Sprintf(" (%s > %s)", r.Source, r.Destination)
 	}
@@ -140,19 +141,12 @@ func amount(n int64) string {
 	return fmt.Sprintf("%d bytes", n)
 }
 
-// capacity returns a disk's; "" if it has no limit.
+// capacity formats a disk's capacity, or returns "" for no limit.
 func capacity(bytes int64) string {
 	if bytes == 0 {
 		return ""
 	}
 	return amount(bytes)
-}
-
-func orNone(text, none string) string {
-	if text == "" {
-		return none
-	}
-	return text
 }
 
 func join(separator, text, more string) string {
@@ -162,7 +156,7 @@ func join(separator, text, more string) string {
 	return text + separator + more
 }
 
-// groups are names for kinds that one wants to see together.
+// groups names sets of related kinds.
 var groups = map[string][]Kind{
 	"machine": {Boot, Exit, Crash, Kill, Pause, Resume, Terminate, Signal, Address, Slowdown},
 	"fault": {Crash, Kill, Pause, Resume, Terminate, Signal, Clock, Cut, Uncut, Link, Clog, Unclog,
@@ -176,8 +170,8 @@ var groups = map[string][]Kind{
 	"disk": {Write, Sync, Disk, DiskFaults, DiskCapacity, DiskRot},
 }
 
-// ParseKinds reads a kind's name, or a group's: machine, fault, console, net, or disk (which is more than the kind of
-// that name).
+// ParseKinds parses the name of a kind or a group: machine, fault, console, net or disk. A group's name takes
+// precedence.
 func ParseKinds(name string) ([]Kind, error) {
 	if kinds, ok := groups[name]; ok {
 		return slices.Clone(kinds), nil
@@ -192,15 +186,15 @@ func ParseKinds(name string) ([]Kind, error) {
 
 // Filter selects records of a trace. The zero value selects all.
 type Filter struct {
-	// Machines, by name: records of what they do, and of what others do with them.
+	// Machines selects the records with one of these names as Machine or Peer.
 	Machines []string
-	// Kinds of records.
+	// Kinds selects the records of these kinds.
 	Kinds []Kind
 	// From is the first moment, To the last; a To of 0 is the end of the run.
 	From, To time.Duration
 }
 
-// Wants reports whether a record is among those.
+// Wants reports whether the filter selects a record.
 func (f Filter) Wants(r *Record) bool {
 	return r.At >= f.From && !f.Over(r) &&
 		(len(f.Kinds) == 0 || slices.Contains(f.Kinds, r.Kind)) &&
@@ -208,5 +202,5 @@ func (f Filter) Wants(r *Record) bool {
 			r.Peer != "" && slices.Contains(f.Machines, r.Peer))
 }
 
-// Over reports whether the filter wants neither this record nor any after it.
+// Over reports whether the record is past the filter's time range.
 func (f Filter) Over(r *Record) bool { return f.To > 0 && r.At > f.To }

@@ -16,8 +16,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// Format is the latest version of trace files. Older versions stay readable: in version 1 every record has its index.
-// Files that are not compressed are of version 2, which is JSON lines; so are older ones that are compressed with gzip.
+// Format is the latest file format, the compact one. Formats 1 and 2 are JSON lines, optionally with gzip. In format 1
+// every record has its index. All are readable.
 const (
 	Format      = 3
 	linesFormat = 2
@@ -51,7 +51,7 @@ type line struct {
 	Text        string          `json:"text,omitempty"`
 }
 
-// Writer writes a trace file, a header first, and in the end the hash and the number of all records.
+// Writer writes a trace file: a header, the records, and a footer with the hash and count of all records.
 type Writer struct {
 	level Level
 	out   *bufio.Writer
@@ -65,10 +65,10 @@ type Writer struct {
 	compressor *zstd.Encoder
 	compact    *compact
 	buffer     []byte
-	ring       *ring // of a file that holds the end of a trace; it is not there yet then
+	ring       *ring // set until Finish if only the end of the trace is kept
 }
 
-// noIndex makes the next record say which it is: a trace may begin in the middle of a run.
+// noIndex forces the next record's index to be written. A trace may begin in the middle of a run.
 const noIndex = math.MaxUint64
 
 // NewWriter begins a trace file of JSON lines.
@@ -79,8 +79,8 @@ func NewWriter(w io.Writer, level Level, seed uint64) *Writer {
 	return writer
 }
 
-// NewCompactWriter begins a trace file of the latest format, which takes a twentieth of the room of JSON lines and a
-// third of the time. NewReader reads both.
+// NewCompactWriter begins a trace file in the compact format. It takes a twentieth of the space of JSON lines and a
+// third of the time.
 func NewCompactWriter(w io.Writer, level Level, seed uint64) *Writer {
 	writer := &Writer{level: level, next: noIndex, compact: newCompact()}
 	writer.compressTo(w)
@@ -89,7 +89,7 @@ func NewCompactWriter(w io.Writer, level Level, seed uint64) *Writer {
 	return writer
 }
 
-// compressTo begins a new frame of a compressor at the end of the file.
+// compressTo starts a new zstd frame in file.
 func (w *Writer) compressTo(file io.Writer) {
 	w.file = file
 	var err error
@@ -99,7 +99,7 @@ func (w *Writer) compressTo(file io.Writer) {
 	w.err = errors.Join(w.err, err)
 }
 
-// flush brings all that has been written to the file, in a frame that ends.
+// flush writes out all buffered data and ends the frame.
 func (w *Writer) flush() {
 	if w.err == nil {
 		w.err = w.out.Flush()
@@ -109,7 +109,7 @@ func (w *Writer) flush() {
 	}
 }
 
-// window is how far back the compressor looks: what most of a trace repeats is near.
+// window is the zstd window size. Most repetition in a trace is local.
 const window = 1 << 20
 
 func (w *Writer) encodeTo(out io.Writer) {
@@ -129,8 +129,8 @@ func (w *Writer) write(b []byte) {
 	}
 }
 
-// Continue returns a writer that goes on where this one is, in another file. That file must hold a copy of this one's,
-// as it is when Continue has returned, before the writer writes to it. This one goes on, too.
+// Continue forks the writer into another file. After it returns, the caller must copy the original file's content into
+// the new one before using the new writer. The original writer stays usable.
 func (w *Writer) Continue(file io.Writer) (*Writer, error) {
 	w.flush()
 	c := &Writer{level: w.level, next: w.next}
@@ -138,7 +138,7 @@ func (w *Writer) Continue(file io.Writer) (*Writer, error) {
 		c.out = bufio.NewWriterSize(file, 64<<10)
 		c.encodeTo(c.out)
 	} else {
-		// What has been written ends a frame of the file (RFC 8878, 3); each goes on with the next.
+		// flush ended a frame (RFC 8878, section 3). Both writers start a new one.
 		w.compressor.Reset(w.file)
 		c.compact = w.compact.clone()
 		if w.ring != nil {
@@ -191,7 +191,7 @@ func lineOf(index *uint64, r *Record) line {
 // Mark implements Sink. Files of JSON lines have no marks.
 func (w *Writer) Mark(m Mark) {
 	if w.ring != nil {
-		w.turn(m)
+		w.rotate(m)
 	}
 	if w.compact != nil {
 		w.buffer = m.append(w.buffer[:0])
@@ -217,10 +217,10 @@ func (w *Writer) Finish(recorder *Recorder) error {
 	return nil
 }
 
-// JSON returns the record as a line of a file of JSON lines has it, for tools that read those.
+// JSON returns the record in the JSON lines format.
 func (r *Record) JSON(index uint64) ([]byte, error) { return json.Marshal(lineOf(&index, r)) }
 
-// FormatHash returns how hashes are written: 16 hexadecimal digits.
+// FormatHash formats a hash as 16 hexadecimal digits.
 func FormatHash(hash uint64) string { return fmt.Sprintf("%016x", hash) }
 
 // Reader reads a trace file record by record. Close it if it is not read to its end.
@@ -299,7 +299,7 @@ func (r *Reader) begin(in *bufio.Reader) error {
 
 var errBrokenOff = errors.New("the file ends without its last line, so the run was broken off")
 
-// Close lets go of what the reader holds. The file stays the caller's.
+// Close frees the reader's resources. It does not close the file.
 func (r *Reader) Close() {
 	if r.decompressor != nil {
 		r.decompressor.Close()
@@ -366,7 +366,7 @@ func (r *Reader) nextLine() (index *uint64, record Record, end footer, err error
 	return l.Index, record, end, nil
 }
 
-// Marks returns the hashes on the way that have been read so far; none in a file of JSON lines.
+// Marks returns the marks read so far. JSON lines have none.
 func (r *Reader) Marks() []Mark {
 	if r.compact == nil {
 		return nil
@@ -374,5 +374,5 @@ func (r *Reader) Marks() []Mark {
 	return r.compact.marks
 }
 
-// Total returns the hash and the number of all records, which the file ends with; only after Next has returned io.EOF.
+// Total returns the footer's hash and record count. It is valid once Next has returned io.EOF.
 func (r *Reader) Total() (hash string, records uint64) { return r.hash, r.count }

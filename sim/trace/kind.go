@@ -2,7 +2,7 @@ package trace
 
 import "fmt"
 
-// Kind says what a record is about.
+// Kind is the type of a record.
 type Kind uint8
 
 // The kinds of records. Their numbers are part of the hash: add new ones at the end.
@@ -12,20 +12,20 @@ const (
 	Crash                        // a machine lost its power
 	Kill                         // a program was killed
 	Pause                        // a machine was stopped
-	Resume                       // a machine goes on
+	Resume                       // a paused machine continues
 	Clock                        // a machine's clock was changed; Text says how, Number is the new skew in ns
 	Cut                          // packets from Machine to Peer vanish from now on
-	Uncut                        // and no longer
-	Link                         // packets from Machine to Peer travel in another way; Text says how
+	Uncut                        // a cut ended
+	Link                         // the link from Machine to Peer changed; Text describes it
 	Console                      // a program printed a line; Number is the stream (1 or 2), Text the line
 	Connect                      // a program begins to connect
 	Established                  // its connection is open
 	Refused                      // its connection was refused
 	Accept                       // a program accepted a connection
-	Reset                        // a machine heard that its connection was reset
+	Reset                        // a socket received a RST
 	TimedOut                     // a machine gave up a connection, or an attempt at one
-	Finished                     // a machine heard that the other side sends no more
-	Wake                         // a program goes on; Number counts its wake-ups since it started
+	Finished                     // a socket received a FIN
+	Wake                         // a program was woken; Number counts its wake-ups
 	Send                         // a program sent Size bytes; Number is the file descriptor
 	Write                        // a program wrote Size bytes to a file; Number is the file's inode
 	Sync                         // a program synced a file or directory; Number is its inode
@@ -37,20 +37,20 @@ const (
 	Unheard                      // a packet came to a machine that is down
 	Discarded                    // a packet came and was thrown away: nobody took it, or there was no room
 	Retransmit                   // a packet is sent again
-	Terminate                    // a program was asked to end
+	Terminate                    // a program was sent SIGTERM
 	Clog                         // packets from Machine to Peer wait from now on
-	Unclog                       // and no longer: what has waited travels on
-	ResetConnections             // connections between Machine and Peer are reset; Number is how many sides heard
-	DefaultLink                  // packets travel in another way wherever Link says nothing; Text says how
+	Unclog                       // a clog ended
+	ResetConnections             // connections between Machine and Peer were reset; Number counts sockets
+	DefaultLink                  // the default link changed; Text describes it
 	Clogged                      // a packet waits in a clog
 	Signal                       // a program was sent another signal; Text is its name
-	DiskFaults                   // a disk does other things wrong from now on; Text says which
-	DiskCapacity                 // a disk has another capacity; Size is it, 0: without limit
+	DiskFaults                   // a disk's faults changed; Text describes them
+	DiskCapacity                 // a disk's capacity changed to Size; 0 is no limit
 	DiskRot                      // a bit on a disk flipped; Text says which
-	Address                      // a machine has another address; Text is it
-	Name                         // a name stands for other addresses from now on; Text says for which
-	Resolver                     // a machine's resolver treats questions in another way; Text says how
-	Slowdown                     // a machine has another processor; Text is its slowdown, as in SetSlowdown
+	Address                      // a machine's address changed to Text
+	Name                         // a DNS name changed; Text has it and its addresses
+	Resolver                     // a machine's resolver mode changed to Text
+	Slowdown                     // a machine's slowdown changed to Text
 	kinds
 )
 
@@ -84,18 +84,18 @@ func (k *Kind) UnmarshalText(text []byte) error {
 	return fmt.Errorf("trace record of unknown kind %q", text)
 }
 
-// Level says how much of a trace is written out. The hash covers all of it at every level.
+// Level selects the records that are written. The hash covers all records at every level.
 type Level int8
 
 // The levels, each including those before it. The zero value is Normal.
 const (
-	// None: only the hash and the number of all records.
+	// None writes only the hash and the record count.
 	None Level = iota - 2
-	// Faults: machines that start and end, and faults.
+	// Faults adds boots, exits and faults.
 	Faults
-	// Normal: also connections, and what programs print.
+	// Normal adds connections and programs' output.
 	Normal
-	// Full: also each packet, wake-up and change of a disk.
+	// Full adds packets, wake-ups and disk changes.
 	Full
 )
 

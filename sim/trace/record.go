@@ -8,7 +8,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// Record is one thing that happened. What a field means beyond this, its kind says; fields that say nothing are zero.
+// Record is one event. Its Kind defines the meaning of the fields, and unused ones are zero.
 type Record struct {
 	At          time.Duration // true time since the world began
 	Kind        Kind
@@ -24,8 +24,7 @@ type Record struct {
 	Content []byte
 }
 
-// Recorder hashes records as they come and hands them to a sink. It is plain data, apart from the sink: a copy goes on
-// on its own.
+// Recorder hashes records and passes them to a sink. Apart from the sink it is plain data.
 type Recorder struct {
 	hash   xxhash.Digest
 	count  uint64
@@ -39,7 +38,7 @@ const markEvery = 10 * time.Second
 
 // Sink receives the records of a level.
 type Sink interface {
-	// Level is how much the sink wants.
+	// Level returns the highest level to receive.
 	Level() Level
 	// Record takes a record and its index among all records.
 	Record(index uint64, r Record)
@@ -47,7 +46,7 @@ type Sink interface {
 	Mark(m Mark)
 }
 
-// NewRecorder returns a recorder that passes records on to sink, or to nobody if sink is nil.
+// NewRecorder returns a recorder for sink, which may be nil.
 func NewRecorder(sink Sink) Recorder {
 	r := Recorder{sink: sink}
 	r.hash.Reset()

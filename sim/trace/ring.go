@@ -10,11 +10,10 @@ import (
 // resetTag begins a piece of a compact file that refers to nothing before it.
 const resetTag = 254
 
-// pieces is into how many pieces a ring divides what it keeps. It drops whole ones.
+// pieces is the number of pieces in a ring's time span. It drops only whole pieces.
 const pieces = 8
 
-// ring keeps the end of a trace in memory, in pieces that stand on their own, until the file is finished. Of each piece
-// that it dropped, it keeps the hash of all records before it.
+// ring buffers the end of a trace as independently decodable pieces. Of a dropped piece it keeps the starting mark.
 type ring struct {
 	keep    time.Duration
 	to      io.Writer
@@ -30,9 +29,8 @@ type piece struct {
 	content []byte
 }
 
-// NewRingWriter begins a compact trace file of the last stretch of a run, which may take years: records are kept for so
-// long at least, in memory, and written by Finish. The hashes of the whole trace at the beginnings of the pieces that
-// were dropped are there, too (Reader.Marks).
+// NewRingWriter begins a compact trace file for the end of a long run. It buffers the records of at least the last
+// keep, and Finish writes them. Marks of the dropped part are written too; see Reader.Marks.
 func NewRingWriter(w io.Writer, level Level, seed uint64, keep time.Duration) *Writer {
 	writer := &Writer{level: level, ring: &ring{keep: keep, to: w, seed: seed}}
 	writer.beginPiece(Mark{})
@@ -53,8 +51,8 @@ func (w *Writer) endPiece() {
 	w.ring.older = append(w.ring.older, piece{w.ring.begin, w.ring.now.Bytes()})
 }
 
-// turn begins a new piece if it is time to, and drops those that are too old.
-func (w *Writer) turn(m Mark) {
+// rotate starts a new piece when one is due, and drops the expired ones.
+func (w *Writer) rotate(m Mark) {
 	if m.At < w.ring.begin.At+w.ring.keep/pieces {
 		return
 	}
@@ -66,7 +64,7 @@ func (w *Writer) turn(m Mark) {
 	w.beginPiece(m)
 }
 
-// unroll writes what the ring has kept, and goes on with the file behind it.
+// unroll writes the ring to its file and makes that the writer's output.
 func (w *Writer) unroll() {
 	w.endPiece()
 	kept := w.ring
@@ -86,7 +84,7 @@ func (w *Writer) unroll() {
 	w.compressor.Reset(kept.to)
 }
 
-// clone returns a ring that holds the same, whose present piece is to go on.
+// clone returns a copy of the ring for another file.
 func (r *ring) clone(to io.Writer) *ring {
 	c := *r
 	c.to, c.dropped, c.older = to, slices.Clone(r.dropped), slices.Clone(r.older)

@@ -1,5 +1,5 @@
-// Package release builds released versions of programs that other people wrote as guests, as go install PACKAGE@VERSION
-// would build them natively: the sources come through the go command, with its checksums, and stay as they are.
+// Package release builds released versions of third-party programs as guests, like go install PACKAGE@VERSION. The go
+// command fetches and verifies the sources, which are not modified.
 package release
 
 import (
@@ -24,28 +24,28 @@ import (
 
 // Release is a main package in a released version of its module.
 type Release struct {
-	// Name is what people call the program; the last word of the module's path if empty.
+	// Name is the program's name. The default is the last element of the module path.
 	Name string
 	// Module is the module's path: "github.com/nats-io/nats-server/v2".
 	Module string
-	// Version of the module: "v2.12.3".
+	// Version is the module's version, such as "v2.12.3".
 	Version string
 	// Package is the main package's import path; the module's own if empty.
 	Package string
 	// Main is the source of a main package, in one file, to build around a module that is only a library.
 	Main string
-	// Imports are the other modules that Main needs, as PATH@VERSION, with spaces between them.
+	// Imports lists the other modules that Main needs, as space-separated PATH@VERSION.
 	Imports string
 }
 
-// defaultLanguage is the version of Go for Release.Main, and for a release whose own the go command does not tell.
+// defaultLanguage is the go directive for Release.Main and for a module that has none.
 const defaultLanguage = "1.24"
 
-// String is "nats-server v2.12.3".
+// String returns the name and version, such as "nats-server v2.12.3".
 func (r Release) String() string { return r.name() + " " + r.Version }
 
-// Build builds a release into a cache of guests (guest.Options.Cache). The first time it fetches the module and what
-// that depends on; then it needs no network. Several processes may do it at once.
+// Build builds a release into a guest cache (guest.Options.Cache). Only the first build needs the network. Several
+// processes may build at once.
 func Build(ctx context.Context, r Release, cache string, notes io.Writer) (guest.Program, error) {
 	folder, err := r.fetch(ctx, cache)
 	if err != nil {
@@ -60,7 +60,7 @@ func Build(ctx context.Context, r Release, cache string, notes io.Writer) (guest
 	return program, nil
 }
 
-// name is what people call the program. A major version at the end of the module's path is no part of it.
+// name returns Name or its default, without a major version suffix.
 func (r Release) name() string {
 	if r.Name != "" {
 		return r.Name
@@ -76,8 +76,7 @@ func (r Release) pack() string {
 	return cmp.Or(r.Package, r.Module)
 }
 
-// fetch makes a module that depends on the release and nothing else, and returns its folder. One that is there is
-// whole.
+// fetch atomically creates a module that requires the release, and returns its folder.
 func (r Release) fetch(ctx context.Context, cache string) (string, error) {
 	if err := module.Check(r.Module, r.Version); err != nil {
 		return "", err
@@ -91,7 +90,7 @@ func (r Release) fetch(ctx context.Context, cache string) (string, error) {
 		key := sha256.Sum256([]byte(variant))
 		name += fmt.Sprintf("-%x", key[:4])
 	}
-	// The cache leaves folders with an underscore alone when it makes room.
+	// Cache pruning skips folders that start with an underscore.
 	folder := filepath.Join(cache, "_releases", name)
 	if _, err := os.Stat(folder); !errors.Is(err, fs.ErrNotExist) {
 		return folder, err
@@ -104,7 +103,7 @@ func (r Release) fetch(ctx context.Context, cache string) (string, error) {
 		return "", err
 	}
 	defer os.RemoveAll(work)
-	// The release's own line "go" says by which rules its program runs (GODEBUG).
+	// The release's go directive selects its GODEBUG defaults.
 	version, err := run(ctx, work, "list", "-m", "-f", "{{.GoVersion}}", r.Module+"@"+r.Version)
 	if err != nil {
 		return "", err
@@ -124,7 +123,7 @@ func (r Release) fetch(ctx context.Context, cache string) (string, error) {
 	if _, err := run(ctx, work, get...); err != nil {
 		return "", err
 	}
-	if err := os.Rename(work, folder); err != nil && !errors.Is(err, fs.ErrExist) { // somebody else was faster
+	if err := os.Rename(work, folder); err != nil && !errors.Is(err, fs.ErrExist) { // another process was first
 		return "", err
 	}
 	return folder, nil

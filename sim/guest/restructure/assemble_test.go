@@ -73,7 +73,8 @@ func (s *sketch) body() []byte {
 var callee = []byte{
 	0,
 	opI32Const, 0,
-	opI32Const, 0, opI32Load, 2, 0, opI32Const, 0xed, 0x9c, 0x99, 0x8e, 0x04, opI32Mul, opI32Const, 0xb9, 0xe0, 0x00, opI32Add,
+	opI32Const, 0, opI32Load, 2, 0, opI32Const, 0xed, 0x9c, 0x99, 0x8e, 0x04, opI32Mul,
+	opI32Const, 0xb9, 0xe0, 0x00, opI32Add,
 	opI32Store, 2, 0,
 	opI32Const, 0, opI32Load, 2, 0, opI32Const, 16, opI32ShrU, opI32Const, 1, opI32And,
 	opEnd,
@@ -95,7 +96,8 @@ func assemble(version string, bodies ...[]byte) []byte {
 		functions[i] = []byte{0}
 		code[i] = appendSized(nil, body)
 	}
-	producers := append(name("producers"), list(append(name("language"), list(append(name("Go"), name(version)...))...))...)
+	producers := append(name("producers"),
+		list(append(name("language"), list(append(name("Go"), name(version)...))...))...)
 	out := []byte(header)
 	for _, s := range []section{
 		{sectionType, list([]byte{0x60, 1, 0x7f, 1, 0x7f})},
@@ -200,9 +202,11 @@ func (d *drawn) work(r *random, piece int, wayIn bool, firstPCB []int) []byte {
 	if wayIn {
 		code = append(code, opI32Const, 0, opI32Load, 2, 0, opLocalSet, 2)
 	}
-	code = append(code, opI32Const, 4, opI32Const, 4, opI32Load, 2, 0, opI32Const, 1, opI32Sub, opLocalTee, 3, opI32Store, 2, 0,
+	code = append(code, opI32Const, 4, opI32Const, 4, opI32Load, 2, 0,
+		opI32Const, 1, opI32Sub, opLocalTee, 3, opI32Store, 2, 0,
 		opLocalGet, 3, opI32Eqz, opIf, typeEmpty, opI32Const, 0, opReturn, opEnd)
-	mix := []byte{opI32Const, 0, opI32Const, 0, opI32Load, 2, 0, opI32Const, 31, opI32Mul, opI32Const, byte(piece), opI32Add,
+	mix := []byte{opI32Const, 0, opI32Const, 0, opI32Load, 2, 0, opI32Const, 31, opI32Mul,
+		opI32Const, byte(piece), opI32Add,
 		opLocalGet, 2, opI32Add, opLocalTee, 2, opI32Store, 2, 0}
 	code = append(code, mix...)
 	bit := func() []byte {
@@ -215,10 +219,12 @@ func (d *drawn) work(r *random, piece int, wayIn bool, firstPCB []int) []byte {
 	for range r.below(4) {
 		switch r.below(4) {
 		case 0: // if { jump }
-			code = append(append(append(code, bit()...), opIf, typeEmpty), append(d.jumpTo(target(), piece, 1), opEnd)...)
+			code = append(append(append(code, bit()...), opIf, typeEmpty),
+				append(d.jumpTo(target(), piece, 1), opEnd)...)
 		case 1: // if { mix; if { jump }; mix }
 			code = append(append(append(code, bit()...), opIf, typeEmpty), mix...)
-			code = append(append(append(code, bit()...), opIf, typeEmpty), append(d.jumpTo(target(), piece, 2), opEnd)...)
+			code = append(append(append(code, bit()...), opIf, typeEmpty),
+				append(d.jumpTo(target(), piece, 2), opEnd)...)
 			code = append(append(code, mix...), opEnd)
 		case 2: // block { if … break; mix }
 			code = append(append(append(code, opBlock, typeEmpty), bit()...), opBrIf, 0)

@@ -69,7 +69,8 @@ func requireSame(t *testing.T, runtime wazero.Runtime, data []byte) {
 	for _, pcB := range function.ways {
 		for seed := range uint32(6) {
 			want := play(t, runtime, original, pcB, seed*0x9e3779b9)
-			require.Equal(t, want, play(t, runtime, structured, pcB, seed*0x9e3779b9), "%v, entered at %d", function, pcB)
+			require.Equal(t, want, play(t, runtime, structured, pcB, seed*0x9e3779b9),
+				"%v, entered at %d", function, pcB)
 		}
 	}
 }
@@ -138,7 +139,8 @@ func countdown() *sketch {
 	s := &sketch{pieces: make([][]byte, 3), entries: []int{0, 1, 1, 2}, loops: true}
 	s.pieces[0] = s.jumpTo(3, 0, 0)
 	s.pieces[1] = []byte{opI32Const, 4, opI32Const, 4, opI32Load, 2, 0, opI32Const, 1, opI32Sub, opI32Store, 2, 0}
-	s.pieces[2] = append(append([]byte{opI32Const, 4, opI32Load, 2, 0, opIf, typeEmpty}, s.jumpTo(1, 2, 1)...), opEnd, opI32Const, 0, opReturn)
+	s.pieces[2] = append(append([]byte{opI32Const, 4, opI32Load, 2, 0, opIf, typeEmpty}, s.jumpTo(1, 2, 1)...),
+		opEnd, opI32Const, 0, opReturn)
 	return s
 }
 
@@ -190,13 +192,21 @@ func TestLeftAlone(t *testing.T) {
 		return s.body()
 	}
 	for name, body := range map[string][]byte{
-		"an instruction that Go does not use": change(func(s *sketch) { s.pieces[1] = append([]byte{0xfd, 13}, s.pieces[1]...) }),
-		"a br_table within a piece":           change(func(s *sketch) { s.pieces[1] = append(s.pieces[1], opI32Const, 0, opBrTable, 0, 0) }),
-		"a jump past PC_B":                    change(func(s *sketch) { s.pieces[1] = append(s.pieces[1], opBr, 1) }),
-		"a look at PC_B":                      change(func(s *sketch) { s.pieces[1] = append(s.pieces[1], opLocalGet, 0, opLocalSet, 2) }),
-		"a change of PC_B":                    change(func(s *sketch) { s.pieces[1] = append(s.pieces[1], opI32Const, 7, opLocalSet, 0) }),
-		"another beginning":                   change(func(s *sketch) { s.entries = []int{1, 0, 2} }),
-		"a piece that cannot be reached":      change(func(s *sketch) { s.entries = []int{0, 1, 1} }),
+		"an instruction that Go does not use": change(func(s *sketch) {
+			s.pieces[1] = append([]byte{0xfd, 13}, s.pieces[1]...)
+		}),
+		"a br_table within a piece": change(func(s *sketch) {
+			s.pieces[1] = append(s.pieces[1], opI32Const, 0, opBrTable, 0, 0)
+		}),
+		"a jump past PC_B": change(func(s *sketch) { s.pieces[1] = append(s.pieces[1], opBr, 1) }),
+		"a look at PC_B": change(func(s *sketch) {
+			s.pieces[1] = append(s.pieces[1], opLocalGet, 0, opLocalSet, 2)
+		}),
+		"a change of PC_B": change(func(s *sketch) {
+			s.pieces[1] = append(s.pieces[1], opI32Const, 7, opLocalSet, 0)
+		}),
+		"another beginning":              change(func(s *sketch) { s.entries = []int{1, 0, 2} }),
+		"a piece that cannot be reached": change(func(s *sketch) { s.entries = []int{0, 1, 1} }),
 	} {
 		t.Run(name, func(t *testing.T) {
 			original := assemble(version, body, callee)
@@ -213,14 +223,16 @@ func TestErrors(t *testing.T) {
 		wasm []byte
 		want string
 	}{
-		"empty":           {nil, "does not begin like a WebAssembly module"},
-		"something else":  {[]byte("#!/bin/sh\n"), "does not begin like a WebAssembly module"},
-		"no Go":           {[]byte(header), `made by ""`},
-		"a newer Go":      {assemble("go1.28.1", countdown().body(), callee), `it was made by "go1.28.1", but want one of go1.26 or go1.27`},
+		"empty":          {nil, "does not begin like a WebAssembly module"},
+		"something else": {[]byte("#!/bin/sh\n"), "does not begin like a WebAssembly module"},
+		"no Go":          {[]byte(header), `made by ""`},
+		"a newer Go": {assemble("go1.28.1", countdown().body(), callee),
+			`it was made by "go1.28.1", but want one of go1.26 or go1.27`},
 		"a confusing Go":  {assemble("go1.260", countdown().body(), callee), `made by "go1.260"`},
 		"a huge section":  {[]byte(header + "\x01\xff\xff\xff\xff\x0f"), "it ends too early"},
 		"an endless size": {[]byte(header + "\x01" + strings.Repeat("\xff", 9)), "a number is too long"},
-		"no body":         {bytes.Replace(assemble(version, callee), append([]byte{sectionFunction, 2}, 1, 0), append([]byte{sectionFunction, 3}, 2, 0, 0), 1), "declares 2 functions and holds 1"},
+		"no body": {bytes.Replace(assemble(version, callee), append([]byte{sectionFunction, 2}, 1, 0),
+			append([]byte{sectionFunction, 3}, 2, 0, 0), 1), "declares 2 functions and holds 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, _, err := Module(test.wasm)

@@ -48,16 +48,22 @@ func TestCopyAndFillAreSpeltOut(t *testing.T) {
 	for size := 1; size <= mostSpeltOut; size++ {
 		fill := append(append(append(number(1000), number(0)...), number(size)...), opBulk, bulkFill, 0, opI32Const, 0)
 		requireSimpler(t, runtime, straight(fill...), 0)
-		copied := append(append(append(number(1000), number(2001)...), number(size)...), opBulk, bulkCopy, 0, 0, opI32Const, 0)
+		copied := append(append(append(number(1000), number(2001)...), number(size)...),
+			opBulk, bulkCopy, 0, 0, opI32Const, 0)
 		requireSimpler(t, runtime, straight(copied...), 0)
 	}
-	itself := append(append(append(number(1000), number(1000)...), number(77)...), opBulk, bulkCopy, 0, 0, opI32Const, 0)
+	itself := append(append(append(number(1000), number(1000)...), number(77)...),
+		opBulk, bulkCopy, 0, 0, opI32Const, 0)
 	requireSimpler(t, runtime, straight(itself...), 0)
 	for name, left := range map[string][]byte{
-		"large":              append(append(append(number(0), number(0)...), number(mostSpeltOut+1)...), opBulk, bulkFill, 0, opI32Const, 0),
-		"not with zeros":     append(append(append(number(0), number(1)...), number(8)...), opBulk, bulkFill, 0, opI32Const, 0),
-		"of a size unknown":  append(append(number(0), number(0)...), opLocalGet, 0, opBulk, bulkFill, 0, opI32Const, 0),
-		"a copy of the same": append(append(number(0), number(8)...), opLocalGet, 0, opBulk, bulkCopy, 0, 0, opI32Const, 0),
+		"large": append(append(append(number(0), number(0)...), number(mostSpeltOut+1)...),
+			opBulk, bulkFill, 0, opI32Const, 0),
+		"not with zeros": append(append(append(number(0), number(1)...), number(8)...),
+			opBulk, bulkFill, 0, opI32Const, 0),
+		"of a size unknown": append(append(number(0), number(0)...),
+			opLocalGet, 0, opBulk, bulkFill, 0, opI32Const, 0),
+		"a copy of the same": append(append(number(0), number(8)...),
+			opLocalGet, 0, opBulk, bulkCopy, 0, 0, opI32Const, 0),
 	} {
 		require.Equal(t, straight(left...), simplify(straight(left...)), name)
 	}
@@ -68,16 +74,22 @@ func TestSimplerArithmetic(t *testing.T) {
 	numbers := []uint32{0, 1, 2, 7, 8, 0x7fffffff, 0x80000000, 0xfffffff8, 0xffffffff}
 	for _, n := range numbers {
 		requireSimpler(t, runtime, straight(opLocalGet, 0, opExtendU, opI64Const, 24, opI64Add, opI32WrapI64), n)
-		requireSimpler(t, runtime, straight(append(appendSigned([]byte{opLocalGet, 0, opExtendU, opI64Const}, -1<<40-9), opI64Add, opI32WrapI64)...), n)
+		requireSimpler(t, runtime,
+			straight(append(appendSigned([]byte{opLocalGet, 0, opExtendU, opI64Const}, -1<<40-9),
+				opI64Add, opI32WrapI64)...), n)
 		requireSimpler(t, runtime, straight(opLocalGet, 0, opExtendU, opI32WrapI64), n)
 		requireSimpler(t, runtime, straight(opLocalGet, 0, opExtendU, opI64Eqz, opI32Eqz), n)
 		for _, m := range numbers {
 			for opcode := byte(opI32Eq); opcode <= opI32GeU; opcode++ {
-				requireSimpler(t, runtime, straight(append(appendSigned([]byte{opLocalGet, 0, opI32Const}, int64(int32(m))), opcode, opI32Eqz)...), n)
+				requireSimpler(t, runtime,
+					straight(append(appendSigned([]byte{opLocalGet, 0, opI32Const}, int64(int32(m))),
+						opcode, opI32Eqz)...), n)
 			}
 			for opcode := byte(opI64Eq); opcode <= opI64GeU; opcode++ {
 				const signed = 0xac // i64.extend_i32_s
-				requireSimpler(t, runtime, straight(append(appendSigned([]byte{opLocalGet, 0, signed, opI64Const}, int64(int32(m))), opcode, opI32Eqz)...), n)
+				requireSimpler(t, runtime,
+					straight(append(appendSigned([]byte{opLocalGet, 0, signed, opI64Const}, int64(int32(m))),
+						opcode, opI32Eqz)...), n)
 			}
 		}
 	}
@@ -104,7 +116,10 @@ func FuzzSimplify(f *testing.F) {
 // that.
 func TestNilPointer(t *testing.T) {
 	s := &sketch{pieces: make([][]byte, 2), entries: []int{0, 1}, loops: true, unwinds: true}
-	s.pieces[0] = append([]byte{opI32Const, 0, opI32Load, 2, 0, opI32Eqz, opIf, typeEmpty, opI32Const, 0, opCall, 1, opGlobalGet, 0, opLocalSet, 1, opBrIf, 3, opEnd},
+	s.pieces[0] = append([]byte{
+		opI32Const, 0, opI32Load, 2, 0, opI32Eqz, opIf, typeEmpty, opI32Const, 0,
+		opCall, 1, opGlobalGet, 0, opLocalSet, 1, opBrIf, 3, opEnd,
+	},
 		s.jumpTo(1, 0, 0)...)
 	s.pieces[1] = []byte{opI32Const, 4, opI32Const, 1, opI32Store, 2, 0, opI32Const, 0, opReturn}
 	sigpanic := func(result byte) []byte { return []byte{0, opI32Const, result, opEnd} }

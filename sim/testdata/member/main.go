@@ -1,5 +1,7 @@
 // Member is a member of a cluster that agrees on a list, as the registry's nodes do on what is persistent. Each member
 // adds something every 30 ms and says what was acknowledged; on SIGUSR1 it stops that, and says what it has.
+//
+// With the argument "write" or "read" it only exercises its data folder; see storage.go.
 package main
 
 import (
@@ -53,6 +55,11 @@ func (l *list) Restore(from io.Reader) error {
 }
 
 func main() {
+	var f folder
+	if do := map[string]func() error{"write": f.write, "read": f.read}[os.Args[1]]; do != nil {
+		fmt.Println("done:", do())
+		return
+	}
 	log.SetFlags(0)
 	if err := run(os.Args[1], strings.Split(os.Args[2], ",")); err != nil {
 		log.Fatal(err)

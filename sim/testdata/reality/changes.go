@@ -129,3 +129,29 @@ func (c *changer) changeNames() {
 		fmt.Println(strings.Join(all, ", "))
 	}
 }
+
+// offsets prints how each call affects an open file's offset and content.
+func offsets() {
+	enter()
+	f := must(os.Create("a"))
+	show := func(what string, err error) {
+		content := must(io.ReadAll(io.NewSectionReader(f, 0, 100)))
+		fmt.Printf("%s: %v, offset %d, %q\n", what, err, must(f.Seek(0, io.SeekCurrent)), content)
+	}
+	show("write", errorOf(f.WriteString("0123")))
+	show("write at", errorOf(f.WriteAt([]byte("x"), 6)))
+	show("append elsewhere", errorOf(must(os.OpenFile("a", os.O_WRONLY|os.O_APPEND, 0)).WriteString("y")))
+	show("truncate below the offset", f.Truncate(2))
+	show("write beyond the end", errorOf(f.WriteString("4")))
+	mustDo(os.WriteFile("b", []byte("other"), 0o644))
+	show("rename over it", os.Rename("b", "a"))
+	show("write without a name", errorOf(f.WriteString("5")))
+	f = must(os.Open("a"))
+	show("unlink", os.Remove("a"))
+
+	folder := must(os.Open("."))
+	fmt.Println(folder.Readdirnames(-1))
+	mustDo(os.WriteFile("c", nil, 0o644))
+	must(folder.Seek(0, io.SeekStart))
+	fmt.Println(folder.Readdirnames(-1))
+}

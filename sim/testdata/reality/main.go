@@ -26,6 +26,7 @@ var programs = map[string]func(){
 	"locks":   locks,
 	"lookup":  lookUps,
 	"maps":    maps,
+	"offsets": offsets,
 	"orders":  orders,
 	"paths":   paths,
 	"pipes":   pipes,
