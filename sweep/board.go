@@ -11,24 +11,24 @@ import (
 const (
 	boardStream  = "MUSTER_BOARDS"
 	boardSubject = "muster.board."
-	// boardAge is how long a note stays, and boardPatience how long a queue may be away.
+	// boardAge is the retention of notes. boardPatience is how long to retry an unavailable queue.
 	boardAge      = 7 * 24 * time.Hour
 	boardPatience = time.Minute
 )
 
-// Board is where those who work at one task with one build leave notes for each other. Use it from one goroutine.
+// Board lets the workers of one task and build share notes. It is not safe for concurrent use.
 type Board struct {
 	queue   *Queue
 	notes   jetstream.Stream
 	subject string
-	// next is the number in the stream from which on nothing has been read.
+	// next is the first unread sequence number.
 	next uint64
 }
 
 // Board opens the board of a task. It needs no sweep.
 func (q *Queue) Board(ctx context.Context, b Build, task Task) (*Board, error) {
 	board := &Board{queue: q, subject: boardSubject + b.Hash + "." + task.Key() + ".", next: 1}
-	return board, q.insist(ctx, boardPatience, func(ctx context.Context) (err error) {
+	return board, q.retry(ctx, boardPatience, func(ctx context.Context) (err error) {
 		board.notes, err = q.stream.CreateOrUpdateStream(ctx, jetstream.StreamConfig{
 			Name: boardStream, Subjects: []string{boardSubject + ">"}, Description: "notes that workers share",
 			MaxMsgsPerSubject: 1, MaxAge: boardAge, Compression: jetstream.S2Compression, AllowDirect: true,
@@ -37,10 +37,10 @@ func (q *Queue) Board(ctx context.Context, b Build, task Task) (*Board, error) {
 	})
 }
 
-// Exchange posts notes, and returns all that were posted since the last call, these included. The first call returns
-// the whole board. A note that is posted again takes the place of the first, and is read again.
+// Exchange posts notes and returns all notes posted since the last call, including these. The first call returns the
+// whole board. A repeated note replaces the earlier copy and is read again.
 func (b *Board) Exchange(ctx context.Context, notes [][]byte) (read [][]byte, err error) {
-	err = b.queue.insist(ctx, boardPatience, func(ctx context.Context) error {
+	err = b.queue.retry(ctx, boardPatience, func(ctx context.Context) error {
 		for ; len(notes) > 0; notes = notes[1:] {
 			if _, err := b.queue.stream.Publish(ctx, b.subject+Task(notes[0]).Key(), notes[0]); err != nil {
 				return err

@@ -27,12 +27,12 @@ func (s *jobSet) add(j Job) {
 	s.bits[Job{j.Task, j.Seed / 64}] |= 1 << (j.Seed % 64)
 }
 
-// collector reads the results of a build in the order in which they came, and tells of each of a plan's once.
+// collector reads a build's results in order and reports each of the plan's once.
 type collector struct {
-	plan  Plan
-	tasks map[string]Task // by their keys
-	tell  func(Result) bool
-	told  jobSet
+	plan     Plan
+	tasks    map[string]Task // by their keys
+	report   func(Result) bool
+	reported jobSet
 	// earlier is how many of the next messages were there before the sweep began.
 	earlier int
 	// left is how many results are still wanted.
@@ -41,17 +41,17 @@ type collector struct {
 	queue    *Queue
 	results  jetstream.Stream
 	messages jetstream.MessagesContext
-	// last is the number in the stream of the last message that was read.
+	// last is the sequence number of the last message read.
 	last uint64
-	// link is the connection for which last holds. A server that lost results in a crash uses their numbers again.
+	// link is the connection for which last is valid. A server that lost results in a crash reuses their numbers.
 	link context.Context
 }
 
 func (q *Queue) newCollector(
-	ctx context.Context, plan Plan, results jetstream.Stream, tell func(Result) bool,
+	ctx context.Context, plan Plan, results jetstream.Stream, report func(Result) bool,
 ) (c *collector, err error) {
-	c = &collector{plan: plan, tasks: map[string]Task{}, tell: tell, queue: q, results: results}
-	c.told.bits = map[Job]uint64{}
+	c = &collector{plan: plan, tasks: map[string]Task{}, report: report, queue: q, results: results}
+	c.reported.bits = map[Job]uint64{}
 	for _, group := range plan.Groups {
 		for _, task := range group {
 			c.tasks[task.Key()] = task
@@ -62,17 +62,17 @@ func (q *Queue) newCollector(
 	return c, err
 }
 
-// open begins to read after the last message, and returns how many are there to be read. If the connection broke
-// since, it begins with the first message.
+// open starts reading after the last message, or from the first after a disconnect. It returns the number of pending
+// messages.
 func (c *collector) open(ctx context.Context) (pending int, err error) {
-	err = c.queue.insist(ctx, patience, func(ctx context.Context) error {
+	err = c.queue.retry(ctx, patience, func(ctx context.Context) error {
 		if link := c.queue.currentLink(); link != c.link {
 			c.link, c.last = link, 0
 		}
 		consumer, err := c.results.OrderedConsumer(ctx, jetstream.OrderedConsumerConfig{
 			FilterSubjects: []string{resultSubject + c.plan.Build.Hash + ".>", givenUp + c.plan.Build.Hash + ".>"},
 			DeliverPolicy:  jetstream.DeliverByStartSequencePolicy, OptStartSeq: c.last + 1,
-			MaxResetAttempts: 1, // the library's own attempts never end, and heed no context
+			MaxResetAttempts: 1, // the library would retry forever and ignore the context
 		})
 		if err != nil {
 			return err
@@ -109,8 +109,8 @@ func (c *collector) read(ctx context.Context) (message jetstream.Msg, err error)
 	return message, err
 }
 
-// next waits for one message, and tells of it if it is a result that is still wanted. If reading fails, it opens the
-// stream anew instead.
+// next reads one message and reports it if it is a new result of the plan. After a read error it reopens the stream
+// instead.
 func (c *collector) next(ctx context.Context) error {
 	message, err := c.read(ctx)
 	if ctx.Err() != nil {
@@ -127,15 +127,15 @@ func (c *collector) next(ctx context.Context) error {
 	job, planned := c.jobOf(message.Subject())
 	result := Result{Job: job, Content: message.Data(), Earlier: c.earlier > 0}
 	c.earlier = max(c.earlier-1, 0)
-	if !planned || c.told.has(job) {
+	if !planned || c.reported.has(job) {
 		return nil
 	}
 	if strings.HasPrefix(message.Subject(), givenUp) {
 		result.Content, result.GivenUp = nil, string(message.Data())
 	}
-	c.told.add(job)
+	c.reported.add(job)
 	c.left--
-	if !c.tell(result) {
+	if !c.report(result) {
 		c.left = 0
 	}
 	return nil

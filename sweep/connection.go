@@ -28,7 +28,7 @@ type Queue struct {
 	cut  context.CancelFunc
 }
 
-// Login is what a queue wants to see besides the password or token in its address. All may be empty.
+// Login holds optional credentials in addition to those in the queue's address.
 type Login struct {
 	// Credentials is a file as nsc writes it.
 	Credentials string
@@ -38,13 +38,13 @@ type Login struct {
 	Certificate, Key string
 }
 
-// answerTime is how long a queue may take to let a client in, or to answer: simulations may keep all processors busy.
+// answerTime limits connecting and each request. It is long because simulations may saturate all processors.
 const answerTime = time.Minute
 
-// ErrUnreachable is what Connect returns if no server answers. Unlike a refused login, that may pass.
+// ErrUnreachable means that no server answered Connect. Unlike ErrRefused, it may be temporary.
 var ErrUnreachable = errors.New("no queue")
 
-// ErrRefused is what Connect returns if the server does not accept the login.
+// ErrRefused means that the server rejected the login.
 var ErrRefused = nats.ErrAuthorization
 
 // secrets matches the name and password, or the token, of an address. Of a list of addresses it leaves the last host.
@@ -72,7 +72,8 @@ func Connect(address string, login Login) (*Queue, error) {
 	var network *net.OpError
 	switch q.connection, err = nats.Connect(address, options...); {
 	case errors.As(err, &malformed):
-		return nil, fmt.Errorf("queue %s: want nats://NAME:PASSWORD@HOST:PORT, with the password URL-encoded", q.address)
+		return nil, fmt.Errorf("queue %s: want nats://NAME:PASSWORD@HOST:PORT, with the password URL-encoded",
+			q.address)
 	case errors.Is(err, nats.ErrNoServers), errors.Is(err, io.EOF),
 		errors.As(err, &network) && (network.Op == "dial" || network.Timeout()):
 		return nil, fmt.Errorf("%w at %s: %w", ErrUnreachable, q.address, err)
@@ -86,11 +87,11 @@ func Connect(address string, login Login) (*Queue, error) {
 	return q, nil
 }
 
-// ConnectContext is Connect until the context ends. A queue that has not answered by its deadline is unreachable.
+// ConnectContext is like Connect with a context. It returns ErrUnreachable if the deadline passes.
 func ConnectContext(ctx context.Context, address string, login Login) (*Queue, error) {
 	var q *Queue
 	connected := make(chan error)
-	go func() { // the library heeds no context while it connects
+	go func() { // nats.Connect takes no context
 		var err error
 		q, err = Connect(address, login)
 		select {
@@ -129,7 +130,7 @@ func (q *Queue) currentLink() context.Context {
 	return q.link
 }
 
-// attempt calls do with a context that ends after a time, or when the connection breaks: no answer will come then.
+// attempt calls do with a context that ends after limit or when the connection breaks.
 func (q *Queue) attempt(ctx context.Context, limit time.Duration, do func(context.Context) error) error {
 	ctx, stop := context.WithTimeout(ctx, limit)
 	defer stop()
@@ -144,9 +145,9 @@ const (
 	longestPause = 2 * time.Second
 )
 
-// insist does something with the queue again and again, since a queue may be restarted at any time. It gives up when
-// the context ends, after patience, and if the queue says that it has no room.
-func (q *Queue) insist(ctx context.Context, patience time.Duration, do func(context.Context) error) error {
+// retry calls do until it succeeds, because a queue may restart at any time. It gives up when ctx ends, after patience,
+// or if the queue is full.
+func (q *Queue) retry(ctx context.Context, patience time.Duration, do func(context.Context) error) error {
 	began := time.Now()
 	for pause := firstPause; ; pause = min(2*pause, longestPause) {
 		// Each attempt has more time than all before it, so that a large file gets through a slow network.
@@ -172,7 +173,7 @@ func (q *Queue) insist(ctx context.Context, patience time.Duration, do func(cont
 	}
 }
 
-// Codes by which JetStream says that it cannot store any more.
+// JetStream's error codes for exhausted storage.
 const (
 	codeNoResources = 10023
 	codeNoStorage   = 10047

@@ -1,7 +1,7 @@
-// Package sweep spreads work over seeds: over the processors of one computer or over many, through a queue that loses
-// nothing and counts nothing twice. It knows nothing of what the work is.
+// Package sweep distributes seeded jobs to workers on one or many computers, and delivers each result exactly once. It
+// does not know what the jobs do.
 //
-// The queue is a NATS server with JetStream: one that Start starts, or any other. In it lie
+// The queue is a NATS server with JetStream, from [Start] or elsewhere. It holds
 //
 //	muster.work.ID                     pieces of work, in the order in which they are handed out
 //	muster.result.BUILD.TASK.SEED      one result for each task and seed
@@ -9,11 +9,10 @@
 //
 // and an object store with the files of a plan and what Keep puts there.
 //
-// BUILD and TASK are hashes, so a result belongs to what was done and to nothing else. The stream of results takes one
-// message a subject and refuses a second. A worker hands in its results before it acknowledges a piece. So whoever is
-// killed, and whenever: either the result is there, or the piece is handed out again, and whoever gets it then skips
-// what is there. The jobs of a piece that workers die of are handed out one by one, as muster.work.ID.BUILD.TASK.SEED,
-// and only the one at fault is given up.
+// BUILD and TASK are content hashes. The result stream accepts one message per subject, and a worker stores its results
+// before it acknowledges a piece. If a worker dies, its piece is redelivered and the next worker skips the finished
+// jobs. A piece that keeps killing workers is split into single jobs (muster.work.ID.BUILD.TASK.SEED), so that only the
+// faulty one is given up.
 //
-// Queue.Sweep hands out what has no result yet, and so goes on where another one stopped. Queue.Work takes pieces.
+// [Queue.Sweep] queues the jobs without a result, and so resumes an interrupted sweep. [Queue.Work] runs a worker.
 package sweep

@@ -16,7 +16,7 @@ var ErrNotKept = jetstream.ErrObjectNotFound
 // filePrefix sets the files of plans apart from what is kept of jobs.
 const filePrefix = "file."
 
-// Keep stores more of a job's result than goes into a message, unless that is there.
+// Keep stores a job's output that is too large for a message, unless it is stored already.
 func (q *Queue) Keep(ctx context.Context, b Build, job Job, content []byte) error {
 	if err := q.store(ctx, job.subject("", b), content); err != nil {
 		return fmt.Errorf("keeping a result: %w", err)
@@ -24,7 +24,7 @@ func (q *Queue) Keep(ctx context.Context, b Build, job Job, content []byte) erro
 	return nil
 }
 
-// Kept returns what Keep stored. It does not wait for a queue that is away.
+// Kept returns what Keep stored. It fails at once if the queue is disconnected.
 func (q *Queue) Kept(ctx context.Context, b Build, job Job) (content []byte, err error) {
 	if !q.connection.IsConnected() {
 		return nil, fmt.Errorf("queue %s: %w", q.address, nats.ErrDisconnected)
@@ -39,7 +39,7 @@ func (q *Queue) Kept(ctx context.Context, b Build, job Job) (content []byte, err
 // File returns one of the files of the sweep's plan.
 func (q *Queue) File(ctx context.Context, name string) ([]byte, error) {
 	var packed []byte
-	err := q.insist(ctx, patience, func(ctx context.Context) (err error) {
+	err := q.retry(ctx, patience, func(ctx context.Context) (err error) {
 		packed, err = q.object(ctx, filePrefix+name)
 		return err
 	})
@@ -59,9 +59,9 @@ func (q *Queue) offer(ctx context.Context, files map[string][]byte) error {
 	return nil
 }
 
-// store puts an object into the queue, unless it is there: somebody may be reading it.
+// store stores an object. It does not overwrite an existing one, which may be being read.
 func (q *Queue) store(ctx context.Context, name string, content []byte) error {
-	return q.insist(ctx, patience, func(ctx context.Context) error {
+	return q.retry(ctx, patience, func(ctx context.Context) error {
 		bucket, err := q.stream.ObjectStore(ctx, keptBucket)
 		if err != nil {
 			return err

@@ -19,7 +19,7 @@ const (
 	workSubject   = "muster.work."
 	resultSubject = "muster.result."
 	givenUp       = "muster.given-up."
-	// whoSubject is where the sweep that runs answers with its build, and overSubject where it says that it is over.
+	// whoSubject asks the running sweep for its build. overSubject announces its end.
 	whoSubject  = "muster.who"
 	overSubject = "muster.over"
 )
@@ -32,13 +32,13 @@ const (
 
 // Build is what results depend on besides the task and the seed.
 type Build struct {
-	// Hash tells builds apart.
+	// Hash identifies the build.
 	Hash string
-	// Name tells a person which one it is.
+	// Name describes it in messages.
 	Name string
 }
 
-// Task is what is to be done with each seed, in whatever words its maker knows. Results belong to just this text.
+// Task is an opaque description of the work for each seed. Results are keyed by its exact text.
 type Task string
 
 // Key returns the hash by which results name the task.
@@ -50,7 +50,7 @@ type Job struct {
 	Seed uint64
 }
 
-// subject returns where the job's result stands below a prefix.
+// subject returns the job's subject under a prefix.
 func (j Job) subject(prefix string, b Build) string {
 	return fmt.Sprintf("%s%s.%s.%d", prefix, b.Hash, j.Task.Key(), j.Seed)
 }
@@ -62,7 +62,7 @@ type piece struct {
 	Seeds []uint64 `json:"seeds"`
 }
 
-// jobs of the piece, by seed.
+// jobs returns the piece's jobs, ordered by seed.
 func (p piece) jobs() []Job {
 	var jobs []Job
 	for _, seed := range p.Seeds {
@@ -73,8 +73,8 @@ func (p piece) jobs() []Job {
 	return jobs
 }
 
-// there reports whether a stream holds a message of a subject.
-func there(ctx context.Context, stream jetstream.Stream, subject string) (bool, error) {
+// exists reports whether a stream holds a message with the subject.
+func exists(ctx context.Context, stream jetstream.Stream, subject string) (bool, error) {
 	_, err := stream.GetLastMsgForSubject(ctx, subject)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
 		return false, nil
@@ -82,16 +82,16 @@ func there(ctx context.Context, stream jetstream.Stream, subject string) (bool, 
 	return err == nil, err
 }
 
-// put stores a message in a stream that takes one of each subject, unless it is there.
+// put publishes to a stream with one message per subject. An existing message counts as success.
 func (q *Queue) put(ctx context.Context, patience time.Duration, stream, subject string, content []byte) error {
-	return q.insist(ctx, patience, func(ctx context.Context) error {
+	return q.retry(ctx, patience, func(ctx context.Context) error {
 		_, err := q.stream.Publish(ctx, subject, content)
 		if err == nil {
 			return nil
 		}
 		if into, failed := q.stream.Stream(ctx, stream); failed == nil {
-			if is, failed := there(ctx, into, subject); failed == nil && is {
-				return nil // it is the second, or this is the second attempt
+			if is, failed := exists(ctx, into, subject); failed == nil && is {
+				return nil // another worker or an earlier attempt stored it
 			}
 		}
 		return err

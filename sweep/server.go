@@ -18,21 +18,20 @@ import (
 	"github.com/google/renameio/v2"
 )
 
-// Server is a queue that runs as a program of its own on this computer. It ends with this process, however that ends.
+// Server is a local queue in a child process. It ends with this process, even if that is killed.
 type Server struct {
-	// Address has the name and the password in it.
+	// Address includes the user name and password.
 	Address string
 	input   io.Closer
 	ended   chan struct{}
 	said    bytes.Buffer
 }
 
-// UserName is what clients of a queue that Start started are called.
+// UserName is the user of a queue started by Start.
 const UserName = "muster"
 
-// Start starts the program cmd/queue, which keeps its queue in a folder, listens at an address and lets in who knows
-// the password. An empty one stands for a random one. That is kept in the folder, so that workers elsewhere find the
-// queue again when it is started anew.
+// Start runs program (cmd/queue) with a data folder and a listen address. If password is empty, a random one is
+// generated and saved in the folder, so that remote workers can reconnect after a restart.
 func Start(ctx context.Context, program, folder, listen, password string) (*Server, error) {
 	if password = strings.TrimSpace(password); password == "" {
 		var err error
@@ -57,7 +56,7 @@ func Start(ctx context.Context, program, folder, listen, password string) (*Serv
 	s.input = input
 	stop := context.AfterFunc(ctx, func() { input.Close() })
 	defer stop()
-	fmt.Fprintln(input, password) // if it cannot read that, it does not get ready
+	fmt.Fprintln(input, password) // a failure shows up in the next read
 	address, err := bufio.NewReader(output).ReadString('\n')
 	go func() {
 		if err := command.Wait(); err != nil {
@@ -75,7 +74,7 @@ func Start(ctx context.Context, program, folder, listen, password string) (*Serv
 	return s, nil
 }
 
-// passwordIn returns the password that lies in a folder; a new one if there is none.
+// passwordIn returns the password saved in a folder, creating one if necessary.
 func passwordIn(folder string) (string, error) {
 	path := filepath.Join(folder, "password")
 	password, err := os.ReadFile(path)
@@ -92,10 +91,10 @@ func passwordIn(folder string) (string, error) {
 	return fresh, renameio.WriteFile(path, []byte(fresh), 0o600)
 }
 
-// Ended is closed when the program has ended.
+// Ended returns a channel that is closed when the process has ended.
 func (s *Server) Ended() <-chan struct{} { return s.ended }
 
-// Err says why the program ended.
+// Err returns why the process ended.
 func (s *Server) Err() error {
 	return fmt.Errorf("the queue ended: %s", bytes.TrimSpace(s.said.Bytes()))
 }

@@ -8,18 +8,18 @@ import (
 	"time"
 )
 
-// Pieces hold so many seeds at most. Towards the end they are smaller, one shareth of what is left, so that all workers
-// come to their end together.
+// A piece holds 1/shares of the remaining seeds, at most maxSeeds. Pieces thus shrink towards the end, and workers
+// finish together.
 const (
-	mostSeeds = 16
-	shares    = 512
+	maxSeeds = 16
+	shares   = 512
 )
 
-// mostWaiting is how many pieces wait for a worker at most, so that the queue does not grow with the seeds to come.
-const mostWaiting = 2048
+// maxWaiting limits the queued pieces, so that the queue's size is independent of the number of seeds.
+const maxWaiting = 2048
 
-// supply hands out what is not done, until the context ends or the queue fails. If the queue runs dry before, it may
-// have lost pieces in a crash: what is missing is handed out again.
+// supply queues the unfinished jobs until ctx ends or the queue fails. If the queue empties first, it may have lost
+// pieces in a crash, so the missing jobs are queued again.
 func (q *Queue) supply(ctx context.Context, plan Plan, done *jobSet) (err error) {
 	for err == nil {
 		if err = q.handOut(ctx, plan, done); err == nil {
@@ -33,11 +33,11 @@ func (q *Queue) supply(ctx context.Context, plan Plan, done *jobSet) (err error)
 func (q *Queue) handOut(ctx context.Context, plan Plan, done *jobSet) error {
 	room := 0
 	hasRoom := func(waiting, _ int) bool {
-		room = mostWaiting - waiting
-		return room >= mostWaiting/4
+		room = maxWaiting - waiting
+		return room >= maxWaiting/4
 	}
 	for at := 0; at < plan.Seeds; {
-		count := min(max((plan.Seeds-at)/shares, 1), mostSeeds)
+		count := min(max((plan.Seeds-at)/shares, 1), maxSeeds)
 		for _, group := range plan.Groups {
 			p := piece{Build: plan.Build, Tasks: group}
 			for i := range count {
@@ -71,7 +71,7 @@ func (q *Queue) handOut(ctx context.Context, plan Plan, done *jobSet) error {
 	return nil
 }
 
-// await asks how many pieces wait and how many are taken, first after a pause, until ready is content.
+// await polls the counts of waiting and taken pieces, starting after pause, until ready returns true.
 func (q *Queue) await(ctx context.Context, pause time.Duration, ready func(waiting, taken int) bool) (err error) {
 	for is := false; !is && err == nil; pause = longestPause {
 		select {
@@ -79,7 +79,7 @@ func (q *Queue) await(ctx context.Context, pause time.Duration, ready func(waiti
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
-		err = q.insist(ctx, patience, func(ctx context.Context) error {
+		err = q.retry(ctx, patience, func(ctx context.Context) error {
 			consumer, err := q.stream.Consumer(ctx, workStream, workers)
 			is = err == nil && ready(int(consumer.CachedInfo().NumPending), consumer.CachedInfo().NumAckPending)
 			return err

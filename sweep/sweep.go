@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,36 +15,34 @@ import (
 // Plan is what a sweep is to do: each task with each seed.
 type Plan struct {
 	Build Build
-	// Groups of tasks. Those of one group are done together with a seed, by one worker.
+	// Groups holds the tasks. One worker runs all of a group's tasks for a seed.
 	Groups [][]Task
-	// First of so many Seeds.
+	// The plan covers Seeds consecutive seeds from First.
 	First uint64
 	Seeds int
-	// Files are what workers may ask Queue.File for. A name must always stand for the same content: use a hash.
+	// Files is served to workers by Queue.File. A name must always have the same content, so use a hash.
 	Files map[string][]byte
-	// Silence is after how long a worker that says nothing counts as dead and its piece is handed out again; 0: 30 s.
-	// Workers say every 5 s that they live.
+	// Silence is how long a worker may miss its 5 s heartbeat before its piece is redelivered. The default is 30 s.
 	Silence time.Duration
 }
 
-// Result is what became of a job.
+// Result is the outcome of a job.
 type Result struct {
 	Job
-	// Content is what the worker handed in.
+	// Content is the worker's output.
 	Content []byte
-	// Earlier: it was there before the sweep began.
+	// Earlier is true if the result predates this sweep.
 	Earlier bool
-	// GivenUp says why there is no content: everybody who took the job died of it. The next sweep tries it again.
+	// GivenUp is set instead of Content if the job kept killing its workers. The next sweep retries it.
 	GivenUp string
 }
 
 // patience is how long a sweep waits for a queue that does not answer.
 const patience = 5 * time.Minute
 
-// Sweep tells of the results that a plan has from earlier, hands out its other jobs, and tells of their results, each
-// once. It returns when there are all of them, tell returns false, or the context ends. Workers end with it, unless it
-// returns an error: then they wait for it to be started again.
-func (q *Queue) Sweep(ctx context.Context, plan Plan, tell func(Result) bool) (err error) {
+// Sweep queues the plan's unfinished jobs and calls report once per result, stored ones first. It returns when all are
+// reported, report returns false, or ctx ends. The workers then exit. If Sweep fails, they wait for its restart.
+func (q *Queue) Sweep(ctx context.Context, plan Plan, report func(Result) bool) (err error) {
 	alone, err := q.claim(ctx, plan.Build)
 	if err != nil {
 		return err
@@ -57,7 +56,7 @@ func (q *Queue) Sweep(ctx context.Context, plan Plan, tell func(Result) bool) (e
 	if err := q.offer(ctx, plan.Files); err != nil {
 		return err
 	}
-	c, err := q.newCollector(ctx, plan, results, tell)
+	c, err := q.newCollector(ctx, plan, results, report)
 	if err != nil {
 		return err
 	}
@@ -71,7 +70,7 @@ func (q *Queue) Sweep(ctx context.Context, plan Plan, tell func(Result) bool) (e
 	handedOut := make(chan struct{})
 	go func() {
 		defer close(handedOut)
-		stop(q.supply(ctx, plan, &c.told))
+		stop(q.supply(ctx, plan, &c.reported))
 	}()
 	defer func() {
 		stop(nil)
@@ -85,10 +84,10 @@ func (q *Queue) Sweep(ctx context.Context, plan Plan, tell func(Result) bool) (e
 	return nil
 }
 
-// claim makes sure that no other sweep uses the queue, and answers whoever asks for the one that does.
+// claim checks that no other sweep uses the queue, and then answers on whoSubject.
 func (q *Queue) claim(ctx context.Context, b Build) (*nats.Subscription, error) {
 	var theirs Build
-	err := q.insist(ctx, patience, func(ctx context.Context) (err error) {
+	err := q.retry(ctx, patience, func(ctx context.Context) (err error) {
 		theirs, err = q.running(ctx)
 		return err
 	})
@@ -119,13 +118,10 @@ func (q *Queue) running(ctx context.Context) (b Build, err error) {
 	return b, err
 }
 
-// prepare makes the streams, without work from earlier.
+// prepare creates the streams and purges old work.
 func (q *Queue) prepare(ctx context.Context, plan Plan) (results jetstream.Stream, err error) {
-	silence := plan.Silence
-	if silence == 0 {
-		silence = 30 * time.Second
-	}
-	err = q.insist(ctx, patience, func(ctx context.Context) error {
+	silence := cmp.Or(plan.Silence, 30*time.Second)
+	err = q.retry(ctx, patience, func(ctx context.Context) error {
 		results, err = q.stream.CreateOrUpdateStream(ctx, jetstream.StreamConfig{
 			Name: resultStream, Subjects: []string{resultSubject + ">", givenUp + ">"},
 			Description: "one result for each build, task and seed", Compression: jetstream.S2Compression,
@@ -145,8 +141,8 @@ func (q *Queue) prepare(ctx context.Context, plan Plan) (results jetstream.Strea
 		if err != nil {
 			return err
 		}
-		// What is left of a sweep that was killed was cut to what had no result then. The stream stays, and with it its
-		// numbers: a late worker must not acknowledge what it has not got.
+		// A killed sweep's pieces are out of date. Purging keeps the sequence numbers, so that a late acknowledgement
+		// cannot hit a new piece.
 		if err := work.Purge(ctx); err != nil {
 			return err
 		}
@@ -159,7 +155,7 @@ func (q *Queue) prepare(ctx context.Context, plan Plan) (results jetstream.Strea
 	return results, err
 }
 
-// workOf is the stream of work for a build; the zero value stands for no sweep.
+// workOf returns the work stream's configuration. The zero Build means that no sweep runs.
 func workOf(b Build) jetstream.StreamConfig {
 	return jetstream.StreamConfig{
 		Name: workStream, Subjects: []string{workSubject + ">"}, Retention: jetstream.WorkQueuePolicy,
@@ -169,7 +165,7 @@ func workOf(b Build) jetstream.StreamConfig {
 	}
 }
 
-// leave takes back the work that is left. If the sweep is over, it tells all workers so.
+// leave purges the remaining work. If the sweep is over, it notifies the workers.
 func (q *Queue) leave(ctx context.Context, over bool) {
 	if !q.connection.IsConnected() {
 		return

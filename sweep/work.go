@@ -12,29 +12,28 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// Worker takes pieces of a sweep's work.
+// Worker configures Queue.Work.
 type Worker struct {
 	Build Build
-	// Parallel is how many pieces it does at a time.
+	// Parallel is the number of pieces run at once.
 	Parallel int
 	// Wait is how long it waits for a sweep to begin, and for a queue that does not answer.
 	Wait time.Duration
-	// Do does some jobs and hands in the content of each result, by the job's place, as soon as there is one. Jobs whose
-	// results were not handed in when it returns are done by others. An error ends the worker.
+	// Do runs jobs and calls handIn with each job's index and result as soon as it has one. Jobs without a result are
+	// redelivered. An error ends the worker.
 	Do func(ctx context.Context, jobs []Job, handIn func(place int, content []byte) error) error
 }
 
-// ErrNoSweep is what a worker ends with for which there was nothing to do.
+// ErrNoSweep means that no sweep ran within Worker.Wait.
 var ErrNoSweep = errors.New("there was no sweep")
 
 // errOver ends a worker whose sweep is over.
 var errOver = errors.New("the sweep is over")
 
-// mostTries is how often a piece is taken before it counts as one that kills its workers.
-const mostTries = 10
+// maxTries is the number of deliveries after which a piece is assumed to kill its workers.
+const maxTries = 10
 
-// Work takes pieces until the sweep is over or the context ends. It returns an error at once if the sweep is another
-// build's.
+// Work runs jobs until the sweep is over or ctx ends. It fails at once if the sweep is for another build.
 func (q *Queue) Work(ctx context.Context, w Worker) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -64,7 +63,7 @@ func unlessOver(err error) error {
 func (q *Queue) join(ctx context.Context, w Worker) (jetstream.Consumer, error) {
 	var consumer jetstream.Consumer
 	var other error
-	err := q.insist(ctx, w.Wait, func(ctx context.Context) error {
+	err := q.retry(ctx, w.Wait, func(ctx context.Context) error {
 		work, err := q.stream.Stream(ctx, workStream)
 		if errors.Is(err, jetstream.ErrStreamNotFound) {
 			return ErrNoSweep
@@ -102,7 +101,7 @@ func (q *Queue) workOn(ctx context.Context, w Worker) error {
 		return err
 	}
 	var results jetstream.Stream
-	err = q.insist(ctx, w.Wait, func(ctx context.Context) (err error) {
+	err = q.retry(ctx, w.Wait, func(ctx context.Context) (err error) {
 		results, err = q.stream.Stream(ctx, resultStream)
 		return err
 	})
@@ -120,14 +119,14 @@ func (q *Queue) workOn(ctx context.Context, w Worker) error {
 		}
 		if err == nil {
 			if err = q.do(ctx, w, results, message); err != nil {
-				message.Nak() // somebody else may go on at once
+				message.Nak() // redeliver it at once
 				q.connection.FlushTimeout(time.Second)
 				return err
 			}
 			heard = time.Now()
 			continue
 		}
-		// The rest is with others, who may yet lose it; or the queue is restarted, or whoever began the sweep was killed.
+		// No piece came. Other workers hold the rest, or the queue is restarting, or the sweep was killed.
 		q.attempt(ctx, 10*time.Second, func(ctx context.Context) error {
 			running, err := q.running(ctx)
 			if running.Hash != "" {
@@ -144,7 +143,7 @@ func (q *Queue) workOn(ctx context.Context, w Worker) error {
 	}
 }
 
-// do does a piece as far as it is not done.
+// do runs a piece's unfinished jobs.
 func (q *Queue) do(ctx context.Context, w Worker, results jetstream.Stream, message jetstream.Msg) error {
 	var p piece
 	if err := json.Unmarshal(message.Data(), &p); err != nil {
@@ -158,7 +157,7 @@ func (q *Queue) do(ctx context.Context, w Worker, results jetstream.Stream, mess
 	if err != nil {
 		return err
 	}
-	if about, err := message.Metadata(); err == nil && about.NumDelivered > mostTries && len(jobs) > 0 {
+	if about, err := message.Metadata(); err == nil && about.NumDelivered > maxTries && len(jobs) > 0 {
 		if err := q.giveUp(ctx, w, message.Subject(), jobs, about.NumDelivered-1); err != nil {
 			return err
 		}
@@ -180,12 +179,12 @@ func (q *Queue) do(ctx context.Context, w Worker, results jetstream.Stream, mess
 		message.Nak()
 		return nil
 	}
-	message.Ack() // if that is lost, whoever gets the piece next finds it done
+	message.Ack() // if this is lost, the next worker finds the piece done
 	return nil
 }
 
-// giveUp deals with what is left of a piece that nobody gets to the end of. A single job is given up. Several are
-// handed out one by one, which shows the one that kills its workers.
+// giveUp handles a piece that exceeded maxTries. It gives up a single job, and queues several separately to isolate the
+// faulty one.
 func (q *Queue) giveUp(ctx context.Context, w Worker, subject string, jobs []Job, taken uint64) error {
 	if len(jobs) == 1 {
 		why := fmt.Sprintf("given up: taken %d times, and nobody got to its end", taken)
@@ -208,8 +207,8 @@ func (q *Queue) missing(ctx context.Context, w Worker, results jetstream.Stream,
 	var missing []Job
 	for _, job := range p.jobs() {
 		var is bool
-		err := q.insist(ctx, w.Wait, func(ctx context.Context) (err error) {
-			is, err = there(ctx, results, job.subject(resultSubject, w.Build))
+		err := q.retry(ctx, w.Wait, func(ctx context.Context) (err error) {
+			is, err = exists(ctx, results, job.subject(resultSubject, w.Build))
 			return err
 		})
 		if err != nil {

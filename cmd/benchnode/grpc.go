@@ -19,15 +19,14 @@ import (
 // setupTime is how long a node has to set up a connection.
 const setupTime = 30 * time.Second
 
-// grpcConn is a connection of an SDK's, set up.
+// grpcConn is an SDK connection after its setup.
 type grpcConn struct {
 	transport *grpc.ClientConn
 	stream    grpc.ClientStream
 	cancel    context.CancelFunc
 }
 
-// dialGRPC connects and sets the connection up. pushed is called with each push, by one goroutine; nil: nobody waits
-// for any.
+// dialGRPC connects and sets up a connection. pushed, if not nil, receives each push on one goroutine.
 func dialGRPC(ctx context.Context, address string, pushed func([]byte)) (*grpcConn, error) {
 	at, err := rpc.Offset(address, rpc.SDKOffset)
 	if err != nil {
@@ -57,7 +56,7 @@ func dialGRPC(ctx context.Context, address string, pushed func([]byte)) (*grpcCo
 	return c, nil
 }
 
-// open opens the stream, says who the client is, and starts a goroutine that answers what the node asks.
+// open opens the stream, sends the setup request and starts listen.
 func (c *grpcConn) open(ctx context.Context, ready func(error), pushed func([]byte)) (err error) {
 	c.stream, err = c.transport.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true, ClientStreams: true},
 		"/BiRequestStream/requestBiStream")
@@ -78,7 +77,7 @@ func (c *grpcConn) open(ctx context.Context, ready func(error), pushed func([]by
 	return nil
 }
 
-// listen answers what the node asks until the stream ends.
+// listen answers the node's requests until the stream ends.
 func (c *grpcConn) listen(ready func(), pushed func([]byte)) error {
 	for {
 		in := new(rpc.Payload)
@@ -105,8 +104,8 @@ func (c *grpcConn) listen(ready func(), pushed func([]byte)) error {
 	}
 }
 
-// requestID returns the id of what the node asks. It stands in front of a list of instances, which is not worth being
-// read: nodes and this program share the computer.
+// requestID extracts a request's id without parsing the instance list after it. The benchmark shares the CPU with the
+// node.
 func requestID(body []byte) string {
 	_, rest, _ := bytes.Cut(body, []byte(`"requestId":"`))
 	id, _, _ := bytes.Cut(rest, []byte(`"`))
@@ -121,10 +120,10 @@ func payload(name string, message any) (*rpc.Payload, error) {
 	return &rpc.Payload{Metadata: &rpc.Metadata{Type: name, ClientIp: "127.0.0.1"}, Body: &anypb.Any{Value: body}}, nil
 }
 
-// succeeded is how all answers begin that are a success.
+// succeeded is the prefix of a successful response.
 var succeeded = fmt.Appendf(nil, `{"resultCode":%d,`, rpc.ResultSuccess)
 
-// ask sends a request and returns the answer's body, of a success.
+// ask sends a request and returns the body of a successful response.
 func (c *grpcConn) ask(ctx context.Context, name string, message any) ([]byte, error) {
 	in, err := payload(name, message)
 	if err != nil {
@@ -141,7 +140,7 @@ func (c *grpcConn) ask(ctx context.Context, name string, message any) ([]byte, e
 	return body, nil
 }
 
-// named returns what every request says of its service.
+// named returns the request fields that identify a service.
 func named(service model.Service) map[string]any {
 	return map[string]any{
 		"module": "naming", "namespace": service.Namespace, "serviceName": service.Name, "groupName": service.Group,
@@ -155,8 +154,7 @@ func (c *grpcConn) register(ctx context.Context, service model.Service, i model.
 	return err
 }
 
-// registerBatch registers so many ephemeral instances at once, from the first-th on: all that the client has in the
-// service.
+// registerBatch registers count ephemeral instances, numbered from first, as one batch.
 func (c *grpcConn) registerBatch(ctx context.Context, service model.Service, first, count int) error {
 	var instances []map[string]any
 	for i := range count {
@@ -171,7 +169,7 @@ func (c *grpcConn) registerBatch(ctx context.Context, service model.Service, fir
 	return err
 }
 
-// batchService returns one of those in which instances are registered in batches.
+// batchService returns the numbered service for batches.
 func batchService(number int) model.Service {
 	return model.Service{
 		Namespace: model.DefaultNamespace, Group: model.DefaultGroup, Name: fmt.Sprintf("batch-%03d", number),

@@ -15,10 +15,10 @@ import (
 	"muster/nodes/loopback"
 )
 
-// settleTime is how long a node has, after it was told of much, to come to rest.
+// settleTime lets a node go idle after a bulk registration.
 const settleTime = 3 * time.Second
 
-// hold registers so many instances at a node over HTTP.
+// hold registers count instances over HTTP.
 func hold(ctx context.Context, n *node, count int, ephemeral bool) error {
 	_, err := withHTTP(ctx, n, func(conns []*httpConn) (figure, error) {
 		return figure{}, spread(0, count, func(worker, i int) error {
@@ -29,8 +29,7 @@ func hold(ctx context.Context, n *node, count int, ephemeral bool) error {
 	return err
 }
 
-// memory measures by how much a node's resident memory is more when it holds ephemeral instances, each of a client of
-// its own.
+// memory measures the growth of resident memory with ephemeral instances, each with its own client.
 func memory(ctx context.Context, s settings) (figure, error) {
 	return onNode(ctx, s, func(n *node) (f figure, err error) {
 		before, err := n.memory()
@@ -70,7 +69,7 @@ func counted(ctx context.Context, n *node) (int, error) {
 	return metrics.Instances, nil
 }
 
-// holds fails if a node has not so many instances.
+// holds returns an error unless the node has want instances.
 func holds(ctx context.Context, n *node, want int) error {
 	count, err := counted(ctx, n)
 	if err == nil && count != want {
@@ -79,7 +78,7 @@ func holds(ctx context.Context, n *node, want int) error {
 	return err
 }
 
-// boot measures how long a node takes until it serves clients, where its data folder holds instances.
+// boot measures the startup time with persistent instances on disk.
 func boot(ctx context.Context, s settings) (f figure, err error) {
 	folder, err := os.MkdirTemp("", "benchnode")
 	if err != nil {
@@ -109,7 +108,7 @@ func boot(ctx context.Context, s settings) (f figure, err error) {
 	return f, nil
 }
 
-// syncing measures how long a node takes until it serves clients and knows what the other member knows.
+// syncing measures the startup time including the load of a peer's ephemeral instances.
 func syncing(ctx context.Context, s settings) (f figure, err error) {
 	folder, err := os.MkdirTemp("", "benchnode")
 	if err != nil {
@@ -142,7 +141,7 @@ func syncing(ctx context.Context, s settings) (f figure, err error) {
 	return restarted(ctx, s, nodes[:], start)
 }
 
-// restarted stops the second node, has clients of the first hold instances, and starts the second again.
+// restarted stops the second node, fills the first, and times the second's restart.
 func restarted(ctx context.Context, s settings, nodes []*node, start func(int) error) (figure, error) {
 	if err := nodes[1].stop(); err != nil {
 		return figure{}, err

@@ -29,7 +29,7 @@ func dialHTTP(ctx context.Context, address string) (*httpConn, error) {
 	return &httpConn{conn, bufio.NewReader(conn), address}, nil
 }
 
-// ask sends a request below /nacos/v1/ns and returns the answer's body, of a success.
+// ask sends a request below /nacos/v1/ns and returns the body of a successful response.
 func (c *httpConn) ask(method, path, query string) ([]byte, error) {
 	const head = "%s /nacos/v1/ns/%s?%s HTTP/1.1\r\nHost: %s\r\nUser-Agent: benchnode\r\nContent-Length: 0\r\n\r\n"
 	if _, err := fmt.Fprintf(c.conn, head, method, path, query, c.host); err != nil {

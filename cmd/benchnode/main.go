@@ -11,7 +11,7 @@ import (
 	"syscall"
 )
 
-// settings are what the command line says.
+// settings holds the command-line flags.
 type settings struct {
 	// registry is the node's program.
 	registry string

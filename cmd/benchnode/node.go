@@ -91,7 +91,7 @@ func (n *node) ready(ctx context.Context) error {
 	}
 }
 
-// stop ends the node in good order, or else without.
+// stop sends SIGTERM, and kills the node if it does not exit in time.
 func (n *node) stop() error {
 	if err := n.command.Process.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return fmt.Errorf("stop the node: %w", err)
@@ -116,7 +116,7 @@ func (n *node) memory() (int64, error) {
 	return int64(stat.ResidentMemory()), err
 }
 
-// stat reads what Linux says of the node's process.
+// stat reads the node's /proc/PID/stat.
 func (n *node) stat() (procfs.ProcStat, error) {
 	process, err := procfs.NewProc(n.command.Process.Pid)
 	if err != nil {

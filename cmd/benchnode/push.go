@@ -19,9 +19,8 @@ type arrival struct {
 	body []byte
 }
 
-// push measures how long after a change of a service of so many instances its subscribers hear of it, and what that
-// costs the node, whatever else it does meanwhile included. The next change comes when all have heard of the one
-// before.
+// push measures push latency and the node's total CPU time per push, for a service of the given size. Each change waits
+// until all subscribers have the previous one.
 func push(instances, changes int) func(context.Context, settings) (figure, error) {
 	return func(ctx context.Context, s settings) (figure, error) {
 		pushes := make(chan arrival, 10*subscribers)
@@ -58,8 +57,7 @@ func quiet(pushes <-chan arrival) {
 	}
 }
 
-// timedPushes changes an instance, which is registered with another port, and waits until all subscribers know, again
-// and again.
+// timedPushes repeatedly changes an instance's port and waits for all pushes.
 func timedPushes(
 	ctx context.Context, n *node, changes int, by *grpcConn, pushes <-chan arrival, complete check,
 ) (f figure, err error) {
@@ -89,11 +87,11 @@ func timedPushes(
 	slices.Sort(delays)
 	f.Processor = float64((after - before).Microseconds()) / float64(len(delays))
 	f.Rate = float64(len(delays)) / time.Since(began).Seconds()
-	f.Half, f.Most = delays[len(delays)*50/100], delays[len(delays)*99/100]
+	f.P50, f.P99 = delays[len(delays)*50/100], delays[len(delays)*99/100]
 	return f, nil
 }
 
-// awaitPushes waits until all subscribers were told of an instance, and says after how many ms each was.
+// awaitPushes waits until all subscribers have seen an instance, and returns their latencies in ms.
 func awaitPushes(
 	changed time.Time, instance model.Instance, pushes <-chan arrival, complete check,
 ) (delays []float64, err error) {
@@ -115,11 +113,10 @@ func awaitPushes(
 	return delays, nil
 }
 
-// check looks at a list that a node answered with, or at the error that it did not.
+// check validates the result of a query.
 type check func(list []byte, err error) error
 
-// complete makes sure that a list holds as many instances as were registered: a node that answers with less is not to
-// be called fast.
+// complete returns a check for the number of instances, so that a short list cannot pass as fast.
 func complete(want int) check {
 	return func(list []byte, err error) error {
 		if err != nil {

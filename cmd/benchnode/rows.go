@@ -13,17 +13,17 @@ import (
 	"muster/model"
 )
 
-// How much is done, at scale 1.
+// The workload at scale 1.
 const (
-	// connections is how many clients work at the same time, each doing one thing after another.
+	// connections is the number of concurrent sequential clients.
 	connections = 8
-	// operations are counted after as many warmUps.
+	// operations are measured after warmUps unmeasured ones.
 	operations, warmUps = 20_000, 4_000
-	// serviceSize is how many instances the service has that is asked for and pushed.
+	// serviceSize is the number of instances in the queried and pushed service.
 	serviceSize = 100
-	// services is how many are registered in, in turn.
+	// services is the number of services that registrations rotate through.
 	services = 200
-	// subscribers are pushed to; changes is how often, fewChanges where each is much.
+	// subscribers each receive changes pushes, or fewChanges large ones.
 	subscribers, changes, fewChanges = 100, 20, 3
 	// held is how many instances a node holds.
 	held = 100_000
@@ -36,8 +36,7 @@ type row struct {
 	nacos, rnacos string
 }
 
-// rows are what is measured. The figures of others were measured on the same computer: 8 connections over loopback, 2
-// cores.
+// rows lists the benchmarks. The reference figures are from the same computer: 8 connections over loopback, 2 cores.
 var rows = []row{
 	{"register-http", "register an ephemeral instance, HTTP", registerHTTP(true), "408 µs (2890/s)", "86 µs (9386/s)"},
 	{"register-grpc", "register an ephemeral instance, gRPC", registerGRPC(connections, services),
@@ -79,7 +78,7 @@ func onNode(ctx context.Context, s settings, measure func(*node) (figure, error)
 	return measure(n)
 }
 
-// instanceOf returns one of many that are spread over so many services.
+// instanceOf returns the i-th instance and its service, out of the given number of services.
 func instanceOf(i, services int, ephemeral bool) (model.Service, model.Instance) {
 	service := model.Service{
 		Namespace: model.DefaultNamespace, Group: model.DefaultGroup, Name: fmt.Sprintf("service-%03d", i%services),
@@ -94,8 +93,7 @@ func asked() model.Service {
 	return model.Service{Namespace: model.DefaultNamespace, Group: model.DefaultGroup, Name: "asked"}
 }
 
-// timed does something many times, by as many workers as there are connections, and reads what it cost the node, once
-// it is warm.
+// timed runs an operation on all connections and measures the node's CPU time after a warm-up.
 func timed(n *node, s settings, do func(worker, i int) error) (f figure, err error) {
 	warm, measured := s.times(warmUps), s.times(operations)
 	if err := spread(0, warm, do); err != nil {
@@ -119,7 +117,7 @@ func timed(n *node, s settings, do func(worker, i int) error) (f figure, err err
 	return f, nil
 }
 
-// spread shares operations out among the workers: those from first on, and before last.
+// spread divides the operations in [first, last) among the workers.
 func spread(first, last int, do func(worker, i int) error) error {
 	var group errgroup.Group
 	for worker := range connections {
@@ -135,7 +133,7 @@ func spread(first, last int, do func(worker, i int) error) error {
 	return group.Wait()
 }
 
-// withConns dials so many connections, numbered from 0, and closes them after their use.
+// withConns dials count connections, calls use, and closes them.
 func withConns[C io.Closer](
 	count int, dial func(i int) (C, error), use func([]C) (figure, error),
 ) (f figure, err error) {
@@ -160,8 +158,7 @@ func withHTTP(ctx context.Context, n *node, use func([]*httpConn) (figure, error
 	return withConns(connections, func(int) (*httpConn, error) { return dialHTTP(ctx, n.address) }, use)
 }
 
-// withGRPC opens so many of an SDK's connections. pushed is called with each push to one of them; nil: nobody waits for
-// any.
+// withGRPC is withConns for SDK connections. pushed, if not nil, receives each push.
 func withGRPC(
 	ctx context.Context, n *node, count int, pushed func(int, []byte), use func([]*grpcConn) (figure, error),
 ) (figure, error) {
@@ -174,7 +171,7 @@ func withGRPC(
 	}, use)
 }
 
-// registerHTTP measures registrations of instances that were not there, by clients of Nacos 1.x.
+// registerHTTP measures registrations of new instances over HTTP.
 func registerHTTP(ephemeral bool) func(context.Context, settings) (figure, error) {
 	return func(ctx context.Context, s settings) (figure, error) {
 		return onNode(ctx, s, func(n *node) (figure, error) {
@@ -188,8 +185,7 @@ func registerHTTP(ephemeral bool) func(context.Context, settings) (figure, error
 	}
 }
 
-// registerGRPC measures registrations by so many clients of Nacos 2.x, each of which has one instance in each of so
-// many services, and registers it again and again.
+// registerGRPC measures repeated gRPC registrations. Each client has one instance in each service.
 func registerGRPC(clients, services int) func(context.Context, settings) (figure, error) {
 	return func(ctx context.Context, s settings) (figure, error) {
 		return onNode(ctx, s, func(n *node) (figure, error) {
@@ -204,7 +200,7 @@ func registerGRPC(clients, services int) func(context.Context, settings) (figure
 	}
 }
 
-// fill registers the instances of the service that is asked for, persistent ones, so that nobody need beat.
+// fill registers the queried service's instances. They are persistent, so they need no beats.
 func fill(ctx context.Context, n *node) error {
 	_, err := withHTTP(ctx, n, func(conns []*httpConn) (figure, error) {
 		return figure{}, spread(0, serviceSize, func(worker, i int) error {

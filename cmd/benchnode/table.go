@@ -10,22 +10,21 @@ import (
 	"text/tabwriter"
 )
 
-// figure is what was measured of one thing. Fields that do not apply are 0.
+// figure is one row's result. Unused fields are 0.
 type figure struct {
 	Name string `json:"name"`
 	What string `json:"what"`
-	// Processor is the node's processor time an operation; Rate is how many there were in a second.
+	// Processor is the node's CPU time per operation in µs. Rate is in operations per second.
 	Processor float64 `json:"server_us_per_operation,omitempty"`
 	Rate      float64 `json:"operations_per_second,omitempty"`
-	// Half and Most are how long the 50th and the 99th of a hundred operations took.
-	Half float64 `json:"p50_ms,omitempty"`
-	Most float64 `json:"p99_ms,omitempty"`
-	// Memory is by how much the node's resident memory grew.
+	// P50 and P99 are latency percentiles in ms.
+	P50 float64 `json:"p50_ms,omitempty"`
+	P99 float64 `json:"p99_ms,omitempty"`
+	// Memory is the growth of resident memory in MB.
 	Memory float64 `json:"memory_mb,omitempty"`
 	// Seconds is how long it took, where that is what was measured.
 	Seconds float64 `json:"seconds,omitempty"`
-	// Nacos and RNacos are the same of a real Nacos 2.5.1 (2 GB, everything compiled by its JIT) and of r-nacos 0.8.8;
-	// "" if not known.
+	// Nacos and RNacos are the figures of Nacos 2.5.1 (2 GB, JIT warmed up) and r-nacos 0.8.8, or "".
 	Nacos  string `json:"nacos_2_5_1,omitempty"`
 	RNacos string `json:"rnacos_0_8_8,omitempty"`
 }
@@ -37,8 +36,8 @@ func (f figure) String() string {
 		return fmt.Sprintf("%.0f MB", f.Memory)
 	case f.Seconds > 0:
 		return fmt.Sprintf("%.2f s", f.Seconds)
-	case f.Half > 0:
-		return fmt.Sprintf("%.0f µs, %.0f / %.0f ms", f.Processor, f.Half, f.Most)
+	case f.P50 > 0:
+		return fmt.Sprintf("%.0f µs, %.0f / %.0f ms", f.Processor, f.P50, f.P99)
 	}
 	return fmt.Sprintf("%.0f µs (%.0f/s)", f.Processor, f.Rate)
 }

@@ -20,7 +20,7 @@ func objectOf(text string) (o object) {
 	return o
 }
 
-// text returns the first of some fields that is there.
+// text returns the first of the named fields that is present.
 func (o object) text(names ...string) string {
 	for _, name := range names {
 		if value := o[name]; value != nil {
@@ -35,11 +35,11 @@ func (o object) list(name string) []any {
 	return list
 }
 
-// publishers holds the instances that each client has published so far. Distro verifies and removes a client by its id
-// alone, and withdraws an instance by telling of the client without it.
+// publishers holds every instance that each client has published. Distro verifies and removes a client by id alone, and
+// withdraws an instance by omitting it.
 type publishers map[string][]string
 
-// about returns the instances that a body tells of, as run.Message.About has them.
+// about returns the instances that a body concerns, for run.Message.About.
 func (p publishers) about(body string) (found []string) {
 	for line := range strings.Lines(body) {
 		found = append(found, p.within(line, "")...)
@@ -48,7 +48,7 @@ func (p publishers) about(body string) (found []string) {
 	return slices.Compact(found)
 }
 
-// within finds the instances in a JSON value. They are of the service that was named last on the way to them.
+// within finds the instances in a JSON value. Each belongs to the innermost enclosing service name.
 func (p publishers) within(value any, service string) (found []string) {
 	switch v := value.(type) {
 	case string:

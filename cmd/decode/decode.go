@@ -16,11 +16,11 @@ import (
 	"muster/sim/trace"
 )
 
-// How many bytes are kept of a summary and of a body, and how many a compressed body may unpack to.
+// The size limits of a summary, a stored body and a decompressed body, in bytes.
 const (
-	mostSummary  = 160
-	mostBody     = 16 << 10
-	mostUnpacked = 16 << 20
+	maxSummary  = 160
+	maxBody     = 16 << 10
+	maxUnpacked = 16 << 20
 )
 
 // piece is a message within a flow.
@@ -75,8 +75,8 @@ func decode(capture *trace.Capture) []run.Message {
 	for i := range messages {
 		m := &messages[i]
 		m.About = published.about(m.Body)
-		m.Summary = printable(strings.Join(strings.Fields(m.Summary), " "), mostSummary)
-		m.Body = printable(m.Body, mostBody)
+		m.Summary = printable(strings.Join(strings.Fields(m.Summary), " "), maxSummary)
+		m.Body = printable(m.Body, maxBody)
 	}
 	return messages
 }
@@ -122,14 +122,14 @@ func readRaft(out, back []byte) (requests, answers []piece) {
 // unpacked returns a body without its gzip compression, if it has one.
 func unpacked(body []byte) string {
 	if in, err := gzip.NewReader(bytes.NewReader(body)); err == nil {
-		if plain, err := io.ReadAll(io.LimitReader(in, mostUnpacked)); err == nil {
+		if plain, err := io.ReadAll(io.LimitReader(in, maxUnpacked)); err == nil {
 			return string(plain)
 		}
 	}
 	return string(body)
 }
 
-// printable cuts a text to so many bytes, and puts a dot for each byte that cannot be shown.
+// printable truncates text and replaces unprintable characters with a dot.
 func printable(text string, most int) string {
 	if len(text) > most {
 		text = fmt.Sprintf("%s… (%d more bytes)", text[:most], len(text)-most)

@@ -67,7 +67,7 @@ func grpcPieces(flow []byte, end int, methods map[int]string) (pieces []piece) {
 				}
 				p := grpcMessage(methods[stream], unpacked(data[grpcPrefix:size]))
 				p.end, p.exchange = end, stream
-				if count[stream]++; count[stream] > 1 { // within a lasting stream, nothing says what answers what
+				if count[stream]++; count[stream] > 1 { // messages of a long-lived stream cannot be paired
 					p.exchange = alone
 				}
 				pieces, data = append(pieces, p), data[size:]

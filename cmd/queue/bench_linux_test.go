@@ -45,7 +45,8 @@ func BenchmarkSweep(b *testing.B) {
 	b.Run("100000Results", func(b *testing.B) { sweepWithoutRuns(b, sample, 100_000, 0) })
 	b.Run("Workers", func(b *testing.B) {
 		rate := func(jobs string) float64 {
-			said := muster(b, "sweep", benchScenario, "--seeds", strconv.Itoa(*benchSeeds), "-j", jobs, "-o", b.TempDir())
+			said := muster(b, "sweep", benchScenario,
+				"--seeds", strconv.Itoa(*benchSeeds), "-j", jobs, "-o", b.TempDir())
 			last := regexp.MustCompile(`([\d.]+) a minute\n`).FindStringSubmatch(said)
 			return must(strconv.ParseFloat(last[1], 64))
 		}

@@ -29,7 +29,8 @@ func must[T any](value T, err error) T {
 
 // ownServer starts a NATS server with JetStream, as somebody might run one, at the loopback address.
 func ownServer(t *testing.T, o *server.Options) *server.Server {
-	o.Host, o.Port, o.NoSigs, o.NoLog, o.TLSTimeout, o.AuthTimeout = "127.0.0.1", server.RANDOM_PORT, true, true, 600, 600
+	o.Host, o.Port, o.NoSigs, o.NoLog = "127.0.0.1", server.RANDOM_PORT, true, true
+	o.TLSTimeout, o.AuthTimeout = 600, 600
 	o.JetStream, o.JetStreamMaxMemory, o.StoreDir = true, 64<<20, cmp.Or(o.StoreDir, t.TempDir())
 	own := must(server.NewServer(o))
 	own.Start()
@@ -78,8 +79,9 @@ func TestAnyNATSServerIsAQueue(t *testing.T) {
 		change func(*sweep.Login)
 		want   string
 	}{
-		"no authority":   {func(l *sweep.Login) { l.Authority = "" }, "x509"},
-		"no certificate": {func(l *sweep.Login) { l.Certificate = "" }, address}, // an alert or a reset, whichever is first
+		"no authority": {func(l *sweep.Login) { l.Authority = "" }, "x509"},
+		// The error is an alert or a reset, whichever comes first.
+		"no certificate": {func(l *sweep.Login) { l.Certificate = "" }, address},
 		"no credentials": {func(l *sweep.Login) { l.Credentials = "" }, "Authorization Violation"},
 		"a stranger's":   {func(l *sweep.Login) { l.Credentials = withAccount(t, &server.Options{}) }, "Authorization"},
 	} {
@@ -96,7 +98,9 @@ func TestAnyNATSServerIsAQueue(t *testing.T) {
 // TestMessagesShowNoSecret, however the address is written. A worker does not wait for such a queue.
 func TestMessagesShowNoSecret(t *testing.T) {
 	host := ownServer(t, &server.Options{Authorization: "token"}).Addr().String()
-	for _, before := range []string{"nats://muster:guess@", "nats://guess@", "muster:guess@", "nats://muster:guess%zz@"} {
+	for _, before := range []string{
+		"nats://muster:guess@", "nats://guess@", "muster:guess@", "nats://muster:guess%zz@",
+	} {
 		_, err := sweep.Connect(before+host, sweep.Login{})
 		require.ErrorContains(t, err, host)
 		require.NotContains(t, err.Error(), "guess")

@@ -1,10 +1,9 @@
-// Command queue is the server through which the work of a sweep is handed out: NATS with JetStream, as a library.
-// muster sweep starts it (sweep.Start), and it ends with whoever did.
+// Command queue is the embedded NATS JetStream server of a sweep. muster sweep starts it (sweep.Start).
 //
 //	queue FOLDER 127.0.0.1:0
 //
-// It reads from its standard input the password by which clients are let in, ends when that is closed, and prints its
-// address once it is ready.
+// It reads the clients' password from standard input, prints its address when it is ready, and exits when standard
+// input closes.
 package main
 
 import (
@@ -31,7 +30,7 @@ import (
 )
 
 func main() {
-	// The terminal tells the whole group of Ctrl-C. The sweep still needs its queue to come to an end.
+	// Ctrl-C goes to the whole process group, but the sweep needs its queue to shut down.
 	signal.Ignore(os.Interrupt, syscall.SIGHUP)
 	debug.SetGCPercent(25) // the queue is mostly idle, and its memory is wanted for simulations
 	if len(os.Args) != 3 {
@@ -44,7 +43,7 @@ func main() {
 	}
 }
 
-// serve keeps a queue in a folder until from is at its end.
+// serve runs a queue in a folder until from reaches EOF.
 func serve(folder, address string, from io.Reader, to io.Writer) error {
 	options, err := optionsOf(folder, address)
 	if err != nil {
@@ -57,7 +56,7 @@ func serve(folder, address string, from io.Reader, to io.Writer) error {
 	}
 	ctx, end := context.WithCancel(context.Background())
 	go func() {
-		io.Copy(io.Discard, input) // whoever started this program is there until then
+		io.Copy(io.Discard, input) // EOF means that the parent has ended
 		end()
 	}()
 	release, err := lock(ctx, folder)
@@ -69,7 +68,7 @@ func serve(folder, address string, from io.Reader, to io.Writer) error {
 	if err != nil {
 		return err
 	}
-	queue.SetLoggerV2(complaints{log.New(os.Stderr, "queue: ", 0)}, false, false, false)
+	queue.SetLoggerV2(errorLogger{log.New(os.Stderr, "queue: ", 0)}, false, false, false)
 	queue.Start()
 	defer queue.WaitForShutdown()
 	defer queue.Shutdown()
@@ -96,7 +95,7 @@ func optionsOf(folder, address string) (*server.Options, error) {
 	}
 	options := &server.Options{
 		ServerName: "muster", Host: host, Port: int(port), NoSigs: true, JetStream: true, StoreDir: folder,
-		// What a queue needs in memory is small. Its disk is as large as it is.
+		// The queue needs little memory. Its storage is limited only by the disk.
 		JetStreamMaxMemory: 64 << 20, JetStreamMaxStore: 1 << 50,
 		AuthTimeout: 60, // seconds: simulations may keep all processors busy
 	}
@@ -118,12 +117,12 @@ func lock(ctx context.Context, folder string) (release func() error, err error) 
 	return held.Unlock, nil
 }
 
-// complaints prints what goes wrong in the server, and nothing else.
-type complaints struct{ *log.Logger }
+// errorLogger logs only the server's errors.
+type errorLogger struct{ *log.Logger }
 
-func (c complaints) Errorf(format string, v ...any) { c.Printf(format, v...) }
-func (c complaints) Fatalf(format string, v ...any) { c.Logger.Fatalf(format, v...) }
-func (complaints) Noticef(string, ...any)           {}
-func (complaints) Warnf(string, ...any)             {}
-func (complaints) Debugf(string, ...any)            {}
-func (complaints) Tracef(string, ...any)            {}
+func (c errorLogger) Errorf(format string, v ...any) { c.Printf(format, v...) }
+func (c errorLogger) Fatalf(format string, v ...any) { c.Logger.Fatalf(format, v...) }
+func (errorLogger) Noticef(string, ...any)           {}
+func (errorLogger) Warnf(string, ...any)             {}
+func (errorLogger) Debugf(string, ...any)            {}
+func (errorLogger) Tracef(string, ...any)            {}

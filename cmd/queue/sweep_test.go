@@ -183,7 +183,8 @@ func TestWorkersWaitForAnInterruptedSweep(t *testing.T) {
 	go func() { ended(queue.Work(working, answering(build))) }()
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
-	require.ErrorIs(t, queue.Sweep(ctx, single(2), func(sweep.Result) bool { interrupt(); return true }), context.Canceled)
+	require.ErrorIs(t, queue.Sweep(ctx, single(2), func(sweep.Result) bool { interrupt(); return true }),
+		context.Canceled)
 	require.NoError(t, queue.Sweep(working, single(10), func(sweep.Result) bool { return true }))
 	<-working.Done()
 }

@@ -46,7 +46,7 @@ func orders(weight float64, version string) vo.RegisterInstanceParam {
 }
 
 func (s *script) single(publisher, reader naming_client.INamingClient) error {
-	news, wish, err := subscribe(reader, "orders")
+	news, subscription, err := subscribe(reader, "orders")
 	if err != nil {
 		return fmt.Errorf("subscribe orders: %w", err)
 	}
@@ -55,18 +55,18 @@ func (s *script) single(publisher, reader naming_client.INamingClient) error {
 	}); err != nil {
 		return err
 	}
-	if err := news.of("10.1.0.1:8080 weight 2 version 1"); err != nil {
+	if err := news.expect("10.1.0.1:8080 weight 2 version 1"); err != nil {
 		return err
 	}
 	if err := repeatedly("updated", func() (bool, error) {
-		new := orders(3, "2")
-		return publisher.UpdateInstance(vo.UpdateInstanceParam{Ip: new.Ip, Port: new.Port,
-			ServiceName: new.ServiceName, Weight: new.Weight,
-			Enable: true, Healthy: true, Ephemeral: true, Metadata: new.Metadata})
+		updated := orders(3, "2")
+		return publisher.UpdateInstance(vo.UpdateInstanceParam{Ip: updated.Ip, Port: updated.Port,
+			ServiceName: updated.ServiceName, Weight: updated.Weight,
+			Enable: true, Healthy: true, Ephemeral: true, Metadata: updated.Metadata})
 	}); err != nil {
 		return err
 	}
-	if err := news.of("10.1.0.1:8080 weight 3 version 2"); err != nil {
+	if err := news.expect("10.1.0.1:8080 weight 3 version 2"); err != nil {
 		return err
 	}
 	if err := repeatedly("deregistered", func() (bool, error) {
@@ -76,10 +76,10 @@ func (s *script) single(publisher, reader naming_client.INamingClient) error {
 	}); err != nil {
 		return err
 	}
-	if err := news.of("nothing"); err != nil {
+	if err := news.expect("nothing"); err != nil {
 		return err
 	}
-	if err := reader.Unsubscribe(wish); err != nil {
+	if err := reader.Unsubscribe(subscription); err != nil {
 		return fmt.Errorf("unsubscribe orders: %w", err)
 	}
 	for node := 1; node <= 3; node++ {
@@ -109,7 +109,7 @@ func (s *script) batch(publisher, reader naming_client.INamingClient) error {
 	}); err != nil {
 		return err
 	}
-	if err := news.of(cartsListed); err != nil {
+	if err := news.expect(cartsListed); err != nil {
 		return err
 	}
 	return s.listed(3, "carts", cartsListed)
@@ -213,7 +213,7 @@ func (s *script) death(publisher, reader naming_client.INamingClient) error {
 	}); err != nil {
 		return err
 	}
-	return news.of(show([]model.Instance{
+	return news.expect(show([]model.Instance{
 		{Ip: "10.1.0.1", Port: 8080, Weight: 5, Ephemeral: true, Metadata: map[string]string{"version": "3"}},
 	}))
 }

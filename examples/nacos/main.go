@@ -1,10 +1,8 @@
-// Command nacos is a day in the life of a service registry's clients, played with the official nacos-sdk-go,
-// unmodified, against a cluster of three nodes: they register, one by one and in a batch; subscribe at another node
-// than the one that is registered at, and are pushed to; select; deregister; and live through the death of a node,
-// which has to come from outside while the script waits for it.
+// Command nacos exercises a three-node cluster with the unmodified nacos-sdk-go. Its clients register singly and in a
+// batch, subscribe at another node, select and deregister. It then waits for node 1 to be killed and restarted from
+// outside.
 //
-// It prints what it saw, a line each, and nothing that depends on when. So it prints the same wherever it runs, if the
-// registry is right.
+// Its output does not depend on timing, so a correct registry gives the same output anywhere.
 package main
 
 import (
@@ -29,8 +27,7 @@ import (
 	"github.com/nacos-group/nacos-sdk-go/v2/vo"
 )
 
-// patience is how long anything may take. What takes long takes seconds: a node that comes back first catches up with
-// its peers.
+// patience limits every wait. The longest, a restarted node catching up, takes seconds.
 const patience = 90 * time.Second
 
 func main() {
@@ -51,7 +48,7 @@ func main() {
 		fmt.Fprintf(os.Stderr, "-servers names %d nodes: want 3\n", len(s.servers))
 		os.Exit(2)
 	}
-	log.SetOutput(io.Discard) // the SDK says here where it logs to, which is up to the folder
+	log.SetOutput(io.Discard) // the SDK prints its log path here, which varies
 	if err := s.play(); err != nil {
 		fmt.Println("the end, too early:", err)
 		os.Exit(1)
@@ -68,7 +65,7 @@ func parseServer(text string) (constant.ServerConfig, error) {
 	return *constant.NewServerConfig(host, port), nil
 }
 
-// script is a play of several clients.
+// script holds the state shared by the steps.
 type script struct {
 	servers []constant.ServerConfig
 	folder  string
@@ -94,9 +91,9 @@ func (s *script) client(nodes ...int) (naming_client.INamingClient, error) {
 	return made, await(fmt.Sprintf("a client of the nodes %v to be connected", nodes), made.ServerHealthy)
 }
 
-// await waits for something, looking again and again.
-func await(what string, true func() bool) error {
-	for end := time.Now().Add(patience); !true(); time.Sleep(200 * time.Millisecond) {
+// await polls until done returns true.
+func await(what string, done func() bool) error {
+	for end := time.Now().Add(patience); !done(); time.Sleep(200 * time.Millisecond) {
 		if time.Now().After(end) {
 			return fmt.Errorf("waited %v for %s", patience, what)
 		}
@@ -104,7 +101,7 @@ func await(what string, true func() bool) error {
 	return nil
 }
 
-// repeatedly tries something that fails for a while at first, such as a write that wants a leader.
+// repeatedly retries an operation that may fail at first, such as a write before there is a leader.
 func repeatedly(what string, try func() (bool, error)) error {
 	var last error
 	err := await(what, func() bool {
@@ -139,11 +136,11 @@ func show(instances []model.Instance) string {
 	return strings.Join(texts, ", ")
 }
 
-// told is what a subscriber was told last.
-type told struct{ pushes chan string }
+// subscriber collects the pushes of a subscription.
+type subscriber struct{ pushes chan string }
 
-func subscribe(client naming_client.INamingClient, service string) (*told, *vo.SubscribeParam, error) {
-	t := &told{pushes: make(chan string, 1000)}
+func subscribe(client naming_client.INamingClient, service string) (*subscriber, *vo.SubscribeParam, error) {
+	t := &subscriber{pushes: make(chan string, 1000)}
 	param := &vo.SubscribeParam{ServiceName: service, SubscribeCallback: func(instances []model.Instance, err error) {
 		if err != nil {
 			t.pushes <- err.Error()
@@ -154,8 +151,8 @@ func subscribe(client naming_client.INamingClient, service string) (*told, *vo.S
 	return t, param, client.Subscribe(param)
 }
 
-// of waits until the subscriber is told just that.
-func (t *told) of(want string) error {
+// expect waits for a push equal to want.
+func (t *subscriber) expect(want string) error {
 	last := "not a word"
 	for timeout := time.After(patience); ; {
 		select {
@@ -170,7 +167,7 @@ func (t *told) of(want string) error {
 	}
 }
 
-// listed waits until a fresh client of a node, which has nothing cached, lists just that.
+// listed waits until a new, uncached client of a node lists want.
 func (s *script) listed(node int, service, want string) error {
 	client, err := s.client(node)
 	if err != nil {

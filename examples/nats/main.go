@@ -25,7 +25,7 @@ func main() {
 		ServerName: *name, Host: *host, Port: 4222, NoSigs: true, NoLog: true,
 		JetStream: true, StoreDir: *data, JetStreamMaxMemory: 64 << 20, JetStreamMaxStore: 256 << 20, SyncAlways: true,
 		Cluster: server.ClusterOpts{Name: "example", Host: *host, Port: 6222, PoolSize: -1},
-		// A peer that is down is told of once, and not each second.
+		// Report a dead peer once, not every second.
 		ConnectErrorReports: 3600, ReconnectErrorReports: 3600,
 	}
 	for peer := range strings.SplitSeq(*peers, ",") {
@@ -48,7 +48,7 @@ func main() {
 	s.WaitForShutdown()
 }
 
-// notices prints what a person wants to see of a server: who leads, and what went wrong.
+// notices logs leadership changes, startup and errors.
 type notices struct{ *log.Logger }
 
 func (n notices) Noticef(format string, v ...any) {

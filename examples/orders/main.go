@@ -1,4 +1,4 @@
-// Orders is a server that takes orders, kept by three of its kind with hashicorp/raft.
+// Orders is an HTTP server that replicates orders with hashicorp/raft.
 package main
 
 import (
@@ -75,7 +75,7 @@ func serve(name string, servers []string, sync bool) error {
 	return http.ListenAndServe(":80", nil)
 }
 
-// book is what the servers agree on.
+// book is the replicated state machine.
 type book struct {
 	mutex  sync.Mutex
 	orders []string

@@ -1,11 +1,12 @@
-// Command raft is a replicated log over etcd's Raft library, go.etcd.io/raft, unmodified: messages go over plain TCP,
-// the log to a plain file, and whoever leads proposes a note every second.
+// Command raft is a replicated log on the unmodified go.etcd.io/raft. It uses plain TCP and a plain file. The leader
+// proposes a note every second.
 package main
 
 import (
 	"context"
 	"flag"
 	"fmt"
+	"io"
 	"log"
 	"net"
 	"strings"
@@ -36,7 +37,7 @@ func serve(id uint64, addresses []string, file string) error {
 	config := &raft.Config{
 		ID: id, ElectionTick: 10, HeartbeatTick: 2, Storage: memory, MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 64,
 		CheckQuorum: true, PreVote: true,
-		Logger: &raft.DefaultLogger{Logger: log.New(nowhere{}, "", 0)},
+		Logger: &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
 	}
 	var node raft.Node
 	if known {
@@ -92,7 +93,7 @@ func serve(id uint64, addresses []string, file string) error {
 				}
 				select {
 				case outboxes[message.GetTo()] <- content:
-				default: // Raft takes a lost message for granted.
+				default: // Raft tolerates lost messages.
 				}
 			}
 			for _, entry := range ready.CommittedEntries {
@@ -105,7 +106,7 @@ func serve(id uint64, addresses []string, file string) error {
 	}
 }
 
-// apply does what an entry that all agree on says.
+// apply applies a committed entry.
 func apply(node raft.Node, entry *raftpb.Entry) error {
 	switch entry.GetType() {
 	case raftpb.EntryConfChange:
@@ -121,8 +122,3 @@ func apply(node raft.Node, entry *raftpb.Entry) error {
 	}
 	return nil
 }
-
-// nowhere is where the library's own messages go.
-type nowhere struct{}
-
-func (nowhere) Write(p []byte) (int, error) { return len(p), nil }

@@ -49,14 +49,14 @@ func receive(listener net.Listener, node raft.Node) {
 				if err := proto.Unmarshal(content, message); err != nil {
 					return
 				}
-				// What the node does not want now, it has no use for later either.
+				// A refused message is not worth retrying.
 				_ = node.Step(context.Background(), message)
 			}
 		}()
 	}
 }
 
-// send carries messages to another member, over a connection that is made anew whenever it breaks.
+// send sends messages to another member and reconnects when necessary.
 func send(address string, outbox <-chan []byte) {
 	var connection net.Conn
 	for content := range outbox {
@@ -75,15 +75,14 @@ func send(address string, outbox <-chan []byte) {
 	}
 }
 
-// logFile keeps what a member must not forget: frames of messages, of which each holds entries, and the term, vote and
-// commit index.
+// logFile is a member's durable log. Each frame holds entries, term, vote and commit index.
 type logFile struct {
 	file *os.File
 	// state is the last one that was saved.
 	state *raftpb.HardState
 }
 
-// openLog reads the log into memory, and says whether there was any. A frame that a crash tore is cut off.
+// openLog reads the log into memory and reports whether it had content. It cuts off a torn frame.
 func openLog(path string, memory *raft.MemoryStorage) (*logFile, bool, error) {
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
@@ -116,7 +115,7 @@ func openLog(path string, memory *raft.MemoryStorage) (*logFile, bool, error) {
 	return l, whole > 0, err
 }
 
-// save appends what is new, and comes back when it is on the disk.
+// save appends the new state and syncs it.
 func (l *logFile) save(ready raft.Ready) error {
 	if ready.HardState == nil && len(ready.Entries) == 0 {
 		return nil

@@ -47,7 +47,7 @@ func echo(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// talk says something every second for as long as it is answered.
+// talk sends a message every second until one is not echoed.
 func talk(server string) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()

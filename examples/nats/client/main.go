@@ -1,5 +1,5 @@
-// Command client keeps a stream of three replicas in a NATS cluster, publishes a message a second, and tells which
-// server leads the stream and how many messages it holds. It uses the official client, unmodified.
+// Command client creates a NATS stream with three replicas and publishes a message every second. It prints the stream's
+// leader and size. It uses the official client, unmodified.
 package main
 
 import (
@@ -45,7 +45,7 @@ func main() {
 	}
 }
 
-// await calls until it succeeds, and tells each failure.
+// await retries call until it succeeds, and prints each failure.
 func await[T any](what string, call func(context.Context) (T, error)) T {
 	for {
 		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)

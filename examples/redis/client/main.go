@@ -1,4 +1,4 @@
-// Command client counts in Redis, once a second, and tells each number. It uses gomodule/redigo, unmodified.
+// Command client increments a Redis counter every second and prints it. It uses gomodule/redigo, unmodified.
 package main
 
 import (
