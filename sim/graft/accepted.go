@@ -16,7 +16,7 @@ type Accepted map[string]map[string]string
 // absent stands for a declaration that a release does not have.
 const absent = "-"
 
-// ParseAccepted reads what String writes: a table with a column for each release.
+// ParseAccepted parses the table that String returns.
 func ParseAccepted(text string) (Accepted, error) {
 	a := Accepted{}
 	var releases []string
@@ -57,7 +57,7 @@ func (a Accepted) declarations() []string {
 	return slices.Sorted(maps.Keys(all))
 }
 
-// String writes the table.
+// String returns a table with a row for each declaration and a column for each release.
 func (a Accepted) String() string {
 	var text bytes.Buffer
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
@@ -76,8 +76,7 @@ func (a Accepted) String() string {
 // Changed returns the declarations that match no accepted release. The patch fits if there are none.
 func (a Accepted) Changed(touched map[string]Declaration) []string {
 	var changed []string
-	names := slices.Collect(maps.Keys(touched))
-	names = append(names, a.declarations()...)
+	names := slices.AppendSeq(a.declarations(), maps.Keys(touched))
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
 		hash := ""
@@ -105,8 +104,7 @@ func (a Accepted) Accept(release string, touched map[string]Declaration) {
 
 // Difference returns a line diff of the declarations that changed between two releases, for review.
 func Difference(before, after map[string]Declaration) string {
-	names := slices.Collect(maps.Keys(before))
-	names = append(names, slices.Collect(maps.Keys(after))...)
+	names := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))
 	slices.Sort(names)
 	var text strings.Builder
 	for _, name := range slices.Compact(names) {
@@ -115,13 +113,12 @@ func Difference(before, after map[string]Declaration) string {
 			continue
 		}
 		fmt.Fprintf(&text, "%s (%s)\n", name, cmp.Or(is.File, was.File))
-		lines := strings.Split(is.Text, "\n")
-		for _, line := range strings.Split(was.Text, "\n") {
+		had, lines := strings.Split(was.Text, "\n"), strings.Split(is.Text, "\n")
+		for _, line := range had {
 			if !slices.Contains(lines, line) {
 				fmt.Fprintf(&text, "- %s\n", line)
 			}
 		}
-		had := strings.Split(was.Text, "\n")
 		for _, line := range lines {
 			if !slices.Contains(had, line) {
 				fmt.Fprintf(&text, "+ %s\n", line)

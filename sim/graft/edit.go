@@ -68,7 +68,7 @@ func (w wanted) graft(name string, source []byte, built []int, touch func(name, 
 	if len(o.edits) == 0 {
 		return nil, nil
 	}
-	o.quietenImports()
+	o.blankUnusedImports()
 	return o.result(), nil
 }
 
@@ -160,8 +160,8 @@ func (o *original) blank(node ast.Node) edit {
 	return edit{from, to, strings.Repeat("\n", bytes.Count(o.source[from:to], []byte("\n")))}
 }
 
-// quietenImports turns imports that became unused into blank imports.
-func (o *original) quietenImports() {
+// blankUnusedImports turns imports that became unused into blank imports.
+func (o *original) blankUnusedImports() {
 	used := map[string]bool{}
 	ast.Inspect(o.file, func(node ast.Node) bool {
 		if node == nil || o.isCut(node) {

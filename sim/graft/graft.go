@@ -148,7 +148,7 @@ func (s Scion) contexts(release int) ([]build.Context, error) {
 	return all, nil
 }
 
-// matching returns the numbers of the contexts for which a file is built.
+// matching returns the indices of the contexts in which a file is built.
 func matching(contexts []build.Context, name string, source []byte) []int {
 	var in []int
 	for i, context := range contexts {

@@ -27,8 +27,8 @@ const (
 // want is a patch's action on one declaration.
 type want struct {
 	action action
-	as     string // kept: its new name; embedded: the type that it gets
-	built  []int  // on which systems
+	as     string // kept: the new name; embedded: the type to embed
+	built  []int  // indices of the systems that it applies to
 	found  bool
 }
 
@@ -37,7 +37,7 @@ type wanted map[string][]*want
 
 func (w wanted) set(name string, x want) { w[name] = append(w[name], &x) }
 
-// of finds what is to be done with a declaration in a file that is built on the given systems.
+// of returns the action for a declaration in a file that is built on the given systems, and marks it as found.
 func (w wanted) of(name string, built []int) (want, bool) {
 	var most *want
 	for _, x := range w[name] {

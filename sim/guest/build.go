@@ -22,31 +22,30 @@ import (
 	"muster/sim/prune"
 )
 
-// Options say what to build and where to leave it.
+// Options configure a build.
 type Options struct {
 	// Package is the main package: an import path, or a path that begins with ./ and is relative to Dir.
 	Package string
 	// Dir is where the go command runs, in the module that the package belongs to; the current directory if empty.
 	Dir string
-	// Cache is the folder for what is built. Several processes may use it at once. What was not used for longest goes
-	// when it holds more than 2 GiB.
+	// Cache is the folder for built guests. Processes may share it. Above 2 GiB, the least recently used files are
+	// removed.
 	Cache string
 	// Tags are build tags.
 	Tags []string
-	// AsCompiled leaves the module as the Go compiler made it. It does the same then, but takes longer; and its work is
-	// not counted, so that no processor is slow for it, and if it runs for ever, so does the world.
+	// AsCompiled skips restructuring and metering. The guest behaves the same but is slower. Slow-CPU faults do not
+	// affect it, and an endless loop in it hangs the world.
 	AsCompiled bool
-	// PlainLibrary leaves out of what is changed in the standard library what is there only for speed. The program
-	// takes longer then. It does the same, but for the places in its code that stack traces name, and as far as nothing
-	// depends on when it collects garbage: its stack frames have other sizes, which the collector goes by.
+	// PlainLibrary omits the standard library changes that exist only for speed. The guest behaves the same, except for
+	// positions in stack traces and the timing of garbage collection, which depends on stack frame sizes.
 	PlainLibrary bool
-	// Packed takes the program from Cache, where it has been put with compiled code for it, in place of building it.
+	// Packed loads a prebuilt guest and its machine code from Cache instead of building it.
 	Packed bool
-	// Notes gets a line if another Go than the user's builds the program; os.Stderr if nil.
+	// Notes receives a line if a fetched Go is used instead of the user's. The default is os.Stderr.
 	Notes io.Writer
 }
 
-// Program is a guest that has been built. The same sources make the same bytes, wherever they are.
+// Program is a built guest. The same sources give the same bytes in any folder.
 type Program struct {
 	// Name is the last element of the package's path.
 	Name string
@@ -56,7 +55,7 @@ type Program struct {
 	SHA256 string
 	// Size is its length in bytes.
 	Size int64
-	// Compiled is a folder with machine code of programs, as an engine keeps it; empty: there is none.
+	// Compiled, if not empty, is an engine's cache folder that holds the guest's machine code.
 	Compiled string
 }
 
@@ -68,19 +67,20 @@ func (p Program) Read() ([]byte, error) {
 	}
 	sum := sha256.Sum256(content)
 	if got := hex.EncodeToString(sum[:]); got != p.SHA256 {
-		return nil, fmt.Errorf("reading the guest %s: %s was built again since (SHA-256 %s, want %s): build it anew", p.Name, p.Path, got, p.SHA256)
+		return nil, fmt.Errorf("reading the guest %s: %s was built again since (SHA-256 %s, want %s): rebuild it",
+			p.Name, p.Path, got, p.SHA256)
 	}
 	return content, nil
 }
 
-// How much of what was built a cache keeps: some fifty programs. None goes that was used in the last while.
+// A cache holds up to mostCached bytes, about fifty programs. Files used within spareCached are never removed.
 const (
 	mostCached  = 2 << 30
 	spareCached = time.Hour
 )
 
-// Build compiles a program for simulated machines. If nothing changed since the last time, it takes as long as the go
-// command needs to find that out. The error of a program that does not compile holds the compiler's messages.
+// Build compiles a program for simulated machines. If nothing has changed, it costs only the go command's staleness
+// check. A compile error includes the compiler's messages.
 func Build(ctx context.Context, o Options) (Program, error) {
 	program, err := build(ctx, o)
 	if err != nil {
@@ -104,13 +104,13 @@ func build(ctx context.Context, o Options) (Program, error) {
 	if err != nil {
 		return Program{}, err
 	}
-	_ = prune.To(cache, mostCached, spareCached, time.Now()) // a cache from which nothing can be removed serves all the same
+	_ = prune.To(cache, mostCached, spareCached, time.Now()) // a cache that cannot be pruned still works
 	tools, overlay, err := chooseToolchain(ctx, dir, cache, o.PlainLibrary, o.Notes)
 	if err != nil {
 		return Program{}, err
 	}
 
-	// Each way to build has a file of its own, named by a key, so that go build finds what it left the last time.
+	// Each configuration has its own output file, so that go build can tell whether it is up to date.
 	name := filepath.Base(filepath.FromSlash(o.Package))
 	if name == "." {
 		name = filepath.Base(dir)
@@ -131,21 +131,21 @@ func build(ctx context.Context, o Options) (Program, error) {
 			return Program{}, err
 		}
 	}
-	// Not all file systems note that a file is read, and another process may be pruning.
+	// Mark the file as used: not all file systems record reads, and another process may be pruning.
 	now := time.Now()
 	_ = os.Chtimes(file, now, now)
 	sum := sha256.Sum256(content)
 	return Program{Name: name, Path: file, SHA256: hex.EncodeToString(sum[:]), Size: int64(len(content))}, nil
 }
 
-// Find finds a guest that was built earlier into a cache, by its name and hash.
+// Find returns the guest with this name and SHA-256 hash from a cache.
 func Find(cache, name, sum string) (Program, error) {
 	files, err := filepath.Glob(filepath.Join(cache, name+"-*.wasm"))
 	if err != nil {
 		return Program{}, fmt.Errorf("finding the guest %s: %w", name, err)
 	}
 	for _, file := range files {
-		// The note tells the hash, so that not all modules need to be read; Program.Read makes sure.
+		// The note holds the hash, which saves reading every module. Program.Read verifies it.
 		note, err := os.ReadFile(strings.TrimSuffix(file, ".wasm") + ".made")
 		if err != nil || !strings.HasSuffix(strings.TrimSpace(string(note)), " "+sum) {
 			continue
@@ -156,20 +156,23 @@ func Find(cache, name, sum string) (Program, error) {
 		}
 		return Program{Name: name, Path: file, SHA256: sum, Size: info.Size()}, nil
 	}
-	return Program{}, fmt.Errorf("finding the guest %s: no build of SHA-256 %.12s… is in %s: its sources have changed since", name, sum, cache)
+	return Program{}, fmt.Errorf(
+		"finding the guest %s: no build of SHA-256 %.12s… is in %s: its sources have changed since", name, sum, cache)
 }
 
-// Quick is the environment in which Go's compiler needs a seventh less processor time: it collects no garbage before it
-// holds this much, as it does for few packages.
+// Quick is an environment that saves the Go compiler a seventh of its CPU time. It turns garbage collection off below a
+// limit that few packages reach.
 var Quick = []string{"GOGC=off", "GOMEMLIMIT=512MiB"}
 
-// building is held while the go command is at work. Two of them would compile what their programs have in common twice,
-// if it is not in Go's cache yet, which for most programs is the greater part.
+// building serializes go build. Concurrent builds would each compile the uncached packages that they share, which is
+// most of the work.
 var building = make(chan struct{}, 1)
 
-// compile runs go build, which finds what it left in the file the last time. It works on a copy, so that the file
-// itself is always whole.
-func compile(ctx context.Context, o Options, tools toolchain, dir, cache string, with replacements, file string) ([]byte, error) {
+// compile runs go build and returns the module. It builds onto a copy of file, so that an up-to-date result is reused
+// and file is never partly written.
+func compile(
+	ctx context.Context, o Options, tools toolchain, dir, cache string, with replacements, file string,
+) ([]byte, error) {
 	work, err := os.MkdirTemp(cache, "build-")
 	if err != nil {
 		return nil, err
@@ -187,7 +190,7 @@ func compile(ctx context.Context, o Options, tools toolchain, dir, cache string,
 	}
 	command.Args = append(command.Args, o.Package)
 	command.Dir = dir
-	// What would change the product is fixed. PWD makes the go command see Dir as we do.
+	// Pin the variables that affect the output. PWD gives the go command our spelling of dir.
 	command.Env = append(tools.environment(), "GOWASM=", "GOEXPERIMENT=", "GOFIPS140=off", "PWD="+dir)
 	command.Env = append(command.Env, Quick...)
 	select {
@@ -211,8 +214,8 @@ func compile(ctx context.Context, o Options, tools toolchain, dir, cache string,
 	return content, os.Rename(product, file)
 }
 
-// restructured writes what package restructure makes of a module to a file, and a note beside it that says what it was
-// made of; so the next time it is there already.
+// restructured restructures and meters a module, and caches the result in file. A note next to it holds the hashes of
+// input and output.
 func restructured(compiled []byte, file string) ([]byte, error) {
 	hash := sha256.New()
 	hash.Write([]byte(restructure.Revision()))
@@ -258,8 +261,8 @@ func copyFile(to, from string) error {
 	return target.Close()
 }
 
-// output runs a go command; its error holds what it said, and of its arguments only the first, since the others are
-// about files of ours.
+// output runs a go command and returns its standard output. Its error includes standard error and the subcommand, but
+// not the other arguments, which name internal files.
 func output(command *exec.Cmd) ([]byte, error) {
 	var stderr bytes.Buffer
 	command.Stderr = &stderr

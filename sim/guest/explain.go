@@ -4,31 +4,28 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"os"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
 )
 
-// Obstacle is something in a program that a simulated machine does not have.
+// Obstacle is something that a program needs and simulated machines lack.
 type Obstacle struct {
-	// Package is the import path of the package that wants it.
+	// Package is the import path of the package that needs it.
 	Package string
-	// Chain leads from the main package to that package, both included, by the shortest way.
+	// Chain is the shortest import chain from the main package to Package, including both.
 	Chain []string
-	// What it wants, and what comes of it, in words.
+	// What describes the need and its consequence.
 	What string
-	// Detail is what the compiler said; empty if it said nothing.
+	// Detail is the compiler's message, if any.
 	Detail string
-	// Fatal obstacles keep the program from being built. With the others it is built, and fails where it gets to them.
+	// Fatal is set if the obstacle prevents the build. Otherwise the program fails only when it uses the feature.
 	Fatal bool
 }
 
-// String tells a person, in two lines or three.
+// String describes the obstacle in two or three lines.
 func (o Obstacle) String() string {
 	s := o.Package + ": " + o.What
 	if o.Detail != "" {
@@ -37,11 +34,11 @@ func (o Obstacle) String() string {
 	return s + "\n  imported by " + strings.Join(o.Chain, " → ")
 }
 
-// Unbuildable is the error of a program that wants what no simulated machine has.
+// Unbuildable is the error for a program that has fatal obstacles.
 type Unbuildable struct {
 	// Package is the import path of the main package.
 	Package string
-	// Obstacles are those that are fatal, in the order of their packages.
+	// Obstacles lists the fatal obstacles, dependencies first.
 	Obstacles []Obstacle
 	// Err is the error of Build.
 	Err error
@@ -59,18 +56,18 @@ func (u *Unbuildable) Error() string {
 // Unwrap returns the error of Build.
 func (u *Unbuildable) Unwrap() error { return u.Err }
 
-// Explain turns an error of Build into an Unbuildable if it knows what stands in the way, and leaves it alone
-// otherwise, as if the program has a mistake that it has on any system.
+// Explain converts an error of Build to an *Unbuildable if it recognizes obstacles. It returns any other error, such as
+// an ordinary compile error, unchanged.
 func Explain(ctx context.Context, o Options, err error) error {
 	packages, listErr := list(ctx, o)
 	if listErr != nil {
-		return err // such as a package that there is not: Build's error says so
+		return err // such as a missing package, which err already reports
 	}
 	var obstacles []Obstacle
 	messages := compilerMessages(err.Error())
 	for _, p := range packages.order {
 		detail := ""
-		if p.Error != nil && strings.Contains(p.Error.Err, "build constraints exclude all Go files") {
+		if p.Error != nil && strings.Contains(p.Error.Err, excluded) {
 			detail = "it has no file for this system (build constraints exclude all of them)"
 		} else if said := messages[p.ImportPath]; len(said) > 0 && !p.Standard {
 			detail = strings.TrimPrefix(said[0], p.Dir+string(os.PathSeparator))
@@ -81,11 +78,11 @@ func Explain(ctx context.Context, o Options, err error) error {
 		if detail == "" {
 			continue
 		}
-		what, ours := wanted(p, detail)
-		if !ours {
-			continue
+		if what, ok := wanted(p, detail); ok {
+			obstacle := packages.obstacle(p, what)
+			obstacle.Detail, obstacle.Fatal = detail, true
+			obstacles = append(obstacles, obstacle)
 		}
-		obstacles = append(obstacles, Obstacle{Package: p.ImportPath, Chain: packages.chain(p.ImportPath), What: what, Detail: detail, Fatal: true})
 	}
 	if len(obstacles) == 0 {
 		return err
@@ -93,8 +90,8 @@ func Explain(ctx context.Context, o Options, err error) error {
 	return &Unbuildable{Package: packages.main, Obstacles: obstacles, Err: err}
 }
 
-// Doubts lists what a program that can be built may not get on a simulated machine: other programs, plugins, C code.
-// Many a library imports such things and never needs them, so nothing more than that is known.
+// Doubts returns the obstacles that do not prevent a build: subprocesses, plugins and optional C code. They are only
+// warnings, since many libraries import these and never use them.
 func Doubts(ctx context.Context, o Options) ([]Obstacle, error) {
 	packages, err := list(ctx, o)
 	if err != nil {
@@ -107,38 +104,42 @@ func Doubts(ctx context.Context, o Options) ([]Obstacle, error) {
 		}
 		for _, imported := range p.Imports {
 			if what, ok := absent[imported]; ok {
-				doubts = append(doubts, Obstacle{Package: p.ImportPath, Chain: packages.chain(p.ImportPath), What: what})
+				doubts = append(doubts, packages.obstacle(p, what))
 			}
 		}
 		if usesC(p) {
-			doubts = append(doubts, Obstacle{Package: p.ImportPath, Chain: packages.chain(p.ImportPath),
-				What: "has parts in C (cgo), which are left out: it does what it does on systems without them"})
+			doubts = append(doubts, packages.obstacle(p,
+				"has parts in C (cgo), which are left out: it does what it does on systems without them"))
 		}
 	}
 	return doubts, nil
 }
 
-// absent are packages of the standard library that can be imported and do nothing on a simulated machine.
+// absent lists the standard packages that compile but do not work on a simulated machine.
 var absent = map[string]string{
 	"os/exec":    "imports os/exec: a machine runs one program, and starting another fails",
 	"plugin":     "imports plugin: opening one fails",
 	"log/syslog": "imports log/syslog: there is no system log to connect to",
 }
 
-// signs tell from what a compiler said what a package wants. The first that fits counts.
+// signs map compiler messages to obstacles. The first match wins.
 var signs = []struct {
 	sign *regexp.Regexp
 	what string
 }{
-	{regexp.MustCompile(`(?i)mremap|madvise|mlock|msync`), "wants more of mmap than simulated machines have: they map files for reading"},
-	{regexp.MustCompile(`StartProcess|ForkExec|SysProcAttr|Exec\b|Wait4|WaitStatus|Setpgid`), "wants to start and watch other programs: a simulated machine runs one"},
-	{regexp.MustCompile(`FcntlFlock|Flock_t`), "wants locks of parts of files: simulated machines lock whole ones (syscall.Flock)"},
-	{regexp.MustCompile(`syscall\.|unix\.|windows\.`), "wants raw system calls of another system: guests are GOOS=wasip1, where package syscall has less"},
-	{regexp.MustCompile(`missing function body|relocation target`), "has functions in assembly, and none in Go for this processor (GOARCH=wasm)"},
+	{regexp.MustCompile(`(?i)mremap|madvise|mlock|msync`),
+		"wants more of mmap than simulated machines have: they map files for reading"},
+	{regexp.MustCompile(`StartProcess|ForkExec|SysProcAttr|Exec\b|Wait4|WaitStatus|Setpgid`),
+		"wants to start and watch other programs: a simulated machine runs one"},
+	{regexp.MustCompile(`FcntlFlock|Flock_t`),
+		"wants locks of parts of files: simulated machines lock whole ones (syscall.Flock)"},
+	{regexp.MustCompile(`syscall\.|unix\.|windows\.`),
+		"wants raw system calls of another system: guests are GOOS=wasip1, where package syscall has less"},
+	{regexp.MustCompile(`missing function body|relocation target`),
+		"has functions in assembly, and none in Go for this processor (GOARCH=wasm)"},
 }
 
-// wanted says what a package that cannot be compiled wants of a system, and false if it seems to be a mistake of its
-// own.
+// wanted describes the obstacle behind a package's compile error. It returns false for an ordinary mistake.
 func wanted(p *listed, detail string) (string, bool) {
 	switch {
 	case usesC(p):
@@ -153,12 +154,13 @@ func wanted(p *listed, detail string) (string, bool) {
 	}
 	isProgram := func(name string) bool { return !strings.HasSuffix(name, "_test.go") }
 	if p.Error != nil || slices.ContainsFunc(p.IgnoredGoFiles, isProgram) && strings.Contains(detail, "undefined") {
-		return "is not written for this system: none of its files with GOOS=wasip1 and GOARCH=wasm holds what it needs", true
+		return "is not written for this system: " +
+			"none of its files with GOOS=wasip1 and GOARCH=wasm holds what it needs", true
 	}
 	return "", false
 }
 
-// usesC tells whether a package has files that want a C compiler. Where there is no cgo, the go command ignores them.
+// usesC reports whether a package has cgo files. The go command lists them as ignored when cgo is off.
 func usesC(p *listed) bool {
 	for _, name := range p.IgnoredGoFiles {
 		content, err := os.ReadFile(p.Dir + string(os.PathSeparator) + name)
@@ -171,7 +173,7 @@ func usesC(p *listed) bool {
 
 var importC = regexp.MustCompile(`(?m)^\s*(import\s+)?"C"\s*$`)
 
-// compilerMessages sorts what go build said by package.
+// compilerMessages groups the output of go build by package.
 func compilerMessages(text string) map[string][]string {
 	messages := map[string][]string{}
 	current := ""
@@ -186,7 +188,7 @@ func compilerMessages(text string) map[string][]string {
 	return messages
 }
 
-// listed is what the go command knows of a package.
+// listed is a package as reported by go list.
 type listed struct {
 	ImportPath     string
 	Dir            string
@@ -198,29 +200,23 @@ type listed struct {
 	Error          *struct{ Err string }
 }
 
-// imports is a program's packages.
+// imports is the import graph of a program.
 type imports struct {
 	order []*listed // dependencies first
 	to    map[string]*listed
 	main  string
 }
 
-// list asks the go command for all packages of a program, as they are for guests.
+// list returns all packages of a program, as built for a guest.
 func list(ctx context.Context, o Options) (*imports, error) {
-	command := exec.CommandContext(ctx, "go", "list", "-e", "-deps", "-tags", strings.Join(o.Tags, ","),
-		"-json=ImportPath,Dir,Standard,DepOnly,Imports,ImportMap,IgnoredGoFiles,Error", o.Package)
-	command.Dir = o.Dir
-	command.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=", "CGO_ENABLED=0")
-	out, err := output(command)
+	out, err := goList(ctx, o, "-deps", "ImportPath,Dir,Standard,DepOnly,Imports,ImportMap,IgnoredGoFiles,Error")
 	if err != nil {
 		return nil, err
 	}
 	found := &imports{to: map[string]*listed{}}
-	for decoder := json.NewDecoder(bytes.NewReader(out)); ; {
+	for decoder := json.NewDecoder(bytes.NewReader(out)); decoder.More(); {
 		p := &listed{}
-		if err := decoder.Decode(p); errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
+		if err := decoder.Decode(p); err != nil {
 			return nil, fmt.Errorf("reading the answer of go list: %w", err)
 		}
 		for i, name := range p.Imports {
@@ -237,7 +233,11 @@ func list(ctx context.Context, o Options) (*imports, error) {
 	return found, nil
 }
 
-// chain is the shortest way of imports from the main package to another.
+func (i *imports) obstacle(p *listed, what string) Obstacle {
+	return Obstacle{Package: p.ImportPath, Chain: i.chain(p.ImportPath), What: what}
+}
+
+// chain returns the shortest import chain from the main package to target.
 func (i *imports) chain(target string) []string {
 	from := map[string]string{i.main: ""}
 	for queue := []string{i.main}; len(queue) > 0; queue = queue[1:] {

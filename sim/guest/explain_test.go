@@ -24,21 +24,28 @@ func program(t *testing.T, files map[string]string) string {
 
 func TestObstaclesAreNamedWithTheWayToThem(t *testing.T) {
 	way := "package way\n\nimport \"example/hello/far\"\n\nfunc Go() { far.Go() }\n"
+	calling := func(call string) map[string]string {
+		source := "package far\n\nimport \"syscall\"\n\nfunc Go() { syscall." + call + " }\n"
+		return map[string]string{"far/far.go": source}
+	}
 	for name, test := range map[string]struct {
 		far  map[string]string
 		want string
 	}{
-		"mmap": {map[string]string{"far/far.go": "package far\n\nimport \"syscall\"\n\nfunc Go() { syscall.Madvise(nil, 0) }\n"},
-			"example/hello/far: wants more of mmap than simulated machines have: they map files for reading\n  far/far.go:5:21: undefined: syscall.Madvise\n"},
-		"processes": {map[string]string{"far/far.go": "package far\n\nimport \"syscall\"\n\nfunc Go() { syscall.ForkExec(\"\", nil, nil) }\n"},
+		"mmap": {calling("Madvise(nil, 0)"),
+			"example/hello/far: wants more of mmap than simulated machines have: they map files for reading\n" +
+				"  far/far.go:5:21: undefined: syscall.Madvise\n"},
+		"processes": {calling("ForkExec(\"\", nil, nil)"),
 			"wants to start and watch other programs"},
-		"file locks": {map[string]string{"far/far.go": "package far\n\nimport \"syscall\"\n\nfunc Go() { syscall.FcntlFlock(0, 0, nil) }\n"}, "wants locks of parts of files"},
-		"raw calls":  {map[string]string{"far/far.go": "package far\n\nimport \"syscall\"\n\nfunc Go() { syscall.Ptrace(0) }\n"}, "raw system calls of another system"},
-		"cgo":        {map[string]string{"far/far.go": "package far\n\nimport \"C\"\n\nfunc Go() {}\n"}, "example/hello/far: is written in C (cgo)"},
-		"assembly":   {map[string]string{"far/far.go": "package far\n\nfunc Go()\n"}, "has functions in assembly"},
+		"file locks": {calling("FcntlFlock(0, 0, nil)"), "wants locks of parts of files"},
+		"raw calls":  {calling("Ptrace(0)"), "raw system calls of another system"},
+		"cgo": {map[string]string{"far/far.go": "package far\n\nimport \"C\"\n\nfunc Go() {}\n"},
+			"example/hello/far: is written in C (cgo)"},
+		"assembly": {map[string]string{"far/far.go": "package far\n\nfunc Go()\n"}, "has functions in assembly"},
 		"other systems only": {map[string]string{"far/far_linux.go": "package far\n\nfunc Go() {}\n"},
 			"is not written for this system: none of its files"},
-		"a part of it": {map[string]string{"far/far.go": "package far\n\nfunc Go() { other() }\n", "far/other_linux.go": "package far\n\nfunc other() {}\n"},
+		"a part of it": {map[string]string{"far/far.go": "package far\n\nfunc Go() { other() }\n",
+			"far/other_linux.go": "package far\n\nfunc other() {}\n"},
 			"is not written for this system: none of its files"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -73,9 +80,10 @@ func TestOrdinaryMistakesAreLeftAlone(t *testing.T) {
 
 func TestDoubts(t *testing.T) {
 	dir := program(t, map[string]string{
-		"way/way.go": "package way\n\nimport (\n\t\"example/hello/c\"\n\t\"os/exec\"\n)\n\nfunc Go() { exec.Command(c.Name()).Run() }\n",
-		"c/go.go":    "//go:build !cgo\n\npackage c\n\nfunc Name() string { return \"\" }\n",
-		"c/c.go":     "package c\n\nimport \"C\"\n\nfunc Name() string { return \"\" }\n",
+		"way/way.go": "package way\n\nimport (\n\t\"example/hello/c\"\n\t\"os/exec\"\n)\n\n" +
+			"func Go() { exec.Command(c.Name()).Run() }\n",
+		"c/go.go": "//go:build !cgo\n\npackage c\n\nfunc Name() string { return \"\" }\n",
+		"c/c.go":  "package c\n\nimport \"C\"\n\nfunc Name() string { return \"\" }\n",
 	})
 	options := guest.Options{Package: ".", Dir: dir, Cache: t.TempDir()}
 	_, err := guest.Build(t.Context(), options)

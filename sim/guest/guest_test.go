@@ -1,7 +1,6 @@
 package guest_test
 
 import (
-	"context"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,11 +13,16 @@ import (
 	"muster/sim/guest/restructure"
 )
 
+func writeSource(t *testing.T, dir, name, source string) {
+	t.Helper()
+	require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(source), 0o644))
+}
+
 // module writes a small module and returns its folder.
 func module(t *testing.T, source string) string {
 	dir := t.TempDir()
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module example/hello\n\ngo 1.26\n"), 0o644))
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(source), 0o644))
+	writeSource(t, dir, "go.mod", "module example/hello\n\ngo 1.26\n")
+	writeSource(t, dir, "main.go", source)
 	return dir
 }
 
@@ -34,7 +38,7 @@ func TestSameBytesAnywhere(t *testing.T) {
 	for i, dir := range dirs {
 		group.Go(func() {
 			var err error
-			built[i], err = guest.Build(context.Background(), guest.Options{Package: ".", Dir: dir, Cache: cache})
+			built[i], err = guest.Build(t.Context(), guest.Options{Package: ".", Dir: dir, Cache: cache})
 			require.NoError(t, err)
 		})
 	}
@@ -48,8 +52,8 @@ func TestSameBytesAnywhere(t *testing.T) {
 	}
 
 	// Another source makes other bytes, and whoever still holds the old program is told.
-	require.NoError(t, os.WriteFile(filepath.Join(dirs[0], "more.go"), []byte("package main\n\nfunc init() { extra = \"more\" }\n"), 0o644))
-	changed, err := guest.Build(context.Background(), guest.Options{Package: ".", Dir: dirs[0], Cache: cache})
+	writeSource(t, dirs[0], "more.go", "package main\n\nfunc init() { extra = \"more\" }\n")
+	changed, err := guest.Build(t.Context(), guest.Options{Package: ".", Dir: dirs[0], Cache: cache})
 	require.NoError(t, err)
 	require.NotEqual(t, built[0].SHA256, changed.SHA256)
 	_, err = built[0].Read()
@@ -62,11 +66,12 @@ func TestSameBytesAnywhere(t *testing.T) {
 
 func TestTags(t *testing.T) {
 	dir := module(t, hello)
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "tagged.go"), []byte("//go:build special\n\npackage main\n\nfunc init() { extra = \"special\" }\n"), 0o644))
+	writeSource(t, dir, "tagged.go", "//go:build special\n\npackage main\n\nfunc init() { extra = \"special\" }\n")
 	cache := t.TempDir()
-	plain, err := guest.Build(context.Background(), guest.Options{Package: ".", Dir: dir, Cache: cache})
+	plain, err := guest.Build(t.Context(), guest.Options{Package: ".", Dir: dir, Cache: cache})
 	require.NoError(t, err)
-	special, err := guest.Build(context.Background(), guest.Options{Package: ".", Dir: dir, Cache: cache, Tags: []string{"special"}})
+	special, err := guest.Build(t.Context(),
+		guest.Options{Package: ".", Dir: dir, Cache: cache, Tags: []string{"special"}})
 	require.NoError(t, err)
 	require.NotEqual(t, plain.SHA256, special.SHA256)
 	_, err = plain.Read()
@@ -79,11 +84,12 @@ func TestErrorsSayWhatIsWrong(t *testing.T) {
 		options guest.Options
 		want    string
 	}{
-		"does not compile": {"package main\n\nfunc main() { undefined() }\n", guest.Options{Package: "."}, "undefined: undefined"},
-		"not a program":    {"package library\n", guest.Options{Package: "."}, "main package"},
-		"no such package":  {hello, guest.Options{Package: "./nowhere"}, "nowhere"},
-		"no package":       {hello, guest.Options{}, "want Options.Package"},
-		"no such folder":   {hello, guest.Options{Package: ".", Dir: "/no/such/folder"}, "no such file"},
+		"does not compile": {"package main\n\nfunc main() { undefined() }\n", guest.Options{Package: "."},
+			"undefined: undefined"},
+		"not a program":   {"package library\n", guest.Options{Package: "."}, "main package"},
+		"no such package": {hello, guest.Options{Package: "./nowhere"}, "nowhere"},
+		"no package":      {hello, guest.Options{}, "want Options.Package"},
+		"no such folder":  {hello, guest.Options{Package: ".", Dir: "/no/such/folder"}, "no such file"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := test.options
@@ -91,7 +97,7 @@ func TestErrorsSayWhatIsWrong(t *testing.T) {
 				o.Dir = module(t, test.source)
 			}
 			o.Cache = t.TempDir()
-			_, err := guest.Build(context.Background(), o)
+			_, err := guest.Build(t.Context(), o)
 			require.ErrorContains(t, err, test.want)
 			require.ErrorContains(t, err, "building the guest "+o.Package)
 		})
@@ -101,7 +107,8 @@ func TestErrorsSayWhatIsWrong(t *testing.T) {
 func TestRestructuredOnce(t *testing.T) {
 	dir, cache := module(t, hello), t.TempDir()
 	build := func(asCompiled bool) guest.Program {
-		built, err := guest.Build(context.Background(), guest.Options{Package: ".", Dir: dir, Cache: cache, AsCompiled: asCompiled})
+		options := guest.Options{Package: ".", Dir: dir, Cache: cache, AsCompiled: asCompiled}
+		built, err := guest.Build(t.Context(), options)
 		require.NoError(t, err)
 		return built
 	}

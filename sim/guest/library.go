@@ -26,34 +26,32 @@ import (
 	"muster/sim/graft"
 )
 
-// libraryFiles are put into Go's standard library, in the folders of its packages (package graft).
+// libraryFiles are grafted into Go's standard library.
 //
 //go:embed _library
 var libraryFiles embed.FS
 
-// releasesText is which releases of Go libraryFiles fit, as graft.Accepted has them. docs/go-releases.md says how it is
-// made anew.
+// releasesText is the graft.Accepted table of supported Go releases. docs/go-releases.md explains how to update it.
 //
 //go:embed releases.txt
 var releasesText string
 
-// onlyFaster are the packages in which ours change nothing but how long programs take. The others are what machines are
-// made of.
+// onlyFaster lists the packages that are changed only for speed.
 var onlyFaster = []string{"internal/runtime/atomic/", "sync/atomic/"}
 
-// libraryPrefix is what the names of the folders begin with that changed libraries are written to.
+// libraryPrefix starts the name of each cache folder that holds a grafted library.
 const libraryPrefix = "_library-"
 
 // toolchain is the Go that builds guests.
 type toolchain struct {
 	Root    string `json:"GOROOT"`
 	Version string `json:"GOVERSION"`
-	named   string // the release that GOTOOLCHAIN has to name for it; empty: what the user has
+	named   string // the value for GOTOOLCHAIN; empty: the user's
 	program string // its go command; empty: the user's
 }
 
-// outsideModuleCache gives a Go that was fetched another path. It lies in the module cache, of which go build replaces
-// no files.
+// outsideModuleCache returns a fetched toolchain under a symlink in cache. go build -overlay refuses to replace files
+// in the module cache, where such a toolchain is stored.
 func (t toolchain) outsideModuleCache(cache string) (toolchain, error) {
 	if !strings.Contains(filepath.ToSlash(t.Root), "/golang.org/toolchain@") {
 		return t, nil
@@ -62,7 +60,7 @@ func (t toolchain) outsideModuleCache(cache string) (toolchain, error) {
 	if at, err := os.Readlink(link); err != nil || at != t.Root {
 		err := os.MkdirAll(cache, 0o777)
 		if err == nil {
-			err = renameio.Symlink(t.Root, link) // in one step: another build may be using it
+			err = renameio.Symlink(t.Root, link) // atomic, since another build may be using it
 		}
 		if err != nil {
 			return t, fmt.Errorf("using the fetched %s: %w", t.Version, err)
@@ -72,7 +70,7 @@ func (t toolchain) outsideModuleCache(cache string) (toolchain, error) {
 	return t, nil
 }
 
-// environment is that of a go command that belongs to the toolchain.
+// environment returns the environment for the toolchain's go command.
 func (t toolchain) environment() []string {
 	environment := append(os.Environ(), "GOFLAGS=", "GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0")
 	if t.program != "" {
@@ -84,7 +82,7 @@ func (t toolchain) environment() []string {
 	return environment
 }
 
-// findToolchain asks the go command which Go it uses in dir, or fetches the release that is named.
+// findToolchain returns the Go that the go command uses in dir. If named is set, it fetches that release.
 func findToolchain(ctx context.Context, dir, named string) (toolchain, error) {
 	found := toolchain{named: named}
 	command := exec.CommandContext(ctx, "go", "env", "-json", "GOROOT", "GOVERSION")
@@ -100,8 +98,8 @@ func findToolchain(ctx context.Context, dir, named string) (toolchain, error) {
 	return found, nil
 }
 
-// chooseToolchain finds a Go whose standard library ours fit, and returns it with its file for go build -overlay. If
-// the user's does not, it fetches one that does, and says so.
+// chooseToolchain returns a Go whose standard library fits the graft, and its file for go build -overlay. If the user's
+// Go does not fit, it fetches the newest accepted release and writes a line to notes.
 func chooseToolchain(ctx context.Context, dir, cache string, plain bool, notes io.Writer) (toolchain, string, error) {
 	own, err := findToolchain(ctx, dir, "")
 	if err == nil {
@@ -129,19 +127,19 @@ func chooseToolchain(ctx context.Context, dir, cache string, plain bool, notes i
 	return fitting, overlay, err
 }
 
-// semantic is a release of Go as package semver has it.
+// semantic converts the name of a Go release to a semantic version.
 func semantic(release string) string { return "v" + strings.TrimPrefix(release, "go") }
 
 var said sync.Map
 
-// sayOnce writes a line, if it has not been written yet.
+// sayOnce writes each distinct line once per process.
 func sayOnce(to io.Writer, line string) {
 	if _, before := said.LoadOrStore(line, true); !before {
 		fmt.Fprintln(cmp.Or[io.Writer](to, os.Stderr), line)
 	}
 }
 
-// otherLibrary is the error of a Go whose standard library is not as ours need it.
+// otherLibrary is the error for a standard library that does not fit the graft.
 type otherLibrary struct {
 	version  string
 	changed  []string
@@ -154,24 +152,21 @@ func (o *otherLibrary) Error() string {
 	if more := len(o.changed) - len(few); more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}
-	return fmt.Sprintf("the standard library of %s differs from %s in %s", o.version, strings.Join(o.accepted.Releases(), " and "), text)
+	accepted := strings.Join(o.accepted.Releases(), " and ")
+	return fmt.Sprintf("the standard library of %s differs from %s in %s", o.version, accepted, text)
 }
 
-// graft puts our files into the standard library of this Go.
+// graft grafts libraryFiles into the toolchain's standard library.
 func (t toolchain) graft() (graft.Result, error) {
 	ours, err := fs.Sub(libraryFiles, "_library")
 	if err != nil {
 		return graft.Result{}, err
 	}
 	scion := graft.Scion{Ours: ours, Systems: []string{"wasip1/wasm"}}
-	made, err := scion.Into(filepath.Join(t.Root, "src"), t.minor())
-	if err != nil {
-		return made, fmt.Errorf("the standard library of %s: %w", t.Version, err)
-	}
-	return made, nil
+	return scion.Into(filepath.Join(t.Root, "src"), t.minor())
 }
 
-// minor is the 27 of go1.27.5. A version under development counts as the latest that there is.
+// minor returns 27 for go1.27.5, and 0 if the version has no such number.
 func (t toolchain) minor() int {
 	_, after, _ := strings.Cut(t.Version, "go1.")
 	digits := strings.IndexFunc(after+".", func(r rune) bool { return r < '0' || r > '9' })
@@ -179,8 +174,8 @@ func (t toolchain) minor() int {
 	return minor
 }
 
-// library puts the changed files of the standard library into the folder cache and returns the file for go build
-// -overlay. With plain, it is without onlyFaster.
+// library writes the grafted standard library files to cache and returns the file for go build -overlay. If plain is
+// set, it omits the packages in onlyFaster.
 func (t toolchain) library(cache string, plain bool) (string, error) {
 	key := sha256.New()
 	fmt.Fprintln(key, t.Root, t.Version, releasesText)
@@ -196,8 +191,8 @@ func (t toolchain) library(cache string, plain bool) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	// The folder is named by what is in it, so that different builds of this package can share a cache, and so that the
-	// go command does not take it for packages of the module that the cache lies in.
+	// The hash in the name lets different builds of this package share a cache. The leading underscore hides the folder
+	// from the go command, in case the cache is inside a module.
 	folder := filepath.Join(cache, libraryPrefix+hex.EncodeToString(key.Sum(nil))[:16])
 	list := filepath.Join(folder, "whole.json")
 	if plain {
@@ -213,15 +208,19 @@ func (t toolchain) library(cache string, plain bool) (string, error) {
 		return "", fmt.Errorf("releases.txt: %w", err)
 	}
 	made, err := t.graft()
-	if err != nil {
-		return "", err
+	if _, unreadable := errors.AsType[*fs.PathError](err); unreadable {
+		return "", fmt.Errorf("the standard library of %s: %w", t.Version, err)
+	}
+	if err != nil { // a declaration is gone, or a file has syntax that our parser does not know
+		return "", &otherLibrary{t.Version, []string{err.Error()}, accepted}
 	}
 	if changed := accepted.Changed(made.Touched); len(changed) > 0 {
 		return "", &otherLibrary{t.Version, changed, accepted}
 	}
 	replace := map[string]string{}
 	for name, source := range made.Files {
-		if plain && slices.ContainsFunc(onlyFaster, func(prefix string) bool { return strings.HasPrefix(name, prefix) }) {
+		within := func(folder string) bool { return strings.HasPrefix(name, folder) }
+		if plain && slices.ContainsFunc(onlyFaster, within) {
 			continue
 		}
 		file := filepath.Join(folder, filepath.FromSlash(name))
@@ -237,11 +236,10 @@ func (t toolchain) library(cache string, plain bool) (string, error) {
 	return list, writeOnce(list, text)
 }
 
-// libraryLives is how long a changed library stays that no build used.
+// libraryLives is how long an unused grafted library is kept.
 const libraryLives = 7 * 24 * time.Hour
 
-// dropLibraries notes that a library is in use, and removes those in the same cache that have not been for long: each
-// version of them has a folder of its own. What cannot be removed stays.
+// dropLibraries marks one library as used, and removes those unused for libraryLives. It ignores errors.
 func dropLibraries(cache, inUse string, now time.Time) {
 	_ = os.Chtimes(inUse, now, now)
 	entries, _ := os.ReadDir(cache)
@@ -254,7 +252,7 @@ func dropLibraries(cache, inUse string, now time.Time) {
 	}
 }
 
-// writeOnce writes a file that others may be writing with the same content.
+// writeOnce writes a file atomically. Other processes may be writing the same content to it.
 func writeOnce(file string, content []byte) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return fmt.Errorf("writing the standard library: %w", err)

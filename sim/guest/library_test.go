@@ -15,7 +15,7 @@ import (
 	"muster/sim/graft"
 )
 
-var accept = flag.String("accept", "", "releases of Go for which releases.txt is made anew, such as go1.26.8,go1.27.5")
+var accept = flag.String("accept", "", "releases of Go for which releases.txt is rewritten, such as go1.26.8,go1.27.5")
 
 // TestReleases shows that our part of the standard library fits each accepted release, which is fetched for it. With
 // -accept, it shows what has changed from one release to the next, and accepts that.
@@ -74,7 +74,22 @@ func TestAnotherGoIsFetched(t *testing.T) {
 		require.Equal(t, fitting, tools.Version)
 		require.FileExists(t, overlay)
 	}
-	require.Regexp(t, `^muster: the standard library of `+own.Version+` differs from `+fitting+` in .*: programs for simulated machines are built with `+fitting+`\n$`, notes.String())
+	require.Regexp(t, `^muster: the standard library of `+own.Version+` differs from `+fitting+
+		` in .*: programs for simulated machines are built with `+fitting+`\n$`, notes.String())
+}
+
+// A library that cannot be grafted at all must also lead to another toolchain.
+func TestALibraryThatCannotBeGraftedDoesNotFit(t *testing.T) {
+	for want, source := range map[string]string{
+		"the original has no":  "package runtime\n",
+		"expected declaration": "package runtime\n\nenum Future {}\n",
+	} {
+		tools := toolchain{Root: t.TempDir(), Version: "go1.99.0"}
+		require.NoError(t, writeOnce(filepath.Join(tools.Root, "src", "runtime", "proc.go"), []byte(source)))
+		_, err := tools.library(t.TempDir(), false)
+		require.ErrorAs(t, err, new(*otherLibrary))
+		require.ErrorContains(t, err, want)
+	}
 }
 
 // TestPlainLibrary: what is there only for speed can be left out, and nothing else is.
@@ -108,7 +123,9 @@ func TestLibrariesThatNobodyUsesGo(t *testing.T) {
 	file, err := tools.library(cache, false)
 	require.NoError(t, err)
 	now := time.Now()
-	for name, unused := range map[string]time.Duration{"_library-old": 8 * 24 * time.Hour, "_library-other": 6 * 24 * time.Hour, "program": 80 * 24 * time.Hour} {
+	const day = 24 * time.Hour
+	ages := map[string]time.Duration{"_library-old": 8 * day, "_library-other": 6 * day, "program": 80 * day}
+	for name, unused := range ages {
 		folder := filepath.Join(cache, name)
 		require.NoError(t, os.MkdirAll(filepath.Join(folder, "net"), 0o777))
 		require.NoError(t, os.Chtimes(folder, now.Add(-unused), now.Add(-unused)))

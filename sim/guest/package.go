@@ -5,18 +5,23 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"strings"
 )
 
-// CheckPackage says what is wrong with Options.Package, as far as that can be told without building it: there is no
-// such package, or it is none that can be run. It takes a fraction of a second.
+// goList runs go list on the package as built for a guest, and returns the given fields as JSON. mode is -find or
+// -deps.
+func goList(ctx context.Context, o Options, mode, fields string) ([]byte, error) {
+	tags := strings.Join(o.Tags, ",")
+	command := exec.CommandContext(ctx, "go", "list", "-e", mode, "-tags", tags, "-json="+fields, o.Package)
+	command.Dir, command.Env = o.Dir, toolchain{}.environment()
+	return output(command)
+}
+
+// CheckPackage returns an error if Options.Package does not exist or is not a main package. It builds nothing and
+// takes a fraction of a second.
 func CheckPackage(ctx context.Context, o Options) error {
-	command := exec.CommandContext(ctx, "go", "list", "-e", "-find", "-tags", strings.Join(o.Tags, ","), "-json=Name,Error", o.Package)
-	command.Dir = o.Dir
-	command.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=", "CGO_ENABLED=0")
-	out, err := output(command)
+	out, err := goList(ctx, o, "-find", "Name,Error")
 	if err != nil {
 		return fmt.Errorf("looking for the package %s: %w", o.Package, err)
 	}
@@ -29,7 +34,7 @@ func CheckPackage(ctx context.Context, o Options) error {
 	}
 	switch {
 	case found.Error != nil && strings.Contains(found.Error.Err, excluded):
-		return nil // Build fails, and Explain says what the package wants
+		return nil // Build will fail, and Explain gives the reason
 	case found.Error != nil && found.Name == "":
 		return errors.New(found.Error.Err)
 	case found.Name != "" && found.Name != "main":
@@ -38,5 +43,5 @@ func CheckPackage(ctx context.Context, o Options) error {
 	return nil
 }
 
-// excluded is what the go command says of packages that are all for other systems.
+// excluded is the go command's message for a package that has no files for the target system.
 const excluded = "build constraints exclude all Go files"

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// unpack finds the only program of a name in a folder that was filled elsewhere.
+// unpack returns the prebuilt guest with this name. The folder must hold exactly one.
 func unpack(cache, name string) (Program, error) {
 	notes, err := filepath.Glob(filepath.Join(cache, name+"-*.made"))
 	if err != nil {

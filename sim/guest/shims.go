@@ -22,36 +22,35 @@ import (
 	"muster/sim/graft"
 )
 
-// shimFiles are put into dependencies of programs that cannot be built without them, in the folders of their modules
-// and packages (package graft). Each says why it is there.
+// shimFiles are grafted into dependencies that do not build for wasip1. Each file explains why it is needed.
 //
 //go:embed _shims
 var shimFiles embed.FS
 
-// shimmed are the modules that shimFiles has something for.
+// shimmed lists the modules that have shims.
 var shimmed = []string{
 	"github.com/boltdb/bolt", "github.com/sirupsen/logrus", "go.etcd.io/bbolt", "go.etcd.io/etcd/client/pkg/v3",
 	"golang.org/x/sys",
 }
 
-// lacking matches the compiler's complaints that a shim may answer: a name or a whole package is missing.
-var lacking = regexp.MustCompile(`undefined|build constraints exclude all Go files`)
+// lacking matches the compile errors that a shim may fix: a missing name or package.
+var lacking = regexp.MustCompile("undefined|" + excluded)
 
-// replacements are what a program is built with in the place of what it has.
+// replacements are the files that redirect a build to grafted sources.
 type replacements struct {
 	overlay string // for go build -overlay
 	modfile string // for go build -modfile; empty: its own
 	links   []string
 }
 
-// linkLength is how long the path of each link is. The go command writes them into the program, which is to be the
-// same wherever it is built; so they are as long everywhere, and anonymous puts others in their place.
+// linkLength is the padded length of each symlink's path. The go command embeds these paths in the program. With a
+// fixed length, anonymous can overwrite them, and the program is the same wherever it is built.
 const linkLength = 240
 
-// buildID is a hash over everything that went into a program, the paths of links too.
+// buildID matches the build ID, which depends on the symlinks' paths.
 var buildID = regexp.MustCompile(`Go build ID: "[^"]*"`)
 
-// anonymous takes out of a program what differs by where it was built.
+// anonymous blanks the parts of a program that depend on where it was built.
 func (r replacements) anonymous(program []byte) []byte {
 	if len(r.links) == 0 {
 		return program
@@ -63,8 +62,8 @@ func (r replacements) anonymous(program []byte) []byte {
 	return program
 }
 
-// compileWithShims compiles a program, with shims if it cannot be without. Then their go.mod file stays, which tells
-// it the next time.
+// compileWithShims compiles a program, and retries with shims if that fails. The generated go.mod is kept, so that the
+// next build skips the first attempt.
 func compileWithShims(
 	ctx context.Context, o Options, tools toolchain, dir, cache, library, stem, file string,
 ) ([]byte, replacements, error) {
@@ -79,7 +78,10 @@ func compileWithShims(
 		}
 	}
 	with, err := tools.shim(ctx, dir, cache, library, stem)
-	if err != nil {
+	if errors.Is(err, errNoShims) { // the program has dropped those dependencies since its last build
+		os.Remove(stem + ".mod")
+		with = replacements{overlay: library}
+	} else if err != nil {
 		return nil, with, fmt.Errorf("putting shims into its dependencies: %w", err)
 	}
 	content, err := compile(ctx, o, tools, dir, cache, with, file)
@@ -89,14 +91,14 @@ func compileWithShims(
 	return content, with, err
 }
 
-// errNoShims is the error of a program that has none of the dependencies that there are shims for.
+// errNoShims means that no shim applies to a program.
 var errNoShims = errors.New("there is nothing to put into its dependencies")
 
-// shim puts shimFiles into the dependencies of the module in dir. Its files are named by stem. They go with the file
-// for go build -overlay that has the standard library.
+// shim grafts shimFiles into the dependencies of the module in dir. It writes an overlay file that extends library, a
+// go.mod and a go.sum, all named after stem.
 //
-// The module cache is no place in which go build replaces files. So each dependency is replaced by a link to where it
-// lies, by a go.mod file of ours beside the program's.
+// go build -overlay refuses to replace files in the module cache. The go.mod therefore replaces each such dependency
+// with a symlink to its folder.
 func (t toolchain) shim(ctx context.Context, dir, cache, library, stem string) (replacements, error) {
 	found, main, err := t.findShimmed(ctx, dir)
 	if err != nil {
@@ -158,7 +160,7 @@ func (t toolchain) shim(ctx context.Context, dir, cache, library, stem string) (
 	return made, renameio.WriteFile(made.overlay, text, 0o644)
 }
 
-// findShimmed finds where the dependencies lie that there are shims for, and the program's go.mod.
+// findShimmed returns the folder of each dependency that has shims, and the path of the program's go.mod.
 func (t toolchain) findShimmed(ctx context.Context, dir string) (found map[string]string, main string, err error) {
 	ask := func(arguments ...string) (string, error) {
 		command := exec.CommandContext(ctx, "go", arguments...)
@@ -170,7 +172,8 @@ func (t toolchain) findShimmed(ctx context.Context, dir string) (found map[strin
 	if main, err = ask("env", "GOMOD"); err != nil {
 		return nil, "", err
 	}
-	if workspace, err := ask("env", "GOWORK"); err != nil || workspace != "" && workspace != "off" || main == os.DevNull || main == "" {
+	workspace, err := ask("env", "GOWORK")
+	if err != nil || workspace != "" && workspace != "off" || main == os.DevNull || main == "" {
 		return nil, "", errors.Join(errNoShims, err) // the go command has no -modfile in a workspace
 	}
 	list, err := ask(append([]string{"list", "-mod=readonly", "-e", "-m", "-f", "{{.Path}} {{.Dir}}"}, shimmed...)...)
@@ -189,7 +192,7 @@ func (t toolchain) findShimmed(ctx context.Context, dir string) (found map[strin
 	return found, main, nil
 }
 
-// shimModule makes a link to where a module lies, and notes in replace which files it has with ours in it.
+// shimModule creates a symlink to the module folder at, and adds the module's grafted files to replace.
 func (t toolchain) shimModule(cache, path, at string, replace map[string]string) (link string, err error) {
 	ours, err := fs.Sub(shimFiles, "_shims/"+path)
 	if err != nil {
@@ -212,7 +215,7 @@ func (t toolchain) shimModule(cache, path, at string, replace map[string]string)
 		}
 	}
 	if _, err := os.Stat(filepath.Join(at, "go.mod")); errors.Is(err, fs.ErrNotExist) {
-		made.Files["go.mod"] = []byte("module " + path + "\n") // what replaces a module must have one
+		made.Files["go.mod"] = []byte("module " + path + "\n") // a replacement module must have one
 	}
 	for name, source := range made.Files {
 		sum := sha256.Sum256(source)

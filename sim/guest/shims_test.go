@@ -33,4 +33,9 @@ func TestShims(t *testing.T) {
 	for _, p := range built {
 		require.Equal(t, built[0].SHA256, p.SHA256)
 	}
+
+	writeSource(t, dir, "go.mod", "module example/hello\n\ngo 1.26\n")
+	writeSource(t, dir, "main.go", hello)
+	_, err := guest.Build(t.Context(), guest.Options{Package: ".", Dir: dir, Cache: filepath.Dir(built[0].Path)})
+	require.NoError(t, err, "the program no longer has that dependency")
 }

@@ -32,7 +32,7 @@ type Release struct {
 	Version string
 	// Package is the main package's import path; the module's own if empty.
 	Package string
-	// Main is the source of a main package, in one file, to build around a module that is only a library.
+	// Main is the source of a one-file main package, for a module that is only a library.
 	Main string
 	// Imports lists the other modules that Main needs, as space-separated PATH@VERSION.
 	Imports string
