@@ -15,10 +15,10 @@ import (
 	"muster/sim/clock"
 )
 
-// clockStep is how often a clock that is off is set anew. One that drifts or stands still moves in such steps.
+// clockStep is how often a skewed clock is updated. A drifting or frozen clock moves in steps of this size.
 const clockStep = 50 * time.Millisecond
 
-// sharedClock is why other programs' clocks cannot be struck.
+// sharedClock is the reason why clock faults are skipped for other programs.
 const sharedClock = "only Java servers take their time from libfaketime; other processes share their host's clock"
 
 // fakeClock is the wall clock of a node that runs under libfaketime. The library reads its skew from a file whenever
@@ -26,15 +26,16 @@ const sharedClock = "only Java servers take their time from libfaketime; other p
 type fakeClock struct {
 	clock.Clock
 	file string
-	// skew is what the file says.
+	// skew is the value in the file.
 	skew time.Duration
-	// lied is true once a skew was written, until the clock is reset.
+	// lied reports whether a skew has been written since the last reset.
 	lied bool
 }
 
-// fakeTimeLibrary returns the file of libfaketime for programs with threads, "" if it is not installed.
+// fakeTimeLibrary returns the path of the thread-safe libfaketime, or "" if it is not installed.
 func fakeTimeLibrary() string {
-	for _, folder := range []string{"/usr/lib/*/faketime", "/usr/lib*/faketime", "/usr/local/lib/faketime", "/usr/lib*"} {
+	folders := []string{"/usr/lib/*/faketime", "/usr/lib*/faketime", "/usr/local/lib/faketime", "/usr/lib*"}
+	for _, folder := range folders {
 		if found, _ := filepath.Glob(filepath.Join(folder, "libfaketimeMT.so.1")); len(found) > 0 {
 			return found[0]
 		}
@@ -42,7 +43,7 @@ func fakeTimeLibrary() string {
 	return ""
 }
 
-// fakeClocks puts Java servers under libfaketime if clocks are to be struck. It slows them, so otherwise it does not.
+// fakeClocks runs Java servers under libfaketime. It slows them down, so only plans with clock faults get it.
 func (s *Stage) fakeClocks(nodes []string, faults []run.Kind) error {
 	library := fakeTimeLibrary()
 	struck := slices.ContainsFunc(faults, func(kind run.Kind) bool { return kind.Family() == run.ClockFamily })
@@ -83,7 +84,7 @@ func (s *Stage) setClocks() error {
 	return err
 }
 
-// skewing makes wall clocks lie, or sets them right.
+// skewing implements the clock faults.
 var skewing = translation{
 	whole: func(_ context.Context, s *Stage, now *struck) error {
 		for _, name := range now.strike.Machines {
@@ -109,7 +110,8 @@ var skewing = translation{
 		for _, name := range now.strike.Machines {
 			c := s.clocks[name]
 			lied = lied || c.lied
-			texts = append(texts, fmt.Sprintf("the wall clock of %s was off by %v", name, c.skew.Round(time.Millisecond)))
+			skew := c.skew.Round(time.Millisecond)
+			texts = append(texts, fmt.Sprintf("the wall clock of %s was off by %v", name, skew))
 		}
 		return scenarios.Evidence{Bit: now.ran && lied, Text: strings.Join(texts, ", ")}
 	},
@@ -134,7 +136,7 @@ func (c *fakeClock) strike(now int64, strike scenarios.Strike) error {
 	return nil
 }
 
-// Clocks returns how far off the wall clocks are of nodes under libfaketime. All others share this host's.
+// Clocks returns the wall clock skew of each node under libfaketime. Other processes share the host's clock.
 func (s *Stage) Clocks() []run.ClockSample {
 	var samples []run.ClockSample
 	for _, name := range sortedNames(s.clocks) {

@@ -11,17 +11,17 @@ import (
 	"muster/scenarios"
 )
 
-// disk is a file system of a node's own, in memory, that can be filled.
+// disk is a node's private tmpfs, which can be filled. The zero value means that the node has none.
 type disk struct {
 	folder string
-	// reason says why there is none; empty if there is.
+	// reason is why mounting failed, or empty.
 	reason string
 }
 
-// diskSize is more than a node of a scenario ever needs.
+// diskSize is more than any scenario's node needs.
 const diskSize = "256m"
 
-// mountDisks gives each node a disk of its own, where that is permitted.
+// mountDisks mounts a disk for each node, if that is permitted.
 func mountDisks(scratch string, names []string) map[string]disk {
 	disks := map[string]disk{}
 	for _, name := range names {
@@ -41,13 +41,13 @@ func mountDisks(scratch string, names []string) map[string]disk {
 // filler returns the file that fills a disk.
 func (d disk) filler() string { return filepath.Join(d.folder, "filler") }
 
-// fill leaves so many bytes of room.
+// fill fills the disk until room bytes are free.
 func (d disk) fill(room int64) error {
 	if d.folder == "" || d.reason != "" {
 		return fmt.Errorf("%w: a disk that can be filled must be mounted, which is not permitted here: %s",
 			scenarios.ErrUnsupported, d.reason)
 	}
-	file, err := os.Create(d.filler()) // an earlier one is emptied before the room is counted
+	file, err := os.Create(d.filler()) // truncates an earlier filler before free space is measured
 	if err != nil {
 		return err
 	}
@@ -55,15 +55,18 @@ func (d disk) fill(room int64) error {
 	return leave(room, file)
 }
 
-// empty makes room again.
+// empty undoes fill.
 func (d disk) empty() error {
+	if d.folder == "" {
+		return nil // filler would be a path in the working directory
+	}
 	if err := os.Remove(d.filler()); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil
 }
 
-// close takes the disk away.
+// close unmounts the disk.
 func (d disk) close() error {
 	if d.reason != "" {
 		return nil
@@ -74,7 +77,7 @@ func (d disk) close() error {
 	return nil
 }
 
-// rot turns over so many bits of the files in a folder, drawn by a seed, and says how many there were to turn over.
+// rot flips random bits in the files below a folder, and returns how many it flipped.
 func rot(folder string, bits int, seed uint64) (int, error) {
 	var paths []string
 	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
@@ -92,14 +95,14 @@ func rot(folder string, bits int, seed uint64) (int, error) {
 	}
 	random := rand.New(rand.NewPCG(seed, uint64(bits)))
 	for turned := range bits {
-		if err := turnOver(paths[random.IntN(len(paths))], random); err != nil {
+		if err := flipBit(paths[random.IntN(len(paths))], random); err != nil {
 			return turned, err
 		}
 	}
 	return bits, nil
 }
 
-func turnOver(path string, random *rand.Rand) error {
+func flipBit(path string, random *rand.Rand) error {
 	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return err

@@ -1,12 +1,13 @@
-// Package live is the stage on which scenarios run for real: registry processes and the workload on this host, in real
-// time. With the right to make network namespaces each process is a machine of its own on a private bridge, and the
-// network can be cut, and made slow, narrow and lossy; without it all of them share the loopback interface. Programs
-// are stopped, slowed, ended and upgraded by signals and new processes; disks are filled where one can be mounted.
-// Every other fault is skipped, and the run says why.
+// Package live runs scenarios in real time, on processes of this host.
 //
-// It also runs the workload against a cluster that already runs, which it never harms: no fault is struck there, and
-// everything happens in a namespace of the run's own that is emptied in the end.
+// If it may create network namespaces, each process is a machine on a private bridge, and links can be cut, delayed,
+// rate-limited and made lossy. Otherwise all processes share the loopback interface. Signals pause, slow down and kill
+// programs. Disks can be filled if a tmpfs can be mounted, and libfaketime skews the clocks of Java servers. Any other
+// fault is skipped, and the run records why.
 //
-// It implements scenarios.Stage and knows the programs only by their command lines and what they print. It must not
-// import the simulator or the node.
+// A Target runs the workload against an existing cluster without harming it. It injects no faults, and writes only to a
+// namespace of its own, which it empties at the end.
+//
+// Both implement scenarios.Stage, and know programs only by their command lines and output. The package must not import
+// the node, and takes only the clock arithmetic (sim/clock) from the simulator.
 package live

@@ -15,32 +15,31 @@ import (
 	"muster/scenarios"
 )
 
-// host is what the processes run on: machines of their own, or one shared loopback interface.
+// host is the network that processes run in: a namespace per machine, or the shared loopback interface.
 type host interface {
-	// address of a node, "ip:port", or of the workload's machine, an IP alone.
+	// address returns "ip:port" for a node, and only the IP address for a workload.
 	address(machine string) string
-	// dial opens connections from where a machine is.
+	// dial returns a dialer that connects from a machine's network.
 	dial(machine string) registries.Dial
-	// command is the command line that runs a program on a machine.
+	// command returns the command line that runs a program on a machine.
 	command(machine string, arguments []string) []string
-	// cut makes packets vanish in just these directions, and lets them pass in all others.
+	// cut drops packets in exactly these directions, and restores all others.
 	cut(ctx context.Context, cuts []scenarios.Way) error
-	// shape makes the ways between machines as bad as told, and all others as good as they were. ErrUnsupported if it
-	// cannot.
+	// shape degrades exactly these directions, and restores all others. It may return scenarios.ErrUnsupported.
 	shape(ctx context.Context, ways map[scenarios.Way]shape) error
-	// reset ends the connections on these ways, and counts the sockets that it destroyed. ErrUnsupported if it cannot.
+	// reset destroys the sockets on these ways and returns their number. It may return scenarios.ErrUnsupported.
 	reset(ctx context.Context, ways []scenarios.Way) (int, error)
-	// traffic counts the packets on ways that are shaped.
-	traffic(ctx context.Context) (traffic, error)
-	// swallowed counts the packets that vanished so far.
+	// traffic returns the packet counters of the shaped ways.
+	traffic() traffic
+	// swallowed returns the number of packets that cuts have dropped.
 	swallowed(ctx context.Context) (uint64, error)
-	// describe says in a few words what this is.
+	// describe returns a short description for run.json.
 	describe() string
 	close() error
 }
 
-// newHost makes network namespaces where that is permitted, and settles for the loopback interface where it is not.
-// Release is the registry if it is not muster's own node; names of what is made begin with a token.
+// newHost creates network namespaces if it can, and otherwise uses the loopback interface. release is nil for muster's
+// node. The names of all that it creates begin with token.
 func newHost(ctx context.Context, token string, nodes, workloads []string, release *Release,
 	loopbackOnly bool) (host, error) {
 	newLoopback, port := newLoopback, nodePort
@@ -50,7 +49,7 @@ func newHost(ctx context.Context, token string, nodes, workloads []string, relea
 			return newLoopbackPlaces(nodes, release.Facts(), reason)
 		}
 	}
-	if reason := shares(loopbackOnly); reason != "" {
+	if reason := whyLoopback(loopbackOnly); reason != "" {
 		return newLoopback(nodes, reason)
 	}
 	made, err := newNamespaces(ctx, token, nodes, workloads, port)
@@ -63,8 +62,8 @@ func newHost(ctx context.Context, token string, nodes, workloads []string, relea
 	return newLoopback(nodes, "network namespaces are not permitted here: "+err.Error())
 }
 
-// shares says why machines cannot have networks of their own, "" if nothing is known that speaks against it.
-func shares(loopbackOnly bool) string {
+// whyLoopback returns the reason why namespaces cannot be used, or "" if they are worth trying.
+func whyLoopback(loopbackOnly bool) string {
 	if loopbackOnly {
 		return "the loopback interface was asked for"
 	}
@@ -77,13 +76,13 @@ func shares(loopbackOnly bool) string {
 	return ""
 }
 
-// Refuses returns an error if a registry's nodes would look for the clients' made-up addresses on the network that this
-// host is in. To find out it makes a network and removes it.
+// Refuses returns an error if a registry's health checks would probe the clients' made-up addresses on the host's real
+// network. To find out, it creates and removes a network namespace.
 func Refuses(ctx context.Context, registry registries.Registry, loopbackOnly bool) error {
 	if !registry.Facts().Probes {
 		return nil
 	}
-	reason := shares(loopbackOnly)
+	reason := whyLoopback(loopbackOnly)
 	if reason == "" {
 		mark, err := leftovers.New()
 		if err != nil {
@@ -102,7 +101,7 @@ func Refuses(ctx context.Context, registry registries.Registry, loopbackOnly boo
 	return probing(reason)
 }
 
-// probing is why nodes cannot run that look for instances at their addresses.
+// probing returns the error for nodes with health checks that have no private network.
 func probing(reason string) error {
 	return fmt.Errorf("nodes that probe want machines of their own (%s)", reason)
 }
@@ -111,11 +110,11 @@ func probing(reason string) error {
 type loopback struct {
 	host      string
 	addresses map[string]string
-	// reason says why the machines have no network of their own.
+	// reason is why namespaces are not used.
 	reason string
 }
 
-// Ports that a node at port p needs besides p, as Nacos has them: SDK gRPC, cluster gRPC, Raft.
+// portOffsets are the ports of a Nacos node relative to its main one: HTTP, SDK gRPC, cluster gRPC and Raft.
 var portOffsets = []int{0, 1000, 1001, -1000}
 
 // newLoopback finds free ports for the nodes.
@@ -136,9 +135,8 @@ func newLoopback(nodes []string, reason string) (*loopback, error) {
 	return l, nil
 }
 
-// ownLoopback draws a host of the loopback interface that no other run is likely to draw. Nodes are killed and started
-// again, and find their ports free there, whatever else runs on this computer. Systems that have but one, as macOS,
-// have all runs share it.
+// ownLoopback returns a random loopback address, so that no other program takes a node's ports while it restarts. It
+// returns 127.0.0.1 on systems that have no other, such as macOS.
 func ownLoopback() string {
 	host := fmt.Sprintf("127.%d.%d.%d", 1+rand.IntN(254), rand.IntN(256), 1+rand.IntN(254))
 	listener, err := net.Listen("tcp", net.JoinHostPort(host, "0"))
@@ -149,10 +147,10 @@ func ownLoopback() string {
 	return host
 }
 
-// ownNetwork draws the first three numbers of loopback addresses that no other run is likely to draw.
+// ownNetwork returns the first three octets of a random loopback subnet.
 func ownNetwork() string { return fmt.Sprintf("127.%d.%d", 1+rand.IntN(254), rand.IntN(256)) }
 
-// newLoopbackPlaces finds room for nodes of another registry.
+// newLoopbackPlaces finds free addresses for the nodes of another registry.
 func newLoopbackPlaces(nodes []string, facts registries.Facts, reason string) (*loopback, error) {
 	places, err := cluster.Place(facts, len(nodes), ownNetwork())
 	if err != nil {
@@ -188,26 +186,27 @@ func (l *loopback) dial(string) registries.Dial { return new(net.Dialer).DialCon
 
 func (l *loopback) command(_ string, arguments []string) []string { return arguments }
 
+func (l *loopback) unsupported() error {
+	return fmt.Errorf("%w: all processes share the loopback interface (%s)", scenarios.ErrUnsupported, l.reason)
+}
+
 func (l *loopback) cut(_ context.Context, cuts []scenarios.Way) error {
 	if len(cuts) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%w: all processes share the loopback interface (%s)", scenarios.ErrUnsupported, l.reason)
+	return l.unsupported()
 }
 
 func (l *loopback) shape(_ context.Context, ways map[scenarios.Way]shape) error {
 	if len(ways) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%w: all processes share the loopback interface (%s)", scenarios.ErrUnsupported, l.reason)
+	return l.unsupported()
 }
 
-func (l *loopback) reset(context.Context, []scenarios.Way) (int, error) {
-	return 0, fmt.Errorf("%w: all processes share the loopback interface (%s)", scenarios.ErrUnsupported, l.reason)
-}
+func (l *loopback) reset(context.Context, []scenarios.Way) (int, error) { return 0, l.unsupported() }
 
-func (l *loopback) traffic(context.Context) (traffic, error) { return traffic{}, nil }
-
+func (l *loopback) traffic() traffic                          { return traffic{} }
 func (l *loopback) swallowed(context.Context) (uint64, error) { return 0, nil }
 func (l *loopback) describe() string                          { return "loopback: " + l.reason }
 func (l *loopback) close() error                              { return nil }

@@ -17,7 +17,7 @@ import (
 	"muster/scenarios"
 )
 
-// nodePort is the port of every node of ours where each has an address of its own.
+// nodePort is the port of muster's nodes when each has its own address.
 const nodePort = "8848"
 
 // namespaces gives each machine a network namespace, joined by a bridge:
@@ -26,30 +26,29 @@ const nodePort = "8848"
 //	n2  eth0 10.x.y.2 ─┼─ bridge ─ sink
 //	n3  eth0 10.x.y.3 ─┘
 //
-// One way between two machines is cut by a lie: the sender is told that the receiver's address has the sink's hardware
-// address. So packets leave the sender, as over a real cut, nobody hears of it, and the way into the sink counts what
-// it swallows. The way back, and everything else, goes on. It needs iproute2 and nothing that filters packets.
+// A one-way cut is a static ARP entry: the sender maps the receiver's IP address to the sink's MAC address. Packets
+// leave the sender without an error, as in a real partition, and the sink's bridge port counts them. The reverse
+// direction is not affected. This needs iproute2, but no packet filter.
 //
-// Ways are made slow or lossy by another lie: what is sent on them goes to the relay, which passes it on.
+// A slow or lossy way maps the receiver to the relay's MAC address instead.
 type namespaces struct {
-	// token begins the names of one run's parts: its leftovers.Mark.
+	// token prefixes the names of this run's namespaces and interfaces. It is the name of its leftovers.Mark.
 	token    string
 	machines []string
-	// nodes are those of the machines that run nodes; the others listen nowhere.
+	// nodes is the subset of machines that run nodes.
 	nodes []string
-	// subnet is that of the run's own bridge, which another's may have as well.
-	subnet string
-	// nodePort is what nodes listen on.
+	// subnet is the first three octets of all addresses. Runs have separate bridges, so their subnets may coincide.
+	subnet   string
 	nodePort string
-	// cuts and bad are the ways that are cut, and that the relay sees to; relay is there once it was needed.
+	// cuts are the ways that are cut, and bad those that go through the relay. relay is created on first use.
 	cuts, bad []scenarios.Way
 	relay     *relay
-	// told is the hardware address that senders believe receivers to have, where that is a lie.
-	told map[scenarios.Way]string
+	// arp holds the MAC address of each static ARP entry in force.
+	arp map[scenarios.Way]string
 }
 
-// Hardware addresses that nothing has, not even the sink, so that it drops what it gets, and the relay alone sees what
-// is for it. The bit 02 says that they are administered locally.
+// No interface has these MAC addresses, so the kernel drops their frames and only the relay's raw socket sees them. The
+// prefix 02 marks them as locally administered.
 const (
 	sinkAddress  = "02:00:00:00:5f:ff"
 	relayAddress = "02:00:00:00:5f:fe"
@@ -58,7 +57,7 @@ const (
 // relayHardware is relayAddress in bytes.
 var relayHardware = net.HardwareAddr{2, 0, 0, 0, 0x5f, 0xfe}
 
-// hardwareAddress is that of a machine, by its place.
+// hardwareAddress returns the MAC address of the machine with this index.
 func hardwareAddress(number int) string {
 	return fmt.Sprintf("02:00:00:01:%02x:%02x", number>>8, number&0xff)
 }
@@ -76,7 +75,7 @@ func newNamespaces(ctx context.Context, token string, nodes, workloads []string,
 		nodes:    nodes,
 		subnet:   fmt.Sprintf("10.%d.%d", 64+rand.IntN(128), rand.IntN(250)),
 		nodePort: nodePort,
-		told:     map[scenarios.Way]string{},
+		arp:      map[scenarios.Way]string{},
 	}
 	if err := n.build(ctx); err != nil {
 		return nil, errors.Join(err, n.close())
@@ -85,20 +84,21 @@ func newNamespaces(ctx context.Context, token string, nodes, workloads []string,
 }
 
 func (n *namespaces) build(ctx context.Context) error {
+	sink := n.space(sinkName)
 	steps := [][]string{
 		{"ip", "link", "add", n.bridge(), "type", "bridge"},
 		{"ip", "link", "set", n.bridge(), "up"},
-		{"ip", "netns", "add", n.space(sinkName)},
-		{"ip", "link", "add", n.sink(), "type", "veth", "peer", "name", "eth0", "netns", n.space(sinkName)},
+		{"ip", "netns", "add", sink},
+		{"ip", "link", "add", n.sink(), "type", "veth", "peer", "name", "eth0", "netns", sink},
 		{"ip", "link", "set", n.sink(), "master", n.bridge(), "up"},
-		{"ip", "-n", n.space(sinkName), "link", "set", "eth0", "up"},
-		{"ip", "link", "add", n.relayPort(), "type", "veth", "peer", "name", relayInterface, "netns", n.space(sinkName)},
+		{"ip", "-n", sink, "link", "set", "eth0", "up"},
+		{"ip", "link", "add", n.relayPort(), "type", "veth", "peer", "name", relayInterface, "netns", sink},
 		{"ip", "link", "set", n.relayPort(), "master", n.bridge(), "up"},
-		{"ip", "-n", n.space(sinkName), "link", "set", relayInterface, "up"},
+		{"ip", "-n", sink, "link", "set", relayInterface, "up"},
 	}
 	for port, address := range map[string]string{n.sink(): sinkAddress, n.relayPort(): relayAddress} {
 		steps = append(steps,
-			// Only what is addressed to them goes there, not what the bridge floods.
+			// The sink and the relay get only frames addressed to them, not flooded ones.
 			[]string{"ip", "link", "set", port, "type", "bridge_slave", "flood", "off", "mcast_flood", "off",
 				"bcast_flood", "off"},
 			[]string{"bridge", "fdb", "replace", address, "dev", port, "master", "static"})
@@ -129,10 +129,8 @@ func (n *namespaces) port(number int) string      { return n.token + "p" + strco
 func (n *namespaces) space(machine string) string { return n.token + "-" + machine }
 
 func (n *namespaces) ip(machine string) string {
-	for i, name := range n.machines {
-		if name == machine {
-			return n.subnet + "." + strconv.Itoa(i+1)
-		}
+	if i := slices.Index(n.machines, machine); i >= 0 {
+		return n.subnet + "." + strconv.Itoa(i+1)
 	}
 	return ""
 }
@@ -150,35 +148,33 @@ func (n *namespaces) command(machine string, arguments []string) []string {
 
 func (n *namespaces) cut(ctx context.Context, cuts []scenarios.Way) error {
 	n.cuts = slices.Clone(cuts)
-	return n.mislead(ctx)
+	return n.updateARP(ctx)
 }
 
-// mislead tells senders where receivers are: in the sink on ways that are cut, at the relay on bad ones, and the truth
-// on all others.
-func (n *namespaces) mislead(ctx context.Context) error {
-	lies := map[scenarios.Way]string{}
+// updateARP updates the static ARP entries: cut ways lead to the sink, shaped ways to the relay, and others have none.
+func (n *namespaces) updateARP(ctx context.Context) error {
+	entries := map[scenarios.Way]string{}
 	for _, way := range n.bad {
-		lies[way] = relayAddress
+		entries[way] = relayAddress
 	}
 	for _, way := range n.cuts {
-		lies[way] = sinkAddress
+		entries[way] = sinkAddress
 	}
 	for _, from := range n.machines {
 		for _, to := range n.machines {
 			way := scenarios.Way{From: from, To: to}
-			lie := lies[way]
-			if n.told[way] == lie {
+			mac := entries[way]
+			if n.arp[way] == mac {
 				continue
 			}
-			change := []string{"ip", "-n", n.space(from), "neigh", "del", n.ip(to), "dev", "eth0"}
-			if lie != "" {
-				change = []string{"ip", "-n", n.space(from), "neigh", "replace", n.ip(to), "lladdr", lie, "nud", "permanent",
-					"dev", "eth0"}
+			change := []string{"del", n.ip(to), "dev", "eth0"}
+			if mac != "" {
+				change = []string{"replace", n.ip(to), "lladdr", mac, "nud", "permanent", "dev", "eth0"}
 			}
-			if err := execute(ctx, change...); err != nil {
+			if err := execute(ctx, append([]string{"ip", "-n", n.space(from), "neigh"}, change...)...); err != nil {
 				return err
 			}
-			n.told[way] = lie
+			n.arp[way] = mac
 		}
 	}
 	return nil
@@ -194,7 +190,7 @@ func (n *namespaces) swallowed(context.Context) (uint64, error) {
 
 func (n *namespaces) describe() string { return "a network namespace a machine, on a bridge" }
 
-// close removes everything; what is not there any more is no error.
+// close removes the namespaces and interfaces that still exist.
 func (n *namespaces) close() error {
 	var err error
 	if n.relay != nil {
@@ -204,7 +200,7 @@ func (n *namespaces) close() error {
 	return err
 }
 
-// execute runs a command, which the terminal's Ctrl-C does not reach. Its error says what the command said.
+// execute runs a command in its own process group, out of reach of Ctrl-C. Its error includes the output.
 func execute(ctx context.Context, arguments ...string) error {
 	command := exec.CommandContext(ctx, arguments[0], arguments[1:]...)
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}

@@ -92,7 +92,9 @@ func machinesForTest(t *testing.T, names ...string) *namespaces {
 	made, err := newNamespaces(t.Context(), mark.Name, names, nil, nodePort)
 	if err != nil {
 		t.Skip(
-			"SKIPPED: network namespaces are not permitted here; run this where root may make them (in a container: with CAP_SYS_ADMIN and CAP_NET_ADMIN): " + err.Error())
+			"SKIPPED: network namespaces are not permitted here; " +
+				"run this where root may make them (in a container: with CAP_SYS_ADMIN and CAP_NET_ADMIN): " +
+				err.Error())
 	}
 	t.Cleanup(func() { require.NoError(t, made.close()) })
 	return made

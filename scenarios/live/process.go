@@ -19,22 +19,21 @@ import (
 	"muster/scenarios"
 )
 
-// readyWithin is how long a node of ours may take from its start to its first answer.
+// readyWithin is how long muster's node may take to become ready.
 const readyWithin = 30 * time.Second
 
-// lineMax is how much of a line without end is kept together; programs print records of a few hundred bytes, lists of
-// some more.
+// lineMax is the length at which an output line is split. Typical records have a few hundred bytes.
 const lineMax = 1 << 20
 
-// process is a program that can be ended and started again.
+// process is a program that can be stopped and restarted.
 type process struct {
 	name string
-	// arguments are the command line; none if there is nothing to start.
+	// arguments is the command line. It is empty if the program cannot be started.
 	arguments   []string
 	environment []string
-	// since is where true time begins.
+	// since is the origin of true time.
 	since time.Time
-	// starts is how long the program may take until it serves; 0: readyWithin.
+	// starts is the start-up timeout; 0 means readyWithin.
 	starts  time.Duration
 	printed func(run.LogLine)
 	exited  func(t time.Duration, reason string, orderly bool)
@@ -42,23 +41,23 @@ type process struct {
 	mutex   sync.Mutex
 	boot    int
 	command *exec.Cmd
-	// done is closed when the program has ended and all it printed was taken down.
+	// done is closed when the program has exited and all its output is recorded.
 	done chan struct{}
-	// spoke is closed when the program has said something on standard error, ready when that was that it serves.
+	// spoke is closed at the first line on standard error, and ready at run.EventNodeReady.
 	spoke, ready         chan struct{}
 	spokeOnce, readyOnce *sync.Once
-	// expected is true once the stage itself ends the program: then its end is no news.
+	// expected is set when the stage stops the program. That exit is not reported.
 	expected bool
 	used     time.Duration
-	// stopThrottling ends the slowing down of the program; nil if it runs at full speed.
+	// stopThrottling is nil unless the program is throttled.
 	stopThrottling func()
-	// stops is how often it was stopped for that.
+	// stops counts the SIGSTOPs sent by throttle.
 	stops atomic.Int64
 	// lastWords is the last line on standard error, for the message if it dies early.
 	lastWords string
 }
 
-// start runs the program; again, if it ran before.
+// start starts or restarts the program.
 func (p *process) start() error {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
@@ -70,7 +69,7 @@ func (p *process) start() error {
 	}
 	command := exec.Command(p.arguments[0], p.arguments[1:]...)
 	command.Env = p.environment
-	// A process group of its own keeps the terminal's Ctrl-C away: the stage ends its programs itself, in order.
+	// A separate process group keeps Ctrl-C away, so that the stage can stop its programs in order.
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	stdout, err := command.StdoutPipe()
 	if err != nil {
@@ -85,13 +84,13 @@ func (p *process) start() error {
 	}
 	p.boot++
 	p.command, p.done, p.expected = command, make(chan struct{}), false
-	p.spoke, p.spokeOnce, p.ready, p.readyOnce = make(chan struct{}), new(sync.Once),
-		make(chan struct{}), new(sync.Once)
+	p.spoke, p.spokeOnce = make(chan struct{}), new(sync.Once)
+	p.ready, p.readyOnce = make(chan struct{}), new(sync.Once)
 	go p.attend(command, p.boot, stdout, stderr, p.done)
 	return nil
 }
 
-// attend takes down what one boot of the program prints, and its end.
+// attend records the output and the exit of one boot of the program.
 func (p *process) attend(command *exec.Cmd, boot int, stdout, stderr io.Reader, done chan struct{}) {
 	defer close(done)
 	var pumps sync.WaitGroup
@@ -110,7 +109,7 @@ func (p *process) attend(command *exec.Cmd, boot int, stdout, stderr io.Reader, 
 	}
 }
 
-// pump takes down the lines of one stream, stamped as they come.
+// pump timestamps and records the lines of one stream.
 func (p *process) pump(boot, stream int, from io.Reader) {
 	lines := bufio.NewReaderSize(from, 1<<16)
 	var long strings.Builder
@@ -132,7 +131,7 @@ func (p *process) pump(boot, stream int, from io.Reader) {
 	}
 }
 
-// notice watches for the line with which a node says that it serves.
+// notice updates lastWords, spoke and ready from a line of output.
 func (p *process) notice(line run.LogLine) {
 	if line.Stream != 2 {
 		return
@@ -147,14 +146,14 @@ func (p *process) notice(line run.LogLine) {
 	}
 }
 
-// boots is how often the program has been started, and whether it runs.
+// boots returns how often the program has been started, and whether it is running.
 func (p *process) boots() (int, bool) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	return p.boot, p.runningLocked()
 }
 
-// awaitReady waits until a node says that it serves.
+// awaitReady waits until the node logs that it is ready.
 func (p *process) awaitReady(ctx context.Context) error {
 	within := cmp.Or(p.starts, readyWithin)
 	p.mutex.Lock()
@@ -183,7 +182,7 @@ func (p *process) last() string {
 	return "its last words: " + p.lastWords
 }
 
-// restart ends the program, which may be at it still if it was asked to, and starts it again.
+// restart stops the program, which may still be shutting down, and starts it again.
 func (p *process) restart() error {
 	if err := p.end(orderlyEnd); err != nil {
 		return err
@@ -210,7 +209,7 @@ func (p *process) runningLocked() bool {
 	}
 }
 
-// kill ends the program at once, as SIGKILL does, and waits until it has.
+// kill sends SIGKILL and waits for the program to exit.
 func (p *process) kill() error {
 	p.unthrottle()
 	p.mutex.Lock()
@@ -229,14 +228,13 @@ func (p *process) kill() error {
 	return nil
 }
 
-// pause stops the program from running; resume lets it run on.
 func (p *process) pause() error  { return p.signal(syscall.SIGSTOP) }
 func (p *process) resume() error { return p.signal(syscall.SIGCONT) }
 
-// throttlePeriod is how often a program that is slowed down is stopped and lets go.
+// throttlePeriod is the length of one stop-and-continue cycle of a throttled program.
 const throttlePeriod = 50 * time.Millisecond
 
-// throttle leaves the program a share of the time, as a quota of its processor would, until unthrottle.
+// throttle imitates a CPU quota: the program runs only for a share of each period, until unthrottle.
 func (p *process) throttle(share float64) {
 	p.unthrottle()
 	stop, stopped := make(chan struct{}), make(chan struct{})
@@ -248,7 +246,7 @@ func (p *process) throttle(share float64) {
 				signal os.Signal
 				lasts  time.Duration
 			}{{syscall.SIGSTOP, throttlePeriod - runs}, {syscall.SIGCONT, runs}} {
-				// While the program does not run there is nothing to slow down.
+				// The signal fails, harmlessly, while the program is down.
 				if p.signal(phase.signal) == nil && phase.signal == syscall.SIGSTOP {
 					p.stops.Add(1)
 				}
@@ -272,7 +270,7 @@ func (p *process) unthrottle() {
 	}
 }
 
-// terminate asks the program to end, and does not wait.
+// terminate sends SIGTERM and does not wait.
 func (p *process) terminate() error {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
@@ -292,8 +290,8 @@ func (p *process) signal(signal os.Signal) error {
 	return p.command.Process.Signal(signal)
 }
 
-// reread has a node that runs read its files again. It takes signals from its first line on, and would end of one that
-// comes before.
+// reread sends SIGHUP, which makes a running node reload its files. It first waits for the node's first log line:
+// before that, no handler is installed and the signal would kill it.
 func (p *process) reread() error {
 	p.mutex.Lock()
 	running, spoke, done := p.runningLocked(), p.spoke, p.done
@@ -310,12 +308,12 @@ func (p *process) reread() error {
 			p.name, readyWithin)
 	}
 	if err := p.signal(syscall.SIGHUP); err != nil && !errors.Is(err, os.ErrProcessDone) && p.running() {
-		return fmt.Errorf("have %s read its files again: %w", p.name, err)
+		return fmt.Errorf("reload the files of %s: %w", p.name, err)
 	}
 	return nil
 }
 
-// end asks the program to end, and kills it if it takes longer than patience.
+// end sends SIGTERM and waits. It kills the program, and returns an error, if that takes longer than patience.
 func (p *process) end(patience time.Duration) error {
 	p.unthrottle()
 	p.mutex.Lock()

@@ -55,19 +55,19 @@ func TestProcessIsKilledAndStartedAgain(t *testing.T) {
 		require.True(t, p.running())
 		require.NoError(t, p.pause())
 		require.Eventually(t, func() bool {
-			now, err := p.standing()
+			now, err := p.procStat()
 			return err == nil && now.stopped
 		}, time.Minute, time.Millisecond)
 		require.NoError(t, p.resume())
 		require.Eventually(t, func() bool {
-			now, err := p.standing()
+			now, err := p.procStat()
 			return err == nil && !now.stopped
 		}, time.Minute, time.Millisecond)
 		require.NoError(t, p.kill())
 		require.False(t, p.running())
 	}
 	require.ErrorContains(t, p.pause(), "not running")
-	_, err := p.standing()
+	_, err := p.procStat()
 	require.ErrorContains(t, err, "n1 does not run")
 	require.Empty(t, w.ends, "the stage's own kills are no news")
 	require.Positive(t, p.spent())
@@ -114,7 +114,7 @@ func TestParseTargets(t *testing.T) {
 		require.ErrorContains(t, err, "want the addresses of all nodes, such as", wrong)
 	}
 	_, err = ParseTargets("a:8848,http://a:8848")
-	require.ErrorContains(t, err, `"http://a:8848" stands there twice`)
+	require.ErrorContains(t, err, `"http://a:8848" is given twice`)
 }
 
 func TestSocketsThatWereDestroyedAreCounted(t *testing.T) {

@@ -15,15 +15,15 @@ import (
 
 // Programs are the executables that the stage starts.
 type Programs struct {
-	// Registry is the node's; empty if it does not run: against a target, and where another registry takes its place.
+	// Registry is the path of muster's node. It is empty for a target and for another registry.
 	Registry string
-	// Workload is the clients'.
+	// Workload is the path of the program that plays the clients.
 	Workload string
-	// Next is the build that nodes are upgraded to; empty: they cannot be.
+	// Next is the path of the build that nodes are upgraded to. If it is empty, upgrades are skipped.
 	Next string
 }
 
-// BuildNext builds the node of the module at root once more, under another name, for nodes to be upgraded to.
+// BuildNext builds the upgrade target from the module at root, and returns p with Next set.
 func (p Programs) BuildNext(ctx context.Context, root, into string) (Programs, error) {
 	p.Next = filepath.Join(into, "registry-next")
 	return p, scenarios.BuildProgram(ctx, root, "./cmd/registry", p.Next, "-tags", "nextbuild")
@@ -44,7 +44,7 @@ func BuildWorkload(ctx context.Context, root, into string) (Programs, error) {
 	return programs, scenarios.BuildProgram(ctx, root, "./cmd/workload", programs.Workload)
 }
 
-// identify hashes the programs, so that a run says what ran.
+// identify returns the name, hash and size of each program, for run.json.
 func (p Programs) identify() ([]run.Guest, error) {
 	var guests []run.Guest
 	for _, path := range []string{p.Registry, p.Workload, p.Next} {

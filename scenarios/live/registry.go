@@ -15,18 +15,18 @@ import (
 	"muster/scenarios/foreign"
 )
 
-// Release is a registry that people run, in a version, which takes the place of muster's own node.
+// Release is a version of a third-party registry that runs instead of muster's node.
 type Release struct {
 	registries.Registry
 	Version string
-	// Fetched is the folder of what its nodes run on.
+	// Fetched is the folder that holds the downloaded server.
 	Fetched string
 }
 
-// String is "etcd@3.6.16", as commands call it.
+// String returns NAME@VERSION, such as "etcd@3.6.16".
 func (r Release) String() string { return r.Facts().Name + "@" + r.Version }
 
-// memberAt is a node of another registry, whose ports are as far from their usual places as the first is.
+// memberAt returns the member at address. All its usual ports are shifted by the same offset as the first.
 func memberAt(name, address string, usual []int) (registries.Member, error) {
 	host, text, err := net.SplitHostPort(address)
 	if err != nil {
@@ -43,7 +43,7 @@ func memberAt(name, address string, usual []int) (registries.Member, error) {
 	return m, nil
 }
 
-// newNode completes the description of a process that is to run a node.
+// newNode adds the command line, environment and start-up timeout of a node to p.
 func (r Release) newNode(p *process, members []registries.Member, self int, data string) error {
 	if err := os.MkdirAll(data, 0o777); err != nil {
 		return fmt.Errorf("data folder of %s: %w", p.name, err)
@@ -52,20 +52,21 @@ func (r Release) newNode(p *process, members []registries.Member, self int, data
 	if err != nil {
 		return fmt.Errorf("command of %s: %w", p.name, err)
 	}
-	p.arguments, p.environment, p.starts = append(p.arguments, command.Arguments...),
-		append(p.environment, command.Environment...), r.Facts().Starts
+	p.arguments = append(p.arguments, command.Arguments...)
+	p.environment = append(p.environment, command.Environment...)
+	p.starts = r.Facts().Starts
 	return nil
 }
 
-// speaksItsOwn reports whether clients need the registry's own driver.
-func (r *Release) speaksItsOwn() bool { return r != nil && r.Facts().Own }
+// needsDriver reports whether clients need the registry's own driver.
+func (r *Release) needsDriver() bool { return r != nil && r.Facts().Own }
 
 // java reports whether nodes are Java programs.
 func (r *Release) java() bool { return r != nil && r.Facts().Java }
 
-// describeNodes makes the processes of the nodes of another registry, and begins to ask how they stand. Spare ones can
-// never be started.
-func (s *Stage) describeNodes(ctx context.Context, names, spares []string) error {
+// prepareNodes creates the processes of another registry's nodes and starts polling their state. Spare nodes cannot be
+// started.
+func (s *Stage) prepareNodes(ctx context.Context, names, spares []string) error {
 	release := *s.options.Release
 	var members []registries.Member
 	for _, name := range names {
@@ -80,7 +81,7 @@ func (s *Stage) describeNodes(ctx context.Context, names, spares []string) error
 		p.arguments = nil
 		s.processes[name] = p
 	}
-	// The questions end with the stage, not with the context, so that the end of the run is taken down, too.
+	// Polling ends with the stage rather than with ctx, so that the end of the run is recorded too.
 	ctx, s.watches.stop = context.WithCancel(context.WithoutCancel(ctx))
 	for i, name := range names {
 		p := s.newProcess(name, nil)
@@ -93,7 +94,7 @@ func (s *Stage) describeNodes(ctx context.Context, names, spares []string) error
 	return nil
 }
 
-// quiet is how much longer the end of a run is left to nodes on a computer that may have other work.
+// quiet is extra time for the nodes to settle at the end of a run, since the host may be busy.
 const quiet = 8 * time.Second
 
 // ForRegistry fits a scenario to a registry (foreign.Fit), and adds the time that its real processes need.

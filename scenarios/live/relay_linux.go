@@ -14,27 +14,26 @@ import (
 	"muster/scenarios"
 )
 
-// relay passes on what is sent on bad ways, later, twice or not at all. It needs nothing of the kernel that not every
-// one has.
+// relay forwards the frames of shaped ways, and delays, duplicates or drops them. It needs no optional kernel feature.
 type relay struct {
 	socket *os.File
 	done   sync.WaitGroup
 
 	mutex sync.Mutex
-	// places are where machines are, and ways the bad ones, by the addresses of both ends.
+	// places maps IP addresses to MAC addresses. ways holds the shaped ways by source and destination.
 	places map[address]net.HardwareAddr
-	ways   map[[2]address]*badWay
+	ways   map[[2]address]*shapedWay
 	counts traffic
 	held   frames
-	// timer goes off when the first of the held frames is due.
+	// timer fires when the first held frame is due.
 	timer *time.Timer
 }
 
-// address is one of IPv4.
+// address is an IPv4 address.
 type address [4]byte
 
-// What stands in a frame as the socket has it: what the kernel left to the network card to do, the receiver's hardware
-// address, the sender's, the kind, and the packet.
+// The layout of a frame on the socket: the offload header (virtio_net_hdr), the destination and source MAC addresses,
+// the EtherType, and the IP packet.
 const (
 	offloadLength = 10
 	hardwareFrom  = offloadLength + 6
@@ -42,15 +41,15 @@ const (
 	sourceAt      = packetFrom + 12
 	destinationAt = sourceAt + 4
 	packetMinimum = 20
-	// frameMaximum is what a card may be left to cut into packets.
+	// frameMaximum is the size of the largest frame with segmentation offload.
 	frameMaximum = packetFrom + 1<<16
-	// heldMaximum is how many frames are held back at most; what comes then is lost.
+	// heldMaximum is the capacity of the queue. Further frames are dropped.
 	heldMaximum = 10_000
 )
 
 // newRelay listens on the sink's second interface.
 func (n *namespaces) newRelay() (*relay, error) {
-	r := &relay{places: map[address]net.HardwareAddr{}, ways: map[[2]address]*badWay{}}
+	r := &relay{places: map[address]net.HardwareAddr{}, ways: map[[2]address]*shapedWay{}}
 	for i, machine := range n.machines {
 		place, err := net.ParseMAC(hardwareAddress(i))
 		if err != nil {
@@ -58,7 +57,11 @@ func (n *namespaces) newRelay() (*relay, error) {
 		}
 		r.places[n.addressOf(machine)] = place
 	}
-	if err := n.within(sinkName, func() (err error) { r.socket, err = listenTo(relayInterface); return err }); err != nil {
+	err := n.within(sinkName, func() (err error) {
+		r.socket, err = listenTo(relayInterface)
+		return err
+	})
+	if err != nil {
 		return nil, fmt.Errorf("%w: a socket for whole frames: %w", scenarios.ErrUnsupported, err)
 	}
 	r.timer = time.AfterFunc(time.Hour, r.release)
@@ -70,7 +73,7 @@ func (n *namespaces) addressOf(machine string) address {
 	return address(net.ParseIP(n.ip(machine)).To4())
 }
 
-// listenTo opens a socket for all frames of IPv4 that come to an interface, and for any to leave by it.
+// listenTo opens a raw socket that receives an interface's IPv4 frames and sends through it.
 func listenTo(name string) (*os.File, error) {
 	found, err := net.InterfaceByName(name)
 	if err != nil {
@@ -92,17 +95,17 @@ func listenTo(name string) (*os.File, error) {
 	return file, nil
 }
 
-// worsen has the relay treat ways as told from now on, and all others as good ones.
+// worsen replaces the set of shaped ways.
 func (r *relay) worsen(n *namespaces, ways map[scenarios.Way]shape) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	clear(r.ways)
 	for way, bad := range ways {
-		r.ways[[2]address{n.addressOf(way.From), n.addressOf(way.To)}] = &badWay{shape: bad}
+		r.ways[[2]address{n.addressOf(way.From), n.addressOf(way.To)}] = &shapedWay{shape: bad}
 	}
 }
 
-// listen takes frames until the socket is closed.
+// listen receives frames until the socket is closed.
 func (r *relay) listen() {
 	buffer := make([]byte, frameMaximum)
 	for {
@@ -116,7 +119,7 @@ func (r *relay) listen() {
 	}
 }
 
-// take decides when a frame goes on.
+// take readdresses a frame and schedules its delivery.
 func (r *relay) take(frame []byte, now time.Time) {
 	from, to := address(frame[sourceAt:]), address(frame[destinationAt:])
 	r.mutex.Lock()
@@ -127,7 +130,7 @@ func (r *relay) take(frame []byte, now time.Time) {
 	}
 	copy(frame[offloadLength:], place)
 	copy(frame[hardwareFrom:], relayHardware)
-	due := []time.Time{now} // the way may have become good again meanwhile
+	due := []time.Time{now} // the way may have been healed in the meantime
 	if way := r.ways[[2]address{from, to}]; way != nil {
 		due = way.pass(now, len(frame)-packetFrom, &r.counts)
 	}
@@ -144,7 +147,7 @@ func (r *relay) take(frame []byte, now time.Time) {
 	}
 }
 
-// release sends what is due.
+// release sends the frames that are due.
 func (r *relay) release() {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -153,7 +156,7 @@ func (r *relay) release() {
 			r.timer.Reset(wait)
 			return
 		}
-		_, _ = r.socket.Write(heap.Pop(&r.held).(held).frame) // what a full queue does not take is lost, as elsewhere
+		_, _ = r.socket.Write(heap.Pop(&r.held).(held).frame) // a full queue drops the frame, as on any network
 	}
 }
 
@@ -170,15 +173,15 @@ func (r *relay) close() error {
 	return err
 }
 
-// held is a frame that is on its way.
+// held is a frame that waits for delivery.
 type held struct {
 	due time.Time
-	// number keeps those in order that are due at once.
+	// number orders frames that are due at the same time.
 	number uint64
 	frame  []byte
 }
 
-// frames are held, as a heap: the one that is due next comes first.
+// frames is a min-heap by due time.
 type frames []held
 
 func (f frames) Len() int { return len(f) }

@@ -51,16 +51,14 @@ func TestRelay(t *testing.T) {
 	const delay = 40 * time.Millisecond
 	require.NoError(t, n.shape(t.Context(), map[scenarios.Way]shape{way: {delay: delay, duplicate: 0.1}}))
 	require.GreaterOrEqual(t, echo(1<<20), 2*delay, "it connects, and sends")
-	counted, err := n.traffic(t.Context())
-	require.NoError(t, err)
+	counted := n.traffic()
 	require.True(t, counted.evidence(run.KindSlowLink).Bit)
 
 	require.NoError(t, n.cut(t.Context(), []scenarios.Way{way}))
 	require.NoError(t, n.shape(t.Context(), nil))
-	require.Equal(t, sinkAddress, n.told[way], "it is cut, whatever else it was")
+	require.Equal(t, sinkAddress, n.arp[way], "it is cut, whatever else it was")
 	require.NoError(t, n.cut(t.Context(), nil))
 	echo(8)
-	after, err := n.traffic(t.Context())
-	require.NoError(t, err)
+	after := n.traffic()
 	require.Zero(t, after.since(counted).lost)
 }

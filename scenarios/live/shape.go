@@ -14,18 +14,18 @@ import (
 	"muster/scenarios"
 )
 
-// shape is how bad a way between two machines is. The zero value is a way that is as good as ever.
+// shape describes how one direction of a link is degraded. The zero value is a healthy link.
 type shape struct {
 	delay time.Duration
-	// tail is the share of packets that take so much longer.
+	// tail is the share of packets that are delayed by a further tailTime.
 	tail     float64
 	tailTime time.Duration
-	// loss, duplicate and reorder are shares of packets; rate is in bytes a second, 0: as fast as it goes.
+	// loss, duplicate and reorder are shares of packets. rate is in bytes per second; 0 means unlimited.
 	loss, duplicate, reorder float64
 	rate                     int64
 }
 
-// worsen makes a shape worse by a strike.
+// worsen applies a strike to the shape.
 func (w *shape) worsen(strike scenarios.Strike) {
 	switch strike.Kind {
 	case run.KindSlowLink:
@@ -43,18 +43,18 @@ func (w *shape) worsen(strike scenarios.Strike) {
 	}
 }
 
-// overtakes is by how much others overtake a packet that is held back so that the order changes.
-const overtakes = 10 * time.Millisecond
+// reorderDelay is the extra delay of a reordered packet.
+const reorderDelay = 10 * time.Millisecond
 
-// badWay is one on which packets go by a shape.
-type badWay struct {
+// shapedWay is the state of a shaped way.
+type shapedWay struct {
 	shape
-	// free is when a narrow way has carried all that was sent so far.
+	// free is when a rate-limited way will have sent its backlog.
 	free time.Time
 }
 
-// pass returns when a packet of so many bytes arrives that is sent now: never, once, or twice.
-func (w *badWay) pass(now time.Time, bytes int, counts *traffic) []time.Time {
+// pass returns the arrival times of a packet sent now: none, one or two.
+func (w *shapedWay) pass(now time.Time, bytes int, counts *traffic) []time.Time {
 	if rand.Float64() < w.loss {
 		counts.lost++
 		return nil
@@ -73,7 +73,7 @@ func (w *badWay) pass(now time.Time, bytes int, counts *traffic) []time.Time {
 		at = at.Add(w.tailTime)
 	}
 	if rand.Float64() < w.reorder {
-		at = at.Add(overtakes)
+		at = at.Add(reorderDelay)
 	}
 	if rand.Float64() < w.duplicate {
 		return []time.Time{at, at}
@@ -81,7 +81,7 @@ func (w *badWay) pass(now time.Time, bytes int, counts *traffic) []time.Time {
 	return []time.Time{at}
 }
 
-// shape has the relay pass on what is sent on bad ways.
+// shape routes the given ways through the relay.
 func (n *namespaces) shape(ctx context.Context, ways map[scenarios.Way]shape) (err error) {
 	if n.relay == nil && len(ways) > 0 {
 		if n.relay, err = n.newRelay(); err != nil {
@@ -92,23 +92,23 @@ func (n *namespaces) shape(ctx context.Context, ways map[scenarios.Way]shape) (e
 		n.relay.worsen(n, ways)
 	}
 	n.bad = slices.Collect(maps.Keys(ways))
-	return n.mislead(ctx)
+	return n.updateARP(ctx)
 }
 
-func (n *namespaces) traffic(context.Context) (traffic, error) {
+func (n *namespaces) traffic() traffic {
 	if n.relay == nil {
-		return traffic{}, nil
+		return traffic{}
 	}
-	return n.relay.traffic(), nil
+	return n.relay.traffic()
 }
 
-// reset asks the kernel to destroy the sockets whose other end is at the machines that these ways lead to.
+// reset destroys, for each way, the sender's sockets that are connected to the receiver.
 func (n *namespaces) reset(ctx context.Context, ways []scenarios.Way) (int, error) {
 	destroyed := 0
 	for _, way := range ways {
 		command := exec.CommandContext(ctx, "ip", "netns", "exec", n.space(way.From), "ss", "-KH", "dst", n.ip(way.To))
 		output, err := command.CombinedOutput()
-		// A kernel that cannot do it says so, and ss ends as if nothing were wrong.
+		// Without kernel support, ss prints an error but exits with 0.
 		if err != nil || strings.Contains(string(output), "RTNETLINK answers") {
 			return destroyed, fmt.Errorf(
 				"%w: sockets are destroyed by ss -K (iproute2), which needs a kernel with CONFIG_INET_DIAG_DESTROY",
@@ -119,8 +119,7 @@ func (n *namespaces) reset(ctx context.Context, ways []scenarios.Way) (int, erro
 	return destroyed, nil
 }
 
-// socketsIn counts the sockets that ss lists without a head, a line each. With -K, those are the ones that it
-// destroyed.
+// socketsIn counts the sockets in the output of ss -H. With -K, these are the destroyed ones.
 func socketsIn(listed string) int {
 	sockets := 0
 	for line := range strings.Lines(listed) {

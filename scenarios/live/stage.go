@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"muster/model/run"
@@ -21,11 +21,11 @@ import (
 // orderlyEnd is how long a program may take to end after SIGTERM before it is killed.
 const orderlyEnd = 10 * time.Second
 
-// Options says what the stage runs.
+// Options configure a Stage.
 type Options struct {
 	// Programs are the executables that it starts.
 	Programs Programs
-	// Release is the registry that runs in the place of Programs.Registry; nil: that one runs.
+	// Release, if not nil, runs instead of Programs.Registry.
 	Release *Release
 	// Loopback keeps all processes on the loopback interface even where network namespaces could be made.
 	Loopback bool
@@ -35,34 +35,31 @@ type Options struct {
 type Stage struct {
 	options Options
 	host    host
-	// mark is what all has that the stage starts and makes; its folder holds the nodes' data.
+	// mark tags the stage's processes and networks for clean-up. Its folder holds the nodes' data.
 	mark     *leftovers.Mark
 	recorder *scenarios.Recorder
-	began    time.Time
-	// ended is when the clients had ended, and the run with them; zero until then. What is cleared away afterwards
-	// takes time of its own.
-	ended     atomic.Int64 // a time.Duration
+	stopwatch
 	processes map[string]*process
 	// workloads are the machines that the clients run on.
 	workloads []string
-	// news is what the recorder is told; it is held back until the driver knows all machines.
+	// news delays calls of the recorder until the driver knows all machines.
 	news news
-	// waited is how long faults took until nodes served again.
+	// waited is the total time spent waiting for nodes to recover from faults.
 	waited time.Duration
-	// inForce are the strikes that have not been undone, and struck all there have been, by number.
+	// inForce lists the strikes that have not been undone. struck holds all strikes by number.
 	inForce []scenarios.Strike
 	struck  map[int]*struck
-	// members are the addresses of those that are members, and disks those that can be filled, by machine.
+	// members lists the addresses of the current members. disks holds the mounted disks by machine.
 	members []string
 	disks   map[string]disk
-	// clocks are those of the nodes that run under libfaketime.
+	// clocks holds the clocks of the nodes that run under libfaketime.
 	clocks map[string]*fakeClock
-	// watches are the questions to nodes that do not say by themselves how they stand.
+	// watches poll the nodes that do not log their own state.
 	watches watches
 	closed  bool
 }
 
-// New makes a stage.
+// New returns a stage for one run.
 func New(options Options) *Stage {
 	return &Stage{
 		options:   options,
@@ -72,19 +69,8 @@ func New(options Options) *Stage {
 	}
 }
 
-// Name is "live".
+// Name returns "live".
 func (s *Stage) Name() string { return scenarios.StageLive }
-
-// Now returns the time since the run began, and stands still once the clients have ended.
-func (s *Stage) Now() time.Duration {
-	if s.began.IsZero() {
-		return 0
-	}
-	if ended := s.ended.Load(); ended > 0 {
-		return time.Duration(ended)
-	}
-	return time.Since(s.began)
-}
 
 // Boot starts the nodes, waits until each accepts connections, and starts the workload.
 func (s *Stage) Boot(
@@ -99,13 +85,13 @@ func (s *Stage) Boot(
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
 	workloads := deployment.Workloads()
-	if s.host, err = newHost(ctx, s.mark.Name, names, namesOf(workloads), s.options.Release,
-		s.options.Loopback); err != nil {
+	s.host, err = newHost(ctx, s.mark.Name, names, namesOf(workloads), s.options.Release, s.options.Loopback)
+	if err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
 	probes := deployment.Load.Servers > 0 || s.options.Release != nil && s.options.Release.Facts().Probes
 	if l, shared := s.host.(*loopback); shared && probes {
-		// They would look for clients' made-up addresses, too, on the network that this host is in.
+		// Health checks would probe the clients' made-up addresses on the host's real network.
 		return nil, fmt.Errorf("live stage: %w", probing(l.reason))
 	}
 	s.recorder, s.began = recorder, time.Now()
@@ -120,61 +106,14 @@ func (s *Stage) Boot(
 		urls = append(urls, name+"=http://"+address)
 		machines = append(machines, run.Machine{Name: name, Address: address, Role: "node"})
 	}
-	if err := s.list(s.members); err != nil {
+	if err := s.startNodes(ctx, deployment, names); err != nil {
 		return nil, err
 	}
-	if slices.Contains(deployment.Faults, run.KindFullDisk) {
-		s.disks = mountDisks(s.mark.Folder, names)
-	}
-	if accounts := deployment.Cluster.Accounts; accounts != nil {
-		if err := os.WriteFile(s.accountsFile(), []byte(accounts.File), 0o600); err != nil {
-			return nil, fmt.Errorf("live stage: accounts: %w", err)
-		}
-	}
-	running := names[:deployment.Cluster.Nodes]
 	if s.options.Release != nil {
-		err = s.describeNodes(ctx, running, names[len(running):])
-	} else {
-		for _, name := range names {
-			s.processes[name] = s.newProcess(name, s.nodeArguments(name, deployment),
-				deployment.Cluster.FailpointEnvironment()...)
-		}
+		s.began = time.Now() // some registries take longer to start than a scenario lasts
 	}
-	if err == nil {
-		err = s.fakeClocks(running, deployment.Faults)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("live stage: %w", err)
-	}
-	for _, name := range running {
-		if err := s.processes[name].start(); err != nil {
-			return nil, err
-		}
-	}
-	for _, name := range running {
-		if err := s.processes[name].awaitReady(ctx); err != nil {
-			return nil, err
-		}
-	}
-
-	if s.options.Release != nil {
-		s.began = time.Now() // some take longer to start than a scenario lasts
-	}
-
 	for _, clients := range workloads {
-		arguments, err := deployment.WorkloadArguments(clients, urls)
-		if err != nil {
-			return nil, fmt.Errorf("live stage: %w", err)
-		}
-		if s.options.Release.speaksItsOwn() {
-			arguments = append(arguments, "--registry", s.options.Release.Facts().Name)
-		}
-		p := s.newProcess(clients.Name, append([]string{s.options.Programs.Workload}, arguments...))
-		p.environment = slices.Concat(environment(deployment.Cluster.Login()),
-			deployment.Cluster.FailpointEnvironment(), []string{s.mark.Environment()})
-		s.processes[clients.Name] = p
-		s.workloads = append(s.workloads, clients.Name)
-		if err := p.start(); err != nil {
+		if err := s.startWorkload(deployment, clients, urls); err != nil {
 			return nil, err
 		}
 		clients.Address = s.host.address(clients.Name)
@@ -183,7 +122,61 @@ func (s *Stage) Boot(
 	return machines, nil
 }
 
-// namesOf returns the names of machines.
+// startNodes prepares all nodes, starts those that are not spares, and waits until they are ready.
+func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment, names []string) error {
+	if err := s.list(s.members); err != nil {
+		return err
+	}
+	if slices.Contains(deployment.Faults, run.KindFullDisk) {
+		s.disks = mountDisks(s.mark.Folder, names)
+	}
+	if accounts := deployment.Cluster.Accounts; accounts != nil {
+		if err := os.WriteFile(s.accountsFile(), []byte(accounts.File), 0o600); err != nil {
+			return fmt.Errorf("live stage: accounts: %w", err)
+		}
+	}
+	running := names[:deployment.Cluster.Nodes]
+	if s.options.Release == nil {
+		for _, name := range names {
+			s.processes[name] = s.newProcess(name, s.nodeArguments(name, deployment),
+				deployment.Cluster.FailpointEnvironment()...)
+		}
+	} else if err := s.prepareNodes(ctx, running, names[len(running):]); err != nil {
+		return fmt.Errorf("live stage: %w", err)
+	}
+	if err := s.fakeClocks(running, deployment.Faults); err != nil {
+		return fmt.Errorf("live stage: %w", err)
+	}
+	for _, name := range running {
+		if err := s.processes[name].start(); err != nil {
+			return err
+		}
+	}
+	for _, name := range running {
+		if err := s.processes[name].awaitReady(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// startWorkload starts the clients of one machine. urls lists the nodes as NAME=URL.
+func (s *Stage) startWorkload(deployment scenarios.Deployment, clients run.Machine, urls []string) error {
+	arguments, err := deployment.WorkloadArguments(clients, urls)
+	if err != nil {
+		return fmt.Errorf("live stage: %w", err)
+	}
+	if s.options.Release.needsDriver() {
+		arguments = append(arguments, "--registry", s.options.Release.Facts().Name)
+	}
+	p := s.newProcess(clients.Name, append([]string{s.options.Programs.Workload}, arguments...))
+	p.environment = slices.Concat(environment(deployment.Cluster.Login()),
+		deployment.Cluster.FailpointEnvironment(), []string{s.mark.Environment()})
+	s.processes[clients.Name] = p
+	s.workloads = append(s.workloads, clients.Name)
+	return p.start()
+}
+
 func namesOf(machines []run.Machine) []string {
 	var names []string
 	for _, m := range machines {
@@ -192,7 +185,7 @@ func namesOf(machines []run.Machine) []string {
 	return names
 }
 
-// nodeArguments returns the command line of a node, with what the faults to come need.
+// nodeArguments returns a node's command line, including the flags that the planned faults need.
 func (s *Stage) nodeArguments(name string, deployment scenarios.Deployment) []string {
 	arguments := []string{
 		s.options.Programs.Registry, "--addr", s.host.address(name), "--data", s.dataFolder(name), "--insecure",
@@ -208,7 +201,7 @@ func (s *Stage) nodeArguments(name string, deployment scenarios.Deployment) []st
 	if deployment.Cluster.Accounts != nil {
 		arguments = append(arguments, "--accounts", s.accountsFile())
 	}
-	// Instances stand at addresses that are made up. Machines of their own have no way there; this host may have one.
+	// Instances have made-up addresses. A namespace has no route to them, but the host may have one.
 	if _, shared := s.host.(*loopback); shared {
 		arguments = append(arguments, "--health-checks=false")
 	}
@@ -222,10 +215,10 @@ func (s *Stage) failpointsFile(name string) string {
 	return filepath.Join(s.mark.Folder, name+".failpoints")
 }
 
-// newProcess describes a program that is to run on one of the host's machines.
+// newProcess returns a process, not yet started, on one of the host's machines.
 func (s *Stage) newProcess(name string, arguments []string, environment ...string) *process {
 	since := s.began
-	// The run may have begun later than the process; what it did before counts as done at the beginning.
+	// The run may begin after the process. Earlier events get time zero.
 	trueTime := func(t time.Duration) time.Duration { return max(0, t-s.began.Sub(since)) }
 	return &process{
 		name:        name,
@@ -244,7 +237,7 @@ func (s *Stage) newProcess(name string, arguments []string, environment ...strin
 	}
 }
 
-// Advance waits until that true time.
+// Advance sleeps until the given true time, and keeps skewed clocks up to date.
 func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
 	s.news.release()
 	for len(s.clocks) > 0 && until-s.Now() > clockStep {
@@ -255,7 +248,7 @@ func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
 	return wait(ctx, until-s.Now())
 }
 
-// Delay returns how much longer nodes took to serve again than scenarios for them expect (ForRegistry).
+// Delay returns by how much the nodes' recovery exceeded the time that ForRegistry allows for it.
 func (s *Stage) Delay() time.Duration {
 	if s.options.Release == nil {
 		return 0
@@ -263,19 +256,7 @@ func (s *Stage) Delay() time.Duration {
 	return max(0, s.waited-s.options.Release.Facts().Restarts)
 }
 
-// wait lets real time pass.
-func wait(ctx context.Context, duration time.Duration) error {
-	timer := time.NewTimer(duration)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-timer.C:
-		return nil
-	}
-}
-
-// Finish ends all programs in good order, the clients first, so that open operations are completed.
+// Finish shuts down all programs. The clients go first, so that their pending operations are recorded.
 func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	s.news.release()
 	ctx, cancel := context.WithTimeout(ctx, 2*orderlyEnd)
@@ -291,7 +272,7 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	for i, name := range sortedNames(s.processes) {
 		ending.Go(func() {
 			if s.options.Release != nil {
-				errs[i] = s.processes[name].kill() // some take long to end, and nobody will read what they leave
+				errs[i] = s.processes[name].kill() // some are slow to shut down, and their data is discarded
 				return
 			}
 			errs[i] = s.processes[name].end(orderlyEnd)
@@ -320,7 +301,7 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	return said, errors.Join(append(failed, ctx.Err())...)
 }
 
-// flags returns those of the command that runs on such a stage.
+// flags returns the flags of muster live that recreate this stage.
 func (s *Stage) flags() []string {
 	var flags []string
 	if s.options.Release != nil {
@@ -355,7 +336,7 @@ func (s *Stage) Close() error {
 	return errors.Join(failed...)
 }
 
-// news passes on what happens, in the order in which it was told, but nothing before its release.
+// news runs callbacks one at a time and in order. It queues them until release is called.
 type news struct {
 	mutex    sync.Mutex
 	released bool
@@ -383,11 +364,4 @@ func (n *news) release() {
 }
 
 // sortedNames returns a map's keys in order.
-func sortedNames[V any](m map[string]V) []string {
-	names := make([]string, 0, len(m))
-	for name := range m {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
-}
+func sortedNames[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

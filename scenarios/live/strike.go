@@ -14,19 +14,19 @@ import (
 	"muster/scenarios/foreign"
 )
 
-// translation says one kind of fault in what can be done to processes of a host, and to the network between them.
+// translation implements one kind of fault on processes and their network.
 type translation struct {
-	// each befalls every program that is struck; whole befalls all of them at once. A kind has one of the two.
+	// Exactly one of each and whole is set. each is called for every struck program, and whole once.
 	each  func(s *Stage, now *struck, p *process) error
 	whole func(ctx context.Context, s *Stage, now *struck) error
-	// evidence tells what came of it; nil: whether the programs were running that it struck.
+	// evidence reports the fault's effect. If it is nil, the evidence is whether the programs were running.
 	evidence func(s *Stage, now *struck) scenarios.Evidence
-	// unseen says what is not known of a program that was struck, where no other evidence is to be had.
+	// unseen is appended to that default evidence, and states what could not be observed.
 	unseen string
 }
 
-// translate returns the translation of a kind. All cuts have the same one, and so have all links that get worse, and
-// all changes of the cluster.
+// translate returns the translation of a kind. Cuts, degraded links, membership changes and clock faults each share
+// one.
 func translate(kind run.Kind) (translation, bool) {
 	t, known := translations[kind]
 	switch {
@@ -44,7 +44,7 @@ func translate(kind run.Kind) (translation, bool) {
 	return translation{}, false
 }
 
-// cutting stops packets. Which ones, the strikes in force say (Stage.cuts).
+// cutting drops packets on the ways of Stage.cuts.
 var cutting = translation{
 	whole: func(ctx context.Context, s *Stage, _ *struck) error { return s.host.cut(ctx, s.cuts()) },
 	evidence: func(s *Stage, now *struck) scenarios.Evidence {
@@ -57,28 +57,22 @@ var cutting = translation{
 	},
 }
 
-// worsening makes links slow, lossy or otherwise bad. How bad, the strikes in force say (Stage.shapes).
+// worsening degrades links according to Stage.shapes.
 var worsening = translation{
-	whole: func(ctx context.Context, s *Stage, now *struck) (err error) {
-		if err := s.host.shape(ctx, s.shapes()); err != nil {
-			return err
-		}
-		now.trafficBefore, err = s.host.traffic(ctx)
+	whole: func(ctx context.Context, s *Stage, now *struck) error {
+		err := s.host.shape(ctx, s.shapes())
+		now.trafficBefore = s.host.traffic()
 		return err
 	},
 	evidence: func(s *Stage, now *struck) scenarios.Evidence {
-		traffic, err := s.host.traffic(context.Background())
-		if err != nil {
-			return scenarios.Evidence{Text: err.Error()}
-		}
-		return traffic.since(now.trafficBefore).evidence(now.strike.Kind)
+		return s.host.traffic().since(now.trafficBefore).evidence(now.strike.Kind)
 	},
 }
 
 // changing adds, removes and replaces nodes.
 var changing = translation{whole: changeMembers, evidence: done("%d members were listed then")}
 
-// translations are those of single kinds.
+// translations holds the kinds that have a translation of their own.
 var translations = map[run.Kind]translation{
 	run.KindReset: {
 		whole: func(ctx context.Context, s *Stage, now *struck) (err error) {
@@ -141,7 +135,7 @@ var translations = map[run.Kind]translation{
 	run.KindFailpointOff: {each: switchFailpoints},
 }
 
-// Cannot returns why a kind is struck on no process of a host; empty if it is struck, where the host allows it.
+// Cannot returns why the live stage never supports a kind, or "" if it does on a suitable host.
 func Cannot(kind run.Kind) string {
 	switch kind {
 	case run.KindCrash, run.KindTornCrash:
@@ -160,23 +154,24 @@ func Cannot(kind run.Kind) string {
 	return ""
 }
 
-// struck is what the stage knows of a strike, to say later whether it had any effect.
+// struck is the record of a strike, from which its evidence is computed.
 type struck struct {
 	strike scenarios.Strike
-	// lostBefore is the count of swallowed packets when it struck, trafficBefore that of those on bad links.
+	// lostBefore and trafficBefore are the packet counters at the time of the strike.
 	lostBefore    uint64
 	trafficBefore traffic
-	// ran: every program that it struck was running then.
+	// ran reports whether all struck programs were running.
 	ran bool
-	// holds is how the programs stood that it pauses or slows down.
+	// holds has the baselines of paused or throttled programs.
 	holds map[string]hold
-	// away: a cut that comes and goes is not there now.
+	// away is set while a flapping cut is lifted.
 	away bool
-	// done counts what was done at once: bits turned over, members listed, sockets destroyed.
+	// done counts immediate effects: bits flipped, members listed or sockets destroyed.
 	done int
 }
 
-// Strike does what can be done to processes and to the network between them.
+// Strike injects a fault and returns the true time at which it took effect. The error wraps scenarios.ErrUnsupported if
+// this host cannot inject it.
 func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Duration, error) {
 	if why := Cannot(strike.Kind); why != "" {
 		return 0, fmt.Errorf("%w: %s", scenarios.ErrUnsupported, why)
@@ -212,7 +207,7 @@ func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Durat
 		delete(s.struck, strike.Number)
 		s.inForce = before
 		if strike.Kind.Family() == run.NetworkFamily && !strike.Kind.Cuts() {
-			// It may have been done in part.
+			// Roll back a partial change.
 			err = errors.Join(err, s.host.shape(ctx, s.shapes()))
 		}
 		return 0, err
@@ -225,8 +220,8 @@ func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Durat
 	return s.Now(), nil
 }
 
-// recover waits until all nodes that run serve: before, the last fault is not over. Some take longer to start than the
-// rest of a scenario lasts. One that does not come back at all is left to the verdicts.
+// recover waits until all running nodes are ready; only then is the last fault over. Some registries take longer to
+// start than the rest of a scenario. A node that never recovers is left to the checkers.
 func (s *Stage) recover(ctx context.Context) error {
 	began := s.Now()
 	for _, name := range sortedNames(s.processes) {
@@ -240,7 +235,7 @@ func (s *Stage) recover(ctx context.Context) error {
 	return nil
 }
 
-// do strikes by the translation of the strike's kind.
+// do applies the translation of the strike's kind.
 func (s *Stage) do(ctx context.Context, now *struck) error {
 	t, known := translate(now.strike.Kind)
 	if !known {
@@ -257,7 +252,7 @@ func (s *Stage) do(ctx context.Context, now *struck) error {
 	return nil
 }
 
-// Evidence tells what came of a strike so far.
+// Evidence returns the effect of a strike so far.
 func (s *Stage) Evidence(number int) scenarios.Evidence {
 	now, known := s.struck[number]
 	if !known {
@@ -275,19 +270,19 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 	return scenarios.Evidence{Bit: true, Text: "the program was running when it struck" + t.unseen}
 }
 
-// done is evidence of so many things that a strike did at once.
+// done returns an evidence function that formats struck.done with text.
 func done(text string) func(*Stage, *struck) scenarios.Evidence {
 	return func(_ *Stage, now *struck) scenarios.Evidence {
 		return scenarios.Evidence{Bit: now.done > 0, Text: fmt.Sprintf(text, now.done)}
 	}
 }
 
-// simply does what takes nothing but the program.
+// simply adapts a method of process to translation.each.
 func simply(do func(*process) error) func(*Stage, *struck, *process) error {
 	return func(_ *Stage, _ *struck, p *process) error { return do(p) }
 }
 
-// shapes returns how bad the links between machines are by all strikes in force.
+// shapes returns the combined shape of each way under the strikes in force.
 func (s *Stage) shapes() map[scenarios.Way]shape {
 	shapes := map[scenarios.Way]shape{}
 	for _, strike := range s.inForce {
@@ -303,7 +298,7 @@ func (s *Stage) shapes() map[scenarios.Way]shape {
 	return shapes
 }
 
-// cuts returns the ways on which packets must vanish: those of all cuts in force that are there now.
+// cuts returns the ways that are cut now. It omits flapping cuts that are lifted.
 func (s *Stage) cuts() []scenarios.Way {
 	var cuts []scenarios.Way
 	for _, strike := range s.inForce {
@@ -314,7 +309,7 @@ func (s *Stage) cuts() []scenarios.Way {
 	return cuts
 }
 
-// Toggle lets a cut go, or come back.
+// Toggle lifts or restores a flapping cut.
 func (s *Stage) Toggle(ctx context.Context, number int, there bool) error {
 	now := s.struck[number]
 	if now == nil || !now.strike.Kind.Cuts() {
@@ -324,7 +319,7 @@ func (s *Stage) Toggle(ctx context.Context, number int, there bool) error {
 	return s.host.cut(ctx, s.cuts())
 }
 
-// switchFailpoints lets a node run with just those failpoints that are in force.
+// switchFailpoints writes the failpoints in force to a node's file and makes the node reload it.
 func switchFailpoints(s *Stage, _ *struck, p *process) error {
 	text := ""
 	for _, strike := range s.inForce {
@@ -338,7 +333,7 @@ func switchFailpoints(s *Stage, _ *struck, p *process) error {
 	return p.reread()
 }
 
-// changeMembers lists who is a member from now on, ends those that go and starts those that come.
+// changeMembers updates the member list, terminates the leaving nodes and starts the joining ones.
 func changeMembers(_ context.Context, s *Stage, now *struck) error {
 	comes, goes := now.strike.Change()
 	members := slices.Clone(s.members)
@@ -367,7 +362,7 @@ func changeMembers(_ context.Context, s *Stage, now *struck) error {
 	return nil
 }
 
-// list writes who is a member, and lets the nodes that run look at it.
+// list writes the member list. If it has changed, running nodes reload it.
 func (s *Stage) list(members []string) error {
 	changed := !slices.Equal(members, s.members)
 	s.members = members

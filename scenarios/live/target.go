@@ -12,7 +12,6 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"muster/checker"
@@ -21,14 +20,14 @@ import (
 	"muster/scenarios"
 )
 
-// targetTimeout is how long the nodes of a target may take to answer a first time.
+// targetTimeout limits the initial check of all nodes of a target.
 const targetTimeout = 5 * time.Second
 
 // targetClients is the name of the machine that the clients of a target run on.
 const targetClients = "clients"
 
-// Target is the stage for a cluster that already runs. Only the workload is started; no fault is struck; everything
-// that is registered is registered in a namespace of the run's own, which is emptied in the end.
+// Target is the stage for a running cluster. It starts only the workload and injects no faults. The clients write to a
+// namespace of their own, which is emptied at the end.
 type Target struct {
 	workload string
 	// addresses are the base URLs of the cluster's nodes.
@@ -36,19 +35,15 @@ type Target struct {
 	login     scenarios.Login
 	namespace string
 	recorder  *scenarios.Recorder
-	began     time.Time
-	// ended is when the clients had ended, and the run with them; zero until then. What is cleared away afterwards
-	// takes time of its own.
-	ended   atomic.Int64 // a time.Duration
+	stopwatch
 	clients *process
 	news    news
 	nodes   string
-	// driver is the flag that names the registry, for the workload and for muster; nil: it speaks Nacos's protocols.
+	// driver is the --registry flag for the workload and for muster. It is nil for the Nacos protocols.
 	driver []string
 }
 
-// ParseTargets reads where a cluster's nodes are from the form "a:8848,b:8848", each with or without http:// before it,
-// and returns their base URLs.
+// ParseTargets parses a list such as "a:8848,b:8848" and returns base URLs. Each address may start with http://.
 func ParseTargets(text string) ([]string, error) {
 	var addresses []string
 	for part := range strings.SplitSeq(text, ",") {
@@ -63,17 +58,16 @@ func ParseTargets(text string) ([]string, error) {
 			return nil, fmt.Errorf("%q: want the addresses of all nodes, such as 10.0.0.1:8848,10.0.0.2:8848", part)
 		}
 		if base = "http://" + address.Host; slices.Contains(addresses, base) {
-			return nil, fmt.Errorf("%q stands there twice: want each node once", part)
+			return nil, fmt.Errorf("%q is given twice: want each node once", part)
 		}
 		addresses = append(addresses, base)
 	}
 	return addresses, nil
 }
 
-// ForTarget fits a scenario to a cluster that already runs: as many nodes as there are, and reads as Nacos offers them,
-// from each node's memory. Without linearizable reads, linearizability of reads is not judged. The plan stays, and
-// every fault of it will be skipped by name: a scenario that is about a fault shows nothing here, and muster live
-// refuses it.
+// ForTarget adapts a scenario to a running cluster with the given number of nodes. Nacos offers only local reads, so
+// linearizability is not judged. The plan is kept but all its faults will be skipped, which is why muster live refuses
+// scenarios with faults.
 func ForTarget(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
 	scenario.Cluster = scenarios.Nodes(nodes)
 	scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
@@ -87,26 +81,14 @@ func ForTarget(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
 	return scenario
 }
 
-// NewTarget makes the stage. The token names the run's namespace; it must be new to the cluster, in small letters and
-// digits. The clients log in by a name and a password, if there are any; the password stands in nothing that the run
-// leaves.
+// NewTarget returns a stage for a running cluster. token names the run's namespace: it must be new to the cluster, and
+// consist of lowercase letters and digits. login may be empty. Its password is never written to the run folder.
 func NewTarget(workload string, addresses []string, token string, login scenarios.Login) *Target {
 	return &Target{workload: workload, addresses: addresses, login: login, namespace: "muster-" + token}
 }
 
-// Name is "live".
+// Name returns "live".
 func (t *Target) Name() string { return scenarios.StageLive }
-
-// Now returns the time since Boot began, and stands still once the clients have ended.
-func (t *Target) Now() time.Duration {
-	if t.began.IsZero() {
-		return 0
-	}
-	if ended := t.ended.Load(); ended > 0 {
-		return time.Duration(ended)
-	}
-	return time.Since(t.began)
-}
 
 // Boot starts the workload.
 func (t *Target) Boot(
@@ -143,8 +125,8 @@ func (t *Target) Boot(
 	return append(machines, run.Machine{Name: targetClients, Address: "", Role: "workload"}), nil
 }
 
-// AwaitTarget makes sure that all nodes of a target answer as a registry, within seconds. Boot does so, too; who asks
-// before a run has a folder is spared one in which nothing happened.
+// AwaitTarget checks that all nodes of a target answer like Nacos within a few seconds. Boot does so too; calling it
+// first avoids an empty run folder.
 func AwaitTarget(ctx context.Context, addresses []string) error {
 	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
 	defer cancel()
@@ -159,7 +141,7 @@ func AwaitTarget(ctx context.Context, addresses []string) error {
 		}
 		answer.Body.Close()
 		if answer.StatusCode != http.StatusOK {
-			return fmt.Errorf("the target %s answers %s where a Nacos registry tells its metrics",
+			return fmt.Errorf("the target %s answers %s to a request for Nacos metrics",
 				address, answer.Status)
 		}
 	}
@@ -181,24 +163,24 @@ func (t *Target) newProcess(arguments []string) *process {
 	}
 }
 
-// Advance waits until that true time.
+// Advance sleeps until the given true time.
 func (t *Target) Advance(ctx context.Context, until time.Duration) error {
 	t.news.release()
 	return wait(ctx, until-t.Now())
 }
 
-// Strike refuses: a cluster that already runs is somebody's.
+// Strike returns scenarios.ErrUnsupported: a target must not be harmed.
 func (t *Target) Strike(context.Context, scenarios.Strike) (time.Duration, error) {
 	return 0, fmt.Errorf("%w: a cluster that already runs is not harmed", scenarios.ErrUnsupported)
 }
 
-// Toggle is never asked for, since nothing is struck.
+// Toggle does nothing, since no fault is injected.
 func (t *Target) Toggle(context.Context, int, bool) error { return nil }
 
-// Evidence is never asked for, since nothing is struck.
+// Evidence reports that nothing was struck.
 func (t *Target) Evidence(int) scenarios.Evidence { return scenarios.Evidence{Text: "not struck"} }
 
-// Clocks says nothing: the nodes' clocks cannot be seen.
+// Clocks returns nil: the clocks of a target cannot be read.
 func (t *Target) Clocks() []run.ClockSample { return nil }
 
 // Finish ends the workload and empties the run's namespace.
@@ -223,13 +205,12 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 	}, errors.Join(append(failed, err)...)
 }
 
-// environment returns that of a workload. Who it logs in as is said even if that is nobody: muster's own environment
-// may say otherwise.
+// environment returns a workload's environment. It sets the login even if that is empty, to override inherited values.
 func environment(login scenarios.Login) []string {
 	return append(os.Environ(), run.EnvUsername+"="+login.Name, run.EnvPassword+"="+login.Password)
 }
 
-// flags returns what has `muster live` run against this target again.
+// flags returns the flags of muster live that select this target.
 func (t *Target) flags() []string {
 	flags := []string{"--target", strings.Join(t.addresses, ",")}
 	if t.login.Name != "" {

@@ -14,8 +14,8 @@ func (r leasesOnly) Facts() registries.Facts {
 	return facts
 }
 
-// ForRegistryTarget fits a scenario to a running cluster of a registry that does not speak Nacos's protocols. All
-// instances become ephemeral, so that they leave somebody's cluster by themselves, even if muster is killed.
+// ForRegistryTarget adapts a scenario to a running cluster that does not speak the Nacos protocols. All instances
+// become ephemeral, so that they expire even if muster is killed.
 func ForRegistryTarget(
 	scenario scenarios.Scenario, registry registries.Registry, nodes int,
 ) (scenarios.Scenario, error) {
@@ -23,7 +23,7 @@ func ForRegistryTarget(
 	return ForTarget(scenario, nodes), err
 }
 
-// NewRegistryTarget is NewTarget for such a cluster and scenario.
+// NewRegistryTarget is like NewTarget, for a scenario from ForRegistryTarget.
 func NewRegistryTarget(workload string, addresses []string, token string, registry registries.Registry) *Target {
 	t := NewTarget(workload, addresses, token, scenarios.Login{})
 	t.driver = []string{"--registry", registry.Facts().Name}

@@ -7,19 +7,18 @@ import (
 	"muster/scenarios"
 )
 
-// traffic is what has been counted on bad ways.
+// traffic holds the packet counters of shaped ways.
 type traffic struct {
-	// sent are the packets that went through, waited those that had to since the way is narrow, and lost those that did
-	// not.
+	// sent counts forwarded packets, waited those queued by a rate limit, and lost the dropped ones.
 	sent, waited, lost uint64
 }
 
-// since returns what was counted after an earlier count.
+// since returns the difference from earlier counters.
 func (t traffic) since(before traffic) traffic {
 	return traffic{t.sent - before.sent, t.waited - before.waited, t.lost - before.lost}
 }
 
-// evidence returns what a kind of strike on links did to them.
+// evidence describes the counters that matter for a kind of link fault.
 func (t traffic) evidence(kind run.Kind) scenarios.Evidence {
 	switch kind {
 	case run.KindNarrowLink:

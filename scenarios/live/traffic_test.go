@@ -42,26 +42,26 @@ func TestPacketsOnBadWays(t *testing.T) {
 		{"with a tail", shape{delay: time.Second, tail: 1, tailTime: time.Minute}, after(time.Second + time.Minute)},
 		{"lossy", shape{loss: 1}, nil},
 		{"doubled", shape{duplicate: 1}, after(0, 0)},
-		{"overtaken", shape{reorder: 1}, after(overtakes)},
+		{"overtaken", shape{reorder: 1}, after(reorderDelay)},
 		{"narrow", shape{rate: 1000}, after(500 * time.Millisecond)},
 	} {
 		var counted traffic
-		require.Equal(t, c.want, (&badWay{shape: c.bad}).pass(now, 500, &counted), c.text)
+		require.Equal(t, c.want, (&shapedWay{shape: c.bad}).pass(now, 500, &counted), c.text)
 	}
 	var counted traffic
-	narrow := badWay{shape: shape{rate: 1000}}
+	narrow := shapedWay{shape: shape{rate: 1000}}
 	narrow.pass(now, 500, &counted)
 	require.Equal(t, after(time.Second), narrow.pass(now, 500, &counted), "it waits for the one before")
 	require.Equal(t, traffic{waited: 1}, counted)
 }
 
 func TestStanding(t *testing.T) {
-	found, err := parseStanding(
+	found, err := parseProcStat(
 		"4711 (a (very) odd) name) T 1 4711 4711 0 -1 4194304 100 0 0 0 12 3 0 0 20 0 9 0 100 1 2")
 	require.NoError(t, err)
-	require.Equal(t, standing{stopped: true, used: 150 * time.Millisecond}, found)
+	require.Equal(t, procStat{stopped: true, used: 150 * time.Millisecond}, found)
 	for _, wrong := range []string{"", "1 (x) S 1 2", "1 (x) S 1 1 1 0 -1 0 0 0 0 0 x 3 0"} {
-		_, err := parseStanding(wrong)
+		_, err := parseProcStat(wrong)
 		require.ErrorContains(t, err, "/proc/PID/stat")
 	}
 }

@@ -11,12 +11,12 @@ import (
 )
 
 const (
-	// askEvery is how often nodes of another registry are asked how they stand, and askTimeout how long they may take.
+	// askEvery and askTimeout are the interval and timeout for polling the nodes of another registry.
 	askEvery   = 250 * time.Millisecond
 	askTimeout = time.Second
 )
 
-// watches are the questions under way to nodes of another registry.
+// watches tracks the goroutines that poll the nodes of another registry.
 type watches struct {
 	stop    context.CancelFunc
 	working sync.WaitGroup
@@ -29,11 +29,11 @@ func (w *watches) end() {
 	w.working.Wait()
 }
 
-// watch asks a node how it stands until the context ends. What changes is taken down as if the node had said it, in the
-// words of our own node's events, by which roles are found and reports are drawn.
+// watch polls a node's state until ctx ends. It records changes as the events that muster's node would log, since roles
+// and reports are derived from those.
 func watch(ctx context.Context, release Release, p *process, member registries.Member, dial registries.Dial) {
 	var boot int
-	var last *registries.State // nil: it has not served yet since its last start
+	var last *registries.State // nil until the node first serves after a start
 	for wait(ctx, askEvery) == nil {
 		now, running := p.boots()
 		if now != boot {
@@ -56,7 +56,7 @@ func watch(ctx context.Context, release Release, p *process, member registries.M
 	}
 }
 
-// says takes down what a node was found to be when it was asked, as if it had said so on standard error.
+// says records text as if the node had written it to standard error.
 func (p *process) says(boot int, text string) {
 	said := run.LogLine{T: time.Since(p.since), Boot: boot, Stream: 2, Text: text}
 	p.notice(said)

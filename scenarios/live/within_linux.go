@@ -12,11 +12,11 @@ import (
 	"muster/registries"
 )
 
-// spacesFolder is where iproute2 keeps the network namespaces that have names.
+// spacesFolder is where iproute2 keeps named network namespaces.
 const spacesFolder = "/run/netns/"
 
-// dial opens connections from within a machine's namespace: a socket belongs to the one that its thread is in when it
-// is made. It wants numbers for addresses, since names are looked up by other threads.
+// dial returns a dialer that connects from a machine's namespace. A socket belongs to the namespace of the thread that
+// creates it. Addresses must be numeric, since other threads resolve names.
 func (n *namespaces) dial(machine string) registries.Dial {
 	return func(ctx context.Context, network, address string) (conn net.Conn, err error) {
 		err = n.within(machine, func() error {
@@ -27,8 +27,8 @@ func (n *namespaces) dial(machine string) registries.Dial {
 	}
 }
 
-// within does something on a thread that is in a machine's network. The thread ends with it, since it is never
-// unlocked: nobody else comes to run there.
+// within calls do on a thread in a machine's network namespace. The thread stays locked, so it exits afterwards and
+// runs no other goroutine.
 func (n *namespaces) within(machine string, do func() error) (err error) {
 	space, err := os.Open(spacesFolder + n.space(machine))
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"muster/scenarios"
 )
 
-// Network namespaces are Linux's: nothing of this is ever asked for.
+// Only Linux has network namespaces, so these stubs are never called.
 
 func (n *namespaces) dial(string) registries.Dial { return new(net.Dialer).DialContext }
 

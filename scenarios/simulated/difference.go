@@ -7,8 +7,8 @@ import (
 	"muster/sim/trace"
 )
 
-// FirstDifference compares the traces of two runs and returns where they first do something else, nil if they are the
-// same. It finds more the more of the traces was written (see Options.Trace).
+// FirstDifference returns the first difference in behaviour between the traces of two runs, or nil if there is none.
+// Its precision depends on Options.Trace.
 func FirstDifference(one, other run.Folder) (*trace.Difference, error) {
 	left, err := OpenTrace(one)
 	if err != nil {

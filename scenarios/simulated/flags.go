@@ -1,7 +1,7 @@
 package simulated
 
 import (
-	"fmt"
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,21 +11,21 @@ import (
 	"muster/sim"
 )
 
-// flagRefused is how flag packages complain of a flag that a program does not have.
+// flagRefused matches the messages of common flag packages about an unknown flag.
 var flagRefused = regexp.MustCompile(
 	`(?i)\b(not defined|unknown|unrecogni[sz]ed|undefined|invalid|unexpected|no such)\b`)
 
-// flagNames finds what may be a flag's name, without its hyphens.
+// flagNames matches possible flag names, without leading hyphens.
 var flagNames = regexp.MustCompile(`[a-zA-Z0-9]+([-_.][a-zA-Z0-9]+)*`)
 
-// reactsWithin is how long a node takes at most to refuse its command line.
+// reactsWithin is the simulated time that a node gets to reject its command line.
 const reactsWithin = 200 * time.Millisecond
 
-// RefusedFlag boots one node as a scenario wants it, and returns the first flag that it does not know: "" if it takes
-// them all. It finds no other mistakes; a run shows those.
+// RefusedFlag boots one node with a scenario's flags, and returns the first that the node does not know, or "". It
+// detects no other problems.
 func (p *Programs) RefusedFlag(scenario scenarios.Scenario) (flag string, err error) {
 	s := New(p, Options{})
-	defer func() { err = joinClosed(err, s) }()
+	defer func() { err = errors.Join(err, s.Close()) }()
 	var said []string
 	if s.world, err = sim.New(sim.Options{Output: func(line sim.Line) { said = append(said, line.Text) }}); err != nil {
 		return "", err
@@ -58,12 +58,4 @@ func (p *Programs) RefusedFlag(scenario scenarios.Scenario) (flag string, err er
 		}
 	}
 	return "", nil
-}
-
-// joinClosed closes a stage, and returns an error that there was before, or the one about closing.
-func joinClosed(err error, s *Stage) error {
-	if closing := s.Close(); err == nil && closing != nil {
-		return fmt.Errorf("closing the stage: %w", closing)
-	}
-	return err
 }

@@ -19,7 +19,7 @@ import (
 	"muster/sim/plain"
 )
 
-// Fork returns a stage of the same past. Several forks of one moment cost little more than one.
+// Fork returns a copy of the stage that continues with seed. Forks of the same moment share one snapshot.
 func (s *Stage) Fork(seed uint64, folder run.Folder, recorder *scenarios.Recorder) (scenarios.Stage, error) {
 	if s.world == nil {
 		return nil, errors.New("nothing has been booted yet")
@@ -53,7 +53,7 @@ func (s *Stage) Fork(seed uint64, folder run.Folder, recorder *scenarios.Recorde
 	return f, nil
 }
 
-// take gives the stage the world of a snapshot, and the memory that was kept with it.
+// take initializes the stage from a snapshot and its encoded memory.
 func (s *Stage) take(past *sim.Snapshot, seed uint64, remembered []byte, recorder *scenarios.Recorder) error {
 	var m memory
 	if _, err := new(plain.Codec).Read(remembered, &m); err != nil {
@@ -68,17 +68,16 @@ func (s *Stage) take(past *sim.Snapshot, seed uint64, remembered []byte, recorde
 	return nil
 }
 
-// goOn notes that the world is about to change.
-func (s *Stage) goOn() {
+// resume must be called before the world changes. It drops the snapshot and resumes CPU metering.
+func (s *Stage) resume() {
 	s.forget()
 	s.meter.start()
 }
 
-// Rest ends the measurement of what the run costs until it goes on. Whoever has run the stage calls it before others
-// fork it.
+// Rest pauses CPU metering until the run continues. Call it before other goroutines fork the stage.
 func (s *Stage) Rest() { s.meter.stop() }
 
-// forget lets go of the snapshot that forks are made of.
+// forget releases the snapshot that forks share.
 func (s *Stage) forget() {
 	if s.past != nil {
 		s.past.Close()
@@ -86,15 +85,15 @@ func (s *Stage) forget() {
 	}
 }
 
-// checkpoint is the line that a kept stage begins with.
+// checkpoint is the JSON header line of a saved stage.
 type checkpoint struct {
-	// Build is the hash of the program that wrote it. Another build may have the world go on differently.
+	// Build is the hash of the executable that wrote it. Another build might continue the run differently.
 	Build string `json:"build"`
-	// Memory is the stage's.
+	// Memory is the stage's encoded memory.
 	Memory []byte `json:"memory"`
 }
 
-// Keep writes how the world stands, for Restore by the same build.
+// Keep writes a checkpoint. Only the same build can Restore it.
 func (s *Stage) Keep(w io.Writer) error {
 	if s.world == nil {
 		return errors.New("nothing has been booted yet")
@@ -118,8 +117,8 @@ func (s *Stage) Keep(w io.Writer) error {
 	return past.Write(w)
 }
 
-// Restore goes on from what Keep wrote. The trace in the run folder begins there, unless the deployment says where that
-// of the time before is.
+// Restore resumes from a checkpoint. The new trace starts there, unless deployment.Past names a run folder from which
+// to copy the earlier part.
 func (s *Stage) Restore(r io.Reader, deployment scenarios.Deployment, recorder *scenarios.Recorder) error {
 	s.meter.start()
 	in := bufio.NewReaderSize(r, 1<<16)
@@ -166,10 +165,10 @@ func (s *Stage) Restore(r io.Reader, deployment scenarios.Deployment, recorder *
 	return s.world.SetTrace(s.trace)
 }
 
-// World returns the world on stage, for looking at; nil before Boot.
+// World returns the stage's world for inspection. It is nil before Boot.
 func (s *Stage) World() *sim.World { return s.world }
 
-// ownHash is the hash of the program that runs.
+// ownHash returns the SHA-256 hash of the running executable.
 var ownHash = sync.OnceValues(func() (string, error) {
 	path, err := os.Executable()
 	if err != nil {

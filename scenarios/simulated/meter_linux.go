@@ -7,16 +7,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// meter measures the processor time of one run: that of the thread that runs its world, user and system time. The
-// harness's own garbage collection, which other threads do, is not in it; guests collect their garbage on the world's
-// thread, so theirs is.
+// meter measures the user and system time of the thread that runs a world. This includes the guests' garbage
+// collection, but not muster's own, which runs on other threads.
 type meter struct {
 	running bool
 	began   time.Duration
 	spent   time.Duration
 }
 
-// start ties the goroutine to its thread until stop.
+// start starts measuring, and locks the goroutine to its thread until stop.
 func (m *meter) start() {
 	if !m.running {
 		runtime.LockOSThread()
@@ -24,7 +23,7 @@ func (m *meter) start() {
 	}
 }
 
-// stop returns the time between starts and stops.
+// stop stops measuring and returns the total so far.
 func (m *meter) stop() time.Duration {
 	if m.running {
 		m.running, m.spent = false, m.spent+threadTime()-m.began

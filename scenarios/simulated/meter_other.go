@@ -4,7 +4,7 @@ package simulated
 
 import "time"
 
-// meter measures nothing where the processor time of a thread cannot be asked for: the run's cost is then unknown.
+// meter always reports zero on systems without per-thread CPU time.
 type meter struct{}
 
 func (m *meter) start() {}

@@ -13,19 +13,19 @@ import (
 	"muster/sim/trace"
 )
 
-// Clone returns programs that share the compiled code of these. UseNode and UseNext change only the one that they are
-// called on.
+// Clone returns a copy that shares the compiled code. UseNode and UseNext on one copy do not affect the other.
 func (p *Programs) Clone() *Programs {
 	return &Programs{
-		registry: p.registry, workload: p.workload, node: p.node, server: p.server, guests: p.Guests(),
-		next: nextBuild{name: p.next.name, build: p.next.build},
+		registry: p.registry, workload: p.workload, node: p.node, server: p.server, other: p.other,
+		guests: p.Guests(), next: nextBuild{name: p.next.name, build: p.next.build},
 	}
 }
 
-// UseNode makes another registry run in the place of this source tree's. It is started as ours is, with --addr IP:PORT,
-// --members IP:PORT,IP:PORT,…, --data FOLDER and --insecure (no authentication), and after those with the scenario's
-// own arguments. Roles such as the leader, and properties that are read from what nodes log, are known only if it logs
-// the events of package model/run. name is how the run folder calls it.
+// UseNode replaces muster's node with another program, which the run folder records as name.
+//
+// The program gets --addr IP:PORT, --members IP:PORT,…, --data FOLDER and --insecure (no authentication), followed by
+// the scenario's arguments. Roles such as the leader, and properties based on logs, need it to log the events of
+// package model/run.
 func (p *Programs) UseNode(ctx context.Context, name string, node guest.Program) error {
 	var err error
 	if p.registry, p.guests[0], err = compile(ctx, node, sim.Load); err != nil {
@@ -40,26 +40,26 @@ func (p *Programs) UseNode(ctx context.Context, name string, node guest.Program)
 	return nil
 }
 
-// UseWorkload makes another program play the clients. It is started with --nodes NAME=URL,…, --load JSON and --seed
-// NUMBER, and prints what its clients do as records of a history.
+// UseWorkload replaces the program that plays the clients. It gets --nodes NAME=URL,…, --load JSON and --seed NUMBER,
+// and must print history records.
 func (p *Programs) UseWorkload(ctx context.Context, workload guest.Program) (err error) {
 	p.workload, p.guests[1], err = compile(ctx, workload, sim.Load)
 	return err
 }
 
-// UseNext names the build that nodes are upgraded to. Otherwise it is this source tree's node under another name. It is
-// started as UseNode says.
+// UseNext sets the program that nodes are upgraded to. The default is muster's node under another name. It gets the
+// arguments described at UseNode.
 func (p *Programs) UseNext(name string, node guest.Program) {
 	p.next.name = name
 	p.next.build = func(ctx context.Context) (sim.Program, run.Guest, error) { return compile(ctx, node, sim.Load) }
 }
 
-// nextGuest is what a run folder calls the build that nodes are upgraded to.
+// nextGuest is the name of the upgrade target in run.json.
 const nextGuest = "registry-next"
 
-// nextBuild is the build that nodes are upgraded to. It is made when the first run needs it, and shared by all.
+// nextBuild is the upgrade target. It is built on first use and shared by all runs.
 type nextBuild struct {
-	name  string // what UseNext was told; empty: it is of this source tree
+	name  string // from UseNext; empty for muster's node
 	build func(context.Context) (sim.Program, run.Guest, error)
 
 	mutex   sync.Mutex
@@ -68,7 +68,7 @@ type nextBuild struct {
 	guest   run.Guest
 }
 
-// get makes the build, if that was not done yet.
+// get returns the program, and builds it if necessary.
 func (n *nextBuild) get(ctx context.Context) (sim.Program, run.Guest, error) {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
@@ -83,14 +83,14 @@ func (n *nextBuild) get(ctx context.Context) (sim.Program, run.Guest, error) {
 	return n.program, n.guest, nil
 }
 
-// Names of options in run.json: how much of the trace was written, and which registry was put in the place of ours.
+// Names of options in run.json.
 const (
 	optionTrace = "trace"
 	optionNode  = "node"
 	optionNext  = "node-next"
 )
 
-// TraceLevelOf returns how much of a run's trace was written.
+// TraceLevelOf returns a run's trace level.
 func TraceLevelOf(r run.Run) trace.Level {
 	level, err := trace.ParseLevel(r.Options[optionTrace])
 	if err != nil {
@@ -99,13 +99,13 @@ func TraceLevelOf(r run.Run) trace.Level {
 	return level
 }
 
-// NodeOf returns which registry a run's nodes ran, as UseNode was told; empty for ours.
+// NodeOf returns the name that a run's UseNode was given, or "" for muster's node.
 func NodeOf(r run.Run) string { return r.Options[optionNode] }
 
-// NextOf returns which registry a run's nodes were upgraded to, as UseNext was told; empty for ours.
+// NextOf returns the name that a run's UseNext was given, or "" for muster's node.
 func NextOf(r run.Run) string { return r.Options[optionNext] }
 
-// flagsGiven returns what the command that runs the run again needs to know of how the stage was set.
+// flagsGiven returns the flags that the replay command needs to recreate this stage.
 func (s *Stage) flagsGiven() []string {
 	var flags []string
 	if s.programs.server != nil {
@@ -120,7 +120,7 @@ func (s *Stage) flagsGiven() []string {
 	return flags
 }
 
-// optionsGiven returns what the run folder keeps of how the stage was set.
+// optionsGiven returns the stage's settings for run.json.
 func (s *Stage) optionsGiven() map[string]string {
 	given := map[string]string{optionTrace: s.options.Trace.String()}
 	if s.programs.server != nil {

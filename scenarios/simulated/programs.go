@@ -20,32 +20,28 @@ import (
 // process.
 type Programs struct {
 	registry, workload sim.Program
-	node               string              // what UseNode was told; empty: the registry is ours
-	server             *Server             // what runs in the place of a registry; nil: a registry does
-	other              registries.Registry // the server, if it is a registry that people run
+	node               string              // from UseNode; empty for muster's node
+	server             *Server             // from ServerPrograms, or nil
+	other              registries.Registry // from RegistryPrograms, or nil
 	guests             []run.Guest
 	next               nextBuild
 }
 
-// Tags are the build tags of our own guests. Nobody asks guests for grpc's own traces; without them there is a fifth
-// less to compile and to hold in memory.
+// Tags are the build tags of muster's guests. Omitting gRPC's unused tracing saves a fifth of the code and memory.
 var Tags = []string{"grpcnotrace"}
 
-// settings is the environment of our own guests. Twice as much garbage as usual may lie around, which costs a machine
-// some megabytes and saves a tenth of the processor time of a loaded one; with more than that the processor's caches
-// lose what the collector wins.
+// settings is the environment of muster's guests. GOGC=200 costs a few megabytes per machine and saves a tenth of the
+// CPU time under load. Higher values lose as much in cache misses as they gain.
 var settings = []string{"GOGC=200"}
 
-// BuildPrograms builds the node and the workload of the source tree at root as guests, into the folder guests of
-// scenarios.BuildFolder. If nothing has changed since the last time, that takes about a second.
+// BuildPrograms builds the node and the workload of the source tree at root as guests. It caches them under
+// scenarios.BuildFolder, and takes about a second if nothing has changed.
 func BuildPrograms(ctx context.Context, root string) (*Programs, error) {
 	return build(ctx, root, guest.Options{}, sim.Load)
 }
 
-// BuildSlowPrograms builds the same guests as the Go compiler makes them, and compiles them with an engine of the
-// caller's. They do the same and take longer: by them it is measured what making guests fast brings. With plainLibrary
-// they lack what the standard library's overlay has for speed, too; these do the same as far as nothing depends on when
-// garbage is collected (guest.Options).
+// BuildSlowPrograms builds the same guests without restructuring, and compiles them with the caller's engine. They are
+// the baseline for measuring optimizations. For plainLibrary, see guest.Options.PlainLibrary.
 func BuildSlowPrograms(ctx context.Context, root string, engine *machine.Engine, plainLibrary bool) (*Programs, error) {
 	how := guest.Options{AsCompiled: true, PlainLibrary: plainLibrary}
 	return build(ctx, root, how, func(ctx context.Context, built guest.Program) (sim.Program, error) {
@@ -53,8 +49,8 @@ func BuildSlowPrograms(ctx context.Context, root string, engine *machine.Engine,
 	})
 }
 
-// FindPrograms finds the guests that a run had, as BuildPrograms left them, so that nothing needs to be built. It fails
-// if they have been built again since from other sources.
+// FindPrograms loads a run's guests from the cache of BuildPrograms without building. It fails if they have been
+// replaced by builds of other sources.
 func FindPrograms(ctx context.Context, root string, had []run.Guest) (*Programs, error) {
 	p := &Programs{}
 	folder, err := scenarios.BuildFolder(root)
@@ -88,13 +84,13 @@ func FindPrograms(ctx context.Context, root string, had []run.Guest) (*Programs,
 	return p, nil
 }
 
-// Guests returns the programs as run folders name them.
+// Guests returns the name, hash and size of the node and the workload.
 func (p *Programs) Guests() []run.Guest { return slices.Clone(p.guests) }
 
-// loader compiles a guest: sim.Load, or the same with an engine of the caller's.
+// loader compiles a guest, like sim.Load.
 type loader func(context.Context, guest.Program) (sim.Program, error)
 
-// compile compiles a guest, and returns it as run folders name it, too.
+// compile compiles a guest, and also returns its description for run.json.
 func compile(ctx context.Context, built guest.Program, load loader) (sim.Program, run.Guest, error) {
 	program, err := load(ctx, built)
 	if err != nil {
@@ -103,7 +99,7 @@ func compile(ctx context.Context, built guest.Program, load loader) (sim.Program
 	return program, run.Guest{Name: built.Name, SHA256: built.SHA256, Size: built.Size}, nil
 }
 
-// build builds as the options say, in which only that is set which is the same for all guests.
+// build builds the node and the workload. how holds the options common to both.
 func build(ctx context.Context, root string, how guest.Options, load loader) (*Programs, error) {
 	folder, err := scenarios.BuildFolder(root)
 	if err != nil {
@@ -126,7 +122,7 @@ func build(ctx context.Context, root string, how guest.Options, load loader) (*P
 	p.next.build = func(ctx context.Context) (sim.Program, run.Guest, error) {
 		return build(ctx, "registry", filepath.Join(cache, "next"), "nextbuild")
 	}
-	// Side by side: linking, and much of what follows it, keeps one processor busy.
+	// Build both concurrently: linking and most later steps use only one processor.
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() (err error) {
 		p.registry, p.guests[0], err = build(ctx, "registry", cache)

@@ -17,14 +17,14 @@ import (
 	"muster/sim/guest/release"
 )
 
-// optionRegistry is the option in run.json that names a registry that people run.
+// optionRegistry is the option in run.json that names a third-party registry.
 const optionRegistry = "registry"
 
-// RegistryOf returns NAME@VERSION of the registry that a run's nodes ran; empty unless RegistryPrograms built them.
+// RegistryOf returns NAME@VERSION for a run of RegistryPrograms, and "" for any other.
 func RegistryOf(r run.Run) string { return r.Options[optionRegistry] }
 
-// RegistryPrograms builds a version of a registry that people run, and the workload of the source tree at root with
-// that registry's client. Both stay in a cache (guest.Options.Cache). Scenarios for them come from foreign.Fit.
+// RegistryPrograms builds a version of a third-party registry, and the workload at root with that registry's client.
+// cache is a guest.Options.Cache. Adapt scenarios for them with foreign.Fit.
 func RegistryPrograms(
 	ctx context.Context, registry registries.Registry, version, root, cache string, notes io.Writer,
 ) (*Programs, error) {
@@ -60,8 +60,7 @@ func RegistryPrograms(
 	return p, nil
 }
 
-// argumentsOf returns the arguments of a registry's node, which is one of the members. A spare has none: it can never
-// join.
+// argumentsOf returns the arguments of the registry's node with index self. A spare has none, since it cannot join.
 func argumentsOf(registry registries.Registry, self int, nodes []run.Machine) ([]string, error) {
 	if self >= len(nodes) {
 		return nil, nil
@@ -79,8 +78,8 @@ func argumentsOf(registry registries.Registry, self int, nodes []run.Machine) ([
 	return slices.Concat(command.Arguments[1:], facts.Guest.Arguments), nil
 }
 
-// overhear records what a line of another registry's node says of its state, in the events of our own.
-func (s *Stage) overhear(line sim.Line) {
+// recordState translates a log line of a third-party node into the event that muster's node would log, and records it.
+func (s *Stage) recordState(line sim.Line) {
 	if s.programs.other == nil || line.Stream != 2 {
 		return
 	}

@@ -12,12 +12,11 @@ import (
 	"muster/scenarios"
 )
 
-// versionBuild is the version in run.json that differs between all builds of muster: some digits of the program's own
-// hash.
+// versionBuild is the key in run.json's versions for a prefix of the executable's hash.
 const versionBuild = "build"
 
-// Repeats reports whether a finished run is the one that a stage with these options would make once more of a scenario
-// and seed: the same programs, driven by the same build of muster.
+// Repeats reports whether running scenario with these options and r's seed would reproduce the finished run r. That
+// requires the same guests and the same build of muster.
 func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Scenario, options Options) bool {
 	if r.Stage != scenarios.StageSimulated || r.Interrupted != "" || r.Fork != nil ||
 		r.Versions[versionBuild] == "" || options.Last != 0 {
@@ -49,7 +48,7 @@ func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Sc
 	return slices.Equal(r.Guests, guests)
 }
 
-// optionsOf returns those of a run's options that say how its stage was set.
+// optionsOf returns the options of a run that are stage settings.
 func optionsOf(r run.Run) map[string]string {
 	given := map[string]string{}
 	for _, name := range []string{optionTrace, optionNode, optionNext, optionRegistry} {
@@ -60,8 +59,8 @@ func optionsOf(r run.Run) map[string]string {
 	return given
 }
 
-// Build returns a hash of all that a run depends on besides its scenario, seed and options: the guests, and the program
-// that drives them.
+// Build returns a hash of the guests and of muster itself. A run depends only on these, its scenario, its seed and its
+// options.
 func (p *Programs) Build() (string, error) {
 	if _, err := ownHash(); err != nil {
 		return "", fmt.Errorf("hash of this program: %w", err)

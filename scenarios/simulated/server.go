@@ -10,24 +10,23 @@ import (
 	"muster/sim/guest"
 )
 
-// Server is a server that other people wrote, to run in the place of a registry.
+// Server is a third-party server that runs instead of muster's node.
 type Server struct {
 	Program guest.Program
 	// Env are environment variables of its machines, as NAME=value.
 	Env []string
-	// Port that its clients connect to, Scheme what their URLs begin with: "nats".
+	// Port and Scheme, such as "nats", form the URL that clients connect to.
 	Port   int
 	Scheme string
-	// Start says with which arguments a node's program starts, and which files it finds on its disk, by their paths.
+	// Start returns a node's arguments, and the initial files on its disk by path.
 	Start func(node run.Machine, all []run.Machine) (arguments []string, files map[string]string)
-	// Options are what the run folder keeps of all this.
+	// Options are recorded in run.json.
 	Options map[string]string
-	// Flags are what the command that runs a run again needs besides scenario and seed.
+	// Flags are added to the replay command.
 	Flags []string
 }
 
-// ServerPrograms are the programs of runs whose nodes run somebody's server and whose clients a program that is started
-// as UseWorkload says.
+// ServerPrograms returns programs whose nodes run server. clients is started as described at UseWorkload.
 func ServerPrograms(ctx context.Context, server Server, clients guest.Program) (*Programs, error) {
 	program, built, err := compile(ctx, server.Program, sim.Load)
 	if err != nil {
@@ -42,7 +41,7 @@ func ServerPrograms(ctx context.Context, server Server, clients guest.Program) (
 	return p, p.UseWorkload(ctx, clients)
 }
 
-// port returns the one that nodes listen at.
+// port returns the nodes' client port.
 func (p *Programs) port() int {
 	if p.server != nil {
 		return p.server.Port
@@ -50,7 +49,7 @@ func (p *Programs) port() int {
 	return nodePort
 }
 
-// scheme returns what the URLs of nodes begin with.
+// scheme returns the scheme of the nodes' URLs.
 func (p *Programs) scheme() string {
 	if p.server != nil {
 		return p.server.Scheme

@@ -22,21 +22,21 @@ import (
 )
 
 const (
-	// nodePort is Nacos's own.
+	// nodePort is the default port of Nacos.
 	nodePort = 8848
 	// dataFolder is where a node keeps Raft's log and snapshots, on its machine's disk.
 	dataFolder = "/data"
-	// step is how much simulated time passes at most before the stage looks whether the run is to be interrupted.
+	// step is the simulated interval at which Advance checks for cancellation.
 	step = 100 * time.Millisecond
 )
 
-// Options of a stage.
+// Options configure a Stage.
 type Options struct {
 	// Trace is how much of the trace is written to the run folder; the hash always covers all of it.
 	Trace trace.Level
-	// Last, if not zero, keeps of a full trace only so much before the end, for runs of months.
+	// Last, if not zero, keeps only this much of the end of a full trace. It is meant for very long runs.
 	Last time.Duration
-	// Capture, if not nil, takes what machines send from Boot on. It goes on in a fork, of which there may be one.
+	// Capture, if not nil, records what machines send. A fork inherits it, so at most one fork is allowed.
 	Capture *trace.Capture
 }
 
@@ -52,34 +52,35 @@ type Stage struct {
 	machines  []*sim.Machine
 	memory
 	meter meter
-	// past is the world as it stands since the last fork; nil if it has gone on since. shared is the processor time
-	// until then.
+	// past is the snapshot that forks share; nil once the world has changed. shared is the CPU time spent before this
+	// stage was forked.
 	past   *sim.Snapshot
 	shared time.Duration
 }
 
-// memory is all that a stage remembers, besides its world, from one call to the next. It is plain data, which names
-// machines: it is forked and kept with the world.
+// memory is the stage's state apart from its world. It is plain data that refers to machines by name, so it can be
+// forked and saved with the world.
 type memory struct {
-	// told holds the boot number of the last program of each machine whose end the recorder was told.
+	// told holds, by machine, the boot number of the last exit reported to the recorder.
 	told map[string]int
-	// changed are the ways that strikes in force made slow, lossy or otherwise bad; cutting are the numbers of the cuts
-	// in force.
+	// changed lists the degraded ways. cutting lists the strike numbers of the cuts in force.
 	changed []scenarios.Way
 	cutting []int
-	// nodes is how many of the machines are nodes, spares included: the first ones.
+	// nodes is the number of nodes, including spares. They are the first machines.
 	nodes int
-	// members are the nodes' addresses as the nodes' files list them; empty where members do not change.
+	// members lists the addresses in the members file. It is empty if membership is fixed.
 	members []string
-	// failpoints are the lines of each machine's file of failpoints; enabled counts how often a machine said that it
-	// switched one on.
+	// failpoints holds the lines of each machine's failpoints file. enabled counts its run.EventFailpointEnabled
+	// events.
 	failpoints map[string][]string
 	enabled    map[string]int
-	// struck is what the stage knows of each strike, by number.
+	// defects is the environment that switches on the cluster's defects. Nodes keep it through upgrades.
+	defects []string
+	// struck holds all strikes by number.
 	struck map[int]*struck
 }
 
-// New makes a stage.
+// New returns a stage for one run.
 func New(programs *Programs, options Options) *Stage {
 	return &Stage{
 		programs: programs, options: options,
@@ -131,7 +132,8 @@ func (s *Stage) Boot(
 
 func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error) {
 	program := s.programs.registry
-	program.Env = slices.Concat(program.Env, deployment.Cluster.FailpointEnvironment())
+	s.defects = deployment.Cluster.FailpointEnvironment()
+	program.Env = slices.Concat(program.Env, s.defects)
 	var machines []run.Machine
 	var members []string
 	for number := 1; number <= deployment.Cluster.Nodes+deployment.Cluster.Spares; number++ {
@@ -154,8 +156,10 @@ func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error
 			return nil, fmt.Errorf("%s has the address %s, not %s as its peers were told",
 				machine.Name, at, machine.Address)
 		}
-		if err := giveFiles(booted, files); err != nil {
-			return nil, err
+		for _, path := range slices.Sorted(maps.Keys(files)) {
+			if err := writeFile(booted, path, files[path]); err != nil {
+				return nil, err
+			}
 		}
 		s.machines = append(s.machines, booted)
 		if number >= deployment.Cluster.Nodes {
@@ -174,7 +178,7 @@ func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error
 // accountsFile is where nodes find the accounts, if they have any.
 const accountsFile = "/accounts"
 
-// start returns the arguments with which a node's program starts, and the files on its disk.
+// start returns a node's arguments and the initial files on its disk.
 func (s *Stage) start(
 	d scenarios.Deployment, node run.Machine, all []run.Machine, members []string,
 ) ([]string, map[string]string, error) {
@@ -186,11 +190,12 @@ func (s *Stage) start(
 		arguments, files := s.programs.server.Start(node, all)
 		return slices.Concat(arguments, d.Cluster.Arguments), files, nil
 	}
-	arguments, files := []string{"--addr", node.Address, "--members", strings.Join(members, ","), "--data", dataFolder,
-		"--insecure"}, map[string]string{}
+	membership := []string{"--members", strings.Join(members, ",")}
 	if d.Needs(run.NeedsMembersFile) {
-		arguments[2], arguments[3] = "--members-file", membersFile
+		membership = []string{"--members-file", membersFile}
 	}
+	arguments := []string{"--addr", node.Address, membership[0], membership[1], "--data", dataFolder, "--insecure"}
+	files := map[string]string{}
 	if d.Needs(run.NeedsFailpointsFile) {
 		arguments = append(arguments, "--failpoints", failpointsFile)
 	}
@@ -200,17 +205,8 @@ func (s *Stage) start(
 	return append(arguments, d.Cluster.Arguments...), files, nil
 }
 
-// giveFiles writes files to a node's disk.
-func giveFiles(m *sim.Machine, files map[string]string) error {
-	for _, path := range slices.Sorted(maps.Keys(files)) {
-		if err := giveFile(m, path, files[path]); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func giveFile(m *sim.Machine, path, text string) error {
+// writeFile writes a file to a machine's disk.
+func writeFile(m *sim.Machine, path, text string) error {
 	if err := m.Disk().WriteFile(path, []byte(text), m.Clock().Wall().UnixNano()); err != disk.OK {
 		return fmt.Errorf("writing %s on the disk of %s: error %d", path, m.Name(), err)
 	}
@@ -247,14 +243,14 @@ func (s *Stage) bootWorkload(
 	return booted, nil
 }
 
-// printed passes on what a program printed.
+// printed records a line of a program's output.
 func (s *Stage) printed(line sim.Line) {
 	s.listen(line)
 	s.recorder.Printed(line.Machine, run.LogLine{T: line.At, Boot: line.Boot, Stream: line.Stream, Text: line.Text})
-	s.overhear(line)
+	s.recordState(line)
 }
 
-// Now is virtual time.
+// Now returns the virtual time.
 func (s *Stage) Now() time.Duration {
 	if s.world == nil {
 		return 0
@@ -262,9 +258,9 @@ func (s *Stage) Now() time.Duration {
 	return s.world.Now()
 }
 
-// Advance lets virtual time pass.
+// Advance runs the world until the given virtual time.
 func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
-	s.goOn()
+	s.resume()
 	for s.world.Now() < until {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -272,13 +268,13 @@ func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
 		if err := s.world.Run(min(step, until-s.world.Now())); err != nil {
 			return err
 		}
-		s.lookForEnds()
+		s.reportExits()
 	}
 	return nil
 }
 
-// lookForEnds gives the recorder the programs that have ended by themselves.
-func (s *Stage) lookForEnds() {
+// reportExits reports to the recorder the programs that have exited by themselves.
+func (s *Stage) reportExits() {
 	for _, m := range s.machines {
 		if m.Status() != sim.Exited || s.told[m.Name()] == m.BootNumber() {
 			continue
@@ -296,7 +292,7 @@ func (s *Stage) lookForEnds() {
 	}
 }
 
-// Clocks returns how far each machine's wall clock is off.
+// Clocks returns the skew of each machine's wall clock.
 func (s *Stage) Clocks() []run.ClockSample {
 	var samples []run.ClockSample
 	for _, m := range s.machines {
@@ -305,7 +301,17 @@ func (s *Stage) Clocks() []run.ClockSample {
 	return samples
 }
 
-// Finish closes the trace and names the run by its hash.
+// guests returns the programs that have run.
+func (s *Stage) guests() []run.Guest {
+	for _, now := range s.struck {
+		if now.strike.Kind == run.KindUpgrade {
+			return append(s.programs.Guests(), s.programs.next.guest)
+		}
+	}
+	return s.programs.Guests()
+}
+
+// Finish closes the world and its trace, and returns the run's hash and cost.
 func (s *Stage) Finish(context.Context) (scenarios.Ending, error) {
 	ending := scenarios.Ending{
 		Guests:   s.guests(),
@@ -317,13 +323,13 @@ func (s *Stage) Finish(context.Context) (scenarios.Ending, error) {
 		return ending, nil
 	}
 	ending.TraceHash, ending.TraceRecords = trace.FormatHash(s.world.TraceHash()), s.world.TraceRecords()
-	s.goOn()
+	s.resume()
 	err := s.world.Close()
 	ending.CPU, ending.Shared = s.shared+s.meter.stop(), s.shared
 	return ending, err
 }
 
-// Close drops the world, whatever state it is in.
+// Close releases the world, whatever its state.
 func (s *Stage) Close() error {
 	var err error
 	s.forget()
@@ -338,14 +344,14 @@ func (s *Stage) Close() error {
 	return err
 }
 
-// versions of what a simulated run depends on besides its guests.
+// versions returns the versions that a simulated run depends on, apart from its guests.
 func versions() map[string]string {
 	found := map[string]string{"go": runtime.Version()}
 	if hash, err := ownHash(); err == nil {
 		found[versionBuild] = hash[:12]
 	}
 	if build, ok := debug.ReadBuildInfo(); ok {
-		if own := build.Main.Version; own != "" && own != "(devel)" { // else it was not built in its repository
+		if own := build.Main.Version; own != "" && own != "(devel)" { // set only by builds with version control data
 			found["muster"] = own
 		}
 		for _, module := range build.Deps {

@@ -87,3 +87,41 @@ func TestUnknownFaultIsRefused(t *testing.T) {
 	_, err = stage.Strike(t.Context(), scenarios.Strike{Kind: run.KindKill, Machines: []string{"n9"}})
 	require.ErrorContains(t, err, "there is no machine n9")
 }
+
+func TestFlappingCutsKeepTheirOwnPeriods(t *testing.T) {
+	programs, err := guests()
+	require.NoError(t, err)
+	const ms = time.Millisecond
+	scenario := short(
+		scenarios.At(100*ms, scenarios.Flapping(scenarios.Cut(one, two), 400*ms)),   // lifted from 300 to 500 ms
+		scenarios.At(200*ms, scenarios.Flapping(scenarios.Cut(two, three), 400*ms)), // and from 400 to 600 ms
+		scenarios.At(time.Second, scenarios.Heal()),
+	)
+	stage := simulated.New(programs, simulated.Options{})
+	defer stage.Close()
+	play, err := scenarios.Begin(t.Context(), stage, scenario, 1, run.Folder(t.TempDir()))
+	require.NoError(t, err)
+	for i, cuts := range []int{0, 1, 2, 1, 0, 1, 2} {
+		at := time.Duration(50+100*i) * ms
+		require.NoError(t, play.To(t.Context(), at))
+		require.Equal(t, cuts, len(stage.World().Cuts()), "at %v", at)
+	}
+	require.NoError(t, play.Abandon())
+}
+
+func TestDefectsSurviveAnUpgrade(t *testing.T) {
+	scenario := short(scenarios.At(4*time.Second, scenarios.Kill(one)),
+		scenarios.At(5*time.Second, scenarios.Upgrade(one)))
+	scenario.Cluster = scenario.Cluster.With("liveness/neverExpire")
+	folder, err := drive(t.Context(), t, scenario)
+	require.NoError(t, err)
+	events, err := folder.NodeEvents()
+	require.NoError(t, err)
+	enabled := map[string]int{}
+	for _, event := range events {
+		if event.Name == run.EventFailpointEnabled {
+			enabled[event.Machine]++
+		}
+	}
+	require.Equal(t, map[string]int{"n1": 2, "n2": 1, "n3": 1}, enabled)
+}

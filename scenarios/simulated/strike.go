@@ -13,20 +13,20 @@ import (
 	"muster/sim/network"
 )
 
-// translation is how a kind of fault is struck on a simulated world. One of each, way and whole is set.
+// translation implements one kind of fault on a simulated world. Exactly one of each, way and whole is set.
 type translation struct {
-	// each befalls every machine that is struck.
+	// each is called for every struck machine.
 	each func(ctx context.Context, s *Stage, now *struck, m *sim.Machine) error
-	// way befalls every way between two machines that the strike is about.
+	// way is called for every struck direction between two machines.
 	way func(s *Stage, now *struck, way scenarios.Way)
-	// whole befalls all of it at once.
+	// whole is called once.
 	whole func(s *Stage, now *struck) error
-	// evidence returns what came of it; nil: whether the programs were running that it struck.
+	// evidence reports the fault's effect. If it is nil, the evidence is whether the programs were running.
 	evidence func(s *Stage, now *struck) scenarios.Evidence
 }
 
-// translate returns the translation of a kind. All cuts have the same one, since the strike's ways say where they cut,
-// and so have all changes of the cluster.
+// translate returns the translation of a kind. All cuts share one, since they differ only in their ways. So do all
+// membership changes.
 func translate(kind run.Kind) (translation, bool) {
 	switch {
 	case kind.Cuts():
@@ -34,7 +34,8 @@ func translate(kind run.Kind) (translation, bool) {
 	case kind.Family() == run.MembershipFamily:
 		return changing, true
 	}
-	for _, family := range []map[run.Kind]translation{ofNetworks, ofClocks, ofMachines, ofDisks, ofDefects} {
+	families := []map[run.Kind]translation{networkFaults, clockFaults, machineFaults, diskFaults, defectFaults}
+	for _, family := range families {
 		if t, known := family[kind]; known {
 			return t, true
 		}
@@ -42,38 +43,36 @@ func translate(kind run.Kind) (translation, bool) {
 	return translation{}, false
 }
 
-// struck is what the stage knows of a strike, to say later whether it had any effect. It is plain data, as all that the
-// stage remembers.
+// struck is the record of a strike, from which its evidence is computed. It must be plain data; see memory.
 type struck struct {
 	strike scenarios.Strike
-	// before is what had been counted on each of the strike's ways when it struck.
-	before []network.Counters
-	// ran is how many of the machines were running when it struck.
+	// ran is the number of struck machines that were running.
 	ran int
-	// hits is how many things it hit at once: ends of connections that were reset, bits that were turned over,
-	// clocks that jumped, bytes that were being written, members that were listed.
+	// hits counts immediate effects: sockets reset, bits flipped, clocks strobed, unsynced bytes or members listed.
 	hits int
-	// questions is what had become, when it struck, of those that each of the machines asked its resolver.
+	// away is set while a flapping cut is lifted.
+	away bool
+
+	// The counters at the time of the strike: before has one entry per way, the others one per machine.
+	before    []network.Counters
 	questions []network.ResolverCounters
-	// disks is what had been counted on each of the machines' disks when it struck.
-	disks []disk.Counters
-	// enabled is how often each of the machines had said that it switched a failpoint on when it struck.
-	enabled []int
+	disks     []disk.Counters
+	enabled   []int
 }
 
-// On returns a stage for striking faults on a world that somebody else has made. It does nothing else.
+// On returns a stage that injects faults into an existing world. It supports nothing else.
 func On(world *sim.World) *Stage {
 	s := New(&Programs{}, Options{})
 	s.world, s.machines = world, world.Machines()
 	return s
 }
 
-// Strike strikes a fault.
+// Strike injects a fault and returns the virtual time at which it took effect.
 func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Duration, error) {
 	if err := foreign.Takes(strike.Kind); err != nil && s.programs.other != nil {
 		return 0, err
 	}
-	s.goOn()
+	s.resume()
 	now := &struck{strike: strike}
 	for _, name := range strike.Machines {
 		m := s.world.Machine(name)
@@ -97,7 +96,7 @@ func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Durat
 	return s.world.Now(), nil
 }
 
-// do strikes by the translation of the strike's kind.
+// do applies the translation of the strike's kind.
 func (s *Stage) do(ctx context.Context, now *struck) error {
 	t, known := translate(now.strike.Kind)
 	switch {
@@ -123,7 +122,7 @@ func (s *Stage) ends(way scenarios.Way) (from, to *sim.Machine) {
 	return s.world.Machine(way.From), s.world.Machine(way.To)
 }
 
-// Evidence reports whether a strike had any effect so far.
+// Evidence returns the effect of a strike so far.
 func (s *Stage) Evidence(number int) scenarios.Evidence {
 	now, known := s.struck[number]
 	if !known {
@@ -137,7 +136,7 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 	}
 }
 
-// hits is evidence of so many things that a strike hit at once.
+// hits returns an evidence function that formats struck.hits with text.
 func hits(text string) func(*Stage, *struck) scenarios.Evidence {
 	return func(_ *Stage, now *struck) scenarios.Evidence {
 		return scenarios.Evidence{Bit: now.hits > 0, Text: fmt.Sprintf(text, now.hits)}

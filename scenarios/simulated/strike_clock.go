@@ -9,8 +9,8 @@ import (
 	"muster/sim"
 )
 
-// ofClocks makes clocks lie, or sets them right.
-var ofClocks = map[run.Kind]translation{
+// clockFaults implements the clock faults.
+var clockFaults = map[run.Kind]translation{
 	run.KindClockOffset: {evidence: skews, each: func(_ context.Context, _ *Stage, now *struck, m *sim.Machine) error {
 		m.Clock().Offset(now.strike.Offset)
 		return nil
@@ -44,7 +44,7 @@ var ofClocks = map[run.Kind]translation{
 	}},
 }
 
-// skews returns how far off the struck clocks are.
+// skews reports the skew of each struck clock.
 func skews(s *Stage, now *struck) scenarios.Evidence {
 	var found scenarios.Evidence
 	for _, name := range now.strike.Machines {

@@ -3,7 +3,6 @@ package simulated
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"muster/model/run"
@@ -12,21 +11,11 @@ import (
 	"muster/sim/machine"
 )
 
-// failpointsFile is where a node is told to look for failpoints.
+// failpointsFile is the path of a node's failpoints file.
 const failpointsFile = "/failpoints"
 
-// guests returns the programs that have run.
-func (s *Stage) guests() []run.Guest {
-	for _, now := range s.struck {
-		if now.strike.Kind == run.KindUpgrade {
-			return append(slices.Clone(s.programs.guests), s.programs.next.guest)
-		}
-	}
-	return s.programs.Guests()
-}
-
-// ofDefects switches failpoints on and off in running nodes.
-var ofDefects = map[run.Kind]translation{
+// defectFaults switches failpoints on and off in running nodes.
+var defectFaults = map[run.Kind]translation{
 	run.KindFailpoint: {evidence: switchedOn,
 		each: func(_ context.Context, s *Stage, now *struck, m *sim.Machine) error {
 			return s.setFailpoints(m, append(s.failpoints[m.Name()], now.strike.Failpoint+"="+now.strike.Term+"\n"))
@@ -36,10 +25,10 @@ var ofDefects = map[run.Kind]translation{
 	}},
 }
 
-// setFailpoints writes the file that names a node's failpoints, and tells the node to read it.
+// setFailpoints writes a node's failpoints file and makes the node reload it.
 func (s *Stage) setFailpoints(m *sim.Machine, lines []string) error {
 	s.failpoints[m.Name()] = lines
-	if err := giveFile(m, failpointsFile, strings.Join(lines, "")); err != nil {
+	if err := writeFile(m, failpointsFile, strings.Join(lines, "")); err != nil {
 		return err
 	}
 	if m.Status() != sim.Running {
@@ -48,7 +37,7 @@ func (s *Stage) setFailpoints(m *sim.Machine, lines []string) error {
 	return m.Signal(machine.Hangup)
 }
 
-// listen notices nodes that say that they switched a failpoint on.
+// listen counts the run.EventFailpointEnabled events of each node.
 func (s *Stage) listen(line sim.Line) {
 	if len(s.failpoints) == 0 {
 		return
@@ -59,7 +48,7 @@ func (s *Stage) listen(line sim.Line) {
 	}
 }
 
-// switchedOn returns how many nodes have said since a strike that they switched a failpoint on.
+// switchedOn reports how many of the struck nodes have enabled a failpoint since the strike.
 func switchedOn(s *Stage, now *struck) scenarios.Evidence {
 	said := 0
 	for i, name := range now.strike.Machines {

@@ -10,8 +10,8 @@ import (
 	"muster/sim/disk"
 )
 
-// ofDisks breaks disks, on top of what is wrong with them already, or repairs them.
-var ofDisks = map[run.Kind]translation{
+// diskFaults implements the disk faults. They accumulate until a repair.
+var diskFaults = map[run.Kind]translation{
 	run.KindLyingDisk: {
 		each:     worse(func(f *disk.Faults, _ scenarios.Strike) { f.SyncLies = 1 }),
 		evidence: onDisks("%d syncs did nothing", func(c disk.Counters) uint64 { return c.Lied }),
@@ -22,7 +22,7 @@ var ofDisks = map[run.Kind]translation{
 	},
 	run.KindFullDisk: {
 		each: func(_ context.Context, _ *Stage, now *struck, m *sim.Machine) error {
-			return m.SetDiskCapacity(max(m.Disk().Used()+now.strike.Room, 1)) // no capacity at all would be no limit
+			return m.SetDiskCapacity(max(m.Disk().Used()+now.strike.Room, 1)) // 0 would mean unlimited
 		},
 		evidence: onDisks("%d writes found no room", func(c disk.Counters) uint64 { return c.Full }),
 	},
@@ -46,7 +46,7 @@ var ofDisks = map[run.Kind]translation{
 	}},
 }
 
-// worse adds to what a disk does wrong.
+// worse returns a translation.each that adds to a disk's faults.
 func worse(add func(*disk.Faults, scenarios.Strike)) func(context.Context, *Stage, *struck, *sim.Machine) error {
 	return func(_ context.Context, _ *Stage, now *struck, m *sim.Machine) error {
 		faults := m.Disk().Faults()
@@ -55,7 +55,7 @@ func worse(add func(*disk.Faults, scenarios.Strike)) func(context.Context, *Stag
 	}
 }
 
-// onDisks counts what the struck disks did wrong since.
+// onDisks returns an evidence function that sums the growth of one counter over the struck disks.
 func onDisks(text string, what func(disk.Counters) uint64) func(*Stage, *struck) scenarios.Evidence {
 	return func(s *Stage, now *struck) scenarios.Evidence {
 		var sum uint64

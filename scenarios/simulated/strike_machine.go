@@ -3,6 +3,7 @@ package simulated
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"muster/model/run"
@@ -10,8 +11,8 @@ import (
 	"muster/sim/disk"
 )
 
-// ofMachines ends, stops and starts programs.
-var ofMachines = map[run.Kind]translation{
+// machineFaults implements the faults of machines and their programs.
+var machineFaults = map[run.Kind]translation{
 	run.KindCrash:     {each: simply((*sim.Machine).Crash)},
 	run.KindTornCrash: {each: crashWriting, evidence: hits("%d bytes were being written")},
 	run.KindKill:      {each: simply((*sim.Machine).Kill)},
@@ -25,6 +26,7 @@ var ofMachines = map[run.Kind]translation{
 		if err != nil {
 			return err
 		}
+		next.Env = slices.Concat(next.Env, s.defects)
 		return m.RestartWith(next, m.Arguments()...)
 	}},
 	run.KindPause: {each: simply((*sim.Machine).Pause)},
@@ -39,19 +41,19 @@ var ofMachines = map[run.Kind]translation{
 	}},
 }
 
-// simply strikes machines with a function that needs nothing else.
+// simply adapts a method of sim.Machine to translation.each.
 func simply(do func(*sim.Machine) error) func(context.Context, *Stage, *struck, *sim.Machine) error {
 	return func(_ context.Context, _ *Stage, _ *struck, m *sim.Machine) error { return do(m) }
 }
 
-// A torn crash waits for a write: writes and their syncs take no time on a disk that is not slow, so it is made a
-// little slow meanwhile.
+// A torn crash waits up to awaitsWrites for an unsynced write. Syncs on a healthy disk take no time, so they are slowed
+// to writeTakes meanwhile.
 const (
 	writeTakes   = 5 * time.Millisecond
 	awaitsWrites = 2 * time.Second
 )
 
-// crashWriting takes a machine's power away while it writes, or after a while in which it did not.
+// crashWriting cuts a machine's power during a write, or after awaitsWrites without one.
 func crashWriting(_ context.Context, s *Stage, now *struck, m *sim.Machine) error {
 	before := m.Disk().Faults()
 	slow := before

@@ -9,14 +9,14 @@ import (
 	"muster/sim/machine"
 )
 
-// membersFile is where nodes whose members change find them listed.
+// membersFile is the path of the member list, in scenarios that change membership.
 const membersFile = "/members"
 
-// list writes who is a member on every node's disk. Running nodes then read it again.
+// list writes the member list to every node's disk and makes running nodes reload it.
 func (s *Stage) list(members []string) error {
 	s.members = members
 	for _, m := range s.machines[:s.nodes] {
-		if err := giveFile(m, membersFile, strings.Join(members, "\n")+"\n"); err != nil {
+		if err := writeFile(m, membersFile, strings.Join(members, "\n")+"\n"); err != nil {
 			return err
 		}
 		if m.Status() != sim.Running || s.world.Now() == 0 {
@@ -32,7 +32,7 @@ func (s *Stage) list(members []string) error {
 // changing adds, removes and replaces nodes.
 var changing = translation{whole: changeMembers, evidence: hits("%d members were listed then")}
 
-// changeMembers lists who is a member from now on, ends those that go and starts those that come.
+// changeMembers updates the member list, terminates the leaving nodes and starts the joining ones.
 func changeMembers(s *Stage, now *struck) error {
 	comes, goes := now.strike.Change()
 	members := slices.Clone(s.members)
@@ -63,11 +63,10 @@ func changeMembers(s *Stage, now *struck) error {
 	return nil
 }
 
-// move boots a machine with another address, and gives that to all nodes.
+// move restarts a machine at a new address and updates the member list.
 func (s *Stage) move(m *sim.Machine) error {
 	before := addressOf(m)
-	// Addresses that no machine has been given at boot. One that moved and is no member any more keeps its own all the
-	// same.
+	// No machine boots in 10.0.200.0/24, but any machine that moved earlier keeps its address there.
 	moved := netip.AddrFrom4([4]byte{10, 0, 200, byte(len(s.members) + m.BootNumber())})
 	for slices.ContainsFunc(s.machines, func(other *sim.Machine) bool { return other.Address() == moved }) {
 		moved = moved.Next()

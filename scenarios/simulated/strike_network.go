@@ -11,7 +11,7 @@ import (
 	"muster/sim/network"
 )
 
-// cut is every kind that stops packets.
+// cut implements all kinds that stop packets.
 var cut = translation{
 	whole: func(s *Stage, now *struck) error {
 		s.cut(now.strike)
@@ -28,8 +28,8 @@ var cut = translation{
 	},
 }
 
-// ofNetworks strikes the ways between machines, and heals them.
-var ofNetworks = map[run.Kind]translation{
+// networkFaults implements the other network faults, and heal.
+var networkFaults = map[run.Kind]translation{
 	run.KindReset: {
 		way:      func(s *Stage, now *struck, way scenarios.Way) { now.hits += s.world.Reset(s.ends(way)) },
 		evidence: hits("%d ends of connections reset"),
@@ -86,7 +86,7 @@ var ofNetworks = map[run.Kind]translation{
 	}},
 }
 
-// link changes a way on top of what earlier strikes have made of it.
+// link returns a translation.way that modifies a link. Changes accumulate until a heal.
 func link(change func(*network.Link, scenarios.Strike)) func(*Stage, *struck, scenarios.Way) {
 	return func(s *Stage, now *struck, way scenarios.Way) {
 		from, to := s.ends(way)
@@ -99,7 +99,7 @@ func link(change func(*network.Link, scenarios.Strike)) func(*Stage, *struck, sc
 	}
 }
 
-// resolver leaves what a machine asks its name server unanswered, or answers with a failure.
+// resolver returns a translation.each that sets how a machine's DNS queries are answered.
 func resolver(mode network.ResolverMode) func(context.Context, *Stage, *struck, *sim.Machine) error {
 	return func(_ context.Context, _ *Stage, _ *struck, m *sim.Machine) error {
 		m.SetResolver(mode)
@@ -118,13 +118,14 @@ func (s *Stage) cut(strike scenarios.Strike) {
 	}
 }
 
-// Toggle makes a cut come or go. What other cuts stop as well stays stopped.
+// Toggle lifts or restores a flapping cut. Ways that another cut covers stay cut.
 func (s *Stage) Toggle(_ context.Context, number int, there bool) error {
-	s.goOn()
+	s.resume()
 	now := s.struck[number]
 	if now == nil || !slices.Contains(s.cutting, number) {
 		return fmt.Errorf("strike %d cannot come and go: it is no cut in force", number)
 	}
+	now.away = !there
 	if there {
 		s.cut(now.strike)
 		return nil
@@ -133,14 +134,14 @@ func (s *Stage) Toggle(_ context.Context, number int, there bool) error {
 		s.world.Uncut(s.ends(way))
 	}
 	for _, other := range s.cutting {
-		if other != number {
+		if !s.struck[other].away {
 			s.cut(s.struck[other].strike)
 		}
 	}
 	return nil
 }
 
-// onWays counts what became of packets on a strike's ways.
+// onWays returns an evidence function that sums the growth of one counter over the struck ways.
 func onWays(text string, what func(network.Counters) uint64) func(*Stage, *struck) scenarios.Evidence {
 	return func(s *Stage, now *struck) scenarios.Evidence {
 		var sum uint64
@@ -151,7 +152,7 @@ func onWays(text string, what func(network.Counters) uint64) func(*Stage, *struc
 	}
 }
 
-// unresolved counts the questions for names that were not answered, or with a failure.
+// unresolved reports how many DNS queries failed or went unanswered since the strike.
 func unresolved(s *Stage, now *struck) scenarios.Evidence {
 	var met uint64
 	for i, name := range now.strike.Machines {

@@ -12,8 +12,7 @@ import (
 	"muster/sim/trace"
 )
 
-// createTrace begins the trace in the run folder. Full traces are compressed: they are some ten times as long as
-// others.
+// createTrace starts the trace in the run folder. Full traces are about ten times as long, so they are compressed.
 func (s *Stage) createTrace(deployment scenarios.Deployment) error {
 	if err := s.createTraceFile(deployment.Folder); err != nil {
 		return err
@@ -40,7 +39,7 @@ func (s *Stage) createTraceFile(folder run.Folder) (err error) {
 	return nil
 }
 
-// continueTrace begins the trace in a run folder with what that of another stage of the same past holds.
+// continueTrace starts the trace in folder as a copy of another stage's trace.
 func (s *Stage) continueTrace(other *Stage, folder run.Folder) error {
 	if err := s.createTraceFile(folder); err != nil {
 		return err
@@ -60,7 +59,7 @@ func (s *Stage) continueTrace(other *Stage, folder run.Folder) error {
 	return nil
 }
 
-// traceIsWhole fails if a run's trace is there in part only, as after --trace-last.
+// traceIsWhole returns an error if the start of a run's trace is missing, as after --trace-last.
 func traceIsWhole(folder run.Folder) error {
 	file, err := OpenTrace(folder)
 	if err != nil {
@@ -82,8 +81,8 @@ func traceIsWhole(folder run.Folder) error {
 	return nil
 }
 
-// copyTrace begins the trace in the run folder with what the one in the folder of its past holds of the first so many
-// records. That is to be whole (traceIsWhole).
+// copyTrace starts the trace with the records of deployment.Past whose index is below records. That trace must pass
+// traceIsWhole.
 func (s *Stage) copyTrace(deployment scenarios.Deployment, records uint64) error {
 	file, err := OpenTrace(deployment.Past)
 	if err != nil {
@@ -95,7 +94,7 @@ func (s *Stage) copyTrace(deployment scenarios.Deployment, records uint64) error
 		return fmt.Errorf("%s: %w", file.Name(), err)
 	}
 	defer reader.Close()
-	deployment.Seed = reader.Seed() // that of the first past, if it is a future's
+	deployment.Seed = reader.Seed() // for a fork, the seed of the original run
 	if err := s.createTrace(deployment); err != nil {
 		return err
 	}
@@ -113,7 +112,7 @@ func (s *Stage) copyTrace(deployment scenarios.Deployment, records uint64) error
 	}
 }
 
-// OpenTrace opens the trace of a run, whichever level it has, for trace.NewReader.
+// OpenTrace opens a run's trace file, of any level, for trace.NewReader.
 func OpenTrace(folder run.Folder) (*os.File, error) {
 	for _, full := range []string{run.FullTraceFile, run.OlderFullTraceFile} {
 		if file, err := os.Open(folder.Path(full)); !errors.Is(err, fs.ErrNotExist) {

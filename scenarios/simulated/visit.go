@@ -17,8 +17,7 @@ import (
 	"muster/scenarios"
 )
 
-// Again begins a run again, for replays. A future of another run begins where it parted from that one. The caller
-// closes Play.Stage.
+// Again starts a replay of a run. A forked run is replayed up to its fork point first. The caller closes Play.Stage.
 func Again(
 	ctx context.Context, programs *Programs, before run.Run, options Options, folder run.Folder,
 ) (*scenarios.Play, error) {
@@ -40,7 +39,7 @@ func Again(
 	if err != nil {
 		return nil, err
 	}
-	if before.Fork.Folder != "" { // runs of older builds do not say
+	if before.Fork.Folder != "" { // older builds did not record it
 		past.KnownAs(run.Folder(before.Fork.Folder))
 	}
 	var future *scenarios.Play
@@ -50,27 +49,25 @@ func Again(
 	return future, errors.Join(err, past.Abandon(), past.Stage().Close())
 }
 
-// interval is how much time lies between two checkpoints of a run. To go on from one takes some 0.5 s, to simulate two
-// loaded seconds 0.2 s; a checkpoint of three nodes takes 2 MB and 0.1 s, so that a run which leaves them takes twice
-// as long.
+// interval is the simulated time between checkpoints. Restoring one takes about 0.5 s, and simulating two seconds under
+// load 0.2 s. Saving one of three nodes takes 2 MB and 0.1 s, which about doubles the cost of a run.
 const interval = 2 * time.Second
 
-// extension is that of checkpoints' files, which are named for the time: "35s.checkpoint".
+// extension follows the time in a checkpoint's file name: "35s.checkpoint".
 const extension = ".checkpoint"
 
-// Traveller visits moments of a run, soon if it has been there before: it leaves checkpoints in the run folder on its
-// way, if it can.
+// Traveller visits moments of a run. If it can, it saves checkpoints in the run folder to speed up later visits.
 type Traveller struct {
 	programs *Programs
 	folder   run.Folder
 	before   run.Run
 }
 
-// ErrOtherBuild is the error about a run whose programs were other builds than those at hand.
+// ErrOtherBuild means that a run used different builds of the guests.
 var ErrOtherBuild = errors.New("the run had another build of the guest")
 
-// NewTraveller returns the traveller through the run of a folder. The programs must be the run's own: ErrOtherBuild
-// says that they are not.
+// NewTraveller returns a Traveller for the run in folder. The error wraps ErrOtherBuild if programs are not those of
+// the run.
 func NewTraveller(programs *Programs, folder run.Folder) (*Traveller, error) {
 	before, err := folder.ReadRun()
 	if err != nil {
@@ -85,31 +82,28 @@ func NewTraveller(programs *Programs, folder run.Folder) (*Traveller, error) {
 	return &Traveller{programs: programs, folder: folder, before: before}, nil
 }
 
-// Journey is how a moment was reached.
+// Journey describes how a moment was reached.
 type Journey struct {
-	// From is the time of the checkpoint that it began with; 0: it began with the run.
+	// From is the time of the restored checkpoint, or 0 if none was used.
 	From time.Duration
-	// Refused says why a checkpoint could not be used; nil: none was refused.
+	// Refused is why a checkpoint could not be used, or nil.
 	Refused error
 }
 
-// Visit goes to a moment: after everything that happened by itself until then, and before the faults of that very
-// moment. What happens on the way, from the checkpoint that it begins with, is recorded into a folder. The caller
-// closes the stage of the play.
+// Visit returns the run paused at a moment: after all events up to that time, but before any fault planned for it. The
+// folder into receives the records from the restored checkpoint on. The caller closes Play.Stage.
 func (t *Traveller) Visit(
 	ctx context.Context, at time.Duration, options Options, into run.Folder,
 ) (*scenarios.Play, Journey, error) {
 	return t.goTo(ctx, at, options, into, "")
 }
 
-// Relive goes to a moment as Visit does. Its folder holds all that the run left until then, so that futures can be
-// forked from there.
+// Relive is like Visit, but into receives the whole run up to that moment, so that the result can be forked.
 func (t *Traveller) Relive(ctx context.Context, at time.Duration, into run.Folder) (*scenarios.Play, Journey, error) {
 	return t.goTo(ctx, at, Options{Trace: TraceLevelOf(t.before)}, into, t.folder)
 }
 
-// goTo goes to a moment. What the run left before the checkpoint that it begins with is copied from past, if that is
-// not empty.
+// goTo implements Visit and Relive. If past is not empty, the records before the checkpoint are copied from it.
 func (t *Traveller) goTo(
 	ctx context.Context, at time.Duration, options Options, into, past run.Folder,
 ) (*scenarios.Play, Journey, error) {
@@ -123,7 +117,7 @@ func (t *Traveller) goTo(
 	}
 	var journey Journey
 	if past != "" {
-		// Checkpoints are no worse for a trace that cannot be gone on with: they stay, for visits.
+		// A partial trace cannot be continued. Keep the checkpoints, since Visit can still use them.
 		if err := traceIsWhole(past); err != nil {
 			journey.Refused = err
 		}
@@ -143,7 +137,7 @@ func (t *Traveller) goTo(
 	play.KnownAs(t.folder)
 	err = leaveCheckpoints(ctx, play, at, t.folder)
 	if errors.Is(err, errNotKept) {
-		// Somebody else's folder, or a full disk: the next visit will take as long as this one.
+		// The folder is read-only or the disk is full. Continue without checkpoints.
 		err = play.To(ctx, at)
 	}
 	if err != nil {
@@ -152,12 +146,12 @@ func (t *Traveller) goTo(
 	return play, journey, nil
 }
 
-// LeaveCheckpoints lets a play go on to a time, and leaves checkpoints in its run folder on the way, for visits.
+// LeaveCheckpoints advances a play to until, and saves checkpoints in its run folder on the way.
 func LeaveCheckpoints(ctx context.Context, play *scenarios.Play, until time.Duration) error {
 	return leaveCheckpoints(ctx, play, until, play.Folder())
 }
 
-// errNotKept is the error about a checkpoint that could not be written.
+// errNotKept means that a checkpoint could not be written.
 var errNotKept = errors.New("no checkpoint was left")
 
 func leaveCheckpoints(ctx context.Context, play *scenarios.Play, until time.Duration, folder run.Folder) error {
@@ -172,7 +166,7 @@ func leaveCheckpoints(ctx context.Context, play *scenarios.Play, until time.Dura
 	return play.To(ctx, until)
 }
 
-// Checkpoints returns the moments that have been kept.
+// Checkpoints returns the times of the saved checkpoints, in no particular order.
 func (t *Traveller) Checkpoints() ([]time.Duration, error) {
 	entries, err := os.ReadDir(t.folder.Path(run.CheckpointsFolder))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -188,8 +182,8 @@ func (t *Traveller) Checkpoints() ([]time.Duration, error) {
 	return times, nil
 }
 
-// nearest goes on from the last checkpoint that is not after a time; nil if there is none that can be used. One that
-// cannot is removed if the folder can be changed.
+// nearest restores the latest usable checkpoint at or before at, or returns nil if there is none. It tries to delete
+// unusable ones.
 func (t *Traveller) nearest(
 	at time.Duration, options Options, into, past run.Folder, journey *Journey,
 ) (*scenarios.Play, error) {
@@ -214,7 +208,7 @@ func (t *Traveller) nearest(
 		}
 		journey.Refused = err
 		at = last - 1
-		_ = os.Remove(checkpointFile(t.folder, last)) // in a folder that cannot be changed it will be refused again
+		_ = os.Remove(checkpointFile(t.folder, last)) // if this fails, it is refused again next time
 	}
 }
 
@@ -240,7 +234,7 @@ func (t *Traveller) restore(at time.Duration, options Options, into, past run.Fo
 	return play, nil
 }
 
-// keep leaves a checkpoint in a run folder.
+// keep saves a checkpoint in a run folder, unless it exists.
 func keep(play *scenarios.Play, folder run.Folder) error {
 	path := checkpointFile(folder, play.Now())
 	if _, err := os.Stat(path); err == nil {

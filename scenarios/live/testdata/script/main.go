@@ -59,8 +59,10 @@ func service(name string) model.Service {
 }
 
 func instance(number int, ephemeral bool) model.Instance {
-	return model.Instance{IP: fmt.Sprintf("10.9.9.%d", number), Port: 8080, Cluster: model.DefaultCluster, Weight: 1, Healthy: true, Enabled: true,
-		Ephemeral: ephemeral}
+	return model.Instance{
+		IP: fmt.Sprintf("10.9.9.%d", number), Port: 8080, Cluster: model.DefaultCluster,
+		Weight: 1, Healthy: true, Enabled: true, Ephemeral: ephemeral,
+	}
 }
 
 // play does it all.
@@ -170,7 +172,8 @@ func (s *script) do(node int, operation model.Record) {
 	print(operation)
 	listed, answer := s.ask(node, operation)
 	completed := operation
-	completed.Phase, completed.Instance, completed.Read, completed.Instances, completed.Status = answer.Outcome, nil, "", listed, answer.Status
+	completed.Phase, completed.Instance, completed.Read = answer.Outcome, nil, ""
+	completed.Instances, completed.Status = listed, answer.Status
 	if answer.Err != nil {
 		completed.Error = answer.Err.Error()
 	}

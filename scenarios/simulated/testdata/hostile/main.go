@@ -100,7 +100,8 @@ func resets(count int) string {
 // request returns the head of one of HTTP.
 func request(method, path string, length int) string {
 	return fmt.Sprintf(
-		"%s %s HTTP/1.1\r\nHost: x\r\nUser-Agent: Nacos-Java-Client:v1.4.8\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: %d\r\n\r\n",
+		"%s %s HTTP/1.1\r\nHost: x\r\nUser-Agent: Nacos-Java-Client:v1.4.8\r\n"+
+			"Content-Type: application/x-www-form-urlencoded\r\nContent-Length: %d\r\n\r\n",
 		method, path, length)
 }
 

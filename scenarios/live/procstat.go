@@ -12,11 +12,10 @@ import (
 	"muster/scenarios"
 )
 
-// OptionLoad is the option of a live run that says how busy the computer was: its load average at the end, and how many
-// processors it has.
+// OptionLoad names the option of a live run that records the host's final load average and its number of processors.
 const OptionLoad = "load"
 
-// loadAverage is that of the last minute, "" where the system does not tell.
+// loadAverage describes the one-minute load average. It returns "" on systems without /proc/loadavg.
 func loadAverage() string {
 	text, err := os.ReadFile("/proc/loadavg")
 	if err != nil {
@@ -26,61 +25,62 @@ func loadAverage() string {
 	return fmt.Sprintf("%s on %d processors", average, runtime.NumCPU())
 }
 
-// standing is how a program stands by the kernel's word.
-type standing struct {
-	// stopped says that it does not run, as after SIGSTOP.
+// procStat is the state of a process as the kernel reports it.
+type procStat struct {
+	// stopped is set after SIGSTOP.
 	stopped bool
-	// used is the processor time that it has used since it was started.
+	// used is the CPU time since the process started.
 	used time.Duration
 }
 
-// standing asks the kernel. It fails where there is no /proc, and if the program does not run.
-func (p *process) standing() (standing, error) {
+// procStat reads the state of the process. It fails if there is no /proc or the program is not running.
+func (p *process) procStat() (procStat, error) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if !p.runningLocked() {
-		return standing{}, fmt.Errorf("%s does not run", p.name)
+		return procStat{}, fmt.Errorf("%s does not run", p.name)
 	}
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.command.Process.Pid))
 	if err != nil {
-		return standing{}, err
+		return procStat{}, err
 	}
-	return parseStanding(string(text))
+	return parseProcStat(string(text))
 }
 
-// Fields of /proc/PID/stat (proc_pid_stat(5)), counted from the state on: what stands before it may hold anything.
+// Fields of /proc/PID/stat (proc_pid_stat(5)). They are counted from the state, since the name before it may contain
+// spaces.
 const (
 	statState  = 0
 	statUser   = 11
 	statSystem = 12
-	// statTick is the unit of its times, whatever the kernel's own is.
+	// statTick is the unit of the times (USER_HZ), whatever the kernel's tick is.
 	statTick = 10 * time.Millisecond
 )
 
-func parseStanding(text string) (standing, error) {
+func parseProcStat(text string) (procStat, error) {
 	fields := strings.Fields(text[strings.LastIndexByte(text, ')')+1:])
 	if len(fields) <= statSystem {
-		return standing{}, fmt.Errorf("/proc/PID/stat %q: want %d fields after the name", text, statSystem+1)
+		return procStat{}, fmt.Errorf("/proc/PID/stat %q: want %d fields after the name", text, statSystem+1)
 	}
-	found := standing{stopped: fields[statState] == "T"}
+	found := procStat{stopped: fields[statState] == "T"}
 	for _, field := range fields[statUser : statSystem+1] {
 		ticks, err := strconv.ParseInt(field, 10, 64)
 		if err != nil {
-			return standing{}, fmt.Errorf("/proc/PID/stat %q: processor time: %w", text, err)
+			return procStat{}, fmt.Errorf("/proc/PID/stat %q: processor time: %w", text, err)
 		}
 		found.used += time.Duration(ticks) * statTick
 	}
 	return found, nil
 }
 
-// hold is what is noted of a program when it is paused or slowed down.
+// hold is the baseline of a program's counters when it is paused or throttled.
 type hold struct {
 	at    time.Duration
 	used  time.Duration
 	stops int64
 }
 
-// note notes how a strike's programs stand when it strikes.
+// note returns the baselines of the programs that a strike pauses or throttles.
 func (s *Stage) note(strike scenarios.Strike) map[string]hold {
 	if strike.Kind != run.KindPause && strike.Kind != run.KindSlowCPU {
 		return nil
@@ -88,21 +88,20 @@ func (s *Stage) note(strike scenarios.Strike) map[string]hold {
 	holds := map[string]hold{}
 	for _, name := range strike.Machines {
 		p := s.processes[name]
-		if now, err := p.standing(); err == nil {
+		if now, err := p.procStat(); err == nil {
 			holds[name] = hold{s.Now(), now.used, p.stops.Load()}
 		}
 	}
 	return holds
 }
 
-// holdEvidence says of programs that were paused or slowed down whether they stand still or were stopped since, and
-// what they got of a processor.
+// holdEvidence reports whether paused or throttled programs were really stopped, and how much CPU time they got.
 func (s *Stage) holdEvidence(now *struck) scenarios.Evidence {
 	var evidence scenarios.Evidence
 	var said []string
 	for _, name := range now.strike.Machines {
 		before, noted := now.holds[name]
-		stands, err := s.processes[name].standing()
+		stands, err := s.processes[name].procStat()
 		if err != nil || !noted {
 			said = append(said, name+": the kernel does not say how it stands")
 			continue
