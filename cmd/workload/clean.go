@@ -12,19 +12,19 @@ import (
 )
 
 const (
-	// cleanTimeout is for one request; whoever cleans up is in no hurry.
+	// cleanTimeout is the timeout of one clean-up request.
 	cleanTimeout = 5 * time.Second
-	// cleanRounds and cleanPause: an instance that was deregistered is listed for up to two more seconds (sync and view
-	// delay), and until then its service cannot be deleted.
+	// Cleaning takes several rounds. A deregistered instance stays listed for up to two seconds (sync and view delay),
+	// and its service cannot be deleted until then.
 	cleanRounds = 15
 	cleanPause  = 2 * time.Second
 )
 
-// clean empties a namespace: it takes off every instance and deletes every service of the default group there. It
-// refuses the default namespace, which is never a run's own.
+// clean removes all instances and services of the default group in a namespace. It refuses the default namespace, which
+// never belongs to a run.
 func (p play) clean(ctx context.Context, namespace string, log *slog.Logger) error {
 	if namespace == model.DefaultNamespace {
-		return fmt.Errorf("--clean %s: this is everybody's namespace; want one of the run's own", namespace)
+		return fmt.Errorf("--clean %s: this is the shared default namespace; want one of the run's own", namespace)
 	}
 	session, err := p.session()
 	if err != nil {
@@ -63,7 +63,7 @@ func (p play) clean(ctx context.Context, namespace string, log *slog.Logger) err
 	return left
 }
 
-// cleanService takes off a service's instances, and deletes it once it lists none.
+// cleanService deregisters a service's instances, or deletes the service if it has none.
 func cleanService(ctx context.Context, registry *client.Client, service model.Service) error {
 	instances, answer := registry.List(ctx, client.From(0), service, model.ReadLocal)
 	if answer.Outcome != model.OK {

@@ -13,46 +13,47 @@ import (
 )
 
 const (
-	// stayBeats and awayBeats are for how many beats, in the mean, the instance of a client that comes and goes is
-	// registered and then is not: long enough for it to depend on beats, and for all nodes to learn that it is gone.
+	// stayBeats and awayBeats are the mean times, in beats, for which a restless client is registered and absent. They
+	// are long enough for the instance to depend on beats, and for all nodes to learn that it is gone.
 	stayBeats = 3
 	awayBeats = 2
 )
 
-// ephemeralClient owns one ephemeral instance, as a process that provides a service does. It registers the instance and
-// keeps it alive by beats; now and then it queries the service or updates its weight and metadata. Every second client
-// comes and goes, that is, it deregisters in good order and registers again later. The others stay, so that there is
-// always somebody to be found. So does a client that is to fall silent, which must have something to lose then, and one
-// that is to leave, since a registration of unknown outcome would cast doubt on its going.
+// ephemeralClient owns one ephemeral instance, like a process that provides a service. It registers the instance and
+// keeps it alive with beats. It also queries the service and updates its own weight and metadata.
 //
-// Over a connection the instance lives as long as that does. The client's connection then does again by itself what
-// failed or was lost with an earlier one, which stands in the history as well, and updates by registering anew.
+// Every second client is restless: it deregisters and later registers again. The others stay, so that queries always
+// have something to find. A client that will fall silent stays, so that it has an instance to lose. A client that will
+// leave stays too, because a registration of unknown outcome would make its departure ambiguous.
 //
-// Its beats name the instance and no more, so that a beat which is late can never bring back what was deregistered:
-// everything that adds the instance stands in the history as a register.
+// Over gRPC the instance lives as long as the connection, and an update is a new registration. The connection redoes
+// writes that failed or were lost with an earlier connection. These also appear in the history.
+//
+// Beats carry only the instance's identity, so a late beat cannot revive a deregistered instance. Everything that adds
+// the instance is therefore a register in the history.
 type ephemeralClient struct {
 	*worker
 	service  model.Service
 	instance model.Instance
 	interval time.Duration // of beats
-	pace     time.Duration // between operations, in the mean
+	pace     time.Duration // mean time between operations
 	share    float64       // of queries among operations
 	leaves   bool          // it deregisters when it stops
 
-	// wanted: the instance shall be there. registered: as far as the client knows, it is. going: it has been
-	// deregistered, but not with success yet.
-	wanted, registered, going bool
-	// unknown is the first of the writes in a row that ended as unknown and are sent again, 0 if there is none.
+	wanted     bool // the instance should be registered
+	registered bool // the client believes that it is
+	going      bool // a deregister was sent and has not succeeded yet
+	// unknown is the number of the write of unknown outcome that is being retried, or 0.
 	unknown int64
-	// restless: the client comes and goes. It does not go before stays, nor come back before back.
+	// A restless client deregisters no earlier than stays, and registers again no earlier than back.
 	restless    bool
 	stays, back time.Time
-	// comes: until then a registration of unknown outcome may still come true. redone is the same, in ns since 1970, of
-	// what the connection did again.
+	// comes is the time until which a registration of unknown outcome may still take effect. redone is the same for the
+	// connection's redos, in Unix nanoseconds.
 	comes  time.Time
 	redone atomic.Int64
 
-	// When what is due next; the zero time is never.
+	// The times of the next actions. Zero means never.
 	aliveAt, operateAt, stopAt, silentAt time.Time
 	silences                             []model.Silence
 }
@@ -67,7 +68,7 @@ func newEphemeralClient(w *worker, load model.Load, clients, number int, service
 		},
 	}
 	c.pace = paceOf(load, clients)
-	// All have registered within a second, however slow the pace, but not all at once.
+	// Spread the first registrations over at most one second, however slow the pace.
 	spread := time.Second
 	if c.pace > 0 {
 		spread = min(spread, c.pace)
@@ -90,7 +91,7 @@ func newEphemeralClient(w *worker, load model.Load, clients, number int, service
 	return c
 }
 
-// paceOf returns the mean time between two operations of one client; 0 if there are to be none.
+// paceOf returns the mean time between one client's operations, or 0 if the load has none.
 func paceOf(load model.Load, clients int) time.Duration {
 	if load.OperationsPerSecond == 0 {
 		return 0
@@ -98,12 +99,12 @@ func paceOf(load model.Load, clients int) time.Duration {
 	return time.Duration(float64(clients) / load.OperationsPerSecond * float64(time.Second))
 }
 
-// addressOf gives the client of that number an address of its own: 10.NET.0.1 for the first.
+// addressOf returns a unique address for a client. Client 1 gets 10.NETWORK.0.1.
 func addressOf(network, number int) string {
 	return fmt.Sprintf("10.%d.%d.%d", network, (number-1)/250, (number-1)%250+1)
 }
 
-// work does what is due next until nothing is.
+// work performs the scheduled actions until none is left or ctx ends.
 func (c *ephemeralClient) work(ctx context.Context) {
 	for {
 		moment, do := c.due()
@@ -114,7 +115,7 @@ func (c *ephemeralClient) work(ctx context.Context) {
 	}
 }
 
-// due returns what comes next; of two things at the same time the one named first here.
+// due returns the earliest scheduled action. Ties go to the first one listed.
 func (c *ephemeralClient) due() (moment time.Time, do func(context.Context)) {
 	for _, next := range []struct {
 		at time.Time
@@ -127,7 +128,7 @@ func (c *ephemeralClient) due() (moment time.Time, do func(context.Context)) {
 	return moment, do
 }
 
-// stop ends the operations. What belongs to staying alive goes on, unless the client leaves.
+// stop ends the client's operations. Beats continue unless the client leaves.
 func (c *ephemeralClient) stop(ctx context.Context) {
 	c.operateAt, c.stopAt = time.Time{}, time.Time{}
 	if c.leaves && !time.Now().Before(c.comes) && time.Now().UnixNano() >= c.redone.Load() {
@@ -136,10 +137,10 @@ func (c *ephemeralClient) stop(ctx context.Context) {
 	c.happened(model.ClientStopped)
 }
 
-// leave takes the instance off for good, asking one node after another until one has done it.
+// leave deregisters the instance for good, trying each node in turn until one succeeds.
 func (c *ephemeralClient) leave(ctx context.Context) {
 	if c.wanted {
-		c.unknown = 0 // no deregister
+		c.unknown = 0 // the open write is a register, which a deregister does not repeat
 	}
 	for c.deregister(ctx); c.going && c.until(ctx, time.Now().Add(retryDelay)); {
 		c.deregister(ctx)
@@ -153,8 +154,8 @@ func (c *ephemeralClient) awaitSilence() {
 	}
 }
 
-// fallSilent sends nothing for a while, as if the process had died: its connections break, and it says goodbye to
-// nobody. Then it goes on where it was, and learns by its next beat what became of its instance.
+// fallSilent imitates a dead process: the client drops its connections and sends nothing. When the silence ends it
+// resumes, and its next beat reveals whether the instance expired.
 func (c *ephemeralClient) fallSilent(ctx context.Context) {
 	silence := c.silences[0]
 	c.silences = c.silences[1:]
@@ -188,13 +189,13 @@ func (c *ephemeralClient) fallSilent(ctx context.Context) {
 	}
 }
 
-// stayAlive beats, or registers if that is what it takes.
+// stayAlive sends a beat, or registers the instance if necessary.
 func (c *ephemeralClient) stayAlive(ctx context.Context) {
 	if c.connection != nil {
 		switch c.connection.Published(c.service) {
 		case connected.Registered:
 			c.registered = true
-		case connected.Pending: // it is being seen to
+		case connected.Pending: // the connection is redoing it
 			c.registered = false
 			c.aliveAt = time.Now().Add(retryDelay)
 			return
@@ -217,7 +218,7 @@ func (c *ephemeralClient) stayAlive(ctx context.Context) {
 	}
 }
 
-// register once; if it does not succeed, the same is sent to the next node soon.
+// register makes one attempt. On failure it schedules a retry at the next node.
 func (c *ephemeralClient) register(ctx context.Context) {
 	if c.write(ctx, model.Register) == model.OK {
 		c.registered = true
@@ -228,7 +229,7 @@ func (c *ephemeralClient) register(ctx context.Context) {
 	c.aliveAt = time.Now().Add(retryDelay)
 }
 
-// deregister once, and beat no more. If it does not succeed, the same has to be sent to the next node.
+// deregister stops the beats and makes one attempt. On failure it sets c.going, so that the caller retries.
 func (c *ephemeralClient) deregister(ctx context.Context) {
 	c.wanted, c.registered, c.aliveAt = false, false, time.Time{}
 	c.going = c.write(ctx, model.Deregister) != model.OK
@@ -253,11 +254,11 @@ func (c *ephemeralClient) operate(ctx context.Context) {
 		c.update(ctx)
 	}
 	if now := time.Now(); c.operateAt.Before(now) {
-		c.operateAt = now // a client that was held up does not make up for it
+		c.operateAt = now // a delayed client does not catch up
 	}
 }
 
-// goes reports whether the client takes itself off now, and decides when it will be back: before its work is done.
+// goes reports whether the client should deregister now, and draws its return time. It must return before it stops.
 func (c *ephemeralClient) goes(now time.Time) bool {
 	if !c.restless || now.Before(c.stays) || now.UnixNano() < c.redone.Load() {
 		return false
@@ -266,7 +267,7 @@ func (c *ephemeralClient) goes(now time.Time) bool {
 	return c.stopAt.IsZero() || c.back.Add(2*c.pace).Before(c.stopAt)
 }
 
-// update writes a new weight and a new version over the instance. Registering again later says the same.
+// update gives the instance a new weight and version. Later registrations keep them.
 func (c *ephemeralClient) update(ctx context.Context) {
 	before := c.instance
 	c.renew()
@@ -280,8 +281,7 @@ func (c *ephemeralClient) update(ctx context.Context) {
 	}
 }
 
-// write registers or deregisters at the preferred node. An unknown outcome is remembered, so that the next write of the
-// same kind is sent as its repetition.
+// write registers or deregisters at the preferred node. After an unknown outcome, the next write is marked as a retry.
 func (c *ephemeralClient) write(ctx context.Context, call model.Call) model.Phase {
 	operation := c.operation(call)
 	operation.Repeats = c.unknown
@@ -297,16 +297,16 @@ func (c *ephemeralClient) write(ctx context.Context, call model.Call) model.Phas
 			c.unknown = number
 		}
 		if call == model.Register {
-			c.comes = time.Now().Add(settling) // perhaps after a deregister, and leave a ghost
+			c.comes = time.Now().Add(settling) // it could land after a deregister and leave a ghost
 			c.stay(settling)
 		}
 	}
 	return answer.Outcome
 }
 
-// doneAgain is that of the worker, and remembers a registration that may still come true.
-func (c *ephemeralClient) doneAgain(redo connected.Redo) func(client.Answer) {
-	complete := c.worker.doneAgain(redo)
+// recordRedo extends worker.recordRedo to track redone registrations of unknown outcome.
+func (c *ephemeralClient) recordRedo(redo connected.Redo) func(client.Answer) {
+	complete := c.worker.recordRedo(redo)
 	return func(answer client.Answer) {
 		if answer.Outcome == model.Unknown && !redo.Deregister {
 			c.redone.Store(time.Now().Add(settling).UnixNano())
@@ -315,20 +315,20 @@ func (c *ephemeralClient) doneAgain(redo connected.Redo) func(client.Answer) {
 	}
 }
 
-// stay registered for so long at least.
+// stay keeps the client registered for at least length.
 func (c *ephemeralClient) stay(length time.Duration) {
 	if until := time.Now().Add(length); until.After(c.stays) {
 		c.stays = until
 	}
 }
 
-// operation on the instance as it is now.
+// operation returns a record of a call on a copy of the current instance.
 func (c *ephemeralClient) operation(call model.Call) model.Record {
 	instance := c.instance
 	return model.Record{Call: call, Service: c.service, Ephemeral: true, Instance: &instance}
 }
 
-// renew draws a new weight and names the operation that comes next as the version.
+// renew draws a new weight and sets the version to the number of the next operation.
 func (c *ephemeralClient) renew() {
 	c.instance.Weight = float64(1 + c.random.IntN(10))
 	c.instance.Metadata = map[string]string{versionKey: fmt.Sprintf("%s-%d", c.name, c.number())}

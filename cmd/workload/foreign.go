@@ -19,7 +19,7 @@ type foreign struct {
 	timeout time.Duration
 }
 
-// driverOf returns the driver by which clients speak to a registry.
+// driverOf returns the client driver of the named registry.
 func driverOf(name string) (registries.Connector, error) {
 	var names []string
 	for _, driver := range drivers {
@@ -32,12 +32,12 @@ func driverOf(name string) (registries.Connector, error) {
 		name, strings.Join(names, ", "))
 }
 
-// notRegistered is a beat's answer for an instance that the registry does not know, whichever that is.
+// notRegistered makes a driver's error for an unknown instance match client.ErrNotRegistered.
 type notRegistered struct{ error }
 
 func (notRegistered) Is(target error) bool { return target == client.ErrNotRegistered }
 
-// do does an operation at a node. What is updated is registered anew.
+// do performs an operation at a node. An update is sent as a registration.
 func (f *foreign) do(ctx context.Context, node int, operation model.Record) ([]model.Instance, client.Answer) {
 	ctx, cancel := context.WithTimeout(ctx, f.timeout)
 	defer cancel()
@@ -67,7 +67,7 @@ func (f *foreign) do(ctx context.Context, node int, operation model.Record) ([]m
 	return listed, answer
 }
 
-// follow watches a subscriber's service at one node after another, until the run ends.
+// follow watches the service until ctx ends. It moves to the next node whenever a watch ends.
 func (s *subscriber) follow(ctx context.Context) {
 	for {
 		node := s.preferred

@@ -8,14 +8,13 @@ import (
 	"muster/model"
 )
 
-// history prints records, each as one line in one write, so that a reader can stamp a line with the moment it was
-// printed.
+// history prints each record as one line in one write, so that the reader can timestamp it.
 type history struct {
 	mu      sync.Mutex
 	output  io.Writer
 	line    []byte
 	invoked int
-	// failed is called once the output is broken: what is not in the history must not be done any more.
+	// failed is called when a write fails. The clients must then stop, since their operations would go unrecorded.
 	failed func(error)
 }
 
@@ -39,7 +38,7 @@ func (h *history) print(record model.Record) {
 	}
 }
 
-// operations returns how many were invoked so far.
+// operations returns the number of operations invoked so far.
 func (h *history) operations() int {
 	h.mu.Lock()
 	defer h.mu.Unlock()

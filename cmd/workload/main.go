@@ -19,7 +19,7 @@ import (
 )
 
 func main() {
-	ctx, stop := untilTold(context.Background())
+	ctx, stop := signalContext(context.Background())
 	defer stop()
 	os.Exit(command(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
@@ -31,7 +31,7 @@ const (
 	statusUsage  = 2
 )
 
-// command is the whole program: its arguments, its output, its exit status.
+// command runs the program and returns its exit status.
 func command(ctx context.Context, arguments []string, stdout, stderr io.Writer) int {
 	log := slog.New(slog.NewJSONHandler(stderr, nil))
 	order, err := parse(arguments, stderr)
@@ -71,29 +71,27 @@ type node struct {
 	URL  string `json:"url"`
 }
 
-// order is what the command line asks for.
+// order is the parsed command line.
 type order struct {
 	play play
-	// length is how long to play; 0: until told to end.
+	// length is how long to play; 0 means until a signal arrives.
 	length time.Duration
 	// clean is a namespace to empty instead of playing.
 	clean string
 }
 
-// parse reads the command line.
+// parse parses and validates the command line and the login variables.
 func parse(arguments []string, usage io.Writer) (order, error) {
 	flags := flag.NewFlagSet("workload", flag.ContinueOnError)
 	flags.SetOutput(usage)
 	nodes := flags.String("nodes", "",
 		"the cluster: `NAME=URL,…`, such as n1=http://10.0.0.1:8848,n2=http://10.0.0.2:8848")
 	load := flags.String("load", "", "what the clients do: `JSON` of model.Load")
-	seed := flags.Uint64("seed", 1, "what the clients draw their choices from")
-	length := flags.Duration("for", 0, "end after so long; 0: when told to")
-	beside := flags.String("beside", "",
-		"play only the clients that ask this node first, by its `NAME`; the others may be played elsewhere")
-	driver := flags.String("registry", "",
-		"the registry by its `NAME`, such as etcd, if it speaks none of Nacos's protocols")
-	cleaned := flags.String("clean", "", "play nothing: take off every instance and service of this `NAMESPACE`")
+	seed := flags.Uint64("seed", 1, "the seed of the clients' choices")
+	length := flags.Duration("for", 0, "exit after this time (default: on SIGINT or SIGTERM)")
+	beside := flags.String("beside", "", "play only the clients that prefer the node with this `NAME`")
+	driver := flags.String("registry", "", "`NAME` of the driver, such as etcd (default: the Nacos protocols)")
+	cleaned := flags.String("clean", "", "only remove all instances and services of this `NAMESPACE`")
 	if err := flags.Parse(arguments); err != nil {
 		return order{}, err
 	}
@@ -103,9 +101,8 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 	if *length < 0 {
 		return order{}, fmt.Errorf("--for %v: want 0 or more", *length)
 	}
-	p := play{seed: *seed, pushes: func() (net.PacketConn, error) {
-		return net.ListenPacket("udp4", ":0")
-	}, listen: listenFor}
+	pushes := func() (net.PacketConn, error) { return net.ListenPacket("udp4", ":0") }
+	p := play{seed: *seed, beside: *beside, pushes: pushes, listen: listenFor}
 	if p.name = os.Getenv(run.EnvUsername); p.name != "" {
 		if p.password = os.Getenv(run.EnvPassword); p.password == "" {
 			return order{}, fmt.Errorf("%s is %s, and there is no %s: want both, to log in, or none",
@@ -121,9 +118,7 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 	if p.nodes, err = parseNodes(*nodes); err != nil {
 		return order{}, fmt.Errorf("--nodes: %w", err)
 	}
-	if p.beside = *beside; p.beside != "" && !slices.ContainsFunc(p.nodes, func(n node) bool {
-		return n.Name == p.beside
-	}) {
+	if p.beside != "" && !slices.ContainsFunc(p.nodes, func(n node) bool { return n.Name == p.beside }) {
 		return order{}, fmt.Errorf("--beside %s: want the name of one of the nodes, such as %s",
 			p.beside, p.nodes[0].Name)
 	}
@@ -151,7 +146,7 @@ func parseNodes(text string) ([]node, error) {
 		case !found || name == "" || url == "":
 			return nil, fmt.Errorf("%q: want NAME=URL, such as n1=http://10.0.0.1:8848", part)
 		case seen[name]:
-			return nil, fmt.Errorf("the name %s stands there twice", name)
+			return nil, fmt.Errorf("the name %s is given twice", name)
 		}
 		seen[name] = true
 		nodes = append(nodes, node{name, url})

@@ -15,7 +15,8 @@ import (
 	"muster/nodes/client/clienttest"
 )
 
-const goodLoad = `{"persistent_clients":2,"persistent_services":1,"operations_per_second":100,"read_share":0.5,"timeout_ns":1000000000}`
+const goodLoad = `{"persistent_clients":2,"persistent_services":1,"operations_per_second":100,` +
+	`"read_share":0.5,"timeout_ns":1000000000}`
 
 func TestCommandRefuses(t *testing.T) {
 	const nodes = "n1=http://10.0.0.1:8848"
@@ -25,7 +26,7 @@ func TestCommandRefuses(t *testing.T) {
 	}{
 		{nil, "--nodes: want at least one NAME=URL"},
 		{[]string{"--nodes", "http://10.0.0.1:8848"}, `--nodes: \"http://10.0.0.1:8848\": want NAME=URL`},
-		{[]string{"--nodes", nodes + "," + nodes}, "--nodes: the name n1 stands there twice"},
+		{[]string{"--nodes", nodes + "," + nodes}, "--nodes: the name n1 is given twice"},
 		{[]string{"--nodes", nodes}, "--load: want the JSON of a load"},
 		{[]string{"--nodes", nodes, "--load", "{"}, "--load: want the JSON of a load: unexpected EOF"},
 		{[]string{"--nodes", nodes, "--load", `{"clients":3}`},
@@ -60,9 +61,11 @@ func TestCommandHelps(t *testing.T) {
 // Nobody listens: every operation fails, the program does not, and it ends when it was told to.
 func TestCommandPlays(t *testing.T) {
 	var stdout, stderr bytes.Buffer
-	status := command(t.Context(), []string{"--nodes", "n1=http://127.0.0.1:1", "--load", goodLoad, "--seed", "7",
-		"--for", "100ms"}, &stdout, &stderr)
-	require.Equal(t, statusDone, status, stderr.String())
+	synctest.Test(t, func(t *testing.T) { // so that a busy host cannot use up the 100 ms
+		arguments := []string{"--nodes", "n1=http://127.0.0.1:1", "--load", goodLoad, "--seed", "7", "--for", "100ms"}
+		status := command(t.Context(), arguments, &stdout, &stderr)
+		require.Equal(t, statusDone, status, stderr.String())
+	})
 	lines := strings.Split(strings.TrimSpace(stderr.String()), "\n")
 	require.Len(t, lines, 2)
 	var end struct {
@@ -75,7 +78,16 @@ func TestCommandPlays(t *testing.T) {
 	require.Positive(t, end.Operations)
 }
 
-// brokenPipe takes so many lines.
+// signal.NotifyContext cancels with the signal as the cause.
+func TestASignalIsNoFailure(t *testing.T) {
+	ctx, cancel := context.WithCancelCause(t.Context())
+	cancel(errors.New("terminated signal received"))
+	var stdout, stderr bytes.Buffer
+	status := command(ctx, []string{"--nodes", "n1=http://127.0.0.1:1", "--load", goodLoad}, &stdout, &stderr)
+	require.Equal(t, statusDone, status, stderr.String())
+}
+
+// brokenPipe fails after a number of lines.
 type brokenPipe struct{ lines int }
 
 func (b *brokenPipe) Write(line []byte) (int, error) {

@@ -7,7 +7,7 @@ import (
 	"muster/model"
 )
 
-// observer lists all services at one node, again and again, so that the node's view can be followed.
+// observer polls all services at one node, so that checkers can follow that node's view.
 type observer struct {
 	*worker
 	ephemeral, persistent []model.Service
@@ -16,12 +16,12 @@ type observer struct {
 }
 
 func newObserver(w *worker, load model.Load, ephemeral, persistent []model.Service) *observer {
-	// The observers of a cluster take turns, so that a fault is seen by one of them soon.
+	// Stagger the observers, so that one of them sees a fault soon.
 	turn := load.ObserveInterval * time.Duration(w.preferred) / time.Duration(len(w.nodes))
 	return &observer{w, ephemeral, persistent, load.ObserveInterval, w.at(load.WarmUp + turn)}
 }
 
-// work lists on a fixed beat; rounds that a slow node made it miss are not made up for.
+// work polls at a fixed interval. It skips the rounds that it misses because of a slow node.
 func (o *observer) work(ctx context.Context) {
 	for round := o.first; o.until(ctx, round); {
 		o.observe(ctx)
@@ -31,7 +31,7 @@ func (o *observer) work(ctx context.Context) {
 	}
 }
 
-// observe does one round. A node that does not answer for one service is not asked for the others.
+// observe lists each service once. It ends the round early if the node does not answer.
 func (o *observer) observe(ctx context.Context) {
 	for _, kind := range []struct {
 		ephemeral bool

@@ -9,35 +9,32 @@ import (
 )
 
 const (
-	// versionKey of the metadata that tell one write from every other: "<client>-<op>".
+	// versionKey is the metadata key whose value, "<client>-<op>", identifies a write.
 	versionKey = "v"
-	// slots are the addresses that a persistent client writes to by turns.
+	// slots is the number of addresses that a persistent client chooses from.
 	slots = 3
-	// registerShare of the writes to an address that is registered; the rest deregister it.
+	// registerShare is the share of writes to a registered address that register it again. The rest deregister it.
 	registerShare = 0.7
-	// A write of unknown outcome is sent again after patience, then twice as long each time, up to the limit.
+	// A write of unknown outcome is retried after patience. The delay doubles up to patienceLimit.
 	patience      = time.Second
 	patienceLimit = 4 * time.Second
 )
 
 // persistentClient writes persistent instances of a service that it shares with other clients, and queries the service.
 //
-// How it treats writes of unknown outcome decides whether a checker can judge the run at all. Such a write may take
-// effect now, much later or never, so a checker has to consider all of these, and two open writes to different
-// instances double each other's possibilities. Therefore:
+// A write of unknown outcome may take effect now, much later or never. A checker must consider each case, and every
+// further open write doubles their number. These rules keep histories checkable:
 //
-//   - An instance is written by one client only, and a client does one thing at a time.
-//   - The client writes nothing else until it knows the outcome. It sends the very same write again, to the next node,
-//     until one of them is acknowledged, and marks each as a repetition of the first. They all have the same effect, so
-//     it matters little which of them took it, and no two different writes of a client are ever open. Meanwhile it only
-//     reads.
-//   - Once that write is acknowledged, its instance is left as it is until the earlier ones can no longer come
-//     (settling), for they would undo whatever was written since. Another address takes its place.
+//   - Each instance has one writer, and a client does one thing at a time.
+//   - After an unknown outcome, the client repeats the same write at the next node until it is acknowledged. Meanwhile
+//     it only reads. Retries are marked and have the same effect, so a client never has two different writes open.
+//   - After that acknowledgement, the client leaves the instance alone for the settling time and uses another address.
+//     A late earlier attempt would otherwise undo newer writes.
 type persistentClient struct {
 	*worker
 	service model.Service
 	ip      string        // of all its instances
-	pace    time.Duration // between operations, in the mean; 0: none
+	pace    time.Duration // mean time between operations; 0: no operations
 	share   float64       // of queries among operations
 	reads   []model.ReadMode
 	first   time.Time
@@ -49,7 +46,7 @@ type persistentClient struct {
 // slot is an address that the client owns.
 type slot struct {
 	registered bool
-	// quiet until then, because of a write whose outcome was unknown for a while.
+	// quiet is the end of the settling time after a write of unknown outcome.
 	quiet time.Time
 }
 
@@ -76,7 +73,7 @@ func newPersistentClient(w *worker, load model.Load, clients, number int, servic
 	return c
 }
 
-// work operates at its pace until it is to stop. A client that was held up does not make up for it.
+// work performs operations until the stop time. A delayed client does not catch up.
 func (c *persistentClient) work(ctx context.Context) {
 	for moment := c.first; c.pace > 0 && (c.end.IsZero() || moment.Before(c.end)); {
 		if !c.until(ctx, moment) {
@@ -118,7 +115,7 @@ func (c *persistentClient) draw() openWrite {
 	return openWrite{slot: at, operation: operation, patience: patience}
 }
 
-// freeSlot chooses an address that may be written to, a new one if there are too few.
+// freeSlot chooses an address that is not settling. It adds addresses if too few are free.
 func (c *persistentClient) freeSlot() int {
 	var free []int
 	for at, s := range c.owned {
@@ -133,7 +130,7 @@ func (c *persistentClient) freeSlot() int {
 	return free[c.random.IntN(len(free))]
 }
 
-// write sends a write, for the first time or again, and draws the consequences of how it ended.
+// write sends or retries a write, and updates the client's state from the outcome.
 func (c *persistentClient) write(ctx context.Context, w openWrite) {
 	number := c.number()
 	answer := c.ask(ctx, c.preferred, w.operation)

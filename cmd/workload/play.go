@@ -19,36 +19,35 @@ import (
 	"muster/registries"
 )
 
-// play is a load, the cluster that it is for, and the seed that decides the rest.
+// play holds the configuration of a workload: the cluster, the load and the seed.
 type play struct {
 	nodes []node
 	load  model.Load
 	seed  uint64
-	// beside is a node by name: only the clients that prefer it are played. Empty: all are.
+	// beside, if not empty, limits the play to the clients that prefer the node of this name.
 	beside string
-	// dial opens connections; nil: TCP. Tests put a network in memory here.
+	// dial opens connections; nil means TCP. Tests substitute an in-memory network.
 	dial func(ctx context.Context, network, address string) (net.Conn, error)
-	// name and password are what the clients log in by; both empty: they do not.
+	// name and password are the clients' credentials. If both are empty, clients do not log in.
 	name, password string
-	// pushes opens a socket for pushes over UDP; nil: there are none.
+	// pushes opens a socket for UDP pushes; nil disables them.
 	pushes func() (net.PacketConn, error)
-	// listen opens a port, any if it is 0, at the address of this machine from which a node is reached; see listenFor.
+	// listen opens a port for a server; see listenFor.
 	listen func(ctx context.Context, node string, port int) (net.Listener, error)
-	// driver is that of a registry that speaks none of Nacos's protocols; nil for all others.
+	// driver is nil for registries that speak the Nacos protocols.
 	driver registries.Connector
 }
 
-// actor is a client of the play: it works until it has nothing left to do or the context ends, and is closed in the
-// end.
+// actor is a client. Its work returns when it has nothing left to do or ctx ends.
 type actor interface {
 	work(ctx context.Context)
 	close()
 }
 
-// run plays until the context ends, and returns how many operations were invoked. Its error is about the play itself;
-// what the registry does wrong stands in the history.
-func (p play) run(ctx context.Context, output io.Writer) (operations int, err error) {
-	ctx, fail := context.WithCancelCause(ctx)
+// run plays until parent ends, and returns the number of operations invoked. It returns only its own errors; those of
+// the registry go into the history.
+func (p play) run(parent context.Context, output io.Writer) (operations int, err error) {
+	ctx, fail := context.WithCancelCause(parent)
 	defer fail(nil)
 	printer := newHistory(output, fail)
 	actors, err := p.cast(printer)
@@ -65,26 +64,27 @@ func (p play) run(ctx context.Context, output io.Writer) (operations int, err er
 		working.Go(func() { a.work(ctx) })
 	}
 	working.Wait()
-	// When all have done their work, there may still be somebody who expects this process to be there until the end.
-	// A guest waits for no signal, so without a timer Go's runtime would take this for a deadlock.
+	// The stage expects this process to live until the end. A guest waits for no signal, so without a timer the Go
+	// runtime would report a deadlock.
 	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
 		case <-time.After(time.Hour):
 		}
 	}
-	if cause := context.Cause(ctx); cause != ctx.Err() {
+	if cause := context.Cause(ctx); cause != context.Cause(parent) {
 		return printer.operations(), cause
 	}
 	return printer.operations(), nil
 }
 
-// cast makes all clients. Whom they prefer and which service they share goes in turn, in such a way that the clients of
-// one service prefer different nodes.
+// cast creates all clients. It assigns services and nodes round robin, so that the clients of one service prefer
+// different nodes.
 func (p play) cast(printer *history) (actors []actor, err error) {
 	began := time.Now()
 	clients := p.load.EphemeralClients + p.load.PersistentClients
-	// join adds what a worker becomes that prefers a node, unless it is played elsewhere. Nobody joins after an error.
+	// join creates a worker and adds the actor that become makes of it. It does nothing after an error, or if the
+	// client is played elsewhere.
 	join := func(name string, preferred int, timeout time.Duration, become func(*worker) (actor, error)) {
 		if err != nil || !p.plays(preferred) {
 			return
@@ -109,7 +109,7 @@ func (p play) cast(printer *history) (actors []actor, err error) {
 		preferred := (i%len(ephemeral) + i/len(ephemeral)) % len(p.nodes)
 		join(fmt.Sprintf("e%d", i+1), preferred, p.load.Timeout, func(w *worker) (actor, error) {
 			c := newEphemeralClient(w, p.load, clients, i+1, ephemeral[i%len(ephemeral)])
-			return c, p.connect(w, c.doneAgain)
+			return c, p.connect(w, c.recordRedo)
 		})
 	}
 	for i := range p.load.PersistentClients {
@@ -155,7 +155,7 @@ func (p play) cast(printer *history) (actors []actor, err error) {
 	return actors, err
 }
 
-// unserved prints that something failed which a worker does by itself. Before the load begins, nodes may not be up yet.
+// unserved records the failure of a background request. It ignores the warm-up, when nodes may not be up yet.
 func (p play) unserved(w *worker, node int, service model.Service, err error) {
 	if time.Now().Before(w.at(p.load.WarmUp)) {
 		return
@@ -163,10 +163,10 @@ func (p play) unserved(w *worker, node int, service model.Service, err error) {
 	w.unserved(p.nodes[node].Name, service, err)
 }
 
-// plays reports whether the clients are played that prefer a node, by its place.
+// plays reports whether this process plays the clients that prefer the node with this index.
 func (p play) plays(node int) bool { return p.beside == "" || p.nodes[node].Name == p.beside }
 
-// connect gives a worker a connection of its own if the load wants that.
+// connect gives a worker its own gRPC connection if the load uses gRPC.
 func (p play) connect(w *worker, onRedo func(connected.Redo) func(client.Answer)) error {
 	if p.load.Protocol != model.GRPC {
 		return nil
@@ -185,7 +185,7 @@ func (p play) service(kind string, i int) model.Service {
 	return p.named(fmt.Sprintf("%s-%d", kind, i+1))
 }
 
-// probed are the services in which servers register their instances.
+// probed returns the services in which servers register their instances.
 func (p play) probed() []model.Service {
 	services := []model.Service{p.service("probed", 0)}
 	if also := p.load.ServersAlsoIn; also != "" {
@@ -195,7 +195,7 @@ func (p play) probed() []model.Service {
 	return services
 }
 
-// named returns the service of that bare name.
+// named returns the service with the load's namespace and prefix.
 func (p play) named(name string) model.Service {
 	return model.Service{
 		Namespace: cmp.Or(p.load.Namespace, model.DefaultNamespace), Group: model.DefaultGroup,
@@ -203,8 +203,8 @@ func (p play) named(name string) model.Service {
 	}
 }
 
-// worker makes what every client needs. Each has connections of its own, as a process of its own would, and randomness
-// of its own, so that what one client does never changes what another draws.
+// worker creates the state common to all clients. Each has its own connections, like a separate process. Each also has
+// its own random stream, so that one client never affects the draws of another.
 func (p play) worker(printer *history, began time.Time, name string, timeout time.Duration) (*worker, error) {
 	session, err := p.session()
 	if err != nil {
@@ -233,17 +233,17 @@ func (p play) worker(printer *history, began time.Time, name string, timeout tim
 	return w, nil
 }
 
-// session returns what one client logs in by.
+// session returns a new login session for one client.
 func (p play) session() (*login.Session, error) {
 	return login.New(login.Options{
 		Nodes: p.urls(), Name: p.name, Password: p.password, Timeout: loginTimeout, Dial: p.dial,
 	})
 }
 
-// loginTimeout is for one login at one node, which may have others to do before.
+// loginTimeout limits one login at one node. It allows for other logins queued there.
 const loginTimeout = 5 * time.Second
 
-// hosts returns where the nodes are, "host:port", in order.
+// hosts returns the "host:port" of each node.
 func (p play) hosts() []string {
 	hosts := p.urls()
 	for i, at := range hosts {
@@ -254,7 +254,7 @@ func (p play) hosts() []string {
 	return hosts
 }
 
-// urls of the nodes, in order.
+// urls returns the base URL of each node.
 func (p play) urls() []string {
 	urls := make([]string, len(p.nodes))
 	for i, n := range p.nodes {

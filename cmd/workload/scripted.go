@@ -17,18 +17,17 @@ import (
 )
 
 const (
-	// scriptedNetwork is where the instances of scripted clients stand: 10.3.x.y.
+	// scriptedNetwork is the second octet of scripted clients' addresses: 10.3.x.y.
 	scriptedNetwork = 3
-	// firstPort from which on the ports of a scripted client's instances are looked for.
+	// firstPort is the lowest port of a scripted client's instances.
 	firstPort = 8080
-	// glance is how long a scripted client waits at most for a list: a node that does not answer shall cost few of the
-	// lists to come.
-	glance = 500 * time.Millisecond
-	// connectBefore its first deed a client connects, so that the deed does not wait for the connection.
+	// observeTimeout is the timeout of a scripted observer. It is short, so that a silent node costs few polls.
+	observeTimeout = 500 * time.Millisecond
+	// connectBefore is how long before its first deed a client connects, so that the deed is not delayed.
 	connectBefore = 500 * time.Millisecond
 )
 
-// scriptedClient does what its script says.
+// scriptedClient performs the deeds of a model.Scripted.
 type scriptedClient struct {
 	*worker
 	script   model.Scripted
@@ -36,10 +35,9 @@ type scriptedClient struct {
 	interval time.Duration // of beats
 	ports    []int         // of its instances, in the order in which they are registered
 	beating  context.CancelFunc
-	// connect gives it a connection, nil if it needs none. It connects shortly before its first deed, when its node
-	// serves.
+	// connect opens the gRPC connection; nil for HTTP. It is called just before the first deed, when the node is up.
 	connect func() error
-	// working are the writes under way that nothing waits for, and the beats.
+	// working tracks asynchronous writes and the beat loop.
 	working sync.WaitGroup
 }
 
@@ -50,7 +48,7 @@ func (p play) scripted(printer *history, began time.Time, script model.Scripted)
 	}
 	timeout := p.load.Timeout
 	if slices.ContainsFunc(script.Deeds, func(d model.Deed) bool { return d.Do == model.Observe }) {
-		timeout = min(timeout, glance)
+		timeout = min(timeout, observeTimeout)
 	}
 	w, err := p.worker(printer, began, script.Name, timeout)
 	if err != nil {
@@ -69,7 +67,7 @@ func (p play) scripted(printer *history, began time.Time, script model.Scripted)
 			nodes.nodes = p.nodes[w.preferred:script.Node]
 			w.nodes, w.preferred = w.nodes[w.preferred:script.Node], 0
 		}
-		c.connect = func() error { return nodes.connect(w, c.doneAgain) }
+		c.connect = func() error { return nodes.connect(w, c.recordRedo) }
 	case slices.ContainsFunc(script.Deeds, func(d model.Deed) bool { return d.Do == model.Pushed }):
 		only := p
 		only.nodes = p.nodes[w.preferred:script.Node]
@@ -80,7 +78,7 @@ func (p play) scripted(printer *history, began time.Time, script model.Scripted)
 	return c, nil
 }
 
-// portsOf returns as many ports as a script may need for which its owner is responsible.
+// portsOf returns enough ports for a script's instances, chosen so that script.Owner is responsible for each.
 func (p play) portsOf(script model.Scripted) ([]int, error) {
 	if script.Number == 0 {
 		return nil, nil
@@ -111,7 +109,7 @@ func (p play) portsOf(script model.Scripted) ([]int, error) {
 	return ports, nil
 }
 
-// work does the deeds, and stays until the run ends.
+// work performs the deeds and then waits for ctx to end.
 func (c *scriptedClient) work(ctx context.Context) {
 	defer c.working.Wait()
 	if c.connect != nil && len(c.script.Deeds) > 0 {
@@ -129,7 +127,7 @@ func (c *scriptedClient) work(ctx context.Context) {
 			if deed.Every == 0 {
 				break
 			}
-			for now := time.Now(); !moment.After(now); { // what came too late is not made up for
+			for now := time.Now(); !moment.After(now); { // skip missed repetitions
 				moment = moment.Add(deed.Every)
 			}
 			if !moment.Before(c.at(deed.Until)) {
@@ -140,7 +138,7 @@ func (c *scriptedClient) work(ctx context.Context) {
 	<-ctx.Done()
 }
 
-// do does a deed once.
+// do performs a deed once.
 func (c *scriptedClient) do(ctx context.Context, deed model.Deed) {
 	switch deed.Do {
 	case model.Register:
@@ -164,7 +162,7 @@ func (c *scriptedClient) do(ctx context.Context, deed model.Deed) {
 	case model.Pushed:
 		if c.asking != nil {
 			c.asking.Subscribe(ctx, c.service, "", func(update beating.Update) {
-				if update.Pushed { // and not found by asking
+				if update.Pushed { // ignore polled results
 					c.learned(c.preferred, c.service, c.script.Ephemeral, update.Instances)
 				}
 			})
@@ -187,8 +185,7 @@ func (c *scriptedClient) do(ctx context.Context, deed model.Deed) {
 	}
 }
 
-// beat keeps the instance alive: a beat every interval, and where the registry does not know the instance, a
-// registration.
+// beat sends a beat every interval, and registers the instance again if the registry has lost it.
 func (c *scriptedClient) beat(ctx context.Context, registered bool) {
 	for moment := time.Now().Add(c.interval); c.until(ctx, moment); moment = moment.Add(c.interval) {
 		if registered {
@@ -208,7 +205,7 @@ func (c *scriptedClient) stopBeating() {
 	}
 }
 
-// operation on the instance that it is about now.
+// operation returns a record of a call on the current instance.
 func (c *scriptedClient) operation(call model.Call) model.Record {
 	instance := model.Instance{
 		IP: addressOf(scriptedNetwork, c.script.Number), Port: c.ports[0], Cluster: model.DefaultCluster,

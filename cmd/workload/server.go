@@ -9,8 +9,8 @@ import (
 	"muster/model"
 )
 
-// server provides a persistent instance, as a database does: it listens, has the instance registered, and is not heard
-// of again. At times it does not listen, as if its process had died.
+// server provides a persistent instance, like a database: it listens, registers once and sends no beats. During an
+// outage it stops listening, as if its process had died.
 type server struct {
 	*worker
 	play     play
@@ -31,7 +31,7 @@ func newServer(w *worker, p play, number int) *server {
 	return s
 }
 
-// work listens, registers, and is gone when the load says so.
+// work listens, registers, and then plays the outages.
 func (s *server) work(ctx context.Context) {
 	if !s.until(ctx, s.at(s.play.load.WarmUp)) || !s.start(ctx) || !s.register(ctx) {
 		return
@@ -50,8 +50,8 @@ func (s *server) work(ctx context.Context) {
 	}
 }
 
-// start listens, where it did before if it did, and says so. It tries until it can: a node must be there to be reached
-// from somewhere, and somebody may have taken the port. False if the run ends before.
+// start listens, on the previous port if there was one, and records that. It retries while no node is reachable or the
+// port is taken. It returns false if ctx ends first.
 func (s *server) start(ctx context.Context) bool {
 	for {
 		node := s.play.nodes[s.preferred]
@@ -67,13 +67,13 @@ func (s *server) start(ctx context.Context) bool {
 	}
 	at := s.listener.Addr().(*net.TCPAddr)
 	s.instance.IP, s.instance.Port = at.IP.String(), at.Port
-	go welcome(s.listener)
+	go acceptAndClose(s.listener)
 	s.tell(model.ServerListens)
 	return true
 }
 
-// welcome takes connections and has nothing to say to them.
-func welcome(listener net.Listener) {
+// acceptAndClose accepts connections and closes them at once.
+func acceptAndClose(listener net.Listener) {
 	for {
 		connection, err := listener.Accept()
 		if err != nil {
@@ -83,13 +83,13 @@ func welcome(listener net.Listener) {
 	}
 }
 
-// stop listens no more. It says so before, so that nobody can have noticed earlier.
+// stop closes the listener. It records the event first, so that no node can notice before the recorded time.
 func (s *server) stop() {
 	s.tell(model.ServerGone)
 	s.listener.Close()
 }
 
-// register has the instance registered in each of its services. False if the run ends before.
+// register registers the instance in each of its services. It returns false if ctx ends first.
 func (s *server) register(ctx context.Context) bool {
 	for _, service := range s.services {
 		if !s.registerIn(ctx, service) {
@@ -99,7 +99,7 @@ func (s *server) register(ctx context.Context) bool {
 	return true
 }
 
-// registerIn asks one node after another until one has registered the instance. False if the run ends before.
+// registerIn tries each node in turn until one registers the instance. It returns false if ctx ends first.
 func (s *server) registerIn(ctx context.Context, service model.Service) bool {
 	instance := s.instance
 	operation := model.Record{Call: model.Register, Service: service, Instance: &instance}
@@ -118,7 +118,7 @@ func (s *server) registerIn(ctx context.Context, service model.Service) bool {
 	}
 }
 
-// tell prints what has become of the server.
+// tell records a server event for each of its services.
 func (s *server) tell(event model.Call) {
 	instance := s.instance
 	for _, service := range s.services {
@@ -130,13 +130,13 @@ func (s *server) tell(event model.Call) {
 
 func (s *server) close() {
 	if s.listener != nil {
-		_ = s.listener.Close() // it may be gone already
+		_ = s.listener.Close() // an outage may have closed it
 	}
 	s.worker.close()
 }
 
-// listenFor opens a port at the address of this machine from which a node is reached: by that the node can reach it,
-// too.
+// listenFor listens on the local address that routes to a node, so that the node can connect back. Port 0 means any
+// port.
 func listenFor(ctx context.Context, node string, port int) (net.Listener, error) {
 	to, err := url.Parse(node)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"muster/nodes/client/connected"
 )
 
-// subscriber subscribes an ephemeral service, and prints what it learns and when.
+// subscriber subscribes to an ephemeral service and records each update.
 type subscriber struct {
 	*worker
 	service model.Service
@@ -27,7 +27,7 @@ func (s *subscriber) overHTTP(p play) (err error) {
 	return err
 }
 
-// subscription returns how a worker is told over HTTP: pushes in datagrams where they arrive, and lists now and then.
+// subscription returns an HTTP subscription client, which polls and also receives UDP pushes if they are enabled.
 func (p play) subscription(w *worker) (*beating.Client, error) {
 	var socket net.PacketConn
 	if p.pushes != nil {
@@ -42,7 +42,7 @@ func (p play) subscription(w *worker) (*beating.Client, error) {
 	})
 }
 
-// work subscribes when the other clients begin, and stays until the end.
+// work subscribes after the warm-up. The subscription lasts until the run ends.
 func (s *subscriber) work(ctx context.Context) {
 	if !s.until(ctx, s.first) {
 		return
@@ -51,7 +51,7 @@ func (s *subscriber) work(ctx context.Context) {
 		s.follow(ctx)
 		return
 	}
-	// What fails is tried again by the clients themselves.
+	// Both kinds of client retry by themselves.
 	if s.asking != nil {
 		s.asking.Subscribe(ctx, s.service, "", func(update beating.Update) {
 			s.learned(update.Node, s.service, true, update.Instances)

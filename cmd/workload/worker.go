@@ -15,53 +15,50 @@ import (
 )
 
 const (
-	// retryDelay before asking again, at the next node, for what the client cannot do without.
+	// retryDelay is the pause before an essential request is retried at the next node.
 	retryDelay = 500 * time.Millisecond
-	// avoidance is how long a client does not go back to a node for a kind of read that failed there.
+	// avoidance is how long a client avoids a node for a read mode that failed there.
 	avoidance = 5 * time.Second
-	// settling is how long after a write of unknown outcome its effect may still come. Nacos applied one 112 s after it
-	// had answered 500: a forwarded request waits out a cut in a TCP connection, which repeats a lost segment after at
-	// most 120 s.
+	// settling is how long a write of unknown outcome may still take effect. Nacos applied one 112 s after answering
+	// 500: a forwarded request survives a cut in its TCP connection, which retransmits within 120 s.
 	settling = 3 * time.Minute
 )
 
-// worker is what all clients have in common. It does one thing at a time, besides what its connection does again by
-// itself.
+// worker is the state common to all clients. It performs one operation at a time, apart from its connection's redos.
 type worker struct {
 	name     string
 	nodes    []string // their names
 	registry *client.Client
 	session  *login.Session
-	// connection is how the client speaks to the registry if not over HTTP, nil if it does.
+	// connection is the gRPC client; nil for HTTP.
 	connection *connected.Client
-	// asking is how the client is told of services over HTTP; nil if it is not.
+	// asking is the HTTP subscription client, if any.
 	asking *beating.Client
-	// foreign is the client of a registry that speaks neither, nil for all others.
+	// foreign is the client of a registry that does not speak the Nacos protocols, if any.
 	foreign *foreign
 	history *history
 	random  *rand.Rand
 	began   time.Time
 
-	// operations counts; what a connection does again by itself counts along. numbering is held while one is numbered
-	// and printed, so that numbers grow.
+	// operations counts invocations, including redos. numbering is held while one is numbered and printed, so that the
+	// numbers in the history increase.
 	operations atomic.Int64
 	numbering  sync.Mutex
-	// preferred node: the client writes here, and mostly reads here.
+	// preferred is the index of the node that gets all writes and most reads.
 	preferred int
 	avoided   map[place]time.Time
 }
 
-// place is a node asked in one way. A node that is cut off from the others may answer local reads and no linearizable
-// ones.
+// place is a node and a read mode. An isolated node may answer local reads but not linearizable ones.
 type place struct {
 	node int
 	read model.ReadMode
 }
 
-// close ends what the client is connected by.
+// close closes the client's connections.
 func (w *worker) close() {
 	if w.asking != nil {
-		_ = w.asking.Close() // the socket of one that has ended
+		_ = w.asking.Close() // the client is finished, so the error does not matter
 	}
 	if w.connection != nil {
 		w.connection.Close()
@@ -71,10 +68,10 @@ func (w *worker) close() {
 	}
 }
 
-// at returns a moment, counted from the start of the workload.
+// at converts an offset from the start of the workload to a time.
 func (w *worker) at(since time.Duration) time.Time { return w.began.Add(since) }
 
-// until waits for a moment. It returns false if the run ends before.
+// until sleeps until moment. It returns false if ctx ends first.
 func (w *worker) until(ctx context.Context, moment time.Time) bool {
 	delay := time.Until(moment)
 	if delay <= 0 {
@@ -90,12 +87,12 @@ func (w *worker) until(ctx context.Context, moment time.Time) bool {
 	}
 }
 
-// jitter draws a time around a mean: half of it at least, one and a half times it at most.
+// jitter returns a random duration between 0.5 and 1.5 times mean.
 func (w *worker) jitter(mean time.Duration) time.Duration {
 	return time.Duration((0.5 + w.random.Float64()) * float64(mean))
 }
 
-// number of the operation that is invoked next.
+// number returns the number of the next operation.
 func (w *worker) number() int64 { return w.operations.Load() + 1 }
 
 // happened prints an event of the client itself.
@@ -103,8 +100,8 @@ func (w *worker) happened(event model.Call) {
 	w.history.print(model.Record{Client: w.name, Phase: model.Event, Call: event})
 }
 
-// ask invokes an operation at one node and prints both its ends. It returns how it ended, and never without an end
-// printed. Over a connection the node is the one that the client is connected to.
+// ask performs an operation at a node, and records its invocation and completion. Over gRPC it uses the connected node
+// instead.
 func (w *worker) ask(ctx context.Context, node int, operation model.Record) client.Answer {
 	if w.connection != nil {
 		node, _ = w.connection.Server()
@@ -124,8 +121,8 @@ func (w *worker) ask(ctx context.Context, node int, operation model.Record) clie
 	return answer
 }
 
-// doneAgain prints what the connection does again by itself.
-func (w *worker) doneAgain(redo connected.Redo) func(client.Answer) {
+// recordRedo records the invocation of a redo, and returns the function that records its completion.
+func (w *worker) recordRedo(redo connected.Redo) func(client.Answer) {
 	instance := redo.Instances[0]
 	operation := model.Record{Call: model.Register, Service: redo.Service, Ephemeral: true, Instance: &instance}
 	if redo.Deregister {
@@ -135,7 +132,7 @@ func (w *worker) doneAgain(redo connected.Redo) func(client.Answer) {
 	return func(answer client.Answer) { complete(nil, answer) }
 }
 
-// learned prints what a service's instances are, and which node said so; a negative one is none.
+// learned records the instances that a subscription delivered. node is negative if they came from no known node.
 func (w *worker) learned(node int, service model.Service, ephemeral bool, instances []model.Instance) {
 	record := model.Record{
 		Client: w.name, Phase: model.Event, Call: model.Pushed, Service: service,
@@ -147,7 +144,7 @@ func (w *worker) learned(node int, service model.Service, ephemeral bool, instan
 	w.history.print(record)
 }
 
-// unserved prints that a node did not serve the worker's standing wish.
+// unserved records that a node refused a connection or subscription.
 func (w *worker) unserved(node string, service model.Service, err error) {
 	w.history.print(model.Record{
 		Client: w.name, Phase: model.Event, Call: model.ClientUnserved, Node: node,
@@ -155,7 +152,7 @@ func (w *worker) unserved(node string, service model.Service, err error) {
 	})
 }
 
-// invoke prints that an operation is invoked at a node, and returns what prints how it ended.
+// invoke records the invocation of an operation, and returns the function that records its completion.
 func (w *worker) invoke(node int, operation model.Record) (complete func([]model.Instance, client.Answer)) {
 	w.numbering.Lock()
 	number := w.operations.Add(1)
@@ -174,7 +171,7 @@ func (w *worker) invoke(node int, operation model.Record) (complete func([]model
 	}
 }
 
-// overHTTP does an operation.
+// overHTTP performs an operation over HTTP.
 func overHTTP(
 	ctx context.Context, registry *client.Client, route client.Route, operation model.Record,
 ) ([]model.Instance, client.Answer) {
@@ -193,7 +190,7 @@ func overHTTP(
 	return registry.List(ctx, route, operation.Service, model.ReadLocal)
 }
 
-// overConnection does an operation. What is updated is registered anew, as the SDKs of the 2.x line do it.
+// overConnection performs an operation over gRPC. Callers send updates as registrations, as the 2.x SDKs do.
 func overConnection(
 	ctx context.Context, connection *connected.Client, operation model.Record,
 ) ([]model.Instance, client.Answer) {
@@ -218,8 +215,8 @@ func overConnection(
 // moveOn prefers the next node from now on.
 func (w *worker) moveOn() { w.preferred = (w.preferred + 1) % len(w.nodes) }
 
-// query lists a service. Half of the reads go to the node that the client writes to, so that it reads its own writes;
-// the others to any node, so that no node goes unread because nobody can write there.
+// query lists a service. Half of the reads go to the preferred node, so that the client reads its own writes. The rest
+// go to a random node, so that nodes that accept no writes are still read.
 func (w *worker) query(ctx context.Context, service model.Service, ephemeral bool, read model.ReadMode) {
 	node := w.preferred
 	if anywhere := w.random.IntN(len(w.nodes)); w.random.IntN(2) == 0 {
