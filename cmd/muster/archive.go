@@ -12,7 +12,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// packFolder returns a folder with all that is in it as a compressed archive.
+// packFolder returns the contents of a folder as a zstd-compressed tar archive.
 func packFolder(folder string) ([]byte, error) {
 	var packed bytes.Buffer
 	compressed, err := zstd.NewWriter(&packed, zstd.WithEncoderConcurrency(1))
@@ -26,7 +26,7 @@ func packFolder(folder string) ([]byte, error) {
 	return packed.Bytes(), nil
 }
 
-// unpackFolder makes a folder of what packFolder returned. Nothing is written outside of it.
+// unpackFolder extracts an archive made by packFolder. It writes nothing outside folder.
 func unpackFolder(packed []byte, folder string) error {
 	compressed, err := zstd.NewReader(bytes.NewReader(packed))
 	if err != nil {

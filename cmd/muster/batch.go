@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"sync"
 
 	"muster/model/run"
@@ -14,32 +16,32 @@ import (
 	"muster/sim/trace"
 )
 
-// batch makes runs side by side and judges each.
+// batch runs jobs in parallel and judges each run.
 type batch struct {
-	// newStage makes a stage for one run, which writes so much of its trace.
+	// newStage returns a stage for one run, with the given trace level.
 	newStage func(trace.Level) scenarios.Stage
-	// level is how much of the traces is written at least.
+	// level is the trace level. Verification may raise it.
 	level trace.Level
-	// parallel is how many runs are made at a time.
+	// parallel is the number of concurrent runs.
 	parallel int
-	// past is what all runs are futures of; nil: each begins by itself.
+	// past, if not nil, is the run from which all jobs are forked.
 	past *past
-	// shared: runs that begin alike share their beginnings.
+	// shared simulates the common prefix of several runs only once.
 	shared bool
 	// verify makes each run twice and compares the traces.
 	verify bool
-	// checkpoints: each run leaves checkpoints for visits.
+	// checkpoints saves checkpoints in each run folder.
 	checkpoints bool
-	// pageless: runs are judged, and have no page.
+	// pageless skips the HTML report of each run.
 	pageless bool
-	// keeps reports whether a job's folder holds its run already, finished; nil: every run is made.
+	// keeps, if not nil, reports whether a job's folder already holds its finished run.
 	keeps func(context.Context, scenarios.Job) bool
-	// full is the first run's error that the disk has no room left. It ends the batch.
+	// full is the first disk-full error. It ends the batch.
 	full     error
 	progress *progress
 }
 
-// outcome is what became of a job.
+// outcome is the result of a job.
 type outcome struct {
 	job    scenarios.Job
 	result reports.Result
@@ -47,8 +49,7 @@ type outcome struct {
 	err error
 }
 
-// run makes all runs that it can until the context ends. Outcomes come in the order of the jobs; those that were never
-// begun are left out.
+// run runs jobs until all are done or ctx ends. It returns the outcomes of those that started, in job order.
 func (b *batch) run(ctx context.Context, jobs []scenarios.Job) []outcome {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -103,8 +104,8 @@ func (b *batch) one(ctx context.Context, j scenarios.Job) outcome {
 	return b.conclude(ctx, j, err)
 }
 
-// conclude judges and reports a run that has been made, as far as it has. One that got to its end is reported even if
-// the context has ended since; one that was cut short then stays as it is.
+// conclude judges and reports a run that ended with err. A complete run is reported even if ctx has ended since. A run
+// cut short by ctx or a full disk is left as it is.
 func (b *batch) conclude(ctx context.Context, j scenarios.Job, err error) outcome {
 	o := outcome{job: j, err: err}
 	if err != nil && (ctx.Err() != nil || noRoom(err)) {
@@ -125,8 +126,8 @@ func (b *batch) conclude(ctx context.Context, j scenarios.Job, err error) outcom
 	return o
 }
 
-// again makes a run a second time and compares it with the first. If they differ, both are made once more with full
-// traces, in which the first difference is found to the packet and the wake-up. Folders that differ are kept.
+// again repeats a run and compares it with the first. If they differ, it repeats both with full traces to find the
+// exact packet or wake-up. It keeps the folders that differ.
 func (b *batch) again(ctx context.Context, j scenarios.Job) error {
 	differs, err := b.compare(ctx, j.Folder, j, b.level, j.Folder+"-again")
 	if err != nil || differs == nil {
@@ -146,8 +147,8 @@ func (b *batch) again(ctx context.Context, j scenarios.Job) error {
 	return differs
 }
 
-// compare makes a job's run in a folder and compares it with an earlier run of it. What differs is returned, and an
-// error only if that cannot be told.
+// compare runs a job in folder and compares it with an earlier run. It returns differs if the runs differ, and err if
+// they cannot be compared.
 func (b *batch) compare(
 	ctx context.Context, earlier run.Folder, j scenarios.Job, level trace.Level, folder run.Folder,
 ) (differs *statusError, err error) {
@@ -173,7 +174,7 @@ func drive(ctx context.Context, stage scenarios.Stage, j scenarios.Job) (run.Run
 	return r, err
 }
 
-// driveWithCheckpoints plays a job on a simulated stage as drive does, and leaves checkpoints in the run folder.
+// driveWithCheckpoints is like drive, but saves checkpoints in the run folder. The stage must be a simulated one.
 func driveWithCheckpoints(ctx context.Context, stage scenarios.Stage, j scenarios.Job) error {
 	play, err := scenarios.Begin(ctx, stage, j.Scenario, j.Seed, j.Folder)
 	if err != nil {
@@ -181,12 +182,12 @@ func driveWithCheckpoints(ctx context.Context, stage scenarios.Stage, j scenario
 	}
 	left := simulated.LeaveCheckpoints(ctx, play, j.Scenario.Lasts)
 	if _, err = play.End(ctx); err == nil {
-		err = left // otherwise it is what interrupted the run
+		err = left // otherwise End has reported the cause
 	}
 	return errors.Join(err, stage.Close())
 }
 
-// status returns the exit code that an outcome alone would bring about.
+// status returns the exit code for this outcome alone.
 func (o outcome) status() int {
 	var status *statusError
 	switch {
@@ -198,30 +199,27 @@ func (o outcome) status() int {
 	return statusOf(o.result)
 }
 
-// endedEarly reports whether all that is wrong is that the run, which has been judged as far as it came, ended early.
+// endedEarly reports whether the only error is that the run ended early. It was judged up to that point.
 func (o outcome) endedEarly() bool {
 	return o.err != nil && o.result.Judged && o.err.Error() == o.result.Run.Interrupted
 }
 
-// describe returns in one line what became of a job.
+// describe returns a one-line summary of the outcome.
 func (o outcome) describe() string {
 	switch {
 	case noRoom(o.err):
-		return roomless(o.err).Error()
+		return diskFullCause(o.err).Error()
 	case o.endedEarly():
 		return o.result.EndedEarly()
 	case o.err != nil:
 		return o.err.Error()
 	}
-	text := fmt.Sprintf("as expected, %.0f s", o.result.Run.Lasted.Seconds())
-	for i, v := range o.result.Unexpected() {
-		if i == 0 {
-			text = ""
-		} else {
-			text += "; "
-		}
-		text += fmt.Sprintf("%s is %s, expected %s: %s", v.Property, v.Outcome, v.Expected, v.Reason)
+	var verdicts []string
+	for _, v := range o.result.Unexpected() {
+		verdicts = append(verdicts,
+			fmt.Sprintf("%s is %s, expected %s: %s", v.Property, v.Outcome, v.Expected, v.Reason))
 	}
+	text := cmp.Or(strings.Join(verdicts, "; "), fmt.Sprintf("as expected, %.0f s", o.result.Run.Lasted.Seconds()))
 	if speed := o.result.Speed(); speed > 0 {
 		text += fmt.Sprintf(" (%.1f simulated seconds per CPU second)", speed)
 	}

@@ -15,11 +15,13 @@ func newBuildCommand() *cobra.Command {
 	var to string
 	command := &cobra.Command{
 		Use:   "build PACKAGE",
-		Short: "Build any Go program for simulated machines, and say what it would miss there",
-		Long: `Builds a main package, from a folder or an import path, for simulated machines. Nothing in it has to change: net, os,
-time and goroutines are what they are elsewhere. What cannot be built wants something that simulated machines do not
-have: C code (cgo), raw system calls, memory through which files are written. Each such package is named with the imports that lead to it.
-What can be built but might miss something, such as other programs to start (os/exec), is warned of.`,
+		Short: "Build a Go program for simulated machines, and list what it cannot use there",
+		Long: `Builds a main package, given as a folder or an import path, for simulated machines. The program needs no
+changes: net, os, time and goroutines work as usual.
+
+Simulated machines have no cgo, no raw system calls and no writable memory-mapped files. If a package needs one of
+them, the error names it with the imports that lead to it. Packages that build but may fail at run time, such as
+users of os/exec, get a warning.`,
 		Example: `  muster build ./cmd/server                        # can it run on simulated machines?
   muster build ./cmd/server -o server.wasm         # keep the WebAssembly module`,
 		Args: wants(1, 1, "a PACKAGE: the folder of a main package, or an import path"),
@@ -52,12 +54,11 @@ What can be built but might miss something, such as other programs to start (os/
 			return nil
 		},
 	}
-	command.Flags().StringVarP(&to, "out", "o", "",
-		"`file` for the module, or folder for it (otherwise it stays in the cache)")
+	command.Flags().StringVarP(&to, "out", "o", "", "copy the module from the cache to this `file` or folder")
 	return command
 }
 
-// keep puts a guest where the user wants it.
+// keep copies a guest's module to a file or into a folder, and returns the path of the copy.
 func keep(built guest.Program, to string) (string, error) {
 	if info, err := os.Stat(to); err == nil && info.IsDir() {
 		to = filepath.Join(to, built.Name+".wasm")

@@ -13,20 +13,21 @@ func newCompareCommand() *cobra.Command {
 	var write string
 	command := &cobra.Command{
 		Use:   "compare BASELINE CURRENT",
-		Short: "Say whether verdicts or figures got worse, and where two runs of one seed parted",
-		Long: `Compares two sets of runs: each a folder that holds run folders, or a baseline file. Writes Markdown: every verdict
-that changed, every figure that got worse or better, and the statistic that says so. Like compared with like raises a
-false alarm in 1 of 100 comparisons at most. So it takes runs to tell a change from chance: eight on each side for one
-or two scenarios (muster simulate --seeds 8), six against a baseline of twenty for the whole catalog. With fewer it says
-how many more it wants, and still finds what is worse in many scenarios at once.
+		Short: "Check whether verdicts or figures got worse, and where two runs of one seed diverge",
+		Long: `Compares two sets of runs. Each is a folder of run folders or a baseline file. The output is Markdown:
+every verdict that changed, and every figure that got worse or better, with its statistic.
 
-If each side is one run, of the same scenario and seed, it goes on to set them side by side: what was changed, where
-their behaviour parted, and what it came to. A run and one of its futures will do, too.
+The false alarm rate is at most 1 in 100 comparisons, so detecting a change takes several runs. For one or two
+scenarios use eight on each side (muster simulate --seeds 8). For the whole catalog use six against a baseline of
+twenty. With fewer, it prints how many more it needs, and still detects a regression that many scenarios share.
 
-With --write it makes a baseline file of one set instead, small enough to be kept in a repository.
+If each side is a single run of the same scenario and seed, it also shows them side by side: what was changed, where
+they diverged, and the result. This works for a run and one of its forks, too.
 
-Exit codes: 0 nothing got worse; 1 something did, or a verdict fails that the baseline does not have; 2 runs could not be
-read: they are named, and the others compared.`,
+--write saves one set as a baseline file instead. The file is small enough to commit.
+
+Exit codes: 0 nothing got worse; 1 something did, or a verdict that is not in the baseline fails; 2 some runs could
+not be read (they are listed, and the rest are compared).`,
 		Example: `  muster compare before after                      # folders of muster simulate --out
   muster compare before/split-seed7 after/split-seed7
   muster compare baseline.json runs > changes.md
@@ -78,7 +79,7 @@ read: they are named, and the others compared.`,
 				err := reports.WritePair(command.Context(), command.OutOrStdout(), pair[0], pair[1],
 					traceParting(pair)...)
 				if err != nil {
-					fmt.Fprintf(command.ErrOrStderr(), "the runs cannot be set side by side: %v\n", err)
+					fmt.Fprintf(command.ErrOrStderr(), "the runs cannot be shown side by side: %v\n", err)
 				}
 			}
 			if comparison.Regressed() {
@@ -87,6 +88,6 @@ read: they are named, and the others compared.`,
 			return nil
 		},
 	}
-	command.Flags().StringVar(&write, "write", "", "make this baseline `file` of the given runs instead of comparing")
+	command.Flags().StringVar(&write, "write", "", "save the given runs as this baseline `file` instead of comparing")
 	return command
 }

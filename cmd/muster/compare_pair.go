@@ -6,8 +6,8 @@ import (
 	"muster/sim/trace"
 )
 
-// pairAt returns the run at each of two paths, if each holds one intact run, and both began with the same scenario and
-// seed. A future began as its past did.
+// pairAt returns the runs at two paths. Each must hold exactly one intact run, with the same scenario and initial seed.
+// The initial seed of a fork is that of its original run.
 func pairAt(paths []string) (pair [2]run.Folder, ok bool) {
 	var runs [2]run.Run
 	for i, path := range paths {
@@ -26,8 +26,8 @@ func pairAt(paths []string) (pair [2]run.Folder, ok bool) {
 	return pair, runs[0].Scenario == runs[1].Scenario && runs[0].Seed == runs[1].Seed
 }
 
-// traceParting returns where the traces of two runs part. It returns nothing for live runs, and for traces that cannot
-// be compared; muster diff says why.
+// traceParting returns where the traces of two runs diverge. It returns nil for live runs and for traces that cannot be
+// compared; muster diff gives the reason.
 func traceParting(pair [2]run.Folder) []reports.Parting {
 	d, err := differenceOf(string(pair[0]), string(pair[1]))
 	if err != nil || d == nil || d.Left == nil && d.Right == nil {

@@ -21,14 +21,14 @@ import (
 	"muster/scenarios/live"
 )
 
-// Names of what `muster conformance --out` leaves.
+// The files that `muster conformance --out` writes.
 const (
 	conformanceTable   = "conformance.md"
 	conformanceJUnit   = "junit.xml"
 	conformanceResults = "results.json"
 )
 
-// differencesShown is how many cases that differ are shown in full.
+// differencesShown is the maximum number of differing cases printed in full.
 const differencesShown = 10
 
 type conformanceFlags struct {
@@ -43,23 +43,22 @@ func newConformanceCommand() *cobra.Command {
 	var flags conformanceFlags
 	command := &cobra.Command{
 		Use:   "conformance",
-		Short: "Hold a cluster against what real Nacos clusters answered, topic by topic",
-		Long: `Plays recorded exchanges (HTTP v1 and v2, gRPC with its pushes, UDP pushes) with real Nacos clusters of three nodes,
-2.5.1, 1.4.8 and, with authentication, 2.5.0, and compares what comes back.
+		Short: "Compare a cluster's answers with recordings of real Nacos clusters",
+		Long: `Replays recorded exchanges and compares the answers. They cover HTTP v1 and v2, gRPC with its pushes, and
+UDP pushes. They were recorded from three-node clusters of Nacos 2.5.1, 1.4.8, and 2.5.0 with authentication.
 
-A case is strictly alike if everything is as recorded. It is compatible if all is alike that a client acts on: whether
-requests succeed, the codes and fields that SDKs read, which pushes come. What those are, and why, is in
-nodes/golden/doc.go. Compatible cases contain the strictly alike ones.
+A case is strictly alike if everything matches the recording. It is compatible if everything that a client acts on
+matches: whether requests succeed, the codes and fields that SDKs read, and which pushes arrive. nodes/golden/doc.go
+has the rules. Strictly alike cases also count as compatible.
 
-Without --target the cluster is three nodes of this source tree on simulated machines; waiting costs nothing there.
+By default the cluster is three of muster's nodes on simulated machines, where waiting takes no real time.
 
-With --target it is any cluster that runs, three nodes by the addresses by which they know each other, gRPC 1000
-above. Use one that nobody needs: cases write to its public namespace and change its switches; where clients must log
-in, as an administrator (--username). It may have one node or two, too; cases that tell three members apart are
-skipped then.
+--target tests a running cluster instead. Give the addresses by which its nodes know each other; gRPC is expected on
+each port plus 1000. Use a disposable cluster: the cases write to its public namespace and change its switches. If it
+requires a login, give an administrator's --username. With one or two nodes, the cases that need three are skipped.
 
-Exit codes: 0 as like as it must be; 1 fewer cases are alike than --strict or --compatible demand, or one of our own
-node's differs that is not on the list of differences that are meant; 2 it could not be played.`,
+Exit codes: 0 passed; 1 fewer cases match than --strict or --compatible require, or muster's node differs in a case
+that is not listed as intended; 2 the cases could not be played.`,
 		Example: `  muster conformance                                # our node, in all profiles
   muster conformance --only grpc-subscribe          # one file of recordings
   muster conformance --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848 --out build/conformance
@@ -71,18 +70,18 @@ node's differs that is not on the list of differences that are meant; 2 it could
 		},
 	}
 	command.Flags().StringVar(&flags.target, "target", "",
-		"addresses `ip:port,ip:port,ip:port` of a cluster that already runs")
+		"addresses `ip:port,ip:port,ip:port` of a running cluster")
 	flags.login.register(command)
 	command.Flags().StringVar(&flags.profile, "profile", "",
-		"which recordings: nacos1 (of 1.4.8), nacos2 (of 2.5.1) or auth\n"+
-			"(of 2.5.0 with authentication, and the users of nodes/golden/recordings/accounts); a target is taken for nacos2")
-	command.Flags().StringVar(&flags.only, "only", "", "play only cases in whose name, file/case, this `text` is")
+		"the recordings to play: nacos1 (1.4.8), nacos2 (2.5.1; the default with --target) or auth "+
+			"(2.5.0 with the users of nodes/golden/recordings/accounts)")
+	command.Flags().StringVar(&flags.only, "only", "", "play only cases whose name (file/case) contains this `text`")
 	command.Flags().StringVarP(&flags.out, "out", "o", "",
 		"`folder` for "+conformanceTable+", "+conformanceJUnit+" and "+conformanceResults)
 	seedFlag(command, &flags.seed, 1, "the seed of simulated worlds")
-	command.Flags().Float64Var(&flags.strict, "strict", 0, "fail if fewer `per cent` are strictly alike")
-	command.Flags().Float64Var(&flags.compatible, "compatible", 0, "fail if fewer `per cent` are compatible")
-	countFlag(command, &flags.jobs, "jobs", "j", 2, "how many worlds are simulated at once")
+	command.Flags().Float64Var(&flags.strict, "strict", 0, "fail below this `percentage` of strictly alike cases")
+	command.Flags().Float64Var(&flags.compatible, "compatible", 0, "fail below this `percentage` of compatible cases")
+	countFlag(command, &flags.jobs, "jobs", "j", 2, "how many worlds to simulate in parallel")
 	completeFlag(command, "profile", string(scenarios.Nacos1), string(scenarios.Nacos2), "auth")
 	return command
 }
@@ -130,52 +129,60 @@ func (f conformanceFlags) run(command *cobra.Command) error {
 	return f.conclude(command.OutOrStdout(), results, golden.Meant())
 }
 
-// playTarget asks a cluster that runs.
-func (f conformanceFlags) playTarget(
-	command *cobra.Command, profile string, who scenarios.Login,
-) ([]golden.Result, error) {
-	urls, err := live.ParseTargets(f.target)
-	if err != nil {
-		return nil, fmt.Errorf("--target: %w", err)
+// reachTarget parses --target and checks that its nodes accept connections. It also returns their base URLs.
+func reachTarget(ctx context.Context, addresses string) (target conformance.Target, urls []string, err error) {
+	if urls, err = live.ParseTargets(addresses); err != nil {
+		return target, nil, fmt.Errorf("--target: %w", err)
 	}
-	target := conformance.Target{Login: who}
 	for _, url := range urls {
 		target.Nodes = append(target.Nodes, strings.TrimPrefix(url, "http://"))
 	}
-	if err := target.Reach(command.Context()); err != nil {
-		return nil, fmt.Errorf("--target: %w", err)
+	if err := target.Reach(ctx); err != nil {
+		return target, nil, fmt.Errorf("--target: %w", err)
 	}
+	return target, urls, nil
+}
+
+// playTarget plays a profile's cases against a running cluster.
+func (f conformanceFlags) playTarget(
+	command *cobra.Command, profile string, who scenarios.Login,
+) ([]golden.Result, error) {
+	ctx := command.Context()
+	target, urls, err := reachTarget(ctx, f.target)
+	if err != nil {
+		return nil, err
+	}
+	target.Login = who
 	if who.Name == "" && profile != "auth" { // cases about authentication log in themselves
-		if err := wantsNoLogin(command.Context(), urls[0]); err != nil {
+		if err := checkAnonymous(ctx, urls[0]); err != nil {
 			return nil, err
 		}
 	}
-	if err := logIn(command.Context(), urls, who); err != nil {
+	if err := logIn(ctx, urls, who); err != nil {
 		return nil, err
 	}
-	watch := newCounter(command.ErrOrStderr())
-	results, err := target.Play(command.Context(), golden.Files(profile), f.only, func(golden.Result) { watch.count(1) })
+	watch := &counter{out: command.ErrOrStderr()}
+	results, err := target.Play(ctx, golden.Files(profile), f.only, func(golden.Result) { watch.count(1) })
 	if err != nil {
 		return nil, fmt.Errorf("--target: %w", err)
 	}
 	return results, nil
 }
 
-// simulate plays against nodes of this source tree.
+// simulate plays the profiles' cases against muster's node on simulated machines.
 func (f conformanceFlags) simulate(command *cobra.Command, profiles []string) ([]golden.Result, error) {
 	root, err := scenarios.ModuleRoot(".")
 	if err != nil {
 		return nil, err
 	}
-	built := sayIfSlow(command.ErrOrStderr(),
-		"building the programs for simulated machines, as far as they have changed …")
+	built := sayIfSlow(command.ErrOrStderr(), "building the programs for simulated machines …")
 	programs, err := conformance.Build(command.Context(), root)
 	built()
 	if err != nil {
 		return nil, err
 	}
 	var results []golden.Result
-	watch := newCounter(command.ErrOrStderr())
+	watch := &counter{out: command.ErrOrStderr()}
 	for _, profile := range profiles {
 		of, err := f.simulateOne(command.Context(), programs, profile, watch)
 		if err != nil {
@@ -186,7 +193,7 @@ func (f conformanceFlags) simulate(command *cobra.Command, profiles []string) ([
 	return results, nil
 }
 
-// simulateOne plays a profile's files, some worlds at once.
+// simulateOne plays the files of one profile, up to f.jobs at a time.
 func (f conformanceFlags) simulateOne(
 	ctx context.Context, programs *conformance.Programs, profile string, watch *counter,
 ) ([]golden.Result, error) {
@@ -218,14 +225,12 @@ func (f conformanceFlags) simulateOne(
 	return results, nil
 }
 
-// counter prints how many cases have been played, now and then.
+// counter prints a progress line for every 100 cases played.
 type counter struct {
 	mutex sync.Mutex
 	out   io.Writer
 	done  int
 }
-
-func newCounter(out io.Writer) *counter { return &counter{out: out} }
 
 func (c *counter) count(more int) {
 	const often = 100
@@ -238,12 +243,11 @@ func (c *counter) count(more int) {
 	}
 }
 
-// differenceLists are the files of what our own node is meant to do in another way.
+// differenceLists matches the files that list the intended differences of muster's node.
 const differenceLists = "nodes/golden/recordings/differences-*.md"
 
-// conclude prints the results and returns how the command ends. The cases in which our own node differs on purpose are
-// only counted if it was our node that was asked. Of a target they are printed last, each with the reason listed for
-// our node, since the target may be one of ours.
+// conclude prints the results and returns the command's error. For muster's node it only counts the intended
+// differences. For a target, which may run that node too, it prints them last with their listed reasons.
 func (f conformanceFlags) conclude(out io.Writer, results []golden.Result, meant map[string]string) error {
 	differ, unmeant, meantTo := 0, 0, 0
 	var unlistedFirst, listedLast []golden.Result
@@ -274,7 +278,7 @@ func (f conformanceFlags) conclude(out io.Writer, results []golden.Result, meant
 		}
 		fmt.Fprintf(out, "%s: %s\n", r.Name(), r.About)
 		if listed {
-			fmt.Fprintf(out, "    listed, for our own node differs here, too: %s (%s)\n", reason, differenceLists)
+			fmt.Fprintf(out, "    a known difference of muster's node: %s (%s)\n", reason, differenceLists)
 		}
 		for _, d := range r.Differences {
 			if !d.Minor {
@@ -283,7 +287,7 @@ func (f conformanceFlags) conclude(out io.Writer, results []golden.Result, meant
 		}
 	}
 	if differ > differencesShown {
-		where := "--out FOLDER writes all of them down"
+		where := "--out FOLDER saves them all"
 		if f.out != "" {
 			where = "all of them are in " + filepath.Join(f.out, conformanceTable)
 		}
@@ -310,7 +314,7 @@ func (f conformanceFlags) conclude(out io.Writer, results []golden.Result, meant
 	return nil
 }
 
-// writeConformance leaves the results for people, for CI and for programs.
+// writeConformance writes the results as Markdown, JSON and JUnit XML.
 func writeConformance(folder run.Folder, results []golden.Result, meant map[string]string) error {
 	if err := folder.WriteFile(conformanceTable, []byte(golden.Markdown(results, meant))); err != nil {
 		return err
@@ -329,8 +333,8 @@ func writeConformance(folder run.Folder, results []golden.Result, meant map[stri
 	return folder.WriteFile(conformanceJUnit, junit.Bytes())
 }
 
-// suites returns the results as JUnit has them, a suite for each topic. A case fails if a client would notice, unless
-// it is meant to differ.
+// suites converts results to one JUnit suite per topic. A case fails if a client would notice the difference and it is
+// not intended.
 func suites(results []golden.Result, meant map[string]string) []reports.Suite {
 	var all []reports.Suite
 	for _, topic := range golden.Topics {

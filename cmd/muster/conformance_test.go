@@ -78,7 +78,7 @@ func TestConformanceConcludes(t *testing.T) {
 			require.NotContains(t, out.String(), "small", test.name)
 		}
 	}
-	for out, want := range map[string]string{"": "and 1 more that differ: --out FOLDER writes all of them down\n",
+	for out, want := range map[string]string{"": "and 1 more that differ: --out FOLDER saves them all\n",
 		"kept": "and 1 more that differ: all of them are in kept/conformance.md\n"} {
 		var printed strings.Builder
 		require.NoError(t, conformanceFlags{target: "x", out: out}.conclude(&printed,
@@ -93,7 +93,8 @@ func TestConformanceConcludes(t *testing.T) {
 	require.NoError(t, conformanceFlags{target: "x"}.conclude(&printed, append(results, elsewhere),
 		map[string]string{"f/far": "why", "f/close": "why"}))
 	require.True(t, strings.HasPrefix(printed.String(), "f/elsewhere: \n    other\n"+
-		"f/far: \n    listed, for our own node differs here, too: why (nodes/golden/recordings/differences-*.md)\n    large\n"), printed.String())
+		"f/far: \n    a known difference of muster's node: why (nodes/golden/recordings/differences-*.md)\n"+
+		"    large\n"), printed.String())
 	require.Contains(t, printed.String(), "2 of those that are not strictly alike are listed with their reasons")
 
 	suites := suites(results, map[string]string{"f/close": "why"})

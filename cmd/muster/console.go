@@ -11,14 +11,14 @@ import (
 	"muster/sim"
 )
 
-// console prints what happens in a world, in the order in which it happened.
+// console prints the output and events of a world in time order.
 type console struct {
 	out     io.Writer
-	colours map[string]string // by machine; nil: none
+	colours map[string]string // by machine; nil for no colours
 	width   int               // of the longest name
 	waiting []consoleLine
-	ended   map[string]int // the boot number of each machine's last program whose end was told
-	failed  []string       // programs that failed, with the machine's name
+	ended   map[string]int // by machine, the boot number of the last exit printed
+	failed  []string       // a description of each failed program
 }
 
 // consoleLine is a line that has not been printed yet.
@@ -27,17 +27,17 @@ type consoleLine struct {
 	machine, tint, text string
 }
 
-// Escape sequences of terminals.
+// ANSI escape sequences.
 const (
 	plain = "\x1b[0m"
 	faint = "\x1b[2m"
 	bold  = "\x1b[1m"
 )
 
-// tints are the colours of machines' names, which take turns.
+// tints are the colours of machine names, assigned in rotation.
 var tints = []string{"\x1b[36m", "\x1b[33m", "\x1b[35m", "\x1b[32m", "\x1b[34m", "\x1b[31m"}
 
-// newConsole prints to out: in colours if that is a terminal and the user has nothing against them (no-color.org).
+// newConsole returns a console that prints to out. It uses colours on a terminal, unless NO_COLOR is set.
 func newConsole(out io.Writer, machines []machinePlan) *console {
 	c := &console{out: out, ended: map[string]int{}}
 	if isTerminal(out) && os.Getenv("NO_COLOR") == "" {
@@ -52,7 +52,7 @@ func newConsole(out io.Writer, machines []machinePlan) *console {
 	return c
 }
 
-// printed takes a line that a program printed. Those on standard error look fainter.
+// printed buffers a line of a program's output. Standard error is shown faint.
 func (c *console) printed(line sim.Line) {
 	tint := ""
 	if line.Stream == 2 {
@@ -65,7 +65,7 @@ func (c *console) add(at time.Duration, machine, tint, text string) {
 	c.waiting = append(c.waiting, consoleLine{at, machine, tint, text})
 }
 
-// ends prints which programs have ended since it was last called.
+// ends buffers a line for each program that has exited since the last call.
 func (c *console) ends(world *sim.World) {
 	for _, m := range world.Machines() {
 		if m.Status() != sim.Exited || c.ended[m.Name()] == m.BootNumber() {
@@ -84,7 +84,7 @@ func (c *console) ends(world *sim.World) {
 	}
 }
 
-// flush prints what waits.
+// flush prints the buffered lines.
 func (c *console) flush() error {
 	slices.SortStableFunc(c.waiting, func(a, b consoleLine) int { return cmp.Compare(a.at, b.at) })
 	for _, line := range c.waiting {

@@ -53,8 +53,7 @@ func TestRunsOfOtherNodesHaveNamesOfTheirOwn(t *testing.T) {
 			"calm-node-muster-[0-9a-f]{6}-next-newer-[0-9a-f]{6}-seed7"},
 	} {
 		c.flags.seed, c.flags.seeds, c.flags.jobs, c.flags.out = 7, 1, 1, "runs"
-		jobs, err := c.flags.plan([]scenarios.Scenario{{Name: "calm"}})
-		require.NoError(t, err)
+		jobs := c.flags.plan([]scenarios.Scenario{{Name: "calm"}})
 		require.Regexp(t, "^runs/"+c.want+"$", string(jobs[0].Folder))
 	}
 	one, other := asNacos[:3], defects{asNacos[0], asNacos[1], asNacos[3]}

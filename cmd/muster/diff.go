@@ -19,18 +19,20 @@ func newDiffCommand() *cobra.Command {
 	var asWritten bool
 	command := &cobra.Command{
 		Use:   "diff RUN RUN",
-		Short: "Explain the first difference of two simulated runs",
-		Long: `Compares the traces of two runs, which are run folders or files of muster run --trace, and explains where they
-first do something else, whatever their programs were started with: the time, the machine, what each run did there, and a few records before and after. Traces that hold everything
-(--trace full) part at the very first thing that differs. Runs whose traces hold less are made again in full up to the
-first difference that was written, so that what came before it is found; --as-written does without.
+		Short: "Explain the first difference between two simulated runs",
+		Long: `Compares the traces of two runs and explains where they first behave differently: the time, the machine,
+what each run did, and a few records of context. A RUN is a run folder or a file from muster run --trace. Differences
+in the programs' command lines alone do not count.
+
+Only full traces (--trace full) are sure to show the very first difference. Runs with less detail are therefore
+repeated with full traces, up to their first recorded difference. --as-written skips that step.
 
 Exit codes: 0 they are the same; 1 they differ; 2 they cannot be compared.`,
 		Example: `  muster diff runs/calm-seed1 runs/calm-seed1-again
   muster run ./server --trace one.trace && muster run ./server --trace two.trace && muster diff one.trace two.trace`,
 		Args: wants(2, 2, "two runs: folders of simulated ones, or trace files"),
 		RunE: func(command *cobra.Command, paths []string) error {
-			if err := alike(run.Folder(paths[0]), run.Folder(paths[1])); err != nil {
+			if err := checkComparable(run.Folder(paths[0]), run.Folder(paths[1])); err != nil {
 				return err
 			}
 			difference, err := differenceOf(paths[0], paths[1])
@@ -43,10 +45,10 @@ Exit codes: 0 they are the same; 1 they differ; 2 they cannot be compared.`,
 			}
 			contrast(command.OutOrStdout(), run.Folder(paths[0]), run.Folder(paths[1]))
 			if !asWritten {
-				closer, err := closerLook(command, run.Folder(paths[0]), run.Folder(paths[1]), difference)
+				closer, err := compareInFull(command, run.Folder(paths[0]), run.Folder(paths[1]), difference)
 				if err != nil {
 					fmt.Fprintf(command.ErrOrStderr(),
-						"this is what the traces hold, which were not written in full; the runs cannot be made again: %v\n", err)
+						"comparing the traces as written, since the runs cannot be repeated in full: %v\n", err)
 				} else if closer != nil {
 					difference = closer
 				}
@@ -58,8 +60,7 @@ Exit codes: 0 they are the same; 1 they differ; 2 they cannot be compared.`,
 			return &statusError{code: exitUnexpected}
 		},
 	}
-	command.Flags().BoolVar(&asWritten, "as-written", false,
-		"compare only what the traces hold, without making runs again")
+	command.Flags().BoolVar(&asWritten, "as-written", false, "compare the traces as they are; do not repeat the runs")
 	return command
 }
 
@@ -82,12 +83,12 @@ func differenceOf(one, other string) (*trace.Difference, error) {
 	return difference, nil
 }
 
-// beyond is how far runs are made again after where they part, so that what each does next is there to be shown.
-const beyond = time.Second
+// diffContext is how far runs are repeated past their divergence, to show what each does next.
+const diffContext = time.Second
 
-// closerLook makes two runs again up to a bit after where their traces part, in full, and compares those. It returns
-// nil if there is nothing to be made again: files of muster run, or traces that were full.
-func closerLook(command *cobra.Command, one, other run.Folder, seen *trace.Difference) (*trace.Difference, error) {
+// compareInFull repeats two runs with full traces until just after they diverge, and compares those traces. It returns
+// nil for files of muster run and for traces that are already full.
+func compareInFull(command *cobra.Command, one, other run.Folder, seen *trace.Difference) (*trace.Difference, error) {
 	scratch, err := os.MkdirTemp("", "muster-diff-")
 	if err != nil {
 		return nil, err
@@ -104,7 +105,7 @@ func closerLook(command *cobra.Command, one, other run.Folder, seen *trace.Diffe
 		}
 		until := before.Lasted
 		if seen.Left != nil || seen.Right != nil {
-			until = min(until, seen.At+beyond)
+			until = min(until, seen.At+diffContext)
 		}
 		again := run.Folder(filepath.Join(scratch, fmt.Sprint(i)))
 		if err := makeFull(command, before, until, again); err != nil {
@@ -115,7 +116,7 @@ func closerLook(command *cobra.Command, one, other run.Folder, seen *trace.Diffe
 	return simulated.FirstDifference(folders[0], folders[1])
 }
 
-// makeFull makes a run again with a full trace, up to a time, in a folder, with the programs that it had.
+// makeFull repeats a run into folder with a full trace, up to until. It fails if a guest has changed.
 func makeFull(command *cobra.Command, before run.Run, until time.Duration, folder run.Folder) error {
 	programs, err := programsOf(command, before)
 	if err != nil {
@@ -134,12 +135,11 @@ func makeFull(command *cobra.Command, before run.Run, until time.Duration, folde
 	return errors.Join(err, play.Abandon(), play.Stage().Close())
 }
 
-// alike returns an error for run folders of different scenarios, which have nothing in common that could part, and for
-// damaged ones.
-func alike(one, other run.Folder) error {
+// checkComparable returns an error if two run folders are of different scenarios, or if one is damaged.
+func checkComparable(one, other run.Folder) error {
 	left, err := one.ReadRun()
 	if err != nil {
-		return nil // a file of muster run, or what is refused when its trace is opened
+		return nil // a file of muster run; openTrace rejects anything else
 	}
 	right, err := other.ReadRun()
 	if err != nil {
@@ -152,7 +152,7 @@ func alike(one, other run.Folder) error {
 	return errors.Join(one.Intact(left), other.Intact(right))
 }
 
-// contrast prints how two runs differed from the beginning, if they are run folders: that explains what comes.
+// contrast prints which seeds and programs differ between two run folders.
 func contrast(out io.Writer, one, other run.Folder) {
 	left, err := one.ReadRun()
 	if err != nil {

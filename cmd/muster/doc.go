@@ -1,5 +1,4 @@
-// Command muster is the harness: it runs scenarios on the simulated and the live stage, judges what they left, and
-// reports it.
+// Command muster runs scenarios on the simulated and the live stage, judges the runs and writes reports.
 //
-// It only wires the other rooms together. What a command does is told by its help: muster help simulate.
+// It only connects the other packages. Each subcommand is documented in its help, such as muster help simulate.
 package main

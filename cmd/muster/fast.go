@@ -17,20 +17,21 @@ import (
 	"muster/sim/machine/unchecked"
 )
 
-// engineVariable is the environment variable by which a user keeps the engine that this program was built with (own).
-// runFast sets it.
+// engineVariable names the environment variable that keeps the engine this binary was built with. become sets it, so
+// that the faster binary does not rebuild itself.
 const engineVariable = "MUSTER_ENGINE"
 
-// simulating are the commands that runFast is worth its while for.
+// simulating lists the commands that benefit from the faster engine.
 var simulating = []string{
 	"simulate", "sweep", "worker", "run", "replay", "fork", "shrink", "explore", "timings", "conformance", "find",
 }
 
-// fastMuster builds this program once more, with the engine that leaves out bounds checks, unless it has that. That
-// engine is no module of its own that go install or go tool could find. It returns an empty path if the program at hand
-// should do the work itself.
+// fastMuster rebuilds muster with the engine that omits bounds checks, and returns the path of that binary. go install
+// and go tool cannot do this, because that engine is generated and is not a module. The path is empty if the running
+// binary should do the work itself.
 func fastMuster(ctx context.Context, arguments []string, progress io.Writer) string {
-	wanted := len(arguments) > 0 && slices.Contains(simulating, arguments[0]) && !slices.Contains(arguments, "--help")
+	help := slices.Contains(arguments, "--help") || slices.Contains(arguments, "-h")
+	wanted := len(arguments) > 0 && slices.Contains(simulating, arguments[0]) && !help
 	lists := slices.Equal(arguments, []string{"find"})
 	if !wanted || lists || !machine.CanLeaveOutChecks || machine.LeavesOutChecks || os.Getenv(engineVariable) != "" {
 		return ""
@@ -59,9 +60,9 @@ func buildFast(ctx context.Context, sources string, progress io.Writer) (string,
 		if _, err := os.Stat(path); err == nil {
 			return path, nil
 		}
-		target = fmt.Sprintf("%s.%d", path, os.Getpid()) // whatever is at path is whole
+		target = fmt.Sprintf("%s.%d", path, os.Getpid()) // renamed below, so that path is never a partial file
 	}
-	defer sayIfSlow(progress, "muster: building the faster engine; "+engineVariable+"=own does without …")()
+	defer sayIfSlow(progress, "muster: building the faster engine; "+engineVariable+"=own skips this …")()
 	flags, err := unchecked.Prepare(ctx, sources, folder)
 	if err != nil {
 		return "", err

@@ -11,7 +11,9 @@ import (
 // want it.
 func TestFastEngineOnlyWhereItHelps(t *testing.T) {
 	var said bytes.Buffer
-	for _, arguments := range [][]string{nil, {"scenarios"}, {"help", "simulate"}, {"simulate", "--help"}, {"find"}} {
+	for _, arguments := range [][]string{
+		nil, {"run", "-h"}, {"scenarios"}, {"help", "simulate"}, {"simulate", "--help"}, {"find"},
+	} {
 		require.Empty(t, fastMuster(t.Context(), arguments, &said), arguments)
 	}
 	t.Setenv(engineVariable, "own")

@@ -7,7 +7,7 @@ import (
 	"syscall"
 )
 
-// become replaces this program by another one. It returns only if that fails.
+// become replaces this process with the program at path. It returns only on failure.
 func become(path string) error {
 	return syscall.Exec(path, os.Args, append(os.Environ(), engineVariable+"=own"))
 }

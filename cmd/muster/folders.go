@@ -15,9 +15,9 @@ import (
 func newCheckCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "check RUN_FOLDER...",
-		Short: "Judge runs again from what they left",
-		Long: `Has today's checkers judge old runs again, simulated or live, and makes their reports anew. A folder that holds
-run folders stands for all of them; its index page and JUnit file are made anew, too.`,
+		Short: "Judge existing runs again",
+		Long: `Judges existing runs, simulated or live, with the current checkers and rewrites their reports. Given a
+folder of runs, it judges all of them and also rewrites the index page and the JUnit file.`,
 		Example: `  muster check runs/leader-isolated-seed7
   muster check runs`,
 		Args: wants(1, 0, "run folders, or folders that hold some"),
@@ -48,7 +48,7 @@ func newReportCommand() *cobra.Command {
 	var linked string
 	command := &cobra.Command{
 		Use:   "report RUN_FOLDER...",
-		Short: "Make the reports of runs anew, without judging them again",
+		Short: "Rewrite the reports of runs without judging them again",
 		Example: `  muster report runs/leader-isolated-seed7
   muster report runs                               # all of them, and the index page
   muster report --messages runs/split-seed7        # with decoded messages in its timeline
@@ -72,21 +72,18 @@ func newReportCommand() *cobra.Command {
 			})
 		},
 	}
-	command.Flags().BoolVar(&markdown, "markdown", false,
-		"write a table of the runs as Markdown, and leave their reports as they are")
-	command.Flags().StringVar(&linked, "link", "",
-		"with --markdown, the `address` under which the folder of runs is to be seen, for links to reports")
+	command.Flags().BoolVar(&markdown, "markdown", false, "print a Markdown table of the runs instead")
+	command.Flags().StringVar(&linked, "link", "", "with --markdown: base `URL` of the runs, for links to reports")
 	command.Flags().BoolVar(&messages, "messages", false,
-		"replay simulated runs, and put the messages between machines into their timelines, decoded")
-	command.Flags().Var(&around, "around", "as --messages, for a run with too many: those around this true time")
+		"replay simulated runs and add the decoded messages between machines to their timelines")
+	command.Flags().Var(&around, "around", "like --messages, but only those around this true time (for large runs)")
 	command.MarkFlagsMutuallyExclusive("markdown", "messages")
 	command.MarkFlagsMutuallyExclusive("markdown", "around")
 	return command
 }
 
-// withRuns does something with each run at or below some paths. If there is one path, of a folder that holds runs and
-// is none itself, it makes the folder's index page and JUnit file anew. The error is about runs that are missing or
-// failed; it does the others all the same.
+// withRuns calls do for each run at or below paths. If the only path is a folder of runs, it then rewrites that
+// folder's index page and JUnit file. It continues past missing and failing runs, and returns their errors.
 func withRuns(ctx context.Context, paths []string, do func(run.Folder) error) error {
 	folders, err := foldersAt(paths)
 	broken := []error{err}

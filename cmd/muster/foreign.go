@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/conformance"
 	"muster/registries/fetch"
 	"muster/registries/known"
 	"muster/scenarios"
@@ -24,16 +23,15 @@ func registryNames() []string {
 	return names
 }
 
-// registryFlag puts a registry that people run in the place of muster's node.
+// registryFlag adds --registry, which replaces muster's node with a third-party registry.
 func registryFlag(command *cobra.Command, name *string, names []string) {
 	command.Flags().StringVar(name, "registry", "",
-		"run nodes of this registry, `NAME` or NAME@VERSION, in the place of muster's own: "+
-			strings.Join(names, ", "))
+		"run this registry (`NAME` or NAME@VERSION) instead of muster's node: "+strings.Join(names, ", "))
 	completeFlag(command, "registry", names...)
 }
 
-// releaseOf finds a registry by NAME or NAME@VERSION, and fetches what its nodes run on if that is wanted and not
-// there.
+// releaseOf looks up a registry by NAME or NAME@VERSION. If fetched is set, it also downloads the server, unless that
+// is cached.
 func releaseOf(command *cobra.Command, text string, fetched bool) (*live.Release, error) {
 	registry, version, err := known.Find(text)
 	if err != nil {
@@ -79,12 +77,12 @@ func (f liveFlags) runForeign(command *cobra.Command, scenario scenarios.Scenari
 	})
 }
 
-// foreignBatch fetches another registry, builds its clients, and makes runs on it, one at a time.
+// foreignBatch fetches a registry, builds its clients, and returns a batch that runs one job at a time on it.
 func (f liveFlags) foreignBatch(command *cobra.Command, release *live.Release) (batch, error) {
 	if err := live.Refuses(command.Context(), release, f.loopback); err != nil {
 		return batch{}, fmt.Errorf("%s: %w", release, err)
 	}
-	release, err := releaseOf(command, release.String(), true) // which may take minutes
+	release, err := releaseOf(command, release.String(), true) // may take minutes
 	if err != nil {
 		return batch{}, err
 	}
@@ -94,25 +92,18 @@ func (f liveFlags) foreignBatch(command *cobra.Command, release *live.Release) (
 	}}, err
 }
 
-// runForeignTarget plays a scenario against a cluster of another registry that already runs.
+// runForeignTarget plays a scenario against a running cluster of another registry.
 func (f liveFlags) runForeignTarget(command *cobra.Command, scenario scenarios.Scenario, release *live.Release) error {
 	facts := release.Facts()
-	if !facts.Own { // it is asked as any Nacos is
+	if !facts.Own { // it speaks the Nacos API
 		return f.run(command, scenario)
 	}
 	if login, err := f.login.read(true); err != nil || login.Name != "" {
 		return fmt.Errorf("clients of %s cannot log in: want a cluster without authentication, and no name", facts.Name)
 	}
-	addresses, err := live.ParseTargets(f.target)
+	_, addresses, err := reachTarget(command.Context(), f.target)
 	if err != nil {
-		return fmt.Errorf("--target: %w", err)
-	}
-	var target conformance.Target
-	for _, address := range addresses {
-		target.Nodes = append(target.Nodes, strings.TrimPrefix(address, "http://"))
-	}
-	if err := target.Reach(command.Context()); err != nil {
-		return fmt.Errorf("--target: %w", err)
+		return err
 	}
 	if scenario, err = live.ForRegistryTarget(scenario, release, len(addresses)); err != nil {
 		return err
@@ -131,11 +122,7 @@ func (f liveFlags) runForeignTarget(command *cobra.Command, scenario scenarios.S
 
 // liveWorkload builds the program that plays the clients.
 func liveWorkload(command *cobra.Command) (live.Programs, error) {
-	root, err := scenarios.ModuleRoot(".")
-	if err != nil {
-		return live.Programs{}, err
-	}
-	into, err := scenarios.BuildFolder(root)
+	root, into, err := sourceTree()
 	if err != nil {
 		return live.Programs{}, err
 	}

@@ -50,8 +50,7 @@ func (v variant) guestRegistry(text, node string) (registries.Registry, string, 
 	return registry, registry.Facts().Name + "@" + version, nil
 }
 
-// fit fits scenarios to the registry of --registry. Of the whole catalog, it names and leaves out those that need
-// muster's own node.
+// fit adapts scenarios to --registry. If catalog is set, it skips and lists those that need muster's node.
 func (f *simulateFlags) fit(
 	command *cobra.Command, chosen []scenarios.Scenario, catalog bool,
 ) ([]scenarios.Scenario, error) {

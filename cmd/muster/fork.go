@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"sync"
 
 	"github.com/spf13/cobra"
@@ -28,15 +27,17 @@ func newForkCommand() *cobra.Command {
 	var flags forkFlags
 	command := &cobra.Command{
 		Use:   "fork RUN_FOLDER",
-		Short: "Try other futures of a simulated run from a moment on, and judge them",
-		Long: `Makes a run again up to a moment, and from there goes on with other seeds: what is left to chance from then on, packets,
-disks, what programs draw, and the times and victims of faults still to come, is different in each. Every future leaves a
-run folder whose beginning is the run's, called like the run's and by its own seed: of runs/leader-isolated-seed7 they are
-OUT/leader-isolated-seed7-seed8 and so on. An index page and a JUnit file stand beside them. A future can be replayed and
-forked as any run can: those of leader-isolated-seed7-seed8 are called leader-isolated-seed7-seed8-seed9 and so on.
+		Short: "Continue a simulated run from a given moment with other seeds, and judge the results",
+		Long: `Repeats a run up to a moment and continues from there with other seeds. Each continuation is a future.
+Futures differ in everything random: packets, disks, the programs' random numbers, and the times and victims of the
+remaining faults.
 
-It goes on from the last checkpoint before the moment, and leaves one every two simulated seconds on its way there; without any
-(see muster replay --checkpoints), the run is made again from its beginning.`,
+Each future gets a complete run folder, named after the original run and its own seed: runs/leader-isolated-seed7
+gives OUT/leader-isolated-seed7-seed8, and so on. OUT also gets an index page and a JUnit file. A future can be
+replayed and forked like any other run.
+
+The run is repeated from its last checkpoint before the moment, or from the start if it has none (see muster replay
+--checkpoints). On the way, a checkpoint is saved every two simulated seconds.`,
 		Example: `  muster fork runs/leader-isolated-seed7 --at 20s --seeds 50
   muster fork runs/leader-isolated-seed7 --at 20s --seed 31 --out again
   muster fork futures/leader-isolated-seed7-seed8 --at 30s --seeds 5    # futures of one of those futures`,
@@ -44,16 +45,16 @@ It goes on from the last checkpoint before the moment, and leaves one every two 
 		RunE: func(command *cobra.Command, arguments []string) error {
 			if !command.Flags().Changed("at") {
 				return errors.New(
-					"want --at, the moment from which on there are to be other futures, for example --at 20s")
+					"want --at, the time at which to fork, for example --at 20s")
 			}
 			defer endAtSecondSignal(command.ErrOrStderr())()
 			return flags.make(command, run.Folder(filepath.Clean(arguments[0])))
 		},
 	}
-	command.Flags().Var(&flags.at, "at", "the moment, in true time")
-	seedFlag(command, &flags.seed, 0, "the first future's seed (otherwise the one after the run's own)")
+	command.Flags().Var(&flags.at, "at", "the true time at which to fork")
+	seedFlag(command, &flags.seed, 0, "the first future's seed (default: the run's seed plus 1)")
 	countFlag(command, &flags.seeds, "seeds", "", 1, "how many futures")
-	countFlag(command, &flags.jobs, "jobs", "j", runtime.NumCPU(), "how many to make at a time")
+	jobsFlag(command, &flags.jobs)
 	command.Flags().StringVarP(&flags.out, "out", "o", "futures", "`folder` for the run folders")
 	return command
 }
@@ -93,7 +94,7 @@ func (f forkFlags) make(command *cobra.Command, folder run.Folder) error {
 	return errors.Join(b.report(command, f.out, jobs), trunk.Abandon())
 }
 
-// trunk returns the run at the moment from which futures go on.
+// trunk returns the original run, paused at the fork time.
 func (f forkFlags) trunk(
 	command *cobra.Command, programs *simulated.Programs, folder run.Folder, before run.Run, scratch run.Folder,
 ) (*scenarios.Play, error) {
@@ -102,13 +103,13 @@ func (f forkFlags) trunk(
 	case err == nil:
 		trunk, journey, err := traveller.Relive(command.Context(), f.at.Duration, scratch)
 		if journey.Refused != nil {
-			fmt.Fprintln(command.ErrOrStderr(), ofNoUse(journey))
+			fmt.Fprintln(command.ErrOrStderr(), checkpointWarning(journey))
 		}
 		return trunk, err
 	case !errors.Is(err, simulated.ErrOtherBuild):
 		return nil, err
 	}
-	fmt.Fprintf(command.ErrOrStderr(), "%v: the futures are those of the run as it is today\n", err)
+	fmt.Fprintf(command.ErrOrStderr(), "%v: forking the run as the current build makes it\n", err)
 	trunk, err := simulated.Again(command.Context(), programs, before,
 		simulated.Options{Trace: simulated.TraceLevelOf(before)}, scratch)
 	if err != nil {
@@ -121,7 +122,7 @@ func (f forkFlags) trunk(
 	return trunk, nil
 }
 
-// jobsOf returns the futures that are wanted of a run.
+// jobsOf returns one job for each requested future.
 func (f forkFlags) jobsOf(command *cobra.Command, folder run.Folder, before run.Run) ([]scenarios.Job, error) {
 	scenario, err := scenarios.Parse(before.Details)
 	if err != nil {
@@ -131,7 +132,7 @@ func (f forkFlags) jobsOf(command *cobra.Command, folder run.Folder, before run.
 	if !command.Flags().Changed("seed") {
 		first = before.Seed + 1
 	}
-	itself, err := filepath.Abs(string(folder)) // "." has a name, too
+	itself, err := filepath.Abs(string(folder)) // resolves "." to a name
 	if err != nil {
 		return nil, err
 	}
@@ -156,13 +157,13 @@ func (f forkFlags) check(before run.Run) error {
 	return nil
 }
 
-// past is a run that stands still, of which several workers make futures.
+// past is a paused run that several workers fork.
 type past struct {
 	mutex sync.Mutex
 	play  *scenarios.Play
 }
 
-// future makes a job's run from the past.
+// future forks the run for a job and plays the fork to its end.
 func (p *past) future(ctx context.Context, j scenarios.Job) error {
 	p.mutex.Lock()
 	play, err := p.play.Fork(j.Scenario, j.Seed, j.Folder)

@@ -58,9 +58,9 @@ func TestFuturesOfARun(t *testing.T) {
 	command.SetContext(t.Context())
 	written, err := differenceOf(string(folder), futures[0])
 	require.NoError(t, err)
-	far, err := closerLook(command, folder, run.Folder(futures[0]), written)
+	far, err := compareInFull(command, folder, run.Folder(futures[0]), written)
 	require.NoError(t, err)
-	near, err := closerLook(command, folder, run.Folder(futures[0]), far)
+	near, err := compareInFull(command, folder, run.Folder(futures[0]), far)
 	require.NoError(t, err)
 	require.Equal(t, far, near)
 	require.NotContains(t, near.Explain("run", "future"), "has ended")
@@ -129,7 +129,7 @@ func TestReplayDoesNotReplaceItsRun(t *testing.T) {
 	for _, out := range []string{folder, folder + "/../" + filepath.Base(folder)} {
 		code, _, stderr := invoke(t, "replay", folder, "--out", out)
 		require.Equal(t, exitFailed, code)
-		require.Contains(t, stderr, "would take the place of the one that it is compared with")
+		require.Contains(t, stderr, "would overwrite the original")
 	}
 	still, err := run.Folder(folder).ReadRun()
 	require.NoError(t, err)

@@ -14,10 +14,30 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
 	"muster/sim/guest"
 )
+
+// sourceTree returns the root of muster's sources and the folder for the programs built from them.
+func sourceTree() (root, built string, err error) {
+	if root, err = scenarios.ModuleRoot("."); err != nil {
+		return "", "", err
+	}
+	built, err = scenarios.BuildFolder(root)
+	return root, built, err
+}
+
+// buildTool builds cmd/NAME for this host and returns its path. A packed muster already contains it.
+func buildTool(ctx context.Context, name string) (string, error) {
+	root, built, err := sourceTree()
+	if err != nil {
+		return "", err
+	}
+	program := filepath.Join(built, name)
+	return program, scenarios.BuildProgram(ctx, root, "./cmd/"+name, program)
+}
 
 // loadGuest builds a program for simulated machines and compiles it.
 func loadGuest(command *cobra.Command, pack string) (sim.Program, error) {
@@ -25,7 +45,7 @@ func loadGuest(command *cobra.Command, pack string) (sim.Program, error) {
 	if err != nil {
 		return sim.Program{}, err
 	}
-	defer sayIfSlow(command.ErrOrStderr(), fmt.Sprintf("compiling %s, as it has changed …", pack))()
+	defer sayIfSlow(command.ErrOrStderr(), fmt.Sprintf("compiling %s, since it has changed …", pack))()
 	program, err := sim.Load(command.Context(), built)
 	if err != nil {
 		return sim.Program{}, fmt.Errorf("compiling the guest %s: %w", pack, err)
@@ -33,8 +53,7 @@ func loadGuest(command *cobra.Command, pack string) (sim.Program, error) {
 	return program, nil
 }
 
-// buildGuest builds a program for simulated machines into the user's cache. If it cannot be built, the error says what
-// stands in the way.
+// buildGuest builds a program for simulated machines into the user's cache. Its error explains what prevents the build.
 func buildGuest(ctx context.Context, progress io.Writer, pack string) (guest.Program, error) {
 	options, err := guestOptions(pack)
 	if err != nil {
@@ -51,7 +70,7 @@ func buildGuest(ctx context.Context, progress io.Writer, pack string) (guest.Pro
 	return guest.Program{}, err
 }
 
-// guestOptions say how to build a package, which is a folder or an import path.
+// guestOptions returns the build options for a package, given as a folder or an import path.
 func guestOptions(pack string) (guest.Options, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
@@ -59,10 +78,10 @@ func guestOptions(pack string) (guest.Options, error) {
 	}
 	options := guest.Options{
 		Package: pack, Dir: ".", Cache: filepath.Join(cache, "muster", "guests"),
-		Tags: simulated.Tags, // as the catalog's programs are built, so that a node is compiled once for both
+		Tags: simulated.Tags, // the catalog's tags, so that a node is compiled only once
 	}
 	if info, err := os.Stat(pack); err == nil && info.IsDir() {
-		// The folder may belong to another module than the working folder does.
+		// The folder may be in a different module from the working directory.
 		options.Package, options.Dir = ".", pack
 	} else if errors.Is(err, fs.ErrNotExist) && (strings.HasPrefix(pack, ".") || filepath.IsAbs(pack)) {
 		return guest.Options{}, fmt.Errorf("no package at %s: want the folder of a main package, or an import path",
@@ -71,7 +90,7 @@ func guestOptions(pack string) (guest.Options, error) {
 	return options, os.MkdirAll(options.Cache, 0o777)
 }
 
-// checkGuests returns an error if one of the packages cannot be built at all, before anything else is done.
+// checkGuests returns an error unless each of packs is a main package. It builds nothing.
 func checkGuests(ctx context.Context, progress io.Writer, packs ...string) error {
 	defer sayIfSlow(progress, "looking for "+strings.Join(packs, " and ")+", and what it imports …")()
 	for _, pack := range packs {
@@ -93,15 +112,14 @@ func checkGuests(ctx context.Context, progress io.Writer, packs ...string) error
 	return nil
 }
 
-// Somebody who waits for a build is told of it after slowAfter, by when it is over if nothing has changed, and then
-// again and again, since on a busy computer it may take minutes.
+// A cached build ends within slowAfter and prints nothing. Others may take minutes, and report every tellAgain.
 const (
 	slowAfter = time.Second
 	tellAgain = 20 * time.Second
 )
 
-// sayIfSlow writes a line if stop is not called soon, and from time to time how long it has been since, with what is
-// being done if there is somebody to tell.
+// sayIfSlow prints line unless stop is called within slowAfter. It then prints the elapsed time periodically, followed
+// by the results of doing.
 func sayIfSlow(to io.Writer, line string, doing ...func() string) (stop func()) {
 	over, done := make(chan struct{}), make(chan struct{})
 	began := time.Now()

@@ -8,9 +8,9 @@ import (
 	"syscall"
 )
 
-// endAtSecondSignal ends the process at the second Ctrl-C or SIGTERM, whatever it does then, until stop is called. The
-// first one ends the command's context, which a guest that computes without a pause notices only when its limit of work
-// is reached. It is for commands that start no processes: those would be left behind.
+// endAtSecondSignal makes a second Ctrl-C or SIGTERM exit the process, until stop is called. The first signal only
+// cancels the command's context, and a busy guest does not notice that before its work limit. Commands that start
+// processes must not use it: they would be orphaned.
 func endAtSecondSignal(stderr io.Writer) (stop func()) {
 	signals, over := make(chan os.Signal, 2), make(chan struct{})
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
@@ -21,15 +21,15 @@ func endAtSecondSignal(stderr io.Writer) (stop func()) {
 	}
 }
 
-// outliveReaders keeps the process from being ended by a write that nobody reads any more, as in muster up etcd | head,
-// until stop is called; the write fails. It is for commands that start processes: those would be left behind.
+// outliveReaders turns SIGPIPE into a write error until stop is called. Commands that start processes use it, so that
+// muster up etcd | head does not orphan them.
 func outliveReaders() (stop func()) {
 	unread := make(chan os.Signal, 1)
 	signal.Notify(unread, syscall.SIGPIPE)
 	return func() { signal.Stop(unread) }
 }
 
-// awaitSecond prints at the first signal what a second one will do. At the second it does that.
+// awaitSecond prints a notice at the first signal and calls exit at the second.
 func awaitSecond(signals <-chan os.Signal, over <-chan struct{}, stderr io.Writer, exit func(int)) {
 	for count := 1; ; count++ {
 		select {
@@ -42,6 +42,6 @@ func awaitSecond(signals <-chan os.Signal, over <-chan struct{}, stderr io.Write
 			exit(exitFailed)
 			return
 		}
-		fmt.Fprintln(stderr, "muster: interrupted: coming to an end; once more ends it at once")
+		fmt.Fprintln(stderr, "muster: interrupted: shutting down; interrupt again to exit at once")
 	}
 }

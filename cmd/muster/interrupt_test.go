@@ -20,7 +20,7 @@ func TestTheSecondSignalEndsTheProcess(t *testing.T) {
 		said    string
 	}{
 		{0, nil, ""},
-		{1, nil, "once more ends it at once"},
+		{1, nil, "interrupt again to exit at once"},
 		{2, []int{exitFailed}, "interrupted twice"},
 	} {
 		signals, over := make(chan os.Signal), make(chan struct{})
@@ -76,10 +76,10 @@ func TestUnfinishedRunsAreNamed(t *testing.T) {
 	}
 	whole, half := job("whole", ""), job("half", "the context ended")
 	never := scenarios.Job{Folder: run.Folder(filepath.Join(out, "never"))}
-	require.Empty(t, halfDone([]scenarios.Job{whole, never}))
+	require.Empty(t, unfinishedNote([]scenarios.Job{whole, never}))
 	require.Equal(t,
 		"; unfinished runs kept in "+out+": 1; muster check "+string(half.Folder)+" shows how far the first came",
-		halfDone([]scenarios.Job{whole, half, never}))
+		unfinishedNote([]scenarios.Job{whole, half, never}))
 }
 
 func TestATargetThatIsNotThereLeavesNoFolder(t *testing.T) {

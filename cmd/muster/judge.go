@@ -18,7 +18,7 @@ import (
 	"muster/reports"
 )
 
-// junitFile stands beside the run folders and the index page.
+// junitFile is written next to the index page.
 const junitFile = "junit.xml"
 
 // judge judges a run and writes its page.
@@ -40,7 +40,7 @@ func judgeOnly(ctx context.Context, folder run.Folder) (reports.Result, error) {
 	return reports.ReadResult(folder)
 }
 
-// statusOf returns the exit code that a run's verdicts bring about.
+// statusOf returns the exit code for the verdicts of some runs.
 func statusOf(results ...reports.Result) int {
 	status := exitAsExpected
 	for _, result := range results {
@@ -61,7 +61,7 @@ func statusOfVerdict(v checker.Verdict) int {
 	return exitUnexpected
 }
 
-// worse of two exit codes: a verdict that is certainly not as expected outranks one that is not known.
+// worse returns the more serious of two exit codes. An unexpected verdict outranks an undecided one.
 func worse(a, b int) int {
 	if a == exitUnexpected || b == exitUnexpected {
 		return exitUnexpected
@@ -69,7 +69,7 @@ func worse(a, b int) int {
 	return max(a, b)
 }
 
-// summarise writes the table of some runs, and returns the error that ends the command: none if all is as expected.
+// summarise prints the table of results and returns the command's error, which is nil if all are as expected.
 func summarise(w io.Writer, results []reports.Result) error {
 	if err := reports.Table(w, results, isTerminal(w)); err != nil {
 		return err
@@ -80,7 +80,7 @@ func summarise(w io.Writer, results []reports.Result) error {
 	return nil
 }
 
-// writeOverview writes the index page and the JUnit file beside run folders, about all judged runs that are there.
+// writeOverview writes the index page and the JUnit file for all judged runs in out.
 func writeOverview(ctx context.Context, out string, folders []run.Folder) error {
 	folders = withEarlier(out, folders)
 	if err := reports.WriteIndex(ctx, out, folders); err != nil {
@@ -97,9 +97,8 @@ func writeOverview(ctx context.Context, out string, folders []run.Folder) error 
 	return nil
 }
 
-// withEarlier adds the runs that lie in the same folder from before: the index shows all that it leads to, and who
-// hands the JUnit file on after several commands loses no failure. Those that cannot be read are left out: they are not
-// what was asked for.
+// withEarlier adds the judged runs that earlier commands left in out, so that the index and the JUnit file lose no
+// failure. It skips unreadable runs, since this command was not asked about them.
 func withEarlier(out string, folders []run.Folder) []run.Folder {
 	all := slices.Clone(folders)
 	found, err := run.Find(out)
@@ -117,8 +116,8 @@ func withEarlier(out string, folders []run.Folder) []run.Folder {
 	return all
 }
 
-// foldersAt finds the run folders at or below paths, each once. The error is about paths where there are none; the
-// others are found all the same.
+// foldersAt returns the distinct run folders at or below paths. The error lists the paths that hold none; the folders
+// of the other paths are still returned.
 func foldersAt(paths []string) ([]run.Folder, error) {
 	var folders []run.Folder
 	var missing []error

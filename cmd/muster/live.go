@@ -24,7 +24,7 @@ type liveFlags struct {
 	login    loginFlags
 	loopback bool
 	variant
-	// registry that runs in the place of muster's node; empty: that one runs.
+	// registry, if not empty, runs instead of muster's node.
 	registry string
 }
 
@@ -32,18 +32,17 @@ func newLiveCommand() *cobra.Command {
 	var flags liveFlags
 	command := &cobra.Command{
 		Use:   "live SCENARIO",
-		Short: "Run a scenario in real time, on real processes or a cluster that already runs",
-		Long: `Starts the scenario's nodes and its workload as processes of this host and strikes the faults that can be struck
-there; the others are named in the report as skipped. The run leaves the same folder as a simulated one,
-OUT/SCENARIO-live-seedN; runs with --protocol, --profile, --defect, --loopback, --registry or --target stand in folders
-of their own, which say so.
+		Short: "Run a scenario in real time, on real processes or a running cluster",
+		Long: `Starts the scenario's nodes and clients as processes on this host and injects its faults. Faults that are
+not possible here are reported as skipped. The run folder, OUT/SCENARIO-live-seedN, has the same format as a simulated
+one. --protocol, --profile, --defect, --loopback, --registry and --target each add a word to its name.
 
-With --registry the nodes are those of a registry that people run, which package managers fetch the first time. What it
-does not promise is not judged (muster up --help lists them).
+--registry runs a third-party registry (muster up --help lists them). A package manager fetches it on first use. It is
+judged only on what it promises.
 
-With --target the clients work against a cluster that already runs. It is not harmed: scenarios with faults are refused,
-and all that is registered is in a namespace of the run's own, which is emptied in the end. If the cluster is no
-Nacos, --registry says what it is; then all instances are ephemeral, and expire after the run.
+--target points the clients at a running cluster without harming it. Scenarios with faults are refused. The clients
+write only to a namespace of their own and empty it at the end. If the cluster is not Nacos, name it with --registry;
+all instances are then ephemeral and expire after the run.
 
 Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecided, or it could not run.`,
 		Example: `  muster live leader-killed
@@ -83,16 +82,16 @@ Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecide
 	seedFlag(command, &flags.seed, 1, "the seed that fault times, roles and the load are drawn from")
 	command.Flags().StringVarP(&flags.out, "out", "o", "runs", "`folder` for the run folder")
 	command.Flags().StringVar(&flags.target, "target", "",
-		"addresses `ip:port,ip:port,ip:port` of all nodes of a cluster that already runs")
+		"addresses `ip:port,ip:port,ip:port` of all nodes of a running cluster")
 	flags.login.register(command)
 	flags.flagsOn(command)
 	registryFlag(command, &flags.registry, registryNames())
 	command.Flags().BoolVar(&flags.loopback, "loopback", false,
-		"stay on the loopback interface even where network namespaces could be made")
+		"use the loopback interface even if network namespaces are available")
 	return command
 }
 
-// removeLeftovers removes what muster has left on this host where it was killed, and says so.
+// removeLeftovers cleans up after any killed muster on this host, and prints what it removed.
 func removeLeftovers(to io.Writer) {
 	removed, err := leftovers.Remove()
 	for _, what := range removed {
@@ -103,10 +102,10 @@ func removeLeftovers(to io.Writer) {
 	}
 }
 
-// hasFaults reports whether anything befalls the machines of a scenario.
+// hasFaults reports whether a scenario has planned or randomly drawn faults.
 func hasFaults(s scenarios.Scenario) bool { return len(s.Plan) > 0 || s.Draw != nil }
 
-// faultless names the scenarios of the catalog in which nothing befalls the machines.
+// faultless returns the names of the catalog's scenarios that have no faults.
 func faultless() []string {
 	var names []string
 	for _, s := range scenarios.Catalog() {
@@ -131,7 +130,7 @@ func (f liveFlags) run(command *cobra.Command, scenario scenarios.Scenario) erro
 			return fmt.Errorf("--target: %w", err)
 		}
 		if login.Name == "" {
-			if err := wantsNoLogin(command.Context(), addresses[0]); err != nil {
+			if err := checkAnonymous(command.Context(), addresses[0]); err != nil {
 				return err
 			}
 		}
@@ -139,14 +138,9 @@ func (f liveFlags) run(command *cobra.Command, scenario scenarios.Scenario) erro
 			return err
 		}
 		scenario = live.ForTarget(scenario, len(addresses))
-		fmt.Fprintln(command.ErrOrStderr(),
-			"a target offers no linearizable reads: linearizability is not judged")
+		fmt.Fprintln(command.ErrOrStderr(), "a target offers no linearizable reads: linearizability is not judged")
 	}
-	root, err := scenarios.ModuleRoot(".")
-	if err != nil {
-		return err
-	}
-	into, err := scenarios.BuildFolder(root)
+	root, into, err := sourceTree()
 	if err != nil {
 		return err
 	}
@@ -170,8 +164,7 @@ func (f liveFlags) run(command *cobra.Command, scenario scenarios.Scenario) erro
 	})
 }
 
-// folder returns that of a scenario's run, on nodes of another registry if one is named, or against a target, which is
-// named by its first node.
+// folder returns the run folder for a scenario. Its name includes the registry and the target's first node, if any.
 func (f liveFlags) folder(scenario, registry string, target []string) run.Folder {
 	apart := []string{scenario, "live", registry, f.protocol, f.profile, f.broken.short()}
 	if f.loopback {
@@ -183,7 +176,7 @@ func (f liveFlags) folder(scenario, registry string, target []string) run.Folder
 	return folderOf(f.out, f.seed, apart...)
 }
 
-// token returns a name that no other run has.
+// token returns a random name that identifies a run.
 func token() string {
 	var random [6]byte
 	rand.Read(random[:]) // never fails

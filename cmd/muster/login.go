@@ -15,19 +15,19 @@ import (
 	"muster/scenarios"
 )
 
-// targetLogin is how long a login at a node of a target may take.
+// targetLogin is the timeout for logging in to a node of a target.
 const targetLogin = 5 * time.Second
 
-// loginFlags are the flags by which clients log in to a target that has authentication.
+// loginFlags hold the credentials for a target that requires authentication.
 type loginFlags struct{ username, password string }
 
 func (f *loginFlags) register(command *cobra.Command) {
 	command.Flags().StringVar(&f.username, "username", "", "log in to the target as this `user`")
 	command.Flags().StringVar(&f.password, "password", "",
-		"the user's `password`; better in the environment, as "+run.EnvPassword+", where nobody sees it")
+		"the user's `password`; prefer $"+run.EnvPassword+", since other users can see command lines")
 }
 
-// read completes what the flags say from the environment, and demands that it makes sense.
+// read validates the flags and returns the login. The password may come from the environment.
 func (f loginFlags) read(target bool) (scenarios.Login, error) {
 	switch {
 	case f.username == "" && f.password == "":
@@ -49,9 +49,9 @@ func (f loginFlags) read(target bool) (scenarios.Login, error) {
 	return login, nil
 }
 
-// wantsNoLogin asks a node of a target, by its base URL, once for what anybody may see where there is no
-// authentication. Who is refused that would be refused everything, so it is an error. Nacos answers 403.
-func wantsNoLogin(ctx context.Context, node string) error {
+// checkAnonymous sends an anonymous query to the node at a base URL, and returns an error if it requires a login. Every
+// other request would be refused, too. Nacos answers 403.
+func checkAnonymous(ctx context.Context, node string) error {
 	ctx, cancel := context.WithTimeout(ctx, targetLogin)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet,
@@ -70,7 +70,7 @@ func wantsNoLogin(ctx context.Context, node string) error {
 	return nil
 }
 
-// logIn sees whether the nodes of a target, by their base URLs, know a name and a password; it does nothing without.
+// logIn checks credentials against the nodes at some base URLs. It does nothing for an empty login.
 func logIn(ctx context.Context, nodes []string, who scenarios.Login) error {
 	session, err := login.New(login.Options{Nodes: nodes, Name: who.Name, Password: who.Password, Timeout: targetLogin})
 	if err == nil {

@@ -24,13 +24,13 @@ const (
 
 func main() {
 	ending := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) { // nohup has it ignored
-		ending = append(ending, syscall.SIGHUP) // the terminal has gone, of which nodes are not told
+	if !signal.Ignored(syscall.SIGHUP) { // nohup ignores it
+		ending = append(ending, syscall.SIGHUP) // the nodes do not get the terminal's hangup themselves
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), ending...)
 	defer stop()
 	if path := fastMuster(ctx, os.Args[1:], os.Stderr); path != "" {
-		fmt.Fprintf(os.Stderr, "muster: %v\n", become(path)) // it does not come back otherwise
+		fmt.Fprintf(os.Stderr, "muster: %v\n", become(path)) // returns only on failure
 	}
 	os.Exit(execute(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
@@ -62,7 +62,7 @@ func execute(ctx context.Context, arguments []string, stdout, stderr io.Writer) 
 	return exitFailed
 }
 
-// statusError ends a command with an exit code of its own. Without an error, everything has been said.
+// statusError ends a command with a specific exit code. If err is nil, nothing more is printed.
 type statusError struct {
 	code int
 	err  error
@@ -85,40 +85,41 @@ func unexpected(format string, arguments ...any) error {
 func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "muster",
-		Short: "Find out whether a service registry passes when networks split, clocks lie and machines die",
-		Long: `muster runs scenarios against a service registry with the semantics of Nacos: on simulated machines,
-where every run can be repeated bit for bit from its seed, and live, on real processes or a cluster that
-already runs. Every run leaves a folder: what the clients saw, what the nodes logged, verdicts, a report.
+		Short: "Test a service registry under network, clock, disk and machine faults",
+		Long: `muster runs fault scenarios against a service registry and judges what its clients saw. On simulated
+machines, a seed repeats a run bit for bit. Live, the same scenarios run on real processes or a running cluster.
+Every run leaves a folder with the clients' history, the nodes' logs, the verdicts and a report.
 
 Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecided, or it could not run.`,
 		Example: `  muster simulate                                  # the whole catalog, a seed each, on all cores
   muster simulate leader-isolated --seeds 20       # one scenario with seeds 1 to 20
-  muster replay runs/leader-isolated-seed7         # run that run again, and compare it bit for bit
-  muster live leader-killed                        # the same scenario on real processes
-  muster conformance --target 10.0.0.1:8848        # how like a real one it answers
-  muster scenarios                                 # what there is in the catalog`,
+  muster replay runs/leader-isolated-seed7         # repeat a run and compare it bit for bit
+  muster live leader-killed                        # a scenario on real processes
+  muster conformance --target 10.0.0.1:8848        # does a cluster answer as Nacos does?
+  muster scenarios                                 # list the catalog`,
 		Version:       version(),
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	cobra.EnableCommandSorting = false // within a group, what is needed first comes first
+	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages ", ".FlagUsagesWrapped 120 "))
+	cobra.EnableCommandSorting = false // each group lists its commands in the order of use
 	for _, group := range []struct {
 		title    string
 		commands []*cobra.Command
 	}{
-		{"Find out how a registry does:", []*cobra.Command{
+		{"Test a registry:", []*cobra.Command{
 			newScenariosCommand(), newSimulateCommand(), newExploreCommand(), newSweepCommand(), newWorkerCommand(),
 			newLiveCommand(), newConformanceCommand(),
 			newTimingsCommand(), newFindCommand(), newUpCommand(), newRegistriesCommand(),
 		}},
-		{"Look into runs:", []*cobra.Command{
+		{"Inspect runs:", []*cobra.Command{
 			newServeCommand(),
 			newReplayCommand(), newForkCommand(), newShrinkCommand(), newTraceCommand(), newDiffCommand(),
 		}},
 		{"Judge, compare and keep runs:", []*cobra.Command{
 			newCheckCommand(), newReportCommand(), newCompareCommand(), newPruneCommand(),
 		}},
-		{"Any Go program on simulated machines:", []*cobra.Command{newRunCommand(), newBuildCommand()}},
+		{"Simulate any Go program:", []*cobra.Command{newRunCommand(), newBuildCommand()}},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
 		for _, command := range group.commands {
@@ -137,7 +138,7 @@ Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecide
 				return err
 			}
 		case "completion":
-			command.Example = "  source <(muster completion bash)                 # in this shell; its help says how in all to come"
+			command.Example = "  source <(muster completion bash)    # for this shell; its --help shows how to keep it"
 			command.RunE = func(_ *cobra.Command, shells []string) error {
 				if len(shells) > 0 {
 					return fmt.Errorf("there is no completion for %q: want bash, fish, powershell or zsh", shells[0])

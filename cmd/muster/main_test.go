@@ -79,7 +79,8 @@ func TestWrongCommandLines(t *testing.T) {
 		{[]string{"simulate", "calm", "--defect", "neverexpire"}, "did you mean liveness/neverExpire?\n"},
 		{[]string{"scenarios", "nothing-like-it"}, "`muster scenarios` lists those that there are"},
 		{[]string{"live"},
-			"muster live wants a SCENARIO (muster scenarios lists them) or the file of one, for example:\n  muster live leader-killed\n"},
+			"muster live wants a SCENARIO (muster scenarios lists them) or the file of one, for example:\n" +
+				"  muster live leader-killed\n"},
 		{[]string{"simulate", "nowhere.json"}, "scenario: open nowhere.json"},
 		{[]string{"simulate", mine, other}, "both have a scenario mine: want other names"},
 		{[]string{"live", both}, both + " holds 2 scenarios: want a file with one"},
@@ -94,7 +95,8 @@ func TestWrongCommandLines(t *testing.T) {
 		{[]string{"conformance", "--target", "localhost"}, `--target: "localhost": want the addresses of all nodes`},
 		{[]string{"completion", "tcsh"}, `there is no completion for "tcsh": want bash, fish, powershell or zsh`},
 		{[]string{"compare"},
-			"muster compare wants two sets of runs, BASELINE and CURRENT: folders that hold runs, or baseline files, for example:\n  muster compare"},
+			"muster compare wants two sets of runs, BASELINE and CURRENT: folders that hold runs, " +
+				"or baseline files, for example:\n  muster compare"},
 		{[]string{"compare", "--write", "x", "a", "b"}, "muster compare --write wants one set of runs"},
 		{[]string{"live", "calm", "--username", "shop"}, "--username and --password are for a --target"},
 		{[]string{"live", "calm", "--target", "http://127.0.0.1:1", "--password", "x"},
@@ -105,7 +107,7 @@ func TestWrongCommandLines(t *testing.T) {
 		{[]string{"conformance", "--jobs", "0"}, `"-j, --jobs" flag: want at least 1`},
 		{[]string{"conformance", "--strict", "101"}, "--strict 101: want per cent, from 0 to 100"},
 		{[]string{"conformance", "--compatible", "-1"}, "--compatible -1: want per cent, from 0 to 100"},
-		{[]string{"conformance", "calm"}, `unknown command "calm" for "muster conformance"`},
+		{[]string{"conformance", "calm"}, `muster conformance takes only flags, not "calm"`},
 		{[]string{"replay", empty}, "no run to replay"},
 		{[]string{"check", empty}, "no run folder here"},
 		{[]string{"check", filepath.Join(empty, "none")}, "no run folder at " + filepath.Join(empty, "none")},
@@ -115,9 +117,11 @@ func TestWrongCommandLines(t *testing.T) {
 			"no run folder or trace file at " + filepath.Join(empty, "none")},
 		{[]string{"run", "./nope"}, "muster: no package at ./nope: want the folder of a main package"},
 		{[]string{"run", "nope"},
-			"muster: no program nope: there is no folder of that name here, and as an import path: package nope is not in std"},
+			"muster: no program nope: there is no folder of that name here, and as an import path: " +
+				"package nope is not in std"},
 		{[]string{"run", "example.org/nope"},
-			"no program example.org/nope: there is no folder of that name here, and as an import path: no required module provides package"},
+			"no program example.org/nope: there is no folder of that name here, and as an import path: " +
+				"no required module provides package"},
 		{[]string{"run", "../../model"},
 			"no program at ../../model: it is package model, a library: want a main package"},
 		{[]string{"build", empty}, "no program at " + empty + ": "},
@@ -129,7 +133,8 @@ func TestWrongCommandLines(t *testing.T) {
 			"--node-next is for scenarios that upgrade nodes, and none of these does"},
 		{[]string{"simulate", "calm", "rolling-upgrade", "--node-next", "nope"}, "--node-next: no program nope"},
 		{[]string{"check"},
-			"muster check wants run folders, or folders that hold some, for example:\n  muster check runs/leader-isolated-seed7"},
+			"muster check wants run folders, or folders that hold some, for example:\n" +
+				"  muster check runs/leader-isolated-seed7"},
 		{[]string{"report", empty}, "no run folder here"},
 		{[]string{"compare", empty}, "compare wants two sets of runs"},
 		{[]string{"compare", empty, filepath.Join(empty, "none")}, "no run folder here"},
@@ -191,8 +196,8 @@ func TestOnlyWholeSimulatedRunsAreReplayed(t *testing.T) {
 
 	require.NoError(t, replayable(simulated))
 	for want, r := range map[string]run.Run{
-		"only simulated runs can be replayed (muster live calm --seed 7 runs it anew)": live,
-		"there is no whole run to compare with: whoever ran it stopped it at 3s":       broken,
+		"only simulated runs can be replayed (muster live calm --seed 7 runs it again)": live,
+		"there is no whole run to compare with: whoever ran it stopped it at 3s":        broken,
 		"the run holds no scenario": bare,
 	} {
 		folder := run.Folder(t.TempDir())

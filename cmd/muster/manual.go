@@ -10,31 +10,32 @@ import (
 	"muster/scenarios/live"
 )
 
-//go:generate sh -c "go run . scenarios --faults > ../../docs/faults.md.new && mv ../../docs/faults.md.new ../../docs/faults.md"
+//go:generate sh -c "go run . scenarios --faults > faults.md.new && mv faults.md.new ../../docs/faults.md"
 
 const faultsIntroduction = `# Faults and defects
 
 For people who write a scenario, or ask what a run can do to a cluster. [Scenarios](scenarios.md) shows whole files.
 ` + "`muster scenarios --faults`" + ` prints this page.
 
-A step of a plan names a fault by its kind, says whom it strikes, and how much of it there is:
+A step of a plan gives the kind of a fault, the machines that it strikes, and its measures:
 
 ` + "```" + `json
 {"at": "15s", "fault": {"kind": "slow-link", "sides": [["leader"], ["others"]], "delay": "150ms"}}
 ` + "```" + `
 
-Whom it strikes stands under ` + "`on`" + `, a list of roles, or under ` + "`sides`" + `, a list of such lists. A fault that lasts is undone by another step
-of its family. Every fault leaves a record in the run folder, and has to prove that it had an effect.
+The machines are given by ` + "`on`, a list of roles, or by `sides`" + `, a list of such lists. A lasting fault is
+undone by another step of its family. Every fault is recorded in the run folder, and must show that it had an effect.
 
-All faults are struck on simulated machines. On real processes (` + "`muster live`" + `) a fault is skipped by name where the last column says why.
+All faults work on simulated machines. The last column says which are skipped on real processes
+(` + "`muster live`" + `), and why.
 `
 
 const cutsExplained = `
-Those with a ¹ are cuts. A cut swallows what it stops. With ` + "`\"rejects\": true`" + ` it answers with a reset, as a firewall does (simulated only), and with a
-` + "`period`" + ` it comes and goes: it is there for half of each period.
+Kinds marked ¹ are cuts. A cut drops packets silently. With ` + "`\"rejects\": true`" + ` it answers with a reset, as a
+firewall does (simulated only). With a ` + "`period`" + ` it flaps: it is in force for half of each period.
 `
 
-// families are the families of faults, with what the manual calls them.
+// families lists the fault families with their headings in the manual.
 var families = []struct {
 	family run.Family
 	title  string
@@ -52,8 +53,8 @@ func writeFaults(w io.Writer) error {
 	var page strings.Builder
 	page.WriteString(faultsIntroduction)
 	for _, f := range families {
-		fmt.Fprintf(&page,
-			"\n## %s\n\n| kind | what it does | names | measures | undone by | on real processes |\n|---|---|---|---|---|---|\n", f.title)
+		fmt.Fprintf(&page, "\n## %s\n\n| kind | what it does | names | measures | undone by | on real processes |\n"+
+			"|---|---|---|---|---|---|\n", f.title)
 		for _, fault := range run.Faults() {
 			if fault.Family == f.family {
 				page.WriteString(faultRow(fault))
@@ -64,7 +65,8 @@ func writeFaults(w io.Writer) error {
 		}
 	}
 	page.WriteString("\n## Defects that are built into the node\n\n" +
-		"A harness is worth what it catches. `--defect NAME` switches one on in every node and client; the fault `failpoint` does so while they run.\n" +
+		"Defects show that the checkers catch real bugs. `--defect NAME` switches one on in every node and client;\n" +
+		"the fault `failpoint` does so while they run.\n" +
 		"*(varied)*: with other times or another load than in the catalog.\n\n" +
 		"| defect | what goes wrong | where it has gone wrong before | noticed by |\n|---|---|---|---|\n")
 	for _, d := range scenarios.Defects() {

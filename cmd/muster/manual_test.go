@@ -16,7 +16,7 @@ func TestTheManualHasAllFaults(t *testing.T) {
 	written, err := os.ReadFile("../../docs/faults.md")
 	require.NoError(t, err)
 	require.Equal(t, page.String(), strings.ReplaceAll(string(written), "\r\n", "\n"),
-		"make it anew: go generate ./cmd/muster")
+		"regenerate it: go generate ./cmd/muster")
 	for _, kind := range run.Kinds() {
 		require.Contains(t, page.String(), "\n| `"+string(kind)+"`", "a family is missing from the manual")
 	}

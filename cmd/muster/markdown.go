@@ -8,8 +8,8 @@ import (
 	"muster/reports"
 )
 
-// writeMarkdown writes the table of the runs at some paths. Their pages are named as seen from the folder that holds
-// the first run. Runs that cannot be read are named in the error, and the others written.
+// writeMarkdown writes a table of the runs at paths. Links are relative to the parent folder of the first run.
+// Unreadable runs are left out and named in the error.
 func writeMarkdown(w io.Writer, paths []string, linked string) error {
 	folders, missing := foldersAt(paths)
 	results, unread := reports.ReadResults(folders)

@@ -8,14 +8,12 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim/trace"
 )
@@ -23,8 +21,8 @@ import (
 // messagesReach is how far before and after a moment messages are kept.
 const messagesReach = 2 * time.Minute
 
-// decodeMessages replays a run, and leaves the messages around a moment in its folder, decoded. The replay goes from
-// the beginning, where connections begin, to the end, where the hash proves that it is the same run.
+// decodeMessages replays a run and saves the decoded messages around a moment in its folder. It replays the whole run:
+// decoding needs the start of each connection, and the final hash proves that the run is the same.
 func decodeMessages(command *cobra.Command, folder run.Folder, around *moment) error {
 	before, err := runAt(folder)
 	if err != nil {
@@ -52,7 +50,7 @@ func decodeMessages(command *cobra.Command, folder run.Folder, around *moment) e
 	return folder.WriteMessages(kept)
 }
 
-// replayInto makes a run again for a capture. It fails if that comes out as another run.
+// replayInto repeats a run and records its messages in capture. It fails if the trace hash differs.
 func replayInto(command *cobra.Command, before run.Run, capture *trace.Capture) error {
 	programs, err := programsOf(command, before)
 	if err != nil {
@@ -75,18 +73,10 @@ func replayInto(command *cobra.Command, before run.Run, capture *trace.Capture) 
 	return err
 }
 
-// runDecoder builds cmd/decode and has it decode a capture.
+// runDecoder builds cmd/decode and runs it on a capture.
 func runDecoder(ctx context.Context, capture *trace.Capture) (messages []run.Message, err error) {
-	root, err := scenarios.ModuleRoot(".")
+	program, err := buildTool(ctx, "decode")
 	if err != nil {
-		return nil, err
-	}
-	built, err := scenarios.BuildFolder(root)
-	if err != nil {
-		return nil, err
-	}
-	program := filepath.Join(built, "decode")
-	if err := scenarios.BuildProgram(ctx, root, "./cmd/decode", program); err != nil {
 		return nil, err
 	}
 	var in, out, said bytes.Buffer

@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// moment is a flag that takes a true time. It remembers how that was typed.
+// moment is a flag value that holds a true time. It keeps the user's spelling for messages.
 type moment struct {
 	time.Duration
 	typed string
 }
 
-// Set reads what was typed.
+// Set parses a duration.
 func (m *moment) Set(text string) error {
 	at, err := time.ParseDuration(text)
 	if err != nil {
@@ -22,7 +22,7 @@ func (m *moment) Set(text string) error {
 	return nil
 }
 
-// String returns what was typed; seconds if nothing was.
+// String returns the time as typed, or in seconds if the flag was not set.
 func (m *moment) String() string {
 	if m.typed != "" {
 		return m.typed
@@ -30,7 +30,7 @@ func (m *moment) String() string {
 	return inSeconds(m.Duration)
 }
 
-// Type returns what help calls it.
+// Type returns the placeholder shown in help.
 func (m *moment) Type() string { return "duration" }
 
 // inSeconds returns a true time in seconds, as reports and traces write it.

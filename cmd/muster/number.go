@@ -3,32 +3,38 @@ package main
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"strconv"
 
 	"github.com/spf13/cobra"
 )
 
-// number is a flag that takes a whole number.
+// number is a flag value that holds an integer with a lower bound.
 type number[N int | uint64] struct {
 	value *N
 	least N
-	// like is an example of what is wanted.
+	// like is an example value for error messages.
 	like string
 }
 
-// countFlag adds a flag of that name to a command's that takes a number from 1 on, with what it is if it is not given.
+// countFlag adds a flag that takes a positive integer and defaults to otherwise.
 func countFlag(command *cobra.Command, value *int, name, short string, otherwise int, usage string) {
 	*value = otherwise
 	command.Flags().VarP(number[int]{value, 1, "4"}, name, short, usage)
 }
 
-// seedFlag adds the flag --seed to a command's, with what it is if it is not given.
+// jobsFlag adds --jobs, which defaults to the number of processors.
+func jobsFlag(command *cobra.Command, value *int) {
+	countFlag(command, value, "jobs", "j", runtime.NumCPU(), "how many runs to simulate in parallel")
+}
+
+// seedFlag adds --seed, which defaults to otherwise.
 func seedFlag(command *cobra.Command, value *uint64, otherwise uint64, usage string) {
 	*value = otherwise
 	command.Flags().Var(number[uint64]{value, 0, "7"}, "seed", usage)
 }
 
-// Set reads what was typed.
+// Set parses an integer and checks its lower bound.
 func (n number[N]) Set(text string) error {
 	typed, err := strconv.ParseUint(text, 0, 64)
 	if err != nil {
@@ -43,5 +49,5 @@ func (n number[N]) Set(text string) error {
 
 func (n number[N]) String() string { return fmt.Sprint(*n.value) }
 
-// Type returns what help calls it.
+// Type returns the placeholder shown in help.
 func (number[N]) Type() string { return "number" }

@@ -8,13 +8,13 @@ import (
 	"github.com/google/renameio/v2"
 )
 
-// tableEnds ends a table that a command writes into a page of the manual.
+// tableEnds marks the end of a generated table in a page of the manual.
 const tableEnds = "<!-- end of table -->\n"
 
-// place is where a page has the table of a command, and what stands there.
+// place is a page of the manual, split around its generated table.
 type place struct{ page, before, table, after string }
 
-// placeIn finds the place, between the line begins and tableEnds. The flag is the one that named the page.
+// placeIn splits a page at the lines begins and tableEnds. Its errors name flag.
 func placeIn(page, flag, begins string) (place, error) {
 	text, err := os.ReadFile(page)
 	if err != nil {

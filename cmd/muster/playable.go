@@ -12,16 +12,16 @@ import (
 	"muster/scenarios/simulated"
 )
 
-// playable returns the scenarios that another registry's node takes part in. It names the others, and the flag that
-// they need and the node does not know. That none is left is an error.
+// playable returns the scenarios whose flags another registry's node accepts. It prints the other scenarios with the
+// flag that they need. It returns an error if none is left.
 func playable(
 	command *cobra.Command, programs *simulated.Programs, node string, chosen []scenarios.Scenario,
 ) ([]scenarios.Scenario, error) {
-	refused := map[string]string{} // by what a scenario wants of the node
+	refused := map[string]string{} // by the result of nodeFlagsKey
 	var able []scenarios.Scenario
 	lacking := map[string][]string{}
 	for _, s := range chosen {
-		wants := wantsOf(s)
+		wants := nodeFlagsKey(s)
 		flag, tried := refused[wants]
 		if !tried {
 			var err error
@@ -51,9 +51,8 @@ func playable(
 	return able, nil
 }
 
-// wantsOf returns what makes the command line of a scenario's nodes: scenarios that have it in common start them with
-// the same flags.
-func wantsOf(s scenarios.Scenario) string {
+// nodeFlagsKey returns a key that is equal for scenarios that start their nodes with the same flags.
+func nodeFlagsKey(s scenarios.Scenario) string {
 	kinds := s.Drawn(1).Plan.Kinds()
 	needs := func(need run.Need) bool {
 		return slices.ContainsFunc(kinds, func(kind run.Kind) bool { return kind.Needs(need) })

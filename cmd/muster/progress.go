@@ -12,7 +12,7 @@ import (
 	"github.com/vbauerster/mpb/v8/decor"
 )
 
-// progress shows how far a batch of runs is: a bar on a terminal, a line for each finished run elsewhere.
+// progress shows the progress of a batch: a bar on a terminal, and otherwise a line per finished run.
 type progress struct {
 	mutex sync.Mutex
 	lines io.Writer
@@ -22,7 +22,7 @@ type progress struct {
 	done  int
 }
 
-// newProgress writes to w; a bar is drawn only if that is a terminal.
+// newProgress returns a progress display on w for total runs.
 func newProgress(w io.Writer, total int) *progress {
 	p := &progress{lines: w, total: total}
 	if isTerminal(w) {
@@ -31,7 +31,7 @@ func newProgress(w io.Writer, total int) *progress {
 	return p
 }
 
-// draw begins with a bar.
+// draw starts the bar.
 func (p *progress) draw(w io.Writer, options ...mpb.ContainerOption) {
 	p.bars = mpb.New(append(options, mpb.WithOutput(w), mpb.WithWidth(40),
 		mpb.WithRefreshRate(200*time.Millisecond))...)
@@ -44,7 +44,7 @@ func (p *progress) draw(w io.Writer, options ...mpb.ContainerOption) {
 	p.lines = p.bars
 }
 
-// finished counts a run. On a terminal only what went wrong gets a line.
+// finished counts a run. On a terminal it prints a line only if the run is not fine.
 func (p *progress) finished(name, outcome string, fine bool) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
@@ -57,7 +57,7 @@ func (p *progress) finished(name, outcome string, fine bool) {
 	}
 }
 
-// close takes the bar away.
+// close removes the bar.
 func (p *progress) close() {
 	if p.bar == nil {
 		return
@@ -66,7 +66,7 @@ func (p *progress) close() {
 	p.bars.Wait()
 }
 
-// isTerminal reports whether somebody looks at what is written.
+// isTerminal reports whether w is a terminal.
 func isTerminal(w io.Writer) bool {
 	file, ok := w.(*os.File)
 	return ok && isatty.IsTerminal(file.Fd())

@@ -11,9 +11,9 @@ func newPruneCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "prune RUN_FOLDER...",
 		Short: "Delete the checkpoints of runs",
-		Long: `Deletes the checkpoints that visits, forks and --checkpoints left in run folders: 2 MB for every two simulated seconds, most
-of what such a folder takes. Nothing else is lost: the next visit makes those again that it needs. Those of another build of muster
-are of no use in any case. A folder that holds run folders stands for all of them.`,
+		Long: `Deletes the checkpoints that muster replay, muster fork and --checkpoints saved in run folders. At 2 MB
+per two simulated seconds, they take most of a folder's space. Nothing is lost: they are recreated when needed, and
+only the build of muster that saved them can use them. Given a folder of runs, it prunes all of them.`,
 		Example: `  muster prune runs/leader-isolated-seed7
   muster prune runs`,
 		Args: wants(1, 0, "run folders, or folders that hold some"),

@@ -21,23 +21,25 @@ func newReplayCommand() *cobra.Command {
 	var visit visit
 	command := &cobra.Command{
 		Use:   "replay RUN_FOLDER",
-		Short: "Run a simulated run again and compare it bit for bit, or visit a moment of it",
-		Long: `Runs again what a run folder says that it ran: the same scenario, even if the catalog has another by now, with the
-same seed, on guests built from the source tree as it is, and compares the traces bit for bit.
+		Short: "Repeat a simulated run and compare it bit for bit, or inspect a moment of it",
+		Long: `Repeats a run and compares the traces bit for bit. It uses the scenario and seed stored in the run
+folder, even if the catalog has changed since. The guests are built from the current sources.
 
---until goes to a moment of the run and shows how the world stands there: machines, what their nodes believe, what is
-cut, connections, what was printed last, and the clients' pending operations. --from shows what happened from a moment
-on, a second of it or up to --to, in full detail, even if the run kept only the default trace. The first visit
-simulates from the beginning, unless the run was made with muster simulate --checkpoints, and leaves a checkpoint every
-two simulated seconds in the run folder, of some 2 MB each; later ones, of the same build of muster, go on from the
-nearest, which takes less than a second. --checkpoints leaves them for the whole run at once; muster prune deletes
-them.
+--until shows the state of the world at a moment: machines, each node's view of the cluster, faults, connections, the
+latest output, and the clients' pending operations.
 
-Exit codes: 0 the same run, or the moment was shown; 1 another run, with the first record that differs; 2 it could not
-be made.`,
+--from shows the trace from a moment on, for one second or up to --to. It has full detail, even if the run kept only
+the default trace.
+
+The first such visit simulates from the start, unless the run was made with muster simulate --checkpoints. It saves a
+checkpoint of about 2 MB every two simulated seconds. Later visits by the same build of muster start from the nearest
+checkpoint and take less than a second. --checkpoints saves them for the whole run; muster prune deletes them.
+
+Exit codes: 0 the runs are the same, or the moment was shown; 1 they differ (the first differing record is printed);
+2 the run could not be repeated.`,
 		Example: `  muster replay runs/leader-isolated-seed7
   muster replay runs/leader-isolated-seed7 --out again        # and keep the new run
-  muster replay runs/leader-isolated-seed7 --until 34.2s      # how does the world stand there?
+  muster replay runs/leader-isolated-seed7 --until 34.2s      # the state of the world at 34.2 s
   muster replay runs/leader-isolated-seed7 --from 16s --to 16.5s --machine n2 --kind net`,
 		Args: wants(1, 1, "the folder of a simulated run"),
 		RunE: func(command *cobra.Command, arguments []string) error {
@@ -52,12 +54,12 @@ be made.`,
 			return replay(command, folder, keep)
 		},
 	}
-	command.Flags().StringVarP(&keep, "out", "o", "", "`folder` to keep the new run in (otherwise it is thrown away)")
+	command.Flags().StringVarP(&keep, "out", "o", "", "keep the new run in this `folder`")
 	visit.flagOn(command)
 	return command
 }
 
-// replay runs a run again and compares.
+// replay repeats a run and compares the two. It keeps the new run in the folder keep, if that is not empty.
 func replay(command *cobra.Command, original run.Folder, keep string) error {
 	before, err := runAt(original)
 	if err != nil {
@@ -68,7 +70,7 @@ func replay(command *cobra.Command, original run.Folder, keep string) error {
 	}
 	if sameFolder(string(original), keep) {
 		return fmt.Errorf(
-			"--out %s: the new run would take the place of the one that it is compared with: want another folder", keep)
+			"--out %s: the new run would overwrite the original: want another folder", keep)
 	}
 	if err := original.Intact(before); err != nil {
 		return err
@@ -90,7 +92,7 @@ func replay(command *cobra.Command, original run.Folder, keep string) error {
 	err = makeAgain(command.Context(), programs, before, options, again)
 	switch {
 	case keep != "" && errors.Is(err, context.Canceled):
-		return &statusError{exitFailed, fmt.Errorf("interrupted: what there is of the new run is kept in %s", keep)}
+		return &statusError{exitFailed, fmt.Errorf("interrupted: the partial run is kept in %s", keep)}
 	case err != nil:
 		return err
 	}
@@ -102,7 +104,7 @@ func replay(command *cobra.Command, original run.Folder, keep string) error {
 	return nil
 }
 
-// sameFolder reports whether two paths lead to one folder that is there.
+// sameFolder reports whether two paths name the same existing folder.
 func sameFolder(one, other string) bool {
 	first, err := os.Stat(one)
 	if err != nil {
@@ -112,7 +114,7 @@ func sameFolder(one, other string) bool {
 	return err == nil && os.SameFile(first, second)
 }
 
-// makeAgain makes a run again, to its end.
+// makeAgain repeats a whole run into folder.
 func makeAgain(
 	ctx context.Context, programs *simulated.Programs, before run.Run, options simulated.Options, folder run.Folder,
 ) error {
@@ -126,10 +128,11 @@ func makeAgain(
 	return errors.Join(err, play.Stage().Close())
 }
 
-// replayable returns an error if a run cannot be made again.
+// replayable returns an error if a run cannot be repeated.
 func replayable(before run.Run) error {
 	if before.Stage != scenarios.StageSimulated {
-		return fmt.Errorf("it ran on the %s stage, in real time: only simulated runs can be replayed (%s runs it anew)",
+		return fmt.Errorf(
+			"it ran on the %s stage, in real time: only simulated runs can be replayed (%s runs it again)",
 			before.Stage, before.Replay)
 	}
 	if before.Interrupted != "" && !died(before) {
@@ -139,8 +142,8 @@ func replayable(before run.Run) error {
 	return err
 }
 
-// sameRun compares two runs bit for bit. If they differ, the error says where first, and names guests and versions that
-// are not the same.
+// sameRun compares two runs bit for bit. If they differ, the error gives the first difference and the guests and
+// versions that changed.
 func sameRun(one, other run.Folder) error {
 	before, err := one.ReadRun()
 	if err != nil {
@@ -171,7 +174,7 @@ func sameRun(one, other run.Folder) error {
 	difference, err := simulated.FirstDifference(one, other)
 	switch {
 	case err != nil:
-		text += fmt.Sprintf("\n  where cannot be told: %v", err)
+		text += fmt.Sprintf("\n  the first difference cannot be located: %v", err)
 	case difference != nil:
 		text += "\n  " + difference.String()
 	}

@@ -14,7 +14,7 @@ import (
 	"muster/scenarios"
 )
 
-// report makes the runs, shows how far they are, and writes the table and the overview.
+// report runs the jobs with a progress display, then prints the table and writes the overview.
 func (b *batch) report(command *cobra.Command, out string, jobs []scenarios.Job) error {
 	if err := os.MkdirAll(out, 0o777); err != nil {
 		return err
@@ -23,7 +23,7 @@ func (b *batch) report(command *cobra.Command, out string, jobs []scenarios.Job)
 	outcomes, rest := b.kept(ctx, jobs)
 	if len(outcomes) > 0 {
 		fmt.Fprintf(command.ErrOrStderr(),
-			"%d of %d runs were finished already, by this build: kept (--again makes them anew)\n",
+			"%d of %d runs were finished already, by this build: kept (--again repeats them)\n",
 			len(outcomes), len(jobs))
 	}
 	b.progress = newProgress(command.ErrOrStderr(), len(rest))
@@ -36,7 +36,7 @@ func (b *batch) report(command *cobra.Command, out string, jobs []scenarios.Job)
 	status := exitAsExpected
 	for _, o := range outcomes {
 		status = worse(status, o.status())
-		if o.err != nil && !o.endedEarly() { // the table tells of those
+		if o.err != nil && !o.endedEarly() { // the table already shows early ends
 			failed = append(failed, fmt.Errorf("%s: %w", o.job, o.err))
 		}
 		if o.result.Judged {
@@ -51,7 +51,7 @@ func (b *batch) report(command *cobra.Command, out string, jobs []scenarios.Job)
 		if err := writeOverview(context.WithoutCancel(ctx), out, folders); err != nil && b.full == nil {
 			return err
 		}
-		if err := nameSkipped(command.OutOrStdout(), folders); err != nil {
+		if err := printSkipped(command.OutOrStdout(), folders); err != nil {
 			return err
 		}
 		fmt.Fprintf(command.OutOrStdout(), "%s\n", filepath.Join(out, reports.IndexFile))
@@ -59,12 +59,11 @@ func (b *batch) report(command *cobra.Command, out string, jobs []scenarios.Job)
 	if b.full != nil {
 		return &statusError{exitFailed, fmt.Errorf(
 			"the disk is full: %d of %d runs finished; make room, and the same command goes on with the rest (%w)",
-			len(results), len(jobs), roomless(b.full))}
+			len(results), len(jobs), diskFullCause(b.full))}
 	}
 	if err := ctx.Err(); err != nil {
-		return &statusError{
-			exitFailed, fmt.Errorf("interrupted: %d of %d runs finished%s", len(results), len(jobs), halfDone(jobs)),
-		}
+		return &statusError{exitFailed,
+			fmt.Errorf("interrupted: %d of %d runs finished%s", len(results), len(jobs), unfinishedNote(jobs))}
 	}
 	if status != exitAsExpected {
 		return &statusError{status, errors.Join(failed...)}
@@ -72,9 +71,8 @@ func (b *batch) report(command *cobra.Command, out string, jobs []scenarios.Job)
 	return nil
 }
 
-// halfDone returns, for the end of a line, the jobs whose run did not get to its end and left a folder; "" if there is
-// none.
-func halfDone(jobs []scenarios.Job) string {
+// unfinishedNote returns a message suffix about the unfinished runs that left a folder, or "" if there are none.
+func unfinishedNote(jobs []scenarios.Job) string {
 	var left []run.Folder
 	for _, j := range jobs {
 		if r, err := j.Folder.ReadRun(); err == nil && r.Interrupted != "" {

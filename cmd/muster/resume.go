@@ -13,13 +13,13 @@ import (
 	"muster/scenarios/simulated"
 )
 
-// finished reports whether a job's folder holds the run that the job would make, whole and undamaged.
+// finished reports whether a job's folder already holds its run, complete and undamaged.
 func finished(ctx context.Context, programs *simulated.Programs, j scenarios.Job, options simulated.Options) bool {
 	r, err := j.Folder.ReadRun()
 	return err == nil && r.Seed == j.Seed && programs.Repeats(ctx, r, j.Scenario, options) && j.Folder.Intact(r) == nil
 }
 
-// kept returns the outcomes of the jobs whose runs are finished already, and the other jobs.
+// kept splits jobs into the outcomes of finished runs and the jobs that remain.
 func (b *batch) kept(ctx context.Context, jobs []scenarios.Job) (outcomes []outcome, rest []scenarios.Job) {
 	for _, j := range jobs {
 		if b.keeps == nil || ctx.Err() != nil || !b.keeps(ctx, j) {
@@ -28,14 +28,14 @@ func (b *batch) kept(ctx context.Context, jobs []scenarios.Job) (outcomes []outc
 		}
 		o := outcome{job: j}
 		if o.result, o.err = reports.ReadResult(j.Folder); o.err != nil || !o.result.Judged {
-			o = b.conclude(ctx, j, nil) // it was cut short while it was judged
+			o = b.conclude(ctx, j, nil) // judging was interrupted
 		}
 		outcomes = append(outcomes, o)
 	}
 	return outcomes, rest
 }
 
-// inOrder sorts outcomes as their jobs are.
+// inOrder sorts outcomes into job order.
 func inOrder(jobs []scenarios.Job, outcomes []outcome) []outcome {
 	places := map[run.Folder]int{}
 	for i, j := range jobs {
@@ -45,13 +45,12 @@ func inOrder(jobs []scenarios.Job, outcomes []outcome) []outcome {
 	return outcomes
 }
 
-// noRoom reports whether an error is that a disk of this host is full, or somebody's share of it.
+// noRoom reports whether err is a full disk or an exceeded quota on the host.
 func noRoom(err error) bool { return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) }
 
-// roomless is what a full disk said: the file, and no more.
-func roomless(err error) error {
-	var path *fs.PathError
-	if errors.As(err, &path) {
+// diskFullCause reduces a disk-full error to the path and the cause.
+func diskFullCause(err error) error {
+	if path, ok := errors.AsType[*fs.PathError](err); ok {
 		return path
 	}
 	return syscall.ENOSPC

@@ -53,14 +53,15 @@ func TestAFullDiskStopsABatchThatThenGoesOn(t *testing.T) {
 	}
 	_, err := report()
 	require.EqualError(t, err,
-		"the disk is full: 2 of 6 runs finished; make room, and the same command goes on with the rest (write history.jsonl: no space left on device)")
+		"the disk is full: 2 of 6 runs finished; make room, "+
+			"and the same command goes on with the rest (write history.jsonl: no space left on device)")
 	require.Equal(t, full, made, "nothing was begun after that")
 
 	// So little room that a run could not even say who it was.
 	require.NoError(t, os.RemoveAll(jobs[2].Folder.Path(run.RunFile)))
 	said, err := report()
 	require.NotContains(t, fmt.Sprint(err), "full")
-	require.Contains(t, said, "2 of 6 runs were finished already, by this build: kept (--again makes them anew)")
+	require.Contains(t, said, "2 of 6 runs were finished already, by this build: kept (--again repeats them)")
 	require.Equal(t, full+4, made, "the finished ones were not made again")
 	require.Contains(t, said, "\n6 runs, ", "the table has all of them")
 }

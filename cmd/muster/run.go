@@ -31,43 +31,54 @@ type runFlags struct {
 	traceLast time.Duration
 }
 
+const runHelp = `Builds a main package, boots it on simulated machines, and prints their output with the simulated time
+and the machine's name. PACKAGE is a folder in any module, or an import path known to the current module.
+
+The machines are named n1, n2, …, have the addresses 10.0.0.1, 10.0.0.2, … and can resolve each other's names. Each has
+its own disk and clock, and no access to the host. All get the same arguments. In arguments and in --env,
+
+  {n}     is the machine's number, from 1
+  {ip}    is its address
+  {ip:2}  is the address of machine 2
+
+--with 'PACKAGE ARGUMENT...' boots one more machine with another program, such as a client. The value is split at
+spaces. The machine is named after the package and gets the next number.
+
+--at TIME=FAULT injects a fault at a simulated time. Give machines by number or name, separated by commas.
+
+  kill:2                 kill the program on machine 2, like SIGKILL
+  terminate:2            ask it to exit, like SIGTERM
+  crash:2                cut the machine's power; unsynced writes are lost
+  torn-crash:2           cut its power in the middle of a write
+  restart:2              boot it again after a kill, a crash or an exit
+  pause:2, resume:2      stop and continue it, like SIGSTOP and SIGCONT
+  isolate:2              cut it off from all other machines
+  partition:1,2/3        cut machines 1 and 2 off from 3
+  cut:1/2                drop what 1 sends to 2
+  bridge:2               split the others into two halves that both reach machine 2
+  majority-ring          let each machine reach only its neighbours on a ring
+  clogged-link:1/2       hold back the packets between 1 and 2 until a heal
+  reset-connections:1/2  reset the connections between 1 and 2
+  silent-resolver:2      leave its DNS queries unanswered
+  failing-resolver:2     answer its DNS queries with a failure
+  heal                   end all network faults
+  clock-freeze:2         stop its wall clock
+  clock-reset:2          set its wall clock right
+  lying-disk:2           make its disk ignore fsync
+  disk-repair:2          end its disk faults
+
+The last line of output is a hash of everything that happened. The same seed gives the same output on any computer.
+
+Ctrl-C stops the run as soon as the programs block. A second Ctrl-C stops it at once.
+
+Exit codes: 0 no program failed; 1 one did; 2 it could not be built or run.`
+
 func newRunCommand() *cobra.Command {
 	var flags runFlags
 	command := &cobra.Command{
 		Use:   "run PACKAGE [-- ARGUMENT...]",
 		Short: "Run any Go program on simulated machines",
-		Long: `Builds a main package, boots simulated machines of it, and prints what they print, each line with simulated time and
-the machine's name. PACKAGE is a folder, of whatever module, or an import path that the module of the working folder
-knows. The machines are called n1, n2, …, have the addresses 10.0.0.1, 10.0.0.2, … and know each other by name. Each
-has a disk of its own, a clock, and nothing of the host. All of them get the same arguments, in which, as in --env,
-
-  {n}     is the machine's number, from 1
-  {ip}    is its address            {ip:2}  is that of machine 2
-
---with 'PACKAGE ARGUMENT...' boots one machine more, of another program and named after it, for example a client;
-it is split at spaces, and its number follows those of the machines before it.
-
---at 'TIME=FAULT' strikes a fault after so much simulated time:
-
-  kill:2        end the program on machine 2 as kill -9 does       terminate:2   ask it to end, as SIGTERM does
-  crash:2       take the machine's power away: what it had not synced to its disk is lost; torn-crash:2 does it during a write
-  restart:2     boot it again after a kill, a crash or its end
-  pause:2       stop it, as SIGSTOP does                           resume:2      let it go on
-  isolate:2     cut it off from all others                         heal          end all that the network suffers from
-  partition:1,2/3   cut machines 1 and 2 off from 3                cut:1/2       drop what 1 sends to 2
-  bridge:2          leave two halves that only machine 2 reaches   majority-ring     let each reach its neighbours on a ring only
-  clogged-link:1/2  hold back what passes between them until a heal
-  reset-connections:1/2   end their connections with a reset
-  silent-resolver:2, failing-resolver:2   have nobody answer what it asks of names, or answer with a failure
-  clock-freeze:2    stop its wall clock                            clock-reset:2     set it right
-  lying-disk:2      have its disk sync nothing                     disk-repair:2     have it work again
-
-Machines are named by number or name, several with commas. The last line of the output is the hash over everything
-that happened: with the same seed, it and all lines before it are the same, on any computer.
-
-Ctrl-C ends it as soon as the programs pause; Ctrl-C again ends it at once.
-
-Exit codes: 0 no program failed; 1 one did; 2 it could not be built or run.`,
+		Long:  runHelp,
 		Example: `  muster run ./examples/raft --machines 3 -- -id {n} -peers {ip:1}:7000,{ip:2}:7000,{ip:3}:7000
   muster run ./server --with './client -server {ip:1}:8080' --for 1m --seed 7 -- -listen {ip}:8080
   muster run ./server --machines 3 --at 5s=kill:2 --at 10s=restart:2 --at 20s=isolate:1 --at 30s=heal --for 45s`,
@@ -77,20 +88,17 @@ Exit codes: 0 no program failed; 1 one did; 2 it could not be built or run.`,
 			return flags.run(command, arguments[0], arguments[1:])
 		},
 	}
-	countFlag(command, &flags.machines, "machines", "n", 1, "how many machines of PACKAGE")
-	command.Flags().DurationVar(&flags.lasts, "for", 30*time.Second, "how much simulated time at most")
-	seedFlag(command, &flags.seed, 1, "decides everything that is left to chance")
+	countFlag(command, &flags.machines, "machines", "n", 1, "how many machines run PACKAGE")
+	command.Flags().DurationVar(&flags.lasts, "for", 30*time.Second, "stop after this much simulated time")
+	seedFlag(command, &flags.seed, 1, "the seed of all randomness")
 	command.Flags().StringArrayVar(&flags.env, "env", nil,
 		"environment variable `NAME=VALUE` of all machines (repeatable)")
-	command.Flags().StringVar(&flags.memory, "memory", "512M",
-		"the most memory that a program may have, a `size`: a number with K, M or G")
-	command.Flags().StringArrayVar(&flags.with, "with", nil, "one machine more: `'PACKAGE ARGUMENT...'` (repeatable)")
-	command.Flags().StringArrayVar(&flags.at, "at", nil,
-		"strike a fault: `TIME=FAULT`, for example 5s=kill:2 (repeatable)")
-	command.Flags().StringVar(&flags.trace, "trace", "",
-		"`file` for the whole trace; muster trace and muster diff read it")
+	command.Flags().StringVar(&flags.memory, "memory", "512M", "memory limit of each program: a `size` with K, M or G")
+	command.Flags().StringArrayVar(&flags.with, "with", nil, "one more machine: `'PACKAGE ARGUMENT...'` (repeatable)")
+	command.Flags().StringArrayVar(&flags.at, "at", nil, "inject a fault: `TIME=FAULT`, such as 5s=kill:2 (repeatable)")
+	command.Flags().StringVar(&flags.trace, "trace", "", "`file` for the full trace, for muster trace and muster diff")
 	command.Flags().DurationVar(&flags.traceLast, "trace-last", 0,
-		"with --trace: keep only so much of the end, for runs of months; the hash covers all")
+		"with --trace: keep only this much of the end of a long run; the hash still covers all of it")
 	return command
 }
 
@@ -101,10 +109,13 @@ type machinePlan struct {
 	arguments []string
 }
 
-// plan lists the machines that the command line asks for.
+// plan validates the flags and returns the machines to boot.
 func (f runFlags) plan(pack string, arguments []string) ([]machinePlan, error) {
 	if f.lasts <= 0 {
 		return nil, fmt.Errorf("--for %v: want a positive duration", f.lasts)
+	}
+	if f.traceLast < 0 || f.traceLast > 0 && f.trace == "" {
+		return nil, fmt.Errorf("--trace-last %v: want a positive duration, with --trace FILE", f.traceLast)
 	}
 	for _, variable := range f.env {
 		if name, _, ok := strings.Cut(variable, "="); !ok || name == "" {
@@ -139,7 +150,7 @@ func (f runFlags) plan(pack string, arguments []string) ([]machinePlan, error) {
 	return machines, nil
 }
 
-// hostName makes a host name of a package's path.
+// hostName derives a host name from a package path.
 func hostName(pack string) string {
 	base := filepath.Base(pack)
 	if absolute, err := filepath.Abs(pack); base == "." && err == nil {
@@ -157,7 +168,7 @@ func hostName(pack string) string {
 	return name
 }
 
-// fillIn puts a machine's number and the machines' addresses where the texts want them.
+// fillIn replaces {n}, {ip} and {ip:N} in texts, for the machine with the given number.
 func fillIn(texts []string, number, machines int) ([]string, error) {
 	filled := slices.Clone(texts)
 	for i, text := range filled {
@@ -180,12 +191,12 @@ func fillIn(texts []string, number, machines int) ([]string, error) {
 	return filled, nil
 }
 
-// addressOf returns the address that a world gives to its machine of that number, from 1.
+// addressOf returns the address that a world assigns to a machine. Numbers start at 1.
 func addressOf(number int) netip.Addr {
 	return netip.AddrFrom4([4]byte{10, 0, byte(number >> 8), byte(number)})
 }
 
-// parseSize reads a number of bytes.
+// parseSize parses a number of bytes with an optional suffix K, M or G.
 func parseSize(text string) (uint64, error) {
 	digits, shift := text, 0
 	for suffix, by := range map[string]int{"K": 10, "M": 20, "G": 30} {
@@ -209,6 +220,12 @@ func (f runFlags) run(command *cobra.Command, pack string, arguments []string) e
 	if err != nil {
 		return err
 	}
+	for _, s := range strikes {
+		if s.at > f.lasts {
+			fmt.Fprintf(command.ErrOrStderr(), "warning: --at %v=%s comes after the end of the run (--for %v)\n",
+				s.at, s.text, f.lasts)
+		}
+	}
 	memory, err := parseSize(f.memory)
 	if err != nil {
 		return err
@@ -230,9 +247,6 @@ func (f runFlags) run(command *cobra.Command, pack string, arguments []string) e
 	}
 	out := newConsole(command.OutOrStdout(), machines)
 	options := sim.Options{Seed: f.seed, Output: out.printed}
-	if f.traceLast < 0 || f.traceLast > 0 && f.trace == "" {
-		return fmt.Errorf("--trace-last %v: want a stretch above zero, with --trace FILE", f.traceLast)
-	}
 	if f.trace != "" {
 		file, err := os.Create(f.trace)
 		if err != nil {
@@ -276,11 +290,11 @@ func (f runFlags) run(command *cobra.Command, pack string, arguments []string) e
 	return nil
 }
 
-// step is how much simulated time passes at most before `muster run` prints what came and looks whether it is to stop.
+// step is the simulated interval at which `muster run` prints output and checks for cancellation.
 const step = 100 * time.Millisecond
 
-// play lets the world run, strikes faults and prints what happens, until the time is over or nothing can happen any
-// more.
+// play runs the world, injects faults and prints output. It returns when the time is up, or when no program or fault is
+// left.
 func play(
 	ctx context.Context, world *sim.World, out *console, strikes []strike, lasts time.Duration, seed uint64,
 ) error {

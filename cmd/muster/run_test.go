@@ -57,6 +57,21 @@ func TestRunStrikesFaults(t *testing.T) {
 	}
 }
 
+func TestRunWarnsOfFaultsAfterItsEnd(t *testing.T) {
+	code, out, stderr := invoke(t, ring("--for", "1s", "--at", "1s=kill:1", "--at", "40s=kill:2")...)
+	require.Equal(t, exitAsExpected, code, stderr)
+	require.Contains(t, out, "— kill:1")
+	require.NotContains(t, stderr, "kill:1")
+	require.Contains(t, stderr, "warning: --at 40s=kill:2 comes after the end of the run (--for 1s)")
+}
+
+func TestRunHelpListsEveryFault(t *testing.T) {
+	_, help, _ := invoke(t, "run", "--help")
+	for _, kind := range runKinds() {
+		require.Regexp(t, `(?m)^  (\S+, )?`+kind+`[: ]`, help)
+	}
+}
+
 func TestRunNamesWhatFails(t *testing.T) {
 	code, out, stderr := invoke(t, "run", "./testdata/ring", "--for", "1h", "--", "-next", "n1:7", "-fail", "1500ms")
 	require.Equal(t, exitUnexpected, code)
@@ -108,7 +123,8 @@ func TestTracesOfRunsAreReadAndCompared(t *testing.T) {
 	code, out, _ = invoke(t, "trace", healed, "--kind", "resolver")
 	require.Equal(t, exitAsExpected, code)
 	require.Equal(t,
-		"   1.000000000s  n1        has another resolver: it is silent\n   2.000000000s  n1        has another resolver: it answers\n", out)
+		"   1.000000000s  n1        has another resolver: it is silent\n"+
+			"   2.000000000s  n1        has another resolver: it answers\n", out)
 	code, out, stderr = invoke(t, "trace", killed, "--kind", "resolver")
 	require.Equal(t, exitAsExpected, code)
 	require.Empty(t, out, "a heal leaves resolvers alone that nothing befell")
@@ -127,7 +143,8 @@ func TestDiffTellsWhatDifferedFromTheBeginning(t *testing.T) {
 	}
 	contrast(&out, folders[0], folders[1])
 	require.Equal(t,
-		"Not the same seed: 0 and 1.\nNot the same program: registry, build aaaaaaaaaaaa, and registry, build bbbbbbbbbbbb.\n", out.String())
+		"Not the same seed: 0 and 1.\n"+
+			"Not the same program: registry, build aaaaaaaaaaaa, and registry, build bbbbbbbbbbbb.\n", out.String())
 }
 
 // onlyFolder returns the one run folder in a folder, whose name must be of a form.
@@ -225,7 +242,7 @@ func TestWrongRuns(t *testing.T) {
 		`--at "kill:1": want TIME=FAULT`:                                   {"run", ".", "--at", "kill:1"},
 		`time "soon": want a duration`:                                     {"run", ".", "--at", "soon=kill:1"},
 		`fault "explode": want one of isolate, partition, bridge`:          {"run", ".", "--at", "1s=explode:1"},
-		`fault "slow-disk" is for scenarios`:                               {"run", ".", "--at", "1s=slow-disk:1"},
+		`fault "slow-disk" needs settings`:                                 {"run", ".", "--at", "1s=slow-disk:1"},
 		`machine "4": want a number from 1 to 1 or one of n1`:              {"run", ".", "--at", "1s=kill:4"},
 		"want two sides, for example cut:1/2,3":                            {"run", ".", "--at", "1s=cut:1"},
 		"heal is for the whole network: want no machines":                  {"run", ".", "--at", "1s=heal:1"},
@@ -287,7 +304,8 @@ func TestNodesAreUpgradedToTheBuildThatIsNamed(t *testing.T) {
 	code, out, stderr := invoke(t, "simulate", "rolling-upgrade", "--node-next", "../registry",
 		"--trace", "none", "--out", folder)
 	require.Equal(t, exitAsExpected, code, out+stderr)
-	written, err := run.Folder(onlyFolder(t, folder, `^rolling-upgrade-next-registry-[0-9a-f]{6}-seed1$`)).ReadRun()
+	folder = onlyFolder(t, folder, `^rolling-upgrade-next-registry-[0-9a-f]{6}-seed1$`)
+	written, err := run.Folder(folder).ReadRun()
 	require.NoError(t, err)
 	require.Len(t, written.Guests, 3)
 	require.Equal(t, "registry-next", written.Guests[2].Name)
@@ -296,4 +314,7 @@ func TestNodesAreUpgradedToTheBuildThatIsNamed(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, here, simulated.NextOf(written))
 	require.Equal(t, "node-next: registry", reports.Result{Run: written}.Nodes())
+
+	code, out, stderr = invoke(t, "replay", folder, "--until", "1s")
+	require.Equal(t, exitAsExpected, code, out+stderr)
 }

@@ -11,7 +11,7 @@ import (
 	"muster/scenarios"
 )
 
-// runAt reads the run of a folder. If there is none, the error says what is there in its place.
+// runAt reads the run in a folder. If there is none, the error describes what is at that path.
 func runAt(folder run.Folder) (run.Run, error) {
 	before, err := folder.ReadRun()
 	if err == nil {
@@ -28,7 +28,7 @@ func runAt(folder run.Folder) (run.Run, error) {
 	return run.Run{}, err
 }
 
-// holdsOthers returns an error if a folder, that is no run itself, holds the folders of runs.
+// holdsOthers returns an error that suggests a run if folder contains run folders.
 func holdsOthers(folder run.Folder) error {
 	files, err := fs.Glob(os.DirFS(string(folder)), "*/"+run.RunFile)
 	if err != nil || len(files) == 0 {
@@ -43,6 +43,6 @@ func traced(before run.Run) error {
 	if before.Stage != scenarios.StageLive {
 		return nil
 	}
-	return fmt.Errorf("it ran on the %s stage, in real time: only simulated runs have traces (%s runs it anew)",
+	return fmt.Errorf("it ran on the %s stage, in real time: only simulated runs have traces (%s runs it again)",
 		before.Stage, before.Replay)
 }

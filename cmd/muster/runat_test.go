@@ -42,7 +42,8 @@ func TestWhatIsNoSimulatedRunIsNamed(t *testing.T) {
 		{filepath.Join(runs, "none") + ": no run to replay: there is no such folder\n",
 			[]string{"replay", filepath.Join(runs, "none")}},
 		{live +
-			": it ran on the live stage, in real time: only simulated runs have traces (muster live calm runs it anew)\n", []string{"trace", live}},
+			": it ran on the live stage, in real time: " +
+			"only simulated runs have traces (muster live calm runs it again)\n", []string{"trace", live}},
 		{live + ": it ran on the live stage, in real time", []string{"diff", live, live}},
 		{"--from 100s: want a time from 0 to 58s, the run's end\n", []string{"trace", calm, "--from", "100s"}},
 		{calm + " is a run of calm, " + split + " of split: want two runs of the same scenario",

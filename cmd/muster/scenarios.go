@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,17 +19,16 @@ func newScenariosCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "scenarios [SCENARIO...]",
 		Short: "List the catalog, one sentence each",
-		Long: `Lists the named scenarios, or the whole catalog, with what each shows.
+		Long: `Lists the named scenarios, or the whole catalog, with the claim that each one tests.
 
-A scenario of your own is a file: write out the one that is most like it with --json, give it another name, change what
-befalls the machines (--faults lists what can) and what you expect, and name the file where muster simulate and muster
-live want a scenario. Comments and trailing commas are welcome. Times are text, "at": "15s", or nanoseconds,
-"at_ns": 15000000000.`,
-		Example: `  muster scenarios                       # name and claim of each
-  muster scenarios --json leader-killed  # all there is to one: cluster, load, plan, expectations
-  muster scenarios --json zone-cut-off > zone.json  # to be changed, and run: muster simulate zone.json
-  muster scenarios --faults              # what can befall machines, and how a file says it
-  muster scenarios --defects             # what nodes can be made to do wrong, where that comes from, and what notices it`,
+To write your own, save the closest scenario with --json. Rename it, then edit its faults (--faults lists them) and its
+expected verdicts. Pass the file to muster simulate or muster live in place of a name. Comments and trailing commas are
+allowed. Times are text, "at": "15s", or nanoseconds, "at_ns": 15000000000.`,
+		Example: `  muster scenarios                                  # names and claims
+  muster scenarios --json leader-killed             # its cluster, load, plan and expected verdicts
+  muster scenarios --json zone-cut-off > zone.json  # edit it, then: muster simulate zone.json
+  muster scenarios --faults                         # all faults, and how to write them in a file
+  muster scenarios --defects                        # the node's deliberate defects, and what detects each`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) error {
 			if listDefects && len(names) > 0 {
@@ -37,7 +37,7 @@ live want a scenario. Comments and trailing commas are welcome. Times are text, 
 			}
 			if listFaults {
 				if len(names) > 0 || listDefects || asJSON {
-					return errors.New("--faults lists all faults there are: want it alone")
+					return errors.New("--faults lists all faults: want it alone")
 				}
 				return writeFaults(command.OutOrStdout())
 			}
@@ -69,11 +69,9 @@ live want a scenario. Comments and trailing commas are welcome. Times are text, 
 			return nil
 		},
 	}
-	command.Flags().BoolVar(&asJSON, "json", false, "write the scenarios whole, as JSON")
-	command.Flags().BoolVar(&listDefects, "defects", false,
-		"list the defects that --defect of other commands switches on")
-	command.Flags().BoolVar(&listFaults, "faults", false,
-		"list the faults that a scenario can have, and the defects, as a page of the manual")
+	command.Flags().BoolVar(&asJSON, "json", false, "print the complete scenarios as JSON")
+	command.Flags().BoolVar(&listDefects, "defects", false, "list the defects that --defect can switch on")
+	command.Flags().BoolVar(&listFaults, "faults", false, "print the manual page of all faults and defects")
 	return command
 }
 
@@ -84,8 +82,7 @@ func writeIndented(w io.Writer, value any) error {
 	return encoder.Encode(value)
 }
 
-// choose returns the scenarios of some names and files, or the whole catalog if there are none. Twice named is run
-// once.
+// choose returns the scenarios given by name or file, without duplicates. For no names it returns the catalog.
 func choose(names []string) ([]scenarios.Scenario, error) {
 	if len(names) == 0 {
 		return scenarios.Catalog(), nil
@@ -109,10 +106,10 @@ func choose(names []string) ([]scenarios.Scenario, error) {
 	return chosen, nil
 }
 
-// scenarioFile is how the names of files with scenarios end; no scenario's own name has a full stop.
+// scenarioFile is the extension of scenario files. Scenario names contain no dot, so the two cannot clash.
 const scenarioFile = ".json"
 
-// named returns the scenario of a name, or those of a file.
+// named returns the catalog's scenario with that name, or the scenarios in that file.
 func named(name string) ([]scenarios.Scenario, error) {
 	if strings.EqualFold(filepath.Ext(name), scenarioFile) {
 		return scenarios.ReadFile(name)
@@ -125,11 +122,7 @@ func named(name string) ([]scenarios.Scenario, error) {
 func completeScenarios(_ *cobra.Command, given []string, start string) ([]string, cobra.ShellCompDirective) {
 	var offers []string
 	for _, s := range scenarios.Catalog() {
-		already := false
-		for _, name := range given {
-			already = already || name == s.Name
-		}
-		if !already && strings.HasPrefix(s.Name, start) {
+		if !slices.Contains(given, s.Name) && strings.HasPrefix(s.Name, start) {
 			offers = append(offers, s.Name+"\t"+s.Claim)
 		}
 	}
@@ -139,7 +132,7 @@ func completeScenarios(_ *cobra.Command, given []string, start string) ([]string
 	return offers, cobra.ShellCompDirectiveNoFileComp
 }
 
-// completeOneScenario does so for commands that take a single scenario.
+// completeOneScenario is completeScenarios for commands that take a single scenario.
 func completeOneScenario(command *cobra.Command, given []string, start string) ([]string, cobra.ShellCompDirective) {
 	if len(given) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
@@ -148,6 +141,6 @@ func completeOneScenario(command *cobra.Command, given []string, start string) (
 }
 
 func completeFlag(command *cobra.Command, flag string, values ...string) {
-	// It fails only for a flag that is not there.
+	// This fails only for an undefined flag.
 	_ = command.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp))
 }

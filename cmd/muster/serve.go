@@ -22,10 +22,9 @@ func newServeCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "serve [FOLDER]",
 		Short: "Open runs in a browser, and run them again from any moment",
-		Long: `Serves the pages of the runs in a folder (./runs by default) and prints the address. The timeline of a
-simulated run gets buttons there. They decode its messages, run another future from the chosen moment, trace a second
-in full, and show how the world stands. Each runs a muster command that you could type yourself.
-The folder of a sweep opens with the sweep's own page.
+		Long: `Serves the reports of the runs in a folder (./runs by default) and prints the address. The timeline of a
+simulated run gains buttons that decode its messages, fork it at the chosen moment, trace one second in full, and show
+the state of the world. Each runs a muster command that you could also type. A sweep's folder opens with its summary.
 
 It listens on 127.0.0.1 only, and refuses requests that name another host or come from another site. It has no
 password: every user of this computer can reach it. From another computer, forward the port with ssh -L.`,
@@ -45,15 +44,15 @@ password: every user of this computer can reach it. From another computer, forwa
 				return fmt.Errorf("--port %d: %w; want a free one up to 65535, or 0 for any", port, err)
 			}
 			fmt.Fprintf(command.OutOrStdout(), "serving %s at http://%s/ until Ctrl-C\n", folder, listener.Addr())
-			return serveSite(command.Context(), listener, newSite(folder, futures, executeApart))
+			return serveSite(command.Context(), listener, newSite(folder, futures, executeInChild))
 		},
 	}
-	command.Flags().IntVar(&port, "port", 0, "the `number` of the port to listen on (otherwise any free one)")
-	command.Flags().StringVarP(&futures, "out", "o", "futures", "`folder` for the runs with other seeds")
+	command.Flags().IntVar(&port, "port", 0, "port `number` to listen on (default: any free port)")
+	command.Flags().StringVarP(&futures, "out", "o", "futures", "`folder` for forked runs")
 	return command
 }
 
-// serveSite answers until the context ends, and then waits for the commands that this interrupts.
+// serveSite serves until ctx ends, then waits for the interrupted commands to exit.
 func serveSite(ctx context.Context, listener net.Listener, site http.Handler) error {
 	server := &http.Server{
 		Handler: site, ReadHeaderTimeout: time.Minute, BaseContext: func(net.Listener) context.Context { return ctx },
@@ -76,8 +75,8 @@ func serveSite(ctx context.Context, listener net.Listener, site http.Handler) er
 // timeToEnd is how long an interrupted command may take before it is killed.
 const timeToEnd = 5 * time.Second
 
-// executeApart is execute in a process of its own, so that the server does not keep the memory of simulations.
-func executeApart(ctx context.Context, arguments []string, stdout, stderr io.Writer) int {
+// executeInChild is like execute, but uses a child process so that the server does not retain simulation memory.
+func executeInChild(ctx context.Context, arguments []string, stdout, stderr io.Writer) int {
 	program, err := os.Executable()
 	if err == nil {
 		child := exec.CommandContext(ctx, program, arguments...)

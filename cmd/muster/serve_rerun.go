@@ -13,17 +13,17 @@ import (
 	"muster/model/run"
 )
 
-// rerunAnswer is what the timeline is told of a command that it asked for.
+// rerunAnswer is the response to a command that the timeline requested.
 type rerunAnswer struct {
 	Command string `json:"command"`
 	Output  string `json:"output"`
 	Failed  bool   `json:"failed"`
-	// Page is the address of the run that the command made, if it made one.
+	// Page is the URL of the report of the new run, if there is one.
 	Page string `json:"page,omitempty"`
 }
 
-// mostOutput is how many bytes of a command's output a page is sent.
-const mostOutput = 2 << 20
+// maxOutput is the maximum number of bytes of a command's output sent to the browser.
+const maxOutput = 2 << 20
 
 // rerun runs the command that a form asks for, on the run in a folder.
 func (s *site) rerun(w http.ResponseWriter, r *http.Request, folder string) {
@@ -40,8 +40,8 @@ func (s *site) rerun(w http.ResponseWriter, r *http.Request, folder string) {
 	}
 	var stdout, stderr bytes.Buffer
 	code := s.execute(r.Context(), arguments, &stdout, &stderr)
-	if stdout.Len() > mostOutput {
-		stdout.Truncate(mostOutput)
+	if stdout.Len() > maxOutput {
+		stdout.Truncate(maxOutput)
 		stdout.WriteString("\n… the command prints the rest\n")
 	}
 	answer := rerunAnswer{
@@ -52,10 +52,10 @@ func (s *site) rerun(w http.ResponseWriter, r *http.Request, folder string) {
 		answer.Page = (&url.URL{Path: path.Join("/futures", filepath.ToSlash(made), run.ReportFile)}).String()
 	}
 	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(answer) // the browser has gone
+	_ = json.NewEncoder(w).Encode(answer) // fails only if the browser has disconnected
 }
 
-// commandFor returns the command line for a form, and the run folder that it makes within the futures, if any.
+// commandFor returns the command line for a form. For a fork, made is the new run folder, relative to s.futures.
 func (s *site) commandFor(r *http.Request, folder string) (arguments []string, made string, err error) {
 	var given moment
 	if err := given.Set(r.PostFormValue("at")); err != nil {

@@ -19,7 +19,7 @@ import (
 // executor runs a command line of muster and returns its exit code.
 type executor func(ctx context.Context, arguments []string, stdout, stderr io.Writer) int
 
-// site is what muster serve answers: the runs below /runs/, and their futures below /futures/.
+// site is the handler of muster serve. It serves runs under /runs/ and their forks under /futures/.
 type site struct {
 	futures string
 	execute executor
@@ -39,8 +39,7 @@ func newSite(runs, futures string, execute executor) http.Handler {
 	return onlyLocal(http.NewCrossOriginProtection().Handler(mux))
 }
 
-// onlyLocal refuses what a page of another site can have a browser send: requests to a name of its own that it points
-// at 127.0.0.1, and requests from its origin. Any port will do, for the sake of ssh -L.
+// onlyLocal rejects DNS rebinding and cross-origin requests. It accepts any port, so that ssh -L works.
 func onlyLocal(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		host, origin := (&url.URL{Host: r.Host}).Hostname(), r.Header.Get("Origin")
@@ -59,7 +58,8 @@ func onlyLocal(next http.Handler) http.Handler {
 	})
 }
 
-// answer serves a path below a folder. Pages are made anew, so that runs of older builds have a timeline, too.
+// answer serves a path inside the folder below. It renders pages on request, so runs of older builds get a timeline,
+// too.
 func (s *site) answer(w http.ResponseWriter, r *http.Request, below string) {
 	root, err := os.OpenRoot(below)
 	if err != nil {
@@ -97,7 +97,8 @@ func (s *site) answer(w http.ResponseWriter, r *http.Request, below string) {
 	}
 }
 
-// sandbox gives scripts in a stored file no origin from which to ask for re-runs: a folder may be somebody else's.
+// sandbox gives a stored file an opaque origin, so that its scripts cannot request re-runs. The folder may come from
+// someone else.
 func sandbox(w http.ResponseWriter) {
 	w.Header().Set("Content-Security-Policy", "sandbox allow-scripts")
 }
@@ -107,12 +108,12 @@ func holdsRun(files fs.FS, folder string) bool {
 	return err == nil
 }
 
-// partOfRun reports whether a path is a run folder, or lies in one or in one of its folders.
+// partOfRun reports whether name is a run folder or at most two levels inside one.
 func partOfRun(files fs.FS, name string) bool {
 	return holdsRun(files, name) || holdsRun(files, path.Dir(name)) || holdsRun(files, path.Dir(path.Dir(name)))
 }
 
-// servedIndex returns the page over those runs below a folder that can be read.
+// servedIndex renders the index page of the readable runs below a folder.
 func servedIndex(folder string) ([]byte, error) {
 	folders, err := run.Find(folder)
 	if err != nil {
@@ -131,5 +132,5 @@ func sendPage(w http.ResponseWriter, page []byte, err error) {
 		return
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	_, _ = w.Write(page) // the browser has gone
+	_, _ = w.Write(page) // fails only if the browser has disconnected
 }

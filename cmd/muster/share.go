@@ -6,7 +6,7 @@ import (
 	"muster/scenarios"
 )
 
-// families sorts jobs into families, no larger than keeps all workers busy.
+// families groups jobs that share a prefix. The groups are small enough to keep all workers busy.
 func (b *batch) families(jobs []scenarios.Job) []scenarios.Family {
 	largest := 1
 	if b.shared {

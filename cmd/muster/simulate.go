@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -28,54 +27,46 @@ type simulateFlags struct {
 	out    string
 	verify bool
 	variant
-	trace string
-	node  string
-	next  string
-	// registry is NAME or NAME@VERSION of one that people run; empty: nodes are ours, or what node names.
-	registry string
-	// last is how much of a full trace is kept; 0: all.
-	last time.Duration
-	// alone: runs do not share their beginnings.
-	alone bool
-	// checkpoints: runs leave checkpoints.
+	trace       string
+	node        string
+	next        string
+	registry    string        // NAME or NAME@VERSION of a third-party registry, or empty
+	last        time.Duration // how much of the end of a full trace to keep; 0 keeps all
+	alone       bool          // do not share the common prefix of runs
 	checkpoints bool
-	// again: finished runs are made anew.
-	again bool
+	again       bool // repeat finished runs
 }
 
-const simulateHelp = `Runs the named scenarios, or the whole catalog, with one seed or several, on all processors. A scenario of your own is
-named by its file (.json; muster scenarios --help says how to make one). Each run leaves a folder OUT/SCENARIO-seedN; an
-index page and a JUnit file stand beside them, about all runs in OUT, those of earlier commands included. A run with the
-same seed is the same run, bit for bit; --verify makes sure of it.
-Speed is simulated seconds per second of processor time of the thread that ran the world; what judging, reports
-and the harness's own garbage collection cost is not in it.
+const simulateHelp = `Runs the named scenarios, or the whole catalog, on simulated machines and judges them.
+A SCENARIO is a name or a .json file (see muster scenarios --help). The same seed gives the same run, bit for bit;
+--verify checks that.
 
-Interrupted with Ctrl-C, or when the disk is full, it keeps the finished runs and their index, and of the others what
-there is; Ctrl-C again ends it at once. The same command then goes on where it stopped: finished runs of the same build,
-scenario and seed are not made again, unless --again says so.
+Each run leaves a folder OUT/SCENARIO-seedN. OUT also gets an index page and a JUnit file for all its runs, including
+earlier ones. Variants get their own folders: SCENARIO-grpc-seedN, SCENARIO-nacos1-seedN, SCENARIO-neverExpire-seedN,
+SCENARIO-node-PROGRAM-HASH-seedN and SCENARIO-next-PROGRAM-HASH-seedN, where HASH identifies the program's path.
 
-Runs that differ from the ordinary ones of their scenario stand in folders of their own, named for what differs:
-SCENARIO-grpc-seedN, SCENARIO-nacos1-seedN, SCENARIO-neverExpire-seedN, SCENARIO-node-PROGRAM-DIGITS-seedN and
-SCENARIO-next-PROGRAM-DIGITS-seedN, where the digits stand for the program's whole path.
+After Ctrl-C or a full disk, finished and partial runs are kept; a second Ctrl-C exits at once. Repeat the command to
+resume. It skips finished runs of the same build, scenario and seed, unless you give --again.
 
---defect switches on what is known to be wrong, to see what notices it: distro/skipSync shows in calm,
-liveness/neverExpire and liveness/beatWrongInstance in silent-clients, probe/neverProbe in servers-die, and
-consensus/ackBeforeCommit in far-leader, there with one seed of a few, since it takes a write at the wrong moment.
-muster scenarios --defects tells of all.
+--defect switches on a deliberate bug, to see what detects it. Try distro/skipSync with calm, liveness/neverExpire or
+liveness/beatWrongInstance with silent-clients, or probe/neverProbe with servers-die. consensus/ackBeforeCommit needs a
+few seeds of far-leader, since it depends on the timing of a write. muster scenarios --defects lists them all.
 
---node puts another registry's node in the place of ours: any main package with the open API of Nacos that takes our
-flags, --addr IP:PORT, --members IP:PORT,…, --data FOLDER and --insecure. Faults that strike a role, such as the
-leader, need it to log who has it, as cmd/registry does (package model/run lists the events); what clients see is
-judged anyway.
+--node replaces muster's node with any main package that serves the Nacos Open API and accepts --addr IP:PORT,
+--members IP:PORT,…, --data FOLDER and --insecure. Faults aimed at a role, such as the leader, need the node to log
+its role (see docs/your-registry.md). What clients see is judged either way.
 
---registry runs a released server and its official client, both unmodified. What it does not promise is not judged.
-The first time, building it takes some minutes.
+--registry runs a released server and its official client, both unmodified, and judges only what it promises. The
+first build takes a few minutes.
 
-Runs with one seed, cluster and load are the same until the first fault strikes: that part is simulated once and the
-world forked, which changes nothing but the time that it takes. --alone does without. --checkpoints leaves in each run
-folder how the world stood every two simulated seconds, so that already the first muster replay --until or muster fork
-goes on from there; runs then cost twice as much and take some ten times the room, so by default it is the first visit
-that leaves them.
+Runs with the same seed, cluster and load are identical until their first fault, so that prefix is simulated only once.
+This does not affect the results; --alone turns it off.
+
+--checkpoints saves the world every two simulated seconds, which speeds up the first muster replay --until or muster
+fork. It doubles the run time and takes about ten times the disk space.
+
+The reported speed is simulated seconds per CPU second of the simulating thread. It excludes judging, reports and
+muster's own garbage collection.
 
 Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecided, or it could not run.`
 
@@ -90,12 +81,12 @@ func newSimulateCommand() *cobra.Command {
   muster simulate leader-isolated clock-skew --seeds 20 --jobs 4 --out sweep
   muster simulate silent-clients --defect liveness/neverExpire
   muster simulate far-leader --seeds 8 --defect consensus/ackBeforeCommit
-  muster simulate leader-killed --protocol grpc    # clients of the 2.x line in the place of 1.x
-  muster simulate crash-restart --profile nacos1   # nodes like Nacos 1.4 in the place of 2.5
-  muster simulate zone.json                        # a scenario of your own: muster scenarios --help says how to make one
+  muster simulate leader-killed --protocol grpc    # 2.x clients instead of 1.x
+  muster simulate crash-restart --profile nacos1   # nodes that behave like Nacos 1.4 instead of 2.5
+  muster simulate zone.json                        # your own scenario
   muster simulate leader-isolated --registry etcd  # real etcd servers under virtual time
   muster simulate --verify                         # every run twice, traces compared
-  muster simulate calm --node ../other/registry    # another registry's nodes in the place of ours`,
+  muster simulate calm --node ../other/registry    # your own registry`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) error {
 			chosen, err := choose(names)
@@ -113,8 +104,9 @@ func newSimulateCommand() *cobra.Command {
 			if err := checkNext(flags.next, chosen); err != nil {
 				return err
 			}
-			if _, err := flags.plan(chosen); err != nil { // before anything is built
-				return err
+			if flags.last < 0 || flags.last > 0 && flags.trace != trace.Full.String() {
+				return fmt.Errorf("--trace-last %v with --trace %s: want a positive duration, with --trace full",
+					flags.last, flags.trace)
 			}
 			level, err := trace.ParseLevel(flags.trace)
 			if err != nil {
@@ -130,10 +122,6 @@ func newSimulateCommand() *cobra.Command {
 					return err
 				}
 			}
-			jobs, err := flags.plan(chosen)
-			if err != nil {
-				return err
-			}
 			b := batch{
 				newStage: simulatedStages(programs, flags.last), level: level, parallel: flags.jobs,
 				shared: !flags.alone && !flags.checkpoints, verify: flags.verify, checkpoints: flags.checkpoints,
@@ -143,24 +131,21 @@ func newSimulateCommand() *cobra.Command {
 					return finished(ctx, programs, j, simulated.Options{Trace: level, Last: flags.last})
 				}
 			}
-			return b.report(command, flags.out, jobs)
+			return b.report(command, flags.out, flags.plan(chosen))
 		},
 	}
 	seedFlag(command, &flags.seed, 1, "the first seed")
-	countFlag(command, &flags.seeds, "seeds", "", 1, "how many seeds, counted on from the first")
-	countFlag(command, &flags.jobs, "jobs", "j", runtime.NumCPU(), "how many runs to make at a time")
+	countFlag(command, &flags.seeds, "seeds", "", 1, "how many consecutive seeds")
+	jobsFlag(command, &flags.jobs)
 	command.Flags().StringVarP(&flags.out, "out", "o", "runs", "`folder` for the run folders")
 	flags.flagsOn(command)
-	command.Flags().BoolVar(&flags.verify, "verify", false,
-		"make each run twice and name the first trace record that differs")
-	command.Flags().BoolVar(&flags.again, "again", false, "make also those runs anew that are finished")
+	command.Flags().BoolVar(&flags.verify, "verify", false, "simulate each run twice and report the first difference")
+	command.Flags().BoolVar(&flags.again, "again", false, "repeat runs that are already finished")
 	command.Flags().StringVar(&flags.trace, "trace", trace.Normal.String(),
-		"how much of the traces to write, a `level`: "+trace.LevelNames()+" (packets, wake-ups, disks; compressed)")
-	command.Flags().DurationVar(&flags.last, "trace-last", 0, "with --trace full: keep only so much of each run's end")
-	command.Flags().BoolVar(&flags.alone, "alone", false,
-		"boot a cluster for every run, even for those that begin alike")
-	command.Flags().BoolVar(&flags.checkpoints, "checkpoints", false,
-		"leave checkpoints of each run, for visits and forks")
+		"trace `level`: "+trace.LevelNames()+" (adds packets, wake-ups and disks; compressed)")
+	command.Flags().DurationVar(&flags.last, "trace-last", 0, "with --trace full: keep only this much of the end")
+	command.Flags().BoolVar(&flags.alone, "alone", false, "boot a cluster for every run; share no common prefix")
+	command.Flags().BoolVar(&flags.checkpoints, "checkpoints", false, "save checkpoints for muster replay and fork")
 	registryFlag(command, &flags.registry, guestRegistryNames())
 	nodeFlags(command, &flags.node, &flags.next)
 	completeFlag(command, "trace", levels()...)
@@ -175,14 +160,14 @@ func (f simulateFlags) programs(command *cobra.Command) (*simulated.Programs, er
 	return simulatedPrograms(command, f.node, f.next)
 }
 
-// nodeFlags adds the flags that put other programs in the place of our nodes.
+// nodeFlags adds --node and --node-next.
 func nodeFlags(command *cobra.Command, node, next *string) {
-	command.Flags().StringVar(node, "node", "", "main `package` of another registry to put in the place of ours")
+	command.Flags().StringVar(node, "node", "", "main `package` of a registry to run instead of muster's node")
 	command.Flags().StringVar(next, "node-next", "",
-		"main `package` of the build that nodes are upgraded to (otherwise ours, under another name)")
+		"main `package` that nodes are upgraded to (default: muster's node under another name)")
 }
 
-// checkNext returns an error if there is a build to upgrade to, and no scenario would.
+// checkNext returns an error if --node-next is set but no scenario upgrades nodes.
 func checkNext(next string, chosen []scenarios.Scenario) error {
 	if next != "" && !slices.ContainsFunc(chosen, upgrades) {
 		return errors.New(
@@ -195,11 +180,7 @@ func checkNext(next string, chosen []scenarios.Scenario) error {
 func upgrades(s scenarios.Scenario) bool { return slices.Contains(s.Plan.Kinds(), run.KindUpgrade) }
 
 // plan lists the runs that the flags ask for.
-func (f simulateFlags) plan(chosen []scenarios.Scenario) ([]scenarios.Job, error) {
-	if f.last < 0 || f.last > 0 && f.trace != trace.Full.String() {
-		return nil, fmt.Errorf("--trace-last %v with --trace %s: want a stretch above zero, with --trace full",
-			f.last, f.trace)
-	}
+func (f simulateFlags) plan(chosen []scenarios.Scenario) []scenarios.Job {
 	var jobs []scenarios.Job
 	for _, s := range chosen {
 		for i := range f.seeds {
@@ -209,21 +190,21 @@ func (f simulateFlags) plan(chosen []scenarios.Scenario) ([]scenarios.Job, error
 			jobs = append(jobs, scenarios.Job{Scenario: s, Seed: seed, Folder: folder})
 		}
 	}
-	return jobs, nil
+	return jobs
 }
 
-// programName returns how the name of a run folder tells of a main package that took the place of another, by its last
-// word and some digits for the whole path, since many a registry's is called server; "" if none did.
+// programName returns the part of a run folder's name that identifies a package, or "" for none. It includes a hash of
+// the path, because base names such as "server" are common.
 func programName(place, pack string) string {
 	if pack == "" {
 		return ""
 	}
-	pack = fromAnywhere(pack)
+	pack = absolutePackage(pack)
 	sum := sha256.Sum256([]byte(pack))
 	return fmt.Sprintf("%s-%s-%x", place, wordOf(filepath.Base(pack)), sum[:3])
 }
 
-// wordOf makes a text fit for the name of a folder.
+// wordOf replaces the characters that are unsafe in a folder name with hyphens.
 func wordOf(text string) string {
 	return strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '_' {
@@ -233,14 +214,14 @@ func wordOf(text string) string {
 	}, text)
 }
 
-// simulatedPrograms builds the guests of the source tree around the working directory, with another registry in the
-// place of ours if node names one, and another build to upgrade to if next does. If that takes a while, it says so.
+// simulatedPrograms builds muster's guests. If not empty, node is the package that replaces muster's node, and next the
+// package that nodes are upgraded to.
 func simulatedPrograms(command *cobra.Command, node, next string) (*simulated.Programs, error) {
 	root, err := scenarios.ModuleRoot(".")
 	if err != nil {
 		return nil, err
 	}
-	// What somebody else wrote comes first: it is likelier to have mistakes, and sooner built.
+	// Build the user's packages first: they are quicker to build and more likely to fail.
 	var nodeBuilt, nextBuilt guest.Program
 	if node != "" {
 		if nodeBuilt, err = namedGuest(command, "--node", node); err != nil {
@@ -253,19 +234,19 @@ func simulatedPrograms(command *cobra.Command, node, next string) (*simulated.Pr
 		}
 	}
 	built := sayIfSlow(command.ErrOrStderr(),
-		"building the programs for simulated machines, as far as they have changed; the first time that takes a few minutes …")
+		"building the programs for simulated machines; the first time takes a few minutes …")
 	programs, err := simulated.BuildPrograms(command.Context(), root)
 	built()
 	if err != nil {
 		return nil, err
 	}
 	if node != "" {
-		if err := programs.UseNode(command.Context(), fromAnywhere(node), nodeBuilt); err != nil {
+		if err := programs.UseNode(command.Context(), absolutePackage(node), nodeBuilt); err != nil {
 			return nil, err
 		}
 	}
 	if next != "" {
-		programs.UseNext(fromAnywhere(next), nextBuilt)
+		programs.UseNext(absolutePackage(next), nextBuilt)
 	}
 	return programs, nil
 }
@@ -282,9 +263,8 @@ func namedGuest(command *cobra.Command, flag, pack string) (guest.Program, error
 	return built, nil
 }
 
-// fromAnywhere returns how a package is found from other folders too: a folder by its whole path, and others by the
-// import path that they are.
-func fromAnywhere(pack string) string {
+// absolutePackage returns the absolute path of a package folder. It returns an import path unchanged.
+func absolutePackage(pack string) string {
 	if _, err := os.Stat(pack); err != nil {
 		return pack
 	}
@@ -295,8 +275,8 @@ func fromAnywhere(pack string) string {
 	return path
 }
 
-// simulatedStages makes simulated stages that share guests, and keep of full traces only the last stretch, if that is
-// not zero.
+// simulatedStages returns a constructor of simulated stages that share programs. If last is not zero, full traces keep
+// only that much of their end.
 func simulatedStages(programs *simulated.Programs, last time.Duration) func(trace.Level) scenarios.Stage {
 	return func(level trace.Level) scenarios.Stage {
 		return simulated.New(programs, simulated.Options{Trace: level, Last: last})

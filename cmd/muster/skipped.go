@@ -7,8 +7,8 @@ import (
 	"muster/model/run"
 )
 
-// nameSkipped names the faults that were planned and not struck, which the table of verdicts does not show.
-func nameSkipped(w io.Writer, folders []run.Folder) error {
+// printSkipped prints the planned faults that were skipped. The table of verdicts does not show them.
+func printSkipped(w io.Writer, folders []run.Folder) error {
 	for _, folder := range folders {
 		plan, err := folder.ReadPlan()
 		if err != nil {

@@ -2,10 +2,12 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -17,7 +19,7 @@ import (
 	"muster/sim"
 )
 
-// standing is how the world of a run stands at a moment.
+// standing prints the state of a run's world at one moment.
 type standing struct {
 	folder run.Folder
 	before run.Run
@@ -25,7 +27,7 @@ type standing struct {
 	at     moment
 }
 
-// linesShown is how many of the last lines of each machine are shown, and widest how much of each.
+// linesShown is the number of output lines shown per machine. widest is their maximum length in bytes.
 const (
 	linesShown = 3
 	widest     = 160
@@ -53,12 +55,12 @@ func (s standing) write(to io.Writer) error {
 	s.beliefs(out, events)
 	s.faults(out, world)
 	s.connections(out, world)
-	words(out, world)
+	s.lastOutput(out, world)
 	s.operations(out, pending)
 	return out.Flush()
 }
 
-// machines lists them with how they stand and what their clocks show.
+// machines prints the status, clock and memory of each machine.
 func (s standing) machines(out io.Writer, world *sim.World) {
 	fmt.Fprintln(out, "\nMachines")
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
@@ -80,12 +82,7 @@ func (s standing) beliefs(out io.Writer, events []run.NodeEvent) {
 	for _, m := range s.before.Machines {
 		names[m.Address] = m.Name
 	}
-	named := func(address string) string {
-		if name, known := names[address]; known {
-			return name
-		}
-		return address
-	}
+	named := func(address string) string { return cmp.Or(names[address], address) }
 	fmt.Fprintln(out, "\nWhat nodes have logged last (terms are those of that time)")
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	for _, node := range s.before.Nodes() {
@@ -118,14 +115,7 @@ func (s standing) beliefs(out io.Writer, events []run.NodeEvent) {
 	table.Flush()
 }
 
-func orDash(text string) string {
-	if text == "" {
-		return "-"
-	}
-	return text
-}
-
-// faults lists those in force, and what is cut.
+// faults prints the faults in force, and the links that are cut or clogged.
 func (s standing) faults(out io.Writer, world *sim.World) {
 	fmt.Fprintln(out, "\nFaults in force")
 	some := false
@@ -156,20 +146,18 @@ func (s standing) faults(out io.Writer, world *sim.World) {
 	}
 }
 
-// connections counts the open ones between each two machines, and lists those that are not as they should be.
+// connections prints the number of connections per pair of machines. It lists those that are still connecting or have
+// unacknowledged data.
 func (s standing) connections(out io.Writer, world *sim.World) {
 	fmt.Fprintln(out, "\nConnections")
 	open := map[string]int{}
-	var order, odd []string
+	var odd []string
 	for _, c := range world.Connections() {
 		peer := c.Remote.String()
 		if c.Peer != nil {
 			peer = c.Peer.Name()
 		}
 		way := c.Machine.Name() + " > " + peer
-		if open[way] == 0 {
-			order = append(order, way)
-		}
 		open[way]++
 		switch {
 		case !c.Open:
@@ -179,8 +167,7 @@ func (s standing) connections(out io.Writer, world *sim.World) {
 				fmt.Sprintf("%s (%s > %s): %d bytes are not acknowledged", way, c.Local, c.Remote, c.Unacknowledged))
 		}
 	}
-	slices.Sort(order)
-	for _, way := range order {
+	for _, way := range slices.Sorted(maps.Keys(open)) {
 		fmt.Fprintf(out, "  %s: %d\n", way, open[way])
 	}
 	for _, line := range odd {
@@ -188,8 +175,8 @@ func (s standing) connections(out io.Writer, world *sim.World) {
 	}
 }
 
-// words are the last that each machine printed.
-func words(out io.Writer, world *sim.World) {
+// lastOutput prints the latest lines of each machine.
+func (s standing) lastOutput(out io.Writer, world *sim.World) {
 	fmt.Fprintln(out, "\nPrinted last")
 	for _, m := range world.Machines() {
 		lines := m.LastWords()
@@ -230,6 +217,6 @@ func (s standing) operations(out io.Writer, pending []model.Record) {
 	fmt.Fprintf(out, "\nPending operations of clients: %d\n", len(pending))
 	for _, p := range pending {
 		fmt.Fprintf(out, "  %s #%d: %s of %s at %s, since %s\n", p.Client, p.Op, p.Call, p.Service,
-			orDash(p.Node), inSeconds(p.T))
+			cmp.Or(p.Node, "-"), inSeconds(p.T))
 	}
 }

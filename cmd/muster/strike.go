@@ -14,17 +14,17 @@ import (
 	"muster/scenarios/simulated"
 )
 
-// strike is a fault that `muster run` was told to strike.
+// strike is a fault given to `muster run` with --at.
 type strike struct {
 	at   time.Duration
 	text string
 	kind run.Kind
-	// sides are names of machines: two where the kind tells them apart, none for a heal, and otherwise one.
+	// sides are groups of machine names: two for a kind with sides, none for a heal, and otherwise one.
 	sides [][]string
 }
 
-// runStrikes reports whether `muster run` strikes a kind: one that needs no measure, and nothing known of the program.
-func runStrikes(kind run.Kind) bool {
+// runSupports reports whether `muster run` supports a kind. It must need no measure and no knowledge of the program.
+func runSupports(kind run.Kind) bool {
 	needs := slices.DeleteFunc(slices.Clone(kind.Fault().Needs), func(need run.Need) bool {
 		return need == run.NeedsNames
 	})
@@ -40,18 +40,18 @@ func sided(kind run.Kind) bool {
 	return false
 }
 
-// struckByRun returns the kinds that `muster run` strikes, in the order in which all kinds are listed.
-func struckByRun() []string {
+// runKinds returns the kinds that `muster run` supports, in the order of run.Kinds.
+func runKinds() []string {
 	var names []string
 	for _, kind := range run.Kinds() {
-		if runStrikes(kind) {
+		if runSupports(kind) {
 			names = append(names, string(kind))
 		}
 	}
 	return names
 }
 
-// parseStrikes reads the values of --at, and sorts them by time.
+// parseStrikes parses the values of --at and sorts them by time.
 func parseStrikes(texts []string, machines []machinePlan) ([]strike, error) {
 	var strikes []strike
 	for _, text := range texts {
@@ -79,11 +79,11 @@ func parseStrike(text string, machines []machinePlan) (strike, error) {
 	parts := []string{whom}
 	switch {
 	case !s.kind.Known():
-		return strike{}, fmt.Errorf("fault %q: want one of %s", name, strings.Join(struckByRun(), ", "))
-	case !runStrikes(s.kind):
+		return strike{}, fmt.Errorf("fault %q: want one of %s", name, strings.Join(runKinds(), ", "))
+	case !runSupports(s.kind):
 		return strike{}, fmt.Errorf(
-			"fault %q is for scenarios, which know how much of it there is to be: want one of %s",
-			name, strings.Join(struckByRun(), ", "))
+			"fault %q needs settings that only a scenario has: want one of %s",
+			name, strings.Join(runKinds(), ", "))
 	case s.kind.Fault().Names == run.NamesNobody:
 		if whom != "" {
 			return strike{}, fmt.Errorf("%s is for the whole network: want no machines", name)
@@ -124,7 +124,7 @@ func machineCalled(text string, machines []machinePlan) (string, error) {
 		text, len(machines), strings.Join(names, ", "))
 }
 
-// do strikes it on a world, as the simulated stage does; number counts the strikes from 1.
+// do injects the fault through the simulated stage. number counts the strikes from 1.
 func (s strike) do(ctx context.Context, stage *simulated.Stage, number int, seed uint64) error {
 	var all []string
 	for _, m := range stage.World().Machines() {

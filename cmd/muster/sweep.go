@@ -27,22 +27,21 @@ type sweepFlags struct {
 	out   string
 	variant
 	node, next string
-	// stopAfter is after how many new runs that are not as expected it ends; 0: never.
+	// stopAfter is the number of new unexpected runs that ends the sweep; 0 means no limit.
 	stopAfter int
 	listen    string
 	queue     queueFlags
 }
 
-const sweepHelp = `Runs scenarios with many seeds, on this computer and on others, and says what went wrong how often.
-Runs are those of muster simulate, bit for bit. Only of the shortest runs that show a failure is there a folder in
-OUT; of all others the verdicts and times are kept. OUT/index.html, junit.xml and summary.md sum up all seeds, and are
-updated while it runs.
+const sweepHelp = `Runs scenarios with many seeds, on one computer or several, and counts each kind of failure.
+The runs are identical to those of muster simulate. Only the shortest runs of each failure get a folder in OUT; for the
+rest, verdicts and timings are kept. OUT/index.html, junit.xml and summary.md summarize all seeds so far.
 
-Work goes through a queue, a NATS server that is started along, which keeps what is done in OUT/queue. So the same
-command goes on where it stopped, however it did: with Ctrl-C, by a crash, by a full disk. More seeds or scenarios may
-be asked for then. After a change of muster or of the nodes all is made anew.
+The sweep starts a NATS server as its work queue, which stores the results in OUT/queue. Repeat the command to resume
+after Ctrl-C, a crash or a full disk. You can add seeds or scenarios when you do. If muster or the nodes have changed,
+the sweep starts over.
 
-With --listen, or a NATS server of your own in --queue, other computers help: muster worker. docs/sweeps.md tells how.
+With --listen, or your own NATS server in --queue, other computers can join with muster worker. See docs/sweeps.md.
 
 Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecided, or it could not run.`
 
@@ -56,7 +55,7 @@ func newSweepCommand() *cobra.Command {
   muster sweep --seeds 10000 --stop-after 3        # the whole catalog, until three runs are not as expected
   muster sweep far-leader --seeds 1000 --defect consensus/ackBeforeCommit
   muster sweep calm --seeds 1000 --node ../other/registry
-  muster sweep --seeds 100000 --listen 10.0.0.1:4222    # it prints how other computers can help`,
+  muster sweep --seeds 100000 --listen 10.0.0.1:4222    # prints the command for other computers`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) error {
 			chosen, err := choose(names)
@@ -73,28 +72,28 @@ func newSweepCommand() *cobra.Command {
 		},
 	}
 	seedFlag(command, &flags.seed, 1, "the first seed")
-	countFlag(command, &flags.seeds, "seeds", "", 100, "how many seeds, counted on from the first")
+	countFlag(command, &flags.seeds, "seeds", "", 100, "how many consecutive seeds")
 	flags.jobs = runtime.NumCPU()
 	command.Flags().VarP(number[int]{&flags.jobs, 0, "4"}, "jobs", "j",
-		"how many runs to make at a time on this computer; 0 leaves them to others")
-	command.Flags().StringVarP(&flags.out, "out", "o", "sweep", "`folder` for the results, and for going on")
+		"how many runs to simulate in parallel on this computer; 0 leaves all to workers")
+	command.Flags().StringVarP(&flags.out, "out", "o", "sweep", "`folder` for the results and the queue")
 	flags.flagsOn(command)
 	nodeFlags(command, &flags.node, &flags.next)
-	countFlag(command, &flags.stopAfter, "stop-after", "", 0, "end after so many new runs that are not as expected")
-	command.Flags().StringVar(&flags.listen, "listen", "",
-		"`IP:PORT` at which workers on other computers reach the queue (otherwise none do)")
+	countFlag(command, &flags.stopAfter, "stop-after", "", 0, "stop after this many new runs that are not as expected")
+	command.Flags().StringVar(&flags.listen, "listen", "", "accept workers from other computers at `IP:PORT`")
 	flags.queue.flagsOn(command, "a NATS server with JetStream to use as the queue")
 	return command
 }
 
-// check returns an error for flags that do not go together.
+// check returns an error for invalid or conflicting flags.
 func (f *sweepFlags) check() error {
 	switch {
 	case f.listen != "" && f.queue.address != "":
-		return errors.New("--listen is for the queue that is started along, --queue or " + queueVariable +
+		return errors.New("--listen is for the sweep's own queue, --queue or " + queueVariable +
 			" names another: want one of them")
 	case f.jobs == 0 && f.listen == "" && f.queue.address == "":
-		return errors.New("--jobs 0 leaves all runs to other computers: want --listen or --queue, so that they can join")
+		return errors.New("--jobs 0 leaves all runs to other computers: " +
+			"want --listen or --queue, so that they can join")
 	}
 	if host, _, err := net.SplitHostPort(f.listen); f.listen != "" && (err != nil || host == "") {
 		return fmt.Errorf("--listen %q: want IP:PORT, such as 10.0.0.1:4222; 0.0.0.0 for all addresses", f.listen)
@@ -118,7 +117,7 @@ func (f *sweepFlags) run(command *cobra.Command, chosen []scenarios.Scenario) er
 		return fmt.Errorf("--out %s: %w", f.out, err)
 	}
 	defer release()
-	// The queue keeps results in OUT. Runs that are being made lie beside it, and what a killed sweep left of them goes.
+	// Runs in progress are kept next to the queue's data. Remove those that a killed sweep left.
 	making := filepath.Join(f.out, "queue", "making")
 	if err := errors.Join(os.RemoveAll(making), os.MkdirAll(making, 0o777)); err != nil {
 		return err
@@ -135,7 +134,8 @@ func (f *sweepFlags) run(command *cobra.Command, chosen []scenarios.Scenario) er
 		return err
 	}
 	if f.node != "" {
-		theirs, err := m.load(ctx, nodes, func(_ context.Context, name string) ([]byte, error) { return files[name], nil })
+		local := func(_ context.Context, name string) ([]byte, error) { return files[name], nil }
+		theirs, err := m.load(ctx, nodes, local)
 		if err != nil {
 			return err
 		}
@@ -160,7 +160,7 @@ func (f *sweepFlags) run(command *cobra.Command, chosen []scenarios.Scenario) er
 	return t.end(command, f.sweep(ctx, plan, m, t))
 }
 
-// sweep runs a plan, with this computer's workers and the reports on its progress beside it.
+// sweep runs a plan, together with the local workers and the progress reports.
 func (f *sweepFlags) sweep(ctx context.Context, plan sweep.Plan, m *maker, t *tally) error {
 	var beside sync.WaitGroup
 	defer beside.Wait()
@@ -169,7 +169,7 @@ func (f *sweepFlags) sweep(ctx context.Context, plan sweep.Plan, m *maker, t *ta
 	beside.Go(func() { t.watch(ctx) })
 	if f.jobs > 0 {
 		beside.Go(func() {
-			// It waits for longer than the sweep takes to begin, or to say that it cannot.
+			// An hour is ample for the sweep to start or fail.
 			if err := m.queue.Work(ctx, m.worker(f.jobs, time.Hour)); err != nil {
 				stop(err)
 			}
@@ -178,7 +178,7 @@ func (f *sweepFlags) sweep(ctx context.Context, plan sweep.Plan, m *maker, t *ta
 	return m.queue.Sweep(ctx, plan, t.take)
 }
 
-// claimFolder makes sure that no other sweep of this computer works in a folder, which would lose its runs.
+// claimFolder locks a folder. Two sweeps in one folder would delete each other's runs.
 func claimFolder(folder string) (release func() error, err error) {
 	if err := os.MkdirAll(folder, 0o777); err != nil {
 		return nil, err
@@ -186,12 +186,12 @@ func claimFolder(folder string) (release func() error, err error) {
 	held := flock.New(filepath.Join(folder, "sweep.lock"))
 	alone, err := held.TryLock()
 	if err == nil && !alone {
-		err = errors.New("another sweep is at work there: wait for its end, or choose another folder")
+		err = errors.New("another sweep is at work there: wait for it, or choose another folder")
 	}
 	return held.Unlock, err
 }
 
-// folder returns where a run's folder lies in OUT, named as muster simulate would name it.
+// folder returns a run's folder in OUT, named as by muster simulate.
 func (f *sweepFlags) folder(r run.Run) run.Folder {
 	return folderOf(f.out, r.Seed, r.Scenario, f.protocol, f.profile, f.broken.short(),
 		programName("node", f.node), programName("next", f.next))

@@ -31,8 +31,11 @@ import (
 // sweptResult is what a worker hands in of a run in which durable has an outcome.
 func sweptResult(t testing.TB, seed uint64, outcome checker.Outcome, text string) sweep.Result {
 	content, err := json.Marshal(reports.Result{
-		Run: run.Run{Scenario: "calm", Seed: seed, Replay: fmt.Sprint("muster simulate calm --seed ", seed)}, Judged: true,
-		Verdicts: []checker.Verdict{{Property: checker.Durable, Outcome: outcome, Expected: checker.Holds, Reason: text}},
+		Run:    run.Run{Scenario: "calm", Seed: seed, Replay: fmt.Sprint("muster simulate calm --seed ", seed)},
+		Judged: true,
+		Verdicts: []checker.Verdict{
+			{Property: checker.Durable, Outcome: outcome, Expected: checker.Holds, Reason: text},
+		},
 	}.Digest())
 	require.NoError(t, err)
 	return sweep.Result{Job: sweep.Job{Seed: seed}, Content: content}

@@ -13,18 +13,17 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/scenarios"
 	"muster/sweep"
 )
 
-// queueVariable is the environment variable that --queue comes from where it is not given: an address may have a
-// password in it, and everybody on a computer sees command lines.
+// queueVariable names the environment variable with the default of --queue. An address may contain a password, and all
+// users of a computer can see command lines.
 const queueVariable = "MUSTER_QUEUE"
 
 // passwordVariable is the environment variable that sets the password of the queue that a sweep starts.
 const passwordVariable = "MUSTER_QUEUE_PASSWORD"
 
-// queueFlags say where a queue is.
+// queueFlags hold the address and credentials of a queue.
 type queueFlags struct {
 	address string
 	login   sweep.Login
@@ -32,12 +31,12 @@ type queueFlags struct {
 
 func (f *queueFlags) flagsOn(command *cobra.Command, usage string) {
 	command.Flags().StringVar(&f.address, "queue", os.Getenv(queueVariable),
-		usage+": `nats://NAME:PASSWORD@HOST:PORT` (otherwise what "+queueVariable+" says)")
-	command.Flags().Lookup("queue").DefValue = "" // help is no place for a password
-	command.Flags().StringVar(&f.login.Credentials, "queue-creds", "", "NATS credentials `file` for it")
-	command.Flags().StringVar(&f.login.Authority, "queue-ca", "", "PEM `file` of the authority behind its certificate")
-	command.Flags().StringVar(&f.login.Certificate, "queue-cert", "", "PEM `file` of a client certificate for it")
-	command.Flags().StringVar(&f.login.Key, "queue-key", "", "PEM `file` of that certificate's key")
+		usage+": `nats://NAME:PASSWORD@HOST:PORT` (default: $"+queueVariable+")")
+	command.Flags().Lookup("queue").DefValue = "" // keeps the password out of the help text
+	command.Flags().StringVar(&f.login.Credentials, "queue-creds", "", "NATS credentials `file` for the queue")
+	command.Flags().StringVar(&f.login.Authority, "queue-ca", "", "PEM `file` of the queue's certificate authority")
+	command.Flags().StringVar(&f.login.Certificate, "queue-cert", "", "PEM `file` of a client certificate")
+	command.Flags().StringVar(&f.login.Key, "queue-key", "", "PEM `file` of the client certificate's key")
 	command.MarkFlagsRequiredTogether("queue-cert", "queue-key")
 	command.PreRunE = f.check
 }
@@ -49,13 +48,14 @@ func (f *queueFlags) check(command *cobra.Command, _ []string) error {
 	}
 	for _, name := range []string{"queue-creds", "queue-ca", "queue-cert"} {
 		if command.Flag(name).Value.String() != "" {
-			return fmt.Errorf("--%s is for a NATS server of your own: want its address in --queue or %s", name, queueVariable)
+			return fmt.Errorf("--%s is for a NATS server of your own: want its address in --queue or %s",
+				name, queueVariable)
 		}
 	}
 	return nil
 }
 
-// open connects to the queue that the flags name, or starts one. If that ends, the sweep does.
+// open connects to the queue that the flags name, or starts one. It calls stop if a server that it started exits.
 func (f *sweepFlags) open(ctx context.Context, command *cobra.Command, stop context.CancelCauseFunc) (
 	queue *sweep.Queue, closeQueue func(), err error) {
 	if f.queue.address != "" {
@@ -80,7 +80,7 @@ func (f *sweepFlags) open(ctx context.Context, command *cobra.Command, stop cont
 	}
 	if f.listen != "" {
 		fmt.Fprintf(command.ErrOrStderr(), "workers on other computers join with: muster worker --queue %s\n",
-			fromElsewhere(server.Address, password != ""))
+			externalURL(server.Address, password != ""))
 	}
 	closing := make(chan struct{})
 	go func() {
@@ -97,9 +97,9 @@ func (f *sweepFlags) open(ctx context.Context, command *cobra.Command, stop cont
 	}, nil
 }
 
-// fromElsewhere returns how other computers call a queue that may listen at all addresses of this one. A password
-// that the user knows stays out of it, and so out of logs.
-func fromElsewhere(address string, passwordKnown bool) string {
+// externalURL returns a queue's URL for other computers, with the host name in place of a wildcard address. If the
+// user chose the password, the URL names its variable instead, to keep it out of logs.
+func externalURL(address string, passwordKnown bool) string {
 	parsed, err := url.Parse(address)
 	if err != nil {
 		return address
@@ -114,18 +114,8 @@ func fromElsewhere(address string, passwordKnown bool) string {
 	return parsed.String()
 }
 
-// queueProgram builds the queue's server, or finds it where muster was packed.
+// queueProgram builds the queue server and returns its path.
 func queueProgram(ctx context.Context, progress io.Writer) (string, error) {
-	root, err := scenarios.ModuleRoot(".")
-	if err != nil {
-		return "", err
-	}
-	into, err := scenarios.BuildFolder(root)
-	if err != nil {
-		return "", err
-	}
-	program := filepath.Join(into, "queue")
-	defer sayIfSlow(progress,
-		"building the queue from which workers take runs; the first time that takes a minute or two …")()
-	return program, scenarios.BuildProgram(ctx, root, "./cmd/queue", program)
+	defer sayIfSlow(progress, "building the queue server; the first time takes a minute or two …")()
+	return buildTool(ctx, "queue")
 }

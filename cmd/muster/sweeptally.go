@@ -18,23 +18,23 @@ import (
 	"muster/sweep"
 )
 
-// tally sums up the results of a sweep, and reports how it stands.
+// tally aggregates the results of a sweep and reports its progress.
 type tally struct {
 	to        io.Writer
 	out       string
 	stopAfter int
-	// fetch puts a run's folder into out.
+	// fetch downloads a run's folder into out.
 	fetch func(context.Context, run.Run) (run.Folder, error)
 
 	mutex sync.Mutex
 	sum   reports.Sweep
 	// status is the exit code so far.
 	status int
-	// made counts the results that were not there before this command, and failed those of them not as expected.
+	// made counts the results that are new in this command. failed counts the unexpected ones among them.
 	made, failed int
-	// marks are how far it was at the last reports, the oldest first.
+	// marks hold the progress at recent reports, oldest first.
 	marks []tallyMark
-	// folders are those that were fetched, by the commands that replay their runs; empty where the queue has none.
+	// folders caches fetched folders by replay command. An entry is empty if the queue has no folder for the run.
 	folders map[string]run.Folder
 }
 
@@ -43,7 +43,7 @@ type tallyMark struct {
 	made int
 }
 
-// rateOver is how far back the rate looks, so that it follows when workers come and go.
+// rateOver is the window over which the rate is measured, so that it adapts as workers come and go.
 const rateOver = 5 * time.Minute
 
 func newTally(to io.Writer, out string, planned, stopAfter int) *tally {
@@ -53,7 +53,7 @@ func newTally(to io.Writer, out string, planned, stopAfter int) *tally {
 	}
 }
 
-// take counts a result. It returns false if the sweep is to end.
+// take counts a result and reports whether the sweep should continue.
 func (t *tally) take(r sweep.Result) bool {
 	digest := readDigest(r)
 	t.mutex.Lock()
@@ -72,7 +72,7 @@ func (t *tally) take(r sweep.Result) bool {
 	return t.stopAfter == 0 || t.failed < t.stopAfter
 }
 
-// readDigest returns what a worker handed in, or what there is to say in its place.
+// readDigest decodes a worker's result. For a missing or unreadable one it returns the digest of a failed run.
 func readDigest(r sweep.Result) (digest reports.Digest) {
 	none := r.GivenUp
 	if none == "" {
@@ -83,7 +83,8 @@ func readDigest(r sweep.Result) (digest reports.Digest) {
 		none = "a result that cannot be read: " + err.Error()
 	}
 	task, _ := readTask(r.Task) // this sweep wrote it
-	digest = resultOf(outcome{job: scenarios.Job{Scenario: task.Scenario, Seed: r.Seed}, err: errors.New(none)}).Digest()
+	job := scenarios.Job{Scenario: task.Scenario, Seed: r.Seed}
+	digest = resultOf(outcome{job: job, err: errors.New(none)}).Digest()
 	if node := task.Nodes.Node.Package; node != "" {
 		digest.Replay += " " + run.CommandLine("--node", node)
 	}
@@ -93,7 +94,7 @@ func readDigest(r sweep.Result) (digest reports.Digest) {
 	return digest
 }
 
-// watch prints the progress and updates the reports from time to time, until the context ends.
+// watch periodically prints the progress and updates the reports, until ctx ends.
 func (t *tally) watch(ctx context.Context) {
 	for {
 		select {
@@ -111,7 +112,7 @@ func (t *tally) watch(ctx context.Context) {
 	}
 }
 
-// progress says in a line how far the sweep is and, if it goes on, when it will be done at its present rate.
+// progress returns a progress line. If goesOn is set, it includes the estimated time of completion.
 func (t *tally) progress(goesOn bool) string {
 	now := time.Now()
 	t.marks = append(t.marks, tallyMark{now, t.made})
@@ -148,7 +149,7 @@ func (t *tally) write(ctx context.Context, progress string) error {
 		}
 		folder, err := t.fetch(ctx, r)
 		if err != nil && !errors.Is(err, sweep.ErrNotKept) {
-			if progress == "" { // otherwise there is a next time
+			if progress == "" { // otherwise the next update retries
 				fmt.Fprintf(t.to, "%s seed %d left no folder: %v\n", r.Scenario, r.Seed, err)
 			}
 			return ""
@@ -158,7 +159,7 @@ func (t *tally) write(ctx context.Context, progress string) error {
 	})
 }
 
-// end writes what there is to say in the end, and returns the error with which the command ends.
+// end prints the summary, writes the final reports and returns the command's error.
 func (t *tally) end(command *cobra.Command, swept error) error {
 	fmt.Fprintln(t.to, t.progress(false))
 	if to := command.OutOrStdout(); t.sum.Runs > 0 {

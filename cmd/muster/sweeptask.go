@@ -15,19 +15,19 @@ import (
 	"muster/sweep"
 )
 
-// sweepTask is what a sweep does with each seed, in full: workers need not know the scenario, nor have the nodes.
+// sweepTask describes the work for each seed. It is self-contained, so workers need no scenario files or sources.
 type sweepTask struct {
 	Scenario scenarios.Scenario `json:"scenario"`
 	Nodes    sweptNodes         `json:"nodes,omitzero"`
 }
 
-// sweptNodes are the programs of --node and --node-next. Zero values stand for ours.
+// sweptNodes are the programs of --node and --node-next. A zero value means muster's node.
 type sweptNodes struct {
 	Node sweptGuest `json:"node,omitzero"`
 	Next sweptGuest `json:"next,omitzero"`
 }
 
-// sweptGuest is a guest that the queue has as a file, named by its hash.
+// sweptGuest is a guest stored in the queue under its hash.
 type sweptGuest struct {
 	// Package is where it was built from, for the commands that replay a run.
 	Package string `json:"package"`
@@ -35,7 +35,7 @@ type sweptGuest struct {
 	SHA256  string `json:"sha256"`
 }
 
-// tasksOf returns the tasks of scenarios, by their names.
+// tasksOf returns a task for each scenario, by scenario name.
 func tasksOf(chosen []scenarios.Scenario, nodes sweptNodes) (map[string]sweep.Task, error) {
 	tasks := map[string]sweep.Task{}
 	for _, s := range chosen {
@@ -48,7 +48,7 @@ func tasksOf(chosen []scenarios.Scenario, nodes sweptNodes) (map[string]sweep.Ta
 	return tasks, nil
 }
 
-// readTask reads what tasksOf wrote.
+// readTask decodes and validates a task from tasksOf.
 func readTask(text sweep.Task) (task sweepTask, err error) {
 	if err := json.Unmarshal([]byte(text), &task); err != nil {
 		return task, fmt.Errorf("a task that this build cannot read: %w", err)
@@ -56,17 +56,18 @@ func readTask(text sweep.Task) (task sweepTask, err error) {
 	return task, task.Scenario.Validate()
 }
 
-// mostTogether is how many scenarios a piece of work has at most: so few that a catalog keeps many workers busy.
-const mostTogether = 8
+// maxTogether is the maximum number of scenarios in a piece of work. It is small so that one catalog keeps many
+// workers busy.
+const maxTogether = 8
 
-// together groups the tasks of scenarios that begin alike.
+// together groups the tasks of scenarios that share a prefix.
 func together(chosen []scenarios.Scenario, tasks map[string]sweep.Task) [][]sweep.Task {
 	var jobs []scenarios.Job
 	for _, s := range chosen {
 		jobs = append(jobs, scenarios.Job{Scenario: s})
 	}
 	var groups [][]sweep.Task
-	for _, family := range scenarios.Families(jobs, mostTogether) {
+	for _, family := range scenarios.Families(jobs, maxTogether) {
 		var group []sweep.Task
 		for _, i := range family {
 			group = append(group, tasks[chosen[i].Name])
@@ -87,7 +88,7 @@ func buildNodes(command *cobra.Command, node, next string) (nodes sweptNodes, fi
 		if err == nil {
 			files[built.SHA256], err = built.Read()
 		}
-		return sweptGuest{fromAnywhere(pack), built.Name, built.SHA256}, err
+		return sweptGuest{absolutePackage(pack), built.Name, built.SHA256}, err
 	}
 	if nodes.Node, err = build("--node", node); err == nil {
 		nodes.Next, err = build("--node-next", next)
@@ -98,7 +99,7 @@ func buildNodes(command *cobra.Command, node, next string) (nodes sweptNodes, fi
 // fileSource returns a file of a sweep's plan.
 type fileSource func(ctx context.Context, name string) ([]byte, error)
 
-// inPlaceOf returns our programs with these nodes in the place of ours. Their modules are saved in a folder.
+// inPlaceOf returns a copy of ours that uses these nodes. It saves their modules in folder.
 func (n sweptNodes) inPlaceOf(
 	ctx context.Context, ours *simulated.Programs, from fileSource, folder string,
 ) (*simulated.Programs, error) {

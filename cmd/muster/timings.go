@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 
@@ -27,7 +26,7 @@ type timingsFlags struct {
 	out    string
 	broken defects
 	nacos  bool
-	// left has no runs made, and those measured that earlier calls left.
+	// left measures existing runs instead of making new ones.
 	left bool
 }
 
@@ -35,22 +34,23 @@ func newTimingsCommand() *cobra.Command {
 	var flags timingsFlags
 	command := &cobra.Command{
 		Use:   "timings [EXPERIMENT...]",
-		Short: "Time what a cluster does, beside what a real one took",
-		Long: `Runs the named timing experiments, or all, with several seeds on simulated machines, and puts what they took beside what was
-measured in the same experiments with a real Nacos cluster: a table here and in OUT/timings.md, and a page with pictures in
-OUT/timings.html. The table says when a figure is within the measured spread, and, where it is not, why, and whether that is for
-the better.
+		Short: "Compare the timings of a simulated cluster with those of real Nacos",
+		Long: `Runs the named timing experiments, or all of them, on simulated machines with several seeds. It compares
+the results with measurements of a real Nacos cluster. The table is printed and saved as OUT/timings.md, and
+OUT/timings.html adds plots. For a figure outside the measured spread, the table gives the reason and whether it is an
+improvement.
 
-The runs' folders stand in OUT as those of other scenarios do, and muster replay runs one again. --left measures them once more
-and makes none: what one call after another has left in OUT comes into one table.
+OUT holds ordinary run folders, which muster replay can repeat. --left measures the runs already there and makes no
+new ones. Use it to combine several commands into one table.
 
---defect brings back what real clusters do and this node does not; with consensus/keepBrokenConnections, for example, the nodes
-of a healed cut find each other as late as the real ones. --as-nacos brings back all of it: that figures outside the measured
-spread come to lie within it then shows that their reasons hold. It stands for
+--defect restores a behaviour of real clusters that muster's node avoids. With consensus/keepBrokenConnections, for
+example, nodes reconnect after a healed cut as slowly as real ones. --as-nacos restores them all. If a figure then
+moves into the measured spread, its reason is confirmed. --as-nacos switches on:
 
   ` + strings.Join(asNacos, "\n  ") + `
 
-Exit codes: 0 no surprise; 1 a figure lies outside the measured spread and nobody has said why; 2 an experiment could not be run.`,
+Exit codes: 0 as expected; 1 a figure is outside the measured spread for no known reason; 2 an experiment could not
+be run.`,
 		Example: `  muster timings --seeds 8
   muster timings isolate-follower-60s kill-leader
   muster timings --seeds 8 --left
@@ -77,19 +77,18 @@ Exit codes: 0 no surprise; 1 a figure lies outside the measured spread and nobod
 		},
 	}
 	seedFlag(command, &flags.seed, 1, "the first seed")
-	countFlag(command, &flags.seeds, "seeds", "", 3, "how many seeds, counted on from the first")
-	countFlag(command, &flags.jobs, "jobs", "j", runtime.NumCPU(), "how many runs to make at a time")
+	countFlag(command, &flags.seeds, "seeds", "", 3, "how many consecutive seeds")
+	jobsFlag(command, &flags.jobs)
 	command.Flags().StringVarP(&flags.out, "out", "o", filepath.Join("runs", "timings"),
 		"`folder` for the run folders and the page")
-	command.Flags().BoolVar(&flags.left, "left", false,
-		"make no runs, and measure those that earlier calls left in OUT")
+	command.Flags().BoolVar(&flags.left, "left", false, "measure the runs already in OUT instead of making new ones")
 	flags.broken.flagOn(command)
 	command.Flags().BoolVar(&flags.nacos, "as-nacos", false,
 		"run nodes with all defects that account for the measured figures")
 	return command
 }
 
-// chooseExperiments returns the experiments of some names, or all if there are none.
+// chooseExperiments returns the named experiments. For no names it returns all.
 func chooseExperiments(names []string) ([]timings.Experiment, error) {
 	catalog := timings.Catalog()
 	if len(names) == 0 {
@@ -137,7 +136,7 @@ func (f timingsFlags) plan(chosen []timings.Experiment) ([]scenarios.Job, error)
 	return jobs, nil
 }
 
-// outcomes makes the runs, or finds those that are there.
+// outcomes runs the jobs or, with --left, finds their existing runs.
 func (f timingsFlags) outcomes(command *cobra.Command, jobs []scenarios.Job) ([]outcome, error) {
 	if f.left {
 		return f.found(jobs)
@@ -153,7 +152,7 @@ func (f timingsFlags) outcomes(command *cobra.Command, jobs []scenarios.Job) ([]
 	return b.run(command.Context(), jobs), nil
 }
 
-// found returns the runs that are there.
+// found returns an outcome for each job whose run exists.
 func (f timingsFlags) found(jobs []scenarios.Job) ([]outcome, error) {
 	var found []outcome
 	for _, j := range jobs {
@@ -194,7 +193,7 @@ func (f timingsFlags) report(command *cobra.Command, chosen []timings.Experiment
 	}
 	shown.Rows = timings.Table(all)
 	for i := range shown.Rows {
-		if len(f.broken) > 0 { // reasons are about nodes as they should be
+		if len(f.broken) > 0 { // the reasons apply only to nodes without defects
 			shown.Rows[i].Reason, shown.Rows[i].Kind = "", ""
 		}
 	}
@@ -213,7 +212,7 @@ func (f timingsFlags) report(command *cobra.Command, chosen []timings.Experiment
 	if len(failed) > 0 {
 		return &statusError{exitFailed, errors.Join(failed...)}
 	}
-	// With a defect nodes are meant to be otherwise.
+	// Defects are expected to change the figures.
 	if at := slices.IndexFunc(shown.Rows, timing.Row.Unexplained); at >= 0 && len(f.broken) == 0 {
 		return unexpected("%s lies outside the measured spread without a reason, and perhaps others",
 			shown.Rows[at].Key)

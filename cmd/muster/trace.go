@@ -23,12 +23,12 @@ func newTraceCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "trace RUN",
 		Short: "Show what happened in a simulated run",
-		Long: `Prints the records of a run's trace, one a line: true time since the world began, the machine, and what it did. RUN is
-a run folder, or a file of muster run --trace. Without flags, all that was written is shown: machines, faults,
-connections and what programs print; packets, wake-ups and changes of disks too if the run was made with --trace full.
+		Long: `Prints a run's trace, one record per line: the true time since the start, the machine, and the event.
+RUN is a run folder or a file from muster run --trace. The default trace holds machines, faults, connections and program
+output. A run made with --trace full also holds packets, wake-ups and disk changes.
 
---kind takes groups, machine, fault, console, net and disk, and single kinds, such as retransmit. --machine shows what a
-machine did, and what others did with it.`,
+--kind selects groups (machine, fault, console, net, disk) or single kinds, such as retransmit. --machine selects the
+records in which a machine is the actor or the peer.`,
 		Example: `  muster simulate leader-isolated --seed 7 --trace full
   muster trace runs/leader-isolated-seed7 --machine n2 --from 12s --to 13s --kind net
   muster trace runs/leader-isolated-seed7 --kind fault`,
@@ -57,26 +57,26 @@ machine did, and what others did with it.`,
 	return command
 }
 
+// shown holds the flags that select and format trace records.
 type shown struct {
 	filter trace.Filter
-	// from and to are the filter's, as they were typed.
+	// from and to are the filter's bounds, as typed.
 	from, to moment
 	kinds    []string
 	json     bool
 }
 
 func (s *shown) flagOn(command *cobra.Command) {
-	command.Flags().StringSliceVar(&s.filter.Machines, "machine", nil,
-		"only what these machines did, and what was done with them")
+	command.Flags().StringSliceVar(&s.filter.Machines, "machine", nil, "only records that involve these machines")
 	command.Flags().StringSliceVar(&s.kinds, "kind", nil,
 		"only these kinds: machine, fault, console, net, disk, or a single one")
 	command.Flags().Var(&s.from, "from", "from this true time on")
-	command.Flags().BoolVar(&s.json, "json", false, "print records as JSON lines, for jq and its like")
+	command.Flags().BoolVar(&s.json, "json", false, "print records as JSON lines")
 	command.Flags().Var(&s.to, "to", "up to this true time")
 	completeFlag(command, "kind", "machine", "fault", "console", "net", "disk")
 }
 
-// parse reads the flags.
+// parse validates the flags and completes the filter.
 func (s *shown) parse() error {
 	if s.to.Duration != 0 && s.to.Duration < s.from.Duration {
 		return fmt.Errorf("--to %v: want a time after --from %v", &s.to, &s.from)
@@ -107,7 +107,7 @@ func openTrace(path string) (io.ReadCloser, error) {
 		case errors.Is(err, fs.ErrNotExist):
 			err = holdsOthers(folder)
 		default:
-			err = nil // a trace can be read without what else is known of the run
+			err = nil // the trace is readable without run.json
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
@@ -117,14 +117,15 @@ func openTrace(path string) (io.ReadCloser, error) {
 	return os.Open(path)
 }
 
-// show prints what is wanted of the trace of a run at a path. If nothing fits, it says what there is.
+// show prints the selected records of the trace in file, which comes from path. If none matches, it explains why on
+// remarks.
 func (s *shown) show(to, remarks io.Writer, file io.Reader, path string) error {
 	reader, err := trace.NewReader(file)
 	if err != nil {
 		return err
 	}
 	defer reader.Close()
-	known := newCast(s.filter.Machines, path)
+	known := newMachineNames(s.filter.Machines, path)
 	out := bufio.NewWriter(to)
 	shown, seen := 0, 0
 	var last time.Duration
@@ -136,12 +137,12 @@ func (s *shown) show(to, remarks io.Writer, file io.Reader, path string) error {
 		if err != nil {
 			return errors.Join(out.Flush(), err)
 		}
-		known.meet(&record)
+		known.add(&record)
 		if s.filter.Over(&record) {
-			if known.whole() {
+			if known.check() == nil {
 				break
 			}
-			continue // only to learn which machines there are
+			continue // read on only to collect machine names
 		}
 		seen++
 		last = record.At
@@ -168,8 +169,8 @@ func (s *shown) show(to, remarks io.Writer, file io.Reader, path string) error {
 	return nil
 }
 
-// missing returns what may have happened that a trace does not hold, because its level does not keep it, and which
-// command shows it; nothing if the trace holds all that is wanted.
+// missing returns a hint about the requested records that this trace level omits, with a command that shows them. It
+// returns "" if the level omits none.
 func (s *shown) missing(level trace.Level, path string) string {
 	what := "packets, wake-ups and changes of disks"
 	if level < trace.Normal {
@@ -179,9 +180,8 @@ func (s *shown) missing(level trace.Level, path string) string {
 		what = strings.Join(s.kinds, ", ")
 	}
 	kept := func(kind trace.Kind) bool { return kind.Level() <= level }
-	if level == trace.Full || len(s.filter.Kinds) > 0 && !slices.ContainsFunc(s.filter.Kinds, func(k trace.Kind) bool {
-		return !kept(k)
-	}) {
+	dropped := func(kind trace.Kind) bool { return !kept(kind) }
+	if level == trace.Full || len(s.filter.Kinds) > 0 && !slices.ContainsFunc(s.filter.Kinds, dropped) {
 		return ""
 	}
 	not := "not"
@@ -203,16 +203,16 @@ func (s *shown) missing(level trace.Level, path string) string {
 		level, not, what, run.CommandLine(command...))
 }
 
-// cast are the machines that a run is known to have.
-type cast struct {
+// machineNames collects the machines of a run, to validate --machine.
+type machineNames struct {
 	wanted []string
 	names  []string
 }
 
-// newCast returns the machines of a run folder, which a trace that begins in the middle need not name. Machines of
-// other traces are added as meet finds them.
-func newCast(wanted []string, path string) *cast {
-	c := &cast{wanted: wanted}
+// newMachineNames starts with the machines listed in the run folder at path, if it is one. A partial trace may not
+// mention all of them.
+func newMachineNames(wanted []string, path string) *machineNames {
+	c := &machineNames{wanted: wanted}
 	if before, err := run.Folder(path).ReadRun(); err == nil {
 		for _, m := range before.Machines {
 			c.names = append(c.names, m.Name)
@@ -221,8 +221,8 @@ func newCast(wanted []string, path string) *cast {
 	return c
 }
 
-// meet learns the names of a record.
-func (c *cast) meet(r *trace.Record) {
+// add adds the machines that a record mentions.
+func (c *machineNames) add(r *trace.Record) {
 	for _, name := range []string{r.Machine, r.Peer} {
 		if name != "" && len(c.wanted) > 0 && !slices.Contains(c.names, name) {
 			c.names = append(c.names, name)
@@ -230,11 +230,8 @@ func (c *cast) meet(r *trace.Record) {
 	}
 }
 
-// whole reports whether all machines that are wanted are there.
-func (c *cast) whole() bool { return c.check() == nil }
-
-// check names a machine that is wanted and not there. Nothing is known of a trace without records.
-func (c *cast) check() error {
+// check returns an error if a wanted machine is unknown. An empty trace passes.
+func (c *machineNames) check() error {
 	for _, name := range c.wanted {
 		if len(c.names) > 0 && !slices.Contains(c.names, name) {
 			return fmt.Errorf("--machine %s: there is none of that name; want one of %s",

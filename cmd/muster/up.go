@@ -15,16 +15,16 @@ import (
 	"muster/scenarios/live"
 )
 
-// ownHosts are the loopback addresses on which people look for a cluster first.
+// ownHosts is the preferred prefix of the nodes' loopback addresses, since users try 127.0.0.1 first.
 const ownHosts = "127.0.0"
 
 func newUpCommand() *cobra.Command {
 	nodes := 0
 	command := &cobra.Command{
 		Use:   "up REGISTRY[@VERSION]",
-		Short: "Start a cluster of a registry that people run, ready to use",
-		Long: `Starts a real cluster on this host's loopback interface, prints how to reach it, and ends it at Ctrl-C, with all
-that it left. What its nodes run on is fetched the first time, by Go, Maven or Cargo, and kept in the user's cache.
+		Short: "Start a local cluster of a third-party registry",
+		Long: `Starts a real cluster on this host's loopback interface and prints its addresses. Ctrl-C stops it and
+removes its data. On first use, Go, Maven or Cargo fetches the server into the user's cache.
 
 ` + registryTable(),
 		Example: `  muster up etcd                                   # three nodes
@@ -55,7 +55,7 @@ func registryTable() string {
 	return strings.Join(lines, "\n")
 }
 
-// up runs a cluster until the command is told to end.
+// up runs a cluster until the command is interrupted or a node exits.
 func up(command *cobra.Command, release *live.Release, nodes int) error {
 	ctx, out := command.Context(), command.OutOrStdout()
 	members, err := cluster.Place(release.Facts(), nodes, ownHosts)
@@ -69,7 +69,7 @@ func up(command *cobra.Command, release *live.Release, nodes int) error {
 	if err != nil {
 		return err
 	}
-	tellMembers(out, release, members, time.Since(began))
+	printMembers(out, release, members, time.Since(began))
 	select {
 	case <-ctx.Done():
 		fmt.Fprintln(command.ErrOrStderr(), "stopping the nodes …")
@@ -78,8 +78,8 @@ func up(command *cobra.Command, release *live.Release, nodes int) error {
 	return errors.Join(err, started.Close())
 }
 
-// tellMembers prints how a cluster is reached.
-func tellMembers(out io.Writer, release *live.Release, members []registries.Member, took time.Duration) {
+// printMembers prints a cluster's addresses and a usage example.
+func printMembers(out io.Writer, release *live.Release, members []registries.Member, took time.Duration) {
 	facts := release.Facts()
 	fmt.Fprintf(out, "%s %s serves, %.1f s after its start:\n", facts.Name, release.Version, took.Seconds())
 	var all, hosts []string

@@ -53,8 +53,10 @@ func TestUp(t *testing.T) {
 
 func TestUpSaysWhatThereIs(t *testing.T) {
 	for typed, want := range map[string]string{
-		"up":                                     "REGISTRY",
-		"up etcs":                                `there is no registry "etcs": want one of etcd, zookeeper, consul, eureka`,
+		"up": "REGISTRY",
+
+		"up etcs": `there is no registry "etcs": want one of etcd, zookeeper, consul, eureka`,
+
 		"up etcd@2":                              `there is no etcd "2": want one of 3.6.16`,
 		"live calm --registry etcs":              `there is no registry "etcs"`,
 		"live calm --registry etcd --target a":   "want the addresses of all nodes",

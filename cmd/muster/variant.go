@@ -15,25 +15,23 @@ import (
 	"muster/scenarios"
 )
 
-// variant is how runs differ from the ordinary ones of their scenarios.
+// variant holds the flags that modify scenarios.
 type variant struct {
-	// protocol is what clients speak, and profile the generation of Nacos that nodes are like; empty: what the scenario
-	// says.
+	// protocol is the clients' protocol and profile the Nacos generation. If empty, the scenario decides.
 	protocol, profile string
 	broken            defects
 }
 
 func (v *variant) flagsOn(command *cobra.Command) {
 	v.broken.flagOn(command)
-	command.Flags().StringVar(&v.protocol, "protocol", "",
-		"what clients speak: http or grpc (otherwise what the scenario says)")
+	command.Flags().StringVar(&v.protocol, "protocol", "", "client protocol: http or grpc (default: the scenario's)")
 	command.Flags().StringVar(&v.profile, "profile", "",
-		"which generation of Nacos the nodes are like: nacos1 or nacos2 (otherwise what the scenario says first)")
+		"the Nacos generation that nodes imitate: nacos1 or nacos2 (default: the scenario's first)")
 	completeFlag(command, "protocol", string(model.HTTP), string(model.GRPC))
 	completeFlag(command, "profile", string(scenarios.Nacos1), string(scenarios.Nacos2))
 }
 
-// of returns scenarios in this variant. Of the whole catalog, it leaves out those that are not for the profile.
+// of applies the variant to scenarios. If catalog is set, it skips those that do not support the profile.
 func (v variant) of(chosen []scenarios.Scenario, catalog bool) ([]scenarios.Scenario, error) {
 	protocol, profile := model.Protocol(v.protocol), scenarios.Profile(v.profile)
 	switch {
@@ -65,26 +63,26 @@ func (v variant) of(chosen []scenarios.Scenario, catalog bool) ([]scenarios.Scen
 	return changed, nil
 }
 
-// folderOf returns the folder of a run with a seed. The words after the scenario's name say what sets the run apart
-// from the ordinary one, which it must not replace; empty ones are left out.
+// folderOf returns the run folder OUT/WORDS-seedN, without empty words. The first word is the scenario's name. The
+// others keep a variant from overwriting the ordinary run.
 func folderOf(out string, seed uint64, words ...string) run.Folder {
 	words = slices.DeleteFunc(words, func(word string) bool { return word == "" })
 	return run.Folder(filepath.Join(out, fmt.Sprintf("%s-seed%d", strings.Join(words, "-"), seed)))
 }
 
-// defects is the flag --defect: what is wrong with the nodes of a run, on purpose.
+// defects is the value of --defect.
 type defects []string
 
-// asNacos are the defects that bring back what was measured of real clusters, and what our node does otherwise.
+// asNacos lists the defects that reproduce the measured behaviour of real clusters.
 var asNacos = defects{
 	"consensus/keepBrokenConnections", "consensus/forwardToFormerLeader", "consensus/patientElections",
 	"distro/changeFromAnyone", "distro/deleteFromAnyone", "liveness/takeOverLastBeats",
 }
 
-// flagOn adds the flag to a command's.
+// flagOn adds --defect to a command.
 func (d *defects) flagOn(command *cobra.Command) {
 	command.Flags().StringArrayVar((*[]string)(d), "defect", nil,
-		"run nodes with this `DEFECT`, to see what notices (repeatable; muster scenarios --defects lists them)")
+		"switch on this `DEFECT` (repeatable; muster scenarios --defects lists them)")
 	var names []string
 	for _, known := range scenarios.Defects() {
 		names = append(names, known.Name)
@@ -101,8 +99,7 @@ func (d defects) check() error {
 	return nil
 }
 
-// short names the defects in the name of a run's folder: up to two by what they do, more by the first and some digits
-// that stand for them all; "" for none.
+// short abbreviates the defects for a folder name. It gives up to two base names, or else the first and a hash of all.
 func (d defects) short() string {
 	all := slices.Compact(slices.Sorted(slices.Values(d)))
 	var names []string

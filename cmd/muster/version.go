@@ -11,8 +11,7 @@ func version() string {
 	return versionOf(build)
 }
 
-// versionOf returns the version of the module or, in a checkout that has none, the commit. What another module says of
-// where muster is to be had (replace) is what counts.
+// versionOf returns the module version, or the commit if there is none. A replace directive takes precedence.
 func versionOf(build *debug.BuildInfo) string {
 	module := build.Main
 	if module.Replace != nil {

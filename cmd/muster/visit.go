@@ -15,7 +15,7 @@ import (
 	"muster/sim/trace"
 )
 
-// visit is what somebody wants to see of a run: how the world stands at a moment, or what happens from one on.
+// visit holds the flags of muster replay that inspect a run: its state at a moment, or its trace from one on.
 type visit struct {
 	until       moment
 	checkpoints bool
@@ -23,19 +23,18 @@ type visit struct {
 	shown       shown
 }
 
-// defaultStretch is how much --from shows if nothing says up to when.
+// defaultStretch is how much --from shows without --to.
 const defaultStretch = time.Second
 
 func (v *visit) flagOn(command *cobra.Command) {
-	command.Flags().Var(&v.until, "until", "show how the world stands at this true time")
-	command.Flags().BoolVar(&v.checkpoints, "checkpoints", false, "leave checkpoints of the whole run, for visits")
-	command.Flags().StringVar(&v.level, "trace", trace.Full.String(),
-		"with --from: how much to show, a `level`: "+trace.LevelNames())
+	command.Flags().Var(&v.until, "until", "show the state of the world at this true time")
+	command.Flags().BoolVar(&v.checkpoints, "checkpoints", false, "save checkpoints of the whole run, for later visits")
+	command.Flags().StringVar(&v.level, "trace", trace.Full.String(), "trace `level` for --from: "+trace.LevelNames())
 	completeFlag(command, "trace", levels()...)
 	v.shown.flagOn(command)
 }
 
-// levels returns how much of a trace can be asked for.
+// levels returns the names of the trace levels.
 func levels() []string {
 	var names []string
 	for _, level := range trace.Levels() {
@@ -44,7 +43,7 @@ func levels() []string {
 	return names
 }
 
-// check returns an error for flags of a replay that do not go together.
+// check returns an error for conflicting flags.
 func (v *visit) check(command *cobra.Command) error {
 	given := command.Flags().Changed
 	switch {
@@ -57,7 +56,7 @@ func (v *visit) check(command *cobra.Command) error {
 	}
 	for _, name := range []string{"to", "machine", "kind", "json", "trace"} {
 		if given(name) {
-			return fmt.Errorf("--%s is about what --from shows: want --from, too", name)
+			return fmt.Errorf("--%s applies only to --from: want --from, too", name)
 		}
 	}
 	return nil
@@ -67,7 +66,7 @@ func (v *visit) wanted(command *cobra.Command) bool {
 	return command.Flags().Changed("until") || command.Flags().Changed("from") || v.checkpoints
 }
 
-// make goes to the moments and shows them.
+// make replays a run to the requested moment and prints its state or trace.
 func (v *visit) make(command *cobra.Command, folder run.Folder) error {
 	level, err := trace.ParseLevel(v.level)
 	if err != nil {
@@ -138,19 +137,19 @@ func (v *visit) make(command *cobra.Command, folder run.Folder) error {
 	return errors.Join(err, play.Abandon(), play.Stage().Close())
 }
 
-// travel visits a moment. It prints why it could not begin at a checkpoint, and how many checkpoints there are, if
-// asked to.
+// travel returns the run paused at a moment. It warns of unusable checkpoints, and prints their number with
+// --checkpoints.
 func (v *visit) travel(
 	command *cobra.Command, traveller *simulated.Traveller, at time.Duration, happening bool, level trace.Level,
 	into run.Folder,
 ) (*scenarios.Play, error) {
 	if happening {
-		// The trace begins at the checkpoint before the first moment, so it holds all that is to be shown.
+		// The trace starts at the checkpoint before --from, so it covers the whole range.
 		play, _, err := traveller.Visit(command.Context(), v.shown.filter.From, simulated.Options{Trace: level}, into)
 		if err != nil {
 			return nil, err
 		}
-		// What happens at the last moment itself is shown, too, but for what a fault brings about then.
+		// Events at the end time are included, except those of a fault that strikes exactly then.
 		if err := play.To(command.Context(), at); err != nil {
 			return nil, errors.Join(err, play.Abandon(), play.Stage().Close())
 		}
@@ -161,7 +160,7 @@ func (v *visit) travel(
 		return nil, err
 	}
 	if journey.Refused != nil {
-		fmt.Fprintln(command.ErrOrStderr(), ofNoUse(journey))
+		fmt.Fprintln(command.ErrOrStderr(), checkpointWarning(journey))
 	}
 	if v.checkpoints {
 		times, err := traveller.Checkpoints()
@@ -173,10 +172,10 @@ func (v *visit) travel(
 	return play, nil
 }
 
-// programsOf finds the programs that a run had. Those that are not there any more are built from the source tree as it
-// is.
+// programsOf returns the programs that a run used. If they are no longer cached, it builds the current sources.
 func programsOf(command *cobra.Command, before run.Run) (*simulated.Programs, error) {
-	if _, _, found := findings.Of(before); !found && simulated.NodeOf(before)+simulated.RegistryOf(before) == "" {
+	ours := simulated.NodeOf(before)+simulated.NextOf(before)+simulated.RegistryOf(before) == ""
+	if _, _, found := findings.Of(before); ours && !found {
 		root, err := scenarios.ModuleRoot(".")
 		if err != nil {
 			return nil, err
@@ -188,11 +187,11 @@ func programsOf(command *cobra.Command, before run.Run) (*simulated.Programs, er
 	return programsAsOf(command, before)
 }
 
-// ofNoUse returns why a journey could not go on from a checkpoint.
-func ofNoUse(j simulated.Journey) string {
+// checkpointWarning returns a warning that explains why a checkpoint was rejected.
+func checkpointWarning(j simulated.Journey) string {
 	from := "its beginning"
 	if j.From > 0 {
 		from = inSeconds(j.From)
 	}
-	return fmt.Sprintf("the run was simulated again from %s, for later checkpoints are of no use: %v", from, j.Refused)
+	return fmt.Sprintf("the run was simulated again from %s, as later checkpoints are of no use: %v", from, j.Refused)
 }

@@ -101,8 +101,8 @@ func TestVisits(t *testing.T) {
 	require.Equal(t, before, out, "what is deleted is made again")
 
 	for want, flags := range map[string][]string{
-		"--machine is about what --from shows":   {"--until", "1s", "--machine", "n1"},
-		"--to is about what --from shows":        {"--to", "1s"},
+		"--machine applies only to --from":       {"--until", "1s", "--machine", "n1"},
+		"--to applies only to --from":            {"--to", "1s"},
 		"--out keeps a run":                      {"--until", "1s", "--out", t.TempDir()},
 		"--until 0.5m: want a time from 0 to 6s": {"--until", "0.5m"},
 		"want a duration such as 34.2s":          {"--until", "7"},

@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// wants returns what a command that takes so many arguments, from least to most, says of any other number: what it
-// wants, and by its first example how that looks. A most of 0 is no limit.
+// wants returns a validator for least to most arguments; a most of 0 means no limit. Its error describes the expected
+// arguments and shows the command's examples.
 func wants(least, most int, what string) cobra.PositionalArgs {
 	return func(command *cobra.Command, arguments []string) error {
 		if n := len(arguments); n >= least && (most == 0 || n <= most) {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"runtime"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,14 +13,14 @@ import (
 	"muster/sweep"
 )
 
-const workerHelp = `Takes work from the queue of a muster sweep that runs elsewhere, until that sweep is over. It has to be the same build
-of muster, so that its runs are the same: one of another build is told so, and ends. The programs of a sweep with
---node come through the queue: a worker needs neither their sources nor Go.
+const workerHelp = `Takes work from the queue of a muster sweep until that sweep is over. The worker must be the same
+build of muster as the sweep, so that its runs are identical. Any other build exits with an error. The programs of a
+sweep with --node arrive through the queue, so a worker needs neither their sources nor Go.
 
-Workers may come and go at any time. What one that was killed had begun is given to another after half a minute. With
-Ctrl-C it gives its work back at once.
+Workers may join and leave at any time. The work of a killed worker is reassigned after 30 seconds. On Ctrl-C a worker
+returns its work at once.
 
-Exit codes: 0 the sweep is over; 2 there was none for as long as --wait says, or it could not work.`
+Exit codes: 0 the sweep is over; 2 no sweep appeared within --wait, or the worker failed.`
 
 func newWorkerCommand() *cobra.Command {
 	var queue queueFlags
@@ -29,7 +28,7 @@ func newWorkerCommand() *cobra.Command {
 	var wait time.Duration
 	command := &cobra.Command{
 		Use:   "worker",
-		Short: "Make runs for a sweep that another computer began",
+		Short: "Join a sweep that runs on another computer",
 		Long:  workerHelp,
 		Example: `  muster worker --queue nats://muster:PASSWORD@10.0.0.1:4222    # as muster sweep --listen prints it
   MUSTER_QUEUE=tls://nats.example.com muster worker --queue-creds muster.creds --jobs 8`,
@@ -60,19 +59,19 @@ func newWorkerCommand() *cobra.Command {
 			err = q.Work(command.Context(), m.worker(jobs, wait))
 			fmt.Fprintf(command.ErrOrStderr(), "runs made: %d\n", m.made)
 			if command.Context().Err() != nil {
-				return &statusError{exitFailed, errors.New("interrupted: what it had begun is left to others")}
+				return &statusError{exitFailed, errors.New("interrupted: its unfinished work goes to other workers")}
 			}
 			return err
 		},
 	}
 	queue.flagsOn(command, "the sweep's queue")
-	countFlag(command, &jobs, "jobs", "j", runtime.NumCPU(), "how many runs to make at a time")
+	jobsFlag(command, &jobs)
 	command.Flags().DurationVar(&wait, "wait", 10*time.Minute,
 		"how long to wait for a sweep to begin, or for a queue that does not answer")
 	return command
 }
 
-// awaitQueue connects to a queue, and waits for one that is not there yet: workers may start before their sweep.
+// awaitQueue connects to a queue and retries for up to wait, since workers may start before their sweep.
 func awaitQueue(command *cobra.Command, at queueFlags, wait time.Duration) (*sweep.Queue, error) {
 	ctx, stop := context.WithTimeout(command.Context(), max(wait, time.Second)) // --wait 0 still gets an attempt
 	defer stop()

@@ -25,13 +25,13 @@ import (
 	"muster/sweep"
 )
 
-// maker makes the runs of a sweep and hands in a digest of each.
+// maker simulates the runs of a sweep and submits a digest of each.
 type maker struct {
 	build sweep.Build
 	queue *sweep.Queue
-	// into is the folder for runs that are being made.
+	// into is the folder for runs in progress.
 	into string
-	// pauses are those before each further attempt at runs that failed for a reason of this computer.
+	// pauses are the delays before each retry after a host error.
 	pauses   []time.Duration
 	progress io.Writer
 
@@ -39,8 +39,8 @@ type maker struct {
 	programs map[sweptNodes]*simulated.Programs
 
 	mutex sync.Mutex
-	// failures are those of the runs made here. Folders of the shortest that show one go to the queue, and so those of
-	// the shortest of the whole sweep do.
+	// failures tracks this worker's failed runs. Each worker uploads its shortest runs of a failure, so the queue also
+	// gets the shortest of the whole sweep.
 	failures reports.Failures
 	made     int
 }
@@ -57,12 +57,12 @@ func newMaker(ours *simulated.Programs, queue *sweep.Queue, into string, progres
 	}, nil
 }
 
-// worker returns what takes so many pieces of work at a time.
+// worker returns a sweep.Worker that takes up to parallel pieces of work at a time.
 func (m *maker) worker(parallel int, wait time.Duration) sweep.Worker {
 	return sweep.Worker{Build: m.build, Parallel: parallel, Wait: wait, Do: m.do}
 }
 
-// load returns the programs with some nodes. They are fetched and compiled once.
+// load returns the programs for the given nodes. It fetches and compiles them only once.
 func (m *maker) load(ctx context.Context, nodes sweptNodes, from fileSource) (_ *simulated.Programs, err error) {
 	m.loading.Lock()
 	defer m.loading.Unlock()
@@ -72,7 +72,7 @@ func (m *maker) load(ctx context.Context, nodes sweptNodes, from fileSource) (_ 
 	return m.programs[nodes], err
 }
 
-// do makes the runs of a piece. All of them have the same nodes.
+// do runs one piece of work. All its jobs use the same nodes.
 func (m *maker) do(ctx context.Context, jobs []sweep.Job, handIn func(int, []byte) error) (err error) {
 	var task sweepTask
 	var runs []scenarios.Job
@@ -102,8 +102,8 @@ func (m *maker) do(ctx context.Context, jobs []sweep.Job, handIn func(int, []byt
 	return nil
 }
 
-// persist makes the runs of a family and passes each outcome to done. A failure of this computer is no outcome: those
-// runs are made again after a pause. If that does not help, the error ends the worker and leaves them to others.
+// persist runs a family and passes each outcome to done. Runs that hit a host error are retried after a pause. If all
+// retries fail, the error ends the worker and leaves those runs to others.
 func (m *maker) persist(
 	ctx context.Context, b *batch, runs []scenarios.Job, family scenarios.Family, done func(int, outcome) error,
 ) error {
@@ -113,10 +113,10 @@ func (m *maker) persist(
 		switch {
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		case !ofTheHost(err):
+		case !isHostError(err):
 			return err
 		case noRoom(err):
-			err = fmt.Errorf("the disk is full: %w", roomless(err))
+			err = fmt.Errorf("the disk is full: %w", diskFullCause(err))
 		}
 		if len(pauses) == 0 {
 			return fmt.Errorf("this computer could not make %s: %w", runs[family[0]], err)
@@ -131,7 +131,7 @@ func (m *maker) persist(
 	}
 }
 
-// attempt makes the runs of a family until one is not done. It returns those that are left, and why.
+// attempt runs a family up to the first host error. It returns the remaining runs and the error.
 func (m *maker) attempt(
 	ctx context.Context, b *batch, runs []scenarios.Job, family scenarios.Family, done func(int, outcome) error,
 ) (left scenarios.Family, err error) {
@@ -147,7 +147,7 @@ func (m *maker) attempt(
 	defer stop(nil)
 	left = slices.Clone(family)
 	b.together(ctx, runs, family, func(i int, o outcome) {
-		if ctx.Err() != nil || ofTheHost(o.err) {
+		if ctx.Err() != nil || isHostError(o.err) {
 			stop(o.err)
 		} else if err := done(i, o); err != nil {
 			stop(err)
@@ -158,13 +158,14 @@ func (m *maker) attempt(
 	return left, context.Cause(ctx)
 }
 
-// ofTheHost reports whether an error comes from this computer and not from the seed: a system call failed, or the go
-// command did. What fails on simulated machines is told to their guests, and never becomes such an error.
-func ofTheHost(err error) bool {
-	return errors.As(err, new(syscall.Errno)) || errors.As(err, new(*exec.ExitError)) || errors.Is(err, exec.ErrNotFound)
+// isHostError reports whether err comes from the host rather than the seed: a failed system call or go command.
+// Failures on simulated machines go to their guests and never appear as such errors.
+func isHostError(err error) bool {
+	return errors.As(err, new(syscall.Errno)) || errors.As(err, new(*exec.ExitError)) ||
+		errors.Is(err, exec.ErrNotFound)
 }
 
-// digest returns what is handed in of a run. Its folder goes to the queue if it is among the shortest of a failure.
+// digest encodes the result of a run. It also uploads the folder if the run is among the shortest of a failure.
 func (m *maker) digest(ctx context.Context, job sweep.Job, o outcome) ([]byte, error) {
 	result := resultOf(o)
 	m.mutex.Lock()
@@ -186,7 +187,7 @@ func (m *maker) digest(ctx context.Context, job sweep.Job, o outcome) ([]byte, e
 	return json.Marshal(result.Digest())
 }
 
-// resultOf returns a run's result, which also says so if there is none.
+// resultOf returns the result of an outcome. An error is recorded as an interruption.
 func resultOf(o outcome) reports.Result {
 	result := o.result
 	if o.err != nil && result.Run.Interrupted == "" {
