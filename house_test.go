@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// arrows says which rooms a room may import, itself aside.
+// arrows lists, for each top-level folder, the others that it may import.
 var arrows = map[string][]string{
 	"model":     {},
 	"sim":       {},
@@ -24,21 +24,20 @@ var arrows = map[string][]string{
 	"cmd": {
 		"model", "sim", "nodes", "checker", "reports", "scenarios", "conformance", "findings", "registries", "sweep",
 	},
-	// Work over seeds and many computers, whatever it is.
+	// The queue distributes work without knowing what it is.
 	"sweep": {},
-	// Bugs of other people's servers: releases of them as guests, and scenarios that show them.
+	// Bugs of third-party servers: their releases as guests, and the scenarios that show the bugs.
 	"findings": {"model", "checker", "sim", "scenarios"},
-	// Drivers of registries that people run know neither who starts their nodes nor who plays their clients.
+	// Drivers of third-party registries know neither the stages nor the workload.
 	"registries": {"model"},
 	// It plays recordings against simulated nodes, and against real ones.
 	"conformance": {"model", "sim", "nodes", "scenarios", "registries"},
 	"packaging":   {"scenarios", "sim"},
-	// By it, tests of other modules simulate their programs, and have a registry judged.
+	// Tests of other modules use it to simulate their programs and to judge a registry.
 	"simtest": {"model", "checker", "sim", "scenarios"},
 }
 
-// narrower says what single packages may import of ours, besides their own room, where that is less than their room
-// may.
+// narrower overrides arrows for packages that may import less than the rest of their folder.
 var narrower = map[string][]string{
 	// The catalog is the same on every stage, so it must not know one.
 	"muster/scenarios": {"model", "checker"},
@@ -52,7 +51,7 @@ var narrower = map[string][]string{
 	"muster/findings/clients/raft": {"model"},
 }
 
-// TestArrows keeps the walls of the house where they are: who may import whom, tests included.
+// TestArrows checks the import rules, in tests too.
 func TestArrows(t *testing.T) {
 	output, err := exec.Command("go", "list", "-json=ImportPath,Imports,TestImports,XTestImports", "./...").Output()
 	require.NoError(t, err, "go list")
@@ -93,8 +92,8 @@ func TestArrows(t *testing.T) {
 	require.Greater(t, packages, 10, "go list saw the whole house")
 }
 
-// TestMusterLinksLittle keeps libraries out of the command that everybody builds first, which only the programs need
-// that it starts: clients of registries are played by cmd/workload, and the queue is cmd/queue.
+// TestMusterLinksLittle keeps the first build short. Large libraries belong in the programs that muster starts:
+// registry clients in cmd/workload, and the queue server in cmd/queue.
 func TestMusterLinksLittle(t *testing.T) {
 	output, err := exec.Command("go", "list", "-deps", "./cmd/muster").Output()
 	require.NoError(t, err, "go list")
@@ -110,12 +109,12 @@ func TestMusterLinksLittle(t *testing.T) {
 	}
 }
 
-// promised are the files and packages of ours that a text names: "scenarios/defects_test.go", "catalog_*.go", "sim/trace".
-// What begins with muster/ is a failpoint's name or a whole import path, and with ./ somebody else's folder.
-var promised = regexp.MustCompile(
-	`(?:muster|\.)/\S+|([\w*.-]+(?:/[\w*.-]+)*\.go\b|\b(?:checker|cmd|conformance|findings|model|nodes|registries|reports|scenarios|sim|simtest)/[\w/*.-]*\w)`)
+// promised captures our files and packages in a text: "scenarios/defects_test.go", "catalog_*.go", "sim/trace". It
+// skips muster/…, a failpoint or an import path, and ./…, a user's folder.
+var promised = regexp.MustCompile(`(?:muster|\.)/\S+|([\w*.-]+(?:/[\w*.-]+)*\.go\b|` +
+	`\b(?:checker|cmd|conformance|findings|model|nodes|registries|reports|scenarios|sim|simtest)/[\w/*.-]*\w)`)
 
-// TestDocsNameWhatThereIs finds the files and packages that package docs name, from the package's folder or from the top.
+// TestDocsNameWhatThereIs checks that the paths in package docs exist, relative to the package or the module root.
 func TestDocsNameWhatThereIs(t *testing.T) {
 	output, err := exec.Command("git", "ls-files", "--cached", "--others", "--exclude-standard", "doc.go", "*/doc.go").
 		Output()
@@ -139,7 +138,7 @@ func TestDocsNameWhatThereIs(t *testing.T) {
 	}
 }
 
-// TestManualNamesWhatThereIs follows the links of all pages to files, and finds every room in the architecture's table.
+// TestManualNamesWhatThereIs checks the manual's links, and that the architecture page lists every top-level folder.
 func TestManualNamesWhatThereIs(t *testing.T) {
 	pages, err := filepath.Glob("docs/*.md")
 	require.NoError(t, err)
@@ -159,7 +158,7 @@ func TestManualNamesWhatThereIs(t *testing.T) {
 	}
 }
 
-// roomOf returns the top folder of one of our packages, "" for any other package and for the top of the house.
+// roomOf returns the top-level folder of one of our packages. It returns "" for the root and for other modules.
 func roomOf(importPath string) string {
 	below, ours := strings.CutPrefix(importPath, "muster/")
 	if !ours {

@@ -1,4 +1,4 @@
-// Package packaging holds what brings muster to others, and the tests that walk in as they would.
+// Package packaging holds the scripts that install and distribute muster, and tests that use the results.
 package packaging
 
 import (
@@ -16,14 +16,14 @@ import (
 
 var doors = flag.Bool("doors", false, "try all ways in, which takes some minutes: make doors")
 
-// shell runs a command in a folder and wants it to succeed; the environment is this process's with the given changes.
+// shell runs a command in a folder, with additional environment variables, and requires it to succeed.
 func shell(t *testing.T, folder string, environment []string, command string) string {
 	t.Helper()
 	said, _ := timed(t, folder, environment, command)
 	return said
 }
 
-// timed does so, and tells how long processors worked for it.
+// timed is like shell, and also returns the CPU time.
 func timed(t *testing.T, folder string, environment []string, command string) (said string, worked time.Duration) {
 	t.Helper()
 	began := time.Now()
@@ -32,7 +32,7 @@ func timed(t *testing.T, folder string, environment []string, command string) (s
 	c.Env = append(os.Environ(), environment...)
 	out, err := c.CombinedOutput()
 	worked = c.ProcessState.UserTime() + c.ProcessState.SystemTime()
-	t.Logf("%s\n(%.1f s, in which processors worked for %.1f s)\n%s", command, time.Since(began).Seconds(), worked.Seconds(), out)
+	t.Logf("%s\n(%.1f s, %.1f s of CPU time)\n%s", command, time.Since(began).Seconds(), worked.Seconds(), out)
 	require.NoError(t, err)
 	return string(out), worked
 }
@@ -52,8 +52,16 @@ func root(t *testing.T) string {
 	return path
 }
 
-// useEverything does with muster what it is for, in an empty folder: each command of the catalog, and a program that is
-// not muster's.
+// runOwnProgram simulates a program of another module.
+func runOwnProgram(t *testing.T, muster string, environment []string) {
+	project := t.TempDir()
+	source := "package main\n\nfunc main() { println(\"hello\") }\n"
+	require.NoError(t, os.WriteFile(filepath.Join(project, "go.mod"), []byte("module example.com/hello\n"), 0o644))
+	require.NoError(t, os.WriteFile(filepath.Join(project, "main.go"), []byte(source), 0o644))
+	require.Contains(t, shell(t, project, environment, muster+" run . --for 1s"), "n1  hello")
+}
+
+// useEverything runs the commands that need only the catalog, in an empty folder.
 func useEverything(t *testing.T, muster string, environment []string) {
 	folder := t.TempDir()
 	do := func(arguments string) string { return shell(t, folder, environment, muster+" "+arguments) }
@@ -74,21 +82,20 @@ func TestInstalled(t *testing.T) {
 	skipUnlessAsked(t)
 	prefix := filepath.Join(t.TempDir(), "usr")
 	shell(t, root(t), nil, "make install PREFIX="+prefix)
-	require.Empty(t, shell(t, prefix, nil, "find . -type f ! -perm -004 -o -type d ! -perm -005"), "root installs for all users")
+	require.Empty(t, shell(t, prefix, nil, "find . -type f ! -perm -004 -o -type d ! -perm -005"),
+		"root installs for all users")
 	requireLicences(t, prefix)
 	// A go command that always fails stands for none.
 	none := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(none, "go"), []byte("#!/bin/sh\nexit 1\n"), 0o755))
-	environment := []string{"PATH=" + none + ":/usr/bin:/bin:/usr/sbin:/sbin", "HOME=" + t.TempDir(), "XDG_CACHE_HOME=", "GOFLAGS="}
+	environment := []string{
+		"PATH=" + none + ":/usr/bin:/bin:/usr/sbin:/sbin", "HOME=" + t.TempDir(), "XDG_CACHE_HOME=", "GOFLAGS=",
+	}
 	useEverything(t, filepath.Join(prefix, "bin", "muster"), environment)
-
-	project := t.TempDir()
-	require.NoError(t, os.WriteFile(filepath.Join(project, "go.mod"), []byte("module example.com/hello\n"), 0o644))
-	require.NoError(t, os.WriteFile(filepath.Join(project, "main.go"), []byte("package main\n\nfunc main() { println(\"hello\") }\n"), 0o644))
-	require.Contains(t, shell(t, project, []string{"GOFLAGS="}, filepath.Join(prefix, "bin", "muster")+" run . --for 1s"), "hello")
+	runOwnProgram(t, filepath.Join(prefix, "bin", "muster"), []string{"GOFLAGS="})
 }
 
-// requireLicences wants what is passed on to say under which terms.
+// requireLicences checks that an installation contains its licence files.
 func requireLicences(t *testing.T, prefix string) {
 	t.Helper()
 	for _, text := range []string{"LICENSE", "NOTICE", "licenses.txt"} {
@@ -105,10 +112,12 @@ func TestPacked(t *testing.T) {
 	}
 	shell(t, root(t), nil, "make dist VERSION=test PLATFORMS=linux-"+runtime.GOARCH)
 	container := t.TempDir()
-	shell(t, container, nil, "mkdir work tmp && tar xzf '"+root(t)+"'/build/dist/muster-test-linux-"+runtime.GOARCH+".tar.gz && mv muster-test-* usr")
+	archive := root(t) + "/build/dist/muster-test-linux-" + runtime.GOARCH + ".tar.gz"
+	shell(t, container, nil, "mkdir work tmp && tar xzf '"+archive+"' && mv muster-test-* usr")
 	requireLicences(t, filepath.Join(container, "usr"))
 	said, worked := timed(t, container, nil, "unshare --mount bash -c 'mkdir proc && mount --bind /proc proc && "+
-		"env -i HOME=/work PATH=/usr/bin:/usr/sbin chroot . /usr/bin/muster simulate leader-isolated --seed 7 --out /work/runs'")
+		"env -i HOME=/work PATH=/usr/bin:/usr/sbin chroot . "+
+		"/usr/bin/muster simulate leader-isolated --seed 7 --out /work/runs'")
 	require.Contains(t, said, "every verdict as expected")
 	require.Less(t, worked, 20*time.Second, "nothing is left to compile, so that two processors are done within 10 s")
 }
@@ -125,7 +134,7 @@ func TestOthersCI(t *testing.T) {
 		code            int
 	}{
 		{"calm", "| ✅ | calm, seed 1<br>`calm-seed1/report.html` |", 0},
-		{"nonsense", "Nothing could be run", 2},
+		{"calm\nnonsense", "Nothing could be run", 2},
 	} {
 		command := exec.Command("bash", "-e", filepath.Join(root(t), "packaging", "ci"))
 		command.Dir = project
@@ -144,15 +153,22 @@ func TestToolOfAnotherModule(t *testing.T) {
 	skipUnlessAsked(t)
 	t.Parallel()
 	server := t.TempDir()
-	shell(t, root(t), nil, "git clone -q --bare . "+server+"/muster && git -C "+server+"/muster branch -f main "+head(t))
+	shell(t, root(t), nil, "git clone -q --bare . "+server+"/muster")
+	shell(t, root(t), nil, "git -C "+server+"/muster branch -f main "+head(t))
 	project := t.TempDir()
-	require.NoError(t, os.WriteFile(filepath.Join(project, "go.mod"), []byte("module example.com/shop\n\ngo 1.26\n"), 0o644))
+	module := "module example.com/shop\n\ngo 1.26\n"
+	require.NoError(t, os.WriteFile(filepath.Join(project, "go.mod"), []byte(module), 0o644))
 	environment := []string{
-		"GOFLAGS=", "GOPRIVATE=github.com/example", "HOME=" + t.TempDir(), "XDG_CACHE_HOME=", "GOMODCACHE=" + moduleCache(t), "GOCACHE=" + goCache(t),
-		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://" + server + "/.insteadOf", "GIT_CONFIG_VALUE_0=https://github.com/example/",
+		"GOFLAGS=", "GOPRIVATE=github.com/example", "HOME=" + t.TempDir(), "XDG_CACHE_HOME=",
+		"GOMODCACHE=" + moduleCache(t), "GOCACHE=" + goCache(t),
+		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://" + server + "/.insteadOf",
+		"GIT_CONFIG_VALUE_0=https://github.com/example/",
 	}
-	shell(t, project, environment, "go mod edit -replace muster=github.com/example/muster@main && go get -tool muster/cmd/muster")
-	useEverything(t, strings.TrimSpace(shell(t, project, environment, "go tool -n muster")), environment)
+	shell(t, project, environment, "go mod edit -replace muster=github.com/example/muster@main")
+	shell(t, project, environment, "go get -tool muster/cmd/muster")
+	muster := strings.TrimSpace(shell(t, project, environment, "go tool -n muster"))
+	useEverything(t, muster, environment)
+	runOwnProgram(t, muster, environment)
 }
 
 func head(t *testing.T) string {

@@ -1,5 +1,5 @@
-// Command guests builds the programs that the catalog runs on simulated machines, with the machine code that they
-// become on this computer, into the folder that it is told, from where a packed muster takes them (scenarios.Packed):
+// Command guests builds the catalog's guests into a folder, with their machine code for this host. A packed muster
+// (scenarios.Packed) loads them from there.
 //
 //	go run ./packaging/guests FOLDER
 package main
@@ -31,7 +31,7 @@ func main() {
 }
 
 func pack(ctx context.Context, into string) error {
-	if err := os.RemoveAll(into); err != nil { // what is there may be of older sources
+	if err := os.RemoveAll(into); err != nil { // it may hold builds of older sources
 		return err
 	}
 	for _, program := range []struct {
@@ -43,9 +43,10 @@ func pack(ctx context.Context, into string) error {
 		{"./conformance/player", ".", nil},
 		{"./cmd/registry", "next", []string{"nextbuild"}},
 	} {
-		// What is built, and its machine code, stay where they are soon found the next time.
+		// Build in the checkout's caches, so that the next run is quick.
 		cache := filepath.Join("build", "guests", program.folder)
-		built, err := guest.Build(ctx, guest.Options{Package: program.path, Cache: cache, Tags: slices.Concat(program.tags, simulated.Tags)})
+		tags := slices.Concat(program.tags, simulated.Tags)
+		built, err := guest.Build(ctx, guest.Options{Package: program.path, Cache: cache, Tags: tags})
 		if err != nil {
 			return err
 		}
@@ -59,8 +60,9 @@ func pack(ctx context.Context, into string) error {
 		}
 		folder := filepath.Join(into, program.folder)
 		note := strings.TrimSuffix(built.Path, ".wasm") + ".made"
-		// The engine keeps machine code to its user; what is packed is for all.
-		if err := errors.Join(os.CopyFS(filepath.Join(folder, "compiled"), os.DirFS(compiled)), copyInto(folder, built.Path), copyInto(folder, note)); err != nil {
+		// The engine's files are private to their owner. CopyFS makes the copies readable by all.
+		err = os.CopyFS(filepath.Join(folder, "compiled"), os.DirFS(compiled))
+		if err := errors.Join(err, copyInto(folder, built.Path), copyInto(folder, note)); err != nil {
 			return err
 		}
 	}

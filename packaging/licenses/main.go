@@ -1,8 +1,8 @@
-// Command licenses prints the licences and notices of all that is linked into programs, for whoever passes them on:
+// Command licenses prints the licences and notices of everything linked into the given programs:
 //
 //	go run ./packaging/licenses ./cmd/muster ./cmd/registry > build/licenses.txt
 //
-// They are found beside each package, and above it up to the root of its module.
+// It searches each package's folder and its parents, up to the module root.
 package main
 
 import (
@@ -26,7 +26,7 @@ func main() {
 	}
 }
 
-// linked is what the go command knows of a package.
+// linked is a package as reported by go list.
 type linked struct {
 	Dir, Root string
 	Standard  bool
@@ -43,7 +43,7 @@ func write(to io.Writer, programs []string) error {
 	if err != nil {
 		return fmt.Errorf("go list: %w", err)
 	}
-	texts := map[string]map[string]bool{} // by what they are of
+	texts := map[string]map[string]bool{} // by module
 	for decoder := json.NewDecoder(bytes.NewReader(out)); ; {
 		var p linked
 		if err := decoder.Decode(&p); errors.Is(err, io.EOF) {
@@ -68,7 +68,8 @@ func write(to io.Writer, programs []string) error {
 		}
 	}
 
-	fmt.Fprintln(to, "What is linked into these programs, with its licences and notices. The source of each part is the Go module of its name and version.")
+	fmt.Fprintln(to, "These programs contain the following parts, under these licences and notices.\n"+
+		"The source of each part is the Go module of that name and version.")
 	for _, of := range slices.Sorted(maps.Keys(texts)) {
 		if len(texts[of]) == 0 {
 			return fmt.Errorf("%s has no licence", of)
@@ -81,10 +82,10 @@ func write(to io.Writer, programs []string) error {
 	return nil
 }
 
-// legal are the names of files that whoever passes a program on passes on, too.
+// legal matches the names of files that must be distributed with a program.
 var legal = regexp.MustCompile(`(?i)^((un)?licen[sc]e|copying|notice|patents)([-.].*)?$`)
 
-// find adds the texts in a folder.
+// find adds the licences and notices in a folder to texts.
 func find(folder string, texts map[string]bool) error {
 	entries, err := os.ReadDir(folder)
 	if err != nil {
