@@ -15,10 +15,10 @@ import (
 
 func TestSameSeedSameSequences(t *testing.T) {
 	for number := range uint64(2000) { // a parameter without values would panic
-		require.Equal(t, drawSequence(7, number, ""), drawSequence(7, number, ""))
+		require.Equal(t, (grammar{7, "", 0, 6}).sequence(number), (grammar{7, "", 0, 6}).sequence(number))
 	}
-	require.NotEqual(t, drawSequence(7, 1, ""), drawSequence(8, 1, ""))
-	for _, step := range drawSequence(7, 1, "http") {
+	require.NotEqual(t, (grammar{7, "", 0, 6}).sequence(1), (grammar{8, "", 0, 6}).sequence(1))
+	for _, step := range (grammar{7, "http", 0, 6}).sequence(1) {
 		require.NotContains(t, string(step), `"conn"`)
 	}
 }
@@ -53,16 +53,16 @@ func TestFindsAndReduces(t *testing.T) {
 		return json.RawMessage(`{"node":0,"request":{"method":"` + method +
 			`","path":"/nacos/v1/ns/instance","query":` + query + `}}`)
 	}
-	h := &hunt{jobs: 1, kinds: map[string]*kind{}, theirs: server(false), ours: server(true),
-		draw: func(uint64) sequence {
-			return sequence{
-				step("GET", `{"ip":"198.18.0.1"}`),
-				step("POST", `{"ip":"198.18.0.2","port":"80"}`),
-				step("POST", `{"ip":"198.18.0.1","port":"80","weight":"2","serviceName":"s-${run}"}`),
-				step("GET", `{"ip":"198.18.0.2"}`),
-				step("GET", `{"ip":"198.18.0.1","port":"80"}`),
-			}
-		}}
+	h := newHunt(1, nil, func(uint64) sequence {
+		return sequence{
+			step("GET", `{"ip":"198.18.0.1"}`),
+			step("POST", `{"ip":"198.18.0.2","port":"80"}`),
+			step("POST", `{"ip":"198.18.0.1","port":"80","weight":"2","serviceName":"s-${run}"}`),
+			step("GET", `{"ip":"198.18.0.2"}`),
+			step("GET", `{"ip":"198.18.0.1","port":"80"}`),
+		}
+	})
+	h.theirs, h.ours = server(false), server(true)
 	h.run(t.Context(), 0, 3)
 	require.Equal(t, tally{Sequences: 3, Answers: 15, Alike: 12}, h.tally)
 	kinds := h.worst()

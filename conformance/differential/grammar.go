@@ -1,11 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"math/rand/v2"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -106,7 +108,7 @@ var values = map[string][]string{
 	"serviceNameParam": {"s-", "t-${run}", ""}, "groupNameParam": {"g-${run}", "DEFAULT", ""},
 	"containedInstance": {host + "1", ""}, "instance": {host + "1:8080"},
 	"clientId": {host + "1:8080#true", host + "1:8080#false", host + "2:8080#true", "none"},
-	"keyword":  {"127.0", "none"}, "address": {"127", "none"},
+	"keyword":  {"127.", "none"}, "address": {"127", "none"},
 	"state": {"UP", "DOWN"}, "show": {"all"}, "onlyStatus": {"true"}, "checkNamespaceIdExist": {"true"},
 }
 
@@ -145,22 +147,33 @@ type draw struct {
 	wrote bool
 }
 
-// drawSequence makes the sequence that has this number with this seed.
-func drawSequence(seed, number uint64, only string) sequence {
-	d := &draw{Rand: rand.New(rand.NewPCG(seed, number)), routes: weighted}
-	if only == nacos1 {
+// grammar holds the settings that determine all sequences.
+type grammar struct {
+	seed uint64
+	// only is "http", "grpc", nacos1, or "" for everything.
+	only string
+	// oddly is the percentage of odd values; 0 draws one for each sequence.
+	oddly int
+	// length is the most requests of a sequence before its final reads.
+	length int
+}
+
+// sequence draws the sequence with this number.
+func (g grammar) sequence(number uint64) sequence {
+	d := &draw{Rand: rand.New(rand.NewPCG(g.seed, number)), routes: weighted}
+	if g.only == nacos1 {
 		d.routes = weightedNacos1
 	}
-	d.oddly = []int{0, 2, 5, 10, 20}[d.IntN(5)]
-	speaks := only == "grpc" || only == "" && d.IntN(3) == 0
-	for range 1 + d.IntN(6) {
-		if speaks && (only == "grpc" && len(d.open) == 0 || d.IntN(3) > 0) {
+	d.oddly = cmp.Or(g.oddly, pick(d, []int{0, 2, 5, 10, 20}))
+	grpc := g.only == "grpc" || g.only == "" && d.IntN(3) == 0
+	for range 1 + d.IntN(g.length) {
+		if grpc && (g.only == "grpc" && len(d.open) == 0 || d.IntN(3) > 0) {
 			d.rpc()
 		} else {
 			d.request(pick(d, d.routes))
 		}
 	}
-	d.look(only == nacos1)
+	d.look(g.only == nacos1)
 	return d.steps
 }
 
@@ -212,39 +225,18 @@ const settleMillis = 700
 func (d *draw) request(route string) {
 	fields := strings.Fields(route)
 	method, path := fields[0], fields[1]
-	given := map[string]string{}
-	for _, name := range fields[2:] {
-		often := 4
-		if bare, own := strings.CutSuffix(name, "="); own {
-			given[bare] = values[bare][0]
-			continue
-		}
-		if bare, always := strings.CutSuffix(name, "!"); always {
-			name, often = bare, 97
-			if bare == "namespaceId" {
-				often = 85
-			}
-		} else if bare, sometimes := strings.CutSuffix(name, "?"); sometimes {
-			name, often = bare, 30
-		}
-		if d.chance(often) {
-			given[name] = d.value(name)
-		}
-		if name == "serviceName" && strings.HasPrefix(path, "/v2/") &&
-			strings.HasPrefix(given[name], "DEFAULT_GROUP@@") {
-			given[name] = "g-${run}@@s-${run}" // version 2 takes what is before @@ for the name, which nobody else may have
-		}
-		if name == "serviceName" && method == "POST" && strings.Trim(given[name], " \t\u00a0") == "" {
-			delete(given, name) // with a service without a name Nacos can no longer list any
-		}
+	if d.chance(d.oddly/4) && path != "/v1/console/namespaces" { // a plain GET there lists those of all sequences
+		method = pick(d, []string{"GET", "POST", "PUT", "DELETE", "PATCH"})
 	}
+	given := d.parameters(fields[2:])
+	if method == "POST" && strings.Trim(given["serviceName"], " \t\u00a0") == "" {
+		delete(given, "serviceName") // after it has created a nameless service, Nacos cannot list any
+	}
+	anyNamespace := isolate(path, given)
 	request := map[string]any{"method": method, "path": "/nacos" + path}
-	if d.chance(d.oddly / 4) {
-		request["method"] = pick(d, []string{"GET", "POST", "PUT", "DELETE", "PATCH"})
-	}
 	switch {
 	case d.chance(d.oddly / 2):
-		request["path"] = "/nacos" + path + "?" + d.rawQuery(given)
+		request["path"] = "/nacos" + path + "?" + d.rawQuery(given, anyNamespace)
 	case method != "GET" && d.chance(30):
 		request["form"] = given
 	default:
@@ -258,8 +250,56 @@ func (d *draw) request(route string) {
 	d.add(map[string]any{"node": 0, "request": request})
 }
 
+// parameters draws values for some of a route's parameters.
+func (d *draw) parameters(marked []string) map[string]string {
+	given := map[string]string{}
+	for _, each := range marked {
+		name := strings.TrimRight(each, "=!?")
+		percent := map[string]int{"!": 97, "?": 30, "": 4}[each[len(name):]]
+		if each == "namespaceId!" {
+			percent = 85
+		}
+		if strings.HasSuffix(each, "=") {
+			given[name] = values[name][0]
+		} else if d.chance(percent) {
+			given[name] = d.value(name)
+		}
+	}
+	return given
+}
+
+// own reports whether a value contains the token of its sequence.
+func own(value any) bool { return strings.Contains(fmt.Sprint(value), "${run}") }
+
+// namespaceID matches the ids that the console accepts.
+var namespaceID = regexp.MustCompile(`^ ?[\w-]+ ?$`)
+
+// isolate keeps a request away from the state of other sequences, which reach the two servers in different orders. It
+// reports whether the service's name alone does that, in any namespace.
+func isolate(path string, given map[string]string) bool {
+	if strings.Contains(path, "/console/") {
+		for _, name := range []string{"namespace", "namespaceId", "customNamespaceId"} {
+			if id := strings.TrimSpace(given[name]); namespaceID.MatchString(given[name]) {
+				given[name] = strings.Replace(given[name], id, id+"-${run}", 1)
+			}
+		}
+		return true
+	}
+	name, named := given["serviceName"]
+	if strings.HasPrefix(path, "/v2/") { // where the part before @@ is the name
+		name, _, _ = strings.Cut(name, "@@")
+	}
+	if own(name) && !strings.Contains(given["groupName"], "@@") {
+		return true
+	}
+	if named {
+		given["namespaceId"] = "n-${run}"
+	}
+	return false
+}
+
 // rawQuery is a query as no library would write it.
-func (d *draw) rawQuery(given map[string]string) string {
+func (d *draw) rawQuery(given map[string]string, anyNamespace bool) string {
 	var pairs []string
 	for name, value := range given {
 		pairs = append(pairs, url.QueryEscape(name)+"="+url.QueryEscape(value))
@@ -274,7 +314,9 @@ func (d *draw) rawQuery(given map[string]string) string {
 			"", "=", "a", "a=%", "a=%zz", "a;b=c", "groupName=g-${run}", "groupName", "metadata=a;b",
 			"serviceName=u-${run}", "weight=3", "%61=b", "namespaceId=",
 		})
-		pairs = slices.Insert(pairs, at, odd)
+		if anyNamespace || odd != "namespaceId=" {
+			pairs = slices.Insert(pairs, at, odd)
+		}
 	}
 	return strings.Join(pairs, "&")
 }
@@ -345,7 +387,7 @@ func (d *draw) spoil(value any) any {
 	switch value := value.(type) {
 	case map[string]any:
 		changed := map[string]any{}
-		for _, name := range slices.Sorted(mapKeys(value)) {
+		for _, name := range slices.Sorted(maps.Keys(value)) {
 			if !d.chance(d.oddly / 2) {
 				changed[name] = d.spoil(value[name])
 			}
@@ -382,7 +424,7 @@ func (d *draw) look(one bool) {
 	read("/v1/ns/catalog/services", "pageNo", "1", "pageSize", "100", "withInstances", "false")
 	if !one {
 		read("/v1/ns/service/names", "expr", ".*")
-		read("/v1/ns/service/names", "namespaceId", "public", "expr", ".*${run}.*")
+		read("/v1/ns/service/names", "namespaceId", "public", "expr", "${run}")
 		read("/v2/ns/client/publish/list", "clientId", host+"1:8080#true")
 		read("/v2/ns/client/publish/list", "clientId", host+"1:8080#false")
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -22,11 +23,18 @@ type hunt struct {
 	draw func(number uint64) sequence
 	// jobs is how many are played at once.
 	jobs      int
+	known     []knownDifference
 	addresses atomic.Uint32
 
 	mu    sync.Mutex
 	kinds map[string]*kind
+	// reasons counts the answers that each known difference explains.
+	reasons map[string]int
 	tally
+}
+
+func newHunt(jobs int, known []knownDifference, draw func(number uint64) sequence) *hunt {
+	return &hunt{jobs: jobs, known: known, draw: draw, kinds: map[string]*kind{}, reasons: map[string]int{}}
 }
 
 // tally counts answers.
@@ -35,6 +43,8 @@ type tally struct {
 	Sequences, Failed int
 	// Whole ones differed in nothing but for a reason that is known.
 	Whole int
+	// Transient counts the sequences whose unknown differences did not recur in a second play.
+	Transient int
 	// Answers were compared; Alike were the same; Meant differ for a reason that is known.
 	Answers, Alike, Meant int
 }
@@ -50,6 +60,8 @@ type kind struct {
 	// Step is which of the first sequence's answers differs, as recorded: pushes count.
 	Step int
 	Text string
+	// Recorded holds the steps up to that one, with the answers of Nacos.
+	Recorded sequence
 	// Again says that it came again when it was reduced.
 	Again bool
 }
@@ -77,6 +89,8 @@ type found struct {
 	golden.Difference
 	// Kind is what it has in common with others like it.
 	Kind string
+	// Recorded holds the steps up to that one, with the answers of Nacos.
+	Recorded sequence
 	// Reason is why it is meant; empty if it is not.
 	Reason string
 }
@@ -92,9 +106,14 @@ func (h *hunt) differ(s sequence) ([]found, int, error) {
 	}
 	var differences []found
 	meant, parted := map[int]string{}, ""
-	for _, d := range h.ours.Play(golden.Case{Steps: recorded}) {
-		f, step := found{Difference: d, Kind: masked(d.Text)}, string(recorded[d.Step])
-		f.Reason = cmp.Or(reason(f.Kind, step), parted)
+	played, texts := h.ours.Play(golden.Case{Steps: recorded}), map[int]string{}
+	for _, d := range played {
+		texts[d.Step] += " " + d.Text
+	}
+	for _, d := range played {
+		step := string(recorded[d.Step])
+		f := found{Difference: d, Kind: masked(d.Text), Recorded: recorded[:d.Step+1]}
+		f.Reason = cmp.Or(reason(h.known, f.Kind, step+texts[d.Step], recorded[:d.Step]), parted)
 		if f.Reason != "" && aboutOutcome.MatchString(d.Text) {
 			meant[d.Step] = f.Reason
 			if !strings.Contains(step, `"method":"GET"`) {
@@ -134,7 +153,8 @@ func (h *hunt) run(ctx context.Context, first, count uint64) {
 func (h *hunt) play(number uint64) {
 	drawn := h.draw(number)
 	differences, answers, err := h.differ(drawn)
-	if slices.ContainsFunc(differences, found.unknown) { // those that come again are not a matter of what others do meanwhile
+	suspect := slices.ContainsFunc(differences, found.unknown)
+	if suspect { // keep only what recurs: the rest is due to timing or to other sequences
 		again, _, err := h.differ(drawn)
 		if err == nil {
 			differences = slices.DeleteFunc(differences, func(f found) bool {
@@ -154,12 +174,12 @@ func (h *hunt) play(number uint64) {
 		return
 	}
 	h.Answers += answers
-	differing, meant := map[int]bool{}, map[int]bool{}
+	differing, meant := map[int]bool{}, map[int]string{}
 	for _, d := range differences {
 		if d.unknown() {
 			differing[d.Step] = true
 		} else {
-			meant[d.Step] = true
+			meant[d.Step] = d.Reason
 		}
 	}
 	for step := range differing {
@@ -167,8 +187,13 @@ func (h *hunt) play(number uint64) {
 	}
 	h.Alike += answers - len(differing) - len(meant)
 	h.Meant += len(meant)
+	for _, why := range meant {
+		h.reasons[why]++
+	}
 	if first := slices.IndexFunc(differences, found.unknown); first >= 0 {
 		h.note(differences[first], number, drawn)
+	} else if suspect {
+		h.Transient++
 	} else {
 		h.Whole++
 	}
@@ -177,7 +202,7 @@ func (h *hunt) play(number uint64) {
 // note counts a difference of a sequence.
 func (h *hunt) note(f found, number uint64, drawn sequence) {
 	if h.kinds[f.Kind] == nil {
-		h.kinds[f.Kind] = &kind{Name: f.Kind, Number: number, Shortest: drawn, Step: f.Step, Text: f.Text}
+		h.kinds[f.Kind] = &kind{Name: f.Kind, Number: number, Shortest: drawn, Step: f.Step, Text: f.Text, Recorded: f.Recorded}
 	}
 	h.kinds[f.Kind].Count++
 }
@@ -186,17 +211,9 @@ func (h *hunt) note(f found, number uint64, drawn sequence) {
 func (h *hunt) worst() []*kind {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	var list []*kind
-	for _, k := range h.kinds {
-		list = append(list, k)
-	}
-	slices.SortFunc(list, func(a, b *kind) int {
-		if a.Count != b.Count {
-			return b.Count - a.Count
-		}
-		return strings.Compare(a.Name, b.Name)
+	return slices.SortedFunc(maps.Values(h.kinds), func(a, b *kind) int {
+		return cmp.Or(b.Count-a.Count, strings.Compare(a.Name, b.Name))
 	})
-	return list
 }
 
 // variable parts of a difference, and what stands for them in the name of its kind.

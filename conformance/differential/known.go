@@ -1,68 +1,114 @@
 package main
 
-import "regexp"
+import (
+	"encoding/json"
+	"regexp"
+	"slices"
+)
 
-// meant are differences that are known and stay, with their reasons: how the answers differ, and the step with Nacos's
-// answer, as regular expressions. nodes/golden/recordings/differences-http.md and differences-grpc.md say more of them.
-var meant = []struct{ how, step, reason string }{
-	{``, `"status":101`,
-		"JSON that cannot be read is a 400; Nacos's JSON library's error 101 comes out as HTTP status 101"},
-	{`deserialize|caused: |Failed to convert|BeanPropertyBindingResult`, `"status":(400|500)`,
-		"what is wrong with a value is said in other words than Java's"},
-	{`/metadata/\w*: <nil> recorded`, `"metadata":\{[^}]*:null`,
-		"a null among metadata drops its key at every node; Nacos keeps it at the owner only"},
-	{`/instanceIdGenerator: \(absent\) recorded, got simple`, ``,
-		"the same: in Nacos 1.4 it takes the default with it"},
-	{`/hosts/\*/ip: \(absent\) recorded, got $`, ``,
-		"an instance without an address has an empty one in lists; in Nacos it has none"},
-	{`got a ErrorResponse`, `"namespace":""`,
-		"a persistent service needs a namespace; Nacos has one without a name, which its own API cannot name"},
-	{``, `"weight":"NaN"|"protectThreshold":"NaN"`, "a weight or threshold that is no number is refused"},
-	{`/client/publish/list: (status 200 recorded, got 404|/code: 0 recorded, got 20004|/data: \[\] recorded, got clientId)`, `"data":\[\]`, "a registration that is refused leaves no client without instances; Nacos remembers one for a while"},
-	{`/clusterCount: 0 recorded`, ``, "clusters are counted as soon as they are there; Nacos needs half a second"},
-	{`/clusterCount: \d recorded|/clusters: 2 items recorded, got 1`, `"(healthyInstanceCount|healthChecker)"`,
-		"a deregistration of nobody makes no cluster; in Nacos 1.4 it does"},
-	{`/instance/beat: status 500 recorded, got 200`, `Cannot coerce blank String`,
-		"blank numbers are 0; the library of Nacos 1.4 refuses them"},
-	{`/(ipCount|healthyInstanceCount): 0 recorded, got 1`, `"ipCount":0`,
-		"an instance without an address is counted, too; in Nacos 1.4 it is not"},
-	{`/ips: 0 items recorded, got 1 items`, `/instance/statuses`, "an instance without an address has a health, too"},
-	{``, `File name too long|Get data failed`, "namespaces and services may have names longer than a file's"},
-	{`/count: 0 recorded, got 1`, `x{250}`, "the same: in Nacos 1.4 the service is never there"},
-	{`status 200 recorded, got 400`, `"serviceName":"[^"]*@@"`, "a service needs a name behind its group"},
-	{`PUT /nacos/v1/ns/health: status 500 recorded, got 400`, `"service\\" is null`,
-		"a blank name is refused; Nacos 1.4 looks for its service"},
-	{`PUT /nacos/v1/ns/service: status 500 recorded, got 200`, `errCode: 101`,
-		"a change of a cluster that is refused changes nothing; in Nacos 1.4 the service can no longer be read"},
-	{`(Param 'serviceName' is|service) .* recorded, got .(Param 'serviceName' is|service) `, `"status":(400|500)`,
-		"what is wrong with a name is said in other words"},
-	{`status 500 recorded, got 400`, `Cannot call sendError\(\)`,
-		"a service's name that is none is refused; in Nacos the refusal fails where parameters are odd besides"},
-	{``, `because \\"(targetInstances|pageSize|this.namespace)\\" is null|Invalid boolean value \[\]`,
-		"a null or blank value is refused in words, or taken for absent; Nacos answers with a Java exception"},
-	{`status (200|400) recorded, got (200|400)`, `"(serviceName|groupName)":"\\t"`,
-		"a name of one tab is blank on every route; in Nacos that depends on the route"},
-	{`/service/list.*: status 200 recorded, got 400`, `pageSize(=|":")-`,
-		"a negative size of a page is refused, even if there is nothing to list"},
-	{`/catalog/services.*: /serviceList/\S+/(groupName|name):`, `"pageSize":"1"`,
-		"pages of services are in a fixed order; in Nacos a hash table decides what a page holds"},
-	{`/instance/beat\S*: status (200|500) recorded, got 400`, `"beat":"(null|\{)|beat=(null|%7B)`,
-		"a beat without an address is refused; Nacos registers an instance that has none"},
+// knownDifference is a deliberate difference from Nacos. The lists in nodes/golden/recordings describe them for users.
+type knownDifference struct {
+	reason string
+	// kind matches the difference, as masked returns it.
+	kind *regexp.Regexp
+	// step matches the request with Nacos's answer, followed by all differences at that step.
+	step *regexp.Regexp
+	// cause, if set, must match an earlier step of the sequence.
+	cause *regexp.Regexp
 }
 
-var known = func() (list [][2]*regexp.Regexp) {
-	for _, each := range meant {
-		list = append(list, [2]*regexp.Regexp{regexp.MustCompile(each.how), regexp.MustCompile(each.step)})
-	}
-	return list
-}()
+func because(reason, kind, step string) knownDifference {
+	return knownDifference{reason, regexp.MustCompile("(?s)" + kind), regexp.MustCompile("(?s)" + step), nil}
+}
 
-// reason is why a difference at a step is meant; empty if it is not.
-func reason(how, step string) string {
-	for i, patterns := range known {
-		if patterns[0].MatchString(how) && patterns[1].MatchString(step) {
-			return meant[i].reason
+// after restricts a difference to sequences with an earlier step that causes it.
+func (k knownDifference) after(cause string) knownDifference {
+	k.cause = regexp.MustCompile(cause)
+	return k
+}
+
+// reason returns why a difference is deliberate, or "" if it is unknown.
+func reason(known []knownDifference, kind, step string, earlier sequence) string {
+	for _, each := range known {
+		causes := func(step json.RawMessage) bool { return each.cause.Match(step) }
+		if each.kind.MatchString(kind) && each.step.MatchString(step) &&
+			(each.cause == nil || slices.ContainsFunc(earlier, causes)) {
+			return each.reason
 		}
 	}
 	return ""
+}
+
+// is matches what stands between a parameter's name and its value, in a raw query or in JSON.
+const is = `(=|":"?)`
+
+const deregistration = `"DELETE","path":"/nacos/v\d/ns/instance["?].*"status":200`
+
+var knownInBoth = []knownDifference{
+	because("a null in metadata drops its key at every node; Nacos keeps it at the owner only",
+		`/metadata/\w*: <nil> recorded`, `"metadata":\{[^}]*:null`),
+	because("metadata of nothing but nulls are empty, so the default id generator shows; Nacos omits it",
+		`/instanceIdGenerator: \(absent\) recorded, got simple`, `"metadata":\{("\w*":null,?)*\}`),
+	because("an instance without an address has an empty one in lists; in Nacos the field is missing",
+		`/ip: (\(absent\)|<nil>) recorded, got $`, ``),
+	because("a weight or threshold that is not finite is rejected; Nacos stores it",
+		`status \d+ recorded, got 400`, `(weight|protectThreshold)`+is+`(NaN|Infinity)`),
+	because("pages are sorted; in Nacos a hash table decides which of several items a page of one holds",
+		`: (/data)?(/(serviceList|doms|services|serviceNames|list|instances))?/\*`,
+		`pageSize`+is+`(-?1|0)\b.*("count":[2-9]|"json":\[\{"clusterMap")`),
+	because("an invalid regular expression is rejected in the words of Go's library",
+		`near index .* recorded, got "(caused: )?(error parsing regexp|illegal repetition)`, `"status":400`),
+}
+
+var knownInNacos2 = []knownDifference{
+	because("invalid JSON is a 400; Nacos sends its JSON library's error code 101 as the HTTP status",
+		`status 101 recorded, got 400`, ``),
+	because("an error in a client's JSON names the field; Nacos quotes a Java exception with the same status",
+		`(deserialize|Cannot invoke).* recorded, got .*Param '(beat|instances|healthChecker)' is`, `"status":500`),
+	because("a persistent service needs a namespace; Nacos has a nameless one, which its HTTP API cannot address",
+		`PersistentInstanceRequest: a InstanceResponse recorded, got a ErrorResponse`, `"namespace":""`),
+	because("a rejected registration leaves no client; Nacos keeps an empty one for some seconds",
+		`/client/publish/list: status 200 recorded, got 404`, `"data":\[\]`),
+	because("deregistering an unknown client leaves a tombstone, which shows as an empty client for 30 s",
+		`/v2/ns/client\S*: status 404 recorded, got 200`, `#true \] not exist recorded, got (\[\]|map\[clientId:)`).
+		after(deregistration),
+	because("clusters are counted at once; Nacos reads a stale index",
+		`/clusterCount: 0 recorded`, ``),
+	because("a malformed service name is a 400; Nacos rejects it twice if another parameter is wrong, and fails",
+		`status 500 recorded, got (400|501)`, `Cannot call sendError\(\)`),
+	because("a blank number or boolean gets its default; Nacos throws a NullPointerException",
+		`status 500 recorded`, `java.lang.(Integer.int|Boolean.boolean)Value\(\)\\" because`),
+	because("a request without a namespace has no effect on later ones; in Nacos they throw a NullPointerException",
+		`Request: `, `because \\"this.namespace\\" is null`),
+	because("a name such as @@a is rejected; Nacos creates a nameless service, and can no longer list the namespace",
+		`POST /nacos/v2/ns/instance\S*: status 200 recorded, got 400`, `(@@|%40%40).*Name is blank`),
+	because("an empty batch that changes nothing is not pushed; Nacos pushes the same list again",
+		`push NotifySubscriberRequest: nothing came`, ``).after(`"instances":\[\].*BatchInstanceResponse`),
+	because("a beat without an address is rejected; Nacos registers an instance that has none",
+		`/instance/beat\S*: status 200 recorded, got 400`, `Param 'ip' is required`),
+}
+
+var knownInNacos1 = []knownDifference{
+	because("a failure with the same status is worded differently",
+		`"caused: .* recorded, got "|" recorded, got "caused: `, `"status":(400|500)`),
+	because("deregistering an unknown instance creates no cluster; in Nacos it does",
+		`/clusterCount: \d recorded|/clusters\b|/clusterMap/|/catalog/instances\S*: status 200 recorded, got 500`, ``).after(deregistration),
+	because("a blank number in JSON is 0, as in Nacos 2; Nacos 1.4 rejects it",
+		`/instance/beat: status 500 recorded, got 200`, `Cannot coerce blank String`),
+	because("an instance without an address is counted; Nacos lists it and does not count it",
+		`/(ipCount|healthyInstanceCount): 0 recorded, got 1`, `"ipCount":0`),
+	because("an instance without an address has a health status; Nacos omits it",
+		`/ips: 0 items recorded, got 1 items`, `/instance/statuses`),
+	because("names may be longer than a file name; Nacos fails to store them",
+		``, `File name too long|Get data failed`),
+	because("a service with a long name exists; Nacos answers ok and loses it",
+		`/count: 0 recorded, got 1`, `x{250}`),
+	because("a service needs a name behind its group; Nacos creates one without",
+		`status 200 recorded, got 400`, `"serviceName":"[^"]*@@"`),
+	because("a rejected change of a service has no effect; Nacos applies the part before the error",
+		`/(protectThreshold|metadata/\w+|triggerFlag|checksum):`, ``).after(`"PUT","path":"/nacos/v1/ns/service.*"status":[45]`),
+	because("a service list ignores the selector none; Nacos throws a NullPointerException for its expression",
+		`/service/list\S*: status 500 recorded, got 200`, `none.*JsonNode.asText`),
+	because("a rejected change of a cluster has no effect; in Nacos the service can no longer be changed",
+		`PUT /nacos/v1/ns/service: status 500 recorded, got 200`, `errCode: 101`),
 }

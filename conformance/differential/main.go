@@ -21,6 +21,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"time"
 
@@ -56,15 +57,28 @@ func run() error {
 	shortest := flag.Int("reduce", 100, "of how many kinds of differences to look for the shortest sequence")
 	record := flag.String("record", "",
 		"do something else: put the Nacos's answers into the cases of this `file` of recordings")
+	oddly := flag.Int("odd", 0, "the `percentage` of odd values (default: 0 to 20, drawn for each sequence)")
+	length := flag.Int("length", 6, "the most `requests` of a sequence, before the reads that compare the state")
 	flag.Parse()
+	profile, known := "nacos2", slices.Concat(knownInBoth, knownInNacos2)
+	switch {
+	case !slices.Contains([]string{"", "http", "grpc", nacos1}, *only):
+		return fmt.Errorf("--only %q: want http, grpc or nacos1", *only)
+	case *jobs < 1 || *length < 1:
+		return fmt.Errorf("--jobs %d, --length %d: want 1 or more", *jobs, *length)
+	case *oddly < 0 || *oddly > 100:
+		return fmt.Errorf("--odd %d: want 0 to 100", *oddly)
+	case *only == nacos1 && *target == "":
+		return errors.New("--only nacos1: want --target with a running Nacos 1.4; Maven has none")
+	case *only == nacos1:
+		profile, known = nacos1, slices.Concat(knownInBoth, knownInNacos1)
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	if err := startMissing(ctx, *folder, *registry, target, node); err != nil {
+	if err := startMissing(ctx, *folder, *registry, profile, target, node); err != nil {
 		return err
 	}
-	h := &hunt{jobs: *jobs, kinds: map[string]*kind{}, draw: func(number uint64) sequence {
-		return drawSequence(*seed, number, *only)
-	}}
+	h := newHunt(*jobs, known, grammar{*seed, *only, *oddly, *length}.sequence)
 	h.addresses.Store(uint32(time.Now().UnixMilli()))
 	var err error
 	if h.theirs, err = replay.NewPlayer([]string{*target}); err != nil {
@@ -90,7 +104,7 @@ func run() error {
 
 // startMissing starts the servers that nobody named, puts their addresses into the place of the names, and readies
 // both.
-func startMissing(ctx context.Context, folder, registry string, target, node *string) error {
+func startMissing(ctx context.Context, folder, registry, profile string, target, node *string) error {
 	addresses, err := loopback.Addresses(2)
 	if err != nil {
 		return err
@@ -104,9 +118,9 @@ func startMissing(ctx context.Context, folder, registry string, target, node *st
 	}
 	if *node == "" {
 		*node = addresses[1]
-		if err := startNode(ctx, filepath.Join(folder, "node"), registry, *node); err != nil {
+		if err := startNode(ctx, filepath.Join(folder, "node"), registry, profile, *node); err != nil {
 			return err
 		}
 	}
-	return errors.Join(quieten(ctx, *target), quieten(ctx, *node))
+	return errors.Join(disableHealthChecks(ctx, *target), disableHealthChecks(ctx, *node))
 }

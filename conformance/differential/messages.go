@@ -1,27 +1,24 @@
 package main
 
 import (
-	"iter"
 	"maps"
 	"slices"
 )
 
-func mapKeys(m map[string]any) iter.Seq[string] { return maps.Keys(m) }
-
 // setups are what clients say of themselves, the usual one more often.
-var setups = []any{
+var setups = []map[string]any{
 	usual, usual, usual, usual, usual,
-	map[string]any{
+	{
 		"clientVersion": "Nacos-Java-Client:v2.5.0", "tenant": "", "labels": map[string]any{"source": "sdk",
 			"module": "naming", "AppName": "shop"}, "abilityTable": map[string]any{},
 	},
-	map[string]any{
+	{
 		"clientVersion": "Nacos-Java-Client:v2.5.0", "labels": map[string]any{"source": "sdk", "module": "config"},
 		"abilityTable": map[string]any{},
 	},
-	map[string]any{"clientVersion": "Nacos-Go-Client:v2.3.2", "labels": map[string]any{"source": "sdk"}},
-	map[string]any{"labels": map[string]any{"module": "naming"}},
-	map[string]any{},
+	{"clientVersion": "Nacos-Go-Client:v2.3.2", "labels": map[string]any{"source": "sdk"}},
+	{"labels": map[string]any{"module": "naming"}},
+	{},
 }
 
 var usual = map[string]any{
@@ -34,11 +31,10 @@ func (d *draw) rpc() {
 	name := pick(d, []string{"a", "a", "b"})
 	if !slices.Contains(d.open, name) {
 		setup := pick(d, setups)
-		if setup, object := setup.(map[string]any); object && d.chance(d.oddly/2) {
-			d.add(map[string]any{"node": 0, "conn": name, "open": map[string]any{"setup": d.spoilMembers(setup)}})
-		} else {
-			d.add(map[string]any{"node": 0, "conn": name, "open": map[string]any{"setup": setup}})
+		if d.chance(d.oddly / 2) {
+			setup = d.spoilMembers(setup)
 		}
+		d.add(map[string]any{"node": 0, "conn": name, "open": map[string]any{"setup": setup, "await": true}})
 		d.open = append(d.open, name)
 	}
 	service := map[string]any{
@@ -86,11 +82,15 @@ func (d *draw) rpc() {
 	case "HealthCheckRequest":
 		body = map[string]any{"module": "internal"}
 	}
-	d.add(map[string]any{"conn": name, "grpc": map[string]any{"type": kind, "json": d.spoilMembers(body)}})
+	body = d.spoilMembers(body)
+	if in := body["namespace"]; in != nil && !own(in) && (kind == "ServiceListRequest" || !own(body["serviceName"])) {
+		body["namespace"] = "n-${run}" // see isolate
+	}
+	d.add(map[string]any{"conn": name, "grpc": map[string]any{"type": kind, "json": body}})
 }
 
 // spoilMembers changes members of an object now and then, but never the whole.
-func (d *draw) spoilMembers(object map[string]any) any {
+func (d *draw) spoilMembers(object map[string]any) map[string]any {
 	for {
 		if spoilt, still := d.spoil(object).(map[string]any); still {
 			return spoilt

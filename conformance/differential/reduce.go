@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"maps"
 	"slices"
 	"time"
 )
@@ -81,7 +82,7 @@ func without(raw json.RawMessage, number int) (json.RawMessage, bool) {
 	cut = func(value any) (any, bool) {
 		switch value := value.(type) {
 		case map[string]any:
-			for _, name := range slices.Sorted(mapKeys(value)) {
+			for _, name := range slices.Sorted(maps.Keys(value)) {
 				if number == 0 {
 					delete(value, name)
 					return value, true

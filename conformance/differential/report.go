@@ -26,21 +26,19 @@ func (h *hunt) report(ctx context.Context, path string, shortest int) error {
 		})
 	}
 	all.Wait()
-	share := func(part int) float64 { return 100 * float64(part) / float64(max(h.Answers, 1)) }
-	summary := fmt.Sprintf(
-		"%d sequences, %.2f %% of them alike; %d answers: %.2f %% alike, %.2f %% differ for a reason that is known, %.2f %% differ; %d kinds\n",
-		h.Sequences, 100*float64(h.Whole)/float64(max(h.Sequences, 1)), h.Answers, share(h.Alike), share(h.Meant),
-		share(h.Answers-h.Alike-h.Meant), len(kinds))
+	summary := fmt.Sprintf("%d sequences: %d alike or different for a known reason, %d different in one of two plays\n"+
+		"%d answers: %d alike, %d different for a known reason\n%d kinds of unknown differences\n",
+		h.Sequences, h.Whole, h.Transient, h.Answers, h.Alike, h.Meant, len(kinds))
 	var text strings.Builder
 	text.WriteString(summary)
-	for i, k := range kinds {
+	for _, k := range kinds {
 		fmt.Fprintf(&text, "\n## %d × %.300s\n\n%s\nsequence %d\n", k.Count, k.Name, k.Text, k.Number)
-		if i >= shortest || !k.Again {
-			continue
+		theirs, ours := k.Recorded, sequence(nil)
+		if k.Again {
+			last := h.fresh(k.Shortest, "${run}")
+			theirs, _ = h.theirs.Record(last)
+			ours, _ = h.ours.Record(last)
 		}
-		last := h.fresh(k.Shortest, "${run}")
-		theirs, _ := h.theirs.Record(last)
-		ours, _ := h.ours.Record(last)
 		text.WriteString("\n```\n")
 		for _, step := range theirs {
 			fmt.Fprintf(&text, "%s\n", step)
@@ -49,6 +47,10 @@ func (h *hunt) report(ctx context.Context, path string, shortest int) error {
 			fmt.Fprintf(&text, "here: %s\n", ours[len(ours)-1])
 		}
 		text.WriteString("```\n")
+	}
+	text.WriteString("\n## Known differences\n\n| answers | reason |\n|---:|---|\n")
+	for _, each := range h.known {
+		fmt.Fprintf(&text, "| %d | %s |\n", h.reasons[each.reason], each.reason)
 	}
 	for _, k := range kinds {
 		fmt.Printf("%6d  %.220s\n", k.Count, k.Name)

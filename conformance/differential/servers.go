@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"net/netip"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -26,6 +25,8 @@ const (
 	startTime = 5 * time.Minute
 	// stopTime is how long it may take to end in good order.
 	stopTime = 10 * time.Second
+	// statusPath answers "UP" once a server is ready.
+	statusPath = "/nacos/v1/ns/operator/metrics"
 )
 
 // nacosVersion is the one that is nearest to that of the recordings.
@@ -56,11 +57,11 @@ func startNacos(ctx context.Context, folder, address string) error {
 	if err := start(ctx, folder, command.Arguments[0], command.Arguments[1:]...); err != nil {
 		return err
 	}
-	return await(ctx, address)
+	return await(ctx, address, statusPath, `"UP"`)
 }
 
 // startNode runs a node of this house alone at an address until the context ends.
-func startNode(ctx context.Context, folder, program, address string) error {
+func startNode(ctx context.Context, folder, program, profile, address string) error {
 	program, err := filepath.Abs(program)
 	if err != nil {
 		return err
@@ -70,10 +71,10 @@ func startNode(ctx context.Context, folder, program, address string) error {
 		return err
 	}
 	if err := start(ctx, folder, program, "--addr", address, "--data", "data", "--log-level", "ERROR",
-		"--health-checks=false"); err != nil {
+		"--profile", profile, "--health-checks=false"); err != nil {
 		return err
 	}
-	return await(ctx, address)
+	return await(ctx, address, statusPath, `"UP"`)
 }
 
 // running are the servers that were started and have not ended.
@@ -102,37 +103,34 @@ func start(ctx context.Context, folder, program string, arguments ...string) err
 	return nil
 }
 
-// await waits until a server is ready.
-func await(ctx context.Context, address string) error {
+// await waits until a server's answer at a path contains a text.
+func await(ctx context.Context, address, path, want string) error {
 	ctx, cancel := context.WithTimeout(ctx, startTime)
 	defer cancel()
 	for {
-		if text, err := get(ctx, address, "/nacos/v1/ns/operator/metrics", nil); err == nil &&
-			strings.Contains(text, `"UP"`) {
+		if text, err := send(ctx, http.MethodGet, address, path); err == nil && strings.Contains(text, want) {
 			return nil
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("the server at %s is not ready after %v: its log says why", address, startTime)
+			return fmt.Errorf("%s%s does not show %s; see the server's log: %w", address, path, want, ctx.Err())
 		case <-time.After(time.Second / 4):
 		}
 	}
 }
 
-// quieten has a server look after no instance's health: instances have addresses at which nobody is, and no beats.
-func quieten(ctx context.Context, address string) error {
-	_, err := get(ctx, address, "/nacos/v1/ns/operator/switches", url.Values{
-		"entry": {"healthCheckEnabled"}, "value": {"false"},
-	})
-	return err
+// disableHealthChecks stops a server's probes and expiry: the drawn instances do not exist and send no beats. Nacos
+// answers "ok" to any entry, so the switch is read back.
+func disableHealthChecks(ctx context.Context, address string) error {
+	const switches = "/nacos/v1/ns/operator/switches"
+	if _, err := send(ctx, http.MethodPut, address, switches+"?entry=check&value=false"); err != nil {
+		return err
+	}
+	return await(ctx, address, switches, `"healthCheckEnabled":false`)
 }
 
-// get asks a server, or puts what there is to put.
-func get(ctx context.Context, address, path string, put url.Values) (string, error) {
-	method := http.MethodGet
-	if put != nil {
-		method, path = http.MethodPut, path+"?"+put.Encode()
-	}
+// send makes one request and returns the body. Any status but 200 is an error.
+func send(ctx context.Context, method, address, path string) (string, error) {
 	request, err := http.NewRequestWithContext(ctx, method, "http://"+address+path, nil)
 	if err != nil {
 		return "", err

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -181,15 +180,12 @@ func (c *comparison) add(at string, want, got any, minor bool) {
 	})
 }
 
-// matches reports whether one of the patterns is about a place in a JSON value.
+// matches reports whether a JSON pointer matches one of the patterns, in which * stands for one segment.
 func matches(patterns []string, at string) bool {
-	for _, pattern := range patterns {
-		expression := strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, "[^/]+")
-		if matched, err := regexp.MatchString("^"+expression+"$", at); err == nil && matched {
-			return true
-		}
-	}
-	return false
+	same := func(pattern, segment string) bool { return pattern == segment || pattern == "*" }
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		return slices.EqualFunc(strings.Split(pattern, "/"), strings.Split(at, "/"), same)
+	})
 }
 
 // kind is a JSON value's type; whole numbers and others are two.

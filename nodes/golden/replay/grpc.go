@@ -123,6 +123,10 @@ func (p *play) open(s step, raw []byte) []golden.Difference {
 	if err := c.send(message{Type: rpc.TypeName(rpc.ConnectionSetupRequest{}), JSON: setup}); err != nil {
 		return append(found, failed(err)...)
 	}
+	if s.Open.Await {
+		c.registered()
+		return found
+	}
 	var stated struct {
 		Abilities json.RawMessage `json:"abilityTable"`
 	}

@@ -82,6 +82,8 @@ type opening struct {
 	Setup json.RawMessage `json:"setup"`
 	// Silent are the types of requests that it does not answer; * for all.
 	Silent []string `json:"silent"`
+	// Await polls until the server has accepted a setup that it does not acknowledge.
+	Await bool `json:"await"`
 }
 
 const usualSetup = `{"clientVersion":"Nacos-Java-Client:v2.5.1","tenant":"","labels":{"source":"sdk","module":"naming"},"abilityTable":{}}`
