@@ -92,8 +92,16 @@ func (r *request) resource() auth.Resource {
 			return auth.Resource{Command: r.path}
 		}
 	}
+	// Filters and handlers differ in which of several values they use, so these need the wider permission.
+	ambiguous := func(name string) bool {
+		return slices.ContainsFunc(r.values[name], func(value string) bool { return value != r.raw(name) })
+	}
 	group, name := r.optional("groupName", ""), r.optional("serviceName", "")
 	switch {
+	case ambiguous("namespaceId"):
+		return auth.Resource{Namespace: "*"}
+	case ambiguous("groupName"), ambiguous("serviceName"), name == "" && strings.Contains(r.joined("dom"), "@@"):
+		return auth.Resource{Namespace: r.namespace()}
 	case rest == "service/names", rest == "catalog/services", rest == "service/list" && strings.HasPrefix(r.path, "/v3/"):
 		return auth.Resource{Namespace: r.namespace()} // whatever else is named, all groups are looked through
 	case rest == "service/list":

@@ -158,3 +158,21 @@ func TestLoginWithoutAuthentication(t *testing.T) {
 	require.Equal(t, 200, status)
 	require.JSONEq(t, `{"accessToken":"AUTH_DISABLED","tokenTtl":18000,"globalAdmin":false,"username":"nacos"}`, body)
 }
+
+// The permission covers every value of a repeated parameter, because any of them may take effect.
+func TestRepeatedParametersNeedPermission(t *testing.T) {
+	for _, profile := range []registry.Profile{registry.Nacos1, registry.Nacos2} {
+		n := newNode(t, func(o *Options) { o.Auth, o.Profile = guard(t, o.Accounts), profile })
+		const list = instancePath + "/list?username=shop&password=shop&serviceName=orders&"
+		for query, want := range map[string]int{
+			"namespaceId=public&namespaceId=public": 200,
+			"namespaceId=public&namespaceId=dev":    403,
+			"groupName=DEFAULT_GROUP&groupName=a":   403,
+			"serviceName=orders":                    200,
+			"serviceName=stock":                     403,
+		} {
+			status, body := n.send(t, "GET", list+query, "", "")
+			require.Equal(t, want, status, "%s %s: %s", profile, query, body)
+		}
+	}
+}

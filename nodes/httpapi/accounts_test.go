@@ -83,10 +83,12 @@ func TestSubscribersOfOtherServicesAreNotTold(t *testing.T) {
 		n.Registry.SubscribeSocket(registry.Connection{Agent: "Nacos-Java-Client:v1.4.8", IP: "10.0.0.1", Port: 5000},
 			registry.Subscription{Service: model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: name}})
 	}
-	for who, count := range map[string]string{"shop": `"count":1`, "watch": `"count":2`, "nacos": `"count":2`} {
+	for who, count := range map[string]string{"shop": "1", "watch": "2", "nacos": "2"} {
 		status, body := n.ask(t, "GET", "/nacos"+subscribersPath, "serviceName=orders", "username="+who, "password="+who)
 		require.Equal(t, 200, status, body)
-		require.Contains(t, body, count, who)
+		require.Contains(t, body, `"count":`+count, who)
+		_, body = n.ask(t, "GET", adminThree+"service/subscribers", "serviceName=orders", "username="+who, "password="+who)
+		require.Contains(t, body, `"totalCount":`+count, who)
 	}
 }
 

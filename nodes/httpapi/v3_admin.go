@@ -96,6 +96,7 @@ func (s *Server) subscribersPaged(r *request) (answer, *failure) {
 		r.values.Set("serviceName", service.GroupedName())
 		subscribers = s.subscribersAtPeers(r, subscribers)
 	}
+	subscribers = r.readable(service, subscribers)
 	slices.SortFunc(subscribers, compareSubscribers)
 	page, shown, failed := paged(r, subscribers)
 	if failed != nil {
