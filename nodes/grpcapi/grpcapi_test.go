@@ -133,7 +133,7 @@ func TestPages(t *testing.T) {
 		require.NoError(t, err)
 		require.JSONEq(t, `{"resultCode":200,"errorCode":0,"success":true,"count":3,"serviceNames":`+test.names+`}`, body, test.page)
 	}
-	_, err := ask(t, h.list, `{"namespace":"public","groupName":"g","pageSize":-1}`)
+	_, err := ask(t, h.list, `{"namespace":"public","groupName":"g","pageNo":1,"pageSize":-1}`)
 	require.Equal(t, &rpc.Error{Code: 500, Message: "fromIndex(0) > toIndex(-1)"}, err)
 }
 

@@ -59,16 +59,11 @@ func (h handlers) list(ctx context.Context, r *ServiceListRequest) (ServiceListR
 			names = append(names, service.Service.Name)
 		}
 	}
-	response := ServiceListResponse{Result: rpc.OK(), Count: len(names), Names: names}
-	if len(names) == 0 {
-		return response, nil
+	page := names[min(max((r.Page-1)*r.Size, 0), len(names)):]
+	if first := len(names) - len(page); r.Size < 0 && len(page) > 0 {
+		return ServiceListResponse{}, broken(fmt.Sprintf("fromIndex(%d) > toIndex(%d)", first, first+r.Size))
 	}
-	if r.Size < 0 {
-		return ServiceListResponse{}, broken(fmt.Sprintf("fromIndex(0) > toIndex(%d)", r.Size))
-	}
-	first := min(max(int64(r.Page)-1, 0)*int64(r.Size), int64(len(names)))
-	response.Names = names[first:min(first+int64(r.Size), int64(len(names)))]
-	return response, nil
+	return ServiceListResponse{Result: rpc.OK(), Count: len(names), Names: page[:min(max(r.Size, 0), len(page))]}, nil
 }
 
 // subscribe answers SubscribeServiceRequest.

@@ -41,7 +41,7 @@ func dropMetadata(extend, given map[string]string) {
 func (s *Server) batch(change func(extend, given map[string]string)) handler {
 	return func(r *request) (answer, *failure) {
 		p := r.form("", nil, serviceNameField, formField{"metadata", javaString})
-		service := p.service()
+		service := p.serviceOrBlank()
 		targets, failed := r.batchWanted()
 		p.refuse(failed)
 		text := p.text("metadata")
@@ -131,7 +131,7 @@ func (s *Server) batchTargets(service model.Service, wanted []*batchTarget) []*b
 		return targets
 	}
 	for _, target := range wanted {
-		if target.Cluster == "" {
+		if jackson.Blank(target.Cluster) {
 			target.Cluster = model.DefaultCluster
 		}
 		if _, found := view.Find(target.IP, target.Port, target.Cluster); found {

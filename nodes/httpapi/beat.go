@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"net/http"
 	"strconv"
 
@@ -30,9 +31,6 @@ func (s *Server) beat(r *request) (answer, *failure) {
 	if full != nil {
 		ip, port = full.IP, full.Port
 		p.refuse(r.checked(full.params()))
-		if ip == "" { // Nacos registers an instance without an address
-			p.refuse(plain(http.StatusBadRequest, "Param 'ip' is required.").as(codeInvalid))
-		}
 	}
 	if failed := p.failure(); failed != nil {
 		return nil, failed
@@ -68,6 +66,9 @@ func (s *Server) registerBeat(r *request, service model.Service, b beatInfo) *fa
 	})
 	if b.Weight-b.Weight != 0 { // no snapshot could hold it
 		return r.checkWeight(b.Weight)
+	}
+	if b.IP == "" { // Nacos registers an instance without an address
+		return cmp.Or(legal(p), plain(http.StatusBadRequest, "Param 'ip' is required.").as(codeInvalid))
 	}
 	if b.Ephemeral != nil && !*b.Ephemeral { // Nacos registers it and then answers 500
 		return plain(http.StatusBadRequest,

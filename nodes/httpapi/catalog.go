@@ -42,9 +42,6 @@ func (s *Server) catalogInstances(r *request) (answer, *failure) {
 	p.text("serviceName")
 	cluster := p.text("clusterName")
 	number, size := p.page()
-	if name := r.raw("serviceName"); r.dialect == v1 && name != "" && jackson.Blank(name) {
-		p.refuse(notFound("service", "@@"))
-	}
 	info := s.inCatalog(p)
 	if !slices.Contains(s.clustersOf(info), cluster) {
 		p.refuse(r.unfound("cluster", cluster))
@@ -55,7 +52,11 @@ func (s *Server) catalogInstances(r *request) (answer, *failure) {
 	hosts := slices.DeleteFunc(slices.Clone(s.options.Registry.View(info.Service).Hosts), func(h *registry.Host) bool {
 		return h.Cluster != cluster
 	})
-	b, page := []byte(`{"list":`), onPage(hosts, number, size)
+	start, end := min(pageStart(number, size), len(hosts)), min(number*size, len(hosts))
+	if end < start {
+		return nil, badRange(start, end)
+	}
+	b, page := []byte(`{"list":`), hosts[start:end]
 	if s.nacos1() {
 		b = s.appendInstancesNacos1(b, info.Service, page)
 	} else {
@@ -136,14 +137,14 @@ func (s *Server) catalogServices(r *request) (answer, *failure) {
 	if failed != nil {
 		return nil, failed
 	}
-	if r.flag("hasIpCount", false) {
+	if r.flag("hasIpCount", false) && !r.flag("withInstances", false) {
 		services = slices.DeleteFunc(services, func(info registry.ServiceInfo) bool {
 			return len(s.options.Registry.View(info.Service).Hosts) == 0
 		})
 	}
 	shown := services
 	if len(services) >= size {
-		shown = onPage(services, number, size)
+		shown = window(services, pageStart(number, size), max(size, 1))
 	}
 	if r.flag("withInstances", false) {
 		details := []catalogDetail{}
@@ -162,20 +163,20 @@ func (s *Server) catalogServices(r *request) (answer, *failure) {
 	}{len(services), lines}, nil
 }
 
-// catalogPage is the page that GET /catalog/services is to answer with. Its other parameters must be of their types,
-// too.
+// catalogPage returns the page that GET /catalog/services asks for. It checks the parameters in Spring's order.
 func (r *request) catalogPage() (number, size int, failed *failure) {
-	for _, name := range []string{"pageNo", "pageSize"} {
-		if !r.has(name) {
-			return 0, 0, plain(http.StatusInternalServerError,
-				"caused: Optional int parameter '"+name+"' is present but cannot be "+
-					"translated into a null value due to being declared as a primitive type. Consider declaring it as object wrapper for the corresponding primitive type.;")
-		}
-	}
 	p := r.bound()
-	p.flagOr("withInstances", false)
-	p.flagOr("hasIpCount", false)
-	number, size = p.page()
+	integer := func(name string) int {
+		if p.failed == nil && !r.has(name) {
+			p.failed = plain(http.StatusInternalServerError, "caused: Optional int parameter '"+name+"' is present but "+
+				"cannot be translated into a null value due to being declared as a primitive type. "+
+				"Consider declaring it as object wrapper for the corresponding primitive type.;")
+		}
+		return springInt0(p.need(name, javaInt))
+	}
+	p.primitiveFlag("withInstances")
+	number, size = integer("pageNo"), integer("pageSize")
+	p.primitiveFlag("hasIpCount")
 	return number, size, p.failed
 }
 
@@ -242,7 +243,7 @@ func (s *Server) instancesPage(r *request) (answer, *failure) {
 	if p.failed != nil {
 		return nil, p.failed
 	}
-	service := model.Service{Namespace: r.namespace(), Group: model.DefaultGroup, Name: name}
+	service := model.Service{Namespace: p.namespace(), Group: model.DefaultGroup, Name: name}
 	if group, bare, grouped := strings.Cut(name, "@@"); grouped {
 		service.Group, service.Name = group, bare
 		if bare == "" {
@@ -254,7 +255,7 @@ func (s *Server) instancesPage(r *request) (answer, *failure) {
 	hosts := slices.DeleteFunc(slices.Clone(all), func(h *registry.Host) bool {
 		return p.flagOr("healthyOnly", h.Healthy) != h.Healthy || p.flagOr("enabledOnly", h.Enabled) != h.Enabled
 	})
-	start := min(max((number-1)*size, 0), len(all))
+	start := min(pageStart(number, size), len(all))
 	end := min(start+size, len(all))
 	b := []byte{'{'}
 	if start < len(hosts) {
@@ -262,7 +263,7 @@ func (s *Server) instancesPage(r *request) (answer, *failure) {
 		case end > len(hosts):
 			return nil, plain(http.StatusInternalServerError, "caused: toIndex = "+strconv.Itoa(end)+";")
 		case end < start:
-			return nil, plain(http.StatusBadRequest, fmt.Sprintf("fromIndex(%d) > toIndex(%d)", start, end))
+			return nil, badRange(start, end)
 		}
 		b = append(push.AppendHosts(append(b, `"instances":`...), service, hosts[start:end]), ',')
 	}

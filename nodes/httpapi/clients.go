@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"muster/model"
+	"muster/nodes/jackson"
 	"muster/nodes/registry"
 )
 
@@ -140,9 +141,10 @@ func (r *request) addressed() (service model.Service, at func(ip string, port in
 		p = r.form("clientServiceForm", map[string]javaType{"port": javaInteger}, serviceNameField)
 	}
 	p.flagOr("ephemeral", true)
-	name, wantedIP, wantedPort := p.text("serviceName"), p.textOr("ip", ""), p.wholeOr("port", "")
-	anyPort := p.textOr("port", "") == "" || r.v3() && wantedPort == 0
-	return r.whole(name), func(ip string, port int) bool {
+	service = p.wholeService()
+	wantedIP, wantedPort := p.textOr("ip", ""), p.wholeOr("port", "")
+	anyPort := jackson.Blank(r.raw("port")) || r.v3() && wantedPort == 0
+	return service, func(ip string, port int) bool {
 		return (wantedIP == "" || wantedIP == ip) && (anyPort || wantedPort == port)
 	}, p.failed
 }

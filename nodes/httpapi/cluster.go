@@ -73,11 +73,11 @@ func (s *Server) setCluster(r *request) (answer, *failure) {
 		port = springInt0(p.text("checkPort"))
 	}
 	p.text("useInstancePort4Check")
-	checker, service := p.text("healthChecker"), p.service()
+	checker, service := p.text("healthChecker"), p.serviceOrBlank()
 	if failed := p.failure(); failed != nil {
 		return nil, failed
 	}
-	return ok, s.changeCluster(r, service, name, port, p.flagOr("useInstancePort4Check", true), checker)
+	return ok, s.changeCluster(r, service, name, port, p.flagOr("useInstancePort4Check", false), checker)
 }
 
 // changeCluster sets how the instances of a cluster are checked, and its metadata.
@@ -97,7 +97,8 @@ func (s *Server) changeCluster(
 	}
 	info, known := s.options.Registry.Service(service)
 	if !known {
-		return plain(http.StatusBadRequest, "service not found:"+service.GroupedName())
+		asked := strings.TrimPrefix(service.GroupedName(), "@@")
+		return plain(http.StatusBadRequest, "service not found:"+asked)
 	}
 	metadata := registry.NewServiceMetadata(info.Ephemeral)
 	metadata.Clusters = map[string]registry.ClusterMetadata{
@@ -155,7 +156,7 @@ func (s *Server) setHealth(r *request) (answer, *failure) {
 	if p.by == byNacos && p.textOr(healthy, "") == "" {
 		p.refuse(plain(http.StatusBadRequest, "Param 'healthy' is required."))
 	}
-	service := p.service()
+	service := p.serviceOrBlank()
 	ip, port := p.address()
 	if failed := p.failure(); failed != nil {
 		return nil, failed
@@ -163,7 +164,7 @@ func (s *Server) setHealth(r *request) (answer, *failure) {
 	if s.nacos1() {
 		return ok, s.setHealthNacos1(r, service, ip, port, p.cluster(), p.flagOr(healthy, false))
 	}
-	asked := service.GroupedName()
+	asked := r.optional("serviceName", "")
 	if r.dialect == v2 {
 		asked = r.optional("groupName", model.DefaultGroup) + "@@" + r.raw("serviceName")
 	}

@@ -47,7 +47,9 @@ func (s *Server) allNamespaces() []namespaceJSON {
 
 func (s *Server) namespaceOf(id string) (namespaceJSON, bool) {
 	if jackson.Blank(id) {
-		return publicNamespace(), true
+		public := publicNamespace()
+		public.ID = id
+		return public, true
 	}
 	n, made := s.options.Registry.Namespace(id)
 	return shown(n), made

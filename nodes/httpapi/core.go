@@ -98,7 +98,7 @@ func (s *Server) nodeSelf(*request) (answer, *failure) {
 
 // clusterNodes is GET /v1/core/cluster/nodes; keyword is the beginning of an address.
 func (s *Server) clusterNodes(r *request) (answer, *failure) {
-	return s.membersLike(func(m Member) bool { return strings.HasPrefix(m.Address, r.raw("keyword")) }), nil
+	return s.membersLike(func(m Member) bool { return strings.HasPrefix(m.Address, r.optional("keyword", "")) }), nil
 }
 
 // simpleNodes is GET /v1/core/cluster/simple/nodes: the members' addresses.

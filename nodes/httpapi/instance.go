@@ -27,7 +27,12 @@ var (
 // the metadata ask for.
 func (s *Server) instanceOf(r *request) (service model.Service, i registry.Published, ephemeral bool, failed *failure) {
 	p := r.form("instanceForm", instanceFields, serviceNameField, ipField, portField)
-	service = p.service()
+	nameLast := r.dialect != v2 && r.Method == http.MethodDelete // the order decides which error is reported
+	if !nameLast {
+		service = p.service()
+	} else if r.dialect == v1 {
+		p.text("serviceName")
+	}
 	i.IP, i.Port = p.address()
 	i.Weight, i.Cluster = p.double("weight", javaDouble, "1"), p.cluster()
 	if r.dialect != nacos1 { // which looks at the metadata first
@@ -36,6 +41,9 @@ func (s *Server) instanceOf(r *request) (service model.Service, i registry.Publi
 	if r.dialect != nacos1 || r.Method != http.MethodDelete { // there an address is enough
 		i.Metadata = p.metadata()
 		p.refuse(r.checkWeight(i.Weight))
+	}
+	if nameLast {
+		service = p.service()
 	}
 	i.Healthy, i.Enabled = p.flagOr("healthy", true), p.flagOr(p.called("enabled", "enable"), true)
 	ephemeral = p.flagOr("ephemeral", s.options.Registry.Switches().DefaultInstanceEphemeral)
@@ -62,7 +70,9 @@ func (r *request) checkWeight(weight float64) *failure {
 	return plain(status, "instance format invalid: The weights range from 0.0 to 10000.0").as(codeWeight)
 }
 
-func legalWeight(weight float64) bool { return weight >= 0 && weight <= 10000 }
+const maxWeight = 10000
+
+func legalWeight(weight float64) bool { return weight >= 0 && weight <= maxWeight }
 
 // instanceID is what lists show as instanceId.
 func instanceID(p registry.Published, service model.Service) (string, *failure) {
@@ -154,11 +164,14 @@ func (s *Server) propose(r *request, command registry.Command) *failure {
 // takeOff ends a registration, if there is one. Whether a persistent instance is there is for the Raft group to say:
 // this node may be behind.
 func (s *Server) takeOff(r *request, service model.Service, i registry.Published, ephemeral bool) *failure {
+	if s.nacos1() && !paramcheck.LegalCluster(i.Cluster) && s.options.Registry.View(service).Known {
+		return checkClusterNacos1(i.Cluster)
+	}
 	if ephemeral {
 		s.options.Registry.Deregister(service, s.options.Registry.InstanceClient(service, i.IP, i.Port, i.Cluster, true))
 		return nil
 	}
-	if service.Name == "" { // there is none of that name
+	if service.Name == "" || service.Group == "" { // no such service can exist
 		return nil
 	}
 	address := registry.Published{IP: i.IP, Port: i.Port, Cluster: i.Cluster}
@@ -320,7 +333,7 @@ func (s *Server) get(r *request) (answer, *failure) {
 		return struct {
 			Service string `json:"serviceName"`
 			instanceJSON
-		}{service.GroupedName(), shown}, nil
+		}{p.group() + "@@" + r.raw("serviceName"), shown}, nil
 	}
 	return struct {
 		Service string `json:"service"`

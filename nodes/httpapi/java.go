@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 
 	"muster/nodes/jackson"
@@ -40,4 +41,9 @@ func causes(err error) string {
 		b.WriteString("caused: " + err.Error() + ";")
 	}
 	return b.String()
+}
+
+// outOfBounds returns Java's message for reading past the end of an array.
+func outOfBounds(length int) string {
+	return fmt.Sprintf("Index %[1]d out of bounds for length %[1]d", length)
 }

@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -112,7 +111,7 @@ func (s *Server) statuses(r *request) (answer, *failure) {
 	if parts := splitJava(key, "##"); len(parts) > 1 {
 		namespace, name = parts[0], parts[1]
 	} else if strings.Contains(key, "##") {
-		return nil, plain(http.StatusInternalServerError, fmt.Sprintf("caused: Index %[1]d out of bounds for length %[1]d;", len(parts)))
+		return nil, plain(http.StatusInternalServerError, "caused: "+outOfBounds(len(parts))+";")
 	}
 	service, failed := r.grouped(name)
 	if failed != nil {

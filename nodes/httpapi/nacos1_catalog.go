@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -20,12 +19,7 @@ func (s *Server) catalogServicesNacos1(r *request) (answer, *failure) {
 	if failed != nil {
 		return nil, failed
 	}
-	for _, name := range []string{"withInstances", "hasIpCount"} {
-		if _, known := springBool(r.raw(name)); !known && r.values.Has(name) {
-			return nil, exception(fmt.Sprintf("Param '%s' is illegal, want true or false, got %q", name, r.raw(name)))
-		}
-	}
-	withInstances, instance := r.flag("withInstances", false), r.raw("instance")
+	withInstances, instance := r.flag("withInstances", false), r.optional("instance", "")
 	if withInstances {
 		number, instance = number+1, ""
 	}
@@ -38,7 +32,7 @@ func (s *Server) catalogServicesNacos1(r *request) (answer, *failure) {
 	})
 	shown := services
 	if size < len(services) {
-		shown = onPage(services, max(number, 1), size)
+		shown = window(services, pageStart(number, size), max(size, 1))
 	}
 	if withInstances {
 		return s.catalogDetailsNacos1(shown), nil

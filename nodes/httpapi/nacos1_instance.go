@@ -1,12 +1,14 @@
 package httpapi
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"net/http"
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"muster/model"
 	"muster/nodes/jackson"
@@ -47,19 +49,13 @@ func (s *Server) publishNacos1(r *request, service model.Service, p registry.Pub
 	if failed := checkNameNacos1(service); failed != nil {
 		return failed
 	}
-	if !paramcheck.LegalCluster(p.Cluster) {
-		if failed := s.makeServiceNacos1(r, service, ephemeral); failed != nil {
-			return failed
-		}
-		return illegalClusterNacos1(p.Cluster)
+	if failed := checkClusterNacos1(p.Cluster); failed != nil {
+		return cmp.Or(s.makeServiceNacos1(r, service, ephemeral), failed)
 	}
-	if p.Weight > 0 && p.Weight < leastWeight {
-		p.Weight = leastWeight
+	if p.Weight > 0 {
+		p.Weight = min(max(p.Weight, leastWeight), maxWeight)
 	}
-	var failed *failure
-	if p.InstanceID, failed = s.instanceIDNacos1(service, p, ephemeral); failed != nil {
-		return failed
-	}
+	p.InstanceID = s.instanceIDNacos1(service, p, ephemeral)
 	if ephemeral {
 		if err := s.options.Registry.RegisterEphemeral(service, p); err != nil {
 			return exception(err.Error())
@@ -69,7 +65,11 @@ func (s *Server) publishNacos1(r *request, service model.Service, p registry.Pub
 	return s.propose(r, registry.Command{Kind: registry.RegisterPersistent, Service: service, Instance: &p})
 }
 
-func illegalClusterNacos1(name string) *failure {
+// checkClusterNacos1 rejects an invalid cluster name.
+func checkClusterNacos1(name string) *failure {
+	if name != "" && paramcheck.LegalCluster(name) {
+		return nil
+	}
 	return plain(http.StatusBadRequest, "cluster name can only have these characters: 0-9a-zA-Z-, current: "+name)
 }
 
@@ -93,25 +93,25 @@ func (s *Server) makeServiceNacos1(r *request, service model.Service, ephemeral 
 
 // instanceIDNacos1 is the id that an instance keeps, or gets: its address, or the least number that no other instance
 // has.
-func (s *Server) instanceIDNacos1(service model.Service, p registry.Published, ephemeral bool) (string, *failure) {
+func (s *Server) instanceIDNacos1(service model.Service, p registry.Published, ephemeral bool) string {
 	taken := map[string]bool{}
 	for _, h := range s.options.Registry.View(service).Hosts {
 		if h.Ephemeral != ephemeral {
 			continue
 		}
 		if h.IP == p.IP && h.Port == p.Port && h.Cluster == p.Cluster {
-			return h.InstanceID, nil
+			return h.InstanceID
 		}
 		taken[h.InstanceID] = true
 	}
 	if p.Metadata[registry.IDGeneratorKey] != "snowflake" {
-		return p.IP + "#" + strconv.Itoa(p.Port) + "#" + p.Cluster + "#" + service.GroupedName(), nil
+		return p.IP + "#" + strconv.Itoa(p.Port) + "#" + p.Cluster + "#" + service.GroupedName()
 	}
 	number := 0
 	for taken[strconv.Itoa(number)] {
 		number++
 	}
-	return strconv.Itoa(number), nil
+	return strconv.Itoa(number)
 }
 
 // updateNacos1 registers an instance again, which Java clients from 1.0.0 on may only do of what is there.
@@ -160,7 +160,10 @@ func (s *Server) patchNacos1(r *request) (answer, *failure) {
 
 // listNacos1 is what GET /instance/list answers.
 func (s *Server) listNacos1(r *request, view *registry.View, want registry.Selection, pushed bool) (answer, *failure) {
-	if view.Known && equalsTrue(r.optional("isCheck", "false")) {
+	selected := func(h *registry.Host) bool {
+		return want.Clusters == "" || slices.Contains(strings.Split(want.Clusters, ","), h.Cluster)
+	}
+	if equalsTrue(r.optional("isCheck", "false")) && slices.ContainsFunc(view.Hosts, selected) {
 		return rawJSON(`{}`), nil
 	}
 	switches := s.options.Registry.Switches()
@@ -236,7 +239,11 @@ func (s *Server) batchNacos1(change func(extend, given map[string]string)) handl
 			if failed := s.publishNacos1(r, service, i, host.Ephemeral); failed != nil {
 				return nil, failed
 			}
-			updated = append(updated, targetOf(host).changed())
+			name := targetOf(host).changed()
+			if host.Port <= 0 { // Nacos omits such a port (Instance.getDatumKey)
+				name = host.IP + strings.TrimPrefix(name, registry.Tag(host.IP, host.Port))
+			}
+			updated = append(updated, name)
 		}
 		return batchAnswer{updated}, nil
 	}

@@ -150,7 +150,7 @@ func (s *Server) namespacesNacos1(r *request) (answer, *failure) {
 		if !made {
 			return nil, exception("")
 		}
-		if n.ID == "" {
+		if jackson.Blank(n.ID) {
 			n.Name, *n.Description = "Public", "Public Namespace"
 		}
 		return n, nil

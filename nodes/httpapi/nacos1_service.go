@@ -7,21 +7,24 @@ import (
 
 	"muster/model"
 	"muster/nodes/jackson"
-	"muster/nodes/paramcheck"
 	"muster/nodes/push"
 )
 
 // sought is the service that a request looks for. Only instances check the form of its name: of a name in another form
 // there is no service.
 func (r *request) sought() model.Service {
-	group, name, _ := strings.Cut(r.raw("serviceName"), "@@")
+	group, name, _ := strings.Cut(jackson.Trim(r.raw("serviceName")), "@@")
 	return model.Service{Namespace: r.namespace(), Group: group, Name: name}
 }
 
 // serviceNamesNacos1 is GET /service/names: the names that a regular expression finds, of all namespaces unless one is
 // named; the count is that of namespaces.
 func (s *Server) serviceNamesNacos1(r *request) (answer, *failure) {
-	matches, failed := matcher(r.raw("expr"))
+	p := r.bound()
+	if p.primitiveFlag("responsibleOnly"); p.failed != nil {
+		return nil, p.failed
+	}
+	matches, failed := matcher(p.textOr("expr", ""))
 	names := map[string][]string{}
 	for _, namespace := range s.namespacesWanted(r) {
 		if len(s.options.Registry.Services(namespace)) == 0 {
@@ -57,7 +60,7 @@ func (s *Server) namesNacos1(r *request, namespace string, matches func(string) 
 	names := []string{}
 	for _, info := range s.options.Registry.Services(namespace) {
 		grouped := info.Service.GroupedName()
-		if matches(grouped) && (!equalsTrue(r.optional("responsibleOnly", "false")) || s.options.Owner(grouped) == s.options.Self) {
+		if matches(grouped) && (!r.flag("responsibleOnly", false) || s.options.Owner(grouped) == s.options.Self) {
 			names = append(names, info.Service.Name)
 		}
 	}
@@ -119,15 +122,13 @@ func (s *Server) setClusterNacos1(r *request) (answer, *failure) {
 	if _, known := s.options.Registry.Service(service); !known {
 		p.refuse(exception("service not found:" + service.GroupedName()))
 	}
+	p.refuse(checkClusterNacos1(name))
 	p.text("useInstancePort4Check")
 	checker := p.text("healthChecker")
 	if p.failed != nil {
 		return nil, p.failed
 	}
-	if !paramcheck.LegalCluster(name) {
-		return nil, illegalClusterNacos1(name)
-	}
-	if failed := s.changeCluster(r, service, name, port, p.flagOr("useInstancePort4Check", true), checker); failed != nil {
+	if failed := s.changeCluster(r, service, name, port, p.flagOr("useInstancePort4Check", false), checker); failed != nil {
 		failed.status = http.StatusInternalServerError
 		return nil, failed
 	}

@@ -82,9 +82,7 @@ func (s *Server) setSwitch(r *request) (answer, *failure) {
 		refused = http.StatusInternalServerError
 	}
 	entry, value := p.text("entry"), p.text("value")
-	if r.has("debug") {
-		p.need("debug", javaBool)
-	}
+	p.primitiveFlag("debug")
 	if p.failed != nil {
 		return nil, p.failed
 	}

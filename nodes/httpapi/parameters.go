@@ -132,7 +132,10 @@ func (r *request) parameters() *parameters {
 }
 
 // bound reads parameters by Spring in every version.
-func (r *request) bound() *parameters { return &parameters{request: r, by: bySpring} }
+func (r *request) bound() *parameters {
+	r.binds = true
+	return &parameters{request: r, by: bySpring}
+}
 
 // form reads the fields of a form, some of which are no texts and some of which must be there; in version 1 there are
 // no forms.
@@ -206,7 +209,7 @@ func (p *parameters) may(name string, t javaType, otherwise string) string {
 		return otherwise
 	case p.by != bySpring:
 		return p.optional(name, otherwise)
-	case p.raw(name) == "":
+	case p.raw(name) == "", t != javaString && !t.primitive() && jackson.Blank(p.raw(name)):
 		return otherwise
 	}
 	return p.convert(name, t)
@@ -268,6 +271,15 @@ func (p *parameters) page() (number, size int) {
 	return springInt0(p.need("pageNo", javaInt)), springInt0(p.need("pageSize", javaInt))
 }
 
+// primitiveFlag returns an optional Java boolean: false if it is absent, and a failure if it is empty.
+func (p *parameters) primitiveFlag(name string) bool {
+	if !p.has(name) {
+		return false
+	}
+	value, _ := springBool(p.need(name, javaBool))
+	return value
+}
+
 // isTrue is a boolean, or the default, for which Nacos takes no word but true.
 func (p *parameters) isTrue(name string, otherwise bool) bool {
 	if p.by == byNacos {
@@ -310,10 +322,25 @@ func (p *parameters) service() (service model.Service) {
 	return service
 }
 
+// serviceOrBlank is like service, for the routes at which version 1 treats a blank name as that of an unknown service.
+func (p *parameters) serviceOrBlank() model.Service {
+	if p.dialect == v2 {
+		return p.service()
+	}
+	return p.wholeService()
+}
+
+// namespace returns the namespace. Spring applies the default to an empty value only, so a blank one is a name.
+func (p *parameters) namespace() string { return p.textOr("namespaceId", model.DefaultNamespace) }
+
+// group returns the parameter groupName, by the same rule.
+func (p *parameters) group() string { return p.textOr("groupName", model.DefaultGroup) }
+
 // groupedService is a service whose name has its group in every version.
 func (p *parameters) groupedService() model.Service {
 	service, failed := p.grouped(p.text("serviceName"))
 	p.refuse(failed)
+	service.Namespace = p.namespace()
 	return service
 }
 
@@ -330,49 +357,47 @@ func (r *request) serviceForm() *parameters {
 // v3 reports whether the request is one of version 3.
 func (r *request) v3() bool { return strings.HasPrefix(r.path, "/v3/") }
 
-// wholeService is the service that such a request is about. From version 2 on its name is taken whole, even one like
-// a@@b, which no instance can have. Blanks are no default here.
-func (p *parameters) wholeService() (service model.Service) {
-	name := p.text("serviceName")
-	switch {
-	case p.failed != nil:
-		return service
-	case p.dialect == nacos1:
-		return p.sought()
-	case p.by == byForm:
-		return p.request.whole(name)
-	case p.dialect == v1:
-		var failed *failure
-		service, failed = p.grouped(name)
-		p.refuse(failed)
-	default:
-		service = model.Service{Group: p.textOr("groupName", model.DefaultGroup), Name: name}
-		if jackson.Blank(name) {
-			p.refuse(blankName())
-		}
+// wholeService returns the service of a request about services. From version 2 on its name is not split, even one like
+// a@@b, which no instance can have.
+func (p *parameters) wholeService() model.Service {
+	service := model.Service{Name: p.text("serviceName"), Group: p.group()}
+	if p.dialect != v2 {
+		service = p.sought()
 	}
-	service.Namespace = p.textOr("namespaceId", model.DefaultNamespace)
+	service.Namespace = p.namespace()
 	return service
 }
 
-// whole is the service of a bare name that is taken as it is.
-func (r *request) whole(name string) model.Service {
-	return model.Service{Namespace: r.namespace(), Group: r.optional("groupName", model.DefaultGroup), Name: name}
+// checkBlank rejects a service with a blank name or group (Nacos: NamingUtils.getGroupedName).
+func checkBlank(service model.Service) *failure {
+	switch {
+	case jackson.Blank(service.Name):
+		return blank("serviceName")
+	case jackson.Blank(service.Group):
+		return blank("groupName")
+	}
+	return nil
 }
 
-// named is the service of a bare name that is a parameter of its own (Nacos: NamingUtils.getGroupedName). That of a
-// name such as @@a is empty: there is no such service, which only those hear who ask for it or would make it.
-func (r *request) named(name string) (model.Service, *failure) {
-	service := r.composite(name)
+// named returns the service that group and name give when they are joined and split again, as Nacos does
+// (NamingUtils.getGroupedName, getServiceName). Anything behind a second @@ is lost. A name such as @@a leaves an empty
+// one, which only reads and registrations reject.
+func (p *parameters) named(name string) (model.Service, *failure) {
+	service := model.Service{Namespace: p.namespace(), Group: p.group(), Name: name}
+	if failed := checkBlank(service); failed != nil {
+		return service, failed
+	}
+	parts := splitJava(service.GroupedName(), "@@")
 	switch {
-	case jackson.Blank(name):
-		return model.Service{}, blankName()
-	case service.Name != "" || r.Method == http.MethodDelete:
-		return service, nil
-	case strings.Trim(name, "@") == "":
-		return model.Service{}, thrown("Index 1 out of bounds for length 1")
-	case r.Method == http.MethodGet || r.Method == http.MethodPost:
-		return model.Service{}, blankName()
+	case len(parts) > 1:
+		service.Group, service.Name = parts[0], parts[1]
+	case p.Method == http.MethodDelete && !strings.HasSuffix(p.path, "/batch"):
+		service.Name = ""
+	default:
+		return service, thrown(outOfBounds(len(parts)))
+	}
+	if p.Method == http.MethodGet || p.Method == http.MethodPost {
+		return service, checkBlank(service)
 	}
 	return service, nil
 }
@@ -400,9 +425,9 @@ func (p *parameters) metadata() map[string]string {
 
 func missing(text string) *failure { return plain(http.StatusBadRequest, text).as(codeMissing) }
 
-// blankName refuses a service without a name (Nacos: NamingUtils.getGroupedName).
-func blankName() *failure {
-	return plain(http.StatusBadRequest, "Param 'serviceName' is illegal, serviceName is blank").as(codeInvalid)
+// blank rejects a blank parameter.
+func blank(name string) *failure {
+	return plain(http.StatusBadRequest, "Param '"+name+"' is illegal, "+name+" is blank").as(codeInvalid)
 }
 
 // thrown is an exception that no controller expected.
@@ -460,18 +485,4 @@ func (r *request) flag(name string, otherwise bool) bool {
 		return value
 	}
 	return otherwise
-}
-
-// composite is the service of a bare name and a group; anything behind another @@ in the name is lost (Nacos:
-// NamingUtils.getGroupedName, and getServiceName of it).
-func (r *request) composite(name string) (service model.Service) {
-	service.Namespace = r.namespace()
-	parts := splitJava(r.optional("groupName", model.DefaultGroup)+"@@"+name, "@@")
-	if len(parts) > 0 {
-		service.Group = parts[0]
-	}
-	if len(parts) > 1 {
-		service.Name = parts[1]
-	}
-	return service
 }

@@ -124,10 +124,12 @@ func (s *Server) tableTwo() map[string]map[string]route {
 		ns + "service": {
 			post: naming(s.createService), put: naming(s.updateService), del: naming(s.deleteService), get: naming(s.serviceDetail),
 		},
-		ns + "service/list":      {get: naming(s.serviceList)},
-		ns + "health":            {put: naming(s.setHealth)},
-		ns + "health/instance":   {put: naming(s.setHealth)},
-		ns + "catalog/instances": {anyVerb: {handle: s.instancesPage, check: (*request).checkNaming}},
+		ns + "service/list":    {get: naming(s.serviceList)},
+		ns + "health":          {put: naming(s.setHealth)},
+		ns + "health/instance": {put: naming(s.setHealth)},
+		ns + "catalog/instances": {
+			get: {handle: s.instancesPage, check: (*request).checkNaming}, anyVerb: read(s.instancesPage),
+		},
 
 		ns + "client":                         {get: naming(s.clientDetail)},
 		ns + "client/list":                    {get: naming(s.clientList)},

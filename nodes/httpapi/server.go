@@ -280,7 +280,7 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request) (answer, *failur
 	}
 	verbs, known := s.routes[routePath(req.path)]
 	route, allowed := verbs[verbOf(r.Method, req.v1Naming())]
-	if any, anyVerb := verbs[anyVerb]; anyVerb && r.Method != http.MethodOptions {
+	if any, anyVerb := verbs[anyVerb]; anyVerb && !allowed && r.Method != http.MethodOptions {
 		route, allowed = any, true
 	}
 	switch {

@@ -1,13 +1,13 @@
 package httpapi
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"net/http"
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 
 	"muster/model"
 	"muster/nodes/auth"
@@ -22,7 +22,8 @@ func serviceExists(service model.Service) *failure {
 }
 
 func serviceNotFound(service model.Service) *failure {
-	return plain(http.StatusBadRequest, "service "+service.GroupedName()+" not found!").as(codeServiceUnknown)
+	unknown := plain(http.StatusBadRequest, "service "+service.GroupedName()+" not found!").as(codeServiceUnknown)
+	return cmp.Or(checkBlank(service), unknown)
 }
 
 func serviceNotEmpty(service model.Service) *failure {
@@ -44,15 +45,12 @@ func (s *Server) createService(r *request) (answer, *failure) {
 		metadata.Ephemeral, t = p.flagOr("ephemeral", false), javaFloat
 	}
 	metadata.ProtectThreshold = float32(p.double("protectThreshold", t, "0"))
-	failed := r.serviceSettings(&metadata)
-	if failed != nil && s.nacos1() {
-		failed.text = strings.TrimPrefix(failed.text, "Selector parses failed: ")
-	}
-	p.refuse(failed)
+	p.serviceSettings(&metadata)
 	if s.nacos1() {
 		p.refuse(checkNameNacos1(service))
-		_, failed := r.grouped(r.raw("serviceName"))
-		p.refuse(failed)
+	}
+	if r.dialect != v2 {
+		p.groupedService() // Nacos creates a service without a name, and its cleaner stops
 	}
 	if failed := p.failure(); failed != nil {
 		return nil, failed
@@ -78,19 +76,12 @@ func checkThreshold(threshold float32) *failure {
 	return nil
 }
 
-// serviceSettings reads selector and metadata.
-func (r *request) serviceSettings(metadata *registry.ServiceMetadata) *failure {
+// serviceSettings reads a service's metadata and selector.
+func (p *parameters) serviceSettings(metadata *registry.ServiceMetadata) {
 	var failed *failure
-	metadata.Selector, failed = r.selector()
-	extend, err := parseMetadata(r.raw("metadata"))
-	if failed == nil && err != nil {
-		failed = plain(http.StatusBadRequest, err.Error())
-		if r.dialect == nacos1 {
-			failed = exception(err.Error())
-		}
-	}
-	metadata.Extend = extend
-	return failed
+	metadata.Extend = p.metadata()
+	metadata.Selector, failed = p.selector()
+	p.refuse(failed)
 }
 
 // updateService is PUT /service: it replaces what operators set for a service, except its clusters. What is not named
@@ -111,7 +102,7 @@ func (s *Server) updateService(r *request) (answer, *failure) {
 	if !known && s.nacos1() {
 		p.refuse(exception("service " + service.GroupedName() + " not found!"))
 	}
-	p.refuse(r.serviceSettings(&metadata))
+	p.serviceSettings(&metadata)
 	if failed := p.failure(); failed != nil {
 		return nil, failed
 	}
@@ -162,8 +153,10 @@ type clusterJSON struct {
 func (s *Server) serviceDetail(r *request) (answer, *failure) {
 	info, known, failed := s.serviceNamed(r)
 	service, name := info.Service, info.Service.GroupedName()
-	if r.dialect == v1 && r.has("serviceName") && r.raw("serviceName") == "" { // there is none of that name
-		service.Namespace, name, failed = r.namespace(), "", nil
+	if r.dialect == v2 {
+		failed = cmp.Or(failed, checkBlank(service))
+	} else {
+		name = r.raw("serviceName")
 	}
 	switch {
 	case failed != nil:
@@ -296,23 +289,21 @@ func (s *Server) serviceList(r *request) (answer, *failure) {
 	p, list := r.parameters(), "doms"
 	var number, size int
 	if r.dialect == v2 {
-		number, size, list = p.wholeOr("pageNo", "1"), p.wholeOr("pageSize", "20"), "services"
+		number, size, list = p.wholeOr("pageNo", "1"), min(p.wholeOr("pageSize", "20"), maxPageSize), "services"
 	} else {
 		number, size = number0(p.text("pageNo")), number0(p.text("pageSize"))
 	}
 	if failed := p.failure(); failed != nil {
 		return nil, failed
 	}
-	services, matches := s.options.Registry.Services(r.namespace()), func(registry.ServiceInfo) bool { return true }
+	services, matches := s.options.Registry.Services(p.namespace()), func(registry.ServiceInfo) bool { return true }
 	if s.nacos1() {
 		var failed *failure
 		if matches, failed = s.labelled(r); failed != nil && len(services) > 0 {
 			return nil, failed
 		}
-	} else if size < 0 {
-		return nil, plain(http.StatusBadRequest, "fromIndex(0) > toIndex("+strconv.Itoa(size)+")").as(codeInvalid)
 	}
-	group, names := r.optional("groupName", model.DefaultGroup), []string{}
+	group, names := p.group(), []string{}
 	for _, info := range services {
 		switch {
 		case !matches(info):
@@ -322,7 +313,10 @@ func (s *Server) serviceList(r *request) (answer, *failure) {
 			names = append(names, info.Service.Name)
 		}
 	}
-	return map[string]any{"count": len(names), list: onPage(names, max(number, 1), size)}, nil
+	if start := pageStart(number, size); size < 0 && start < len(names) {
+		return nil, badRange(start, start+size)
+	}
+	return map[string]any{"count": len(names), list: onPage(names, number, size)}, nil
 }
 
 // number0 reads a number; anything else is 0 (Nacos: NumberUtils.toInt).
@@ -334,19 +328,10 @@ func number0(text string) int {
 	return n
 }
 
-// onPage cuts a page out of a list. Pages count from 1; there is nothing on the others.
-func onPage[T any](list []T, number, size int) []T {
-	if number < 1 || size < 1 || number-1 > len(list)/size {
-		return list[:0]
-	}
-	from := (number - 1) * size
-	return list[from:min(from+size, len(list))]
-}
-
 // serviceNames is GET /service/names: services, with their groups, that a regular expression finds; of all namespaces
 // unless one is named.
 func (s *Server) serviceNames(r *request) (answer, *failure) {
-	matches, failed := matcher(r.raw("expr"))
+	matches, failed := matcher(r.bound().textOr("expr", ""))
 	names, count := map[string][]string{}, 0
 	for _, namespace := range s.namespacesWanted(r) {
 		if r.may != nil && !r.may(auth.Resource{Namespace: namespace}) {
@@ -410,8 +395,14 @@ func matcher(expression string) (matches func(string) bool, failed *failure) {
 // search finds the services of a namespace whose names and groups the parameters serviceNameParam and groupNameParam
 // find, which are regular expressions (Nacos: CatalogServiceV2Impl.patternServices).
 func (s *Server) search(r *request) (found []registry.ServiceInfo, failed *failure) {
-	group, wrongGroup := matcher(r.raw("groupNameParam"))
-	name, wrongName := matcher(r.raw("serviceNameParam"))
+	pattern := func(parameter string) (func(string) bool, *failure) {
+		if jackson.Blank(r.raw(parameter)) {
+			return matcher("")
+		}
+		return matcher(r.raw(parameter))
+	}
+	group, wrongGroup := pattern("groupNameParam")
+	name, wrongName := pattern("serviceNameParam")
 	for _, info := range s.options.Registry.Services(r.namespace()) {
 		switch {
 		case wrongGroup != nil:

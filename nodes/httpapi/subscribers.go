@@ -196,12 +196,10 @@ func eachOnce(list []subscriberJSON) []subscriberJSON {
 // may be yet.
 func (s *Server) pushState(r *request) (answer, *failure) {
 	p := r.bound()
-	p.may("detail", javaBool, "")
-	p.may("reset", javaBool, "")
+	detail, reset := p.primitiveFlag("detail"), p.primitiveFlag("reset")
 	if p.failed != nil {
 		return nil, p.failed
 	}
-	reset := r.flag("reset", false)
 	state := s.options.Pushes(reset)
 	var ratio any = 0 // a whole number in Nacos, too
 	if state.Total > 0 {
@@ -220,7 +218,7 @@ func (s *Server) pushState(r *request) (answer, *failure) {
 		Reset     bool     `json:"reset"`
 	}{Succeeded: state.Total - state.Failed, Total: state.Total, Ratio: ratio, Reset: reset}
 	switch {
-	case !r.flag("detail", false):
+	case !detail:
 	case s.nacos1():
 		told.Waiting = append([]string{}, state.Waiting...)
 	default:

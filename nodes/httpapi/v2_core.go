@@ -14,14 +14,14 @@ import (
 // memberStates are the states that a member can be in (Nacos: NodeState).
 var memberStates = []string{"STARTING", "UP", "SUSPICIOUS", "DOWN", "ISOLATION"}
 
-// nodeList is GET /v2/core/cluster/node/list; address is a part of an address.
+// nodeList is GET /v2/core/cluster/node/list; address is a prefix.
 func (s *Server) nodeList(r *request) (answer, *failure) {
 	state := r.raw("state")
 	if !jackson.Blank(state) && !slices.Contains(memberStates, strings.ToUpper(state)) {
 		return nil, plain(http.StatusBadRequest, "Illegal state: "+state).as(codeState)
 	}
 	return s.membersLike(func(m Member) bool {
-		return strings.Contains(m.Address, r.raw("address")) && (jackson.Blank(state) || strings.EqualFold(m.State, state))
+		return strings.HasPrefix(m.Address, r.optional("address", "")) && (jackson.Blank(state) || strings.EqualFold(m.State, state))
 	}), nil
 }
 
