@@ -22,17 +22,17 @@ import (
 const (
 	// settled is how long nodes get, in simulated time, to find each other and elect a leader.
 	settled = 20 * time.Second
-	// longest is how much simulated time a file of recordings may take.
+	// longest bounds the simulated time of one file.
 	longest = 4 * time.Hour
-	// glance is how much of it passes until the world is looked at again.
+	// glance is the simulated time between checks of the player.
 	glance = time.Second
-	// playerName is the machine's from which nodes are asked.
+	// playerName names the client's machine.
 	playerName = "player"
 	// accountsPath is where nodes find the accounts, if they have any.
 	accountsPath = "/accounts"
 )
 
-// ports are the nodes' own, one each, as those of the recorded nodes were.
+// ports are the HTTP ports of the recorded nodes.
 var ports = []int{8848, 8858, 8868}
 
 // Programs are the guests: the node of this source tree, and the player of recordings.
@@ -62,16 +62,15 @@ func Build(ctx context.Context, root string) (*Programs, error) {
 	return p, nil
 }
 
-// Cluster is three nodes of a profile on simulated machines that have found each other, at rest. Many plays may begin
-// in it, side by side.
+// Cluster is a snapshot of three simulated nodes that are ready to serve. Plays may fork it concurrently.
 type Cluster struct {
 	programs *Programs
 	nodes    []string
 	ready    *sim.Snapshot
 }
 
-// Boot boots the nodes of a profile, which golden.Files knows, and waits until they serve. Defects are switched on in
-// all of them; they are named as package nodes/defect has them.
+// Boot starts three nodes for a profile of golden.Files and waits until they serve. It enables the named defects (see
+// nodes/defect) in all.
 func (p *Programs) Boot(profile string, seed uint64, defects ...string) (*Cluster, error) {
 	world, err := sim.New(sim.Options{Seed: seed})
 	if err != nil {
@@ -96,11 +95,13 @@ func (p *Programs) Boot(profile string, seed uint64, defects ...string) (*Cluste
 	}
 	for number, address := range c.nodes {
 		machine, err := world.Boot("n"+strconv.Itoa(number+1), node, append([]string{
-			"--addr", address, "--members", strings.Join(c.nodes, ","), "--data", "/data", "--log-level", "WARN"}, further...)...)
+			"--addr", address, "--members", strings.Join(c.nodes, ","), "--data", "/data", "--log-level", "WARN",
+		}, further...)...)
 		if err != nil {
 			return nil, err
 		}
-		if err := machine.Disk().WriteFile(accountsPath, golden.Accounts(), machine.Clock().Wall().UnixNano()); err != disk.OK {
+		now := machine.Clock().Wall().UnixNano()
+		if err := machine.Disk().WriteFile(accountsPath, golden.Accounts(), now); err != disk.OK {
 			return nil, fmt.Errorf("writing %s on the disk of %s: error %d", accountsPath, machine.Name(), err)
 		}
 		if host := machine.Address().String(); !strings.HasPrefix(address, host+":") {
@@ -117,20 +118,19 @@ func (p *Programs) Boot(profile string, seed uint64, defects ...string) (*Cluste
 	return c, err
 }
 
-// Close frees what the nodes hold.
+// Close releases the snapshot.
 func (c *Cluster) Close() { c.ready.Close() }
 
-// Played is what came out of a play.
+// Played is the result of Play.
 type Played struct {
 	Results []golden.Result
 	// Lasted is the simulated time that it took.
 	Lasted time.Duration
-	// Hash is that of the trace: two plays with the same hash were the same, bit for bit.
+	// Hash is the trace's hash. Equal hashes mean identical plays.
 	Hash uint64
 }
 
-// Play plays a file of recordings, or of it only the cases in whose name, file/case, a text is. Whatever is left to
-// chance from here on, the seed decides.
+// Play plays the cases of a file whose name, file/case, contains only. The seed determines the run.
 func (c *Cluster) Play(ctx context.Context, file, only string, seed uint64) (Played, error) {
 	var played Played
 	world, err := c.ready.Fork(seed)
@@ -173,7 +173,7 @@ func (c *Cluster) Play(ctx context.Context, file, only string, seed uint64) (Pla
 	return played, errors.Join(unread, running(world))
 }
 
-// running sees that no node has ended.
+// running returns an error if a node has ended.
 func running(world *sim.World) error {
 	for _, machine := range world.Machines() {
 		if machine.Name() != playerName && machine.Status() != sim.Running {

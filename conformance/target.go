@@ -15,21 +15,21 @@ import (
 const (
 	// reachTime is how long a node of a target may take to accept a connection or a login.
 	reachTime = 5 * time.Second
-	// targetPlays is how often a case is played at most.
+	// targetPlays is the most attempts per case.
 	targetPlays = 2
 	// targetSideBySide is how many cases are played at once. They wait most of the time.
 	targetSideBySide = 24
 )
 
-// Target is a cluster that runs, whoever's its nodes are.
+// Target is a running cluster of any implementation.
 type Target struct {
-	// Nodes are their HTTP addresses, "ip:port", by which they know each other, too; SDKs' ports are 1000 above.
+	// Nodes are the members' announced HTTP addresses, "ip:port". Their gRPC ports are 1000 higher.
 	Nodes []string
-	// Login is whom requests come from that show nothing themselves; the zero value: nobody.
+	// Login authenticates requests that have no credentials of their own. The zero value adds none.
 	Login scenarios.Login
 }
 
-// Reach sees whether all nodes take connections.
+// Reach returns an error if a node does not accept connections.
 func (t Target) Reach(ctx context.Context) error {
 	dialer := net.Dialer{Timeout: reachTime}
 	for _, node := range t.Nodes {
@@ -42,8 +42,8 @@ func (t Target) Reach(ctx context.Context) error {
 	return nil
 }
 
-// Play plays files of recordings, or of them only the cases in whose name, file/case, a text is. It calls done with
-// each result as soon as it is there, and returns all in the files' order.
+// Play plays the cases of files whose name, file/case, contains only. It calls done with each result, and returns all
+// in file order.
 func (t Target) Play(
 	ctx context.Context, files []string, only string, done func(golden.Result),
 ) ([]golden.Result, error) {

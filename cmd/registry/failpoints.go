@@ -11,8 +11,8 @@ import (
 	"muster/nodes/defect"
 )
 
-// breakOnPurpose switches failpoints on and off as a file says, now and at each SIGHUP until the context ends. A file
-// that is wrong is an error now; later it is logged, and changes nothing.
+// breakOnPurpose loads the failpoints file, and reloads it on SIGHUP until the context ends. It returns the first
+// load's error. Later errors are logged and change nothing.
 func breakOnPurpose(ctx context.Context, path string, log *slog.Logger) error {
 	file := defect.File{Path: path}
 	load := func() error {

@@ -18,13 +18,13 @@ import (
 	"muster/nodes/rpc"
 )
 
-// settings are what the command line says.
+// settings is the parsed command line.
 type settings struct {
 	node.Options
-	// failpoints is the file of defects that are switched on and off while the node runs; "": there is none.
+	// failpoints is the path of the failpoints file, or "".
 	failpoints string
 	level      slog.Level
-	// unused are the names of Nacos's settings that were given and say nothing to this node.
+	// unused names the given Nacos settings that the node ignores.
 	unused []string
 }
 
@@ -38,36 +38,36 @@ One of three; start the other two with their own --addr and --data and the same 
 
   registry --addr 127.0.0.1:8848 --members 127.0.0.1:8848,127.0.0.1:8858,127.0.0.1:8868 --data data/a
 
-With the settings and members that Nacos had (docs/node.md lists the settings that count; variables of its Docker image do, too):
+With Nacos's settings and members (docs/node.md lists the supported properties and Docker variables):
 
   registry --config conf/application.properties --members-file conf/cluster.conf
 
-A node that other machines can reach wants --accounts, or --insecure. The file says by what members and tokens are known, and whom an empty
-cluster begins with; from then on the cluster keeps its users, roles and permissions, which administrators change as in Nacos
-(/nacos/v1/auth/users, …/roles, …/permissions), and the file's are not looked at again:
+A node that other machines can reach needs --accounts or --insecure. The accounts file holds the token key, the
+members' identity and the users of an empty cluster. After the first start the cluster stores users, roles and
+permissions itself. Administrators change them as in Nacos (/nacos/v1/auth/users, …/roles, …/permissions).
 
   {"secret_key": "(openssl rand -base64 32)", "identity": {"key": "muster-member", "value": "(a secret)"},
    "users": [{"name": "nacos", "password": "(bcrypt: htpasswd -nbB nacos PASSWORD)", "roles": ["ROLE_ADMIN"]},
              {"name": "shop", "password": "$2y$…", "roles": ["orders"]}],
    "roles": [{"name": "orders", "permissions": [{"resource": "public:DEFAULT_GROUP:naming/orders", "action": "rw"}]}]}
 
-With --members-file the members are read from a file, an address a line, and read again while the node runs (every 3 s, and at
-once on SIGHUP): members that are added to it or taken out of it join and leave the running cluster.
+--members-file lists one address a line. It is reloaded every 3 s and on SIGHUP, so members can join and leave a
+running cluster.
 
 Register an instance, and list the service (an instance for which nobody beats is gone after 30 s):
 
   curl -X POST 'http://127.0.0.1:8848/nacos/v1/ns/instance?serviceName=orders&ip=10.0.0.1&port=8080'
   curl 'http://127.0.0.1:8848/nacos/v1/ns/instance/list?serviceName=orders'
 
-Ports, where --addr names port p: p HTTP, p+1000 and p+1001 gRPC (clients, members), p-1000 Raft. In the profile nacos1 no
-clients speak gRPC.
-Events go to standard error, one JSON object a line. SIGTERM ends the node in good order.
+Ports, where --addr names port p: p HTTP, p+1000 and p+1001 gRPC (clients, members), p-1000 Raft.
+The profile nacos1 has no gRPC for clients.
+Events go to standard error, one JSON object a line. SIGTERM stops the node gracefully.
 
 %s
 Flags:
 `
 
-// limits returns those beside the flags', in the numbers that the code has.
+// limits describes the limits that have no flag.
 func limits() string {
 	var text strings.Builder
 	text.WriteString("Limits, beside those of the flags; what is beyond waits or is refused, and the node goes on:\n\n")
@@ -80,18 +80,17 @@ func limits() string {
 	return text.String()
 }
 
-// parseFlags reads the command line and the files that it names. After an error, or a question for help, everything
-// there is to say has been written to out.
+// parseFlags reads the command line and the files that it names. It writes errors and help to out.
 func parseFlags(arguments []string, out io.Writer) (settings, error) {
 	var s settings
 	flags := flag.NewFlagSet("registry", flag.ContinueOnError)
-	flags.SetOutput(io.Discard) // it would answer each mistake with all flags there are
+	flags.SetOutput(io.Discard) // or every error would print all flags
 	var members, accounts, config string
 	from, arguments := readSources(arguments)
 	flags.StringVar(&s.Address, "addr", node.DefaultAddress,
 		"this node's `ip:port`, by which its members know it; without it, the member that this machine is")
 	flags.StringVar(&s.Listen, "listen", "",
-		"`address` of this machine to listen at, where it is not that of --addr: in a container, behind NAT; 0.0.0.0 for all")
+		"`address` of this machine to bind, if not that of --addr (containers, NAT); 0.0.0.0 for all")
 	flags.StringVar(&config, "config", "",
 		"`file` of settings as Nacos's application.properties; what is set by flags or in the environment wins")
 	flags.StringVar(&s.ContextPath, "context-path", "/nacos", "what `paths` begin with besides /nacos; / for nothing")
@@ -103,17 +102,17 @@ func parseFlags(arguments []string, out io.Writer) (settings, error) {
 	flags.StringVar(&s.failpoints, "failpoints", "",
 		"`file` of failpoints, a line name=term each, read now and at each SIGHUP: the node is broken on purpose")
 	flags.BoolVar(&s.ResetMembers, "reset-members", false,
-		"have the list of members replace the one in the data folder: when a majority has lost its\n"+
+		"let the list of members replace the one in the data folder: when a majority has lost its\n"+
 			"addresses; stop all nodes first, and start each once with it")
 	profile := flags.String("profile", string(registry.Nacos2),
 		"the `generation` of Nacos to be like: nacos1 (1.4: HTTP and UDP, each instance ephemeral or\n"+
-			"persistent by itself) or nacos2 (2.5: gRPC too, services ephemeral or persistent as a whole); all members alike")
+			"persistent) or nacos2 (2.5: gRPC too, each service ephemeral or persistent); the same at all members")
 	healthChecks := flags.Bool("health-checks", true,
 		"probe persistent instances over the network, as the settings of their clusters say")
 	flags.StringVar(&accounts, "accounts", "",
-		"`file` of the tokens' key, the members' identity and the first users, the same at all members: authentication is on")
+		"turn authentication on with this `file` of keys and first users; the same at all members")
 	flags.BoolVar(&s.Insecure, "insecure", false,
-		"do without authentication where others than this machine can connect")
+		"run without authentication even if other machines can connect")
 	flags.BoolVar(&s.Metrics, "metrics", false, "answer Prometheus at /nacos/actuator/prometheus")
 	subscribePersistent := flags.Bool("subscribe-persistent", true,
 		"push persistent services to their subscribers, too, as Nacos 2.5 does")
@@ -122,7 +121,7 @@ func parseFlags(arguments []string, out io.Writer) (settings, error) {
 	flags.IntVar(&s.Connections.PerAddress, "connections-per-address", intake.DefaultPerAddress,
 		"`most` connections from one IP address at each port; more are told so and closed")
 	flags.IntVar(&s.SDKConnections, "sdk-connections", 0,
-		"`most` gRPC connections that clients set up; more are asked to go to another node (0: no limit but that of the port)")
+		"`most` gRPC connections of clients; more are redirected to another node (0: the port's limit)")
 	flags.IntVar(&s.SDKConnectionsPerAddress, "sdk-connections-per-address", 0,
 		"`most` of them from one IP address (0: no limit but that of the port)")
 	flags.Int64Var(&s.DataMiB, "data-limit", registry.DefaultBytes>>20,
@@ -157,7 +156,7 @@ func parseFlags(arguments []string, out io.Writer) (settings, error) {
 	return s, err
 }
 
-// complete checks the settings and fills in what follows from others, and from files.
+// complete validates the settings, reads their files and fills in defaults.
 func (s *settings) complete(members, accounts string, rest []string) error {
 	if len(rest) > 0 {
 		return fmt.Errorf("argument %q: want flags only", rest[0])
@@ -207,7 +206,7 @@ func (s *settings) complete(members, accounts string, rest []string) error {
 	return err
 }
 
-// flagOf names the flags of options that can be wrong.
+// flagOf maps option names to flags, for error messages.
 var flagOf = map[string]string{
 	"Address": "--addr", "Members": "--members", "MembersFile": "--members-file",
 	"Accounts": "--accounts", "Profile": "--profile",

@@ -15,7 +15,7 @@ import (
 	"muster/nodes/node"
 )
 
-// stopTimeout bounds how long a node takes to end in good order.
+// stopTimeout bounds a graceful shutdown.
 const stopTimeout = 10 * time.Second
 
 func main() { os.Exit(command(os.Args[1:])) }
@@ -43,8 +43,7 @@ func command(arguments []string) int {
 // runNode runs the node until the context ends or a part of it breaks.
 func runNode(ctx context.Context, s settings) error {
 	if s.MembersFile != "" || s.failpoints != "" {
-		// From its first line to its last the node may be told to read these files again, and the signal must not end
-		// it.
+		// Catch SIGHUP for the node's whole life, so that an early reload does not kill it.
 		hangups := make(chan os.Signal, 1)
 		signal.Notify(hangups, syscall.SIGHUP)
 		defer signal.Stop(hangups)

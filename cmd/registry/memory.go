@@ -9,14 +9,12 @@ import (
 	"runtime/metrics"
 )
 
-// How much garbage a node lets lie around, unless GOGC says otherwise. What a registry holds, it holds for long, and a
-// request leaves little behind: half of Go's usual measure takes a quarter of the memory away. But a node that holds
-// little would clean up all the time, for an eighth of all it does: some garbage is always allowed.
+// GC tuning, unless GOGC is set. A registry's heap is long-lived and requests leave little garbage, so GOGC=50 saves a
+// quarter of the memory. A small node would then spend an eighth of its CPU time collecting, so there is a floor.
 const (
-	// garbage is the measure in % of what is held, leastGarbage in bytes.
+	// garbage is the GC percentage; leastGarbage is the floor in bytes.
 	garbage, leastGarbage = 50, 16 << 20
-	// mostGarbage is the limit in %. Go never begins below 4 MiB times the measure, so this is the same as leastGarbage
-	// for a small node.
+	// mostGarbage caps the percentage. Go's minimum heap is 4 MiB times the percentage, which then equals leastGarbage.
 	mostGarbage = 400
 )
 
@@ -26,8 +24,7 @@ func init() {
 	}
 }
 
-// setGarbage sets the measure by what is held, and again after each cleaning; the measure was set to another one
-// before.
+// setGarbage sets the GC percentage from the live heap, now and after each collection. before is the previous value.
 func setGarbage(before int) {
 	held := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(held)
@@ -35,11 +32,11 @@ func setGarbage(before int) {
 	if percent != before {
 		debug.SetGCPercent(percent)
 	}
-	marker := new([64]byte) // garbage at once; smaller ones go together with others
+	marker := new([64]byte) // large enough to avoid the tiny allocator
 	runtime.AddCleanup(marker, setGarbage, percent)
 }
 
-// garbageFor returns the measure for a node that holds so many bytes.
+// garbageFor returns the GC percentage for a live heap in bytes.
 func garbageFor(held uint64) int {
 	return int(min(max(leastGarbage*100/max(held, 1), garbage), mostGarbage))
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"os"
 	"regexp"
@@ -19,22 +20,22 @@ import (
 	"muster/nodes/node"
 )
 
-// nacosSetting is a setting that Nacos's naming has, and this node too.
+// nacosSetting is a Nacos setting that the node supports.
 type nacosSetting struct {
-	// properties are its names in application.properties and behind -D, the newest first; each is a variable of the
-	// environment too, as Spring has it.
+	// properties are its names in application.properties and after -D, newest first. As in Spring, each is also an
+	// environment variable.
 	properties []string
 	// variables are those of Nacos's Docker image.
 	variables []string
-	// flag is the one that wins over it; "" for none.
+	// flag names the flag that overrides it, if any.
 	flag string
 	what string
-	// blank says that an empty value means something.
+	// blank is set if an empty value is meaningful.
 	blank bool
 	use   func(s *nacosSettings, value string) error
 }
 
-// nacosSettings are what Nacos's settings say, until all are read.
+// nacosSettings collects values until all settings are read.
 type nacosSettings struct {
 	*settings
 	host, port      string
@@ -43,7 +44,7 @@ type nacosSettings struct {
 	members, listen string
 }
 
-// nacosTable lists the settings. The manual's table is made of it.
+// nacosTable lists the settings. The manual's table is generated from it.
 var nacosTable = []nacosSetting{
 	{properties: []string{"nacos.server.main.port", "server.port"},
 		variables: []string{"NACOS_APPLICATION_PORT"}, flag: "addr",
@@ -155,15 +156,15 @@ func setMillis(to *time.Duration, value string) error {
 	return err
 }
 
-// sources are where Nacos's settings stand: -D wins over the environment, and that over the file.
+// sources holds Nacos's settings. -D wins over the environment, and that over the file.
 type sources struct {
 	defined map[string]string
 	path    string
 	file    *properties.Properties
 }
 
-// readSources takes what is behind -D from a command line and from JAVA_OPT, where users of
-// the Docker image have it. It returns the other arguments.
+// readSources extracts the -D options from a command line and from the Docker image's JAVA_OPT. It returns the other
+// arguments.
 func readSources(arguments []string) (from sources, rest []string) {
 	from = sources{defined: map[string]string{}, file: properties.NewProperties()}
 	define := func(argument string) bool {
@@ -194,14 +195,14 @@ func (from *sources) readFile(path string) error {
 	return nil
 }
 
-// variablesOf returns the names that Spring looks for in the environment in a property's place.
+// variablesOf returns the environment variables that Spring accepts for a property.
 func variablesOf(property string) []string {
 	upper := strings.ToUpper(strings.ReplaceAll(property, ".", "_"))
 	return []string{property, strings.ReplaceAll(upper, "-", "_"), strings.ReplaceAll(upper, "-", "")}
 }
 
-// variable returns the value of a variable of the environment. The links that Kubernetes sets for services are none:
-// for one called server, SERVER_PORT is tcp://192.0.2.1:80.
+// variable returns an environment variable. It ignores Kubernetes service links, such as
+// SERVER_PORT=tcp://192.0.2.1:80.
 func variable(name string) string {
 	value := os.Getenv(name)
 	if strings.HasPrefix(value, "tcp://") || strings.HasPrefix(value, "udp://") {
@@ -210,7 +211,7 @@ func variable(name string) string {
 	return value
 }
 
-// find returns a setting's value, and where it stands; nowhere if that is "".
+// find returns a setting's value and source. where is "" if it is not set.
 func (from sources) find(setting nacosSetting) (value, where string) {
 	for _, name := range setting.properties {
 		if value, found := from.defined[name]; found {
@@ -234,10 +235,10 @@ func (from sources) find(setting nacosSetting) (value, where string) {
 	return "", ""
 }
 
-// placeholder is ${name} or ${name:default}, without another one in it.
+// placeholder matches an innermost ${name} or ${name:default}.
 var placeholder = regexp.MustCompile(`\$\{([^${}:]+)(:[^{}]*)?\}`)
 
-// resolve puts values in the places of ${name} and ${name:default}.
+// resolve expands placeholders.
 func (from sources) resolve(value string) (string, error) {
 	const deepest = 10
 	var missing error
@@ -257,10 +258,13 @@ func (from sources) resolve(value string) (string, error) {
 			return found
 		})
 	}
+	if placeholder.MatchString(value) {
+		return "", fmt.Errorf("%s refers to itself; want a value", placeholder.FindString(value))
+	}
 	return strings.TrimSpace(value), missing
 }
 
-// apply lets Nacos's settings say what no flag says.
+// apply applies the settings that no flag overrides.
 func (from sources) apply(s *settings, flagged map[string]bool) error {
 	said := nacosSettings{settings: s}
 	for _, setting := range nacosTable {
@@ -279,7 +283,7 @@ func (from sources) apply(s *settings, flagged map[string]bool) error {
 	return said.finish(flagged)
 }
 
-// finish fills in what follows from several settings.
+// finish derives the options that depend on several settings.
 func (said *nacosSettings) finish(flagged map[string]bool) error {
 	s := said.settings
 	if said.host != "" || said.port != "" {
@@ -314,7 +318,7 @@ func (said *nacosSettings) finish(flagged map[string]bool) error {
 // kubernetes matches the other variables that Kubernetes sets for a service called nacos, or nacos-something.
 var kubernetes = regexp.MustCompile(`_SERVICE_(HOST|PORT)|_PORT_\d+_(TCP|UDP)`)
 
-// unused returns the names in the file, behind -D and of NACOS_… variables that say nothing to this node, sorted.
+// unused returns the sorted names of ignored properties, -D options and NACOS_… variables.
 func (from sources) unused() (names []string) {
 	known := map[string]bool{}
 	for _, setting := range nacosTable {
@@ -322,7 +326,6 @@ func (from sources) unused() (names []string) {
 			known[name] = true
 		}
 		for _, name := range setting.properties {
-			known[name] = true
 			for _, name := range variablesOf(name) {
 				known[name] = true
 			}
@@ -330,20 +333,11 @@ func (from sources) unused() (names []string) {
 	}
 	for _, assigned := range os.Environ() {
 		name, _, _ := strings.Cut(assigned, "=")
-		if strings.HasPrefix(name, "NACOS_") && !known[name] && variable(name) != "" && !kubernetes.MatchString(name) {
+		if strings.HasPrefix(name, "NACOS_") && variable(name) != "" && !kubernetes.MatchString(name) {
 			names = append(names, name)
 		}
 	}
-	for _, name := range from.file.Keys() {
-		if !known[name] {
-			names = append(names, name)
-		}
-	}
-	for name := range from.defined {
-		if !known[name] && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
+	names = slices.AppendSeq(append(names, from.file.Keys()...), maps.Keys(from.defined))
 	slices.Sort(names)
-	return names
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return known[name] })
 }

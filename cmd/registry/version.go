@@ -2,5 +2,5 @@
 
 package main
 
-// version is what the node says of its build when it starts.
+// version is the build name that the node logs at its start.
 const version = "present"

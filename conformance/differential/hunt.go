@@ -37,15 +37,15 @@ func newHunt(jobs int, known []knownDifference, draw func(number uint64) sequenc
 	return &hunt{jobs: jobs, known: known, draw: draw, kinds: map[string]*kind{}, reasons: map[string]int{}}
 }
 
-// tally counts answers.
+// tally holds the totals of a run.
 type tally struct {
-	// Sequences were played; Failed of them could not be.
-	Sequences, Failed int
-	// Whole ones differed in nothing but for a reason that is known.
+	// Sequences includes those that could not be played.
+	Sequences int
+	// Whole counts the sequences without unknown differences.
 	Whole int
 	// Transient counts the sequences whose unknown differences did not recur in a second play.
 	Transient int
-	// Answers were compared; Alike were the same; Meant differ for a reason that is known.
+	// Answers counts all; Alike the equal ones; Meant those that differ for a known reason.
 	Answers, Alike, Meant int
 }
 
@@ -53,21 +53,20 @@ type tally struct {
 type kind struct {
 	Name  string
 	Count int
-	// Number is the first sequence's that showed it.
+	// Number is the first sequence that showed it.
 	Number uint64
 	// Shortest is the first sequence, once it is reduced.
 	Shortest sequence
-	// Step is which of the first sequence's answers differs, as recorded: pushes count.
+	// Step is the index of the differing step in the recording, which includes pushes.
 	Step int
 	Text string
 	// Recorded holds the steps up to that one, with the answers of Nacos.
 	Recorded sequence
-	// Again says that it came again when it was reduced.
+	// Again is set if the difference recurred during reduction.
 	Again bool
 }
 
-// fresh gives a sequence addresses of instances that none before it had, and a token for its names, the same at both
-// servers.
+// fresh returns a sequence with unused instance addresses, and with token in its names.
 func (h *hunt) fresh(s sequence, token string) sequence {
 	const pairs = 1 << 16 // of addresses in 198.18.0.0/15, which is reserved for tests
 	n := 2 * (h.addresses.Add(1) % pairs)
@@ -87,15 +86,14 @@ func (h *hunt) fresh(s sequence, token string) sequence {
 // found is a difference between two answers.
 type found struct {
 	golden.Difference
-	// Kind is what it has in common with others like it.
+	// Kind is the text without its variable parts.
 	Kind string
 	// Recorded holds the steps up to that one, with the answers of Nacos.
 	Recorded sequence
-	// Reason is why it is meant; empty if it is not.
+	// Reason is empty for an unknown difference.
 	Reason string
 }
 
-// unknown says that no reason is known for it.
 func (f found) unknown() bool { return f.Reason == "" }
 
 // differ plays a sequence against both and returns how the answers differ, and the number of answers.
@@ -128,11 +126,11 @@ func (h *hunt) differ(s sequence) ([]found, int, error) {
 	return differences, len(recorded), nil
 }
 
-// aboutOutcome are differences from which others follow: what succeeds says something else, in another media type, than
-// what is refused, and after a write that only one of the two took there is something else to be seen.
+// aboutOutcome matches a difference in success or failure. A known reason for it also covers the rest of that answer
+// and, after a write, the rest of the sequence.
 var aboutOutcome = regexp.MustCompile(`: (status|/code:) \d+ recorded, got|recorded, got an? ErrorResponse`)
 
-// run plays sequences until the context ends or so many were played.
+// run plays count sequences, or until the context ends.
 func (h *hunt) run(ctx context.Context, first, count uint64) {
 	var next atomic.Uint64
 	var all sync.WaitGroup
@@ -168,7 +166,6 @@ func (h *hunt) play(number uint64) {
 	defer h.mu.Unlock()
 	h.Sequences++
 	if err != nil {
-		h.Failed++
 		h.note(found{Kind: "could not be played: " + masked(err.Error()),
 			Difference: golden.Difference{Text: err.Error()}}, number, drawn)
 		return
@@ -207,7 +204,7 @@ func (h *hunt) note(f found, number uint64, drawn sequence) {
 	h.kinds[f.Kind].Count++
 }
 
-// worst are the kinds, those that were met most first.
+// worst returns the kinds, most frequent first.
 func (h *hunt) worst() []*kind {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -216,7 +213,7 @@ func (h *hunt) worst() []*kind {
 	})
 }
 
-// variable parts of a difference, and what stands for them in the name of its kind.
+// variable lists the parts of a difference that masked replaces.
 var variable = []struct {
 	find *regexp.Regexp
 	put  string

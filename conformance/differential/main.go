@@ -1,16 +1,12 @@
-// Differential sends a real Nacos and this house's node the same random requests, over HTTP and gRPC, and compares the
+// Differential sends a real Nacos and muster's node the same random requests, over HTTP and gRPC, and compares the
 // answers, the pushes and the state that is left. Each kind of difference is reported once, with the shortest sequence
 // that shows it.
 //
 //	make differential SEED=7 FOR=1h                       # a Nacos 2.5.0 from the Maven repository
 //	make differential TARGET=127.0.0.1:8848               # any other, made for tests alone
 //
-// The requests are drawn from a grammar (grammar.go, messages.go): ordinary values mostly, odd ones now and then, in
-// sequences that build on one another. The same seed draws the same. What is known to differ, and why, stands in
-// known.go. What is found and mended becomes a recorded case of package golden.
-//
-// Its place in the house: package golden plays and compares; what is drawn, how it is made shorter, and how a Nacos is
-// started is here.
+// The requests come from a seeded grammar (grammar.go, messages.go), with mostly ordinary values. known.go lists the
+// deliberate differences. Fixed ones become recorded cases of package golden; its package replay plays and compares.
 package main
 
 import (
@@ -38,25 +34,24 @@ func main() {
 	}
 }
 
-// errDiffers says that the answers are not alike.
 var errDiffers = errors.New("the two answer differently, for no reason that is known")
 
 func run() error {
 	target := flag.String("target", "",
-		"the `ip:port` of a Nacos that runs, made for tests alone: it gets switches and junk (default: one from the Maven repository)")
-	node := flag.String("node", "", "the `ip:port` of a node of this house that runs (default: one of -registry)")
-	registry := flag.String("registry", "build/registry", "the `program` of this house's node")
-	seed := flag.Uint64("seed", 1, "what is drawn: the same seed, the same sequences")
+		"the `ip:port` of a disposable Nacos: its switches and data get changed (default: start one from Maven)")
+	node := flag.String("node", "", "the `ip:port` of a running node (default: one of -registry)")
+	registry := flag.String("registry", "build/registry", "the `program` of muster's node")
+	seed := flag.Uint64("seed", 1, "the seed of the sequences")
 	lasts := flag.Duration("for", 5*time.Minute, "how long to draw")
 	count := flag.Uint64("count", 1<<62, "how many sequences to draw at most")
 	first := flag.Uint64("first", 0, "the number of the first one")
 	jobs := flag.Int("jobs", 32, "how many to play at once; they wait most of the time")
 	only := flag.String("only", "",
-		"`http` or grpc: nothing else; nacos1: what a Nacos 1.4 knows, for a target and a node of that generation")
+		"draw only `http` or grpc; nacos1 compares that profile with a Nacos 1.4 at --target")
 	folder := flag.String("out", "build/differential", "the `folder` for what is found, and for what the servers keep")
-	shortest := flag.Int("reduce", 100, "of how many kinds of differences to look for the shortest sequence")
+	shortest := flag.Int("reduce", 100, "how many kinds of differences to reduce")
 	record := flag.String("record", "",
-		"do something else: put the Nacos's answers into the cases of this `file` of recordings")
+		"instead of comparing, record Nacos's answers into the cases of this `file`")
 	oddly := flag.Int("odd", 0, "the `percentage` of odd values (default: 0 to 20, drawn for each sequence)")
 	length := flag.Int("length", 6, "the most `requests` of a sequence, before the reads that compare the state")
 	flag.Parse()
@@ -102,8 +97,7 @@ func run() error {
 	return nil
 }
 
-// startMissing starts the servers that nobody named, puts their addresses into the place of the names, and readies
-// both.
+// startMissing starts the servers whose addresses are empty and fills those in. It disables the health checks of both.
 func startMissing(ctx context.Context, folder, registry, profile string, target, node *string) error {
 	addresses, err := loopback.Addresses(2)
 	if err != nil {

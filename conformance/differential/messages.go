@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// setups are what clients say of themselves, the usual one more often.
+// setups are connection setups, weighted by repetition.
 var setups = []map[string]any{
 	usual, usual, usual, usual, usual,
 	{
@@ -89,7 +89,7 @@ func (d *draw) rpc() {
 	d.add(map[string]any{"conn": name, "grpc": map[string]any{"type": kind, "json": body}})
 }
 
-// spoilMembers changes members of an object now and then, but never the whole.
+// spoilMembers is like spoil, but the result stays an object.
 func (d *draw) spoilMembers(object map[string]any) map[string]any {
 	for {
 		if spoilt, still := d.spoil(object).(map[string]any); still {
@@ -98,7 +98,7 @@ func (d *draw) spoilMembers(object map[string]any) map[string]any {
 	}
 }
 
-// instance is one as SDKs send it.
+// instance draws an instance as SDKs send it.
 func (d *draw) instance() map[string]any {
 	instance := map[string]any{
 		"ip": pick(d, values["ip"]), "port": pick(d, []int{8080, 8080, 80}), "weight": pick(d, []any{1.0, 2, 0.5}),

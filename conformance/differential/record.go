@@ -11,7 +11,7 @@ import (
 	"muster/nodes/jackson"
 )
 
-// recorded is a file of cases as package golden has them.
+// recorded is a file of package golden.
 type recorded struct {
 	Source json.RawMessage `json:"source"`
 	Cases  []recordedCase  `json:"cases"`
@@ -23,11 +23,10 @@ type recordedCase struct {
 	Steps []json.RawMessage `json:"steps"`
 }
 
-// readTime is how long, in ms, a read may be repeated until it answers as recorded: in a cluster another node may have
-// been written to.
+// readTime is how long, in ms, a replay may retry a read. In a cluster the write may have gone to another node.
 const readTime = 3000
 
-// record puts a server's answers into a file of cases, in the place of those that are there, if there are any.
+// record replaces the answers in a file of cases with those of Nacos.
 func (h *hunt) record(path string) error {
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -71,10 +70,9 @@ func (h *hunt) record(path string) error {
 	return os.WriteFile(path, written.Bytes(), 0o644)
 }
 
-// quoted is a text in JSON.
 func quoted(text string) []byte { return jackson.AppendText(nil, text) }
 
-// unanswered are steps without their answers: what came by itself is gathered anew.
+// unanswered strips answers and pushes from steps, so that they can be recorded again.
 func unanswered(steps []json.RawMessage) (sequence, error) {
 	var asked sequence
 	for _, raw := range steps {
@@ -100,7 +98,7 @@ func unanswered(steps []json.RawMessage) (sequence, error) {
 	return asked, nil
 }
 
-// members are a step's, with numbers as they are written: 1.0 is not 1.
+// members decodes a step and preserves the form of numbers: 1.0 is not 1.
 func members(raw json.RawMessage) (map[string]any, error) {
 	var step map[string]any
 	decoder := json.NewDecoder(bytes.NewReader(raw))
@@ -108,8 +106,7 @@ func members(raw json.RawMessage) (map[string]any, error) {
 	return step, decoder.Decode(&step)
 }
 
-// forClusters makes a step hold in a cluster, too, of which another member may answer for the instance: that one's
-// answer to a write is forwarded as another type, and what was written comes a little later.
+// forClusters relaxes a step for replay in a cluster. A forwarded write has another content type, and reads may lag.
 func forClusters(raw json.RawMessage) (json.RawMessage, error) {
 	step, err := members(raw)
 	if err != nil {

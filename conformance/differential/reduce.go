@@ -7,14 +7,14 @@ import (
 	"time"
 )
 
-// A sequence is played mostTrials times at most to make it shorter, and for longest at most.
+// Limits on reducing one sequence: plays and time.
 const (
 	mostTrials = 120
 	longest    = time.Minute
 )
 
-// reduce makes a kind's sequence as short as it can be: without steps, parameters and members that the difference does
-// not need. It is false if the difference does not come again.
+// reduce removes the steps, parameters and members that a difference does not need. It returns false if the difference
+// does not recur.
 func (h *hunt) reduce(k *kind) bool {
 	trials, begun := 0, time.Now()
 	shows := func(s sequence) bool {
@@ -34,7 +34,7 @@ func (h *hunt) reduce(k *kind) bool {
 		}
 		return false
 	}
-	if !shows(k.Shortest) && !shows(slices.Clone(k.Shortest)) { // once more: what timing decides does not always show
+	if !shows(k.Shortest) && !shows(slices.Clone(k.Shortest)) { // twice, in case timing hid it
 		return false
 	}
 	if until := slices.Clone(k.Shortest[:min(k.Step+1, len(k.Shortest))]); shows(until) {
@@ -71,8 +71,7 @@ func (h *hunt) reduce(k *kind) bool {
 	return true
 }
 
-// without is a step without the member, or item, that has this number among all those that could be left out; false if
-// there is none.
+// without returns a step without its nth removable member or item, or false if there are fewer.
 func without(raw json.RawMessage, number int) (json.RawMessage, bool) {
 	step, err := members(raw)
 	if err != nil {

@@ -9,8 +9,7 @@ import (
 	"sync"
 )
 
-// report prints the kinds and writes the shortest sequence of each of the first ones, with both servers' answers, to a
-// file.
+// report reduces the most frequent kinds, prints a summary, and writes the sequences to a file.
 func (h *hunt) report(ctx context.Context, path string, shortest int) error {
 	kinds := h.worst()
 	var all sync.WaitGroup

@@ -23,16 +23,16 @@ import (
 const (
 	// startTime is how long a server may take to start; a busy machine needs minutes for a Nacos.
 	startTime = 5 * time.Minute
-	// stopTime is how long it may take to end in good order.
+	// stopTime bounds a graceful shutdown.
 	stopTime = 10 * time.Second
 	// statusPath answers "UP" once a server is ready.
 	statusPath = "/nacos/v1/ns/operator/metrics"
 )
 
-// nacosVersion is the one that is nearest to that of the recordings.
+// nacosVersion is the closest to the recordings that Maven has.
 const nacosVersion = "2.5.0"
 
-// startNacos runs a Nacos alone at an address until the context ends. Its home is below folder and made anew.
+// startNacos runs a standalone Nacos with a fresh home below folder, until the context ends.
 func startNacos(ctx context.Context, folder, address string) error {
 	fetched, err := fetch.Registry(ctx, nacos.Registry{}, nacosVersion, func(string) {})
 	if err != nil {
@@ -60,7 +60,7 @@ func startNacos(ctx context.Context, folder, address string) error {
 	return await(ctx, address, statusPath, `"UP"`)
 }
 
-// startNode runs a node of this house alone at an address until the context ends.
+// startNode runs a single node with fresh data, until the context ends.
 func startNode(ctx context.Context, folder, program, profile, address string) error {
 	program, err := filepath.Abs(program)
 	if err != nil {
@@ -77,10 +77,10 @@ func startNode(ctx context.Context, folder, program, profile, address string) er
 	return await(ctx, address, statusPath, `"UP"`)
 }
 
-// running are the servers that were started and have not ended.
+// running counts the server processes.
 var running sync.WaitGroup
 
-// start starts a program that ends with the context; what it prints goes to a file of the folder.
+// start runs a program until the context ends. Its output goes to a file in folder.
 func start(ctx context.Context, folder, program string, arguments ...string) error {
 	if err := os.MkdirAll(folder, 0o755); err != nil {
 		return err

@@ -1,12 +1,9 @@
-// Command player plays recordings against a cluster and prints how each case came out, one golden.Result as JSON a
-// line.
+// Command player plays recordings against a cluster and prints one golden.Result a line, as JSON.
 //
 //	player --nodes 10.0.0.1:8848,10.0.0.2:8858,10.0.0.3:8868 --files v1-instance,v1-udp
 //
-// It plays one case after the other, and one that does not match again. Its exit status is 0 whatever came out, and 2
-// if it could not play.
-//
-// Its place in the house: package conformance starts it beside simulated nodes. All that it does is in package replay.
+// It plays cases one by one and retries mismatches. It exits with 0 whatever the results, or with 2 if it could not
+// play. Package conformance runs it beside simulated nodes.
 package main
 
 import (
@@ -23,7 +20,7 @@ import (
 	"muster/nodes/golden/replay"
 )
 
-// plays is how often a case is played at most.
+// plays is the most attempts per case.
 const plays = 3
 
 func main() {

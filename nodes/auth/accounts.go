@@ -2,6 +2,7 @@ package auth
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -17,33 +18,32 @@ import (
 // AdminRole may do everything (Nacos: AuthConstants.GLOBAL_ADMIN_ROLE).
 const AdminRole = "ROLE_ADMIN"
 
-// DefaultTokenSeconds is how long a token holds (Nacos: nacos.core.auth.plugin.nacos.token.expire.seconds).
+// DefaultTokenSeconds is the default lifetime of a token (Nacos: nacos.core.auth.plugin.nacos.token.expire.seconds).
 const DefaultTokenSeconds = 18000
 
-// leastKeyBytes is how long the secret key of the tokens must be (RFC 7518, section 3.2).
+// leastKeyBytes is the minimum length of the signing key (RFC 7518, section 3.2).
 const leastKeyBytes = 32
 
-// Accounts are what the file of accounts holds, as JSON.
+// Accounts is the content of the accounts file.
 type Accounts struct {
 	// SecretKey signs tokens: at least 32 random bytes in Base64 (nacos.core.auth.plugin.nacos.token.secret.key).
 	SecretKey string `json:"secret_key"`
-	// TokenSeconds is how long a token holds; 0 stands for DefaultTokenSeconds.
+	// TokenSeconds is a token's lifetime; 0 stands for DefaultTokenSeconds.
 	TokenSeconds int `json:"token_seconds"`
-	// Identity is the header by which members know each other (nacos.core.auth.server.identity.key and .value).
+	// Identity authenticates members (nacos.core.auth.server.identity.key and .value).
 	Identity Identity `json:"identity"`
-	// Users and Roles are those that an empty cluster begins with. There may be none: then somebody makes the first
-	// administrator.
+	// Users and Roles seed an empty cluster. Without users, the first administrator is created through the API.
 	Users []User `json:"users"`
 	Roles []Role `json:"roles"`
 }
 
-// Identity is a header of requests between members: its name, and a secret that only they know.
+// Identity is the name and secret value of a header on requests between members.
 type Identity struct {
 	Key   string `json:"key"`
 	Value string `json:"value"`
 }
 
-// User is somebody with a password.
+// User is an initial user.
 type User struct {
 	Name string `json:"name"`
 	// Password is its bcrypt hash, for example of `htpasswd -nbB NAME PASSWORD`.
@@ -52,7 +52,7 @@ type User struct {
 	Roles []string `json:"roles"`
 }
 
-// Role is what its users may do.
+// Role is a named set of permissions.
 type Role struct {
 	Name        string       `json:"name"`
 	Permissions []Permission `json:"permissions"`
@@ -60,7 +60,7 @@ type Role struct {
 
 // Permission allows an action.
 type Permission struct {
-	// Resource is what it is about; see the package documentation.
+	// Resource is a pattern; see the package documentation.
 	Resource string `json:"resource"`
 	// Action is "r", "w" or "rw".
 	Action string `json:"action"`
@@ -79,8 +79,7 @@ func ReadAccounts(path string) (Accounts, error) {
 	return accounts, nil
 }
 
-// ParseAccounts reads accounts and says what is wrong with them, and what would be right. Fields that it does not know
-// are an error: a misspelt one must not leave a door open.
+// ParseAccounts decodes and validates accounts. Unknown fields are an error, so that a typo cannot weaken security.
 func ParseAccounts(content []byte) (accounts Accounts, err error) {
 	decoder := json.NewDecoder(bytes.NewReader(content))
 	decoder.DisallowUnknownFields()
@@ -143,15 +142,12 @@ func (a Accounts) key() ([]byte, error) {
 	return key, nil
 }
 
-// life is how long tokens hold.
+// life returns the lifetime of tokens.
 func (a Accounts) life() time.Duration {
-	if a.TokenSeconds == 0 {
-		return DefaultTokenSeconds * time.Second
-	}
-	return time.Duration(a.TokenSeconds) * time.Second
+	return time.Duration(cmp.Or(a.TokenSeconds, DefaultTokenSeconds)) * time.Second
 }
 
-// Seed is the command that has an empty cluster begin with the file's users and roles.
+// Seed returns the command that loads the file's users and roles into an empty cluster.
 func (a Accounts) Seed() Command {
 	book := Book{Users: []Account{}}
 	for _, user := range a.Users {

@@ -12,25 +12,24 @@ type CommandKind string
 
 // The kinds of commands (Nacos: the tables users, roles and permissions).
 const (
-	// SeedAccounts {Book} is what an empty cluster begins with; it does nothing once somebody has made a user, or
-	// seeded before.
+	// SeedAccounts {Book} sets the initial accounts. It does nothing after an earlier seed, or if a user exists.
 	SeedAccounts CommandKind = "seed"
-	// CreateUser {User, Hash} makes a user.
+	// CreateUser {User, Hash} creates a user.
 	CreateUser CommandKind = "user-create"
-	// CreateAdmin {User, Hash} makes a user who is the first administrator; refused once there is one.
+	// CreateAdmin {User, Hash} creates the first administrator. It is rejected if one exists.
 	CreateAdmin CommandKind = "admin-create"
-	// SetPassword {User, Hash} gives a user another password.
+	// SetPassword {User, Hash} changes a password.
 	SetPassword CommandKind = "user-password"
-	// DeleteUser {User} forgets a user, and who he was; administrators stay. (In Nacos roles stay behind, for the next
-	// user of that name.)
+	// DeleteUser {User} deletes a user who is no administrator, with the user's roles. Nacos leaves the roles to the
+	// next user of that name.
 	DeleteUser CommandKind = "user-delete"
 	// GrantRole {User, Role} gives a user a role other than AdminRole.
 	GrantRole CommandKind = "role-grant"
-	// RevokeRole {Role, User} takes it from a user, or from all without User. The last administrator stays one.
+	// RevokeRole {Role, User} revokes a role, from all users if User is empty. The last administrator keeps AdminRole.
 	RevokeRole CommandKind = "role-revoke"
-	// AddRight {Role, Resource, Action} has a role that somebody has permit something; nothing if it does.
+	// AddRight {Role, Resource, Action} adds a permission to a granted role. It is idempotent.
 	AddRight CommandKind = "right-add"
-	// DropRight {Role, Resource, Action} takes that back.
+	// DropRight {Role, Resource, Action} removes a permission.
 	DropRight CommandKind = "right-drop"
 )
 
@@ -46,19 +45,19 @@ type Command struct {
 	Book     *Book       `json:"book,omitempty"`
 }
 
-// Rejection is why the accounts were not changed, in Nacos's words.
+// Rejection is the error for a rejected change, in Nacos's wording.
 type Rejection string
 
 func (r Rejection) Error() string { return string(r) }
 
-// ErrAdminExists refuses to make a first administrator where there is one.
+// ErrAdminExists rejects CreateAdmin if there is an administrator.
 const ErrAdminExists Rejection = "have admin user cannot use it"
 
 func rejected(format string, arguments ...any) error {
 	return Rejection(fmt.Sprintf(format, arguments...))
 }
 
-// Encode writes the command as the log holds it.
+// Encode returns the command's log entry.
 func (c Command) Encode() ([]byte, error) {
 	text, err := json.Marshal(c)
 	if err != nil {
@@ -67,8 +66,8 @@ func (c Command) Encode() ([]byte, error) {
 	return text, nil
 }
 
-// ApplyCommand applies one entry of Raft's log, which depends on nothing but the commands before it. The answer is nil,
-// or an error: the command was refused and changed nothing.
+// ApplyCommand applies a Raft log entry deterministically. It returns nil, or an error if the command changed nothing
+// because it was rejected.
 func (d *Directory) ApplyCommand(text []byte) any {
 	var c Command
 	if err := json.Unmarshal(text, &c); err != nil {
@@ -175,8 +174,7 @@ func (b *Book) hasAdmin() bool {
 	return slices.ContainsFunc(b.Grants, func(g Grant) bool { return g.Role == AdminRole })
 }
 
-// Snapshot writes the whole state. Directories that applied the same commands write the same bytes: none before the
-// first command.
+// Snapshot encodes the state deterministically. It returns nil before the first command.
 func (d *Directory) Snapshot() ([]byte, error) {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
@@ -195,7 +193,7 @@ func (d *Directory) Snapshot() ([]byte, error) {
 
 const bookFormat = 1
 
-// Restore puts a snapshot in place of the state.
+// Restore replaces the state with a snapshot.
 func (d *Directory) Restore(from io.Reader) error {
 	text, err := io.ReadAll(from)
 	if err != nil {

@@ -12,30 +12,30 @@ import (
 	"muster/model"
 )
 
-// Account is a user, and the bcrypt hash of his password.
+// Account is a user with a bcrypt password hash.
 type Account struct {
 	Name string `json:"name"`
 	Hash string `json:"hash"`
 }
 
-// Grant says that a user has a role. Roles are there as long as somebody has them.
+// Grant assigns a role to a user. A role exists as long as it is granted.
 type Grant struct {
 	Role string `json:"role"`
 	User string `json:"user"`
 }
 
-// Right is what a role permits.
+// Right is a permission of a role.
 type Right struct {
 	Role string `json:"role"`
 	// Resource may hold *, for any text.
 	Resource string `json:"resource"`
-	// Action holds the letters of what is permitted.
+	// Action is "r", "w" or both.
 	Action string `json:"action"`
 }
 
-// Book holds all accounts, in the order in which they came.
+// Book holds all accounts in order of creation.
 type Book struct {
-	// Seeded says that the cluster has its first accounts, if only none.
+	// Seeded is set once SeedAccounts was applied, even without users.
 	Seeded bool      `json:"seeded,omitempty"`
 	Users  []Account `json:"users"`
 	Grants []Grant   `json:"grants,omitempty"`
@@ -49,16 +49,16 @@ func (b Book) clone() Book {
 
 func (b Book) empty() bool { return !b.Seeded && len(b.Users)+len(b.Grants)+len(b.Rights) == 0 }
 
-// Directory holds the cluster's users, roles and permissions. It is a state machine: changed by ApplyCommand and
-// Restore alone, so that it is the same on every node that applied the same commands. It is safe for concurrent use.
+// Directory is the replicated state machine of users, roles and permissions. Only ApplyCommand and Restore change it.
+// It is safe for concurrent use.
 type Directory struct {
 	passwords *passwords
 
 	mu   sync.RWMutex
 	book Book
-	// What follows is made of the book.
+	// The remaining fields are derived from book.
 	hashes map[string]string
-	// roles are users' by their names, rights roles' by theirs.
+	// roles is keyed by user, rights by role.
 	roles  map[string][]string
 	rights map[string][]permission
 	// strongest is the greatest cost of the passwords' hashes.
@@ -70,14 +70,14 @@ type permission struct {
 	action   string
 }
 
-// NewDirectory makes an empty one.
+// NewDirectory returns an empty directory.
 func NewDirectory() *Directory {
 	d := &Directory{passwords: newPasswords()}
 	d.use(Book{})
 	return d
 }
 
-// use has the directory hold these accounts. The lock is held.
+// use replaces the accounts and rebuilds the indexes. The caller holds the lock.
 func (d *Directory) use(book Book) {
 	d.book = book
 	d.hashes, d.roles, d.rights = map[string]string{}, map[string][]string{}, map[string][]permission{}
@@ -96,7 +96,7 @@ func (d *Directory) use(book Book) {
 	}
 }
 
-// Seeded reports whether this node knows the accounts that the cluster began with.
+// Seeded reports whether this node has applied the cluster's initial accounts.
 func (d *Directory) Seeded() bool {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
@@ -136,7 +136,6 @@ func (d *Directory) knows(name string) bool {
 	return known
 }
 
-// may reports whether a user may do that.
 func (d *Directory) may(name string, action Action, resource Resource) bool {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
@@ -160,10 +159,10 @@ func (d *Directory) may(name string, action Action, resource Resource) bool {
 	return false
 }
 
-// Resource is what somebody wants to do something with: a service, or an operator's command, or accounts.
+// Resource is the object of an action: a service, an operator's command, or the accounts.
 type Resource struct {
-	// Namespace, Group and Service name a service; what is blank stands for all there are, a blank namespace for the
-	// public one.
+	// Namespace, Group and Service name a service. An empty namespace is the public one; an empty group or service
+	// means all.
 	Namespace, Group, Service string
 	// Command is the path of an operator's command.
 	Command string
@@ -179,12 +178,12 @@ func (r Resource) String() string {
 	return escaped(cmp.Or(r.Namespace, model.DefaultNamespace)) + ":" + escaped(cmp.Or(r.Group, "*")) + ":naming/" + escaped(cmp.Or(r.Service, "*"))
 }
 
-// escaped is a name that cannot be taken for two.
+// escaped escapes colons, so that a name cannot span two parts of a resource.
 func escaped(name string) string { return colons.Replace(name) }
 
 var colons = strings.NewReplacer("%", "%25", ":", "%3A")
 
-// patternOf is what a permission's resource matches, the whole of it.
+// patternOf compiles a permission's resource into an anchored regular expression.
 func patternOf(resource string) *regexp.Regexp {
 	if strings.HasPrefix(resource, ":") {
 		resource = model.DefaultNamespace + resource

@@ -10,31 +10,29 @@ import (
 	"unicode/utf8"
 )
 
-// FirstAdmin is the name of the administrator that a cluster without one may make (Nacos: AuthConstants.DEFAULT_USER).
+// FirstAdmin is the name of the user that CreateAdmin creates (Nacos: AuthConstants.DEFAULT_USER).
 const FirstAdmin = "nacos"
 
-// How long names and permissions may be (the columns of Nacos's tables).
+// Maximum lengths in characters, from the columns of Nacos's tables.
 const (
 	longestName     = 50
 	longestResource = 255
 	longestAction   = 8
 )
 
-// Editor changes the cluster's accounts. What it returns besides a Rejection, or ErrBusy, is the error with which the
-// cluster did not take the change on: then it may yet come true.
+// Editor changes the cluster's accounts. After any error but a Rejection or ErrBusy, the change may still be applied.
 type Editor struct {
 	*Directory
-	// Propose brings a command to the cluster and returns when it is applied; with a Rejection if the directory refused
-	// it.
+	// Propose submits a command and returns when it is applied, or with a Rejection.
 	Propose func(context.Context, Command) error
 	// Barrier returns when this node's directory holds all that the cluster agreed on before the call.
 	Barrier func(context.Context) error
 }
 
-// seenTime is how long a change waits at most for this node to have it, too. What is late is seen later.
+// seenTime bounds the wait for a committed change to show at this node. A timeout is not an error.
 const seenTime = time.Second
 
-// change proposes a command and waits until who asked for it sees it here.
+// change proposes a command and waits until it is visible here.
 func (e *Editor) change(ctx context.Context, c Command) error {
 	if err := c.check(); err != nil {
 		return err
@@ -48,12 +46,15 @@ func (e *Editor) change(ctx context.Context, c Command) error {
 	return nil
 }
 
-// check refuses what is too long to be kept.
+// check rejects overlong fields.
 func (c Command) check() error {
 	for _, field := range []struct {
 		name, value string
 		longest     int
-	}{{"username", c.User, longestName}, {"role", c.Role, longestName}, {"resource", c.Resource, longestResource}, {"action", c.Action, longestAction}} {
+	}{
+		{"username", c.User, longestName}, {"role", c.Role, longestName},
+		{"resource", c.Resource, longestResource}, {"action", c.Action, longestAction},
+	} {
 		if n := utf8.RuneCountInString(field.value); n > field.longest {
 			return rejected("%s: %d characters; want at most %d", field.name, n, field.longest)
 		}
@@ -70,15 +71,15 @@ func (e *Editor) withPassword(ctx context.Context, kind CommandKind, name, passw
 	return e.change(ctx, Command{Kind: kind, User: name, Hash: hash})
 }
 
-// CreateUser makes a user.
+// CreateUser creates a user.
 func (e *Editor) CreateUser(ctx context.Context, name, password string) error {
 	return e.withPassword(ctx, CreateUser, name, password)
 }
 
-// CreateAdmin makes the first administrator, FirstAdmin, and returns his password: a random one if none is given. Where
-// there is an administrator it is ErrAdminExists.
+// CreateAdmin creates FirstAdmin and returns the password, which is random if none is given. It returns ErrAdminExists
+// if there is an administrator.
 func (e *Editor) CreateAdmin(ctx context.Context, password string) (string, error) {
-	if e.HasAdmin() { // or anybody could have passwords hashed
+	if e.HasAdmin() { // before hashing, which is costly and needs no login here
 		return "", ErrAdminExists
 	}
 	if strings.TrimSpace(password) == "" {
@@ -87,12 +88,12 @@ func (e *Editor) CreateAdmin(ctx context.Context, password string) (string, erro
 	return password, e.withPassword(ctx, CreateAdmin, FirstAdmin, password)
 }
 
-// SetPassword gives a user another password.
+// SetPassword changes a user's password.
 func (e *Editor) SetPassword(ctx context.Context, name, password string) error {
 	return e.withPassword(ctx, SetPassword, name, password)
 }
 
-// DeleteUser forgets a user.
+// DeleteUser deletes a user.
 func (e *Editor) DeleteUser(ctx context.Context, name string) error {
 	return e.change(ctx, Command{Kind: DeleteUser, User: name})
 }
@@ -102,26 +103,25 @@ func (e *Editor) GrantRole(ctx context.Context, role, user string) error {
 	return e.change(ctx, Command{Kind: GrantRole, Role: role, User: user})
 }
 
-// RevokeRole takes a role from a user, or from all if that is "".
+// RevokeRole revokes a role from a user, or from all if user is "".
 func (e *Editor) RevokeRole(ctx context.Context, role, user string) error {
 	return e.change(ctx, Command{Kind: RevokeRole, Role: role, User: user})
 }
 
-// AddRight has a role permit something.
+// AddRight adds a permission to a role.
 func (e *Editor) AddRight(ctx context.Context, right Right) error {
 	return e.change(ctx, Command{Kind: AddRight, Role: right.Role, Resource: right.Resource, Action: right.Action})
 }
 
-// DropRight takes that back.
+// DropRight removes a permission from a role.
 func (e *Editor) DropRight(ctx context.Context, right Right) error {
 	return e.change(ctx, Command{Kind: DropRight, Role: right.Role, Resource: right.Resource, Action: right.Action})
 }
 
-// seedRetry is how long to wait before the cluster is asked for its accounts again.
+// seedRetry is the pause between attempts of Seed.
 const seedRetry = 250 * time.Millisecond
 
-// Seed returns when this node knows the accounts that the cluster began with: those of the file, if it is the first to
-// propose any.
+// Seed blocks until this node has the cluster's initial accounts. It proposes the given ones if there are none.
 func (e *Editor) Seed(ctx context.Context, accounts Accounts) error {
 	for !e.Seeded() {
 		err := e.Barrier(ctx)

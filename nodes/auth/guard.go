@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Guard knows who may do what. It is safe for concurrent use; nil permits everything.
+// Guard authenticates and authorizes requests. It is safe for concurrent use. A nil Guard permits everything.
 type Guard struct {
 	key       []byte
 	life      time.Duration
@@ -15,7 +15,7 @@ type Guard struct {
 	directory *Directory
 }
 
-// Refusal is why somebody may not, in Nacos's words.
+// Refusal is the error for denied access, in Nacos's wording.
 type Refusal string
 
 func (r Refusal) Error() string { return string(r) }
@@ -26,16 +26,16 @@ const (
 	NotPermitted Refusal = "authorization failed!"
 	TokenInvalid Refusal = "token invalid!"
 	TokenExpired Refusal = "token expired!"
-	// TokenForged: somebody else signed it.
+	// TokenForged means that another key signed the token.
 	TokenForged Refusal = "Invalid signature"
-	// TokenForeign: it is signed in a way that this cluster's tokens are not.
+	// TokenForeign means that the token uses another algorithm.
 	TokenForeign Refusal = "unsupported signature algorithm"
 )
 
-// ErrNotReady refuses everybody, for who may do what is not known.
+// ErrNotReady is returned until the node has the cluster's accounts.
 var ErrNotReady = errors.New("the accounts are not known yet: this node has heard of no leader since it started")
 
-// Action is what somebody wants to do.
+// Action is a kind of access.
 type Action string
 
 // The actions (Nacos: ActionTypes).
@@ -44,14 +44,14 @@ const (
 	Write Action = "w"
 )
 
-// Credentials are what somebody shows: a token, or else a name and a password.
+// Credentials are a token, or else a name and a password.
 type Credentials struct {
 	Token, Name, Password string
-	// From is the address that they come from.
+	// From is the client's IP address.
 	From string
 }
 
-// New makes a Guard who asks a directory. The error says what is wrong with the accounts, and what would be right.
+// New validates the accounts and returns a Guard for a directory.
 func New(accounts Accounts, directory *Directory) (*Guard, error) {
 	if err := accounts.check(); err != nil {
 		return nil, err
@@ -66,7 +66,7 @@ func New(accounts Accounts, directory *Directory) (*Guard, error) {
 // On reports whether authentication is on.
 func (g *Guard) On() bool { return g != nil }
 
-// Permit returns an error if whoever shows these credentials may not do that: a Refusal, or ErrBusy or ErrNotReady.
+// Permit returns nil if the credentials allow an action, else a Refusal, ErrBusy or ErrNotReady.
 func (g *Guard) Permit(ctx context.Context, who Credentials, action Action, resource Resource) error {
 	name, err := g.Identify(ctx, who)
 	if err != nil {
@@ -78,8 +78,8 @@ func (g *Guard) Permit(ctx context.Context, who Credentials, action Action, reso
 	return nil
 }
 
-// Identify is the name of whoever shows these credentials, and errors are those of Permit. The token of a user who was
-// deleted still says his name, who may do nothing.
+// Identify returns the user of the credentials, with the errors of Permit. A deleted user's token still identifies, but
+// permits nothing.
 func (g *Guard) Identify(ctx context.Context, who Credentials) (string, error) {
 	switch {
 	case g == nil:
@@ -93,7 +93,7 @@ func (g *Guard) Identify(ctx context.Context, who Credentials) (string, error) {
 	return name, err
 }
 
-// May reports whether a user, whom Identify named, may do that.
+// May reports whether an identified user may perform an action.
 func (g *Guard) May(name string, action Action, resource Resource) bool {
 	return g == nil || g.directory.may(name, action, resource)
 }
@@ -101,19 +101,18 @@ func (g *Guard) May(name string, action Action, resource Resource) bool {
 // IsAdmin reports whether a user may do everything.
 func (g *Guard) IsAdmin(name string) bool { return g == nil || g.directory.IsAdmin(name) }
 
-// Session is what a login brings.
+// Session is the result of a login.
 type Session struct {
 	Token string
-	// Life is how long the token holds from now on.
+	// Life is the token's remaining lifetime.
 	Life  time.Duration
 	Name  string
 	Admin bool
 }
 
-// Login makes a token for somebody who knows the password. Who has a token already gets it back, and no longer life for
-// it.
+// Login issues a token for a name and password. Given a valid token, it returns that without extending it.
 func (g *Guard) Login(ctx context.Context, who Credentials) (Session, error) {
-	if g == nil { // as in Nacos, whose clients log in without asking whether they must
+	if g == nil { // clients log in even if authentication is off
 		return Session{Token: "AUTH_DISABLED", Life: DefaultTokenSeconds * time.Second, Name: who.Name}, nil
 	}
 	name, err := g.Identify(ctx, who)
@@ -141,7 +140,7 @@ func (g *Guard) Identity() (key, value string) {
 	return g.identity.Key, g.identity.Value
 }
 
-// FromMember reports whether a request comes from a member, by its header of that name.
+// FromMember reports whether a request carries the members' identity header.
 func (g *Guard) FromMember(header func(name string) string) bool {
 	return g != nil && subtle.ConstantTimeCompare([]byte(header(g.identity.Key)), []byte(g.identity.Value)) == 1
 }

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"sync"
 	"time"
 
@@ -14,22 +15,22 @@ import (
 )
 
 const (
-	// longestPassword is how many bytes of a password bcrypt looks at.
+	// longestPassword is bcrypt's input limit in bytes.
 	longestPassword = 72
-	// rememberedFor is how long a password that was right is known without being hashed again.
+	// rememberedFor is how long a successful check is cached.
 	rememberedFor = 10 * time.Minute
 )
 
-// passwords checks passwords and hashes new ones, few at a time. Clients that start together often share a user: those
-// who show the same wait for one check, and the next ones for none.
+// passwords checks and hashes passwords with bounded concurrency. Clients that start together often share a user, so
+// equal checks are merged and cached.
 type passwords struct {
 	turns  *turns
 	checks singleflight.Group
-	// key makes marks of passwords that nobody can make elsewhere.
+	// key is the random HMAC key of mark.
 	key [sha256.Size]byte
 
 	mu sync.Mutex
-	// right are the marks of passwords that were right, and when that was.
+	// right holds the time of each successful check, by its mark.
 	right map[string]time.Time
 }
 
@@ -39,22 +40,21 @@ func newPasswords() *passwords {
 	return p
 }
 
-// mark stands for a password that was tried on a hash. It is of no use for another hash, so one for a password that was
-// changed.
+// mark returns the cache key of a check. It covers the hash, so changing the password invalidates it.
 func (p *passwords) mark(hash, password string) string {
 	mac := hmac.New(sha256.New, p.key[:])
 	fmt.Fprintf(mac, "%d %s%s", len(hash), hash, password)
 	return string(mac.Sum(nil))
 }
 
-// match reports whether a hash is that of a password, or returns ErrBusy. from is the address that it is asked for.
+// match reports whether a password matches a hash, or returns ErrBusy. from is the client's address.
 func (p *passwords) match(ctx context.Context, from, hash, password string) (bool, error) {
 	mark := p.mark(hash, password)
 	if p.remembers(mark) {
 		return true, nil
 	}
 	check := p.checks.DoChan(mark, func() (any, error) {
-		// Others wait for it too, so it does not end with the request that began it.
+		// Other requests share this check, so it outlives the first.
 		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
 		defer cancel()
 		right := false
@@ -82,15 +82,11 @@ func (p *passwords) remembers(mark string) bool {
 	return known && time.Since(at) < rememberedFor
 }
 
-// remember notes a right password, and forgets those of long ago.
+// remember caches a successful check and evicts expired ones.
 func (p *passwords) remember(mark string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for old, at := range p.right {
-		if time.Since(at) >= rememberedFor {
-			delete(p.right, old)
-		}
-	}
+	maps.DeleteFunc(p.right, func(_ string, at time.Time) bool { return time.Since(at) >= rememberedFor })
 	p.right[mark] = time.Now()
 }
 
@@ -112,14 +108,12 @@ func (d *Directory) compare(ctx context.Context, who Credentials) error {
 	return err
 }
 
-// nobody is a hash of no known password, as costly as that of a user: how long an answer takes must not tell which
-// users there are.
+// nobody returns a dummy hash of the given cost, so that timing does not reveal which users exist.
 func nobody(cost int) string {
 	return fmt.Sprintf("$2a$%02d$%s", cost, "abcdefghijklmnopqrstuuABCDEFGHIJKLMNOPQRSTUVWXYZ01234")
 }
 
-// hash is a password as it is kept (Nacos: BCryptPasswordEncoder). Those who may set one share the places of one
-// address.
+// hash hashes a new password (Nacos: BCryptPasswordEncoder). All callers share one queue.
 func (d *Directory) hash(ctx context.Context, password string) (hash string, err error) {
 	if len(password) > longestPassword {
 		return "", rejected("password: %d bytes; want at most %d, for the others would not count", len(password), longestPassword)

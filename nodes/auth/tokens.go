@@ -9,7 +9,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 )
 
-// method is how tokens are signed: as strongly as the key is long (Nacos: NacosJwtParser).
+// method selects the signing algorithm by the key's length (Nacos: NacosJwtParser).
 func (g *Guard) method() *jwt.SigningMethodHMAC {
 	switch bits := 8 * len(g.key); {
 	case bits < 384:
@@ -20,10 +20,10 @@ func (g *Guard) method() *jwt.SigningMethodHMAC {
 	return jwt.SigningMethodHS512
 }
 
-// sign makes a token that says who somebody is, for as long as tokens hold.
+// sign issues a token for a user.
 func (g *Guard) sign(name string) (string, error) {
 	token := jwt.NewWithClaims(g.method(), jwt.RegisteredClaims{Subject: name, ExpiresAt: jwt.NewNumericDate(time.Now().Add(g.life))})
-	delete(token.Header, "typ") // Nacos takes headers with nothing but the algorithm
+	delete(token.Header, "typ") // Nacos accepts only "alg"
 	text, err := token.SignedString(g.key)
 	if err != nil {
 		return "", fmt.Errorf("make a token for %q: %w", name, err)
@@ -31,7 +31,7 @@ func (g *Guard) sign(name string) (string, error) {
 	return text, nil
 }
 
-// read is whose token this is, and until when it holds.
+// read verifies a token and returns its user and expiry.
 func (g *Guard) read(text string) (name string, until time.Time, err error) {
 	var claims jwt.RegisteredClaims
 	_, err = jwt.ParseWithClaims(text, &claims, func(*jwt.Token) (any, error) { return g.key, nil },
@@ -42,7 +42,7 @@ func (g *Guard) read(text string) (name string, until time.Time, err error) {
 	return claims.Subject, claims.ExpiresAt.Time, nil
 }
 
-// refusal says of a token that could not be read what Nacos says (NacosJwtParser.parse).
+// refusal converts a token error to Nacos's (NacosJwtParser.parse).
 func (g *Guard) refusal(text string, problem error) Refusal {
 	if errors.Is(problem, jwt.ErrTokenExpired) {
 		return TokenExpired

@@ -10,35 +10,34 @@ import (
 	"time"
 )
 
-// Limits of the passwords that are hashed, each of which takes a processor for a twentieth of a second.
+// Limits on password hashing. One hash takes about 50 ms of CPU.
 const (
-	// mostWaiting is how many passwords may wait for their turn, mostWaitingPerAddress how many of them from one
-	// address, so that whoever guesses there does not keep all others out.
+	// mostWaiting bounds the queue. One address may fill half, so that guessing from there cannot lock others out.
 	mostWaiting           = 8192
 	mostWaitingPerAddress = mostWaiting / 2
-	// patience is how long one waits at most: clients do not wait longer for an answer.
+	// patience bounds the wait; clients time out by then.
 	patience = 20 * time.Second
 )
 
-// hashedAtOnce is how many passwords are hashed at the same time: half of the processors go on with other work.
+// hashedAtOnce returns the number of concurrent hashes. It leaves half of the processors for other work.
 func hashedAtOnce() int { return max(runtime.GOMAXPROCS(0)/2, 1) }
 
-// DescribeLimits says in words how passwords are checked.
+// DescribeLimits returns the limits on logins, for --help.
 func DescribeLimits() string {
 	return fmt.Sprintf("passwords are hashed on half of the processors; %d wait up to %v, %d from one address, and addresses take turns; "+
 		"one that was right is known for %v", mostWaiting, patience, mostWaitingPerAddress, rememberedFor)
 }
 
-// ErrBusy refuses to check a password because too many are being checked.
+// ErrBusy is returned if the queue of password checks is full or too slow.
 var ErrBusy = errors.New("too many passwords are being checked: want a token, or another try in a second")
 
-// turns lets few work at a time. Addresses take turns, and at each address who came first is first.
+// turns is a fair semaphore: round-robin between addresses, first in first out within one.
 type turns struct {
 	atOnce int
 
 	mu      sync.Mutex
 	working int
-	// waiting is how many wait in all the lines, by address; next are the addresses in the order of their turns.
+	// lines holds a queue per address, waiting their total length, and next the round-robin order.
 	waiting int
 	lines   map[string][]chan struct{}
 	next    []string
@@ -46,7 +45,7 @@ type turns struct {
 
 func newTurns(atOnce int) *turns { return &turns{atOnce: atOnce, lines: map[string][]chan struct{}{}} }
 
-// do does something when its turn comes, or returns ErrBusy. from is the address that it is done for.
+// do runs work in the turn of the address from, or returns ErrBusy.
 func (t *turns) do(ctx context.Context, from string, work func() error) error {
 	turn, err := t.enter(from)
 	if err != nil {
@@ -56,7 +55,7 @@ func (t *turns) do(ctx context.Context, from string, work func() error) error {
 	case <-turn:
 	case <-ctx.Done():
 		if !t.giveUp(from, turn) {
-			t.leave() // the turn has come in this very moment
+			t.leave() // the turn came at the same time
 		}
 		return fmt.Errorf("%w: %w", ErrBusy, ctx.Err())
 	}
@@ -64,7 +63,7 @@ func (t *turns) do(ctx context.Context, from string, work func() error) error {
 	return work()
 }
 
-// enter returns what is closed when the turn comes.
+// enter queues a caller and returns a channel that is closed at its turn.
 func (t *turns) enter(from string) (turn chan struct{}, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -102,7 +101,7 @@ func (t *turns) leave() {
 	}
 }
 
-// giveUp takes somebody out of the line; false if the turn has come.
+// giveUp dequeues a caller. It returns false if the caller already has its turn.
 func (t *turns) giveUp(from string, turn chan struct{}) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -117,7 +116,7 @@ func (t *turns) giveUp(from string, turn chan struct{}) bool {
 	return true
 }
 
-// shorten takes one out of a line. The lock is held.
+// shorten removes an entry from a queue. The caller holds the lock.
 func (t *turns) shorten(from string, at int) {
 	t.waiting--
 	if t.lines[from] = slices.Delete(t.lines[from], at, at+1); len(t.lines[from]) == 0 {

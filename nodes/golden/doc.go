@@ -1,45 +1,39 @@
-// Package golden holds recorded exchanges with clusters, and tells how it came out when they were played again: HTTP
-// requests, gRPC payloads, and what comes unasked over gRPC streams and in UDP datagrams. Package replay below it plays
-// them.
+// Package golden holds recorded exchanges with real clusters, and the results of replaying them. They cover HTTP, gRPC
+// calls, and pushes over gRPC and UDP. Package replay plays them.
 //
-// A recording is a list of cases, a case a list of steps that run in order. The folder recordings holds those of real
-// Nacos clusters of three nodes, one of 2.5.1 and, in files named nacos1, one of 1.4.8, with two lists of where the
-// node of this house differs on purpose. Those named auth are of a 2.5.0 cluster with authentication and the users of
-// the file accounts beside them. A cluster need not stand where the recorded one stood: addresses are put in as a case
-// is played.
+// A recording is a list of cases, and a case is a sequence of steps. Most come from a Nacos 2.5.1 cluster of three.
+// Files named nacos1-* come from 1.4.8. Files named auth-* come from 2.5.0 with the users in the file accounts. Two
+// Markdown files list where muster's node differs on purpose. Addresses are substituted during a replay.
 //
 // # Strict and compatible
 //
-// A case matches strictly if everything is as recorded: statuses, content types, texts and each JSON field but those
-// that change from run to run, which pushes come, how soon, and that no others do.
+// A case matches strictly if everything is as recorded: statuses, content types, texts, all JSON fields but volatile
+// ones, and which pushes arrive when.
 //
-// It is compatible if all is alike that a client acts on:
+// It is compatible if everything that a client acts on is as recorded:
 //
-//   - Whether a request succeeded (200), was forbidden (403) or failed (any other). The SDKs for Java, Go and Python
-//     take any status but 200 for a failure, ask the next server, and hand the last failure to their caller; which one
-//     it was decides nothing. After a 403 they log in again.
-//   - Of a refusal the field code where there is one, and never the text, which is for people. A gRPC call that failed
-//     has failed, whatever its status is called.
-//   - The text of an answer with status 200: the SDK for Python takes a registration for done if it reads "ok".
-//   - Of JSON that SDKs ask for (/instance…, /service…, /operator/metrics, gRPC, pushes) the fields that they read. The
-//     envelope: code, data; resultCode, errorCode (301 has a Java client connect anew), requestId (answers are matched
-//     by it). A list of instances: name, groupName, clusters (together the key of every SDK's cache), hosts,
-//     cacheMillis (how often 1.x clients ask), lastRefTime (an older list is dropped), allIPs (an empty list is
-//     believed), reachProtectionThreshold. An instance: instanceId, ip, port, weight, healthy, enabled, ephemeral,
-//     clusterName, serviceName or service, metadata (by these Java clients tell a changed instance from the same one,
-//     and choose). A beat: code (20404 has a client register anew), clientBeatInterval, lightBeatEnabled. Services:
-//     count, doms, services, protectThreshold, selector with type and expression. Health: status. Connections:
-//     connectionId; serverIp and serverPort of a request to move; namespace, serviceInfo, serviceNames. What is said of
-//     abilities does not count: servers before 2.3 have none, and clients go on without.
-//   - Of other JSON (operators' and consoles' paths) each recorded field: tools may read any.
+//   - Whether a request succeeded (200), was forbidden (403) or failed (any other status). After a failure the Java, Go
+//     and Python SDKs try the next server, whatever the status. After a 403 they log in again.
+//   - The field code of a failure, but not its text. All gRPC error statuses are equivalent.
+//   - The text of a 200: the Python SDK expects "ok" after a registration.
+//   - The fields that SDKs read in /instance…, /service…, /operator/metrics, gRPC and pushes; see below.
+//   - Every recorded field on other paths, because tools may read any.
 //
-// It is not a difference to a client if there are more fields, for all SDKs skip what they do not know (but not within
-// metadata, which are the user's); if a field is absent that was null, a whole number is written with a point, or a
-// list has another order; nor is the content type, gzip, a push that comes sooner or once more, or the name of the
-// status with which a stream ended.
+// SDKs read these fields:
 //
-// # Its place in the house
+//   - Envelopes: code, data, resultCode, errorCode (301 makes a Java client reconnect), requestId (matches answers).
+//   - Lists: name, groupName and clusters (the cache key), hosts, cacheMillis (the polling interval of 1.x),
+//     lastRefTime (older lists are dropped), allIPs (an empty list is accepted), reachProtectionThreshold.
+//   - Instances: instanceId, ip, port, weight, healthy, enabled, ephemeral, clusterName, serviceName or service,
+//     metadata. Java clients detect changes and select instances by these.
+//   - Beats: code (20404 makes a client register again), clientBeatInterval, lightBeatEnabled.
+//   - Services: count, doms, services, protectThreshold, selector with type and expression. Health: status.
+//   - Connections: connectionId, serverIp, serverPort, namespace, serviceInfo, serviceNames. Abilities do not count:
+//     servers before 2.3 have none.
 //
-// Tests and the conformance suite use it, natively and as a guest. The command muster reads results and starts what
-// plays, so that it need not link gRPC. It must not know how nodes work inside, nor where they run.
+// Clients ignore additional fields outside metadata, a missing field that was null, an integer written with a point,
+// and the order of lists. They also ignore the content type, gzip, an early or repeated push, and a stream's final
+// status.
+//
+// The package must not know how nodes work or where they run, and does not link gRPC.
 package golden

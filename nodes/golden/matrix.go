@@ -6,13 +6,13 @@ import (
 	"strings"
 )
 
-// Count is how many cases came out how.
+// Count counts cases by outcome.
 type Count struct{ Strict, Compatible, Different, Skipped int }
 
-// Played is how many were played.
+// Played returns the number of cases that were not skipped.
 func (c Count) Played() int { return c.Strict + c.Compatible + c.Different }
 
-// Shares are how many of those played were strictly alike, and how many compatible, the former among them, in per cent.
+// Shares returns percentages of the played cases. compatible includes strict.
 func (c Count) Shares() (strict, compatible float64) {
 	played := float64(max(c.Played(), 1))
 	return 100 * float64(c.Strict) / played, 100 * float64(c.Strict+c.Compatible) / played
@@ -37,7 +37,7 @@ type Row struct {
 	Count
 }
 
-// Matrix counts how cases came out, topic by topic.
+// Matrix counts outcomes by topic.
 type Matrix struct {
 	Rows []Row
 	All  Count
@@ -61,10 +61,9 @@ func MatrixOf(results []Result) Matrix {
 	return m
 }
 
-// headings of a matrix. Compatible cases contain the strict ones.
+// headings names the columns. Compatible cases include the strict ones.
 var headings = []string{"topic", "cases", "strictly alike", "compatible", "different", "skipped"}
 
-// cells are a row as texts.
 func (c Count) cells(topic string) []string {
 	return []string{
 		topic, fmt.Sprint(c.Played()), share(c.Strict, c.Played()), share(c.Strict+c.Compatible, c.Played()), fmt.Sprint(c.Different), fmt.Sprint(c.Skipped),
@@ -86,7 +85,7 @@ func (m Matrix) table() [][]string {
 	return append(table, m.All.cells("all"))
 }
 
-// String is the matrix as a table for a terminal.
+// String formats the matrix for a terminal.
 func (m Matrix) String() string {
 	table := m.table()
 	widths := make([]int, len(headings))
@@ -96,33 +95,24 @@ func (m Matrix) String() string {
 		}
 	}
 	var text strings.Builder
-	rule := strings.Repeat("-", len(strings.Join(make([]string, len(headings)), "  "))+sum(widths)) + "\n"
+	rule := strings.Repeat("-", widths[0])
+	for _, width := range widths[1:] {
+		rule += strings.Repeat("-", 2+width)
+	}
 	for number, line := range table {
 		if number == 1 || number == len(table)-1 {
-			text.WriteString(rule)
+			text.WriteString(rule + "\n")
 		}
-		for i, cell := range line {
-			switch {
-			case i == 0:
-				fmt.Fprintf(&text, "%-*s", widths[i], cell)
-			default:
-				fmt.Fprintf(&text, "  %*s", widths[i], cell)
-			}
+		fmt.Fprintf(&text, "%-*s", widths[0], line[0])
+		for i := 1; i < len(line); i++ {
+			fmt.Fprintf(&text, "  %*s", widths[i], line[i])
 		}
 		text.WriteString("\n")
 	}
 	return text.String()
 }
 
-func sum(numbers []int) int {
-	all := 0
-	for _, n := range numbers {
-		all += n
-	}
-	return all
-}
-
-// Markdown is the matrix, and below it each case that is not strictly alike, with the reason if it is meant.
+// Markdown formats the matrix and lists each case that is not strictly alike, with its known reason.
 func Markdown(results []Result, meant map[string]string) string {
 	var text strings.Builder
 	for number, line := range MatrixOf(results).table() {
@@ -142,7 +132,7 @@ func Markdown(results []Result, meant map[string]string) string {
 	return text.String()
 }
 
-// Worst is a difference that decided the outcome; empty if there is none.
+// Worst returns the text of a difference that decided the outcome, or "".
 func (r Result) Worst() string {
 	for _, d := range r.Differences {
 		if !d.Minor {
@@ -155,7 +145,7 @@ func (r Result) Worst() string {
 	return ""
 }
 
-// cell makes a text fit for a table in Markdown.
+// cell escapes a text for a Markdown table.
 func cell(text string) string {
 	return strings.NewReplacer("|", "\\|", "\n", " ", "<", "&lt;").Replace(text)
 }

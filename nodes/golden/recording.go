@@ -12,14 +12,14 @@ import (
 type Case struct {
 	ID    string `json:"id"`
 	About string `json:"about"`
-	// Members, if not empty, says that the case holds for a cluster of three only, because it matters which of them is
-	// responsible, which is decided by their number and order, or what one knows and another does not.
+	// Members, is not empty if the case needs exactly three nodes, because it depends on which is responsible or on
+	// what each knows.
 	Members string `json:"members"`
-	// Steps are read one by one as they are played, since they may refer to what came before.
+	// Steps are decoded during the replay, because they may refer to earlier answers.
 	Steps []json.RawMessage `json:"steps"`
 }
 
-// Nodes is how many nodes the case asks.
+// Nodes returns the number of nodes that the case uses.
 func (c Case) Nodes() int {
 	most := 0
 	for _, raw := range c.Steps {
@@ -33,7 +33,7 @@ func (c Case) Nodes() int {
 	return most + 1
 }
 
-// recordings are the files of recorded cases, and the lists of differences that are meant.
+// recordings holds the cases and the lists of deliberate differences.
 //
 //go:embed recordings
 var recordings embed.FS
@@ -47,8 +47,8 @@ const (
 	differenceEnd = ".md"
 )
 
-// Files names the files of recordings that a cluster of a profile is held against, in a fixed order: nacos1, nacos2, or
-// auth for nacos2 with the accounts of Accounts.
+// Files returns the sorted names of a profile's recordings. The profiles are nacos1, nacos2, and auth for nacos2 with
+// Accounts.
 func Files(profile string) []string {
 	entries, err := recordings.ReadDir(folder)
 	if err != nil {
@@ -64,7 +64,6 @@ func Files(profile string) []string {
 	return names
 }
 
-// profileOf is that of a file of recordings.
 func profileOf(name string) string {
 	for _, profile := range []string{nacos1, withAccounts} {
 		if strings.HasPrefix(name, profile) {
@@ -74,7 +73,7 @@ func profileOf(name string) string {
 	return "nacos2"
 }
 
-// Accounts is the file of accounts, as a node reads it, that the clusters of the recordings auth had.
+// Accounts returns the accounts file that the auth recordings need.
 func Accounts() []byte {
 	text, err := recordings.ReadFile(folder + "/" + accountsFile)
 	if err != nil {
@@ -83,7 +82,7 @@ func Accounts() []byte {
 	return text
 }
 
-// Read reads one of the files.
+// Read returns the cases of a file that Files names.
 func Read(file string) ([]Case, error) {
 	content, err := recordings.ReadFile(folder + "/" + file + fileEnd)
 	if err != nil {
@@ -102,11 +101,10 @@ func Read(file string) ([]Case, error) {
 	return document.Cases, nil
 }
 
-// Sometimes says of the reason of a meant difference that timing decides whether the case differs.
+// Sometimes reports whether a reason marks its difference as dependent on timing.
 func Sometimes(reason string) bool { return strings.HasPrefix(reason, "Sometimes") }
 
-// Meant are the cases in which the node of this house differs from the recorded one on purpose, as "file/case", with
-// the reasons.
+// Meant returns the reasons for the node's deliberate differences, by "file/case".
 func Meant() map[string]string {
 	entries, err := recordings.ReadDir(folder)
 	if err != nil {

@@ -5,20 +5,19 @@ import (
 	"strings"
 )
 
-// Outcome is how a case came out.
+// Outcome classifies the result of a case.
 type Outcome string
 
-// Outcomes, from the best to the worst; Skipped is none of them.
+// The outcomes, from best to worst, and Skipped.
 const (
 	Strict     Outcome = "strict"     // everything is as recorded
 	Compatible Outcome = "compatible" // no client would notice a difference
 	Different  Outcome = "different"
-	// Skipped cases hold for three members, and there are fewer or more; or they ask more nodes than there are, and do
-	// not match.
+	// Skipped cases need another number of nodes than the cluster has.
 	Skipped Outcome = "skipped"
 )
 
-// Result is how one case came out.
+// Result is the result of one case.
 type Result struct {
 	File    string  `json:"file"`
 	Case    string  `json:"case"`
@@ -31,7 +30,7 @@ type Result struct {
 	Differences []Difference `json:"differences,omitempty"`
 }
 
-// Name is the case's, as lists of differences have it.
+// Name returns "file/case", as in the lists of differences.
 func (r Result) Name() string { return r.File + "/" + r.Case }
 
 // Difference is one way in which an answer is not as recorded.
@@ -40,24 +39,24 @@ type Difference struct {
 	Text string `json:"text"`
 	// Step is the number of the case's step, from 0.
 	Step int `json:"-"`
-	// Minor: no client acts on it.
+	// Minor is set if no client acts on the difference.
 	Minor bool `json:"minor,omitempty"`
 }
 
-// Topics are what cases are about, in the order in which tables have them.
+// Topics are the subjects of cases, in table order.
 var Topics = []string{
 	"instance", "beat", "list", "service", "operator", "client", "core", "console", "namespace", "access",
 	"grpc-connection", "grpc-instance", "grpc-query", "grpc-subscribe", "grpc-random", "udp",
 }
 
-// pathTopics are the topics of paths below /nacos/v1 and so on; the first that fits counts.
+// pathTopics maps paths to topics. The first match wins.
 var pathTopics = []struct{ path, topic string }{
 	{"/ns/instance/beat", "beat"}, {"/ns/instance/list", "list"}, {"/ns/instance", "instance"},
 	{"/ns/service", "service"}, {"/ns/catalog", "service"}, {"/ns/cluster", "service"}, {"/ns/health", "service"},
 	{"/ns/client", "client"}, {"/ns/", "operator"}, {"/console/namespace", "namespace"}, {"/console/", "console"},
 }
 
-// Topic is what a case of a file is about: what its name says, or what it asks for first.
+// Topic derives a case's topic from its file, its id or its first request.
 func Topic(file string, c Case) string {
 	switch {
 	case profileOf(file) == withAccounts:

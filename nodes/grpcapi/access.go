@@ -1,6 +1,7 @@
 package grpcapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -11,16 +12,14 @@ import (
 	"muster/nodes/rpc"
 )
 
-// refuses reports whether the caller may not do that with the service, and the result that tells so (Nacos:
+// refuses reports whether the caller lacks a permission, and returns the result to answer with (Nacos:
 // RemoteRequestAuthFilter).
 func (h handlers) refuses(ctx context.Context, service named, action auth.Action) (rpc.Result, bool) {
 	if !h.options.Auth.On() {
 		return rpc.Result{}, false
 	}
-	resource := auth.Resource{Namespace: text(service.Namespace), Group: text(service.Group), Service: text(service.Service)}
-	if resource.Group == "" {
-		resource.Group = model.DefaultGroup
-	}
+	key := service.key()
+	resource := auth.Resource{Namespace: key.Namespace, Group: cmp.Or(key.Group, model.DefaultGroup), Service: key.Name}
 	err := h.options.Auth.Permit(ctx, credentials(rpc.CallerOf(ctx)), action, resource)
 	if err == nil {
 		return rpc.Result{}, false
@@ -33,7 +32,7 @@ func (h handlers) refuses(ctx context.Context, service named, action auth.Action
 	return rpc.Result{ResultCode: rpc.ResultFail, ErrorCode: code, Message: err.Error()}, true
 }
 
-// credentials are what a request shows in its headers.
+// credentials returns the credentials in a request's headers.
 func credentials(caller rpc.Caller) auth.Credentials {
 	headers := caller.Headers
 	token, borne := strings.CutPrefix(headers["Authorization"], "Bearer ")

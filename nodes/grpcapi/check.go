@@ -12,7 +12,7 @@ import (
 	"muster/nodes/rpc"
 )
 
-// What Nacos's Java runtime says of a null.
+// The messages of Nacos's NullPointerExceptions.
 const (
 	nullType       = `Cannot invoke "String.hashCode()" because "<local4>" is null`
 	nullInstance   = `Cannot invoke "com.alibaba.nacos.api.naming.pojo.Instance.getIp()" because "instance" is null`
@@ -26,17 +26,17 @@ const (
 func broken(message string) error  { return &rpc.Error{Code: rpc.CodeServer, Message: message} }
 func invalid(message string) error { return &rpc.Error{Code: rpc.CodeInvalid, Message: message} }
 
-// refusal is the result of a request that does not pass the parameter check: the answer is of its usual type.
+// refusal returns the result of a failed parameter check. It is sent in the request's usual response type.
 func refusal(err error) rpc.Result {
 	return rpc.Result{ResultCode: rpc.ResultFail, ErrorCode: rpc.CodeInvalid, Message: "Param check invalid:" + err.Error()}
 }
 
-// params are what is checked of a request besides instances.
+// params returns the service's parameters for the check.
 func (n named) params() paramcheck.Params {
 	return paramcheck.Params{Namespace: text(n.Namespace), Service: text(n.Service), Group: text(n.Group)}
 }
 
-// with adds what is checked of an instance, if there is one.
+// with adds the instance's parameters to p. The instance may be nil.
 func (i *instance) with(p paramcheck.Params) paramcheck.Params {
 	if i != nil {
 		p.IP, p.Port, p.Clusters, p.Metadata = text(i.IP), strconv.Itoa(i.Port), []string{text(i.Cluster)}, i.Metadata
@@ -62,7 +62,7 @@ func (r *BatchInstanceRequest) check(rules paramcheck.Rules) error {
 	return nil
 }
 
-// choosing are the parameters of a request with its choice of clusters.
+// choosing is like params, and adds a comma-separated list of clusters.
 func (n named) choosing(clusters *string) paramcheck.Params {
 	p := n.params()
 	if clusters != nil {
@@ -71,24 +71,25 @@ func (n named) choosing(clusters *string) paramcheck.Params {
 	return p
 }
 
-// params are what is checked of a query, whose port is one, too (Nacos: ServiceQueryRequestParamExtractor).
+// params returns a query's parameters for the check (Nacos: ServiceQueryRequestParamExtractor).
 func (r *ServiceQueryRequest) params() paramcheck.Params {
 	p := r.choosing(r.Cluster)
 	p.Port = strconv.Itoa(r.UDPPort)
 	return p
 }
 
-// complete reports whether a service is named at all (Nacos: NamingUtils.getGroupedName).
+// complete rejects a blank service or group (Nacos: NamingUtils.getGroupedName).
 func (n named) complete() error {
-	for _, field := range []struct{ name, value string }{{"serviceName", text(n.Service)}, {"groupName", text(n.Group)}} {
-		if strings.TrimSpace(field.value) == "" {
-			return broken("Param '" + field.name + "' is illegal, " + field.name + " is blank")
-		}
+	switch {
+	case strings.TrimSpace(text(n.Service)) == "":
+		return broken("Param 'serviceName' is illegal, serviceName is blank")
+	case strings.TrimSpace(text(n.Group)) == "":
+		return broken("Param 'groupName' is illegal, groupName is blank")
 	}
 	return nil
 }
 
-// inNamespace fails without a namespace, in the words of no message at all; an empty one is one of its own.
+// inNamespace rejects an absent namespace, without a message as in Nacos. An empty one is valid.
 func (n named) inNamespace() error {
 	if n.Namespace == nil {
 		return broken("")
@@ -96,9 +97,8 @@ func (n named) inNamespace() error {
 	return nil
 }
 
-// instanceID is the instance's own id, or one made of its address, or a number if its metadata ask for that. The
-// service in it is the one that the instance names, even if it is registered in another (Nacos:
-// InstanceUtil.setInstanceIdIfEmpty).
+// instanceID returns the instance's id, or generates one. The instance's own service name wins over the request's
+// (Nacos: InstanceUtil.setInstanceIdIfEmpty).
 func (i instance) instanceID(service model.Service) (string, error) {
 	if i.ID != "" {
 		return i.ID, nil
@@ -121,7 +121,7 @@ func orNull(value *string) string {
 	return *value
 }
 
-// legal refuses what a registration may not hold.
+// legal rejects an invalid cluster name or inconsistent beat times.
 func (i instance) legal() error {
 	if err := paramcheck.CheckInstance(i.Metadata, text(i.Cluster)); err != nil {
 		return invalid(err.Error())
@@ -132,7 +132,7 @@ func (i instance) legal() error {
 // codeDisconnected is NacosException.CLIENT_DISCONNECT.
 const codeDisconnected = -401
 
-// translated puts an error of the registry's into Nacos's words (NacosRuntimeException, whose messages end in a blank).
+// translated converts a registry error to Nacos's wording (NacosRuntimeException, whose messages end in a space).
 func translated(err error, clientID string) error {
 	wrap := func(code int, message string) error {
 		return &rpc.Error{Code: code, Message: "errCode: " + strconv.Itoa(code) + ", errMsg: " + message + " "}

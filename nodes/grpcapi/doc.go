@@ -1,10 +1,9 @@
-// Package grpcapi answers what SDKs ask for over their gRPC connections: registering instances, querying and listing
-// services, subscribing (Nacos: naming/remote/rpc/handler). A connection is a client of the registry's as long as it
-// lasts.
+// Package grpcapi handles the gRPC requests of SDKs: registrations, queries, service lists and subscriptions (Nacos:
+// naming/remote/rpc/handler). Each connection is one client of the registry.
 //
-// Statuses, codes and texts are Nacos's to the letter, down to those that its Java runtime made up, since clients
-// depend on them.
+// Statuses, codes and messages are exactly Nacos's, including those of its Java runtime, because clients depend on
+// them.
 //
-// Its place in the house: between rpc, which brings requests, and registry, which it changes; persistent instances go
-// to the Raft group by a function that it is given. Pushes to subscribers are push's.
+// Package rpc delivers the requests, registry holds the state, and push notifies subscribers. Persistent instances go
+// through Options.Propose.
 package grpcapi

@@ -1,6 +1,7 @@
 package grpcapi
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 
@@ -10,32 +11,32 @@ import (
 	"muster/nodes/rpc"
 )
 
-// Options of the handlers.
+// Options configure the handlers.
 type Options struct {
 	Registry *registry.Registry
 	Log      *slog.Logger
 	// IP is this node's own.
 	IP string
-	// Rules are those that parameters are checked by.
+	// Rules configure the parameter check.
 	Rules paramcheck.Rules
-	// Propose brings a command to the Raft group.
+	// Propose submits a command to Raft.
 	Propose func(context.Context, registry.Command) error
-	// Auth says who may do what; nil: everybody everything.
+	// Auth authorizes requests. Nil permits everything.
 	Auth *auth.Guard
 	// Barrier returns when this node has applied everything that was acknowledged before the call. Nil: no linearizable
 	// reads.
 	Barrier func(context.Context) error
-	// Most is how many connections may be set up at once, MostPerIP how many from one address; 0: as many as there are.
+	// Most limits all connections, MostPerIP those from one address. 0 means no limit.
 	Most, MostPerIP int
 }
 
 // handlers answer naming requests.
 type handlers struct{ options Options }
 
-// namingModule is the label of connections that publish and subscribe; others only ask.
+// namingModule labels the connections that may publish and subscribe. Others may only query.
 const namingModule = "naming"
 
-// New makes the server for SDKs.
+// New returns the server for SDKs.
 func New(options Options) *rpc.SDK {
 	server := rpc.NewSDK(rpc.SDKOptions{
 		Log: options.Log,
@@ -58,10 +59,7 @@ func New(options Options) *rpc.SDK {
 	return server
 }
 
-// appOf is the application's name as its connection states it.
+// appOf returns the application name in a connection's labels.
 func appOf(c *rpc.Connection) string {
-	if app := c.Labels["AppName"]; app != "" {
-		return app
-	}
-	return "-"
+	return cmp.Or(c.Labels["AppName"], "-")
 }

@@ -11,9 +11,8 @@ import (
 	"muster/nodes/rpc"
 )
 
-// prepared is what is looked at before a registration of either kind: whether the caller may, the parameters, the
-// service's name, the instance's id (Nacos: Service.newService, InstanceUtil.setInstanceIdIfEmpty). The result is not
-// nil where the answer is that of the first two.
+// prepared validates a registration of either kind and returns the instance's id (Nacos: Service.newService,
+// InstanceUtil.setInstanceIdIfEmpty). refused is set if authorization or the parameter check fails.
 func (h handlers) prepared(ctx context.Context, r *InstanceRequest) (id string, refused *rpc.Result, err error) {
 	if result, denied := h.refuses(ctx, r.named, auth.Write); denied {
 		return "", &result, nil
@@ -45,14 +44,11 @@ func (h handlers) instance(ctx context.Context, r *InstanceRequest) (InstanceRes
 	if err != nil || refused != nil {
 		return refusedInstance(refused), err
 	}
-	if r.Instance == nil {
-		if *r.Type == registerInstance {
-			return InstanceResponse{}, invalid("Instance can not be null.")
-		}
-		return InstanceResponse{}, broken(nullDeregister)
-	}
 	client := rpc.CallerOf(ctx).ConnectionID
 	if *r.Type == registerInstance {
+		if r.Instance == nil {
+			return InstanceResponse{}, invalid("Instance can not be null.")
+		}
 		if err := r.Instance.legal(); err != nil {
 			return InstanceResponse{}, err
 		}
@@ -60,11 +56,14 @@ func (h handlers) instance(ctx context.Context, r *InstanceRequest) (InstanceRes
 			return InstanceResponse{}, err
 		}
 		err = h.options.Registry.PublishConnected(client, r.key(), r.Instance.published(id))
-	} else if r.Namespace != nil { // in none there is no service, and nothing to do
+	} else if r.Namespace != nil { // without a namespace there is nothing to remove
 		err = h.options.Registry.DeregisterConnected(client, r.key())
 	}
 	if err != nil {
 		return InstanceResponse{}, translated(err, client)
+	}
+	if r.Instance == nil { // Nacos deregisters first, and fails afterwards
+		return InstanceResponse{}, broken(nullDeregister)
 	}
 	return InstanceResponse{rpc.OK(), *r.Type}, nil
 }
@@ -76,8 +75,8 @@ func refusedInstance(refused *rpc.Result) InstanceResponse {
 	return InstanceResponse{Result: *refused}
 }
 
-// persistent answers PersistentInstanceRequest. Whether the instance is there is for the Raft group to say: this node
-// may be behind.
+// persistent answers PersistentInstanceRequest. A deregistration always goes through Raft, because this node may be
+// behind.
 func (h handlers) persistent(ctx context.Context, request *PersistentInstanceRequest) (InstanceResponse, error) {
 	r := (*InstanceRequest)(request)
 	id, refused, err := h.prepared(ctx, r)
@@ -88,7 +87,7 @@ func (h handlers) persistent(ctx context.Context, request *PersistentInstanceReq
 		return InstanceResponse{}, broken(nullPersistent)
 	}
 	if err := r.inNamespace(); err != nil {
-		if *r.Type == deregisterInstance { // in none there is nothing
+		if *r.Type == deregisterInstance { // there is nothing to remove
 			return InstanceResponse{rpc.OK(), *r.Type}, nil
 		}
 		return InstanceResponse{}, err
@@ -117,7 +116,7 @@ func (h handlers) batch(ctx context.Context, r *BatchInstanceRequest) (BatchInst
 	if len(r.Instances) > maxBatch {
 		return BatchInstanceResponse{}, invalid(fmt.Sprintf("%d instances: want at most %d in a batch", len(r.Instances), maxBatch))
 	}
-	if err := r.check(h.options.Rules); err != nil { // before it is asked who sent it, as in Nacos
+	if err := r.check(h.options.Rules); err != nil { // before authorization, as in Nacos
 		return BatchInstanceResponse{Result: refusal(err)}, nil
 	}
 	if result, denied := h.refuses(ctx, r.named, auth.Write); denied {
@@ -152,7 +151,7 @@ func (h handlers) batch(ctx context.Context, r *BatchInstanceRequest) (BatchInst
 	return BatchInstanceResponse{rpc.OK(), *r.Type}, nil
 }
 
-// asBatch has a KindError say that several instances were refused.
+// asBatch marks a KindError as that of a batch.
 func asBatch(err error) error {
 	var kind registry.KindError
 	if errors.As(err, &kind) {

@@ -11,8 +11,7 @@ import (
 	"muster/nodes/rpc"
 )
 
-// named is what every naming request says: which service it is about (Nacos: AbstractNamingRequest). Fields are nil
-// where the client left them out.
+// named identifies the service of a naming request (Nacos: AbstractNamingRequest). Absent fields are nil.
 type named struct {
 	rpc.Request
 	Namespace *string `json:"namespace"`
@@ -20,7 +19,7 @@ type named struct {
 	Group     *string `json:"groupName"`
 }
 
-// key is the service; what is missing of it is empty.
+// key returns the service, with absent parts empty.
 func (n named) key() model.Service {
 	return model.Service{Namespace: text(n.Namespace), Group: text(n.Group), Name: text(n.Service)}
 }
@@ -46,10 +45,10 @@ type InstanceRequest struct {
 	Instance *instance `json:"instance"`
 }
 
-// PersistentInstanceRequest does so with a persistent instance, which is nobody's.
+// PersistentInstanceRequest registers or deregisters a persistent instance, which belongs to no connection.
 type PersistentInstanceRequest InstanceRequest
 
-// InstanceResponse answers both.
+// InstanceResponse answers InstanceRequest and PersistentInstanceRequest.
 type InstanceResponse struct {
 	rpc.Result
 	Type string `json:"type,omitempty"`
@@ -62,10 +61,10 @@ type BatchInstanceRequest struct {
 	Instances []*instance `json:"instances"`
 }
 
-// Bound refuses far more instances than a batch may hold: three bytes make one, which takes a hundred times as many
-// when it is read.
+// Bound rejects an oversized batch before it is decoded: an instance of three bytes takes a hundred times that in
+// memory.
 func (r *BatchInstanceRequest) Bound(body []byte) error {
-	const perInstance = 4 // the instance, its metadata, and what else somebody may send along
+	const perInstance = 4 // objects: the instance, its metadata, and slack for unknown fields
 	if count := objects(body); count > perInstance*maxBatch {
 		return invalid(fmt.Sprintf("%d objects: want at most %d instances in a batch", count, maxBatch))
 	}
@@ -88,7 +87,7 @@ func objects(text []byte) (count int) {
 	return count
 }
 
-// BatchInstanceResponse answers it.
+// BatchInstanceResponse answers BatchInstanceRequest.
 type BatchInstanceResponse struct {
 	rpc.Result
 	Type string `json:"type,omitempty"`
@@ -99,14 +98,13 @@ type ServiceQueryRequest struct {
 	named
 	Cluster     *string `json:"cluster"`
 	HealthyOnly bool    `json:"healthyOnly"`
-	// UDPPort must be that of a port, and has no meaning over a connection.
+	// UDPPort is range-checked and otherwise ignored.
 	UDPPort int `json:"udpPort"`
-	// Read is the mode that the query is to be answered in. Nacos does not know it and answers from the node's memory,
-	// which is also what happens here without it.
+	// Read is the read mode, an extension. The default is a local read, as in Nacos.
 	Read model.ReadMode `json:"read"`
 }
 
-// QueryServiceResponse answers it.
+// QueryServiceResponse answers ServiceQueryRequest.
 type QueryServiceResponse struct {
 	rpc.Result
 	*push.Shown `json:"-"`
@@ -117,32 +115,31 @@ type ServiceListRequest struct {
 	named
 	Page int `json:"pageNo"`
 	Size int `json:"pageSize"`
-	// Selector must be a text, and has no meaning (Nacos: ServiceListRequestHandler).
+	// Selector is type-checked and otherwise ignored (Nacos: ServiceListRequestHandler).
 	Selector string `json:"selector"`
 }
 
-// ServiceListResponse answers it.
+// ServiceListResponse answers ServiceListRequest.
 type ServiceListResponse struct {
 	rpc.Result
 	Count int      `json:"count"`
 	Names []string `json:"serviceNames,omitzero"`
 }
 
-// SubscribeServiceRequest subscribes a service, or ends the subscription.
+// SubscribeServiceRequest starts or ends a subscription.
 type SubscribeServiceRequest struct {
 	named
 	Subscribe bool    `json:"subscribe"`
 	Clusters  *string `json:"clusters"`
 }
 
-// SubscribeServiceResponse answers it with the service as it is.
+// SubscribeServiceResponse answers SubscribeServiceRequest with the current instances.
 type SubscribeServiceResponse struct {
 	rpc.Result
 	*push.Shown `json:"-"`
 }
 
-// instance is one as SDKs send it (Nacos: pojo/Instance). Whether it says to be ephemeral is not looked at: the kind of
-// request decides.
+// instance is an instance as SDKs send it (Nacos: pojo/Instance).
 type instance struct {
 	ID       string            `json:"instanceId"`
 	IP       *string           `json:"ip"`
@@ -152,26 +149,25 @@ type instance struct {
 	Enabled  bool              `json:"enabled"`
 	Cluster  *string           `json:"clusterName"`
 	Metadata map[string]string `json:"metadata"`
-	// Service is looked at in the instance's id alone. In a batch it must be a bare name.
+	// Service is used only for the id. In a batch it must be a bare name.
 	Service *string `json:"serviceName"`
-	// Ephemeral must be a boolean.
+	// Ephemeral is type-checked and otherwise ignored: the request's type decides.
 	Ephemeral bool `json:"ephemeral"`
 }
 
-// newInstance is what an instance is that says nothing of itself.
+// newInstance returns an instance with default values.
 func newInstance() instance {
 	return instance{Weight: 1, Healthy: true, Enabled: true, Ephemeral: true}
 }
 
-// UnmarshalJSON reads it. What is left out is as in newInstance; null is nothing at all: 0, false.
+// UnmarshalJSON gives absent fields their defaults, and null fields their zero values.
 func (i *instance) UnmarshalJSON(text []byte) error {
 	type plain instance
 	*i = newInstance()
 	return jackson.Unmarshal(text, (*plain)(i))
 }
 
-// published is the instance as the registry has it. An id is made from the cluster as it was sent, before it gets its
-// default.
+// published converts the instance for the registry. The id must come from the cluster as sent, without its default.
 func (i instance) published(id string) registry.Published {
 	p := registry.Published{
 		IP: text(i.IP), Port: i.Port, Cluster: text(i.Cluster), Healthy: i.Healthy, Weight: i.Weight, Enabled: i.Enabled, InstanceID: id, Metadata: i.Metadata,

@@ -20,7 +20,7 @@ func (h handlers) query(ctx context.Context, r *ServiceQueryRequest) (QueryServi
 		return QueryServiceResponse{Result: result}, nil
 	}
 	clusters := text(r.Cluster)
-	info := push.ServiceInfo{Name: r.Service, Group: r.Group, Clusters: &clusters, HealthyOnly: bool(r.HealthyOnly)}
+	info := push.ServiceInfo{Name: r.Service, Group: r.Group, Clusters: &clusters, HealthyOnly: r.HealthyOnly}
 	view, err := h.view(ctx, r)
 	if err != nil {
 		return QueryServiceResponse{}, err
@@ -28,7 +28,7 @@ func (h handlers) query(ctx context.Context, r *ServiceQueryRequest) (QueryServi
 	return QueryServiceResponse{rpc.OK(), info.Attached(h.options.Registry, view)}, nil
 }
 
-// view is the service as the query wants to read it.
+// view returns the service in the query's read mode.
 func (h handlers) view(ctx context.Context, r *ServiceQueryRequest) (*registry.View, error) {
 	switch {
 	case r.Read == "" || r.Read == model.ReadLocal:
@@ -42,12 +42,13 @@ func (h handlers) view(ctx context.Context, r *ServiceQueryRequest) (*registry.V
 	return h.options.Registry.FreshView(r.key()), nil
 }
 
-// list answers ServiceListRequest. Its selector is not looked at.
+// list answers ServiceListRequest.
 func (h handlers) list(ctx context.Context, r *ServiceListRequest) (ServiceListResponse, error) {
 	if err := h.options.Rules.Check(r.params()); err != nil {
 		return ServiceListResponse{Result: refusal(err)}, nil
 	}
-	if result, denied := h.refuses(ctx, r.named, auth.Read); denied {
+	group := named{Namespace: r.Namespace, Group: r.Group} // naming a service does not narrow the list
+	if result, denied := h.refuses(ctx, group, auth.Read); denied {
 		return ServiceListResponse{Result: result}, nil
 	}
 	if r.Namespace == nil {

@@ -11,8 +11,8 @@ var (
 	instanceFields     = []string{"instanceId", "ip", "port", "weight", "healthy", "enabled", "ephemeral", "clusterName", "metadata", "serviceName"}
 )
 
-// ReadPlain reads a registration as most clients send it (see rpc.Plain). To take one in is most of what a node with
-// many clients does, and encoding/json takes as long to read it as all else takes.
+// ReadPlain is the fast path for decoding a registration (see rpc.Plain). Registrations dominate a busy node's work,
+// and encoding/json would double their cost.
 func (r *InstanceRequest) ReadPlain(body []byte) bool {
 	s := jsonscan.New(body)
 	for field := range s.Object(registrationFields) {

@@ -11,7 +11,7 @@ import (
 	"muster/nodes/auth"
 )
 
-// permit refuses a request whose sender may not do what it asks for (Nacos: AuthFilter). Members may do everything.
+// permit rejects an unauthorized request (Nacos: AuthFilter). Members may do everything.
 func (s *Server) permit(r *request, route route) *failure {
 	resets := route.resets && r.flag("reset", false)
 	if !s.options.Auth.On() || route.open && !resets || s.options.Auth.FromMember(r.Header.Get) {
@@ -32,7 +32,7 @@ func (s *Server) permit(r *request, route route) *failure {
 	return nil
 }
 
-// refused is an answer to somebody who may not do that, or of whom that is not known now.
+// refused converts an authentication error: 403 for a refusal, 503 if no decision is possible now.
 func (r *request) refused(err error) *failure {
 	status := http.StatusServiceUnavailable
 	var refusal auth.Refusal
@@ -45,23 +45,18 @@ func (r *request) refused(err error) *failure {
 	return page(status, err.Error())
 }
 
-// credentials are what a request shows: in headers, or else in parameters (Nacos:
+// credentials returns the credentials in the request's parameters or headers (Nacos:
 // NacosAuthPluginService.identityNames).
 func (r *request) credentials() auth.Credentials {
-	shown := func(name string) string {
-		if value := r.raw(name); value != "" {
-			return value
-		}
-		return r.Header.Get(name)
-	}
+	shown := func(name string) string { return cmp.Or(r.raw(name), r.Header.Get(name)) }
 	who := auth.Credentials{Token: cmp.Or(r.bearer(), shown("accessToken")), Name: shown("username"), Password: shown("password"), From: r.sender()}
-	if name, password, basic := r.BasicAuth(); basic && strings.HasPrefix(r.path, "/prometheus") { // which knows no other way
+	if name, password, basic := r.BasicAuth(); basic && strings.HasPrefix(r.path, "/prometheus") { // Prometheus cannot log in
 		who.Name, who.Password = name, password
 	}
 	return who
 }
 
-// bearer is the token in the header Authorization, "" if there is none.
+// bearer returns the token in the Authorization header, or "".
 func (r *request) bearer() string {
 	if token, borne := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); borne {
 		return token
@@ -69,10 +64,11 @@ func (r *request) bearer() string {
 	return ""
 }
 
-// commands below the naming API are an operator's: what they tell or change is not one service's.
+// commands are the paths of the naming API that concern no single service. They need an operator's permission.
 var commands = []string{"operator/", "ops/", "client", "instance/statuses", "distro/", "raft/", "api/", "health/server", "health/checkers", "service/selector/types"}
 
-// resource is what a request is about: a service, or an operator's command (Nacos: NamingHttpResourceParser).
+// resource returns the service or operator's command that the request needs a permission for (Nacos:
+// NamingHttpResourceParser).
 func (r *request) resource() auth.Resource {
 	if strings.HasPrefix(r.path, "/v1/auth/") || strings.HasPrefix(r.path, "/v3/auth/") {
 		return auth.Resource{Accounts: true}
@@ -103,13 +99,13 @@ func (r *request) resource() auth.Resource {
 	case ambiguous("groupName"), ambiguous("serviceName"), name == "" && strings.Contains(r.joined("dom"), "@@"):
 		return auth.Resource{Namespace: r.namespace()}
 	case rest == "service/names", rest == "catalog/services", rest == "service/list" && strings.HasPrefix(r.path, "/v3/"):
-		return auth.Resource{Namespace: r.namespace()} // whatever else is named, all groups are looked through
+		return auth.Resource{Namespace: r.namespace()} // these search all groups
 	case rest == "service/list":
 		return auth.Resource{Namespace: r.namespace(), Group: cmp.Or(group, model.DefaultGroup)}
 	}
 	if inName, bare, grouped := strings.Cut(name, "@@"); grouped {
 		if group != "" && group != inName {
-			// Which of the two counts depends on the path: nobody may choose it who may not do both.
+			// The route decides which group counts, so demand the whole namespace.
 			return auth.Resource{Namespace: r.namespace()}
 		}
 		group, name = inName, bare

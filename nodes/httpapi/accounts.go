@@ -12,14 +12,13 @@ import (
 	"muster/nodes/jackson"
 )
 
-// accounts answers what is asked of users, roles and permissions. Versions 1 and 3 of the API do the same in different
-// words.
+// accounts handles users, roles and permissions. Versions 1 and 3 of the API differ only in wording.
 type accounts struct {
 	*Server
 	words accountWords
 }
 
-// failed is why accounts were not changed.
+// failed converts the error of a change.
 func (a accounts) failed(r *request, err error) *failure {
 	var rejection auth.Rejection
 	switch {
@@ -28,11 +27,11 @@ func (a accounts) failed(r *request, err error) *failure {
 	case errors.Is(err, auth.ErrBusy):
 		return r.refused(err)
 	}
-	return plain(http.StatusInternalServerError, "caused: "+err.Error()+";")
+	return internalError(err)
 }
 
-// closed says why accounts cannot be changed, if they cannot. Without authentication Nacos has anybody make an
-// administrator, who is one still when it is turned on.
+// closed rejects changes while authentication is off. Nacos then lets anybody create an administrator, who remains one
+// when authentication is turned on.
 func (a accounts) closed() *failure {
 	if a.options.Auth.On() {
 		return nil
@@ -40,7 +39,7 @@ func (a accounts) closed() *failure {
 	return a.words.refused("authentication is off here, and accounts are not changed: start all nodes with --accounts")
 }
 
-// changes is a change of accounts: parameters that it needs, and what is done with them and said of it.
+// changes returns a handler that reads the required parameters, passes their values to change, and answers with said.
 func (a accounts) changes(change func(ctx context.Context, values []string) error, said string, needs ...string) handler {
 	return func(r *request) (answer, *failure) {
 		if failed := a.closed(); failed != nil {
@@ -58,39 +57,40 @@ func (a accounts) changes(change func(ctx context.Context, values []string) erro
 }
 
 func (a accounts) createUser() handler {
-	return a.changes(func(ctx context.Context, v []string) error { return a.options.Accounts.CreateUser(ctx, v[0], v[1]) },
-		"create user ok!", "username", "password")
+	change := func(ctx context.Context, v []string) error { return a.options.Accounts.CreateUser(ctx, v[0], v[1]) }
+	return a.changes(change, "create user ok!", "username", "password")
 }
 
 func (a accounts) deleteUser() handler {
-	return a.changes(func(ctx context.Context, v []string) error { return a.options.Accounts.DeleteUser(ctx, v[0]) }, "delete user ok!", "username")
+	change := func(ctx context.Context, v []string) error { return a.options.Accounts.DeleteUser(ctx, v[0]) }
+	return a.changes(change, "delete user ok!", "username")
 }
 
 func (a accounts) addRole() handler {
-	return a.changes(func(ctx context.Context, v []string) error { return a.options.Accounts.GrantRole(ctx, v[0], v[1]) },
-		"add role ok!", "role", "username")
+	change := func(ctx context.Context, v []string) error { return a.options.Accounts.GrantRole(ctx, v[0], v[1]) }
+	return a.changes(change, "add role ok!", "role", "username")
 }
 
-// deleteRole takes a role from a user, or from all.
+// deleteRole revokes a role from one user, or from all.
 func (a accounts) deleteRole(r *request) (answer, *failure) {
 	user := jackson.Trim(r.raw("username"))
-	return a.changes(func(ctx context.Context, v []string) error { return a.options.Accounts.RevokeRole(ctx, v[0], user) },
-		"delete role of user "+user+" ok!", "role")(r)
+	change := func(ctx context.Context, v []string) error { return a.options.Accounts.RevokeRole(ctx, v[0], user) }
+	return a.changes(change, "delete role of user "+user+" ok!", "role")(r)
 }
 
 func rightOf(v []string) auth.Right { return auth.Right{Role: v[0], Resource: v[1], Action: v[2]} }
 
 func (a accounts) addPermission() handler {
-	return a.changes(func(ctx context.Context, v []string) error { return a.options.Accounts.AddRight(ctx, rightOf(v)) },
-		"add permission ok!", "role", "resource", "action")
+	change := func(ctx context.Context, v []string) error { return a.options.Accounts.AddRight(ctx, rightOf(v)) }
+	return a.changes(change, "add permission ok!", "role", "resource", "action")
 }
 
 func (a accounts) deletePermission() handler {
-	return a.changes(func(ctx context.Context, v []string) error { return a.options.Accounts.DropRight(ctx, rightOf(v)) },
-		"delete permission ok!", "role", "resource", "action")
+	change := func(ctx context.Context, v []string) error { return a.options.Accounts.DropRight(ctx, rightOf(v)) }
+	return a.changes(change, "delete permission ok!", "role", "resource", "action")
 }
 
-// setPassword gives a user another password: his own, unless he is an administrator.
+// setPassword changes a password. Only administrators may change that of another user.
 func (a accounts) setPassword(r *request) (answer, *failure) {
 	own := func(string) bool { return true }
 	if guard := a.options.Auth; guard.On() && !guard.FromMember(r.Header.Get) {
@@ -103,22 +103,21 @@ func (a accounts) setPassword(r *request) (answer, *failure) {
 	if r.has("username") && r.has("newPassword") && !own(r.raw("username")) {
 		return nil, r.refused(auth.NotPermitted)
 	}
-	return a.changes(func(ctx context.Context, v []string) error { return a.options.Accounts.SetPassword(ctx, v[0], v[1]) },
-		"update user ok!", "username", "newPassword")(r)
+	change := func(ctx context.Context, v []string) error { return a.options.Accounts.SetPassword(ctx, v[0], v[1]) }
+	return a.changes(change, "update user ok!", "username", "newPassword")(r)
 }
 
-// userJSON is a user as administrators see him.
 type userJSON struct {
 	Name     string `json:"username"`
 	Password string `json:"password"`
 }
 
-// createAdmin makes the first administrator, and says his password.
+// createAdmin creates the first administrator and returns the password.
 func (a accounts) createAdmin(r *request) (answer, *failure) {
 	if failed := a.closed(); failed != nil {
 		return nil, failed
 	}
-	if !a.options.Accounts.Seeded() { // there may be one
+	if !a.options.Accounts.Seeded() { // one may exist already
 		return nil, r.refused(auth.ErrNotReady)
 	}
 	password, err := a.options.Accounts.CreateAdmin(r.Context(), r.raw("password"))
@@ -131,7 +130,7 @@ func (a accounts) createAdmin(r *request) (answer, *failure) {
 	return userJSON{auth.FirstAdmin, password}, nil
 }
 
-// pageOf shows the page of a list that the request asks for.
+// pageOf returns the requested page of a list.
 func pageOf[T any](a accounts, r *request, all []T) (answer, *failure) {
 	p := r.bound()
 	number, size := p.page()
@@ -145,8 +144,8 @@ func pageOf[T any](a accounts, r *request, all []T) (answer, *failure) {
 	return pageJSON{len(all), number, (len(all) + size - 1) / size, items}, nil
 }
 
-// finds reports whether a name is one that the request looks for by a parameter: any if it is blank, with search=blur
-// those that match where * stands for any text.
+// finds reports whether a name matches a search parameter. A blank parameter matches all. With search=blur, * is a
+// wildcard.
 func (r *request) finds(parameter, name string) bool {
 	wanted := r.raw(parameter)
 	switch {
@@ -214,7 +213,7 @@ func (a accounts) permissions(r *request) (answer, *failure) {
 	return pageOf(a, r, found)
 }
 
-// hasPermission reports whether a permission is there already.
+// hasPermission answers whether a permission exists.
 func (a accounts) hasPermission(r *request) (answer, *failure) {
 	values, failed := r.texts("role", "resource", "action")
 	if failed != nil {
@@ -223,7 +222,7 @@ func (a accounts) hasPermission(r *request) (answer, *failure) {
 	return success(slices.Contains(a.options.Accounts.Book().Rights, rightOf(values))), nil
 }
 
-// searches answers with the names that contain a text.
+// searches returns a handler that lists the names containing a parameter's value.
 func (a accounts) searches(parameter string, names func(auth.Book) []string) handler {
 	return func(r *request) (answer, *failure) {
 		texts, failed := r.texts(parameter)
@@ -237,25 +236,19 @@ func (a accounts) searches(parameter string, names func(auth.Book) []string) han
 }
 
 func (a accounts) searchUsers() handler {
-	return a.searches("username", func(book auth.Book) (names []string) {
-		for _, user := range book.Users {
-			names = append(names, user.Name)
-		}
-		return names
+	return a.searches("username", func(book auth.Book) []string {
+		return each(book.Users, func(user auth.Account) string { return user.Name })
 	})
 }
 
 func (a accounts) searchRoles() handler {
-	return a.searches("role", func(book auth.Book) (names []string) {
-		for _, grant := range book.Grants {
-			names = append(names, grant.Role)
-		}
-		return names
+	return a.searches("role", func(book auth.Book) []string {
+		return each(book.Grants, func(grant auth.Grant) string { return grant.Role })
 	})
 }
 
-// searchKind refuses a request that does not say how it searches, before anybody asks who sent it: then no controller
-// is found.
+// searchKind rejects a request without a valid parameter search. Spring then finds no controller, so this precedes
+// authentication.
 func (r *request) searchKind() *failure {
 	if kind := r.raw("search"); kind == "accurate" || kind == "blur" {
 		return nil
@@ -293,41 +286,52 @@ func (a accounts) login(r *request) (answer, *failure) {
 	}{session.Token, int64(session.Life.Seconds()), session.Admin, session.Name}, nil
 }
 
-// tableAccounts lists where clients log in and administrators keep accounts.
-func (s *Server) tableAccounts() map[string]map[string]route {
-	const get, post, put, del = http.MethodGet, http.MethodPost, http.MethodPut, http.MethodDelete
+// tableAccounts returns the routes for logins and accounts.
+func (s *Server) tableAccounts() routeTable {
 	v1, v3 := accounts{s, wordsV1}, accounts{s, wordsV3}
 	searched := func(handle handler) route { return route{handle: handle, mapped: (*request).searchKind} }
 	permissions := v1.permissionsOrOne
-	if s.nacos1() { // lists do not say how they search
+	if s.nacos1() { // its lists have no parameter search
 		searched, permissions = read, v1.permissions
 	}
-	openTold := func(handle handler) route { return route{handle: handle, result: true, open: true} }
-	loginV1 := map[string]route{post: open(v1.login)}
-	return map[string]map[string]route{
-		"/v1/auth/login":        loginV1,
-		"/v1/auth/users/login":  loginV1,
-		"/v1/auth/users/admin":  {post: open(v1.createAdmin)},
-		"/v1/auth/users":        {get: searched(v1.users), post: read(v1.createUser()), put: open(v1.setPassword), del: read(v1.deleteUser())},
+	loginV1 := methods{post: open(v1.login)}
+	return routeTable{
+		"/v1/auth/login":       loginV1,
+		"/v1/auth/users/login": loginV1,
+		"/v1/auth/users/admin": {post: open(v1.createAdmin)},
+		"/v1/auth/users": {
+			get: searched(v1.users), post: read(v1.createUser()), put: open(v1.setPassword), del: read(v1.deleteUser()),
+		},
 		"/v1/auth/users/search": {get: read(v1.searchUsers())},
-		"/v1/auth/roles":        {get: searched(v1.roles), post: read(v1.addRole()), del: read(v1.deleteRole)},
+		"/v1/auth/roles": {
+			get: searched(v1.roles), post: read(v1.addRole()), del: read(v1.deleteRole),
+		},
 		"/v1/auth/roles/search": {get: read(v1.searchRoles())},
-		"/v1/auth/permissions":  {get: read(permissions), post: read(v1.addPermission()), del: read(v1.deletePermission())},
+		"/v1/auth/permissions": {
+			get: read(permissions), post: read(v1.addPermission()), del: read(v1.deletePermission()),
+		},
 
-		"/v3/auth/user/login":      {post: openTold(barely(v3.login))},
-		"/v3/auth/user/admin":      {post: openTold(v3.createAdmin)},
-		"/v3/auth/user":            {post: core(v3.createUser()), put: openTold(v3.setPassword), del: core(v3.deleteUser())},
-		"/v3/auth/user/list":       {get: core(v3.users)},
-		"/v3/auth/user/search":     {get: core(v3.searchUsers())},
-		"/v3/auth/role":            {post: core(v3.addRole()), del: core(v3.deleteRole)},
-		"/v3/auth/role/list":       {get: core(v3.roles)},
-		"/v3/auth/role/search":     {get: core(v3.searchRoles())},
-		"/v3/auth/permission":      {get: core(v3.hasPermission), post: core(v3.addPermission()), del: core(v3.deletePermission())},
+		"/v3/auth/user/login": {post: core(barely(v3.login)).public()},
+		"/v3/auth/user/admin": {post: core(v3.createAdmin).public()},
+		"/v3/auth/user": {
+			post: core(v3.createUser()), put: core(v3.setPassword).public(), del: core(v3.deleteUser()),
+		},
+		"/v3/auth/user/list":   {get: core(v3.users)},
+		"/v3/auth/user/search": {get: core(v3.searchUsers())},
+		"/v3/auth/role": {
+			post: core(v3.addRole()), del: core(v3.deleteRole),
+		},
+		"/v3/auth/role/list":   {get: core(v3.roles)},
+		"/v3/auth/role/search": {get: core(v3.searchRoles())},
+		"/v3/auth/permission": {
+			get: core(v3.hasPermission), post: core(v3.addPermission()), del: core(v3.deletePermission()),
+		},
 		"/v3/auth/permission/list": {get: core(v3.permissions)},
 	}
 }
 
-// permissionsOrOne is GET /v1/auth/permissions: a list if it says how to search, else whether there is one.
+// permissionsOrOne handles GET /v1/auth/permissions. With the parameter search it lists; without, it tests for one
+// permission.
 func (a accounts) permissionsOrOne(r *request) (answer, *failure) {
 	if r.searchKind() == nil {
 		return a.permissions(r)

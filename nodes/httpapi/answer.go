@@ -2,24 +2,42 @@ package httpapi
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 )
 
-// failure is an answer that is no success. Its form tells which of Nacos's layers speaks.
+// answer is what a handler returns on success: a text, another node's answer, or a value to be written as JSON.
+type answer any
+
+// rawJSON is an answer that is encoded already.
+type rawJSON []byte
+
+// noContent is an answer without a body or a type.
+type noContent struct{}
+
+// typedJSON is JSON with its own content type.
+type typedJSON struct {
+	media string
+	value any
+}
+
+// failure is an error response.
 type failure struct {
 	status int
 	text   string
 	form   form
-	// code is what version 2 of the API calls the reason; 0 stands for codeServer.
+	// code is the error code of version 2; 0 stands for codeServer.
 	code int
-	// bare is the status for a client that takes no JSON, where Spring fails and not Nacos; 0 if it is the same.
+	// bare is the status for a client that rejects JSON; 0 stands for status.
 	bare int
 }
 
-// form of a failure.
+// form is the format of a failure. Each layer of Nacos has its own.
 type form int
 
 const (
@@ -31,7 +49,7 @@ const (
 	formPage
 	// formEmpty: the status alone.
 	formEmpty
-	// formOutside: nobody in the house was asked; a page of Tomcat's.
+	// formOutside: the request did not reach Nacos; Tomcat's error page.
 	formOutside
 	// formResult: a controller of version 2 refused; an envelope with a code (NacosApiExceptionHandler).
 	formResult
@@ -44,6 +62,13 @@ const (
 func plain(status int, text string) *failure {
 	return &failure{status: status, text: text, form: formPlain}
 }
+
+func badRequest(text string) *failure { return plain(http.StatusBadRequest, text) }
+
+// exception returns a plain 500, which is also the answer of Nacos 1.x to most invalid requests.
+func exception(text string) *failure { return plain(http.StatusInternalServerError, text) }
+
+func internalError(err error) *failure { return exception("caused: " + err.Error() + ";") }
 
 func page(status int, text string) *failure {
 	return &failure{status: status, text: text, form: formPage}
@@ -58,9 +83,7 @@ const (
 	mediaText = "text/plain;charset=UTF-8"
 )
 
-// write answers with the failure.
 func (f *failure) write(w http.ResponseWriter, r *http.Request) {
-	header := w.Header()
 	if f.form.isJSON() && !acceptsJSON(r) {
 		f.writeBare(w, r)
 		return
@@ -69,9 +92,7 @@ func (f *failure) write(w http.ResponseWriter, r *http.Request) {
 	case formPlain:
 		writeTextStatus(w, r, f.status, f.text)
 	case formCheck:
-		header["Content-Type"] = nil // none, not even a guessed one
-		w.WriteHeader(f.status)
-		writeBody(w, []byte(f.text+"\r\n"))
+		writeResponse(w, f.status, "", []byte(f.text+"\r\n"))
 	case formPage:
 		writeJSON(w, f.status, struct {
 			Timestamp string `json:"timestamp"`
@@ -79,19 +100,13 @@ func (f *failure) write(w http.ResponseWriter, r *http.Request) {
 			Error     string `json:"error"`
 			Message   string `json:"message"`
 			Path      string `json:"path"`
-		}{time.Now().UTC().Format("2006-01-02T15:04:05.000-07:00"), f.status, http.StatusText(f.status), f.text, r.URL.Path})
+		}{time.Now().UTC().Format(javaTime), f.status, http.StatusText(f.status), f.text, r.URL.Path})
 	case formEmpty:
-		header["Content-Type"] = nil
-		w.WriteHeader(f.status)
+		writeResponse(w, f.status, "", nil)
 	case formOutside:
-		setMedia(header, "text/html;charset=utf-8")
-		w.WriteHeader(f.status)
-		writeBody(w, []byte(f.text))
+		writeResponse(w, f.status, "text/html;charset=utf-8", []byte(f.text))
 	case formResult:
-		code := f.code
-		if code == 0 {
-			code = codeServer
-		}
+		code := cmp.Or(f.code, codeServer)
 		writeJSON(w, f.status, envelope{Code: code, Message: codeNames[code], Data: f.text})
 	case formThrown:
 		writeJSON(w, f.status, envelope{Code: codeServer, Message: f.text})
@@ -100,12 +115,10 @@ func (f *failure) write(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// isJSON reports whether a failure is told in JSON.
 func (f form) isJSON() bool {
 	return f == formPage || f == formResult || f == formThrown || f == formRest
 }
 
-// writeText answers with a text.
 func writeText(w http.ResponseWriter, r *http.Request, text string) {
 	if textMedia(r) == "" {
 		page(http.StatusInternalServerError, "").write(w, r)
@@ -114,59 +127,97 @@ func writeText(w http.ResponseWriter, r *http.Request, text string) {
 	writeTextStatus(w, r, http.StatusOK, text)
 }
 
-// writeTextStatus answers with a text, or with the status alone if the client says in no known way what it takes.
+// writeTextStatus writes a text, or only the status if the Accept header is malformed.
 func writeTextStatus(w http.ResponseWriter, r *http.Request, status int, text string) {
 	media := textMedia(r)
 	if media == "" {
-		w.Header()["Content-Type"] = nil
-		w.WriteHeader(status)
-		return
+		text = ""
 	}
-	setMedia(w.Header(), media)
-	w.WriteHeader(status)
-	writeBody(w, []byte(text))
+	writeResponse(w, status, media, []byte(text))
 }
 
-// writeJSON answers with a value as JSON.
 func writeJSON(w http.ResponseWriter, status int, value any) { writeMedia(w, status, mediaJSON, value) }
 
-// writeMedia answers with a value as JSON of some media type.
+// writeMedia writes a value as JSON with the given content type.
 func writeMedia(w http.ResponseWriter, status int, media string, value any) {
 	var body bytes.Buffer
 	encoder := json.NewEncoder(&body)
 	encoder.SetEscapeHTML(false)
 	if err := encoder.Encode(value); err != nil {
-		w.Header().Set("Content-Type", mediaText)
-		w.WriteHeader(http.StatusInternalServerError)
-		writeBody(w, []byte("caused: "+err.Error()+";"))
+		writeResponse(w, http.StatusInternalServerError, mediaText, []byte(internalError(err).text))
 		return
 	}
 	writeBytes(w, status, media, bytes.TrimSuffix(body.Bytes(), []byte("\n")))
 }
 
-func writeRawJSON(w http.ResponseWriter, status int, body []byte) {
-	writeBytes(w, status, mediaJSON, body)
-}
-
 func writeBytes(w http.ResponseWriter, status int, media string, body []byte) {
 	header := w.Header()
 	header.Set("Content-Type", media)
-	header.Set("Content-Length", strconv.Itoa(len(body))) // or a long answer would go out in more pieces
+	header.Set("Content-Length", strconv.Itoa(len(body))) // avoids chunked encoding
 	w.WriteHeader(status)
 	writeBody(w, body)
 }
 
-// write passes another node's answer on.
-func (r *relayed) write(w http.ResponseWriter) {
-	if r.media == "" {
+// writeResponse writes a whole answer. An empty media sends no content type, not even a guessed one.
+func writeResponse(w http.ResponseWriter, status int, media string, body []byte) {
+	if media == "" {
 		w.Header()["Content-Type"] = nil
 	} else {
-		setMedia(w.Header(), r.media)
+		setMedia(w.Header(), media)
 	}
-	w.WriteHeader(r.status)
-	writeBody(w, r.body)
+	w.WriteHeader(status)
+	writeBody(w, body)
 }
 
-// writeBody writes the whole answer. A client that is gone by now is told nothing, so the error is of no use to
-// anybody.
+// writeBody ignores the write error, which only means that the client is gone.
 func writeBody(w http.ResponseWriter, body []byte) { _, _ = w.Write(body) }
+
+// write writes a handler's result.
+func write(w http.ResponseWriter, r *http.Request, result answer) {
+	switch result := result.(type) {
+	case string:
+		writeText(w, r, result)
+	case *relayed:
+		writeResponse(w, result.status, result.media, result.body)
+	case noContent:
+		writeResponse(w, http.StatusOK, "", nil)
+	default:
+		writeValue(w, r, result)
+	}
+}
+
+// writeValue writes JSON, if the client accepts it.
+func writeValue(w http.ResponseWriter, r *http.Request, result answer) {
+	if !acceptsJSON(r) {
+		unacceptable(r).write(w, r)
+		return
+	}
+	switch result := result.(type) {
+	case rawJSON:
+		writeBytes(w, http.StatusOK, mediaJSON, result)
+	case *lentJSON:
+		writeBytes(w, http.StatusOK, mediaJSON, result.text)
+		lists.Put(result)
+	case typedJSON:
+		writeMedia(w, http.StatusOK, result.media, result.value)
+	default:
+		writeJSON(w, http.StatusOK, result)
+	}
+}
+
+// restFailure returns a failure outside the naming API: a restResult in version 2, text in version 1.
+func (r *request) restFailure(problem string) *failure { return r.restFailureOf(errors.New(problem)) }
+
+// restFailureOf is like restFailure, and includes the error's causes.
+func (r *request) restFailureOf(problem error) *failure { return r.restFailed(causes(problem)) }
+
+func (r *request) restFailed(text string) *failure {
+	failed := exception(javaEscaper.Replace(text))
+	if strings.HasPrefix(r.path, "/v2/") {
+		failed.form = formRest
+	}
+	return failed
+}
+
+// javaEscaper writes a text as Spring's HtmlUtils.htmlEscape does.
+var javaEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;", "'", "&#39;")

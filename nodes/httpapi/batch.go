@@ -3,7 +3,6 @@ package httpapi
 import (
 	"errors"
 	"maps"
-	"net/http"
 	"slices"
 
 	"muster/model"
@@ -11,7 +10,7 @@ import (
 	"muster/nodes/registry"
 )
 
-// batchTarget is an instance as the parameter instances names it.
+// batchTarget is an element of the parameter instances.
 type batchTarget struct {
 	IP        string `json:"ip"`
 	Port      int    `json:"port"`
@@ -20,7 +19,7 @@ type batchTarget struct {
 	instanceRest
 }
 
-// instanceRest are fields of an instance that must be of their types, and have no other meaning here.
+// instanceRest holds the fields that are type-checked and otherwise ignored.
 type instanceRest struct {
 	ID       string            `json:"instanceId"`
 	Weight   float64           `json:"weight"`
@@ -36,8 +35,8 @@ func dropMetadata(extend, given map[string]string) {
 	maps.DeleteFunc(extend, func(name, _ string) bool { _, drop := given[name]; return drop })
 }
 
-// batch is PUT or DELETE /instance/metadata/batch, by what is done with the metadata: it adds to the operator's
-// metadata of several instances of a service, or of all, or takes keys off.
+// batch returns the handler of PUT or DELETE /instance/metadata/batch. It applies change to the operator's metadata of
+// the named instances, or of all.
 func (s *Server) batch(change func(extend, given map[string]string)) handler {
 	return func(r *request) (answer, *failure) {
 		p := r.form("", nil, serviceNameField, formField{"metadata", javaString})
@@ -45,6 +44,9 @@ func (s *Server) batch(change func(extend, given map[string]string)) handler {
 		targets, failed := r.batchWanted()
 		p.refuse(failed)
 		text := p.text("metadata")
+		if len(targets) > 0 {
+			p.refuse(checkBlank(service))
+		}
 		if failed := p.failure(); failed != nil {
 			return nil, failed
 		}
@@ -52,7 +54,7 @@ func (s *Server) batch(change func(extend, given map[string]string)) handler {
 	}
 }
 
-// batchNamed reads the parameter instances, in which there may be nulls.
+// batchNamed parses the parameter instances. Elements may be nil.
 func (r *request) batchNamed() (targets []*batchTarget, err error) {
 	if text := r.raw("instances"); !jackson.Blank(text) {
 		err = jackson.Unmarshal([]byte(text), &targets)
@@ -60,7 +62,7 @@ func (r *request) batchNamed() (targets []*batchTarget, err error) {
 	return targets, err
 }
 
-// batchWanted reads the parameter instances, in which there may be none.
+// batchWanted is like batchNamed but rejects nulls.
 func (r *request) batchWanted() ([]*batchTarget, *failure) {
 	targets, err := r.batchNamed()
 	if err == nil && (slices.Contains(targets, nil) || targets == nil && !jackson.Blank(r.raw("instances"))) {
@@ -74,10 +76,9 @@ func (r *request) batchWanted() ([]*batchTarget, *failure) {
 
 var errNullInstance = errors.New("want an instance, got null")
 
-// ephemeral is what an instance is unless it is said to be persistent.
 func (t *batchTarget) ephemeral() bool { return t.Ephemeral == nil || *t.Ephemeral }
 
-// changed is how the answer names an instance.
+// changed returns the instance's entry in the answer.
 func (t *batchTarget) changed() string {
 	kind := "persist"
 	if t.ephemeral() {
@@ -86,7 +87,6 @@ func (t *batchTarget) changed() string {
 	return registry.Tag(t.IP, t.Port) + ":unknown:" + t.Cluster + ":" + kind
 }
 
-// targetOf names an instance.
 func targetOf(h *registry.Host) *batchTarget {
 	return &batchTarget{IP: h.IP, Port: h.Port, Cluster: h.Cluster, Ephemeral: &h.Ephemeral}
 }
@@ -103,7 +103,7 @@ func (s *Server) coverAll(
 ) (answer, *failure) {
 	given, err := parseMetadata(text)
 	if err != nil {
-		return nil, plain(http.StatusBadRequest, err.Error()).as(codeMetadata)
+		return nil, badRequest(err.Error()).as(codeMetadata)
 	}
 	updated := []string{}
 	for _, target := range s.batchTargets(service, targets) {
@@ -120,16 +120,13 @@ func (s *Server) coverAll(
 	return batchAnswer{updated}, nil
 }
 
-// batchTargets are those of the wanted instances that exist; all of the service's if none are wanted by name.
+// batchTargets returns the wanted instances that exist, or all instances if none are named.
 func (s *Server) batchTargets(service model.Service, wanted []*batchTarget) []*batchTarget {
 	view := s.options.Registry.View(service)
-	var targets []*batchTarget
 	if len(wanted) == 0 {
-		for _, h := range view.Hosts {
-			targets = append(targets, targetOf(h))
-		}
-		return targets
+		return each(view.Hosts, targetOf)
 	}
+	var targets []*batchTarget
 	for _, target := range wanted {
 		if jackson.Blank(target.Cluster) {
 			target.Cluster = model.DefaultCluster

@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"cmp"
-	"net/http"
 	"strconv"
 
 	"muster/model"
@@ -17,11 +16,11 @@ const (
 	beatUnknown = 20404
 )
 
-// beat is PUT /instance/beat. A full beat (one with the parameter beat) of an unknown instance registers it; a light
-// one is answered with 20404, and its client registers. A beat never changes what is registered.
+// beat handles PUT /instance/beat. A full beat (with the parameter beat) registers an unknown instance. A light one
+// gets 20404, and the client registers again. A beat never changes a registration.
 func (s *Server) beat(r *request) (answer, *failure) {
 	p := r.parameters()
-	if r.dialect == v2 { // where Spring reads them first
+	if r.dialect == v2 { // Spring binds these first
 		p.text("serviceName")
 		p.wholeOr("port", "0")
 	}
@@ -30,7 +29,6 @@ func (s *Server) beat(r *request) (answer, *failure) {
 	ip, port, service := p.textOr("ip", ""), p.wholeOr("port", "0"), p.groupedService()
 	if full != nil {
 		ip, port = full.IP, full.Port
-		p.refuse(r.checked(full.params()))
 	}
 	if failed := p.failure(); failed != nil {
 		return nil, failed
@@ -41,7 +39,7 @@ func (s *Server) beat(r *request) (answer, *failure) {
 	return s.takeBeat(r, service, ip, port, full)
 }
 
-// takeBeat notes a beat, full or not, and answers it.
+// takeBeat records a beat and returns the answer.
 func (s *Server) takeBeat(r *request, service model.Service, ip string, port int, full *beatInfo) (answer, *failure) {
 	code := beatTaken
 	if !s.options.Liveness.Beat(service, model.InstanceKey{IP: ip, Port: port}) {
@@ -68,11 +66,10 @@ func (s *Server) registerBeat(r *request, service model.Service, b beatInfo) *fa
 		return r.checkWeight(b.Weight)
 	}
 	if b.IP == "" { // Nacos registers an instance without an address
-		return cmp.Or(legal(p), plain(http.StatusBadRequest, "Param 'ip' is required.").as(codeInvalid))
+		return cmp.Or(legal(p), badRequest("Param 'ip' is required.").as(codeInvalid))
 	}
-	if b.Ephemeral != nil && !*b.Ephemeral { // Nacos registers it and then answers 500
-		return plain(http.StatusBadRequest,
-			"a persistent instance has no beats: register it by POST /nacos/v1/ns/instance?ephemeral=false")
+	if !b.ephemeral() { // Nacos registers it and then answers 500
+		return badRequest("a persistent instance has no beats: register it by POST /nacos/v1/ns/instance?ephemeral=false")
 	}
 	var failed *failure
 	if p.InstanceID, failed = instanceID(p, service); failed != nil {
@@ -81,18 +78,18 @@ func (s *Server) registerBeat(r *request, service model.Service, b beatInfo) *fa
 	return s.publish(r, service, p, true)
 }
 
-// beatInterval is how often the client is to beat: as the operator, or else the instance itself, says; by default as
-// the switches say.
+// beatInterval returns the beat interval in ms. The operator's metadata win over the instance's, and those over the
+// default.
 func (s *Server) beatInterval(service model.Service, ip string, port int, otherwise int64) int64 {
 	p, known := s.options.Registry.Published(service, registry.ClientID(ip, port, true))
 	if !known {
 		return otherwise
 	}
-	cover, _ := s.options.Registry.InstanceMetadata(service, registry.MetadataID(ip, port, p.Cluster)) // or nothing
+	cover, _ := s.options.Registry.InstanceMetadata(service, registry.MetadataID(ip, port, p.Cluster)) // empty if unset
 	return millis(cover.Extend, registry.BeatIntervalKey, millis(p.Metadata, registry.BeatIntervalKey, otherwise))
 }
 
-// millis is a time in metadata; the default where it is absent or no number.
+// millis returns a number from metadata, or the default if it is absent or malformed.
 func millis(metadata map[string]string, key string, otherwise int64) int64 {
 	if n, err := strconv.ParseInt(metadata[key], 10, 64); err == nil {
 		return n
@@ -100,7 +97,7 @@ func millis(metadata map[string]string, key string, otherwise int64) int64 {
 	return otherwise
 }
 
-// beatInfo is what a full beat says of its instance (Nacos: RsInfo).
+// beatInfo is the JSON of a full beat (Nacos: RsInfo).
 type beatInfo struct {
 	IP        string            `json:"ip"`
 	Port      int               `json:"port"`
@@ -111,7 +108,7 @@ type beatInfo struct {
 	beatRest
 }
 
-// beatRest are fields of a beat that must be of their types, and have no meaning.
+// beatRest holds the fields that are type-checked and otherwise ignored.
 type beatRest struct {
 	Service string  `json:"serviceName"`
 	Key     string  `json:"ak"`
@@ -122,7 +119,7 @@ type beatRest struct {
 	Memory  float64 `json:"mem"`
 }
 
-// published is the instance that a beat registers: of no application, and without metadata it has none at all.
+// published returns the instance that a beat registers. It has no application, and absent metadata stay nil.
 func (b *beatInfo) published(key model.InstanceKey) registry.Published {
 	return registry.Published{
 		IP: key.IP, Port: key.Port, Cluster: key.Cluster, Healthy: true, Enabled: true,
@@ -138,7 +135,8 @@ func (b *beatInfo) clusterOr(otherwise string) string {
 	return b.Cluster
 }
 
-// fullBeat reads the JSON of a beat; nil if there is none. One that is null is none in Nacos 1.x, and wrong later.
+// fullBeat parses the parameter beat, and returns nil for a light beat. JSON null is a light beat in Nacos 1.x and an
+// error later.
 func (r *request) fullBeat() (*beatInfo, *failure) {
 	text := r.raw("beat")
 	if jackson.Blank(text) {
@@ -155,7 +153,9 @@ func (r *request) fullBeat() (*beatInfo, *failure) {
 	return b, nil
 }
 
-// params are what is checked of a beat.
+// params returns the fields for the parameter check.
 func (b beatInfo) params() paramcheck.Params {
 	return paramcheck.Params{IP: b.IP, Port: strconv.Itoa(b.Port), Clusters: []string{b.Cluster}}
 }
+
+func (b *beatInfo) ephemeral() bool { return b.Ephemeral == nil || *b.Ephemeral }

@@ -13,12 +13,12 @@ import (
 	"muster/nodes/registry"
 )
 
-// notFound is how the catalog says that it does not know something.
+// notFound returns the catalog's 404.
 func notFound(what, name string) *failure {
 	return plain(http.StatusNotFound, what+" "+name+" is not found!")
 }
 
-// inCatalog is the service that a catalog request of version 1 is about.
+// inCatalog looks up the service of a version 1 catalog request, and fails p if it is unknown.
 func (s *Server) inCatalog(p *parameters) registry.ServiceInfo {
 	info, known := s.options.Registry.Service(p.wholeService())
 	if !known {
@@ -27,7 +27,7 @@ func (s *Server) inCatalog(p *parameters) registry.ServiceInfo {
 	return info
 }
 
-// unfound is notFound in the words of the request's dialect.
+// unfound is notFound with the status of the request's dialect.
 func (r *request) unfound(what, name string) *failure {
 	failed := notFound(what, name)
 	if r.dialect == nacos1 {
@@ -49,9 +49,7 @@ func (s *Server) catalogInstances(r *request) (answer, *failure) {
 	if failed := p.failure(); failed != nil {
 		return nil, failed
 	}
-	hosts := slices.DeleteFunc(slices.Clone(s.options.Registry.View(info.Service).Hosts), func(h *registry.Host) bool {
-		return h.Cluster != cluster
-	})
+	hosts := hostsIn(s.options.Registry.View(info.Service), cluster)
 	start, end := min(pageStart(number, size), len(hosts)), min(number*size, len(hosts))
 	if end < start {
 		return nil, badRange(start, end)
@@ -125,9 +123,9 @@ type clusterNacos1 struct {
 	Port      int    `json:"defIPPort"`
 }
 
-// catalogServices is GET /catalog/services: a namespace's services with their counts, or with withInstances=true their
-// instances, and with hasIpCount=true those alone that have any. Where there are fewer than the size of a page, every
-// page holds them all.
+// catalogServices handles GET /catalog/services. It lists a namespace's services with counts, or with instances if
+// withInstances is set. hasIpCount omits empty services from the counts. As in Nacos, a list shorter than a page
+// appears on every page.
 func (s *Server) catalogServices(r *request) (answer, *failure) {
 	number, size, failed := r.catalogPage()
 	if failed != nil {
@@ -137,30 +135,35 @@ func (s *Server) catalogServices(r *request) (answer, *failure) {
 	if failed != nil {
 		return nil, failed
 	}
-	if r.flag("hasIpCount", false) && !r.flag("withInstances", false) {
-		services = slices.DeleteFunc(services, func(info registry.ServiceInfo) bool {
-			return len(s.options.Registry.View(info.Service).Hosts) == 0
-		})
+	withInstances := r.flag("withInstances", false)
+	if !withInstances {
+		services = slices.DeleteFunc(services, func(info registry.ServiceInfo) bool { return !s.hasWantedHosts(r, info) })
+	} else if s.nacos1() {
+		number++ // these pages count from 0
 	}
-	shown := services
-	if len(services) >= size {
+	shown, count := services, len(services)
+	if count > size || count == size && !s.nacos1() {
 		shown = window(services, pageStart(number, size), max(size, 1))
 	}
-	if r.flag("withInstances", false) {
-		details := []catalogDetail{}
-		for _, info := range shown {
-			details = append(details, s.catalogDetail(info))
-		}
-		return details, nil
+	switch {
+	case withInstances && s.nacos1():
+		return each(shown, s.catalogDetailNacos1), nil
+	case withInstances:
+		return each(shown, s.catalogDetail), nil
+	case len(shown) == 0 && s.nacos1():
+		count = 0
 	}
-	lines := []serviceLine{}
-	for _, info := range shown {
-		lines = append(lines, s.serviceLine(info))
+	return fields{"count": count, "serviceList": each(shown, s.serviceLine)}, nil
+}
+
+// hasWantedHosts applies the catalog's filters hasIpCount and instance. Nacos 2.x ignores the second.
+func (s *Server) hasWantedHosts(r *request, info registry.ServiceInfo) bool {
+	if wanted := r.optional("instance", ""); wanted != "" && s.nacos1() {
+		return slices.ContainsFunc(s.options.Registry.View(info.Service).Hosts, func(h *registry.Host) bool {
+			return h.IP == wanted || registry.Tag(h.IP, h.Port) == wanted
+		})
 	}
-	return struct {
-		Count int           `json:"count"`
-		Lines []serviceLine `json:"serviceList"`
-	}{len(services), lines}, nil
+	return !r.flag("hasIpCount", false) || len(s.options.Registry.View(info.Service).Hosts) > 0
 }
 
 // catalogPage returns the page that GET /catalog/services asks for. It checks the parameters in Spring's order.
@@ -168,8 +171,8 @@ func (r *request) catalogPage() (number, size int, failed *failure) {
 	p := r.bound()
 	integer := func(name string) int {
 		if p.failed == nil && !r.has(name) {
-			p.failed = plain(http.StatusInternalServerError, "caused: Optional int parameter '"+name+"' is present but "+
-				"cannot be translated into a null value due to being declared as a primitive type. "+
+			p.failed = exception("caused: Optional int parameter '" + name + "' is present but " +
+				"cannot be translated into a null value due to being declared as a primitive type. " +
 				"Consider declaring it as object wrapper for the corresponding primitive type.;")
 		}
 		return springInt0(p.need(name, javaInt))
@@ -231,9 +234,8 @@ func (s *Server) catalogDetail(info registry.ServiceInfo) catalogDetail {
 	}
 }
 
-// instancesPage is /v2/ns/catalog/instances, by any verb: a service's instances as they are, disabled and unhealthy
-// ones too. A page ends where the list would without the filters healthyOnly and enabledOnly, so that it fails where
-// they leave less: so it is in Nacos, CatalogControllerV2.
+// instancesPage handles /v2/ns/catalog/instances for any method. It includes disabled and unhealthy instances. Like
+// Nacos (CatalogControllerV2), it computes the page's end before filtering, and fails if the filters leave fewer.
 func (s *Server) instancesPage(r *request) (answer, *failure) {
 	p := r.bound()
 	name := p.text("serviceName")
@@ -247,8 +249,7 @@ func (s *Server) instancesPage(r *request) (answer, *failure) {
 	if group, bare, grouped := strings.Cut(name, "@@"); grouped {
 		service.Group, service.Name = group, bare
 		if bare == "" {
-			return nil, plain(http.StatusInternalServerError,
-				fmt.Sprintf("caused: Index 1 out of bounds for length %d;", min(len(group), 1)))
+			return nil, exception(fmt.Sprintf("caused: Index 1 out of bounds for length %d;", min(len(group), 1)))
 		}
 	}
 	all := s.options.Registry.View(service).Hosts
@@ -261,7 +262,7 @@ func (s *Server) instancesPage(r *request) (answer, *failure) {
 	if start < len(hosts) {
 		switch {
 		case end > len(hosts):
-			return nil, plain(http.StatusInternalServerError, "caused: toIndex = "+strconv.Itoa(end)+";")
+			return nil, exception("caused: toIndex = " + strconv.Itoa(end) + ";")
 		case end < start:
 			return nil, badRange(start, end)
 		}

@@ -9,14 +9,15 @@ import (
 	"muster/nodes/paramcheck"
 )
 
-// checkedOf gathers them. Metadata that do not parse fail here, in the words of the filter around the check.
+// checkedOf collects the parameters to check. Malformed metadata fail here.
 func (r *request) checkedOf() (paramcheck.Params, *failure) {
 	c := checkedService(r.raw("namespaceId"), r.eitherOf("groupName", "groupNameParam"), r.eitherOf("serviceName", "serviceNameParam"))
-	c.IP, c.Port, c.Clusters = r.raw("ip"), r.eitherOf("port", "checkPort"), []string{r.eitherOf("clusterName", "cluster")}
+	c.IP, c.Port = r.raw("ip"), r.eitherOf("port", "checkPort")
+	c.Clusters = []string{r.eitherOf("clusterName", "cluster")}
 	return c, r.checkedMetadata(&c)
 }
 
-// eitherOf is a parameter, or where that is blank another.
+// eitherOf returns the first parameter, or the second if the first is blank.
 func (r *request) eitherOf(name, otherwise string) string {
 	if value := r.raw(name); !jackson.Blank(value) {
 		return value
@@ -24,7 +25,7 @@ func (r *request) eitherOf(name, otherwise string) string {
 	return r.raw(otherwise)
 }
 
-// checkedMetadata are the metadata that are checked.
+// checkedMetadata parses the parameter metadata into c.
 func (r *request) checkedMetadata(c *paramcheck.Params) *failure {
 	text := r.raw("metadata")
 	if jackson.Blank(text) {
@@ -38,7 +39,7 @@ func (r *request) checkedMetadata(c *paramcheck.Params) *failure {
 	return nil
 }
 
-// checkedService is what is checked of the service that a request names.
+// checkedService returns the service's parameters for the check.
 func (r *request) checkedService() paramcheck.Params {
 	return checkedService(r.raw("namespaceId"), r.raw("groupName"), r.raw("serviceName"))
 }
@@ -51,8 +52,7 @@ func checkedService(namespace, group, name string) paramcheck.Params {
 	return c
 }
 
-// filterFailed is a filter's exception. Under /v1/ns the routing filter is around the check and reports it in its own
-// words.
+// filterFailed returns a filter's exception. Under /v1/ns the routing filter wraps the message.
 func (r *request) filterFailed(text string, cause error) *failure {
 	if r.v1Naming() {
 		text = "Server failed, caused: " + text + ";" + causes(cause)
@@ -60,7 +60,7 @@ func (r *request) filterFailed(text string, cause error) *failure {
 	return page(http.StatusInternalServerError, text)
 }
 
-// checkNaming is the parameter check of the naming API.
+// checkNaming runs the default parameter check of the naming API.
 func (r *request) checkNaming() *failure {
 	c, failed := r.checkedOf()
 	if failed != nil {
@@ -69,8 +69,7 @@ func (r *request) checkNaming() *failure {
 	return r.checked(c)
 }
 
-// checkList is that of GET /instance/list, which looks at nothing but the service and the clusters that are wanted
-// (Nacos: NamingInstanceListHttpParamExtractor).
+// checkList checks GET /instance/list: only the service and the clusters (Nacos: NamingInstanceListHttpParamExtractor).
 func (r *request) checkList() *failure {
 	c := r.checkedService()
 	if clusters := r.raw("clusters"); !jackson.Blank(clusters) {
@@ -79,8 +78,8 @@ func (r *request) checkList() *failure {
 	return r.checked(c)
 }
 
-// checkBeat is that of PUT /instance/beat: what the beat holds is checked, too, but neither the cluster nor the
-// metadata beside it (Nacos: NamingInstanceBeatHttpParamExtractor).
+// checkBeat checks PUT /instance/beat, including the beat's JSON. It skips the parameters clusterName and metadata
+// (Nacos: NamingInstanceBeatHttpParamExtractor).
 func (r *request) checkBeat() *failure {
 	beat, failed := r.fullBeat()
 	if failed != nil {
@@ -94,7 +93,7 @@ func (r *request) checkBeat() *failure {
 	return r.checked(beat.params())
 }
 
-// checkBatch is that of /instance/metadata/batch: the service, the metadata, and each instance that is named (Nacos:
+// checkBatch checks /instance/metadata/batch: the service, the metadata and each named instance (Nacos:
 // NamingInstanceMetadataBatchHttpParamExtractor).
 func (r *request) checkBatch() *failure {
 	c := r.checkedService()
@@ -109,23 +108,21 @@ func (r *request) checkBatch() *failure {
 		return failed
 	}
 	for _, target := range targets {
-		if failed := r.checked(paramcheck.Params{IP: target.IP, Port: strconv.Itoa(target.Port), Clusters: []string{target.Cluster}}); failed != nil {
+		c := paramcheck.Params{IP: target.IP, Port: strconv.Itoa(target.Port), Clusters: []string{target.Cluster}}
+		if failed := r.checked(c); failed != nil {
 			return failed
 		}
 	}
 	return nil
 }
 
-// checkConsole is the parameter check of the console's namespaces (Nacos: ConsoleDefaultHttpParamExtractor).
+// checkConsole checks requests about namespaces (Nacos: ConsoleDefaultHttpParamExtractor).
 func (r *request) checkConsole() *failure {
-	id := r.raw("namespaceId")
-	if jackson.Blank(id) {
-		id = r.raw("customNamespaceId")
-	}
+	id := r.eitherOf("namespaceId", "customNamespaceId")
 	return r.checked(paramcheck.Params{ShowName: r.raw("namespaceName"), Namespace: id})
 }
 
-// checked is the first problem of what a request names; nil if there is none.
+// checked returns the first violation of the rules, or nil.
 func (r *request) checked(p paramcheck.Params) *failure {
 	if err := r.rules.Check(p); err != nil {
 		return illegal(err.Error())

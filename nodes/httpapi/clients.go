@@ -10,7 +10,7 @@ import (
 	"muster/nodes/registry"
 )
 
-// clientNamed is the client that a white-box probe asks for.
+// clientNamed looks up the client in the parameter clientId.
 func (s *Server) clientNamed(r *request) (registry.ClientInfo, *failure) {
 	given, failed := r.texts("clientId")
 	if failed != nil {
@@ -42,7 +42,7 @@ func (s *Server) clientDetail(r *request) (answer, *failure) {
 		return shown, nil
 	}
 	connection, here := s.options.Registry.ConnectionOf(info.ID)
-	if !here { // only the node that has it can tell; the others fail in Nacos's words
+	if !here { // Nacos fails at all nodes but the connection's own
 		return nil, thrown(`Cannot invoke "com.alibaba.nacos.core.remote.Connection.getMetaInfo()" because "connection" is null`)
 	}
 	shown.Type, shown.IP, shown.Port = "connection", connection.IP, strconv.Itoa(connection.Port)
@@ -50,7 +50,6 @@ func (s *Server) clientDetail(r *request) (answer, *failure) {
 	return shown, nil
 }
 
-// clientJSON is a client as probes show it.
 type clientJSON struct {
 	ID        string `json:"clientId"`
 	Ephemeral bool   `json:"ephemeral"`
@@ -61,17 +60,17 @@ type clientJSON struct {
 	Port string `json:"clientPort"`
 }
 
-// connectionMade is what is known besides of a client that is a connection.
+// connectionMade holds the additional fields of a gRPC client.
 type connectionMade struct {
 	Connect string `json:"connectType"`
 	App     string `json:"appName"`
 	Version string `json:"version"`
 }
 
-// fields are those of a JSON object that each version names otherwise.
+// fields is a JSON object whose keys vary, or that is built in one place only.
 type fields map[string]any
 
-// publisherShown is who publishes an instance (Nacos 3: ClientPublisherInfo).
+// publisherShown formats a publisher (Nacos 3: ClientPublisherInfo).
 func (r *request) publisherShown(id string, p registry.Published) fields {
 	if r.v3() {
 		return fields{"clientId": id, "ip": p.IP, "port": p.Port, "clusterName": p.Cluster}
@@ -79,7 +78,7 @@ func (r *request) publisherShown(id string, p registry.Published) fields {
 	return fields{"clientId": id, "ip": p.IP, "port": p.Port, "cluster": p.Cluster}
 }
 
-// subscriberShown is who subscribes (Nacos 3: ClientSubscriberInfo).
+// subscriberShown formats a subscriber (Nacos 3: ClientSubscriberInfo).
 func (r *request) subscriberShown(id string, who registry.Connection) fields {
 	if r.v3() {
 		return fields{"clientId": id, "appName": who.App, "agent": who.Agent, "address": addressOf(who)}
@@ -87,7 +86,7 @@ func (r *request) subscriberShown(id string, who registry.Connection) fields {
 	return fields{"app": who.App, "agent": who.Agent, "addr": addressOf(who)}
 }
 
-// serviceShown is a service that a client publishes or subscribes (Nacos 3: ClientServiceInfo).
+// serviceShown formats a service that a client publishes or subscribes to (Nacos 3: ClientServiceInfo).
 func (r *request) serviceShown(service model.Service, publisher, subscriber fields) fields {
 	if r.v3() {
 		return fields{
@@ -119,22 +118,21 @@ func (s *Server) published(r *request) (answer, *failure) {
 	return lines, nil
 }
 
-// subscribed is GET /v2/ns/client/subscribe/list: what a client subscribed at this node. Peers know of a client, not of
-// its wishes.
+// subscribed handles GET /v2/ns/client/subscribe/list. Subscriptions are not replicated, so it lists only this node's.
 func (s *Server) subscribed(r *request) (answer, *failure) {
 	info, failed := s.clientNamed(r)
 	if failed != nil {
 		return nil, failed
 	}
 	lines := []fields{}
-	who, _ := s.options.Registry.SubscriberOf(info.ID) // nobody has no subscriptions
+	who, _ := s.options.Registry.SubscriberOf(info.ID) // an unknown client has no subscriptions
 	for _, wish := range s.options.Registry.Subscriptions(info.ID) {
 		lines = append(lines, r.serviceShown(wish.Service, nil, r.subscriberShown(info.ID, who)))
 	}
 	return lines, nil
 }
 
-// addressed reads which service a list of clients is about, and at which address they are; at any where none is named.
+// addressed reads the service and the address filter of a list of clients. An absent ip or port matches any.
 func (r *request) addressed() (service model.Service, at func(ip string, port int) bool, failed *failure) {
 	p := r.bound()
 	if r.v3() {
@@ -149,8 +147,8 @@ func (r *request) addressed() (service model.Service, at func(ip string, port in
 	}, p.failed
 }
 
-// publishers is GET /v2/ns/client/service/publisher/list: who publishes the instance at an address. In version 2 that
-// is nobody where the address is not named whole.
+// publishers handles GET /v2/ns/client/service/publisher/list. Version 2 lists nothing unless both ip and port are
+// given.
 func (s *Server) publishers(r *request) (answer, *failure) {
 	service, at, failed := r.addressed()
 	if failed != nil {
@@ -165,8 +163,7 @@ func (s *Server) publishers(r *request) (answer, *failure) {
 	return lines, nil
 }
 
-// subscribers is GET /v2/ns/client/service/subscriber/list: who subscribed a service at this node. The port of one that
-// is told over its connection is 0.
+// subscribers handles GET /v2/ns/client/service/subscriber/list for this node. A gRPC subscriber has port 0.
 func (s *Server) subscribers(r *request) (answer, *failure) {
 	service, at, failed := r.addressed()
 	if failed != nil {

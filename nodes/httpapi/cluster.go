@@ -2,6 +2,8 @@ package httpapi
 
 import (
 	"encoding/json"
+	"maps"
+	"net"
 	"net/http"
 	"strconv"
 	"strings"
@@ -11,21 +13,21 @@ import (
 	"muster/nodes/registry"
 )
 
-// Defaults of a cluster that nobody set (Nacos: ClusterMetadata).
+// Checker types and the default port (Nacos: ClusterMetadata).
 const (
 	checkTCP         = "TCP"
 	checkNone        = "NONE"
 	defaultCheckPort = 80
 )
 
-// httpChecker is what a health checker of HTTP can be set to.
+// httpChecker holds the settings of an HTTP health check.
 type httpChecker struct {
 	Path    string `json:"path"`
 	Headers string `json:"headers"`
 	Code    int    `json:"expectedResponseCode"`
 }
 
-// mysqlChecker is what a MySQL checker is set up with.
+// mysqlChecker holds the settings of a MySQL health check.
 type mysqlChecker struct {
 	User     *string `json:"user"`
 	Password *string `json:"pwd"`
@@ -34,19 +36,22 @@ type mysqlChecker struct {
 
 var defaultHTTPChecker = httpChecker{Code: http.StatusOK}
 
+// checkers are the types of health checkers with their default settings.
+var checkers = map[string]any{
+	checkTCP: struct{}{}, checkNone: struct{}{}, "HTTP": defaultHTTPChecker, "MYSQL": map[string]any{"user": nil, "pwd": nil, "cmd": nil},
+}
+
 // checkerJSON is a health checker as details show it: its type and its own fields in one object.
 type checkerJSON registry.HealthChecker
 
 // MarshalJSON flattens the settings.
 func (j checkerJSON) MarshalJSON() ([]byte, error) {
 	fields := map[string]json.RawMessage{"type": objectJSON(j.Type)}
-	for name, value := range j.Settings {
-		fields[name] = value
-	}
+	maps.Copy(fields, j.Settings)
 	return json.Marshal(fields)
 }
 
-// clusterOf is what is set for a cluster, or the defaults.
+// clusterOf returns a cluster's settings, or the defaults.
 func clusterOf(metadata registry.ServiceMetadata, name string) registry.ClusterMetadata {
 	if cluster, set := metadata.Clusters[name]; set {
 		return cluster
@@ -58,14 +63,10 @@ func clusterOf(metadata registry.ServiceMetadata, name string) registry.ClusterM
 
 // setCluster is PUT /cluster: how the instances of a cluster are checked.
 func (s *Server) setCluster(r *request) (answer, *failure) {
-	fields := []formField{
-		{"clusterName", javaString}, {"checkPort", javaInteger}, {"useInstancePort4Check", javaBoolean},
-		{"healthChecker", javaString},
-	}
-	p := r.form("updateClusterForm", map[string]javaType{
-		"checkPort": javaInteger, "useInstancePort4Check": javaBoolean,
-	},
-		append([]formField{serviceNameField}, fields...)...)
+	typed := map[string]javaType{"checkPort": javaInteger, "useInstancePort4Check": javaBoolean}
+	p := r.form("updateClusterForm", typed, serviceNameField, formField{"clusterName", javaString},
+		formField{"checkPort", javaInteger}, formField{"useInstancePort4Check", javaBoolean},
+		formField{"healthChecker", javaString})
 	name := p.text("clusterName")
 	p.text("serviceName")
 	port := number0(p.text("checkPort"))
@@ -89,16 +90,16 @@ func (s *Server) changeCluster(
 	case failed != nil:
 		return failed
 	case jackson.Trim(checkerText) == "null" && !s.nacos1():
-		return plain(http.StatusInternalServerError, "caused: Param 'healthChecker' is null;")
+		return exception("caused: Param 'healthChecker' is null;")
 	}
 	extend, err := parseMetadata(r.raw("metadata"))
 	if err != nil {
-		return plain(http.StatusBadRequest, err.Error())
+		return badRequest(err.Error())
 	}
 	info, known := s.options.Registry.Service(service)
 	if !known {
 		asked := strings.TrimPrefix(service.GroupedName(), "@@")
-		return plain(http.StatusBadRequest, "service not found:"+asked)
+		return badRequest("service not found:" + asked)
 	}
 	metadata := registry.NewServiceMetadata(info.Ephemeral)
 	metadata.Clusters = map[string]registry.ClusterMetadata{
@@ -107,12 +108,11 @@ func (s *Server) changeCluster(
 	return s.propose(r, registry.Command{Kind: registry.SetCluster, Service: service, ServiceMetadata: &metadata})
 }
 
-// parseChecker reads the parameter healthChecker. A type that is not known, also by its letters' case, checks nothing.
+// parseChecker parses the parameter healthChecker. Types are case-sensitive, and an unknown one means NONE.
 func parseChecker(text string) (registry.HealthChecker, *failure) {
 	var given map[string]json.RawMessage
 	if err := jackson.Unmarshal([]byte(text), &given); err != nil {
-		return registry.HealthChecker{}, plain(http.StatusBadRequest,
-			"Param 'healthChecker' is illegal, it should be a JSON object: "+err.Error())
+		return registry.HealthChecker{}, badRequest("Param 'healthChecker' is illegal, it should be a JSON object: " + err.Error())
 	}
 	var kind string
 	if json.Unmarshal(given["type"], &kind) != nil {
@@ -124,7 +124,7 @@ func parseChecker(text string) (registry.HealthChecker, *failure) {
 	case "HTTP":
 		set := defaultHTTPChecker
 		if err := jackson.Unmarshal([]byte(text), &set); err != nil {
-			return checker, plain(http.StatusBadRequest, "Param 'healthChecker' is illegal, "+err.Error())
+			return checker, badRequest("Param 'healthChecker' is illegal, " + err.Error())
 		}
 		checker.Settings = map[string]json.RawMessage{
 			"path": objectJSON(set.Path), "headers": objectJSON(set.Headers),
@@ -133,7 +133,7 @@ func parseChecker(text string) (registry.HealthChecker, *failure) {
 	case "MYSQL":
 		var set mysqlChecker
 		if err := jackson.Unmarshal([]byte(text), &set); err != nil {
-			return checker, plain(http.StatusBadRequest, "Param 'healthChecker' is illegal, "+err.Error())
+			return checker, badRequest("Param 'healthChecker' is illegal, " + err.Error())
 		}
 		checker.Settings = map[string]json.RawMessage{}
 		for name, value := range map[string]*string{"user": set.User, "pwd": set.Password, "cmd": set.Command} {
@@ -147,14 +147,14 @@ func parseChecker(text string) (registry.HealthChecker, *failure) {
 	return checker, nil
 }
 
-// setHealth is PUT /health. It refuses whatever a health checker looks after, and, as Nacos 2.5.1 does, every
-// persistent instance that none looks after: there, it is registered again as an ephemeral one.
+// setHealth handles PUT /health. It fails if the cluster has a health checker. Like Nacos 2.5.1 it also fails for any
+// existing persistent instance, which Nacos tries to register again as ephemeral.
 func (s *Server) setHealth(r *request) (answer, *failure) {
 	p := r.form("updateHealthForm", map[string]javaType{"healthy": javaBoolean, "port": javaInteger},
 		formField{"healthy", javaBoolean}, serviceNameField, ipField, portField)
 	healthy := p.called("healthy", "valid")
 	if p.by == byNacos && p.textOr(healthy, "") == "" {
-		p.refuse(plain(http.StatusBadRequest, "Param 'healthy' is required."))
+		p.refuse(badRequest("Param 'healthy' is required."))
 	}
 	service := p.serviceOrBlank()
 	ip, port := p.address()
@@ -171,12 +171,12 @@ func (s *Server) setHealth(r *request) (answer, *failure) {
 	return ok, s.refuseHealth(service, asked, ip, port, p.cluster())
 }
 
-// refuseHealth says why the health of an instance cannot be set by hand; nil where nobody is there. name is the
-// service's as it was asked for.
+// refuseHealth returns why an instance's health cannot be set, or nil if no such instance exists. name is the service's
+// name as requested.
 func (s *Server) refuseHealth(service model.Service, name, ip string, port int, cluster string) *failure {
 	metadata := s.options.Registry.ServiceMetadata(service)
 	if metadata == nil || metadata.Clusters[cluster].Checker.Type != checkNone {
-		return plain(http.StatusBadRequest, "health check is still working, service: "+name+", cluster: "+cluster)
+		return badRequest("health check is still working, service: " + name + ", cluster: " + cluster)
 	}
 	if _, registered := s.options.Registry.Published(service, registry.ClientID(ip, port, false)); registered {
 		return wrongKind(registry.KindError{Service: service})
@@ -186,7 +186,16 @@ func (s *Server) refuseHealth(service model.Service, name, ip string, port int, 
 
 // healthServer is GET /health/server.
 func (s *Server) healthServer(*request) (answer, *failure) {
-	_, port, _ := strings.Cut(s.options.Self, ":")
+	_, port, _ := net.SplitHostPort(s.options.Self)
 	return map[string]string{"msg": "Hello! I am Nacos-Naming and healthy! total services: " +
 		strconv.Itoa(s.options.Registry.Counts().Services) + ", local port:" + port}, nil
+}
+
+// objectJSON encodes a value that cannot fail to encode.
+func objectJSON(value any) json.RawMessage {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return json.RawMessage("null")
+	}
+	return text
 }

@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"net"
-	"net/http"
 	"strconv"
 	"strings"
 	"time"
@@ -12,7 +11,7 @@ import (
 	"muster/nodes/rpc"
 )
 
-// loaderPath is that of version 2, whose answers come without an envelope.
+// loaderPath is the prefix of version 2's loader routes. Their answers have no envelope.
 const loaderPath = "/v2/core/loader/"
 
 // connectionJSON is a connection as operators see it (Nacos: core/remote/Connection).
@@ -25,7 +24,7 @@ type connectionJSON struct {
 	App       appJSON           `json:"appLabels"`
 }
 
-// metaJSON is what is known of a connection (Nacos: core/remote/ConnectionMeta).
+// metaJSON is a connection's metadata (Nacos: core/remote/ConnectionMeta).
 type metaJSON struct {
 	Type       string            `json:"connectType"`
 	IP         string            `json:"clientIp"`
@@ -51,24 +50,24 @@ type appJSON struct {
 	Name    *string `json:"AppName"`
 }
 
-// connectionShown describes a connection. Its id holds when and from where it came.
+// connectionShown formats a connection. Its id holds the creation time and the remote address.
 func (s *Server) connectionShown(c *rpc.Connection) connectionJSON {
 	since, remote, _ := strings.Cut(c.ID, "_")
 	remote, _, _ = strings.Cut(remote, "_")
-	created, _ := strconv.ParseInt(since, 10, 64) // an id of the server's making
+	created, _ := strconv.ParseInt(since, 10, 64) // the server made the id
 	app := appJSON{Version: c.ClientVersion}
 	name := "-"
 	if given, stated := c.Labels["AppName"]; stated {
 		app.Name, name = &given, given
 	}
 	_, text, _ := net.SplitHostPort(s.options.Self)
-	return connectionJSON{
-		Abilities: map[string]bool{}, Connected: true, Labels: c.Labels, App: app, Meta: metaJSON{
-			Type: "GRPC", IP: c.IP, Remote: remote, RemotePort: c.Port, LocalPort: number0(text) + rpc.SDKOffset, Version: c.ClientVersion, ID: c.ID,
-			Created: time.UnixMilli(created).UTC().Format("2006-01-02T15:04:05.000-07:00"), LastActive: c.Heard().UnixMilli(), AppName: name,
-			Labels: c.Labels, Cluster: c.Labels["source"] == "cluster", SDK: c.IsSDK(), App: app,
-		},
+	meta := metaJSON{
+		Type: "GRPC", ID: c.ID, Version: c.ClientVersion, AppName: name, App: app, Labels: c.Labels,
+		IP: c.IP, Remote: remote, RemotePort: c.Port, LocalPort: number0(text) + rpc.SDKOffset,
+		Created: time.UnixMilli(created).UTC().Format(javaTime), LastActive: c.Heard().UnixMilli(),
+		Cluster: c.Labels["source"] == "cluster", SDK: c.IsSDK(),
 	}
+	return connectionJSON{Abilities: map[string]bool{}, Connected: true, Labels: c.Labels, App: app, Meta: meta}
 }
 
 // connections is GET /v2/core/loader/current: this node's connections by their ids.
@@ -80,8 +79,8 @@ func (s *Server) connections(*request) (answer, *failure) {
 	return shown, nil
 }
 
-// resetClient is GET /v2/core/loader/reloadClient: a client is asked to connect elsewhere. Whether it is one of this
-// node's, and does, is not told.
+// resetClient handles GET /v2/core/loader/reloadClient, which asks a client to reconnect elsewhere. It reports success
+// whatever the outcome.
 func (s *Server) resetClient(r *request) (answer, *failure) {
 	given, failed := r.texts("connectionId")
 	if failed != nil {
@@ -91,7 +90,7 @@ func (s *Server) resetClient(r *request) (answer, *failure) {
 	return "success", nil
 }
 
-// remainClients is GET /v2/core/loader/reloadCurrent: all clients of this node but that many are asked to connect
+// remainClients handles GET /v2/core/loader/reloadCurrent. It keeps count clients and asks the rest to reconnect
 // elsewhere.
 func (s *Server) remainClients(r *request) (answer, *failure) {
 	p := r.bound()
@@ -115,7 +114,7 @@ func (s *Server) balance(r *request) (answer, *failure) {
 	return "Ok", nil
 }
 
-// loaderFactor is by how much members may differ from the average.
+// loaderFactor returns the fraction by which a member's load may differ from the average.
 func (r *request) loaderFactor() (float64, *failure) {
 	text := r.optional("loaderFactor", "")
 	if text == "" {
@@ -159,16 +158,11 @@ func (s *Server) loads(r *request) (answer, *failure) {
 }
 
 // tableConnections lists the paths of version 2 that move connections.
-func (s *Server) tableConnections() map[string]map[string]route {
-	get := func(handle func(*request) (answer, *failure)) map[string]route {
-		return map[string]route{http.MethodGet: {handle: handle}}
-	}
-	move := func(handle func(*request) (answer, *failure)) map[string]route {
-		return map[string]route{http.MethodGet: {handle: handle, writes: true}}
-	}
-	return map[string]map[string]route{
-		loaderPath + "current":            get(s.connections),
-		loaderPath + "cluster":            get(s.loads),
+func (s *Server) tableConnections() routeTable {
+	move := func(handle handler) methods { return methods{get: {handle: handle, writes: true}} }
+	return routeTable{
+		loaderPath + "current":            {get: read(s.connections)},
+		loaderPath + "cluster":            {get: read(s.loads)},
 		loaderPath + "reloadClient":       move(s.resetClient),
 		loaderPath + "reloadCurrent":      move(s.remainClients),
 		loaderPath + "smartReloadCluster": move(s.balance),

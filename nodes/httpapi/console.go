@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -23,7 +24,7 @@ type namespaceJSON struct {
 	Description *string `json:"namespaceDesc"`
 	Quota       int     `json:"quota"`
 	Configs     int     `json:"configCount"`
-	// Type is 0 for the namespace that is always there, 2 for one that an operator made.
+	// Type is 0 for the public namespace and 2 for any other.
 	Type int `json:"type"`
 }
 
@@ -31,18 +32,14 @@ func shown(n registry.Namespace) namespaceJSON {
 	return namespaceJSON{ID: n.ID, Name: n.Name, Description: n.Description, Quota: 200, Type: 2}
 }
 
-// publicNamespace is always there. Its id is blank here, though the naming API calls it public.
+// publicNamespace returns the built-in namespace. Its id is empty here, though the naming API calls it public.
 func publicNamespace() namespaceJSON {
 	description := "Default Namespace"
 	return namespaceJSON{Name: "public", Description: &description, Quota: 200}
 }
 
 func (s *Server) allNamespaces() []namespaceJSON {
-	list := []namespaceJSON{publicNamespace()}
-	for _, n := range s.options.Registry.Namespaces() {
-		list = append(list, shown(n))
-	}
-	return list
+	return append([]namespaceJSON{publicNamespace()}, each(s.options.Registry.Namespaces(), shown)...)
 }
 
 func (s *Server) namespaceOf(id string) (namespaceJSON, bool) {
@@ -56,7 +53,7 @@ func (s *Server) namespaceOf(id string) (namespaceJSON, bool) {
 }
 
 func namespaceExists(id string) *failure {
-	return plain(http.StatusBadRequest, "the namespaceId is existed, namespaceId: "+id).as(codeNamespace)
+	return badRequest("the namespaceId is existed, namespaceId: " + id).as(codeNamespace)
 }
 
 // description is the parameter namespaceDesc, nil where it is absent.
@@ -76,8 +73,7 @@ func newNamespaceID() string {
 	return fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:])
 }
 
-// changeNamespace has the Raft group change one. Whoever did that then sees it here, as in Nacos, which has a table of
-// them.
+// changeNamespace proposes a change and waits until it is visible here. In Nacos all members read one table.
 func (s *Server) changeNamespace(r *request, kind registry.CommandKind, id, name string) *failure {
 	n := registry.Namespace{ID: id, Name: name, Description: r.description()}
 	failed := s.propose(r, registry.Command{Kind: kind, Namespace: &n})
@@ -87,37 +83,32 @@ func (s *Server) changeNamespace(r *request, kind registry.CommandKind, id, name
 	return failed
 }
 
-// catchUpTime is how long a request about namespaces waits for this node to have what the Raft group has.
+// catchUpTime bounds the wait of catchUp.
 const catchUpTime = time.Second
 
-// catchUp waits until this node has what the Raft group acknowledged by now, but not for long: without a leader it
-// never may.
+// catchUp waits until this node has applied all committed entries. The wait is bounded, because there may be no leader.
 func (s *Server) catchUp(r *request) {
 	ctx, cancel := context.WithTimeout(r.Context(), catchUpTime)
 	defer cancel()
-	_ = s.options.Barrier(ctx) // what is late is seen later
+	_ = s.options.Barrier(ctx) // after a timeout the change shows later
 }
 
-// namespaceList is GET /v2/console/namespace/list, and of version 3.
+// namespaceList handles GET /namespace/list of versions 2 and 3.
 func (s *Server) namespaceList(r *request) (answer, *failure) {
 	list := s.allNamespaces()
 	if r.v3() {
-		for i := range list {
-			list[i] = named3(list[i])
-		}
+		list = each(list, named3)
 	}
 	return list, nil
 }
 
-// named3 is a namespace as version 3 shows it, whose id is never blank.
+// named3 gives the public namespace the id that it has in version 3.
 func named3(n namespaceJSON) namespaceJSON {
-	if n.ID == "" {
-		n.ID = model.DefaultNamespace
-	}
+	n.ID = cmp.Or(n.ID, model.DefaultNamespace)
 	return n
 }
 
-// namespaceDetail is GET /v2/console/namespace, and of version 3, where the id of the public namespace is not blank.
+// namespaceDetail handles GET /namespace of versions 2 and 3.
 func (s *Server) namespaceDetail(r *request) (answer, *failure) {
 	given, failed := r.texts("namespaceId")
 	if failed != nil {
@@ -145,15 +136,15 @@ func (r *request) namespaceForm() (id, name string, failed *failure) {
 		}
 	}
 	if !legalNamespaceName(r.raw("namespaceName")) { // the parameter check lets an empty one pass
-		return "", "", plain(http.StatusBadRequest, "namespaceName ["+r.raw("namespaceName")+"] contains illegal char").as(codeNamespace)
+		return "", "", badRequest("namespaceName [" + r.raw("namespaceName") + "] contains illegal char").as(codeNamespace)
 	}
 	return r.raw("namespaceId"), r.raw("namespaceName"), nil
 }
 
-// legalNamespaceName reports whether a namespace may be shown by a name.
+// legalNamespaceName reports whether a display name is valid.
 func legalNamespaceName(name string) bool { return name != "" && !strings.ContainsAny(name, "@#$%^&*") }
 
-// takesName reports whether version 1 lets a namespace be shown by a name: Nacos 1.x by any.
+// takesName reports whether version 1 accepts a display name. Nacos 1.x accepts any.
 func (s *Server) takesName(name string) bool { return s.nacos1() || legalNamespaceName(name) }
 
 // createNamespace is POST /v2/console/namespace.
@@ -165,13 +156,13 @@ func (s *Server) createNamespace(r *request) (answer, *failure) {
 	switch id = jackson.Trim(id); {
 	case id == "":
 		id = newNamespaceID()
-	case !legalNamespace.MatchString(id): // the parameter check looks at one value alone
-		return nil, plain(http.StatusBadRequest, "namespaceId ["+id+"] mismatch the pattern").as(codeNamespace)
+	case !legalNamespace.MatchString(id): // the parameter check sees only the first of several values
+		return nil, badRequest("namespaceId [" + id + "] mismatch the pattern").as(codeNamespace)
 	}
 	return true, s.changeNamespace(r, registry.CreateNamespace, id, name)
 }
 
-// updateNamespace is PUT /v2/console/namespace. Of one that is unknown nothing comes.
+// updateNamespace handles PUT /v2/console/namespace. An unknown namespace is ignored.
 func (s *Server) updateNamespace(r *request) (answer, *failure) {
 	id, name, failed := r.namespaceForm()
 	if failed != nil {
@@ -180,7 +171,7 @@ func (s *Server) updateNamespace(r *request) (answer, *failure) {
 	return true, s.changeNamespace(r, registry.UpdateNamespace, id, name)
 }
 
-// deleteNamespace is DELETE /v2/console/namespace, and /v1/console/namespaces. What is registered in it stays.
+// deleteNamespace handles DELETE of a namespace in all versions. Its services stay.
 func (s *Server) deleteNamespace(r *request) (answer, *failure) {
 	given, failed := r.texts("namespaceId")
 	if failed != nil {
@@ -216,7 +207,7 @@ func (s *Server) oldNamespaces(r *request) (answer, *failure) {
 
 var legalNamespace = regexp.MustCompile(`^[\w-]{1,128}$`)
 
-// oldCreateNamespace is POST /v1/console/namespaces. What version 2 refuses with a reason is false here.
+// oldCreateNamespace handles POST /v1/console/namespaces. It answers false where version 2 gives a reason.
 func (s *Server) oldCreateNamespace(r *request) (answer, *failure) {
 	given, failed := r.texts("customNamespaceId", "namespaceName")
 	if failed != nil {
@@ -250,19 +241,17 @@ func (s *Server) serverState(*request) (answer, *failure) {
 	if s.nacos1() {
 		return map[string]string{"version": releases[registry.Nacos1], "standalone_mode": mode, "function_mode": "naming"}, nil
 	}
-	_, port, err := net.SplitHostPort(s.options.Self)
-	if err != nil {
-		port = ""
-	}
+	_, port, _ := net.SplitHostPort(s.options.Self)
 	return map[string]string{
-		"startup_mode": mode, "version": releases[registry.Nacos2], "function_mode": "naming", "server_port": port, "auth_enabled": strconv.FormatBool(s.options.Auth.On()),
+		"startup_mode": mode, "version": releases[registry.Nacos2], "function_mode": "naming", "server_port": port,
+		"auth_enabled":       strconv.FormatBool(s.options.Auth.On()),
 		"login_page_enabled": "false", "console_ui_enabled": "false",
 	}, nil
 }
 
 const actuatorMedia = "application/vnd.spring-boot.actuator.v3+json"
 
-// actuator is GET /actuator: what can be asked there.
+// actuator handles GET /actuator, the index of its endpoints.
 func (s *Server) actuator(r *request) (answer, *failure) {
 	type link struct {
 		Reference string `json:"href"`

@@ -8,7 +8,7 @@ import (
 // defaultContextPath is Nacos's (server.servlet.contextPath).
 const defaultContextPath = "/nacos"
 
-// withContextPath returns a handler that shows another one the paths below a context path as those below /nacos.
+// withContextPath returns a handler that rewrites paths below a context path to /nacos.
 func withContextPath(context string, next http.Handler) http.Handler {
 	if context == "" || context == defaultContextPath {
 		return next

@@ -8,9 +8,10 @@ import (
 	"strings"
 
 	"muster/nodes/registry"
+	"muster/nodes/rpc"
 )
 
-// releases are those of Nacos that the profiles are like.
+// releases are the Nacos versions that the profiles imitate.
 var releases = map[registry.Profile]string{registry.Nacos1: "1.4.8", registry.Nacos2: "2.5.1"}
 
 // raftGroups are the names of Nacos's Raft groups. This node has one, which it shows under all of them.
@@ -29,7 +30,7 @@ type memberJSON struct {
 	Extend   map[string]any `json:"extendInfo"`
 	Address  string         `json:"address"`
 	Failures int            `json:"failAccessCnt"`
-	// The others are those of Nacos 2.x.
+	// Only Nacos 2.x has these.
 	Abilities any  `json:"abilities,omitempty"`
 	GRPC      bool `json:"grpcReportEnabled,omitempty"`
 }
@@ -59,7 +60,7 @@ func (s *Server) memberJSON(m Member, raft RaftGroup) memberJSON {
 	shown := memberJSON{
 		IP: host, Port: port, State: m.State, Address: m.Address, Failures: m.Failures, Extend: map[string]any{
 			"lastRefreshTime": m.Refreshed.UnixMilli(), "raftMetaData": map[string]any{"metaDataMap": groups},
-			"raftPort": strconv.Itoa(port - 1000), "version": releases[s.options.Profile],
+			"raftPort": strconv.Itoa(port + rpc.RaftOffset), "version": releases[s.options.Profile],
 		},
 	}
 	if !s.nacos1() {
@@ -80,7 +81,7 @@ func (s *Server) membersLike(matches func(Member) bool) []memberJSON {
 	return members
 }
 
-// inRest puts a handler's results into the envelope that version 1 has for the core.
+// inRest wraps a handler's result in a restResult.
 func inRest(handle handler) handler {
 	return func(r *request) (answer, *failure) {
 		data, failed := handle(r)
@@ -93,7 +94,7 @@ func (s *Server) nodeSelf(*request) (answer, *failure) {
 	for _, m := range s.membersLike(func(m Member) bool { return m.Address == s.options.Self }) {
 		return m, nil
 	}
-	return nil, plain(http.StatusInternalServerError, "caused: this node is no member of its cluster;")
+	return nil, exception("caused: this node is no member of its cluster;")
 }
 
 // clusterNodes is GET /v1/core/cluster/nodes; keyword is the beginning of an address.
@@ -103,39 +104,31 @@ func (s *Server) clusterNodes(r *request) (answer, *failure) {
 
 // simpleNodes is GET /v1/core/cluster/simple/nodes: the members' addresses.
 func (s *Server) simpleNodes(*request) (answer, *failure) {
-	addresses := []string{}
-	for _, m := range s.options.Members() {
-		addresses = append(addresses, m.Address)
-	}
-	return addresses, nil
+	return each(s.options.Members(), func(m Member) string { return m.Address }), nil
 }
-
-// nodeHealth is GET /v1/core/cluster/health and /v2/core/cluster/node/self/health. A node that answers is up.
-func (s *Server) nodeHealth(*request) (answer, *failure) { return statusUp, nil }
 
 // clusterLeave is POST /v1/core/cluster/server/leave, which Nacos switched off.
 func (s *Server) clusterLeave(r *request) (answer, *failure) {
 	var members []string
-	if problem := r.jsonBody("public com.alibaba.nacos.common.model.RestResult<java.lang.String> "+
-		"com.alibaba.nacos.core.controller.NacosClusterController.leave(java.util.Collection<java.lang.String>,java.lang.Boolean) "+
-		"throws java.lang.Exception", &members); problem != nil {
+	const method = "public com.alibaba.nacos.common.model.RestResult<java.lang.String> " +
+		"com.alibaba.nacos.core.controller.NacosClusterController.leave(java.util.Collection<java.lang.String>,java.lang.Boolean) " +
+		"throws java.lang.Exception"
+	if problem := r.jsonBody(method, &members); problem != nil {
 		return nil, r.restFailureOf(problem)
 	}
 	return restRefusal(http.StatusMethodNotAllowed, r.path+" API not allow to use temporarily."), nil
 }
 
-// alive is GET /v1/console/health/liveness and readiness.
-func (s *Server) alive(*request) (answer, *failure) { return "OK", nil }
-
-// report is POST /v1/core/cluster/report. Members report to each other over gRPC, where they prove who they are: what
-// is said here changes nothing, and is answered with this node's own state.
+// report handles POST /v1/core/cluster/report. It changes nothing and answers with this node's state: members report
+// over authenticated gRPC instead.
 func (s *Server) report(r *request) (answer, *failure) {
 	var member struct {
 		Address string `json:"address"`
 		Port    int    `json:"port"`
 	}
-	if problem := r.jsonBody("public com.alibaba.nacos.common.model.RestResult<java.lang.String> "+
-		"com.alibaba.nacos.core.controller.NacosClusterController.report(com.alibaba.nacos.core.cluster.Member)", &member); problem != nil {
+	const method = "public com.alibaba.nacos.common.model.RestResult<java.lang.String> " +
+		"com.alibaba.nacos.core.controller.NacosClusterController.report(com.alibaba.nacos.core.cluster.Member)"
+	if problem := r.jsonBody(method, &member); problem != nil {
 		return nil, r.restFailureOf(problem)
 	}
 	if member.Address == "" || member.Port == 0 {
@@ -147,7 +140,7 @@ func (s *Server) report(r *request) (answer, *failure) {
 	}
 	text, err := json.Marshal(self)
 	if err != nil {
-		return nil, plain(http.StatusInternalServerError, "caused: "+err.Error()+";")
+		return nil, internalError(err)
 	}
 	return result(string(text)), nil
 }
@@ -160,7 +153,7 @@ func (s *Server) switchLookup(r *request) (answer, *failure) {
 		return nil, p.failed
 	case kind == "file":
 		return result(nil), nil
-	case kind == "address-server": // nothing was set up that could be asked
+	case kind == "address-server": // the answer of a Nacos without an address server
 		return restRefusal(http.StatusInternalServerError, "java.net.UnknownHostException: jmenv.tbsite.net"), nil
 	default:
 		return restRefusal(http.StatusInternalServerError, "The addressing mode exists : "+kind+", just support : [[file, address-server]]"), nil
@@ -170,5 +163,11 @@ func (s *Server) switchLookup(r *request) (answer, *failure) {
 // oldGenerators is GET /v1/core/ops/idInfo: there are no generators of ids.
 func (s *Server) oldGenerators(*request) (answer, *failure) { return result(struct{}{}), nil }
 
-// restRefusal is a refusal that comes with the status of a success.
+// restRefusal returns an error that is sent with status 200.
 func restRefusal(code int, why string) restResult { return restResult{Code: code, Message: &why} }
+
+// leads reports whether this node is the group's leader.
+func (s *Server) leads(raft RaftGroup) bool {
+	own, err := rpc.Offset(s.options.Self, rpc.RaftOffset)
+	return err == nil && raft.Leader == own
+}

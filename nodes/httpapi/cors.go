@@ -2,11 +2,11 @@ package httpapi
 
 import "net/http"
 
-// vary says what answers depend on. It is never changed.
+// vary is the Vary header. All answers share it, so it must not be modified.
 var vary = []string{"Origin", "Access-Control-Request-Method", "Access-Control-Request-Headers"}
 
-// allowOrigin lets pages of any origin ask in a browser (Nacos: ConsoleConfig.corsFilter). It reports whether the
-// request only asks for leave, and is answered by these headers.
+// allowOrigin sets CORS headers that allow any origin (Nacos: ConsoleConfig.corsFilter). It reports whether the request
+// is a preflight, which needs no further answer.
 func allowOrigin(answered http.Header, r *http.Request) (asksLeave bool) {
 	answered["Vary"] = vary
 	origin := r.Header.Get("Origin")

@@ -2,15 +2,14 @@ package httpapi
 
 import (
 	"errors"
-	"net/http"
 	"strings"
 )
 
-// dialect is the manner of a part of the API: in which words it refuses a parameter, and what its answers come in.
+// dialect selects how a part of the API reads parameters, words errors and wraps results.
 type dialect int
 
 const (
-	// v1Core is version 1 beside the naming API, and what version 2 kept of that.
+	// v1Core is version 1 outside the naming API, and the routes that version 2 took over from it.
 	v1Core dialect = iota
 	// v1 is version 1 of the naming API in Nacos 2.x, nacos1 the same in Nacos 1.x.
 	v1
@@ -19,7 +18,6 @@ const (
 	v2
 )
 
-// dialectOf is the dialect of a route.
 func (s *Server) dialectOf(r *request, route route) dialect {
 	switch {
 	case route.result:
@@ -32,12 +30,20 @@ func (s *Server) dialectOf(r *request, route route) dialect {
 	return v1
 }
 
-// absent refuses a parameter that Spring misses. The problem is how it is missing.
+// invalid rejects a value: with 400, or with 500 in Nacos 1.x.
+func (r *request) invalid(text string) *failure {
+	if r.dialect == nacos1 {
+		return exception(text)
+	}
+	return badRequest(text)
+}
+
+// absent rejects a required parameter that Spring finds missing. problem ends the message.
 func (r *request) absent(name string, t javaType, problem string) *failure {
 	text := "Required request parameter '" + name + "' for method parameter type " + string(t) + " is " + problem
 	switch r.dialect {
 	case v1:
-		return plain(http.StatusBadRequest, "Parameter '"+name+"' is missing")
+		return badRequest("Parameter '" + name + "' is missing")
 	case nacos1:
 		return exception(text)
 	case v2:
@@ -46,7 +52,7 @@ func (r *request) absent(name string, t javaType, problem string) *failure {
 	return r.restFailure(text)
 }
 
-// unlike refuses a parameter that Spring cannot convert from a source type, by Java's exception.
+// unlike rejects a parameter that Spring cannot convert from the type source to t.
 func (r *request) unlike(source string, t javaType, err error) *failure {
 	text := "Failed to convert value of type '" + source + "' to required type '" + t.full() + "'; nested exception is " + err.Error()
 	if r.dialect == v2 {
@@ -56,13 +62,13 @@ func (r *request) unlike(source string, t javaType, err error) *failure {
 	if r.dialect == v1Core {
 		return r.restFailed(text)
 	}
-	return plain(http.StatusInternalServerError, text)
+	return exception(text)
 }
 
-// bare is a result that version 2 tells without its envelope.
+// bare marks a result that version 2 sends without an envelope.
 type bare struct{ answer }
 
-// barely has a handler's result told so.
+// barely marks a handler's result as bare.
 func barely(handle handler) handler {
 	return func(r *request) (answer, *failure) {
 		result, failed := handle(r)
@@ -70,7 +76,7 @@ func barely(handle handler) handler {
 	}
 }
 
-// inEnvelope puts a result into the envelope of version 2, unless it says in which it comes.
+// inEnvelope wraps a result in the envelope of version 2, unless it is bare or already wrapped.
 func inEnvelope(result answer) answer {
 	switch result := result.(type) {
 	case bare:

@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"maps"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -10,10 +9,10 @@ import (
 	"muster/nodes/registry"
 )
 
-// discoveryPath is followed by a namespace, and that by "/service/" and a service, or by nothing.
+// discoveryPath is followed by NAMESPACE or NAMESPACE/service/SERVICE.
 const discoveryPath = "/prometheus/namespaceId/"
 
-// discovered is what Prometheus finds to ask for metrics (its http_sd_configs).
+// discovered is a target group of Prometheus's http_sd_configs.
 type discovered struct {
 	Targets []string          `json:"targets"`
 	Labels  map[string]string `json:"labels"`
@@ -41,7 +40,7 @@ func (s *Server) discovery(r *request) (answer, *failure) {
 	return found, nil
 }
 
-// discoveredIn is the namespace that a path below discoveryPath is about, and the service, or "" for all.
+// discoveredIn parses a path below discoveryPath. An empty service means all.
 func (r *request) discoveredIn() (namespace, service string, named bool) {
 	rest, named := strings.CutPrefix(r.path, discoveryPath)
 	if named {
@@ -50,8 +49,8 @@ func (r *request) discoveredIn() (namespace, service string, named bool) {
 	return namespace, service, named
 }
 
-// labelsOf are the labels of an instance. Prometheus takes no target at all if one has a label whose name it does not
-// allow.
+// labelsOf converts an instance's metadata to labels. It replaces illegal characters, because one illegal name makes
+// Prometheus reject all targets.
 func labelsOf(h *registry.Host) map[string]string {
 	labels := map[string]string{}
 	for _, key := range slices.Sorted(maps.Keys(h.Metadata)) {
@@ -70,7 +69,7 @@ func labelsOf(h *registry.Host) map[string]string {
 	return labels
 }
 
-// discoveryResource is what must be readable to whoever looks for targets: a namespace, or all.
+// discoveryResource returns the resource that discovery needs a read permission for.
 func (r *request) discoveryResource() auth.Resource {
 	if namespace, _, named := r.discoveredIn(); named {
 		return auth.Resource{Namespace: namespace}
@@ -78,8 +77,6 @@ func (r *request) discoveryResource() auth.Resource {
 	return auth.Resource{Command: r.path}
 }
 
-// tableDiscovery lists where Prometheus looks for targets.
-func (s *Server) tableDiscovery() map[string]map[string]route {
-	get := map[string]route{http.MethodGet: {handle: s.discovery}}
-	return map[string]map[string]route{"/prometheus": get, discoveryPath: get}
+func (s *Server) tableDiscovery() routeTable {
+	return routeTable{"/prometheus": {get: read(s.discovery)}, discoveryPath: {get: read(s.discovery)}}
 }

@@ -1,24 +1,20 @@
-// Package httpapi is the registry's HTTP interface: versions 1, 2 and 3 of Nacos's API under /nacos/v1, /nacos/v2 and
-// /nacos/v3, and what its console and actuator tell, as a Nacos 2.5.1 cluster answers it, down to wording, status codes
-// and content types. Where that cluster loses or corrupts data, the node does not follow; these differences are listed
-// with their reasons in nodes/golden/recordings/differences-http.md.
+// Package httpapi serves versions 1, 2 and 3 of Nacos's HTTP API, with the console's and the actuator's endpoints. It
+// answers as a Nacos 2.5.1 cluster does, down to wording, status codes and content types, except where that loses or
+// corrupts data. nodes/golden/recordings/differences-http.md lists the differences.
 //
-// A request under /nacos/v1/ns passes, in this order: the service name filter, the routing filter (which forwards what
-// another node is responsible for), the parameter check, the handler. All of them and the error pages are Nacos's own
-// layers, which is why they fail in different forms (see failure).
+// A request under /nacos/v1/ns passes the service name filter, the routing filter (which forwards to the responsible
+// node), the parameter check and the handler, in this order (dispatch.go). These are Nacos's own layers, and each has
+// its own error format (see failure).
 //
-// An operation has one handler for all versions. What these do in their own way is a dialect (dialect.go): who reads a
-// parameter and takes what for one (parameters.go), and what results and failures come in. Where Nacos's version 2
-// keeps a write at whichever node was asked, it goes to its owner here. Version 3 follows the documentation and source
-// of Nacos 3.0, of which there are no recordings.
+// An operation has one handler for all versions. A dialect (dialect.go) selects how parameters are read (parameters.go)
+// and how results and failures are wrapped. Version 2 forwards writes to their owner, which Nacos does not. Version 3
+// follows the documentation and source of Nacos 3.0; there are no recordings of it.
 //
-// In the profile nacos1 a node answers as Nacos 1.4.8 does: there is no version 2, no parameter check, requests are
-// routed by the name of their service, and most mistakes are a 500 that begins with "caused: ". Files named nacos1_
-// hold what only that profile does.
+// The profile nacos1 imitates Nacos 1.4.8. It has no version 2 and no parameter check, routes requests by service name,
+// and answers most errors with a 500 that begins with "caused: ". Files named nacos1_* hold what only it does.
 //
-// Beyond Nacos, GET /instance/list and GET /instance take the parameter read=linearizable: the answer then holds
-// everything that the Raft group had acknowledged when the request came, or is a 503.
+// As an extension, GET /instance/list and GET /instance accept read=linearizable. The answer then includes every write
+// that Raft acknowledged before the request, or is a 503.
 //
-// It must not know how state is kept (registry), replicated (distro, consensus) or expired (liveness): it is given
-// functions for that.
+// The package must not know how state is stored (registry), replicated (distro, consensus) or expired (liveness).
 package httpapi

@@ -2,7 +2,7 @@ package httpapi
 
 import "net/http"
 
-// The codes of version 2 (Nacos: api/model/v2/ErrorCode). A code that a failure has none of is codeServer.
+// The error codes of version 2 (Nacos: api/model/v2/ErrorCode).
 const (
 	codeMissing          = 10000
 	codeDenied           = 10001
@@ -41,7 +41,7 @@ var codeNames = map[int]string{
 	codeServer:           "server error",
 }
 
-// envelope is what most answers of version 2 come in (Nacos: api/model/v2/Result).
+// envelope wraps most answers of version 2 (Nacos: api/model/v2/Result).
 type envelope struct {
 	Code    int    `json:"code"`
 	Message string `json:"message"`
@@ -50,26 +50,26 @@ type envelope struct {
 
 func success(data any) envelope { return envelope{Message: "success", Data: data} }
 
-// successJSON puts an answer that is encoded already into an envelope.
+// successJSON wraps encoded JSON in an envelope.
 func successJSON(data []byte) rawJSON {
 	b := append(make([]byte, 0, len(data)+48), `{"code":0,"message":"success","data":`...)
 	return append(append(b, data...), '}')
 }
 
-// as says what version 2 calls a failure.
+// as sets the error code for version 2.
 func (f *failure) as(code int) *failure {
 	f.code = code
 	return f
 }
 
-// bySpring says that Spring refused a request that no controller saw: to a client that takes no JSON it is a bad one.
+// bySpring marks a failure as raised before any controller ran. A client that rejects JSON then gets a 400.
 func (f *failure) bySpring() *failure {
 	f.bare = http.StatusBadRequest
 	return f
 }
 
-// inResult is a controller's failure as version 2 tells it. What filters refuse stays as it is. A client that takes no
-// JSON is told of an exception of Nacos's as of any that nobody handled.
+// inResult converts a controller's failure to the format of version 2, and leaves those of filters alone. A client that
+// rejects JSON gets a 500.
 func (f *failure) inResult() *failure {
 	if f != nil && f.form == formPlain {
 		told := *f
@@ -81,3 +81,12 @@ func (f *failure) inResult() *failure {
 	}
 	return f
 }
+
+// restResult is Nacos's envelope of some v1 answers (RestResult).
+type restResult struct {
+	Code    int     `json:"code"`
+	Message *string `json:"message"`
+	Data    any     `json:"data"`
+}
+
+func result(data any) restResult { return restResult{Code: http.StatusOK, Data: data} }

@@ -14,14 +14,13 @@ import (
 	"muster/nodes/jackson"
 )
 
-// Every parameter of every request is read here, as Tomcat and Spring read it, and not by net/url, which drops whatever
-// a semicolon is in.
+// Parameters are parsed as Tomcat and Spring do. url.ParseQuery would drop any that contains a semicolon.
 
-// read takes the parameters from query and body, that is if a form in the body counts; a connection whose body is too
-// large is closed.
+// read parses the query, reads the body and, if withForm is set, parses that too. An oversized body closes the
+// connection.
 func (r *request) read(w http.ResponseWriter, withForm bool) *failure {
 	r.values = url.Values{}
-	_ = r.take(r.URL.RawQuery, utf8Text) // what has a broken escape is dropped, as Tomcat does
+	_ = r.take(r.URL.RawQuery, utf8Text) // Tomcat drops pairs with a broken escape
 	media := r.Header.Get("Content-Type")
 	if isMultipart(media) && !hasBoundary(media) {
 		return r.restFailureOf(errNoBoundary)
@@ -35,7 +34,7 @@ func (r *request) read(w http.ResponseWriter, withForm bool) *failure {
 		return plain(http.StatusRequestEntityTooLarge, fmt.Sprintf("the body is too large: want at most %d bytes", bodyLimit))
 	}
 	if err != nil {
-		return plain(http.StatusBadRequest, "reading the body: "+err.Error())
+		return badRequest("reading the body: " + err.Error())
 	}
 	r.body = body
 	if !withForm {
@@ -44,10 +43,10 @@ func (r *request) read(w http.ResponseWriter, withForm bool) *failure {
 	return r.readForm(media, body)
 }
 
-// readForm takes the parameters of a body that holds a form. Any other body has none.
+// readForm parses a body that holds a form, and ignores any other.
 func (r *request) readForm(contentType string, body []byte) *failure {
 	media, _, _ := strings.Cut(contentType, ";")
-	_, options, _ := mime.ParseMediaType(contentType) // options that cannot be read are none
+	_, options, _ := mime.ParseMediaType(contentType) // malformed options are ignored
 	switch strings.ToLower(jackson.Trim(media)) {
 	case "application/x-www-form-urlencoded":
 		decode := utf8Text
@@ -56,7 +55,7 @@ func (r *request) readForm(contentType string, body []byte) *failure {
 			decode = latinText
 		}
 		err := r.take(string(body), decode)
-		if err != nil && r.Method != http.MethodPost { // then Spring reads the form, and not Tomcat
+		if err != nil && r.Method != http.MethodPost { // Spring parses these forms, and is stricter than Tomcat
 			return page(http.StatusInternalServerError, err.Error())
 		}
 	case "multipart/form-data":
@@ -67,8 +66,8 @@ func (r *request) readForm(contentType string, body []byte) *failure {
 	return nil
 }
 
-// take takes the parameters of a query or a form. Those without a name do not count; nor do those with a percent sign
-// that begins no escape, of which the error names the first.
+// take parses a query or form. It skips pairs without a name or with a broken escape, and returns an error for the
+// first broken one.
 func (r *request) take(text string, decode func(string) string) (broken error) {
 	for pair := range strings.SplitSeq(text, "&") {
 		escapedName, escaped, _ := strings.Cut(pair, "=")
@@ -87,7 +86,6 @@ func (r *request) take(text string, decode func(string) string) (broken error) {
 	return broken
 }
 
-// add adds a value to a parameter.
 func (r *request) add(name, value string) {
 	if _, known := r.values[name]; !known {
 		r.names = append(r.names, name)
@@ -95,10 +93,10 @@ func (r *request) add(name, value string) {
 	r.values[name] = append(r.values[name], value)
 }
 
-// utf8Text is a text in UTF-8, with a mark for what is none.
+// utf8Text replaces invalid UTF-8.
 func utf8Text(text string) string { return strings.ToValidUTF8(text, "\ufffd") }
 
-// latinText is a text in ISO-8859-1, whose bytes are the first characters of Unicode.
+// latinText decodes ISO-8859-1.
 func latinText(text string) string {
 	characters := make([]rune, len(text))
 	for i := range len(text) {
@@ -107,31 +105,27 @@ func latinText(text string) string {
 	return string(characters)
 }
 
-// isMultipart reports whether a body is taken for a multipart one, whatever the verb.
 func isMultipart(contentType string) bool {
 	return strings.HasPrefix(strings.ToLower(contentType), "multipart/")
 }
 
-// hasBoundary reports whether a multipart content type says what stands between the parts.
 func hasBoundary(contentType string) bool {
 	_, options, err := mime.ParseMediaType(contentType)
 	return err == nil && options["boundary"] != ""
 }
 
-// unparsed is a multipart body that could not be read, in the words of Tomcat (FileUploadException) and Spring
-// (MultipartException).
+// unparsed is the error for a malformed multipart body (Tomcat: FileUploadException; Spring: MultipartException).
 type unparsed struct{ cause error }
 
 func (u unparsed) Error() string {
 	return "Failed to parse multipart servlet request; nested exception is org.apache.tomcat.util.http.fileupload.FileUploadException: " + u.cause.Error()
 }
 
-// Unwrap gives Tomcat's exception.
 func (u unparsed) Unwrap() error { return u.cause }
 
 var errNoBoundary error = unparsed{errors.New("the request was rejected because no multipart boundary was found")}
 
-// takeParts takes the fields of a multipart/form-data body. Files in it are fields like any other.
+// takeParts parses a multipart/form-data body. Files count as ordinary fields.
 func (r *request) takeParts(body []byte, boundary string) error {
 	reader := multipart.NewReader(bytes.NewReader(body), boundary)
 	for {

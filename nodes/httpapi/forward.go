@@ -24,9 +24,9 @@ const (
 	peerTimeout = 2 * time.Second
 	// peerAgent is the User-Agent of a request that a node forwards. Such a request is not forwarded again.
 	peerAgent = "Nacos-Server:v2.5.1"
-	// forwardedMedia is the content type of every forwarded answer, whatever the owner said.
+	// forwardedMedia replaces the content type of every forwarded answer.
 	forwardedMedia = "application/json;charset=UTF-8"
-	// answerLimit is how much of the owner's answer is passed on.
+	// answerLimit is the most bytes of a forwarded answer.
 	answerLimit = 16 << 20
 )
 
@@ -42,8 +42,8 @@ func newPeerClient() *http.Client {
 	}
 }
 
-// dialPeer connects so that closing the connection drops what it has not sent yet: a write that was answered with an
-// error must not arrive after all, once a cut has healed. Where the system has no such option, it may.
+// dialPeer connects with a linger time of 0, where the system supports it. Closing then drops unsent data, so a write
+// that failed cannot arrive after a partition heals.
 func dialPeer(ctx context.Context, network, address string) (net.Conn, error) {
 	connection, err := (&net.Dialer{Timeout: peerTimeout}).DialContext(ctx, network, address)
 	if tcp, ok := connection.(*net.TCPConn); ok {
@@ -52,8 +52,8 @@ func dialPeer(ctx context.Context, network, address string) (net.Conn, error) {
 	return connection, err
 }
 
-// forward sends a request of version 1 to the node that is responsible for its ip:port, unless that is this one (Nacos:
-// DistroFilter); then the answer is nil.
+// forward sends a request of version 1 to the responsible node (Nacos: DistroFilter). It returns nil if this node is
+// responsible.
 func (s *Server) forward(r *request) (*relayed, *failure) {
 	tag, failed := s.tag(r)
 	if failed != nil {
@@ -74,34 +74,33 @@ func (s *Server) forward(r *request) (*relayed, *failure) {
 	return answer, nil
 }
 
-// toOwner passes a routed request of version 2 on if another node is responsible for the address. Nacos 2.5.1 does not:
-// what is written at another node stays there, is not synchronised, and no beat is missed
-// (github.com/alibaba/nacos/issues/14992).
+// toOwner is like forward, for version 2. Nacos 2.5.1 does not forward there: a write at another node is never
+// synchronised and never expires (github.com/alibaba/nacos/issues/14992).
 func (s *Server) toOwner(r *request, ip string, port int) (*relayed, *failure) {
 	owner, away := s.away(registry.Tag(ip, port))
 	if !away || r.dialect != v2 || !r.routed || defect.On(VersionTwoStaysLocal) {
 		return nil, nil
 	}
 	if from, loop := r.fromPeer(); loop {
-		return nil, plain(http.StatusBadRequest, redirectProblem+from)
+		return nil, badRequest(redirectProblem + from)
 	}
 	answer, err := s.relay(r, owner)
 	if err != nil {
-		return nil, plain(http.StatusInternalServerError, "the responsible node does not answer: "+err.Error())
+		return nil, exception("the responsible node does not answer: " + err.Error())
 	}
 	return answer, nil
 }
 
-// redirectProblem is how a node refuses what a peer forwarded to it by mistake: the two see different members.
+// redirectProblem is the message for a request that a peer with another view of the members forwarded here.
 const redirectProblem = "receive invalid redirect request from peer "
 
-// away says who is responsible for a tag if not this node.
+// away returns the owner of a tag, and whether requests must be forwarded to it.
 func (s *Server) away(tag string) (owner string, away bool) {
 	owner = s.options.Owner(tag)
 	return owner, owner != s.options.Self && s.options.Registry.Switches().DistroEnabled
 }
 
-// fromPeer says which node forwarded the request, if one did.
+// fromPeer returns the node that forwarded the request, if any.
 func (r *request) fromPeer() (from string, forwarded bool) {
 	if !strings.Contains(r.Header.Get("User-Agent"), "Nacos-Server") {
 		return "", false
@@ -116,7 +115,7 @@ type relayed struct {
 	body   []byte
 }
 
-// relay asks another node and waits for its answer.
+// relay repeats the request at another node.
 func (s *Server) relay(r *request, owner string) (*relayed, error) {
 	target := url.URL{Scheme: "http", Host: owner, Path: r.URL.Path, RawQuery: r.URL.RawQuery}
 	out, err := http.NewRequestWithContext(r.Context(), r.Method, target.String(), bytes.NewReader(r.body))
@@ -128,8 +127,8 @@ func (s *Server) relay(r *request, owner string) (*relayed, error) {
 		out.Header.Del(hop)
 	}
 	out.Header.Set("User-Agent", peerAgent)
-	// All routed requests say what should be, not what to change: sending one again over a new connection, when a kept
-	// one turns out to be dead, does no harm. An empty value tells the transport so and is not sent.
+	// Routed requests are idempotent, so the transport may retry after a dead pooled connection. A nil value allows
+	// that and is not sent.
 	out.Header["Idempotency-Key"] = nil
 	return s.fetch(out)
 }
@@ -148,24 +147,23 @@ func (s *Server) fetch(request *http.Request) (*relayed, error) {
 	return &relayed{status: answer.StatusCode, media: answer.Header.Get("Content-Type"), body: body}, nil
 }
 
-// tag is what decides which node is responsible: the address of an instance, or in Nacos 1.x the service.
+// tag returns the routing key: the instance's address, or the service in Nacos 1.x.
 func (s *Server) tag(r *request) (string, *failure) {
 	if !s.nacos1() {
 		return r.tag()
 	}
-	if name := r.raw("serviceName"); name != "" || len(s.options.Members()) < 2 { // one node alone looks for nobody else
+	if name := r.raw("serviceName"); name != "" || len(s.options.Members()) < 2 { // a single node does not route
 		return name, nil
 	}
 	return "", page(http.StatusInternalServerError, "Server failed,")
 }
 
-// tag is what decides which node is responsible: ip and port of the request or of its beat. The port is read as a
-// number, so that "0081" and the client that it registers, "81", have one owner; Nacos takes the text, and never
-// synchronises such an instance.
+// tag returns the ip:port of the request or its beat. It normalizes the port, so that "0081" and "81" have one owner.
+// Nacos hashes the text, and never synchronises such an instance.
 func (r *request) tag() (string, *failure) {
 	ip, text := jackson.Trim(r.raw("ip")), jackson.Trim(r.raw("port"))
 	if ip == "" {
-		ip = "null" // how Java writes an absent text
+		ip = "null" // Java's format of a null string
 	}
 	port, err := jackson.ParseInt(text)
 	if err != nil && text != "" {

@@ -12,7 +12,7 @@ import (
 
 const ok = "ok"
 
-// instanceFields are the fields of an instance's form that are no texts (Nacos: InstanceForm).
+// instanceFields are the non-string fields of an instance's form (Nacos: InstanceForm).
 var instanceFields = map[string]javaType{
 	"port": javaInteger, "weight": javaDouble, "healthy": javaBoolean, "enabled": javaBoolean, "ephemeral": javaBoolean,
 }
@@ -35,10 +35,10 @@ func (s *Server) instanceOf(r *request) (service model.Service, i registry.Publi
 	}
 	i.IP, i.Port = p.address()
 	i.Weight, i.Cluster = p.double("weight", javaDouble, "1"), p.cluster()
-	if r.dialect != nacos1 { // which looks at the metadata first
+	if r.dialect != nacos1 { // Nacos 1.x checks the metadata first
 		p.refuse(r.checkWeight(i.Weight))
 	}
-	if r.dialect != nacos1 || r.Method != http.MethodDelete { // there an address is enough
+	if r.dialect != nacos1 || r.Method != http.MethodDelete { // its deregistration needs only the address
 		i.Metadata = p.metadata()
 		p.refuse(r.checkWeight(i.Weight))
 	}
@@ -63,35 +63,30 @@ func (r *request) checkWeight(weight float64) *failure {
 	if legalWeight(weight) {
 		return nil
 	}
-	status := http.StatusBadRequest
-	if r.dialect == nacos1 {
-		status = http.StatusInternalServerError
-	}
-	return plain(status, "instance format invalid: The weights range from 0.0 to 10000.0").as(codeWeight)
+	return r.invalid("instance format invalid: The weights range from 0.0 to 10000.0").as(codeWeight)
 }
 
 const maxWeight = 10000
 
 func legalWeight(weight float64) bool { return weight >= 0 && weight <= maxWeight }
 
-// instanceID is what lists show as instanceId.
 func instanceID(p registry.Published, service model.Service) (string, *failure) {
 	id, err := registry.NewInstanceID(p.IP, p.Port, p.Cluster, service.GroupedName(), p.Metadata)
 	if err != nil {
-		return "", plain(http.StatusInternalServerError, "caused: "+err.Error()+";")
+		return "", internalError(err)
 	}
 	return id, nil
 }
 
-// legal refuses what a registration may not hold.
+// legal rejects an invalid cluster name or inconsistent beat times.
 func legal(p registry.Published) *failure {
 	if err := paramcheck.CheckInstance(p.Metadata, p.Cluster); err != nil {
-		return plain(http.StatusBadRequest, err.Error()).as(codeInstance)
+		return badRequest(err.Error()).as(codeInstance)
 	}
 	return nil
 }
 
-// withInstance has something done with the instance that a request states.
+// withInstance returns a handler that reads an instance, forwards the request if needed, and otherwise calls act.
 func (s *Server) withInstance(act func(*request, model.Service, registry.Published, bool) *failure) handler {
 	return func(r *request) (answer, *failure) {
 		service, instance, ephemeral, failed := s.instanceOf(r)
@@ -107,7 +102,7 @@ func (s *Server) withInstance(act func(*request, model.Service, registry.Publish
 	}
 }
 
-// publish takes an instance on: at once if it is ephemeral, through the Raft group if not.
+// publish registers an instance: locally if it is ephemeral, else through Raft.
 func (s *Server) publish(r *request, service model.Service, instance registry.Published, ephemeral bool) *failure {
 	if s.nacos1() {
 		return s.publishNacos1(r, service, instance, ephemeral)
@@ -130,17 +125,16 @@ func (s *Server) publish(r *request, service model.Service, instance registry.Pu
 	return nil
 }
 
-// noRoom refuses what the node has no room for.
+// noRoom returns the failure for an exceeded data limit.
 func noRoom(err error) *failure {
 	return plain(http.StatusServiceUnavailable, "caused: "+err.Error()+";")
 }
 
 func wrongKind(kind registry.KindError) *failure {
-	return plain(http.StatusBadRequest, "errCode: 400, errMsg: "+kind.Error()+" ")
+	return badRequest("errCode: 400, errMsg: " + kind.Error() + " ")
 }
 
-// propose brings a command to the Raft group. In the profile nacos1, where lists are never behind what a node knows,
-// whoever asked sees here what came of it.
+// propose submits a command to Raft. In the profile nacos1 it also waits until the result is visible at this node.
 func (s *Server) propose(r *request, command registry.Command) *failure {
 	switch err := s.options.Propose(r.Context(), command); {
 	case err == nil:
@@ -157,12 +151,11 @@ func (s *Server) propose(r *request, command registry.Command) *failure {
 	case errors.Is(err, registry.ErrFull):
 		return noRoom(err)
 	default:
-		return plain(http.StatusInternalServerError, "caused: "+err.Error()+";")
+		return internalError(err)
 	}
 }
 
-// takeOff ends a registration, if there is one. Whether a persistent instance is there is for the Raft group to say:
-// this node may be behind.
+// takeOff removes an instance if it exists. A persistent one always goes through Raft, because this node may be behind.
 func (s *Server) takeOff(r *request, service model.Service, i registry.Published, ephemeral bool) *failure {
 	if s.nacos1() && !paramcheck.LegalCluster(i.Cluster) && s.options.Registry.View(service).Known {
 		return checkClusterNacos1(i.Cluster)
@@ -178,8 +171,8 @@ func (s *Server) takeOff(r *request, service model.Service, i registry.Published
 	return s.propose(r, registry.Command{Kind: registry.DeregisterPersistent, Service: service, Instance: &address})
 }
 
-// update lays operator's metadata over an instance, there or not, of a service that is, in place of all that were
-// there. Nacos 1.x has none and puts the instance itself there.
+// update replaces the operator's metadata of an instance. The service must exist; the instance need not. Nacos 1.x
+// replaces the instance itself.
 func (s *Server) update(r *request, service model.Service, p registry.Published, ephemeral bool) *failure {
 	if s.nacos1() {
 		return s.updateNacos1(r, service, p, ephemeral)
@@ -188,7 +181,7 @@ func (s *Server) update(r *request, service model.Service, p registry.Published,
 		return failed
 	}
 	if _, known := s.options.Registry.Service(service); !known {
-		return plain(http.StatusBadRequest, fmt.Sprintf(
+		return badRequest(fmt.Sprintf(
 			"service not found, namespace: %s, service: Service{namespace='%s', group='%s', name='%s', ephemeral=%t, revision=0}",
 			service.Namespace, service.Namespace, service.Group, service.Name, ephemeral)).as(codeInstance)
 	}
@@ -200,7 +193,7 @@ func (s *Server) cover(r *request, service model.Service, metadataID string, met
 	return s.propose(r, registry.Command{Kind: registry.SetInstanceMetadata, Service: service, MetadataID: metadataID, InstanceMetadata: &metadata})
 }
 
-// covered is the operator's metadata over an instance, or those that change nothing.
+// covered returns the operator's metadata of an instance, or the defaults.
 func (s *Server) covered(service model.Service, metadataID string) registry.InstanceMetadata {
 	if metadata, set := s.options.Registry.InstanceMetadata(service, metadataID); set {
 		return metadata
@@ -208,15 +201,7 @@ func (s *Server) covered(service model.Service, metadataID string) registry.Inst
 	return registry.InstanceMetadata{Weight: 1, Enabled: true}
 }
 
-// patch changes the operator's metadata that are given and keeps the others.
-func (s *Server) patch(r *request) (answer, *failure) {
-	p := r.parameters()
-	service := p.service()
-	ip, port := p.address()
-	return s.patchGiven(p, service, ip, port, p.cluster())
-}
-
-// patchAll is PATCH /v2/ns/instance, which wants the grouped name and every field.
+// patchAll handles PATCH /v2/ns/instance, which requires the grouped name and every field.
 func (s *Server) patchAll(r *request) (answer, *failure) {
 	p := r.parameters()
 	service := p.groupedService()
@@ -227,17 +212,16 @@ func (s *Server) patchAll(r *request) (answer, *failure) {
 	return s.patchGiven(p, service, ip, port, cluster)
 }
 
-// patchForm is PUT /v3/admin/ns/instance/partial. Nacos 3.0 fills gaps in the form with defaults first, so that
-// whatever is left out is reset.
-func (s *Server) patchForm(r *request) (answer, *failure) {
+// patch handles PATCH /v1/ns/instance and PUT /v3/admin/ns/instance/partial. It keeps absent fields; Nacos 3.0 resets them to their defaults.
+func (s *Server) patch(r *request) (answer, *failure) {
 	p := r.form("instanceForm", instanceFields, serviceNameField, ipField, portField)
 	service := p.service()
 	ip, port := p.address()
 	return s.patchGiven(p, service, ip, port, p.cluster())
 }
 
-// patchGiven changes what is given of an instance that is there. What is given must parse before the instance is looked
-// for: so it is in Nacos.
+// patchGiven changes the given fields of an existing instance. Like Nacos, it parses them before it looks for the
+// instance.
 func (s *Server) patchGiven(p *parameters, service model.Service, ip string, port int, cluster string) (answer, *failure) {
 	extend, weight, enabled := p.metadata(), p.double("weight", javaDouble, "1"), p.flagOr("enabled", true)
 	if p.dialect == v2 {
@@ -285,8 +269,7 @@ func (s *Server) find(r *request, service model.Service, ip string, port int, cl
 	return nil, plain(unfound, "no matched ip found!").as(codeUnknown)
 }
 
-// view is the service as the request wants to read it: as this node has it, or with everything that the Raft group
-// acknowledged before.
+// view returns a service in the requested read mode: local or linearizable.
 func (s *Server) view(r *request, service model.Service) (*registry.View, *failure) {
 	switch mode := model.ReadMode(r.optional("read", string(model.ReadLocal))); {
 	case r.Method != http.MethodGet || mode == model.ReadLocal:
@@ -297,19 +280,21 @@ func (s *Server) view(r *request, service model.Service) (*registry.View, *failu
 		}
 		return s.options.Registry.FreshView(service), nil
 	default:
-		return nil, plain(http.StatusBadRequest, fmt.Sprintf("Param 'read' is illegal, %q: want local or linearizable", string(mode))).as(codeInvalid)
+		return nil, badRequest(fmt.Sprintf("Param 'read' is illegal, %q: want local or linearizable", string(mode))).as(codeInvalid)
 	}
 }
 
-// instanceJSON is what GET /instance tells of an instance.
+// instanceJSON is the answer of GET /instance.
 type instanceJSON struct {
-	IP       string            `json:"ip"`
-	Port     int               `json:"port"`
-	Cluster  string            `json:"clusterName"`
-	Weight   double            `json:"weight"`
-	Healthy  bool              `json:"healthy"`
-	ID       *string           `json:"instanceId"`
-	Metadata map[string]string `json:"metadata"`
+	Service   string            `json:"service,omitempty"`
+	ServiceV2 string            `json:"serviceName,omitempty"`
+	IP        string            `json:"ip"`
+	Port      int               `json:"port"`
+	Cluster   string            `json:"clusterName"`
+	Weight    double            `json:"weight"`
+	Healthy   bool              `json:"healthy"`
+	ID        *string           `json:"instanceId"`
+	Metadata  map[string]string `json:"metadata"`
 }
 
 // get is GET /instance.
@@ -325,31 +310,23 @@ func (s *Server) get(r *request) (answer, *failure) {
 	if failed != nil {
 		return nil, failed
 	}
-	shown := instanceJSON{host.IP, host.Port, host.Cluster, double(host.Weight), host.Healthy, idOf(host), host.Metadata}
+	shown := instanceJSON{
+		Service: service.GroupedName(), IP: host.IP, Port: host.Port, Cluster: host.Cluster,
+		Weight: double(host.Weight), Healthy: host.Healthy, Metadata: host.Metadata,
+	}
+	if host.InstanceID != "" {
+		shown.ID = &host.InstanceID
+	}
 	if r.dialect != nacos1 {
 		shown.Metadata = notNil(host.Metadata)
 	}
 	if r.dialect == v2 {
-		return struct {
-			Service string `json:"serviceName"`
-			instanceJSON
-		}{p.group() + "@@" + r.raw("serviceName"), shown}, nil
+		shown.Service, shown.ServiceV2 = "", p.group()+"@@"+r.raw("serviceName")
 	}
-	return struct {
-		Service string `json:"service"`
-		instanceJSON
-	}{service.GroupedName(), shown}, nil
+	return shown, nil
 }
 
-// idOf is a host's id as JSON shows it: null where it has none.
-func idOf(host *registry.Host) *string {
-	if host.InstanceID == "" {
-		return nil
-	}
-	return &host.InstanceID
-}
-
-// notNil is the map, or an empty one: JSON shows {} for both.
+// notNil replaces a nil map, so that it encodes as {}.
 func notNil(m map[string]string) map[string]string {
 	if m == nil {
 		return map[string]string{}

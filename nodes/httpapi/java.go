@@ -8,7 +8,7 @@ import (
 	"muster/nodes/jackson"
 )
 
-// word reports whether a text is one of the words for true (Nacos: ConvertUtils.toBoolean).
+// word parses a boolean (Nacos: ConvertUtils.toBoolean).
 func word(text string) bool {
 	switch strings.ToLower(text) {
 	case "true", "on", "yes", "t", "y":
@@ -17,7 +17,7 @@ func word(text string) bool {
 	return false
 }
 
-// double and float are numbers that stand in JSON as Jackson writes them.
+// double and float encode as Jackson encodes the Java types.
 type (
 	double float64
 	float  float32
@@ -29,7 +29,7 @@ func (d double) MarshalJSON() ([]byte, error) { return jackson.AppendDouble(nil,
 // MarshalJSON writes a Java float.
 func (f float) MarshalJSON() ([]byte, error) { return jackson.AppendFloat(nil, float32(f)), nil }
 
-// notRead refuses a parameter that is no JSON, or JSON of another type.
+// notRead rejects a parameter with malformed or mistyped JSON.
 func (r *request) notRead(name string, err error) *failure {
 	return r.filterFailed("Param '"+name+"' is illegal, "+err.Error(), nil)
 }
@@ -46,4 +46,13 @@ func causes(err error) string {
 // outOfBounds returns Java's message for reading past the end of an array.
 func outOfBounds(length int) string {
 	return fmt.Sprintf("Index %[1]d out of bounds for length %[1]d", length)
+}
+
+// javaTime is the layout in which Jackson writes a date.
+const javaTime = "2006-01-02T15:04:05.000-07:00"
+
+// number0 parses an int, and returns 0 on error (Nacos: NumberUtils.toInt).
+func number0(text string) int {
+	n, _ := jackson.ParseInt(text)
+	return n
 }

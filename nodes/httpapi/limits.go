@@ -2,9 +2,10 @@ package httpapi
 
 import "fmt"
 
-// DescribeLimits says in words what a request may take.
+// DescribeLimits returns the limits on requests, for --help.
 func DescribeLimits() string {
-	return fmt.Sprintf("header %d KiB in %v, body %d MiB in %v (Tomcat: maxPostSize), bodies beyond %d KiB %d MiB together, "+
-		"answer taken in %v, idle %v", headerLimit>>10, headerTimeout, bodyLimit>>20, readTimeout, shortBody>>10, bodiesRoom>>20,
+	return fmt.Sprintf("header %d KiB in %v, body %d MiB in %v (Tomcat: maxPostSize); "+
+		"bodies beyond %d KiB %d MiB together, answer taken in %v, idle %v",
+		headerLimit>>10, headerTimeout, bodyLimit>>20, readTimeout, shortBody>>10, bodiesRoom>>20,
 		writeTimeout, idleTimeout)
 }

@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -37,23 +36,23 @@ func (s *Server) list(r *request) (answer, *failure) {
 	return list, nil
 }
 
-// lentJSON is an answer that is encoded already, in memory that is used again once it is written.
+// lentJSON is an encoded answer whose buffer returns to the pool after it is written.
 type lentJSON struct{ text []byte }
 
-// lists are what was lent: an answer of 100 instances is 35 kB, and there may be thousands in a second.
+// lists pools those buffers: a list of 100 instances is 35 kB, and there may be thousands a second.
 var lists = sync.Pool{New: func() any { return new(lentJSON) }}
 
-// appendList writes what a query wants of a view.
+// appendList appends the selected instances of a view as JSON.
 func (s *Server) appendList(b []byte, service model.Service, view *registry.View, want registry.Selection) []byte {
 	grouped := service.GroupedName()
 	info := push.ServiceInfo{Name: &grouped, Group: &service.Group, Clusters: &want.Clusters, HealthyOnly: want.HealthyOnly}
 	return info.Append(b, s.options.Registry, view)
 }
 
-// equalsTrue is Java's Boolean.parseBoolean.
+// equalsTrue implements Java's Boolean.parseBoolean.
 func equalsTrue(text string) bool { return len(text) == 4 && word(text) }
 
-// wished reads which service's instances a request of version 3 wants (Nacos: InstanceListForm), and looks at it.
+// wished returns the service of a version 3 list request (Nacos: InstanceListForm).
 func (s *Server) wished(r *request) (*registry.View, *failure) {
 	p := r.form("instanceListForm", map[string]javaType{"healthyOnly": javaBoolean}, serviceNameField)
 	service := p.service()
@@ -63,8 +62,7 @@ func (s *Server) wished(r *request) (*registry.View, *failure) {
 	return s.view(r, service)
 }
 
-// clientList3 is GET /v3/client/ns/instance/list: the instances alone, of all clusters unless some are named.
-// healthyOnly is not looked at.
+// clientList3 handles GET /v3/client/ns/instance/list. It defaults to all clusters and ignores healthyOnly.
 func (s *Server) clientList3(r *request) (answer, *failure) {
 	view, failed := s.wished(r)
 	if failed != nil {
@@ -75,8 +73,8 @@ func (s *Server) clientList3(r *request) (answer, *failure) {
 	return rawJSON(push.AppendHosts(nil, view.Service, hosts)), nil
 }
 
-// adminList3 is GET /v3/admin/ns/instance/list: the instances of a cluster as they are, disabled ones too; of DEFAULT
-// unless another is named.
+// adminList3 handles GET /v3/admin/ns/instance/list. It defaults to the cluster DEFAULT and includes disabled
+// instances.
 func (s *Server) adminList3(r *request) (answer, *failure) {
 	view, failed := s.wished(r)
 	if failed != nil {
@@ -90,7 +88,7 @@ func (s *Server) adminList3(r *request) (answer, *failure) {
 		return nil, notFound("cluster", cluster)
 	}
 	healthyOnly := r.flag("healthyOnly", false)
-	hosts := slices.DeleteFunc(slices.Clone(view.Hosts), func(h *registry.Host) bool { return h.Cluster != cluster || healthyOnly && !h.Healthy })
+	hosts := slices.DeleteFunc(hostsIn(view, cluster), func(h *registry.Host) bool { return healthyOnly && !h.Healthy })
 	return rawJSON(push.AppendHosts(nil, view.Service, hosts)), nil
 }
 
@@ -111,7 +109,7 @@ func (s *Server) statuses(r *request) (answer, *failure) {
 	if parts := splitJava(key, "##"); len(parts) > 1 {
 		namespace, name = parts[0], parts[1]
 	} else if strings.Contains(key, "##") {
-		return nil, plain(http.StatusInternalServerError, "caused: "+outOfBounds(len(parts))+";")
+		return nil, exception("caused: " + outOfBounds(len(parts)) + ";")
 	}
 	service, failed := r.grouped(name)
 	if failed != nil {

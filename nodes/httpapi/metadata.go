@@ -8,9 +8,8 @@ import (
 	"muster/nodes/jackson"
 )
 
-// parseMetadata reads metadata as a JSON object of texts, numbers and booleans, or as k=v pairs separated by commas
-// (Nacos: UtilsAndCommons.parseMetadata). Blanks belong to keys and values. A null value drops its key, at every node
-// alike; Nacos keeps it at the owner and drops it elsewhere. JSON null is no metadata.
+// parseMetadata parses a JSON object of scalars, or comma-separated k=v pairs (Nacos: UtilsAndCommons.parseMetadata).
+// It does not trim. JSON null gives an empty map. A null value drops its key; Nacos keeps it at the owner only.
 func parseMetadata(text string) (map[string]string, error) {
 	metadata := map[string]string{}
 	if jackson.Blank(text) {
@@ -34,8 +33,7 @@ func parseMetadata(text string) (map[string]string, error) {
 	return metadata, nil
 }
 
-// splitJava splits as String.split does: empty parts at the end are dropped, so that nothing is left of separators
-// alone.
+// splitJava implements Java's String.split, which drops trailing empty parts.
 func splitJava(text, separator string) []string {
 	parts := strings.Split(text, separator)
 	for len(parts) > 0 && len(text) > 0 && parts[len(parts)-1] == "" {

@@ -7,38 +7,37 @@ import (
 	"time"
 )
 
-// meter counts what was answered, and how long it took. It knows paths only by the table of routes, so that whoever
-// asks for ever new ones does not fill it.
+// meter counts and times answers. Only paths in the route table become labels, which bounds its size.
 type meter struct {
 	began   time.Time
 	mu      sync.Mutex
 	answers map[answered]duration
 }
 
-// answered is a kind of answers.
+// answered is the label set of an answer.
 type answered struct {
 	method, path string
 	status       int
 }
 
-// duration is how long answers of a kind took.
+// duration summarizes the latencies of one label set.
 type duration struct {
 	count   uint64
 	sum     time.Duration
 	longest peak
 }
 
-// peakTurn is for how long one place of a peak is filled.
+// peakTurn is the time that one slot of a peak covers.
 const peakTurn = 20 * time.Second
 
-// peak is the longest of late, so that one slow answer is not shown for ever: of this turn and the two before it
-// (Micrometer: TimeWindowMax, by a ring of three and a step of one minute).
+// peak is the maximum over the last three slots, so that one slow answer does not show for ever (Micrometer:
+// TimeWindowMax, by a ring of three and a step of one minute).
 type peak [3]struct {
 	turn    int64
 	longest time.Duration
 }
 
-// note takes in a duration, at a time since the beginning.
+// note records a latency. at is the time since the meter started.
 func (p *peak) note(at, took time.Duration) {
 	turn := int64(at / peakTurn)
 	place := &p[turn%int64(len(p))]
@@ -48,7 +47,7 @@ func (p *peak) note(at, took time.Duration) {
 	place.longest = max(place.longest, took)
 }
 
-// of is the peak at a time since the beginning.
+// of returns the maximum at a time since the meter started.
 func (p *peak) of(at time.Duration) (longest time.Duration) {
 	for _, place := range p {
 		if int64(at/peakTurn)-place.turn < int64(len(p)) {
@@ -60,7 +59,6 @@ func (p *peak) of(at time.Duration) (longest time.Duration) {
 
 func newMeter() *meter { return &meter{began: time.Now(), answers: map[answered]duration{}} }
 
-// note counts an answer.
 func (m *meter) note(kind answered, took time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -78,7 +76,7 @@ func (s *Server) metered(w http.ResponseWriter, r *http.Request) {
 	s.meter.note(answered{methodLabel(r.Method), s.pathLabel(r.URL.Path), noting.status}, time.Since(began))
 }
 
-// pathLabel is a path as metrics name it, below /nacos (Micrometer: WebMvcTags.uri); "/**" is every other.
+// pathLabel returns the label of a path, or "/**" for an unknown one (Micrometer: WebMvcTags.uri).
 func (s *Server) pathLabel(path string) string {
 	path, _ = strings.CutPrefix(path, "/nacos")
 	path = strings.TrimSuffix(path, "/")
@@ -91,7 +89,6 @@ func (s *Server) pathLabel(path string) string {
 	return "/**"
 }
 
-// methodLabel is a method as metrics name it: those that HTTP knows.
 func methodLabel(method string) string {
 	switch method {
 	case http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete, http.MethodOptions:
@@ -100,10 +97,10 @@ func methodLabel(method string) string {
 	return unknownMethod
 }
 
-// unknownMethod labels all methods that HTTP does not know.
+// unknownMethod labels all non-standard methods.
 const unknownMethod = "UNKNOWN"
 
-// outcome is what a status means (Micrometer: Outcome).
+// outcome returns the class of a status (Micrometer: Outcome).
 func outcome(status int) string {
 	switch status / 100 {
 	case 1:
@@ -120,13 +117,12 @@ func outcome(status int) string {
 	return "UNKNOWN"
 }
 
-// statusWriter notes the status of an answer.
+// statusWriter records the status of an answer.
 type statusWriter struct {
 	http.ResponseWriter
 	status int
 }
 
-// WriteHeader notes it.
 func (w *statusWriter) WriteHeader(status int) {
 	w.status = status
 	w.ResponseWriter.WriteHeader(status)

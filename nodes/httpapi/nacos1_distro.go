@@ -12,10 +12,10 @@ import (
 	"muster/nodes/registry"
 )
 
-// datumKey is the name of a service's list of ephemeral instances (Nacos 1.x: KeyBuilder).
+// datumKey is the key prefix of a service's ephemeral instances (Nacos 1.x: KeyBuilder).
 const datumKey = "com.alibaba.nacos.naming.iplist.ephemeral."
 
-// serviceOfDatum is the service whose list a key names; false if it names none.
+// serviceOfDatum parses such a key.
 func serviceOfDatum(key string) (service model.Service, is bool) {
 	rest, is := strings.CutPrefix(key, datumKey)
 	namespace, name, split := strings.Cut(rest, "##")
@@ -26,8 +26,7 @@ func serviceOfDatum(key string) (service model.Service, is bool) {
 	return model.Service{Namespace: namespace, Group: group, Name: bare}, true
 }
 
-// datumJSON is a service's list as members of Nacos 1.x exchange it. It has no versions here: the timestamp says
-// nothing.
+// datumJSON is a service's list as members of Nacos 1.x exchange it. The timestamp is constant here.
 type datumJSON struct {
 	Key   string `json:"key"`
 	Value struct {
@@ -89,8 +88,8 @@ type instanceDatum struct {
 	Ephemeral *bool             `json:"ephemeral"`
 }
 
-// takeDatumNacos1 is PUT /distro/datum: lists that a member of Nacos 1.x tells. They are believed, as news from a peer
-// that has just heard from the instances; a list that its responsible node does not know goes again.
+// takeDatumNacos1 handles PUT /distro/datum. It applies the lists like a peer's sync. A list that the responsible node
+// does not know expires again.
 func (s *Server) takeDatumNacos1(r *request) (answer, *failure) {
 	if media, _, _ := strings.Cut(r.Header.Get("Content-Type"), ";"); media != mediaJSON {
 		return nil, exception("Content type '" + r.Header.Get("Content-Type") + "' not supported")
@@ -116,18 +115,20 @@ func (s *Server) takeDatumNacos1(r *request) (answer, *failure) {
 	return ok, nil
 }
 
-// takeList puts a list in the place of the one that is here.
+// takeList replaces a service's ephemeral instances.
 func (s *Server) takeList(service model.Service, list []instanceDatum) *failure {
 	listed := map[string]bool{}
 	for _, i := range list {
 		if !legalWeight(i.Weight) || !paramcheck.LegalCluster(i.Cluster) {
-			continue // none that could have been registered
+			continue // no registration could have made it
 		}
 		id := s.options.Registry.InstanceClient(service, i.IP, i.Port, i.Cluster, true)
 		listed[id] = true
-		data := registry.ClientData{ID: id, Published: []registry.ServicePublished{{Service: service, Published: registry.Published{
-			IP: i.IP, Port: i.Port, Cluster: i.Cluster, Healthy: i.Healthy, Weight: i.Weight, Enabled: i.Enabled, InstanceID: i.ID, App: i.App, Metadata: i.Metadata,
-		}}}}
+		instance := registry.ServicePublished{Service: service, Published: registry.Published{
+			IP: i.IP, Port: i.Port, Cluster: i.Cluster, Healthy: i.Healthy, Weight: i.Weight, Enabled: i.Enabled,
+			InstanceID: i.ID, App: i.App, Metadata: i.Metadata,
+		}}
+		data := registry.ClientData{ID: id, Published: []registry.ServicePublished{instance}}
 		if err := s.options.Registry.ApplyList(data); err != nil {
 			return exception(err.Error())
 		}
@@ -142,8 +143,7 @@ func (s *Server) takeList(service model.Service, list []instanceDatum) *failure 
 	return nil
 }
 
-// takeChecksumNacos1 is PUT /distro/checksum, by which members of Nacos 1.x compare lists. Members of this cluster do
-// so otherwise.
+// takeChecksumNacos1 handles PUT /distro/checksum. It changes nothing: members compare their lists in package distro.
 func (s *Server) takeChecksumNacos1(r *request) (answer, *failure) {
 	p := r.bound()
 	p.text("source")

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"net/http"
 	"regexp"
 	"slices"
 	"strconv"
@@ -20,31 +19,29 @@ import (
 // defaultApp is the application of an instance that names none.
 const defaultApp = "DEFAULT"
 
-// leastWeight is what a weight between it and 0 is raised to (Nacos 1.x: Service.onChange).
+// leastWeight is the minimum of positive weights (Nacos 1.x: Service.onChange).
 const leastWeight = 0.01
 
-// legalService is what a name with its group may be made of (Nacos 1.x: Service.validate).
+// legalService matches valid grouped names (Nacos 1.x: Service.validate).
 var legalService = regexp.MustCompile(`^[0-9a-zA-Z@.:_-]+$`)
 
-// checkNameNacos1 refuses a service of another name.
+// checkNameNacos1 rejects an invalid service name.
 func checkNameNacos1(service model.Service) *failure {
 	if name := service.GroupedName(); !legalService.MatchString(name) {
-		return plain(http.StatusBadRequest, "dom name can only have these characters: 0-9a-zA-Z-._:, current: "+name)
+		return badRequest("dom name can only have these characters: 0-9a-zA-Z-._:, current: " + name)
 	}
 	return nil
 }
 
-// publishedNacos1 is what a host was published as.
+// publishedNacos1 converts a host back to its registration.
 func publishedNacos1(h *registry.Host) registry.Published {
 	return registry.Published{
 		IP: h.IP, Port: h.Port, Cluster: h.Cluster, Healthy: h.Healthy, Weight: h.Weight, Enabled: h.Enabled,
-		InstanceID: h.InstanceID,
-		App:        h.App, Metadata: h.Metadata,
+		InstanceID: h.InstanceID, App: h.App, Metadata: h.Metadata,
 	}
 }
 
-// publishNacos1 takes an instance on, or puts it in the place of the one at its address in its cluster. Where the
-// cluster's name is refused, the service is there all the same, as in Nacos.
+// publishNacos1 registers or replaces an instance. As in Nacos, an invalid cluster name still creates the service.
 func (s *Server) publishNacos1(r *request, service model.Service, p registry.Published, ephemeral bool) *failure {
 	if failed := checkNameNacos1(service); failed != nil {
 		return failed
@@ -70,11 +67,10 @@ func checkClusterNacos1(name string) *failure {
 	if name != "" && paramcheck.LegalCluster(name) {
 		return nil
 	}
-	return plain(http.StatusBadRequest, "cluster name can only have these characters: 0-9a-zA-Z-, current: "+name)
+	return badRequest("cluster name can only have these characters: 0-9a-zA-Z-, current: " + name)
 }
 
-// makeServiceNacos1 has the service that an instance is for, unless it is there: at this node if the instance is
-// ephemeral, else at all.
+// makeServiceNacos1 creates a service if it is missing: locally for an ephemeral instance, else through Raft.
 func (s *Server) makeServiceNacos1(r *request, service model.Service, ephemeral bool) *failure {
 	if _, known := s.options.Registry.Service(service); known {
 		return nil
@@ -91,8 +87,7 @@ func (s *Server) makeServiceNacos1(r *request, service model.Service, ephemeral 
 	return nil
 }
 
-// instanceIDNacos1 is the id that an instance keeps, or gets: its address, or the least number that no other instance
-// has.
+// instanceIDNacos1 returns an instance's existing id, or makes one: from its address, or the lowest free number.
 func (s *Server) instanceIDNacos1(service model.Service, p registry.Published, ephemeral bool) string {
 	taken := map[string]bool{}
 	for _, h := range s.options.Registry.View(service).Hosts {
@@ -114,7 +109,7 @@ func (s *Server) instanceIDNacos1(service model.Service, p registry.Published, e
 	return strconv.Itoa(number)
 }
 
-// updateNacos1 registers an instance again, which Java clients from 1.0.0 on may only do of what is there.
+// updateNacos1 registers an instance again. For Java clients from 1.0.0 on it must already exist.
 func (s *Server) updateNacos1(r *request, service model.Service, p registry.Published, ephemeral bool) *failure {
 	if push.KnowsGroups(r.agent()) {
 		view := s.options.Registry.View(service)
@@ -140,7 +135,7 @@ func (s *Server) patchNacos1(r *request) (answer, *failure) {
 	}
 	host, there := s.options.Registry.View(service).Find(ip, port, p.cluster())
 	if !there {
-		return nil, plain(http.StatusBadRequest, "instance not found")
+		return nil, badRequest("instance not found")
 	}
 	i := publishedNacos1(host)
 	if r.optional("metadata", "") != "" {
@@ -158,7 +153,7 @@ func (s *Server) patchNacos1(r *request) (answer, *failure) {
 	return ok, s.publishNacos1(r, service, i, host.Ephemeral)
 }
 
-// listNacos1 is what GET /instance/list answers.
+// listNacos1 formats the answer of GET /instance/list.
 func (s *Server) listNacos1(r *request, view *registry.View, want registry.Selection, pushed bool) (answer, *failure) {
 	selected := func(h *registry.Host) bool {
 		return want.Clusters == "" || slices.Contains(strings.Split(want.Clusters, ","), h.Cluster)
@@ -199,11 +194,10 @@ func (s *Server) beatNacos1(r *request) (answer, *failure) {
 		LightBeats *bool `json:"lightBeatEnabled,omitempty"`
 	}
 	if _, there := s.options.Registry.View(service).Find(key.IP, key.Port, key.Cluster); there {
-		s.options.Liveness.Beat(service, key) // of a persistent instance nobody knows, nor needs to
+		s.options.Liveness.Beat(service, key) // has no effect on a persistent instance
 	} else if full == nil {
 		return taken{Interval: switches.ClientBeatInterval, Code: beatUnknown}, nil
-	} else if failed := s.publishNacos1(r, service, full.published(key), full.Ephemeral == nil ||
-		*full.Ephemeral); failed != nil {
+	} else if failed := s.publishNacos1(r, service, full.published(key), full.ephemeral()); failed != nil {
 		return nil, failed
 	}
 	interval := switches.ClientBeatInterval
@@ -213,8 +207,7 @@ func (s *Server) beatNacos1(r *request) (answer, *failure) {
 	return taken{interval, beatTaken, &switches.LightBeatEnabled}, nil
 }
 
-// batchNacos1 is PUT or DELETE /instance/metadata/batch, by what is done with the metadata. Instances that cannot be
-// read are none.
+// batchNacos1 is like batch. It treats a malformed parameter instances as empty.
 func (s *Server) batchNacos1(change func(extend, given map[string]string)) handler {
 	return func(r *request) (answer, *failure) {
 		p := r.parameters()
@@ -249,9 +242,8 @@ func (s *Server) batchNacos1(change func(extend, given map[string]string)) handl
 	}
 }
 
-// batchHostsNacos1 are all instances of a kind, "ephemeral" or "persist", if one is named; of any other there are none.
-// Without a kind they are those of the targets that exist. One that has no metadata at all, as beats may register it,
-// gets none.
+// batchHostsNacos1 returns all instances of a kind, "ephemeral" or "persist", or the existing targets if kind is empty.
+// Like Nacos, it skips instances with nil metadata, which beats can register.
 func (s *Server) batchHostsNacos1(service model.Service, kind string, targets []*batchTarget) []*registry.Host {
 	var hosts []*registry.Host
 	for _, h := range s.options.Registry.View(service).Hosts {
@@ -269,7 +261,7 @@ func (s *Server) batchHostsNacos1(service model.Service, kind string, targets []
 	return hosts
 }
 
-// isOne reports whether an instance is the one that is meant.
+// isOne reports whether the target names a host.
 func (t *batchTarget) isOne(h *registry.Host) bool {
 	return t.IP == h.IP && t.Port == h.Port && t.ephemeral() == h.Ephemeral &&
 		(t.Cluster == h.Cluster || jackson.Blank(t.Cluster) && h.Cluster == model.DefaultCluster)

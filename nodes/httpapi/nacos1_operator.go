@@ -4,17 +4,15 @@ import (
 	"bytes"
 	"math"
 	"net/http"
-	"runtime"
 	"strconv"
 
 	"muster/model"
 	"muster/nodes/jackson"
 	"muster/nodes/push"
 	"muster/nodes/registry"
-	"muster/nodes/rpc"
 )
 
-// appendInstancesNacos1 writes instances as they are, with what only Nacos 1.x shows (naming/core/Instance).
+// appendInstancesNacos1 appends instances as JSON, with the additional fields of Nacos 1.x (naming/core/Instance).
 func (s *Server) appendInstancesNacos1(b []byte, service model.Service, hosts []*registry.Host) []byte {
 	b = append(b, '[')
 	for i, h := range hosts {
@@ -26,7 +24,7 @@ func (s *Server) appendInstancesNacos1(b []byte, service model.Service, hosts []
 		if h.Metadata == nil {
 			one = bytes.Replace(one, []byte(`,"metadata":{}`), nil, 1)
 		}
-		b = append(b, one[1:len(one)-2]...) // without the brackets of the list and the last of the object
+		b = append(b, one[1:len(one)-2]...) // strip "[" and "}]"
 		b = strconv.AppendInt(append(b, `,"lastBeat":`...), s.options.Registry.LastBeat(service, id).UnixMilli(), 10)
 		b = append(b, `,"marked":false`...)
 		if h.App != "" {
@@ -37,15 +35,15 @@ func (s *Server) appendInstancesNacos1(b []byte, service model.Service, hosts []
 	return append(b, ']')
 }
 
-// catalogPaceNacos1 is GET /catalog/rt/service: how long health checks take, and how often they are. No cluster's pace
-// is kept, so each is as one that has not been checked yet.
+// catalogPaceNacos1 handles GET /catalog/rt/service, the response times of health checks. They are not tracked, so
+// every cluster appears unchecked.
 func (s *Server) catalogPaceNacos1(r *request) (answer, *failure) {
 	info, known, failed := s.serviceNamed(r)
 	if failed != nil {
 		return nil, failed
 	}
 	if !known {
-		return nil, plain(http.StatusBadRequest, "request service doesn't exist")
+		return nil, badRequest("request service doesn't exist")
 	}
 	type pace struct {
 		Name  string `json:"name"`
@@ -60,32 +58,23 @@ func (s *Server) catalogPaceNacos1(r *request) (answer, *failure) {
 	return map[string][]pace{"clusters": clusters}, nil
 }
 
-// metricsNacos1 is GET /operator/metrics. Raft has no queue of tasks to tell of.
+// metricsNacos1 handles GET /operator/metrics. Raft has no task queue here, so its length is 0.
 func (s *Server) metricsNacos1(*request) (answer, *failure) {
 	counts := s.options.Registry.Counts()
-	var memory runtime.MemStats
-	runtime.ReadMemStats(&memory)
-	return struct {
-		Status               string `json:"status"`
-		Services             int    `json:"serviceCount"`
-		Instances            int    `json:"instanceCount"`
-		RaftTasks            int    `json:"raftNotifyTaskCount"`
-		ResponsibleServices  int    `json:"responsibleServiceCount"`
-		ResponsibleInstances int    `json:"responsibleInstanceCount"`
-		CPU                  double `json:"cpu"`
-		Load                 double `json:"load"`
-		Memory               double `json:"mem"`
-	}{
-		s.status(), counts.Services, counts.Instances, 0, s.options.Registry.CountServices(func(service model.Service) bool {
-			return s.options.Owner(service.GroupedName()) == s.options.Self
-		}), counts.ResponsibleInstances, -1, -1, double(float64(memory.HeapInuse) / float64(memory.HeapSys)),
+	owned := s.options.Registry.CountServices(func(service model.Service) bool {
+		return s.options.Owner(service.GroupedName()) == s.options.Self
+	})
+	return fields{
+		"status": s.status(), "serviceCount": counts.Services, "instanceCount": counts.Instances,
+		"responsibleServiceCount": owned, "responsibleInstanceCount": counts.ResponsibleInstances,
+		"raftNotifyTaskCount": 0, "cpu": double(-1), "load": double(-1), "mem": heapShare(),
 	}, nil
 }
 
 // serversNacos1 is GET /operator/servers.
 func (s *Server) serversNacos1(r *request) (answer, *failure) {
 	onlyUp := equalsTrue(r.optional("healthy", "false"))
-	return map[string][]memberJSON{"servers": s.membersLike(func(m Member) bool { return !onlyUp || m.State == statusUp })}, nil
+	return fields{"servers": s.membersLike(func(m Member) bool { return !onlyUp || m.State == statusUp })}, nil
 }
 
 // serverStatusNacos1 is GET /operator/server/status, by which members reported before 1.4.0.
@@ -110,7 +99,7 @@ func (s *Server) distroServerNacos1(r *request) (answer, *failure) {
 		return nil, failed
 	}
 	if !known {
-		return nil, plain(http.StatusBadRequest, "service not found")
+		return nil, badRequest("service not found")
 	}
 	return map[string]string{"responsibleServer": s.options.Owner(info.Service.GroupedName())}, nil
 }
@@ -118,7 +107,7 @@ func (s *Server) distroServerNacos1(r *request) (answer, *failure) {
 // clusterStateNacos1 is GET /operator/cluster/state: this node in the Raft group.
 func (s *Server) clusterStateNacos1(*request) (answer, *failure) {
 	raft, state := s.options.Raft(), "FOLLOWER"
-	if own, err := rpc.Offset(s.options.Self, rpc.RaftOffset); err == nil && raft.Leader == own {
+	if s.leads(raft) {
 		state = "LEADER"
 	}
 	return struct {
@@ -129,19 +118,19 @@ func (s *Server) clusterStateNacos1(*request) (answer, *failure) {
 	}{s.options.Self, raft.Leader, raft.Term, state}, nil
 }
 
-// clusterReportNacos1 is POST /v1/core/cluster/report. Members of this cluster report otherwise (package membership).
+// clusterReportNacos1 handles POST /v1/core/cluster/report. It always refuses: members report through package
+// membership.
 func (s *Server) clusterReportNacos1(*request) (answer, *failure) {
-	problem := "Node information is illegal"
-	return restResult{Code: http.StatusBadRequest, Message: &problem}, nil
+	return restRefusal(http.StatusBadRequest, "Node information is illegal"), nil
 }
 
-// namespaceLineNacos1 is a namespace in a list, which does not describe it.
+// namespaceLineNacos1 is a namespace without its description.
 type namespaceLineNacos1 struct {
 	namespaceJSON
 	Description *string `json:"namespaceDesc,omitempty"`
 }
 
-// namespacesNacos1 is GET /v1/console/namespaces; one that is unknown fails without words.
+// namespacesNacos1 handles GET /v1/console/namespaces. An unknown namespace is a 500 without a body.
 func (s *Server) namespacesNacos1(r *request) (answer, *failure) {
 	s.catchUp(r) // in Nacos all members read one table
 	switch {

@@ -3,22 +3,14 @@ package httpapi
 import (
 	"net/http"
 	"slices"
-	"strings"
 
 	"muster/model"
 	"muster/nodes/jackson"
 	"muster/nodes/push"
+	"muster/nodes/registry"
 )
 
-// sought is the service that a request looks for. Only instances check the form of its name: of a name in another form
-// there is no service.
-func (r *request) sought() model.Service {
-	group, name, _ := strings.Cut(jackson.Trim(r.raw("serviceName")), "@@")
-	return model.Service{Namespace: r.namespace(), Group: group, Name: name}
-}
-
-// serviceNamesNacos1 is GET /service/names: the names that a regular expression finds, of all namespaces unless one is
-// named; the count is that of namespaces.
+// serviceNamesNacos1 is like serviceNames, but its count is the number of namespaces.
 func (s *Server) serviceNamesNacos1(r *request) (answer, *failure) {
 	p := r.bound()
 	if p.primitiveFlag("responsibleOnly"); p.failed != nil {
@@ -41,7 +33,7 @@ func (s *Server) serviceNamesNacos1(r *request) (answer, *failure) {
 	}{names, len(names)}, nil
 }
 
-// allNamesNacos1 is /api/allDomNames: the names of all services by namespace.
+// allNamesNacos1 handles /api/allDomNames: the names of all services by namespace.
 func (s *Server) allNamesNacos1(r *request) (answer, *failure) {
 	names, count := map[string][]string{}, 0
 	for _, namespace := range s.namespacesUsed() {
@@ -54,8 +46,8 @@ func (s *Server) allNamesNacos1(r *request) (answer, *failure) {
 	}{count, names}, nil
 }
 
-// namesNacos1 are the names, without their groups and in the order of a Java HashSet, of a namespace's services that
-// match; with responsibleOnly=true of those that this node answers for.
+// namesNacos1 returns the bare names of a namespace's matching services, in the order of a Java HashSet.
+// responsibleOnly keeps those that this node owns.
 func (s *Server) namesNacos1(r *request, namespace string, matches func(string) bool) []string {
 	names := []string{}
 	for _, info := range s.options.Registry.Services(namespace) {
@@ -79,8 +71,7 @@ func (s *Server) serviceChecksumNacos1(r *request) (answer, *failure) {
 	return map[string]string{"checksum": push.Checksum(s.options.Registry.View(info.Service), metadataOf(info))}, nil
 }
 
-// serviceStatusNacos1 is POST /service/status, by which members of Nacos 1.x tell each other of health. Members of this
-// cluster do so otherwise (package distro), so what comes here changes nothing.
+// serviceStatusNacos1 handles POST /service/status. It changes nothing: members exchange health through package distro.
 func (s *Server) serviceStatusNacos1(r *request) (answer, *failure) {
 	var report struct {
 		Statuses string `json:"statuses"`
@@ -105,12 +96,8 @@ type subscriberNacos1JSON struct {
 	Service   string `json:"serviceName"`
 }
 
-func subscribersNacos1(list []subscriberJSON) []subscriberNacos1JSON {
-	shown := []subscriberNacos1JSON{}
-	for _, s := range list {
-		shown = append(shown, subscriberNacos1JSON{s.Address, s.Agent, s.App, s.IP, s.Namespace, s.Service})
-	}
-	return shown
+func subscriberNacos1(s subscriberJSON) subscriberNacos1JSON {
+	return subscriberNacos1JSON{s.Address, s.Agent, s.App, s.IP, s.Namespace, s.Service}
 }
 
 // setClusterNacos1 is PUT /cluster. The port 0 is set and then refused, as in Nacos.
@@ -128,7 +115,8 @@ func (s *Server) setClusterNacos1(r *request) (answer, *failure) {
 	if p.failed != nil {
 		return nil, p.failed
 	}
-	if failed := s.changeCluster(r, service, name, port, p.flagOr("useInstancePort4Check", false), checker); failed != nil {
+	useInstancePort := p.flagOr("useInstancePort4Check", false)
+	if failed := s.changeCluster(r, service, name, port, useInstancePort, checker); failed != nil {
 		failed.status = http.StatusInternalServerError
 		return nil, failed
 	}
@@ -138,14 +126,14 @@ func (s *Server) setClusterNacos1(r *request) (answer, *failure) {
 	return ok, nil
 }
 
-// setHealthNacos1 sets an instance's health by hand, where no checker looks after the cluster.
+// setHealthNacos1 sets an instance's health, if its cluster has no health checker.
 func (s *Server) setHealthNacos1(r *request, service model.Service, ip string, port int, cluster string, healthy bool) *failure {
 	info, known := s.options.Registry.Service(service)
 	if !known || !slices.Contains(s.clustersOf(info), cluster) {
 		return exception("")
 	}
 	if clusterOf(metadataOf(info), cluster).Checker.Type != checkNone {
-		return plain(http.StatusBadRequest, "health check is still working, service: "+service.GroupedName())
+		return badRequest("health check is still working, service: " + service.GroupedName())
 	}
 	host, there := s.options.Registry.View(service).Find(ip, port, cluster)
 	if !there {
@@ -154,4 +142,16 @@ func (s *Server) setHealthNacos1(r *request, service model.Service, ip string, p
 	p := publishedNacos1(host)
 	p.Healthy = healthy
 	return s.publishNacos1(r, service, p, host.Ephemeral)
+}
+
+// catalogDetailNacos1 formats a service with its instances by cluster.
+func (s *Server) catalogDetailNacos1(info registry.ServiceInfo) fields {
+	view, clusters := s.options.Registry.View(info.Service), fields{}
+	for _, name := range s.clustersOf(info) {
+		clusters[name] = fields{"hosts": each(hostsIn(view, name), catalogHostOf)}
+	}
+	return fields{
+		"serviceName": info.Service.Name, "groupName": info.Service.Group, "clusterMap": clusters,
+		"metadata": notNil(metadataOf(info).Extend),
+	}
 }

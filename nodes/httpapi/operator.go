@@ -11,7 +11,7 @@ import (
 // statusUp is the state of a node that answers.
 const statusUp = "UP"
 
-// metrics is GET /operator/metrics. The status alone unless onlyStatus=false.
+// metrics handles GET /operator/metrics. It returns only the status unless onlyStatus is false.
 func (s *Server) metrics(r *request) (answer, *failure) {
 	p := r.parameters()
 	if onlyStatus := p.isTrue("onlyStatus", true); p.failed != nil || onlyStatus {
@@ -25,8 +25,7 @@ func (s *Server) metrics(r *request) (answer, *failure) {
 	return shown, nil
 }
 
-// metricsJSON are the figures of the metrics. cpu and load are -1, which is what Java says where it cannot measure
-// them.
+// metricsJSON is the full answer. cpu and load are -1, Java's value for unavailable.
 type metricsJSON struct {
 	Status             string `json:"status"`
 	Services           int    `json:"serviceCount"`
@@ -45,14 +44,19 @@ type metricsJSON struct {
 }
 
 func (s *Server) figures(counts registry.Counts) metricsJSON {
-	var memory runtime.MemStats
-	runtime.ReadMemStats(&memory)
 	return metricsJSON{
 		Status: s.status(), Services: counts.Services, Instances: counts.Instances, Subscribers: counts.Subscribers,
 		Clients:     counts.EphemeralClients + counts.PersistentClients + counts.Connections,
 		Connections: counts.Connections, Ephemeral: counts.EphemeralClients, Persistent: counts.PersistentClients,
-		ResponsibleClients: counts.ResponsibleClients, CPU: -1, Load: -1, Memory: double(float64(memory.HeapInuse) / float64(memory.HeapSys)),
+		ResponsibleClients: counts.ResponsibleClients, CPU: -1, Load: -1, Memory: heapShare(),
 	}
+}
+
+// heapShare returns the used fraction of the heap.
+func heapShare() double {
+	var memory runtime.MemStats
+	runtime.ReadMemStats(&memory)
+	return double(float64(memory.HeapInuse) / float64(memory.HeapSys))
 }
 
 // distroClient is GET /operator/distro/client: who is responsible for an ip:port.
@@ -62,7 +66,7 @@ func (s *Server) distroClient(r *request) (answer, *failure) {
 	return map[string]string{"responsibleServer": s.options.Owner(ip + ":" + port)}, p.failed
 }
 
-// setLog is PUT /operator/log: none of Nacos's loggers is here, and it ignores one that it does not know.
+// setLog handles PUT /operator/log. It changes nothing: Nacos ignores unknown loggers, and here all are unknown.
 func (s *Server) setLog(r *request) (answer, *failure) {
 	p := r.bound()
 	p.text("logName")
@@ -73,8 +77,8 @@ func (s *Server) setLog(r *request) (answer, *failure) {
 	return ok, p.failed
 }
 
-// setSwitch is PUT /operator/switches. With debug=true Nacos sets a switch at one node alone; here all switches are the
-// cluster's.
+// setSwitch handles PUT /operator/switches. Switches always apply to the cluster; in Nacos, debug=true sets them at one
+// node.
 func (s *Server) setSwitch(r *request) (answer, *failure) {
 	p, refused := r.bound(), http.StatusBadRequest
 	if r.dialect == v2 {
@@ -92,11 +96,11 @@ func (s *Server) setSwitch(r *request) (answer, *failure) {
 	return ok, s.turnSwitch(r, entry, value, refused)
 }
 
-// turnSwitch sets a switch; a value that it does not take is answered with the status.
+// turnSwitch sets a switch. refused is the status for an invalid value.
 func (s *Server) turnSwitch(r *request, entry, value string, refused int) *failure {
 	change, known := switchEntries[entry]
 	if !known {
-		return nil // as in Nacos: an entry that nobody knows changes nothing
+		return nil // Nacos ignores unknown entries
 	}
 	switches := s.options.Registry.Switches()
 	if err := change(&switches, value); err != nil {
@@ -105,7 +109,7 @@ func (s *Server) turnSwitch(r *request, entry, value string, refused int) *failu
 	return s.propose(r, registry.Command{Kind: registry.SetSwitches, Switches: &switches})
 }
 
-// switches is GET /operator/switches: the switches, and settings of Nacos that nothing here can change.
+// switches handles GET /operator/switches. It adds the fields of Nacos that are constant here.
 func (s *Server) switches(*request) (answer, *failure) {
 	none := []string{}
 	return struct {

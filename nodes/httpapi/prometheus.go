@@ -13,38 +13,39 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"muster/nodes/registry"
-	"muster/nodes/rpc"
 )
 
-// Metrics as Prometheus reads them, by Nacos's names (naming/monitor/MetricsMonitor, core/monitor/MetricsMonitor; a
-// Nacos 2.5.0 was asked). Most are read off the state when somebody asks. Nacos's metrics of its queues, executors and
-// Java's machine have no counterpart here; turnedAway has none there.
+// The metrics have the names that Nacos 2.5.0 exports (naming/monitor/MetricsMonitor, core/monitor/MetricsMonitor).
+// Most are computed on each scrape. Those of Nacos's queues, executors and JVM are missing; muster_refused_total is an
+// addition.
 var (
 	monitored    = prometheus.NewDesc("nacos_monitor", "", []string{"module", "name"}, nil)
 	publishing   = prometheus.NewDesc("nacos_naming_publisher", "", []string{"version"}, nil)
 	subscribing  = prometheus.NewDesc("nacos_naming_subscriber", "", []string{"version"}, nil)
-	requests     = prometheus.NewDesc("http_server_requests_seconds", "Duration of HTTP server request handling", requestLabels, nil)
-	longest      = prometheus.NewDesc("http_server_requests_seconds_max", "Duration of HTTP server request handling", requestLabels, nil)
+	requests     = prometheus.NewDesc("http_server_requests_seconds", requestHelp, requestLabels, nil)
+	longest      = prometheus.NewDesc("http_server_requests_seconds_max", requestHelp, requestLabels, nil)
 	turnedAway   = prometheus.NewDesc("muster_refused_total", "What the node turned away, since it was too much or came from strangers.", []string{"what"}, nil)
 	heapUsed     = prometheus.NewDesc("go_memstats_heap_inuse_bytes", "Number of heap bytes that are in use.", nil, nil)
 	goroutines   = prometheus.NewDesc("go_goroutines", "Number of goroutines that currently exist.", nil, nil)
 	descriptions = []*prometheus.Desc{monitored, publishing, subscribing, requests, longest, turnedAway, heapUsed, goroutines}
 )
 
-// requestLabels are those of Micrometer; there are no exceptions here, but it has the label.
+const requestHelp = "Duration of HTTP server request handling"
+
+// requestLabels are Micrometer's. The label exception is always "None".
 var requestLabels = []string{"exception", "method", "outcome", "status", "uri"}
 
-// unmeasured is what Nacos shows of a time of which there is none yet.
+// unmeasured is Nacos's value for a latency without samples.
 const unmeasured = -1
 
-// Describe lists the metrics.
+// Describe implements prometheus.Collector.
 func (s *Server) Describe(to chan<- *prometheus.Desc) {
 	for _, d := range descriptions {
 		to <- d
 	}
 }
 
-// Collect reads them.
+// Collect implements prometheus.Collector.
 func (s *Server) Collect(metrics chan<- prometheus.Metric) {
 	gauge := func(description *prometheus.Desc, value float64, labels ...string) {
 		metrics <- prometheus.MustNewConstMetric(description, prometheus.GaugeValue, value, labels...)
@@ -75,29 +76,30 @@ func (s *Server) counters() Counters {
 	return s.options.Counters()
 }
 
-// monitor are the metrics of the naming module. Pushes are those over gRPC and UDP together; a push's cost is the time
-// until it is acknowledged over gRPC, in ms.
+// monitor returns the metrics of the naming module. Push counts cover gRPC and UDP. A push's cost is the time in ms
+// until its gRPC acknowledgement.
 func (s *Server) monitor(counts registry.Counts, counters Counters) map[string]float64 {
 	leads := 0.0
-	if own, err := rpc.Offset(s.options.Self, rpc.RaftOffset); err == nil && s.options.Raft().Leader == own {
+	if s.leads(s.options.Raft()) {
 		leads = 1
 	}
 	udp, grpc := s.options.Pushes(false), counters.Pushes
 	average, most := float64(unmeasured), float64(unmeasured)
 	if grpc.Acknowledged > 0 {
-		average, most = float64(grpc.Took.Milliseconds())/float64(grpc.Acknowledged), float64(grpc.Longest.Milliseconds())
+		average = float64(grpc.Took.Milliseconds()) / float64(grpc.Acknowledged)
+		most = float64(grpc.Longest.Milliseconds())
 	}
 	return map[string]float64{
-		"serviceCount": float64(counts.Services), "ipCount": float64(counts.Instances), "subscriberCount": float64(counts.Subscribers), "leaderStatus": leads,
-		"totalPush": float64(udp.Total + grpc.Total), "failedPush": float64(udp.Failed + grpc.Failed), "emptyPush": float64(grpc.Empty),
-		"avgPushCost": average, "maxPushCost": most,
+		"serviceCount": float64(counts.Services), "ipCount": float64(counts.Instances),
+		"subscriberCount": float64(counts.Subscribers), "leaderStatus": leads,
+		"totalPush": float64(udp.Total + grpc.Total), "failedPush": float64(udp.Failed + grpc.Failed),
+		"emptyPush": float64(grpc.Empty), "avgPushCost": average, "maxPushCost": most,
 		"totalPushCountForAvg": float64(grpc.Acknowledged), "totalPushCostForAvg": float64(grpc.Took.Milliseconds()),
 		"tcpHealthCheck": float64(counters.Checks["TCP"]), "httpHealthCheck": float64(counters.Checks["HTTP"]),
 		"mysqlHealthCheck": float64(counters.Checks["MYSQL"]),
 	}
 }
 
-// collectRequests reads what was answered over HTTP.
 func (s *Server) collectRequests(metrics chan<- prometheus.Metric) {
 	s.meter.mu.Lock()
 	defer s.meter.mu.Unlock()
@@ -112,22 +114,21 @@ func (s *Server) collectRequests(metrics chan<- prometheus.Metric) {
 func (s *Server) prometheusText(*request) (answer, *failure) {
 	gathered := prometheus.NewRegistry()
 	if err := gathered.Register(s); err != nil {
-		return nil, plain(http.StatusInternalServerError, "caused: "+err.Error()+";")
+		return nil, internalError(err)
 	}
 	families, err := gathered.Gather()
 	if err != nil {
-		return nil, plain(http.StatusInternalServerError, "caused: "+err.Error()+";")
+		return nil, internalError(err)
 	}
 	var text bytes.Buffer
 	for _, family := range families {
 		if _, err := expfmt.MetricFamilyToText(&text, family); err != nil {
-			return nil, plain(http.StatusInternalServerError, "caused: "+err.Error()+";")
+			return nil, internalError(err)
 		}
 	}
 	return &relayed{status: http.StatusOK, media: "text/plain;version=0.0.4;charset=utf-8", body: text.Bytes()}, nil
 }
 
-// tableMetrics lists where Prometheus reads the metrics.
-func (s *Server) tableMetrics() map[string]map[string]route {
-	return map[string]map[string]route{"/actuator/prometheus": {http.MethodGet: {handle: s.prometheusText}}}
+func (s *Server) tableMetrics() routeTable {
+	return routeTable{"/actuator/prometheus": {get: {handle: s.prometheusText}}}
 }

@@ -1,5 +1,4 @@
 package httpapi
 
-// tableMetrics is empty where nobody reads metrics: a simulated machine pays for whatever its program holds each time
-// it boots, and Prometheus's library takes part in that.
-func (s *Server) tableMetrics() map[string]map[string]route { return nil }
+// tableMetrics is empty on simulated machines: linking Prometheus's library would slow down every boot.
+func (s *Server) tableMetrics() routeTable { return nil }

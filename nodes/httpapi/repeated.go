@@ -8,11 +8,10 @@ import (
 	"muster/nodes/membership"
 )
 
-// A parameter may be given several times. What counts then depends on who reads it: under version 1 Nacos keeps the
-// values as a set, in whatever order that has, and takes the first; Spring joins texts with commas, and of all other
-// types takes the first.
+// A parameter may be repeated. Version 1 puts its values into a HashSet and takes the first. Spring joins strings with
+// commas, and takes the first value for other types.
 
-// inSets puts the values of each parameter into the order of a Java HashSet of them, once each.
+// inSets deduplicates and orders each parameter's values as a Java HashSet does.
 func (r *request) inSets() {
 	for name, values := range r.values {
 		if len(values) > 1 {
@@ -21,14 +20,13 @@ func (r *request) inSets() {
 	}
 }
 
-// leastBuckets is how many buckets a java.util.HashMap begins with; it has more once three quarters as many elements
-// are in it.
+// leastBuckets is the initial capacity of a java.util.HashMap. It doubles above a load of 3/4.
 const leastBuckets = 16
 
-// inHashSet returns texts in the order in which a java.util.HashSet made of them lists them.
+// inHashSet returns the distinct texts in the iteration order of a java.util.HashSet.
 func inHashSet(texts []string) []string {
 	set := []string{}
-	in := make(map[string]bool, len(texts)) // somebody may send very many
+	in := make(map[string]bool, len(texts)) // a linear search would be quadratic in the request's size
 	for _, text := range texts {
 		if !in[text] {
 			in[text] = true
@@ -47,11 +45,11 @@ func inHashSet(texts []string) []string {
 	return set
 }
 
-// joined is a parameter as Spring gives it to whoever wants a text.
+// joined returns a parameter's values as Spring binds them to a string.
 func (r *request) joined(name string) string { return strings.Join(r.values[name], ",") }
 
-// convertible is a parameter that is to be converted to a type: the first of its values, which then stands for all, or
-// else all of them. source is what Spring says that it converts.
+// convertible type-checks a parameter that may be repeated. If the first value converts, it drops the others. source is
+// the Java type for Spring's error message.
 func (r *request) convertible(name string, t javaType) (value, source string, err error) {
 	const one, several = "java.lang.String", "java.lang.String[]"
 	values := r.values[name]

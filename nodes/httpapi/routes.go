@@ -5,132 +5,184 @@ import (
 	"net/http"
 )
 
-// The tables say of most routes no more than what kind they are of: read for all that is not said otherwise, open for
-// what needs no credentials, routed for what goes to the node that is responsible.
+type handler = func(*request) (answer, *failure)
+
+// route is one verb of one path.
+type route struct {
+	handle handler
+	// mapped is an optional condition of the request mapping. It runs before authentication.
+	mapped func(*request) *failure
+	// routed forwards requests to the responsible node (Nacos: @CanDistro). Version 2 does so after parsing, and only
+	// for ephemeral instances.
+	routed bool
+	// check is the parameter check, nil for none.
+	check func(*request) *failure
+	// result selects the envelope of version 2 (Nacos: @NacosApi).
+	result bool
+	// caused selects the error format of Nacos 1.x.
+	caused bool
+	// open needs no credentials.
+	open bool
+	// writes makes a GET need a write permission. resets does so for reset=true, even on an open route.
+	writes, resets bool
+}
+
+// methods holds a path's routes by HTTP method.
+type methods = map[string]route
+
+// routeTable is keyed by the path below /nacos.
+type routeTable = map[string]methods
+
+const get, post, put, del, patch = http.MethodGet, http.MethodPost, http.MethodPut, http.MethodDelete, http.MethodPatch
+
+// Constructors for version 1: an ordinary route, one that needs no credentials, and one that is forwarded to its owner.
 func read(handle handler) route   { return route{handle: handle} }
 func open(handle handler) route   { return route{handle: handle, open: true} }
 func routed(handle handler) route { return route{handle: handle, routed: true} }
 
-// From version 2 on all answers have their envelope: those of the naming API, of it what is routed, of the core, and of
-// the console.
-func naming(handle handler) route {
-	return route{handle: handle, check: (*request).checkNaming, result: true}
-}
+// Constructors for routes with the envelope of versions 2 and 3. owned is the forwarded variant of naming.
+func core(handle handler) route    { return route{handle: handle, result: true} }
+func naming(handle handler) route  { return core(handle).checked((*request).checkNaming) }
+func console(handle handler) route { return core(handle).checked((*request).checkConsole) }
 func owned(handle handler) route {
 	return route{handle: handle, check: (*request).checkNaming, result: true, routed: true}
 }
-func core(handle handler) route { return route{handle: handle, result: true} }
-func console(handle handler) route {
-	return route{handle: handle, check: (*request).checkConsole, result: true}
+
+// checked returns the route with another parameter check.
+func (r route) checked(check func(*request) *failure) route {
+	r.check = check
+	return r
 }
 
-// table lists what this server answers, version 1 first. Everything else is refused by path and verb.
-func (s *Server) table() map[string]map[string]route {
-	const (
-		get, post, put, del, patch = http.MethodGet, http.MethodPost, http.MethodPut, http.MethodDelete, http.MethodPatch
-		ns                         = "/v1/ns/"
-		cluster                    = "/v1/core/cluster/"
-	)
-	table := s.tableTwo()
-	for path, verbs := range map[string]map[string]route{
+// public returns the route without the need for credentials.
+func (r route) public() route {
+	r.open = true
+	return r
+}
+
+// constant returns a handler that always gives the same answer.
+func constant(result answer) handler { return func(*request) (answer, *failure) { return result, nil } }
+
+// merge joins tables. Of two routes for one path and method, the later wins.
+func merge(tables ...routeTable) routeTable {
+	all := routeTable{}
+	for _, table := range tables {
+		for path, routes := range table {
+			if all[path] == nil {
+				all[path] = methods{}
+			}
+			maps.Copy(all[path], routes)
+		}
+	}
+	return all
+}
+
+// table returns the routes of the server's profile.
+func (s *Server) table() routeTable {
+	if s.nacos1() {
+		return merge(s.tableNacos1(), s.tableAccounts(), s.tableDiscovery())
+	}
+	table := merge(s.tableV1(), s.tableV2(), s.tableConnections(), s.tableClient3(), s.tableAdmin3(), s.tableCore3(),
+		s.tableAccounts(), s.tableDiscovery())
+	if s.options.Metrics {
+		maps.Copy(table, s.tableMetrics())
+	}
+	return table
+}
+
+// commonV1 returns the routes of version 1 that both profiles share.
+func (s *Server) commonV1() routeTable {
+	const ns, cluster = "/v1/ns/", "/v1/core/cluster/"
+	table := routeTable{
 		ns + "instance": {
-			post: routed(s.withInstance(s.publish)), put: routed(s.withInstance(s.update)), patch: routed(s.patch),
+			post: routed(s.withInstance(s.publish)), put: routed(s.withInstance(s.update)),
 			del: routed(s.withInstance(s.takeOff)), get: read(s.get),
 		},
-		ns + "instance/list":     {get: {handle: s.list, check: (*request).checkList}},
-		ns + "instance/beat":     {put: {handle: s.beat, check: (*request).checkBeat, routed: true}},
-		ns + "instance/statuses": {get: read(s.statuses)},
-		ns + "instance/metadata/batch": {
-			put: {handle: s.batch(addMetadata), check: (*request).checkBatch, routed: true},
-			del: {handle: s.batch(dropMetadata), check: (*request).checkBatch, routed: true},
-		},
-
 		ns + "service": {
-			post: read(s.createService), put: read(s.updateService), del: read(s.deleteService), get: read(s.serviceDetail),
+			post: read(s.createService), put: read(s.updateService),
+			del: read(s.deleteService), get: read(s.serviceDetail),
 		},
-		ns + "service/list":           {get: read(s.serviceList)},
-		ns + "service/names":          {get: read(s.serviceNames)},
-		subscribersPath:               {get: read(s.serviceSubscribers)},
-		ns + "service/selector/types": {get: open(s.listSelectorTypes)},
-		ns + "cluster":                {put: read(s.setCluster)},
-
+		ns + "instance/list":     {get: read(s.list).checked((*request).checkList)},
+		ns + "instance/statuses": {get: read(s.statuses)},
+		ns + "service/list":      {get: read(s.serviceList)},
+		subscribersPath:          {get: read(s.serviceSubscribers)},
 		ns + "health":            {put: routed(s.setHealth)},
 		ns + "health/instance":   {put: routed(s.setHealth)},
-		ns + "health/checkers":   {get: open(s.healthCheckers)},
-		ns + "health/server":     {get: open(s.healthServer)},
 		ns + "catalog/instances": {get: read(s.catalogInstances)},
 		ns + "catalog/service":   {get: read(s.catalogService)},
 		ns + "catalog/services":  {get: read(s.catalogServices)},
 
 		cluster + "self":               {get: read(inRest(s.nodeSelf))},
 		cluster + "nodes":              {get: read(inRest(s.clusterNodes))},
-		cluster + "health":             {get: read(inRest(s.nodeHealth))},
-		cluster + "server/leave":       {post: read(s.clusterLeave)},
-		cluster + "report":             {post: read(s.report)},
-		cluster + "switch/lookup":      {post: read(s.switchLookup)},
-		"/v1/core/ops/raft":            {post: read(s.raftCommand("CoreOpsController"))},
-		"/v1/core/ops/idInfo":          {get: open(s.oldGenerators)},
-		"/v1/core/ops/log":             {put: read(s.setLog)},
-		"/v1/console/health/liveness":  {get: open(s.alive)},
+		cluster + "health":             {get: read(constant(result(statusUp)))},
 		cluster + "simple/nodes":       {get: read(inRest(s.simpleNodes))},
-		"/v1/console/health/readiness": {get: open(s.alive)},
+		"/v1/core/ops/raft":            {post: read(s.raftCommand("CoreOpsController"))},
+		"/v1/core/ops/log":             {put: read(s.setLog)},
+		"/v1/console/health/liveness":  {get: open(constant("OK"))},
+		"/v1/console/health/readiness": {get: open(constant("OK"))},
 		"/v1/console/server/state":     {get: open(s.serverState)},
-		"/actuator":                    {get: open(s.actuator)},
-		"/actuator/health":             {get: open(s.actuatorHealth)},
-	} {
-		table[path] = verbs
-	}
-	maps.Copy(table, s.tableConnections())
-	maps.Copy(table, s.tableThree())
-	maps.Copy(table, s.tableAccounts())
-	maps.Copy(table, s.tableDiscovery())
-	if s.options.Metrics {
-		maps.Copy(table, s.tableMetrics())
 	}
 	for _, operator := range []string{ns + "operator/", ns + "ops/"} {
-		table[operator+"switches"] = map[string]route{get: open(s.switches), put: read(s.setSwitch)}
-		table[operator+"metrics"] = map[string]route{get: open(s.metrics)}
-		table[operator+"push/state"] = map[string]route{get: {handle: s.pushState, open: true, resets: true}}
-		table[operator+"distro/client"] = map[string]route{get: read(s.distroClient)}
-		table[operator+"log"] = map[string]route{put: read(s.setLog)}
+		table[operator+"switches"] = methods{put: read(s.setSwitch)}
+		table[operator+"log"] = methods{put: read(s.setLog)}
 	}
 	return table
 }
 
-// tableTwo lists version 2, and what the console and it share.
-func (s *Server) tableTwo() map[string]map[string]route {
-	alive := open(func(*request) (answer, *failure) { return ok, nil })
-	alive.result = true
-	old := func(handle handler) route { return route{handle: handle, check: (*request).checkConsole} }
-	const (
-		get, post, put, del, patch = http.MethodGet, http.MethodPost, http.MethodPut, http.MethodDelete, http.MethodPatch
-		ns                         = "/v2/ns/"
-		cluster                    = "/v2/core/cluster/"
-		ops                        = "/v2/core/ops/"
-	)
-	table := map[string]map[string]route{
-		ns + "instance": {
-			post: owned(s.withInstance(s.publish)), put: naming(s.withInstance(s.update)), patch: naming(barely(s.patchAll)),
-			del: owned(s.withInstance(s.takeOff)), get: naming(s.get),
-		},
-		ns + "instance/list": {get: {handle: s.list, check: (*request).checkList, result: true}},
-		ns + "instance/beat": {put: {handle: barely(s.beat), check: (*request).checkBeat, result: true, routed: true}},
+// tableV1 returns the routes of version 1 in Nacos 2.x.
+func (s *Server) tableV1() routeTable {
+	const ns, cluster = "/v1/ns/", "/v1/core/cluster/"
+	console := func(handle handler) route { return read(handle).checked((*request).checkConsole) }
+	table := routeTable{
+		ns + "instance":      {patch: routed(s.patch)},
+		ns + "instance/beat": {put: routed(s.beat).checked((*request).checkBeat)},
 		ns + "instance/metadata/batch": {
-			put: {handle: s.batch(addMetadata), check: (*request).checkBatch, result: true},
-			del: {handle: s.batch(dropMetadata), check: (*request).checkBatch, result: true},
+			put: routed(s.batch(addMetadata)).checked((*request).checkBatch),
+			del: routed(s.batch(dropMetadata)).checked((*request).checkBatch),
 		},
-		statusesPath: {anyVerb: naming(barely(s.statuses))},
+		ns + "service/names":          {get: read(s.serviceNames)},
+		ns + "service/selector/types": {get: open(constant(result(selectorTypes)))},
+		ns + "cluster":                {put: read(s.setCluster)},
+		ns + "health/checkers":        {get: open(constant(checkers))},
+		ns + "health/server":          {get: open(s.healthServer)},
 
+		cluster + "server/leave":  {post: read(s.clusterLeave)},
+		cluster + "report":        {post: read(s.report)},
+		cluster + "switch/lookup": {post: read(s.switchLookup)},
+		"/v1/core/ops/idInfo":     {get: open(s.oldGenerators)},
+		"/actuator":               {get: open(s.actuator)},
+		"/actuator/health":        {get: open(s.actuatorHealth)},
+		"/v1/console/namespaces": {
+			get: console(s.oldNamespaces).public(), post: console(s.oldCreateNamespace),
+			put: console(s.oldUpdateNamespace), del: console(s.deleteNamespace),
+		},
+	}
+	for _, operator := range []string{ns + "operator/", ns + "ops/"} {
+		table[operator+"switches"] = methods{get: open(s.switches)}
+		table[operator+"metrics"] = methods{get: open(s.metrics)}
+		table[operator+"push/state"] = methods{get: {handle: s.pushState, open: true, resets: true}}
+		table[operator+"distro/client"] = methods{get: read(s.distroClient)}
+	}
+	return merge(s.commonV1(), table)
+}
+
+// commonV2 returns the routes that versions 2 and 3 share, below "/v2" or "/v3/admin".
+func (s *Server) commonV2(base string) routeTable {
+	ns, cluster := base+"/ns/", base+"/core/cluster/"
+	return routeTable{
+		ns + "instance": {
+			post: owned(s.withInstance(s.publish)), put: naming(s.withInstance(s.update)),
+			del: owned(s.withInstance(s.takeOff)),
+		},
+		ns + "instance/metadata/batch": {
+			put: core(s.batch(addMetadata)).checked((*request).checkBatch),
+			del: core(s.batch(dropMetadata)).checked((*request).checkBatch),
+		},
 		ns + "service": {
-			post: naming(s.createService), put: naming(s.updateService), del: naming(s.deleteService), get: naming(s.serviceDetail),
+			post: naming(s.createService), put: naming(s.updateService),
+			del: naming(s.deleteService), get: naming(s.serviceDetail),
 		},
-		ns + "service/list":    {get: naming(s.serviceList)},
-		ns + "health":          {put: naming(s.setHealth)},
-		ns + "health/instance": {put: naming(s.setHealth)},
-		ns + "catalog/instances": {
-			get: {handle: s.instancesPage, check: (*request).checkNaming}, anyVerb: read(s.instancesPage),
-		},
-
+		ns + "health/instance":                {put: naming(s.setHealth)},
 		ns + "client":                         {get: naming(s.clientDetail)},
 		ns + "client/list":                    {get: naming(s.clientList)},
 		ns + "client/publish/list":            {get: naming(s.published)},
@@ -139,30 +191,42 @@ func (s *Server) tableTwo() map[string]map[string]route {
 		ns + "client/service/subscriber/list": {get: naming(s.subscribers)},
 
 		cluster + "node/self":        {get: core(s.nodeSelf)},
-		cluster + "node/self/health": {get: core(s.nodeHealth)},
+		cluster + "node/self/health": {get: core(constant(statusUp))},
 		cluster + "node/list":        {get: core(s.nodeList), put: core(s.putNodes)},
 		cluster + "lookup":           {put: core(s.setLookup)},
-		cluster + "nodes":            {del: core(s.deleteNodes)},
-		ops + "raft":                 {post: {handle: s.raftCommand("v2.CoreOpsV2Controller")}},
-		ops + "ids":                  {get: {handle: s.generatorIDs, open: true}},
-		ops + "log":                  {put: {handle: s.setLogLevel}},
+	}
+}
 
-		"/v2/console/namespace/list":   {get: {handle: s.namespaceList, check: (*request).checkConsole, result: true, open: true}},
-		"/v2/console/health/liveness":  {get: alive},
-		"/v2/console/health/readiness": {get: alive},
-		"/v2/console/namespace": {
-			get: console(s.namespaceDetail), post: console(s.createNamespace), put: console(s.updateNamespace), del: console(s.deleteNamespace),
+// tableV2 returns the routes of version 2.
+func (s *Server) tableV2() routeTable {
+	const ns = "/v2/ns/"
+	table := routeTable{
+		ns + "instance":      {get: naming(s.get), patch: naming(barely(s.patchAll))},
+		ns + "instance/list": {get: core(s.list).checked((*request).checkList)},
+		ns + "instance/beat": {put: owned(barely(s.beat)).checked((*request).checkBeat)},
+		statusesPath:         {anyVerb: naming(barely(s.statuses))},
+		ns + "service/list":  {get: naming(s.serviceList)},
+		ns + "health":        {put: naming(s.setHealth)},
+		ns + "catalog/instances": {
+			get: read(s.instancesPage).checked((*request).checkNaming), anyVerb: read(s.instancesPage),
 		},
-		"/v1/console/namespaces": {
-			get: {handle: s.oldNamespaces, check: (*request).checkConsole, open: true}, post: old(s.oldCreateNamespace),
-			put: old(s.oldUpdateNamespace), del: old(s.deleteNamespace),
+
+		"/v2/core/cluster/nodes": {del: core(s.deleteNodes)},
+		"/v2/core/ops/raft":      {post: read(s.raftCommand("v2.CoreOpsV2Controller"))},
+		"/v2/core/ops/ids":       {get: open(constant(result([]string{})))}, // the node has no id generators
+		"/v2/core/ops/log":       {put: read(s.setLogLevel)},
+
+		"/v2/console/namespace/list":   {get: console(s.namespaceList).public()},
+		"/v2/console/health/liveness":  {get: core(constant(ok)).public()},
+		"/v2/console/health/readiness": {get: core(constant(ok)).public()},
+		"/v2/console/namespace": {
+			get: console(s.namespaceDetail), post: console(s.createNamespace),
+			put: console(s.updateNamespace), del: console(s.deleteNamespace),
 		},
 	}
 	for _, operator := range []string{ns + "operator/", ns + "ops/"} {
-		table[operator+"switches"] = map[string]route{
-			get: {handle: s.switches, check: (*request).checkNaming, result: true, open: true}, put: naming(s.setSwitch),
-		}
-		table[operator+"metrics"] = map[string]route{get: {handle: s.metrics, check: (*request).checkNaming, result: true, open: true}}
+		table[operator+"switches"] = methods{get: naming(s.switches).public(), put: naming(s.setSwitch)}
+		table[operator+"metrics"] = methods{get: naming(s.metrics).public()}
 	}
-	return table
+	return merge(s.commonV2("/v2"), table)
 }

@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"encoding/json"
-	"net/http"
 	"net/url"
 	"regexp"
 	"slices"
@@ -12,18 +11,9 @@ import (
 	"muster/nodes/registry"
 )
 
-// selectorTypes are the kinds of selectors.
 var selectorTypes = []string{"label", "none"}
 
-// listSelectorTypes is GET /service/selector/types.
-func (s *Server) listSelectorTypes(r *request) (answer, *failure) {
-	if r.dialect == v2 {
-		return selectorTypes, nil
-	}
-	return result(selectorTypes), nil
-}
-
-// selectorShown is a selector as details show it: Nacos 2.x says where labels come from, too.
+// selectorShown formats a selector. Nacos 2.x adds the source of its labels.
 func (s *Server) selectorShown(selector registry.Selector) any {
 	shown, context := map[string]any{"type": selector.Type}, "CMDB"
 	switch {
@@ -41,17 +31,17 @@ func (s *Server) selectorShown(selector registry.Selector) any {
 	return shown
 }
 
-// selectorText is what the parameter selector says. A field is nil if it is left out, or if the JSON is no object.
+// selectorText is the parsed parameter selector. A field is nil if it is absent or the JSON is not an object.
 type selectorText struct{ kind, expression *string }
 
-// readSelector reads the JSON of a selector field by field, whatever is in their place (Jackson: JsonNode.asText).
+// readSelector parses a selector's JSON and converts fields of any type to strings (Jackson: JsonNode.asText).
 func readSelector(text string) (selectorText, error) {
 	var tree json.RawMessage
 	if err := jackson.Unmarshal([]byte(text), &tree); err != nil {
 		return selectorText{}, err
 	}
 	var members map[string]json.RawMessage
-	_ = json.Unmarshal(tree, &members) // what is no object has none
+	_ = json.Unmarshal(tree, &members) // other JSON has no members
 	field := func(name string) *string {
 		raw, given := members[name]
 		if !given {
@@ -79,8 +69,7 @@ func (r *request) selector() (registry.Selector, *failure) {
 	return selector, nil
 }
 
-// readSelectorNacos1 reads a selector as Nacos 1.x does: it has to have a type that is known, and an expression if it
-// is by labels.
+// readSelectorNacos1 also requires a known type, and an expression for the type label.
 func readSelectorNacos1(text string) (selectorText, *failure) {
 	given, err := readSelector(text)
 	switch {
@@ -91,15 +80,14 @@ func readSelectorNacos1(text string) (selectorText, *failure) {
 	case *given.kind == "unknown":
 		return given, exception("not match any type of selector!")
 	case !slices.Contains(selectorTypes, *given.kind):
-		return given, plain(http.StatusBadRequest,
-			"No enum constant com.alibaba.nacos.api.selector.SelectorType."+*given.kind)
+		return given, badRequest("No enum constant com.alibaba.nacos.api.selector.SelectorType." + *given.kind)
 	case *given.kind == "label" && given.expression == nil:
 		return given, exception("Param 'selector' is illegal, it has no expression")
 	}
 	return given, nil
 }
 
-// parseSelector reads a selector. One without an expression chooses by no label.
+// parseSelector parses a selector. Without an expression it has no labels.
 func parseSelector(text string) (registry.Selector, *failure) {
 	none := registry.Selector{Type: "none"}
 	if jackson.Blank(text) {
@@ -111,12 +99,12 @@ func parseSelector(text string) (registry.Selector, *failure) {
 	given, err := readSelector(text)
 	switch {
 	case err != nil:
-		return none, plain(http.StatusBadRequest, "Param 'selector' is illegal, it should be JSON: "+err.Error()).
+		return none, badRequest("Param 'selector' is illegal, it should be JSON: " + err.Error()).
 			as(codeSelector)
 	case given.kind != nil && *given.kind == "none":
 		return none, nil
 	case given.kind == nil || *given.kind != "label":
-		return none, plain(http.StatusBadRequest, "not match any type of selector!").as(codeSelector)
+		return none, badRequest("not match any type of selector!").as(codeSelector)
 	}
 	selector := registry.Selector{Type: "label", Expression: given.expression}
 	if selector.Expression == nil || *selector.Expression == "" {
@@ -127,18 +115,18 @@ func parseSelector(text string) (registry.Selector, *failure) {
 		consumer, isConsumer := strings.CutPrefix(left, "CONSUMER.label.")
 		provider, isProvider := strings.CutPrefix(right, "PROVIDER.label.")
 		if !isConsumer || !isProvider || consumer != provider || consumer == "" {
-			return none, plain(http.StatusInternalServerError, "Selector parses failed: parse expression failed!")
+			return none, exception("Selector parses failed: parse expression failed!")
 		}
 		selector.Labels = append(selector.Labels, consumer)
 	}
 	return selector, nil
 }
 
-// labelExpression is what the names of services can be filtered by.
+// labelExpression matches the filter of a service list.
 var labelExpression = regexp.MustCompile(`^\s*(INSTANCE|SERVICE)\.metadata\.([^\s=]+)\s*=\s*'([^']*)'\s*$`)
 
-// labelled reads the parameter selector of a list of names in Nacos 1.x: a metadata key with its value, of the services
-// or of their instances.
+// labelled returns the filter in the parameter selector of a Nacos 1.x service list. It compares one metadata value of
+// the service or its instances.
 func (s *Server) labelled(r *request) (matches func(registry.ServiceInfo) bool, failed *failure) {
 	text := r.raw("selector")
 	if jackson.Blank(text) {

@@ -2,33 +2,26 @@ package httpapi
 
 import (
 	"cmp"
-	"errors"
-	"maps"
-	"net/http"
-	"regexp"
 	"slices"
-	"strconv"
 
 	"muster/model"
-	"muster/nodes/auth"
 	"muster/nodes/jackson"
 	"muster/nodes/push"
 	"muster/nodes/registry"
 )
 
 func serviceExists(service model.Service) *failure {
-	return plain(http.StatusBadRequest, "specified service "+service.GroupedName()+" already exists!").
+	return badRequest("specified service " + service.GroupedName() + " already exists!").
 		as(codeServiceExists)
 }
 
 func serviceNotFound(service model.Service) *failure {
-	unknown := plain(http.StatusBadRequest, "service "+service.GroupedName()+" not found!").as(codeServiceUnknown)
+	unknown := badRequest("service " + service.GroupedName() + " not found!").as(codeServiceUnknown)
 	return cmp.Or(checkBlank(service), unknown)
 }
 
 func serviceNotEmpty(service model.Service) *failure {
-	return plain(http.StatusBadRequest,
-		"Service "+service.GroupedName()+" is not empty, can't be delete. Please unregister instance first").
+	return badRequest("Service " + service.GroupedName() + " is not empty, can't be delete. Please unregister instance first").
 		as(codeServiceDelete)
 }
 
@@ -38,7 +31,7 @@ func (s *Server) createService(r *request) (answer, *failure) {
 	service := p.wholeService()
 	_, known := s.options.Registry.Service(service)
 	if known && s.nacos1() {
-		p.refuse(plain(http.StatusBadRequest, "specified service already exists, serviceName : "+service.GroupedName()))
+		p.refuse(badRequest("specified service already exists, serviceName : " + service.GroupedName()))
 	}
 	metadata, t := registry.NewServiceMetadata(s.nacos1()), javaSingle
 	if r.dialect == v2 {
@@ -66,12 +59,10 @@ func (s *Server) createService(r *request) (answer, *failure) {
 	})
 }
 
-// checkThreshold refuses a protect threshold that is no number: with one a service is never protected, and no snapshot
-// could hold it.
+// checkThreshold rejects a threshold that is not finite. NaN never protects, and a snapshot can hold neither.
 func checkThreshold(threshold float32) *failure {
 	if threshold-threshold != 0 {
-		return plain(http.StatusBadRequest,
-			"Param 'protectThreshold' is illegal, it should be a number from 0.0 to 1.0").as(codeInvalid)
+		return badRequest("Param 'protectThreshold' is illegal, it should be a number from 0.0 to 1.0").as(codeInvalid)
 	}
 	return nil
 }
@@ -84,8 +75,7 @@ func (p *parameters) serviceSettings(metadata *registry.ServiceMetadata) {
 	p.refuse(failed)
 }
 
-// updateService is PUT /service: it replaces what operators set for a service, except its clusters. What is not named
-// is reset.
+// updateService handles PUT /service. It replaces all settings but the clusters; absent ones are reset.
 func (s *Server) updateService(r *request) (answer, *failure) {
 	p, metadata := r.parameters(), registry.NewServiceMetadata(true)
 	var service model.Service
@@ -95,7 +85,7 @@ func (s *Server) updateService(r *request) (answer, *failure) {
 		metadata.ProtectThreshold = float32(p.double("protectThreshold", javaFloat, "0"))
 	} else {
 		p.text("serviceName")
-		value, _ := jackson.ParseDouble(p.text("protectThreshold")) // no number is 0, as for Nacos's NumberUtils.toFloat
+		value, _ := jackson.ParseDouble(p.text("protectThreshold")) // 0 on error (NumberUtils.toFloat)
 		service, metadata.ProtectThreshold = r.sought(), float32(value)
 	}
 	info, known := s.options.Registry.Service(service)
@@ -118,15 +108,14 @@ func (s *Server) updateService(r *request) (answer, *failure) {
 	})
 }
 
-// deleteService is DELETE /service. In Nacos 1.x its instances go with it, else it must have none.
+// deleteService handles DELETE /service. Nacos 1.x deletes the instances too; later versions require an empty service.
 func (s *Server) deleteService(r *request) (answer, *failure) {
 	info, known, failed := s.serviceNamed(r)
 	switch {
 	case failed != nil:
 		return nil, failed
 	case !known && s.nacos1():
-		return nil, plain(http.StatusBadRequest,
-			"specified service not exist, serviceName : "+info.Service.GroupedName())
+		return nil, badRequest("specified service not exist, serviceName : " + info.Service.GroupedName())
 	case !known:
 		return nil, serviceNotFound(info.Service)
 	case info.Instances > 0 && !s.nacos1():
@@ -135,7 +124,7 @@ func (s *Server) deleteService(r *request) (answer, *failure) {
 	return ok, s.propose(r, registry.Command{Kind: registry.DeleteService, Service: info.Service})
 }
 
-// serviceNamed is the service that a request is about, and whether it is known.
+// serviceNamed looks up the service of a request, and reports whether it exists.
 func (s *Server) serviceNamed(r *request) (registry.ServiceInfo, bool, *failure) {
 	p := r.serviceForm()
 	info, known := s.options.Registry.Service(p.wholeService())
@@ -164,8 +153,7 @@ func (s *Server) serviceDetail(r *request) (answer, *failure) {
 	case !known && s.nacos1():
 		return nil, exception("service " + name + " is not found!")
 	case !known:
-		return nil, plain(http.StatusBadRequest,
-			"service not found, namespace: "+service.Namespace+", serviceName: "+name).as(codeServiceUnknown)
+		return nil, badRequest("service not found, namespace: " + service.Namespace + ", serviceName: " + name).as(codeServiceUnknown)
 	case r.dialect == v2:
 		return s.serviceInfo(r, info, false), nil
 	}
@@ -196,14 +184,14 @@ type clusterInfo struct {
 	Name     string            `json:"clusterName"`
 	Checker  checkerJSON       `json:"healthChecker"`
 	Metadata map[string]string `json:"metadata"`
-	// Hosts are the instances, where they were asked for.
+	// Hosts is null unless instances were requested.
 	Hosts rawJSON `json:"hosts"`
 	// CheckPort and UseInstancePort are version 3's.
 	CheckPort       *int  `json:"healthyCheckPort,omitempty"`
 	UseInstancePort *bool `json:"useInstancePortForCheck,omitempty"`
 }
 
-// MarshalJSON leaves it as it is.
+// MarshalJSON returns j unchanged, or null.
 func (j rawJSON) MarshalJSON() ([]byte, error) {
 	if j == nil {
 		return []byte("null"), nil
@@ -225,7 +213,7 @@ type serviceInfo struct {
 	Ephemeral  bool                   `json:"ephemeral"`
 }
 
-// serviceInfo describes a service and its clusters, with their instances if these are wanted.
+// serviceInfo formats a service and its clusters.
 func (s *Server) serviceInfo(r *request, info registry.ServiceInfo, withInstances bool) serviceInfo {
 	service, metadata := info.Service, metadataOf(info)
 	view, clusters := s.options.Registry.View(service), map[string]clusterInfo{}
@@ -236,9 +224,7 @@ func (s *Server) serviceInfo(r *request, info registry.ServiceInfo, withInstance
 			cluster.CheckPort, cluster.UseInstancePort = &set.CheckPort, &set.UseInstancePort
 		}
 		if withInstances {
-			hosts := slices.DeleteFunc(slices.Clone(view.Hosts), func(h *registry.Host) bool {
-				return h.Cluster != name
-			})
+			hosts := hostsIn(view, name)
 			cluster.Hosts = push.AppendHosts(nil, service, hosts)
 		}
 		clusters[name] = cluster
@@ -255,7 +241,7 @@ func (s *Server) serviceInfo(r *request, info registry.ServiceInfo, withInstance
 	return shown
 }
 
-// metadataOf is what operators set for a service, or the defaults.
+// metadataOf returns a service's settings, or the defaults.
 func metadataOf(info registry.ServiceInfo) registry.ServiceMetadata {
 	if info.Metadata != nil {
 		return *info.Metadata
@@ -263,17 +249,13 @@ func metadataOf(info registry.ServiceInfo) registry.ServiceMetadata {
 	return registry.NewServiceMetadata(info.Ephemeral)
 }
 
-// clustersOf names the clusters of a service that have instances, in order. In Nacos 1.x a cluster stays when its
-// instances have gone.
+// clustersOf returns the sorted names of the clusters with instances. Nacos 1.x keeps empty clusters too.
 func (s *Server) clustersOf(info registry.ServiceInfo) []string {
 	view := s.options.Registry.View(info.Service)
 	if s.nacos1() {
 		return registry.ClusterNames(view.Clusters, metadataOf(info))
 	}
-	names := []string{}
-	for _, h := range view.Hosts {
-		names = append(names, h.Cluster)
-	}
+	names := each(view.Hosts, func(h *registry.Host) string { return h.Cluster })
 	slices.Sort(names)
 	return slices.Compact(names)
 }
@@ -283,136 +265,7 @@ func hasCluster(view *registry.View, name string) bool {
 	return slices.ContainsFunc(view.Hosts, func(h *registry.Host) bool { return h.Cluster == name })
 }
 
-// serviceList is GET /service/list: the names of a group's services, without the group. In Nacos 1.x the group * stands
-// for all, whose names then have their groups. Pages before the first are the first.
-func (s *Server) serviceList(r *request) (answer, *failure) {
-	p, list := r.parameters(), "doms"
-	var number, size int
-	if r.dialect == v2 {
-		number, size, list = p.wholeOr("pageNo", "1"), min(p.wholeOr("pageSize", "20"), maxPageSize), "services"
-	} else {
-		number, size = number0(p.text("pageNo")), number0(p.text("pageSize"))
-	}
-	if failed := p.failure(); failed != nil {
-		return nil, failed
-	}
-	services, matches := s.options.Registry.Services(p.namespace()), func(registry.ServiceInfo) bool { return true }
-	if s.nacos1() {
-		var failed *failure
-		if matches, failed = s.labelled(r); failed != nil && len(services) > 0 {
-			return nil, failed
-		}
-	}
-	group, names := p.group(), []string{}
-	for _, info := range services {
-		switch {
-		case !matches(info):
-		case group == "*" && s.nacos1():
-			names = append(names, info.Service.GroupedName())
-		case group == info.Service.Group:
-			names = append(names, info.Service.Name)
-		}
-	}
-	if start := pageStart(number, size); size < 0 && start < len(names) {
-		return nil, badRange(start, start+size)
-	}
-	return map[string]any{"count": len(names), list: onPage(names, number, size)}, nil
-}
-
-// number0 reads a number; anything else is 0 (Nacos: NumberUtils.toInt).
-func number0(text string) int {
-	n, err := jackson.ParseInt(text)
-	if err != nil {
-		return 0
-	}
-	return n
-}
-
-// serviceNames is GET /service/names: services, with their groups, that a regular expression finds; of all namespaces
-// unless one is named.
-func (s *Server) serviceNames(r *request) (answer, *failure) {
-	matches, failed := matcher(r.bound().textOr("expr", ""))
-	names, count := map[string][]string{}, 0
-	for _, namespace := range s.namespacesWanted(r) {
-		if r.may != nil && !r.may(auth.Resource{Namespace: namespace}) {
-			continue
-		}
-		found := []string{}
-		for _, info := range s.options.Registry.Services(namespace) {
-			if failed != nil {
-				return nil, failed
-			}
-			if name := info.Service.GroupedName(); matches(name) {
-				found = append(found, name)
-			}
-		}
-		names[namespace] = found
-		count += len(found)
-	}
-	return struct {
-		// A constant of that value stands where Nacos means "services".
-		Names map[string][]string `json:"META-INF/services"`
-		Count int                 `json:"count"`
-	}{names, count}, nil
-}
-
-// namespacesWanted is the namespace that a request names, or else all that services are in.
-func (s *Server) namespacesWanted(r *request) []string {
-	if namespace := r.raw("namespaceId"); !jackson.Blank(namespace) {
-		return []string{namespace}
-	}
-	return s.namespacesUsed()
-}
-
-// namespacesUsed are the namespaces that services are in.
-func (s *Server) namespacesUsed() []string {
-	used := map[string]bool{}
-	s.options.Registry.CountServices(func(service model.Service) bool {
-		used[service.Namespace] = true
-		return true
-	})
-	return slices.Sorted(maps.Keys(used))
-}
-
-// braces finds, besides what may hold braces, those that repeat nothing. To Java they are no text.
-var braces = regexp.MustCompile(`\\[pP]\{[^}]*\}|\\.|\[\^?\]?(?:\\.|[^\]])*\]|\{(?:[^0-9]|$)`)
-
-// matcher finds texts that a regular expression finds a part of. One that is none fails where there is a text to look
-// at.
-func matcher(expression string) (matches func(string) bool, failed *failure) {
-	compiled, err := regexp.Compile(expression)
-	if err == nil && slices.ContainsFunc(braces.FindAllString(expression, -1), func(found string) bool {
-		return found[0] == '{'
-	}) {
-		err = errors.New("illegal repetition in " + strconv.Quote(expression) + `: want \{ for a brace`)
-	}
-	if err != nil {
-		return nil, plain(http.StatusBadRequest, err.Error())
-	}
-	return compiled.MatchString, nil
-}
-
-// search finds the services of a namespace whose names and groups the parameters serviceNameParam and groupNameParam
-// find, which are regular expressions (Nacos: CatalogServiceV2Impl.patternServices).
-func (s *Server) search(r *request) (found []registry.ServiceInfo, failed *failure) {
-	pattern := func(parameter string) (func(string) bool, *failure) {
-		if jackson.Blank(r.raw(parameter)) {
-			return matcher("")
-		}
-		return matcher(r.raw(parameter))
-	}
-	group, wrongGroup := pattern("groupNameParam")
-	name, wrongName := pattern("serviceNameParam")
-	for _, info := range s.options.Registry.Services(r.namespace()) {
-		switch {
-		case wrongGroup != nil:
-			return nil, wrongGroup
-		case wrongName != nil:
-			return nil, wrongName
-		}
-		if group(info.Service.Group) && name(info.Service.Name) {
-			found = append(found, info)
-		}
-	}
-	return found, nil
+// hostsIn returns a copy of a cluster's instances.
+func hostsIn(view *registry.View, cluster string) []*registry.Host {
+	return slices.DeleteFunc(slices.Clone(view.Hosts), func(h *registry.Host) bool { return h.Cluster != cluster })
 }

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"encoding/json"
 	"net"
 	"net/http"
@@ -16,16 +17,12 @@ import (
 	"muster/nodes/registry"
 )
 
-// agent is the client's program and version, as it says itself (Nacos: WebUtils.getUserAgent).
+// agent returns the client's name and version (Nacos: WebUtils.getUserAgent).
 func (r *request) agent() string {
-	if agent := r.Header.Get("User-Agent"); agent != "" {
-		return agent
-	}
-	return r.Header.Get("Client-Version")
+	return cmp.Or(r.Header.Get("User-Agent"), r.Header.Get("Client-Version"))
 }
 
-// subscribe has whoever asks for a list told of changes over UDP, at the port that it names; 0 asks for none. It says
-// whether it will be.
+// subscribe registers the sender for UDP pushes at a port, and reports whether it did. Port 0 asks for none.
 func (s *Server) subscribe(r *request, service model.Service, ip string, port int, clusters string) bool {
 	if port <= 0 || port > paramcheck.MaxPort || !push.Takes(r.agent(), s.options.Registry.Switches()) {
 		return false
@@ -37,7 +34,7 @@ func (s *Server) subscribe(r *request, service model.Service, ip string, port in
 		registry.Connection{App: r.optional("app", ""), Agent: r.agent(), IP: ip, Port: port},
 		registry.Subscription{Service: service, Clusters: &clusters},
 	)
-	if err != nil { // it asks for the list now and then, as all do
+	if err != nil { // the client still polls
 		s.options.Log.Debug("a subscriber over UDP is not told of changes", "to", registry.Tag(ip, port), "error", err.Error())
 	}
 	return err == nil
@@ -52,7 +49,7 @@ func (r *request) sender() string {
 	return ip
 }
 
-// pushPort is the port to which a subscriber is pushed; 0 for one that is told over its connection.
+// pushPort returns a subscriber's UDP port, or 0 for a gRPC subscriber.
 func pushPort(who registry.Connection) int {
 	if registry.IsConnection(who.ID) {
 		return 0
@@ -82,12 +79,12 @@ type subscriberJSON struct {
 
 const (
 	subscribersPath = "/v1/ns/service/subscribers"
-	// subscribersPage is how many of them are shown unless the request says how many.
+	// subscribersPage is the default page size.
 	subscribersPage = 1000
 )
 
-// serviceSubscribers is GET /service/subscribers: who is told of the services whose names contain this one, by which
-// node ever; with aggregation=false by this node.
+// serviceSubscribers handles GET /service/subscribers. It covers all services whose names contain the given one, and
+// all nodes unless aggregation is false.
 func (s *Server) serviceSubscribers(r *request) (answer, *failure) {
 	p := r.parameters()
 	p.text("serviceName")
@@ -104,7 +101,7 @@ func (s *Server) serviceSubscribers(r *request) (answer, *failure) {
 	number, size := number0(r.optional("pageNo", "1")), number0(r.optional("pageSize", strconv.Itoa(subscribersPage)))
 	var shown any = onPage(subscribers, number, size)
 	if s.nacos1() {
-		shown = subscribersNacos1(onPage(subscribers, number, size))
+		shown = each(onPage(subscribers, number, size), subscriberNacos1)
 	}
 	return struct {
 		Subscribers any `json:"subscribers"`
@@ -112,7 +109,7 @@ func (s *Server) serviceSubscribers(r *request) (answer, *failure) {
 	}{shown, len(subscribers)}, nil
 }
 
-// readable leaves those out that subscribed other services than the one which the sender asked about and may read.
+// readable removes the subscribers of other services that the sender may not read.
 func (r *request) readable(asked model.Service, list []subscriberJSON) []subscriberJSON {
 	if r.may == nil {
 		return list
@@ -124,7 +121,8 @@ func (r *request) readable(asked model.Service, list []subscriberJSON) []subscri
 }
 
 func compareSubscribers(a, b subscriberJSON) int {
-	return slices.Compare([]string{a.Service, a.Address, a.Agent, a.Cluster}, []string{b.Service, b.Address, b.Agent, b.Cluster})
+	return cmp.Or(cmp.Compare(a.Service, b.Service), cmp.Compare(a.Address, b.Address),
+		cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Cluster, b.Cluster))
 }
 
 func (s *Server) subscribersHere(pattern model.Service) []subscriberJSON {
@@ -145,7 +143,7 @@ func (s *Server) subscribersHere(pattern model.Service) []subscriberJSON {
 	return eachOnce(list)
 }
 
-// subscribersAtPeers adds those of the other members. One that does not answer in time has none, as in Nacos.
+// subscribersAtPeers appends the other members' subscribers. Like Nacos, it skips a member that does not answer.
 func (s *Server) subscribersAtPeers(r *request, list []subscriberJSON) []subscriberJSON {
 	query := url.Values{
 		"serviceName": {r.raw("serviceName")}, "namespaceId": {r.namespace()}, "aggregation": {"false"},
@@ -158,7 +156,7 @@ func (s *Server) subscribersAtPeers(r *request, list []subscriberJSON) []subscri
 		target := url.URL{Scheme: "http", Host: member.Address, Path: "/nacos" + subscribersPath, RawQuery: query.Encode()}
 		request, err := http.NewRequestWithContext(r.Context(), http.MethodGet, target.String(), nil)
 		if err != nil {
-			continue // a member whose address is none
+			continue // a malformed address
 		}
 		request.Header.Set("User-Agent", peerAgent)
 		if key, value := s.options.Auth.Identity(); key != "" {
@@ -180,8 +178,7 @@ func (s *Server) subscribersAtPeers(r *request, list []subscriberJSON) []subscri
 	return eachOnce(list)
 }
 
-// eachOnce leaves those out that are the same as another but for the clusters that they want (Nacos:
-// Subscriber.toString).
+// eachOnce removes subscribers that differ only in their clusters (Nacos: Subscriber.toString).
 func eachOnce(list []subscriberJSON) []subscriberJSON {
 	seen := make(map[subscriberJSON]bool, len(list))
 	return slices.DeleteFunc(list, func(subscriber subscriberJSON) bool {
@@ -192,8 +189,7 @@ func eachOnce(list []subscriberJSON) []subscriberJSON {
 	})
 }
 
-// pushState is GET /operator/push/state: how many pushes over UDP there were, and how many of them were acknowledged or
-// may be yet.
+// pushState handles GET /operator/push/state, the counters of UDP pushes. Pending pushes count as successful.
 func (s *Server) pushState(r *request) (answer, *failure) {
 	p := r.bound()
 	detail, reset := p.primitiveFlag("detail"), p.primitiveFlag("reset")
@@ -201,7 +197,7 @@ func (s *Server) pushState(r *request) (answer, *failure) {
 		return nil, p.failed
 	}
 	state := s.options.Pushes(reset)
-	var ratio any = 0 // a whole number in Nacos, too
+	var ratio any = 0 // Nacos writes 0, not 0.0
 	if state.Total > 0 {
 		ratio = float(float32(state.Total-state.Failed) / float32(state.Total))
 	}
@@ -222,7 +218,7 @@ func (s *Server) pushState(r *request) (answer, *failure) {
 	case s.nacos1():
 		told.Waiting = append([]string{}, state.Waiting...)
 	default:
-		told.Costs = &costs{-1, -1} // as long as none has been measured, which is always
+		told.Costs = &costs{-1, -1} // not measured for UDP
 	}
 	return told, nil
 }

@@ -13,7 +13,7 @@ import (
 	"muster/nodes/registry"
 )
 
-// switchEntries says how each entry of PUT /operator/switches is set. Entries and fields are not always named alike
+// switchEntries holds the setter for each entry of PUT /operator/switches. Some entries are not named like their fields
 // (Nacos: SwitchEntry, SwitchManager.update).
 var switchEntries = map[string]func(*registry.Switches, string) error{
 	"autoChangeHealthCheckEnabled": boolean(func(s *registry.Switches) *bool { return &s.AutoChangeHealthCheckEnabled }),
@@ -45,7 +45,7 @@ var switchEntries = map[string]func(*registry.Switches, string) error{
 	"overriddenServerStatus": setOverriddenStatus,
 }
 
-// setStandalone turns it off with an empty value, and ignores any other: Nacos asks for the opposite of what it means.
+// setStandalone turns the switch off for an empty value and ignores any other: Nacos has the condition inverted.
 func setStandalone(s *registry.Switches, value string) error {
 	if value == "" {
 		s.EnableStandalone = false
@@ -58,7 +58,7 @@ func setMasters(s *registry.Switches, value string) error {
 	return nil
 }
 
-// serverStatuses are the states that a server can be said to be in (Nacos: ServerStatus).
+// serverStatuses are the valid values of overriddenServerStatus (Nacos: ServerStatus).
 var serverStatuses = []string{statusUp, "DOWN", "STARTING", "PAUSED", writeOnly, readOnly}
 
 const (
@@ -66,7 +66,7 @@ const (
 	readOnly  = "READ_ONLY"
 )
 
-// setOverriddenStatus sets what the servers say that they are; nothing, or null, ends it.
+// setOverriddenStatus overrides the reported status. An empty value or "null" ends that.
 func setOverriddenStatus(s *registry.Switches, value string) error {
 	if value == "null" {
 		value = ""
@@ -78,7 +78,7 @@ func setOverriddenStatus(s *registry.Switches, value string) error {
 	return nil
 }
 
-// status is what this node says that it is.
+// status returns the status that this node reports.
 func (s *Server) status() string { return statusOf(s.options.Registry.Switches()) }
 
 func statusOf(switches registry.Switches) string {
@@ -88,8 +88,8 @@ func statusOf(switches registry.Switches) string {
 	return statusUp
 }
 
-// closed refuses requests for version 1 of the naming API as the switches limitedUrlMap and overriddenServerStatus have
-// it (Nacos: TrafficReviseFilter). The switches themselves stay open, or nobody could turn them back.
+// closed applies the switches limitedUrlMap and overriddenServerStatus to /v1/ns (Nacos: TrafficReviseFilter). The
+// switches stay reachable, so that they can be reset.
 func (s *Server) closed(r *request) *failure {
 	if !r.v1Naming() || strings.HasSuffix(r.path, "/switches") {
 		return nil
@@ -135,7 +135,7 @@ func setLimitedURLs(s *registry.Switches, value string) error {
 	return nil
 }
 
-// boolean sets a switch that is on or off.
+// boolean returns the setter of a boolean switch.
 func boolean(field func(*registry.Switches) *bool) func(*registry.Switches, string) error {
 	return func(s *registry.Switches, value string) error {
 		*field(s) = equalsTrue(value)
@@ -143,7 +143,7 @@ func boolean(field func(*registry.Switches) *bool) func(*registry.Switches, stri
 	}
 }
 
-// atLeast sets a time in ms that has a least value.
+// atLeast returns the setter of a duration in ms with a minimum.
 func atLeast(least int64, name string, field func(*registry.Switches) *int64) func(*registry.Switches, string) error {
 	return func(s *registry.Switches, value string) error {
 		n, err := jackson.ParseLong(value)
@@ -181,7 +181,7 @@ func setCheckTimes(s *registry.Switches, value string) error {
 
 const versionPattern = `[0-9]+\.[0-9]+\.[0-9]+`
 
-// setPushVersion sets the least version of a kind of client that takes UDP pushes: "java:1.2.3".
+// setPushVersion sets the minimum client version for UDP pushes, as in "java:1.2.3".
 func setPushVersion(s *registry.Switches, value string) error {
 	client, version, _ := strings.Cut(value, ":")
 	if matched, err := regexp.MatchString("^"+versionPattern+"$", version); err != nil || !matched {
@@ -198,7 +198,7 @@ func setPushVersion(s *registry.Switches, value string) error {
 	return nil
 }
 
-// health sets how often a kind of health check runs.
+// health returns the setter of a health check's intervals.
 func health(field func(*registry.Switches) *registry.HealthParams) func(*registry.Switches, string) error {
 	const leastMin, leastMax = 500, 3000
 	return func(s *registry.Switches, value string) error {

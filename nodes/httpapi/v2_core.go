@@ -18,20 +18,20 @@ var memberStates = []string{"STARTING", "UP", "SUSPICIOUS", "DOWN", "ISOLATION"}
 func (s *Server) nodeList(r *request) (answer, *failure) {
 	state := r.raw("state")
 	if !jackson.Blank(state) && !slices.Contains(memberStates, strings.ToUpper(state)) {
-		return nil, plain(http.StatusBadRequest, "Illegal state: "+state).as(codeState)
+		return nil, badRequest("Illegal state: " + state).as(codeState)
 	}
 	return s.membersLike(func(m Member) bool {
 		return strings.HasPrefix(m.Address, r.optional("address", "")) && (jackson.Blank(state) || strings.EqualFold(m.State, state))
 	}), nil
 }
 
-// putNodes is PUT /v2/core/cluster/node/list. Members are heard of by their reports alone, so that what is put changes
-// nothing.
+// putNodes handles PUT /v2/core/cluster/node/list. It changes nothing: only members' own reports count.
 func (s *Server) putNodes(r *request) (answer, *failure) {
 	var nodes []json.RawMessage
-	if problem := r.jsonBody("public com.alibaba.nacos.api.model.v2.Result<java.lang.Boolean> "+
-		"com.alibaba.nacos.core.controller.v2.NacosClusterControllerV2.updateNodes(java.util.List<com.alibaba.nacos.core.cluster.Member>) "+
-		"throws com.alibaba.nacos.api.exception.api.NacosApiException", &nodes); problem != nil {
+	const method = "public com.alibaba.nacos.api.model.v2.Result<java.lang.Boolean> " +
+		"com.alibaba.nacos.core.controller.v2.NacosClusterControllerV2.updateNodes(java.util.List<com.alibaba.nacos.core.cluster.Member>) " +
+		"throws com.alibaba.nacos.api.exception.api.NacosApiException"
+	if problem := r.jsonBody(method, &nodes); problem != nil {
 		return nil, missing(problem.Error()).bySpring()
 	}
 	if len(nodes) == 0 {
@@ -40,8 +40,8 @@ func (s *Server) putNodes(r *request) (answer, *failure) {
 	return true, nil
 }
 
-// setLookup is PUT /v2/core/cluster/lookup: where the list of members comes from. Here it comes from this node's
-// settings, which is what Nacos calls a file.
+// setLookup handles PUT /v2/core/cluster/lookup. The only source of members is the node's settings, which Nacos calls
+// "file".
 func (s *Server) setLookup(r *request) (answer, *failure) {
 	switch kind := r.raw("type"); {
 	case !r.has("type"):
@@ -49,7 +49,7 @@ func (s *Server) setLookup(r *request) (answer, *failure) {
 	case kind == "file":
 		return true, nil
 	default:
-		return nil, plain(http.StatusBadRequest, "The addressing mode exists : "+kind+", just support : [[FILE_CONFIG]]").as(codeInvalid)
+		return nil, badRequest("The addressing mode exists : " + kind + ", just support : [[FILE_CONFIG]]").as(codeInvalid)
 	}
 }
 
@@ -63,16 +63,15 @@ func (s *Server) deleteNodes(r *request) (answer, *failure) {
 	return restRefusal(http.StatusMethodNotAllowed, "DELETE "+r.path+" API not allow to use temporarily."), nil
 }
 
-// raftCommand is POST /v2/core/ops/raft, and of version 1, each of which has a Java class of its own in
-// "com.alibaba.nacos.core.controller". All groups of Nacos are one here, so that a command for one is a command for
-// all.
+// raftCommand returns the handler of POST /core/ops/raft in versions 1 and 2. class is the Java controller for error
+// messages.
 func (s *Server) raftCommand(class string) handler {
 	method := "public com.alibaba.nacos.common.model.RestResult<java.lang.String> com.alibaba.nacos.core.controller." + class +
 		".raftOps(java.util.Map<java.lang.String, java.lang.String>)"
 	return func(r *request) (answer, *failure) { return s.commandRaft(r, method) }
 }
 
-// commandRaft carries out a command that is read by a Java method.
+// commandRaft runs the command in the body.
 func (s *Server) commandRaft(r *request, method string) (answer, *failure) {
 	var command map[string]*string
 	if problem := r.jsonBody(method, &command); problem != nil {
@@ -95,21 +94,19 @@ func (s *Server) commandRaft(r *request, method string) (answer, *failure) {
 	return restRefusal(http.StatusInternalServerError, err.Error()), nil
 }
 
-// generatorIDs is GET /v2/core/ops/ids: there are no generators of ids.
-func (s *Server) generatorIDs(*request) (answer, *failure) { return result([]string{}), nil }
-
-// setLogLevel is PUT /v2/core/ops/log. Nacos ignores a logger that it does not know; none of its loggers is here.
+// setLogLevel handles PUT /v2/core/ops/log. Like setLog, it changes nothing.
 func (s *Server) setLogLevel(r *request) (answer, *failure) {
 	var level map[string]json.RawMessage
-	if problem := r.jsonBody("public com.alibaba.nacos.common.model.RestResult<java.lang.Void> com.alibaba.nacos.core.controller.v2."+
-		"CoreOpsV2Controller.updateLog(com.alibaba.nacos.core.model.request.LogUpdateRequest)", &level); problem != nil {
+	const method = "public com.alibaba.nacos.common.model.RestResult<java.lang.Void> com.alibaba.nacos.core.controller.v2." +
+		"CoreOpsV2Controller.updateLog(com.alibaba.nacos.core.model.request.LogUpdateRequest)"
+	if problem := r.jsonBody(method, &level); problem != nil {
 		return nil, r.restFailureOf(problem).bySpring()
 	}
 	return result(nil), nil
 }
 
-// jsonBody reads a body that must be JSON, and says what is wrong with it (Spring: RequestResponseBodyMethodProcessor).
-// method is the Java method that Spring misses it for.
+// jsonBody parses a JSON body (Spring: RequestResponseBodyMethodProcessor). method is the Java signature for error
+// messages.
 func (r *request) jsonBody(method string, into any) error {
 	media := r.Header.Get("Content-Type")
 	if media != "" && !strings.Contains(media, "json") {

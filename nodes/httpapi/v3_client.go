@@ -1,8 +1,6 @@
 package httpapi
 
 import (
-	"net/http"
-
 	"muster/model"
 )
 
@@ -10,8 +8,7 @@ import (
 // (Nacos: InstanceOpenApiController.register).
 var instanceUnknown = envelope{Code: codeInstanceUnknown, Message: codeNames[codeInstanceUnknown]}
 
-// registerOrBeat is POST /v3/client/ns/instance: with heartBeat=true a sign of life of an instance, otherwise its
-// registration.
+// registerOrBeat handles POST /v3/client/ns/instance: a beat if heartBeat is set, else a registration.
 func (s *Server) registerOrBeat(r *request) (answer, *failure) {
 	p := r.parameters()
 	beat := p.flagOr("heartBeat", false)
@@ -34,11 +31,11 @@ func (s *Server) registerOrBeat(r *request) (answer, *failure) {
 	return ok, nil
 }
 
-// tableClient3 lists what clients may ask of version 3.
-func (s *Server) tableClient3() map[string]map[string]route {
+// tableClient3 returns the routes under /v3/client.
+func (s *Server) tableClient3() routeTable {
 	const instance = "/v3/client/ns/instance"
-	return map[string]map[string]route{
-		instance:           {http.MethodPost: owned(s.registerOrBeat), http.MethodDelete: owned(s.withInstance(s.takeOff))},
-		instance + "/list": {http.MethodGet: {handle: s.clientList3, check: (*request).checkList, result: true}},
+	return routeTable{
+		instance:           {post: owned(s.registerOrBeat), del: owned(s.withInstance(s.takeOff))},
+		instance + "/list": {get: {handle: s.clientList3, check: (*request).checkList, result: true}},
 	}
 }

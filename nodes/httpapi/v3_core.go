@@ -2,8 +2,6 @@ package httpapi
 
 import (
 	"errors"
-	"maps"
-	"net/http"
 	"slices"
 
 	"muster/model"
@@ -11,15 +9,15 @@ import (
 	"muster/nodes/registry"
 )
 
-// raftForm is POST /v3/admin/core/ops/raft. Nacos 3 tells of success whatever came of the command; here one that was
-// refused says why.
+// raftForm handles POST /v3/admin/core/ops/raft. It reports a failed command; Nacos 3 always reports success.
 func (s *Server) raftForm(r *request) (answer, *failure) {
 	var command struct {
 		Group   string `json:"groupId"`
 		Command string `json:"command"`
 		Value   string `json:"value"`
 	}
-	if problem := r.jsonBody("com.alibaba.nacos.core.controller.v3.CoreOpsControllerV3.raftOps", &command); problem != nil {
+	const method = "com.alibaba.nacos.core.controller.v3.CoreOpsControllerV3.raftOps"
+	if problem := r.jsonBody(method, &command); problem != nil {
 		return nil, thrown(problem.Error())
 	}
 	for _, field := range []struct{ name, value string }{{"command", command.Command}, {"value", command.Value}} {
@@ -28,13 +26,12 @@ func (s *Server) raftForm(r *request) (answer, *failure) {
 		}
 	}
 	if err := s.operate(r, command.Group, command.Command, command.Value); err != nil {
-		return nil, plain(http.StatusInternalServerError, err.Error())
+		return nil, exception(err.Error())
 	}
 	return nil, nil
 }
 
-// operate carries out an operator's command for a Raft group. All groups of Nacos are one here, so that a command for
-// one, or for "", is a command for all.
+// operate runs an operator's Raft command. The node has one group, which any of Nacos's group names, or "", addresses.
 func (s *Server) operate(r *request, group, command, value string) error {
 	switch {
 	case group != "" && !slices.Contains(raftGroups[s.options.Profile], group):
@@ -45,7 +42,7 @@ func (s *Server) operate(r *request, group, command, value string) error {
 	return s.options.Operate(r.Context(), command, value)
 }
 
-// setCoreLog is PUT /v3/admin/core/ops/log: none of Nacos's loggers is here.
+// setCoreLog handles PUT /v3/admin/core/ops/log. Like setLog, it changes nothing.
 func (s *Server) setCoreLog(r *request) (answer, *failure) {
 	if _, failed := s.setLogLevel(r); failed != nil {
 		return nil, thrown(failed.text)
@@ -53,7 +50,7 @@ func (s *Server) setCoreLog(r *request) (answer, *failure) {
 	return nil, nil
 }
 
-// namespaceForm3 reads a namespace's id and name; the id may be absent. public is always there.
+// namespaceForm3 reads a namespace's id and name. It generates a missing id and rejects "public".
 func (r *request) namespaceForm3() (id, name string, failed *failure) {
 	id, name = jackson.Trim(r.raw("namespaceId")), r.raw("namespaceName")
 	switch {
@@ -90,7 +87,7 @@ func (s *Server) namespaceCount(r *request) (answer, *failure) {
 	return 0, nil
 }
 
-// moved is one of the loader's commands in an envelope that holds nothing.
+// moved adapts a loader command to version 3, whose envelope carries no data.
 func moved(handle handler) handler {
 	return func(r *request) (answer, *failure) {
 		said, failed := handle(r)
@@ -106,22 +103,13 @@ func moved(handle handler) handler {
 	}
 }
 
-// tableCore3 lists what operators may ask of version 3 about the cluster.
-func (s *Server) tableCore3() map[string]map[string]route {
-	open := func(handle handler) route { return route{handle: handle, result: true, open: true} }
-	alive := open(func(*request) (answer, *failure) { return ok, nil })
-	const (
-		get, post, put, del = http.MethodGet, http.MethodPost, http.MethodPut, http.MethodDelete
-		base                = "/v3/admin/core/"
-	)
-	return map[string]map[string]route{
-		base + "cluster/node/self":        {get: core(s.nodeSelf)},
-		base + "cluster/node/self/health": {get: core(s.nodeHealth)},
-		base + "cluster/node/list":        {get: core(s.nodeList), put: core(s.putNodes)},
-		base + "cluster/lookup":           {put: core(s.setLookup)},
-
+// tableCore3 returns the routes under /v3/admin/core that version 2 does not share.
+func (s *Server) tableCore3() routeTable {
+	alive := core(constant(ok)).public()
+	const base = "/v3/admin/core/"
+	return routeTable{
 		base + "ops/raft": {post: core(s.raftForm)},
-		base + "ops/ids":  {get: core(func(*request) (answer, *failure) { return []string{}, nil })},
+		base + "ops/ids":  {get: core(constant([]string{}))},
 		base + "ops/log":  {put: core(s.setCoreLog)},
 
 		base + "loader/current":            {get: core(s.connections)},
@@ -137,16 +125,8 @@ func (s *Server) tableCore3() map[string]map[string]route {
 		base + "namespace/list":  {get: console(s.namespaceList)},
 		base + "namespace/check": {get: console(s.namespaceCount)},
 
-		base + "state":           {get: open(s.serverState)},
+		base + "state":           {get: core(s.serverState).public()},
 		base + "state/liveness":  {get: alive},
 		base + "state/readiness": {get: alive},
 	}
-}
-
-// tableThree lists version 3.
-func (s *Server) tableThree() map[string]map[string]route {
-	table := s.tableClient3()
-	maps.Copy(table, s.tableAdmin3())
-	maps.Copy(table, s.tableCore3())
-	return table
 }

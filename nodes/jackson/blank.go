@@ -5,15 +5,15 @@ import (
 	"unicode"
 )
 
-// Trim takes control characters and spaces off both ends of a text, as Java's String.trim does.
+// Trim removes leading and trailing spaces and control characters, like Java's String.trim.
 func Trim(text string) string { return strings.TrimFunc(text, func(c rune) bool { return c <= ' ' }) }
 
-// Blank reports whether a text holds nothing but white space, as Java has it.
+// Blank reports whether a text holds only Java white space.
 func Blank(text string) bool {
 	return !strings.ContainsFunc(text, func(c rune) bool { return !isWhitespace(c) })
 }
 
-// Compact takes all white space out of a text, as Spring does before it reads a number.
+// Compact removes all white space, as Spring does before it parses a number.
 func Compact(text string) string {
 	return strings.Map(func(c rune) rune {
 		if isWhitespace(c) {
@@ -23,7 +23,7 @@ func Compact(text string) string {
 	}, text)
 }
 
-// isWhitespace is Java's Character.isWhitespace: a space that no line may break at is none.
+// isWhitespace implements Java's Character.isWhitespace, which excludes non-breaking spaces.
 func isWhitespace(c rune) bool {
 	switch c {
 	case '\u0085', '\u00a0', '\u2007', '\u202f':

@@ -8,13 +8,13 @@ import (
 	"strings"
 )
 
-// numberError is Java's NumberFormatException, in its words.
+// numberError has the message of Java's NumberFormatException.
 type numberError string
 
 func (e numberError) Error() string { return fmt.Sprintf("For input string: \"%s\"", string(e)) }
 
-// errMultiplePoints is what Java says of a number with two points.
-var errMultiplePoints = errors.New("multiple points")
+// Java's other messages for a malformed double.
+var errEmpty, errMultiplePoints = errors.New("empty String"), errors.New("multiple points")
 
 // ParseInt reads an int as Java's Integer.parseInt does: an optional sign and decimal digits, 32 bits at most.
 func ParseInt(text string) (int, error) {
@@ -25,7 +25,7 @@ func ParseInt(text string) (int, error) {
 	return int(n), nil
 }
 
-// ParseLong reads a long as Java's Long.parseLong does: the same with 64 bits.
+// ParseLong is like ParseInt with 64 bits (Long.parseLong).
 func ParseLong(text string) (int64, error) {
 	n, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
@@ -34,12 +34,12 @@ func ParseLong(text string) (int64, error) {
 	return n, nil
 }
 
-// ParseDouble reads a double as Java's Double.parseDouble does: blanks around, hexadecimal with an exponent, a suffix d
-// or f. What is too large is infinite.
+// ParseDouble implements Java's Double.parseDouble. It accepts surrounding spaces, hexadecimal with an exponent, and a
+// suffix d or f. Overflow gives an infinity.
 func ParseDouble(text string) (float64, error) {
 	trimmed := Trim(text)
 	if trimmed == "" {
-		return 0, numberError(text)
+		return 0, errEmpty
 	}
 	switch unsigned := strings.TrimLeft(trimmed, "+-"); {
 	case strings.Count(unsigned[:len(unsigned)-len(strings.TrimLeft(unsigned, ".0123456789"))], ".") > 1:

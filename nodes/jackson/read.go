@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"reflect"
 	"slices"
@@ -16,19 +17,19 @@ import (
 	"muster/nodes/jsonscan"
 )
 
-// Unmarshal reads JSON that a client sent as Jackson reads it into a Java object. into points to a struct whose fields
-// have JSON names, to a map, a slice or a scalar, of plain Go types or of such as read themselves (json.Unmarshaler).
+// Unmarshal decodes a client's JSON with Jackson's coercions. into points to a struct with JSON tags, a map, a slice, a
+// scalar or a json.Unmarshaler.
 //
-//   - A number or a boolean may come as a text, with blanks around; an empty one is 0 or false, as null is. A text may
-//     come as a number or a boolean. A whole number loses its fraction, and one that is not 0 is true.
-//   - Names count in their own case only. Of a name that comes twice the latter counts. Fields that are not named stay
-//     as they are.
-//   - A null in a map of texts drops its key. What stands behind the value does not matter.
+//   - A number or boolean may be a string, which is trimmed. An empty string and null give 0 or false.
+//   - A string may be a number or boolean. An integer loses its fraction, and a non-zero one is true.
+//   - Names are case-sensitive, and the last duplicate wins. Absent fields keep their values.
+//   - A null in a map of strings drops its key.
+//   - Trailing data is ignored.
 //
-// An error names the field and says what would be right, in one line.
+// An error is one line that names the field and the expected type.
 func Unmarshal(text []byte, into any) error {
 	text = bytes.TrimPrefix(text, []byte("\ufeff"))
-	if !json.Valid(text) { // then it is no JSON, or something stands behind it
+	if !json.Valid(text) { // malformed, or followed by trailing data
 		var first json.RawMessage
 		if err := json.NewDecoder(bytes.NewReader(text)).Decode(&first); err != nil {
 			if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
@@ -41,15 +42,14 @@ func Unmarshal(text []byte, into any) error {
 	return read(text, reflect.ValueOf(into).Elem())
 }
 
-// AsText is a JSON value as a text: that of a number or of a word, null included; empty for an object and a list
-// (Jackson: JsonNode.asText).
+// AsText returns a JSON scalar or null as a string, and "" for an object or array (Jackson: JsonNode.asText).
 func AsText(value json.RawMessage) string {
 	value = bytes.TrimSpace(value)
 	if len(value) == 0 || value[0] == '{' || value[0] == '[' {
 		return ""
 	}
 	var text string
-	_ = readScalar(value, reflect.ValueOf(&text).Elem()) // any scalar is a text
+	_ = readScalar(value, reflect.ValueOf(&text).Elem()) // every scalar converts
 	return text
 }
 
@@ -84,7 +84,7 @@ func read(text []byte, into reflect.Value) error {
 	return readScalar(text, into)
 }
 
-// within says in which field or element something is wrong.
+// within prefixes an error with its field or element.
 func within(place string, err error) error {
 	if err == nil {
 		return nil
@@ -92,7 +92,7 @@ func within(place string, err error) error {
 	return fmt.Errorf("%s: %w", place, err)
 }
 
-// wanted says what was found in the place of something else.
+// wanted returns the error for a value of the wrong type.
 func wanted(text []byte, what string) error { return fmt.Errorf("want %s, got %.40s", what, text) }
 
 func readObject(text []byte, into reflect.Value) error {
@@ -105,7 +105,7 @@ func readObject(text []byte, into reflect.Value) error {
 	for name := range s.Object(fields.names) {
 		values[slices.Index(fields.names, name)] = s.Value()
 	}
-	if !s.Ended() { // it is no plain JSON
+	if !s.Ended() { // the fast path gave up
 		var members map[string]json.RawMessage
 		if err := json.Unmarshal(text, &members); err != nil {
 			return err
@@ -125,13 +125,13 @@ func readObject(text []byte, into reflect.Value) error {
 	return nil
 }
 
-// fields are those of a type of structs that have JSON names, embedded structs' included.
+// fields lists a struct's tagged fields, including embedded ones.
 type fields struct {
 	names  []string
 	places [][]int
 }
 
-// known holds the fields of each type that was read.
+// known caches fields by type.
 var known sync.Map
 
 func fieldsOf(t reflect.Type) fields {
@@ -149,7 +149,7 @@ func fieldsOf(t reflect.Type) fields {
 }
 
 func readMap(text []byte, into reflect.Value) error {
-	if texts, can := into.Addr().Interface().(*map[string]string); can { // as nearly all are
+	if texts, can := into.Addr().Interface().(*map[string]string); can { // the common case
 		s := jsonscan.New(text)
 		if read := s.Texts(); s.Ended() {
 			*texts = read
@@ -164,7 +164,8 @@ func readMap(text []byte, into reflect.Value) error {
 		return err
 	}
 	into.Set(reflect.MakeMapWithSize(into.Type(), len(members)))
-	for name, member := range members {
+	for _, name := range slices.Sorted(maps.Keys(members)) { // so that the same input gives the same error
+		member := members[name]
 		if string(member) == "null" && into.Type().Elem().Kind() == reflect.String {
 			continue
 		}
@@ -194,13 +195,13 @@ func readList(text []byte, into reflect.Value) error {
 	return nil
 }
 
-// wants says what scalars are read from.
+// wants describes each scalar type for error messages.
 var wants = map[reflect.Kind]string{
 	reflect.String: "a text", reflect.Bool: "true or false", reflect.Float64: "a number", reflect.Float32: "a number",
 	reflect.Int: "a whole number of 32 bits", reflect.Int64: "a whole number of 64 bits",
 }
 
-// readScalar reads a text, a number or a boolean as any of them.
+// readScalar coerces a JSON scalar to the type of into.
 func readScalar(text []byte, into reflect.Value) error {
 	word, quoted := string(text), text[0] == '"'
 	if quoted {
@@ -249,7 +250,7 @@ func readScalar(text []byte, into reflect.Value) error {
 	return nil
 }
 
-// boolean reads true or false, or a whole number of any length.
+// boolean parses true, false or an integer of any length.
 func boolean(word string, quoted bool) (value, is bool) {
 	switch word {
 	case "true", "True", "TRUE":
@@ -261,7 +262,7 @@ func boolean(word string, quoted bool) (value, is bool) {
 	return digits != "0", !quoted && strings.Trim(digits, "0123456789") == ""
 }
 
-// whole reads a whole number; that of a number, not of a text, may have a fraction, which is cut off.
+// whole parses an integer. It truncates a fraction, unless the value was quoted.
 func whole(word string, quoted bool, bits int) (int64, bool) {
 	if n, err := strconv.ParseInt(word, 10, bits); err == nil {
 		return n, true

@@ -9,21 +9,18 @@ import (
 	"unicode/utf8"
 )
 
-// AppendText writes a text as JSON.
+// AppendText appends a JSON string.
 func AppendText(b []byte, text string) []byte {
 	for i := 0; i < len(text); i++ {
 		if c := text[i]; c < ' ' || c == '"' || c == '\\' || c >= utf8.RuneSelf {
-			encoded, err := json.Marshal(text)
-			if err != nil { // no text fails to encode
-				return append(b, `""`...)
-			}
+			encoded, _ := json.Marshal(text) // cannot fail
 			return append(b, encoded...)
 		}
 	}
 	return append(append(append(b, '"'), text...), '"')
 }
 
-// AppendMap writes a map as a JSON object, keys in order.
+// AppendMap appends a JSON object with sorted keys.
 func AppendMap(b []byte, m map[string]string) []byte {
 	names := make([]string, 0, len(m))
 	for name := range m {
@@ -41,11 +38,11 @@ func AppendMap(b []byte, m map[string]string) []byte {
 	return append(b, '}')
 }
 
-// AppendDouble writes a number as Java's Double.toString does: always with a point, with an exponent below 0.001 and
-// from ten million on; what is no number is a text.
+// AppendDouble appends a number like Java's Double.toString: always with a point, and with an exponent below 0.001 and
+// from 1e7. NaN and infinities are quoted.
 func AppendDouble(b []byte, value float64) []byte { return appendNumber(b, value, 64) }
 
-// AppendFloat writes a number as Java's Float.toString does.
+// AppendFloat is like AppendDouble for Float.toString.
 func AppendFloat(b []byte, value float32) []byte { return appendNumber(b, float64(value), 32) }
 
 func appendNumber(b []byte, value float64, bits int) []byte {

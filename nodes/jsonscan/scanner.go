@@ -8,31 +8,28 @@ import (
 	"unicode/utf8"
 )
 
-// deepest is how deep objects and lists that nobody asked for may stand in each other.
+// deepest is the nesting limit of skipped values.
 const deepest = 32
 
-// Scanner reads one JSON text, value after value. Once it has given up, every value is the zero value and every object
-// and list has ended. Make one with New.
+// Scanner reads one JSON text, value by value. After it gives up, values are zero and objects and lists are empty.
 type Scanner struct {
 	text []byte
 	at   int
-	// odd: it has given up.
-	odd bool
+	odd  bool
 }
 
-// New makes a scanner of a text, which must not change while it reads.
+// New returns a scanner. The text must not change while it is in use.
 func New(text []byte) *Scanner { return &Scanner{text: text} }
 
-// Ended tells whether all of the text was read, and there is nothing behind it but blanks.
+// Ended reports whether the whole text was read without giving up.
 func (s *Scanner) Ended() bool {
 	s.blanks()
 	return !s.odd && s.at == len(s.text)
 }
 
-// giveUp has encoding/json read the text.
 func (s *Scanner) giveUp() { s.odd, s.at = true, len(s.text) }
 
-// blanks skips them, and returns the character behind; 0 if there is none.
+// blanks skips white space and returns the next byte, or 0 at the end.
 func (s *Scanner) blanks() byte {
 	for ; s.at < len(s.text); s.at++ {
 		switch c := s.text[s.at]; c {
@@ -44,7 +41,7 @@ func (s *Scanner) blanks() byte {
 	return 0
 }
 
-// take takes a character if it comes next.
+// take consumes c if it is next after white space.
 func (s *Scanner) take(c byte) bool {
 	if s.blanks() != c {
 		return false
@@ -53,15 +50,14 @@ func (s *Scanner) take(c byte) bool {
 	return true
 }
 
-// want takes a character that has to come next.
+// want consumes c or gives up.
 func (s *Scanner) want(c byte) {
 	if !s.take(c) {
 		s.giveUp()
 	}
 }
 
-// more tells whether another element comes in an object or a list that ends with a character, and takes what is before
-// it.
+// more reports whether an object or list has another element. It consumes the comma or the closing byte.
 func (s *Scanner) more(first bool, end byte) bool {
 	if s.take(end) {
 		return false
@@ -72,8 +68,8 @@ func (s *Scanner) more(first bool, end byte) bool {
 	return !s.odd
 }
 
-// Object reads an object. It goes through those of its fields that have one of the names, 64 at most; the value of each
-// has to be read before the next. Others are skipped.
+// Object iterates over an object's fields that have one of up to 64 names, and skips the others. The loop body must
+// read the value.
 func (s *Scanner) Object(names []string) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		s.want('{')
@@ -84,13 +80,13 @@ func (s *Scanner) Object(names []string) iter.Seq[string] {
 			which := slices.IndexFunc(names, func(known string) bool { return known == string(name) })
 			if which < 0 {
 				if slices.ContainsFunc(names, func(known string) bool { return strings.EqualFold(known, string(name)) }) {
-					s.giveUp() // encoding/json takes it for that one
+					s.giveUp() // encoding/json would match it
 				}
 				s.skip(0)
 				continue
 			}
 			if seen&(1<<which) != 0 {
-				s.giveUp() // the two are laid over each other, or the latter counts
+				s.giveUp() // encoding/json merges or replaces duplicates
 			}
 			seen |= 1 << which
 			if s.odd || !yield(names[which]) {
@@ -100,7 +96,7 @@ func (s *Scanner) Object(names []string) iter.Seq[string] {
 	}
 }
 
-// List reads a list. It goes through the places of its elements; the element at each has to be read before the next.
+// List iterates over a list's indexes. The loop body must read the element.
 func (s *Scanner) List() iter.Seq[int] {
 	return func(yield func(int) bool) {
 		s.want('[')
@@ -112,7 +108,7 @@ func (s *Scanner) List() iter.Seq[int] {
 	}
 }
 
-// Texts reads an object of texts.
+// Texts reads an object of strings.
 func (s *Scanner) Texts() map[string]string {
 	texts := map[string]string{}
 	s.want('{')
@@ -124,10 +120,10 @@ func (s *Scanner) Texts() map[string]string {
 	return texts
 }
 
-// Text reads a text.
+// Text reads a string.
 func (s *Scanner) Text() string { return string(s.raw()) }
 
-// raw reads a text without escapes, which stands in JSON as it is.
+// raw reads a string without escapes and without copying it.
 func (s *Scanner) raw() []byte {
 	s.want('"')
 	ascii := true
@@ -138,7 +134,7 @@ func (s *Scanner) raw() []byte {
 			if raw := s.text[from:i]; ascii || utf8.Valid(raw) {
 				return raw
 			}
-			s.giveUp() // encoding/json mends it
+			s.giveUp() // encoding/json replaces invalid UTF-8
 			return nil
 		case c == '\\' || c < ' ':
 			s.giveUp()
@@ -151,10 +147,10 @@ func (s *Scanner) raw() []byte {
 	return nil
 }
 
-// Int reads a whole number.
+// Int reads an integer.
 func (s *Scanner) Int() int { return int(s.whole(strconv.IntSize)) }
 
-// Int64 reads a whole number of 64 bits.
+// Int64 reads a 64-bit integer.
 func (s *Scanner) Int64() int64 { return s.whole(64) }
 
 func (s *Scanner) whole(bits int) int64 {
@@ -176,7 +172,7 @@ func (s *Scanner) Float() float64 {
 	return number
 }
 
-// number reads a number as it stands there, if it is one by JSON's grammar.
+// number returns the bytes of a valid JSON number.
 func (s *Scanner) number() []byte {
 	s.blanks()
 	from := s.at
@@ -201,7 +197,7 @@ func (s *Scanner) number() []byte {
 	return s.text[from:s.at]
 }
 
-// follows takes a character if it comes right now.
+// follows consumes c if it is the next byte.
 func (s *Scanner) follows(c byte) bool {
 	if s.at == len(s.text) || s.text[s.at] != c {
 		return false
@@ -210,7 +206,7 @@ func (s *Scanner) follows(c byte) bool {
 	return true
 }
 
-// digits takes as many as there are, and counts them.
+// digits consumes digits and returns their count.
 func (s *Scanner) digits() int {
 	from := s.at
 	for s.at < len(s.text) && '0' <= s.text[s.at] && s.text[s.at] <= '9' {
@@ -237,7 +233,7 @@ func (s *Scanner) word(word string) {
 	s.giveUp()
 }
 
-// Value reads any value, and returns it as it stands there; nil if it gave up.
+// Value returns the bytes of any value, or nil if the scanner gave up.
 func (s *Scanner) Value() []byte {
 	s.blanks()
 	from := s.at
@@ -248,7 +244,7 @@ func (s *Scanner) Value() []byte {
 	return s.text[from:s.at]
 }
 
-// skip reads a value for nobody.
+// skip discards a value.
 func (s *Scanner) skip(depth int) {
 	if depth > deepest {
 		s.giveUp()

@@ -3,12 +3,13 @@ package node
 import (
 	"context"
 	"log/slog"
+	"slices"
 
 	"muster/nodes/auth"
 )
 
-// authenticate has the node's doors guarded by those who know these accounts' key and identity, if there are any. What
-// is returned runs until the cluster has its first accounts: it closes n.seeded.
+// authenticate sets up authentication, unless accounts is nil. seed runs until the cluster has its initial accounts,
+// and then closes n.seeded.
 func (n *Node) authenticate(accounts *auth.Accounts, log *slog.Logger) (guard *auth.Guard, seed func(context.Context), err error) {
 	n.accounts = &auth.Editor{
 		Directory: auth.NewDirectory(), Propose: n.proposeAccounts,
@@ -37,8 +38,7 @@ func (n *Node) authenticate(accounts *auth.Accounts, log *slog.Logger) (guard *a
 	}, nil
 }
 
-// agreed returns without an error once the node holds what the cluster agreed on before the call, and whose accounts it
-// begins with.
+// agreed returns nil once the node has applied all committed entries and the initial accounts.
 func (n *Node) agreed(ctx context.Context) error {
 	if err := n.consensus.ReadBarrier(ctx); err != nil {
 		return err
@@ -51,20 +51,20 @@ func (n *Node) agreed(ctx context.Context) error {
 	}
 }
 
-// proposeAccounts brings a change of the accounts to the Raft group. A rejection is an error like any other.
+// proposeAccounts submits a change of the accounts to Raft. A rejection is returned as the error.
 func (n *Node) proposeAccounts(ctx context.Context, command auth.Command) error {
 	text, err := command.Encode()
 	if err != nil {
 		return err
 	}
-	answer, err := n.consensus.Apply(ctx, append(accountsMark[:len(accountsMark):len(accountsMark)], text...))
+	answer, err := n.consensus.Apply(ctx, slices.Concat(accountsMark, text))
 	if rejection, rejected := answer.(error); err == nil && rejected {
-		return auth.Rejection(rejection.Error()) // at a follower it is a text only
+		return auth.Rejection(rejection.Error()) // forwarding to the leader loses the type
 	}
 	return err
 }
 
-// identityOf is what members show each other at the port of Raft; "" where authentication is off.
+// identityOf returns the secret for the Raft port, or "" if authentication is off.
 func identityOf(guard *auth.Guard) string {
 	key, value := guard.Identity()
 	if value == "" {

@@ -6,28 +6,25 @@ import (
 	"time"
 )
 
-// catchUpTime is how long a node that starts waits for somebody to tell it what others know. Where nobody does, since
-// all are dead or cut off, it serves what it has by itself: ephemeral instances need no majority.
+// catchUpTime is how long a starting node waits for unreachable peers. It then serves alone: ephemeral instances need
+// no majority.
 const catchUpTime = 5 * time.Second
 
-// catchUpPause is between two looks at what is still missing.
+// catchUpPause is the polling interval of catchUp.
 const catchUpPause = catchUpTime / 50
 
-// sources are where a node that starts learns what it missed.
+// sources are what a starting node waits for.
 type sources struct {
-	// barrier returns without an error once the node holds all that Raft had committed; led reports whether it knows a
-	// leader.
+	// barrier returns nil once all committed entries are applied. led reports whether a leader is known.
 	barrier func(context.Context) error
 	led     func() bool
-	// loaded is closed when the node has its peers' ephemeral clients; loading reports whether peers that can be
-	// reached have more to tell.
+	// loaded is closed when the peers' ephemeral clients are loaded. loading reports whether a reachable peer has more.
 	loaded  <-chan struct{}
 	loading func() bool
 }
 
-// catchUp waits until the node knows what others know, however long that takes: who serves earlier shows clients that
-// instances have gone which have not. For those who cannot be reached it waits catchUpTime, or until each was asked
-// once, which may take longer where many are gone.
+// catchUp waits, without a limit, for the state of reachable peers. Serving earlier would show living instances as
+// gone. It waits for unreachable peers for catchUpTime, and at least until each was tried once.
 func catchUp(ctx context.Context, from sources, log *slog.Logger) {
 	limit := time.Now().Add(catchUpTime)
 	patient := func() bool { return time.Now().Before(limit) }

@@ -11,17 +11,16 @@ import (
 	"muster/nodes/registry"
 )
 
-// machine is the node's replicated state as package consensus wants it: the registry's, and the accounts beside it.
+// machine is the Raft state machine. It combines the registry and the accounts.
 type machine struct {
 	state    *registry.Registry
 	accounts *auth.Directory
 }
 
-// accountsMark is what the accounts' commands, and their part of a snapshot, begin with. The registry's, which are
-// older, begin otherwise, and have no mark.
+// accountsMark prefixes the accounts' commands and their part of a snapshot. The registry's have no prefix.
 var accountsMark = []byte("accounts ")
 
-// Apply gives a command to the part of the state that it is for.
+// Apply dispatches a command by its prefix.
 func (m machine) Apply(command []byte) any {
 	if text, theirs := bytes.CutPrefix(command, accountsMark); theirs {
 		return m.accounts.ApplyCommand(text)
@@ -29,7 +28,7 @@ func (m machine) Apply(command []byte) any {
 	return m.state.ApplyCommand(command)
 }
 
-// Snapshot writes the accounts, if there are any, with their length in front, and the registry's state behind them.
+// Snapshot encodes the length-prefixed accounts, if any, followed by the registry.
 func (m machine) Snapshot() ([]byte, error) {
 	state, err := m.state.SnapshotPersistent()
 	if err != nil {

@@ -24,47 +24,47 @@ import (
 	"muster/nodes/rpc"
 )
 
-// stopTimeout bounds how long a node that did not start takes to end in good order.
+// stopTimeout bounds the shutdown after a failed start.
 const stopTimeout = 10 * time.Second
 
-// Node is one that runs. Make it with Start.
+// Node is a running registry node. Start creates it.
 type Node struct {
 	state      *registry.Registry
 	accounts   *auth.Editor
 	membership *membership.Membership
 	consensus  *consensus.Node
 	api        *httpapi.Server
-	// rpc answers members; api answers clients that speak HTTP, sdk those that speak gRPC.
+	// rpc serves members; sdk serves gRPC clients.
 	rpc   *rpc.Server
 	sdk   *rpc.SDK
 	peers *rpc.Pool
-	// raftPeers are peers too, unless the node is broken on purpose.
+	// raftPeers equals peers unless the defect KeepBrokenConnections is on.
 	raftPeers *rpc.Pool
-	// datagrams tells subscribers over UDP.
+	// datagrams pushes over UDP.
 	datagrams *push.Datagrams
-	// pusher tells those that have connections, prober looks after persistent instances.
+	// pusher pushes over gRPC.
 	pusher *push.Pusher
 	prober *probe.Prober
-	// crowded counts connections that were one too many from their address.
+	// crowded counts connections over the per-address limit.
 	crowded *atomic.Uint64
 
 	started time.Time
 	// seeded is closed when the node knows the cluster's accounts.
 	seeded chan struct{}
-	// broken gets the error of the first part that stops by itself.
+	// broken receives the first error of a component.
 	broken chan error
 	cancel context.CancelFunc
 	loops  sync.WaitGroup
 }
 
-// membersFileEvery is how often the file with the members is read again.
+// membersFileEvery is the polling interval of the members file.
 const membersFileEvery = 3 * time.Second
 
-// Start starts a node and returns it once it serves clients, or when the context ends: then it serves what it knows.
+// Start starts a node and returns when it serves clients. If the context ends first, the node serves the state that it
+// has.
 //
-// It makes the parts, each from those before it, and sets them going. Clients' requests are answered last, when
-// everything behind them works and the node knows what its peers know: until then they are refused, so that clients go
-// to another node at once instead of being shown an empty registry.
+// The client ports open last, after the node has caught up with its peers. Until then connections are refused, so that
+// clients fail over instead of seeing an empty registry.
 func Start(ctx context.Context, o Options) (*Node, error) {
 	o, err := o.Complete()
 	if err != nil {
@@ -108,23 +108,24 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	return n, nil
 }
 
-// wire makes the parts and sets all going but the one that answers clients.
+// wire creates the components and starts all but the client servers.
 func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro, err error) {
 	guard, seed, err := n.authenticate(o.Accounts, o.Log)
 	if err != nil {
 		return nil, err
 	}
-	n.membership, err = membership.New(o.membership(membership.Config{
-		Self: o.Address, Members: o.Members, Peers: n.peers, Logger: o.Log,
-	}))
+	nacos1 := o.Profile == registry.Nacos1
+	n.membership, err = membership.New(membership.Config{
+		Self: o.Address, Members: o.Members, Peers: n.peers, Logger: o.Log, DownWhenRefused: nacos1,
+	})
 	if err != nil {
 		return nil, err
 	}
 	n.state = registry.New(registry.Options{
-		Profile: o.Profile, Self: o.Address, Owner: n.membership.Owner, QuietPersistent: o.QuietPersistent, Ages: o.Ages,
-		Limits: registry.Limits{Bytes: o.DataMiB << 20},
+		Profile: o.Profile, Self: o.Address, Owner: n.membership.Owner, QuietPersistent: o.QuietPersistent,
+		Ages: o.Ages, Limits: registry.Limits{Bytes: o.DataMiB << 20},
 	})
-	// The prober comes before Raft, so that it hears of the instances in the snapshot.
+	// The prober precedes Raft, so that it sees the instances in the snapshot.
 	n.prober = probe.New(probe.Options{Registry: n.state, Propose: n.propose, Log: o.Log})
 	n.consensus, err = consensus.Open(consensus.Config{
 		Self: o.Address, Members: o.Members, ResetMembers: o.ResetMembers, DataFolder: o.Data,
@@ -136,27 +137,37 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 		return nil, err
 	}
 	n.membership.OnChange(n.consensus.SetMembers)
-	living := liveness.New(o.liveness(liveness.Options{
-		Registry: n.state, KeepSilent: o.KeepSilent, Intervals: o.CleanEvery, Log: o.Log, Propose: n.propose, Leads: n.leads,
-	}))
+	expiry := liveness.Options{
+		Registry: n.state, KeepSilent: o.KeepSilent, Intervals: o.CleanEvery, Log: o.Log,
+		Propose: n.propose, Leads: n.leads,
+	}
+	format := push.UDP
+	if nacos1 {
+		expiry.Since, format = n.state.ServiceSince, push.UDPList
+	}
+	living := liveness.New(expiry)
 	host, _, err := net.SplitHostPort(o.Address)
 	if err != nil {
 		return nil, fmt.Errorf("this node's address %q: %w", o.Address, err)
 	}
 	n.sdk = grpcapi.New(grpcapi.Options{
-		Registry: n.state, Log: o.Log, IP: host, Rules: o.ParamCheck, Propose: n.propose, Barrier: n.consensus.ReadBarrier,
+		Registry: n.state, Log: o.Log, IP: host, Rules: o.ParamCheck,
+		Propose: n.propose, Barrier: n.consensus.ReadBarrier,
 		Auth: guard, Most: o.SDKConnections, MostPerIP: o.SDKConnectionsPerAddress,
 	})
 	connections := balancer.New(balancer.Options{Self: o.Address, SDK: n.sdk, Peers: n.peers, Members: n.addresses, Log: o.Log})
 	n.api = httpapi.New(httpapi.Options{
 		Self: o.Address, ContextPath: o.ContextPath, Profile: o.Profile, Rules: o.ParamCheck, Registry: n.state,
 		Liveness: living, Log: o.Log, Owner: n.membership.Owner, Members: n.members, Raft: n.raft,
-		Propose: n.propose, Barrier: n.consensus.ReadBarrier, Operate: n.consensus.Operate, RaftOperations: consensus.Operations,
-		Pushes: n.pushes, Balancer: connections, Auth: guard, Accounts: n.accounts, Metrics: o.Metrics, Counters: n.counters,
+		Propose: n.propose, Barrier: n.consensus.ReadBarrier, Auth: guard, Accounts: n.accounts,
+		Operate: n.consensus.Operate, RaftOperations: consensus.Operations,
+		Pushes: n.pushes, Balancer: connections, Metrics: o.Metrics, Counters: n.counters,
 	})
 	n.pusher = push.New(n.state, n.sdk)
-	n.datagrams = push.NewDatagrams(n.state, listeners.pushes, o.pushes(n.state), o.Log)
-	replication = distro.New(o.distro(distro.Config{Registry: n.state, Membership: n.membership, Peers: n.peers, Logger: o.Log}))
+	n.datagrams = push.NewDatagrams(n.state, listeners.pushes, format(n.state), o.Log)
+	replication = distro.New(distro.Config{
+		Registry: n.state, Membership: n.membership, Peers: n.peers, Logger: o.Log, Lists: nacos1,
+	})
 	n.membership.Handle(n.rpc)
 	n.consensus.Handle(n.rpc)
 	replication.Handle(n.rpc)
@@ -179,7 +190,7 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 	return replication, nil
 }
 
-// loop runs a part until it ends by itself or by stop.
+// loop runs a component in the background and reports its error to Broken.
 func (n *Node) loop(part func() error) {
 	n.loops.Go(func() {
 		if err := part(); err != nil {
@@ -191,11 +202,10 @@ func (n *Node) loop(part func() error) {
 	})
 }
 
-// Broken delivers the error of the first part that stops by itself. The node is of no use then, and is to be stopped.
+// Broken delivers the first error of a component. The caller should then stop the node.
 func (n *Node) Broken() <-chan error { return n.broken }
 
-// Stop ends the parts in the order in which requests pass through them. It waits for those under way while the context
-// lasts.
+// Stop shuts the components down in request order. It waits for running requests until the context ends.
 func (n *Node) Stop(ctx context.Context) error {
 	var errs []error
 	if err := n.api.Shutdown(ctx); err != nil {
@@ -217,7 +227,7 @@ func (n *Node) Stop(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// propose brings a command to the Raft group. A refusal is an error like any other.
+// propose submits a command to Raft. A rejection is returned as the error.
 func (n *Node) propose(ctx context.Context, command registry.Command) error {
 	text, err := command.Encode()
 	if err != nil {
@@ -235,7 +245,6 @@ func (n *Node) propose(ctx context.Context, command registry.Command) error {
 
 func (n *Node) pushes(reset bool) push.State { return n.datagrams.State(reset) }
 
-// counters are what the parts have counted, for metrics.
 func (n *Node) counters() httpapi.Counters {
 	return httpapi.Counters{
 		Pushes: n.pusher.Tally(), Checks: n.prober.Checks(),
@@ -245,8 +254,7 @@ func (n *Node) counters() httpapi.Counters {
 
 func (n *Node) leads() bool { return n.consensus.Status().State == "leader" }
 
-// members are the cluster's members as the API shows them. Nobody reports to itself: this node's last sign of life is
-// its start.
+// members converts the members for the API. This node gets its start time, because it does not report to itself.
 func (n *Node) members() []httpapi.Member {
 	var members []httpapi.Member
 	for _, m := range n.membership.Members() {
@@ -258,7 +266,6 @@ func (n *Node) members() []httpapi.Member {
 	return members
 }
 
-// addresses are those of the members.
 func (n *Node) addresses() []string {
 	var addresses []string
 	for _, m := range n.membership.Members() {
@@ -277,7 +284,7 @@ func (n *Node) raft() httpapi.RaftGroup {
 	return group
 }
 
-// raftAddress is where a member answers Raft messages; "" for no member.
+// raftAddress returns a member's Raft address, or "" for no member.
 func raftAddress(member string) string {
 	address, err := rpc.Offset(member, rpc.RaftOffset)
 	if err != nil {

@@ -28,50 +28,46 @@ const (
 	DefaultData    = "data"
 )
 
-// Options say how a node is to be. The zero value is a node alone on this machine, its data below the working
-// directory.
+// Options configure a node. The zero value is a single local node with its data below the working directory.
 type Options struct {
-	// Address is where the node is, "ip:port": its members and clients know it by that. Default: DefaultAddress, or the
-	// member that this machine is.
+	// Address is the announced "ip:port". Default: DefaultAddress, or the member with an address of this machine.
 	Address string
-	// Listen is the IP address or host name at which the node takes connections, where that is another one than in
-	// Address: in a container, behind NAT. "0.0.0.0" and "::" stand for all that the machine has. Default: the host of
-	// Address.
+	// Listen is the IP address or host name to bind, for containers and NAT. "0.0.0.0" and "::" bind all. Default: the
+	// host of Address.
 	Listen string
 	// Members are the addresses of all members; this one may be missing. Default: this node alone.
 	Members []string
-	// MembersFile lists the members instead, whatever Members says. It is read again every 3 s, and at once when Reload
-	// delivers.
+	// MembersFile overrides Members. It is reloaded every 3 s and on each signal from Reload.
 	MembersFile string
 	Reload      <-chan os.Signal
-	// Data is the folder of Raft's log and snapshots, the node's own. Default: DefaultData.
+	// Data is the folder of Raft's log and snapshots. Nodes must not share it. Default: DefaultData.
 	Data string
 	// ResetMembers lets Members replace the members that Data holds. Use it when a majority has lost its addresses.
 	ResetMembers bool
-	// Profile is the generation of Nacos to be like. Default: registry.Nacos2.
+	// Profile is the generation of Nacos to imitate. Default: registry.Nacos2.
 	Profile registry.Profile
 	// NoHealthChecks leaves persistent instances unprobed.
 	NoHealthChecks bool
 	// KeepSilent leaves instances that stopped beating in their lists, unhealthy (Nacos:
 	// nacos.naming.expireInstance=false).
 	KeepSilent bool
-	// ParamCheck says which parameters are refused.
+	// ParamCheck configures the parameter check.
 	ParamCheck paramcheck.Rules
-	// Ages are how long what nobody needs stays. Default: see registry.Ages.
+	// Ages are the retention times of unused data. Default: see registry.Ages.
 	Ages registry.Ages
-	// CleanEvery is how often it is looked for. Default: see liveness.Intervals.
+	// CleanEvery holds the intervals of the cleanup. Default: see liveness.Intervals.
 	CleanEvery liveness.Intervals
-	// ContextPath is what paths begin with besides /nacos; "/" for nothing.
+	// ContextPath is a path prefix that works besides /nacos; "/" means none.
 	ContextPath string
-	// QuietPersistent keeps changes of persistent services from their subscribers.
+	// QuietPersistent disables pushes for persistent services.
 	QuietPersistent bool
-	// Accounts turn authentication on, and are those that an empty cluster begins with. Nil: it is off.
+	// Accounts, if set, enables authentication and seeds an empty cluster.
 	Accounts *auth.Accounts
 	// Insecure permits a node without Accounts where other machines can connect.
 	Insecure bool
 	// Metrics opens /nacos/actuator/prometheus.
 	Metrics bool
-	// Connections bounds those at each port. Default: see intake.Limits.
+	// Connections limits the connections at each port. Default: see intake.Limits.
 	Connections intake.Limits
 	// SDKConnections bounds clients' gRPC connections, SDKConnectionsPerAddress those from one IP address. Default: as
 	// many as the port takes.
@@ -80,17 +76,17 @@ type Options struct {
 	DataMiB int64
 	// SnapshotEvery is how many entries of Raft's log lie between two snapshots. Default: 2048.
 	SnapshotEvery uint64
-	// Log is told what happens. Default: slog.Default().
+	// Log receives the node's events. Default: slog.Default().
 	Log *slog.Logger
 }
 
-// nameTimeout is how long it may take to find out whose the name of a member is.
+// nameTimeout bounds the DNS lookup of a member.
 const nameTimeout = 2 * time.Second
 
-// mostLimit is the most that a limit may be: 2^30, which is none.
+// mostLimit is the largest valid limit, in effect none.
 const mostLimit = 1 << 30
 
-// OptionError says what is wrong with an option, and what would be right.
+// OptionError reports an invalid option.
 type OptionError struct {
 	// Option is the name of the field of Options.
 	Option string
@@ -100,7 +96,7 @@ type OptionError struct {
 func (e *OptionError) Error() string { return e.Option + ": " + e.Err.Error() }
 func (e *OptionError) Unwrap() error { return e.Err }
 
-// ErrOpen refuses a node that anybody could change.
+// ErrOpen rejects a node that is reachable from other machines without authentication.
 var ErrOpen = errors.New("other machines can connect, and authentication is off; want Accounts, or Insecure where the network keeps strangers out")
 
 // Complete returns the options with defaults and the members' file filled in, or an OptionError.
@@ -136,8 +132,8 @@ func (o Options) Complete() (Options, error) {
 	return o, nil
 }
 
-// withMembers reads the members' file, if there is one, and completes the list. A list of the others is taken for one
-// that this node belongs to. Where others cannot reach Address, the node is the member that this machine is.
+// withMembers reads the members and adds this node if it is missing. If Address is a loopback address and the members
+// are remote, it picks the member on this machine instead.
 func (o Options) withMembers() (Options, error) {
 	host, port, err := net.SplitHostPort(o.Address)
 	if err != nil {
@@ -172,8 +168,7 @@ func (o Options) withMembers() (Options, error) {
 	return o, nil
 }
 
-// memberAt returns the member that has this port, and one of these IP addresses itself or by its name; "" if there is
-// none.
+// memberAt returns the member with this port whose host resolves to one of the addresses, or "".
 func memberAt(members []string, port string, addresses ...string) string {
 	for _, member := range members {
 		host, its, _ := net.SplitHostPort(member)
@@ -184,7 +179,7 @@ func memberAt(members []string, port string, addresses ...string) string {
 	return ""
 }
 
-// addressesOf are the IP addresses of a host; none if nobody knows its name.
+// addressesOf resolves a host. It returns nil on error.
 func addressesOf(host string) []string {
 	if net.ParseIP(host) != nil {
 		return []string{host}
@@ -195,7 +190,7 @@ func addressesOf(host string) []string {
 	return found
 }
 
-// machineAddresses are the IP addresses of this machine, as far as it tells.
+// machineAddresses returns the IP addresses of the local interfaces, or nil on error.
 func machineAddresses() (addresses []string) {
 	networks, _ := net.InterfaceAddrs()
 	for _, network := range networks {
@@ -214,7 +209,7 @@ func isLocalMember(member string) bool {
 	return isLocal(host)
 }
 
-// checkAccess makes sure that nobody opens a node to the world by mistake.
+// checkAccess returns ErrOpen for an exposed node without Accounts or Insecure.
 func (o Options) checkAccess() error {
 	if o.Accounts != nil || o.Insecure || isLocal(o.Listen) {
 		return nil
@@ -222,7 +217,6 @@ func (o Options) checkAccess() error {
 	return fmt.Errorf("%s: %w", o.Listen, ErrOpen)
 }
 
-// checkLimits makes sure that limits leave room for something.
 func (o Options) checkLimits() error {
 	for _, limit := range []struct {
 		option       string
@@ -241,7 +235,7 @@ func (o Options) checkLimits() error {
 	return nil
 }
 
-// checkAddress makes sure that an address and its three other ports can be listened on.
+// checkAddress checks that an address and its three derived ports are valid.
 func checkAddress(address string) error {
 	host, text, err := net.SplitHostPort(address)
 	if err != nil || host == "" {

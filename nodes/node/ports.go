@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"sync/atomic"
 	"syscall"
@@ -11,13 +12,13 @@ import (
 	"muster/nodes/rpc"
 )
 
-// listeners are the ports that a node's peers use, and the socket that pushes leave by; the ports of clients open last.
+// listeners are the peer ports and the UDP socket for pushes. The client ports open later.
 type listeners struct {
 	cluster, raft net.Listener
 	pushes        net.PacketConn
 }
 
-// listen opens those ports of a node, or none.
+// listen opens all listeners, or none.
 func listen(o Options, crowded *atomic.Uint64) (listeners, error) {
 	var l listeners
 	for _, port := range []struct {
@@ -37,8 +38,8 @@ func listen(o Options, crowded *atomic.Uint64) (listeners, error) {
 	return l, nil
 }
 
-// listenAt opens one of the ports of a node, which takes in no more connections than its options say, and counts those
-// that are too many from their address.
+// listenAt opens the port at an offset from the HTTP port, with the connection limits. crowded counts the rejected
+// connections.
 func listenAt(o Options, offset int, crowded *atomic.Uint64) (net.Listener, error) {
 	at, err := rpc.Offset(o.Address, offset)
 	if err != nil {
@@ -59,19 +60,14 @@ func listenAt(o Options, offset int, crowded *atomic.Uint64) (net.Listener, erro
 	return intake.Listen(listener, o.Connections, refuser(offset, o.Connections.PerAddress), crowded), nil
 }
 
-// close closes those that are open still.
+// close closes the listeners that are still open.
 func (l listeners) close() error {
 	var errs []error
-	for _, listener := range []net.Listener{l.cluster, l.raft} {
+	for _, listener := range []io.Closer{l.cluster, l.raft, l.pushes} {
 		if listener == nil {
 			continue
 		}
 		if err := listener.Close(); !errors.Is(err, net.ErrClosed) {
-			errs = append(errs, err)
-		}
-	}
-	if l.pushes != nil {
-		if err := l.pushes.Close(); !errors.Is(err, net.ErrClosed) {
 			errs = append(errs, err)
 		}
 	}

@@ -14,21 +14,21 @@ import (
 	"muster/nodes/rpc"
 )
 
-// refuser returns what tells a connection at one of the ports that there are too many from its address.
+// refuser returns the function that rejects a connection over the per-address limit, in the port's protocol.
 func refuser(offset, most int) func(net.Conn) {
 	why := fmt.Sprintf("this node takes %d connections from one address at a port (--connections-per-address), and has them", most)
 	switch offset {
 	case 0:
 		return func(connection net.Conn) { refuseHTTP(connection, why) }
-	case rpc.RaftOffset: // whose peers know no such answer, and log that the connection ended
+	case rpc.RaftOffset: // Raft has no such message; the peer logs the closed connection
 		return func(net.Conn) {}
 	}
 	return func(connection net.Conn) { refuseRPC(connection, why) }
 }
 
-// refuseHTTP answers one request, whatever it is. Errors do not matter: the connection is not wanted anyway.
+// refuseHTTP answers any request with 503. It ignores errors, because the connection is being dropped.
 func refuseHTTP(connection net.Conn, why string) {
-	if _, err := connection.Read(make([]byte, 1)); err != nil { // an answer before the question would not be taken for one
+	if _, err := connection.Read(make([]byte, 1)); err != nil { // clients discard a response that precedes the request
 		return
 	}
 	_, _ = fmt.Fprintf(connection, "HTTP/1.1 503 Service Unavailable\r\nContent-Type: text/plain;charset=UTF-8\r\n"+
@@ -36,11 +36,11 @@ func refuseHTTP(connection net.Conn, why string) {
 	if half, ok := connection.(interface{ CloseWrite() error }); ok {
 		_ = half.CloseWrite()
 	}
-	_, _ = io.Copy(io.Discard, connection) // to close before the rest is read could take the answer away again
+	_, _ = io.Copy(io.Discard, connection) // closing with unread data would reset the connection
 }
 
-// refuseRPC answers each call with RESOURCE_EXHAUSTED until the other end gives up. A connection that ends without such
-// an answer is made again at once by gRPC.
+// refuseRPC answers each call with RESOURCE_EXHAUSTED until the peer closes. After a plain close gRPC would reconnect
+// at once.
 func refuseRPC(connection net.Conn, why string) {
 	if _, err := io.ReadFull(connection, make([]byte, len(http2.ClientPreface))); err != nil {
 		return
@@ -64,7 +64,7 @@ func refuseRPC(connection net.Conn, why string) {
 				{":status", "200"}, {"content-type", "application/grpc"},
 				{"grpc-status", strconv.Itoa(int(codes.ResourceExhausted))}, {"grpc-message", why},
 			} {
-				_ = encoder.WriteField(hpack.HeaderField{Name: field[0], Value: field[1]}) // a buffer takes all
+				_ = encoder.WriteField(hpack.HeaderField{Name: field[0], Value: field[1]}) // cannot fail
 			}
 			err = frames.WriteHeaders(http2.HeadersFrameParam{
 				StreamID: frame.StreamID, BlockFragment: fields.Bytes(), EndStream: true, EndHeaders: true,

@@ -3,7 +3,7 @@
 //
 //	asker "POST http://10.0.0.1:8848/nacos/v1/auth/login?username=nacos&password=nacos" …
 //
-// Its place in the house: tests boot it beside simulated nodes.
+// Tests boot it beside simulated nodes.
 package main
 
 import (
@@ -24,7 +24,7 @@ func main() {
 	}
 }
 
-// ask returns an answer's status and body; 0 and the problem if there is none.
+// ask returns the status and body, or 0 and the error.
 func ask(client *http.Client, method, url string) (int, string) {
 	request, err := http.NewRequest(method, url, nil)
 	if err != nil {

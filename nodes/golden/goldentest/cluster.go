@@ -18,8 +18,8 @@ import (
 	"muster/nodes/loopback"
 )
 
-// StartCluster runs three nodes as processes until the test ends, at the recorded addresses if these are free, with
-// further arguments. It returns their addresses.
+// StartCluster runs three node processes with additional arguments until the test ends, and returns their addresses. It
+// prefers the recorded addresses.
 func StartCluster(t *testing.T, arguments ...string) []string {
 	binary := filepath.Join(t.TempDir(), "registry")
 	output, err := exec.Command("go", "build", "-o", binary, "muster/cmd/registry").CombinedOutput()
@@ -45,7 +45,7 @@ func StartCluster(t *testing.T, arguments ...string) []string {
 	return nodes
 }
 
-// ready reports whether a service can be made at each node.
+// ready reports whether every node can create a service.
 func ready(nodes []string) bool {
 	for i, address := range nodes {
 		response, err := http.Post("http://"+address+"/nacos/v1/ns/service?namespaceId=ready&serviceName=n"+strconv.Itoa(i), "", nil)
@@ -60,8 +60,8 @@ func ready(nodes []string) bool {
 	return true
 }
 
-// freeAddresses looks for three addresses all of whose ports are free, on the host of the recorded ones: answers tell
-// it. They are below the ports that systems give to outgoing connections.
+// freeAddresses returns three addresses with free ports below the ephemeral range. They use the recorded host, which
+// appears in answers.
 func freeAddresses(t *testing.T) []string {
 	for range 100 {
 		base := 12000 + rand.IntN(19000)

@@ -1,4 +1,2 @@
-// Package goldentest starts clusters of this house's node natively and holds them against recordings, for tests.
-//
-// Its place in the house: it knows how nodes are built and started; what is compared, and how, is package golden's.
+// Package goldentest starts native clusters of muster's node and tests them against the recordings.
 package goldentest

@@ -11,14 +11,13 @@ import (
 )
 
 const (
-	// sideBySide is how many cases are played at once, for they wait most of the time.
+	// sideBySide is the number of concurrent cases. They mostly wait.
 	sideBySide = 96
-	// plays is how often a case is played at most: a busy machine may be late.
+	// plays is the most attempts per case; a busy machine may be late.
 	plays = 3
 )
 
-// Test plays files of recordings against a cluster, side by side, and demands that all match strictly but those that
-// differ on purpose, and that those do not match. It returns the results.
+// Test plays recordings concurrently against a cluster, checks the results with Demand, and returns them.
 func Test(t *testing.T, nodes []string, files ...string) []golden.Result {
 	player, err := replay.NewPlayer(nodes)
 	require.NoError(t, err)
@@ -29,8 +28,8 @@ func Test(t *testing.T, nodes []string, files ...string) []golden.Result {
 	return results
 }
 
-// Demand demands of results that they match strictly, but those that are meant not to, and that those do not, unless
-// they differ sometimes only.
+// Demand fails the test if an unlisted case does not match strictly, or a listed one does. Cases listed with
+// "Sometimes" may do either.
 func Demand(t *testing.T, results []golden.Result, meant map[string]string) {
 	for _, r := range results {
 		reason, listed := meant[r.Name()]

@@ -28,10 +28,10 @@ func Recorded() []string {
 	return addresses
 }
 
-// instead puts the addresses of a cluster and of its client in the stead of the recorded ones.
+// instead replaces recorded addresses with those of the cluster and client under test.
 type instead struct {
 	patterns []pattern
-	// nodes are the members' addresses; all are the client's besides.
+	// nodes replaces the members' addresses; all also replaces the client's.
 	nodes, all *strings.Replacer
 }
 
@@ -40,10 +40,9 @@ type pattern struct {
 	put  string
 }
 
-// hashed is a path at which addresses are asked about only because of their hash.
+// hashed is a path whose address parameter is only hashed, and so must not be replaced.
 const hashed = "/operator/distro/client"
 
-// newInstead makes it for a player whose nodes are known.
 func newInstead(p *Player) (instead, error) {
 	var i instead
 	var nodes []string
@@ -68,9 +67,9 @@ func newInstead(p *Player) (instead, error) {
 		prefix = common(prefix, node)
 	}
 	if slices.Equal(p.nodes, Recorded()) && p.here == recordedHost {
-		return instead{}, nil // all is as it was
+		return instead{}, nil // nothing to replace
 	}
-	// What all members' addresses begin with, and what none begins with, for cases that look for parts of addresses.
+	// Cases that search by address need a prefix of all members, and a prefix of none.
 	i.add(`"127\.0\.0(\.1:88)?"`, strconv.Quote(prefix))
 	i.add(`"keyword":\s*"10\."`, `"keyword":"198.51.100."`)
 	i.nodes = strings.NewReplacer(nodes...)
@@ -82,7 +81,7 @@ func (i *instead) add(find, put string) {
 	i.patterns = append(i.patterns, pattern{regexp.MustCompile(find), put})
 }
 
-// in does it in a step's text.
+// in rewrites a step's text.
 func (i instead) in(text string) string {
 	if i.all == nil {
 		return text
@@ -96,7 +95,7 @@ func (i instead) in(text string) string {
 	return i.all.Replace(text)
 }
 
-// common is what two texts begin with alike.
+// common returns the longest common prefix.
 func common(a, b string) string {
 	n := 0
 	for n < min(len(a), len(b)) && a[n] == b[n] {
@@ -105,7 +104,7 @@ func common(a, b string) string {
 	return a[:n]
 }
 
-// addressTowards is the address that a node sees this client at.
+// addressTowards returns the local IP address on the route to a node.
 func addressTowards(node string) (string, error) {
 	socket, err := net.Dial("udp", node) // sends nothing
 	if err != nil {
@@ -117,9 +116,4 @@ func addressTowards(node string) (string, error) {
 		return "", fmt.Errorf("finding the way to node %s: %w", node, err)
 	}
 	return host, nil
-}
-
-// inOrder sorts nodes as members do to find out who is responsible.
-func inOrder(nodes []string) []string {
-	return slices.Sorted(slices.Values(nodes))
 }

@@ -21,7 +21,7 @@ func minor(format string, arguments ...any) []golden.Difference {
 	return []golden.Difference{{Text: fmt.Sprintf(format, arguments...), Minor: true}}
 }
 
-// failed is the difference that something did not work at all; none if it did.
+// failed converts an error, which may be nil, to a difference.
 func failed(err error) []golden.Difference {
 	if err == nil {
 		return nil
@@ -34,7 +34,7 @@ func alike(found []golden.Difference) bool {
 	return !slices.ContainsFunc(found, func(d golden.Difference) bool { return !d.Minor })
 }
 
-// json says how a JSON text differs from the recorded one, for clients that act on these fields.
+// json compares JSON with the recording. Differences outside acted are minor.
 func (c comparing) json(want, got []byte, acted fields) []golden.Difference {
 	var wanted, found any
 	if err := decodeNumbers(want, &wanted); err != nil {
@@ -58,7 +58,7 @@ func decodeNumbers(text []byte, into any) error {
 type comparison struct {
 	comparing
 	acted fields
-	// loosely: the order of lists, and members that no client reads, do not matter.
+	// loosely sorts sets only by the fields that clients read.
 	loosely bool
 	found   []golden.Difference
 }
@@ -160,7 +160,7 @@ func (c *comparison) sorted(set []any, at string) []any {
 					}
 				}
 			}
-			member = fields
+			member = []any{fields["name"], fields["groupName"], fields} // names first, so that like meets like
 		}
 		text, err := json.Marshal(member)
 		if err != nil {
@@ -188,7 +188,7 @@ func matches(patterns []string, at string) bool {
 	})
 }
 
-// kind is a JSON value's type; whole numbers and others are two.
+// kind returns a JSON value's type. It distinguishes integers from floats.
 func kind(value any) string {
 	if n, isNumber := value.(json.Number); isNumber {
 		if strings.ContainsAny(n.String(), ".eE") {

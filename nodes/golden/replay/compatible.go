@@ -2,20 +2,20 @@ package replay
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 )
 
-// fields are the names of JSON members that a client acts on. A value counts if each name on the way to it is one of
-// them. Nil: all are.
+// fields names the JSON members that a client acts on. A value counts if all names on its path do. Nil means all.
 type fields map[string]bool
 
-// metadata is a member whose own members are the user's, so that all of them count.
+// metadata is the member whose keys are the user's. All of them count.
 const metadata = "metadata"
 
 var (
-	// everyField: answers that no SDK asks for are for tools and consoles, which may show all of it.
+	// everyField applies to answers for tools and consoles, which may show any field.
 	everyField fields
-	// onlyCode: of a refusal a client reads its code at most; what it says is for people.
+	// onlyCode applies to failures, whose text is for people.
 	onlyCode = fields{"code": true}
 	// sdkFields are what the SDKs read of answers and pushes; package golden's comment has the reasons.
 	sdkFields = fieldsOf(
@@ -60,19 +60,14 @@ func (f fields) hold(at string) bool {
 	return true
 }
 
-// free reports whether a place is inside of what users name themselves, where nothing may be added either.
+// free reports whether a JSON pointer is inside metadata, where additional keys count too.
 func free(at string) bool {
-	for name := range strings.SplitSeq(at, "/") {
-		if name == metadata {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(strings.Split(at, "/"), metadata)
 }
 
 func isIndex(name string) bool { return strings.Trim(name, "0123456789") == "" }
 
-// sdkPaths are what SDKs ask for over HTTP, in either version.
+// sdkPaths are the HTTP paths that SDKs use, in either version.
 var sdkPaths = []string{"/ns/instance", "/ns/service", "/ns/operator/metrics"}
 
 // actedOn are the fields of an HTTP answer that clients act on.
@@ -89,7 +84,7 @@ func actedOn(path string, status int) fields {
 	return everyField
 }
 
-// sameOutcome reports whether a client takes two statuses for the same: it succeeded, or it may not, or it failed.
+// sameOutcome reports whether two statuses are in one class: success, forbidden or failure.
 func sameOutcome(a, b int) bool {
 	outcome := func(status int) int {
 		switch status {

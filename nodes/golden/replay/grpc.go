@@ -2,6 +2,7 @@ package replay
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -27,28 +28,26 @@ import (
 const (
 	// callTime is how long a unary call may take.
 	callTime = 15 * time.Second
-	// ackTime is how long a client waits for the answer to its setup; unackedTime if none is to come.
+	// ackTime bounds the wait for a setup's acknowledgement. unackedTime is the pause if none is expected.
 	ackTime     = 3 * time.Second
 	unackedTime = 100 * time.Millisecond
-	sdkOffset   = rpc.SDKOffset
 	setupAck    = "SetupAckRequest"
 	detection   = "ClientDetectionRequest"
 	largePlay   = 32 << 20
 )
 
-// connection is a client's: one transport, one stream at most.
+// connection is a gRPC client with one transport and at most one stream.
 type connection struct {
 	silent []string
 	// here is the client's own address.
 	here string
-	// token gives one that the client shows.
+	// token returns the access token to send.
 	token     func() (string, error)
 	transport *grpc.ClientConn
-	// socket is the transport's, once it is connected.
-	socket net.Conn
-	cancel context.CancelFunc
-	stream grpc.ClientStream
-	// sending keeps answers and the case's own messages apart.
+	socket    net.Conn
+	cancel    context.CancelFunc
+	stream    grpc.ClientStream
+	// sending serializes replies and the case's own messages.
 	sending sync.Mutex
 
 	mu sync.Mutex
@@ -60,10 +59,10 @@ type connection struct {
 	changed chan struct{}
 }
 
-// dialOnce connects, and not again: a case's connection that is gone stays gone.
+// dialOnce returns a connection that never reconnects.
 func dialOnce(address, here string) (*connection, error) {
 	c := &connection{here: here, changed: make(chan struct{})}
-	at, err := rpc.Offset(address, sdkOffset)
+	at, err := rpc.Offset(address, rpc.SDKOffset)
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +85,7 @@ func dialOnce(address, here string) (*connection, error) {
 	return c, err
 }
 
-// open connects as a step says.
+// open runs a step that connects.
 func (p *play) open(s step, raw []byte) []golden.Difference {
 	c, err := dialOnce(p.player.node(s.Node), p.player.here)
 	if err != nil {
@@ -134,11 +133,11 @@ func (p *play) open(s step, raw []byte) []golden.Difference {
 		time.Sleep(unackedTime)
 		return found
 	}
-	c.await(ackTime, func() bool { return c.find(setupAck) >= 0 })
+	c.await(ackTime, func() bool { return slices.ContainsFunc(c.inbox, ofType(setupAck)) })
 	return found
 }
 
-// payload makes what goes over the wire of a client that is here.
+// payload encodes a message from the client address here, padded to PayloadBytes.
 func (m message) payload(here string) *rpc.Payload {
 	body := []byte(m.JSON)
 	if m.Body != nil {
@@ -146,13 +145,11 @@ func (m message) payload(here string) *rpc.Payload {
 	}
 	payload := &rpc.Payload{Body: &anypb.Any{Value: body}}
 	if !m.NoMetadata {
-		payload.Metadata = &rpc.Metadata{Type: m.Type, ClientIp: here, Headers: m.Headers}
-		if m.ClientIP != "" {
-			payload.Metadata.ClientIp = m.ClientIP
-		}
+		payload.Metadata = &rpc.Metadata{Type: m.Type, ClientIp: cmp.Or(m.ClientIP, here), Headers: m.Headers}
 	}
-	for missing := m.PayloadBytes - proto.Size(payload); m.PayloadBytes > 0 && missing != 0; missing = m.PayloadBytes - proto.Size(payload) {
-		if missing < 0 { // the length itself has become longer
+	for m.PayloadBytes > 0 && proto.Size(payload) != m.PayloadBytes {
+		missing := m.PayloadBytes - proto.Size(payload)
+		if missing < 0 { // the length prefix grew
 			payload.Body.Value = payload.Body.Value[:len(payload.Body.Value)+missing]
 			continue
 		}
@@ -165,10 +162,7 @@ func (m message) payload(here string) *rpc.Payload {
 func (c *connection) invoke(m message) (*rpc.Payload, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), callTime)
 	defer cancel()
-	method := m.Method
-	if method == "" {
-		method = "/Request/request"
-	}
+	method := cmp.Or(m.Method, "/Request/request")
 	token, err := c.token()
 	if err != nil {
 		return nil, err
@@ -222,7 +216,7 @@ func codeName(code codes.Code) string {
 	return strings.ToUpper(name.String())
 }
 
-// send puts a message on the stream, and opens that if need be.
+// send sends a message on the stream, which it opens on first use.
 func (c *connection) send(m message) error {
 	c.sending.Lock()
 	defer c.sending.Unlock()
@@ -239,7 +233,7 @@ func (c *connection) send(m message) error {
 	return c.stream.SendMsg(m.payload(c.here))
 }
 
-// receive gathers what the server sends, and answers it at once.
+// receive collects the server's messages and acknowledges them.
 func (c *connection) receive(stream grpc.ClientStream) {
 	for {
 		got := new(rpc.Payload)
@@ -280,7 +274,7 @@ func (c *connection) reply(to *rpc.Payload) {
 	_ = err // the stream has ended, which the case will see
 }
 
-// await waits until something is so. The condition is asked with the lock held.
+// await waits for a condition, which it evaluates with the lock held. It returns false on timeout.
 func (c *connection) await(limit time.Duration, so func() bool) bool {
 	timer := time.NewTimer(limit)
 	defer timer.Stop()
@@ -299,23 +293,29 @@ func (c *connection) await(limit time.Duration, so func() bool) bool {
 	}
 }
 
-// find is where the first message of a type is, -1 if there is none.
-func (c *connection) find(kind string) int {
-	return slices.IndexFunc(c.inbox, func(m *rpc.Payload) bool { return m.GetMetadata().GetType() == kind })
+func ofType(kind string) func(*rpc.Payload) bool {
+	return func(m *rpc.Payload) bool { return m.GetMetadata().GetType() == kind }
+}
+
+// isPush reports whether a message is more than upkeep of the connection.
+func isPush(m *rpc.Payload) bool { return !ofType(setupAck)(m) && !ofType(detection)(m) }
+
+// take waits for a matching message and removes it from the inbox. It returns nil on timeout.
+func (c *connection) take(limit time.Duration, matches func(*rpc.Payload) bool) (got *rpc.Payload) {
+	c.await(limit, func() bool {
+		if at := slices.IndexFunc(c.inbox, matches); at >= 0 {
+			got = c.inbox[at]
+			c.inbox = slices.Delete(c.inbox, at, at+1)
+		}
+		return got != nil
+	})
+	return got
 }
 
 // push takes the next message of a type.
 func (p *play) push(c *connection, s step) []golden.Difference {
-	var got *rpc.Payload
-	if !c.await(milliseconds(s.Until), func() bool {
-		at := c.find(s.Push.Type)
-		if at < 0 {
-			return false
-		}
-		got = c.inbox[at]
-		c.inbox = slices.Delete(c.inbox, at, at+1)
-		return true
-	}) {
+	got := c.take(milliseconds(s.Until), ofType(s.Push.Type))
+	if got == nil {
 		return differ("nothing came")
 	}
 	var asked rpc.Ask
@@ -326,12 +326,12 @@ func (p *play) push(c *connection, s step) []golden.Difference {
 	return s.json(s.Push.JSON, got.GetBody().GetValue(), sdkFields)
 }
 
-// quiet sees that nothing is there or comes but what may come at any time.
+// quiet checks that no push is queued or arrives within limit.
 func (c *connection) quiet(limit time.Duration) []golden.Difference {
 	var loud []golden.Difference
 	c.await(limit, func() bool {
 		for _, m := range c.inbox {
-			if kind := m.GetMetadata().GetType(); kind != setupAck && kind != detection {
+			if kind := m.GetMetadata().GetType(); isPush(m) {
 				loud = append(loud, minor("a %s came: %.300s", kind, m.GetBody().GetValue())...)
 			}
 		}

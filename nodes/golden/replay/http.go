@@ -22,7 +22,7 @@ func (p *play) ask(s step) []golden.Difference {
 	return s.compareHTTP(response, body)
 }
 
-// fetch sends a step's HTTP request once; the answer's body has been read.
+// fetch sends a step's HTTP request once and reads the body.
 func (p *play) fetch(s step) (*http.Response, []byte, error) {
 	request, err := s.Request.on(p.player.node(s.Node))
 	if err != nil {

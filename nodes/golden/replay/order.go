@@ -8,26 +8,25 @@ import (
 	"muster/nodes/golden"
 )
 
-// Order says what to play, and how.
+// Order selects the cases to play, and how.
 type Order struct {
 	// Files are names that golden.Files knows.
 	Files []string
-	// Only, if not empty, leaves out all cases whose names, file/case, it is no part of.
+	// Only, keeps the cases whose name, file/case, contains it.
 	Only string
-	// SideBySide is how many cases are played at once: one after the other if less than 2.
+	// SideBySide is the number of concurrent cases. Default: 1.
 	SideBySide int
-	// Plays is how often a case that does not match strictly is played at most: once if less than 2. A busy machine may
-	// be late; and some recordings hold only if no periodic task of the nodes comes between two steps, such as the
-	// verification that tells a peer of a new list early.
+	// Plays is the most attempts for a strict match. Default: 1. A busy machine may be late, and a periodic task such
+	// as verification may run between two steps.
 	Plays int
 	// Meant are cases that are known not to match, by file/case: they are played once.
 	Meant map[string]string
-	// Done, if not nil, is told each result as soon as it is there, one at a time.
+	// Done,, if set, is called with each result. Calls do not overlap.
 	Done func(golden.Result)
 }
 
-// PlayAll plays recordings and returns the results in their order. Once the context has ended it begins no further
-// case, and returns its error.
+// PlayAll plays recordings and returns the results in order. When the context ends it starts no more cases and returns
+// the context's error.
 func (p *Player) PlayAll(ctx context.Context, o Order) ([]golden.Result, error) {
 	var results []golden.Result
 	var cases []golden.Case
@@ -65,7 +64,7 @@ func (p *Player) PlayAll(ctx context.Context, o Order) ([]golden.Result, error) 
 	return results, ctx.Err()
 }
 
-// judge plays a case as often as it takes.
+// judge plays a case until it matches or the attempts are used up.
 func (p *Player) judge(r *golden.Result, c golden.Case, o Order) {
 	r.Outcome = golden.Skipped
 	if c.Members != "" && len(p.nodes) != members {

@@ -1,5 +1,5 @@
-// Package replay plays the recordings of package golden against a cluster and says how its answers differ from what was
-// recorded. It records, too.
+// Package replay records exchanges with a cluster, and compares a cluster's answers with the recordings of package
+// golden.
 package replay
 
 import (
@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"muster/nodes/client/login"
@@ -25,13 +26,14 @@ type Player struct {
 	session *login.Session
 }
 
-// NewPlayer makes a player for a cluster of three at these HTTP addresses, "ip:port", by which its members know each
-// other, too; SDKs' ports are 1000 above. Nodes that are fewer are asked in turn.
+// NewPlayer returns a player for the members' HTTP addresses, "ip:port". Their gRPC ports are 1000 higher. With fewer
+// than three nodes, node numbers wrap around.
 func NewPlayer(nodes []string) (*Player, error) {
 	if len(nodes) == 0 {
 		return nil, errors.New("no nodes: want the addresses of three, ip:port")
 	}
-	p := &Player{nodes: inOrder(nodes), client: &http.Client{
+	// Members assign responsibility by their sorted addresses.
+	p := &Player{nodes: slices.Sorted(slices.Values(nodes)), client: &http.Client{
 		Transport:     &http.Transport{DisableCompression: true, MaxIdleConnsPerHost: 64},
 		Timeout:       callTime,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
@@ -44,20 +46,19 @@ func NewPlayer(nodes []string) (*Player, error) {
 	return p, err
 }
 
-// LogIn has the player show a session's tokens with requests that show nothing themselves.
+// LogIn makes the player add a session's token to requests without credentials.
 func (p *Player) LogIn(session *login.Session) { p.session = session }
 
-// token is one of the player's session.
 func (p *Player) token() (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), callTime)
 	defer cancel()
 	return p.session.Token(ctx)
 }
 
-// node is the address of the node that recordings give a number, from 0.
+// node returns the address of a recorded node number, which counts from 0.
 func (p *Player) node(number int) string { return p.nodes[number%len(p.nodes)] }
 
-// play is one play of a case.
+// play is the state of one replay.
 type play struct {
 	player      *Player
 	names       names
@@ -67,9 +68,16 @@ type play struct {
 	stepped time.Time
 }
 
+func (p *Player) newPlay() *play {
+	return &play{
+		player: p, names: p.newNames(), stepped: time.Now(),
+		connections: map[string]*connection{}, sockets: map[string]*udpSocket{},
+	}
+}
+
 // Play plays a case once and returns how the answers differ from the recorded ones.
 func (p *Player) Play(c golden.Case) []golden.Difference {
-	run := &play{player: p, names: p.newNames(), connections: map[string]*connection{}, sockets: map[string]*udpSocket{}, stepped: time.Now()}
+	run := p.newPlay()
 	defer run.end()
 	var found []golden.Difference
 	for number, recorded := range c.Steps {
@@ -97,7 +105,7 @@ func (p *play) end() {
 	}
 }
 
-// step runs one step; what says which it was.
+// step runs one step. what describes it for messages.
 func (p *play) step(s step, raw []byte) (what string, differences []golden.Difference) {
 	switch {
 	case s.UDP != "":

@@ -14,21 +14,20 @@ import (
 	"muster/nodes/rpc"
 )
 
-// Names of JSON members by which a recording says how to compare: values that differ from run to run, and lists without
-// an order.
+// Record marks members with these names as volatile, or as unordered lists.
 var (
 	volatileNames = fieldsOf("lastRefTime lastUpdatedTime timestamp requestId extendInfo lastBeat")
-	setNames      = fieldsOf("hosts list ips data doms services serviceNames subscribers instances serviceList updated clusters META-INF/services")
+	setNames      = fieldsOf("hosts list ips data doms services serviceNames subscribers",
+		"instances serviceList updated clusters META-INF/services")
 )
 
-// gatherKey is what makes a step that only Record knows.
+// gatherKey marks a step that only Record accepts.
 const gatherKey = "gather_ms"
 
-// Record plays steps that have no answers yet against a cluster and returns them as a case has them: with what was
-// answered and how to compare it. A step {"conn": "a", "gather_ms": 900} becomes the pushes that come until there are
-// none for so long.
+// Record plays steps and returns them with the cluster's answers and the rules for comparing those. A step {"conn":
+// "a", "gather_ms": 900} becomes the pushes that arrive before 900 ms of silence.
 func (p *Player) Record(steps []json.RawMessage) ([]json.RawMessage, error) {
-	run := &play{player: p, names: p.newNames(), connections: map[string]*connection{}, sockets: map[string]*udpSocket{}}
+	run := p.newPlay()
 	defer run.end()
 	var recorded []json.RawMessage
 	for number, raw := range steps {
@@ -45,7 +44,7 @@ func (p *Player) Record(steps []json.RawMessage) ([]json.RawMessage, error) {
 	return recorded, nil
 }
 
-// record plays one step and returns what stands for it in a recording.
+// record plays one step and returns its recorded form.
 func (p *play) record(s step, raw json.RawMessage) ([]json.RawMessage, error) {
 	var written map[string]any
 	if err := decodeNumbers(raw, &written); err != nil {
@@ -61,7 +60,7 @@ func (p *play) record(s step, raw json.RawMessage) ([]json.RawMessage, error) {
 	case s.Open != nil:
 		written["response"] = map[string]any{"type": rpc.TypeName(rpc.ServerCheckResponse{}), "json": map[string]any{}}
 		opened, _ := Step(written)
-		p.open(s, opened) // how it differs from an empty answer is of no interest
+		p.open(s, opened) // differences from the placeholder do not matter
 		c := p.connections[s.Connection]
 		if c == nil {
 			return nil, fmt.Errorf("connection %s: nobody is there", s.Connection)
@@ -87,8 +86,7 @@ func (p *play) record(s step, raw json.RawMessage) ([]json.RawMessage, error) {
 	return []json.RawMessage{made}, err
 }
 
-// registered waits until the server has taken in the connection's setup, which it does not always tell: for a second at
-// most, since it need not take it in at all.
+// registered waits up to a second for the server to accept the setup. It may do so silently, or not at all.
 func (c *connection) registered() {
 	for range 10 {
 		got, err := c.invoke(message{Type: rpc.TypeName(rpc.HealthCheckRequest{}), JSON: json.RawMessage("{}")})
@@ -127,32 +125,19 @@ func (p *play) recordCall(s step, written map[string]any) error {
 	return nil
 }
 
-// gather makes a step of each push that comes.
+// gather records each arriving push as a step.
 func (p *play) gather(s step, written map[string]any) ([]json.RawMessage, error) {
 	c := p.connections[s.Connection]
-	var most json.Number
-	most, _ = written[gatherKey].(json.Number)
+	most, _ := written[gatherKey].(json.Number)
 	limit, err := most.Int64()
 	if err != nil {
 		return nil, fmt.Errorf("%s: want a time in milliseconds", gatherKey)
 	}
 	var steps []json.RawMessage
 	for {
-		var got *rpc.Payload
-		came := c.await(milliseconds(int(limit)), func() bool {
-			at := slices.IndexFunc(c.inbox, func(m *rpc.Payload) bool {
-				kind := m.GetMetadata().GetType()
-				return kind != setupAck && kind != detection
-			})
-			if at < 0 {
-				return false
-			}
-			got = c.inbox[at]
-			c.inbox = slices.Delete(c.inbox, at, at+1)
-			return true
-		})
+		got := c.take(milliseconds(int(limit)), isPush)
 		step := map[string]any{"conn": s.Connection}
-		if !came {
+		if got == nil {
 			step["quiet_ms"] = limit
 			made, err := Step(step)
 			return append(steps, made), err
@@ -168,7 +153,7 @@ func (p *play) gather(s step, written map[string]any) ([]json.RawMessage, error)
 	}
 }
 
-// value puts an answer's JSON into its place, and beside the step how to compare it; false if it is none.
+// value stores a JSON body in into, and its comparison rules in step. It returns false if the body is not JSON.
 func (p *play) value(body []byte, into, step map[string]any) bool {
 	var value any
 	text := bytes.TrimSpace([]byte(p.nameless(string(body))))
@@ -229,7 +214,7 @@ func (p *play) isPort(value any) bool {
 	return false
 }
 
-// nameless puts the names that steps may use in the place of what they stand for.
+// nameless replaces the values of this play with their ${…} placeholders.
 func (p *play) nameless(text string) string {
 	var ports []string
 	for name, value := range p.names {
@@ -242,11 +227,11 @@ func (p *play) nameless(text string) string {
 	}
 	text = strings.NewReplacer(ports...).Replace(text)
 	node := p.player.node(0)
-	host, port, _ := net.SplitHostPort(node) // the player has taken it for an address
+	host, port, _ := net.SplitHostPort(node) // NewPlayer has checked it
 	return strings.NewReplacer(node, Recorded()[0], `"ip":"`+host+`"`, `"ip":"`+recordedHost+`"`, `"port":`+port+",", fmt.Sprintf(`"port":%d,`, recordedPorts[0])).Replace(text)
 }
 
-// Step writes a step as recordings have them.
+// Step encodes a step in the format of recordings.
 func Step(step map[string]any) (json.RawMessage, error) {
 	var text bytes.Buffer
 	encoder := json.NewEncoder(&text)

@@ -12,12 +12,12 @@ import (
 type step struct {
 	Wait int `json:"wait_ms"`
 	Node int `json:"node"`
-	// UDP names the socket that the step is about; what it does stands in Datagrams and the fields of comparison alone.
+	// UDP names a socket. Such a step uses only Datagrams and comparing.
 	UDP       string     `json:"udp"`
 	Datagrams *datagrams `json:"-"`
 	// Request is an HTTP request.
 	Request *httpRequest `json:"request"`
-	// Connection names the gRPC connection that all of the following are about.
+	// Connection names the gRPC connection for the following fields.
 	Connection string          `json:"conn"`
 	Open       *opening        `json:"open"`
 	Call       *message        `json:"grpc"`
@@ -29,13 +29,13 @@ type step struct {
 
 	Response     answer `json:"response"`
 	TextVolatile bool   `json:"text_volatile"`
-	// Until: repeat the request until the answer matches, or wait for what is to come, for so long.
+	// Until is how long, in ms, to retry the request or to wait for the push.
 	Until int `json:"until_ms"`
 	comparing
 }
 
-// comparing says how JSON is compared with what was recorded. Volatile are JSON pointers, * for any index, to values of
-// which only the type is compared. Unordered are arrays that are sets.
+// comparing holds JSON pointers, with * for any index. Volatile values are compared by type only. Unordered arrays are
+// sets.
 type comparing struct {
 	Volatile  []string `json:"volatile"`
 	Unordered []string `json:"unordered"`
@@ -50,10 +50,10 @@ type httpRequest struct {
 	Body    *string           `json:"body"`
 }
 
-// parameters are texts; a recording may have them as JSON numbers.
+// parameters are a query or form.
 type parameters map[string]string
 
-// UnmarshalJSON takes a number for the text that it is written as.
+// UnmarshalJSON also accepts numbers, and keeps their text.
 func (p *parameters) UnmarshalJSON(text []byte) error {
 	var values map[string]any
 	if err := decodeNumbers(text, &values); err != nil {
@@ -76,7 +76,7 @@ func (p *parameters) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// opening says how a client connects.
+// opening describes how a client connects.
 type opening struct {
 	// Setup is its ConnectionSetupRequest: usualSetup if absent; null: neither setup nor stream.
 	Setup json.RawMessage `json:"setup"`
@@ -106,8 +106,7 @@ type ending struct {
 	Code string `json:"code"`
 }
 
-// answer is what was recorded: of HTTP a status with a text or JSON, of gRPC a type with JSON, or the code of a call
-// that failed.
+// answer is a recorded response: an HTTP status and body, a gRPC type and body, or a gRPC error code.
 type answer struct {
 	Status      int             `json:"status"`
 	ContentType json.RawMessage `json:"content_type"`
@@ -117,7 +116,7 @@ type answer struct {
 	Code        string          `json:"code"`
 }
 
-// names are what ${…} in a step stands for.
+// names holds the values of ${…} placeholders.
 type names map[string]string
 
 func (p *Player) newNames() names {
@@ -128,10 +127,10 @@ func (p *Player) newNames() names {
 	return n
 }
 
-// read puts the names into a step and decodes it.
+// read expands a step's placeholders and decodes it.
 func (n names) read(raw json.RawMessage) (step, error) {
 	text := string(raw)
-	if number, known := n[lastRefTime]; known { // a number, though it stands in quotes
+	if number, known := n[lastRefTime]; known { // a number, so the quotes go too
 		text = strings.ReplaceAll(text, `"${`+lastRefTime+`}"`, number)
 	}
 	for name, value := range n {

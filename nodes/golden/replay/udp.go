@@ -17,14 +17,14 @@ import (
 // datagramLimit is more than any datagram holds.
 const datagramLimit = 64 << 10
 
-// datagrams is what a step does with a UDP socket to which a registry pushes, in place of a 1.x client's.
+// datagrams is a step on a UDP socket that acts as a 1.x client.
 type datagrams struct {
 	Open bool `json:"open"`
-	// Push is the next datagram: within Until, and not before NotBefore, both in ms since the step before ended.
+	// Push is the next datagram. It must arrive between NotBefore and Until ms after the previous step.
 	Push      *datagram `json:"push"`
 	Until     int       `json:"until_ms"`
 	NotBefore int       `json:"not_before_ms"`
-	// ThenAck acknowledges it. Repeats: it is the datagram before, byte for byte.
+	// ThenAck acknowledges it. Repeats requires it to equal the previous datagram.
 	ThenAck bool `json:"then_ack"`
 	Repeats bool `json:"repeats"`
 	// Ack is sent to wherever the last datagram came from.
@@ -33,13 +33,13 @@ type datagrams struct {
 	Close bool            `json:"close"`
 }
 
-// datagram is a push. Its data are a text that holds JSON, and are shown parsed.
+// datagram is a push. Its field data is a string of JSON on the wire, and parsed here.
 type datagram struct {
 	Compressed bool            `json:"compressed"`
 	JSON       json.RawMessage `json:"json"`
 }
 
-// lastRefTime is the name of the number that the last datagram of a case had, by which it is acknowledged.
+// lastRefTime is the placeholder for the number that acknowledges the last datagram.
 const lastRefTime = "lastRefTime"
 
 // udpSocket is a case's socket, with what it received last.
@@ -49,7 +49,7 @@ type udpSocket struct {
 	from *net.UDPAddr
 }
 
-// datagramStep runs one step on a UDP socket; what says which it was.
+// datagramStep is like step, for a UDP socket.
 func (p *play) datagramStep(s step) (what string, differences []golden.Difference) {
 	d, name := s.Datagrams, s.UDP
 	if d.Open {
@@ -72,7 +72,7 @@ func (p *play) datagramStep(s step) (what string, differences []golden.Differenc
 	return name, failed(errors.New("a step of no known kind"))
 }
 
-// openUDP opens a socket at the address from which nodes are asked.
+// openUDP opens a socket at the client's address.
 func (p *play) openUDP(name string) error {
 	socket, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.ParseIP(p.player.here)})
 	if err != nil {
@@ -139,7 +139,7 @@ func (u *udpSocket) acknowledge(text []byte) error {
 	return err
 }
 
-// quiet sees that no datagram comes.
+// quiet checks that no datagram arrives within limit.
 func (u *udpSocket) quiet(limit time.Duration) []golden.Difference {
 	if u.receive(time.Now().Add(limit)) != nil {
 		return nil
@@ -151,7 +151,7 @@ func (u *udpSocket) quiet(limit time.Duration) []golden.Difference {
 	return minor("a datagram came: %.300s", text)
 }
 
-// unpack undoes gzip where it was used.
+// unpack decompresses a datagram if it is gzipped.
 func unpack(content []byte) (text []byte, compressed bool, err error) {
 	if !bytes.HasPrefix(content, []byte{0x1f, 0x8b}) {
 		return content, false, nil
@@ -166,8 +166,7 @@ func unpack(content []byte) (text []byte, compressed bool, err error) {
 	return text, true, nil
 }
 
-// parsePush puts the JSON that the text of data holds in its place, and returns the number by which the push is
-// acknowledged.
+// parsePush returns a push with its field data parsed, and the number that acknowledges it.
 func parsePush(text []byte) (shown []byte, number int64, err error) {
 	fields := map[string]json.RawMessage{}
 	var push struct {
