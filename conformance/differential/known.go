@@ -103,8 +103,15 @@ var knownInNacos1 = []knownDifference{
 	because("a blank number in JSON is 0, as in Nacos 2; Nacos 1.4 rejects it",
 		`/instance/beat: status 500 recorded, got 200`, `Cannot coerce blank String`),
 	because("an instance that a beat registers without an address is listed; Nacos acknowledges and loses it",
-		`^(GET|.*/batch)`, ``).after(`"beat":"\{(\\"cluster\\":[^,]*,)?(\\"ip\\":null|\\"[mps]|\})|` +
+		`^(GET|.*/batch)`, ``).after(`"beat":"\{(\\"cluster\\":[^,]*,)?(\\"ip\\":null|\\"[amps]|\})|` +
 		`beat=%7B(%22cluster%22%3A%22\w*%22%2C)?%22[mps]`),
+	because("a missing service name is reported as missing; Nacos looks for the service null",
+		`/catalog/service\S*: "(caused: service null is not found!;)?" recorded, got "caused: Required`, ``),
+	because("registering again sets the health; Nacos answers ok and keeps the old one",
+		`/(healthy|valid|healthyInstanceCount|triggerFlag|checksum): `, ``).
+		after(`healthy` + is + `[^t].*"text":"ok"`),
+	because("an emptied namespace is like an unused one; Nacos lists the first and throws for the second",
+		`/service/names\S*: status 200 recorded, got 500`, `:\[\]`).after(`"DELETE","path":"/nacos/v1/ns/service`),
 	because("a name that contains @@ is shown whole; Nacos cuts it off",
 		`/(name|dom|serviceName|\*): \w* recorded, got \w*@@`, ``),
 	because("a string among a batch's instances is ignored like other malformed JSON; Nacos reads a null and throws",
@@ -114,8 +121,8 @@ var knownInNacos1 = []knownDifference{
 	because("a service with a long name exists; Nacos answers ok and loses it",
 		`GET /nacos/v1/ns/(catalog/services|service/(list|names))`, ``).
 		after(`(service|group)Name` + is + `x{250}`),
-	because("a service needs a name behind its group; Nacos creates one without",
-		`status 200 recorded, got 400`, `"serviceName":"[^"]*@@"`),
+	because("a service needs both a group and a name; Nacos creates one without",
+		`POST /nacos/v1/ns/service\S*: status 200 recorded, got 400`, `Param 'serviceName' is illegal`),
 	because("a rejected change of a service has no effect; Nacos applies the part before the error",
 		`/(protectThreshold|metadata/\w+|triggerFlag|checksum):`, ``).after(`"PUT","path":"/nacos/v1/ns/service.*"status":[45]`),
 	because("a service list ignores the selector none; Nacos throws a NullPointerException for its expression",

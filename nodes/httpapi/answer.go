@@ -212,7 +212,10 @@ func (r *request) restFailure(problem string) *failure { return r.restFailureOf(
 func (r *request) restFailureOf(problem error) *failure { return r.restFailed(causes(problem)) }
 
 func (r *request) restFailed(text string) *failure {
-	failed := exception(javaEscaper.Replace(text))
+	if r.escapes {
+		text = javaEscaper.Replace(text)
+	}
+	failed := exception(text)
 	if strings.HasPrefix(r.path, "/v2/") {
 		failed.form = formRest
 	}

@@ -22,7 +22,11 @@ func notFound(what, name string) *failure {
 func (s *Server) inCatalog(p *parameters) registry.ServiceInfo {
 	info, known := s.options.Registry.Service(p.wholeService())
 	if !known {
-		p.refuse(p.unfound("service", info.Service.GroupedName()))
+		name := info.Service.GroupedName()
+		if s.nacos1() {
+			name = p.raw("serviceName")
+		}
+		p.refuse(p.unfound("service", name))
 	}
 	return info
 }

@@ -92,7 +92,7 @@ func (s *Server) changeCluster(
 	case jackson.Trim(checkerText) == "null" && !s.nacos1():
 		return exception("caused: Param 'healthChecker' is null;")
 	}
-	extend, err := parseMetadata(r.raw("metadata"))
+	extend, err := parseMetadata(r.optional("metadata", ""))
 	if err != nil {
 		return badRequest(err.Error())
 	}

@@ -14,6 +14,7 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request) (answer, *failur
 	}
 	path := strings.TrimPrefix(r.URL.Path, "/nacos")
 	req := &request{Request: r, path: strings.TrimSuffix(path, "/"), answered: w.Header(), rules: s.options.Rules}
+	req.escapes = !s.nacos1()
 	if allowOrigin(req.answered, r) {
 		return noContent{}, nil
 	}

@@ -107,7 +107,7 @@ func (s *Server) setClusterNacos1(r *request) (answer, *failure) {
 	p.text("serviceName")
 	port, service := number0(p.text("checkPort")), r.sought()
 	if _, known := s.options.Registry.Service(service); !known {
-		p.refuse(exception("service not found:" + service.GroupedName()))
+		p.refuse(exception("service not found:" + r.optional("serviceName", "")))
 	}
 	p.refuse(checkClusterNacos1(name))
 	p.text("useInstancePort4Check")

@@ -224,7 +224,7 @@ func (p *parameters) cluster() string {
 
 // metadata parses the parameter metadata.
 func (p *parameters) metadata() map[string]string {
-	metadata, err := parseMetadata(p.raw("metadata"))
+	metadata, err := parseMetadata(p.optional("metadata", ""))
 	if err != nil {
 		p.refuse(p.invalid(err.Error()))
 	}

@@ -90,7 +90,7 @@ func (s *Server) updateService(r *request) (answer, *failure) {
 	}
 	info, known := s.options.Registry.Service(service)
 	if !known && s.nacos1() {
-		p.refuse(exception("service " + service.GroupedName() + " not found!"))
+		p.refuse(exception("service " + r.optional("serviceName", "") + " not found!"))
 	}
 	p.serviceSettings(&metadata)
 	if failed := p.failure(); failed != nil {
@@ -115,7 +115,7 @@ func (s *Server) deleteService(r *request) (answer, *failure) {
 	case failed != nil:
 		return nil, failed
 	case !known && s.nacos1():
-		return nil, badRequest("specified service not exist, serviceName : " + info.Service.GroupedName())
+		return nil, badRequest("specified service not exist, serviceName : " + r.raw("serviceName"))
 	case !known:
 		return nil, serviceNotFound(info.Service)
 	case info.Instances > 0 && !s.nacos1():
