@@ -11,9 +11,9 @@ import (
 	"muster/nodes/defect"
 )
 
-// breakOnPurpose loads the failpoints file, and reloads it on SIGHUP until the context ends. It returns the first
+// followFailpoints loads the failpoints file, and reloads it on SIGHUP until the context ends. It returns the first
 // load's error. Later errors are logged and change nothing.
-func breakOnPurpose(ctx context.Context, path string, log *slog.Logger) error {
+func followFailpoints(ctx context.Context, path string, log *slog.Logger) error {
 	file := defect.File{Path: path}
 	load := func() error {
 		on, off, err := file.Load()

@@ -57,7 +57,7 @@ func runNode(ctx context.Context, s settings) error {
 		s.Log.Warn(run.EventFailpointEnabled, "name", name)
 	}
 	if s.failpoints != "" {
-		if err := breakOnPurpose(ctx, s.failpoints, s.Log); err != nil {
+		if err := followFailpoints(ctx, s.failpoints, s.Log); err != nil {
 			return err
 		}
 	}

@@ -116,13 +116,16 @@ spring.datasource.platform=mysql
 }
 
 func TestWrongNacosSettings(t *testing.T) {
+	const shortKey = "nacos.core.auth.enabled=true\nnacos.core.auth.server.identity.value=known\n" +
+		"nacos.core.auth.plugin.nacos.token.secret.key=short"
 	for content, problem := range map[string]string{
 		"nacos.naming.expireInstance=perhaps":          `: nacos.naming.expireInstance: "perhaps"; want true or false`,
 		"nacos.naming.clean.empty-service.interval=1m": `"1m"; want a whole number`,
 		"server.port=${PORT_THAT_NOBODY_SET}":          "${PORT_THAT_NOBODY_SET}: want that set, or a default",
 		"nacos.core.auth.enabled=true":                 "want nacos.core.auth.plugin.nacos.token.secret.key",
-		"nacos.core.auth.enabled=true\nnacos.core.auth.server.identity.value=known\nnacos.core.auth.plugin.nacos.token.secret.key=short": "nacos.core.auth: secret_key: want at least 32 random bytes in Base64",
-		"nacos.server.ip=192.0.2.1": "--listen 0.0.0.0 can be reached from other machines",
+		"server.port=${server.port}":                   "${server.port} refers to itself",
+		shortKey:                                       "nacos.core.auth: secret_key: want at least 32 random bytes in Base64",
+		"nacos.server.ip=192.0.2.1":                    "--listen 0.0.0.0 can be reached from other machines",
 	} {
 		path := filepath.Join(t.TempDir(), "application.properties")
 		require.NoError(t, os.WriteFile(path, []byte(content), 0o666))

@@ -99,6 +99,8 @@ func TestParseFlags(t *testing.T) {
 	require.Contains(t, help.String(),
 		"registry --addr 127.0.0.1:8848 --members 127.0.0.1:8848,127.0.0.1:8858,127.0.0.1:8868 --data data/a")
 	require.Contains(t, help.String(), "HTTP     header 64 KiB in 5s, body 2 MiB in 15s")
+	require.Contains(t, help.String(), "8192 wait up to 20s, 4096 from one address")
+	require.Regexp(t, `-connections-per-address most\n.*\(default 16384\)`, help.String())
 	require.Contains(t, help.String(), "-log-level")
 }
 

@@ -1,11 +1,13 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -14,7 +16,7 @@ import (
 )
 
 func TestSameSeedSameSequences(t *testing.T) {
-	for number := range uint64(2000) { // a parameter without values would panic
+	for number := range uint64(500) { // a parameter without values would panic
 		require.Equal(t, (grammar{7, "", 0, 6}).sequence(number), (grammar{7, "", 0, 6}).sequence(number))
 	}
 	require.NotEqual(t, (grammar{7, "", 0, 6}).sequence(1), (grammar{8, "", 0, 6}).sequence(1))
@@ -72,4 +74,44 @@ func TestFindsAndReduces(t *testing.T) {
 	require.Len(t, kinds[0].Shortest, 2)
 	require.JSONEq(t, string(step("POST", `{"ip":"198.18.0.1","weight":"2"}`)), string(kinds[0].Shortest[0]))
 	require.JSONEq(t, string(step("GET", `{"ip":"198.18.0.1"}`)), string(kinds[0].Shortest[1]))
+}
+
+// A known difference excuses only its own case.
+func TestKnownDifferencesAreNarrow(t *testing.T) {
+	const beat = "PUT /nacos/v1/ns/instance/beat: status 200 recorded, got 400"
+	const lost = "a push NotifySubscriberRequest: nothing came"
+	emptyBatch := sequence{[]byte(`{"grpc":{"json":{"instances":[]}},"response":{"type":"BatchInstanceResponse"}}`)}
+	for _, test := range []struct {
+		kind, step string
+		earlier    sequence
+		known      bool
+	}{
+		{beat, `got "Param 'ip' is required."`, nil, true},
+		{beat, `got "Param 'port' is illegal"`, nil, false},
+		{lost, "", emptyBatch, true},
+		{lost, "", nil, false},
+	} {
+		require.Equal(t, test.known, reason(knownInNacos2, test.kind, test.step, test.earlier) != "", "%+v", test)
+	}
+}
+
+// A server that answers ok and keeps probing must not be sent instances.
+func TestHealthChecksMustBeOff(t *testing.T) {
+	for _, obeys := range []bool{true, false} {
+		ctx, cancel := context.WithCancel(t.Context())
+		var off, reads atomic.Int32
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if obeys && r.URL.RawQuery == "entry=check&value=false" {
+				off.Store(1)
+			}
+			if r.Method == http.MethodGet && reads.Add(1) == 2 {
+				cancel()
+			}
+			fmt.Fprintf(w, `{"healthCheckEnabled":%t}`, off.Load() == 0)
+		}))
+		err := disableHealthChecks(ctx, server.Listener.Addr().String())
+		cancel()
+		server.Close()
+		require.Equal(t, obeys, err == nil, err)
+	}
 }

@@ -133,7 +133,7 @@ func (a Accounts) check() error {
 	return nil
 }
 
-// key is the secret key's bytes.
+// key returns the secret key's bytes.
 func (a Accounts) key() ([]byte, error) {
 	key, err := base64.StdEncoding.DecodeString(a.SecretKey)
 	if err != nil || len(key) < leastKeyBytes {

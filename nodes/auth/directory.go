@@ -170,7 +170,7 @@ type Resource struct {
 	Accounts bool
 }
 
-// String is the resource as permissions name it.
+// String returns the resource as permissions name it.
 func (r Resource) String() string {
 	if r.Command != "" {
 		return r.Command

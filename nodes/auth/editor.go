@@ -29,8 +29,8 @@ type Editor struct {
 	Barrier func(context.Context) error
 }
 
-// seenTime bounds the wait for a committed change to show at this node. A timeout is not an error.
-const seenTime = time.Second
+// visibleTimeout bounds the wait for a committed change to show at this node. A timeout is not an error.
+const visibleTimeout = time.Second
 
 // change proposes a command and waits until it is visible here.
 func (e *Editor) change(ctx context.Context, c Command) error {
@@ -40,9 +40,9 @@ func (e *Editor) change(ctx context.Context, c Command) error {
 	if err := e.Propose(ctx, c); err != nil {
 		return err
 	}
-	limited, cancel := context.WithTimeout(ctx, seenTime)
+	limited, cancel := context.WithTimeout(ctx, visibleTimeout)
 	defer cancel()
-	_ = e.Barrier(limited) // see seenTime
+	_ = e.Barrier(limited) // see visibleTimeout
 	return nil
 }
 

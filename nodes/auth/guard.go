@@ -132,7 +132,7 @@ func (g *Guard) Login(ctx context.Context, who Credentials) (Session, error) {
 	return session, err
 }
 
-// Identity is the header that requests between members carry; both are empty if authentication is off.
+// Identity returns the header that requests between members carry; both are empty if authentication is off.
 func (g *Guard) Identity() (key, value string) {
 	if g == nil {
 		return "", ""

@@ -55,7 +55,7 @@ func (p *passwords) match(ctx context.Context, from, hash, password string) (boo
 	}
 	check := p.checks.DoChan(mark, func() (any, error) {
 		// Other requests share this check, so it outlives the first.
-		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
+		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), maxWait)
 		defer cancel()
 		right := false
 		err := p.turns.do(limited, from, func() error {
@@ -98,7 +98,7 @@ func (d *Directory) compare(ctx context.Context, who Credentials) error {
 	d.mu.RLock()
 	hash, known := d.hashes[who.Name]
 	if !known {
-		hash = nobody(d.strongest)
+		hash = dummyHash(d.strongest)
 	}
 	d.mu.RUnlock()
 	right, err := d.passwords.match(ctx, who.From, hash, who.Password)
@@ -108,8 +108,8 @@ func (d *Directory) compare(ctx context.Context, who Credentials) error {
 	return err
 }
 
-// nobody returns a dummy hash of the given cost, so that timing does not reveal which users exist.
-func nobody(cost int) string {
+// dummyHash returns a dummy hash of the given cost, so that timing does not reveal which users exist.
+func dummyHash(cost int) string {
 	return fmt.Sprintf("$2a$%02d$%s", cost, "abcdefghijklmnopqrstuuABCDEFGHIJKLMNOPQRSTUVWXYZ01234")
 }
 

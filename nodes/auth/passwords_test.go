@@ -115,7 +115,7 @@ func TestManyOfOneUser(t *testing.T) {
 			require.NoError(t, <-answers)
 		}
 
-		d.passwords.turns.working = 1 // nobody has a turn any more
+		d.passwords.turns.working = 1 // dummyHash has a turn any more
 		require.NoError(t, ask("secret"), "it is remembered")
 		require.ErrorIs(t, ask("guess"), ErrBusy)
 		time.Sleep(rememberedFor)

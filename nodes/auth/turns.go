@@ -15,8 +15,8 @@ const (
 	// mostWaiting bounds the queue. One address may fill half, so that guessing from there cannot lock others out.
 	mostWaiting           = 8192
 	mostWaitingPerAddress = mostWaiting / 2
-	// patience bounds the wait; clients time out by then.
-	patience = 20 * time.Second
+	// maxWait bounds the wait; clients time out by then.
+	maxWait = 20 * time.Second
 )
 
 // hashedAtOnce returns the number of concurrent hashes. It leaves half of the processors for other work.
@@ -25,7 +25,7 @@ func hashedAtOnce() int { return max(runtime.GOMAXPROCS(0)/2, 1) }
 // DescribeLimits returns the limits on logins, for --help.
 func DescribeLimits() string {
 	return fmt.Sprintf("passwords are hashed on half of the processors; %d wait up to %v, %d from one address, and addresses take turns; "+
-		"one that was right is known for %v", mostWaiting, patience, mostWaitingPerAddress, rememberedFor)
+		"one that was right is known for %v", mostWaiting, maxWait, mostWaitingPerAddress, rememberedFor)
 }
 
 // ErrBusy is returned if the queue of password checks is full or too slow.

@@ -35,14 +35,14 @@ func (h handlers) refuses(ctx context.Context, service named, action auth.Action
 // credentials returns the credentials in a request's headers.
 func credentials(caller rpc.Caller) auth.Credentials {
 	headers := caller.Headers
-	token, borne := strings.CutPrefix(headers["Authorization"], "Bearer ")
-	if !borne {
+	token, found := strings.CutPrefix(headers["Authorization"], "Bearer ")
+	if !found {
 		token = headers["accessToken"]
 	}
 	return auth.Credentials{Token: token, Name: headers["username"], Password: headers["password"], From: host(caller.Address)}
 }
 
-// host is an address without its port.
+// host returns an address without its port.
 func host(address net.Addr) string {
 	if address == nil {
 		return ""

@@ -55,6 +55,7 @@ func TestRequestsCarryTokens(t *testing.T) {
 	require.NoError(t, stream.SendMsg(setup))
 	require.Eventually(t, func() bool { return len(server.Connections()) > 0 }, time.Minute, time.Millisecond)
 
+	token := map[string]string{"accessToken": session.Token}
 	for _, c := range []struct {
 		kind, body string
 		headers    map[string]string
@@ -63,17 +64,19 @@ func TestRequestsCarryTokens(t *testing.T) {
 	}{
 		{"InstanceRequest", `{` + ofOrders + `,"type":"registerInstance","instance":{"ip":"10.1.0.1","port":80}}`, nil, "InstanceResponse", string(auth.Unknown)},
 		{"InstanceRequest", `{` + ofOrders + `,"type":"registerInstance","instance":{"ip":"10.1.0.1","port":80}}`,
-			map[string]string{"accessToken": session.Token}, "InstanceResponse", ""},
+			token, "InstanceResponse", ""},
 		{"ServiceQueryRequest", `{` + ofOrders + `}`, map[string]string{"accessToken": session.Token + "x"}, "QueryServiceResponse", string(auth.TokenForged)},
-		{"ServiceQueryRequest", `{` + ofOrders + `}`, map[string]string{"accessToken": session.Token}, "QueryServiceResponse", ""},
+		{"ServiceQueryRequest", `{` + ofOrders + `}`, token, "QueryServiceResponse", ""},
 		{"ServiceQueryRequest", `{"namespace":"","groupName":"DEFAULT_GROUP","serviceName":"orders"}`, map[string]string{"Authorization": "Bearer " + session.Token},
 			"QueryServiceResponse", ""},
-		{"ServiceQueryRequest", `{"namespace":"dev","groupName":"DEFAULT_GROUP","serviceName":"orders"}`, map[string]string{"accessToken": session.Token},
+		{"ServiceQueryRequest", `{"namespace":"dev","groupName":"DEFAULT_GROUP","serviceName":"orders"}`, token,
 			"QueryServiceResponse", string(auth.NotPermitted)},
 		{"SubscribeServiceRequest", `{"namespace":"public","groupName":"g","serviceName":"orders","subscribe":true}`,
-			map[string]string{"accessToken": session.Token}, "SubscribeServiceResponse", string(auth.NotPermitted)},
+			token, "SubscribeServiceResponse", string(auth.NotPermitted)},
+		{"ServiceListRequest", `{` + ofOrders + `,"pageNo":1,"pageSize":9}`,
+			token, "ServiceListResponse", string(auth.NotPermitted)},
 		{"ServiceListRequest", `{"namespace":"public","groupName":"DEFAULT_GROUP","pageNo":1,"pageSize":9}`,
-			map[string]string{"accessToken": session.Token}, "ServiceListResponse", string(auth.NotPermitted)},
+			token, "ServiceListResponse", string(auth.NotPermitted)},
 		{"BatchInstanceRequest", `{"namespace":"public","groupName":"g","serviceName":"s","type":"batchRegisterInstance","instances":[]}`, nil,
 			"BatchInstanceResponse", string(auth.Unknown)},
 		{"PersistentInstanceRequest", `{"namespace":"public","groupName":"g","serviceName":"s","type":"registerInstance","instance":{}}`, nil,

@@ -62,8 +62,8 @@ func (r *BatchInstanceRequest) check(rules paramcheck.Rules) error {
 	return nil
 }
 
-// choosing is like params, and adds a comma-separated list of clusters.
-func (n named) choosing(clusters *string) paramcheck.Params {
+// withClusters is like params, and adds a comma-separated list of clusters.
+func (n named) withClusters(clusters *string) paramcheck.Params {
 	p := n.params()
 	if clusters != nil {
 		p.Clusters = strings.Split(*clusters, ",")
@@ -73,7 +73,7 @@ func (n named) choosing(clusters *string) paramcheck.Params {
 
 // params returns a query's parameters for the check (Nacos: ServiceQueryRequestParamExtractor).
 func (r *ServiceQueryRequest) params() paramcheck.Params {
-	p := r.choosing(r.Cluster)
+	p := r.withClusters(r.Cluster)
 	p.Port = strconv.Itoa(r.UDPPort)
 	return p
 }

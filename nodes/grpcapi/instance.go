@@ -11,9 +11,9 @@ import (
 	"muster/nodes/rpc"
 )
 
-// prepared validates a registration of either kind and returns the instance's id (Nacos: Service.newService,
+// validate validates a registration of either kind and returns the instance's id (Nacos: Service.newService,
 // InstanceUtil.setInstanceIdIfEmpty). refused is set if authorization or the parameter check fails.
-func (h handlers) prepared(ctx context.Context, r *InstanceRequest) (id string, refused *rpc.Result, err error) {
+func (h handlers) validate(ctx context.Context, r *InstanceRequest) (id string, refused *rpc.Result, err error) {
 	if result, denied := h.refuses(ctx, r.named, auth.Write); denied {
 		return "", &result, nil
 	}
@@ -40,7 +40,7 @@ func (h handlers) prepared(ctx context.Context, r *InstanceRequest) (id string, 
 
 // instance answers InstanceRequest.
 func (h handlers) instance(ctx context.Context, r *InstanceRequest) (InstanceResponse, error) {
-	id, refused, err := h.prepared(ctx, r)
+	id, refused, err := h.validate(ctx, r)
 	if err != nil || refused != nil {
 		return refusedInstance(refused), err
 	}
@@ -79,7 +79,7 @@ func refusedInstance(refused *rpc.Result) InstanceResponse {
 // behind.
 func (h handlers) persistent(ctx context.Context, request *PersistentInstanceRequest) (InstanceResponse, error) {
 	r := (*InstanceRequest)(request)
-	id, refused, err := h.prepared(ctx, r)
+	id, refused, err := h.validate(ctx, r)
 	if err != nil || refused != nil {
 		return refusedInstance(refused), err
 	}

@@ -69,7 +69,7 @@ func (h handlers) list(ctx context.Context, r *ServiceListRequest) (ServiceListR
 
 // subscribe answers SubscribeServiceRequest.
 func (h handlers) subscribe(ctx context.Context, r *SubscribeServiceRequest) (SubscribeServiceResponse, error) {
-	if err := h.options.Rules.Check(r.choosing(r.Clusters)); err != nil {
+	if err := h.options.Rules.Check(r.withClusters(r.Clusters)); err != nil {
 		return SubscribeServiceResponse{Result: refusal(err)}, nil
 	}
 	if result, denied := h.refuses(ctx, r.named, auth.Read); denied {

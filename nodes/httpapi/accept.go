@@ -78,13 +78,13 @@ func (f *failure) writeBare(w http.ResponseWriter, r *http.Request) {
 	writeResponse(w, status, "text/html;charset=UTF-8", body)
 }
 
-// outside returns Tomcat's page for a malformed request line or a path outside /nacos (Tomcat: ErrorReportValve).
-func outside(status int) *failure {
+// tomcatError returns Tomcat's page for a malformed request line or a path outside /nacos (Tomcat: ErrorReportValve).
+func tomcatError(status int) *failure {
 	title := fmt.Sprintf("HTTP Status %d – %s", status, http.StatusText(status))
 	text := `<!doctype html><html lang="en"><head><title>` + title + `</title><style type="text/css">` +
 		`body {font-family:Tahoma,Arial,sans-serif;} h1, h2, h3, b {color:white;background-color:#525D76;} ` +
 		`h1 {font-size:22px;} h2 {font-size:16px;} h3 {font-size:14px;} p {font-size:12px;} a {color:black;} ` +
 		`.line {height:1px;background-color:#525D76;border:none;}` +
 		`</style></head><body><h1>` + title + `</h1></body></html>`
-	return &failure{status: status, form: formOutside, text: text}
+	return &failure{status: status, form: formTomcat, text: text}
 }

@@ -58,7 +58,7 @@ func (r *request) credentials() auth.Credentials {
 
 // bearer returns the token in the Authorization header, or "".
 func (r *request) bearer() string {
-	if token, borne := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); borne {
+	if token, found := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); found {
 		return token
 	}
 	return ""

@@ -262,7 +262,7 @@ func (r *request) searchKind() *failure {
 	return r.restFailure(`Parameter conditions "search=blur" OR "search=accurate" not met for actual request parameters: ` + strings.Join(given, ", "))
 }
 
-// login is POST /v1/auth/login and /v3/auth/user/login: a token for a name and a password.
+// login handles POST /v1/auth/login and /v3/auth/user/login: a token for a name and a password.
 func (a accounts) login(r *request) (answer, *failure) {
 	if _, failed := r.texts("username", "password"); failed != nil {
 		return nil, failed
@@ -292,7 +292,7 @@ func (s *Server) tableAccounts() routeTable {
 	searched := func(handle handler) route { return route{handle: handle, mapped: (*request).searchKind} }
 	permissions := v1.permissionsOrOne
 	if s.nacos1() { // its lists have no parameter search
-		searched, permissions = read, v1.permissions
+		searched, permissions = secured, v1.permissions
 	}
 	loginV1 := methods{post: open(v1.login)}
 	return routeTable{
@@ -300,18 +300,18 @@ func (s *Server) tableAccounts() routeTable {
 		"/v1/auth/users/login": loginV1,
 		"/v1/auth/users/admin": {post: open(v1.createAdmin)},
 		"/v1/auth/users": {
-			get: searched(v1.users), post: read(v1.createUser()), put: open(v1.setPassword), del: read(v1.deleteUser()),
+			get: searched(v1.users), post: secured(v1.createUser()), put: open(v1.setPassword), del: secured(v1.deleteUser()),
 		},
-		"/v1/auth/users/search": {get: read(v1.searchUsers())},
+		"/v1/auth/users/search": {get: secured(v1.searchUsers())},
 		"/v1/auth/roles": {
-			get: searched(v1.roles), post: read(v1.addRole()), del: read(v1.deleteRole),
+			get: searched(v1.roles), post: secured(v1.addRole()), del: secured(v1.deleteRole),
 		},
-		"/v1/auth/roles/search": {get: read(v1.searchRoles())},
+		"/v1/auth/roles/search": {get: secured(v1.searchRoles())},
 		"/v1/auth/permissions": {
-			get: read(permissions), post: read(v1.addPermission()), del: read(v1.deletePermission()),
+			get: secured(permissions), post: secured(v1.addPermission()), del: secured(v1.deletePermission()),
 		},
 
-		"/v3/auth/user/login": {post: core(barely(v3.login)).public()},
+		"/v3/auth/user/login": {post: core(unwrapped(v3.login)).public()},
 		"/v3/auth/user/admin": {post: core(v3.createAdmin).public()},
 		"/v3/auth/user": {
 			post: core(v3.createUser()), put: core(v3.setPassword).public(), del: core(v3.deleteUser()),

@@ -49,8 +49,8 @@ const (
 	formPage
 	// formEmpty: the status alone.
 	formEmpty
-	// formOutside: the request did not reach Nacos; Tomcat's error page.
-	formOutside
+	// formTomcat: the request did not reach Nacos; Tomcat's error page.
+	formTomcat
 	// formResult: a controller of version 2 refused; an envelope with a code (NacosApiExceptionHandler).
 	formResult
 	// formThrown: a controller of version 2 failed unexpectedly; an envelope whose message is the text.
@@ -103,7 +103,7 @@ func (f *failure) write(w http.ResponseWriter, r *http.Request) {
 		}{time.Now().UTC().Format(javaTime), f.status, http.StatusText(f.status), f.text, r.URL.Path})
 	case formEmpty:
 		writeResponse(w, f.status, "", nil)
-	case formOutside:
+	case formTomcat:
 		writeResponse(w, f.status, "text/html;charset=utf-8", []byte(f.text))
 	case formResult:
 		code := cmp.Or(f.code, codeServer)
@@ -195,7 +195,7 @@ func writeValue(w http.ResponseWriter, r *http.Request, result answer) {
 	switch result := result.(type) {
 	case rawJSON:
 		writeBytes(w, http.StatusOK, mediaJSON, result)
-	case *lentJSON:
+	case *pooledJSON:
 		writeBytes(w, http.StatusOK, mediaJSON, result.text)
 		lists.Put(result)
 	case typedJSON:

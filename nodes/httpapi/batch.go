@@ -50,7 +50,7 @@ func (s *Server) batch(change func(extend, given map[string]string)) handler {
 		if failed := p.failure(); failed != nil {
 			return nil, failed
 		}
-		return s.coverAll(r, service, targets, text, change)
+		return s.overrideAll(r, service, targets, text, change)
 	}
 }
 
@@ -69,7 +69,7 @@ func (r *request) batchWanted() ([]*batchTarget, *failure) {
 		err = errNullInstance
 	}
 	if err != nil {
-		return nil, r.notRead("instances", err)
+		return nil, r.badJSON("instances", err)
 	}
 	return targets, nil
 }
@@ -96,8 +96,8 @@ type batchAnswer struct {
 	Updated []string `json:"updated"`
 }
 
-// coverAll changes the operator's metadata of instances of a service.
-func (s *Server) coverAll(
+// overrideAll changes the operator's metadata of instances of a service.
+func (s *Server) overrideAll(
 	r *request, service model.Service, targets []*batchTarget, text string,
 	change func(extend, given map[string]string),
 ) (answer, *failure) {
@@ -108,11 +108,11 @@ func (s *Server) coverAll(
 	updated := []string{}
 	for _, target := range s.batchTargets(service, targets) {
 		id := registry.MetadataID(target.IP, target.Port, target.Cluster)
-		metadata := s.covered(service, id)
+		metadata := s.overrideOf(service, id)
 		extend := maps.Clone(notNil(metadata.Extend))
 		change(extend, given)
 		metadata.Extend = extend
-		if failed := s.cover(r, service, id, metadata); failed != nil {
+		if failed := s.override(r, service, id, metadata); failed != nil {
 			return nil, failed
 		}
 		updated = append(updated, target.changed())

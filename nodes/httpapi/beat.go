@@ -22,11 +22,11 @@ func (s *Server) beat(r *request) (answer, *failure) {
 	p := r.parameters()
 	if r.dialect == v2 { // Spring binds these first
 		p.text("serviceName")
-		p.wholeOr("port", "0")
+		p.integerOr("port", "0")
 	}
 	full, failed := r.fullBeat()
 	p.refuse(failed)
-	ip, port, service := p.textOr("ip", ""), p.wholeOr("port", "0"), p.groupedService()
+	ip, port, service := p.textOr("ip", ""), p.integerOr("port", "0"), p.groupedService()
 	if full != nil {
 		ip, port = full.IP, full.Port
 	}
@@ -85,8 +85,8 @@ func (s *Server) beatInterval(service model.Service, ip string, port int, otherw
 	if !known {
 		return otherwise
 	}
-	cover, _ := s.options.Registry.InstanceMetadata(service, registry.MetadataID(ip, port, p.Cluster)) // empty if unset
-	return millis(cover.Extend, registry.BeatIntervalKey, millis(p.Metadata, registry.BeatIntervalKey, otherwise))
+	override, _ := s.options.Registry.InstanceMetadata(service, registry.MetadataID(ip, port, p.Cluster)) // empty if unset
+	return millis(override.Extend, registry.BeatIntervalKey, millis(p.Metadata, registry.BeatIntervalKey, otherwise))
 }
 
 // millis returns a number from metadata, or the default if it is absent or malformed.
@@ -127,7 +127,7 @@ func (b *beatInfo) published(key model.InstanceKey) registry.Published {
 	}
 }
 
-// clusterOr is the beat's cluster, or the default.
+// clusterOr returns the beat's cluster, or the default.
 func (b *beatInfo) clusterOr(otherwise string) string {
 	if jackson.Blank(b.Cluster) {
 		return otherwise
@@ -148,7 +148,7 @@ func (r *request) fullBeat() (*beatInfo, *failure) {
 		err = errNullInstance
 	}
 	if err != nil {
-		return nil, r.notRead("beat", err)
+		return nil, r.badJSON("beat", err)
 	}
 	return b, nil
 }

@@ -20,7 +20,7 @@ func notFound(what, name string) *failure {
 
 // inCatalog looks up the service of a version 1 catalog request, and fails p if it is unknown.
 func (s *Server) inCatalog(p *parameters) registry.ServiceInfo {
-	info, known := s.options.Registry.Service(p.wholeService())
+	info, known := s.options.Registry.Service(p.unsplitService())
 	if !known {
 		name := info.Service.GroupedName()
 		if s.nacos1() {
@@ -40,7 +40,7 @@ func (r *request) unfound(what, name string) *failure {
 	return failed
 }
 
-// catalogInstances is GET /catalog/instances: a cluster's instances as they are, disabled and unhealthy ones too.
+// catalogInstances handles GET /catalog/instances: a cluster's instances as they are, disabled and unhealthy ones too.
 func (s *Server) catalogInstances(r *request) (answer, *failure) {
 	p := r.bound()
 	p.text("serviceName")
@@ -68,7 +68,7 @@ func (s *Server) catalogInstances(r *request) (answer, *failure) {
 	return rawJSON(append(b, '}')), nil
 }
 
-// catalogService is GET /catalog/service.
+// catalogService handles GET /catalog/service.
 func (s *Server) catalogService(r *request) (answer, *failure) {
 	if r.dialect == v1 && jackson.Blank(r.raw("serviceName")) {
 		return nil, notFound("service", "@@")
@@ -128,7 +128,7 @@ type clusterNacos1 struct {
 }
 
 // catalogServices handles GET /catalog/services. It lists a namespace's services with counts, or with instances if
-// withInstances is set. hasIpCount omits empty services from the counts. As in Nacos, a list shorter than a page
+// withInstances returns set. hasIpCount omits empty services from the counts. As in Nacos, a list shorter than a page
 // appears on every page.
 func (s *Server) catalogServices(r *request) (answer, *failure) {
 	number, size, failed := r.catalogPage()
@@ -179,7 +179,7 @@ func (r *request) catalogPage() (number, size int, failed *failure) {
 				"cannot be translated into a null value due to being declared as a primitive type. " +
 				"Consider declaring it as object wrapper for the corresponding primitive type.;")
 		}
-		return springInt0(p.need(name, javaInt))
+		return springIntOrZero(p.need(name, javaInt))
 	}
 	p.primitiveFlag("withInstances")
 	number, size = integer("pageNo"), integer("pageSize")

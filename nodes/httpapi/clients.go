@@ -23,12 +23,12 @@ func (s *Server) clientNamed(r *request) (registry.ClientInfo, *failure) {
 	return info, nil
 }
 
-// clientList is GET /v2/ns/client/list: the ids of all clients that this node knows, its own and its peers'.
+// clientList handles GET /v2/ns/client/list: the ids of all clients that this node knows, its own and its peers'.
 func (s *Server) clientList(*request) (answer, *failure) {
 	return append([]string{}, s.options.Registry.Clients()...), nil
 }
 
-// clientDetail is GET /v2/ns/client.
+// clientDetail handles GET /v2/ns/client.
 func (s *Server) clientDetail(r *request) (answer, *failure) {
 	info, failed := s.clientNamed(r)
 	if failed != nil {
@@ -46,7 +46,7 @@ func (s *Server) clientDetail(r *request) (answer, *failure) {
 		return nil, thrown(`Cannot invoke "com.alibaba.nacos.core.remote.Connection.getMetaInfo()" because "connection" is null`)
 	}
 	shown.Type, shown.IP, shown.Port = "connection", connection.IP, strconv.Itoa(connection.Port)
-	shown.connectionMade = &connectionMade{"GRPC", connection.App, connection.Agent}
+	shown.connectionDetail = &connectionDetail{"GRPC", connection.App, connection.Agent}
 	return shown, nil
 }
 
@@ -55,13 +55,13 @@ type clientJSON struct {
 	Ephemeral bool   `json:"ephemeral"`
 	Updated   int64  `json:"lastUpdatedTime"`
 	Type      string `json:"clientType"`
-	*connectionMade
+	*connectionDetail
 	IP   string `json:"clientIp"`
 	Port string `json:"clientPort"`
 }
 
-// connectionMade holds the additional fields of a gRPC client.
-type connectionMade struct {
+// connectionDetail holds the additional fields of a gRPC client.
+type connectionDetail struct {
 	Connect string `json:"connectType"`
 	App     string `json:"appName"`
 	Version string `json:"version"`
@@ -104,7 +104,7 @@ func (r *request) serviceShown(service model.Service, publisher, subscriber fiel
 	return shown
 }
 
-// published is GET /v2/ns/client/publish/list: what a client publishes.
+// published handles GET /v2/ns/client/publish/list: what a client publishes.
 func (s *Server) published(r *request) (answer, *failure) {
 	info, failed := s.clientNamed(r)
 	if failed != nil {
@@ -139,8 +139,8 @@ func (r *request) addressed() (service model.Service, at func(ip string, port in
 		p = r.form("clientServiceForm", map[string]javaType{"port": javaInteger}, serviceNameField)
 	}
 	p.flagOr("ephemeral", true)
-	service = p.wholeService()
-	wantedIP, wantedPort := p.textOr("ip", ""), p.wholeOr("port", "")
+	service = p.unsplitService()
+	wantedIP, wantedPort := p.textOr("ip", ""), p.integerOr("port", "")
 	anyPort := jackson.Blank(r.raw("port")) || r.v3() && wantedPort == 0
 	return service, func(ip string, port int) bool {
 		return (wantedIP == "" || wantedIP == ip) && (anyPort || wantedPort == port)

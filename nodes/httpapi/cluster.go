@@ -61,7 +61,7 @@ func clusterOf(metadata registry.ServiceMetadata, name string) registry.ClusterM
 	}
 }
 
-// setCluster is PUT /cluster: how the instances of a cluster are checked.
+// setCluster handles PUT /cluster: how the instances of a cluster are checked.
 func (s *Server) setCluster(r *request) (answer, *failure) {
 	typed := map[string]javaType{"checkPort": javaInteger, "useInstancePort4Check": javaBoolean}
 	p := r.form("updateClusterForm", typed, serviceNameField, formField{"clusterName", javaString},
@@ -69,9 +69,9 @@ func (s *Server) setCluster(r *request) (answer, *failure) {
 		formField{"healthChecker", javaString})
 	name := p.text("clusterName")
 	p.text("serviceName")
-	port := number0(p.text("checkPort"))
+	port := intOrZero(p.text("checkPort"))
 	if r.dialect == v2 {
-		port = springInt0(p.text("checkPort"))
+		port = springIntOrZero(p.text("checkPort"))
 	}
 	p.text("useInstancePort4Check")
 	checker, service := p.text("healthChecker"), p.serviceOrBlank()
@@ -152,7 +152,7 @@ func parseChecker(text string) (registry.HealthChecker, *failure) {
 func (s *Server) setHealth(r *request) (answer, *failure) {
 	p := r.form("updateHealthForm", map[string]javaType{"healthy": javaBoolean, "port": javaInteger},
 		formField{"healthy", javaBoolean}, serviceNameField, ipField, portField)
-	healthy := p.called("healthy", "valid")
+	healthy := p.alias("healthy", "valid")
 	if p.by == byNacos && p.textOr(healthy, "") == "" {
 		p.refuse(badRequest("Param 'healthy' is required."))
 	}
@@ -184,7 +184,7 @@ func (s *Server) refuseHealth(service model.Service, name, ip string, port int, 
 	return nil
 }
 
-// healthServer is GET /health/server.
+// healthServer handles GET /health/server.
 func (s *Server) healthServer(*request) (answer, *failure) {
 	_, port, _ := net.SplitHostPort(s.options.Self)
 	return map[string]string{"msg": "Hello! I am Nacos-Naming and healthy! total services: " +

@@ -63,14 +63,14 @@ func (s *Server) connectionShown(c *rpc.Connection) connectionJSON {
 	_, text, _ := net.SplitHostPort(s.options.Self)
 	meta := metaJSON{
 		Type: "GRPC", ID: c.ID, Version: c.ClientVersion, AppName: name, App: app, Labels: c.Labels,
-		IP: c.IP, Remote: remote, RemotePort: c.Port, LocalPort: number0(text) + rpc.SDKOffset,
+		IP: c.IP, Remote: remote, RemotePort: c.Port, LocalPort: intOrZero(text) + rpc.SDKOffset,
 		Created: time.UnixMilli(created).UTC().Format(javaTime), LastActive: c.Heard().UnixMilli(),
 		Cluster: c.Labels["source"] == "cluster", SDK: c.IsSDK(),
 	}
 	return connectionJSON{Abilities: map[string]bool{}, Connected: true, Labels: c.Labels, App: app, Meta: meta}
 }
 
-// connections is GET /v2/core/loader/current: this node's connections by their ids.
+// connections handles GET /v2/core/loader/current: this node's connections by their ids.
 func (s *Server) connections(*request) (answer, *failure) {
 	shown := map[string]connectionJSON{}
 	for _, c := range s.options.Balancer.Connections() {
@@ -90,11 +90,11 @@ func (s *Server) resetClient(r *request) (answer, *failure) {
 	return "success", nil
 }
 
-// remainClients handles GET /v2/core/loader/reloadCurrent. It keeps count clients and asks the rest to reconnect
+// keepClients handles GET /v2/core/loader/reloadCurrent. It keeps count clients and asks the rest to reconnect
 // elsewhere.
-func (s *Server) remainClients(r *request) (answer, *failure) {
+func (s *Server) keepClients(r *request) (answer, *failure) {
 	p := r.bound()
-	count := p.whole("count")
+	count := p.integer("count")
 	if p.failed != nil {
 		return nil, p.failed
 	}
@@ -102,7 +102,7 @@ func (s *Server) remainClients(r *request) (answer, *failure) {
 	return "success", nil
 }
 
-// balance is GET /v2/core/loader/smartReloadCluster: members with many clients send some to those with few.
+// balance handles GET /v2/core/loader/smartReloadCluster: members with many clients send some to those with few.
 func (s *Server) balance(r *request) (answer, *failure) {
 	factor, failed := r.loaderFactor()
 	if failed != nil {
@@ -127,7 +127,7 @@ func (r *request) loaderFactor() (float64, *failure) {
 	return factor, nil
 }
 
-// loads is GET /v2/core/loader/cluster: how many connections each member has.
+// loads handles GET /v2/core/loader/cluster: how many connections each member has.
 func (s *Server) loads(r *request) (answer, *failure) {
 	loads, all := s.options.Balancer.Loads(r.Context())
 	type line struct {
@@ -161,10 +161,10 @@ func (s *Server) loads(r *request) (answer, *failure) {
 func (s *Server) tableConnections() routeTable {
 	move := func(handle handler) methods { return methods{get: {handle: handle, writes: true}} }
 	return routeTable{
-		loaderPath + "current":            {get: read(s.connections)},
-		loaderPath + "cluster":            {get: read(s.loads)},
+		loaderPath + "current":            {get: secured(s.connections)},
+		loaderPath + "cluster":            {get: secured(s.loads)},
 		loaderPath + "reloadClient":       move(s.resetClient),
-		loaderPath + "reloadCurrent":      move(s.remainClients),
+		loaderPath + "reloadCurrent":      move(s.keepClients),
 		loaderPath + "smartReloadCluster": move(s.balance),
 	}
 }

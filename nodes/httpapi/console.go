@@ -56,7 +56,7 @@ func namespaceExists(id string) *failure {
 	return badRequest("the namespaceId is existed, namespaceId: " + id).as(codeNamespace)
 }
 
-// description is the parameter namespaceDesc, nil where it is absent.
+// description returns the parameter namespaceDesc, nil where it is absent.
 func (r *request) description() *string {
 	if !r.has("namespaceDesc") {
 		return nil
@@ -65,7 +65,7 @@ func (r *request) description() *string {
 	return &text
 }
 
-// newNamespaceID is a random UUID, for a namespace that was given no id.
+// newNamespaceID returns a random UUID, for a namespace that was given no id.
 func newNamespaceID() string {
 	var b [16]byte
 	_, _ = rand.Read(b[:]) // never fails
@@ -97,13 +97,13 @@ func (s *Server) catchUp(r *request) {
 func (s *Server) namespaceList(r *request) (answer, *failure) {
 	list := s.allNamespaces()
 	if r.v3() {
-		list = each(list, named3)
+		list = each(list, namespaceV3)
 	}
 	return list, nil
 }
 
-// named3 gives the public namespace the id that it has in version 3.
-func named3(n namespaceJSON) namespaceJSON {
+// namespaceV3 gives the public namespace the id that it has in version 3.
+func namespaceV3(n namespaceJSON) namespaceJSON {
 	n.ID = cmp.Or(n.ID, model.DefaultNamespace)
 	return n
 }
@@ -123,7 +123,7 @@ func (s *Server) namespaceDetail(r *request) (answer, *failure) {
 		return nil, plain(http.StatusNotFound, "namespaceId [ "+id+" ] not exist").as(codeNamespaceUnknown)
 	}
 	if r.v3() {
-		n = named3(n)
+		n = namespaceV3(n)
 	}
 	return n, nil
 }
@@ -147,7 +147,7 @@ func legalNamespaceName(name string) bool { return name != "" && !strings.Contai
 // takesName reports whether version 1 accepts a display name. Nacos 1.x accepts any.
 func (s *Server) takesName(name string) bool { return s.nacos1() || legalNamespaceName(name) }
 
-// createNamespace is POST /v2/console/namespace.
+// createNamespace handles POST /v2/console/namespace.
 func (s *Server) createNamespace(r *request) (answer, *failure) {
 	id, name, failed := r.namespaceForm()
 	if failed != nil {
@@ -180,9 +180,9 @@ func (s *Server) deleteNamespace(r *request) (answer, *failure) {
 	return true, s.changeNamespace(r, registry.DeleteNamespace, given[0], "")
 }
 
-// oldNamespaces is GET /v1/console/namespaces: all, one (show=all), or whether there is one
+// namespacesV1 handles GET /v1/console/namespaces: all, one (show=all), or whether there is one
 // (checkNamespaceIdExist=true).
-func (s *Server) oldNamespaces(r *request) (answer, *failure) {
+func (s *Server) namespacesV1(r *request) (answer, *failure) {
 	switch {
 	case r.raw("show") == "all":
 		given, failed := r.texts("namespaceId")
@@ -207,8 +207,8 @@ func (s *Server) oldNamespaces(r *request) (answer, *failure) {
 
 var legalNamespace = regexp.MustCompile(`^[\w-]{1,128}$`)
 
-// oldCreateNamespace handles POST /v1/console/namespaces. It answers false where version 2 gives a reason.
-func (s *Server) oldCreateNamespace(r *request) (answer, *failure) {
+// createNamespaceV1 handles POST /v1/console/namespaces. It answers false where version 2 gives a reason.
+func (s *Server) createNamespaceV1(r *request) (answer, *failure) {
 	given, failed := r.texts("customNamespaceId", "namespaceName")
 	if failed != nil {
 		return nil, failed
@@ -223,8 +223,8 @@ func (s *Server) oldCreateNamespace(r *request) (answer, *failure) {
 	return true, s.changeNamespace(r, registry.CreateNamespace, id, name)
 }
 
-// oldUpdateNamespace is PUT /v1/console/namespaces.
-func (s *Server) oldUpdateNamespace(r *request) (answer, *failure) {
+// updateNamespaceV1 handles PUT /v1/console/namespaces.
+func (s *Server) updateNamespaceV1(r *request) (answer, *failure) {
 	given, failed := r.texts("namespace", "namespaceShowName")
 	if failed != nil || !s.takesName(given[1]) {
 		return false, failed
@@ -232,7 +232,7 @@ func (s *Server) oldUpdateNamespace(r *request) (answer, *failure) {
 	return true, s.changeNamespace(r, registry.UpdateNamespace, given[0], given[1])
 }
 
-// serverState is GET /v1/console/server/state: how this node is set up.
+// serverState handles GET /v1/console/server/state: how this node is set up.
 func (s *Server) serverState(*request) (answer, *failure) {
 	mode := "standalone"
 	if len(s.options.Members()) > 1 {
@@ -263,7 +263,7 @@ func (s *Server) actuator(r *request) (answer, *failure) {
 	}}}, nil
 }
 
-// actuatorHealth is GET /actuator/health. A node that answers is up.
+// actuatorHealth handles GET /actuator/health. A node that answers is up.
 func (s *Server) actuatorHealth(*request) (answer, *failure) {
 	return typedJSON{actuatorMedia, map[string]string{"status": "UP"}}, nil
 }

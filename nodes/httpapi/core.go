@@ -70,7 +70,7 @@ func (s *Server) memberJSON(m Member, raft RaftGroup) memberJSON {
 	return shown
 }
 
-// membersLike are the members that match.
+// membersLike returns the members that match.
 func (s *Server) membersLike(matches func(Member) bool) []memberJSON {
 	members, raft := []memberJSON{}, s.options.Raft()
 	for _, m := range s.options.Members() {
@@ -89,7 +89,7 @@ func inRest(handle handler) handler {
 	}
 }
 
-// nodeSelf is GET /v1/core/cluster/self and /v2/core/cluster/node/self.
+// nodeSelf handles GET /v1/core/cluster/self and /v2/core/cluster/node/self.
 func (s *Server) nodeSelf(*request) (answer, *failure) {
 	for _, m := range s.membersLike(func(m Member) bool { return m.Address == s.options.Self }) {
 		return m, nil
@@ -97,17 +97,17 @@ func (s *Server) nodeSelf(*request) (answer, *failure) {
 	return nil, exception("caused: this node is no member of its cluster;")
 }
 
-// clusterNodes is GET /v1/core/cluster/nodes; keyword is the beginning of an address.
+// clusterNodes handles GET /v1/core/cluster/nodes; keyword is the beginning of an address.
 func (s *Server) clusterNodes(r *request) (answer, *failure) {
 	return s.membersLike(func(m Member) bool { return strings.HasPrefix(m.Address, r.optional("keyword", "")) }), nil
 }
 
-// simpleNodes is GET /v1/core/cluster/simple/nodes: the members' addresses.
+// simpleNodes handles GET /v1/core/cluster/simple/nodes: the members' addresses.
 func (s *Server) simpleNodes(*request) (answer, *failure) {
 	return each(s.options.Members(), func(m Member) string { return m.Address }), nil
 }
 
-// clusterLeave is POST /v1/core/cluster/server/leave, which Nacos switched off.
+// clusterLeave handles POST /v1/core/cluster/server/leave, which Nacos switched off.
 func (s *Server) clusterLeave(r *request) (answer, *failure) {
 	var members []string
 	const method = "public com.alibaba.nacos.common.model.RestResult<java.lang.String> " +
@@ -145,7 +145,7 @@ func (s *Server) report(r *request) (answer, *failure) {
 	return result(string(text)), nil
 }
 
-// switchLookup is POST /v1/core/cluster/switch/lookup, the older form of setLookup.
+// switchLookup handles POST /v1/core/cluster/switch/lookup, the older form of setLookup.
 func (s *Server) switchLookup(r *request) (answer, *failure) {
 	p := r.bound()
 	switch kind := p.text("type"); {
@@ -160,8 +160,8 @@ func (s *Server) switchLookup(r *request) (answer, *failure) {
 	}
 }
 
-// oldGenerators is GET /v1/core/ops/idInfo: there are no generators of ids.
-func (s *Server) oldGenerators(*request) (answer, *failure) { return result(struct{}{}), nil }
+// idInfo handles GET /v1/core/ops/idInfo: there are no generators of ids.
+func (s *Server) idInfo(*request) (answer, *failure) { return result(struct{}{}), nil }
 
 // restRefusal returns an error that is sent with status 200.
 func restRefusal(code int, why string) restResult { return restResult{Code: code, Message: &why} }

@@ -7,7 +7,7 @@ var vary = []string{"Origin", "Access-Control-Request-Method", "Access-Control-R
 
 // allowOrigin sets CORS headers that allow any origin (Nacos: ConsoleConfig.corsFilter). It reports whether the request
 // is a preflight, which needs no further answer.
-func allowOrigin(answered http.Header, r *http.Request) (asksLeave bool) {
+func allowOrigin(answered http.Header, r *http.Request) (preflight bool) {
 	answered["Vary"] = vary
 	origin := r.Header.Get("Origin")
 	if origin == "" || origin == "http://"+r.Host {

@@ -81,7 +81,7 @@ func TestManyNames(t *testing.T) {
 		fmt.Fprintf(&query, "%x=&%x=2&", i, i/2)
 	}
 	r := request{values: url.Values{}}
-	require.ErrorContains(t, r.take(query.String()+"%zz=1", utf8Text), "Param '%zz' is illegal")
+	require.ErrorContains(t, r.parseQuery(query.String()+"%zz=1", utf8Text), "Param '%zz' is illegal")
 	require.Equal(t, count, len(r.names)) // not Len, which would show them all
 	require.Equal(t, []string{"0", "1", "2"}, r.names[:3])
 }
@@ -89,18 +89,18 @@ func TestManyNames(t *testing.T) {
 // Long bodies are read as long as there is room for them together.
 func TestRoomForBodies(t *testing.T) {
 	s := New(optionsFor("127.0.0.1:8848", registry.Nacos2, io.Discard))
-	var leave []func()
-	for range bodiesRoom / bodyLimit {
-		done, failed := s.makeRoom(-1)
+	var release []func()
+	for range bodyBudget / bodyLimit {
+		done, failed := s.reserveBody(-1)
 		require.Nil(t, failed)
-		leave = append(leave, done)
+		release = append(release, done)
 	}
-	_, failed := s.makeRoom(shortBody + 1)
+	_, failed := s.reserveBody(shortBody + 1)
 	require.Equal(t, 503, failed.status)
-	_, failed = s.makeRoom(shortBody)
+	_, failed = s.reserveBody(shortBody)
 	require.Nil(t, failed)
-	leave[0]()
-	_, failed = s.makeRoom(1 << 40)
+	release[0]()
+	_, failed = s.reserveBody(1 << 40)
 	require.Nil(t, failed)
 }
 

@@ -52,8 +52,8 @@ func (r *request) absent(name string, t javaType, problem string) *failure {
 	return r.restFailure(text)
 }
 
-// unlike rejects a parameter that Spring cannot convert from the type source to t.
-func (r *request) unlike(source string, t javaType, err error) *failure {
+// conversionFailure rejects a parameter that Spring cannot convert from the type source to t.
+func (r *request) conversionFailure(source string, t javaType, err error) *failure {
 	text := "Failed to convert value of type '" + source + "' to required type '" + t.full() + "'; nested exception is " + err.Error()
 	if r.dialect == v2 {
 		return thrown(text).bySpring()
@@ -68,8 +68,8 @@ func (r *request) unlike(source string, t javaType, err error) *failure {
 // bare marks a result that version 2 sends without an envelope.
 type bare struct{ answer }
 
-// barely marks a handler's result as bare.
-func barely(handle handler) handler {
+// unwrapped marks a handler's result as bare.
+func unwrapped(handle handler) handler {
 	return func(r *request) (answer, *failure) {
 		result, failed := handle(r)
 		return bare{result}, failed
@@ -85,7 +85,7 @@ func inEnvelope(result answer) answer {
 		return result
 	case rawJSON:
 		return successJSON(result)
-	case *lentJSON:
+	case *pooledJSON:
 		defer lists.Put(result)
 		return successJSON(result.text)
 	}

@@ -18,7 +18,7 @@ type discovered struct {
 	Labels  map[string]string `json:"labels"`
 }
 
-// discovery is GET /prometheus and what is below it: the instances, with their metadata as labels (Nacos:
+// discovery handles GET /prometheus and what is below it: the instances, with their metadata as labels (Nacos:
 // PrometheusController).
 func (s *Server) discovery(r *request) (answer, *failure) {
 	namespaces := s.namespacesUsed()
@@ -78,5 +78,5 @@ func (r *request) discoveryResource() auth.Resource {
 }
 
 func (s *Server) tableDiscovery() routeTable {
-	return routeTable{"/prometheus": {get: read(s.discovery)}, discoveryPath: {get: read(s.discovery)}}
+	return routeTable{"/prometheus": {get: secured(s.discovery)}, discoveryPath: {get: secured(s.discovery)}}
 }

@@ -1,10 +1,13 @@
 package httpapi
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"muster/model"
 	"muster/nodes/registry"
 )
 
@@ -51,4 +54,35 @@ func TestSearch(t *testing.T) {
 	require.Contains(t, body, `"count":1`)
 	status, body := n.ask(t, "GET", "/nacos/v1/ns/catalog/services", "pageNo=1", "pageSize=9", "serviceNameParam=(")
 	require.Equal(t, 400, status, body)
+}
+
+// A client that subscribed at two nodes is listed once.
+func TestSubscriberIsListedOnceOverAllNodes(t *testing.T) {
+	peer := newNode(t, nil)
+	n := newNode(t, func(o *Options) {
+		o.Members = func() []Member { return []Member{{Address: o.Self}, {Address: peer.address}} }
+	})
+	orders := registry.Subscription{Service: model.Service{Namespace: "public", Group: "g", Name: "orders"}}
+	require.NoError(t, n.Registry.SubscribeSocket(registry.Connection{IP: "127.0.0.1", Port: 5000}, orders))
+	require.NoError(t, peer.Registry.SubscribeSocket(registry.Connection{IP: "127.0.0.1", Port: 5000}, orders))
+	require.NoError(t, peer.Registry.SubscribeSocket(registry.Connection{IP: "127.0.0.1", Port: 5001}, orders))
+	var body string
+	for range 30 { // a peer that is too slow is skipped
+		if _, body = n.ask(t, "GET", "/nacos"+subscribersPath, "serviceName=g@@orders"); strings.Contains(body, "5001") {
+			break
+		}
+	}
+	require.Contains(t, body, `"count":2`)
+}
+
+// Version 2 treats a blank page size as absent, where Nacos throws, and lists at most 500 names on a page.
+func TestPageSizes(t *testing.T) {
+	n := newNode(t, nil)
+	for i := range 501 {
+		require.NoError(t, n.Registry.MakeService(model.Service{Namespace: "public", Group: "g", Name: fmt.Sprint("#", i)}))
+	}
+	for size, want := range map[string]int{"": 20, " ": 20, "3": 3, "1000": 500} {
+		_, body := n.ask(t, "GET", "/nacos/v2/ns/service/list", "groupName=g", "pageSize="+size)
+		require.Equal(t, want, strings.Count(body, "#"), "pageSize=%q", size)
+	}
 }

@@ -45,11 +45,11 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request) (answer, *failur
 // handle reads, authorizes and checks a request, and calls the handler of its route.
 func (s *Server) handle(w http.ResponseWriter, req *request, route route) (answer, *failure) {
 	req.dialect, req.routed = s.dialectOf(req, route), route.routed
-	leave, failed := s.makeRoom(req.ContentLength)
+	release, failed := s.reserveBody(req.ContentLength)
 	if failed != nil {
 		return nil, failed
 	}
-	defer leave()
+	defer release()
 	if failed := req.read(w, s.readsForm(req)); failed != nil {
 		return nil, failed
 	}
@@ -87,13 +87,13 @@ func checkRequestLine(r *http.Request) *failure {
 	const rejected = "The request was rejected because the URL "
 	switch at := r.URL.Path; {
 	case !legalTarget(r.RequestURI):
-		return outside(http.StatusBadRequest)
+		return tomcatError(http.StatusBadRequest)
 	case r.Method == http.MethodTrace:
-		return outside(http.StatusMethodNotAllowed)
+		return tomcatError(http.StatusMethodNotAllowed)
 	case methodLabel(r.Method) == unknownMethod:
-		return outside(http.StatusInternalServerError)
+		return tomcatError(http.StatusInternalServerError)
 	case !strings.HasPrefix(at, "/nacos") || !strings.HasPrefix(pathpkg.Clean(at), "/nacos"):
-		return outside(http.StatusNotFound)
+		return tomcatError(http.StatusNotFound)
 	case strings.Contains(at+"/", "/./") || strings.Contains(at+"/", "/../"):
 		return page(http.StatusInternalServerError, rejected+"was not normalized.")
 	}
@@ -138,20 +138,20 @@ func (s *Server) readsForm(r *request) bool {
 	return isMultipart(r.Header.Get("Content-Type"))
 }
 
-// makeRoom charges a long body to the shared budget until leave is called. An unknown length counts as bodyLimit.
-func (s *Server) makeRoom(length int64) (leave func(), failed *failure) {
+// reserveBody charges a long body to the shared budget until release is called. An unknown length counts as bodyLimit.
+func (s *Server) reserveBody(length int64) (release func(), failed *failure) {
 	if length >= 0 && length <= shortBody {
 		return func() {}, nil
 	}
 	if length < 0 || length > bodyLimit {
 		length = bodyLimit
 	}
-	leave = func() { s.bodies.Add(-length) }
-	if s.bodies.Add(length) > bodiesRoom {
-		leave()
+	release = func() { s.bodies.Add(-length) }
+	if s.bodies.Add(length) > bodyBudget {
+		release()
 		return nil, plain(http.StatusServiceUnavailable, "caused: other long bodies are being read: want this one again later, or shorter;")
 	}
-	return leave, nil
+	return release, nil
 }
 
 // beforeV1Naming runs the filters of /v1/ns. The result is not nil if another node answered.
@@ -184,7 +184,7 @@ func (r *request) v1Naming() bool { return strings.HasPrefix(r.path+"/", "/v1/ns
 // anyVerb is the table's key for all methods.
 const anyVerb = "*"
 
-// allowedVerbs is the header Allow of a path.
+// allowedVerbs returns the header Allow of a path.
 func allowedVerbs(verbs methods) string {
 	names := []string{http.MethodOptions}
 	for verb := range verbs {

@@ -20,7 +20,7 @@ import (
 // connection.
 func (r *request) read(w http.ResponseWriter, withForm bool) *failure {
 	r.values = url.Values{}
-	_ = r.take(r.URL.RawQuery, utf8Text) // Tomcat drops pairs with a broken escape
+	_ = r.parseQuery(r.URL.RawQuery, utf8Text) // Tomcat drops pairs with a broken escape
 	media := r.Header.Get("Content-Type")
 	if isMultipart(media) && !hasBoundary(media) {
 		return r.restFailureOf(errNoBoundary)
@@ -54,21 +54,21 @@ func (r *request) readForm(contentType string, body []byte) *failure {
 		case "iso-8859-1", "latin1":
 			decode = latinText
 		}
-		err := r.take(string(body), decode)
+		err := r.parseQuery(string(body), decode)
 		if err != nil && r.Method != http.MethodPost { // Spring parses these forms, and is stricter than Tomcat
 			return page(http.StatusInternalServerError, err.Error())
 		}
 	case "multipart/form-data":
-		if err := r.takeParts(body, options["boundary"]); err != nil {
+		if err := r.parseMultipart(body, options["boundary"]); err != nil {
 			return r.restFailureOf(err)
 		}
 	}
 	return nil
 }
 
-// take parses a query or form. It skips pairs without a name or with a broken escape, and returns an error for the
+// parseQuery parses a query or form. It skips pairs without a name or with a broken escape, and returns an error for the
 // first broken one.
-func (r *request) take(text string, decode func(string) string) (broken error) {
+func (r *request) parseQuery(text string, decode func(string) string) (broken error) {
 	for pair := range strings.SplitSeq(text, "&") {
 		escapedName, escaped, _ := strings.Cut(pair, "=")
 		if escapedName == "" {
@@ -125,8 +125,8 @@ func (u unparsed) Unwrap() error { return u.cause }
 
 var errNoBoundary error = unparsed{errors.New("the request was rejected because no multipart boundary was found")}
 
-// takeParts parses a multipart/form-data body. Files count as ordinary fields.
-func (r *request) takeParts(body []byte, boundary string) error {
+// parseMultipart parses a multipart/form-data body. Files count as ordinary fields.
+func (r *request) parseMultipart(body []byte, boundary string) error {
 	reader := multipart.NewReader(bytes.NewReader(body), boundary)
 	for {
 		part, err := reader.NextPart()

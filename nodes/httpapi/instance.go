@@ -45,7 +45,7 @@ func (s *Server) instanceOf(r *request) (service model.Service, i registry.Publi
 	if nameLast {
 		service = p.service()
 	}
-	i.Healthy, i.Enabled = p.flagOr("healthy", true), p.flagOr(p.called("enabled", "enable"), true)
+	i.Healthy, i.Enabled = p.flagOr("healthy", true), p.flagOr(p.alias("enabled", "enable"), true)
 	ephemeral = p.flagOr("ephemeral", s.options.Registry.Switches().DefaultInstanceEphemeral)
 	switch r.dialect {
 	case v1:
@@ -120,13 +120,13 @@ func (s *Server) publish(r *request, service model.Service, instance registry.Pu
 		return wrongKind(kind)
 	}
 	if err != nil {
-		return noRoom(err)
+		return overLimit(err)
 	}
 	return nil
 }
 
-// noRoom returns the failure for an exceeded data limit.
-func noRoom(err error) *failure {
+// overLimit returns the failure for an exceeded data limit.
+func overLimit(err error) *failure {
 	return plain(http.StatusServiceUnavailable, "caused: "+err.Error()+";")
 }
 
@@ -149,14 +149,14 @@ func (s *Server) propose(r *request, command registry.Command) *failure {
 	case errors.Is(err, registry.ErrNamespaceExists):
 		return namespaceExists(command.Namespace.ID)
 	case errors.Is(err, registry.ErrFull):
-		return noRoom(err)
+		return overLimit(err)
 	default:
 		return internalError(err)
 	}
 }
 
-// takeOff removes an instance if it exists. A persistent one always goes through Raft, because this node may be behind.
-func (s *Server) takeOff(r *request, service model.Service, i registry.Published, ephemeral bool) *failure {
+// deregister removes an instance if it exists. A persistent one always goes through Raft, because this node may be behind.
+func (s *Server) deregister(r *request, service model.Service, i registry.Published, ephemeral bool) *failure {
 	if s.nacos1() && !paramcheck.LegalCluster(i.Cluster) && s.options.Registry.View(service).Known {
 		return checkClusterNacos1(i.Cluster)
 	}
@@ -185,16 +185,16 @@ func (s *Server) update(r *request, service model.Service, p registry.Published,
 			"service not found, namespace: %s, service: Service{namespace='%s', group='%s', name='%s', ephemeral=%t, revision=0}",
 			service.Namespace, service.Namespace, service.Group, service.Name, ephemeral)).as(codeInstance)
 	}
-	return s.cover(r, service, registry.MetadataID(p.IP, p.Port, p.Cluster),
+	return s.override(r, service, registry.MetadataID(p.IP, p.Port, p.Cluster),
 		registry.InstanceMetadata{Weight: p.Weight, Enabled: p.Enabled, Extend: p.Metadata})
 }
 
-func (s *Server) cover(r *request, service model.Service, metadataID string, metadata registry.InstanceMetadata) *failure {
+func (s *Server) override(r *request, service model.Service, metadataID string, metadata registry.InstanceMetadata) *failure {
 	return s.propose(r, registry.Command{Kind: registry.SetInstanceMetadata, Service: service, MetadataID: metadataID, InstanceMetadata: &metadata})
 }
 
-// covered returns the operator's metadata of an instance, or the defaults.
-func (s *Server) covered(service model.Service, metadataID string) registry.InstanceMetadata {
+// overrideOf returns the operator's metadata of an instance, or the defaults.
+func (s *Server) overrideOf(service model.Service, metadataID string) registry.InstanceMetadata {
 	if metadata, set := s.options.Registry.InstanceMetadata(service, metadataID); set {
 		return metadata
 	}
@@ -205,7 +205,7 @@ func (s *Server) covered(service model.Service, metadataID string) registry.Inst
 func (s *Server) patchAll(r *request) (answer, *failure) {
 	p := r.parameters()
 	service := p.groupedService()
-	ip, cluster, port := p.text("ip"), p.textOr("cluster", model.DefaultCluster), p.whole("port")
+	ip, cluster, port := p.text("ip"), p.textOr("cluster", model.DefaultCluster), p.integer("port")
 	p.need("weight", javaDouble)
 	p.need("enabled", javaBoolean)
 	p.text("metadata")
@@ -234,7 +234,7 @@ func (s *Server) patchGiven(p *parameters, service model.Service, ip string, por
 		return nil, failed
 	}
 	id := registry.MetadataID(ip, port, cluster)
-	metadata := s.covered(service, id)
+	metadata := s.overrideOf(service, id)
 	if p.optional("metadata", "") != "" {
 		metadata.Extend = extend
 	}
@@ -244,7 +244,7 @@ func (s *Server) patchGiven(p *parameters, service model.Service, ip string, por
 	if p.optional("enabled", "") != "" {
 		metadata.Enabled = enabled
 	}
-	return ok, s.cover(p.request, service, id, metadata)
+	return ok, s.override(p.request, service, id, metadata)
 }
 
 // find looks for an instance as GET /instance does.
@@ -297,7 +297,7 @@ type instanceJSON struct {
 	Metadata  map[string]string `json:"metadata"`
 }
 
-// get is GET /instance.
+// get handles GET /instance.
 func (s *Server) get(r *request) (answer, *failure) {
 	p := r.parameters()
 	service := p.service()

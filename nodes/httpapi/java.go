@@ -8,8 +8,8 @@ import (
 	"muster/nodes/jackson"
 )
 
-// word parses a boolean (Nacos: ConvertUtils.toBoolean).
-func word(text string) bool {
+// nacosBool parses a boolean (Nacos: ConvertUtils.toBoolean).
+func nacosBool(text string) bool {
 	switch strings.ToLower(text) {
 	case "true", "on", "yes", "t", "y":
 		return true
@@ -29,8 +29,8 @@ func (d double) MarshalJSON() ([]byte, error) { return jackson.AppendDouble(nil,
 // MarshalJSON writes a Java float.
 func (f float) MarshalJSON() ([]byte, error) { return jackson.AppendFloat(nil, float32(f)), nil }
 
-// notRead rejects a parameter with malformed or mistyped JSON.
-func (r *request) notRead(name string, err error) *failure {
+// badJSON rejects a parameter with malformed or mistyped JSON.
+func (r *request) badJSON(name string, err error) *failure {
 	return r.filterFailed("Param '"+name+"' is illegal, "+err.Error(), nil)
 }
 
@@ -51,8 +51,8 @@ func outOfBounds(length int) string {
 // javaTime is the layout in which Jackson writes a date.
 const javaTime = "2006-01-02T15:04:05.000-07:00"
 
-// number0 parses an int, and returns 0 on error (Nacos: NumberUtils.toInt).
-func number0(text string) int {
+// intOrZero parses an int, and returns 0 on error (Nacos: NumberUtils.toInt).
+func intOrZero(text string) int {
 	n, _ := jackson.ParseInt(text)
 	return n
 }

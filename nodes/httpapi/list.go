@@ -11,14 +11,14 @@ import (
 	"muster/nodes/registry"
 )
 
-// list is GET /instance/list. An unknown service has no hosts.
+// list handles GET /instance/list. An unknown service has no hosts.
 func (s *Server) list(r *request) (answer, *failure) {
 	clusters, ip, port := "clusters", "clientIP", "udpPort"
 	if r.dialect == v2 {
 		clusters, ip, port = "clusterName", "ip", "port"
 	}
 	p := r.parameters()
-	service, from, at := p.service(), p.textOr(ip, ""), p.wholeOr(port, "0")
+	service, from, at := p.service(), p.textOr(ip, ""), p.integerOr(port, "0")
 	want := registry.Selection{Clusters: p.textOr(clusters, ""), HealthyOnly: p.isTrue("healthyOnly", false)}
 	if failed := p.failure(); failed != nil {
 		return nil, failed
@@ -31,16 +31,16 @@ func (s *Server) list(r *request) (answer, *failure) {
 	if s.nacos1() {
 		return s.listNacos1(r, view, want, pushed)
 	}
-	list := lists.Get().(*lentJSON)
+	list := lists.Get().(*pooledJSON)
 	list.text = s.appendList(list.text[:0], service, view, want)
 	return list, nil
 }
 
-// lentJSON is an encoded answer whose buffer returns to the pool after it is written.
-type lentJSON struct{ text []byte }
+// pooledJSON is an encoded answer whose buffer returns to the pool after it is written.
+type pooledJSON struct{ text []byte }
 
 // lists pools those buffers: a list of 100 instances is 35 kB, and there may be thousands a second.
-var lists = sync.Pool{New: func() any { return new(lentJSON) }}
+var lists = sync.Pool{New: func() any { return new(pooledJSON) }}
 
 // appendList appends the selected instances of a view as JSON.
 func (s *Server) appendList(b []byte, service model.Service, view *registry.View, want registry.Selection) []byte {
@@ -50,10 +50,10 @@ func (s *Server) appendList(b []byte, service model.Service, view *registry.View
 }
 
 // equalsTrue implements Java's Boolean.parseBoolean.
-func equalsTrue(text string) bool { return len(text) == 4 && word(text) }
+func equalsTrue(text string) bool { return len(text) == 4 && nacosBool(text) }
 
-// wished returns the service of a version 3 list request (Nacos: InstanceListForm).
-func (s *Server) wished(r *request) (*registry.View, *failure) {
+// viewV3 returns the service of a version 3 list request (Nacos: InstanceListForm).
+func (s *Server) viewV3(r *request) (*registry.View, *failure) {
 	p := r.form("instanceListForm", map[string]javaType{"healthyOnly": javaBoolean}, serviceNameField)
 	service := p.service()
 	if failed := p.failure(); failed != nil {
@@ -62,9 +62,9 @@ func (s *Server) wished(r *request) (*registry.View, *failure) {
 	return s.view(r, service)
 }
 
-// clientList3 handles GET /v3/client/ns/instance/list. It defaults to all clusters and ignores healthyOnly.
-func (s *Server) clientList3(r *request) (answer, *failure) {
-	view, failed := s.wished(r)
+// clientListV3 handles GET /v3/client/ns/instance/list. It defaults to all clusters and ignores healthyOnly.
+func (s *Server) clientListV3(r *request) (answer, *failure) {
+	view, failed := s.viewV3(r)
 	if failed != nil {
 		return nil, failed
 	}
@@ -73,10 +73,10 @@ func (s *Server) clientList3(r *request) (answer, *failure) {
 	return rawJSON(push.AppendHosts(nil, view.Service, hosts)), nil
 }
 
-// adminList3 handles GET /v3/admin/ns/instance/list. It defaults to the cluster DEFAULT and includes disabled
+// adminListV3 handles GET /v3/admin/ns/instance/list. It defaults to the cluster DEFAULT and includes disabled
 // instances.
-func (s *Server) adminList3(r *request) (answer, *failure) {
-	view, failed := s.wished(r)
+func (s *Server) adminListV3(r *request) (answer, *failure) {
+	view, failed := s.viewV3(r)
 	if failed != nil {
 		return nil, failed
 	}
@@ -95,7 +95,7 @@ func (s *Server) adminList3(r *request) (answer, *failure) {
 // statusesPath is followed by the key of a service.
 const statusesPath = "/v2/ns/instance/statuses/"
 
-// statuses is GET /instance/statuses: address and true health of a service's instances. The key is
+// statuses handles GET /instance/statuses: address and true health of a service's instances. The key is
 // namespace##group@@name.
 func (s *Server) statuses(r *request) (answer, *failure) {
 	key := strings.TrimPrefix(r.path, statusesPath)

@@ -27,8 +27,8 @@ type duration struct {
 	longest peak
 }
 
-// peakTurn is the time that one slot of a peak covers.
-const peakTurn = 20 * time.Second
+// peakSlot is the time that one slot of a peak covers.
+const peakSlot = 20 * time.Second
 
 // peak is the maximum over the last three slots, so that one slow answer does not show for ever (Micrometer:
 // TimeWindowMax, by a ring of three and a step of one minute).
@@ -39,7 +39,7 @@ type peak [3]struct {
 
 // note records a latency. at is the time since the meter started.
 func (p *peak) note(at, took time.Duration) {
-	turn := int64(at / peakTurn)
+	turn := int64(at / peakSlot)
 	place := &p[turn%int64(len(p))]
 	if place.turn != turn {
 		place.turn, place.longest = turn, 0
@@ -50,7 +50,7 @@ func (p *peak) note(at, took time.Duration) {
 // of returns the maximum at a time since the meter started.
 func (p *peak) of(at time.Duration) (longest time.Duration) {
 	for _, place := range p {
-		if int64(at/peakTurn)-place.turn < int64(len(p)) {
+		if int64(at/peakSlot)-place.turn < int64(len(p)) {
 			longest = max(longest, place.longest)
 		}
 	}

@@ -18,35 +18,35 @@ func (s *Server) tableNacos1() routeTable {
 		ns + "instance/metadata/batch": {
 			put: routed(s.batchNacos1(addMetadata)), del: routed(s.batchNacos1(dropMetadata)),
 		},
-		ns + "api/srvIPXT":        {get: read(domNamed(s.list))},
-		ns + "api/allDomNames":    {anyVerb: read(s.allNamesNacos1)},
+		ns + "api/srvIPXT":        {get: secured(domNamed(s.list))},
+		ns + "api/allDomNames":    {anyVerb: secured(s.allNamesNacos1)},
 		ns + "api/clientBeat":     {get: {handle: domNamed(s.beatNacos1), writes: true}},
-		ns + "service/names":      {get: read(s.serviceNamesNacos1)},
-		ns + "service/checksum":   {put: read(s.serviceChecksumNacos1)},
-		ns + "service/status":     {post: read(s.serviceStatusNacos1)},
-		ns + "cluster":            {put: read(s.setClusterNacos1)},
-		ns + "health/server":      {get: read(s.healthServer)},
-		ns + "catalog/rt/service": {get: read(s.catalogPaceNacos1)},
-		ns + "distro/datum":       {get: read(s.distroDatumNacos1), put: read(s.takeDatumNacos1)},
-		ns + "distro/datums":      {get: read(s.distroDatumsNacos1)},
-		ns + "distro/checksum":    {put: read(s.takeChecksumNacos1)},
+		ns + "service/names":      {get: secured(s.serviceNamesNacos1)},
+		ns + "service/checksum":   {put: secured(s.serviceChecksumNacos1)},
+		ns + "service/status":     {post: secured(s.serviceStatusNacos1)},
+		ns + "cluster":            {put: secured(s.setClusterNacos1)},
+		ns + "health/server":      {get: secured(s.healthServer)},
+		ns + "catalog/rt/service": {get: secured(s.catalogPaceNacos1)},
+		ns + "distro/datum":       {get: secured(s.distroDatumNacos1), put: secured(s.takeDatumNacos1)},
+		ns + "distro/datums":      {get: secured(s.distroDatumsNacos1)},
+		ns + "distro/checksum":    {put: secured(s.takeChecksumNacos1)},
 
-		"/v1/core/cluster/report": {post: read(s.clusterReportNacos1)},
-		"/v1/core/ops/idInfo":     {get: read(s.oldGenerators)},
+		"/v1/core/cluster/report": {post: secured(s.clusterReportNacos1)},
+		"/v1/core/ops/idInfo":     {get: secured(s.idInfo)},
 		"/v1/console/namespaces": {
-			get: read(s.namespacesNacos1), post: read(s.oldCreateNamespace),
-			put: read(s.oldUpdateNamespace), del: read(s.deleteNamespace),
+			get: secured(s.namespacesNacos1), post: secured(s.createNamespaceV1),
+			put: secured(s.updateNamespaceV1), del: secured(s.deleteNamespace),
 		},
 	}
 	for _, operator := range []string{ns + "operator/", ns + "ops/"} {
-		table[operator+"switches"] = methods{get: read(s.switches)}
+		table[operator+"switches"] = methods{get: secured(s.switches)}
 		table[operator+"metrics"] = methods{get: open(s.metricsNacos1)}
 		table[operator+"push/state"] = methods{get: {handle: s.pushState, resets: true}}
-		table[operator+"servers"] = methods{get: read(s.serversNacos1)}
-		table[operator+"server/status"] = methods{get: read(s.serverStatusNacos1)}
-		table[operator+"distro/server"] = methods{get: read(s.distroServerNacos1)}
-		table[operator+"distro/status"] = methods{get: read(s.distroStatusNacos1)}
-		table[operator+"cluster/state"] = methods{get: read(s.clusterStateNacos1)}
+		table[operator+"servers"] = methods{get: secured(s.serversNacos1)}
+		table[operator+"server/status"] = methods{get: secured(s.serverStatusNacos1)}
+		table[operator+"distro/server"] = methods{get: secured(s.distroServerNacos1)}
+		table[operator+"distro/status"] = methods{get: secured(s.distroStatusNacos1)}
+		table[operator+"cluster/state"] = methods{get: secured(s.clusterStateNacos1)}
 	}
 	for path, verbs := range map[string][]string{
 		"peer": {get}, "state": {get}, "leader": {get}, "listeners": {get}, "vote": {post}, "beat": {post}, "datum": {get, post, del},
@@ -54,7 +54,7 @@ func (s *Server) tableNacos1() routeTable {
 	} {
 		table[ns+"raft/"+path] = methods{}
 		for _, verb := range verbs {
-			table[ns+"raft/"+path][verb] = read(raftRetired)
+			table[ns+"raft/"+path][verb] = secured(raftRetired)
 		}
 	}
 	table = merge(s.commonV1(), table)

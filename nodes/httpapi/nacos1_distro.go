@@ -35,7 +35,7 @@ type datumJSON struct {
 	Timestamp int64 `json:"timestamp"`
 }
 
-// distroDatumNacos1 is GET /distro/datum: lists of ephemeral instances, by the keys in the body.
+// distroDatumNacos1 handles GET /distro/datum: lists of ephemeral instances, by the keys in the body.
 func (s *Server) distroDatumNacos1(r *request) (answer, *failure) {
 	var wanted struct {
 		Keys string `json:"keys"`
@@ -52,7 +52,7 @@ func (s *Server) distroDatumNacos1(r *request) (answer, *failure) {
 	return typedJSON{"application/octet-stream", found}, nil
 }
 
-// distroDatumsNacos1 is GET /distro/datums: all lists of ephemeral instances.
+// distroDatumsNacos1 handles GET /distro/datums: all lists of ephemeral instances.
 func (s *Server) distroDatumsNacos1(*request) (answer, *failure) {
 	found := map[string]datumJSON{}
 	for _, namespace := range s.namespacesUsed() {

@@ -125,7 +125,7 @@ func (s *Server) updateNacos1(r *request, service model.Service, p registry.Publ
 	return s.publishNacos1(r, service, p, ephemeral)
 }
 
-// patchNacos1 is PATCH /instance: it changes what is given.
+// patchNacos1 handles PATCH /instance: it changes what is given.
 func (s *Server) patchNacos1(r *request) (answer, *failure) {
 	p := r.parameters()
 	service := p.service()
@@ -172,13 +172,13 @@ func (s *Server) listNacos1(r *request, view *registry.View, want registry.Selec
 	return rawJSON(dom.JSON(s.options.Registry, view)), nil
 }
 
-// beatNacos1 is PUT /instance/beat.
+// beatNacos1 handles PUT /instance/beat.
 func (s *Server) beatNacos1(r *request) (answer, *failure) {
 	p := r.parameters()
 	full, failed := r.fullBeat()
 	p.refuse(failed)
 	key := model.InstanceKey{
-		IP: p.textOr("ip", ""), Port: p.wholeOr("port", "0"), Cluster: p.textOr("clusterName", model.DefaultCluster),
+		IP: p.textOr("ip", ""), Port: p.integerOr("port", "0"), Cluster: p.textOr("clusterName", model.DefaultCluster),
 	}
 	service := p.service()
 	if p.failed != nil {
@@ -224,7 +224,7 @@ func (s *Server) batchNacos1(change func(extend, given map[string]string)) handl
 		if slices.Contains(targets, nil) {
 			return nil, exception(errNullInstance.Error())
 		}
-		service, updated := r.sought(), []string{}
+		service, updated := r.uncheckedService(), []string{}
 		for _, host := range s.batchHostsNacos1(service, r.optional("consistencyType", ""), targets) {
 			i := publishedNacos1(host)
 			i.Metadata = maps.Clone(i.Metadata)
@@ -252,7 +252,7 @@ func (s *Server) batchHostsNacos1(service model.Service, kind string, targets []
 		}
 		wanted := kind == "ephemeral" && h.Ephemeral || kind == "persist" && !h.Ephemeral
 		if kind == "" {
-			wanted = slices.ContainsFunc(targets, func(t *batchTarget) bool { return t.isOne(h) })
+			wanted = slices.ContainsFunc(targets, func(t *batchTarget) bool { return t.identifies(h) })
 		}
 		if wanted {
 			hosts = append(hosts, h)
@@ -261,8 +261,8 @@ func (s *Server) batchHostsNacos1(service model.Service, kind string, targets []
 	return hosts
 }
 
-// isOne reports whether the target names a host.
-func (t *batchTarget) isOne(h *registry.Host) bool {
+// identifies reports whether the target names a host.
+func (t *batchTarget) identifies(h *registry.Host) bool {
 	return t.IP == h.IP && t.Port == h.Port && t.ephemeral() == h.Ephemeral &&
 		(t.Cluster == h.Cluster || jackson.Blank(t.Cluster) && h.Cluster == model.DefaultCluster)
 }

@@ -71,20 +71,20 @@ func (s *Server) metricsNacos1(*request) (answer, *failure) {
 	}, nil
 }
 
-// serversNacos1 is GET /operator/servers.
+// serversNacos1 handles GET /operator/servers.
 func (s *Server) serversNacos1(r *request) (answer, *failure) {
 	onlyUp := equalsTrue(r.optional("healthy", "false"))
 	return fields{"servers": s.membersLike(func(m Member) bool { return !onlyUp || m.State == statusUp })}, nil
 }
 
-// serverStatusNacos1 is GET /operator/server/status, by which members reported before 1.4.0.
+// serverStatusNacos1 handles GET /operator/server/status, by which members reported before 1.4.0.
 func (s *Server) serverStatusNacos1(r *request) (answer, *failure) {
 	p := r.bound()
 	p.text("serverStatus")
 	return ok, p.failed
 }
 
-// distroStatusNacos1 is GET /operator/distro/status.
+// distroStatusNacos1 handles GET /operator/distro/status.
 func (s *Server) distroStatusNacos1(r *request) (answer, *failure) {
 	if r.optional("action", "view") != "view" {
 		return map[string]string{}, nil
@@ -92,7 +92,7 @@ func (s *Server) distroStatusNacos1(r *request) (answer, *failure) {
 	return map[string][]memberJSON{"status": s.membersLike(func(Member) bool { return true })}, nil
 }
 
-// distroServerNacos1 is GET /operator/distro/server: who is responsible for a service.
+// distroServerNacos1 handles GET /operator/distro/server: who is responsible for a service.
 func (s *Server) distroServerNacos1(r *request) (answer, *failure) {
 	info, known, failed := s.serviceNamed(r)
 	if failed != nil {
@@ -104,7 +104,7 @@ func (s *Server) distroServerNacos1(r *request) (answer, *failure) {
 	return map[string]string{"responsibleServer": s.options.Owner(info.Service.GroupedName())}, nil
 }
 
-// clusterStateNacos1 is GET /operator/cluster/state: this node in the Raft group.
+// clusterStateNacos1 handles GET /operator/cluster/state: this node in the Raft group.
 func (s *Server) clusterStateNacos1(*request) (answer, *failure) {
 	raft, state := s.options.Raft(), "FOLLOWER"
 	if s.leads(raft) {
@@ -144,7 +144,7 @@ func (s *Server) namespacesNacos1(r *request) (answer, *failure) {
 		}
 		return n, nil
 	case r.raw("show") == "all" || r.raw("checkNamespaceIdExist") == "true":
-		return s.oldNamespaces(r)
+		return s.namespacesV1(r)
 	}
 	lines := []namespaceLineNacos1{}
 	for _, n := range s.allNamespaces() {

@@ -59,7 +59,7 @@ func (s *Server) namesNacos1(r *request, namespace string, matches func(string) 
 	return inHashSet(names)
 }
 
-// serviceChecksumNacos1 is PUT /service/checksum.
+// serviceChecksumNacos1 handles PUT /service/checksum.
 func (s *Server) serviceChecksumNacos1(r *request) (answer, *failure) {
 	info, known, failed := s.serviceNamed(r)
 	if failed != nil {
@@ -100,12 +100,12 @@ func subscriberNacos1(s subscriberJSON) subscriberNacos1JSON {
 	return subscriberNacos1JSON{s.Address, s.Agent, s.App, s.IP, s.Namespace, s.Service}
 }
 
-// setClusterNacos1 is PUT /cluster. The port 0 is set and then refused, as in Nacos.
+// setClusterNacos1 handles PUT /cluster. The port 0 is set and then refused, as in Nacos.
 func (s *Server) setClusterNacos1(r *request) (answer, *failure) {
 	p := r.parameters()
 	name := p.text("clusterName")
 	p.text("serviceName")
-	port, service := number0(p.text("checkPort")), r.sought()
+	port, service := intOrZero(p.text("checkPort")), r.uncheckedService()
 	if _, known := s.options.Registry.Service(service); !known {
 		p.refuse(exception("service not found:" + r.optional("serviceName", "")))
 	}

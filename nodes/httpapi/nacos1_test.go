@@ -77,6 +77,8 @@ func TestNacos1(t *testing.T) {
 		{"GET", ns + "api/allDomNames", nil, 200, `{"count":3,"doms":{"public":["orders","stock"],"n":["left"]}}`},
 		{"GET", ns + "operator/cluster/state", nil, 200, `{"ip":"` + n.address + `","term":0,"state":"FOLLOWER"}`},
 		{"GET", "/nacos/v1/core/ops/idInfo", nil, 200, `{"code":200,"message":null,"data":{}}`},
+		{"GET", "/nacos/v1/auth/users", append(catalog, "search=blur"), 200,
+			`{"totalCount":0,"pageNumber":1,"pagesAvailable":0,"pageItems":[]}`},
 		{"GET", "/nacos/v1/auth/users", catalog, 200, `{"totalCount":0,"pageNumber":1,"pagesAvailable":0,"pageItems":[]}`},
 	} {
 		status, body := n.ask(t, test.method, test.path, test.parameters...)

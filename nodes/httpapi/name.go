@@ -29,7 +29,7 @@ func (p *parameters) serviceOrBlank() model.Service {
 	if p.dialect == v2 {
 		return p.service()
 	}
-	return p.wholeService()
+	return p.unsplitService()
 }
 
 // namespace returns the namespace. Spring applies the default to an empty value only, so a blank one is a name.
@@ -56,12 +56,12 @@ func (r *request) serviceForm() *parameters {
 	return r.bound()
 }
 
-// wholeService returns the service of a request about services. From version 2 on its name is not split, even one like
+// unsplitService returns the service of a request about services. From version 2 on its name is not split, even one like
 // a@@b, which no instance can have.
-func (p *parameters) wholeService() model.Service {
+func (p *parameters) unsplitService() model.Service {
 	service := model.Service{Name: p.text("serviceName"), Group: p.group()}
 	if p.dialect != v2 {
-		service = p.sought()
+		service = p.uncheckedService()
 	}
 	service.Namespace = p.namespace()
 	return service
@@ -152,8 +152,8 @@ func (r *request) groupName(name string) {
 	r.values.Set("serviceName", name)
 }
 
-// sought splits the parameter serviceName without validating it. A malformed name gives a service that does not exist.
-func (r *request) sought() model.Service {
+// uncheckedService splits the parameter serviceName without validating it. A malformed name gives a service that does not exist.
+func (r *request) uncheckedService() model.Service {
 	group, name, _ := strings.Cut(jackson.Trim(r.raw("serviceName")), "@@")
 	return model.Service{Namespace: r.namespace(), Group: group, Name: name}
 }

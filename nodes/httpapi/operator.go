@@ -59,7 +59,7 @@ func heapShare() double {
 	return double(float64(memory.HeapInuse) / float64(memory.HeapSys))
 }
 
-// distroClient is GET /operator/distro/client: who is responsible for an ip:port.
+// distroClient handles GET /operator/distro/client: who is responsible for an ip:port.
 func (s *Server) distroClient(r *request) (answer, *failure) {
 	p := r.bound()
 	ip, port := p.text("ip"), p.text("port")
@@ -93,11 +93,11 @@ func (s *Server) setSwitch(r *request) (answer, *failure) {
 	if r.dialect == v2 {
 		entry = jackson.Trim(entry)
 	}
-	return ok, s.turnSwitch(r, entry, value, refused)
+	return ok, s.applySwitch(r, entry, value, refused)
 }
 
-// turnSwitch sets a switch. refused is the status for an invalid value.
-func (s *Server) turnSwitch(r *request, entry, value string, refused int) *failure {
+// applySwitch sets a switch. refused is the status for an invalid value.
+func (s *Server) applySwitch(r *request, entry, value string, refused int) *failure {
 	change, known := switchEntries[entry]
 	if !known {
 		return nil // Nacos ignores unknown entries

@@ -40,7 +40,7 @@ const defaultPageSize = "100"
 // paged returns the requested page of a list (Nacos: PageForm and PageUtil.subPage).
 func paged[T any](r *request, all []T) (page []T, shown pageJSON, failed *failure) {
 	p := r.form("pageForm", map[string]javaType{"pageNo": javaInteger, "pageSize": javaInteger})
-	number, size := p.wholeOr("pageNo", "1"), p.wholeOr("pageSize", defaultPageSize)
+	number, size := p.integerOr("pageNo", "1"), p.integerOr("pageSize", defaultPageSize)
 	switch wrong := "Required parameter '%s' should be positive integer"; {
 	case number < 1:
 		p.refuse(badRequest(fmt.Sprintf(wrong, "pageNo")).as(codeInvalid))

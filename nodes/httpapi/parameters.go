@@ -102,7 +102,7 @@ func (p *parameters) convert(name string, t javaType) string {
 		err = t.reads(value)
 	}
 	if err != nil {
-		p.failed = p.unlike(source, t, err)
+		p.failed = p.conversionFailure(source, t, err)
 		return ""
 	}
 	return value
@@ -137,17 +137,17 @@ func (r *request) texts(names ...string) ([]string, *failure) {
 // textOr returns an optional string.
 func (p *parameters) textOr(name, otherwise string) string { return p.may(name, javaString, otherwise) }
 
-// whole returns a required integer.
-func (p *parameters) whole(name string) int { return p.number(p.need(name, javaInteger)) }
+// integer returns a required integer.
+func (p *parameters) integer(name string) int { return p.number(p.need(name, javaInteger)) }
 
-// wholeOr returns an optional integer.
-func (p *parameters) wholeOr(name, otherwise string) int {
+// integerOr returns an optional integer.
+func (p *parameters) integerOr(name, otherwise string) int {
 	return p.number(p.may(name, javaInteger, otherwise))
 }
 
 func (p *parameters) number(text string) int {
 	if p.by != byNacos || p.failed != nil {
-		return springInt0(text)
+		return springIntOrZero(text)
 	}
 	n, err := jackson.ParseInt(text)
 	if err != nil {
@@ -175,7 +175,7 @@ func (p *parameters) double(name string, t javaType, otherwise string) float64 {
 
 // page returns the required pageNo and pageSize.
 func (p *parameters) page() (number, size int) {
-	return springInt0(p.need("pageNo", javaInt)), springInt0(p.need("pageSize", javaInt))
+	return springIntOrZero(p.need("pageNo", javaInt)), springIntOrZero(p.need("pageSize", javaInt))
 }
 
 // primitiveFlag returns an optional Java boolean: false if it is absent, and a failure if it is empty.
@@ -199,7 +199,7 @@ func (p *parameters) isTrue(name string, otherwise bool) bool {
 func (p *parameters) flagOr(name string, otherwise bool) bool {
 	text := p.may(name, javaBoolean, "")
 	if p.by == byNacos && text != "" {
-		return word(text)
+		return nacosBool(text)
 	}
 	if value, known := springBool(text); known {
 		return value
@@ -207,19 +207,19 @@ func (p *parameters) flagOr(name string, otherwise bool) bool {
 	return otherwise
 }
 
-// called returns which of a parameter's two names to read. Only Nacos falls back to the older one.
-func (p *parameters) called(name, older string) string {
+// alias returns which of a parameter's two names to read. Only Nacos falls back to the older one.
+func (p *parameters) alias(name, older string) string {
 	if p.by == byNacos && jackson.Blank(p.raw(name)) {
 		return older
 	}
 	return name
 }
 
-func (p *parameters) address() (ip string, port int) { return p.text("ip"), p.whole("port") }
+func (p *parameters) address() (ip string, port int) { return p.text("ip"), p.integer("port") }
 
 // cluster returns the cluster's name.
 func (p *parameters) cluster() string {
-	return p.textOr(p.called("clusterName", "cluster"), model.DefaultCluster)
+	return p.textOr(p.alias("clusterName", "cluster"), model.DefaultCluster)
 }
 
 // metadata parses the parameter metadata.

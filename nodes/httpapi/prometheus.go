@@ -24,10 +24,10 @@ var (
 	subscribing  = prometheus.NewDesc("nacos_naming_subscriber", "", []string{"version"}, nil)
 	requests     = prometheus.NewDesc("http_server_requests_seconds", requestHelp, requestLabels, nil)
 	longest      = prometheus.NewDesc("http_server_requests_seconds_max", requestHelp, requestLabels, nil)
-	turnedAway   = prometheus.NewDesc("muster_refused_total", "What the node turned away, since it was too much or came from strangers.", []string{"what"}, nil)
+	refusedTotal = prometheus.NewDesc("muster_refused_total", "What the node turned away, since it was too much or came from strangers.", []string{"what"}, nil)
 	heapUsed     = prometheus.NewDesc("go_memstats_heap_inuse_bytes", "Number of heap bytes that are in use.", nil, nil)
 	goroutines   = prometheus.NewDesc("go_goroutines", "Number of goroutines that currently exist.", nil, nil)
-	descriptions = []*prometheus.Desc{monitored, publishing, subscribing, requests, longest, turnedAway, heapUsed, goroutines}
+	descriptions = []*prometheus.Desc{monitored, publishing, subscribing, requests, longest, refusedTotal, heapUsed, goroutines}
 )
 
 const requestHelp = "Duration of HTTP server request handling"
@@ -60,7 +60,7 @@ func (s *Server) Collect(metrics chan<- prometheus.Metric) {
 	gauge(subscribing, float64(counts.SocketSubscribers), "v1")
 	gauge(subscribing, float64(counts.Subscribers-counts.SocketSubscribers), "v2")
 	for what, count := range counters.Refused {
-		metrics <- prometheus.MustNewConstMetric(turnedAway, prometheus.CounterValue, float64(count), what)
+		metrics <- prometheus.MustNewConstMetric(refusedTotal, prometheus.CounterValue, float64(count), what)
 	}
 	s.collectRequests(metrics)
 	var memory runtime.MemStats
@@ -110,7 +110,7 @@ func (s *Server) collectRequests(metrics chan<- prometheus.Metric) {
 	}
 }
 
-// prometheusText is GET /actuator/prometheus.
+// prometheusText handles GET /actuator/prometheus.
 func (s *Server) prometheusText(*request) (answer, *failure) {
 	gathered := prometheus.NewRegistry()
 	if err := gathered.Register(s); err != nil {

@@ -14,10 +14,10 @@ import (
 // bodyLimit is the largest body in bytes (Tomcat's maxPostSize).
 const bodyLimit = 2 << 20
 
-// Bodies above shortBody share a budget of bodiesRoom bytes while they are handled.
+// Bodies above shortBody share a budget of bodyBudget bytes while they are handled.
 const (
 	shortBody  = 64 << 10
-	bodiesRoom = 128 << 20
+	bodyBudget = 128 << 20
 )
 
 // request is an HTTP request with its parameters.
@@ -56,7 +56,7 @@ func (r *request) raw(name string) string {
 	return r.values.Get(name)
 }
 
-// required is a trimmed parameter, which must not be empty (Nacos: WebUtils.required).
+// required returns a trimmed parameter, which must not be empty (Nacos: WebUtils.required).
 func (r *request) required(name string) (string, *failure) {
 	value := r.raw(name)
 	if value == "" {

@@ -36,9 +36,9 @@ type routeTable = map[string]methods
 const get, post, put, del, patch = http.MethodGet, http.MethodPost, http.MethodPut, http.MethodDelete, http.MethodPatch
 
 // Constructors for version 1: an ordinary route, one that needs no credentials, and one that is forwarded to its owner.
-func read(handle handler) route   { return route{handle: handle} }
-func open(handle handler) route   { return route{handle: handle, open: true} }
-func routed(handle handler) route { return route{handle: handle, routed: true} }
+func secured(handle handler) route { return route{handle: handle} }
+func open(handle handler) route    { return route{handle: handle, open: true} }
+func routed(handle handler) route  { return route{handle: handle, routed: true} }
 
 // Constructors for routes with the envelope of versions 2 and 3. owned is the forwarded variant of naming.
 func core(handle handler) route    { return route{handle: handle, result: true} }
@@ -82,7 +82,7 @@ func (s *Server) table() routeTable {
 	if s.nacos1() {
 		return merge(s.tableNacos1(), s.tableAccounts(), s.tableDiscovery())
 	}
-	table := merge(s.tableV1(), s.tableV2(), s.tableConnections(), s.tableClient3(), s.tableAdmin3(), s.tableCore3(),
+	table := merge(s.tableV1(), s.tableV2(), s.tableConnections(), s.tableClientV3(), s.tableAdminV3(), s.tableCoreV3(),
 		s.tableAccounts(), s.tableDiscovery())
 	if s.options.Metrics {
 		maps.Copy(table, s.tableMetrics())
@@ -96,35 +96,35 @@ func (s *Server) commonV1() routeTable {
 	table := routeTable{
 		ns + "instance": {
 			post: routed(s.withInstance(s.publish)), put: routed(s.withInstance(s.update)),
-			del: routed(s.withInstance(s.takeOff)), get: read(s.get),
+			del: routed(s.withInstance(s.deregister)), get: secured(s.get),
 		},
 		ns + "service": {
-			post: read(s.createService), put: read(s.updateService),
-			del: read(s.deleteService), get: read(s.serviceDetail),
+			post: secured(s.createService), put: secured(s.updateService),
+			del: secured(s.deleteService), get: secured(s.serviceDetail),
 		},
-		ns + "instance/list":     {get: read(s.list).checked((*request).checkList)},
-		ns + "instance/statuses": {get: read(s.statuses)},
-		ns + "service/list":      {get: read(s.serviceList)},
-		subscribersPath:          {get: read(s.serviceSubscribers)},
+		ns + "instance/list":     {get: secured(s.list).checked((*request).checkList)},
+		ns + "instance/statuses": {get: secured(s.statuses)},
+		ns + "service/list":      {get: secured(s.serviceList)},
+		subscribersPath:          {get: secured(s.serviceSubscribers)},
 		ns + "health":            {put: routed(s.setHealth)},
 		ns + "health/instance":   {put: routed(s.setHealth)},
-		ns + "catalog/instances": {get: read(s.catalogInstances)},
-		ns + "catalog/service":   {get: read(s.catalogService)},
-		ns + "catalog/services":  {get: read(s.catalogServices)},
+		ns + "catalog/instances": {get: secured(s.catalogInstances)},
+		ns + "catalog/service":   {get: secured(s.catalogService)},
+		ns + "catalog/services":  {get: secured(s.catalogServices)},
 
-		cluster + "self":               {get: read(inRest(s.nodeSelf))},
-		cluster + "nodes":              {get: read(inRest(s.clusterNodes))},
-		cluster + "health":             {get: read(constant(result(statusUp)))},
-		cluster + "simple/nodes":       {get: read(inRest(s.simpleNodes))},
-		"/v1/core/ops/raft":            {post: read(s.raftCommand("CoreOpsController"))},
-		"/v1/core/ops/log":             {put: read(s.setLog)},
+		cluster + "self":               {get: secured(inRest(s.nodeSelf))},
+		cluster + "nodes":              {get: secured(inRest(s.clusterNodes))},
+		cluster + "health":             {get: secured(constant(result(statusUp)))},
+		cluster + "simple/nodes":       {get: secured(inRest(s.simpleNodes))},
+		"/v1/core/ops/raft":            {post: secured(s.raftCommand("CoreOpsController"))},
+		"/v1/core/ops/log":             {put: secured(s.setLog)},
 		"/v1/console/health/liveness":  {get: open(constant("OK"))},
 		"/v1/console/health/readiness": {get: open(constant("OK"))},
 		"/v1/console/server/state":     {get: open(s.serverState)},
 	}
 	for _, operator := range []string{ns + "operator/", ns + "ops/"} {
-		table[operator+"switches"] = methods{put: read(s.setSwitch)}
-		table[operator+"log"] = methods{put: read(s.setLog)}
+		table[operator+"switches"] = methods{put: secured(s.setSwitch)}
+		table[operator+"log"] = methods{put: secured(s.setLog)}
 	}
 	return table
 }
@@ -132,7 +132,7 @@ func (s *Server) commonV1() routeTable {
 // tableV1 returns the routes of version 1 in Nacos 2.x.
 func (s *Server) tableV1() routeTable {
 	const ns, cluster = "/v1/ns/", "/v1/core/cluster/"
-	console := func(handle handler) route { return read(handle).checked((*request).checkConsole) }
+	console := func(handle handler) route { return secured(handle).checked((*request).checkConsole) }
 	table := routeTable{
 		ns + "instance":      {patch: routed(s.patch)},
 		ns + "instance/beat": {put: routed(s.beat).checked((*request).checkBeat)},
@@ -140,28 +140,28 @@ func (s *Server) tableV1() routeTable {
 			put: routed(s.batch(addMetadata)).checked((*request).checkBatch),
 			del: routed(s.batch(dropMetadata)).checked((*request).checkBatch),
 		},
-		ns + "service/names":          {get: read(s.serviceNames)},
+		ns + "service/names":          {get: secured(s.serviceNames)},
 		ns + "service/selector/types": {get: open(constant(result(selectorTypes)))},
-		ns + "cluster":                {put: read(s.setCluster)},
+		ns + "cluster":                {put: secured(s.setCluster)},
 		ns + "health/checkers":        {get: open(constant(checkers))},
 		ns + "health/server":          {get: open(s.healthServer)},
 
-		cluster + "server/leave":  {post: read(s.clusterLeave)},
-		cluster + "report":        {post: read(s.report)},
-		cluster + "switch/lookup": {post: read(s.switchLookup)},
-		"/v1/core/ops/idInfo":     {get: open(s.oldGenerators)},
+		cluster + "server/leave":  {post: secured(s.clusterLeave)},
+		cluster + "report":        {post: secured(s.report)},
+		cluster + "switch/lookup": {post: secured(s.switchLookup)},
+		"/v1/core/ops/idInfo":     {get: open(s.idInfo)},
 		"/actuator":               {get: open(s.actuator)},
 		"/actuator/health":        {get: open(s.actuatorHealth)},
 		"/v1/console/namespaces": {
-			get: console(s.oldNamespaces).public(), post: console(s.oldCreateNamespace),
-			put: console(s.oldUpdateNamespace), del: console(s.deleteNamespace),
+			get: console(s.namespacesV1).public(), post: console(s.createNamespaceV1),
+			put: console(s.updateNamespaceV1), del: console(s.deleteNamespace),
 		},
 	}
 	for _, operator := range []string{ns + "operator/", ns + "ops/"} {
 		table[operator+"switches"] = methods{get: open(s.switches)}
 		table[operator+"metrics"] = methods{get: open(s.metrics)}
 		table[operator+"push/state"] = methods{get: {handle: s.pushState, open: true, resets: true}}
-		table[operator+"distro/client"] = methods{get: read(s.distroClient)}
+		table[operator+"distro/client"] = methods{get: secured(s.distroClient)}
 	}
 	return merge(s.commonV1(), table)
 }
@@ -172,7 +172,7 @@ func (s *Server) commonV2(base string) routeTable {
 	return routeTable{
 		ns + "instance": {
 			post: owned(s.withInstance(s.publish)), put: naming(s.withInstance(s.update)),
-			del: owned(s.withInstance(s.takeOff)),
+			del: owned(s.withInstance(s.deregister)),
 		},
 		ns + "instance/metadata/batch": {
 			put: core(s.batch(addMetadata)).checked((*request).checkBatch),
@@ -201,20 +201,20 @@ func (s *Server) commonV2(base string) routeTable {
 func (s *Server) tableV2() routeTable {
 	const ns = "/v2/ns/"
 	table := routeTable{
-		ns + "instance":      {get: naming(s.get), patch: naming(barely(s.patchAll))},
+		ns + "instance":      {get: naming(s.get), patch: naming(unwrapped(s.patchAll))},
 		ns + "instance/list": {get: core(s.list).checked((*request).checkList)},
-		ns + "instance/beat": {put: owned(barely(s.beat)).checked((*request).checkBeat)},
-		statusesPath:         {anyVerb: naming(barely(s.statuses))},
+		ns + "instance/beat": {put: owned(unwrapped(s.beat)).checked((*request).checkBeat)},
+		statusesPath:         {anyVerb: naming(unwrapped(s.statuses))},
 		ns + "service/list":  {get: naming(s.serviceList)},
 		ns + "health":        {put: naming(s.setHealth)},
 		ns + "catalog/instances": {
-			get: read(s.instancesPage).checked((*request).checkNaming), anyVerb: read(s.instancesPage),
+			get: secured(s.instancesPage).checked((*request).checkNaming), anyVerb: secured(s.instancesPage),
 		},
 
 		"/v2/core/cluster/nodes": {del: core(s.deleteNodes)},
-		"/v2/core/ops/raft":      {post: read(s.raftCommand("v2.CoreOpsV2Controller"))},
+		"/v2/core/ops/raft":      {post: secured(s.raftCommand("v2.CoreOpsV2Controller"))},
 		"/v2/core/ops/ids":       {get: open(constant(result([]string{})))}, // the node has no id generators
-		"/v2/core/ops/log":       {put: read(s.setLogLevel)},
+		"/v2/core/ops/log":       {put: secured(s.setLogLevel)},
 
 		"/v2/console/namespace/list":   {get: console(s.namespaceList).public()},
 		"/v2/console/health/liveness":  {get: core(constant(ok)).public()},

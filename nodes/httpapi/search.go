@@ -21,9 +21,9 @@ func (s *Server) serviceList(r *request) (answer, *failure) {
 	p, list := r.parameters(), "doms"
 	var number, size int
 	if r.dialect == v2 {
-		number, size, list = p.wholeOr("pageNo", "1"), min(p.wholeOr("pageSize", "20"), maxPageSize), "services"
+		number, size, list = p.integerOr("pageNo", "1"), min(p.integerOr("pageSize", "20"), maxPageSize), "services"
 	} else {
-		number, size = number0(p.text("pageNo")), number0(p.text("pageSize"))
+		number, size = intOrZero(p.text("pageNo")), intOrZero(p.text("pageSize"))
 	}
 	if failed := p.failure(); failed != nil {
 		return nil, failed

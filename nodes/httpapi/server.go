@@ -104,7 +104,7 @@ type Server struct {
 	options Options
 	// meter is nil unless metrics are enabled.
 	meter *meter
-	// bodies is the used part of bodiesRoom, in bytes.
+	// bodies is the used part of bodyBudget, in bytes.
 	bodies atomic.Int64
 	routes routeTable
 	peers  *http.Client

@@ -25,10 +25,10 @@ func serviceNotEmpty(service model.Service) *failure {
 		as(codeServiceDelete)
 }
 
-// createService is POST /service. The service is persistent in version 1, whatever the request says.
+// createService handles POST /service. The service is persistent in version 1, whatever the request says.
 func (s *Server) createService(r *request) (answer, *failure) {
 	p := r.serviceForm()
-	service := p.wholeService()
+	service := p.unsplitService()
 	_, known := s.options.Registry.Service(service)
 	if known && s.nacos1() {
 		p.refuse(badRequest("specified service already exists, serviceName : " + service.GroupedName()))
@@ -81,12 +81,12 @@ func (s *Server) updateService(r *request) (answer, *failure) {
 	var service model.Service
 	if r.dialect == v2 {
 		p = r.serviceForm()
-		service = p.wholeService()
+		service = p.unsplitService()
 		metadata.ProtectThreshold = float32(p.double("protectThreshold", javaFloat, "0"))
 	} else {
 		p.text("serviceName")
 		value, _ := jackson.ParseDouble(p.text("protectThreshold")) // 0 on error (NumberUtils.toFloat)
-		service, metadata.ProtectThreshold = r.sought(), float32(value)
+		service, metadata.ProtectThreshold = r.uncheckedService(), float32(value)
 	}
 	info, known := s.options.Registry.Service(service)
 	if !known && s.nacos1() {
@@ -127,7 +127,7 @@ func (s *Server) deleteService(r *request) (answer, *failure) {
 // serviceNamed looks up the service of a request, and reports whether it exists.
 func (s *Server) serviceNamed(r *request) (registry.ServiceInfo, bool, *failure) {
 	p := r.serviceForm()
-	info, known := s.options.Registry.Service(p.wholeService())
+	info, known := s.options.Registry.Service(p.unsplitService())
 	return info, known, p.failure()
 }
 
@@ -138,7 +138,7 @@ type clusterJSON struct {
 	Metadata map[string]string `json:"metadata"`
 }
 
-// serviceDetail is GET /service.
+// serviceDetail handles GET /service.
 func (s *Server) serviceDetail(r *request) (answer, *failure) {
 	info, known, failed := s.serviceNamed(r)
 	service, name := info.Service, info.Service.GroupedName()
@@ -202,15 +202,15 @@ func (j rawJSON) MarshalJSON() ([]byte, error) {
 // serviceInfo is a service from version 2 on (Nacos: pojo/maintainer/ServiceDetailInfo). Version 3 calls its namespace
 // namespaceId.
 type serviceInfo struct {
-	Namespace  string                 `json:"namespace,omitempty"`
-	Namespace3 string                 `json:"namespaceId,omitempty"`
-	Name       string                 `json:"serviceName"`
-	Group      string                 `json:"groupName"`
-	Clusters   map[string]clusterInfo `json:"clusterMap"`
-	Metadata   map[string]string      `json:"metadata"`
-	Threshold  float                  `json:"protectThreshold"`
-	Selector   any                    `json:"selector"`
-	Ephemeral  bool                   `json:"ephemeral"`
+	Namespace   string                 `json:"namespace,omitempty"`
+	NamespaceV3 string                 `json:"namespaceId,omitempty"`
+	Name        string                 `json:"serviceName"`
+	Group       string                 `json:"groupName"`
+	Clusters    map[string]clusterInfo `json:"clusterMap"`
+	Metadata    map[string]string      `json:"metadata"`
+	Threshold   float                  `json:"protectThreshold"`
+	Selector    any                    `json:"selector"`
+	Ephemeral   bool                   `json:"ephemeral"`
 }
 
 // serviceInfo formats a service and its clusters.
@@ -236,7 +236,7 @@ func (s *Server) serviceInfo(r *request, info registry.ServiceInfo, withInstance
 		Ephemeral: info.Ephemeral,
 	}
 	if r.v3() {
-		shown.Namespace, shown.Namespace3 = "", service.Namespace
+		shown.Namespace, shown.NamespaceV3 = "", service.Namespace
 	}
 	return shown
 }

@@ -81,8 +81,8 @@ func springInt(text string) (int, error) {
 	return jackson.ParseInt(text)
 }
 
-// springInt0 is like springInt, but returns 0 on error.
-func springInt0(text string) int {
+// springIntOrZero is like springInt, but returns 0 on error.
+func springIntOrZero(text string) int {
 	n, err := springInt(text)
 	if err != nil {
 		return 0

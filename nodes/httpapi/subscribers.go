@@ -40,7 +40,7 @@ func (s *Server) subscribe(r *request, service model.Service, ip string, port in
 	return err == nil
 }
 
-// sender is the address that the request came from.
+// sender returns the address that the request came from.
 func (r *request) sender() string {
 	ip, _, err := net.SplitHostPort(r.RemoteAddr)
 	if err != nil {
@@ -57,7 +57,7 @@ func pushPort(who registry.Connection) int {
 	return who.Port
 }
 
-// addressOf is a subscriber's address as operators see it.
+// addressOf returns a subscriber's address as operators see it.
 func addressOf(who registry.Connection) string {
 	if registry.IsConnection(who.ID) {
 		return who.IP
@@ -91,14 +91,14 @@ func (s *Server) serviceSubscribers(r *request) (answer, *failure) {
 	if p.failed != nil {
 		return nil, p.failed
 	}
-	service := r.sought()
+	service := r.uncheckedService()
 	subscribers := s.subscribersHere(service)
 	if equalsTrue(r.optional("aggregation", "true")) {
 		subscribers = s.subscribersAtPeers(r, subscribers)
 	}
 	subscribers = r.readable(service, subscribers)
 	slices.SortFunc(subscribers, compareSubscribers)
-	number, size := number0(r.optional("pageNo", "1")), number0(r.optional("pageSize", strconv.Itoa(subscribersPage)))
+	number, size := intOrZero(r.optional("pageNo", "1")), intOrZero(r.optional("pageSize", strconv.Itoa(subscribersPage)))
 	var shown any = onPage(subscribers, number, size)
 	if s.nacos1() {
 		shown = each(onPage(subscribers, number, size), subscriberNacos1)
@@ -140,7 +140,7 @@ func (s *Server) subscribersHere(pattern model.Service) []subscriberJSON {
 	if s.nacos1() {
 		return list
 	}
-	return eachOnce(list)
+	return distinctSubscribers(list)
 }
 
 // subscribersAtPeers appends the other members' subscribers. Like Nacos, it skips a member that does not answer.
@@ -175,11 +175,11 @@ func (s *Server) subscribersAtPeers(r *request, list []subscriberJSON) []subscri
 		}
 		list = append(list, theirs.Subscribers...)
 	}
-	return eachOnce(list)
+	return distinctSubscribers(list)
 }
 
-// eachOnce removes subscribers that differ only in their clusters (Nacos: Subscriber.toString).
-func eachOnce(list []subscriberJSON) []subscriberJSON {
+// distinctSubscribers removes subscribers that differ only in their clusters (Nacos: Subscriber.toString).
+func distinctSubscribers(list []subscriberJSON) []subscriberJSON {
 	seen := make(map[subscriberJSON]bool, len(list))
 	return slices.DeleteFunc(list, func(subscriber subscriberJSON) bool {
 		subscriber.Port, subscriber.Cluster = 0, ""

@@ -14,7 +14,7 @@ import (
 // memberStates are the states that a member can be in (Nacos: NodeState).
 var memberStates = []string{"STARTING", "UP", "SUSPICIOUS", "DOWN", "ISOLATION"}
 
-// nodeList is GET /v2/core/cluster/node/list; address is a prefix.
+// nodeList handles GET /v2/core/cluster/node/list; address is a prefix.
 func (s *Server) nodeList(r *request) (answer, *failure) {
 	state := r.raw("state")
 	if !jackson.Blank(state) && !slices.Contains(memberStates, strings.ToUpper(state)) {
@@ -53,7 +53,7 @@ func (s *Server) setLookup(r *request) (answer, *failure) {
 	}
 }
 
-// deleteNodes is DELETE /v2/core/cluster/nodes, which Nacos switched off.
+// deleteNodes handles DELETE /v2/core/cluster/nodes, which Nacos switched off.
 func (s *Server) deleteNodes(r *request) (answer, *failure) {
 	p := r.bound()
 	p.need("addresses", javaList)

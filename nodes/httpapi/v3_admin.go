@@ -8,8 +8,8 @@ import (
 	"muster/nodes/registry"
 )
 
-// instanceWhole is GET /v3/admin/ns/instance: an instance with all its fields.
-func (s *Server) instanceWhole(r *request) (answer, *failure) {
+// instanceDetailV3 handles GET /v3/admin/ns/instance: an instance with all its fields.
+func (s *Server) instanceDetailV3(r *request) (answer, *failure) {
 	service, p, _, failed := s.instanceOf(r)
 	if failed != nil {
 		return nil, failed
@@ -23,7 +23,7 @@ func (s *Server) instanceWhole(r *request) (answer, *failure) {
 }
 
 // servicesPaged handles GET /v3/admin/ns/service/list. It lists matching services with counts, or with details if
-// withInstances is set.
+// withInstances returns set.
 func (s *Server) servicesPaged(r *request) (answer, *failure) {
 	typed := map[string]javaType{"ignoreEmptyService": javaBool, "withInstances": javaBool}
 	if failed := r.bindForm("serviceListForm", typed); failed != nil {
@@ -48,7 +48,7 @@ func (s *Server) servicesPaged(r *request) (answer, *failure) {
 	return shown, nil
 }
 
-// subscribersPaged is GET /v3/admin/ns/service/subscribers.
+// subscribersPaged handles GET /v3/admin/ns/service/subscribers.
 func (s *Server) subscribersPaged(r *request) (answer, *failure) {
 	p := r.form("aggregationForm", map[string]javaType{"aggregation": javaBool}, serviceNameField)
 	service := p.service()
@@ -85,12 +85,12 @@ func (s *Server) subscribersPaged(r *request) (answer, *failure) {
 	return shown, nil
 }
 
-// tableAdmin3 returns the routes under /v3/admin, except those of tableCore3.
-func (s *Server) tableAdmin3() routeTable {
+// tableAdminV3 returns the routes under /v3/admin, except those of tableCoreV3.
+func (s *Server) tableAdminV3() routeTable {
 	const ns = "/v3/admin/ns/"
 	return merge(s.commonV2("/v3/admin"), routeTable{
-		ns + "instance":               {get: naming(s.instanceWhole)},
-		ns + "instance/list":          {get: core(s.adminList3).checked((*request).checkList)},
+		ns + "instance":               {get: naming(s.instanceDetailV3)},
+		ns + "instance/list":          {get: core(s.adminListV3).checked((*request).checkList)},
 		ns + "instance/partial":       {put: naming(s.patch)},
 		ns + "service/list":           {get: naming(s.servicesPaged)},
 		ns + "service/subscribers":    {get: naming(s.subscribersPaged)},

@@ -31,11 +31,11 @@ func (s *Server) registerOrBeat(r *request) (answer, *failure) {
 	return ok, nil
 }
 
-// tableClient3 returns the routes under /v3/client.
-func (s *Server) tableClient3() routeTable {
+// tableClientV3 returns the routes under /v3/client.
+func (s *Server) tableClientV3() routeTable {
 	const instance = "/v3/client/ns/instance"
 	return routeTable{
-		instance:           {post: owned(s.registerOrBeat), del: owned(s.withInstance(s.takeOff))},
-		instance + "/list": {get: {handle: s.clientList3, check: (*request).checkList, result: true}},
+		instance:           {post: owned(s.registerOrBeat), del: owned(s.withInstance(s.deregister))},
+		instance + "/list": {get: {handle: s.clientListV3, check: (*request).checkList, result: true}},
 	}
 }

@@ -50,8 +50,8 @@ func (s *Server) setCoreLog(r *request) (answer, *failure) {
 	return nil, nil
 }
 
-// namespaceForm3 reads a namespace's id and name. It generates a missing id and rejects "public".
-func (r *request) namespaceForm3() (id, name string, failed *failure) {
+// namespaceFormV3 reads a namespace's id and name. It generates a missing id and rejects "public".
+func (r *request) namespaceFormV3() (id, name string, failed *failure) {
 	id, name = jackson.Trim(r.raw("namespaceId")), r.raw("namespaceName")
 	switch {
 	case name == "":
@@ -64,10 +64,10 @@ func (r *request) namespaceForm3() (id, name string, failed *failure) {
 	return id, name, nil
 }
 
-// changeNamespace3 is POST and PUT /v3/admin/core/namespace.
-func (s *Server) changeNamespace3(kind registry.CommandKind) handler {
+// changeNamespaceV3 handles POST and PUT /v3/admin/core/namespace.
+func (s *Server) changeNamespaceV3(kind registry.CommandKind) handler {
 	return func(r *request) (answer, *failure) {
-		id, name, failed := r.namespaceForm3()
+		id, name, failed := r.namespaceFormV3()
 		if failed != nil {
 			return nil, failed
 		}
@@ -75,7 +75,7 @@ func (s *Server) changeNamespace3(kind registry.CommandKind) handler {
 	}
 }
 
-// namespaceCount is GET /v3/admin/core/namespace/check: how many namespaces have this id.
+// namespaceCount handles GET /v3/admin/core/namespace/check: how many namespaces have this id.
 func (s *Server) namespaceCount(r *request) (answer, *failure) {
 	given, failed := r.texts("namespaceId")
 	if failed != nil {
@@ -103,8 +103,8 @@ func moved(handle handler) handler {
 	}
 }
 
-// tableCore3 returns the routes under /v3/admin/core that version 2 does not share.
-func (s *Server) tableCore3() routeTable {
+// tableCoreV3 returns the routes under /v3/admin/core that version 2 does not share.
+func (s *Server) tableCoreV3() routeTable {
 	alive := core(constant(ok)).public()
 	const base = "/v3/admin/core/"
 	return routeTable{
@@ -115,12 +115,12 @@ func (s *Server) tableCore3() routeTable {
 		base + "loader/current":            {get: core(s.connections)},
 		base + "loader/cluster":            {get: core(s.loads)},
 		base + "loader/reloadClient":       {post: core(moved(s.resetClient))},
-		base + "loader/reloadCurrent":      {post: core(moved(s.remainClients))},
+		base + "loader/reloadCurrent":      {post: core(moved(s.keepClients))},
 		base + "loader/smartReloadCluster": {post: core(moved(s.balance))},
 
 		base + "namespace": {
-			get: console(s.namespaceDetail), post: console(s.changeNamespace3(registry.CreateNamespace)),
-			put: console(s.changeNamespace3(registry.UpdateNamespace)), del: console(s.deleteNamespace),
+			get: console(s.namespaceDetail), post: console(s.changeNamespaceV3(registry.CreateNamespace)),
+			put: console(s.changeNamespaceV3(registry.UpdateNamespace)), del: console(s.deleteNamespace),
 		},
 		base + "namespace/list":  {get: console(s.namespaceList)},
 		base + "namespace/check": {get: console(s.namespaceCount)},

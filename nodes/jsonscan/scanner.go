@@ -8,14 +8,14 @@ import (
 	"unicode/utf8"
 )
 
-// deepest is the nesting limit of skipped values.
-const deepest = 32
+// maxDepth is the nesting limit of skipped values.
+const maxDepth = 32
 
 // Scanner reads one JSON text, value by value. After it gives up, values are zero and objects and lists are empty.
 type Scanner struct {
-	text []byte
-	at   int
-	odd  bool
+	text   []byte
+	at     int
+	failed bool
 }
 
 // New returns a scanner. The text must not change while it is in use.
@@ -23,14 +23,14 @@ func New(text []byte) *Scanner { return &Scanner{text: text} }
 
 // Ended reports whether the whole text was read without giving up.
 func (s *Scanner) Ended() bool {
-	s.blanks()
-	return !s.odd && s.at == len(s.text)
+	s.skipSpace()
+	return !s.failed && s.at == len(s.text)
 }
 
-func (s *Scanner) giveUp() { s.odd, s.at = true, len(s.text) }
+func (s *Scanner) giveUp() { s.failed, s.at = true, len(s.text) }
 
-// blanks skips white space and returns the next byte, or 0 at the end.
-func (s *Scanner) blanks() byte {
+// skipSpace skips white space and returns the next byte, or 0 at the end.
+func (s *Scanner) skipSpace() byte {
 	for ; s.at < len(s.text); s.at++ {
 		switch c := s.text[s.at]; c {
 		case ' ', '\t', '\r', '\n':
@@ -43,7 +43,7 @@ func (s *Scanner) blanks() byte {
 
 // take consumes c if it is next after white space.
 func (s *Scanner) take(c byte) bool {
-	if s.blanks() != c {
+	if s.skipSpace() != c {
 		return false
 	}
 	s.at++
@@ -65,7 +65,7 @@ func (s *Scanner) more(first bool, end byte) bool {
 	if !first {
 		s.want(',')
 	}
-	return !s.odd
+	return !s.failed
 }
 
 // Object iterates over an object's fields that have one of up to 64 names, and skips the others. The loop body must
@@ -89,7 +89,7 @@ func (s *Scanner) Object(names []string) iter.Seq[string] {
 				s.giveUp() // encoding/json merges or replaces duplicates
 			}
 			seen |= 1 << which
-			if s.odd || !yield(names[which]) {
+			if s.failed || !yield(names[which]) {
 				return
 			}
 		}
@@ -174,7 +174,7 @@ func (s *Scanner) Float() float64 {
 
 // number returns the bytes of a valid JSON number.
 func (s *Scanner) number() []byte {
-	s.blanks()
+	s.skipSpace()
 	from := s.at
 	s.follows('-')
 	if whole := s.at; s.digits() == 0 || s.text[whole] == '0' && s.at > whole+1 {
@@ -191,7 +191,7 @@ func (s *Scanner) number() []byte {
 			s.giveUp()
 		}
 	}
-	if s.odd {
+	if s.failed {
 		return nil
 	}
 	return s.text[from:s.at]
@@ -217,9 +217,9 @@ func (s *Scanner) digits() int {
 
 // Bool reads true or false.
 func (s *Scanner) Bool() bool {
-	if s.blanks() == 't' {
+	if s.skipSpace() == 't' {
 		s.word("true")
-		return !s.odd
+		return !s.failed
 	}
 	s.word("false")
 	return false
@@ -235,10 +235,10 @@ func (s *Scanner) word(word string) {
 
 // Value returns the bytes of any value, or nil if the scanner gave up.
 func (s *Scanner) Value() []byte {
-	s.blanks()
+	s.skipSpace()
 	from := s.at
 	s.skip(0)
-	if s.odd {
+	if s.failed {
 		return nil
 	}
 	return s.text[from:s.at]
@@ -246,10 +246,10 @@ func (s *Scanner) Value() []byte {
 
 // skip discards a value.
 func (s *Scanner) skip(depth int) {
-	if depth > deepest {
+	if depth > maxDepth {
 		s.giveUp()
 	}
-	switch s.blanks() {
+	switch s.skipSpace() {
 	case '{':
 		s.at++
 		for first := true; s.more(first, '}'); first = false {

@@ -60,7 +60,7 @@ var ordinary = []string{
 	`{"any" : {"a":[1, -2.5e+3,{}],"b":null} }`, `{"any":"ü x"}`, `{"any":[ ],"whole":1}`,
 }
 
-var odd = []string{
+var failed = []string{
 	``, `{`, `{}}`, `{} {}`, `[]`, `null`, `"a"`, `{"text"}`, `{"text":}`, `{"text":"a",}`, `{,}`, `{"text":"a" "whole":1}`, `{text:"a"}`,
 	`{"text":null}`, `{"text":1}`, `{"text":"a\n"}`, "{\"text\":\"a\n\"}", "{\"text\":\"\xff\"}", `{"text":"a`, `{"te\u0078t":"a"}`,
 	`{"text":"a","text":"b"}`, `{"TEXT":"a"}`, `{"\u212a":1}`, `{"whole":1.5}`, `{"whole":1e2}`, `{"whole":01}`, `{"whole":-}`,
@@ -73,7 +73,7 @@ func TestScanner(t *testing.T) {
 	for _, text := range ordinary {
 		requireSame(t, text, true)
 	}
-	for _, text := range odd {
+	for _, text := range failed {
 		requireSame(t, text, false)
 	}
 }
@@ -91,7 +91,7 @@ func requireSame(t *testing.T, text string, ended bool) {
 }
 
 func FuzzScanner(f *testing.F) {
-	for _, text := range append(ordinary, odd...) {
+	for _, text := range append(ordinary, failed...) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

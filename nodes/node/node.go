@@ -88,15 +88,15 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 		barrier: n.agreed, led: func() bool { return n.consensus.Status().Leader != "" },
 		loaded: replication.Loaded(), loading: replication.Loading,
 	}, o.Log)
-	type door struct {
+	type clientPort struct {
 		offset int
 		serve  func(net.Listener) error
 	}
-	doors := []door{{0, n.api.Serve}}
+	ports := []clientPort{{0, n.api.Serve}}
 	if o.Profile != registry.Nacos1 {
-		doors = append(doors, door{rpc.SDKOffset, n.sdk.Serve})
+		ports = append(ports, clientPort{rpc.SDKOffset, n.sdk.Serve})
 	}
-	for _, clients := range doors {
+	for _, clients := range ports {
 		listener, err := listenAt(o, clients.offset, crowded)
 		if err != nil {
 			ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
@@ -274,7 +274,7 @@ func (n *Node) addresses() []string {
 	return addresses
 }
 
-// raft is the Raft group as the API shows it.
+// raft returns the Raft group as the API shows it.
 func (n *Node) raft() httpapi.RaftGroup {
 	status := n.consensus.Status()
 	group := httpapi.RaftGroup{Leader: raftAddress(status.Leader), Term: status.Term}

@@ -131,3 +131,19 @@ func TestListen(t *testing.T) {
 	defer func() { require.NoError(t, n.Stop(t.Context())) }()
 	require.Contains(t, ask(t, http.MethodGet, addresses[0], "/list?serviceName=none"), `"hosts":[]`)
 }
+
+// With the default limits, a client is served although 1,500 others share its address.
+func TestManyClientsBehindOneAddress(t *testing.T) {
+	addresses, err := loopback.Addresses(1)
+	require.NoError(t, err)
+	o := node.Options{Address: addresses[0], Data: t.TempDir(), Log: slog.New(slog.DiscardHandler)}
+	n, err := node.Start(t.Context(), o)
+	require.NoError(t, err)
+	defer func() { require.NoError(t, n.Stop(t.Context())) }()
+	for range 1500 {
+		connection, err := net.Dial("tcp", addresses[0])
+		require.NoError(t, err)
+		defer connection.Close()
+	}
+	require.Contains(t, ask(t, http.MethodGet, addresses[0], "/list?serviceName=none"), `"hosts":[]`)
+}

@@ -83,8 +83,8 @@ type Options struct {
 // nameTimeout bounds the DNS lookup of a member.
 const nameTimeout = 2 * time.Second
 
-// mostLimit is the largest valid limit, in effect none.
-const mostLimit = 1 << 30
+// maxLimit is the largest valid limit, in effect none.
+const maxLimit = 1 << 30
 
 // OptionError reports an invalid option.
 type OptionError struct {
@@ -228,8 +228,8 @@ func (o Options) checkLimits() error {
 		{"SDKConnectionsPerAddress", int64(o.SDKConnectionsPerAddress), 0},
 		{"DataMiB", o.DataMiB, 1},
 	} {
-		if limit.value < limit.least || limit.value > mostLimit {
-			return &OptionError{limit.option, fmt.Errorf("%d; want %d to %d", limit.value, limit.least, mostLimit)}
+		if limit.value < limit.least || limit.value > maxLimit {
+			return &OptionError{limit.option, fmt.Errorf("%d; want %d to %d", limit.value, limit.least, maxLimit)}
 		}
 	}
 	return nil

@@ -19,7 +19,7 @@ const recordedHost = "127.0.0.1"
 
 var recordedPorts = [members]int{8848, 8858, 8868}
 
-// Recorded are the addresses of the cluster that was recorded.
+// Recorded returns the addresses of the cluster that was recorded.
 func Recorded() []string {
 	var addresses []string
 	for _, port := range recordedPorts {
@@ -28,8 +28,8 @@ func Recorded() []string {
 	return addresses
 }
 
-// instead replaces recorded addresses with those of the cluster and client under test.
-type instead struct {
+// rewriter replaces recorded addresses with those of the cluster and client under test.
+type rewriter struct {
 	patterns []pattern
 	// nodes replaces the members' addresses; all also replaces the client's.
 	nodes, all *strings.Replacer
@@ -43,8 +43,8 @@ type pattern struct {
 // hashed is a path whose address parameter is only hashed, and so must not be replaced.
 const hashed = "/operator/distro/client"
 
-func newInstead(p *Player) (instead, error) {
-	var i instead
+func newRewriter(p *Player) (rewriter, error) {
+	var i rewriter
 	var nodes []string
 	prefix := p.node(0)
 	for number, port := range recordedPorts {
@@ -67,7 +67,7 @@ func newInstead(p *Player) (instead, error) {
 		prefix = common(prefix, node)
 	}
 	if slices.Equal(p.nodes, Recorded()) && p.here == recordedHost {
-		return instead{}, nil // nothing to replace
+		return rewriter{}, nil // nothing to replace
 	}
 	// Cases that search by address need a prefix of all members, and a prefix of none.
 	i.add(`"127\.0\.0(\.1:88)?"`, strconv.Quote(prefix))
@@ -77,12 +77,12 @@ func newInstead(p *Player) (instead, error) {
 	return i, nil
 }
 
-func (i *instead) add(find, put string) {
+func (i *rewriter) add(find, put string) {
 	i.patterns = append(i.patterns, pattern{regexp.MustCompile(find), put})
 }
 
 // in rewrites a step's text.
-func (i instead) in(text string) string {
+func (i rewriter) in(text string) string {
 	if i.all == nil {
 		return text
 	}

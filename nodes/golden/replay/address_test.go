@@ -16,16 +16,16 @@ func TestInstead(t *testing.T) {
 		{"127.0.0.1", Recorded(), recorded},
 		{"10.0.0.4", []string{"10.0.0.1:8848", "10.0.0.2:9000", "10.0.0.3:8868"}, `{"ip":"10.0.0.2","port":9000, "address": "10.0.0.2:9000", "raft": "10.0.0.3:7868", "raftPort":"8000", "client": "10.0.0.4:40001", "keyword": "10.0.0."}`},
 	} {
-		i, err := newInstead(&Player{nodes: test.nodes, here: test.here})
+		i, err := newRewriter(&Player{nodes: test.nodes, here: test.here})
 		require.NoError(t, err)
 		require.Equal(t, test.want, i.in(recorded))
 	}
-	i, err := newInstead(&Player{nodes: []string{"10.0.0.1:8848", "10.0.0.2:8858", "10.0.0.3:8868"}, here: "10.0.0.4"})
+	i, err := newRewriter(&Player{nodes: []string{"10.0.0.1:8848", "10.0.0.2:8858", "10.0.0.3:8868"}, here: "10.0.0.4"})
 	require.NoError(t, err)
 	require.Equal(t, `{"path":"/nacos/v1/ns/operator/distro/client","query":{"ip":"127.0.0.1"},"is":"10.0.0.1:8848"}`,
 		i.in(`{"path":"/nacos/v1/ns/operator/distro/client","query":{"ip":"127.0.0.1"},"is":"127.0.0.1:8848"}`))
 	require.Equal(t, `{"keyword":"198.51.100."}`, i.in(`{"keyword": "10."}`))
-	_, err = newInstead(&Player{nodes: []string{"10.0.0.1"}})
+	_, err = newRewriter(&Player{nodes: []string{"10.0.0.1"}})
 	require.ErrorContains(t, err, "want ip:port")
 }
 

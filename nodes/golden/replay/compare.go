@@ -11,12 +11,12 @@ import (
 	"muster/nodes/golden"
 )
 
-// differ is one difference that clients act on.
+// differ returns one difference that clients act on.
 func differ(format string, arguments ...any) []golden.Difference {
 	return []golden.Difference{{Text: fmt.Sprintf(format, arguments...)}}
 }
 
-// minor is one difference that no client acts on.
+// minor returns one difference that no client acts on.
 func minor(format string, arguments ...any) []golden.Difference {
 	return []golden.Difference{{Text: fmt.Sprintf(format, arguments...), Minor: true}}
 }
@@ -110,7 +110,7 @@ func (c *comparison) objects(want, got map[string]any, at string) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(got)) {
 		if _, recorded := want[name]; !recorded {
-			c.add(at+"/"+name, "(absent)", got[name], !free(at))
+			c.add(at+"/"+name, "(absent)", got[name], !inMetadata(at))
 		}
 	}
 }
@@ -155,7 +155,7 @@ func (c *comparison) sorted(set []any, at string) []any {
 				switch value.(type) {
 				case map[string]any, []any:
 				default:
-					if !slices.Contains(c.Volatile, at+"/*/"+name) && !(c.loosely && !c.acted.hold(at+"/"+name)) {
+					if !slices.Contains(c.Volatile, at+"/*/"+name) && !(c.loosely && !c.acted.include(at+"/"+name)) {
 						fields[name] = value
 					}
 				}
@@ -176,7 +176,7 @@ func (c *comparison) sorted(set []any, at string) []any {
 func (c *comparison) add(at string, want, got any, minor bool) {
 	c.found = append(c.found, golden.Difference{
 		Text:  fmt.Sprintf("%s: %.200v recorded, got %.200v", at, want, got),
-		Minor: minor || !c.acted.hold(at),
+		Minor: minor || !c.acted.include(at),
 	})
 }
 

@@ -44,8 +44,8 @@ func fieldsOf(lists ...string) fields {
 	return all
 }
 
-// hold reports whether the value at a JSON pointer counts.
-func (f fields) hold(at string) bool {
+// include reports whether the value at a JSON pointer counts.
+func (f fields) include(at string) bool {
 	if f == nil {
 		return true
 	}
@@ -60,8 +60,8 @@ func (f fields) hold(at string) bool {
 	return true
 }
 
-// free reports whether a JSON pointer is inside metadata, where additional keys count too.
-func free(at string) bool {
+// inMetadata reports whether a JSON pointer is inside metadata, where additional keys count too.
+func inMetadata(at string) bool {
 	return slices.Contains(strings.Split(at, "/"), metadata)
 }
 
@@ -70,7 +70,7 @@ func isIndex(name string) bool { return strings.Trim(name, "0123456789") == "" }
 // sdkPaths are the HTTP paths that SDKs use, in either version.
 var sdkPaths = []string{"/ns/instance", "/ns/service", "/ns/operator/metrics"}
 
-// actedOn are the fields of an HTTP answer that clients act on.
+// actedOn returns the fields of an HTTP answer that clients act on.
 func actedOn(path string, status int) fields {
 	if status != http.StatusOK {
 		return onlyCode

@@ -33,7 +33,7 @@ const (
 	unackedTime = 100 * time.Millisecond
 	setupAck    = "SetupAckRequest"
 	detection   = "ClientDetectionRequest"
-	largePlay   = 32 << 20
+	maxMessage  = 32 << 20
 )
 
 // connection is a gRPC client with one transport and at most one stream.
@@ -73,7 +73,7 @@ func dialOnce(address, here string) (*connection, error) {
 	unused := make(chan net.Conn, 1)
 	unused <- c.socket
 	c.transport, err = grpc.NewClient("passthrough:///"+at, grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithDisableServiceConfig(),
-		grpc.WithDefaultCallOptions(grpc.MaxCallSendMsgSize(largePlay), grpc.MaxCallRecvMsgSize(largePlay)), grpc.WithIdleTimeout(0),
+		grpc.WithDefaultCallOptions(grpc.MaxCallSendMsgSize(maxMessage), grpc.MaxCallRecvMsgSize(maxMessage)), grpc.WithIdleTimeout(0),
 		grpc.WithContextDialer(func(context.Context, string) (net.Conn, error) {
 			select {
 			case socket := <-unused:
@@ -200,7 +200,7 @@ func (s step) compareAnswer(got *rpc.Payload) []golden.Difference {
 	return append(found, s.json(s.Response.JSON, got.GetBody().GetValue(), sdkFields)...)
 }
 
-// codeName is a code as recordings write it: RESOURCE_EXHAUSTED.
+// codeName returns a code as recordings write it: RESOURCE_EXHAUSTED.
 func codeName(code codes.Code) string {
 	text := code.String()
 	if code == codes.OK {

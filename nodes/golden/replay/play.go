@@ -19,11 +19,11 @@ const pause = 100 * time.Millisecond
 
 // Player replays recordings. Make it with NewPlayer.
 type Player struct {
-	nodes   []string
-	here    string
-	instead instead
-	client  *http.Client
-	session *login.Session
+	nodes    []string
+	here     string
+	rewriter rewriter
+	client   *http.Client
+	session  *login.Session
 }
 
 // NewPlayer returns a player for the members' HTTP addresses, "ip:port". Their gRPC ports are 1000 higher. With fewer
@@ -42,7 +42,7 @@ func NewPlayer(nodes []string) (*Player, error) {
 	if p.here, err = addressTowards(nodes[0]); err != nil {
 		return nil, err
 	}
-	p.instead, err = newInstead(p)
+	p.rewriter, err = newRewriter(p)
 	return p, err
 }
 
@@ -81,7 +81,7 @@ func (p *Player) Play(c golden.Case) []golden.Difference {
 	defer run.end()
 	var found []golden.Difference
 	for number, recorded := range c.Steps {
-		raw := []byte(p.instead.in(string(recorded)))
+		raw := []byte(p.rewriter.in(string(recorded)))
 		s, err := run.names.read(raw)
 		if err != nil {
 			return append(found, failed(err)...)

@@ -31,7 +31,7 @@ func (p *Player) Record(steps []json.RawMessage) ([]json.RawMessage, error) {
 	defer run.end()
 	var recorded []json.RawMessage
 	for number, raw := range steps {
-		s, err := run.names.read([]byte(p.instead.in(string(raw))))
+		s, err := run.names.read([]byte(p.rewriter.in(string(raw))))
 		if err != nil {
 			return nil, err
 		}
@@ -107,7 +107,7 @@ func (p *play) recordHTTP(s step, written map[string]any) error {
 		answered["content_type"] = kind
 	}
 	if !p.value(body, answered, written) {
-		answered["text"] = p.nameless(string(body))
+		answered["text"] = p.withPlaceholders(string(body))
 	}
 	written["response"] = answered
 	return nil
@@ -156,7 +156,7 @@ func (p *play) gather(s step, written map[string]any) ([]json.RawMessage, error)
 // value stores a JSON body in into, and its comparison rules in step. It returns false if the body is not JSON.
 func (p *play) value(body []byte, into, step map[string]any) bool {
 	var value any
-	text := bytes.TrimSpace([]byte(p.nameless(string(body))))
+	text := bytes.TrimSpace([]byte(p.withPlaceholders(string(body))))
 	if len(text) == 0 || text[0] != '{' && text[0] != '[' || decodeNumbers(text, &value) != nil {
 		return false
 	}
@@ -214,8 +214,8 @@ func (p *play) isPort(value any) bool {
 	return false
 }
 
-// nameless replaces the values of this play with their ${…} placeholders.
-func (p *play) nameless(text string) string {
+// withPlaceholders replaces the values of this play with their ${…} placeholders.
+func (p *play) withPlaceholders(text string) string {
 	var ports []string
 	for name, value := range p.names {
 		switch {
