@@ -32,7 +32,9 @@ func bootAccounts(t *testing.T) *accountsWorld {
 	root, err := scenarios.ModuleRoot(".")
 	require.NoError(t, err)
 	load := func(path string) sim.Program {
-		built, err := guest.Build(t.Context(), guest.Options{Package: path, Dir: root, Cache: filepath.Join(root, "build", "guests"), Tags: simulation.Tags})
+		built, err := guest.Build(t.Context(), guest.Options{
+			Package: path, Dir: root, Cache: filepath.Join(root, "build", "guests"), Tags: simulation.Tags,
+		})
 		require.NoError(t, err)
 		program, err := sim.Load(t.Context(), built)
 		require.NoError(t, err)
@@ -49,9 +51,11 @@ func bootAccounts(t *testing.T) *accountsWorld {
 	node := load("./cmd/registry")
 	for number := 1; number <= 3; number++ {
 		machine, err := a.world.Boot(fmt.Sprintf("n%d", number), node, "--addr", fmt.Sprintf("10.0.0.%d:8848", number),
-			"--members", "10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848", "--data", "/data", "--accounts", "/accounts", "--log-level", "WARN")
+			"--members", "10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848", "--data", "/data", "--accounts", "/accounts",
+			"--log-level", "WARN")
 		require.NoError(t, err)
-		require.Equal(t, disk.OK, machine.Disk().WriteFile("/accounts", golden.Accounts(), machine.Clock().Wall().UnixNano()))
+		require.Equal(t, disk.OK,
+			machine.Disk().WriteFile("/accounts", golden.Accounts(), machine.Clock().Wall().UnixNano()))
 		a.nodes = append(a.nodes, machine)
 	}
 	a.pass(10 * time.Second)
@@ -102,19 +106,22 @@ func TestAccountsAreTheClusters(t *testing.T) {
 	token := strings.SplitN(a.ask("1 POST /v1/auth/login?" + admin)[0], `"accessToken":"`, 2)
 	require.Len(t, token, 2, "the file's administrator logs in")
 	shown := "accessToken=" + strings.SplitN(token[1], `"`, 2)[0]
-	require.Equal(t, []string{`200 {"code":200,"message":null,"data":"create user ok!"}`}, a.ask("2 POST /v1/auth/users?username=new&password=one&"+shown))
+	require.Equal(t, []string{`200 {"code":200,"message":null,"data":"create user ok!"}`},
+		a.ask("2 POST /v1/auth/users?username=new&password=one&"+shown))
 	a.logsIn("200", "new", "one", 1, 2, 3)
 	a.logsIn("403", "new", "two", 1)
 
 	require.NoError(t, a.nodes[1].Crash())
 	a.pass(10 * time.Second)
-	require.Equal(t, []string{`200 {"code":200,"message":null,"data":"update user ok!"}`}, a.ask("3 PUT /v1/auth/users?username=new&newPassword=two&"+shown),
+	require.Equal(t, []string{`200 {"code":200,"message":null,"data":"update user ok!"}`},
+		a.ask("3 PUT /v1/auth/users?username=new&newPassword=two&"+shown),
 		"two of three agree, whoever led before")
 	require.NoError(t, a.nodes[1].Restart())
 	a.pass(10 * time.Second)
 	a.logsIn("200", "new", "two", 2, 1, 3)
 	a.logsIn("403", "new", "one", 2)
-	require.Equal(t, []string{`200 {"code":200,"message":null,"data":"delete user ok!"}`}, a.ask("1 DELETE /v1/auth/users?username=shop&"+shown))
+	require.Equal(t, []string{`200 {"code":200,"message":null,"data":"delete user ok!"}`},
+		a.ask("1 DELETE /v1/auth/users?username=shop&"+shown))
 
 	for _, node := range a.nodes {
 		require.NoError(t, node.Crash())

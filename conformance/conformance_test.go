@@ -19,7 +19,8 @@ import (
 )
 
 var (
-	nativeFlag = flag.Bool("native", false, "play the recordings against nodes that are processes, too, and compare case by case")
+	nativeFlag = flag.Bool("native", false,
+		"play the recordings against nodes that are processes, too, and compare case by case")
 	targetFlag = flag.String("target", "", "the `ip:port,ip:port,ip:port` of a cluster to hold against the recordings")
 	onlyFlag   = flag.String("only", "", "play only cases in whose name, file/case, this `text` is")
 	profileOf  = flag.String("profile", "nacos2", "the profile of the target's recordings: nacos1, nacos2 or auth")
@@ -57,7 +58,8 @@ func TestSimulated(t *testing.T) {
 				played, err := cluster.Play(t.Context(), file, *onlyFlag, *seedFlag)
 				require.NoError(t, err)
 				goldentest.Demand(t, played.Results, golden.Meant())
-				t.Logf("%v of simulated time in %v", played.Lasted.Round(time.Second), time.Since(begun).Round(time.Millisecond))
+				t.Logf("%v of simulated time in %v", played.Lasted.Round(time.Second),
+					time.Since(begun).Round(time.Millisecond))
 				simulated.Lock()
 				defer simulated.Unlock()
 				for _, r := range played.Results {
@@ -106,7 +108,8 @@ func TestSwitches(t *testing.T) {
 			played, err := cluster.Play(t.Context(), file, name, *seedFlag)
 			require.NoError(t, err)
 			require.Len(t, played.Results, 1, name)
-			require.Equal(t, golden.Strict, played.Results[0].Outcome, "%s with %s: %v", name, defect, played.Results[0].Differences)
+			require.Equal(t, golden.Strict, played.Results[0].Outcome, "%s with %s: %v", name, defect,
+				played.Results[0].Differences)
 		}
 	}
 }
@@ -119,14 +122,17 @@ func TestNative(t *testing.T) {
 	}
 	accounts := filepath.Join(t.TempDir(), "accounts")
 	require.NoError(t, os.WriteFile(accounts, golden.Accounts(), 0o600))
-	for profile, arguments := range map[string][]string{"nacos2": nil, "nacos1": {"--profile", "nacos1"}, "auth": {"--accounts", accounts}} {
+	for profile, arguments := range map[string][]string{
+		"nacos2": nil, "nacos1": {"--profile", "nacos1"}, "auth": {"--accounts", accounts},
+	} {
 		t.Run(profile, func(t *testing.T) {
 			results := goldentest.Test(t, goldentest.StartCluster(t, arguments...), golden.Files(profile)...)
 			compared, meant := 0, golden.Meant()
 			for _, r := range results {
 				if other, played := simulated.by[r.Name()]; played && !golden.Sometimes(meant[r.Name()]) {
 					compared++
-					require.Equal(t, r.Outcome, other.Outcome, "%s natively and simulated: %v, %v", r.Name(), r.Differences, other.Differences)
+					require.Equal(t, r.Outcome, other.Outcome, "%s natively and simulated: %v, %v", r.Name(),
+						r.Differences, other.Differences)
 				}
 			}
 			t.Logf("%d of %d cases came out natively as they did on simulated machines", compared, len(results))

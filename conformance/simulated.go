@@ -50,7 +50,8 @@ func Build(ctx context.Context, root string) (*Programs, error) {
 		into *sim.Program
 	}{{"./cmd/registry", &p.node}, {"./conformance/player", &p.player}} {
 		built, err := guest.Build(ctx, guest.Options{
-			Package: each.path, Dir: root, Cache: filepath.Join(folder, "guests"), Tags: simulated.Tags, Packed: scenarios.Packed(root),
+			Package: each.path, Dir: root, Cache: filepath.Join(folder, "guests"), Tags: simulated.Tags,
+			Packed: scenarios.Packed(root),
 		})
 		if err != nil {
 			return nil, err
@@ -105,7 +106,8 @@ func (p *Programs) Boot(profile string, seed uint64, defects ...string) (*Cluste
 			return nil, fmt.Errorf("writing %s on the disk of %s: error %d", accountsPath, machine.Name(), err)
 		}
 		if host := machine.Address().String(); !strings.HasPrefix(address, host+":") {
-			return nil, fmt.Errorf("%s has the address %s, not that of %s as its peers were told", machine.Name(), host, address)
+			return nil, fmt.Errorf("%s has the address %s, not that of %s as its peers were told",
+				machine.Name(), host, address)
 		}
 	}
 	if err := world.Run(settled); err != nil {
@@ -151,7 +153,8 @@ func (c *Cluster) Play(ctx context.Context, file, only string, seed uint64) (Pla
 		}
 		played.Results = append(played.Results, r)
 	})
-	player, err := world.Boot(playerName, c.programs.player, "--nodes", strings.Join(c.nodes, ","), "--files", file, "--only", only)
+	player, err := world.Boot(playerName, c.programs.player, "--nodes", strings.Join(c.nodes, ","), "--files", file,
+		"--only", only)
 	if err != nil {
 		return played, err
 	}

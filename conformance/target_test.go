@@ -20,7 +20,8 @@ import (
 func TestTargetIsPlayedAgainst(t *testing.T) {
 	var strangers atomic.Int32
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if strings.HasSuffix(r.URL.Path, "/auth/login") && r.FormValue("username")+r.FormValue("password") == "annwalnut" {
+		if strings.HasSuffix(r.URL.Path, "/auth/login") &&
+			r.FormValue("username")+r.FormValue("password") == "annwalnut" {
 			io.WriteString(w, `{"accessToken":"here","tokenTtl":18000}`)
 			return
 		}

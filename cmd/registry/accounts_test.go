@@ -19,7 +19,8 @@ func TestAccountsOfACluster(t *testing.T) {
 	hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
 	require.NoError(t, err)
 	accounts := filepath.Join(t.TempDir(), "accounts.json")
-	require.NoError(t, os.WriteFile(accounts, []byte(`{"secret_key":"`+strings.Repeat("a2tr", 11)+`","identity":{"key":"member","value":"known"},
+	require.NoError(t, os.WriteFile(accounts,
+		[]byte(`{"secret_key":"`+strings.Repeat("a2tr", 11)+`","identity":{"key":"member","value":"known"},
 		"users":[{"name":"nacos","password":"`+string(hash)+`","roles":["ROLE_ADMIN"]}]}`), 0o600))
 	addresses := []string{freeAddress(t), freeAddress(t)}
 	for _, address := range addresses {

@@ -305,7 +305,8 @@ func (said *nacosSettings) finish(flagged map[string]bool) error {
 	if said.auth {
 		if said.accounts.SecretKey == "" || said.accounts.Identity.Value == "" {
 			return errors.New("nacos.core.auth.enabled is true; want nacos.core.auth.plugin.nacos.token.secret.key, " +
-				"nacos.core.auth.server.identity.key and .value too (NACOS_AUTH_TOKEN, NACOS_AUTH_IDENTITY_KEY, NACOS_AUTH_IDENTITY_VALUE)")
+				"nacos.core.auth.server.identity.key and .value too (NACOS_AUTH_TOKEN, NACOS_AUTH_IDENTITY_KEY, " +
+				"NACOS_AUTH_IDENTITY_VALUE)")
 		}
 		if _, err := auth.New(said.accounts, auth.NewDirectory()); err != nil {
 			return fmt.Errorf("nacos.core.auth: %w", err)

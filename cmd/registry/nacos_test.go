@@ -55,7 +55,8 @@ func TestNacosSettings(t *testing.T) {
 		},
 		"no context path": {file: "server.servlet.contextPath=\n", want: with(func(s *seen) { s.context = "/" })},
 		"the Docker image's placeholders": {
-			file:        "server.servlet.contextPath=${SERVER_SERVLET_CONTEXTPATH:/nacos}\nserver.port=${OTHER:${NOBODY:8858}}\n",
+			file: "server.servlet.contextPath=${SERVER_SERVLET_CONTEXTPATH:/nacos}\n" +
+				"server.port=${OTHER:${NOBODY:8858}}\n",
 			environment: map[string]string{"OTHER": "8878"},
 			want:        with(func(s *seen) { s.address, s.members = "127.0.0.1:8878", []string{"127.0.0.1:8878"} }),
 		},
@@ -124,8 +125,9 @@ func TestWrongNacosSettings(t *testing.T) {
 		"server.port=${PORT_THAT_NOBODY_SET}":          "${PORT_THAT_NOBODY_SET}: want that set, or a default",
 		"nacos.core.auth.enabled=true":                 "want nacos.core.auth.plugin.nacos.token.secret.key",
 		"server.port=${server.port}":                   "${server.port} refers to itself",
-		shortKey:                                       "nacos.core.auth: secret_key: want at least 32 random bytes in Base64",
-		"nacos.server.ip=192.0.2.1":                    "--listen 0.0.0.0 can be reached from other machines",
+		shortKey: "nacos.core.auth: secret_key: " +
+			"want at least 32 random bytes in Base64",
+		"nacos.server.ip=192.0.2.1": "--listen 0.0.0.0 can be reached from other machines",
 	} {
 		path := filepath.Join(t.TempDir(), "application.properties")
 		require.NoError(t, os.WriteFile(path, []byte(content), 0o666))
@@ -174,7 +176,8 @@ func TestContextPath(t *testing.T) {
 func nacosManual() string {
 	var table strings.Builder
 	table.WriteString(
-		"| in `application.properties` or behind `-D` | in the Docker image | flag | what it says |\n|---|---|---|---|\n")
+		"| in `application.properties` or behind `-D` | in the Docker image | flag | what it says |\n" +
+			"|---|---|---|---|\n")
 	for _, setting := range nacosTable {
 		flag := setting.flag
 		if flag != "" {

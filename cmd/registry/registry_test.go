@@ -65,16 +65,18 @@ func TestParseFlags(t *testing.T) {
 		"--members 127.0.0.1:":              "--members: member \"127.0.0.1:\": want a port",
 		"--members-file nowhere/at.all":     "--members-file: read the list of members: open nowhere/at.all",
 		"--members a:2000 --members-file x": "--members and --members-file: both",
-		"--addr 10.0.0.1:8848":              "--addr 10.0.0.1:8848 can be reached from other machines, and authentication is off: want --accounts",
-		"--listen 0.0.0.0":                  "--listen 0.0.0.0 can be reached from other machines",
-		"--data=":                           "--data: empty",
-		"--connections 0":                   "--connections: 0; want 1 or more",
-		"--sdk-connections=-1":              "--sdk-connections: -1; want 0 to",
-		"--data-limit 9999999999":           "--data-limit: 9999999999; want 1 to",
-		"--log-level loud":                  "flag -log-level: slog: level string \"loud\": unknown name; see registry --help\n",
-		"--profile nacos3":                  "--profile: \"nacos3\"; want nacos1 or nacos2",
-		"--nope":                            "registry: flag provided but not defined: -nope; see registry --help\n",
-		"start":                             "argument \"start\"",
+		"--addr 10.0.0.1:8848": "--addr 10.0.0.1:8848 can be reached from other machines, " +
+			"and authentication is off: want --accounts",
+		"--listen 0.0.0.0":        "--listen 0.0.0.0 can be reached from other machines",
+		"--data=":                 "--data: empty",
+		"--connections 0":         "--connections: 0; want 1 or more",
+		"--sdk-connections=-1":    "--sdk-connections: -1; want 0 to",
+		"--data-limit 9999999999": "--data-limit: 9999999999; want 1 to",
+		"--log-level loud": "flag -log-level: slog: level string \"loud\": unknown name; " +
+			"see registry --help\n",
+		"--profile nacos3": "--profile: \"nacos3\"; want nacos1 or nacos2",
+		"--nope":           "registry: flag provided but not defined: -nope; see registry --help\n",
+		"start":            "argument \"start\"",
 	} {
 		var said bytes.Buffer
 		_, err := parseFlags(strings.Fields(arguments), &said)

@@ -199,7 +199,9 @@ func (h *hunt) play(number uint64) {
 // note counts a difference of a sequence.
 func (h *hunt) note(f found, number uint64, drawn sequence) {
 	if h.kinds[f.Kind] == nil {
-		h.kinds[f.Kind] = &kind{Name: f.Kind, Number: number, Shortest: drawn, Step: f.Step, Text: f.Text, Recorded: f.Recorded}
+		h.kinds[f.Kind] = &kind{
+			Name: f.Kind, Number: number, Shortest: drawn, Step: f.Step, Text: f.Text, Recorded: f.Recorded,
+		}
 	}
 	h.kinds[f.Kind].Count++
 }

@@ -99,7 +99,8 @@ var knownInNacos1 = []knownDifference{
 	because("a failure has a message of the node's own, or none; Nacos quotes a Java exception with the same status",
 		`"caused: .*(Cannot invoke|errCode: 10[01]|port out of range).* recorded, got "`, `"status":500`),
 	because("deregistering an unknown instance creates no cluster; in Nacos it does",
-		`/clusterCount: \d recorded|/clusters\b|/clusterMap/|/catalog/instances\S*: status 200 recorded, got 500`, ``).after(deregistration),
+		`/clusterCount: \d recorded|/clusters\b|/clusterMap/|/catalog/instances\S*: status 200 recorded, got 500`, ``).
+		after(deregistration),
 	because("a blank number in JSON is 0, as in Nacos 2; Nacos 1.4 rejects it",
 		`/instance/beat: status 500 recorded, got 200`, `Cannot coerce blank String`),
 	because("an instance that a beat registers without an address is listed; Nacos acknowledges and loses it",
@@ -124,7 +125,8 @@ var knownInNacos1 = []knownDifference{
 	because("a service needs both a group and a name; Nacos creates one without",
 		`POST /nacos/v1/ns/service\S*: status 200 recorded, got 400`, `Param 'serviceName' is illegal`),
 	because("a rejected change of a service has no effect; Nacos applies the part before the error",
-		`/(protectThreshold|metadata/\w+|triggerFlag|checksum):`, ``).after(`"PUT","path":"/nacos/v1/ns/service.*"status":[45]`),
+		`/(protectThreshold|metadata/\w+|triggerFlag|checksum):`, ``).
+		after(`"PUT","path":"/nacos/v1/ns/service.*"status":[45]`),
 	because("a service list ignores the selector none; Nacos throws a NullPointerException for its expression",
 		`/service/list\S*: status 500 recorded, got 200`, `none.*JsonNode.asText`),
 	because("a rejected change of a cluster has no effect; in Nacos the service can no longer be changed",

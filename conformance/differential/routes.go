@@ -7,16 +7,21 @@ import "strings"
 //
 // Routes that stop or move a node, change global settings or report the machine's load are left out.
 var routes = []string{
-	"9 POST /v1/ns/instance serviceName! ip! port! groupName? namespaceId! weight? enabled? enable healthy? ephemeral? metadata? clusterName? cluster app",
-	"4 PUT /v1/ns/instance serviceName! ip! port! groupName? namespaceId! weight? enabled? enable healthy? ephemeral? metadata? clusterName? cluster",
-	"4 PATCH /v1/ns/instance serviceName! ip! port! groupName? namespaceId! weight? enabled? metadata? clusterName? cluster ephemeral",
+	"9 POST /v1/ns/instance serviceName! ip! port! groupName? namespaceId! weight? enabled? enable healthy? " +
+		"ephemeral? metadata? clusterName? cluster app",
+	"4 PUT /v1/ns/instance serviceName! ip! port! groupName? namespaceId! weight? enabled? enable healthy? " +
+		"ephemeral? metadata? clusterName? cluster",
+	"4 PATCH /v1/ns/instance serviceName! ip! port! groupName? namespaceId! weight? enabled? metadata? clusterName? " +
+		"cluster ephemeral",
 	"5 DELETE /v1/ns/instance serviceName! ip! port! groupName? namespaceId! ephemeral? clusterName? cluster",
 	"4 GET /v1/ns/instance serviceName! ip! port! groupName? namespaceId! clusterName? cluster healthyOnly ephemeral",
-	"6 GET /v1/ns/instance/list serviceName! groupName? namespaceId! clusters? healthyOnly? clientIP app tenant isCheck env",
+	"6 GET /v1/ns/instance/list serviceName! groupName? namespaceId! clusters? healthyOnly? clientIP app tenant " +
+		"isCheck env",
 	"5 PUT /v1/ns/instance/beat serviceName! namespaceId! groupName? beat! ip? port? clusterName? ephemeral",
 	"2 GET /v1/ns/instance/statuses key! serviceName namespaceId",
 	"3 PUT /v1/ns/instance/metadata/batch serviceName! groupName? namespaceId! consistencyType? instances? metadata!",
-	"2 DELETE /v1/ns/instance/metadata/batch serviceName! groupName? namespaceId! consistencyType? instances? metadata!",
+	"2 DELETE /v1/ns/instance/metadata/batch serviceName! groupName? namespaceId! consistencyType? instances? " +
+		"metadata!",
 	"5 POST /v1/ns/service serviceName! groupName? namespaceId! protectThreshold? metadata? selector?",
 	"4 PUT /v1/ns/service serviceName! groupName? namespaceId! protectThreshold! metadata? selector?",
 	"3 DELETE /v1/ns/service serviceName! groupName? namespaceId!",
@@ -25,13 +30,15 @@ var routes = []string{
 	"2 GET /v1/ns/service/names namespaceId= expr? responsibleOnly",
 	"2 GET /v1/ns/service/subscribers serviceName! groupName? namespaceId! pageNo? pageSize? aggregation?",
 	"1 GET /v1/ns/service/selector/types",
-	"4 PUT /v1/ns/cluster serviceName! groupName? namespaceId! clusterName! checkPort! useInstancePort4Check! healthChecker! metadata?",
+	"4 PUT /v1/ns/cluster serviceName! groupName? namespaceId! clusterName! checkPort! useInstancePort4Check! " +
+		"healthChecker! metadata?",
 	"3 PUT /v1/ns/health serviceName! groupName? namespaceId! ip! port! clusterName? healthy! valid",
 	"1 PUT /v1/ns/health/instance serviceName! groupName? namespaceId! ip! port! clusterName? healthy!",
 	"1 GET /v1/ns/health/checkers",
 	"2 GET /v1/ns/catalog/service serviceName! groupName? namespaceId!",
 	"3 GET /v1/ns/catalog/instances serviceName! groupName? namespaceId! clusterName! pageNo! pageSize!",
-	"3 GET /v1/ns/catalog/services namespaceId= pageNo! pageSize! withInstances? serviceNameParam? groupNameParam? containedInstance? hasIpCount? instance",
+	"3 GET /v1/ns/catalog/services namespaceId= pageNo! pageSize! withInstances? serviceNameParam? groupNameParam? " +
+		"containedInstance? hasIpCount? instance",
 	"1 GET /v1/ns/operator/distro/client ip! port!",
 	"1 GET /v1/ns/operator/metrics onlyStatus=",
 	"1 GET /v1/core/cluster/health",
@@ -44,15 +51,18 @@ var routes = []string{
 	"1 DELETE /v1/console/namespaces namespaceId!",
 	"1 GET /v1/console/namespaces show= namespaceId!",
 
-	"9 POST /v2/ns/instance serviceName! ip! port! groupName? namespaceId! weight? enabled? healthy? ephemeral? metadata? clusterName?",
-	"4 PUT /v2/ns/instance serviceName! ip! port! groupName? namespaceId! weight? enabled? healthy? ephemeral? metadata? clusterName?",
+	"9 POST /v2/ns/instance serviceName! ip! port! groupName? namespaceId! weight? enabled? healthy? ephemeral? " +
+		"metadata? clusterName?",
+	"4 PUT /v2/ns/instance serviceName! ip! port! groupName? namespaceId! weight? enabled? healthy? ephemeral? " +
+		"metadata? clusterName?",
 	"4 PATCH /v2/ns/instance serviceName! ip! port! groupName? namespaceId! weight? enabled? metadata? clusterName?",
 	"5 DELETE /v2/ns/instance serviceName! ip! port! groupName? namespaceId! ephemeral? clusterName?",
 	"4 GET /v2/ns/instance serviceName! ip! port! groupName? namespaceId! clusterName?",
 	"6 GET /v2/ns/instance/list serviceName! groupName? namespaceId! clusterName? ip port healthyOnly? app",
 	"4 PUT /v2/ns/instance/beat serviceName! namespaceId! groupName beat? ip! port! clusterName?",
 	"3 PUT /v2/ns/instance/metadata/batch serviceName! groupName? namespaceId! consistencyType? instances? metadata!",
-	"2 DELETE /v2/ns/instance/metadata/batch serviceName! groupName? namespaceId! consistencyType? instances? metadata!",
+	"2 DELETE /v2/ns/instance/metadata/batch serviceName! groupName? namespaceId! consistencyType? instances? " +
+		"metadata!",
 	"5 POST /v2/ns/service serviceName! groupName? namespaceId! protectThreshold? metadata? selector? ephemeral?",
 	"4 PUT /v2/ns/service serviceName! groupName? namespaceId! protectThreshold? metadata? selector?",
 	"3 DELETE /v2/ns/service serviceName! groupName? namespaceId!",
@@ -103,7 +113,8 @@ var values = map[string][]string{
 
 // flags are parameters that are true or false.
 var flags = strings.Fields(
-	"enabled enable healthy ephemeral healthyOnly enabledOnly withInstances hasIpCount useInstancePort4Check valid responsibleOnly")
+	"enabled enable healthy ephemeral healthyOnly enabledOnly withInstances hasIpCount useInstancePort4Check valid " +
+		"responsibleOnly")
 
 // odd are values that any parameter may have now and then.
 var odd = []string{

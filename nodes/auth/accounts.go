@@ -118,7 +118,8 @@ func (a Accounts) check() error {
 		}
 		users[user.Name] = true
 		if _, err := bcrypt.Cost([]byte(user.Password)); err != nil {
-			return fmt.Errorf("user %q: password: want its bcrypt hash, for example of `htpasswd -nbB %[1]s PASSWORD`: %w", user.Name, err)
+			return fmt.Errorf("user %q: password: want its bcrypt hash, "+
+				"for example of `htpasswd -nbB %[1]s PASSWORD`: %w", user.Name, err)
 		}
 		for _, role := range user.Roles {
 			if !roles[role] {
@@ -128,7 +129,8 @@ func (a Accounts) check() error {
 		}
 	}
 	if !admin {
-		return fmt.Errorf("users: want one with %s, or none at all: where there is no administrator anybody may make himself one", AdminRole)
+		return fmt.Errorf("users: want one with %s, or none at all: where there is no administrator anybody may "+
+			"make himself one", AdminRole)
 	}
 	return nil
 }
@@ -137,7 +139,8 @@ func (a Accounts) check() error {
 func (a Accounts) key() ([]byte, error) {
 	key, err := base64.StdEncoding.DecodeString(a.SecretKey)
 	if err != nil || len(key) < leastKeyBytes {
-		return nil, fmt.Errorf("secret_key: want at least %d random bytes in Base64, for example of `openssl rand -base64 %[1]d`", leastKeyBytes)
+		return nil, fmt.Errorf("secret_key: want at least %d random bytes in Base64, "+
+			"for example of `openssl rand -base64 %[1]d`", leastKeyBytes)
 	}
 	return key, nil
 }

@@ -33,7 +33,8 @@ func accounts(t testing.TB) auth.Accounts {
 		},
 		Roles: []auth.Role{
 			{Name: "orders", Permissions: []auth.Permission{{Resource: ":DEFAULT_GROUP:naming/orders", Action: "rw"}}},
-			{Name: "looks", Permissions: []auth.Permission{{Resource: "dev:*:naming/*", Action: "r"}, {Resource: "/v2/ns/ops/m.trics", Action: "r"}}},
+			{Name: "looks", Permissions: []auth.Permission{{Resource: "dev:*:naming/*", Action: "r"},
+				{Resource: "/v2/ns/ops/m.trics", Action: "r"}}},
 		},
 	}
 }
@@ -68,21 +69,24 @@ func TestPermissions(t *testing.T) {
 	}{
 		{"nacos", "admin", auth.Write, auth.Resource{Command: "/v2/core/ops/raft"}, nil},
 		{"shop", "pass", auth.Write, orders, nil},
-		{"shop", "pass", auth.Write, auth.Resource{Namespace: "public", Group: "DEFAULT_GROUP", Service: "orders"}, nil},
+		{"shop", "pass", auth.Write, auth.Resource{Namespace: "public", Group: "DEFAULT_GROUP", Service: "orders"},
+			nil},
 		{"shop", "pass", auth.Write, auth.Resource{Group: "DEFAULT_GROUP", Service: "orders2"}, auth.NotPermitted},
 		{"shop", "pass", auth.Read, auth.Resource{Namespace: "dev", Group: "g", Service: "any"}, nil},
 		{"shop", "pass", auth.Read, auth.Resource{Namespace: "dev"}, nil},
 		{"shop", "pass", auth.Write, auth.Resource{Namespace: "dev", Group: "g", Service: "any"}, auth.NotPermitted},
 		{"shop", "pass", auth.Read, auth.Resource{Namespace: "prod", Group: "g", Service: "any"}, auth.NotPermitted},
 		{"shop", "pass", auth.Read, auth.Resource{Namespace: "xdev", Group: "g", Service: "any"}, auth.NotPermitted},
-		{"shop", "pass", auth.Read, auth.Resource{Command: "/v2/ns/ops/metrics"}, auth.NotPermitted}, // a point is a point
+		// A point is a point.
+		{"shop", "pass", auth.Read, auth.Resource{Command: "/v2/ns/ops/metrics"}, auth.NotPermitted},
 		{"idle", "pass", auth.Read, orders, auth.NotPermitted},
 		{"shop", "wrong", auth.Read, orders, auth.Unknown},
 		{"nobody", "pass", auth.Read, orders, auth.Unknown},
 		{"nobody", "nobody", auth.Read, orders, auth.Unknown},
 		{"", "", auth.Read, orders, auth.Unknown},
 	} {
-		err := g.Permit(t.Context(), auth.Credentials{Name: test.name, Password: test.password}, test.action, test.resource)
+		err := g.Permit(t.Context(), auth.Credentials{Name: test.name, Password: test.password},
+			test.action, test.resource)
 		require.Equal(t, test.want, err, "%+v", test)
 	}
 }
@@ -94,9 +98,11 @@ func TestTokens(t *testing.T) {
 	require.Equal(t, "shop", session.Name)
 	require.False(t, session.Admin)
 	require.Equal(t, 5*time.Hour, session.Life)
-	require.True(t, strings.HasPrefix(session.Token, "eyJhbGciOiJIUzI1NiJ9."), "the header that Nacos knows: %s", session.Token)
+	require.True(t, strings.HasPrefix(session.Token, "eyJhbGciOiJIUzI1NiJ9."), "the header that Nacos knows: %s",
+		session.Token)
 	permit := func(token string) error {
-		return g.Permit(t.Context(), auth.Credentials{Token: token}, auth.Read, auth.Resource{Group: "DEFAULT_GROUP", Service: "orders"})
+		return g.Permit(t.Context(), auth.Credentials{Token: token}, auth.Read,
+			auth.Resource{Group: "DEFAULT_GROUP", Service: "orders"})
 	}
 	require.NoError(t, permit(session.Token))
 	require.Equal(t, auth.TokenForged, permit(session.Token+"x"))
@@ -113,17 +119,35 @@ func TestTokens(t *testing.T) {
 		return text
 	}
 	key, later := []byte(strings.Repeat("k", 32)), jwt.NewNumericDate(time.Now().Add(time.Hour))
-	require.NoError(t, permit(sign(jwt.SigningMethodHS256, key, jwt.RegisteredClaims{Subject: "nacos", ExpiresAt: later})), "of another member")
+	require.NoError(t, permit(sign(jwt.SigningMethodHS256, key,
+		jwt.RegisteredClaims{Subject: "nacos", ExpiresAt: later})), "of another member")
 	for name, c := range map[string]struct {
 		token string
 		want  error
 	}{
-		"expired":           {sign(jwt.SigningMethodHS256, key, jwt.RegisteredClaims{Subject: "nacos", ExpiresAt: jwt.NewNumericDate(time.Now().Add(-time.Hour))}), auth.TokenExpired},
-		"never expires":     {sign(jwt.SigningMethodHS256, key, jwt.RegisteredClaims{Subject: "nacos"}), auth.TokenInvalid},
-		"another key":       {sign(jwt.SigningMethodHS256, []byte("other"), jwt.RegisteredClaims{Subject: "nacos", ExpiresAt: later}), auth.TokenForged},
-		"no signature":      {sign(jwt.SigningMethodNone, jwt.UnsafeAllowNoneSignatureType, jwt.RegisteredClaims{Subject: "nacos", ExpiresAt: later}), auth.TokenInvalid},
-		"another algorithm": {sign(jwt.SigningMethodHS512, key, jwt.RegisteredClaims{Subject: "nacos", ExpiresAt: later}), auth.TokenForeign},
-		"somebody unknown":  {sign(jwt.SigningMethodHS256, key, jwt.RegisteredClaims{Subject: "gone", ExpiresAt: later}), auth.NotPermitted},
+		"expired": {
+			sign(jwt.SigningMethodHS256, key, jwt.RegisteredClaims{Subject: "nacos",
+				ExpiresAt: jwt.NewNumericDate(time.Now().Add(-time.Hour))}), auth.TokenExpired,
+		},
+		"never expires": {
+			sign(jwt.SigningMethodHS256, key, jwt.RegisteredClaims{Subject: "nacos"}), auth.TokenInvalid,
+		},
+		"another key": {
+			sign(jwt.SigningMethodHS256, []byte("other"), jwt.RegisteredClaims{Subject: "nacos", ExpiresAt: later}),
+			auth.TokenForged,
+		},
+		"no signature": {
+			sign(jwt.SigningMethodNone, jwt.UnsafeAllowNoneSignatureType,
+				jwt.RegisteredClaims{Subject: "nacos", ExpiresAt: later}), auth.TokenInvalid,
+		},
+		"another algorithm": {
+			sign(jwt.SigningMethodHS512, key, jwt.RegisteredClaims{Subject: "nacos", ExpiresAt: later}),
+			auth.TokenForeign,
+		},
+		"somebody unknown": {
+			sign(jwt.SigningMethodHS256, key, jwt.RegisteredClaims{Subject: "gone", ExpiresAt: later}),
+			auth.NotPermitted,
+		},
 	} {
 		require.Equal(t, c.want, permit(c.token), name)
 	}
@@ -159,7 +183,9 @@ func TestWrongAccounts(t *testing.T) {
 		`user "shop": want a name of its own`:         func(a *auth.Accounts) { a.Users[2].Name = "shop" },
 		"users: want one with ROLE_ADMIN":             func(a *auth.Accounts) { a.Users[0].Roles = nil },
 		`role "ROLE_ADMIN": want a name of its own`:   func(a *auth.Accounts) { a.Roles[0].Name = auth.AdminRole },
-		`role "orders": action "x"; want r, w or rw`:  func(a *auth.Accounts) { a.Roles[0].Permissions[0].Action = "x" },
+		`role "orders": action "x"; want r, w or rw`: func(a *auth.Accounts) {
+			a.Roles[0].Permissions[0].Action = "x"
+		},
 	} {
 		given := accounts(t)
 		change(&given)
@@ -188,7 +214,8 @@ func FuzzToken(f *testing.F) {
 }
 
 func FuzzAccounts(f *testing.F) {
-	f.Add([]byte(`{"secret_key":"a2tra2tra2tra2tra2tra2tra2tra2tra2tra2tra2s=","identity":{"key":"k","value":"v"},"roles":[{"name":"r","permissions":[{"resource":"a*(","action":"rw"}]}]}`))
+	f.Add([]byte(`{"secret_key":"a2tra2tra2tra2tra2tra2tra2tra2tra2tra2tra2s=","identity":{"key":"k","value":"v"},` +
+		`"roles":[{"name":"r","permissions":[{"resource":"a*(","action":"rw"}]}]}`))
 	f.Add([]byte(`{}`))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		if given, err := auth.ParseAccounts(text); err == nil {
@@ -201,7 +228,8 @@ func FuzzAccounts(f *testing.F) {
 // The file of accounts is read as Windows saves it.
 func TestAccountsWithByteOrderMark(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "accounts.json")
-	content := "\ufeff{\r\n\"secret_key\": \"" + strings.Repeat("a2tr", 11) + "\",\r\n\"identity\": {\"key\": \"member\", \"value\": \"known\"}}\r\n"
+	content := "\ufeff{\r\n\"secret_key\": \"" + strings.Repeat("a2tr",
+		11) + "\",\r\n\"identity\": {\"key\": \"member\", \"value\": \"known\"}}\r\n"
 	require.NoError(t, os.WriteFile(path, []byte(content), 0o600))
 	accounts, err := auth.ReadAccounts(path)
 	require.NoError(t, err)

@@ -163,7 +163,9 @@ func (b *Book) grant(g Grant) error {
 
 func (b *Book) revoke(role, user string) error {
 	hadAdmin := b.hasAdmin()
-	b.Grants = slices.DeleteFunc(b.Grants, func(g Grant) bool { return g.Role == role && (user == "" || g.User == user) })
+	b.Grants = slices.DeleteFunc(b.Grants, func(g Grant) bool {
+		return g.Role == role && (user == "" || g.User == user)
+	})
 	if hadAdmin && !b.hasAdmin() {
 		return rejected("role '%s' is the last administrator's: nobody could give it back", role)
 	}

@@ -175,7 +175,8 @@ func (r Resource) String() string {
 	if r.Command != "" {
 		return r.Command
 	}
-	return escaped(cmp.Or(r.Namespace, model.DefaultNamespace)) + ":" + escaped(cmp.Or(r.Group, "*")) + ":naming/" + escaped(cmp.Or(r.Service, "*"))
+	return escaped(cmp.Or(r.Namespace, model.DefaultNamespace)) + ":" + escaped(cmp.Or(r.Group, "*")) + ":naming/" +
+		escaped(cmp.Or(r.Service, "*"))
 }
 
 // escaped escapes colons, so that a name cannot span two parts of a resource.

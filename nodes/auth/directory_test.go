@@ -41,8 +41,10 @@ func TestCommandsAndTheirRejections(t *testing.T) {
 		{right(auth.AddRight, "looks", "x"), ""},
 		{right(auth.AddRight, "none", "x"), "role none not found!"},
 		{right(auth.DropRight, "looks", "y"), ""},
-		{role(auth.RevokeRole, auth.AdminRole, "nacos"), "role 'ROLE_ADMIN' is the last administrator's: nobody could give it back"},
-		{role(auth.RevokeRole, auth.AdminRole, ""), "role 'ROLE_ADMIN' is the last administrator's: nobody could give it back"},
+		{role(auth.RevokeRole, auth.AdminRole, "nacos"),
+			"role 'ROLE_ADMIN' is the last administrator's: nobody could give it back"},
+		{role(auth.RevokeRole, auth.AdminRole, ""),
+			"role 'ROLE_ADMIN' is the last administrator's: nobody could give it back"},
 		{user(auth.DeleteUser, "nacos"), "cannot delete admin: nacos"},
 		{user(auth.DeleteUser, "nobody"), ""},
 		{auth.Command{Kind: "none"}, `accounts' command kind "none": unknown to this build`},
@@ -66,7 +68,8 @@ func TestCommandsAndTheirRejections(t *testing.T) {
 func TestWhoIsMadeAgainBeginsAnew(t *testing.T) {
 	g, d := guard(t)
 	require.True(t, g.May("shop", auth.Write, auth.Resource{Group: "DEFAULT_GROUP", Service: "orders"}))
-	require.Nil(t, apply(t, d, auth.Command{Kind: auth.DeleteUser, User: "shop"}, auth.Command{Kind: auth.CreateUser, User: "shop", Hash: hashOf(t, "x")}))
+	require.Nil(t, apply(t, d, auth.Command{Kind: auth.DeleteUser, User: "shop"},
+		auth.Command{Kind: auth.CreateUser, User: "shop", Hash: hashOf(t, "x")}))
 	require.False(t, g.May("shop", auth.Write, auth.Resource{Group: "DEFAULT_GROUP", Service: "orders"}))
 }
 
@@ -76,13 +79,15 @@ func TestTheFileSeedsAnEmptyClusterOnce(t *testing.T) {
 	require.NoError(t, err)
 	_, err = g.Login(t.Context(), auth.Credentials{Name: "shop", Password: "pass"})
 	require.Equal(t, auth.ErrNotReady, err, "nobody is known yet")
-	require.Nil(t, apply(t, d, accounts(t).Seed(), auth.Command{Kind: auth.DeleteUser, User: "idle"}, accounts(t).Seed()))
+	require.Nil(t,
+		apply(t, d, accounts(t).Seed(), auth.Command{Kind: auth.DeleteUser, User: "idle"}, accounts(t).Seed()))
 	_, err = g.Login(t.Context(), auth.Credentials{Name: "shop", Password: "pass"})
 	require.NoError(t, err)
 	require.Len(t, d.Book().Users, 2, "who was deleted does not come back")
 
 	made := auth.NewDirectory()
-	require.Nil(t, apply(t, made, auth.Command{Kind: auth.CreateUser, User: "first", Hash: hashOf(t, "x")}, accounts(t).Seed()))
+	require.Nil(t, apply(t, made, auth.Command{Kind: auth.CreateUser, User: "first", Hash: hashOf(t, "x")},
+		accounts(t).Seed()))
 	require.True(t, made.Seeded())
 	require.Equal(t, []string{"first"}, []string{made.Book().Users[0].Name}, "what the cluster keeps wins")
 	require.Len(t, made.Book().Users, 1)
@@ -173,11 +178,15 @@ func TestWhatIsTooLong(t *testing.T) {
 	_, d := guard(t)
 	e := editor(d)
 	for problem, err := range map[string]error{
-		"username: 51 characters; want at most 50":   e.DeleteUser(t.Context(), strings.Repeat("u", 51)),
-		"role: 51 characters; want at most 50":       e.GrantRole(t.Context(), strings.Repeat("r", 51), "idle"),
-		"resource: 256 characters; want at most 255": e.AddRight(t.Context(), auth.Right{Role: "looks", Resource: strings.Repeat("x", 256), Action: "r"}),
-		"action: 9 characters; want at most 8":       e.DropRight(t.Context(), auth.Right{Role: "looks", Resource: "x", Action: strings.Repeat("r", 9)}),
-		"password: 73 bytes; want at most 72":        e.SetPassword(t.Context(), "idle", strings.Repeat("p", 73)),
+		"username: 51 characters; want at most 50": e.DeleteUser(t.Context(), strings.Repeat("u", 51)),
+		"role: 51 characters; want at most 50":     e.GrantRole(t.Context(), strings.Repeat("r", 51), "idle"),
+		"resource: 256 characters; want at most 255": e.AddRight(t.Context(), auth.Right{
+			Role: "looks", Resource: strings.Repeat("x", 256), Action: "r",
+		}),
+		"action: 9 characters; want at most 8": e.DropRight(t.Context(), auth.Right{
+			Role: "looks", Resource: "x", Action: strings.Repeat("r", 9),
+		}),
+		"password: 73 bytes; want at most 72": e.SetPassword(t.Context(), "idle", strings.Repeat("p", 73)),
 	} {
 		require.ErrorContains(t, err, problem)
 		var rejection auth.Rejection
@@ -206,7 +215,10 @@ func TestSeedingIsTriedUntilTheClusterAnswers(t *testing.T) {
 }
 
 func FuzzCommands(f *testing.F) {
-	for _, text := range []string{`{"kind":"seed","book":{"users":[{"name":"a","hash":"b"}]}}`, `{"kind":"user-create","user":"a"}`, `{"kind":"right-add","role":"*","resource":"a*("}`, `null`} {
+	for _, text := range []string{
+		`{"kind":"seed","book":{"users":[{"name":"a","hash":"b"}]}}`, `{"kind":"user-create","user":"a"}`,
+		`{"kind":"right-add","role":"*","resource":"a*("}`, `null`,
+	} {
 		f.Add([]byte(text))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {

@@ -22,7 +22,9 @@ func (g *Guard) method() *jwt.SigningMethodHMAC {
 
 // sign issues a token for a user.
 func (g *Guard) sign(name string) (string, error) {
-	token := jwt.NewWithClaims(g.method(), jwt.RegisteredClaims{Subject: name, ExpiresAt: jwt.NewNumericDate(time.Now().Add(g.life))})
+	token := jwt.NewWithClaims(g.method(), jwt.RegisteredClaims{
+		Subject: name, ExpiresAt: jwt.NewNumericDate(time.Now().Add(g.life)),
+	})
 	delete(token.Header, "typ") // Nacos accepts only "alg"
 	text, err := token.SignedString(g.key)
 	if err != nil {

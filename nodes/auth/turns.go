@@ -24,8 +24,9 @@ func hashedAtOnce() int { return max(runtime.GOMAXPROCS(0)/2, 1) }
 
 // DescribeLimits returns the limits on logins, for --help.
 func DescribeLimits() string {
-	return fmt.Sprintf("passwords are hashed on half of the processors; %d wait up to %v, %d from one address, and addresses take turns; "+
-		"one that was right is known for %v", mostWaiting, maxWait, mostWaitingPerAddress, rememberedFor)
+	return fmt.Sprintf("passwords are hashed on half of the processors; %d wait up to %v, %d from one address, "+
+		"and addresses take turns; one that was right is known for %v",
+		mostWaiting, maxWait, mostWaitingPerAddress, rememberedFor)
 }
 
 // ErrBusy is returned if the queue of password checks is full or too slow.

@@ -66,7 +66,8 @@ var headings = []string{"topic", "cases", "strictly alike", "compatible", "diffe
 
 func (c Count) cells(topic string) []string {
 	return []string{
-		topic, fmt.Sprint(c.Played()), share(c.Strict, c.Played()), share(c.Strict+c.Compatible, c.Played()), fmt.Sprint(c.Different), fmt.Sprint(c.Skipped),
+		topic, fmt.Sprint(c.Played()), share(c.Strict, c.Played()), share(c.Strict+c.Compatible, c.Played()),
+		fmt.Sprint(c.Different), fmt.Sprint(c.Skipped),
 	}
 }
 
@@ -121,11 +122,14 @@ func Markdown(results []Result, meant map[string]string) string {
 			text.WriteString("|---|" + strings.Repeat("---:|", len(line)-1) + "\n")
 		}
 	}
-	differing := slices.DeleteFunc(slices.Clone(results), func(r Result) bool { return r.Outcome == Strict || r.Outcome == Skipped })
+	differing := slices.DeleteFunc(slices.Clone(results), func(r Result) bool {
+		return r.Outcome == Strict || r.Outcome == Skipped
+	})
 	if len(differing) == 0 {
 		return text.String()
 	}
-	text.WriteString("\n| case | outcome | the first difference that matters most | meant because |\n|---|---|---|---|\n")
+	text.WriteString(
+		"\n| case | outcome | the first difference that matters most | meant because |\n|---|---|---|---|\n")
 	for _, r := range differing {
 		fmt.Fprintf(&text, "| `%s` | %s | %s | %s |\n", r.Name(), r.Outcome, cell(r.Worst()), meant[r.Name()])
 	}

@@ -9,8 +9,10 @@ import (
 func TestMatrix(t *testing.T) {
 	results := []Result{
 		{File: "f", Case: "a", Topic: "udp", Outcome: Strict},
-		{File: "f", Case: "b", Topic: "beat", Outcome: Compatible, Differences: []Difference{{Text: "the text | differs", Minor: true}}},
-		{File: "f", Case: "c", Topic: "beat", Outcome: Different, Differences: []Difference{{Text: "small", Minor: true}, {Text: "large"}}},
+		{File: "f", Case: "b", Topic: "beat", Outcome: Compatible,
+			Differences: []Difference{{Text: "the text | differs", Minor: true}}},
+		{File: "f", Case: "c", Topic: "beat", Outcome: Different,
+			Differences: []Difference{{Text: "small", Minor: true}, {Text: "large"}}},
 		{File: "f", Case: "d", Topic: "beat", Outcome: Skipped},
 		{File: "f", Case: "e", Topic: "beat", Outcome: Strict},
 	}
@@ -46,7 +48,8 @@ func TestRecordings(t *testing.T) {
 			}
 		}
 	}
-	require.Equal(t, map[string]int{"nacos2": 395 + 294 + 154 + 22 + 72 + 11 + 17, nacos1: 143, withAccounts: 12 + 150}, count)
+	require.Equal(t, map[string]int{"nacos2": 395 + 294 + 154 + 22 + 72 + 11 + 17, nacos1: 143, withAccounts: 12 + 150},
+		count)
 	for name, reason := range Meant() {
 		require.True(t, known[name], "%s is no recorded case", name)
 		require.NotEmpty(t, reason, name)

@@ -39,7 +39,9 @@ func credentials(caller rpc.Caller) auth.Credentials {
 	if !found {
 		token = headers["accessToken"]
 	}
-	return auth.Credentials{Token: token, Name: headers["username"], Password: headers["password"], From: host(caller.Address)}
+	return auth.Credentials{
+		Token: token, Name: headers["username"], Password: headers["password"], From: host(caller.Address),
+	}
 }
 
 // host returns an address without its port.

@@ -24,9 +24,16 @@ func TestRequestsCarryTokens(t *testing.T) {
 	hash, err := bcrypt.GenerateFromPassword([]byte("pass"), bcrypt.MinCost)
 	require.NoError(t, err)
 	accounts, directory := auth.Accounts{
-		SecretKey: base64.StdEncoding.EncodeToString([]byte(strings.Repeat("k", 64))), Identity: auth.Identity{Key: "k", Value: "v"},
-		Users: []auth.User{{Name: "shop", Password: string(hash), Roles: []string{"orders"}}, {Name: "nacos", Password: string(hash), Roles: []string{auth.AdminRole}}},
-		Roles: []auth.Role{{Name: "orders", Permissions: []auth.Permission{{Resource: "public:DEFAULT_GROUP:naming/orders", Action: "rw"}}}},
+		SecretKey: base64.StdEncoding.EncodeToString([]byte(strings.Repeat("k", 64))),
+		Identity:  auth.Identity{Key: "k", Value: "v"},
+		Users: []auth.User{
+			{Name: "shop", Password: string(hash), Roles: []string{"orders"}},
+			{Name: "nacos", Password: string(hash), Roles: []string{auth.AdminRole}},
+		},
+		Roles: []auth.Role{
+			{Name: "orders",
+				Permissions: []auth.Permission{{Resource: "public:DEFAULT_GROUP:naming/orders", Action: "rw"}}},
+		},
 	}, auth.NewDirectory()
 	seed, err := accounts.Seed().Encode()
 	require.NoError(t, err)
@@ -42,13 +49,15 @@ func TestRequestsCarryTokens(t *testing.T) {
 	go server.Serve(listener)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	transport, err := grpc.NewClient("passthrough:///"+listener.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	transport, err := grpc.NewClient("passthrough:///"+listener.Addr().String(),
+		grpc.WithTransportCredentials(insecure.NewCredentials()))
 	require.NoError(t, err)
 	defer func() {
 		transport.Close()
 		server.Stop(ctx)
 	}()
-	stream, err := transport.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, "/BiRequestStream/requestBiStream")
+	stream, err := transport.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true},
+		"/BiRequestStream/requestBiStream")
 	require.NoError(t, err)
 	setup, err := rpc.Encode(rpc.ConnectionSetupRequest{Labels: map[string]string{"module": "naming"}})
 	require.NoError(t, err)
@@ -62,12 +71,15 @@ func TestRequestsCarryTokens(t *testing.T) {
 		answer     string
 		message    string
 	}{
-		{"InstanceRequest", `{` + ofOrders + `,"type":"registerInstance","instance":{"ip":"10.1.0.1","port":80}}`, nil, "InstanceResponse", string(auth.Unknown)},
+		{"InstanceRequest", `{` + ofOrders + `,"type":"registerInstance","instance":{"ip":"10.1.0.1","port":80}}`, nil,
+			"InstanceResponse", string(auth.Unknown)},
 		{"InstanceRequest", `{` + ofOrders + `,"type":"registerInstance","instance":{"ip":"10.1.0.1","port":80}}`,
 			token, "InstanceResponse", ""},
-		{"ServiceQueryRequest", `{` + ofOrders + `}`, map[string]string{"accessToken": session.Token + "x"}, "QueryServiceResponse", string(auth.TokenForged)},
+		{"ServiceQueryRequest", `{` + ofOrders + `}`, map[string]string{"accessToken": session.Token + "x"},
+			"QueryServiceResponse", string(auth.TokenForged)},
 		{"ServiceQueryRequest", `{` + ofOrders + `}`, token, "QueryServiceResponse", ""},
-		{"ServiceQueryRequest", `{"namespace":"","groupName":"DEFAULT_GROUP","serviceName":"orders"}`, map[string]string{"Authorization": "Bearer " + session.Token},
+		{"ServiceQueryRequest", `{"namespace":"","groupName":"DEFAULT_GROUP","serviceName":"orders"}`,
+			map[string]string{"Authorization": "Bearer " + session.Token},
 			"QueryServiceResponse", ""},
 		{"ServiceQueryRequest", `{"namespace":"dev","groupName":"DEFAULT_GROUP","serviceName":"orders"}`, token,
 			"QueryServiceResponse", string(auth.NotPermitted)},
@@ -77,9 +89,11 @@ func TestRequestsCarryTokens(t *testing.T) {
 			token, "ServiceListResponse", string(auth.NotPermitted)},
 		{"ServiceListRequest", `{"namespace":"public","groupName":"DEFAULT_GROUP","pageNo":1,"pageSize":9}`,
 			token, "ServiceListResponse", string(auth.NotPermitted)},
-		{"BatchInstanceRequest", `{"namespace":"public","groupName":"g","serviceName":"s","type":"batchRegisterInstance","instances":[]}`, nil,
+		{"BatchInstanceRequest", `{"namespace":"public","groupName":"g","serviceName":"s",` +
+			`"type":"batchRegisterInstance","instances":[]}`, nil,
 			"BatchInstanceResponse", string(auth.Unknown)},
-		{"PersistentInstanceRequest", `{"namespace":"public","groupName":"g","serviceName":"s","type":"registerInstance","instance":{}}`, nil,
+		{"PersistentInstanceRequest",
+			`{"namespace":"public","groupName":"g","serviceName":"s","type":"registerInstance","instance":{}}`, nil,
 			"InstanceResponse", string(auth.Unknown)},
 		{"HealthCheckRequest", `{}`, nil, "HealthCheckResponse", ""},
 	} {
@@ -103,6 +117,7 @@ func TestRequestsCarryTokens(t *testing.T) {
 func TestBatchesAreLimited(t *testing.T) {
 	h := newHandlers()
 	one := `{"ip":"10.1.0.1"}`
-	_, err := ask(t, h.batch, `{`+ofOrders+`,"type":"batchRegisterInstance","instances":[`+strings.Repeat(one+",", maxBatch)+one+`]}`)
+	_, err := ask(t, h.batch,
+		`{`+ofOrders+`,"type":"batchRegisterInstance","instances":[`+strings.Repeat(one+",", maxBatch)+one+`]}`)
 	require.EqualError(t, err, "error 400: 10001 instances: want at most 10000 in a batch")
 }

@@ -20,7 +20,8 @@ const (
 	nullNamespace  = `Cannot invoke "Object.hashCode()" because "key" is null`
 	nullDeregister = `Cannot invoke "com.alibaba.nacos.api.naming.pojo.Instance.getIp()" because the return value of ` +
 		`"com.alibaba.nacos.api.naming.remote.request.InstanceRequest.getInstance()" is null`
-	nullPersistent = `Cannot invoke "com.alibaba.nacos.api.naming.pojo.Instance.toInetAddr()" because "instance" is null`
+	nullPersistent = `Cannot invoke "com.alibaba.nacos.api.naming.pojo.Instance.toInetAddr()" because "instance" ` +
+		`is null`
 )
 
 func broken(message string) error  { return &rpc.Error{Code: rpc.CodeServer, Message: message} }
@@ -28,7 +29,9 @@ func invalid(message string) error { return &rpc.Error{Code: rpc.CodeInvalid, Me
 
 // refusal returns the result of a failed parameter check. It is sent in the request's usual response type.
 func refusal(err error) rpc.Result {
-	return rpc.Result{ResultCode: rpc.ResultFail, ErrorCode: rpc.CodeInvalid, Message: "Param check invalid:" + err.Error()}
+	return rpc.Result{
+		ResultCode: rpc.ResultFail, ErrorCode: rpc.CodeInvalid, Message: "Param check invalid:" + err.Error(),
+	}
 }
 
 // params returns the service's parameters for the check.
@@ -140,7 +143,8 @@ func translated(err error, clientID string) error {
 	var kind registry.KindError
 	switch {
 	case errors.Is(err, registry.ErrNotConnected):
-		return wrap(codeDisconnected, "Client ["+clientID+"] connection already disconnect, can't register ephemeral instance.")
+		return wrap(codeDisconnected,
+			"Client ["+clientID+"] connection already disconnect, can't register ephemeral instance.")
 	case errors.As(err, &kind):
 		return wrap(rpc.CodeInvalid, kind.Error())
 	case errors.Is(err, registry.ErrWeight):

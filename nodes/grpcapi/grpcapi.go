@@ -43,7 +43,9 @@ func New(options Options) *rpc.SDK {
 		IP:  options.IP,
 		Opened: func(c *rpc.Connection) {
 			if c.Labels["module"] == namingModule {
-				options.Registry.Connect(registry.Connection{ID: c.ID, App: appOf(c), Agent: c.ClientVersion, IP: c.IP, Port: c.Port})
+				options.Registry.Connect(registry.Connection{
+					ID: c.ID, App: appOf(c), Agent: c.ClientVersion, IP: c.IP, Port: c.Port,
+				})
 			}
 		},
 		Closed: func(c *rpc.Connection) { options.Registry.Disconnect(c.ID) },

@@ -24,18 +24,21 @@ var orders = model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "o
 func newHandlers() handlers {
 	state := registry.New(registry.Options{})
 	state.Connect(registry.Connection{})
-	return handlers{Options{Registry: state, Log: slog.New(slog.DiscardHandler), Propose: func(_ context.Context, command registry.Command) error {
-		text, err := command.Encode()
-		if err != nil {
-			return err
-		}
-		refusal, _ := state.ApplyCommand(text).(error)
-		return refusal
-	}}}
+	return handlers{Options{Registry: state, Log: slog.New(slog.DiscardHandler),
+		Propose: func(_ context.Context, command registry.Command) error {
+			text, err := command.Encode()
+			if err != nil {
+				return err
+			}
+			refusal, _ := state.ApplyCommand(text).(error)
+			return refusal
+		}}}
 }
 
 // ask decodes a request and has it answered.
-func ask[Request, Response any](t *testing.T, answer func(context.Context, *Request) (Response, error), body string) (string, error) {
+func ask[Request, Response any](
+	t *testing.T, answer func(context.Context, *Request) (Response, error), body string,
+) (string, error) {
 	request := new(Request)
 	require.NoError(t, json.Unmarshal([]byte(body), request))
 	response, err := answer(t.Context(), request)
@@ -53,20 +56,24 @@ func TestRegister(t *testing.T) {
 	require.JSONEq(t, `{"resultCode":200,"errorCode":0,"success":true,"type":"registerInstance"}`, body)
 	hosts := h.options.Registry.FreshView(orders).Hosts
 	require.Len(t, hosts, 1)
-	require.Equal(t, registry.Host{Published: &registry.Published{InstanceID: "10.1.0.1#80#null#DEFAULT_GROUP@@orders", IP: "10.1.0.1", Port: 80,
+	require.Equal(t, registry.Host{Published: &registry.Published{InstanceID: "10.1.0.1#80#null#DEFAULT_GROUP@@orders",
+		IP: "10.1.0.1", Port: 80,
 		Weight: 1, Healthy: true, Enabled: true, Cluster: "DEFAULT"}, Ephemeral: true}, *hosts[0])
 
 	// Whatever service an instance names is in its id.
-	_, err = ask(t, h.instance, `{`+ofOrders+`,"type":"registerInstance","instance":{"ip":"10.1.0.1","port":"80","clusterName":"a","serviceName":"bills"}}`)
+	_, err = ask(t, h.instance, `{`+ofOrders+`,"type":"registerInstance","instance":{"ip":"10.1.0.1","port":"80",`+
+		`"clusterName":"a","serviceName":"bills"}}`)
 	require.NoError(t, err)
 	require.Equal(t, "10.1.0.1#80#a#bills", h.options.Registry.FreshView(orders).Hosts[0].InstanceID)
 
-	_, err = ask(t, h.batch, `{`+ofOrders+`,"type":"batchRegisterInstance","instances":[{"ip":"a"},{"ip":"b","clusterName":"c_1"}]}`)
+	_, err = ask(t, h.batch,
+		`{`+ofOrders+`,"type":"batchRegisterInstance","instances":[{"ip":"a"},{"ip":"b","clusterName":"c_1"}]}`)
 	require.NoError(t, err)
 	require.Len(t, h.options.Registry.FreshView(orders).Hosts, 2)
 	_, err = ask(t, h.persistent, `{`+ofOrders+`,"type":"registerInstance","instance":{"ip":"a"}}`)
-	require.Equal(t, &rpc.Error{Code: 400, Message: "errCode: 400, errMsg: Current service DEFAULT_GROUP@@orders is ephemeral service, " +
-		"can't register persistent instance. "}, err)
+	require.Equal(t, &rpc.Error{Code: 400,
+		Message: "errCode: 400, errMsg: Current service DEFAULT_GROUP@@orders is ephemeral service, " +
+			"can't register persistent instance. "}, err)
 	_, err = ask(t, h.instance, `{`+ofOrders+`,"type":"deregisterInstance","instance":{}}`)
 	require.NoError(t, err)
 	require.Empty(t, h.options.Registry.FreshView(orders).Hosts)
@@ -78,18 +85,30 @@ func TestRefusals(t *testing.T) {
 		want       rpc.Error
 	}{
 		{"no type", `{` + ofOrders + `,"instance":{}}`, rpc.Error{Code: 500, Message: nullType}},
-		{"another type", `{` + ofOrders + `,"type":"x","instance":{}}`, rpc.Error{Code: 400, Message: "Unsupported request type x"}},
-		{"no instance", `{` + ofOrders + `,"type":"registerInstance"}`, rpc.Error{Code: 400, Message: "Instance can not be null."}},
-		{"no service", `{"groupName":"g","type":"registerInstance"}`, rpc.Error{Code: 500, Message: "Param 'serviceName' is illegal, serviceName is blank"}},
-		{"no group", `{"serviceName":"s","type":"registerInstance"}`, rpc.Error{Code: 500, Message: "Param 'groupName' is illegal, groupName is blank"}},
-		{"no namespace", `{"groupName":"g","serviceName":"s","type":"registerInstance","instance":{}}`, rpc.Error{Code: 500}},
+		{"another type", `{` + ofOrders + `,"type":"x","instance":{}}`,
+			rpc.Error{Code: 400, Message: "Unsupported request type x"}},
+		{"no instance", `{` + ofOrders + `,"type":"registerInstance"}`,
+			rpc.Error{Code: 400, Message: "Instance can not be null."}},
+		{"no service", `{"groupName":"g","type":"registerInstance"}`,
+			rpc.Error{Code: 500, Message: "Param 'serviceName' is illegal, serviceName is blank"}},
+		{"no group", `{"serviceName":"s","type":"registerInstance"}`,
+			rpc.Error{Code: 500, Message: "Param 'groupName' is illegal, groupName is blank"}},
+		{"no namespace", `{"groupName":"g","serviceName":"s","type":"registerInstance","instance":{}}`,
+			rpc.Error{Code: 500}},
 		{"cluster", `{` + ofOrders + `,"type":"registerInstance","instance":{"clusterName":"a_b"}}`,
-			rpc.Error{Code: 400, Message: "Instance 'clusterName' should be characters with only 0-9a-zA-Z-. (current: a_b)"}},
-		{"times", `{` + ofOrders + `,"type":"registerInstance","instance":{"metadata":{"preserved.heart.beat.timeout":"1"}}}`,
-			rpc.Error{Code: 400, Message: "Instance 'heart beat interval' must less than 'heart beat timeout' and 'ip delete timeout'."}},
+			rpc.Error{
+				Code: 400, Message: "Instance 'clusterName' should be characters with only 0-9a-zA-Z-. (current: a_b)",
+			}},
+		{"times",
+			`{` + ofOrders + `,"type":"registerInstance","instance":{"metadata":{"preserved.heart.beat.timeout":"1"}}}`,
+			rpc.Error{
+				Code: 400, Message: "Instance 'heart beat interval' must less than 'heart beat timeout' and 'ip " +
+					"delete timeout'.",
+			}},
 		{"weight", `{` + ofOrders + `,"type":"registerInstance","instance":{"weight":"NaN"}}`,
 			rpc.Error{Code: 400, Message: "errCode: 400, errMsg: want a finite number as weight, not NaN "}},
-		{"generator", `{` + ofOrders + `,"type":"registerInstance","instance":{"metadata":{"preserved.instance.id.generator":"x"}}}`,
+		{"generator", `{` + ofOrders +
+			`,"type":"registerInstance","instance":{"metadata":{"preserved.instance.id.generator":"x"}}}`,
 			rpc.Error{Code: 500, Message: "The InstanceIdGenerator type is not found "}},
 	} {
 		h := newHandlers()
@@ -116,22 +135,27 @@ func TestRefusals(t *testing.T) {
 	h.options.Registry.Disconnect("")
 	_, err = ask(t, h.subscribe, `{`+ofOrders+`,"subscribe":true}`)
 	require.Equal(t, &rpc.Error{Code: -401,
-		Message: "errCode: -401, errMsg: Client [] connection already disconnect, can't register ephemeral instance. "}, err)
+		Message: "errCode: -401, errMsg: Client [] connection already disconnect, can't register ephemeral instance. "},
+		err)
 }
 
 func TestPages(t *testing.T) {
 	h := newHandlers()
 	for _, name := range []string{"a", "b", "c"} {
-		_, err := ask(t, h.instance, `{"namespace":"public","groupName":"g","serviceName":"`+name+`","type":"registerInstance","instance":{}}`)
+		_, err := ask(t, h.instance,
+			`{"namespace":"public","groupName":"g","serviceName":"`+name+`","type":"registerInstance","instance":{}}`)
 		require.NoError(t, err)
 	}
 	for _, test := range []struct{ page, names string }{
-		{`"pageNo":1,"pageSize":2`, `["a","b"]`}, {`"pageNo":2,"pageSize":2`, `["c"]`}, {`"pageNo":9,"pageSize":2`, `[]`},
-		{`"pageNo":-1,"pageSize":2`, `["a","b"]`}, {`"pageNo":1,"pageSize":0`, `[]`}, {`"pageNo":2147483647,"pageSize":2147483647`, `[]`},
+		{`"pageNo":1,"pageSize":2`, `["a","b"]`}, {`"pageNo":2,"pageSize":2`, `["c"]`},
+		{`"pageNo":9,"pageSize":2`, `[]`},
+		{`"pageNo":-1,"pageSize":2`, `["a","b"]`}, {`"pageNo":1,"pageSize":0`, `[]`},
+		{`"pageNo":2147483647,"pageSize":2147483647`, `[]`},
 	} {
 		body, err := ask(t, h.list, `{"namespace":"public","groupName":"g",`+test.page+`}`)
 		require.NoError(t, err)
-		require.JSONEq(t, `{"resultCode":200,"errorCode":0,"success":true,"count":3,"serviceNames":`+test.names+`}`, body, test.page)
+		require.JSONEq(t, `{"resultCode":200,"errorCode":0,"success":true,"count":3,"serviceNames":`+test.names+`}`,
+			body, test.page)
 	}
 	_, err := ask(t, h.list, `{"namespace":"public","groupName":"g","pageNo":1,"pageSize":-1}`)
 	require.Equal(t, &rpc.Error{Code: 500, Message: "fromIndex(0) > toIndex(-1)"}, err)
@@ -157,12 +181,17 @@ func FuzzPlainRegistration(f *testing.F) {
 
 // plainRegistrations are as the SDKs for Go and for Java send them.
 var plainRegistrations = []string{
-	`{"module":"naming","namespace":"public","serviceName":"orders","groupName":"DEFAULT_GROUP","headers":{"app":"unknown"},"requestId":"",` +
-		`"type":"registerInstance","instance":{"instanceId":"","ip":"10.1.0.1","port":80,"weight":1,"healthy":true,"enabled":true,` +
-		`"ephemeral":true,"clusterName":"DEFAULT","serviceName":"DEFAULT_GROUP@@orders","metadata":{"zone":"a"},"instanceHeartBeatInterval":0,` +
+	`{"module":"naming","namespace":"public","serviceName":"orders","groupName":"DEFAULT_GROUP",` +
+		`"headers":{"app":"unknown"},"requestId":"",` +
+		`"type":"registerInstance","instance":{"instanceId":"","ip":"10.1.0.1","port":80,"weight":1,"healthy":true,` +
+		`"enabled":true,` +
+		`"ephemeral":true,"clusterName":"DEFAULT","serviceName":"DEFAULT_GROUP@@orders","metadata":{"zone":"a"},` +
+		`"instanceHeartBeatInterval":0,` +
 		`"ipDeleteTimeout":0,"instanceHeartBeatTimeOut":0}}`,
-	`{"headers":{},"namespace":"public","serviceName":"orders","groupName":"DEFAULT_GROUP","type":"deregisterInstance","instance":{"ip":"10.1.0.1",` +
-		`"port":80,"weight":1.0,"healthy":true,"enabled":true,"ephemeral":true,"clusterName":"","metadata":{},"instanceIdGenerator":"simple"},` +
+	`{"headers":{},"namespace":"public","serviceName":"orders","groupName":"DEFAULT_GROUP",` +
+		`"type":"deregisterInstance","instance":{"ip":"10.1.0.1",` +
+		`"port":80,"weight":1.0,"healthy":true,"enabled":true,"ephemeral":true,"clusterName":"","metadata":{},` +
+		`"instanceIdGenerator":"simple"},` +
 		`"module":"naming"}`,
 }
 
@@ -175,7 +204,8 @@ func TestRegistrationsOfSDKsArePlain(t *testing.T) {
 	}
 	// No field is taken for a foreign one, which would be left out.
 	for within, fields := range map[string]reflect.Type{
-		`{"%s":1}`: reflect.TypeFor[InstanceRequest](), `{"%s": 1}`: reflect.TypeFor[named](), `{"instance":{"%s":1}}`: reflect.TypeFor[instance](),
+		`{"%s":1}`: reflect.TypeFor[InstanceRequest](), `{"%s": 1}`: reflect.TypeFor[named](),
+		`{"instance":{"%s":1}}`: reflect.TypeFor[instance](),
 	} {
 		for i := range fields.NumField() {
 			if name := fields.Field(i).Tag.Get("json"); name != "" {
@@ -186,7 +216,8 @@ func TestRegistrationsOfSDKsArePlain(t *testing.T) {
 }
 
 func FuzzRequests(f *testing.F) {
-	f.Add([]byte(`{` + ofOrders + `,"type":"registerInstance","instance":{"ip":"10.1.0.1","port":80,"metadata":{"k":"v"}}}`))
+	f.Add([]byte(
+		`{` + ofOrders + `,"type":"registerInstance","instance":{"ip":"10.1.0.1","port":80,"metadata":{"k":"v"}}}`))
 	f.Add([]byte(`{` + ofOrders + `,"type":"batchRegisterInstance","instances":[{"ip":"a"},{}]}`))
 	f.Add([]byte(`{` + ofOrders + `,"subscribe":true,"clusters":"c1,c2"}`))
 	f.Add([]byte(`{"namespace":"","groupName":null,"pageNo":-9,"pageSize":"7","cluster":[],"healthyOnly":1}`))
@@ -202,7 +233,9 @@ func FuzzRequests(f *testing.F) {
 }
 
 // answerFuzzed answers a request if its body can be read: with an error, or with what can be written.
-func answerFuzzed[Request, Response any](t *testing.T, answer func(context.Context, *Request) (Response, error), body []byte) {
+func answerFuzzed[Request, Response any](
+	t *testing.T, answer func(context.Context, *Request) (Response, error), body []byte,
+) {
 	request := new(Request)
 	if json.Unmarshal(body, request) != nil {
 		return
@@ -222,7 +255,8 @@ func TestObjectsOfABatch(t *testing.T) {
 	}
 	request := new(BatchInstanceRequest)
 	require.NoError(t, request.Bound([]byte(`{"instances":[`+strings.Repeat(`{"metadata":{}},`, maxBatch)+`{}]}`)))
-	require.ErrorContains(t, request.Bound([]byte(`{"instances":[`+strings.Repeat(`{},`, 5*maxBatch)+`{}]}`)), "want at most 10000 instances in a batch")
+	require.ErrorContains(t, request.Bound([]byte(`{"instances":[`+strings.Repeat(`{},`, 5*maxBatch)+`{}]}`)),
+		"want at most 10000 instances in a batch")
 	refused, err := answered(t, strings.Repeat(`{},`, 5*maxBatch)+`{}`)
 	require.NoError(t, err)
 	require.Contains(t, refused, "want at most 10000 instances in a batch")
@@ -233,7 +267,9 @@ func answered(t *testing.T, instances string) (string, error) {
 	server := rpc.NewServer(slog.New(slog.DiscardHandler))
 	rpc.Handle(server, newHandlers().batch)
 	answer, err := server.Answer(t.Context(), &rpc.Payload{
-		Metadata: &rpc.Metadata{Type: rpc.TypeName(BatchInstanceRequest{})}, Body: &anypb.Any{Value: []byte(`{"instances":[` + instances + `]}`)},
+		Metadata: &rpc.Metadata{Type: rpc.TypeName(BatchInstanceRequest{})}, Body: &anypb.Any{
+			Value: []byte(`{"instances":[` + instances + `]}`),
+		},
 	})
 	return string(answer.GetBody().GetValue()), err
 }

@@ -94,7 +94,8 @@ func (h handlers) persistent(ctx context.Context, request *PersistentInstanceReq
 	}
 	instance := r.Instance.published(id)
 	command := registry.Command{
-		Kind: registry.DeregisterPersistent, Service: r.key(), Instance: &registry.Published{IP: instance.IP, Port: instance.Port}, MakesService: true,
+		Kind: registry.DeregisterPersistent, Service: r.key(),
+		Instance: &registry.Published{IP: instance.IP, Port: instance.Port}, MakesService: true,
 	}
 	if *r.Type == registerInstance {
 		if err := h.options.Registry.CheckKind(r.key(), false); err != nil {
@@ -114,7 +115,8 @@ const maxBatch = 10000
 // batch answers BatchInstanceRequest.
 func (h handlers) batch(ctx context.Context, r *BatchInstanceRequest) (BatchInstanceResponse, error) {
 	if len(r.Instances) > maxBatch {
-		return BatchInstanceResponse{}, invalid(fmt.Sprintf("%d instances: want at most %d in a batch", len(r.Instances), maxBatch))
+		return BatchInstanceResponse{},
+			invalid(fmt.Sprintf("%d instances: want at most %d in a batch", len(r.Instances), maxBatch))
 	}
 	if err := r.check(h.options.Rules); err != nil { // before authorization, as in Nacos
 		return BatchInstanceResponse{Result: refusal(err)}, nil

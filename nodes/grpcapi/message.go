@@ -170,7 +170,8 @@ func (i *instance) UnmarshalJSON(text []byte) error {
 // published converts the instance for the registry. The id must come from the cluster as sent, without its default.
 func (i instance) published(id string) registry.Published {
 	p := registry.Published{
-		IP: text(i.IP), Port: i.Port, Cluster: text(i.Cluster), Healthy: i.Healthy, Weight: i.Weight, Enabled: i.Enabled, InstanceID: id, Metadata: i.Metadata,
+		IP: text(i.IP), Port: i.Port, Cluster: text(i.Cluster), Healthy: i.Healthy, Weight: i.Weight,
+		Enabled: i.Enabled, InstanceID: id, Metadata: i.Metadata,
 	}
 	if strings.TrimSpace(p.Cluster) == "" {
 		p.Cluster = model.DefaultCluster

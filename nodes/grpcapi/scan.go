@@ -8,7 +8,10 @@ import (
 // The fields that are read of a registration; see ReadPlain.
 var (
 	registrationFields = []string{"requestId", "headers", "namespace", "serviceName", "groupName", "type", "instance"}
-	instanceFields     = []string{"instanceId", "ip", "port", "weight", "healthy", "enabled", "ephemeral", "clusterName", "metadata", "serviceName"}
+	instanceFields     = []string{
+		"instanceId", "ip", "port", "weight", "healthy", "enabled", "ephemeral", "clusterName",
+		"metadata", "serviceName",
+	}
 )
 
 // ReadPlain is the fast path for decoding a registration (see rpc.Plain). Registrations dominate a busy node's work,

@@ -40,7 +40,8 @@ func setMedia(header http.Header, media string) {
 
 func acceptsJSON(r *http.Request) bool {
 	accept := r.Header.Get("Accept")
-	return accept == "" || strings.Contains(accept, "*/*") || strings.Contains(accept, "json") || strings.Contains(accept, "application/*")
+	return accept == "" || strings.Contains(accept, "*/*") || strings.Contains(accept, "json") ||
+		strings.Contains(accept, "application/*")
 }
 
 func acceptsHTML(r *http.Request) bool {

@@ -35,13 +35,16 @@ func TestAnswersComeAsTheClientTakesThem(t *testing.T) {
 		{"POST", "/nacos/v2/ns/service?serviceName=x&protectThreshold=y", "text/plain", 400, "", ""},
 		{"POST", "/nacos/v2/core/ops/raft", "text/plain", 400, "", ""},
 		{"PUT", "/nacos/v2/core/cluster/lookup", "text/plain", 500, "", ""},
-		{"GET", "/nacos/v1/ns/instance/list?serviceName=x", "text/plain", 500, text, "caused: Could not find acceptable representation;"},
+		{"GET", "/nacos/v1/ns/instance/list?serviceName=x", "text/plain", 500, text,
+			"caused: Could not find acceptable representation;"},
 		{"GET", "/nacos/v1/ns/instance/list?serviceName=x", "bogus", 500, "", ""},
-		{"GET", "/nacos/v1/ns/instance", "application/xml", 400, "application/xml;charset=UTF-8", "Param 'serviceName' is required."},
+		{"GET", "/nacos/v1/ns/instance", "application/xml", 400, "application/xml;charset=UTF-8",
+			"Param 'serviceName' is required."},
 		{"GET", "/nacos/v1/ns/instance", "bogus", 400, "", ""},
 		{"GET", "/nacos/v1/ns/nothing", "text/plain", 501, "", ""},
 		{"GET", "/nacos/v1/ns/nothing", "text/*", 501, "text/html;charset=UTF-8", whitelabel},
-		{"DELETE", "/nacos/v1/ns/instance?serviceName=a&ip=1.1.1.1&port=1", "application/xml", 200, "application/xml;charset=UTF-8", "ok"},
+		{"DELETE", "/nacos/v1/ns/instance?serviceName=a&ip=1.1.1.1&port=1", "application/xml", 200,
+			"application/xml;charset=UTF-8", "ok"},
 		{"DELETE", "/nacos/v1/ns/instance?serviceName=a&ip=1.1.1.1&port=1", "bogus", 500, "", ""},
 		{"TRACE", "/nacos/v1/ns/instance", "", 405, "text/html;charset=utf-8", tomcat},
 		{"OPTIONS", "/nacos/v2/ns/catalog/instances", "", 200, "", ""},
@@ -64,7 +67,8 @@ func TestAnswersComeAsTheClientTakesThem(t *testing.T) {
 		require.Equal(t, test.status, response.StatusCode, "%s %s", test.path, test.accept)
 		require.Equal(t, test.media, response.Header.Get("Content-Type"), "%s %s", test.path, test.accept)
 		runnable := test.media != "" && test.media != text && test.media != mediaJSON
-		require.Equal(t, runnable, response.Header.Get("Content-Security-Policy") != "", "%s %s", test.path, test.accept)
+		require.Equal(t, runnable, response.Header.Get("Content-Security-Policy") != "", "%s %s",
+			test.path, test.accept)
 		require.Regexp(t, "^"+test.begins, string(body), "%s %s", test.path, test.accept)
 		require.Equal(t, test.begins == "", len(body) == 0, "%s %s: %s", test.path, test.accept, body)
 	}

@@ -39,7 +39,7 @@ func (r *request) refused(err error) *failure {
 	if errors.As(err, &refusal) {
 		status = http.StatusForbidden
 	}
-	if strings.HasPrefix(r.path, "/v3/") {
+	if r.v3() {
 		return plain(status, err.Error()).as(codeDenied).inResult()
 	}
 	return page(status, err.Error())
@@ -49,8 +49,12 @@ func (r *request) refused(err error) *failure {
 // NacosAuthPluginService.identityNames).
 func (r *request) credentials() auth.Credentials {
 	shown := func(name string) string { return cmp.Or(r.raw(name), r.Header.Get(name)) }
-	who := auth.Credentials{Token: cmp.Or(r.bearer(), shown("accessToken")), Name: shown("username"), Password: shown("password"), From: r.sender()}
-	if name, password, basic := r.BasicAuth(); basic && strings.HasPrefix(r.path, "/prometheus") { // Prometheus cannot log in
+	who := auth.Credentials{
+		Token: cmp.Or(r.bearer(), shown("accessToken")), Name: shown("username"), Password: shown("password"),
+		From: r.sender(),
+	}
+	// Prometheus cannot log in.
+	if name, password, basic := r.BasicAuth(); basic && strings.HasPrefix(r.path, "/prometheus") {
 		who.Name, who.Password = name, password
 	}
 	return who
@@ -65,7 +69,10 @@ func (r *request) bearer() string {
 }
 
 // commands are the paths of the naming API that concern no single service. They need an operator's permission.
-var commands = []string{"operator/", "ops/", "client", "instance/statuses", "distro/", "raft/", "api/", "health/server", "health/checkers", "service/selector/types"}
+var commands = []string{
+	"operator/", "ops/", "client", "instance/statuses", "distro/", "raft/", "api/", "health/server", "health/checkers",
+	"service/selector/types",
+}
 
 // resource returns the service or operator's command that the request needs a permission for (Nacos:
 // NamingHttpResourceParser).
@@ -84,7 +91,8 @@ func (r *request) resource() auth.Resource {
 				rest, naming = below, true
 			}
 		}
-		if !naming || slices.ContainsFunc(commands, func(command string) bool { return strings.HasPrefix(rest, command) }) {
+		begins := func(command string) bool { return strings.HasPrefix(rest, command) }
+		if !naming || slices.ContainsFunc(commands, begins) {
 			return auth.Resource{Command: r.path}
 		}
 	}
@@ -98,7 +106,7 @@ func (r *request) resource() auth.Resource {
 		return auth.Resource{Namespace: "*"}
 	case ambiguous("groupName"), ambiguous("serviceName"), name == "" && strings.Contains(r.joined("dom"), "@@"):
 		return auth.Resource{Namespace: r.namespace()}
-	case rest == "service/names", rest == "catalog/services", rest == "service/list" && strings.HasPrefix(r.path, "/v3/"):
+	case rest == "service/names", rest == "catalog/services", rest == "service/list" && r.v3():
 		return auth.Resource{Namespace: r.namespace()} // these search all groups
 	case rest == "service/list":
 		return auth.Resource{Namespace: r.namespace(), Group: cmp.Or(group, model.DefaultGroup)}

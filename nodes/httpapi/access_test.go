@@ -24,14 +24,16 @@ func guard(t *testing.T, accounts *auth.Editor) *auth.Guard {
 		return string(hash)
 	}
 	given := auth.Accounts{
-		SecretKey: base64.StdEncoding.EncodeToString([]byte(strings.Repeat("k", 32))), Identity: auth.Identity{Key: "member", Value: "secret"},
+		SecretKey: base64.StdEncoding.EncodeToString([]byte(strings.Repeat("k", 32))),
+		Identity:  auth.Identity{Key: "member", Value: "secret"},
 		Users: []auth.User{
 			{Name: "nacos", Password: hash("nacos"), Roles: []string{auth.AdminRole}},
 			{Name: "shop", Password: hash("shop"), Roles: []string{"orders"}},
 			{Name: "watch", Password: hash("watch"), Roles: []string{"looks"}},
 		},
 		Roles: []auth.Role{
-			{Name: "orders", Permissions: []auth.Permission{{Resource: "public:DEFAULT_GROUP:naming/orders", Action: "rw"}}},
+			{Name: "orders",
+				Permissions: []auth.Permission{{Resource: "public:DEFAULT_GROUP:naming/orders", Action: "rw"}}},
 			{Name: "looks", Permissions: []auth.Permission{{Resource: "*", Action: "r"}}},
 		},
 	}
@@ -81,12 +83,15 @@ func TestOnlyThosePermittedAreAnswered(t *testing.T) {
 		{"GET", instancePath + "/list", shop, []string{orders}, 200},
 		{"GET", instancePath + "/list", "", []string{orders}, 403},
 		{"GET", "/nacos/v1/ns/service/list", shop, []string{"pageNo=1", "pageSize=9"}, 403},
-		{"GET", "/nacos/v1/ns/service/list", shop, []string{"pageNo=1", "pageSize=9", orders}, 403}, // a name does not make a list shorter
+		// A name does not make a list shorter.
+		{"GET", "/nacos/v1/ns/service/list", shop, []string{"pageNo=1", "pageSize=9", orders}, 403},
 		{"GET", "/nacos/v2/ns/service/list", shop, []string{orders}, 403},
 		{"GET", "/nacos/v1/ns/service/names", shop, []string{orders}, 403},
 		{"GET", "/nacos/v1/ns/catalog/services", shop, []string{"pageNo=1", "pageSize=9", orders}, 403},
-		{"GET", "/nacos/v3/admin/ns/service/list", shop, []string{"pageNo=1", "pageSize=9", "withInstances=true", orders}, 403},
-		{"GET", "/nacos/v3/admin/ns/service/list", admin, []string{"pageNo=1", "pageSize=9", "withInstances=true", orders}, 200},
+		{"GET", "/nacos/v3/admin/ns/service/list", shop,
+			[]string{"pageNo=1", "pageSize=9", "withInstances=true", orders}, 403},
+		{"GET", "/nacos/v3/admin/ns/service/list", admin,
+			[]string{"pageNo=1", "pageSize=9", "withInstances=true", orders}, 200},
 		{"GET", instancePath + "/statuses", shop, []string{"key=public##DEFAULT_GROUP@@orders"}, 403},
 		{"GET", "/nacos/v2/ns/client/list", shop, nil, 403},
 		{"PUT", "/nacos/v1/ns/operator/switches", shop, []string{"entry=pushEnabled", "value=true"}, 403},
@@ -106,9 +111,11 @@ func TestOnlyThosePermittedAreAnswered(t *testing.T) {
 		require.Equal(t, c.status, status, "%s %s %v: %s", c.method, c.path, c.parameters, body)
 	}
 	// Who may read one namespace sees no names of another.
-	status, body = n.ask(t, "POST", instancePath, append(address, "serviceName=secret", "namespaceId=dev", "accessToken="+admin)...)
+	status, body = n.ask(t, "POST", instancePath,
+		append(address, "serviceName=secret", "namespaceId=dev", "accessToken="+admin)...)
 	require.Equal(t, 200, status, body)
-	status, body = n.ask(t, "POST", "/nacos/v1/auth/permissions", "role=orders", "resource=public:*:naming/*", "action=r", "accessToken="+admin)
+	status, body = n.ask(t, "POST", "/nacos/v1/auth/permissions", "role=orders", "resource=public:*:naming/*",
+		"action=r", "accessToken="+admin)
 	require.Equal(t, 200, status, body)
 	_, body = n.ask(t, "GET", "/nacos/v1/ns/service/names", "accessToken="+shop)
 	require.JSONEq(t, `{"META-INF/services":{"public":["DEFAULT_GROUP@@orders"]},"count":1}`, body)

@@ -40,7 +40,9 @@ func (a accounts) closed() *failure {
 }
 
 // changes returns a handler that reads the required parameters, passes their values to change, and answers with said.
-func (a accounts) changes(change func(ctx context.Context, values []string) error, said string, needs ...string) handler {
+func (a accounts) changes(
+	change func(ctx context.Context, values []string) error, said string, needs ...string,
+) handler {
 	return func(r *request) (answer, *failure) {
 		if failed := a.closed(); failed != nil {
 			return nil, failed
@@ -229,7 +231,9 @@ func (a accounts) searches(parameter string, names func(auth.Book) []string) han
 		if failed != nil {
 			return nil, failed
 		}
-		found := slices.DeleteFunc(names(a.options.Accounts.Book()), func(name string) bool { return !strings.Contains(name, texts[0]) })
+		found := slices.DeleteFunc(names(a.options.Accounts.Book()), func(name string) bool {
+			return !strings.Contains(name, texts[0])
+		})
 		slices.Sort(found)
 		return append([]string{}, slices.Compact(found)...), nil
 	}
@@ -259,7 +263,8 @@ func (r *request) searchKind() *failure {
 			given = append(given, name+"={"+r.raw(name)+"}")
 		}
 	}
-	return r.restFailure(`Parameter conditions "search=blur" OR "search=accurate" not met for actual request parameters: ` + strings.Join(given, ", "))
+	return r.restFailure(`Parameter conditions "search=blur" OR "search=accurate" not met for actual request ` +
+		`parameters: ` + strings.Join(given, ", "))
 }
 
 // login handles POST /v1/auth/login and /v3/auth/user/login: a token for a name and a password.
@@ -300,7 +305,8 @@ func (s *Server) tableAccounts() routeTable {
 		"/v1/auth/users/login": loginV1,
 		"/v1/auth/users/admin": {post: open(v1.createAdmin)},
 		"/v1/auth/users": {
-			get: searched(v1.users), post: secured(v1.createUser()), put: open(v1.setPassword), del: secured(v1.deleteUser()),
+			get: searched(v1.users), post: secured(v1.createUser()), put: open(v1.setPassword),
+			del: secured(v1.deleteUser()),
 		},
 		"/v1/auth/users/search": {get: secured(v1.searchUsers())},
 		"/v1/auth/roles": {

@@ -69,7 +69,8 @@ func (s *Server) registerBeat(r *request, service model.Service, b beatInfo) *fa
 		return cmp.Or(legal(p), badRequest("Param 'ip' is required.").as(codeInvalid))
 	}
 	if !b.ephemeral() { // Nacos registers it and then answers 500
-		return badRequest("a persistent instance has no beats: register it by POST /nacos/v1/ns/instance?ephemeral=false")
+		return badRequest(
+			"a persistent instance has no beats: register it by POST /nacos/v1/ns/instance?ephemeral=false")
 	}
 	var failed *failure
 	if p.InstanceID, failed = instanceID(p, service); failed != nil {
@@ -85,7 +86,7 @@ func (s *Server) beatInterval(service model.Service, ip string, port int, otherw
 	if !known {
 		return otherwise
 	}
-	override, _ := s.options.Registry.InstanceMetadata(service, registry.MetadataID(ip, port, p.Cluster)) // empty if unset
+	override, _ := s.options.Registry.InstanceMetadata(service, registry.MetadataID(ip, port, p.Cluster))
 	return millis(override.Extend, registry.BeatIntervalKey, millis(p.Metadata, registry.BeatIntervalKey, otherwise))
 }
 

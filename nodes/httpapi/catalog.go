@@ -128,7 +128,7 @@ type clusterNacos1 struct {
 }
 
 // catalogServices handles GET /catalog/services. It lists a namespace's services with counts, or with instances if
-// withInstances returns set. hasIpCount omits empty services from the counts. As in Nacos, a list shorter than a page
+// withInstances is set. hasIpCount omits empty services from the counts. As in Nacos, a list shorter than a page
 // appears on every page.
 func (s *Server) catalogServices(r *request) (answer, *failure) {
 	number, size, failed := r.catalogPage()
@@ -141,7 +141,9 @@ func (s *Server) catalogServices(r *request) (answer, *failure) {
 	}
 	withInstances := r.flag("withInstances", false)
 	if !withInstances {
-		services = slices.DeleteFunc(services, func(info registry.ServiceInfo) bool { return !s.hasWantedHosts(r, info) })
+		services = slices.DeleteFunc(services, func(info registry.ServiceInfo) bool {
+			return !s.hasWantedHosts(r, info)
+		})
 	} else if s.nacos1() {
 		number++ // these pages count from 0
 	}

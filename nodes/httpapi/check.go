@@ -11,7 +11,8 @@ import (
 
 // checkedOf collects the parameters to check. Malformed metadata fail here.
 func (r *request) checkedOf() (paramcheck.Params, *failure) {
-	c := checkedService(r.raw("namespaceId"), r.eitherOf("groupName", "groupNameParam"), r.eitherOf("serviceName", "serviceNameParam"))
+	c := checkedService(r.raw("namespaceId"), r.eitherOf("groupName", "groupNameParam"),
+		r.eitherOf("serviceName", "serviceNameParam"))
 	c.IP, c.Port = r.raw("ip"), r.eitherOf("port", "checkPort")
 	c.Clusters = []string{r.eitherOf("clusterName", "cluster")}
 	return c, r.checkedMetadata(&c)

@@ -41,8 +41,10 @@ func TestWhatIsChecked(t *testing.T) {
 					parameters[0] = "serviceName=x"
 				}
 				_, body := n.ask(t, verb, "/nacos/"+version+"/ns"+path, parameters...)
-				checked := strings.Contains(body, "is illegal") || strings.Contains(body, "ErrMsg:metadata format incorrect")
-				require.Equal(t, slices.Contains(test.checkedBy, path), checked, "%s %s %s: %s", version, path, test.parameter, body)
+				checked := strings.Contains(body, "is illegal") ||
+					strings.Contains(body, "ErrMsg:metadata format incorrect")
+				require.Equal(t, slices.Contains(test.checkedBy, path), checked, "%s %s %s: %s", version, path,
+					test.parameter, body)
 			}
 		}
 	}
@@ -61,10 +63,12 @@ func TestRulesOfANode(t *testing.T) {
 	} {
 		n := newNode(t, func(o *Options) { o.Rules = test.rules })
 		register := func(service string, length int) int {
-			status, _ := n.ask(t, "POST", instancePath, "serviceName="+service, "ip=192.0.2.1", "port=80", "metadata=k="+strings.Repeat("v", length-1))
+			status, _ := n.ask(t, "POST", instancePath, "serviceName="+service, "ip=192.0.2.1", "port=80",
+				"metadata=k="+strings.Repeat("v", length-1))
 			return status
 		}
 		require.Equal(t, []int{test.odd, test.long, test.most},
-			[]int{register("two words", 2), register("orders", test.length), register("orders", test.length-1)}, "%+v", test.rules)
+			[]int{register("two words", 2), register("orders", test.length), register("orders", test.length-1)},
+			"%+v", test.rules)
 	}
 }

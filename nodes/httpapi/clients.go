@@ -43,7 +43,8 @@ func (s *Server) clientDetail(r *request) (answer, *failure) {
 	}
 	connection, here := s.options.Registry.ConnectionOf(info.ID)
 	if !here { // Nacos fails at all nodes but the connection's own
-		return nil, thrown(`Cannot invoke "com.alibaba.nacos.core.remote.Connection.getMetaInfo()" because "connection" is null`)
+		return nil, thrown(
+			`Cannot invoke "com.alibaba.nacos.core.remote.Connection.getMetaInfo()" because "connection" is null`)
 	}
 	shown.Type, shown.IP, shown.Port = "connection", connection.IP, strconv.Itoa(connection.Port)
 	shown.connectionDetail = &connectionDetail{"GRPC", connection.App, connection.Agent}

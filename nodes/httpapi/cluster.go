@@ -38,7 +38,8 @@ var defaultHTTPChecker = httpChecker{Code: http.StatusOK}
 
 // checkers are the types of health checkers with their default settings.
 var checkers = map[string]any{
-	checkTCP: struct{}{}, checkNone: struct{}{}, "HTTP": defaultHTTPChecker, "MYSQL": map[string]any{"user": nil, "pwd": nil, "cmd": nil},
+	checkTCP: struct{}{}, checkNone: struct{}{}, "HTTP": defaultHTTPChecker,
+	"MYSQL": map[string]any{"user": nil, "pwd": nil, "cmd": nil},
 }
 
 // checkerJSON is a health checker as details show it: its type and its own fields in one object.
@@ -112,7 +113,8 @@ func (s *Server) changeCluster(
 func parseChecker(text string) (registry.HealthChecker, *failure) {
 	var given map[string]json.RawMessage
 	if err := jackson.Unmarshal([]byte(text), &given); err != nil {
-		return registry.HealthChecker{}, badRequest("Param 'healthChecker' is illegal, it should be a JSON object: " + err.Error())
+		return registry.HealthChecker{},
+			badRequest("Param 'healthChecker' is illegal, it should be a JSON object: " + err.Error())
 	}
 	var kind string
 	if json.Unmarshal(given["type"], &kind) != nil {

@@ -154,7 +154,9 @@ func (s *Server) loads(r *request) (answer, *failure) {
 		Threshold double `json:"threshold"`
 		Detail    []line `json:"detail"`
 		Completed bool   `json:"completed"`
-	}{total, least, average, most, len(s.options.Members()), len(loads), double(float64(average) * 1.1), lines, all}, nil
+	}{
+		total, least, average, most, len(s.options.Members()), len(loads), double(float64(average) * 1.1), lines, all,
+	}, nil
 }
 
 // tableConnections lists the paths of version 2 that move connections.

@@ -136,7 +136,8 @@ func (r *request) namespaceForm() (id, name string, failed *failure) {
 		}
 	}
 	if !legalNamespaceName(r.raw("namespaceName")) { // the parameter check lets an empty one pass
-		return "", "", badRequest("namespaceName [" + r.raw("namespaceName") + "] contains illegal char").as(codeNamespace)
+		problem := "namespaceName [" + r.raw("namespaceName") + "] contains illegal char"
+		return "", "", badRequest(problem).as(codeNamespace)
 	}
 	return r.raw("namespaceId"), r.raw("namespaceName"), nil
 }
@@ -239,7 +240,9 @@ func (s *Server) serverState(*request) (answer, *failure) {
 		mode = "cluster"
 	}
 	if s.nacos1() {
-		return map[string]string{"version": releases[registry.Nacos1], "standalone_mode": mode, "function_mode": "naming"}, nil
+		return map[string]string{
+			"version": releases[registry.Nacos1], "standalone_mode": mode, "function_mode": "naming",
+		}, nil
 	}
 	_, port, _ := net.SplitHostPort(s.options.Self)
 	return map[string]string{
@@ -259,7 +262,8 @@ func (s *Server) actuator(r *request) (answer, *failure) {
 	}
 	self := "http://" + r.Host + "/nacos/actuator"
 	return typedJSON{actuatorMedia, map[string]map[string]link{"_links": {
-		"self": {Reference: self}, "health": {Reference: self + "/health"}, "health-path": {Reference: self + "/health/{*path}", Templated: true},
+		"self": {Reference: self}, "health": {Reference: self + "/health"},
+		"health-path": {Reference: self + "/health/{*path}", Templated: true},
 	}}}, nil
 }
 

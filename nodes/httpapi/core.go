@@ -18,7 +18,8 @@ var releases = map[registry.Profile]string{registry.Nacos1: "1.4.8", registry.Na
 var raftGroups = map[registry.Profile][]string{
 	registry.Nacos1: {"nacos_config", "naming_persistent_service"},
 	registry.Nacos2: {
-		"nacos_config", "naming_instance_metadata", "naming_persistent_service", "naming_persistent_service_v2", "naming_service_metadata",
+		"nacos_config", "naming_instance_metadata", "naming_persistent_service", "naming_persistent_service_v2",
+		"naming_service_metadata",
 	},
 }
 
@@ -111,7 +112,8 @@ func (s *Server) simpleNodes(*request) (answer, *failure) {
 func (s *Server) clusterLeave(r *request) (answer, *failure) {
 	var members []string
 	const method = "public com.alibaba.nacos.common.model.RestResult<java.lang.String> " +
-		"com.alibaba.nacos.core.controller.NacosClusterController.leave(java.util.Collection<java.lang.String>,java.lang.Boolean) " +
+		"com.alibaba.nacos.core.controller.NacosClusterController.leave(" +
+		"java.util.Collection<java.lang.String>,java.lang.Boolean) " +
 		"throws java.lang.Exception"
 	if problem := r.jsonBody(method, &members); problem != nil {
 		return nil, r.restFailureOf(problem)
@@ -156,7 +158,8 @@ func (s *Server) switchLookup(r *request) (answer, *failure) {
 	case kind == "address-server": // the answer of a Nacos without an address server
 		return restRefusal(http.StatusInternalServerError, "java.net.UnknownHostException: jmenv.tbsite.net"), nil
 	default:
-		return restRefusal(http.StatusInternalServerError, "The addressing mode exists : "+kind+", just support : [[file, address-server]]"), nil
+		return restRefusal(http.StatusInternalServerError,
+			"The addressing mode exists : "+kind+", just support : [[file, address-server]]"), nil
 	}
 }
 

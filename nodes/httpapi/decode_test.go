@@ -17,7 +17,8 @@ import (
 
 func TestParseJavaDouble(t *testing.T) {
 	for text, want := range map[string]float64{
-		"1": 1, "1e2": 100, "5f": 5, "6D": 6, "0x1p3": 8, "0X1P-1": 0.5, "+3": 3, "-0.0": math.Copysign(0, -1), " 7.25 ": 7.25, ".5": 0.5, "5.": 5,
+		"1": 1, "1e2": 100, "5f": 5, "6D": 6, "0x1p3": 8, "0X1P-1": 0.5, "+3": 3, "-0.0": math.Copysign(0, -1),
+		" 7.25 ": 7.25, ".5": 0.5, "5.": 5,
 		"1e400": math.Inf(1), "Infinity": math.Inf(1), "-Infinity": math.Inf(-1), "0x1p3d": 8,
 	} {
 		got, err := jackson.ParseDouble(text)
@@ -27,7 +28,9 @@ func TestParseJavaDouble(t *testing.T) {
 	nan, err := jackson.ParseDouble("NaN")
 	require.NoError(t, err)
 	require.True(t, math.IsNaN(nan))
-	for _, text := range []string{"", " ", "abc", "1,5", "0x", "0x1", "1_000", "inf", "nan", "infinity", "5fd", "f", "--1", "1e"} {
+	for _, text := range []string{
+		"", " ", "abc", "1,5", "0x", "0x1", "1_000", "inf", "nan", "infinity", "5fd", "f", "--1", "1e",
+	} {
 		_, err := jackson.ParseDouble(text)
 		require.EqualError(t, err, `For input string: "`+text+`"`, text)
 	}
@@ -51,14 +54,17 @@ func TestParseMetadata(t *testing.T) {
 		require.NoError(t, err, text)
 		require.Equal(t, want, got, text)
 	}
-	for _, text := range []string{"text", "a=b=c", "a=", `{"a":`, `["a"]`, `"a"`, "5", `{"a":{}}`, `{"a":[1]}`, "a=1,,b=2", "a=1,b"} {
+	for _, text := range []string{
+		"text", "a=b=c", "a=", `{"a":`, `["a"]`, `"a"`, "5", `{"a":{}}`, `{"a":[1]}`, "a=1,,b=2", "a=1,b",
+	} {
 		_, err := parseMetadata(text)
 		require.EqualError(t, err, "metadata format incorrect:"+text, text)
 	}
 }
 
 func TestParseSelector(t *testing.T) {
-	selector, failed := parseSelector(`{"type":"label","expression":"CONSUMER.label.A = PROVIDER.label.A & CONSUMER.label.B=PROVIDER.label.B"}`)
+	selector, failed := parseSelector(
+		`{"type":"label","expression":"CONSUMER.label.A = PROVIDER.label.A & CONSUMER.label.B=PROVIDER.label.B"}`)
 	require.Nil(t, failed)
 	require.Equal(t, []string{"A", "B"}, selector.Labels)
 	for text, status := range map[string]int{
@@ -123,7 +129,8 @@ func FuzzParseMetadata(f *testing.F) {
 
 func FuzzForm(f *testing.F) {
 	f.Add("application/x-www-form-urlencoded", []byte("a=b&c=%zz&d=%20"))
-	f.Add("multipart/form-data; boundary=b", []byte("--b\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\nx\r\n--b--\r\n"))
+	f.Add("multipart/form-data; boundary=b",
+		[]byte("--b\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\nx\r\n--b--\r\n"))
 	f.Add("text/plain", []byte("a=b"))
 	f.Add("multipart/form-data", []byte{})
 	f.Fuzz(func(t *testing.T, contentType string, body []byte) {

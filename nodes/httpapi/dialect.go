@@ -54,7 +54,8 @@ func (r *request) absent(name string, t javaType, problem string) *failure {
 
 // conversionFailure rejects a parameter that Spring cannot convert from the type source to t.
 func (r *request) conversionFailure(source string, t javaType, err error) *failure {
-	text := "Failed to convert value of type '" + source + "' to required type '" + t.full() + "'; nested exception is " + err.Error()
+	text := "Failed to convert value of type '" + source + "' to required type '" + t.full() +
+		"'; nested exception is " + err.Error()
 	if r.dialect == v2 {
 		return thrown(text).bySpring()
 	}

@@ -16,7 +16,8 @@ func TestDiscovery(t *testing.T) {
 	for _, profile := range []registry.Profile{registry.Nacos1, registry.Nacos2} {
 		n := newNodeOf(t, profile)
 		for _, instance := range [][]string{
-			{"serviceName=a", "ip=192.0.2.1", "port=80", `metadata={"my.zone-id":"1","2nd":"x"}`}, {"serviceName=b", "ip=192.0.2.2", "port=81", "clusterName=c"},
+			{"serviceName=a", "ip=192.0.2.1", "port=80", `metadata={"my.zone-id":"1","2nd":"x"}`},
+			{"serviceName=b", "ip=192.0.2.2", "port=81", "clusterName=c"},
 			{"serviceName=a", "ip=192.0.2.3", "port=82", "namespaceId=other"},
 		} {
 			status, body := n.ask(t, "POST", instancePath, instance...)
@@ -28,8 +29,9 @@ func TestDiscovery(t *testing.T) {
 			other = `{"targets":["192.0.2.3:82"],"labels":{"__meta_clusterName":"DEFAULT"}}`
 		)
 		for path, want := range map[string]string{
-			"": "[" + other + "," + a + "," + b + "]", "/namespaceId/public": "[" + a + "," + b + "]", "/namespaceId/public/service/b": "[" + b + "]",
-			"/namespaceId/none": "[]",
+			"": "[" + other + "," + a + "," + b + "]", "/namespaceId/public": "[" + a + "," + b + "]",
+			"/namespaceId/public/service/b": "[" + b + "]",
+			"/namespaceId/none":             "[]",
 		} {
 			status, body := n.ask(t, "GET", "/nacos/prometheus"+path)
 			require.Equal(t, 200, status)
@@ -41,15 +43,19 @@ func TestDiscovery(t *testing.T) {
 // Names are looked for by regular expressions, in all namespaces unless one is named.
 func TestSearch(t *testing.T) {
 	n := newNodeOf(t, registry.Nacos2)
-	for _, service := range [][]string{{"serviceName=orders"}, {"serviceName=stock", "groupName=g"}, {"serviceName=orders", "namespaceId=other"}} {
+	for _, service := range [][]string{
+		{"serviceName=orders"}, {"serviceName=stock", "groupName=g"}, {"serviceName=orders", "namespaceId=other"},
+	} {
 		status, body := n.ask(t, "POST", instancePath, append(service, "ip=192.0.2.1", "port=80")...)
 		require.Equal(t, 200, status, body)
 	}
 	_, body := n.ask(t, "GET", "/nacos/v1/ns/service/names", "expr=or.*s")
-	require.JSONEq(t, `{"META-INF/services":{"public":["DEFAULT_GROUP@@orders"],"other":["DEFAULT_GROUP@@orders"]},"count":2}`, body)
+	require.JSONEq(t,
+		`{"META-INF/services":{"public":["DEFAULT_GROUP@@orders"],"other":["DEFAULT_GROUP@@orders"]},"count":2}`, body)
 	_, body = n.ask(t, "GET", "/nacos/v1/ns/service/names", "expr=k$", "namespaceId=public")
 	require.JSONEq(t, `{"META-INF/services":{"public":["g@@stock"]},"count":1}`, body)
-	_, body = n.ask(t, "GET", "/nacos/v1/ns/catalog/services", "pageNo=1", "pageSize=9", "serviceNameParam=^s.o", "groupNameParam=g")
+	_, body = n.ask(t, "GET", "/nacos/v1/ns/catalog/services", "pageNo=1", "pageSize=9", "serviceNameParam=^s.o",
+		"groupNameParam=g")
 	require.Contains(t, body, `"name":"stock"`)
 	require.Contains(t, body, `"count":1`)
 	status, body := n.ask(t, "GET", "/nacos/v1/ns/catalog/services", "pageNo=1", "pageSize=9", "serviceNameParam=(")
@@ -68,7 +74,8 @@ func TestSubscriberIsListedOnceOverAllNodes(t *testing.T) {
 	require.NoError(t, peer.Registry.SubscribeSocket(registry.Connection{IP: "127.0.0.1", Port: 5001}, orders))
 	var body string
 	for range 30 { // a peer that is too slow is skipped
-		if _, body = n.ask(t, "GET", "/nacos"+subscribersPath, "serviceName=g@@orders"); strings.Contains(body, "5001") {
+		if _, body = n.ask(t, "GET", "/nacos"+subscribersPath, "serviceName=g@@orders"); strings.Contains(body,
+			"5001") {
 			break
 		}
 	}
@@ -79,7 +86,8 @@ func TestSubscriberIsListedOnceOverAllNodes(t *testing.T) {
 func TestPageSizes(t *testing.T) {
 	n := newNode(t, nil)
 	for i := range 501 {
-		require.NoError(t, n.Registry.MakeService(model.Service{Namespace: "public", Group: "g", Name: fmt.Sprint("#", i)}))
+		require.NoError(t,
+			n.Registry.MakeService(model.Service{Namespace: "public", Group: "g", Name: fmt.Sprint("#", i)}))
 	}
 	for size, want := range map[string]int{"": 20, " ": 20, "3": 3, "1000": 500} {
 		_, body := n.ask(t, "GET", "/nacos/v2/ns/service/list", "groupName=g", "pageSize="+size)

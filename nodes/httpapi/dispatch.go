@@ -119,7 +119,8 @@ func routePath(path string) string {
 // slashes in the path.
 func legalTarget(target string) bool {
 	path, query, _ := strings.Cut(target, "?")
-	if strings.ContainsFunc(target, func(c rune) bool { return c <= ' ' || c >= 0x7f }) || strings.ContainsAny(target, "\"#<>\\^`{|}") {
+	if strings.ContainsFunc(target, func(c rune) bool { return c <= ' ' || c >= 0x7f }) ||
+		strings.ContainsAny(target, "\"#<>\\^`{|}") {
 		return false
 	}
 	path = strings.ToLower(path)
@@ -149,7 +150,8 @@ func (s *Server) reserveBody(length int64) (release func(), failed *failure) {
 	release = func() { s.bodies.Add(-length) }
 	if s.bodies.Add(length) > bodyBudget {
 		release()
-		return nil, plain(http.StatusServiceUnavailable, "caused: other long bodies are being read: want this one again later, or shorter;")
+		return nil, plain(http.StatusServiceUnavailable,
+			"caused: other long bodies are being read: want this one again later, or shorter;")
 	}
 	return release, nil
 }

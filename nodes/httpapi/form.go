@@ -31,7 +31,8 @@ func (r *request) read(w http.ResponseWriter, withForm bool) *failure {
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bodyLimit))
 	var tooBig *http.MaxBytesError
 	if errors.As(err, &tooBig) {
-		return plain(http.StatusRequestEntityTooLarge, fmt.Sprintf("the body is too large: want at most %d bytes", bodyLimit))
+		return plain(http.StatusRequestEntityTooLarge,
+			fmt.Sprintf("the body is too large: want at most %d bytes", bodyLimit))
 	}
 	if err != nil {
 		return badRequest("reading the body: " + err.Error())
@@ -66,8 +67,8 @@ func (r *request) readForm(contentType string, body []byte) *failure {
 	return nil
 }
 
-// parseQuery parses a query or form. It skips pairs without a name or with a broken escape, and returns an error for the
-// first broken one.
+// parseQuery parses a query or form. It skips pairs without a name or with a broken escape, and returns an error for
+// the first broken one.
 func (r *request) parseQuery(text string, decode func(string) string) (broken error) {
 	for pair := range strings.SplitSeq(text, "&") {
 		escapedName, escaped, _ := strings.Cut(pair, "=")
@@ -118,7 +119,8 @@ func hasBoundary(contentType string) bool {
 type unparsed struct{ cause error }
 
 func (u unparsed) Error() string {
-	return "Failed to parse multipart servlet request; nested exception is org.apache.tomcat.util.http.fileupload.FileUploadException: " + u.cause.Error()
+	return "Failed to parse multipart servlet request; " +
+		"nested exception is org.apache.tomcat.util.http.fileupload.FileUploadException: " + u.cause.Error()
 }
 
 func (u unparsed) Unwrap() error { return u.cause }

@@ -19,7 +19,8 @@ func (n testNode) send(t *testing.T, method, target, contentType, body string) (
 	connection, err := net.Dial("tcp", n.address)
 	require.NoError(t, err)
 	defer connection.Close()
-	_, err = fmt.Fprintf(connection, "%s %s HTTP/1.1\r\nHost: node\r\nConnection: close\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n%s",
+	_, err = fmt.Fprintf(connection,
+		"%s %s HTTP/1.1\r\nHost: node\r\nConnection: close\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n%s",
 		method, target, contentType, len(body), body)
 	require.NoError(t, err)
 	response, err := http.ReadResponse(bufio.NewReader(connection), nil)
@@ -58,7 +59,8 @@ func TestParameters(t *testing.T) {
 			status, answer := n.send(t, "POST", target, formMedia, body)
 			require.Equal(t, 200, status, "%s in a %s: %s", given, in, answer)
 			_, answer = n.send(t, "GET", instancePath+"?serviceName=s;1&ip=192.0.2.1&port=80", "", "")
-			require.Contains(t, strings.ReplaceAll(answer, "\ufffd", `\ufffd`), `"metadata":`+want, "%s in a %s", given, in)
+			require.Contains(t, strings.ReplaceAll(answer, "\ufffd", `\ufffd`), `"metadata":`+want,
+				"%s in a %s", given, in)
 		}
 	}
 }
@@ -68,8 +70,10 @@ func TestEmptyParameters(t *testing.T) {
 	for _, profile := range []registry.Profile{registry.Nacos1, registry.Nacos2} {
 		n := newNodeOf(t, profile)
 		for _, request := range [][]string{
-			{"POST", "/nacos/v1/ns/service", "serviceName=s", "protectThreshold=", "namespaceId=", "groupName=", "metadata=", "selector="},
-			{"POST", instancePath, "serviceName=s", "ip=192.0.2.1", "port=80", "weight=", "ephemeral=false", "enabled=", "clusterName=", "namespaceId="},
+			{"POST", "/nacos/v1/ns/service", "serviceName=s", "protectThreshold=", "namespaceId=", "groupName=",
+				"metadata=", "selector="},
+			{"POST", instancePath, "serviceName=s", "ip=192.0.2.1", "port=80", "weight=", "ephemeral=false", "enabled=",
+				"clusterName=", "namespaceId="},
 			{"GET", "/nacos/v1/ns/instance/list", "serviceName=s", "udpPort=", "clusters=", "healthyOnly="},
 			{"GET", "/nacos/v1/ns/service/subscribers", "serviceName=s", "pageNo=", "pageSize=", "aggregation="},
 		} {

@@ -35,7 +35,8 @@ func newPeerClient() *http.Client {
 	return &http.Client{
 		Transport: &http.Transport{
 			DialContext:           dialPeer,
-			ResponseHeaderTimeout: peerTimeout, MaxIdleConnsPerHost: 16, IdleConnTimeout: 30 * time.Second, DisableCompression: true,
+			ResponseHeaderTimeout: peerTimeout, MaxIdleConnsPerHost: 16, IdleConnTimeout: 30 * time.Second,
+			DisableCompression: true,
 		},
 		Timeout:       3 * peerTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
@@ -123,7 +124,9 @@ func (s *Server) relay(r *request, owner string) (*relayed, error) {
 		return nil, err
 	}
 	out.Header = r.Header.Clone()
-	for _, hop := range []string{"Connection", "Keep-Alive", "Transfer-Encoding", "Upgrade", "Te", "Trailer", "Expect"} {
+	for _, hop := range []string{
+		"Connection", "Keep-Alive", "Transfer-Encoding", "Upgrade", "Te", "Trailer", "Expect",
+	} {
 		out.Header.Del(hop)
 	}
 	out.Header.Set("User-Agent", peerAgent)

@@ -155,13 +155,15 @@ func (s *Server) propose(r *request, command registry.Command) *failure {
 	}
 }
 
-// deregister removes an instance if it exists. A persistent one always goes through Raft, because this node may be behind.
+// deregister removes an instance if it exists. A persistent one always goes through Raft, because this node may be
+// behind.
 func (s *Server) deregister(r *request, service model.Service, i registry.Published, ephemeral bool) *failure {
 	if s.nacos1() && !paramcheck.LegalCluster(i.Cluster) && s.options.Registry.View(service).Known {
 		return checkClusterNacos1(i.Cluster)
 	}
 	if ephemeral {
-		s.options.Registry.Deregister(service, s.options.Registry.InstanceClient(service, i.IP, i.Port, i.Cluster, true))
+		client := s.options.Registry.InstanceClient(service, i.IP, i.Port, i.Cluster, true)
+		s.options.Registry.Deregister(service, client)
 		return nil
 	}
 	if service.Name == "" || service.Group == "" { // no such service can exist
@@ -182,15 +184,20 @@ func (s *Server) update(r *request, service model.Service, p registry.Published,
 	}
 	if _, known := s.options.Registry.Service(service); !known {
 		return badRequest(fmt.Sprintf(
-			"service not found, namespace: %s, service: Service{namespace='%s', group='%s', name='%s', ephemeral=%t, revision=0}",
+			"service not found, namespace: %s, service: Service{namespace='%s', group='%s', name='%s', "+
+				"ephemeral=%t, revision=0}",
 			service.Namespace, service.Namespace, service.Group, service.Name, ephemeral)).as(codeInstance)
 	}
 	return s.override(r, service, registry.MetadataID(p.IP, p.Port, p.Cluster),
 		registry.InstanceMetadata{Weight: p.Weight, Enabled: p.Enabled, Extend: p.Metadata})
 }
 
-func (s *Server) override(r *request, service model.Service, metadataID string, metadata registry.InstanceMetadata) *failure {
-	return s.propose(r, registry.Command{Kind: registry.SetInstanceMetadata, Service: service, MetadataID: metadataID, InstanceMetadata: &metadata})
+func (s *Server) override(
+	r *request, service model.Service, metadataID string, metadata registry.InstanceMetadata,
+) *failure {
+	return s.propose(r, registry.Command{
+		Kind: registry.SetInstanceMetadata, Service: service, MetadataID: metadataID, InstanceMetadata: &metadata,
+	})
 }
 
 // overrideOf returns the operator's metadata of an instance, or the defaults.
@@ -212,7 +219,8 @@ func (s *Server) patchAll(r *request) (answer, *failure) {
 	return s.patchGiven(p, service, ip, port, cluster)
 }
 
-// patch handles PATCH /v1/ns/instance and PUT /v3/admin/ns/instance/partial. It keeps absent fields; Nacos 3.0 resets them to their defaults.
+// patch handles PATCH /v1/ns/instance and PUT /v3/admin/ns/instance/partial. It keeps absent fields; Nacos 3.0 resets
+// them to their defaults.
 func (s *Server) patch(r *request) (answer, *failure) {
 	p := r.form("instanceForm", instanceFields, serviceNameField, ipField, portField)
 	service := p.service()
@@ -222,7 +230,9 @@ func (s *Server) patch(r *request) (answer, *failure) {
 
 // patchGiven changes the given fields of an existing instance. Like Nacos, it parses them before it looks for the
 // instance.
-func (s *Server) patchGiven(p *parameters, service model.Service, ip string, port int, cluster string) (answer, *failure) {
+func (s *Server) patchGiven(
+	p *parameters, service model.Service, ip string, port int, cluster string,
+) (answer, *failure) {
 	extend, weight, enabled := p.metadata(), p.double("weight", javaDouble, "1"), p.flagOr("enabled", true)
 	if p.dialect == v2 {
 		p.refuse(p.checkWeight(weight))
@@ -248,7 +258,9 @@ func (s *Server) patchGiven(p *parameters, service model.Service, ip string, por
 }
 
 // find looks for an instance as GET /instance does.
-func (s *Server) find(r *request, service model.Service, ip string, port int, cluster string) (*registry.Host, *failure) {
+func (s *Server) find(
+	r *request, service model.Service, ip string, port int, cluster string,
+) (*registry.Host, *failure) {
 	view, failed := s.view(r, service)
 	if failed != nil {
 		return nil, failed
@@ -264,7 +276,8 @@ func (s *Server) find(r *request, service model.Service, ip string, port int, cl
 	case r.dialect == nacos1 && !view.Known:
 		return nil, exception("no service " + service.GroupedName() + " found!")
 	case empty:
-		return nil, plain(unfound, "no ips found for cluster "+cluster+" in service "+service.GroupedName()).as(codeUnknown)
+		problem := "no ips found for cluster " + cluster + " in service " + service.GroupedName()
+		return nil, plain(unfound, problem).as(codeUnknown)
 	}
 	return nil, plain(unfound, "no matched ip found!").as(codeUnknown)
 }
@@ -276,11 +289,13 @@ func (s *Server) view(r *request, service model.Service) (*registry.View, *failu
 		return s.options.Registry.View(service), nil
 	case mode == model.ReadLinearizable:
 		if err := s.options.Barrier(r.Context()); err != nil {
-			return nil, plain(http.StatusServiceUnavailable, "no linearizable read now: "+err.Error()+"; read=local answers from this node's memory")
+			return nil, plain(http.StatusServiceUnavailable,
+				"no linearizable read now: "+err.Error()+"; read=local answers from this node's memory")
 		}
 		return s.options.Registry.FreshView(service), nil
 	default:
-		return nil, badRequest(fmt.Sprintf("Param 'read' is illegal, %q: want local or linearizable", string(mode))).as(codeInvalid)
+		problem := fmt.Sprintf("Param 'read' is illegal, %q: want local or linearizable", string(mode))
+		return nil, badRequest(problem).as(codeInvalid)
 	}
 }
 

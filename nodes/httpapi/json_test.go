@@ -24,9 +24,12 @@ func TestLooseBeats(t *testing.T) {
 	}{{registry.Nacos1, []string{v1}}, {registry.Nacos2, []string{v1, v2}}} {
 		for _, path := range generation.paths {
 			for _, beat := range []string{
-				`{"ip":"192.0.2.1","port":80,"weight":2.0,"cluster":"7","ephemeral":true,"metadata":{"a":"1","b":"true"}}`,
-				`{"ip":"192.0.2.1","port":"80","weight":"2","cluster":7,"ephemeral":"true","metadata":{"a":1,"b":true,"c":null}}`,
-				`{"ip":"192.0.2.1","port":80.0,"weight":" 2.0 ","cluster":7,"ephemeral":1,"scheduled":false,"metadata":{"a":"1","b":true}}`,
+				`{"ip":"192.0.2.1","port":80,"weight":2.0,"cluster":"7","ephemeral":true,"metadata":{"a":"1",` +
+					`"b":"true"}}`,
+				`{"ip":"192.0.2.1","port":"80","weight":"2","cluster":7,"ephemeral":"true","metadata":{"a":1,` +
+					`"b":true,"c":null}}`,
+				`{"ip":"192.0.2.1","port":80.0,"weight":" 2.0 ","cluster":7,"ephemeral":1,"scheduled":false,` +
+					`"metadata":{"a":"1","b":true}}`,
 			} {
 				n := newNodeOf(t, generation.profile)
 				status, body := n.ask(t, "PUT", path, "serviceName=g@@orders", "beat="+beat)
@@ -34,9 +37,11 @@ func TestLooseBeats(t *testing.T) {
 				require.Contains(t, body, `"code":10200`, beat)
 				status, body = n.ask(t, "PUT", path, "serviceName=g@@orders", "beat="+beat)
 				require.Equal(t, 200, status, "%s: %s", beat, body)
-				_, body = n.ask(t, "GET", instancePath, "serviceName=g@@orders", "ip=192.0.2.1", "port=80", "clusterName=7")
-				require.JSONEq(t, `{"service":"g@@orders","ip":"192.0.2.1","port":80,"clusterName":"7","weight":2.0,"healthy":true,`+
-					`"instanceId":"192.0.2.1#80#7#g@@orders","metadata":{"a":"1","b":"true"}}`, body, beat)
+				_, body = n.ask(t, "GET", instancePath, "serviceName=g@@orders", "ip=192.0.2.1", "port=80",
+					"clusterName=7")
+				require.JSONEq(t,
+					`{"service":"g@@orders","ip":"192.0.2.1","port":80,"clusterName":"7","weight":2.0,"healthy":true,`+
+						`"instanceId":"192.0.2.1#80#7#g@@orders","metadata":{"a":"1","b":"true"}}`, body, beat)
 			}
 		}
 	}
@@ -46,13 +51,17 @@ func TestLooseBeats(t *testing.T) {
 func TestBrokenJSON(t *testing.T) {
 	n := newNodeOf(t, registry.Nacos2)
 	for _, test := range []struct{ method, path, parameter, want string }{
-		{"PUT", "/nacos/v1/ns/instance/beat", `beat={"ip":"192.0.2.1","port":"http"}`, `Param 'beat' is illegal, port: want a whole number of 32 bits, got \"http\"`},
-		{"PUT", "/nacos/v2/ns/instance/beat", `beat={"ip":`, `Param 'beat' is illegal, this is no JSON: it ends too early`},
+		{"PUT", "/nacos/v1/ns/instance/beat", `beat={"ip":"192.0.2.1","port":"http"}`,
+			`Param 'beat' is illegal, port: want a whole number of 32 bits, got \"http\"`},
+		{"PUT", "/nacos/v2/ns/instance/beat", `beat={"ip":`,
+			`Param 'beat' is illegal, this is no JSON: it ends too early`},
 		{"PUT", "/nacos/v1/ns/instance/metadata/batch", `instances=[{"port":{}}]`,
 			`Param 'instances' is illegal, element 1: port: want a whole number of 32 bits, got {}`},
-		{"POST", "/nacos/v1/ns/instance", `metadata={"a":{"b":"c=d"}}`, `metadata format incorrect:{\"a\":{\"b\":\"c=d\"}}`},
+		{"POST", "/nacos/v1/ns/instance", `metadata={"a":{"b":"c=d"}}`,
+			`metadata format incorrect:{\"a\":{\"b\":\"c=d\"}}`},
 	} {
-		status, body := n.ask(t, test.method, test.path, "serviceName=g@@orders", "ip=192.0.2.1", "port=80", test.parameter)
+		status, body := n.ask(t, test.method, test.path, "serviceName=g@@orders", "ip=192.0.2.1", "port=80",
+			test.parameter)
 		require.Equal(t, 500, status, body)
 		require.Contains(t, body, test.want)
 	}
@@ -64,7 +73,8 @@ func TestLooseBatch(t *testing.T) {
 		n := newNodeOf(t, profile)
 		status, body := n.ask(t, "POST", instancePath, "serviceName=orders", "ip=192.0.2.1", "port=80", "clusterName=7")
 		require.Equal(t, 200, status, body)
-		status, body = n.ask(t, "PUT", instancePath+"/metadata/batch", "serviceName=orders", "consistencyType=ephemeral",
+		status, body = n.ask(t, "PUT", instancePath+"/metadata/batch", "serviceName=orders",
+			"consistencyType=ephemeral",
 			`instances=[{"ip":"192.0.2.1","port":"80","clusterName":7,"ephemeral":"true"}]`, `metadata={"zone":1}`)
 		require.Equal(t, 200, status, body)
 		require.JSONEq(t, `{"updated":["192.0.2.1:80:unknown:7:ephemeral"]}`, body)

@@ -45,7 +45,9 @@ var lists = sync.Pool{New: func() any { return new(pooledJSON) }}
 // appendList appends the selected instances of a view as JSON.
 func (s *Server) appendList(b []byte, service model.Service, view *registry.View, want registry.Selection) []byte {
 	grouped := service.GroupedName()
-	info := push.ServiceInfo{Name: &grouped, Group: &service.Group, Clusters: &want.Clusters, HealthyOnly: want.HealthyOnly}
+	info := push.ServiceInfo{
+		Name: &grouped, Group: &service.Group, Clusters: &want.Clusters, HealthyOnly: want.HealthyOnly,
+	}
 	return info.Append(b, s.options.Registry, view)
 }
 

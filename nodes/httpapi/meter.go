@@ -91,7 +91,7 @@ func (s *Server) pathLabel(path string) string {
 
 func methodLabel(method string) string {
 	switch method {
-	case http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete, http.MethodOptions:
+	case get, post, put, patch, del, http.MethodHead, http.MethodOptions:
 		return method
 	}
 	return unknownMethod

@@ -49,8 +49,8 @@ func (s *Server) tableNacos1() routeTable {
 		table[operator+"cluster/state"] = methods{get: secured(s.clusterStateNacos1)}
 	}
 	for path, verbs := range map[string][]string{
-		"peer": {get}, "state": {get}, "leader": {get}, "listeners": {get}, "vote": {post}, "beat": {post}, "datum": {get, post, del},
-		"datum/commit": {post, del}, "datum/reload": {put},
+		"peer": {get}, "state": {get}, "leader": {get}, "listeners": {get}, "vote": {post}, "beat": {post},
+		"datum": {get, post, del}, "datum/commit": {post, del}, "datum/reload": {put},
 	} {
 		table[ns+"raft/"+path] = methods{}
 		for _, verb := range verbs {

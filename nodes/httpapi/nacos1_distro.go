@@ -65,7 +65,9 @@ func (s *Server) distroDatumsNacos1(*request) (answer, *failure) {
 
 // addDatum adds the list of a service's ephemeral instances, if it has any.
 func (s *Server) addDatum(to map[string]datumJSON, service model.Service) {
-	hosts := slices.DeleteFunc(slices.Clone(s.options.Registry.View(service).Hosts), func(h *registry.Host) bool { return !h.Ephemeral })
+	hosts := slices.DeleteFunc(slices.Clone(s.options.Registry.View(service).Hosts), func(h *registry.Host) bool {
+		return !h.Ephemeral
+	})
 	if len(hosts) == 0 {
 		return
 	}

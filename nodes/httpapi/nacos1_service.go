@@ -127,7 +127,9 @@ func (s *Server) setClusterNacos1(r *request) (answer, *failure) {
 }
 
 // setHealthNacos1 sets an instance's health, if its cluster has no health checker.
-func (s *Server) setHealthNacos1(r *request, service model.Service, ip string, port int, cluster string, healthy bool) *failure {
+func (s *Server) setHealthNacos1(
+	r *request, service model.Service, ip string, port int, cluster string, healthy bool,
+) *failure {
 	info, known := s.options.Registry.Service(service)
 	if !known || !slices.Contains(s.clustersOf(info), cluster) {
 		return exception("")

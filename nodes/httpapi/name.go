@@ -56,8 +56,8 @@ func (r *request) serviceForm() *parameters {
 	return r.bound()
 }
 
-// unsplitService returns the service of a request about services. From version 2 on its name is not split, even one like
-// a@@b, which no instance can have.
+// unsplitService returns the service of a request about services. From version 2 on its name is not split, even one
+// like a@@b, which no instance can have.
 func (p *parameters) unsplitService() model.Service {
 	service := model.Service{Name: p.text("serviceName"), Group: p.group()}
 	if p.dialect != v2 {
@@ -152,7 +152,8 @@ func (r *request) groupName(name string) {
 	r.values.Set("serviceName", name)
 }
 
-// uncheckedService splits the parameter serviceName without validating it. A malformed name gives a service that does not exist.
+// uncheckedService splits the parameter serviceName without validating it. A malformed name gives a service that does
+// not exist.
 func (r *request) uncheckedService() model.Service {
 	group, name, _ := strings.Cut(jackson.Trim(r.raw("serviceName")), "@@")
 	return model.Service{Namespace: r.namespace(), Group: group, Name: name}

@@ -82,7 +82,8 @@ func (s *Server) setLog(r *request) (answer, *failure) {
 func (s *Server) setSwitch(r *request) (answer, *failure) {
 	p, refused := r.bound(), http.StatusBadRequest
 	if r.dialect == v2 {
-		p = r.form("updateSwitchForm", map[string]javaType{"debug": javaBool}, formField{"entry", javaString}, formField{"value", javaString})
+		p = r.form("updateSwitchForm", map[string]javaType{"debug": javaBool}, formField{"entry", javaString},
+			formField{"value", javaString})
 		refused = http.StatusInternalServerError
 	}
 	entry, value := p.text("entry"), p.text("value")

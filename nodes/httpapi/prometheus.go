@@ -24,10 +24,13 @@ var (
 	subscribing  = prometheus.NewDesc("nacos_naming_subscriber", "", []string{"version"}, nil)
 	requests     = prometheus.NewDesc("http_server_requests_seconds", requestHelp, requestLabels, nil)
 	longest      = prometheus.NewDesc("http_server_requests_seconds_max", requestHelp, requestLabels, nil)
-	refusedTotal = prometheus.NewDesc("muster_refused_total", "What the node turned away, since it was too much or came from strangers.", []string{"what"}, nil)
+	refusedTotal = prometheus.NewDesc("muster_refused_total",
+		"What the node turned away, since it was too much or came from strangers.", []string{"what"}, nil)
 	heapUsed     = prometheus.NewDesc("go_memstats_heap_inuse_bytes", "Number of heap bytes that are in use.", nil, nil)
 	goroutines   = prometheus.NewDesc("go_goroutines", "Number of goroutines that currently exist.", nil, nil)
-	descriptions = []*prometheus.Desc{monitored, publishing, subscribing, requests, longest, refusedTotal, heapUsed, goroutines}
+	descriptions = []*prometheus.Desc{
+		monitored, publishing, subscribing, requests, longest, refusedTotal, heapUsed, goroutines,
+	}
 )
 
 const requestHelp = "Duration of HTTP server request handling"
@@ -106,7 +109,8 @@ func (s *Server) collectRequests(metrics chan<- prometheus.Metric) {
 	for kind, took := range s.meter.answers {
 		labels := []string{"None", kind.method, outcome(kind.status), strconv.Itoa(kind.status), kind.path}
 		metrics <- prometheus.MustNewConstSummary(requests, took.count, took.sum.Seconds(), nil, labels...)
-		metrics <- prometheus.MustNewConstMetric(longest, prometheus.GaugeValue, took.longest.of(time.Since(s.meter.began)).Seconds(), labels...)
+		metrics <- prometheus.MustNewConstMetric(longest, prometheus.GaugeValue,
+			took.longest.of(time.Since(s.meter.began)).Seconds(), labels...)
 	}
 }
 

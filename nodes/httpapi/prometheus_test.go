@@ -33,9 +33,12 @@ func TestPrometheusReadsTheMetrics(t *testing.T) {
 		values[metric.GetLabel()[0].GetValue()+"/"+metric.GetLabel()[1].GetValue()] = metric.GetGauge().GetValue()
 	}
 	require.Equal(t, map[string]float64{
-		"naming/serviceCount": 1, "naming/ipCount": 2, "naming/subscriberCount": 0, "naming/leaderStatus": 0, "naming/totalPush": 0,
-		"naming/failedPush": 0, "naming/emptyPush": 0, "naming/avgPushCost": -1, "naming/maxPushCost": -1, "naming/totalPushCountForAvg": 0,
-		"naming/totalPushCostForAvg": 0, "naming/tcpHealthCheck": 7, "naming/httpHealthCheck": 0, "naming/mysqlHealthCheck": 0, "core/longConnection": 0,
+		"naming/serviceCount": 1, "naming/ipCount": 2, "naming/subscriberCount": 0, "naming/leaderStatus": 0,
+		"naming/totalPush":  0,
+		"naming/failedPush": 0, "naming/emptyPush": 0, "naming/avgPushCost": -1, "naming/maxPushCost": -1,
+		"naming/totalPushCountForAvg": 0,
+		"naming/totalPushCostForAvg":  0, "naming/tcpHealthCheck": 7, "naming/httpHealthCheck": 0,
+		"naming/mysqlHealthCheck": 0, "core/longConnection": 0,
 	}, values)
 	for _, line := range []string{
 		`nacos_naming_subscriber{version="v1"} 0`, `muster_refused_total{what="raft"} 3`,

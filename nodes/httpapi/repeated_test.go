@@ -43,15 +43,21 @@ func TestRepeatedParameters(t *testing.T) {
 		{two, "GET", "/nacos/v1/ns/instance?serviceName=a&ip=1.1.1.1&port=80", 200, `"weight":1.0`},
 		{two, "GET", "/nacos/v1/ns/instance?serviceName=a&ip=1.1.1.1&ip=&port=80", 400, "Param 'ip' is required."},
 		{two, "GET", "/nacos/v1/ns/instance?serviceName=a&ip=1.1.1.1&ip=x%20y&port=80", 400, "Param 'ip' is illegal"},
-		{two, "GET", "/nacos/v1/ns/instance/list?serviceName=x&serviceName=1&clusters=x&clusters=1", 200, `"name":"DEFAULT_GROUP@@x","groupName":"DEFAULT_GROUP","clusters":"1"`},
-		{two, "GET", "/nacos/v1/ns/service?serviceName=s&namespaceId=x&namespaceId=public", 400, "namespace: public,x,"},
+		{two, "GET", "/nacos/v1/ns/instance/list?serviceName=x&serviceName=1&clusters=x&clusters=1", 200,
+			`"name":"DEFAULT_GROUP@@x","groupName":"DEFAULT_GROUP","clusters":"1"`},
+		{two, "GET", "/nacos/v1/ns/service?serviceName=s&namespaceId=x&namespaceId=public", 400,
+			"namespace: public,x,"},
 		{two, "GET", "/nacos/v1/ns/service/list?pageNo=x&pageNo=2&pageSize=2", 200, `{"count":`},
-		{two, "GET", "/nacos/v2/ns/service?serviceName=s&namespaceId=x&namespaceId=public", 400, "namespace: x,public,"},
+		{two, "GET", "/nacos/v2/ns/service?serviceName=s&namespaceId=x&namespaceId=public", 400,
+			"namespace: x,public,"},
 		{two, "GET", "/nacos/v2/ns/instance/list?serviceName=a&serviceName=b", 200, `"name":"DEFAULT_GROUP@@a,b"`},
 		{two, "GET", "/nacos/v2/ns/client?clientId=1&clientId=2", 404, "clientId [ 1,2 ] not exist"},
-		{two, "GET", "/nacos/v2/ns/service/list?pageNo=x&pageNo=2", 500, `type 'java.lang.String[]' to required type 'java.lang.Integer'; nested exception is java.lang.NumberFormatException: For input string: \"x,2\"`},
-		{two, "POST", "/nacos/v2/ns/instance?serviceName=s&ip=1.1.1.1&port=1&port=x&enabled=x&enabled=true", 500, `rejected value [x,true]`},
-		{two, "POST", "/nacos/v2/ns/instance?serviceName=s&ip=1.1.1.1&port=1&port=x&clusterName=a&clusterName=b", 400, "(current: a,b)"},
+		{two, "GET", "/nacos/v2/ns/service/list?pageNo=x&pageNo=2", 500, `type 'java.lang.String[]' to required ` +
+			`type 'java.lang.Integer'; nested exception is java.lang.NumberFormatException: For input string: \"x,2\"`},
+		{two, "POST", "/nacos/v2/ns/instance?serviceName=s&ip=1.1.1.1&port=1&port=x&enabled=x&enabled=true", 500,
+			`rejected value [x,true]`},
+		{two, "POST", "/nacos/v2/ns/instance?serviceName=s&ip=1.1.1.1&port=1&port=x&clusterName=a&clusterName=b", 400,
+			"(current: a,b)"},
 
 		{one, "POST", "/nacos/v1/ns/instance?serviceName=a&ip=192.0.2.1&port=80&weight=3&weight=1", 200, "ok"},
 		{one, "GET", "/nacos/v1/ns/instance?serviceName=a&ip=192.0.2.1&port=80", 200, `"weight":1.0`},
@@ -80,7 +86,8 @@ func TestFormCountsWhereNacosReadsIt(t *testing.T) {
 		{"POST", "/nacos/v2/ns/service", form, 200, okTwo},
 		{"DELETE", "/nacos/v2/ns/service", form, 200, okTwo},
 		{"GET", "/nacos/v2/ns/service", multipart, 500, `"caused: Failed to parse multipart servlet request;`},
-		{"POST", "/nacos/v1/ns/service", multipart, 500, "caused: the request was rejected because no multipart boundary was found;"},
+		{"POST", "/nacos/v1/ns/service", multipart, 500,
+			"caused: the request was rejected because no multipart boundary was found;"},
 	} {
 		request, err := http.NewRequest(test.method, "http://"+n.address+test.path, strings.NewReader("serviceName=s"))
 		require.NoError(t, err)

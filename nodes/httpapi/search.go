@@ -130,12 +130,11 @@ func (s *Server) search(r *request) (found []registry.ServiceInfo, failed *failu
 		if failed := cmp.Or(wrongGroup, wrongName); failed != nil {
 			return nil, failed
 		}
-		// Nacos joins both patterns, so any @@ in the grouped name may separate them.
-		for grouped, at := info.Service.GroupedName(), 0; at < len(grouped); at++ {
-			if rest, splits := strings.CutPrefix(grouped[at:], "@@"); splits && group(grouped[:at]) && name(rest) {
-				found = append(found, info)
-				break
-			}
+		// Nacos joins both patterns, so an @@ within the name may separate them too.
+		grouped := info.Service.GroupedName()
+		matches := func(at int) bool { return group(grouped[:at]) && name(grouped[at+2:]) }
+		if matches(len(info.Service.Group)) || matches(strings.LastIndex(grouped, "@@")) {
+			found = append(found, info)
 		}
 	}
 	return found, nil

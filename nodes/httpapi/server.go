@@ -120,7 +120,8 @@ func New(options Options) *Server {
 	}
 	s.routes = s.table()
 	s.http = &http.Server{
-		Handler: withContextPath(options.ContextPath, s), ReadHeaderTimeout: headerTimeout, ReadTimeout: readTimeout, WriteTimeout: writeTimeout, IdleTimeout: idleTimeout,
+		Handler: withContextPath(options.ContextPath, s), ReadHeaderTimeout: headerTimeout, ReadTimeout: readTimeout,
+		WriteTimeout: writeTimeout, IdleTimeout: idleTimeout,
 		MaxHeaderBytes: headerLimit, ErrorLog: slog.NewLogLogger(options.Log.Handler(), slog.LevelDebug),
 	}
 	return s
@@ -144,7 +145,8 @@ func (s *Server) Shutdown(ctx context.Context) error {
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			s.options.Log.Error("request failed", "method", r.Method, "path", r.URL.Path, "cause", cause, "stack", string(debug.Stack()))
+			s.options.Log.Error("request failed", "method", r.Method, "path", r.URL.Path,
+				"cause", cause, "stack", string(debug.Stack()))
 			exception("caused: the node failed to answer;").write(w, r)
 		}
 	}()

@@ -77,14 +77,16 @@ func optionsFor(address string, profile registry.Profile, log io.Writer) Options
 	accounts := auth.NewDirectory()
 	logger := slog.New(slog.NewTextHandler(log, nil))
 	return Options{
-		Self: address, Profile: profile, Registry: state, Liveness: liveness.New(liveness.Options{Registry: state, Log: logger}), Log: logger,
+		Self: address, Profile: profile, Registry: state,
+		Liveness: liveness.New(liveness.Options{Registry: state, Log: logger}), Log: logger,
 		Owner:   func(string) string { return address },
 		Members: func() []Member { return []Member{{Address: address, State: "UP"}} },
 		Raft:    func() RaftGroup { return RaftGroup{} },
 		Pushes:  func(bool) push.State { return push.State{} },
 		Barrier: func(context.Context) error { return nil },
 		Balancer: balancer.New(balancer.Options{
-			Self: address, SDK: rpc.NewSDK(rpc.SDKOptions{Log: logger}), Members: func() []string { return []string{address} }, Log: logger,
+			Self: address, SDK: rpc.NewSDK(rpc.SDKOptions{Log: logger}),
+			Members: func() []string { return []string{address} }, Log: logger,
 		}),
 		Accounts: &auth.Editor{
 			Directory: accounts,
@@ -202,7 +204,8 @@ func TestForwarding(t *testing.T) {
 	status, _ := n.ask(t, "GET", instancePath, "serviceName=s", "ip=10.0.0.1", "port=80")
 	require.Equal(t, 404, status, "reads stay where they are asked")
 
-	request, err := http.NewRequest("DELETE", "http://"+n.address+instancePath, strings.NewReader("serviceName=s&ip=10.0.0.1&port=80"))
+	request, err := http.NewRequest("DELETE", "http://"+n.address+instancePath,
+		strings.NewReader("serviceName=s&ip=10.0.0.1&port=80"))
 	require.NoError(t, err)
 	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	response, err := http.DefaultClient.Do(request)
@@ -252,9 +255,16 @@ func TestHostileClients(t *testing.T) {
 		return "POST " + instancePath + " HTTP/1.1\r\nHost: x\r\n" + form + extra + "\r\n"
 	}
 	cases := map[string]struct{ sent, answer string }{
-		"a body over the limit":   {head(fmt.Sprintf("Content-Length: %d\r\n", bodyLimit+1)) + strings.Repeat("a", bodyLimit+1), "HTTP/1.1 413"},
-		"chunks without end":      {head("Transfer-Encoding: chunked\r\n") + "ffffff\r\n" + strings.Repeat("a", bodyLimit+1), "HTTP/1.1 413"},
-		"headers over the limit":  {"GET /nacos/v1/ns/service/names HTTP/1.1\r\nHost: x\r\nX: " + strings.Repeat("a", 2*headerLimit) + "\r\n\r\n", "HTTP/1.1 431"},
+		"a body over the limit": {
+			head(fmt.Sprintf("Content-Length: %d\r\n", bodyLimit+1)) + strings.Repeat("a", bodyLimit+1), "HTTP/1.1 413",
+		},
+		"chunks without end": {
+			head("Transfer-Encoding: chunked\r\n") + "ffffff\r\n" + strings.Repeat("a", bodyLimit+1), "HTTP/1.1 413",
+		},
+		"headers over the limit": {
+			"GET /nacos/v1/ns/service/names HTTP/1.1\r\nHost: x\r\nX: " + strings.Repeat("a", 2*headerLimit) +
+				"\r\n\r\n", "HTTP/1.1 431",
+		},
 		"a header that is none":   {"GET / HTTP/1.1\r\nHost: x\r\nno header\r\n\r\n", "HTTP/1.1 400"},
 		"no HTTP":                 {"\x16\x03\x01\x02\x00\x01\x00\r\n\r\n", "HTTP/1.1 400"},
 		"a chunk size of letters": {head("Transfer-Encoding: chunked\r\n") + "zz\r\n", "HTTP/1.1 400"},
@@ -277,7 +287,9 @@ func TestHostileClients(t *testing.T) {
 
 	t.Run("truncated and slow", func(t *testing.T) {
 		var open []net.Conn
-		for _, sent := range []string{"", "POST ", "GET / HTTP/1.1\r\nHo", head("Content-Length: 100\r\n") + "serviceName=s"} {
+		for _, sent := range []string{
+			"", "POST ", "GET / HTTP/1.1\r\nHo", head("Content-Length: 100\r\n") + "serviceName=s",
+		} {
 			for range 20 {
 				connection, err := net.Dial("tcp", n.address)
 				require.NoError(t, err)
@@ -301,13 +313,17 @@ func FuzzServe(f *testing.F) {
 	for _, profile := range profiles {
 		for path, verbs := range New(optionsFor("127.0.0.1:8848", profile, io.Discard)).routes {
 			for verb := range verbs {
-				f.Add(verb, "/nacos"+path, "serviceName=s&ip=1.1.1.1&port=80&key=a%23%23b&pageNo=1&pageSize=1&metadata=a=b&value=1&entry=checkTimes", "")
+				f.Add(verb, "/nacos"+path, "serviceName=s&ip=1.1.1.1&port=80&key=a%23%23b&pageNo=1&pageSize=1&"+
+					"metadata=a=b&value=1&entry=checkTimes", "")
 			}
 		}
 	}
-	f.Add("PUT", "/nacos/v1/ns/distro/datum", "", `{"com.alibaba.nacos.naming.iplist.ephemeral.public##g@@s":{"value":{"instanceList":[{"ip":"1.1.1.1"}]}}}`)
-	f.Add("PUT", "/nacos/v1/ns/instance/beat", "serviceName=s", "beat={\"ip\":\"1.1.1.1\",\"port\":-1,\"metadata\":{\"a\":null}}")
-	f.Add("GET", "/nacos/v1/ns/catalog/instances", "serviceName=s&clusterName=c&pageNo=9223372036854775807&pageSize=2147483647", "")
+	f.Add("PUT", "/nacos/v1/ns/distro/datum", "",
+		`{"com.alibaba.nacos.naming.iplist.ephemeral.public##g@@s":{"value":{"instanceList":[{"ip":"1.1.1.1"}]}}}`)
+	f.Add("PUT", "/nacos/v1/ns/instance/beat", "serviceName=s",
+		"beat={\"ip\":\"1.1.1.1\",\"port\":-1,\"metadata\":{\"a\":null}}")
+	f.Add("GET", "/nacos/v1/ns/catalog/instances",
+		"serviceName=s&clusterName=c&pageNo=9223372036854775807&pageSize=2147483647", "")
 	f.Add("PUT", "/nacos/v1/ns/instance/metadata/batch", "serviceName=s&metadata=a=b&instances=[{}]", "")
 	f.Fuzz(func(t *testing.T, method, path, query, body string) {
 		for _, profile := range profiles {

@@ -21,8 +21,8 @@ func serviceNotFound(service model.Service) *failure {
 }
 
 func serviceNotEmpty(service model.Service) *failure {
-	return badRequest("Service " + service.GroupedName() + " is not empty, can't be delete. Please unregister instance first").
-		as(codeServiceDelete)
+	problem := "Service " + service.GroupedName() + " is not empty, can't be delete. Please unregister instance first"
+	return badRequest(problem).as(codeServiceDelete)
 }
 
 // createService handles POST /service. The service is persistent in version 1, whatever the request says.
@@ -153,7 +153,8 @@ func (s *Server) serviceDetail(r *request) (answer, *failure) {
 	case !known && s.nacos1():
 		return nil, exception("service " + name + " is not found!")
 	case !known:
-		return nil, badRequest("service not found, namespace: " + service.Namespace + ", serviceName: " + name).as(codeServiceUnknown)
+		problem := "service not found, namespace: " + service.Namespace + ", serviceName: " + name
+		return nil, badRequest(problem).as(codeServiceUnknown)
 	case r.dialect == v2:
 		return s.serviceInfo(r, info, false), nil
 	}

@@ -35,7 +35,8 @@ func (s *Server) subscribe(r *request, service model.Service, ip string, port in
 		registry.Subscription{Service: service, Clusters: &clusters},
 	)
 	if err != nil { // the client still polls
-		s.options.Log.Debug("a subscriber over UDP is not told of changes", "to", registry.Tag(ip, port), "error", err.Error())
+		s.options.Log.Debug("a subscriber over UDP is not told of changes", "to", registry.Tag(ip, port),
+			"error", err.Error())
 	}
 	return err == nil
 }
@@ -98,7 +99,8 @@ func (s *Server) serviceSubscribers(r *request) (answer, *failure) {
 	}
 	subscribers = r.readable(service, subscribers)
 	slices.SortFunc(subscribers, compareSubscribers)
-	number, size := intOrZero(r.optional("pageNo", "1")), intOrZero(r.optional("pageSize", strconv.Itoa(subscribersPage)))
+	number := intOrZero(r.optional("pageNo", "1"))
+	size := intOrZero(r.optional("pageSize", strconv.Itoa(subscribersPage)))
 	var shown any = onPage(subscribers, number, size)
 	if s.nacos1() {
 		shown = each(onPage(subscribers, number, size), subscriberNacos1)
@@ -116,7 +118,8 @@ func (r *request) readable(asked model.Service, list []subscriberJSON) []subscri
 	}
 	return slices.DeleteFunc(list, func(subscriber subscriberJSON) bool {
 		group, name, _ := strings.Cut(subscriber.Service, "@@")
-		return subscriber.Service != asked.GroupedName() && !r.may(auth.Resource{Namespace: subscriber.Namespace, Group: group, Service: name})
+		resource := auth.Resource{Namespace: subscriber.Namespace, Group: group, Service: name}
+		return subscriber.Service != asked.GroupedName() && !r.may(resource)
 	})
 }
 
@@ -130,7 +133,8 @@ func (s *Server) subscribersHere(pattern model.Service) []subscriberJSON {
 	for _, subscriber := range s.options.Registry.SubscribersLike(pattern) {
 		shown := subscriberJSON{
 			Address: addressOf(subscriber.Connection), Agent: subscriber.Agent, App: subscriber.App, IP: subscriber.IP,
-			Port: pushPort(subscriber.Connection), Namespace: subscriber.Service.Namespace, Service: subscriber.Service.GroupedName(),
+			Port: pushPort(subscriber.Connection), Namespace: subscriber.Service.Namespace,
+			Service: subscriber.Service.GroupedName(),
 		}
 		if subscriber.Clusters != nil {
 			shown.Cluster = *subscriber.Clusters
@@ -153,7 +157,9 @@ func (s *Server) subscribersAtPeers(r *request, list []subscriberJSON) []subscri
 		if member.Address == s.options.Self {
 			continue
 		}
-		target := url.URL{Scheme: "http", Host: member.Address, Path: "/nacos" + subscribersPath, RawQuery: query.Encode()}
+		target := url.URL{
+			Scheme: "http", Host: member.Address, Path: "/nacos" + subscribersPath, RawQuery: query.Encode(),
+		}
 		request, err := http.NewRequestWithContext(r.Context(), http.MethodGet, target.String(), nil)
 		if err != nil {
 			continue // a malformed address

@@ -16,18 +16,24 @@ import (
 // switchEntries holds the setter for each entry of PUT /operator/switches. Some entries are not named like their fields
 // (Nacos: SwitchEntry, SwitchManager.update).
 var switchEntries = map[string]func(*registry.Switches, string) error{
-	"autoChangeHealthCheckEnabled": boolean(func(s *registry.Switches) *bool { return &s.AutoChangeHealthCheckEnabled }),
-	"defaultInstanceEphemeral":     boolean(func(s *registry.Switches) *bool { return &s.DefaultInstanceEphemeral }),
-	"disableAddIP":                 boolean(func(s *registry.Switches) *bool { return &s.DisableAddIP }),
-	"distro":                       boolean(func(s *registry.Switches) *bool { return &s.DistroEnabled }),
-	"check":                        boolean(func(s *registry.Switches) *bool { return &s.HealthCheckEnabled }),
-	"lightBeatEnabled":             boolean(func(s *registry.Switches) *bool { return &s.LightBeatEnabled }),
-	"pushEnabled":                  boolean(func(s *registry.Switches) *bool { return &s.PushEnabled }),
-	"sendBeatOnly":                 boolean(func(s *registry.Switches) *bool { return &s.SendBeatOnly }),
+	"autoChangeHealthCheckEnabled": boolean(func(s *registry.Switches) *bool {
+		return &s.AutoChangeHealthCheckEnabled
+	}),
+	"defaultInstanceEphemeral": boolean(func(s *registry.Switches) *bool { return &s.DefaultInstanceEphemeral }),
+	"disableAddIP":             boolean(func(s *registry.Switches) *bool { return &s.DisableAddIP }),
+	"distro":                   boolean(func(s *registry.Switches) *bool { return &s.DistroEnabled }),
+	"check":                    boolean(func(s *registry.Switches) *bool { return &s.HealthCheckEnabled }),
+	"lightBeatEnabled":         boolean(func(s *registry.Switches) *bool { return &s.LightBeatEnabled }),
+	"pushEnabled":              boolean(func(s *registry.Switches) *bool { return &s.PushEnabled }),
+	"sendBeatOnly":             boolean(func(s *registry.Switches) *bool { return &s.SendBeatOnly }),
 
 	"clientBeatInterval": atLeast(0, "", func(s *registry.Switches) *int64 { return &s.ClientBeatInterval }),
-	"pushCacheMillis":    atLeast(10000, "min cache time for http or tcp", func(s *registry.Switches) *int64 { return &s.DefaultPushCacheMillis }),
-	"defaultCacheMillis": atLeast(1000, "min default cache time ", func(s *registry.Switches) *int64 { return &s.DefaultCacheMillis }),
+	"pushCacheMillis": atLeast(10000, "min cache time for http or tcp", func(s *registry.Switches) *int64 {
+		return &s.DefaultPushCacheMillis
+	}),
+	"defaultCacheMillis": atLeast(1000, "min default cache time ", func(s *registry.Switches) *int64 {
+		return &s.DefaultCacheMillis
+	}),
 	"serviceStatusSynchronizationPeriodMillis": atLeast(5000, "serviceStatusSynchronizationPeriodMillis",
 		func(s *registry.Switches) *int64 { return &s.ServiceStatusSynchronizationPeriod }),
 	"serverStatusSynchronizationPeriodMillis": atLeast(15000, "serverStatusSynchronizationPeriodMillis",
@@ -72,7 +78,8 @@ func setOverriddenStatus(s *registry.Switches, value string) error {
 		value = ""
 	}
 	if value != "" && !slices.Contains(serverStatuses, value) {
-		return fmt.Errorf("unknown server status %q: want one of %s, or nothing", value, strings.Join(serverStatuses, ", "))
+		return fmt.Errorf("unknown server status %q: want one of %s, or nothing", value,
+			strings.Join(serverStatuses, ", "))
 	}
 	s.OverriddenServerStatus = &value
 	return nil
@@ -188,7 +195,8 @@ func setPushVersion(s *registry.Switches, value string) error {
 		return errors.New("illegal version, must match: " + versionPattern)
 	}
 	versions := map[string]*string{
-		"java": &s.PushJavaVersion, "python": &s.PushPythonVersion, "c": &s.PushCVersion, "go": &s.PushGoVersion, "csharp": &s.PushCSharpVersion,
+		"java": &s.PushJavaVersion, "python": &s.PushPythonVersion, "c": &s.PushCVersion, "go": &s.PushGoVersion,
+		"csharp": &s.PushCSharpVersion,
 	}
 	field, known := versions[client]
 	if !known {

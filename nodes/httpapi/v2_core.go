@@ -21,7 +21,8 @@ func (s *Server) nodeList(r *request) (answer, *failure) {
 		return nil, badRequest("Illegal state: " + state).as(codeState)
 	}
 	return s.membersLike(func(m Member) bool {
-		return strings.HasPrefix(m.Address, r.optional("address", "")) && (jackson.Blank(state) || strings.EqualFold(m.State, state))
+		return strings.HasPrefix(m.Address, r.optional("address", "")) &&
+			(jackson.Blank(state) || strings.EqualFold(m.State, state))
 	}), nil
 }
 
@@ -29,7 +30,8 @@ func (s *Server) nodeList(r *request) (answer, *failure) {
 func (s *Server) putNodes(r *request) (answer, *failure) {
 	var nodes []json.RawMessage
 	const method = "public com.alibaba.nacos.api.model.v2.Result<java.lang.Boolean> " +
-		"com.alibaba.nacos.core.controller.v2.NacosClusterControllerV2.updateNodes(java.util.List<com.alibaba.nacos.core.cluster.Member>) " +
+		"com.alibaba.nacos.core.controller.v2.NacosClusterControllerV2.updateNodes(" +
+		"java.util.List<com.alibaba.nacos.core.cluster.Member>) " +
 		"throws com.alibaba.nacos.api.exception.api.NacosApiException"
 	if problem := r.jsonBody(method, &nodes); problem != nil {
 		return nil, missing(problem.Error()).bySpring()
@@ -49,7 +51,8 @@ func (s *Server) setLookup(r *request) (answer, *failure) {
 	case kind == "file":
 		return true, nil
 	default:
-		return nil, badRequest("The addressing mode exists : " + kind + ", just support : [[FILE_CONFIG]]").as(codeInvalid)
+		problem := "The addressing mode exists : " + kind + ", just support : [[FILE_CONFIG]]"
+		return nil, badRequest(problem).as(codeInvalid)
 	}
 }
 
@@ -66,8 +69,8 @@ func (s *Server) deleteNodes(r *request) (answer, *failure) {
 // raftCommand returns the handler of POST /core/ops/raft in versions 1 and 2. class is the Java controller for error
 // messages.
 func (s *Server) raftCommand(class string) handler {
-	method := "public com.alibaba.nacos.common.model.RestResult<java.lang.String> com.alibaba.nacos.core.controller." + class +
-		".raftOps(java.util.Map<java.lang.String, java.lang.String>)"
+	method := "public com.alibaba.nacos.common.model.RestResult<java.lang.String> com.alibaba.nacos.core.controller." +
+		class + ".raftOps(java.util.Map<java.lang.String, java.lang.String>)"
 	return func(r *request) (answer, *failure) { return s.commandRaft(r, method) }
 }
 
@@ -97,7 +100,8 @@ func (s *Server) commandRaft(r *request, method string) (answer, *failure) {
 // setLogLevel handles PUT /v2/core/ops/log. Like setLog, it changes nothing.
 func (s *Server) setLogLevel(r *request) (answer, *failure) {
 	var level map[string]json.RawMessage
-	const method = "public com.alibaba.nacos.common.model.RestResult<java.lang.Void> com.alibaba.nacos.core.controller.v2." +
+	const method = "public com.alibaba.nacos.common.model.RestResult<java.lang.Void> " +
+		"com.alibaba.nacos.core.controller.v2." +
 		"CoreOpsV2Controller.updateLog(com.alibaba.nacos.core.model.request.LogUpdateRequest)"
 	if problem := r.jsonBody(method, &level); problem != nil {
 		return nil, r.restFailureOf(problem).bySpring()

@@ -97,17 +97,25 @@ func TestVersionTwoFailures(t *testing.T) {
 		{"POST", "/console/namespace", "namespaceId=a&namespaceName=b", 400,
 			`{"code":22000,"message":"illegal namespace","data":"the namespaceId is existed, namespaceId: a"}`},
 		{"GET", "/ns/instance", "serviceName=s&ip=1.1.1.1&port=", 400,
-			`{"code":10000,"message":"parameter missing","data":"Required request parameter 'port' for method parameter type Integer is present but converted to null"}`},
-		{"GET", "/ns/service/list", "pageSize=1.5", 500, `{"code":30000,"message":"Failed to convert value of type 'java.lang.String' to required type ` +
-			`'java.lang.Integer'; nested exception is java.lang.NumberFormatException: For input string: \"1.5\"","data":null}`},
+			`{"code":10000,"message":"parameter missing","data":"Required request parameter 'port' for method ` +
+				`parameter type Integer is present but converted to null"}`},
+		{"GET", "/ns/service/list", "pageSize=1.5", 500,
+			`{"code":30000,"message":"Failed to convert value of type 'java.lang.String' to required type ` +
+				`'java.lang.Integer'; nested exception is java.lang.NumberFormatException: For input string: ` +
+				`\"1.5\"",` +
+				`"data":null}`},
 		{"PUT", "/core/cluster/lookup", "type=moon", 400, `{"code":20002,"message":"parameter validate error",` +
 			`"data":"The addressing mode exists : moon, just support : [[FILE_CONFIG]]"}`},
-		{"POST", "/core/ops/raft", "", 500, `{"code":500,"message":"caused: Required request body is missing: public com.alibaba.nacos.common.model.` +
-			`RestResult&lt;java.lang.String&gt; com.alibaba.nacos.core.controller.v2.CoreOpsV2Controller.raftOps(java.util.Map&lt;java.lang.String, ` +
-			`java.lang.String&gt;);","data":null}`},
-		{"POST", "/console/namespace/list", "", 500, `{"code":500,"message":"caused: Request method &#39;POST&#39; not supported;","data":null}`},
+		{"POST", "/core/ops/raft", "", 500,
+			`{"code":500,"message":"caused: Required request body is missing: public com.alibaba.nacos.common.model.` +
+				`RestResult&lt;java.lang.String&gt; com.alibaba.nacos.core.controller.v2.CoreOpsV2Controller.raftOps(` +
+				`java.util.Map&lt;java.lang.String, ` +
+				`java.lang.String&gt;);","data":null}`},
+		{"POST", "/console/namespace/list", "", 500,
+			`{"code":500,"message":"caused: Request method &#39;POST&#39; not supported;","data":null}`},
 	} {
-		status, body := n.ask(t, c.method, "/nacos/v2"+c.path, strings.FieldsFunc(c.parameters, func(r rune) bool { return r == '&' })...)
+		status, body := n.ask(t, c.method, "/nacos/v2"+c.path,
+			strings.FieldsFunc(c.parameters, func(r rune) bool { return r == '&' })...)
 		require.Equal(t, c.status, status, c.path)
 		require.JSONEq(t, c.answer, body, c.path)
 	}
@@ -116,7 +124,8 @@ func TestVersionTwoFailures(t *testing.T) {
 // Fields that do not convert are told in the order in which they came, not in that of the form.
 func TestBindForm(t *testing.T) {
 	n := newNode(t, nil)
-	response, err := http.Post("http://"+n.address+instanceTwo+"?weight=heavy&serviceName=s&ip=1.1.1.1&port=80&enabled=maybe", "", nil)
+	response, err := http.Post(
+		"http://"+n.address+instanceTwo+"?weight=heavy&serviceName=s&ip=1.1.1.1&port=80&enabled=maybe", "", nil)
 	require.NoError(t, err)
 	defer response.Body.Close()
 	require.Equal(t, 500, response.StatusCode)
@@ -133,7 +142,8 @@ func TestNamespacesOfTheOldConsole(t *testing.T) {
 		require.Equal(t, 200, status, body)
 		require.JSONEq(t, want, body)
 	}
-	const public = `{"namespace":"","namespaceShowName":"public","namespaceDesc":"Default Namespace","quota":200,"configCount":0,"type":0}`
+	const public = `{"namespace":"","namespaceShowName":"public","namespaceDesc":"Default Namespace","quota":200,` +
+		`"configCount":0,"type":0}`
 	ask("POST", "true", "customNamespaceId=a", "namespaceName=one")
 	ask("POST", "false", "customNamespaceId=a", "namespaceName=one")
 	ask("GET", "true", "checkNamespaceIdExist=true", "customNamespaceId=a")
@@ -154,22 +164,28 @@ func TestProbesOfConnections(t *testing.T) {
 	n := newNode(t, nil)
 	const id, client = "1700000000000_127.0.0.1_50000", "/nacos/v2/ns/client"
 	orders := model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
-	n.Registry.Connect(registry.Connection{ID: id, App: "shop", Agent: "Nacos-Go-Client:v2.3.2", IP: "10.9.9.9", Port: 50000})
+	n.Registry.Connect(registry.Connection{
+		ID: id, App: "shop", Agent: "Nacos-Go-Client:v2.3.2", IP: "10.9.9.9", Port: 50000,
+	})
 	require.NoError(t, n.Registry.Subscribe(id, registry.Subscription{Service: orders}))
 	ask := func(want, path string, parameters ...string) {
 		status, body := n.ask(t, "GET", client+path, parameters...)
 		require.Equal(t, 200, status, body)
 		require.Contains(t, body, want)
 	}
-	ask(`"clientType":"connection","connectType":"GRPC","appName":"shop","version":"Nacos-Go-Client:v2.3.2","clientIp":"10.9.9.9","clientPort":"50000"`,
+	ask(`"clientType":"connection","connectType":"GRPC","appName":"shop","version":"Nacos-Go-Client:v2.3.2",`+
+		`"clientIp":"10.9.9.9","clientPort":"50000"`,
 		"", "clientId="+id)
-	ask(`"subscriberInfo":{"addr":"10.9.9.9","agent":"Nacos-Go-Client:v2.3.2","app":"shop"}`, "/subscribe/list", "clientId="+id)
-	ask(`"data":[{"clientId":"`+id+`","ip":"10.9.9.9","port":0}]`, "/service/subscriber/list", "serviceName=orders", "ip=10.9.9.9")
+	ask(`"subscriberInfo":{"addr":"10.9.9.9","agent":"Nacos-Go-Client:v2.3.2","app":"shop"}`, "/subscribe/list",
+		"clientId="+id)
+	ask(`"data":[{"clientId":"`+id+`","ip":"10.9.9.9","port":0}]`, "/service/subscriber/list",
+		"serviceName=orders", "ip=10.9.9.9")
 	ask(`"data":[]`, "/service/subscriber/list", "serviceName=orders", "ip=10.0.0.1")
 
 	status, metrics := n.ask(t, "GET", "/nacos/v2/ns/ops/metrics", "onlyStatus=false")
 	require.Equal(t, 200, status)
-	require.Contains(t, metrics, `"subscribeCount":1,"clientCount":1,"connectionBasedClientCount":1,"ephemeralIpPortClientCount":0`)
+	require.Contains(t, metrics,
+		`"subscribeCount":1,"clientCount":1,"connectionBasedClientCount":1,"ephemeralIpPortClientCount":0`)
 
 	n.Registry.Disconnect(id)
 	status, body := n.ask(t, "GET", client, "clientId="+id)
@@ -196,11 +212,14 @@ func TestServicesWithTheirInstances(t *testing.T) {
 		require.Equal(t, http.StatusOK, status, text)
 	}
 	const want = `[{"namespace":null,"serviceName":"orders","groupName":"DEFAULT_GROUP","clusterMap":{
-		"DEFAULT":{"clusterName":null,"healthChecker":null,"metadata":null,"hosts":[{"valid":true,"metadata":{"x":"y"},"port":80,"ip":"10.0.0.9","weight":1.0,"enabled":true}]},
-		"c2":{"clusterName":null,"healthChecker":null,"metadata":null,"hosts":[{"valid":true,"metadata":{},"port":80,"ip":"10.0.0.8","weight":2.0,"enabled":false}]}},
+		"DEFAULT":{"clusterName":null,"healthChecker":null,"metadata":null,"hosts":[{"valid":true,
+		"metadata":{"x":"y"},"port":80,"ip":"10.0.0.9","weight":1.0,"enabled":true}]},
+		"c2":{"clusterName":null,"healthChecker":null,"metadata":null,"hosts":[{"valid":true,"metadata":{},
+		"port":80,"ip":"10.0.0.8","weight":2.0,"enabled":false}]}},
 		"metadata":{},"protectThreshold":0.0,"selector":null,"ephemeral":null}]`
 	ask := func() string {
-		_, text := node.ask(t, http.MethodGet, "/nacos/v1/ns/catalog/services", "pageNo=1", "pageSize=10", "withInstances=true")
+		_, text := node.ask(t, http.MethodGet, "/nacos/v1/ns/catalog/services", "pageNo=1", "pageSize=10",
+			"withInstances=true")
 		return text
 	}
 	require.Eventually(t, func() bool { return strings.Contains(ask(), "10.0.0.8") }, time.Minute, 50*time.Millisecond)

@@ -23,7 +23,7 @@ func (s *Server) instanceDetailV3(r *request) (answer, *failure) {
 }
 
 // servicesPaged handles GET /v3/admin/ns/service/list. It lists matching services with counts, or with details if
-// withInstances returns set.
+// withInstances is set.
 func (s *Server) servicesPaged(r *request) (answer, *failure) {
 	typed := map[string]javaType{"ignoreEmptyService": javaBool, "withInstances": javaBool}
 	if failed := r.bindForm("serviceListForm", typed); failed != nil {
@@ -79,7 +79,9 @@ func (s *Server) subscribersPaged(r *request) (answer, *failure) {
 	lines := []line{}
 	for _, one := range page {
 		group, name, _ := strings.Cut(one.Service, "@@")
-		lines = append(lines, line{one.Namespace, group, name, one.IP, one.Port, one.Agent, one.App, registry.Tag(one.IP, one.Port)})
+		lines = append(lines, line{
+			one.Namespace, group, name, one.IP, one.Port, one.Agent, one.App, registry.Tag(one.IP, one.Port),
+		})
 	}
 	shown.Items = lines
 	return shown, nil

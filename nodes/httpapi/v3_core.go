@@ -97,7 +97,9 @@ func moved(handle handler) handler {
 			told.form = formThrown
 			return nil, &told
 		case said == "fail":
-			return envelope{Code: codeServer, Message: codeNames[codeServer], Data: "Smart reload failed, please try again later."}, nil
+			return envelope{
+				Code: codeServer, Message: codeNames[codeServer], Data: "Smart reload failed, please try again later.",
+			}, nil
 		}
 		return nil, nil
 	}

@@ -12,7 +12,8 @@ import (
 
 func TestAppendDouble(t *testing.T) {
 	for value, want := range map[float64]string{
-		0: "0.0", 1: "1.0", -2.5: "-2.5", 0.001: "0.001", 0.0001: "1.0E-4", 9999999: "9999999.0", 1e7: "1.0E7", 1.5e10: "1.5E10",
+		0: "0.0", 1: "1.0", -2.5: "-2.5", 0.001: "0.001", 0.0001: "1.0E-4", 9999999: "9999999.0", 1e7: "1.0E7",
+		1.5e10:      "1.5E10",
 		math.Inf(1): `"Infinity"`, math.Inf(-1): `"-Infinity"`,
 	} {
 		require.Equal(t, want, string(jackson.AppendDouble(nil, value)))
@@ -57,12 +58,19 @@ func TestUnmarshal(t *testing.T) {
 		{text: `{"ip":"192.0.2.1","port":"80","weight":"1","ephemeral":"true"}`, want: usual},
 		{text: `{"ip":"192.0.2.1","port":80.0,"weight":1,"ephemeral":1}`, want: usual},
 		{text: `{"clusterName":5,"metadata":{"a":1,"b":true,"c":1.50,"d":null,"e":"x"}}`,
-			want: instance{Cluster: &cluster, Metadata: map[string]string{"a": "1", "b": "true", "c": "1.50", "e": "x"}}},
-		{text: "\ufeff {\"ip\":\"192.0.2.1\",\"port\":\" +80 \",\"weight\":\"1.0f\",\"ephemeral\":\"True\"} and more", want: usual},
-		{text: `{"ip":null,"port":null,"weight":"","ephemeral":" ","since":"null","clusterName":null,"metadata":null,"others":null}`},
-		{text: `{"port":7.9,"ephemeral":0,"since":-9.5,"IP":"other case","unknown":[{}]}`, want: instance{Port: 7, Since: -9}},
-		{text: `{"port":1,"port":2,"others":[{"ip":1},{"port":"3"}]}`, want: instance{Port: 2, Others: []instance{{IP: "1"}, {Port: 3}}}},
-		{text: `{"metadata":{},"nullable":{"a":null}}`, want: instance{Metadata: map[string]string{}, Nullable: map[string]*string{"a": nil}}},
+			want: instance{
+				Cluster: &cluster, Metadata: map[string]string{"a": "1", "b": "true", "c": "1.50", "e": "x"},
+			}},
+		{text: "\ufeff {\"ip\":\"192.0.2.1\",\"port\":\" +80 \",\"weight\":\"1.0f\",\"ephemeral\":\"True\"} and more",
+			want: usual},
+		{text: `{"ip":null,"port":null,"weight":"","ephemeral":" ","since":"null","clusterName":null,` +
+			`"metadata":null,"others":null}`},
+		{text: `{"port":7.9,"ephemeral":0,"since":-9.5,"IP":"other case","unknown":[{}]}`,
+			want: instance{Port: 7, Since: -9}},
+		{text: `{"port":1,"port":2,"others":[{"ip":1},{"port":"3"}]}`,
+			want: instance{Port: 2, Others: []instance{{IP: "1"}, {Port: 3}}}},
+		{text: `{"metadata":{},"nullable":{"a":null}}`,
+			want: instance{Metadata: map[string]string{}, Nullable: map[string]*string{"a": nil}}},
 		{text: `null`},
 
 		{text: `{"port":"abc"}`, err: `port: want a whole number of 32 bits, got "abc"`},
@@ -102,7 +110,8 @@ func TestUnmarshalDefaults(t *testing.T) {
 // What was read is read again as it was.
 func FuzzUnmarshal(f *testing.F) {
 	for _, text := range []string{
-		`{"port":"8080","weight":"2.5","ephemeral":"true","metadata":{"k":1,"n":null}}`, `{"port":1e10,"weight":"NaN","ephemeral":2}`,
+		`{"port":"8080","weight":"2.5","ephemeral":"true","metadata":{"k":1,"n":null}}`,
+		`{"port":1e10,"weight":"NaN","ephemeral":2}`,
 		`{"metadata":{"k":[1]}}`, `{"since":-0.5,"weight":1e400}`, `null`, `{"others":[{},null]}`,
 	} {
 		f.Add([]byte(text))

@@ -79,7 +79,8 @@ func (s *Scanner) Object(names []string) iter.Seq[string] {
 			s.want(':')
 			which := slices.IndexFunc(names, func(known string) bool { return known == string(name) })
 			if which < 0 {
-				if slices.ContainsFunc(names, func(known string) bool { return strings.EqualFold(known, string(name)) }) {
+				otherCase := func(known string) bool { return strings.EqualFold(known, string(name)) }
+				if slices.ContainsFunc(names, otherCase) {
 					s.giveUp() // encoding/json would match it
 				}
 				s.skip(0)

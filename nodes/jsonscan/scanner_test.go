@@ -61,12 +61,18 @@ var ordinary = []string{
 }
 
 var failed = []string{
-	``, `{`, `{}}`, `{} {}`, `[]`, `null`, `"a"`, `{"text"}`, `{"text":}`, `{"text":"a",}`, `{,}`, `{"text":"a" "whole":1}`, `{text:"a"}`,
-	`{"text":null}`, `{"text":1}`, `{"text":"a\n"}`, "{\"text\":\"a\n\"}", "{\"text\":\"\xff\"}", `{"text":"a`, `{"te\u0078t":"a"}`,
-	`{"text":"a","text":"b"}`, `{"TEXT":"a"}`, `{"\u212a":1}`, `{"whole":1.5}`, `{"whole":1e2}`, `{"whole":01}`, `{"whole":-}`,
-	`{"whole":9223372036854775808}`, `{"number":1.}`, `{"number":.5}`, `{"number":1e}`, `{"number":1e999}`, `{"number":+1}`, `{"number":"1"}`,
-	`{"truth":tru}`, `{"truth":"true"}`, `{"truth":1}`, `{"texts":{"a":null}}`, `{"texts":[]}`, `{"texts":{"a":1}}`, `{"things":{}}`,
-	`{"things":[{}`, `{"things":[{},]}`, `{"things":[null]}`, `{"other":nul}`, `{"other":[1,]}`, `{"any":}`, `{"any":01}`, `{"any":"a\\n"}`, `{"other":` + strings.Repeat("[", 100) + strings.Repeat("]", 100) + `}`,
+	``, `{`, `{}}`, `{} {}`, `[]`, `null`, `"a"`, `{"text"}`, `{"text":}`, `{"text":"a",}`, `{,}`,
+	`{"text":"a" "whole":1}`, `{text:"a"}`,
+	`{"text":null}`, `{"text":1}`, `{"text":"a\n"}`, "{\"text\":\"a\n\"}", "{\"text\":\"\xff\"}", `{"text":"a`,
+	`{"te\u0078t":"a"}`,
+	`{"text":"a","text":"b"}`, `{"TEXT":"a"}`, `{"\u212a":1}`, `{"whole":1.5}`, `{"whole":1e2}`,
+	`{"whole":01}`, `{"whole":-}`,
+	`{"whole":9223372036854775808}`, `{"number":1.}`, `{"number":.5}`, `{"number":1e}`, `{"number":1e999}`,
+	`{"number":+1}`, `{"number":"1"}`,
+	`{"truth":tru}`, `{"truth":"true"}`, `{"truth":1}`, `{"texts":{"a":null}}`, `{"texts":[]}`, `{"texts":{"a":1}}`,
+	`{"things":{}}`,
+	`{"things":[{}`, `{"things":[{},]}`, `{"things":[null]}`, `{"other":nul}`, `{"other":[1,]}`, `{"any":}`,
+	`{"any":01}`, `{"any":"a\\n"}`, `{"other":` + strings.Repeat("[", 100) + strings.Repeat("]", 100) + `}`,
 }
 
 func TestScanner(t *testing.T) {

@@ -10,7 +10,9 @@ import (
 
 // authenticate sets up authentication, unless accounts is nil. seed runs until the cluster has its initial accounts,
 // and then closes n.seeded.
-func (n *Node) authenticate(accounts *auth.Accounts, log *slog.Logger) (guard *auth.Guard, seed func(context.Context), err error) {
+func (n *Node) authenticate(
+	accounts *auth.Accounts, log *slog.Logger,
+) (guard *auth.Guard, seed func(context.Context), err error) {
 	n.accounts = &auth.Editor{
 		Directory: auth.NewDirectory(), Propose: n.proposeAccounts,
 		Barrier: func(ctx context.Context) error { return n.consensus.ReadBarrier(ctx) },

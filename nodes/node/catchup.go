@@ -28,7 +28,8 @@ type sources struct {
 func catchUp(ctx context.Context, from sources, log *slog.Logger) {
 	limit := time.Now().Add(catchUpTime)
 	patient := func() bool { return time.Now().Before(limit) }
-	defer time.AfterFunc(2*catchUpTime, func() { log.Warn("clients are not served yet: others know more than is known here") }).Stop()
+	warn := func() { log.Warn("clients are not served yet: others know more than is known here") }
+	defer time.AfterFunc(2*catchUpTime, warn).Stop()
 	for from.barrier(ctx) != nil && (patient() || from.led()) {
 		select {
 		case <-ctx.Done():

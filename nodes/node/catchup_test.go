@@ -58,7 +58,8 @@ func TestStoppedNodeDoesNotCatchUp(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		began := time.Now()
-		catchUp(ctx, sources{barrier: func(context.Context) error { return errors.New("no leader") }, led: func() bool { return true }}, slog.New(slog.DiscardHandler))
+		catchUp(ctx, sources{barrier: func(context.Context) error { return errors.New("no leader") },
+			led: func() bool { return true }}, slog.New(slog.DiscardHandler))
 		require.Equal(t, time.Second, time.Since(began))
 	})
 }

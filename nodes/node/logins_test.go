@@ -41,7 +41,8 @@ func TestAllLogInAtOnce(t *testing.T) {
 
 	answers := make(chan string, clients+users)
 	login := func(name string) {
-		response, err := http.Post("http://"+addresses[0]+"/nacos/v1/auth/login?password=secret&username="+name, "", nil)
+		response, err := http.Post("http://"+addresses[0]+"/nacos/v1/auth/login?password=secret&username="+name, "",
+			nil)
 		if err != nil {
 			answers <- err.Error()
 			return

@@ -75,7 +75,10 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &Node{started: time.Now(), crowded: crowded, broken: make(chan error, 1), peers: rpc.NewPool(rpc.ClusterAddress), rpc: rpc.NewServer(o.Log)}
+	n := &Node{
+		started: time.Now(), crowded: crowded, broken: make(chan error, 1), peers: rpc.NewPool(rpc.ClusterAddress),
+		rpc: rpc.NewServer(o.Log),
+	}
 	n.raftPeers = n.peers
 	if defect.On(consensus.KeepBrokenConnections) {
 		n.raftPeers, n.rpc = rpc.NewStubbornPool(rpc.ClusterAddress), rpc.NewStubbornServer(o.Log)
@@ -155,7 +158,9 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 		Propose: n.propose, Barrier: n.consensus.ReadBarrier,
 		Auth: guard, Most: o.SDKConnections, MostPerIP: o.SDKConnectionsPerAddress,
 	})
-	connections := balancer.New(balancer.Options{Self: o.Address, SDK: n.sdk, Peers: n.peers, Members: n.addresses, Log: o.Log})
+	connections := balancer.New(balancer.Options{
+		Self: o.Address, SDK: n.sdk, Peers: n.peers, Members: n.addresses, Log: o.Log,
+	})
 	n.api = httpapi.New(httpapi.Options{
 		Self: o.Address, ContextPath: o.ContextPath, Profile: o.Profile, Rules: o.ParamCheck, Registry: n.state,
 		Liveness: living, Log: o.Log, Owner: n.membership.Owner, Members: n.members, Raft: n.raft,
@@ -248,7 +253,9 @@ func (n *Node) pushes(reset bool) push.State { return n.datagrams.State(reset) }
 func (n *Node) counters() httpapi.Counters {
 	return httpapi.Counters{
 		Pushes: n.pusher.Tally(), Checks: n.prober.Checks(),
-		Refused: map[string]uint64{"raft": n.consensus.Status().Refused, "connection": n.crowded.Load(), "sdk-connection": n.sdk.Refused()},
+		Refused: map[string]uint64{
+			"raft": n.consensus.Status().Refused, "connection": n.crowded.Load(), "sdk-connection": n.sdk.Refused(),
+		},
 	}
 }
 
@@ -261,7 +268,9 @@ func (n *Node) members() []httpapi.Member {
 		if m.Refreshed.IsZero() {
 			m.Refreshed = n.started
 		}
-		members = append(members, httpapi.Member{Address: m.Address, State: string(m.State), Failures: m.Failures, Refreshed: m.Refreshed})
+		members = append(members, httpapi.Member{
+			Address: m.Address, State: string(m.State), Failures: m.Failures, Refreshed: m.Refreshed,
+		})
 	}
 	return members
 }

@@ -41,8 +41,10 @@ func TestStart(t *testing.T) {
 		require.NotNil(t, n)
 		defer func() { require.NoError(t, n.Stop(t.Context())) }()
 	}
-	require.Equal(t, "ok", ask(t, http.MethodPost, addresses[0], "?serviceName=kept&ip=10.0.0.1&port=80&ephemeral=false"))
-	require.Contains(t, ask(t, http.MethodGet, addresses[1], "/list?serviceName=kept&read=linearizable"), `"ip":"10.0.0.1"`)
+	require.Equal(t, "ok",
+		ask(t, http.MethodPost, addresses[0], "?serviceName=kept&ip=10.0.0.1&port=80&ephemeral=false"))
+	require.Contains(t, ask(t, http.MethodGet, addresses[1], "/list?serviceName=kept&read=linearizable"),
+		`"ip":"10.0.0.1"`)
 }
 
 // ask sends a request for instances, and returns the answer's body.
@@ -94,7 +96,8 @@ func TestCrowdedAddress(t *testing.T) {
 	addresses, err := loopback.Addresses(1)
 	require.NoError(t, err)
 	n, err := node.Start(t.Context(), node.Options{
-		Address: addresses[0], Data: t.TempDir(), Connections: intake.Limits{PerAddress: 1}, Log: slog.New(slog.DiscardHandler),
+		Address: addresses[0], Data: t.TempDir(), Connections: intake.Limits{PerAddress: 1},
+		Log: slog.New(slog.DiscardHandler),
 	})
 	require.NoError(t, err)
 	defer func() { require.NoError(t, n.Stop(t.Context())) }()
@@ -122,7 +125,9 @@ func TestListen(t *testing.T) {
 	require.NoError(t, err)
 	host, port, err := net.SplitHostPort(addresses[0])
 	require.NoError(t, err)
-	o := node.Options{Address: "192.0.2.1:" + port, Data: t.TempDir(), Insecure: true, Log: slog.New(slog.DiscardHandler)}
+	o := node.Options{
+		Address: "192.0.2.1:" + port, Data: t.TempDir(), Insecure: true, Log: slog.New(slog.DiscardHandler),
+	}
 	_, err = node.Start(t.Context(), o)
 	require.ErrorContains(t, err, "want --listen with an address of this machine")
 	o.Listen = host

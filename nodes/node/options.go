@@ -97,7 +97,8 @@ func (e *OptionError) Error() string { return e.Option + ": " + e.Err.Error() }
 func (e *OptionError) Unwrap() error { return e.Err }
 
 // ErrOpen rejects a node that is reachable from other machines without authentication.
-var ErrOpen = errors.New("other machines can connect, and authentication is off; want Accounts, or Insecure where the network keeps strangers out")
+var ErrOpen = errors.New("other machines can connect, and authentication is off; want Accounts, " +
+	"or Insecure where the network keeps strangers out")
 
 // Complete returns the options with defaults and the members' file filled in, or an OptionError.
 func (o Options) Complete() (Options, error) {
@@ -155,14 +156,16 @@ func (o Options) withMembers() (Options, error) {
 	if isLocal(host) && len(o.Members) > 0 && !slices.ContainsFunc(o.Members, isLocalMember) {
 		member := memberAt(o.Members, port, machineAddresses()...)
 		if member == "" {
-			return o, &OptionError{"Address", fmt.Errorf("%s, where the members %s cannot reach this node; want the address that they know it by",
-				o.Address, strings.Join(o.Members, ", "))}
+			return o, &OptionError{"Address",
+				fmt.Errorf("%s, where the members %s cannot reach this node; want the address that they know it by",
+					o.Address, strings.Join(o.Members, ", "))}
 		}
 		o.Address = member
 		return o, nil
 	}
 	if name := memberAt(o.Members, port, host); name != "" {
-		return o, &OptionError{option, fmt.Errorf("%s%s is this node, whose address is %s; want it called the same in both", where, name, o.Address)}
+		const problem = "%s%s is this node, whose address is %s; want it called the same in both"
+		return o, &OptionError{option, fmt.Errorf(problem, where, name, o.Address)}
 	}
 	o.Members = append(slices.Clone(o.Members), o.Address)
 	return o, nil
@@ -172,7 +175,8 @@ func (o Options) withMembers() (Options, error) {
 func memberAt(members []string, port string, addresses ...string) string {
 	for _, member := range members {
 		host, its, _ := net.SplitHostPort(member)
-		if its == port && slices.ContainsFunc(addressesOf(host), func(a string) bool { return slices.Contains(addresses, a) }) {
+		wanted := func(address string) bool { return slices.Contains(addresses, address) }
+		if its == port && slices.ContainsFunc(addressesOf(host), wanted) {
 			return member
 		}
 	}
@@ -243,7 +247,8 @@ func checkAddress(address string) error {
 	}
 	port, err := strconv.Atoi(text)
 	if err != nil || port+rpc.RaftOffset < 1 || port+rpc.ClusterOffset > 65535 {
-		return fmt.Errorf("port %q of %q; want a number from %d to %d", text, address, 1-rpc.RaftOffset, 65535-rpc.ClusterOffset)
+		return fmt.Errorf("port %q of %q; want a number from %d to %d", text, address, 1-rpc.RaftOffset,
+			65535-rpc.ClusterOffset)
 	}
 	return nil
 }

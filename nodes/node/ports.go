@@ -53,7 +53,8 @@ func listenAt(o Options, offset int, crowded *atomic.Uint64) (net.Listener, erro
 	listener, err := net.Listen("tcp", at)
 	switch {
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
-		return nil, fmt.Errorf("listen on %s: %w; want --listen with an address of this machine, or 0.0.0.0 for all", at, err)
+		return nil,
+			fmt.Errorf("listen on %s: %w; want --listen with an address of this machine, or 0.0.0.0 for all", at, err)
 	case err != nil:
 		return nil, fmt.Errorf("listen on %s, one of the ports of %s: %w", at, o.Address, err)
 	}

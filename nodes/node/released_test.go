@@ -26,9 +26,12 @@ func TestDataOfARelease(t *testing.T) {
 	defer func() { require.NoError(t, n.Stop(t.Context())) }()
 
 	orders := ask(t, http.MethodGet, addresses[0], "/list?serviceName=orders&read=linearizable")
-	for _, held := range []string{`"port":8081`, `"port":8083`, `"port":8084`, `"port":8085`, `"metadata":{"zone":"z3"}`, `"weight":3`} {
+	for _, held := range []string{
+		`"port":8081`, `"port":8083`, `"port":8084`, `"port":8085`, `"metadata":{"zone":"z3"}`, `"weight":3`,
+	} {
 		require.Contains(t, orders, held)
 	}
 	require.NotContains(t, orders, `"port":8082`, "it was deregistered")
-	require.Equal(t, "ok", ask(t, http.MethodPost, addresses[0], "?serviceName=orders&ip=127.0.0.1&port=8086&ephemeral=false"))
+	require.Equal(t, "ok",
+		ask(t, http.MethodPost, addresses[0], "?serviceName=orders&ip=127.0.0.1&port=8086&ephemeral=false"))
 }

@@ -41,14 +41,16 @@ func StartCluster(t *testing.T, arguments ...string) []string {
 			require.NotContains(t, log.String(), "panicked", "at %s", address)
 		})
 	}
-	require.Eventually(t, func() bool { return ready(nodes) }, 2*time.Minute, 100*time.Millisecond, "the cluster has no leader")
+	require.Eventually(t, func() bool { return ready(nodes) }, 2*time.Minute, 100*time.Millisecond,
+		"the cluster has no leader")
 	return nodes
 }
 
 // ready reports whether every node can create a service.
 func ready(nodes []string) bool {
 	for i, address := range nodes {
-		response, err := http.Post("http://"+address+"/nacos/v1/ns/service?namespaceId=ready&serviceName=n"+strconv.Itoa(i), "", nil)
+		url := "http://" + address + "/nacos/v1/ns/service?namespaceId=ready&serviceName=n" + strconv.Itoa(i)
+		response, err := http.Post(url, "", nil)
 		if err != nil {
 			return false
 		}

@@ -22,7 +22,9 @@ func Test(t *testing.T, nodes []string, files ...string) []golden.Result {
 	player, err := replay.NewPlayer(nodes)
 	require.NoError(t, err)
 	meant := golden.Meant()
-	results, err := player.PlayAll(t.Context(), replay.Order{Files: files, SideBySide: sideBySide, Plays: plays, Meant: meant})
+	results, err := player.PlayAll(t.Context(), replay.Order{
+		Files: files, SideBySide: sideBySide, Plays: plays, Meant: meant,
+	})
 	require.NoError(t, err)
 	Demand(t, results, meant)
 	return results

@@ -61,9 +61,11 @@ func newRewriter(p *Player) (rewriter, error) {
 		if err != nil {
 			return i, fmt.Errorf("node %q: %w", node, err)
 		}
-		i.add(fmt.Sprintf(`"ip":\s*"127\.0\.0\.1",\s*"port":\s*%d\b`, port), fmt.Sprintf(`"ip":%q,"port":%s`, host, nodePort))
+		i.add(fmt.Sprintf(`"ip":\s*"127\.0\.0\.1",\s*"port":\s*%d\b`, port),
+			fmt.Sprintf(`"ip":%q,"port":%s`, host, nodePort))
 		i.add(fmt.Sprintf(`"raftPort":\s*"%d"`, port+rpc.RaftOffset), fmt.Sprintf(`"raftPort":%q`, raftPort))
-		nodes = append(nodes, fmt.Sprintf("%s:%d", recordedHost, port), node, fmt.Sprintf("%s:%d", recordedHost, port+rpc.RaftOffset), raft)
+		nodes = append(nodes, fmt.Sprintf("%s:%d", recordedHost, port), node,
+			fmt.Sprintf("%s:%d", recordedHost, port+rpc.RaftOffset), raft)
 		prefix = common(prefix, node)
 	}
 	if slices.Equal(p.nodes, Recorded()) && p.here == recordedHost {

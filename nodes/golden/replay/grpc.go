@@ -72,8 +72,9 @@ func dialOnce(address, here string) (*connection, error) {
 	}
 	unused := make(chan net.Conn, 1)
 	unused <- c.socket
-	c.transport, err = grpc.NewClient("passthrough:///"+at, grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithDisableServiceConfig(),
-		grpc.WithDefaultCallOptions(grpc.MaxCallSendMsgSize(maxMessage), grpc.MaxCallRecvMsgSize(maxMessage)), grpc.WithIdleTimeout(0),
+	c.transport, err = grpc.NewClient("passthrough:///"+at, grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithDisableServiceConfig(), grpc.WithIdleTimeout(0),
+		grpc.WithDefaultCallOptions(grpc.MaxCallSendMsgSize(maxMessage), grpc.MaxCallRecvMsgSize(maxMessage)),
 		grpc.WithContextDialer(func(context.Context, string) (net.Conn, error) {
 			select {
 			case socket := <-unused:
@@ -222,7 +223,8 @@ func (c *connection) send(m message) error {
 	defer c.sending.Unlock()
 	if c.stream == nil {
 		ctx, cancel := context.WithCancel(context.Background())
-		stream, err := c.transport.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, "/BiRequestStream/requestBiStream")
+		stream, err := c.transport.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true},
+			"/BiRequestStream/requestBiStream")
 		if err != nil {
 			cancel()
 			return err

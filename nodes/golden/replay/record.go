@@ -67,7 +67,8 @@ func (p *play) record(s step, raw json.RawMessage) ([]json.RawMessage, error) {
 		}
 		c.registered()
 		written["response"] = map[string]any{"type": rpc.TypeName(rpc.ServerCheckResponse{}), "json": map[string]any{
-			"resultCode": rpc.ResultSuccess, "errorCode": 0, "connectionId": "${conn:" + s.Connection + "}", "supportAbilityNegotiation": true, "success": true,
+			"resultCode": rpc.ResultSuccess, "errorCode": 0, "connectionId": "${conn:" + s.Connection + "}",
+			"supportAbilityNegotiation": true, "success": true,
 		}}
 	case s.Call != nil:
 		err = p.recordCall(s, written)
@@ -228,7 +229,8 @@ func (p *play) withPlaceholders(text string) string {
 	text = strings.NewReplacer(ports...).Replace(text)
 	node := p.player.node(0)
 	host, port, _ := net.SplitHostPort(node) // NewPlayer has checked it
-	return strings.NewReplacer(node, Recorded()[0], `"ip":"`+host+`"`, `"ip":"`+recordedHost+`"`, `"port":`+port+",", fmt.Sprintf(`"port":%d,`, recordedPorts[0])).Replace(text)
+	return strings.NewReplacer(node, Recorded()[0], `"ip":"`+host+`"`, `"ip":"`+recordedHost+`"`, `"port":`+port+",",
+		fmt.Sprintf(`"port":%d,`, recordedPorts[0])).Replace(text)
 }
 
 // Step encodes a step in the format of recordings.

@@ -86,7 +86,8 @@ type opening struct {
 	Await bool `json:"await"`
 }
 
-const usualSetup = `{"clientVersion":"Nacos-Java-Client:v2.5.1","tenant":"","labels":{"source":"sdk","module":"naming"},"abilityTable":{}}`
+const usualSetup = `{"clientVersion":"Nacos-Java-Client:v2.5.1","tenant":"","labels":{"source":"sdk",` +
+	`"module":"naming"},"abilityTable":{}}`
 
 // message is a gRPC payload.
 type message struct {

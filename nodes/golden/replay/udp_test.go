@@ -24,7 +24,9 @@ func TestParsePush(t *testing.T) {
 
 // Two sockets of a case: one pushes to the other as a registry would.
 func TestDatagramSteps(t *testing.T) {
-	p := &play{player: &Player{here: recordedHost}, names: names{}, sockets: map[string]*udpSocket{}, stepped: time.Now()}
+	p := &play{
+		player: &Player{here: recordedHost}, names: names{}, sockets: map[string]*udpSocket{}, stepped: time.Now(),
+	}
 	run := func(text string) []golden.Difference {
 		s, err := p.names.read([]byte(text))
 		require.NoError(t, err)
@@ -40,16 +42,19 @@ func TestDatagramSteps(t *testing.T) {
 		require.NoError(t, err)
 	}
 	push()
-	require.Empty(t, run(`{"udp":"a","push":{"compressed":false,"json":{"data":{"n":2},"lastRefTime":7}},"volatile":["/data/n"],"until_ms":5000,"then_ack":true}`))
+	require.Empty(t, run(`{"udp":"a","push":{"compressed":false,"json":{"data":{"n":2},"lastRefTime":7}},`+
+		`"volatile":["/data/n"],"until_ms":5000,"then_ack":true}`))
 	require.Empty(t, run(`{"udp":"a","ack":{"lastRefTime":"${lastRefTime}"}}`))
 	for _, want := range []string{`{"type":"push-ack","lastRefTime":7,"data":""}`, `{"lastRefTime":7}`} {
 		require.NoError(t, p.sockets["b"].receive(time.Now().Add(time.Minute)))
 		require.Equal(t, want, string(p.sockets["b"].last))
 	}
 	push()
-	require.Len(t, run(`{"udp":"a","push":{"compressed":true,"json":{"data":{"n":2}}},"until_ms":5000,"not_before_ms":90000}`), 4)
+	require.Len(t,
+		run(`{"udp":"a","push":{"compressed":true,"json":{"data":{"n":2}}},"until_ms":5000,"not_before_ms":90000}`), 4)
 	push()
-	require.Empty(t, run(`{"udp":"a","push":{"compressed":false,"json":{"data":{"n":1},"lastRefTime":7}},"until_ms":5000,"repeats":true}`))
+	require.Empty(t, run(`{"udp":"a","push":{"compressed":false,"json":{"data":{"n":1},"lastRefTime":7}},`+
+		`"until_ms":5000,"repeats":true}`))
 	push()
 	require.Len(t, run(`{"udp":"a","quiet_ms":5000}`), 1)
 	require.Empty(t, run(`{"udp":"a","quiet_ms":1}`))
