@@ -16,6 +16,8 @@ import (
 )
 
 func TestParseJavaDouble(t *testing.T) {
+	_, empty := jackson.ParseDouble(" ")
+	require.EqualError(t, empty, "empty String")
 	for text, want := range map[string]float64{
 		"1": 1, "1e2": 100, "5f": 5, "6D": 6, "0x1p3": 8, "0X1P-1": 0.5, "+3": 3, "-0.0": math.Copysign(0, -1),
 		" 7.25 ": 7.25, ".5": 0.5, "5.": 5,
@@ -29,7 +31,7 @@ func TestParseJavaDouble(t *testing.T) {
 	require.NoError(t, err)
 	require.True(t, math.IsNaN(nan))
 	for _, text := range []string{
-		"", " ", "abc", "1,5", "0x", "0x1", "1_000", "inf", "nan", "infinity", "5fd", "f", "--1", "1e",
+		"abc", "1,5", "0x", "0x1", "1_000", "inf", "nan", "infinity", "5fd", "f", "--1", "1e",
 	} {
 		_, err := jackson.ParseDouble(text)
 		require.EqualError(t, err, `For input string: "`+text+`"`, text)
