@@ -132,7 +132,7 @@ type Bounds struct {
 	// to 7 s, and needs one refused connection or three successful ones.
 	ProbedDown time.Duration `json:"probed_down_ns,omitempty"`
 	ProbedUp   time.Duration `json:"probed_up_ns,omitempty"`
-	// MinOperations: with fewer completed operations the run has tested too little.
+	// MinOperations is how many operations must succeed for Exercised. Each kind in the load needs a tenth of it.
 	MinOperations int `json:"min_operations,omitempty"`
 	// Linearize limits the wall time of the search for one service. After it the verdict is Undecided.
 	Linearize time.Duration `json:"linearize_ns,omitempty"`

@@ -53,7 +53,7 @@ type Facts struct {
 	Apart bool
 	// Probes is set if nodes connect to persistent instances to check their health.
 	Probes bool
-	// Own is set if clients need a Connector. Otherwise they speak Nacos's HTTP API.
+	// Own is set if clients need a Connector. Otherwise they speak Nacos's protocols.
 	Own bool
 	// Java is set if nodes run on a JVM, whose wall clock libfaketime can move. Go programs bypass the C library.
 	Java bool

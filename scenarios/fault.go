@@ -16,7 +16,8 @@ type Fault struct {
 	Kind run.Kind `json:"kind"`
 	// On holds the targets. It is empty for kinds with sides and for a heal.
 	On []Role `json:"on,omitempty"`
-	// Sides are the sides of a partition. Cuts and link faults have two: source and destination.
+	// Sides are the sides of a partition, the source and destination of a cut, or the two ends of a link fault. A link
+	// fault affects both directions, and all links if it has no sides.
 	Sides [][]Role `json:"sides,omitempty"`
 	Measures
 }

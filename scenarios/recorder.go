@@ -175,8 +175,8 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 }
 
 // Exited records that a machine's program ended. reason is a text such as "exit status 2", and orderly means status 0.
-// A stage calls it for every exit that it did not force. The exit is ignored if the program was asked to end or has a
-// disk fault.
+// A stage calls it for every exit that it did not force. The exit is ignored if the program was asked to end, if the
+// node is no longer a member, or if a disk fault excuses it (run.Fault.Fells).
 func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderly bool) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()

@@ -216,8 +216,8 @@ func (r *resolution) responsible(instance string) ([]string, error) {
 	return []string{r.cast.names[addresses[Responsible(instance, len(addresses))]]}, nil
 }
 
-// Responsible returns the index of the member responsible for a tag, among members sorted by address as text. The tag
-// is an instance's "ip:port", or in nacos1 a service's "group@@name".
+// Responsible returns the index of the member that Nacos's hash picks for a tag, among members sorted by address as
+// text. The tag is an instance's "ip:port", or in nacos1 a service's "group@@name".
 func Responsible(tag string, members int) int {
 	var hash int32
 	for _, character := range tag {

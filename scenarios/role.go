@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Role names the target of a fault. It is resolved when the fault strikes, from the nodes' logs so far.
+// Role names the target of a fault. It is resolved when the fault strikes, from the nodes' logs and the history so far.
 type Role string
 
 // The roles; see also Node, NodeOf and ResponsibleFor.

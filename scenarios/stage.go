@@ -44,7 +44,7 @@ type Stage interface {
 	Evidence(number int) Evidence
 	// Clocks returns the current error of each machine's wall clock, or nil if that is unknown.
 	Clocks() []run.ClockSample
-	// Finish ends the run and returns its final details.
+	// Finish ends the run and returns its final details. It is also called after a failure, even of Boot.
 	Finish(ctx context.Context) (Ending, error)
 	// Close releases what the stage holds: machines, processes, files. It may be called at any time, and twice.
 	Close() error

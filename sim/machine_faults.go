@@ -13,7 +13,7 @@ import (
 )
 
 // Signal sends a signal to the program, which receives it through os/signal. If the program neither handles nor ignores
-// it, it exits with code 128 plus the signal's number. That includes SIGHUP and SIGUSR1, as on Linux.
+// it, it exits with code 128 plus the signal's number, even for SIGUSR1 and SIGUSR2, which native Go programs survive.
 func (m *Machine) Signal(s machine.Signal) error {
 	if err := s.Check(); err != nil {
 		return m.fail("signal", err)

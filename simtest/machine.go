@@ -57,8 +57,8 @@ func (m *Machine) Restart(arguments ...string) {
 	m.do("restart", func() error { return m.machine.Restart(arguments...) })
 }
 
-// Exit waits for the program to exit and returns how it did. A program that fails without a call of Exit fails the
-// test.
+// Exit waits for the program to exit and returns how it did. A non-zero exit fails the test unless it follows
+// Terminate, or the test calls Exit before it crashes or restarts the machine.
 func (m *Machine) Exit() sim.Exit {
 	m.world.Helper()
 	ended := func() bool { return m.machine.Status() != sim.Running && m.machine.Status() != sim.Paused }

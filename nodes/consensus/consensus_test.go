@@ -275,17 +275,17 @@ func TestClosesWhileAnswersAreMissing(t *testing.T) {
 	c.leader()
 }
 
-// told is what members logged of a term: who said to lead it, and whom each believed to.
-type reply struct {
+// leaderLog collects, by term, the leaders that members logged: themselves or others.
+type leaderLog struct {
 	slog.Handler
 	member  string
 	mu      *sync.Mutex
 	leaders map[uint64][]string
 }
 
-func (w reply) Enabled(context.Context, slog.Level) bool { return true }
+func (w leaderLog) Enabled(context.Context, slog.Level) bool { return true }
 
-func (w reply) Handle(_ context.Context, record slog.Record) error {
+func (w leaderLog) Handle(_ context.Context, record slog.Record) error {
 	var state, leader string
 	var term uint64
 	record.Attrs(func(a slog.Attr) bool {
@@ -310,11 +310,11 @@ func (w reply) Handle(_ context.Context, record slog.Record) error {
 	return nil
 }
 
-func (w reply) WithAttrs([]slog.Attr) slog.Handler { return slog.DiscardHandler } // raft's own lines
+func (w leaderLog) WithAttrs([]slog.Attr) slog.Handler { return slog.DiscardHandler } // raft's own lines
 
 func TestLeadersAreLoggedWithTheTermThatTheyLead(t *testing.T) {
 	t.Parallel()
-	log := reply{mu: &sync.Mutex{}, leaders: map[uint64][]string{}}
+	log := leaderLog{mu: &sync.Mutex{}, leaders: map[uint64][]string{}}
 	c := newCluster(t, func(config *Config) {
 		own := log
 		own.member = config.Self

@@ -25,10 +25,10 @@ import (
 // recorder is the far end of a connection: it keeps what is said, and answers nothing.
 type recorder struct {
 	net.Conn
-	logged bytes.Buffer
+	sent bytes.Buffer
 }
 
-func (r *recorder) Write(text []byte) (int, error)                           { return r.logged.Write(text) }
+func (r *recorder) Write(text []byte) (int, error)                           { return r.sent.Write(text) }
 func (r *recorder) Read([]byte) (int, error)                                 { return 0, io.EOF }
 func (r *recorder) Close() error                                             { return nil }
 func (r *recorder) SetDeadline(time.Time) error                              { return nil }
@@ -42,7 +42,7 @@ func onWire(do func(*wire.Transport)) []byte {
 	transport := wire.New(wire.Config{Stream: recorder, Logger: hclog.NewNullLogger()})
 	defer transport.Close()
 	do(transport)
-	return recorder.logged.Bytes()
+	return recorder.sent.Bytes()
 }
 
 // FuzzRaftPort sends anything to a raft port, past the introduction. Whatever it is, it does not end the program, what
@@ -141,11 +141,11 @@ func FuzzIntroduction(f *testing.F) {
 	f.Add([]byte{})
 	f.Add(make([]byte, 64))
 	f.Add(bytes.Repeat([]byte("x"), 200))
-	f.Fuzz(func(t *testing.T, logged []byte) {
+	f.Fuzz(func(t *testing.T, sent []byte) {
 		near, far := net.Pipe()
 		go func() {
 			_, _ = bufio.NewReader(near).Discard(len(challenge{}))
-			_, _ = near.Write(logged)
+			_, _ = near.Write(sent)
 			near.Close()
 		}()
 		require.Error(t, serverHandshake(far, "secret"))

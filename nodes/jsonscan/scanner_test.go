@@ -60,7 +60,7 @@ var ordinary = []string{
 	`{"any" : {"a":[1, -2.5e+3,{}],"b":null} }`, `{"any":"ü x"}`, `{"any":[ ],"whole":1}`,
 }
 
-var failed = []string{
+var unusual = []string{
 	``, `{`, `{}}`, `{} {}`, `[]`, `null`, `"a"`, `{"text"}`, `{"text":}`, `{"text":"a",}`, `{,}`,
 	`{"text":"a" "whole":1}`, `{text:"a"}`,
 	`{"text":null}`, `{"text":1}`, `{"text":"a\n"}`, "{\"text\":\"a\n\"}", "{\"text\":\"\xff\"}", `{"text":"a`,
@@ -79,7 +79,7 @@ func TestScanner(t *testing.T) {
 	for _, text := range ordinary {
 		requireSame(t, text, true)
 	}
-	for _, text := range failed {
+	for _, text := range unusual {
 		requireSame(t, text, false)
 	}
 }
@@ -97,7 +97,7 @@ func requireSame(t *testing.T, text string, ended bool) {
 }
 
 func FuzzScanner(f *testing.F) {
-	for _, text := range append(ordinary, failed...) {
+	for _, text := range append(ordinary, unusual...) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

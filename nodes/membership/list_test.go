@@ -18,8 +18,8 @@ func TestMembersComeAndGo(t *testing.T) {
 		n.set(isolated("b:2", errRefused))
 		time.Sleep(15 * time.Second)
 		requireState(t, nodes["a:1"], "b:2", Down)
-		var listeners [][]string
-		nodes["a:1"].OnChange(func(listed []string) { listeners = append(listeners, listed) })
+		var changes [][]string
+		nodes["a:1"].OnChange(func(listed []string) { changes = append(changes, listed) })
 
 		require.NoError(t, nodes["a:1"].Set([]string{"a:1", "b:2", "d:4"}))
 		requireState(t, nodes["a:1"], "b:2", Down)
@@ -28,7 +28,7 @@ func TestMembersComeAndGo(t *testing.T) {
 		require.False(t, known)
 		require.Equal(t, []string{"a:1", "d:4"}, servers(nodes["a:1"]), "ownership follows")
 		require.Equal(t, []string{"b:2", "d:4"}, nodes["a:1"].Peers())
-		require.Equal(t, [][]string{{"a:1", "b:2", "d:4"}}, listeners)
+		require.Equal(t, [][]string{{"a:1", "b:2", "d:4"}}, changes)
 		require.Contains(t, events.String(),
 			`"msg":"member.list","node":"a:1","members":["a:1","b:2","d:4"],"added":["d:4"],"removed":["c:3"]`)
 
@@ -145,13 +145,13 @@ func TestFollowAddsThisNode(t *testing.T) {
 		m := nodes["a:1"]
 		path := filepath.Join(t.TempDir(), "cluster.conf")
 		require.NoError(t, os.WriteFile(path, []byte("b:2002\n"), 0o666))
-		var listeners [][]string
-		m.OnChange(func(listed []string) { listeners = append(listeners, listed) })
+		var changes [][]string
+		m.OnChange(func(listed []string) { changes = append(changes, listed) })
 		go m.Follow(t.Context(), path, 3*time.Second, nil)
 		synctest.Wait()
 		require.NoError(t, os.WriteFile(path, []byte("a:2001\n"), 0o666))
 		time.Sleep(5 * time.Second)
-		require.Equal(t, [][]string{{"b:2002", "a:1"}, {"a:2001", "a:1"}}, listeners)
+		require.Equal(t, [][]string{{"b:2002", "a:1"}, {"a:2001", "a:1"}}, changes)
 	})
 }
 

@@ -12,13 +12,13 @@ import (
 
 // Outage is what the clients of one run went through.
 type Outage struct {
-	// Registering and Reading are for how long each client tried in vain at a time, at most; sorted, the luckiest
-	// client first. A client without any such time has 0.
+	// Registering and Reading hold each client's longest period of unsuccessful attempts, in ascending order. A client
+	// without such a period has 0.
 	Registering, Reading []time.Duration
 	// Dead is how long after its last sign of life a dead client's instance was still listed somewhere, for each node
 	// that was seen to drop it; sorted.
 	Dead []time.Duration
-	// Lingered is for how long a client had been dead whose instance was still listed when the run ended; 0 if none was.
+	// Lingered is the longest time from a client's death to a node's final list that still had its instance, or 0.
 	Lingered time.Duration
 	// Returned counts the dead clients' instances that a node dropped and then listed again.
 	Returned int
@@ -27,7 +27,7 @@ type Outage struct {
 	MissingTime time.Duration
 	// Lost is the outcome of checker.Durable; empty if it was not judged.
 	Lost checker.Outcome
-	// Back is how many of so many Reads showed an instance as it was before what the same client had read earlier.
+	// Back counts those of the Reads that showed an older version of an instance than the same client had read before.
 	Back, Reads int
 }
 

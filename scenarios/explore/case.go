@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -15,7 +16,7 @@ import (
 
 // Space says which cases may be drawn. The zero value allows all.
 type Space struct {
-	// Registry is what the nodes run if that is etcd or the like; nil for a node with muster's flags.
+	// Registry is the third-party registry that the nodes run, or nil for a node with muster's flags.
 	Registry registries.Registry
 	// Defects are switched on in every run.
 	Defects []string
@@ -85,6 +86,10 @@ func (s Space) draw(random *rand.Rand) Case {
 		if c.Scenario, err = foreign.Fit(c.Scenario, s.Registry); err != nil {
 			return s.draw(random) // it has servers to probe
 		}
+		// Fit saw no faults, so it kept what the registry owes only without them.
+		maps.DeleteFunc(c.Scenario.Expect, func(p checker.Property, _ checker.Outcome) bool {
+			return !foreign.Promises(s.Registry, p)
+		})
 	}
 	for _, property := range s.Ignored {
 		delete(c.Scenario.Expect, property)

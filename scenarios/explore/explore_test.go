@@ -17,7 +17,9 @@ import (
 	"muster/checker"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries/nats"
 	"muster/scenarios"
+	"muster/scenarios/foreign"
 	"muster/scenarios/simulated"
 )
 
@@ -65,6 +67,19 @@ func TestDrawnCasesAreValidAndEndHealed(t *testing.T) {
 		for _, kind := range class.kinds {
 			require.True(t, kinds[kind], kind)
 		}
+	}
+}
+
+// muster simulate --registry fits a saved case again, and must judge it as the search did.
+func TestCasesAskOnlyWhatARegistryPromises(t *testing.T) {
+	space := Space{Registry: nats.Registry{}, lacks: []string{profileFlag, snapshotFlag, membersFlag}}
+	s := dry(Options{Unguided: true, Space: space})
+	for number := range 100 {
+		c := s.next(number).trunk
+		require.NoError(t, c.validate())
+		fitted, err := foreign.Fit(c.Scenario, space.Registry)
+		require.NoError(t, err)
+		require.Equal(t, fitted, c.Scenario)
 	}
 }
 

@@ -11,9 +11,9 @@ import (
 	"muster/scenarios"
 )
 
-// Fit fits a scenario to a registry: clients give signs of life as often as its clients do, and what it does
-// not promise is not judged. Where no node leads, any takes the leader's place. It returns an error for a scenario
-// that needs muster's own node.
+// Fit adapts a scenario to a registry: clients renew at its interval, and only what it promises is judged. A scenario
+// without faults may also keep NoLoss and NoGhost. If the registry has no leader, the roles Leader and Follower become
+// Any. Fit returns an error for a scenario that needs muster's own node.
 func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.Scenario, error) {
 	facts := registry.Facts()
 	if why := onlyOurs(scenario, facts); why != "" {
@@ -83,7 +83,7 @@ func Promises(registry registries.Registry, property checker.Property) bool {
 	return property == checker.Exercised
 }
 
-// Takes returns scenarios.ErrUnsupported for a fault that only muster's own node can be told of.
+// Takes returns an error that wraps scenarios.ErrUnsupported for a fault that only muster's own node supports.
 func Takes(kind run.Kind) error {
 	if family := kind.Family(); family == run.MembershipFamily || family == run.DefectFamily ||
 		kind == run.KindUpgrade || kind == run.KindMove {
