@@ -1,7 +1,5 @@
-// Package findings is the table of bugs of other people's servers that muster finds again: each a value that says which
-// releases have it and which do not, what befalls the cluster, and which property turns red. The servers are unmodified
-// releases, the clients (package clients) use them as their documentation says, and the faults are those of any
-// scenario.
+// Package findings lists the bugs of released servers that muster finds again, and the hunts for unknown ones.
 //
-// It imports scenarios and the simulator; only commands import it.
+// A bug is a value: the builds with and without it, a scenario, and the property that it violates. A hunt draws a new
+// scenario from each seed. The servers are unmodified releases. Package clients uses them as their documentation says.
 package findings

@@ -16,7 +16,7 @@ import (
 	"muster/sim/guest/release"
 )
 
-// etcd is etcd's own server, in a cluster whose members know each other from the beginning.
+// etcd is etcd's server, in a static cluster. Settings are flags and environment variables.
 type etcd struct{}
 
 func (etcd) Release(version string) release.Release {
@@ -26,9 +26,17 @@ func (etcd) Release(version string) release.Release {
 func (etcd) Clients() string { return "findings/clients/etcd" }
 
 func (etcd) Server(settings string) simulated.Server {
+	env := []string{"ETCD_UNSUPPORTED_ARCH=wasm"} // required on processors that etcd is not tested on
+	var flags []string
+	for word := range strings.FieldsSeq(settings) {
+		if strings.HasPrefix(word, "ETCD_") {
+			env = append(env, word)
+		} else {
+			flags = append(flags, word)
+		}
+	}
 	return simulated.Server{
-		Port: 2379, Scheme: "http",
-		Env: []string{"ETCD_UNSUPPORTED_ARCH=wasm"}, // it asks for this on processors that it is not tested on
+		Port: 2379, Scheme: "http", Env: env,
 		Start: func(node run.Machine, all []run.Machine) ([]string, map[string]string) {
 			peer := func(m run.Machine) string {
 				return fmt.Sprintf("http://%s:2380", netip.MustParseAddrPort(m.Address).Addr())
@@ -48,13 +56,13 @@ func (etcd) Server(settings string) simulated.Server {
 				// A program's memory holds as much of the database as this allows.
 				"--quota-backend-bytes", "4194304",
 			}
-			return append(arguments, strings.Fields(settings)...), nil
+			return append(arguments, flags...), nil
 		},
 	}
 }
 
-// lagging are settings with which a member that was away for some seconds is sent a snapshot, as one is by default
-// that missed 5,000 writes.
+// lagging makes the leader send a snapshot to a member that was away for some seconds. By default that takes 5,000
+// missed writes.
 const lagging = "--snapshot-count 50 --experimental-snapshot-catchup-entries 5"
 
 func etcdIssue(number int) string {

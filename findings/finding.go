@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"strings"
 
 	"muster/checker"
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/scenarios/shrink"
 	"muster/scenarios/simulated"
 	"muster/sim/guest"
 	"muster/sim/guest/release"
@@ -24,18 +26,34 @@ type Finding struct {
 	Lost string
 	// Source is where it was reported.
 	Source string
-	// Has and Mended are builds of the server with and without it.
+	// Has and Mended are builds of the server with and without it. Mended is zero if none is known.
 	Has, Mended Build
-	// Scenario is what befalls the cluster. Its name is the finding's with a hyphen in place of the #.
+	// Scenario provokes the bug. Its name is the finding's with a hyphen in place of the #.
 	Scenario scenarios.Scenario
 	// Property is what turns red.
 	Property checker.Property
-	// Symptom are words in its reason or evidence that tell this bug from others of the same release.
+	// Symptom is text in the reason or the evidence that tells this bug from others of the same release.
 	Symptom string
+
+	// vary draws a hunt's cluster, load and faults.
+	vary func(*scenarios.Scenario, *rand.Rand)
 }
 
 // IsHunt reports whether it looks for any bug, and knows of none.
 func (f Finding) IsHunt() bool { return f.Property == "" }
+
+// IsMended reports whether a release or a setting is known to avoid the bug.
+func (f Finding) IsMended() bool { return f.Mended != Build{} }
+
+// Resembles returns the other known bugs of the server that have a verdict's symptom. Their cause may differ.
+func (f Finding) Resembles(v checker.Verdict) (names []string) {
+	for _, known := range All() {
+		if known.Name != f.Name && known.Has.Kind == f.Has.Kind && known.Shows(v) {
+			names = append(names, known.Name)
+		}
+	}
+	return names
+}
 
 // Shows reports whether a verdict is what the finding looks for.
 func (f Finding) Shows(v checker.Verdict) bool {
@@ -69,22 +87,25 @@ func holding(properties ...checker.Property) scenarios.Expect {
 type Build struct {
 	Kind    Kind
 	Version string
-	// Settings are lines of its configuration besides those that a cluster needs; empty: it is as it comes.
+	// Settings are lines of its configuration besides those that a cluster needs; empty for the defaults.
 	Settings string
 }
 
-// Kind is a server that muster knows to start.
+// Kind is a server that muster can start.
 type Kind interface {
-	// Release of that version.
+	// Release returns where a version comes from.
 	Release(version string) release.Release
-	// Clients is the main package, in muster's source tree, that plays its clients.
+	// Clients returns the main package, in muster's source tree, that plays its clients.
 	Clients() string
-	// Server says how the nodes of a cluster start.
+	// Server returns how the nodes of a cluster start.
 	Server(settings string) simulated.Server
 }
 
 // String returns "nats-server v2.12.3 with sync_interval: always".
 func (b Build) String() string {
+	if b.Kind == nil {
+		return "none"
+	}
 	text := b.Kind.Release(b.Version).String()
 	if b.Settings != "" {
 		text += " with " + b.Settings
@@ -107,10 +128,19 @@ func Find(name string) (Finding, error) {
 	return Finding{}, fmt.Errorf("there is no finding %q: want one of %s", name, strings.Join(names, ", "))
 }
 
-// On returns the scenario as it is to end on a build: only the one that has the bug is known to lose something.
-func (f Finding) On(build Build) scenarios.Scenario {
+// With returns the finding with a fixed scenario in place of its own, such as a reduced one.
+func (f Finding) With(s scenarios.Scenario) Finding {
+	f.Scenario, f.vary = s, nil
+	return f
+}
+
+// On returns the scenario of a seed on a build. It expects a violation only of the build that is known to have the bug.
+func (f Finding) On(build Build, seed uint64) scenarios.Scenario {
 	s := f.Scenario
-	s.Expect = maps.Clone(s.Expect)
+	s.Expect = holding(slices.Collect(maps.Keys(s.Expect))...)
+	if f.vary != nil {
+		f.vary(&s, rand.New(rand.NewPCG(seed, 0)))
+	}
 	if build == f.Has && !f.IsHunt() {
 		s.Expect[f.Property] = checker.Violated
 	}
@@ -124,7 +154,7 @@ func (f Finding) Release(version string) Build {
 	return build
 }
 
-// flags returns those of muster find that choose a build.
+// flags returns the flags of muster find that choose a build.
 func (f Finding) flags(build Build) []string {
 	switch build {
 	case f.Has:
@@ -146,7 +176,11 @@ const (
 func (f Finding) Programs(
 	ctx context.Context, build Build, root, cache string, notes io.Writer,
 ) (*simulated.Programs, error) {
-	program, err := release.Build(ctx, build.Kind.Release(build.Version), cache, notes)
+	compile := release.Build
+	if build.Kind == (serf{}) {
+		compile = buildWithSockaddr
+	}
+	program, err := compile(ctx, build.Kind.Release(build.Version), cache, notes)
 	if err != nil {
 		return nil, err
 	}
@@ -163,12 +197,12 @@ func (f Finding) Programs(
 
 // Of returns the finding that a run is of, and the build that its nodes ran; ok is false for other runs.
 func Of(r run.Run) (f Finding, build Build, ok bool) {
-	f, err := Find(r.Scenario)
+	f, err := Find(strings.TrimSuffix(r.Scenario, shrink.Suffix))
 	version := r.Options[optionVersion]
 	switch {
 	case err != nil || version == "":
 		return Finding{}, Build{}, false
-	case !f.IsHunt() && r.Options[optionServer] == f.Mended.String():
+	case f.IsMended() && r.Options[optionServer] == f.Mended.String():
 		return f, f.Mended, true
 	}
 	return f, f.Release(version), true

@@ -2,6 +2,7 @@ package findings_test
 
 import (
 	"os"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -9,6 +10,7 @@ import (
 	"muster/checker"
 	"muster/findings"
 	"muster/model/run"
+	"muster/scenarios"
 )
 
 // Every finding can be run, by both ways to write its name, and says what turns red only with the bug.
@@ -20,16 +22,19 @@ func TestFindings(t *testing.T) {
 			require.NotEmpty(t, f.Symptom)
 			require.NotEqual(t, f.Has, f.Mended)
 			require.DirExists(t, "../"+f.Has.Kind.Clients())
-			require.Equal(t, checker.Violated, f.On(f.Has).Expect[f.Property])
-			require.Equal(t, checker.Holds, f.On(f.Mended).Expect[f.Property])
+			require.Equal(t, checker.Violated, f.On(f.Has, 1).Expect[f.Property])
+			require.Equal(t, checker.Holds, f.On(f.Mended, 1).Expect[f.Property])
 			for _, name := range []string{f.Name, f.Scenario.Name} {
 				found, err := findings.Find(name)
 				require.NoError(t, err)
 				require.Equal(t, f.Name, found.Name)
 			}
 			for _, build := range []findings.Build{f.Has, f.Mended, f.Release("v99.0.0")} {
+				if build.Kind == nil {
+					continue
+				}
 				options := map[string]string{"server": build.String(), "server-version": build.Version}
-				_, found, ok := findings.Of(run.Run{Scenario: f.Scenario.Name, Options: options})
+				_, found, ok := findings.Of(run.Run{Scenario: f.Scenario.Name + "-shrunk", Options: options})
 				require.True(t, ok)
 				require.Equal(t, build, found)
 			}
@@ -68,13 +73,29 @@ func TestShows(t *testing.T) {
 	}
 }
 
-// A hunt expects every promise to hold, and its runs can be replayed.
+// A hunt draws valid scenarios, undoes every fault in time, and expects every promise to hold.
 func TestHunts(t *testing.T) {
 	for _, hunt := range findings.Hunts() {
-		require.NoError(t, hunt.Scenario.Validate())
-		for property, outcome := range hunt.On(hunt.Has).Expect {
-			require.Equal(t, checker.Holds, outcome, property)
+		kinds := map[run.Kind]bool{}
+		for seed := range uint64(300) {
+			s := hunt.On(hunt.Has, seed)
+			require.NoError(t, s.Validate(), "seed %d", seed)
+			require.Equal(t, s, hunt.On(hunt.Release("v1.0.0"), seed), "the seed alone decides")
+			require.Equal(t, s, hunt.With(s).On(hunt.Has, seed+1), "a fixed scenario is not drawn again")
+			for property, outcome := range s.Expect {
+				require.Equal(t, checker.Holds, outcome, property)
+			}
+			for i, step := range s.Plan {
+				kinds[step.Fault.Kind] = true
+				undoes := func(later scenarios.Step) bool {
+					return slices.Contains(later.Fault.Kind.Undoes(), step.Fault.Kind) &&
+						(later.Fault.Kind == run.KindHeal || slices.Equal(later.Fault.On, step.Fault.On))
+				}
+				require.Equal(t, step.Fault.Kind.Lasts(), slices.ContainsFunc(s.Plan[i:], undoes))
+				require.Less(t, step.At+s.Bounds.Converge, s.Lasts)
+			}
 		}
+		require.Greater(t, len(kinds), 15)
 		options := map[string]string{"server-version": hunt.Has.Version}
 		_, build, _ := findings.Of(run.Run{Scenario: hunt.Scenario.Name, Options: options})
 		require.Equal(t, hunt.Has, build)

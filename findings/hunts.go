@@ -1,44 +1,104 @@
 package findings
 
 import (
+	"math/rand/v2"
+	"slices"
 	"time"
 
 	"muster/checker"
+	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
 )
 
-// Hunts returns a search for unknown bugs of each server, named as the server. A hunt runs a current release (Has),
-// set up to avoid its known bugs, under faults that the seed draws. Its Source says what the server promises.
-func Hunts() []Finding {
-	const (
-		claim       = "The server keeps its promises under faults drawn at random."
-		stop, lasts = 50 * time.Second, 90 * time.Second
-	)
-	hunt := func(name, source string, build Build, s scenarios.Scenario, promised ...checker.Property) Finding {
-		s.Draw = &scenarios.Draw{From: 8 * time.Second, Until: stop, Kinds: []run.Kind{
-			run.KindIsolate, run.KindCut, run.KindSlowLink, run.KindLongTail, run.KindCloggedLink, run.KindReset,
-			run.KindCrash, run.KindKill, run.KindPause, run.KindSlowDisk,
-		}}
-		s.Load.Stop, s.Load.OperationsPerSecond, s.Bounds.Converge = stop, 20, 25*time.Second
-		s.Expect = holding(append(promised, checker.Stored, checker.Running)...)
-		return Finding{Name: name, Source: source, Has: build}.in(s)
+// Hunts returns a search for unknown bugs of each server, named as the server. Has is a recent release, configured to
+// avoid its known bugs where a setting can. Source documents what the server promises.
+func Hunts() []Finding { return []Finding{natsHunt(), etcdHunt(), raftHunt(), serfHunt()} }
+
+// hunt completes a hunt whose vary draws cluster and load. It adds drawn faults, those of every hunt and more.
+func (f Finding) hunt(s scenarios.Scenario, more ...run.Kind) Finding {
+	s.Claim = "The server keeps its promises under faults drawn at random."
+	s.Expect = s.Expect.With(holding(checker.Stored, checker.Running))
+	vary := f.vary
+	f.vary = func(s *scenarios.Scenario, random *rand.Rand) {
+		vary(s, random)
+		kinds := slices.Concat(machineFaults, more)
+		if s.Cluster.Nodes > 1 {
+			kinds = slices.Concat(kinds, kinds, networkFaults)
+		}
+		// Later writes hide some bugs, and expose others.
+		until := s.Load.Stop + oneOf[time.Duration](random, -3, 0, 5)*time.Second
+		s.Plan = drawPlan(random, s.Cluster.Nodes, kinds, 6*time.Second, until)
+		s.Lasts = until + s.Bounds.Converge + max(14*time.Second, 3*s.Load.ObserveInterval)
 	}
-	keys := writing(claim, lasts)
-	keys.Load.ReadShare = 0.3
-	everything := keys
-	everything.Load.Subscribers, everything.Load.WatchFor = 4, 8*time.Second
-	everything.Load.EphemeralClients, everything.Load.EphemeralServices = 3, 1
-	everything.Load.BeatInterval, everything.Load.CompactInterval = time.Second, 5*time.Second
-	const snapshots = `"SnapshotInterval": 2000000000, "SnapshotThreshold": 20, "TrailingLogs": 10`
-	return []Finding{
-		hunt("nats", "https://docs.nats.io/nats-concepts/jetstream",
-			Build{nats{}, "v2.15.2", synced}, streaming(claim, stop, lasts)),
-		hunt("etcd", "https://etcd.io/docs/v3.6/learning/api_guarantees/",
-			Build{etcd{}, "v3.6.16", "--snapshot-count 50 --snapshot-catchup-entries 5"}, everything,
-			checker.KeysLinearizable, checker.Watched, checker.Leased, checker.Alike),
-		hunt("raft", "https://pkg.go.dev/github.com/hashicorp/raft",
-			Build{raft{}, "v1.8.0", noPipeline + ", " + snapshots}, keys,
-			checker.KeysLinearizable, checker.Alike),
+	return f.in(s)
+}
+
+func natsHunt() Finding {
+	s := streaming("", 60*time.Second, 60*time.Second)
+	s.Load.Timeout, s.Load.ObserveInterval, s.Bounds.Converge = 2*time.Second, 12*time.Second, time.Minute
+	return Finding{
+		Name: "nats", Source: "https://docs.nats.io/nats-concepts/jetstream", Has: Build{nats{}, "v2.15.4", synced},
+		vary: func(s *scenarios.Scenario, random *rand.Rand) {
+			s.Cluster.Nodes = oneOf(random, 3, 3, 3, 5)
+			s.Load.Store = oneOf(random, model.Streams, model.Streams, model.Keys)
+			s.Load.PersistentServices = oneOf(random, 5, 100)
+			s.Load.OperationsPerSecond = oneOf(random, 5.0, 15, 40)
+		},
+	}.hunt(s)
+}
+
+func etcdHunt() Finding {
+	// Unlike flags, variables do not stop a release that lacks them.
+	const snapshots = "ETCD_SNAPSHOT_COUNT=20 ETCD_SNAPSHOT_CATCHUP_ENTRIES=5"
+	s := writing("", 43*time.Second)
+	s.Bounds.Converge, s.Expect = 25*time.Second, holding(checker.KeysLinearizable)
+	return Finding{
+		Name: "etcd", Source: "https://etcd.io/docs/v3.6/learning/api_guarantees/",
+		Has: Build{etcd{}, "v3.7.4", snapshots},
+		vary: func(s *scenarios.Scenario, random *rand.Rand) {
+			varyKeys(s, random, 1, 3, 3, 3, 3, 3, 3, 5)
+			s.Load.CompactInterval = oneOf(random, 0, time.Second/2, 5*time.Second)
+			if s.Load.Subscribers = oneOf(random, 0, 4, 8); s.Load.Subscribers > 0 {
+				s.Load.WatchFor = oneOf(random, 0, 2*time.Second, 6*time.Second)
+				s.Expect[checker.Watched] = checker.Holds
+			}
+			if random.IntN(2) == 0 {
+				s.Load.EphemeralClients, s.Load.EphemeralServices, s.Load.BeatInterval = 4, 1, time.Second
+				s.Expect[checker.Leased] = checker.Holds
+			}
+		},
+	}.hunt(s)
+}
+
+func raftHunt() Finding {
+	s := writing("", 43*time.Second)
+	s.Bounds.Converge, s.Expect = 40*time.Second, holding(checker.KeysLinearizable)
+	s.Load.ObserveInterval = 4 * time.Second
+	return Finding{
+		Name: "raft", Source: "https://pkg.go.dev/github.com/hashicorp/raft",
+		Has:  Build{raft{}, "v1.7.3", noPipeline + ", " + frequentSnapshots},
+		vary: func(s *scenarios.Scenario, random *rand.Rand) { varyKeys(s, random, 3, 3, 3, 5) },
+	}.hunt(s, run.KindDiskErrors)
+}
+
+// varyKeys draws one of the cluster sizes, and how clients use a linearizable store of keys.
+func varyKeys(s *scenarios.Scenario, random *rand.Rand, sizes ...int) {
+	if s.Cluster.Nodes = oneOf(random, sizes...); s.Cluster.Nodes > 1 {
+		s.Expect[checker.Alike] = checker.Holds
 	}
+	s.Load.PersistentClients, s.Load.PersistentServices = oneOf(random, 4, 12), oneOf(random, 4, 10, 30)
+	s.Load.OperationsPerSecond, s.Load.ReadShare = oneOf(random, 8.0, 20, 40), oneOf(random, 0.2, 0.6)
+	s.Load.Timeout = oneOf(random, 300*time.Millisecond, time.Second, 4*time.Second)
+}
+
+func serfHunt() Finding {
+	return Finding{
+		Name: "serf", Source: "https://github.com/hashicorp/serf/blob/master/docs/internals/gossip.html.markdown",
+		Has: Build{serf{}, "v0.11.0", ""},
+		vary: func(s *scenarios.Scenario, random *rand.Rand) {
+			s.Cluster.Nodes, s.Load.OperationsPerSecond = oneOf(random, 3, 3, 5), oneOf(random, 0.5, 2)
+			s.Load.Stop = oneOf(random, time.Minute, 4*time.Minute)
+		},
+	}.hunt(tagging("", 60*time.Second), run.KindTerminate)
 }

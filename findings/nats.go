@@ -54,7 +54,7 @@ func (nats) Server(settings string) simulated.Server {
 	}
 }
 
-// publishing returns a load of five publishers on a stream, who stop at a time. At each node somebody reads the stream.
+// publishing returns a load of five publishers, who run until stop, and a reader at each node.
 func publishing(stop time.Duration) model.Load {
 	return model.Load{
 		Store: model.Streams, PersistentClients: 5, PersistentServices: 5, OperationsPerSecond: 50,
@@ -69,8 +69,7 @@ func natsIssue(number int) string {
 	return fmt.Sprintf("https://github.com/nats-io/nats-server/issues/%d", number)
 }
 
-// synced is the setting by which every write is synced to disk before it is acknowledged. The default is to sync every
-// two minutes.
+// synced makes the server sync every write before it is acknowledged. The default is every two minutes.
 const synced = "sync_interval: always"
 
 // streaming returns a scenario of three nodes and publishers.

@@ -43,6 +43,9 @@ func (raft) Server(settings string) simulated.Server {
 // noPipeline is the setting that avoids a bug that no release has mended.
 const noPipeline = `"MaxRPCsInFlight": 1`
 
+// frequentSnapshots makes a member compact its log every few seconds. By default that takes minutes and 8,192 writes.
+const frequentSnapshots = `"SnapshotInterval": 2000000000, "SnapshotThreshold": 20, "TrailingLogs": 10`
+
 func ofRaft() []Finding { return []Finding{raftHoleInLog(), raftStuckPipeline()} }
 
 // failingFollower returns a scenario in which some writes to a follower's disk fail, while its leader is 20 ms away.
@@ -77,7 +80,7 @@ func raftStuckPipeline() Finding {
 	return Finding{
 		Name: "raft#612", Source: "https://github.com/hashicorp/raft/issues/612",
 		Lost: "a replica: after a failed write a follower gets heartbeats, and no entry any more",
-		Has:  Build{raft{}, "v1.8.0", ""}, Mended: Build{raft{}, "v1.8.0", noPipeline},
+		Has:  Build{raft{}, "v1.7.3", ""}, Mended: Build{raft{}, "v1.7.3", noPipeline},
 		Property: checker.Alike, Symptom: "stays behind",
 	}.in(s)
 }

@@ -1,15 +1,16 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/sync/errgroup"
 
 	"muster/checker"
 	"muster/findings"
@@ -19,49 +20,43 @@ import (
 	"muster/scenarios/simulated"
 )
 
+const findHelp = `Without an argument, lists the bugs and servers that it knows.
+
+With BUG, it fetches the release that has the bug and builds it, unmodified, for simulated machines. It runs a cluster
+with its official client under faults, seed after seed, until something is lost, and prints the evidence. Then it runs
+the same seeds on the build that mends the bug. The first build takes some minutes; a find takes some seconds.
+
+With SERVER (etcd, nats, raft or serf), it hunts for unknown bugs in a recent release. Each seed draws a cluster, a load
+and faults. Violations are grouped by kind. Ctrl-C ends a hunt and prints its results.
+
+With the RUN_FOLDER of a find or a hunt, it tries that run's scenario with other seeds or another release.
+
+Runs that it reports leave a folder in OUT, for muster replay, shrink, trace and report.
+
+Exit codes: 0 the bug was found, and the mended build is green; 1 it was not found, or the mended build is red; 2 it
+could not run, or was interrupted. With SERVER, RUN_FOLDER, --release or --keep-going: 0 nothing was found; 1 something
+was.`
+
 type findFlags struct {
-	seed   uint64
-	seeds  int
-	jobs   int
-	out    string
-	mended bool
-	// release is the version to search in place of the one that is known to have the bug.
-	release string
-	// table is the page to write the table of all findings into; searches is of how many searches its figures are.
-	table    string
-	searches int
-	// built are the programs that have been built so far.
-	built map[findings.Build]*simulated.Programs
+	seed                  uint64
+	seeds, jobs, searches int
+	limit                 time.Duration
+	out, release, table   string
+	mended, keepGoing     bool
 }
 
 func newFindCommand() *cobra.Command {
-	flags := findFlags{built: map[findings.Build]*simulated.Programs{}}
+	var flags findFlags
 	command := &cobra.Command{
-		Use:   "find [BUG | SERVER]",
-		Short: "Find a bug again that a released server of other people has",
-		Long: `Without BUG, lists the bugs that it knows: servers, what their users lost, and what mended it.
-
-With one, it fetches the release that has the bug, builds it for simulated machines as it is, and runs a cluster of it
-with its official client under faults, seed after seed, until something is lost: it says what, and how one knows. Then
-it runs the same seeds on the build that mended the bug. The first time, building takes some minutes; after that a
-find takes some seconds.
-
-Each run that it tells of leaves a folder OUT/BUG-seedN, and OUT/BUG-mended-seedN of the other build, as muster simulate
-leaves them: muster replay, trace and report read them.
-
---release searches another version of the server for the bug: yours, say.
-
-With SERVER (etcd, nats or raft) it hunts for unknown bugs: it runs a current release under faults that each seed draws,
-until any promise is broken.
-
-Exit codes: 0 the bug was found, and was not there where it is mended; 1 it was not found, or was there too; 2 it could
-not run. With --release or SERVER: 0 nothing was found; 1 something was.`,
+		Use:   "find [BUG | SERVER | RUN_FOLDER]",
+		Short: "Find a known bug of a released server again, or hunt for new ones",
+		Long:  findHelp,
 		Example: `  muster find
   muster find nats#7564
   muster find nats#7564 --seed 4                   # begin with another seed
   muster find nats#7564 --seed 4 --mended          # only that seed, on the build that mended it
   muster find nats#7564 --release v2.12.1 --seeds 20
-  muster find etcd --seeds 500                     # hunt in a current release`,
+  muster find etcd --for 1h --keep-going           # hunt in a recent release`,
 		Args: cobra.MaximumNArgs(1),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			var names []string
@@ -73,29 +68,13 @@ not run. With --release or SERVER: 0 nothing was found; 1 something was.`,
 			}
 			return names, cobra.ShellCompDirectiveNoFileComp
 		},
-		RunE: func(command *cobra.Command, arguments []string) error {
-			if len(arguments) == 0 && flags.table == "" {
-				return listFindings(command)
-			}
-			if flags.mended && flags.release != "" {
-				return errors.New("--mended and --release each name the build to run: want one of them")
-			}
-			defer endAtSecondSignal(command.ErrOrStderr())()
-			if len(arguments) == 0 {
-				return flags.tabulate(command, flags.table, findings.All()...)
-			}
-			finding, err := findings.Find(arguments[0])
-			if err != nil {
-				return err
-			}
-			if flags.table != "" {
-				return flags.tabulate(command, flags.table, finding)
-			}
-			return flags.find(command, finding)
-		},
+		RunE: func(command *cobra.Command, arguments []string) error { return flags.run(command, arguments) },
 	}
 	seedFlag(command, &flags.seed, 1, "the first seed")
 	countFlag(command, &flags.seeds, "seeds", "", 100, "how many seeds to try at most")
+	command.Flags().DurationVar(&flags.limit, "for", 0,
+		"start no seed after this `time`, such as 30m; lifts the default of --seeds")
+	command.Flags().BoolVar(&flags.keepGoing, "keep-going", false, "go on after a red run")
 	countFlag(command, &flags.jobs, "jobs", "j", runtime.NumCPU(), "how many runs to make at a time")
 	command.Flags().StringVarP(&flags.out, "out", "o", "runs", "`folder` for the run folders")
 	command.Flags().BoolVar(&flags.mended, "mended", false, "run the first seed only, on the build that mended the bug")
@@ -104,6 +83,65 @@ not run. With --release or SERVER: 0 nothing was found; 1 something was.`,
 		"measure BUG, or all bugs, for the table of `page`, such as docs/findings.md")
 	countFlag(command, &flags.searches, "searches", "", 5, "with --table: how many searches for each bug")
 	return command
+}
+
+func (f findFlags) run(command *cobra.Command, arguments []string) error {
+	switch {
+	case f.limit < 0:
+		return fmt.Errorf("--for %v: want a time above zero, such as 30m", f.limit)
+	case f.mended && f.release != "":
+		return errors.New("--mended and --release each name the build to run: want one of them")
+	case f.table != "" && (f.mended || f.keepGoing || f.release != "" || f.limit > 0):
+		return errors.New("--table measures whole searches: want it without --mended, --release, --for, --keep-going")
+	case len(arguments) == 0 && f.table == "":
+		return listFindings(command)
+	case f.limit > 0 && !command.Flags().Changed("seeds"):
+		f.seeds = math.MaxInt
+	}
+	defer endAtSecondSignal(command.ErrOrStderr())()
+	if len(arguments) == 0 {
+		return f.tabulate(command, findings.All()...)
+	}
+	finding, build, err := findingNamed(arguments[0])
+	switch {
+	case err != nil:
+		return err
+	case f.table != "":
+		return f.tabulate(command, finding)
+	case f.mended && !finding.IsMended():
+		return fmt.Errorf("--mended: nothing is known to mend %s: want --release to try a version", finding.Name)
+	case f.mended:
+		return f.confirm(command, finding, 1)
+	case f.release != "":
+		build = finding.Release(f.release)
+	}
+	search, err := f.on(command, finding, build)
+	if err != nil {
+		return err
+	}
+	if finding.IsHunt() || finding.Scenario.File != "" || f.release != "" || f.keepGoing {
+		return search.hunt(command.Context())
+	}
+	return search.find(command)
+}
+
+// findingNamed returns the finding and the build that a bug, a server or a run folder stands for.
+func findingNamed(name string) (findings.Finding, findings.Build, error) {
+	finding, err := findings.Find(name)
+	if _, missing := os.Stat(name); err == nil || missing != nil {
+		return finding, finding.Has, err
+	}
+	before, err := runAt(run.Folder(name))
+	if err != nil {
+		return finding, finding.Has, fmt.Errorf("%s: %w", name, err)
+	}
+	finding, build, ok := findings.Of(before)
+	if !ok {
+		return finding, build, fmt.Errorf("%s is a run of %s: want one of muster find", name, before.Scenario)
+	}
+	scenario, err := scenarios.Parse(before.Details)
+	scenario.File = filepath.Clean(name)
+	return finding.With(scenario), build, err
 }
 
 // listFindings prints the bugs, two lines each.
@@ -123,159 +161,76 @@ func listFindings(command *cobra.Command) error {
 	return nil
 }
 
-// find searches for a bug and shows that it is gone where it is mended.
-func (f findFlags) find(command *cobra.Command, finding findings.Finding) error {
-	out := command.OutOrStdout()
-	build := finding.Has
-	switch {
-	case f.mended && finding.IsHunt():
-		return fmt.Errorf("--mended: %s is a server, and nothing is known to mend it: want a bug", finding.Name)
-	case f.mended:
-		f.seeds = 1
-		attempts, err := f.try(command, finding, finding.Mended, false)
-		if err != nil {
-			return err
-		}
-		return f.conclude(command, finding, attempts)
-	case f.release != "":
-		build = finding.Release(f.release)
-	}
-	attempts, err := f.try(command, finding, build, true)
+// find searches for a known bug, and then shows that the mended build does not have it.
+func (f finder) find(command *cobra.Command) error {
+	attempts, err := f.untilFound(command.Context())
 	if err != nil {
 		return err
 	}
 	last := attempts[len(attempts)-1]
-	if !last.found && (f.release != "" || finding.IsHunt()) {
-		bug := finding.Name
-		if finding.IsHunt() {
-			bug = "a bug"
-		}
-		if !slices.ContainsFunc(attempts, func(a attempt) bool { return a.verdict.Outcome == checker.Holds }) {
-			err := fmt.Errorf("nobody can tell whether %s has %s: with seed %d, %s (%s)",
-				build, bug, last.seed, last.describe(), last.folder)
-			return &statusError{exitFailed, err}
-		}
-		_, err := fmt.Fprintf(out, "Did not find %s in %s: %s.\n", bug, build, effortOf(attempts))
+	if !last.found {
+		return unexpected("%s was not found: %s; the last run is in %s",
+			f.finding.Name, effortOf(attempts), last.folder)
+	}
+	if err := f.explain(command.Context(), last.folder, last.worst); err != nil || !f.finding.IsMended() {
 		return err
 	}
-	if !last.found {
-		return unexpected("%s was not found with %d seeds from %d on; the last run is in %s",
-			finding.Name, len(attempts), f.seed, last.folder)
-	}
-	story, _, err := checker.ReadStory(last.folder)
+	fmt.Fprintln(f.progress)
+	return f.confirm(command, f.finding, len(attempts))
+}
+
+// explain prints a violation with its evidence, and writes the run's report.
+func (f finder) explain(ctx context.Context, folder run.Folder, verdict checker.Verdict) error {
+	story, _, err := checker.ReadStory(folder)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "\n%s\n", last.verdict.Reason)
+	fmt.Fprintf(f.progress, "\n%s\n", verdict.Reason)
 	for _, sentence := range story {
-		fmt.Fprintf(out, "  %s\n", sentence.Text)
+		fmt.Fprintf(f.progress, "  %s\n", sentence.Text)
 	}
-	for _, evidence := range last.verdict.Evidence {
-		fmt.Fprintf(out, "  %s\n", evidence.Text)
+	for _, evidence := range verdict.Evidence {
+		fmt.Fprintf(f.progress, "  %s\n", evidence.Text)
 	}
-	fmt.Fprintf(out, "  promised: %s\n  source:   %s\n  the run:  %s\n  again:    muster replay %s\n\n",
-		last.verdict.Guarantee, finding.Source, last.folder.Path(run.ReportFile), last.folder)
-	if finding.IsHunt() {
-		return unexpected("%s breaks a promise with seed %d, after %s", build, last.seed, effortOf(attempts))
+	fmt.Fprintf(f.progress, "  promised: %s\n  source:   %s\n  the run:  %s\n",
+		verdict.Guarantee, f.finding.Source, folder.Path(run.ReportFile))
+	fmt.Fprintf(f.progress, "  again:    muster replay %s\n  smaller:  muster shrink %[1]s\n", folder)
+	return reports.WriteRun(ctx, folder)
+}
+
+// onMended runs a number of seeds on the mended build.
+func (f findFlags) onMended(command *cobra.Command, finding findings.Finding, seeds int) ([]attempt, error) {
+	f.seeds, f.limit = seeds, 0
+	mended, err := f.on(command, finding, finding.Mended)
+	if err != nil {
+		return nil, err
 	}
-	if f.release != "" {
-		return unexpected("%s has %s", build, finding.Name)
-	}
-	f.seeds = len(attempts)
-	if attempts, err = f.try(command, finding, finding.Mended, false); err != nil {
+	return mended.all(command.Context())
+}
+
+// confirm returns an error unless a number of seeds are green on the mended build.
+func (f findFlags) confirm(command *cobra.Command, finding findings.Finding, seeds int) error {
+	attempts, err := f.onMended(command, finding, seeds)
+	if err != nil {
 		return err
 	}
-	return f.conclude(command, finding, attempts)
-}
-
-// conclude prints whether the runs on the mended build kept the promise.
-func (f findFlags) conclude(command *cobra.Command, finding findings.Finding, attempts []attempt) error {
 	for _, a := range attempts {
-		switch {
-		case a.red():
+		switch err := reports.WriteRun(command.Context(), a.folder); {
+		case err != nil:
+			return err
+		case a.worst.Outcome == checker.Violated:
 			return unexpected("with seed %d, %s loses something, too: %s (%s)",
-				a.seed, finding.Mended, a.verdict.Reason, a.folder)
-		case a.verdict.Outcome != checker.Holds:
-			err := fmt.Errorf("with seed %d, nobody can tell of %s: %s", a.seed, finding.Mended, a.verdict.Reason)
-			return &statusError{exitFailed, err}
+				a.seed, finding.Mended, a.worst.Reason, a.folder)
+		case a.worst.Outcome != checker.Holds:
+			return fmt.Errorf("with seed %d, %s is undecided: %s", a.seed, finding.Mended, a.worst.Reason)
 		}
 	}
-	seeds := "the same seeds lose"
-	if len(attempts) == 1 {
-		seeds = "the same seed loses"
+	same := "the same seeds lose"
+	if seeds == 1 {
+		same = "the same seed loses"
 	}
-	_, err := fmt.Fprintf(command.OutOrStdout(), "On %s %s nothing.\n", finding.Mended, seeds)
+	_, err = fmt.Fprintf(command.OutOrStdout(), "On %s %s nothing.\n", finding.Mended, same)
 	return err
-}
-
-// try makes a run for each seed, in order, several at a time, and returns those that it printed. A search ends with the
-// first run that shows the bug, and keeps only that; a hunt keeps undecided runs, too.
-func (f findFlags) try(
-	command *cobra.Command, finding findings.Finding, build findings.Build, search bool,
-) ([]attempt, error) {
-	name := finding.Scenario.Name
-	switch build {
-	case finding.Has:
-	case finding.Mended:
-		name += "-mended"
-	default:
-		name += "-" + wordOf(build.Version)
-	}
-	out := command.OutOrStdout()
-	fmt.Fprintf(out, "%s\n", build)
-	programs := f.built[build]
-	if programs == nil {
-		var err error
-		if programs, err = findingPrograms(command, finding, build); err != nil {
-			return nil, err
-		}
-		f.built[build] = programs
-	}
-	var done []attempt
-	for len(done) < f.seeds {
-		together := make([]attempt, min(f.jobs, f.seeds-len(done)))
-		var group errgroup.Group
-		for i := range together {
-			a := &together[i]
-			a.seed = f.seed + uint64(len(done)+i)
-			a.folder = run.Folder(filepath.Join(f.out, fmt.Sprintf("%s-seed%d", name, a.seed)))
-			group.Go(func() error { return a.make(command.Context(), programs, finding, build) })
-		}
-		if err := group.Wait(); err != nil {
-			return nil, err
-		}
-		for i, a := range together {
-			done = append(done, a)
-			fmt.Fprintf(out, "  seed %d: %s (%.1f CPU s)\n", a.seed, a.describe(), a.cost.Seconds())
-			if !search {
-				continue
-			}
-			if a.found {
-				var err error
-				for _, later := range together[i+1:] {
-					err = errors.Join(err, os.RemoveAll(string(later.folder)))
-				}
-				return done, errors.Join(err, reports.WriteRun(command.Context(), a.folder))
-			}
-			if len(done) == f.seeds {
-				break // there is something to look at
-			}
-			if a.verdict.Outcome != checker.Holds && finding.IsHunt() {
-				continue // a cluster that never answers again leaves a verdict undecided
-			}
-			if err := os.RemoveAll(string(a.folder)); err != nil {
-				return nil, err
-			}
-		}
-	}
-	if !search {
-		for _, a := range done {
-			if err := reports.WriteRun(command.Context(), a.folder); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return done, nil
 }
 
 // findingPrograms builds a server and its clients.

@@ -7,7 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker"
 	"muster/findings"
+	"muster/scenarios"
 )
 
 func TestFindingsAreListed(t *testing.T) {
@@ -22,6 +24,8 @@ func TestFindingsAreListed(t *testing.T) {
 		"want at least 1":          {"find", "nats#7564", "--seeds", "0"},
 		"want one of them":         {"find", "nats#7564", "--mended", "--release", "v2.12.1"},
 		"nothing is known to mend": {"find", "etcd", "--mended"},
+		"want a time above zero":   {"find", "etcd", "--for", "-1s"},
+		"measures whole searches":  {"find", "--table", emptyPage(t), "--keep-going"},
 		"has no row":               {"find", "etcd", "--table", "../../docs/findings.md"},
 		"no place for the table":   {"find", "--table", emptyPage(t)},
 		"no such file or director": {"find", "--table", filepath.Join(t.TempDir(), "none.md")},
@@ -30,6 +34,24 @@ func TestFindingsAreListed(t *testing.T) {
 		require.Equal(t, exitFailed, code)
 		require.Contains(t, stderr, want)
 	}
+}
+
+func TestPanicsAreGroupedByCause(t *testing.T) {
+	hunt, err := findings.Find("raft")
+	require.NoError(t, err)
+	var attempts []attempt
+	for seed, words := range []string{"index 7 of 0xc0fe is lost", "log not found", "index 12 of 0xab is lost"} {
+		attempts = append(attempts, attempt{
+			seed: uint64(seed), interrupted: scenarios.ErrDied.Error() + ": panic: " + words,
+			verdicts: []checker.Verdict{
+				{Property: checker.Stored, Outcome: checker.Undecided},
+				{Property: checker.Running, Outcome: checker.Violated},
+			},
+		})
+	}
+	groups := finder{finding: hunt}.groupViolations(attempts)
+	require.Len(t, groups, 2)
+	require.Equal(t, []uint64{0, 2}, groups[0].seeds)
 }
 
 func emptyPage(t *testing.T) string {
@@ -51,6 +73,25 @@ func TestExamplesOfFindings(t *testing.T) {
 	code, stdout, stderr = invoke(t, "replay", filepath.Join(out, "nats-7564-mended-seed1"))
 	require.Equal(t, exitAsExpected, code, "%s%s", stdout, stderr)
 	require.Contains(t, stdout, "the same run, bit for bit")
+
+	// The red run is reduced, and its folder stands for its scenario.
+	red := filepath.Join(out, "nats-7564-seed1")
+	for _, step := range []struct {
+		arguments []string
+		code      int
+		want      string
+	}{
+		{[]string{"shrink", red}, exitAsExpected, `"name": "nats-7564-shrunk"`},
+		{[]string{"replay", red + "-shrunk"}, exitAsExpected, "bit for bit"},
+		{[]string{"find", red + "-shrunk", "--out", out}, exitUnexpected, "seeds 1 to 1, 1 red"},
+		{[]string{"find", red, "--out", out, "--mended"}, exitAsExpected, "loses nothing"},
+		{[]string{"find", red, "--out", out, "--keep-going", "--seeds", "2"}, exitUnexpected, "seeds 1 to 2"},
+		{[]string{"find", red, "--out", out, "--keep-going", "--for", "1ns", "-j1"}, exitUnexpected, "seeds 1 to 1"},
+	} {
+		code, stdout, stderr = invoke(t, step.arguments...)
+		require.Equal(t, step.code, code, "%v: %s%s", step.arguments, stdout, stderr)
+		require.Contains(t, stdout, step.want)
+	}
 
 	// The second find is of the same release. It gets a row in a table, in which another bug keeps its own.
 	const kept = "| [raft#612](somewhere) | as it was |\n"

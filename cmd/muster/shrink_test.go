@@ -16,7 +16,7 @@ import (
 	"muster/scenarios/simulated"
 )
 
-// Runs of broken nodes are reduced to what their defects need to show, with all else that befell them left out.
+// Runs of broken nodes are reduced to what their defects need to show.
 func TestShrink(t *testing.T) {
 	root, err := scenarios.ModuleRoot(".")
 	require.NoError(t, err)
@@ -67,7 +67,7 @@ func TestShrink(t *testing.T) {
 			before, err := drive(t.Context(), simulated.New(programs, simulated.Options{}),
 				scenarios.Job{Scenario: scenario, Seed: 1, Folder: folder})
 			require.NoError(t, err)
-			befell, err := folder.ReadPlan()
+			struck, err := folder.ReadPlan()
 			require.NoError(t, err)
 
 			var printed, progress bytes.Buffer
@@ -76,9 +76,9 @@ func TestShrink(t *testing.T) {
 			command.SetErr(&progress)
 			s := shrinking{
 				command: command, programs: programs, before: before, property: c.property,
-				folder: run.Folder(t.TempDir()),
+				folder: run.Folder(t.TempDir()), out: folder + "-shrunk",
 			}
-			require.NoError(t, s.shrink(t.Context(), s.begin(scenario, befell)))
+			require.NoError(t, s.shrink(t.Context(), s.begin(scenario, struck)))
 			t.Log(progress.String(), printed.String())
 			require.Contains(t, printed.String(),
 				"// muster simulate THIS_FILE --seed 1: "+string(c.property)+" is violated: ")
@@ -91,6 +91,12 @@ func TestShrink(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, "broken-shrunk", small[0].Name)
 			c.want(t, small[0])
+
+			property, err := violatedIn(s.out, "")
+			require.NoError(t, err)
+			require.Equal(t, c.property, property, "the reduced run is kept and judged")
+			require.FileExists(t, s.out.Path(run.ReportFile))
+			require.FileExists(t, string(s.out)+".json")
 		})
 	}
 }
@@ -111,7 +117,8 @@ func TestRunsThatCannotBeShrunk(t *testing.T) {
 			"it ran on the live stage, in real time"},
 		"a future": {func(r *run.Run) { r.Fork = &run.Fork{Seed: 3, At: time.Second} }, checker.Violated, "", nil,
 			"until 1s it is the run with seed 3: want a run that has one seed from its beginning"},
-		"cut short":  {func(r *run.Run) { r.Interrupted = "no" }, checker.Violated, "", nil, "it did not come to its end"},
+		"cut short": {func(r *run.Run) { r.Interrupted = "no" }, checker.Violated, "", nil,
+			"it did not come to its end"},
 		"not judged": {nil, "", "", nil, "it was not judged: muster check"},
 		"green":      {nil, checker.Holds, "", nil, "no property was violated in it"},
 		"expected": {nil, checker.Holds, checker.Violated, nil,

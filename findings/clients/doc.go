@@ -1,4 +1,3 @@
-// Package clients plays the clients of a server of keys or streams: what a load asks for (model.Load.Store), over the
-// server's official client library, which a main package for each server brings in. It prints what the clients do and
-// see as the records of a history. Nothing in it knows of simulation, nor of any bug.
+// Package clients runs a load (model.Load.Store) against a server of keys or streams, and prints the history. A main
+// package for each server supplies the official client library. Nothing here knows of the simulator or of a bug.
 package clients

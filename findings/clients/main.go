@@ -21,14 +21,14 @@ import (
 
 // Client is one client's connection, by the official library.
 type Client interface {
-	// Prepare makes the store that the clients are about to use, if it is not there.
+	// Prepare creates the store if it does not exist.
 	Prepare(ctx context.Context, store string) error
-	// Do does what is asked and returns the answer, and the name of the node that gave it; "" if the library does not
-	// say. An error leaves the outcome open, unless it wraps ErrRefused.
+	// Do runs a call and returns the answer, with the name of the answering node if the library reports it. After an
+	// error the outcome is unknown, unless the error wraps ErrRefused.
 	Do(ctx context.Context, call model.Call, asked kv.Data) (answer kv.Data, node string, err error)
 }
 
-// Inspector is a Client whose server lets one read its own replica.
+// Inspector is a Client that can read its server's local replica.
 type Inspector interface {
 	// Inspect returns all keys of a store in their order, and the revision that the replica has reached.
 	Inspect(ctx context.Context, store string) (kv.Data, error)
@@ -49,7 +49,7 @@ type play struct {
 	began       time.Time
 	// servers has a connection to each server alone, for the clients that choose theirs.
 	servers []Client
-	// prepared is closed when somebody has made the store.
+	// prepared is closed once the store exists.
 	prepared chan struct{}
 	announce sync.Once
 
@@ -83,7 +83,7 @@ func Main(connect Connect) {
 	os.Exit(1)
 }
 
-// run begins all clients, and returns only if one cannot begin.
+// run starts all clients. It returns only if one cannot start.
 func (p *play) run() error {
 	readers, compactors := 0, 0
 	if p.load.ObserveInterval > 0 {
@@ -136,8 +136,7 @@ func (p *play) newWorker(role string, number int) *worker {
 	return &worker{play: p, name: name, number: number, at: number % len(p.urls), random: random}
 }
 
-// print writes a record, as a line of its own. What is not in the history must not be done, so that it ends the program
-// if it cannot.
+// print writes a record as one line. If that fails it exits, since the history would lack operations.
 func (p *play) print(record model.Record) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()

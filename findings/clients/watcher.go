@@ -9,15 +9,15 @@ import (
 	"muster/model/kv"
 )
 
-// Watcher is a Client whose server tells of changes.
+// Watcher is a Client whose server streams changes.
 type Watcher interface {
-	// Watch tells of changes of a store from a revision on, in the order in which the server tells of them, until ctx
-	// ends or the server ends it. If that is because changes are compacted, it returns the oldest revision still there.
+	// Watch passes a store's changes from a revision on to tell, in the server's order, until ctx or the server ends
+	// the watch. If the revision is compacted, it returns the oldest one that is left.
 	Watch(ctx context.Context, asked kv.Data, tell func(kv.Data)) (oldest uint64, err error)
 }
 
-// watch has a subscriber learn of changes: every fourth of one key's, the others of all. It goes from server to server,
-// as clients do whose connections break, and at each goes on behind the last change that it was told of.
+// watch subscribes to all keys, or for every fourth subscriber to one. It moves from server to server, and resumes
+// after the last change that it received.
 func (w *worker) watch() {
 	const reconnect, stay = 200 * time.Millisecond, 24 * time.Hour
 	<-w.prepared

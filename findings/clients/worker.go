@@ -44,7 +44,7 @@ func (w *worker) key() string {
 	return fmt.Sprintf("%s.%d", store, 1+w.random.IntN(w.load.PersistentServices))
 }
 
-// prepare makes the store, however long that takes.
+// prepare creates the store, and retries until that succeeds.
 func (w *worker) prepare() {
 	time.Sleep(w.load.WarmUp)
 	for {
@@ -59,11 +59,11 @@ func (w *worker) prepare() {
 	}
 }
 
-// work does what the load asks of each client, at times that vary around its rate.
+// work runs random operations at about the load's rate.
 func (w *worker) work() {
 	w.prepare()
 	every := time.Duration(float64(w.load.PersistentClients) / w.load.OperationsPerSecond * float64(time.Second))
-	for !w.stopped() {
+	for w.load.OperationsPerSecond > 0 && !w.stopped() {
 		w.step()
 		time.Sleep(w.about(every))
 	}
@@ -94,7 +94,7 @@ func (w *worker) step() {
 	}
 }
 
-// read reads all that there is, again and again, to the end.
+// read periodically reads the whole store.
 func (w *worker) read() {
 	<-w.prepared
 	call := model.Range
@@ -107,7 +107,7 @@ func (w *worker) read() {
 	}
 }
 
-// inspect reads one server's replica, again and again, if the server lets it.
+// inspect periodically reads one server's replica, if the server allows that.
 func (w *worker) inspect() {
 	<-w.prepared
 	for inspector, can := w.client.(Inspector); can; {
@@ -120,7 +120,7 @@ func (w *worker) inspect() {
 	}
 }
 
-// compact has the store forget its history up to the present, again and again.
+// compact periodically compacts the store's history up to the current revision.
 func (w *worker) compact() {
 	<-w.prepared
 	for !w.stopped() {
@@ -131,7 +131,7 @@ func (w *worker) compact() {
 	}
 }
 
-// do asks one thing of the client's connection, and returns the answer and how it ended.
+// do runs and records one call, and returns its answer and outcome.
 func (w *worker) do(call model.Call, asked kv.Data) (kv.Data, model.Phase) {
 	return w.record(model.Record{Call: call, Data: &asked}, w.load.Timeout,
 		func(ctx context.Context) (kv.Data, string, error) { return w.client.Do(ctx, call, asked) })

@@ -25,6 +25,7 @@ func withoutKindsOfClients(s scenarios.Scenario, _ time.Duration) []scenarios.Sc
 		withLoad(s, func(l *model.Load) { l.Subscribers = 0 }),
 		withLoad(s, func(l *model.Load) { l.Servers, l.Outages = 0, nil }),
 		withLoad(s, func(l *model.Load) { l.Leaving = 0 }),
+		withLoad(s, func(l *model.Load) { l.CompactInterval = 0 }),
 	}
 }
 
@@ -58,7 +59,7 @@ func withFewerClients(s scenarios.Scenario, _ time.Duration) []scenarios.Scenari
 	return simpler
 }
 
-// ephemeral leaves so many ephemeral clients. Those that fall silent stay, as the first ones.
+// ephemeral sets the number of ephemeral clients. It keeps those that fall silent, and numbers them first.
 func ephemeral(l *model.Load, clients int) {
 	var silent []int
 	for _, s := range l.Silences {
@@ -78,12 +79,12 @@ func ephemeral(l *model.Load, clients int) {
 	}
 }
 
-// persistent leaves so many persistent clients.
+// persistent sets the number of persistent clients.
 func persistent(l *model.Load, clients int) {
 	l.PersistentClients, l.PersistentServices = clients, min(l.PersistentServices, clients)
 }
 
-// withFewerOperations has clients do less.
+// withFewerOperations lowers the rate of operations.
 func withFewerOperations(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
 	var simpler []scenarios.Scenario
 	for _, rate := range below(int(math.Ceil(s.Load.OperationsPerSecond)), 0, 1) {
@@ -92,7 +93,7 @@ func withFewerOperations(s scenarios.Scenario, _ time.Duration) []scenarios.Scen
 	return simpler
 }
 
-// withFewerPauses has clients and servers fall silent less often, and leaves out clients that follow a script.
+// withFewerPauses removes silences, outages and scripted clients.
 func withFewerPauses(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
 	var simpler []scenarios.Scenario
 	for _, without := range stretches(len(s.Load.Silences)) {

@@ -24,6 +24,30 @@ func withFewerFaults(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario
 	return simpler
 }
 
+// withFewerVictims spares one machine of a fault that names several, also in the step that undoes it.
+func withFewerVictims(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+	var simpler []scenarios.Scenario
+	for i, step := range s.Plan {
+		victims := step.Fault.On
+		if len(victims) < 2 || step.Fault.Kind.Ends() {
+			continue
+		}
+		remedy := slices.IndexFunc(s.Plan[i:], func(later scenarios.Step) bool {
+			return slices.Contains(later.Fault.Kind.Undoes(), step.Fault.Kind) && slices.Equal(later.Fault.On, victims)
+		})
+		for spared := range victims {
+			fewer := s
+			fewer.Plan = slices.Clone(s.Plan)
+			fewer.Plan[i].Fault.On = slices.Delete(slices.Clone(victims), spared, spared+1)
+			if remedy > 0 {
+				fewer.Plan[i+remedy].Fault.On = fewer.Plan[i].Fault.On
+			}
+			simpler = append(simpler, fewer)
+		}
+	}
+	return simpler
+}
+
 // needed returns a plan without the steps that undo nothing.
 func needed(plan scenarios.Plan) scenarios.Plan {
 	var inForce []run.Kind
@@ -38,7 +62,7 @@ func needed(plan scenarios.Plan) scenarios.Plan {
 	})
 }
 
-// withFewerNodes makes the cluster smaller. Faults on nodes that are gone befall the last that is left.
+// withFewerNodes makes the cluster smaller. Faults on removed nodes move to the last remaining one.
 func withFewerNodes(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
 	var simpler []scenarios.Scenario
 	for _, spares := range below(s.Cluster.Spares, 0, 1) {
@@ -61,26 +85,31 @@ func withFewerNodes(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario 
 	return simpler
 }
 
-// withRoles returns the scenario with other roles in the place of those that its faults name.
+// withRoles returns the scenario with the roles of all faults replaced.
 func withRoles(s scenarios.Scenario, other func(scenarios.Role) scenarios.Role) scenarios.Scenario {
 	s.Plan = slices.Clone(s.Plan)
 	for i := range s.Plan {
-		fault := &s.Plan[i].Fault
-		fault.On, fault.Sides = slices.Clone(fault.On), slices.Clone(fault.Sides)
-		for at, role := range fault.On {
-			fault.On[at] = other(role)
-		}
-		for side, roles := range fault.Sides {
-			fault.Sides[side] = slices.Clone(roles)
-			for at, role := range roles {
-				fault.Sides[side][at] = other(role)
-			}
-		}
+		s.Plan[i].Fault = mapRoles(s.Plan[i].Fault, other)
 	}
 	return s
 }
 
-// withPlainRoles says leader or follower in the place of a node's name, which says more about why the fault matters.
+// mapRoles returns a copy of a fault with each role replaced, in the order in which the fault names them.
+func mapRoles(fault scenarios.Fault, other func(scenarios.Role) scenarios.Role) scenarios.Fault {
+	replace := func(roles []scenarios.Role) (replaced []scenarios.Role) {
+		for _, role := range roles {
+			replaced = append(replaced, other(role))
+		}
+		return replaced
+	}
+	fault.On, fault.Sides = replace(fault.On), slices.Clone(fault.Sides)
+	for i, side := range fault.Sides {
+		fault.Sides[i] = replace(side)
+	}
+	return fault
+}
+
+// withPlainRoles replaces a node's name by leader or follower, which explains better why the fault matters.
 func withPlainRoles(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
 	var simpler []scenarios.Scenario
 	for number := 1; number <= s.Cluster.Nodes; number++ {
@@ -139,8 +168,8 @@ func calmer(m scenarios.Measures) []scenarios.Measures {
 	return all
 }
 
-// WithoutLastFault returns the scenario without the last fault that befalls its machines or clients, and what that was;
-// "" if it has none.
+// WithoutLastFault returns the scenario without its last fault, silence or outage, and a description of that. The
+// description is empty if there is none.
 func WithoutLastFault(s scenarios.Scenario) (scenarios.Scenario, string) {
 	for i, step := range slices.Backward(s.Plan) {
 		if !step.Fault.Kind.Ends() {
@@ -183,5 +212,6 @@ func withoutSettings(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario
 		withLoad(s, func(l *model.Load) { l.Stop = 0 }),
 		withLoad(s, func(l *model.Load) { l.ReadModes = nil }),
 		withLoad(s, func(l *model.Load) { l.ReadShare = 0 }),
+		withLoad(s, func(l *model.Load) { l.WatchFor = 0 }),
 	}
 }

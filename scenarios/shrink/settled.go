@@ -1,19 +1,18 @@
 package shrink
 
 import (
-	"slices"
 	"strings"
 
 	"muster/model/run"
 	"muster/scenarios"
 )
 
-// Settled returns the scenario of a run with the plan that befell its machines: faults strike when they did, and whom
-// they did. So they go on doing that if others are left out.
-func Settled(s scenarios.Scenario, seed uint64, befell run.Plan) scenarios.Scenario {
+// Settled returns a run's scenario with the times and victims that its faults really had. They then stay the same when
+// other faults are removed.
+func Settled(s scenarios.Scenario, seed uint64, struck run.Plan) scenarios.Scenario {
 	s = s.Drawn(seed)
 	var plan scenarios.Plan
-	for i, strike := range befell.Strikes[:min(len(befell.Strikes), len(s.Plan))] {
+	for i, strike := range struck.Strikes[:min(len(struck.Strikes), len(s.Plan))] {
 		if strike.Skipped == "" {
 			plan = append(plan, scenarios.At(strike.At, settledFault(s.Plan[i].Fault, strike.Machines)))
 		}
@@ -35,28 +34,20 @@ func settledFault(fault scenarios.Fault, struck []string) scenarios.Fault {
 		named += len(side)
 	}
 	rest := struck
-	settle := func(some []scenarios.Role) []scenarios.Role {
-		some = slices.Clone(some)
-		for i, role := range some {
-			machines := 1
-			if role == scenarios.Others {
-				machines = len(struck) - named + 1
-			}
-			if machines < 0 || machines > len(rest) {
-				return some
-			}
-			if role == scenarios.Follower || role == scenarios.Any {
-				some[i] = roles(rest[:1])[0]
-			}
-			rest = rest[machines:]
+	return mapRoles(fault, func(role scenarios.Role) scenarios.Role {
+		machines := 1
+		if role == scenarios.Others {
+			machines = len(struck) - named + 1
 		}
-		return some
-	}
-	fault.On, fault.Sides = settle(fault.On), slices.Clone(fault.Sides)
-	for i, side := range fault.Sides {
-		fault.Sides[i] = settle(side)
-	}
-	return fault
+		if machines < 0 || machines > len(rest) {
+			return role
+		}
+		if role == scenarios.Follower || role == scenarios.Any {
+			role = roles(rest[:1])[0]
+		}
+		rest = rest[machines:]
+		return role
+	})
 }
 
 // roles names nodes, each by its number.

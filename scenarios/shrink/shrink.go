@@ -6,9 +6,12 @@ import (
 	"muster/scenarios"
 )
 
-// Outcome is what became of a run of a scenario.
+// Suffix ends the name of a reduced scenario.
+const Suffix = "-shrunk"
+
+// Outcome is the result of running a scenario.
 type Outcome struct {
-	// Fails says that the same went wrong as at first.
+	// Fails is true if it failed in the same way as the original.
 	Fails bool
 	// At is when it first showed.
 	At time.Duration
@@ -17,9 +20,8 @@ type Outcome struct {
 // Run runs a scenario, always with the same seed, and judges it. An error ends the search.
 type Run func(scenarios.Scenario) (Outcome, error)
 
-// Smallest returns the smallest scenario that it finds to fail, of one that fails, with what became of that, and that
-// leaves nothing to be drawn (Settled). Each smaller one is told when it is found. If a run ends in an error, Smallest
-// returns the best until then, and the error.
+// Smallest reduces a failing scenario, which must be Settled, given its outcome. It calls found with each smaller one
+// that fails. If run returns an error, Smallest returns it with the best scenario so far.
 func Smallest(
 	failing scenarios.Scenario, outcome Outcome, run Run, found func(scenarios.Scenario),
 ) (scenarios.Scenario, error) {
@@ -42,18 +44,18 @@ func Smallest(
 	return s.best, nil
 }
 
-// search is one for the smallest scenario.
+// search is the state of Smallest.
 type search struct {
 	run   Run
 	found func(scenarios.Scenario)
 	// tried are the scenarios that have been run, as JSON.
 	tried map[string]bool
-	// best is the smallest that fails, and outcome what became of it.
+	// best is the smallest failing scenario so far, with its outcome.
 	best    scenarios.Scenario
 	outcome Outcome
 }
 
-// first goes on from the first of some simpler scenarios that fails, and reports whether there is one.
+// first adopts the first candidate that fails, and reports whether there was one.
 func (s *search) first(simpler []scenarios.Scenario) (bool, error) {
 	for _, candidate := range simpler {
 		text, err := candidate.JSON()
@@ -81,12 +83,12 @@ func (s *search) first(simpler []scenarios.Scenario) (bool, error) {
 // failure showed.
 type simplification func(s scenarios.Scenario, at time.Duration) []scenarios.Scenario
 
-// simplifications in the order in which they are tried. What makes the runs that follow cheaper comes early. That
-// clients do less comes late: while they do much, what goes wrong shows again in spite of other changes.
+// simplifications are tried in this order. Those that make later runs cheaper come early. The load is reduced late,
+// because under a high load a failure survives other changes.
 var simplifications = []simplification{
 	withoutKindsOfClients, endsSooner, inWholeSeconds, withFewerFaults, withFewerPauses, withFewerDefects,
-	withFewerNodes, withShorterWaits, withFewerClients, withFewerOperations, withCalmerFaults, withPlainRoles,
-	withoutSettings,
+	withFewerVictims, withFewerNodes, withShorterWaits, withFewerClients, withFewerOperations, withCalmerFaults,
+	withPlainRoles, withoutSettings,
 }
 
 // below returns numbers from least on that are smaller than n, in steps: the least first, then ever closer to n.
@@ -99,8 +101,7 @@ func below[N int | time.Duration](n, least, step N) []N {
 	return numbers
 }
 
-// stretches returns the stretches of a list that may be left out: all of it, its halves, their halves, down to its
-// single members.
+// stretches returns the index ranges to try removing from a list: all of it, its halves, and so on to single items.
 func stretches(length int) [][2]int {
 	var all [][2]int
 	for size := length; size > 0; size /= 2 {

@@ -24,7 +24,7 @@ func rich(t *testing.T) scenarios.Scenario {
 	s.Plan = scenarios.Plan{
 		scenarios.At(12*time.Second, scenarios.ClockOffset(scenarios.Node(2), 40*time.Second)),
 		scenarios.At(15*time.Second, scenarios.Isolate(scenarios.Node(3))),
-		scenarios.At(20500*time.Millisecond, scenarios.Kill(scenarios.Node(1))),
+		scenarios.At(20500*time.Millisecond, scenarios.Kill(scenarios.Node(1), scenarios.Node(2))),
 		scenarios.At(24*time.Second, scenarios.Heal()),
 		scenarios.At(26*time.Second, scenarios.Restart(scenarios.Victims)),
 		scenarios.At(30*time.Second, scenarios.SlowLink(scenarios.Node(1), scenarios.Others, 300*time.Millisecond)),
@@ -54,6 +54,7 @@ func TestSmallest(t *testing.T) {
 			func(s scenarios.Scenario) bool { return has(s, run.KindKill) && has(s, run.KindRestart) },
 			func(t *testing.T, s scenarios.Scenario) {
 				require.Equal(t, []run.Kind{run.KindKill, run.KindRestart}, s.Plan.Kinds())
+				require.Len(t, s.Plan[0].Fault.On, 1)
 				require.Equal(t, time.Second, s.Plan[1].At-s.Plan[0].At)
 			},
 		},

@@ -8,7 +8,7 @@ import (
 	"muster/scenarios"
 )
 
-// moved returns the scenario with every moment of it moved to where it belongs. Zero stays zero.
+// moved returns the scenario with every time mapped by to, which must map zero to zero.
 func moved(s scenarios.Scenario, to func(time.Duration) time.Duration) scenarios.Scenario {
 	s.Plan = slices.Clone(s.Plan)
 	for i := range s.Plan {
@@ -43,7 +43,9 @@ func endsSooner(s scenarios.Scenario, at time.Duration) []scenarios.Scenario {
 			}
 		})
 		sooner.Lasts = lasts
-		sooner.Plan = slices.DeleteFunc(slices.Clone(s.Plan), func(step scenarios.Step) bool { return step.At >= lasts })
+		sooner.Plan = slices.DeleteFunc(slices.Clone(s.Plan), func(step scenarios.Step) bool {
+			return step.At >= lasts
+		})
 		simpler = append(simpler, sooner)
 	}
 	return simpler

@@ -23,7 +23,7 @@ func main() { clients.Main(connect) }
 // client is a connection to a cluster.
 type client struct{ *clientv3.Client }
 
-// reconnect is after how long a server that does not answer is given up for another.
+// reconnect is the timeout after which the client tries another server.
 const reconnect = 2 * time.Second
 
 func connect(_ string, urls []string, _ model.Load) (clients.Client, error) {
@@ -86,7 +86,7 @@ func (c client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer 
 	return answer, "", fmt.Errorf("%w: no %s in etcd", clients.ErrRefused, call)
 }
 
-// refusedIf marks an error as a refusal if it is a certain one.
+// refusedIf wraps err in ErrRefused if it is the given refusal.
 func refusedIf(err, refusal error) error {
 	if errors.Is(err, refusal) {
 		return fmt.Errorf("%w: %w", clients.ErrRefused, err)
@@ -132,7 +132,7 @@ func (c client) grant(ctx context.Context, asked kv.Data) (kv.Data, error) {
 	return kv.Data{Lease: int64(lease.ID), Revision: uint64(written.Header.Revision)}, nil
 }
 
-// Watch tells of changes from a revision on. Like a cache, it asks how far it has come: at once, and every few seconds.
+// Watch streams changes from a revision on. Like a cache, it requests progress at once and every few seconds.
 func (c client) Watch(ctx context.Context, asked kv.Data, tell func(kv.Data)) (oldest uint64, err error) {
 	key, options := asked.Key, []clientv3.OpOption{clientv3.WithRev(int64(asked.Revision)), clientv3.WithPrevKV()}
 	if key == "" {

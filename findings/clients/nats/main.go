@@ -100,7 +100,7 @@ func (c *client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer
 // operation is the header that tells what a message of a bucket's stream does to its key.
 const operation = "KV-Operation"
 
-// read reads what a stream holds of some subjects through a consumer of its own, and says which node read it out.
+// read returns a stream's messages on some subjects, through a new consumer, and the node that served them.
 func (c *client) read(
 	ctx context.Context, stream, subjects string, from jetstream.DeliverPolicy,
 ) (answer kv.Data, node string, err error) {

@@ -1,4 +1,4 @@
-// Command raft plays the clients of the store of keys that package findings builds on hashicorp/raft.
+// Command raft plays the clients of the HTTP stores that package findings builds on hashicorp/raft and serf.
 package main
 
 import (
@@ -16,11 +16,17 @@ import (
 
 func main() { clients.Main(connect) }
 
-// client asks the servers in turn, as behind a load balancer, until it meets one that leads.
+// client asks the servers in turn, as behind a load balancer, until it meets one that is responsible.
 type client struct {
 	http http.Client
 	urls []string
 	at   int
+}
+
+// reply is a server's answer, with its name if it gives one.
+type reply struct {
+	kv.Data
+	Node string
 }
 
 func connect(_ string, urls []string, _ model.Load) (clients.Client, error) {
@@ -33,7 +39,8 @@ func (c *client) Prepare(ctx context.Context, _ string) error {
 	return err
 }
 
-func (c *client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer kv.Data, node string, err error) {
+func (c *client) Do(ctx context.Context, call model.Call, asked kv.Data) (_ kv.Data, node string, err error) {
+	var answer reply
 	for range c.urls {
 		var status int
 		c.at = (c.at + 1) % len(c.urls)
@@ -42,16 +49,16 @@ func (c *client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer
 			break
 		}
 	}
-	return answer, "", err
+	return answer.Data, answer.Node, err
 }
 
 // Inspect reads without asking the leader.
 func (c *client) Inspect(ctx context.Context, _ string) (kv.Data, error) {
 	answer, _, err := c.post(ctx, model.Inspect, kv.Data{})
-	return answer, err
+	return answer.Data, err
 }
 
-func (c *client) post(ctx context.Context, call model.Call, asked kv.Data) (answer kv.Data, status int, err error) {
+func (c *client) post(ctx context.Context, call model.Call, asked kv.Data) (answer reply, status int, err error) {
 	body, err := json.Marshal(asked)
 	if err != nil {
 		return answer, 0, err
