@@ -28,7 +28,7 @@ func (f Finding) hunt(s scenarios.Scenario, more ...run.Kind) Finding {
 		}
 		// Later writes hide some bugs, and expose others.
 		until := s.Load.Stop + oneOf[time.Duration](random, -3, 0, 5)*time.Second
-		s.Plan = drawPlan(random, s.Cluster.Nodes, kinds, 6*time.Second, until)
+		s.Plan = drawPlan(random, s.Cluster.Nodes, kinds, 2*s.Load.WarmUp, until)
 		s.Lasts = until + s.Bounds.Converge + max(14*time.Second, 3*s.Load.ObserveInterval)
 	}
 	return f.in(s)
@@ -37,8 +37,9 @@ func (f Finding) hunt(s scenarios.Scenario, more ...run.Kind) Finding {
 func natsHunt() Finding {
 	s := streaming("", 60*time.Second, 60*time.Second)
 	s.Load.Timeout, s.Load.ObserveInterval, s.Bounds.Converge = 2*time.Second, 12*time.Second, time.Minute
+	s.Load.WarmUp = 7 * time.Second // so that the stream exists before the first fault
 	return Finding{
-		Name: "nats", Source: "https://docs.nats.io/nats-concepts/jetstream", Has: Build{nats{}, "v2.15.4", synced},
+		Name: "nats", Source: "https://docs.nats.io/nats-concepts/jetstream", Has: Build{nats{}, "v2.15.2", synced},
 		vary: func(s *scenarios.Scenario, random *rand.Rand) {
 			s.Cluster.Nodes = oneOf(random, 3, 3, 3, 5)
 			s.Load.Store = oneOf(random, model.Streams, model.Streams, model.Keys)

@@ -139,13 +139,20 @@ func natsOldValues() Finding {
 }
 
 func natsKilled() Finding {
-	s := streaming("A stream keeps what it acknowledged while its servers are killed and restarted.",
-		75*time.Second, 100*time.Second)
-	s.Draw = &scenarios.Draw{From: 12 * time.Second, Until: 72 * time.Second, Kinds: []run.Kind{run.KindKill}}
-	s.Load.OperationsPerSecond, s.Load.ObserveInterval = 20, 10*time.Second
+	s := streaming("A stream keeps what it acknowledged while its servers are cut off and killed in turn.",
+		60*time.Second, 100*time.Second)
+	s.Load.OperationsPerSecond, s.Load.ObserveInterval, s.Bounds.Converge = 5, 10*time.Second, 20*time.Second
+	for i, node := range everybody { // each returns with an old log and a new term
+		at := time.Duration(6+18*i) * time.Second
+		s.Plan = append(s.Plan,
+			scenarios.At(at, scenarios.Isolate(node)),
+			scenarios.At(at+10*time.Second, scenarios.Kill(node)),
+			scenarios.At(at+10*time.Second, scenarios.Heal()),
+			scenarios.Around(at+11*time.Second, time.Second, scenarios.Restart(node)))
+	}
 	return Finding{
 		Name: "nats#4174", Source: natsIssue(4174),
-		Lost: "acknowledged messages, each at some servers for good, after servers were killed",
+		Lost: "acknowledged messages, each at some servers for good, after servers were cut off and killed",
 		Has:  Build{nats{}, "v2.9.17", ""}, Mended: Build{nats{}, "v2.12.3", ""},
 		Property: checker.Stored, Symptom: "differ for good",
 	}.in(s)

@@ -44,7 +44,7 @@ func (raft) Server(settings string) simulated.Server {
 const noPipeline = `"MaxRPCsInFlight": 1`
 
 // frequentSnapshots makes a member compact its log every few seconds. By default that takes minutes and 8,192 writes.
-const frequentSnapshots = `"SnapshotInterval": 2000000000, "SnapshotThreshold": 20, "TrailingLogs": 10`
+const frequentSnapshots = `"SnapshotInterval": 2000000000, "SnapshotThreshold": 4, "TrailingLogs": 2`
 
 func ofRaft() []Finding { return []Finding{raftHoleInLog(), raftStuckPipeline()} }
 

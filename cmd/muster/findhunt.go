@@ -47,6 +47,8 @@ func (f finder) hunt(ctx context.Context) error {
 		bug = "a broken promise"
 	}
 	switch {
+	case ctx.Err() != nil:
+		return &statusError{exitFailed, errors.New("interrupted: these are the results so far")}
 	case failed != nil:
 		return failed
 	case len(groups) > 0:
