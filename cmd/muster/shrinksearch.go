@@ -71,7 +71,7 @@ func (s *shrinking) shrink(ctx context.Context, scenario scenarios.Scenario) err
 		return err
 	}
 	if first.Outcome != checker.Violated {
-		return fmt.Errorf("made again, it does not go wrong: %s %s (muster replay says whether it is another run today)",
+		return fmt.Errorf("made again, it does not go wrong: %s %s (muster replay shows whether the run has changed)",
 			s.property, said(first))
 	}
 	scenario.Claim = first.Guarantee
