@@ -11,11 +11,14 @@ BASELINE       := reports/testdata/baseline.json
 BASELINE_SEEDS := 20
 REGRESS_SEEDS  := 6
 
+# DWARF is a tenth of compiling, which is most of the first run. For a debugger, build with the go command.
+lean := -gcflags=all=-dwarf=false -ldflags=-w
+
 # Whatever simulates is built with a wazero that leaves out bounds checks, which doubles its speed; build/fast.mod names it
 # (sim/machine/unchecked). CHECKED=1 does without, and finds the same. minimal is gonum's: plots are SVG and nothing else.
 ifeq ($(CHECKED),)
 fast := build/fast.mod
-build/muster test conformance bench bench-explore bench-sweep defects examples fuzz install dist doors: export GOFLAGS += -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
+build/muster test conformance bench bench-explore bench-sweep defects examples fuzz install dist doors: export GOFLAGS += $(lean) -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
 else
 export MUSTER_ENGINE := own
 endif
@@ -230,7 +233,7 @@ build/licenses.txt: go.mod packaging/licenses/main.go
 
 build/fast.mod: go.mod go.sum $(shell find sim/machine/unchecked sim/graft -type f)
 	@echo "preparing the engine …" >&2
-	@GOFLAGS= $(quick) $(GO) run ./sim/machine/unchecked/prepare build >/dev/null
+	@GOFLAGS='$(lean)' $(quick) $(GO) run ./sim/machine/unchecked/prepare build >/dev/null
 
 .PHONY: clean
 clean: ## remove what was built and run (caches of compiled guests stay in the user's cache folder)

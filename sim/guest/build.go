@@ -183,8 +183,9 @@ func compile(
 		return nil, err
 	}
 
-	command := exec.CommandContext(ctx, cmp.Or(tools.program, "go"), "build", "-trimpath", "-buildvcs=false", "-ldflags=-w", "-overlay", with.overlay,
-		"-tags", strings.Join(o.Tags, ","), "-o", product)
+	command := exec.CommandContext(ctx, cmp.Or(tools.program, "go"), "build", "-trimpath", "-buildvcs=false",
+		"-gcflags=all=-dwarf=false", "-ldflags=-w", // no debugger reads a guest, and DWARF is a tenth of compiling
+		"-overlay", with.overlay, "-tags", strings.Join(o.Tags, ","), "-o", product)
 	if with.modfile != "" {
 		command.Args = append(command.Args, "-mod=readonly", "-modfile", with.modfile)
 	}
