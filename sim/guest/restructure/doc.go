@@ -1,9 +1,9 @@
-// Package restructure rewrites a WebAssembly module that the Go compiler made, so that an engine can compile it to
-// better code. What the module does stays the same, to the last byte of its memory.
+// Package restructure rewrites a WebAssembly module from the Go compiler so that an engine can compile it to faster
+// code. The module's behaviour and memory contents stay the same.
 //
-// WebAssembly has no goto, and a goroutine that was switched out must be able to go on in the middle of a function. So
-// Go makes each function a loop around a br_table. The parameter, PC_B, says where in the function to begin; it is 0 in
-// a fresh call. A jump sets PC_B and goes around the loop:
+// WebAssembly has no goto, but a goroutine must be able to resume in the middle of a function. Go therefore compiles
+// each function to a loop around a br_table. The parameter PC_B selects the entry point and is 0 for a fresh call. A
+// jump sets PC_B and repeats the loop:
 //
 //	block                           there, if the function calls others: a callee that unwinds leaves by it
 //	  loop                          there, if the function jumps
@@ -20,18 +20,17 @@
 //	end
 //	i32.const 1                     "I unwind"
 //
-// To an engine all pieces follow all others; it knows nothing of what a piece may rely on, and each jump is an indirect
-// one. But goroutines go on only at the address after a call (and where deferred functions are called, after a panic).
-// All other pieces are reached by jumps, and those can be had cheaper. So each function gets the same pieces in
-// structured control flow, after N. Ramsey, "Beyond Relooper" (ICFP 2022), with dispatches for the few ways in: one at
-// the beginning, passed by a fresh call with one comparison, and one in each loop that can be entered in the middle:
+// To the engine every piece can follow every other, and every jump is indirect. But a goroutine resumes only after a
+// call, or at the deferred calls after a panic. This package rebuilds each function with structured control flow, after
+// N. Ramsey, "Beyond Relooper" (ICFP 2022). Dispatches remain at the start, where a fresh call costs one comparison,
+// and in each loop with several entries.
 //
-//	simplify.go    says in fewer instructions what the compiler's virtual registers made long, before anything else
+//	simplify.go    applies peephole optimizations first
 //	shape.go       takes a function's body apart into its pieces
 //	flow.go        finds dominators, loops and merges
 //	entries.go     adds the dispatches, which make all control flow reducible
 //	structured.go  writes the new body
 //
-// A function of any other form stays as it is. The package knows WebAssembly and the Go compiler's habits, nothing
-// else.
+// A function of any other form is left unchanged. The package knows only WebAssembly and the Go compiler's code
+// patterns.
 package restructure

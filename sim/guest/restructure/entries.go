@@ -1,15 +1,14 @@
 package restructure
 
-// dispatch is a node that leads on by PC_B: to the piece where the function is entered, or to another dispatch, in a
-// loop further in.
+// dispatch is a node that branches on PC_B, to an entry piece or to an inner loop's dispatch.
 type dispatch struct {
 	fresh int         // the node for PC_B 0
 	to    map[int]int // where the function is entered -> the next node
 	traps bool        // any other PC_B is a mistake; else it leads to fresh
 }
 
-// graph is the control flow from piece to piece. A root leads to the beginning, and to those ways in that are not
-// reached from there.
+// graph returns the control-flow graph of the pieces. Its root leads to the start and to otherwise unreachable entry
+// points.
 func (s *shape) graph() *graph {
 	n := len(s.pieces)
 	g := &graph{shape: s, root: n, successors: make([][]edge, n+1)}
@@ -38,9 +37,8 @@ func (s *shape) graph() *graph {
 	return g
 }
 
-// withDispatches is the flow's graph with all ways in: by a dispatch at the beginning, and by one before the header of
-// each loop that is entered anywhere else, be it when a goroutine goes on or by a jump from outside of the loop.
-// Whatever leads to such a header leads to its dispatch. So no loop is left that has two beginnings.
+// withDispatches returns a reducible graph with all entry points. It adds a dispatch at the start, and one before each
+// loop that a resume or a jump enters in the middle. Edges to such a loop's header go to its dispatch.
 func (f *flow) withDispatches() *graph {
 	s := f.shape
 	pieces := len(s.pieces)
@@ -123,7 +121,7 @@ func (f *flow) withDispatches() *graph {
 	return g
 }
 
-// route is how a piece reaches another: the node to go to, and the PC_B to set before that; 0 if it need not be set.
+// route returns the node that a jump targets, and the PC_B to set first, or 0 for none.
 func (g *graph) route(from, to int) (node, pcB int) {
 	loop := g.loops.entered(from, to)
 	if loop == none || loop == to {

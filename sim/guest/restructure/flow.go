@@ -9,7 +9,7 @@ type graph struct {
 	// With dispatches (withDispatches) only:
 	loops      loops
 	dispatches []dispatch // nodes len(shape.pieces), …
-	before     []int      // piece -> the dispatch that stands before it, where jumps to it lead; the piece itself if there is none
+	before     []int      // piece -> its loop's dispatch, or the piece itself
 	resets     []bool     // pieces that set PC_B to 0, so that dispatches passed later lead on as in a fresh call
 }
 
@@ -19,17 +19,17 @@ type edge struct {
 	last bool // it is the last thing that the node does
 }
 
-// flow is what can be said of a graph.
+// flow is a graph with its analysis.
 type flow struct {
 	*graph
 	order     []int // the nodes that can be reached, in reverse postorder
 	position  []int // node -> its place in order; -1 if it cannot be reached
 	dominator []int // node -> the one that immediately dominates it; the root dominates itself
 
-	// header: a loop begins with the node.
+	// header marks the loop headers.
 	header []bool
-	// merge: the node is reached by br, because control comes from several places, or from the middle of another node.
-	// All other nodes stand where the one jump to them is.
+	// merge marks the nodes reached by br: from several places, or from the middle of a node. The others are inlined at
+	// their only jump.
 	merge []bool
 	// merges are the merges that a node immediately dominates, the last in order first.
 	merges [][]int
@@ -49,7 +49,7 @@ func newFlow(g *graph) *flow {
 	return f
 }
 
-// jumps are the ways from piece to piece.
+// jumps returns a piece's outgoing edges.
 func (s *shape) jumps(r int) []edge {
 	var edges []edge
 	p := s.pieces[r]

@@ -97,7 +97,8 @@ func decode(body []byte, start int) ([]instruction, error) {
 			default:
 				return nil, fmt.Errorf("an instruction 0xfc %d", sub)
 			}
-		case op <= 0x01, op == opElse, op == opEnd, op == opReturn, op == 0x1a, op == 0x1b: // unreachable, nop, …, drop, select
+		// unreachable, nop, …, drop, select
+		case op <= 0x01, op == opElse, op == opEnd, op == opReturn, op == 0x1a, op == 0x1b:
 		case op >= 0x45 && op <= 0xc4: // arithmetic, comparisons, conversions
 		default:
 			return nil, fmt.Errorf("an instruction 0x%02x", op)

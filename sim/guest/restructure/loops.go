@@ -1,7 +1,6 @@
 package restructure
 
-// loops is how the loops of a control flow are nested. A loop goes by the name of its header, the piece where it
-// begins.
+// loops is the loop nesting forest. A loop is identified by its header.
 type loops struct {
 	around []int // piece -> the innermost loop that it is in, for a header its own; none
 	outer  []int // loop -> the next one around it; none
@@ -9,10 +8,9 @@ type loops struct {
 
 const none = -1
 
-// findLoops finds the loops after B. Steensgaard, "Sequentializing Program Dependence Graphs for Irreducible Programs"
-// (1993): the strongly connected components of the flow; in each of them, without the ways to its header, the same
-// again. A loop may be entered elsewhere than at its header, which is piece 0 or else the first of its pieces in the
-// order of the flow.
+// findLoops follows B. Steensgaard, "Sequentializing Program Dependence Graphs for Irreducible Programs" (1993). It
+// finds the strongly connected components, removes the edges to their headers, and recurses. A header is piece 0 or
+// else the loop's first piece in reverse postorder. A loop may have other entries.
 func (f *flow) findLoops() loops {
 	n := len(f.successors)
 	l := loops{around: make([]int, n), outer: make([]int, n)}
@@ -41,8 +39,8 @@ func (l loops) search(f *flow, pieces []int, within int) {
 	}
 }
 
-// components are the strongly connected components of those nodes, which are all in the loop within, if its header is
-// left out; only those components that are loops. R. Tarjan, "Depth-First Search and Linear Graph Algorithms" (1972).
+// components returns the cyclic strongly connected components of the loop within, without its header (R. Tarjan,
+// "Depth-First Search and Linear Graph Algorithms", 1972).
 func (f *flow) components(nodes []int, l loops, within int) [][]int {
 	index := make(map[int]int, len(nodes)) // node -> when it was found, from 1
 	low := make(map[int]int, len(nodes))
@@ -98,7 +96,7 @@ func (l loops) contains(loop, piece int) bool {
 	return false
 }
 
-// entered is the outermost loop that is entered by going from one piece to another; none if that enters no loop.
+// entered returns the outermost loop that an edge enters, or none.
 func (l loops) entered(from, to int) int {
 	outermost := none
 	for loop := l.around[to]; loop != none && !l.contains(loop, from); loop = l.outer[loop] {

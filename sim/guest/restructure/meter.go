@@ -6,17 +6,15 @@ import (
 	"slices"
 )
 
-// MeterExport is the name of an exported global, a constant: the address of 8 bytes in which a program counts down how
-// much more work it may do. Whoever lets the program run writes a number there before and looks at it afterwards; when
-// it falls below 0, the program traps. See Meter.
+// MeterExport names an exported constant: the address of the 8-byte work counter. The host sets the counter before a
+// run and reads it afterwards. The program traps when it falls below 0. See Meter.
 const MeterExport = "work_left"
 
 // meterAddress is in the part of the memory that Go's linker leaves free (cmd/link/internal/ld, wasmMinDataAddr).
 const meterAddress = 4096
 
-// The units of work, each very roughly a nanosecond of a real processor. A turn of a loop costs a unit, more if the
-// loop is long, and a callCost for each call in it. A goroutine that goes on, at wasm_pc_f_loop, has done something
-// before.
+// A unit of work is roughly a nanosecond. A loop iteration costs one unit, plus one per unitInstructions and callCost
+// per call. Resuming a goroutine in wasm_pc_f_loop costs switchCost.
 const (
 	unitInstructions = 8
 	callCost         = 16
@@ -24,14 +22,12 @@ const (
 	chunk            = 1024 // so many units are spent at once
 )
 
-// Meter has a module that one of goVersions made, or one that Module made of it, count its work, so that a program that
-// runs for ever can be stopped, always at the same place, and a processor can be slow.
+// Meter instruments a Go module, or the output of Module, to count its work. That stops endless loops deterministically
+// and lets computation take time.
 //
-// What runs for ever goes around in some loop for ever: in one and the same call of a function; or, if it is switched
-// out and in again, in the loop of wasm_pc_f_loop, which lets goroutines go on. (A recursion without end runs out of
-// stack.) So it is enough that each call counts what the turns of its loops cost in a local, which takes an addition
-// and a comparison, and takes it off what is left a chunk at a time. Loops that end before that are not counted, but
-// for what they cost between two switches. A recursion that ends, though nobody will see it, is not found.
+// Only loops are metered. An endless run either loops within one call, or keeps resuming goroutines in wasm_pc_f_loop,
+// or overflows its stack. Each call accumulates its loops' cost in a local and charges it a chunk at a time. Shorter
+// loops are not counted, and neither is a finite recursion, however long.
 func Meter(wasm []byte) ([]byte, error) {
 	m, err := parseGo(wasm)
 	if err != nil {
@@ -69,8 +65,7 @@ func (m *module) declareMeter() error {
 	return nil
 }
 
-// metered returns a function's body that counts. enterable is true if the function takes PC_B, as all do that the Go
-// compiler makes.
+// metered returns an instrumented body. enterable is true if the function takes PC_B, as all compiled Go functions do.
 func metered(body []byte, parameters int, enterable bool) []byte {
 	c, err := decodeBody(body)
 	if err != nil || !c.loops() {
@@ -144,7 +139,7 @@ func (c code) cost(i int) int64 {
 	return min(units, chunk)
 }
 
-// turn counts in a local.
+// turn appends the code that counts one iteration in a local.
 func turn(out []byte, local int, units int64) []byte {
 	out = appendU32(append(out, opLocalGet), local)
 	out = append(appendSigned(append(out, opI32Const), units), opI32Add)
@@ -154,7 +149,7 @@ func turn(out []byte, local int, units int64) []byte {
 	return append(spend(out, chunk), opEnd)
 }
 
-// spend takes units off what is left.
+// spend appends the code that charges the counter and traps below 0.
 func spend(out []byte, units int64) []byte {
 	out = appendU32(append(out, opI32Const, 0, opI32Const, 0, opI64Load, 3), meterAddress)
 	out = append(appendSigned(append(out, opI64Const), units), opI64Sub)

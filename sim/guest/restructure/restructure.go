@@ -6,15 +6,15 @@ import (
 	"strings"
 )
 
-// GoVersion is the oldest version of the compiler whose habits this package knows.
+// GoVersion is the oldest supported Go version.
 //
-// Deprecated: it knows several. Module says which, of a module that none of them made.
+// Deprecated: several versions are supported. Module's error for any other version lists them.
 const GoVersion = "go1.26"
 
-// goVersions are the versions of the compiler whose habits this package knows.
+// goVersions lists the supported Go versions.
 var goVersions = []string{"go1.26", "go1.27"}
 
-// Stats say what became of a module's functions.
+// Stats counts a module's functions by outcome.
 type Stats struct {
 	Functions  int // all that it has
 	Structured int // have a new body
@@ -22,7 +22,7 @@ type Stats struct {
 	Left       int // stayed as they are: their form was not foreseen
 }
 
-// Module rewrites a module that one of goVersions made. The error of any other module says what is wrong with it.
+// Module restructures a module. It fails if the module is malformed or from an unsupported Go version.
 func Module(wasm []byte) ([]byte, Stats, error) {
 	m, err := parseGo(wasm)
 	if err != nil {
@@ -44,20 +44,22 @@ func Module(wasm []byte) ([]byte, Stats, error) {
 	return m.encode(), stats, nil
 }
 
-// parseGo takes a module apart that one of goVersions made.
+// parseGo parses a module and checks its Go version.
 func parseGo(wasm []byte) (*module, error) {
 	m, err := parse(wasm)
 	if err != nil {
 		return nil, err
 	}
 	version := m.goVersion()
-	if !slices.ContainsFunc(goVersions, func(known string) bool { return version == known || strings.HasPrefix(version, known+".") }) {
-		return nil, fmt.Errorf("it was made by %q, but want one of %s, whose habits this knows", version, strings.Join(goVersions, " or "))
+	matches := func(known string) bool { return version == known || strings.HasPrefix(version, known+".") }
+	if !slices.ContainsFunc(goVersions, matches) {
+		return nil, fmt.Errorf("it was made by %q, but want one of %s, whose habits this knows",
+			version, strings.Join(goVersions, " or "))
 	}
 	return m, nil
 }
 
-// count returns what becomes of a body, and counts it.
+// count restructures a body if it can, and counts the outcome.
 func (s *Stats) count(body []byte) []byte {
 	function, err := decodeBody(body)
 	if err == nil && !function.dispatches() {

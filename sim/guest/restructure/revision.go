@@ -12,8 +12,7 @@ import (
 //go:embed *.go
 var sources embed.FS
 
-// Revision names what this package does to modules: it is another one whenever the package's sources have changed.
-// Whoever keeps results of Module keeps it with them.
+// Revision returns a hash of this package's sources. Caches of Module's output must include it in their keys.
 var Revision = sync.OnceValue(func() string {
 	hash := sha256.New()
 	entries, err := sources.ReadDir(".")

@@ -63,10 +63,9 @@ type step struct {
 	opcode     byte
 	target     int // of a jump: the piece
 	start, end int // its place in the body
-	// final: of an unwind, that it always happens. A goroutine cannot go on inside of a piece's own block, so the
-	// compiler calls nothing there but runtime.sigpanic, for a nil pointer, and runtime.morestack, of which neither
-	// comes back (cmd/internal/obj/wasm, CALLNORESUME). It is told so that what follows the block need not provide for
-	// it.
+	// final marks an unwind that always happens, so that the following code need not allow for a return. A goroutine
+	// cannot resume inside a piece's own block. The only calls there are to runtime.sigpanic and runtime.morestack,
+	// which do not return (cmd/internal/obj/wasm, CALLNORESUME).
 	final bool
 }
 
@@ -216,7 +215,8 @@ func (s *shape) addPiece(c code, from, to, count int) bool {
 			case label < 0: // one of the piece's own blocks
 			case s.unwinds && label == unwindLabel:
 				next.kind = unwind
-				next.final = in.opcode == opBrIf && depth > 0 && c.is(i-3, opCall) // its stack pointer is copied anew in between
+				// The stack pointer is reloaded between the call and the branch.
+				next.final = in.opcode == opBrIf && depth > 0 && c.is(i-3, opCall)
 			default:
 				return false
 			}
@@ -231,8 +231,7 @@ func (s *shape) addPiece(c code, from, to, count int) bool {
 				return false // PC_B must be set anew after that, which it is at ways in
 			}
 		case opLocalGet, opLocalTee:
-			// What a jump has left in PC_B is not for the pieces to see. Indirect calls use it for something of their
-			// own.
+			// A piece must not read the PC_B that a jump left. Only indirect calls use it, as a temporary.
 			if in.operand == 0 && !c.borrowsPCB(i-2) {
 				return false
 			}
@@ -247,7 +246,8 @@ func (s *shape) addPiece(c code, from, to, count int) bool {
 				i += 2
 			}
 		}
-		if last := len(p.steps) - 1; next.kind == plain && !ends && last >= 0 && p.steps[last].kind == plain && p.live < 0 {
+		last := len(p.steps) - 1
+		if next.kind == plain && !ends && last >= 0 && p.steps[last].kind == plain && p.live < 0 {
 			p.steps[last].end = next.end
 		} else {
 			p.steps = append(p.steps, next)
@@ -265,12 +265,12 @@ func (s *shape) addPiece(c code, from, to, count int) bool {
 
 // borrowsPCB reports whether an indirect call follows, for which PC_B holds the function while 0 is put below it.
 func (c code) borrowsPCB(i int) bool {
-	return c.has(i, opLocalSet, 0) && c.has(i+1, opI32Const, 0) && c.has(i+2, opLocalGet, 0) && c.is(i+3, opCallIndirect)
+	return c.has(i, opLocalSet, 0) && c.has(i+1, opI32Const, 0) &&
+		c.has(i+2, opLocalGet, 0) && c.is(i+3, opCallIndirect)
 }
 
-// wayIn reports whether a goroutine can go on at the beginning of a piece: after a call, at the call of
-// runtime.deferreturn, which is a piece of its own, and at the beginning of the function. Only there has the compiler
-// nothing in locals.
+// wayIn reports whether a piece is an entry point: the function's start, the piece after a call, or the call of
+// runtime.deferreturn. Only there are no locals live.
 func (s *shape) wayIn(r int) bool {
 	if r == 0 {
 		return true
@@ -279,8 +279,9 @@ func (s *shape) wayIn(r int) bool {
 	return before.falls && before.endsWithCall() || here.falls && here.endsWithCall() && len(here.steps) <= 4
 }
 
-// endsWithCall: the callee may have moved the stack, so its pointer is copied again before the result is looked at.
+// endsWithCall reports whether the piece ends with a call, a reload of the stack pointer, and the check for unwinding.
 func (p piece) endsWithCall() bool {
 	n := len(p.steps)
-	return n >= 3 && p.steps[n-1].kind == unwind && p.steps[n-1].opcode == opBrIf && p.steps[n-2].kind == plain && p.steps[n-3].kind == call
+	return n >= 3 && p.steps[n-1].kind == unwind && p.steps[n-1].opcode == opBrIf &&
+		p.steps[n-2].kind == plain && p.steps[n-3].kind == call
 }

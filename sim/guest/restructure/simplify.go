@@ -29,10 +29,9 @@ const (
 	firstOfLocals = 1   // what comes before them is the parameter, PC_B
 )
 
-// simplify says in fewer steps what the Go compiler says in the steps of its virtual registers. The body is that of a
-// function that takes PC_B. Engines make calls of memory.copy and memory.fill, which is dear for the few bytes of a
-// struct; Go's copies of a size known beforehand are of places that are the same or do not overlap
-// (cmd/compile/internal/ssagen, moveWhichMayOverlap), so that it does not matter in which order their bytes are copied.
+// simplify applies peephole optimizations to a function that takes PC_B. It also unrolls small memory.copy and
+// memory.fill, which engines compile to calls. The order of bytes does not matter, because Go's fixed-size copies never
+// partly overlap (cmd/compile/internal/ssagen, moveWhichMayOverlap).
 func simplify(body []byte) []byte {
 	c, err := decodeBody(body)
 	if err != nil {
@@ -80,8 +79,7 @@ func (s *simplifier) local(i uint32) uint32 {
 	return count + i
 }
 
-// step writes something simpler for the instructions that begin at one, and returns for how many; 0 if it knows nothing
-// simpler.
+// step rewrites the instructions from at on and returns how many it consumed, or 0 if no rule matches.
 func (s *simplifier) step(at int) int {
 	switch {
 	case s.has(at, opI32Const, 0) && s.size(at+1) && s.isBulk(at+2, bulkFill):
@@ -116,7 +114,7 @@ const (
 	opI64GeU = 0x5a
 )
 
-// opposite is the comparison that holds where this one does not; 0 if this is no comparison of two integers.
+// opposite returns the negation of an integer comparison, or 0 for another opcode.
 func opposite(opcode byte) byte {
 	first := byte(opI32Eq)
 	switch {
@@ -130,7 +128,7 @@ func opposite(opcode byte) byte {
 	return first + [...]byte{1, 0, 8, 9, 6, 7, 4, 5, 2, 3}[opcode-first]
 }
 
-// size reports whether there is a constant that is worth being spelt out.
+// size reports whether the instruction is a constant small enough to unroll.
 func (s *simplifier) size(at int) bool {
 	return s.is(at, opI32Const) && s.instructions[at].operand > 0 && s.instructions[at].operand <= mostSpeltOut
 }
@@ -198,8 +196,12 @@ func (s *simplifier) with(opcode byte, local uint32) {
 
 // loads and stores by how many bytes they move.
 var (
-	loads  = map[int64][]byte{vectorSize: {opVector, vectorLoad}, 8: {opI64Load}, 4: {opI32Load}, 2: {opI32Load16U}, 1: {opI32Load8U}}
-	stores = map[int64][]byte{vectorSize: {opVector, vectorStore}, 8: {opI64Store}, 4: {opI32Store}, 2: {opI32Store16}, 1: {opI32Store8}}
+	loads = map[int64][]byte{
+		vectorSize: {opVector, vectorLoad}, 8: {opI64Load}, 4: {opI32Load}, 2: {opI32Load16U}, 1: {opI32Load8U},
+	}
+	stores = map[int64][]byte{
+		vectorSize: {opVector, vectorStore}, 8: {opI64Store}, 4: {opI32Store}, 2: {opI32Store16}, 1: {opI32Store8},
+	}
 )
 
 func (s *simplifier) access(opcodes map[int64][]byte, width, offset int64) {

@@ -1,8 +1,7 @@
 package restructure
 
-// structured writes the new body of a function: its nodes, nested by dominance. A node stands inside the blocks at
-// whose ends the merges that it dominates stand, and inside a loop if one begins with it; so every jump is a br
-// outwards, or nothing at all.
+// structured returns the new body, with nodes nested by dominance. Each node is wrapped in a block for every merge that
+// it dominates, and in a loop if it is a header. Every jump is then an outward br or a fallthrough.
 func (f *flow) structured() []byte {
 	s := f.shape
 	w := &writer{flow: f, out: append(make([]byte, 0, len(s.body)), s.body[:s.prologue]...)}
@@ -161,7 +160,7 @@ func (w *writer) conditionalJump(from int, steps []step) bool {
 	return true
 }
 
-// dispatch leads on by PC_B. Fresh calls, and loops that go around, pass by the first comparison.
+// dispatch writes a branch on PC_B. Fresh calls and loop iterations take only the first comparison.
 func (w *writer) dispatch(node int, d dispatch) {
 	fresh, _ := w.labelOf(node, d.fresh)
 	otherwise := fresh
