@@ -3,9 +3,14 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
+	"net/url"
+	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"muster/model/run"
 	"muster/reports"
 )
 
@@ -72,6 +77,7 @@ not be read (they are listed, and the rest are compared).`,
 			if err := comparison.WriteMarkdown(command.OutOrStdout()); err != nil {
 				return err
 			}
+			linkFailures(command.OutOrStdout(), arguments[1])
 			if unread != nil {
 				return fmt.Errorf("compared without the runs that cannot be read:\n%w", unread)
 			}
@@ -90,4 +96,24 @@ not be read (they are listed, and the rest are compared).`,
 	}
 	command.Flags().StringVar(&write, "write", "", "save the given runs as this baseline `file` instead of comparing")
 	return command
+}
+
+// linkFailures writes Markdown links to the reports in a folder: for each scenario, its first unexpected run.
+func linkFailures(w io.Writer, path string) {
+	folders, err := foldersAt([]string{path})
+	if err != nil {
+		return // a baseline file has no reports
+	}
+	var links []string
+	linked := map[string]bool{}
+	for _, folder := range folders {
+		if r, err := reports.ReadResult(folder); err == nil && r.Judged && !r.AsExpected() && !linked[r.Run.Scenario] {
+			linked[r.Run.Scenario] = true
+			page := url.URL{Path: filepath.ToSlash(folder.Path(run.ReportFile))}
+			links = append(links, fmt.Sprintf("[%s, seed %s](%s)", r.Run.Scenario, r.Seed(), &page))
+		}
+	}
+	if len(links) > 0 {
+		fmt.Fprintf(w, "\nReports of failing runs: %s\n", strings.Join(links, ", "))
+	}
 }

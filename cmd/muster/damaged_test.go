@@ -99,6 +99,12 @@ func TestCompareNamesWhatItCannotRead(t *testing.T) {
 	code, _, stderr := invoke(t, "compare", "--write", baseline, out)
 	require.Equal(t, exitAsExpected, code, stderr)
 
+	require.NoError(t, checker.WriteVerdicts(run.Folder(filepath.Join(out, "b")), []checker.Verdict{
+		{Property: checker.Durable, Outcome: checker.Violated, Expected: checker.Holds},
+	}))
+	_, stdout, _ := invoke(t, "compare", baseline, out)
+	require.Regexp(t, `failing runs: \[calm, seed \d\]\(\S+/b/report.html\)\n`, stdout)
+
 	damaged := run.Folder(filepath.Join(out, "c")).Path(run.RunFile)
 	require.NoError(t, os.WriteFile(damaged, []byte("{"), 0o666))
 	for _, sets := range [][]string{{baseline, out}, {out, baseline}} {
