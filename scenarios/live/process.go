@@ -69,8 +69,9 @@ func (p *process) start() error {
 	}
 	command := exec.Command(p.arguments[0], p.arguments[1:]...)
 	command.Env = p.environment
-	// A separate process group keeps Ctrl-C away, so that the stage can stop its programs in order.
-	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	// A separate session keeps Ctrl-C away, so that the stage can stop its programs in order. Where Linux shares
+	// processor time by session (autogroup), it also keeps a node that starts from starving the others.
+	command.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	stdout, err := command.StdoutPipe()
 	if err != nil {
 		return fmt.Errorf("start %s: %w", p.name, err)
