@@ -16,6 +16,8 @@ jobs:
         go: [oldstable, stable]
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # make api compares with the last release
       - uses: actions/setup-go@v5
         with:
           go-version: ${{ matrix.go }}
