@@ -13,7 +13,7 @@ import (
 )
 
 // Signal sends a signal to the program, which receives it through os/signal. If the program neither handles nor ignores
-// it, it exits with code 128 plus the signal's number, even for SIGUSR1 and SIGUSR2, which native Go programs survive.
+// it, it exits with code 128 plus the signal's number. It survives SIGUSR1 and SIGUSR2, as native Go programs do.
 func (m *Machine) Signal(s machine.Signal) error {
 	if err := s.Check(); err != nil {
 		return m.fail("signal", err)

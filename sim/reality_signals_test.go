@@ -29,6 +29,7 @@ func TestRealityOfSignals(t *testing.T) {
 		{syscall.SIGUSR1, machine.User1, 1},
 		{syscall.SIGTERM, machine.Terminate, 1},
 		{syscall.SIGINT, machine.Interrupt, 2},
+		{syscall.SIGUSR1, machine.User1, 0},
 		{syscall.SIGTERM, machine.Terminate, 0},
 	}
 

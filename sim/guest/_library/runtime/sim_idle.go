@@ -84,7 +84,8 @@ func beforeIdle(now, pollUntil int64) (gp *g, otherReady bool) {
 // machineSignals hands signals to os/signal. One that is neither wanted nor ignored ends the program.
 func machineSignals() {
 	for signal := uint32(1); signal < _NSIG; signal++ {
-		if machine.signals&(1<<signal) != 0 && !sigsend(signal) && !signal_ignored(signal) {
+		fatal := signal != 10 && signal != 12 // Go discards SIGUSR1 and SIGUSR2 if nobody asked for them
+		if machine.signals&(1<<signal) != 0 && !sigsend(signal) && !signal_ignored(signal) && fatal {
 			exit(128 + int32(signal)) // as a shell reports it
 		}
 	}
