@@ -97,8 +97,11 @@ func (r *request) resource() auth.Resource {
 		}
 	}
 	// Filters and handlers differ in which of several values they use, so these need the wider permission.
+	// Spring joins even equal ones: "a" twice is "a,a". Only version 1 reads the parameters of instances itself.
+	joins := !r.v1Naming() || !strings.HasPrefix(rest, "instance")
 	ambiguous := func(name string) bool {
-		return slices.ContainsFunc(r.values[name], func(value string) bool { return value != r.raw(name) })
+		return joins && len(r.values[name]) > 1 ||
+			slices.ContainsFunc(r.values[name], func(value string) bool { return value != r.raw(name) })
 	}
 	group, name := r.optional("groupName", ""), r.optional("serviceName", "")
 	switch {

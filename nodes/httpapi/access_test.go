@@ -181,5 +181,8 @@ func TestRepeatedParametersNeedPermission(t *testing.T) {
 			status, body := n.send(t, "GET", list+query, "", "")
 			require.Equal(t, want, status, "%s %s: %s", profile, query, body)
 		}
+		const joined = "/nacos/v1/ns/service?username=shop&password=shop&serviceName=orders&serviceName=orders"
+		status, body := n.send(t, "GET", joined, "", "")
+		require.Equal(t, 403, status, "%s: that is the service \"orders,orders\": %s", profile, body)
 	}
 }
