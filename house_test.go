@@ -167,3 +167,24 @@ func roomOf(importPath string) string {
 	room, _, _ := strings.Cut(below, "/")
 	return room
 }
+
+// Lines of Go end by column 120, a tab counting as four. A line may be longer for the sake of one long literal or URL.
+// Grafts are exempt: they keep the signatures of what they replace.
+func TestLinesAreShort(t *testing.T) {
+	listed, err := exec.Command("git", "ls-files", "*.go", ":!sim/*/_*").Output()
+	if err != nil {
+		t.Skip("SKIPPED: this is no checkout")
+	}
+	unbreakable := regexp.MustCompile(`"[^"]{90,}"|\x60[^\x60]{90,}|\S{90,}`)
+	for path := range strings.FieldsSeq(string(listed)) {
+		source, err := os.ReadFile(path)
+		if err != nil || strings.Contains(string(source), "DO NOT"+" EDIT") {
+			continue // deleted, or generated
+		}
+		for i, line := range strings.Split(strings.ReplaceAll(string(source), "\t", "    "), "\n") {
+			if width := len([]rune(line)); width > 120 && !unbreakable.MatchString(line) {
+				t.Errorf("%s:%d has %d columns", path, i+1, width)
+			}
+		}
+	}
+}

@@ -16,7 +16,7 @@ import (
 // faults of the node itself are excused.
 //
 //	at one node:  beat      beat      beat        beat (acknowledged, each within UnhealthyAfter of the one before)
-//	              |<-- Converge -->|               |<- UnhealthyAfter ->|                 it is listed as healthy there
+//	              |<-- Converge -->|               |<- UnhealthyAfter ->|                 listed as healthy there
 //	                               |               |<-        RemovedAfter        ->|     it is listed there
 func kept(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Kept, Guarantee: fmt.Sprintf(

@@ -15,8 +15,8 @@ import (
 
 // Registry is Eureka.
 type Registry struct {
-	// Preserving leaves self-preservation on, as Eureka does by default. A server then expires nobody unless it got more
-	// than 85 % of the expected renewals in its last full minute.
+	// Preserving leaves self-preservation on, as Eureka does by default. A server then expires nobody unless it got
+	// more than 85 % of the expected renewals in its last full minute.
 	Preserving bool
 }
 

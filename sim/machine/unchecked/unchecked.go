@@ -99,7 +99,8 @@ func makeWazero(original, version, revision, target string) error {
 		return err
 	}
 	if changed := accepted.Changed(made.Touched); len(changed) > 0 {
-		return fmt.Errorf("wazero %s differs from %s in %s: require one of those", version, strings.Join(accepted.Releases(), " and "), strings.Join(changed, ", "))
+		return fmt.Errorf("wazero %s differs from %s in %s: require one of those",
+			version, strings.Join(accepted.Releases(), " and "), strings.Join(changed, ", "))
 	}
 	made.Files["experimental/unchecked_revision.go"] = fmt.Appendf(nil, `package experimental
 
@@ -177,7 +178,8 @@ func copySources(to, from string) error {
 			return os.MkdirAll(target, 0o755)
 		case strings.HasSuffix(name, "_test.go"):
 			return nil
-		case strings.HasSuffix(name, ".go"), strings.HasSuffix(name, ".s"), name == "go.mod", name == "LICENSE", name == "NOTICE":
+		case strings.HasSuffix(name, ".go"), strings.HasSuffix(name, ".s"),
+			name == "go.mod", name == "LICENSE", name == "NOTICE":
 			content, err := os.ReadFile(path)
 			if err != nil {
 				return err

@@ -12,7 +12,8 @@ import (
 	"muster/sim/graft"
 )
 
-var accept = flag.String("accept", "", "releases of wazero for which releases.txt is made anew, such as v1.11.0,v1.12.0")
+var accept = flag.String("accept", "",
+	"releases of wazero for which releases.txt is made anew, such as v1.11.0,v1.12.0")
 
 func TestPrepare(t *testing.T) {
 	into := t.TempDir()
