@@ -52,7 +52,7 @@ var knownInBoth = []knownDifference{
 	because("an instance without an address has an empty one in lists; in Nacos the field is missing",
 		`/ip: (\(absent\)|<nil>) recorded, got $|/(updated|ips)/\*: null:\S+ recorded, got :`, ``),
 	because("a weight or threshold that is not finite is rejected; Nacos stores it",
-		`status \d+ recorded, got [45]00`, `(weight|protectThreshold)`+is+`(NaN|Infinity)`),
+		``, `(weight`+is+`NaN|protectThreshold`+is+`(NaN|Infinity)).*, got .*(weights range|'protectThreshold' is)`),
 	because("pages are sorted; in Nacos a hash table decides which of several items a page of one holds",
 		`: (/data)?(/(serviceList|doms|services|serviceNames|list|instances))?/\*`,
 		`pageSize`+is+`(-?1|0)\b.*("count":[2-9]|"json":\[\{"clusterMap")`),

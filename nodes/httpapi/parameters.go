@@ -226,7 +226,7 @@ func (p *parameters) cluster() string {
 func (p *parameters) metadata() map[string]string {
 	metadata, err := parseMetadata(p.optional("metadata", ""))
 	if err != nil {
-		p.refuse(p.invalid(err.Error()))
+		p.refuse(p.invalid(err.Error()).as(codeMetadata))
 	}
 	return metadata
 }
