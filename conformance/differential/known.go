@@ -101,8 +101,10 @@ var knownInNacos1 = []knownDifference{
 	because("deregistering an unknown instance creates no cluster; in Nacos it does",
 		`/clusterCount: \d recorded|/clusters\b|/clusterMap/|/catalog/instances\S*: status 200 recorded, got 500`, ``).
 		after(deregistration),
+	because("a cluster that only a deregistration named has no health checker; in Nacos it has",
+		`/ns/health\S*: status 400 recorded, got 500`, `health check is still working`).after(deregistration),
 	because("a blank number in JSON is 0, as in Nacos 2; Nacos 1.4 rejects it",
-		`/instance/beat: status 500 recorded, got 200`, `Cannot coerce blank String`),
+		`/instance/beat\S*: status 500 recorded`, `Cannot coerce blank String`),
 	because("an instance that a beat registers without an address is listed; Nacos acknowledges and loses it",
 		`^(GET|.*/batch)`, ``).after(`"beat":"\{(\\"cluster\\":[^,]*,)?(\\"ip\\":null|\\"[amps]|\})|` +
 		`beat=%7B(%22cluster%22%3A%22\w*%22%2C)?%22[mps]`),
