@@ -73,9 +73,6 @@ var knownInNacos2 = []knownDifference{
 	because("a rejected registration leaves no client; Nacos keeps an empty one for some seconds",
 		`/v2/ns/client\S*: status 200 recorded, got 404`, `"data":(\[\]|\{"clientId")`).
 		after(`can't register|Name is blank`),
-	because("deregistering an unknown client leaves a tombstone, which shows as an empty client for 30 s",
-		`/v2/ns/client\S*: status 404 recorded, got 200`, `#true \] not exist recorded, got (\[\]|map\[clientId:)`).
-		after(deregistration),
 	because("clusters are counted at once; Nacos reads a stale index",
 		`/clusterCount: 0 recorded`, ``),
 	because("a malformed service name is a 400; Nacos rejects it twice if another parameter is wrong, and fails",

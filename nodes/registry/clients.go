@@ -29,8 +29,8 @@ func (r *Registry) Client(id string) (ClientInfo, bool) {
 	if c := r.clients[id]; c != nil {
 		return ClientInfo{ID: id, Ephemeral: c.ephemeral, Updated: c.updated()}, true
 	}
-	if g, found := r.tombstones[id]; found && !IsConnection(id) && time.Since(g.created) < emptyClientAge {
-		return ClientInfo{ID: id, Ephemeral: true, Updated: g.created}, true
+	if g, found := r.tombstones[id]; found && !IsConnection(id) && time.Since(g.emptied) < emptyClientAge {
+		return ClientInfo{ID: id, Ephemeral: true, Updated: g.emptied}, true
 	}
 	return ClientInfo{}, false
 }
@@ -50,7 +50,7 @@ func (r *Registry) Clients() []string {
 	ids := r.clientIDs(func(*client) bool { return true })
 	r.mu.RLock()
 	for id, g := range r.tombstones {
-		if !IsConnection(id) && time.Since(g.created) < emptyClientAge {
+		if !IsConnection(id) && time.Since(g.emptied) < emptyClientAge {
 			ids = append(ids, id)
 		}
 	}

@@ -103,6 +103,8 @@ type client struct {
 // tombstone remembers a removed client, so that a stale sync does not bring it back.
 type tombstone struct {
 	heard, heardHere, created time.Time
+	// emptied is when the client was removed here; zero if this node never had it.
+	emptied time.Time
 }
 
 // New returns an empty registry.

@@ -189,7 +189,8 @@ func (r *Registry) removeClient(c *client) bool {
 		return false
 	}
 	delete(r.clients, c.id)
-	r.tombstones[c.id] = tombstone{heard: c.heard, heardHere: c.heardHere, created: time.Now()}
+	now := time.Now()
+	r.tombstones[c.id] = tombstone{heard: c.heard, heardHere: c.heardHere, created: now, emptied: now}
 	r.kept += tombstoneSize + int64(len(c.id))
 	return true
 }
@@ -203,9 +204,13 @@ func (r *Registry) tombstoneUnknown(id string) bool {
 		r.fits("a removal", tombstoneSize+int64(len(id)), 0) != nil {
 		return false
 	}
-	c := r.newClient(id)
-	c.heard, c.heardHere = c.verified, c.verified
-	return r.removeClient(c)
+	earlier, found := r.tombstones[id]
+	if !found {
+		r.kept += tombstoneSize + int64(len(id))
+	}
+	now := time.Now()
+	r.tombstones[id] = tombstone{heard: now, heardHere: now, created: now, emptied: earlier.emptied}
+	return true
 }
 
 // Renew handles a peer's verification. If the revision matches, it renews the client and returns true. Otherwise the

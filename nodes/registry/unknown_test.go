@@ -15,4 +15,5 @@ func TestADeregistrationOutranksTheCopyOfAPeer(t *testing.T) {
 	require.False(t, r.Deregister(service, id), "this node never had it")
 	require.ErrorIs(t, r.ApplySync(ClientData{ID: id, Revision: 1, Silent: time.Hour}), ErrStale)
 	require.Empty(t, r.EphemeralClients())
+	require.Empty(t, r.Clients(), "operators see no client that never was")
 }
