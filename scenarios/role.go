@@ -5,6 +5,9 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"time"
+
+	"muster/model"
 )
 
 // Role names the target of a fault. It is resolved when the fault strikes, from the nodes' logs and the history so far.
@@ -75,4 +78,23 @@ func (r Role) validate(nodes int) error {
 		Leader, Follower, Any, Others, Victims, Clients, Node(1), ResponsibleFor("10.1.0.1:8080"), NodeOf("e3"),
 	}
 	return fmt.Errorf("role %q: %s", r, meant(r, words))
+}
+
+// validateClient checks that the client of a NodeOf role is part of a load, and has started at a time.
+func (r Role) validateClient(load model.Load, at time.Duration) error {
+	client, ok := strings.CutPrefix(string(r), nodeOfPrefix)
+	if !ok || !registrant.MatchString(client) || len(load.Scripted) > 0 {
+		return nil
+	}
+	count, field := load.EphemeralClients, "ephemeral_clients"
+	if client[0] == 'p' {
+		count, field = load.PersistentClients, "persistent_clients"
+	}
+	if number, err := strconv.Atoi(client[1:]); err != nil || number > count {
+		return fmt.Errorf("role %q: want one of the load's %d %s", r, count, field)
+	}
+	if at <= load.WarmUp {
+		return fmt.Errorf("role %q at %v: want a time after clients have started, at %v", r, at, load.WarmUp)
+	}
+	return nil
 }

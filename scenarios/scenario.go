@@ -336,6 +336,11 @@ func (s Scenario) planProblems() []problem {
 			}
 			complain(part, "step %d: %w", i+1, err)
 		}
+		for _, role := range step.Fault.roles() {
+			if err := role.validateClient(s.Load, step.At); err != nil {
+				complain(".fault", "step %d: %w", i+1, err)
+			}
+		}
 	}
 	return wrong
 }

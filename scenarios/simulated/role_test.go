@@ -14,8 +14,7 @@ import (
 func TestTheNodeOfAClientIsStruck(t *testing.T) {
 	scenario := short(
 		scenarios.At(4*time.Second, scenarios.Kill(scenarios.NodeOf("p1"))),
-		scenarios.At(12*time.Second, scenarios.Kill(scenarios.NodeOf("p1"))),
-		scenarios.At(12*time.Second, scenarios.Kill(scenarios.NodeOf("p99"))))
+		scenarios.At(12*time.Second, scenarios.Kill(scenarios.NodeOf("p1"))))
 	scenario.Load.Stop, scenario.Lasts = 12*time.Second, 13*time.Second
 	folder, err := drive(t.Context(), t, scenario)
 	require.NoError(t, err)
@@ -23,7 +22,7 @@ func TestTheNodeOfAClientIsStruck(t *testing.T) {
 	require.NoError(t, err)
 	history, err := folder.ReadHistory()
 	require.NoError(t, err)
-	for _, strike := range plan.Strikes[:2] {
+	for _, strike := range plan.Strikes {
 		var last string
 		for _, r := range history.Records {
 			if r.Client == "p1" && r.Call == model.Register && r.Phase == model.OK && r.T <= strike.At {
@@ -33,8 +32,11 @@ func TestTheNodeOfAClientIsStruck(t *testing.T) {
 		require.Contains(t, strike.Text, last+" (node of p1)")
 	}
 	require.NotEqual(t, plan.Strikes[0].Machines, plan.Strikes[1].Machines)
-	require.Contains(t, plan.Strikes[2].Skipped, "no node has acknowledged a registration of client p99")
 
-	scenario.Plan[0].Fault = scenarios.Kill(scenarios.NodeOf("3"))
-	require.ErrorContains(t, scenario.Validate(), "such as node-of:e3")
+	for client, want := range map[string]string{
+		"3": "such as node-of:e3", "p99": "want one of the load's", "p1": "after clients have started",
+	} {
+		scenario.Plan[0] = scenarios.At(0, scenarios.Kill(scenarios.NodeOf(client)))
+		require.ErrorContains(t, scenario.Validate(), want)
+	}
 }
