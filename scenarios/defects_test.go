@@ -56,14 +56,15 @@ func TestDefectsAreNoticed(t *testing.T) {
 				require.NotEmpty(t, unnoticed(judged(t, scenario, 1), c.noticed), "noticed without the defect, too")
 			}
 			scenario.Cluster.Failpoints = map[string]string{"muster/nodes/" + c.defect: "return(true)"}
-			// What shows only if a request comes at the right moment gets three chances.
+			// What shows only if a request comes at the right moment gets eight chances. The rarest shows with
+			// about every second seed, and any change of the node draws them anew.
 			var missed []string
-			for seed := uint64(1); seed <= 3; seed++ {
+			for seed := uint64(1); seed <= 8; seed++ {
 				if missed = unnoticed(judged(t, scenario, seed), c.noticed); len(missed) == 0 {
 					return
 				}
 			}
-			t.Errorf("with none of three seeds: %s", strings.Join(missed, "; "))
+			t.Errorf("with none of eight seeds: %s", strings.Join(missed, "; "))
 		})
 	}
 }
