@@ -175,6 +175,9 @@ func TestLinesAreShort(t *testing.T) {
 	if err != nil {
 		t.Skip("SKIPPED: this is no checkout")
 	}
+	if module, err := os.ReadFile("go.mod"); err != nil || strings.Contains(strings.Fields(string(module))[1], "/") {
+		t.Skip("SKIPPED: make module has lengthened the paths in the sources")
+	}
 	unbreakable := regexp.MustCompile(`"[^"]{90,}"|\x60[^\x60]{90,}|\S{90,}`)
 	for path := range strings.FieldsSeq(string(listed)) {
 		source, err := os.ReadFile(path)
