@@ -173,10 +173,10 @@ func roomOf(importPath string) string {
 func TestLinesAreShort(t *testing.T) {
 	listed, err := exec.Command("git", "ls-files", "*.go", ":!sim/*/_*").Output()
 	if err != nil {
-		t.Skip("SKIPPED: this is no checkout")
+		t.Skip("SKIPPED: run this in a git checkout, with git installed")
 	}
 	if module, err := os.ReadFile("go.mod"); err != nil || strings.Contains(strings.Fields(string(module))[1], "/") {
-		t.Skip("SKIPPED: make module has lengthened the paths in the sources")
+		t.Skip("SKIPPED: run this before make module, which lengthens the paths in the sources")
 	}
 	unbreakable := regexp.MustCompile(`"[^"]{90,}"|\x60[^\x60]{90,}|\S{90,}`)
 	for path := range strings.FieldsSeq(string(listed)) {
