@@ -76,6 +76,18 @@ func TestFindsAndReduces(t *testing.T) {
 	require.JSONEq(t, string(step("GET", `{"ip":"198.18.0.1"}`)), string(kinds[0].Shortest[1]))
 }
 
+// Ctrl-C stops the servers. What they answer then is no difference.
+func TestInterruptIsNoDifference(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	h := newHunt(1, nil, func(uint64) sequence {
+		return sequence{[]byte(`{"node":0,"request":{"method":"GET","path":"/nacos/v1/ns/instance"}}`)}
+	})
+	h.theirs = playerOf(t, func(*http.Request) string { return "ok" })
+	h.ours = playerOf(t, func(*http.Request) string { interrupt(); return "shutting down" })
+	h.run(ctx, 0, 3)
+	require.Empty(t, h.worst())
+}
+
 // A known difference excuses only its own case.
 func TestKnownDifferencesAreNarrow(t *testing.T) {
 	const beat = "PUT /nacos/v1/ns/instance/beat: status 200 recorded, got 400"

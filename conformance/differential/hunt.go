@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -141,14 +142,14 @@ func (h *hunt) run(ctx context.Context, first, count uint64) {
 				if number >= count {
 					return
 				}
-				h.play(first + number)
+				h.play(ctx, first+number)
 			}
 		})
 	}
 	all.Wait()
 }
 
-func (h *hunt) play(number uint64) {
+func (h *hunt) play(ctx context.Context, number uint64) {
 	drawn := h.draw(number)
 	differences, answers, err := h.differ(drawn)
 	suspect := slices.ContainsFunc(differences, found.unknown)
@@ -161,6 +162,9 @@ func (h *hunt) play(number uint64) {
 				})
 			})
 		}
+	}
+	if errors.Is(ctx.Err(), context.Canceled) {
+		return // the interrupt has stopped the servers, too
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()

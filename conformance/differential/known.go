@@ -59,6 +59,10 @@ var knownInBoth = []knownDifference{
 	because("a beat counts for the service in its parameters; Nacos applies it to another one that its JSON names",
 		`/(healthy|valid|healthyInstanceCount|triggerFlag|reachProtectionThreshold): `, ``).
 		after(`"beat":"\{.*("groupName":"[^D]|"serviceName":"[^sD])`),
+	because("metadata given as null are empty; Nacos stores the null",
+		`/metadata: (<nil>|\(absent\)) recorded, got map\[\]`, ``).after(`metadata` + is + `null`),
+	because("names may be longer than a file name or a column; Nacos fails to store them",
+		``, `x{250}.*(File name too long|Get data failed|Namespace \w+ failed)`),
 	because("an invalid regular expression is rejected in the words of Go's library",
 		`near index .* recorded, got "(caused: )?(error parsing regexp|illegal repetition)`, `"status":400`),
 }
@@ -86,6 +90,9 @@ var knownInNacos2 = []knownDifference{
 	because("a registration that is rejected for a blank name leaves no service; Nacos creates it first",
 		`GET /nacos/v\d/ns/(catalog/services|service/names|service/list)`, ``).
 		after(`"POST","path":"/nacos/v2/ns/instance.*Name is blank`),
+	because("a write that is rejected for a malformed name has no effect; Nacos answers 400 and carries it out",
+		`^GET /nacos/v\d/ns/(catalog/services|service/names|service/list)`, ``).
+		after(`"method":"P.*Service name filter error`),
 	because("an empty batch that changes nothing is not pushed; Nacos pushes the same list again",
 		`push NotifySubscriberRequest: `, ``).after(`"instances":\[\].*BatchInstanceResponse`),
 	because("a beat without an address is rejected; Nacos registers an instance that has none",
@@ -116,8 +123,6 @@ var knownInNacos1 = []knownDifference{
 		`/(name|dom|serviceName|\*): \w* recorded, got \w*@@`, ``),
 	because("a string among a batch's instances is ignored like other malformed JSON; Nacos reads a null and throws",
 		`/batch\S*: status 500 recorded, got 200`, `instances(":"\[\\"|=%5B%22)`),
-	because("names may be longer than a file name or a column; Nacos fails to store them",
-		``, `x{250}.*(File name too long|Get data failed|Namespace \w+ failed)`),
 	because("a service with a long name exists; Nacos answers ok and loses it",
 		`GET /nacos/v1/ns/(catalog/services|service/(list|names))`, ``).
 		after(`(service|group)Name` + is + `x{250}`),
