@@ -158,6 +158,32 @@ func Defects() []Defect {
 			"calm: linearizable",
 		},
 		{
+			"registry/copyWithoutRevision", "a node does not store the revision of a peer's client",
+			"Nacos 2.1.2 to 2.2.4",
+			"nodes/distro alone: every verification fails, and the sync that follows renews the copy",
+		},
+		{
+			"registry/staleRevision", "a connection that registers again keeps its revision, so a lost sync stays lost",
+			"Nacos before 2.3.0, for batches", "defect-for-a-while (varied): converged",
+		},
+		{
+			"registry/copiesAsNative", "a node takes its copies of other nodes' connections for its own",
+			"Nacos between 2.1 and 2.2, commit f56dedc7fe", "connections-move (varied): no-ghost",
+		},
+		{
+			"registry/ackDisconnected", "a node acknowledges the registration of a connection that has just ended",
+			"Nacos before 2.3.2",
+			"nodes/distro alone: clients see the same if the connection ends just after the registration",
+		},
+		{
+			"registry/metadataExpireAtPeers", "peers let an operator's metadata expire although their instance is back",
+			"Nacos before 2.3.0", "nodes/distro alone: no checker judges operators' metadata",
+		},
+		{
+			"registry/dropsServiceMetadata", "a service loses its threshold when its instances' metadata expire",
+			"Nacos before 2.5.0", "nodes/distro alone: no checker judges operators' metadata",
+		},
+		{
 			"storage/neverSync", "entries of the log are acknowledged before they are on the disk",
 			"nats-io/nats-server#7564: acknowledged messages are synced later", "power-cut: durable",
 		},

@@ -41,6 +41,8 @@ var defective = []struct {
 	{"connected/redoUnwanted", "connections-reset", resetAfterLeaving, []checker.Property{checker.NoGhost}},
 	{"probe/acrossNamespaces", "servers-die", inTwoNamespaces, []checker.Property{checker.Probed}},
 	{"registry/forgetLate", "calm", nil, []checker.Property{checker.Linearizable}},
+	{"registry/staleRevision", "defect-for-a-while", lastChangesUntold, []checker.Property{checker.Converged}},
+	{"registry/copiesAsNative", "connections-move", leavingWhileDown, []checker.Property{checker.NoGhost}},
 	{"connected/newestByClock", "clock-skew", overConnections, []checker.Property{checker.NoGhost}},
 }
 
@@ -115,6 +117,19 @@ func resetAfterLeaving(s *scenarios.Scenario) {
 	s.Plan = append(s.Plan, scenarios.At(s.Load.Stop+3*time.Second,
 		scenarios.ResetConnections(scenarios.Side(scenarios.Clients), scenarios.Side(scenarios.Others))))
 	s.Lasts = s.Load.Stop + 26*time.Second
+}
+
+// lastChangesUntold has connected clients make their last changes while syncs are lost. Only verification can tell.
+func lastChangesUntold(s *scenarios.Scenario) {
+	overConnections(s)
+	s.Load.Stop = s.Plan[1].At - 3*time.Second
+}
+
+// leavingWhileDown has most clients leave for good just before their node dies, so that peers are never told.
+func leavingWhileDown(s *scenarios.Scenario) {
+	s.Plan[0].Within = 0
+	s.Load.Stop, s.Load.Leaving = s.Plan[0].At-300*time.Millisecond, s.Load.EphemeralClients-1
+	s.Lasts += 30 * time.Second
 }
 
 // inTwoNamespaces has a service of the same name, with the same instances, in another namespace.

@@ -187,6 +187,9 @@ func (r *Registry) applyInstanceMetadata(c Command) {
 		delete(covers, c.MetadataID)
 		if len(covers) == 0 {
 			delete(r.instanceMetadata, c.Service)
+			if defect.On(DropsServiceMetadata) {
+				delete(r.serviceMetadata, c.Service)
+			}
 		}
 	}
 	if s := r.services[c.Service]; s != nil {

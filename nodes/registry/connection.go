@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/nodes/defect"
 )
 
 // Connection describes a client connected to this node (Nacos: ConnectionBasedClient), or a UDP subscriber. A
@@ -46,7 +47,7 @@ func IsConnection(clientID string) bool { return !strings.Contains(clientID, "#"
 // responsibleFor reports whether this node holds the client's connection or, for an HTTP client, owns its tag.
 func (r *Registry) responsibleFor(c *client) bool {
 	if IsConnection(c.id) {
-		return c.connection != nil
+		return c.connection != nil || defect.On(CopiesAsNative)
 	}
 	return r.owns(c.id)
 }
@@ -126,6 +127,9 @@ func (r *Registry) PublishConnected(id string, key model.Service, instances ...P
 	}
 	if err != nil {
 		r.mu.Unlock()
+		if errors.Is(err, ErrNotConnected) && defect.On(AckDisconnected) {
+			return nil
+		}
 		return err
 	}
 	c.verified = time.Now()
@@ -135,7 +139,9 @@ func (r *Registry) PublishConnected(id string, key model.Service, instances ...P
 	case c.published.of(key) != nil:
 		r.unpublish(c, key)
 	}
-	c.revision = c.contentRevision()
+	if c.revision == 0 || !defect.On(StaleRevision) {
+		c.revision = c.contentRevision()
+	}
 	r.mu.Unlock()
 	r.report(id, false)
 	return nil

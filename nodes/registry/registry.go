@@ -371,7 +371,7 @@ func (r *Registry) publish(c *client, key model.Service, instances []Published, 
 	r.kept += p.size() - old.size()
 	s.publishers[c.id] = c
 	for i := range p.count() {
-		if len(s.left) > 0 {
+		if len(s.left) > 0 && (!defect.On(MetadataExpireAtPeers) || r.responsibleFor(c)) {
 			delete(s.left, p.at(i).metadataID())
 		}
 		if cluster := p.at(i).Cluster; !s.clusters[cluster] {

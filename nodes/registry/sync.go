@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/nodes/defect"
 )
 
 // ClientData is the replicated state of an ephemeral client. Its JSON form is Nacos's ClientSyncData.
@@ -123,6 +124,9 @@ func (r *Registry) ApplySync(data ClientData) error {
 	}
 	r.replace(c, data.Published, theirs)
 	c.heard, c.revision = theirs, data.Revision
+	if defect.On(CopyWithoutRevision) {
+		c.revision = 0
+	}
 	r.confirm(c, now, theirs)
 	r.mu.Unlock()
 	return nil
