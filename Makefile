@@ -18,7 +18,7 @@ lean := -gcflags=all=-dwarf=false -ldflags=-w
 # (sim/machine/unchecked). CHECKED=1 does without, and finds the same. minimal is gonum's: plots are SVG and nothing else.
 ifeq ($(CHECKED),)
 fast := build/fast.mod
-build/muster test conformance bench bench-explore bench-sweep defects examples fuzz install dist doors: export GOFLAGS += $(lean) -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
+build/muster guests test conformance bench bench-explore bench-sweep defects examples fuzz install dist doors: export GOFLAGS += $(lean) -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
 else
 export MUSTER_ENGINE := own
 endif
@@ -36,7 +36,7 @@ SIMULATE_FLAGS := --seed $(SEED) --seeds $(SEEDS) --out $(OUT) $(if $(JOBS),--jo
 # sim is a folder, too: without a rule, make would say that there is nothing to be done for it.
 .PHONY: simulate sim
 sim: simulate
-simulate: build/muster ## run the catalog's scenarios (SCENARIO=leader-isolated SEED=7 SEEDS=20 JOBS=2 OUT=runs)
+simulate: $(if $(wildcard build/guests),build/muster,first-build) ## run the catalog's scenarios (SCENARIO=leader-isolated SEED=7 SEEDS=20 JOBS=2 OUT=runs)
 	build/muster simulate $(SCENARIO) $(SIMULATE_FLAGS)
 
 .PHONY: scenarios
@@ -225,6 +225,15 @@ build/muster build/registry build/workload:
 	@mkdir -p build
 	@[ -f $@ ] || echo "building $@: the first time that takes a minute or two …" >&2
 	@$(quick) $(GO) build -o $@ ./cmd/$(@F)
+
+# The first time, muster and its guests are built side by side, on half of the processors each. Neither build keeps all busy.
+.PHONY: first-build guests
+first-build: $(fast)
+	@GOMAXPROCS=$$(( ($$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1) / 2 )) $(MAKE) -s -j2 build/muster guests
+
+# The tags are those of scenarios/simulated.
+guests: $(fast)
+	@$(quick) $(GO) run ./sim/guest/prebuild -cache build/guests -tags grpcnotrace ./cmd/workload ./cmd/registry
 
 # What dist and install pack for the sake of those whose work is linked in.
 build/licenses.txt: go.mod packaging/licenses/main.go
