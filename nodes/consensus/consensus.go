@@ -143,12 +143,17 @@ func open(config Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	const cached = 256 // entries, for followers that are nearly up to date
+	log := &raftLog{}
+	if log.LogCache, err = raft.NewLogCache(cached, store.Log); err != nil {
+		return nil, errors.Join(err, store.Close())
+	}
 	gate := newGate(config.Self, config.Members, config.RaftAddress)
 	gate.identity = config.Identity
 	n := &Node{
 		config:    config,
 		store:     store,
-		transport: newTransport(config.Listener, self, gate, config.MessageTimeout, logger),
+		transport: newTransport(config.Listener, self, gate, log.reconcile, config.MessageTimeout, logger),
 		machine:   &machine{inner: config.Machine, logger: config.Logger},
 		broken:    readDefectsOn(),
 		gate:      gate,
@@ -158,7 +163,7 @@ func open(config Config) (*Node, error) {
 	if defect.On(KeepBrokenConnections) {
 		n.network = shareConnections(n.transport)
 	}
-	if err := n.start(servers, logger); err != nil {
+	if err := n.start(servers, log, logger); err != nil {
 		return nil, errors.Join(err, n.transport.Close(), store.Close())
 	}
 	return n, nil
@@ -195,7 +200,7 @@ func voters(config Config) ([]raft.Server, error) {
 	return servers, nil
 }
 
-func (n *Node) start(servers []raft.Server, logger *raftLogger) error {
+func (n *Node) start(servers []raft.Server, log *raftLog, logger *raftLogger) error {
 	settings := raft.DefaultConfig()
 	settings.LocalID = raft.ServerID(n.config.Self)
 	settings.HeartbeatTimeout = n.config.ElectionTimeout
@@ -222,15 +227,11 @@ func (n *Node) start(servers []raft.Server, logger *raftLogger) error {
 			return err
 		}
 	}
-	const cached = 256 // entries, for followers that are nearly up to date
-	log, err := raft.NewLogCache(cached, n.store.Log)
-	if err != nil {
-		return err
-	}
 	n.raft, err = raft.NewRaft(settings, n.machine, log, n.store.Stable, n.store.Snapshots, n.network)
 	if err != nil {
 		return fmt.Errorf("start raft from %s: %w", n.config.DataFolder, err)
 	}
+	log.raft.Store(n.raft)
 	configured := n.configured
 	n.gate.configured.Store(&configured)
 	leading := n.leading

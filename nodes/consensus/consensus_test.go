@@ -151,7 +151,8 @@ func TestAnswersToForwards(t *testing.T) {
 	answers := make(chan []byte, 1)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
-	leader := newTransport(listener, "a", openGate("a", "b"), patience, newRaftLogger(slog.New(slog.DiscardHandler)))
+	leader := newTransport(listener, "a", openGate("a", "b"), nil, patience,
+		newRaftLogger(slog.New(slog.DiscardHandler)))
 	defer leader.Close()
 	nobody, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
@@ -159,7 +160,7 @@ func TestAnswersToForwards(t *testing.T) {
 	logger := newRaftLogger(slog.New(slog.DiscardHandler))
 	asking := &Node{
 		config:    Config{Self: "b", Refusals: []error{errBad}},
-		transport: newTransport(nobody, "b", newGate("b", nil, find), patience, logger),
+		transport: newTransport(nobody, "b", newGate("b", nil, find), nil, patience, logger),
 	}
 	defer asking.transport.Close()
 	_, err = asking.forward(t.Context(), "a", []byte("x"))
@@ -343,7 +344,8 @@ func TestTransportCountsOnlyAnswersToLaterMessages(t *testing.T) {
 		at[self] = listener.Addr().String()
 		gate := newGate(self, []string{"a", "b"}, func(member string) (string, error) { return at[member], nil })
 		gate.open.Store(true)
-		transport := newTransport(listener, at[self], gate, patience, newRaftLogger(slog.New(slog.DiscardHandler)))
+		transport := newTransport(listener, at[self], gate, nil, patience,
+			newRaftLogger(slog.New(slog.DiscardHandler)))
 		t.Cleanup(func() { transport.Close() })
 		return transport
 	}
@@ -391,7 +393,8 @@ func TestTransportGoesOnTryingWhoIsOutOfReach(t *testing.T) {
 		require.NoError(t, err)
 		gate := newGate(self, []string{"a", "b"}, func(member string) (string, error) { return at[member], nil })
 		gate.open.Store(true)
-		transport := newTransport(listener, address, gate, patience, newRaftLogger(slog.New(slog.DiscardHandler)))
+		transport := newTransport(listener, address, gate, nil, patience,
+			newRaftLogger(slog.New(slog.DiscardHandler)))
 		t.Cleanup(func() { transport.Close() })
 		return transport
 	}

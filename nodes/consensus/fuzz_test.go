@@ -87,7 +87,7 @@ func FuzzRaftPort(f *testing.F) {
 	waiting := make(chan net.Conn)
 	gate := openGate("a:8848", "b:8848")
 	logger := newRaftLogger(slog.New(slog.DiscardHandler))
-	port := newTransport(idle{offered{nil, waiting}, make(chan struct{})}, "a:7848", gate, time.Minute, logger)
+	port := newTransport(idle{offered{nil, waiting}, make(chan struct{})}, "a:7848", gate, nil, time.Minute, logger)
 	f.Cleanup(func() { port.Close() })
 	go func() {
 		for request := range port.Consumer() {

@@ -57,7 +57,8 @@ const (
 type message struct{ term, sent uint64 }
 
 func newTransport(
-	listener net.Listener, advertised string, gate *gate, timeout time.Duration, logger hclog.Logger,
+	listener net.Listener, advertised string, gate *gate, reconcile func(any) any, timeout time.Duration,
+	logger hclog.Logger,
 ) *transport {
 	calls, hangUp := context.WithCancel(context.Background())
 	t := &transport{
@@ -76,6 +77,7 @@ func newTransport(
 		Addresses: gate,
 		Timeout:   timeout,
 		Admit:     t.admit,
+		Reconcile: reconcile,
 		Answer:    t.answer,
 		Refused: func(from net.Addr, err error) {
 			gate.refuse(logger, "dropped a raft connection", "from", from.String(), "error", err)

@@ -26,6 +26,9 @@ type Config struct {
 	Timeout time.Duration
 	// Admit, if not nil, filters requests. Its error is returned to the sender, and Raft does not see the request.
 	Admit func(request any) error
+	// Reconcile, if not nil, sees each request just before Consumer does, when Raft has answered the one before. It may
+	// change the request, or return a response in Raft's place.
+	Reconcile func(request any) (response any)
 	// Answer handles admitted questions (see Ask). It is called concurrently.
 	Answer func(question []byte) []byte
 	// Refused, if not nil, is called when a connection is dropped for malformed input or a wrong version.
@@ -51,6 +54,8 @@ type Transport struct {
 	consumer  chan raft.RPC
 	heartbeat atomic.Pointer[func(raft.RPC)]
 	closed    chan struct{}
+	// consuming is held from Reconcile until Raft has answered.
+	consuming sync.Mutex
 
 	mu sync.Mutex
 	// idle holds the idle Raft connections by address. It is nil after Close.
@@ -355,6 +360,9 @@ func (t *Transport) answer(c *connection, answers chan raft.RPCResponse) (goesOn
 	if response.Error != nil {
 		err = c.write(failed, response.Error.Error())
 	} else {
+		if rpc.Reader != nil { // the sender reads no response before it has sent all, also of a skipped snapshot
+			_, _ = io.Copy(io.Discard, rpc.Reader)
+		}
 		err = c.write(answered, response.Response)
 	}
 	return err == nil && rpc.Reader == nil, err
@@ -374,6 +382,13 @@ func (t *Transport) dispatch(rpc raft.RPC, answers <-chan raft.RPCResponse) (raf
 	if handle := t.heartbeat.Load(); handle != nil && isHeartbeat(rpc.Command) {
 		(*handle)(rpc)
 	} else {
+		if t.config.Reconcile != nil {
+			t.consuming.Lock()
+			defer t.consuming.Unlock()
+			if response := t.config.Reconcile(rpc.Command); response != nil {
+				return raft.RPCResponse{Response: response}, true
+			}
+		}
 		select {
 		case t.consumer <- rpc:
 		case <-t.closed:

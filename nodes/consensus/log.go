@@ -1,0 +1,67 @@
+package consensus
+
+import (
+	"errors"
+	"sync/atomic"
+
+	"github.com/hashicorp/raft"
+)
+
+// raftLog is the log as Raft sees it. It adds the follower's rules for a snapshot that overlaps its log, which
+// hashicorp/raft lacks (github.com/hashicorp/raft/issues/697). Raft clears the log after every snapshot that it
+// installs, and still believes in the entries. A follower then panics, or is sent the same snapshot for ever.
+type raftLog struct {
+	*raft.LogCache
+	// raft is nil until Raft runs.
+	raft atomic.Pointer[raft.Raft]
+}
+
+// reconcile fits a leader's request to what this follower already has. It returns a response if Raft must not see the
+// request. Raft handles no other request meanwhile.
+func (l *raftLog) reconcile(request any) (response any) {
+	switch request := request.(type) {
+	case *raft.InstallSnapshotRequest:
+		if request.Term >= l.raft.Load().CurrentTerm() && l.holds(request.LastLogIndex, request.LastLogTerm) {
+			return &raft.InstallSnapshotResponse{Term: request.Term, Success: true}
+		}
+	case *raft.AppendEntriesRequest:
+		// What follows the request's entries may be left from a deposed leader.
+		count := uint64(len(request.Entries))
+		request.LeaderCommitIndex = min(request.LeaderCommitIndex, request.PrevLogEntry+count)
+		// Raft refuses what it cannot compare. But compacted entries are committed, so every leader has the same.
+		if compacted := l.compacted(); request.PrevLogEntry <= compacted {
+			request.Entries = request.Entries[min(compacted-request.PrevLogEntry, count):]
+			request.PrevLogEntry, request.PrevLogTerm = 0, 0
+		}
+	}
+	return nil
+}
+
+// holds reports whether a committed entry is in the log or in a snapshot.
+func (l *raftLog) holds(index, term uint64) bool {
+	var entry raft.Log
+	return l.LogCache.GetLog(index, &entry) == nil && entry.Term == term || index <= l.compacted()
+}
+
+// compacted returns the index of the last entry that only a snapshot has.
+func (l *raftLog) compacted() uint64 {
+	if first, err := l.FirstIndex(); err == nil && first > 0 {
+		return first - 1
+	}
+	return l.raft.Load().AppliedIndex()
+}
+
+// GetLog reads an entry. One that was cleared beyond a snapshot has term 0. Raft takes that for a conflict with the
+// leader's entry, and replaces it.
+func (l *raftLog) GetLog(index uint64, into *raft.Log) error {
+	err := l.LogCache.GetLog(index, into)
+	if !errors.Is(err, raft.ErrLogNotFound) {
+		return err
+	}
+	r := l.raft.Load()
+	if last, _ := l.LastIndex(); last == 0 && r != nil && r.State() == raft.Follower && index > r.AppliedIndex() {
+		*into = raft.Log{Index: index, Type: raft.LogNoop}
+		return nil
+	}
+	return err
+}
