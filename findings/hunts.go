@@ -39,7 +39,7 @@ func natsHunt() Finding {
 	s.Load.Timeout, s.Load.ObserveInterval, s.Bounds.Converge = 2*time.Second, 12*time.Second, time.Minute
 	s.Load.WarmUp = 7 * time.Second // so that the stream exists before the first fault
 	return Finding{
-		Name: "nats", Source: "https://docs.nats.io/nats-concepts/jetstream", Has: Build{nats{}, "v2.15.2", synced},
+		Name: "nats", Source: "https://docs.nats.io/nats-concepts/jetstream", Has: Build{nats{}, "v2.15.3", synced},
 		vary: func(s *scenarios.Scenario, random *rand.Rand) {
 			s.Cluster.Nodes = oneOf(random, 3, 3, 3, 5)
 			s.Load.Store = oneOf(random, model.Streams, model.Streams, model.Keys)

@@ -54,6 +54,15 @@ func last(m *sim.Machine) string {
 	return words[len(words)-1]
 }
 
+func TestSlowSynchronousWrite(t *testing.T) {
+	l := newLab(t, sim.Options{Seed: 1})
+	m := l.boot("n1", load(t, "probe"), "append", "O_SYNC")
+	l.run(950 * time.Millisecond)
+	require.NoError(t, m.SetDiskFaults(disk.Faults{SyncTakes: 50 * time.Millisecond}))
+	l.run(time.Second)
+	require.Contains(t, last(m), " 50ms 5 <nil> <nil>", "only the goroutine that writes waits")
+}
+
 func TestSlowSync(t *testing.T) {
 	l := newTracedLab(t)
 	m := l.boot("n1", load(t, "probe"), "append")

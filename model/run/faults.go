@@ -259,7 +259,7 @@ var faults = []Fault{
 	},
 	{
 		Kind: KindSlowDisk, Family: DiskFamily,
-		Does:     "Adds a delay to every fsync.",
+		Does:     "Adds a delay to every fsync, and to every write to an os.File with O_SYNC.",
 		Words:    "slow each fsync of {machines} by {delay}",
 		Measures: []Measure{MeasureDelay}, UndoneBy: byRepair,
 	},

@@ -166,7 +166,7 @@ func (t toolchain) graft() (graft.Result, error) {
 	return scion.Into(filepath.Join(t.Root, "src"), t.minor())
 }
 
-// minor returns 27 for go1.27.5, and 0 if the version has no such number.
+// minor returns 27 for go1.27.3, and 0 if the version has no such number.
 func (t toolchain) minor() int {
 	_, after, _ := strings.Cut(t.Version, "go1.")
 	digits := strings.IndexFunc(after+".", func(r rune) bool { return r < '0' || r > '9' })

@@ -15,7 +15,7 @@ import (
 	"muster/sim/graft"
 )
 
-var accept = flag.String("accept", "", "releases of Go for which releases.txt is rewritten, such as go1.26.8,go1.27.5")
+var accept = flag.String("accept", "", "releases of Go for which releases.txt is rewritten, such as go1.26.8,go1.27.3")
 
 // TestReleases shows that our part of the standard library fits each accepted release, which is fetched for it. With
 // -accept, it shows what has changed from one release to the next, and accepts that.

@@ -165,8 +165,14 @@ func exportFileCalls(e exporter) {
 	})
 }
 
-// exportSyncTime exports what guest/_library/internal/poll imports.
+// exportSyncTime exports what guest/_library/internal/poll and os import.
 func exportSyncTime(e exporter) {
+	e.export("write_time", "i", "I", func(p *Process, a arguments) uint64 {
+		if d := p.get(a.fd(0)); d != nil && d.kind == file && d.flags&(flagSync|flagDsync) != 0 {
+			return uint64(p.kernel.Disk.SyncTime())
+		}
+		return 0
+	})
 	e.export("sync_time", "i", "I", func(p *Process, a arguments) uint64 {
 		if d := p.get(a.fd(0)); d != nil && (d.kind == file || d.kind == directory) {
 			return uint64(p.kernel.Disk.SyncTime())
@@ -282,7 +288,6 @@ func (p *Process) writeFile(d *descriptor, piece []byte, offset *int64, atEnd bo
 	p.updateMappings(d.inode, *offset-int64(n), piece[:n])
 	p.kernel.note(trace.Record{Kind: trace.Write, Number: int64(d.inode), Size: int64(n), Content: piece[:n]})
 	if d.flags&(flagSync|flagDsync) != 0 {
-		p.spend(p.kernel.Disk.SyncTime()) // the whole program waits, because a write cannot yield
 		return n, p.sync(d)
 	}
 	return n, ok

@@ -15,9 +15,13 @@ import (
 )
 
 // appendForEver writes a line to a file every 100 ms and syncs it, and says how long that took while another goroutine
-// went on.
-func appendForEver([]string) error {
-	f, err := os.OpenFile("/log", os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o644)
+// went on. With an argument it opens the file with O_SYNC instead.
+func appendForEver(args []string) error {
+	flags, sync := os.O_CREATE|os.O_RDWR|os.O_APPEND, (*os.File).Sync
+	if len(args) > 0 {
+		flags, sync = flags|os.O_SYNC, func(*os.File) error { return nil }
+	}
+	f, err := os.OpenFile("/log", flags, 0o644)
 	if err != nil {
 		return err
 	}
@@ -30,7 +34,7 @@ func appendForEver([]string) error {
 	for n := 0; ; n++ {
 		begin, before := time.Now(), others
 		_, written := fmt.Fprintf(f, "%4d%s\n", n, strings.Repeat(".", 995))
-		synced := f.Sync()
+		synced := sync(f)
 		fmt.Println(n, time.Since(begin), others-before, written, synced)
 		time.Sleep(100 * time.Millisecond)
 	}
