@@ -176,11 +176,7 @@ const (
 func (f Finding) Programs(
 	ctx context.Context, build Build, root, cache string, notes io.Writer,
 ) (*simulated.Programs, error) {
-	compile := release.Build
-	if build.Kind == (serf{}) {
-		compile = buildWithSockaddr
-	}
-	program, err := compile(ctx, build.Kind.Release(build.Version), cache, notes)
+	program, err := release.Build(ctx, build.Kind.Release(build.Version), cache, notes)
 	if err != nil {
 		return nil, err
 	}
