@@ -89,26 +89,31 @@ func wideEncoding(raw []byte) encoding.Encoding {
 // Lines reads a text line by line, however long it is. Make one with NewLines.
 type Lines struct {
 	reader *bufio.Reader
+	end    byte
 	number int
 }
 
-// NewLines returns the lines of a text in UTF-8, or in UTF-16 with a byte-order mark.
+// NewLines returns the lines of a text in any encoding that Decode detects.
 func NewLines(r io.Reader) *Lines {
-	reader := bufio.NewReaderSize(r, 1<<16)
-	if first, _ := reader.Peek(2); bytes.Equal(first, []byte{0xFF, 0xFE}) || bytes.Equal(first, []byte{0xFE, 0xFF}) {
-		reader = bufio.NewReader(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Reader(reader))
+	const size = 1 << 16
+	reader := bufio.NewReaderSize(r, size)
+	if first, _ := reader.Peek(4); wideEncoding(first) != nil {
+		reader = bufio.NewReaderSize(wideEncoding(first).NewDecoder().Reader(reader), size)
 	}
 	if first, _ := reader.Peek(len(mark)); bytes.Equal(first, mark) {
 		_, _ = reader.Discard(len(mark)) // cannot fail after Peek
 	}
-	return &Lines{reader: reader}
+	if first, _ := reader.Peek(size); bytes.ContainsRune(first, '\r') && !bytes.ContainsRune(first, '\n') {
+		return &Lines{reader: reader, end: '\r'}
+	}
+	return &Lines{reader: reader, end: '\n'}
 }
 
 // Next returns the next non-blank line, trimmed, and its number from 1. whole is false for a last line without a
 // newline, which may be truncated. After the last line the error is io.EOF.
 func (l *Lines) Next() (line []byte, number int, whole bool, err error) {
 	for {
-		line, err = l.reader.ReadBytes('\n')
+		line, err = l.reader.ReadBytes(l.end)
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, l.number + 1, false, err
 		}

@@ -80,6 +80,7 @@ func TestWhatIsNoText(t *testing.T) {
 func TestLines(t *testing.T) {
 	for name, raw := range map[string]string{
 		"plain": "one\n\ntwo\nthr", "marked": "\uFEFFone\n\ntwo\nthr", "Windows": "one\r\n  \r\ntwo\r\nthr",
+		"old Mac": "one\r\rtwo\rthr", "unmarked UTF-16": encoded(t, "one\n\ntwo\nthr", false, false, false),
 		"UTF-16": encoded(t, "one\r\n\r\ntwo\r\nthr", false, false, true),
 	} {
 		t.Run(name, func(t *testing.T) {
