@@ -92,6 +92,7 @@ func TestInstalled(t *testing.T) {
 		"PATH=" + none + ":/usr/bin:/bin:/usr/sbin:/sbin", "HOME=" + t.TempDir(), "XDG_CACHE_HOME=", "GOFLAGS=",
 	}
 	useEverything(t, filepath.Join(prefix, "bin", "muster"), environment)
+	followRecipe(t, filepath.Join(prefix, "bin", "muster"), environment)
 	runOwnProgram(t, filepath.Join(prefix, "bin", "muster"), []string{"GOFLAGS="})
 }
 
@@ -146,6 +147,19 @@ func TestOthersCI(t *testing.T) {
 		require.Contains(t, string(written), c.want)
 	}
 	require.FileExists(t, filepath.Join(project, "muster-runs", "junit.xml"))
+}
+
+// followRecipe runs the manual's lines for CI with a node that fails. The steps after the failure must still run.
+func followRecipe(t *testing.T, muster string, environment []string) {
+	page, err := os.ReadFile("../docs/ci.md")
+	require.NoError(t, err)
+	_, section, _ := strings.Cut(string(page), "## By hand")
+	recipe := strings.NewReplacer("muster ", muster+" ",
+		"leader-killed split --seeds 8", "calm --defect distro/skipSync").Replace(strings.Split(section, "```")[1])
+	said := shell(t, t.TempDir(), append(environment, "GITHUB_STEP_SUMMARY=summary", "RECIPE="+recipe),
+		muster+" simulate calm --out before && "+muster+" compare --write baseline.json before\n"+
+			`bash -ec "$RECIPE" >/dev/null || echo "status $?"; cat summary`)
+	require.Regexp(t, `(?s)status 1\n.*❌.*baseline`, said)
 }
 
 // TestToolOfAnotherModule uses muster as a tool that another module gets from a git server.
