@@ -8,6 +8,7 @@ import (
 	"muster/checker"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/spelling"
 )
 
 // All scenarios of the catalog share a schedule. Clients wait while the cluster boots and elects a leader, then apply
@@ -280,8 +281,8 @@ func Find(name string) (Scenario, error) {
 		}
 		names = append(names, s.Name)
 	}
-	if meant := near(name, names); len(meant) > 0 {
-		return Scenario{}, fmt.Errorf("there is no scenario %q: did you mean %s?", name, joinOr(meant))
+	if guess := spelling.Guess(name, names); guess != "" {
+		return Scenario{}, fmt.Errorf("there is no scenario %q: %s", name, guess)
 	}
 	return Scenario{}, fmt.Errorf("there is no scenario %q: `muster scenarios` lists those that there are", name)
 }

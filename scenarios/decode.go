@@ -13,6 +13,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/tailscale/hujson"
+
+	"muster/model/spelling"
 )
 
 // document is JSON with comments and trailing commas, and the offset of each value. Values are identified by paths such
@@ -187,7 +189,7 @@ func (d *document) decodeObject(object *hujson.Object, into reflect.Value, path 
 		d.at[written] = member.Name.StartOffset
 		field, name, asText := fieldOf(into, key)
 		if !field.IsValid() {
-			d.complain(written, "unknown field %q: %s", key, meant(key, keysOf(into)))
+			d.complain(written, "unknown field %q: %s", key, spelling.Hint(key, keysOf(into)))
 			continue
 		}
 		if before, twice := seen[name]; twice {
@@ -260,22 +262,4 @@ func (d *document) decodeMap(object *hujson.Object, into reflect.Value, path str
 		d.at[at] = member.Name.StartOffset
 		into.SetMapIndex(reflect.ValueOf(key).Convert(into.Type().Key()), value)
 	}
-}
-
-// meant returns a hint for an unknown word: the similar valid words, or else all of them.
-func meant[W ~string](typed W, words []W) string {
-	var names []string
-	for _, word := range words {
-		names = append(names, string(word))
-	}
-	folded := strings.ToLower(strings.NewReplacer("_", "-", " ", "-").Replace(string(typed)))
-	for _, name := range names {
-		if strings.ReplaceAll(name, "_", "-") == folded {
-			return fmt.Sprintf("did you mean %s?", name)
-		}
-	}
-	if found := near(string(typed), names); len(found) > 0 && len(found) < 4 {
-		return fmt.Sprintf("did you mean %s?", joinOr(found))
-	}
-	return "want one of " + strings.Join(names, ", ")
 }

@@ -3,6 +3,8 @@ package scenarios
 import (
 	"fmt"
 	"strings"
+
+	"muster/model/spelling"
 )
 
 // Defect is a deliberate bug in muster's node or clients, enabled by muster simulate --defect. Package nodes/defect
@@ -36,7 +38,7 @@ func FindDefect(name string) (Defect, error) {
 		}
 		names = append(names, d.Name)
 	}
-	return Defect{}, fmt.Errorf("there is none of that name: %s", meant(name, names))
+	return Defect{}, fmt.Errorf("there is none of that name: %s", spelling.Hint(name, names))
 }
 
 // Defects returns all defects. TestDefectsAreNoticed checks every Noticed that begins with a scenario.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/model/run"
+	"muster/model/spelling"
 )
 
 // Fault is a fault as a scenario states it, with roles for targets. Build one with a function such as [Isolate] or
@@ -56,7 +57,7 @@ func (f Fault) roles() []Role { return slices.Concat(f.On, slices.Concat(f.Sides
 func (f Fault) validate(nodes, spares int) error {
 	kind := f.Kind.Fault()
 	if kind.Kind == "" {
-		return fmt.Errorf("unknown kind of fault %q: %s", f.Kind, meant(f.Kind, run.Kinds()))
+		return fmt.Errorf("unknown kind of fault %q: %s", f.Kind, spelling.Hint(f.Kind, run.Kinds()))
 	}
 	if err := f.validateNames(kind.Names); err != nil {
 		return err

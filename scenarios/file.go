@@ -9,6 +9,7 @@ import (
 	"github.com/tailscale/hujson"
 
 	"muster/checker"
+	"muster/model/spelling"
 	"muster/model/text"
 )
 
@@ -66,7 +67,7 @@ func decodeFile(written []byte) ([]Scenario, error) {
 		for j, condition := range s.Sometimes {
 			if known := checker.Conditions(); !slices.Contains(known, condition) {
 				complain(fmt.Sprintf("sometimes[%d]", j), "unknown condition %q: %s",
-					condition, meant(condition, known))
+					condition, spelling.Hint(condition, known))
 			}
 		}
 		if s.Load.Store != "" {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/spelling"
 )
 
 // Role names the target of a fault. It is resolved when the fault strikes, from the nodes' logs and the history so far.
@@ -77,7 +78,7 @@ func (r Role) validate(nodes int) error {
 	words := []Role{
 		Leader, Follower, Any, Others, Victims, Clients, Node(1), ResponsibleFor("10.1.0.1:8080"), NodeOf("e3"),
 	}
-	return fmt.Errorf("role %q: %s", r, meant(r, words))
+	return fmt.Errorf("role %q: %s", r, spelling.Hint(r, words))
 }
 
 // validateClient checks that the client of a NodeOf role is part of a load, and has started at a time.

@@ -13,6 +13,7 @@ import (
 	"muster/checker"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/spelling"
 )
 
 // Scenario describes a test of a registry and its expected verdicts. It is plain data and means the same on every
@@ -288,7 +289,7 @@ func (s Scenario) problems() []problem {
 		field := "expect." + string(property)
 		if !slices.Contains(checker.Properties, property) {
 			complain(field, "expects something of the unknown property %q: %s", property,
-				meant(property, checker.Properties))
+				spelling.Hint(property, checker.Properties))
 		}
 		if outcome := s.Expect[property]; outcome != checker.Holds && outcome != checker.Violated &&
 			outcome != checker.Undecided {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,9 @@ import (
 	"syscall"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"muster/model/spelling"
 )
 
 // Exit codes.
@@ -82,6 +86,18 @@ func unexpected(format string, arguments ...any) error {
 	return &statusError{exitUnexpected, fmt.Errorf(format, arguments...)}
 }
 
+// suggestFlag adds to the error of an unknown flag which one may be meant.
+func suggestFlag(command *cobra.Command, err error) error {
+	unknown, is := errors.AsType[*pflag.NotExistError](err)
+	if !is {
+		return err
+	}
+	var names []string
+	command.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
+	typed, _, _ := strings.Cut(cmp.Or(unknown.GetSpecifiedShortnames(), unknown.GetSpecifiedName()), "=")
+	return fmt.Errorf("%w: %s", err, spelling.Hint("--"+typed, names))
+}
+
 func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "muster",
@@ -102,6 +118,7 @@ Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecide
 		SilenceErrors: true,
 	}
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages ", ".FlagUsagesWrapped 120 "))
+	root.SetFlagErrorFunc(suggestFlag)
 	cobra.EnableCommandSorting = false // each group lists its commands in the order of use
 	for _, group := range []struct {
 		title    string

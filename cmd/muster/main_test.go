@@ -77,6 +77,8 @@ func TestWrongCommandLines(t *testing.T) {
 		{[]string{"simulate", "calm", "--defect", "liveness/neverExpir"},
 			"--defect liveness/neverExpir: there is none of that name: did you mean liveness/neverExpire?\n"},
 		{[]string{"simulate", "calm", "--defect", "neverexpire"}, "did you mean liveness/neverExpire?\n"},
+		{[]string{"simulate", "--regsitry", "etcd"}, "unknown flag: --regsitry: did you mean --registry?"},
+		{[]string{"simulate", "-seed=3"}, "did you mean --seed?"},
 		{[]string{"scenarios", "nothing-like-it"}, "`muster scenarios` lists those that there are"},
 		{[]string{"live"},
 			"muster live wants a SCENARIO (muster scenarios lists them) or the file of one, for example:\n" +

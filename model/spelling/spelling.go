@@ -1,6 +1,36 @@
-package scenarios
+// Package spelling suggests what a person meant who typed an unknown name.
+package spelling
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+)
+
+// Hint returns a hint for an unknown word: the similar valid words, or else all of them.
+func Hint[W ~string](typed W, words []W) string {
+	var names []string
+	for _, word := range words {
+		names = append(names, string(word))
+	}
+	folded := strings.ToLower(strings.NewReplacer("_", "-", " ", "-").Replace(string(typed)))
+	for _, name := range names {
+		if strings.ReplaceAll(name, "_", "-") == folded {
+			return fmt.Sprintf("did you mean %s?", name)
+		}
+	}
+	if found := near(string(typed), names); len(found) > 0 && len(found) < 4 {
+		return fmt.Sprintf("did you mean %s?", joinOr(found))
+	}
+	return "want one of " + strings.Join(names, ", ")
+}
+
+// Guess returns a question such as "did you mean a or b?", or "" if no name is like the typed one.
+func Guess(typed string, names []string) string {
+	if found := near(typed, names); len(found) > 0 {
+		return fmt.Sprintf("did you mean %s?", joinOr(found))
+	}
+	return ""
+}
 
 // near returns the names that resemble typed, ignoring case. It prefers those within a small edit distance, then those
 // that share a word with it.
