@@ -20,6 +20,8 @@ import (
 const (
 	// CheckInterval is how often instances are checked, and how often clients beat.
 	CheckInterval = 5 * time.Second
+	// untold is how much later a client's last beat may be than peers know: one beat fits between verifications.
+	untold = CheckInterval
 	// cleanInterval is how often empty services are looked for.
 	cleanInterval = 60 * time.Second
 )
@@ -191,8 +193,8 @@ func (l *Liveness) Check(now time.Time) {
 	})
 }
 
-// checkOne checks one instance. Only silence since listening makes it unhealthy. Once that holds, all known silence
-// counts towards its removal.
+// checkOne checks one instance. Only silence since listening makes it unhealthy. Once that holds, earlier silence
+// counts towards its removal too, less the time in which the former owner may have heard beats.
 func (l *Liveness) checkOne(p registry.Publication, listening, now time.Time) {
 	if value, set := setting(p, skipKey); set && strings.EqualFold(value, "true") {
 		return
@@ -202,7 +204,7 @@ func (l *Liveness) checkOne(p registry.Publication, listening, now time.Time) {
 	unhealthyAfter, removedAfter := duration(p, registry.BeatTimeoutKey), duration(p, registry.DeleteTimeoutKey)
 	event := ""
 	switch {
-	case silent > removedAfter && unheard > min(unhealthyAfter, removedAfter) &&
+	case max(unheard, silent-untold) > removedAfter && unheard > min(unhealthyAfter, removedAfter) &&
 		!l.options.KeepSilent && !defect.On(NeverExpire):
 		if l.options.Registry.Expire(p.Service, p.ClientID, p.Beat) {
 			event = run.EventInstanceExpired

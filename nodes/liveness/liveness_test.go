@@ -208,6 +208,19 @@ func TestTakeoverStartsListening(t *testing.T) {
 	}
 }
 
+// The former owner may have heard one more beat than it told of.
+func TestTakeoverRemovesNobodyEarly(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, n *node) {
+		n.owner.Store("10.0.0.2:8848")
+		time.Sleep(3 * time.Second)
+		n.receiveCopy(t)
+		time.Sleep(liveness.CheckInterval)
+		n.owner.Store(self)
+		time.Sleep(removedAfter)
+		require.Equal(t, "unhealthy", n.state(80))
+	})
+}
+
 // Who beats in time after a takeover lives, however long it had not been told of.
 func TestBeatsAfterATakeover(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, n *node) {
