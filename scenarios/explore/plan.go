@@ -147,14 +147,17 @@ func (p *planner) diskFails() bool {
 // strike adds a fault, and reports whether the plan allowed it.
 func (p *planner) strike(at time.Duration, kind run.Kind, role scenarios.Role) bool {
 	changes := func(k run.Kind) bool { return k.Family() == run.MembershipFamily }
+	changed := slices.ContainsFunc(p.Scenario.Plan.Kinds(), changes)
 	switch {
 	case kind == run.KindTerminate && at+endsWithin > p.Until:
 		return false
-	case changes(kind) && (p.diskFails() || slices.ContainsFunc(p.Scenario.Plan.Kinds(), changes)):
+	case changes(kind) && (p.diskFails() || changed):
 		// The list of members is a file. And a second change could take the majority away for good.
 		return false
 	case kind == run.KindAddNode || kind == run.KindReplaceNode:
 		p.Scenario.Cluster.Spares = 1
+	case role == scenarios.Leader && (kind.Fault().Stops || kind.Fault().Fells) && changed:
+		role = scenarios.Any // a removed node may still lead, and nobody would restart that
 	}
 	p.add(at, p.fault(kind, role))
 	return true
