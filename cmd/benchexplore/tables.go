@@ -40,26 +40,34 @@ func (b *bench) guidance(ctx context.Context, defects []string) (table string, e
 		if len(guided[row]) == 0 {
 			continue
 		}
-		ratio := "unknown"
-		if with, without := median(guided[row]), median(unguided[row]); !math.IsInf(with+without, 1) {
-			ratio = fmt.Sprintf("%.2f", with/without)
-		}
-		table += fmt.Sprintf("| %s | %s | %s | %s |\n", row, cells(guided[row]), cells(unguided[row]), ratio)
+		table += fmt.Sprintf("| %s | %s | %s | %s |\n", row, b.cells(guided[row]), b.cells(unguided[row]),
+			b.ratio(median(guided[row]), median(unguided[row])))
 	}
 	return table + fmt.Sprintf("\nSeeds from %d on. A search gave up after %v of CPU time.\n", b.seed, b.limit), err
 }
 
+// ratio divides two medians. Of an endless one it knows only that it is above the limit.
+func (b *bench) ratio(with, without float64) string {
+	switch {
+	case math.IsInf(with, 1):
+		return "unknown"
+	case math.IsInf(without, 1):
+		return fmt.Sprintf("below %.2f", with/b.limit.Seconds())
+	}
+	return fmt.Sprintf("%.2f", with/without)
+}
+
 // cells returns how many searches found the defect, and their median.
-func cells(results []result) string {
+func (b *bench) cells(results []result) string {
 	found := slices.DeleteFunc(slices.Clone(results), func(r result) bool { return r.red == "" })
-	middle := "unknown"
+	middle := fmt.Sprintf("above %.0f", b.limit.Seconds())
 	if m := median(results); !math.IsInf(m, 1) {
 		middle = fmt.Sprintf("%.1f", m)
 	}
 	return fmt.Sprintf("%d of %d | %s", len(found), len(results), middle)
 }
 
-// median returns that of the seconds to the first failure. A search that gave up counts as endless.
+// median returns the upper median of the seconds to the first failure. A search that gave up counts as endless.
 func median(results []result) float64 {
 	seconds := make([]float64, len(results))
 	for i, r := range results {
@@ -68,7 +76,7 @@ func median(results []result) float64 {
 		}
 	}
 	slices.Sort(seconds)
-	return (seconds[len(seconds)/2] + seconds[(len(seconds)-1)/2]) / 2
+	return seconds[len(seconds)/2]
 }
 
 // defects searches once for each defect that can violate a property.
