@@ -171,6 +171,14 @@ func (c *Case) expect(properties ...checker.Property) {
 	}
 }
 
+// before returns the case without the steps after a time.
+func (c *Case) before(at time.Duration) Case {
+	cut := *c
+	later := func(s scenarios.Step) bool { return s.At > at }
+	cut.Scenario.Plan = slices.DeleteFunc(slices.Clone(c.Scenario.Plan), later)
+	return cut
+}
+
 // settled returns when nodes must have recovered from all faults.
 func (c *Case) settled() time.Duration { return c.Until + checker.DefaultBounds().Converge }
 

@@ -65,12 +65,14 @@ type corpus struct {
 	unshared []Entry
 	// tried counts the runs with each trait.
 	tried map[string]int
+	// gained and spent sum up the new features and the cost of the runs of each traffic.
+	gained, spent map[string]float64
 }
 
 func newCorpus(h header) *corpus {
 	return &corpus{
 		Progress: Progress{Reached: map[Feature]int{}, Held: map[checker.Property]int{}},
-		header:   h, tried: map[string]int{},
+		header:   h, tried: map[string]int{}, gained: map[string]float64{}, spent: map[string]float64{},
 	}
 }
 
@@ -90,6 +92,8 @@ func (c *corpus) add(entries []Entry) {
 				novel = append(novel, feature)
 			}
 		}
+		c.gained[e.traffic()] += float64(len(novel))
+		c.spent[e.traffic()] += e.cost()
 		if e.Features = novel; len(novel) > 0 {
 			c.Novel, c.Quiet = c.Novel+1, 0
 		}
@@ -136,13 +140,9 @@ func (c *corpus) fail(e Entry) {
 	}
 }
 
-// rarity returns a sum to which traits add the more, the less they were tried.
-func (c *corpus) rarity(traits []string) (sum float64) {
-	for _, trait := range traits {
-		times := 1 + c.tried[trait]
-		sum += 1 / float64(times*times)
-	}
-	return sum
+// yield returns the new features that runs of some traffic have brought for their cost. It is high before the first.
+func (c *corpus) yield(traffic string) float64 {
+	return (c.gained[traffic] + 1) / (c.spent[traffic] + 1)
 }
 
 // parent draws an entry of some traffic to vary; an empty one if there is none. It prefers cheap ones whose features

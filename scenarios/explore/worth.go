@@ -1,0 +1,118 @@
+package explore
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// worth rates a case before it runs: what it tries for the first time, and how often it makes the cluster fail over
+// while clients look, for its cost.
+func (c *corpus) worth(of Case) float64 {
+	watched := math.Sqrt(of.Scenario.Load.OperationsPerSecond)
+	return math.Cbrt(c.rarity(traitsOf(of))) * (0.5 + float64(failovers(of))) * watched / of.cost()
+}
+
+// rarity returns a sum to which traits add the more, the less they were tried.
+func (c *corpus) rarity(traits []string) (sum float64) {
+	for _, trait := range traits {
+		times := 1 + c.tried[trait]
+		sum += 1 / float64(times*times)
+	}
+	return sum
+}
+
+// failovers counts the faults after which another node has to take over: as leader or, with providers, their clients.
+// They must strike a cluster that has recovered from the last. A victim that lives on unaware counts twice.
+func failovers(c Case) (count int) {
+	plan, noticed, recovered := c.Scenario.Plan, 0, time.Duration(0)
+	if c.provides() {
+		noticed = 1
+	}
+	disrupts := func(s scenarios.Step) bool {
+		kind := s.Fault.Kind
+		return silences(kind) || kind.Fault().Stops || kind == run.KindReset && c.traffic() == "connections"
+	}
+	for i, step := range plan {
+		if !disrupts(step) {
+			continue
+		}
+		fault, until := step.Fault, endOf(plan[i:])
+		alone := until
+		if next := slices.IndexFunc(plan[i+1:], disrupts); next >= 0 {
+			alone = min(until, plan[i+1+next].At)
+		}
+		switch {
+		case step.At < recovered || !c.provides() && !strikesLeader(fault):
+		case !silences(fault.Kind):
+			count++
+		case alone-step.At > 2*timeouts[noticed]:
+			count += 2
+		}
+		recovered = max(recovered, until+timeouts[noticed])
+	}
+	return count
+}
+
+// silences reports whether a kind of fault keeps a living node from being heard.
+func silences(kind run.Kind) bool { return classOf(kind) == "cut" || kind == run.KindPause }
+
+func strikesLeader(fault scenarios.Fault) bool {
+	return slices.Contains(slices.Concat(fault.On, slices.Concat(fault.Sides...)), scenarios.Leader)
+}
+
+// traitsOf returns what a case is going to try, as far as that is known before it runs.
+func traitsOf(c Case) []string {
+	load, plan := c.Scenario.Load, c.Scenario.Plan
+	traits := []string{c.Aim}
+	add := func(words ...any) { traits = append(traits, c.traffic()+fmt.Sprintln(words...)) }
+	for i, step := range plan {
+		fault, class := step.Fault, classOf(step.Fault.Kind)
+		if class == "" {
+			continue
+		}
+		leader := strikesLeader(fault)
+		length := lengthOf(plan[i:])
+		if length == 0 && fault.Kind.Lasts() && remedyOf(fault.Kind) != run.KindRestart {
+			add(class, "briefly") // nodes hardly notice it, whatever goes with it
+			continue
+		}
+		for outlasted := range length + 1 { // a long fault leaves less room for others, and so counts several times
+			add(fault.Kind, leader, outlasted)
+		}
+		add(class, leader, len(fault.On) > 1, length)
+		add(class, "with snapshots", slices.Contains(c.Scenario.Cluster.Arguments, snapshotFlag))
+		add(class, "of nodes", c.Scenario.Cluster.Nodes)
+		if c.provides() {
+			add(class, "among", len(load.Silences), load.Servers, load.ServersAlsoIn)
+			add(class, c.Scenario.Profiles[0], step.At > load.Stop)
+		} else {
+			add(class, "at a rate of", load.OperationsPerSecond, load.Timeout)
+		}
+		for _, other := range inForce(plan[:i]) {
+			add(class, leader, "during", classOf(other.Fault.Kind))
+		}
+	}
+	slices.Sort(traits)
+	return slices.Compact(traits)
+}
+
+// timeouts are those of an election, of a peer, of an instance's health and of its life, roughly.
+var timeouts = []time.Duration{1500 * time.Millisecond, 8 * time.Second, 20 * time.Second, 38 * time.Second}
+
+// lengthOf returns how many timeouts the first fault of a plan outlasts.
+func lengthOf(plan scenarios.Plan) int {
+	outlasted, _ := slices.BinarySearch(timeouts, endOf(plan)-plan[0].At)
+	return outlasted
+}
+
+// endOf returns when the first fault of a plan is undone, or its own time if it does not last.
+func endOf(plan scenarios.Plan) time.Duration {
+	remedies := plan[0].Fault.Kind.UndoneBy()
+	end := slices.IndexFunc(plan, func(s scenarios.Step) bool { return slices.Contains(remedies, s.Fault.Kind) })
+	return plan[max(end, 0)].At
+}
