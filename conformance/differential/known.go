@@ -76,7 +76,7 @@ var knownInNacos2 = []knownDifference{
 		`PersistentInstanceRequest: a InstanceResponse recorded, got a ErrorResponse`, `"namespace":""`),
 	because("a rejected registration leaves no client; Nacos keeps an empty one for some seconds",
 		`/v2/ns/client\S*: status 200 recorded, got 404`, `"data":(\[\]|\{"clientId")`).
-		after(`can't register|Name is blank`),
+		after(`can't register|Name is blank|"POST","path":"/nacos/v\d/ns/instance.*"status":[45]`),
 	because("clusters are counted at once; Nacos reads a stale index",
 		`/clusterCount: 0 recorded`, ``),
 	because("a malformed service name is a 400; Nacos rejects it twice if another parameter is wrong, and fails",
