@@ -14,16 +14,19 @@ type raftLog struct {
 	*raft.LogCache
 	// raft is nil until Raft runs.
 	raft atomic.Pointer[raft.Raft]
+	// installed is the index of the last snapshot that reconcile let through.
+	installed uint64
 }
 
 // reconcile fits a leader's request to what this follower already has. It returns a response if Raft must not see the
-// request. Raft handles no other request meanwhile.
+// request. Raft takes no entries and no snapshot meanwhile.
 func (l *raftLog) reconcile(request any) (response any) {
 	switch request := request.(type) {
 	case *raft.InstallSnapshotRequest:
 		if request.Term >= l.raft.Load().CurrentTerm() && l.holds(request.LastLogIndex, request.LastLogTerm) {
 			return &raft.InstallSnapshotResponse{Term: request.Term, Success: true}
 		}
+		l.installed = request.LastLogIndex
 	case *raft.AppendEntriesRequest:
 		// What follows the request's entries may be left from a deposed leader.
 		count := uint64(len(request.Entries))
@@ -43,12 +46,16 @@ func (l *raftLog) holds(index, term uint64) bool {
 	return l.LogCache.GetLog(index, &entry) == nil && entry.Term == term || index <= l.compacted()
 }
 
-// compacted returns the index of the last entry that only a snapshot has.
+// compacted returns the index of the last entry that only a snapshot has, or 0 if that may be uncommitted. A reset of
+// the members turns the whole log into a snapshot, so one counts only if it came from a leader or entries follow it.
 func (l *raftLog) compacted() uint64 {
 	if first, err := l.FirstIndex(); err == nil && first > 0 {
 		return first - 1
 	}
-	return l.raft.Load().AppliedIndex()
+	if l.installed == l.raft.Load().AppliedIndex() {
+		return l.installed
+	}
+	return 0
 }
 
 // GetLog reads an entry. One that was cleared beyond a snapshot has term 0. Raft takes that for a conflict with the

@@ -19,14 +19,17 @@ func TestSnapshotsThatOverlapTheLog(t *testing.T) {
 	// A message from 0 is a snapshot. Any other has the entries from to to, which may be none.
 	type message struct{ term, from, to, commit uint64 }
 	snapshot := func(to uint64) message { return message{term: term, to: to} }
+	restart := message{}
 	for name, messages := range map[string][]message{
-		"the same again":   {{term, 11, 13, 12}, snapshot(10), {term, 14, 16, 16}},
-		"an older one":     {snapshot(13), snapshot(11), {term, 14, 16, 16}},
-		"within the log":   {{term, 11, 14, 10}, snapshot(12), {term, 15, 16, 16}},
-		"entries again":    {{term, 11, 13, 10}, {term, 11, 16, 16}},
-		"entries it has":   {snapshot(13), {term, 12, 16, 16}},
-		"a longer log":     {{deposed, 11, 20, 10}, snapshot(12), {term, 13, 12, 16}, {term, 13, 16, 16}},
-		"a log as long":    {{deposed, 11, 12, 10}, snapshot(12), {term, 13, 16, 16}},
+		"the same again": {{term, 11, 13, 12}, snapshot(10), {term, 14, 16, 16}},
+		"an older one":   {snapshot(13), snapshot(11), {term, 14, 16, 16}},
+		"within the log": {{term, 11, 14, 10}, snapshot(12), {term, 15, 16, 16}},
+		"entries again":  {{term, 11, 13, 10}, {term, 11, 16, 16}},
+		"entries it has": {snapshot(13), {term, 12, 16, 16}},
+		"a longer log":   {{deposed, 11, 20, 10}, snapshot(12), {term, 13, 12, 16}, {term, 13, 16, 16}},
+		"a log as long":  {{deposed, 11, 12, 10}, snapshot(12), {term, 13, 16, 16}},
+		// A reset of the members leaves a snapshot with uncommitted entries.
+		"after a reset":    {{term: deposed, to: 14}, restart, snapshot(12), {term, 13, 16, 16}},
 		"a commit too far": {{deposed, 11, 14, 10}, {term, 11, 10, 16}, {term, 11, 16, 16}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -43,8 +46,17 @@ func TestSnapshotsThatOverlapTheLog(t *testing.T) {
 			to := raft.ServerAddress(follower.raft)
 			for _, m := range append([]message{{term: 1, to: 10}}, messages...) {
 				termAt := func(index uint64) uint64 { return map[bool]uint64{true: 1, false: m.term}[index <= 10] }
+				if m == restart {
+					c.stop("a:1")
+					c.start("a:1")
+					to = raft.ServerAddress(follower.raft)
+					continue
+				}
 				if m.from == 0 {
 					state := strings.Join(numbers(1, int(m.to)), "\n")
+					if m.term == deposed {
+						state += " lost"
+					}
 					content := append(binary.LittleEndian.AppendUint64(nil, m.to), state...)
 					var response raft.InstallSnapshotResponse
 					require.NoError(t, leader.InstallSnapshot("", to, &raft.InstallSnapshotRequest{
@@ -66,7 +78,8 @@ func TestSnapshotsThatOverlapTheLog(t *testing.T) {
 				require.NoError(t, leader.AppendEntries("", to, request, &response))
 				require.True(t, response.Success, "%+v", m)
 			}
-			require.NoError(t, follower.node.machine.wait(t.Context(), 16))
+			require.Eventually(t, func() bool { return follower.node.machine.index() == 16 },
+				patience, time.Millisecond)
 			require.Equal(t, numbers(1, 16), follower.machine.all())
 		})
 	}
