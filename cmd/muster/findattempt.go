@@ -131,7 +131,9 @@ func (f finder) attempt(ctx context.Context, seed uint64) (attempt, error) {
 			a.worst = v
 		}
 	}
-	a.found = f.finding.Shows(a.worst)
+	if at := slices.IndexFunc(a.verdicts, f.finding.Shows); at >= 0 {
+		a.worst, a.found = a.verdicts[at], true
+	}
 	return a, errors.Join(err, ctx.Err())
 }
 
