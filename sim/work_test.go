@@ -21,7 +21,7 @@ func TestSpinningProgram(t *testing.T) {
 		"poll":  "main.endless",
 		"clock": "main.endless",
 		"two":   "",
-		"print": "fmt.Fprint",
+		"print": "main.endless",
 	} {
 		t.Run(how, func(t *testing.T) {
 			run := func() (uint64, string) {
