@@ -145,6 +145,10 @@ func TestNoGhost(t *testing.T) {
 		return ephemeralStory(lasts).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).
 			event("c1", model.ClientSilent, 22)
 	}
+	changed := instance(1, "2")
+	updated := func(lasts float64, outcome model.Phase) *story {
+		return off(lasts).writes("c1", model.Update, changed, 11, 11.5, outcome)
+	}
 	tell(t, NoGhost, []chapter{
 		{"deregistered and gone", off(50).allObserve(2, 13, a).allObserve(13, 50), Holds,
 			"1 deregistered or silent instance gone"},
@@ -165,6 +169,10 @@ func TestNoGhost(t *testing.T) {
 		{"a beat on its way revives nothing", ephemeralStory(40).registers("c1", a, 1, 1.1).
 			writes("c1", model.Beat, a, 11.9, 12.05, model.OK).deregisters("c1", a, 12, 12.1).
 			allObserve(2, 40, a), Violated, "should be gone"},
+		{"an unanswered update may", updated(40, model.Unknown).allObserve(20, 40, changed), Undecided, ""},
+		{"but only with what it wrote", updated(40, model.Unknown).allObserve(20, 40, a), Violated, "at 12.100 s"},
+		{"and not for ever", updated(80, model.Unknown).allObserve(20, 80, changed), Violated, "last beat"},
+		{"an answered one may not", updated(40, model.OK).allObserve(20, 40, changed), Violated, "at 12.100 s"},
 		{"perhaps deregistered", ephemeralStory(40).registers("c1", a, 1, 1.1).beats("c1", a, 5, 40).
 			mayDeregister("c1", a, 12).allObserve(2, 40, a), Undecided, ""},
 		{"silent and gone", silent(80).allObserve(2, 50, a).allObserve(50, 80), Holds, ""},

@@ -3,6 +3,8 @@ package checker
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"sort"
 	"time"
 
@@ -43,7 +45,10 @@ func ghost(_ context.Context, in Input) Verdict {
 			if !gone {
 				continue
 			}
-			_, listed := v.find(id.key)
+			instance, listed := v.find(id.key)
+			if listed && off != nil && absent.updatedLate(instance, v) {
+				continue
+			}
 			if listed || heardBefore(actions[id], v.answered) {
 				judged[id] = true
 			}
@@ -136,6 +141,15 @@ func (all absences) gone(v view) (gone bool, off *deregistered) {
 		}
 	}
 	return false, nil
+}
+
+// updatedLate reports whether a listed instance is what an unanswered update wrote. That update may have arrived after
+// the deregistration, and in Nacos 1.x an update registers.
+func (all absences) updatedLate(listed model.Instance, v view) bool {
+	return slices.ContainsFunc(all.actions[:sent(all.actions, v.answered)], func(a action) bool {
+		return a.call == model.Update && !a.acknowledged() &&
+			a.instance.Weight == listed.Weight && maps.Equal(a.instance.Metadata, listed.Metadata)
+	})
 }
 
 // why explains why the instance must be absent from a view.
