@@ -168,6 +168,10 @@ func (g *gate) checkEntries(request *raft.AppendEntriesRequest) error {
 				entry.Index, entry.Type)
 		}
 	}
+	// A deposed leader's replication may still read its log, and there meet the placeholders of raftLog.GetLog.
+	if slices.ContainsFunc(request.Entries, func(entry *raft.Log) bool { return entry.Term == 0 }) {
+		return errors.New("an entry of term 0; want the term of the leader that made it")
+	}
 	return nil
 }
 

@@ -53,6 +53,7 @@ func TestForgedEntriesDoNotReachRaft(t *testing.T) {
 			{Index: index, Type: raft.LogAddPeerDeprecated, Data: junk},
 		}},
 		{"an unknown type", leader, "is of type 99", []*raft.Log{{Index: index, Type: 99}}},
+		{"a placeholder", leader, "an entry of term 0", []*raft.Log{{Index: index, Type: raft.LogNoop}}},
 		{"a gap", leader, "do not follow on each other", []*raft.Log{{Index: index}, {Index: index + 2}}},
 	} {
 		t.Run(test.name, func(t *testing.T) {

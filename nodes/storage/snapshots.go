@@ -58,12 +58,11 @@ func (s *snapshots) Create(
 	return sink, nil
 }
 
-// newestUsable returns the index up to which a snapshot covers the log, 0 if there is none, and what is wrong with
-// newer ones.
-func newestUsable(store raft.SnapshotStore) (covered uint64, damage, err error) {
+// newestUsable returns the newest whole snapshot, with index 0 if there is none, and what is wrong with newer ones.
+func newestUsable(store raft.SnapshotStore) (newest raft.SnapshotMeta, damage, err error) {
 	list, err := store.List()
 	if err != nil {
-		return 0, nil, err
+		return newest, nil, err
 	}
 	for _, meta := range list {
 		_, content, err := store.Open(meta.ID) // compares the checksum
@@ -71,7 +70,7 @@ func newestUsable(store raft.SnapshotStore) (covered uint64, damage, err error) 
 			damage = errors.Join(damage, fmt.Errorf("snapshot %s: %w", meta.ID, err))
 			continue
 		}
-		return meta.Index, damage, content.Close()
+		return *meta, damage, content.Close()
 	}
-	return 0, damage, nil
+	return newest, damage, nil
 }

@@ -62,25 +62,33 @@ func (s *Store) open(folder string, logger *slog.Logger, raftLogger hclog.Logger
 }
 
 // checkGap checks that the log continues where the newest usable snapshot ends; Raft would panic otherwise. It clears a
-// log that ends before the snapshot, as after a crash during a snapshot's installation.
+// log that ends before the snapshot or contradicts it, as after a crash during a snapshot's installation.
 func (s *Store) checkGap(folder string) error {
 	first, err := s.Log.FirstIndex()
 	if err != nil {
 		return err
 	}
-	covered, damage, err := newestUsable(s.Snapshots)
+	newest, damage, err := newestUsable(s.Snapshots)
 	if err != nil {
 		return fmt.Errorf("snapshots in %s: %w", folder, err)
 	}
+	covered := newest.Index
 	if first > covered+1 {
 		err := fmt.Errorf("data folder %s: the log begins with entry %d, but the snapshots reach only to entry %d; "+
 			"want the snapshot that was taken before the log was shortened: %s", folder, first, covered, wayOut)
 		return errors.Join(err, damage)
 	}
-	if last, err := s.Log.LastIndex(); err != nil || last >= covered {
+	last, err := s.Log.LastIndex()
+	if err != nil || covered == 0 || first > covered {
 		return err
 	}
-	return s.Log.DeleteRange(first, covered)
+	if last >= covered {
+		var entry raft.Log
+		if err := s.Log.GetLog(covered, &entry); err != nil || entry.Term == newest.Term {
+			return err
+		}
+	}
+	return s.Log.DeleteRange(first, max(last, covered))
 }
 
 // Close closes the log and lets another process open the folder. The caller stops raft first.

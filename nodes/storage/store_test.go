@@ -22,7 +22,7 @@ func openStore(t *testing.T, folder string) *Store {
 func takeSnapshot(t *testing.T, store *Store, index uint64) string {
 	t.Helper()
 	_, transport := raft.NewInmemTransport("")
-	sink, err := store.Snapshots.Create(1, index, 1, raft.Configuration{}, 1, transport)
+	sink, err := store.Snapshots.Create(1, index, entry(index).Term, raft.Configuration{}, 1, transport)
 	require.NoError(t, err)
 	_, err = fmt.Fprintf(sink, "state at %d", index)
 	require.NoError(t, err)
@@ -66,16 +66,25 @@ func TestStableValuesRefuseDamage(t *testing.T) {
 
 // TestLogThatIsOlderThanItsSnapshot: the power failed when the leader's snapshot was there and the log not cleared yet.
 func TestLogThatIsOlderThanItsSnapshot(t *testing.T) {
-	folder := t.TempDir()
-	store := openStore(t, folder)
-	require.NoError(t, store.Log.StoreLogs(entries(1, 9)))
-	takeSnapshot(t, store, 500)
-	require.NoError(t, store.Close())
-	store = openStore(t, folder)
-	requireEntries(t, store.Log, 0, 0)
-	require.NoError(t, store.Log.StoreLogs(entries(501, 502)))
-	require.NoError(t, store.Close())
-	requireEntries(t, openStore(t, folder).Log, 501, 502)
+	for name, last := range map[string]uint64{"shorter": 9, "as long": 50, "longer": 60} {
+		t.Run(name, func(t *testing.T) {
+			folder := t.TempDir()
+			store := openStore(t, folder)
+			deposed := entries(1, last)
+			for _, entry := range deposed {
+				entry.Term--
+			}
+			require.NoError(t, store.Log.StoreLogs(deposed))
+			takeSnapshot(t, store, 50)
+			require.NoError(t, store.Close())
+			store = openStore(t, folder)
+			requireEntries(t, store.Log, 0, 0)
+			require.NoError(t, store.Log.StoreLogs(entries(51, 52)))
+			takeSnapshot(t, store, 51)
+			require.NoError(t, store.Close())
+			requireEntries(t, openStore(t, folder).Log, 51, 52)
+		})
+	}
 }
 
 func TestStoreIsForOneProcess(t *testing.T) {
@@ -182,7 +191,7 @@ func TestStoreOpensWithAnyPartOfASnapshot(t *testing.T) {
 			case size == len(whole):
 				require.EqualValues(t, 77, covered)
 				require.Equal(t, members, list[0].Configuration, "with the members of its time")
-			case covered == 77: // only white space is missing
+			case covered.Index == 77: // only white space is missing
 				require.Equal(t, members, list[0].Configuration)
 			default:
 				require.EqualValues(t, 40, covered, "%s cut at byte %d", name, size)
