@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"muster/model"
+	"muster/nodes/jackson"
 	"muster/nodes/paramcheck"
 	"muster/nodes/registry"
 	"muster/nodes/rpc"
@@ -110,18 +111,11 @@ func (i instance) instanceID(service model.Service) (string, error) {
 	if strings.TrimSpace(name) == "" {
 		name = service.GroupedName()
 	}
-	id, err := registry.NewInstanceID(orNull(i.IP), i.Port, orNull(i.Cluster), name, i.Metadata)
+	id, err := registry.NewInstanceID(jackson.OrNull(i.IP), i.Port, jackson.OrNull(i.Cluster), name, i.Metadata)
 	if err != nil {
 		return "", broken(err.Error())
 	}
 	return id, nil
-}
-
-func orNull(value *string) string {
-	if value == nil {
-		return "null"
-	}
-	return *value
 }
 
 // legal rejects an invalid cluster name or inconsistent beat times.

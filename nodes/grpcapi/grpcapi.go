@@ -44,7 +44,8 @@ func New(options Options) *rpc.SDK {
 		Opened: func(c *rpc.Connection) {
 			if c.Labels["module"] == namingModule {
 				options.Registry.Connect(registry.Connection{
-					ID: c.ID, App: appOf(c), Agent: c.ClientVersion, IP: c.IP, Port: c.Port,
+					ID: c.ID, App: appOf(c), IP: c.IP, Port: c.Port,
+					Agent: text(c.ClientVersion), NoAgent: c.ClientVersion == nil,
 				})
 			}
 		},

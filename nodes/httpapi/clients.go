@@ -47,7 +47,7 @@ func (s *Server) clientDetail(r *request) (answer, *failure) {
 			`Cannot invoke "com.alibaba.nacos.core.remote.Connection.getMetaInfo()" because "connection" is null`)
 	}
 	shown.Type, shown.IP, shown.Port = "connection", connection.IP, strconv.Itoa(connection.Port)
-	shown.connectionDetail = &connectionDetail{"GRPC", connection.App, connection.Agent}
+	shown.connectionDetail = &connectionDetail{"GRPC", connection.App, agentOf(connection)}
 	return shown, nil
 }
 
@@ -63,9 +63,9 @@ type clientJSON struct {
 
 // connectionDetail holds the additional fields of a gRPC client.
 type connectionDetail struct {
-	Connect string `json:"connectType"`
-	App     string `json:"appName"`
-	Version string `json:"version"`
+	Connect string  `json:"connectType"`
+	App     string  `json:"appName"`
+	Version *string `json:"version"`
 }
 
 // fields is a JSON object whose keys vary, or that is built in one place only.
@@ -82,9 +82,9 @@ func (r *request) publisherShown(id string, p registry.Published) fields {
 // subscriberShown formats a subscriber (Nacos 3: ClientSubscriberInfo).
 func (r *request) subscriberShown(id string, who registry.Connection) fields {
 	if r.v3() {
-		return fields{"clientId": id, "appName": who.App, "agent": who.Agent, "address": addressOf(who)}
+		return fields{"clientId": id, "appName": who.App, "agent": agentOf(who), "address": addressOf(who)}
 	}
-	return fields{"app": who.App, "agent": who.Agent, "addr": addressOf(who)}
+	return fields{"app": who.App, "agent": agentOf(who), "addr": addressOf(who)}
 }
 
 // serviceShown formats a service that a client publishes or subscribes to (Nacos 3: ClientServiceInfo).

@@ -31,7 +31,7 @@ type metaJSON struct {
 	Remote     string            `json:"remoteIp"`
 	RemotePort int               `json:"remotePort"`
 	LocalPort  int               `json:"localPort"`
-	Version    string            `json:"version"`
+	Version    *string           `json:"version"`
 	ID         string            `json:"connectionId"`
 	Created    string            `json:"createTime"`
 	LastActive int64             `json:"lastActiveTime"`
@@ -46,7 +46,7 @@ type metaJSON struct {
 }
 
 type appJSON struct {
-	Version string  `json:"ClientVersion"`
+	Version *string `json:"ClientVersion"`
 	Name    *string `json:"AppName"`
 }
 

@@ -88,12 +88,12 @@ func (s *Server) serviceStatusNacos1(r *request) (answer, *failure) {
 
 // subscriberNacos1JSON is a subscriber as Nacos 1.x shows it.
 type subscriberNacos1JSON struct {
-	Address   string `json:"addrStr"`
-	Agent     string `json:"agent"`
-	App       string `json:"app"`
-	IP        string `json:"ip"`
-	Namespace string `json:"namespaceId"`
-	Service   string `json:"serviceName"`
+	Address   string  `json:"addrStr"`
+	Agent     *string `json:"agent"`
+	App       string  `json:"app"`
+	IP        string  `json:"ip"`
+	Namespace string  `json:"namespaceId"`
+	Service   string  `json:"serviceName"`
 }
 
 func subscriberNacos1(s subscriberJSON) subscriberNacos1JSON {

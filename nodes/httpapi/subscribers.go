@@ -12,6 +12,7 @@ import (
 
 	"muster/model"
 	"muster/nodes/auth"
+	"muster/nodes/jackson"
 	"muster/nodes/paramcheck"
 	"muster/nodes/push"
 	"muster/nodes/registry"
@@ -66,16 +67,24 @@ func addressOf(who registry.Connection) string {
 	return registry.Tag(who.IP, who.Port)
 }
 
+// agentOf returns a client's SDK, or nil if it stated none.
+func agentOf(who registry.Connection) *string {
+	if who.NoAgent {
+		return nil
+	}
+	return &who.Agent
+}
+
 // subscriberJSON is a subscriber as operators see it (Nacos: pojo/Subscriber).
 type subscriberJSON struct {
-	Address   string `json:"addrStr"`
-	Agent     string `json:"agent"`
-	App       string `json:"app"`
-	IP        string `json:"ip"`
-	Port      int    `json:"port"`
-	Namespace string `json:"namespaceId"`
-	Service   string `json:"serviceName"`
-	Cluster   string `json:"cluster"`
+	Address   string  `json:"addrStr"`
+	Agent     *string `json:"agent,omitempty"`
+	App       string  `json:"app"`
+	IP        string  `json:"ip"`
+	Port      int     `json:"port"`
+	Namespace string  `json:"namespaceId"`
+	Service   string  `json:"serviceName"`
+	Cluster   *string `json:"cluster,omitempty"`
 }
 
 const (
@@ -125,21 +134,18 @@ func (r *request) readable(asked model.Service, list []subscriberJSON) []subscri
 
 func compareSubscribers(a, b subscriberJSON) int {
 	return cmp.Or(cmp.Compare(a.Service, b.Service), cmp.Compare(a.Address, b.Address),
-		cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Cluster, b.Cluster))
+		cmp.Compare(jackson.OrNull(a.Agent), jackson.OrNull(b.Agent)),
+		cmp.Compare(jackson.OrNull(a.Cluster), jackson.OrNull(b.Cluster)))
 }
 
 func (s *Server) subscribersHere(pattern model.Service) []subscriberJSON {
 	list := []subscriberJSON{}
 	for _, subscriber := range s.options.Registry.SubscribersLike(pattern) {
-		shown := subscriberJSON{
-			Address: addressOf(subscriber.Connection), Agent: subscriber.Agent, App: subscriber.App, IP: subscriber.IP,
-			Port: pushPort(subscriber.Connection), Namespace: subscriber.Service.Namespace,
-			Service: subscriber.Service.GroupedName(),
-		}
-		if subscriber.Clusters != nil {
-			shown.Cluster = *subscriber.Clusters
-		}
-		list = append(list, shown)
+		list = append(list, subscriberJSON{
+			Address: addressOf(subscriber.Connection), Agent: agentOf(subscriber.Connection), App: subscriber.App,
+			IP: subscriber.IP, Port: pushPort(subscriber.Connection), Namespace: subscriber.Service.Namespace,
+			Service: subscriber.Service.GroupedName(), Cluster: subscriber.Clusters,
+		})
 	}
 	if s.nacos1() {
 		return list
@@ -186,11 +192,11 @@ func (s *Server) subscribersAtPeers(r *request, list []subscriberJSON) []subscri
 
 // distinctSubscribers removes subscribers that differ only in their clusters (Nacos: Subscriber.toString).
 func distinctSubscribers(list []subscriberJSON) []subscriberJSON {
-	seen := make(map[subscriberJSON]bool, len(list))
-	return slices.DeleteFunc(list, func(subscriber subscriberJSON) bool {
-		subscriber.Port, subscriber.Cluster = 0, ""
-		double := seen[subscriber]
-		seen[subscriber] = true
+	seen := make(map[[6]string]bool, len(list))
+	return slices.DeleteFunc(list, func(s subscriberJSON) bool {
+		key := [6]string{s.Address, jackson.OrNull(s.Agent), s.App, s.IP, s.Namespace, s.Service}
+		double := seen[key]
+		seen[key] = true
 		return double
 	})
 }

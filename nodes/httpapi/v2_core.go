@@ -80,12 +80,7 @@ func (s *Server) commandRaft(r *request, method string) (answer, *failure) {
 	if problem := r.jsonBody(method, &command); problem != nil {
 		return nil, r.restFailureOf(problem).bySpring()
 	}
-	text := func(name string) string {
-		if value := command[name]; value != nil {
-			return *value
-		}
-		return "null"
-	}
+	text := func(name string) string { return jackson.OrNull(command[name]) }
 	group := ""
 	if _, named := command["groupId"]; named {
 		group = text("groupId")

@@ -67,14 +67,14 @@ func (s *Server) subscribersPaged(r *request) (answer, *failure) {
 		return nil, failed
 	}
 	type line struct {
-		Namespace string `json:"namespaceId"`
-		Group     string `json:"groupName"`
-		Service   string `json:"serviceName"`
-		IP        string `json:"ip"`
-		Port      int    `json:"port"`
-		Agent     string `json:"agent"`
-		App       string `json:"appName"`
-		Address   string `json:"address"`
+		Namespace string  `json:"namespaceId"`
+		Group     string  `json:"groupName"`
+		Service   string  `json:"serviceName"`
+		IP        string  `json:"ip"`
+		Port      int     `json:"port"`
+		Agent     *string `json:"agent"`
+		App       string  `json:"appName"`
+		Address   string  `json:"address"`
 	}
 	lines := []line{}
 	for _, one := range page {

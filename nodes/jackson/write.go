@@ -69,3 +69,11 @@ func appendNumber(b []byte, value float64, bits int) []byte {
 	}
 	return b
 }
+
+// OrNull formats a string that may be null, as Java's concatenation does.
+func OrNull(value *string) string {
+	if value == nil {
+		return "null"
+	}
+	return *value
+}

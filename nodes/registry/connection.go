@@ -17,8 +17,11 @@ import (
 type Connection struct {
 	// ID is the client id: "<milliseconds>_<ip>_<port>" for a connection, a ClientID for a UDP subscriber.
 	ID string
-	// App is the application name that the client stated, or "-". Agent is the SDK, such as "Nacos-Go-Client:v2.3.2".
-	App, Agent string
+	// App is the application name that the client stated, or "-".
+	App string
+	// Agent is the SDK, such as "Nacos-Go-Client:v2.3.2". NoAgent tells a missing one from an empty one.
+	Agent   string
+	NoAgent bool
 	// IP is the address that the client stated. Port is the connection's actual remote port, or the UDP port.
 	IP   string
 	Port int

@@ -30,7 +30,7 @@ type Connection struct {
 	Port int
 	// ClientVersion and Labels come from the setup request, such as "Nacos-Go-Client:v2.3.2" and source=sdk,
 	// module=naming.
-	ClientVersion string
+	ClientVersion *string
 	Labels        map[string]string
 
 	sdk *SDK

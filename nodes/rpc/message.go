@@ -95,7 +95,7 @@ func NewAsk(requestID, module string) Ask { return Ask{RequestID: requestID, Mod
 // ConnectionSetupRequest is a client's first message on its stream.
 type ConnectionSetupRequest struct {
 	Request
-	ClientVersion string            `json:"clientVersion"`
+	ClientVersion *string           `json:"clientVersion"`
 	Tenant        string            `json:"tenant,omitempty"`
 	Labels        map[string]string `json:"labels"`
 	// AbilityTable is nil for clients that do not negotiate abilities.

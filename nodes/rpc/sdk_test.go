@@ -109,7 +109,7 @@ func TestOnlyConnectionsThatWereSetUpAreAnswered(t *testing.T) {
 
 	client.send("ConnectionSetupRequest", `{"clientVersion":"other","labels":{},"abilityTable":{}}`)
 	require.Equal(t, "SetupAckRequest", client.receive().GetMetadata().GetType())
-	require.Equal(t, "v", c.ClientVersion)
+	require.Equal(t, "v", *c.ClientVersion)
 	require.Empty(t, opened, "a second setup changes nothing")
 
 	require.NoError(t, client.transport.Close())

@@ -115,7 +115,7 @@ func (n *connection) setUp(ctx context.Context) error {
 	if n.client.options.App != "" {
 		labels["AppName"] = n.client.options.App
 	}
-	setup := rpc.ConnectionSetupRequest{ClientVersion: version, Labels: labels, AbilityTable: map[string]bool{}}
+	setup := rpc.ConnectionSetupRequest{ClientVersion: new(version), Labels: labels, AbilityTable: map[string]bool{}}
 	if err := n.send(setup); err != nil {
 		return err
 	}
