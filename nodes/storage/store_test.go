@@ -167,7 +167,7 @@ func TestStoreOpensWithAnyPartOfASnapshot(t *testing.T) {
 	require.NoError(t, store.Log.StoreLogs(entries(1, 99)))
 	takeSnapshot(t, store, 40)
 	_, transport := raft.NewInmemTransport("")
-	sink, err := store.Snapshots.Create(1, 77, 1, members, 60, transport)
+	sink, err := store.Snapshots.Create(1, 77, entry(77).Term, members, 60, transport)
 	require.NoError(t, err)
 	_, err = sink.Write([]byte("state at 77"))
 	require.NoError(t, err)
@@ -183,18 +183,18 @@ func TestStoreOpensWithAnyPartOfASnapshot(t *testing.T) {
 			require.NoError(t, os.WriteFile(path, whole[:size], 0o666))
 			store, err := Open(folder, discard(), hclog.NewNullLogger())
 			require.NoError(t, err, "%s cut at byte %d", name, size)
-			covered, _, err := newestUsable(store.Snapshots)
+			newest, _, err := newestUsable(store.Snapshots)
 			require.NoError(t, err)
 			list, err := store.Snapshots.List()
 			require.NoError(t, err)
 			switch {
 			case size == len(whole):
-				require.EqualValues(t, 77, covered)
+				require.EqualValues(t, 77, newest.Index)
 				require.Equal(t, members, list[0].Configuration, "with the members of its time")
-			case covered.Index == 77: // only white space is missing
+			case newest.Index == 77: // only white space is missing
 				require.Equal(t, members, list[0].Configuration)
 			default:
-				require.EqualValues(t, 40, covered, "%s cut at byte %d", name, size)
+				require.EqualValues(t, 40, newest.Index, "%s cut at byte %d", name, size)
 			}
 			require.NoError(t, store.Close())
 		}
