@@ -14,6 +14,13 @@ REGRESS_SEEDS  := 6
 # DWARF is a tenth of compiling, which is most of the first run. For a debugger, build with the go command.
 lean := -gcflags=all=-dwarf=false -ldflags=-w
 
+# No simulation spends time in these packages. Without inlining they compile in three quarters of the time.
+cold := crypto net/http vendor go html text mime log archive debug encoding/xml encoding/asn1 math/big \
+  google.golang.org golang.org/x/net golang.org/x/text golang.org/x/image golang.org/x/mod github.com/nats-io \
+  github.com/spf13 github.com/vbauerster github.com/jedib0t github.com/klauspost/compress/s2 \
+  ./cmd ./conformance ./findings ./nodes ./registries ./sweep ./scenarios/live ./scenarios/timings ./scenarios/compared
+build/muster guests build/fast.mod: uninlined := $(foreach tree,$(cold),'-gcflags=$(tree)/...=-dwarf=false -l')
+
 # Whatever simulates is built with a wazero that leaves out bounds checks, which doubles its speed; build/fast.mod names it
 # (sim/machine/unchecked). CHECKED=1 does without, and finds the same. minimal is gonum's: plots are SVG and nothing else.
 ifeq ($(CHECKED),)
@@ -23,8 +30,9 @@ else
 export MUSTER_ENGINE := own
 endif
 
-# Go's compiler needs a seventh less time if it collects no garbage before it holds this much. Most packages never do.
-quick := GOGC=off GOMEMLIMIT=512MiB
+# What lets the go command compile in less processor time; see Quicken in sim/guest.
+processors := $(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
+quick      := GOGC=off GOMEMLIMIT=512MiB
 
 # Nothing of ours has C in it. What is packed must run where there is no C library, and so all share what Go has compiled.
 export CGO_ENABLED ?= 0
@@ -224,16 +232,16 @@ build/muster: $(fast)
 build/muster build/registry build/workload:
 	@mkdir -p build
 	@[ -f $@ ] || echo "building $@: the first time that takes a minute or two …" >&2
-	@$(quick) $(GO) build -o $@ ./cmd/$(@F)
+	@$(quick) GOMAXPROCS=$$((($(processors) + 1) / 2)) $(GO) build -p $(processors) $(uninlined) -o $@ ./cmd/$(@F)
 
-# The first time, muster and its guests are built side by side, on half of the processors each. Neither build keeps all busy.
+# The first time, muster and its guests are built side by side: each has steps that keep only one processor busy.
 .PHONY: first-build guests
 first-build: $(fast)
-	@GOMAXPROCS=$$(( ($$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1) / 2 )) $(MAKE) -s -j2 build/muster guests
+	@$(MAKE) -s -j2 build/muster guests
 
 # The tags are those of scenarios/simulated.
 guests: $(fast)
-	@$(quick) $(GO) run ./sim/guest/prebuild -cache build/guests -tags grpcnotrace ./cmd/workload ./cmd/registry
+	@$(quick) $(GO) run $(uninlined) ./sim/guest/prebuild -cache build/guests -tags grpcnotrace ./cmd/registry ./cmd/workload
 
 # What dist and install pack for the sake of those whose work is linked in.
 build/licenses.txt: go.mod packaging/licenses/main.go
@@ -242,7 +250,7 @@ build/licenses.txt: go.mod packaging/licenses/main.go
 
 build/fast.mod: go.mod go.sum $(shell find sim/machine/unchecked sim/graft -type f)
 	@echo "preparing the engine …" >&2
-	@GOFLAGS='$(lean)' $(quick) $(GO) run ./sim/machine/unchecked/prepare build >/dev/null
+	@GOFLAGS='$(lean)' $(quick) $(GO) run $(uninlined) ./sim/machine/unchecked/prepare build >/dev/null
 
 .PHONY: clean
 clean: ## remove what was built and run (caches of compiled guests stay in the user's cache folder)

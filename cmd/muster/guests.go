@@ -45,7 +45,7 @@ func loadGuest(command *cobra.Command, pack string) (sim.Program, error) {
 	if err != nil {
 		return sim.Program{}, err
 	}
-	defer sayIfSlow(command.ErrOrStderr(), fmt.Sprintf("compiling %s, since it has changed …", pack))()
+	defer sayIfSlow(command.ErrOrStderr(), fmt.Sprintf("loading the machine code of %s …", built.Name))()
 	program, err := sim.Load(command.Context(), built)
 	if err != nil {
 		return sim.Program{}, fmt.Errorf("compiling the guest %s: %w", pack, err)

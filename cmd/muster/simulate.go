@@ -233,8 +233,7 @@ func simulatedPrograms(command *cobra.Command, node, next string) (*simulated.Pr
 			return nil, err
 		}
 	}
-	built := sayIfSlow(command.ErrOrStderr(),
-		"building the programs for simulated machines; the first time takes a few minutes …")
+	built := sayIfSlow(command.ErrOrStderr(), "loading the programs for simulated machines; new ones are built first …")
 	programs, err := simulated.BuildPrograms(command.Context(), root)
 	built()
 	if err != nil {
