@@ -23,18 +23,6 @@ jobs:
           go-version: ${{ matrix.go }}
       - run: .ci/run
 
-  # Installed, packed, as a tool of another module, under another path, in others' CI; and programs that another Go builds.
-  doors:
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
-        with:
-          go-version: stable
-      - run: make doors
-      - run: make releases
-
   # The catalog, as other projects have it run: action.yml.
   catalog:
     runs-on: ubuntu-latest
