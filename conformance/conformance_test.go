@@ -3,6 +3,7 @@ package conformance_test
 import (
 	"context"
 	"flag"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -114,11 +115,27 @@ func TestSwitches(t *testing.T) {
 	}
 }
 
+// TestDefectsOfMetadata switches on what earlier releases of Nacos got wrong. A recording of 2.5.0 notices each.
+func TestDefectsOfMetadata(t *testing.T) {
+	programs, err := guests()
+	require.NoError(t, err)
+	for defect, lost := range map[string]string{
+		"registry/metadataExpireAtPeers": "weight", "registry/dropsServiceMetadata": "protectThreshold",
+	} {
+		cluster, err := programs.Boot("nacos2", *seedFlag, defect)
+		require.NoError(t, err)
+		defer cluster.Close()
+		played, err := cluster.Play(t.Context(), "http-random", "metadata-expiry", *seedFlag)
+		require.NoError(t, err)
+		require.Contains(t, fmt.Sprint(played.Results[0].Differences), lost, defect)
+	}
+}
+
 // TestNative plays every recording against three nodes that are processes, and demands that each case comes out as on
 // simulated machines, but for those that timing decides about.
 func TestNative(t *testing.T) {
 	if !*nativeFlag {
-		t.Skip("plays in real time for about a minute: run with -native, as make conformance does")
+		t.Skip("plays in real time for about three minutes: run with -native, as make conformance does")
 	}
 	accounts := filepath.Join(t.TempDir(), "accounts")
 	require.NoError(t, os.WriteFile(accounts, golden.Accounts(), 0o600))

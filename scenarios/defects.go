@@ -179,11 +179,11 @@ func Defects() []Defect {
 		},
 		{
 			"registry/metadataExpireAtPeers", "peers let an operator's metadata expire although their instance is back",
-			"Nacos before 2.3.0", "nodes/distro alone: no checker judges operators' metadata",
+			"Nacos before 2.3.0", "muster conformance: the case http-random/metadata-expiry",
 		},
 		{
 			"registry/dropsServiceMetadata", "a service loses its threshold when its instances' metadata expire",
-			"Nacos before 2.5.0", "nodes/distro alone: no checker judges operators' metadata",
+			"Nacos before 2.5.0", "muster conformance: the case http-random/metadata-expiry",
 		},
 		{
 			"storage/neverSync", "entries of the log are acknowledged before they are on the disk",
