@@ -78,13 +78,34 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 			if v.Property == Kept { // the violation is brief, and later lists do not show it
 				life = slices.Insert(life, 0, Clause{fmt.Sprintf("At %s %s.", tenths(e.T), e.Text), shown})
 			}
+			if !ephemeral {
+				life = append(life, restores(in, e.Node, at, e.T)...)
+			}
 			lives = append(lives, sentence(at, v.Property, life...))
 		}
 	}
 	return append(clusterStory(in, first), lives...)
 }
 
-// clusterStory describes the elections and faults up to a moment. If there are too many, it keeps the latest.
+// restores describes the last snapshots that replaced a node's state between two moments.
+func restores(in Input, node string, from, to time.Duration) []Clause {
+	var told []Clause
+	for _, e := range in.Events {
+		restored := e.Name == run.EventRaftSnapshot && e.Text("state") == "restored"
+		if restored && e.Machine == node && from <= e.T && e.T <= to {
+			told = append(told, Clause{fmt.Sprintf("%s restored a snapshot at %s.", node, tenths(e.T)), logged(e)})
+		}
+	}
+	return told[max(0, len(told)-mostStretches):]
+}
+
+// logged cites a node's change of state.
+func logged(e run.NodeEvent) string {
+	return fmt.Sprintf("%s logged %s at %s: %s", e.Machine, e.Name, seconds(e.T), e.Text("state"))
+}
+
+// clusterStory describes the elections and faults up to a moment. If there are too many, it keeps the latest, and the
+// faults that were still in force then.
 func clusterStory(in Input, until time.Duration) []Sentence {
 	var told []Sentence
 	leader, leading := "", false
@@ -108,10 +129,7 @@ func clusterStory(in Input, until time.Duration) []Sentence {
 			text, leading = "%s gave up leading at %s.", false
 		}
 		if text != "" {
-			told = append(told, sentence(e.T, "", Clause{
-				fmt.Sprintf(text, e.Machine, tenths(e.T)),
-				fmt.Sprintf("%s logged %s at %s: %s", e.Machine, e.Name, seconds(e.T), e.Text("state")),
-			}))
+			told = append(told, sentence(e.T, "", Clause{fmt.Sprintf(text, e.Machine, tenths(e.T)), logged(e)}))
 		}
 		if e.Text("state") == "leader" {
 			leader, leading, elected = e.Machine, true, e.T
@@ -132,9 +150,16 @@ func clusterStory(in Input, until time.Duration) []Sentence {
 	if last <= mostTold {
 		return told[:last]
 	}
-	left := last - mostTold + 1
-	return append(told[left:last],
-		Sentence{Text: fmt.Sprintf("The timeline has %d earlier faults and changes of leader.", left)})
+	recent := told[last-mostTold+1].T
+	told = slices.DeleteFunc(told[:last], func(one Sentence) bool {
+		return one.T < recent && !slices.ContainsFunc(in.Plan.Strikes, func(s run.Strike) bool {
+			return s.At == one.T && s.Kind.Lasts() && cmp.Or(s.Until, never) > recent && struck(s) == one.Text
+		})
+	})
+	if left := last - len(told); left > 0 {
+		told = append(told, Sentence{Text: fmt.Sprintf("The timeline has earlier faults or elections, %d more.", left)})
+	}
+	return told
 }
 
 // wentDown reports whether a fault ended a node's program, or started it again, between two moments.

@@ -27,11 +27,25 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 			logs(15.5, "n1", run.EventRaftState, map[string]any{"state": "follower"}).
 			logs(16.2, "n2", run.EventRaftState, map[string]any{"state": "leader"})
 	}
+	busy := persistentStory().fault(run.KindPause, 2, 40)
+	for at := 10.0; at < 20; at++ {
+		busy.fault(run.KindIsolate, at, at+0.5)
+	}
 	for name, c := range map[string]struct {
 		story    *story
 		property Property
 		want     []string
 	}{
+		"a snapshot that takes a write back": {
+			persistentStory().registers("c4", instance(7, "1"), 15.3, 15.4).
+				logs(5, "n1", run.EventRaftSnapshot, map[string]any{"state": "restored"}).
+				logs(30, "n1", run.EventRaftSnapshot, map[string]any{"state": "restored"}).allObserve(31, 100),
+			Durable, []string{"after that. n1 restored a snapshot at 30.0 s."},
+		},
+		"a long fault behind many short ones": {
+			busy.registers("c4", instance(7, "1"), 15.3, 15.4).allObserve(41, 100),
+			Durable, []string{"n1 stood still from 2.0 s to 40.0 s. n1 was cut off from the other nodes from 13.0 s"},
+		},
 		"a write that was acknowledged and is gone": {
 			led(persistentStory()).fault(run.KindIsolate, 15, 36).registers("c4", instance(7, "1"), 15.3, 15.4).
 				observes("n1", 15.5, 36, instance(7, "1")).observes("n1", 36, 100).observes("n2", 15.5, 100).
@@ -115,7 +129,7 @@ func TestOfManyFaultsTheLastAreTold(t *testing.T) {
 	for i := range 10 {
 		s.fault(run.KindPause, float64(i+1), float64(i+2))
 	}
-	require.Regexp(t, `^n1 stood still from 4\.0 s .* 11\.0 s\. The timeline has 3 earlier faults`, toldOf(s, Durable))
+	require.Regexp(t, `^n1 stood still from 4\.0 s .* 11\.0 s\. The timeline has .* 3 more`, toldOf(s, Durable))
 }
 
 // Faults are told in the past tense, and each clause of the story says what shows it.

@@ -13,10 +13,13 @@ import (
 // instances.
 func (r Result) felt() []string {
 	var said []string
-	for i, cut := range r.Figures.Cuts {
+	cuts := slices.DeleteFunc(slices.Clone(r.Figures.Cuts), func(cut checker.CutFigures) bool {
+		return len(cut.Sides) == 0
+	})
+	for i, cut := range cuts {
 		if i == mostCuts {
 			said = append(said,
-				plural(len(r.Figures.Cuts)-mostCuts, "more cut is", "more cuts are")+" in figures.json.")
+				plural(len(cuts)-mostCuts, "more cut is", "more cuts are")+" in figures.json.")
 			break
 		}
 		var sides []string
