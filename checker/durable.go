@@ -69,14 +69,14 @@ func durability(_ context.Context, in Input) Verdict {
 			"nodes disagree on persistent instances %s, each for longer than %s, with all faults and writes over",
 			counted(len(parted), "time"), in.Bounds.Sync)
 	case lost > 0:
-		return verdict.violated("%s of instances wrong in the end", counted(lost, "last view"))
+		return verdict.violated("in the end nodes contradict acknowledged writes, in %s", counted(lost, "case"))
 	case unheard != "":
 		return verdict.undecided("%s", unheard)
 	case judged == 0:
 		return verdict.undecided(
 			"nothing was left alone for long enough: "+
-				"faults must have settled by %s, writes %s after each, and the run ended at %s",
-			seconds(times.settled), in.Bounds.Sync, seconds(times.end))
+				"the run ended at %s; want it to go on for %s after the last fault, and %s after the last write",
+			seconds(times.end), in.Bounds.Converge, in.Bounds.Sync)
 	}
 	return verdict.holds("%s acknowledged; %s stand in the end as their last writes left them, at %s",
 		counted(acknowledged, "write"), counted(judged, "instance"),

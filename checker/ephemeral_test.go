@@ -145,6 +145,7 @@ func TestNoGhost(t *testing.T) {
 		return ephemeralStory(lasts).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).
 			event("c1", model.ClientSilent, 22)
 	}
+	lostBeat := func() *story { return off(50).writes("c1", model.Beat, a, 11, 11.5, model.Unknown) }
 	changed := instance(1, "2")
 	updated := func(lasts float64, outcome model.Phase) *story {
 		return off(lasts).writes("c1", model.Update, changed, 11, 11.5, outcome)
@@ -169,7 +170,13 @@ func TestNoGhost(t *testing.T) {
 		{"a beat on its way revives nothing", ephemeralStory(40).registers("c1", a, 1, 1.1).
 			writes("c1", model.Beat, a, 11.9, 12.05, model.OK).deregisters("c1", a, 12, 12.1).
 			allObserve(2, 40, a), Violated, "should be gone"},
-		{"an unanswered update may", updated(40, model.Unknown).allObserve(20, 40, changed), Undecided, ""},
+		{"unless it waits in a paused node", lostBeat().fault("pause", 10.5, 14).allObserve(2, 50, a), Undecided, ""},
+		{"a pause before the deregistration is no excuse", lostBeat().fault("pause", 10.5, 11.8).allObserve(2, 50, a),
+			Violated, "at 12.100 s"},
+		{"nor is one in which no beat waits", off(50).fault("pause", 10.5, 14).allObserve(2, 50, a),
+			Violated, "at 12.100 s"},
+		{"nor a cut", lostBeat().fault("isolate", 10.5, 14).allObserve(2, 50, a), Violated, "at 12.100 s"},
+		{"an unanswered update may revive it", updated(40, model.Unknown).allObserve(20, 40, changed), Undecided, ""},
 		{"but only with what it wrote", updated(40, model.Unknown).allObserve(20, 40, a), Violated, "at 12.100 s"},
 		{"and not for ever", updated(80, model.Unknown).allObserve(20, 80, changed), Violated, "last beat"},
 		{"an answered one may not", updated(40, model.OK).allObserve(20, 40, changed), Violated, "at 12.100 s"},

@@ -24,7 +24,7 @@ func ghost(_ context.Context, in Input) Verdict {
 		"No node lists an ephemeral instance %s after its deregistration was acknowledged, "+
 			"or %s after its client's last sign of life, "+
 			"except while a fault is in force and %s after it. "+
-			"A deregistration may die with a node before it has spread.",
+			"A deregistration may die with a node before it has spread, or be undone by a request that was held up.",
 		bound(in.Bounds.Sync), bound(in.Bounds.RemovedAfter+in.Bounds.ExpirySlack), bound(in.Bounds.Converge))}
 	times := timesOf(in)
 	ephemeral := in.record(true)
@@ -70,7 +70,7 @@ func ghost(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case ghosts.lists > 0:
-		return verdict.violated("%s show an instance that should be gone", counted(ghosts.lists, "list"))
+		return verdict.violated("an instance that should be gone is in %s", counted(ghosts.lists, "list"))
 	case len(judged) == 0:
 		return verdict.undecided(
 			"no instance was deregistered or silent for long enough to be gone before the end at %s",
@@ -99,7 +99,7 @@ func absencesOf(actions []action, t times, bounds Bounds) absences {
 	all := absences{actions: actions, times: t, bounds: bounds}
 	var last time.Duration
 	revives := 0 // index of the first action that may revive the instance; it only grows
-	for _, a := range actions {
+	for i, a := range actions {
 		if signOfLife(a) {
 			last = max(last, a.returned)
 			if !a.acknowledged() {
@@ -107,7 +107,8 @@ func absencesOf(actions []action, t times, bounds Bounds) absences {
 			}
 		}
 		all.arrived = append(all.arrived, last)
-		if a.call != model.Deregister || !a.acknowledged() || t.diedBeforeSpread(a, bounds) {
+		if a.call != model.Deregister || !a.acknowledged() || t.diedBeforeSpread(a, bounds) ||
+			t.overtook(a, actions[:i]) {
 			continue
 		}
 		// Beats register nothing.

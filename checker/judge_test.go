@@ -59,7 +59,7 @@ func TestVerdictsAreCutShort(t *testing.T) {
 	}
 	verdict := s.allObserve(50, 60).judged(t, Durable)
 	require.Equal(t, Violated, verdict.Outcome)
-	require.Contains(t, verdict.Reason, "90 last views")
+	require.Contains(t, verdict.Reason, "90 cases")
 	require.Len(t, verdict.Evidence, maximumEvidence)
 }
 

@@ -59,7 +59,7 @@ func kept(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case dropped.lists > 0:
-		return verdict.violated("%s of %d miss an instance, or list it as unhealthy, at the node that takes its beats",
+		return verdict.violated("an instance is missing or unhealthy at the node that takes its beats, in %s of %d",
 			counted(dropped.lists, "list"), looks)
 	case looks == 0:
 		return verdict.undecided("no node acknowledged an instance's beats for long enough")

@@ -51,7 +51,7 @@ func loss(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case lost.lists > 0:
-		return verdict.violated("%s of %d miss a live instance or list it as unhealthy",
+		return verdict.violated("a live instance is missing or unhealthy in %s of %d",
 			counted(lost.lists, "list"), looks)
 	case judged == 0:
 		return verdict.undecided(

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/model"
 	"muster/model/run"
 )
 
@@ -13,6 +14,8 @@ type times struct {
 	end time.Duration
 	// faults are the periods of all faults. severing excludes clock faults, which neither delay nor lose messages.
 	faults, severing []span
+	// stalls are the periods in which a node stood still or crawled. Requests wait in its sockets meanwhile.
+	stalls []span
 	// forgetting are the strikes by which nodes lost their memory.
 	forgetting []run.Strike
 	// healed is when the last fault was over; 0 if there was none.
@@ -33,6 +36,9 @@ func timesOf(in Input) times {
 		if slices.Contains(s.Kind.UndoneBy(), run.KindRestart) || s.Kind == run.KindRemoveNode ||
 			s.Kind == run.KindReplaceNode {
 			t.forgetting = append(t.forgetting, s)
+		}
+		if slices.Contains(s.Kind.UndoneBy(), run.KindResume) {
+			t.stalls = append(t.stalls, fault)
 		}
 		if s.Kind.Family() != run.ClockFamily {
 			t.severing = append(t.severing, fault)
@@ -91,6 +97,18 @@ func (t times) diedBeforeSpread(write action, bounds Bounds) bool {
 		}
 	}
 	return slices.ContainsFunc(t.forgetting, func(s run.Strike) bool { return write.invoked <= s.At && s.At <= spread })
+}
+
+// overtook reports whether a write may have overtaken an unanswered beat that waited in a stalled node. That node then
+// takes the beat for the latest news of the instance.
+func (t times) overtook(write action, earlier []action) bool {
+	for _, stall := range t.stalls {
+		waits := func(a action) bool { return a.call == model.Beat && !a.acknowledged() && stall.from <= a.returned }
+		if stall.from <= write.returned && write.invoked <= stall.to && slices.ContainsFunc(earlier, waits) {
+			return true
+		}
+	}
+	return false
 }
 
 // allDied reports whether each of the nodes lost its memory between two moments.
