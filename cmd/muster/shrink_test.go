@@ -43,6 +43,19 @@ func TestShrink(t *testing.T) {
 			},
 		},
 		{
+			"storage/neverSync", 1, checker.Durable,
+			func(s *scenarios.Scenario) {
+				s.Load.EphemeralClients, s.Load.PersistentClients, s.Load.PersistentServices = 0, 1, 1
+				s.Load.ReadShare, s.Load.Stop, s.Lasts = 0, 6*time.Second, 20*time.Second
+				s.Plan = append(s.Plan, scenarios.At(7*time.Second, scenarios.Crash(scenarios.Any)),
+					scenarios.At(8*time.Second, scenarios.Restart(scenarios.Victims)))
+			},
+			func(t *testing.T, s scenarios.Scenario) {
+				require.Len(t, s.Plan, 2)
+				require.NotZero(t, s.Load.Stop, "durable can hold only after the writes")
+			},
+		},
+		{
 			"liveness/neverExpire", 1, checker.NoGhost,
 			func(s *scenarios.Scenario) {
 				s.Load.EphemeralClients, s.Load.Silences = 2, []model.Silence{{Client: 2, From: 4 * time.Second}}
@@ -84,7 +97,7 @@ func TestShrink(t *testing.T) {
 				"// muster simulate THIS_FILE --seed 1: "+string(c.property)+" is violated: ")
 			require.Contains(t, printed.String(),
 				"Without the defect "+c.defect+": "+string(c.property)+" holds.")
-			require.NotContains(t, printed.String(), "all the same")
+			require.NotContains(t, printed.String(), "violated all the same")
 			file := filepath.Join(t.TempDir(), "small.json")
 			require.NoError(t, os.WriteFile(file, printed.Bytes(), 0o666))
 			small, err := scenarios.ReadFile(file)

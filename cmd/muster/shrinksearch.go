@@ -75,6 +75,7 @@ func (s *shrinking) shrink(ctx context.Context, scenario scenarios.Scenario) err
 			s.property, said(first))
 	}
 	scenario.Claim = first.Guarantee
+	size := sizeOf(scenario)
 	smallest, ended := shrink.Smallest(scenario, outcomeOf(first, first),
 		func(candidate scenarios.Scenario) (shrink.Outcome, error) {
 			if s.records > mostRecords {
@@ -86,14 +87,19 @@ func (s *shrinking) shrink(ctx context.Context, scenario scenarios.Scenario) err
 			verdict, _, err := s.judged(ctx, candidate)
 			return outcomeOf(verdict, first), err
 		},
-		func(smaller scenarios.Scenario) { s.say(sizeOf(smaller)) })
+		func(smaller scenarios.Scenario) {
+			if now := sizeOf(smaller); now != size {
+				size = now
+				s.say(size)
+			}
+		})
 	if ended != nil && !errors.Is(ended, errEnough) && ctx.Err() == nil {
 		return ended
 	}
 	out := s.command.OutOrStdout()
-	var proof []string
+	var comments []string
 	if ctx.Err() == nil {
-		proof, err = s.prove(ctx, smallest)
+		smallest, comments, err = s.proven(ctx, smallest, first)
 	}
 	if ctx.Err() != nil {
 		fmt.Fprint(out, smallest.Text())
@@ -105,7 +111,7 @@ func (s *shrinking) shrink(ctx context.Context, scenario scenarios.Scenario) err
 	if ended != nil {
 		s.say(ended.Error())
 	}
-	for _, line := range proof {
+	for _, line := range comments {
 		for wrapped := range strings.Lines(text.WrapSoft(line, 116)) {
 			fmt.Fprintln(out, "// "+strings.TrimRight(wrapped, " \n"))
 		}
@@ -186,11 +192,37 @@ func outcomeOf(verdict, first checker.Verdict) shrink.Outcome {
 	return outcome
 }
 
-// prove describes three runs: the result, the result without its last fault, and without its defects.
-func (s *shrinking) prove(ctx context.Context, smallest scenarios.Scenario) ([]string, error) {
+// proven returns a scenario with its proof. It gives the scenario a calm ending if the proof needs one: whoever pastes
+// it expects it to pass once the bug is mended.
+func (s *shrinking) proven(
+	ctx context.Context, smallest scenarios.Scenario, first checker.Verdict,
+) (scenarios.Scenario, []string, error) {
+	best, err := s.prove(ctx, smallest)
+	for _, longer := range shrink.CalmEndings(smallest) {
+		if err != nil || best.undecided == 0 {
+			break
+		}
+		var next proof
+		if next, err = s.prove(ctx, longer); next.verdict.SameKind(first) && next.undecided < best.undecided {
+			smallest, best = longer, next
+		}
+	}
+	return smallest, best.lines, err
+}
+
+// proof describes three runs: of a scenario, of it without its last fault, and without its defects.
+type proof struct {
+	lines []string
+	// verdict is that of the first run. undecided counts among the others.
+	verdict   checker.Verdict
+	undecided int
+}
+
+// prove makes the runs of a proof.
+func (s *shrinking) prove(ctx context.Context, smallest scenarios.Scenario) (proof, error) {
 	verdict, told, err := s.judged(ctx, smallest)
 	if err != nil {
-		return nil, err
+		return proof{}, err
 	}
 	again := fmt.Sprintf("muster simulate THIS_FILE --seed %d", s.before.Seed)
 	if s.ofFind() {
@@ -204,28 +236,32 @@ func (s *shrinking) prove(ctx context.Context, smallest scenarios.Scenario) ([]s
 			again += " " + run.CommandLine(given[:]...)
 		}
 	}
-	proof := []string{fmt.Sprintf("%s: %s is %s: %s.", again, s.property, verdict.Outcome, verdict.Reason)}
+	p := proof{verdict: verdict}
+	p.lines = []string{fmt.Sprintf("%s: %s is %s: %s.", again, s.property, verdict.Outcome, verdict.Reason)}
 	if told != "" {
-		proof = append(proof, told)
+		p.lines = append(p.lines, told)
 	}
 	without := func(what string, scenario scenarios.Scenario) error {
 		verdict, _, err := s.judged(ctx, scenario)
-		proof = append(proof, fmt.Sprintf("Without %s: %s %s.", what, s.property, said(verdict)))
+		if verdict.Outcome == checker.Undecided {
+			p.undecided++
+		}
+		p.lines = append(p.lines, fmt.Sprintf("Without %s: %s %s.", what, s.property, said(verdict)))
 		return err
 	}
 	if fewer, what := shrink.WithoutLastFault(smallest); what != "" {
 		if err := without("its last fault, "+what, fewer); err != nil {
-			return nil, err
+			return proof{}, err
 		}
 	}
 	if defects := smallest.Cluster.Defects(); len(defects) > 0 {
 		healthy := smallest
 		healthy.Cluster.Failpoints = nil
 		if err := without("the defect "+strings.Join(defects, ", "), healthy); err != nil {
-			return nil, err
+			return proof{}, err
 		}
 	}
-	return proof, nil
+	return p, nil
 }
 
 // said describes a verdict, with the reason if it is undecided.

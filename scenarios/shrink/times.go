@@ -1,6 +1,7 @@
 package shrink
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -82,4 +83,16 @@ func withShorterWaits(s scenarios.Scenario, _ time.Duration) []scenarios.Scenari
 		}
 	}
 	return simpler
+}
+
+// CalmEndings returns the scenario with ever longer stretches at its end in which clients no longer write. A violation
+// can show at once, but a property may need such a stretch to hold.
+func CalmEndings(s scenarios.Scenario) []scenarios.Scenario {
+	var longer []scenarios.Scenario
+	for _, calm := range []time.Duration{8 * time.Second, 32 * time.Second} {
+		ending := withLoad(s, func(l *model.Load) { l.Stop = cmp.Or(l.Stop, s.Lasts) })
+		ending.Lasts += calm
+		longer = append(longer, ending)
+	}
+	return longer
 }
