@@ -21,19 +21,23 @@ func (f findFlags) tabulate(command *cobra.Command, bugs ...findings.Finding) er
 	if _, err := placeIn(f.table, "--table", findingsBegin); err != nil {
 		return err
 	}
+	var verdict error
 	for _, bug := range bugs {
 		if bug.IsHunt() || bug.Scenario.File != "" {
 			return errors.New("--table: a server or a run has no row: want a bug, or none for all")
 		}
-		row, err := f.measure(command, bug)
+		row, red, err := f.measure(command, bug)
 		if err == nil {
 			err = replaceFindingRow(f.table, row)
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", bug.Name, err)
 		}
+		if red > 0 {
+			verdict = &statusError{exitUnexpected, fmt.Errorf("%s: the mended build is red", bug.Name)}
+		}
 	}
-	return nil
+	return verdict
 }
 
 // replaceFindingRow puts a bug's row into the table of a page.
@@ -56,20 +60,21 @@ func replaceFindingRow(page, row string) error {
 }
 
 // measure makes a bug's row. Each search begins where the last one ended; then all their seeds run on the mended build.
-func (f findFlags) measure(command *cobra.Command, finding findings.Finding) (string, error) {
+// red counts those that fail there.
+func (f findFlags) measure(command *cobra.Command, finding findings.Finding) (row string, red int, err error) {
 	search, err := f.on(command, finding, finding.Has)
 	if err != nil {
-		return "", err
+		return "", 0, err
 	}
 	var seeds []int
 	var costs []time.Duration
 	for range f.searches {
 		attempts, err := search.untilFound(command.Context())
 		if err != nil {
-			return "", err
+			return "", 0, err
 		}
 		if !attempts[len(attempts)-1].found {
-			return "", fmt.Errorf("not found: %s", effortOf(attempts))
+			return "", 0, fmt.Errorf("not found: %s", effortOf(attempts))
 		}
 		seeds, costs = append(seeds, len(attempts)), append(costs, costOf(attempts))
 		search.seed += uint64(len(attempts))
@@ -78,9 +83,10 @@ func (f findFlags) measure(command *cobra.Command, finding findings.Finding) (st
 	if finding.IsMended() {
 		attempts, err := f.onMended(command, finding, int(search.seed-f.seed))
 		if err != nil {
-			return "", err
+			return "", 0, err
 		}
-		reds = fmt.Sprintf("%d of %d", countOf(attempts, checker.Violated), len(attempts))
+		red = countOf(attempts, checker.Violated)
+		reds = fmt.Sprintf("%d of %d", red, len(attempts))
 		if undecided := countOf(attempts, checker.Undecided); undecided > 0 {
 			reds += fmt.Sprintf(", %d undecided", undecided)
 		}
@@ -92,5 +98,5 @@ func (f findFlags) measure(command *cobra.Command, finding findings.Finding) (st
 	slices.Sort(costs)
 	return fmt.Sprintf("| [%s](%s) | %s | %s | %s | %d | %d | %.1f | %s |\n",
 		finding.Name, finding.Source, finding.Lost, finding.Has.Version, mended,
-		f.searches, seeds[len(seeds)/2], costs[len(costs)/2].Seconds(), reds), nil
+		f.searches, seeds[len(seeds)/2], costs[len(costs)/2].Seconds(), reds), red, nil
 }

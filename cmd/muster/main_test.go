@@ -62,6 +62,8 @@ func TestWrongCommandLines(t *testing.T) {
 	}{
 		{[]string{"simulat"}, `unknown command "simulat"`},
 		{[]string{"help", "nosuch"}, `unknown command "nosuch"`},
+		{[]string{"simulate", "mine.jsn"}, "or a file that ends in .json"},
+		{[]string{"live", "etcd"}, "want a scenario, as in leader-killed --registry etcd"},
 		{[]string{"simulate", "leader-isolatd"}, "did you mean leader-isolated?"},
 		{[]string{"simulate", "--seeds", "0"}, `invalid argument "0" for "--seeds" flag: want at least 1`},
 		{[]string{"simulate", "--jobs", "0"}, `"-j, --jobs" flag: want at least 1`},

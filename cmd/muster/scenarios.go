@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/registries/known"
 	"muster/scenarios"
 )
 
@@ -113,6 +114,13 @@ const scenarioFile = ".json"
 func named(name string) ([]scenarios.Scenario, error) {
 	if strings.EqualFold(filepath.Ext(name), scenarioFile) {
 		return scenarios.ReadFile(name)
+	}
+	if strings.ContainsAny(name, "./") {
+		return nil, fmt.Errorf("there is no scenario %q: want a name of the catalog, or a file that ends in %s",
+			name, scenarioFile)
+	}
+	if _, _, err := known.Find(name); err == nil {
+		return nil, fmt.Errorf("%s is a registry: want a scenario, as in leader-killed --registry %[1]s", name)
 	}
 	s, err := scenarios.Find(name)
 	return []scenarios.Scenario{s}, err
