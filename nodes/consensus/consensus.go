@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -334,19 +333,11 @@ func (n *Node) checkMembers(settings *raft.Config, want []raft.Server) error {
 		return nil
 	}
 	n.config.Logger.Warn("the list of members replaces that of the data folder", "had", have, "have", n.config.Members)
-	// RecoverCluster fills the state machine to write a snapshot. It must be reset before Raft starts.
-	unused, err := n.config.Machine.Snapshot()
-	if err != nil {
-		return err
-	}
-	err = raft.RecoverCluster(settings, n.machine, n.store.Log, n.store.Stable, n.store.Snapshots, n.transport,
-		raft.Configuration{Servers: want})
-	if err != nil {
+	if err := n.store.ResetMembers(raft.Configuration{Servers: want}); err != nil {
 		return fmt.Errorf("put the members %v in place of %v in %s: %w",
 			n.config.Members, have, n.config.DataFolder, err)
 	}
-	n.machine = &machine{inner: n.config.Machine, logger: n.config.Logger}
-	return n.config.Machine.Restore(bytes.NewReader(unused))
+	return nil
 }
 
 // Close stops Raft and closes the data folder. A leader first tries to transfer leadership, until ctx ends. If Raft

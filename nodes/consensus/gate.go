@@ -169,7 +169,8 @@ func (g *gate) checkEntries(request *raft.AppendEntriesRequest) error {
 		}
 	}
 	// A deposed leader's replication may still read its log, and there meet the placeholders of raftLog.GetLog.
-	if slices.ContainsFunc(request.Entries, func(entry *raft.Log) bool { return entry.Term == 0 }) {
+	if request.PrevLogEntry > 0 && request.PrevLogTerm == 0 ||
+		slices.ContainsFunc(request.Entries, func(entry *raft.Log) bool { return entry.Term == 0 }) {
 		return errors.New("an entry of term 0; want the term of the leader that made it")
 	}
 	return nil

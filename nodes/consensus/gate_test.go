@@ -62,7 +62,7 @@ func TestForgedEntriesDoNotReachRaft(t *testing.T) {
 				Term:      term, Entries: test.entries,
 			}
 			if test.entries != nil {
-				request.PrevLogEntry = index - 1
+				request.PrevLogEntry, request.PrevLogTerm = index-1, term
 			}
 			err := stranger.AppendEntries("", raft.ServerAddress(victim.raft), request, new(raft.AppendEntriesResponse))
 			require.ErrorContains(t, err, test.want)

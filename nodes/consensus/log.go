@@ -14,8 +14,6 @@ type raftLog struct {
 	*raft.LogCache
 	// raft is nil until Raft runs.
 	raft atomic.Pointer[raft.Raft]
-	// installed is the index of the last snapshot that reconcile let through.
-	installed uint64
 }
 
 // reconcile fits a leader's request to what this follower already has. It returns a response if Raft must not see the
@@ -26,7 +24,6 @@ func (l *raftLog) reconcile(request any) (response any) {
 		if request.Term >= l.raft.Load().CurrentTerm() && l.holds(request.LastLogIndex, request.LastLogTerm) {
 			return &raft.InstallSnapshotResponse{Term: request.Term, Success: true}
 		}
-		l.installed = request.LastLogIndex
 	case *raft.AppendEntriesRequest:
 		// What follows the request's entries may be left from a deposed leader.
 		count := uint64(len(request.Entries))
@@ -46,16 +43,12 @@ func (l *raftLog) holds(index, term uint64) bool {
 	return l.LogCache.GetLog(index, &entry) == nil && entry.Term == term || index <= l.compacted()
 }
 
-// compacted returns the index of the last entry that only a snapshot has, or 0 if that may be uncommitted. A reset of
-// the members turns the whole log into a snapshot, so one counts only if it came from a leader or entries follow it.
+// compacted returns the index of the last entry that only a snapshot has.
 func (l *raftLog) compacted() uint64 {
 	if first, err := l.FirstIndex(); err == nil && first > 0 {
 		return first - 1
 	}
-	if l.installed == l.raft.Load().AppliedIndex() {
-		return l.installed
-	}
-	return 0
+	return l.raft.Load().AppliedIndex()
 }
 
 // GetLog reads an entry. One that was cleared beyond a snapshot has term 0. Raft takes that for a conflict with the

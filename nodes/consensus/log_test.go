@@ -19,23 +19,25 @@ func TestSnapshotsThatOverlapTheLog(t *testing.T) {
 	// A message from 0 is a snapshot. Any other has the entries from to to, which may be none.
 	type message struct{ term, from, to, commit uint64 }
 	snapshot := func(to uint64) message { return message{term: term, to: to} }
-	restart := message{}
+	restart, reset := message{}, message{to: 1}
 	for name, messages := range map[string][]message{
-		"the same again": {{term, 11, 13, 12}, snapshot(10), {term, 14, 16, 16}},
-		"an older one":   {snapshot(13), snapshot(11), {term, 14, 16, 16}},
-		"within the log": {{term, 11, 14, 10}, snapshot(12), {term, 15, 16, 16}},
-		"entries again":  {{term, 11, 13, 10}, {term, 11, 16, 16}},
-		"entries it has": {snapshot(13), {term, 12, 16, 16}},
-		"a longer log":   {{deposed, 11, 20, 10}, snapshot(12), {term, 13, 12, 16}, {term, 13, 16, 16}},
-		"a log as long":  {{deposed, 11, 12, 10}, snapshot(12), {term, 13, 16, 16}},
-		// A reset of the members leaves a snapshot with uncommitted entries.
-		"after a reset":    {{term: deposed, to: 14}, restart, snapshot(12), {term, 13, 16, 16}},
+		"the same again":   {{term, 11, 13, 12}, snapshot(10), {term, 14, 16, 16}},
+		"an older one":     {snapshot(13), snapshot(11), {term, 14, 16, 16}},
+		"within the log":   {{term, 11, 14, 10}, snapshot(12), {term, 15, 16, 16}},
+		"entries again":    {{term, 11, 13, 10}, {term, 11, 16, 16}},
+		"entries it has":   {snapshot(13), {term, 12, 16, 16}},
+		"a longer log":     {{deposed, 11, 20, 10}, snapshot(12), {term, 13, 12, 16}, {term, 13, 16, 16}},
+		"a log as long":    {{deposed, 11, 12, 10}, snapshot(12), {term, 13, 16, 16}},
+		"after a restart":  {snapshot(13), restart, {term, 12, 16, 16}},
+		"after a reset":    {{deposed, 11, 14, 10}, reset, {term, 11, 16, 10}, restart, {term, 17, 16, 16}},
 		"a commit too far": {{deposed, 11, 14, 10}, {term, 11, 10, 16}, {term, 11, 16, 16}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+			resets := false
 			c := newClusterOf(t, nil, []string{"a:1", "b:2"}, func(config *Config) {
 				config.Members, config.ElectionTimeout = []string{"a:1", "b:2"}, time.Hour
+				config.ResetMembers = resets
 			})
 			c.start("a:1")
 			follower, leader := c.members["a:1"], forge(t)
@@ -46,7 +48,8 @@ func TestSnapshotsThatOverlapTheLog(t *testing.T) {
 			to := raft.ServerAddress(follower.raft)
 			for _, m := range append([]message{{term: 1, to: 10}}, messages...) {
 				termAt := func(index uint64) uint64 { return map[bool]uint64{true: 1, false: m.term}[index <= 10] }
-				if m == restart {
+				if m == restart || m == reset {
+					resets = m == reset
 					c.stop("a:1")
 					c.start("a:1")
 					to = raft.ServerAddress(follower.raft)
@@ -54,9 +57,6 @@ func TestSnapshotsThatOverlapTheLog(t *testing.T) {
 				}
 				if m.from == 0 {
 					state := strings.Join(numbers(1, int(m.to)), "\n")
-					if m.term == deposed {
-						state += " lost"
-					}
 					content := append(binary.LittleEndian.AppendUint64(nil, m.to), state...)
 					var response raft.InstallSnapshotResponse
 					require.NoError(t, leader.InstallSnapshot("", to, &raft.InstallSnapshotRequest{

@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"bytes"
-	"io"
 	"log/slog"
 	"net"
 	"os"
@@ -179,18 +178,7 @@ func TestLoneNodeLeadsAtOnce(t *testing.T) {
 	}
 }
 
-// watchedList records what the state was before the latest Restore.
-type watchedList struct {
-	list
-	replaced []string
-}
-
-func (l *watchedList) Restore(from io.Reader) error {
-	l.replaced = l.all()
-	return l.list.Restore(from)
-}
-
-func TestRaftStartsWithACleanMachineAfterRecovery(t *testing.T) {
+func TestCommandsAreAppliedOnceAfterAReset(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
 	node, _, _ := openAlone(t, folder, nil)
@@ -199,9 +187,8 @@ func TestRaftStartsWithACleanMachineAfterRecovery(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, node.Close(t.Context()))
 
-	machine := &watchedList{}
-	node, _, _ = openAlone(t, folder, func(c *Config) { c.Machine, c.ResetMembers = machine, true })
+	node, machine, _ := openAlone(t, folder, func(c *Config) { c.ResetMembers = true })
+	require.Eventually(t, func() bool { return node.ReadBarrier(t.Context()) == nil }, patience, time.Millisecond)
 	require.NoError(t, node.Close(t.Context()))
-	require.NotContains(t, machine.replaced, "1", "what RecoverCluster applied was cleared")
 	require.Equal(t, []string{"1"}, machine.all())
 }

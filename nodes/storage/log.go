@@ -25,6 +25,7 @@ const segmentSize = 1 << 20
 type Log struct {
 	path   string
 	logger *slog.Logger
+	reset  reset
 
 	// mu is held for reads too: tidwall/wal loads older segments while it reads.
 	mu sync.Mutex
@@ -132,6 +133,9 @@ func (l *Log) read(index uint64, into *raft.Log) error {
 	}
 	if err != nil {
 		return fmt.Errorf("log in %s, entry %d: %w", l.path, index, err)
+	}
+	if into.Type == raft.LogConfiguration && l.reset.covers(index, into.Term) {
+		into.Data = raft.EncodeConfiguration(l.reset.Members)
 	}
 	return nil
 }

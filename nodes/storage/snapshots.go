@@ -3,6 +3,7 @@ package storage
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -14,10 +15,11 @@ import (
 // snapshots extends Raft's file store. It removes interrupted snapshots and syncs a snapshot's directory entries.
 type snapshots struct {
 	*raft.FileSnapshotStore
-	path string
+	path  string
+	reset *reset
 }
 
-func openSnapshots(folder string, logger hclog.Logger) (raft.SnapshotStore, error) {
+func openSnapshots(folder string, last *reset, logger hclog.Logger) (raft.SnapshotStore, error) {
 	path := filepath.Join(folder, "snapshots") // the name that raft's store uses
 	if err := removeUnfinished(path); err != nil {
 		return nil, err
@@ -26,7 +28,7 @@ func openSnapshots(folder string, logger hclog.Logger) (raft.SnapshotStore, erro
 	if err != nil {
 		return nil, fmt.Errorf("open the snapshots in %s: %w", path, err)
 	}
-	return &snapshots{files, path}, nil
+	return &snapshots{files, path, last}, nil
 }
 
 // removeUnfinished removes what interrupted snapshots left behind.
@@ -56,6 +58,30 @@ func (s *snapshots) Create(
 		return nil, errors.Join(err, sink.Cancel())
 	}
 	return sink, nil
+}
+
+// List describes the snapshots, the newest first.
+func (s *snapshots) List() ([]*raft.SnapshotMeta, error) {
+	list, err := s.FileSnapshotStore.List()
+	for _, meta := range list {
+		s.resetMembers(meta)
+	}
+	return list, err
+}
+
+// Open describes a snapshot and opens its content.
+func (s *snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	meta, content, err := s.FileSnapshotStore.Open(id)
+	if err == nil {
+		s.resetMembers(meta)
+	}
+	return meta, content, err
+}
+
+func (s *snapshots) resetMembers(meta *raft.SnapshotMeta) {
+	if s.reset.covers(meta.Index, meta.Term) {
+		meta.Configuration = s.reset.Members.Clone()
+	}
 }
 
 // newestUsable returns the newest whole snapshot, with index 0 if there is none, and what is wrong with newer ones.

@@ -52,7 +52,10 @@ func (s *Store) open(folder string, logger *slog.Logger, raftLogger hclog.Logger
 	if s.Log, err = OpenLog(filepath.Join(folder, "log"), logger); err != nil {
 		return err
 	}
-	if s.Snapshots, err = openSnapshots(folder, raftLogger); err != nil {
+	if err := s.Log.reset.read(s.Stable); err != nil {
+		return err
+	}
+	if s.Snapshots, err = openSnapshots(folder, &s.Log.reset, raftLogger); err != nil {
 		return err
 	}
 	if err := s.checkGap(folder); err != nil {
@@ -87,6 +90,7 @@ func (s *Store) checkGap(folder string) error {
 		if err := s.Log.GetLog(covered, &entry); err != nil || entry.Term == newest.Term {
 			return err
 		}
+		s.Log.logger.Warn("cleared a log that contradicts the leader's snapshot", "first", first, "last", last)
 	}
 	return s.Log.DeleteRange(first, max(last, covered))
 }

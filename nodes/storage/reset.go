@@ -1,0 +1,61 @@
+package storage
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/hashicorp/raft"
+)
+
+// resetKey is the name of the stable value that holds the last reset.
+const resetKey = "MembersReset"
+
+// reset stands in for every configuration that a folder held when its members were reset. Index and Term are those of
+// its last entry then. The zero value replaces nothing.
+type reset struct {
+	Index, Term uint64
+	Members     raft.Configuration
+}
+
+// covers reports whether the folder had an entry or a snapshot before the reset.
+func (r *reset) covers(index, term uint64) bool { return index <= r.Index && term <= r.Term }
+
+// read loads the last reset, if there was one.
+func (r *reset) read(stable *Stable) error {
+	text, err := stable.Get([]byte(resetKey))
+	if errors.Is(err, errNoValue) {
+		return nil
+	}
+	if err := json.Unmarshal(text, r); err != nil {
+		return fmt.Errorf("%s: %s: %w", stable.path, resetKey, err)
+	}
+	return nil
+}
+
+// ResetMembers replaces every configuration in the log and the snapshots, in one durable write. Raft must not run.
+//
+// All entries keep their index and term, so the next leader decides which are committed. raft.RecoverCluster would put
+// them all into a snapshot, and members with logs of unequal length would then disagree on what is committed.
+func (s *Store) ResetMembers(members raft.Configuration) error {
+	newest, _, err := newestUsable(s.Snapshots)
+	if err != nil {
+		return err
+	}
+	last := raft.Log{Index: newest.Index, Term: newest.Term}
+	if s.Log.last > newest.Index {
+		if err := s.Log.GetLog(s.Log.last, &last); err != nil {
+			return err
+		}
+	}
+	made := reset{last.Index, last.Term, members.Clone()}
+	text, err := json.Marshal(made)
+	if err != nil {
+		return err
+	}
+	if err := s.Stable.Set([]byte(resetKey), text); err != nil {
+		return err
+	}
+	s.Log.reset = made
+	return nil
+}
