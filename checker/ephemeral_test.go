@@ -148,7 +148,9 @@ func TestNoGhost(t *testing.T) {
 	lostBeat := func() *story { return off(50).writes("c1", model.Beat, a, 11, 11.5, model.Unknown) }
 	changed := instance(1, "2")
 	updated := func(lasts float64, outcome model.Phase) *story {
-		return off(lasts).writes("c1", model.Update, changed, 11, 11.5, outcome)
+		s := off(lasts).writes("c1", model.Update, changed, 11, 11.5, outcome)
+		s.in.Run.Profile = "nacos1"
+		return s
 	}
 	tell(t, NoGhost, []chapter{
 		{"deregistered and gone", off(50).allObserve(2, 13, a).allObserve(13, 50), Holds,
@@ -177,7 +179,9 @@ func TestNoGhost(t *testing.T) {
 			Violated, "at 12.100 s"},
 		{"nor a cut", lostBeat().fault("isolate", 10.5, 14).allObserve(2, 50, a), Violated, "at 12.100 s"},
 		{"an unanswered update may revive it", updated(40, model.Unknown).allObserve(20, 40, changed), Undecided, ""},
-		{"but only with what it wrote", updated(40, model.Unknown).allObserve(20, 40, a), Violated, "at 12.100 s"},
+		{"but not in Nacos 2", off(40).writes("c1", model.Update, changed, 11, 11.5, model.Unknown).
+			allObserve(20, 40, changed), Violated, "at 12.100 s"},
+		{"and only with what it wrote", updated(40, model.Unknown).allObserve(20, 40, a), Violated, "at 12.100 s"},
 		{"and not for ever", updated(80, model.Unknown).allObserve(20, 80, changed), Violated, "last beat"},
 		{"an answered one may not", updated(40, model.OK).allObserve(20, 40, changed), Violated, "at 12.100 s"},
 		{"perhaps deregistered", ephemeralStory(40).registers("c1", a, 1, 1.1).beats("c1", a, 5, 40).

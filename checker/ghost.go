@@ -46,7 +46,7 @@ func ghost(_ context.Context, in Input) Verdict {
 				continue
 			}
 			instance, listed := v.find(id.key)
-			if listed && off != nil && absent.updatedLate(instance, v) {
+			if listed && off != nil && in.Run.Profile == "nacos1" && absent.updatedLate(instance, v) {
 				continue
 			}
 			if listed || heardBefore(actions[id], v.answered) {
@@ -111,7 +111,7 @@ func absencesOf(actions []action, t times, bounds Bounds) absences {
 			t.overtook(a, actions[:i]) {
 			continue
 		}
-		// Beats register nothing.
+		// A beat does not register: it can only keep a copy alive, see overtook.
 		for revives < len(actions) &&
 			(actions[revives].call != model.Register || actions[revives].effective() < a.invoked) {
 			revives++

@@ -199,11 +199,11 @@ func (s *shrinking) proven(
 ) (scenarios.Scenario, []string, error) {
 	best, err := s.prove(ctx, smallest)
 	for _, longer := range shrink.CalmEndings(smallest) {
-		if err != nil || best.undecided == 0 {
+		if err != nil || best.unproven == 0 {
 			break
 		}
 		var next proof
-		if next, err = s.prove(ctx, longer); next.verdict.SameKind(first) && next.undecided < best.undecided {
+		if next, err = s.prove(ctx, longer); next.verdict.SameKind(first) && next.unproven < best.unproven {
 			smallest, best = longer, next
 		}
 	}
@@ -213,9 +213,9 @@ func (s *shrinking) proven(
 // proof describes three runs: of a scenario, of it without its last fault, and without its defects.
 type proof struct {
 	lines []string
-	// verdict is that of the first run. undecided counts among the others.
-	verdict   checker.Verdict
-	undecided int
+	// verdict is that of the first run. unproven counts the others in which the property does not hold.
+	verdict  checker.Verdict
+	unproven int
 }
 
 // prove makes the runs of a proof.
@@ -243,8 +243,8 @@ func (s *shrinking) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 	}
 	without := func(what string, scenario scenarios.Scenario) error {
 		verdict, _, err := s.judged(ctx, scenario)
-		if verdict.Outcome == checker.Undecided {
-			p.undecided++
+		if verdict.Outcome != checker.Holds {
+			p.unproven++
 		}
 		p.lines = append(p.lines, fmt.Sprintf("Without %s: %s %s.", what, s.property, said(verdict)))
 		return err
