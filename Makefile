@@ -31,10 +31,9 @@ export MUSTER_ENGINE := own
 endif
 
 # What lets the go command compile in less processor time; see Quicken in sim/guest.
-processors := $(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
-quick      := GOGC=off GOMEMLIMIT=512MiB
+quick := GOGC=off GOMEMLIMIT=512MiB
 
-# Nothing of ours has C in it. What is packed must run where there is no C library, and so all share what Go has compiled.
+# Nothing of ours has C in it. What is packed must run where there is no C library.
 export CGO_ENABLED ?= 0
 
 SIMULATE_FLAGS := --seed $(SEED) --seeds $(SEEDS) --out $(OUT) $(if $(JOBS),--jobs $(JOBS))
@@ -232,7 +231,7 @@ build/muster: $(fast)
 build/muster build/registry build/workload:
 	@mkdir -p build
 	@[ -f $@ ] || echo "building $@: the first time that takes a minute or two …" >&2
-	@$(quick) GOMAXPROCS=$$((($(processors) + 1) / 2)) $(GO) build -p $(processors) $(uninlined) -o $@ ./cmd/$(@F)
+	@$(quick) $(GO) build $(uninlined) -o $@ ./cmd/$(@F)
 
 # The first time, muster and its guests are built side by side: each has steps that keep only one processor busy.
 .PHONY: first-build guests

@@ -108,8 +108,8 @@ func requireLicences(t *testing.T, prefix string) {
 // else.
 func TestPacked(t *testing.T) {
 	skipUnlessAsked(t)
-	if os.Getuid() != 0 || runtime.GOOS != "linux" {
-		t.Skip("SKIPPED: run this as root on Linux, to change the root folder")
+	if exec.Command("unshare", "--mount", "chroot", "/", "true").Run() != nil {
+		t.Skip("SKIPPED: run this as root on Linux, with the rights to mount and to change the root folder")
 	}
 	shell(t, root(t), nil, "make dist VERSION=test PLATFORMS=linux-"+runtime.GOARCH)
 	container := t.TempDir()
@@ -174,7 +174,7 @@ func TestToolOfAnotherModule(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(project, "go.mod"), []byte(module), 0o644))
 	environment := []string{
 		"GOFLAGS=", "GOPRIVATE=github.com/example", "HOME=" + t.TempDir(), "XDG_CACHE_HOME=",
-		"GOMODCACHE=" + moduleCache(t), "GOCACHE=" + goCache(t),
+		goSetting(t, "GOMODCACHE"), goSetting(t, "GOCACHE"), goSetting(t, "GOENV"),
 		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://" + server + "/.insteadOf",
 		"GIT_CONFIG_VALUE_0=https://github.com/example/",
 	}
@@ -190,14 +190,10 @@ func head(t *testing.T) string {
 	return strings.TrimSpace(shell(t, root(t), nil, "git rev-parse HEAD"))
 }
 
-func moduleCache(t *testing.T) string {
+// goSetting returns NAME=value of a setting of the go command that another HOME would change.
+func goSetting(t *testing.T, name string) string {
 	t.Helper()
-	return strings.TrimSpace(shell(t, root(t), nil, "go env GOMODCACHE"))
-}
-
-func goCache(t *testing.T) string {
-	t.Helper()
-	return strings.TrimSpace(shell(t, root(t), nil, "go env GOCACHE"))
+	return name + "=" + strings.TrimSpace(shell(t, root(t), nil, "go env "+name))
 }
 
 // TestModule gives a copy of the module another path, and builds it.
