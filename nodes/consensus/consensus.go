@@ -32,7 +32,7 @@ type Config struct {
 	// majority is enough. An empty list means a cluster of one.
 	Members []string
 	// ResetMembers replaces the members stored in DataFolder with Members, without consensus. It recovers a cluster
-	// whose majority changed addresses. It is safe only if no member runs without it.
+	// whose majority changed addresses. It is safe only for all former members together, or for one member alone.
 	ResetMembers bool
 	// DataFolder holds raft's log, stable values and snapshots; no other process may use it.
 	DataFolder string

@@ -277,8 +277,9 @@ func (n *Node) sayStuck() bool {
 	}
 	if len(gone) > 0 {
 		n.config.Logger.Error("no leader: raft's members are not those of the list. "+
-			"If a majority of raft's members is gone for good, or has new addresses, "+
-			"stop all nodes and start each once with --reset-members", "raft", have, "list", n.listed(), "gone", gone)
+			"If a majority has new addresses, stop all nodes and start each once with --reset-members. "+
+			"If it is gone for good, reset one survivor with a list of itself alone; others join with empty folders",
+			"raft", have, "list", n.listed(), "gone", gone)
 	}
 	return len(gone) > 0
 }
