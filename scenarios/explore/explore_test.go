@@ -298,6 +298,17 @@ func TestMended(t *testing.T) {
 			func(s *scenarios.Scenario) { s.Lasts = 15 * second }, checker.OneLeader,
 		},
 		{
+			"a broken disk excuses an exit while a crash waits for a write",
+			small(scenarios.Plan{
+				at(5*second, scenarios.Pause(scenarios.Node(1))), at(5*second, scenarios.Crash(scenarios.Node(2))),
+				at(5*second, scenarios.DiskErrors(scenarios.Node(2), 1)),
+				at(6*second, scenarios.Restart(scenarios.Victims)),
+				at(6*second, scenarios.TornCrash(scenarios.Node(1))),
+				at(7*second, scenarios.DiskRepair(scenarios.Victims)), restart,
+			}, writers),
+			func(s *scenarios.Scenario) { s.Lasts = 15 * second }, checker.OneLeader,
+		},
+		{
 			"a workload with nothing to do stays until the end", small(nil, writers),
 			func(s *scenarios.Scenario) {
 				s.Lasts, s.Load.OperationsPerSecond, s.Load.ObserveInterval = 15*second, 0, 0

@@ -65,6 +65,7 @@ func crashWriting(_ context.Context, s *Stage, now *struck, m *sim.Machine) erro
 		if err := s.world.Run(time.Millisecond); err != nil {
 			return err
 		}
+		s.reportExits() // the next strike may end the fault that excuses them
 	}
 	now.hits += int(m.Disk().Unsynced())
 	return errors.Join(m.CrashWith(disk.GarbleTail), m.SetDiskFaults(before))
