@@ -32,8 +32,8 @@ func convergence(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case len(verdict.Evidence) > 0:
-		return verdict.violated("nodes disagree later than %s %s",
-			seconds(times.settled), counted(len(verdict.Evidence), "time"))
+		return verdict.violated("nodes disagree for longer than %s with no fault to excuse it, in %s",
+			in.Bounds.Sync, counted(len(verdict.Evidence), "case"))
 	case listed == 0:
 		return verdict.undecided("no node listed any ephemeral instance after %s", seconds(times.healed))
 	case instances == 0:

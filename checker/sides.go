@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/model"
 	"muster/model/run"
@@ -122,16 +123,29 @@ func callsOf(operations []*model.Operation, counts func(*model.Operation) bool) 
 }
 
 // silentNodes returns the nodes that served no client or observer for a second or more, whether or not the plan struck
-// them.
+// them. A node's first start does not count.
 func silentNodes(in Input, operations []*model.Operation) []NodeUnavailability {
 	asked, _ := grouped(operations, func(o *model.Operation) string { return o.Invoked.Node }, strings.Compare)
 	var silent []NodeUnavailability
 	for _, node := range nodes(in) {
-		if u := unavailability(asked[node]); u.Longest >= milliseconds(noticeable) {
+		ready := firstReady(in, node)
+		early := func(o *model.Operation) bool { return o.Invoked.T < ready }
+		later := slices.DeleteFunc(slices.Clone(asked[node]), early)
+		if u := unavailability(later); u.Longest >= milliseconds(noticeable) {
 			silent = append(silent, NodeUnavailability{node, u})
 		}
 	}
 	return silent
+}
+
+// firstReady returns when a node first logged that it serves, or 0 if it never did.
+func firstReady(in Input, node string) time.Duration {
+	for _, e := range in.Events {
+		if e.Machine == node && e.Name == run.EventNodeReady {
+			return e.T
+		}
+	}
+	return 0
 }
 
 // MissingFigures count the live instances that a node did not list. An instance is live if its registration has had

@@ -183,6 +183,7 @@ func TestFiguresOfEitherSideOfACut(t *testing.T) {
 	require.Equal(t, []string{"n2", "n3"}, rest.Nodes)
 	require.Equal(t, []CallCount{{Kind: LinearizableRead, OK: 5, Total: 5}}, rest.Calls)
 	require.Equal(t, "n1", figures.Silent[0].Node, "it answered nobody with success")
+	require.Empty(t, Measure(s.logs(30, "n1", run.EventNodeReady, nil).input()).Silent, "it was still starting")
 }
 
 func TestFiguresOfAZoneFollowItsClients(t *testing.T) {

@@ -25,7 +25,7 @@ func (a *attempt) watch(ended <-chan struct{}) {
 		}
 		if program, _ := a.building.Load().(string); program != "" && program != told {
 			fmt.Fprintf(os.Stderr,
-				"simtest: building %s for simulated machines, since it is new or has changed …\n", program)
+				"simtest: building %s for simulated machines, if it has changed …\n", program)
 			told = program
 		}
 		if now := a.turns.Load(); now != turns {

@@ -39,6 +39,9 @@ func traceParting(pair [2]run.Folder) []reports.Parting {
 		}
 		return r.Line()
 	}
+	if line(d.Left) == line(d.Right) {
+		return nil // they parted in a detail that these traces only hash
+	}
 	return []reports.Parting{
 		{At: d.At, Respect: "the trace (`muster diff` looks closer)", A: line(d.Left), B: line(d.Right)},
 	}

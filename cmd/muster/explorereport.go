@@ -95,6 +95,12 @@ func (r *exploreReport) save(finding explore.Finding, folder run.Folder) error {
 	if failure.Property != "" {
 		headline = fmt.Sprintf("%s is violated: %s", failure.Property, failure.Reason)
 	}
+	for _, v := range result.Verdicts {
+		if v.Outcome == checker.Violated && v.Property != failure.Property {
+			headline += fmt.Sprintf("\nAlso %s is violated: %s", v.Property, v.Reason)
+		}
+	}
+	next = append(next, run.CommandLine("muster", "serve", r.folder))
 	var story []string
 	if finding.Aim != "" {
 		story = append(story, "The search tried "+finding.Aim+".")

@@ -36,7 +36,9 @@ func buildTool(ctx context.Context, name string) (string, error) {
 		return "", err
 	}
 	program := filepath.Join(built, name)
-	return program, scenarios.BuildProgram(ctx, root, "./cmd/"+name, program)
+	// Without DWARF, as make builds muster: much of the standard library is then compiled already.
+	return program, scenarios.BuildProgram(ctx, root, "./cmd/"+name, program,
+		"-gcflags=all=-dwarf=false", "-ldflags=-w")
 }
 
 // loadGuest builds a program for simulated machines and compiles it.
@@ -59,7 +61,7 @@ func buildGuest(ctx context.Context, progress io.Writer, pack string) (guest.Pro
 	if err != nil {
 		return guest.Program{}, err
 	}
-	defer sayIfSlow(progress, fmt.Sprintf("building %s for simulated machines …", pack))()
+	defer sayIfSlow(progress, fmt.Sprintf("building %s for simulated machines, if it has changed …", pack))()
 	built, err := guest.Build(ctx, options)
 	if err == nil {
 		return built, nil

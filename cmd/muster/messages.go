@@ -42,7 +42,9 @@ func decodeMessages(command *cobra.Command, folder run.Folder, around *moment) e
 	if err := replayInto(command, before, capture); err != nil {
 		return err
 	}
+	decoded := sayIfSlow(command.ErrOrStderr(), "decoding; the first time, the decoder takes a minute to build …")
 	all, err := runDecoder(command.Context(), capture)
+	decoded()
 	if err != nil {
 		return err
 	}

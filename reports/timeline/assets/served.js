@@ -10,7 +10,7 @@ function offerReruns(form, state, remember) {
     const at = `${(state.at / 1e6).toFixed(6)}s`;
     const body = new URLSearchParams({ action, at, seed: form.elements.seed.value, machine: state.filters.node });
     form.ariaBusy = "true";
-    show(aside("Running. The first time, programs may have to be built."));
+    show(aside(action === "messages" ? "Decoding. The first time, the decoder takes a minute to build." : "Running."));
     try {
       const response = await fetch(location.pathname, { method: "POST", body });
       if (!response.ok) throw new Error(await response.text());
