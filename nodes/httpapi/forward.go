@@ -3,11 +3,14 @@ package httpapi
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptrace"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"muster/nodes/defect"
@@ -119,7 +122,9 @@ type relayed struct {
 // relay repeats the request at another node.
 func (s *Server) relay(r *request, owner string) (*relayed, error) {
 	target := url.URL{Scheme: "http", Host: owner, Path: r.URL.Path, RawQuery: r.URL.RawQuery}
-	out, err := http.NewRequestWithContext(r.Context(), r.Method, target.String(), bytes.NewReader(r.body))
+	var attempts atomic.Int32
+	ctx := httptrace.WithClientTrace(r.Context(), &httptrace.ClientTrace{WroteHeaders: func() { attempts.Add(1) }})
+	out, err := http.NewRequestWithContext(ctx, r.Method, target.String(), bytes.NewReader(r.body))
 	if err != nil {
 		return nil, err
 	}
@@ -130,10 +135,17 @@ func (s *Server) relay(r *request, owner string) (*relayed, error) {
 		out.Header.Del(hop)
 	}
 	out.Header.Set("User-Agent", peerAgent)
-	// Routed requests are idempotent, so the transport may retry after a dead pooled connection. A nil value allows
-	// that and is not sent.
-	out.Header["Idempotency-Key"] = nil
-	return s.fetch(out)
+	// This header lets the transport retry after a dead pooled connection, and is not sent. The first attempt may have
+	// taken effect, though. A persistent write could then do so twice, around another client's.
+	if !strings.EqualFold(r.raw("ephemeral"), "false") {
+		out.Header["Idempotency-Key"] = nil
+	}
+	answer, err := s.fetch(out)
+	if err == nil && attempts.Load() > 1 && answer.status != http.StatusOK {
+		return nil, fmt.Errorf("%s did not answer at first, so the outcome is unknown; then it said %.200s",
+			owner, answer.body)
+	}
+	return answer, err
 }
 
 // fetch sends a request to another node and reads its answer.
