@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/nodes/defect"
+	"muster/nodes/liveness"
 	"muster/nodes/registry"
 	"muster/nodes/rpc"
 )
@@ -115,8 +116,12 @@ func (d *Distro) verified(request *DistroDataRequest, late time.Duration) (unkno
 			if !known {
 				unknown = append(unknown, list.Name)
 			}
-			for _, id := range clients {
+			beats := known && len(list.SilentMillis) == len(clients) && !defect.On(liveness.TakeOverLastBeats)
+			for i, id := range clients {
 				listed[id] = true
+				if beats {
+					d.config.Registry.Renew(id, 0, older(milliseconds(list.SilentMillis[i]), late))
+				}
 			}
 		}
 	}

@@ -83,6 +83,8 @@ type List struct {
 	Name string `json:"name"`
 	// Checksum covers the instances and their health (Nacos 1.x: Instances.recalculateChecksum).
 	Checksum int64 `json:"checksum"`
+	// SilentMillis holds each client's silence, in the order of their ids. Nacos 1.x tells peers of no beats.
+	SilentMillis []int64 `json:"silentMillis,omitempty"`
 }
 
 func listName(key model.Service) string { return key.Namespace + listMark + key.GroupedName() }
@@ -105,7 +107,7 @@ func (r *Registry) list(s *service) (List, []string) {
 	for _, id := range ids {
 		fmt.Fprintln(h, id, r.clients[id].revision)
 	}
-	return List{listName(s.key), int64(h.Sum64())}, ids
+	return List{Name: listName(s.key), Checksum: int64(h.Sum64())}, ids
 }
 
 // ListOf returns the name of the list that a nacos1 client id belongs to.
@@ -125,6 +127,9 @@ func (r *Registry) ResponsibleLists() []List {
 			continue
 		}
 		if list, ids := r.list(r.services[key]); len(ids) > 0 {
+			for _, id := range ids {
+				list.SilentMillis = append(list.SilentMillis, time.Since(r.clients[id].heard).Milliseconds())
+			}
 			lists = append(lists, list)
 		}
 	}

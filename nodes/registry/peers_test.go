@@ -271,3 +271,23 @@ func FuzzApplySync(f *testing.F) {
 		}
 	})
 }
+
+// After clocks have drifted, two nodes date one beat differently.
+func TestAnExpiryIsTakenDespiteDrift(t *testing.T) {
+	for name, c := range map[string]struct {
+		here, there time.Duration // the silence, as this node and its peer know it
+		want        error
+	}{
+		"the same beat":        {31 * time.Second, 31300 * time.Millisecond, nil},
+		"the beat before":      {31 * time.Second, 36 * time.Second, registry.ErrStale},
+		"a fresh registration": {time.Second, 1300 * time.Millisecond, registry.ErrStale},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			r := registry.New(registry.Options{Self: nodeA})
+			require.NoError(t, r.RegisterEphemeral(orders, instance()))
+			time.Sleep(c.here)
+			require.ErrorIs(t, r.RemoveSynced(client, c.there), c.want, name)
+			time.Sleep(time.Second) // for the view's timer
+		})
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"muster/model"
@@ -106,7 +107,7 @@ func (r *Registry) ApplySync(data ClientData) error {
 	theirs := now.Add(-max(data.Silent, 0))
 	r.mu.Lock()
 	c := r.clients[data.ID]
-	if c != nil && c.knownBetter(theirs) {
+	if c != nil && c.knownBetter(theirs, data.Published) {
 		differs := c.revision != data.Revision
 		r.mu.Unlock()
 		if differs {
@@ -156,9 +157,21 @@ func (r *Registry) replace(c *client, list []ServicePublished, heard time.Time) 
 	}
 }
 
-// knownBetter reports whether this node has later news of a client than a peer that heard from it at theirs.
-func (c *client) knownBetter(theirs time.Time) bool {
-	return c.connection != nil || knowsBetter(c.heard, c.heardHere, theirs)
+// overdue is the silence after which a client has missed two beats.
+const overdue = 10 * time.Second
+
+// knownBetter reports whether this node has later news of a client than a peer, which heard from it at theirs and
+// lists published.
+//
+// Drifting clocks can make one beat seem later here than there. So if the peer has given up on an overdue client, even
+// first-hand news must win by the tolerance. Otherwise this node would undo the expiry again and again.
+func (c *client) knownBetter(theirs time.Time, published []ServicePublished) bool {
+	here := c.heardHere
+	healthy := func(p ServicePublished) bool { return p.Healthy }
+	if len(c.published) > 0 && time.Since(here) > overdue && !slices.ContainsFunc(published, healthy) {
+		here = here.Add(-tolerance)
+	}
+	return c.connection != nil || knowsBetter(c.heard, here, theirs)
 }
 
 // RemoveSynced applies a peer's removal of a client; silent is the peer's Silent. It returns ErrStale if this node has
@@ -171,7 +184,7 @@ func (r *Registry) RemoveSynced(clientID string, silent time.Duration) error {
 		r.mu.Unlock()
 		return nil
 	}
-	if c.knownBetter(theirs) {
+	if c.knownBetter(theirs, nil) {
 		r.mu.Unlock()
 		r.report(clientID, false)
 		return ErrStale
