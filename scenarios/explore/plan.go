@@ -159,6 +159,11 @@ func (p *planner) strike(at time.Duration, kind run.Kind, role scenarios.Role) b
 	case role == scenarios.Leader && (kind.Fault().Stops || kind.Fault().Fells) && changed:
 		role = scenarios.Any // a removed node may still lead, and nobody would restart that
 	}
+	stops := func(s scenarios.Step) bool { return s.Fault.Kind.Fault().Stops }
+	named := !slices.Contains([]scenarios.Role{scenarios.Leader, scenarios.Follower}, role)
+	if changes(kind) && named && slices.ContainsFunc(inForce(p.Scenario.Plan), stops) {
+		role = scenarios.Any // which runs: a stopped node would be started again after its removal
+	}
 	p.add(at, p.fault(kind, role))
 	return true
 }
