@@ -71,3 +71,17 @@ func TestListsAreCompared(t *testing.T) {
 		c.requireKnown(late, all)
 	})
 }
+
+// A peer that knows of recent beats does not believe a third node that has heard none.
+func TestListsTellOfBeats(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, owner, other := listed(t)
+		c.register(owner, owned(owner, 1))
+		id := c.nodes[owner].registry.EphemeralClients()[0]
+		for range 6 {
+			require.True(t, c.nodes[owner].registry.Beat(orders, id))
+			time.Sleep(5 * time.Second)
+		}
+		require.ErrorIs(t, c.nodes[other].registry.RemoveSynced(id, 30*time.Second), registry.ErrStale)
+	})
+}
