@@ -7,6 +7,7 @@ const (
 	codeMissing          = 10000
 	codeDenied           = 10001
 	codeInvalid          = 20002
+	codeMedia            = 20003
 	codeUnknown          = 20004
 	codeWeight           = 21001
 	codeMetadata         = 21002
@@ -26,6 +27,7 @@ var codeNames = map[int]string{
 	codeMissing:          "parameter missing",
 	codeDenied:           "access denied",
 	codeInvalid:          "parameter validate error",
+	codeMedia:            "MediaType Error",
 	codeUnknown:          "resource not found",
 	codeWeight:           "weight error",
 	codeMetadata:         "instance metadata error",

@@ -33,7 +33,9 @@ func (s *Server) putNodes(r *request) (answer, *failure) {
 		"com.alibaba.nacos.core.controller.v2.NacosClusterControllerV2.updateNodes(" +
 		"java.util.List<com.alibaba.nacos.core.cluster.Member>) " +
 		"throws com.alibaba.nacos.api.exception.api.NacosApiException"
-	if problem := r.jsonBody(method, &nodes); problem != nil {
+	if problem := r.jsonBody(method, &nodes); errors.As(problem, new(mediaError)) {
+		return nil, badRequest(problem.Error()).as(codeMedia).bySpring()
+	} else if problem != nil {
 		return nil, missing(problem.Error()).bySpring()
 	}
 	if len(nodes) == 0 {
@@ -104,6 +106,12 @@ func (s *Server) setLogLevel(r *request) (answer, *failure) {
 	return result(nil), nil
 }
 
+// mediaError is the media type of a body that should be JSON.
+type mediaError string
+
+// Error returns Spring's message.
+func (e mediaError) Error() string { return "Content type '" + string(e) + "' not supported" }
+
 // jsonBody parses a JSON body (Spring: RequestResponseBodyMethodProcessor). method is the Java signature for error
 // messages.
 func (r *request) jsonBody(method string, into any) error {
@@ -112,7 +120,7 @@ func (r *request) jsonBody(method string, into any) error {
 		if !strings.Contains(media, "charset") {
 			media += ";charset=UTF-8"
 		}
-		return errors.New("Content type '" + media + "' not supported")
+		return mediaError(media)
 	}
 	if len(bytes.TrimSpace(r.body)) == 0 {
 		return errors.New("Required request body is missing: " + method)
