@@ -30,7 +30,7 @@ else
 export MUSTER_ENGINE := own
 endif
 
-# What lets the go command compile in less processor time; see Quicken in sim/guest.
+# Go's compiler needs a seventh less time if it collects no garbage before it holds this much. Most packages never do.
 quick := GOGC=off GOMEMLIMIT=512MiB
 
 # Nothing of ours has C in it. What is packed must run where there is no C library.
@@ -233,14 +233,14 @@ build/muster build/registry build/workload:
 	@[ -f $@ ] || echo "building $@: the first time that takes a minute or two …" >&2
 	@$(quick) $(GO) build $(uninlined) -o $@ ./cmd/$(@F)
 
-# The first time, muster and its guests are built side by side: each has steps that keep only one processor busy.
+# The first time, muster and the node are built side by side, on half of the processors each. They take about equally long.
 .PHONY: first-build guests
 first-build: $(fast)
-	@$(MAKE) -s -j2 build/muster guests
+	@GOMAXPROCS=$$(( ($${GOMAXPROCS:-$$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)} + 1) / 2 )) $(MAKE) -s -j2 build/muster guests
 
 # The tags are those of scenarios/simulated.
 guests: $(fast)
-	@$(quick) $(GO) run $(uninlined) ./sim/guest/prebuild -cache build/guests -tags grpcnotrace ./cmd/registry ./cmd/workload
+	@$(quick) $(GO) run $(uninlined) ./sim/guest/prebuild -cache build/guests -tags grpcnotrace ./cmd/registry
 
 # What dist and install pack for the sake of those whose work is linked in.
 build/licenses.txt: go.mod packaging/licenses/main.go

@@ -70,8 +70,7 @@ func buildFast(ctx context.Context, sources string, progress io.Writer) (string,
 	command := exec.CommandContext(ctx, "go",
 		slices.Concat([]string{"build", "-buildvcs=false"}, flags, []string{"-o", target, "./cmd/muster"})...)
 	command.Dir = sources
-	command.Env = append(os.Environ(), "GOFLAGS=", "GOOS=", "GOARCH=")
-	guest.Quicken(command)
+	command.Env = slices.Concat(os.Environ(), guest.Quick, []string{"GOFLAGS=", "GOOS=", "GOARCH="})
 	if said, err := command.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("go build: %w\n%s", err, strings.TrimSpace(string(said)))
 	}

@@ -13,8 +13,6 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
-	"runtime"
-	"slices"
 	"strings"
 	"time"
 
@@ -162,13 +160,9 @@ func Find(cache, name, sum string) (Program, error) {
 		"finding the guest %s: no build of SHA-256 %.12s… is in %s: its sources have changed since", name, sum, cache)
 }
 
-// Quicken saves a go build a fifth of its CPU time. It turns the compiler's garbage collection off below a limit that
-// few packages reach. It also halves each compiler's threads: packages side by side keep the processors busy for less.
-func Quicken(build *exec.Cmd) {
-	processors := runtime.GOMAXPROCS(0)
-	build.Args = slices.Insert(build.Args, 2, fmt.Sprint("-p=", processors))
-	build.Env = append(build.Environ(), "GOGC=off", "GOMEMLIMIT=512MiB", fmt.Sprint("GOMAXPROCS=", (processors+1)/2))
-}
+// Quick is an environment that saves the Go compiler a seventh of its CPU time. It turns garbage collection off below a
+// limit that few packages reach.
+var Quick = []string{"GOGC=off", "GOMEMLIMIT=512MiB"}
 
 // building serializes go build. Concurrent builds would each compile the uncached packages that they share, which is
 // most of the work.
@@ -199,7 +193,7 @@ func compile(
 	command.Dir = dir
 	// Pin the variables that affect the output. PWD gives the go command our spelling of dir.
 	command.Env = append(tools.environment(), "GOWASM=", "GOEXPERIMENT=", "GOFIPS140=off", "PWD="+dir)
-	Quicken(command)
+	command.Env = append(command.Env, Quick...)
 	select {
 	case building <- struct{}{}:
 	case <-ctx.Done():

@@ -12,8 +12,6 @@ import (
 	"os"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
-
 	"muster/sim/guest"
 )
 
@@ -21,17 +19,12 @@ func main() {
 	cache := flag.String("cache", "", "the `folder` for built guests")
 	tags := flag.String("tags", "", "build `tags`, separated by spaces")
 	flag.Parse()
-	var group errgroup.Group
 	for _, name := range flag.Args() {
 		fmt.Fprintf(os.Stderr, "building %s for simulated machines …\n", name)
-		group.Go(func() error {
-			options := guest.Options{Package: name, Cache: *cache, Tags: strings.Fields(*tags)}
-			_, err := guest.Build(context.Background(), options)
-			return err
-		})
-	}
-	if err := group.Wait(); err != nil {
-		fmt.Fprintln(os.Stderr, "prebuild:", err)
-		os.Exit(1)
+		options := guest.Options{Package: name, Cache: *cache, Tags: strings.Fields(*tags)}
+		if _, err := guest.Build(context.Background(), options); err != nil {
+			fmt.Fprintln(os.Stderr, "prebuild:", err)
+			os.Exit(1)
+		}
 	}
 }
