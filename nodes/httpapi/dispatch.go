@@ -118,14 +118,31 @@ func routePath(path string) string {
 // legalTarget reports whether Tomcat accepts a request target. It rejects non-ASCII, some punctuation, and escaped
 // slashes in the path.
 func legalTarget(target string) bool {
-	path, query, _ := strings.Cut(target, "?")
-	if strings.ContainsFunc(target, func(c rune) bool { return c <= ' ' || c >= 0x7f }) ||
-		strings.ContainsAny(target, "\"#<>\\^`{|}") {
-		return false
+	inQuery := false
+	for i := range len(target) {
+		switch c := target[i]; {
+		case plainInTarget[c]:
+		case c == '?':
+			inQuery = true
+		case c == '%':
+			escape := target[i:min(i+3, len(target))]
+			if !inQuery && (strings.EqualFold(escape, "%2f") || strings.EqualFold(escape, "%5c")) {
+				return false
+			}
+		case inQuery || c != '[' && c != ']':
+			return false
+		}
 	}
-	path = strings.ToLower(path)
-	return !strings.ContainsAny(query, "[]") && !strings.Contains(path, "%2f") && !strings.Contains(path, "%5c")
+	return true
 }
+
+// plainInTarget marks the bytes that may stand anywhere in a request target. Every request passes this table.
+var plainInTarget = func() (plain [256]bool) {
+	for c := '!'; c <= '~'; c++ {
+		plain[c] = !strings.ContainsRune("?%[]\"#<>\\^`{|}", c)
+	}
+	return plain
+}()
 
 // readsForm reports whether a form in the body is parsed. Tomcat parses that of a POST; Spring's FormContentFilter
 // those of PUT, PATCH and DELETE. Nacos 1.x ignores that of a POST to the naming API.

@@ -19,7 +19,9 @@ import (
 // read parses the query, reads the body and, if withForm is set, parses that too. An oversized body closes the
 // connection.
 func (r *request) read(w http.ResponseWriter, withForm bool) *failure {
-	r.values = url.Values{}
+	const usual = 16
+	count := min(strings.Count(r.URL.RawQuery, "&")+1, usual)
+	r.values, r.names = make(url.Values, count), make([]string, 0, count)
 	_ = r.parseQuery(r.URL.RawQuery, utf8Text) // Tomcat drops pairs with a broken escape
 	media := r.Header.Get("Content-Type")
 	if isMultipart(media) && !hasBoundary(media) {
@@ -77,7 +79,7 @@ func (r *request) parseQuery(text string, decode func(string) string) (broken er
 		}
 		name, err := url.QueryUnescape(escapedName)
 		value, wrong := url.QueryUnescape(escaped)
-		if err = errors.Join(err, wrong); err == nil {
+		if err == nil && wrong == nil {
 			r.add(decode(name), decode(value))
 		} else if broken == nil {
 			//lint:ignore ST1005 as Nacos begins its own
@@ -88,10 +90,11 @@ func (r *request) parseQuery(text string, decode func(string) string) (broken er
 }
 
 func (r *request) add(name, value string) {
-	if _, known := r.values[name]; !known {
+	earlier := r.values[name]
+	if earlier == nil {
 		r.names = append(r.names, name)
 	}
-	r.values[name] = append(r.values[name], value)
+	r.values[name] = append(earlier, value)
 }
 
 // utf8Text replaces invalid UTF-8.

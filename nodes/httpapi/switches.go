@@ -3,7 +3,6 @@ package httpapi
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"regexp"
 	"slices"
@@ -102,10 +101,14 @@ func (s *Server) closed(r *request) *failure {
 		return nil
 	}
 	switches := s.options.Registry.Switches()
-	for _, url := range slices.Sorted(maps.Keys(switches.LimitedURLs)) {
-		if strings.HasPrefix(r.RequestURI, url) {
-			return &failure{status: switches.LimitedURLs[url], form: formEmpty}
+	limited := ""
+	for url := range switches.LimitedURLs {
+		if strings.HasPrefix(r.RequestURI, url) && (limited == "" || url < limited) {
+			limited = url
 		}
+	}
+	if limited != "" {
+		return &failure{status: switches.LimitedURLs[limited], form: formEmpty}
 	}
 	status := statusOf(switches)
 	if _, peer := r.fromPeer(); status == statusUp || peer || status == writeOnly && r.Method != http.MethodGet ||
