@@ -111,12 +111,14 @@ func (d *Distro) verified(request *DistroDataRequest, late time.Duration) (unkno
 	covered := request.covers
 	if d.config.Lists {
 		covered = func(clientID string) bool { return request.covers(registry.ListOf(clientID)) }
+		// These defects do their harm where peers know of no beats, as in Nacos 1.x. So they bring that back, too.
+		untold := defect.On(liveness.TakeOverLastBeats) || defect.On(liveness.CheckEverybody)
 		for _, list := range request.Lists {
 			known, clients := d.config.Registry.RenewList(list)
 			if !known {
 				unknown = append(unknown, list.Name)
 			}
-			beats := known && len(list.SilentMillis) == len(clients) && !defect.On(liveness.TakeOverLastBeats)
+			beats := known && len(list.SilentMillis) == len(clients) && !untold
 			for i, id := range clients {
 				listed[id] = true
 				if beats {
