@@ -5,7 +5,8 @@
 //     within 100 ms share a message. The message holds the client's current state, or its removal.
 //   - Retry. A failed sync is retried every three seconds while the peer is a member.
 //   - Verify. Every five seconds a node sends the revisions of the clients it is responsible for. The peer names those
-//     that are missing or differ and gets them at once. It drops copies that the sender no longer has.
+//     that are missing or differ and gets them at once. It offers the sender the copies that were not mentioned, and
+//     drops them once they have expired.
 //   - Lists. With Config.Lists (Nacos 1.x), verification compares the checksums of services' instance lists. A list
 //     that differs is sent whole, and the peer drops its extra instances. Syncs are batched for a further second.
 //   - Load. A starting node fetches a snapshot from its peers, page by page.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"log/slog"
 	"maps"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -20,8 +19,6 @@ import (
 const (
 	// CheckInterval is how often instances are checked, and how often clients beat.
 	CheckInterval = 5 * time.Second
-	// untold is how much later a client's last beat may be than peers know: one beat fits between verifications.
-	untold = CheckInterval
 	// cleanInterval is how often empty services are looked for.
 	cleanInterval = 60 * time.Second
 )
@@ -196,15 +193,15 @@ func (l *Liveness) Check(now time.Time) {
 // checkOne checks one instance. Only silence since listening makes it unhealthy. Once that holds, earlier silence
 // counts towards its removal too, less the time in which the former owner may have heard beats.
 func (l *Liveness) checkOne(p registry.Publication, listening, now time.Time) {
-	if value, set := setting(p, skipKey); set && strings.EqualFold(value, "true") {
+	if value, set := p.Setting(skipKey); set && strings.EqualFold(value, "true") {
 		return
 	}
 	silent := now.Sub(p.Beat)
 	unheard := min(silent, now.Sub(listening))
-	unhealthyAfter, removedAfter := duration(p, registry.BeatTimeoutKey), duration(p, registry.DeleteTimeoutKey)
+	unhealthyAfter, removedAfter := p.Timeout(registry.BeatTimeoutKey), p.Timeout(registry.DeleteTimeoutKey)
 	event := ""
 	switch {
-	case max(unheard, silent-untold) > removedAfter && unheard > min(unhealthyAfter, removedAfter) &&
+	case max(unheard, silent-registry.Untold) > removedAfter && unheard > min(unhealthyAfter, removedAfter) &&
 		!l.options.KeepSilent && !defect.On(NeverExpire):
 		if l.options.Registry.Expire(p.Service, p.ClientID, p.Beat) {
 			event = run.EventInstanceExpired
@@ -219,24 +216,6 @@ func (l *Liveness) checkOne(p registry.Publication, listening, now time.Time) {
 		l.options.Log.Info(event,
 			"service", p.Service.String(), "instance", instance.String(), "silent_ms", silent.Milliseconds())
 	}
-}
-
-// setting looks up a key in the operator's overrides, then in the instance's metadata.
-func setting(p registry.Publication, key string) (string, bool) {
-	if p.Cover != nil {
-		if value, set := p.Cover.Extend[key]; set {
-			return value, true
-		}
-	}
-	value, set := p.Metadata[key]
-	return value, set
-}
-
-// duration returns one of the instance's timeouts.
-func duration(p registry.Publication, key string) time.Duration {
-	value, _ := setting(p, key)
-	const longest = math.MaxInt64 / int64(time.Millisecond)
-	return time.Duration(min(registry.ParseMillis(key, value), longest)) * time.Millisecond
 }
 
 // clean removes empty services and expired metadata when they are due.

@@ -80,7 +80,7 @@ func TestLists(t *testing.T) {
 		theirs := map[string]bool{clients[0].ID: true}
 		require.Empty(t, peer.DropOthers("a:1", []registry.List{list}, theirs, 15*time.Second),
 			"they may disagree about who is responsible")
-		time.Sleep(16 * time.Second)
+		time.Sleep(36 * time.Second)
 		require.Empty(t, peer.DropOthers("c:1", []registry.List{list}, theirs, 15*time.Second), "none of c's business")
 		require.Equal(t, []string{ids[0]}, peer.DropOthers("a:1", []registry.List{list}, theirs, 15*time.Second))
 		same, _ = peer.RenewList(list)

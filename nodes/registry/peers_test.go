@@ -184,7 +184,14 @@ func TestDropUnlisted(t *testing.T) {
 		a, _ := twoNodes(t)
 		require.NoError(t, tell(t, a, b))
 		require.Empty(t, b.DropUnlisted(nodeA, nil, everyID, grace), "verified just now")
+		var reported changes
+		reported.of(b)
 		time.Sleep(grace + time.Second)
+		require.Empty(t, b.DropUnlisted(nodeA, nil, everyID, grace), "not expired")
+		time.Sleep(grace)
+		require.Empty(t, b.DropUnlisted(nodeA, nil, everyID, grace), "it may have beaten once more")
+		require.Equal(t, changes{changed: 1}, reported, "offered only before it may have expired")
+		time.Sleep(registry.Untold)
 		require.Empty(t, b.DropUnlisted(nodeA, map[string]bool{client: true}, everyID, grace), "listed")
 		require.Empty(t, b.DropUnlisted("10.0.0.3:8848", nil, everyID, grace), "another node's client")
 		require.Empty(t, b.DropUnlisted(nodeA, nil, func(id string) bool { return id > client }, grace),

@@ -134,6 +134,23 @@ type Publication struct {
 	Cover *InstanceMetadata
 }
 
+// Setting looks up a key in the operator's overrides, then in the instance's metadata.
+func (p Publication) Setting(key string) (string, bool) {
+	if p.Cover != nil {
+		if value, set := p.Cover.Extend[key]; set {
+			return value, true
+		}
+	}
+	value, set := p.Metadata[key]
+	return value, set
+}
+
+// Timeout returns the instance's value for BeatTimeoutKey or DeleteTimeoutKey.
+func (p Publication) Timeout(key string) time.Duration {
+	value, _ := p.Setting(key)
+	return time.Duration(min(ParseMillis(key, value), maxMillis)) * time.Millisecond
+}
+
 // Publications lists what a client publishes, in the order of services.
 func (r *Registry) Publications(clientID string) []Publication {
 	return r.AppendPublications(nil, clientID)
@@ -147,9 +164,13 @@ func (r *Registry) AppendPublications(list []Publication, clientID string) []Pub
 	if c == nil {
 		return list
 	}
+	return r.appendPublications(list, c)
+}
+
+func (r *Registry) appendPublications(list []Publication, c *client) []Publication {
 	for _, published := range c.published {
 		p := Publication{
-			Service: *published.service, ClientID: clientID, Published: published.Published, Beat: published.beat,
+			Service: *published.service, ClientID: c.id, Published: published.Published, Beat: published.beat,
 		}
 		if cover, set := r.instanceMetadata[p.Service][p.metadataID()]; set {
 			p.Cover = &cover

@@ -247,17 +247,42 @@ func (r *Registry) Renew(clientID string, revision int64, silent time.Duration) 
 	return true
 }
 
+// Untold is how much later a client's last beat may be than peers know: one beat fits between verifications.
+const Untold = 5 * time.Second
+
 // DropUnlisted removes the copies that a peer is responsible for but did not list, among the covered ids. It returns
 // their ids. It spares copies that were confirmed or heard from within grace; 15 s covers a change of responsibility.
 // Nacos lacks this step, so a copy whose removal was lost stays for three minutes.
+//
+// After a cut the peer may just not know the client. So a copy that has not expired stays, and is reported as changed
+// after half the grace. The peer then takes it over, or answers with its removal.
 func (r *Registry) DropUnlisted(
 	peer string, listed map[string]bool, covered func(clientID string) bool, grace time.Duration,
 ) []string {
 	now := time.Now()
-	return r.removeClients(func(c *client) bool {
-		return c.ephemeral && !IsConnection(c.id) && c.socket == nil && covered(c.id) && !listed[c.id] &&
-			now.Sub(c.verified) > grace && now.Sub(c.heardHere) > grace &&
-			r.options.Owner != nil && r.options.Owner(r.options.Profile.tagOf(c.id)) == peer
+	var offered []string
+	dropped := r.removeClients(func(c *client) bool {
+		unconfirmed := min(now.Sub(c.verified), now.Sub(c.heardHere))
+		if !c.ephemeral || IsConnection(c.id) || c.socket != nil || !covered(c.id) || listed[c.id] ||
+			unconfirmed <= grace/2 || r.options.Owner == nil || r.options.Owner(r.options.Profile.tagOf(c.id)) != peer {
+			return false
+		}
+		if r.livesAt(c, now.Add(tolerance)) {
+			offered = append(offered, c.id)
+		}
+		return unconfirmed > grace && !r.livesAt(c, now.Add(-Untold))
+	})
+	slices.Sort(offered)
+	for _, id := range offered {
+		r.report(id, false)
+	}
+	return dropped
+}
+
+// livesAt reports whether a client has an instance that will not have expired at a time, even without further beats.
+func (r *Registry) livesAt(c *client, at time.Time) bool {
+	return slices.ContainsFunc(r.appendPublications(nil, c), func(p Publication) bool {
+		return at.Sub(p.Beat) < p.Timeout(DeleteTimeoutKey)
 	})
 }
 
