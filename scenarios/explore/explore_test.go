@@ -70,6 +70,24 @@ func TestDrawnCasesAreValidAndEndHealed(t *testing.T) {
 	}
 }
 
+func TestNoNodeIsBothStoppedAndRemoved(t *testing.T) {
+	victim := scenarios.Node(2)
+	for _, c := range []struct {
+		first, then run.Kind
+		allowed     bool
+	}{
+		{run.KindKill, run.KindRemoveNode, false},
+		{run.KindRemoveNode, run.KindTornCrash, false},
+		{run.KindReplaceNode, run.KindFullDisk, false},
+		{run.KindIsolate, run.KindRemoveNode, true},
+		{run.KindRemoveNode, run.KindIsolate, true},
+	} {
+		p := dry(Options{}).planner(small(nil, writers), rand.New(rand.NewPCG(1, 1)))
+		require.True(t, p.strike(6*time.Second, c.first, victim))
+		require.Equal(t, c.allowed, p.strike(7*time.Second, c.then, victim), "%s, then %s", c.first, c.then)
+	}
+}
+
 // muster simulate --registry fits a saved case again, and must judge it as the search did.
 func TestCasesAskOnlyWhatARegistryPromises(t *testing.T) {
 	space := Space{Registry: nats.Registry{}, lacks: []string{profileFlag, snapshotFlag, membersFlag}}

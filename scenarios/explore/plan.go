@@ -148,21 +148,23 @@ func (p *planner) diskFails() bool {
 func (p *planner) strike(at time.Duration, kind run.Kind, role scenarios.Role) bool {
 	changes := func(k run.Kind) bool { return k.Family() == run.MembershipFamily }
 	changed := slices.ContainsFunc(p.Scenario.Plan.Kinds(), changes)
+	stopped := slices.ContainsFunc(inForce(p.Scenario.Plan), func(s scenarios.Step) bool {
+		return s.Fault.Kind.Fault().Stops
+	})
+	ends := kind.Fault().Stops || kind.Fault().Fells
+	named := !slices.Contains([]scenarios.Role{scenarios.Leader, scenarios.Follower, scenarios.Any}, role)
 	switch {
 	case kind == run.KindTerminate && at+endsWithin > p.Until:
 		return false
 	case changes(kind) && (p.diskFails() || changed):
 		// The list of members is a file. And a second change could take the majority away for good.
 		return false
+	case named && (changes(kind) && stopped || ends && changed):
+		return false // it could be both removed and stopped, and would then be started again
 	case kind == run.KindAddNode || kind == run.KindReplaceNode:
 		p.Scenario.Cluster.Spares = 1
-	case role == scenarios.Leader && (kind.Fault().Stops || kind.Fault().Fells) && changed:
+	case role == scenarios.Leader && ends && changed:
 		role = scenarios.Any // a removed node may still lead, and nobody would restart that
-	}
-	stops := func(s scenarios.Step) bool { return s.Fault.Kind.Fault().Stops }
-	named := !slices.Contains([]scenarios.Role{scenarios.Leader, scenarios.Follower}, role)
-	if changes(kind) && named && slices.ContainsFunc(inForce(p.Scenario.Plan), stops) {
-		role = scenarios.Any // which runs: a stopped node would be started again after its removal
 	}
 	p.add(at, p.fault(kind, role))
 	return true
