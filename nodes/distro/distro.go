@@ -197,7 +197,8 @@ func (d *Distro) skipped(peer string) bool {
 	return len(targets) > 0 && peer == targets[0].peer && defect.On(SkipSync)
 }
 
-// call sends a request to a peer within SyncTimeout. sent is when the request's content was read.
+// call sends a request to a peer within SyncTimeout, and adopts what the peer offers. sent is when the request's
+// content was read.
 func (d *Distro) call(
 	ctx context.Context, peer string, sent time.Time, request DistroDataRequest,
 ) (DistroDataResponse, error) {
@@ -206,6 +207,11 @@ func (d *Distro) call(
 	request.Source, request.Boot = d.config.Membership.Self(), d.delays.began.UnixNano()
 	request.RunningMillis = sent.Sub(d.delays.began).Milliseconds()
 	var response DistroDataResponse
+	asked := time.Now()
 	err := d.config.Peers.Call(limited, peer, request, &response)
+	for _, data := range response.Offered {
+		data.Silent = older(data.Silent, time.Since(asked))
+		d.note(peer, data.ID, d.config.Registry.Adopt(data))
+	}
 	return response, err
 }

@@ -87,7 +87,6 @@ func TestVerificationRepairsBothWays(t *testing.T) {
 		// The copies at b are spoilt behind everybody's back: one is lost, and a removes the other silently.
 		b, a := c.nodes["b:2"].registry, c.nodes["a:1"].registry
 		require.NoError(t, b.RemoveSynced(registry.ClientID(kept.IP, kept.Port, true), 0))
-		time.Sleep(time.Second) // second-hand news must be clearly later to win
 		require.NoError(t, a.RemoveSynced(registry.ClientID(gone.IP, gone.Port, true), 0))
 		time.Sleep(5100 * time.Millisecond)
 		c.requireKnown(kept, all)
@@ -95,35 +94,6 @@ func TestVerificationRepairsBothWays(t *testing.T) {
 		time.Sleep(15 * time.Second)
 		c.requireKnown(gone, "")
 	})
-}
-
-// A node that was cut off when a client came may become responsible for it. Its silence is no removal.
-func TestOwnerIsOfferedAClientThatItNeverKnew(t *testing.T) {
-	for _, profile := range []registry.Profile{registry.Nacos2, registry.Nacos1} {
-		for silent, want := range map[time.Duration]string{0: all, 31 * time.Second: ""} {
-			t.Run(fmt.Sprint(profile, " silent for ", silent), func(t *testing.T) {
-				synctest.Test(t, func(t *testing.T) {
-					c := newCluster(t)
-					c.profile = profile
-					for _, name := range names {
-						c.start(name)
-					}
-					time.Sleep(6 * time.Second)
-					instance, holder := owned("a:1", 1), c.nodes["b:2"].registry
-					id := holder.InstanceClient(orders, instance.IP, instance.Port, instance.Cluster, true)
-					if holder.Responsible(id) {
-						holder = c.nodes["c:3"].registry
-					}
-					require.NoError(t, holder.ApplyList(registry.ClientData{
-						ID: id, Silent: silent,
-						Published: []registry.ServicePublished{{Service: orders, Published: instance}},
-					}))
-					time.Sleep(21 * time.Second)
-					c.requireKnown(instance, want)
-				})
-			})
-		}
-	}
 }
 
 func TestStartingNodeLoadsWhatPeersKnow(t *testing.T) {

@@ -74,6 +74,8 @@ type DistroDataResponse struct {
 	rpc.Result
 	// Unknown answers Verify: ids of clients, or names of lists.
 	Unknown []string `json:"unknown,omitempty"`
+	// Offered are living copies that the sender of the request is responsible for, but did not mention.
+	Offered []registry.ClientData `json:"offered,omitempty"`
 	// Clients is a page of a Snapshot, and More is true if pages follow. Part and MoreParts describe a large client
 	// sent in parts. Loaded is true if the responder has itself loaded, so that its snapshot is complete.
 	Clients   []registry.ClientData `json:"clients,omitempty"`

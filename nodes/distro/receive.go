@@ -24,9 +24,9 @@ func (d *Distro) Handle(server *rpc.Server) {
 		late := d.delays.of(request.Source, request.Boot, milliseconds(request.RunningMillis))
 		switch request.DataOperation {
 		case Change:
-			d.change(request, late)
+			response.Offered = d.change(request, late)
 		case Verify:
-			response.Unknown = d.verified(request, late)
+			response.Unknown, response.Offered = d.verified(request, late)
 		case Snapshot:
 			response = d.page(request)
 			response.Result, response.Loaded = rpc.OK(), d.hasLoaded()
@@ -42,7 +42,7 @@ func (d *Distro) Handle(server *rpc.Server) {
 // RemovalIgnored makes a node keep its copy of a client that a peer has removed.
 const RemovalIgnored defect.Name = "distro/removalIgnored"
 
-func (d *Distro) change(request *DistroDataRequest, late time.Duration) {
+func (d *Distro) change(request *DistroDataRequest, late time.Duration) (offered []registry.ClientData) {
 	for _, data := range request.Changed {
 		data.Silent = older(data.Silent, late)
 		if whole, complete := d.parts.add(request.Source, data, request.Part, request.MoreParts); complete {
@@ -67,8 +67,22 @@ func (d *Distro) change(request *DistroDataRequest, late time.Duration) {
 		for _, mentioned := range request.Verified {
 			theirs[mentioned.ClientID] = true
 		}
-		d.drop(request.Source, d.config.Registry.DropOthers(request.Source, request.Lists, theirs, dropGrace))
+		dropped, living := d.config.Registry.DropOthers(request.Source, request.Lists, theirs, dropGrace)
+		d.drop(request.Source, dropped)
+		offered = d.offer(living)
 	}
+	return offered
+}
+
+// offer returns as many of the clients as fit into an answer. The next verification asks for the rest.
+func (d *Distro) offer(clientIDs []string) (offered []registry.ClientData) {
+	size := 0
+	for _, id := range clientIDs {
+		if data, exists := d.config.Registry.Snapshot(id); exists && size+sizeOfClient(data) <= room {
+			size, offered = size+sizeOfClient(data), append(offered, data)
+		}
+	}
+	return offered
 }
 
 // agrees reports whether the sender and this node see the same living members. They may not, after a partition or
@@ -99,7 +113,9 @@ func (d *Distro) note(from, clientID string, err error) {
 	}
 }
 
-func (d *Distro) verified(request *DistroDataRequest, late time.Duration) (unknown []string) {
+func (d *Distro) verified(
+	request *DistroDataRequest, late time.Duration,
+) (unknown []string, offered []registry.ClientData) {
 	sent := time.Now().Add(-late)
 	listed := make(map[string]bool, len(request.Verified))
 	for _, v := range request.Verified {
@@ -128,10 +144,12 @@ func (d *Distro) verified(request *DistroDataRequest, late time.Duration) (unkno
 		}
 	}
 	if d.agrees(request) {
-		d.drop(request.Source, d.config.Registry.DropUnlisted(request.Source, listed, covered, dropGrace))
+		dropped, living := d.config.Registry.DropUnlisted(request.Source, listed, covered, dropGrace)
+		d.drop(request.Source, dropped)
+		offered = d.offer(living)
 	}
 	if since, spared, ok := d.claims.note(request, sent, unknown, d.config.Membership.Peers()); ok {
 		d.drop(request.Source, d.config.Registry.DropUnclaimed(since.Add(-claimGrace), spared))
 	}
-	return unknown
+	return unknown, offered
 }

@@ -237,7 +237,7 @@ func (t *target) verify(ctx context.Context) {
 
 // verifyLists is verify for Config.Lists. A list that differs is sent whole, at once.
 func (t *target) verifyLists(ctx context.Context) {
-	lists := t.distro.config.Registry.ResponsibleLists()
+	read, lists := time.Now(), t.distro.config.Registry.ResponsibleLists()
 	names := make([]string, len(lists))
 	for i, list := range lists {
 		names[i] = list.Name
@@ -249,7 +249,7 @@ func (t *target) verifyLists(ctx context.Context) {
 			request.Until = names[count-1]
 		}
 		request.Lists, lists, names, after = lists[:count], lists[count:], names[count:], request.Until
-		response, err := t.distro.call(ctx, t.peer, time.Now(), request)
+		response, err := t.distro.call(ctx, t.peer, read, request)
 		for err == nil && len(response.Unknown) > 0 {
 			var sent int
 			sent, err = t.sendLists(ctx, response.Unknown)

@@ -23,7 +23,7 @@
 //
 // State changes in three ways:
 //   - From clients: RegisterEphemeral, DeregisterEphemeral and Beat. OnClientChange reports each change to Distro.
-//   - From peers: ApplySync, RemoveSynced, Renew and DropUnlisted.
+//   - From peers: ApplySync, RemoveSynced, Renew, DropUnlisted and Adopt.
 //   - From Raft: ApplyCommand. This state is the same on every node: persistent instances, explicitly created services
 //     and operators' metadata.
 //

@@ -55,7 +55,8 @@ func TestNoRemovalAfterAnAcknowledgedSign(t *testing.T) {
 		"a beat, while a peer's list is compared": {
 			func(r *Registry) bool { return r.Beat(raced, racedClient) },
 			func(r *Registry) []string {
-				return r.DropUnlisted(owner, nil, func(string) bool { return true }, 15*time.Second)
+				dropped, _ := r.DropUnlisted(owner, nil, func(string) bool { return true }, 15*time.Second)
+				return dropped
 			},
 		},
 		"a verification, while copies expire": {

@@ -189,7 +189,9 @@ func (r *Registry) RenewList(theirs List) (same bool, clientIDs []string) {
 }
 
 // DropOthers is like DropUnlisted, restricted to the given lists. theirs holds the clients that the peer has.
-func (r *Registry) DropOthers(peer string, lists []List, theirs map[string]bool, grace time.Duration) []string {
+func (r *Registry) DropOthers(
+	peer string, lists []List, theirs map[string]bool, grace time.Duration,
+) (dropped, living []string) {
 	listed := maps.Clone(theirs)
 	r.mu.RLock()
 	wanted := map[model.Service]bool{}

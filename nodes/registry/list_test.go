@@ -78,11 +78,13 @@ func TestLists(t *testing.T) {
 		require.False(t, same)
 		require.Len(t, clients, 1)
 		theirs := map[string]bool{clients[0].ID: true}
-		require.Empty(t, peer.DropOthers("a:1", []registry.List{list}, theirs, 15*time.Second),
-			"they may disagree about who is responsible")
+		drop := func(from string) []string {
+			return dropped(peer.DropOthers(from, []registry.List{list}, theirs, 15*time.Second))
+		}
+		require.Empty(t, drop("a:1"), "they may disagree about who is responsible")
 		time.Sleep(36 * time.Second)
-		require.Empty(t, peer.DropOthers("c:1", []registry.List{list}, theirs, 15*time.Second), "none of c's business")
-		require.Equal(t, []string{ids[0]}, peer.DropOthers("a:1", []registry.List{list}, theirs, 15*time.Second))
+		require.Empty(t, drop("c:1"), "none of c's business")
+		require.Equal(t, []string{ids[0]}, drop("a:1"))
 		same, _ = peer.RenewList(list)
 		require.True(t, same)
 	})

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -175,11 +176,14 @@ func (c *client) knownBetter(theirs time.Time, published []ServicePublished) boo
 }
 
 // RemoveSynced applies a peer's removal of a client; silent is the peer's Silent. It returns ErrStale if this node has
-// later news, and then reports the client as changed. An unknown client is not an error.
+// later news, and then reports the client as changed. An unknown client gets a tombstone, as others may have a copy.
 func (r *Registry) RemoveSynced(clientID string, silent time.Duration) error {
 	theirs := time.Now().Add(-max(silent, 0))
 	r.mu.Lock()
 	c := r.clients[clientID]
+	if c == nil && isEphemeralID(clientID) && !IsConnection(clientID) && silent < tombstoneAge {
+		r.bury(clientID, theirs, time.Time{})
+	}
 	if c == nil || !c.ephemeral {
 		r.mu.Unlock()
 		return nil
@@ -217,16 +221,24 @@ func (r *Registry) removeClient(c *client) bool {
 func (r *Registry) tombstoneUnknown(id string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.clients[id] != nil || r.options.Owner == nil || !r.owns(id) ||
-		r.fits("a removal", tombstoneSize+int64(len(id)), 0) != nil {
+	now := time.Now()
+	return r.clients[id] == nil && r.options.Owner != nil && r.owns(id) && r.bury(id, now, now)
+}
+
+// bury leaves a tombstone for an unknown client, unless it has a later one. It returns false if there is no room.
+func (r *Registry) bury(id string, heard, heardHere time.Time) bool {
+	size := tombstoneSize + int64(len(id))
+	if r.fits("a removal", size, 0) != nil {
 		return false
 	}
-	earlier, found := r.tombstones[id]
+	g, found := r.tombstones[id]
 	if !found {
-		r.kept += tombstoneSize + int64(len(id))
+		r.kept += size
 	}
-	now := time.Now()
-	r.tombstones[id] = tombstone{heard: now, heardHere: now, created: now, emptied: earlier.emptied}
+	if !heard.Before(g.heard) {
+		g.heard, g.heardHere, g.created = heard, cmp.Or(heardHere, g.heardHere), time.Now()
+	}
+	r.tombstones[id] = g
 	return true
 }
 
@@ -245,45 +257,6 @@ func (r *Registry) Renew(clientID string, revision int64, silent time.Duration) 
 	}
 	r.confirm(c, now, c.heard)
 	return true
-}
-
-// Untold is how much later a client's last beat may be than peers know: one beat fits between verifications.
-const Untold = 5 * time.Second
-
-// DropUnlisted removes the copies that a peer is responsible for but did not list, among the covered ids. It returns
-// their ids. It spares copies that were confirmed or heard from within grace; 15 s covers a change of responsibility.
-// Nacos lacks this step, so a copy whose removal was lost stays for three minutes.
-//
-// After a cut the peer may just not know the client. So a copy that has not expired stays, and is reported as changed
-// after half the grace. The peer then takes it over, or answers with its removal.
-func (r *Registry) DropUnlisted(
-	peer string, listed map[string]bool, covered func(clientID string) bool, grace time.Duration,
-) []string {
-	now := time.Now()
-	var offered []string
-	dropped := r.removeClients(func(c *client) bool {
-		unconfirmed := min(now.Sub(c.verified), now.Sub(c.heardHere))
-		if !c.ephemeral || IsConnection(c.id) || c.socket != nil || !covered(c.id) || listed[c.id] ||
-			unconfirmed <= grace/2 || r.options.Owner == nil || r.options.Owner(r.options.Profile.tagOf(c.id)) != peer {
-			return false
-		}
-		if r.livesAt(c, now.Add(tolerance)) {
-			offered = append(offered, c.id)
-		}
-		return unconfirmed > grace && !r.livesAt(c, now.Add(-Untold))
-	})
-	slices.Sort(offered)
-	for _, id := range offered {
-		r.report(id, false)
-	}
-	return dropped
-}
-
-// livesAt reports whether a client has an instance that will not have expired at a time, even without further beats.
-func (r *Registry) livesAt(c *client, at time.Time) bool {
-	return slices.ContainsFunc(r.appendPublications(nil, c), func(p Publication) bool {
-		return at.Sub(p.Beat) < p.Timeout(DeleteTimeoutKey)
-	})
 }
 
 // DropUnclaimed removes the copies of connections last confirmed before since, except the spared ones. It returns their

@@ -1,0 +1,60 @@
+package distro
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/nodes/registry"
+)
+
+// After cuts, one node has a copy of a client that the responsible node lacks.
+func TestCopiesThatTheOwnerDoesNotMention(t *testing.T) {
+	const second = time.Second
+	for _, each := range []struct {
+		name string
+		// silent is the age of the copy's news, and removed that of a removal which the others were told of.
+		silent, removed time.Duration
+		timeout, want   string
+	}{
+		{name: "alive", want: all},
+		{name: "expired", silent: 31 * second},
+		{name: "within its own timeout", silent: 31 * second, timeout: "90000", want: all},
+		{name: "older than any tombstone", silent: time.Hour, timeout: "86400000"},
+		{name: "deregistered just after a beat", silent: 2 * second, removed: second},
+		{name: "expired by those who missed its beats", removed: 40 * second, want: all},
+	} {
+		for _, profile := range []registry.Profile{registry.Nacos2, registry.Nacos1} {
+			t.Run(fmt.Sprintf("%s, %v", each.name, profile), func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					c := newCluster(t)
+					c.profile = profile
+					for _, name := range names {
+						c.start(name)
+					}
+					time.Sleep(6 * second)
+					instance, holder := owned("a:1", 1), c.nodes["b:2"].registry
+					instance.Metadata = map[string]string{registry.DeleteTimeoutKey: each.timeout}
+					id := holder.InstanceClient(orders, instance.IP, instance.Port, instance.Cluster, true)
+					if holder.Responsible(id) {
+						holder = c.nodes["c:3"].registry
+					}
+					for _, n := range c.nodes {
+						if each.removed > 0 && n.registry != holder {
+							require.NoError(t, n.registry.RemoveSynced(id, each.removed))
+						}
+					}
+					require.NoError(t, holder.ApplyList(registry.ClientData{
+						ID: id, Silent: each.silent,
+						Published: []registry.ServicePublished{{Service: orders, Published: instance}},
+					}))
+					time.Sleep(21 * second)
+					c.requireKnown(instance, each.want)
+				})
+			})
+		}
+	}
+}

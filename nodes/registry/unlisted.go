@@ -1,0 +1,54 @@
+package registry
+
+import (
+	"slices"
+	"time"
+)
+
+// If the responsible node does not mention a client, its removal may have been lost. Nacos then keeps the copy for
+// three minutes. But after a cut that node may also never have known the client. So peers offer it their copies, and
+// drop them only once they have expired.
+
+// Untold is how much later a client's last beat may be than peers know: one beat fits between verifications.
+const Untold = 5 * time.Second
+
+// DropUnlisted looks at the copies that a peer is responsible for but did not list, among the covered ids. It drops
+// the expired ones, unless they were confirmed or heard from within grace; 15 s covers a change of responsibility.
+// After half the grace it returns the living ones, for the peer to Adopt. Both lists of ids are sorted.
+func (r *Registry) DropUnlisted(
+	peer string, listed map[string]bool, covered func(clientID string) bool, grace time.Duration,
+) (dropped, living []string) {
+	now := time.Now()
+	dropped = r.removeClients(func(c *client) bool {
+		unconfirmed := min(now.Sub(c.verified), now.Sub(c.heardHere))
+		if unconfirmed <= grace/2 || !c.ephemeral || IsConnection(c.id) || c.socket != nil || !covered(c.id) ||
+			listed[c.id] || r.options.Owner == nil || r.options.Owner(r.options.Profile.tagOf(c.id)) != peer {
+			return false
+		}
+		if r.livesAt(c, now.Add(tolerance)) {
+			living = append(living, c.id)
+		}
+		return unconfirmed > grace && !r.livesAt(c, now.Add(-Untold))
+	})
+	slices.Sort(living)
+	return dropped, living
+}
+
+// livesAt reports whether a client has an instance that will not have expired at a time, even without further beats.
+// No timeout counts for more than tombstoneAge, after which a deregistration would be forgotten.
+func (r *Registry) livesAt(c *client, at time.Time) bool {
+	return slices.ContainsFunc(r.appendPublications(nil, c), func(p Publication) bool {
+		return at.Sub(p.Beat) < min(p.Timeout(DeleteTimeoutKey), tombstoneAge)
+	})
+}
+
+// Adopt is ApplySync for a copy that a peer offers. Unlike a change, a copy must be clearly later than what this node
+// knows, or it could undo a deregistration.
+func (r *Registry) Adopt(data ClientData) error {
+	if r.Silent(data.ID)-tolerance > data.Silent {
+		return r.ApplySync(data)
+	}
+	_, known := r.Revision(data.ID)
+	r.report(data.ID, !known)
+	return ErrStale
+}
