@@ -26,6 +26,7 @@ import (
 type shrinking struct {
 	command  *cobra.Command
 	programs *simulated.Programs
+	forks    shrink.Forks
 	before   run.Run
 	property checker.Property
 	// folder is scratch space for the candidates; out takes the reduced run.
@@ -66,6 +67,10 @@ var errEnough = errors.New("ended, as that has taken long: there may be a smalle
 
 // shrink reduces a scenario and prints the result.
 func (s *shrinking) shrink(ctx context.Context, scenario scenarios.Scenario) error {
+	s.forks = shrink.Forks{Seed: s.before.Seed, NewStage: func() scenarios.Stage {
+		return simulated.New(s.programs, simulated.Options{Trace: trace.None})
+	}}
+	defer s.forks.Close()
 	first, _, err := s.judged(ctx, scenario)
 	if err != nil {
 		return err
@@ -153,9 +158,8 @@ func (s *shrinking) say(what string) {
 // judged runs a scenario and returns the property's verdict and the run's story. A run that ends early is undecided,
 // unless the original did so, too.
 func (s *shrinking) judged(ctx context.Context, scenario scenarios.Scenario) (checker.Verdict, string, error) {
-	stage := simulated.New(s.programs, simulated.Options{Trace: trace.None})
-	made, err := drive(ctx, stage, scenarios.Job{Scenario: scenario, Seed: s.before.Seed, Folder: s.folder})
-	s.runs, s.records, s.cpu = s.runs+1, s.records+made.TraceRecords, s.cpu+made.Cost.CPU
+	made, err := s.forks.Drive(ctx, scenario, s.folder)
+	s.runs, s.records, s.cpu = s.runs+1, s.records+made.TraceRecords, s.cpu+made.Cost.CPU-made.Cost.Shared
 	switch {
 	case ctx.Err() != nil || noRoom(err):
 		return checker.Verdict{}, "", err

@@ -2,5 +2,5 @@
 // clients, operations and nodes, and a shorter run.
 //
 // Like delta debugging, it tries one simplification after another, the largest first, and continues from each that
-// still fails. Runs get about ten times cheaper on the way, so nothing is forked. The caller runs and judges them.
+// still fails. The caller runs and judges them; Forks spares it the beginnings that they share.
 package shrink
