@@ -11,8 +11,8 @@ import (
 func All() []Checker {
 	return []Checker{
 		newLinearizable(), newLocalReads(), judge{Durable, durability}, judge{Converged, convergence},
-		judge{NoLoss, loss}, judge{Kept, kept}, judge{NoGhost, ghost}, judge{Expiry, expiry}, judge{Probed, probed},
-		judge{OneLeader, oneLeader},
+		judge{NoLoss, loss}, judge{Kept, kept}, judge{Spread, spread}, judge{NoGhost, ghost}, judge{Expiry, expiry},
+		judge{Probed, probed}, judge{OneLeader, oneLeader},
 		judge{Stored, stored}, judge{KeysLinearizable, keys}, judge{Fresh, fresh}, judge{Watched, watched},
 		judge{Leased, leased}, judge{Alike, replicasAlike}, judge{Running, running}, judge{Exercised, exercised},
 	}

@@ -39,6 +39,8 @@ const (
 	NoLoss Property = "no-loss"
 	// Kept: a node lists the instances whose beats it acknowledges, even during faults.
 	Kept Property = "kept"
+	// Spread: while nodes are down, an ephemeral write reaches the others as fast as ever.
+	Spread Property = "spread"
 	// NoGhost: an instance whose client deregistered it, or died, is listed by no node in the end.
 	NoGhost Property = "no-ghost"
 	// Expiry: a silent client's instance turns unhealthy and is removed, neither early nor late. Both must be observed.
@@ -69,7 +71,7 @@ const (
 
 // Properties lists them all in the order in which reports show them.
 var Properties = []Property{
-	Linearizable, LocalReads, Durable, Converged, NoLoss, Kept, NoGhost, Expiry, Probed, OneLeader, Stored,
+	Linearizable, LocalReads, Durable, Converged, NoLoss, Kept, Spread, NoGhost, Expiry, Probed, OneLeader, Stored,
 	KeysLinearizable, Fresh, Watched, Leased, Alike, Running, Exercised,
 }
 

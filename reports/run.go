@@ -167,7 +167,8 @@ func (s *story) showVerdicts(p *runPage) {
 // pictureOf returns the name of the picture that best shows a property.
 func pictureOf(property checker.Property) string {
 	switch property {
-	case checker.Converged, checker.NoLoss, checker.Kept, checker.NoGhost, checker.Expiry, checker.Probed:
+	case checker.Converged, checker.NoLoss, checker.Kept, checker.Spread, checker.NoGhost, checker.Expiry,
+		checker.Probed:
 		return "views"
 	}
 	return "latency"

@@ -21,7 +21,7 @@ var columns = map[checker.Property]string{
 	checker.NoLoss: "no-loss", checker.Kept: "kept", checker.NoGhost: "no-ghost", checker.Expiry: "expiry",
 	checker.Probed: "probed", checker.Stored: "stored", checker.KeysLinearizable: "keys", checker.Fresh: "fresh",
 	checker.Watched: "watch", checker.Leased: "lease", checker.Alike: "alike", checker.Running: "runs",
-	checker.OneLeader: "lead", checker.Exercised: "exerc",
+	checker.Spread: "sprd", checker.OneLeader: "lead", checker.Exercised: "exerc",
 }
 
 // Table writes one row per run, in at most 120 columns, followed by a line for each unexpected verdict. The symbols are

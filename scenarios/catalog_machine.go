@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/model"
 	"muster/model/run"
 )
 
@@ -116,6 +117,21 @@ func machineScenarios() []Scenario {
 			Lasts:     56 * time.Second,
 			Bounds:    settled,
 			Sometimes: []checker.Condition{checker.WriteRefused},
+		},
+		{
+			Name:    "minority-down",
+			Claim:   "Two nodes of five that no longer answer do not delay the news among the other three.",
+			Source:  "Nacos before 2.1.1 synced to all peers from one queue, where each dead one cost a timeout.",
+			Cluster: Nodes(5),
+			Load: model.Load{
+				EphemeralClients: 24, EphemeralServices: 2, OperationsPerSecond: 12, Timeout: time.Second,
+				BeatInterval: 5 * time.Second, ObserveInterval: 500 * time.Millisecond, WarmUp: warmUp,
+			},
+			Plan:  Plan{Around(strikeFrom, strikeWithin, Pause(Follower, Follower))},
+			Lasts: 40 * time.Second,
+			// A Nacos 2.5.1 cluster listed a change everywhere within 2 s.
+			Bounds: checker.Bounds{Sync: 3 * time.Second},
+			Expect: Expect{checker.Spread: checker.Holds, checker.Exercised: checker.Holds},
 		},
 		{
 			Name: "torn-write",

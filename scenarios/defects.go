@@ -93,14 +93,13 @@ func Defects() []Defect {
 		{
 			"distro/oneQueue", "peers are told one after another, the dead ones too",
 			"Nacos before 2.1.1: a peer that is gone holds up all others",
-			"muster timings isolate-leader-20s: news within the majority takes up to 3.7 s, not 1.8 s; late, not wrong",
+			"minority-down: spread",
 		},
 		{
 			"distro/snapshotOverNative",
 			"what a peer knew at the start wins over what clients have told this node since",
 			"alibaba/nacos#15857",
-			"nodes/distro alone: clients would have to register between a node's start and its first answered " +
-				"question, some milliseconds",
+			"long-isolation (varied): no-ghost",
 		},
 		{
 			"distro/changeFromAnyone", "a peer's state of a client wins over that of the node that hears its beats",

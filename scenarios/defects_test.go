@@ -35,6 +35,8 @@ var defective = []struct {
 	{"liveness/takeOverLastBeats", "leader-killed", lateInNacos1, []checker.Property{checker.Kept}},
 	{"distro/deleteFromAnyone", "long-isolation", nil, []checker.Property{checker.Kept}},
 	{"distro/changeFromAnyone", "long-isolation", healedWhileUnhealthy, []checker.Property{checker.Kept}},
+	{"distro/snapshotOverNative", "long-isolation", restartedInTheCut, []checker.Property{checker.NoGhost}},
+	{"distro/oneQueue", "minority-down", nil, []checker.Property{checker.Spread}},
 	{"rpc/neverSuspect", "connections-silent", nil, []checker.Property{checker.Expiry, checker.NoGhost}},
 	{"liveness/checkEverybody", "calm", quietInNacos1, []checker.Property{checker.NoLoss}},
 	{"connected/neverRedo", "connections-move", nil, []checker.Property{checker.Converged}},
@@ -141,6 +143,21 @@ func healedWhileUnhealthy(s *scenarios.Scenario) {
 	s.Load.EphemeralClients = 9
 	s.Plan[0].Within = 0
 	s.Plan[1].At = s.Plan[0].At + 36*time.Second
+}
+
+// restartedInTheCut has a node start while its zone is cut off. Its clients leave before it gets a peer's snapshot.
+func restartedInTheCut(s *scenarios.Scenario) {
+	const second = time.Second
+	node := scenarios.Node(1)
+	s.Load = model.Load{
+		EphemeralClients: 6, EphemeralServices: 1, Leaving: 6, WarmUp: 3 * second, Stop: 19 * second,
+		Timeout: second, ObserveInterval: second, BeatInterval: 5 * second,
+	}
+	s.Plan = scenarios.Plan{
+		scenarios.At(6*second, scenarios.Zone(node)), scenarios.At(6*second, scenarios.Kill(node)),
+		scenarios.At(6*second+second/10, scenarios.Restart(node)), scenarios.At(20*second, scenarios.Heal()),
+	}
+	s.Lasts, s.Expect, s.Sometimes = 54*second, scenarios.Expect{checker.NoGhost: checker.Holds}, nil
 }
 
 // manyWrites has a leader that is cut off meet some writes before it notices and steps down, which takes it half a

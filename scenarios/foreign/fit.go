@@ -71,7 +71,7 @@ func Promises(registry registries.Registry, property checker.Property) bool {
 	case checker.NoGhost:
 		// A client that does not know whether it registered does not leave. If none leaves, nobody can be a ghost.
 		return promises.Agrees && !promises.Breaks
-	case checker.NoLoss, checker.Converged, checker.Kept:
+	case checker.NoLoss, checker.Converged, checker.Kept, checker.Spread:
 		return promises.Agrees
 	case checker.Expiry:
 		return !promises.Preserves

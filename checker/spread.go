@@ -1,0 +1,106 @@
+package checker
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sort"
+	"time"
+
+	"muster/model"
+	"muster/model/run"
+)
+
+// spread judges whether the remaining nodes replicate as fast as ever while others are down. That is when
+// no-loss and no-ghost look away. Any other fault, and the recovery after a node's return, is an excuse.
+//
+//	n1 is down   |=========================================================|
+//	at n2           register [--] acknowledged                   deregister [---
+//	                            |<-Sync->|== n2 and n3 list it ==|
+func spread(_ context.Context, in Input) Verdict {
+	verdict := Verdict{Property: Spread, Guarantee: fmt.Sprintf(
+		"While nodes are down, an ephemeral registration or deregistration reaches all the others within %s.",
+		bound(in.Bounds.Sync))}
+	times := timesOf(in)
+	ephemeral := in.record(true)
+	actions, ids := ephemeral.byInstance()
+	views, _ := byService(ephemeral.observed())
+	looks, late := 0, wrongViews{verdict: &verdict}
+	for _, id := range ids {
+		if disabled(actions[id]) {
+			continue
+		}
+		writes := standing(actions[id], in.Bounds)
+		for _, v := range views[id.service] {
+			due := sort.Search(len(writes), func(i int) bool { return writes[i].due.from > v.asked })
+			if due == 0 || v.answered > writes[due-1].due.to {
+				continue
+			}
+			write := writes[due-1]
+			if !onlyDown(in.Plan, times, span{write.invoked, v.answered}) {
+				continue
+			}
+			looks++
+			if _, listed := v.find(id.key); listed != (write.call == model.Register) {
+				late.add(v, id, "%s, %s after %s acknowledged its %s", listsAs(id.key, look(v, id.key)),
+					seconds(v.asked-write.returned), write.node, nouns[write.call])
+			}
+		}
+	}
+	switch {
+	case late.lists > 0:
+		return verdict.violated("a change is late among the nodes that remain, in %s of %d",
+			counted(late.lists, "list"), looks)
+	case looks == 0:
+		return verdict.undecided("no registration or deregistration was left alone for %s while nodes were down "+
+			"and nothing else was wrong", bound(in.Bounds.Sync))
+	}
+	return verdict.holds("changes were in time in all %s of the nodes that remain", counted(looks, "list"))
+}
+
+// standingWrite is an acknowledged registration or deregistration, with the period in which lists must show it.
+type standingWrite struct {
+	action
+	due span
+}
+
+// standing returns the writes of an instance that no other can have undone for a while, in the order in which they are
+// due. A write that got no answer may arrive at any time.
+func standing(actions []action, bounds Bounds) []standingWrite {
+	var all []standingWrite
+	open := 0                             // all[open:] have not been followed by their opposite yet
+	effective := map[bool]time.Duration{} // of the writes so far, by whether they remove
+	for _, a := range actions {
+		if a.call == model.Beat {
+			continue
+		}
+		removes := a.call == model.Deregister // in Nacos 1.x even an update registers
+		for ; open < len(all) && (all[open].call == model.Deregister) != removes; open++ {
+			all[open].due.to = min(all[open].due.to, a.invoked)
+		}
+		if a.call != model.Update && a.acknowledged() && effective[!removes] <= a.invoked {
+			due := span{a.returned + bounds.Sync, a.invoked + soonest(bounds.RemovedAfter)}
+			all = append(all, standingWrite{a, due})
+		}
+		effective[removes] = max(effective[removes], a.effective())
+	}
+	slices.SortStableFunc(all, func(a, b standingWrite) int { return cmp.Compare(a.due.from, b.due.from) })
+	return all
+}
+
+// onlyDown reports whether some nodes were down for all of a period, and no other fault or recovery touches it.
+func onlyDown(plan run.Plan, t times, period span) (down bool) {
+	kinds := []run.Kind{run.KindCrash, run.KindKill, run.KindPause}
+	for _, s := range plan.Strikes {
+		fault := span{s.At, cmp.Or(s.Until, t.end)}
+		switch {
+		case s.Skipped != "" || s.Ends() || t.free([]span{fault}, period.from, period.to):
+		case slices.Contains(kinds, s.Kind) && fault.from < period.from && period.to <= fault.to:
+			down = true
+		default:
+			return false
+		}
+	}
+	return down
+}

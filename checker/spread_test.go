@@ -1,0 +1,32 @@
+package checker
+
+import (
+	"testing"
+
+	"muster/model/run"
+)
+
+func TestSpread(t *testing.T) {
+	a := instance(1, "1")
+	// registered has n1 acknowledge a registration at 20 s, and a fault strike n3.
+	registered := func(kind run.Kind, from, to float64) *story {
+		s := ephemeralStory(60).fault(kind, from, to).registers("c1", a, 20, 20.1)
+		s.in.Plan.Strikes[0].Machines = []string{"n3"}
+		return s
+	}
+	down := func() *story { return registered(run.KindCrash, 10, 50) }
+	tell(t, Spread, []chapter{
+		{"in time", down().observes("n2", 20, 25).observes("n2", 25, 30, a), Holds, "9 lists"},
+		{"late", down().observes("n2", 20, 27), Violated, "5.400 s after n1 acknowledged its registration"},
+		{"a late deregistration", down().deregisters("c1", a, 30, 30.1).observes("n2", 21, 37, a),
+			Violated, "acknowledged its deregistration"},
+		{"undone at once", down().deregisters("c1", a, 22, 22.1).observes("n2", 20, 30), Holds, "5 lists"},
+		{"perhaps undone", down().mayDeregister("c1", a, 12).observes("n2", 20, 30), Undecided, "left alone"},
+		{"nobody is down", registered(run.KindCrash, 40, 50).observes("n2", 20, 30), Undecided, ""},
+		{"written at an isolated node", down().fault(run.KindIsolate, 10, 50).observes("n2", 20, 30), Undecided, ""},
+		{"it may have died with its owner", registered(run.KindCrash, 20.5, 50).observes("n2", 20, 30), Undecided, ""},
+		{"the node is back", registered(run.KindCrash, 10, 22).observes("n2", 20, 30), Undecided, ""},
+		{"links were bad, too", down().fault(run.KindLossyLink, 12, 15).observes("n2", 20, 30), Undecided, ""},
+		{"it has expired", registered(run.KindCrash, 10, 60).observes("n2", 51, 60), Undecided, ""},
+	})
+}
