@@ -25,10 +25,11 @@ func convergence(_ context.Context, in Input) Verdict {
 		return verdict.undecided("%s", why)
 	}
 	instances, listed := compared(in, observed, ephemeral.actions, times.settled)
-	for _, d := range differences(observed, ephemeral.actions, 0, look) {
-		if d.span.to > times.settled && d.span.length() > in.Bounds.Sync {
-			verdict.Evidence = append(verdict.Evidence, d.evidence())
-		}
+	lasting := slices.DeleteFunc(differences(observed, ephemeral.actions, 0, look), func(d difference) bool {
+		return d.span.to <= times.settled || d.span.length() <= in.Bounds.Sync
+	})
+	for _, d := range oddOneLast(lasting) {
+		verdict.Evidence = append(verdict.Evidence, d.evidence())
 	}
 	switch {
 	case len(verdict.Evidence) > 0:
@@ -142,7 +143,24 @@ type difference struct {
 	span span
 }
 
-// evidence returns the difference as evidence.
+// oddOneLast orders each difference's nodes so that the second is the one that differs from more others.
+func oddOneLast(all []difference) []difference {
+	count := map[instanceAtNode]int{}
+	for _, d := range all {
+		for _, node := range d.nodes {
+			count[instanceAtNode{d.id, node}]++
+		}
+	}
+	for i, d := range all {
+		if count[instanceAtNode{d.id, d.nodes[0]}] > count[instanceAtNode{d.id, d.nodes[1]}] {
+			slices.Reverse(all[i].nodes[:])
+			slices.Reverse(all[i].shows[:])
+		}
+	}
+	return all
+}
+
+// evidence returns the difference as evidence against its second node.
 func (d difference) evidence() Evidence {
 	says := func(i int) string {
 		if d.shows[i] == "" {

@@ -88,10 +88,9 @@ func durability(_ context.Context, in Input) Verdict {
 func disagreements(persistent record, t times, bounds Bounds) []Evidence {
 	observed := slices.DeleteFunc(persistent.observed(), func(v view) bool { return v.asked < t.settled })
 	var evidence []Evidence
-	for _, d := range differences(observed, persistent.actions, 0, showing) {
-		if d.span.length() > bounds.Sync {
-			evidence = append(evidence, d.evidence())
-		}
+	brief := func(d difference) bool { return d.span.length() <= bounds.Sync }
+	for _, d := range oddOneLast(slices.DeleteFunc(differences(observed, persistent.actions, 0, showing), brief)) {
+		evidence = append(evidence, d.evidence())
 	}
 	return evidence
 }

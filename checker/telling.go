@@ -75,8 +75,11 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 			if e.Orders != "" {
 				life = append(life, Clause{e.Orders, shown})
 			}
-			if v.Property == Kept { // the violation is brief, and later lists do not show it
+			if v.Property == Kept || v.Property == Spread { // the violation is brief, and later lists do not show it
 				life = slices.Insert(life, 0, Clause{fmt.Sprintf("At %s %s.", tenths(e.T), e.Text), shown})
+			}
+			if v.Property == Converged { // all nodes may list it, and differ in how
+				life = append(life, Clause{fmt.Sprintf("They differ on %s.", e.Text), shown})
 			}
 			if !ephemeral {
 				life = append(life, restores(in, e.Node, at, e.T)...)
@@ -136,7 +139,8 @@ func clusterStory(in Input, until time.Duration) []Sentence {
 		}
 	}
 	for _, s := range in.Plan.Strikes {
-		if s.Skipped == "" && !(s.Ends() && s.Kind.Family() == run.NetworkFamily) {
+		// A fault's sentence says when it ended. A restart is more than that end: the node begins anew.
+		if s.Skipped == "" && (!s.Ends() || s.Kind == run.KindRestart) {
 			told = append(told, sentence(s.At, "", Clause{
 				struck(s), fmt.Sprintf("fault of %s: %s; %s", seconds(s.At), s.Text, cmp.Or(s.Evidence, "no evidence")),
 			}))

@@ -65,6 +65,11 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 					"n1, n2 and n3 listed it to the end.",
 			},
 		},
+		"one node that differs from the others": {
+			ephemeralStory(60).registers("e1", instance(1, "2"), 1, 1.1).observes("n1", 2, 60, instance(1, "1")).
+				observes("n2", 2, 60, instance(1, "2")).observes("n3", 2, 60, instance(1, "2")),
+			Converged, []string{`n2 lists weight 1 {version: "2"}, but n1 lists weight 1 {version: "1"}`},
+		},
 		"a write that only a client saw": {
 			persistentStory().registers("a", instance(1, "1"), 10, 11).allObserve(16, 100).
 				reads("b", "n3", model.ReadLinearizable, 12, 12.1, instance(1, "1")).

@@ -115,6 +115,7 @@ func writeDiffering(text *strings.Builder, title string, a, b map[string]string)
 func (s *story) inputs() map[string]string {
 	r := s.Run
 	all := map[string]string{"seed": s.Seed(), "stage": r.Stage, "profile": r.Profile, "protocol": r.Protocol}
+	all["node"] = "the default" // unless an option names another
 	maps.Copy(all, r.Options)
 	for name, version := range r.Versions {
 		all["version of "+name] = version
