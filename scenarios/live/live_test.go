@@ -108,6 +108,8 @@ func TestEveryKindIsStruckOrSkippedByName(t *testing.T) {
 		scenario.Plan = append(scenario.Plan, scenarios.At(at, remedy))
 		at += 100 * time.Millisecond
 	}
+	// A fault that is never undone has evidence, too.
+	scenario.Plan = append(scenario.Plan, scenarios.At(at, scenarios.Pause(scenarios.Node(1))))
 	scenario.Lasts, scenario.Load.Stop = at+2*time.Second, 0
 	folder := run.Folder(t.TempDir())
 	stage := &patient{Stage: New(Options{Programs: programs})}

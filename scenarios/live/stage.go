@@ -259,6 +259,9 @@ func (s *Stage) Delay() time.Duration {
 // Finish shuts down all programs. The clients go first, so that their pending operations are recorded.
 func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	s.news.release()
+	for _, strike := range s.inForce {
+		s.struck[strike.Number].final = new(s.Evidence(strike.Number))
+	}
 	ctx, cancel := context.WithTimeout(ctx, 2*orderlyEnd)
 	defer cancel()
 	var failed []error

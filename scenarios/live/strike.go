@@ -168,6 +168,8 @@ type struck struct {
 	away bool
 	// done counts immediate effects: bits flipped, members listed or sockets destroyed.
 	done int
+	// final is the evidence of a fault that lasted to the end. It is taken while the programs still run.
+	final *scenarios.Evidence
 }
 
 // Strike injects a fault and returns the true time at which it took effect. The error wraps scenarios.ErrUnsupported if
@@ -260,6 +262,8 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 	}
 	t, _ := translate(now.strike.Kind)
 	switch {
+	case now.final != nil:
+		return *now.final
 	case t.evidence != nil:
 		return t.evidence(s, now)
 	case !now.ran:
