@@ -12,7 +12,7 @@ import (
 	"muster/model/run"
 )
 
-// spread judges whether the remaining nodes replicate as fast as ever while others are down. That is when
+// spread judges whether the remaining nodes replicate within Bounds.Sync while others are down. That is when
 // no-loss and no-ghost look away. Any other fault, and the recovery after a node's return, is an excuse.
 //
 //	n1 is down   |=========================================================|
@@ -26,7 +26,7 @@ func spread(_ context.Context, in Input) Verdict {
 	ephemeral := in.record(true)
 	actions, ids := ephemeral.byInstance()
 	views, _ := byService(ephemeral.observed())
-	looks, late := 0, wrongViews{verdict: &verdict}
+	looks, elsewhere, late := 0, false, wrongViews{verdict: &verdict}
 	for _, id := range ids {
 		if disabled(actions[id]) {
 			continue
@@ -41,7 +41,7 @@ func spread(_ context.Context, in Input) Verdict {
 			if !onlyDown(in.Plan, times, span{write.invoked, v.answered}) {
 				continue
 			}
-			looks++
+			looks, elsewhere = looks+1, elsewhere || v.node != write.node
 			if _, listed := v.find(id.key); listed != (write.call == model.Register) {
 				late.add(v, id, "%s, %s after %s acknowledged its %s", listsAs(id.key, look(v, id.key)),
 					seconds(v.asked-write.returned), write.node, nouns[write.call])
@@ -55,6 +55,8 @@ func spread(_ context.Context, in Input) Verdict {
 	case looks == 0:
 		return verdict.undecided("no registration or deregistration was left alone for %s while nodes were down "+
 			"and nothing else was wrong", bound(in.Bounds.Sync))
+	case !elsewhere:
+		return verdict.undecided("changes were looked for only at the nodes that acknowledged them")
 	}
 	return verdict.holds("changes were in time in all %s of the nodes that remain", counted(looks, "list"))
 }
@@ -94,8 +96,11 @@ func onlyDown(plan run.Plan, t times, period span) (down bool) {
 	kinds := []run.Kind{run.KindCrash, run.KindKill, run.KindPause}
 	for _, s := range plan.Strikes {
 		fault := span{s.At, cmp.Or(s.Until, t.end)}
+		if s.Ends() { // it may bring back only some of a fault's nodes
+			fault.to = s.At
+		}
 		switch {
-		case s.Skipped != "" || s.Ends() || t.free([]span{fault}, period.from, period.to):
+		case s.Skipped != "" || t.free([]span{fault}, period.from, period.to):
 		case slices.Contains(kinds, s.Kind) && fault.from < period.from && period.to <= fault.to:
 			down = true
 		default:

@@ -26,6 +26,8 @@ func TestSpread(t *testing.T) {
 		{"written at an isolated node", down().fault(run.KindIsolate, 10, 50).observes("n2", 20, 30), Undecided, ""},
 		{"it may have died with its owner", registered(run.KindCrash, 20.5, 50).observes("n2", 20, 30), Undecided, ""},
 		{"the node is back", registered(run.KindCrash, 10, 22).observes("n2", 20, 30), Undecided, ""},
+		{"one of the nodes is back", down().fault(run.KindRestart, 22, 0).observes("n2", 20, 30), Undecided, ""},
+		{"seen at no other node", down().observes("n1", 20, 30, a), Undecided, "only at"},
 		{"links were bad, too", down().fault(run.KindLossyLink, 12, 15).observes("n2", 20, 30), Undecided, ""},
 		{"it has expired", registered(run.KindCrash, 10, 60).observes("n2", 51, 60), Undecided, ""},
 	})

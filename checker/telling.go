@@ -140,7 +140,11 @@ func clusterStory(in Input, until time.Duration) []Sentence {
 	}
 	for _, s := range in.Plan.Strikes {
 		// A fault's sentence says when it ended. A restart is more than that end: the node begins anew.
-		if s.Skipped == "" && (!s.Ends() || s.Kind == run.KindRestart) {
+		said := s.Ends() && s.Kind != run.KindRestart && (s.Kind == run.KindHeal ||
+			slices.ContainsFunc(in.Plan.Strikes, func(fault run.Strike) bool {
+				return fault.Until == s.At && slices.Contains(fault.Kind.UndoneBy(), s.Kind)
+			}))
+		if s.Skipped == "" && !said {
 			told = append(told, sentence(s.At, "", Clause{
 				struck(s), fmt.Sprintf("fault of %s: %s; %s", seconds(s.At), s.Text, cmp.Or(s.Evidence, "no evidence")),
 			}))

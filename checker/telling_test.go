@@ -137,6 +137,16 @@ func TestOfManyFaultsTheLastAreTold(t *testing.T) {
 	require.Regexp(t, `^n1 stood still from 4\.0 s .* 11\.0 s\. The timeline has .* 3 more`, toldOf(s, Durable))
 }
 
+func TestARemedyIsToldOnlyIfItsFaultGoesOn(t *testing.T) {
+	s := persistentStory().allObserve(20, 100)
+	s.in.Plan.Strikes = []run.Strike{
+		{At: at(2), Until: at(9), Kind: run.KindPause, Text: "pause n1, n2", Bit: true},
+		{At: at(5), Kind: run.KindResume, Text: "resume n1", Bit: true},
+		{At: at(9), Kind: run.KindResume, Text: "resume n2", Bit: true},
+	}
+	require.Equal(t, "muster paused n1, n2 from 2.0 s to 9.0 s. muster resumed n1 at 5.0 s.", toldOf(s, Durable))
+}
+
 // Faults are told in the past tense, and each clause of the story says what shows it.
 func TestEachClauseSaysHowOneKnows(t *testing.T) {
 	s := persistentStory().registers("c4", instance(7, "1"), 15.3, 15.4).allObserve(15.5, 100).

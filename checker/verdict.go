@@ -39,7 +39,7 @@ const (
 	NoLoss Property = "no-loss"
 	// Kept: a node lists the instances whose beats it acknowledges, even during faults.
 	Kept Property = "kept"
-	// Spread: while nodes are down, an ephemeral write reaches the others as fast as ever.
+	// Spread: while nodes are down, an ephemeral write reaches the others within Bounds.Sync.
 	Spread Property = "spread"
 	// NoGhost: an instance whose client deregistered it, or died, is listed by no node in the end.
 	NoGhost Property = "no-ghost"

@@ -1,7 +1,9 @@
 package distro
 
 import (
+	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -9,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/nodes/registry"
+	"muster/nodes/rpc"
 )
 
 // After cuts, one node has a copy of a client that the responsible node lacks.
@@ -57,4 +60,42 @@ func TestCopiesThatTheOwnerDoesNotMention(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestAnOfferFitsIntoAnAnswer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, "a:1")
+		for n := range 100 {
+			instance := owned("a:1", n+1)
+			instance.Metadata = map[string]string{"large": strings.Repeat("x", room/50)}
+			c.register("a:1", instance)
+		}
+		a := c.nodes["a:1"]
+		require.InDelta(t, 47, len(a.distro.offer(a.registry.EphemeralClients())), 2, "50 are too many")
+	})
+}
+
+// slowPeer offers a client that it has just heard from, in an answer that takes 2.5 s.
+type slowPeer struct{ data registry.ClientData }
+
+func (p slowPeer) Call(_ context.Context, _ string, _ any, response rpc.Response) error {
+	response.(*DistroDataResponse).Offered = []registry.ClientData{p.data}
+	time.Sleep(2500 * time.Millisecond)
+	return nil
+}
+
+func TestASlowOfferUndoesNoDeregistration(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, instance := newCluster(t, "a:1").nodes["a:1"], owned("a:1", 1)
+		id := registry.ClientID(instance.IP, instance.Port, true)
+		require.NoError(t, a.registry.RemoveSynced(id, 0))
+		require.NoError(t, a.registry.RemoveSynced(id, time.Minute), "older news changes nothing")
+		config := a.distro.config
+		config.Peers = slowPeer{registry.ClientData{
+			ID: id, Revision: 1, Published: []registry.ServicePublished{{Service: orders, Published: instance}},
+		}}
+		_, err := New(config).call(t.Context(), "b:2", time.Now(), DistroDataRequest{DataOperation: Verify})
+		require.NoError(t, err)
+		require.False(t, a.has(instance))
+	})
 }

@@ -40,12 +40,12 @@ func (f *Forks) Drive(ctx context.Context, s scenarios.Scenario, folder run.Fold
 	}
 	if f.last != nil {
 		if at := parting(*f.last, s); at > play.Now() && play.To(ctx, at) == nil { // End repeats an error of To
-			err = f.keep(play, s)
+			_ = f.keep(play, s) // without the copy, later runs only take longer
 		}
 	}
 	f.last = &s
 	made, ended := play.End(ctx)
-	return made, errors.Join(ended, err, play.Stage().Close())
+	return made, errors.Join(ended, play.Stage().Close())
 }
 
 // begin forks the latest trunk that a scenario shares, or else starts anew.
@@ -56,10 +56,15 @@ func (f *Forks) begin(ctx context.Context, s scenarios.Scenario, folder run.Fold
 			latest = t.Play
 		}
 	}
-	if latest == nil {
-		return scenarios.Begin(ctx, f.NewStage(), s, f.Seed, folder)
+	if latest != nil {
+		return latest.Fork(s, f.Seed, folder)
 	}
-	return latest.Fork(s, f.Seed, folder)
+	stage := f.NewStage()
+	play, err := scenarios.Begin(ctx, stage, s, f.Seed, folder)
+	if err != nil {
+		return nil, errors.Join(err, stage.Close())
+	}
+	return play, nil
 }
 
 // keep adds a copy of a run to the trunks, in place of the oldest if there are too many.

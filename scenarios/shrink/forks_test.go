@@ -55,8 +55,16 @@ func TestForkedRunsAreThoseMadeFromTheStart(t *testing.T) {
 		require.Equal(t, want.TraceHash, got.TraceHash, c.name)
 		require.Equal(t, c.forked, got.Cost.Shared > 0, c.name)
 	}
-	require.NoError(t, forks.Close())
+	for range 6 {
+		s.Lasts += second / 10
+		_, err := forks.Drive(t.Context(), s, folder)
+		require.NoError(t, err)
+	}
 	left, err := os.ReadDir(scratch)
+	require.NoError(t, err)
+	require.Len(t, left, 4, "the latest paused runs")
+	require.NoError(t, forks.Close())
+	left, err = os.ReadDir(scratch)
 	require.NoError(t, err)
 	require.Empty(t, left)
 }
