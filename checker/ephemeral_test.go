@@ -91,7 +91,7 @@ func TestNoLoss(t *testing.T) {
 			"1 live instance found healthy"},
 		{"a node does not list it", living(50).observes("n1", 2, 50, a).observes("n2", 2, 50, a).observes("n3", 2, 50),
 			Violated,
-			"n3 does not list 10.0.0.1:80#DEFAULT, whose client lives: last beat acknowledged by c1 at 5.000 s"},
+			"n3 does not list 10.0.0.1:80#DEFAULT, whose client lives: c1's last beat, at 5.000 s, was acknowledged"},
 		{"a node misses it for a moment", living(50).observes("n1", 2, 50, a).observes("n2", 2, 50, a).
 			observes("n3", 2, 30, a).observes("n3", 30, 30.5).observes("n3", 30.5, 50, a),
 			Violated, "1 list of"},
@@ -188,7 +188,7 @@ func TestNoGhost(t *testing.T) {
 			mayDeregister("c1", a, 12).allObserve(2, 40, a), Undecided, ""},
 		{"silent and gone", silent(80).allObserve(2, 50, a).allObserve(50, 80), Holds, ""},
 		{"silent and still listed", silent(80).allObserve(2, 80, a), Violated,
-			"last beat acknowledged by c1 at 20.000 s"},
+			"c1's last beat, at 20.000 s, was acknowledged"},
 		{"silent, but a fault may have revived it",
 			silent(80).fault("isolate", 30, 40).allObserve(2, 80, a), Undecided, ""},
 		{"nobody registered it", ephemeralStory(50).registers("c1", a, 1, 1.1).beats("c1", a, 5, 50).

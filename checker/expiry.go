@@ -209,6 +209,10 @@ func (e expiries) early(id instanceID, v view) string {
 			limit = l.healthyUntil
 		}
 		if v.asked >= since && v.answered <= limit && !e.forgotten(l.lastBeat, v) {
+			if l.lastBeat.invoked > v.asked {
+				return fmt.Sprintf("at %s, though its beats were acknowledged from %s to %s",
+					seconds(v.answered), seconds(l.since-e.bounds.Sync), seconds(l.lastBeat.returned))
+			}
 			return fmt.Sprintf("at %s, though it was heard of so lately that this must not be before %s",
 				seconds(v.answered), seconds(limit))
 		}

@@ -169,5 +169,5 @@ func signText(actions []action, before time.Duration) string {
 	if sign == nil {
 		return "no sign of life"
 	}
-	return fmt.Sprintf("last %s %s by %s at %s", sign.call, outcomeOf(*sign), sign.client, seconds(sign.invoked))
+	return fmt.Sprintf("%s's last %s, at %s, was %s", sign.client, sign.call, seconds(sign.invoked), outcomeOf(*sign))
 }

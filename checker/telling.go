@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"muster/model"
 	"muster/model/run"
 )
 
@@ -75,11 +74,8 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 			if e.Orders != "" {
 				life = append(life, Clause{e.Orders, shown})
 			}
-			if v.Property == Kept || v.Property == Spread { // the violation is brief, and later lists do not show it
-				life = slices.Insert(life, 0, Clause{fmt.Sprintf("At %s %s.", tenths(e.T), e.Text), shown})
-			}
-			if v.Property == Converged { // all nodes may list it, and differ in how
-				life = append(life, Clause{fmt.Sprintf("They differ on %s.", e.Text), shown})
+			if wrong := wrongSight(v.Property, e); wrong != "" {
+				life = append(life, Clause{wrong, shown})
 			}
 			if !ephemeral {
 				life = append(life, restores(in, e.Node, at, e.T)...)
@@ -88,6 +84,19 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 		}
 	}
 	return append(clusterStory(in, first), lives...)
+}
+
+// wrongSight says what was wrong, for the properties whose violation a life alone does not make plain.
+func wrongSight(property Property, e Evidence) string {
+	switch property {
+	case NoLoss, Kept, Spread:
+		return fmt.Sprintf("At %s %s.", tenths(e.T), e.Text)
+	case Expiry, Probed:
+		return e.Text + "."
+	case Converged:
+		return fmt.Sprintf("They differ on %s.", e.Text)
+	}
+	return ""
 }
 
 // restores describes the last snapshots that replaced a node's state between two moments.
@@ -223,190 +232,3 @@ func past(text string) string {
 	}
 	return did + " " + rest
 }
-
-// lifeOf describes the instance that e is about: its client's last action, and when each node listed it. It returns
-// nothing if no client wrote the instance.
-func lifeOf(in Input, ephemeral bool, e Evidence) (life []Clause, at time.Duration) {
-	r := in.record(ephemeral)
-	var actions []action
-	for _, a := range r.actions {
-		if a.id.service == *e.Service && a.id.key.String() == e.Instance {
-			actions = append(actions, a)
-		}
-	}
-	if len(actions) == 0 {
-		return nil, 0
-	}
-	end := endOf(in)
-	// A non-linearizable list is compared with the last write that it had to reflect.
-	list := slices.IndexFunc(r.views, func(v view) bool {
-		return e.Orders != "" && v.client == e.Client && v.op == e.Op
-	})
-	var write, sign *action // the last acknowledged write before the evidence, and the last sign of life
-	for i := range actions {
-		a := &actions[i]
-		if a.invoked > e.T {
-			break
-		}
-		if a.call != model.Beat && a.acknowledged() && (list < 0 || a.returned < r.views[list].asked) {
-			write = a
-		}
-		if signOfLife(*a) {
-			sign = a
-		}
-	}
-	name := strings.TrimSuffix(e.Instance, "#"+model.DefaultCluster)
-	var did Clause
-	since := actions[0].invoked
-	silent := ephemeral && sign != nil && (write == nil || write.call != model.Deregister) &&
-		e.T-sign.invoked > in.Bounds.UnhealthyAfter
-	switch {
-	case silent:
-		since = sign.invoked
-		did = Clause{fmt.Sprintf("%s gave the last sign of life of %s at %s, and it must be gone by %s", sign.client,
-			name, tenths(since), tenths(since+in.Bounds.RemovedAfter+in.Bounds.ExpirySlack)), sign.operation()}
-	case write != nil:
-		since = write.invoked
-		did = Clause{fmt.Sprintf("%s acknowledged %s's %s of %s at %s",
-			write.node, write.client, nouns[write.call], name, tenths(write.returned)), write.operation()}
-	case actions[0].acknowledged():
-		did = Clause{fmt.Sprintf("%s asked to %s %s at %s",
-			actions[0].client, actions[0].call, name, tenths(since)), actions[0].operation()}
-	default:
-		did = Clause{fmt.Sprintf("%s tried to %s %s at %s and got no answer",
-			actions[0].client, actions[0].call, name, tenths(since)), actions[0].operation()}
-	}
-	shows := func(v view) string {
-		if _, listed := v.find(actions[0].id.key); listed {
-			return "listed"
-		}
-		return ""
-	}
-	what := "listed it"
-	if !ephemeral && write != nil && write.call == model.Register {
-		written := model.NewWrite(write.call, write.instance).Shows()
-		shows = func(v view) string {
-			if showing(v, actions[0].id.key) == written {
-				return "listed"
-			}
-			return ""
-		}
-		what = "listed it so"
-	}
-	life = append([]Clause{did}, listings(in, r, *e.Service, what, since, end, shows)...)
-	for i := range life {
-		life[i].Text += ";"
-	}
-	last := &life[len(life)-1]
-	last.Text = strings.TrimSuffix(last.Text, ";") + "."
-	if list >= 0 && write != nil && write.call != model.Update &&
-		showing(r.views[list], write.id.key) != model.NewWrite(write.call, write.instance).Shows() {
-		wrong := "had another version of it"
-		if showing(r.views[list], write.id.key) == "" {
-			wrong = "lacked it"
-		} else if write.call == model.Deregister {
-			wrong = "still had it"
-		}
-		life = append(life, Clause{
-			fmt.Sprintf("The list that %s gave %s at %s %s.", e.Node, e.Client, tenths(e.T), wrong),
-			fmt.Sprintf("%s: %s", e.operation(), e.Text),
-		})
-	}
-	return life, since
-}
-
-// operation cites the action's place in the history.
-func (a action) operation() string {
-	outcome := string(a.phase)
-	if !a.acknowledged() {
-		outcome = "not acknowledged"
-	}
-	return fmt.Sprintf("operation %d of %s, %s at %s, %s: %s",
-		a.op, a.client, a.call, a.node, between(a.invoked, a.returned), outcome)
-}
-
-// operation names the operation that a piece of evidence points at.
-func (e Evidence) operation() string {
-	if e.Client == "" {
-		return "at " + seconds(e.T)
-	}
-	return fmt.Sprintf("operation %d of %s, answered at %s", e.Op, e.Client, seconds(e.T))
-}
-
-// nouns names the writes.
-var nouns = map[model.Call]string{
-	model.Register: "registration", model.Deregister: "deregistration", model.Update: "change",
-}
-
-// listings describes when each node listed an instance after since. Nodes with the same description share a clause.
-func listings(
-	in Input, r record, service model.Service, what string, since, end time.Duration, shows func(view) string,
-) []Clause {
-	seen, _ := byNode(slices.DeleteFunc(slices.Clone(r.views), func(v view) bool {
-		return v.service != service || v.answered < since
-	}))
-	var order []string
-	alike, looks := map[string][]string{}, map[string][]string{}
-	for _, node := range nodes(in) {
-		if len(seen[node]) == 0 {
-			continue
-		}
-		var when []string
-		for i, s := range stretchesOf(seen[node], shows) {
-			from := "from " + tenths(s.span.from) + " "
-			if i == 0 && s.span.from-since < soon {
-				from = ""
-			}
-			switch {
-			case s.shows == "":
-			case s.span.to >= end-silentTail/2:
-				when = append(when, from+"to the end")
-			case s.span.length() < time.Second:
-				when = append(when, "at "+tenths(s.span.from))
-			default:
-				when = append(when, from+"until "+tenths(s.span.to))
-			}
-		}
-		said := "never " + what + " after that"
-		if len(when) > mostStretches {
-			when = append(when[:mostStretches], fmt.Sprintf("and %s more", counted(len(when)-mostStretches, "time")))
-		}
-		if len(when) > 0 {
-			said = what + " " + strings.Join(when, ", ")
-		}
-		if alike[said] == nil {
-			order = append(order, said)
-		}
-		alike[said] = append(alike[said], node)
-		looks[said] = append(looks[said], looked(node, seen[node], shows))
-	}
-	var told []Clause
-	for _, said := range order {
-		told = append(told, Clause{listOf(alike[said]) + " " + said, strings.Join(looks[said], "; ")})
-	}
-	return told
-}
-
-// looked counts what a node answered: "12 of 40 lists of n1 show it, the last at 35.500 s (operation 71 of o1)".
-func looked(node string, views []view, shows func(view) string) string {
-	count, last := 0, view{}
-	for _, v := range views {
-		if shows(v) != "" {
-			count++
-			if v.answered > last.answered {
-				last = v
-			}
-		}
-	}
-	text := fmt.Sprintf("%d of %s of %s show it", count, counted(len(views), "list"), node)
-	if count > 0 {
-		text += fmt.Sprintf(", the last at %s (operation %d of %s)", seconds(last.answered), last.op, last.client)
-	}
-	return text
-}
-
-// soon is how long after a write the first view may come and still count as immediate.
-const soon = time.Second
-
-// mostStretches limits the periods described per node.
-const mostStretches = 3

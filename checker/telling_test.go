@@ -27,6 +27,11 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 			logs(15.5, "n1", run.EventRaftState, map[string]any{"state": "follower"}).
 			logs(16.2, "n2", run.EventRaftState, map[string]any{"state": "leader"})
 	}
+	unrecovered := func() *story {
+		a := instance(1, "1")
+		return ephemeralStory(60).registers("e1", a, 1, 1.1).beats("e1", a, 20, 55).
+			allObserve(1.5, 18, a).allObserve(18, 60, sick(a))
+	}
 	busy := persistentStory().fault(run.KindPause, 2, 40)
 	for at := 10.0; at < 20; at++ {
 		busy.fault(run.KindIsolate, at, at+0.5)
@@ -64,6 +69,16 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 				"e1 gave the last sign of life of 10.0.0.1:80 at 20.0 s, and it must be gone by 58.0 s; " +
 					"n1, n2 and n3 listed it to the end.",
 			},
+		},
+		"an instance that does not recover": {
+			unrecovered(), NoLoss, []string{
+				"no beat of it was acknowledged from 1.1 s until 20.0 s; " +
+					"n1, n2 and n3 listed it until 17.5 s, as unhealthy from 18.0 s to the end.",
+				"unhealthy of 10.0.0.1:80#DEFAULT, whose client lives: e1's last beat, at 20.000 s, was acknowledged.",
+			},
+		},
+		"an expiry between beats": {
+			unrecovered(), Expiry, []string{"though its beats were acknowledged from 20.010 s to 55.010 s."},
 		},
 		"one node that differs from the others": {
 			ephemeralStory(60).registers("e1", instance(1, "2"), 1, 1.1).observes("n1", 2, 60, instance(1, "1")).

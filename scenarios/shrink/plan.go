@@ -180,14 +180,22 @@ func WithoutLastFault(s scenarios.Scenario) (scenarios.Scenario, string) {
 	if last := len(s.Load.Silences) - 1; last >= 0 {
 		silence := s.Load.Silences[last]
 		return withLoad(s, func(l *model.Load) { l.Silences = l.Silences[:last] }),
-			fmt.Sprintf("the silence of client %d from %v on", silence.Client, silence.From)
+			fmt.Sprintf("the silence of client %d %s", silence.Client, during(silence.From, silence.For))
 	}
 	if last := len(s.Load.Outages) - 1; last >= 0 {
 		outage := s.Load.Outages[last]
 		return withLoad(s, func(l *model.Load) { l.Outages = l.Outages[:last] }),
-			fmt.Sprintf("the outage of server %d from %v on", outage.Server, outage.From)
+			fmt.Sprintf("the outage of server %d %s", outage.Server, during(outage.From, outage.For))
 	}
 	return s, ""
+}
+
+// during describes the time of a silence or an outage. One that lasts 0 has no end.
+func during(from, lasts time.Duration) string {
+	if lasts == 0 {
+		return fmt.Sprintf("from %v on", from)
+	}
+	return fmt.Sprintf("from %v to %v", from, from+lasts)
 }
 
 // withFewerDefects leaves out defects.
