@@ -79,7 +79,7 @@ func writePartings(text *strings.Builder, a, b *story, partings []Parting) {
 		for side, s := range []*story{a, b} {
 			page := url.URL{Path: filepath.ToSlash(s.Folder.Path(run.ReportFile))}
 			fmt.Fprintf(text, "  - %c: `%s` [timeline](%s#timeline?at=%.6f)\n",
-				'A'+side, strings.ReplaceAll(clipped([]string{p.A, p.B}[side]), "`", "'"), &page, p.At.Seconds())
+				'A'+side, strings.ReplaceAll(clippedApart(p.A, p.B)[side], "`", "'"), &page, p.At.Seconds())
 		}
 	}
 	if len(alike) > 0 {
@@ -96,6 +96,20 @@ func clipped(text string) string {
 	return string(line)
 }
 
+// clippedApart clips two texts. If they would then look alike, it leaves out the middle of what they share.
+func clippedApart(a, b string) [2]string {
+	x, y, shared := []rune(a), []rune(b), 0
+	for shared < min(len(x), len(y)) && x[shared] == y[shared] {
+		shared++
+	}
+	const kept = longestPairCell / 3
+	if shared > 2*kept && clipped(a) == clipped(b) {
+		start := string(x[:kept]) + "…"
+		a, b = start+string(x[shared-kept:]), start+string(y[shared-kept:])
+	}
+	return [2]string{clipped(a), clipped(b)}
+}
+
 // writeDiffering writes a table of the entries that differ, and reports whether there are any.
 func writeDiffering(text *strings.Builder, title string, a, b map[string]string) bool {
 	all := maps.Clone(a)
@@ -104,9 +118,10 @@ func writeDiffering(text *strings.Builder, title string, a, b map[string]string)
 	if len(all) > 0 {
 		fmt.Fprintf(text, "\n### %s\n\n| | A | B |\n|---|---|---|\n", title)
 	}
-	shown := func(value string) string { return cell(clipped(cmp.Or(value, "none"))) }
+	shown := func(value string) string { return cell(cmp.Or(value, "none")) }
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		fmt.Fprintf(text, "| %s | %s | %s |\n", shown(name), shown(a[name]), shown(b[name]))
+		values := clippedApart(a[name], b[name])
+		fmt.Fprintf(text, "| %s | %s | %s |\n", shown(clipped(name)), shown(values[0]), shown(values[1]))
 	}
 	return len(all) > 0
 }

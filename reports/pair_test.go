@@ -15,7 +15,12 @@ func TestTwoRunsSideBySide(t *testing.T) {
 	before, after := newFixture(1), newFixture(1)
 	before.converge, before.verdicts[3].Outcome = 2*time.Second, checker.Holds
 	after.converge = time.Hour
-	after.change = func(r *run.Run) { r.TraceHash, r.Guests[0].SHA256 = "other", "0123456789abcdef" }
+	long := strings.Repeat("é", 500)
+	before.change = func(r *run.Run) { r.Options = map[string]string{"long": long + "before"} }
+	after.change = func(r *run.Run) {
+		r.TraceHash, r.Guests[0].SHA256 = "other", "0123456789abcdef"
+		r.Options = map[string]string{"long": long + "after"}
+	}
 	a, b := before.write(t, run.Folder(t.TempDir())), after.write(t, run.Folder(t.TempDir()))
 	writeJSONLines(t, b, "logs/n1.jsonl",
 		append(after.log(0), run.LogLine{T: 59 * time.Second, Text: `{"msg":"cache.dropped","entries":4}`}))
@@ -24,6 +29,7 @@ func TestTwoRunsSideBySide(t *testing.T) {
 	require.NoError(t, WritePair(t.Context(), &text, a, b))
 	for _, want := range []string{
 		"| build of registry | 9f86d081884c | 0123456789ab |",
+		"ébefore | é", "éafter |",
 		"- **32.002 s**, what clients ask and are answered",
 		"A: `32.002 s: observer-n1 observe service-0 at n1: ok, lists 10",
 		"B: `32.002 s: observer-n1 observe service-0 at n1: ok, lists 6",

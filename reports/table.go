@@ -18,8 +18,8 @@ import (
 // columns holds the abbreviated column heading of each property.
 var columns = map[checker.Property]string{
 	checker.Linearizable: "linear", checker.LocalReads: "local", checker.Durable: "durab", checker.Converged: "conv",
-	checker.NoLoss: "no-loss", checker.Kept: "kept", checker.NoGhost: "no-ghost", checker.Expiry: "expiry",
-	checker.Probed: "probed", checker.Stored: "stored", checker.KeysLinearizable: "keys", checker.Fresh: "fresh",
+	checker.NoLoss: "no-loss", checker.Kept: "kept", checker.NoGhost: "no-ghost", checker.Expiry: "exp",
+	checker.Probed: "prob", checker.Stored: "stored", checker.KeysLinearizable: "keys", checker.Fresh: "fresh",
 	checker.Watched: "watch", checker.Leased: "lease", checker.Alike: "alike", checker.Running: "runs",
 	checker.Spread: "sprd", checker.OneLeader: "lead", checker.Exercised: "exerc",
 }

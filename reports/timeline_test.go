@@ -51,6 +51,10 @@ func droppedInstance(t *testing.T) run.Folder {
 	}
 	add(5, model.Record{Client: "c1", Call: model.Register, Node: "n1", Service: orders, Instance: &instance},
 		model.Record{})
+	add(6, model.Record{Client: "c1", Call: model.Beat, Node: "n1", Service: orders, Instance: &instance},
+		model.Record{})
+	h.Records = append(h.Records,
+		model.Record{T: 6 * time.Second, Client: "c1", Phase: model.Event, Call: model.ClientSilent})
 	for second := 6; second < 50; second++ {
 		for _, node := range fixtureNodes {
 			answer := model.Record{Instances: []model.Instance{}}
@@ -116,6 +120,8 @@ func TestTimelineInABrowser(t *testing.T) {
 		await(t, ctx, "#timeline-details div")
 		v := visitor{t, ctx}
 		v.sees("details", "no-loss is violated by orders 10.1.0.7:80")
+		v.sees("details", "silent")
+		v.sees("details", "beat")
 		v.sees("lists", "≠ 10.1.0.7:80 v=<b>1</b> not listed not listed")
 
 		// By keyboard, from the violation back to the message behind it.

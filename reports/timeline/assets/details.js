@@ -167,12 +167,24 @@ class Details {
     ];
   }
 
+  // life returns an item's writes and changes, its expiries, its clients' silences, and its last beat before a time.
+  life(item, t) {
+    const named = naming(item.address);
+    const clients = new Set(item.operations.map((op) => op.client));
+    return [
+      ...item.operations.filter(writes), ...item.changes.flat(),
+      ...this.run.lines.filter((line) => line.name.startsWith("instance.") && named(line.text)),
+      ...this.run.operations.filter((op) => ["silent", "resumed"].includes(op.call) && clients.has(op.client)),
+      item.operations.findLast((op) => op.call === "beat" && op.outcome === "ok" && op.end <= t),
+    ].filter(Boolean).sort(byTime);
+  }
+
   evidence({ t, op, item, text, orders }) {
-    const life = item ? [...item.operations.filter(writes), ...item.changes.flat()].sort(byTime) : [];
+    const life = item ? this.life(item, t) : [];
     const now = countUntil(life, t);
     return [
       element("p", {}, text), this.list("Shown by", [op]),
-      this.list(`${item?.name} until then`, life.slice(Math.max(0, now - 6), now)),
+      this.list(`${item?.name} until then`, life.slice(Math.max(0, now - 10), now)),
       this.list("Afterwards", life.slice(now, now + 6)),
       orders && [element("h4", {}, "Why there is no order"), element("p", {}, orders)],
     ];
