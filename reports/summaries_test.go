@@ -73,7 +73,7 @@ func TestTable(t *testing.T) {
 		}
 	}
 	lines := strings.Split(text.String(), "\n")
-	require.Equal(t, []string{"scenario", "seed", "linear", "local", "durab", "conv", "no-loss", "expiry", "lasted",
+	require.Equal(t, []string{"scenario", "seed", "linear", "local", "durab", "conv", "no-loss", "exp", "lasted",
 		"missing"}, strings.Fields(lines[0]))
 	require.Equal(t, []string{"calm", "7", "✓", "✗", "✓", "–", "–", "–", "60", "s", "n1", "39,", "48", "s"},
 		strings.Fields(lines[2]))
