@@ -25,7 +25,8 @@ func spread(_ context.Context, in Input) Verdict {
 	times := timesOf(in)
 	ephemeral := in.record(true)
 	actions, ids := ephemeral.byInstance()
-	views, _ := byService(ephemeral.observed())
+	// A subscriber hears nothing until it has noticed that its node is down.
+	views, _ := byService(slices.DeleteFunc(ephemeral.observed(), view.pushed))
 	looks, elsewhere, late := 0, false, wrongViews{verdict: &verdict}
 	for _, id := range ids {
 		if disabled(actions[id]) {

@@ -27,6 +27,7 @@ func TestSpread(t *testing.T) {
 		{"it may have died with its owner", registered(run.KindCrash, 20.5, 50).observes("n2", 20, 30), Undecided, ""},
 		{"the node is back", registered(run.KindCrash, 10, 22).observes("n2", 20, 30), Undecided, ""},
 		{"one of the nodes is back", down().fault(run.KindRestart, 22, 0).observes("n2", 20, 30), Undecided, ""},
+		{"a subscriber of the node that is down", down().pushed("s1", 5).observes("n2", 20, 30, a), Holds, ""},
 		{"seen at no other node", down().observes("n1", 20, 30, a), Undecided, "only at"},
 		{"links were bad, too", down().fault(run.KindLossyLink, 12, 15).observes("n2", 20, 30), Undecided, ""},
 		{"it has expired", registered(run.KindCrash, 10, 60).observes("n2", 51, 60), Undecided, ""},

@@ -13,6 +13,9 @@ const (
 	mostSamples = 10_000
 )
 
+// pushed reports whether a view is a subscriber's.
+func (v view) pushed() bool { return v.node == v.client }
+
 // subscriberViews samples each subscriber's view periodically and just before each push. The subscriber takes the
 // place of a node, so a lost push counts like a stale node.
 func subscriberViews(h model.History) []view {

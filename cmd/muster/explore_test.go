@@ -81,7 +81,7 @@ func TestExploreRefusesWrongFlags(t *testing.T) {
 		"--defect storage/lostVot":         "storage/lostVote",
 		"--ignore speed":                   `cannot ignore "speed": want one of`,
 		"--protocol grpc --profile nacos1": "do not speak grpc",
-		"--ignore linearizable,durable,converged,no-loss,kept,no-ghost,expiry,probed,one-leader": "all properties",
+		"--ignore linearizable,durable,converged,no-loss,kept,spread,no-ghost,expiry,probed,one-leader": "all properties",
 	} {
 		code, _, stderr := invoke(t, strings.Fields("explore "+flags)...)
 		require.Equal(t, exitFailed, code, flags)

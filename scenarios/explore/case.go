@@ -117,8 +117,8 @@ type clients func(*Case, *rand.Rand)
 
 // Properties are those that a search judges.
 var Properties = []checker.Property{
-	checker.Linearizable, checker.Durable, checker.Converged, checker.NoLoss, checker.Kept, checker.NoGhost,
-	checker.Expiry, checker.Probed, checker.OneLeader,
+	checker.Linearizable, checker.Durable, checker.Converged, checker.NoLoss, checker.Kept, checker.Spread,
+	checker.NoGhost, checker.Expiry, checker.Probed, checker.OneLeader,
 }
 
 // writers adds clients of persistent instances. Raft reacts within a second, so they do much for a short time.
@@ -150,7 +150,7 @@ func providers(c *Case, random *rand.Rand) {
 		}
 		c.Scenario.Lasts += checker.DefaultBounds().RemovedAfter + 5*time.Second
 	}
-	c.expect(checker.Converged, checker.NoLoss, checker.Kept, checker.NoGhost, checker.Expiry)
+	c.expect(checker.Converged, checker.NoLoss, checker.Kept, checker.Spread, checker.NoGhost, checker.Expiry)
 }
 
 // servers adds servers that the registry has to probe. One is gone for a while, and one for good.
