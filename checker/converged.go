@@ -29,7 +29,9 @@ func convergence(_ context.Context, in Input) Verdict {
 		return d.span.to <= times.settled || d.span.length() <= in.Bounds.Sync
 	})
 	for _, d := range oddOneLast(lasting) {
-		verdict.Evidence = append(verdict.Evidence, d.evidence())
+		evidence := d.evidence()
+		evidence.T = max(evidence.T, times.settled) // until then a correct registry may differ, too
+		verdict.Evidence = append(verdict.Evidence, evidence)
 	}
 	switch {
 	case len(verdict.Evidence) > 0:

@@ -92,6 +92,11 @@ func lifeOf(in Input, ephemeral bool, e Evidence) (life []Clause, at time.Durati
 	}
 	last := &life[len(life)-1]
 	last.Text = strings.TrimSuffix(last.Text, ";") + "."
+	if ephemeral {
+		life = append(life, failedSyncs(in, e.Node, since, e.T)...)
+	} else {
+		life = append(life, restores(in, e.Node, since, e.T)...)
+	}
 	if list >= 0 && write != nil && write.call != model.Update &&
 		showing(r.views[list], write.id.key) != model.NewWrite(write.call, write.instance).Shows() {
 		wrong := "had another version of it"
@@ -168,7 +173,8 @@ func listings(
 			continue
 		}
 		var when []string
-		for i, s := range stretchesOf(seen[node], shows) {
+		stretches := stretchesOf(seen[node], shows)
+		for i, s := range stretches {
 			from := "from " + tenths(s.span.from) + " "
 			if i == 0 && s.span.from-since < soon {
 				from = ""
@@ -185,6 +191,11 @@ func listings(
 				when = append(when, how+"at "+tenths(s.span.from))
 			default:
 				when = append(when, how+from+"until "+tenths(s.span.to))
+			}
+			// The last list with the instance can be much older than its loss.
+			if rest := stretches[i+1:]; s.shows != "" && len(rest) > 0 && rest[0].shows == "" &&
+				rest[0].span.from-s.span.to > soon {
+				when[len(when)-1] += " (not at " + tenths(rest[0].span.from) + ")"
 			}
 		}
 		said := "never " + what + " after that"

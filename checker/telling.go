@@ -77,9 +77,6 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 			if wrong := wrongSight(v.Property, e); wrong != "" {
 				life = append(life, Clause{wrong, shown})
 			}
-			if !ephemeral {
-				life = append(life, restores(in, e.Node, at, e.T)...)
-			}
 			lives = append(lives, sentence(at, v.Property, life...))
 		}
 	}
@@ -97,18 +94,6 @@ func wrongSight(property Property, e Evidence) string {
 		return fmt.Sprintf("They differ on %s.", e.Text)
 	}
 	return ""
-}
-
-// restores describes the last snapshots that replaced a node's state between two moments.
-func restores(in Input, node string, from, to time.Duration) []Clause {
-	var told []Clause
-	for _, e := range in.Events {
-		restored := e.Name == run.EventRaftSnapshot && e.Text("state") == "restored"
-		if restored && e.Machine == node && from <= e.T && e.T <= to {
-			told = append(told, Clause{fmt.Sprintf("%s restored a snapshot at %s.", node, tenths(e.T)), logged(e)})
-		}
-	}
-	return told[max(0, len(told)-mostStretches):]
 }
 
 // logged cites a node's change of state.

@@ -47,6 +47,26 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 				logs(30, "n1", run.EventRaftSnapshot, map[string]any{"state": "restored"}).allObserve(31, 100),
 			Durable, []string{"after that. n1 restored a snapshot at 30.0 s."},
 		},
+		"other nodes that restored a snapshot": {
+			persistentStory().registers("c4", instance(7, "1"), 15.3, 15.4).
+				logs(20, "n3", run.EventRaftSnapshot, map[string]any{"state": "restored"}).
+				logs(30, "n1", run.EventRaftSnapshot, map[string]any{"state": "restored"}).allObserve(31, 100),
+			Durable, []string{"n1 restored a snapshot at 30.0 s. n3 restored one, too."},
+		},
+		"a loss between two lists that are far apart": {
+			persistentStory().registers("c4", instance(7, "1"), 15.3, 15.4).
+				observes("n1", 15.5, 18, instance(7, "1")).allObserve(31, 100),
+			Durable, []string{"n1 listed it so until 17.5 s (not at 31.0 s);"},
+		},
+		"a sync that failed": {
+			ephemeralStory(60).fault(run.KindIsolate, 4, 10).registers("e1", instance(1, "1"), 5, 5.1).
+				logs(0, "n2", run.EventNodeStart, map[string]any{"node": "10.0.0.2:8848"}).
+				logs(2, "n1", run.EventDistroSyncFailed, map[string]any{"target": "10.0.0.2:8848"}).
+				logs(12, "n1", run.EventDistroSyncFailed, map[string]any{"target": "10.0.0.2:8848"}).
+				logs(13, "n1", run.EventDistroSyncFailed, map[string]any{"target": "10.0.0.3:8848"}).
+				observes("n1", 6, 60, instance(1, "1")).observes("n2", 6, 60).observes("n3", 6, 60, instance(1, "1")),
+			Converged, []string{"A sync from n1 to n2 failed at 12.0 s. They differ"},
+		},
 		"a long fault behind many short ones": {
 			busy.registers("c4", instance(7, "1"), 15.3, 15.4).allObserve(41, 100),
 			Durable, []string{"n1 stood still from 2.0 s to 40.0 s. n1 was cut off from the other nodes from 13.0 s"},
@@ -90,7 +110,7 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 				reads("b", "n3", model.ReadLinearizable, 12, 12.1, instance(1, "1")).
 				reads("c", "n3", model.ReadLinearizable, 14, 15),
 			Linearizable, []string{
-				"n1 and n2 never listed it so after that; n3 listed it so at 12.1 s.",
+				"n1 and n2 never listed it so after that; n3 listed it so at 12.1 s (not at 15.0 s).",
 				"The list that n3 gave c at 15.0 s lacked it.",
 			},
 		},
