@@ -180,10 +180,20 @@ func (r Result) Nodes() string {
 	}
 	for _, option := range []string{optionRegistry, optionNode, optionNext} {
 		if program := r.Run.Options[option]; program != "" {
-			apart = append(apart, option+": "+filepath.Base(program))
+			apart = append(apart, option+": "+shortName(program))
 		}
 	}
 	return strings.Join(apart, "; ")
+}
+
+// shortName returns the last element of a program's path. Below a folder cmd, it keeps the name of the project, too:
+// two checkouts of one registry would otherwise look alike.
+func shortName(program string) string {
+	parts := strings.Split(filepath.ToSlash(program), "/")
+	if n := len(parts); n >= 3 && parts[n-2] == "cmd" {
+		return strings.Join(parts[n-3:], "/")
+	}
+	return filepath.Base(program)
 }
 
 // seconds formats a duration, with tenths below 100 s.

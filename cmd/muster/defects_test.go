@@ -59,3 +59,15 @@ func TestRunsOfOtherNodesHaveNamesOfTheirOwn(t *testing.T) {
 	one, other := asNacos[:3], defects{asNacos[0], asNacos[1], asNacos[3]}
 	require.NotEqual(t, one.short(), other.short())
 }
+
+func TestAScenarioBringsItsSeed(t *testing.T) {
+	scenario := briefly()
+	scenario.Name, scenario.Seed = "seeded", 41
+	file := filepath.Join(t.TempDir(), "seeded.json")
+	require.NoError(t, os.WriteFile(file, []byte(scenario.Text()), 0o666))
+	for want, flags := range map[string][]string{"seeded-seed41": nil, "seeded-seed1": {"--seed", "1"}} {
+		out := t.TempDir()
+		_, _, stderr := invoke(t, append([]string{"simulate", file, "--out", out}, flags...)...)
+		require.DirExists(t, filepath.Join(out, want), stderr)
+	}
+}

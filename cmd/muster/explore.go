@@ -27,7 +27,7 @@ Runs that reach something new are kept in a corpus and varied: the world is fork
 and a fault strikes that node.
 
 The search ends at the first failure, when the time is over, or when nothing new comes. Each kind of failure leaves a
-scenario file and an ordinary run folder, for muster replay and muster shrink.
+scenario file and an ordinary run folder, for muster replay and muster shrink. An index page and a JUnit file list them.
 
 All of it is in OUT/explore, or in a folder beside it that is named for --defect, --node, --registry, --protocol,
 --profile and --ignore. The same command goes on from there, also after Ctrl-C or a kill. If the programs have changed,

@@ -3,6 +3,8 @@ package main
 import (
 	"context"
 	"io"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -27,7 +29,14 @@ func TestExploreFindsADefect(t *testing.T) {
 		"--runs", "30", "--jobs", "2", "--out", t.TempDir())
 	require.Equal(t, exitUnexpected, code, stderr)
 	require.Contains(t, stdout, "linearizable is violated")
-	foundIn(t, stdout)
+	folder := foundIn(t, stdout)
+	junit, err := os.ReadFile(filepath.Join(filepath.Dir(folder), junitFile))
+	require.NoError(t, err)
+	require.Contains(t, string(junit), "operations have no order")
+	code, stdout, _ = invoke(t, "simulate", folder+scenarioFile, "--out", t.TempDir())
+	require.Equal(t, exitUnexpected, code)
+	require.Contains(t, stdout, "seed "+folder[strings.LastIndex(folder, "seed")+len("seed"):])
+	require.NotContains(t, stdout, "UNDECIDED")
 }
 
 func TestExploreFindsANodeThatEnds(t *testing.T) {
@@ -78,10 +87,11 @@ func TestExploreEnds(t *testing.T) {
 func TestExploreRefusesWrongFlags(t *testing.T) {
 	for flags, want := range map[string]string{
 		"--for 0s":                         "--for 0s: want a time above zero",
+		"--for 10":                         "--for 10: want a time with its unit",
 		"--defect storage/lostVot":         "storage/lostVote",
 		"--ignore speed":                   `cannot ignore "speed": want one of`,
 		"--protocol grpc --profile nacos1": "do not speak grpc",
-		"--ignore linearizable,durable,converged,no-loss,kept,spread,no-ghost,expiry,probed,one-leader": "all properties",
+		"--ignore linearizable,durable,converged,no-loss,kept,spread,no-ghost,expiry,probed,one-leader": "all prop",
 	} {
 		code, _, stderr := invoke(t, strings.Fields("explore "+flags)...)
 		require.Equal(t, exitFailed, code, flags)

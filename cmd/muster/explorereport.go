@@ -72,6 +72,7 @@ func (r *exploreReport) update(p explore.Progress) error {
 // save makes a failed run again from its beginning, in a run folder, and tells what happened in it.
 func (r *exploreReport) save(finding explore.Finding, folder run.Folder) error {
 	ctx, scenario, failure := r.command.Context(), finding.Scenario, finding.Failure
+	scenario.Seed = finding.Seed
 	file := string(folder) + ".json"
 	if err := renameio.WriteFile(file, []byte(scenario.Text()), 0o666); err != nil {
 		return err
@@ -88,6 +89,9 @@ func (r *exploreReport) save(finding explore.Finding, folder run.Folder) error {
 	}
 	result, err := judge(ctx, folder)
 	if err != nil {
+		return err
+	}
+	if err := writeOverview(ctx, r.folder, []run.Folder{folder}); err != nil {
 		return err
 	}
 	w, headline := r.command.OutOrStdout(), failure.Reason

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"muster/model/run"
 	"muster/scenarios"
@@ -20,6 +21,12 @@ func runAt(folder run.Folder) (run.Run, error) {
 	if info, err := os.Stat(string(folder)); errors.Is(err, fs.ErrNotExist) {
 		return run.Run{}, errors.New("there is no such folder")
 	} else if err == nil && !info.IsDir() {
+		path := string(folder)
+		for _, near := range []string{filepath.Dir(path), strings.TrimSuffix(path, scenarioFile)} {
+			if _, err := run.Folder(near).ReadRun(); err == nil {
+				return run.Run{}, fmt.Errorf("it is a file: want the folder of a run, such as %s", near)
+			}
+		}
 		return run.Run{}, errors.New("it is a file: want the folder of a run")
 	}
 	if others := holdsOthers(folder); others != nil && errors.Is(err, fs.ErrNotExist) {
@@ -30,12 +37,13 @@ func runAt(folder run.Folder) (run.Run, error) {
 
 // holdsOthers returns an error that suggests a run if folder contains run folders.
 func holdsOthers(folder run.Folder) error {
-	files, err := fs.Glob(os.DirFS(string(folder)), "*/"+run.RunFile)
-	if err != nil || len(files) == 0 {
-		return nil
+	for _, below := range []string{"*/", "*/*/"} { // a search has a folder of its own
+		if files, _ := fs.Glob(os.DirFS(string(folder)), below+run.RunFile); len(files) > 0 {
+			return fmt.Errorf("it holds runs and is none itself: want one of them, for example %s",
+				filepath.Dir(folder.Path(files[0])))
+		}
 	}
-	return fmt.Errorf("it holds runs and is none itself: want one of them, for example %s",
-		filepath.Dir(folder.Path(files[0])))
+	return nil
 }
 
 // traced returns an error if a run cannot have a trace.

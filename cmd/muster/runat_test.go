@@ -28,6 +28,7 @@ func TestWhatIsNoSimulatedRunIsNamed(t *testing.T) {
 	split := write("split-seed7", run.Run{Scenario: "split", Stage: scenarios.StageSimulated})
 	live := write("zone-live-seed1", run.Run{Scenario: "calm", Stage: scenarios.StageLive, Replay: "muster live calm"})
 	file := filepath.Join(calm, run.RunFile)
+	require.NoError(t, os.WriteFile(calm+scenarioFile, nil, 0o666))
 	for _, c := range []struct {
 		want string
 		line []string
@@ -38,7 +39,10 @@ func TestWhatIsNoSimulatedRunIsNamed(t *testing.T) {
 		{runs + ": no run to fork: it holds runs and is none itself", []string{"fork", runs, "--at", "1s"}},
 		{runs + ": it holds runs and is none itself", []string{"trace", runs}},
 		{runs + ": it holds runs and is none itself", []string{"diff", runs, calm}},
-		{file + ": no run to replay: it is a file: want the folder of a run\n", []string{"replay", file}},
+		{file + ": no run to replay: it is a file: want the folder of a run, such as " + calm + "\n",
+			[]string{"replay", file}},
+		{"want the folder of a run, such as " + calm + "\n", []string{"shrink", calm + scenarioFile}},
+		{"want one of them, for example " + calm + "\n", []string{"shrink", filepath.Dir(runs)}},
 		{filepath.Join(runs, "none") + ": no run to replay: there is no such folder\n",
 			[]string{"replay", filepath.Join(runs, "none")}},
 		{live +

@@ -16,12 +16,14 @@ import (
 	"muster/reports"
 	"muster/scenarios"
 	"muster/scenarios/shrink"
+	"muster/scenarios/simulated"
 )
 
 const shrinkHelp = `Takes a simulated run in which a property was violated or a program ended by itself.
 It may be a run of muster simulate, explore or find. It removes faults, clients, operations, nodes and time, as long as
-the same seed violates the same property in the same way. It prints the scenario that remains, what happened in it, and
-the verdict without its last fault and without its defects. The reduced run is left in RUN_FOLDER-shrunk.
+the same seed violates the same property in the same way. It prints the scenario that remains and what happened in it.
+As proof it gives the verdict without the last fault, without the defects, with muster's own node in the place of
+another, and with other seeds. The reduced run is left in RUN_FOLDER-shrunk.
 
 The result is deterministic. It takes some 50 runs, most of them short, and a few CPU minutes at most. Ctrl-C ends the
 search and prints the smallest scenario so far.
@@ -35,7 +37,7 @@ func newShrinkCommand() *cobra.Command {
 		Short: "Reduce a run that went wrong to the smallest scenario that still does",
 		Long:  shrinkHelp,
 		Example: `  muster shrink runs/leader-isolated-seed7
-  muster shrink runs/leader-isolated-seed7 > small.json && muster simulate small.json --seed 7
+  muster shrink runs/leader-isolated-seed7 > small.json && muster simulate small.json
   muster shrink runs/calm-skipSync-seed1 --property no-loss   # if several properties were violated`,
 		Args: wants(1, 1, "the folder of a simulated run"),
 		RunE: func(command *cobra.Command, arguments []string) error {
@@ -103,6 +105,11 @@ func shrinkRun(command *cobra.Command, folder, out run.Folder, property checker.
 	defer os.RemoveAll(scratch)
 	s := shrinking{
 		command: command, programs: programs, before: before, property: property, folder: run.Folder(scratch), out: out,
+	}
+	if simulated.NodeOf(before) != "" {
+		if s.reference, err = simulatedPrograms(command, "", ""); err != nil {
+			return err
+		}
 	}
 	return s.shrink(command.Context(), s.begin(scenario, struck))
 }

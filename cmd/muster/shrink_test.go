@@ -88,7 +88,7 @@ func TestShrink(t *testing.T) {
 			command.SetOut(&printed)
 			command.SetErr(&progress)
 			s := shrinking{
-				command: command, programs: programs, before: before, property: c.property,
+				command: command, programs: programs, reference: programs, before: before, property: c.property,
 				folder: run.Folder(t.TempDir()), out: folder + "-shrunk",
 			}
 			require.NoError(t, s.shrink(t.Context(), s.begin(scenario, struck)))
@@ -97,12 +97,15 @@ func TestShrink(t *testing.T) {
 				"// muster simulate THIS_FILE --seed 1: "+string(c.property)+" is violated: ")
 			require.Contains(t, printed.String(),
 				"Without the defect "+c.defect+": "+string(c.property)+" holds.")
+			require.Contains(t, printed.String(), "With muster's own node: "+string(c.property)+" holds.")
+			require.Regexp(t, `With the next seeds it is violated in [1-8] of 8 runs\.`, printed.String())
 			require.NotContains(t, printed.String(), "violated all the same")
 			file := filepath.Join(t.TempDir(), "small.json")
 			require.NoError(t, os.WriteFile(file, printed.Bytes(), 0o666))
 			small, err := scenarios.ReadFile(file)
 			require.NoError(t, err)
 			require.Equal(t, "broken-shrunk", small[0].Name)
+			require.EqualValues(t, 1, small[0].Seed)
 			c.want(t, small[0])
 
 			property, err := violatedIn(s.out, "")

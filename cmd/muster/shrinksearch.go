@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -26,9 +27,11 @@ import (
 type shrinking struct {
 	command  *cobra.Command
 	programs *simulated.Programs
-	forks    shrink.Forks
-	before   run.Run
-	property checker.Property
+	// reference has muster's own node, if the run had another in its place.
+	reference *simulated.Programs
+	forks     shrink.Forks
+	before    run.Run
+	property  checker.Property
 	// folder is scratch space for the candidates; out takes the reduced run.
 	folder, out run.Folder
 	// runs counts the runs so far, with their trace records and CPU time.
@@ -50,7 +53,7 @@ func (s *shrinking) begin(scenario scenarios.Scenario, struck run.Plan) scenario
 	scenario.Name = strings.TrimSuffix(scenario.Name, shrink.Suffix) + shrink.Suffix
 	scenario.File, scenario.Profiles = "", scenario.Profiles[:1]
 	if !s.ofFind() {
-		scenario.Command = ""
+		scenario.Command, scenario.Seed = "", s.before.Seed
 	}
 	if scenario.Sometimes = nil; s.property != staysUp {
 		scenario.Expect = scenarios.Expect{s.property: checker.Holds}
@@ -65,13 +68,18 @@ const mostRecords = 1_500_000
 // errEnough ends a search that has taken long.
 var errEnough = errors.New("ended, as that has taken long: there may be a smaller scenario still")
 
+// forksOf returns what makes the runs of some programs with one seed.
+func forksOf(programs *simulated.Programs, seed uint64) shrink.Forks {
+	return shrink.Forks{Seed: seed, NewStage: func() scenarios.Stage {
+		return simulated.New(programs, simulated.Options{Trace: trace.None})
+	}}
+}
+
 // shrink reduces a scenario and prints the result.
 func (s *shrinking) shrink(ctx context.Context, scenario scenarios.Scenario) error {
-	s.forks = shrink.Forks{Seed: s.before.Seed, NewStage: func() scenarios.Stage {
-		return simulated.New(s.programs, simulated.Options{Trace: trace.None})
-	}}
+	s.forks = forksOf(s.programs, s.before.Seed)
 	defer s.forks.Close()
-	first, _, err := s.judged(ctx, scenario)
+	first, _, err := s.judged(ctx, &s.forks, scenario)
 	if err != nil {
 		return err
 	}
@@ -89,7 +97,7 @@ func (s *shrinking) shrink(ctx context.Context, scenario scenarios.Scenario) err
 			if candidate.Bounds != scenario.Bounds && (s.ofFind() || simulated.RegistryOf(s.before) != "") {
 				return shrink.Outcome{}, nil // the default bounds are what Nacos promises, not this server
 			}
-			verdict, _, err := s.judged(ctx, candidate)
+			verdict, _, err := s.judged(ctx, &s.forks, candidate)
 			return outcomeOf(verdict, first), err
 		},
 		func(smaller scenarios.Scenario) {
@@ -147,6 +155,13 @@ func (s *shrinking) keep(ctx context.Context, scenario scenarios.Scenario) error
 		return err
 	}
 	s.say("the reduced run is in " + string(s.out))
+	if s.reference != nil {
+		own := filepath.Join(filepath.Dir(string(s.out)), "own")
+		fmt.Fprintf(s.command.ErrOrStderr(), "to see where muster's own node does otherwise:\n  %s\n  %s\n",
+			run.CommandLine("muster", "simulate", scenario.File, "--out", own),
+			run.CommandLine("muster", "compare", "--messages",
+				string(folderOf(own, s.before.Seed, scenario.Name)), string(s.out)))
+	}
 	return reports.WriteRun(ctx, s.out)
 }
 
@@ -157,8 +172,10 @@ func (s *shrinking) say(what string) {
 
 // judged runs a scenario and returns the property's verdict and the run's story. A run that ends early is undecided,
 // unless the original did so, too.
-func (s *shrinking) judged(ctx context.Context, scenario scenarios.Scenario) (checker.Verdict, string, error) {
-	made, err := s.forks.Drive(ctx, scenario, s.folder)
+func (s *shrinking) judged(
+	ctx context.Context, forks *shrink.Forks, scenario scenarios.Scenario,
+) (checker.Verdict, string, error) {
+	made, err := forks.Drive(ctx, scenario, s.folder)
 	s.runs, s.records, s.cpu = s.runs+1, s.records+made.TraceRecords, s.cpu+made.Cost.CPU-made.Cost.Shared
 	switch {
 	case ctx.Err() != nil || noRoom(err):
@@ -196,89 +213,6 @@ func outcomeOf(verdict, first checker.Verdict) shrink.Outcome {
 	return outcome
 }
 
-// proven returns a scenario with its proof. It gives the scenario a calm ending if the proof needs one: whoever pastes
-// it expects it to pass once the bug is mended.
-func (s *shrinking) proven(
-	ctx context.Context, smallest scenarios.Scenario, first checker.Verdict,
-) (scenarios.Scenario, []string, error) {
-	best, err := s.prove(ctx, smallest)
-	for _, longer := range shrink.CalmEndings(smallest) {
-		if err != nil || best.unproven == 0 {
-			break
-		}
-		var next proof
-		if next, err = s.prove(ctx, longer); next.verdict.SameKind(first) && next.unproven < best.unproven {
-			smallest, best = longer, next
-		}
-	}
-	return smallest, best.lines, err
-}
-
-// proof describes three runs: of a scenario, of it without its last fault, and without its defects.
-type proof struct {
-	lines []string
-	// verdict is that of the first run. unproven counts the others in which the property does not hold.
-	verdict  checker.Verdict
-	unproven int
-}
-
-// prove makes the runs of a proof.
-func (s *shrinking) prove(ctx context.Context, smallest scenarios.Scenario) (proof, error) {
-	verdict, told, err := s.judged(ctx, smallest)
-	if err != nil {
-		return proof{}, err
-	}
-	again := fmt.Sprintf("muster simulate THIS_FILE --seed %d", s.before.Seed)
-	if s.ofFind() {
-		again = run.CommandLine("muster", "replay", string(s.out))
-	}
-	for _, given := range [][2]string{
-		{"--node", simulated.NodeOf(s.before)}, {"--node-next", simulated.NextOf(s.before)},
-		{"--registry", simulated.RegistryOf(s.before)},
-	} {
-		if given[1] != "" {
-			again += " " + run.CommandLine(given[:]...)
-		}
-	}
-	p := proof{verdict: verdict}
-	p.lines = []string{fmt.Sprintf("%s: %s is %s: %s.", again, s.property, verdict.Outcome, verdict.Reason)}
-	if told != "" {
-		p.lines = append(p.lines, told)
-	}
-	without := func(what string, scenario scenarios.Scenario) error {
-		verdict, _, err := s.judged(ctx, scenario)
-		if verdict.Outcome != checker.Holds {
-			p.unproven++
-		}
-		p.lines = append(p.lines, fmt.Sprintf("Without %s: %s %s.", what, s.property, said(verdict)))
-		return err
-	}
-	if fewer, what := shrink.WithoutLastFault(smallest); what != "" {
-		if err := without("its last fault, "+what, fewer); err != nil {
-			return proof{}, err
-		}
-	}
-	if defects := smallest.Cluster.Defects(); len(defects) > 0 {
-		healthy := smallest
-		healthy.Cluster.Failpoints = nil
-		if err := without("the defect "+strings.Join(defects, ", "), healthy); err != nil {
-			return proof{}, err
-		}
-	}
-	return p, nil
-}
-
-// said describes a verdict, with the reason if it is undecided.
-func said(v checker.Verdict) string {
-	if v.Outcome == checker.Undecided {
-		return fmt.Sprintf("is undecided, %s", v.Reason)
-	}
-	if v.Outcome == checker.Violated {
-		return "is violated all the same"
-	}
-	return string(v.Outcome)
-}
-
 // sizeOf describes a scenario's size.
 func sizeOf(s scenarios.Scenario) string {
 	clients := s.Load.EphemeralClients + s.Load.PersistentClients + s.Load.Subscribers + s.Load.Servers +
@@ -289,6 +223,9 @@ func sizeOf(s scenarios.Scenario) string {
 			faults++
 		}
 	}
-	return fmt.Sprintf("faults: %d, nodes: %d, clients: %d, operations a second: %g, lasts %s",
-		faults, s.Cluster.Nodes, clients, s.Load.OperationsPerSecond, inSeconds(s.Lasts))
+	size := fmt.Sprintf("faults: %d, nodes: %d, clients: %d", faults, s.Cluster.Nodes, clients)
+	if s.Load.OperationsPerSecond > 0 {
+		size += fmt.Sprintf(", operations a second: %g", s.Load.OperationsPerSecond)
+	}
+	return size + ", lasts " + inSeconds(s.Lasts)
 }

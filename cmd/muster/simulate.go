@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -21,11 +22,12 @@ import (
 )
 
 type simulateFlags struct {
-	seed   uint64
-	seeds  int
-	jobs   int
-	out    string
-	verify bool
+	seed      uint64
+	seedGiven bool // or else a scenario's own seed comes first
+	seeds     int
+	jobs      int
+	out       string
+	verify    bool
 	variant
 	trace       string
 	node        string
@@ -89,6 +91,7 @@ func newSimulateCommand() *cobra.Command {
   muster simulate calm --node ../other/registry    # your own registry`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) error {
+			flags.seedGiven = command.Flags().Changed("seed")
 			chosen, err := choose(names)
 			if err != nil {
 				return err
@@ -134,7 +137,7 @@ func newSimulateCommand() *cobra.Command {
 			return b.report(command, flags.out, flags.plan(chosen))
 		},
 	}
-	seedFlag(command, &flags.seed, 1, "the first seed")
+	seedFlag(command, &flags.seed, 1, "the first seed; if left out, a scenario's own comes before the default")
 	countFlag(command, &flags.seeds, "seeds", "", 1, "how many consecutive seeds")
 	jobsFlag(command, &flags.jobs)
 	command.Flags().StringVarP(&flags.out, "out", "o", "runs", "`folder` for the run folders")
@@ -183,8 +186,12 @@ func upgrades(s scenarios.Scenario) bool { return slices.Contains(s.Plan.Kinds()
 func (f simulateFlags) plan(chosen []scenarios.Scenario) []scenarios.Job {
 	var jobs []scenarios.Job
 	for _, s := range chosen {
+		first := f.seed
+		if !f.seedGiven {
+			first = cmp.Or(s.Seed, first)
+		}
 		for i := range f.seeds {
-			seed := f.seed + uint64(i)
+			seed := first + uint64(i)
 			folder := folderOf(f.out, seed, s.Name, f.protocol, f.profile, f.broken.short(), wordOf(f.registry),
 				programName("node", f.node), programName("next", f.next))
 			jobs = append(jobs, scenarios.Job{Scenario: s, Seed: seed, Folder: folder})
