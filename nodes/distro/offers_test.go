@@ -20,10 +20,11 @@ func TestCopiesThatTheOwnerDoesNotMention(t *testing.T) {
 	for _, each := range []struct {
 		name string
 		// silent is the age of the copy's news, and removed that of a removal which the others were told of.
-		silent, removed time.Duration
-		timeout, want   string
+		silent, removed       time.Duration
+		timeout, exempt, want string
 	}{
 		{name: "alive", want: all},
+		{name: "it would never expire", exempt: "true"},
 		{name: "expired", silent: 31 * second},
 		{name: "within its own timeout", silent: 31 * second, timeout: "90000", want: all},
 		{name: "older than any tombstone", silent: time.Hour, timeout: "86400000"},
@@ -40,7 +41,9 @@ func TestCopiesThatTheOwnerDoesNotMention(t *testing.T) {
 					}
 					time.Sleep(6 * second)
 					instance, holder := owned("a:1", 1), c.nodes["b:2"].registry
-					instance.Metadata = map[string]string{registry.DeleteTimeoutKey: each.timeout}
+					instance.Metadata = map[string]string{
+						registry.DeleteTimeoutKey: each.timeout, "enableClientBeat": each.exempt,
+					}
 					id := holder.InstanceClient(orders, instance.IP, instance.Port, instance.Cluster, true)
 					if holder.Responsible(id) {
 						holder = c.nodes["c:3"].registry
@@ -98,4 +101,30 @@ func TestASlowOfferUndoesNoDeregistration(t *testing.T) {
 		require.NoError(t, err)
 		require.False(t, a.has(instance))
 	})
+}
+
+func TestAFullNodeAdoptsNothing(t *testing.T) {
+	instance := owned("a:1", 1)
+	id := registry.ClientID(instance.IP, instance.Port, true)
+	full := registry.New(registry.Options{
+		Self: "a:1", Owner: func(string) string { return "a:1" }, Limits: registry.Limits{Bytes: 1},
+	})
+	full.Deregister(orders, id)
+	require.ErrorIs(t, full.Adopt(registry.ClientData{
+		ID: id, Revision: 1, Published: []registry.ServicePublished{{Service: orders, Published: instance}},
+	}), registry.ErrFull)
+}
+
+func TestNothingIsOfferedWhereNothingExpires(t *testing.T) {
+	for keepSilent, want := range map[bool]int{false: 1, true: 0} {
+		synctest.Test(t, func(t *testing.T) {
+			holder := registry.New(registry.Options{
+				Self: "b:2", Owner: func(string) string { return "a:1" }, KeepSilent: keepSilent,
+			})
+			require.NoError(t, holder.RegisterEphemeral(orders, owned("a:1", 1)))
+			time.Sleep(10 * time.Second)
+			_, living := holder.DropUnlisted("a:1", nil, func(string) bool { return true }, dropGrace)
+			require.Len(t, living, want)
+		})
+	}
 }

@@ -74,7 +74,8 @@ func (d *Distro) change(request *DistroDataRequest, late time.Duration) (offered
 	return offered
 }
 
-// offer returns as many of the clients as fit into an answer. The next verification asks for the rest.
+// offer returns as many of the clients as fit into an answer. The next verification asks for the rest. A client that
+// is larger than an answer is never offered.
 func (d *Distro) offer(clientIDs []string) (offered []registry.ClientData) {
 	size := 0
 	for _, id := range clientIDs {

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/model"
@@ -22,10 +21,6 @@ const (
 	// cleanInterval is how often empty services are looked for.
 	cleanInterval = 60 * time.Second
 )
-
-// skipKey is the metadata key that exempts an instance from checks, despite its name (Nacos:
-// InstanceEnableBeatCheckInterceptor).
-const skipKey = "enableClientBeat"
 
 // The defects of this package.
 const (
@@ -193,7 +188,7 @@ func (l *Liveness) Check(now time.Time) {
 // checkOne checks one instance. Only silence since listening makes it unhealthy. Once that holds, earlier silence
 // counts towards its removal too, less the time in which the former owner may have heard beats.
 func (l *Liveness) checkOne(p registry.Publication, listening, now time.Time) {
-	if value, set := p.Setting(skipKey); set && strings.EqualFold(value, "true") {
+	if p.Exempt() {
 		return
 	}
 	silent := now.Sub(p.Beat)

@@ -126,7 +126,7 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 	}
 	n.state = registry.New(registry.Options{
 		Profile: o.Profile, Self: o.Address, Owner: n.membership.Owner, QuietPersistent: o.QuietPersistent,
-		Ages: o.Ages, Limits: registry.Limits{Bytes: o.DataMiB << 20},
+		KeepSilent: o.KeepSilent, Ages: o.Ages, Limits: registry.Limits{Bytes: o.DataMiB << 20},
 	})
 	// The prober precedes Raft, so that it sees the instances in the snapshot.
 	n.prober = probe.New(probe.Options{Registry: n.state, Propose: n.propose, Log: o.Log})

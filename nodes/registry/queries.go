@@ -2,6 +2,7 @@ package registry
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"muster/model"
@@ -134,21 +135,23 @@ type Publication struct {
 	Cover *InstanceMetadata
 }
 
-// Setting looks up a key in the operator's overrides, then in the instance's metadata.
-func (p Publication) Setting(key string) (string, bool) {
+// setting looks up a key in the operator's overrides, then in the instance's metadata.
+func (p Publication) setting(key string) string {
 	if p.Cover != nil {
 		if value, set := p.Cover.Extend[key]; set {
-			return value, true
+			return value
 		}
 	}
-	value, set := p.Metadata[key]
-	return value, set
+	return p.Metadata[key]
 }
+
+// Exempt reports whether the instance's beats are not checked. That is what the key means, despite its name (Nacos:
+// InstanceEnableBeatCheckInterceptor).
+func (p Publication) Exempt() bool { return strings.EqualFold(p.setting("enableClientBeat"), "true") }
 
 // Timeout returns the instance's value for BeatTimeoutKey or DeleteTimeoutKey.
 func (p Publication) Timeout(key string) time.Duration {
-	value, _ := p.Setting(key)
-	return time.Duration(min(ParseMillis(key, value), maxMillis)) * time.Millisecond
+	return time.Duration(min(ParseMillis(key, p.setting(key)), maxMillis)) * time.Millisecond
 }
 
 // Publications lists what a client publishes, in the order of services.

@@ -21,8 +21,10 @@ type Options struct {
 	Owner func(tag string) string
 	// QuietPersistent turns off pushes of persistent services, as reported of some Nacos 2 releases.
 	QuietPersistent bool
-	Limits          Limits
-	Ages            Ages
+	// KeepSilent says that nobody removes silent instances.
+	KeepSilent bool
+	Limits     Limits
+	Ages       Ages
 }
 
 // Registry holds one node's state.

@@ -35,16 +35,27 @@ func (r *Registry) DropUnlisted(
 }
 
 // livesAt reports whether a client has an instance that will not have expired at a time, even without further beats.
-// No timeout counts for more than tombstoneAge, after which a deregistration would be forgotten.
+// No timeout counts for more than tombstoneAge, after which a deregistration would be forgotten. A client that would
+// never expire does not count at all: if it was deregistered, an offer would bring it back for good.
 func (r *Registry) livesAt(c *client, at time.Time) bool {
-	return slices.ContainsFunc(r.appendPublications(nil, c), func(p Publication) bool {
+	all := r.appendPublications(nil, c)
+	if r.options.KeepSilent || !r.switches.HealthCheckEnabled || slices.ContainsFunc(all, Publication.Exempt) {
+		return false
+	}
+	return slices.ContainsFunc(all, func(p Publication) bool {
 		return at.Sub(p.Beat) < min(p.Timeout(DeleteTimeoutKey), tombstoneAge)
 	})
 }
 
 // Adopt is ApplySync for a copy that a peer offers. Unlike a change, a copy must be clearly later than what this node
-// knows, or it could undo a deregistration.
+// knows, or it could undo a deregistration. A node that has no room for tombstones cannot know, and returns ErrFull.
 func (r *Registry) Adopt(data ClientData) error {
+	r.mu.RLock()
+	err := r.fits("a peer's copy", tombstoneSize+int64(len(data.ID)), 0)
+	r.mu.RUnlock()
+	if err != nil {
+		return err
+	}
 	if r.Silent(data.ID)-tolerance > data.Silent {
 		return r.ApplySync(data)
 	}
