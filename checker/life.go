@@ -11,7 +11,7 @@ import (
 
 // lifeOf describes the instance that e is about: its client's last action, and when each node listed it. It returns
 // nothing if no client wrote the instance.
-func lifeOf(in Input, ephemeral bool, e Evidence) (life []Clause, at time.Duration) {
+func lifeOf(in Input, ephemeral bool, property Property, e Evidence) (life []Clause, at time.Duration) {
 	r := in.record(ephemeral)
 	var actions []action
 	for _, a := range r.actions {
@@ -44,7 +44,7 @@ func lifeOf(in Input, ephemeral bool, e Evidence) (life []Clause, at time.Durati
 	var did Clause
 	since := actions[0].invoked
 	silent := ephemeral && sign != nil && (write == nil || write.call != model.Deregister) &&
-		e.T-sign.invoked > in.Bounds.UnhealthyAfter
+		e.T-sign.invoked > in.Bounds.UnhealthyAfter && property != Spread
 	switch {
 	case silent:
 		since = sign.invoked

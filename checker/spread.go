@@ -39,7 +39,7 @@ func spread(_ context.Context, in Input) Verdict {
 				continue
 			}
 			write := writes[due-1]
-			if !onlyDown(in.Plan, times, span{write.invoked, v.answered}) {
+			if !onlyDown(in.Plan, times, span{write.invoked, v.answered}) || outOfReach(in, actions[id], write.action) {
 				continue
 			}
 			looks, elsewhere = looks+1, elsewhere || v.node != write.node
@@ -90,6 +90,13 @@ func standing(actions []action, bounds Bounds) []standingWrite {
 	}
 	slices.SortStableFunc(all, func(a, b standingWrite) int { return cmp.Compare(a.due.from, b.due.from) })
 	return all
+}
+
+// outOfReach reports whether a deregistration came over another connection than earlier calls of its client. What the
+// former connection registered stays until the peers give up on that connection's node.
+func outOfReach(in Input, actions []action, write action) bool {
+	return in.Run.Protocol == string(model.GRPC) && write.call == model.Deregister &&
+		slices.ContainsFunc(actions[:sent(actions, write.invoked)], func(a action) bool { return a.node != write.node })
 }
 
 // onlyDown reports whether some nodes were down for all of a period, and no other fault or recovery touches it.

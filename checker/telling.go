@@ -67,7 +67,7 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 		}
 		told[e.Service.String()+e.Instance] = true
 		for _, ephemeral := range []bool{false, true} {
-			life, at := lifeOf(in, ephemeral, e)
+			life, at := lifeOf(in, ephemeral, v.Property, e)
 			if len(life) == 0 {
 				continue
 			}
@@ -133,12 +133,7 @@ func clusterStory(in Input, until time.Duration) []Sentence {
 		}
 	}
 	for _, s := range in.Plan.Strikes {
-		// A fault's sentence says when it ended. A restart is more than that end: the node begins anew.
-		said := s.Ends() && s.Kind != run.KindRestart && (s.Kind == run.KindHeal ||
-			slices.ContainsFunc(in.Plan.Strikes, func(fault run.Strike) bool {
-				return fault.Until == s.At && slices.Contains(fault.Kind.UndoneBy(), s.Kind)
-			}))
-		if s.Skipped == "" && !said {
+		if s.Skipped == "" && !toldByFaults(in.Plan, s) {
 			told = append(told, sentence(s.At, "", Clause{
 				struck(s), fmt.Sprintf("fault of %s: %s; %s", seconds(s.At), s.Text, cmp.Or(s.Evidence, "no evidence")),
 			}))
@@ -162,6 +157,21 @@ func clusterStory(in Input, until time.Duration) []Sentence {
 		told = append(told, Sentence{Text: fmt.Sprintf("The timeline has earlier faults or elections, %d more.", left)})
 	}
 	return told
+}
+
+// toldByFaults reports whether a strike only ends faults, whose sentences say when they ended. A restart is more than
+// that end: the node begins anew.
+func toldByFaults(plan run.Plan, s run.Strike) bool {
+	if !s.Ends() || s.Kind == run.KindRestart || s.Kind == run.KindHeal {
+		return s.Kind == run.KindHeal
+	}
+	var freed []string
+	for _, fault := range plan.Strikes {
+		if fault.Until == s.At && slices.Contains(fault.Kind.UndoneBy(), s.Kind) {
+			freed = append(freed, fault.Machines...)
+		}
+	}
+	return !slices.ContainsFunc(s.Machines, func(machine string) bool { return !slices.Contains(freed, machine) })
 }
 
 // wentDown reports whether a fault ended a node's program, or started it again, between two moments.

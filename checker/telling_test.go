@@ -58,6 +58,11 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 				observes("n1", 15.5, 18, instance(7, "1")).allObserve(31, 100),
 			Durable, []string{"n1 listed it so until 17.5 s (not at 31.0 s);"},
 		},
+		"a registration that does not spread": {
+			ephemeralStory(90).fault(run.KindCrash, 10, 80).registers("c1", instance(1, "1"), 20, 20.1).
+				observes("n2", 20, 40, instance(1, "1")).observes("n2", 40, 45),
+			Spread, []string{"n1 acknowledged c1's registration of 10.0.0.1:80 at 20.1 s;"},
+		},
 		"a sync that failed": {
 			ephemeralStory(60).fault(run.KindIsolate, 4, 10).registers("e1", instance(1, "1"), 5, 5.1).
 				logs(0, "n2", run.EventNodeStart, map[string]any{"node": "10.0.0.2:8848"}).
@@ -175,11 +180,13 @@ func TestOfManyFaultsTheLastAreTold(t *testing.T) {
 func TestARemedyIsToldOnlyIfItsFaultGoesOn(t *testing.T) {
 	s := persistentStory().allObserve(20, 100)
 	s.in.Plan.Strikes = []run.Strike{
-		{At: at(2), Until: at(9), Kind: run.KindPause, Text: "pause n1, n2", Bit: true},
-		{At: at(5), Kind: run.KindResume, Text: "resume n1", Bit: true},
-		{At: at(9), Kind: run.KindResume, Text: "resume n2", Bit: true},
+		{At: at(2), Until: at(9), Kind: run.KindPause, Text: "pause n1, n2", Machines: []string{"n1", "n2"}, Bit: true},
+		{At: at(3), Until: at(5), Kind: run.KindPause, Text: "pause n3", Machines: []string{"n3"}, Bit: true},
+		{At: at(5), Kind: run.KindResume, Text: "resume n1, n3", Machines: []string{"n1", "n3"}, Bit: true},
+		{At: at(9), Kind: run.KindResume, Text: "resume n2", Machines: []string{"n2"}, Bit: true},
 	}
-	require.Equal(t, "muster paused n1, n2 from 2.0 s to 9.0 s. muster resumed n1 at 5.0 s.", toldOf(s, Durable))
+	require.Equal(t, "muster paused n1, n2 from 2.0 s to 9.0 s. n3 stood still from 3.0 s to 5.0 s. "+
+		"muster resumed n1, n3 at 5.0 s.", toldOf(s, Durable))
 }
 
 // Faults are told in the past tense, and each clause of the story says what shows it.
