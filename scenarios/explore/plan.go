@@ -148,6 +148,8 @@ func (p *planner) diskFails() bool {
 func (p *planner) strike(at time.Duration, kind run.Kind, role scenarios.Role) bool {
 	changes := func(k run.Kind) bool { return k.Family() == run.MembershipFamily }
 	changed := slices.ContainsFunc(p.Scenario.Plan.Kinds(), changes)
+	removes := func(k run.Kind) bool { return changes(k) && k != run.KindAddNode }
+	removed := slices.ContainsFunc(p.Scenario.Plan.Kinds(), removes)
 	stopped := slices.ContainsFunc(inForce(p.Scenario.Plan), func(s scenarios.Step) bool {
 		return s.Fault.Kind.Fault().Stops
 	})
@@ -159,11 +161,11 @@ func (p *planner) strike(at time.Duration, kind run.Kind, role scenarios.Role) b
 	case changes(kind) && (p.diskFails() || changed):
 		// The list of members is a file. And a second change could take the majority away for good.
 		return false
-	case named && (changes(kind) && stopped || ends && changed):
+	case named && (removes(kind) && stopped || ends && removed):
 		return false // it could be both removed and stopped, and would then be started again
 	case kind == run.KindAddNode || kind == run.KindReplaceNode:
 		p.Scenario.Cluster.Spares = 1
-	case role == scenarios.Leader && ends && changed:
+	case role == scenarios.Leader && ends && removed:
 		role = scenarios.Any // a removed node may still lead, and nobody would restart that
 	}
 	p.add(at, p.fault(kind, role))

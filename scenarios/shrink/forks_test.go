@@ -53,6 +53,7 @@ func TestForkedRunsAreThoseMadeFromTheStart(t *testing.T) {
 		got, err := forks.Drive(t.Context(), s, folder)
 		require.NoError(t, err, c.name)
 		require.Equal(t, want.TraceHash, got.TraceHash, c.name)
+		require.Equal(t, want.Checksums, got.Checksums, c.name)
 		require.Equal(t, c.forked, got.Cost.Shared > 0, c.name)
 	}
 	for range 6 {
