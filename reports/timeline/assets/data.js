@@ -63,7 +63,8 @@ function readRun(tables) {
   run.messages = readMessages(run, tables);
   run.evidence = rows(tables.evidence, (t, property, text, orders, client, number, node, service, name) => ({
     kind: "evidence", t, end: t, property: texts[property], text: texts[text], orders: texts[orders],
-    node: texts[node], item: run.services.get(texts[service])?.items.get(texts[name]),
+    node: texts[node], service: run.services.get(texts[service]),
+    item: run.services.get(texts[service])?.items.get(texts[name]),
     op: run.operations.find((op) => number && op.number === number && op.client === texts[client]),
   }));
   for (const evidence of run.evidence) evidence.item ??= evidence.op?.item;

@@ -75,6 +75,18 @@ class Details {
     return between(this.run.messages, from, to).filter((message) => named(message.body));
   }
 
+  // failedSyncs lists those of a time that name an item, and the others to some nodes. A line names only the first
+  // client of a batch, and a client's name need not hold an address.
+  failedSyncs(item, from, to, nodes) {
+    const named = naming(item.address);
+    const failed = between(this.run.lines, from, to).filter((line) => line.name === "distro.sync.failed");
+    return [
+      this.list("Failed syncs that name it", failed.filter((line) => named(line.text))),
+      this.run.nodes.filter((node) => nodes.includes(node)).map((node) => this.list(`Other failed syncs to ${node}`,
+        failed.filter((line) => !named(line.text) && line.text.includes(`target=${node} `)))),
+    ];
+  }
+
   of(mark) {
     const when = seconds(mark.t, 6) + (mark.end > mark.t ? `, for ${duration(mark.end - mark.t)}` : "");
     const faults = this.run.faults.filter((fault) => fault !== mark && fault.t <= mark.end && fault.end >= mark.t);
@@ -148,12 +160,24 @@ class Details {
     const until = (removes && op.item.operations.find((each) => each.t > op.t && leaves(each))?.t) || Infinity;
     const seen = op.item.changes.map((changes) => between(changes, op.t, until).find((c) => leaves(op, c.version)));
     const never = this.run.viewers.filter((_, index) => !seen[index] && op.service.views[index].answers.length);
-    const end = Math.max(op.end, Math.min(op.end + 2 * SOON, (next?.t ?? Infinity) - 1), ...seen.map((c) => c?.t ?? 0));
-    const told = this.about(op.item, op.version, op.t, end).filter((m) => this.run.nodes.includes(m.to));
+    const { nodes, lasted, partial } = this.run;
+    const last = Math.max(op.end, (next?.t ?? lasted + 1) - 1); // until then it is the item's latest write
+    const end = Math.max(op.end, Math.min(op.end + 2 * SOON, last), ...seen.map((c) => c?.t ?? 0));
+    const told = this.about(op.item, op.version, op.t, end).filter((m) => nodes.includes(m.to));
+    const known = Math.min(Math.max(end, last), partial.messages?.[1] ?? Infinity);
+    const arrived = between(op.item.messages, op.t, known).filter((m) => !m.lost);
+    const firsts = nodes.map((node) => arrived.find((m) => m.to === node));
+    const decoded = op.outcome !== "fail" && op.item.messages.length && decodedAt(this.run, op.t);
+    const untold = decoded ? nodes.filter((node, i) => node !== op.node && !firsts[i]) : [];
+    const overtaken = op.item.messages.filter((m) => m.internal && !routine(m) && m.t < op.t && m.end > op.end);
     return [
       this.list("First seen", seen.filter(Boolean).sort(byTime)),
       never.length && element("p", {}, `No answer of ${never.join(", ")} shows a change by it.`),
-      this.messages("Who told whom", op.t, told),
+      this.messages("Who told whom", op.t, [...told, ...firsts.filter(Boolean)]),
+      untold.length && element("p", {}, `No decoded message that names it, sent from ${seconds(op.t)} to ` +
+        `${seconds(known)}, reached ${untold.join(", ")}. Snapshots and whole lists can tell without naming.`),
+      this.failedSyncs(op.item, op.t, last, [...untold, ...never.filter((node) => node !== op.node)]),
+      this.list("Sent before it, arrived after it", overtaken),
       this.list("The next write", [next]),
     ];
   }
@@ -167,60 +191,88 @@ class Details {
     ];
   }
 
-  // life returns an item's writes and changes, its expiries, its clients' silences, and its last beat before a time.
+  // life returns an item's writes, changes and log lines, its clients' silences, and its last beat before a time.
   life(item, t) {
     const named = naming(item.address);
     const clients = new Set(item.operations.map((op) => op.client));
     return [
       ...item.operations.filter(writes), ...item.changes.flat(),
-      ...this.run.lines.filter((line) => line.name.startsWith("instance.") && named(line.text)),
+      ...this.run.lines.filter((line) => /^(instance|client|distro)\./.test(line.name) && named(line.text)),
       ...this.run.operations.filter((op) => ["silent", "resumed"].includes(op.call) && clients.has(op.client)),
       item.operations.findLast((op) => op.call === "beat" && op.outcome === "ok" && op.end <= t),
     ].filter(Boolean).sort(byTime);
   }
 
-  evidence({ t, op, item, text, orders }) {
+  evidence({ t, op, node, item, text, orders }) {
     const life = item ? this.life(item, t) : [];
     const now = countUntil(life, t);
+    const written = item?.operations.findLast((each) => writes(each) && each.outcome === "ok" && each.end <= t);
     return [
-      element("p", {}, text), this.list("Shown by", [op]),
+      element("p", {}, text), this.list("Shown by", [op]), this.list("The last acknowledged write", [written]),
+      item && this.failedSyncs(item, written?.t ?? 0, t, [node]),
       this.list(`${item?.name} until then`, life.slice(Math.max(0, now - 10), now)),
       this.list("Afterwards", life.slice(now, now + 6)),
       orders && [element("h4", {}, "Why there is no order"), element("p", {}, orders)],
     ];
   }
 
-  // listsAt returns a table of what each node listed in its last answer before a moment. Differences come first.
+  // listsAt returns a table of what each node listed in its last answer before a moment. The node, the service and the
+  // item of first come first, and then differences.
   listsAt(t, services, first) {
     const { viewers, roles } = this.run;
-    const head = viewers.map((node) => element("th", { scope: "col" }, node, " ",
+    const columns = (cells) => {
+      const index = viewers.indexOf(first.node);
+      return index < 0 ? cells : [cells[index], ...cells.toSpliced(index, 1)];
+    };
+    const head = columns(viewers).map((node) => element("th", { scope: "col" }, node, " ",
       element("small", {}, roles.findLast((role) => role.node === node && role.t <= t && role.end >= t)?.role)));
-    const parts = services.map((service) => this.serviceAt(t, service)).filter((part) => part.rows.length > 1);
-    parts.sort((a, b) => (b.service === first) - (a.service === first) || b.differs - a.differs);
+    const parts = services.map((service) => this.serviceAt(t, service, first.item)).filter(({ rows }) => rows[1]);
+    parts.sort((a, b) => (b.service === first.service) - (a.service === first.service) || b.differs - a.differs);
     if (!parts.length) return aside("No node's last answer lists anything.");
     const body = element("tbody");
+    const row = ([className, name, cells]) => element("tr", { className },
+      element("th", { scope: "row" }, name), columns(cells()).map((cell) => element("td", {}, cell)));
     return [
       element("table", {}, element("thead", {}, element("tr", {}, element("td"), head)), body),
-      paged(body, parts.flatMap((part) => part.rows), 60, (row) => row()),
+      paged(body, parts.flatMap((part) => part.rows), 60, row),
+      parts.some((part) => part.differs) && aside("≠ nodes disagree; ≈ a write between their answers explains it"),
     ];
   }
 
-  serviceAt(t, service) {
+  serviceAt(t, service, first) {
     const answers = service.views.map((view) => lastUntil(view.answers, t, "end"));
+    const wholes = service.views.map((view) => view.answers.findLast((op) => op.end <= t && op.call !== "get"));
     const states = sorted([...service.items.values()]).map((item) => {
-      const changes = item.changes.map((all) => lastUntil(all, t));
-      return { item, changes, differs: new Set(changes.filter((_, i) => answers[i]).map((c) => c?.version)).size > 1 };
-    }).filter(({ changes }) => changes.some((change) => change?.version)).sort((a, b) => b.differs - a.differs);
-    const row = (className, name, cells) => element("tr", { className },
-      element("th", { scope: "row" }, name), cells.map((cell) => element("td", {}, cell)));
+      const gets = item.operations.filter((op) => op.call === "get" && op.outcome === "ok" && op.end <= t);
+      const seen = this.run.viewers.map((node, i) => {
+        const get = gets.findLast((op) => (op.node || ANY) === node);
+        return { change: lastUntil(item.changes[i], t), answer: get && !(wholes[i]?.end > get.end) ? get : wholes[i] };
+      });
+      return { item, seen, differs: difference(item, seen.filter(({ answer }) => answer)) };
+    }).filter(({ item, seen }) => item === first || seen.some(({ change }) => change?.version));
+    states.sort((a, b) => (b.item === first) - (a.item === first) || b.differs - a.differs);
     const age = (op) => (op ? this.link(op, `${duration(t - op.end)} ago`) : "no answer yet");
-    const cell = (change, i) => (change ? this.link(change, change.version ? versionText(change.version) : "not listed")
-      : answers[i] && "not listed");
-    const rows = states.map(({ item, changes, differs }) =>
-      () => row(differs ? "differs" : "", (differs ? "≠ " : "") + item.name, changes.map(cell)));
-    rows.unshift(() => row("service", service.name, answers.map(age)));
-    return { service, differs: states[0]?.differs, rows };
+    const text = (change) => (change?.version ? versionText(change.version) : "not listed");
+    const cell = ({ change, answer }) => (change ? this.link(change, text(change)) : answer && text());
+    const rows = states.map(({ item, seen, differs }) =>
+      [differs === DISAGREE ? "differs" : "", SIGNS[differs] + item.name, () => seen.map(cell)]);
+    rows.unshift(["service", service.name, () => answers.map(age)]);
+    return { service, differs: states.reduce((most, { differs }) => Math.max(most, differs), AGREE), rows };
   }
+}
+
+const [AGREE, DIFFER_IN_AGE, DISAGREE] = [0, 1, 2];
+const SIGNS = ["", "≈ ", "≠ "];
+
+// difference compares what nodes answered of an item with the newest answer. Two answers differ only in age if a write
+// between them leaves what the later one shows.
+function difference(item, seen) {
+  const explains = ({ answer: early }, { answer: late, change }) => early.t <= late.end && item.operations.some((op) =>
+    op.t <= late.end && op.end >= early.t && op.outcome !== "fail" && leaves(op, change?.version));
+  const [newest] = seen.toSorted((a, b) => b.answer.end - a.answer.end);
+  const others = seen.filter(({ change }) => change?.version !== newest.change?.version);
+  if (!others.length) return AGREE;
+  return others.every((other) => explains(other, newest) || explains(newest, other)) ? DIFFER_IN_AGE : DISAGREE;
 }
 
 function decodedAt(run, t) {

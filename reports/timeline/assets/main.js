@@ -3,6 +3,12 @@ const part = (name) => document.getElementById(`timeline-${name}`);
 const FILTERS = ["search", "service", "node", "call"];
 const clamp = (value, least, most) => Math.max(least, Math.min(value, most));
 
+// hintAtMore says when columns are out of sight, since many browsers hide their scroll bars.
+function hintAtMore() {
+  const { scrollLeft, scrollWidth, clientWidth } = part("lists");
+  part("beyond").style.visibility = scrollLeft + clientWidth < scrollWidth - 1 ? "" : "hidden";
+}
+
 // Timeline keeps what is shown: the time in sight, the chosen moment, the filters, and the selected lane and mark.
 class Timeline {
   constructor(run) {
@@ -61,13 +67,18 @@ class Timeline {
     part("back").hidden = !this.trail.length;
     const fill = (name, ...parts) => {
       part(name).replaceChildren(element("div", {}, parts));
-      part(name).scrollTop = 0;
+      part(name).scrollTo(0, 0);
     };
     if (selected) fill("details", details.of(selected));
     else if (found) fill("details", details.list("Found", found, "Nothing matches."));
     else fill("details", aside("Select a mark to see what is behind it."), details.moment(at));
     const services = sorted([...run.services.values()]).filter(({ name }) => name === (state.filters.service || name));
-    fill("lists", details.listsAt(at, services, selected?.service ?? selected?.item?.service));
+    const subject = [selected, run.evidence[0]].find((mark) => mark?.item || mark?.service);
+    fill("lists", details.listsAt(at, services, {
+      node: selected?.node || selected?.to || run.evidence[0]?.node,
+      service: subject?.item?.service ?? subject?.service, item: subject?.item,
+    }));
+    hintAtMore();
     if (part("decode")) part("decode").hidden = decodedAt(run, at);
   }
 
@@ -212,6 +223,8 @@ function answerControls(timeline) {
   addEventListener("hashchange", () => timeline.recall(location.hash));
   part("chart").onscroll = matchMedia("(prefers-color-scheme: dark)").onchange = () => chart.draw();
   new ResizeObserver(() => chart.draw()).observe(part("chart"));
+  part("lists").onscroll = hintAtMore;
+  new ResizeObserver(hintAtMore).observe(part("lists"));
   if (part("reruns")) offerReruns(part("reruns"), timeline.state, () => timeline.remember());
 }
 
@@ -219,6 +232,7 @@ async function start() {
   const run = readRun(await unpack(section.dataset.packed));
   const timeline = new Timeline(run);
   part("body").hidden = false;
+  section.style.setProperty("--columns", run.viewers.length);
   part("notice").textContent = Object.entries(run.partial)
     .map(([what, [from, to]]) => `This page holds ${what} from ${seconds(from)} to ${seconds(to)} only.`).join(" ");
   part("nodes").append(...run.viewers.map((node, index) =>
