@@ -178,6 +178,18 @@ func TestTheTimelineOpensOnWhatIsWrongInABrowser(t *testing.T) {
 			v.sees("details", "Sent before it, arrived after it 3.500 s n1 → n7 Distro 1 changed, arrived at 9.000 s")
 			v.sees("details", syncs)
 		})
+		check("short faults have labels", func(v visitor) {
+			v.run(`window.written = {}, document.querySelector("canvas").getContext("2d").fillText =
+				(text, x, y) => { written[text] = [x, y] }`)
+			v.run(`document.getElementById("timeline-chart").scrollTop = 0`)
+			v.follow("Whole run")
+			require.Subset(v, evaluate[[]string](v.T, ctx, "Object.keys(written)"),
+				[]string{"add n7 to the cluster", "pause n2 briefly"})
+			at := evaluate[[]float64](v.T, ctx, `(({left, top}, [x, y]) => [left + x, top + y])(
+				document.querySelector("canvas").getBoundingClientRect(), written["add n7 to the cluster"])`)
+			require.NoError(v, chromedp.Do(ctx, chromedp.MouseClickXY(at[0]+50, at[1])))
+			v.sees("details", "add n7 to the cluster 2.000000 s")
+		})
 	})
 	require.Empty(t, complaints)
 }

@@ -43,6 +43,7 @@ class Chart {
         2 * Math.max(top - down, down - top - height, 0) + (each.kind === "message" ? 2 : 0);
       if (distance < least) [mark, least] = [each, distance];
     }
+    mark ??= lane.marks.find((each) => each.label && this.visible(each) && x >= each.label[0] && x <= each.label[1]);
     const changes = lane.item?.changes[Math.floor((down - ABOVE_STRIPS) / STRIP)];
     return { lane, mark: mark ?? (changes && lastUntil(changes, this.time(x))) };
   }
@@ -97,8 +98,10 @@ class Chart {
     if (this.visible(stretch)) this.box(hue, x, y, width, height, opacity);
   }
 
+  font(weight) { return `${weight} 12px ${this.style.fontFamily}`; }
+
   write(hue, text, x, y, room, weight = 400) {
-    Object.assign(this.pen, { fillStyle: this.hue(hue), font: `${weight} 12px ${this.style.fontFamily}` });
+    Object.assign(this.pen, { fillStyle: this.hue(hue), font: this.font(weight) });
     const fits = Math.floor((text.length * room) / this.pen.measureText(text).width);
     if (fits >= text.length) this.pen.fillText(text, x, y + 1);
     else if (fits > 5) this.pen.fillText(`${text.slice(0, fits - 2)}…`, x, y + 1);
@@ -154,12 +157,28 @@ class Chart {
       this.drawMark(lane, mark);
       reached.set(mark.look, end);
     }
+    this.labelFaults(marks.filter((mark) => mark.kind === "fault"), this.y(lane) + lane.height / 2);
     const { selected } = this.state;
     if (!lane.marks.includes(selected) || !this.visible(selected)) return;
     const [top, height] = this.band(lane, selected);
     const [x, width] = this.extent(selected);
     Object.assign(this.pen, { strokeStyle: this.hue("ink"), lineWidth: 2 });
     this.pen.strokeRect(x - 4, this.y(lane) + top - 2, width + 8, height + 4);
+  }
+
+  // labelFaults lets a label run on to the next fault. That of a short fault goes to its left if more of it fits there.
+  labelFaults(faults, y) {
+    this.pen.font = this.font(400);
+    let taken = this.left;
+    faults.forEach((fault, i) => {
+      const [x, width] = this.extent(fault);
+      const needed = this.pen.measureText(fault.text).width + 1;
+      const after = Math.min(needed, (faults[i + 1] ? this.x(faults[i + 1].t) : this.width) - x - 10);
+      const before = Math.min(needed, x - taken - 10);
+      fault.label = width <= 40 && before > after ? [x - 6 - before, x - 6] : [x + 6, x + 6 + after];
+      this.write("ink", fault.text, fault.label[0], y, fault.label[1] - fault.label[0]);
+      taken = Math.max(x + width, fault.label[1]);
+    });
   }
 
   drawMark(lane, mark) {
@@ -171,7 +190,7 @@ class Chart {
       if (width > 40 && height > 10) this.write(ink, text, x + 5, y + height / 2, width - 8);
     };
     switch (mark.kind) {
-      case "fault": return labelled(`fault-${mark.family}`, "ink", mark.text, 0.4);
+      case "fault": return this.box(`fault-${mark.family}`, x, y, Math.max(width, 4), height, width > 4 ? 0.4 : 1);
       case "role": return labelled(...ROLE_HUES[mark.role], roleText(mark));
       case "evidence": return this.shape("bad", `M${x} ${y + height / 2 - 5}l5 5l-5 5l-5 -5z`);
       case "line": return this.box("ink", x, y, 2, height, 0.7);
