@@ -59,15 +59,25 @@ func (s *story) violations() ([]violation, error) {
 }
 
 // The last line of porcupine's script, and its replacement in an iframe. The frame has no size yet when the script
-// runs, so all labels would overlap. The replacement waits for layout, then scrolls to the violation.
+// runs, so all labels would overlap. The replacement waits for layout, then scrolls to the label of the first
+// operation that cannot follow. It also fits the legend, which has room for Helvetica only, to the font in use.
 const (
 	drawsAtOnce = "\n      render(data)\n"
 	drawsInTime = `
       addEventListener("load", () => requestAnimationFrame(() => {
         render(data)
-        const marks = document.querySelectorAll(":not(.hidden) > .linearization-invalid")
-        const invalid = Array.from(marks, (mark) => mark.getBoundingClientRect().left)
-        if (invalid.length > 0) scrollBy(Math.min(...invalid) - innerWidth / 2, 0)
+        const legend = document.querySelector("#legend svg")
+        const width = Math.ceil(legend.getBBox().width) + 4
+        legend.setAttribute("viewBox", "0 0 " + width + " 20")
+        legend.style.width = "min(" + width + "px, 100vw - 30px)"
+        const boxes = (selector) => Array.from(document.querySelectorAll(selector), (e) => e.getBoundingClientRect())
+        const [point] = boxes(":not(.hidden) > .linearization-invalid.linearization-point").sort((a, b) => a.x - b.x)
+        if (!point) return
+        const label = boxes("#canvas .history-text")
+          .filter((b) => b.top >= point.top && b.bottom <= point.bottom && b.right > point.x)
+          .sort((a, b) => a.x - b.x)[0] ?? point
+        scrollBy(Math.max(point.x - innerWidth / 2, Math.min(label.right + 30 - innerWidth, label.left - 30)),
+          Math.max(0, point.bottom + 30 - innerHeight))
       }))
 `
 )
