@@ -66,7 +66,7 @@ func (p publishers) within(value any, service string) (found []string) {
 }
 
 func (p publishers) withinObject(o object, service string) (found []string) {
-	if name := o.text("serviceName", "service", "name"); name != "" {
+	if name := o.text("serviceName", "service", "Service", "name"); name != "" {
 		service = name[strings.LastIndexAny(name, "@/")+1:]
 	}
 	if ip, port := o.text("ip"), o.text("port"); ip != "" && port != "" && service != "" {

@@ -11,8 +11,6 @@ import (
 	"unicode"
 
 	"muster/model/run"
-	"muster/nodes/consensus"
-	"muster/nodes/consensus/wire"
 	"muster/sim/trace"
 )
 
@@ -101,22 +99,6 @@ func rest(flow *trace.Flow, understood []piece, protocol string) (pieces []piece
 func opening(body string) string {
 	line, _, _ := strings.Cut(body, "\r\n")
 	return fmt.Sprintf("%d bytes: %.60s", len(body), line)
-}
-
-func readRaft(out, back []byte) (requests, answers []piece) {
-	describe := func(frames []wire.Frame) (pieces []piece) {
-		for i, frame := range frames {
-			line, commands := consensus.Describe(frame.Message)
-			body := string(bytes.Join(commands, []byte("\n")))
-			if kind := objectOf(body).text("kind"); kind != "" {
-				line += ": " + kind
-			}
-			pieces = append(pieces, piece{frame.End, i, "Raft", line, body})
-		}
-		return pieces
-	}
-	asked, answered := wire.ReadRecorded(out, back)
-	return describe(asked), describe(answered)
 }
 
 // unpacked returns a body without its gzip compression, if it has one.
