@@ -138,8 +138,8 @@ func (c Comparison) writeVerdicts(text *strings.Builder) {
 		if expected == "" {
 			expected = "–"
 		}
-		if v.Judgement != New && v.Judgement != Gone && v.Baseline.Expected != v.Current.Expected {
-			expected = fmt.Sprintf("%s (was: %s)", expected, v.Baseline.Expected)
+		if !slices.Contains([]Judgement{New, Failing, Gone}, v.Judgement) && v.Baseline.Expected != v.Current.Expected {
+			expected = fmt.Sprintf("%s (was: %s)", expected, cmp.Or(v.Baseline.Expected, "–"))
 		}
 		fmt.Fprintf(text, "| %s | %s | %s | %s | %s | %s | %s |\n",
 			sign(v.Judgement), cell(v.Scenario), v.Baseline.Property, expected, v.Baseline.counts(), v.Current.counts(),
@@ -158,8 +158,11 @@ func (c Comparison) writeFigures(text *strings.Builder) {
 			same++
 		}
 	}
-	fmt.Fprintf(text, "<details><summary>%s, median (least to greatest; runs); %d exactly the same</summary>\n\n",
-		plural(len(c.Figures), "figure", "figures"), same)
+	title := plural(len(c.Figures), "figure", "figures") + ", median (least to greatest; runs)"
+	if same > 0 {
+		title += fmt.Sprintf("; %d exactly the same", same)
+	}
+	fmt.Fprintf(text, "<details><summary>%s</summary>\n\n", title)
 	text.WriteString("| | scenario | figure | baseline | current | change | |\n|---|---|---|---|---|---|---|\n")
 	for _, f := range c.Figures {
 		fmt.Fprintf(text, "| %s | %s | %s | %s | %s | %s | %s |\n", sign(f.Judgement),
