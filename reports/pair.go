@@ -39,20 +39,13 @@ func WritePair(ctx context.Context, w io.Writer, one, other run.Folder, partings
 	writeDiffering(&text, "What was changed", a.inputs(), b.inputs())
 	if a.Run.TraceHash != "" && a.Run.TraceHash == b.Run.TraceHash {
 		text.WriteString("\nThey are the same run, bit for bit.\n")
-	} else {
-		writePartings(&text, a, b, partings)
+	} else if err := writePartings(&text, a, b, partings); err != nil {
+		return err
 	}
 	if !writeDiffering(&text, "What it came to", a.outcomes(), b.outcomes()) {
 		text.WriteString("\nThey came to the same verdicts.\n")
 	}
-	for side, s := range []*story{a, b} {
-		for _, v := range s.Verdicts {
-			if v.Outcome == checker.Violated {
-				told := fmt.Sprintf("%s is violated: %s. %s", v.Property, v.Reason, s.told(v.Property))
-				fmt.Fprintf(&text, "\nIn %c, %s\n", 'A'+side, strings.TrimSpace(told))
-			}
-		}
-	}
+	writeViolations(&text, a, b)
 	endA, endB := a.lastLists(), b.lastLists()
 	writeDiffering(&text, "Listed in the end by one run only", listedOnly(endA, endB), listedOnly(endB, endA))
 	writeDiffering(&text, "How often nodes logged an event", a.eventCounts(), b.eventCounts())
@@ -60,7 +53,34 @@ func WritePair(ctx context.Context, w io.Writer, one, other run.Folder, partings
 	return err
 }
 
-func writePartings(text *strings.Builder, a, b *story, partings []Parting) {
+// writeViolations tells each violation, once if both runs have it, and how to repeat a run that has one.
+func writeViolations(text *strings.Builder, a, b *story) {
+	told := [2][]string{a.violationsInWords(), b.violationsInWords()}
+	for side, s := range []*story{a, b} {
+		for _, words := range told[side] {
+			if !slices.Contains(told[1-side], words) {
+				fmt.Fprintf(text, "\nIn %c, %s\n", 'A'+side, words)
+			} else if side == 0 {
+				fmt.Fprintf(text, "\nIn both, %s\n", words)
+			}
+		}
+		if len(told[side]) > 0 && s.Run.Replay != "" {
+			fmt.Fprintf(text, "\n%c again: `%s`\n", 'A'+side, s.Run.Replay)
+		}
+	}
+}
+
+func (s *story) violationsInWords() (all []string) {
+	for _, v := range s.Verdicts {
+		if v.Outcome == checker.Violated {
+			happened := strings.TrimPrefix(s.happened(v), v.Reason)
+			all = append(all, strings.TrimSpace(fmt.Sprintf("%s is violated: %s. %s", v.Property, v.Reason, happened)))
+		}
+	}
+	return all
+}
+
+func writePartings(text *strings.Builder, a, b *story, partings []Parting) error {
 	partings = append(unsharedEvents(a, b), partings...)
 	var alike []string
 	for _, respect := range respects {
@@ -71,6 +91,18 @@ func writePartings(text *strings.Builder, a, b *story, partings []Parting) {
 			alike = append(alike, respect.name)
 		}
 	}
+	for i, p := range partings {
+		said := clippedApart(p.A, p.B)
+		partings[i].A, partings[i].B = said[0], said[1]
+	}
+	sent, covered, err := compareMessages(a, b)
+	if err != nil {
+		return err
+	}
+	if covered != "" && len(sent) == 0 {
+		alike = append(alike, "messages "+covered)
+	}
+	partings = append(sent, partings...)
 	slices.SortStableFunc(partings, func(p, q Parting) int { return cmp.Compare(p.At, q.At) })
 	text.WriteString("\n### Where they parted\n\nThe first difference in each respect. Once two runs have parted, " +
 		"chance differs too.\n")
@@ -79,12 +111,17 @@ func writePartings(text *strings.Builder, a, b *story, partings []Parting) {
 		for side, s := range []*story{a, b} {
 			page := url.URL{Path: filepath.ToSlash(s.Folder.Path(run.ReportFile))}
 			fmt.Fprintf(text, "  - %c: `%s` [timeline](%s#timeline?at=%.6f)\n",
-				'A'+side, strings.ReplaceAll(clippedApart(p.A, p.B)[side], "`", "'"), &page, p.At.Seconds())
+				'A'+side, strings.ReplaceAll([]string{p.A, p.B}[side], "`", "'"), &page, p.At.Seconds())
 		}
 	}
 	if len(alike) > 0 {
 		fmt.Fprintf(text, "\nAlike to the end, times aside: %s.\n", strings.Join(alike, "; "))
 	}
+	if covered == "" && a.Run.TraceHash != "" && b.Run.TraceHash != "" { // live runs have no messages
+		text.WriteString("\nMessages were not compared: `muster compare --messages` decodes them, " +
+			"and shows the first that differs.\n")
+	}
+	return nil
 }
 
 // clipped collapses white space and truncates text to longestPairCell.

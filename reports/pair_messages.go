@@ -1,0 +1,181 @@
+package reports
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/model/run"
+)
+
+const (
+	// messageSlack is how much earlier or later the other run may state the same. It covers the period of most timers.
+	messageSlack = 5 * time.Second
+	// counterpartSlack is how far apart two messages may be that are shown as each other's counterpart.
+	counterpartSlack = time.Second
+	// mostDirections is in how many directions the requests of a protocol are shown, and in how many its answers.
+	mostDirections = 2
+)
+
+// traffic is the requests of a protocol, or its answers.
+type traffic struct {
+	protocol string
+	answers  bool
+}
+
+// channel is one direction of traffic between two machines.
+type channel struct {
+	from, to string
+	traffic
+}
+
+// utterance is a message, prepared for comparison.
+type utterance struct {
+	run.Message
+	channel channel
+	kind    string
+	// topic is its kind, or for an answer what was asked.
+	topic      string
+	statements []string
+}
+
+type statement struct {
+	channel    channel
+	kind, text string
+}
+
+// talk is what the machines of a run sent, without heartbeats.
+type talk struct {
+	utterances []utterance
+	// stated holds the times of each statement, in order.
+	stated map[statement][]time.Duration
+}
+
+func talkOf(messages []run.Message) talk {
+	t := talk{stated: map[statement][]time.Duration{}}
+	asked := map[int]string{}
+	for _, m := range messages {
+		topic, answers := asked[m.Exchange]
+		if !answers {
+			topic = messageKind(m)
+			asked[m.Exchange] = topic
+		}
+		if heartbeat.MatchString(m.Summary) {
+			continue
+		}
+		u := utterance{m, channel{m.From, m.To, traffic{m.Protocol, answers}}, messageKind(m), topic, substanceOf(m)}
+		t.utterances = append(t.utterances, u)
+		for _, text := range u.statements {
+			s := statement{u.channel, u.kind, text}
+			t.stated[s] = append(t.stated[s], m.Sent)
+		}
+	}
+	return t
+}
+
+// lacks returns the statements of another run's message that this run does not make at about that time.
+func (t talk) lacks(u utterance) []string {
+	return slices.DeleteFunc(slices.Clone(u.statements), func(text string) bool {
+		times := t.stated[statement{u.channel, u.kind, text}]
+		i, _ := slices.BinarySearch(times, u.Sent-messageSlack)
+		return i < len(times) && times[i] <= u.Sent+messageSlack
+	})
+}
+
+// counterpart returns the message that this run sent in place of u, of the run own: the nearest on its topic, if
+// possible one that opens with the same statement. Another request that both runs made is none.
+func (t talk) counterpart(u utterance, own talk) (found utterance, ok bool) {
+	var least time.Duration
+	for _, other := range t.utterances {
+		distance := (other.Sent - u.Sent).Abs()
+		if other.channel != u.channel || other.topic != u.topic || distance > counterpartSlack {
+			continue
+		}
+		if other.statements[0] != u.statements[0] {
+			if !u.channel.answers && len(own.lacks(other)) == 0 {
+				continue
+			}
+			distance += counterpartSlack
+		}
+		if !ok || distance < least {
+			found, least, ok = other, distance, true
+		}
+	}
+	return found, ok
+}
+
+// compareMessages returns where the decoded messages of two runs part, and the time that both cover, in words. That is
+// "" if there is none.
+func compareMessages(a, b *story) (partings []Parting, covered string, err error) {
+	keptA, errA := a.Folder.ReadMessages(a.Run)
+	keptB, errB := b.Folder.ReadMessages(b.Run)
+	from, until := max(keptA.From, keptB.From), min(keptA.Until, keptB.Until)
+	if until <= from {
+		return nil, "", errors.Join(errA, errB)
+	}
+	covered = fmt.Sprintf("from %s to %s", moment(from), moment(until))
+	// Where decoding stops within a run, a message's like may lie just outside.
+	if from > 0 {
+		from += messageSlack
+	}
+	if until < max(a.Run.Lasted, b.Run.Lasted) {
+		until -= messageSlack
+	}
+	return messagePartings([2]talk{talkOf(keptA.Messages), talkOf(keptB.Messages)}, from, until), covered, nil
+}
+
+// messagePartings returns a channel's first message that states what the other run does not, for the channels of each
+// traffic that part first. It omits echoes: the same news on another channel, and the answer to a request that differs.
+func messagePartings(talks [2]talk, from, until time.Duration) (partings []Parting) {
+	type unshared struct {
+		utterance
+		side int
+	}
+	var all []unshared
+	for side, t := range talks {
+		for _, u := range t.utterances {
+			if from <= u.Sent && u.Sent <= until && len(talks[1-side].lacks(u)) > 0 {
+				all = append(all, unshared{u, side})
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(p, q unshared) int { return cmp.Compare(p.Sent, q.Sent) })
+	parted, told, exchanges := map[traffic][]channel{}, map[string]bool{}, map[[2]int]bool{}
+	for _, u := range all {
+		exchange, others := [2]int{u.side, u.Exchange}, parted[u.channel.traffic]
+		echo := exchanges[exchange]
+		exchanges[exchange] = true
+		if echo || len(others) == mostDirections || slices.Contains(others, u.channel) {
+			continue
+		}
+		parted[u.channel.traffic] = append(others, u.channel)
+		if news := fmt.Sprint(u.side, talks[1-u.side].lacks(u.utterance), u.kind); !told[news] {
+			told[news] = true
+			partings = append(partings, partingAt(u.utterance, u.side, talks))
+		}
+	}
+	return partings
+}
+
+// partingAt shows a message of one side and its counterpart, with the statements in which they differ.
+func partingAt(u utterance, side int, talks [2]talk) Parting {
+	other := talks[1-side]
+	line := func(u utterance, body string) string {
+		return strings.TrimSuffix(moment(u.Sent)+": "+u.Summary+": "+body, ": ")
+	}
+	own := strings.Join(other.lacks(u), " ")
+	said := [2]string{line(u, clipped(own)), "no such message"}
+	if instead, ok := other.counterpart(u, talks[side]); ok {
+		shared := func(text string) bool { return slices.Contains(u.statements, text) }
+		theirs := strings.Join(slices.DeleteFunc(slices.Clone(instead.statements), shared), " ")
+		if theirs == "" && instead.kind == u.kind {
+			theirs = "without that"
+		}
+		bodies := clippedApart(own, theirs)
+		said = [2]string{line(u, bodies[0]), line(instead, bodies[1])}
+	}
+	return Parting{u.Sent, fmt.Sprintf("%s from %s to %s", u.Protocol, u.From, u.To), said[side], said[1-side]}
+}
