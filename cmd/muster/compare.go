@@ -16,6 +16,7 @@ import (
 
 func newCompareCommand() *cobra.Command {
 	var write string
+	var messages bool
 	command := &cobra.Command{
 		Use:   "compare BASELINE CURRENT",
 		Short: "Check whether verdicts or figures got worse, and where two runs of one seed diverge",
@@ -27,14 +28,15 @@ scenarios use eight on each side (muster simulate --seeds 8). For the whole cata
 twenty. With fewer, it prints how many more it needs, and still detects a regression that many scenarios share.
 
 If each side is a single run of the same scenario and seed, it also shows them side by side: what was changed, where
-they diverged, and the result. This works for a run and one of its forks, too.
+they diverged, and the result. This works for a run and one of its forks, too. --messages decodes what the machines
+of both runs sent, and adds the first messages that differ in substance. Once both are decoded, the flag is not needed.
 
 --write saves one set as a baseline file instead. The file is small enough to commit.
 
 Exit codes: 0 nothing got worse; 1 something did, or a verdict that is not in the baseline fails; 2 some runs could
 not be read (they are listed, and the rest are compared).`,
 		Example: `  muster compare before after                      # folders of muster simulate --out
-  muster compare before/split-seed7 after/split-seed7
+  muster compare --messages before/split-seed7 after/split-seed7
   muster compare baseline.json runs > changes.md
   muster compare --write baseline.json runs`,
 		Args: func(command *cobra.Command, arguments []string) error {
@@ -74,6 +76,21 @@ not be read (they are listed, and the rest are compared).`,
 			if err != nil {
 				return err
 			}
+			var sideBySide string
+			if pair, ok := pairAt(arguments); ok && unread == nil {
+				if messages {
+					if err := decodePair(command, pair); err != nil {
+						return err
+					}
+				}
+				if sideBySide, err = pairInWords(command.Context(), pair); err != nil {
+					fmt.Fprintf(command.ErrOrStderr(), "the runs cannot be shown side by side: %v\n", err)
+				} else {
+					shortenForPair(&comparison)
+				}
+			} else if messages {
+				return errors.Join(errNoPair, unread)
+			}
 			if err := comparison.WriteMarkdown(command.OutOrStdout()); err != nil {
 				return err
 			}
@@ -81,13 +98,7 @@ not be read (they are listed, and the rest are compared).`,
 			if unread != nil {
 				return fmt.Errorf("compared without the runs that cannot be read:\n%w", unread)
 			}
-			if pair, ok := pairAt(arguments); ok {
-				err := reports.WritePair(command.Context(), command.OutOrStdout(), pair[0], pair[1],
-					traceParting(pair)...)
-				if err != nil {
-					fmt.Fprintf(command.ErrOrStderr(), "the runs cannot be shown side by side: %v\n", err)
-				}
-			}
+			fmt.Fprint(command.OutOrStdout(), sideBySide)
 			if comparison.Regressed() {
 				return &statusError{code: exitUnexpected}
 			}
@@ -95,6 +106,9 @@ not be read (they are listed, and the rest are compared).`,
 		},
 	}
 	command.Flags().StringVar(&write, "write", "", "save the given runs as this baseline `file` instead of comparing")
+	command.Flags().BoolVar(&messages, "messages", false,
+		"for two runs of one seed: decode their messages, and compare them too")
+	command.MarkFlagsMutuallyExclusive("write", "messages")
 	return command
 }
 

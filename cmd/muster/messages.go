@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/model/run"
+	"muster/reports"
 	"muster/scenarios/simulated"
 	"muster/sim/trace"
 )
@@ -50,6 +51,26 @@ func decodeMessages(command *cobra.Command, folder run.Folder, around *moment) e
 	}
 	kept.Messages = slices.DeleteFunc(all, func(m run.Message) bool { return m.Sent < kept.From })
 	return folder.WriteMessages(kept)
+}
+
+// messagesFrom returns a run's messages. If its folder lacks some of those between from and until, it decodes those
+// around from, and puts them on the run's page.
+func messagesFrom(command *cobra.Command, folder run.Folder, from *moment, until time.Duration) (run.Messages, error) {
+	before, err := runAt(folder)
+	if err != nil {
+		return run.Messages{}, err
+	}
+	kept, err := folder.ReadMessages(before)
+	if err != nil || kept.Until > 0 && kept.From <= from.Duration && min(until, before.Lasted) <= kept.Until {
+		return kept, err
+	}
+	if err := decodeMessages(command, folder, from); err != nil {
+		return kept, err
+	}
+	if err := reports.WriteRun(command.Context(), folder); err != nil {
+		return kept, err
+	}
+	return folder.ReadMessages(before)
 }
 
 // replayInto repeats a run and records its messages in capture. It fails if the trace hash differs.
