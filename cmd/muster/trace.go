@@ -20,6 +20,7 @@ import (
 
 func newTraceCommand() *cobra.Command {
 	var shown shown
+	var messages, bodies bool
 	command := &cobra.Command{
 		Use:   "trace RUN",
 		Short: "Show what happened in a simulated run",
@@ -28,25 +29,35 @@ RUN is a run folder or a file from muster run --trace. The default trace holds m
 output. A run made with --trace full also holds packets, wake-ups and disk changes.
 
 --kind selects groups (machine, fault, console, net, disk) or single kinds, such as retransmit. --machine selects the
-records in which a machine is the actor or the peer.`,
+records in which a machine is the actor or the peer.
+
+--messages prints what machines sent each other instead, one message per line, at the time of sending. If the run's
+folder does not hold them yet, it replays the run and decodes two minutes, beginning at --from.`,
 		Example: `  muster simulate leader-isolated --seed 7 --trace full
   muster trace runs/leader-isolated-seed7 --machine n2 --from 12s --to 13s --kind net
-  muster trace runs/leader-isolated-seed7 --kind fault`,
+  muster trace runs/leader-isolated-seed7 --kind fault
+  muster trace runs/leader-isolated-seed7 --messages --machine n2 --from 12s --to 13s --bodies`,
 		Args: wants(1, 1, "the folder of a simulated run, or a trace file"),
 		RunE: func(command *cobra.Command, arguments []string) error {
 			if err := shown.parse(); err != nil {
 				return err
+			}
+			if before, err := run.Folder(arguments[0]).ReadRun(); err == nil && before.Lasted > 0 &&
+				shown.from.Duration > before.Lasted {
+				return fmt.Errorf("%s: --from %v: want a time from 0 to %s, the run's end",
+					arguments[0], &shown.from, inSeconds(before.Lasted))
+			}
+			if messages || bodies {
+				if err := shown.showMessages(command, run.Folder(arguments[0]), bodies); err != nil {
+					return fmt.Errorf("messages of %s: %w", arguments[0], err)
+				}
+				return nil
 			}
 			file, err := openTrace(arguments[0])
 			if err != nil {
 				return err
 			}
 			defer file.Close()
-			if before, err := run.Folder(arguments[0]).ReadRun(); err == nil && before.Lasted > 0 &&
-				shown.from.Duration > before.Lasted {
-				return fmt.Errorf("%s: --from %v: want a time from 0 to %s, the run's end",
-					arguments[0], &shown.from, inSeconds(before.Lasted))
-			}
 			if err := shown.show(command.OutOrStdout(), command.ErrOrStderr(), file, arguments[0]); err != nil {
 				return fmt.Errorf("%s: %w", arguments[0], err)
 			}
@@ -54,6 +65,10 @@ records in which a machine is the actor or the peer.`,
 		},
 	}
 	shown.flagOn(command)
+	command.Flags().BoolVar(&messages, "messages", false, "print the decoded messages between machines instead")
+	command.Flags().BoolVar(&bodies, "bodies", false, "like --messages, with the body below each")
+	command.MarkFlagsMutuallyExclusive("kind", "messages")
+	command.MarkFlagsMutuallyExclusive("kind", "bodies")
 	return command
 }
 
