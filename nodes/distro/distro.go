@@ -33,8 +33,8 @@ const (
 	batch = 1000
 	// mentions is the maximum number of clients that one message verifies.
 	mentions = 5_000
-	// dropGrace is the least that a copy survives without a mention by its responsible node. While members disagree
-	// about responsibility, it may get no mention at all.
+	// dropGrace is the least that a copy survives its client's last sign of life, if its responsible node does not
+	// mention it. While members disagree about responsibility, it may get no mention at all.
 	dropGrace = 15 * time.Second
 )
 

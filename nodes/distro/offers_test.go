@@ -128,3 +128,21 @@ func TestNothingIsOfferedWhereNothingExpires(t *testing.T) {
 		})
 	}
 }
+
+// A node that starts may load its snapshot from a peer that has long stood still.
+func TestACopyOfOldNewsGetsNoNewGrace(t *testing.T) {
+	for _, silent := range []time.Duration{16 * time.Second, 21 * time.Second, 26 * time.Second, 31 * time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, names...)
+			time.Sleep(6 * time.Second)
+			instance := owned("a:1", 1)
+			require.NoError(t, c.nodes["b:2"].registry.ApplyList(registry.ClientData{
+				ID: registry.ClientID(instance.IP, instance.Port, true), Silent: silent,
+				Published: []registry.ServicePublished{{Service: orders, Published: instance}},
+			}))
+			time.Sleep(15 * time.Second)
+			synctest.Wait()
+			require.Equal(t, c.nodes["a:1"].has(instance), c.nodes["b:2"].has(instance), "silent for %v", silent)
+		})
+	}
+}

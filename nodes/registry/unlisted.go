@@ -13,35 +13,37 @@ import (
 const Untold = 5 * time.Second
 
 // DropUnlisted looks at the copies that a peer is responsible for but did not list, among the covered ids. It drops
-// the expired ones, unless they were confirmed or heard from within grace; 15 s covers a change of responsibility.
-// After half the grace it returns the living ones, for the peer to Adopt. Both lists of ids are sorted.
+// the expired ones, unless they were heard from within grace; 15 s covers a change of responsibility. After half the
+// grace it returns the living ones, for the peer to Adopt. Both lists of ids are sorted.
+//
+// A copy that would never expire is not offered: if it was deregistered, that would bring it back for good. Its client
+// need not beat, so its grace counts from when it was last confirmed.
 func (r *Registry) DropUnlisted(
 	peer string, listed map[string]bool, covered func(clientID string) bool, grace time.Duration,
 ) (dropped, living []string) {
 	now := time.Now()
 	dropped = r.removeClients(func(c *client) bool {
-		unconfirmed := min(now.Sub(c.verified), now.Sub(c.heardHere))
-		if unconfirmed <= grace/2 || !c.ephemeral || IsConnection(c.id) || c.socket != nil || !covered(c.id) ||
+		silent := now.Sub(c.lastHeard())
+		if silent <= grace/2 || !c.ephemeral || IsConnection(c.id) || c.socket != nil || !covered(c.id) ||
 			listed[c.id] || r.options.Owner == nil || r.options.Owner(r.options.Profile.tagOf(c.id)) != peer {
 			return false
 		}
-		if r.livesAt(c, now.Add(tolerance)) {
+		all := r.appendPublications(nil, c)
+		if r.options.KeepSilent || !r.switches.HealthCheckEnabled || slices.ContainsFunc(all, Publication.Exempt) {
+			return min(silent, now.Sub(c.verified)) > grace
+		}
+		if livesAt(all, now.Add(tolerance)) {
 			living = append(living, c.id)
 		}
-		return unconfirmed > grace && !r.livesAt(c, now.Add(-Untold))
+		return silent > grace && !livesAt(all, now.Add(-Untold))
 	})
 	slices.Sort(living)
 	return dropped, living
 }
 
-// livesAt reports whether a client has an instance that will not have expired at a time, even without further beats.
-// No timeout counts for more than tombstoneAge, after which a deregistration would be forgotten. A client that would
-// never expire does not count at all: if it was deregistered, an offer would bring it back for good.
-func (r *Registry) livesAt(c *client, at time.Time) bool {
-	all := r.appendPublications(nil, c)
-	if r.options.KeepSilent || !r.switches.HealthCheckEnabled || slices.ContainsFunc(all, Publication.Exempt) {
-		return false
-	}
+// livesAt reports whether one of the instances will not have expired at a time, even without further beats. No timeout
+// counts for more than tombstoneAge, after which a deregistration would be forgotten.
+func livesAt(all []Publication, at time.Time) bool {
 	return slices.ContainsFunc(all, func(p Publication) bool {
 		return at.Sub(p.Beat) < min(p.Timeout(DeleteTimeoutKey), tombstoneAge)
 	})
