@@ -3,6 +3,7 @@ package distro
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"sync"
@@ -110,7 +111,8 @@ func New(config Config) *Distro {
 	config.VerifyEvery = cmp.Or(config.VerifyEvery, 5*time.Second)
 	config.LoadRetry = cmp.Or(config.LoadRetry, 30*time.Second)
 	d := &Distro{
-		config: config, loaded: make(chan struct{}), delays: delays{began: time.Now(), senders: map[string]sender{}},
+		config: config, loaded: make(chan struct{}),
+		delays:  delays{began: time.Now(), senders: map[string]sender{}, receivers: map[string]int64{}},
 		sending: map[string]bool{}, paged: map[string][]string{}, queue: make(chan struct{}, 1),
 	}
 	d.retarget()
@@ -204,14 +206,24 @@ func (d *Distro) call(
 ) (DistroDataResponse, error) {
 	limited, cancel := context.WithTimeout(ctx, d.config.SyncTimeout)
 	defer cancel()
-	request.Source, request.Boot = d.config.Membership.Self(), d.delays.began.UnixNano()
+	request.Source, request.Boot = d.config.Membership.Self(), d.delays.boot()
 	request.RunningMillis = sent.Sub(d.delays.began).Milliseconds()
-	var response DistroDataResponse
-	asked := time.Now()
-	err := d.config.Peers.Call(limited, peer, request, &response)
-	for _, data := range response.Offered {
-		data.Silent = older(data.Silent, time.Since(asked))
-		d.note(peer, data.ID, d.config.Registry.Adopt(data))
+	for {
+		request.ReceiverBoot = d.delays.bootOf(peer)
+		var response DistroDataResponse
+		asked := time.Now()
+		err := d.config.Peers.Call(limited, peer, request, &response)
+		if err == nil && response.Boot != 0 {
+			if response.Boot == request.ReceiverBoot {
+				return response, errors.New("the peer asks for the boot that it was given")
+			}
+			d.delays.answered(peer, response.Boot)
+			continue
+		}
+		for _, data := range response.Offered {
+			data.Silent = older(data.Silent, time.Since(asked))
+			d.note(peer, data.ID, d.config.Registry.Adopt(data))
+		}
+		return response, err
 	}
-	return response, err
 }

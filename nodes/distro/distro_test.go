@@ -3,6 +3,7 @@ package distro
 import (
 	"context"
 	"fmt"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -412,6 +413,32 @@ func TestLateMessageIsNoNews(t *testing.T) {
 		require.NoError(t, err)
 		got, _ := c.nodes["b:2"].registry.Published(orders, id)
 		require.EqualValues(t, 7, got.Weight)
+	})
+}
+
+// Nothing tells how late the first message of a sender is. It may have waited since before a deregistration.
+func TestAFirstMessageIsNoNews(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, "a:1")
+		c.cut("a:1>b:2", true)
+		c.cut("b:2>a:1", true)
+		b, instance := c.start("b:2"), owned("a:1", 1)
+		c.register("a:1", instance)
+		held := func(sent call) bool { return sent.link == "a:1>b:2" && len(sent.request.Changed) > 0 }
+		time.Sleep(1500 * time.Millisecond)
+		c.mu.Lock()
+		first := c.calls[slices.IndexFunc(c.calls, held)].request
+		c.mu.Unlock()
+		require.False(t, b.has(instance))
+
+		time.Sleep(16 * time.Second)
+		payload, err := rpc.Encode(first)
+		require.NoError(t, err)
+		for range 2 { // nor does one late message vouch for another
+			_, err = b.server.Answer(t.Context(), payload)
+			require.NoError(t, err)
+			require.False(t, b.has(instance))
+		}
 	})
 }
 

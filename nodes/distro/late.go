@@ -1,6 +1,7 @@
 package distro
 
 import (
+	"cmp"
 	"math"
 	"sync"
 	"time"
@@ -14,10 +15,35 @@ const creep = 1000
 //
 // Each message carries its sender's uptime. Lateness is measured against that sender's quickest message. Clock offsets
 // therefore do not matter, and drift is tolerated up to creep.
+//
+// The first message between two processes has nothing to be measured against. So the receiver ignores its content and
+// answers with its boot. The sender repeats the message with that boot, which it can know only from a timely answer.
 type delays struct {
 	mu      sync.Mutex
 	began   time.Time
 	senders map[string]sender
+	// receivers holds the boot that each peer has answered with.
+	receivers map[string]int64
+}
+
+// noBoot stands for the boot of a peer that has not answered yet.
+const noBoot = -1
+
+// boot identifies this run of the process.
+func (d *delays) boot() int64 { return d.began.UnixNano() }
+
+// bootOf returns the boot that a peer has answered with, or noBoot.
+func (d *delays) bootOf(peer string) int64 {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return cmp.Or(d.receivers[peer], noBoot)
+}
+
+// answered records the boot that a peer has answered with.
+func (d *delays) answered(peer string, boot int64) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.receivers[peer] = boot
 }
 
 // sender is what is known of one peer's messages.
@@ -50,6 +76,7 @@ func (d *delays) forget(source string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	delete(d.senders, source)
+	delete(d.receivers, source)
 }
 
 // older returns silent + late, saturating on overflow.

@@ -27,11 +27,13 @@ type DistroDataRequest struct {
 	Source        string    `json:"source"`
 	// Boot identifies one run of the sender's process, and RunningMillis is its uptime. The receiver uses them to
 	// detect late messages.
-	Boot          int64                 `json:"boot"`
-	RunningMillis int64                 `json:"runningMillis"`
-	Changed       []registry.ClientData `json:"changed,omitempty"`
-	Removed       []Mention             `json:"removed,omitempty"`
-	Verified      []Mention             `json:"verified,omitempty"`
+	Boot          int64 `json:"boot"`
+	RunningMillis int64 `json:"runningMillis"`
+	// ReceiverBoot is the boot that the receiver has answered with, or noBoot. Older nodes send none.
+	ReceiverBoot int64                 `json:"receiverBoot,omitempty"`
+	Changed      []registry.ClientData `json:"changed,omitempty"`
+	Removed      []Mention             `json:"removed,omitempty"`
+	Verified     []Mention             `json:"verified,omitempty"`
 	// Lists is used with Config.Lists. For Verify it holds the lists that the sender is responsible for. For Change it
 	// holds complete lists: each instance is in Changed, or was sent earlier and is named in Verified.
 	Lists []registry.List `json:"lists,omitempty"`
@@ -72,6 +74,8 @@ func milliseconds(n int64) time.Duration {
 // DistroDataResponse is the response to a DistroDataRequest.
 type DistroDataResponse struct {
 	rpc.Result
+	// Boot is set if the request was ignored, and is to be repeated with it as ReceiverBoot.
+	Boot int64 `json:"boot,omitempty"`
 	// Unknown answers Verify: ids of clients, or names of lists.
 	Unknown []string `json:"unknown,omitempty"`
 	// Offered are living copies that the sender of the request is responsible for, but did not mention.

@@ -22,6 +22,10 @@ func (d *Distro) Handle(server *rpc.Server) {
 		}
 		response := DistroDataResponse{Result: rpc.OK()}
 		late := d.delays.of(request.Source, request.Boot, milliseconds(request.RunningMillis))
+		if request.DataOperation != Snapshot && request.ReceiverBoot != 0 && request.ReceiverBoot != d.delays.boot() {
+			response.Boot = d.delays.boot()
+			return response, nil
+		}
 		switch request.DataOperation {
 		case Change:
 			response.Offered = d.change(request, late)
