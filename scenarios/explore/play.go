@@ -26,6 +26,9 @@ func (s *Search) Try(ctx context.Context, c Case) (Entry, error) {
 
 // play makes the runs of a round, up to the first that fails.
 func (s *Search) play(ctx context.Context, r round) ([]Entry, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	scratch, err := os.MkdirTemp("", "muster-explore-")
 	if err != nil {
 		return nil, err

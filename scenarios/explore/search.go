@@ -116,6 +116,9 @@ func (s *Search) Lacks() []string {
 // Inherited returns how many cases of an earlier build are still to be run again.
 func (s *Search) Inherited() int { return max(len(s.corpus.Inherited)-s.corpus.rounds, 0) }
 
+// planAhead is how many rounds are planned for each job beyond the first.
+const planAhead = 3
+
 // Run searches as long as more says so, which it asks before each round. It returns the context's error if that ends
 // first. Rounds that are under way then are dropped, and made by the next call.
 func (s *Search) Run(ctx context.Context, more func(Progress) bool) error {
@@ -128,18 +131,29 @@ func (s *Search) Run(ctx context.Context, more func(Progress) bool) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	// Rounds are taken in by their numbers, so it does not matter which ends first.
+	// More are planned than can run, or the other jobs would wait for a long one.
 	var underWay []chan result
+	jobs := max(s.options.Jobs, 1)
+	planned := make(chan func(), 1+planAhead*(jobs-1))
+	defer close(planned)
+	for range jobs {
+		workers.Go(func() {
+			for play := range planned {
+				play()
+			}
+		})
+	}
 	for {
 		if err := s.share(ctx); err != nil || !more(s.Progress()) {
 			return err
 		}
-		for len(underWay) < max(s.options.Jobs, 1) {
+		for len(underWay) < cap(planned) {
 			r, done := s.next(s.corpus.rounds+len(underWay)), make(chan result, 1)
 			underWay = append(underWay, done)
-			workers.Go(func() {
+			planned <- func() {
 				entries, err := s.play(ctx, r)
 				done <- result{entries, err}
-			})
+			}
 		}
 		oldest := <-underWay[0]
 		underWay = underWay[1:]
