@@ -16,7 +16,8 @@ var (
 	heartbeat = regexp.MustCompile(`^(heartbeat,|accepted,|AppendEntries, term \d+, committed \d+$|` +
 		`HealthCheck|ClientDetection|MemberReport|DistroDataRequest VERIFY|PUT \S+/beat$)`)
 	// incidental matches the names of fields whose values depend on scheduling.
-	incidental = regexp.MustCompile(`^(boot|receiverBoot|time|timestamp|requestId|accessToken|checksums?|last|term)$|(Millis|Time)$`)
+	incidental = regexp.MustCompile(
+		`^(boot|ticket|time|timestamp|requestId|accessToken|checksums?|last|term)$|(Millis|Time)$`)
 	// connectionID matches the time and the port in the name of a connection.
 	connectionID = regexp.MustCompile(`\d{13}(_[\d.]+_)\d+`)
 	digits       = regexp.MustCompile(`\d+`)

@@ -112,7 +112,7 @@ func New(config Config) *Distro {
 	config.LoadRetry = cmp.Or(config.LoadRetry, 30*time.Second)
 	d := &Distro{
 		config: config, loaded: make(chan struct{}),
-		delays:  delays{began: time.Now(), senders: map[string]sender{}, receivers: map[string]int64{}},
+		delays:  delays{began: time.Now(), senders: map[string]sender{}, tickets: map[string]int64{}},
 		sending: map[string]bool{}, paged: map[string][]string{}, queue: make(chan struct{}, 1),
 	}
 	d.retarget()
@@ -199,31 +199,34 @@ func (d *Distro) skipped(peer string) bool {
 	return len(targets) > 0 && peer == targets[0].peer && defect.On(SkipSync)
 }
 
-// call sends a request to a peer within SyncTimeout, and adopts what the peer offers. sent is when the request's
-// content was read.
+// call sends a request to a peer, and once more if the peer issues a ticket. sent is when the request's content was
+// read.
 func (d *Distro) call(
 	ctx context.Context, peer string, sent time.Time, request DistroDataRequest,
 ) (DistroDataResponse, error) {
-	limited, cancel := context.WithTimeout(ctx, d.config.SyncTimeout)
-	defer cancel()
 	request.Source, request.Boot = d.config.Membership.Self(), d.delays.boot()
 	request.RunningMillis = sent.Sub(d.delays.began).Milliseconds()
-	for {
-		request.ReceiverBoot = d.delays.bootOf(peer)
-		var response DistroDataResponse
-		asked := time.Now()
-		err := d.config.Peers.Call(limited, peer, request, &response)
-		if err == nil && response.Boot != 0 {
-			if response.Boot == request.ReceiverBoot {
-				return response, errors.New("the peer asks for the boot that it was given")
-			}
-			d.delays.answered(peer, response.Boot)
-			continue
+	for range 2 {
+		request.Ticket = d.delays.ticketOf(peer)
+		response, err := d.callOnce(ctx, peer, request)
+		if err != nil || response.Ticket == 0 {
+			return response, err
 		}
-		for _, data := range response.Offered {
-			data.Silent = older(data.Silent, time.Since(asked))
-			d.note(peer, data.ID, d.config.Registry.Adopt(data))
-		}
-		return response, err
+		d.delays.keep(peer, response.Ticket)
 	}
+	return DistroDataResponse{}, errors.New("the peer did not take the ticket that it had issued")
+}
+
+// callOnce waits SyncTimeout for an answer, and adopts what the peer offers.
+func (d *Distro) callOnce(ctx context.Context, peer string, request DistroDataRequest) (DistroDataResponse, error) {
+	limited, cancel := context.WithTimeout(ctx, d.config.SyncTimeout)
+	defer cancel()
+	var response DistroDataResponse
+	asked := time.Now()
+	err := d.config.Peers.Call(limited, peer, request, &response)
+	for _, data := range response.Offered {
+		data.Silent = older(data.Silent, time.Since(asked))
+		d.note(peer, data.ID, d.config.Registry.Adopt(data))
+	}
+	return response, err
 }

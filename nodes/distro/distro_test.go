@@ -442,6 +442,31 @@ func TestAFirstMessageIsNoNews(t *testing.T) {
 	})
 }
 
+// A receiver loses its measure of a sender when that restarts, or is no member for a while.
+func TestAMessageWithAnOldTicketIsNoNews(t *testing.T) {
+	for name, lose := range map[string]func(*delays){
+		"restarted": func(d *delays) { d.of("a:1", 7, 0) },
+		"removed":   func(d *delays) { d.forget("a:1") },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, names...)
+			time.Sleep(6 * time.Second)
+			c.lose("b:2", true)
+			b, instance, began := c.nodes["b:2"], owned("a:1", 1), time.Now()
+			c.register("a:1", instance)
+			time.Sleep(16 * time.Second)
+			held, _ := c.sent("a:1>b:2", Change, began)
+			require.Positive(t, held[0].Ticket)
+			lose(&b.distro.delays)
+			payload, err := rpc.Encode(held[0])
+			require.NoError(t, err)
+			_, err = b.server.Answer(t.Context(), payload)
+			require.NoError(t, err)
+			require.False(t, b.has(instance), name)
+		})
+	}
+}
+
 func TestDelays(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := delays{began: time.Now(), senders: map[string]sender{}}
@@ -449,7 +474,8 @@ func TestDelays(t *testing.T) {
 		message := func(boot int64, delay time.Duration) time.Duration {
 			sent := time.Since(peerBegan)
 			time.Sleep(delay)
-			return d.of("b:2", boot, sent)
+			late, _ := d.of("b:2", boot, sent)
+			return late
 		}
 		require.Zero(t, message(1, 20*time.Millisecond), "the first sets the measure")
 		require.Zero(t, message(1, 5*time.Millisecond), "a quicker one sets it anew")

@@ -6,7 +6,7 @@
 //   - Retry. A failed sync is retried every three seconds while the peer is a member.
 //   - Verify. Every five seconds a node sends the revisions of the clients it is responsible for. The peer names those
 //     that are missing or differ and gets them at once. It offers the sender the copies that were not mentioned, and
-//     drops them once they have expired.
+//     drops them once they have expired. Copies that would never expire are dropped without an offer.
 //   - Lists. With Config.Lists (Nacos 1.x), verification compares the checksums of services' instance lists. A list
 //     that differs is sent whole, and the peer drops its extra instances. Syncs are batched for a further second.
 //   - Load. A starting node fetches a snapshot from its peers, page by page.
@@ -14,7 +14,8 @@
 //
 // Every message states how long the client has been silent. A receiver with later news refuses it (see package
 // registry). Nacos applies every message and so loses live instances when a partition heals; this package's defects
-// bring that back.
+// bring that back. A message's time on the way counts as silence, too. Two processes repeat their first message, in
+// order to measure that (late.go).
 //
 // Nacos 1.x syncs whole lists, where this package sends only the changed instances. A list cannot say when an absent
 // instance was last heard from, so it drops live instances after a partition. It also sends n² instances for n

@@ -184,7 +184,7 @@ func verifiesEveryFiveSeconds(t *testing.T) {
 	time.Sleep(21 * time.Second)
 	for _, link := range []string{"a:1>b:2", "a:1>c:3", "b:2>a:1"} {
 		_, after := c.sent(link, Verify, began)
-		after = slices.Compact(after) // the first is repeated with the peer's boot
+		after = slices.Compact(after) // the first is repeated with a ticket
 		requireAfter(t, []time.Duration{5 * time.Second, 10 * time.Second, 15 * time.Second, 20 * time.Second}, after)
 		require.Len(t, after, 4)
 	}

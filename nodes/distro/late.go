@@ -16,59 +16,64 @@ const creep = 1000
 // Each message carries its sender's uptime. Lateness is measured against that sender's quickest message. Clock offsets
 // therefore do not matter, and drift is tolerated up to creep.
 //
-// The first message between two processes has nothing to be measured against. So the receiver ignores its content and
-// answers with its boot. The sender repeats the message with that boot, which it can know only from a timely answer.
+// A sender's first message has nothing to be measured against. So the receiver ignores its content and answers with a
+// ticket for the measure that it has begun. The sender repeats the message with that ticket, which it can know only
+// from a timely answer.
 type delays struct {
 	mu      sync.Mutex
 	began   time.Time
 	senders map[string]sender
-	// receivers holds the boot that each peer has answered with.
-	receivers map[string]int64
+	// issued counts this node's tickets. tickets holds those that peers have issued to it.
+	issued  int64
+	tickets map[string]int64
 }
 
-// noBoot stands for the boot of a peer that has not answered yet.
-const noBoot = -1
+// noTicket is sent to a peer that has issued none yet.
+const noTicket = -1
 
 // boot identifies this run of the process.
 func (d *delays) boot() int64 { return d.began.UnixNano() }
 
-// bootOf returns the boot that a peer has answered with, or noBoot.
-func (d *delays) bootOf(peer string) int64 {
+// ticketOf returns the ticket that a peer has issued, or noTicket.
+func (d *delays) ticketOf(peer string) int64 {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return cmp.Or(d.receivers[peer], noBoot)
+	return cmp.Or(d.tickets[peer], noTicket)
 }
 
-// answered records the boot that a peer has answered with.
-func (d *delays) answered(peer string, boot int64) {
+// keep records the ticket that a peer has issued.
+func (d *delays) keep(peer string, ticket int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.receivers[peer] = boot
+	d.tickets[peer] = ticket
 }
 
 // sender is what is known of one peer's messages.
 type sender struct {
 	// boot identifies one run of the peer's process.
 	boot int64
+	// ticket identifies this measure of it, also among those of earlier runs of this node.
+	ticket int64
 	// quickest is the smallest difference between this node's uptime and the sender's, as of seen.
 	quickest time.Duration
 	seen     time.Time
 }
 
-// of returns how late a message is that has just come in.
-func (d *delays) of(source string, boot int64, running time.Duration) time.Duration {
+// of returns how late a message is that has just come in, and the ticket that it must have for that to be known.
+func (d *delays) of(source string, boot int64, running time.Duration) (late time.Duration, ticket int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	now := time.Now()
 	took := now.Sub(d.began) - running
 	known, ok := d.senders[source]
 	if !ok || known.boot != boot {
-		known = sender{boot: boot, quickest: took, seen: now}
+		d.issued++
+		known = sender{boot: boot, ticket: d.boot() + d.issued, quickest: took, seen: now}
 	}
 	known.quickest = min(took, known.quickest+now.Sub(known.seen)/creep)
 	known.seen = now
 	d.senders[source] = known
-	return took - known.quickest
+	return took - known.quickest, known.ticket
 }
 
 // forget drops the state of a former peer.
@@ -76,7 +81,7 @@ func (d *delays) forget(source string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	delete(d.senders, source)
-	delete(d.receivers, source)
+	delete(d.tickets, source)
 }
 
 // older returns silent + late, saturating on overflow.

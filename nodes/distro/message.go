@@ -29,11 +29,11 @@ type DistroDataRequest struct {
 	// detect late messages.
 	Boot          int64 `json:"boot"`
 	RunningMillis int64 `json:"runningMillis"`
-	// ReceiverBoot is the boot that the receiver has answered with, or noBoot. Older nodes send none.
-	ReceiverBoot int64                 `json:"receiverBoot,omitempty"`
-	Changed      []registry.ClientData `json:"changed,omitempty"`
-	Removed      []Mention             `json:"removed,omitempty"`
-	Verified     []Mention             `json:"verified,omitempty"`
+	// Ticket is the one that the receiver has issued, or noTicket. Older nodes send none.
+	Ticket   int64                 `json:"ticket,omitempty"`
+	Changed  []registry.ClientData `json:"changed,omitempty"`
+	Removed  []Mention             `json:"removed,omitempty"`
+	Verified []Mention             `json:"verified,omitempty"`
 	// Lists is used with Config.Lists. For Verify it holds the lists that the sender is responsible for. For Change it
 	// holds complete lists: each instance is in Changed, or was sent earlier and is named in Verified.
 	Lists []registry.List `json:"lists,omitempty"`
@@ -74,8 +74,8 @@ func milliseconds(n int64) time.Duration {
 // DistroDataResponse is the response to a DistroDataRequest.
 type DistroDataResponse struct {
 	rpc.Result
-	// Boot is set if the request was ignored, and is to be repeated with it as ReceiverBoot.
-	Boot int64 `json:"boot,omitempty"`
+	// Ticket is set if the request was ignored, and is to be repeated with it.
+	Ticket int64 `json:"ticket,omitempty"`
 	// Unknown answers Verify: ids of clients, or names of lists.
 	Unknown []string `json:"unknown,omitempty"`
 	// Offered are living copies that the sender of the request is responsible for, but did not mention.

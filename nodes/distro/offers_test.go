@@ -146,3 +146,25 @@ func TestACopyOfOldNewsGetsNoNewGrace(t *testing.T) {
 		})
 	}
 }
+
+func TestAListWithoutBeatsVouchesForItsCopies(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		holder := registry.New(registry.Options{
+			Profile: registry.Nacos1, Self: "b:2", Owner: func(string) string { return "a:1" },
+		})
+		instance := owned("a:1", 1)
+		id := holder.InstanceClient(orders, instance.IP, instance.Port, instance.Cluster, true)
+		require.NoError(t, holder.ApplyList(registry.ClientData{
+			ID: id, Published: []registry.ServicePublished{{Service: orders, Published: instance}},
+		}))
+		time.Sleep(time.Minute)
+		list, _ := holder.List(registry.ListOf(id))
+		list.SilentMillis = nil
+		holder.RenewList(list)
+		for _, want := range [][]string{nil, {id}} {
+			time.Sleep(10 * time.Second)
+			dropped, _ := holder.DropUnlisted("a:1", nil, func(string) bool { return true }, dropGrace)
+			require.ElementsMatch(t, want, dropped)
+		}
+	})
+}

@@ -21,9 +21,9 @@ func (d *Distro) Handle(server *rpc.Server) {
 				Message: fmt.Sprintf("%q is not a peer of %s", request.Source, d.config.Membership.Self())}
 		}
 		response := DistroDataResponse{Result: rpc.OK()}
-		late := d.delays.of(request.Source, request.Boot, milliseconds(request.RunningMillis))
-		if request.DataOperation != Snapshot && request.ReceiverBoot != 0 && request.ReceiverBoot != d.delays.boot() {
-			response.Boot = d.delays.boot()
+		late, ticket := d.delays.of(request.Source, request.Boot, milliseconds(request.RunningMillis))
+		if request.DataOperation != Snapshot && request.Ticket != 0 && request.Ticket != ticket {
+			response.Ticket = ticket
 			return response, nil
 		}
 		switch request.DataOperation {

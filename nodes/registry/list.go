@@ -183,7 +183,10 @@ func (r *Registry) RenewList(theirs List) (same bool, clientIDs []string) {
 	}
 	now := time.Now()
 	for _, id := range ids {
-		r.clients[id].verified = now
+		c := r.clients[id]
+		if c.verified = now; len(theirs.SilentMillis) == 0 {
+			c.vouched = now
+		}
 	}
 	return true, ids
 }

@@ -94,6 +94,8 @@ type client struct {
 	heard, heardHere time.Time
 	// verified is the time of the last creation, registration, beat, sync or matching verification.
 	verified time.Time
+	// vouched is that of the last matching verification by an older node, whose lists tell of no beats.
+	vouched time.Time
 	// connection is set while the client is connected to this node. The client then always counts as just heard from.
 	connection *Connection
 	// socket is the client's UDP push address, or nil. asked is the time of its last query.

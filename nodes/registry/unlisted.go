@@ -23,7 +23,7 @@ func (r *Registry) DropUnlisted(
 ) (dropped, living []string) {
 	now := time.Now()
 	dropped = r.removeClients(func(c *client) bool {
-		silent := now.Sub(c.lastHeard())
+		silent := min(now.Sub(c.lastHeard()), now.Sub(c.vouched))
 		if silent <= grace/2 || !c.ephemeral || IsConnection(c.id) || c.socket != nil || !covered(c.id) ||
 			listed[c.id] || r.options.Owner == nil || r.options.Owner(r.options.Profile.tagOf(c.id)) != peer {
 			return false
