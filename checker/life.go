@@ -44,7 +44,7 @@ func lifeOf(in Input, ephemeral bool, property Property, e Evidence) (life []Cla
 	var did Clause
 	since := actions[0].invoked
 	silent := ephemeral && sign != nil && (write == nil || write.call != model.Deregister) &&
-		e.T-sign.invoked > in.Bounds.UnhealthyAfter && property != Spread
+		e.T-sign.invoked > in.Bounds.UnhealthyAfter && property != Spread && property != Converged
 	switch {
 	case silent:
 		since = sign.invoked

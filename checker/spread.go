@@ -92,11 +92,19 @@ func standing(actions []action, bounds Bounds) []standingWrite {
 	return all
 }
 
-// outOfReach reports whether a deregistration came over another connection than earlier calls of its client. What the
-// former connection registered stays until the peers give up on that connection's node.
+// outOfReach reports whether a deregistration over gRPC left a registration at another node behind. That belongs to
+// another connection, and stays until the peers give up on its node.
 func outOfReach(in Input, actions []action, write action) bool {
-	return in.Run.Protocol == string(model.GRPC) && write.call == model.Deregister &&
-		slices.ContainsFunc(actions[:sent(actions, write.invoked)], func(a action) bool { return a.node != write.node })
+	if in.Run.Protocol != string(model.GRPC) || write.call != model.Deregister {
+		return false
+	}
+	holders := map[string]bool{}
+	for _, a := range actions[:sent(actions, write.invoked)] {
+		if holders[a.node] = true; a.call == model.Deregister && a.acknowledged() {
+			delete(holders, a.node)
+		}
+	}
+	return len(holders) > 0
 }
 
 // onlyDown reports whether some nodes were down for all of a period, and no other fault or recovery touches it.

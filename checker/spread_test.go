@@ -16,9 +16,12 @@ func TestSpread(t *testing.T) {
 		return s
 	}
 	down := func() *story { return registered(run.KindCrash, 10, 50) }
-	// moved has the client register at n3 first, and deregister at n1.
-	moved := func(protocol model.Protocol) *story {
+	// moved has the client register at n3 first, and deregister at n1. It may have left n3 in order.
+	moved := func(protocol model.Protocol, left bool) *story {
 		s := ephemeralStory(60).fault(run.KindCrash, 10, 50).registers("c1", a, 5, 5.1)
+		if left {
+			s.deregisters("c1", a, 6, 6.1)
+		}
 		for i := range s.records {
 			s.records[i].Node = "n3"
 		}
@@ -30,8 +33,9 @@ func TestSpread(t *testing.T) {
 		{"late", down().observes("n2", 20, 27), Violated, "5.400 s after n1 acknowledged its registration"},
 		{"a late deregistration", down().deregisters("c1", a, 30, 30.1).observes("n2", 21, 37, a),
 			Violated, "acknowledged its deregistration"},
-		{"a deregistration at another node", moved(""), Violated, "acknowledged its deregistration"},
-		{"a deregistration over another connection", moved(model.GRPC), Undecided, ""},
+		{"a deregistration at another node", moved("", false), Violated, "acknowledged its deregistration"},
+		{"a deregistration over another connection", moved(model.GRPC, false), Undecided, ""},
+		{"the other connection had nothing left", moved(model.GRPC, true), Violated, "its deregistration"},
 		{"undone at once", down().deregisters("c1", a, 22, 22.1).observes("n2", 20, 30), Holds, "5 lists"},
 		{"perhaps undone", down().mayDeregister("c1", a, 12).observes("n2", 20, 30), Undecided, "left alone"},
 		{"nobody is down", registered(run.KindCrash, 40, 50).observes("n2", 20, 30), Undecided, ""},

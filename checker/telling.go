@@ -171,7 +171,8 @@ func toldByFaults(plan run.Plan, s run.Strike) bool {
 			freed = append(freed, fault.Machines...)
 		}
 	}
-	return !slices.ContainsFunc(s.Machines, func(machine string) bool { return !slices.Contains(freed, machine) })
+	untold := func(machine string) bool { return !slices.Contains(freed, machine) }
+	return len(freed) > 0 && !slices.ContainsFunc(s.Machines, untold)
 }
 
 // wentDown reports whether a fault ended a node's program, or started it again, between two moments.

@@ -70,7 +70,10 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 				logs(12, "n1", run.EventDistroSyncFailed, map[string]any{"target": "10.0.0.2:8848"}).
 				logs(13, "n1", run.EventDistroSyncFailed, map[string]any{"target": "10.0.0.3:8848"}).
 				observes("n1", 6, 60, instance(1, "1")).observes("n2", 6, 60).observes("n3", 6, 60, instance(1, "1")),
-			Converged, []string{"A sync from n1 to n2 failed at 12.0 s. They differ"},
+			Converged, []string{
+				"n1 acknowledged e1's registration of 10.0.0.1:80 at 5.1 s;",
+				"A sync from n1 to n2 failed at 12.0 s. They differ",
+			},
 		},
 		"a long fault behind many short ones": {
 			busy.registers("c4", instance(7, "1"), 15.3, 15.4).allObserve(41, 100),
