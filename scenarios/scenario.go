@@ -29,8 +29,8 @@ type Scenario struct {
 	File string `json:"file,omitempty"`
 	// Command is the muster subcommand that runs it. Empty means simulate or live.
 	Command string `json:"command,omitempty"`
-	// Seed is the seed that muster simulate begins with unless it is given one. Zero means the command's default.
-	Seed uint64 `json:"seed,omitempty"`
+	// Seed is the seed that muster simulate begins with unless it is given one. It may be nil.
+	Seed *uint64 `json:"seed,omitempty"`
 	// Profiles are those that it applies to. The first is the default. For a Load.Store it is the server's name.
 	Profiles []Profile `json:"profiles"`
 	// Cluster is what runs.

@@ -62,10 +62,10 @@ func TestRunsOfOtherNodesHaveNamesOfTheirOwn(t *testing.T) {
 
 func TestAScenarioBringsItsSeed(t *testing.T) {
 	scenario := briefly()
-	scenario.Name, scenario.Seed = "seeded", 41
+	scenario.Name, scenario.Seed = "seeded", new(uint64(0))
 	file := filepath.Join(t.TempDir(), "seeded.json")
 	require.NoError(t, os.WriteFile(file, []byte(scenario.Text()), 0o666))
-	for want, flags := range map[string][]string{"seeded-seed41": nil, "seeded-seed1": {"--seed", "1"}} {
+	for want, flags := range map[string][]string{"seeded-seed0": nil, "seeded-seed1": {"--seed", "1"}} {
 		out := t.TempDir()
 		_, _, stderr := invoke(t, append([]string{"simulate", file, "--out", out}, flags...)...)
 		require.DirExists(t, filepath.Join(out, want), stderr)

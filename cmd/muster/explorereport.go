@@ -72,7 +72,10 @@ func (r *exploreReport) update(p explore.Progress) error {
 // save makes a failed run again from its beginning, in a run folder, and tells what happened in it.
 func (r *exploreReport) save(finding explore.Finding, folder run.Folder) error {
 	ctx, scenario, failure := r.command.Context(), finding.Scenario, finding.Failure
-	scenario.Seed = finding.Seed
+	scenario.Seed, scenario.Expect = &finding.Seed, maps.Clone(scenario.Expect)
+	for _, property := range finding.Undecided { // the file is to pass once the bug is mended
+		delete(scenario.Expect, property)
+	}
 	file := string(folder) + ".json"
 	if err := renameio.WriteFile(file, []byte(scenario.Text()), 0o666); err != nil {
 		return err

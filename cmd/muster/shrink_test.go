@@ -105,7 +105,7 @@ func TestShrink(t *testing.T) {
 			small, err := scenarios.ReadFile(file)
 			require.NoError(t, err)
 			require.Equal(t, "broken-shrunk", small[0].Name)
-			require.EqualValues(t, 1, small[0].Seed)
+			require.Equal(t, new(uint64(1)), small[0].Seed)
 			c.want(t, small[0])
 
 			property, err := violatedIn(s.out, "")

@@ -53,7 +53,7 @@ func (s *shrinking) begin(scenario scenarios.Scenario, struck run.Plan) scenario
 	scenario.Name = strings.TrimSuffix(scenario.Name, shrink.Suffix) + shrink.Suffix
 	scenario.File, scenario.Profiles = "", scenario.Profiles[:1]
 	if !s.ofFind() {
-		scenario.Command, scenario.Seed = "", s.before.Seed
+		scenario.Command, scenario.Seed = "", &s.before.Seed
 	}
 	if scenario.Sometimes = nil; s.property != staysUp {
 		scenario.Expect = scenarios.Expect{s.property: checker.Holds}
@@ -155,7 +155,7 @@ func (s *shrinking) keep(ctx context.Context, scenario scenarios.Scenario) error
 		return err
 	}
 	s.say("the reduced run is in " + string(s.out))
-	if s.reference != nil {
+	if s.reference != nil && len(scenario.Cluster.Failpoints) == 0 {
 		own := filepath.Join(filepath.Dir(string(s.out)), "own")
 		fmt.Fprintf(s.command.ErrOrStderr(), "to see where muster's own node does otherwise:\n  %s\n  %s\n",
 			run.CommandLine("muster", "simulate", scenario.File, "--out", own),

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -187,8 +186,8 @@ func (f simulateFlags) plan(chosen []scenarios.Scenario) []scenarios.Job {
 	var jobs []scenarios.Job
 	for _, s := range chosen {
 		first := f.seed
-		if !f.seedGiven {
-			first = cmp.Or(s.Seed, first)
+		if !f.seedGiven && s.Seed != nil {
+			first = *s.Seed
 		}
 		for i := range f.seeds {
 			seed := first + uint64(i)

@@ -32,7 +32,8 @@ output. A run made with --trace full also holds packets, wake-ups and disk chang
 records in which a machine is the actor or the peer.
 
 --messages prints what machines sent each other instead, one message per line, at the time of sending. If the run's
-folder does not hold them yet, it replays the run and decodes two minutes, beginning at --from.`,
+folder does not hold them yet, it replays the run and decodes two minutes before and after --from. These replace the
+messages that the folder and its page had.`,
 		Example: `  muster simulate leader-isolated --seed 7 --trace full
   muster trace runs/leader-isolated-seed7 --machine n2 --from 12s --to 13s --kind net
   muster trace runs/leader-isolated-seed7 --kind fault

@@ -12,8 +12,9 @@ type Entry struct {
 	Case
 	Features []Feature `json:"features,omitempty"`
 	Moments  []Moment  `json:"moments,omitempty"`
-	// Held are the properties that were judged, and hold.
-	Held []checker.Property `json:"held,omitempty"`
+	// Held are the properties that hold, and Undecided those for which the run had nothing to check.
+	Held      []checker.Property `json:"held,omitempty"`
+	Undecided []checker.Property `json:"undecided,omitempty"`
 	// Failure is what went wrong; nil if nothing did.
 	Failure *Failure `json:"failure,omitempty"`
 	// Unplayable says why the plan could not be carried out, such as a fault for a node that had just ended.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 
@@ -103,19 +102,15 @@ func conclude(ctx context.Context, play *scenarios.Play, c Case) (Entry, error) 
 		return entry, err
 	}
 	in.Folder = "" // nobody looks at pictures
-	decided := maps.Clone(c.Scenario.Expect)
 	for _, v := range checker.Judge(ctx, in, expected) {
 		switch {
 		case v.Outcome == checker.Holds:
 			entry.Held = append(entry.Held, v.Property)
 		case v.Outcome == checker.Undecided:
-			delete(decided, v.Property)
+			entry.Undecided = append(entry.Undecided, v.Property)
 		case entry.Failure == nil:
 			entry.Failure = &Failure{v.Property, v.Wording, v.Reason, made.TraceHash}
 		}
-	}
-	if entry.Failure != nil { // its scenario is to pass once the bug is mended
-		entry.Scenario.Expect = decided
 	}
 	return entry, ctx.Err()
 }
