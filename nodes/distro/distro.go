@@ -80,7 +80,9 @@ type Config struct {
 type Distro struct {
 	config Config
 	loaded chan struct{}
-	delays delays
+	// loadable signals that a peer with a complete snapshot can be reached.
+	loadable chan struct{}
+	delays   delays
 
 	mu sync.Mutex
 	// peers holds a target for each other member, sorted by address.
@@ -111,7 +113,7 @@ func New(config Config) *Distro {
 	config.VerifyEvery = cmp.Or(config.VerifyEvery, 5*time.Second)
 	config.LoadRetry = cmp.Or(config.LoadRetry, 30*time.Second)
 	d := &Distro{
-		config: config, loaded: make(chan struct{}),
+		config: config, loaded: make(chan struct{}), loadable: make(chan struct{}, 1),
 		delays:  delays{began: time.Now(), senders: map[string]sender{}, tickets: map[string]int64{}},
 		sending: map[string]bool{}, paged: map[string][]string{}, queue: make(chan struct{}, 1),
 	}

@@ -467,6 +467,21 @@ func TestAMessageWithAnOldTicketIsNoNews(t *testing.T) {
 	}
 }
 
+func TestALoadDoesNotWaitOutItsPause(t *testing.T) {
+	for cut := 40 * time.Second; cut < 80*time.Second; cut += 10 * time.Second {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, "a:1", "b:2")
+			c.lose("c:3", true)
+			late := c.start("c:3")
+			time.Sleep(cut)
+			require.False(t, late.distro.hasLoaded())
+			c.lose("c:3", false)
+			time.Sleep(12 * time.Second)
+			require.True(t, late.distro.hasLoaded(), "after a cut of %v", cut)
+		})
+	}
+}
+
 func TestDelays(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := delays{began: time.Now(), senders: map[string]sender{}}

@@ -9,7 +9,8 @@
 //     drops them once they have expired. Copies that would never expire are dropped without an offer.
 //   - Lists. With Config.Lists (Nacos 1.x), verification compares the checksums of services' instance lists. A list
 //     that differs is sent whole, and the peer drops its extra instances. Syncs are batched for a further second.
-//   - Load. A starting node fetches a snapshot from its peers, page by page.
+//   - Load. A starting node fetches a snapshot from its peers, page by page. If none answers, it tries again
+//     after ever longer pauses, or as soon as a peer verifies.
 //   - Size. No message exceeds rpc.MaxMessage. A large client is sent in parts and reassembled.
 //
 // Every message states how long the client has been silent. A receiver with later news refuses it (see package

@@ -31,10 +31,20 @@ func (d *Distro) load(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-time.After(pause):
+		case <-d.loadable:
 		}
 	}
 	if ctx.Err() == nil {
 		close(d.loaded)
+	}
+}
+
+// hurryLoad ends the pause between two attempts to load. Until it has loaded, this node verifies nothing, and so the
+// dead clients that it is responsible for stay at its peers.
+func (d *Distro) hurryLoad() {
+	select {
+	case d.loadable <- struct{}{}:
+	default:
 	}
 }
 

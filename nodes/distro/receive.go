@@ -30,6 +30,7 @@ func (d *Distro) Handle(server *rpc.Server) {
 		case Change:
 			response.Offered = d.change(request, late)
 		case Verify:
+			d.hurryLoad() // only a peer that has loaded verifies
 			response.Unknown, response.Offered = d.verified(request, late)
 		case Snapshot:
 			response = d.page(request)
