@@ -88,7 +88,8 @@ func unexpected(format string, arguments ...any) error {
 
 // suggestFlag adds to the error of an unknown flag which one may be meant, and to a bad duration what one looks like.
 func suggestFlag(command *cobra.Command, err error) error {
-	if bad, is := errors.AsType[*pflag.InvalidValueError](err); is && bad.GetFlag().Value.Type() == "duration" {
+	bad, is := errors.AsType[*pflag.InvalidValueError](err)
+	if is && strings.HasPrefix(bad.Unwrap().Error(), "time: ") { // muster's own types of flags say it themselves
 		return fmt.Errorf("--%s %s: want a time with its unit, such as 30s or 10m", bad.GetFlag().Name, bad.GetValue())
 	}
 	unknown, is := errors.AsType[*pflag.NotExistError](err)

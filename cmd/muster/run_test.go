@@ -313,7 +313,7 @@ func TestNodesAreUpgradedToTheBuildThatIsNamed(t *testing.T) {
 	here, err := filepath.Abs("../registry")
 	require.NoError(t, err)
 	require.Equal(t, here, simulated.NextOf(written))
-	require.Equal(t, "node-next: registry", reports.Result{Run: written}.Nodes())
+	require.Regexp(t, `^node-next: [^/]+/cmd/registry$`, reports.Result{Run: written}.Nodes())
 
 	code, out, stderr = invoke(t, "replay", folder, "--until", "1s")
 	require.Equal(t, exitAsExpected, code, out+stderr)
