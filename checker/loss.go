@@ -120,12 +120,13 @@ func listedFor(actions []action, silent map[string][]span, t times, bounds Bound
 type off struct{ returned, late time.Duration }
 
 // lateUntil returns the latest time at which an ephemeral write can take effect. If its outcome is unknown, a fault may
-// have delayed it until recovery.
+// have delayed it until recovery, or until TCP's next retransmission. Half of the recovery then remains for the client
+// to notice.
 func lateUntil(a action, t times) time.Duration {
 	if a.acknowledged() {
 		return a.returned
 	}
-	return max(a.returned, t.healed) + t.converge
+	return max(max(a.returned, t.healed)+t.converge, t.retransmitted(a)+t.converge/2)
 }
 
 // heardAgain returns when the registry first answered a sign of life of an instance after a moment; never if it did

@@ -14,6 +14,8 @@ type times struct {
 	end time.Duration
 	// faults are the periods of all faults. severing excludes clock faults, which neither delay nor lose messages.
 	faults, severing []span
+	// lossy are the periods of the network's faults, in order.
+	lossy []span
 	// stalls are the periods in which a node stood still or crawled. Requests wait in its sockets meanwhile.
 	stalls []span
 	// forgetting are the strikes by which nodes lost their memory.
@@ -39,6 +41,9 @@ func timesOf(in Input) times {
 		}
 		if slices.Contains(s.Kind.UndoneBy(), run.KindResume) {
 			t.stalls = append(t.stalls, fault)
+		}
+		if slices.Contains(s.Kind.UndoneBy(), run.KindHeal) {
+			t.lossy = append(t.lossy, fault)
 		}
 		if s.Kind.Family() != run.ClockFamily {
 			t.severing = append(t.severing, fault)
@@ -84,6 +89,21 @@ func endOf(in Input) time.Duration {
 		end = max(end, in.History.Records[i].T)
 	}
 	return end
+}
+
+// longestBackoff is the longest pause between two retransmissions (Linux: TCP_RTO_MAX).
+const longestBackoff = 2 * time.Minute
+
+// retransmitted returns by when a request has got through the faults of the network that it met. TCP doubles its
+// pauses, also after the sender has given up. So the next try can come as long after a heal as the cut had lasted.
+func (t times) retransmitted(a action) time.Duration {
+	by := a.returned
+	for _, fault := range t.lossy {
+		if fault.from <= by && a.invoked < fault.to {
+			by = max(by, fault.to+min(fault.to-a.invoked, longestBackoff))
+		}
+	}
+	return by
 }
 
 // diedBeforeSpread reports whether a node lost its memory before an ephemeral write was due at all nodes. Such writes

@@ -1,0 +1,33 @@
+package checker
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
+)
+
+// A deregistration that got no answer at 18 s can arrive at 70 s, if the cut lasted until 44 s.
+func TestADeregistrationMayComeWithARetransmission(t *testing.T) {
+	a, other := instance(1, "1"), instance(2, "1")
+	missing := func(kind run.Kind, from float64) *story {
+		return ephemeralStory(120).fault(kind, 15, 44).mayDeregister("e1", a, 18).
+			registers("e1", a, 32, 32.1).beats("e1", a, 35, 120).
+			registers("e2", other, 1, 1.1).beats("e2", other, 5, 120).
+			allObserve(33, from, a, other).allObserve(from, from+4, other).allObserve(from+4, 120, a, other)
+	}
+	for _, property := range []Property{NoLoss, Expiry} {
+		for name, c := range map[string]struct {
+			story    *story
+			violated bool
+		}{
+			"with the retransmission": {missing(run.KindZone, 70), false},
+			"later":                   {missing(run.KindZone, 95), true},
+			"without a cut":           {missing(run.KindPause, 70), true},
+		} {
+			verdict := c.story.judged(t, property)
+			require.Equal(t, c.violated, verdict.Outcome == Violated, "%s: %s", name, verdict)
+		}
+	}
+}
