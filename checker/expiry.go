@@ -132,7 +132,7 @@ func newExpiries(in Input) expiries {
 		}
 		e.ids = append(e.ids, id)
 		e.lives[id] = livesOf(actions[id], e.times, in.Bounds)
-		e.silences[id] = silencesOf(actions[id], e.times.end, in.Bounds)
+		e.silences[id] = silencesOf(actions[id], e.times, in.Bounds)
 	}
 	return e
 }
@@ -165,7 +165,7 @@ func livesOf(actions []action, t times, bounds Bounds) []life {
 }
 
 // silencesOf returns the gaps between signs of life, acknowledged or not, that are long enough for an expiry.
-func silencesOf(actions []action, end time.Duration, bounds Bounds) []silence {
+func silencesOf(actions []action, t times, bounds Bounds) []silence {
 	var all []silence
 	var open *silence
 	closed := func(at time.Duration) {
@@ -182,7 +182,7 @@ func silencesOf(actions []action, end time.Duration, bounds Bounds) []silence {
 			open = nil
 		case signOfLife(a):
 			closed(a.invoked)
-			arrived = max(arrived, a.returned)
+			arrived = max(arrived, t.arrival(a))
 			if a.acknowledged() {
 				answered = max(answered, a.returned)
 			}
@@ -192,7 +192,7 @@ func silencesOf(actions []action, end time.Duration, bounds Bounds) []silence {
 			}
 		}
 	}
-	closed(end)
+	closed(t.end)
 	return all
 }
 

@@ -101,7 +101,7 @@ func absencesOf(actions []action, t times, bounds Bounds) absences {
 	revives := 0 // index of the first action that may revive the instance; it only grows
 	for i, a := range actions {
 		if signOfLife(a) {
-			last = max(last, a.returned)
+			last = max(last, t.arrival(a))
 			if !a.acknowledged() {
 				last = max(last, t.healed)
 			}

@@ -106,6 +106,15 @@ func (t times) retransmitted(a action) time.Duration {
 	return by
 }
 
+// arrival returns by when a sign of life has arrived. A late beat brings nothing back, so only a registration is waited
+// for.
+func (t times) arrival(sign action) time.Duration {
+	if sign.call == model.Register && !sign.acknowledged() {
+		return t.retransmitted(sign)
+	}
+	return sign.returned
+}
+
 // diedBeforeSpread reports whether a node lost its memory before an ephemeral write was due at all nodes. Such writes
 // are acknowledged before they are replicated. Any node counts, because the history does not show where the write was
 // forwarded.
