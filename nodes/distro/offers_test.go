@@ -168,3 +168,16 @@ func TestAListWithoutBeatsVouchesForItsCopies(t *testing.T) {
 		}
 	})
 }
+
+// An owner that has loaded a stalled peer's snapshot may know an older beat than the other nodes.
+func TestLaterNewsUndoesAnExpiryOnlyIfTheClientLives(t *testing.T) {
+	for silent, want := range map[time.Duration]error{25 * time.Second: registry.ErrStale, 38 * time.Second: nil} {
+		synctest.Test(t, func(t *testing.T) {
+			holder, instance := registry.New(registry.Options{}), owned("a:1", 1)
+			require.NoError(t, holder.RegisterEphemeral(orders, instance))
+			time.Sleep(silent)
+			id := registry.ClientID(instance.IP, instance.Port, true)
+			require.ErrorIs(t, holder.RemoveSynced(id, 46*time.Second), want, "silent for %v", silent)
+		})
+	}
+}

@@ -285,8 +285,8 @@ func TestAnExpiryIsTakenDespiteDrift(t *testing.T) {
 		here, there time.Duration // the silence, as this node and its peer know it
 		want        error
 	}{
-		"the same beat":        {31 * time.Second, 31300 * time.Millisecond, nil},
-		"the beat before":      {31 * time.Second, 36 * time.Second, registry.ErrStale},
+		"the same beat":        {29800 * time.Millisecond, 30100 * time.Millisecond, nil},
+		"the beat before":      {26 * time.Second, 31 * time.Second, registry.ErrStale},
 		"a fresh registration": {time.Second, 1300 * time.Millisecond, registry.ErrStale},
 	} {
 		synctest.Test(t, func(t *testing.T) {

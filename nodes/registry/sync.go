@@ -176,7 +176,8 @@ func (c *client) knownBetter(theirs time.Time, published []ServicePublished) boo
 }
 
 // RemoveSynced applies a peer's removal of a client; silent is the peer's Silent. It returns ErrStale if this node has
-// later news, and then reports the client as changed. An unknown client gets a tombstone, as others may have a copy.
+// later news, and then reports the client as changed. News by which the client has expired, too, is no reason. An
+// unknown client gets a tombstone, as others may have a copy.
 func (r *Registry) RemoveSynced(clientID string, silent time.Duration) error {
 	theirs := time.Now().Add(-max(silent, 0))
 	r.mu.Lock()
@@ -188,7 +189,7 @@ func (r *Registry) RemoveSynced(clientID string, silent time.Duration) error {
 		r.mu.Unlock()
 		return nil
 	}
-	if c.knownBetter(theirs, nil) {
+	if c.knownBetter(theirs, nil) && !r.expired(c) {
 		r.mu.Unlock()
 		r.report(clientID, false)
 		return ErrStale

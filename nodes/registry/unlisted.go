@@ -29,7 +29,7 @@ func (r *Registry) DropUnlisted(
 			return false
 		}
 		all := r.appendPublications(nil, c)
-		if r.options.KeepSilent || !r.switches.HealthCheckEnabled || slices.ContainsFunc(all, Publication.Exempt) {
+		if !r.canExpire(all) {
 			return min(silent, now.Sub(c.verified)) > grace
 		}
 		if livesAt(all, now.Add(tolerance)) {
@@ -39,6 +39,21 @@ func (r *Registry) DropUnlisted(
 	})
 	slices.Sort(living)
 	return dropped, living
+}
+
+// canExpire reports whether all of the instances are removed if their beats stop.
+func (r *Registry) canExpire(all []Publication) bool {
+	return !r.options.KeepSilent && r.switches.HealthCheckEnabled && !slices.ContainsFunc(all, Publication.Exempt)
+}
+
+// expired reports whether a client that beats has been silent beyond the timeouts of all its instances.
+func (r *Registry) expired(c *client) bool {
+	if IsConnection(c.id) {
+		return false
+	}
+	all := r.appendPublications(nil, c)
+	lives := func(p Publication) bool { return time.Since(p.Beat) <= p.Timeout(DeleteTimeoutKey) }
+	return len(all) > 0 && r.canExpire(all) && !slices.ContainsFunc(all, lives)
 }
 
 // livesAt reports whether one of the instances will not have expired at a time, even without further beats. No timeout
