@@ -55,6 +55,7 @@ func (p play) run(parent context.Context, output io.Writer) (operations int, err
 		for _, a := range actors {
 			a.close()
 		}
+		operations = printer.operations() // connections redo until they are closed
 	}()
 	if err != nil {
 		return 0, err
@@ -73,9 +74,9 @@ func (p play) run(parent context.Context, output io.Writer) (operations int, err
 		}
 	}
 	if cause := context.Cause(ctx); cause != context.Cause(parent) {
-		return printer.operations(), cause
+		err = cause
 	}
-	return printer.operations(), nil
+	return operations, err
 }
 
 // cast creates all clients. It assigns services and nodes round robin, so that the clients of one service prefer
