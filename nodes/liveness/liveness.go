@@ -44,11 +44,9 @@ type Intervals struct {
 
 // Options configures a Liveness.
 type Options struct {
-	Registry *registry.Registry
-	Log      *slog.Logger
-	// KeepSilent turns off the removal of silent instances.
-	KeepSilent bool
-	Intervals  Intervals
+	Registry  *registry.Registry
+	Log       *slog.Logger
+	Intervals Intervals
 	// Propose submits the commands that delete expired metadata to Raft. If it is nil, the metadata stay.
 	Propose func(context.Context, registry.Command) error
 	// Since returns the origin of a client's check schedule (Nacos 1.x: the creation of its service). If it is nil, all
@@ -197,7 +195,7 @@ func (l *Liveness) checkOne(p registry.Publication, listening, now time.Time) {
 	event := ""
 	switch {
 	case max(unheard, silent-registry.Untold) > removedAfter && unheard > min(unhealthyAfter, removedAfter) &&
-		!l.options.KeepSilent && !defect.On(NeverExpire):
+		!l.options.Registry.KeepsSilent() && !defect.On(NeverExpire):
 		if l.options.Registry.Expire(p.Service, p.ClientID, p.Beat) {
 			event = run.EventInstanceExpired
 		}

@@ -141,7 +141,7 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 	}
 	n.membership.OnChange(n.consensus.SetMembers)
 	expiry := liveness.Options{
-		Registry: n.state, KeepSilent: o.KeepSilent, Intervals: o.CleanEvery, Log: o.Log,
+		Registry: n.state, Intervals: o.CleanEvery, Log: o.Log,
 		Propose: n.propose, Leads: n.leads,
 	}
 	format := push.UDP

@@ -21,7 +21,7 @@ type Options struct {
 	Owner func(tag string) string
 	// QuietPersistent turns off pushes of persistent services, as reported of some Nacos 2 releases.
 	QuietPersistent bool
-	// KeepSilent says that nobody removes silent instances.
+	// KeepSilent turns off the removal of silent instances.
 	KeepSilent bool
 	Limits     Limits
 	Ages       Ages

@@ -41,6 +41,9 @@ func (r *Registry) DropUnlisted(
 	return dropped, living
 }
 
+// KeepsSilent reports whether silent instances must not be removed.
+func (r *Registry) KeepsSilent() bool { return r.options.KeepSilent }
+
 // canExpire reports whether all of the instances are removed if their beats stop.
 func (r *Registry) canExpire(all []Publication) bool {
 	return !r.options.KeepSilent && r.switches.HealthCheckEnabled && !slices.ContainsFunc(all, Publication.Exempt)
