@@ -91,6 +91,20 @@ func TestTable(t *testing.T) {
 	require.Contains(t, colourful.String(), "1 run, every verdict as expected; 12 simulated")
 }
 
+func TestTableBreaksLongNamesBetweenWords(t *testing.T) {
+	for name, want := range map[string][]string{
+		"connections-rolling-restart":  {"connections-rolling-", "restart"},
+		"calm consensus/ackBeforeRead": {"calm consensus/", "ackBeforeRead"},
+		"abcdefghijklmnopqrstuvwxyz":   {"abcdefghijklmnopqrstuvwx", "yz"},
+	} {
+		var text strings.Builder
+		require.NoError(t, Table(&text, []Result{{Run: run.Run{Scenario: name}}}, false))
+		for i, line := range strings.Split(text.String(), "\n")[2:4] {
+			require.Equal(t, want[i], strings.TrimSpace(line[:len(want[0])+1]), name)
+		}
+	}
+}
+
 func TestTableOfARunThatNobodyJudged(t *testing.T) {
 	folder := newFixture(5).write(t, run.Folder(t.TempDir()))
 	require.NoError(t, os.Remove(folder.Path(run.VerdictsFile)))

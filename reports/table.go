@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -122,7 +123,7 @@ func emptyTable(properties []checker.Property) table.Writer {
 	writer.Style().Box.PaddingLeft = ""
 	head := table.Row{"scenario", "seed"}
 	aligned := []table.ColumnConfig{
-		{Number: 1, WidthMax: 24, WidthMaxEnforcer: text.WrapSoft},
+		{Number: 1, WidthMax: 24, WidthMaxEnforcer: wrapTitle},
 		{Number: 2, Align: text.AlignRight, AlignHeader: text.AlignRight},
 	}
 	for _, property := range properties {
@@ -140,6 +141,24 @@ func emptyTable(properties []checker.Property) table.Writer {
 	writer.AppendHeader(head)
 	writer.SetColumnConfigs(aligned)
 	return writer
+}
+
+// titlePart matches up to the next place where a title may be broken.
+var titlePart = regexp.MustCompile(`[^ /-]*[ /-]?`)
+
+// wrapTitle breaks a title after spaces, hyphens and slashes. Only a part that is wider than a line is broken inside.
+func wrapTitle(title string, width int) string {
+	lines := []string{""}
+	for _, part := range titlePart.FindAllString(title, -1) {
+		if last := lines[len(lines)-1]; last != "" && text.StringWidth(strings.TrimSpace(last+part)) > width {
+			lines = append(lines, "")
+		}
+		lines[len(lines)-1] += part
+	}
+	for i, line := range lines {
+		lines[i] = text.WrapHard(strings.TrimSpace(line), width)
+	}
+	return strings.Join(lines, "\n")
 }
 
 func tableCell(r Result, property checker.Property, colour bool) string {
