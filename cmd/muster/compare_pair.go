@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -39,12 +41,14 @@ func pairAt(paths []string) (pair [2]run.Folder, ok bool) {
 // decodePair decodes the messages that two runs lack. If one run has some already, that chooses the time.
 func decodePair(command *cobra.Command, pair [2]run.Folder) error {
 	var around moment
+	shorter := time.Duration(math.MaxInt64)
 	for _, folder := range pair {
 		if r, err := folder.ReadRun(); err == nil {
 			kept, _ := folder.ReadMessages(r) // messagesFrom reports damage
-			around.Duration = max(around.Duration, kept.Around)
+			around.Duration, shorter = max(around.Duration, kept.Around), min(shorter, r.Lasted)
 		}
 	}
+	around.Duration = min(around.Duration, shorter)
 	for _, folder := range pair {
 		if _, err := messagesFrom(command, folder, &around, around.Duration); err != nil {
 			return fmt.Errorf("messages of %s: %w", folder, err)
