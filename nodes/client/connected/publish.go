@@ -125,10 +125,8 @@ const (
 )
 
 // Published returns the state of the client's publication in a service.
-func (c *Client) Published(service model.Service) State { return c.publishedOn(c.id(), service) }
-
-// publishedOn is Published for the connection with this id.
-func (c *Client) publishedOn(id string, service model.Service) State {
+func (c *Client) Published(service model.Service) State {
+	id := c.id()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	p := c.publications[service]

@@ -53,7 +53,10 @@ func (c *Client) redoPublication(ctx context.Context, service model.Service, id 
 		return // a request is in progress, whose outcome decides
 	}
 	defer p.endTurn()
-	state := c.publishedOn(id, service) // if that connection has ended since, the next one will redo
+	state := c.Published(service)
+	if c.id() != id {
+		return // the connection has ended meanwhile, which makes everything look pending
+	}
 	if state == Absent && p.former != nil && defect.On(RedoUnwanted) {
 		c.redoFormer(ctx, service, p, id)
 	}
