@@ -80,7 +80,7 @@ type Config struct {
 type Distro struct {
 	config Config
 	loaded chan struct{}
-	// loadable signals that a peer with a complete snapshot can be reached.
+	// loadable signals that a peer with a complete snapshot was heard from.
 	loadable chan struct{}
 	delays   delays
 

@@ -298,3 +298,33 @@ func TestAnExpiryIsTakenDespiteDrift(t *testing.T) {
 		})
 	}
 }
+
+// A copy is renewed every 5 s only, which can be longer than its client's timeout.
+func TestAnOldRemovalSparesACopyThatMayLive(t *testing.T) {
+	for age, want := range map[time.Duration]error{4 * time.Second: registry.ErrStale, 9 * time.Second: nil} {
+		synctest.Test(t, func(t *testing.T) {
+			owner, peer := registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeB})
+			hasty := instance()
+			hasty.Metadata = map[string]string{registry.DeleteTimeoutKey: "3000"}
+			require.NoError(t, owner.RegisterEphemeral(orders, hasty))
+			require.NoError(t, tell(t, owner, peer))
+			time.Sleep(age)
+			require.ErrorIs(t, peer.RemoveSynced(client, time.Minute), want, "a copy of %v ago", age)
+			time.Sleep(time.Second) // for the view's timer
+		})
+	}
+}
+
+func TestAnExpiryKeepsLaterNewsAgainstOldCopies(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		owner, peer := registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeB})
+		require.NoError(t, owner.RegisterEphemeral(orders, instance()))
+		require.NoError(t, tell(t, owner, peer))
+		old, _ := owner.Snapshot(client)
+		time.Sleep(38 * time.Second)
+		require.NoError(t, peer.RemoveSynced(client, 46*time.Second))
+		old.Silent = 43 * time.Second
+		require.ErrorIs(t, peer.ApplySync(old), registry.ErrStale)
+		time.Sleep(time.Second) // for the view's timer
+	})
+}

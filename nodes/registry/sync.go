@@ -189,12 +189,13 @@ func (r *Registry) RemoveSynced(clientID string, silent time.Duration) error {
 		r.mu.Unlock()
 		return nil
 	}
-	if c.knownBetter(theirs, nil) && !r.expired(c) {
+	if !c.knownBetter(theirs, nil) {
+		c.heard = theirs // otherwise the tombstone keeps the later news, against copies from in between
+	} else if !r.expired(c) {
 		r.mu.Unlock()
 		r.report(clientID, false)
 		return ErrStale
 	}
-	c.heard = theirs
 	r.removeClient(c)
 	r.mu.Unlock()
 	return nil

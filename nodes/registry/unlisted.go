@@ -49,14 +49,18 @@ func (r *Registry) canExpire(all []Publication) bool {
 	return !r.options.KeepSilent && r.switches.HealthCheckEnabled && !slices.ContainsFunc(all, Publication.Exempt)
 }
 
-// expired reports whether a client that beats has been silent beyond the timeouts of all its instances.
+// expired reports whether a client that beats has been silent beyond the timeouts of all its instances. Second-hand
+// news must be older by Untold.
 func (r *Registry) expired(c *client) bool {
 	if IsConnection(c.id) {
 		return false
 	}
+	at := time.Now()
+	if c.heardHere.Before(c.heard) {
+		at = at.Add(-Untold)
+	}
 	all := r.appendPublications(nil, c)
-	lives := func(p Publication) bool { return time.Since(p.Beat) <= p.Timeout(DeleteTimeoutKey) }
-	return len(all) > 0 && r.canExpire(all) && !slices.ContainsFunc(all, lives)
+	return len(all) > 0 && r.canExpire(all) && !livesAt(all, at)
 }
 
 // livesAt reports whether one of the instances will not have expired at a time, even without further beats. No timeout
