@@ -14,7 +14,7 @@ type times struct {
 	end time.Duration
 	// faults are the periods of all faults. severing excludes clock faults, which neither delay nor lose messages.
 	faults, severing []span
-	// lossy are the periods of the network's faults, in order.
+	// lossy are the periods of the faults that lose or hold back TCP's packets, in order.
 	lossy []span
 	// stalls are the periods in which a node stood still or crawled. Requests wait in its sockets meanwhile.
 	stalls []span
@@ -25,6 +25,11 @@ type times struct {
 	// settled is healed plus Bounds.Converge, or 0 without faults. The registry must have recovered by then.
 	settled  time.Duration
 	converge time.Duration
+}
+
+// harmlessToTCP are the network's faults that cause no retransmission.
+var harmlessToTCP = []run.Kind{
+	run.KindDuplicatingLink, run.KindReorderingLink, run.KindSilentResolver, run.KindFailingResolver,
 }
 
 func timesOf(in Input) times {
@@ -42,7 +47,7 @@ func timesOf(in Input) times {
 		if slices.Contains(s.Kind.UndoneBy(), run.KindResume) {
 			t.stalls = append(t.stalls, fault)
 		}
-		if slices.Contains(s.Kind.UndoneBy(), run.KindHeal) {
+		if slices.Contains(s.Kind.UndoneBy(), run.KindHeal) && !slices.Contains(harmlessToTCP, s.Kind) {
 			t.lossy = append(t.lossy, fault)
 		}
 		if s.Kind.Family() != run.ClockFamily {
@@ -106,8 +111,8 @@ func (t times) retransmitted(a action) time.Duration {
 	return by
 }
 
-// arrival returns by when a sign of life has arrived. A late beat brings nothing back, so only a registration is waited
-// for.
+// arrival returns by when a sign of life has arrived. Only a registration is waited for: a late beat does not bring
+// back an instance that is gone.
 func (t times) arrival(sign action) time.Duration {
 	if sign.call == model.Register && !sign.acknowledged() {
 		return t.retransmitted(sign)

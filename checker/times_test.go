@@ -35,7 +35,9 @@ func TestADeregistrationMayComeWithARetransmission(t *testing.T) {
 func TestARegistrationMayComeWithARetransmission(t *testing.T) {
 	a := instance(1, "1")
 	for _, property := range []Property{NoGhost, Expiry} {
-		for kind, violated := range map[run.Kind]bool{run.KindZone: false, run.KindPause: true} {
+		for kind, violated := range map[run.Kind]bool{
+			run.KindZone: false, run.KindPause: true, run.KindDuplicatingLink: true, run.KindSilentResolver: true,
+		} {
 			verdict := ephemeralStory(200).fault(kind, 15, 70).registers("e1", a, 1, 1.1).mayRegister("e1", a, 18).
 				allObserve(71, 120).allObserve(120, 150, a).allObserve(150, 200).judged(t, property)
 			require.Equal(t, violated, verdict.Outcome == Violated, "%s: %s", kind, verdict)
