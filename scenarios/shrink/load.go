@@ -23,7 +23,7 @@ func withoutKindsOfClients(s scenarios.Scenario, _ time.Duration) []scenarios.Sc
 		withLoad(s, func(l *model.Load) { ephemeral(l, 0) }),
 		withLoad(s, func(l *model.Load) { persistent(l, 0) }),
 		withLoad(s, func(l *model.Load) { l.Subscribers = 0 }),
-		withLoad(s, func(l *model.Load) { l.Servers, l.Outages = 0, nil }),
+		withLoad(s, func(l *model.Load) { l.Servers, l.Outages, l.ServersAlsoIn = 0, nil, "" }),
 		withLoad(s, func(l *model.Load) { l.Leaving = 0 }),
 		withLoad(s, func(l *model.Load) { l.CompactInterval = 0 }),
 	}

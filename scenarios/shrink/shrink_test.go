@@ -30,6 +30,7 @@ func rich(t *testing.T) scenarios.Scenario {
 		scenarios.At(30*time.Second, scenarios.SlowLink(scenarios.Node(1), scenarios.Others, 300*time.Millisecond)),
 	}
 	s.Load.Silences = []model.Silence{{Client: 2, From: 10 * time.Second}, {Client: 5, From: 20 * time.Second}}
+	s.Load.Servers, s.Load.ServersAlsoIn = 2, "staging"
 	return s
 }
 
@@ -64,6 +65,7 @@ func TestSmallest(t *testing.T) {
 				require.Empty(t, s.Plan)
 				require.Equal(t, 3, s.Load.EphemeralClients)
 				require.Zero(t, s.Load.PersistentClients)
+				require.Empty(t, s.Load.ServersAlsoIn, "it goes with the servers")
 				require.Equal(t, 1, s.Load.Silences[0].Client)
 				require.Zero(t, s.Load.OperationsPerSecond)
 				require.Equal(t, 1, s.Cluster.Nodes)
