@@ -132,7 +132,7 @@ func Defects() []Defect {
 			"membership/startsSlowly",
 			"a node reports to nobody, and answers no reports, for its first minute, though all else of it works",
 			"Nacos 2.5.1: 3 of 3 starts that took long removed living instances everywhere",
-			"muster timings: it does harm only where removals are believed (distro/deleteFromAnyone)",
+			byExploring,
 		},
 		{
 			"openapi/versionTwoStaysLocal", "version 2 of the open API is not routed to the responsible node",
@@ -160,8 +160,7 @@ func Defects() []Defect {
 		},
 		{
 			"registry/copyWithoutRevision", "a node does not store the revision of a peer's client",
-			"Nacos 2.1.2 to 2.2.4",
-			"nodes/distro alone: every verification fails, and the sync that follows renews the copy",
+			"Nacos 2.1.2 to 2.2.4", byExploring,
 		},
 		{
 			"registry/staleRevision", "a connection that registers again keeps its revision, so a lost sync stays lost",
