@@ -315,6 +315,16 @@ func TestAnOldRemovalSparesACopyThatMayLive(t *testing.T) {
 	}
 }
 
+func TestAnOldRemovalSparesAClientWithALongTimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, patient := registry.New(registry.Options{Self: nodeA}), instance()
+		patient.Metadata = map[string]string{registry.DeleteTimeoutKey: "3600000"}
+		require.NoError(t, r.RegisterEphemeral(orders, patient))
+		time.Sleep(20 * time.Minute)
+		require.ErrorIs(t, r.RemoveSynced(client, 50*time.Minute), registry.ErrStale)
+	})
+}
+
 func TestAnExpiryKeepsLaterNewsAgainstOldCopies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		owner, peer := registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeB})

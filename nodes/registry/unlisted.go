@@ -60,7 +60,9 @@ func (r *Registry) expired(c *client) bool {
 		at = at.Add(-Untold)
 	}
 	all := r.appendPublications(nil, c)
-	return len(all) > 0 && r.canExpire(all) && !livesAt(all, at)
+	// Unlike livesAt, this lets a long timeout count in full.
+	lives := func(p Publication) bool { return at.Sub(p.Beat) < p.Timeout(DeleteTimeoutKey) }
+	return len(all) > 0 && r.canExpire(all) && !slices.ContainsFunc(all, lives)
 }
 
 // livesAt reports whether one of the instances will not have expired at a time, even without further beats. No timeout
