@@ -38,7 +38,8 @@ func pairAt(paths []string) (pair [2]run.Folder, ok bool) {
 	return pair, runs[0].Scenario == runs[1].Scenario && runs[0].Seed == runs[1].Seed
 }
 
-// decodePair decodes the messages that two runs lack. If one run has some already, that chooses the time.
+// decodePair decodes the messages that two runs lack. If one run has some already, that chooses the time, up to
+// the end of the shorter run.
 func decodePair(command *cobra.Command, pair [2]run.Folder) error {
 	var around moment
 	shorter := time.Duration(math.MaxInt64)

@@ -13,7 +13,7 @@ import (
 	"muster/nodes/registry"
 )
 
-// Each symptom shows with its defect, and only with it. No scenario sees these.
+// Each symptom shows with its defect, and only with it.
 func TestSymptomsOfDefects(t *testing.T) {
 	instance := owned("a:1", 1)
 	for name, shows := range map[defect.Name]func(*cluster) bool{

@@ -9,7 +9,9 @@ import (
 
 // Defects that Nacos has had.
 const (
-	// CopyWithoutRevision leaves the revision of a peer's client at 0, so that every verification fails.
+	// CopyWithoutRevision leaves the revision of a peer's client at 0, so that every verification fails. Here 0
+	// also means that a client never published, so a node that takes such a copy over neither lists it to its peers nor
+	// expires it.
 	CopyWithoutRevision defect.Name = "registry/copyWithoutRevision"
 	// StaleRevision keeps a connection's revision when it registers again. Nacos did so for batches.
 	StaleRevision defect.Name = "registry/staleRevision"
