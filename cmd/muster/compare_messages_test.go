@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -32,4 +33,21 @@ func TestCompareDecodesMessages(t *testing.T) {
 	code, _, stderr := invoke(t, "compare", "--messages", good, string(bareRuns(t)))
 	require.Equal(t, exitFailed, code)
 	require.Contains(t, stderr, "--messages wants one run on each side")
+}
+
+func TestCompareDecodesMessagesOfRunsOfUnequalLength(t *testing.T) {
+	longer, scenario, out := briefly(), filepath.Join(t.TempDir(), "brief.json"), t.TempDir()
+	longer.Lasts = 9 * time.Second
+	text, err := json.Marshal(longer)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(scenario, text, 0o666))
+	invoke(t, "simulate", scenario, "--seed", "5", "--out", out)
+	long := filepath.Join(out, "brief-seed5")
+	code, _, stderr := invoke(t, "report", "--messages", "--around", "8s", long)
+	require.Equal(t, exitAsExpected, code, stderr)
+
+	short := string(brief(t, false))
+	_, _, stderr = invoke(t, "compare", "--messages", short, long)
+	require.NotContains(t, stderr, "--around")
+	require.FileExists(t, filepath.Join(short, run.ReportFile))
 }
