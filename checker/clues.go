@@ -32,6 +32,22 @@ func restores(in Input, node string, from, to time.Duration) []Clause {
 	return told
 }
 
+// lastExpiry describes the last time that a node expired the instance of some evidence, from a moment until that.
+func lastExpiry(in Input, of Evidence, from time.Duration) (told []Clause) {
+	for _, e := range in.Events {
+		if e.Name != run.EventInstanceExpired || e.T < from || e.T > of.T ||
+			e.Text("instance") != of.Instance || e.Text("service") != of.Service.String() {
+			continue
+		}
+		text := fmt.Sprintf("%s expired it at %s", e.Machine, tenths(e.T))
+		if silent := time.Duration(e.Number("silent_ms")) * time.Millisecond; silent > 0 {
+			text += fmt.Sprintf(", after %s of silence by its count", tenths(silent))
+		}
+		told = []Clause{{text + ".", fmt.Sprintf("%s logged %s at %s", e.Machine, e.Name, seconds(e.T))}}
+	}
+	return told
+}
+
 // failedSyncs describes the Distro syncs to a node that failed between two moments.
 func failedSyncs(in Input, node string, from, to time.Duration) []Clause {
 	addresses := map[string]bool{}

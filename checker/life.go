@@ -48,8 +48,11 @@ func lifeOf(in Input, ephemeral bool, property Property, e Evidence) (life []Cla
 	switch {
 	case silent:
 		since = sign.invoked
-		did = Clause{fmt.Sprintf("%s gave the last sign of life of %s at %s, and it must be gone by %s", sign.client,
-			name, tenths(since), tenths(since+in.Bounds.RemovedAfter+in.Bounds.ExpirySlack)), sign.operation()}
+		did = Clause{fmt.Sprintf("%s gave the last sign of life of %s at %s", sign.client, name, tenths(since)),
+			sign.operation()}
+		if gone := since + in.Bounds.RemovedAfter + in.Bounds.ExpirySlack; e.T > gone {
+			did.Text += ", and it must be gone by " + tenths(gone)
+		}
 	case write != nil:
 		since = write.invoked
 		did = Clause{fmt.Sprintf("%s acknowledged %s's %s of %s at %s",
@@ -93,6 +96,7 @@ func lifeOf(in Input, ephemeral bool, property Property, e Evidence) (life []Cla
 	last := &life[len(life)-1]
 	last.Text = strings.TrimSuffix(last.Text, ";") + "."
 	if ephemeral {
+		life = append(life, lastExpiry(in, e, since)...)
 		life = append(life, failedSyncs(in, e.Node, since, e.T)...)
 	} else {
 		life = append(life, restores(in, e.Node, since, e.T)...)
@@ -185,7 +189,7 @@ func listings(
 			}
 			switch {
 			case s.shows == "":
-			case s.span.to >= end-silentTail/2:
+			case i == len(stretches)-1 && s.span.to >= end-silentTail/2:
 				when = append(when, how+from+"to the end")
 			case s.span.length() < time.Second:
 				when = append(when, how+"at "+tenths(s.span.from))

@@ -98,6 +98,17 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 					"n1, n2 and n3 listed it to the end.",
 			},
 		},
+		"an expiry that comes too early": {
+			ephemeralStory(43).registers("e1", instance(1, "1"), 1, 1.1).beats("e1", instance(1, "1"), 5, 20).
+				logs(39.9, "n2", run.EventInstanceExpired, map[string]any{
+					"service": ephemeralStory(0).service.String(), "instance": "10.0.0.1:80#DEFAULT",
+					"silent_ms": 19900.0,
+				}).allObserve(2, 42, instance(1, "1")).allObserve(42, 43),
+			Expiry, []string{
+				"e1 gave the last sign of life of 10.0.0.1:80 at 20.0 s; n1, n2 and n3 listed it until 41.5 s. " +
+					"n2 expired it at 39.9 s, after 19.9 s of silence by its count.",
+			},
+		},
 		"an instance that does not recover": {
 			unrecovered(), NoLoss, []string{
 				"no beat of it was acknowledged from 1.1 s until 20.0 s; " +
