@@ -138,12 +138,7 @@ func (r *exploreReport) conclude(p explore.Progress, why string, all bool) {
 		fmt.Fprintf(w, "  shared   %d of these runs came from other searches\n", p.Taken)
 	}
 	fmt.Fprintf(w, "  reached  %s\n", countsOf(explore.Sorts, ofSort))
-	held := slices.DeleteFunc(slices.Clone(explore.Properties), func(of checker.Property) bool {
-		return p.Held[of] == 0
-	})
-	if len(held) > 0 {
-		fmt.Fprintf(w, "  held     in so many runs: %s\n", countsOf(held, p.Held))
-	}
+	fmt.Fprintf(w, "  held     in so many runs: %s\n", countsOf(explore.Properties, p.Held))
 	for i, folder := range r.saved {
 		fmt.Fprintf(w, "  failed   %d like %s\n", p.Findings[i].Count, folder)
 	}
