@@ -46,7 +46,7 @@ func dialGRPC(ctx context.Context, address string, pushed func([]byte)) (*grpcCo
 		select {
 		case err = <-ready:
 		case <-time.After(setupTime):
-			err = fmt.Errorf("the node did not say what it is able to do within %v", setupTime)
+			err = fmt.Errorf("the node did not acknowledge the setup within %v", setupTime)
 		}
 	}
 	if err != nil {

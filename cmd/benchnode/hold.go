@@ -73,7 +73,7 @@ func counted(ctx context.Context, n *node) (int, error) {
 func holds(ctx context.Context, n *node, want int) error {
 	count, err := counted(ctx, n)
 	if err == nil && count != want {
-		err = fmt.Errorf("the node holds %d instances; want %d", count, want)
+		err = fmt.Errorf("the node has %d instances, expected %d", count, want)
 	}
 	return err
 }
@@ -131,7 +131,7 @@ func syncing(ctx context.Context, s settings) (f figure, err error) {
 			}
 		}
 	}()
-	var both errgroup.Group // neither serves clients before a majority is there
+	var both errgroup.Group // start both at once, because each waits for a majority before it serves clients
 	for i := range nodes {
 		both.Go(func() error { return start(i) })
 	}
@@ -177,7 +177,7 @@ func restarted(ctx context.Context, s settings, nodes []*node, start func(int) e
 			case <-time.After(10 * time.Millisecond):
 			}
 			if time.Since(began) > startTime {
-				return f, fmt.Errorf("after %v the node knows %d instances of %d", startTime, has, want)
+				return f, fmt.Errorf("after %v the node has only %d of %d instances", startTime, has, want)
 			}
 		}
 	})

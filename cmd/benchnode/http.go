@@ -37,11 +37,11 @@ func (c *httpConn) ask(method, path, query string) ([]byte, error) {
 	}
 	answer, err := http.ReadResponse(c.reader, nil)
 	if err != nil {
-		return nil, fmt.Errorf("read the answer: %w", err)
+		return nil, fmt.Errorf("read the response: %w", err)
 	}
 	body, err := io.ReadAll(answer.Body)
 	if err = errors.Join(err, answer.Body.Close()); err != nil {
-		return nil, fmt.Errorf("read the answer: %w", err)
+		return nil, fmt.Errorf("read the response: %w", err)
 	}
 	if answer.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("%s %s?%s: %s: %s", method, path, query, answer.Status, body)

@@ -27,8 +27,8 @@ func main() {
 	var s settings
 	flag.StringVar(&s.registry, "registry", "build/registry", "the node's `program`")
 	flag.StringVar(&s.figures, "figures", "build/bench-node.json", "`file` to write the figures to")
-	flag.Float64Var(&s.scale, "scale", 1, "how much `times` the usual number of operations to measure")
-	flag.StringVar(&s.only, "only", "", "measure this `row` alone, by its name in the figures")
+	flag.Float64Var(&s.scale, "scale", 1, "multiply the default number of operations by this `factor`")
+	flag.StringVar(&s.only, "only", "", "measure only the `row` with this name")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
@@ -38,13 +38,13 @@ func main() {
 	}
 }
 
-// benchmark measures row after row, each on a node of its own, and shows them.
+// benchmark measures each row on a fresh node, prints the table and writes the figures.
 func benchmark(ctx context.Context, s settings, out io.Writer) error {
 	if s.scale <= 0 {
-		return fmt.Errorf("--scale %v: want more than 0", s.scale)
+		return fmt.Errorf("--scale %v: must be greater than 0", s.scale)
 	}
 	if _, err := os.Stat(s.registry); err != nil {
-		return fmt.Errorf("--registry: %w; want the program that `make build/registry` makes", err)
+		return fmt.Errorf("--registry: %w; build it with `make build/registry`", err)
 	}
 	var measured []figure
 	for _, r := range rows {
@@ -60,7 +60,7 @@ func benchmark(ctx context.Context, s settings, out io.Writer) error {
 		measured = append(measured, f)
 	}
 	if len(measured) == 0 {
-		return fmt.Errorf("--only %q: no such row; want one of %s", s.only, rowNames())
+		return fmt.Errorf("--only %q: no such row; choose one of %s", s.only, rowNames())
 	}
 	if err := writeTable(out, measured); err != nil {
 		return err

@@ -51,9 +51,9 @@ func TestWrongSettings(t *testing.T) {
 		settings settings
 		want     string
 	}{
-		"no such row":     {settings{registry: registry, scale: 1, only: "tea"}, "want one of register-http"},
+		"no such row":     {settings{registry: registry, scale: 1, only: "tea"}, "choose one of register-http"},
 		"no such program": {settings{registry: "nowhere", scale: 1}, "make build/registry"},
-		"no scale":        {settings{registry: registry}, "want more than 0"},
+		"no scale":        {settings{registry: registry}, "must be greater than 0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.ErrorContains(t, benchmark(t.Context(), c.settings, new(strings.Builder)), c.want)

@@ -58,7 +58,7 @@ func startNode(ctx context.Context, program, address, folder string, members ...
 	}
 	go func() {
 		defer close(n.ended)
-		_ = n.command.Wait() // how it ended is in its log
+		_ = n.command.Wait() // the node's log shows why it exited
 	}()
 	if err := n.ready(ctx); err != nil {
 		return nil, errors.Join(err, n.stop())
@@ -84,8 +84,8 @@ func (n *node) ready(ctx context.Context) error {
 		case <-ctx.Done():
 			return fmt.Errorf("the node at %s does not answer; see %s: %w", n.address, n.log, err)
 		case <-n.ended:
-			text, _ := os.ReadFile(n.log) // the message is of use without it
-			return fmt.Errorf("the node at %s has ended: %s", n.address, bytes.TrimSpace(text))
+			text, _ := os.ReadFile(n.log) // the message is useful even without the log
+			return fmt.Errorf("the node at %s exited: %s", n.address, bytes.TrimSpace(text))
 		case <-time.After(5 * time.Millisecond):
 		}
 	}
@@ -99,7 +99,7 @@ func (n *node) stop() error {
 	select {
 	case <-n.ended:
 	case <-time.After(startTime):
-		_ = n.command.Process.Kill() // it has ended just now, if this fails
+		_ = n.command.Process.Kill() // this fails only if the node has just exited
 		<-n.ended
 	}
 	return nil
@@ -120,7 +120,7 @@ func (n *node) memory() (int64, error) {
 func (n *node) stat() (procfs.ProcStat, error) {
 	process, err := procfs.NewProc(n.command.Process.Pid)
 	if err != nil {
-		return procfs.ProcStat{}, fmt.Errorf("look at the node's process: %w; want Linux", err)
+		return procfs.ProcStat{}, fmt.Errorf("read the node's process statistics (requires Linux): %w", err)
 	}
 	return process.Stat()
 }

@@ -107,7 +107,8 @@ func awaitPushes(
 				delays = append(delays, push.at.Sub(changed).Seconds()*1000)
 			}
 		case <-limit:
-			return nil, fmt.Errorf("%d of %d subscribers were told within %v", len(delays), subscribers, pushTime)
+			return nil, fmt.Errorf("only %d of %d subscribers were notified within %v",
+				len(delays), subscribers, pushTime)
 		}
 	}
 	return delays, nil
@@ -123,7 +124,7 @@ func complete(want int) check {
 			return err
 		}
 		if count := bytes.Count(list, []byte(`"ip":`)); count != want {
-			return fmt.Errorf("a list of %d instances; want %d: %.200s", count, want, list)
+			return fmt.Errorf("the list has %d instances, expected %d: %.200s", count, want, list)
 		}
 		return nil
 	}

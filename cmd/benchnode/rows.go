@@ -53,13 +53,13 @@ var rows = []row{
 		push(10_000, fewChanges), "", ""},
 	{"memory", "memory for 100,000 instances", memory, "107 MB", "98 MB"},
 	{"boot", "start with 100,000 persistent instances on disk", boot, "", ""},
-	{"sync", "start anew beside a member with 100,000 ephemeral instances", syncing, "", ""},
+	{"sync", "restart and sync 100,000 ephemeral instances from a peer", syncing, "", ""},
 }
 
 // times returns a number of operations at the scale.
 func (s settings) times(usual int) int { return max(connections, int(float64(usual)*s.scale)) }
 
-// onNode measures something at a node of its own.
+// onNode runs measure on a fresh node.
 func onNode(ctx context.Context, s settings, measure func(*node) (figure, error)) (f figure, err error) {
 	folder, err := os.MkdirTemp("", "benchnode")
 	if err != nil {
@@ -200,7 +200,7 @@ func registerGRPC(clients, services int) func(context.Context, settings) (figure
 	}
 }
 
-// fill registers the queried service's instances. They are persistent, so they need no beats.
+// fill registers the queried service's instances. They are persistent, so they need no heartbeats.
 func fill(ctx context.Context, n *node) error {
 	_, err := withHTTP(ctx, n, func(conns []*httpConn) (figure, error) {
 		return figure{}, spread(0, serviceSize, func(worker, i int) error {
@@ -208,7 +208,7 @@ func fill(ctx context.Context, n *node) error {
 			return conns[worker].register(asked(), instance)
 		})
 	})
-	time.Sleep(time.Second) // a list shows what was registered half a second ago
+	time.Sleep(time.Second) // lists lag half a second behind registrations
 	return err
 }
 

@@ -22,7 +22,7 @@ type figure struct {
 	P99 float64 `json:"p99_ms,omitempty"`
 	// Memory is the growth of resident memory in MB.
 	Memory float64 `json:"memory_mb,omitempty"`
-	// Seconds is how long it took, where that is what was measured.
+	// Seconds is the elapsed time, for rows that measure it.
 	Seconds float64 `json:"seconds,omitempty"`
 	// Nacos and RNacos are the figures of Nacos 2.5.1 (2 GB, JIT warmed up) and r-nacos 0.8.8, or "".
 	Nacos  string `json:"nacos_2_5_1,omitempty"`
@@ -45,14 +45,14 @@ func (f figure) String() string {
 // writeTable writes the figures beside those of others.
 func writeTable(out io.Writer, figures []figure) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "processor time of the node an operation (rate)\tmuster\tNacos 2.5.1\tr-nacos 0.8.8")
+	fmt.Fprintln(table, "node CPU time per operation (rate)\tmuster\tNacos 2.5.1\tr-nacos 0.8.8")
 	for _, f := range figures {
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", f.What, f, f.Nacos, f.RNacos)
 	}
 	return table.Flush()
 }
 
-// writeFigures writes them to a file, whose folder is made if it is not there.
+// writeFigures writes the figures as JSON, and creates the file's folder if necessary.
 func writeFigures(path string, figures []figure) error {
 	text, err := json.MarshalIndent(figures, "", "  ")
 	if err != nil {

@@ -39,7 +39,7 @@ func followFailpoints(ctx context.Context, path string, log *slog.Logger) error 
 				return
 			case <-hangups:
 				if err := load(); err != nil {
-					log.Error("failpoints stay as they are", "error", err.Error())
+					log.Error("failed to reload the failpoints; keeping the previous ones", "error", err.Error())
 				}
 			}
 		}

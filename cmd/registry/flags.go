@@ -30,11 +30,11 @@ type settings struct {
 
 const usage = `registry is one node of a service registry with Nacos's open API: HTTP, gRPC, pushes over UDP.
 
-A node alone, its data below ./data:
+A single node, with its data in ./data:
 
   registry --addr 127.0.0.1:8848 --data data
 
-One of three; start the other two with their own --addr and --data and the same --members:
+One node of three; start the other two with their own --addr and --data and the same --members:
 
   registry --addr 127.0.0.1:8848 --members 127.0.0.1:8848,127.0.0.1:8858,127.0.0.1:8868 --data data/a
 
@@ -51,17 +51,17 @@ permissions itself. Administrators change them as in Nacos (/nacos/v1/auth/users
              {"name": "shop", "password": "$2y$…", "roles": ["orders"]}],
    "roles": [{"name": "orders", "permissions": [{"resource": "public:DEFAULT_GROUP:naming/orders", "action": "rw"}]}]}
 
---members-file lists one address a line. It is reloaded every 3 s and on SIGHUP, so members can join and leave a
+--members-file lists one address per line. It is reloaded every 3 s and on SIGHUP, so members can join and leave a
 running cluster.
 
-Register an instance, and list the service (an instance for which nobody beats is gone after 30 s):
+Register an instance, and list the service (an instance without heartbeats is removed after 30 s):
 
   curl -X POST 'http://127.0.0.1:8848/nacos/v1/ns/instance?serviceName=orders&ip=10.0.0.1&port=8080'
   curl 'http://127.0.0.1:8848/nacos/v1/ns/instance/list?serviceName=orders'
 
 Ports, where --addr names port p: p HTTP, p+1000 and p+1001 gRPC (clients, members), p-1000 Raft.
 The profile nacos1 has no gRPC for clients.
-Events go to standard error, one JSON object a line. SIGTERM stops the node gracefully.
+Events go to standard error, one JSON object per line. SIGTERM stops the node gracefully.
 SIGUSR1 makes it collect garbage and log what it still holds.
 
 %s
@@ -71,7 +71,8 @@ Flags:
 // limits describes the limits that have no flag.
 func limits() string {
 	var text strings.Builder
-	text.WriteString("Limits, beside those of the flags; what is beyond waits or is refused, and the node goes on:\n\n")
+	text.WriteString("Fixed limits, in addition to those set by flags. A request over a limit waits or is refused; " +
+		"the node keeps running:\n\n")
 	for _, part := range [][2]string{
 		{"HTTP", httpapi.DescribeLimits()}, {"gRPC", rpc.DescribeLimits()}, {"logins", auth.DescribeLimits()},
 		{"data", registry.DescribeLimits()}, {"Raft", consensus.DescribeLimits()},
@@ -89,46 +90,46 @@ func parseFlags(arguments []string, out io.Writer) (settings, error) {
 	var members, accounts, config string
 	from, arguments := readSources(arguments)
 	flags.StringVar(&s.Address, "addr", node.DefaultAddress,
-		"this node's `ip:port`, by which its members know it; without it, the member that this machine is")
+		"the `ip:port` by which other members know this node; if omitted, the member with an address of this machine")
 	flags.StringVar(&s.Listen, "listen", "",
-		"`address` of this machine to bind, if not that of --addr (containers, NAT); 0.0.0.0 for all")
+		"local `address` to bind, if it differs from --addr (containers, NAT); 0.0.0.0 for all")
 	flags.StringVar(&config, "config", "",
-		"`file` of settings as Nacos's application.properties; what is set by flags or in the environment wins")
-	flags.StringVar(&s.ContextPath, "context-path", "/nacos", "what `paths` begin with besides /nacos; / for nothing")
+		"settings `file` in the format of Nacos's application.properties; flags and the environment override it")
+	flags.StringVar(&s.ContextPath, "context-path", "/nacos", "URL `prefix` to serve besides /nacos; / for no prefix")
 	flags.StringVar(&members, "members", "",
-		"all members, this one too, as `ip:port,ip:port,…` (default: this node alone)")
+		"all members, including this node, as `ip:port,ip:port,…` (default: this node alone)")
 	flags.StringVar(&s.MembersFile, "members-file", "",
-		"`file` with all members, as Nacos's cluster.conf; read again while the node runs")
-	flags.StringVar(&s.Data, "data", node.DefaultData, "`folder` for Raft's log and snapshots; one node's own")
+		"`file` that lists all members, like Nacos's cluster.conf; reloaded while the node runs")
+	flags.StringVar(&s.Data, "data", node.DefaultData, "`folder` for Raft's log and snapshots; one per node")
 	flags.StringVar(&s.failpoints, "failpoints", "",
-		"`file` of failpoints, a line name=term each, read now and at each SIGHUP: the node is broken on purpose")
+		"`file` of failpoints (deliberate defects), one name=term per line; read at startup and on SIGHUP")
 	flags.BoolVar(&s.ResetMembers, "reset-members", false,
-		"let the list of members replace the one in the data folder: when a majority has lost its\n"+
-			"addresses; stop all nodes first, and start each once with it")
+		"replace the members stored in the data folder with the member list, after a majority has lost its\n"+
+			"addresses; stop all nodes first, then start each once with this flag")
 	profile := flags.String("profile", string(registry.Nacos2),
-		"the `generation` of Nacos to be like: nacos1 (1.4: HTTP and UDP, each instance ephemeral or\n"+
-			"persistent) or nacos2 (2.5: gRPC too, each service ephemeral or persistent); the same at all members")
+		"the `generation` of Nacos to imitate: nacos1 (1.4: HTTP and UDP, each instance ephemeral or\n"+
+			"persistent) or nacos2 (2.5: gRPC too, each service ephemeral or persistent); the same on all members")
 	healthChecks := flags.Bool("health-checks", true,
-		"probe persistent instances over the network, as the settings of their clusters say")
+		"probe persistent instances over the network, according to their clusters' settings")
 	flags.StringVar(&accounts, "accounts", "",
-		"turn authentication on with this `file` of keys and first users; the same at all members")
+		"enable authentication with this `file` of keys and initial users; the same on all members")
 	flags.BoolVar(&s.Insecure, "insecure", false,
 		"run without authentication even if other machines can connect")
-	flags.BoolVar(&s.Metrics, "metrics", false, "answer Prometheus at /nacos/actuator/prometheus")
+	flags.BoolVar(&s.Metrics, "metrics", false, "serve metrics at /nacos/actuator/prometheus")
 	subscribePersistent := flags.Bool("subscribe-persistent", true,
 		"push persistent services to their subscribers, too, as Nacos 2.5 does")
 	flags.IntVar(&s.Connections.All, "connections", intake.DefaultAll,
-		"`most` connections at each port; more wait to be taken in")
+		"maximum `number` of connections per port; further connections wait")
 	flags.IntVar(&s.Connections.PerAddress, "connections-per-address", intake.DefaultPerAddress,
-		"`most` connections from one IP address at each port; more are told so and closed")
+		"maximum `number` of connections per port from one IP address; further ones get an error and are closed")
 	flags.IntVar(&s.SDKConnections, "sdk-connections", 0,
-		"`most` gRPC connections of clients; more are redirected to another node (0: the port's limit)")
+		"maximum `number` of client gRPC connections; further ones are sent to another node (0: the port's limit)")
 	flags.IntVar(&s.SDKConnectionsPerAddress, "sdk-connections-per-address", 0,
-		"`most` of them from one IP address (0: no limit but that of the port)")
+		"maximum `number` of client gRPC connections from one IP address (0: the port's limit)")
 	flags.Int64Var(&s.DataMiB, "data-limit", registry.DefaultBytes>>20,
-		"memory in `MiB` that what clients register and subscribe may take, roughly; more is refused")
-	flags.Uint64Var(&s.SnapshotEvery, "snapshot-every", 0, "`entries` of Raft's log between two snapshots (0: 2048)")
-	flags.TextVar(&s.level, "log-level", slog.LevelInfo, "`least` of DEBUG, INFO, WARN and ERROR to log")
+		"approximate memory limit in `MiB` for registrations and subscriptions; requests over it are refused")
+	flags.Uint64Var(&s.SnapshotEvery, "snapshot-every", 0, "Raft log `entries` between two snapshots (0: 2048)")
+	flags.TextVar(&s.level, "log-level", slog.LevelInfo, "minimum `level` to log: DEBUG, INFO, WARN or ERROR")
 	err := flags.Parse(arguments)
 	if err == nil {
 		s.Profile = registry.Profile(*profile)
@@ -160,20 +161,20 @@ func parseFlags(arguments []string, out io.Writer) (settings, error) {
 // complete validates the settings, reads their files and fills in defaults.
 func (s *settings) complete(members, accounts string, rest []string) error {
 	if len(rest) > 0 {
-		return fmt.Errorf("argument %q: want flags only", rest[0])
+		return fmt.Errorf("unexpected argument %q; only flags are accepted", rest[0])
 	}
 	if s.Address == "" {
-		return errors.New("--addr: empty; want an ip:port, or no such flag")
+		return errors.New("--addr is empty; give an ip:port or omit the flag")
 	}
 	if s.Data == "" {
-		return errors.New("--data: empty; want a folder, or no such flag")
+		return errors.New("--data is empty; give a folder or omit the flag")
 	}
 	for name, most := range map[string]int64{
 		"connections":             int64(s.Connections.All),
 		"connections-per-address": int64(s.Connections.PerAddress), "data-limit": s.DataMiB,
 	} {
 		if most == 0 {
-			return fmt.Errorf("--%s: 0; want 1 or more", name)
+			return fmt.Errorf("--%s: must be at least 1, got 0", name)
 		}
 	}
 	if accounts != "" {
@@ -184,7 +185,7 @@ func (s *settings) complete(members, accounts string, rest []string) error {
 		s.Accounts = &read
 	}
 	if members != "" && s.MembersFile != "" {
-		return errors.New("--members and --members-file: both; want one of them")
+		return errors.New("--members and --members-file cannot be used together")
 	}
 	if members != "" {
 		s.Members = strings.Split(members, ",")
@@ -199,8 +200,8 @@ func (s *settings) complete(members, accounts string, rest []string) error {
 			at = "--listen " + s.Listen
 		}
 		return fmt.Errorf(
-			"%s can be reached from other machines, and authentication is off: want --accounts with a file of users, "+
-				"or --insecure where the network keeps strangers out", at)
+			"%s is reachable from other machines, but authentication is off; use --accounts with a file of users, or "+
+				"--insecure on a trusted network", at)
 	case errors.As(err, &wrong):
 		return fmt.Errorf("%s: %w", flagOf[wrong.Option], wrong.Err)
 	}

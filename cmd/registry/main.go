@@ -51,7 +51,7 @@ func runNode(ctx context.Context, s settings) error {
 	}
 	s.Log.Info(run.EventNodeStart, "members", s.Members, "build", version)
 	if len(s.unused) > 0 {
-		s.Log.Warn("settings that this node does not know or use", "names", s.unused)
+		s.Log.Warn("ignoring unknown or unsupported settings", "names", s.unused)
 	}
 	for _, name := range defect.Enabled() {
 		s.Log.Warn(run.EventFailpointEnabled, "name", name)

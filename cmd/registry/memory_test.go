@@ -20,7 +20,7 @@ func TestGarbageFor(t *testing.T) {
 	}
 }
 
-// A node that comes to hold much goes over to the smaller measure by itself.
+// A node whose heap grows large switches to the smaller GC percentage automatically.
 func TestGarbageFollowsWhatIsHeld(t *testing.T) {
 	before := debug.SetGCPercent(mostGarbage)
 	defer debug.SetGCPercent(before)

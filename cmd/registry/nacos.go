@@ -48,48 +48,48 @@ type nacosSettings struct {
 var nacosTable = []nacosSetting{
 	{properties: []string{"nacos.server.main.port", "server.port"},
 		variables: []string{"NACOS_APPLICATION_PORT"}, flag: "addr",
-		what: "port of HTTP; those of gRPC and Raft follow from it",
+		what: "HTTP port; the gRPC and Raft ports are derived from it",
 		use:  func(s *nacosSettings, value string) error { s.port = value; return nil }},
 	{properties: []string{"nacos.server.ip", "nacos.inetutils.ip-address"},
 		variables: []string{"NACOS_SERVER_IP"}, flag: "addr",
-		what: "address that the node is known by; it then listens at all that the machine has",
+		what: "advertised address; the node then listens on all interfaces",
 		use:  func(s *nacosSettings, value string) error { s.host = value; return nil }},
-	{properties: []string{"server.address"}, flag: "listen", what: "address to listen at",
+	{properties: []string{"server.address"}, flag: "listen", what: "address to listen on",
 		use: func(s *nacosSettings, value string) error { s.listen = value; return nil }},
 	{properties: []string{"nacos.server.contextPath", "server.servlet.contextPath", "server.servlet.context-path"},
 		variables: []string{"SERVER_SERVLET_CONTEXTPATH"}, flag: "context-path", blank: true,
-		what: "what paths begin with besides /nacos",
+		what: "URL prefix to serve besides /nacos",
 		use:  func(s *nacosSettings, value string) error { s.ContextPath = cmp.Or(value, "/"); return nil }},
 	{properties: []string{"nacos.member.list"}, variables: []string{"MEMBER_LIST", "NACOS_SERVERS"}, flag: "members",
 		what: "all members", use: func(s *nacosSettings, value string) error { s.members = value; return nil }},
 	{properties: []string{"nacos.standalone"}, flag: "members",
-		what: "`true`: a node alone, whatever the list of members says",
+		what: "`true`: run a single node and ignore the member list",
 		use:  func(s *nacosSettings, value string) error { return setBool(&s.alone, value) }},
-	{variables: []string{"MODE"}, flag: "members", what: "`standalone`: the same",
+	{variables: []string{"MODE"}, flag: "members", what: "`standalone`: run a single node",
 		use: func(s *nacosSettings, value string) error { s.alone = s.alone || value == "standalone"; return nil }},
 	{properties: []string{"nacos.core.auth.enabled"}, variables: []string{"NACOS_AUTH_ENABLE"}, flag: "accounts",
-		what: "authentication; the first administrator is made by `POST /nacos/v1/auth/users/admin`",
+		what: "enables authentication; `POST /nacos/v1/auth/users/admin` creates the first administrator",
 		use:  func(s *nacosSettings, value string) error { return setBool(&s.auth, value) }},
 	{properties: []string{
 		"nacos.plugin.auth.nacos.token.secret.key", "nacos.core.auth.plugin.nacos.token.secret.key",
 		"nacos.core.auth.default.token.secret.key",
 	},
 		variables: []string{"NACOS_AUTH_TOKEN"}, flag: "accounts",
-		what: "key of the tokens, 32 bytes or more in Base64",
+		what: "token signing key, at least 32 bytes in Base64",
 		use:  func(s *nacosSettings, value string) error { s.accounts.SecretKey = value; return nil }},
 	{properties: []string{
 		"nacos.plugin.auth.nacos.token.expire.seconds", "nacos.core.auth.plugin.nacos.token.expire.seconds",
 		"nacos.core.auth.default.token.expire.seconds",
 	},
-		variables: []string{"NACOS_AUTH_TOKEN_EXPIRE_SECONDS"}, flag: "accounts", what: "how long a token holds",
+		variables: []string{"NACOS_AUTH_TOKEN_EXPIRE_SECONDS"}, flag: "accounts", what: "token lifetime in seconds",
 		use: func(s *nacosSettings, value string) error { return setCount(&s.accounts.TokenSeconds, value) }},
 	{properties: []string{"nacos.core.auth.server.identity.key"},
 		variables: []string{"NACOS_AUTH_IDENTITY_KEY"}, flag: "accounts",
-		what: "header by which members know each other",
+		what: "header with which members authenticate to each other",
 		use:  func(s *nacosSettings, value string) error { s.accounts.Identity.Key = value; return nil }},
 	{properties: []string{"nacos.core.auth.server.identity.value"},
 		variables: []string{"NACOS_AUTH_IDENTITY_VALUE"}, flag: "accounts",
-		what: "its secret value", use: func(s *nacosSettings, value string) error {
+		what: "secret value of that header", use: func(s *nacosSettings, value string) error {
 			s.accounts.Identity.Value = value
 			return nil
 		}},
@@ -97,30 +97,30 @@ var nacosTable = []nacosSetting{
 		what: "`false`: parameters may have any length and characters",
 		use:  func(s *nacosSettings, value string) error { return setNot(&s.ParamCheck.Off, value) }},
 	{properties: []string{"nacos.naming.service.metadata.length"},
-		what: "characters that an instance's metadata may have together, 1024",
+		what: "maximum total length of an instance's metadata (default 1024 characters)",
 		use:  func(s *nacosSettings, value string) error { return setCount(&s.ParamCheck.Metadata, value) }},
 	{properties: []string{"nacos.naming.expireInstance"},
-		what: "`false`: instances without beats turn unhealthy, and stay",
+		what: "`false`: instances without heartbeats turn unhealthy but are not removed",
 		use:  func(s *nacosSettings, value string) error { return setNot(&s.KeepSilent, value) }},
-	{properties: []string{"nacos.naming.empty-service.auto-clean"}, what: "`false`: services without instances stay",
+	{properties: []string{"nacos.naming.empty-service.auto-clean"}, what: "`false`: keep empty services",
 		use: func(s *nacosSettings, value string) error { return setNot(&s.Ages.KeepEmptyServices, value) }},
 	{properties: []string{"nacos.naming.clean.empty-service.expired-time"},
-		what: "ms that a service without instances stays, 60000",
+		what: "how long an empty service is kept, in ms (default 60000)",
 		use:  func(s *nacosSettings, value string) error { return setMillis(&s.Ages.EmptyService, value) }},
 	{properties: []string{"nacos.naming.clean.expired-metadata.expired-time"},
-		what: "ms that operators' metadata outlive an instance, 60000",
+		what: "how long operators' metadata outlive their instance, in ms (default 60000)",
 		use:  func(s *nacosSettings, value string) error { return setMillis(&s.Ages.Metadata, value) }},
 	{properties: []string{"nacos.naming.clean.empty-service.interval"},
-		what: "ms between looks for services without instances, 60000; at least 5000",
+		what: "interval between cleanups of empty services, in ms (default 60000, minimum 5000)",
 		use:  func(s *nacosSettings, value string) error { return setMillis(&s.CleanEvery.EmptyServices, value) }},
 	{properties: []string{"nacos.naming.clean.expired-metadata.interval"},
-		what: "ms between looks for metadata without an instance, 5000; at least that",
+		what: "interval between cleanups of expired metadata, in ms (default and minimum 5000)",
 		use:  func(s *nacosSettings, value string) error { return setMillis(&s.CleanEvery.Metadata, value) }},
 	{properties: []string{"nacos.naming.client.expired.time"},
-		what: "ms that a client stays of which its node says nothing more, 180000",
+		what: "how long a client is kept after its node stops confirming it, in ms (default 180000)",
 		use:  func(s *nacosSettings, value string) error { return setMillis(&s.Ages.Copy, value) }},
 	{properties: []string{"management.endpoints.web.exposure.include"}, flag: "metrics",
-		what: "`*` or a list with `prometheus`: metrics",
+		what: "`*` or a list that contains `prometheus`: enables metrics",
 		use: func(s *nacosSettings, value string) error {
 			s.Metrics = strings.Contains(value, "*") || strings.Contains(value, "prometheus")
 			return nil
@@ -129,7 +129,7 @@ var nacosTable = []nacosSetting{
 
 func setBool(to *bool, value string) (err error) {
 	if *to, err = strconv.ParseBool(strings.ToLower(value)); err != nil {
-		return fmt.Errorf("%q; want true or false", value)
+		return fmt.Errorf("%q: must be true or false", value)
 	}
 	return nil
 }
@@ -143,7 +143,7 @@ func setNot(to *bool, value string) error {
 func setCount(to *int, value string) error {
 	count, err := strconv.ParseInt(value, 10, 32)
 	if err != nil || count <= 0 {
-		return fmt.Errorf("%q; want a whole number from 1 on", value)
+		return fmt.Errorf("%q: must be a positive integer", value)
 	}
 	*to = int(count)
 	return nil
@@ -189,7 +189,7 @@ func (from *sources) readFile(path string) error {
 	}
 	loader := properties.Loader{Encoding: properties.UTF8, DisableExpansion: true}
 	if from.file, err = loader.LoadBytes(content); err != nil {
-		return fmt.Errorf("--config: %s: %w; want lines of name=value", path, err)
+		return fmt.Errorf("--config: %s: %w; each line must be name=value", path, err)
 	}
 	from.path = path
 	return nil
@@ -250,7 +250,7 @@ func (from sources) resolve(value string) (string, error) {
 			parts := placeholder.FindStringSubmatch(match)
 			found, where := from.find(nacosSetting{properties: parts[1:2]})
 			if where == "" && parts[2] == "" {
-				missing = fmt.Errorf("%s: want that set, or a default: ${%s:…}", match, parts[1])
+				missing = fmt.Errorf("%s is not set; set it or give a default: ${%s:…}", match, parts[1])
 			}
 			if where == "" {
 				found = strings.TrimPrefix(parts[2], ":")
@@ -259,7 +259,7 @@ func (from sources) resolve(value string) (string, error) {
 		})
 	}
 	if placeholder.MatchString(value) {
-		return "", fmt.Errorf("%s refers to itself; want a value", placeholder.FindString(value))
+		return "", fmt.Errorf("%s refers to itself", placeholder.FindString(value))
 	}
 	return strings.TrimSpace(value), missing
 }
@@ -304,9 +304,9 @@ func (said *nacosSettings) finish(flagged map[string]bool) error {
 	}
 	if said.auth {
 		if said.accounts.SecretKey == "" || said.accounts.Identity.Value == "" {
-			return errors.New("nacos.core.auth.enabled is true; want nacos.core.auth.plugin.nacos.token.secret.key, " +
-				"nacos.core.auth.server.identity.key and .value too (NACOS_AUTH_TOKEN, NACOS_AUTH_IDENTITY_KEY, " +
-				"NACOS_AUTH_IDENTITY_VALUE)")
+			return errors.New("nacos.core.auth.enabled is true, so nacos.core.auth.plugin.nacos.token.secret.key, " +
+				"nacos.core.auth.server.identity.key and .value must be set too (NACOS_AUTH_TOKEN, " +
+				"NACOS_AUTH_IDENTITY_KEY, NACOS_AUTH_IDENTITY_VALUE)")
 		}
 		if _, err := auth.New(said.accounts, auth.NewDirectory()); err != nil {
 			return fmt.Errorf("nacos.core.auth: %w", err)

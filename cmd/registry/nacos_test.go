@@ -120,14 +120,15 @@ func TestWrongNacosSettings(t *testing.T) {
 	const shortKey = "nacos.core.auth.enabled=true\nnacos.core.auth.server.identity.value=known\n" +
 		"nacos.core.auth.plugin.nacos.token.secret.key=short"
 	for content, problem := range map[string]string{
-		"nacos.naming.expireInstance=perhaps":          `: nacos.naming.expireInstance: "perhaps"; want true or false`,
-		"nacos.naming.clean.empty-service.interval=1m": `"1m"; want a whole number`,
-		"server.port=${PORT_THAT_NOBODY_SET}":          "${PORT_THAT_NOBODY_SET}: want that set, or a default",
-		"nacos.core.auth.enabled=true":                 "want nacos.core.auth.plugin.nacos.token.secret.key",
+		"nacos.naming.expireInstance=perhaps": `: nacos.naming.expireInstance: ` +
+			`"perhaps": must be true or false`,
+		"nacos.naming.clean.empty-service.interval=1m": `"1m": must be a positive integer`,
+		"server.port=${PORT_THAT_NOBODY_SET}":          "${PORT_THAT_NOBODY_SET} is not set; set it or give a default",
+		"nacos.core.auth.enabled=true":                 "so nacos.core.auth.plugin.nacos.token.secret.key",
 		"server.port=${server.port}":                   "${server.port} refers to itself",
 		shortKey: "nacos.core.auth: secret_key: " +
-			"want at least 32 random bytes in Base64",
-		"nacos.server.ip=192.0.2.1": "--listen 0.0.0.0 can be reached from other machines",
+			"must be at least 32 random bytes in Base64",
+		"nacos.server.ip=192.0.2.1": "--listen 0.0.0.0 is reachable from other machines",
 	} {
 		path := filepath.Join(t.TempDir(), "application.properties")
 		require.NoError(t, os.WriteFile(path, []byte(content), 0o666))
@@ -140,7 +141,7 @@ func TestWrongNacosSettings(t *testing.T) {
 	require.ErrorContains(t, err, "--config: ")
 }
 
-var update = flag.Bool("update", false, "write the manual's table of settings anew")
+var update = flag.Bool("update", false, "regenerate the manual's table of settings")
 
 // The manual has the table that the code has.
 func TestManualListsSettings(t *testing.T) {
@@ -155,7 +156,7 @@ func TestManualListsSettings(t *testing.T) {
 		require.NoError(t, os.WriteFile(path, []byte(before+from+nacosManual()+to+after), 0o666))
 		return
 	}
-	require.Equal(t, nacosManual(), listed, "want it written anew: go test ./cmd/registry -run Manual -update")
+	require.Equal(t, nacosManual(), listed, "regenerate it: go test ./cmd/registry -run Manual -update")
 }
 
 // A node answers below the context path that its users have.
@@ -176,7 +177,7 @@ func TestContextPath(t *testing.T) {
 func nacosManual() string {
 	var table strings.Builder
 	table.WriteString(
-		"| in `application.properties` or behind `-D` | in the Docker image | flag | what it says |\n" +
+		"| in `application.properties` or after `-D` | in the Docker image | flag | meaning |\n" +
 			"|---|---|---|---|\n")
 	for _, setting := range nacosTable {
 		flag := setting.flag

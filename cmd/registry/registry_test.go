@@ -54,27 +54,28 @@ func TestParseFlags(t *testing.T) {
 	accounts := filepath.Join(t.TempDir(), "accounts.json")
 	require.NoError(t, os.WriteFile(accounts, []byte(`{"secret_key":"short"}`), 0o666))
 	for arguments, problem := range map[string]string{
-		"--accounts nowhere/at.all":         "--accounts: read the accounts: open nowhere/at.all",
-		"--accounts " + accounts:            "secret_key: want at least 32 random bytes in Base64",
-		"--addr 8848":                       "--addr: \"8848\"; want ip:port",
-		"--addr :8848":                      "--addr: \":8848\"; want ip:port",
-		"--addr 127.0.0.1:x":                "--addr: port \"x\"",
-		"--addr 127.0.0.1:1000":             "want a number from 1001 to 64534",
-		"--addr 127.0.0.1:65000":            "want a number from 1001 to 64534",
-		"--members localhost:8848":          "--members: localhost:8848 is this node, whose address is 127.0.0.1:8848",
-		"--members 127.0.0.1:":              "--members: member \"127.0.0.1:\": want a port",
-		"--members-file nowhere/at.all":     "--members-file: read the list of members: open nowhere/at.all",
-		"--members a:2000 --members-file x": "--members and --members-file: both",
-		"--addr 10.0.0.1:8848": "--addr 10.0.0.1:8848 can be reached from other machines, " +
-			"and authentication is off: want --accounts",
-		"--listen 0.0.0.0":        "--listen 0.0.0.0 can be reached from other machines",
-		"--data=":                 "--data: empty",
-		"--connections 0":         "--connections: 0; want 1 or more",
-		"--sdk-connections=-1":    "--sdk-connections: -1; want 0 to",
-		"--data-limit 9999999999": "--data-limit: 9999999999; want 1 to",
+		"--accounts nowhere/at.all": "--accounts: read the accounts: open nowhere/at.all",
+		"--accounts " + accounts:    "secret_key: must be at least 32 random bytes in Base64",
+		"--addr 8848":               "--addr: \"8848\": must be ip:port",
+		"--addr :8848":              "--addr: \":8848\": must be ip:port",
+		"--addr 127.0.0.1:x":        "--addr: port \"x\"",
+		"--addr 127.0.0.1:1000":     "must be a number from 1001 to 64534",
+		"--addr 127.0.0.1:65000":    "must be a number from 1001 to 64534",
+		"--members localhost:8848": "--members: localhost:8848 is this node, but its address is given as " +
+			"127.0.0.1:8848",
+		"--members 127.0.0.1:":              "--members: member \"127.0.0.1:\": the port must be a number",
+		"--members-file nowhere/at.all":     "--members-file: read the member list: open nowhere/at.all",
+		"--members a:2000 --members-file x": "--members and --members-file cannot be used together",
+		"--addr 10.0.0.1:8848": "--addr 10.0.0.1:8848 is reachable from other machines, " +
+			"but authentication is off; use --accounts",
+		"--listen 0.0.0.0":        "--listen 0.0.0.0 is reachable from other machines",
+		"--data=":                 "--data is empty",
+		"--connections 0":         "--connections: must be at least 1, got 0",
+		"--sdk-connections=-1":    "--sdk-connections: -1: must be between 0 and",
+		"--data-limit 9999999999": "--data-limit: 9999999999: must be between 1 and",
 		"--log-level loud": "flag -log-level: slog: level string \"loud\": unknown name; " +
 			"see registry --help\n",
-		"--profile nacos3": "--profile: \"nacos3\"; want nacos1 or nacos2",
+		"--profile nacos3": "--profile: \"nacos3\": must be nacos1 or nacos2",
 		"--nope":           "registry: flag provided but not defined: -nope; see registry --help\n",
 		"start":            "argument \"start\"",
 	} {
@@ -100,13 +101,13 @@ func TestParseFlags(t *testing.T) {
 	require.ErrorIs(t, err, flag.ErrHelp)
 	require.Contains(t, help.String(),
 		"registry --addr 127.0.0.1:8848 --members 127.0.0.1:8848,127.0.0.1:8858,127.0.0.1:8868 --data data/a")
-	require.Contains(t, help.String(), "HTTP     header 64 KiB in 5s, body 2 MiB in 15s")
-	require.Contains(t, help.String(), "8192 wait up to 20s, 4096 from one address")
-	require.Regexp(t, `-connections-per-address most\n.*\(default 16384\)`, help.String())
+	require.Contains(t, help.String(), "HTTP     header 64 KiB within 5s, body 2 MiB within 15s")
+	require.Contains(t, help.String(), "8192 checks wait for up to 20s, at most 4096 per address")
+	require.Regexp(t, `-connections-per-address number\n.*\(default 16384\)`, help.String())
 	require.Contains(t, help.String(), "-log-level")
 }
 
-// patience is how long nodes have for whatever takes them a second or two on an idle computer.
+// patience is the timeout for steps that take a node a second or two on an idle computer.
 const patience = 2 * time.Minute
 
 // process is a node that runs.
@@ -226,7 +227,7 @@ func TestPersistentInstancesOutliveTheProcess(t *testing.T) {
 	_, ready := second.until(run.EventNodeReady)
 	require.False(t, ready)
 	require.Equal(t, 1, second.exit())
-	require.Contains(t, second.lines[len(second.lines)-1]["error"], data+": another process uses it")
+	require.Contains(t, second.lines[len(second.lines)-1]["error"], data+": in use by another process")
 	require.Equal(t, 0, p.stop())
 
 	again := launch(t, address, data)
@@ -263,13 +264,13 @@ func TestDefectsAreSaid(t *testing.T) {
 	require.Equal(t, 0, p.stop())
 }
 
-func TestHangupReadsFailpointsAnew(t *testing.T) {
+func TestHangupReloadsFailpoints(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "failpoints")
 	p := launchWith(t, freeAddress(t), []string{"--data", t.TempDir(), "--failpoints", path})
 	p.serves()
 	for _, each := range []struct{ text, event string }{
 		{"liveness/neverExpire=return(true)\n", run.EventFailpointEnabled},
-		{"nonsense\n", "failpoints stay as they are"},
+		{"nonsense\n", "failed to reload the failpoints; keeping the previous ones"},
 		{"", run.EventFailpointDisabled},
 	} {
 		require.NoError(t, os.WriteFile(path, []byte(each.text), 0o666))
@@ -295,5 +296,5 @@ func TestWrongFlagsExitWith2(t *testing.T) {
 	require.ErrorAs(t, c.Run(), &failed)
 	require.Equal(t, 2, failed.ExitCode())
 	require.Contains(t, said.String(),
-		"--addr: \"nowhere\"; want ip:port, for example 127.0.0.1:8848; see registry --help")
+		"--addr: \"nowhere\": must be ip:port, for example 127.0.0.1:8848; see registry --help")
 }

@@ -117,7 +117,7 @@ func (l *Balancer) Loads(ctx context.Context) (loads []Load, all bool) {
 		asking.Go(func() {
 			var response ServerLoaderInfoResponse
 			if err := l.options.Peers.Call(ctx, member, ServerLoaderInfoRequest{}, &response); err != nil {
-				l.options.Log.Warn("a member's connections are unknown", "member", member, "error", err.Error())
+				l.options.Log.Warn("failed to get a member's connection count", "member", member, "error", err.Error())
 				return
 			}
 			answers <- response.load(member)
@@ -150,7 +150,7 @@ func (l *Balancer) Balance(ctx context.Context, factor float64) bool {
 		err := l.options.Peers.Call(ctx, above[i].Address, request, &ServerReloadResponse{})
 		cancel()
 		if err != nil {
-			l.options.Log.Warn("a member does not send connections away",
+			l.options.Log.Warn("failed to ask a member to redirect connections",
 				"member", above[i].Address, "error", err.Error())
 			taken = false
 		}

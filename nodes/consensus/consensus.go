@@ -73,7 +73,7 @@ type Config struct {
 }
 
 const (
-	// idleConnections are kept to each peer.
+	// idleConnections is the number of idle connections kept per peer.
 	idleConnections = 2
 	// endTimeout limits Raft's shutdown once its connections are closed. Raft then waits only for the disk, which can
 	// take seconds on a busy machine.
@@ -183,11 +183,11 @@ func closeListener(listener net.Listener) error {
 func voters(config Config) ([]raft.Server, error) {
 	members := slices.Sorted(slices.Values(config.Members))
 	if !slices.Contains(members, config.Self) {
-		return nil, fmt.Errorf("this node, %s, is not among the members %v; want its own address listed too",
+		return nil, fmt.Errorf("this node's address %s must be in the member list %v",
 			config.Self, members)
 	}
 	if len(slices.Compact(slices.Clone(members))) != len(members) {
-		return nil, fmt.Errorf("members %v: one is listed twice; want each member once", members)
+		return nil, fmt.Errorf("member list %v contains a duplicate", members)
 	}
 	var servers []raft.Server
 	for _, member := range members {
@@ -302,7 +302,7 @@ func (n *Node) emptyFolder() (empty, never bool, err error) {
 // bootstrap stores the members as the first log entry.
 func (n *Node) bootstrap(servers []raft.Server) error {
 	if err := n.raft.BootstrapCluster(raft.Configuration{Servers: servers}).Error(); err != nil {
-		return fmt.Errorf("begin a cluster of %v in %s: %w", n.config.Members, n.config.DataFolder, err)
+		return fmt.Errorf("bootstrap a cluster of %v in %s: %w", n.config.Members, n.config.DataFolder, err)
 	}
 	n.gate.open.Store(true)
 	return nil
@@ -316,7 +316,7 @@ func (n *Node) checkMembers(settings *raft.Config, want []raft.Server) error {
 	configuration, err := raft.GetConfiguration(
 		&looking, n.machine, n.store.Log, n.store.Stable, n.store.Snapshots, n.transport)
 	if err != nil {
-		return fmt.Errorf("read raft's members from %s: %w", n.config.DataFolder, err)
+		return fmt.Errorf("read the Raft members from %s: %w", n.config.DataFolder, err)
 	}
 	var have []string
 	for _, server := range configuration.Servers {
@@ -325,9 +325,9 @@ func (n *Node) checkMembers(settings *raft.Config, want []raft.Server) error {
 	reset := n.config.ResetMembers
 	if !slices.ContainsFunc(have, func(id string) bool { return slices.Contains(n.config.Members, id) }) && !reset {
 		if len(have) != 1 || len(want) != 1 {
-			return fmt.Errorf("the data folder %s belongs to a cluster of %v, not of %v; "+
-				"if these are the same nodes at new addresses, stop all of them and start each once with "+
-				"--reset-members; else want the folder of one of these members, or an empty one to join them",
+			return fmt.Errorf("data folder %s belongs to a cluster of %v, not of %v; if these are the same nodes at "+
+				"new addresses, stop all of them and start each once with --reset-members; otherwise use the "+
+				"folder of one of the listed members, or an empty folder to join them",
 				n.config.DataFolder, have, n.config.Members)
 		}
 		reset = true // a cluster of one has a new address
@@ -335,9 +335,10 @@ func (n *Node) checkMembers(settings *raft.Config, want []raft.Server) error {
 	if !reset {
 		return nil
 	}
-	n.config.Logger.Warn("the list of members replaces that of the data folder", "had", have, "have", n.config.Members)
+	n.config.Logger.Warn("replacing the members stored in the data folder with the member list",
+		"had", have, "have", n.config.Members)
 	if err := n.store.ResetMembers(raft.Configuration{Servers: want}); err != nil {
-		return fmt.Errorf("put the members %v in place of %v in %s: %w",
+		return fmt.Errorf("store members %v in place of %v in %s: %w",
 			n.config.Members, have, n.config.DataFolder, err)
 	}
 	return nil
@@ -350,15 +351,15 @@ func (n *Node) Close(ctx context.Context) error {
 	n.loops.Wait()
 	if n.raft.State() == raft.Leader && len(n.voters()) > 1 {
 		if err := await(ctx, n.raft.LeadershipTransfer()); err != nil {
-			n.config.Logger.Warn("leadership was not handed over", "error", err.Error())
+			n.config.Logger.Warn("failed to transfer leadership", "error", err.Error())
 		}
 	}
 	ending := n.raft.Shutdown()
-	n.transport.hangUp() // or raft would wait for the answers to its messages
+	n.transport.hangUp() // otherwise Raft would wait for responses to its messages
 	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), endTimeout)
 	defer cancel()
 	if err := await(limited, ending); err != nil {
-		err = fmt.Errorf("raft has not ended, so that %s stays locked: %w", n.config.DataFolder, err)
+		err = fmt.Errorf("raft did not shut down, so %s stays locked: %w", n.config.DataFolder, err)
 		return errors.Join(err, n.transport.Close())
 	}
 	return n.store.Close()

@@ -175,10 +175,10 @@ func TestAnswersToForwards(t *testing.T) {
 		is       error
 		contains string
 	}{
-		{"\x03it is another", ErrNotCommitted, "the leader a says: it is another"},
-		{"\x04it may be", ErrUnknownOutcome, "the leader a says: it may be"},
-		{"", ErrUnknownOutcome, "a malformed answer of no bytes"},
-		{"\x09", ErrUnknownOutcome, "a malformed answer of kind 9; want 1 to 4"},
+		{"\x03it is another", ErrNotCommitted, "leader a responded: it is another"},
+		{"\x04it may be", ErrUnknownOutcome, "leader a responded: it may be"},
+		{"", ErrUnknownOutcome, "malformed response: it is empty"},
+		{"\x09", ErrUnknownOutcome, "malformed response: kind is 9, must be 1 to 4"},
 	} {
 		answers <- []byte(test.answer)
 		_, err := asking.forward(t.Context(), "a", []byte("x"))
@@ -201,7 +201,8 @@ func TestAnswersToForwards(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, want, read)
 	for answer, contains := range map[string]string{
-		"": "no bytes", "\x03no": "the leader a says: no", "\x01short": "a malformed answer of 5 bytes; want 4 numbers",
+		"": "it is empty", "\x03no": "leader a responded: no",
+		"\x01short": "malformed response: got 5 bytes, expected 4 64-bit numbers",
 	} {
 		answers <- []byte(answer)
 		_, err := asking.askReadIndexOf(t.Context(), "a")
@@ -439,7 +440,7 @@ func TestTransportGoesOnTryingWhoIsOutOfReach(t *testing.T) {
 
 	require.NoError(t, follower.Close())
 	for range failuresLeftToRaft {
-		require.Error(t, send(entry), "it is counted anew")
+		require.Error(t, send(entry), "the count starts again")
 	}
 	go func() { done <- send(entry) }()
 	require.NoError(t, leader.Close())
@@ -474,7 +475,7 @@ func TestSnapshotIsNotWrittenOverTheLeaders(t *testing.T) {
 	old.Release()
 	require.NoError(t, <-restored)
 	require.EqualValues(t, 9, m.index())
-	require.ErrorContains(t, old.Persist(sink()), "the leader's, which is newer, has come meanwhile")
+	require.ErrorContains(t, old.Persist(sink()), "a newer snapshot has arrived from the leader")
 	old.Release()
 	latest, err := m.Snapshot()
 	require.NoError(t, err)

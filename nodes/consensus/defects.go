@@ -19,7 +19,7 @@ const (
 	BeginsAlone defect.Name = "consensus/beginsAlone"
 )
 
-// Defects of writes. Each takes an unknown outcome for a success.
+// Defects of writes. Each treats an unknown outcome as a success.
 const (
 	// AckOnStepDown makes a leader acknowledge its pending commands when it steps down.
 	AckOnStepDown defect.Name = "consensus/ackOnStepDown"

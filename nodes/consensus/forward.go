@@ -31,7 +31,7 @@ const (
 	outcomeUnknown
 )
 
-var errAnswer = errors.New("a malformed answer")
+var errAnswer = errors.New("malformed response")
 
 // ask sends a question to a member. The error wraps wire.ErrNotTaken if the question certainly had no effect.
 func (n *Node) ask(ctx context.Context, member raft.ServerID, question []byte) ([]byte, error) {
@@ -52,7 +52,7 @@ func (n *Node) forward(ctx context.Context, leader raft.ServerID, command []byte
 	case err != nil:
 		return nil, fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
 	case len(reply) == 0:
-		return nil, fmt.Errorf("%w: %s: %w of no bytes", ErrUnknownOutcome, leader, errAnswer)
+		return nil, fmt.Errorf("%w: %s: %w: it is empty", ErrUnknownOutcome, leader, errAnswer)
 	}
 	outcome, text := reply[0], reply[1:]
 	switch outcome {
@@ -61,11 +61,11 @@ func (n *Node) forward(ctx context.Context, leader raft.ServerID, command []byte
 	case refusedByMachine:
 		return n.refusal(string(text)), nil
 	case notCommitted:
-		return nil, fmt.Errorf("%w: the leader %s says: %s", ErrNotCommitted, leader, text)
+		return nil, fmt.Errorf("%w: leader %s responded: %s", ErrNotCommitted, leader, text)
 	case outcomeUnknown:
-		return nil, fmt.Errorf("%w: the leader %s says: %s", ErrUnknownOutcome, leader, text)
+		return nil, fmt.Errorf("%w: leader %s responded: %s", ErrUnknownOutcome, leader, text)
 	}
-	return nil, fmt.Errorf("%w: %s: %w of kind %d; want %d to %d",
+	return nil, fmt.Errorf("%w: %s: %w: kind is %d, must be %d to %d",
 		ErrUnknownOutcome, leader, errAnswer, outcome, carriedOut, outcomeUnknown)
 }
 
@@ -76,9 +76,9 @@ func (n *Node) askReadIndexOf(ctx context.Context, leader raft.ServerID) (readIn
 	case err != nil:
 		return readIndex{}, err
 	case len(reply) == 0:
-		return readIndex{}, fmt.Errorf("%s: %w of no bytes", leader, errAnswer)
+		return readIndex{}, fmt.Errorf("%s: %w: it is empty", leader, errAnswer)
 	case reply[0] != carriedOut:
-		return readIndex{}, fmt.Errorf("the leader %s says: %s", leader, reply[1:])
+		return readIndex{}, fmt.Errorf("leader %s responded: %s", leader, reply[1:])
 	}
 	read, err := decodeReadIndex(reply[1:])
 	read.leader = string(leader)
@@ -99,7 +99,7 @@ func (n *Node) answer(question []byte) []byte {
 		}
 		return read.encode([]byte{carriedOut})
 	}
-	return append([]byte{notCommitted}, "it does not know what is asked; want members of the same version"...)
+	return append([]byte{notCommitted}, "unknown request; all members must run the same version"...)
 }
 
 // answerCommand applies a forwarded command. It never forwards it again, which rules out loops.
@@ -149,7 +149,7 @@ func (r readIndex) encode(to []byte) []byte {
 func decodeReadIndex(text []byte) (r readIndex, err error) {
 	numbers := []*uint64{&r.index, &r.term, &r.committed, &r.committedTerm}
 	if len(text) != 8*len(numbers) {
-		return r, fmt.Errorf("%w of %d bytes; want %d numbers", errAnswer, len(text), len(numbers))
+		return r, fmt.Errorf("%w: got %d bytes, expected %d 64-bit numbers", errAnswer, len(text), len(numbers))
 	}
 	for i, number := range numbers {
 		*number = binary.BigEndian.Uint64(text[8*i:])

@@ -132,21 +132,21 @@ func (g *gate) check(command any) error {
 	}
 	request, ok := command.(raft.WithRPCHeader)
 	if !ok {
-		return fmt.Errorf("a request of type %T, want one of raft's", command)
+		return fmt.Errorf("request of type %T is not a Raft request", command)
 	}
 	sender := raft.ServerID(request.GetRPCHeader().ID)
 	if sender == g.self || !g.lists(sender) && !slices.Contains(g.known(), sender) {
-		return fmt.Errorf("the sender calls itself %q; want another member of %v", sender, g.known())
+		return fmt.Errorf("sender %q must be one of the other members of %v", sender, g.known())
 	}
 	switch request := command.(type) {
 	case *raft.AppendEntriesRequest:
 		return g.checkEntries(request)
 	case *raft.InstallSnapshotRequest:
 		if request.SnapshotVersion != raft.SnapshotVersionMax {
-			return fmt.Errorf("a snapshot of version %d, want %d", request.SnapshotVersion, raft.SnapshotVersionMax)
+			return fmt.Errorf("snapshot version is %d, must be %d", request.SnapshotVersion, raft.SnapshotVersionMax)
 		}
 		if err := g.checkConfiguration(request.Configuration); err != nil {
-			return fmt.Errorf("a snapshot up to entry %d: %w", request.LastLogIndex, err)
+			return fmt.Errorf("snapshot up to entry %d: %w", request.LastLogIndex, err)
 		}
 	}
 	return nil
@@ -156,7 +156,7 @@ func (g *gate) checkEntries(request *raft.AppendEntriesRequest) error {
 	for i, entry := range request.Entries {
 		want := request.PrevLogEntry + 1 + uint64(i)
 		if entry.Index != want {
-			return fmt.Errorf("the entries do not follow on each other behind entry %d; want entry %d at place %d",
+			return fmt.Errorf("entries after entry %d are not consecutive: expected entry %d at position %d",
 				request.PrevLogEntry, want, i)
 		}
 		switch entry.Type {
@@ -166,14 +166,14 @@ func (g *gate) checkEntries(request *raft.AppendEntriesRequest) error {
 				return fmt.Errorf("entry %d: %w", entry.Index, err)
 			}
 		default:
-			return fmt.Errorf("entry %d is of type %d; want a command, a no-op, a barrier or a configuration",
+			return fmt.Errorf("entry %d has type %d; must be a command, a no-op, a barrier or a configuration",
 				entry.Index, entry.Type)
 		}
 	}
-	// A deposed leader's replication may still read its log, and there meet the placeholders of raftLog.GetLog.
+	// A deposed leader may still be replicating from its log, and can then send the placeholders of raftLog.GetLog.
 	if request.PrevLogEntry > 0 && request.PrevLogTerm == 0 ||
 		slices.ContainsFunc(request.Entries, func(entry *raft.Log) bool { return entry.Term == 0 }) {
-		return errors.New("an entry of term 0; want the term of the leader that made it")
+		return errors.New("entry has term 0; it must have the term of the leader that created it")
 	}
 	return nil
 }
@@ -183,23 +183,23 @@ func (g *gate) checkEntries(request *raft.AppendEntriesRequest) error {
 func (g *gate) checkConfiguration(encoded []byte) (err error) {
 	defer func() {
 		if problem := recover(); problem != nil { // DecodeConfiguration panics on bad input
-			err = fmt.Errorf("a configuration of %d bytes: %v", len(encoded), problem)
+			err = fmt.Errorf("invalid configuration of %d bytes: %v", len(encoded), problem)
 		}
 	}()
 	voters := 0
 	for _, server := range raft.DecodeConfiguration(bytes.Clone(encoded)).Servers {
 		if at, err := g.address(string(server.ID)); err != nil || at == "" {
-			return fmt.Errorf("a configuration with the member %q; want ip:port", server.ID)
+			return fmt.Errorf("configuration has the invalid member %q; must be ip:port", server.ID)
 		}
 		if server.Suffrage == raft.Voter {
 			voters++
 		}
 	}
 	if voters == 0 {
-		return errors.New("a configuration without voters")
+		return errors.New("configuration has no voters")
 	}
 	return nil
 }
 
 // errNotYet refuses messages to a node that has not joined yet.
-var errNotYet = errors.New("this node has not found its place in the cluster yet")
+var errNotYet = errors.New("this node has not joined the cluster yet")

@@ -45,19 +45,19 @@ func TestForgedEntriesDoNotReachRaft(t *testing.T) {
 			name, sender, want string
 			entries            []*raft.Log
 		}{
-			{"a heartbeat of a stranger", "evil", `the sender calls itself "evil"`, nil},
-			{"a heartbeat of nobody", "", `the sender calls itself ""`, nil},
-			{"a heartbeat of the receiver", victim.name, "the sender calls itself", nil},
+			{"a heartbeat of a stranger", "evil", `sender "evil" must be one of the other members`, nil},
+			{"a heartbeat of nobody", "", `sender "" must be one of the other members`, nil},
+			{"a heartbeat of the receiver", victim.name, "must be one of the other members", nil},
 			{"a junk configuration", leader, "failed to decode configuration",
 				[]*raft.Log{{Index: index, Type: raft.LogConfiguration, Data: junk}}},
-			{"another cluster's configuration", leader, `a configuration with the member "evil"`,
+			{"another cluster's configuration", leader, `configuration has the invalid member "evil"`,
 				[]*raft.Log{{Index: index, Type: raft.LogConfiguration, Data: others}}},
-			{"an old way to change members", leader, "is of type 2", []*raft.Log{
+			{"an old way to change members", leader, "has type 2", []*raft.Log{
 				{Index: index, Type: raft.LogAddPeerDeprecated, Data: junk},
 			}},
-			{"an unknown type", leader, "is of type 99", []*raft.Log{{Index: index, Type: 99}}},
-			{"a placeholder", leader, "an entry of term 0", []*raft.Log{{Index: index, Type: raft.LogNoop}}},
-			{"a gap", leader, "do not follow on each other", []*raft.Log{{Index: index}, {Index: index + 2}}},
+			{"an unknown type", leader, "has type 99", []*raft.Log{{Index: index, Type: 99}}},
+			{"a placeholder", leader, "entry has term 0", []*raft.Log{{Index: index, Type: raft.LogNoop}}},
+			{"a gap", leader, "are not consecutive", []*raft.Log{{Index: index}, {Index: index + 2}}},
 		} {
 			request := &raft.AppendEntriesRequest{
 				RPCHeader: raft.RPCHeader{ProtocolVersion: 3, ID: []byte(test.sender), Addr: []byte("127.0.0.1:1")},
@@ -73,7 +73,7 @@ func TestForgedEntriesDoNotReachRaft(t *testing.T) {
 			RPCHeader: raft.RPCHeader{ProtocolVersion: 3, ID: []byte("evil")}, Term: term, LeadershipTransfer: true,
 		}
 		require.ErrorContains(t, stranger.RequestVote("", raft.ServerAddress(victim.raft),
-			vote, new(raft.RequestVoteResponse)), "the sender calls itself")
+			vote, new(raft.RequestVoteResponse)), "must be one of the other members")
 
 		require.Less(t, victim.node.Status().Term, uint64(term))
 		c.apply(victim.name, "2")
@@ -109,14 +109,14 @@ func TestGateChecksSnapshots(t *testing.T) {
 			raft.EncodeConfiguration(raft.Configuration{Servers: []raft.Server{voter("b:8848"), voter("c:8848")}}), ""},
 		{"nowhere to be found", 1,
 			raft.EncodeConfiguration(raft.Configuration{Servers: []raft.Server{voter("a:8848"), voter("evil")}}),
-			`the member "evil"`},
+			`the invalid member "evil"`},
 		{"nobody has a vote", 1,
 			raft.EncodeConfiguration(raft.Configuration{
 				Servers: []raft.Server{{ID: "a:8848", Suffrage: raft.Nonvoter}},
-			}), "without voters"},
+			}), "has no voters"},
 		{"junk", 1, []byte("junk"), "failed to decode configuration"},
-		{"nothing", 1, nil, "a configuration"},
-		{"an old version", 0, nil, "a snapshot of version 0"},
+		{"nothing", 1, nil, "invalid configuration of 0 bytes"},
+		{"an old version", 0, nil, "snapshot version is 0"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			gate := openGate("a:8848", "b:8848")

@@ -32,8 +32,8 @@ const (
 )
 
 // errStranger means that the other end failed the handshake.
-var errStranger = errors.New("the other end did not prove the identity of this cluster's members; " +
-	"want all of them started with the same --accounts")
+var errStranger = errors.New("the peer failed to authenticate as a cluster member; start all members with the same " +
+	"--accounts")
 
 type (
 	challenge [sha256.Size]byte

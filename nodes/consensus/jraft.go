@@ -32,7 +32,7 @@ const patientElectionTimeout = 5 * time.Second
 // keeper is a dialer that fails while an earlier connection to the same address is stuck.
 type keeper struct {
 	dial dialer
-	// patience is how long an answer may take before a connection counts as broken.
+	// patience is the response timeout, after which a connection counts as stuck.
 	patience time.Duration
 
 	mu   sync.Mutex
@@ -60,7 +60,8 @@ func (k *keeper) connect(to string, timeout time.Duration) (net.Conn, error) {
 	})
 	k.mu.Unlock()
 	if stuck {
-		return nil, fmt.Errorf("dial %s: the connection that there is waits for an answer, and is kept on purpose (%s)",
+		return nil, fmt.Errorf("dial %s: the existing connection is still waiting for a response and is deliberately "+
+			"kept (%s)",
 			to, KeepBrokenConnections)
 	}
 	connection, err := k.dial(to, timeout)
@@ -130,7 +131,7 @@ type ballots struct {
 	waiting map[raft.ServerID]bool
 }
 
-// shared is a transport whose connections are kept, and which sends votes over those that all groups share.
+// shared is a transport that keeps stuck connections and sends votes over the connections that all groups share.
 type shared struct {
 	*transport
 	ballots *ballots
@@ -192,7 +193,7 @@ func (b *ballots) vote(peer raft.ServerID) {
 		ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(b.gate.self),
 		Addr: b.EncodePeer(b.gate.self, b.LocalAddr()),
 	}}
-	// A peer that is out of reach is asked again.
+	// The error is ignored: an unreachable peer is asked again in the next round.
 	_ = b.RequestPreVote(peer, "", &question, new(raft.RequestPreVoteResponse))
 	b.mu.Lock()
 	defer b.mu.Unlock()

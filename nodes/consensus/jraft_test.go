@@ -34,7 +34,7 @@ func TestBrokenConnectionsAreKept(t *testing.T) {
 		require.NoError(t, err, "it has not waited long")
 		time.Sleep(time.Minute)
 		_, err = k.connect("a:1", time.Second)
-		require.ErrorContains(t, err, "waits for an answer")
+		require.ErrorContains(t, err, "still waiting for a response")
 		_, err = k.connect("b:2", time.Second)
 		require.NoError(t, err)
 

@@ -4,6 +4,6 @@ import "fmt"
 
 // DescribeLimits returns the limits of the Raft port as help text.
 func DescribeLimits() string {
-	return fmt.Sprintf("only from members' hosts; with authentication an introduction in %v, %d at a time",
+	return fmt.Sprintf("only members' hosts may connect; with authentication, handshakes may take %v, %d at a time",
 		handshakeTimeout, maxHandshakes)
 }

@@ -9,15 +9,15 @@ import (
 
 // raftLog is the log as Raft sees it. It adds the follower's rules for a snapshot that overlaps its log, which
 // hashicorp/raft lacks (github.com/hashicorp/raft/issues/697). Raft clears the log after every snapshot that it
-// installs, and still believes in the entries. A follower then panics, or is sent the same snapshot for ever.
+// installs, but assumes that the entries still exist. A follower then panics, or is sent the same snapshot forever.
 type raftLog struct {
 	*raft.LogCache
 	// raft is nil until Raft runs.
 	raft atomic.Pointer[raft.Raft]
 }
 
-// reconcile fits a leader's request to what this follower already has. It returns a response if Raft must not see the
-// request. Raft takes no entries and no snapshot meanwhile.
+// reconcile adjusts a leader's request to what this follower already has. It returns a response if Raft must not see
+// the request. Raft accepts no entries and no snapshot while reconcile runs.
 func (l *raftLog) reconcile(request any) (response any) {
 	switch request := request.(type) {
 	case *raft.InstallSnapshotRequest:
@@ -25,10 +25,11 @@ func (l *raftLog) reconcile(request any) (response any) {
 			return &raft.InstallSnapshotResponse{Term: request.Term, Success: true}
 		}
 	case *raft.AppendEntriesRequest:
-		// What follows the request's entries may be left from a deposed leader.
+		// Local entries after those of the request may be left over from a deposed leader.
 		count := uint64(len(request.Entries))
 		request.LeaderCommitIndex = min(request.LeaderCommitIndex, request.PrevLogEntry+count)
-		// Raft refuses what it cannot compare. But compacted entries are committed, so every leader has the same.
+		// Raft refuses entries that it cannot compare with its log. But compacted entries are committed, so they are
+		// identical on every leader.
 		if compacted := l.compacted(); request.PrevLogEntry <= compacted {
 			request.Entries = request.Entries[min(compacted-request.PrevLogEntry, count):]
 			request.PrevLogEntry, request.PrevLogTerm = 0, 0
@@ -51,8 +52,8 @@ func (l *raftLog) compacted() uint64 {
 	return l.raft.Load().AppliedIndex()
 }
 
-// GetLog reads an entry. One that was cleared beyond a snapshot has term 0. Raft takes that for a conflict with the
-// leader's entry, and replaces it.
+// GetLog reads an entry. For an entry after the snapshot that was cleared, it returns a placeholder with term 0. Raft
+// treats that as a conflict with the leader's entry, and replaces it.
 func (l *raftLog) GetLog(index uint64, into *raft.Log) error {
 	err := l.LogCache.GetLog(index, into)
 	if !errors.Is(err, raft.ErrLogNotFound) {

@@ -135,7 +135,7 @@ func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	s.machine.saving.Lock()
 	s.saving = true
 	if s.machine.restored != s.restored {
-		return fmt.Errorf("write snapshot %s: the leader's, which is newer, has come meanwhile", sink.ID())
+		return fmt.Errorf("write snapshot %s: a newer snapshot has arrived from the leader", sink.ID())
 	}
 	if _, err := sink.Write(s.content); err != nil {
 		return fmt.Errorf("write snapshot %s: %w", sink.ID(), err)

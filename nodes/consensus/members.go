@@ -110,7 +110,7 @@ func (n *Node) handleMembers(server *rpc.Server) {
 // letIn handles a JoinRequest on the leader. It removes the member, which the follow loop then adds again.
 func (n *Node) letIn(ctx context.Context, member string) error {
 	if n.raft.State() != raft.Leader {
-		return &rpc.Error{Code: rpc.CodeInvalid, Message: n.config.Self + " does not lead"}
+		return &rpc.Error{Code: rpc.CodeInvalid, Message: n.config.Self + " is not the leader"}
 	}
 	if member == n.config.Self || !slices.Contains(n.listed(), member) {
 		message := fmt.Sprintf("%q is not among the members %v", member, n.listed())
@@ -138,8 +138,8 @@ func (n *Node) arrive(ctx context.Context, servers []raft.Server, mayBegin bool)
 	say := time.Now().Add(waitsAfter)
 	for {
 		begun, missing := n.askProgress(ctx)
-		waits := fmt.Sprintf("an empty node joins or begins a cluster when it has word of all members; "+
-			"it has none of %v", missing)
+		waits := fmt.Sprintf("an empty node can join or bootstrap a cluster only after hearing from all members; no "+
+			"response from %v", missing)
 		switch {
 		case begun:
 			if n.join(ctx) {
@@ -153,19 +153,19 @@ func (n *Node) arrive(ctx context.Context, servers []raft.Server, mayBegin bool)
 					return
 				}
 			}
-			waits = "the cluster has not let this node in yet, whose data folder was empty"
+			waits = "this node's data folder was empty, and the cluster has not admitted it yet"
 		case mayBegin && len(missing) == 0:
 			if err := n.bootstrap(servers); err != nil {
-				n.config.Logger.Error("the cluster cannot begin", "error", err.Error())
+				n.config.Logger.Error("failed to bootstrap the cluster", "error", err.Error())
 			}
 			return
 		case !mayBegin:
-			waits = "this node's data folder has lost its log, and there is no cluster to join: " +
-				"want the folder restored, or an empty one"
+			waits = "this node's data folder has lost its log, and there is no cluster to join; restore the folder " +
+				"or use an empty one"
 		}
 		n.waits.Store(&waits)
 		if now := time.Now(); now.After(say) {
-			n.config.Logger.Warn("this node takes no part in Raft yet", "waits", waits, "missing", missing)
+			n.config.Logger.Warn("this node has not joined the Raft group yet", "waits", waits, "missing", missing)
 			say = now.Add(stuckAfter)
 		}
 		if !sleep(ctx, arrivalRetry) {
@@ -234,7 +234,7 @@ func (n *Node) join(ctx context.Context) bool {
 		if err == nil {
 			return true
 		}
-		n.config.Logger.Debug("not let in yet", "asked", member, "error", err.Error())
+		n.config.Logger.Debug("not admitted to the cluster yet", "asked", member, "error", err.Error())
 	}
 	return false
 }
@@ -253,7 +253,7 @@ func (n *Node) follow(ctx context.Context) {
 		again = nil
 		done, err := n.nextChange(ctx)
 		if err != nil && ctx.Err() == nil {
-			n.config.Logger.Debug("raft's members do not follow the list yet", "error", err.Error())
+			n.config.Logger.Debug("the Raft members do not match the member list yet", "error", err.Error())
 		}
 		if leader := n.leader(); leader != "" {
 			leaderless = time.Now()
@@ -276,9 +276,9 @@ func (n *Node) sayStuck() bool {
 		}
 	}
 	if len(gone) > 0 {
-		n.config.Logger.Error("no leader: raft's members are not those of the list. "+
-			"If a majority has new addresses, stop all nodes and start each once with --reset-members. "+
-			"If it is gone for good, reset one survivor with a list of itself alone; others join with empty folders",
+		n.config.Logger.Error("no leader: the Raft members differ from the member list. If a majority has new "+
+			"addresses, stop all nodes and start each once with --reset-members. If a majority is permanently "+
+			"lost, reset one survivor with only itself listed, and let the others join with empty folders",
 			"raft", have, "list", n.listed(), "gone", gone)
 	}
 	return len(gone) > 0
@@ -293,7 +293,7 @@ func (n *Node) nextChange(ctx context.Context) (done bool, err error) {
 		return !slices.ContainsFunc(servers, func(s raft.Server) bool { return !isListed(s) }), nil
 	}
 	if !slices.ContainsFunc(servers, isListed) {
-		return false, fmt.Errorf("the list %v names none of raft's members %v", listed, servers)
+		return false, fmt.Errorf("member list %v contains none of the Raft members %v", listed, servers)
 	}
 	for _, member := range listed {
 		if !slices.ContainsFunc(servers, named(member)) {
@@ -354,7 +354,7 @@ func (n *Node) remove(ctx context.Context, member string) error {
 	}
 	if voted {
 		if there := 1 + len(n.progress(ctx, stay)); there <= len(stay)/2 {
-			return fmt.Errorf("without %s, %d of %v would be no majority", member, there, stay)
+			return fmt.Errorf("cannot remove %s: only %d of %v responded, which is not a majority", member, there, stay)
 		}
 	}
 	return n.changed(ctx, "removed", member, n.raft.RemoveServer(raft.ServerID(member), 0, n.config.Timeout))
@@ -363,7 +363,7 @@ func (n *Node) remove(ctx context.Context, member string) error {
 // changed waits for a change of the members and logs it.
 func (n *Node) changed(ctx context.Context, how, member string, change raft.IndexFuture) error {
 	if err := await(ctx, change); err != nil {
-		return fmt.Errorf("%s: to be %s: %w", member, how, err)
+		return fmt.Errorf("member %s could not be %s: %w", member, how, err)
 	}
 	n.config.Logger.Info(run.EventRaftMember, "member", member, "change", how, "term", n.raft.CurrentTerm())
 	return nil

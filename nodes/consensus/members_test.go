@@ -92,7 +92,7 @@ func TestClusterSaysWhomItWaitsForToBegin(t *testing.T) {
 		require.Eventually(t, func() bool {
 			_, err := c.members["a:1"].node.Apply(t.Context(), []byte("1"))
 			require.ErrorIs(t, err, ErrNoLeader)
-			return strings.Contains(err.Error(), "it has none of [c:3]")
+			return strings.Contains(err.Error(), "no response from [c:3]")
 		}, patience, 5*time.Millisecond)
 		c.names = three
 		c.start("c:3")
@@ -121,7 +121,7 @@ func TestNodeWithANewAddressComesBack(t *testing.T) {
 	})
 }
 
-// A member that has lost its disk must not vote until it was taken out and added anew: it may have voted for another.
+// A member that has lost its disk must not vote until it was removed and added again: it may have voted already.
 func TestNodeThatLostItsDiskIsAddedAnew(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -270,7 +270,7 @@ func TestNodeThatWasAloneHasANewAddress(t *testing.T) {
 	require.Equal(t, []string{"1"}, machine.all())
 	require.Equal(t, []string{"127.0.0.2:8848"}, moved.Status().Members)
 	require.NoError(t, moved.Close(t.Context()))
-	require.Contains(t, log.String(), "the list of members replaces that of the data folder")
+	require.Contains(t, log.String(), "replacing the members stored in the data folder with the member list")
 }
 
 func TestNobodyIsRemovedWithoutWhomThereIsNoMajority(t *testing.T) {
@@ -283,7 +283,7 @@ func TestNobodyIsRemovedWithoutWhomThereIsNoMajority(t *testing.T) {
 		dead, alive := c.others(leader)[0], c.others(leader)[1]
 		c.stop(dead)
 		node := c.members[c.leader()].node
-		require.ErrorContains(t, node.remove(t.Context(), other(c, dead)), "would be no majority")
+		require.ErrorContains(t, node.remove(t.Context(), other(c, dead)), "which is not a majority")
 		require.Equal(t, three, node.Status().Members)
 		require.NoError(t, node.remove(t.Context(), dead))
 		require.Contains(t, node.Status().Members, alive)

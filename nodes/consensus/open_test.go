@@ -52,18 +52,18 @@ func TestOpenRefuses(t *testing.T) {
 	used := t.TempDir()
 	node, _, _ := openAlone(t, used, nil)
 	_, err := tryAlone(t, used, func(*Config) {})
-	require.ErrorContains(t, err, "another process uses it")
+	require.ErrorContains(t, err, "in use by another process")
 	require.NoError(t, node.Close(t.Context()))
 
 	for _, test := range []struct {
 		name, want string
 		change     func(*Config)
 	}{
-		{"not a member", "this node, 127.0.0.1:8848, is not among the members", func(c *Config) {
+		{"not a member", "this node's address 127.0.0.1:8848 must be in the member list", func(c *Config) {
 			c.Members = []string{"127.0.0.1:8858"}
 		}},
-		{"listed twice", "one is listed twice", func(c *Config) { c.Members = []string{c.Self, c.Self} }},
-		{"no raft port", "want a port", func(c *Config) { c.Self = "127.0.0.1:500" }},
+		{"listed twice", "contains a duplicate", func(c *Config) { c.Members = []string{c.Self, c.Self} }},
+		{"no raft port", "the port must be a number", func(c *Config) { c.Self = "127.0.0.1:500" }},
 		{"another cluster's folder", "belongs to a cluster of [127.0.0.1:8848], " +
 			"not of [127.0.0.1:8858 127.0.0.1:8868]; if these are the same nodes at new addresses, " +
 			"stop all of them and start each once with --reset-members", func(c *Config) {
@@ -115,7 +115,7 @@ func TestBeginsAgainWherePowerFailedWhileBeginning(t *testing.T) {
 	}
 }
 
-// A folder whose log is gone after an election must not begin anew: it may have voted.
+// A folder whose log is gone after an election must not bootstrap again: it may have voted.
 func TestDoesNotBeginAgainAfterAnElection(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()

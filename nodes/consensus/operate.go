@@ -38,15 +38,15 @@ func (n *Node) Operate(ctx context.Context, command, value string) error {
 	to := ""
 	switch command {
 	case "resetPeers":
-		return errors.New("a node that runs cannot forget raft's members: " +
-			"stop all nodes and start each once with --reset-members")
+		return errors.New("cannot reset the Raft members of a running node; stop all nodes and start each once with " +
+			"--reset-members")
 	case "doSnapshot":
 		members, err := n.members(value)
 		if err != nil {
 			return err
 		}
 		if len(members) != 1 {
-			return fmt.Errorf("%s of %q: want one member", command, value)
+			return fmt.Errorf("%s of %q: must name exactly one member", command, value)
 		}
 		to = members[0]
 	default:
@@ -87,7 +87,7 @@ func (n *Node) operate(ctx context.Context, command, value string) error {
 	case "changePeers", "restRaftCluster":
 		return n.changeTo(ctx, members)
 	}
-	return fmt.Errorf("command %q: want one of %v", command, Operations)
+	return fmt.Errorf("unknown command %q; choose one of %v", command, Operations)
 }
 
 // members converts a comma-separated list of Raft addresses to member names.
@@ -95,11 +95,11 @@ func (n *Node) members(value string) (members []string, err error) {
 	for _, peer := range strings.Split(value, ",") {
 		host, text, err := net.SplitHostPort(strings.TrimSpace(peer))
 		if err != nil {
-			return nil, fmt.Errorf("peer %q: %w; want the ip:port of a member's Raft port", peer, err)
+			return nil, fmt.Errorf("peer %q: %w; must be a member's Raft address as ip:port", peer, err)
 		}
 		port, err := strconv.Atoi(text)
 		if err != nil {
-			return nil, fmt.Errorf("peer %q: port %q; want a number", peer, text)
+			return nil, fmt.Errorf("peer %q: port %q is not a number", peer, text)
 		}
 		members = append(members, net.JoinHostPort(host, strconv.Itoa(port-rpc.RaftOffset)))
 	}
@@ -109,7 +109,7 @@ func (n *Node) members(value string) (members []string, err error) {
 // transfer hands leadership to a member.
 func (n *Node) transfer(ctx context.Context, to []string) error {
 	if len(to) != 1 {
-		return fmt.Errorf("transferLeader to %v: want one member", to)
+		return fmt.Errorf("transferLeader to %v: must name exactly one member", to)
 	}
 	if to[0] == n.config.Self {
 		return nil
@@ -117,7 +117,7 @@ func (n *Node) transfer(ctx context.Context, to []string) error {
 	servers := n.configured()
 	at := slices.IndexFunc(servers, named(to[0]))
 	if at < 0 || servers[at].Suffrage != raft.Voter {
-		return fmt.Errorf("transferLeader to %s: it is none of %v, who have a vote", to[0], n.voters())
+		return fmt.Errorf("transferLeader to %s: not one of the voters %v", to[0], n.voters())
 	}
 	return await(ctx, n.raft.LeadershipTransferToServer(servers[at].ID, servers[at].Address))
 }
@@ -125,7 +125,7 @@ func (n *Node) transfer(ctx context.Context, to []string) error {
 // removeUnlisted removes a member, unless the list names it.
 func (n *Node) removeUnlisted(ctx context.Context, member string) error {
 	if slices.Contains(n.listed(), member) {
-		return fmt.Errorf("%s is in the list of members, which raft's members follow; want it taken off the list",
+		return fmt.Errorf("%s is in the member list, which determines the Raft members; remove it from the list first",
 			member)
 	}
 	if !slices.ContainsFunc(n.configured(), named(member)) {
@@ -140,7 +140,8 @@ func (n *Node) changeTo(ctx context.Context, members []string) error {
 	slices.Sort(want)
 	slices.Sort(members)
 	if !slices.Equal(want, members) {
-		return fmt.Errorf("members %v are not those of the list %v, which raft's members follow; want the list changed",
+		return fmt.Errorf("members %v differ from the member list %v, which determines the Raft members; change the "+
+			"list first",
 			members, want)
 	}
 	n.wake()
@@ -151,7 +152,7 @@ func (n *Node) changeTo(ctx context.Context, members []string) error {
 			return nil
 		}
 		if !sleep(ctx, changeRetry) {
-			return fmt.Errorf("raft's members are %v still: %w", have, ctx.Err())
+			return fmt.Errorf("the Raft members are still %v: %w", have, ctx.Err())
 		}
 	}
 }

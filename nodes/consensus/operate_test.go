@@ -45,14 +45,14 @@ func TestOperatorsCommands(t *testing.T) {
 		require.NoError(t, operate(leader, "changePeers", ports(names...)))
 		require.NoError(t, operate(leader, "removePeer", "x:1999"), "it is no member")
 		for want, command := range map[string][2]string{
-			"is in the list of members":          {"removePeers", ports(leader)},
-			"are not those of the list":          {"restRaftCluster", ports(leader, follower)},
-			"start each once with --reset-memb":  {"resetPeers", ports(names...)},
-			"want the ip:port of a member's Raf": {"transferLeader", "nobody"},
-			"want a number":                      {"doSnapshot", "a:b"},
-			"it is none of":                      {"transferLeader", "x:1999"},
-			"want one of [transferLeader":        {"dance", ports(leader)},
-			"want one member":                    {"doSnapshot", ports(names...)},
+			"is in the member list":             {"removePeers", ports(leader)},
+			"differ from the member list":       {"restRaftCluster", ports(leader, follower)},
+			"start each once with --reset-memb": {"resetPeers", ports(names...)},
+			"must be a member's Raft address":   {"transferLeader", "nobody"},
+			"is not a number":                   {"doSnapshot", "a:b"},
+			"not one of the voters":             {"transferLeader", "x:1999"},
+			"choose one of [transferLeader":     {"dance", ports(leader)},
+			"must name exactly one member":      {"doSnapshot", ports(names...)},
 		} {
 			require.ErrorContains(t, operate(leader, command[0], command[1]), want)
 		}

@@ -44,8 +44,8 @@ func (n *Node) ReadBarrier(ctx context.Context) error {
 	return nil
 }
 
-// catchUp waits until the read index is applied locally. The entry may arrive after the news of its commit, so catchUp
-// repeats that news.
+// catchUp waits until the read index is applied locally. The entry may arrive after the commit index that covers it, so
+// catchUp passes the commit index to Raft repeatedly.
 func (n *Node) catchUp(ctx context.Context, read readIndex) error {
 	const first, longest = 5 * time.Millisecond, 100 * time.Millisecond
 	for pause := first; n.machine.index() < read.index; pause = min(2*pause, longest) {
@@ -124,7 +124,7 @@ func (n *Node) readIndex(ctx context.Context) (readIndex, error) {
 			return read, fmt.Errorf("verify leadership: %w", err)
 		}
 		if n.raft.CurrentTerm() != read.term {
-			return read, fmt.Errorf("the term moved on from %d", read.term)
+			return read, fmt.Errorf("term %d has ended", read.term)
 		}
 		if n.followedByMajority(read.term, moment) {
 			if n.broken.wallClockLease || defect.On(LeaseReads) {

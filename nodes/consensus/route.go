@@ -17,7 +17,7 @@ import (
 // startup.
 const ForwardToFormerLeader defect.Name = "consensus/forwardToFormerLeader"
 
-// The refresh interval of a route, and the most that a node adds to it.
+// The refresh interval of a route, and its maximum jitter.
 const (
 	routeEvery  = 5 * time.Second
 	routeJitter = 5 * time.Second

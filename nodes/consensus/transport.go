@@ -189,7 +189,7 @@ func (t *transport) now() uint64 {
 	return t.sent
 }
 
-// hasFollowed reports whether a peer answered a message of the term that was sent after the moment.
+// hasFollowed reports whether a peer accepted a message of the given term that was sent after moment.
 func (t *transport) hasFollowed(id raft.ServerID, term, moment uint64) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -213,12 +213,12 @@ func (s stream) Accept() (net.Conn, error) {
 		if err != nil {
 			return nil, err
 		}
-		reason := "its host is no member's"
+		reason := "the remote host does not belong to a member"
 		if s.gate.mayBeMember(connection.RemoteAddr()) {
 			if guard := s.guard(connection); guard != nil {
 				return guard, nil
 			}
-			reason = "too many others have yet to prove that they are members"
+			reason = "too many handshakes are in progress"
 		}
 		s.gate.refuse(s.logger, "dropped a raft connection", "from", connection.RemoteAddr().String(), "error", reason)
 		connection.Close()
@@ -268,7 +268,7 @@ func (c caller) dial(to string, timeout time.Duration) (net.Conn, error) {
 		return made, nil
 	}
 	if err := clientHandshake(made, c.identity, timeout); err != nil {
-		return nil, errors.Join(fmt.Errorf("introduce this member to %s: %w", to, err), made.Close())
+		return nil, errors.Join(fmt.Errorf("handshake with %s: %w", to, err), made.Close())
 	}
 	return made, nil
 }

@@ -38,7 +38,7 @@ func (f *File) Load() (on, off []string, err error) {
 	}
 	wanted, err := parse(string(text))
 	if err != nil {
-		return nil, nil, fmt.Errorf("failpoints of %s: %w", f.Path, err)
+		return nil, nil, fmt.Errorf("failpoints in %s: %w", f.Path, err)
 	}
 	if f.on == nil {
 		f.on = map[string]string{}
@@ -48,7 +48,7 @@ func (f *File) Load() (on, off []string, err error) {
 			continue
 		}
 		if err := failpoint.Enable(prefix+name, term); err != nil {
-			return nil, nil, fmt.Errorf("failpoints of %s: %s: %w", f.Path, name, err)
+			return nil, nil, fmt.Errorf("failpoints in %s: %s: %w", f.Path, name, err)
 		}
 		f.on[name] = term
 		on = append(on, name)
@@ -57,7 +57,7 @@ func (f *File) Load() (on, off []string, err error) {
 		if _, keep := wanted[name]; keep {
 			continue
 		}
-		// It fails only for what was never on.
+		// Disable fails only for a failpoint that was never enabled.
 		_ = failpoint.Disable(prefix + name)
 		delete(f.on, name)
 		off = append(off, name)
@@ -78,14 +78,14 @@ func parse(text string) (map[string]string, error) {
 		}
 		name, term, _ := strings.Cut(line, "=")
 		if !nameForm.MatchString(name) || term == "" {
-			return nil, fmt.Errorf("line %d is %q: want name=term, for example liveness/neverExpire=return(true)",
+			return nil, fmt.Errorf("line %d: %q must be name=term, for example liveness/neverExpire=return(true)",
 				number, line)
 		}
 		if _, twice := wanted[name]; twice {
-			return nil, fmt.Errorf("line %d: %s stands there twice", number, name)
+			return nil, fmt.Errorf("line %d: %s is listed twice", number, name)
 		}
 		if err := try(name, term); err != nil {
-			return nil, fmt.Errorf("line %d: term %q: %w: want one such as return(true)", number, term, err)
+			return nil, fmt.Errorf("line %d: invalid term %q: %w; a valid example is return(true)", number, term, err)
 		}
 		wanted[name] = term
 	}
@@ -96,7 +96,7 @@ func parse(text string) (map[string]string, error) {
 func try(name, term string) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			err = fmt.Errorf("it cannot be read: %v", cause)
+			err = fmt.Errorf("parse error: %v", cause)
 		}
 	}()
 	var trial failpoint.Failpoints

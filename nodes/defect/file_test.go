@@ -25,7 +25,7 @@ func TestFileTurnsFailpointsOnAndOff(t *testing.T) {
 
 	write("test/one=return(true)\ntest/three=return(\n")
 	_, _, err = file.Load()
-	require.ErrorContains(t, err, "line 2: term")
+	require.ErrorContains(t, err, "line 2: invalid term")
 	require.True(t, On("test/two"), "a file that is wrong changes nothing")
 
 	write("test/one=return(true)\n")
@@ -45,13 +45,13 @@ func TestFileTurnsFailpointsOnAndOff(t *testing.T) {
 
 func TestFileSaysWhatIsWrong(t *testing.T) {
 	for text, want := range map[string]string{
-		"neverExpire=return(true)":               "line 1 is \"neverExpire=return(true)\": want name=term",
-		"liveness/neverExpire":                   "want name=term, for example liveness/neverExpire=return(true)",
-		"a/b=return(1)\n\na/b=return(2)":         "line 3: a/b stands there twice",
-		"liveness/neverExpire=frobnicate":        "line 1: term \"frobnicate\"",
-		"muster/nodes/liveness/never=return(1)":  "want name=term",
+		"neverExpire=return(true)":               "line 1: \"neverExpire=return(true)\" must be name=term",
+		"liveness/neverExpire":                   "must be name=term, for example liveness/neverExpire=return(true)",
+		"a/b=return(1)\n\na/b=return(2)":         "line 3: a/b is listed twice",
+		"liveness/neverExpire=frobnicate":        "line 1: invalid term \"frobnicate\"",
+		"muster/nodes/liveness/never=return(1)":  "must be name=term",
 		"liveness/neverExpire=return(true)\n= a": "line 2",
-		"liveness/neverExpire=(0":                "line 1: term \"(0\": it cannot be read",
+		"liveness/neverExpire=(0":                "line 1: invalid term \"(0\": parse error",
 	} {
 		_, err := parse(text)
 		require.ErrorContains(t, err, want, text)

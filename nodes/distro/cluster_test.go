@@ -39,7 +39,7 @@ type cluster struct {
 	mu sync.Mutex
 	// lost are the links, "from>to", whose messages vanish.
 	lost map[string]bool
-	// last are links of which so many messages more come through.
+	// last holds, for some links, the number of messages that still get through.
 	last map[string]int
 	// messages counts what was delivered, by operation.
 	messages map[Operation]int
@@ -202,7 +202,7 @@ func (c *cluster) sent(
 	return requests, after
 }
 
-// failed is when a node said that a peer could not be told, counted from a time.
+// failed returns when a node logged a failed sync to a peer, relative to a given time.
 func (c *cluster) failed(name string, since time.Time) (after []time.Duration) {
 	synctest.Wait()
 	for line := range strings.Lines(c.nodes[name].log.String()) {
@@ -263,7 +263,7 @@ func (c *cluster) requireKnown(instance registry.Published, want string) {
 	require.Equal(c.t, want, strings.Join(known, " "))
 }
 
-// beat lets an instance beat at a node every five seconds, for so long.
+// beat sends an instance's heartbeat to a node every five seconds, for the given duration.
 func (c *cluster) beat(at string, instance registry.Published, forSo time.Duration) {
 	for began := time.Now(); time.Since(began) < forSo; time.Sleep(5 * time.Second) {
 		if !c.nodes[at].registry.Beat(orders, registry.ClientID(instance.IP, instance.Port, true)) {

@@ -26,7 +26,7 @@ func (d *Distro) deregistrationsOf(clientID string) (all []Deregistration, size 
 	return all, size
 }
 
-// deregister applies the deregistrations of a message that is late by some time.
+// deregister applies the deregistrations of a message; late is the message's delay.
 func (d *Distro) deregister(all []Deregistration, late time.Duration) {
 	for _, one := range all {
 		d.config.Registry.ApplyDeregistration(one.ClientID, registry.Deregistration{

@@ -34,8 +34,8 @@ const (
 	batch = 1000
 	// mentions is the maximum number of clients that one message verifies.
 	mentions = 5_000
-	// dropGrace is the least that a copy survives its client's last sign of life, if its responsible node does not
-	// mention it. While members disagree about responsibility, it may get no mention at all.
+	// dropGrace is the minimum time that a copy survives its client's last sign of life, if its responsible node does
+	// not mention it. While members disagree about responsibility, no node may mention it at all.
 	dropGrace = 15 * time.Second
 )
 
@@ -216,7 +216,7 @@ func (d *Distro) call(
 		}
 		d.delays.keep(peer, response.Ticket)
 	}
-	return DistroDataResponse{}, errors.New("the peer did not take the ticket that it had issued")
+	return DistroDataResponse{}, errors.New("the peer rejected the ticket that it had issued")
 }
 
 // callOnce waits SyncTimeout for an answer, and adopts what the peer offers.

@@ -174,7 +174,7 @@ func TestSnapshotComesInPages(t *testing.T) {
 	})
 }
 
-// Connections that have published nothing are not told of, however many there are: what comes after them is.
+// Connections that have published nothing are skipped, however many there are; the clients after them are sent.
 func TestSnapshotGoesOnAfterIdleConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "a:1", "b:2")
@@ -387,7 +387,7 @@ func TestNewsFromStrangersIsRefused(t *testing.T) {
 	})
 }
 
-// A message that waited while a cut lasted tells an old state as if it were new: only its delay gives it away.
+// A message that waited during a partition presents an old state as if it were new: only its delay gives it away.
 func TestLateMessageIsNoNews(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, names...)

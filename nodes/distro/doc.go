@@ -14,10 +14,10 @@
 //     after ever longer pauses, or as soon as a peer verifies.
 //   - Size. No message exceeds rpc.MaxMessage. A large client is sent in parts and reassembled.
 //
-// Every message states how long the client has been silent. A receiver with later news refuses it (see package
-// registry). Nacos applies every message and so loses live instances when a partition heals; this package's defects
-// bring that back. A message's time on the way counts as silence, too. Two processes repeat their first message, in
-// order to measure that (late.go).
+// Every message states how long the client has been silent. A receiver with more recent information refuses it (see
+// package registry). Nacos applies every message and so loses live instances when a partition heals; this package's
+// defects reproduce that. A message's time in transit also counts as silence. To measure that time, a process repeats
+// its first message to each peer (late.go).
 //
 // Nacos 1.x syncs whole lists, where this package sends only the changed instances. A list cannot say when an absent
 // instance was last heard from, so it drops live instances after a partition. It also sends n² instances for n

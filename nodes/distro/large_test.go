@@ -176,7 +176,7 @@ func TestManyClientsAreVerifiedPieceByPiece(t *testing.T) {
 	})
 }
 
-// A list beyond a message is told in several: what a peer lacks of it comes, and what it has too much of goes.
+// A list larger than a message is sent in several. The peer gains its missing instances and drops its extra ones.
 func TestManyListsAreVerifiedPieceByPiece(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)

@@ -16,9 +16,9 @@ const creep = 1000
 // Each message carries its sender's uptime. Lateness is measured against that sender's quickest message. Clock offsets
 // therefore do not matter, and drift is tolerated up to creep.
 //
-// A sender's first message has nothing to be measured against. So the receiver ignores its content and answers with a
-// ticket for the measure that it has begun. The sender repeats the message with that ticket, which it can know only
-// from a timely answer.
+// A sender's first message has nothing to be measured against. So the receiver ignores its content, starts a baseline,
+// and responds with a ticket that identifies the baseline. The sender repeats the message with that ticket, which it
+// can know only from a timely response.
 type delays struct {
 	mu      sync.Mutex
 	began   time.Time
@@ -52,14 +52,15 @@ func (d *delays) keep(peer string, ticket int64) {
 type sender struct {
 	// boot identifies one run of the peer's process.
 	boot int64
-	// ticket identifies this measure of it, also among those of earlier runs of this node.
+	// ticket identifies this baseline. It is unique across restarts of this node.
 	ticket int64
 	// quickest is the smallest difference between this node's uptime and the sender's, as of seen.
 	quickest time.Duration
 	seen     time.Time
 }
 
-// of returns how late a message is that has just come in, and the ticket that it must have for that to be known.
+// of returns the delay of a message that has just arrived, and the ticket that the message must carry for the delay to
+// be valid.
 func (d *delays) of(source string, boot int64, running time.Duration) (late time.Duration, ticket int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -44,7 +44,7 @@ func TestListsAreToldInBatches(t *testing.T) {
 	})
 }
 
-// What a peer was not told is found by the checksum of the list, and so is what it has too much of.
+// The checksum of a list reveals both the instances that a peer lacks and its extra ones.
 func TestListsAreCompared(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, owner, other := listed(t)
@@ -72,7 +72,7 @@ func TestListsAreCompared(t *testing.T) {
 	})
 }
 
-// A peer that knows of recent beats does not believe a third node that has heard none.
+// A peer that knows of recent heartbeats does not believe a third node that has heard none.
 func TestListsTellOfBeats(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, owner, other := listed(t)

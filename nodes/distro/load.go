@@ -39,8 +39,8 @@ func (d *Distro) load(ctx context.Context) {
 	}
 }
 
-// hurryLoad ends the pause between two attempts to load. Until it has loaded, this node verifies nothing, and so the
-// dead clients that it is responsible for stay at its peers.
+// hurryLoad ends the pause between two attempts to load. Until it has loaded, this node verifies nothing, so its peers
+// keep the dead clients that it is responsible for.
 func (d *Distro) hurryLoad() {
 	select {
 	case d.loadable <- struct{}{}:
@@ -92,7 +92,7 @@ func (d *Distro) loadOnce(ctx context.Context, answered map[string]bool) bool {
 			asked = slices.DeleteFunc(asked, func(peer string) bool { return peer == s.from })
 			silent.Reset(0)
 			if s.err != nil {
-				d.config.Logger.Debug("the peer's snapshot could not be loaded", "from", s.from, "error", s.err.Error())
+				d.config.Logger.Debug("failed to load the peer's snapshot", "from", s.from, "error", s.err.Error())
 				continue
 			}
 			answered[s.from] = true
@@ -139,7 +139,7 @@ func (d *Distro) loadFrom(ctx context.Context, peer string) (s snapshot) {
 			return s
 		}
 		if request.After == last.After && request.Part == 0 && last.Part == 0 {
-			s.err = fmt.Errorf("%s has more clients after %q, but its page names none of them", peer, last.After)
+			s.err = fmt.Errorf("%s reports more clients after %q, but its page contains none", peer, last.After)
 			return s
 		}
 	}

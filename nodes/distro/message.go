@@ -76,7 +76,7 @@ func milliseconds(n int64) time.Duration {
 // DistroDataResponse is the response to a DistroDataRequest.
 type DistroDataResponse struct {
 	rpc.Result
-	// Ticket is set if the request was ignored, and is to be repeated with it.
+	// Ticket is set if the request was ignored and must be repeated with this ticket.
 	Ticket int64 `json:"ticket,omitempty"`
 	// Unknown answers Verify: ids of clients, or names of lists.
 	Unknown []string `json:"unknown,omitempty"`

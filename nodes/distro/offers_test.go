@@ -19,7 +19,7 @@ func TestCopiesThatTheOwnerDoesNotMention(t *testing.T) {
 	const second = time.Second
 	for _, each := range []struct {
 		name string
-		// silent is the age of the copy's news, and removed that of a removal which the others were told of.
+		// silent is the age of the copy, and removed is the age of a removal that was sent to the others.
 		silent, removed       time.Duration
 		timeout, exempt, want string
 	}{
@@ -169,7 +169,7 @@ func TestAListWithoutBeatsVouchesForItsCopies(t *testing.T) {
 	})
 }
 
-// An owner that has loaded a stalled peer's snapshot may know an older beat than the other nodes.
+// An owner that has loaded a stalled peer's snapshot may know an older heartbeat than the other nodes.
 func TestLaterNewsUndoesAnExpiryOnlyIfTheClientLives(t *testing.T) {
 	for silent, want := range map[time.Duration]error{25 * time.Second: registry.ErrStale, 38 * time.Second: nil} {
 		synctest.Test(t, func(t *testing.T) {

@@ -37,7 +37,7 @@ func (d *Distro) Handle(server *rpc.Server) {
 			response.Result, response.Loaded = rpc.OK(), d.hasLoaded()
 		default:
 			return DistroDataResponse{}, &rpc.Error{Code: rpc.CodeInvalid,
-				Message: fmt.Sprintf("operation %q; want %s, %s or %s",
+				Message: fmt.Sprintf("unknown operation %q; must be %s, %s or %s",
 					request.DataOperation, Change, Verify, Snapshot)}
 		}
 		return response, nil
@@ -118,7 +118,7 @@ func (d *Distro) apply(from string, data registry.ClientData, fresh defect.Name)
 // note logs an update that the registry refused. It ignores ErrStale, for which the registry corrects the sender.
 func (d *Distro) note(from, clientID string, err error) {
 	if err != nil && !errors.Is(err, registry.ErrStale) {
-		d.config.Logger.Warn("a peer's news was refused", "from", from, "client", clientID, "error", err.Error())
+		d.config.Logger.Warn("refused a peer's update", "from", from, "client", clientID, "error", err.Error())
 	}
 }
 
@@ -136,7 +136,8 @@ func (d *Distro) verified(
 	covered := request.covers
 	if d.config.Lists {
 		covered = func(clientID string) bool { return request.covers(registry.ListOf(clientID)) }
-		// These defects do their harm where peers know of no beats, as in Nacos 1.x. So they bring that back, too.
+		// These defects have an effect only if peers know of no heartbeats, as in Nacos 1.x. So they also make this
+		// node ignore the heartbeats that peers report.
 		untold := defect.On(liveness.TakeOverLastBeats) || defect.On(liveness.CheckEverybody)
 		for _, list := range request.Lists {
 			known, clients := d.config.Registry.RenewList(list)

@@ -5,9 +5,9 @@
 // that becomes responsible, or was paused, must itself observe a full unhealthy timeout of silence before it acts.
 // Earlier silence counts only towards the removal. Nacos does not wait and removes healthy instances.
 //
-// In Nacos 1.x, beats are not replicated, and each service is checked every five seconds from its creation
-// (Options.Since). Here peers learn of beats and wait, in that profile too; TakeOverLastBeats imitates Nacos.
+// In Nacos 1.x, heartbeats are not replicated, and each service is checked every five seconds from its creation
+// (Options.Since). Here peers learn of heartbeats and wait, in that profile too; TakeOverLastBeats imitates Nacos.
 //
-// Package httpapi passes in the beats. This package must not know how they arrive or how state is stored and
+// Package httpapi passes in the heartbeats. This package must not know how they arrive or how state is stored and
 // replicated.
 package liveness

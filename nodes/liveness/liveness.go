@@ -16,7 +16,7 @@ import (
 
 // Nacos's times (api/common/Constants). See registry.ParseMillis for an instance's timeouts.
 const (
-	// CheckInterval is how often instances are checked, and how often clients beat.
+	// CheckInterval is how often instances are checked, and how often clients send heartbeats.
 	CheckInterval = 5 * time.Second
 	// cleanInterval is how often empty services are looked for.
 	cleanInterval = 60 * time.Second
@@ -24,12 +24,12 @@ const (
 
 // The defects of this package.
 const (
-	// NeverExpire keeps instances that stopped beating.
+	// NeverExpire keeps instances whose heartbeats have stopped.
 	NeverExpire defect.Name = "liveness/neverExpire"
-	// BeatWrongInstance credits a beat to another instance of the service, if there is one.
+	// BeatWrongInstance credits a heartbeat to another instance of the service, if there is one.
 	BeatWrongInstance defect.Name = "liveness/beatWrongInstance"
-	// TakeOverLastBeats makes a newly responsible node count silence from the last beat it knows of, which is as old as
-	// the last sync (Nacos 1.x; github.com/alibaba/nacos/issues/1873, 7697 and 12895).
+	// TakeOverLastBeats makes a newly responsible node count silence from the last heartbeat it knows of, which is as
+	// old as the last sync (Nacos 1.x; github.com/alibaba/nacos/issues/1873, 7697 and 12895).
 	TakeOverLastBeats defect.Name = "liveness/takeOverLastBeats"
 	// CheckEverybody makes a node check all clients, whichever node is responsible (Nacos 2.0.0).
 	CheckEverybody defect.Name = "liveness/checkEverybody"
@@ -56,7 +56,7 @@ type Options struct {
 	Leads func() bool
 }
 
-// Liveness takes beats and checks for missing ones.
+// Liveness records heartbeats and checks for missing ones.
 type Liveness struct {
 	options Options
 	// owned holds the clients that this node was responsible for at the last check, sorted.
@@ -94,7 +94,7 @@ func (l *Liveness) Run(ctx context.Context) {
 			}
 			swept = now
 			for _, id := range l.options.Registry.ExpireCopies() {
-				l.options.Log.Info("the copy of a client expired, its node has not spoken of it for long", "client", id)
+				l.options.Log.Info("the copy of a client expired because its node stopped confirming it", "client", id)
 			}
 			l.options.Registry.ExpireSockets()
 			l.clean(ctx)
@@ -158,10 +158,10 @@ func (l *Liveness) Check(now time.Time) {
 	if defect.On(CheckEverybody) {
 		owned = l.options.Registry.EphemeralClients()
 	}
-	owned = slices.DeleteFunc(owned, registry.IsConnection) // connections do not beat
+	owned = slices.DeleteFunc(owned, registry.IsConnection) // connections send no heartbeats
 	for _, id := range owned {
 		_, before := slices.BinarySearch(l.owned, id)
-		// News from before the last check may be stale, because another node was responsible since.
+		// Information from before the last check may be stale, because another node has been responsible since then.
 		takenOver := !before && !l.options.Registry.HeardFirstHand(id, last)
 		if slept || takenOver && !defect.On(TakeOverLastBeats) {
 			l.listening[id] = now
@@ -184,7 +184,7 @@ func (l *Liveness) Check(now time.Time) {
 }
 
 // checkOne checks one instance. Only silence since listening makes it unhealthy. Once that holds, earlier silence
-// counts towards its removal too, less the time in which the former owner may have heard beats.
+// counts towards its removal too, less the time in which the former owner may have heard heartbeats.
 func (l *Liveness) checkOne(p registry.Publication, listening, now time.Time) {
 	if p.Exempt() {
 		return
@@ -227,7 +227,7 @@ func (l *Liveness) clean(ctx context.Context) {
 	}
 	for _, command := range commands {
 		if err := l.options.Propose(ctx, command); err != nil {
-			l.options.Log.Warn("cleaning up metadata", "service", command.Service.String(), "error", err.Error())
+			l.options.Log.Warn("failed to clean up metadata", "service", command.Service.String(), "error", err.Error())
 			return
 		}
 	}

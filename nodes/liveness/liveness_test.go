@@ -24,7 +24,7 @@ const self = "10.0.0.1:8848"
 
 var orders = model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
 
-// node is a registry whose beats are checked, in a bubble of virtual time.
+// node is a registry whose heartbeats are checked, in a bubble of virtual time.
 type node struct {
 	registry *registry.Registry
 	liveness *liveness.Liveness
@@ -208,7 +208,7 @@ func TestTakeoverStartsListening(t *testing.T) {
 	}
 }
 
-// The former owner may have heard one more beat than it told of.
+// The former owner may have heard one more heartbeat than it reported.
 func TestTakeoverRemovesNobodyEarly(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, n *node) {
 		n.owner.Store("10.0.0.2:8848")
@@ -221,7 +221,7 @@ func TestTakeoverRemovesNobodyEarly(t *testing.T) {
 	})
 }
 
-// Who beats in time after a takeover lives, however long it had not been told of.
+// A client that sends a heartbeat in time after a takeover survives, however old its last reported one is.
 func TestBeatsAfterATakeover(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, n *node) {
 		n.register(t, 80, nil)
@@ -237,7 +237,7 @@ func TestBeatsAfterATakeover(t *testing.T) {
 }
 
 // A node that was responsible, was not, and is again has old beats of its own. Others may have heard newer ones
-// meanwhile: it listens anew, too.
+// meanwhile: it restarts its wait, too.
 func TestResponsibleAgainStartsListening(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, n *node) {
 		n.register(t, 80, nil)
@@ -285,7 +285,7 @@ func TestChecksCountFromTheService(t *testing.T) {
 	})
 }
 
-// A process that was stopped heard nobody; when it goes on, the silence is its own.
+// A paused process hears no heartbeats. When it resumes, it must not blame the clients for that silence.
 func TestAfterAPauseNobodyIsBlamed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := &node{registry: registry.New(registry.Options{Self: self})}

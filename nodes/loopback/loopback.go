@@ -25,7 +25,7 @@ var offsets = []int{0, rpc.SDKOffset, rpc.ClusterOffset, rpc.RaftOffset}
 // Addresses returns count "ip:port" addresses on one host. All ports that the nodes need are free.
 func Addresses(count int) ([]string, error) {
 	if count < 1 || count > maxNodes {
-		return nil, fmt.Errorf("addresses for %d nodes: want 1 to %d", count, maxNodes)
+		return nil, fmt.Errorf("cannot find addresses for %d nodes; the count must be 1 to %d", count, maxNodes)
 	}
 	host := ownHost()
 	for range attempts {
@@ -37,8 +37,8 @@ func Addresses(count int) ([]string, error) {
 			return addresses, nil
 		}
 	}
-	return nil, fmt.Errorf("ports for %d nodes at %s: tried %d times between %d and %d, "+
-		"want four free ones for each (p, p%+d, p%+d, p%+d)",
+	return nil, fmt.Errorf("no free ports for %d nodes on %s after %d attempts between %d and %d; each node needs "+
+		"four (p, p%+d, p%+d, p%+d)",
 		count, host, attempts, lowestPort, highestPort, rpc.SDKOffset, rpc.ClusterOffset, rpc.RaftOffset)
 }
 

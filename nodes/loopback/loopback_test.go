@@ -33,7 +33,7 @@ func TestAddressesAreLoopbacksAndFree(t *testing.T) {
 
 func TestHostsAreNotShared(t *testing.T) {
 	if ownHost() == "127.0.0.1" {
-		t.Skip("SKIPPED: this system has but one loopback host; run this on Linux")
+		t.Skip("SKIPPED: this system has only one loopback host; run this on Linux")
 	}
 	require.NotEqual(t, ownHost(), ownHost())
 }
@@ -41,6 +41,6 @@ func TestHostsAreNotShared(t *testing.T) {
 func TestWrongCounts(t *testing.T) {
 	for _, wrong := range []int{-1, 0, maxNodes + 1} {
 		_, err := Addresses(wrong)
-		require.ErrorContains(t, err, "want 1 to 100")
+		require.ErrorContains(t, err, "must be 1 to 100")
 	}
 }

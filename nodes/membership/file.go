@@ -18,7 +18,7 @@ import (
 func ReadList(path, port string) ([]string, error) {
 	content, err := text.ReadFile(path)
 	if err != nil {
-		return nil, fmt.Errorf("read the list of members: %w", err)
+		return nil, fmt.Errorf("read the member list: %w", err)
 	}
 	listed, err := ParseList(string(content), port)
 	if err != nil {
@@ -49,7 +49,7 @@ func ParseList(content, port string) (listed []string, err error) {
 		}
 	}
 	if len(listed) == 0 {
-		return nil, errors.New("it lists no member; want ip:port lines, for example 10.0.0.1:8848")
+		return nil, errors.New("no members are listed; write one ip:port per line, for example 10.0.0.1:8848")
 	}
 	return listed, nil
 }
@@ -63,7 +63,8 @@ func parseAddress(item, port string) (string, error) {
 	}
 	host = strings.Trim(host, "[]")
 	if _, err := netip.ParseAddr(host); err != nil && !isHostName(host) {
-		return "", fmt.Errorf("member %q: want ip:port or name:port, for example 10.0.0.1:8848, and # before a comment",
+		return "", fmt.Errorf("member %q must be ip:port or name:port, for example 10.0.0.1:8848; comments start "+
+			"with #",
 			item)
 	}
 	address := net.JoinHostPort(host, port)

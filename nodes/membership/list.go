@@ -17,7 +17,7 @@ import (
 // stays in its own view, as in Nacos (ServerMemberManager.memberChange).
 func (m *Membership) Set(listed []string) error {
 	if len(listed) == 0 {
-		return errors.New("the list of members is empty; want at least one ip:port")
+		return errors.New("the member list is empty; it needs at least one ip:port")
 	}
 	if err := check(listed); err != nil {
 		return err
@@ -30,7 +30,7 @@ func (m *Membership) Set(listed []string) error {
 	listeners := slices.Clone(m.onChange)
 	m.mu.Unlock()
 	if !slices.Contains(listed, m.config.Self) {
-		m.config.Logger.Warn("this node is not in its list of members", "members", listed)
+		m.config.Logger.Warn("this node is not in its own member list", "members", listed)
 	}
 	if len(added)+len(removed) > 0 {
 		m.config.Logger.Info(run.EventMemberList, "members", listed, "added", added, "removed", removed)
@@ -76,10 +76,10 @@ func (m *Membership) view(listed []string) []Member {
 func check(listed []string) error {
 	for i, address := range listed {
 		if _, _, err := net.SplitHostPort(address); err != nil {
-			return fmt.Errorf("member %q: %w; want ip:port, for example 10.0.0.1:8848", address, err)
+			return fmt.Errorf("member %q: %w; must be ip:port, for example 10.0.0.1:8848", address, err)
 		}
 		if slices.Contains(listed[:i], address) {
-			return fmt.Errorf("member %s is listed twice; want each member once", address)
+			return fmt.Errorf("member %s is listed twice", address)
 		}
 	}
 	return nil
@@ -125,7 +125,7 @@ func (m *Membership) Follow(ctx context.Context, path string, every time.Duratio
 			said = err.Error()
 		}
 		if said != "" && said != complaint {
-			m.config.Logger.Warn("the list of members stays as it was", "error", said)
+			m.config.Logger.Warn("failed to reload the member list; keeping the previous one", "error", said)
 		}
 		complaint = said
 		select {

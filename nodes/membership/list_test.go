@@ -52,7 +52,7 @@ func TestNodeThatIsTakenOffItsListStaysInItsOwnView(t *testing.T) {
 		_, nodes, events := cluster(t)
 		require.NoError(t, nodes["a:1"].Set([]string{"b:2", "c:3"}))
 		require.Len(t, nodes["a:1"].Members(), 3)
-		require.Contains(t, events.String(), "this node is not in its list of members")
+		require.Contains(t, events.String(), "this node is not in its own member list")
 	})
 }
 
@@ -60,9 +60,9 @@ func TestSetRefusesAndChangesNothing(t *testing.T) {
 	m, err := New(Config{Self: "a:1", Members: members, Logger: slog.New(slog.DiscardHandler)})
 	require.NoError(t, err)
 	for want, listed := range map[string][]string{
-		"is empty":                    nil,
-		`member "b"`:                  {"a:1", "b"},
-		"member a:1 is listed twice;": {"a:1", "a:1"},
+		"is empty":                   nil,
+		`member "b"`:                 {"a:1", "b"},
+		"member a:1 is listed twice": {"a:1", "a:1"},
 	} {
 		require.ErrorContains(t, m.Set(listed), want)
 		require.Len(t, m.Members(), 3)
@@ -112,14 +112,14 @@ func TestReadList(t *testing.T) {
 	require.Equal(t, []string{"Node.local:8848", "[::1]:8848", "[2001:DB8::1]:8858"}, listed)
 
 	for content, want := range map[string]string{
-		"":                      "it lists no member; want ip:port lines",
-		"# nobody\n":            "it lists no member",
-		"10.0.0.1:8848\n10.0.0": `line 2: member "10.0.0": want ip:port`,
-		"\n10.0.0.1:8848 the first": `line 2: member "10.0.0.1:8848 the first": want ip:port or name:port, ` +
-			`for example 10.0.0.1:8848, and # before a comment`,
+		"":                      "no members are listed; write one ip:port per line",
+		"# nobody\n":            "no members are listed",
+		"10.0.0.1:8848\n10.0.0": `line 2: member "10.0.0" must be ip:port`,
+		"\n10.0.0.1:8848 the first": `line 2: member "10.0.0.1:8848 the first" must be ip:port or name:port, ` +
+			`for example 10.0.0.1:8848; comments start with #`,
 		"\nhttp://10.0.0.1:8848/nacos":   "line 2: member",
-		"10.0.0.2:8848\n10.0.0.1:500\n":  "line 2: member \"10.0.0.1:500\": want a port",
-		"10.0.0.2:8848\n10.0.0.1:port\n": "line 2: member \"10.0.0.1:port\": want a port",
+		"10.0.0.2:8848\n10.0.0.1:500\n":  "line 2: member \"10.0.0.1:500\": the port must be a number",
+		"10.0.0.2:8848\n10.0.0.1:port\n": "line 2: member \"10.0.0.1:port\": the port must be a number",
 	} {
 		require.NoError(t, os.WriteFile(path, []byte(content), 0o666))
 		_, err := ReadList(path, "8848")
@@ -177,7 +177,7 @@ func TestFollowReadsTheFileAgain(t *testing.T) {
 		write("non sense")
 		time.Sleep(10 * time.Second)
 		require.Equal(t, []string{"a:2001", "b:2002", "c:2003"}, m.Peers())
-		require.Contains(t, events.String(), "the list of members stays as it was")
+		require.Contains(t, events.String(), "failed to reload the member list; keeping the previous one")
 		write("b:2002")
 		now <- os.Interrupt
 		synctest.Wait()

@@ -112,7 +112,7 @@ func New(config Config) (*Membership, error) {
 		return nil, err
 	}
 	if !slices.Contains(config.Members, config.Self) {
-		return nil, fmt.Errorf("this node, %s, is not among the members %v; want its own address listed too",
+		return nil, fmt.Errorf("this node's address %s must be in the member list %v",
 			config.Self, config.Members)
 	}
 	m.members = m.view(config.Members)

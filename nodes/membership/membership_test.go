@@ -70,7 +70,7 @@ func TestNewRefuses(t *testing.T) {
 		members []string
 		want    string
 	}{
-		{"a:1", []string{"b:1"}, "this node, a:1, is not among the members [b:1]"},
+		{"a:1", []string{"b:1"}, "this node's address a:1 must be in the member list [b:1]"},
 		{"a:1", []string{"a:1", "b:1", "a:1"}, "member a:1 is listed twice"},
 		{"a:1", []string{"a:1", "b"}, `member "b"`},
 	} {

@@ -33,7 +33,7 @@ func (n *Node) authenticate(
 	n.rpc.Require(guard.FromMember)
 	return guard, func(ctx context.Context) {
 		if err := n.accounts.Seed(ctx, *accounts); err != nil {
-			log.Warn("the accounts are not known", "error", err.Error())
+			log.Warn("failed to initialize the accounts", "error", err.Error())
 			return
 		}
 		close(n.seeded)

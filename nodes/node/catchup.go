@@ -28,7 +28,7 @@ type sources struct {
 func catchUp(ctx context.Context, from sources, log *slog.Logger) {
 	limit := time.Now().Add(catchUpTime)
 	patient := func() bool { return time.Now().Before(limit) }
-	warn := func() { log.Warn("clients are not served yet: others know more than is known here") }
+	warn := func() { log.Warn("not serving clients yet: still catching up with peers") }
 	defer time.AfterFunc(2*catchUpTime, warn).Stop()
 	for from.barrier(ctx) != nil && (patient() || from.led()) {
 		select {

@@ -53,7 +53,7 @@ func (m machine) Restore(snapshot io.Reader) error {
 	if rest, marked := bytes.CutPrefix(all, accountsMark); marked {
 		length, read := binary.Uvarint(rest)
 		if read <= 0 || length > uint64(len(rest)-read) {
-			return errors.New("snapshot of the accounts: it ends too early")
+			return errors.New("the snapshot of the accounts is truncated")
 		}
 		accounts, all = rest[read:read+int(length)], rest[read+int(length):]
 	}

@@ -45,5 +45,5 @@ func TestAccountsStandInSnapshotsBesideTheRegistry(t *testing.T) {
 	require.Equal(t, m.accounts.Book(), copied.accounts.Book())
 	require.NoError(t, copied.Restore(bytes.NewReader(before)))
 	require.Empty(t, copied.accounts.Book().Users, "accounts that a snapshot does not have are gone")
-	require.ErrorContains(t, copied.Restore(strings.NewReader(string(accountsMark)+"\xff\x01{}")), "it ends too early")
+	require.ErrorContains(t, copied.Restore(strings.NewReader(string(accountsMark)+"\xff\x01{}")), "is truncated")
 }

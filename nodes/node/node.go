@@ -210,11 +210,12 @@ func (n *Node) loop(part func() error) {
 // Broken delivers the first error of a component. The caller should then stop the node.
 func (n *Node) Broken() <-chan error { return n.broken }
 
-// Stop shuts the components down in request order. It waits for running requests until the context ends.
+// Stop shuts the components down in the order in which a request passes through them. It waits for running requests
+// until the context ends.
 func (n *Node) Stop(ctx context.Context) error {
 	var errs []error
 	if err := n.api.Shutdown(ctx); err != nil {
-		errs = append(errs, fmt.Errorf("stop answering HTTP: %w", err))
+		errs = append(errs, fmt.Errorf("stop the HTTP server: %w", err))
 	}
 	n.cancel()
 	if err := n.consensus.Close(ctx); err != nil {
@@ -223,7 +224,7 @@ func (n *Node) Stop(ctx context.Context) error {
 	n.sdk.Stop(ctx)
 	n.rpc.Stop(ctx)
 	if err := n.datagrams.Close(); err != nil {
-		errs = append(errs, fmt.Errorf("close the socket of pushes: %w", err))
+		errs = append(errs, fmt.Errorf("close the UDP push socket: %w", err))
 	}
 	if err := errors.Join(n.peers.Close(), n.raftPeers.Close()); err != nil {
 		errs = append(errs, fmt.Errorf("close the connections to peers: %w", err))

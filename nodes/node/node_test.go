@@ -61,13 +61,13 @@ func ask(t *testing.T, method, address, rest string) string {
 
 func TestWrongOptions(t *testing.T) {
 	for problem, o := range map[string]node.Options{
-		`Address: "8848"; want ip:port, for example 127.0.0.1:8848`: {Address: "8848"},
-		"Address: 192.0.2.1: other machines can connect":            {Address: "192.0.2.1:8848"},
-		"Members: localhost:8848 is this node":                      {Members: []string{"localhost"}},
-		"where the members 198.51.100.1:8848 cannot reach this":     {Members: []string{"198.51.100.1"}},
-		"MembersFile: read the list of members: open nowhere":       {MembersFile: "nowhere"},
-		`Profile: "nacos3"; want nacos1 or nacos2`:                  {Profile: "nacos3"},
-		"DataMiB: -1; want 1 to":                                    {DataMiB: -1},
+		`Address: "8848": must be ip:port, for example 127.0.0.1:8848`: {Address: "8848"},
+		"Address: 192.0.2.1: other machines can connect":               {Address: "192.0.2.1:8848"},
+		"Members: localhost:8848 is this node":                         {Members: []string{"localhost"}},
+		"is not reachable by the members 198.51.100.1:8848;":           {Members: []string{"198.51.100.1"}},
+		"MembersFile: read the member list: open nowhere":              {MembersFile: "nowhere"},
+		`Profile: "nacos3": must be nacos1 or nacos2`:                  {Profile: "nacos3"},
+		"DataMiB: -1: must be between 1 and":                           {DataMiB: -1},
 	} {
 		_, err := node.Start(t.Context(), o)
 		require.ErrorContains(t, err, problem)
@@ -91,7 +91,7 @@ func TestMemberThatThisMachineIs(t *testing.T) {
 	require.ErrorIs(t, err, node.ErrOpen)
 }
 
-// A connection that is one too many from its address is told so, in the words of the port.
+// A connection over the per-address limit gets an error in the port's protocol.
 func TestCrowdedAddress(t *testing.T) {
 	addresses, err := loopback.Addresses(1)
 	require.NoError(t, err)
@@ -101,7 +101,7 @@ func TestCrowdedAddress(t *testing.T) {
 	})
 	require.NoError(t, err)
 	defer func() { require.NoError(t, n.Stop(t.Context())) }()
-	const says = "this node takes 1 connections from one address at a port"
+	const says = "too many connections from this address; the limit is 1 per port"
 
 	first, err := net.Dial("tcp", addresses[0])
 	require.NoError(t, err)
@@ -129,7 +129,7 @@ func TestListen(t *testing.T) {
 		Address: "192.0.2.1:" + port, Data: t.TempDir(), Insecure: true, Log: slog.New(slog.DiscardHandler),
 	}
 	_, err = node.Start(t.Context(), o)
-	require.ErrorContains(t, err, "want --listen with an address of this machine")
+	require.ErrorContains(t, err, "set --listen to an address of this machine")
 	o.Listen = host
 	n, err := node.Start(t.Context(), o)
 	require.NoError(t, err)

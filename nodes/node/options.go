@@ -48,7 +48,7 @@ type Options struct {
 	Profile registry.Profile
 	// NoHealthChecks leaves persistent instances unprobed.
 	NoHealthChecks bool
-	// KeepSilent leaves instances that stopped beating in their lists, unhealthy (Nacos:
+	// KeepSilent keeps instances whose heartbeats have stopped, marked unhealthy (Nacos:
 	// nacos.naming.expireInstance=false).
 	KeepSilent bool
 	// ParamCheck configures the parameter check.
@@ -97,8 +97,8 @@ func (e *OptionError) Error() string { return e.Option + ": " + e.Err.Error() }
 func (e *OptionError) Unwrap() error { return e.Err }
 
 // ErrOpen rejects a node that is reachable from other machines without authentication.
-var ErrOpen = errors.New("other machines can connect, and authentication is off; want Accounts, " +
-	"or Insecure where the network keeps strangers out")
+var ErrOpen = errors.New("other machines can connect, but authentication is off; set Accounts, or set Insecure on a " +
+	"trusted network")
 
 // Complete returns the options with defaults and the members' file filled in, or an OptionError.
 func (o Options) Complete() (Options, error) {
@@ -113,7 +113,8 @@ func (o Options) Complete() (Options, error) {
 		return o, &OptionError{"Address", err}
 	}
 	if o.Profile != registry.Nacos1 && o.Profile != registry.Nacos2 {
-		return o, &OptionError{"Profile", fmt.Errorf("%q; want %s or %s", o.Profile, registry.Nacos1, registry.Nacos2)}
+		return o, &OptionError{"Profile", fmt.Errorf("%q: must be %s or %s",
+			o.Profile, registry.Nacos1, registry.Nacos2)}
 	}
 	if err := o.checkLimits(); err != nil {
 		return o, err
@@ -157,14 +158,14 @@ func (o Options) withMembers() (Options, error) {
 		member := memberAt(o.Members, port, machineAddresses()...)
 		if member == "" {
 			return o, &OptionError{"Address",
-				fmt.Errorf("%s, where the members %s cannot reach this node; want the address that they know it by",
+				fmt.Errorf("%s is not reachable by the members %s; use the address that they know this node by",
 					o.Address, strings.Join(o.Members, ", "))}
 		}
 		o.Address = member
 		return o, nil
 	}
 	if name := memberAt(o.Members, port, host); name != "" {
-		const problem = "%s%s is this node, whose address is %s; want it called the same in both"
+		const problem = "%s%s is this node, but its address is given as %s; use the same name in both places"
 		return o, &OptionError{option, fmt.Errorf(problem, where, name, o.Address)}
 	}
 	o.Members = append(slices.Clone(o.Members), o.Address)
@@ -233,7 +234,8 @@ func (o Options) checkLimits() error {
 		{"DataMiB", o.DataMiB, 1},
 	} {
 		if limit.value < limit.least || limit.value > maxLimit {
-			return &OptionError{limit.option, fmt.Errorf("%d; want %d to %d", limit.value, limit.least, maxLimit)}
+			return &OptionError{limit.option, fmt.Errorf("%d: must be between %d and %d",
+				limit.value, limit.least, maxLimit)}
 		}
 	}
 	return nil
@@ -243,11 +245,11 @@ func (o Options) checkLimits() error {
 func checkAddress(address string) error {
 	host, text, err := net.SplitHostPort(address)
 	if err != nil || host == "" {
-		return fmt.Errorf("%q; want ip:port, for example %s", address, DefaultAddress)
+		return fmt.Errorf("%q: must be ip:port, for example %s", address, DefaultAddress)
 	}
 	port, err := strconv.Atoi(text)
 	if err != nil || port+rpc.RaftOffset < 1 || port+rpc.ClusterOffset > 65535 {
-		return fmt.Errorf("port %q of %q; want a number from %d to %d", text, address, 1-rpc.RaftOffset,
+		return fmt.Errorf("port %q of %q must be a number from %d to %d", text, address, 1-rpc.RaftOffset,
 			65535-rpc.ClusterOffset)
 	}
 	return nil

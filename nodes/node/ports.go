@@ -32,7 +32,7 @@ func listen(o Options, crowded *atomic.Uint64) (listeners, error) {
 	}
 	pushes, err := net.ListenPacket("udp", net.JoinHostPort(o.Listen, "0"))
 	if err != nil {
-		return l, errors.Join(fmt.Errorf("open a socket for pushes at %s: %w", o.Listen, err), l.close())
+		return l, errors.Join(fmt.Errorf("open the UDP push socket on %s: %w", o.Listen, err), l.close())
 	}
 	l.pushes = pushes
 	return l, nil
@@ -54,7 +54,7 @@ func listenAt(o Options, offset int, crowded *atomic.Uint64) (net.Listener, erro
 	switch {
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
 		return nil,
-			fmt.Errorf("listen on %s: %w; want --listen with an address of this machine, or 0.0.0.0 for all", at, err)
+			fmt.Errorf("listen on %s: %w; set --listen to an address of this machine, or to 0.0.0.0 for all", at, err)
 	case err != nil:
 		return nil, fmt.Errorf("listen on %s, one of the ports of %s: %w", at, o.Address, err)
 	}

@@ -17,7 +17,7 @@ import (
 // refuser returns the function that rejects a connection over the per-address limit, in the port's protocol.
 func refuser(offset, most int) func(net.Conn) {
 	why := fmt.Sprintf(
-		"this node takes %d connections from one address at a port (--connections-per-address), and has them", most)
+		"too many connections from this address; the limit is %d per port (--connections-per-address)", most)
 	switch offset {
 	case 0:
 		return func(connection net.Conn) { refuseHTTP(connection, why) }

@@ -89,7 +89,7 @@ const userAgent = "VIPServer"
 func (p *Prober) checkHTTP(ctx context.Context, settings registry.HealthChecker, ip string, port int) finding {
 	target, err := (&url.URL{Scheme: "http", Host: hostPort(ip, port), Path: "/"}).Parse(text(settings, "path"))
 	if err != nil {
-		return finding{failed, false, fmt.Sprintf("the path %q of the check: %v", text(settings, "path"), err)}
+		return finding{failed, false, fmt.Sprintf("invalid health check path %q: %v", text(settings, "path"), err)}
 	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, target.String(), nil)
 	if err != nil {
@@ -103,7 +103,7 @@ func (p *Prober) checkHTTP(ctx context.Context, settings registry.HealthChecker,
 		}
 	}
 	transport := &http.Transport{DialContext: p.options.Dial, DisableKeepAlives: true}
-	response, err := transport.RoundTrip(request) // which follows no redirections
+	response, err := transport.RoundTrip(request) // RoundTrip follows no redirects
 	if err != nil {
 		return unreachable(err)
 	}

@@ -38,7 +38,7 @@ func (p *Prober) checkMySQL(ctx context.Context, settings registry.HealthChecker
 	case err != nil:
 		return unreachable(err)
 	case text(settings, "cmd") == masterCommand && (value == "ON" || value == "1"):
-		return finding{failed, false, "the server is no master: " + name + " is " + value}
+		return finding{failed, false, "the server is not a master: " + name + " is " + value}
 	}
 	return finding{passed, false, "answered"}
 }

@@ -20,7 +20,8 @@ const (
 	// firstInterval is the minimum interval between a client's first two checks. Jitter up to the TCP maximum is added
 	// (Nacos: HealthCheckTaskV2.initCheckRT).
 	firstInterval = 2 * time.Second
-	// checkTimeout is how long a check may take (Nacos: TcpHealthCheckProcessor.CONNECT_TIMEOUT_MS and its like).
+	// checkTimeout is how long a check may take (Nacos: TcpHealthCheckProcessor.CONNECT_TIMEOUT_MS and similar
+	// constants).
 	checkTimeout = 500 * time.Millisecond
 	// proposeTimeout limits recording a change through Raft. The next check retries it.
 	proposeTimeout = 5 * time.Second
@@ -252,7 +253,7 @@ func (p *Prober) propose(ctx context.Context, publication registry.Publication, 
 	})
 	if err != nil {
 		if ctx.Err() == nil {
-			p.options.Log.Info("a change of health was not agreed on", "service",
+			p.options.Log.Info("failed to commit a health change", "service",
 				publication.Service.String(), "error", err.Error())
 		}
 		return

@@ -259,7 +259,7 @@ func TestWhatWasNotAgreedOnIsTriedAgain(t *testing.T) {
 		w.register("10.0.0.1", 80)
 		time.Sleep(30 * time.Second)
 		require.True(t, w.healthy("10.0.0.1", 80))
-		require.Contains(t, w.log.String(), "a change of health was not agreed on")
+		require.Contains(t, w.log.String(), "failed to commit a health change")
 		w.set(func() { w.agree = nil })
 		time.Sleep(7 * time.Second)
 		require.False(t, w.healthy("10.0.0.1", 80))
@@ -267,7 +267,7 @@ func TestWhatWasNotAgreedOnIsTriedAgain(t *testing.T) {
 }
 
 // Where Raft has no leader a proposal takes as long as it may. That is no reason to look at nothing else meanwhile.
-func TestChecksGoOnWhileProposalsWait(t *testing.T) {
+func TestChecksContinueWhileProposalsWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const clients = 3 * maxChecks
 		w := newWorld(t)

@@ -110,7 +110,7 @@ func (d *Datagrams) Serve() {
 		case errors.Is(err, net.ErrClosed):
 			return
 		default:
-			d.log.Warn("receiving acknowledgements of pushes", "error", err.Error())
+			d.log.Warn("failed to receive push acknowledgements", "error", err.Error())
 			time.Sleep(receiveRetry)
 		}
 	}
@@ -160,7 +160,7 @@ func (d *Datagrams) push(view *registry.View, audience []registry.Subscriber) {
 				d.pushToName(view, subscriber)
 			}()
 		default:
-			err := fmt.Errorf("%q is a name, and %d others are being looked up", subscriber.IP, lookUpsAtOnce)
+			err := fmt.Errorf("cannot resolve %q: %d other lookups are in progress", subscriber.IP, lookUpsAtOnce)
 			d.failed(view, subscriber, err)
 		}
 	}
@@ -172,10 +172,10 @@ func (d *Datagrams) pushToName(view *registry.View, subscriber registry.Subscrib
 	defer cancel()
 	ips, err := d.lookUp(ctx, "ip", subscriber.IP)
 	if err == nil && len(ips) == 0 {
-		err = errors.New("the name has no address")
+		err = errors.New("the host name has no address")
 	}
 	if err != nil {
-		d.failed(view, subscriber, fmt.Errorf("where the subscriber is: %w", err))
+		d.failed(view, subscriber, fmt.Errorf("resolve the subscriber's address: %w", err))
 		return
 	}
 	d.pushTo(view, subscriber, ips[0])

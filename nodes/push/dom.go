@@ -66,7 +66,7 @@ func appendDomHost(b []byte, service string, h *registry.Host) []byte {
 	b = strconv.AppendBool(append(b, `,"healthy":`...), h.Healthy)
 	b = jackson.AppendText(append(b, `,"marked":false,"instanceId":`...), h.InstanceID)
 	b = append(b, `,"metadata":`...)
-	if h.Metadata == nil { // registered by a beat without metadata
+	if h.Metadata == nil { // registered by a heartbeat without metadata
 		b = append(b, "null"...)
 	} else {
 		b = jackson.AppendMap(b, h.Metadata)

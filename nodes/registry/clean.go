@@ -122,7 +122,7 @@ func (r *Registry) uncovered(now time.Time) (commands []Command) {
 			if !gone || now.Sub(left) < r.options.Ages.Metadata {
 				continue
 			}
-			// Only a former connection of the instance may have left.
+			// The instance is still listed, so only an earlier connection of it has left.
 			if s != nil && s.publishes(id) && !defect.On(MetadataExpireAtPeers) {
 				delete(s.left, id)
 				continue

@@ -17,7 +17,7 @@ const emptyClientAge = 30 * time.Second
 type ClientInfo struct {
 	ID        string
 	Ephemeral bool
-	// Updated is the time of its last creation, registration, beat, sync or verification.
+	// Updated is the time of its last creation, registration, heartbeat, sync or verification.
 	Updated time.Time
 }
 

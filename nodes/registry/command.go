@@ -80,7 +80,7 @@ func (c Command) Encode() ([]byte, error) {
 
 // Errors of commands. They depend only on replicated state, so every node returns the same.
 var (
-	ErrServiceExists   = errors.New("the service exists already")
+	ErrServiceExists   = errors.New("the service already exists")
 	ErrServiceNotEmpty = errors.New("the service has persistent instances")
 )
 
@@ -103,7 +103,10 @@ func (r *Registry) ApplyCommand(text []byte) any {
 }
 
 func (r *Registry) apply(c Command) error {
-	missing := func(field string) error { return fmt.Errorf("raft command %s of %s: no %s", c.Kind, c.Service, field) }
+	missing := func(field string) error {
+		return fmt.Errorf("raft command %s of %s: missing %s",
+			c.Kind, c.Service, field)
+	}
 	switch c.Kind {
 	case RegisterPersistent, DeregisterPersistent, SetHealth:
 		if c.Instance == nil {
@@ -140,7 +143,7 @@ func (r *Registry) apply(c Command) error {
 		}
 		return r.applyNamespace(c.Kind, *c.Namespace)
 	default:
-		return fmt.Errorf("raft command kind %q: unknown to this build", c.Kind)
+		return fmt.Errorf("raft command kind %q is unknown to this build", c.Kind)
 	}
 	return nil
 }
@@ -337,7 +340,7 @@ func (r *Registry) RestorePersistent(from io.Reader) error {
 		return fmt.Errorf("snapshot of the persistent services: %w", err)
 	}
 	if state.Format != persistentFormat {
-		return fmt.Errorf("snapshot of the persistent services: format %d: this build reads format %d",
+		return fmt.Errorf("snapshot of the persistent services has format %d, but this build reads format %d",
 			state.Format, persistentFormat)
 	}
 	r.replicated.Store(decoder.InputOffset())

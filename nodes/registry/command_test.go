@@ -183,7 +183,7 @@ func FuzzApplyCommand(f *testing.F) {
 	})
 }
 
-// FuzzRestore restores anything. What is restored is written again as it was, and restored alike.
+// FuzzRestore restores anything. What is restored is written again as it was, and restores identically.
 func FuzzRestore(f *testing.F) {
 	r := registry.New(registry.Options{Self: nodeA})
 	for _, c := range script() {

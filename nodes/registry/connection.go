@@ -19,7 +19,7 @@ type Connection struct {
 	ID string
 	// App is the application name that the client stated, or "-".
 	App string
-	// Agent is the SDK, such as "Nacos-Go-Client:v2.3.2". NoAgent tells a missing one from an empty one.
+	// Agent is the SDK, such as "Nacos-Go-Client:v2.3.2". NoAgent distinguishes a missing agent from an empty one.
 	Agent   string
 	NoAgent bool
 	// IP is the address that the client stated. Port is the connection's actual remote port, or the UDP port.
@@ -43,8 +43,8 @@ type Subscriber struct {
 // ErrNotConnected means that no such client is connected to this node.
 var ErrNotConnected = errors.New("the client is not connected to this node")
 
-// IsConnection reports whether an id belongs to a connection, on any node. Such clients send no beats. All other ids
-// contain '#' (Nacos: ClientManagerDelegate).
+// IsConnection reports whether an id belongs to a connection, on any node. Such clients send no heartbeats. All other
+// ids contain '#' (Nacos: ClientManagerDelegate).
 func IsConnection(clientID string) bool { return !strings.Contains(clientID, "#") }
 
 // responsibleFor reports whether this node holds the client's connection or, for an HTTP client, owns its tag.

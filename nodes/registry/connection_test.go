@@ -27,7 +27,7 @@ func at(ip string) registry.Published {
 	return p
 }
 
-// carry tells a node what another knows of the connection's client, as Distro does.
+// carry syncs the connection's client from one node to another, as Distro does.
 func carry(t *testing.T, from, to *registry.Registry) error {
 	data, known := from.Snapshot(connected)
 	if !known {

@@ -54,8 +54,8 @@ func (r *Registry) namesakeSubscribers(key model.Service) (all []Subscriber) {
 }
 
 // ForgetLate removes a publisher from its service a second time, shortly after it left. An instance that registered
-// again in between is no longer listed, although its beats succeed. Nacos before 2.0.2 had this bug, because it queued
-// registrations and deregistrations separately.
+// again in between is no longer listed, although its heartbeats succeed. Nacos before 2.0.2 had this bug, because it
+// queued registrations and deregistrations separately.
 const ForgetLate defect.Name = "registry/forgetLate"
 
 // lateBy is the delay of ForgetLate.

@@ -7,8 +7,8 @@ import (
 	"muster/model"
 )
 
-// A heartbeat says nothing about when it was sent. One that a partition or a pause held up arrives after the client
-// has deregistered at another node, and looks like later news:
+// A heartbeat says nothing about when it was sent. One delayed by a partition or a pause arrives after the client
+// has deregistered at another node, and looks more recent:
 //
 //	client   register   beat ...held up...   deregister
 //	node A   has it                          removes it               must not take B's copy
@@ -18,10 +18,10 @@ import (
 // deregistrations for tombstoneAge and send them along with the client.
 
 const (
-	// clearlyLater is by how much a deregistration must follow a registration to end it. It allows for message delay
-	// and clock drift. Closer ones are ordered by the client's last news.
+	// clearlyLater is how much later than a registration a deregistration must be to end it. It allows for message
+	// delay and clock drift. Closer events are ordered by when the client was last heard from.
 	clearlyLater = time.Second
-	// steadyFor is how long heartbeats must keep coming to prove that a client is alive. Held-up ones come in a burst.
+	// steadyFor is how long heartbeats must keep coming to prove that a client is alive. Delayed ones come in a burst.
 	steadyFor = 15 * time.Second
 	// steadyGap is the longest gap between steady heartbeats. With it, at least three must follow a deregistration to
 	// outlive it, however many came before.
@@ -81,7 +81,7 @@ func (r *Registry) ApplyDeregistration(clientID string, theirs Deregistration) {
 		if !d.ends(c.published.of(d.service).registered) {
 			return false
 		}
-		if len(c.published) == 1 { // the late heartbeat must not make the tombstone refuse a new registration
+		if len(c.published) == 1 { // a late heartbeat must not make the tombstone refuse a new registration
 			c.heard, c.heardHere = d.at, time.Time{}
 		}
 		r.remember(clientID, d)
@@ -138,7 +138,7 @@ func (r *Registry) listsDeregistered(data ClientData, theirs time.Time) bool {
 	})
 }
 
-// noteRegistrations takes over the times of registration in a peer's copy, where they are later.
+// noteRegistrations adopts the registration times of a peer's copy if they are later.
 func (c *client) noteRegistrations(data ClientData, theirs time.Time) {
 	for _, listed := range data.Published {
 		registered := theirs.Add(-listed.RegisteredFor)

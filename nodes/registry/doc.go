@@ -33,10 +33,10 @@
 // # Conflicts between nodes
 //
 // Nacos applies whatever a peer sends. When a partition heals, an isolated node therefore deletes instances that kept
-// beating on the other side. Here the node that last heard from the client wins. Every message states the time since
-// the client's last registration, deregistration or beat, and a receiver with later news refuses it. Only durations are
-// compared, so clock offsets do not matter. A deregistration also wins over heartbeats that arrive after it, which may
-// have been held up (deregistered.go).
+// sending heartbeats on the other side. Here the node that last heard from the client wins. Every message states the
+// time since the client's last registration, deregistration or heartbeat, and a receiver with more recent information
+// refuses it. Only durations are compared, so clock offsets do not matter. A deregistration also wins over heartbeats
+// that arrive after it, which may have been delayed (deregistered.go).
 //
 // A Registry is safe for concurrent use. It starts no goroutines other than timers. It must not know about requests
 // (httpapi), expiry (liveness), peers (distro) or Raft (consensus).

@@ -23,7 +23,7 @@ func registerRaced(t *testing.T, r *Registry) {
 	}))
 }
 
-// A beat and an expiry wait for the lock together. Whoever comes first, a beat that was acknowledged must not be
+// A heartbeat and an expiry wait for the lock together. Whichever wins, an acknowledged heartbeat must not be
 // followed by the removal of its instance. The rounds differ in the order that the lock is won in.
 func TestNoExpiryAfterAnAcknowledgedBeat(t *testing.T) {
 	for range 2000 {

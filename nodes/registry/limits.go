@@ -42,14 +42,14 @@ func (l Limits) orDefaults() Limits {
 // DescribeLimits returns the default limits other than Bytes as help text.
 func DescribeLimits() string {
 	l := Limits{}.orDefaults()
-	return fmt.Sprintf("an instance %d KiB, its service's name included; a command for Raft %d KiB; "+
-		"a connection publishes in %d services "+
-		"and subscribes to as many; %d subscriptions over UDP, beyond which clients only poll",
+	return fmt.Sprintf("an instance may take %d KiB, including its service name; a Raft command may take %d KiB; a "+
+		"connection may publish in %d services and subscribe to as many; %d UDP subscriptions, after which "+
+		"clients only poll",
 		l.InstanceBytes>>10, l.CommandBytes>>10, l.ServicesPerConnection, l.SocketSubscriptions)
 }
 
 // ErrFull means that a request exceeds the node's Limits.
-var ErrFull = errors.New("this node has no room for more")
+var ErrFull = errors.New("this node's limit is reached")
 
 // Estimated memory of each kind of object in bytes, excluding its strings. instanceSize includes the client.
 // metadataSize is for one key-value pair or cluster name.
@@ -108,7 +108,7 @@ func (s Subscription) size() int64 {
 // fits returns ErrFull if growing from before to now bytes exceeds the limit. Shrinking always fits.
 func (r *Registry) fits(what string, now, before int64) error {
 	if grows := now - before; grows > 0 && r.kept+grows > r.limits.Bytes {
-		return fmt.Errorf("%w: %s would take what clients have it keep beyond %d bytes", ErrFull, what, r.limits.Bytes)
+		return fmt.Errorf("%w: %s would bring client data to more than %d bytes", ErrFull, what, r.limits.Bytes)
 	}
 	return nil
 }
@@ -120,12 +120,14 @@ func (r *Registry) roomFor(c *client, key model.Service, instances []Published) 
 		before = c.published.of(key)
 	}
 	if before == nil && c != nil && c.connection != nil && len(c.published) >= r.limits.ServicesPerConnection {
-		return fmt.Errorf("%w: a connection publishes in at most %d services", ErrFull, r.limits.ServicesPerConnection)
+		return fmt.Errorf("%w: a connection may publish in at most %d services",
+			ErrFull, r.limits.ServicesPerConnection)
 	}
 	name := int64(len(key.Namespace) + len(key.Group) + len(key.Name))
 	for i := range instances {
 		if takes := name + instances[i].size(); takes > r.limits.InstanceBytes {
-			return fmt.Errorf("%w: an instance takes %d bytes; want at most %d", ErrFull, takes, r.limits.InstanceBytes)
+			return fmt.Errorf("%w: an instance takes %d bytes, but at most %d are allowed",
+				ErrFull, takes, r.limits.InstanceBytes)
 		}
 	}
 	return r.fits("the instance", size(instances...)+r.overhead(key, instances, before), before.size())
@@ -163,9 +165,10 @@ func (r *Registry) roomToSubscribe(c *client, sub Subscription, overUDP bool) er
 	switch {
 	case again:
 	case overUDP && r.overUDP >= r.limits.SocketSubscriptions:
-		return fmt.Errorf("%w: there are at most %d subscriptions over UDP", ErrFull, r.limits.SocketSubscriptions)
+		return fmt.Errorf("%w: at most %d UDP subscriptions are allowed", ErrFull, r.limits.SocketSubscriptions)
 	case !overUDP && len(c.subscribed) >= r.limits.ServicesPerConnection:
-		return fmt.Errorf("%w: a connection subscribes to at most %d services", ErrFull, r.limits.ServicesPerConnection)
+		return fmt.Errorf("%w: a connection may subscribe to at most %d services",
+			ErrFull, r.limits.ServicesPerConnection)
 	}
 	return r.fits("the subscription", sub.size(), before)
 }
@@ -173,13 +176,13 @@ func (r *Registry) roomToSubscribe(c *client, sub Subscription, overUDP bool) er
 // Admit returns ErrFull if a client's command must not be proposed to Raft.
 func (r *Registry) Admit(c Command, encoded []byte) error {
 	if len(encoded) > r.limits.CommandBytes {
-		return fmt.Errorf("%w: the command %s of %s takes %d bytes; want at most %d",
+		return fmt.Errorf("%w: command %s of %s takes %d bytes, but at most %d are allowed",
 			ErrFull, c.Kind, c.Service, len(encoded), r.limits.CommandBytes)
 	}
 	switch c.Kind {
 	case RegisterPersistent, CreateService, UpdateService, SetCluster, SetInstanceMetadata, CreateNamespace:
 		if size := r.replicated.Load(); size > r.limits.Bytes {
-			return fmt.Errorf("%w: what all members keep took %d bytes in the last snapshot; want at most %d",
+			return fmt.Errorf("%w: the replicated state took %d bytes in the last snapshot, but at most %d are allowed",
 				ErrFull, size, r.limits.Bytes)
 		}
 	}

@@ -68,7 +68,7 @@ func TestRoomForInstances(t *testing.T) {
 	}
 }
 
-// Whoever registers and leaves again and again has what is remembered of that counted, until it is forgotten.
+// What is remembered of repeated registrations and deregistrations counts against the limit until it is forgotten.
 func TestRoomForWhatIsRemembered(t *testing.T) {
 	const id = "1_10.0.0.9_5000"
 	for name, comeAndGo := range map[string]func(r *registry.Registry, i int) error{
@@ -131,9 +131,9 @@ func TestRoomForPersistentInstances(t *testing.T) {
 	one := registry.Published{IP: "10.0.0.1", Port: 1}
 	require.NoError(t, admit(one))
 	require.NoError(t, admit(one))
-	require.ErrorContains(t, admit(registry.Published{IP: "10.0.0.2", Port: 1}), "beyond 2000 bytes")
+	require.ErrorContains(t, admit(registry.Published{IP: "10.0.0.2", Port: 1}), "more than 2000 bytes")
 	one.Metadata = map[string]string{"long": strings.Repeat("x", 2000)}
-	require.ErrorContains(t, admit(one), "want at most 2000")
+	require.ErrorContains(t, admit(one), "at most 2000 are allowed")
 	snapshot, err := r.SnapshotPersistent()
 	require.NoError(t, err)
 	for range 3 {
@@ -143,7 +143,7 @@ func TestRoomForPersistentInstances(t *testing.T) {
 	require.NoError(t, admit(one), "what was restored is counted once")
 }
 
-// What members could not tell each other in one message is refused, whichever of its texts is long.
+// What would not fit into one peer message is refused, whichever of its texts is long.
 // A deregistration takes room, too, where it makes a service.
 func TestRoomForServicesMadeByDeregistrations(t *testing.T) {
 	r := registry.New(registry.Options{Limits: registry.Limits{Bytes: 1000}})
@@ -169,7 +169,7 @@ func TestRoomForOneInstance(t *testing.T) {
 		"its application": {IP: "10.0.0.1", Port: 1, App: long},
 		"its metadata":    {IP: "10.0.0.1", Port: 1, Metadata: map[string]string{"k": long}},
 	} {
-		require.ErrorContains(t, r.RegisterEphemeral(orders, p), "want at most 2000", name)
+		require.ErrorContains(t, r.RegisterEphemeral(orders, p), "at most 2000 are allowed", name)
 		require.ErrorIs(t, r.PublishConnected("1_10.0.0.1_5000", orders,
 			registry.Published{IP: "10.0.0.1", Port: 2}, p), registry.ErrFull, name)
 	}
@@ -186,7 +186,7 @@ func TestRoomInSnapshots(t *testing.T) {
 	require.NoError(t, r.Admit(create, nil))
 	apply(t, r, create)
 	snapshot(t, r)
-	require.ErrorContains(t, r.Admit(create, nil), "want at most 2000")
+	require.ErrorContains(t, r.Admit(create, nil), "at most 2000 are allowed")
 	require.ErrorIs(t, r.Admit(registry.Command{Kind: registry.SetInstanceMetadata}, nil), registry.ErrFull)
 	restarted := registry.New(registry.Options{Limits: registry.Limits{Bytes: 2000}})
 	require.NoError(t, restarted.RestorePersistent(bytes.NewReader(snapshot(t, r))))
@@ -211,8 +211,8 @@ func TestRoomOfAConnection(t *testing.T) {
 				require.NoError(t, subscribe)
 				continue
 			}
-			require.ErrorContains(t, publish, "publishes in at most 2 services")
-			require.ErrorContains(t, subscribe, "subscribes to at most 2 services")
+			require.ErrorContains(t, publish, "may publish in at most 2 services")
+			require.ErrorContains(t, subscribe, "may subscribe to at most 2 services")
 		}
 		require.NoError(t, r.Subscribe(id, registry.Subscription{Service: named("0")}))
 		require.NoError(t, r.Unsubscribe(id, named("0")))

@@ -83,7 +83,8 @@ type List struct {
 	Name string `json:"name"`
 	// Checksum covers the instances and their health (Nacos 1.x: Instances.recalculateChecksum).
 	Checksum int64 `json:"checksum"`
-	// SilentMillis holds each client's silence, in the order of their ids. Nacos 1.x tells peers of no beats.
+	// SilentMillis holds each client's silence, in the order of their ids. Nacos 1.x does not report heartbeats to
+	// peers.
 	SilentMillis []int64 `json:"silentMillis,omitempty"`
 }
 
@@ -169,7 +170,7 @@ func (r *Registry) List(name string) (List, []ClientData) {
 }
 
 // RenewList handles a peer's verification of a list. It reports whether the checksums match and returns the list's
-// local clients. It does not count as a beat.
+// local clients. It does not count as a heartbeat.
 func (r *Registry) RenewList(theirs List) (same bool, clientIDs []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

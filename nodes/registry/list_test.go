@@ -49,7 +49,7 @@ func TestInstancesByThemselves(t *testing.T) {
 	})
 }
 
-// Lists that differ are told whole, and then are the same; what the owner does not have goes after a while.
+// Lists that differ are sent whole, and then are the same; what the owner does not have goes after a while.
 func TestLists(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		owner, peer := member("a:1"), member("b:1")

@@ -27,7 +27,7 @@ const (
 )
 
 // ErrNamespaceExists means that the namespace id is taken.
-var ErrNamespaceExists = errors.New("the namespace exists already")
+var ErrNamespaceExists = errors.New("the namespace already exists")
 
 // Namespace returns a namespace, or false if it was never created.
 func (r *Registry) Namespace(id string) (Namespace, bool) {

@@ -38,5 +38,6 @@ func TestNamespaces(t *testing.T) {
 	apply(t, r, registry.Command{Kind: registry.DeleteNamespace, Namespace: &renamed})
 	apply(t, r, registry.Command{Kind: registry.DeleteNamespace, Namespace: &renamed})
 	require.Equal(t, []registry.Namespace{second}, r.Namespaces())
-	require.ErrorContains(t, answer(t, r, registry.Command{Kind: registry.CreateNamespace}).(error), "no namespace")
+	require.ErrorContains(t, answer(t, r, registry.Command{Kind: registry.CreateNamespace}).(error),
+		"missing namespace")
 }

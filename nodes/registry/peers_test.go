@@ -245,7 +245,7 @@ func TestClientDataJSON(t *testing.T) {
 	require.ErrorContains(t,
 		json.Unmarshal([]byte(`{"clientId":"x#true","attributes":{"clientAttributes":{"silentMillis":9223372036855}}}`),
 			&back),
-		`client data of "x#true": silentMillis is 9223372036855: want 0 to 9223372036854`)
+		`client data of "x#true": silentMillis is 9223372036855, must be between 0 and 9223372036854`)
 	require.NoError(t,
 		json.Unmarshal([]byte(`{"attributes":{"clientAttributes":{"silentMillis":9223372036854}}}`), &back))
 	require.Greater(t, back.Silent, 292*365*24*time.Hour)
@@ -279,7 +279,7 @@ func FuzzApplySync(f *testing.F) {
 	})
 }
 
-// After clocks have drifted, two nodes date one beat differently.
+// After clocks have drifted, two nodes disagree on the time of a heartbeat.
 func TestAnExpiryIsTakenDespiteDrift(t *testing.T) {
 	for name, c := range map[string]struct {
 		here, there time.Duration // the silence, as this node and its peer know it

@@ -20,7 +20,7 @@ type Published struct {
 	Cluster string `json:"cluster"`
 	Healthy bool   `json:"healthy"`
 	Enabled bool   `json:"enabled"`
-	// Weight is 0 to 10000 after a registration. A beat may set any finite value.
+	// Weight is 0 to 10000 after a registration. A heartbeat may set any finite value.
 	Weight float64 `json:"weight"`
 	// InstanceID is what lists show as instanceId, for example "10.0.0.1#8080#DEFAULT#DEFAULT_GROUP@@orders".
 	InstanceID string `json:"instance_id,omitempty"`
@@ -31,7 +31,7 @@ type Published struct {
 }
 
 // ErrWeight means that a weight is NaN or infinite. JSON cannot encode it, so it would block a whole peer message.
-var ErrWeight = errors.New("want a finite number as weight")
+var ErrWeight = errors.New("weight must be a finite number")
 
 // checkWeights returns ErrWeight if any weight is not finite.
 func checkWeights(instances ...Published) error {

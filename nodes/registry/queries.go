@@ -124,7 +124,7 @@ func (r *Registry) Counts() Counts {
 	return counts
 }
 
-// Publication is an instance with what a beat check needs to know of it.
+// Publication is an instance with what a heartbeat check needs to know of it.
 type Publication struct {
 	Service  model.Service
 	ClientID string
@@ -145,8 +145,8 @@ func (p Publication) setting(key string) string {
 	return p.Metadata[key]
 }
 
-// Exempt reports whether the instance's beats are not checked. That is what the key means, despite its name (Nacos:
-// InstanceEnableBeatCheckInterceptor).
+// Exempt reports whether the instance's heartbeats are not checked. That is what the key means, despite its name
+// (Nacos: InstanceEnableBeatCheckInterceptor).
 func (p Publication) Exempt() bool { return strings.EqualFold(p.setting("enableClientBeat"), "true") }
 
 // Timeout returns the instance's value for BeatTimeoutKey or DeleteTimeoutKey.
@@ -194,7 +194,7 @@ func (r *Registry) Published(key model.Service, clientID string) (Published, boo
 	return Published{}, false
 }
 
-// LastBeat returns the time of an instance's last beat or registration, or zero for an unknown instance.
+// LastBeat returns the time of an instance's last heartbeat or registration, or zero for an unknown instance.
 func (r *Registry) LastBeat(key model.Service, clientID string) time.Time {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

@@ -94,9 +94,9 @@ type client struct {
 	// heard is when any node last heard from the client, as far as this one knows; heardHere when this node itself did,
 	// zero if never.
 	heard, heardHere time.Time
-	// verified is the time of the last creation, registration, beat, sync or matching verification.
+	// verified is the time of the last creation, registration, heartbeat, sync or matching verification.
 	verified time.Time
-	// vouched is that of the last matching verification by an older node, whose lists tell of no beats.
+	// vouched is the time of the last matching verification by an older node, whose lists report no heartbeats.
 	vouched time.Time
 	// connection is set while the client is connected to this node. The client then always counts as just heard from.
 	connection *Connection
@@ -194,8 +194,8 @@ func (r *Registry) CheckKind(key model.Service, ephemeral bool) error {
 	return nil
 }
 
-// RegisterEphemeral adds an instance or replaces the one at its address. It counts as a beat. The error is ErrFull,
-// ErrWeight or a KindError.
+// RegisterEphemeral adds an instance or replaces the one at its address. It counts as a heartbeat. The error is
+// ErrFull, ErrWeight or a KindError.
 func (r *Registry) RegisterEphemeral(key model.Service, instance Published) error {
 	if err := checkWeights(instance); err != nil {
 		return err
@@ -248,8 +248,8 @@ func (r *Registry) Deregister(key model.Service, clientID string) bool {
 	})
 }
 
-// Expire removes an instance whose beats have stopped. Unlike Deregister, it does not count as hearing from the client.
-// It returns false if the instance is gone or has sent a beat after the given one.
+// Expire removes an instance whose heartbeats have stopped. Unlike Deregister, it does not count as hearing from the
+// client. It returns false if the instance is gone or has sent a heartbeat after the given one.
 func (r *Registry) Expire(key model.Service, clientID string, beat time.Time) bool {
 	return r.removeInstance(key, clientID, func(c *client) bool { return !c.published.of(key).beat.After(beat) })
 }
@@ -295,8 +295,8 @@ func (r *Registry) Beat(key model.Service, id string) bool {
 	return true
 }
 
-// MarkUnhealthy marks an instance whose beats are overdue. It returns false if the instance is gone, is unhealthy
-// already, or has sent a beat after the given one.
+// MarkUnhealthy marks an instance whose heartbeats are overdue. It returns false if the instance is gone, is unhealthy
+// already, or has sent a heartbeat after the given one.
 func (r *Registry) MarkUnhealthy(key model.Service, clientID string, beat time.Time) bool {
 	r.mu.Lock()
 	c := r.clients[clientID]
@@ -310,7 +310,7 @@ func (r *Registry) MarkUnhealthy(key model.Service, clientID string, beat time.T
 	return true
 }
 
-// renew marks the client as verified at now, and advances its instances' last beat.
+// renew marks the client as verified at now, and advances its instances' last heartbeat.
 func (c *client) renew(now, beat time.Time) {
 	c.verified = now
 	for _, p := range c.published {

@@ -68,7 +68,7 @@ func (r *Registry) ExpireSockets() []string {
 	return gone
 }
 
-// dropSocket ends all that a client subscribed over UDP.
+// dropSocket ends all of a client's UDP subscriptions.
 func (r *Registry) dropSocket(c *client) {
 	for key := range c.subscribed {
 		r.dropSubscriber(c, key)

@@ -71,7 +71,7 @@ func TestSocketClientAtPeers(t *testing.T) {
 	})
 }
 
-// A publisher that takes its last instance off goes on being told of changes.
+// A publisher that deregisters its last instance is still notified of changes.
 func TestSocketOutlivesPublication(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := registry.New(registry.Options{})

@@ -3,13 +3,13 @@ package registry
 // Switches holds the cluster-wide settings that an operator changes at run time (Nacos: SwitchDomain, replicated as
 // naming_persistent_service). Some have no effect here. They are stored so that tools read back what they wrote.
 type Switches struct {
-	// ClientBeatInterval is the interval that a beat's response asks for, in ms.
+	// ClientBeatInterval is the interval that a heartbeat's response asks for, in ms.
 	ClientBeatInterval int64 `json:"clientBeatInterval"`
 	// DefaultPushCacheMillis is the cacheMillis of a list.
 	DefaultPushCacheMillis int64 `json:"defaultPushCacheMillis"`
-	// HealthCheckEnabled lets instances turn unhealthy and expire when their beats stop.
+	// HealthCheckEnabled lets instances turn unhealthy and expire when their heartbeats stop.
 	HealthCheckEnabled bool `json:"healthCheckEnabled"`
-	// LightBeatEnabled is passed to clients in a beat's response.
+	// LightBeatEnabled is passed to clients in a heartbeat's response.
 	LightBeatEnabled bool `json:"lightBeatEnabled"`
 	// DefaultInstanceEphemeral is the kind of an instance whose registration does not say.
 	DefaultInstanceEphemeral bool `json:"defaultInstanceEphemeral"`

@@ -100,16 +100,16 @@ func (r *Registry) ResponsibleClients() []string {
 // tolerance allows for message delay when a second-hand time is compared with a peer's.
 const tolerance = 2 * time.Second
 
-// knowsBetter reports whether this node's news of a client is later than a peer's.
+// knowsBetter reports whether this node has more recent information about a client than a peer.
 func knowsBetter(heard, heardHere, theirs time.Time) bool {
 	return heardHere.After(theirs) || heard.Add(-tolerance).After(theirs)
 }
 
-// ApplySync replaces a client's state with a peer's. It returns ErrStale if this node has later news, and then reports
-// the client as changed so that the peer is corrected.
+// ApplySync replaces a client's state with a peer's. It returns ErrStale if this node has more recent information, and
+// then reports the client as changed so that the peer is corrected.
 func (r *Registry) ApplySync(data ClientData) error {
 	if !isEphemeralID(data.ID) {
-		return fmt.Errorf("client %q is persistent: Distro carries ephemeral clients only", data.ID)
+		return fmt.Errorf("client %q is persistent, but Distro replicates only ephemeral clients", data.ID)
 	}
 	now := time.Now()
 	theirs := now.Add(-max(data.Silent, 0))
@@ -172,14 +172,14 @@ func (r *Registry) replace(c *client, list []ServicePublished, heard time.Time) 
 	}
 }
 
-// overdue is the silence after which a client has missed two beats.
+// overdue is the silence after which a client has missed two heartbeats.
 const overdue = 10 * time.Second
 
-// knownBetter reports whether this node has later news of a client than a peer, which heard from it at theirs and
-// lists published.
+// knownBetter reports whether this node has more recent information about a client than a peer. theirs is when the peer
+// last heard from the client, and published is what the peer lists.
 //
-// Drifting clocks can make one beat seem later here than there. So if the peer has given up on an overdue client, even
-// first-hand news must win by the tolerance. Otherwise this node would undo the expiry again and again.
+// Drifting clocks can make one heartbeat seem later here than there. So if the peer has given up on an overdue client,
+// even first-hand information must be newer by the tolerance. Otherwise this node would undo the expiry repeatedly.
 func (c *client) knownBetter(theirs time.Time, published []ServicePublished) bool {
 	here := c.heardHere
 	healthy := func(p ServicePublished) bool { return p.Healthy }
@@ -190,8 +190,8 @@ func (c *client) knownBetter(theirs time.Time, published []ServicePublished) boo
 }
 
 // RemoveSynced applies a peer's removal of a client; silent is the peer's Silent. It returns ErrStale if this node has
-// later news, and then reports the client as changed. News by which the client has expired, too, is no reason. An
-// unknown client gets a tombstone, as others may have a copy.
+// more recent information, and then reports the client as changed. But if the client has expired by that information
+// too, the removal is applied. An unknown client gets a tombstone, because other nodes may have a copy.
 func (r *Registry) RemoveSynced(clientID string, silent time.Duration) error {
 	theirs := time.Now().Add(-max(silent, 0))
 	r.mu.Lock()
@@ -204,7 +204,7 @@ func (r *Registry) RemoveSynced(clientID string, silent time.Duration) error {
 		return nil
 	}
 	if !c.knownBetter(theirs, nil) {
-		c.heard = theirs // otherwise the tombstone keeps the later news, against copies from in between
+		c.heard = theirs // otherwise the tombstone keeps the later time, to refuse copies from in between
 	} else if !r.expired(c) {
 		r.mu.Unlock()
 		r.report(clientID, false)
@@ -349,13 +349,13 @@ func (d *ClientData) UnmarshalJSON(text []byte) error {
 	}
 	n := len(in.Instances)
 	if len(in.Namespaces) != n || len(in.Groups) != n || len(in.Names) != n {
-		return fmt.Errorf("client data of %q: %d namespaces, %d groups, %d names for %d instances: "+
-			"want as many of each",
+		return fmt.Errorf("client data of %q has %d namespaces, %d groups and %d names for %d instances; the counts "+
+			"must be equal",
 			in.ClientID, len(in.Namespaces), len(in.Groups), len(in.Names), n)
 	}
 	attributes := in.Attributes.ClientAttributes
 	if attributes.SilentMillis < 0 || attributes.SilentMillis > maxMillis {
-		return fmt.Errorf("client data of %q: silentMillis is %d: want 0 to %d",
+		return fmt.Errorf("client data of %q: silentMillis is %d, must be between 0 and %d",
 			in.ClientID, attributes.SilentMillis, maxMillis)
 	}
 	silent := time.Duration(attributes.SilentMillis) * time.Millisecond

@@ -6,18 +6,19 @@ import (
 )
 
 // If the responsible node does not mention a client, its removal may have been lost. Nacos then keeps the copy for
-// three minutes. But after a cut that node may also never have known the client. So peers offer it their copies, and
-// drop them only once they have expired.
+// three minutes. But after a partition that node may also never have known the client. So peers offer it their copies,
+// and drop them only once they have expired.
 
-// Untold is how much later a client's last beat may be than peers know: one beat fits between verifications.
+// Untold is the maximum replication lag of heartbeats: how much later a client's last heartbeat may be than its peers
+// know. One heartbeat fits between two verifications.
 const Untold = 5 * time.Second
 
-// DropUnlisted looks at the copies that a peer is responsible for but did not list, among the covered ids. It drops
-// the expired ones, unless they were heard from within grace; 15 s covers a change of responsibility. After half the
-// grace it returns the living ones, for the peer to Adopt. Both lists of ids are sorted.
+// DropUnlisted looks at the copies that a peer is responsible for but did not list, among the covered ids. It drops the
+// expired ones, unless they were heard from within grace; 15 s covers a change of responsibility. After half the grace
+// it returns the living ones, for the peer to Adopt. Both lists of ids are sorted.
 //
-// A copy that would never expire is not offered: if it was deregistered, that would bring it back for good. Its client
-// need not beat, so its grace counts from when it was last confirmed.
+// A copy that would never expire is not offered: if it was deregistered, that would bring it back permanently. Its
+// client need not send heartbeats, so its grace counts from when it was last confirmed.
 func (r *Registry) DropUnlisted(
 	peer string, listed map[string]bool, covered func(clientID string) bool, grace time.Duration,
 ) (dropped, living []string) {
@@ -44,13 +45,13 @@ func (r *Registry) DropUnlisted(
 // KeepsSilent reports whether silent instances must not be removed.
 func (r *Registry) KeepsSilent() bool { return r.options.KeepSilent }
 
-// canExpire reports whether all of the instances are removed if their beats stop.
+// canExpire reports whether all of the instances are removed if their heartbeats stop.
 func (r *Registry) canExpire(all []Publication) bool {
 	return !r.options.KeepSilent && r.switches.HealthCheckEnabled && !slices.ContainsFunc(all, Publication.Exempt)
 }
 
-// expired reports whether a client that beats has been silent beyond the timeouts of all its instances. Second-hand
-// news must be older by Untold.
+// expired reports whether a client that sends heartbeats has been silent beyond the timeouts of all its instances.
+// Second-hand information must be older by Untold.
 func (r *Registry) expired(c *client) bool {
 	if IsConnection(c.id) {
 		return false
@@ -65,8 +66,8 @@ func (r *Registry) expired(c *client) bool {
 	return len(all) > 0 && r.canExpire(all) && !slices.ContainsFunc(all, lives)
 }
 
-// livesAt reports whether one of the instances will not have expired at a time, even without further beats. No timeout
-// counts for more than tombstoneAge, after which a deregistration would be forgotten.
+// livesAt reports whether one of the instances will not have expired at a time, even without further heartbeats. No
+// timeout counts for more than tombstoneAge, after which a deregistration would be forgotten.
 func livesAt(all []Publication, at time.Time) bool {
 	return slices.ContainsFunc(all, func(p Publication) bool {
 		return at.Sub(p.Beat) < min(p.Timeout(DeleteTimeoutKey), tombstoneAge)

@@ -26,9 +26,9 @@ const (
 	headerSize   = checksumSize + 8 + 8 + 1 + 8 + 4
 )
 
-// The field appended also holds a record's position in its write, unless that is 0. Its top bits are then 10, as in no
-// time after 1823, and the position replaces its lowest bits. Older releases read that as a time, which only Raft's
-// metrics use.
+// The field appended also holds a record's position in its write, unless that is 0. Its top two bits are then 10, which
+// no time after 1823 has, and the position replaces its lowest bits. Older releases read the result as a time, which
+// only Raft's metrics use.
 const (
 	appendedOffset = checksumSize + 8 + 8 + 1
 	markMask       = uint64(3) << 62
@@ -85,7 +85,7 @@ func decodeEntry(record []byte, index uint64, into *raft.Log) error {
 	}
 	body := record[checksumSize:]
 	if stored := binary.LittleEndian.Uint64(body); stored != index {
-		return fmt.Errorf("the record says that it is entry %d", stored)
+		return fmt.Errorf("the record has the wrong index %d", stored)
 	}
 	*into = raft.Log{Index: index, Term: binary.LittleEndian.Uint64(body[8:]), Type: raft.LogType(body[16])}
 	if appended, _ := splitAppended(binary.LittleEndian.Uint64(record[appendedOffset:])); appended != 0 {
@@ -93,7 +93,7 @@ func decodeEntry(record []byte, index uint64, into *raft.Log) error {
 	}
 	extension, rest := binary.LittleEndian.Uint32(body[25:]), body[29:]
 	if uint64(extension) > uint64(len(rest)) {
-		return fmt.Errorf("its extension claims %d bytes where %d are left", extension, len(rest))
+		return fmt.Errorf("the extension length is %d bytes, but only %d remain", extension, len(rest))
 	}
 	if extension > 0 {
 		into.Extensions = rest[:extension:extension]
@@ -104,7 +104,7 @@ func decodeEntry(record []byte, index uint64, into *raft.Log) error {
 
 func checkRecord(record []byte) error {
 	if len(record) < headerSize {
-		return fmt.Errorf("%d bytes are too few for an entry", len(record))
+		return fmt.Errorf("a record of %d bytes is too short for an entry", len(record))
 	}
 	if crc32.Checksum(record[checksumSize:], castagnoli) != binary.LittleEndian.Uint32(record) {
 		return errors.New("the checksum does not match")

@@ -16,7 +16,7 @@ import (
 )
 
 // inOwnProcess runs the calling test once more in a process of its own, where a limit on the size of files hits nobody
-// else's, and tells whether this is that process.
+// else's, and reports whether this is that process.
 func inOwnProcess(t *testing.T) bool {
 	t.Helper()
 	const variable = "STORAGE_TEST_OWN_PROCESS"
@@ -97,7 +97,7 @@ func TestLogThatCannotUndoAnAppend(t *testing.T) {
 		lost.Data = make([]byte, 400)
 		require.ErrorIs(t, log.StoreLog(lost), syscall.EFBIG)
 	})
-	require.ErrorContains(t, log.StoreLog(entry(4)), "set the files of the log")
+	require.ErrorContains(t, log.StoreLog(entry(4)), "repair the log files")
 	requireEntries(t, openLog(t, path), 1, 3)
 	log.path = path
 	require.NoError(t, log.StoreLog(entry(4)), "it is there again")

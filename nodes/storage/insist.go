@@ -13,8 +13,8 @@ const (
 	retryAfter = 100 * time.Millisecond
 )
 
-// insist retries a file operation until it succeeds or patience runs out. It is for operations whose failure would make
-// Raft panic or lose track of what is stored. Errors other than a syscall.Errno are returned at once.
+// insist retries a file operation until it succeeds or a minute has passed. It is for operations whose failure would
+// make Raft panic or lose track of what is stored. Errors other than a syscall.Errno are returned at once.
 func insist(logger *slog.Logger, what string, do func() error) error {
 	begin := time.Now()
 	for {
@@ -24,7 +24,7 @@ func insist(logger *slog.Logger, what string, do func() error) error {
 			return err
 		}
 		if time.Since(begin) < retryAfter {
-			logger.Error("the disk fails; this node waits for it", "to", what, "error", err.Error())
+			logger.Error("disk operation failed; retrying", "to", what, "error", err.Error())
 		}
 		time.Sleep(retryAfter)
 	}

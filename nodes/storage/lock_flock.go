@@ -18,7 +18,7 @@ func lockFile(path string) (*os.File, error) {
 	if err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		file.Close()
 		if errors.Is(err, syscall.EWOULDBLOCK) {
-			return nil, errors.New("another process uses it; want a folder of its own for each node")
+			return nil, errors.New("in use by another process; each node needs its own folder")
 		}
 		return nil, fmt.Errorf("lock %s: %w", path, err)
 	}

@@ -4,7 +4,7 @@ package storage
 
 import "os"
 
-// lockFile only makes the file: a WASI machine runs one program, and has no locks to offer.
+// lockFile only creates the file: a WASI machine runs one program and has no file locks.
 func lockFile(path string) (*os.File, error) {
 	return os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o666)
 }

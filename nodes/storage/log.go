@@ -45,7 +45,7 @@ var errClosed = errors.New("the log is closed")
 // OpenLog opens the log in a folder of its own. It cuts off a torn tail with a warning; other damage is an error.
 func OpenLog(path string, logger *slog.Logger) (*Log, error) {
 	if err := os.MkdirAll(path, 0o777); err != nil {
-		return nil, fmt.Errorf("make the log's folder: %w", err)
+		return nil, fmt.Errorf("create the log folder: %w", err)
 	}
 	if err := repair(path, logger); err != nil {
 		return nil, err
@@ -180,7 +180,7 @@ func (l *Log) store(entries []*raft.Log) error {
 	defer l.mu.Unlock()
 	begin, end := entries[0].Index, entries[len(entries)-1].Index
 	if l.last != 0 && begin != l.last+1 {
-		return fmt.Errorf("append entries %d to %d to the log in %s: out of order, for it ends with %d",
+		return fmt.Errorf("append entries %d to %d to the log in %s: out of order, the last entry is %d",
 			begin, end, l.path, l.last)
 	}
 	if err := l.settle(begin); err != nil {
@@ -248,7 +248,7 @@ func (l *Log) settle(next uint64) error {
 		l.invalidate() // the empty log expects another index
 	}
 	if err := l.tidy(next); err != nil {
-		return fmt.Errorf("set the files of the log in %s right: %w", l.path, err)
+		return fmt.Errorf("repair the log files in %s: %w", l.path, err)
 	}
 	return l.open()
 }
@@ -305,13 +305,13 @@ func (l *Log) DeleteRange(low, high uint64) error {
 	case high >= l.last:
 		l.last, l.replaced = low-1, true
 	default:
-		return fmt.Errorf("remove entries %d to %d from the log in %s, which holds %d to %d: "+
-			"want a range at either end, for the log has no holes",
+		return fmt.Errorf("remove entries %d to %d from the log in %s, which holds %d to %d: the range must be at "+
+			"the start or the end, because the log cannot have gaps",
 			low, high, l.path, l.first, l.last)
 	}
 	l.invalidate()
 	if err := l.settle(high + 1); err != nil {
-		l.logger.Warn("removed entries of the log are still in its files",
+		l.logger.Warn("deleted log entries are still on disk",
 			"from", low, "to", high, "error", err.Error())
 	}
 	return nil

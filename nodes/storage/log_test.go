@@ -102,7 +102,7 @@ func TestLogRefusesHoles(t *testing.T) {
 	log := openLog(t, t.TempDir())
 	require.NoError(t, log.StoreLogs(entries(1, 9)))
 	require.ErrorContains(t, log.StoreLog(entry(11)), "out of order")
-	require.ErrorContains(t, log.DeleteRange(4, 5), "want a range at either end")
+	require.ErrorContains(t, log.DeleteRange(4, 5), "the range must be at the start or the end")
 }
 
 func TestLogRollsOverSegments(t *testing.T) {
@@ -183,7 +183,7 @@ func TestLogRefusesDamageInTheMiddle(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(path, name), damaged, 0o666))
 		_, err := OpenLog(path, discard())
 		require.ErrorContains(t, err, filepath.Join(path, name)+" is damaged at byte", "byte %d", at)
-		require.ErrorContains(t, err, "they take it out and add it anew", "the way out")
+		require.ErrorContains(t, err, "they will remove it and add it again", "the way out")
 	}
 }
 
@@ -239,7 +239,7 @@ func TestLogWithASectorOfZeros(t *testing.T) {
 				return
 			}
 			_, err := OpenLog(path, discard())
-			require.ErrorContains(t, err, "this is no torn write")
+			require.ErrorContains(t, err, "this is not a torn write")
 		})
 	}
 }
@@ -262,7 +262,7 @@ func TestLogRefusesAFlippedBitAtTheEndOfASector(t *testing.T) {
 			content[sectorSize-1] = 0
 			require.NoError(t, os.WriteFile(filepath.Join(path, segmentName(1)), content, 0o666))
 			_, err = OpenLog(path, discard())
-			require.ErrorContains(t, err, "this is no torn write")
+			require.ErrorContains(t, err, "this is not a torn write")
 		})
 	}
 }

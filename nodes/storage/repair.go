@@ -15,7 +15,7 @@ import (
 const (
 	// maxWrite is the most entries in one synced write. It is a power of two and part of the format of a record.
 	maxWrite = 128
-	// maxSkipped is how far after a damaged entry findEntry takes an index for plausible.
+	// maxSkipped is how far past a damaged entry an index may be for findEntry to consider it plausible.
 	maxSkipped = 1 << 12
 	// sectorSize is the unit that a disk writes atomically.
 	sectorSize = 512
@@ -63,9 +63,8 @@ func repair(path string, logger *slog.Logger) error {
 		return syncFile(newest.path)
 	}
 	if at, index, record := findEntry(content[sound:], next); record != nil && !tornOutOfOrder(content, sound, next) {
-		return fmt.Errorf("%s is damaged at byte %d, entry %d: %w; "+
-			"entry %d stands intact %d bytes further, so this is no torn write "+
-			"and cutting it off could lose acknowledged entries: %s",
+		return fmt.Errorf("%s is damaged at byte %d, entry %d: %w; entry %d is intact %d bytes later, so this is not "+
+			"a torn write and truncating it could lose acknowledged entries; %s",
 			newest.path, sound, next, damage, index, at, wayOut)
 	}
 	logger.Warn("cut off the log's torn tail",
@@ -113,14 +112,14 @@ func scan(content []byte, index uint64) (sound int, next uint64, damage error) {
 func frameAt(content []byte, index uint64) (int, error) {
 	length, n := binary.Uvarint(content)
 	if n <= 0 || length > uint64(len(content)-n) {
-		return 0, fmt.Errorf("%d bytes are left, the entry is longer", len(content))
+		return 0, fmt.Errorf("the entry is truncated: only %d bytes remain", len(content))
 	}
 	record := content[n : n+int(length)]
 	if err := checkRecord(record); err != nil {
 		return 0, err
 	}
 	if stored := binary.LittleEndian.Uint64(record[checksumSize:]); stored != index {
-		return 0, fmt.Errorf("the record says that it is entry %d", stored)
+		return 0, fmt.Errorf("the record has the wrong index %d", stored)
 	}
 	return n + int(length), nil
 }

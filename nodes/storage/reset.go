@@ -11,8 +11,8 @@ import (
 // resetKey is the name of the stable value that holds the last reset.
 const resetKey = "MembersReset"
 
-// reset stands in for every configuration that a folder held when its members were reset. Index and Term are those of
-// its last entry then. The zero value replaces nothing.
+// reset replaces every configuration that a folder held when its members were reset. Index and Term identify the
+// folder's last entry at that time. The zero value replaces nothing.
 type reset struct {
 	Index, Term uint64
 	Members     raft.Configuration

@@ -88,7 +88,7 @@ func (s *snapshots) resetMembers(meta *raft.SnapshotMeta) {
 	}
 }
 
-// newestUsable returns the newest whole snapshot, with index 0 if there is none, and what is wrong with newer ones.
+// newestUsable returns the newest intact snapshot, with index 0 if there is none, and the damage found in newer ones.
 func newestUsable(store raft.SnapshotStore) (newest raft.SnapshotMeta, damage, err error) {
 	list, err := store.List()
 	if err != nil {

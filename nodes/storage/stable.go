@@ -30,7 +30,7 @@ type Stable struct {
 // castagnoli is the polynomial that storage hardware and most log formats use.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// errNoValue has the text by which hashicorp/raft tells a missing value from a failure.
+// errNoValue has the text by which hashicorp/raft distinguishes a missing value from a failure.
 var errNoValue = errors.New("not found")
 
 // OpenStable reads the file; one that does not exist holds no values yet.
@@ -45,7 +45,7 @@ func OpenStable(path string, logger *slog.Logger) (*Stable, error) {
 	}
 	checksum, content, found := bytes.Cut(text, []byte("\n"))
 	if want := fmt.Sprintf("%08x", crc32.Checksum(content, castagnoli)); !found || string(checksum) != want {
-		return nil, fmt.Errorf("%s is damaged: its first line should be the checksum %s of the rest; %s",
+		return nil, fmt.Errorf("%s is damaged: its first line should be %s, the checksum of the rest; %s",
 			path, want, wayOut)
 	}
 	if err := json.Unmarshal(content, &s.values); err != nil {

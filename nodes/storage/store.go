@@ -17,9 +17,8 @@ const snapshotsRetained = 2
 
 // wayOut is the advice for a damaged folder. An empty folder is safe only because package consensus removes the member
 // and adds it again.
-const wayOut = "restore the whole data folder from a copy of its last state; " +
-	"without one, start this node with an empty folder " +
-	"while a majority of the other members runs: they take it out and add it anew"
+const wayOut = "restore the whole data folder from a copy of its last state; without a copy, start this node with an " +
+	"empty folder while a majority of the other members is running, and they will remove it and add it again"
 
 // Store is an open data folder.
 type Store struct {
@@ -32,7 +31,7 @@ type Store struct {
 // Open opens or creates the data folder and checks its consistency. It fails if another process has it open.
 func Open(folder string, logger *slog.Logger, raftLogger hclog.Logger) (*Store, error) {
 	if err := makeFolder(folder); err != nil {
-		return nil, fmt.Errorf("make the data folder: %w", err)
+		return nil, fmt.Errorf("create the data folder: %w", err)
 	}
 	lock, err := lockFile(filepath.Join(folder, "lock"))
 	if err != nil {
@@ -78,7 +77,7 @@ func (s *Store) checkGap(folder string) error {
 	covered := newest.Index
 	if first > covered+1 {
 		err := fmt.Errorf("data folder %s: the log begins with entry %d, but the snapshots reach only to entry %d; "+
-			"want the snapshot that was taken before the log was shortened: %s", folder, first, covered, wayOut)
+			"the snapshot taken before the log was compacted is missing; %s", folder, first, covered, wayOut)
 		return errors.Join(err, damage)
 	}
 	last, err := s.Log.LastIndex()

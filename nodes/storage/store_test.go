@@ -60,7 +60,7 @@ func TestStableValuesRefuseDamage(t *testing.T) {
 		require.NoError(t, os.WriteFile(path, whole[:size], 0o666))
 		_, err := OpenStable(path, discard())
 		require.ErrorContains(t, err, path+" is damaged", "cut at byte %d", size)
-		require.ErrorContains(t, err, "they take it out and add it anew", "the way out")
+		require.ErrorContains(t, err, "they will remove it and add it again", "the way out")
 	}
 }
 
@@ -91,7 +91,7 @@ func TestStoreIsForOneProcess(t *testing.T) {
 	folder := t.TempDir()
 	store := openStore(t, folder)
 	_, err := Open(folder, discard(), hclog.NewNullLogger())
-	require.ErrorContains(t, err, folder+": another process uses it")
+	require.ErrorContains(t, err, folder+": in use by another process")
 	require.NoError(t, store.Close())
 	require.NoError(t, openStore(t, folder).Close())
 }

@@ -27,8 +27,8 @@ const (
 
 // Errors of connections.
 var (
-	errOtherVersion = errors.New("want members that speak the same version of it")
-	errMalformed    = errors.New("a malformed message")
+	errOtherVersion = errors.New("all members must use the same protocol version")
+	errMalformed    = errors.New("malformed message")
 )
 
 // connection reads and writes frames. It is used by one goroutine at a time.
@@ -65,7 +65,7 @@ func (c *connection) write(what byte, message any) error {
 	}
 	size := len(out) - start - lengthSize
 	if size > maxFrame {
-		return fmt.Errorf("a message of %d bytes; want %d at most", size, maxFrame)
+		return fmt.Errorf("message of %d bytes exceeds the limit of %d", size, maxFrame)
 	}
 	binary.BigEndian.PutUint32(out[start:], uint32(size))
 	if c.out = out; cap(out) > readAtOnce {
@@ -92,7 +92,7 @@ func (c *connection) read() (what byte, text []byte, err error) {
 	}
 	size := binary.BigEndian.Uint32(head)
 	if size == 0 || size > maxFrame {
-		return 0, nil, fmt.Errorf("%w of %d bytes; want 1 to %d", errMalformed, size, maxFrame)
+		return 0, nil, fmt.Errorf("%w: size is %d bytes, must be 1 to %d", errMalformed, size, maxFrame)
 	}
 	if _, err := c.reader.Discard(lengthSize); err != nil {
 		return 0, nil, err
@@ -107,7 +107,7 @@ func (c *connection) read() (what byte, text []byte, err error) {
 func (c *connection) meet() error {
 	said, err := c.reader.Peek(len(greeting))
 	if string(said) != greeting[:len(said)] {
-		return fmt.Errorf("the other end begins with %q where members of this version say %q: %w",
+		return fmt.Errorf("the peer sent the greeting %q instead of %q: %w",
 			said, greeting, errOtherVersion)
 	}
 	if err == nil {

@@ -31,7 +31,7 @@ type fields struct {
 	err  error
 }
 
-var errShort = errors.New("the message ends too early")
+var errShort = errors.New("the message is truncated")
 
 func (f *fields) number(n *uint64) {
 	if !f.reading {
@@ -67,7 +67,7 @@ func (f *fields) flag(b *bool) {
 	}
 	f.number(&n)
 	if n > 1 {
-		f.fail(fmt.Errorf("a boolean of %d; want 0 or 1", n))
+		f.fail(fmt.Errorf("boolean is %d, must be 0 or 1", n))
 	}
 	if f.reading {
 		*b = n == 1
@@ -123,7 +123,7 @@ func (f *fields) entry(entry *raft.Log) {
 	f.number(&class)
 	if f.reading {
 		if entry.Type = raft.LogType(class); uint64(entry.Type) != class {
-			f.fail(fmt.Errorf("an entry of type %d; want one of raft's", class))
+			f.fail(fmt.Errorf("unknown entry type %d", class))
 		}
 	}
 	f.bytes(&entry.Data)
@@ -189,7 +189,7 @@ func (f *fields) message(message any) {
 		f.number(&size)
 		if f.reading {
 			if m.Size = int64(size); m.Size < 0 {
-				f.fail(fmt.Errorf("a snapshot of %d bytes", m.Size))
+				f.fail(fmt.Errorf("invalid snapshot size %d", m.Size))
 			}
 		}
 	case *raft.InstallSnapshotResponse:
@@ -206,7 +206,7 @@ func (f *fields) message(message any) {
 	case *reply:
 		f.bytes(&m.text)
 	default:
-		f.fail(fmt.Errorf("a %T is no message", message))
+		f.fail(fmt.Errorf("%T is not a message type", message))
 	}
 }
 
@@ -222,10 +222,10 @@ func decode(text []byte, into any) error {
 	f := fields{reading: true, text: text}
 	f.message(into)
 	if f.err == nil && len(f.text) > 0 {
-		f.err = fmt.Errorf("%d bytes are left behind the message", len(f.text))
+		f.err = fmt.Errorf("%d extra bytes follow the message", len(f.text))
 	}
 	if f.err != nil {
-		return fmt.Errorf("read a %T: %w", into, f.err)
+		return fmt.Errorf("decode %T: %w", into, f.err)
 	}
 	return nil
 }

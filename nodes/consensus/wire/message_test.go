@@ -67,7 +67,7 @@ func TestMessagesAreReadAsTheyWereWritten(t *testing.T) {
 				require.NoError(t, decode(text, got))
 				require.Equal(t, want, got)
 
-				require.ErrorContains(t, decode(append(text, 0), got), "1 bytes are left behind the message")
+				require.ErrorContains(t, decode(append(text, 0), got), "1 extra bytes follow the message")
 				for size := range text {
 					require.Error(t, decode(text[:size:size], reflect.New(reflect.TypeOf(like).Elem()).Interface()),
 						"of %d bytes %d", len(text), size)
@@ -76,7 +76,7 @@ func TestMessagesAreReadAsTheyWereWritten(t *testing.T) {
 		})
 	}
 	_, err := encode(nil, raft.Log{})
-	require.ErrorContains(t, err, "is no message")
+	require.ErrorContains(t, err, "is not a message type")
 }
 
 func TestMessagesThatCannotBe(t *testing.T) {
@@ -88,12 +88,12 @@ func TestMessagesThatCannotBe(t *testing.T) {
 	}{
 		{"more entries than bytes", "4 bytes cannot hold 200 entries",
 			new(raft.AppendEntriesRequest), []byte{1, 0, 0, 0, 200, 1, 0, 0, 0, 0}},
-		{"an entry of a type beyond all", "an entry of type 256", new(raft.AppendEntriesRequest),
+		{"an entry of a type beyond all", "unknown entry type 256", new(raft.AppendEntriesRequest),
 			[]byte{1, 0, 0, 0, 1, 1, 1, 128, 2, 0, 0, 0}},
-		{"neither true nor false", "a boolean of 2", new(raft.RequestVoteResponse), []byte{1, 2}},
-		{"less than no snapshot", "a snapshot of -1 bytes", new(raft.InstallSnapshotRequest),
+		{"neither true nor false", "boolean is 2", new(raft.RequestVoteResponse), []byte{1, 2}},
+		{"less than no snapshot", "invalid snapshot size -1", new(raft.InstallSnapshotRequest),
 			[]byte{1, 1, 1, 1, 0, 1, 255, 255, 255, 255, 255, 255, 255, 255, 255, 1}},
-		{"a number beyond 64 bits", "too early", new(raft.InstallSnapshotResponse),
+		{"a number beyond 64 bits", "is truncated", new(raft.InstallSnapshotResponse),
 			[]byte{255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 1, 1}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -102,7 +102,7 @@ func TestMessagesThatCannotBe(t *testing.T) {
 	}
 }
 
-// FuzzMessages reads anything as each of the messages. What can be read is written and read again alike.
+// FuzzMessages decodes any input as each type of message. Whatever decodes must survive a round trip.
 func FuzzMessages(f *testing.F) {
 	with := rand.New(rand.NewSource(2))
 	for i, like := range messages {

@@ -12,7 +12,7 @@ import (
 
 // ErrNotTaken means that a question had no effect: it was not sent or not admitted. After any other error the outcome
 // is unknown.
-var ErrNotTaken = errors.New("the question was not taken")
+var ErrNotTaken = errors.New("the request was not accepted")
 
 // Question is a request outside the Raft protocol. Its text is opaque to this package.
 type Question struct {
@@ -39,7 +39,7 @@ type line struct {
 	broken  error
 }
 
-// answer is a frame that came in.
+// answer is a received frame.
 type answer struct {
 	what byte
 	text []byte
@@ -63,11 +63,11 @@ func (t *Transport) Ask(ctx context.Context, id raft.ServerID, question *Questio
 	if !open {
 		return nil, fmt.Errorf("ask %s: %w", id, errors.Join(ctx.Err(), l.broken))
 	}
-	if stay() { // or else it is being closed
+	if stay() { // otherwise the line is being closed
 		t.keepLine(l)
 	}
 	if came.what == failed {
-		return nil, fmt.Errorf("%w: %s says: %s", ErrNotTaken, id, came.text)
+		return nil, fmt.Errorf("%w: %s responded: %s", ErrNotTaken, id, came.text)
 	}
 	var told reply
 	if err := decode(came.text, &told); err != nil {
@@ -124,9 +124,9 @@ func (t *Transport) readLoop(l *line) {
 		switch {
 		case err != nil:
 		case what != answered && what != failed:
-			err = fmt.Errorf("%w: an answer of kind %d; want %d or %d", errMalformed, what, answered, failed)
+			err = fmt.Errorf("%w: response kind is %d, must be %d or %d", errMalformed, what, answered, failed)
 		case !l.asked.CompareAndSwap(true, false):
-			err = fmt.Errorf("%w: an answer to no question", errMalformed)
+			err = fmt.Errorf("%w: response without a request", errMalformed)
 		}
 		if err != nil {
 			l.broken = err

@@ -35,7 +35,7 @@ func TestQuestionsAreAnswered(t *testing.T) {
 	}
 	_, err := asking.Ask(t.Context(), "b", &Question{Text: []byte("abc")})
 	require.ErrorIs(t, err, ErrNotTaken)
-	require.ErrorContains(t, err, "b says: a stranger")
+	require.ErrorContains(t, err, "b responded: a stranger")
 	require.EqualValues(t, 1, over.dialled.Load())
 }
 
@@ -44,7 +44,7 @@ type at raft.ServerAddress
 
 func (a at) ServerAddr(raft.ServerID) (raft.ServerAddress, error) { return raft.ServerAddress(a), nil }
 
-// Whoever has gone is noticed between two questions: the next one is not sent into the void.
+// A peer that has gone is noticed between two questions, so the next one is not sent on a dead connection.
 func TestEndsOfLinesAreNoticed(t *testing.T) {
 	asked, _ := listen(t, func(config *Config) { config.Answer = func([]byte) []byte { return nil } })
 	asking, _ := listen(t, func(config *Config) { config.Addresses = at(asked.LocalAddr()) })
@@ -87,9 +87,9 @@ func TestAnswersToNoQuestionEndTheLine(t *testing.T) {
 	once := greeting + "\x00\x00\x00\x02\x00\x00"
 	for _, test := range []struct{ name, said, want string }{
 		{"two", once + "\x00\x00\x00\x02\x00\x00", ""},
-		{"of no kind", greeting + "\x00\x00\x00\x02\x07\x00", "an answer of kind 7"},
-		{"junk", greeting + "\x00\x00\x00\x02\x00\x09", "read a *wire.reply: the message ends too early"},
-		{"another version's", "muster raft 9\n", "want members that speak the same version of it"},
+		{"of no kind", greeting + "\x00\x00\x00\x02\x07\x00", "response kind is 7"},
+		{"junk", greeting + "\x00\x00\x00\x02\x00\x09", "decode *wire.reply: the message is truncated"},
+		{"another version's", "muster raft 9\n", "all members must use the same protocol version"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			_, err := told(t, test.said).Ask(t.Context(), "b", &Question{RPCHeader: header})
@@ -105,10 +105,10 @@ func TestAnswersToNoQuestionEndTheLine(t *testing.T) {
 	l := &line{connection: newConnection(near, "b"), answers: make(chan answer, 1)}
 	go func() { _, _ = io.WriteString(far, once) }()
 	told(t, "").readLoop(l)
-	require.ErrorContains(t, l.broken, "an answer to no question")
+	require.ErrorContains(t, l.broken, "response without a request")
 }
 
-// Whoever takes a line from those that are kept must not find it ended: a question that is sent then may or may not
+// A line taken from the pool must not have ended already: a question that is sent then may or may not
 // have been done.
 func TestLinesThatEndAreNotKept(t *testing.T) {
 	near, far := net.Pipe()
@@ -152,7 +152,7 @@ func TestQuestionsAtOnce(t *testing.T) {
 	wait.Wait()
 }
 
-// crowded is a stream that makes no connection before it is told to go on.
+// crowded is a stream that blocks its dials until it is released.
 type crowded struct {
 	*stream
 	goOn    chan struct{}

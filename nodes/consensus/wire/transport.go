@@ -26,8 +26,8 @@ type Config struct {
 	Timeout time.Duration
 	// Admit, if not nil, filters requests. Its error is returned to the sender, and Raft does not see the request.
 	Admit func(request any) error
-	// Reconcile, if not nil, sees each request just before Consumer does, when Raft has answered the one before. It may
-	// change the request, or return a response in Raft's place.
+	// Reconcile, if not nil, sees each request just before Consumer does, after Raft has answered the previous one. It
+	// may change the request, or return a response instead of Raft.
 	Reconcile func(request any) (response any)
 	// Answer handles admitted questions (see Ask). It is called concurrently.
 	Answer func(question []byte) []byte
@@ -215,13 +215,13 @@ func receive(c *connection, response any) (usable bool, err error) {
 	what, text, err := c.read()
 	switch {
 	case errors.Is(err, io.EOF):
-		return false, fmt.Errorf("%s closed the connection in the place of an answer: %w", c.to, err)
+		return false, fmt.Errorf("%s closed the connection without responding: %w", c.to, err)
 	case err != nil:
 		return false, err
 	case what == failed:
 		return true, errors.New(string(text))
 	case what != answered:
-		return false, fmt.Errorf("%w: an answer of kind %d; want %d or %d", errMalformed, what, answered, failed)
+		return false, fmt.Errorf("%w: response kind is %d, must be %d or %d", errMalformed, what, answered, failed)
 	}
 	err = decode(text, response)
 	return err == nil, err
@@ -233,7 +233,7 @@ func (t *Transport) address(id raft.ServerID, otherwise raft.ServerAddress) stri
 	}
 	at, err := t.config.Addresses.ServerAddr(id)
 	if err != nil {
-		t.config.Logger.Warn("a member's address is not known; the configuration's is taken",
+		t.config.Logger.Warn("cannot determine a member's address; using the one in the Raft configuration",
 			"id", id, "address", otherwise, "error", err)
 		return string(otherwise)
 	}
@@ -344,7 +344,7 @@ func (t *Transport) answer(c *connection, answers chan raft.RPCResponse) (goesOn
 	}
 	request := newRequest(kind(what))
 	if request == nil {
-		return false, fmt.Errorf("%w of kind %d; want %d to %d", errMalformed, what, appendEntries, ask)
+		return false, fmt.Errorf("%w: kind is %d, must be %d to %d", errMalformed, what, appendEntries, ask)
 	}
 	if err := decode(text, request); err != nil {
 		return false, fmt.Errorf("%w: %w", errMalformed, err)
@@ -360,7 +360,7 @@ func (t *Transport) answer(c *connection, answers chan raft.RPCResponse) (goesOn
 	if response.Error != nil {
 		err = c.write(failed, response.Error.Error())
 	} else {
-		if rpc.Reader != nil { // the sender reads no response before it has sent all, also of a skipped snapshot
+		if rpc.Reader != nil { // drain even a skipped snapshot: the sender reads only after sending all of it
 			_, _ = io.Copy(io.Discard, rpc.Reader)
 		}
 		err = c.write(answered, response.Response)

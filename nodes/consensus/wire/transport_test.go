@@ -137,21 +137,21 @@ func TestWhatIsNotAdmittedIsAnswered(t *testing.T) {
 	require.EqualValues(t, 1, over.dialled.Load())
 }
 
-// Whoever says what no member says is cut off, and it is told why.
+// A peer that sends malformed input is disconnected, and the reason is reported.
 func TestMalformedMessagesEndTheConnection(t *testing.T) {
 	refusals := make(chan error, 1)
 	called, _ := listen(t, func(config *Config) { config.Refused = func(_ net.Addr, err error) { refusals <- err } })
 	for _, test := range []struct{ name, said, want string }{
 		{"another protocol", "GET / HTTP/1.1\r\n\r\n",
-			`the other end begins with "GET / HTTP/1.1" where members of this version say "muster raft 2\n"`},
+			`the peer sent the greeting "GET / HTTP/1.1" instead of "muster raft 2\n"`},
 		{"raft's own transport", "\x00\x8a\xa4Addr\xa6b:7848\xa7Entries",
-			"want members that speak the same version of it"},
-		{"an earlier version", "muster raft 1\n", "want members that speak the same version of it"},
-		{"nothing", greeting + "\x00\x00\x00\x00", "a malformed message of 0 bytes; want 1 to 1073741824"},
-		{"too much", greeting + "\x40\x00\x00\x01\x01", "a malformed message of 1073741825 bytes"},
-		{"no kind", greeting + "\x00\x00\x00\x01\x63", "a malformed message of kind 99; want 1 to 6"},
+			"all members must use the same protocol version"},
+		{"an earlier version", "muster raft 1\n", "all members must use the same protocol version"},
+		{"nothing", greeting + "\x00\x00\x00\x00", "malformed message: size is 0 bytes, must be 1 to 1073741824"},
+		{"too much", greeting + "\x40\x00\x00\x01\x01", "malformed message: size is 1073741825 bytes"},
+		{"no kind", greeting + "\x00\x00\x00\x01\x63", "malformed message: kind is 99, must be 1 to 6"},
 		{"too short for its kind", greeting + "\x00\x00\x00\x02\x05\x03",
-			"read a *raft.TimeoutNowRequest: the message ends too early"},
+			"decode *raft.TimeoutNowRequest: the message is truncated"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			connection, err := net.Dial("tcp", string(called.LocalAddr()))
@@ -187,11 +187,11 @@ func told(t *testing.T, answer string) *Transport {
 
 func TestAnswersThatCannotBe(t *testing.T) {
 	for _, test := range []struct{ name, answer, want string }{
-		{"none", "", "closed the connection in the place of an answer"},
-		{"another version's", "muster raft 9\n", `the other end begins with "muster raft 9\n"`},
+		{"none", "", "closed the connection without responding"},
+		{"another version's", "muster raft 9\n", `the peer sent the greeting "muster raft 9\n"`},
 		{"half of one", greeting + "\x00\x00\x00\x09\x00", "unexpected EOF"},
-		{"of no kind", greeting + "\x00\x00\x00\x01\x07", "an answer of kind 7; want 0 or 1"},
-		{"junk", greeting + "\x00\x00\x00\x02\x00\xff", "read a *raft.RequestVoteResponse: the message ends too early"},
+		{"of no kind", greeting + "\x00\x00\x00\x01\x07", "response kind is 7, must be 0 or 1"},
+		{"junk", greeting + "\x00\x00\x00\x02\x00\xff", "decode *raft.RequestVoteResponse: the message is truncated"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			err := told(t, test.answer).RequestVote("b", "b:1",

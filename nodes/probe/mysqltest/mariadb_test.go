@@ -34,7 +34,7 @@ func serverProgram(t *testing.T) string {
 		}
 	}
 	t.Skip("SKIPPED: neither mariadbd nor mysqld is installed (Debian: apt-get install mariadb-server), " +
-		"so that the MySQL check was held against no real server")
+		"so the MySQL check was not tested against a real server")
 	return ""
 }
 
@@ -52,8 +52,8 @@ func serveReal(t *testing.T) *realServer {
 		append([]string{"--no-defaults", "--initialize-insecure", "--datadir=" + data}, asRoot...)...)
 	if installer, err := exec.LookPath("mariadb-install-db"); err == nil {
 		if _, err := exec.LookPath("my_print_defaults"); err != nil {
-			t.Skip("SKIPPED: MariaDB's installer wants my_print_defaults (Debian: apt-get install mariadb-server), " +
-				"so that the MySQL check was held against no real server")
+			t.Skip("SKIPPED: MariaDB's installer needs my_print_defaults (Debian: apt-get install mariadb-server), " +
+				"so the MySQL check was not tested against a real server")
 		}
 		install = exec.Command(installer,
 			append([]string{"--no-defaults", "--auth-root-authentication-method=normal",
