@@ -46,7 +46,7 @@ type Identity struct {
 // User is an initial user.
 type User struct {
 	Name string `json:"name"`
-	// Password is its bcrypt hash, for example of `htpasswd -nbB NAME PASSWORD`.
+	// Password is the bcrypt hash of the password, for example from `htpasswd -nbB NAME PASSWORD`.
 	Password string `json:"password"`
 	// Roles are names of roles, or AdminRole.
 	Roles []string `json:"roles"`
@@ -66,7 +66,7 @@ type Permission struct {
 	Action string `json:"action"`
 }
 
-// ReadAccounts reads the file of accounts.
+// ReadAccounts reads and validates the accounts file.
 func ReadAccounts(path string) (Accounts, error) {
 	content, err := text.ReadFile(path)
 	if err != nil {
@@ -74,7 +74,7 @@ func ReadAccounts(path string) (Accounts, error) {
 	}
 	accounts, err := ParseAccounts(content)
 	if err != nil {
-		return Accounts{}, fmt.Errorf("accounts of %s: %w", path, err)
+		return Accounts{}, fmt.Errorf("accounts file %s: %w", path, err)
 	}
 	return accounts, nil
 }
@@ -84,7 +84,7 @@ func ParseAccounts(content []byte) (accounts Accounts, err error) {
 	decoder := json.NewDecoder(bytes.NewReader(content))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(&accounts); err != nil {
-		return accounts, fmt.Errorf("want a JSON object with secret_key, identity, users and roles: %w", err)
+		return accounts, fmt.Errorf("must be a JSON object with secret_key, identity, users and roles: %w", err)
 	}
 	return accounts, accounts.check()
 }
@@ -94,43 +94,43 @@ func (a Accounts) check() error {
 		return err
 	}
 	if a.Identity.Key == "" || a.Identity.Value == "" {
-		return errors.New("identity: want a key and a value by which members know each other")
+		return errors.New("identity: must have a key and a value, which members use to authenticate each other")
 	}
 	if a.TokenSeconds < 0 {
-		return fmt.Errorf("token_seconds: %d; want a positive number", a.TokenSeconds)
+		return fmt.Errorf("token_seconds: must be positive, got %d", a.TokenSeconds)
 	}
 	roles := map[string]bool{AdminRole: true}
 	for _, role := range a.Roles {
 		if role.Name == "" || roles[role.Name] {
-			return fmt.Errorf("role %q: want a name of its own other than %s", role.Name, AdminRole)
+			return fmt.Errorf("role %q: the name must be non-empty, unique and not %s", role.Name, AdminRole)
 		}
 		roles[role.Name] = true
 		for _, p := range role.Permissions {
 			if strings.Trim(p.Action, "rw") != "" || p.Action == "" {
-				return fmt.Errorf("role %q: action %q; want r, w or rw", role.Name, p.Action)
+				return fmt.Errorf("role %q: action %q: must be r, w or rw", role.Name, p.Action)
 			}
 		}
 	}
 	users, admin := map[string]bool{"": true}, len(a.Users) == 0
 	for _, user := range a.Users {
 		if users[user.Name] {
-			return fmt.Errorf("user %q: want a name of its own", user.Name)
+			return fmt.Errorf("user %q: the name must be non-empty and unique", user.Name)
 		}
 		users[user.Name] = true
 		if _, err := bcrypt.Cost([]byte(user.Password)); err != nil {
-			return fmt.Errorf("user %q: password: want its bcrypt hash, "+
-				"for example of `htpasswd -nbB %[1]s PASSWORD`: %w", user.Name, err)
+			return fmt.Errorf("user %q: password: must be a bcrypt hash, for example from `htpasswd -nbB %[1]s "+
+				"PASSWORD`: %w", user.Name, err)
 		}
 		for _, role := range user.Roles {
 			if !roles[role] {
-				return fmt.Errorf("user %q: role %q: want %s or one of roles", user.Name, role, AdminRole)
+				return fmt.Errorf("user %q: role %q: must be %s or be defined in roles", user.Name, role, AdminRole)
 			}
 			admin = admin || role == AdminRole
 		}
 	}
 	if !admin {
-		return fmt.Errorf("users: want one with %s, or none at all: where there is no administrator anybody may "+
-			"make himself one", AdminRole)
+		return fmt.Errorf("users: must be empty or include a user with %s, because without an administrator anyone "+
+			"can become one", AdminRole)
 	}
 	return nil
 }
@@ -139,8 +139,8 @@ func (a Accounts) check() error {
 func (a Accounts) key() ([]byte, error) {
 	key, err := base64.StdEncoding.DecodeString(a.SecretKey)
 	if err != nil || len(key) < leastKeyBytes {
-		return nil, fmt.Errorf("secret_key: want at least %d random bytes in Base64, "+
-			"for example of `openssl rand -base64 %[1]d`", leastKeyBytes)
+		return nil, fmt.Errorf("secret_key: must be at least %d random bytes in Base64, for example from `openssl "+
+			"rand -base64 %[1]d`", leastKeyBytes)
 	}
 	return key, nil
 }

@@ -15,7 +15,7 @@ import (
 	"muster/nodes/auth"
 )
 
-// hashOf is a password's hash, a cheap one.
+// hashOf returns a low-cost hash of a password.
 func hashOf(t testing.TB, password string) string {
 	hash, err := bcrypt.GenerateFromPassword([]byte(password), bcrypt.MinCost)
 	require.NoError(t, err)
@@ -39,7 +39,7 @@ func accounts(t testing.TB) auth.Accounts {
 	}
 }
 
-// apply has a directory apply commands, and returns the last one's answer.
+// apply applies commands to a directory and returns the result of the last one.
 func apply(t testing.TB, d *auth.Directory, commands ...auth.Command) (answer any) {
 	for _, c := range commands {
 		text, err := c.Encode()
@@ -49,7 +49,7 @@ func apply(t testing.TB, d *auth.Directory, commands ...auth.Command) (answer an
 	return answer
 }
 
-// guard is one with the accounts, and its directory.
+// guard returns a Guard with the test accounts, and its directory.
 func guard(t testing.TB) (*auth.Guard, *auth.Directory) {
 	given, d := accounts(t), auth.NewDirectory()
 	require.Nil(t, apply(t, d, given.Seed()))
@@ -77,7 +77,7 @@ func TestPermissions(t *testing.T) {
 		{"shop", "pass", auth.Write, auth.Resource{Namespace: "dev", Group: "g", Service: "any"}, auth.NotPermitted},
 		{"shop", "pass", auth.Read, auth.Resource{Namespace: "prod", Group: "g", Service: "any"}, auth.NotPermitted},
 		{"shop", "pass", auth.Read, auth.Resource{Namespace: "xdev", Group: "g", Service: "any"}, auth.NotPermitted},
-		// A point is a point.
+		// A dot is not a wildcard.
 		{"shop", "pass", auth.Read, auth.Resource{Command: "/v2/ns/ops/metrics"}, auth.NotPermitted},
 		{"idle", "pass", auth.Read, orders, auth.NotPermitted},
 		{"shop", "wrong", auth.Read, orders, auth.Unknown},
@@ -175,15 +175,19 @@ func TestWithoutAGuardEverythingIsPermitted(t *testing.T) {
 
 func TestWrongAccounts(t *testing.T) {
 	for problem, change := range map[string]func(*auth.Accounts){
-		"secret_key: want at least 32 random bytes":   func(a *auth.Accounts) { a.SecretKey = "c2hvcnQ=" },
-		"identity: want a key and a value":            func(a *auth.Accounts) { a.Identity.Value = "" },
-		"token_seconds: -1; want a positive number":   func(a *auth.Accounts) { a.TokenSeconds = -1 },
-		`user "idle": password: want its bcrypt hash`: func(a *auth.Accounts) { a.Users[2].Password = "pass" },
-		`user "idle": role "none": want ROLE_ADMIN`:   func(a *auth.Accounts) { a.Users[2].Roles = []string{"none"} },
-		`user "shop": want a name of its own`:         func(a *auth.Accounts) { a.Users[2].Name = "shop" },
-		"users: want one with ROLE_ADMIN":             func(a *auth.Accounts) { a.Users[0].Roles = nil },
-		`role "ROLE_ADMIN": want a name of its own`:   func(a *auth.Accounts) { a.Roles[0].Name = auth.AdminRole },
-		`role "orders": action "x"; want r, w or rw`: func(a *auth.Accounts) {
+		"secret_key: must be at least 32 random bytes": func(a *auth.Accounts) { a.SecretKey = "c2hvcnQ=" },
+		"identity: must have a key and a value":        func(a *auth.Accounts) { a.Identity.Value = "" },
+		"token_seconds: must be positive, got -1":      func(a *auth.Accounts) { a.TokenSeconds = -1 },
+		`user "idle": password: must be a bcrypt hash`: func(a *auth.Accounts) { a.Users[2].Password = "pass" },
+		`user "idle": role "none": must be ROLE_ADMIN`: func(a *auth.Accounts) {
+			a.Users[2].Roles = []string{"none"}
+		},
+		`user "shop": the name must be non-empty and unique`:     func(a *auth.Accounts) { a.Users[2].Name = "shop" },
+		"users: must be empty or include a user with ROLE_ADMIN": func(a *auth.Accounts) { a.Users[0].Roles = nil },
+		`role "ROLE_ADMIN": the name must be non-empty, unique`: func(a *auth.Accounts) {
+			a.Roles[0].Name = auth.AdminRole
+		},
+		`role "orders": action "x": must be r, w or rw`: func(a *auth.Accounts) {
 			a.Roles[0].Permissions[0].Action = "x"
 		},
 	} {
@@ -225,7 +229,7 @@ func FuzzAccounts(f *testing.F) {
 	})
 }
 
-// The file of accounts is read as Windows saves it.
+// The accounts file may start with a byte order mark, as Windows editors write it.
 func TestAccountsWithByteOrderMark(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "accounts.json")
 	content := "\ufeff{\r\n\"secret_key\": \"" + strings.Repeat("a2tr",

@@ -20,8 +20,8 @@ const (
 	CreateAdmin CommandKind = "admin-create"
 	// SetPassword {User, Hash} changes a password.
 	SetPassword CommandKind = "user-password"
-	// DeleteUser {User} deletes a user who is no administrator, with the user's roles. Nacos leaves the roles to the
-	// next user of that name.
+	// DeleteUser {User} deletes a user who is not an administrator, with the user's roles. Nacos leaves the roles to
+	// the next user of that name.
 	DeleteUser CommandKind = "user-delete"
 	// GrantRole {User, Role} gives a user a role other than AdminRole.
 	GrantRole CommandKind = "role-grant"
@@ -61,7 +61,7 @@ func rejected(format string, arguments ...any) error {
 func (c Command) Encode() ([]byte, error) {
 	text, err := json.Marshal(c)
 	if err != nil {
-		return nil, fmt.Errorf("accounts' command %s: %w", c.Kind, err)
+		return nil, fmt.Errorf("encode the accounts command %s: %w", c.Kind, err)
 	}
 	return text, nil
 }
@@ -71,7 +71,7 @@ func (c Command) Encode() ([]byte, error) {
 func (d *Directory) ApplyCommand(text []byte) any {
 	var c Command
 	if err := json.Unmarshal(text, &c); err != nil {
-		return fmt.Errorf("accounts' command: %w", err)
+		return fmt.Errorf("decode an accounts command: %w", err)
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -105,14 +105,14 @@ func (b *Book) apply(c Command) error {
 		right := Right{Role: c.Role, Resource: c.Resource, Action: c.Action}
 		b.Rights = slices.DeleteFunc(b.Rights, func(r Right) bool { return r == right })
 	default:
-		return fmt.Errorf("accounts' command kind %q: unknown to this build", c.Kind)
+		return fmt.Errorf("accounts command %q is unknown to this build", c.Kind)
 	}
 	return nil
 }
 
 func (b *Book) seed(seed *Book) error {
 	if seed == nil {
-		return fmt.Errorf("accounts' command %s: no book", SeedAccounts)
+		return fmt.Errorf("accounts command %s has no \"book\" field", SeedAccounts)
 	}
 	if !b.Seeded && len(b.Users) == 0 {
 		*b = seed.clone()
@@ -167,7 +167,7 @@ func (b *Book) revoke(role, user string) error {
 		return g.Role == role && (user == "" || g.User == user)
 	})
 	if hadAdmin && !b.hasAdmin() {
-		return rejected("role '%s' is the last administrator's: nobody could give it back", role)
+		return rejected("cannot revoke role '%s' from the last administrator: nobody could grant it again", role)
 	}
 	return nil
 }
@@ -211,7 +211,8 @@ func (d *Directory) Restore(from io.Reader) error {
 		}
 	}
 	if state.Format != bookFormat {
-		return fmt.Errorf("snapshot of the accounts: format %d: this build reads format %d", state.Format, bookFormat)
+		return fmt.Errorf("snapshot of the accounts has format %d, but this build reads format "+
+			"%d", state.Format, bookFormat)
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()

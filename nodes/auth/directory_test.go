@@ -42,13 +42,13 @@ func TestCommandsAndTheirRejections(t *testing.T) {
 		{right(auth.AddRight, "none", "x"), "role none not found!"},
 		{right(auth.DropRight, "looks", "y"), ""},
 		{role(auth.RevokeRole, auth.AdminRole, "nacos"),
-			"role 'ROLE_ADMIN' is the last administrator's: nobody could give it back"},
+			"cannot revoke role 'ROLE_ADMIN' from the last administrator: nobody could grant it again"},
 		{role(auth.RevokeRole, auth.AdminRole, ""),
-			"role 'ROLE_ADMIN' is the last administrator's: nobody could give it back"},
+			"cannot revoke role 'ROLE_ADMIN' from the last administrator: nobody could grant it again"},
 		{user(auth.DeleteUser, "nacos"), "cannot delete admin: nacos"},
 		{user(auth.DeleteUser, "nobody"), ""},
-		{auth.Command{Kind: "none"}, `accounts' command kind "none": unknown to this build`},
-		{auth.Command{Kind: auth.SeedAccounts}, "accounts' command seed: no book"},
+		{auth.Command{Kind: "none"}, `accounts command "none" is unknown to this build`},
+		{auth.Command{Kind: auth.SeedAccounts}, `accounts command seed has no "book" field`},
 	} {
 		before := d.Book()
 		answer := apply(t, d, c.command)
@@ -65,7 +65,7 @@ func TestCommandsAndTheirRejections(t *testing.T) {
 	require.Error(t, d.ApplyCommand([]byte("{")).(error))
 }
 
-func TestWhoIsMadeAgainBeginsAnew(t *testing.T) {
+func TestRecreatedUserStartsFresh(t *testing.T) {
 	g, d := guard(t)
 	require.True(t, g.May("shop", auth.Write, auth.Resource{Group: "DEFAULT_GROUP", Service: "orders"}))
 	require.Nil(t, apply(t, d, auth.Command{Kind: auth.DeleteUser, User: "shop"},
@@ -111,11 +111,12 @@ func TestSnapshots(t *testing.T) {
 	require.Equal(t, g.May("shop", auth.Write, orders), other.May("shop", auth.Write, orders))
 	require.NoError(t, copied.Restore(bytes.NewReader(nil)))
 	require.Empty(t, copied.Book().Users)
-	require.ErrorContains(t, copied.Restore(strings.NewReader(`{"format":2}`)), "format 2: this build reads format 1")
+	require.ErrorContains(t, copied.Restore(strings.NewReader(`{"format":2}`)),
+		"format 2, but this build reads format 1")
 	require.ErrorContains(t, copied.Restore(strings.NewReader(`{`)), "snapshot of the accounts")
 }
 
-func TestNamesCannotBeTakenForTwo(t *testing.T) {
+func TestNamesCannotSpanResourceParts(t *testing.T) {
 	g, d := guard(t)
 	require.Nil(t, apply(t, d,
 		auth.Command{Kind: auth.GrantRole, Role: "any-group", User: "idle"},
@@ -174,19 +175,19 @@ func TestTheFirstAdministrator(t *testing.T) {
 	require.NotContains(t, d.Book().Users[0].Hash, password)
 }
 
-func TestWhatIsTooLong(t *testing.T) {
+func TestLengthLimits(t *testing.T) {
 	_, d := guard(t)
 	e := editor(d)
 	for problem, err := range map[string]error{
-		"username: 51 characters; want at most 50": e.DeleteUser(t.Context(), strings.Repeat("u", 51)),
-		"role: 51 characters; want at most 50":     e.GrantRole(t.Context(), strings.Repeat("r", 51), "idle"),
-		"resource: 256 characters; want at most 255": e.AddRight(t.Context(), auth.Right{
+		"username has 51 characters, but at most 50": e.DeleteUser(t.Context(), strings.Repeat("u", 51)),
+		"role has 51 characters, but at most 50":     e.GrantRole(t.Context(), strings.Repeat("r", 51), "idle"),
+		"resource has 256 characters, but at most 255": e.AddRight(t.Context(), auth.Right{
 			Role: "looks", Resource: strings.Repeat("x", 256), Action: "r",
 		}),
-		"action: 9 characters; want at most 8": e.DropRight(t.Context(), auth.Right{
+		"action has 9 characters, but at most 8": e.DropRight(t.Context(), auth.Right{
 			Role: "looks", Resource: "x", Action: strings.Repeat("r", 9),
 		}),
-		"password: 73 bytes; want at most 72": e.SetPassword(t.Context(), "idle", strings.Repeat("p", 73)),
+		"password has 73 bytes, but at most 72": e.SetPassword(t.Context(), "idle", strings.Repeat("p", 73)),
 	} {
 		require.ErrorContains(t, err, problem)
 		var rejection auth.Rejection

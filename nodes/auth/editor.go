@@ -56,7 +56,7 @@ func (c Command) check() error {
 		{"resource", c.Resource, longestResource}, {"action", c.Action, longestAction},
 	} {
 		if n := utf8.RuneCountInString(field.value); n > field.longest {
-			return rejected("%s: %d characters; want at most %d", field.name, n, field.longest)
+			return rejected("%s has %d characters, but at most %d are allowed", field.name, n, field.longest)
 		}
 	}
 	return nil

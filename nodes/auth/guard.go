@@ -33,7 +33,7 @@ const (
 )
 
 // ErrNotReady is returned until the node has the cluster's accounts.
-var ErrNotReady = errors.New("the accounts are not known yet: this node has heard of no leader since it started")
+var ErrNotReady = errors.New("the accounts are not available yet: this node has not seen a leader since it started")
 
 // Action is a kind of access.
 type Action string

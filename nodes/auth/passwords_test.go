@@ -12,10 +12,10 @@ import (
 	"golang.org/x/crypto/bcrypt"
 )
 
-// queue is a line of people before turns.
+// queue tracks the callers that wait for their turn.
 type queue struct {
 	*turns
-	// work ends one that works; told are the answers, by who asked.
+	// work lets one running check finish; told holds the results by caller.
 	work chan struct{}
 	told chan string
 }
@@ -34,7 +34,7 @@ func (q queue) ask(ctx context.Context, from string) {
 	}()
 }
 
-// Who guesses passwords at one address does not keep those at others waiting: each address has its turn.
+// Guessing passwords from one address does not delay other addresses, because addresses take turns.
 func TestAddressesTakeTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueue()
@@ -58,8 +58,8 @@ func TestAddressesTakeTurns(t *testing.T) {
 	})
 }
 
-// There is room for thousands, and one address cannot take all of it.
-func TestRoomToWait(t *testing.T) {
+// The queue holds thousands of checks, and one address cannot fill it.
+func TestQueueLimits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueue()
 		ctx, leave := context.WithCancel(t.Context())
@@ -86,8 +86,8 @@ func TestRoomToWait(t *testing.T) {
 	})
 }
 
-// Thousands of clients of one user that start at once cost one check; a wrong password is never let in, and the right
-// one no longer once it was changed.
+// Thousands of clients that start at once with the same user cost one check. A wrong password is never accepted, and
+// neither is the old one after a change.
 func TestManyOfOneUser(t *testing.T) {
 	hashed := func(password string) string {
 		text, err := bcrypt.GenerateFromPassword([]byte(password), bcrypt.MinCost)
@@ -115,7 +115,7 @@ func TestManyOfOneUser(t *testing.T) {
 			require.NoError(t, <-answers)
 		}
 
-		d.passwords.turns.working = 1 // dummyHash has a turn any more
+		d.passwords.turns.working = 1 // no turn is free any more
 		require.NoError(t, ask("secret"), "it is remembered")
 		require.ErrorIs(t, ask("guess"), ErrBusy)
 		time.Sleep(rememberedFor)

@@ -28,7 +28,7 @@ func (g *Guard) sign(name string) (string, error) {
 	delete(token.Header, "typ") // Nacos accepts only "alg"
 	text, err := token.SignedString(g.key)
 	if err != nil {
-		return "", fmt.Errorf("make a token for %q: %w", name, err)
+		return "", fmt.Errorf("sign a token for %q: %w", name, err)
 	}
 	return text, nil
 }

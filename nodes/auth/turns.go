@@ -24,13 +24,13 @@ func hashedAtOnce() int { return max(runtime.GOMAXPROCS(0)/2, 1) }
 
 // DescribeLimits returns the limits on logins, for --help.
 func DescribeLimits() string {
-	return fmt.Sprintf("passwords are hashed on half of the processors; %d wait up to %v, %d from one address, "+
-		"and addresses take turns; one that was right is known for %v",
+	return fmt.Sprintf("password hashing uses half of the processors; up to %d checks wait for up to %v, at most %d "+
+		"per address, and addresses take turns; a correct password is cached for %v",
 		mostWaiting, maxWait, mostWaitingPerAddress, rememberedFor)
 }
 
 // ErrBusy is returned if the queue of password checks is full or too slow.
-var ErrBusy = errors.New("too many passwords are being checked: want a token, or another try in a second")
+var ErrBusy = errors.New("too many passwords are being checked; use a token, or retry in a second")
 
 // turns is a fair semaphore: round-robin between addresses, first in first out within one.
 type turns struct {

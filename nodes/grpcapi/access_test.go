@@ -119,5 +119,5 @@ func TestBatchesAreLimited(t *testing.T) {
 	one := `{"ip":"10.1.0.1"}`
 	_, err := ask(t, h.batch,
 		`{`+ofOrders+`,"type":"batchRegisterInstance","instances":[`+strings.Repeat(one+",", maxBatch)+one+`]}`)
-	require.EqualError(t, err, "error 400: 10001 instances: want at most 10000 in a batch")
+	require.EqualError(t, err, "error 400: the batch has 10001 instances, but the limit is 10000")
 }

@@ -118,7 +118,7 @@ func (i instance) instanceID(service model.Service) (string, error) {
 	return id, nil
 }
 
-// legal rejects an invalid cluster name or inconsistent beat times.
+// legal rejects an invalid cluster name or inconsistent heartbeat times.
 func (i instance) legal() error {
 	if err := paramcheck.CheckInstance(i.Metadata, text(i.Cluster)); err != nil {
 		return invalid(err.Error())

@@ -19,8 +19,8 @@ import (
 
 var orders = model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
 
-// newHandlers has handlers whose Raft group agrees to anything at once. Requests outside of a server come from the
-// connection of no name, which is set up.
+// newHandlers returns handlers whose Raft group commits anything immediately. Requests outside a server come from the
+// connection with the empty id, which is set up.
 func newHandlers() handlers {
 	state := registry.New(registry.Options{})
 	state.Connect(registry.Connection{})
@@ -106,7 +106,7 @@ func TestRefusals(t *testing.T) {
 					"delete timeout'.",
 			}},
 		{"weight", `{` + ofOrders + `,"type":"registerInstance","instance":{"weight":"NaN"}}`,
-			rpc.Error{Code: 400, Message: "errCode: 400, errMsg: want a finite number as weight, not NaN "}},
+			rpc.Error{Code: 400, Message: "errCode: 400, errMsg: weight must be a finite number, not NaN "}},
 		{"generator", `{` + ofOrders +
 			`,"type":"registerInstance","instance":{"metadata":{"preserved.instance.id.generator":"x"}}}`,
 			rpc.Error{Code: 500, Message: "The InstanceIdGenerator type is not found "}},
@@ -161,7 +161,7 @@ func TestPages(t *testing.T) {
 	require.Equal(t, &rpc.Error{Code: 500, Message: "fromIndex(0) > toIndex(-1)"}, err)
 }
 
-// A registration that is read quickly is read as encoding/json reads it.
+// The fast path decodes a registration exactly as encoding/json does.
 func FuzzPlainRegistration(f *testing.F) {
 	for _, body := range plainRegistrations {
 		f.Add([]byte(body))
@@ -202,7 +202,7 @@ func TestRegistrationsOfSDKsArePlain(t *testing.T) {
 		require.NoError(t, json.Unmarshal([]byte(body), &want))
 		require.Equal(t, want, got)
 	}
-	// No field is taken for a foreign one, which would be left out.
+	// No field is mistaken for an unknown one and skipped.
 	for within, fields := range map[string]reflect.Type{
 		`{"%s":1}`: reflect.TypeFor[InstanceRequest](), `{"%s": 1}`: reflect.TypeFor[named](),
 		`{"instance":{"%s":1}}`: reflect.TypeFor[instance](),
@@ -256,10 +256,10 @@ func TestObjectsOfABatch(t *testing.T) {
 	request := new(BatchInstanceRequest)
 	require.NoError(t, request.Bound([]byte(`{"instances":[`+strings.Repeat(`{"metadata":{}},`, maxBatch)+`{}]}`)))
 	require.ErrorContains(t, request.Bound([]byte(`{"instances":[`+strings.Repeat(`{},`, 5*maxBatch)+`{}]}`)),
-		"want at most 10000 instances in a batch")
+		"too many for a batch of at most 10000 instances")
 	refused, err := answered(t, strings.Repeat(`{},`, 5*maxBatch)+`{}`)
 	require.NoError(t, err)
-	require.Contains(t, refused, "want at most 10000 instances in a batch")
+	require.Contains(t, refused, "too many for a batch of at most 10000 instances")
 }
 
 // answered is what a node answers to a batch.

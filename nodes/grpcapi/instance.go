@@ -116,7 +116,7 @@ const maxBatch = 10000
 func (h handlers) batch(ctx context.Context, r *BatchInstanceRequest) (BatchInstanceResponse, error) {
 	if len(r.Instances) > maxBatch {
 		return BatchInstanceResponse{},
-			invalid(fmt.Sprintf("%d instances: want at most %d in a batch", len(r.Instances), maxBatch))
+			invalid(fmt.Sprintf("the batch has %d instances, but the limit is %d", len(r.Instances), maxBatch))
 	}
 	if err := r.check(h.options.Rules); err != nil { // before authorization, as in Nacos
 		return BatchInstanceResponse{Result: refusal(err)}, nil

@@ -34,10 +34,11 @@ func (h handlers) view(ctx context.Context, r *ServiceQueryRequest) (*registry.V
 	case r.Read == "" || r.Read == model.ReadLocal:
 		return h.options.Registry.View(r.key()), nil
 	case r.Read != model.ReadLinearizable || h.options.Barrier == nil:
-		return nil, invalid(fmt.Sprintf("Param 'read' is illegal, %q: want local or linearizable", string(r.Read)))
+		return nil, invalid(fmt.Sprintf("Param 'read' is illegal, %q: must be local or linearizable", string(r.Read)))
 	}
 	if err := h.options.Barrier(ctx); err != nil {
-		return nil, broken("no linearizable read now: " + err.Error() + "; read=local answers from this node's memory")
+		return nil, broken("linearizable read unavailable: " + err.Error() +
+			"; use read=local to read from this node's memory")
 	}
 	return h.options.Registry.FreshView(r.key()), nil
 }

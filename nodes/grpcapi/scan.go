@@ -5,7 +5,7 @@ import (
 	"muster/nodes/rpc"
 )
 
-// The fields that are read of a registration; see ReadPlain.
+// The fields that are read from a registration; see ReadPlain.
 var (
 	registrationFields = []string{"requestId", "headers", "namespace", "serviceName", "groupName", "type", "instance"}
 	instanceFields     = []string{

@@ -83,7 +83,7 @@ func TestOnlyThosePermittedAreAnswered(t *testing.T) {
 		{"GET", instancePath + "/list", shop, []string{orders}, 200},
 		{"GET", instancePath + "/list", "", []string{orders}, 403},
 		{"GET", "/nacos/v1/ns/service/list", shop, []string{"pageNo=1", "pageSize=9"}, 403},
-		// A name does not make a list shorter.
+		// Naming a service does not narrow a list.
 		{"GET", "/nacos/v1/ns/service/list", shop, []string{"pageNo=1", "pageSize=9", orders}, 403},
 		{"GET", "/nacos/v2/ns/service/list", shop, []string{orders}, 403},
 		{"GET", "/nacos/v1/ns/service/names", shop, []string{orders}, 403},
@@ -110,7 +110,7 @@ func TestOnlyThosePermittedAreAnswered(t *testing.T) {
 		status, body := n.ask(t, c.method, c.path, parameters...)
 		require.Equal(t, c.status, status, "%s %s %v: %s", c.method, c.path, c.parameters, body)
 	}
-	// Who may read one namespace sees no names of another.
+	// A user who may read one namespace sees no names from another.
 	status, body = n.ask(t, "POST", instancePath,
 		append(address, "serviceName=secret", "namespaceId=dev", "accessToken="+admin)...)
 	require.Equal(t, 200, status, body)
@@ -127,7 +127,7 @@ func TestOnlyThosePermittedAreAnswered(t *testing.T) {
 	require.Contains(t, body, `"auth_enabled":"true"`)
 }
 
-func TestWhoMayOnlyReadSendsNoBeatsByGet(t *testing.T) {
+func TestReadersCannotSendHeartbeatsByGet(t *testing.T) {
 	n := newNode(t, func(o *Options) { o.Auth, o.Profile = guard(t, o.Accounts), registry.Nacos1 })
 	who := []string{"username=watch", "password=watch", "dom=orders"}
 	status, body := n.ask(t, "GET", "/nacos/v1/ns/api/srvIPXT", who...)
@@ -146,7 +146,7 @@ func TestTokensInHeadersAndMembers(t *testing.T) {
 		{"Authorization", session.Token}:             403,
 		{"member", "secret"}:                         200,
 		{"member", "guess"}:                          403,
-		{"User-Agent", peerAgent}:                    403, // to call oneself a member is not enough
+		{"User-Agent", peerAgent}:                    403, // claiming to be a member is not enough
 	} {
 		values := url.Values{"serviceName": {"orders"}}
 		request, err := http.NewRequest("GET", "http://"+n.address+instancePath+"/list?"+values.Encode(), nil)

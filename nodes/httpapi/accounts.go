@@ -36,7 +36,7 @@ func (a accounts) closed() *failure {
 	if a.options.Auth.On() {
 		return nil
 	}
-	return a.words.refused("authentication is off here, and accounts are not changed: start all nodes with --accounts")
+	return a.words.refused("accounts cannot be changed while authentication is off; start all nodes with --accounts")
 }
 
 // changes returns a handler that reads the required parameters, passes their values to change, and answers with said.

@@ -21,7 +21,7 @@ func TestAccountsAreNotChangedWhileAuthenticationIsOff(t *testing.T) {
 	} {
 		status, body := n.ask(t, "POST", path, "username=nacos", "password=first")
 		require.Equal(t, 400, status, path)
-		require.Contains(t, body, "authentication is off here", path)
+		require.Contains(t, body, "while authentication is off", path)
 	}
 	require.Empty(t, n.Accounts.Book().Users)
 }
@@ -36,7 +36,7 @@ func TestTheFirstAdministratorIsMadeOnce(t *testing.T) {
 	require.JSONEq(t, `{"code":409,"message":"have admin user cannot use it.","data":null}`, body)
 }
 
-// What is recorded of no cluster: version 3, which says the same as version 1 in envelopes with codes.
+// Version 3 has no recordings. It gives the same answers as version 1, in envelopes with codes.
 func TestAccountsOverVersionThree(t *testing.T) {
 	n := newNode(t, func(o *Options) { o.Auth = guard(t, o.Accounts) })
 	const user, role, permission = "/nacos/v3/auth/user", "/nacos/v3/auth/role", "/nacos/v3/auth/permission"
@@ -95,7 +95,7 @@ func TestAccountsOverVersionThree(t *testing.T) {
 	}
 }
 
-func TestSubscribersOfOtherServicesAreNotTold(t *testing.T) {
+func TestSubscribersOfOtherServicesAreHidden(t *testing.T) {
 	n := newNode(t, func(o *Options) { o.Auth = guard(t, o.Accounts) })
 	for _, name := range []string{"orders", "orders-secret"} {
 		n.Registry.SubscribeSocket(registry.Connection{Agent: "Nacos-Java-Client:v1.4.8", IP: "10.0.0.1", Port: 5000},
@@ -112,7 +112,7 @@ func TestSubscribersOfOtherServicesAreNotTold(t *testing.T) {
 	}
 }
 
-func TestWhoMayReadDoesNotResetCounters(t *testing.T) {
+func TestReadersCannotResetCounters(t *testing.T) {
 	resets := 0
 	n := newNode(t, func(o *Options) {
 		o.Auth = guard(t, o.Accounts)
@@ -138,7 +138,7 @@ func TestWhoMayReadDoesNotResetCounters(t *testing.T) {
 	require.Equal(t, 1, resets)
 }
 
-// A node that does not know the accounts yet refuses with a 503, which has clients ask elsewhere and keep their tokens.
+// A node that does not have the accounts yet answers 503, so clients try another node and keep their tokens.
 func TestNobodyIsLetInBeforeTheAccountsAreKnown(t *testing.T) {
 	n := newNode(t, func(o *Options) {
 		o.Auth = guard(t, o.Accounts)

@@ -74,7 +74,7 @@ func (r *request) batchWanted() ([]*batchTarget, *failure) {
 	return targets, nil
 }
 
-var errNullInstance = errors.New("want an instance, got null")
+var errNullInstance = errors.New("must be an instance, got null")
 
 func (t *batchTarget) ephemeral() bool { return t.Ephemeral == nil || *t.Ephemeral }
 

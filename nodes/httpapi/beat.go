@@ -10,14 +10,14 @@ import (
 	"muster/nodes/registry"
 )
 
-// Codes in the answer to a beat (Nacos: NamingResponseCode).
+// Codes in the answer to a heartbeat (Nacos: NamingResponseCode).
 const (
 	beatTaken   = 10200
 	beatUnknown = 20404
 )
 
-// beat handles PUT /instance/beat. A full beat (with the parameter beat) registers an unknown instance. A light one
-// gets 20404, and the client registers again. A beat never changes a registration.
+// beat handles PUT /instance/beat. A full heartbeat (with the parameter beat) registers an unknown instance. A light
+// one gets 20404, and the client registers again. A heartbeat never changes a registration.
 func (s *Server) beat(r *request) (answer, *failure) {
 	p := r.parameters()
 	if r.dialect == v2 { // Spring binds these first
@@ -39,7 +39,7 @@ func (s *Server) beat(r *request) (answer, *failure) {
 	return s.takeBeat(r, service, ip, port, full)
 }
 
-// takeBeat records a beat and returns the answer.
+// takeBeat records a heartbeat and returns the answer.
 func (s *Server) takeBeat(r *request, service model.Service, ip string, port int, full *beatInfo) (answer, *failure) {
 	code := beatTaken
 	if !s.options.Liveness.Beat(service, model.InstanceKey{IP: ip, Port: port}) {
@@ -57,12 +57,12 @@ func (s *Server) takeBeat(r *request, service model.Service, ip string, port int
 	}{s.beatInterval(service, ip, port, switches.ClientBeatInterval), code, switches.LightBeatEnabled}, nil
 }
 
-// registerBeat registers the instance of a full beat.
+// registerBeat registers the instance of a full heartbeat.
 func (s *Server) registerBeat(r *request, service model.Service, b beatInfo) *failure {
 	p := b.published(model.InstanceKey{
 		IP: b.IP, Port: b.Port, Cluster: b.clusterOr(r.optional("clusterName", model.DefaultCluster)),
 	})
-	if b.Weight-b.Weight != 0 { // no snapshot could hold it
+	if b.Weight-b.Weight != 0 { // NaN or infinite: a snapshot could not encode it
 		return r.checkWeight(b.Weight)
 	}
 	if b.IP == "" { // Nacos registers an instance without an address
@@ -70,7 +70,7 @@ func (s *Server) registerBeat(r *request, service model.Service, b beatInfo) *fa
 	}
 	if !b.ephemeral() { // Nacos registers it and then answers 500
 		return badRequest(
-			"a persistent instance has no beats: register it by POST /nacos/v1/ns/instance?ephemeral=false")
+			"persistent instances do not send heartbeats; register with POST /nacos/v1/ns/instance?ephemeral=false")
 	}
 	var failed *failure
 	if p.InstanceID, failed = instanceID(p, service); failed != nil {
@@ -79,8 +79,8 @@ func (s *Server) registerBeat(r *request, service model.Service, b beatInfo) *fa
 	return s.publish(r, service, p, true)
 }
 
-// beatInterval returns the beat interval in ms. The operator's metadata win over the instance's, and those over the
-// default.
+// beatInterval returns the heartbeat interval in ms. The operator's metadata win over the instance's, and those over
+// the default.
 func (s *Server) beatInterval(service model.Service, ip string, port int, otherwise int64) int64 {
 	p, known := s.options.Registry.Published(service, registry.ClientID(ip, port, true))
 	if !known {
@@ -98,7 +98,7 @@ func millis(metadata map[string]string, key string, otherwise int64) int64 {
 	return otherwise
 }
 
-// beatInfo is the JSON of a full beat (Nacos: RsInfo).
+// beatInfo is the JSON of a full heartbeat (Nacos: RsInfo).
 type beatInfo struct {
 	IP        string            `json:"ip"`
 	Port      int               `json:"port"`
@@ -120,7 +120,7 @@ type beatRest struct {
 	Memory  float64 `json:"mem"`
 }
 
-// published returns the instance that a beat registers. It has no application, and absent metadata stay nil.
+// published returns the instance that a heartbeat registers. It has no application, and absent metadata stay nil.
 func (b *beatInfo) published(key model.InstanceKey) registry.Published {
 	return registry.Published{
 		IP: key.IP, Port: key.Port, Cluster: key.Cluster, Healthy: true, Enabled: true,
@@ -128,7 +128,7 @@ func (b *beatInfo) published(key model.InstanceKey) registry.Published {
 	}
 }
 
-// clusterOr returns the beat's cluster, or the default.
+// clusterOr returns the heartbeat's cluster, or the default.
 func (b *beatInfo) clusterOr(otherwise string) string {
 	if jackson.Blank(b.Cluster) {
 		return otherwise
@@ -136,8 +136,8 @@ func (b *beatInfo) clusterOr(otherwise string) string {
 	return b.Cluster
 }
 
-// fullBeat parses the parameter beat, and returns nil for a light beat. JSON null is a light beat in Nacos 1.x and an
-// error later.
+// fullBeat parses the parameter beat, and returns nil for a light heartbeat. JSON null is a light heartbeat in Nacos
+// 1.x and an error in later versions.
 func (r *request) fullBeat() (*beatInfo, *failure) {
 	text := r.raw("beat")
 	if jackson.Blank(text) {

@@ -10,7 +10,7 @@ import (
 	"muster/nodes/registry"
 )
 
-// Browsers are told that pages of any origin may ask, and what they may.
+// The CORS headers allow any origin and list what is permitted.
 func TestCORS(t *testing.T) {
 	n := newNodeOf(t, registry.Nacos2)
 	for _, test := range []struct {

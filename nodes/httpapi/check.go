@@ -79,7 +79,7 @@ func (r *request) checkList() *failure {
 	return r.checked(c)
 }
 
-// checkBeat checks PUT /instance/beat, including the beat's JSON. It skips the parameters clusterName and metadata
+// checkBeat checks PUT /instance/beat, including the heartbeat's JSON. It skips the parameters clusterName and metadata
 // (Nacos: NamingInstanceBeatHttpParamExtractor).
 func (r *request) checkBeat() *failure {
 	beat, failed := r.fullBeat()

@@ -10,7 +10,7 @@ import (
 	"muster/nodes/paramcheck"
 )
 
-// Each controller of Nacos has parameters of its own checked; what is answered is what Nacos 2.5.0 answered.
+// Each Nacos controller checks its own set of parameters. The expected answers are those of Nacos 2.5.0.
 func TestWhatIsChecked(t *testing.T) {
 	n := newNode(t, nil)
 	const list, beat, batch, service = "/instance/list", "/instance/beat", "/instance/metadata/batch", "/service"
@@ -50,7 +50,7 @@ func TestWhatIsChecked(t *testing.T) {
 	}
 }
 
-// What a node refuses is its operator's to say, whatever others in the process do.
+// Each node applies its own rules, independently of other nodes in the process.
 func TestRulesOfANode(t *testing.T) {
 	for _, test := range []struct {
 		rules           paramcheck.Rules

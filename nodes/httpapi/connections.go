@@ -122,7 +122,7 @@ func (r *request) loaderFactor() (float64, *failure) {
 	}
 	factor, err := jackson.ParseDouble(text)
 	if err != nil || factor-factor != 0 {
-		return 0, r.restFailure("Param 'loaderFactor' is illegal, " + strconv.Quote(text) + ": want a number")
+		return 0, r.restFailure("Param 'loaderFactor' is illegal, " + strconv.Quote(text) + ": must be a number")
 	}
 	return factor, nil
 }

@@ -95,7 +95,7 @@ func (s *Server) nodeSelf(*request) (answer, *failure) {
 	for _, m := range s.membersLike(func(m Member) bool { return m.Address == s.options.Self }) {
 		return m, nil
 	}
-	return nil, exception("caused: this node is no member of its cluster;")
+	return nil, exception("caused: this node is not a member of its cluster;")
 }
 
 // clusterNodes handles GET /v1/core/cluster/nodes; keyword is the beginning of an address.

@@ -81,7 +81,7 @@ func TestParseSelector(t *testing.T) {
 	}
 }
 
-// A body of nothing but names is read in one go; looking for each among all others would take minutes.
+// A body of many names is parsed in linear time; a quadratic search would take minutes.
 func TestManyNames(t *testing.T) {
 	var query strings.Builder
 	const count = 300_000
@@ -94,8 +94,8 @@ func TestManyNames(t *testing.T) {
 	require.Equal(t, []string{"0", "1", "2"}, r.names[:3])
 }
 
-// Long bodies are read as long as there is room for them together.
-func TestRoomForBodies(t *testing.T) {
+// Long bodies are read as long as they fit into the shared budget.
+func TestBodyBudget(t *testing.T) {
 	s := New(optionsFor("127.0.0.1:8848", registry.Nacos2, io.Discard))
 	var release []func()
 	for range bodyBudget / bodyLimit {

@@ -136,7 +136,8 @@ func legalTarget(target string) bool {
 	return true
 }
 
-// plainInTarget marks the bytes that may stand anywhere in a request target. Every request passes this table.
+// plainInTarget marks the bytes that are allowed anywhere in a request target. It is a table because every request is
+// checked.
 var plainInTarget = func() (plain [256]bool) {
 	for c := '!'; c <= '~'; c++ {
 		plain[c] = !strings.ContainsRune("?%[]\"#<>\\^`{|}", c)
@@ -168,7 +169,7 @@ func (s *Server) reserveBody(length int64) (release func(), failed *failure) {
 	if s.bodies.Add(length) > bodyBudget {
 		release()
 		return nil, plain(http.StatusServiceUnavailable,
-			"caused: other long bodies are being read: want this one again later, or shorter;")
+			"caused: too many large request bodies are being read, retry later or send a smaller one;")
 	}
 	return release, nil
 }

@@ -74,12 +74,12 @@ func (f *failure) bySpring() *failure {
 // rejects JSON gets a 500.
 func (f *failure) inResult() *failure {
 	if f != nil && f.form == formPlain {
-		told := *f
-		told.form = formResult
-		if told.bare == 0 {
-			told.bare = http.StatusInternalServerError
+		converted := *f
+		converted.form = formResult
+		if converted.bare == 0 {
+			converted.bare = http.StatusInternalServerError
 		}
-		return &told
+		return &converted
 	}
 	return f
 }

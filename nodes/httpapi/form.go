@@ -34,7 +34,7 @@ func (r *request) read(w http.ResponseWriter, withForm bool) *failure {
 	var tooBig *http.MaxBytesError
 	if errors.As(err, &tooBig) {
 		return plain(http.StatusRequestEntityTooLarge,
-			fmt.Sprintf("the body is too large: want at most %d bytes", bodyLimit))
+			fmt.Sprintf("the body is too large: the limit is %d bytes", bodyLimit))
 	}
 	if err != nil {
 		return badRequest("reading the body: " + err.Error())
@@ -83,7 +83,8 @@ func (r *request) parseQuery(text string, decode func(string) string) (broken er
 			r.add(decode(name), decode(value))
 		} else if broken == nil {
 			//lint:ignore ST1005 as Nacos begins its own
-			broken = fmt.Errorf("Param '%s' is illegal, a percent sign in it begins no escape: want %%25", escapedName)
+			broken = fmt.Errorf("Param '%s' is illegal, it has an invalid percent escape: write a literal percent "+
+				"sign as %%25", escapedName)
 		}
 	}
 	return broken

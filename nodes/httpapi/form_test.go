@@ -14,7 +14,7 @@ import (
 	"muster/nodes/registry"
 )
 
-// send sends a request as it stands there, and returns status and body.
+// send sends a request verbatim and returns status and body.
 func (n testNode) send(t *testing.T, method, target, contentType, body string) (int, string) {
 	connection, err := net.Dial("tcp", n.address)
 	require.NoError(t, err)
@@ -33,7 +33,7 @@ func (n testNode) send(t *testing.T, method, target, contentType, body string) (
 
 const formMedia = "application/x-www-form-urlencoded"
 
-// What a client means arrives, in a query and in a form, as Tomcat has it.
+// Queries and forms are decoded as Tomcat decodes them.
 func TestParameters(t *testing.T) {
 	for given, want := range map[string]string{
 		"metadata=path=/usr;/bin":           `{"path":"/usr;/bin"}`,
@@ -65,7 +65,7 @@ func TestParameters(t *testing.T) {
 	}
 }
 
-// What is there but empty is as good as absent.
+// An empty parameter counts as absent.
 func TestEmptyParameters(t *testing.T) {
 	for _, profile := range []registry.Profile{registry.Nacos1, registry.Nacos2} {
 		n := newNodeOf(t, profile)
@@ -85,21 +85,22 @@ func TestEmptyParameters(t *testing.T) {
 	}
 }
 
-// A form that Spring reads, and not Tomcat, must be whole; a form may be in Latin letters; a query counts before a
-// form.
+// A form that Spring parses instead of Tomcat must be well-formed. A form may be in Latin-1. The query takes precedence
+// over the form.
 func TestForms(t *testing.T) {
 	n := newNodeOf(t, registry.Nacos2)
 	const query = instancePath + "?serviceName=s&ip=192.0.2.1&port="
 	status, answer := n.send(t, "PUT", query+"80", formMedia, "metadata=discount=50%")
 	require.Equal(t, 500, status)
-	require.Contains(t, answer, "Param 'metadata' is illegal, a percent sign in it begins no escape: want %25")
+	require.Contains(t, answer, "Param 'metadata' is illegal, it has an invalid percent escape: "+
+		"write a literal percent sign as %25")
 	status, answer = n.send(t, "POST", query+"81", formMedia+"; charset=ISO-8859-1", "port=82&metadata=a=%FC\xe4")
 	require.Equal(t, 200, status, answer)
 	_, answer = n.send(t, "GET", query+"81", "", "")
 	require.Contains(t, answer, `"metadata":{"a":"üä"}`)
 }
 
-// Tomcat refuses request lines that are none.
+// Tomcat rejects malformed request lines.
 func TestRequestLines(t *testing.T) {
 	n := newNodeOf(t, registry.Nacos2)
 	for target, want := range map[string]int{

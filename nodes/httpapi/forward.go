@@ -29,7 +29,7 @@ const (
 	peerAgent = "Nacos-Server:v2.5.1"
 	// forwardedMedia replaces the content type of every forwarded answer.
 	forwardedMedia = "application/json;charset=UTF-8"
-	// answerLimit is the most bytes of a forwarded answer.
+	// answerLimit is the maximum size of a forwarded answer, in bytes.
 	answerLimit = 16 << 20
 )
 
@@ -142,7 +142,8 @@ func (s *Server) relay(r *request, owner string) (*relayed, error) {
 	}
 	answer, err := s.fetch(out)
 	if err == nil && attempts.Load() > 1 && answer.status != http.StatusOK {
-		return nil, fmt.Errorf("%s did not answer at first, so the outcome is unknown; then it said %.200s",
+		return nil, fmt.Errorf("%s did not answer the first attempt, so the outcome is unknown; its answer to the "+
+			"retry was %.200s",
 			owner, answer.body)
 	}
 	return answer, err
@@ -173,8 +174,8 @@ func (s *Server) tag(r *request) (string, *failure) {
 	return "", page(http.StatusInternalServerError, "Server failed,")
 }
 
-// tag returns the ip:port of the request or its beat. It normalizes the port, so that "0081" and "81" have one owner.
-// Nacos hashes the text, and never synchronises such an instance.
+// tag returns the ip:port of the request or its heartbeat. It normalizes the port, so that "0081" and "81" have one
+// owner. Nacos hashes the text, and never synchronises such an instance.
 func (r *request) tag() (string, *failure) {
 	ip, text := jackson.Trim(r.raw("ip")), jackson.Trim(r.raw("port"))
 	if ip == "" {

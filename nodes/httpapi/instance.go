@@ -78,7 +78,7 @@ func instanceID(p registry.Published, service model.Service) (string, *failure) 
 	return id, nil
 }
 
-// legal rejects an invalid cluster name or inconsistent beat times.
+// legal rejects an invalid cluster name or inconsistent heartbeat times.
 func legal(p registry.Published) *failure {
 	if err := paramcheck.CheckInstance(p.Metadata, p.Cluster); err != nil {
 		return badRequest(err.Error()).as(codeInstance)
@@ -290,11 +290,11 @@ func (s *Server) view(r *request, service model.Service) (*registry.View, *failu
 	case mode == model.ReadLinearizable:
 		if err := s.options.Barrier(r.Context()); err != nil {
 			return nil, plain(http.StatusServiceUnavailable,
-				"no linearizable read now: "+err.Error()+"; read=local answers from this node's memory")
+				"linearizable read unavailable: "+err.Error()+"; use read=local to read from this node's memory")
 		}
 		return s.options.Registry.FreshView(service), nil
 	default:
-		problem := fmt.Sprintf("Param 'read' is illegal, %q: want local or linearizable", string(mode))
+		problem := fmt.Sprintf("Param 'read' is illegal, %q: must be local or linearizable", string(mode))
 		return nil, badRequest(problem).as(codeInvalid)
 	}
 }

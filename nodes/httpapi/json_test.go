@@ -14,9 +14,9 @@ func newNodeOf(t *testing.T, profile registry.Profile) testNode {
 	return newNode(t, func(o *Options) { *o = optionsFor(o.Self, profile, io.Discard) })
 }
 
-// Beats are taken as the SDKs for Python (0.1) and Node (2.6) send them: numbers and booleans as texts, and the other
-// way round.
-func TestLooseBeats(t *testing.T) {
+// Heartbeats are accepted as the SDKs for Python (0.1) and Node (2.6) send them: with numbers and booleans as strings,
+// and vice versa.
+func TestLenientHeartbeats(t *testing.T) {
 	const v1, v2 = "/nacos/v1/ns/instance/beat", "/nacos/v2/ns/instance/beat"
 	for _, generation := range []struct {
 		profile registry.Profile
@@ -47,16 +47,16 @@ func TestLooseBeats(t *testing.T) {
 	}
 }
 
-// What cannot be read is refused with what would be right.
+// Invalid JSON is rejected with a message that says what is expected.
 func TestBrokenJSON(t *testing.T) {
 	n := newNodeOf(t, registry.Nacos2)
 	for _, test := range []struct{ method, path, parameter, want string }{
 		{"PUT", "/nacos/v1/ns/instance/beat", `beat={"ip":"192.0.2.1","port":"http"}`,
-			`Param 'beat' is illegal, port: want a whole number of 32 bits, got \"http\"`},
+			`Param 'beat' is illegal, port: must be a 32-bit integer, got \"http\"`},
 		{"PUT", "/nacos/v2/ns/instance/beat", `beat={"ip":`,
-			`Param 'beat' is illegal, this is no JSON: it ends too early`},
+			`Param 'beat' is illegal, invalid JSON: unexpected end of input`},
 		{"PUT", "/nacos/v1/ns/instance/metadata/batch", `instances=[{"port":{}}]`,
-			`Param 'instances' is illegal, element 1: port: want a whole number of 32 bits, got {}`},
+			`Param 'instances' is illegal, element 1: port: must be a 32-bit integer, got {}`},
 		{"POST", "/nacos/v1/ns/instance", `metadata={"a":{"b":"c=d"}}`,
 			`metadata format incorrect:{\"a\":{\"b\":\"c=d\"}}`},
 	} {
@@ -67,7 +67,7 @@ func TestBrokenJSON(t *testing.T) {
 	}
 }
 
-// Instances of a batch are named as loosely.
+// The instances of a batch are parsed just as leniently.
 func TestLooseBatch(t *testing.T) {
 	for _, profile := range []registry.Profile{registry.Nacos1, registry.Nacos2} {
 		n := newNodeOf(t, profile)

@@ -243,7 +243,7 @@ func (s *Server) batchNacos1(change func(extend, given map[string]string)) handl
 }
 
 // batchHostsNacos1 returns all instances of a kind, "ephemeral" or "persist", or the existing targets if kind is empty.
-// Like Nacos, it skips instances with nil metadata, which beats can register.
+// Like Nacos, it skips instances with nil metadata, which heartbeats can register.
 func (s *Server) batchHostsNacos1(service model.Service, kind string, targets []*batchTarget) []*registry.Host {
 	var hosts []*registry.Host
 	for _, h := range s.options.Registry.View(service).Hosts {

@@ -121,7 +121,7 @@ func (s *Server) setClusterNacos1(r *request) (answer, *failure) {
 		return nil, failed
 	}
 	if port == 0 {
-		return nil, exception("Param 'checkPort' is illegal, want a number from 1 to 65535")
+		return nil, exception("Param 'checkPort' is illegal, it must be a number from 1 to 65535")
 	}
 	return ok, nil
 }

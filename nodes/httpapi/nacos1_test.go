@@ -35,7 +35,7 @@ func TestNacos1(t *testing.T) {
 		{"POST", ns + "instance", []string{"ip=192.0.2.1", "port=80"}, 400,
 			"caused: Param 'serviceName' is required.;"},
 		{"PUT", ns + "instance/beat", []string{"serviceName=orders", "beat=true"}, 500,
-			"caused: Param 'beat' is illegal, want an object, got true;"},
+			"caused: Param 'beat' is illegal, must be an object, got true;"},
 
 		{"PUT", ns + "instance/metadata/batch",
 			[]string{"serviceName=orders", "metadata=a=1", `instances=[{"ip":"192.0.2.1","port":80}]`}, 200,
@@ -72,7 +72,7 @@ func TestNacos1(t *testing.T) {
 		{"PUT", ns + "cluster", []string{"serviceName=none", "clusterName=c", "checkPort=80"}, 500,
 			"caused: service not found:DEFAULT_GROUP@@none;"},
 		{"PUT", ns + "cluster", append(cluster, "checkPort=0", "healthChecker={}"), 500,
-			"caused: Param 'checkPort' is illegal, want a number from 1 to 65535;"},
+			"caused: Param 'checkPort' is illegal, it must be a number from 1 to 65535;"},
 		{"PUT", ns + "cluster", append(cluster, "checkPort=80", "healthChecker={}"), 200, "ok"},
 
 		{"POST", "/nacos/v1/console/namespaces", []string{"customNamespaceId=shop", "namespaceName="}, 200, "true"},

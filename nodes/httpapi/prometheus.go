@@ -25,7 +25,8 @@ var (
 	requests     = prometheus.NewDesc("http_server_requests_seconds", requestHelp, requestLabels, nil)
 	longest      = prometheus.NewDesc("http_server_requests_seconds_max", requestHelp, requestLabels, nil)
 	refusedTotal = prometheus.NewDesc("muster_refused_total",
-		"What the node turned away, since it was too much or came from strangers.", []string{"what"}, nil)
+		"Number of requests and connections rejected because they exceeded a limit or came from an unknown "+
+			"sender.", []string{"what"}, nil)
 	heapUsed     = prometheus.NewDesc("go_memstats_heap_inuse_bytes", "Number of heap bytes that are in use.", nil, nil)
 	goroutines   = prometheus.NewDesc("go_goroutines", "Number of goroutines that currently exist.", nil, nil)
 	descriptions = []*prometheus.Desc{

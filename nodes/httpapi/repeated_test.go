@@ -30,7 +30,7 @@ func TestHashSetOrder(t *testing.T) {
 	require.Equal(t, []string{"P", "A"}, inHashSet(many), "the buckets are as many as two texts need")
 }
 
-// What is answered is what Nacos 2.5.0 answered, or 1.4.8.
+// The expected answers are those of Nacos 2.5.0 or 1.4.8.
 func TestRepeatedParameters(t *testing.T) {
 	two, one := newNode(t, nil), newNodeOf(t, registry.Nacos1)
 	for _, test := range []struct {

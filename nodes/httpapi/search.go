@@ -107,7 +107,7 @@ func matcher(expression string) (matches func(string) bool, failed *failure) {
 	if err == nil && slices.ContainsFunc(braces.FindAllString(expression, -1), func(found string) bool {
 		return found[0] == '{'
 	}) {
-		err = errors.New("illegal repetition in " + strconv.Quote(expression) + `: want \{ for a brace`)
+		err = errors.New("illegal repetition in " + strconv.Quote(expression) + `: write a literal brace as \{`)
 	}
 	if err != nil {
 		return nil, badRequest(err.Error())

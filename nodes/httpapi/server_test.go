@@ -51,7 +51,7 @@ type testNode struct {
 	log     *lockedBuffer
 }
 
-// newNode starts a server; change may put other functions in.
+// newNode starts a server; change may replace its options.
 func newNode(t *testing.T, change func(*Options)) testNode {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
@@ -171,7 +171,7 @@ func TestReadModes(t *testing.T) {
 	require.Equal(t, 200, status)
 	status, body = n.ask(t, "GET", instancePath+"/list", "serviceName=s", "read=quick")
 	require.Equal(t, 400, status)
-	require.Contains(t, body, "want local or linearizable")
+	require.Contains(t, body, "must be local or linearizable")
 }
 
 func TestRaftFailuresAreErrors(t *testing.T) {
@@ -247,7 +247,7 @@ func TestTag(t *testing.T) {
 	}
 }
 
-// What a client does wrong costs that client its answer, and the node nothing.
+// A misbehaving client loses its answer but does not harm the node.
 func TestHostileClients(t *testing.T) {
 	n := newNode(t, func(o *Options) { o.Members = func() []Member { panic("members") } })
 	form := "Content-Type: application/x-www-form-urlencoded\r\n"

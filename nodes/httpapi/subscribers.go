@@ -36,7 +36,7 @@ func (s *Server) subscribe(r *request, service model.Service, ip string, port in
 		registry.Subscription{Service: service, Clusters: &clusters},
 	)
 	if err != nil { // the client still polls
-		s.options.Log.Debug("a subscriber over UDP is not told of changes", "to", registry.Tag(ip, port),
+		s.options.Log.Debug("a UDP subscriber will not be notified of changes", "to", registry.Tag(ip, port),
 			"error", err.Error())
 	}
 	return err == nil
@@ -182,7 +182,7 @@ func (s *Server) subscribersAtPeers(r *request, list []subscriberJSON) []subscri
 			err = json.Unmarshal(answer.body, &theirs)
 		}
 		if err != nil {
-			s.options.Log.Warn("a member's subscribers are unknown", "member", member.Address, "error", err.Error())
+			s.options.Log.Warn("could not fetch a member's subscribers", "member", member.Address, "error", err.Error())
 			continue
 		}
 		list = append(list, theirs.Subscribers...)
@@ -217,7 +217,7 @@ func (s *Server) pushState(r *request) (answer, *failure) {
 		Average int `json:"avgPushCost"`
 		Most    int `json:"maxPushCost"`
 	}
-	told := struct {
+	shown := struct {
 		Succeeded int      `json:"succeed"`
 		Total     int      `json:"total"`
 		Ratio     any      `json:"ratio"`
@@ -228,9 +228,9 @@ func (s *Server) pushState(r *request) (answer, *failure) {
 	switch {
 	case !detail:
 	case s.nacos1():
-		told.Waiting = append([]string{}, state.Waiting...)
+		shown.Waiting = append([]string{}, state.Waiting...)
 	default:
-		told.Costs = &costs{-1, -1} // not measured for UDP
+		shown.Costs = &costs{-1, -1} // not measured for UDP
 	}
-	return told, nil
+	return shown, nil
 }

@@ -77,7 +77,7 @@ func setOverriddenStatus(s *registry.Switches, value string) error {
 		value = ""
 	}
 	if value != "" && !slices.Contains(serverStatuses, value) {
-		return fmt.Errorf("unknown server status %q: want one of %s, or nothing", value,
+		return fmt.Errorf("unknown server status %q: must be empty or one of %s", value,
 			strings.Join(serverStatuses, ", "))
 	}
 	s.OverriddenServerStatus = &value
@@ -137,7 +137,7 @@ func setLimitedURLs(s *registry.Switches, value string) error {
 			return err
 		}
 		if status < http.StatusOK || status > 599 {
-			return fmt.Errorf("illegal normal status code: %d, want one from 200 to 599", status)
+			return fmt.Errorf("illegal normal status code: %d, must be between 200 and 599", status)
 		}
 		limited[parts[0]] = status
 	}

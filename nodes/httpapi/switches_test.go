@@ -28,7 +28,7 @@ func TestSwitchEntries(t *testing.T) {
 		{"limitedUrlMap", "/a", nil, "invalid input for limited urls"},
 		{"limitedUrlMap", "/a:x", nil, `For input string: "x"`},
 		{"limitedUrlMap", ":1", nil, "url can not be empty, url: "},
-		{"limitedUrlMap", "/a:0", nil, "illegal normal status code: 0, want one from 200 to 599"},
+		{"limitedUrlMap", "/a:0", nil, "illegal normal status code: 0, must be between 200 and 599"},
 		{"pushCacheMillis", "9999", nil, "min cache time for http or tcp is too small(<10000)"},
 	} {
 		got, want := registry.DefaultSwitches(), registry.DefaultSwitches()
@@ -43,7 +43,7 @@ func TestSwitchEntries(t *testing.T) {
 	}
 }
 
-// Two switches close version 1 of the naming API, in whole or in part; who closed it can open it.
+// Two switches close all or part of version 1 of the naming API. They stay reachable, so that it can be reopened.
 func TestClosingSwitches(t *testing.T) {
 	n := newNodeOf(t, registry.Nacos2)
 	const list, switches = "/nacos/v1/ns/instance/list", "/nacos/v1/ns/operator/switches"

@@ -121,7 +121,7 @@ func TestVersionTwoFailures(t *testing.T) {
 	}
 }
 
-// Fields that do not convert are told in the order in which they came, not in that of the form.
+// Fields that do not convert are reported in request order, not in the order of the form.
 func TestBindForm(t *testing.T) {
 	n := newNode(t, nil)
 	response, err := http.Post(

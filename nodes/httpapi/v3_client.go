@@ -4,11 +4,11 @@ import (
 	"muster/model"
 )
 
-// instanceUnknown answers a beat of an instance that is not registered, with status 200: its client registers again
+// instanceUnknown answers the heartbeat of an unregistered instance, with status 200. The client then registers again
 // (Nacos: InstanceOpenApiController.register).
 var instanceUnknown = envelope{Code: codeInstanceUnknown, Message: codeNames[codeInstanceUnknown]}
 
-// registerOrBeat handles POST /v3/client/ns/instance: a beat if heartBeat is set, else a registration.
+// registerOrBeat handles POST /v3/client/ns/instance: a heartbeat if heartBeat is set, else a registration.
 func (s *Server) registerOrBeat(r *request) (answer, *failure) {
 	p := r.parameters()
 	beat := p.flagOr("heartBeat", false)

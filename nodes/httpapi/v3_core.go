@@ -93,9 +93,9 @@ func moved(handle handler) handler {
 		said, failed := handle(r)
 		switch {
 		case failed != nil:
-			told := *failed
-			told.form = formThrown
-			return nil, &told
+			converted := *failed
+			converted.form = formThrown
+			return nil, &converted
 		case said == "fail":
 			return envelope{
 				Code: codeServer, Message: codeNames[codeServer], Data: "Smart reload failed, please try again later.",

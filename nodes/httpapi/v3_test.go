@@ -116,7 +116,7 @@ func TestVersionThree(t *testing.T) {
 		{"GET", coreThree + "cluster/node/list", []string{"state=odd"}, 400,
 			`{"code":23000,"message":"illegal state","data":"Illegal state: odd"}`},
 	} {
-		// A change is listed when subscribers would be told of it; FreshView does not wait for that.
+		// A change is listed when subscribers would be notified of it; FreshView does not wait for that.
 		parameters := c.parameters
 		if c.method == "GET" {
 			parameters = append(append([]string{}, parameters...), "read=linearizable")

@@ -73,21 +73,21 @@ func TestUnmarshal(t *testing.T) {
 			want: instance{Metadata: map[string]string{}, Nullable: map[string]*string{"a": nil}}},
 		{text: `null`},
 
-		{text: `{"port":"abc"}`, err: `port: want a whole number of 32 bits, got "abc"`},
-		{text: `{"port":"80.0"}`, err: `port: want a whole number of 32 bits, got "80.0"`},
-		{text: `{"port":1e10}`, err: `port: want a whole number of 32 bits, got 1e10`},
-		{text: `{"port":true}`, err: `port: want a whole number of 32 bits, got true`},
-		{text: `{"others":[{},{"weight":"much"}]}`, err: `others: element 2: weight: want a number, got "much"`},
-		{text: `{"ephemeral":"yes"}`, err: `ephemeral: want true or false, got "yes"`},
-		{text: `{"ephemeral":1.0}`, err: `ephemeral: want true or false, got 1.0`},
-		{text: `{"ip":{}}`, err: `ip: want a text, got {}`},
-		{text: `{"metadata":{"k":[1]}}`, err: `metadata: "k": want a text, got [1]`},
-		{text: `{"metadata":""}`, err: `metadata: want an object, got ""`},
-		{text: `{"others":{}}`, err: `others: want a list, got {}`},
-		{text: `[]`, err: `want an object, got []`},
-		{text: ``, err: `this is no JSON: it ends too early`},
-		{text: `{"ip":`, err: `this is no JSON: it ends too early`},
-		{text: `hello`, err: `this is no JSON: invalid character 'h' looking for beginning of value`},
+		{text: `{"port":"abc"}`, err: `port: must be a 32-bit integer, got "abc"`},
+		{text: `{"port":"80.0"}`, err: `port: must be a 32-bit integer, got "80.0"`},
+		{text: `{"port":1e10}`, err: `port: must be a 32-bit integer, got 1e10`},
+		{text: `{"port":true}`, err: `port: must be a 32-bit integer, got true`},
+		{text: `{"others":[{},{"weight":"much"}]}`, err: `others: element 2: weight: must be a number, got "much"`},
+		{text: `{"ephemeral":"yes"}`, err: `ephemeral: must be true or false, got "yes"`},
+		{text: `{"ephemeral":1.0}`, err: `ephemeral: must be true or false, got 1.0`},
+		{text: `{"ip":{}}`, err: `ip: must be a string, got {}`},
+		{text: `{"metadata":{"k":[1]}}`, err: `metadata: "k": must be a string, got [1]`},
+		{text: `{"metadata":""}`, err: `metadata: must be an object, got ""`},
+		{text: `{"others":{}}`, err: `others: must be an array, got {}`},
+		{text: `[]`, err: `must be an object, got []`},
+		{text: ``, err: `invalid JSON: unexpected end of input`},
+		{text: `{"ip":`, err: `invalid JSON: unexpected end of input`},
+		{text: `hello`, err: `invalid JSON: invalid character 'h' looking for beginning of value`},
 	} {
 		var got instance
 		err := jackson.Unmarshal([]byte(test.text), &got)
@@ -100,14 +100,14 @@ func TestUnmarshal(t *testing.T) {
 	}
 }
 
-// What is not named keeps the value that it had.
+// An absent field keeps its value.
 func TestUnmarshalDefaults(t *testing.T) {
 	got := instance{Weight: 1, Ephemeral: true}
 	require.NoError(t, jackson.Unmarshal([]byte(`{"port":80,"ephemeral":null}`), &got))
 	require.Equal(t, instance{Port: 80, Weight: 1}, got)
 }
 
-// What was read is read again as it was.
+// A decoded value survives a round trip.
 func FuzzUnmarshal(f *testing.F) {
 	for _, text := range []string{
 		`{"port":"8080","weight":"2.5","ephemeral":"true","metadata":{"k":1,"n":null}}`,

@@ -33,9 +33,9 @@ func Unmarshal(text []byte, into any) error {
 		var first json.RawMessage
 		if err := json.NewDecoder(bytes.NewReader(text)).Decode(&first); err != nil {
 			if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-				return errors.New("this is no JSON: it ends too early")
+				return errors.New("invalid JSON: unexpected end of input")
 			}
-			return fmt.Errorf("this is no JSON: %w", err)
+			return fmt.Errorf("invalid JSON: %w", err)
 		}
 		text = first
 	}
@@ -79,7 +79,7 @@ func read(text []byte, into reflect.Value) error {
 		return readList(text, into)
 	}
 	if text[0] == '{' || text[0] == '[' {
-		return wanted(text, wants[into.Kind()])
+		return typeError(text, typeNames[into.Kind()])
 	}
 	return readScalar(text, into)
 }
@@ -92,12 +92,14 @@ func within(place string, err error) error {
 	return fmt.Errorf("%s: %w", place, err)
 }
 
-// wanted returns the error for a value of the wrong type.
-func wanted(text []byte, what string) error { return fmt.Errorf("want %s, got %.40s", what, text) }
+// typeError returns the error for a value of the wrong type.
+func typeError(text []byte, what string) error {
+	return fmt.Errorf("must be %s, got %.40s", what, text)
+}
 
 func readObject(text []byte, into reflect.Value) error {
 	if text[0] != '{' {
-		return wanted(text, "an object")
+		return typeError(text, "an object")
 	}
 	fields := fieldsOf(into.Type())
 	values := make([][]byte, len(fields.names))
@@ -157,7 +159,7 @@ func readMap(text []byte, into reflect.Value) error {
 		}
 	}
 	if text[0] != '{' {
-		return wanted(text, "an object")
+		return typeError(text, "an object")
 	}
 	var members map[string]json.RawMessage
 	if err := json.Unmarshal(text, &members); err != nil {
@@ -180,7 +182,7 @@ func readMap(text []byte, into reflect.Value) error {
 
 func readList(text []byte, into reflect.Value) error {
 	if text[0] != '[' {
-		return wanted(text, "a list")
+		return typeError(text, "an array")
 	}
 	var elements []json.RawMessage
 	if err := json.Unmarshal(text, &elements); err != nil {
@@ -195,10 +197,10 @@ func readList(text []byte, into reflect.Value) error {
 	return nil
 }
 
-// wants describes each scalar type for error messages.
-var wants = map[reflect.Kind]string{
-	reflect.String: "a text", reflect.Bool: "true or false", reflect.Float64: "a number", reflect.Float32: "a number",
-	reflect.Int: "a whole number of 32 bits", reflect.Int64: "a whole number of 64 bits",
+// typeNames describes each scalar type for error messages.
+var typeNames = map[reflect.Kind]string{
+	reflect.String: "a string", reflect.Bool: "true or false", reflect.Float64: "a number", reflect.Float32: "a number",
+	reflect.Int: "a 32-bit integer", reflect.Int64: "a 64-bit integer",
 }
 
 // readScalar coerces a JSON scalar to the type of into.
@@ -245,7 +247,7 @@ func readScalar(text []byte, into reflect.Value) error {
 		return fmt.Errorf("jackson: cannot read into a %v", into.Type())
 	}
 	if !fits {
-		return wanted(text, wants[into.Kind()])
+		return typeError(text, typeNames[into.Kind()])
 	}
 	return nil
 }

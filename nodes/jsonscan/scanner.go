@@ -50,8 +50,8 @@ func (s *Scanner) take(c byte) bool {
 	return true
 }
 
-// want consumes c or gives up.
-func (s *Scanner) want(c byte) {
+// expect consumes c or gives up.
+func (s *Scanner) expect(c byte) {
 	if !s.take(c) {
 		s.giveUp()
 	}
@@ -63,7 +63,7 @@ func (s *Scanner) more(first bool, end byte) bool {
 		return false
 	}
 	if !first {
-		s.want(',')
+		s.expect(',')
 	}
 	return !s.failed
 }
@@ -72,11 +72,11 @@ func (s *Scanner) more(first bool, end byte) bool {
 // read the value.
 func (s *Scanner) Object(names []string) iter.Seq[string] {
 	return func(yield func(string) bool) {
-		s.want('{')
+		s.expect('{')
 		var seen uint64
 		for first := true; s.more(first, '}'); first = false {
 			name := s.raw()
-			s.want(':')
+			s.expect(':')
 			which := slices.IndexFunc(names, func(known string) bool { return known == string(name) })
 			if which < 0 {
 				otherCase := func(known string) bool { return strings.EqualFold(known, string(name)) }
@@ -100,7 +100,7 @@ func (s *Scanner) Object(names []string) iter.Seq[string] {
 // List iterates over a list's indexes. The loop body must read the element.
 func (s *Scanner) List() iter.Seq[int] {
 	return func(yield func(int) bool) {
-		s.want('[')
+		s.expect('[')
 		for i := 0; s.more(i == 0, ']'); i++ {
 			if !yield(i) {
 				return
@@ -112,10 +112,10 @@ func (s *Scanner) List() iter.Seq[int] {
 // Texts reads an object of strings.
 func (s *Scanner) Texts() map[string]string {
 	texts := map[string]string{}
-	s.want('{')
+	s.expect('{')
 	for first := true; s.more(first, '}'); first = false {
 		name := s.Text()
-		s.want(':')
+		s.expect(':')
 		texts[name] = s.Text()
 	}
 	return texts
@@ -126,7 +126,7 @@ func (s *Scanner) Text() string { return string(s.raw()) }
 
 // raw reads a string without escapes and without copying it.
 func (s *Scanner) raw() []byte {
-	s.want('"')
+	s.expect('"')
 	ascii := true
 	for from, i := s.at, s.at; i < len(s.text); i++ {
 		switch c := s.text[i]; {
@@ -255,7 +255,7 @@ func (s *Scanner) skip(depth int) {
 		s.at++
 		for first := true; s.more(first, '}'); first = false {
 			s.raw()
-			s.want(':')
+			s.expect(':')
 			s.skip(depth + 1)
 		}
 	case '[':

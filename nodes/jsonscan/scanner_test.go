@@ -84,7 +84,7 @@ func TestScanner(t *testing.T) {
 	}
 }
 
-// requireSame wants what was read to be what encoding/json reads. Where the scanner gave up, that may be anything.
+// requireSame checks that the scanner's result equals that of encoding/json, unless the scanner gave up.
 func requireSame(t *testing.T, text string, ended bool) {
 	s := jsonscan.New([]byte(text))
 	scanned := scan(s)

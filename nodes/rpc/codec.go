@@ -92,7 +92,7 @@ type Bounded interface {
 	Bound(body []byte) error
 }
 
-var errNull = errors.New("the body is null: want a JSON object")
+var errNull = errors.New("the body must be a JSON object, got null")
 
 // decodeBody reads a JSON body that a member sent into a message.
 func decodeBody(body []byte, into any) error { return readBody(body, into, json.Unmarshal) }

@@ -138,7 +138,8 @@ func (c *Connection) forget(id string) bool {
 func (c *Connection) send(message any) {
 	outgoing, err := newOutgoing(message)
 	if err != nil {
-		c.sdk.options.Log.Error("a message for a client is lost", "client", c.ID, "error", err.Error())
+		c.sdk.options.Log.Error("dropped a message for a client because it could not be "+
+			"encoded", "client", c.ID, "error", err.Error())
 		return
 	}
 	outgoing.Metadata.ClientIp = c.sdk.options.IP
@@ -262,9 +263,9 @@ func (s *SDK) serveStream(stream grpc.ServerStream) error {
 func (s *SDK) acquireStream(id string) (leave func(), err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.streams[id] >= maxConversations {
+	if s.streams[id] >= maxClientStreams {
 		return nil, status.Errorf(codes.ResourceExhausted,
-			"the connection has %d streams under way: want one", maxConversations)
+			"the connection already has %d open streams; a client needs only one", maxClientStreams)
 	}
 	s.streams[id]++
 	return func() {
@@ -312,7 +313,7 @@ func (s *SDK) setUp(caller Caller, in *Payload, out *outbox) error {
 		return nil
 	}
 	if request.Labels == nil {
-		return status.Error(codes.Unknown, "labels is null: want an object, for example {\"module\":\"naming\"}")
+		return status.Error(codes.Unknown, "labels is null; it must be an object such as {\"module\":\"naming\"}")
 	}
 	c := s.Connection(caller.ConnectionID)
 	if c == nil {
@@ -323,7 +324,7 @@ func (s *SDK) setUp(caller Caller, in *Payload, out *outbox) error {
 		}
 		if host, port, err := net.SplitHostPort(caller.Address.String()); err == nil {
 			c.IP, c.host = cmp.Or(c.IP, host), host
-			c.Port, _ = strconv.Atoi(port) // an address that the network layer made
+			c.Port, _ = strconv.Atoi(port) // the network layer's addresses are well-formed
 		}
 		if err := s.register(c); err != nil {
 			// As Nacos does: ConnectionManager.checkLimit, GrpcBiStreamRequestAcceptor.

@@ -16,7 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 )
 
-// script is a stream on which a client says what it was told to.
+// script is a stream on which a client sends predefined messages.
 type script struct {
 	grpc.ServerStream
 	ctx  context.Context
@@ -35,8 +35,7 @@ func (s *script) RecvMsg(message any) error {
 	return nil
 }
 
-// FuzzStream has a client say anything on its stream: to set itself up, as an answer to what it is asked, as anything
-// else.
+// FuzzStream sends arbitrary messages on a client's stream: as a setup, as a response, or as any other type.
 func FuzzStream(f *testing.F) {
 	f.Add("ConnectionSetupRequest",
 		`{"clientVersion":"v","labels":{"source":"sdk","module":"naming"},"abilityTable":{}}`,
@@ -60,7 +59,7 @@ func FuzzStream(f *testing.F) {
 				{Metadata: &Metadata{Type: second}, Body: &anypb.Any{Value: []byte(secondBody)}},
 			}}
 			_ = s.serveStream(stream) // how it ends is the client's business
-			synctest.Wait()           // a stream may end while what was said last is still being read
+			synctest.Wait()           // a stream may end while its last message is still being read
 			require.LessOrEqual(t, len(s.Connections()), 1)
 			s.unregister(caller.ConnectionID)
 			require.Empty(t, s.Connections())
@@ -70,7 +69,7 @@ func FuzzStream(f *testing.F) {
 	})
 }
 
-// FuzzCodec reads anything as a payload, and writes what it has read: the same bytes as gRPC's own codec means by them.
+// FuzzCodec decodes arbitrary bytes as a payload and encodes it again. The result must agree with gRPC's own codec.
 func FuzzCodec(f *testing.F) {
 	for _, size := range []int{0, 1, shortBody, 2 * longBody} {
 		sound, err := proto.Marshal(&Payload{

@@ -47,11 +47,11 @@ const (
 	emptySettings = "\x00\x00\x00\x04\x00\x00\x00\x00\x00"
 )
 
-// Whoever connects and then does not go on is not waited for.
+// A client that connects and then stalls is disconnected.
 func TestHalfOpenConnectionsAreDropped(t *testing.T) {
 	cases := map[string]struct {
 		says string
-		// open is for how long the connection stays.
+		// open is how long the connection stays open.
 		open time.Duration
 	}{
 		"says nothing":           {"", connectionTimeout},
@@ -78,7 +78,7 @@ func TestHalfOpenConnectionsAreDropped(t *testing.T) {
 	}
 }
 
-func TestOneConnectionCarriesSoManyRequestsAtOnce(t *testing.T) {
+func TestConcurrentRequestLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server, listener := quietServer(), pipes{make(chan net.Conn), make(chan struct{})}
 		var reached atomic.Int64

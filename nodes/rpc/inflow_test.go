@@ -11,13 +11,13 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// frame is one of HTTP/2.
+// frame returns an HTTP/2 frame.
 func frame(kind, flags byte, stream uint32, payload string) string {
 	header := []byte{byte(len(payload) >> 16), byte(len(payload) >> 8), byte(len(payload)), kind, flags}
 	return string(binary.BigEndian.AppendUint32(header, stream)) + payload
 }
 
-// message is the beginning of one of gRPC's that is as long as it says.
+// message returns the start of a gRPC message with the stated length.
 func message(length int, text string) string {
 	return string(binary.BigEndian.AppendUint32([]byte{0}, uint32(length))) + text
 }
@@ -75,7 +75,7 @@ func chunks(text []byte, size int) func(yield func([]byte) bool) {
 	}
 }
 
-// Whatever comes in, it is the same in whatever pieces it comes, and never less than nothing.
+// For any input, the count does not depend on how the input is split, and is never negative.
 func FuzzInflow(f *testing.F) {
 	f.Add([]byte(preface+frame(dataFrame, paddedFlag, 1, "\x04"+message(9, "abc")+"pad.")+frame(resetFrame, 0, 1, "")),
 		3)
@@ -92,7 +92,7 @@ func FuzzInflow(f *testing.F) {
 	})
 }
 
-// When there is no room for more that is unfinished, whoever has most of it is cut off; the others go on.
+// When partly received messages exceed the limit, the connection that holds the most is closed; the others continue.
 func TestUnfinishedMessages(t *testing.T) {
 	c := newCrowd(t, SDKOptions{})
 	c.server.unfinished.most = 100 << 10

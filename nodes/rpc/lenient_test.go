@@ -8,7 +8,7 @@ import (
 	"muster/nodes/jackson"
 )
 
-// Nacos's JSON library is lenient; what it takes and what it refuses was tried on Nacos 2.5.0.
+// Nacos's JSON library is lenient. The expected results are those of Nacos 2.5.0.
 func TestBodiesAreReadAsLenientlyAsByNacos(t *testing.T) {
 	type inner struct {
 		IP *string `json:"ip"`

@@ -23,7 +23,7 @@ type crowd struct {
 	listener pipes
 }
 
-// guest is a connection that says where it comes from.
+// guest is a connection with a chosen remote address.
 type guest struct {
 	net.Conn
 	ip   string
@@ -60,8 +60,8 @@ func (c *crowd) comes(ip string) *sdkClient {
 	return &sdkClient{t: c.t, transport: transport}
 }
 
-// One connection too many is asked to go elsewhere, and its stream ends; when another has gone there is room again.
-func TestSoManyConnectionsAreSetUp(t *testing.T) {
+// A connection beyond the limit is asked to go elsewhere, and its stream ends. Closing another one frees a slot.
+func TestConnectionLimits(t *testing.T) {
 	for name, options := range map[string]SDKOptions{"in all": {Most: 2}, "from one address": {Most: 9, MostPerIP: 2}} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -95,7 +95,7 @@ func TestSoManyConnectionsAreSetUp(t *testing.T) {
 	}
 }
 
-// What a connection counts for is given back, whichever of its setting up and its end comes first.
+// A connection's slot is released whether its setup or its end comes first.
 func TestAConnectionIsCountedOnce(t *testing.T) {
 	s := NewSDK(SDKOptions{Log: slog.New(slog.DiscardHandler), Most: 1})
 	ours, theirs := net.Pipe()
@@ -114,7 +114,7 @@ func TestAConnectionIsCountedOnce(t *testing.T) {
 	require.Empty(t, s.hosts)
 }
 
-func TestSoManyStreamsOfAConnection(t *testing.T) {
+func TestStreamLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCrowd(t, SDKOptions{})
 		client := c.comes("10.0.0.1")
@@ -124,7 +124,7 @@ func TestSoManyStreamsOfAConnection(t *testing.T) {
 			return client.stream
 		}
 		first := open()
-		for range maxConversations - 1 {
+		for range maxClientStreams - 1 {
 			open()
 		}
 		require.Equal(t, codes.ResourceExhausted, status.Code(open().RecvMsg(new(Payload))))
@@ -137,8 +137,8 @@ func TestSoManyStreamsOfAConnection(t *testing.T) {
 	})
 }
 
-// Headers and messages beyond their limits are refused, and the connection goes on.
-func TestSoLongARequest(t *testing.T) {
+// Headers and messages beyond their limits are refused, and the connection stays usable.
+func TestRequestSizeLimits(t *testing.T) {
 	server := quietServer()
 	handleEcho(server)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")

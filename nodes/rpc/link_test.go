@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A peer that is silent though it is asked is connected to anew, once that has lasted; one that says anything is not.
-func TestSilentPeersAreConnectedToAnew(t *testing.T) {
+// The pool reconnects to a peer that stays silent despite requests, but not to one that sends anything.
+func TestPoolReconnectsToSilentPeers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server, listener := quietServer(), pipes{make(chan net.Conn), make(chan struct{})}
 		stuck := make(chan struct{})
@@ -51,7 +51,7 @@ func TestSilentPeersAreConnectedToAnew(t *testing.T) {
 		require.NoError(t, ask(HealthCheckRequest{}, &HealthCheckResponse{}, silence))
 		require.Equal(t, 2, dials)
 
-		// One question takes long, others are answered meanwhile.
+		// One request is slow, and others are answered meanwhile.
 		slow := make(chan error)
 		go func() { slow <- ask(EchoRequest{}, &EchoResponse{}, 2*silence) }()
 		for range 3 {

@@ -34,12 +34,12 @@ const (
 var ErrNotSent = errors.New("the request was not sent")
 
 // ErrNotListening accompanies ErrNotSent if the connection was refused.
-var ErrNotListening = errors.New("nothing listens there")
+var ErrNotListening = errors.New("nothing is listening at the address")
 
 // Pool calls peers, over one connection to each. It is safe for concurrent use.
 type Pool struct {
 	address func(peer string) (string, error)
-	// stubborn never gives a connection up.
+	// stubborn is set if connections are never dropped; see NewStubbornPool.
 	stubborn bool
 	connect  func(ctx context.Context, network, address string) (net.Conn, error)
 	// headers go with every request.
@@ -126,7 +126,7 @@ func ReadResponse(answer *Payload, response Response) error {
 	if name := answer.GetMetadata().GetType(); name != TypeName(response) {
 		var failure ErrorResponse
 		if err := json.Unmarshal(body, &failure); err != nil || failure.ErrorCode == 0 {
-			return fmt.Errorf("the answer is a %q, want %s", name, TypeName(response))
+			return fmt.Errorf("the answer has type %q instead of %s", name, TypeName(response))
 		}
 		return &Error{failure.ErrorCode, failure.Message}
 	}
@@ -181,7 +181,7 @@ func (p *Pool) connection(to string) (*link, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.closed {
-		return nil, errors.New("the pool of connections is closed")
+		return nil, errors.New("the connection pool is closed")
 	}
 	if connection := p.peers[to]; connection != nil {
 		return connection, nil

@@ -17,11 +17,12 @@ const (
 func Offset(member string, offset int) (string, error) {
 	host, text, err := net.SplitHostPort(member)
 	if err != nil {
-		return "", fmt.Errorf("member %q: %w; want ip:port, for example 10.0.0.1:8848", member, err)
+		return "", fmt.Errorf("member %q: %w; must be ip:port, for example 10.0.0.1:8848", member, err)
 	}
 	port, err := strconv.Atoi(text)
 	if err != nil || port+offset < 1 || port+max(offset, 0) > 65535 {
-		return "", fmt.Errorf("member %q: want a port of which %+d is a port too, for example 8848", member, offset)
+		return "", fmt.Errorf("member %q: the port must be a number that is still a valid port with an offset of "+
+			"%+d, for example 8848", member, offset)
 	}
 	return net.JoinHostPort(host, strconv.Itoa(port+offset)), nil
 }

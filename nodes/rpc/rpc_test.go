@@ -50,7 +50,7 @@ func serve(t *testing.T, server *Server) *Pool {
 	return pool
 }
 
-// patience is for what takes no time on an idle computer.
+// patience is the timeout for operations that are instant on an idle computer.
 const patience = time.Minute
 
 func within(t *testing.T, d time.Duration) context.Context {
@@ -193,8 +193,8 @@ func TestCallSaysWhetherItWasSent(t *testing.T) {
 	require.ErrorIs(t, pool.Call(within(t, patience), "peer", make(chan int), &echo), ErrNotSent, "cannot be encoded")
 }
 
-// A connection whose packets are lost is given up, and the next call gets through as soon as the peer can be reached.
-func TestPoolConnectsAnewAfterReset(t *testing.T) {
+// A connection whose packets are lost is dropped, and the next call succeeds as soon as the peer is reachable.
+func TestPoolReconnectsAfterReset(t *testing.T) {
 	silent, err := net.Listen("tcp", "127.0.0.1:0") // takes connections in, says nothing
 	require.NoError(t, err)
 	defer silent.Close()
@@ -234,10 +234,10 @@ func TestOffset(t *testing.T) {
 		{"10.0.0.1:8848", ClusterOffset, "10.0.0.1:9849", ""},
 		{"10.0.0.1:8848", RaftOffset, "10.0.0.1:7848", ""},
 		{"[::1]:8848", SDKOffset, "[::1]:9848", ""},
-		{"10.0.0.1", ClusterOffset, "", "want ip:port"},
-		{"10.0.0.1:x", ClusterOffset, "", "want a port"},
-		{"10.0.0.1:900", RaftOffset, "", "-1000 is a port too"},
-		{"10.0.0.1:65000", ClusterOffset, "", "+1001 is a port too"},
+		{"10.0.0.1", ClusterOffset, "", "must be ip:port"},
+		{"10.0.0.1:x", ClusterOffset, "", "the port must be a number"},
+		{"10.0.0.1:900", RaftOffset, "", "valid port with an offset of -1000"},
+		{"10.0.0.1:65000", ClusterOffset, "", "valid port with an offset of +1001"},
 	} {
 		got, err := Offset(test.member, test.offset)
 		require.Equal(t, test.want, got)

@@ -33,8 +33,8 @@ const (
 	closeGrace = 200 * time.Millisecond
 	// resetTime is how long a client has to answer a ConnectResetRequest.
 	resetTime = 3 * time.Second
-	// maxConversations limits a connection's streams. It needs one, and another if that ended unnoticed.
-	maxConversations = 4
+	// maxClientStreams limits a connection's streams. It needs one, and another if that ended unnoticed.
+	maxClientStreams = 4
 	// maxRequests limits a connection's concurrent requests and streams, each of up to MaxMessage bytes.
 	maxRequests = 256
 )
@@ -192,16 +192,17 @@ func (s *SDK) enter(c *Connection) error {
 	defer s.mu.Unlock()
 	if s.entered[c.ID] {
 		return status.Error(codes.AlreadyExists,
-			"the connection is being set up: want one ConnectionSetupRequest at a time")
+			"the connection is already being set up; send one ConnectionSetupRequest at a time")
 	}
 	if most := s.options.Most; most > 0 && len(s.entered) >= most {
 		s.refused++
-		return status.Errorf(codes.ResourceExhausted, "this node has its %d connections: want another node", most)
+		return status.Errorf(codes.ResourceExhausted, "this node has reached its limit of %d connections; try "+
+			"another node", most)
 	}
 	if most := s.options.MostPerIP; most > 0 && s.hosts[c.host] >= most {
 		s.refused++
 		return status.Errorf(codes.ResourceExhausted,
-			"this node has its %d connections from %s: want fewer, or another node", most, c.host)
+			"this node has reached its limit of %d connections from %s; close some or try another node", most, c.host)
 	}
 	s.entered[c.ID] = true
 	s.hosts[c.host]++
@@ -215,7 +216,7 @@ func (s *SDK) Refused() uint64 {
 	return s.refused + s.unfinished.refused()
 }
 
-// unregister forgets a connection that has ended or is given up.
+// unregister forgets a connection that has ended or has been evicted.
 func (s *SDK) unregister(id string) {
 	s.mu.Lock()
 	c := s.connections[id]

@@ -192,7 +192,7 @@ func TestReset(t *testing.T) {
 	server.Reset(t.Context(), "1_127.0.0.1_1", "") // nobody
 }
 
-// A server that stops ends its streams in good order.
+// A server that stops ends its streams cleanly.
 func TestStopEndsStreams(t *testing.T) {
 	server, client, opened, _ := serveSDK(t)
 	client.setUp(opened, `{}`)
@@ -200,7 +200,7 @@ func TestStopEndsStreams(t *testing.T) {
 	require.Error(t, client.stream.RecvMsg(new(Payload)))
 }
 
-// A client that is silent is suspected once, and acquitted by any sign of life.
+// A silent client is probed once, and any message from it ends the suspicion.
 func TestSuspicion(t *testing.T) {
 	c := &Connection{heard: time.Now().Add(-idleTime)}
 	require.True(t, c.startProbe())

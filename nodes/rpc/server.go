@@ -149,7 +149,7 @@ func Handle[Request, Response any](s *Server, answer func(context.Context, *Requ
 
 // unreadable returns Nacos's error for a malformed body. That gives no details, so they are logged.
 func (s *Server) unreadable(err error) error {
-	s.logger.Debug("a request could not be read", "error", err.Error())
+	s.logger.Debug("could not decode a request", "error", err.Error())
 	if errors.Is(err, errNull) {
 		return &Error{CodeUnreadable, "Invalid request"}
 	}

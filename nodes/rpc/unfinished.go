@@ -8,7 +8,7 @@ import (
 // maxUnfinished limits a server's incomplete messages, in bytes. gRPC alone allows MaxMessage per stream.
 const maxUnfinished = 128 << 20
 
-// unfinished counts what a server keeps of unfinished messages.
+// unfinished counts the bytes of partly received messages that a server holds.
 type unfinished struct {
 	most int64
 
