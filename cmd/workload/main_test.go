@@ -49,7 +49,7 @@ func TestCommandRefuses(t *testing.T) {
 	var stdout, stderr bytes.Buffer
 	require.Equal(t, statusFailed,
 		command(t.Context(), []string{"--nodes", "n1=10.0.0.1:8848", "--load", goodLoad}, &stdout, &stderr))
-	require.Contains(t, stderr.String(), `node \"10.0.0.1:8848\": want a base URL`)
+	require.Contains(t, stderr.String(), `node \"10.0.0.1:8848\": must be a base URL`)
 }
 
 func TestCommandHelps(t *testing.T) {

@@ -237,7 +237,7 @@ func TestEndsInTheMiddle(t *testing.T) {
 		require.Equal(t, end, last.T)
 		givenUp := 0
 		for _, r := range history.Records {
-			if strings.Contains(r.Error, "given up") {
+			if strings.Contains(r.Error, "request abandoned") {
 				givenUp++
 				require.Equal(t, model.Unknown, r.Phase)
 				require.Equal(t, end, r.T)

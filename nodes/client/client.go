@@ -56,17 +56,17 @@ type Client struct {
 // New returns a client; it connects when it is first used.
 func New(config Config) (*Client, error) {
 	if len(config.Nodes) == 0 {
-		return nil, errors.New("client without nodes: want at least one base URL such as http://10.0.0.1:8848")
+		return nil, errors.New("the client has no nodes; it needs at least one base URL such as http://10.0.0.1:8848")
 	}
 	if config.Timeout <= 0 {
-		return nil, fmt.Errorf("client with a time-out of %v: want more than 0", config.Timeout)
+		return nil, fmt.Errorf("client timeout %v: must be positive", config.Timeout)
 	}
 	c := &Client{timeout: config.Timeout, agent: cmp.Or(config.UserAgent, javaAgent), session: config.Session}
 	for _, node := range config.Nodes {
 		base, err := url.Parse(node)
 		if err != nil || base.Scheme != "http" || base.Host == "" ||
 			strings.Trim(base.Path, "/") != "" || base.RawQuery != "" {
-			return nil, fmt.Errorf("node %q: want a base URL such as http://10.0.0.1:8848", node)
+			return nil, fmt.Errorf("node %q: must be a base URL such as http://10.0.0.1:8848", node)
 		}
 		c.nodes = append(c.nodes, "http://"+base.Host+apiPrefix)
 	}
@@ -123,7 +123,7 @@ type request struct {
 // call sends a request along a route.
 func (c *Client) call(ctx context.Context, route Route, r request) Answer {
 	if route.first < 0 || route.first >= len(c.nodes) {
-		err := fmt.Errorf("%s %s: node %d: want 0 to %d", r.method, r.path, route.first, len(c.nodes)-1)
+		err := fmt.Errorf("%s %s: node %d: must be between 0 and %d", r.method, r.path, route.first, len(c.nodes)-1)
 		return Answer{Outcome: model.Fail, Err: err}
 	}
 	for attempt := 0; ; attempt++ {
@@ -175,7 +175,7 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 	if token != "" {
 		httpRequest.Header.Set("Authorization", "Bearer "+token)
 	}
-	// The transport itself, not an http.Client: redirects and cookies are no part of this protocol.
+	// Use the transport directly, not an http.Client: this protocol has no redirects or cookies.
 	response, err := c.transport.RoundTrip(httpRequest)
 	if err != nil {
 		if wire.untouched(ctx) {
@@ -197,7 +197,7 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 	case response.StatusCode/100 != 2:
 		answer.Err = fmt.Errorf("status %d: %s", response.StatusCode, quote(body))
 	case err != nil:
-		answer.Err = fmt.Errorf("answer breaks off after %s: %w", quote(body), c.explain(parent, true, err))
+		answer.Err = fmt.Errorf("answer truncated after %s: %w", quote(body), c.explain(parent, true, err))
 	case len(body) > answerLimit:
 		answer.Err = fmt.Errorf("answer is longer than %d bytes: %s", answerLimit, quote(body))
 	default:
@@ -216,7 +216,7 @@ func (c *Client) explain(parent context.Context, connected bool, err error) erro
 	var timeout interface{ Timeout() bool }
 	switch {
 	case parent.Err() != nil:
-		return fmt.Errorf("given up: %w", parent.Err())
+		return fmt.Errorf("request abandoned: %w", parent.Err())
 	case !errors.As(err, &timeout) || !timeout.Timeout():
 		return err
 	case connected:

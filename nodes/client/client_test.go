@@ -34,7 +34,7 @@ const (
 	first  = "10.0.0.1:8848"
 	second = "10.0.0.2:8848"
 	third  = "10.0.0.3:8848"
-	// patience is virtual: it costs a test nothing.
+	// patience is the request timeout. It passes in virtual time, so it does not slow tests down.
 	patience  = 3 * time.Second
 	emptyList = `{"name":"DEFAULT_GROUP@@orders","hosts":[]}`
 )
@@ -51,8 +51,8 @@ func newClient(t *testing.T, dial func(context.Context, string, string) (net.Con
 	return c
 }
 
-// A token that a node refuses is replaced, once, and what was refused sent again; a token that is new is believed in.
-func TestTokensAreShown(t *testing.T) {
+// A refused token is replaced once and the request is sent again. A fresh token is not replaced.
+func TestTokensAreSent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := clienttest.New(t)
 		given, refused, shown := 0, "", []string(nil)
@@ -145,7 +145,7 @@ func TestOutcomes(t *testing.T) {
 		{"switching protocols", answering(101, ""), model.Unknown, model.Fail, 101, "status 101"},
 		{"garbage", answering(200, "<html>"), model.Unknown, model.Fail, 200, `got "<html>"`},
 		{"nothing", answering(200, ""), model.Unknown, model.Fail, 200, `got ""`},
-		{"breaks off", breakingOff("o"), model.Unknown, model.Fail, 200, `answer breaks off after "o"`},
+		{"breaks off", breakingOff("o"), model.Unknown, model.Fail, 200, `answer truncated after "o"`},
 		{"hangs in the middle", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			breakingOff("o")(w, r)
 			w.(http.Flusher).Flush()
@@ -238,7 +238,7 @@ func TestBrokenConnections(t *testing.T) {
 	}
 }
 
-// A connection that is kept and dies unnoticed must not make a certain failure of what never left, nor send a write
+// When a pooled connection dies unnoticed, an unsent request must not fail because of it, and a write must not be sent
 // twice.
 func TestKeptConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -269,7 +269,7 @@ func TestKeptConnections(t *testing.T) {
 	})
 }
 
-func TestGivenUp(t *testing.T) {
+func TestAbandonedRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := clienttest.New(t)
 		network.Serve(first, http.HandlerFunc(hanging))
@@ -280,7 +280,7 @@ func TestGivenUp(t *testing.T) {
 		began := time.Now()
 		answer := registry.Register(ctx, client.From(0), orders, instance)
 		require.Equal(t, model.Unknown, answer.Outcome)
-		require.ErrorContains(t, answer.Err, "given up")
+		require.ErrorContains(t, answer.Err, "request abandoned")
 		require.ErrorIs(t, answer.Err, context.DeadlineExceeded)
 		require.Equal(t, time.Second, time.Since(began))
 
@@ -354,11 +354,11 @@ func TestFailover(t *testing.T) {
 	t.Run("no such node", func(t *testing.T) {
 		answer := newClient(t, nil).Register(t.Context(), client.Only(3), orders, instance)
 		require.Equal(t, model.Fail, answer.Outcome)
-		require.ErrorContains(t, answer.Err, "node 3: want 0 to 2")
+		require.ErrorContains(t, answer.Err, "node 3: must be between 0 and 2")
 	})
 }
 
-func TestBeatAnswers(t *testing.T) {
+func TestHeartbeatAnswers(t *testing.T) {
 	for _, c := range []struct {
 		body string
 		want model.Phase
@@ -366,8 +366,8 @@ func TestBeatAnswers(t *testing.T) {
 	}{
 		{`{"clientBeatInterval":5000,"code":10200,"lightBeatEnabled":true}`, model.OK, ""},
 		{`{"clientBeatInterval":5000,"code":20404,"lightBeatEnabled":true}`, model.Fail, "does not know this instance"},
-		{`{"clientBeatInterval":5000,"lightBeatEnabled":true}`, model.Unknown, "want code 10200 or 20404"},
-		{`ok`, model.Unknown, `want a beat's answer`},
+		{`{"clientBeatInterval":5000,"lightBeatEnabled":true}`, model.Unknown, "must have code 10200 or 20404"},
+		{`ok`, model.Unknown, `the answer to a heartbeat must be JSON`},
 	} {
 		t.Run(c.body, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -384,7 +384,7 @@ func TestBeatAnswers(t *testing.T) {
 	}
 }
 
-// What goes over the wire, held against what Nacos's Java client sends.
+// The requests on the wire are compared with those of Nacos's Java client.
 func TestRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var got *http.Request
@@ -462,12 +462,12 @@ func TestNewRefuses(t *testing.T) {
 		config client.Config
 		says   string
 	}{
-		{client.Config{Timeout: patience}, "client without nodes"},
-		{client.Config{Nodes: []string{"http://a:1"}}, "time-out of 0s"},
-		{client.Config{Nodes: []string{"a:1"}, Timeout: patience}, `node "a:1": want a base URL`},
-		{client.Config{Nodes: []string{"http://"}, Timeout: patience}, "want a base URL"},
-		{client.Config{Nodes: []string{"https://a:1"}, Timeout: patience}, "want a base URL"},
-		{client.Config{Nodes: []string{"http://a:1/nacos"}, Timeout: patience}, "want a base URL"},
+		{client.Config{Timeout: patience}, "the client has no nodes"},
+		{client.Config{Nodes: []string{"http://a:1"}}, "client timeout 0s"},
+		{client.Config{Nodes: []string{"a:1"}, Timeout: patience}, `node "a:1": must be a base URL`},
+		{client.Config{Nodes: []string{"http://"}, Timeout: patience}, "must be a base URL"},
+		{client.Config{Nodes: []string{"https://a:1"}, Timeout: patience}, "must be a base URL"},
+		{client.Config{Nodes: []string{"http://a:1/nacos"}, Timeout: patience}, "must be a base URL"},
 		{client.Config{Nodes: []string{"http://a:1/", "%"}, Timeout: patience}, `node "%"`},
 	} {
 		_, err := client.New(c.config)
@@ -475,7 +475,7 @@ func TestNewRefuses(t *testing.T) {
 	}
 }
 
-// The real thing, on real sockets, once.
+// One test uses real sockets.
 func TestOverTCP(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)

@@ -13,7 +13,7 @@ import (
 	"muster/model"
 )
 
-// Codes of a beat's answer (naming/misc/NamingResponseCode).
+// Codes in the answer to a heartbeat (naming/misc/NamingResponseCode).
 const (
 	beatTaken         = 10200
 	beatNotRegistered = 20404
@@ -40,14 +40,14 @@ func (c *Client) Deregister(ctx context.Context, route Route, service model.Serv
 	return c.call(ctx, route, write(http.MethodDelete, "/instance", parameters))
 }
 
-// Beat sends a light beat, which only names the instance, as the SDKs do (InstanceController.beat). For an unknown
-// instance it fails with ErrNotRegistered, where a full beat would register it.
+// Beat sends a light heartbeat, which only names the instance, as the SDKs do (InstanceController.beat). For an unknown
+// instance it fails with ErrNotRegistered, whereas a full heartbeat would register it.
 func (c *Client) Beat(ctx context.Context, route Route, service model.Service, instance model.Instance) Answer {
 	_, answer := c.BeatTold(ctx, route, service, instance)
 	return answer
 }
 
-// BeatTold is like Beat and also returns the node's clientBeatInterval, or 0.
+// BeatTold is like Beat and also returns the heartbeat interval that the node asks for (clientBeatInterval), or 0.
 func (c *Client) BeatTold(
 	ctx context.Context, route Route, service model.Service, instance model.Instance,
 ) (interval time.Duration, answer Answer) {
@@ -60,8 +60,8 @@ func (c *Client) BeatTold(
 	return interval, answer
 }
 
-// longestBeat is the longest beat interval accepted from a node, in milliseconds.
-const longestBeat = int64(24 * time.Hour / time.Millisecond)
+// maxHeartbeatMillis is the longest heartbeat interval accepted from a node, in milliseconds.
+const maxHeartbeatMillis = int64(24 * time.Hour / time.Millisecond)
 
 func acceptBeat(body []byte) (interval time.Duration, err error) {
 	var answer struct {
@@ -69,9 +69,10 @@ func acceptBeat(body []byte) (interval time.Duration, err error) {
 		Interval int64 `json:"clientBeatInterval"`
 	}
 	if err := json.Unmarshal(body, &answer); err != nil {
-		return 0, fmt.Errorf("want a beat's answer such as {\"code\":%d}, got %s: %w", beatTaken, quote(body), err)
+		return 0, fmt.Errorf("the answer to a heartbeat must be JSON such as {\"code\":%d}, got %s: "+
+			"%w", beatTaken, quote(body), err)
 	}
-	if answer.Interval > 0 && answer.Interval <= longestBeat {
+	if answer.Interval > 0 && answer.Interval <= maxHeartbeatMillis {
 		interval = time.Duration(answer.Interval) * time.Millisecond
 	}
 	switch answer.Code {
@@ -80,14 +81,15 @@ func acceptBeat(body []byte) (interval time.Duration, err error) {
 	case beatNotRegistered:
 		return interval, ErrNotRegistered
 	}
-	return 0, fmt.Errorf("want code %d or %d in a beat's answer, got %s", beatTaken, beatNotRegistered, quote(body))
+	return 0, fmt.Errorf("the answer to a heartbeat must have code %d or %d, got "+
+		"%s", beatTaken, beatNotRegistered, quote(body))
 }
 
 // write returns a modifying request that expects the response "ok".
 func write(method, path string, parameters url.Values) request {
 	return request{method: method, path: path, parameters: parameters, write: true, accept: func(body []byte) error {
 		if string(body) != "ok" {
-			return fmt.Errorf("want the answer \"ok\", got %s", quote(body))
+			return fmt.Errorf("the answer must be \"ok\", got %s", quote(body))
 		}
 		return nil
 	}}

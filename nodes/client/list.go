@@ -94,8 +94,8 @@ type Listing struct {
 	CacheFor time.Duration
 }
 
-// listedService is the part of a ServiceInfo (api/naming/pojo/ServiceInfo.java) that matters here. Pointers tell a
-// field that is absent from one that is zero.
+// listedService is the part of a ServiceInfo (api/naming/pojo/ServiceInfo.java) that matters here. Pointers distinguish
+// an absent field from a zero one.
 type listedService struct {
 	Name        *string           `json:"name"`
 	Clusters    string            `json:"clusters"`
@@ -123,14 +123,14 @@ func ParseListing(body []byte, service model.Service) (Listing, error) {
 	if !ok {
 		listed = listedService{}
 		if err := json.Unmarshal(body, &listed); err != nil {
-			return Listing{}, fmt.Errorf("list of %s: want a JSON object, got %s: %w", service, quote(body), err)
+			return Listing{}, fmt.Errorf("list of %s: must be a JSON object, got %s: %w", service, quote(body), err)
 		}
 	}
 	switch {
 	case listed.Name == nil || listed.Hosts == nil:
-		return Listing{}, fmt.Errorf("list of %s: want the fields name and hosts, got %s", service, quote(body))
+		return Listing{}, fmt.Errorf("list of %s: must have the fields name and hosts, got %s", service, quote(body))
 	case *listed.Name != service.GroupedName() && *listed.Name != service.Name:
-		return Listing{}, fmt.Errorf("list of %s: it is about another service: %s", service, quote(body))
+		return Listing{}, fmt.Errorf("list of %s: the answer is for another service: %s", service, quote(body))
 	}
 	instances := make([]model.Instance, 0, len(*listed.Hosts))
 	for i, host := range *listed.Hosts {
@@ -149,7 +149,7 @@ func ParseListing(body []byte, service model.Service) (Listing, error) {
 	}, nil
 }
 
-// The fields that are read of a list and of its hosts.
+// The fields that are read from a list and from its hosts.
 var (
 	listFields = []string{"name", "clusters", "hosts", "lastRefTime", "cacheMillis"}
 	hostFields = []string{"ip", "port", "weight", "healthy", "enabled", "ephemeral", "clusterName", "metadata"}
@@ -210,11 +210,11 @@ func (h listedInstance) instance() (model.Instance, error) {
 	case h.IP == nil || h.Port == nil || h.Weight == nil ||
 		h.Healthy == nil || h.Enabled == nil || h.Ephemeral == nil || h.Cluster == nil:
 		return model.Instance{}, errors.New(
-			"want the fields ip, port, weight, healthy, enabled, ephemeral and clusterName")
+			"must have the fields ip, port, weight, healthy, enabled, ephemeral and clusterName")
 	case *h.IP == "":
-		return model.Instance{}, errors.New("its ip is empty")
+		return model.Instance{}, errors.New("ip is empty")
 	case *h.Port < 0 || *h.Port > 65535:
-		return model.Instance{}, fmt.Errorf("port %d: want 0 to 65535", *h.Port)
+		return model.Instance{}, fmt.Errorf("port %d: must be between 0 and 65535", *h.Port)
 	}
 	instance := model.Instance{
 		IP: *h.IP, Port: *h.Port, Cluster: *h.Cluster,

@@ -48,17 +48,17 @@ func TestParseListingRefuses(t *testing.T) {
 	for _, c := range []struct{ name, replace, with, says string }{
 		{"cut short", `"valid":true}`, ``, "unexpected end of JSON input"},
 		{"something after it", `"valid":true}`, `"valid":true} {}`, "invalid character '{' after top-level value"},
-		{"another service", `"name":"DEFAULT_GROUP@@orders"`, `"name":"DEFAULT_GROUP@@carts"`, "about another service"},
-		{"no name", `"name":"DEFAULT_GROUP@@orders",`, ``, "want the fields name and hosts"},
-		{"hosts missing", `"hosts"`, `"ghosts"`, "want the fields name and hosts"},
-		{"no ip", `"ip":"198.18.144.1",`, ``, "host 0: want the fields ip"},
-		{"empty ip", `"ip":"198.18.144.1"`, `"ip":""`, "its ip is empty"},
-		{"no health", `"healthy":true,`, ``, "want the fields ip, port, weight, healthy"},
+		{"another service", `"name":"DEFAULT_GROUP@@orders"`, `"name":"DEFAULT_GROUP@@carts"`, "for another service"},
+		{"no name", `"name":"DEFAULT_GROUP@@orders",`, ``, "must have the fields name and hosts"},
+		{"hosts missing", `"hosts"`, `"ghosts"`, "must have the fields name and hosts"},
+		{"no ip", `"ip":"198.18.144.1",`, ``, "host 0: must have the fields ip"},
+		{"empty ip", `"ip":"198.18.144.1"`, `"ip":""`, "host 0: ip is empty"},
+		{"no health", `"healthy":true,`, ``, "must have the fields ip, port, weight, healthy"},
 		{"null cluster", `"clusterName":"DEFAULT"`, `"clusterName":null`, "clusterName"},
-		{"port too high", `"port":8080`, `"port":65536`, "port 65536: want 0 to 65535"},
-		{"port with a fraction", `"port":8080`, `"port":80.5`, "want a JSON object"},
-		{"weight that is text", `"weight":2.0`, `"weight":"NaN"`, "want a JSON object"},
-		{"metadata that is text", `"metadata":{"a":"1"}`, `"metadata":"a=1"`, "want a JSON object"},
+		{"port too high", `"port":8080`, `"port":65536`, "port 65536: must be between 0 and 65535"},
+		{"port with a fraction", `"port":8080`, `"port":80.5`, "must be a JSON object"},
+		{"weight that is text", `"weight":2.0`, `"weight":"NaN"`, "must be a JSON object"},
+		{"metadata that is text", `"metadata":{"a":"1"}`, `"metadata":"a=1"`, "must be a JSON object"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			body := strings.Replace(nacos2List, c.replace, c.with, 1)
@@ -75,7 +75,7 @@ func TestParseListingRefuses(t *testing.T) {
 	}
 }
 
-// Whatever a registry answers, decoding ends with a list that can stand in a history or with an error.
+// For any answer, decoding returns either an error or a list that is valid in a history.
 func FuzzParseListing(f *testing.F) {
 	for _, body := range []string{nacos2List, nacos1List, nacos1Unknown, "null", `{"name":"orders","hosts":[{}]}`} {
 		f.Add([]byte(body))

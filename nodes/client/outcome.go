@@ -11,8 +11,8 @@ import (
 	"muster/model"
 )
 
-// ErrNotRegistered is a beat's answer for an instance that the registry does not know
-// (NamingResponseCode.RESOURCE_NOT_FOUND, 20404): the client has to register it again.
+// ErrNotRegistered is the result of a heartbeat for an instance that the registry does not know
+// (NamingResponseCode.RESOURCE_NOT_FOUND, 20404). The client has to register the instance again.
 var ErrNotRegistered = errors.New("the registry does not know this instance (code 20404)")
 
 // Answer is how a call ended.
@@ -22,7 +22,7 @@ type Answer struct {
 	Outcome model.Phase
 	// Node is the index in Config.Nodes of the last node called.
 	Node int
-	// Status is the HTTP status of the answer, or the error code of one over gRPC (200 for a success); 0 if none came.
+	// Status is the HTTP status or the gRPC error code of the answer (200 for a success), or 0 if there was no answer.
 	Status int
 	// Err is non-nil unless the outcome is OK.
 	Err error
@@ -40,7 +40,8 @@ func (a Answer) worthAnotherNode(write bool) bool {
 	return true
 }
 
-// wire watches what one request leaves on its connection, to tell "never sent" from "perhaps received".
+// wire tracks the bytes that one request writes to its connection, to distinguish "never sent" from "possibly
+// received".
 type wire struct {
 	connection *countedConn
 	// before is the connection's byte count before this request. Connections are reused.

@@ -61,7 +61,7 @@ type Client struct {
 	notify sync.Mutex
 }
 
-// New returns a client. Close it in the end.
+// New returns a client. The caller must close it.
 func New(options Options) (*Client, error) {
 	c := &Client{
 		options: options, log: options.Log, beats: map[provided]context.CancelFunc{},
@@ -103,7 +103,7 @@ func New(options Options) (*Client, error) {
 	return c, nil
 }
 
-// Close ends beats, polls and pushes. What is registered stays until the nodes miss its beats.
+// Close stops heartbeats, polls and pushes. Registered instances stay until the nodes expire them.
 func (c *Client) Close() error {
 	c.cancel()
 	var err error
@@ -129,17 +129,17 @@ func (c *Client) seenFrom(local net.Addr) {
 // route returns a failover route from a random node.
 func (c *Client) route() client.Route { return client.From(c.options.Draw(len(c.options.Nodes))) }
 
-// provided names an instance that the client beats for.
+// provided identifies an instance that the client sends heartbeats for.
 type provided struct {
 	service model.Service
 	key     model.InstanceKey
 }
 
-// defaultBeat is the beat interval until a node sets one (Constants.DEFAULT_HEART_BEAT_INTERVAL).
-const defaultBeat = 5 * time.Second
+// defaultHeartbeat is the heartbeat interval until a node sets one (Constants.DEFAULT_HEART_BEAT_INTERVAL).
+const defaultHeartbeat = 5 * time.Second
 
-// Register adds an instance or replaces the one at its address. For an ephemeral instance the client beats until
-// Deregister, even if this call fails. It registers again whenever the nodes do not know the instance.
+// Register adds an instance or replaces the one at its address. For an ephemeral instance the client sends heartbeats
+// until Deregister, even if this call fails. It registers again whenever the nodes do not know the instance.
 func (c *Client) Register(ctx context.Context, service model.Service, instance model.Instance) client.Answer {
 	if !instance.Ephemeral {
 		return c.http.Register(ctx, c.route(), service, instance)
@@ -157,7 +157,7 @@ func (c *Client) Register(ctx context.Context, service model.Service, instance m
 	return answer
 }
 
-// Deregister removes an instance and stops its beats. It succeeds even if there was none.
+// Deregister removes an instance and stops its heartbeats. It succeeds even if there was no such instance.
 func (c *Client) Deregister(ctx context.Context, service model.Service, instance model.Instance) client.Answer {
 	id := provided{service, instance.Key()}
 	c.mu.Lock()
@@ -169,10 +169,10 @@ func (c *Client) Deregister(ctx context.Context, service model.Service, instance
 	return c.http.Deregister(ctx, c.route(), service, instance)
 }
 
-// keepAlive beats for an instance (BeatReactor.BeatTask). A beat that fails is not repeated: the next comes soon
-// enough.
+// keepAlive sends the heartbeats of an instance (BeatReactor.BeatTask). A failed heartbeat is not retried, because the
+// next one follows soon.
 func (c *Client) keepAlive(ctx context.Context, service model.Service, instance model.Instance) {
-	for interval := defaultBeat; pause(ctx, interval); {
+	for interval := defaultHeartbeat; pause(ctx, interval); {
 		wanted, answer := c.http.BeatTold(ctx, c.route(), service, instance)
 		if wanted > 0 {
 			interval = wanted
@@ -187,7 +187,7 @@ func (c *Client) keepAlive(ctx context.Context, service model.Service, instance 
 	}
 }
 
-// unknown reports whether a beat was for an instance that the nodes do not know.
+// unknown reports whether a heartbeat was for an instance that the nodes do not know.
 func unknown(answer client.Answer) bool { return errors.Is(answer.Err, client.ErrNotRegistered) }
 
 // equal compares all fields of two instances.

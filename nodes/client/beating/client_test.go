@@ -32,7 +32,7 @@ var (
 
 const one, two = "10.0.0.1:8848", "10.0.0.2:8848"
 
-// fake is as much of a node as the client needs. It notes when it was asked for what, in seconds since the test began.
+// fake is a minimal node. It records each request with its time, in seconds since the test began.
 type fake struct {
 	mu       sync.Mutex
 	began    time.Time
@@ -106,7 +106,7 @@ func newClient(t *testing.T, network *clienttest.Network, change func(*beating.O
 	return c
 }
 
-func TestBeats(t *testing.T) {
+func TestHeartbeats(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network, node := clienttest.New(t), newFake()
 		network.Serve(one, node)
@@ -128,7 +128,7 @@ func TestBeats(t *testing.T) {
 	})
 }
 
-func TestBeatsElsewhereWhenANodeIsGone(t *testing.T) {
+func TestHeartbeatsFailOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network, node := clienttest.New(t), newFake()
 		network.Serve(two, node)
@@ -161,7 +161,7 @@ func TestPollsAndBacksOff(t *testing.T) {
 		time.Sleep(time.Hour)
 		require.Len(t, node.when("GET /list"), 8)
 
-		// No node answers: what was last believed is there. It was empty.
+		// No node answers, so the cached list is used. It was empty.
 		network.Stop(one)
 		other := newClient(t, network, func(o *beating.Options) { o.Cache = folder })
 		var from []int

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Whatever a datagram holds, it is read or refused.
+// Any datagram is either parsed or rejected.
 func FuzzPush(f *testing.F) {
 	f.Add([]byte(`{"type":"dom","data":"{\"name\":\"g@@s\",\"hosts\":[]}","lastRefTime":3944415321578}`))
 	f.Add([]byte("\x1f\x8b\x08\x00"))

@@ -221,7 +221,7 @@ func (c *Client) pushed(datagram []byte, from net.Addr) (ack []byte, err error) 
 	}
 	host, _, err := net.SplitHostPort(from.String())
 	if err != nil {
-		return nil, fmt.Errorf("where a push came from: %w", err)
+		return nil, fmt.Errorf("invalid sender address of a push: %w", err)
 	}
 	c.mu.Lock()
 	var keys []subscriptionKey
@@ -263,20 +263,20 @@ func parsePush(text []byte) (push, error) {
 		LastRefTime json.Number `json:"lastRefTime"`
 	}
 	if err := json.Unmarshal(text, &envelope); err != nil {
-		return push{}, fmt.Errorf("a push: %w", err)
+		return push{}, fmt.Errorf("invalid push: %w", err)
 	}
 	if envelope.Type != "dom" && envelope.Type != "service" {
-		return push{}, fmt.Errorf("a push of type %q: want dom or service", envelope.Type)
+		return push{}, fmt.Errorf("invalid push type %q: must be dom or service", envelope.Type)
 	}
 	var about struct {
 		Name     string `json:"name"`
 		Clusters string `json:"clusters"`
 	}
 	if err := json.Unmarshal([]byte(envelope.Data), &about); err != nil {
-		return push{}, fmt.Errorf("the data of a push: %w", err)
+		return push{}, fmt.Errorf("invalid data in a push: %w", err)
 	}
 	if !strings.Contains(about.Name, "@@") {
-		return push{}, fmt.Errorf("a push about %q: want group@@service", about.Name)
+		return push{}, fmt.Errorf("invalid service name %q in a push: must be group@@service", about.Name)
 	}
 	return push{envelope.LastRefTime, envelope.Data, about.Name, about.Clusters}, nil
 }
@@ -288,14 +288,14 @@ func unpack(datagram []byte) ([]byte, error) {
 	}
 	r, err := gzip.NewReader(bytes.NewReader(datagram))
 	if err != nil {
-		return nil, fmt.Errorf("unpack a push: %w", err)
+		return nil, fmt.Errorf("decompress a push: %w", err)
 	}
 	text, err := io.ReadAll(io.LimitReader(r, unpackedLimit+1))
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("unpack a push: %w", err)
+		return nil, fmt.Errorf("decompress a push: %w", err)
 	case len(text) > unpackedLimit:
-		return nil, fmt.Errorf("unpack a push: it is longer than %d bytes", unpackedLimit)
+		return nil, fmt.Errorf("decompress a push: the result is longer than %d bytes", unpackedLimit)
 	}
 	return text, nil
 }

@@ -37,18 +37,18 @@ func (f Folder) Keep(listing client.Listing) error {
 	}
 	text, err := json.Marshal(kept(listing))
 	if err != nil {
-		return fmt.Errorf("keep the list of %s: %w", listing.Service, err)
+		return fmt.Errorf("cache the list of %s: %w", listing.Service, err)
 	}
 	path := f.file(listing.Service, listing.Clusters)
 	if err := os.MkdirAll(string(f), 0o777); err != nil {
-		return fmt.Errorf("keep the list of %s: %w", listing.Service, err)
+		return fmt.Errorf("cache the list of %s: %w", listing.Service, err)
 	}
 	// The rename keeps readers from seeing half a file. A cache needs no fsync.
 	if err = os.WriteFile(path+".new", text, 0o666); err == nil {
 		err = os.Rename(path+".new", path)
 	}
 	if err != nil {
-		return fmt.Errorf("keep the list of %s: %w", listing.Service, err)
+		return fmt.Errorf("cache the list of %s: %w", listing.Service, err)
 	}
 	return nil
 }
@@ -67,10 +67,10 @@ func (f Folder) Find(service model.Service, clusters string) (client.Listing, bo
 		err = json.Unmarshal(text, &found)
 	}
 	if err == nil && (found.Service != service || found.Clusters != clusters) {
-		err = fmt.Errorf("it is about %s in %q", found.Service, found.Clusters)
+		err = fmt.Errorf("the file is for service %s and clusters %q", found.Service, found.Clusters)
 	}
 	if err != nil {
-		return client.Listing{}, false, fmt.Errorf("the list of %s that was kept in %s: %w",
+		return client.Listing{}, false, fmt.Errorf("read the cached list of %s from %s: %w",
 			service, f.file(service, clusters), err)
 	}
 	return client.Listing(found), true, nil

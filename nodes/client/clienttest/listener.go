@@ -85,7 +85,7 @@ func (n *Network) Cut(address string) {
 	}
 }
 
-// Mend undoes Cut for new connections.
+// Mend heals the link: it undoes Cut for new connections.
 func (n *Network) Mend(address string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -99,7 +99,7 @@ type line struct {
 	cut atomic.Bool
 }
 
-// Write loses what is written once the line is cut.
+// Write discards the bytes once the line is cut.
 func (l *line) Write(bytes []byte) (int, error) {
 	if l.cut.Load() {
 		return len(bytes), nil

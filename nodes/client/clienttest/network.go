@@ -100,7 +100,7 @@ func (s *server) Accept() (net.Conn, error) {
 	case connection := <-s.connections:
 		return connection, nil
 	case <-s.closed:
-		return nil, errors.New("the server has ended")
+		return nil, errors.New("the server is closed")
 	}
 }
 

@@ -94,16 +94,16 @@ type Client struct {
 	subscriptions map[subscriptionKey]*subscription
 }
 
-// New returns a client, which begins to connect at once. Close it in the end.
+// New returns a client, which starts connecting immediately. The caller must close it.
 func New(options Options) (*Client, error) {
 	if len(options.Servers) == 0 {
-		return nil, errors.New("client without servers: want at least one address such as 10.0.0.1:8848")
+		return nil, errors.New("the client has no servers; it needs at least one address such as 10.0.0.1:8848")
 	}
 	if options.First < 0 || options.First >= len(options.Servers) {
-		return nil, fmt.Errorf("first server %d: want 0 to %d", options.First, len(options.Servers)-1)
+		return nil, fmt.Errorf("first server %d: must be between 0 and %d", options.First, len(options.Servers)-1)
 	}
 	if options.Timeout < 0 {
-		return nil, fmt.Errorf("client with a time-out of %v: want more than 0, or 0 for %v",
+		return nil, fmt.Errorf("client timeout %v: must be positive, or 0 for the default of %v",
 			options.Timeout, DefaultTimeout)
 	}
 	options.Timeout = cmp.Or(options.Timeout, DefaultTimeout)
@@ -121,7 +121,7 @@ func New(options Options) (*Client, error) {
 	for _, server := range options.Servers {
 		address, err := rpc.Offset(server, rpc.SDKOffset)
 		if err != nil {
-			return nil, fmt.Errorf("server of a client: %w", err)
+			return nil, fmt.Errorf("invalid server address: %w", err)
 		}
 		c.addresses = append(c.addresses, address)
 	}

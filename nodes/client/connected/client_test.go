@@ -33,13 +33,13 @@ var (
 	}
 )
 
-// cluster is a network with nodes that know nothing of each other: the parts of a node that SDKs speak to.
+// cluster is a network of independent nodes that have only the parts that SDKs talk to.
 type cluster struct {
 	t       *testing.T
 	network *clienttest.Network
 	names   []string
 	nodes   map[string]*node
-	// guard says who may do what; nil: everybody everything.
+	// guard authorizes requests; nil permits everything.
 	guard *auth.Guard
 }
 
@@ -221,7 +221,7 @@ func TestLeavesANodeThatDoesNotAnswer(t *testing.T) {
 				break
 			}
 		}
-		// Five quiet seconds, then four signs of life of three seconds each.
+		// Five idle seconds, then four health checks of three seconds each.
 		require.InDelta(t, 17, time.Since(began).Seconds(), 0.3)
 		time.Sleep(4 * time.Second)
 		require.Equal(t, []string{first.IP}, cluster.listed(two))
@@ -270,7 +270,7 @@ func TestTurnsAreWaitedForNoLongerThanAllowed(t *testing.T) {
 	})
 }
 
-func TestGoesWhereItIsSent(t *testing.T) {
+func TestFollowsRedirects(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		cluster := newCluster(t, one, two)
 		for _, test := range []struct {
@@ -295,7 +295,7 @@ func TestGoesWhereItIsSent(t *testing.T) {
 	})
 }
 
-func TestSuspendedItIsGivenUp(t *testing.T) {
+func TestSuspendedClientIsEvicted(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		cluster := newCluster(t, one)
 		c := cluster.client(nil)
@@ -311,7 +311,7 @@ func TestSuspendedItIsGivenUp(t *testing.T) {
 	})
 }
 
-// A client that no node takes finds what another of the same cache was told last.
+// A client that cannot connect finds the last list that another client stored in the same cache.
 func TestFindsInTheCache(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		cluster := newCluster(t, one)
@@ -378,10 +378,10 @@ func TestBadOptions(t *testing.T) {
 		options connected.Options
 		says    string
 	}{
-		{connected.Options{}, "want at least one address such as 10.0.0.1:8848"},
-		{connected.Options{Servers: []string{"10.0.0.1"}}, "want ip:port"},
-		{connected.Options{Servers: []string{one}, First: 1}, "want 0 to 0"},
-		{connected.Options{Servers: []string{one}, Timeout: -1}, "want more than 0"},
+		{connected.Options{}, "needs at least one address such as 10.0.0.1:8848"},
+		{connected.Options{Servers: []string{"10.0.0.1"}}, "must be ip:port"},
+		{connected.Options{Servers: []string{one}, First: 1}, "must be between 0 and 0"},
+		{connected.Options{Servers: []string{one}, Timeout: -1}, "must be positive"},
 	} {
 		_, err := connected.New(test.options)
 		require.ErrorContains(t, err, test.says)

@@ -17,11 +17,11 @@ import (
 	"muster/nodes/rpc"
 )
 
-// Why a connection is over.
+// Reasons for which a connection ends.
 var (
-	errReplaced = errors.New("another connection took its place")
+	errReplaced = errors.New("the connection was replaced by a new one")
 	errClosed   = errors.New("the client was closed")
-	errSecond   = errors.New("a connection is made once: another would not be set up")
+	errSecond   = errors.New("refusing to redial: the new connection would not be set up")
 )
 
 // connection is a connection to one node.
@@ -35,7 +35,7 @@ type connection struct {
 	local atomic.Value
 	// sending serializes sends on the stream.
 	sending sync.Mutex
-	// active is when the node was last heard of, in ns since 1970.
+	// active is when the node last sent something, in Unix nanoseconds.
 	active atomic.Int64
 	// doubt requests a health check after an unanswered request.
 	doubt chan struct{}
@@ -157,7 +157,7 @@ func (n *connection) callWith(ctx context.Context, token string, request any, re
 	answer := new(rpc.Payload)
 	if err := n.transport.Invoke(ctx, "/Request/request", payload, answer, grpc.Peer(&reached)); err != nil {
 		if ctx.Err() != nil {
-			err = fmt.Errorf("no answer in time: %w", ctx.Err())
+			err = fmt.Errorf("no answer before the request ended: %w", ctx.Err())
 		}
 		if reached.Addr == nil { // no connection was chosen to carry it
 			err = fmt.Errorf("%w: %w", rpc.ErrNotSent, err)

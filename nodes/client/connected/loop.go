@@ -89,7 +89,7 @@ func (c *Client) keep(ctx context.Context, n *connection) (next int) {
 			c.gate.pass()
 			other := c.follow(ctx, n, reset)
 			if other == nil {
-				n.end(errors.New("the node sent the client elsewhere"))
+				n.end(errors.New("the node asked the client to reconnect elsewhere"))
 				return next
 			}
 			c.adopt(other)
@@ -143,7 +143,7 @@ func (c *Client) follow(ctx context.Context, n *connection, reset rpc.ConnectRes
 	}
 	port, err := strconv.Atoi(reset.ServerPort)
 	if err != nil {
-		c.log.Warn("client.redirect", "error", "port "+strconv.Quote(reset.ServerPort)+": want a number")
+		c.log.Warn("client.redirect", "error", "port "+strconv.Quote(reset.ServerPort)+": must be a number")
 		return nil
 	}
 	to := target{n.server, net.JoinHostPort(reset.ServerIP, strconv.Itoa(port+rpc.SDKOffset))}
@@ -154,7 +154,7 @@ func (c *Client) follow(ctx context.Context, n *connection, reset rpc.ConnectRes
 		}
 	}
 	// An unknown server has no index to report.
-	c.log.Warn("client.redirect", "error", to.address+" is none of the client's servers")
+	c.log.Warn("client.redirect", "error", to.address+" is not one of the client's servers")
 	return nil
 }
 

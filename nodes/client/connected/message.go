@@ -105,7 +105,7 @@ type ServiceListResponse struct {
 	Names []string `json:"serviceNames"`
 }
 
-// SubscribeServiceRequest subscribes a service, or ends the subscription.
+// SubscribeServiceRequest subscribes to a service, or ends the subscription.
 type SubscribeServiceRequest struct {
 	named
 	Subscribe bool   `json:"subscribe"`

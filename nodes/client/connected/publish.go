@@ -70,7 +70,7 @@ func (c *Client) turnOf(ctx context.Context, service model.Service) (*publicatio
 	}
 	p := c.publicationOf(service)
 	if err := p.takeTurn(ctx); err != nil {
-		return nil, fmt.Errorf("%s: wait for an earlier request about it: %w", service, err)
+		return nil, fmt.Errorf("%s: wait for an earlier request for this service: %w", service, err)
 	}
 	return p, nil
 }
@@ -145,7 +145,7 @@ func (c *Client) Published(service model.Service) State {
 
 func (c *Client) checkNamespace(service model.Service) error {
 	if service.Namespace != c.options.Namespace {
-		return fmt.Errorf("%s: this client speaks for the namespace %s", service, c.options.Namespace)
+		return fmt.Errorf("%s: this client is limited to the namespace %s", service, c.options.Namespace)
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func (c *Client) ListServices(
 func (c *Client) Beat(ctx context.Context, service model.Service) client.Answer {
 	index, _ := c.Server()
 	if c.Published(service) != Registered {
-		err := fmt.Errorf("beat for %s: %w", service, client.ErrNotRegistered)
+		err := fmt.Errorf("heartbeat for %s: %w", service, client.ErrNotRegistered)
 		return client.Answer{Outcome: model.Fail, Node: index, Err: err}
 	}
 	c.mu.Lock()

@@ -16,7 +16,7 @@ import (
 	"muster/nodes/client/login"
 )
 
-// guardFor knows shop, whose password is pass, and who may do anything. Its tokens hold for some seconds.
+// guardFor returns a Guard with the user shop (password pass), who may do anything. Its tokens last a few seconds.
 func guardFor(t *testing.T, seconds int) *auth.Guard {
 	hash, err := bcrypt.GenerateFromPassword([]byte("pass"), bcrypt.MinCost)
 	require.NoError(t, err)
@@ -34,7 +34,7 @@ func guardFor(t *testing.T, seconds int) *auth.Guard {
 
 // A client with a session registers, and does so again on a new connection long after its first token has expired; one
 // without is refused.
-func TestConnectionsShowTokens(t *testing.T) {
+func TestConnectionsSendTokens(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		cluster := newCluster(t)
 		guard := guardFor(t, 10)

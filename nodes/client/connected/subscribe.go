@@ -124,15 +124,15 @@ func (c *Client) pushed(n *connection, body []byte) error {
 		Group string `json:"groupName"`
 	}
 	if err := json.Unmarshal(body, &push); err != nil {
-		return fmt.Errorf("a push: %w", err)
+		return fmt.Errorf("invalid push: %w", err)
 	}
 	if err := json.Unmarshal(push.ServiceInfo, &about); err != nil {
-		return fmt.Errorf("a push: want serviceInfo with name and groupName: %w", err)
+		return fmt.Errorf("invalid push: must have a serviceInfo with name and groupName: %w", err)
 	}
 	service := model.Service{Namespace: c.options.Namespace, Group: about.Group, Name: about.Name}
 	listed, err := client.ParseListing(push.ServiceInfo, service)
 	if err != nil {
-		return fmt.Errorf("a push: %w", err)
+		return fmt.Errorf("invalid push: %w", err)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -142,14 +142,14 @@ func (c *Client) pushed(n *connection, body []byte) error {
 	return nil
 }
 
-// NewestByClock returns a client ignore any list with an older timestamp, even from another node (nacos-sdk-go,
+// NewestByClock makes a client ignore any list with an older timestamp, even from another node (nacos-sdk-go,
 // ServiceInfoHolder). After moving to a node whose clock is behind, the client keeps a stale list.
 const NewestByClock defect.Name = "connected/newestByClock"
 
 // take accepts an update. Pushes arrive in order on one stream, so it ignores only a duplicate, and a response that a
 // push has overtaken. Timestamps decide nothing else, because clocks jump and differ between nodes.
 func (c *Client) take(s *subscription, update Update, over string) {
-	// A node whose clock stands still makes different lists at the same time.
+	// A node whose clock is stopped gives different lists the same timestamp.
 	again := update.Made == s.held.Made && reflect.DeepEqual(update.Instances, s.held.Instances)
 	if s.of == over && (again || !update.Pushed && update.Made <= s.held.Made) {
 		return

@@ -20,14 +20,14 @@ const (
 	path = "/nacos/v1/auth/login"
 	// A token is renewed in the last 1/window of its lifetime (SecurityProxy).
 	window = 10
-	// patience is how long a new token is kept despite refusals. It is also the pause after a failed renewal.
-	patience = 5 * time.Second
+	// retryDelay is how long a new token is kept despite refusals. It is also the pause after a failed renewal.
+	retryDelay = 5 * time.Second
 	// answerLimit is the maximum size of a login response, in bytes.
 	answerLimit = 64 << 10
 )
 
 // ErrRefused means that the name or password is wrong.
-var ErrRefused = errors.New("the registry knows no such name and password")
+var ErrRefused = errors.New("the registry rejected the user name or password")
 
 // Options configures a Session.
 type Options struct {
@@ -65,10 +65,10 @@ func New(options Options) (*Session, error) {
 		return nil, nil
 	}
 	if options.Name == "" || options.Password == "" {
-		return nil, errors.New("name and password to log in: want both or none")
+		return nil, errors.New("login needs both a user name and a password, or neither")
 	}
 	if len(options.Nodes) == 0 || options.Timeout <= 0 {
-		return nil, fmt.Errorf("log in at %d nodes within %v: want at least one, and a time",
+		return nil, fmt.Errorf("login needs at least one node and a positive timeout, got %d nodes and %v",
 			len(options.Nodes), options.Timeout)
 	}
 	s := &Session{options: options, log: options.Log, turn: make(chan struct{}, 1)}
@@ -113,7 +113,7 @@ func (s *Session) Token(ctx context.Context) (string, error) {
 	defer s.mu.Unlock()
 	if s.token != "" && now.Before(s.ends) {
 		s.log.Warn("client.login", "error", err.Error())
-		s.renew = now.Add(patience)
+		s.renew = now.Add(retryDelay)
 		return s.token, nil
 	}
 	return "", err
@@ -140,7 +140,7 @@ func (s *Session) Refused(token string) bool {
 	if token != s.token {
 		return true
 	}
-	if time.Since(s.got) < patience {
+	if time.Since(s.got) < retryDelay {
 		return false
 	}
 	s.token = ""
@@ -191,7 +191,7 @@ func (s *Session) logInAt(ctx context.Context, node string) (token string, err e
 	case response.StatusCode != http.StatusOK:
 		return "", fmt.Errorf("log in as %s at %s: status %d: %.200q", s.options.Name, node, response.StatusCode, body)
 	case json.Unmarshal(body, &said) != nil || said.Token == "" || said.Life <= 0:
-		return "", fmt.Errorf("log in as %s at %s: want an answer with accessToken and tokenTtl, got %d bytes without",
+		return "", fmt.Errorf("log in as %s at %s: the answer (%d bytes) has no valid accessToken and tokenTtl",
 			s.options.Name, node, len(body))
 	}
 	life := time.Duration(said.Life) * time.Second

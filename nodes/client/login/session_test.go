@@ -116,7 +116,7 @@ func TestLoggingInElsewhereOrNotAtAll(t *testing.T) {
 		require.ErrorIs(t, err, login.ErrRefused)
 		require.NotContains(t, err.Error(), "wrong", "passwords stand in no error")
 		for body, problem := range map[string]string{
-			`{}`: "want an answer with accessToken", `x`: "want an answer with accessToken",
+			`{}`: "has no valid accessToken", `x`: "has no valid accessToken",
 			`{"accessToken":"t"}`: "tokenTtl",
 		} {
 			first.answer(200, body)
@@ -127,7 +127,7 @@ func TestLoggingInElsewhereOrNotAtAll(t *testing.T) {
 	})
 }
 
-func TestWhoShowsNothing(t *testing.T) {
+func TestAnonymousAndInvalidOptions(t *testing.T) {
 	s, err := login.New(login.Options{})
 	require.NoError(t, err)
 	token, err := s.Token(t.Context())
@@ -135,16 +135,16 @@ func TestWhoShowsNothing(t *testing.T) {
 	require.Empty(t, token)
 	require.False(t, s.Refused(token))
 	for problem, options := range map[string]login.Options{
-		"want both or none": {Name: "shop"},
-		"log in at 0 nodes": {Name: "shop", Password: "pass", Timeout: time.Second},
-		"within 0s":         {Name: "shop", Password: "pass", Nodes: []string{"http://" + one}},
+		"both a user name and a password": {Name: "shop"},
+		"got 0 nodes":                     {Name: "shop", Password: "pass", Timeout: time.Second},
+		"nodes and 0s":                    {Name: "shop", Password: "pass", Nodes: []string{"http://" + one}},
 	} {
 		_, err := login.New(options)
 		require.ErrorContains(t, err, problem)
 	}
 }
 
-// While one logs in, others wait for his token, but none longer than he has time.
+// While one caller logs in, the others wait for its token, each only until its own deadline.
 func TestLoggingInTogether(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network, node := clienttest.New(t), &door{}
