@@ -17,13 +17,13 @@ import (
 	"muster/sim/guest"
 )
 
-// accountsWorld is three nodes with accounts on simulated machines, and whoever asks them.
+// accountsWorld is three simulated nodes with accounts, and the clients that call them.
 type accountsWorld struct {
 	t     *testing.T
 	world *sim.World
 	asker sim.Program
 	nodes []*sim.Machine
-	// said is what askers have printed since they were last asked.
+	// said holds what the clients have printed since the last call of ask.
 	said   []string
 	askers int
 }
@@ -64,8 +64,8 @@ func bootAccounts(t *testing.T) *accountsWorld {
 
 func (a *accountsWorld) pass(d time.Duration) { require.NoError(a.t, a.world.Run(d)) }
 
-// ask has requests sent to nodes, by their numbers from 1, each as "2 POST /v1/auth/login?username=new&password=one",
-// and returns what came back.
+// ask sends requests to nodes, numbered from 1, and returns the answers. Each request has the form "2 POST
+// /v1/auth/login?username=new&password=one".
 func (a *accountsWorld) ask(requests ...string) []string {
 	var arguments []string
 	for _, request := range requests {
@@ -86,7 +86,7 @@ func (a *accountsWorld) ask(requests ...string) []string {
 	return nil
 }
 
-// logsIn demands that a user may log in at nodes, or may not.
+// logsIn checks whether a user can log in at the given nodes.
 func (a *accountsWorld) logsIn(status, name, password string, nodes ...int) {
 	a.t.Helper()
 	var requests []string
@@ -98,9 +98,9 @@ func (a *accountsWorld) logsIn(status, name, password string, nodes ...int) {
 	}
 }
 
-// Who is made at one node logs in at all; so it stays when the node that it was made at dies, and when all lose power
-// at once. The file's users are looked at once.
-func TestAccountsAreTheClusters(t *testing.T) {
+// A user created at one node can log in at all of them, even after that node dies or all nodes lose power at once. The
+// users in the file are loaded only once.
+func TestAccountsAreReplicated(t *testing.T) {
 	a := bootAccounts(t)
 	const admin = "accessToken=&username=nacos&password=nacos"
 	token := strings.SplitN(a.ask("1 POST /v1/auth/login?" + admin)[0], `"accessToken":"`, 2)
@@ -132,5 +132,5 @@ func TestAccountsAreTheClusters(t *testing.T) {
 	}
 	a.pass(15 * time.Second)
 	a.logsIn("200", "new", "two", 1, 2, 3)
-	a.logsIn("403", "shop", "shop", 1, 2, 3) // though the file has him still
+	a.logsIn("403", "shop", "shop", 1, 2, 3) // although the file still lists the user
 }

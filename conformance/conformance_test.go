@@ -23,7 +23,7 @@ var (
 	nativeFlag = flag.Bool("native", false,
 		"play the recordings against nodes that are processes, too, and compare case by case")
 	targetFlag = flag.String("target", "", "the `ip:port,ip:port,ip:port` of a cluster to hold against the recordings")
-	onlyFlag   = flag.String("only", "", "play only cases in whose name, file/case, this `text` is")
+	onlyFlag   = flag.String("only", "", "replay only the cases whose name (file/case) contains this `text`")
 	profileOf  = flag.String("profile", "nacos2", "the profile of the target's recordings: nacos1, nacos2 or auth")
 	seedFlag   = flag.Uint64("seed", 1, "the seed of simulated worlds")
 )
@@ -38,13 +38,13 @@ var guests = sync.OnceValues(func() (*conformance.Programs, error) {
 
 var profiles = []string{"nacos2", "nacos1", "auth"}
 
-// simulated are the results of all plays on simulated machines.
+// simulated holds the results of all replays on simulated machines.
 var simulated = struct {
 	sync.Mutex
 	by map[string]golden.Result
 }{by: map[string]golden.Result{}}
 
-// TestSimulated plays every recording against three nodes on simulated machines.
+// TestSimulated replays every recording against three nodes on simulated machines.
 func TestSimulated(t *testing.T) {
 	programs, err := guests()
 	require.NoError(t, err)
@@ -71,9 +71,9 @@ func TestSimulated(t *testing.T) {
 	}
 }
 
-// TestSameSeedSamePlay plays one file twice: the same seed is the same play, bit for bit, and another seed has the same
-// results.
-func TestSameSeedSamePlay(t *testing.T) {
+// TestSameSeedSameReplay replays one file twice. The same seed gives a bit-identical replay, and another seed gives the
+// same results.
+func TestSameSeedSameReplay(t *testing.T) {
 	programs, err := guests()
 	require.NoError(t, err)
 	cluster, err := programs.Boot("nacos2", *seedFlag)
@@ -89,11 +89,11 @@ func TestSameSeedSamePlay(t *testing.T) {
 	require.NotEqual(t, first.Hash, other.Hash)
 	require.Equal(t, golden.MatrixOf(first.Results), golden.MatrixOf(other.Results))
 	_, err = cluster.Play(t.Context(), "v9", "", 7)
-	require.ErrorContains(t, err, `there are no recordings "v9"`)
+	require.ErrorContains(t, err, `unknown recording "v9"`)
 }
 
-// TestSwitches plays cases that are meant to differ because Nacos has a defect there: with the switch on that brings it
-// back they match.
+// TestSwitches replays cases that differ deliberately because Nacos has a defect there. They match once that defect is
+// switched on.
 func TestSwitches(t *testing.T) {
 	programs, err := guests()
 	require.NoError(t, err)
@@ -115,7 +115,7 @@ func TestSwitches(t *testing.T) {
 	}
 }
 
-// TestDefectsOfMetadata switches on what earlier releases of Nacos got wrong. A recording of 2.5.0 notices each.
+// TestDefectsOfMetadata switches on defects of earlier Nacos releases. A recording of 2.5.0 detects each.
 func TestDefectsOfMetadata(t *testing.T) {
 	programs, err := guests()
 	require.NoError(t, err)
@@ -131,8 +131,8 @@ func TestDefectsOfMetadata(t *testing.T) {
 	}
 }
 
-// TestNative plays every recording against three nodes that are processes, and demands that each case comes out as on
-// simulated machines, but for those that timing decides about.
+// TestNative replays every recording against three node processes. Each case must have the same outcome as on simulated
+// machines, unless it depends on timing.
 func TestNative(t *testing.T) {
 	if !*nativeFlag {
 		t.Skip("plays in real time for about three minutes: run with -native, as make conformance does")
@@ -157,8 +157,8 @@ func TestNative(t *testing.T) {
 	}
 }
 
-// TestTarget holds any cluster against the recordings and prints how it came out, topic by topic. It fails only if the
-// cluster cannot be asked.
+// TestTarget compares any cluster with the recordings and prints the results by topic. It fails only if the cluster
+// cannot be reached.
 func TestTarget(t *testing.T) {
 	if *targetFlag == "" {
 		t.Skip("no cluster to judge: name one with -target ip:port,ip:port,ip:port, as make conformance TARGET=… does")

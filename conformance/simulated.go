@@ -20,12 +20,12 @@ import (
 )
 
 const (
-	// settled is how long nodes get, in simulated time, to find each other and elect a leader.
-	settled = 20 * time.Second
-	// longest bounds the simulated time of one file.
-	longest = 4 * time.Hour
-	// glance is the simulated time between checks of the player.
-	glance = time.Second
+	// settleTime is how long nodes get, in simulated time, to find each other and elect a leader.
+	settleTime = 20 * time.Second
+	// fileTimeout bounds the simulated time of one file.
+	fileTimeout = 4 * time.Hour
+	// pollInterval is the simulated time between checks of whether the player has exited.
+	pollInterval = time.Second
 	// playerName names the client's machine.
 	playerName = "player"
 	// accountsPath is where nodes find the accounts, if they have any.
@@ -35,9 +35,9 @@ const (
 // ports are the HTTP ports of the recorded nodes.
 var ports = []int{8848, 8858, 8868}
 
-// Programs are the guests: the node of this source tree, and the player of recordings.
+// Programs are the guests: the node of this source tree, and the player that replays recordings.
 type Programs struct {
-	// Output, if not nil, receives every line that a node prints, while a cluster boots and in its plays.
+	// Output, if not nil, receives every line that a node prints, during boot and during replays.
 	Output func(sim.Line)
 
 	node, player sim.Program
@@ -68,7 +68,7 @@ func Build(ctx context.Context, root string) (*Programs, error) {
 	return p, nil
 }
 
-// Cluster is a snapshot of three simulated nodes that are ready to serve. Plays may fork it concurrently.
+// Cluster is a snapshot of three simulated nodes that are ready to serve. Concurrent calls of Play may fork it.
 type Cluster struct {
 	programs *Programs
 	nodes    []string
@@ -111,11 +111,11 @@ func (p *Programs) Boot(profile string, seed uint64, defects ...string) (*Cluste
 			return nil, fmt.Errorf("writing %s on the disk of %s: error %d", accountsPath, machine.Name(), err)
 		}
 		if host := machine.Address().String(); !strings.HasPrefix(address, host+":") {
-			return nil, fmt.Errorf("%s has the address %s, not that of %s as its peers were told",
+			return nil, fmt.Errorf("%s has the IP address %s, but its peers were configured with %s",
 				machine.Name(), host, address)
 		}
 	}
-	if err := world.Run(settled); err != nil {
+	if err := world.Run(settleTime); err != nil {
 		return nil, err
 	}
 	if err := running(world); err != nil {
@@ -131,13 +131,13 @@ func (c *Cluster) Close() { c.ready.Close() }
 // Played is the result of Play.
 type Played struct {
 	Results []golden.Result
-	// Lasted is the simulated time that it took.
+	// Lasted is the simulated duration of the replay.
 	Lasted time.Duration
-	// Hash is the trace's hash. Equal hashes mean identical plays.
+	// Hash is the trace's hash. Equal hashes mean identical replays.
 	Hash uint64
 }
 
-// Play plays the cases of a file whose name, file/case, contains only. The seed determines the run.
+// Play replays the cases of a file whose name, file/case, contains only. The seed determines the run.
 func (c *Cluster) Play(ctx context.Context, file, only string, seed uint64) (Played, error) {
 	var played Played
 	world, err := c.ready.Fork(seed)
@@ -156,7 +156,7 @@ func (c *Cluster) Play(ctx context.Context, file, only string, seed uint64) (Pla
 		}
 		var r golden.Result
 		if err := json.Unmarshal([]byte(line.Text), &r); err != nil {
-			unread = errors.Join(unread, fmt.Errorf("result %.200q: %w", line.Text, err))
+			unread = errors.Join(unread, fmt.Errorf("parsing the result %.200q: %w", line.Text, err))
 			return
 		}
 		played.Results = append(played.Results, r)
@@ -170,21 +170,21 @@ func (c *Cluster) Play(ctx context.Context, file, only string, seed uint64) (Pla
 		if err := ctx.Err(); err != nil {
 			return played, err
 		}
-		if world.Now() > begun+longest {
-			return played, fmt.Errorf("%s: not over after %v", file, longest)
+		if world.Now() > begun+fileTimeout {
+			return played, fmt.Errorf("%s: the replay did not finish within %v", file, fileTimeout)
 		}
-		if err := world.Run(glance); err != nil {
+		if err := world.Run(pollInterval); err != nil {
 			return played, err
 		}
 	}
 	if exit := player.Exit(); exit.Code != 0 {
-		return played, fmt.Errorf("the player of %s failed: %s", file, strings.Join(player.LastWords(), "; "))
+		return played, fmt.Errorf("replaying %s failed: %s", file, strings.Join(player.LastWords(), "; "))
 	}
 	played.Lasted, played.Hash = world.Now()-begun, world.TraceHash()
 	return played, errors.Join(unread, running(world))
 }
 
-// running returns an error if a node has ended.
+// running returns an error if a node is no longer running.
 func running(world *sim.World) error {
 	for _, machine := range world.Machines() {
 		if machine.Name() != playerName && machine.Status() != sim.Running {

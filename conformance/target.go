@@ -15,10 +15,10 @@ import (
 const (
 	// reachTime is how long a node of a target may take to accept a connection or a login.
 	reachTime = 5 * time.Second
-	// targetPlays is the most attempts per case.
-	targetPlays = 2
-	// targetSideBySide is how many cases are played at once. They wait most of the time.
-	targetSideBySide = 24
+	// targetAttempts is the maximum number of attempts per case.
+	targetAttempts = 2
+	// targetConcurrency is how many cases are replayed at once. They wait most of the time.
+	targetConcurrency = 24
 )
 
 // Target is a running cluster of any implementation.
@@ -35,15 +35,15 @@ func (t Target) Reach(ctx context.Context) error {
 	for _, node := range t.Nodes {
 		connection, err := dialer.DialContext(ctx, "tcp", node)
 		if err != nil {
-			return fmt.Errorf("node %s cannot be reached; want the address of one that runs, ip:port: %w", node, err)
+			return fmt.Errorf("cannot reach node %s; give the ip:port of a running node: %w", node, err)
 		}
 		connection.Close()
 	}
 	return nil
 }
 
-// Play plays the cases of files whose name, file/case, contains only. It calls done with each result, and returns all
-// in file order.
+// Play replays the cases of files whose name, file/case, contains only. It calls done with each result, and returns all
+// results in file order.
 func (t Target) Play(
 	ctx context.Context, files []string, only string, done func(golden.Result),
 ) ([]golden.Result, error) {
@@ -63,6 +63,6 @@ func (t Target) Play(
 	}
 	player.LogIn(session)
 	return player.PlayAll(ctx, replay.Order{
-		Files: files, Only: only, SideBySide: targetSideBySide, Plays: targetPlays, Done: done,
+		Files: files, Only: only, SideBySide: targetConcurrency, Plays: targetAttempts, Done: done,
 	})
 }

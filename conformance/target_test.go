@@ -15,9 +15,8 @@ import (
 	"muster/scenarios"
 )
 
-// A registry that refuses everything, but only from those who are logged in, is compatible with Nacos where that
-// refuses, too.
-func TestTargetIsPlayedAgainst(t *testing.T) {
+// A registry that rejects every authenticated request is compatible in the cases that Nacos rejects too.
+func TestReplayAgainstTarget(t *testing.T) {
 	var strangers atomic.Int32
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasSuffix(r.URL.Path, "/auth/login") &&
@@ -61,7 +60,7 @@ func TestTargetIsPlayedAgainst(t *testing.T) {
 	require.Zero(t, strangers.Load())
 
 	_, err = conformance.Target{Nodes: target.Nodes}.Play(t.Context(), []string{"v9"}, "", func(golden.Result) {})
-	require.ErrorContains(t, err, `there are no recordings "v9"`)
+	require.ErrorContains(t, err, `unknown recording "v9"`)
 	_, err = conformance.Target{Nodes: []string{"127.0.0.1"}}.Play(t.Context(), files, "", func(golden.Result) {})
 	require.ErrorContains(t, err, "missing port")
 }

@@ -107,7 +107,7 @@ func TestConformanceOfATargetThatIsNotThere(t *testing.T) {
 	nobody, err := loopback.Addresses(1)
 	require.NoError(t, err)
 	for target, want := range map[string]string{
-		nobody[0]:   "cannot be reached; want the address of one that runs",
+		nobody[0]:   "give the ip:port of a running node",
 		"localhost": "want the addresses of all nodes",
 	} {
 		code, _, stderr := invoke(t, "conformance", "--target", target)

@@ -25,7 +25,7 @@ func TestSameSeedSameSequences(t *testing.T) {
 	}
 }
 
-// playerOf plays against a server that answers as it is told.
+// playerOf returns a player for a server that answers with the given function.
 func playerOf(t *testing.T, answer func(*http.Request) string) *replay.Player {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprint(w, answer(r))
@@ -36,7 +36,8 @@ func playerOf(t *testing.T, answer func(*http.Request) string) *replay.Player {
 	return player
 }
 
-// Of two servers one forgets weights. Six requests show it; two of them, with what they need, are left.
+// One of two servers forgets weights. A sequence of six requests shows it, and is reduced to two with only the
+// necessary parameters.
 func TestFindsAndReduces(t *testing.T) {
 	server := func(forgets bool) *replay.Player {
 		weights := map[string]string{}
@@ -76,8 +77,8 @@ func TestFindsAndReduces(t *testing.T) {
 	require.JSONEq(t, string(step("GET", `{"ip":"198.18.0.1"}`)), string(kinds[0].Shortest[1]))
 }
 
-// Ctrl-C stops the servers. What they answer then is no difference.
-func TestInterruptIsNoDifference(t *testing.T) {
+// Ctrl-C stops the servers. Their answers after that do not count as differences.
+func TestInterruptIsNotADifference(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	h := newHunt(1, nil, func(uint64) sequence {
 		return sequence{[]byte(`{"node":0,"request":{"method":"GET","path":"/nacos/v1/ns/instance"}}`)}
@@ -91,7 +92,7 @@ func TestInterruptIsNoDifference(t *testing.T) {
 // A known difference excuses only its own case.
 func TestKnownDifferencesAreNarrow(t *testing.T) {
 	const beat = "PUT /nacos/v1/ns/instance/beat: status 200 recorded, got 400"
-	const lost = "a push NotifySubscriberRequest: nothing came"
+	const lost = "a push NotifySubscriberRequest: no push arrived"
 	emptyBatch := sequence{[]byte(`{"grpc":{"json":{"instances":[]}},"response":{"type":"BatchInstanceResponse"}}`)}
 	for _, test := range []struct {
 		kind, step string

@@ -15,14 +15,14 @@ import (
 // sequence is a list of steps as recordings have them, without answers.
 type sequence []json.RawMessage
 
-// draw is the state of drawing one sequence.
+// draw holds the state of generating one random sequence.
 type draw struct {
 	*rand.Rand
 	steps  []json.RawMessage
 	routes []string
-	// oddly is the percentage of odd values.
-	oddly int
-	// open names the connections, pushed those that subscribed.
+	// oddPercent is the percentage of unusual values.
+	oddPercent int
+	// open names the open connections, and pushed those that have subscribed.
 	open, pushed []string
 	// wrote is set after a write that lists may not show yet.
 	wrote bool
@@ -33,19 +33,19 @@ type grammar struct {
 	seed uint64
 	// only is "http", "grpc", nacos1, or "" for everything.
 	only string
-	// oddly is the percentage of odd values; 0 draws one for each sequence.
-	oddly int
-	// length is the most requests of a sequence before its final reads.
+	// oddPercent is the percentage of unusual values; 0 picks a random percentage for each sequence.
+	oddPercent int
+	// length is the maximum number of requests in a sequence before its final reads.
 	length int
 }
 
-// sequence draws the sequence with this number.
+// sequence generates the sequence with this number.
 func (g grammar) sequence(number uint64) sequence {
 	d := &draw{Rand: rand.New(rand.NewPCG(g.seed, number)), routes: weighted}
 	if g.only == nacos1 {
 		d.routes = weightedNacos1
 	}
-	d.oddly = cmp.Or(g.oddly, pick(d, []int{0, 2, 5, 10, 20}))
+	d.oddPercent = cmp.Or(g.oddPercent, pick(d, []int{0, 2, 5, 10, 20}))
 	grpc := g.only == "grpc" || g.only == "" && d.IntN(3) == 0
 	for range 1 + d.IntN(g.length) {
 		if grpc && (g.only == "grpc" && len(d.open) == 0 || d.IntN(3) > 0) {
@@ -54,7 +54,7 @@ func (g grammar) sequence(number uint64) sequence {
 			d.request(pick(d, d.routes))
 		}
 	}
-	d.look(g.only == nacos1)
+	d.addFinalReads(g.only == nacos1)
 	return d.steps
 }
 
@@ -85,7 +85,7 @@ func (d *draw) chance(percent int) bool { return d.IntN(100) < percent }
 func (d *draw) add(step map[string]any) {
 	text, err := json.Marshal(step)
 	if err != nil {
-		panic(err) // it is made of texts and numbers
+		panic(err) // step holds only strings and numbers
 	}
 	d.steps = append(d.steps, text)
 }
@@ -105,7 +105,7 @@ const settleMillis = 700
 func (d *draw) request(route string) {
 	fields := strings.Fields(route)
 	method, path := fields[0], fields[1]
-	if d.chance(d.oddly/4) && path != "/v1/console/namespaces" { // a plain GET there lists those of all sequences
+	if d.chance(d.oddPercent/4) && path != "/v1/console/namespaces" { // a plain GET there lists those of all sequences
 		method = pick(d, []string{"GET", "POST", "PUT", "DELETE", "PATCH"})
 	}
 	given := d.parameters(fields[2:])
@@ -115,7 +115,7 @@ func (d *draw) request(route string) {
 	anyNamespace := isolate(path, given)
 	request := map[string]any{"method": method, "path": "/nacos" + path}
 	switch {
-	case d.chance(d.oddly / 2):
+	case d.chance(d.oddPercent / 2):
 		request["path"] = "/nacos" + path + "?" + d.rawQuery(given, anyNamespace)
 	case method != "GET" && d.chance(30):
 		request["form"] = given
@@ -203,7 +203,7 @@ func (d *draw) rawQuery(given map[string]string, anyNamespace bool) string {
 
 // value draws a parameter's value.
 func (d *draw) value(name string) string {
-	if d.chance(d.oddly) {
+	if d.chance(d.oddPercent) {
 		return pick(d, odd)
 	}
 	switch {
@@ -218,7 +218,7 @@ func (d *draw) value(name string) string {
 		instance := map[string]any{
 			"ip": d.value("ip"), "port": number(d.value("port")), "ephemeral": d.chance(70), "clusterName": "DEFAULT",
 		}
-		if d.chance(d.oddly) {
+		if d.chance(d.oddPercent) {
 			maps.Copy(instance, map[string]any{
 				"instanceId": "a", "weight": 1, "healthy": true, "enabled": true, "serviceName": "s-${run}",
 				"metadata": map[string]any{"a": "b"},
@@ -229,7 +229,7 @@ func (d *draw) value(name string) string {
 		panic("no values for " + name)
 	}
 	value := pick(d, values[name])
-	if strings.HasPrefix(value, "{") && d.chance(d.oddly) {
+	if strings.HasPrefix(value, "{") && d.chance(d.oddPercent) {
 		var object any
 		if json.Unmarshal([]byte(value), &object) == nil {
 			return d.written(object)
@@ -246,18 +246,18 @@ func number(text string) any {
 	return n
 }
 
-// written spoils a value and encodes it as JSON.
+// written mutates a value and encodes it as JSON.
 func (d *draw) written(value any) string {
-	text, err := json.Marshal(d.spoil(value))
+	text, err := json.Marshal(d.mutate(value))
 	if err != nil {
 		panic(err)
 	}
 	return string(text)
 }
 
-// spoil randomly replaces, drops and adds parts of a JSON value.
-func (d *draw) spoil(value any) any {
-	if d.chance(d.oddly / 2) {
+// mutate randomly replaces, drops and adds parts of a JSON value.
+func (d *draw) mutate(value any) any {
+	if d.chance(d.oddPercent / 2) {
 		text := fmt.Sprint(value)
 		return pick(d, []any{
 			nil, nil, "", text, text, []any{}, []any{value}, map[string]any{}, 1, 0, -1, 1.5, true, false, " ",
@@ -268,26 +268,26 @@ func (d *draw) spoil(value any) any {
 	case map[string]any:
 		changed := map[string]any{}
 		for _, name := range slices.Sorted(maps.Keys(value)) {
-			if !d.chance(d.oddly / 2) {
-				changed[name] = d.spoil(value[name])
+			if !d.chance(d.oddPercent / 2) {
+				changed[name] = d.mutate(value[name])
 			}
 		}
-		if d.chance(d.oddly / 4) {
+		if d.chance(d.oddPercent / 4) {
 			changed["more"] = pick(d, []any{nil, 1, "a", map[string]any{}})
 		}
 		return changed
 	case []any:
 		changed := make([]any, len(value))
 		for i := range value {
-			changed[i] = d.spoil(value[i])
+			changed[i] = d.mutate(value[i])
 		}
 		return changed
 	}
 	return value
 }
 
-// look adds the reads that compare the final state.
-func (d *draw) look(onlyV1 bool) {
+// addFinalReads adds the reads that compare the final state.
+func (d *draw) addFinalReads(onlyV1 bool) {
 	d.settle()
 	for _, name := range d.pushed {
 		d.add(map[string]any{"conn": name, "gather_ms": settleMillis})

@@ -17,12 +17,12 @@ import (
 	"muster/nodes/golden/replay"
 )
 
-// hunt sends sequences to both servers and gathers how their answers differ.
+// hunt sends sequences to both servers and collects the differences between their answers.
 type hunt struct {
 	theirs, ours *replay.Player
-	// draw makes the sequence of a number.
+	// draw generates the sequence with a given number.
 	draw func(number uint64) sequence
-	// jobs is how many are played at once.
+	// jobs is how many sequences run at once.
 	jobs      int
 	known     []knownDifference
 	addresses atomic.Uint32
@@ -40,13 +40,13 @@ func newHunt(jobs int, known []knownDifference, draw func(number uint64) sequenc
 
 // tally holds the totals of a run.
 type tally struct {
-	// Sequences includes those that could not be played.
+	// Sequences includes those that could not be run.
 	Sequences int
 	// Whole counts the sequences without unknown differences.
 	Whole int
-	// Transient counts the sequences whose unknown differences did not recur in a second play.
+	// Transient counts the sequences whose unknown differences did not recur in a second run.
 	Transient int
-	// Answers counts all; Alike the equal ones; Meant those that differ for a known reason.
+	// Answers counts all answers, Alike the identical ones, and Meant those that differ for a known reason.
 	Answers, Alike, Meant int
 }
 
@@ -97,7 +97,7 @@ type found struct {
 
 func (f found) unknown() bool { return f.Reason == "" }
 
-// differ plays a sequence against both and returns how the answers differ, and the number of answers.
+// differ runs a sequence against both servers and returns the differences and the number of answers.
 func (h *hunt) differ(s sequence) ([]found, int, error) {
 	recorded, err := h.theirs.Record(h.fresh(s, fmt.Sprintf("r%07x", rand.Uint32N(1<<28))))
 	if err != nil {
@@ -131,7 +131,7 @@ func (h *hunt) differ(s sequence) ([]found, int, error) {
 // and, after a write, the rest of the sequence.
 var aboutOutcome = regexp.MustCompile(`: (status|/code:) \d+ recorded, got|recorded, got an? ErrorResponse`)
 
-// run plays count sequences, or until the context ends.
+// run runs count sequences, or fewer if the context ends first.
 func (h *hunt) run(ctx context.Context, first, count uint64) {
 	var next atomic.Uint64
 	var all sync.WaitGroup
@@ -170,7 +170,7 @@ func (h *hunt) play(ctx context.Context, number uint64) {
 	defer h.mu.Unlock()
 	h.Sequences++
 	if err != nil {
-		h.note(found{Kind: "could not be played: " + masked(err.Error()),
+		h.note(found{Kind: "could not be run: " + masked(err.Error()),
 			Difference: golden.Difference{Text: err.Error()}}, number, drawn)
 		return
 	}

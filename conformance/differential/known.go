@@ -39,7 +39,7 @@ func reason(known []knownDifference, kind, step string, earlier sequence) string
 	return ""
 }
 
-// is matches what stands between a parameter's name and its value, in a raw query or in JSON.
+// is matches the text between a parameter's name and its value, in a raw query or in JSON.
 const is = `(=|":"?)`
 
 const deregistration = `"DELETE","path":"/nacos/v\d/ns/instance["?].*"status":200`
@@ -47,23 +47,23 @@ const deregistration = `"DELETE","path":"/nacos/v\d/ns/instance["?].*"status":20
 var knownInBoth = []knownDifference{
 	because("a null in metadata drops its key at every node; Nacos keeps it at the owner only",
 		`/metadata/\w*: <nil> recorded`, `"metadata":\{[^}]*:null`),
-	because("metadata of nothing but nulls are empty, so the default id generator shows; Nacos omits it",
+	because("metadata with only null values count as empty, so the default id generator is listed; Nacos omits it",
 		`/instanceIdGenerator: \(absent\) recorded, got simple`, `"metadata":\{("\w*":null,?)*\}`),
 	because("an instance without an address has an empty one in lists; in Nacos the field is missing",
 		`/ip: (\(absent\)|<nil>) recorded, got $|/(updated|ips)/\*: null:\S+ recorded, got :`, ``),
 	because("a weight or threshold that is not finite is rejected; Nacos stores it",
 		``, `(weight`+is+`NaN|protectThreshold`+is+`(NaN|Infinity)).*, got .*(weights range|'protectThreshold' is)`),
-	because("pages are sorted; in Nacos a hash table decides which of several items a page of one holds",
+	because("pages are sorted; in Nacos, hash order decides which item appears on a page of size 1",
 		`: (/data)?(/(serviceList|doms|services|serviceNames|list|instances))?/\*`,
 		`pageSize`+is+`(-?1|0)\b.*("count":[2-9]|"json":\[\{"clusterMap")`),
-	because("a beat counts for the service in its parameters; Nacos applies it to another one that its JSON names",
+	because("a heartbeat applies to the service in its parameters; Nacos applies it to the one named in its JSON",
 		`/(healthy|valid|healthyInstanceCount|triggerFlag|reachProtectionThreshold): `, ``).
 		after(`"beat":"\{.*("groupName":"[^D]|"serviceName":"[^sD])`),
-	because("metadata given as null are empty; Nacos stores the null",
+	because("null metadata are stored as empty; Nacos stores the null",
 		`/metadata: (<nil>|\(absent\)) recorded, got map\[\]`, ``).after(`metadata` + is + `null`),
 	because("names may be longer than a file name or a column; Nacos fails to store them",
 		``, `x{250}.*(File name too long|Get data failed|Namespace \w+ failed)`),
-	because("an invalid regular expression is rejected in the words of Go's library",
+	because("an invalid regular expression is rejected with the message of Go's regexp package",
 		`near index .* recorded, got "(caused: )?(error parsing regexp|illegal repetition)`, `"status":400`),
 }
 
@@ -95,21 +95,21 @@ var knownInNacos2 = []knownDifference{
 		after(`"method":"P.*Service name filter error`),
 	because("an empty batch that changes nothing is not pushed; Nacos pushes the same list again",
 		`push NotifySubscriberRequest: `, ``).after(`"instances":\[\].*BatchInstanceResponse`),
-	because("a beat without an address is rejected; Nacos registers an instance that has none",
+	because("a heartbeat without an address is rejected; Nacos registers an instance without one",
 		`/instance/beat\S*: `, `Param 'ip' is required`),
 }
 
 var knownInNacos1 = []knownDifference{
-	because("a failure has a message of the node's own, or none; Nacos quotes a Java exception with the same status",
+	because("a failure has the node's own message, or none; Nacos quotes a Java exception with the same status",
 		`"caused: .*(Cannot invoke|errCode: 10[01]|port out of range).* recorded, got "`, `"status":500`),
 	because("deregistering an unknown instance creates no cluster; in Nacos it does",
 		`/clusterCount: \d recorded|/clusters\b|/clusterMap/|/catalog/instances\S*: status 200 recorded, got 500`, ``).
 		after(deregistration),
-	because("a cluster that only a deregistration named has no health checker; in Nacos it has",
+	because("a cluster that appeared only in a deregistration has no health checker; in Nacos it has one",
 		`/ns/health\S*: status 400 recorded, got 500`, `health check is still working`).after(deregistration),
 	because("a blank number in JSON is 0, as in Nacos 2; Nacos 1.4 rejects it",
 		`/instance/beat\S*: status 500 recorded`, `Cannot coerce blank String`),
-	because("an instance that a beat registers without an address is listed; Nacos acknowledges and loses it",
+	because("an instance that a heartbeat registers without an address is listed; Nacos acknowledges and loses it",
 		`^(GET|.*/batch)`, ``).after(`"beat":"\{(\\"cluster\\":[^,]*,)?(\\"ip\\":null|\\"[amps]|\})|` +
 		`beat=%7B(%22cluster%22%3A%22\w*%22%2C)?%22[mps]`),
 	because("a missing service name is reported as missing; Nacos looks for the service null",
@@ -117,16 +117,16 @@ var knownInNacos1 = []knownDifference{
 	because("registering again sets the health; Nacos answers ok and keeps the old one",
 		`/(healthy|valid|healthyInstanceCount|triggerFlag|checksum): `, ``).
 		after(`healthy` + is + `[^t].*"text":"ok"`),
-	because("an emptied namespace is like an unused one; Nacos lists the first and throws for the second",
+	because("an emptied namespace is treated like an unused one; Nacos lists the first and throws for the second",
 		`/service/names\S*: status 200 recorded, got 500`, `:\[\]`).after(`"DELETE","path":"/nacos/v1/ns/service`),
-	because("a name that contains @@ is shown whole; Nacos cuts it off",
+	because("a name that contains @@ is shown in full; Nacos truncates it",
 		`/(name|dom|serviceName|\*): \w* recorded, got \w*@@`, ``),
 	because("a string among a batch's instances is ignored like other malformed JSON; Nacos reads a null and throws",
 		`/batch\S*: status 500 recorded, got 200`, `instances(":"\[\\"|=%5B%22)`),
-	because("a service with a long name exists; Nacos answers ok and loses it",
+	because("a service with a long name is stored; Nacos answers ok and loses it",
 		`GET /nacos/v1/ns/(catalog/services|service/(list|names))`, ``).
 		after(`(service|group)Name` + is + `x{250}`),
-	because("a service needs both a group and a name; Nacos creates one without",
+	because("a service needs both a group and a name; Nacos creates it even if one is missing",
 		`POST /nacos/v1/ns/service\S*: status 200 recorded, got 400`, `Param 'serviceName' is illegal`),
 	because("a rejected change of a service has no effect; Nacos applies the part before the error",
 		`/(protectThreshold|metadata/\w+|triggerFlag|checksum):`, ``).

@@ -3,10 +3,10 @@
 // that shows it.
 //
 //	make differential SEED=7 FOR=1h                       # a Nacos 2.5.0 from the Maven repository
-//	make differential TARGET=127.0.0.1:8848               # any other, made for tests alone
+//	make differential TARGET=127.0.0.1:8848               # any other disposable Nacos
 //
 // The requests come from a seeded grammar (grammar.go, messages.go), with mostly ordinary values. known.go lists the
-// deliberate differences. Fixed ones become recorded cases of package golden; its package replay plays and compares.
+// deliberate differences. Fixed ones become recorded cases of package golden; package replay runs and compares them.
 package main
 
 import (
@@ -34,37 +34,40 @@ func main() {
 	}
 }
 
-var errDiffers = errors.New("the two answer differently, for no reason that is known")
+var errDiffers = errors.New("the answers of Nacos and the node differ, and no known difference explains it")
 
 func run() error {
 	target := flag.String("target", "",
 		"the `ip:port` of a disposable Nacos: its switches and data get changed (default: start one from Maven)")
-	node := flag.String("node", "", "the `ip:port` of a running node (default: one of -registry)")
-	registry := flag.String("registry", "build/registry", "the `program` of muster's node")
-	seed := flag.Uint64("seed", 1, "the seed of the sequences")
-	lasts := flag.Duration("for", 5*time.Minute, "how long to draw")
-	count := flag.Uint64("count", 1<<62, "how many sequences to draw at most")
-	first := flag.Uint64("first", 0, "the number of the first one")
-	jobs := flag.Int("jobs", 32, "how many to play at once; they wait most of the time")
+	node := flag.String("node", "", "the `ip:port` of a running node (default: start the -registry program)")
+	registry := flag.String("registry", "build/registry", "the muster node `program` to start")
+	seed := flag.Uint64("seed", 1, "the seed for generating sequences")
+	lasts := flag.Duration("for", 5*time.Minute, "how long to generate sequences")
+	count := flag.Uint64("count", 1<<62, "the maximum number of sequences")
+	first := flag.Uint64("first", 0, "the number of the first sequence")
+	jobs := flag.Int("jobs", 32, "how many sequences to run at once; they wait most of the time")
 	only := flag.String("only", "",
-		"draw only `http` or grpc; nacos1 compares that profile with a Nacos 1.4 at --target")
-	folder := flag.String("out", "build/differential", "the `folder` for what is found, and for what the servers keep")
+		"send only `http` or grpc requests; nacos1 compares the nacos1 profile with a Nacos 1.4 at --target")
+	folder := flag.String("out", "build/differential", "the `folder` for the report and the servers' data")
 	shortest := flag.Int("reduce", 100, "how many kinds of differences to reduce")
 	record := flag.String("record", "",
 		"instead of comparing, record Nacos's answers into the cases of this `file`")
-	oddly := flag.Int("odd", 0, "the `percentage` of odd values (default: 0 to 20, drawn for each sequence)")
-	length := flag.Int("length", 6, "the most `requests` of a sequence, before the reads that compare the state")
+	oddPercent := flag.Int("odd", 0, "the `percentage` of unusual values (default: 0 to 20, chosen at random for each "+
+		"sequence)")
+	length := flag.Int("length", 6, "the maximum number of `requests` in a sequence, before the reads that compare "+
+		"the state")
 	flag.Parse()
 	profile, known := "nacos2", slices.Concat(knownInBoth, knownInNacos2)
 	switch {
 	case !slices.Contains([]string{"", "http", "grpc", nacos1}, *only):
-		return fmt.Errorf("--only %q: want http, grpc or nacos1", *only)
+		return fmt.Errorf("--only %q: must be http, grpc or nacos1", *only)
 	case *jobs < 1 || *length < 1:
-		return fmt.Errorf("--jobs %d, --length %d: want 1 or more", *jobs, *length)
-	case *oddly < 0 || *oddly > 100:
-		return fmt.Errorf("--odd %d: want 0 to 100", *oddly)
+		return fmt.Errorf("--jobs %d, --length %d: both must be at least 1", *jobs, *length)
+	case *oddPercent < 0 || *oddPercent > 100:
+		return fmt.Errorf("--odd %d: must be between 0 and 100", *oddPercent)
 	case *only == nacos1 && *target == "":
-		return errors.New("--only nacos1: want --target with a running Nacos 1.4; Maven has none")
+		return errors.New("--only nacos1 needs --target with a running Nacos 1.4, because Maven does not have that " +
+			"version")
 	case *only == nacos1:
 		profile, known = nacos1, slices.Concat(knownInBoth, knownInNacos1)
 	}
@@ -73,7 +76,7 @@ func run() error {
 	if err := startMissing(ctx, *folder, *registry, profile, target, node); err != nil {
 		return err
 	}
-	h := newHunt(*jobs, known, grammar{*seed, *only, *oddly, *length}.sequence)
+	h := newHunt(*jobs, known, grammar{*seed, *only, *oddPercent, *length}.sequence)
 	h.addresses.Store(uint32(time.Now().UnixMilli()))
 	var err error
 	if h.theirs, err = replay.NewPlayer([]string{*target}); err != nil {
@@ -105,7 +108,7 @@ func startMissing(ctx context.Context, folder, registry, profile string, target,
 	}
 	if *target == "" {
 		*target = addresses[0]
-		fmt.Println("starting a Nacos at", *target)
+		fmt.Println("starting Nacos at", *target)
 		if err := startNacos(ctx, filepath.Join(folder, "nacos"), *target); err != nil {
 			return err
 		}

@@ -31,8 +31,8 @@ func (d *draw) rpc() {
 	name := pick(d, []string{"a", "a", "b"})
 	if !slices.Contains(d.open, name) {
 		setup := pick(d, setups)
-		if d.chance(d.oddly / 2) {
-			setup = d.spoilMembers(setup)
+		if d.chance(d.oddPercent / 2) {
+			setup = d.mutateMembers(setup)
 		}
 		d.add(map[string]any{"node": 0, "conn": name, "open": map[string]any{"setup": setup, "await": true}})
 		d.open = append(d.open, name)
@@ -82,18 +82,18 @@ func (d *draw) rpc() {
 	case "HealthCheckRequest":
 		body = map[string]any{"module": "internal"}
 	}
-	body = d.spoilMembers(body)
+	body = d.mutateMembers(body)
 	if in := body["namespace"]; in != nil && !own(in) && (kind == "ServiceListRequest" || !own(body["serviceName"])) {
 		body["namespace"] = "n-${run}" // see isolate
 	}
 	d.add(map[string]any{"conn": name, "grpc": map[string]any{"type": kind, "json": body}})
 }
 
-// spoilMembers is like spoil, but the result stays an object.
-func (d *draw) spoilMembers(object map[string]any) map[string]any {
+// mutateMembers is like mutate, but the result stays an object.
+func (d *draw) mutateMembers(object map[string]any) map[string]any {
 	for {
-		if spoilt, still := d.spoil(object).(map[string]any); still {
-			return spoilt
+		if mutated, still := d.mutate(object).(map[string]any); still {
+			return mutated
 		}
 	}
 }

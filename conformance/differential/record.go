@@ -81,7 +81,7 @@ func unanswered(steps []json.RawMessage) (sequence, error) {
 			return nil, err
 		}
 		if step["push"] != nil {
-			continue // it comes before the quiet
+			continue // the quiet_ms step that follows records it again
 		}
 		if quiet := step["quiet_ms"]; quiet != nil {
 			step = map[string]any{"conn": step["conn"], "gather_ms": quiet}

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Limits on reducing one sequence: plays and time.
+// Limits on reducing one sequence: the number of runs and the time.
 const (
 	mostTrials = 120
 	longest    = time.Minute

@@ -25,8 +25,8 @@ func (h *hunt) report(ctx context.Context, path string, shortest int) error {
 		})
 	}
 	all.Wait()
-	summary := fmt.Sprintf("%d sequences: %d alike or different for a known reason, %d different in one of two plays\n"+
-		"%d answers: %d alike, %d different for a known reason\n%d kinds of unknown differences\n",
+	summary := fmt.Sprintf("%d sequences: %d identical or different for a known reason, %d different in only one of "+
+		"two runs\n%d answers: %d identical, %d different for a known reason\n%d kinds of unknown differences\n",
 		h.Sequences, h.Whole, h.Transient, h.Answers, h.Alike, h.Meant, len(kinds))
 	var text strings.Builder
 	text.WriteString(summary)
@@ -43,7 +43,7 @@ func (h *hunt) report(ctx context.Context, path string, shortest int) error {
 			fmt.Fprintf(&text, "%s\n", step)
 		}
 		if len(ours) > 0 {
-			fmt.Fprintf(&text, "here: %s\n", ours[len(ours)-1])
+			fmt.Fprintf(&text, "node: %s\n", ours[len(ours)-1])
 		}
 		text.WriteString("```\n")
 	}

@@ -116,7 +116,7 @@ var flags = strings.Fields(
 	"enabled enable healthy ephemeral healthyOnly enabledOnly withInstances hasIpCount useInstancePort4Check valid " +
 		"responsibleOnly")
 
-// odd are values that any parameter may have now and then.
+// odd are unusual values that any parameter may occasionally get.
 var odd = []string{
 	"", "", "", " ", "null", "0", "1", "-1", "1.5", "1e3", "65535", "65536", "99999999999999999999", "true", "TRUE",
 	"yes", "off", "abc", "ü", "日本", "a b", " a ",
@@ -126,6 +126,6 @@ var odd = []string{
 	strings.Repeat("x", 300), strings.Repeat("x", 2000),
 }
 
-// host is the prefix of instances' addresses. Each play gets unique ones (see fresh), because an HTTP client is
+// host is the prefix of instances' addresses. Each run gets unique ones (see fresh), because an HTTP client is
 // identified by its address.
 const host = "198.18.0."

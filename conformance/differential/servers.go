@@ -36,7 +36,7 @@ const nacosVersion = "2.5.0"
 func startNacos(ctx context.Context, folder, address string) error {
 	fetched, err := fetch.Registry(ctx, nacos.Registry{}, nacosVersion, func(string) {})
 	if err != nil {
-		return fmt.Errorf("%w; or name a Nacos that runs with -target", err)
+		return fmt.Errorf("%w; or use -target to name a running Nacos", err)
 	}
 	at, err := netip.ParseAddrPort(address)
 	if err != nil {
@@ -66,7 +66,7 @@ func startNode(ctx context.Context, folder, program, profile, address string) er
 	if err != nil {
 		return err
 	}
-	data := filepath.Join(folder, "data") // made by the node
+	data := filepath.Join(folder, "data") // created by the node
 	if err := os.RemoveAll(data); err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func start(ctx context.Context, folder, program string, arguments ...string) err
 		return fmt.Errorf("start %s: %w", program, err)
 	}
 	running.Go(func() {
-		_ = command.Wait() // it was told to end, or whoever asks it will see that it is gone
+		_ = command.Wait() // either it was stopped on purpose, or the next request to it reports the failure
 		log.Close()
 	})
 	return nil
@@ -113,14 +113,14 @@ func await(ctx context.Context, address, path, want string) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("%s%s does not show %s; see the server's log: %w", address, path, want, ctx.Err())
+			return fmt.Errorf("%s%s never answered with %s; see the server's log: %w", address, path, want, ctx.Err())
 		case <-time.After(time.Second / 4):
 		}
 	}
 }
 
-// disableHealthChecks stops a server's probes and expiry: the drawn instances do not exist and send no beats. Nacos
-// answers "ok" to any entry, so the switch is read back.
+// disableHealthChecks stops a server's probes and expiry: the generated instances do not exist and send no heartbeats.
+// Nacos answers "ok" to any entry, so the switch is read back.
 func disableHealthChecks(ctx context.Context, address string) error {
 	const switches = "/nacos/v1/ns/operator/switches"
 	if _, err := send(ctx, http.MethodPut, address, switches+"?entry=check&value=false"); err != nil {

@@ -1,9 +1,9 @@
-// Command player plays recordings against a cluster and prints one golden.Result a line, as JSON.
+// Command player replays recordings against a cluster and prints one golden.Result per line, as JSON.
 //
 //	player --nodes 10.0.0.1:8848,10.0.0.2:8858,10.0.0.3:8868 --files v1-instance,v1-udp
 //
-// It plays cases one by one and retries mismatches. It exits with 0 whatever the results, or with 2 if it could not
-// play. Package conformance runs it beside simulated nodes.
+// It runs cases one by one and retries mismatches. It exits with 0 whatever the results, or with 2 if it could not
+// run them. Package conformance runs it beside simulated nodes.
 package main
 
 import (
@@ -20,8 +20,8 @@ import (
 	"muster/nodes/golden/replay"
 )
 
-// plays is the most attempts per case.
-const plays = 3
+// attempts is the maximum number of attempts per case.
+const attempts = 3
 
 func main() {
 	if err := play(os.Args[1:], os.Stdout, os.Stderr); err != nil {
@@ -33,14 +33,14 @@ func main() {
 func play(arguments []string, stdout, stderr io.Writer) error {
 	flags := flag.NewFlagSet("player", flag.ContinueOnError)
 	flags.SetOutput(stderr)
-	nodes := flags.String("nodes", "", "the cluster: `ip:port,ip:port,ip:port`")
+	nodes := flags.String("nodes", "", "the cluster's nodes: `ip:port,ip:port,ip:port`")
 	files := flags.String("files", "", "the recordings: `name,name,…`, such as v1-instance")
-	only := flags.String("only", "", "play only cases in whose name, file/case, this `text` is")
+	only := flags.String("only", "", "replay only the cases whose name (file/case) contains this `text`")
 	if err := flags.Parse(arguments); err != nil {
 		return err
 	}
 	if *nodes == "" || *files == "" || flags.NArg() > 0 {
-		return fmt.Errorf("want --nodes and --files, and nothing else than flags")
+		return fmt.Errorf("--nodes and --files are required, and positional arguments are not allowed")
 	}
 	player, err := replay.NewPlayer(strings.Split(*nodes, ","))
 	if err != nil {
@@ -48,7 +48,7 @@ func play(arguments []string, stdout, stderr io.Writer) error {
 	}
 	encoder := json.NewEncoder(stdout)
 	var unwritten error
-	order := replay.Order{Files: strings.Split(*files, ","), Only: *only, Plays: plays, Meant: golden.Meant(),
+	order := replay.Order{Files: strings.Split(*files, ","), Only: *only, Plays: attempts, Meant: golden.Meant(),
 		Done: func(r golden.Result) { unwritten = errors.Join(unwritten, encoder.Encode(r)) }}
 	_, err = player.PlayAll(context.Background(), order)
 	return errors.Join(err, unwritten)

@@ -9,11 +9,11 @@ import (
 
 func TestWrongCommandLines(t *testing.T) {
 	for arguments, want := range map[string]string{
-		"":                                  "want --nodes and --files",
-		"--nodes 127.0.0.1:1":               "want --nodes and --files",
-		"--nodes 127.0.0.1:8848 --files v9": `there are no recordings "v9"`,
+		"":                                  "--nodes and --files are required",
+		"--nodes 127.0.0.1:1":               "--nodes and --files are required",
+		"--nodes 127.0.0.1:8848 --files v9": `unknown recording "v9"`,
 		"--nodes 127.0.0.1 --files v2-core": "missing port",
-		"--nodes 127.0.0.1:1 --files v2-core more": "nothing else than flags",
+		"--nodes 127.0.0.1:1 --files v2-core more": "positional arguments are not allowed",
 		"--node x": "flag provided but not defined",
 	} {
 		var out, log strings.Builder

@@ -1,5 +1,5 @@
 // Package golden holds recorded exchanges with real clusters, and the results of replaying them. They cover HTTP, gRPC
-// calls, and pushes over gRPC and UDP. Package replay plays them.
+// calls, and pushes over gRPC and UDP. Package replay runs them.
 //
 // A recording is a list of cases, and a case is a sequence of steps. Most come from a Nacos 2.5.1 cluster of three.
 // Files named nacos1-* come from 1.4.8. Files named auth-* come from 2.5.0 with the users in the file accounts. Two
@@ -26,7 +26,7 @@
 //     lastRefTime (older lists are dropped), allIPs (an empty list is accepted), reachProtectionThreshold.
 //   - Instances: instanceId, ip, port, weight, healthy, enabled, ephemeral, clusterName, serviceName or service,
 //     metadata. Java clients detect changes and select instances by these.
-//   - Beats: code (20404 makes a client register again), clientBeatInterval, lightBeatEnabled.
+//   - Heartbeats: code (20404 makes a client register again), clientBeatInterval, lightBeatEnabled.
 //   - Services: count, doms, services, protectThreshold, selector with type and expression. Health: status.
 //   - Connections: connectionId, serverIp, serverPort, namespace, serviceInfo, serviceNames. Abilities do not count:
 //     servers before 2.3 have none.

@@ -62,7 +62,7 @@ func MatrixOf(results []Result) Matrix {
 }
 
 // headings names the columns. Compatible cases include the strict ones.
-var headings = []string{"topic", "cases", "strictly alike", "compatible", "different", "skipped"}
+var headings = []string{"topic", "cases", "identical", "compatible", "different", "skipped"}
 
 func (c Count) cells(topic string) []string {
 	return []string{
@@ -113,7 +113,7 @@ func (m Matrix) String() string {
 	return text.String()
 }
 
-// Markdown formats the matrix and lists each case that is not strictly alike, with its known reason.
+// Markdown formats the matrix and lists each case that does not match strictly, with its known reason.
 func Markdown(results []Result, meant map[string]string) string {
 	var text strings.Builder
 	for number, line := range MatrixOf(results).table() {
@@ -129,7 +129,7 @@ func Markdown(results []Result, meant map[string]string) string {
 		return text.String()
 	}
 	text.WriteString(
-		"\n| case | outcome | the first difference that matters most | meant because |\n|---|---|---|---|\n")
+		"\n| case | outcome | first significant difference | reason, if deliberate |\n|---|---|---|---|\n")
 	for _, r := range differing {
 		fmt.Fprintf(&text, "| `%s` | %s | %s | %s |\n", r.Name(), r.Outcome, cell(r.Worst()), meant[r.Name()])
 	}

@@ -19,12 +19,12 @@ func TestMatrix(t *testing.T) {
 	m := MatrixOf(results)
 	require.Equal(t, Count{Strict: 2, Compatible: 1, Different: 1, Skipped: 1}, m.All)
 	require.Equal(t, []Row{{"beat", Count{1, 1, 1, 1}}, {"udp", Count{Strict: 1}}}, m.Rows)
-	require.Equal(t, `topic  cases  strictly alike   compatible  different  skipped
--------------------------------------------------------------
-beat       3      1 (33.3 %)   2 (66.7 %)          1        1
-udp        1     1 (100.0 %)  1 (100.0 %)          0        0
--------------------------------------------------------------
-all        4      2 (50.0 %)   3 (75.0 %)          1        1
+	require.Equal(t, `topic  cases    identical   compatible  different  skipped
+----------------------------------------------------------
+beat       3   1 (33.3 %)   2 (66.7 %)          1        1
+udp        1  1 (100.0 %)  1 (100.0 %)          0        0
+----------------------------------------------------------
+all        4   2 (50.0 %)   3 (75.0 %)          1        1
 `, m.String())
 	text := Markdown(results, map[string]string{"f/c": "on purpose"})
 	require.Contains(t, text, "| `f/b` | compatible | the text \\| differs |  |")
@@ -32,7 +32,7 @@ all        4      2 (50.0 %)   3 (75.0 %)          1        1
 	require.NotContains(t, text, "f/a")
 }
 
-// Every case has a topic that tables know, and every meant difference is of a case that exists.
+// Every case has a known topic, and every deliberate difference names an existing case.
 func TestRecordings(t *testing.T) {
 	known := map[string]bool{}
 	count := map[string]int{}

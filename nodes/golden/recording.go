@@ -12,8 +12,8 @@ import (
 type Case struct {
 	ID    string `json:"id"`
 	About string `json:"about"`
-	// Members, is not empty if the case needs exactly three nodes, because it depends on which is responsible or on
-	// what each knows.
+	// Members is not empty if the case needs exactly three nodes, because it depends on which node is responsible or on
+	// what each node knows.
 	Members string `json:"members"`
 	// Steps are decoded during the replay, because they may refer to earlier answers.
 	Steps []json.RawMessage `json:"steps"`
@@ -52,7 +52,7 @@ const (
 func Files(profile string) []string {
 	entries, err := recordings.ReadDir(folder)
 	if err != nil {
-		panic(err) // they are part of the program
+		panic(err) // the recordings are embedded
 	}
 	var names []string
 	for _, entry := range entries {
@@ -77,7 +77,7 @@ func profileOf(name string) string {
 func Accounts() []byte {
 	text, err := recordings.ReadFile(folder + "/" + accountsFile)
 	if err != nil {
-		panic(err) // it is part of the program
+		panic(err) // the file is embedded
 	}
 	return text
 }
@@ -87,16 +87,16 @@ func Read(file string) ([]Case, error) {
 	content, err := recordings.ReadFile(folder + "/" + file + fileEnd)
 	if err != nil {
 		known := slices.Concat(Files("nacos2"), Files(nacos1), Files(withAccounts))
-		return nil, fmt.Errorf("there are no recordings %q: want one of %s", file, strings.Join(known, ", "))
+		return nil, fmt.Errorf("unknown recording %q; choose one of %s", file, strings.Join(known, ", "))
 	}
 	var document struct {
 		Cases []Case `json:"cases"`
 	}
 	if err := json.Unmarshal(content, &document); err != nil {
-		return nil, fmt.Errorf("recordings %s: %w", file, err)
+		return nil, fmt.Errorf("recording %s: %w", file, err)
 	}
 	if len(document.Cases) == 0 {
-		return nil, fmt.Errorf("recordings %s: no cases", file)
+		return nil, fmt.Errorf("recording %s has no cases", file)
 	}
 	return document.Cases, nil
 }
@@ -108,7 +108,7 @@ func Sometimes(reason string) bool { return strings.HasPrefix(reason, "Sometimes
 func Meant() map[string]string {
 	entries, err := recordings.ReadDir(folder)
 	if err != nil {
-		panic(err) // they are part of the program
+		panic(err) // the recordings are embedded
 	}
 	reasons := map[string]string{}
 	for _, entry := range entries {

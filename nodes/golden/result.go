@@ -13,7 +13,7 @@ const (
 	Strict     Outcome = "strict"     // everything is as recorded
 	Compatible Outcome = "compatible" // no client would notice a difference
 	Different  Outcome = "different"
-	// Skipped cases need another number of nodes than the cluster has.
+	// Skipped cases need a different number of nodes than the cluster has.
 	Skipped Outcome = "skipped"
 )
 
@@ -24,9 +24,9 @@ type Result struct {
 	About   string  `json:"about"`
 	Topic   string  `json:"topic"`
 	Outcome Outcome `json:"outcome"`
-	// Plays is how often it was played.
+	// Plays is the number of attempts.
 	Plays int `json:"plays"`
-	// Differences are those of the last play.
+	// Differences are those of the last attempt.
 	Differences []Difference `json:"differences,omitempty"`
 }
 

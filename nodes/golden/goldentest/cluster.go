@@ -37,7 +37,7 @@ func StartCluster(t *testing.T, arguments ...string) []string {
 		require.NoError(t, command.Start())
 		t.Cleanup(func() {
 			require.NoError(t, command.Process.Signal(syscall.SIGTERM))
-			require.NoError(t, command.Wait(), "%s does not end in good order:\n%s", address, log.String())
+			require.NoError(t, command.Wait(), "%s did not shut down cleanly:\n%s", address, log.String())
 			require.NotContains(t, log.String(), "panicked", "at %s", address)
 		})
 	}

@@ -11,19 +11,19 @@ import (
 )
 
 const (
-	// sideBySide is the number of concurrent cases. They mostly wait.
-	sideBySide = 96
-	// plays is the most attempts per case; a busy machine may be late.
-	plays = 3
+	// concurrency is the number of concurrent cases. They mostly wait.
+	concurrency = 96
+	// attempts is the maximum number of attempts per case; a busy machine may miss a deadline.
+	attempts = 3
 )
 
-// Test plays recordings concurrently against a cluster, checks the results with Demand, and returns them.
+// Test replays recordings concurrently against a cluster, checks the results with Demand, and returns them.
 func Test(t *testing.T, nodes []string, files ...string) []golden.Result {
 	player, err := replay.NewPlayer(nodes)
 	require.NoError(t, err)
 	meant := golden.Meant()
 	results, err := player.PlayAll(t.Context(), replay.Order{
-		Files: files, SideBySide: sideBySide, Plays: plays, Meant: meant,
+		Files: files, SideBySide: concurrency, Plays: attempts, Meant: meant,
 	})
 	require.NoError(t, err)
 	Demand(t, results, meant)
@@ -38,7 +38,7 @@ func Demand(t *testing.T, results []golden.Result, meant map[string]string) {
 		switch {
 		case r.Outcome == golden.Strict && golden.Sometimes(reason):
 		case r.Outcome == golden.Strict && listed:
-			t.Errorf("%s matches: take it off the list of differences", r.Name())
+			t.Errorf("%s matches the recording; remove it from the list of differences", r.Name())
 		case r.Outcome == golden.Compatible && !listed, r.Outcome == golden.Different && !listed:
 			var texts []string
 			for _, d := range r.Differences {

@@ -51,7 +51,7 @@ func newRewriter(p *Player) (rewriter, error) {
 		node := p.node(number)
 		host, nodePort, err := net.SplitHostPort(node)
 		if err != nil {
-			return i, fmt.Errorf("node %q: want ip:port", node)
+			return i, fmt.Errorf("node %q: must be ip:port", node)
 		}
 		raft, err := rpc.Offset(node, rpc.RaftOffset)
 		if err != nil {
@@ -110,12 +110,12 @@ func common(a, b string) string {
 func addressTowards(node string) (string, error) {
 	socket, err := net.Dial("udp", node) // sends nothing
 	if err != nil {
-		return "", fmt.Errorf("finding the way to node %s: %w", node, err)
+		return "", fmt.Errorf("finding the route to node %s: %w", node, err)
 	}
 	defer socket.Close()
 	host, _, err := net.SplitHostPort(socket.LocalAddr().String())
 	if err != nil {
-		return "", fmt.Errorf("finding the way to node %s: %w", node, err)
+		return "", fmt.Errorf("finding the route to node %s: %w", node, err)
 	}
 	return host, nil
 }

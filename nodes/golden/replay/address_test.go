@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestInstead(t *testing.T) {
+func TestAddressRewriting(t *testing.T) {
 	const recorded = `{"ip": "127.0.0.1", "port": 8858, "address": "127.0.0.1:8858", "raft": "127.0.0.1:7868", ` +
 		`"raftPort": "7858", "client": "127.0.0.1:40001", "keyword": "127.0.0.1:88"}`
 	for _, test := range []struct {
@@ -29,12 +29,12 @@ func TestInstead(t *testing.T) {
 		i.in(`{"path":"/nacos/v1/ns/operator/distro/client","query":{"ip":"127.0.0.1"},"is":"127.0.0.1:8848"}`))
 	require.Equal(t, `{"keyword":"198.51.100."}`, i.in(`{"keyword": "10."}`))
 	_, err = newRewriter(&Player{nodes: []string{"10.0.0.1"}})
-	require.ErrorContains(t, err, "want ip:port")
+	require.ErrorContains(t, err, "must be ip:port")
 }
 
 func TestNewPlayer(t *testing.T) {
 	_, err := NewPlayer(nil)
-	require.ErrorContains(t, err, "want the addresses of three")
+	require.ErrorContains(t, err, "addresses of three nodes")
 	p, err := NewPlayer([]string{"127.0.0.1:8858", "127.0.0.1:8848"})
 	require.NoError(t, err)
 	require.Equal(t, "127.0.0.1", p.here)

@@ -29,8 +29,8 @@ func failed(err error) []golden.Difference {
 	return differ("%v", err)
 }
 
-// alike reports whether clients would notice none of the differences.
-func alike(found []golden.Difference) bool {
+// allMinor reports whether clients would notice none of the differences.
+func allMinor(found []golden.Difference) bool {
 	return !slices.ContainsFunc(found, func(d golden.Difference) bool { return !d.Minor })
 }
 
@@ -118,9 +118,9 @@ func (c *comparison) objects(want, got map[string]any, at string) {
 func (c *comparison) arrays(want, got []any, at string) {
 	set := matches(c.Unordered, at)
 	found := c.items(want, got, at, set, c.loosely)
-	if !alike(found) && !set && alike(c.items(want, got, at, true, true)) {
+	if !allMinor(found) && !set && allMinor(c.items(want, got, at, true, true)) {
 		for i := range found {
-			found[i].Minor = true // another order
+			found[i].Minor = true // only the order differs
 		}
 	}
 	c.found = append(c.found, found...)
@@ -138,9 +138,9 @@ func (c *comparison) items(want, got []any, at string, set, loosely bool) []gold
 	for i := range min(len(want), len(got)) {
 		each.values(want[i], got[i], fmt.Sprintf("%s/%d", at, i))
 	}
-	if set && !loosely && !alike(each.found) && alike(c.items(want, got, at, true, true)) {
+	if set && !loosely && !allMinor(each.found) && allMinor(c.items(want, got, at, true, true)) {
 		for i := range each.found {
-			each.found[i].Minor = true // sorted by what no client reads
+			each.found[i].Minor = true // the order depends on fields that no client reads
 		}
 	}
 	return each.found
@@ -160,7 +160,7 @@ func (c *comparison) sorted(set []any, at string) []any {
 					}
 				}
 			}
-			member = []any{fields["name"], fields["groupName"], fields} // names first, so that like meets like
+			member = []any{fields["name"], fields["groupName"], fields} // names first, to line up matching items
 		}
 		text, err := json.Marshal(member)
 		if err != nil {

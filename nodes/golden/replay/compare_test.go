@@ -59,7 +59,7 @@ func TestCompare(t *testing.T) {
 		found := test.comparing.json([]byte(test.want), []byte(test.got), test.acted)
 		if test.name == "a set sorted by what nobody reads" {
 			require.NotEmpty(t, found, test.name)
-			require.True(t, alike(found), test.name)
+			require.True(t, allMinor(found), test.name)
 			continue
 		}
 		require.Equal(t, test.found, found, test.name)
@@ -101,9 +101,9 @@ func TestCompareHTTP(t *testing.T) {
 			require.Empty(t, found, test.name)
 		case golden.Compatible:
 			require.NotEmpty(t, found, test.name)
-			require.True(t, alike(found), "%s: %v", test.name, found)
+			require.True(t, allMinor(found), "%s: %v", test.name, found)
 		default:
-			require.False(t, alike(found), test.name)
+			require.False(t, allMinor(found), test.name)
 		}
 	}
 }
@@ -117,7 +117,7 @@ func TestNames(t *testing.T) {
 	require.ErrorContains(t, err, "step")
 }
 
-// A payload of a stated size has exactly that, whatever its length takes to write.
+// A padded payload has exactly the stated size, however many bytes its length prefix takes.
 func TestPayloadSize(t *testing.T) {
 	for _, size := range []int{100, 127 + 20, 128 + 20, 16400, 10 << 20} {
 		require.Equal(t, size,

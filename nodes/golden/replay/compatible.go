@@ -19,13 +19,13 @@ var (
 	onlyCode = fields{"code": true}
 	// sdkFields are what the SDKs read of answers and pushes; package golden's comment has the reasons.
 	sdkFields = fieldsOf(
-		// the envelope: of HTTP v2, of beats, of gRPC
+		// the envelopes of HTTP v2, heartbeats and gRPC
 		"code data resultCode errorCode requestId",
 		// a service's list of instances
 		"name groupName clusters cacheMillis hosts lastRefTime allIPs reachProtectionThreshold",
 		// an instance
 		"instanceId ip port weight healthy enabled ephemeral clusterName serviceName service metadata",
-		// the answer to a beat, and the server's health
+		// the answer to a heartbeat, and the server's health
 		"clientBeatInterval lightBeatEnabled status",
 		// services, and one service
 		"count doms services protectThreshold selector type expression",

@@ -53,7 +53,7 @@ type connection struct {
 	mu sync.Mutex
 	// inbox holds what the server sent and no step has taken.
 	inbox []*rpc.Payload
-	// over is how the stream ended, nil while it lasts.
+	// over is the stream's final status, or nil while it is open.
 	over *status.Status
 	// changed is closed and replaced when either changes.
 	changed chan struct{}
@@ -80,7 +80,7 @@ func dialOnce(address, here string) (*connection, error) {
 			case socket := <-unused:
 				return socket, nil
 			default:
-				return nil, errors.New("the connection is gone")
+				return nil, errors.New("the connection is closed")
 			}
 		}))
 	return c, err
@@ -299,7 +299,7 @@ func ofType(kind string) func(*rpc.Payload) bool {
 	return func(m *rpc.Payload) bool { return m.GetMetadata().GetType() == kind }
 }
 
-// isPush reports whether a message is more than upkeep of the connection.
+// isPush reports whether a message is a push, as opposed to a setup acknowledgement or a liveness probe.
 func isPush(m *rpc.Payload) bool { return !ofType(setupAck)(m) && !ofType(detection)(m) }
 
 // take waits for a matching message and removes it from the inbox. It returns nil on timeout.
@@ -318,7 +318,7 @@ func (c *connection) take(limit time.Duration, matches func(*rpc.Payload) bool) 
 func (p *play) push(c *connection, s step) []golden.Difference {
 	got := c.take(milliseconds(s.Until), ofType(s.Push.Type))
 	if got == nil {
-		return differ("nothing came")
+		return differ("no push arrived")
 	}
 	var asked rpc.Ask
 	if err := json.Unmarshal(got.GetBody().GetValue(), &asked); err != nil {
@@ -334,7 +334,7 @@ func (c *connection) quiet(limit time.Duration) []golden.Difference {
 	c.await(limit, func() bool {
 		for _, m := range c.inbox {
 			if kind := m.GetMetadata().GetType(); isPush(m) {
-				loud = append(loud, minor("a %s came: %.300s", kind, m.GetBody().GetValue())...)
+				loud = append(loud, minor("received an unexpected %s: %.300s", kind, m.GetBody().GetValue())...)
 			}
 		}
 		return len(loud) > 0
@@ -348,7 +348,7 @@ func (c *connection) ended(want ending, limit time.Duration) []golden.Difference
 		return differ("the stream did not end")
 	}
 	if code := codeName(c.over.Code()); code != want.Code {
-		return minor("end with %s recorded, got %s", want.Code, code)
+		return minor("final status %s recorded, got %s", want.Code, code)
 	}
 	return nil
 }
@@ -370,7 +370,7 @@ func (c *connection) halfClose() error {
 func (c *connection) abort() error {
 	tcp, ok := c.socket.(*net.TCPConn)
 	if !ok {
-		return fmt.Errorf("a %T: want TCP, which can be reset", c.socket)
+		return fmt.Errorf("cannot reset a %T: only TCP connections can be reset", c.socket)
 	}
 	if err := tcp.SetLinger(0); err != nil {
 		return err

@@ -8,25 +8,25 @@ import (
 	"muster/nodes/golden"
 )
 
-// Order selects the cases to play, and how.
+// Order selects the cases to replay, and how to replay them.
 type Order struct {
 	// Files are names that golden.Files knows.
 	Files []string
-	// Only, keeps the cases whose name, file/case, contains it.
+	// Only selects the cases whose name, file/case, contains it.
 	Only string
 	// SideBySide is the number of concurrent cases. Default: 1.
 	SideBySide int
-	// Plays is the most attempts for a strict match. Default: 1. A busy machine may be late, and a periodic task such
-	// as verification may run between two steps.
+	// Plays is the maximum number of attempts for a strict match. Default: 1. A busy machine may miss a deadline, and a
+	// periodic task such as verification may run between two steps.
 	Plays int
-	// Meant are cases that are known not to match, by file/case: they are played once.
+	// Meant holds the cases that differ deliberately, by file/case. They get one attempt.
 	Meant map[string]string
-	// Done,, if set, is called with each result. Calls do not overlap.
+	// Done, if set, is called with each result. Calls do not overlap.
 	Done func(golden.Result)
 }
 
-// PlayAll plays recordings and returns the results in order. When the context ends it starts no more cases and returns
-// the context's error.
+// PlayAll replays recordings and returns the results in order. When the context ends it starts no more cases and
+// returns the context's error.
 func (p *Player) PlayAll(ctx context.Context, o Order) ([]golden.Result, error) {
 	var results []golden.Result
 	var cases []golden.Case
@@ -42,7 +42,7 @@ func (p *Player) PlayAll(ctx context.Context, o Order) ([]golden.Result, error) 
 			}
 		}
 	}
-	var telling sync.Mutex
+	var doneMu sync.Mutex
 	var all sync.WaitGroup
 	slots := make(chan struct{}, max(o.SideBySide, 1))
 	for i := range results {
@@ -54,8 +54,8 @@ func (p *Player) PlayAll(ctx context.Context, o Order) ([]golden.Result, error) 
 			defer func() { <-slots }()
 			p.judge(&results[i], cases[i], o)
 			if o.Done != nil {
-				telling.Lock()
-				defer telling.Unlock()
+				doneMu.Lock()
+				defer doneMu.Unlock()
 				o.Done(results[i])
 			}
 		})
@@ -64,7 +64,7 @@ func (p *Player) PlayAll(ctx context.Context, o Order) ([]golden.Result, error) 
 	return results, ctx.Err()
 }
 
-// judge plays a case until it matches or the attempts are used up.
+// judge replays a case until it matches or the attempts are used up.
 func (p *Player) judge(r *golden.Result, c golden.Case, o Order) {
 	r.Outcome = golden.Skipped
 	if c.Members != "" && len(p.nodes) != members {
@@ -86,7 +86,7 @@ func (p *Player) judge(r *golden.Result, c golden.Case, o Order) {
 		case len(r.Differences) == 0:
 			r.Outcome = golden.Strict
 			return
-		case alike(r.Differences):
+		case allMinor(r.Differences):
 			r.Outcome = golden.Compatible
 		default:
 			r.Outcome = golden.Different

@@ -11,8 +11,8 @@ import (
 	"muster/nodes/golden"
 )
 
-// A case that asks more nodes than there are is no case for a cluster if it does not match there.
-func TestFewerNodesThanACaseAsks(t *testing.T) {
+// A case that needs more nodes than the cluster has is skipped if it does not match.
+func TestFewerNodesThanACaseNeeds(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/known" {
 			w.WriteHeader(http.StatusNotFound)

@@ -17,7 +17,7 @@ import (
 // pause is how long to wait before a request is repeated.
 const pause = 100 * time.Millisecond
 
-// Player replays recordings. Make it with NewPlayer.
+// Player replays recordings. Create it with NewPlayer.
 type Player struct {
 	nodes    []string
 	here     string
@@ -30,7 +30,7 @@ type Player struct {
 // than three nodes, node numbers wrap around.
 func NewPlayer(nodes []string) (*Player, error) {
 	if len(nodes) == 0 {
-		return nil, errors.New("no nodes: want the addresses of three, ip:port")
+		return nil, errors.New("no nodes given; the recordings need the ip:port addresses of three nodes")
 	}
 	// Members assign responsibility by their sorted addresses.
 	p := &Player{nodes: slices.Sorted(slices.Values(nodes)), client: &http.Client{
@@ -75,7 +75,7 @@ func (p *Player) newPlay() *play {
 	}
 }
 
-// Play plays a case once and returns how the answers differ from the recorded ones.
+// Play replays a case once and returns how the answers differ from the recorded ones.
 func (p *Player) Play(c golden.Case) []golden.Difference {
 	run := p.newPlay()
 	defer run.end()
@@ -120,7 +120,7 @@ func (p *play) step(s step, raw []byte) (what string, differences []golden.Diffe
 	}
 	c := p.connections[s.Connection]
 	if c == nil {
-		return s.Connection, differ("the case opened no such connection")
+		return s.Connection, differ("no earlier step opened this connection")
 	}
 	switch {
 	case s.Call != nil:
@@ -140,7 +140,7 @@ func (p *play) step(s step, raw []byte) (what string, differences []golden.Diffe
 	case string(s.Close) == `"abort"`:
 		return s.Connection + " close", failed(c.abort())
 	default:
-		return s.Connection, failed(errors.New("a step of no known kind"))
+		return s.Connection, failed(errors.New("unknown kind of step"))
 	}
 	return s.Connection + " close", nil
 }

@@ -24,8 +24,8 @@ var (
 // gatherKey marks a step that only Record accepts.
 const gatherKey = "gather_ms"
 
-// Record plays steps and returns them with the cluster's answers and the rules for comparing those. A step {"conn":
-// "a", "gather_ms": 900} becomes the pushes that arrive before 900 ms of silence.
+// Record runs steps and returns them with the cluster's answers and the rules for comparing those. A step {"conn": "a",
+// "gather_ms": 900} becomes the pushes that arrive before 900 ms of silence.
 func (p *Player) Record(steps []json.RawMessage) ([]json.RawMessage, error) {
 	run := p.newPlay()
 	defer run.end()
@@ -44,7 +44,7 @@ func (p *Player) Record(steps []json.RawMessage) ([]json.RawMessage, error) {
 	return recorded, nil
 }
 
-// record plays one step and returns its recorded form.
+// record runs one step and returns its recorded form.
 func (p *play) record(s step, raw json.RawMessage) ([]json.RawMessage, error) {
 	var written map[string]any
 	if err := decodeNumbers(raw, &written); err != nil {
@@ -63,7 +63,7 @@ func (p *play) record(s step, raw json.RawMessage) ([]json.RawMessage, error) {
 		p.open(s, opened) // differences from the placeholder do not matter
 		c := p.connections[s.Connection]
 		if c == nil {
-			return nil, fmt.Errorf("connection %s: nobody is there", s.Connection)
+			return nil, fmt.Errorf("connection %s: cannot connect to the node", s.Connection)
 		}
 		c.registered()
 		written["response"] = map[string]any{"type": rpc.TypeName(rpc.ServerCheckResponse{}), "json": map[string]any{
@@ -132,7 +132,7 @@ func (p *play) gather(s step, written map[string]any) ([]json.RawMessage, error)
 	most, _ := written[gatherKey].(json.Number)
 	limit, err := most.Int64()
 	if err != nil {
-		return nil, fmt.Errorf("%s: want a time in milliseconds", gatherKey)
+		return nil, fmt.Errorf("%s must be an integer number of milliseconds", gatherKey)
 	}
 	var steps []json.RawMessage
 	for {
@@ -178,7 +178,7 @@ func (p *play) value(body []byte, into, step map[string]any) bool {
 		case map[string]any:
 			for member, content := range value {
 				switch {
-				case member == metadata: // the user's
+				case member == metadata: // its keys are user-defined
 				case name == "META-INF/services": // lists by namespace
 					look(content, name, at+"/"+member)
 				default:
@@ -215,7 +215,7 @@ func (p *play) isPort(value any) bool {
 	return false
 }
 
-// withPlaceholders replaces the values of this play with their ${…} placeholders.
+// withPlaceholders replaces the values of this replay with their ${…} placeholders.
 func (p *play) withPlaceholders(text string) string {
 	var ports []string
 	for name, value := range p.names {

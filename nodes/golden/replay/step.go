@@ -70,7 +70,7 @@ func (p *parameters) UnmarshalJSON(text []byte) error {
 		case json.Number:
 			(*p)[name] = value.String()
 		default:
-			return fmt.Errorf("parameter %q is a %T: want a text or a number", name, value)
+			return fmt.Errorf("parameter %q must be a string or a number, got %T", name, value)
 		}
 	}
 	return nil

@@ -14,7 +14,7 @@ import (
 	"muster/nodes/golden"
 )
 
-// datagramLimit is more than any datagram holds.
+// datagramLimit is larger than any datagram, in bytes.
 const datagramLimit = 64 << 10
 
 // datagrams is a step on a UDP socket that acts as a 1.x client.
@@ -57,7 +57,7 @@ func (p *play) datagramStep(s step) (what string, differences []golden.Differenc
 	}
 	socket := p.sockets[name]
 	if socket == nil {
-		return name, differ("the case opened no such socket")
+		return name, differ("no earlier step opened this socket")
 	}
 	switch {
 	case d.Push != nil:
@@ -69,7 +69,7 @@ func (p *play) datagramStep(s step) (what string, differences []golden.Differenc
 	case d.Close:
 		return name + " close", failed(socket.Close())
 	}
-	return name, failed(errors.New("a step of no known kind"))
+	return name, failed(errors.New("unknown kind of step"))
 }
 
 // openUDP opens a socket at the client's address.
@@ -92,10 +92,11 @@ func (p *play) takeDatagram(socket *udpSocket, s step) []golden.Difference {
 	}
 	var found []golden.Difference
 	if waited := time.Since(p.stepped); waited < milliseconds(d.NotBefore) {
-		found = append(found, minor("came after %v: not before %v recorded", waited, milliseconds(d.NotBefore))...)
+		found = append(found, minor("arrived after %v, but the recording requires at least "+
+			"%v", waited, milliseconds(d.NotBefore))...)
 	}
 	if d.Repeats && !bytes.Equal(before, socket.last) {
-		found = append(found, minor("repeats %.200q recorded, got %.200q", before, socket.last)...)
+		found = append(found, minor("a repeat of %.200q recorded, got %.200q", before, socket.last)...)
 	}
 	text, compressed, err := unpack(socket.last)
 	if err != nil {
@@ -124,7 +125,7 @@ func (u *udpSocket) receive(until time.Time) error {
 	content := make([]byte, datagramLimit)
 	n, from, err := u.ReadFromUDP(content)
 	if err != nil {
-		return fmt.Errorf("no datagram: %w", err)
+		return fmt.Errorf("no datagram arrived: %w", err)
 	}
 	u.last, u.from = content[:n], from
 	return nil
@@ -133,7 +134,7 @@ func (u *udpSocket) receive(until time.Time) error {
 // acknowledge answers the last datagram.
 func (u *udpSocket) acknowledge(text []byte) error {
 	if u.from == nil {
-		return errors.New("nothing came that could be acknowledged")
+		return errors.New("no datagram has arrived, so there is nothing to acknowledge")
 	}
 	_, err := u.WriteToUDP(text, u.from)
 	return err
@@ -148,7 +149,7 @@ func (u *udpSocket) quiet(limit time.Duration) []golden.Difference {
 	if err != nil {
 		return failed(err)
 	}
-	return minor("a datagram came: %.300s", text)
+	return minor("received an unexpected datagram: %.300s", text)
 }
 
 // unpack decompresses a datagram if it is gzipped.
@@ -161,7 +162,7 @@ func unpack(content []byte) (text []byte, compressed bool, err error) {
 		text, err = io.ReadAll(reader)
 	}
 	if err != nil {
-		return nil, true, fmt.Errorf("a datagram of %d bytes: %w", len(content), err)
+		return nil, true, fmt.Errorf("decompressing a datagram of %d bytes: %w", len(content), err)
 	}
 	return text, true, nil
 }

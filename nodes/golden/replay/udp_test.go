@@ -33,10 +33,10 @@ func TestDatagramSteps(t *testing.T) {
 		_, found := p.datagramStep(s)
 		return found
 	}
-	require.Equal(t, differ("the case opened no such socket"), run(`{"udp":"a","quiet_ms":1}`))
+	require.Equal(t, differ("no earlier step opened this socket"), run(`{"udp":"a","quiet_ms":1}`))
 	require.Empty(t, run(`{"udp":"a","open":true}`))
 	require.Empty(t, run(`{"udp":"b","open":true}`))
-	require.Equal(t, differ("nothing came that could be acknowledged"), run(`{"udp":"a","ack":{}}`))
+	require.Equal(t, differ("no datagram has arrived, so there is nothing to acknowledge"), run(`{"udp":"a","ack":{}}`))
 	push := func() {
 		_, err := p.sockets["b"].WriteTo([]byte(`{"data":"{\"n\":1}","lastRefTime":7}`), p.sockets["a"].LocalAddr())
 		require.NoError(t, err)
