@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var doors = flag.Bool("doors", false, "try all ways in, which takes some minutes: make doors")
+var doors = flag.Bool("doors", false, "test every way to install muster, which takes minutes: make doors")
 
 // shell runs a command in a folder, with additional environment variables, and requires it to succeed.
 func shell(t *testing.T, folder string, environment []string, command string) string {

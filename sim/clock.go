@@ -34,7 +34,7 @@ func (c Clock) Jump(by time.Duration) {
 // Drift makes the machine's clocks run ppm parts per million fast, or slow if ppm is negative. -1e6 stops them.
 func (c Clock) Drift(ppm float64) error {
 	if err := c.machine.clock.SetDrift(c.now(), ppm); err != nil {
-		return c.machine.fail("drift of", err)
+		return c.machine.fail("set the clock drift of", err)
 	}
 	c.changed("drift %v ppm", ppm)
 	return nil
@@ -56,7 +56,7 @@ func (c Clock) Unfreeze() {
 // ends it.
 func (c Clock) Strobe(amplitude, interval time.Duration) error {
 	if err := c.machine.clock.Strobe(c.now(), amplitude, interval); err != nil {
-		return c.machine.fail("strobe of", err)
+		return c.machine.fail("strobe the clock of", err)
 	}
 	c.changed("strobe %v every %v", amplitude, interval)
 	return nil

@@ -10,8 +10,7 @@ import (
 	"muster/sim"
 )
 
-// TestMonotonicTimeNeverDecreases strikes a program that works with faults of its clock and its processor, in any
-// order.
+// TestMonotonicTimeNeverDecreases injects clock and processor faults into a busy program, in any order.
 func TestMonotonicTimeNeverDecreases(t *testing.T) {
 	faults := map[string]func(*rand.Rand, *sim.Machine) error{
 		"slowdown": func(r *rand.Rand, m *sim.Machine) error {
@@ -46,13 +45,13 @@ func TestMonotonicTimeNeverDecreases(t *testing.T) {
 		m := l.boot("n1", load(t, "probe"), "back")
 		l.boot("n2", load(t, "probe"), "back", "n1:7")
 		chance := rand.New(rand.NewPCG(seed, 0))
-		var struck []string
+		var injected []string
 		for range 60 {
 			l.run(time.Duration(chance.Int64N(int64(40 * time.Millisecond))))
 			name := names[chance.IntN(len(names))]
 			require.NoError(t, faults[name](chance, m))
-			struck = append(struck, name)
-			require.Empty(t, l.said("n1"), "seed %d, after %v", seed, struck)
+			injected = append(injected, name)
+			require.Empty(t, l.said("n1"), "seed %d, after %v", seed, injected)
 		}
 		wakes += m.Wakes()
 	}

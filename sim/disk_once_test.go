@@ -35,15 +35,15 @@ func TestDiskThatFailsOnce(t *testing.T) {
 	require.NoError(t, err)
 	defer past.Close()
 
-	// strike lives on from there for so long that the node, cut off meanwhile, has thrown entries away and caught up by
-	// a snapshot.
-	strike := func(t *testing.T, struck string, after uint64, with disk.Errno) (calls uint64) {
+	// applyFault resumes from there and runs until the node, which is cut off meanwhile, has discarded entries and
+	// caught up from a snapshot.
+	applyFault := func(t *testing.T, target string, after uint64, with disk.Errno) (calls uint64) {
 		w, err := past.Fork(1)
 		require.NoError(t, err)
 		defer w.Close()
 		lines := slices.Clone(before)
 		w.SetOutput(func(line sim.Line) { lines = append(lines, line) })
-		m := w.Machine(struck)
+		m := w.Machine(target)
 		begun := m.Disk().Counters()
 		if with != disk.OK {
 			require.NoError(t, m.FailDiskOnce(after, with))
@@ -90,16 +90,16 @@ func TestDiskThatFailsOnce(t *testing.T) {
 		return calls
 	}
 
-	for _, struck := range names[:2] {
-		calls := strike(t, struck, 0, disk.OK)
+	for _, target := range names[:2] {
+		calls := applyFault(t, target, 0, disk.OK)
 		step := calls/sampled + 1
 		if *everyCall {
 			step = 1
 		}
 		for with, word := range map[disk.Errno]string{disk.EIO: "EIO", disk.ENOSPC: "ENOSPC"} {
 			for after := step / 2; after < calls*9/10; after += step { // a failure may leave less to do
-				t.Run(fmt.Sprintf("%s call %d of %d, %s", struck, after, calls, word), func(t *testing.T) {
-					strike(t, struck, after, with)
+				t.Run(fmt.Sprintf("%s call %d of %d, %s", target, after, calls, word), func(t *testing.T) {
+					applyFault(t, target, after, with)
 				})
 			}
 		}
@@ -109,7 +109,7 @@ func TestDiskThatFailsOnce(t *testing.T) {
 // TestStorageSurvivesEachCallFailing fails every disk call of a short life of a data folder, one per run, and then cuts
 // the power. Without a cluster that is cheap enough to need no sampling.
 func TestStorageSurvivesEachCallFailing(t *testing.T) {
-	strike := func(t *testing.T, after uint64, with disk.Errno) (calls uint64) {
+	applyFault := func(t *testing.T, after uint64, with disk.Errno) (calls uint64) {
 		l := newLab(t, sim.Options{Seed: 1})
 		m := l.boot("n1", load(t, "member"), "write")
 		before := m.Disk().Counters().Calls
@@ -129,7 +129,7 @@ func TestStorageSurvivesEachCallFailing(t *testing.T) {
 		}, m.LastWords())
 		return calls
 	}
-	for after := range strike(t, 0, disk.OK) {
-		t.Run(fmt.Sprint("call ", after), func(t *testing.T) { strike(t, after, disk.EIO) })
+	for after := range applyFault(t, 0, disk.OK) {
+		t.Run(fmt.Sprint("call ", after), func(t *testing.T) { applyFault(t, after, disk.EIO) })
 	}
 }

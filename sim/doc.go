@@ -31,7 +31,7 @@
 // # Snapshots and forks
 //
 // Between calls of Run a world is plain data. [World.Snapshot] saves it, and [Snapshot.Fork] creates any number of
-// worlds from it. A fork with the same seed continues exactly like the original; another seed gives another future.
+// worlds from it. A fork with the same seed continues exactly like the original; with another seed it diverges.
 // Runs can therefore share a slow start, or try many faults at one moment. A fork has its own machines, found by name,
 // whose memory is copy-on-write.
 //

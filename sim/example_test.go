@@ -63,7 +63,7 @@ func Example() {
 	// booted: 2 times
 }
 
-// One past, two futures: in one of them the server dies.
+// Two forks of one snapshot: in one of them the server dies.
 func ExampleWorld_Snapshot() {
 	must := func(err error) {
 		if err != nil {
@@ -88,7 +88,7 @@ func ExampleWorld_Snapshot() {
 	defer past.Close()
 	must(world.Close())
 
-	for _, future := range []struct {
+	for _, branch := range []struct {
 		name  string
 		fault func(server *sim.Machine) error
 	}{
@@ -98,9 +98,9 @@ func ExampleWorld_Snapshot() {
 		fork, err := past.Fork(past.Seed())
 		must(err)
 		fork.SetOutput(func(l sim.Line) {
-			fmt.Println(future.name, l.At.Truncate(100*time.Millisecond), l.Machine, "says:", l.Text)
+			fmt.Println(branch.name, l.At.Truncate(100*time.Millisecond), l.Machine, "says:", l.Text)
 		})
-		must(future.fault(fork.Machine("server")))
+		must(branch.fault(fork.Machine("server")))
 		must(fork.Run(2 * time.Second))
 		must(fork.Close())
 	}

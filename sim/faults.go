@@ -9,12 +9,12 @@ import (
 	"muster/sim/trace"
 )
 
-// way is one direction between two machines.
+// way is a directed link between two machines.
 type way struct{ from, to network.Host }
 
-// strike records the start or end of a one-way fault, updates ways, and applies it to the network with follow. A
+// applyFault records the start or end of a one-way fault, updates ways, and applies it to the network with follow. A
 // machine's link to itself has no faults.
-func (w *World) strike(
+func (w *World) applyFault(
 	ways *[]way, from, to *Machine, fault trace.Record, follow func(*queue.Queue, network.Host, network.Host),
 ) {
 	if from == to {
@@ -22,11 +22,11 @@ func (w *World) strike(
 	}
 	fault.Machine, fault.Peer = from.name, to.name
 	w.record(fault)
-	struck := way{from.host, to.host}
+	target := way{from.host, to.host}
 	if fault.Kind == trace.Uncut || fault.Kind == trace.Unclog {
-		*ways = slices.DeleteFunc(*ways, func(other way) bool { return other == struck })
-	} else if !slices.Contains(*ways, struck) {
-		*ways = append(*ways, struck)
+		*ways = slices.DeleteFunc(*ways, func(other way) bool { return other == target })
+	} else if !slices.Contains(*ways, target) {
+		*ways = append(*ways, target)
 	}
 	follow(&w.queue, from.host, to.host)
 	w.settle()
@@ -34,27 +34,27 @@ func (w *World) strike(
 
 // Cut silently drops packets from one machine to another. The reverse direction is unaffected.
 func (w *World) Cut(from, to *Machine) {
-	w.strike(&w.cuts, from, to, trace.Record{Kind: trace.Cut}, w.network.Cut)
+	w.applyFault(&w.cuts, from, to, trace.Record{Kind: trace.Cut}, w.network.Cut)
 }
 
 // Uncut lets packets from one machine to another pass again.
 func (w *World) Uncut(from, to *Machine) {
-	w.strike(&w.cuts, from, to, trace.Record{Kind: trace.Uncut}, w.network.Uncut)
+	w.applyFault(&w.cuts, from, to, trace.Record{Kind: trace.Uncut}, w.network.Uncut)
 }
 
 // Reject rejects packets from one machine to another, like a firewall. Connections are reset, and datagrams fail.
 func (w *World) Reject(from, to *Machine) {
-	w.strike(&w.cuts, from, to, trace.Record{Kind: trace.Cut, Text: "reject"}, w.network.Reject)
+	w.applyFault(&w.cuts, from, to, trace.Record{Kind: trace.Cut, Text: "reject"}, w.network.Reject)
 }
 
 // Clog holds packets from one machine to another until Unclog. None is lost.
 func (w *World) Clog(from, to *Machine) {
-	w.strike(&w.clogs, from, to, trace.Record{Kind: trace.Clog}, w.network.Clog)
+	w.applyFault(&w.clogs, from, to, trace.Record{Kind: trace.Clog}, w.network.Clog)
 }
 
 // Unclog releases the held packets in the order they were sent.
 func (w *World) Unclog(from, to *Machine) {
-	w.strike(&w.clogs, from, to, trace.Record{Kind: trace.Unclog}, w.network.Unclog)
+	w.applyFault(&w.clogs, from, to, trace.Record{Kind: trace.Unclog}, w.network.Unclog)
 }
 
 // IsClogged reports whether packets from one machine to another are being held.

@@ -165,5 +165,5 @@ func errorOf(err network.Errno) error {
 	case network.ETIMEDOUT:
 		return syscall.ETIMEDOUT
 	}
-	return fmt.Errorf("error %d of the network", err)
+	return fmt.Errorf("network error %d", err)
 }

@@ -77,7 +77,7 @@ func ReadSnapshot(r io.Reader, programs ...Program) (*Snapshot, error) {
 func readSnapshot(r io.Reader, programs []Program) (*Snapshot, error) {
 	mark := make([]byte, len(snapshotMark))
 	if _, err := io.ReadFull(r, mark); err != nil || string(mark) != snapshotMark {
-		return nil, fmt.Errorf("it begins with %q: want %q", mark, snapshotMark)
+		return nil, fmt.Errorf("the file starts with %q, expected %q", mark, snapshotMark)
 	}
 	decompressor, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxState))
 	if err != nil {
@@ -114,7 +114,7 @@ func (s *Snapshot) readProcesses(in *bufio.Reader) error {
 		case present == 0:
 			continue
 		case m == nil || m.program.code == nil:
-			return errors.New("it is damaged: there is a process without a program")
+			return errors.New("the file is damaged: it has a process without a program")
 		}
 		frozen, err := machine.ReadFrozen(in, m.program.code)
 		if err != nil {
@@ -124,8 +124,8 @@ func (s *Snapshot) readProcesses(in *bufio.Reader) error {
 	}
 	// The checksum is verified only at the end of the stream.
 	if _, err := in.ReadByte(); err != io.EOF {
-		return fmt.Errorf("it is damaged: it does not end as it was written: %w",
-			cmp.Or(err, errors.New("there is more")))
+		return fmt.Errorf("the file is damaged at its end: %w",
+			cmp.Or(err, errors.New("unexpected trailing data")))
 	}
 	return nil
 }
@@ -141,12 +141,15 @@ func codec(programs []Program) *plain.Codec {
 				return p.code, nil
 			}
 		}
-		return nil, fmt.Errorf("it needs the program of SHA-256 %s, which is not among the %d given",
+		return nil, fmt.Errorf("it needs the program with SHA-256 %s, which is not among the %d given",
 			sum, len(programs))
 	})
-	plain.External(c, func(*trace.Writer) (string, error) { return "", errors.New("a snapshot has no trace to write") },
+	plain.External(c, func(*trace.Writer) (string, error) {
+		return "", errors.New("a snapshot cannot hold a trace " +
+			"writer")
+	},
 		func(string) (*trace.Writer, error) {
-			return nil, errors.New("it is damaged: a snapshot has no trace to write")
+			return nil, errors.New("the file is damaged: a snapshot cannot hold a trace writer")
 		})
 	return c
 }

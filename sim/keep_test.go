@@ -58,9 +58,9 @@ func TestKeptSnapshotsThatCannotBeRead(t *testing.T) {
 	require.NoError(t, err)
 
 	_, err = sim.ReadSnapshot(bytes.NewReader(kept), load(t, "echo"))
-	require.ErrorContains(t, err, "it needs the program of SHA-256 "+load(t, "probe").SHA256)
+	require.ErrorContains(t, err, "it needs the program with SHA-256 "+load(t, "probe").SHA256)
 	_, err = sim.ReadSnapshot(bytes.NewReader([]byte("a letter, which is long enough to be one")))
-	require.ErrorContains(t, err, `want "muster snapshot 1\n"`)
+	require.ErrorContains(t, err, `expected "muster snapshot 1\n"`)
 	for _, length := range []int{0, 10, 20, 100, len(kept) / 2, len(kept) - 1} {
 		_, err := sim.ReadSnapshot(bytes.NewReader(kept[:length]), load(t, "probe"))
 		require.Error(t, err, "%d of %d bytes", length, len(kept))

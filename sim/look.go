@@ -2,7 +2,7 @@ package sim
 
 import "net/netip"
 
-// Way is one direction between two machines.
+// Way is a directed link between two machines.
 type Way struct{ From, To *Machine }
 
 // Cuts returns the directions that are cut or rejected, oldest first.

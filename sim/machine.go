@@ -128,7 +128,7 @@ func (m *Machine) seed(streams random.Streams) {
 // load creates a process without changing the machine.
 func (m *Machine) load(program Program, args []string) (*machine.Process, error) {
 	if program.code == nil {
-		return nil, errors.New("there is no program to start: Load makes one")
+		return nil, errors.New("no program to start: create one with Load")
 	}
 	return machine.Start(m.kernel(), machine.Program{
 		Code:        program.code,
@@ -243,7 +243,7 @@ func (m *Machine) socketChanged(s network.Socket) {
 // run resumes the process until it blocks or exits.
 func (m *Machine) run() {
 	if m.process == nil || m.status == Paused {
-		return // a fault struck at this same instant
+		return // a fault stopped it at this same instant
 	}
 	m.told = false
 	m.wakeCount++
@@ -306,7 +306,7 @@ func (m *Machine) usable() error {
 	case m.world.closed:
 		return errors.New("the world is closed")
 	case m.running:
-		return errors.New("its program runs at this very moment, and this is its Output")
+		return errors.New("not allowed from Output while the machine's program is running")
 	}
 	return nil
 }
@@ -322,7 +322,7 @@ func (m *Machine) alive() error {
 	return nil
 }
 
-var errDown = errors.New("no program runs on it: Restart it first")
+var errDown = errors.New("no program is running: call Restart first")
 
 // Crash cuts the machine's power. Its memory and unsynced writes are lost; see Options.Tail. Peers get no FIN or RST.
 // Its name stays in DNS.
@@ -341,7 +341,7 @@ func (m *Machine) crash(tail disk.Tail, text string) error {
 		return m.fail("crash", err)
 	}
 	if m.status == Crashed {
-		return m.fail("crash", errors.New("it has no power already"))
+		return m.fail("crash", errors.New("the machine has already crashed"))
 	}
 	if m.process != nil {
 		m.process.Flush()
@@ -399,7 +399,7 @@ func (m *Machine) Pause() error {
 		return m.fail("pause", err)
 	}
 	if m.status == Paused {
-		return m.fail("pause", errors.New("it is paused already"))
+		return m.fail("pause", errors.New("the machine is already paused"))
 	}
 	m.status = Paused
 	m.world.record(trace.Record{Kind: trace.Pause, Machine: m.name})
@@ -412,7 +412,7 @@ func (m *Machine) Resume() error {
 		return m.fail("resume", err)
 	}
 	if m.status != Paused {
-		return m.fail("resume", fmt.Errorf("it is not paused but %s", m.status))
+		return m.fail("resume", fmt.Errorf("the machine is %s, not paused", m.status))
 	}
 	m.status = Running
 	m.world.record(trace.Record{Kind: trace.Resume, Machine: m.name})

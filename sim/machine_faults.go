@@ -71,7 +71,7 @@ func (m *Machine) down() error {
 		return err
 	}
 	if m.process != nil {
-		return errors.New("its program still runs: Crash or Kill it first")
+		return errors.New("its program is still running: call Crash or Kill first")
 	}
 	return nil
 }
@@ -84,7 +84,7 @@ func (m *Machine) down() error {
 func (m *Machine) SetSlowdown(times float64) error {
 	err := m.usable()
 	if !(0 <= times && times <= 1e6) {
-		err = errors.Join(err, fmt.Errorf("%v times: want 0, for work that takes no time, to a million", times))
+		err = errors.Join(err, fmt.Errorf("factor must be between 0 (work takes no time) and a million, got %v", times))
 	}
 	if err != nil {
 		return m.fail("slow down", err)
@@ -100,7 +100,7 @@ func (m *Machine) SetSlowdown(times float64) error {
 // SetDiskFaults sets the faults of the machine's disk. The zero value clears them.
 func (m *Machine) SetDiskFaults(f disk.Faults) error {
 	if err := errors.Join(m.usable(), f.Check()); err != nil {
-		return m.fail("disk faults of", err)
+		return m.fail("set the disk faults of", err)
 	}
 	m.world.record(trace.Record{Kind: trace.DiskFaults, Machine: m.name, Text: f.String()})
 	m.disk.SetFaults(f)
@@ -110,7 +110,7 @@ func (m *Machine) SetDiskFaults(f disk.Faults) error {
 // FailDiskOnce lets after disk operations pass and fails the next one with err. See disk.Disk.FailOnce.
 func (m *Machine) FailDiskOnce(after uint64, err disk.Errno) error {
 	if err := m.usable(); err != nil {
-		return m.fail("disk faults of", err)
+		return m.fail("set the disk faults of", err)
 	}
 	m.world.record(trace.Record{
 		Kind: trace.DiskFaults, Machine: m.name,
@@ -125,10 +125,10 @@ func (m *Machine) FailDiskOnce(after uint64, err disk.Errno) error {
 func (m *Machine) SetDiskCapacity(bytes int64) error {
 	err := m.usable()
 	if bytes < 0 {
-		err = errors.Join(err, fmt.Errorf("%d bytes: want 0, which is no limit, or more", bytes))
+		err = errors.Join(err, fmt.Errorf("capacity must be positive, or 0 for no limit, got %d bytes", bytes))
 	}
 	if err != nil {
-		return m.fail("disk capacity of", err)
+		return m.fail("set the disk capacity of", err)
 	}
 	m.world.record(trace.Record{Kind: trace.DiskCapacity, Machine: m.name, Size: bytes})
 	m.disk.SetCapacity(bytes)
@@ -140,10 +140,10 @@ func (m *Machine) SetDiskCapacity(bytes int64) error {
 func (m *Machine) RotDisk(bits int, prefix string) ([]disk.Damage, error) {
 	err := m.usable()
 	if bits < 1 {
-		err = errors.Join(err, fmt.Errorf("%d bits: want at least 1", bits))
+		err = errors.Join(err, fmt.Errorf("the number of bits must be at least 1, got %d", bits))
 	}
 	if err != nil {
-		return nil, m.fail("rot on the disk of", err)
+		return nil, m.fail("flip bits on the disk of", err)
 	}
 	hits := m.disk.Rot(bits, prefix)
 	for _, hit := range hits {

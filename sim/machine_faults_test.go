@@ -81,11 +81,11 @@ func TestSlowSync(t *testing.T) {
 	l.run(time.Second)
 	require.NoError(t, m.Crash())
 	l.run(time.Second)
-	require.ErrorContains(t, m.SetDiskFaults(disk.Faults{SyncFails: 2}), "want one from 0 to 1")
+	require.ErrorContains(t, m.SetDiskFaults(disk.Faults{SyncFails: 2}), "must be between 0 and 1")
 	require.Equal(t, []string{
-		"has other faults of its disk: syncs take 50ms",
-		"has other faults of its disk: syncs fail 1",
-		"has other faults of its disk: syncs take 1h0m0s",
+		"has its disk faults set to: syncs take 50ms",
+		"has its disk faults set to: syncs fail 1",
+		"has its disk faults set to: syncs take 1h0m0s",
 	}, l.faults(trace.DiskFaults))
 }
 
@@ -138,7 +138,7 @@ func TestDiskFillsUp(t *testing.T) {
 	require.NoError(t, m.SetDiskCapacity(0))
 	l.run(time.Second)
 	require.Contains(t, last(m), " <nil> <nil>")
-	require.ErrorContains(t, m.SetDiskCapacity(-1), "want 0")
+	require.ErrorContains(t, m.SetDiskCapacity(-1), "must be positive, or 0")
 	require.Len(t, l.faults(trace.DiskCapacity), 2)
 }
 
@@ -197,8 +197,8 @@ func TestSignals(t *testing.T) {
 	require.Zero(t, m.Exit().Code)
 	require.Equal(t,
 		"got hangup\ngot user defined signal 2\ngot hangup\ngot user defined signal 2\ngot interrupt\n", l.said("n1"))
-	require.ErrorContains(t, m.Signal(9), "want SIGHUP")
-	require.ErrorContains(t, m.Signal(machine.Hangup), "Restart it first")
+	require.ErrorContains(t, m.Signal(9), "use SIGHUP")
+	require.ErrorContains(t, m.Signal(machine.Hangup), "call Restart first")
 	require.Equal(t, "is sent SIGHUP", l.faults(trace.Signal)[0])
 }
 
@@ -210,7 +210,7 @@ func TestRestartAt(t *testing.T) {
 	byAddress := l.boot("by-address", load(t, "probe"), "reply", old.String()+":7")
 	l.run(time.Second)
 	require.Equal(t, "10.0.0.1:7 <nil>", last(byName))
-	require.ErrorContains(t, server.RestartAt(old), "Crash or Kill it first")
+	require.ErrorContains(t, server.RestartAt(old), "call Crash or Kill first")
 	require.NoError(t, server.Crash())
 	require.ErrorContains(t, server.RestartAt(byName.Address()), "belongs to")
 	require.NoError(t, server.RestartAt(netip.MustParseAddr("10.0.7.7")))
@@ -226,5 +226,5 @@ func TestRestartAt(t *testing.T) {
 	require.NoError(t, server.RestartAt(old))
 	l.run(time.Second)
 	require.Equal(t, "10.0.0.1:7 <nil>", last(byAddress))
-	require.True(t, strings.HasPrefix(l.faults(trace.Address)[0], "has another address: 10.0.7.7"))
+	require.True(t, strings.HasPrefix(l.faults(trace.Address)[0], "gets a new address: 10.0.7.7"))
 }

@@ -121,7 +121,7 @@ func TestResetConnections(t *testing.T) {
 	require.Zero(t, l.Reset(client, server), "nothing is left to be reset")
 }
 
-// TestForkOnAnotherNetwork: one past, and a future on slower links.
+// TestForkOnAnotherNetwork: a fork of a snapshot continues on slower links.
 func TestForkOnAnotherNetwork(t *testing.T) {
 	l := newLab(t, sim.Options{Seed: 1})
 	l.boot("server", load(t, "echo"), "-listen", ":7")
@@ -130,7 +130,7 @@ func TestForkOnAnotherNetwork(t *testing.T) {
 	past, err := l.Snapshot()
 	require.NoError(t, err)
 	defer past.Close()
-	future := func(link network.Link) (answers int) {
+	answersOn := func(link network.Link) (answers int) {
 		w, err := past.Fork(1)
 		require.NoError(t, err)
 		defer w.Close()
@@ -142,8 +142,8 @@ func TestForkOnAnotherNetwork(t *testing.T) {
 	}
 	slow := network.LAN
 	slow.Latency.Min, slow.Latency.Mean = 70*time.Millisecond, 71*time.Millisecond
-	require.Greater(t, future(l.DefaultLink()), 50)
-	require.Less(t, future(slow), 10)
+	require.Greater(t, answersOn(l.DefaultLink()), 50)
+	require.Less(t, answersOn(slow), 10)
 }
 
 func TestPartitionAndIsolate(t *testing.T) {

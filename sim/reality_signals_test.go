@@ -63,5 +63,5 @@ func TestRealityOfSignals(t *testing.T) {
 	require.Equal(t, real, strings.Split(strings.TrimSuffix(l.said("n1"), "\n"), "\n"))
 	require.Equal(t, sim.Exited, m.Status())
 	require.True(t, status.Signaled())
-	require.Equal(t, 128+int(status.Signal()), m.Exit().Code, "as a shell tells it")
+	require.Equal(t, 128+int(status.Signal()), m.Exit().Code, "as a shell reports it")
 }

@@ -104,7 +104,7 @@ type ending struct {
 // the real one does it right.
 const attempts = 5
 
-// TestReality holds simulated machines against the one that it runs on.
+// TestReality compares simulated machines with the host.
 func TestReality(t *testing.T) {
 	binary, program := buildReality(t), load(t, "reality")
 	for _, reality := range realities {
@@ -113,7 +113,7 @@ func TestReality(t *testing.T) {
 			simulated, unlike := asGuest(t, program, arguments), ""
 			require.NotContains(t, strings.Join(simulated.errors, " "), "the program itself fails")
 			for range attempts {
-				if unlike = holdAgainst(natively(t, binary, arguments), simulated, reality.differs); unlike == "" {
+				if unlike = compareEndings(natively(t, binary, arguments), simulated, reality.differs); unlike == "" {
 					return
 				}
 				t.Log(unlike)
@@ -133,9 +133,8 @@ func buildReality(t *testing.T) string {
 	return binary
 }
 
-// holdAgainst returns what is unlike in what a program left on two machines; nothing if all is alike but for what is
-// listed.
-func holdAgainst(real, simulated ending, differs []difference) string {
+// compareEndings describes how a program's results on two machines differ, or returns "" if they differ only as listed.
+func compareEndings(real, simulated ending, differs []difference) string {
 	if unlike := compare(real.output, simulated.output, differs); unlike != "" {
 		return unlike
 	}
@@ -148,7 +147,7 @@ func holdAgainst(real, simulated ending, differs []difference) string {
 	return ""
 }
 
-// compare holds lines against each other. Those that differ must be listed, and those that are listed must differ.
+// compare compares lines. Those that differ must be listed, and those that are listed must differ.
 func compare(real, simulated []string, differs []difference) (unlike string) {
 	if len(real) != len(simulated) {
 		return fmt.Sprintf("lines on a real machine:\n%s\nand on a simulated one:\n%s",

@@ -28,7 +28,7 @@ func (w *World) Snapshot() (*Snapshot, error) {
 		return nil, errors.New("snapshot: the world is closed")
 	case w.settling:
 		return nil, errors.New(
-			"snapshot: the world runs, and this is its Output: take snapshots between two calls of Run")
+			"snapshot: not allowed from Output; take snapshots between calls of Run")
 	}
 	s := &Snapshot{world: w.clone(), frozen: map[*Machine]*machine.Frozen{}}
 	for i, m := range w.machines {
@@ -93,8 +93,7 @@ func (s *Snapshot) Close() {
 	}
 }
 
-// clone returns a world in the same state, but without processes, Output and Trace. The world does not run at the
-// moment.
+// clone returns a world in the same state, but without processes, Output and Trace. The world must not be running.
 func (w *World) clone() *World {
 	c := *w
 	c.options.Output, c.options.Trace = nil, nil

@@ -111,7 +111,7 @@ func TestForksGoOnExactly(t *testing.T) {
 				}
 				s.tell(t, parted.World, s.until)
 				require.Equal(t, whole.TraceHash(), parted.TraceHash(),
-					"who is looked at goes on as if nothing had been")
+					"taking snapshots does not affect the world")
 			}
 		})
 	}
@@ -214,7 +214,7 @@ func TestForksDrawOtherNumbers(t *testing.T) {
 	}
 }
 
-func TestForksTellWhomTheyAreToldTo(t *testing.T) {
+func TestForksUseTheirOwnOutputAndTrace(t *testing.T) {
 	l := newLab(t, sim.Options{Seed: 1})
 	l.boot("n1", load(t, "probe"), "tick")
 	l.run(time.Second)
@@ -250,7 +250,7 @@ func TestSnapshotRefuses(t *testing.T) {
 	_, err = w.Boot("n1", load(t, "probe"), "tick")
 	require.NoError(t, err)
 	require.NoError(t, w.Run(time.Second))
-	require.ErrorContains(t, inside, "between two calls of Run")
+	require.ErrorContains(t, inside, "between calls of Run")
 	past, err := w.Snapshot()
 	require.NoError(t, err)
 	past.Close()

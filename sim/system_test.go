@@ -91,7 +91,7 @@ func TestTerminate(t *testing.T) {
 	require.Equal(t, sim.Exited, graceful.Status())
 	require.Equal(t, 2*time.Second, graceful.Exit().At)
 	require.Equal(t, "waiting\ngot terminated\n", l.said("graceful"))
-	require.ErrorContains(t, graceful.Terminate(), "Restart it first")
+	require.ErrorContains(t, graceful.Terminate(), "call Restart first")
 }
 
 func TestTerminateBeforeItRan(t *testing.T) {
@@ -125,7 +125,7 @@ func TestWhatSurvives(t *testing.T) {
 			require.Equal(t, []string{test.found, "wrote"}, m.LastWords())
 			require.Equal(t, 2, m.BootNumber())
 			require.Equal(t, 2, l.lines[len(l.lines)-1].Boot)
-			require.ErrorContains(t, m.Restart(), "still runs")
+			require.ErrorContains(t, m.Restart(), "still running")
 		})
 	}
 }
@@ -146,7 +146,7 @@ func TestConnectionsOfTheDead(t *testing.T) {
 		end  func(m *sim.Machine) error
 		says string
 	}{
-		{"crash: nobody is told", (*sim.Machine).Crash, ""},
+		{"crash: the peer is not notified", (*sim.Machine).Crash, ""},
 		{"kill: the kernel closes", (*sim.Machine).Kill, "no answer: <nil>"},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -33,12 +33,12 @@ const firstInterval = time.Second
 // caller still owns w.
 func NewTimeline(w *World, limit int, steps ...Step) (*Timeline, error) {
 	if limit < 2 {
-		return nil, fmt.Errorf("timeline of at most %d snapshots: want 2 or more", limit)
+		return nil, fmt.Errorf("timeline: the snapshot limit must be at least 2, got %d", limit)
 	}
 	steps = slices.Clone(steps)
 	slices.SortStableFunc(steps, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
 	if len(steps) > 0 && steps[0].At < w.Now() {
-		return nil, fmt.Errorf("timeline: there is a step at %v, but the world is at %v already", steps[0].At, w.Now())
+		return nil, fmt.Errorf("timeline: there is a step at %v, but the world is already at %v", steps[0].At, w.Now())
 	}
 	beginning, err := w.Snapshot()
 	if err != nil {

@@ -49,11 +49,11 @@ func TestTimelineRefuses(t *testing.T) {
 	l.run(time.Second)
 	nothing := func(*sim.World) error { return nil }
 	_, err := sim.NewTimeline(l.World, 1)
-	require.ErrorContains(t, err, "want 2 or more")
+	require.ErrorContains(t, err, "must be at least 2")
 	_, err = sim.NewTimeline(l.World, 2, sim.Step{At: 2 * time.Second, Do: nothing}, sim.Step{
 		At: time.Millisecond, Do: nothing,
 	})
-	require.ErrorContains(t, err, "at 1ms, but the world is at 1s")
+	require.ErrorContains(t, err, "at 1ms, but the world is already at 1s")
 
 	broken := errors.New("broken")
 	line, err := sim.NewTimeline(l.World, 2, sim.Step{At: 3 * time.Second, Do: func(*sim.World) error {

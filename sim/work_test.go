@@ -80,10 +80,10 @@ func TestSlowProcessor(t *testing.T) {
 	require.NoError(t, m.SetSlowdown(0))
 	l.run(5 * time.Second)
 	require.Greater(t, len(m.LastWords()), 45)
-	require.ErrorContains(t, m.SetSlowdown(-1), "want 0")
+	require.ErrorContains(t, m.SetSlowdown(-1), "must be between 0")
 	require.Equal(t, []string{
-		"has a processor that is slower than a real one by a factor of 100",
-		"has a processor that is slower than a real one by a factor of 1000",
+		"has its processor slowed by a factor of 100",
+		"has its processor slowed by a factor of 1000",
 		"has a processor that takes no time",
 	}, l.faults(trace.Slowdown))
 }

@@ -132,11 +132,11 @@ func (w *World) prepare(name string) (*Machine, error) {
 		return nil, fmt.Errorf("%q: %w", name, err)
 	}
 	if w.Machine(name) != nil {
-		return nil, fmt.Errorf("%s: there is a machine of that name already", name)
+		return nil, fmt.Errorf("%s: a machine with that name already exists", name)
 	}
 	number := len(w.machines) + 1
 	if number > maxMachines {
-		return nil, fmt.Errorf("%s: a world has %d machines at most", name, maxMachines)
+		return nil, fmt.Errorf("%s: a world can have at most %d machines", name, maxMachines)
 	}
 	m := &Machine{
 		world:   w,
@@ -166,12 +166,12 @@ const maxMachines = 1<<16 - 2
 func checkName(name string) error {
 	for _, c := range name {
 		if !(c == '-' || '0' <= c && c <= '9' || 'a' <= c && c <= 'z') {
-			return errors.New("want a host name of lower-case letters, digits and hyphens")
+			return errors.New("a host name must contain only lower-case letters, digits and hyphens")
 		}
 	}
 	if name == "" || name == "localhost" || strings.HasPrefix(name, "-") || len(name) > 63 {
 		return errors.New(
-			"want a host name of 1 to 63 characters, other than localhost, that does not begin with a hyphen")
+			"a host name must have 1 to 63 characters, must not start with a hyphen, and must not be localhost")
 	}
 	return nil
 }
@@ -192,11 +192,11 @@ func (m *Machine) writeSystemFiles() error {
 	}
 	for _, directory := range []string{"/tmp", "/root"} {
 		if err := m.disk.Mkdir(disk.Root, directory, 0); err != disk.OK {
-			return fmt.Errorf("making the directory %s: error %d", directory, err)
+			return fmt.Errorf("creating the directory %s: error %d", directory, err)
 		}
 	}
 	if err := m.disk.Sync(disk.Root); err != disk.OK {
-		return fmt.Errorf("keeping the directories: error %d", err)
+		return fmt.Errorf("syncing the root directory: error %d", err)
 	}
 	return nil
 }
@@ -207,10 +207,10 @@ func (w *World) Run(d time.Duration) error {
 		return errors.New("run: the world is closed")
 	}
 	if w.settling {
-		return errors.New("run: the world runs already, and this is its Output")
+		return errors.New("run: not allowed from Output, because the world is already running")
 	}
 	if d < 0 {
-		return fmt.Errorf("run for %v: time does not run back", d)
+		return fmt.Errorf("run for %v: the duration must not be negative", d)
 	}
 	end := w.queue.Now() + int64(d)
 	for {

@@ -121,7 +121,7 @@ func TestBootRefuses(t *testing.T) {
 	for name, want := range map[string]string{
 		"n1":        "already",
 		"":          "1 to 63 characters",
-		"localhost": "other than localhost",
+		"localhost": "must not be localhost",
 		"N2":        "lower-case",
 		"a b":       "lower-case",
 		"-a":        "hyphen",
@@ -134,14 +134,14 @@ func TestBootRefuses(t *testing.T) {
 	_, err := l.Boot("small", small)
 	require.ErrorContains(t, err, "memory limit")
 	require.Nil(t, l.Machine("small"), "nothing is left of it")
-	require.ErrorContains(t, l.Run(-1), "does not run back")
+	require.ErrorContains(t, l.Run(-1), "must not be negative")
 	require.NoError(t, l.Close())
 	_, err = l.Boot("n2", probe)
 	require.ErrorContains(t, err, "closed")
 	require.ErrorContains(t, l.Run(1), "closed")
 }
 
-func TestOutputMayStrikeFaults(t *testing.T) {
+func TestOutputMayInjectFaults(t *testing.T) {
 	var w *sim.World
 	var errs []error
 	w, err := sim.New(sim.Options{Seed: 1, Output: func(line sim.Line) {
@@ -161,8 +161,8 @@ func TestOutputMayStrikeFaults(t *testing.T) {
 	require.NoError(t, w.Run(10*time.Second))
 
 	require.Len(t, errs, 3)
-	require.ErrorContains(t, errs[0], "very moment")
-	require.ErrorContains(t, errs[1], "runs already")
+	require.ErrorContains(t, errs[0], "while the machine's program is running")
+	require.ErrorContains(t, errs[1], "already running")
 	require.NoError(t, errs[2])
 	require.Equal(t, sim.Killed, server.Status())
 	require.Equal(t, sim.Exited, client.Status())

@@ -29,7 +29,7 @@ func (w *World) From(machine string) *Client {
 	m := w.Sim().Machine(machine)
 	if m == nil {
 		var err error
-		if m, err = w.referee.sim.Join(machine); err != nil {
+		if m, err = w.scheduler.sim.Join(machine); err != nil {
 			w.Fatal(err)
 		}
 	}
@@ -57,9 +57,9 @@ func (n name) Network() string { return "sim" }
 func (n name) String() string  { return string(n) }
 
 func (c *Client) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	r := c.world.referee
+	s := c.world.scheduler
 	what := "dial " + c.machine.Name() + " " + address
-	if err := r.wait(turn{what: what}); err != nil {
+	if err := s.wait(turn{what: what}); err != nil {
 		return nil, err
 	}
 	to, err := c.resolve(network, address)
@@ -72,7 +72,7 @@ func (c *Client) dial(ctx context.Context, network, address string) (net.Conn, e
 		if err != nil {
 			return nil, err
 		}
-		return r.open("udp", socket), nil
+		return s.open("udp", socket), nil
 	case "tcp", "tcp4":
 	default:
 		return nil, net.UnknownNetworkError(network)
@@ -82,10 +82,10 @@ func (c *Client) dial(ctx context.Context, network, address string) (net.Conn, e
 		return nil, err
 	}
 	deadline, _ := ctx.Deadline()
-	stop := context.AfterFunc(ctx, r.poke)
+	stop := context.AfterFunc(ctx, s.poke)
 	defer stop()
 	decided := func() bool { return socket.Writable() || ctx.Err() != nil }
-	err = r.wait(turn{what: what, ready: decided, deadline: &deadline})
+	err = s.wait(turn{what: what, ready: decided, deadline: &deadline})
 	if err = cmp.Or(err, ctx.Err()); err == nil {
 		err = socket.Err()
 	}
@@ -93,7 +93,7 @@ func (c *Client) dial(ctx context.Context, network, address string) (net.Conn, e
 		_ = socket.Close()
 		return nil, err
 	}
-	return r.open("tcp", socket), nil
+	return s.open("tcp", socket), nil
 }
 
 // resolve resolves an address, bypassing the machine's resolver.
@@ -107,7 +107,7 @@ func (c *Client) resolve(network, address string) (netip.AddrPort, error) {
 		return netip.AddrPort{}, err
 	}
 	ip, err := netip.ParseAddr(host)
-	switch known := c.world.referee.sim.LookUp(host); {
+	switch known := c.world.scheduler.sim.LookUp(host); {
 	case err == nil:
 	case host == "" || host == "localhost":
 		ip = netip.AddrFrom4([4]byte{127, 0, 0, 1})
@@ -127,16 +127,16 @@ func (c *Client) Listen(network, address string) (net.Listener, error) {
 	}
 	port, err := strconv.ParseUint(service, 10, 16)
 	if err != nil || network != "tcp" {
-		return nil, fmt.Errorf("listen %s %s: want tcp and a port, such as :80", network, address)
+		return nil, fmt.Errorf("listen %s %s: must be tcp with a port, such as :80", network, address)
 	}
-	if err := c.world.referee.wait(turn{what: "listen " + c.machine.Name() + " " + address}); err != nil {
+	if err := c.world.scheduler.wait(turn{what: "listen " + c.machine.Name() + " " + address}); err != nil {
 		return nil, err
 	}
 	socket, err := c.machine.Listen(uint16(port))
 	if err != nil {
 		return nil, &net.OpError{Op: "listen", Net: network, Addr: name(address), Err: err}
 	}
-	return &listener{c.world.referee, socket, addressOf(network, socket.Local())}, nil
+	return &listener{c.world.scheduler, socket, addressOf(network, socket.Local())}, nil
 }
 
 // HTTP returns an HTTP client for URLs such as http://n1:8080/. Simultaneous requests are ordered by their content.
@@ -161,7 +161,7 @@ func (t inTurn) RoundTrip(request *http.Request) (*http.Response, error) {
 			what = append(what, content.String())
 		}
 	}
-	if err := t.client.world.referee.wait(turn{what: strings.Join(what, " ")}); err != nil {
+	if err := t.client.world.scheduler.wait(turn{what: strings.Join(what, " ")}); err != nil {
 		return nil, err
 	}
 	return t.next.RoundTrip(request)

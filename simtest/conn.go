@@ -13,21 +13,21 @@ import (
 
 // Errors that end a wait.
 var (
-	errLate     error = os.ErrDeadlineExceeded
-	errOver           = net.ErrClosed
-	errPatience       = errors.New("nothing has come for an hour of simulated time")
+	errLate      error = os.ErrDeadlineExceeded
+	errOver            = net.ErrClosed
+	errWaitLimit       = errors.New("nothing arrived for an hour of simulated time")
 )
 
 // conn is the test's end of a connection. Write and Close never block, because the caller may hold a mutex. They take
 // effect once all of the test's goroutines block.
 type conn struct {
-	referee *referee
-	socket  sim.Socket
-	network string
-	local   net.Addr
-	remote  net.Addr
+	scheduler *scheduler
+	socket    sim.Socket
+	network   string
+	local     net.Addr
+	remote    net.Addr
 
-	// Under the referee's mutex.
+	// Under the scheduler's mutex.
 	unsent           [][]byte
 	finishing        bool // CloseWrite was called
 	closed           bool
@@ -36,16 +36,16 @@ type conn struct {
 }
 
 // open wraps a socket. The caller holds the turn.
-func (r *referee) open(network string, socket sim.Socket) *conn {
-	c := &conn{referee: r, socket: socket, network: network,
+func (s *scheduler) open(network string, socket sim.Socket) *conn {
+	c := &conn{scheduler: s, socket: socket, network: network,
 		local: addressOf(network, socket.Local()), remote: addressOf(network, socket.Remote())}
-	r.mutex.Lock()
-	defer r.mutex.Unlock()
-	r.conns = append(r.conns, c)
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.conns = append(s.conns, c)
 	return c
 }
 
-// flush sends as much buffered data as fits, and reports whether the connection is closed. The referee calls it.
+// flush sends as much buffered data as fits, and reports whether the connection is closed. The scheduler calls it.
 func (c *conn) flush() bool {
 	for len(c.unsent) > 0 {
 		n, err := c.socket.Write(c.unsent[0])
@@ -74,12 +74,12 @@ func (c *conn) flush() bool {
 // Read blocks in simulated time until data arrives.
 func (c *conn) Read(p []byte) (int, error) {
 	what := "read " + c.local.String() + " " + c.remote.String()
-	ready := func() bool { return c.closed || c.socket.Readable() } // called under the referee's mutex
+	ready := func() bool { return c.closed || c.socket.Readable() } // called under the scheduler's mutex
 	for {
 		if c.isClosed() {
 			return 0, c.fail("read", net.ErrClosed)
 		}
-		err := c.referee.wait(turn{what: what, ready: ready, deadline: &c.reading})
+		err := c.scheduler.wait(turn{what: what, ready: ready, deadline: &c.reading})
 		if err != nil {
 			return 0, c.fail("read", err)
 		}
@@ -97,8 +97,8 @@ func (c *conn) Read(p []byte) (int, error) {
 }
 
 func (c *conn) isClosed() bool {
-	c.referee.mutex.Lock()
-	defer c.referee.mutex.Unlock()
+	c.scheduler.mutex.Lock()
+	defer c.scheduler.mutex.Unlock()
 	return c.closed
 }
 
@@ -142,11 +142,11 @@ func (c *conn) Close() error {
 	return nil
 }
 
-// change calls do under the referee's mutex and wakes the referee.
+// change calls do under the scheduler's mutex and wakes the scheduler.
 func (c *conn) change(do func() error) error {
-	c.referee.mutex.Lock()
-	defer c.referee.mutex.Unlock()
-	defer c.referee.poke()
+	c.scheduler.mutex.Lock()
+	defer c.scheduler.mutex.Unlock()
+	defer c.scheduler.poke()
 	return do()
 }
 
@@ -171,25 +171,25 @@ func (c *conn) SetDeadline(at time.Time) error {
 
 // listener takes connections from the world's programs.
 type listener struct {
-	referee *referee
-	socket  sim.Socket
-	address net.Addr
+	scheduler *scheduler
+	socket    sim.Socket
+	address   net.Addr
 }
 
 // Accept waits until a program connects.
 func (l *listener) Accept() (net.Conn, error) {
-	if err := l.referee.wait(turn{what: "accept " + l.address.String(), ready: l.socket.Readable}); err != nil {
+	if err := l.scheduler.wait(turn{what: "accept " + l.address.String(), ready: l.socket.Readable}); err != nil {
 		return nil, l.fail("accept", err)
 	}
 	socket, err := l.socket.Accept()
 	if err != nil {
 		return nil, l.fail("accept", err)
 	}
-	return l.referee.open("tcp", socket), nil
+	return l.scheduler.open("tcp", socket), nil
 }
 
 func (l *listener) Close() error {
-	if err := l.referee.wait(turn{what: "close " + l.address.String()}); err != nil {
+	if err := l.scheduler.wait(turn{what: "close " + l.address.String()}); err != nil {
 		return l.fail("close", err)
 	}
 	return l.socket.Close()

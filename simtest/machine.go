@@ -69,11 +69,11 @@ func (m *Machine) Restart(arguments ...string) {
 func (m *Machine) Exit() sim.Exit {
 	m.world.Helper()
 	ended := func() bool { return m.machine.Status() != sim.Running && m.machine.Status() != sim.Paused }
-	if err := m.world.referee.wait(turn{what: "exit " + m.Name(), ready: ended}); err != nil {
-		m.world.Fatalf("%s has not ended: %v", m.Name(), err)
+	if err := m.world.scheduler.wait(turn{what: "exit " + m.Name(), ready: ended}); err != nil {
+		m.world.Fatalf("%s has not exited: %v", m.Name(), err)
 	}
 	if status := m.machine.Status(); status != sim.Exited {
-		m.world.Fatalf("%s did not end by itself: it is %s", m.Name(), status)
+		m.world.Fatalf("%s did not exit: it is %s", m.Name(), status)
 	}
 	m.expected = m.machine.BootNumber()
 	return m.machine.Exit()
@@ -88,7 +88,7 @@ func (m *Machine) reportFailure() {
 	}
 	m.expected = m.machine.BootNumber()
 	output := fmt.Sprintf("exit status %d\n%s", exit.Code, strings.Join(m.machine.LastWords(), "\n"))
-	m.world.Errorf("%s ended by itself at %v: %s\n(a test that expects this asks with Exit)",
+	m.world.Errorf("%s exited unexpectedly at %v: %s\n(if the test expects this, call Exit)",
 		m.Name(), exit.At, cmp.Or(exit.Reason, output))
 }
 
@@ -113,7 +113,7 @@ func (m *Machine) check(what string, err disk.Errno) {
 	switch err {
 	case disk.OK:
 	case disk.ENOENT:
-		m.world.Fatalf("%s on %s: there is no such file", what, m.Name())
+		m.world.Fatalf("%s on %s: no such file", what, m.Name())
 	case disk.EISDIR:
 		m.world.Fatalf("%s on %s: it is a directory", what, m.Name())
 	default:

@@ -56,7 +56,7 @@ func buildGuest(ctx context.Context, name string) (guest.Program, error) {
 func cacheFolder() (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
-		return "", fmt.Errorf("finding a folder for programs that are built: %w", err)
+		return "", fmt.Errorf("finding a cache folder for built programs: %w", err)
 	}
 	return filepath.Join(cache, "muster", "guests"), nil
 }

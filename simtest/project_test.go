@@ -75,12 +75,12 @@ func TestWhatFailsIsNamed(t *testing.T) {
 	}{
 		{"TestDoesNotCompile", []string{"broken/main.go:4:15: undefined: undefined", "FAIL"}, false},
 		{"TestProgramPanics",
-			[]string{"1s n1: panic: out of tea", "n1 ended by itself at 1s: panic: out of tea", "--- FAIL"}, true},
+			[]string{"1s n1: panic: out of tea", "n1 exited unexpectedly at 1s: panic: out of tea", "--- FAIL"}, true},
 		{"TestWaitsForEver",
-			[]string{"the test has waited in vain for 1h0m0s of simulated time: accept 10.0.0.1:80", "--- FAIL"}, true},
-		{"TestWaitsInAnIdleWorld", []string{"the test has waited in vain for 1h0m0s"}, true},
-		{"TestRestartsAfterAPanic", []string{"n1 ended by itself at 1s: panic: out of tea"}, true},
-		{"TestHoldsAMutex", []string{"the world stands still: a goroutine of TestHoldsAMutex waits for a mutex",
+			[]string{"timed out after waiting for 1h0m0s of simulated time: accept 10.0.0.1:80", "--- FAIL"}, true},
+		{"TestWaitsInAnIdleWorld", []string{"the test timed out after waiting for 1h0m0s"}, true},
+		{"TestRestartsAfterAPanic", []string{"n1 exited unexpectedly at 1s: panic: out of tea"}, true},
+		{"TestHoldsAMutex", []string{"the world is stalled: a goroutine of TestHoldsAMutex waits for a mutex",
 			"project_test.go:"}, false},
 		{"TestPanics", []string{"panic: a mistake in the test", "FAIL"}, true},
 	} {

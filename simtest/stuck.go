@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// patienceWithMutexes is how much real time a stalled world may wait for a mutex.
-const patienceWithMutexes = 5 * time.Second
+// mutexTimeout is how much real time a stalled world may wait for a mutex.
+const mutexTimeout = 5 * time.Second
 
 // watch is a real-time watchdog outside the bubble. It panics if the world stalls on a mutex whose holder waits for
 // simulated time. It also reports slow builds. It returns when ended is closed.
@@ -21,7 +21,7 @@ func (a *attempt) watch(ended <-chan struct{}) {
 		select {
 		case <-ended:
 			return
-		case <-time.After(patienceWithMutexes):
+		case <-time.After(mutexTimeout):
 		}
 		if program, _ := a.building.Load().(string); program != "" && program != told {
 			fmt.Fprintf(os.Stderr,
@@ -33,8 +33,8 @@ func (a *attempt) watch(ended <-chan struct{}) {
 			continue
 		}
 		if waiting := waitingForMutex(); waiting != "" {
-			panic("simtest: the world stands still: a goroutine of " + a.test + " waits for a mutex, " +
-				"which another holds while it waits for the world. Hold none while you await an answer.\n\n" + waiting)
+			panic("simtest: the world is stalled: a goroutine of " + a.test + " waits for a mutex " +
+				"whose holder waits for the world. Do not hold a mutex while waiting for the world.\n\n" + waiting)
 		}
 	}
 }
@@ -45,7 +45,7 @@ var mutexInBubble = regexp.MustCompile(`^goroutine \d+ \[sync\.(RW)?Mutex\.[^]]*
 func waitingForMutex() string {
 	stacks := make([]byte, 16<<20)
 	for stack := range strings.SplitSeq(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {
-		building := strings.Contains(stack, "simtest.load(") // another test builds the program that this one wants
+		building := strings.Contains(stack, "simtest.load(") // another test is building the program that this one needs
 		if mutexInBubble.MatchString(stack) && !building {
 			return stack
 		}

@@ -20,7 +20,7 @@ type World struct {
 	// Client is the default client, on a machine named "test".
 	*Client
 
-	referee     *referee
+	scheduler   *scheduler
 	random      *rand.Rand
 	machines    []*Machine
 	environment []string
@@ -40,7 +40,7 @@ func newWorld(t testing.TB, a *attempt) *World {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.referee = newReferee(world, &a.turns, func(complaint string) { t.Error(complaint) })
+	w.scheduler = newScheduler(world, &a.turns, func(complaint string) { t.Error(complaint) })
 	t.Cleanup(w.close)
 	w.Client = w.From("test")
 	return w
@@ -61,7 +61,7 @@ func (w *World) close() {
 	for _, m := range w.machines {
 		m.reportFailure()
 	}
-	w.referee.end()
+	w.scheduler.end()
 	if err := world.Close(); err != nil {
 		w.Error(err)
 	}
@@ -105,29 +105,29 @@ func (w *World) Boot(name, program string, arguments ...string) *Machine {
 func (w *World) Run(d time.Duration) {
 	w.Helper()
 	if d < 0 {
-		w.Fatalf("run for %v: time does not run back", d)
+		w.Fatalf("run for %v: the duration must not be negative", d)
 	}
 	until := w.Now() + d
-	at := w.referee.began.Add(until)
-	passed := func() bool { return w.referee.sim.Now() >= until }
-	if err := w.referee.wait(turn{what: "run", ready: passed, deadline: &at}); err != nil {
+	at := w.scheduler.began.Add(until)
+	passed := func() bool { return w.scheduler.sim.Now() >= until }
+	if err := w.scheduler.wait(turn{what: "run", ready: passed, deadline: &at}); err != nil {
 		w.Fatalf("run for %v: %v", d, err)
 	}
 }
 
 // Now returns how much time has passed since the world began.
-func (w *World) Now() time.Duration { return time.Since(w.referee.began) }
+func (w *World) Now() time.Duration { return time.Since(w.scheduler.began) }
 
 // Seed returns the seed of this run.
-func (w *World) Seed() uint64 { return w.referee.sim.Seed() }
+func (w *World) Seed() uint64 { return w.scheduler.sim.Seed() }
 
 // Rand returns a generator for the test's own random choices. It depends only on the seed.
 func (w *World) Rand() *rand.Rand { return w.random }
 
 // Sim returns the underlying world, for faults of clocks, disks and links. It may be used until the test next blocks.
 func (w *World) Sim() *sim.World {
-	_ = w.referee.wait(turn{what: ""}) // when the test is over, nobody else uses it
-	return w.referee.sim
+	_ = w.scheduler.wait(turn{what: ""}) // once the test is over, nothing else uses the world
+	return w.scheduler.sim
 }
 
 // Cut drops all packets between two machines, in both directions, until Heal.
@@ -161,14 +161,14 @@ func (w *World) Heal() {
 
 func (w *World) find(name string) *sim.Machine {
 	w.Helper()
-	m := w.referee.sim.Machine(name)
+	m := w.scheduler.sim.Machine(name)
 	if m == nil {
 		var known []string
-		for _, m := range w.referee.sim.Machines() {
+		for _, m := range w.scheduler.sim.Machines() {
 			known = append(known, m.Name())
 		}
 		slices.Sort(known)
-		w.Fatalf("there is no machine %q: there are %q", name, known)
+		w.Fatalf("unknown machine %q; the machines are %q", name, known)
 	}
 	return m
 }

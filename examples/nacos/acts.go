@@ -8,7 +8,7 @@ import (
 	"github.com/nacos-group/nacos-sdk-go/v2/vo"
 )
 
-// play is the whole script. Each act ends when what it waits for was seen.
+// play runs the whole script. Each step ends once its expected result has been observed.
 func (s *script) play() error {
 	publisher, err := s.client(1)
 	if err != nil {
@@ -90,7 +90,7 @@ func (s *script) single(publisher, reader naming_client.INamingClient) error {
 	return nil
 }
 
-// cartsListed is the batch as it is shown.
+// cartsListed is the batch as formatted by show.
 const cartsListed = "10.1.0.1:8081 weight 1, 10.1.0.1:8082 weight 1, 10.1.0.1:8083 weight 8"
 
 func (s *script) batch(publisher, reader naming_client.INamingClient) error {
@@ -115,7 +115,7 @@ func (s *script) batch(publisher, reader naming_client.INamingClient) error {
 	return s.listed(3, "carts", cartsListed)
 }
 
-// picks is how often one is chosen by weight.
+// picks is the number of weighted selections.
 const picks = 2000
 
 func (s *script) choose(_, reader naming_client.INamingClient) error {
@@ -132,7 +132,7 @@ func (s *script) choose(_, reader naming_client.INamingClient) error {
 		}
 		chosen[one.Port]++
 	}
-	// The one of weight 8 of 10 is chosen 1600 times of 2000, give or take 18.
+	// The instance with weight 8 out of 10 is chosen 1600 times out of 2000, give or take 18.
 	heavy := chosen[8083]
 	fmt.Printf("chosen by weight, each at least once: %v; the heavy one about four times of five: %v\n",
 		chosen[8081] > 0 && chosen[8082] > 0, heavy > picks*7/10 && heavy < picks*9/10)

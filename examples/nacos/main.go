@@ -72,7 +72,7 @@ type script struct {
 	clients int
 }
 
-// client makes a client that knows these nodes, counted from 1.
+// client returns a client that knows the given nodes, numbered from 1.
 func (s *script) client(nodes ...int) (naming_client.INamingClient, error) {
 	s.clients++
 	folder := filepath.Join(s.folder, strconv.Itoa(s.clients))
@@ -116,7 +116,7 @@ func repeatedly(what string, try func() (bool, error)) error {
 	return nil
 }
 
-// show writes instances so that they can be compared.
+// show formats instances so that they can be compared.
 func show(instances []model.Instance) string {
 	if len(instances) == 0 {
 		return "nothing"

@@ -87,7 +87,7 @@ func (b *book) all() []string {
 	return append([]string{}, b.orders...)
 }
 
-// Apply enters an order.
+// Apply records an order.
 func (b *book) Apply(l *raft.Log) any {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()

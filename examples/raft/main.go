@@ -27,7 +27,7 @@ func main() {
 	log.Fatalf("member %d: %v", *id, serve(*id, strings.Split(*peers, ","), *file))
 }
 
-// serve is the loop that the library asks of its user. It ends only with an error.
+// serve runs the event loop that the library requires. It returns only with an error.
 func serve(id uint64, addresses []string, file string) error {
 	memory := raft.NewMemoryStorage()
 	disk, known, err := openLog(file, memory)
@@ -116,7 +116,7 @@ func apply(node raft.Node, entry *raftpb.Entry) error {
 		}
 		node.ApplyConfChange(change)
 	case raftpb.EntryNormal:
-		if len(entry.GetData()) > 0 { // A new leader begins with an empty one.
+		if len(entry.GetData()) > 0 { // A new leader starts with an empty entry.
 			fmt.Printf("entry %d: %s\n", entry.GetIndex(), entry.GetData())
 		}
 	}

@@ -1,5 +1,6 @@
-# A nightly sweep on a matrix of runners; copy it to .github/workflows. Runners cannot reach each other, so they meet at
-# a NATS server of yours with JetStream. The secret MUSTER_QUEUE is its address: tls://NAME:PASSWORD@HOST:4222.
+# A nightly sweep on a matrix of runners; copy it to .github/workflows. Runners cannot reach each other, so they share
+# a NATS server with JetStream that you provide. The secret MUSTER_QUEUE is its address:
+# tls://NAME:PASSWORD@HOST:4222.
 name: sweep
 on:
   schedule:
@@ -9,7 +10,7 @@ permissions:
   contents: read
 concurrency: muster-sweep # a queue serves one sweep at a time
 jobs:
-  # Built once, since all must run the same build. Outside muster's repository, name that in the checkout.
+  # Build once, because all jobs must run the same build. In another repository, check out muster's here.
   build:
     runs-on: ubuntu-latest
     steps:

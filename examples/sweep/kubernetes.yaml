@@ -1,11 +1,11 @@
-# A sweep on Kubernetes 1.33 or later: one pod keeps the queue and the reports, an Indexed Job makes the runs.
+# A sweep on Kubernetes 1.33 or later: one pod keeps the queue and the reports, and an Indexed Job runs the seeds.
 # Push the image that docs/install.md builds, name it in both Jobs, and then:
 #
 #   kubectl create secret generic muster-sweep --from-literal=password="$(openssl rand -hex 16)"
 #   kubectl apply -f kubernetes.yaml
 #   kubectl logs -f job/muster-sweep
 #
-# The reports are in the folder sweep of the volume. To go on with more seeds, delete both Jobs and apply again.
+# The reports are in the volume's sweep folder. To continue with more seeds, delete both Jobs and apply again.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -29,12 +29,12 @@ kind: Job
 metadata:
   name: muster-sweep
 spec:
-  backoffLimit: 3 # a new pod goes on where the last one stopped
+  backoffLimit: 3 # a new pod resumes where the last one stopped
   podFailurePolicy:
     rules:
       - action: Ignore # an eviction does not count
         onPodConditions: [{type: DisruptionTarget, status: "True"}]
-      - action: FailJob # a verdict is not as expected: another pod would say the same
+      - action: FailJob # an unexpected verdict: another pod would get the same result
         onExitCodes: {operator: In, values: [1]}
   template:
     metadata:
@@ -87,7 +87,7 @@ spec:
       containers:
         - name: worker
           image: registry.example.com/muster:VERSION
-          args: [worker, --wait=1h, --jobs=4] # as many jobs as it requests CPUs: the default is all of the node's
+          args: [worker, --wait=1h, --jobs=4] # one job per requested CPU; the default is all of the node's CPUs
           env:
             - name: PASSWORD
               valueFrom:

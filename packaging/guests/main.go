@@ -21,7 +21,7 @@ import (
 
 func main() {
 	if len(os.Args) != 2 {
-		fmt.Fprintln(os.Stderr, "guests: want one folder to leave them in")
+		fmt.Fprintln(os.Stderr, "usage: guests FOLDER")
 		os.Exit(2)
 	}
 	if err := pack(context.Background(), os.Args[1]); err != nil {

@@ -49,7 +49,7 @@ func write(to io.Writer, programs []string) error {
 		if err := decoder.Decode(&p); errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
-			return fmt.Errorf("reading the answer of go list: %w", err)
+			return fmt.Errorf("parsing the output of go list: %w", err)
 		}
 		of, root := "Go's standard library", p.Root
 		if !p.Standard {

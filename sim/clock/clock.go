@@ -22,7 +22,7 @@ type Clock struct {
 	wall int64 // nanoseconds since 1970
 	ppb  int64 // how much faster than true time they run, in parts per billion
 
-	frozen bool // the wall clock stands still
+	frozen bool // the wall clock is frozen
 	strobe strobe
 }
 
@@ -39,7 +39,7 @@ func (s strobe) at(now int64) int64 {
 	return s.amplitude
 }
 
-// New returns the clock of a machine that starts now, with its wall clock right.
+// New returns the clock of a machine that starts now, with a correct wall clock.
 func New(now int64) Clock {
 	return Clock{base: now, mono: started, wall: trueWall(now)}
 }
@@ -148,7 +148,7 @@ func (c *Clock) Unfreeze(now int64) {
 	c.frozen = false
 }
 
-// Frozen reports whether the wall clock stands still.
+// Frozen reports whether the wall clock is stopped.
 func (c *Clock) Frozen() bool { return c.frozen }
 
 // Strobe makes the wall clock jump by amplitude now, and then back and forth every interval. It replaces an earlier
@@ -159,7 +159,7 @@ func (c *Clock) Strobe(now int64, amplitude, interval time.Duration) error {
 		c.strobe = strobe{}
 		return nil
 	case interval <= 0:
-		return fmt.Errorf("a wall clock that jumps to and fro every %v: want an interval longer than nothing", interval)
+		return fmt.Errorf("strobe interval must be positive, got %v", interval)
 	}
 	c.strobe = strobe{begin: now, interval: int64(interval), amplitude: int64(amplitude)}
 	return nil
@@ -174,7 +174,7 @@ const (
 // SetDrift makes the clocks run ppm parts per million fast, or slow if ppm is negative.
 func (c *Clock) SetDrift(now int64, ppm float64) error {
 	if !(SlowestDrift <= ppm && ppm <= FastestDrift) {
-		return fmt.Errorf("clock drift of %v ppm: want %d (the clock stands still) to %d (it runs at twice the speed)",
+		return fmt.Errorf("clock drift of %v ppm: must be between %d (stopped) and %d (twice the speed)",
 			ppm, int(SlowestDrift), int(FastestDrift))
 	}
 	c.rebase(now)

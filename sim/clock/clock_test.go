@@ -56,7 +56,7 @@ func TestStrobe(t *testing.T) {
 	}
 	require.NoError(t, c.SetDrift(14*second, 1e6))
 	require.Equal(t, time.Second-time.Minute, c.Skew(15*second), "what it adds is not taken for what it shows")
-	require.ErrorContains(t, c.Strobe(15*second, 1, -1), "longer than nothing")
+	require.ErrorContains(t, c.Strobe(15*second, 1, -1), "interval must be positive")
 	require.NoError(t, c.Strobe(15*second, 0, 0))
 	require.Equal(t, time.Second, c.Skew(15*second))
 }
@@ -111,7 +111,7 @@ func TestStoppedClock(t *testing.T) {
 func TestDriftOutOfRange(t *testing.T) {
 	c := clock.New(0)
 	for _, ppm := range []float64{-1e6 - 1, 1e6 + 1} {
-		require.ErrorContains(t, c.SetDrift(0, ppm), "want -1000000")
+		require.ErrorContains(t, c.SetDrift(0, ppm), "must be between -1000000")
 	}
 }
 

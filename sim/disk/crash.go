@@ -91,8 +91,8 @@ func (d *Disk) Crash(tail Tail, stream *random.Stream) {
 	}
 }
 
-// scatterNames makes a random subset of the changed names durable. A file that a rename replaced goes only when its
-// successor comes, because a rename is atomic.
+// scatterNames makes a random subset of the changed names durable. A file that a rename replaced disappears only when
+// its replacement becomes durable, because a rename is atomic.
 func (d *Disk) scatterNames(stream *random.Stream) {
 	share := [...]float64{0, 0.5, 0.5, 1}[stream.IntN(4)]
 	for _, i := range slices.Sorted(maps.Keys(d.nodes)) {
@@ -110,7 +110,7 @@ func (d *Disk) markDurable(i Inode, marked map[Inode]bool) {
 	}
 }
 
-// crashFile leaves of a file's unsynced content what tail selects.
+// crashFile keeps the part of a file's unsynced content that tail selects.
 func (d *Disk) crashFile(f *file, tail Tail, stream *random.Stream) {
 	if f.lost != nil {
 		f.blocks, f.lost = f.written(), nil

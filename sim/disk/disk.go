@@ -150,7 +150,7 @@ func (d *Disk) leave(n *node, from place, now int64) {
 	n.now = without(n.now, []place{from})
 }
 
-// without returns a list of places less some of them.
+// without returns list without the places in less.
 func without(list, less []place) []place {
 	return slices.DeleteFunc(slices.Clone(list), func(p place) bool { return slices.Contains(less, p) })
 }

@@ -442,7 +442,7 @@ func TestFaults(t *testing.T) {
 	require.Equal(t, "x", string(content))
 }
 
-func TestFaultsStrikeBySeed(t *testing.T) {
+func TestFaultsDependOnTheSeed(t *testing.T) {
 	failures := func(d *disk.Disk) (failed []bool) {
 		for range 100 {
 			failed = append(failed, d.Sync(disk.Root) == disk.EIO)

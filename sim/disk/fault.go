@@ -37,17 +37,17 @@ type chance struct {
 func (f Faults) Check() error {
 	for _, c := range f.chances() {
 		if !(0 <= c.probability && c.probability <= 1) {
-			return fmt.Errorf("disk whose %s with probability %v: want one from 0 to 1", c.what, c.probability)
+			return fmt.Errorf("the probability that disk %s must be between 0 and 1, got %v", c.what, c.probability)
 		}
 	}
 	if f.SyncTakes < 0 || f.SyncVaries < 0 {
-		return fmt.Errorf("disk whose syncs take %v and up to %v more: want times that are not negative",
+		return fmt.Errorf("disk sync time and its variation must not be negative, got %v and %v",
 			f.SyncTakes, f.SyncVaries)
 	}
 	return nil
 }
 
-// String returns what is wrong in a few words: "writes fail 0.1, syncs take 20ms to 50ms".
+// String summarizes the faults: "writes fail 0.1, syncs take 20ms to 50ms".
 func (f Faults) String() string {
 	var all []string
 	for _, c := range f.chances() {
@@ -72,7 +72,7 @@ func (d *Disk) SetFaults(f Faults) { d.faults = f }
 // Faults returns the disk's current faults.
 func (d *Disk) Faults() Faults { return d.faults }
 
-// happens decides whether a fault strikes. It draws nothing while the fault is not set.
+// happens decides whether a fault occurs. It draws no random number while the fault is not set.
 func (d *Disk) happens(probability float64) bool {
 	return probability > 0 && d.stream.Chance(probability)
 }
@@ -103,7 +103,7 @@ type Counters struct {
 	Lied, Slowed uint64
 }
 
-// Counters returns how often faults have struck so far.
+// Counters returns how often the faults have had an effect so far.
 func (d *Disk) Counters() Counters { return d.counters }
 
 // SyncTime draws the duration of the next sync. The caller lets that time pass between BeginSync and EndSync.

@@ -25,8 +25,8 @@ func TestFaultsInWords(t *testing.T) {
 		require.Equal(t, want, f.String())
 		require.NoError(t, f.Check())
 	}
-	require.ErrorContains(t, disk.Faults{SyncLies: 1.5}.Check(), "syncs lie with probability 1.5: want one from 0 to 1")
-	require.ErrorContains(t, disk.Faults{SyncVaries: -1}.Check(), "not negative")
+	require.ErrorContains(t, disk.Faults{SyncLies: 1.5}.Check(), "syncs lie must be between 0 and 1, got 1.5")
+	require.ErrorContains(t, disk.Faults{SyncVaries: -1}.Check(), "must not be negative")
 }
 
 func TestSyncThatLies(t *testing.T) {
@@ -56,7 +56,7 @@ func TestSyncThatFailed(t *testing.T) {
 		leaves string
 	}{
 		{"try again", func(m machine, i disk.Inode) { m.sync(i) }, begin + strings.Repeat("\x00", 4096)},
-		{"go on", func(m machine, i disk.Inode) {
+		{"continue", func(m machine, i disk.Inode) {
 			m.append(i, "next")
 			m.sync(i)
 		}, begin + strings.Repeat("\x00", 4096) + "next"},

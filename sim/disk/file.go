@@ -18,7 +18,7 @@ type block struct {
 	data  [blockBytes]byte
 }
 
-// file is the content of a file. A nil block is one of zeros.
+// file is the content of a file. A nil block is all zeros.
 type file struct {
 	blocks []*block
 	size   int64
@@ -195,7 +195,7 @@ func (d *Disk) writable(f *file, i int) *block {
 	return b
 }
 
-// write copies bytes in, as many as the disk has room for.
+// write copies as many bytes into a file as the disk has room for.
 func (d *Disk) write(f *file, p []byte, offset int64) int {
 	if len(p) == 0 {
 		return 0

@@ -12,7 +12,7 @@ const longestName = 255
 type found struct {
 	parent *node  // the directory that lists it, or would; nil for a path without a name of its own: "/", ".", ".."
 	name   string // its name there
-	node   *node  // nil: there is nothing
+	node   *node  // nil if it does not exist
 	slash  bool   // the path ends in a slash, and so means a directory
 }
 
@@ -91,7 +91,7 @@ type OpenFlags uint16
 const (
 	Create    OpenFlags = 1 << iota // make the file if there is none
 	Directory                       // fail unless it is a directory
-	Exclusive                       // with Create: fail if there is something
+	Exclusive                       // with Create: fail if it exists
 	Truncate                        // empty the file
 	NoFollow                        // fail if it is a symbolic link; not a flag of WASI's
 )
@@ -148,7 +148,7 @@ func (d *Disk) Mkdir(at Inode, path string, now int64) Errno {
 	return OK
 }
 
-// Symlink makes a symbolic link to a target, which need not be there. It becomes durable with its name. Errors: EEXIST
+// Symlink creates a symbolic link to a target, which need not exist. It becomes durable with its name. Errors: EEXIST
 // and those of Open.
 func (d *Disk) Symlink(target string, at Inode, path string, now int64) Errno {
 	f, err := d.walk(at, path, false)

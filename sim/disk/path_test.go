@@ -176,8 +176,8 @@ func TestRemovedDirectoryTakesNothing(t *testing.T) {
 	require.Equal(t, disk.OK, err)
 }
 
-// TestListingGoesOnWhileNamesComeAndGo lists as os.ReadDir does, in parts, and removes what it found.
-func TestListingGoesOnWhileNamesComeAndGo(t *testing.T) {
+// TestListingContinuesWhileEntriesChange lists as os.ReadDir does, in parts, and removes what it found.
+func TestListingContinuesWhileEntriesChange(t *testing.T) {
 	m := newMachine(t)
 	const files = 50
 	for n := range files {

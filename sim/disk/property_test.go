@@ -324,8 +324,8 @@ func TestDiskIsAsTheModelSays(t *testing.T) {
 	}
 }
 
-// TestCloneGoesOnAlike shows that a clone does what its original does, and that neither touches the other.
-func TestCloneGoesOnAlike(t *testing.T) {
+// TestCloneBehavesIdentically shows that a clone does what its original does, and that neither touches the other.
+func TestCloneBehavesIdentically(t *testing.T) {
 	for seed := range uint64(20) {
 		choices := rand.New(rand.NewPCG(seed, 0))
 		d, r := disk.New(disk.Options{}), reference{{directory: true}}

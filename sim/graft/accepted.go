@@ -33,7 +33,7 @@ func ParseAccepted(text string) (Accepted, error) {
 			continue
 		}
 		if len(columns) != len(releases)+1 {
-			return nil, fmt.Errorf("line %d: want a declaration and %d hashes", number+1, len(releases))
+			return nil, fmt.Errorf("line %d: expected a declaration and %d hashes", number+1, len(releases))
 		}
 		for i, hash := range columns[1:] {
 			if hash != absent {

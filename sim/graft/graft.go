@@ -96,7 +96,7 @@ func (s Scion) graftPackage(r Result, dir, folder string, names []string, releas
 	for _, entry := range entries {
 		name := entry.Name()
 		if slices.Contains(names, name) {
-			return fmt.Errorf("the original has a file %s of its own", name)
+			return fmt.Errorf("the original already has a file named %s", name)
 		}
 		if entry.IsDir() || strings.HasSuffix(name, "_test.go") || path.Ext(name) != ".go" && path.Ext(name) != ".s" {
 			continue
@@ -134,7 +134,7 @@ func (s Scion) contexts(release int) ([]build.Context, error) {
 		context := build.Default
 		var ok bool
 		if context.GOOS, context.GOARCH, ok = strings.Cut(system, "/"); !ok {
-			return nil, fmt.Errorf("%q: want GOOS/GOARCH", system)
+			return nil, fmt.Errorf("system %q: must be GOOS/GOARCH", system)
 		}
 		context.CgoEnabled, context.Compiler, context.ToolTags, context.BuildTags = false, "gc", nil, s.Tags
 		if release > 0 {

@@ -36,5 +36,5 @@ func TestDirectives(t *testing.T) {
 		require.Equal(t, header+c.want, string(made.Files["p.go"]), name)
 	}
 	_, err := into(t, "func G() {}", "//graft:drop F")
-	require.ErrorContains(t, err, "the original has no F")
+	require.ErrorContains(t, err, "the original no longer has F")
 }

@@ -58,7 +58,7 @@ func (w wanted) leftOver() error {
 	for _, name := range slices.Sorted(maps.Keys(w)) {
 		for _, x := range w[name] {
 			if !x.found && len(x.built) > 0 && x.action != replaced && x.action != called {
-				return fmt.Errorf("the original has no %s any more", name)
+				return fmt.Errorf("the original no longer has %s", name)
 			}
 		}
 	}

@@ -67,7 +67,8 @@ func (p Program) Read() ([]byte, error) {
 	}
 	sum := sha256.Sum256(content)
 	if got := hex.EncodeToString(sum[:]); got != p.SHA256 {
-		return nil, fmt.Errorf("reading the guest %s: %s was built again since (SHA-256 %s, want %s): rebuild it",
+		return nil, fmt.Errorf("reading the guest %s: %s has changed since it was built (SHA-256 %s, expected %s): "+
+			"rebuild it",
 			p.Name, p.Path, got, p.SHA256)
 	}
 	return content, nil
@@ -91,7 +92,7 @@ func Build(ctx context.Context, o Options) (Program, error) {
 
 func build(ctx context.Context, o Options) (Program, error) {
 	if o.Package == "" || o.Cache == "" {
-		return Program{}, errors.New("want Options.Package and Options.Cache")
+		return Program{}, errors.New("both Options.Package and Options.Cache must be set")
 	}
 	cache, err := filepath.Abs(o.Cache)
 	if err != nil {
@@ -157,7 +158,7 @@ func Find(cache, name, sum string) (Program, error) {
 		return Program{Name: name, Path: file, SHA256: sum, Size: info.Size()}, nil
 	}
 	return Program{}, fmt.Errorf(
-		"finding the guest %s: no build of SHA-256 %.12s… is in %s: its sources have changed since", name, sum, cache)
+		"finding the guest %s: no build with SHA-256 %.12s… is in %s: its sources have changed", name, sum, cache)
 }
 
 // Quick is an environment that saves the Go compiler a seventh of its CPU time. It turns garbage collection off below a
@@ -207,10 +208,10 @@ func compile(
 
 	content, err := os.ReadFile(product)
 	if err != nil {
-		return nil, fmt.Errorf("go build left no program: %w", err)
+		return nil, fmt.Errorf("go build produced no program: %w", err)
 	}
 	if !bytes.HasPrefix(content, []byte("\x00asm")) {
-		return nil, errors.New("go build left no WebAssembly module: want a main package")
+		return nil, errors.New("go build produced no WebAssembly module: the package must be a main package")
 	}
 	return content, os.Rename(product, file)
 }

@@ -68,7 +68,7 @@ func Explain(ctx context.Context, o Options, err error) error {
 	for _, p := range packages.order {
 		detail := ""
 		if p.Error != nil && strings.Contains(p.Error.Err, excluded) {
-			detail = "it has no file for this system (build constraints exclude all of them)"
+			detail = "it has no files for wasip1 (build constraints exclude all of them)"
 		} else if said := messages[p.ImportPath]; len(said) > 0 && !p.Standard {
 			detail = strings.TrimPrefix(said[0], p.Dir+string(os.PathSeparator))
 			if len(said) > 1 {
@@ -78,7 +78,7 @@ func Explain(ctx context.Context, o Options, err error) error {
 		if detail == "" {
 			continue
 		}
-		if what, ok := wanted(p, detail); ok {
+		if what, ok := classify(p, detail); ok {
 			obstacle := packages.obstacle(p, what)
 			obstacle.Detail, obstacle.Fatal = detail, true
 			obstacles = append(obstacles, obstacle)
@@ -95,7 +95,7 @@ func Explain(ctx context.Context, o Options, err error) error {
 func Doubts(ctx context.Context, o Options) ([]Obstacle, error) {
 	packages, err := list(ctx, o)
 	if err != nil {
-		return nil, fmt.Errorf("looking at what %s imports: %w", o.Package, err)
+		return nil, fmt.Errorf("listing the imports of %s: %w", o.Package, err)
 	}
 	var doubts []Obstacle
 	for _, p := range packages.order {
@@ -109,7 +109,7 @@ func Doubts(ctx context.Context, o Options) ([]Obstacle, error) {
 		}
 		if usesC(p) {
 			doubts = append(doubts, packages.obstacle(p,
-				"has parts in C (cgo), which are left out: it does what it does on systems without them"))
+				"has C code (cgo), which is left out: it behaves as it does without cgo"))
 		}
 	}
 	return doubts, nil
@@ -128,22 +128,22 @@ var signs = []struct {
 	what string
 }{
 	{regexp.MustCompile(`(?i)mremap|madvise|mlock|msync`),
-		"wants more of mmap than simulated machines have: they map files for reading"},
+		"needs more of mmap than simulated machines support: they only map files for reading"},
 	{regexp.MustCompile(`StartProcess|ForkExec|SysProcAttr|Exec\b|Wait4|WaitStatus|Setpgid`),
-		"wants to start and watch other programs: a simulated machine runs one"},
+		"starts or waits for other programs: a simulated machine runs only one"},
 	{regexp.MustCompile(`FcntlFlock|Flock_t`),
-		"wants locks of parts of files: simulated machines lock whole ones (syscall.Flock)"},
+		"locks parts of files: simulated machines only lock whole files (syscall.Flock)"},
 	{regexp.MustCompile(`syscall\.|unix\.|windows\.`),
-		"wants raw system calls of another system: guests are GOOS=wasip1, where package syscall has less"},
+		"needs raw system calls that package syscall lacks on GOOS=wasip1, which guests are built for"},
 	{regexp.MustCompile(`missing function body|relocation target`),
-		"has functions in assembly, and none in Go for this processor (GOARCH=wasm)"},
+		"has assembly functions with no Go version for GOARCH=wasm"},
 }
 
-// wanted describes the obstacle behind a package's compile error. It returns false for an ordinary mistake.
-func wanted(p *listed, detail string) (string, bool) {
+// classify describes the obstacle behind a package's compile error. It returns false for an ordinary mistake.
+func classify(p *listed, detail string) (string, bool) {
 	switch {
 	case usesC(p):
-		return "is written in C (cgo), which guests cannot hold", true
+		return "is written in C (cgo), which guests cannot use", true
 	case strings.HasPrefix(p.ImportPath, "golang.org/x/sys/"):
 		return "makes raw system calls, which a simulated machine does not have", true
 	}
@@ -154,8 +154,7 @@ func wanted(p *listed, detail string) (string, bool) {
 	}
 	isProgram := func(name string) bool { return !strings.HasSuffix(name, "_test.go") }
 	if p.Error != nil || slices.ContainsFunc(p.IgnoredGoFiles, isProgram) && strings.Contains(detail, "undefined") {
-		return "is not written for this system: " +
-			"none of its files with GOOS=wasip1 and GOARCH=wasm holds what it needs", true
+		return "does not support this system: the code that it needs is not built for GOOS=wasip1 and GOARCH=wasm", true
 	}
 	return "", false
 }
@@ -217,7 +216,7 @@ func list(ctx context.Context, o Options) (*imports, error) {
 	for decoder := json.NewDecoder(bytes.NewReader(out)); decoder.More(); {
 		p := &listed{}
 		if err := decoder.Decode(p); err != nil {
-			return nil, fmt.Errorf("reading the answer of go list: %w", err)
+			return nil, fmt.Errorf("parsing the output of go list: %w", err)
 		}
 		for i, name := range p.Imports {
 			if other, ok := p.ImportMap[name]; ok {

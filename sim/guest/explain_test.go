@@ -33,20 +33,20 @@ func TestObstaclesAreNamedWithTheWayToThem(t *testing.T) {
 		want string
 	}{
 		"mmap": {calling("Madvise(nil, 0)"),
-			"example/hello/far: wants more of mmap than simulated machines have: they map files for reading\n" +
-				"  far/far.go:5:21: undefined: syscall.Madvise\n"},
+			"example/hello/far: needs more of mmap than simulated machines support: they only map files " +
+				"for reading\n  far/far.go:5:21: undefined: syscall.Madvise\n"},
 		"processes": {calling("ForkExec(\"\", nil, nil)"),
-			"wants to start and watch other programs"},
-		"file locks": {calling("FcntlFlock(0, 0, nil)"), "wants locks of parts of files"},
-		"raw calls":  {calling("Ptrace(0)"), "raw system calls of another system"},
+			"starts or waits for other programs"},
+		"file locks": {calling("FcntlFlock(0, 0, nil)"), "locks parts of files"},
+		"raw calls":  {calling("Ptrace(0)"), "needs raw system calls"},
 		"cgo": {map[string]string{"far/far.go": "package far\n\nimport \"C\"\n\nfunc Go() {}\n"},
 			"example/hello/far: is written in C (cgo)"},
-		"assembly": {map[string]string{"far/far.go": "package far\n\nfunc Go()\n"}, "has functions in assembly"},
+		"assembly": {map[string]string{"far/far.go": "package far\n\nfunc Go()\n"}, "has assembly functions"},
 		"other systems only": {map[string]string{"far/far_linux.go": "package far\n\nfunc Go() {}\n"},
-			"is not written for this system: none of its files"},
+			"does not support this system: the code that it needs"},
 		"a part of it": {map[string]string{"far/far.go": "package far\n\nfunc Go() { other() }\n",
 			"far/other_linux.go": "package far\n\nfunc other() {}\n"},
-			"is not written for this system: none of its files"},
+			"does not support this system: the code that it needs"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			test.far["way/way.go"] = way
@@ -91,7 +91,7 @@ func TestDoubts(t *testing.T) {
 	doubts, err := guest.Doubts(t.Context(), options)
 	require.NoError(t, err)
 	require.Len(t, doubts, 2, "and none of the standard library")
-	require.Contains(t, doubts[0].String(), "example/hello/c: has parts in C")
+	require.Contains(t, doubts[0].String(), "example/hello/c: has C code")
 	require.Contains(t, doubts[1].String(), "starting another fails")
 	require.Contains(t, doubts[1].String(), "imported by example/hello → example/hello/way")
 	require.False(t, doubts[1].Fatal)

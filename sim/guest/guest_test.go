@@ -51,13 +51,13 @@ func TestSameBytesAnywhere(t *testing.T) {
 		require.Equal(t, "\x00asm", string(content[:4]))
 	}
 
-	// Another source makes other bytes, and whoever still holds the old program is told.
+	// A changed source gives different bytes, and reading the old Program then fails.
 	writeSource(t, dirs[0], "more.go", "package main\n\nfunc init() { extra = \"more\" }\n")
 	changed, err := guest.Build(t.Context(), guest.Options{Package: ".", Dir: dirs[0], Cache: cache})
 	require.NoError(t, err)
 	require.NotEqual(t, built[0].SHA256, changed.SHA256)
 	_, err = built[0].Read()
-	require.ErrorContains(t, err, "built again")
+	require.ErrorContains(t, err, "has changed since it was built")
 
 	left, err := filepath.Glob(filepath.Join(cache, "build-*"))
 	require.NoError(t, err)
@@ -88,7 +88,7 @@ func TestErrorsSayWhatIsWrong(t *testing.T) {
 			"undefined: undefined"},
 		"not a program":   {"package library\n", guest.Options{Package: "."}, "main package"},
 		"no such package": {hello, guest.Options{Package: "./nowhere"}, "nowhere"},
-		"no package":      {hello, guest.Options{}, "want Options.Package"},
+		"no package":      {hello, guest.Options{}, "Options.Package and Options.Cache must be set"},
 		"no such folder":  {hello, guest.Options{Package: ".", Dir: "/no/such/folder"}, "no such file"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -93,7 +93,7 @@ func findToolchain(ctx context.Context, dir, named string) (toolchain, error) {
 		return toolchain{}, err
 	}
 	if err := json.Unmarshal(out, &found); err != nil {
-		return toolchain{}, fmt.Errorf("reading the answer of go env: %w", err)
+		return toolchain{}, fmt.Errorf("parsing the output of go env: %w", err)
 	}
 	return found, nil
 }

@@ -30,7 +30,7 @@ func CheckPackage(ctx context.Context, o Options) error {
 		Error *struct{ Err string }
 	}
 	if err := json.Unmarshal(out, &found); err != nil {
-		return fmt.Errorf("looking for the package %s: reading the answer of go list: %w", o.Package, err)
+		return fmt.Errorf("looking for the package %s: parsing the output of go list: %w", o.Package, err)
 	}
 	switch {
 	case found.Error != nil && strings.Contains(found.Error.Err, excluded):
@@ -38,7 +38,7 @@ func CheckPackage(ctx context.Context, o Options) error {
 	case found.Error != nil && found.Name == "":
 		return errors.New(found.Error.Err)
 	case found.Name != "" && found.Name != "main":
-		return fmt.Errorf("it is package %s, a library: want a main package", found.Name)
+		return fmt.Errorf("package %s is a library, not a main package", found.Name)
 	}
 	return nil
 }

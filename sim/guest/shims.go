@@ -82,7 +82,7 @@ func compileWithShims(
 		os.Remove(stem + ".mod")
 		with = replacements{overlay: library}
 	} else if err != nil {
-		return nil, with, fmt.Errorf("putting shims into its dependencies: %w", err)
+		return nil, with, fmt.Errorf("applying shims to its dependencies: %w", err)
 	}
 	content, err := compile(ctx, o, tools, dir, cache, with, file)
 	if err != nil {
@@ -92,7 +92,7 @@ func compileWithShims(
 }
 
 // errNoShims means that no shim applies to a program.
-var errNoShims = errors.New("there is nothing to put into its dependencies")
+var errNoShims = errors.New("no shim applies to its dependencies")
 
 // shim grafts shimFiles into the dependencies of the module in dir. It writes an overlay file that extends library, a
 // go.mod and a go.sum, all named after stem.

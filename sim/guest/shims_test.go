@@ -18,7 +18,7 @@ func TestShims(t *testing.T) {
 	get := exec.Command("go", "get", "golang.org/x/sys/unix@v0.39.0")
 	get.Dir, get.Env = dir, append(os.Environ(), "GOFLAGS=-mod=mod")
 	if out, err := get.CombinedOutput(); err != nil {
-		t.Skipf("SKIPPED: wants golang.org/x/sys from the module proxy: %v\n%s", err, out)
+		t.Skipf("SKIPPED: needs golang.org/x/sys from the module proxy: %v\n%s", err, out)
 	}
 	var built []guest.Program
 	for _, name := range []string{"short", strings.Repeat("long", 10)} {

@@ -194,7 +194,7 @@ func exportStrings(e exporter, name string, list func(p *Process) []string) {
 	})
 }
 
-// fault is a system call argument that points outside the program's memory.
+// fault is a system call argument that points outside the program's memory. Its message is part of the trace.
 type fault struct{ at, size uint64 }
 
 func (f fault) Error() string {

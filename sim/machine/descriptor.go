@@ -44,7 +44,7 @@ type descriptor struct {
 	socket network.Socket
 	keep   network.KeepAlive // the keep-alive settings
 	silent bool              // keep-alive is off
-	armed  direction         // directions that the program wants to be woken for
+	armed  direction         // directions that the program is waiting for
 	ready  direction         // directions to report at the next poll
 }
 

@@ -80,7 +80,7 @@ func exportFileCalls(e exporter) {
 		if p.get(a.fd(0)) == nil {
 			return ebadf
 		}
-		return ok // everybody has all rights
+		return ok // every descriptor has all rights
 	})
 	e.add("fd_filestat_set_times", "iIIi", func(p *Process, a arguments) errno {
 		d := p.get(a.fd(0))

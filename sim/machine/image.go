@@ -85,7 +85,7 @@ func changedImage(content []byte, base *image, known []span) (*image, error) {
 		size += s.end - s.begin
 	}
 	if size > uint64(len(content))/2 {
-		return nil, fmt.Errorf("%d of %d bytes have changed: more than it pays to keep apart", size, len(content))
+		return nil, fmt.Errorf("%d of %d bytes have changed: too many to store as a difference", size, len(content))
 	}
 	file, err := memoryFile(content, changed)
 	if err != nil {

@@ -87,7 +87,7 @@ func ReadFrozen(r *bufio.Reader, code *Code) (*Frozen, error) {
 	return f, nil
 }
 
-var errDamaged = errors.New("it is damaged")
+var errDamaged = errors.New("the data is damaged")
 
 func readFrozen(r *bufio.Reader, code *Code) (*Frozen, error) {
 	length, err := binary.ReadUvarint(r)

@@ -1,6 +1,6 @@
 package machine
 
-// pageSize is WebAssembly's.
+// pageSize is the size of a WebAssembly page.
 const pageSize = 64 << 10
 
 // linearMemory is the memory of a process. It implements wazero's experimental.LinearMemory.

@@ -143,7 +143,7 @@ func newProcess(kernel Kernel, code *Code, limit uint64, memory *image) (*Proces
 	p.module, p.start = module, module.ExportedFunction("_start")
 	if p.start == nil {
 		p.Close()
-		return nil, errors.New("the module exports no _start: want a main package built for wasip1")
+		return nil, errors.New("the module does not export _start: it must be a main package built for wasip1")
 	}
 	if err := p.loadImage(memory); err != nil {
 		p.Close()
@@ -160,7 +160,7 @@ func (p *Process) loadImage(i *image) error {
 	}
 	missing := (i.size - uint64(len(p.memory.data))) / pageSize
 	if _, grown := p.module.Memory().Grow(uint32(missing)); !grown {
-		return fmt.Errorf("there is no room for its %d bytes of memory", i.size)
+		return fmt.Errorf("cannot allocate its %d bytes of memory", i.size)
 	}
 	return i.fill(p.memory)
 }

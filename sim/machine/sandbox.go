@@ -4,7 +4,7 @@ import "errors"
 
 // errNoPage refuses a program that could escape its sandbox. The engine puts an empty memory at address 0, where
 // unchecked code would access the host's memory.
-var errNoPage = errors.New("its memory has no page to begin with: want a minimum of 1")
+var errNoPage = errors.New("the module's initial memory must be at least 1 page")
 
 // checkMemory refuses a module whose memory cannot be isolated without bounds checks, in either mode. The engine itself
 // refuses imported, shared, 64-bit and multiple memories. It always checks table accesses, memory.copy and memory.fill.

@@ -24,7 +24,7 @@ func splitData(wasm []byte) (rest, memory []byte) {
 }
 
 // errOther means that a module has an unexpected form. If it is malformed, the engine reports that.
-var errOther = errors.New("not a module as Go's linker writes them")
+var errOther = errors.New("not a module written by Go's linker")
 
 func split(wasm []byte) (rest, memory []byte, err error) {
 	if len(wasm) < moduleHeader {

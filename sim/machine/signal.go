@@ -29,7 +29,7 @@ func (s Signal) String() string {
 // Check returns an error for an unsupported signal.
 func (s Signal) Check() error {
 	if _, ok := signalNames[s]; !ok {
-		return fmt.Errorf("%s: want SIGHUP, SIGINT, SIGUSR1, SIGUSR2 or SIGTERM", s)
+		return fmt.Errorf("%s is not supported; use SIGHUP, SIGINT, SIGUSR1, SIGUSR2 or SIGTERM", s)
 	}
 	return nil
 }

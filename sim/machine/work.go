@@ -77,8 +77,8 @@ func (p *Process) workDone() int64 {
 	return p.workLimit - p.workLeft()
 }
 
-// spun describes where a program exceeded its work limit. trap is wazero's stack trace, with lines such as
-// "\tmain.spin(i32) i32", innermost first.
+// spun describes where a program exceeded its work limit. The text is part of the trace. trap is wazero's stack trace,
+// with lines such as "\tmain.spin(i32) i32", innermost first.
 func (p *Process) spun(trap string) string {
 	var where []string
 	for line := range strings.Lines(trap) {

@@ -17,14 +17,14 @@ func (t *Table) Answer(question []byte, failing bool) ([]byte, error) {
 	var parser dnsmessage.Parser
 	header, err := parser.Start(question)
 	if err != nil {
-		return nil, fmt.Errorf("reading a question in DNS: %w", err)
+		return nil, fmt.Errorf("parsing a DNS query: %w", err)
 	}
 	asked, err := parser.Question()
 	if err != nil {
-		return nil, fmt.Errorf("reading a question in DNS: %w", err)
+		return nil, fmt.Errorf("parsing a DNS query: %w", err)
 	}
 	if header.Response {
-		return nil, fmt.Errorf("a question about %s in DNS that is marked as an answer", asked.Name)
+		return nil, fmt.Errorf("the DNS query for %s is marked as a response", asked.Name)
 	}
 	answers, code := t.resources(asked)
 	if failing {
@@ -39,7 +39,7 @@ func (t *Table) Answer(question []byte, failing bool) ([]byte, error) {
 	}
 	packed, err := message.Pack()
 	if err != nil {
-		return nil, fmt.Errorf("answering a question about %s in DNS: %w", asked.Name, err)
+		return nil, fmt.Errorf("answering the DNS query for %s: %w", asked.Name, err)
 	}
 	return packed, nil
 }

@@ -116,7 +116,7 @@ func TestSetRefuses(t *testing.T) {
 	for i := range byte(33) {
 		many = append(many, netip.AddrFrom4([4]byte{10, 0, 1, i}))
 	}
-	require.ErrorContains(t, table.Set("n1", many...), "32 at most")
+	require.ErrorContains(t, table.Set("n1", many...), "the limit is 32")
 	require.NoError(t, table.Set(strings.Repeat("a", 63)+".b", many[:32]...))
 	require.Len(t, ask(t, &table, strings.Repeat("a", 63)+".b.", dnsmessage.TypeA, false).Answers, 32)
 }

@@ -37,11 +37,11 @@ func (t *Table) Set(name string, addresses ...netip.Addr) error {
 		return err
 	}
 	if len(addresses) > maxAddresses {
-		return fmt.Errorf("name %s with %d addresses: want %d at most", name, len(addresses), maxAddresses)
+		return fmt.Errorf("name %s has %d addresses, but the limit is %d", name, len(addresses), maxAddresses)
 	}
 	for _, a := range addresses {
 		if !a.Is4() || a.IsUnspecified() {
-			return fmt.Errorf("name %s with the address %s: want an IPv4 address of a machine, for example 10.0.0.1",
+			return fmt.Errorf("name %s: address %s must be a specific IPv4 address, such as 10.0.0.1",
 				name, a)
 		}
 	}
@@ -86,15 +86,16 @@ func (t *Table) Names(address netip.Addr) (names []string) {
 func canonical(name string) (string, error) {
 	lower := strings.ToLower(strings.TrimSuffix(name, "."))
 	if len(lower) == 0 || len(lower) > 253 {
-		return "", fmt.Errorf("name %q: want a host name of 1 to 253 characters", name)
+		return "", fmt.Errorf("name %q: must have 1 to 253 characters", name)
 	}
 	for label := range strings.SplitSeq(lower, ".") {
 		if len(label) == 0 || len(label) > 63 {
-			return "", fmt.Errorf("name %q: want labels of 1 to 63 characters between dots", name)
+			return "", fmt.Errorf("name %q: each label between dots must have 1 to 63 characters", name)
 		}
 		for _, c := range label {
 			if !(c == '-' || c == '_' || '0' <= c && c <= '9' || 'a' <= c && c <= 'z') {
-				return "", fmt.Errorf("name %q: want labels of letters, digits, hyphens and underscores", name)
+				return "", fmt.Errorf("name %q: labels must contain only letters, digits, hyphens and "+
+					"underscores", name)
 			}
 		}
 	}

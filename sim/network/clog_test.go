@@ -121,7 +121,7 @@ func TestDefaultLinkLeavesOthersAlone(t *testing.T) {
 	w.SetDefaultLink(&w.q, slow)
 	require.Equal(t, byHand, w.Link(a, b))
 	require.Equal(t, slow, w.Link(b, a))
-	require.NotEqual(t, slow, w.Link(a, a), "no fault strikes the loopback")
+	require.NotEqual(t, slow, w.Link(a, a), "no fault affects the loopback")
 	w.UnsetLink(&w.q, a, b)
 	require.Equal(t, slow, w.Link(a, b))
 	w.SetDefaultLink(&w.q, exact)

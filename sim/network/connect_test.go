@@ -78,7 +78,7 @@ func TestConnectFails(t *testing.T) {
 			when := w.runUntil("decided", func() bool { return w.Writable(s) })
 			require.Equal(t, test.want, w.TakeError(s))
 			require.InDelta(t, test.after.Seconds(), when.Seconds(), 0.0005)
-			require.Equal(t, network.OK, w.TakeError(s), "an error is told once")
+			require.Equal(t, network.OK, w.TakeError(s), "an error is reported once")
 			_, err := w.Send(&w.q, s, []byte("x"))
 			require.Equal(t, network.EPIPE, err)
 		})

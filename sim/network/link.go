@@ -32,8 +32,8 @@ type Latency struct {
 	Tail      time.Duration
 }
 
-// LAN is the link between two machines of one data centre, and the default: mostly 0.2 to 0.6 ms, one packet in 200
-// some ms later.
+// LAN is the default link, as between two machines in one data centre. Most packets take 0.2 to 0.6 ms, and one in 200
+// takes a few milliseconds longer.
 var LAN = Link{
 	Latency: Latency{
 		Min: 200 * time.Microsecond, Mean: 320 * time.Microsecond, TailShare: 0.005, Tail: 2 * time.Millisecond,
@@ -43,7 +43,7 @@ var LAN = Link{
 // loopback is a machine's link to itself. It has no faults.
 var loopback = Link{Latency: Latency{Min: 15 * time.Microsecond, Mean: 25 * time.Microsecond}}
 
-// draw returns a delay, and whether it is one of the tail.
+// draw returns a delay and reports whether it is in the tail.
 func (l Latency) draw(stream *random.Stream) (delay int64, inTail bool) {
 	d := l.Min + stream.Exponential(l.Mean-l.Min)
 	if l.TailShare > 0 && stream.Chance(l.TailShare) {

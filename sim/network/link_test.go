@@ -21,10 +21,10 @@ func (w *world) balance(from, to network.Host) error {
 	return nil
 }
 
-func TestCountersTellWhatBit(t *testing.T) {
+func TestCountersShowWhichFaultHadAnEffect(t *testing.T) {
 	for _, test := range []struct {
 		name   string
-		strike func(w *world)
+		inject func(w *world)
 		count  func(c network.Counters) uint64
 	}{
 		{"cut", func(w *world) { w.Cut(&w.q, a, b) }, func(c network.Counters) uint64 { return c.Cut }},
@@ -38,7 +38,7 @@ func TestCountersTellWhatBit(t *testing.T) {
 			w := newWorld(t)
 			client, _ := w.pair(a, b)
 			require.Zero(t, test.count(w.Counters(a, b)))
-			test.strike(w)
+			test.inject(w)
 			w.send(client, "x")
 			w.pass(time.Second)
 			require.NotZero(t, test.count(w.Counters(a, b)))
@@ -97,7 +97,7 @@ func TestRejectInBothDirectionsStillAnswers(t *testing.T) {
 	require.Equal(t, network.ECONNREFUSED, w.TakeError(connecting))
 }
 
-func TestResetStrikesBothSidesAtOnce(t *testing.T) {
+func TestResetAffectsBothSidesAtOnce(t *testing.T) {
 	w := newWorld(t)
 	w.Cut(&w.q, a, c)
 	connecting := w.connect(a, "10.0.0.3:80")
@@ -207,8 +207,8 @@ func TestStreamsOfLinksAreApart(t *testing.T) {
 	require.Equal(t, arrivals(false), arrivals(true))
 }
 
-// TestCountersTellWhatHappenedOnTheWay: faults that lose nothing can be seen to have bitten.
-func TestCountersTellWhatHappenedOnTheWay(t *testing.T) {
+// TestCountersShowFaultsThatLoseNothing checks that such faults are counted too.
+func TestCountersShowFaultsThatLoseNothing(t *testing.T) {
 	for _, test := range []struct {
 		name  string
 		link  network.Link
@@ -245,7 +245,7 @@ func TestCountersTellWhatHappenedOnTheWay(t *testing.T) {
 	}
 }
 
-func TestReseedChangesTheFuture(t *testing.T) {
+func TestReseedChangesLaterPackets(t *testing.T) {
 	arrival := func(seed uint64) time.Duration {
 		w := newWorld(t)
 		w.SetDefaultLink(&w.q, network.LAN)
@@ -258,7 +258,7 @@ func TestReseedChangesTheFuture(t *testing.T) {
 	require.NotEqual(t, arrival(2), arrival(3))
 }
 
-func TestNotesTellTheStoryOfAConnection(t *testing.T) {
+func TestNotesDescribeAConnection(t *testing.T) {
 	w := newWorld(t)
 	w.SetNotes(network.AllNotes)
 	client, server := w.pair(a, b)

@@ -53,7 +53,7 @@ type Network struct {
 // host is what the network knows of a machine.
 type host struct {
 	address   netip.Addr
-	former    []netip.Addr // that it had before
+	former    []netip.Addr // its previous addresses
 	down      bool
 	since     int64     // when it last went down or up
 	ephemeral [2]uint16 // the ephemeral port given out last, of TCP and UDP
@@ -120,7 +120,7 @@ func (n *Network) AddHost(h Host, address netip.Addr) error {
 		return fmt.Errorf("network: add host %d: %w", h, err)
 	}
 	if _, known := n.hosts[h]; known {
-		return fmt.Errorf("network: add host %d: it is there already", h)
+		return fmt.Errorf("network: add host %d: it already exists", h)
 	}
 	n.hosts[h] = &host{address: address, ephemeral: [2]uint16{lastEphemeral, lastEphemeral}}
 	n.addresses[address] = h
@@ -130,7 +130,7 @@ func (n *Network) AddHost(h Host, address netip.Addr) error {
 // checkAddress returns an error if no machine can be given the address.
 func (n *Network) checkAddress(address netip.Addr) error {
 	if !address.IsValid() || address.IsUnspecified() || address.IsLoopback() || address.IsMulticast() {
-		return fmt.Errorf("address %q: want a unicast address other than loopback, for example 10.0.0.1", address)
+		return fmt.Errorf("address %q: must be a unicast address other than loopback, such as 10.0.0.1", address)
 	}
 	if other, taken := n.addresses[address]; taken {
 		return fmt.Errorf("address %s belongs to host %d", address, other)
@@ -146,7 +146,7 @@ func (n *Network) MoveHost(q *queue.Queue, h Host, address netip.Addr) error {
 	}
 	moved, known := n.hosts[h]
 	if !known {
-		return fmt.Errorf("network: move host %d: there is none", h)
+		return fmt.Errorf("network: move host %d: no such host", h)
 	}
 	for _, s := range n.inOrder() {
 		if s.host == h {

@@ -40,7 +40,7 @@ func TestBuffersOfOtherSizes(t *testing.T) {
 			if test.send != 0 {
 				require.Equal(t, network.OK, w.SetSendBuffer(client, test.send))
 				require.Equal(t, network.OK, w.SetReceiveBuffer(server, test.receive))
-				// The window that was told while connecting is used up first: nothing that was promised is taken back.
+				// The window advertised while connecting is used up first, because a window never shrinks.
 				for range 300 {
 					w.Send(&w.q, client, make([]byte, 1024))
 					w.pass(10 * time.Millisecond)

@@ -152,7 +152,7 @@ func (n *Network) lose(q *queue.Queue, p *packet) {
 		if destination != nil && destination.state == accepting {
 			n.arm(q, destination, destination.sent)
 		}
-	case ack, reset: // the other side goes on waiting
+	case ack, reset: // the other side keeps waiting
 		switch {
 		case destination == nil:
 		case destination.state == connecting:
@@ -312,7 +312,7 @@ func (n *Network) reset(q *queue.Queue, s *socket) {
 	}
 }
 
-// fail gives a connection up, or the attempt at one.
+// fail abandons a connection or a connection attempt.
 func (n *Network) fail(q *queue.Queue, s *socket, err Errno) {
 	if err == ETIMEDOUT && n.arpExpired(q.Now(), n.link(s.host, s.remoteHost), s) {
 		err = EHOSTUNREACH // a soft error, which Linux reports only at the timeout

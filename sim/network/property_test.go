@@ -160,8 +160,8 @@ func TestEverythingArrives(t *testing.T) {
 	}
 }
 
-// TestCloneGoesOnAlike shows that a clone does what its original does, and that neither touches the other.
-func TestCloneGoesOnAlike(t *testing.T) {
+// TestCloneBehavesIdentically shows that a clone does what its original does, and that neither touches the other.
+func TestCloneBehavesIdentically(t *testing.T) {
 	for seed := range uint64(20) {
 		c := newChaos(t, seed)
 		for range 500 {
@@ -200,8 +200,8 @@ func TestCloneGoesOnAlike(t *testing.T) {
 	}
 }
 
-// TestClonesAcceptAlike clones while connections are being opened.
-func TestClonesAcceptAlike(t *testing.T) {
+// TestClonesAcceptIdentically clones while connections are being opened.
+func TestClonesAcceptIdentically(t *testing.T) {
 	w := newWorld(t)
 	l := w.listen(b, "10.0.0.2:80", 5)
 	for range 3 {

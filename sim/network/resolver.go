@@ -15,7 +15,7 @@ type ResolverMode uint8
 
 // The modes of a resolver.
 const (
-	ResolverAnswers ResolverMode = iota // as it should
+	ResolverAnswers ResolverMode = iota // it answers normally
 	ResolverSilent                      // it never answers
 	ResolverFails                       // it answers that it has failed (SERVFAIL)
 )

@@ -157,7 +157,7 @@ func TestLostConnectionIsGivenUp(t *testing.T) {
 			w.SetKeepAlive(&w.q, client, network.KeepAlive{Idle: time.Minute, Interval: time.Second, Probes: 3})
 		}, 63 * time.Second},
 	} {
-		for fault, strike := range map[string]func(w *world){
+		for fault, inject := range map[string]func(w *world){
 			"cut":      func(w *world) { w.Cut(&w.q, a, b) },
 			"cut back": func(w *world) { w.Cut(&w.q, b, a) },
 			"power":    func(w *world) { w.HostDown(&w.q, b) },
@@ -169,7 +169,7 @@ func TestLostConnectionIsGivenUp(t *testing.T) {
 				w.SetKeepAlive(&w.q, server, network.KeepAlive{}) // or it would give up first, and say so
 				start := w.now()
 				w.pass(2 * time.Millisecond)
-				strike(w)
+				inject(w)
 				test.does(w, client)
 				when := w.runUntil("broken", func() bool { return w.Readable(client) }) - start
 				require.InEpsilon(t, test.after.Seconds(), when.Seconds(), 0.003)

@@ -150,7 +150,7 @@ func TestDatagramsMeetFaults(t *testing.T) {
 	for _, test := range []struct {
 		name             string
 		link             network.Link
-		strike           func(w *world)
+		inject           func(w *world)
 		arrived          int
 		within           int
 		inOrder, refused bool
@@ -160,17 +160,17 @@ func TestDatagramsMeetFaults(t *testing.T) {
 		{name: "duplicates", link: network.Link{Duplicate: 0.3}, arrived: 1300, within: 60, inOrder: true},
 		{name: "reordering", link: network.Link{Latency: exact.Latency, Reorder: 0.1}, arrived: sent},
 		{name: "jitter", link: network.LAN, arrived: sent, inOrder: true},
-		{name: "cut", link: exact, strike: func(w *world) { w.Cut(&w.q, a, b) }, inOrder: true},
-		{name: "cut back", link: exact, strike: func(w *world) { w.Cut(&w.q, b, a) }, arrived: sent, inOrder: true},
-		{name: "rejected", link: exact, strike: func(w *world) { w.Reject(&w.q, a, b) }, inOrder: true, refused: true},
-		{name: "power", link: exact, strike: func(w *world) { w.HostDown(&w.q, b) }, inOrder: true},
+		{name: "cut", link: exact, inject: func(w *world) { w.Cut(&w.q, a, b) }, inOrder: true},
+		{name: "cut back", link: exact, inject: func(w *world) { w.Cut(&w.q, b, a) }, arrived: sent, inOrder: true},
+		{name: "rejected", link: exact, inject: func(w *world) { w.Reject(&w.q, a, b) }, inOrder: true, refused: true},
+		{name: "power", link: exact, inject: func(w *world) { w.HostDown(&w.q, b) }, inOrder: true},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			w := newWorld(t)
 			w.SetLink(&w.q, a, b, test.link)
 			client, server := w.bind(a, "0.0.0.0:0"), w.bind(b, "0.0.0.0:53")
-			if test.strike != nil {
-				test.strike(w)
+			if test.inject != nil {
+				test.inject(w)
 			}
 			var got []string
 			for i := range sent {

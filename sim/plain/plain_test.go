@@ -121,7 +121,7 @@ func TestWhatIsNotPlainIsNamed(t *testing.T) {
 	}
 	type keyed struct{ by map[*node]int }
 	_, err := new(plain.Codec).Append(nil, &keyed{map[*node]int{{}: 1}})
-	require.ErrorContains(t, err, ".by[key]: a key that is a pointer")
+	require.ErrorContains(t, err, ".by[key]: a key that is or contains a pointer")
 
 	var long *node
 	for range 20_000 {
@@ -130,7 +130,7 @@ func TestWhatIsNotPlainIsNamed(t *testing.T) {
 	_, err = new(plain.Codec).Append(nil, long)
 	require.ErrorContains(t, err, "nested too deeply")
 	_, err = new(plain.Codec).Append(nil, node{})
-	require.ErrorContains(t, err, "want a pointer")
+	require.ErrorContains(t, err, "must be a non-nil pointer")
 }
 
 func TestAnotherLayoutIsRefused(t *testing.T) {

@@ -11,13 +11,13 @@ import (
 )
 
 // ErrLayout means that the data was written by a build with different types.
-var ErrLayout = errors.New("written by another build, whose data is laid out differently")
+var ErrLayout = errors.New("written by another build with a different data layout")
 
 // Read decodes into *pointer, which should be zero, and returns the remaining bytes.
 func (c *Codec) Read(from []byte, pointer any) (rest []byte, err error) {
 	v := reflect.ValueOf(pointer)
 	if v.Kind() != reflect.Pointer || v.IsNil() {
-		return nil, fmt.Errorf("reading a %T: want a pointer that is not nil", pointer)
+		return nil, fmt.Errorf("reading a %T: must be a non-nil pointer", pointer)
 	}
 	if len(from) < layoutSize || !bytes.Equal(from[:layoutSize], c.layout(v.Type())) {
 		return nil, fmt.Errorf("reading a %T: %w", pointer, ErrLayout)
@@ -36,7 +36,7 @@ type reader struct {
 	seen  []reflect.Value // pointers, by number
 }
 
-var errEnd = errors.New("the bytes end too early, or are damaged")
+var errEnd = errors.New("the data is truncated or damaged")
 
 func (r *reader) unsigned() (uint64, error) {
 	n, size := binary.Uvarint(r.rest)

@@ -16,7 +16,7 @@ import (
 func (c *Codec) Append(to []byte, pointer any) ([]byte, error) {
 	v := reflect.ValueOf(pointer)
 	if v.Kind() != reflect.Pointer || v.IsNil() {
-		return nil, fmt.Errorf("writing a %T: want a pointer that is not nil", pointer)
+		return nil, fmt.Errorf("writing a %T: must be a non-nil pointer", pointer)
 	}
 	w := &writer{codec: c, bytes: append(to, c.layout(v.Type())...), seen: map[reference]uint64{}}
 	if err := w.value(addressable(v), 0); err != nil {
@@ -89,7 +89,7 @@ func (w *writer) value(v reflect.Value, depth int) error {
 		return w.pointer(v, depth)
 	case reflect.Func, reflect.Interface, reflect.Chan, reflect.UnsafePointer:
 		if !v.IsNil() {
-			return fmt.Errorf("a %s is not plain data: want nil", v.Type())
+			return fmt.Errorf("a %s is not plain data and must be nil", v.Type())
 		}
 	default:
 		return fmt.Errorf("a %s is not plain data", v.Type())
@@ -138,7 +138,7 @@ func (w *writer) mapping(v reflect.Value, depth int) error {
 			return within("[key]", err)
 		}
 		if len(key.seen) > 0 {
-			return within("[key]", errors.New("a key that is a pointer, or has one, is not plain data"))
+			return within("[key]", errors.New("a key that is or contains a pointer is not plain data"))
 		}
 		entries = append(entries, entry{key.bytes, each.Value()})
 	}

@@ -30,7 +30,7 @@ func TestSequenceStaysTheSame(t *testing.T) {
 	require.Equal(t, recorded, []uint64{s.Uint64(), s.Uint64(), s.Uint64()}, "old seeds would mean other runs")
 }
 
-func TestCopyGoesOnAlone(t *testing.T) {
+func TestCopyIsIndependent(t *testing.T) {
 	s := random.New(1).Stream("a")
 	s.Uint64()
 	c := s

@@ -24,7 +24,7 @@ type Connection struct{ Out, Back Flow }
 
 // Flow is one direction of a connection, or one datagram.
 type Flow struct {
-	// From and To are machines. To is an address where no machine is known to have it.
+	// From and To are machine names. To is an address if no machine is known to have that address.
 	From, To      string
 	Bytes         []byte
 	Sent, Arrived []Progress
@@ -41,7 +41,7 @@ type route struct {
 	source, destination netip.AddrPort
 }
 
-// datagram identifies one without its source address, which a socket that is bound to all addresses does not know.
+// datagram identifies a datagram. It omits the source address, which a socket bound to the wildcard does not know.
 type datagram struct {
 	machine     string
 	destination netip.AddrPort

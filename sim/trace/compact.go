@@ -88,7 +88,7 @@ func (t *table[K]) add(value K) {
 
 func (t *table[K]) value(place uint64) (value K, err error) {
 	if place > uint64(len(t.values)) {
-		return value, errors.New("it refers to something that was not there before: the file is damaged")
+		return value, errors.New("reference to an undefined table entry: the file is damaged")
 	}
 	return t.values[place-1], nil
 }
@@ -306,7 +306,7 @@ func known[K comparable](c *compactReader, in *table[K], read func() K) K {
 func (c *compactReader) text() string {
 	size := c.uvarint()
 	if size > longestText {
-		c.fail(fmt.Errorf("a text of %d bytes: the file is damaged", size))
+		c.fail(fmt.Errorf("a text of %d bytes is too long: the file is damaged", size))
 	}
 	if c.err != nil {
 		return ""

@@ -35,11 +35,10 @@ const (
 func (d *Difference) String() string {
 	if d.Left == nil && d.Right == nil {
 		return fmt.Sprintf(
-			"the records written out are the same, but the hashes over all records differ: %s and %s; "+
-				"compare full traces",
+			"the written records are identical, but the hashes over all records differ: %s and %s; compare full traces",
 			d.LeftHash, d.RightHash)
 	}
-	return fmt.Sprintf("the traces part at record %d:\n  %s\n  %s", d.Index, d.Left, d.Right)
+	return fmt.Sprintf("the traces diverge at record %d:\n  %s\n  %s", d.Index, d.Left, d.Right)
 }
 
 // Fields returns the names of the differing fields, or nil if a side has ended.
@@ -203,16 +202,16 @@ func (d *Difference) Explain(left, right string) string {
 	}
 	if d.CommandsOnly {
 		s.WriteString(
-			"All records that were written out are the same, but for the arguments that programs were started with.\n")
+			"All written records are identical, except for the arguments that programs were started with.\n")
 		return s.String()
 	}
 	if d.Left == nil && d.Right == nil {
 		fmt.Fprintf(&s,
-			"All records that were written out are the same, but not the hashes over all records: %s and %s.\n%s",
+			"All written records are identical, but the hashes over all records differ: %s and %s.\n%s",
 			d.LeftHash, d.RightHash, writeFull)
 		return s.String()
 	}
-	fmt.Fprintf(&s, "Then, %v after the world began, they part at record %d.\n", d.At, d.Index)
+	fmt.Fprintf(&s, "Then, %v after the world began, they diverge at record %d.\n", d.At, d.Index)
 	for _, each := range []struct {
 		name   string
 		record *Record
@@ -236,7 +235,7 @@ func (d *Difference) Explain(left, right string) string {
 	return s.String()
 }
 
-const writeFull = "What it was, only full traces tell: make both runs again with --trace full.\n"
+const writeFull = "To see the difference, repeat both runs with --trace full.\n"
 
 func lines(s *strings.Builder, records []Record) {
 	for _, r := range records {
@@ -298,7 +297,7 @@ func clipped(text string) string {
 	return string(letters[:lettersShown]) + " …"
 }
 
-// same reports whether two records are equal in what files hold of them.
+// same reports whether two records are equal in all fields that files store.
 func same(a, b *Record) bool {
 	return a.At == b.At && a.Kind == b.Kind && a.Machine == b.Machine && a.Peer == b.Peer && a.Source == b.Source &&
 		a.Destination == b.Destination && a.Number == b.Number && a.Size == b.Size && a.Sum == b.Sum && a.Text == b.Text

@@ -14,32 +14,32 @@ func (r *Record) Describe() string {
 	case Boot:
 		return join(" ", fmt.Sprintf("starts program number %d:", r.Number), cmp.Or(r.Text, "no arguments"))
 	case Exit:
-		return join(": ", fmt.Sprintf("ends with exit code %d", r.Number), r.Text)
+		return join(": ", fmt.Sprintf("exits with code %d", r.Number), r.Text)
 	case Crash:
 		return join(", unsynced tails: ", "loses its power", r.Text)
 	case Kill:
 		return "has its program killed"
 	case Pause:
-		return "is stopped"
+		return "is paused"
 	case Resume:
-		return "goes on after a stop"
+		return "is resumed"
 	case Terminate:
-		return "is asked to end its program"
+		return "is sent SIGTERM"
 	case Signal:
 		return "is sent " + r.Text
 	case DiskFaults:
-		return "has other faults of its disk: " + r.Text
+		return "has its disk faults set to: " + r.Text
 	case DiskCapacity:
 		return "has a disk of " + cmp.Or(capacity(r.Size), "any size")
 	case DiskRot:
-		return "has a bit of its disk flipped: " + r.Text
+		return "has a bit flipped on its disk: " + r.Text
 	case Address:
-		return "has another address: " + r.Text
+		return "gets a new address: " + r.Text
 	case Slowdown:
 		if r.Text == "0" {
 			return "has a processor that takes no time"
 		}
-		return "has a processor that is slower than a real one by a factor of " + r.Text
+		return "has its processor slowed by a factor of " + r.Text
 	case Clock:
 		return fmt.Sprintf("has its clock changed (%s): it is now %v ahead", r.Text, time.Duration(r.Number))
 	case Cut:
@@ -47,22 +47,22 @@ func (r *Record) Describe() string {
 	case Uncut:
 		return "reaches " + r.Peer + " again"
 	case Link:
-		return "gets another link to " + r.Peer + ": " + r.Text
+		return "has its link to " + r.Peer + " changed: " + r.Text
 	case Clog:
-		return "has its packets to " + r.Peer + " wait"
+		return "has its packets to " + r.Peer + " held"
 	case Unclog:
-		return "has its packets to " + r.Peer + " travel on"
+		return "has its packets to " + r.Peer + " released"
 	case ResetConnections:
-		return fmt.Sprintf("has its connections with %s reset: %d ends", r.Peer, r.Number)
+		return fmt.Sprintf("has its connections with %s reset: %d sockets", r.Peer, r.Number)
 	case DefaultLink:
-		return "sees links change where none was set by hand: " + r.Text
+		return "the default link changes: " + r.Text
 	case Name:
-		return "learns other names: " + r.Text
+		return "a DNS name changes: " + r.Text
 	case Resolver:
 		if r.Text == "silent" {
-			return "has another resolver: it is silent"
+			return "has its resolver changed: it is silent"
 		}
-		return "has another resolver: it " + r.Text
+		return "has its resolver changed: it " + r.Text
 	case Console:
 		if r.Number == 2 {
 			return "prints to standard error: " + r.Text
@@ -71,19 +71,19 @@ func (r *Record) Describe() string {
 	case Connect:
 		return "connects to " + r.way()
 	case Established:
-		return "is connected with " + r.way()
+		return "is connected to " + r.way()
 	case Refused:
 		return "is refused by " + r.way()
 	case Accept:
-		return "accepts a connection of " + r.way()
+		return "accepts a connection from " + r.way()
 	case Reset:
-		return "hears that its connection was reset by " + r.way()
+		return "has its connection reset by " + r.way()
 	case TimedOut:
-		return "gives up its connection with " + r.way()
+		return "times out on its connection to " + r.way()
 	case Finished:
-		return "hears no more from " + r.way()
+		return "receives a FIN from " + r.way()
 	case Wake:
-		return fmt.Sprintf("goes on (wake-up %d)", r.Number)
+		return fmt.Sprintf("wakes up (wake-up %d)", r.Number)
 	case Send:
 		return fmt.Sprintf("sends %s (descriptor %d%s)", amount(r.Size), r.Number, r.sum())
 	case Write:
@@ -95,26 +95,26 @@ func (r *Record) Describe() string {
 	case Delivered:
 		return r.packet("arrives")
 	case DroppedByCut:
-		return r.packet("vanishes in a cut")
+		return r.packet("is dropped by a cut")
 	case DroppedByChance:
 		return r.packet("is lost")
 	case Rejected:
 		return r.packet("is rejected")
 	case Unheard:
-		return r.packet("comes to a machine that is down")
+		return r.packet("reaches a machine that is down")
 	case Discarded:
-		return r.packet("comes and is thrown away")
+		return r.packet("arrives and is discarded")
 	case Retransmit:
 		return r.packet("is sent again")
 	case Clogged:
-		return r.packet("waits in a clog")
+		return r.packet("is held by a clog")
 	}
 	return r.String()
 }
 
 // way describes the peer and the addresses.
 func (r *Record) way() string {
-	who := cmp.Or(r.Peer, "somebody")
+	who := cmp.Or(r.Peer, "an unknown host")
 	if r.Source.IsValid() || r.Destination.IsValid() {
 		who += fmt.Sprintf(" (%s > %s)", r.Source, r.Destination)
 	}
@@ -178,7 +178,7 @@ func ParseKinds(name string) ([]Kind, error) {
 	}
 	var k Kind
 	if err := k.UnmarshalText([]byte(name)); err != nil {
-		return nil, fmt.Errorf("kind %q: want machine, fault, console, net, disk, or one of %s",
+		return nil, fmt.Errorf("unknown kind %q; choose machine, fault, console, net, disk, or one of %s",
 			name, strings.Join(names[:], ", "))
 	}
 	return []Kind{k}, nil

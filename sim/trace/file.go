@@ -280,7 +280,7 @@ func (r *Reader) begin(in *bufio.Reader) error {
 		err = json.Unmarshal(first, &h)
 	}
 	if err != nil {
-		return fmt.Errorf("first line: want a header such as {\"trace_format\":%d,…}: %w", Format, err)
+		return fmt.Errorf("first line: expected a header such as {\"trace_format\":%d,…}: %w", Format, err)
 	}
 	if h.Format < 1 || h.Format > Format {
 		return fmt.Errorf("format %d: this build reads formats 1 to %d", h.Format, Format)
@@ -297,7 +297,7 @@ func (r *Reader) begin(in *bufio.Reader) error {
 	return nil
 }
 
-var errBrokenOff = errors.New("the file ends without its last line, so the run was broken off")
+var errBrokenOff = errors.New("the file has no footer, so the run was interrupted")
 
 // Close frees the reader's resources. It does not close the file.
 func (r *Reader) Close() {
@@ -360,7 +360,7 @@ func (r *Reader) nextLine() (index *uint64, record Record, end footer, err error
 	}
 	if l.Sum != "" {
 		if record.Sum, err = strconv.ParseUint(l.Sum, 16, 64); err != nil {
-			return nil, record, end, fmt.Errorf("sum %q: want 16 hexadecimal digits", l.Sum)
+			return nil, record, end, fmt.Errorf("sum %q: must be 16 hexadecimal digits", l.Sum)
 		}
 	}
 	return l.Index, record, end, nil

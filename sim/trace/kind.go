@@ -35,7 +35,7 @@ const (
 	DroppedByChance              // a packet was lost
 	Rejected                     // a packet was rejected on its way
 	Unheard                      // a packet came to a machine that is down
-	Discarded                    // a packet came and was thrown away: nobody took it, or there was no room
+	Discarded                    // an arriving packet was dropped: no socket accepted it, or there was no room
 	Retransmit                   // a packet is sent again
 	Terminate                    // a program was sent SIGTERM
 	Clog                         // packets from Machine to Peer wait from now on
@@ -122,7 +122,7 @@ func ParseLevel(name string) (Level, error) {
 			return None + Level(i), nil
 		}
 	}
-	return Normal, fmt.Errorf("trace level %q: want %s", name, LevelNames())
+	return Normal, fmt.Errorf("trace level %q: must be %s", name, LevelNames())
 }
 
 // Level returns the lowest level at which records of this kind are written out.

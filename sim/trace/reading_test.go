@@ -60,7 +60,7 @@ func TestCompressedFilesHoldTheSame(t *testing.T) {
 		_, _, err = r.Next()
 	}
 	require.NotEqual(t, io.EOF, err)
-	require.ErrorContains(t, err, "the run was broken off")
+	require.ErrorContains(t, err, "the run was interrupted")
 }
 
 func TestIndicesAreWrittenOnlyWhereTheySaySomething(t *testing.T) {
@@ -96,15 +96,17 @@ func TestEveryKindIsPutIntoWords(t *testing.T) {
 		require.NotContains(t, r.Describe(), "%!", kind.String())
 	}
 	for want, r := range map[string]trace.Record{
-		"ends with exit code 2: out of memory":                  {Kind: trace.Exit, Number: 2, Text: "out of memory"},
+		"exits with code 2: out of memory":                      {Kind: trace.Exit, Number: 2, Text: "out of memory"},
 		"has its clock changed (jump 1s): it is now 1.5s ahead": {Kind: trace.Clock, Number: 15e8, Text: "jump 1s"},
 		"prints to standard error: panic":                       {Kind: trace.Console, Number: 2, Text: "panic"},
 		"connects to n2 (10.0.0.1:5 > 10.0.0.2:7)": {
 			Kind: trace.Connect, Peer: "n2", Source: netip.MustParseAddrPort("10.0.0.1:5"), Destination: address,
 		},
-		"packet to somebody of 2 bytes, content 00000005 is lost": {Kind: trace.DroppedByChance, Size: 2, Sum: 5},
-		"sends 1 byte (descriptor 7)":                             {Kind: trace.Send, Size: 1, Number: 7},
-		"starts program number 1: no arguments":                   {Kind: trace.Boot, Number: 1},
+		"packet to an unknown host of 2 bytes, content 00000005 is lost": {
+			Kind: trace.DroppedByChance, Size: 2, Sum: 5,
+		},
+		"sends 1 byte (descriptor 7)":           {Kind: trace.Send, Size: 1, Number: 7},
+		"starts program number 1: no arguments": {Kind: trace.Boot, Number: 1},
 		"writes 3 bytes to the file of inode 9, content 00000001": {
 			Kind: trace.Write, Size: 3, Number: 9, Sum: math.MaxUint32 + 2,
 		},
@@ -150,7 +152,7 @@ func TestFilter(t *testing.T) {
 		})
 	}
 	_, err := trace.ParseKinds("packets")
-	require.ErrorContains(t, err, `kind "packets": want machine, fault, console, net, disk, or one of boot, exit`)
+	require.ErrorContains(t, err, `kind "packets"; choose machine, fault, console, net, disk, or one of boot, exit`)
 }
 
 func TestExplain(t *testing.T) {
@@ -169,9 +171,9 @@ func TestExplain(t *testing.T) {
 	require.Equal(t, []string{"time", "content"}, d.Fields())
 	require.Equal(t, `Both:
      0.000000000s  n1        starts program number 1: -listen :7
-     0.000000003s  n1        goes on (wake-up 1)
+     0.000000003s  n1        wakes up (wake-up 1)
      0.000000005s  n1        connects to n2 (10.0.0.1:5 > 10.0.0.2:7)
-Then, 7s after the world began, they part at record 3.
+Then, 7s after the world began, they diverge at record 3.
 one:
      7.000000000s  n1        writes 3 bytes to the file of inode 12, content ad770999
      7.000000000s  n1        prints to standard error: <panic> "x"
@@ -183,7 +185,7 @@ The two records differ in: time, content.
 
 	// A side that has ended, a difference below the level, and one just before.
 	require.Contains(t, compare(trace.Full, some()[:4]).Explain("one", "two"), "two:\n  has ended\n")
-	require.Contains(t, compare(trace.Normal, other).Explain("one", "two"), "make both runs again with --trace full")
+	require.Contains(t, compare(trace.Normal, other).Explain("one", "two"), "repeat both runs with --trace full")
 	fewer := append(some()[:1:1], some()[2:]...)
 	require.Contains(t, compare(trace.Normal, fewer).Explain("one", "two"),
 		"These are record 2 on the left and 1 on the right, so something else happened before.")

@@ -33,7 +33,7 @@ type Recorder struct {
 	sink   Sink
 }
 
-// markEvery is how much time lies between two marks of a trace.
+// markEvery is the interval between two marks of a trace.
 const markEvery = 10 * time.Second
 
 // Sink receives the records of a level.

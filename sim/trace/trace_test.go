@@ -108,8 +108,8 @@ func TestBadFiles(t *testing.T) {
 		"empty":        {"", "first line"},
 		"no header":    {lines[1] + lines[2], "format 0"},
 		"newer":        {`{"trace_format":9}`, "reads formats 1 to 3"},
-		"no level":     {`{"trace_format":1,"level":"x"}`, "want none, faults, normal or full"},
-		"broken off":   {lines[0] + lines[1], "line 3: the file ends without its last line"},
+		"no level":     {`{"trace_format":1,"level":"x"}`, "must be none, faults, normal or full"},
+		"broken off":   {lines[0] + lines[1], "line 3: the file has no footer"},
 		"cut":          {lines[0] + lines[1][:20], "line 2"},
 		"unknown kind": {lines[0] + `{"kind":"dance"}`, `unknown kind "dance"`},
 		"bad sum":      {lines[0] + `{"kind":"send","sum":"x"}`, "hexadecimal"},
@@ -181,7 +181,7 @@ func TestFinishReportsWhatWentWrong(t *testing.T) {
 	require.ErrorContains(t, w.Finish(&recorder), "disk full")
 }
 
-func TestCloneGoesOnAlone(t *testing.T) {
+func TestCloneIsIndependent(t *testing.T) {
 	a, b := trace.NewRecorder(nil), trace.NewRecorder(nil)
 	for _, r := range some()[:2] {
 		a.Add(r)

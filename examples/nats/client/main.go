@@ -34,7 +34,7 @@ func main() {
 	})
 	fmt.Println("stream created")
 	for number := 1; ; number++ {
-		// The same message until it is acknowledged; its number keeps it from being stored twice.
+		// Resend the message until it is acknowledged. Its ID keeps it from being stored twice.
 		await(fmt.Sprintf("order %d", number), func(ctx context.Context) (*jetstream.PubAck, error) {
 			return js.Publish(ctx, "orders.new", fmt.Appendf(nil, "order %d", number),
 				jetstream.WithMsgID(fmt.Sprint(number)))

@@ -17,7 +17,7 @@ func main() {
 		return redis.Dial("tcp", *server, redis.DialConnectTimeout(time.Second), redis.DialReadTimeout(time.Second))
 	}}
 	for {
-		connection := connections.Get() // another one if the last has failed
+		connection := connections.Get() // a new connection if the last one failed
 		count, err := redis.Int(connection.Do("INCR", "visits"))
 		connection.Close()
 		if err != nil {

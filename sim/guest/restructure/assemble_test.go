@@ -17,14 +17,14 @@ type sketch struct {
 	unwinds bool
 }
 
-// jumpTo is a jump from inside so many blocks of piece r.
+// jumpTo is a jump from inside the given number of blocks of piece r.
 func (s *sketch) jumpTo(pcB, r, depth int) []byte {
 	code := append([]byte{opI32Const}, appendSigned(nil, int64(pcB))...)
 	return appendU32(append(code, opLocalSet, 0, opBr), depth+len(s.pieces)-1-r)
 }
 
 // callAndUnwind calls function 1, directly or by table, outside of all blocks of piece r; if it unwinds, the function
-// goes on at a PC_B, which is kept at address 8 as Go keeps return addresses on its stack.
+// resumes at a PC_B, which is kept at address 8 as Go keeps return addresses on its stack.
 func (s *sketch) callAndUnwind(pcB, r int, indirect bool) []byte {
 	code := append([]byte{opI32Const, 8, opI32Const}, appendSigned(nil, int64(pcB))...)
 	code = append(code, opI32Store, 2, 0)
@@ -238,5 +238,5 @@ func (d *drawn) work(r *random, piece int, wayIn bool, firstPCB []int) []byte {
 }
 
 func (d drawn) String() string {
-	return fmt.Sprintf("%d pieces, entries %v, ways in %v", len(d.pieces), d.entries, d.ways)
+	return fmt.Sprintf("%d pieces, entries %v, entry points %v", len(d.pieces), d.entries, d.ways)
 }

@@ -3,11 +3,11 @@ package restructure
 import "errors"
 
 var (
-	errTruncated = errors.New("it ends too early")
+	errTruncated = errors.New("unexpected end of data")
 	errNumber    = errors.New("a number is too long")
 )
 
-// reader reads WebAssembly's binary format. After an error it reads zeros, and the error stays.
+// reader reads WebAssembly's binary format. After an error it returns zeros and keeps the first error.
 type reader struct {
 	data []byte
 	at   int

@@ -4,7 +4,7 @@ package restructure
 type dispatch struct {
 	fresh int         // the node for PC_B 0
 	to    map[int]int // where the function is entered -> the next node
-	traps bool        // any other PC_B is a mistake; else it leads to fresh
+	traps bool        // any other PC_B traps; otherwise it leads to fresh
 }
 
 // graph returns the control-flow graph of the pieces. Its root leads to the start and to otherwise unreachable entry
@@ -44,7 +44,7 @@ func (f *flow) withDispatches() *graph {
 	pieces := len(s.pieces)
 	g := &graph{shape: s, loops: f.findLoops(), before: make([]int, pieces), resets: make([]bool, pieces)}
 	ways := 0
-	entered := make([]bool, pieces) // a way in, or in the middle of a loop and reached from outside of it
+	entered := make([]bool, pieces) // an entry point, or in the middle of a loop and reached from outside it
 	for r := range pieces {
 		g.before[r] = r
 		if s.wayIn(r) {

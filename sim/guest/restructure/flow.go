@@ -10,10 +10,10 @@ type graph struct {
 	loops      loops
 	dispatches []dispatch // nodes len(shape.pieces), …
 	before     []int      // piece -> its loop's dispatch, or the piece itself
-	resets     []bool     // pieces that set PC_B to 0, so that dispatches passed later lead on as in a fresh call
+	resets     []bool     // pieces that set PC_B to 0, so that later dispatches behave as in a fresh call
 }
 
-// edge is a way out of a node.
+// edge is an outgoing edge of a node.
 type edge struct {
 	to   int
 	last bool // it is the last thing that the node does
@@ -95,7 +95,7 @@ func (f *flow) sort() {
 	}
 }
 
-// findDominators: K. Cooper, T. Harvey, K. Kennedy, "A Simple, Fast Dominance Algorithm" (2001).
+// findDominators follows K. Cooper, T. Harvey, K. Kennedy, "A Simple, Fast Dominance Algorithm" (2001).
 func (f *flow) findDominators() {
 	predecessors := make([][]int, len(f.successors))
 	for _, node := range f.order {

@@ -35,14 +35,14 @@ const (
 	typeEmpty = 0x40 // of a block: no parameters, no results
 )
 
-// instruction is one of a function's body.
+// instruction is a decoded instruction of a function body.
 type instruction struct {
 	opcode     byte
 	operand    int64 // the first: a label, an index, a number
 	start, end int   // its place in the body
 }
 
-// decode reads the instructions of a body from the place start on. It fails on what the Go compiler does not emit.
+// decode reads the instructions of a body from offset start. It fails on any that the Go compiler does not emit.
 func decode(body []byte, start int) ([]instruction, error) {
 	r := reader{data: body, at: start}
 	instructions := make([]instruction, 0, len(body)/2)
@@ -52,15 +52,15 @@ func decode(body []byte, start int) ([]instruction, error) {
 		switch op := in.opcode; {
 		case op == opBlock, op == opLoop, op == opIf:
 			in.operand = int64(r.byte())
-			if in.operand < typeEmpty { // an index of a type, of which there may be more than fit into a byte
-				return nil, fmt.Errorf("a block of type %d", in.operand)
+			if in.operand < typeEmpty { // a type index, which may not fit into a byte
+				return nil, fmt.Errorf("unsupported block type %d", in.operand)
 			}
 		case op == opBr, op == opBrIf, op == opCall, op >= opLocalGet && op <= opGlobalSet:
 			in.operand = int64(r.u32())
 		case op == opCallIndirect:
 			in.operand = int64(r.u32()) // the type
 			if table := r.u32(); table != 0 {
-				return nil, fmt.Errorf("a call through table %d", table)
+				return nil, fmt.Errorf("unsupported call through table %d", table)
 			}
 		case op == opBrTable:
 			for n := uint64(r.u32()) + 1; n > 0 && r.err == nil; n-- {
@@ -85,7 +85,7 @@ func decode(body []byte, start int) ([]instruction, error) {
 			case vectorConst:
 				r.take(vectorSize)
 			default:
-				return nil, fmt.Errorf("an instruction 0xfd %d", sub)
+				return nil, fmt.Errorf("unsupported instruction 0xfd %d", sub)
 			}
 		case op == opBulk:
 			switch sub := r.u32(); {
@@ -95,13 +95,13 @@ func decode(body []byte, start int) ([]instruction, error) {
 			case sub == bulkFill: // the memory
 				r.byte()
 			default:
-				return nil, fmt.Errorf("an instruction 0xfc %d", sub)
+				return nil, fmt.Errorf("unsupported instruction 0xfc %d", sub)
 			}
 		// unreachable, nop, …, drop, select
 		case op <= 0x01, op == opElse, op == opEnd, op == opReturn, op == 0x1a, op == 0x1b:
 		case op >= 0x45 && op <= 0xc4: // arithmetic, comparisons, conversions
 		default:
-			return nil, fmt.Errorf("an instruction 0x%02x", op)
+			return nil, fmt.Errorf("unsupported instruction 0x%02x", op)
 		}
 		in.end = r.at
 		instructions = append(instructions, in)

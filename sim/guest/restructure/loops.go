@@ -2,8 +2,8 @@ package restructure
 
 // loops is the loop nesting forest. A loop is identified by its header.
 type loops struct {
-	around []int // piece -> the innermost loop that it is in, for a header its own; none
-	outer  []int // loop -> the next one around it; none
+	around []int // piece -> its innermost loop (for a header, its own loop), or none
+	outer  []int // loop -> the enclosing loop, or none
 }
 
 const none = -1
@@ -26,7 +26,7 @@ func (l loops) search(f *flow, pieces []int, within int) {
 	for _, component := range f.components(pieces, l, within) {
 		header := component[0]
 		for _, node := range component {
-			// Piece 0 goes by PC_B 0, which is how dispatches know a header.
+			// Piece 0 must be the header, because it has PC_B 0, which dispatches use for the header.
 			if node == 0 || header != 0 && f.position[node] < f.position[header] {
 				header = node
 			}
@@ -57,7 +57,7 @@ func (f *flow) components(nodes []int, l loops, within int) [][]int {
 		for _, e := range f.successors[node] {
 			switch {
 			case e.to == within || l.around[e.to] != within:
-				continue // not in question
+				continue // the header, or outside the loop
 			case index[e.to] == 0:
 				visit(e.to)
 				low[node] = min(low[node], low[e.to])

@@ -19,7 +19,7 @@ const (
 	unitInstructions = 8
 	callCost         = 16
 	switchCost       = 100
-	chunk            = 1024 // so many units are spent at once
+	chunk            = 1024 // the number of units charged at once
 )
 
 // Meter instruments a Go module, or the output of Module, to count its work. That stops endless loops deterministically
@@ -46,11 +46,11 @@ func Meter(wasm []byte) ([]byte, error) {
 	return m.encode(), nil
 }
 
-// declareMeter exports where the work is counted.
+// declareMeter exports the address of the work counter.
 func (m *module) declareMeter() error {
 	globals, exports := m.section(sectionGlobal), m.section(sectionExport)
 	if globals == nil || exports == nil {
-		return errors.New("it has no globals or exports nothing")
+		return errors.New("the module has no global section or no export section")
 	}
 	g, e := reader{data: globals.data}, reader{data: exports.data}
 	index, count := g.u32(), e.u32()
@@ -127,7 +127,7 @@ func (c code) switches(i int) bool {
 	return slices.ContainsFunc(c.loopAt(i), func(in instruction) bool { return in.opcode == opCallIndirect })
 }
 
-// cost is what a turn of the loop at i costs.
+// cost returns the cost of one iteration of the loop at i.
 func (c code) cost(i int) int64 {
 	loop := c.loopAt(i)
 	units := int64(1 + len(loop)/unitInstructions)

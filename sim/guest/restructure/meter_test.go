@@ -9,8 +9,8 @@ import (
 	"github.com/tetratelabs/wazero/api"
 )
 
-// run lets f of a metered module run with so much work left and so many turns to go. It returns what is left, and
-// whether f trapped.
+// run runs f of a metered module with the given work budget and number of iterations. It returns the remaining work
+// and whether f trapped.
 func run(t *testing.T, wasm []byte, left int64, turns uint32) (int64, bool) {
 	ctx := context.Background()
 	module, err := interpreter(t).InstantiateWithConfig(ctx, wasm, wazero.NewModuleConfig().WithName(""))
@@ -73,7 +73,7 @@ func TestMeterLeavesTheRest(t *testing.T) {
 
 func TestMeterRefuses(t *testing.T) {
 	_, err := Meter([]byte("#!/bin/sh"))
-	require.ErrorContains(t, err, "metering a WebAssembly module: it does not begin like a WebAssembly module")
+	require.ErrorContains(t, err, "metering a WebAssembly module: missing the header of a version 1 WebAssembly module")
 	_, err = Meter(assemble("go1.28", countdown().body(), callee))
-	require.ErrorContains(t, err, "want one of go1.26 or go1.27")
+	require.ErrorContains(t, err, "only go1.26 or go1.27 is supported")
 }

@@ -19,7 +19,7 @@ const (
 // header begins every module: the magic word and version 1.
 const header = "\x00asm\x01\x00\x00\x00"
 
-// exportGlobal says that what is exported is a global.
+// exportGlobal is the export kind of a global.
 const exportGlobal = 3
 
 type section struct {
@@ -27,19 +27,19 @@ type section struct {
 	data []byte
 }
 
-// module is a WebAssembly module taken apart as far as is needed here.
+// module is a WebAssembly module, parsed as far as this package needs.
 type module struct {
 	sections []section
 
 	enterable  map[uint32]bool // the types that are func(i32) i32, which are those of all functions that take PC_B
-	parameters []int           // of each type, how many
-	types      []uint32        // of the functions
-	bodies     [][]byte        // likewise
+	parameters []int           // the number of parameters of each type
+	types      []uint32        // the type of each function
+	bodies     [][]byte        // the body of each function
 }
 
 func parse(wasm []byte) (*module, error) {
 	if !bytes.HasPrefix(wasm, []byte(header)) {
-		return nil, errors.New("it does not begin like a WebAssembly module, version 1")
+		return nil, errors.New("missing the header of a version 1 WebAssembly module")
 	}
 	m := &module{enterable: map[uint32]bool{}}
 	r := reader{data: wasm, at: len(header)}
@@ -70,11 +70,11 @@ func parse(wasm []byte) (*module, error) {
 		return nil, fmt.Errorf("after section %d: %w", len(m.sections), r.err)
 	}
 	if len(m.types) != len(m.bodies) {
-		return nil, fmt.Errorf("it declares %d functions and holds %d", len(m.types), len(m.bodies))
+		return nil, fmt.Errorf("the module declares %d functions but defines %d", len(m.types), len(m.bodies))
 	}
 	for i, t := range m.types {
 		if int(t) >= len(m.parameters) {
-			return nil, fmt.Errorf("function %d is of type %d, of which there are %d", i, t, len(m.parameters))
+			return nil, fmt.Errorf("function %d has type %d, but there are only %d types", i, t, len(m.parameters))
 		}
 	}
 	return m, nil
@@ -84,7 +84,7 @@ func (m *module) readTypes(r *reader) {
 	for n, i := r.u32(), uint32(0); i < n && r.err == nil; i++ {
 		start := r.at
 		if form := r.byte(); form != 0x60 {
-			r.fail(fmt.Errorf("type %d is no function but 0x%02x", i, form))
+			r.fail(fmt.Errorf("type %d is not a function type (form 0x%02x)", i, form))
 			return
 		}
 		m.parameters = append(m.parameters, len(r.sized())) // a byte each
@@ -108,7 +108,7 @@ func (m *module) custom(name string) (reader, bool) {
 	return reader{}, false
 }
 
-// goVersion is the version of Go that made the module, from its section "producers"; "" if it does not say.
+// goVersion returns the version of Go that built the module, from its "producers" section, or "" if there is none.
 func (m *module) goVersion() string {
 	r, _ := m.custom("producers")
 	for fields := r.u32(); fields > 0 && r.err == nil; fields-- {

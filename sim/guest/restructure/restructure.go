@@ -16,10 +16,10 @@ var goVersions = []string{"go1.26", "go1.27"}
 
 // Stats counts a module's functions by outcome.
 type Stats struct {
-	Functions  int // all that it has
-	Structured int // have a new body
-	Straight   int // needed none: there is no br_table in them
-	Left       int // stayed as they are: their form was not foreseen
+	Functions  int // all functions
+	Structured int // rewritten
+	Straight   int // unchanged, because they have no br_table
+	Left       int // unchanged, because their form is not recognized
 }
 
 // Module restructures a module. It fails if the module is malformed or from an unsupported Go version.
@@ -53,7 +53,7 @@ func parseGo(wasm []byte) (*module, error) {
 	version := m.goVersion()
 	matches := func(known string) bool { return version == known || strings.HasPrefix(version, known+".") }
 	if !slices.ContainsFunc(goVersions, matches) {
-		return nil, fmt.Errorf("it was made by %q, but want one of %s, whose habits this knows",
+		return nil, fmt.Errorf("the module was built by %q, but only %s is supported",
 			version, strings.Join(goVersions, " or "))
 	}
 	return m, nil

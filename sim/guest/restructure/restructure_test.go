@@ -170,9 +170,8 @@ func TestLoop(t *testing.T) {
 	require.Equal(t, uint32(0), binary.LittleEndian.Uint32([]byte(play(t, runtime, structured, 0, 1).memory[4:])))
 }
 
-// TestWrongWayIn: if a goroutine ever went on where this package thinks that none can, it must not go on somewhere
-// else.
-func TestWrongWayIn(t *testing.T) {
+// TestUnexpectedEntryPoint checks that resuming at an unexpected entry point traps instead of resuming somewhere else.
+func TestUnexpectedEntryPoint(t *testing.T) {
 	s := &sketch{pieces: make([][]byte, 3), entries: []int{0, 1, 2}, loops: true, unwinds: true}
 	s.pieces[0] = s.callAndUnwind(1, 0, false)
 	s.pieces[1] = s.jumpTo(2, 1, 0)
@@ -223,16 +222,16 @@ func TestErrors(t *testing.T) {
 		wasm []byte
 		want string
 	}{
-		"empty":          {nil, "does not begin like a WebAssembly module"},
-		"something else": {[]byte("#!/bin/sh\n"), "does not begin like a WebAssembly module"},
-		"no Go":          {[]byte(header), `made by ""`},
+		"empty":          {nil, "missing the header of a version 1 WebAssembly module"},
+		"something else": {[]byte("#!/bin/sh\n"), "missing the header of a version 1 WebAssembly module"},
+		"no Go":          {[]byte(header), `built by ""`},
 		"a newer Go": {assemble("go1.28.1", countdown().body(), callee),
-			`it was made by "go1.28.1", but want one of go1.26 or go1.27`},
-		"a confusing Go":  {assemble("go1.260", countdown().body(), callee), `made by "go1.260"`},
-		"a huge section":  {[]byte(header + "\x01\xff\xff\xff\xff\x0f"), "it ends too early"},
+			`the module was built by "go1.28.1", but only go1.26 or go1.27 is supported`},
+		"a confusing Go":  {assemble("go1.260", countdown().body(), callee), `built by "go1.260"`},
+		"a huge section":  {[]byte(header + "\x01\xff\xff\xff\xff\x0f"), "unexpected end of data"},
 		"an endless size": {[]byte(header + "\x01" + strings.Repeat("\xff", 9)), "a number is too long"},
 		"no body": {bytes.Replace(assemble(version, callee), append([]byte{sectionFunction, 2}, 1, 0),
-			append([]byte{sectionFunction, 3}, 2, 0, 0), 1), "declares 2 functions and holds 1"},
+			append([]byte{sectionFunction, 3}, 2, 0, 0), 1), "declares 2 functions but defines 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, _, err := Module(test.wasm)

@@ -10,7 +10,7 @@ type code struct {
 func decodeBody(body []byte) (code, error) {
 	r := reader{data: body}
 	for n := r.u32(); n > 0 && r.err == nil; n-- {
-		r.u32() // so many
+		r.u32() // the number of locals in the group
 		r.byte()
 	}
 	if r.err != nil {
@@ -34,7 +34,7 @@ func (c code) is(i int, opcode byte) bool {
 	return i >= 0 && i < len(c.instructions) && c.instructions[i].opcode == opcode
 }
 
-// has reports whether there is this very instruction at i.
+// has reports whether the instruction at i has this opcode and operand.
 func (c code) has(i int, opcode byte, operand int64) bool {
 	return c.is(i, opcode) && c.instructions[i].operand == operand
 }
@@ -43,8 +43,8 @@ func (c code) has(i int, opcode byte, operand int64) bool {
 type shape struct {
 	body     []byte
 	prologue int   // length of what comes before the outermost block: declarations, and the copy of the stack pointer
-	unwinds  bool  // there is the block for unwinding
-	loops    bool  // there is the loop
+	unwinds  bool  // the body has the block for unwinding
+	loops    bool  // the body has the dispatch loop
 	entries  []int // PC_B -> piece; the last is for all higher numbers, too
 	firstPCB []int // piece -> the first PC_B that leads to it
 	pieces   []piece
@@ -81,7 +81,7 @@ const (
 	leave            // return or unreachable
 )
 
-// takeApart returns nil if the body has another form than the package's documentation describes.
+// takeApart splits a body into pieces. It returns nil if the body is not of the form in the package documentation.
 func takeApart(c code) *shape {
 	s := &shape{body: c.body, prologue: c.start}
 	at := 0
@@ -180,8 +180,7 @@ func (s *shape) entry(pcB int64) int {
 	return s.entries[pcB]
 }
 
-// addPiece reads the next of count pieces from the instructions. It reports false if there is something in it that was
-// not foreseen.
+// addPiece reads the next of count pieces from the instructions. It reports false if the piece has an unexpected form.
 func (s *shape) addPiece(c code, from, to, count int) bool {
 	p := piece{live: -1}
 	depth := 0
@@ -228,7 +227,7 @@ func (s *shape) addPiece(c code, from, to, count int) bool {
 		case opCall, opCallIndirect:
 			next.kind = call
 			if c.borrowsPCB(i-3) && !(depth == 0 && (c.is(i+3, opBrIf) && i+4 == to || c.is(i+3, opReturn))) {
-				return false // PC_B must be set anew after that, which it is at ways in
+				return false // PC_B must be set again after that, as it is at entry points
 			}
 		case opLocalGet, opLocalTee:
 			// A piece must not read the PC_B that a jump left. Only indirect calls use it, as a temporary.

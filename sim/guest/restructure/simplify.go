@@ -55,7 +55,7 @@ type simplifier struct {
 	scratch bool // it uses locals of its own: two addresses and a vector
 }
 
-// declarations are the body's, with the locals that simplify wants after all others.
+// declarations returns the body's declarations of locals, followed by those that simplify needs.
 func (s *simplifier) declarations() []byte {
 	if !s.scratch {
 		return s.body[:s.start:s.start]
@@ -137,7 +137,7 @@ func (s *simplifier) isBulk(at int, kind byte) bool {
 	return s.is(at, opBulk) && s.body[s.instructions[at].start+1] == kind
 }
 
-// pieces are the loads and stores that so many bytes take. The last two may overlap.
+// pieces calls each for every load or store needed to cover size bytes. The last two may overlap.
 func pieces(size int64, each func(offset, width int64)) {
 	offset := int64(0)
 	for width := int64(vectorSize); offset < size; {

@@ -112,8 +112,7 @@ func FuzzSimplify(f *testing.F) {
 	})
 }
 
-// TestNilPointer: after runtime.sigpanic a function never goes on where it called it, so nothing needs to be ready for
-// that.
+// TestNilPointer: after runtime.sigpanic a function never resumes at that call, so it needs no entry point there.
 func TestNilPointer(t *testing.T) {
 	s := &sketch{pieces: make([][]byte, 2), entries: []int{0, 1}, loops: true, unwinds: true}
 	s.pieces[0] = append([]byte{

@@ -33,11 +33,11 @@ type label struct {
 type labelKind uint8
 
 const (
-	ownLabel    labelKind = iota // a block of a piece's own
-	unwindLabel                  // at whose end the function says that it unwinds
-	trapLabel                    // at whose end is unreachable
-	mergeLabel                   // at whose end the node stands
-	loopLabel                    // that begins with the node
+	ownLabel    labelKind = iota // a block within a piece
+	unwindLabel                  // its end is followed by the return that signals unwinding
+	trapLabel                    // its end is followed by unreachable
+	mergeLabel                   // its end is followed by the node
+	loopLabel                    // a loop that starts with the node
 )
 
 func (w *writer) open(opcode byte, l label) {
@@ -50,7 +50,7 @@ func (w *writer) close() {
 	w.labels = w.labels[:len(w.labels)-1]
 }
 
-// depth is how many blocks a branch to a label leaves. The label is among them: dominance says so.
+// depth returns how many blocks a branch to a label leaves. Dominance guarantees that the label is open.
 func (w *writer) depth(to label) int {
 	depth := 0
 	for w.labels[len(w.labels)-1-depth] != to {
@@ -85,7 +85,7 @@ func (w *writer) tree(node int) {
 	}
 }
 
-// labelOf is the label by which a node reaches another; false if that one just follows.
+// labelOf returns the label of a branch from one node to another, or false if the target is inlined.
 func (w *writer) labelOf(from, to int) (label, bool) {
 	switch {
 	case w.backward(from, to):
@@ -96,7 +96,7 @@ func (w *writer) labelOf(from, to int) (label, bool) {
 	return label{}, false
 }
 
-// jump goes from a piece to another.
+// jump writes a jump from one piece to another.
 func (w *writer) jump(from, to int) {
 	node, pcB := w.route(from, to)
 	if pcB > 0 {

@@ -1,19 +1,19 @@
-// Package unchecked makes a copy of wazero that can compile WebAssembly without bounds checks, and a go.mod by which
-// programs are built with it. Command prepare does so for the Makefile.
+// Package unchecked creates a copy of wazero that can compile WebAssembly without bounds checks, and a go.mod for
+// building programs with it. The Makefile runs it through command prepare.
 //
-// The copy is of the version that the module requires, with some declarations replaced by ours (folder _wazero, package
-// graft). Without it everything works alike, but simulations take about twice as long.
+// The copy is the version that the module requires, with some declarations replaced by those in _wazero (see package
+// graft). Without it everything behaves the same, but simulations take about twice as long.
 //
-// What it does above all, and what a memory must be like for it, is said at WithUncheckedMemory; package machine keeps
-// to it. For such memories it also brings together the code that does run. What guests spend is spread over so many
-// functions that the processor mostly waits for their instructions. In what the Go compiler makes, most code of a
-// function is for goroutines that leave it or come back into its middle, for panics and for stacks that are too small.
-// All that is put behind the rest of the function (findColdBlocks), jumps are made short, and most functions compare
-// their stack without computing (StackReserve). A loaded cluster costs a quarter less for it.
+// WithUncheckedMemory documents the main change and what it requires of a memory; package machine meets those
+// requirements. The same option keeps hot code together. Guests spread their time over so many functions that the
+// processor mostly waits for instruction fetches. Most of the code that Go generates for a function handles unwinding,
+// resuming, panics and stack growth. That code is moved to the end of the function (findColdBlocks), jumps are
+// shortened, and most functions check their stack with a single comparison (StackReserve). This cuts the CPU time of a
+// loaded cluster by a quarter.
 //
-// Three small things beside: a comparison before a branch whose edge is split stays one with it; making an instance
-// reads the references of its table without an interpreter, which makes restoring a machine three times as fast; and on
-// Linux, compiled code asks for huge pages.
+// There are three smaller changes. A comparison stays fused with a branch whose edge is split. Instantiation reads a
+// table's references without the interpreter, which makes restoring a machine three times as fast. On Linux, compiled
+// code uses huge pages.
 //
-// Its place in the house: it works before a build. It must not know what the simulator does with the compiler.
+// The package runs before a build. It must not know how the simulator uses the compiler.
 package unchecked

@@ -21,24 +21,24 @@ import (
 
 const wazeroPath = "github.com/tetratelabs/wazero"
 
-// wazeroFiles are put into wazero, in the folders of its packages (package graft).
+// wazeroFiles are grafted into the packages of wazero (see package graft).
 //
 //go:embed _wazero
 var wazeroFiles embed.FS
 
-// releasesText is which releases of wazero wazeroFiles fit, as graft.Accepted has them: go test -run TestReleases
-// -accept v1.12.0,…
+// releasesText is the graft.Accepted table of the wazero releases that wazeroFiles fit. To update it, run
+// go test -run TestReleases -accept v1.12.0,…
 //
 //go:embed releases.txt
 var releasesText string
 
-// tags are build tags: ours, and gonum's by which it links nothing but what draws plots as SVG.
+// tags holds the build tags: ours, and the one that makes gonum link only its SVG backend.
 const tags = "unchecked,minimal"
 
-// Prepare makes what it takes to build programs of a module without bounds checks, and returns the flags that the go
-// command needs for it in the module's folder. The module may be this one, or another that requires it. In the folder
-// into, Prepare leaves the changed wazero, and fast.mod and fast.sum, which are the module's go.mod and go.sum but for
-// it. Several processes may do so at once.
+// Prepare sets up a module for building without bounds checks, and returns the flags to pass to the go command in the
+// module's folder. The module may be this one or one that requires it. Prepare writes the patched wazero to the folder
+// into, with fast.mod and fast.sum: copies of the module's go.mod and go.sum that use it. Several processes may call it
+// at once.
 func Prepare(ctx context.Context, module, into string) (flags []string, err error) {
 	flags, err = prepare(ctx, module, into)
 	if err != nil {
@@ -59,7 +59,7 @@ func prepare(ctx context.Context, module, into string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The folder is named by what is in it, so that nothing is taken away from a build that goes on.
+	// The folder is named after its content, so that a running build never loses its files.
 	revision, err := revisionOf(version)
 	if err != nil {
 		return nil, err
@@ -74,7 +74,7 @@ func prepare(ctx context.Context, module, into string) ([]string, error) {
 	return []string{"-tags=" + tags, "-modfile=" + modFile}, writeModFile(ctx, module, modFile, wazero)
 }
 
-// revisionOf tells one changed wazero from another.
+// revisionOf returns a name that identifies the wazero version and the patch.
 func revisionOf(version string) (string, error) {
 	sum := sha256.New()
 	err := fs.WalkDir(wazeroFiles, ".", func(name string, entry fs.DirEntry, err error) error {
@@ -99,12 +99,12 @@ func makeWazero(original, version, revision, target string) error {
 		return err
 	}
 	if changed := accepted.Changed(made.Touched); len(changed) > 0 {
-		return fmt.Errorf("wazero %s differs from %s in %s: require one of those",
+		return fmt.Errorf("wazero %s differs from %s in %s: require a supported release",
 			version, strings.Join(accepted.Releases(), " and "), strings.Join(changed, ", "))
 	}
 	made.Files["experimental/unchecked_revision.go"] = fmt.Appendf(nil, `package experimental
 
-// UncheckedRevision tells this wazero from others that compile in another way.
+// UncheckedRevision distinguishes this wazero from others that generate different code.
 const UncheckedRevision = %q
 `, revision)
 
@@ -128,7 +128,7 @@ const UncheckedRevision = %q
 	return err
 }
 
-// graftWazero puts our files into the wazero in a folder.
+// graftWazero applies wazeroFiles to the wazero in a folder.
 func graftWazero(original string) (graft.Result, error) {
 	ours, err := fs.Sub(wazeroFiles, "_wazero")
 	if err != nil {
@@ -159,7 +159,7 @@ func download(ctx context.Context, dir, version string) (string, error) {
 	return module.Dir, json.Unmarshal(out, &module)
 }
 
-// copySources copies what takes part in a build: neither tests nor what they read.
+// copySources copies the files that a build needs, without tests and test data.
 func copySources(to, from string) error {
 	return filepath.WalkDir(from, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
@@ -190,7 +190,7 @@ func copySources(to, from string) error {
 	})
 }
 
-// writeModFile makes a go.mod and its go.sum of those of the module in dir, with another wazero.
+// writeModFile writes copies of the go.mod and go.sum in dir that use the given wazero.
 func writeModFile(ctx context.Context, dir, modFile, wazero string) error {
 	sums, err := os.ReadFile(filepath.Join(dir, "go.sum"))
 	if err != nil {
@@ -220,7 +220,7 @@ func writeModFile(ctx context.Context, dir, modFile, wazero string) error {
 func run(ctx context.Context, dir string, arguments ...string) ([]byte, error) {
 	command := exec.CommandContext(ctx, "go", arguments...)
 	command.Dir = dir
-	command.Env = append(os.Environ(), "GOFLAGS=") // it must see go.mod, not what is made of it
+	command.Env = append(os.Environ(), "GOFLAGS=") // it must read go.mod, not fast.mod
 	var stderr bytes.Buffer
 	command.Stderr = &stderr
 	out, err := command.Output()

@@ -13,7 +13,7 @@ import (
 )
 
 var accept = flag.String("accept", "",
-	"releases of wazero for which releases.txt is made anew, such as v1.11.0,v1.12.0")
+	"releases of wazero to regenerate releases.txt for, such as v1.11.0,v1.12.0")
 
 func TestPrepare(t *testing.T) {
 	into := t.TempDir()

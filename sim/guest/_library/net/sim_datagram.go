@@ -9,7 +9,7 @@ import (
 	"unsafe"
 )
 
-// receive reads one datagram, and tells in the flags if it was larger than p.
+// receive reads one datagram. The flags report whether it was larger than p.
 func (fd *netFD) receive(call string, p []byte) (n, flags int, from simName, err error) {
 	var errno, received uint32
 	err = fd.pfd.RawRead(func(sysfd uintptr) bool {
@@ -26,7 +26,7 @@ func (fd *netFD) receive(call string, p []byte) (n, flags int, from simName, err
 	return int(received), 0, from, err
 }
 
-// send writes one datagram; to the connected peer if there is no other destination.
+// send writes one datagram. If to is nil, it goes to the connected peer.
 func (fd *netFD) send(call string, p []byte, to *simName) (n int, err error) {
 	var errno, sent uint32
 	err = fd.pfd.RawWrite(func(sysfd uintptr) bool {

@@ -2,7 +2,7 @@
 
 package net
 
-// sim_address returns the machine's IPv4 address, its first byte highest.
+// sim_address returns the machine's IPv4 address, with its first byte in the highest bits.
 //
 //go:wasmimport sim address
 func sim_address() uint32

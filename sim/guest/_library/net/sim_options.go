@@ -63,7 +63,7 @@ func setNoDelay(fd *netFD, noDelay bool) error {
 	return simSetOption(fd, simNoDelay, simBool(noDelay))
 }
 
-// Of keep-alives, 0 stands for the default and a negative value for no change, as elsewhere.
+// For keep-alive settings, 0 means the default and a negative value means no change, as on other systems.
 
 func setKeepAliveIdle(fd *netFD, d time.Duration) error {
 	if d == 0 {

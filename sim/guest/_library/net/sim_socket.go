@@ -11,16 +11,16 @@ import (
 	"unsafe"
 )
 
-// Sockets are those of the simulated network: streams and datagrams of IPv4, and streams of Unix sockets (sim_unix.go); there is no IPv6.
-// Around them is what Go has on Unix systems.
+// Sockets use the simulated network, which has IPv4 streams and datagrams, and Unix streams (sim_unix.go), but no IPv6.
+// The code around them is Go's own code for Unix systems.
 //
 //graft:take fd_posix.go fd_unix.go
 //graft:drop net_fake.go fd_fake.go fd_wasip1.go netFD.connect newFD
 
-// simBacklog is how many connections wait to be accepted: net.core.somaxconn of Linux since 5.4.
+// simBacklog is the length of the accept queue: Linux's net.core.somaxconn since 5.4.
 const simBacklog = 4096
 
-// simTruncated is Linux's MSG_TRUNC: a datagram was larger than the room for it.
+// simTruncated is Linux's MSG_TRUNC: a datagram was larger than the buffer.
 const simTruncated = 0x20
 
 // simName is an IPv4 address and a port.
@@ -68,7 +68,7 @@ func simIP(ip uint32) IP {
 	return IP{byte(ip >> 24), byte(ip >> 16), byte(ip >> 8), byte(ip)}
 }
 
-// simNameOf returns the name that an address stands for; the zero name for no address.
+// simNameOf converts an address to a simName. A nil address gives the zero value.
 func simNameOf(sa sockaddr) (simName, error) {
 	switch a := sa.(type) {
 	case nil:
@@ -121,8 +121,8 @@ func (fd *netFD) names() (laddr, raddr Addr) {
 	return laddr, raddr
 }
 
-// socket returns a network file descriptor that is ready for I/O: a listener or an unconnected packet socket if there is no remote
-// address, else a connection.
+// socket returns a network file descriptor that is ready for I/O. Without a remote address it is a listener or an
+// unconnected packet socket; otherwise it is a connection.
 func socket(ctx context.Context, net string, family, sotype, proto int, ipv6only bool, laddr, raddr sockaddr, ctrlCtxFn func(context.Context, string, string, syscall.RawConn) error) (*netFD, error) {
 	if family == syscall.AF_UNIX {
 		return simUnixSocket(ctx, net, sotype, laddr, raddr)
@@ -147,7 +147,7 @@ func socket(ctx context.Context, net string, family, sotype, proto int, ipv6only
 		call := "connect"
 		errno := sim_sock_connect(&local, &remote, &sysfd)
 		if local != (simName{}) && (syscall.Errno(errno) == syscall.EADDRINUSE || syscall.Errno(errno) == syscall.EADDRNOTAVAIL) {
-			call = "bind" // which Linux has programs do first, if they name an address of their own
+			call = "bind" // on Linux, a program with a local address binds before it connects
 		}
 		err = simError(call, errno)
 	case sotype == syscall.SOCK_DGRAM && raddr == nil:
@@ -155,7 +155,7 @@ func socket(ctx context.Context, net string, family, sotype, proto int, ipv6only
 	case sotype == syscall.SOCK_DGRAM:
 		err = simError("bind", sim_sock_bind(&local, &remote, &sysfd))
 	case sotype == syscall.SOCK_RAW:
-		err = os.NewSyscallError("socket", syscall.EPERM) // as for who is not root
+		err = os.NewSyscallError("socket", syscall.EPERM) // as for a user other than root
 	default:
 		err = os.NewSyscallError("socket", syscall.EPROTONOSUPPORT)
 	}
@@ -191,7 +191,7 @@ func socket(ctx context.Context, net string, family, sotype, proto int, ipv6only
 	return fd, nil
 }
 
-// waitConnected waits until the connection is there, has failed, or ctx is done.
+// waitConnected waits until the connection is established or has failed, or until ctx is done.
 func (fd *netFD) waitConnected(ctx context.Context) (ret error) {
 	if ctx.Done() != nil {
 		if deadline, ok := ctx.Deadline(); ok {
@@ -203,7 +203,7 @@ func (fd *netFD) waitConnected(ctx context.Context) (ret error) {
 			fd.pfd.SetWriteDeadline(aLongTimeAgo)
 		})
 		defer func() {
-			// A connection that came about while ctx ended can no longer be written to.
+			// If ctx ended just as the connection opened, its write deadline has passed and it is unusable.
 			if !stop() && ret == nil {
 				ret = mapErr(ctx.Err())
 			}
@@ -248,7 +248,7 @@ func (fd *netFD) accept() (*netFD, error) {
 	return connection, nil
 }
 
-// newPollFD is how file_wasip1.go makes a network file descriptor of a file.
+// newPollFD is called by file_wasip1.go to convert a file to a network file descriptor.
 func newPollFD(net string, pfd poll.FD) *netFD {
 	fd := &netFD{pfd: pfd, family: syscall.AF_INET, sotype: syscall.SOCK_STREAM, net: net}
 	if net == "udp" {

@@ -10,12 +10,12 @@ import (
 	"syscall"
 )
 
-// A machine runs one program, so Unix sockets are for that program to talk to itself: streams of the loopback, which a file leads to.
+// A machine runs one program, so a Unix socket only connects it to itself. It is a loopback stream, found via a file.
 
-// simUnixMark begins a file that leads to a Unix socket; its port follows.
+// simUnixMark starts the file of a Unix socket. The loopback port follows it.
 const simUnixMark = "unix socket at port "
 
-// simUnixSocket returns a Unix socket that is ready for I/O: a listener if there is no remote address, else a connection.
+// simUnixSocket returns a Unix socket that is ready for I/O: a listener if raddr is nil, otherwise a connection.
 func simUnixSocket(ctx context.Context, net string, sotype int, laddr, raddr sockaddr) (*netFD, error) {
 	if sotype != syscall.SOCK_STREAM {
 		return nil, os.NewSyscallError("socket", syscall.EPROTONOSUPPORT)
@@ -50,7 +50,7 @@ func simUnixSocket(ctx context.Context, net string, sotype int, laddr, raddr soc
 
 func simListenUnix(net string, at *UnixAddr) (*netFD, error) {
 	if at.Name == "" || at.Name[0] == '@' {
-		return nil, os.NewSyscallError("bind", syscall.EINVAL) // names outside of the file system
+		return nil, os.NewSyscallError("bind", syscall.EINVAL) // unnamed and abstract sockets are not supported
 	}
 	file, err := os.OpenFile(at.Name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o755)
 	if errors.Is(err, os.ErrExist) {
@@ -73,7 +73,7 @@ func simListenUnix(net string, at *UnixAddr) (*netFD, error) {
 	return listener, nil
 }
 
-// simUnixError is what a call on a Unix socket reports when its file fails.
+// simUnixError converts an error from a Unix socket's file to an error of the socket call.
 func simUnixError(call string, err error) error {
 	var path *os.PathError
 	if errors.As(err, &path) {

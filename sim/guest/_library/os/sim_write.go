@@ -4,7 +4,7 @@ package os
 
 import "time"
 
-// machine_write_time asks the simulator how long the next write to fd takes, in nanoseconds: a sync's time with O_SYNC.
+// machine_write_time returns how long the next write to fd takes, in nanoseconds. With O_SYNC it is a sync's time.
 //
 //go:wasmimport sim write_time
 func machine_write_time(fd int32) int64

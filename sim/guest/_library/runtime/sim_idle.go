@@ -7,8 +7,8 @@ import "unsafe"
 // _NSIG is one more than the highest signal that the simulator sends.
 const _NSIG = 32
 
-// lock2 keeps nobody out: there is one thread and no preemption, and nothing waits while it holds a lock. It counts, since that is what
-// the runtime asks about. It is small enough to be inlined.
+// lock2 only counts locks, because the runtime checks that count. It needs no mutual exclusion: there is one thread, no
+// preemption, and nothing blocks while it holds a lock. It is small enough to be inlined.
 func lock2(l *mutex) { getg().m.locks += lockStep }
 
 func unlock2(l *mutex) { getg().m.locks -= lockStep }
@@ -33,8 +33,8 @@ func notewakeup(n *note) {
 	}
 }
 
-// notetsleepg is what signal handling and profiling wait with, for ever (ns < 0). The waiting goroutine counts as one that waits for
-// the outside, so that a program that only waits for a signal is not taken for a deadlock.
+// notetsleepg waits without a timeout (ns < 0), for signal handling and profiling. The goroutine counts as waiting for
+// I/O, so that a program that only waits for a signal is not reported as deadlocked.
 func notetsleepg(n *note, ns int64) bool {
 	if ns >= 0 {
 		throw("simulated machines have no notes with a timeout")
@@ -47,12 +47,12 @@ func notetsleepg(n *note, ns int64) bool {
 	return true
 }
 
-// machinePause returns to the simulator, and comes back when the simulator calls _start again.
+// machinePause yields to the simulator. It returns when the simulator calls _start again.
 func machinePause()
 
-// beforeIdle gets called by the scheduler if no goroutine can run. It pauses the program until one may be able to: when the timer
-// due next is due, or a file descriptor that a goroutine waits for is ready. Without any such thing it leaves the scheduler to
-// find the deadlock.
+// beforeIdle is called by the scheduler when no goroutine can run. It pauses the program until the next timer is due or
+// a file descriptor that a goroutine waits for is ready. If there is nothing to wait for, it returns so that the
+// scheduler detects the deadlock.
 func beforeIdle(now, pollUntil int64) (gp *g, otherReady bool) {
 	for {
 		if machine.ready != 0 {
@@ -81,10 +81,10 @@ func beforeIdle(now, pollUntil int64) (gp *g, otherReady bool) {
 	}
 }
 
-// machineSignals hands signals to os/signal. One that is neither wanted nor ignored ends the program.
+// machineSignals passes signals to os/signal. A signal that is neither handled nor ignored ends the program.
 func machineSignals() {
 	for signal := uint32(1); signal < _NSIG; signal++ {
-		fatal := signal != 10 && signal != 12 // Go discards SIGUSR1 and SIGUSR2 if nobody asked for them
+		fatal := signal != 10 && signal != 12 // Go discards SIGUSR1 and SIGUSR2 if they are not handled
 		if machine.signals&(1<<signal) != 0 && !sigsend(signal) && !signal_ignored(signal) && fatal {
 			exit(128 + int32(signal)) // as a shell reports it
 		}

@@ -2,5 +2,5 @@
 
 package runtime
 
-// lockStep is by how much a lock of the runtime counts in m.locks.
+// lockStep is what each runtime lock adds to m.locks.
 const lockStep = 1

@@ -2,5 +2,5 @@
 
 package runtime
 
-// lockStep is by how much a lock of the runtime counts in m.locks. What is below that counts other things.
+// lockStep is what each runtime lock adds to m.locks. The lower bits count other things.
 const lockStep = mutexMLocksDelta

@@ -7,31 +7,31 @@ import (
 	_ "unsafe" // for go:linkname
 )
 
-// machineWords is where the simulator and the program meet.
+// machineWords is the memory that the simulator and the program share.
 type machineWords struct {
 	_     structs.HostLayout
-	mono  int64 // the machine's monotonic clock, in nanoseconds; written by the simulator before it lets the program run
-	wall  int64 // its wall clock, in nanoseconds since 1970; likewise
+	mono  int64 // the monotonic clock, in nanoseconds; written by the simulator before it resumes the program
+	wall  int64 // the wall clock, in nanoseconds since 1970; written at the same time
 	sp    int64 // SP of the paused program; 0 before the first pause
 	g     int64 // g of the paused program
-	until int64 // when the paused program wants to go on, by mono; 0: when a file descriptor is ready
+	until int64 // the value of mono at which to resume the program; 0: only when a file descriptor is ready
 	ready int64 // number of file descriptors that machine_poll would return; written by the simulator
-	reads int64 // how often the clock may still be read before it moves by itself; written by the simulator
+	reads int64 // clock reads left before each read advances the clock; written by the simulator
 
-	signals int64 // those that the program has not been told of yet, a bit each; written by the simulator
-	reseed  int64 // not 0: what the program draws from now on is to be different; written by the simulator
-	frozen  int64 // not 0: the wall clock stands still; written by the simulator
+	signals int64 // pending signals, one bit each; written by the simulator
+	reseed  int64 // non-zero: reseed the runtime's random numbers; written by the simulator
+	frozen  int64 // non-zero: the wall clock is frozen; written by the simulator
 }
 
 var machine machineWords
 
-// machine_words tells the simulator where the words are. It fills in the clocks at once.
+// machine_words passes the address of the words to the simulator, which sets the clocks immediately.
 //
 //go:wasmimport sim words
 //go:noescape
 func machine_words(words *machineWords)
 
-// machineTick moves the clocks: a program that runs without end takes time.
+// machineTick advances the clocks, so that time passes for a program that never blocks.
 func machineTick(ns int64) {
 	machine.mono += ns
 	if machine.frozen == 0 {
@@ -39,7 +39,7 @@ func machineTick(ns int64) {
 	}
 }
 
-// machineSleep has the calling goroutine wait while others run: for a disk, for example.
+// machineSleep blocks the calling goroutine while others run, for example to wait for the disk.
 //
 //go:linkname machineSleep internal/poll.machineSleep
 func machineSleep(ns int64) {
@@ -53,14 +53,14 @@ func machineLockSleep(ns int64) {
 	timeSleep(ns)
 }
 
-// syscall_Getpagesize returns what programs take for the size of a page, which some lay out their files by: that of
-// most Linux machines. WebAssembly's pages are larger.
+// syscall_Getpagesize returns the page size of most Linux machines, because some programs lay out their files by it.
+// WebAssembly's own pages are larger.
 //
 //go:linkname syscall_Getpagesize syscall.Getpagesize
 func syscall_Getpagesize() int { return 4096 }
 
-// machineClock keeps the clocks honest. Reading a clock takes no time, so a program that waits for time to pass by reading it over
-// and over would wait for ever; after the number of reads that the simulator allows, each further one takes a microsecond.
+// machineClock accounts for a clock read. Reads take no time, so a program that polls the clock would wait forever.
+// Therefore, after the number of reads that the simulator allows, each further read takes a microsecond.
 func machineClock() {
 	if machine.reads > 0 {
 		machine.reads--
@@ -73,8 +73,8 @@ func machineClock() {
 	machineTick(1e3)
 }
 
-// machineReseed makes the runtime's random numbers, which math/rand's are, depend on what the simulator draws now. The keys of
-// hashes stay as they are, since there are maps already.
+// machineReseed reseeds the runtime's random numbers, which math/rand also uses, from the simulator. Hash keys do not
+// change, because existing maps depend on them.
 func machineReseed() {
 	var seed [32]byte
 	if readRandom(seed[:]) != len(seed) {
@@ -84,7 +84,7 @@ func machineReseed() {
 	mrandinit(getg().m)
 }
 
-// usleep lets time pass for this machine. The runtime calls it in loops that wait for another thread, of which there is none.
+// usleep advances this machine's clocks. The runtime calls it while it waits for another thread, but there is only one.
 func usleep(usec uint32) { machineTick(int64(usec) * 1e3) }
 
 func walltime() (sec int64, nsec int32) {

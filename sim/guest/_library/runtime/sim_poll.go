@@ -4,13 +4,13 @@ package runtime
 
 //graft:drop netpoll_wasip1.go
 
-// The simulator knows which file descriptors goroutines wait for (machine_arm) and tells which of
-// them have become ready (machine_poll), so that a wake-up costs what it brings, not what there is to wait for.
+// The simulator tracks the file descriptors that goroutines wait for (machine_arm) and reports those that are ready
+// (machine_poll). The cost of a wake-up therefore depends only on the number of ready descriptors.
 
-// polled has the poll descriptor of each file descriptor.
+// polled holds the poll descriptor of each file descriptor.
 var polled []*pollDesc
 
-// pollMode is a set of directions, as the simulator counts them.
+// pollMode is a set of directions, in the simulator's encoding.
 type pollMode = uint32
 
 const (
@@ -18,7 +18,7 @@ const (
 	pollWrite pollMode = 2
 )
 
-// machine_arm asks for one wake-up when fd becomes ready in that direction. If it is ready already, machine.ready counts it at once.
+// machine_arm requests one wake-up when fd is ready in that direction. If it already is, machine.ready counts it now.
 //
 //go:wasmimport sim arm
 func machine_arm(fd int32, mode pollMode)
@@ -29,7 +29,7 @@ func machine_arm(fd int32, mode pollMode)
 //go:noescape
 func machine_poll(ready *uint32, n size) size
 
-// machine_pollable tells whether there is something to wait for with fd: not with files, which are always ready.
+// machine_pollable reports whether fd can be waited for. Files cannot, because they are always ready.
 //
 //go:wasmimport sim pollable
 func machine_pollable(fd int32) uint32
@@ -40,7 +40,7 @@ func netpollIsPollDescriptor(fd uintptr) bool {
 	return false
 }
 
-// netpollopen refuses files, as epoll does; they have no deadlines then, and wait for nobody.
+// netpollopen rejects files, as epoll does. They therefore have no deadlines and never block.
 func netpollopen(fd uintptr, pd *pollDesc) int32 {
 	if machine_pollable(int32(fd)) == 0 {
 		return 63 // EPERM
@@ -60,7 +60,7 @@ func netpollarm(pd *pollDesc, mode int) {
 	}
 }
 
-// netpollclose forgets fd. The simulator does so when fd is closed.
+// netpollclose unregisters fd. The simulator does the same when fd is closed.
 func netpollclose(fd uintptr) int32 {
 	polled[fd] = nil
 	return 0
@@ -68,7 +68,7 @@ func netpollclose(fd uintptr) int32 {
 
 func netpollBreak() {}
 
-// netpoll returns the goroutines whose file descriptors have become ready. It never waits, whatever the delay: beforeIdle does.
+// netpoll returns the goroutines whose file descriptors are ready. It ignores delay, because beforeIdle does the wait.
 func netpoll(delay int64) (gList, int32) {
 	var toRun gList
 	var delta int32

@@ -1,7 +1,7 @@
 #include "go_asm.h"
 #include "textflag.h"
 
-// _start begins a program or, when it has paused, goes on with it.
+// _start starts the program, or resumes it if it has paused.
 TEXT _rt0_wasm_wasip1(SB),NOSPLIT,$0
 	MOVD $runtime·machine(SB), g
 	I64Load machineWords_sp(g)
@@ -20,8 +20,8 @@ TEXT _rt0_wasm_wasip1(SB),NOSPLIT,$0
 
 // func machinePause()
 //
-// machinePause unwinds the WebAssembly stack up to _start, which returns to the simulator. What it takes to go on is in linear
-// memory: the Go stack, whose topmost word is the address where our caller goes on, and in the words of the machine SP and g.
+// machinePause unwinds the WebAssembly stack up to _start, which returns to the simulator. All state needed to resume
+// is in linear memory: the Go stack, whose top word is our caller's resume address, and SP and g in machineWords.
 TEXT runtime·machinePause(SB), NOSPLIT, $0-0
 	MOVD $runtime·machine(SB), R0
 

@@ -2,7 +2,7 @@
 
 package syscall
 
-// errorstr has errors read as they do on Linux, since programs may look for that.
+// errorstr holds Linux's error texts, because programs may match on them.
 var errorstr = [...]string{
 	E2BIG:           "argument list too long",
 	EACCES:          "permission denied",

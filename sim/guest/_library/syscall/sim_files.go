@@ -4,7 +4,7 @@ package syscall
 
 import "unsafe"
 
-// What programs for Linux use of this package and Go leaves out here, with Linux's numbers.
+// Constants that Linux programs use and Go omits for wasip1, with Linux's values.
 const (
 	EWOULDBLOCK = EAGAIN
 
@@ -34,10 +34,10 @@ func machineSleep(ns int64)
 //go:wasmimport sim file_lock
 func file_lock(fd, how int32) Errno
 
-// lockRetry is how often somebody who waits for a file's lock looks for it.
+// lockRetry is the interval at which a blocked Flock retries, in nanoseconds.
 const lockRetry = 1e6
 
-// Flock locks a file for whoever opened it as fd, against those who opened it another time.
+// Flock locks the file that is open as fd. The lock conflicts with locks on other opens of the same file.
 func Flock(fd int, how int) error {
 	for {
 		errno := file_lock(int32(fd), int32(how))
@@ -59,11 +59,11 @@ func file_map(fd int32, offset int64, at *byte, size uint32, follow int32) Errno
 //go:noescape
 func file_unmap(at *byte) Errno
 
-// mapped holds what Mmap returned, so that nothing else gets its memory before Munmap.
+// mapped holds the slices that Mmap returned, so that their memory is not reused before Munmap.
 var mapped = map[*byte][]byte{}
 
-// Mmap maps a file for reading: the simulator copies it into the program's memory, and what is written to the file
-// later as well. Memory that would have to be written to the file is refused.
+// Mmap maps a file for reading. The simulator copies the file into the program's memory, and for a shared mapping also
+// later writes to the file. A writable shared mapping of a file fails with ENOTSUP.
 func Mmap(fd int, offset int64, length int, prot int, flags int) (data []byte, err error) {
 	page := Getpagesize()
 	if length <= 0 || int64(length) > 1<<32-1 || offset < 0 || offset%int64(page) != 0 {
@@ -89,7 +89,7 @@ func Mmap(fd int, offset int64, length int, prot int, flags int) (data []byte, e
 	return data, nil
 }
 
-// Munmap ends what Mmap began.
+// Munmap removes a mapping that Mmap created.
 func Munmap(b []byte) error {
 	if len(b) == 0 || mapped[&b[0]] == nil {
 		return EINVAL
@@ -99,6 +99,6 @@ func Munmap(b []byte) error {
 	return nil
 }
 
-// UnixRights makes a control message that hands descriptors to another process. A machine has one process, so that
-// nobody ever gets it.
+// UnixRights returns a placeholder for a control message that passes descriptors to another process. A machine has only
+// one process, so the message is never received.
 func UnixRights(fds ...int) []byte { return make([]byte, 16+4*len(fds)) }

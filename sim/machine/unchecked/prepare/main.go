@@ -1,5 +1,5 @@
-// Command prepare leaves a go.mod in a folder by which programs of the module in the current folder are built without
-// bounds checks:
+// Command prepare writes a go.mod to the given folder, for building the programs of the current module without bounds
+// checks:
 //
 //	go run ./sim/machine/unchecked/prepare build
 //	go build -tags unchecked -modfile build/fast.mod ./cmd/muster
@@ -18,7 +18,7 @@ import (
 
 func main() {
 	if len(os.Args) != 2 {
-		fmt.Fprintln(os.Stderr, "prepare: want one folder to leave fast.mod in")
+		fmt.Fprintln(os.Stderr, "usage: prepare FOLDER (fast.mod is written there)")
 		os.Exit(2)
 	}
 	flags, err := unchecked.Prepare(context.Background(), ".", os.Args[1])

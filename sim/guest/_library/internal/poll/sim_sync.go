@@ -10,7 +10,7 @@ func machine_sync_time(fd int32) int64
 // machineSleep is implemented in package runtime.
 func machineSleep(ns int64)
 
-// Fsync takes the time that the disk takes, for the goroutine that calls it.
+// Fsync blocks the calling goroutine for as long as the disk takes to sync.
 //
 //graft:keep fsyncAtOnce
 func (fd *FD) Fsync() error {

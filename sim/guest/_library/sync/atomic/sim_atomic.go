@@ -4,17 +4,17 @@ package atomic
 
 import "unsafe"
 
-// Functions of numbers are written in Go, so that they are inlined, where each was a jump to a call in package internal/runtime/atomic. There
-// is one thread and no preemption, so nobody can come in between. Those of pointers stay with the runtime, which knows about write barriers.
+// The integer functions are written in Go so that they are inlined; the originals jump to internal/runtime/atomic. That
+// is safe with one thread and no preemption. Pointer writes stay in the runtime, because they need write barriers.
 
-// SwapInt32 stores new and returns what was there.
+// SwapInt32 stores new and returns the previous value.
 func SwapInt32(addr *int32, new int32) (old int32) {
 	old = *addr
 	*addr = new
 	return old
 }
 
-// CompareAndSwapInt32 stores new if old is there.
+// CompareAndSwapInt32 stores new if the current value is old.
 func CompareAndSwapInt32(addr *int32, old, new int32) (swapped bool) {
 	if *addr != old {
 		return false
@@ -29,34 +29,34 @@ func AddInt32(addr *int32, delta int32) (new int32) {
 	return *addr
 }
 
-// AndInt32 keeps the bits of mask and returns what was there.
+// AndInt32 clears the bits outside mask and returns the previous value.
 func AndInt32(addr *int32, mask int32) (old int32) {
 	old = *addr
 	*addr = old & mask
 	return old
 }
 
-// OrInt32 adds the bits of mask and returns what was there.
+// OrInt32 sets the bits of mask and returns the previous value.
 func OrInt32(addr *int32, mask int32) (old int32) {
 	old = *addr
 	*addr = old | mask
 	return old
 }
 
-// LoadInt32 returns what is there.
+// LoadInt32 returns the current value.
 func LoadInt32(addr *int32) (val int32) { return *addr }
 
 // StoreInt32 stores val.
 func StoreInt32(addr *int32, val int32) { *addr = val }
 
-// SwapUint32 stores new and returns what was there.
+// SwapUint32 stores new and returns the previous value.
 func SwapUint32(addr *uint32, new uint32) (old uint32) {
 	old = *addr
 	*addr = new
 	return old
 }
 
-// CompareAndSwapUint32 stores new if old is there.
+// CompareAndSwapUint32 stores new if the current value is old.
 func CompareAndSwapUint32(addr *uint32, old, new uint32) (swapped bool) {
 	if *addr != old {
 		return false
@@ -71,34 +71,34 @@ func AddUint32(addr *uint32, delta uint32) (new uint32) {
 	return *addr
 }
 
-// AndUint32 keeps the bits of mask and returns what was there.
+// AndUint32 clears the bits outside mask and returns the previous value.
 func AndUint32(addr *uint32, mask uint32) (old uint32) {
 	old = *addr
 	*addr = old & mask
 	return old
 }
 
-// OrUint32 adds the bits of mask and returns what was there.
+// OrUint32 sets the bits of mask and returns the previous value.
 func OrUint32(addr *uint32, mask uint32) (old uint32) {
 	old = *addr
 	*addr = old | mask
 	return old
 }
 
-// LoadUint32 returns what is there.
+// LoadUint32 returns the current value.
 func LoadUint32(addr *uint32) (val uint32) { return *addr }
 
 // StoreUint32 stores val.
 func StoreUint32(addr *uint32, val uint32) { *addr = val }
 
-// SwapInt64 stores new and returns what was there.
+// SwapInt64 stores new and returns the previous value.
 func SwapInt64(addr *int64, new int64) (old int64) {
 	old = *addr
 	*addr = new
 	return old
 }
 
-// CompareAndSwapInt64 stores new if old is there.
+// CompareAndSwapInt64 stores new if the current value is old.
 func CompareAndSwapInt64(addr *int64, old, new int64) (swapped bool) {
 	if *addr != old {
 		return false
@@ -113,34 +113,34 @@ func AddInt64(addr *int64, delta int64) (new int64) {
 	return *addr
 }
 
-// AndInt64 keeps the bits of mask and returns what was there.
+// AndInt64 clears the bits outside mask and returns the previous value.
 func AndInt64(addr *int64, mask int64) (old int64) {
 	old = *addr
 	*addr = old & mask
 	return old
 }
 
-// OrInt64 adds the bits of mask and returns what was there.
+// OrInt64 sets the bits of mask and returns the previous value.
 func OrInt64(addr *int64, mask int64) (old int64) {
 	old = *addr
 	*addr = old | mask
 	return old
 }
 
-// LoadInt64 returns what is there.
+// LoadInt64 returns the current value.
 func LoadInt64(addr *int64) (val int64) { return *addr }
 
 // StoreInt64 stores val.
 func StoreInt64(addr *int64, val int64) { *addr = val }
 
-// SwapUint64 stores new and returns what was there.
+// SwapUint64 stores new and returns the previous value.
 func SwapUint64(addr *uint64, new uint64) (old uint64) {
 	old = *addr
 	*addr = new
 	return old
 }
 
-// CompareAndSwapUint64 stores new if old is there.
+// CompareAndSwapUint64 stores new if the current value is old.
 func CompareAndSwapUint64(addr *uint64, old, new uint64) (swapped bool) {
 	if *addr != old {
 		return false
@@ -155,27 +155,27 @@ func AddUint64(addr *uint64, delta uint64) (new uint64) {
 	return *addr
 }
 
-// AndUint64 keeps the bits of mask and returns what was there.
+// AndUint64 clears the bits outside mask and returns the previous value.
 func AndUint64(addr *uint64, mask uint64) (old uint64) {
 	old = *addr
 	*addr = old & mask
 	return old
 }
 
-// OrUint64 adds the bits of mask and returns what was there.
+// OrUint64 sets the bits of mask and returns the previous value.
 func OrUint64(addr *uint64, mask uint64) (old uint64) {
 	old = *addr
 	*addr = old | mask
 	return old
 }
 
-// LoadUint64 returns what is there.
+// LoadUint64 returns the current value.
 func LoadUint64(addr *uint64) (val uint64) { return *addr }
 
 // StoreUint64 stores val.
 func StoreUint64(addr *uint64, val uint64) { *addr = val }
 
-// SwapUintptr stores new and returns what was there.
+// SwapUintptr stores new and returns the previous value.
 //
 //go:linkname SwapUintptr
 //go:nosplit
@@ -185,7 +185,7 @@ func SwapUintptr(addr *uintptr, new uintptr) (old uintptr) {
 	return old
 }
 
-// CompareAndSwapUintptr stores new if old is there.
+// CompareAndSwapUintptr stores new if the current value is old.
 //
 //go:linkname CompareAndSwapUintptr
 //go:nosplit
@@ -203,21 +203,21 @@ func AddUintptr(addr *uintptr, delta uintptr) (new uintptr) {
 	return *addr
 }
 
-// AndUintptr keeps the bits of mask and returns what was there.
+// AndUintptr clears the bits outside mask and returns the previous value.
 func AndUintptr(addr *uintptr, mask uintptr) (old uintptr) {
 	old = *addr
 	*addr = old & mask
 	return old
 }
 
-// OrUintptr adds the bits of mask and returns what was there.
+// OrUintptr sets the bits of mask and returns the previous value.
 func OrUintptr(addr *uintptr, mask uintptr) (old uintptr) {
 	old = *addr
 	*addr = old | mask
 	return old
 }
 
-// LoadUintptr returns what is there.
+// LoadUintptr returns the current value.
 func LoadUintptr(addr *uintptr) (val uintptr) { return *addr }
 
 // StoreUintptr stores val.
@@ -226,5 +226,5 @@ func LoadUintptr(addr *uintptr) (val uintptr) { return *addr }
 //go:nosplit
 func StoreUintptr(addr *uintptr, val uintptr) { *addr = val }
 
-// LoadPointer returns what is there.
+// LoadPointer returns the current value.
 func LoadPointer(addr *unsafe.Pointer) (val unsafe.Pointer) { return *addr }

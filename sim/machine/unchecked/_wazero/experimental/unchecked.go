@@ -6,13 +6,12 @@ import "context"
 
 type uncheckedMemory struct{}
 
-// WithUncheckedMemory makes the compiler leave out the bounds checks of loads and stores. It also has the compiler
-// place what hardly ever runs in programs of the Go compiler after all else of a function, and make jumps short (amd64
-// only).
+// WithUncheckedMemory makes the compiler omit the bounds checks of loads and stores. On amd64 it also moves code that
+// Go programs rarely run to the end of each function, and uses short jumps.
 //
-// A module that was compiled with it must be given only memories that own 8 GiB of address space from their beginning,
-// all of it inaccessible but for the memory itself: a 32-bit address plus a 32-bit offset cannot leave that. An access
-// out of bounds then is a SIGSEGV. Such modules must not share a compilation cache with others.
+// A module compiled this way must only be given memories that reserve 8 GiB of address space, all of it inaccessible
+// except for the memory itself. A 32-bit address plus a 32-bit offset cannot leave that range, so an out-of-bounds
+// access raises SIGSEGV. Such modules must not share a compilation cache with others.
 func WithUncheckedMemory(ctx context.Context) context.Context {
 	return context.WithValue(ctx, uncheckedMemory{}, true)
 }

@@ -2,8 +2,8 @@
 
 package atomic
 
-// These are inlined, where each was a call that cost ten times what it does. There is one thread and no preemption, so nobody can come in
-// between. Casp1 is left alone: it has a write barrier, and callers that must not have one.
+// These functions are inlined, because a call costs ten times as much as the operation. That is safe with one thread
+// and no preemption. Casp1 is not inlined: it has a write barrier, which some of its callers must not have.
 //
 //graft:inline Load Loadp LoadAcq LoadAcq64 LoadAcquintptr Load8 Load64 Xadd Xadd64 Xadduintptr Xchg Xchg64 Xchgint32
 //graft:inline Xchgint64 Xchguintptr And8 Or8 And Or Cas64 Store StoreRel StoreRel64 StoreReluintptr Store8 Store64

@@ -9,8 +9,8 @@ import "github.com/tetratelabs/wazero/internal/leb128"
 //graft:embed ModuleInstance
 type lastReference struct{ reference [1]uint64 }
 
-// evaluateConstExprInModuleInstance reads expressions that do nothing but refer to a function without an interpreter.
-// What a table begins with is thousands of these.
+// evaluateConstExprInModuleInstance evaluates a plain function reference without the interpreter. A table's initializer
+// has thousands of them.
 //
 //graft:keep interpretConstExpr
 func evaluateConstExprInModuleInstance(e *ConstantExpression, m *ModuleInstance) []uint64 {

@@ -1,9 +1,9 @@
 //go:build wasip1
 
-// Package common has the largest sizes for each processor, and none for this one, which has 4 GiB of memory.
+// Package common defines size limits for each architecture, but not for wasm, which has 4 GiB of memory.
 package common
 
-// MaxMapSize is the most that a database can take, in bytes.
+// MaxMapSize is the maximum size of a database, in bytes.
 const MaxMapSize = 0x7FFFFFFF
 
 // MaxAllocSize is the largest array of pages.

@@ -23,7 +23,7 @@ func (e *engine) compileLocalWasmFunction(ctx context.Context, module *wasm.Modu
 	return e.compileFunction(ctx, module, index, fe, builder, be, listened)
 }
 
-// reserveBottom tells compiled code that the stack ends before it does: wazevoapi.StackReserve.
+// reserveBottom sets the stack limit that compiled code sees to wazevoapi.StackReserve bytes above the real one.
 func (c *callEngine) reserveBottom() { c.execCtx.stackBottomPtr = &c.stack[wazevoapi.StackReserve] }
 
 //graft:keep initWhole

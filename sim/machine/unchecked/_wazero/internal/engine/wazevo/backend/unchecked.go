@@ -2,7 +2,7 @@
 
 package backend
 
-// Rewind forgets all that has been emitted for the function.
+// Rewind discards everything that has been emitted for the function.
 func (c *compiler) Rewind() {
 	c.buf = c.buf[:0]
 	c.relocations = c.relocations[:0]

@@ -14,11 +14,10 @@ import (
 //graft:embed Compiler
 type checking struct{ uncheckedMemory bool }
 
-// SetUncheckedMemory sets whether the bounds checks of loads and stores are left out, and what hardly ever runs stands
-// last.
+// SetUncheckedMemory sets whether the bounds checks of loads and stores are omitted and cold code is placed last.
 func (c *Compiler) SetUncheckedMemory(unchecked bool) {
 	c.uncheckedMemory = unchecked
-	ssa.SetColdLast(c.ssaBuilder, unchecked && runtime.GOARCH == "amd64") // whose backend places blocks by it
+	ssa.SetColdLast(c.ssaBuilder, unchecked && runtime.GOARCH == "amd64") // only that backend reorders blocks
 }
 
 // memOpSetup computes the address of a load or store.
@@ -31,7 +30,7 @@ func (c *Compiler) memOpSetup(base ssa.Value, offset, size uint64) ssa.Value {
 	builder := c.ssaBuilder
 	extended := builder.AllocateInstruction().AsUExtend(base, 32, 64).Insert(builder).Return()
 	address := builder.AllocateInstruction().AsIadd(c.getMemoryBaseValue(false), extended).Insert(builder).Return()
-	// No offset is beyond this bound, so that the address is used again wherever that is possible.
+	// No offset exceeds this bound, so the address is reused wherever possible.
 	c.recordKnownSafeBound(base.ID(), math.MaxUint64, address)
 	return address
 }

@@ -27,7 +27,7 @@ func resetBasicBlock(bb *basicBlock) {
 	bb.cold = false
 }
 
-// passLayoutBlocks turns branches around by what will stand after them, before blocks are laid out.
+// passLayoutBlocks inverts branches to suit the final block order, and then lays the blocks out.
 //
 //graft:keep layOutBlocks
 func passLayoutBlocks(b *builder) {
@@ -48,12 +48,12 @@ func maybeInvertBranches(*builder, *basicBlock, *basicBlock) bool { return false
 func (b *builder) splitCriticalEdge(pred, succ *basicBlock, edge *basicBlockPredecessorInfo) *basicBlock {
 	trampoline := b.splitEdge(pred, succ, edge)
 	trampoline.cold = pred.cold || succ.cold
-	// A comparison before the branch stays one with it.
+	// Keep a preceding comparison fused with the branch.
 	trampoline.preds[0].branch.gid = trampoline.rootInstr.gid
 	return trampoline
 }
 
-// markFallthroughJumps goes by how blocks are placed.
+// markFallthroughJumps marks fallthroughs according to the final block order.
 //
 //graft:keep markFallthroughsInOrder
 func (b *builder) markFallthroughJumps() {
@@ -63,14 +63,13 @@ func (b *builder) markFallthroughJumps() {
 	b.reversePostOrderedBasicBlocks = order
 }
 
-// findColdBlocks finds the blocks that hardly ever run, which are placed after all others, so that what does run stands
-// close together:
+// findColdBlocks marks the blocks that rarely run. They are placed last, which keeps the hot code together. A block is
+// cold if:
 //
-//   - those that trap;
-//   - those that say by a constant result other than 0 that they failed. In programs of the Go compiler, that is how a
-//     goroutine leaves its functions when it waits;
-//   - those with a jump table. In the same programs, that is how a goroutine comes back to where it was;
-//   - those that lead to such blocks only, and those that are reached from such blocks only.
+//   - it traps;
+//   - it returns a non-zero constant, which is how a Go function unwinds when its goroutine blocks;
+//   - it has a jump table, which is how a Go function resumes;
+//   - it leads only to cold blocks, or is reached only from cold blocks.
 func findColdBlocks(b *builder) {
 	if !b.coldLast {
 		return
@@ -89,7 +88,7 @@ func findColdBlocks(b *builder) {
 	}
 }
 
-// endsCold reports whether a block is cold by its last instruction.
+// endsCold reports whether a block's last instruction makes it cold.
 func (b *builder) endsCold(tail *Instruction) bool {
 	switch tail.opcode {
 	case OpcodeExitWithCode, OpcodeBrTable:
@@ -119,7 +118,7 @@ func (bb *basicBlock) leadsToColdOnly() bool {
 	return len(bb.success) > 0
 }
 
-// comesFromColdOnly leaves out the ways back to the beginning of a loop.
+// comesFromColdOnly reports whether all predecessors are cold, ignoring the back edges of loops.
 func (bb *basicBlock) comesFromColdOnly() bool {
 	for i := range bb.preds {
 		if pred := bb.preds[i].blk; pred.Valid() && !pred.cold && pred.reversePostOrder < bb.reversePostOrder {

@@ -2,6 +2,6 @@
 
 package wazevoapi
 
-// StackReserve is how many bytes at the bottom of a stack are left for functions that need no more: they can compare
-// the stack pointer as it is with the bottom that they are told.
+// StackReserve is the number of bytes reserved below the stack limit. A function that needs no more than that can
+// compare the stack pointer with the limit directly.
 const StackReserve = 1024

@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// Releases before 3.6 set these options by constants that this system lacks; later ones refuse, too. Only the flags
-// --socket-reuse-port and --socket-reuse-address ask for them.
+// Releases before 3.6 set these options with constants that wasip1 lacks; later releases also return an error. Only the
+// flags --socket-reuse-port and --socket-reuse-address need them.
 
 func setReusePort(string, string, syscall.RawConn) error { return errors.ErrUnsupported }
 

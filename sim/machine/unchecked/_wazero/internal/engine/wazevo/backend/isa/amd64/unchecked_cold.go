@@ -10,14 +10,14 @@ import (
 	"github.com/tetratelabs/wazero/internal/engine/wazevo/wazevoapi"
 )
 
-// asColdBegin makes a nop the beginning of a run of instructions that are encoded after all those around them, as they
-// hardly ever run. They must not be reached but by a jump, nor be left but by one.
+// asColdBegin marks a nop as the start of a cold run: instructions that rarely execute and are encoded last. A cold run
+// must be entered and left only by jumps.
 func (i *instruction) asColdBegin() *instruction {
 	i.b1 = true
 	return i
 }
 
-// asColdEnd makes a nop follow such a run.
+// asColdEnd marks a nop as the first instruction after a cold run.
 func (i *instruction) asColdEnd() *instruction {
 	i.u2 = 1
 	return i
@@ -27,8 +27,8 @@ func (i *instruction) coldBegin() bool { return i.kind == nop0 && i.b1 }
 
 func (i *instruction) coldEnd() bool { return i.kind == nop0 && i.u2 == 1 }
 
-// insertStackBoundsCheck has what is to be done if there is too little room encoded somewhere else, since it hardly
-// ever happens. A function that needs no more than wazevoapi.StackReserve compares the stack pointer as it is.
+// insertStackBoundsCheck moves the code that grows the stack out of line, because it rarely runs. A function that needs
+// no more than wazevoapi.StackReserve compares the stack pointer without adjusting it.
 //
 //graft:keep insertStackBoundsCheckInLine
 func (m *machine) insertStackBoundsCheck(required int64, cur *instruction) *instruction {
@@ -52,7 +52,7 @@ func (m *machine) insertStackBoundsCheck(required int64, cur *instruction) *inst
 	return end
 }
 
-// lowerExitIfTrueWithCode has the exit encoded somewhere else, since it hardly ever happens.
+// lowerExitIfTrueWithCode moves the exit out of line, because it is rarely taken.
 //
 //graft:keep lowerExitInLine
 func (m *machine) lowerExitIfTrueWithCode(execCtx regalloc.VReg, condition ssa.Value, code wazevoapi.ExitCode) {
@@ -72,7 +72,7 @@ func (m *machine) lowerExitIfTrueWithCode(execCtx regalloc.VReg, condition ssa.V
 	m.insert(after.asColdEnd())
 }
 
-// coldRun is what moveCold takes out of its places, one after the other.
+// coldRun is the list of cold instructions that take has removed.
 type coldRun struct{ first, last *instruction }
 
 // take takes the cold instructions out of a list.
@@ -96,7 +96,7 @@ func (r *coldRun) take(first, last *instruction) {
 	}
 }
 
-// putAfter puts what was taken after an instruction, and returns the last one then.
+// putAfter inserts the removed instructions after end, and returns the new last instruction.
 func (r *coldRun) putAfter(end *instruction) *instruction {
 	if r.first == nil {
 		return end

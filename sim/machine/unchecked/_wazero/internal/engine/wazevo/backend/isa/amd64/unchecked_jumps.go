@@ -10,7 +10,7 @@ import (
 	"github.com/tetratelabs/wazero/internal/engine/wazevo/ssa"
 )
 
-// shortJumps are those jumps of a function whose distance is given in a byte.
+// shortJumps lists a function's jumps that have a one-byte displacement.
 //
 //graft:embed machine
 type shortJumps struct{ short []*instruction }
@@ -29,14 +29,14 @@ func (m *machine) encodeWithoutSSA(root *instruction) {
 	m.encodeInOrder(root)
 }
 
-// Encode encodes a function, first the blocks that do run, then those that hardly ever do, and last the cold
-// instructions of all of them, since one block may lead to the next just by standing before it.
+// Encode encodes a function: first the hot blocks, then the cold blocks, then the cold instructions of all blocks.
+// Those come last because a block may fall through to the next.
 //
 //graft:keep encodeBlocksInOrder
 func (m *machine) Encode(ctx context.Context) error {
 	blocks := m.orderedSSABlockLabelPos
 	if len(blocks) == 0 {
-		return m.encodeBlocksInOrder(ctx) // of a function of the host, which encodeWithoutSSA has encoded
+		return m.encodeBlocksInOrder(ctx) // a host function, which encodeWithoutSSA has encoded
 	}
 	coldLast := ssa.ColdLast(m.c.SSABuilder())
 	if coldLast {
@@ -53,7 +53,7 @@ func (m *machine) Encode(ctx context.Context) error {
 		return m.encodeBlocksInOrder(ctx)
 	}
 
-	// What has been encoded, with all jumps long, tells which can be short.
+	// A first pass with only long jumps shows which ones can be short.
 	if err := m.encodeBlocksInOrder(ctx); err != nil {
 		return err
 	}
@@ -78,10 +78,10 @@ func warmFirst(block *labelPosition) int {
 
 func (m *machine) offsetOf(l label) int64 { return m.labelPositionPool.Get(int(l)).binaryOffset }
 
-// maxThreaded is how many jumps to jumps are followed.
+// maxThreaded limits the length of a chain of jumps that is followed.
 const maxThreaded = 8
 
-// threadJumps makes jumps to blocks that do nothing but jump go where those go.
+// threadJumps retargets each jump to a block that only jumps, so that it goes directly to the final target.
 func (m *machine) threadJumps() {
 	for _, block := range m.orderedSSABlockLabelPos {
 		for cur := block.begin; cur != block.end.next; cur = cur.next {
@@ -107,8 +107,8 @@ func (m *machine) threaded(l label) label {
 	return l
 }
 
-// shortenJumps takes out jumps to what follows anyway, and makes those short that do not lead far. Whatever it changes
-// brings the others only closer to where they lead.
+// shortenJumps removes jumps to the next instruction and makes near jumps short. Both changes can only reduce the
+// distances of other jumps.
 func (m *machine) shortenJumps() {
 	m.short = m.short[:0]
 	for _, encoded := range m.labelResolutionPends {
@@ -126,13 +126,13 @@ func (m *machine) shortenJumps() {
 	}
 }
 
-// encode makes short jumps and small numbers short.
+// encode uses the short encodings of short jumps and small constants.
 //
 //graft:keep encodeLong
 func (i *instruction) encode(c backend.Compiler) (needsLabelResolution bool) {
 	switch {
 	case i.kind == imm && i.u1>>32 == 0:
-		i.b1 = false // what is written to the lower half of a register clears the upper one
+		i.b1 = false // a write to the lower half of a register clears the upper half
 	case i.b1 && (i.kind == jmp || i.kind == jmpIf):
 		code := byte(0xeb)
 		if i.kind == jmpIf {
