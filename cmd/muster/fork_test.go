@@ -50,7 +50,7 @@ func TestFuturesOfARun(t *testing.T) {
 	code, printed, stderr = invoke(t, "diff", futures[0], futures[1])
 	require.Equal(t, exitUnexpected, code, stderr)
 	require.Contains(t, printed, "Not the same seed: 6 and 7.\n")
-	require.Regexp(t, `Then, 4(\.\d+)?s after the world began, they part at record`, printed)
+	require.Regexp(t, `Then, 4(\.\d+)?s after the world began, they diverge at record`, printed)
 	require.Regexp(t, `(packet to|sends|goes on)`, printed)
 	require.Empty(t, stderr)
 	// Even if the traces part at the very first record that differs, what both do next is shown.

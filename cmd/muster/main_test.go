@@ -127,7 +127,7 @@ func TestWrongCommandLines(t *testing.T) {
 			"no program example.org/nope: there is no folder of that name here, and as an import path: " +
 				"no required module provides package"},
 		{[]string{"run", "../../model"},
-			"no program at ../../model: it is package model, a library: want a main package"},
+			"no program at ../../model: package model is a library, not a main package"},
 		{[]string{"build", empty}, "no program at " + empty + ": "},
 		{[]string{"build"}, "muster build wants a PACKAGE"},
 		{[]string{"live", "calm", "split"},

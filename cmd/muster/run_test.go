@@ -102,11 +102,11 @@ func TestTracesOfRunsAreReadAndCompared(t *testing.T) {
 	code, out, _ = invoke(t, "diff", one, elsewise)
 	require.Equal(t, exitAsExpected, code, out)
 	require.Contains(t, out,
-		"All records that were written out are the same, but for the arguments that programs were started with.\n")
+		"All written records are identical, except for the arguments that programs were started with.\n")
 	code, out, _ = invoke(t, "diff", one, killed)
 	require.Equal(t, exitUnexpected, code)
 	require.Contains(t, out, "n2        has its program killed")
-	require.Contains(t, out, "Then, 1.5s after the world began, they part at record ")
+	require.Contains(t, out, "Then, 1.5s after the world began, they diverge at record ")
 
 	code, out, _ = invoke(t, "trace", killed, "--machine", "n2", "--from", "1s", "--to", "2s",
 		"--kind", "machine,console")
@@ -123,8 +123,8 @@ func TestTracesOfRunsAreReadAndCompared(t *testing.T) {
 	code, out, _ = invoke(t, "trace", healed, "--kind", "resolver")
 	require.Equal(t, exitAsExpected, code)
 	require.Equal(t,
-		"   1.000000000s  n1        has another resolver: it is silent\n"+
-			"   2.000000000s  n1        has another resolver: it answers\n", out)
+		"   1.000000000s  n1        has its resolver changed: it is silent\n"+
+			"   2.000000000s  n1        has its resolver changed: it answers\n", out)
 	code, out, stderr = invoke(t, "trace", killed, "--kind", "resolver")
 	require.Equal(t, exitAsExpected, code)
 	require.Empty(t, out, "a heal leaves resolvers alone that nothing befell")
@@ -224,7 +224,7 @@ func TestBuildSaysWhatCannotRun(t *testing.T) {
 		code, _, stderr := invoke(t, command, folder)
 		require.Equal(t, exitFailed, code)
 		require.Contains(t, stderr, folder+": example/mapper cannot run on simulated machines as it is:")
-		require.Contains(t, stderr, "wants raw system calls")
+		require.Contains(t, stderr, "needs raw system calls")
 	}
 }
 
@@ -237,22 +237,22 @@ func TestWrongRuns(t *testing.T) {
 		"its memory limit of 64 KiB is below the": {
 			"run", "./testdata/ring", "--memory", "1K",
 		},
-		`--memory "2T": want a number with K, M or G`:                      {"run", ".", "--memory", "2T"},
-		`want {ip:N} with a machine's number from 1 to 1`:                  {"run", ".", "--", "{ip:2}"},
-		`--at "kill:1": want TIME=FAULT`:                                   {"run", ".", "--at", "kill:1"},
-		`time "soon": want a duration`:                                     {"run", ".", "--at", "soon=kill:1"},
-		`fault "explode": want one of isolate, partition, bridge`:          {"run", ".", "--at", "1s=explode:1"},
-		`fault "slow-disk" needs settings`:                                 {"run", ".", "--at", "1s=slow-disk:1"},
-		`machine "4": want a number from 1 to 1 or one of n1`:              {"run", ".", "--at", "1s=kill:4"},
-		"want two sides, for example cut:1/2,3":                            {"run", ".", "--at", "1s=cut:1"},
-		"heal is for the whole network: want no machines":                  {"run", ".", "--at", "1s=heal:1"},
-		"--with: want 'PACKAGE ARGUMENT...'":                               {"run", ".", "--with", ""},
-		"--trace: trace level \"some\": want none, faults, normal or full": {"simulate", "calm", "--trace", "some"},
-		"no trace: want the folder of a simulated run":                     {"trace", folder},
+		`--memory "2T": want a number with K, M or G`:                         {"run", ".", "--memory", "2T"},
+		`want {ip:N} with a machine's number from 1 to 1`:                     {"run", ".", "--", "{ip:2}"},
+		`--at "kill:1": want TIME=FAULT`:                                      {"run", ".", "--at", "kill:1"},
+		`time "soon": want a duration`:                                        {"run", ".", "--at", "soon=kill:1"},
+		`fault "explode": want one of isolate, partition, bridge`:             {"run", ".", "--at", "1s=explode:1"},
+		`fault "slow-disk" needs settings`:                                    {"run", ".", "--at", "1s=slow-disk:1"},
+		`machine "4": want a number from 1 to 1 or one of n1`:                 {"run", ".", "--at", "1s=kill:4"},
+		"want two sides, for example cut:1/2,3":                               {"run", ".", "--at", "1s=cut:1"},
+		"heal is for the whole network: want no machines":                     {"run", ".", "--at", "1s=heal:1"},
+		"--with: want 'PACKAGE ARGUMENT...'":                                  {"run", ".", "--with", ""},
+		"--trace: trace level \"some\": must be none, faults, normal or full": {"simulate", "calm", "--trace", "some"},
+		"no trace: want the folder of a simulated run":                        {"trace", folder},
 		"--to 1s: want a time after --from 2s": {
 			"trace", folder, "--from", "2s", "--to", "1s",
 		},
-		`--kind: kind "packets": want machine, fault, console`: {"trace", folder, "--kind", "packets"},
+		`--kind: unknown kind "packets"; choose machine, fault, console`: {"trace", folder, "--kind", "packets"},
 		"no run folder or trace file at ": {
 			"diff", folder + "/none", folder + "/none",
 		},
