@@ -149,7 +149,7 @@ registries: build/muster ## put registries side by side, and make their rows in 
 .PHONY: examples
 examples: $(fast) ## run programs that are not ours on simulated machines, each twice (examples/README.md)
 	$(GO) test -count=1 -timeout 30m -run TestExamples -v ./cmd/muster -examples
-	MUSTER_SERVERS=1 $(GO) test -count=1 -timeout 30m -run 'TestEtcdAgain|TestSimulatedEtcd' -v ./findings ./cmd/muster
+	MUSTER_SERVERS=1 $(GO) test -count=1 -timeout 30m -run 'TestEtcdIsDeterministic|TestSimulatedEtcd' -v ./findings ./cmd/muster
 	for example in echo orders; do (cd examples/$$example && GOFLAGS= $(GO) test -count=1 -v .) || exit 1; done
 
 PREFIX ?= /usr/local

@@ -1,5 +1,5 @@
-// Package findings lists the bugs of released servers that muster finds again, and the hunts for unknown ones.
+// Package findings lists the bugs of released servers that muster reproduces, and the hunts: searches for unknown bugs.
 //
-// A bug is a value: the builds with and without it, a scenario, and the property that it violates. A hunt draws a new
-// scenario from each seed. The servers are unmodified releases. Package clients uses them as their documentation says.
+// A bug is a value: the builds with and without it, a scenario, and the property that it violates. A hunt generates a
+// new scenario from each seed. The servers are unmodified releases, and package clients uses them as documented.
 package findings

@@ -53,7 +53,7 @@ func (etcd) Server(settings string) simulated.Server {
 				// Before 3.6, election timeouts are seeded by the clock. Members that start in the same nanosecond, as
 				// only simulated ones do, would split their votes for ever.
 				"--election-timeout", strconv.Itoa(1000 + 100*slices.Index(members, node.Name+"="+peer(node))),
-				// A program's memory holds as much of the database as this allows.
+				// The quota limits how much memory the database takes in a guest.
 				"--quota-backend-bytes", "4194304",
 			}
 			return append(arguments, flags...), nil
@@ -69,7 +69,7 @@ func etcdIssue(number int) string {
 	return fmt.Sprintf("https://github.com/etcd-io/etcd/issues/%d", number)
 }
 
-// writing returns a scenario of three nodes, and clients who write keys until shortly before its end.
+// writing returns a scenario of three nodes, with clients that write keys until shortly before the end.
 func writing(claim string, lasts time.Duration) scenarios.Scenario {
 	return scenarios.Scenario{
 		Claim: claim, Cluster: scenarios.Nodes(3), Lasts: lasts,
@@ -90,7 +90,7 @@ func ofEtcd() []Finding {
 }
 
 func etcdEarlyAnswer() Finding {
-	s := writing("A cluster of one member keeps what it acknowledged when it loses power.", 20*time.Second)
+	s := writing("A single-member cluster keeps acknowledged writes when it loses power.", 20*time.Second)
 	s.Cluster, s.Load.Stop = scenarios.Nodes(1), 8*time.Second
 	s.Load.OperationsPerSecond, s.Load.PersistentServices = 50, 100
 	s.Plan = scenarios.Plan{
@@ -101,86 +101,87 @@ func etcdEarlyAnswer() Finding {
 	}
 	return Finding{
 		Name: "etcd#14370", Source: etcdIssue(14370),
-		Lost: "the last acknowledged write, if a cluster of one member loses power",
+		Lost: "the last acknowledged write, when a single-member cluster loses power",
 		Has:  Build{etcd{}, "v3.5.2", ""}, Mended: Build{etcd{}, "v3.5.7", ""},
 		Property: checker.Stored, Symptom: "writes are gone",
 	}.in(s)
 }
 
 func etcdRevokedLeases() Finding {
-	s := writing("Leases that are renewed outlive a leader whose disk hangs.", 55*time.Second)
+	s := writing("Renewed leases survive a leader whose disk hangs.", 55*time.Second)
 	s.Load.OperationsPerSecond = 4
 	s.Load.EphemeralClients, s.Load.EphemeralServices, s.Load.BeatInterval = 6, 1, time.Second
 	s.Plan = scenarios.Plan{
 		scenarios.At(8*time.Second, scenarios.SlowDisk(scenarios.Any, 10*time.Second)),
-		scenarios.At(10*time.Second, scenarios.DiskRepair(scenarios.Victims)), // a sync that has begun takes its time
+		scenarios.At(10*time.Second, scenarios.DiskRepair(scenarios.Victims)), // a sync in progress stays slow
 	}
 	s.Bounds.Converge = 15 * time.Second
 	return Finding{
 		Name: "etcd#15247", Source: etcdIssue(15247),
-		Lost: "the keys of living clients: a leader whose disk hung revokes leases that its successor has renewed",
+		Lost: "the keys of live clients: a leader whose disk hung revokes leases that its successor has renewed",
 		Has:  Build{etcd{}, "v3.5.7", ""}, Mended: Build{etcd{}, "v3.5.13", ""},
 		Property: checker.Leased, Symptom: "while they were renewed",
 	}.in(s)
 }
 
 func etcdEarlyProgress() Finding {
-	s := writing("A watch says how far it has come only after it has told of all changes until there.", 12*time.Second)
+	s := writing("A watch reports progress only after it has delivered all changes up to that revision.",
+		12*time.Second)
 	s.Load.Subscribers, s.Load.WatchFor = 4, 3*time.Second
 	return Finding{
 		Name: "etcd#15220", Source: etcdIssue(15220),
-		Lost: "changes, for whoever trusts a progress notification: it overtakes them",
+		Lost: "watch events: a progress notification overtakes them",
 		Has:  Build{etcd{}, "v3.5.7", ""}, Mended: Build{etcd{}, "v3.5.13", ""},
 		Property: checker.Watched, Symptom: "(bookmarkable)",
 	}.in(s)
 }
 
 func etcdRepeatedChanges() Finding {
-	s := writing("A watch tells of no change twice at a member that catches up by a snapshot.", 40*time.Second)
+	s := writing("A watch delivers no change twice when its member catches up from a snapshot.", 40*time.Second)
 	// A member gets a snapshot only if it has missed 5,000 writes. These releases have no flag for that.
 	s.Load.PersistentClients, s.Load.OperationsPerSecond, s.Load.Timeout = 20, 600, 50*time.Millisecond
 	s.Load.Subscribers, s.Load.Stop = 1, 28*time.Second
 	s.Plan = scenarios.Plan{
 		scenarios.At(4*time.Second, scenarios.Isolate(scenarios.Node(1))),
-		scenarios.At(4*time.Second, scenarios.ResetConnections(everybody[:1], everybody[1:])),
+		scenarios.At(4*time.Second, scenarios.ResetConnections(allNodes[:1], allNodes[1:])),
 		scenarios.At(28*time.Second, scenarios.Heal()),
 	}
 	const often = "--snapshot-count 100"
 	return Finding{
 		Name: "etcd#15271", Source: etcdIssue(15271),
-		Lost: "the order of changes: a watch goes back in time when its member catches up after a partition",
+		Lost: "event order: a watch goes back in time when its member catches up after a partition",
 		Has:  Build{etcd{}, "v3.5.7", often}, Mended: Build{etcd{}, "v3.5.13", often},
 		Property: checker.Watched, Symptom: "(unique)",
 	}.in(s)
 }
 
 func etcdCompactedDeletion() Finding {
-	s := writing("A watch from the oldest revision that a compaction left tells of that revision.", 20*time.Second)
+	s := writing("A watch that starts at the compaction revision delivers that revision.", 20*time.Second)
 	s.Load.Subscribers, s.Load.WatchFor, s.Load.CompactInterval = 4, time.Second, time.Second/2
 	return Finding{
 		Name: "etcd#18089", Source: etcdIssue(18089),
-		Lost: "a deletion: a watch does not tell of it if the history was compacted at that revision",
+		Lost: "a delete event: a watch misses it if the history was compacted at that revision",
 		Has:  Build{etcd{}, "v3.5.13", ""}, Mended: Build{etcd{}, "v3.6.2", ""},
 		Property: checker.Watched, Symptom: "begins behind a deletion",
 	}.in(s)
 }
 
 func etcdOldChanges() Finding {
-	s := writing("A watch tells of nothing older than it was asked for at a member that catches up by a snapshot.",
+	s := writing("A watch delivers nothing older than its start revision when its member catches up from a snapshot.",
 		26*time.Second)
 	s.Load.PersistentClients, s.Load.OperationsPerSecond = 15, 40
 	s.Load.Subscribers, s.Load.WatchFor = 18, 3*time.Second
 	third := scenarios.Node(3)
 	s.Plan = scenarios.Plan{
 		scenarios.At(5*time.Second, scenarios.Isolate(third)),
-		scenarios.At(5*time.Second, scenarios.ResetConnections(everybody[:2], everybody[2:])),
+		scenarios.At(5*time.Second, scenarios.ResetConnections(allNodes[:2], allNodes[2:])),
 		scenarios.At(15*time.Second, scenarios.Heal()),
 		scenarios.At(15*time.Second, scenarios.SlowLink(scenarios.Others, third, 400*time.Millisecond)),
 		scenarios.At(24*time.Second, scenarios.Heal()),
 	}
 	return Finding{
 		Name: "etcd#20221", Source: etcdIssue(20221),
-		Lost: "the order of changes: a watch tells of some that are older than it was asked for",
+		Lost: "event order: a watch delivers changes that are older than its start revision",
 		Has:  Build{etcd{}, "v3.6.1", lagging}, Mended: Build{etcd{}, "v3.6.2", lagging},
 		Property: checker.Watched, Symptom: "a change is older than asked for",
 	}.in(s)

@@ -14,9 +14,9 @@ import (
 	"muster/scenarios/simulated"
 )
 
-// TestEtcdAgain has three members of etcd elect a leader and serve its official client, loses one, and does it again:
-// the same seed is the same run.
-func TestEtcdAgain(t *testing.T) {
+// TestEtcdIsDeterministic runs three etcd members with the official client, and kills one. Two runs with the same seed
+// must be identical.
+func TestEtcdIsDeterministic(t *testing.T) {
 	const wanted = "MUSTER_SERVERS"
 	if os.Getenv(wanted) == "" {
 		t.Skip("builds etcd's server, which takes minutes the first time: make examples runs it, or " + wanted + "=1")

@@ -18,33 +18,33 @@ import (
 	"muster/sim/guest/release"
 )
 
-// Finding is a bug of a released server, or a hunt for any bug of it (see Hunts).
+// Finding is a known bug of a released server, or a search for unknown ones (see Hunts).
 type Finding struct {
-	// Name is its number in the server's tracker: "nats#7564".
+	// Name is the bug's number in the server's issue tracker: "nats#7564".
 	Name string
-	// Lost is what users lose, in half a sentence: "acknowledged messages, and mostly the stream".
+	// Lost names what users lose, as the object of "loses": "acknowledged messages, when all servers lose power".
 	Lost string
-	// Source is where it was reported.
+	// Source is the URL of the bug report.
 	Source string
-	// Has and Mended are builds of the server with and without it. Mended is zero if none is known.
+	// Has is a build of the server with the bug, and Mended a fixed build. Mended is zero if no fix is known.
 	Has, Mended Build
 	// Scenario provokes the bug. Its name is the finding's with a hyphen in place of the #.
 	Scenario scenarios.Scenario
-	// Property is what turns red.
+	// Property is the property that the bug violates.
 	Property checker.Property
-	// Symptom is text in the reason or the evidence that tells this bug from others of the same release.
+	// Symptom is text in the verdict's reason or evidence that distinguishes this bug from others in the same release.
 	Symptom string
 
 	// vary draws a hunt's cluster, load and faults.
 	vary func(*scenarios.Scenario, *rand.Rand)
-	// ownsStorage is set if the code that writes to disk is the server's. The seed of its hunt then chooses the disk.
+	// ownsStorage is set if the server's own code writes to disk. The hunt's seed then chooses the disk model.
 	ownsStorage bool
 }
 
-// IsHunt reports whether it looks for any bug, and knows of none.
+// IsHunt reports whether f is a search for unknown bugs rather than a known bug.
 func (f Finding) IsHunt() bool { return f.Property == "" }
 
-// IsMended reports whether a release or a setting is known to avoid the bug.
+// IsMended reports whether a release or a setting is known to fix the bug.
 func (f Finding) IsMended() bool { return f.Mended != Build{} }
 
 // Resembles returns the other known bugs of the server that have a verdict's symptom. Their cause may differ.
@@ -64,7 +64,7 @@ func (f Finding) Shows(v checker.Verdict) bool {
 		(strings.Contains(v.Reason, f.Symptom) || slices.ContainsFunc(v.Evidence, says))
 }
 
-// in returns the finding with a scenario, to which it adds what follows from the finding: name, source and verdict.
+// in returns f with the scenario s, whose name, source and expected verdict it fills in.
 func (f Finding) in(s scenarios.Scenario) Finding {
 	s.Name, s.Source, s.Command = strings.ReplaceAll(f.Name, "#", "-"), f.Source, "find"
 	server, _, _ := strings.Cut(f.Has.String(), " ")
@@ -76,7 +76,7 @@ func (f Finding) in(s scenarios.Scenario) Finding {
 	return f
 }
 
-// holding expects properties to hold, in a run that tested enough.
+// holding expects the properties to hold, and checker.Exercised as well.
 func holding(properties ...checker.Property) scenarios.Expect {
 	expect := scenarios.Expect{checker.Exercised: checker.Holds}
 	for _, property := range properties {
@@ -85,11 +85,11 @@ func holding(properties ...checker.Property) scenarios.Expect {
 	return expect
 }
 
-// Build is a release of a server, set up in one way.
+// Build is a release of a server with a particular configuration.
 type Build struct {
 	Kind    Kind
 	Version string
-	// Settings are lines of its configuration besides those that a cluster needs; empty for the defaults.
+	// Settings is configuration beyond what a cluster needs; empty for the defaults.
 	Settings string
 }
 
@@ -97,7 +97,7 @@ type Build struct {
 type Kind interface {
 	// Release returns where a version comes from.
 	Release(version string) release.Release
-	// Clients returns the main package, in muster's source tree, that plays its clients.
+	// Clients returns the main package, in muster's source tree, that runs the server's clients.
 	Clients() string
 	// Server returns how the nodes of a cluster start.
 	Server(settings string) simulated.Server
@@ -118,7 +118,7 @@ func (b Build) String() string {
 // All returns the known bugs, server by server.
 func All() []Finding { return slices.Concat(ofNATS(), ofEtcd(), ofRaft()) }
 
-// Find returns the finding of a name, as trackers write it or with a hyphen: "nats#7564", "nats-7564".
+// Find returns the finding with the given name, written with # or a hyphen: "nats#7564", "nats-7564".
 func Find(name string) (Finding, error) {
 	var names []string
 	for _, f := range slices.Concat(All(), Hunts()) {
@@ -127,16 +127,16 @@ func Find(name string) (Finding, error) {
 		}
 		names = append(names, f.Name)
 	}
-	return Finding{}, fmt.Errorf("there is no finding %q: want one of %s", name, strings.Join(names, ", "))
+	return Finding{}, fmt.Errorf("unknown finding %q; choose one of %s", name, strings.Join(names, ", "))
 }
 
-// With returns the finding with a fixed scenario in place of its own, such as a reduced one.
+// With returns the finding with its scenario replaced by s, such as a shrunk one. A hunt no longer varies it.
 func (f Finding) With(s scenarios.Scenario) Finding {
 	f.Scenario, f.vary = s, nil
 	return f
 }
 
-// On returns the scenario of a seed on a build. It expects a violation only of the build that is known to have the bug.
+// On returns the scenario for a build and a seed. It expects a violation only on the build known to have the bug.
 func (f Finding) On(build Build, seed uint64) scenarios.Scenario {
 	s := f.Scenario
 	s.Expect = holding(slices.Collect(maps.Keys(s.Expect))...)
@@ -152,7 +152,7 @@ func (f Finding) On(build Build, seed uint64) scenarios.Scenario {
 	return s
 }
 
-// Release returns the build that has the bug, in another version.
+// Release returns the build Has with its version replaced.
 func (f Finding) Release(version string) Build {
 	build := f.Has
 	build.Version = version
@@ -176,8 +176,8 @@ const (
 	optionVersion = "server-version"
 )
 
-// Programs builds the server and its clients for simulated machines, from muster's source tree at root. What is built
-// stays in a cache (guest.Options.Cache).
+// Programs builds the server and its clients for simulated machines, from muster's source tree at root. The results are
+// cached (guest.Options.Cache).
 func (f Finding) Programs(
 	ctx context.Context, build Build, root, cache string, notes io.Writer,
 ) (*simulated.Programs, error) {
@@ -196,7 +196,7 @@ func (f Finding) Programs(
 	return simulated.ServerPrograms(ctx, server, clients)
 }
 
-// Of returns the finding that a run is of, and the build that its nodes ran; ok is false for other runs.
+// Of returns the finding that a run belongs to, and the build that its nodes ran; ok is false for other runs.
 func Of(r run.Run) (f Finding, build Build, ok bool) {
 	f, err := Find(strings.TrimSuffix(r.Scenario, shrink.Suffix))
 	version := r.Options[optionVersion]

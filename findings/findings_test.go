@@ -13,7 +13,7 @@ import (
 	"muster/scenarios"
 )
 
-// Every finding can be run, by both ways to write its name, and says what turns red only with the bug.
+// Every finding can be run, under both spellings of its name, and expects a violation only with the bug.
 func TestFindings(t *testing.T) {
 	require.NotEmpty(t, findings.All())
 	for _, f := range findings.All() {
@@ -40,16 +40,16 @@ func TestFindings(t *testing.T) {
 			}
 			page, err := os.ReadFile("../docs/findings.md")
 			require.NoError(t, err)
-			require.Contains(t, string(page), f.Name, "docs/findings.md tells of it")
+			require.Contains(t, string(page), f.Name, "docs/findings.md must mention it")
 		})
 	}
 	_, err := findings.Find("nats#1")
-	require.ErrorContains(t, err, "want one of nats#7564")
+	require.ErrorContains(t, err, "choose one of nats#7564")
 }
 
 // A bug is shown only by its own symptom; a hunt takes any violation.
 func TestShows(t *testing.T) {
-	red := func(property checker.Property, reason, evidence string) checker.Verdict {
+	violated := func(property checker.Property, reason, evidence string) checker.Verdict {
 		return checker.Verdict{
 			Property: property, Outcome: checker.Violated, Reason: reason,
 			Evidence: []checker.Evidence{{Text: evidence}},
@@ -60,11 +60,11 @@ func TestShows(t *testing.T) {
 		verdict checker.Verdict
 		want    bool
 	}{
-		{"etcd#15271", red(checker.Watched, "a change comes twice (unique)", ""), true},
-		{"etcd#15220", red(checker.Watched, "a change comes twice (unique)", ""), false},
-		{"raft#429", red(checker.Running, "", "panic: log not found"), true},
-		{"raft#429", red(checker.Running, "", "panic: failed to save current term"), false},
-		{"raft", red(checker.Running, "", "panic: failed to save current term"), true},
+		{"etcd#15271", violated(checker.Watched, "a change comes twice (unique)", ""), true},
+		{"etcd#15220", violated(checker.Watched, "a change comes twice (unique)", ""), false},
+		{"raft#429", violated(checker.Running, "", "panic: log not found"), true},
+		{"raft#429", violated(checker.Running, "", "panic: failed to save current term"), false},
+		{"raft", violated(checker.Running, "", "panic: failed to save current term"), true},
 		{"raft", checker.Verdict{Property: checker.Alike, Outcome: checker.Undecided}, false},
 	} {
 		f, err := findings.Find(test.finding)

@@ -11,13 +11,14 @@ import (
 	"muster/scenarios"
 )
 
-// Hunts returns a search for unknown bugs of each server, named as the server. Has is a recent release, configured to
-// avoid its known bugs where a setting can. Source documents what the server promises.
+// Hunts returns a search for unknown bugs for each server, named after the server. Has is a recent release, configured
+// to avoid its known bugs where a setting can. Source documents the server's guarantees.
 func Hunts() []Finding { return []Finding{natsHunt(), etcdHunt(), raftHunt(), serfHunt()} }
 
-// hunt completes a hunt whose vary draws cluster and load. It adds drawn faults, those of every hunt and more.
+// hunt completes a hunt whose vary function draws the cluster and the load. It adds random faults, of the kinds that
+// all hunts use and of the kinds in more.
 func (f Finding) hunt(s scenarios.Scenario, more ...run.Kind) Finding {
-	s.Claim = "The server keeps its promises under faults drawn at random."
+	s.Claim = "The server keeps its guarantees under random faults."
 	s.Expect = s.Expect.With(holding(checker.Stored, checker.Running))
 	vary := f.vary
 	f.vary = func(s *scenarios.Scenario, random *rand.Rand) {
@@ -51,7 +52,7 @@ func natsHunt() Finding {
 }
 
 func etcdHunt() Finding {
-	// Unlike flags, variables do not stop a release that lacks them.
+	// A release ignores environment variables that it does not know, but refuses unknown flags.
 	const snapshots = "ETCD_SNAPSHOT_COUNT=20 ETCD_SNAPSHOT_CATCHUP_ENTRIES=5"
 	s := writing("", 43*time.Second)
 	s.Bounds.Converge, s.Expect = 25*time.Second, holding(checker.KeysLinearizable)
@@ -84,7 +85,7 @@ func raftHunt() Finding {
 	}.hunt(s, run.KindDiskErrors)
 }
 
-// varyKeys draws one of the cluster sizes, and how clients use a linearizable store of keys.
+// varyKeys draws one of the cluster sizes, and a workload for a linearizable key-value store.
 func varyKeys(s *scenarios.Scenario, random *rand.Rand, sizes ...int) {
 	if s.Cluster.Nodes = oneOf(random, sizes...); s.Cluster.Nodes > 1 {
 		s.Expect[checker.Alike] = checker.Holds

@@ -23,7 +23,7 @@ func (nats) Release(version string) release.Release {
 
 func (nats) Clients() string { return "findings/clients/nats" }
 
-// natsFile is the configuration of a node, as the documentation of JetStream clustering has it.
+// natsFile is the configuration of a node, as in the documentation of JetStream clustering.
 const natsFile = `server_name: %s
 listen: "%s"
 jetstream {
@@ -62,8 +62,8 @@ func publishing(stop time.Duration) model.Load {
 	}
 }
 
-// everybody are the three nodes of a cluster.
-var everybody = []scenarios.Role{scenarios.Node(1), scenarios.Node(2), scenarios.Node(3)}
+// allNodes are the three nodes of a cluster.
+var allNodes = []scenarios.Role{scenarios.Node(1), scenarios.Node(2), scenarios.Node(3)}
 
 func natsIssue(number int) string {
 	return fmt.Sprintf("https://github.com/nats-io/nats-server/issues/%d", number)
@@ -85,22 +85,22 @@ func ofNATS() []Finding {
 }
 
 func natsPowerCut() Finding {
-	s := streaming("A stream keeps what it acknowledged, also if all its servers lose power.",
+	s := streaming("A stream keeps acknowledged messages even if all its servers lose power.",
 		30*time.Second, time.Minute)
 	s.Plan = scenarios.Plan{
-		scenarios.Around(10*time.Second, 20*time.Second, scenarios.Crash(everybody...)),
+		scenarios.Around(10*time.Second, 20*time.Second, scenarios.Crash(allNodes...)),
 		scenarios.At(32*time.Second, scenarios.Restart(scenarios.Victims)),
 	}
 	return Finding{
 		Name: "nats#7564", Source: natsIssue(7564),
-		Lost: "acknowledged messages, and mostly the stream that held them, if all servers lose power at once",
+		Lost: "acknowledged messages, and usually their stream, when all servers lose power at once",
 		Has:  Build{nats{}, "v2.12.3", ""}, Mended: Build{nats{}, "v2.12.3", synced},
 		Property: checker.Stored, Symptom: "writes are gone",
 	}.in(s)
 }
 
 func natsSplitBrain() Finding {
-	s := streaming("A stream keeps what it acknowledged, also if one replica loses power while others stand still.",
+	s := streaming("A stream keeps acknowledged messages even if one replica loses power while others are paused.",
 		190*time.Second, 235*time.Second)
 	s.Load.OperationsPerSecond, s.Load.ObserveInterval = 10, 20*time.Second
 	first, second, third := scenarios.Node(1), scenarios.Node(2), scenarios.Node(3)
@@ -114,14 +114,14 @@ func natsSplitBrain() Finding {
 	}
 	return Finding{
 		Name: "nats#7567", Source: natsIssue(7567),
-		Lost: "acknowledged messages, each at some servers for good, if one loses power and others pause",
+		Lost: "acknowledged messages, permanently on some servers, when one loses power and others pause",
 		Has:  Build{nats{}, "v2.12.3", ""}, Mended: Build{nats{}, "v2.12.3", synced},
 		Property: checker.Stored, Symptom: "differ for good",
 	}.in(s)
 }
 
 func natsOldValues() Finding {
-	s := streaming("While servers are restarted one by one, nobody reads an old value of a key.",
+	s := streaming("No client reads a stale value during a rolling restart.",
 		165*time.Second, 170*time.Second)
 	s.Cluster, s.Load.Store, s.Load.ReadShare, s.Bounds.Sync = scenarios.Nodes(5), model.Keys, 0.95, time.Second
 	for number := range 5 {
@@ -132,17 +132,17 @@ func natsOldValues() Finding {
 	}
 	return Finding{
 		Name: "nats#4351", Source: natsIssue(4351),
-		Lost: "the present: after a restart of one server after the other, reads of a key show old values",
+		Lost: "read freshness: reads return stale values after a rolling restart",
 		Has:  Build{nats{}, "v2.9.20", ""}, Mended: Build{nats{}, "v2.12.3", ""},
 		Property: checker.Fresh, Symptom: "show the past",
 	}.in(s)
 }
 
 func natsKilled() Finding {
-	s := streaming("A stream keeps what it acknowledged while its servers are cut off and killed in turn.",
+	s := streaming("A stream keeps acknowledged messages while its servers are isolated and killed in turn.",
 		60*time.Second, 100*time.Second)
 	s.Load.OperationsPerSecond, s.Load.ObserveInterval, s.Bounds.Converge = 5, 10*time.Second, 20*time.Second
-	for i, node := range everybody { // each returns with an old log and a new term
+	for i, node := range allNodes { // each returns with an old log and a new term
 		at := time.Duration(6+18*i) * time.Second
 		s.Plan = append(s.Plan,
 			scenarios.At(at, scenarios.Isolate(node)),
@@ -152,7 +152,7 @@ func natsKilled() Finding {
 	}
 	return Finding{
 		Name: "nats#4174", Source: natsIssue(4174),
-		Lost: "acknowledged messages, each at some servers for good, after servers were cut off and killed",
+		Lost: "acknowledged messages, permanently on some servers, after servers are isolated and killed",
 		Has:  Build{nats{}, "v2.9.17", ""}, Mended: Build{nats{}, "v2.12.3", ""},
 		Property: checker.Stored, Symptom: "differ for good",
 	}.in(s)

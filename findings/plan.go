@@ -22,8 +22,8 @@ var (
 // shutdownTime is how long a server gets between SIGTERM and its restart.
 const shutdownTime = 12 * time.Second
 
-// planner draws the faults of one run of a hunt. It is harsher than scenarios.Draw: faults overlap, strike majorities,
-// and follow each other while a server still recovers.
+// planner draws the faults of one run of a hunt. It is harsher than scenarios.Draw: faults overlap, hit majorities, and
+// follow each other while a server is still recovering.
 type planner struct {
 	random *rand.Rand
 	nodes  []scenarios.Role
@@ -33,14 +33,14 @@ type planner struct {
 	busy map[scenarios.Role]time.Duration
 }
 
-// drawPlan returns faults between from and until, all undone by then. It uses only a few of the kinds, so that each
-// strikes often (swarm testing).
+// drawPlan returns faults between from and until, all undone by until. It uses only a few of the kinds, so that each is
+// injected often (swarm testing).
 func drawPlan(random *rand.Rand, nodes int, kinds []run.Kind, from, until time.Duration) scenarios.Plan {
 	p := planner{random: random, until: until, busy: map[scenarios.Role]time.Duration{}}
 	for number := range nodes {
 		p.nodes = append(p.nodes, scenarios.Node(number+1))
 	}
-	// A simulated sync takes no time by default, so no fault would strike during one.
+	// A simulated sync takes no time by default, so no fault would occur during one.
 	if delay := oneOf[time.Duration](random, 0, 2, 10, 40) * time.Millisecond; delay > 0 {
 		for _, node := range p.nodes {
 			p.add(from, until, scenarios.SlowDisk(node, delay))
@@ -53,7 +53,7 @@ func drawPlan(random *rand.Rand, nodes int, kinds []run.Kind, from, until time.D
 	unit := max(1, until/time.Minute) * time.Second // longer runs have longer faults, not more
 	longestGap := oneOf[time.Duration](random, 3, 6, 12) * unit
 	for at := from + p.upTo(longestGap); at < until-time.Second; at += p.upTo(longestGap) {
-		p.strike(oneOf(random, swarm...), at, min(until, at+p.upTo(16*unit)))
+		p.addFault(oneOf(random, swarm...), at, min(until, at+p.upTo(16*unit)))
 	}
 	slices.SortStableFunc(p.plan, func(a, b scenarios.Step) int { return cmp.Compare(a.At, b.At) })
 	return p.plan
@@ -64,8 +64,8 @@ func (p *planner) upTo(longest time.Duration) time.Duration {
 	return time.Duration(1+p.random.Int64N(longest.Milliseconds()>>p.random.IntN(3))) * time.Millisecond
 }
 
-// strike adds a fault of a kind, unless its victims are busy or the time is too short for it.
-func (p *planner) strike(kind run.Kind, at, end time.Duration) {
+// addFault adds a fault of a kind, unless its victims are busy or there is too little time for it.
+func (p *planner) addFault(kind run.Kind, at, end time.Duration) {
 	nodes := slices.Clone(p.nodes)
 	p.random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
 	if kind.Family() == run.NetworkFamily {

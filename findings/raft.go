@@ -12,7 +12,7 @@ import (
 	"muster/sim/guest/release"
 )
 
-// raft is the library hashicorp/raft, under a small store of keys. Settings are members of a JSON object.
+// raft is the library hashicorp/raft, inside a small key-value store. Settings are members of a JSON object.
 type raft struct{}
 
 //go:embed _raftkv/main.go
@@ -40,7 +40,7 @@ func (raft) Server(settings string) simulated.Server {
 	}
 }
 
-// noPipeline is the setting that avoids a bug that no release has mended.
+// noPipeline is the setting that avoids a bug that no release has fixed.
 const noPipeline = `"MaxRPCsInFlight": 1`
 
 // frequentSnapshots makes a member compact its log every few seconds. By default that takes minutes and 8,192 writes.
@@ -62,9 +62,9 @@ func failingFollower(claim string, lasts time.Duration) scenarios.Scenario {
 }
 
 func raftHoleInLog() Finding {
-	s := failingFollower("A follower whose disk has refused some writes can start again.", 18*time.Second)
+	s := failingFollower("A follower can restart after some of its disk writes have failed.", 18*time.Second)
 	s.Plan = append(s.Plan,
-		scenarios.At(13*time.Second, scenarios.Kill(everybody...)),
+		scenarios.At(13*time.Second, scenarios.Kill(allNodes...)),
 		scenarios.At(14*time.Second, scenarios.Restart(scenarios.Victims)))
 	return Finding{
 		Name: "raft#429", Source: "https://github.com/hashicorp/raft/issues/429",
@@ -75,11 +75,11 @@ func raftHoleInLog() Finding {
 }
 
 func raftStuckPipeline() Finding {
-	s := failingFollower("A follower whose disk has refused some writes catches up.", 45*time.Second)
+	s := failingFollower("A follower catches up after some of its disk writes have failed.", 45*time.Second)
 	s.Bounds.Converge = 30 * time.Second // longer than the transport's timeout and the longest backoff together
 	return Finding{
 		Name: "raft#612", Source: "https://github.com/hashicorp/raft/issues/612",
-		Lost: "a replica: after a failed write a follower gets heartbeats, and no entry any more",
+		Lost: "a replica: after a failed write, a follower receives heartbeats but no more entries",
 		Has:  Build{raft{}, "v1.7.3", ""}, Mended: Build{raft{}, "v1.7.3", noPipeline},
 		Property: checker.Alike, Symptom: "stays behind",
 	}.in(s)

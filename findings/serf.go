@@ -9,8 +9,7 @@ import (
 	"muster/sim/guest/release"
 )
 
-// serf is the library hashicorp/serf, and memberlist below it, under a small agent. Settings are members of a JSON
-// object.
+// serf is the library hashicorp/serf, with memberlist, inside a small agent. Settings are members of a JSON object.
 type serf struct{}
 
 //go:embed _serftags/main.go
@@ -20,13 +19,13 @@ func (serf) Release(version string) release.Release {
 	return release.Release{Module: "github.com/hashicorp/serf", Version: version, Main: serfAgent}
 }
 
-// Clients returns those of the store on hashicorp/raft, whose protocol the agent speaks.
+// Clients returns the clients of raftkv, because the agent speaks the same protocol.
 func (serf) Clients() string { return raft{}.Clients() }
 
 func (serf) Server(settings string) simulated.Server { return raft{}.Server(settings) }
 
-// tagging returns a scenario in which clients set the members' tags until stop. Serf promises no time for convergence.
-// It gets ten rounds of its full state sync and its reconnects, which come every 30 s.
+// tagging returns a scenario in which clients set the members' tags until stop. Serf guarantees no convergence time, so
+// the bound allows ten rounds of its full state sync and its reconnects, which happen every 30 s.
 func tagging(claim string, stop time.Duration) scenarios.Scenario {
 	s := writing(claim, stop+6*time.Minute)
 	s.Load.OperationsPerSecond, s.Load.Stop, s.Load.ObserveInterval = 2, stop, 20*time.Second

@@ -24,7 +24,7 @@ func TestFindingsAreListed(t *testing.T) {
 		require.Contains(t, stdout, f.Source)
 	}
 	for want, arguments := range map[string][]string{
-		"want one of nats#7564":    {"find", "nats#1"},
+		"choose one of nats#7564":  {"find", "nats#1"},
 		"want at least 1":          {"find", "nats#7564", "--seeds", "0"},
 		"want one of them":         {"find", "nats#7564", "--mended", "--release", "v2.12.1"},
 		"nothing is known to mend": {"find", "etcd", "--mended"},

@@ -1,6 +1,6 @@
-// Command raftkv is a store of keys on hashicorp/raft, made of the library's usual parts: its TCP transport, its
-// snapshot files, and raft-boltdb behind its log cache. It is built in a module of its own for each release of the
-// library, and runs on any computer that it may write ./data on.
+// Command raftkv is a key-value store on hashicorp/raft, built from the library's usual parts: its TCP transport, its
+// snapshot files, and raft-boltdb behind its log cache. It is built in a separate module for each release of the
+// library, and runs anywhere it can write to ./data.
 //
 //	raftkv SETTINGS OWN-IP MEMBER-IP…
 //
@@ -34,7 +34,7 @@ const (
 
 func main() {
 	if len(os.Args) < 4 {
-		log.Fatal("want: raftkv SETTINGS OWN-IP MEMBER-IP…")
+		log.Fatal("usage: raftkv SETTINGS OWN-IP MEMBER-IP…")
 	}
 	s := &server{store: store{Keys: map[string]entry{}}}
 	if err := s.start([]byte(os.Args[1]), os.Args[2], os.Args[3:]); err != nil {
@@ -101,7 +101,7 @@ func syncFolder(path string) error {
 	return errors.Join(folder.Sync(), folder.Close())
 }
 
-// term returns the current term, which older releases tell in no other way.
+// term returns the current term. Older releases expose it only through Stats.
 func (s *server) term() uint64 {
 	term, _ := strconv.ParseUint(s.raft.Stats()["term"], 10, 64)
 	return term

@@ -41,7 +41,7 @@ type entry struct{ Key, Value string }
 
 func main() {
 	if len(os.Args) < 4 {
-		log.Fatal("want: serftags SETTINGS OWN-IP MEMBER-IP…")
+		log.Fatal("usage: serftags SETTINGS OWN-IP MEMBER-IP…")
 	}
 	terminated := make(chan os.Signal, 1)
 	signal.Notify(terminated, syscall.SIGTERM)

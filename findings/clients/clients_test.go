@@ -47,7 +47,7 @@ func (s *server) Do(ctx context.Context, call model.Call, asked kv.Data) (kv.Dat
 }
 
 // What clients did and saw becomes a history: each value is written once, and what got no answer stays open.
-func TestClientsTellWhatTheyDo(t *testing.T) {
+func TestClientsRecordTheirOperations(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var output bytes.Buffer
 		load := model.Load{
@@ -56,7 +56,7 @@ func TestClientsTellWhatTheyDo(t *testing.T) {
 		}
 		require.NoError(t, load.Validate())
 		began := time.Now()
-		p := &play{urls: []string{"n1"}, load: load, began: began, output: &output, prepared: make(chan struct{})}
+		p := &workload{urls: []string{"n1"}, load: load, began: began, output: &output, prepared: make(chan struct{})}
 		w := p.newWorker("c", 0)
 		w.client = &server{keys: map[string]kv.Entry{}}
 		w.work()
@@ -83,7 +83,7 @@ func TestClientsTellWhatTheyDo(t *testing.T) {
 // A failed compare is a read, so its record keeps the answer.
 func TestFailedCompareIsRecorded(t *testing.T) {
 	var output bytes.Buffer
-	p := &play{urls: []string{"n1"}, load: model.Load{Timeout: time.Minute}, output: &output}
+	p := &workload{urls: []string{"n1"}, load: model.Load{Timeout: time.Minute}, output: &output}
 	w := p.newWorker("c", 0)
 	w.client = &server{keys: map[string]kv.Entry{}}
 	w.do(model.Put, kv.Data{Key: "k", Value: "a"})

@@ -1,3 +1,4 @@
-// Package clients runs a load (model.Load.Store) against a server of keys or streams, and prints the history. A main
-// package for each server supplies the official client library. Nothing here knows of the simulator or of a bug.
+// Package clients runs a workload (model.Load.Store) against a key-value or stream server, and prints the history. A
+// main package for each server supplies the official client library. The clients know nothing about the simulator or
+// any particular bug.
 package clients

@@ -19,7 +19,7 @@ import (
 	"muster/model/kv"
 )
 
-// Client is one client's connection, by the official library.
+// Client is one client's connection, made with the official library.
 type Client interface {
 	// Prepare creates the store if it does not exist.
 	Prepare(ctx context.Context, store string) error
@@ -30,27 +30,28 @@ type Client interface {
 
 // Inspector is a Client that can read its server's local replica.
 type Inspector interface {
-	// Inspect returns all keys of a store in their order, and the revision that the replica has reached.
+	// Inspect returns all keys of a store in order, and the revision that the replica has reached.
 	Inspect(ctx context.Context, store string) (kv.Data, error)
 }
 
-// ErrRefused is the error of an operation that certainly did nothing.
+// ErrRefused is the error of an operation that definitely had no effect.
 var ErrRefused = errors.New("refused")
 
 // ErrMismatch is the error of a swap whose key is not at the expected revision. It wraps ErrRefused.
 var ErrMismatch = fmt.Errorf("%w: the key has another revision", ErrRefused)
 
-// Connect makes a client that prefers the first of some servers and may go to the others. It does not wait for them.
+// Connect creates a client that prefers the first URL and may fail over to the others. It does not wait for a
+// connection.
 type Connect func(name string, urls []string, load model.Load) (Client, error)
 
-// play is what the clients of a program share.
-type play struct {
+// workload is the state that all clients of a program share.
+type workload struct {
 	nodes, urls []string
 	load        model.Load
 	seed        uint64
 	connect     Connect
 	began       time.Time
-	// servers has a connection to each server alone, for the clients that choose theirs.
+	// servers holds one connection per server, for the clients that choose their server themselves.
 	servers []Client
 	// prepared is closed once the store exists.
 	prepared chan struct{}
@@ -60,13 +61,13 @@ type play struct {
 	output io.Writer
 }
 
-// Main is the main function of a program that plays the clients of one kind of server. It takes the flags --nodes
-// NAME=URL,…, --load JSON and --seed NUMBER, and plays until it is killed.
+// Main is the main function of a program that runs the clients of one kind of server. It takes the flags --nodes
+// NAME=URL,…, --load JSON and --seed NUMBER, and runs until it is killed.
 func Main(connect Connect) {
 	nodes := flag.String("nodes", "", "the servers: `NAME=URL,…`")
-	load := flag.String("load", "", "what the clients do: `JSON` of model.Load")
-	p := &play{connect: connect, began: time.Now(), output: os.Stdout, prepared: make(chan struct{})}
-	flag.Uint64Var(&p.seed, "seed", 1, "what the clients draw their choices from")
+	load := flag.String("load", "", "the workload: a model.Load as `JSON`")
+	p := &workload{connect: connect, began: time.Now(), output: os.Stdout, prepared: make(chan struct{})}
+	flag.Uint64Var(&p.seed, "seed", 1, "seed for the clients' random choices")
 	flag.Parse()
 	err := json.Unmarshal([]byte(*load), &p.load)
 	if err == nil {
@@ -75,7 +76,7 @@ func Main(connect Connect) {
 	for node := range strings.SplitSeq(*nodes, ",") {
 		name, url, found := strings.Cut(node, "=")
 		if !found {
-			err = errors.Join(err, fmt.Errorf("--nodes: %q: want NAME=URL", node))
+			err = errors.Join(err, fmt.Errorf("--nodes: %q: must be NAME=URL", node))
 		}
 		p.nodes, p.urls = append(p.nodes, name), append(p.urls, url)
 	}
@@ -87,7 +88,7 @@ func Main(connect Connect) {
 }
 
 // run starts all clients. It returns only if one cannot start.
-func (p *play) run() error {
+func (p *workload) run() error {
 	readers, compactors := 0, 0
 	if p.load.ObserveInterval > 0 {
 		readers = len(p.urls)
@@ -106,7 +107,7 @@ func (p *play) run() error {
 		name  string
 		count int
 		do    func(*worker)
-		roams bool // it has a connection of its own, and the library chooses the server
+		roams bool // it has its own connection, and the library chooses the server
 	}{
 		{"c", p.load.PersistentClients, (*worker).work, true},
 		{"reader", readers, (*worker).read, true},
@@ -130,17 +131,18 @@ func (p *play) run() error {
 	select {}
 }
 
-// newWorker returns one of the clients of a role, counted from 0. They prefer the servers in turn.
-func (p *play) newWorker(role string, number int) *worker {
+// newWorker returns the client of a role with the given number, counted from 0. Preferred servers are assigned
+// round-robin.
+func (p *workload) newWorker(role string, number int) *worker {
 	name := fmt.Sprintf("%s%d", role, number+1)
 	own := fnv.New64a()
 	own.Write([]byte(name))
 	random := rand.New(rand.NewPCG(p.seed, own.Sum64()))
-	return &worker{play: p, name: name, number: number, at: number % len(p.urls), random: random}
+	return &worker{workload: p, name: name, number: number, at: number % len(p.urls), random: random}
 }
 
 // print writes a record as one line. If that fails it exits, since the history would lack operations.
-func (p *play) print(record model.Record) {
+func (p *workload) print(record model.Record) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	line, err := record.AppendJSON(nil)

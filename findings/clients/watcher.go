@@ -11,9 +11,9 @@ import (
 
 // Watcher is a Client whose server streams changes.
 type Watcher interface {
-	// Watch passes a store's changes from a revision on to tell, in the server's order, until ctx or the server ends
-	// the watch. If the revision is compacted, it returns the oldest one that is left.
-	Watch(ctx context.Context, asked kv.Data, tell func(kv.Data)) (oldest uint64, err error)
+	// Watch calls notify with a store's changes, starting at a revision and in the server's order, until ctx or the
+	// server ends the watch. If the revision has been compacted, it returns the oldest remaining one.
+	Watch(ctx context.Context, asked kv.Data, notify func(kv.Data)) (oldest uint64, err error)
 }
 
 // watch subscribes to all keys, or for every fourth subscriber to one. It moves from server to server, and resumes
@@ -25,9 +25,9 @@ func (w *worker) watch() {
 	if w.number%4 == 3 {
 		asked.Key = w.key()
 	}
-	tell := func(told kv.Data) {
-		w.print(model.Record{Client: w.name, Op: w.op, Phase: model.Event, Call: model.Watched, Data: &told})
-		for _, e := range told.Entries {
+	notify := func(changes kv.Data) {
+		w.print(model.Record{Client: w.name, Op: w.op, Phase: model.Event, Call: model.Watched, Data: &changes})
+		for _, e := range changes.Entries {
 			asked.Revision = max(asked.Revision, e.Revision+1)
 		}
 	}
@@ -39,7 +39,7 @@ func (w *worker) watch() {
 		lasts := w.about(cmp.Or(w.load.WatchFor, stay))
 		w.record(model.Record{Call: model.Watch, Node: w.nodes[w.at], Data: &asked}, lasts,
 			func(ctx context.Context) (kv.Data, string, error) {
-				oldest, err := watcher.Watch(ctx, asked, tell)
+				oldest, err := watcher.Watch(ctx, asked, notify)
 				asked.Revision = max(asked.Revision, oldest)
 				return kv.Data{}, w.nodes[w.at], err
 			})

@@ -16,7 +16,7 @@ const store = "orders"
 
 // worker is one client. It does one thing at a time.
 type worker struct {
-	*play
+	*workload
 	name   string
 	number int // among those of its role
 	at     int // the server that it prefers
@@ -25,13 +25,13 @@ type worker struct {
 	op     int64
 }
 
-// moveOn takes the client to the next server.
+// moveOn switches the client to the next server.
 func (w *worker) moveOn() {
 	w.at = (w.at + 1) % len(w.servers)
 	w.client = w.servers[w.at]
 }
 
-// about draws a time between half and one and a half of a mean.
+// about returns a random duration between 0.5 and 1.5 times mean.
 func (w *worker) about(mean time.Duration) time.Duration {
 	return mean/2 + time.Duration(w.random.Int64N(int64(mean)+1))
 }
@@ -69,7 +69,7 @@ func (w *worker) work() {
 	}
 }
 
-// step draws what to do, and does it.
+// step runs one random operation.
 func (w *worker) step() {
 	key := kv.Data{Store: store, Key: w.key()}
 	write := key
@@ -137,7 +137,7 @@ func (w *worker) do(call model.Call, asked kv.Data) (kv.Data, model.Phase) {
 		func(ctx context.Context) (kv.Data, string, error) { return w.client.Do(ctx, call, asked) })
 }
 
-// record runs an operation between the records of its invocation and its end.
+// record runs an operation, and records its invocation and its completion.
 func (w *worker) record(
 	r model.Record, timeout time.Duration, operation func(context.Context) (answer kv.Data, node string, err error),
 ) (kv.Data, model.Phase) {

@@ -1,5 +1,5 @@
-// Command etcd plays the clients of an etcd cluster: they write and read keys, compare and swap, watch, compact and
-// hold leases. It uses the official client, unmodified, as its documentation shows it.
+// Command etcd runs the clients of an etcd cluster: they write and read keys, compare and swap, watch, compact and hold
+// leases. It uses the official client, unmodified and as documented.
 package main
 
 import (
@@ -33,7 +33,7 @@ func connect(_ string, urls []string, _ model.Load) (clients.Client, error) {
 	return client{c}, err
 }
 
-// Prepare waits for a cluster that writes.
+// Prepare waits until the cluster accepts writes.
 func (c client) Prepare(ctx context.Context, store string) error {
 	_, err := c.Delete(ctx, store)
 	return err
@@ -135,38 +135,38 @@ func (c client) grant(ctx context.Context, asked kv.Data) (kv.Data, error) {
 	return kv.Data{Lease: int64(lease.ID), Revision: uint64(written.Header.Revision)}, nil
 }
 
-// Watch streams changes from a revision on. Like a cache, it requests progress at once and every few seconds.
-func (c client) Watch(ctx context.Context, asked kv.Data, tell func(kv.Data)) (oldest uint64, err error) {
+// Watch streams changes, starting at a revision. Like a cache, it requests progress at once and every few seconds.
+func (c client) Watch(ctx context.Context, asked kv.Data, notify func(kv.Data)) (oldest uint64, err error) {
 	key, options := asked.Key, []clientv3.OpOption{clientv3.WithRev(int64(asked.Revision)), clientv3.WithPrevKV()}
 	if key == "" {
 		key, options = asked.Store, append(options, clientv3.WithPrefix())
 	}
-	stream := clientv3.NewWatcher(c.Client) // of its own, for progress is asked of a whole stream
+	stream := clientv3.NewWatcher(c.Client) // a separate stream, because progress requests apply to a whole stream
 	defer stream.Close()
 	answers := stream.Watch(ctx, key, options...)
 	for ask := time.After(0); ; {
 		select {
 		case <-ask:
-			_ = stream.RequestProgress(ctx) // if the stream is broken, its answers say so
+			_ = stream.RequestProgress(ctx) // a broken stream reports its error in answers
 			ask = time.After(3 * time.Second)
 		case answer, open := <-answers:
 			if !open || answer.Err() != nil {
 				return uint64(answer.CompactRevision), answer.Err()
 			}
-			tell(changes(answer))
+			notify(changes(answer))
 		}
 	}
 }
 
 func changes(answer clientv3.WatchResponse) kv.Data {
-	told := kv.Data{Revision: uint64(answer.Header.Revision)}
+	batch := kv.Data{Revision: uint64(answer.Header.Revision)}
 	for _, event := range answer.Events {
 		e := entry(event.Kv)
 		e.Deleted, e.Created = event.Type == clientv3.EventTypeDelete, event.IsCreate()
 		if event.PrevKv != nil {
 			e.Previous = string(event.PrevKv.Value)
 		}
-		told.Entries = append(told.Entries, e)
+		batch.Entries = append(batch.Entries, e)
 	}
-	return told
+	return batch
 }

@@ -1,5 +1,5 @@
-// Command nats plays the clients of a NATS cluster: publishers and consumers of a stream, or users of a key-value
-// bucket, with three replicas on files. It uses the official client, unmodified, as its documentation shows it.
+// Command nats runs the clients of a NATS cluster: publishers and consumers of a stream, or users of a key-value
+// bucket, with three file-backed replicas. It uses the official client, unmodified and as documented.
 package main
 
 import (
@@ -19,7 +19,7 @@ import (
 
 func main() { clients.Main(connect) }
 
-// replicas of a stream or a bucket.
+// replicas is the replication factor of a stream or a bucket.
 const replicas = 3
 
 // client is a connection to a cluster.
@@ -97,7 +97,7 @@ func (c *client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer
 	return answer, "", err
 }
 
-// operation is the header that tells what a message of a bucket's stream does to its key.
+// operation is the header that says what a message in a bucket's stream does to its key.
 const operation = "KV-Operation"
 
 // read returns a stream's messages on some subjects, through a new consumer, and the node that served them.
@@ -141,6 +141,6 @@ func (c *client) read(
 			return answer, node, fmt.Errorf("%d messages did not come: %w", pending, err)
 		}
 	}
-	_ = c.js.DeleteConsumer(ctx, stream, info.Name) // otherwise it goes by itself
+	_ = c.js.DeleteConsumer(ctx, stream, info.Name) // if this fails, the consumer expires
 	return answer, node, nil
 }

@@ -1,4 +1,4 @@
-// Command raft plays the clients of the HTTP stores that package findings builds on hashicorp/raft and serf.
+// Command raft runs the clients of the HTTP stores that package findings builds on hashicorp/raft and serf.
 package main
 
 import (
@@ -16,7 +16,7 @@ import (
 
 func main() { clients.Main(connect) }
 
-// client asks the servers in turn, as behind a load balancer, until it meets one that is responsible.
+// client tries the servers in turn, like a load balancer, until one accepts the request.
 type client struct {
 	http http.Client
 	urls []string
