@@ -12,7 +12,7 @@ import (
 // answerLimit is the longest status answer that is read, in bytes.
 const answerLimit = 1 << 20
 
-// AskJSON sends a request over a new connection and decodes the answer. The body may be empty, and into nil.
+// AskJSON sends a request over a new connection and decodes the JSON response. body may be empty, and into may be nil.
 func AskJSON(ctx context.Context, dial Dial, method, url, body string, into any) error {
 	request, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
 	if err != nil {

@@ -19,7 +19,7 @@ func InstanceAt(address string, instance model.Instance) (model.Instance, error)
 		instance.Port, err = strconv.Atoi(port)
 	}
 	if err != nil {
-		return instance, fmt.Errorf("address %q: want ip:port: %w", address, err)
+		return instance, fmt.Errorf("address %q must be ip:port: %w", address, err)
 	}
 	return instance, nil
 }

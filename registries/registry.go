@@ -11,7 +11,7 @@ import (
 	"muster/model"
 )
 
-// Registry is one kind of registry.
+// Registry is the driver for one kind of registry.
 type Registry interface {
 	// Facts returns the registry's fixed description.
 	Facts() Facts
@@ -24,41 +24,42 @@ type Registry interface {
 	Ask(ctx context.Context, dial Dial, node Member) (State, error)
 }
 
-// Connector is a registry with a client protocol of its own (Facts.Own).
+// Connector is a registry with its own client protocol (Facts.Own).
 type Connector interface {
 	Registry
-	// Connect makes a client. It connects when it is first used.
+	// Connect creates a client, which connects on first use.
 	Connect(options Options) (Client, error)
 }
 
-// Facts are what is fixed of a registry.
+// Facts is the static description of a registry.
 type Facts struct {
-	// Name as commands call it: "etcd".
+	// Name is the registry's name on the command line: "etcd".
 	Name string
-	// Versions are those that have been tried. The first is the default.
+	// Versions are the tested versions. The first is the default.
 	Versions []string
-	// Ports that a node listens on, the clients' first.
+	// Ports are the ports that a node listens on. The first is for clients.
 	Ports []int
 	// Scheme and Path turn a node's address into the URL that users are given. Both may be empty.
 	Scheme, Path string
-	// Use is a first command to try. In it, {nodes} stands for all URLs, {node} for the first, and {hosts} for the bare
-	// addresses.
+	// Use is an example command for using the cluster. In it, {nodes} stands for all URLs, {node} for the first, and
+	// {hosts} for the bare addresses.
 	Use string
-	// Fetching says what it takes to fetch a version, such as "a minute of processor time".
+	// Fetching describes the cost of fetching a version, such as "a minute of CPU time to build".
 	Fetching string
-	// Starts is how long a node may take from its start until it serves, on a busy machine.
+	// Starts is the startup timeout: how long a node may take to become ready on a busy machine.
 	Starts time.Duration
-	// Restarts is how long it usually takes. Scenarios that start nodes again are longer by that.
+	// Restarts is a node's usual startup time. Scenarios that restart nodes are extended by it.
 	Restarts time.Duration
-	// Apart is set if peers identify a node by its host alone, so that no two nodes can share one.
+	// Apart is set if nodes need distinct hosts, because peers identify a node by its host alone.
 	Apart bool
 	// Probes is set if nodes connect to persistent instances to check their health.
 	Probes bool
-	// Own is set if clients need a Connector. Otherwise they speak Nacos's protocols.
+	// Own is set if the registry has a custom protocol, so clients need a Connector. Otherwise they speak Nacos's
+	// protocols.
 	Own bool
 	// Java is set if nodes run on a JVM, whose wall clock libfaketime can move. Go programs bypass the C library.
 	Java bool
-	// Guest is how it runs on simulated machines; nil: it runs live only.
+	// Guest describes how the registry runs on simulated machines. It is nil if it runs live only.
 	Guest    *Guest
 	Promises Promises
 }
@@ -66,26 +67,26 @@ type Facts struct {
 // Guest is what simulated machines need to run a registry that is written in Go. Its Command must not write files
 // itself; it can return them in Command.Files.
 type Guest struct {
-	// Module is the one whose main package is the server.
+	// Module is the Go module whose main package is the server.
 	Module string
 	// Arguments and Environment are added to those of Command.
 	Arguments, Environment []string
-	// Hear parses a line of a node's log. It reports whether the line announces that the node serves, or that its role
-	// has changed. It replaces Ask, whose requests would change the run.
+	// Hear parses a line of a node's log. It reports whether the line announces that the node is ready, or that its
+	// role has changed. It replaces Ask, whose requests would change the run.
 	Hear func(line string) (State, bool)
 }
 
 // Promises are a registry's documented guarantees. What it does not promise is not judged.
 type Promises struct {
-	// Leads says that one node leads, which others replace.
+	// Leads is set if the cluster elects a leader.
 	Leads bool
-	// Lease is the least time for which an instance stays listed after its last renewal. Without faults it is gone
+	// Lease is the minimum time for which an instance stays listed after its last renewal. Without faults it is gone
 	// within Slack after that. Renewal is the interval between renewals.
 	Lease, Slack, Renewal time.Duration
-	// Preserves is set if nodes stop expiring instances when many fall silent at once. Slack does not hold then.
+	// Preserves is set if nodes stop expiring instances when many stop renewing at once. Slack does not apply then.
 	Preserves bool
-	// Bound is set if an instance can be renewed only at the node that registered it. A client that changes its node
-	// registers again, and the old entry stays for a lease.
+	// Bound is set for node affinity: an instance can be renewed only at the node that registered it. A client that
+	// switches nodes registers again, and the old entry stays until its lease expires.
 	Bound bool
 	// Breaks is set if writes in flight during a failover have unknown outcomes.
 	Breaks bool
@@ -98,7 +99,7 @@ type Promises struct {
 	// Reconciles is set if the lists converge eventually, but nothing is promised about what they contain. Agrees
 	// implies it.
 	Reconciles bool
-	// Converges is how long convergence may take; 0: as long as at Nacos (checker.DefaultBounds).
+	// Converges is how long convergence may take. Zero means Nacos's bound (checker.DefaultBounds).
 	Converges time.Duration
 	// MayOmit is set if, despite Agrees, a node may omit instances whose renewals it acknowledges during a fault.
 	MayOmit bool
@@ -113,7 +114,7 @@ type Promises struct {
 // Member is a node of a cluster and where it listens.
 type Member struct {
 	Name, Host string
-	// Ports in the order of Facts.Ports.
+	// Ports are in the order of Facts.Ports.
 	Ports []int
 }
 
@@ -122,7 +123,7 @@ func (m Member) Address(port int) string {
 	return net.JoinHostPort(m.Host, strconv.Itoa(m.Ports[port]))
 }
 
-// Command starts a program.
+// Command describes how to start a program.
 type Command struct {
 	Arguments []string
 	// Environment is added to muster's own.
@@ -141,46 +142,47 @@ func (c Command) WriteFiles() error {
 	return nil
 }
 
-// Dial opens a connection to a node, from where that node is.
+// Dial opens a connection to a node, from inside that node's network.
 type Dial func(ctx context.Context, network, address string) (net.Conn, error)
 
-// State is what a node says of itself.
+// State is the status that a node reports.
 type State struct {
-	// Serves says that clients can register.
+	// Serves is set if the node is ready: clients can register.
 	Serves bool
-	// Leads says that the node believes it leads, in that term; terms grow from leader to leader.
+	// Leads is set if the node believes that it is the leader in Term. Terms increase with each new leader.
 	Leads bool
 	Term  uint64
 }
 
 // Options configure a client.
 type Options struct {
-	// Nodes are the addresses "host:port" at which the cluster's nodes serve clients. Calls name them by their place.
+	// Nodes are the client addresses ("host:port") of the cluster's nodes. Calls select a node by its index.
 	Nodes []string
-	// Lease is how long the client's instances are to outlive its last sign of life.
+	// Lease is how long the client's instances should stay registered after its last heartbeat.
 	Lease time.Duration
-	// Timeout of one connection attempt. Calls end with their context.
+	// Timeout limits one connection attempt. Calls are limited by their context.
 	Timeout time.Duration
 }
 
-// ErrNotRegistered is what Renew returns for an instance that the registry does not know, or no more.
+// ErrNotRegistered is returned by Renew for an instance that is unknown to the registry or has expired.
 var ErrNotRegistered = errors.New("the registry does not know this instance")
 
-// ErrNotDone is wrapped by errors of writes that have certainly changed nothing. Any other error leaves it open.
+// ErrNotDone is wrapped by the errors of writes that definitely changed nothing. After any other error the outcome is
+// unknown.
 var ErrNotDone = errors.New("not done")
 
-// Client is one client of a registry, as separate from others as a process. It asks the node that a call names, and no
-// other, so that whoever watches knows who answered. It is safe for concurrent use.
+// Client is one client of a registry, as independent of other clients as a separate process. Each call goes only to the
+// node that it names, so that the history shows which node answered. It is safe for concurrent use.
 //
-// An instance that is ephemeral goes some time after its client's last sign of life; any other stays.
+// An ephemeral instance expires some time after its client's last heartbeat. A persistent one does not expire.
 type Client interface {
-	// Register adds an instance, or replaces what stands under its address. It is a sign of life as well.
+	// Register adds an instance, or replaces the one at the same address. It also counts as a heartbeat.
 	Register(ctx context.Context, node int, service model.Service, instance model.Instance) error
-	// Renew gives a sign of life of an ephemeral instance.
+	// Renew sends a heartbeat for an ephemeral instance.
 	Renew(ctx context.Context, node int, service model.Service, instance model.Instance) error
-	// Deregister takes an instance off. It is no error if there is none.
+	// Deregister removes an instance. Removing an unknown instance is not an error.
 	Deregister(ctx context.Context, node int, service model.Service, instance model.Instance) error
-	// List returns a service's instances, in the order of their addresses.
+	// List returns a service's instances, sorted by address.
 	List(ctx context.Context, node int, service model.Service, read model.ReadMode) ([]model.Instance, error)
 	// Watch calls learned with a service's instances, now and after each change, until ctx ends or the node fails.
 	Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error

@@ -19,13 +19,13 @@ import (
 )
 
 const (
-	// askEvery is how often nodes are asked whether they serve, and askTimeout how long they may take to answer.
+	// askEvery is how often nodes are polled for readiness, and askTimeout how long they may take to answer.
 	askEvery   = 100 * time.Millisecond
 	askTimeout = 2 * time.Second
-	// orderlyEnd is how long a node may take to end when asked to, before it is killed.
-	orderlyEnd = 10 * time.Second
-	// lastWords is how much of what a node printed is shown if it does not serve, in bytes.
-	lastWords = 1000
+	// shutdownTimeout is how long a node may take to exit after SIGTERM before it is killed.
+	shutdownTimeout = 10 * time.Second
+	// outputTail is how many bytes from the end of a node's output are shown if it fails.
+	outputTail = 1000
 )
 
 // Cluster is a running cluster.
@@ -34,7 +34,7 @@ type Cluster struct {
 	Members []registries.Member
 	mark    *leftovers.Mark
 	nodes   []*node
-	// Ended gets an error for each node that ends before Close is called.
+	// Ended receives an error for each node that exits before Close is called.
 	Ended chan error
 }
 
@@ -44,7 +44,7 @@ type node struct {
 	done    chan struct{}
 }
 
-// Start starts the nodes and waits until all serve. Their data and output are in a folder that Close removes.
+// Start starts the nodes and waits until all are ready. Their data and output are in a folder that Close removes.
 func Start(ctx context.Context, registry registries.Registry, fetched string,
 	members []registries.Member) (*Cluster, error) {
 	mark, err := leftovers.New()
@@ -85,7 +85,7 @@ func (c *Cluster) start(registry registries.Registry, fetched string, self int) 
 	command := exec.Command(started.Arguments[0], started.Arguments[1:]...)
 	command.Env = append(append(os.Environ(), c.mark.Environment()), started.Environment...)
 	command.Stdout, command.Stderr = printed, printed
-	// The terminal's Ctrl-C is for muster, which ends its nodes itself.
+	// Keep the terminal's Ctrl-C from the nodes: muster stops them itself.
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := command.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", name, err)
@@ -95,14 +95,14 @@ func (c *Cluster) start(registry registries.Registry, fetched string, self int) 
 	go func() {
 		defer close(n.done)
 		err := command.Wait()
-		c.Ended <- fmt.Errorf("%s ended (%v); it said last: %s", name, err, c.last(name))
+		c.Ended <- fmt.Errorf("%s exited (%v); last output: %s", name, err, c.last(name))
 	}()
 	return nil
 }
 
-// await waits until all nodes serve.
+// await waits until all nodes are ready.
 func (c *Cluster) await(ctx context.Context, registry registries.Registry) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, registry.Facts().Starts, errors.New("it took too long"))
+	ctx, cancel := context.WithTimeoutCause(ctx, registry.Facts().Starts, errors.New("startup timed out"))
 	defer cancel()
 	for _, member := range c.Members {
 		for {
@@ -116,7 +116,7 @@ func (c *Cluster) await(ctx context.Context, registry registries.Registry) error
 			case err := <-c.Ended:
 				return err
 			case <-ctx.Done():
-				return fmt.Errorf("%s does not serve: %w (asked, it says: %v); it said last: %s",
+				return fmt.Errorf("%s is not ready: %w (status request: %v); last output: %s",
 					member.Name, context.Cause(ctx), err, c.last(member.Name))
 			case <-time.After(askEvery):
 			}
@@ -133,18 +133,18 @@ func (c *Cluster) last(name string) string {
 	if err != nil {
 		return err.Error()
 	}
-	return strings.TrimSpace(strings.ToValidUTF8(string(text[max(0, len(text)-lastWords):]), ""))
+	return strings.TrimSpace(strings.ToValidUTF8(string(text[max(0, len(text)-outputTail):]), ""))
 }
 
-// Close ends all nodes and removes what they left.
+// Close stops all nodes and removes their files.
 func (c *Cluster) Close() error {
 	var ending sync.WaitGroup
 	for _, n := range c.nodes {
 		ending.Go(func() {
-			_ = n.command.Process.Signal(syscall.SIGTERM) // it may have ended
+			_ = n.command.Process.Signal(syscall.SIGTERM) // it may have exited already
 			select {
 			case <-n.done:
-			case <-time.After(orderlyEnd):
+			case <-time.After(shutdownTimeout):
 				_ = n.command.Process.Kill()
 				<-n.done
 			}

@@ -8,7 +8,7 @@ import (
 	"muster/registries"
 )
 
-// Step is how far apart the ports of nodes on one host are.
+// step is the distance between the ports of nodes on the same host.
 const step = 10
 
 // Place chooses loopback addresses for nodes n1, n2, …. Each gets its own host in a network "127.x.y", with the
@@ -27,7 +27,8 @@ func Place(facts registries.Facts, count int, network string) ([]registries.Memb
 		return members, nil
 	}
 	if facts.Apart {
-		return nil, fmt.Errorf("nodes of %s want a loopback address each, with ports %v free: %s.1 to %s.%d are taken",
+		return nil, fmt.Errorf("each %s node needs its own loopback address with ports %v free, but %s.1 to %s.%d "+
+			"are not all available",
 			facts.Name, facts.Ports, network, network, count)
 	}
 	members = nil
@@ -38,7 +39,7 @@ func Place(facts registries.Facts, count int, network string) ([]registries.Memb
 		}
 		if m.Ports[len(m.Ports)-1] > highest {
 			return nil, fmt.Errorf(
-				"no room for %d nodes of %s on 127.0.0.1: want ports %v free, or all some tens higher",
+				"no free ports for %d %s nodes on 127.0.0.1: each needs ports %v, or those plus a multiple of 10",
 				count, facts.Name, facts.Ports)
 		}
 		if free(m) {

@@ -1,4 +1,4 @@
-// Package consul runs Consul servers. Package consulclient below it plays their clients.
+// Package consul runs Consul servers. Package consulclient implements their clients.
 package consul
 
 import (
@@ -13,25 +13,25 @@ import (
 	"muster/registries/fetch"
 )
 
-// Registry is Consul.
+// Registry is the driver for Consul.
 type Registry struct{}
 
 // program is what Fetch builds.
 const program = "consul"
 
-// Ports by their place in Facts.Ports.
+// Indexes into Facts.Ports.
 const (
 	httpPort = iota
 	raftPort
 	gossipPort
 )
 
-// Facts describes Consul. An agent tries to pass a registration or renewal on to the leader before it answers, so
-// clients time out in a failover. It acknowledges even if that fails, and synchronizes later. So it sets MayOmit
+// Facts describes Consul. An agent tries to forward a registration or renewal to the leader before it answers, so
+// clients time out during a failover. It acknowledges even if forwarding fails, and synchronizes later; hence MayOmit
 // and MayLag.
 //
-// A server that is cut off is evicted. It tries to rejoin every 30 s (Serf's ReconnectInterval), and serves stale lists
-// until then. The newer versions that were tried have no free licence, and cannot be built from their module.
+// A partitioned server is evicted. It tries to rejoin every 30 s (Serf's ReconnectInterval), and serves stale lists
+// until then. The newer versions checked have no free licence and cannot be built from their module.
 func (Registry) Facts() registries.Facts {
 	return registries.Facts{
 		Name:     "consul",
@@ -39,7 +39,7 @@ func (Registry) Facts() registries.Facts {
 		Ports:    []int{8500, 8300, 8301},
 		Scheme:   "http://",
 		Use:      "export CONSUL_HTTP_ADDR={node}",
-		Fetching: "four minutes of processor time, to build it",
+		Fetching: "four minutes of CPU time to build",
 		Starts:   time.Minute,
 		Restarts: 5 * time.Second,
 		Own:      true,
@@ -56,13 +56,13 @@ func (Registry) Fetch(ctx context.Context, version, folder string, progress func
 	return fetch.Go(ctx, progress, folder, "github.com/hashicorp/consul", version, program)
 }
 
-// settings are those that have no flag. Raft's timing is as advised for production; the default is five times as slow.
-// The update check is off.
+// settings are the options that have no flag. Raft's timing is as advised for production; the default is five times as
+// slow. The update check is off.
 const settings = `performance { raft_multiplier = 1 }
 connect { enabled = false }
 disable_update_check = true`
 
-// Command starts an agent that is a server.
+// Command returns the command that starts an agent in server mode.
 func (Registry) Command(fetched string, members []registries.Member, self int,
 	data string) (registries.Command, error) {
 	own := members[self]
@@ -81,7 +81,7 @@ func (Registry) Command(fetched string, members []registries.Member, self int,
 	return registries.Command{Arguments: arguments}, nil
 }
 
-// Ask asks the agent for itself.
+// Ask queries the agent's own status.
 func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
 	var self struct {
 		Stats struct {
@@ -100,7 +100,8 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 	}
 	term, err := strconv.ParseUint(self.Stats.Raft.Term, 10, 64)
 	if err != nil {
-		return registries.State{}, fmt.Errorf("term %q of %s in Raft: want a number", self.Stats.Raft.Term, node.Name)
+		return registries.State{}, fmt.Errorf("invalid Raft term %q from %s: must be a "+
+			"number", self.Stats.Raft.Term, node.Name)
 	}
 	return registries.State{
 		Serves: self.Stats.Consul.Leader != "", Leads: self.Stats.Consul.Leads == "true", Term: term,

@@ -1,4 +1,4 @@
-// Package etcd runs etcd clusters. Package etcdclient below it plays their clients.
+// Package etcd runs etcd clusters. Package etcdclient implements their clients.
 package etcd
 
 import (
@@ -15,20 +15,20 @@ import (
 	"muster/registries/fetch"
 )
 
-// Registry is etcd.
+// Registry is the driver for etcd.
 type Registry struct{}
 
-// module is what Fetch builds, and program what it calls the result.
+// module is what Fetch builds, and program is the name of the executable.
 const module, program = "go.etcd.io/etcd/server/v3", "etcd"
 
-// Ports by their place in Facts.Ports.
+// Indexes into Facts.Ports.
 const (
 	clientPort = iota
 	peerPort
 )
 
-// Facts of etcd. An instance goes up to 0.5 s after its lease has run out (lessor.expiredLeaseRetryInterval), once a
-// majority has agreed.
+// Facts describes etcd. An instance is removed up to 0.5 s after its lease expires (lessor.expiredLeaseRetryInterval),
+// once a majority has agreed.
 func (Registry) Facts() registries.Facts {
 	return registries.Facts{
 		Name:     "etcd",
@@ -36,14 +36,14 @@ func (Registry) Facts() registries.Facts {
 		Ports:    []int{2379, 2380},
 		Scheme:   "http://",
 		Use:      "export ETCDCTL_ENDPOINTS={nodes}",
-		Fetching: "a minute of processor time, to build it",
+		Fetching: "a minute of CPU time to build",
 		Starts:   time.Minute,
 		Own:      true,
 		Guest: &registries.Guest{
-			Module: module, Hear: hear,
-			// A guest's memory holds as much of the database as the quota allows.
+			Module: module, Hear: parseLog,
+			// The quota limits how much memory the database takes in a guest.
 			Arguments: []string{"--quota-backend-bytes", "4194304"},
-			// etcd asks for this on processors that it is not tested on.
+			// etcd requires this on processors that it is not tested on.
 			Environment: []string{"ETCD_UNSUPPORTED_ARCH=wasm"},
 		},
 		Promises: registries.Promises{
@@ -58,7 +58,7 @@ func (Registry) Fetch(ctx context.Context, version, folder string, progress func
 	return fetch.Go(ctx, progress, folder, module, version, program)
 }
 
-// Command is etcd with its default timing.
+// Command returns the command that starts etcd with its default timing.
 func (Registry) Command(fetched string, members []registries.Member, self int,
 	data string) (registries.Command, error) {
 	var cluster []string
@@ -75,7 +75,7 @@ func (Registry) Command(fetched string, members []registries.Member, self int,
 	}}, nil
 }
 
-// Ask asks for the node's status.
+// Ask queries the node's status.
 func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
 	var status struct {
 		Header struct {
@@ -90,7 +90,7 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 	}
 	term, err := strconv.ParseUint(status.Term, 10, 64)
 	if err != nil {
-		return registries.State{}, fmt.Errorf("raftTerm %q of %s: want a number", status.Term, node.Name)
+		return registries.State{}, fmt.Errorf("invalid raftTerm %q from %s: must be a number", status.Term, node.Name)
 	}
 	led := status.Leader != "" && status.Leader != "0"
 	return registries.State{Serves: led, Leads: led && status.Leader == status.Header.Member, Term: term}, nil
@@ -99,8 +99,8 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 // became matches what etcd's Raft logs when a member changes its role.
 var became = regexp.MustCompile(` became (leader|follower) at term (\d+)"`)
 
-// hear is Guest.Hear.
-func hear(line string) (registries.State, bool) {
+// parseLog implements Guest.Hear.
+func parseLog(line string) (registries.State, bool) {
 	if found := became.FindStringSubmatch(line); found != nil {
 		term, err := strconv.ParseUint(found[2], 10, 64)
 		return registries.State{Leads: found[1] == "leader", Term: term}, err == nil

@@ -1,4 +1,4 @@
-// Package eureka runs Eureka servers, as Spring Cloud Netflix packs them. Package eurekaclient below it plays their
+// Package eureka runs Eureka servers, as packaged by Spring Cloud Netflix. Package eurekaclient implements their
 // clients.
 package eureka
 
@@ -13,17 +13,17 @@ import (
 	"muster/registries/fetch"
 )
 
-// Registry is Eureka.
+// Registry is the driver for Eureka.
 type Registry struct {
-	// Preserving leaves self-preservation on, as Eureka does by default. A server then expires nobody unless it got
-	// more than 85 % of the expected renewals in its last full minute.
+	// Preserving leaves self-preservation on, as Eureka does by default. A server then expires no instance unless it
+	// received more than 85 % of the expected renewals in its last full minute.
 	Preserving bool
 }
 
-// port is what every server listens on: they tell each other apart by their hosts alone.
+// port is the same for all servers, because they identify each other by host alone.
 const port = 8761
 
-// boots are the releases of Spring Boot that belong to those of Spring Cloud.
+// boots maps each release of Spring Cloud to the matching release of Spring Boot.
 var boots = map[string]string{"2025.0.0": "3.5.6"}
 
 // The timing that servers and clients run with.
@@ -43,9 +43,9 @@ const (
 	converges = syncRetry + 2*lease + evictEvery + refreshEvery
 )
 
-// Facts of Eureka. After a renewal a server keeps an instance for twice the length of its lease (Lease.renew and
-// isExpired each add it). No server leads. With self-preservation, a server that missed a deregistration may keep the
-// instance indefinitely, so the lists need not converge.
+// Facts describes Eureka. After a renewal a server keeps an instance for twice the length of its lease (Lease.renew and
+// isExpired each add it). There is no leader. With self-preservation, a server that missed a deregistration may keep
+// the instance indefinitely, so the lists need not converge.
 func (r Registry) Facts() registries.Facts {
 	name := "eureka"
 	promises := registries.Promises{Lease: lease, Slack: 18 * time.Second, Renewal: renewal}
@@ -71,7 +71,7 @@ func (r Registry) Facts() registries.Facts {
 	}
 }
 
-// main is the class that makes a Spring application of the server.
+// main is the class that runs the server as a Spring application.
 const main = "Server"
 
 // source is the text of that class. Spring requires a named package.
@@ -101,7 +101,7 @@ func (Registry) Fetch(ctx context.Context, version, folder string, progress func
 	return fetch.Compile(ctx, progress, folder, main, source)
 }
 
-// Command starts a server that knows its peers.
+// Command returns the command that starts a server with its list of peers.
 func (r Registry) Command(
 	fetched string, members []registries.Member, self int, _ string,
 ) (registries.Command, error) {

@@ -37,7 +37,7 @@ func Registry(ctx context.Context, registry registries.Registry, version string,
 	if err := registry.Fetch(ctx, version, unfinished, progress); err != nil {
 		return "", fmt.Errorf("fetch %s: %w", name, err)
 	}
-	// Somebody else may have fetched it meanwhile.
+	// Another process may have fetched it meanwhile.
 	if err := os.Rename(unfinished, folder); err != nil && !errors.Is(err, fs.ErrExist) {
 		return "", fmt.Errorf("fetch %s: %w", name, err)
 	}
@@ -50,7 +50,7 @@ func Done(registry registries.Registry, version string) bool {
 	return there && err == nil
 }
 
-// cached is the folder of what was fetched, and whether it is there.
+// cached returns the cache folder for a name, and whether it exists.
 func cached(name string) (folder string, there bool, err error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
@@ -64,10 +64,10 @@ func cached(name string) (folder string, there bool, err error) {
 	return folder, err == nil, err
 }
 
-// Go builds a main package of a module's version into a folder. It uses a main module of its own, since go install
-// refuses modules with replace directives.
+// Go builds a main package, at a version of its module, into a folder. It uses a temporary main module, since go
+// install refuses modules with replace directives.
 func Go(ctx context.Context, progress func(string), folder, main, version, program string) error {
-	if err := wanted("go", "install Go from https://go.dev/dl"); err != nil {
+	if err := requireProgram("go", "install Go from https://go.dev/dl"); err != nil {
 		return err
 	}
 	sources := filepath.Join(folder, "sources")
@@ -78,7 +78,7 @@ func Go(ctx context.Context, progress func(string), folder, main, version, progr
 	own := []string{"GOFLAGS=-buildvcs=false", "GOWORK=off"}
 	packages, built := 0, 0
 	for _, step := range []struct {
-		heard     func(string)
+		onLine    func(string)
 		arguments []string
 	}{
 		{progress, []string{"mod", "init", "fetched"}},
@@ -89,33 +89,33 @@ func Go(ctx context.Context, progress func(string), folder, main, version, progr
 			progress(fmt.Sprintf("compiling, %d of %d packages", built, packages))
 		}, []string{"build", "-v", "-trimpath", "-ldflags=-s -w", "-o", filepath.Join(folder, program), main}},
 	} {
-		if err := execute(ctx, step.heard, sources, own, "go", step.arguments...); err != nil {
+		if err := execute(ctx, step.onLine, sources, own, "go", step.arguments...); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// Cargo builds the programs of a crate's version into the folder bin of a folder, with the dependencies that its
-// makers have locked. They are not optimised: that would take most of the time, and scenarios bring little load.
+// Cargo builds the programs of a crate's version into folder/bin, with the crate's locked dependencies. They are not
+// optimised: that would take most of the build time, and scenarios generate little load.
 func Cargo(ctx context.Context, progress func(string), folder, crate, version string) error {
-	if err := wanted("cargo", "install Rust from https://rustup.rs"); err != nil {
+	if err := requireProgram("cargo", "install Rust from https://rustup.rs"); err != nil {
 		return err
 	}
 	return execute(ctx, progress, folder, []string{"CARGO_PROFILE_RELEASE_OPT_LEVEL=0"},
 		"cargo", "install", "--locked", "--root", folder, crate+"@"+version)
 }
 
-// wanted returns an error with the install command if a program is missing.
-func wanted(program, install string) error {
+// requireProgram returns an error with installation advice if a program is missing.
+func requireProgram(program, install string) error {
 	if _, err := exec.LookPath(program); err != nil {
-		return fmt.Errorf("the program %s is missing: %s", program, install)
+		return fmt.Errorf("%s is not installed: %s", program, install)
 	}
 	return nil
 }
 
-// execute runs a program in a folder. Heard gets each line that it prints. Its error ends with the last of them.
-func execute(ctx context.Context, heard func(string), folder string, environment []string, program string,
+// execute runs a program in a folder, and calls onLine with each line of its output. An error includes the last lines.
+func execute(ctx context.Context, onLine func(string), folder string, environment []string, program string,
 	arguments ...string) error {
 	command := exec.CommandContext(ctx, program, arguments...)
 	command.Dir, command.Env = folder, append(os.Environ(), environment...)
@@ -130,9 +130,9 @@ func execute(ctx context.Context, heard func(string), folder string, environment
 	var last []string
 	for lines := bufio.NewScanner(printed); lines.Scan(); {
 		last = append(last[max(0, len(last)+1-lastLines):], lines.Text())
-		heard(lines.Text())
+		onLine(lines.Text())
 	}
-	_, _ = io.Copy(io.Discard, printed) // what comes after a line without end
+	_, _ = io.Copy(io.Discard, printed) // the rest, if a line was too long for the scanner
 	if err := command.Wait(); err != nil {
 		return fmt.Errorf("%s: %w: %s", strings.Join(slices.Concat([]string{program}, arguments), " "), err,
 			strings.Join(last, "\n"))
@@ -140,5 +140,5 @@ func execute(ctx context.Context, heard func(string), folder string, environment
 	return nil
 }
 
-// lastLines are how many lines of what a program said are shown if it fails.
+// lastLines is how many lines of a program's output are shown if it fails.
 const lastLines = 10

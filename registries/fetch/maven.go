@@ -8,11 +8,10 @@ import (
 	"strings"
 )
 
-// Coordinates name an artefact of Maven's: "group:name:version", or "group:name" where a bill of materials has the
-// version.
+// Coordinates name a Maven artefact: "group:name:version", or "group:name" if a bill of materials gives the version.
 type Coordinates string
 
-// xml writes coordinates as a dependency, with what else belongs into it.
+// xml returns the coordinates as a dependency element, with more appended inside it.
 func (c Coordinates) xml(more string) string {
 	parts := strings.Split(string(c), ":")
 	text := "<dependency><groupId>" + parts[0] + "</groupId><artifactId>" + parts[1] + "</artifactId>"
@@ -26,7 +25,7 @@ func (c Coordinates) xml(more string) string {
 type Java struct {
 	// Bills are the bills of materials that say which versions belong together.
 	Bills []Coordinates
-	// Needs are the artefacts, with all that they depend on; Alone are those without.
+	// Needs are fetched with their transitive dependencies, and Alone without.
 	Needs, Alone []Coordinates
 }
 
@@ -35,10 +34,10 @@ const classPath = "classpath"
 
 // Maven downloads a program's dependencies into Maven's local repository, and writes their class path into a folder.
 func Maven(ctx context.Context, progress func(string), folder string, java Java) error {
-	if err := wanted("java", "apt-get install default-jdk, or brew install openjdk"); err != nil {
+	if err := requireProgram("java", "apt-get install default-jdk, or brew install openjdk"); err != nil {
 		return err
 	}
-	if err := wanted("mvn", "apt-get install maven, or brew install maven"); err != nil {
+	if err := requireProgram("mvn", "apt-get install maven, or brew install maven"); err != nil {
 		return err
 	}
 	var project strings.Builder
@@ -64,9 +63,9 @@ func Maven(ctx context.Context, progress func(string), folder string, java Java)
 		"-Dmdep.outputFile="+classPath)
 }
 
-// Compile compiles a class of ours, Java source, against what Maven fetched into the same folder.
+// Compile compiles the Java source of a class against what Maven fetched into the same folder.
 func Compile(ctx context.Context, progress func(string), folder, class, source string) error {
-	if err := wanted("javac", "apt-get install default-jdk, or brew install openjdk"); err != nil {
+	if err := requireProgram("javac", "apt-get install default-jdk, or brew install openjdk"); err != nil {
 		return err
 	}
 	archives, err := ClassPath(folder)
@@ -89,7 +88,7 @@ func ClassPath(folder string) (string, error) {
 	archives := strings.TrimSpace(string(text))
 	first, _, _ := strings.Cut(archives, string(os.PathListSeparator))
 	if _, err := os.Stat(first); err != nil {
-		return "", fmt.Errorf("what was fetched is gone: delete %s to have it fetched again: %w", folder, err)
+		return "", fmt.Errorf("downloaded files are missing; delete %s to fetch them again: %w", folder, err)
 	}
 	return folder + string(os.PathListSeparator) + archives, nil
 }

@@ -23,7 +23,7 @@ func All() []registries.Registry {
 	}
 }
 
-// Find returns the registry and the version that "NAME" or "NAME@VERSION" means. A version may be cut short: etcd@3.6.
+// Find returns the registry and the version named by "NAME" or "NAME@VERSION". A version may be abbreviated: etcd@3.6.
 func Find(text string) (registries.Registry, string, error) {
 	name, wanted, versioned := strings.Cut(strings.ToLower(text), "@")
 	var names []string
@@ -37,8 +37,8 @@ func Find(text string) (registries.Registry, string, error) {
 				return registry, version, nil
 			}
 		}
-		return nil, "", fmt.Errorf("there is no %s %q: want one of %s",
+		return nil, "", fmt.Errorf("unknown %s version %q; choose one of %s",
 			name, wanted, strings.Join(facts.Versions, ", "))
 	}
-	return nil, "", fmt.Errorf("there is no registry %q: want one of %s", name, strings.Join(names, ", "))
+	return nil, "", fmt.Errorf("unknown registry %q; choose one of %s", name, strings.Join(names, ", "))
 }

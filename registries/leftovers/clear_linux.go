@@ -16,7 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// clear ends the processes that have a mark, and removes its networks and mounts. It says what there was.
+// clear kills the marked processes, and removes the mark's networks and mounts. It returns what it found.
 func (m *Mark) clear() (found []string, err error) {
 	processes, err := m.kill()
 	if processes > 0 {
@@ -31,13 +31,13 @@ func (m *Mark) clear() (found []string, err error) {
 	return found, m.unmount()
 }
 
-// dies is how long a killed process may take to go.
-const dies = 10 * time.Second
+// killTimeout is how long a killed process may take to exit.
+const killTimeout = 10 * time.Second
 
-// kill ends all processes that have the mark, and waits until they are gone.
+// kill kills all marked processes, waits until they are gone, and returns their number.
 func (m *Mark) kill() (int, error) {
 	killed := map[string]bool{}
-	for limit := time.Now().Add(dies); ; time.Sleep(dies / 1000) {
+	for limit := time.Now().Add(killTimeout); ; time.Sleep(killTimeout / 1000) {
 		paths, err := filepath.Glob("/proc/[0-9]*")
 		if err != nil {
 			return len(killed), err
@@ -53,7 +53,7 @@ func (m *Mark) kill() (int, error) {
 			return len(killed), nil
 		}
 		if time.Now().After(limit) {
-			return len(killed), fmt.Errorf("%d processes do not end", left)
+			return len(killed), fmt.Errorf("%d processes did not exit after SIGKILL", left)
 		}
 	}
 }
@@ -79,11 +79,11 @@ func (m *Mark) killOne(number string) bool {
 // RemoveNetwork removes the network namespaces and interfaces of a mark, and returns the number of namespaces. It
 // removes interfaces by name, since the kernel frees those of a deleted namespace only later.
 func RemoveNetwork(mark string) int {
-	if len(mark) != nameLength { // what is shorter may begin the names of others' networks
+	if len(mark) != nameLength { // a shorter prefix could match unrelated networks
 		return 0
 	}
 	for _, path := range named("/sys/class/net", mark) {
-		_ = ip("link", "del", filepath.Base(path)) // it may have gone with its other end
+		_ = ip("link", "del", filepath.Base(path)) // it may have been removed with its veth peer
 	}
 	spaces := named("/run/netns", mark)
 	for _, path := range spaces {
@@ -92,9 +92,9 @@ func RemoveNetwork(mark string) int {
 	return len(spaces)
 }
 
-// named returns what begins with a mark's name in a folder.
+// named returns the paths in a folder whose names begin with mark.
 func named(folder, mark string) []string {
-	entries, _ := os.ReadDir(folder) // there may be none
+	entries, _ := os.ReadDir(folder) // the folder may not exist
 	var paths []string
 	for _, entry := range entries {
 		if strings.HasPrefix(entry.Name(), mark) {
@@ -104,14 +104,14 @@ func named(folder, mark string) []string {
 	return paths
 }
 
-// ip runs iproute2's command where the terminal's Ctrl-C does not reach it.
+// ip runs iproute2's command in its own process group, so that Ctrl-C does not interrupt it.
 func ip(arguments ...string) error {
 	command := exec.Command("ip", arguments...)
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	return command.Run()
 }
 
-// unmount takes away what is mounted on the folders in the mark's.
+// unmount unmounts the subfolders of the mark's folder.
 func (m *Mark) unmount() error {
 	var failed []error
 	for _, path := range named(m.Folder, "") {

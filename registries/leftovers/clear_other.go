@@ -2,9 +2,9 @@
 
 package leftovers
 
-// clear cannot tell by the environment of processes whose they are, as it does on Linux.
+// clear does nothing: only on Linux can marked processes be found by their environment.
 func (m *Mark) clear() ([]string, error) {
-	return []string{"no processes, which cannot be found on this system and may still run"}, nil
+	return []string{"no processes (they cannot be found on this system and may still be running)"}, nil
 }
 
 // RemoveNetwork has nothing to remove: there are no network namespaces here.

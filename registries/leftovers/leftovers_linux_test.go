@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// What has the mark of a muster that was killed goes. What a living one has stays.
+// The leftovers of a killed muster process are removed, and a running one's resources stay.
 func TestRemove(t *testing.T) {
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	t.Setenv("TMPDIR", t.TempDir())
@@ -58,8 +58,8 @@ func TestRemove(t *testing.T) {
 	require.Empty(t, removed)
 }
 
-// A file that is no record is nobody's mark.
-func TestRemoveLeavesStrangers(t *testing.T) {
+// Files other than records are left alone.
+func TestRemoveLeavesOtherFiles(t *testing.T) {
 	cache, folder := t.TempDir(), t.TempDir()
 	t.Setenv("XDG_CACHE_HOME", cache)
 	records := filepath.Join(cache, "muster", "running")
@@ -73,7 +73,7 @@ func TestRemoveLeavesStrangers(t *testing.T) {
 	require.DirExists(t, folder)
 }
 
-func TestMarksWantNoCache(t *testing.T) {
+func TestMarksNeedNoCache(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "file")
 	require.NoError(t, os.WriteFile(file, nil, 0o600))
 	for _, cache := range []string{"", file} {

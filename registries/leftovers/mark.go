@@ -1,5 +1,5 @@
-// Package leftovers marks the processes, networks and folders that muster creates. If muster is killed, the next one
-// finds them by their mark and removes them.
+// Package leftovers marks the processes, networks and folders that muster creates. If muster is killed, the next muster
+// process finds them by their mark and removes them.
 package leftovers
 
 import (
@@ -14,29 +14,29 @@ import (
 	"syscall"
 )
 
-// Mark stands in the names and in the environment of all that belongs to one run or cluster.
+// Mark is a tag in the names and the environment of everything that belongs to one run or cluster.
 type Mark struct {
-	// Name begins the names of network interfaces and namespaces: nameLength bytes, which no other mark has.
+	// Name is the prefix of network interface and namespace names. It is unique and nameLength bytes long.
 	Name string
 	// Folder is for files, and removed with the mark.
 	Folder string
-	// record says where the folder is. It stays locked for as long as this process lives, however that ends.
+	// record is a file that holds the folder's path. It stays locked until this process exits, for whatever reason.
 	record *os.File
 }
 
 const (
 	// variable is the environment variable that marks a process.
 	variable = "MUSTER_MARK"
-	// prefix begins a mark's name; so many digits of base 36 follow.
+	// prefix begins a mark's name. Random base-36 digits follow.
 	prefix = "mu"
 	digits = "0123456789abcdefghijklmnopqrstuvwxyz"
-	// nameLength leaves interfaces 7 of the 15 bytes that their names may have.
+	// nameLength leaves 7 of the 15 bytes of an interface name for a suffix.
 	nameLength = len(prefix) + 6
-	// folderPrefix begins the name of a mark's folder; the mark's own follows.
+	// folderPrefix begins the name of a mark's folder. The mark's name follows.
 	folderPrefix = "muster-"
 )
 
-// New makes a mark, and its folder.
+// New creates a mark and its folder.
 func New() (*Mark, error) {
 	name := prefix
 	for len(name) < nameLength {
@@ -58,7 +58,7 @@ func New() (*Mark, error) {
 		err = os.Mkdir(m.Folder, 0o700)
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("marking what is started here: %w", err), m.forget())
+		return nil, errors.Join(fmt.Errorf("creating a cleanup marker: %w", err), m.forget())
 	}
 	return m, nil
 }
@@ -90,8 +90,8 @@ func (m *Mark) forget() error {
 	return errors.Join(err, m.record.Close())
 }
 
-// errNoRecords is returned where the user has no cache folder that can be written to. Marks are then made all the same,
-// but what a killed muster leaves is not found again.
+// errNoRecords is returned if the user has no writable cache folder. Marks are still created, but the leftovers of a
+// killed muster process cannot be found later.
 var errNoRecords = errors.New("no folder for records")
 
 // inRecords runs a function with the folder of records locked.
@@ -115,7 +115,7 @@ func inRecords(do func(records string) error) error {
 	return do(records)
 }
 
-// Remove cleans up after every muster that has died. It returns a line for each.
+// Remove cleans up after every muster process that has died. It returns a line for each.
 func Remove() (removed []string, err error) {
 	var dead []*Mark
 	err = inRecords(func(records string) error {
@@ -134,7 +134,7 @@ func Remove() (removed []string, err error) {
 	for _, m := range dead {
 		found, err := m.clear()
 		if err != nil {
-			m.record.Close() // and the next one tries again
+			m.record.Close() // the next Remove tries again
 		} else {
 			_, absent := os.Stat(m.Folder)
 			if err = m.Close(); err == nil && absent == nil {
@@ -142,7 +142,8 @@ func Remove() (removed []string, err error) {
 			}
 		}
 		if err != nil {
-			failed = append(failed, fmt.Errorf("removing what a killed muster has left, marked %s: %w", m.Name, err))
+			failed = append(failed, fmt.Errorf("cleaning up after a killed muster process (marker %s): "+
+				"%w", m.Name, err))
 		}
 		if len(found) > 0 {
 			removed = append(removed, strings.Join(found, ", "))

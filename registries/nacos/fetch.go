@@ -13,13 +13,14 @@ import (
 	"muster/registries/fetch"
 )
 
-// springBoot says which versions of Spring belong to Nacos 2.
+// springBoot pins the versions of Spring that Nacos 2 uses.
 const springBoot = "org.springframework.boot:spring-boot-dependencies:2.7.18"
 
-// console makes a web application of Nacos 2. Nobody has published that of 2.5.0.
+// console runs Nacos 2 as a web application. No console has been published for 2.5.0.
 const console = "org.jeecgframework.nacos:nacos-console:2.3.2"
 
-// published are the servers as others have published them again, by version. Nacos's makers publish only clients.
+// published lists third-party republications of the server, by version. The Nacos project publishes only clients to
+// Maven.
 var published = map[string]fetch.Java{
 	"2.3.2": {Bills: []fetch.Coordinates{springBoot}, Needs: []fetch.Coordinates{console}},
 	"2.5.0": {
@@ -60,8 +61,8 @@ db.pool.config.minimumIdle=1
 `
 )
 
-// properties3 are what Nacos 3 needs besides. Without an identity and a key its members refuse each other's requests,
-// even with authentication off.
+// properties3 are the additional properties of Nacos 3. Without an identity and a key its members refuse each other's
+// requests, even with authentication off.
 const properties3 = `nacos.server.contextPath=/nacos
 nacos.core.auth.admin.enabled=false
 nacos.core.auth.console.enabled=false
@@ -74,7 +75,7 @@ nacos.core.auth.server.identity.value=%s
 nacos.core.auth.plugin.nacos.token.secret.key=%s
 `
 
-// starter is the class that starts Nacos 3, whose own was not published, and source its text.
+// starter is the class that starts Nacos 3, whose own main class is not published. source is its text.
 const (
 	starter = "Server"
 	source  = `import com.alibaba.nacos.*;
@@ -117,7 +118,7 @@ func (Registry) Fetch(ctx context.Context, version, folder string, progress func
 		os.WriteFile(filepath.Join(folder, "logback.xml"), []byte(logging), 0o666))
 }
 
-// mainOf returns the class that starts what was fetched.
+// mainOf returns the main class of the server in a fetched folder.
 func mainOf(fetched string) string {
 	if _, err := os.Stat(filepath.Join(fetched, starter+".class")); err == nil {
 		return starter

@@ -1,4 +1,4 @@
-// Package nacos runs Nacos servers. Muster's own clients speak to them, as they do to muster's node.
+// Package nacos runs Nacos servers. They are used with muster's own clients, like muster's node.
 package nacos
 
 import (
@@ -13,7 +13,7 @@ import (
 	"muster/registries/fetch"
 )
 
-// Registry is Nacos.
+// Registry is the driver for Nacos.
 type Registry struct{}
 
 // Indexes into Facts.Ports. Nacos derives all ports from the first by fixed offsets.
@@ -44,7 +44,7 @@ func (Registry) Facts() registries.Facts {
 	}
 }
 
-// Command starts a server with embedded storage.
+// Command returns the command that starts a server with embedded storage.
 func (Registry) Command(fetched string, members []registries.Member, self int,
 	data string) (registries.Command, error) {
 	archives, err := fetch.ClassPath(fetched)
@@ -73,7 +73,7 @@ func (Registry) Command(fetched string, members []registries.Member, self int,
 	)}, nil
 }
 
-// group is the one of Nacos's Raft groups that keeps persistent instances.
+// group is the Raft group in which Nacos keeps persistent instances.
 const group = "naming_persistent_service_v2"
 
 // Ask reads the server's status and Raft role. A standalone server counts as the leader.

@@ -1,5 +1,5 @@
 // Package nats runs clusters of nats-server with JetStream, whose key-value store serves as a registry. Package
-// natsclient below it plays their clients.
+// natsclient implements their clients.
 package nats
 
 import (
@@ -14,10 +14,10 @@ import (
 	"muster/registries/fetch"
 )
 
-// Registry is nats-server.
+// Registry is the driver for nats-server.
 type Registry struct{}
 
-// module is what Fetch builds, and program what it calls the result.
+// module is what Fetch builds, and program is the name of the executable.
 const module, program = "github.com/nats-io/nats-server/v2", "nats-server"
 
 // Bucket is the key-value store that holds all instances, and Stream the stream behind it. The stream's leader is what
@@ -27,15 +27,15 @@ const (
 	Stream = "KV_" + Bucket
 )
 
-// Ports by their place in Facts.Ports.
+// Indexes into Facts.Ports.
 const (
 	clientPort = iota
 	routePort
 	monitorPort
 )
 
-// Facts of nats-server. Any replica may answer a read, so none is linearizable. An election takes 4 to 9 s, longer than
-// clients wait.
+// Facts describes nats-server. Any replica may answer a read, so reads are not linearizable. An election takes 4 to 9
+// s, longer than clients wait.
 func (Registry) Facts() registries.Facts {
 	return registries.Facts{
 		Name:     "nats",
@@ -43,10 +43,10 @@ func (Registry) Facts() registries.Facts {
 		Ports:    []int{4222, 6222, 8222},
 		Scheme:   "nats://",
 		Use:      "export NATS_URL={nodes}",
-		Fetching: "a minute or two of processor time, to build it",
+		Fetching: "a minute or two of CPU time to build",
 		Starts:   time.Minute,
 		Own:      true,
-		Guest:    &registries.Guest{Module: module, Hear: hear},
+		Guest:    &registries.Guest{Module: module, Hear: parseLog},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
 			Breaks: true, Persistent: true, Agrees: true,
@@ -59,11 +59,11 @@ func (Registry) Fetch(ctx context.Context, version, folder string, progress func
 	return fetch.Go(ctx, progress, folder, module, version, program)
 }
 
-// settings make the server sync each write before it acknowledges it, which has no flag. By default it syncs every two
-// minutes, and its documentation then promises no durability across power failures.
+// settings make the server sync each write before it acknowledges it; there is no flag for that. By default it syncs
+// every two minutes, and its documentation then promises no durability across power failures.
 const settings = "jetstream { sync_interval: always }\n"
 
-// Command starts a server with JetStream.
+// Command returns the command that starts a server with JetStream.
 func (Registry) Command(
 	fetched string, members []registries.Member, self int, data string,
 ) (registries.Command, error) {
@@ -85,7 +85,7 @@ func (Registry) Command(
 	return registries.Command{Arguments: arguments, Files: map[string]string{file: settings}}, nil
 }
 
-// Ask reads what the server's monitor says of JetStream. That has no terms.
+// Ask reads JetStream's state from the server's monitoring endpoint, which reports no Raft term.
 func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
 	var status struct {
 		Accounts []struct {
@@ -108,8 +108,8 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 	return state, nil
 }
 
-// hear is Guest.Hear. A server that is cut off logs that it has lost its quorum some seconds after it has stepped down.
-func hear(line string) (registries.State, bool) {
+// parseLog implements Guest.Hear. A partitioned server logs its loss of quorum some seconds after it steps down.
+func parseLog(line string) (registries.State, bool) {
 	const stream = "'$G > " + Stream + "'"
 	state := registries.State{
 		Serves: strings.HasSuffix(line, "Server is ready"),

@@ -24,8 +24,8 @@ import (
 	"muster/registries/registrytest"
 )
 
-// phonebook is a driver as small as one can be, of a registry that is nobody's: instances under SERVICE/ADDRESS, over
-// HTTP. Begin a driver with a copy.
+// phonebook is a minimal driver for a made-up registry: instances under SERVICE/ADDRESS, over
+// HTTP. Copy it to start a new driver.
 type phonebook struct{}
 
 func (phonebook) Facts() registries.Facts {
@@ -111,7 +111,7 @@ func (c *caller) suspend(suspended bool) {
 	c.http.CloseIdleConnections()
 }
 
-// call tells what the workload has to know: what certainly did not happen, and what the registry does not know.
+// call returns the errors that the workload relies on: ErrNotDone and ErrNotRegistered.
 func (c *caller) call(ctx context.Context, node int, method string, service model.Service, address string, sent,
 	got any) error {
 	c.mutex.Lock()
@@ -146,7 +146,7 @@ func (c *caller) call(ctx context.Context, node int, method string, service mode
 	return nil
 }
 
-// From here on it is the registry itself, which a driver has not to bring.
+// The rest is the registry itself, which a real driver does not include.
 
 // entry is what is registered.
 type entry struct {
@@ -210,7 +210,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// The list of what must work holds for the example, on a cluster that is started as any other.
+// The example passes the driver checks, on a cluster that is started like any other.
 func TestPhonebook(t *testing.T) {
 	members, err := cluster.Place(phonebook{}.Facts(), 1, fmt.Sprintf("127.77.%d", os.Getpid()%256))
 	require.NoError(t, err)
@@ -222,7 +222,7 @@ func TestPhonebook(t *testing.T) {
 	require.Error(t, err, "nothing is left behind")
 }
 
-// A node that ends instead of serving is told of, with what it said last.
+// A node that exits during startup is reported with its last output.
 func TestANodeThatDoesNotStart(t *testing.T) {
 	members, err := cluster.Place(phonebook{}.Facts(), 1, "127.0.78")
 	require.NoError(t, err)
@@ -239,5 +239,5 @@ func TestANodeThatDoesNotStart(t *testing.T) {
 		}
 	}()
 	_, err = cluster.Start(t.Context(), phonebook{}, "", members)
-	require.ErrorContains(t, err, "n1 ended (exit status 1); it said last: listen tcp "+members[0].Address(0))
+	require.ErrorContains(t, err, "n1 exited (exit status 1); last output: listen tcp "+members[0].Address(0))
 }

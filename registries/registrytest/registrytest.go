@@ -21,22 +21,22 @@ import (
 )
 
 const (
-	// patience is for one call, to a cluster on a machine that has other work.
-	patience = 10 * time.Second
-	// spreads is how soon all nodes show what one acknowledged.
-	spreads = 30 * time.Second
-	// look is how often a list is read until it is as it should be.
-	look = 50 * time.Millisecond
-	// ample is the lease in checks that are not about leases. It outlasts them, however busy the computer is.
-	ample = 5 * time.Minute
+	// callTimeout limits one call to a cluster on a busy machine.
+	callTimeout = 10 * time.Second
+	// spreadTimeout is how soon all nodes must show a write that one of them acknowledged.
+	spreadTimeout = 30 * time.Second
+	// pollInterval is how often a list is read until it is correct.
+	pollInterval = 50 * time.Millisecond
+	// longLease is the lease in checks that are not about leases. It outlasts them even on a busy machine.
+	longLease = 5 * time.Minute
 )
 
-// Holds runs the list of what must work, with clients of a cluster that serves and is empty. Nodes are the addresses of
-// its nodes for clients. Checks of expiry use the given lease; the shortest that the registry allows saves time.
+// Holds runs the driver checks against a cluster that is ready and empty. nodes are the cluster's client addresses.
+// Expiry checks use the given lease; the shortest that the registry allows saves time.
 func Holds(t *testing.T, registry registries.Connector, nodes []string, lease time.Duration) {
 	promises := registry.Facts().Promises
 	connect := func(t testing.TB, lease time.Duration) registries.Client {
-		client, err := registry.Connect(registries.Options{Nodes: nodes, Lease: lease, Timeout: patience})
+		client, err := registry.Connect(registries.Options{Nodes: nodes, Lease: lease, Timeout: callTimeout})
 		require.NoError(t, err)
 		t.Cleanup(client.Close)
 		return client
@@ -55,37 +55,38 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 		if !kind.ephemeral && !promises.Persistent {
 			continue
 		}
-		run(kind.name+" instances come, change and go, at every node", func(c check) {
-			c.client = connect(c.t, ample)
+		run(kind.name+" instances can be registered, updated and deregistered, and every node shows it", func(c check) {
+			c.client = connect(c.t, longLease)
 			one, other := instanceOf(1, kind.ephemeral), instanceOf(2, kind.ephemeral)
 			c.shows()
-			c.does(c.client.Register, 0, one)
-			c.does(c.client.Register, 0, other)
+			c.must(c.client.Register, 0, one)
+			c.must(c.client.Register, 0, other)
 			c.shows(one, other)
 			one.Metadata = map[string]string{"v": "2", "text": "ä \" /"}
-			c.does(c.client.Register, 0, one)
+			c.must(c.client.Register, 0, one)
 			c.shows(one, other)
 			at := len(nodes) - 1
 			if promises.Bound && kind.ephemeral {
-				at = 0 // its own node would bring back what another has removed
+				at = 0 // its own node would restore what another node removed
 			}
-			c.does(c.client.Deregister, at, one)
+			c.must(c.client.Deregister, at, one)
 			c.shows(other)
-			c.does(c.client.Deregister, 0, one) // again
-			c.does(c.client.Register, 0, one)
+			c.must(c.client.Deregister, 0, one) // again
+			c.must(c.client.Register, 0, one)
 			c.shows(one, other)
-			c.does(c.client.Deregister, 0, one)
-			c.does(c.client.Deregister, 0, other)
+			c.must(c.client.Deregister, 0, one)
+			c.must(c.client.Deregister, 0, other)
 			c.shows()
 		})
 	}
-	run("a client's signs of life go by any node, and an instance outlives its lease by them", func(c check) {
+	run("heartbeats at any node keep an instance alive beyond its lease", func(c check) {
 		c.client = connect(c.t, c.lease)
 		one := instanceOf(1, true)
 		require.ErrorIs(c.t, c.client.Renew(c.context(), 0, c.service, one), registries.ErrNotRegistered)
-		signed := time.Now()
-		c.does(c.client.Register, 0, one)
-		c.showsWhile(func() { signed = c.renews(0, one, signed.Add(c.lease)) }, one) // or a node may not know it yet
+		renewedAt := time.Now()
+		c.must(c.client.Register, 0, one)
+		// Wait until every node knows the instance.
+		c.showsWhile(func() { renewedAt = c.renews(0, one, renewedAt.Add(c.lease)) }, one)
 		for i := range 6 {
 			time.Sleep(c.lease / 3)
 			node := i % len(nodes)
@@ -93,58 +94,60 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 				require.ErrorIs(c.t, c.client.Renew(c.context(), node, c.service, one), registries.ErrNotRegistered)
 				node = 0
 			}
-			signed = c.renews(node, one, signed.Add(c.lease))
+			renewedAt = c.renews(node, one, renewedAt.Add(c.lease))
 		}
-		c.showsWhile(func() { signed = c.renews(0, one, signed.Add(c.lease)) }, one)
+		c.showsWhile(func() { renewedAt = c.renews(0, one, renewedAt.Add(c.lease)) }, one)
 		time.Sleep(c.lease * 3 / 4)
 		again := time.Now()
-		c.does(c.client.Register, 0, one)
+		c.must(c.client.Register, 0, one)
 		time.Sleep(c.lease / 2)
-		if list := c.list(0); time.Since(again) < c.lease { // otherwise this computer was too busy to tell
-			require.Equal(c.t, text(one), list, "registering again is a sign of life")
+		if list := c.list(0); time.Since(again) < c.lease { // otherwise the machine was too slow for this check
+			require.Equal(c.t, text(one), list, "registering again must count as a heartbeat")
 		}
 	})
-	run("an instance goes with its client, which is told when it wakes, or brings it back", func(c check) {
+	run("an instance expires while its client is suspended, and a later heartbeat reports that or restores "+
+		"it", func(c check) {
 		silent, living := c, c
-		silent.client, living.client = connect(c.t, c.lease), connect(c.t, ample)
+		silent.client, living.client = connect(c.t, c.lease), connect(c.t, longLease)
 		one, other := instanceOf(1, true), instanceOf(2, true)
-		living.does(living.client.Register, 0, other)
-		signed := time.Now()
-		silent.does(silent.client.Register, 0, one)
-		renew := func() { signed = silent.renews(0, one, signed.Add(c.lease)) }
+		living.must(living.client.Register, 0, other)
+		renewedAt := time.Now()
+		silent.must(silent.client.Register, 0, one)
+		renew := func() { renewedAt = silent.renews(0, one, renewedAt.Add(c.lease)) }
 		living.showsWhile(renew, one, other)
 		silent.client.Suspend()
 		suspended := time.Now()
-		require.Error(c.t, silent.client.Renew(silent.context(), 0, silent.service, one), "it is suspended")
-		for limit := suspended.Add(c.lease + promises.Slack + spreads); living.list(0) != text(other); {
-			require.True(c.t, time.Now().Before(limit), "%s is still listed %v after its client fell silent",
+		require.Error(c.t, silent.client.Renew(silent.context(), 0, silent.service, one), "a suspended client must "+
+			"not renew")
+		for limit := suspended.Add(c.lease + promises.Slack + spreadTimeout); living.list(0) != text(other); {
+			require.True(c.t, time.Now().Before(limit), "%s is still listed %v after its client was suspended",
 				one.Address(), time.Since(suspended))
-			living.does(living.client.Renew, 0, other)
+			living.must(living.client.Renew, 0, other)
 			time.Sleep(c.lease / 10)
 		}
-		require.Greater(c.t, time.Since(signed), c.lease/3, "it went long before its lease had run out")
+		require.Greater(c.t, time.Since(renewedAt), c.lease/3, "the instance was removed long before its lease expired")
 		silent.client.Resume()
 		require.Eventually(c.t, func() bool {
 			err := silent.client.Renew(silent.context(), 0, silent.service, one)
 			return isNotRegistered(err) || err == nil && strings.Contains(living.list(0), one.Address())
-		}, spreads, look)
-		signed = time.Now()
-		silent.does(silent.client.Register, 0, one)
+		}, spreadTimeout, pollInterval)
+		renewedAt = time.Now()
+		silent.must(silent.client.Register, 0, one)
 		living.showsWhile(renew, one, other)
 	})
-	run("who watches a service learns of every change", func(c check) {
-		c.client = connect(c.t, ample)
+	run("a watcher receives every change", func(c check) {
+		c.client = connect(c.t, longLease)
 		watching, stop := context.WithCancel(c.t.Context())
 		lists, ended := make(chan string, 100), make(chan error, 1)
 		defer stop()
-		watcher := connect(c.t, ample)
+		watcher := connect(c.t, longLease)
 		go func() {
 			ended <- watcher.Watch(watching, len(nodes)-1, c.service,
 				func(instances []model.Instance) { lists <- text(instances...) })
 		}()
 		one := instanceOf(1, true)
 		learns := func(wanted string) {
-			for timeout := time.After(spreads + c.lease); ; {
+			for timeout := time.After(spreadTimeout + c.lease); ; {
 				select {
 				case list := <-lists:
 					if list == wanted {
@@ -153,23 +156,23 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 				case err := <-ended:
 					require.NoError(c.t, err, "the watch ended")
 				case <-timeout:
-					require.Fail(c.t, "a watcher was not told", wanted)
+					require.Fail(c.t, "the watcher did not receive the expected list", wanted)
 				}
 			}
 		}
 		learns(text())
-		c.does(c.client.Register, 0, one)
+		c.must(c.client.Register, 0, one)
 		learns(text(one))
-		c.does(c.client.Deregister, 0, one)
+		c.must(c.client.Deregister, 0, one)
 		learns(text())
 		stop()
 		select {
 		case <-ended:
-		case <-time.After(patience):
-			require.Fail(c.t, "a watch goes on after its context has ended")
+		case <-time.After(callTimeout):
+			require.Fail(c.t, "the watch continued after its context was canceled")
 		}
 	})
-	run("a node that is not there is told from one that may have acted", func(c check) {
+	run("a write to an unreachable node fails with ErrNotDone", func(c check) {
 		gone, err := net.Listen("tcp", "127.0.0.1:0")
 		require.NoError(c.t, err)
 		require.NoError(c.t, gone.Close())
@@ -207,7 +210,7 @@ func Cluster(t *testing.T, registry registries.Registry) []string {
 	return nodes
 }
 
-// check is one client at work on one service.
+// check is one client working on one service.
 type check struct {
 	t       testing.TB
 	client  registries.Client
@@ -216,22 +219,22 @@ type check struct {
 	lease   time.Duration
 }
 
-// context is that of one call.
+// context returns the context for one call.
 func (c check) context() context.Context {
-	ctx, cancel := context.WithTimeout(c.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(c.t.Context(), callTimeout)
 	c.t.Cleanup(cancel)
 	return ctx
 }
 
-// does requires a call to succeed.
-func (c check) does(call func(context.Context, int, model.Service, model.Instance) error, node int,
+// must requires a call to succeed.
+func (c check) must(call func(context.Context, int, model.Service, model.Instance) error, node int,
 	instance model.Instance) {
 	c.t.Helper()
 	require.NoError(c.t, call(c.context(), node, c.service, instance))
 }
 
-// renews gives a sign of life and returns when. Only after the end of the lease may the instance be gone, since this
-// computer was too busy to give the sign in time; then it registers again.
+// renews sends a heartbeat and returns its time. The instance may be unknown only after leaseEnds, when a busy machine
+// delayed the heartbeat; renews then registers it again.
 func (c check) renews(node int, instance model.Instance, leaseEnds time.Time) time.Time {
 	c.t.Helper()
 	now := time.Now()
@@ -244,29 +247,29 @@ func (c check) renews(node int, instance model.Instance, leaseEnds time.Time) ti
 	return now
 }
 
-// shows waits until every node lists just these instances.
+// shows waits until every node lists exactly these instances.
 func (c check) shows(instances ...model.Instance) {
 	c.t.Helper()
 	c.showsWhile(func() {}, instances...)
 }
 
-// showsWhile is shows for instances with a short lease. It calls renew before each look.
+// showsWhile is like shows, for instances with a short lease. It calls renew before each poll.
 func (c check) showsWhile(renew func(), instances ...model.Instance) {
 	c.t.Helper()
 	wanted := text(instances...)
 	for node := range c.nodes {
-		for limit := time.Now().Add(spreads); ; time.Sleep(look) {
+		for limit := time.Now().Add(spreadTimeout); ; time.Sleep(pollInterval) {
 			renew()
 			listed := c.list(node)
 			if listed == wanted {
 				break
 			}
-			require.True(c.t, time.Now().Before(limit), "node %d lists %q, and not %q", node+1, listed, wanted)
+			require.True(c.t, time.Now().Before(limit), "node %d lists %q, expected %q", node+1, listed, wanted)
 		}
 	}
 }
 
-// list is what a node lists, as text, or why it does not.
+// list returns a node's list as text, or the error's text.
 func (c check) list(node int) string {
 	instances, err := c.client.List(c.context(), node, c.service, model.ReadLocal)
 	if err != nil {
@@ -275,7 +278,7 @@ func (c check) list(node int) string {
 	return text(instances...)
 }
 
-// text is what must arrive of instances.
+// text formats the fields of instances that a registry must preserve.
 func text(instances ...model.Instance) string {
 	all := ""
 	for _, i := range instances {

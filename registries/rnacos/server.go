@@ -1,4 +1,4 @@
-// Package rnacos runs servers of r-nacos, a Nacos written in Rust. Muster's own clients speak to them.
+// Package rnacos runs servers of r-nacos, a Rust implementation of Nacos. They are used with muster's own clients.
 package rnacos
 
 import (
@@ -14,19 +14,19 @@ import (
 	"muster/registries/fetch"
 )
 
-// Registry is r-nacos.
+// Registry is the driver for r-nacos.
 type Registry struct{}
 
-// crate is what Fetch builds, and its program.
+// crate is the name of the crate that Fetch builds, and of its executable.
 const crate = "rnacos"
 
-// Ports by their place in Facts.Ports. Raft shares the port of gRPC.
+// Indexes into Facts.Ports. Raft shares the gRPC port.
 const (
 	httpPort = iota
 	grpcPort
 )
 
-// Facts of r-nacos. Its promises on time are those of Nacos.
+// Facts describes r-nacos. Its timing guarantees are those of Nacos.
 func (Registry) Facts() registries.Facts {
 	return registries.Facts{
 		Name:     "r-nacos",
@@ -35,7 +35,7 @@ func (Registry) Facts() registries.Facts {
 		Scheme:   "http://",
 		Path:     "/nacos",
 		Use:      "muster conformance --target {hosts}",
-		Fetching: "many minutes of processor time, to build it",
+		Fetching: "many minutes of CPU time to build",
 		Starts:   2 * time.Minute,
 		Restarts: 5 * time.Second,
 		Promises: registries.Promises{
@@ -49,14 +49,14 @@ func (Registry) Fetch(ctx context.Context, version, folder string, progress func
 	return fetch.Cargo(ctx, progress, folder, crate, version)
 }
 
-// A new node asks the first one just once to let it join, and Raft takes one change of members at a time. So at their
-// first start, nodes begin staggerSeconds apart.
+// A new node sends only one join request to the first node, and Raft accepts one membership change at a time. So on
+// their first start, nodes begin staggerSeconds apart.
 const (
 	staggered      = `[ -d "$RNACOS_DATA_DIR" ] || sleep "$1"; exec "$0"`
 	staggerSeconds = 5
 )
 
-// Command starts a server without its console, and without probes of persistent instances.
+// Command returns the command that starts a server without its console or probes of persistent instances.
 func (Registry) Command(
 	fetched string, members []registries.Member, self int, data string,
 ) (registries.Command, error) {

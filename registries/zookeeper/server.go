@@ -1,4 +1,4 @@
-// Package zookeeper runs ZooKeeper ensembles. Package zookeeperclient below it plays their clients.
+// Package zookeeper runs ZooKeeper ensembles. Package zookeeperclient implements their clients.
 package zookeeper
 
 import (
@@ -16,17 +16,17 @@ import (
 	"muster/registries/fetch"
 )
 
-// Registry is ZooKeeper.
+// Registry is the driver for ZooKeeper.
 type Registry struct{}
 
-// Ports by their place in Facts.Ports.
+// Indexes into Facts.Ports.
 const (
 	clientPort = iota
 	peerPort
 	electionPort
 )
 
-// tick is ZooKeeper's unit of time, at its usual length. Sessions last 2 to 20 of them, and end at a multiple.
+// tick is ZooKeeper's unit of time, at its usual length. Sessions last 2 to 20 ticks, and expire on a tick.
 const tick = 2 * time.Second
 
 // Facts describes ZooKeeper. The client library pings by itself, so a session may outlive muster's last renewal by a
@@ -49,7 +49,7 @@ func (Registry) Facts() registries.Facts {
 	}
 }
 
-// Fetch gets the server through Maven, with two archives that it needs and does not declare.
+// Fetch gets the server through Maven, with the libraries that it needs but does not declare.
 func (Registry) Fetch(ctx context.Context, version, folder string, progress func(string)) error {
 	return fetch.Maven(ctx, progress, folder, fetch.Java{Needs: []fetch.Coordinates{
 		fetch.Coordinates("org.apache.zookeeper:zookeeper:" + version),
@@ -58,7 +58,8 @@ func (Registry) Fetch(ctx context.Context, version, folder string, progress func
 	}})
 }
 
-// Command writes the node's configuration, with the timing that ZooKeeper's own sample has.
+// Command writes the node's configuration, with the timing of ZooKeeper's sample file, and returns the command that
+// starts the node.
 func (Registry) Command(fetched string, members []registries.Member, self int,
 	data string) (registries.Command, error) {
 	archives, err := fetch.ClassPath(fetched)
@@ -105,11 +106,10 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 	return parseState(string(text))
 }
 
-// answerLimit is more than "srvr" is ever answered with, in bytes.
+// answerLimit is an upper bound on the size of an answer to "srvr", in bytes.
 const answerLimit = 1 << 16
 
-// parseState reads the answer to "srvr". A node that is outside of the ensemble says in a sentence that it does not
-// serve.
+// parseState parses the answer to "srvr". A node outside the ensemble answers with a sentence instead of fields.
 func parseState(text string) (registries.State, error) {
 	said := map[string]string{}
 	for line := range strings.Lines(text) {
@@ -122,7 +122,7 @@ func parseState(text string) (registries.State, error) {
 	}
 	transaction, err := strconv.ParseUint(said["Zxid"], 0, 64)
 	if err != nil {
-		return registries.State{}, fmt.Errorf("the transaction Zxid is %q: want a number", said["Zxid"])
+		return registries.State{}, fmt.Errorf("invalid Zxid %q: must be a number", said["Zxid"])
 	}
 	return registries.State{Serves: true, Leads: mode == "leader" || mode == "standalone", Term: transaction >> 32}, nil
 }

@@ -24,19 +24,19 @@ import (
 // Registry is Consul with its clients.
 type Registry struct{ consul.Registry }
 
-// client is one process that registers at Consul and looks up others there.
+// client is one process that registers with Consul and discovers other instances.
 type client struct {
 	options   registries.Options
 	transport *http.Transport
 	nodes     []*api.Client
 
 	mutex sync.Mutex
-	// connected ends when the client is suspended.
+	// connected is canceled when the client is suspended.
 	connected context.Context
 	suspend   context.CancelFunc
 }
 
-// Connect makes a client.
+// Connect creates a client.
 func (Registry) Connect(options registries.Options) (registries.Client, error) {
 	c := &client{
 		options:   options,
@@ -56,7 +56,7 @@ func (Registry) Connect(options registries.Options) (registries.Client, error) {
 }
 
 // anonymous removes the token, namespace and partition from requests. Package api takes them from the CONSUL_*
-// environment variables, and has no option against that. They are meant for the user's own cluster.
+// environment variables, which are meant for the user's own cluster, and has no option to turn that off.
 type anonymous struct{ http.RoundTripper }
 
 func (a anonymous) RoundTrip(request *http.Request) (*http.Response, error) {
@@ -102,10 +102,10 @@ const (
 	// clusterKey and weightKey are metadata keys. Consul has no clusters, and only integer weights.
 	clusterKey = "muster-cluster"
 	weightKey  = "muster-weight"
-	// externalKey marks a host without an agent, by the name that Consul's makers use for it.
+	// externalKey marks a host without an agent. The name is Consul's convention.
 	externalKey = "external-node"
-	// forgotten is how long a service stays critical until its agent drops it; less is not possible.
-	forgotten = "1m"
+	// deregisterAfter is how long a service stays critical before its agent drops it. This is Consul's minimum.
+	deregisterAfter = "1m"
 )
 
 // nameOf returns a service's name as a DNS label, since Consul also serves it by DNS.
@@ -113,7 +113,7 @@ func nameOf(service model.Service) string {
 	return strings.NewReplacer("/", "-", "_", "-").Replace(service.String())
 }
 
-// idOf is what an instance is called at its agent.
+// idOf returns an instance's service ID at its agent.
 func idOf(service model.Service, instance model.Instance) string {
 	return nameOf(service) + "-" + instance.Address()
 }
@@ -147,7 +147,7 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 	err = c.nodes[node].Agent().ServiceRegisterOpts(&api.AgentServiceRegistration{
 		ID: idOf(service, instance), Name: nameOf(service), Address: instance.IP, Port: instance.Port, Meta: about,
 		Check: &api.AgentServiceCheck{
-			TTL: c.options.Lease.String(), Status: api.HealthPassing, DeregisterCriticalServiceAfter: forgotten,
+			TTL: c.options.Lease.String(), Status: api.HealthPassing, DeregisterCriticalServiceAfter: deregisterAfter,
 		},
 	}, api.ServiceRegisterOpts{}.WithContext(ctx))
 	if err != nil {
@@ -155,7 +155,7 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 	}
 	// Registering again does not reset a critical check. If this renewal fails, the registration has still happened.
 	if err := c.pass(ctx, node, service, instance); err != nil {
-		return fmt.Errorf("registered, but its check does not pass: %v", err)
+		return fmt.Errorf("registered, but passing the TTL check failed: %v", err)
 	}
 	return nil
 }
@@ -200,20 +200,21 @@ func (c *client) Deregister(ctx context.Context, node int, service model.Service
 	consistent := &api.QueryOptions{RequireConsistent: true}
 	entries, _, err := at.Catalog().Service(nameOf(service), "", consistent.WithContext(ctx))
 	if err != nil {
-		return fmt.Errorf("looking for it at other agents: %v", err)
+		return fmt.Errorf("look up the instance at other agents: %v", err)
 	}
 	for _, entry := range entries {
 		if entry.ServiceID != id {
 			continue
 		}
 		if err := remove(entry.Node); err != nil {
-			return fmt.Errorf("taking off what %s has of it: %v", entry.Node, err)
+			return fmt.Errorf("remove the instance from agent %s: %v", entry.Node, err)
 		}
 	}
 	return nil
 }
 
-// List reads what passes its checks, from the state of the agent that is asked, or through a majority if asked to.
+// List returns the instances that pass their checks, from the agent's local state or, for a linearizable read, through
+// a quorum.
 func (c *client) List(ctx context.Context, node int, service model.Service,
 	read model.ReadMode) ([]model.Instance, error) {
 	ctx, end, err := c.begin(ctx)
@@ -228,14 +229,14 @@ func (c *client) List(ctx context.Context, node int, service model.Service,
 	return instances, err
 }
 
-// list returns the catalog's index as well.
+// list is like List, but also returns the catalog's index.
 func (c *client) list(ctx context.Context, node int, service model.Service,
 	options *api.QueryOptions) ([]model.Instance, uint64, error) {
 	entries, about, err := c.nodes[node].Health().Service(nameOf(service), "", true, options.WithContext(ctx))
 	if err != nil {
 		return nil, 0, explain(err)
 	}
-	// A client that has changed its agent is known to both until its lease at the former has run out.
+	// A client that has switched agents is known to both until its lease at the old one expires.
 	newest := map[string]*api.ServiceEntry{}
 	for _, entry := range entries {
 		if before := newest[entry.Service.ID]; before == nil || before.Service.ModifyIndex < entry.Service.ModifyIndex {
@@ -272,8 +273,8 @@ func parse(entry *api.ServiceEntry) (model.Instance, error) {
 	return instance, nil
 }
 
-// waits is the wait time of a blocking query. Consul adds up to a sixteenth.
-const waits = 16 * time.Second
+// waitTime is the wait time of a blocking query. Consul adds up to a sixteenth.
+const waitTime = 16 * time.Second
 
 // Watch follows a service with blocking queries.
 func (c *client) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
@@ -283,10 +284,10 @@ func (c *client) Watch(ctx context.Context, node int, service model.Service, lea
 	}
 	defer end()
 	last := ""
-	for index, longest := uint64(0), time.Duration(0); ; longest = waits + waits/16 {
+	for index, longest := uint64(0), time.Duration(0); ; longest = waitTime + waitTime/16 {
 		asked, answered := context.WithTimeout(ctx, longest+c.options.Timeout)
 		instances, now, err := c.list(asked, node, service,
-			&api.QueryOptions{AllowStale: true, WaitIndex: index, WaitTime: waits})
+			&api.QueryOptions{AllowStale: true, WaitIndex: index, WaitTime: waitTime})
 		answered()
 		if err != nil {
 			return cmp.Or(ctx.Err(), err)
@@ -296,7 +297,7 @@ func (c *client) Watch(ctx context.Context, node int, service model.Service, lea
 			learned(instances)
 		}
 		if now < index {
-			now = 0 // the server has begun anew
+			now = 0 // the server's index was reset
 		}
 		index = max(1, now) // 0 would not wait
 	}

@@ -30,22 +30,22 @@ import (
 // Registry is etcd with its clients.
 type Registry struct{ etcd.Registry }
 
-// reconnect is how long gRPC waits at most before it dials a node again that was down.
+// reconnect is the longest that gRPC waits before it redials a node that was down.
 const reconnect = time.Second
 
-// client is one process that registers at etcd and looks up others there.
+// client is one process that registers with etcd and discovers other instances.
 type client struct {
 	options registries.Options
 
 	mutex sync.Mutex
-	// nodes have a connection each, made when it is first needed.
+	// nodes holds one connection per node, opened on first use.
 	nodes     map[int]*clientv3.Client
 	suspended bool
-	// leases of what the client has registered, by key.
+	// leases holds the lease of each registered instance, by key.
 	leases map[string]clientv3.LeaseID
 }
 
-// Connect makes a client.
+// Connect creates a client.
 func (Registry) Connect(options registries.Options) (registries.Client, error) {
 	return &client{options: options, nodes: map[int]*clientv3.Client{}, leases: map[string]clientv3.LeaseID{}}, nil
 }
@@ -98,7 +98,7 @@ func explain(err error) error {
 	return err
 }
 
-// metadata is what stands beside an endpoint's address.
+// metadata is stored with an endpoint's address.
 type metadata struct {
 	Cluster  string            `json:"cluster"`
 	Weight   float64           `json:"weight"`
@@ -163,7 +163,7 @@ func (c *client) prepareLease(ctx context.Context, at *clientv3.Client, key stri
 	return false, nil
 }
 
-// lease returns that of a key, clientv3.NoLease if there is none.
+// lease returns a key's lease, or clientv3.NoLease if it has none.
 func (c *client) lease(key string) clientv3.LeaseID {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -178,7 +178,7 @@ func (c *client) Renew(ctx context.Context, node int, service model.Service, ins
 	return c.renew(ctx, at, keyOf(service, instance))
 }
 
-// renew asks once. The client library's own KeepAliveOnce would go on asking a node that is down.
+// renew sends one keep-alive. The client library's KeepAliveOnce would keep retrying a node that is down.
 func (c *client) renew(ctx context.Context, at *clientv3.Client, key string) error {
 	lease := c.lease(key)
 	if lease == clientv3.NoLease {
@@ -200,7 +200,7 @@ func (c *client) renew(ctx context.Context, at *clientv3.Client, key string) err
 	return explain(err)
 }
 
-// Deregister deletes the key. Its lease runs out, since nobody renews it.
+// Deregister deletes the key. Its lease is left to expire.
 func (c *client) Deregister(ctx context.Context, node int, service model.Service, instance model.Instance) error {
 	at, err := c.at(node)
 	if err != nil {
@@ -220,7 +220,7 @@ func (c *client) Deregister(ctx context.Context, node int, service model.Service
 	return nil
 }
 
-// List reads as package endpoints does, from the node's own state, or through a majority if asked to.
+// List reads as package endpoints does: from the node's local state or, for a linearizable read, through a quorum.
 func (c *client) List(ctx context.Context, node int, service model.Service,
 	read model.ReadMode) ([]model.Instance, error) {
 	at, err := c.at(node)
@@ -231,7 +231,7 @@ func (c *client) List(ctx context.Context, node int, service model.Service,
 	return instances, err
 }
 
-// list returns the revision as well.
+// list is like List, but also returns the revision.
 func list(ctx context.Context, at *clientv3.Client, service model.Service,
 	read model.ReadMode) ([]model.Instance, int64, error) {
 	options := []clientv3.OpOption{clientv3.WithPrefix()}
@@ -260,7 +260,7 @@ func parse(value []byte) (model.Instance, error) {
 		Metadata metadata
 	}
 	if err := json.Unmarshal(value, &endpoint); err != nil {
-		return model.Instance{}, fmt.Errorf("want the JSON of an endpoint: %w", err)
+		return model.Instance{}, fmt.Errorf("value must be the JSON of an endpoint: %w", err)
 	}
 	about := endpoint.Metadata
 	return registries.InstanceAt(endpoint.Addr, model.Instance{
@@ -269,7 +269,7 @@ func parse(value []byte) (model.Instance, error) {
 	})
 }
 
-// Watch lists, and again after each change. A watch whose node has lost its leader ends.
+// Watch reports the list, and reports it again after each change. It ends if the node loses its leader.
 func (c *client) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
 	at, err := c.at(node)
 	if err != nil {
@@ -302,7 +302,7 @@ func (c *client) Watch(ctx context.Context, node int, service model.Service, lea
 	return ctx.Err()
 }
 
-// first is the list that a watch begins with.
+// first returns the initial list of a watch.
 func (c *client) first(ctx context.Context, at *clientv3.Client,
 	service model.Service) ([]model.Instance, int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.options.Timeout)
@@ -315,7 +315,7 @@ func (c *client) Suspend() {
 	defer c.mutex.Unlock()
 	c.suspended = true
 	for node, connected := range c.nodes {
-		_ = connected.Close() // it says no goodbye
+		_ = connected.Close() // this does not revoke leases
 		delete(c.nodes, node)
 	}
 }

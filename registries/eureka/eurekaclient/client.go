@@ -30,7 +30,7 @@ const answerLimit = 16 << 20
 // Registry is Eureka with its clients.
 type Registry struct{ eureka.Registry }
 
-// client is one process that registers at Eureka and looks up others there.
+// client is one process that registers with Eureka and discovers other instances.
 type client struct {
 	options registries.Options
 
@@ -41,13 +41,13 @@ type client struct {
 	changed map[string]int64
 }
 
-// Connect makes a client.
+// Connect creates a client.
 func (Registry) Connect(options registries.Options) (registries.Client, error) {
 	return &client{options: options, changed: map[string]int64{},
 		transport: &http.Transport{DialContext: (&net.Dialer{Timeout: options.Timeout}).DialContext}}, nil
 }
 
-// instance is what Eureka knows of an instance, in the form of its JSON.
+// instance is Eureka's JSON representation of an instance.
 type instance struct {
 	ID       string            `json:"instanceId"`
 	Host     string            `json:"hostName"`
@@ -86,7 +86,7 @@ const (
 	class = "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo"
 )
 
-// application is a service's name: in capitals, as Eureka keeps them.
+// application returns a service's name in upper case, as Eureka stores it.
 func application(service model.Service) string {
 	return strings.ToUpper(strings.ReplaceAll(service.String(), "/", "."))
 }
@@ -121,7 +121,7 @@ func (c *client) change(resource string) int64 {
 	return c.changed[resource]
 }
 
-// Renew names the instance's version, as Eureka's own client does. A server that holds an older one answers 404, so
+// Renew sends the instance's version, as Eureka's own client does. A server that holds an older one answers 404, so
 // that the client registers again.
 func (c *client) Renew(ctx context.Context, node int, service model.Service, of model.Instance) error {
 	at, query := resource(service, of), url.Values{"status": {up}}
@@ -142,7 +142,7 @@ func (c *client) Deregister(ctx context.Context, node int, service model.Service
 	return err
 }
 
-// List reads what the server offers all readers.
+// List returns the server's list. Eureka has only one read mode.
 func (c *client) List(ctx context.Context, node int, service model.Service,
 	_ model.ReadMode) ([]model.Instance, error) {
 	instances := []model.Instance{}
@@ -159,7 +159,7 @@ func (c *client) List(ctx context.Context, node int, service model.Service,
 		} `json:"application"`
 	}
 	if err := json.Unmarshal(body, &answer); err != nil {
-		return nil, fmt.Errorf("want the JSON of an application: %w", err)
+		return nil, fmt.Errorf("response must be the JSON of an application: %w", err)
 	}
 	for _, found := range answer.Application.Instances {
 		weight, err := strconv.ParseFloat(found.Metadata[weightKey], 64)
@@ -172,7 +172,7 @@ func (c *client) List(ctx context.Context, node int, service model.Service,
 		}
 		delete(found.Metadata, clusterKey)
 		delete(found.Metadata, weightKey)
-		delete(found.Metadata, "@class") // it says how Java keeps them
+		delete(found.Metadata, "@class") // the Java type of the map
 		if len(found.Metadata) > 0 {
 			listed.Metadata = found.Metadata
 		}

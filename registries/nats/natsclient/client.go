@@ -1,5 +1,5 @@
-// Package natsclient plays clients that use a key-value bucket of NATS as their registry, through the official nats.go.
-// An instance is a key SERVICE.ADDRESS with a time to live, and a sign of life writes it again.
+// Package natsclient implements clients that use a NATS key-value bucket as their registry, through the official
+// nats.go. An instance is a key SERVICE.ADDRESS with a time to live, and each heartbeat rewrites it.
 package natsclient
 
 import (
@@ -23,31 +23,31 @@ import (
 // Registry is nats-server with its clients.
 type Registry struct{ nats.Registry }
 
-// replicas is how many servers hold the bucket at most.
+// replicas is the maximum number of servers that hold the bucket.
 const replicas = 3
 
 // markerLife is how long the bucket keeps the marker of an expired key. A watcher that is away for longer misses it.
 const markerLife = 5 * time.Minute
 
-// client is one process that registers in the bucket and looks up others there.
+// client is one process that registers in the bucket and discovers other instances.
 type client struct {
 	options registries.Options
 
 	mutex sync.Mutex
-	// nodes have a connection each, made when it is needed.
+	// nodes holds one connection per node, opened on first use.
 	nodes     map[int]connection
 	suspended bool
-	// values are those of the ephemeral instances that the client has registered, by key.
+	// values holds the value of each ephemeral instance that the client has registered, by key.
 	values map[string][]byte
 }
 
-// connection is one to a node, with the bucket.
+// connection is a connection to one node, with its handle on the bucket.
 type connection struct {
 	js     jetstream.JetStream
 	bucket jetstream.KeyValue
 }
 
-// Connect makes a client.
+// Connect creates a client.
 func (Registry) Connect(options registries.Options) (registries.Client, error) {
 	return &client{options: options, nodes: map[int]connection{}, values: map[string][]byte{}}, nil
 }
@@ -85,8 +85,8 @@ func (c *client) known(node int, otherwise connection) (had connection, there bo
 	return connection{}, false, nil
 }
 
-// dial connects to a node, and creates the bucket if nobody has. The library must not reconnect by itself: it would
-// turn to another node than the one that a call names.
+// dial connects to a node, and creates the bucket if it does not exist. Automatic reconnection is off, because the
+// library could switch to a node other than the one that a call names.
 func (c *client) dial(ctx context.Context, node int) (connection, error) {
 	socket, err := natsgo.Connect(c.options.Nodes[node], natsgo.NoReconnect(), natsgo.Timeout(c.options.Timeout))
 	if err != nil {
@@ -107,7 +107,7 @@ func (c *client) dial(ctx context.Context, node int) (connection, error) {
 	return made, err
 }
 
-// token encodes a text in what a key may hold between two dots.
+// token encodes text as one dot-separated part of a key.
 func token(text string) string { return base64.RawURLEncoding.EncodeToString([]byte(text)) }
 
 // keysOf returns the pattern that matches the keys of a service's instances.
@@ -146,7 +146,7 @@ func (c *client) lease(ctx context.Context, at connection, key string, value []b
 	return explain(err)
 }
 
-// explain marks the error of a write that no server has taken.
+// explain wraps registries.ErrNotDone around the error of a write that no server accepted.
 func explain(err error) error {
 	if errors.Is(err, jetstream.ErrNoStreamResponse) {
 		return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
@@ -199,7 +199,7 @@ func (c *client) List(
 
 // Watch reads a snapshot, and follows the changes after it.
 func (c *client) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
-	ctx, cancel := context.WithCancelCause(ctx) // its end stops the watcher
+	ctx, cancel := context.WithCancelCause(ctx) // canceling it stops the watcher
 	defer cancel(nil)
 	late := time.AfterFunc(c.options.Timeout, func() { cancel(context.DeadlineExceeded) })
 	defer late.Stop()

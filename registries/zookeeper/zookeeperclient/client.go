@@ -17,16 +17,16 @@ import (
 	"muster/registries/zookeeper"
 )
 
-// base is the node below which all services are.
+// base is the parent znode of all services.
 const base = "/services"
 
-// flagLasting creates a node that stays, as zk.FlagEphemeral does one that goes with its session.
-const flagLasting = 0
+// flagPersistent creates a persistent znode; it is the counterpart of zk.FlagEphemeral.
+const flagPersistent = 0
 
 // Registry is ZooKeeper with its clients.
 type Registry struct{ zookeeper.Registry }
 
-// client is one process that registers at ZooKeeper and looks up others there.
+// client is one process that registers with ZooKeeper and discovers other instances.
 type client struct {
 	options registries.Options
 
@@ -37,7 +37,7 @@ type client struct {
 	own *session
 }
 
-// Connect makes a client.
+// Connect creates a client.
 func (Registry) Connect(options registries.Options) (registries.Client, error) {
 	return &client{options: options}, nil
 }
@@ -60,7 +60,7 @@ func (c *client) session(node int) (*session, error) {
 	return c.own, nil
 }
 
-// payload is what a node of an instance holds, as Curator writes it, with what else there is to say as its payload.
+// payload is the content of an instance's znode, in Curator's format. Fields that Curator lacks are in Payload.
 type payload struct {
 	Name    string `json:"name"`
 	ID      string `json:"id"`
@@ -76,10 +76,10 @@ type about struct {
 	Metadata map[string]string `json:"metadata,omitempty"`
 }
 
-// What an instance is to Curator: one that goes with its session, and one that stays.
+// Curator's service types for ephemeral and persistent instances.
 const (
 	dynamic = "DYNAMIC"
-	lasting = "STATIC"
+	static  = "STATIC"
 )
 
 func folderOf(service model.Service) string { return path.Join(base, service.String()) }
@@ -93,7 +93,7 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 	if err != nil {
 		return err
 	}
-	kind, flags := lasting, int32(flagLasting)
+	kind, flags := static, int32(flagPersistent)
 	if instance.Ephemeral {
 		kind, flags = dynamic, zk.FlagEphemeral
 	}
@@ -125,7 +125,7 @@ func (s *session) put(at string, data []byte, flags int32) error {
 		if err != nil {
 			return err
 		}
-		if flags == flagLasting || there.EphemeralOwner == s.SessionID() {
+		if flags == flagPersistent || there.EphemeralOwner == s.SessionID() {
 			if _, err = s.Set(at, data, -1); !errors.Is(err, zk.ErrNoNode) {
 				return err
 			}
@@ -139,7 +139,7 @@ func (s *session) put(at string, data []byte, flags int32) error {
 	}
 }
 
-// makeFolder creates a node and those above it.
+// makeFolder creates a znode and its ancestors.
 func (s *session) makeFolder(folder string) error {
 	for i := range folder {
 		if i == 0 || folder[i] != '/' {
@@ -153,14 +153,14 @@ func (s *session) makeFolder(folder string) error {
 }
 
 func (s *session) makeNode(at string) error {
-	_, err := s.Create(at, nil, flagLasting, zk.WorldACL(zk.PermAll))
+	_, err := s.Create(at, nil, flagPersistent, zk.WorldACL(zk.PermAll))
 	if errors.Is(err, zk.ErrNodeExists) {
 		return nil
 	}
 	return err
 }
 
-// Renew looks whether the node still belongs to the client's session, which the library keeps up.
+// Renew checks that the znode still belongs to the client's session, which the library keeps alive.
 func (c *client) Renew(ctx context.Context, node int, service model.Service, instance model.Instance) error {
 	s, err := c.session(node)
 	if err != nil {
@@ -201,7 +201,7 @@ func (c *client) List(ctx context.Context, node int, service model.Service,
 		return err
 	})
 	if err != nil {
-		return nil, err // and not what may still be written to
+		return nil, err // the abandoned call may still write to instances
 	}
 	return instances, nil
 }
@@ -229,14 +229,14 @@ func (s *session) list(folder string, watched bool) ([]model.Instance, error) {
 	for _, name := range names {
 		data, stat, err := get(path.Join(folder, name))
 		if errors.Is(err, zk.ErrNoNode) {
-			continue // it went meanwhile
+			continue // deleted meanwhile
 		}
 		if err != nil {
 			return nil, err
 		}
 		var said payload
 		if err := json.Unmarshal(data, &said); err != nil {
-			return nil, fmt.Errorf("%s/%s: want the JSON of a service instance: %w", folder, name, err)
+			return nil, fmt.Errorf("%s/%s must hold the JSON of a service instance: %w", folder, name, err)
 		}
 		instances = append(instances, model.Instance{
 			IP: said.Address, Port: said.Port, Cluster: said.Payload.Cluster, Weight: said.Payload.Weight,
@@ -247,7 +247,7 @@ func (s *session) list(folder string, watched bool) ([]model.Instance, error) {
 	return instances, nil
 }
 
-// Watch has a session of its own, and ends when its node is lost.
+// Watch uses a separate session, and ends when the connection to its node is lost.
 func (c *client) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
 	s, err := newSession(c.options.Nodes, node, c.options.Lease)
 	if err != nil {
@@ -271,7 +271,7 @@ func (c *client) Watch(ctx context.Context, node int, service model.Service, lea
 		select {
 		case <-s.changed:
 		case <-s.lost:
-			return errors.New("the connection to the node is lost")
+			return errors.New("lost the connection to the node")
 		case <-ctx.Done():
 			return ctx.Err()
 		}

@@ -16,21 +16,21 @@ import (
 // session is a ZooKeeper session that is pinned to one server at a time.
 type session struct {
 	*zk.Conn
-	// changed gets something whenever a watch has fired, and lost when the node is.
+	// changed is signaled when a watch fires, and lost when the connection is lost.
 	changed, lost chan struct{}
 
 	mutex   sync.Mutex
 	servers []string
 	server  int
-	// tried says that the server was dialled and has not taken the session yet.
+	// tried is set if the server was dialled and has not accepted the session yet.
 	tried     bool
 	suspended bool
-	// wire is the latest connection, and wired the server that it leads to.
+	// wire is the latest connection, and wired is the index of its server.
 	wire  net.Conn
 	wired int
-	// failed is why the server could not be dialled last; nil if it could, or has not been yet.
+	// failed is the error of the last dial; nil if it succeeded or there was none.
 	failed error
-	// moves says that another server is to take the session, and has not yet.
+	// moves is set while the session is moving to a server that has not accepted it yet.
 	moves bool
 }
 
@@ -44,30 +44,30 @@ func newSession(servers []string, server int, length time.Duration) (*session, e
 		zk.WithEventCallback(func(event zk.Event) {
 			switch {
 			case event.Type == zk.EventSession && event.State == zk.StateDisconnected:
-				tell(s.lost)
+				notify(s.lost)
 			case event.Type != zk.EventSession:
-				tell(s.changed)
+				notify(s.changed)
 			}
 		}))
 	return s, err
 }
 
-// tell signals on a channel without blocking.
-func tell(whom chan struct{}) {
+// notify signals on a channel without blocking.
+func notify(channel chan struct{}) {
 	select {
-	case whom <- struct{}{}:
+	case channel <- struct{}{}:
 	default:
 	}
 }
 
 var errSuspended = errors.New("the client is suspended")
 
-// silence takes what the library would print.
+// silence discards the library's log output.
 type silence struct{}
 
 func (silence) Printf(string, ...any) {}
 
-// Init, Len, Next and Connected make the session its own zk.HostProvider: there is always one server to go to.
+// Init, Len, Next and Connected implement zk.HostProvider, always offering exactly one server.
 func (s *session) Init([]string) error { return nil }
 func (s *session) Len() int            { return 1 }
 
@@ -79,7 +79,7 @@ func (s *session) Next() (server string, again bool) {
 	return s.servers[s.server], again
 }
 
-// Connected is told when a server has taken the session.
+// Connected is called when a server has accepted the session.
 func (s *session) Connected() {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -125,7 +125,7 @@ func (s *session) move(server int) {
 	}
 }
 
-// cut breaks the connection without a goodbye.
+// cut closes the connection without closing the session.
 func (s *session) cut() {
 	if s.wire != nil {
 		_ = s.wire.Close()
@@ -142,14 +142,14 @@ func (s *session) suspend(suspended bool) {
 	}
 }
 
-// end lets go of the session, which lasts until it has been silent for too long.
+// end abandons the session, which lasts until it times out.
 func (s *session) end() {
 	s.suspend(true)
-	go s.Close() // it waits for a second
+	go s.Close() // Close blocks for a second
 }
 
-// look is how often a call looks whether its session has been taken.
-const look = 5 * time.Millisecond
+// pollInterval is how often a call checks whether its session has been accepted.
+const pollInterval = 5 * time.Millisecond
 
 // do runs a call of the library, which has no timeouts, until ctx ends. It waits until a server has accepted the
 // session, and fails if the last dial did.
@@ -164,8 +164,8 @@ func (s *session) do(ctx context.Context, call func() error) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("%w: the server does not take the session: %w", registries.ErrNotDone, ctx.Err())
-		case <-time.After(look):
+			return fmt.Errorf("%w: the server has not accepted the session: %w", registries.ErrNotDone, ctx.Err())
+		case <-time.After(pollInterval):
 		}
 	}
 	done := make(chan error, 1)
@@ -181,8 +181,7 @@ func (s *session) do(ctx context.Context, call func() error) error {
 	}
 }
 
-// taken reports whether the server that the session is to be at has taken it, or why the last attempt to reach it
-// failed.
+// taken reports whether the selected server has accepted the session, and the error of the last dial.
 func (s *session) taken() (bool, error) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
