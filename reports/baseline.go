@@ -125,7 +125,7 @@ func WriteBaseline(path string, folders []run.Folder) error {
 		return err
 	}
 	if len(results) == 0 {
-		return errors.New("a baseline of no runs would let everything pass: name at least one run folder")
+		return errors.New("an empty baseline would let everything pass; name at least one run folder")
 	}
 	text, err := NewSet(results).text()
 	if err != nil {
@@ -186,7 +186,7 @@ func writeLines[T any](out *bytes.Buffer, name string, items []T) error {
 func ReadSet(path string) (Set, error) {
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return Set{}, fmt.Errorf("%s: neither a baseline file nor a folder of runs lies here", path)
+		return Set{}, fmt.Errorf("%s: no such baseline file or folder of runs", path)
 	}
 	if err != nil {
 		return Set{}, err
@@ -208,10 +208,10 @@ func ReadSet(path string) (Set, error) {
 		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 			err = fmt.Errorf("line %d: %w", 1+bytes.Count(raw[:syntax.Offset], []byte("\n")), err)
 		}
-		return Set{}, fmt.Errorf("%s is no baseline file: %w; muster compare --write makes one", path, err)
+		return Set{}, fmt.Errorf("%s is not a baseline file: %w; create one with muster compare --write", path, err)
 	}
 	if set.Format < 1 || set.Format > SetFormat {
-		return Set{}, fmt.Errorf("%s: baseline format %d: this build reads formats 1 to %d",
+		return Set{}, fmt.Errorf("%s: unsupported baseline format %d; this build reads formats 1 to %d",
 			path, set.Format, SetFormat)
 	}
 	for _, scenario := range set.Scenarios {

@@ -14,10 +14,10 @@ import (
 type CompareOptions struct {
 	// FalseAlarm limits the probability that a whole comparison reports a regression by chance. Default 0.01.
 	FalseAlarm float64
-	// RelevantShare is the least change of a median that matters, as a share of the baseline's. Default 0.10.
+	// RelevantShare is the smallest change of a median that matters, as a fraction of the baseline's. Default 0.10.
 	RelevantShare float64
-	// Relevant is the least absolute change that matters, by unit. It filters out noise in figures near zero. Default:
-	// RelevantSteps.
+	// Relevant is the smallest absolute change that matters, by unit. It filters out noise in figures near zero.
+	// Default: RelevantSteps.
 	Relevant map[string]float64
 	// GrossFactor has no effect: with few runs, even a large change may be chance.
 	//
@@ -25,7 +25,7 @@ type CompareOptions struct {
 	GrossFactor float64
 }
 
-// RelevantSteps are the least changes that matter by default, by the units of checker.Figure.
+// RelevantSteps are the smallest changes that matter by default, by the units of checker.Figure.
 var RelevantSteps = map[string]float64{"ms": 0.1, "operations": 5}
 
 func (o CompareOptions) withDefaults() CompareOptions {
@@ -113,19 +113,19 @@ type Comparison struct {
 func Compare(baseline, current Set, options CompareOptions) (Comparison, error) {
 	comparison := Comparison{Options: options.withDefaults()}
 	if len(baseline.Scenarios) == 0 {
-		return comparison, errors.New("the baseline holds no runs: there is nothing to compare with")
+		return comparison, errors.New("the baseline has no runs to compare with")
 	}
 	if len(current.Scenarios) == 0 {
-		return comparison, errors.New("the current set holds no runs: there is nothing to compare")
+		return comparison, errors.New("the current set has no runs to compare")
 	}
 	for _, before := range baseline.Scenarios {
 		now, ok := current.find(before)
 		if !ok {
-			comparison.notef("%s is in the baseline and was not run now", before.title())
+			comparison.notef("%s is in the baseline but not in the current runs", before.title())
 			continue
 		}
 		if before.Nodes != now.Nodes {
-			comparison.notef("%s: not the same nodes: in the baseline %s, now %s",
+			comparison.notef("%s: the nodes differ: %s in the baseline, %s now",
 				before.plain().title(), before.nodesInWords(), now.nodesInWords())
 		}
 		comparison.compareSeeds(before, now)
@@ -174,7 +174,7 @@ func (s ScenarioSet) plain() ScenarioSet {
 	return s
 }
 
-func (s ScenarioSet) nodesInWords() string { return cmp.Or(s.Nodes, "ours, healthy") }
+func (s ScenarioSet) nodesInWords() string { return cmp.Or(s.Nodes, "muster's own without defects") }
 
 func (c *Comparison) notef(format string, arguments ...any) {
 	c.Notes = append(c.Notes, fmt.Sprintf(format, arguments...))
@@ -182,7 +182,7 @@ func (c *Comparison) notef(format string, arguments ...any) {
 
 func (c *Comparison) compareSeeds(before, now ScenarioSet) {
 	if !slices.Equal(before.Seeds, now.Seeds) {
-		c.notef("%s: other seeds: the baseline has %s, now %s",
+		c.notef("%s: the seeds differ: %s in the baseline, %s now",
 			before.title(), seedList(before.Seeds), seedList(now.Seeds))
 	}
 }
@@ -191,7 +191,7 @@ func (c *Comparison) compareVerdicts(before, now ScenarioSet) {
 	for _, b := range before.Verdicts {
 		change := VerdictChange{
 			Scenario: before.title(), Baseline: b, Current: VerdictSet{Property: b.Property},
-			Judgement: Gone, Because: "is not judged any more",
+			Judgement: Gone, Because: "no longer judged",
 		}
 		if at := slices.IndexFunc(now.Verdicts, func(v VerdictSet) bool { return v.Property == b.Property }); at >= 0 {
 			change.Current, change.Judgement, change.Because = now.Verdicts[at], "", ""
@@ -205,7 +205,7 @@ func (c *Comparison) compareVerdicts(before, now ScenarioSet) {
 			}
 			if n.unexpected() > 0 {
 				change.Judgement = Failing
-				change.Because = n.worst(n.Expected) + n.where() + ", and the baseline does not have it"
+				change.Because = n.worst(n.Expected) + n.where() + ", and not in the baseline"
 			}
 			c.Verdicts = append(c.Verdicts, change)
 		}
@@ -220,7 +220,7 @@ func (c *Comparison) compareFigures(before, now ScenarioSet) {
 			change.Current, change.Judgement, change.Because = now.Figures[at], "", ""
 			if change.Current.Unit != b.Unit {
 				change.Judgement = New
-				change.Because = fmt.Sprintf("was measured in %q, is now in %q", b.Unit, change.Current.Unit)
+				change.Because = fmt.Sprintf("the unit changed from %q to %q", b.Unit, change.Current.Unit)
 			}
 		}
 		c.Figures = append(c.Figures, change)

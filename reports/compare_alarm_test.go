@@ -30,7 +30,7 @@ func newWorld(t *testing.T, seed uint64) *world {
 	return &world{rand.New(rand.NewPCG(seed, 0)), real}
 }
 
-// set draws so many runs of some scenarios. A run is one of the real ones, so that what goes together there does so
+// set draws a number of runs of some scenarios. A run is one of the real ones, so that what goes together there does so
 // here, with each figure moved by the difference of two others: what is constant stays so, what is often 0 is so here,
 // and outliers come as often.
 func (w *world) set(scenarios []int, runs int) Set {
@@ -66,7 +66,7 @@ func (w *world) some(scenarios int) []int { return w.random.Perm(len(w.real.Scen
 // thoroughness multiplies how many comparisons are drawn; 20 takes some minutes of processor time and shows the same.
 const thoroughness = 1
 
-func TestLikeAgainstLikeRaisesNoAlarm(t *testing.T) {
+func TestUnchangedCodeRaisesNoAlarm(t *testing.T) {
 	w := newWorld(t, 1)
 	comparisons, alarms := 0, 0
 	for _, size := range []struct{ scenarios, baseline, current, times int }{

@@ -51,8 +51,8 @@ func (c *Comparison) judge() {
 			before, now := moreRuns(q.baseline, q.current, c.Options.FalseAlarm/float64(varying))
 			if !canTell[i] && q.baseline > 0 && before+now > 0 {
 				c.BaselineWants, c.CurrentWants = max(c.BaselineWants, before), max(c.CurrentWants, now)
-				q.settle(TooFew, fmt.Sprintf("%d against %d cannot be told from chance: want %s",
-					q.baseline, q.current, wanted(before, now)))
+				q.settle(TooFew, fmt.Sprintf("%d against %d runs cannot rule out chance; add %s",
+					q.baseline, q.current, describeMoreRuns(before, now)))
 			}
 		}
 	}
@@ -62,33 +62,33 @@ func (c *Comparison) judge() {
 // only the current side if that suffices, and otherwise balances the two.
 func moreRuns(baseline, current int, probability float64) (before, now int) {
 	enough := func(n, m int) bool { return choices(n+m, m)*probability >= 1 }
-	alike := 1
-	for !enough(alike, alike) {
-		alike++
+	identical := 1
+	for !enough(identical, identical) {
+		identical++
 	}
-	for m := current; m <= max(alike, current); m++ {
+	for m := current; m <= max(identical, current); m++ {
 		if enough(baseline, m) {
 			return 0, m - current
 		}
 	}
 	for n := baseline; ; n++ {
-		if m := max(current, alike); enough(n, m) {
+		if m := max(current, identical); enough(n, m) {
 			return n - baseline, m - current
 		}
 	}
 }
 
-// wanted formats the result of moreRuns.
-func wanted(before, now int) string {
+// describeMoreRuns formats the result of moreRuns.
+func describeMoreRuns(before, now int) string {
 	switch {
 	case before == 0:
-		return fmt.Sprintf("%d more now", now)
+		return fmt.Sprintf("%d more to the current set", now)
 	case now == 0:
-		return fmt.Sprintf("%d more in the baseline", before)
+		return fmt.Sprintf("%d more to the baseline", before)
 	case before == now:
-		return fmt.Sprintf("%d more on each side", now)
+		return fmt.Sprintf("%d more to each side", now)
 	}
-	return fmt.Sprintf("%d more in the baseline and %d more now", before, now)
+	return fmt.Sprintf("%d more to the baseline and %d more to the current set", before, now)
 }
 
 // verdictQuestions decides the verdicts that need no statistics and returns the rest.
@@ -105,9 +105,9 @@ func (c *Comparison) verdictQuestions(known ranking) []question {
 		settle := func(j Judgement, because string) { change.Judgement, change.Because = j, because }
 		switch {
 		case len(before) == 0 || len(now) == 0:
-			settle(TooFew, "one side has no runs of it")
+			settle(TooFew, "one side has no runs that judge it")
 		case expected == "":
-			settle(Unclear, "nothing is expected of it")
+			settle(Unclear, "the scenario expects no particular outcome")
 			if slices.Equal(slices.Compact(before), slices.Compact(now)) {
 				settle(Same, "")
 			}

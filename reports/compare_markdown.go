@@ -16,14 +16,14 @@ func (c Comparison) WriteMarkdown(w io.Writer) error {
 	var text strings.Builder
 	fmt.Fprintf(&text, "## muster: %s\n\n", c.headline())
 	if few := c.count(TooFew); few > 0 {
-		fmt.Fprintf(&text, "**Too few runs** to tell a change from chance in %s: want %s.\n\n",
-			plural(few, "comparison", "comparisons"), wanted(c.BaselineWants, c.CurrentWants))
+		fmt.Fprintf(&text, "**Too few runs** to tell a change from chance in %s; add %s.\n\n",
+			plural(few, "comparison", "comparisons"), describeMoreRuns(c.BaselineWants, c.CurrentWants))
 	}
 	c.writeChanged(&text)
 	c.writeVerdicts(&text)
 	c.writeFigures(&text)
 	if len(c.Notes) > 0 {
-		text.WriteString("### To keep in mind\n\n")
+		text.WriteString("### Notes\n\n")
 		for _, note := range c.Notes {
 			fmt.Fprintf(&text, "- %s\n", cell(note))
 		}
@@ -41,7 +41,7 @@ func (c Comparison) headline() string {
 		parts = append(parts, plural(n, "regression", "regressions"))
 	}
 	if n := c.count(Failing); n > 0 {
-		parts = append(parts, plural(n, "verdict fails", "verdicts fail")+" that the baseline does not have")
+		parts = append(parts, plural(n, "new verdict fails", "new verdicts fail")+" (not in the baseline)")
 	}
 	if len(parts) == 0 {
 		parts = append(parts, "nothing got worse")
@@ -49,14 +49,14 @@ func (c Comparison) headline() string {
 			parts = append(parts, plural(n, "improvement", "improvements"))
 		}
 	}
-	standing := 0
+	alreadyFailing := 0
 	for _, v := range c.Verdicts {
 		if v.Judgement != Regressed && v.Judgement != Failing && v.Current.unexpected() > 0 {
-			standing++
+			alreadyFailing++
 		}
 	}
-	if standing > 0 {
-		parts = append(parts, plural(standing, "verdict fails", "verdicts fail")+" as in the baseline")
+	if alreadyFailing > 0 {
+		parts = append(parts, plural(alreadyFailing, "verdict fails", "verdicts fail")+" as in the baseline")
 	}
 	if n := c.uncheckedScenarios(); n > 0 {
 		parts = append(parts, fmt.Sprintf("but %s in %s", nothingChecked, plural(n, "scenario", "scenarios")))
@@ -83,12 +83,10 @@ func (c Comparison) uncheckedScenarios() (n int) {
 func (c Comparison) Method() string {
 	o := c.Options
 	return fmt.Sprintf(
-		"A verdict got worse if an outcome turned up that is worse than any in the baseline. "+
-			"A figure regressed if its values rank "+
-			"worse than the baseline's, in one scenario or over all (Wilcoxon-Mann-Whitney test, "+
-			"corrected for the number of tests: like against "+
-			"like raises an alarm in %g of 100 comparisons at most), "+
-			"and its median is worse by at least %g %% and a relevant step.",
+		"A verdict regressed if it has an outcome worse than any in the baseline. A figure regressed if its values "+
+			"rank worse than the baseline's, in one scenario or across all (Wilcoxon-Mann-Whitney test, "+
+			"corrected for multiple tests: unchanged code raises a false alarm in at most %g of 100 "+
+			"comparisons), and its median is worse by at least %g %% and by a minimum absolute amount.",
 		100*o.FalseAlarm, 100*o.RelevantShare)
 }
 
@@ -178,7 +176,7 @@ func (c Comparison) writeFigures(text *strings.Builder) {
 			same++
 		}
 	}
-	title := plural(len(c.Figures), "figure", "figures") + ", median (least to greatest; runs)"
+	title := plural(len(c.Figures), "figure", "figures") + ", median (min to max; runs)"
 	if same > 0 {
 		title += fmt.Sprintf("; %d exactly the same", same)
 	}
@@ -239,12 +237,12 @@ func (f FigureSet) summary() string {
 		quantity(s.median, f.Unit), quantity(s.least, ""), quantity(s.greatest, ""), len(f.Values))
 }
 
-// summary formats the change: "worse by 21 % in the middle, in 38 of them".
+// summary formats the change: "worse by a median of 21 %; worse in 38 of them".
 func (t FigureTendency) summary() string {
 	if t.Change < 0 {
-		return fmt.Sprintf("better by %.3g %% in the middle", -100*t.Change)
+		return fmt.Sprintf("better by a median of %.3g %%", -100*t.Change)
 	}
-	return fmt.Sprintf("worse by %.3g %% in the middle, in %d of them", 100*t.Change, t.Worse)
+	return fmt.Sprintf("worse by a median of %.3g %%; worse in %d of them", 100*t.Change, t.Worse)
 }
 
 func (f FigureChange) change() string {

@@ -96,10 +96,10 @@ func TestFewRunsSayHowManyMoreItTakes(t *testing.T) {
 		want              string
 		before, now       int
 	}{
-		"few on both sides":   {3, 3, "want 1 more in the baseline and 2 more now", 1, 2},
-		"few now":             {20, 1, "want 1 more now", 0, 1},
-		"few in the baseline": {1, 20, "want 1 more in the baseline", 1, 0},
-		"as few on each":      {4, 4, "want 1 more now", 0, 1},
+		"few on both sides":   {3, 3, "add 1 more to the baseline and 2 more to the current set", 1, 2},
+		"few now":             {20, 1, "add 1 more to the current set", 0, 1},
+		"few in the baseline": {1, 20, "add 1 more to the baseline", 1, 0},
+		"as few on each":      {4, 4, "add 1 more to the current set", 0, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			holds := VerdictSet{Expected: checker.Holds, Holds: 1}
@@ -112,12 +112,12 @@ func TestFewRunsSayHowManyMoreItTakes(t *testing.T) {
 			var text strings.Builder
 			require.NoError(t, comparison.WriteMarkdown(&text))
 			require.Contains(t, text.String(),
-				"**Too few runs** to tell a change from chance in 1 comparison: "+c.want+".")
+				"**Too few runs** to tell a change from chance in 1 comparison; "+c.want+".")
 
 			comparison, err = Compare(setOf(holds, from(2000, 1, c.baseline+c.before)...),
 				setOf(holds, from(9000, 1, c.current+c.now)...), CompareOptions{})
 			require.NoError(t, err)
-			require.True(t, comparison.Regressed(), "with so many more it can be told")
+			require.True(t, comparison.Regressed(), "the suggested runs must be enough")
 		})
 	}
 }
@@ -132,11 +132,11 @@ func TestAFailingVerdictNeverPassesSilently(t *testing.T) {
 	}{
 		"a scenario that the baseline does not have": {Set{Scenarios: []ScenarioSet{{Scenario: "old"}}}, setOf(failing),
 			true,
-			"## muster: 1 verdict fails that the baseline does not have\n"},
+			"## muster: 1 new verdict fails (not in the baseline)\n"},
 		"a property that the baseline does not have": {Set{
 			Scenarios: []ScenarioSet{{Scenario: "leader-isolated", Stage: "simulated", Profile: "nacos2"}},
 		},
-			setOf(failing), true, "## muster: 1 verdict fails that the baseline does not have\n"},
+			setOf(failing), true, "## muster: 1 new verdict fails (not in the baseline)\n"},
 		"a new scenario that is as expected": {
 			Set{Scenarios: []ScenarioSet{{Scenario: "old"}}}, baseline, false, "## muster: nothing got worse\n",
 		},
@@ -152,7 +152,7 @@ func TestAFailingVerdictNeverPassesSilently(t *testing.T) {
 			require.NoError(t, comparison.WriteMarkdown(&text))
 			require.Contains(t, text.String(), c.headline)
 			if c.worse {
-				require.Contains(t, text.String(), "violated once (seed 3), and the baseline does not have it")
+				require.Contains(t, text.String(), "violated once (seed 3), and not in the baseline")
 			}
 		})
 	}
@@ -247,14 +247,14 @@ func TestCompareReportsWhatCannotBeCompared(t *testing.T) {
 
 	var text strings.Builder
 	require.NoError(t, comparison.WriteMarkdown(&text))
-	require.Contains(t, text.String(), "- leader-isolated: other seeds: the baseline has 1, 2, now 1\n")
-	require.Contains(t, text.String(), "- old is in the baseline and was not run now\n")
+	require.Contains(t, text.String(), "- leader-isolated: the seeds differ: 1, 2 in the baseline, 1 now\n")
+	require.Contains(t, text.String(), "- old is in the baseline but not in the current runs\n")
 	require.Contains(t, text.String(), "- new (live) is new")
 
 	_, err = Compare(Set{}, current, CompareOptions{})
-	require.ErrorContains(t, err, "the baseline holds no runs")
+	require.ErrorContains(t, err, "the baseline has no runs")
 	_, err = Compare(baseline, Set{}, CompareOptions{})
-	require.ErrorContains(t, err, "the current set holds no runs")
+	require.ErrorContains(t, err, "the current set has no runs")
 }
 
 func TestMarkdownIsATable(t *testing.T) {
@@ -313,8 +313,8 @@ func TestReadSetSaysWhatIsWrong(t *testing.T) {
 	for text, want := range map[string]string{
 		"{\n<<<<<<< HEAD": "line 2: invalid character '<'",
 		`{"format"`:       "line 1: unexpected end",
-		`nothing`:         "is no baseline file",
-		`{}`:              "baseline format 0: this build reads formats 1 to 1",
+		`nothing`:         "is not a baseline file",
+		`{}`:              "unsupported baseline format 0; this build reads formats 1 to 1",
 		`{"format": 7}`:   "baseline format 7",
 		`{"format": 1, "scenarios": [{"scenario": "x", "verdicts": [{"holds": -1}]}]}`: "cannot be negative",
 	} {
@@ -326,8 +326,8 @@ func TestReadSetSaysWhatIsWrong(t *testing.T) {
 	_, err := ReadSet(folder.Path("baseline.json"))
 	require.NoError(t, err, "as editors save it")
 	_, err = ReadSet(folder.Path("nowhere"))
-	require.ErrorContains(t, err, "neither a baseline file nor a folder of runs")
+	require.ErrorContains(t, err, "no such baseline file or folder of runs")
 	_, err = ReadSet(t.TempDir())
 	require.ErrorContains(t, err, "no run folder here")
-	require.ErrorContains(t, WriteBaseline(folder.Path("b.json"), nil), "a baseline of no runs")
+	require.ErrorContains(t, WriteBaseline(folder.Path("b.json"), nil), "an empty baseline")
 }

@@ -15,14 +15,14 @@ func distributions(samplesOf func(figure string) []plots.Sample, oneRun string) 
 	var all []shownPicture
 	show := func(p plots.Picture) { all = append(all, shownPicture{Picture: p}) }
 	const failover = "How long a failover takes"
-	const counted = "From the strike on the leader to the first persistent write that was acknowledged again, " +
-		"over the runs of each scenario that had one. "
+	const counted = "Time from the fault on the leader until a persistent write is acknowledged again, for the runs " +
+		"of each scenario that had a failover. "
 	if samples := samplesOf("failover_ms"); len(samples) > plots.MostCurves {
 		shown, note := longest(samples)
 		show(plots.Strip("failover", failover, counted+oneRun+note, "seconds", shown))
 	} else if len(samples) > 0 {
 		show(plots.Cumulative("failover", failover,
-			counted+"A curve shows the share of the runs in which it took at most so long.", "seconds", samples))
+			counted+"Each curve is a cumulative distribution over the runs.", "seconds", samples))
 	}
 	for _, kind := range checker.Kinds {
 		samples := samplesOf(string(kind) + "_unavailable_total_ms")
@@ -30,21 +30,21 @@ func distributions(samplesOf func(figure string) []plots.Sample, oneRun string) 
 		if len(samples) > 0 {
 			shown, note := longest(samples)
 			name := kindName(kind)
-			show(plots.Strip("unavailable-"+strings.ReplaceAll(name, " ", "-"), "How long "+name+" were not served",
-				"Times in which some were tried and none succeeded, added up over a run; "+
-					"scenarios in which they were always served are left out. "+oneRun+note,
+			show(plots.Strip("unavailable-"+strings.ReplaceAll(name, " ", "-"), "How long "+name+" were unavailable",
+				"Total time per run in which some were attempted and none succeeded; scenarios without an outage are "+
+					"left out. "+oneRun+note,
 				"seconds", shown))
 		}
 	}
 	if samples := samplesOf("convergence_ms"); len(samples) > 0 {
 		shown, note := longest(samples)
-		show(plots.Strip("convergence", "How long the nodes' views took to agree again",
-			"Counted from the end of the last fault. "+oneRun+note, "seconds", shown))
+		show(plots.Strip("convergence", "How long the nodes' views took to converge",
+			"Measured from the end of the last fault. "+oneRun+note, "seconds", shown))
 	}
 	return all
 }
 
-const everyRun = "Each triangle is one run, the number behind a name says how many there are."
+const everyRun = "Each triangle is one run; the number after a name is the number of runs."
 
 // mostRows limits the scenarios in one picture.
 const mostRows = 20
@@ -55,8 +55,9 @@ func longest(samples []plots.Sample) (shown []plots.Sample, note string) {
 	if len(samples) <= mostRows {
 		return samples, ""
 	}
-	leftOut := plural(len(samples)-mostRows, "scenario is left out", "scenarios are left out")
-	return samples[:mostRows], " " + leftOut + " whose times are shorter; their figures stand above."
+	leftOut := plural(len(samples)-mostRows,
+		"scenario with shorter times is left out", "scenarios with shorter times are left out")
+	return samples[:mostRows], " " + leftOut + "; see the figures above."
 }
 
 // samplesOf returns a figure's values for each scenario that measured it, converted from milliseconds to seconds.

@@ -2,7 +2,7 @@
 // comparisons for CI.
 //
 //	WriteRun       one run's page: verdicts, timeline, figures, refusals, pictures, faults, events, how to replay it
-//	WriteIndex     the page over many runs
+//	WriteIndex     an overview page of many runs
 //	WriteJUnit     a test case for each property of each run
 //	WriteSuites    a JUnit file of other test results
 //	Table          a table of runs for a terminal

@@ -10,7 +10,7 @@ import (
 	"muster/model/run"
 )
 
-// eventsShown is how many rows the table of events has at most.
+// eventsShown is the maximum number of rows in the table of events.
 const eventsShown = 1000
 
 // shownEvent is a row of a table of events.

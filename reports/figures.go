@@ -31,7 +31,7 @@ func keyFigures(f checker.Figures) []pair {
 		}
 	}
 	if f.Convergence != nil {
-		key = append(key, pair{"views alike again after the last fault", milliseconds(*f.Convergence)})
+		key = append(key, pair{"convergence after the last fault", milliseconds(*f.Convergence)})
 	}
 	return key
 }

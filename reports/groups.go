@@ -63,7 +63,7 @@ func (g group) has(r Result) bool {
 		g.protocol == r.Run.Protocol && g.nodes == r.Nodes()
 }
 
-// properties returns those that any run of the group was judged by.
+// properties returns the properties judged in any run of the group.
 func (g group) properties() []checker.Property {
 	seen := map[checker.Property]bool{}
 	for _, r := range g.results {

@@ -10,10 +10,10 @@ import (
 	"muster/model/run"
 )
 
-// IndexFile is the name of the page over many runs.
+// IndexFile is the name of the index page of a set of runs.
 const IndexFile = "index.html"
 
-// WriteIndex writes the page over many runs, index.html, into the folder out; its links to the runs' pages are
+// WriteIndex writes index.html, an overview of the runs, into the folder out. Its links to the runs' pages are
 // relative.
 func WriteIndex(ctx context.Context, out string, folders []run.Folder) error {
 	results, err := ReadResults(folders)
@@ -127,11 +127,11 @@ func indexOf(out string, results []Result) (indexPage, error) {
 
 // overview lists the figures shown beside each scenario at the top of the page.
 var overview = []struct{ figure, title string }{
-	{"failover_ms", "first write after a lost leader"},
+	{"failover_ms", "first write after losing the leader"},
 	{"persistent_write_unavailable_total_ms", "persistent writes unavailable"},
 	{"linearizable_read_unavailable_total_ms", "linearizable reads unavailable"},
 	{"ephemeral_write_unavailable_total_ms", "ephemeral writes unavailable"},
-	{"convergence_ms", "views alike again after the last fault"},
+	{"convergence_ms", "convergence after the last fault"},
 }
 
 // medians returns the medians of the overview's figures over a scenario's seeds.

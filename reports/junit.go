@@ -110,7 +110,7 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 	one := junitCase{
 		Name:      fmt.Sprintf("%s (seed %s)", v.Property, r.Seed()),
 		Classname: "muster." + strings.ReplaceAll(r.Run.Scenario, ".", "-"),
-		// A run's time is shared out evenly, so that the cases of a suite add up to it.
+		// A run's time is divided evenly, so that the cases of a suite add up to it.
 		Time: junitTime(r.Run.Cost.Wall / time.Duration(len(r.Verdicts))),
 		Properties: []junitProperty{
 			{"seed", strconv.FormatUint(r.Run.Seed, 10)}, {"outcome", string(v.Outcome)},
@@ -132,8 +132,8 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 	if v.Expected != "" {
 		message = fmt.Sprintf("%s, expected %s: %s", v.Outcome, v.Expected, v.Reason)
 	}
-	if told := r.told(v.Property); told != "" {
-		message += ". " + told
+	if described := r.storyOf(v.Property); described != "" {
+		message += ". " + described
 	}
 	s.Tests++
 	switch {
@@ -159,7 +159,7 @@ func explain(r Result, v checker.Verdict) string {
 		fmt.Fprintf(&text, "  at %s: %s\n", moment(e.T), e.Text)
 	}
 	if defects := r.Defects(); defects != "" {
-		fmt.Fprintf(&text, "nodes that were broken on purpose: %s\n", defects)
+		fmt.Fprintf(&text, "enabled defects: %s\n", defects)
 	}
 	fmt.Fprintf(&text, "report: %s\nreplay: %s\n", r.Folder.Path(run.ReportFile), r.Run.Replay)
 	return text.String()

@@ -19,7 +19,7 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 		for _, r := range g.results {
 			page, err := relative(out, r.Folder.Path(run.ReportFile))
 			if err != nil {
-				return fmt.Errorf("the summary of %s cannot name the page of %s: %w", out, r.Folder, err)
+				return fmt.Errorf("the summary in %s cannot link to the page of %s: %w", out, r.Folder, err)
 			}
 			row := r.markdownRow(g.title(), page, linked)
 			if len(r.unexpectedTexts()) > 0 {
@@ -31,7 +31,7 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 	}
 	headline, _ := countRuns(results).headline()
 	_, err := fmt.Fprintf(w,
-		"## muster: %s\n\n| | run | what happened | figures | again |\n|---|---|---|---|---|\n%s\n",
+		"## muster: %s\n\n| | run | what happened | figures | replay |\n|---|---|---|---|---|\n%s\n",
 		headline, strings.Join(slices.Concat(bad, good), ""))
 	return err
 }
@@ -45,8 +45,8 @@ func (r Result) markdownRow(title, page, linked string) string {
 		sign, happened = "⚠️", []string{nothingChecked}
 	} else if len(r.Story) > 0 {
 		happened = []string{r.Story[0].Text}
-	} else if felt := r.felt(); len(felt) > 0 {
-		happened = felt[:1]
+	} else if view := r.clientView(); len(view) > 0 {
+		happened = view[:1]
 	}
 	var figures []string
 	for i, median := range medians(NewSet([]Result{r}).Scenarios[0]) {
@@ -69,21 +69,21 @@ func (r Result) markdownRow(title, page, linked string) string {
 
 // unexpectedTexts returns a line for each unexpected verdict. If the run ended early, the undecided ones share a line.
 func (r Result) unexpectedTexts() []string {
-	var told []string
+	var described []string
 	early := r.EndedEarly()
 	switch {
 	case early != "":
-		told = append(told, "ended early: "+early)
+		described = append(described, "ended early: "+early)
 	case !r.Judged:
 		return []string{"not judged"}
 	}
 	for _, v := range r.Unexpected() {
 		if early == "" || v.Outcome != checker.Undecided {
-			told = append(told,
+			described = append(described,
 				fmt.Sprintf("%s is %s, expected %s: %s", v.Property, v.Outcome, v.Expected, r.happened(v)))
 		}
 	}
-	return told
+	return described
 }
 
 // cells puts lines into one cell of a Markdown table.

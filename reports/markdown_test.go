@@ -32,7 +32,7 @@ func TestMarkdown(t *testing.T) {
 		require.Contains(t, rows[1],
 			"converged is violated, expected holds: n3 lists 8 of 10.<br>no-loss is undecided, expected holds: "+
 				"No registration outlived")
-		require.Contains(t, rows[1], "first write after a lost leader: ")
+		require.Contains(t, rows[1], "first write after losing the leader: ")
 		require.Contains(t, rows[1], "| `make simulate SCENARIO=leader-isolated SEED=12` |")
 		require.Contains(t, rows[2], "| ✅ | ")
 	}

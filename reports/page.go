@@ -80,7 +80,7 @@ const nothingChecked = "no property was checked"
 
 // runCount counts runs by their results.
 type runCount struct {
-	// unchecked are those of the runs that did not fail, but are Unchecked.
+	// unchecked counts the runs that did not fail but are Unchecked.
 	runs, failed, unchecked int
 }
 

@@ -38,34 +38,34 @@ func WritePair(ctx context.Context, w io.Writer, one, other run.Folder, partings
 	fmt.Fprintf(&text, "\n## The two runs side by side\n\nA is `%s`, B is `%s`.\n", one, other)
 	writeDiffering(&text, "What was changed", a.inputs(), b.inputs())
 	if a.Run.TraceHash != "" && a.Run.TraceHash == b.Run.TraceHash {
-		text.WriteString("\nThey are the same run, bit for bit.\n")
+		text.WriteString("\nThe two runs are identical, bit for bit.\n")
 	} else if err := writePartings(&text, a, b, partings); err != nil {
 		return err
 	}
-	if !writeDiffering(&text, "What it came to", a.outcomes(), b.outcomes()) {
-		text.WriteString("\nThey came to the same verdicts.\n")
+	if !writeDiffering(&text, "Results", a.outcomes(), b.outcomes()) {
+		text.WriteString("\nBoth runs have the same verdicts.\n")
 	}
 	writeViolations(&text, a, b)
 	endA, endB := a.lastLists(), b.lastLists()
-	writeDiffering(&text, "Listed in the end by one run only", listedOnly(endA, endB), listedOnly(endB, endA))
+	writeDiffering(&text, "Listed at the end in only one run", listedOnly(endA, endB), listedOnly(endB, endA))
 	writeDiffering(&text, "How often nodes logged an event", a.eventCounts(), b.eventCounts())
 	_, err = io.WriteString(w, text.String())
 	return err
 }
 
-// writeViolations tells each violation, once if both runs have it, and how to repeat a run that has one.
+// writeViolations describes each violation, once if both runs have it, and how to replay a run that has one.
 func writeViolations(text *strings.Builder, a, b *story) {
-	told := [2][]string{a.violationsInWords(), b.violationsInWords()}
+	described := [2][]string{a.violationsInWords(), b.violationsInWords()}
 	for side, s := range []*story{a, b} {
-		for _, words := range told[side] {
-			if !slices.Contains(told[1-side], words) {
+		for _, words := range described[side] {
+			if !slices.Contains(described[1-side], words) {
 				fmt.Fprintf(text, "\nIn %c, %s\n", 'A'+side, words)
 			} else if side == 0 {
 				fmt.Fprintf(text, "\nIn both, %s\n", words)
 			}
 		}
-		if len(told[side]) > 0 && s.Run.Replay != "" {
-			fmt.Fprintf(text, "\n%c again: `%s`\n", 'A'+side, s.Run.Replay)
+		if len(described[side]) > 0 && s.Run.Replay != "" {
+			fmt.Fprintf(text, "\nReplay %c: `%s`\n", 'A'+side, s.Run.Replay)
 		}
 	}
 }
@@ -82,13 +82,13 @@ func (s *story) violationsInWords() (all []string) {
 
 func writePartings(text *strings.Builder, a, b *story, partings []Parting) error {
 	partings = append(unsharedEvents(a, b), partings...)
-	var alike []string
+	var identical []string
 	for _, respect := range respects {
 		if p, parted := firstParting(respect.acts(a), respect.acts(b)); parted {
 			p.Respect = respect.name
 			partings = append(partings, p)
 		} else {
-			alike = append(alike, respect.name)
+			identical = append(identical, respect.name)
 		}
 	}
 	for i, p := range partings {
@@ -100,12 +100,12 @@ func writePartings(text *strings.Builder, a, b *story, partings []Parting) error
 		return err
 	}
 	if covered != "" && len(sent) == 0 {
-		alike = append(alike, "messages "+covered)
+		identical = append(identical, "messages "+covered)
 	}
 	partings = append(sent, partings...)
 	slices.SortStableFunc(partings, func(p, q Parting) int { return cmp.Compare(p.At, q.At) })
-	text.WriteString("\n### Where they parted\n\nThe first difference in each respect. Once two runs have parted, " +
-		"chance differs too.\n")
+	text.WriteString("\n### Where they diverged\n\nThe first difference in each respect. Once two runs have " +
+		"diverged, their random choices differ too.\n")
 	for _, p := range partings {
 		fmt.Fprintf(text, "\n- **%s**, %s\n", moment(p.At), p.Respect)
 		for side, s := range []*story{a, b} {
@@ -114,8 +114,8 @@ func writePartings(text *strings.Builder, a, b *story, partings []Parting) error
 				'A'+side, strings.ReplaceAll([]string{p.A, p.B}[side], "`", "'"), &page, p.At.Seconds())
 		}
 	}
-	if len(alike) > 0 {
-		fmt.Fprintf(text, "\nAlike to the end, times aside: %s.\n", strings.Join(alike, "; "))
+	if len(identical) > 0 {
+		fmt.Fprintf(text, "\nIdentical to the end, except for timing: %s.\n", strings.Join(identical, "; "))
 	}
 	if covered == "" && a.Run.TraceHash != "" && b.Run.TraceHash != "" { // live runs have no messages
 		text.WriteString("\nMessages were not compared: `muster compare --messages` decodes them, " +
@@ -133,7 +133,7 @@ func clipped(text string) string {
 	return string(line)
 }
 
-// clippedApart clips two texts. If they would then look alike, it leaves out the middle of what they share.
+// clippedApart clips two texts. If they would then look the same, it elides the middle of their common prefix.
 func clippedApart(a, b string) [2]string {
 	x, y, shared := []rune(a), []rune(b), 0
 	for shared < min(len(x), len(y)) && x[shared] == y[shared] {

@@ -12,11 +12,12 @@ import (
 )
 
 const (
-	// messageSlack is how much earlier or later the other run may state the same. It covers the period of most timers.
+	// messageSlack is how much earlier or later the other run may send the same statement. It covers the period of most
+	// timers.
 	messageSlack = 5 * time.Second
 	// counterpartSlack is how far apart two messages may be that are shown as each other's counterpart.
 	counterpartSlack = time.Second
-	// mostDirections is in how many directions the requests of a protocol are shown, and in how many its answers.
+	// mostDirections is the maximum number of directions shown for a protocol's requests, and for its answers.
 	mostDirections = 2
 )
 
@@ -32,12 +33,12 @@ type channel struct {
 	traffic
 }
 
-// utterance is a message, prepared for comparison.
-type utterance struct {
+// sentMessage is a message, prepared for comparison.
+type sentMessage struct {
 	run.Message
 	channel channel
 	kind    string
-	// topic is its kind, or for an answer what was asked.
+	// topic is the message's kind, or for an answer the kind of its request.
 	topic      string
 	statements []string
 }
@@ -47,15 +48,15 @@ type statement struct {
 	kind, text string
 }
 
-// talk is what the machines of a run sent, without heartbeats.
-type talk struct {
-	utterances []utterance
+// transcript is what the machines of a run sent, without heartbeats.
+type transcript struct {
+	sentMessages []sentMessage
 	// stated holds the times of each statement, in order.
 	stated map[statement][]time.Duration
 }
 
-func talkOf(messages []run.Message) talk {
-	t := talk{stated: map[statement][]time.Duration{}}
+func transcriptOf(messages []run.Message) transcript {
+	t := transcript{stated: map[statement][]time.Duration{}}
 	asked := map[int]string{}
 	for _, m := range messages {
 		topic, answers := asked[m.Exchange]
@@ -66,8 +67,8 @@ func talkOf(messages []run.Message) talk {
 		if heartbeat.MatchString(m.Summary) {
 			continue
 		}
-		u := utterance{m, channel{m.From, m.To, traffic{m.Protocol, answers}}, messageKind(m), topic, substanceOf(m)}
-		t.utterances = append(t.utterances, u)
+		u := sentMessage{m, channel{m.From, m.To, traffic{m.Protocol, answers}}, messageKind(m), topic, substanceOf(m)}
+		t.sentMessages = append(t.sentMessages, u)
 		for _, text := range u.statements {
 			s := statement{u.channel, u.kind, text}
 			t.stated[s] = append(t.stated[s], m.Sent)
@@ -77,7 +78,7 @@ func talkOf(messages []run.Message) talk {
 }
 
 // lacks returns the statements of another run's message that this run does not make at about that time.
-func (t talk) lacks(u utterance) []string {
+func (t transcript) lacks(u sentMessage) []string {
 	return slices.DeleteFunc(slices.Clone(u.statements), func(text string) bool {
 		times := t.stated[statement{u.channel, u.kind, text}]
 		i, _ := slices.BinarySearch(times, u.Sent-messageSlack)
@@ -85,11 +86,12 @@ func (t talk) lacks(u utterance) []string {
 	})
 }
 
-// counterpart returns the message that this run sent in place of u, of the run own: the nearest on its topic, if
-// possible one that opens with the same statement. Another request that both runs made is none.
-func (t talk) counterpart(u utterance, own talk) (found utterance, ok bool) {
+// counterpart returns the message that this run sent in place of u, which belongs to the run own. It picks the nearest
+// message on the same topic, preferably one with the same first statement. A different request that both runs made does
+// not count.
+func (t transcript) counterpart(u sentMessage, own transcript) (found sentMessage, ok bool) {
 	var least time.Duration
-	for _, other := range t.utterances {
+	for _, other := range t.sentMessages {
 		distance := (other.Sent - u.Sent).Abs()
 		if other.channel != u.channel || other.topic != u.topic || distance > counterpartSlack {
 			continue
@@ -107,8 +109,8 @@ func (t talk) counterpart(u utterance, own talk) (found utterance, ok bool) {
 	return found, ok
 }
 
-// compareMessages returns where the decoded messages of two runs part, and the time that both cover, in words. That is
-// "" if there is none.
+// compareMessages returns where the decoded messages of two runs diverge, and describes the period that both cover.
+// covered is "" if there is no such period.
 func compareMessages(a, b *story) (partings []Parting, covered string, err error) {
 	keptA, errA := a.Folder.ReadMessages(a.Run)
 	keptB, errB := b.Folder.ReadMessages(b.Run)
@@ -117,33 +119,35 @@ func compareMessages(a, b *story) (partings []Parting, covered string, err error
 		return nil, "", errors.Join(errA, errB)
 	}
 	covered = fmt.Sprintf("from %s to %s", moment(from), moment(until))
-	// Where decoding stops within a run, a message's like may lie just outside.
+	// Where decoding stops within a run, a message's counterpart may be just outside the decoded period.
 	if from > 0 {
 		from += messageSlack
 	}
 	if until < max(a.Run.Lasted, b.Run.Lasted) {
 		until -= messageSlack
 	}
-	return messagePartings([2]talk{talkOf(keptA.Messages), talkOf(keptB.Messages)}, from, until), covered, nil
+	transcripts := [2]transcript{transcriptOf(keptA.Messages), transcriptOf(keptB.Messages)}
+	return messagePartings(transcripts, from, until), covered, nil
 }
 
-// messagePartings returns a channel's first message that states what the other run does not, for the channels of each
-// traffic that part first. It omits echoes: the same news on another channel, and the answer to a request that differs.
-func messagePartings(talks [2]talk, from, until time.Duration) (partings []Parting) {
+// messagePartings returns each channel's first message with a statement that the other run lacks, for the channels of
+// each kind of traffic that diverge first. It omits echoes: the same difference on another channel, and the answer to a
+// request that differs.
+func messagePartings(transcripts [2]transcript, from, until time.Duration) (partings []Parting) {
 	type unshared struct {
-		utterance
+		sentMessage
 		side int
 	}
 	var all []unshared
-	for side, t := range talks {
-		for _, u := range t.utterances {
-			if from <= u.Sent && u.Sent <= until && len(talks[1-side].lacks(u)) > 0 {
+	for side, t := range transcripts {
+		for _, u := range t.sentMessages {
+			if from <= u.Sent && u.Sent <= until && len(transcripts[1-side].lacks(u)) > 0 {
 				all = append(all, unshared{u, side})
 			}
 		}
 	}
 	slices.SortStableFunc(all, func(p, q unshared) int { return cmp.Compare(p.Sent, q.Sent) })
-	parted, told, exchanges := map[traffic][]channel{}, map[string]bool{}, map[[2]int]bool{}
+	parted, described, exchanges := map[traffic][]channel{}, map[string]bool{}, map[[2]int]bool{}
 	for _, u := range all {
 		exchange, others := [2]int{u.side, u.Exchange}, parted[u.channel.traffic]
 		echo := exchanges[exchange]
@@ -152,27 +156,27 @@ func messagePartings(talks [2]talk, from, until time.Duration) (partings []Parti
 			continue
 		}
 		parted[u.channel.traffic] = append(others, u.channel)
-		if news := fmt.Sprint(u.side, talks[1-u.side].lacks(u.utterance), u.kind); !told[news] {
-			told[news] = true
-			partings = append(partings, partingAt(u.utterance, u.side, talks))
+		if news := fmt.Sprint(u.side, transcripts[1-u.side].lacks(u.sentMessage), u.kind); !described[news] {
+			described[news] = true
+			partings = append(partings, partingAt(u.sentMessage, u.side, transcripts))
 		}
 	}
 	return partings
 }
 
 // partingAt shows a message of one side and its counterpart, with the statements in which they differ.
-func partingAt(u utterance, side int, talks [2]talk) Parting {
-	other := talks[1-side]
-	line := func(u utterance, body string) string {
+func partingAt(u sentMessage, side int, transcripts [2]transcript) Parting {
+	other := transcripts[1-side]
+	line := func(u sentMessage, body string) string {
 		return strings.TrimSuffix(moment(u.Sent)+": "+u.Summary+": "+body, ": ")
 	}
 	own := strings.Join(other.lacks(u), " ")
 	said := [2]string{line(u, clipped(own)), "no such message"}
-	if instead, ok := other.counterpart(u, talks[side]); ok {
+	if instead, ok := other.counterpart(u, transcripts[side]); ok {
 		shared := func(text string) bool { return slices.Contains(u.statements, text) }
 		theirs := strings.Join(slices.DeleteFunc(slices.Clone(instead.statements), shared), " ")
 		if theirs == "" && instead.kind == u.kind {
-			theirs = "without that"
+			theirs = "the same message without this part"
 		}
 		bodies := clippedApart(own, theirs)
 		said = [2]string{line(u, bodies[0]), line(instead, bodies[1])}

@@ -37,7 +37,7 @@ func sentAt(millis time.Duration, protocol, summary, body string) run.Message {
 	}
 }
 
-func TestAPairPartsAtAMessage(t *testing.T) {
+func TestAPairDivergesAtAMessage(t *testing.T) {
 	const change = "DistroDataRequest CHANGE, 1 changed"
 	changed := sentAt(14005, "Distro", change, `{"changed":[{"clientId":"c"}]}`)
 	removed := sentAt(14004, "Distro", change+", 1 removed",
@@ -45,7 +45,7 @@ func TestAPairPartsAtAMessage(t *testing.T) {
 	text := pairThatSent(t, []run.Message{removed}, []run.Message{changed})
 	require.Contains(t, text, "- **14.004 s**, Distro from n1 to n2\n"+
 		"  - A: `14.004 s: "+change+`, 1 removed: removed {"clientId":"d"}`+"` [timeline](")
-	require.Contains(t, text, "  - B: `14.005 s: "+change+": without that` [timeline](")
+	require.Contains(t, text, "  - B: `14.005 s: "+change+": the same message without this part` [timeline](")
 
 	again := changed
 	again.Sent += 20 * time.Second
@@ -67,7 +67,7 @@ func TestEchoesOfAMessageAreLeftOut(t *testing.T) {
 	require.Equal(t, 1, strings.Count(text, "Distro from"), text)
 }
 
-func TestSchedulingDoesNotPartMessages(t *testing.T) {
+func TestSchedulingIsNotADivergence(t *testing.T) {
 	text := pairThatSent(t, []run.Message{
 		sentAt(900, "Raft", "heartbeat, term 2", ""),
 		sentAt(1000, "Raft", "AppendEntries, term 2, committed 3, entries 4 to 5: register", `{"a":1}`+"\n"+`{"a":2}`),
@@ -86,7 +86,7 @@ func TestSchedulingDoesNotPartMessages(t *testing.T) {
 		sentAt(4100, "HTTP", "500 Internal Server Error", `{"timestamp":"5","message":"read 10.0.0.1:32775: reset"}`),
 		sentAt(5000, "HTTP", "PUT /nacos/v1/ns/instance/beat", `{"ip":"10.1.0.1"}`),
 	})
-	require.Contains(t, text, "what fails; messages from 0.000 s to 60.000 s.")
+	require.Contains(t, text, "failed operations; messages from 0.000 s to 60.000 s.")
 	require.NotContains(t, text, "compare --messages")
 }
 
@@ -94,7 +94,7 @@ func TestAPairSaysHowToGetMessages(t *testing.T) {
 	require.Contains(t, pairThatSent(t, []run.Message{}, nil), "`muster compare --messages`")
 }
 
-func TestAPairTellsASharedViolationOnce(t *testing.T) {
+func TestAPairReportsASharedViolationOnce(t *testing.T) {
 	text := pairThatSent(t, nil, nil)
 	require.Contains(t, text, "In both, converged is violated")
 	require.Equal(t, 1, strings.Count(text, "converged is violated"))

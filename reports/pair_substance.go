@@ -34,8 +34,8 @@ func messageKind(m run.Message) string {
 	return digits.ReplaceAllString(kind, "#")
 }
 
-// substanceOf returns what a message states, without what depends on scheduling. Each command, and each element of a
-// list, is a statement of its own, so that it does not matter how they were batched.
+// substanceOf returns a message's statements: its content without what depends on scheduling. Each command and each
+// list element is a separate statement, so that batching does not matter.
 func substanceOf(m run.Message) (statements []string) {
 	if cutBody.MatchString(m.Body[max(0, len(m.Body)-32):]) {
 		return append([]string{""}, m.About...)

@@ -30,12 +30,12 @@ func TestTwoRunsSideBySide(t *testing.T) {
 	for _, want := range []string{
 		"| build of registry | 9f86d081884c | 0123456789ab |",
 		"ébefore | é", "éafter |",
-		"- **32.002 s**, what clients ask and are answered",
+		"- **32.002 s**, client requests and responses",
 		"A: `32.002 s: observer-n1 observe service-0 at n1: ok, lists 10",
 		"B: `32.002 s: observer-n1 observe service-0 at n1: ok, lists 6",
 		"report.html#timeline?at=32.002000",
-		"- **59.000 s**, an event of one run only\n  - A: `never`",
-		"Alike to the end, times aside: faults; who leads; what fails.",
+		"- **59.000 s**, an event in only one run\n  - A: `never`",
+		"Identical to the end, except for timing: faults; leadership; failed operations.",
 		"| **converged** | holds | violated |",
 		"In B, converged is violated: n3 lacked 2 instances",
 		"| service-1 at n1 | 192.168.1.1:9006, 192.168.1.1:9007, 192.168.1.1:9008, 192.168.1.1:9009 | none |",
@@ -44,6 +44,6 @@ func TestTwoRunsSideBySide(t *testing.T) {
 	}
 	text.Reset()
 	require.NoError(t, WritePair(t.Context(), &text, a, a))
-	require.Contains(t, text.String(), "the same run, bit for bit")
+	require.Contains(t, text.String(), "The two runs are identical, bit for bit")
 	require.NotContains(t, text.String(), "###")
 }

@@ -12,7 +12,7 @@ import (
 	"muster/model/run"
 )
 
-// Parting is the first difference of two runs in one respect.
+// Parting is a divergence: the first difference between two runs in one respect.
 type Parting struct {
 	At      time.Duration
 	Respect string
@@ -35,10 +35,10 @@ var respects = []struct {
 	acts func(*story) []act
 }{
 	{"faults", (*story).faultActs},
-	{"who leads", (*story).leaderActs},
-	{"what nodes log", (*story).logActs},
-	{"what clients ask and are answered", (*story).clientActs},
-	{"what fails", (*story).failureActs},
+	{"leadership", (*story).leaderActs},
+	{"node logs", (*story).logActs},
+	{"client requests and responses", (*story).clientActs},
+	{"failed operations", (*story).failureActs},
 }
 
 // firstParting returns the earliest act that differs or is missing in the other run.
@@ -82,7 +82,7 @@ func unsharedEvents(a, b *story) (partings []Parting) {
 			if notable(e.Name) && !known[e.Name] {
 				said := [2]string{"never", "never"}
 				said[side], known[e.Name] = e.Machine+" "+e.Name+" "+both[0].attributes(e), true
-				partings = append(partings, Parting{e.T, "an event of one run only", said[0], said[1]})
+				partings = append(partings, Parting{e.T, "an event in only one run", said[0], said[1]})
 			}
 		}
 	}

@@ -51,15 +51,15 @@ func (s *story) pictures() []plots.Picture {
 	if views := s.views(); slices.ContainsFunc(views, func(v plots.NodeViews) bool { return len(v.Views) > 0 }) {
 		all = append(all, plots.Views(s.timeline, views))
 	}
-	// Clocks that were right all along need no picture.
+	// Clocks that were always correct need no picture.
 	if slices.ContainsFunc(s.clocks, func(c run.ClockSample) bool { return c.Offset != 0 }) {
 		all = append(all, plots.Clocks(s.timeline, s.offsets()))
 	}
 	return all
 }
 
-// availability counts operations per second and adds the measured outages. Beats are left out, because clients retry
-// them on their own.
+// availability counts operations per second and adds the measured outages. Heartbeats are left out, because clients
+// retry them on their own.
 func (s *story) availability(operations []plots.Operation) []plots.Available {
 	var all []plots.Available
 	for _, kind := range checker.Kinds {

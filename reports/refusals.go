@@ -15,7 +15,7 @@ import (
 	"muster/model/run"
 )
 
-// refusalsShown is how many rows the table of refusals has at most.
+// refusalsShown is the maximum number of rows in the table of refusals.
 const refusalsShown = 20
 
 // refusal is a table row of unsuccessful operations with the same node, kind, outcome and reason.
@@ -59,20 +59,20 @@ func (s *story) refusals() shownRefusals {
 
 // refusalsOf groups the unsuccessful operations, except those of observers.
 func refusalsOf(operations []model.Operation) []refusal {
-	type alike struct {
+	type identical struct {
 		node  string
 		kind  checker.Kind
 		phase model.Phase
 		text  string
 	}
 	var rows []refusal
-	known := map[alike]int{}
+	known := map[identical]int{}
 	for _, o := range operations {
 		kind, ok := checker.KindOf(o.Invoked)
 		if !ok || o.Completed.Phase == model.OK {
 			continue
 		}
-		key := alike{o.Invoked.Node, kind, o.Completed.Phase, reasonOf(o)}
+		key := identical{o.Invoked.Node, kind, o.Completed.Phase, reasonOf(o)}
 		at, again := known[key]
 		if !again {
 			at = len(rows)

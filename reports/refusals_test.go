@@ -14,8 +14,8 @@ import (
 	"muster/model/run"
 )
 
-// TestReasonsAreAlike: errors of one cause read alike, and those of two causes do not.
-func TestReasonsAreAlike(t *testing.T) {
+// TestReasonsAreNormalized: errors with one cause get the same text, and errors with different causes do not.
+func TestReasonsAreNormalized(t *testing.T) {
 	for name, test := range map[string]struct {
 		errors []string
 		want   string
@@ -160,7 +160,7 @@ func TestCutsSpareClients(t *testing.T) {
 	}
 }
 
-// refusing changes every record of a fixture's history that says how an operation failed, and writes the page anew.
+// refusing changes every record of a fixture's history that says how an operation failed, and rewrites the page.
 func refusing(t *testing.T, change func(number int, completed *model.Record)) (*story, *html.Node) {
 	t.Helper()
 	folder := newFixture(1).write(t, run.Folder(t.TempDir()))
@@ -190,7 +190,7 @@ func TestRunPageSaysWhatClientsWereRefused(t *testing.T) {
 	section := textOf(byID(t, root, "refusals"))
 	require.Contains(t, section, "unknown status 500: Server failed, caused: Post …")
 	require.NotContains(t, section, "Not shown")
-	require.Contains(t, textOf(byID(t, root, "clients-stay")), "no cut parts from any node")
+	require.Contains(t, textOf(byID(t, root, "clients-stay")), "can always reach every node")
 
 	counted := 0
 	for _, o := range s.Figures.Operations {
@@ -214,7 +214,7 @@ func TestManyRefusalsAreCutShort(t *testing.T) {
 	}
 	require.Equal(t, left, shown.LeftOut)
 	require.Contains(t, textOf(byID(t, root, "refusals")),
-		fmt.Sprintf("Not shown: %d more rows, of %d operations.", shown.RowsLeftOut, shown.LeftOut))
+		fmt.Sprintf("Not shown: %d more rows, with %d operations.", shown.RowsLeftOut, shown.LeftOut))
 }
 
 func TestNothingRefusedIsNotShown(t *testing.T) {

@@ -23,7 +23,7 @@ type Result struct {
 	// Verdicts are in the order of checker.Properties. An expected property that was not judged is Undecided.
 	Verdicts []checker.Verdict
 	Figures  checker.Figures
-	// Story is what happened, in words; runs that older builds judged have none.
+	// Story describes what happened. It is empty for runs that older builds judged.
 	Story []checker.Sentence
 	// Judged is false for a run without verdicts.json.
 	Judged bool
@@ -33,7 +33,7 @@ type Result struct {
 func ReadResult(folder run.Folder) (Result, error) {
 	r, err := folder.ReadRun()
 	if errors.Is(err, fs.ErrNotExist) {
-		return Result{}, fmt.Errorf("%s is no run folder: it holds no %s", folder, run.RunFile)
+		return Result{}, fmt.Errorf("%s is not a run folder: it has no %s", folder, run.RunFile)
 	}
 	if err != nil {
 		return Result{}, fmt.Errorf("reading a run: %w", err)
@@ -67,7 +67,7 @@ func ReadResults(folders []run.Folder) ([]Result, error) {
 	return results, errors.Join(failed...)
 }
 
-// completed puts verdicts into their order and adds an Undecided for every property that was expected and not judged.
+// completed sorts verdicts and adds an Undecided one for every property that was expected but not judged.
 func completed(r run.Run, verdicts []checker.Verdict) []checker.Verdict {
 	byProperty := map[checker.Property]checker.Verdict{}
 	for _, v := range verdicts {
@@ -78,9 +78,9 @@ func completed(r run.Run, verdicts []checker.Verdict) []checker.Verdict {
 		if _, judged := byProperty[property]; judged {
 			continue
 		}
-		reason := "nobody has judged this run yet"
+		reason := "this run has not been judged yet"
 		if len(verdicts) > 0 {
-			reason = "the checkers said nothing of this property"
+			reason = "no checker judged this property"
 		}
 		if r.Interrupted != "" {
 			reason = "the run was interrupted: " + r.Interrupted
@@ -104,7 +104,7 @@ func propertiesIn[V any](byProperty map[checker.Property]V) []checker.Property {
 	return properties
 }
 
-// placeOf returns a property's place in checker.Properties; one after all others for an unknown one.
+// placeOf returns a property's index in checker.Properties. An unknown property sorts last.
 func placeOf(property checker.Property) int {
 	if at := slices.Index(checker.Properties, property); at >= 0 {
 		return at
@@ -194,8 +194,8 @@ func (r Result) Nodes() string {
 	return strings.Join(apart, "; ")
 }
 
-// shortName returns the last element of a program's path. Below a folder cmd, it keeps the name of the project, too:
-// two checkouts of one registry would otherwise look alike.
+// shortName returns the last element of a program's path. Below a cmd folder it keeps the project's name too, because
+// two checkouts of one registry would otherwise look the same.
 func shortName(program string) string {
 	parts := strings.Split(filepath.ToSlash(program), "/")
 	if n := len(parts); n >= 3 && parts[n-2] == "cmd" {

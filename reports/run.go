@@ -94,7 +94,7 @@ type shownEvidence struct {
 	Mark int
 	// Where names operation, node and service, as far as they are known.
 	Where string
-	// Linked is the file, if it lies in the run folder.
+	// Linked is the evidence's file, if it is inside the run folder.
 	Linked string
 }
 
@@ -119,7 +119,7 @@ type shownStrike struct {
 func (s *story) page() (runPage, error) {
 	p := runPage{
 		Run: s.Run, Figures: keyFigures(s.Figures), Operations: operationsOf(s.Figures), Refusals: s.refusals(),
-		Felt: s.felt(), Length: s.timeline.Lasted, Identity: s.identity(),
+		Felt: s.clientView(), Length: s.timeline.Lasted, Identity: s.identity(),
 		Options: pairs(s.Run.Options), Subject: s.subject().Value,
 	}
 	p.Headline, p.Mood = headline(s.Result)
@@ -135,7 +135,7 @@ func (s *story) page() (runPage, error) {
 	p.Members, p.Events, p.EventsLeftOut = s.tables()
 	var err error
 	p.Violations, err = s.violations()
-	p.Untold = s.untold
+	p.Untold = s.absentFiles
 	return p, err
 }
 
@@ -205,7 +205,7 @@ func where(e checker.Evidence) string {
 	return strings.Join(parts, " · ")
 }
 
-// untilOf returns when the i-th strike was over.
+// untilOf returns when the i-th injected fault ended.
 func (s *story) untilOf(i int) string {
 	strike := s.plan.Strikes[i]
 	if strike.Ends() || strike.Skipped != "" {
@@ -223,7 +223,7 @@ func (s *story) identity() []pair {
 	r := s.Run
 	all := []pair{{"scenario", r.Scenario}, {"seed", fmt.Sprint(r.Seed)}, {"stage", r.Stage}, s.subject()}
 	if r.Protocol != "" {
-		all = append(all, pair{"protocol of the clients", r.Protocol})
+		all = append(all, pair{"client protocol", r.Protocol})
 	}
 	if !r.Began.IsZero() {
 		all = append(all, pair{"began", r.Began.UTC().Format(time.RFC3339)})
@@ -243,7 +243,7 @@ func (s *story) identity() []pair {
 	}
 	if r.Cost.CPU > 0 {
 		all = append(all, pair{
-			"cost", fmt.Sprintf("%s of processor time, %s by the clock", seconds(r.Cost.CPU), seconds(r.Cost.Wall)),
+			"cost", fmt.Sprintf("%s of CPU time, %s of wall time", seconds(r.Cost.CPU), seconds(r.Cost.Wall)),
 		})
 	}
 	return all

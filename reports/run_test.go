@@ -70,7 +70,7 @@ func textOf(node *html.Node) string {
 	return strings.Join(strings.Fields(text.String()), " ")
 }
 
-// requireSelfContained holds that a page asks for nothing: every address in it is a fragment, a file of the folder, or
+// requireSelfContained checks that a page loads nothing: every address in it is a fragment, a file of the folder, or
 // data.
 func requireSelfContained(t *testing.T, root *html.Node) {
 	t.Helper()
@@ -101,7 +101,7 @@ func requireSelfContained(t *testing.T, root *html.Node) {
 	}
 }
 
-func TestRunPageTellsEverything(t *testing.T) {
+func TestRunPageShowsEverything(t *testing.T) {
 	f := newFixture(1)
 	folder, text, root := reportOf(t, f)
 	requireSelfContained(t, root)
@@ -151,7 +151,7 @@ func TestRunPageTellsEverything(t *testing.T) {
 	}
 }
 
-func TestEventsAreDrawnTogether(t *testing.T) {
+func TestRepeatedEventsShareARow(t *testing.T) {
 	_, _, root := reportOf(t, newFixture(1))
 	rows := elements(byID(t, root, "event-rows"), func(n *html.Node) bool { return n.Data == "tr" })
 	s, err := readStory(t.Context(), newFixture(1).write(t, run.Folder(t.TempDir())))
@@ -187,11 +187,11 @@ func TestPicturesDrawEverySeries(t *testing.T) {
 		series[picture.Name] = picture.Series
 	}
 	require.Len(t, series["latency"], 13,
-		"three outcomes of two kinds, two of three kinds, one of beats: %v", series["latency"])
+		"three outcomes of two kinds, two of three kinds, one of heartbeats: %v", series["latency"])
 	require.Len(t, series["views"], 6, "two panels of three nodes")
 	require.Len(t, series["clocks"], 3)
 	require.Equal(t, []string{"leader", "candidate", "follower", "running, role unknown", "down",
-		"takes n1 for the leader", "takes n2 for the leader"}, series["leaders"])
+		"sees n1 as leader", "sees n2 as leader"}, series["leaders"])
 	require.Contains(t, strings.Join(series["availability"], "\n"), "persistent writes: unavailable")
 }
 
@@ -227,13 +227,13 @@ func TestMissingFilesAreSaidToBeMissing(t *testing.T) {
 	require.NoError(t, WriteRun(t.Context(), folder))
 	_, root := parsePage(t, folder.Path(run.ReportFile))
 	requireSelfContained(t, root)
-	untold := textOf(byID(t, root, "untold"))
+	absentFiles := textOf(byID(t, root, "untold"))
 	for _, name := range []string{run.HistoryFile, run.LogsFolder, run.ClocksFile} {
-		require.Contains(t, untold, name)
+		require.Contains(t, absentFiles, name)
 	}
 	require.Contains(t, textOf(byID(t, root, "verdict-linearizable")),
-		"undecided expected: holds Not judged. nobody has judged this run yet")
-	require.Contains(t, textOf(byID(t, root, "faults")), "No fault was struck")
+		"undecided expected: holds Not judged. this run has not been judged yet")
+	require.Contains(t, textOf(byID(t, root, "faults")), "No fault was injected")
 }
 
 func TestAMissingPictureIsSaidToBeMissing(t *testing.T) {
@@ -250,17 +250,17 @@ func TestARunOfBrokenNodesSaysSo(t *testing.T) {
 	folder := f.write(t, run.Folder(t.TempDir()))
 	require.NoError(t, WriteRun(t.Context(), folder))
 	_, root := parsePage(t, folder.Path(run.ReportFile))
-	require.Contains(t, textOf(byID(t, root, "defects")), "broken on purpose: liveness/neverExpire")
+	require.Contains(t, textOf(byID(t, root, "defects")), "Enabled defects: liveness/neverExpire")
 
 	result, err := ReadResult(folder)
 	require.NoError(t, err)
 	var table, junit strings.Builder
 	require.NoError(t, Table(&table, []Result{result}, false))
-	require.Contains(t, table.String(), "broken on purpose: liveness/neverExpire")
+	require.Contains(t, table.String(), "enabled defects: liveness/neverExpire")
 	require.NoError(t, WriteJUnit(&junit, []run.Folder{folder}))
 	require.Contains(t, junit.String(), `name="defects" value="liveness/neverExpire"`)
-	require.Contains(t, junit.String(), "nodes that were broken on purpose: liveness/neverExpire",
-		"whoever sees only a failure's text learns of it")
+	require.Contains(t, junit.String(), "enabled defects: liveness/neverExpire",
+		"a failure's text must name the defects")
 }
 
 func TestAnInterruptedRunSaysSo(t *testing.T) {
@@ -284,7 +284,7 @@ func TestBrokenFoldersGetClearErrors(t *testing.T) {
 		file, text string
 		want       string
 	}{
-		"no run.json":           {"", "", "is no run folder: it holds no run.json"},
+		"no run.json":           {"", "", "is not a run folder: it has no run.json"},
 		"run.json cut short":    {run.RunFile, `{"format": 1, "sce`, "run.json: unexpected end"},
 		"a later format":        {run.RunFile, `{"format": 99}`, "this build reads formats 1 to 1"},
 		"plan is no JSON":       {run.PlanFile, `never`, "plan.json"},
@@ -330,7 +330,7 @@ func TestALargeViolationIsLinked(t *testing.T) {
 	require.NoError(t, WriteRun(t.Context(), folder))
 	_, root := parsePage(t, folder.Path(run.ReportFile))
 	require.Empty(t, elements(root, func(n *html.Node) bool { return n.Data == "iframe" }))
-	require.Contains(t, textOf(byID(t, root, "violations")), "too large to be part of this page")
+	require.Contains(t, textOf(byID(t, root, "violations")), "too large to embed")
 }
 
 func TestWriteRunCanBeCancelled(t *testing.T) {

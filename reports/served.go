@@ -34,7 +34,7 @@ func ServedSweep(files fs.FS, folder string) []byte {
 	return text
 }
 
-// ServedIndex returns the page over some runs below a folder, and writes nothing.
+// ServedIndex returns the index page for runs below a folder, and writes nothing.
 func ServedIndex(out string, results []Result) ([]byte, error) {
 	shown, err := indexOf(out, results)
 	if err != nil {

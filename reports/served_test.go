@@ -18,7 +18,7 @@ func TestPagesEmbedNoPictureFromOutside(t *testing.T) {
 	require.NoError(t, err, "a picture may be missing")
 	require.NoError(t, os.Symlink(outside, picture))
 	_, err = ServedRun(t.Context(), folder)
-	require.ErrorContains(t, err, "want a file within the run's folder")
-	require.ErrorContains(t, WriteRun(t.Context(), folder), "want a file within the run's folder")
+	require.ErrorContains(t, err, "must be a readable file inside the run folder")
+	require.ErrorContains(t, WriteRun(t.Context(), folder), "must be a readable file inside the run folder")
 	require.NoFileExists(t, folder.Path(run.ReportFile))
 }

@@ -160,7 +160,7 @@ func choices(n, k int) float64 {
 }
 
 // significant returns which p-values are significant at the family-wise error rate alarm. It first excludes the tests
-// whose least possible p-value is too large (Tarone 1990), then applies Holm's method to those in the running.
+// whose smallest possible p-value is too large (Tarone 1990), then applies Holm's method to the rest (inRunning).
 func significant(probabilities, least []float64, alarm float64) (found, inRunning []bool) {
 	found, inRunning = make([]bool, len(least)), make([]bool, len(least))
 	sorted := slices.Sorted(slices.Values(least))

@@ -22,12 +22,12 @@ type story struct {
 	plan    run.Plan
 	history model.History
 	joined  []model.Operation // see operations
-	// untold names the files that the folder lacks and that a picture or table would need.
-	untold   []string
-	events   []run.NodeEvent
-	clocks   []run.ClockSample
-	timeline plots.Timeline
-	names    map[string]string // node names by address
+	// absentFiles names the files that the folder lacks and that a picture or table would need.
+	absentFiles []string
+	events      []run.NodeEvent
+	clocks      []run.ClockSample
+	timeline    plots.Timeline
+	names       map[string]string // node names by address
 }
 
 // readStory reads a run folder. It requires run.json, a finished run's plan.json and every file with a checksum. Other
@@ -47,7 +47,7 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	s.history, err = folder.ReadHistory()
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		s.untold = append(s.untold, run.HistoryFile)
+		s.absentFiles = append(s.absentFiles, run.HistoryFile)
 	case err != nil:
 		return nil, fmt.Errorf("reading a run's history: %w", err)
 	}
@@ -62,7 +62,7 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	}
 	for _, name := range []string{run.LogsFolder, run.ClocksFile} {
 		if _, err := os.Stat(folder.Path(name)); err != nil {
-			s.untold = append(s.untold, name)
+			s.absentFiles = append(s.absentFiles, name)
 		}
 	}
 	s.timeline = plots.Timeline{Lasted: s.lasted()}
@@ -145,15 +145,15 @@ func windows(plan run.Plan, lasted time.Duration) []plots.Window {
 			w.Label = string(strike.Kind)
 		}
 		if !strike.Bit {
-			w.Label += " (did not bite)"
+			w.Label += " (no effect)"
 		}
 		all = append(all, w)
 	}
 	return all
 }
 
-// endOf returns when the i-th strike ended. Without an Until, that is the next strike that undoes it, or the end of the
-// run.
+// endOf returns when the i-th injected fault ended. Without an Until, that is the next fault that undoes it, or the end
+// of the run.
 func endOf(plan run.Plan, i int, lasted time.Duration) time.Duration {
 	strike := plan.Strikes[i]
 	if strike.Until > 0 {
@@ -167,7 +167,7 @@ func endOf(plan run.Plan, i int, lasted time.Duration) time.Duration {
 	return lasted
 }
 
-// undoes reports whether one strike ends another.
+// undoes reports whether one injected fault ends another.
 func undoes(later, earlier run.Strike) bool {
 	if !slices.Contains(earlier.Kind.UndoneBy(), later.Kind) {
 		return false
@@ -175,7 +175,7 @@ func undoes(later, earlier run.Strike) bool {
 	return later.Kind == run.KindHeal || share(later.Machines, earlier.Machines)
 }
 
-// share reports whether two lists of machines have one in common; a strike that names none means all.
+// share reports whether two lists of machines have one in common. An empty list means all machines.
 func share(some, others []string) bool {
 	return len(some) == 0 || len(others) == 0 ||
 		slices.ContainsFunc(some, func(one string) bool { return slices.Contains(others, one) })

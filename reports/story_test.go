@@ -64,7 +64,7 @@ func TestANodeThatLogsNoStartIsDownUntilItsRestart(t *testing.T) {
 	}, s.lane("n3", fixtureNodes).Stretches)
 }
 
-func TestLanesTellANodesLife(t *testing.T) {
+func TestLanesShowANodesHistory(t *testing.T) {
 	f := newFixture(1)
 	s, err := readStory(t.Context(), f.write(t, run.Folder(t.TempDir())))
 	require.NoError(t, err)

@@ -60,7 +60,7 @@ func TestTheWidestTableFitsATerminal(t *testing.T) {
 		require.LessOrEqual(t, utf8.RuneCountInString(line), 120, line)
 		require.Greater(t, utf8.RuneCountInString(line), 110, line)
 	}
-	require.Regexp(t, `not shown, and holding in every run that judges them: .*released,\nexercised\n`, text.String())
+	require.Regexp(t, `hidden because they hold in all runs that judge them: .*released,\nexercised\n`, text.String())
 
 	f.verdicts[len(f.verdicts)-1].Outcome = checker.Undecided
 	text.Reset()
@@ -128,8 +128,8 @@ func TestTableOfARunThatNobodyJudged(t *testing.T) {
 func TestResultsNameEveryBrokenFolder(t *testing.T) {
 	good := newFixture(1).write(t, run.Folder(t.TempDir()))
 	_, err := ReadResults([]run.Folder{"nowhere/one", good, "nowhere/two"})
-	require.ErrorContains(t, err, "nowhere/one is no run folder")
-	require.ErrorContains(t, err, "nowhere/two is no run folder")
+	require.ErrorContains(t, err, "nowhere/one is not a run folder")
+	require.ErrorContains(t, err, "nowhere/two is not a run folder")
 }
 
 func TestJUnit(t *testing.T) {
@@ -274,7 +274,7 @@ func TestRunsOverDifferentProtocolsStandApart(t *testing.T) {
 	comparison, err := Compare(baseline, NewSet(results[1:]), CompareOptions{})
 	require.NoError(t, err)
 	require.False(t, slices.ContainsFunc(comparison.Verdicts, func(v VerdictChange) bool { return v.Judgement != New }))
-	require.Contains(t, comparison.Notes, "calm is in the baseline and was not run now")
+	require.Contains(t, comparison.Notes, "calm is in the baseline but not in the current runs")
 	require.Contains(t, comparison.Notes,
 		"calm [grpc] is new: the baseline does not have it, so its figures are not judged")
 	require.NoError(t, WriteBaseline(file, folders))
@@ -292,8 +292,8 @@ func TestRunPageNamesTheProtocol(t *testing.T) {
 	require.Contains(t, string(page), "nacos2 · clients over grpc · seed 7")
 }
 
-// A future of seed 7 is not taken for an ordinary run with the same seed.
-func TestFuturesAreToldFromOrdinaryRuns(t *testing.T) {
+// A fork of seed 7 is not taken for an ordinary run with the same seed.
+func TestForksDifferFromOrdinaryRuns(t *testing.T) {
 	future := asExpected(8)
 	set := future.change
 	future.change = func(r *run.Run) {
@@ -340,11 +340,11 @@ func TestRunsThatWereBrokenOnPurposeStandApart(t *testing.T) {
 		{healthy, healthy, nil},
 		{sick, sick, nil},
 		{healthy, sick,
-			[]string{"calm: not the same nodes: in the baseline ours, healthy, now broken on purpose: " +
-				"distro/skipSync"}},
+			[]string{"calm: the nodes differ: muster's own without defects in the baseline, " +
+				"broken on purpose: distro/skipSync now"}},
 		{sick, healthy,
-			[]string{"calm: not the same nodes: in the baseline broken on purpose: " +
-				"distro/skipSync, now ours, healthy"}},
+			[]string{"calm: the nodes differ: broken on purpose: distro/skipSync in the baseline, " +
+				"muster's own without defects now"}},
 		{healthy, NewSet(results),
 			[]string{"calm [broken on purpose: distro/skipSync] is new: " +
 				"the baseline does not have it, so its figures are not judged"}},
@@ -356,8 +356,8 @@ func TestRunsThatWereBrokenOnPurposeStandApart(t *testing.T) {
 	}
 }
 
-// What nobody can tell because a run ended early has one reason, which is told once, with the whole path of the log
-// that it names.
+// Verdicts that are undecided because a run ended early share one reason, which is printed once, with the full path of
+// the log that it names.
 func TestTableOfARunThatEndedEarly(t *testing.T) {
 	verdict := func(property checker.Property, outcome checker.Outcome) checker.Verdict {
 		return checker.Verdict{

@@ -9,9 +9,9 @@ import (
 	"muster/checker"
 )
 
-// felt describes the run from the clients' side: availability on each side of a cut, silent nodes, and missing live
-// instances.
-func (r Result) felt() []string {
+// clientView describes the run from the clients' side: availability on each side of a cut, silent nodes, and missing
+// live instances.
+func (r Result) clientView() []string {
 	var said []string
 	cuts := slices.DeleteFunc(slices.Clone(r.Figures.Cuts), func(cut checker.CutFigures) bool {
 		return len(cut.Sides) == 0
@@ -35,7 +35,7 @@ func (r Result) felt() []string {
 			sides = append(sides,
 				fmt.Sprintf("%s%s: %s", strings.Join(side.Nodes, ", "), off, strings.Join(calls, ", ")))
 		}
-		said = append(said, fmt.Sprintf("%s, %s to %s. Calls that succeeded meanwhile, at %s.",
+		said = append(said, fmt.Sprintf("%s, %s to %s. Successful calls in that period at %s.",
 			cut.Text, milliseconds(cut.From), milliseconds(cut.To), strings.Join(sides, "; at ")))
 	}
 	for _, node := range r.Figures.Silent {
@@ -44,24 +44,24 @@ func (r Result) felt() []string {
 		})
 		for i, w := range long {
 			if i == mostCuts {
-				said = append(said, fmt.Sprintf("%s did so %s more.", node.Node, times(len(long)-mostCuts)))
+				said = append(said, fmt.Sprintf("That happened %s more at %s.", times(len(long)-mostCuts), node.Node))
 				break
 			}
-			said = append(said, fmt.Sprintf("%s answered no call with success for %s, from %s on.",
+			said = append(said, fmt.Sprintf("No call to %s succeeded for %s, starting at %s.",
 				node.Node, milliseconds(w.To-w.From), milliseconds(w.From)))
 		}
 	}
 	for _, m := range r.Figures.Missing {
-		said = append(said, fmt.Sprintf("%s did not list %s, for up to %s from %s on.", m.Node,
-			plural(m.Instances, "living instance", "living instances"), milliseconds(m.Longest), milliseconds(m.From)))
+		said = append(said, fmt.Sprintf("%s did not list %s for up to %s, starting at %s.", m.Node,
+			plural(m.Instances, "live instance", "live instances"), milliseconds(m.Longest), milliseconds(m.From)))
 	}
 	if len(r.Figures.Missing) == 0 && r.Figures.Living > 0 {
 		during := "whenever it answered"
 		if r.EndedEarly() != "" {
-			during += ", as far as the run got"
+			during += ", until the run ended early"
 		}
 		said = append(said,
-			fmt.Sprintf("Every node listed all living instances %s, %d of them.", during, r.Figures.Living))
+			fmt.Sprintf("Every node listed all live instances %s (%d in total).", during, r.Figures.Living))
 	}
 	if subject := r.subject(); subject.Name == "registry" {
 		said = append(said, "The nodes ran "+subject.Value+".")
@@ -69,7 +69,7 @@ func (r Result) felt() []string {
 	return said
 }
 
-// shortestSilence is how many milliseconds a node must go without a success for a summary to say so.
+// shortestSilence is how many milliseconds a node must go without a successful call for a summary to mention it.
 const shortestSilence = 1000
 
 // mostCuts is how many cuts, and silences of a node, a summary describes.
@@ -88,10 +88,10 @@ func (r Result) missing() string {
 	return "–"
 }
 
-// told returns the story of one property, or the whole story if property is empty.
-func (r Result) told(property checker.Property) string {
-	tells := func(s checker.Sentence) bool { return s.Property == property }
-	if property != "" && !slices.ContainsFunc(r.Story, tells) {
+// storyOf returns the story of one property, or the whole story if property is empty.
+func (r Result) storyOf(property checker.Property) string {
+	isAbout := func(s checker.Sentence) bool { return s.Property == property }
+	if property != "" && !slices.ContainsFunc(r.Story, isAbout) {
 		return ""
 	}
 	var text []string
@@ -105,10 +105,10 @@ func (r Result) told(property checker.Property) string {
 
 // happened explains an unexpected verdict.
 func (r Result) happened(v checker.Verdict) string {
-	told := r.told(v.Property)
+	described := r.storyOf(v.Property)
 	switch {
-	case told != "":
-		return told
+	case described != "":
+		return described
 	case len(v.Evidence) > 0:
 		return v.Evidence[0].Text + "."
 	}
@@ -119,12 +119,12 @@ func (r Result) happened(v checker.Verdict) string {
 func (r Result) example(v checker.Verdict) string {
 	happened := r.happened(v)
 	if r.Run.Replay != "" {
-		happened = strings.TrimSpace(happened + " Again: `" + r.Run.Replay + "`")
+		happened = strings.TrimSpace(happened + " Replay: `" + r.Run.Replay + "`")
 	}
 	return happened
 }
 
-// refused names the commonest reasons for which clients were refused, as the page of the run does.
+// refused lists the most common reasons for which calls did not succeed, as the run's page does.
 func (r Result) refused() string {
 	history, err := r.Folder.ReadHistory()
 	if err != nil {
@@ -147,7 +147,7 @@ func (r Result) refused() string {
 	}
 	part := ""
 	if named < total {
-		part = fmt.Sprintf(", among them these %d", named)
+		part = fmt.Sprintf(", including these %d", named)
 	}
 	return fmt.Sprintf("%s did not succeed%s: %s.", plural(total, "call", "calls"), part, strings.Join(common, "; "))
 }

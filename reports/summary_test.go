@@ -16,9 +16,9 @@ func TestSummaryOfAnOutage(t *testing.T) {
 	silent.Windows = []checker.Window{{From: 16060, To: 22500}, {From: 22530, To: 22536}}
 	r := Result{Figures: checker.Figures{Living: 6, Silent: []checker.NodeUnavailability{silent}}}
 	require.Equal(t, []string{
-		"n1 answered no call with success for 6.44\u00a0s, from 16.06\u00a0s on.",
-		"Every node listed all living instances whenever it answered, 6 of them.",
-	}, r.felt())
+		"No call to n1 succeeded for 6.44\u00a0s, starting at 16.06\u00a0s.",
+		"Every node listed all live instances whenever it answered (6 in total).",
+	}, r.clientView())
 }
 
 func TestSummaryCountsTheRefusalsThatItNames(t *testing.T) {
@@ -28,7 +28,7 @@ func TestSummaryCountsTheRefusalsThatItNames(t *testing.T) {
 			r.Phase, r.Error = model.OK, ""
 		}
 	})
-	require.Contains(t, s.refused(), "7 calls did not succeed, among them these 3: ")
+	require.Contains(t, s.refused(), "7 calls did not succeed, including these 3: ")
 }
 
 func TestRunsOfAnotherRegistryStandApart(t *testing.T) {
@@ -37,7 +37,7 @@ func TestRunsOfAnotherRegistryStandApart(t *testing.T) {
 	all := groups([]Result{etcd, ours})
 	require.Len(t, all, 2)
 	require.Equal(t, "calm [registry: etcd@3.6.16]", all[1].title())
-	require.Equal(t, []string{"The nodes ran etcd@3.6.16."}, etcd.felt())
+	require.Equal(t, []string{"The nodes ran etcd@3.6.16."}, etcd.clientView())
 }
 
 func TestReportsNameTheRegistryThatRan(t *testing.T) {
@@ -63,7 +63,7 @@ func TestReportsNameTheRegistryThatRan(t *testing.T) {
 	}
 }
 
-// Green verdicts must not hide what clients went through, in the terminal or on the page's first screen.
+// Passing verdicts must not hide what clients went through, in the terminal or on the page's first screen.
 func TestTerminalAndPageSayWhatClientsSaw(t *testing.T) {
 	folder := asExpected(1).write(t, run.Folder(t.TempDir()))
 	silent := checker.NodeUnavailability{Node: "n3"}
@@ -88,8 +88,8 @@ func TestTerminalAndPageSayWhatClientsSaw(t *testing.T) {
 	for _, text := range []string{terminal.String(), textOf(byID(t, root, "told"))} {
 		text = strings.Join(strings.Fields(text), " ")
 		require.Contains(t, text, "at n1 (cut off): 0 of 7 persistent writes; at n2, n3: 15 of 17 persistent writes")
-		require.Contains(t, text, "n3 answered no call with success for 12.00 s")
-		require.Contains(t, text, "n2 did not list 3 living instances, for up to 8.00 s")
+		require.Contains(t, text, "No call to n3 succeeded for 12.00 s")
+		require.Contains(t, text, "n2 did not list 3 live instances for up to 8.00 s")
 	}
 	require.Contains(t, terminal.String(), "n2 3, 8 s")
 	require.Contains(t, terminal.String(), "calls did not succeed")

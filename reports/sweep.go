@@ -11,7 +11,7 @@ import (
 // Sweep aggregates any number of runs without keeping them. The result does not depend on their order. The zero value
 // is ready to use.
 type Sweep struct {
-	// Planned is the number of runs to be made.
+	// Planned is the total number of runs in the sweep.
 	Planned int
 	// Runs is how many were added, and Failed how many of them were not as expected.
 	Runs, Failed int
@@ -25,7 +25,7 @@ type Sweep struct {
 type sweptScenario struct {
 	title string
 	runCount
-	endedEarly sightings
+	endedEarly occurrences
 	verdicts   map[checker.Property]*sweptVerdict
 	times      map[string]*histogram
 }
@@ -35,18 +35,18 @@ type sweptVerdict struct {
 	Property                   checker.Property
 	Expected                   checker.Outcome
 	Holds, Violated, Undecided int
-	unexpected                 sightings
-	// refuted: one of the unexpected outcomes was decided.
+	unexpected                 occurrences
+	// refuted is set if an unexpected outcome was other than Undecided.
 	refuted bool
 }
 
-// sightings counts runs that went wrong, and keeps the shortest.
-type sightings struct {
+// occurrences counts runs that went wrong, and keeps the shortest.
+type occurrences struct {
 	runs     int
 	shortest Sighting
 }
 
-func (s *sightings) add(seen Sighting) {
+func (s *occurrences) add(seen Sighting) {
 	if s.runs++; s.runs == 1 || compareSightings(seen, s.shortest) < 0 {
 		s.shortest = seen
 	}
@@ -55,7 +55,7 @@ func (s *sightings) add(seen Sighting) {
 // Add records a run and returns the failures not seen before.
 func (s *Sweep) Add(d Digest) (fresh []Failure) {
 	r, scenario := d.Result(), entryOf(&s.scenarios, d.Scenario)
-	scenario.title = max(scenario.title, d.Title) // a run that was never made has the bare name
+	scenario.title = max(scenario.title, d.Title) // a run that never started has only the scenario's name
 	s.count.add(r)
 	scenario.add(r)
 	s.Runs, s.Failed = s.count.runs, s.count.failed
@@ -88,7 +88,7 @@ func (s *sweptVerdict) add(r Result, v checker.Verdict) {
 	}
 }
 
-// entryOf returns a map's entry. It makes the map and the entry if they are missing.
+// entryOf returns a map's entry. It creates the map and the entry if they are missing.
 func entryOf[K comparable, V any](in *map[K]*V, key K) *V {
 	if *in == nil {
 		*in = map[K]*V{}

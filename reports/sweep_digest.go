@@ -8,7 +8,7 @@ import (
 	"muster/model/run"
 )
 
-// Digest is what a sweep keeps of a run. It is the same wherever the run was made.
+// Digest is what a sweep keeps of a run. It does not depend on which machine ran it.
 type Digest struct {
 	Scenario string `json:"scenario"`
 	// Title is the scenario's name with any non-default settings.
@@ -66,7 +66,7 @@ func (r Result) Digest() Digest {
 	return d
 }
 
-// Result returns the run and its verdicts as far as the digest has them.
+// Result returns the run and its verdicts, as far as the digest records them.
 func (d Digest) Result() Result {
 	r := Result{Judged: d.Judged, Run: run.Run{
 		Scenario: d.Scenario, Seed: d.Seed, Replay: d.Replay, Lasted: d.Lasted, Interrupted: d.Interrupted,

@@ -15,7 +15,7 @@ func (s *Sweep) junit(unfinished string) junitSuites {
 	}
 	if unfinished != "" {
 		suite := junitSuite{Name: "sweep", Time: junitTime(0), Skipped: 1}
-		suite.newCase("all runs are made").Skipped = &junitResult{Message: unfinished}
+		suite.newCase("all planned runs are done").Skipped = &junitResult{Message: unfinished}
 		all.add(suite)
 	}
 	return all
@@ -31,7 +31,7 @@ func (s *sweptScenario) suite() junitSuite {
 			}
 		}
 	}
-	if whole := suite.newCase("runs get to their end"); s.endedEarly.runs > 0 {
+	if whole := suite.newCase("no run ends early"); s.endedEarly.runs > 0 {
 		whole.Error = s.endedEarly.result(s.runs, "ended early")
 		suite.Errors++
 	}
@@ -43,7 +43,7 @@ func (s *sweptScenario) suite() junitSuite {
 	}
 	for _, property := range propertiesIn(s.verdicts) {
 		one, v := suite.newCase(string(property)), s.verdicts[property]
-		outcomes := fmt.Sprintf("expected %s; it holds in %d, is violated in %d, undecided in %d",
+		outcomes := fmt.Sprintf("expected %s; holds in %d, violated in %d, undecided in %d",
 			v.Expected, v.Holds, v.Violated, v.Undecided)
 		wrong := v.unexpected.result(s.runs, outcomes)
 		switch {
@@ -65,7 +65,7 @@ func (s *junitSuite) newCase(name string) *junitCase {
 	return &s.Cases[len(s.Cases)-1]
 }
 
-func (s sightings) result(runs int, what string) *junitResult {
+func (s occurrences) result(runs int, what string) *junitResult {
 	return &junitResult{
 		Message: fmt.Sprintf("%d of %s: %s", s.runs, plural(runs, "run", "runs"), what),
 		Text: fmt.Sprintf("at %s: %s\nreplay: %s\n",

@@ -34,7 +34,7 @@ func (s *Sweep) Write(ctx context.Context, out, progress string, folderOf func(r
 // sweepPage is what the template sweep.html and the Markdown summary show.
 type sweepPage struct {
 	Headline, Mood string
-	// Progress is empty once all runs are made. Refresh is in seconds, and zero once the sweep has ended.
+	// Progress is empty once all runs are done. Refresh is in seconds, and zero once the sweep has ended.
 	Progress  string
 	Refresh   float64
 	Failures  []sweepFailure
@@ -56,7 +56,7 @@ type sweepSection struct {
 	Times                         []sweepTime
 }
 
-// sweepTime is the distribution of a figure. Values are its least, median, 90th and 99th percentile and greatest.
+// sweepTime is the distribution of a figure. Values are its minimum, median, 90th and 99th percentile and maximum.
 type sweepTime struct {
 	Name   string
 	Runs   int
@@ -127,7 +127,7 @@ func (h *histogram) summary() [len(summaryNames)]float64 {
 	return [...]float64{p[0], p[50], p[90], p[99], h.greatest}
 }
 
-const everyPercentile = everyRun + " Of more than 100 runs, the one at each percentile is shown."
+const everyPercentile = everyRun + " With more than 100 runs, one run per percentile is shown."
 
 // samplesOf returns a figure of all scenarios that measured it, in seconds.
 func (s *Sweep) samplesOf(name string) []plots.Sample {
@@ -163,8 +163,8 @@ func (p sweepPage) markdown() []byte {
 	for _, s := range p.Scenarios {
 		text = fmt.Appendf(text, "\n### %s: %s\n", cell(s.Title), s.Headline)
 		if len(s.Times) > 0 {
-			text = append(text, "\n| time | runs | least | median | 90 % | 99 % | greatest | its seed |\n"+
-				"|---|--:|--:|--:|--:|--:|--:|--:|\n"...)
+			text = append(text, "\n| time | runs | min | median | 90 % | 99 % | max | seed of max "+
+				"|\n|---|--:|--:|--:|--:|--:|--:|--:|\n"...)
 		}
 		for _, t := range s.Times {
 			text = fmt.Appendf(text, "| %s | %d | %s | %d |\n", t.Name, t.Runs, strings.Join(t.Values, " | "), t.Seed)

@@ -55,7 +55,7 @@ func TestASweepShowsAllSeeds(t *testing.T) {
 		{whole["index.html"], "calm [grpc], percentiles (100)"},
 		{whole["junit.xml"], `name="failover_ms.p99" value="990"`},
 		{whole["junit.xml"], `tests="2" failures="1" errors="0" skipped="0"`},
-		{whole["junit.xml"], "10 of 1000 runs: expected holds; it holds in 990, is violated in 10, undecided in 0"},
+		{whole["junit.xml"], "10 of 1000 runs: expected holds; holds in 990, violated in 10, undecided in 0"},
 		{whole["summary.md"], "| 10 | durable violated: lost &lt;write> 907 | `again 907` |"},
 		{whole["summary.md"], "| 1000 | 1.00\u00a0ms | 500\u00a0ms | 900\u00a0ms | 990\u00a0ms | 1.00\u00a0s | 999 |"},
 		{part["index.html"], "Stopped after 3 of 1000 runs."},

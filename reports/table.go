@@ -34,16 +34,16 @@ func Table(w io.Writer, results []Result, colour bool) error {
 	rows, omitted := fittingRows(all, results, colour)
 	var lines []string
 	broken := map[string]bool{}
-	told := 0
+	described := 0
 	for _, g := range all {
 		for _, r := range g.results {
 			if defects := r.Defects(); defects != "" {
 				broken[defects] = true
 			}
 			lines = append(lines, unexpectedLines(g.title(), r, colour)...)
-			if r.Judged && told < mostToldRuns && (len(results) <= mostToldRuns || !r.AsExpected()) {
-				told++
-				lines = append(lines, tellRun(g, r, len(results) <= mostToldRuns)...)
+			if r.Judged && described < mostDescribedRuns && (len(results) <= mostDescribedRuns || !r.AsExpected()) {
+				described++
+				lines = append(lines, describeRun(g, r, len(results) <= mostDescribedRuns)...)
 			}
 		}
 	}
@@ -57,16 +57,16 @@ func Table(w io.Writer, results []Result, colour bool) error {
 		summary += "; " + speed + " simulated seconds per CPU second"
 	}
 	const legend = "✓ holds   ✗ violated   ? undecided   ! not what the scenario expects\n" +
-		"missing: the node that did not list living instances for longest, how many, and for how long"
+		"missing: the node that omitted live instances for longest, how many, and for how long"
 	var below strings.Builder
 	if len(omitted) > 0 {
-		note := "not shown, and holding in every run that judges them: " + strings.Join(omitted, ", ")
+		note := "hidden because they hold in all runs that judge them: " + strings.Join(omitted, ", ")
 		for line := range strings.Lines(text.WrapSoft(note, tableWidth)) {
 			below.WriteString(strings.TrimRight(line, " \n") + "\n")
 		}
 	}
 	for _, defects := range slices.Sorted(maps.Keys(broken)) {
-		fmt.Fprintf(&below, "nodes that were broken on purpose: %s\n", defects)
+		fmt.Fprintf(&below, "enabled defects: %s\n", defects)
 	}
 	for _, line := range lines {
 		below.WriteString(line + "\n")
@@ -231,7 +231,7 @@ func coloured(cell string, v checker.Verdict, colour bool) string {
 	return moodColours[mood(v)].EscapeSeq() + cell + text.EscapeReset
 }
 
-// speedOf returns the range of the runs' speeds: "14 to 38"; "" where none has one.
+// speedOf returns the range of the runs' speeds, such as "14 to 38", or "" if no run has a speed.
 func speedOf(results []Result) string {
 	var speeds []float64
 	for _, r := range results {
@@ -256,17 +256,17 @@ func lastedOf(r Result) string {
 	return seconds(r.Run.Lasted)
 }
 
-// mostToldRuns limits the runs described below a table. If there are more, only unexpected ones are described.
-const mostToldRuns = 3
+// mostDescribedRuns limits the runs described below a table. If there are more, only unexpected ones are described.
+const mostDescribedRuns = 3
 
-// tellRun returns a run's story. With all, it adds availability and refusals.
-func tellRun(g group, r Result, all bool) []string {
+// describeRun returns a run's story. With all, it adds availability and refusals.
+func describeRun(g group, r Result, all bool) []string {
 	var said []string
-	if story := r.told(""); story != "" {
+	if story := r.storyOf(""); story != "" {
 		said = append(said, story)
 	}
 	if all {
-		said = append(said, r.felt()...)
+		said = append(said, r.clientView()...)
 		if refused := r.refused(); refused != "" {
 			said = append(said, refused)
 		}

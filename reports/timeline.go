@@ -8,7 +8,7 @@ import (
 	"muster/reports/timeline"
 )
 
-// pageLimit is the size limit of a run's page, in bytes. The timeline gets what the rest leaves, but at least
+// pageLimit is the size limit of a run's page, in bytes. The timeline gets the space that is left, but at least
 // leastRoom.
 const (
 	pageLimit = 5_000_000

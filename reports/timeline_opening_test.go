@@ -172,7 +172,7 @@ func TestTheTimelineOpensOnWhatIsWrongInABrowser(t *testing.T) {
 			v.sees("details", "The last acknowledged write 8.000 s c1 deregister")
 			v.sees("details", syncs)
 		})
-		check("a write names who was not told", func(v visitor) {
+		check("a write names the nodes that it did not reach", func(v visitor) {
 			v.follow("c1 deregister")
 			v.sees("details", "No decoded message that names it, sent from 8.000 s to 40.000 s, reached n7.")
 			v.sees("details", "Sent before it, arrived after it 3.500 s n1 → n7 Distro 1 changed, arrived at 9.000 s")

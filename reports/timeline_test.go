@@ -71,7 +71,7 @@ func droppedInstance(t *testing.T) run.Folder {
 	var history bytes.Buffer
 	require.NoError(t, model.WriteHistory(&history, h))
 	require.NoError(t, folder.WriteFile(run.HistoryFile, history.Bytes()))
-	told := func(ms int, from, summary string) run.Message {
+	described := func(ms int, from, summary string) run.Message {
 		at := time.Duration(ms) * time.Millisecond
 		return run.Message{
 			Sent: at, Arrived: at + time.Millisecond, From: from, To: "n2", Protocol: "Distro", Exchange: ms,
@@ -80,7 +80,7 @@ func droppedInstance(t *testing.T) run.Folder {
 	}
 	require.NoError(t, folder.WriteMessages(run.Messages{
 		TraceHash: f.run().TraceHash, Until: lasted,
-		Messages: []run.Message{told(5500, "n1", "1 changed"), told(19500, "n3", "1 removed")},
+		Messages: []run.Message{described(5500, "n1", "1 changed"), described(19500, "n3", "1 removed")},
 	}))
 	return folder
 }
@@ -129,13 +129,13 @@ func TestTimelineInABrowser(t *testing.T) {
 		v.press(kb.Tab + kb.ArrowLeft)
 		v.sees("said", "20.000 s: n2 no longer lists orders 10.1.0.7:80")
 		v.sees("details", "Removed by No client's write in this page explains it.")
-		v.sees("details", "The last that n2 had heard of it 19.500 s n3 → n2 Distro 1 removed")
-		v.sees("details", "Faults in force 10.000 s isolate n1 (leader)")
+		v.sees("details", "The last message to n2 about it 19.500 s n3 → n2 Distro 1 removed")
+		v.sees("details", "Active faults 10.000 s isolate n1 (leader)")
 		v.follow("1 removed")
 		v.sees("details", `{ "revision": 12 }`)
 		v.follow("Back")
 		v.press(kb.Enter + kb.Tab + kb.Enter)
-		v.sees("details", "No answer of n3 shows a change by it.")
+		v.sees("details", "No answer of n3 reflects this write.")
 		v.press(kb.Escape + "/")
 		v.set("search", "") // chromedp types a character even if the page has taken its key
 		v.press("c2 tea" + kb.Enter)
@@ -179,7 +179,7 @@ func TestTimelineInABrowser(t *testing.T) {
 	require.Empty(t, complaints)
 }
 
-// busyStory returns a run of so many operations on 200 instances. Half are writes, and no two of those are alike.
+// busyStory returns a run of the given number of operations on 200 instances. Half are writes, all different.
 func busyStory(t *testing.T, operations int) *story {
 	s, err := readStory(t.Context(), newFixture(1).write(t, run.Folder(t.TempDir())))
 	require.NoError(t, err)
@@ -231,18 +231,18 @@ func TestALargeServedTimelineInABrowser(t *testing.T) {
 		v.sees("count", "1 found")
 		v.set("search", "")
 		v.sees("count", "100,000 operations")
-		v.follow("Run another future")
+		v.follow("Fork the run")
 		await(t, ctx, `#timeline-reruns a[href^="/new#"]`)
 		v.sees("reruns", "$ action=fork&at=1234.500000s&machine=&seed=2 judged")
 	})
 	require.Empty(t, complaints)
 }
 
-func TestAnExpectedLossIsNotGreen(t *testing.T) {
+func TestAnExpectedLossIsShownAsAViolation(t *testing.T) {
 	f := newFixture(1)
 	f.verdicts, f.change = f.verdicts[:2], func(r *run.Run) { r.Expect = nil }
 	_, text, root := reportOf(t, f)
 	require.Contains(t, text, `<span class="badge bad">local-reads-linearizable is violated: A read on n1`)
 	require.Equal(t, "verdict bad", attribute(byID(t, root, "verdict-local-reads-linearizable"), "class"))
-	require.Contains(t, textOf(byID(t, root, "foreseen")), "counts as expected")
+	require.Contains(t, textOf(byID(t, root, "foreseen")), "the result is as expected")
 }

@@ -127,7 +127,7 @@ type shownExperiment struct {
 type shownTiming struct {
 	timing.Row
 	MeasuredText, SimulatedText, Mood string
-	// Number is that of the reason, from 1; 0 without one.
+	// Number is the number of the row's reason, from 1; 0 if it has none.
 	Number int
 }
 
@@ -156,16 +156,17 @@ func timedExperiment(e TimedExperiment, rows []timing.Row) shownExperiment {
 		if len(pairs) > 0 {
 			one.Pictures = append(one.Pictures,
 				shownPicture{Picture: plots.Beside("timing-"+anchor(e.Name)+suffix, title,
-					"From the least to the worst value, with the median. What never happened has no bar.", "seconds",
+					"Bars run from the minimum to the worst value, with a line at the median. Events that never "+
+						"happened have no bar.", "seconds",
 					"measured", "simulated", pairs)})
 		}
 	}
 	picture(e.Name, "", short)
-	picture(e.Name+": what takes longer", "-longer", long)
+	picture(e.Name+": longer times", "-longer", long)
 	return one
 }
 
-// scaleStep is the ratio from which long times get a picture of their own. They would shrink the others to dots.
+// scaleStep is the ratio above which long times get a separate picture. They would shrink the others to dots.
 const scaleStep = 3
 
 // atScale splits pairs at the largest ratio between neighbouring maxima, if that is at least scaleStep.
@@ -211,7 +212,7 @@ func timingMood(r timing.Row) string {
 	return "quiet"
 }
 
-// TimingsTable writes the figures as a table, and below it the reasons of those that lie outside the measured spread.
+// TimingsTable writes the figures as a table, followed by the reasons for those outside the measured spread.
 func TimingsTable(w io.Writer, rows []timing.Row) error {
 	writer := plainTable()
 	writer.AppendHeader(table.Row{timingUnits, "measured", "simulated", ""})
@@ -222,7 +223,7 @@ func TimingsTable(w io.Writer, rows []timing.Row) error {
 			experiment = r.Experiment
 			writer.AppendRow(table.Row{strings.ToUpper(experiment)})
 		}
-		writer.AppendRow(table.Row{"  " + timingName(r), r.Measured, r.Simulated, reasons.standing(r)})
+		writer.AppendRow(table.Row{"  " + timingName(r), r.Measured, r.Simulated, reasons.status(r)})
 	}
 	var below strings.Builder
 	for i, r := range reasons {
@@ -235,7 +236,7 @@ func TimingsTable(w io.Writer, rows []timing.Row) error {
 }
 
 // timingUnits is the heading of the first column.
-const timingUnits = "least / p50 / worst, seconds"
+const timingUnits = "min / p50 / worst, seconds"
 
 func timingName(r timing.Row) string {
 	name := r.Quantity + ", " + r.At
@@ -260,8 +261,8 @@ func (l *reasonList) number(r timing.Row) int {
 	return at + 1
 }
 
-// standing formats a row's standing with the number of its reason.
-func (l *reasonList) standing(r timing.Row) string {
+// status formats a row's status with the number of its reason.
+func (l *reasonList) status(r timing.Row) string {
 	if number := l.number(r); number > 0 {
 		return fmt.Sprintf("%s [%d]", r.Standing(), number)
 	}

@@ -25,7 +25,7 @@ func (t Timings) markdown() []byte {
 		for _, r := range t.Rows {
 			if r.Experiment == e.Name {
 				fmt.Fprintf(&text, "| %s | %s | %s | %s |\n", cell(timingName(r)), r.Measured,
-					r.Simulated, reasons.standing(r))
+					r.Simulated, reasons.status(r))
 			}
 		}
 		text.WriteString("\n")

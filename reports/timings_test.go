@@ -18,7 +18,7 @@ func TestTimings(t *testing.T) {
 		return timing.Key{Experiment: "kill-leader", Quantity: quantity, At: "survivor"}
 	}
 	samples := func(values ...float64) timing.Samples { return timing.Samples{Values: values} }
-	told := reports.Timings{
+	timings := reports.Timings{
 		Source: "A cluster, <measured>.", Experiments: []reports.TimedExperiment{
 			{Name: "kill-leader", Claim: "Who leads.", Runs: 2},
 		},
@@ -32,7 +32,7 @@ func TestTimings(t *testing.T) {
 		},
 	}
 	out := t.TempDir()
-	require.NoError(t, reports.WriteTimings(context.Background(), out, told))
+	require.NoError(t, reports.WriteTimings(context.Background(), out, timings))
 	page, err := os.ReadFile(filepath.Join(out, reports.TimingsFile))
 	require.NoError(t, err)
 	for _, want := range []string{
@@ -63,7 +63,7 @@ func TestTimings(t *testing.T) {
 	require.NotContains(t, string(picture), "instances removed", "counts stand on no axis of seconds")
 
 	var table strings.Builder
-	require.NoError(t, reports.TimingsTable(&table, told.Rows))
+	require.NoError(t, reports.TimingsTable(&table, timings.Rows))
 	for _, want := range []string{"below [1]", "[1] better on purpose: It waits less.", "above", timing.Rule,
 		"nothing to compare", "2 of 4 figures within"} {
 		require.Contains(t, table.String(), want)

@@ -16,7 +16,7 @@ const embedLimit = 1_200_000
 // violation is porcupine's picture of a violation.
 type violation struct {
 	File string
-	// Frame is the iframe's attribute that holds the picture; empty where it is too large.
+	// Frame is the iframe attribute that holds the picture; empty if the picture is too large.
 	Frame template.HTMLAttr
 	Size  string
 }
@@ -40,11 +40,11 @@ func (s *story) violations() ([]violation, error) {
 			seen[e.File] = true
 			text, err := root.ReadFile(filepath.Clean(e.File))
 			if errors.Is(err, fs.ErrNotExist) {
-				s.untold = append(s.untold, e.File)
+				s.absentFiles = append(s.absentFiles, e.File)
 				continue
 			}
 			if err != nil {
-				return nil, fmt.Errorf("%s: evidence of %s: %w; want a file within the run's folder",
+				return nil, fmt.Errorf("%s: evidence of %s must be a readable file inside the run folder: %w",
 					s.Folder, v.Property, err)
 			}
 			one := violation{File: filepath.ToSlash(e.File), Size: fmt.Sprintf("%d kB", (len(text)+999)/1000)}

@@ -7,7 +7,7 @@ import (
 
 // Second counts the outcomes of the operations invoked in one second.
 type Second struct {
-	// At is the second's beginning.
+	// At is the start of the second.
 	At                time.Duration
 	OK, Fail, Unknown int
 }
@@ -70,9 +70,8 @@ func Availability(t Timeline, kinds []Available) Picture {
 		panels = append(panels, p)
 	}
 	return render("availability", "Whether clients were served",
-		"The share of the operations invoked in each second that succeeded, failed, or stayed unknown; "+
-			"seconds without operations are empty. "+
-			"The bar on top marks the times in which not one succeeded.",
+		"The share of the operations invoked in each second that succeeded, failed or had an unknown outcome; "+
+			"seconds without operations are empty. The bar on top marks the periods in which none succeeded.",
 		newFaultLabels(t), panels...)
 }
 
@@ -85,6 +84,6 @@ func describe(outages []Outage) string {
 	if len(outages) == 1 {
 		return "unavailable for " + short(total)
 	}
-	return fmt.Sprintf("unavailable %d times, for %s in all, for %s at most",
+	return fmt.Sprintf("unavailable %d times, %s in total, longest %s",
 		len(outages), short(total), short(longest))
 }

@@ -12,7 +12,7 @@ type Offset struct {
 	At, Offset time.Duration
 }
 
-// Clock is one machine's clock, its samples in the order of time.
+// Clock is one machine's clock, with its samples in time order.
 type Clock struct {
 	Machine string
 	Samples []Offset
@@ -59,7 +59,7 @@ func Clocks(t Timeline, clocks []Clock) Picture {
 func signed(d time.Duration) string {
 	switch {
 	case d == 0:
-		return "right"
+		return "correct"
 	case d > 0:
 		return "+" + short(d)
 	default:

@@ -28,7 +28,7 @@ func (s Sample) Median() float64 {
 
 // Cumulative plots the empirical distribution function of each sample.
 func Cumulative(name, title, caption, unit string, samples []Sample) Picture {
-	p := newPanel("share of the runs in which it took at most so long", 220, 0, rangeOf(samples))
+	p := newPanel("cumulative share of runs", 220, 0, rangeOf(samples))
 	p.plot.X.Label.Text = unit
 	p.plot.X.Tick.Marker = ticker(roundTicks)
 	p.plot.Y.Min, p.plot.Y.Max = 0, 103

@@ -10,7 +10,7 @@ import (
 // State is the state of a node in its lane.
 type State int
 
-// The states. Running is a node that serves but has not said what its Raft role is.
+// The states. Running is a node that is up but has not logged its Raft role.
 const (
 	Running State = iota
 	Follower
@@ -41,7 +41,7 @@ type Stretch struct {
 	Text string
 }
 
-// Belief is a period in which a node took one node for the leader.
+// Belief is a period in which a node considered one node the leader.
 type Belief struct {
 	From, Until time.Duration
 	// Leader is the index of that node's lane, or negative for none.
@@ -55,8 +55,8 @@ type Lane struct {
 	Beliefs   []Belief
 }
 
-// Lanes shows who led when: each node's Raft state and term, whether its machine was up, and whom it took for the
-// leader.
+// Lanes shows leadership over time: each node's Raft state and term, whether its machine was up, and which node it
+// considered the leader.
 func Lanes(t Timeline, lanes []Lane) Picture {
 	p := t.panel("", vg.Length(32*len(lanes)))
 	p.plot.Y.Min, p.plot.Y.Max = -float64(len(lanes))+0.5, 0.5
@@ -92,11 +92,11 @@ func Lanes(t Timeline, lanes []Lane) Picture {
 	for i, boxes := range beliefs {
 		if len(boxes) > 0 {
 			p.add(spans{boxes: boxes, hue: nodeHue(i)})
-			p.legend = append(p.legend, entry{"takes " + lanes[i].Node + " for the leader", nodeHue(i), line})
+			p.legend = append(p.legend, entry{"sees " + lanes[i].Node + " as leader", nodeHue(i), line})
 		}
 	}
-	return render("leaders", "Who led",
-		"Each node's Raft state as it logged it, with its term where there is room; "+
-			"the thin line below shows whom the node took for the leader.",
+	return render("leaders", "Leadership",
+		"Each node's Raft state as it logged it, with its term where there is room; the thin line below shows which "+
+			"node it considered the leader.",
 		newFaultLabels(t), p)
 }

@@ -11,7 +11,7 @@ import (
 // Outcome is how an operation ended.
 type Outcome int
 
-// The outcomes, as histories have them.
+// The outcomes, as recorded in histories.
 const (
 	OK Outcome = iota
 	Fail
@@ -67,7 +67,7 @@ func Latency(t Timeline, kinds []string, operations []Operation) Picture {
 		}
 		p := t.panel(kind, 104)
 		p.plot.Y.Scale = plot.LogScale{}
-		p.plot.Y.Min, p.plot.Y.Max = low/1.6, high // marks at the lowest decade stand clear of the axis
+		p.plot.Y.Min, p.plot.Y.Max = low/1.6, high // keeps marks at the lowest decade clear of the axis
 		p.plot.Y.Tick.Marker = ticker(decades)
 		p.add(gridlines{horizontal: true, vertical: true})
 		for _, look := range outcomes {
@@ -79,9 +79,8 @@ func Latency(t Timeline, kinds []string, operations []Operation) Picture {
 		panels = append(panels, p)
 	}
 	return render("latency", "How long operations took",
-		"Each mark is one operation at the moment of its invocation; the scale is logarithmic. "+
-			"An operation is unknown that may have happened, or may still: "+
-			"no answer came until its client gave up, or the answer was a server's error.",
+		"Each mark is one operation at the time of its invocation; the scale is logarithmic. An unknown operation "+
+			"may have taken effect, or still may: its client timed out, or the server answered with an error.",
 		newFaultLabels(t), panels...)
 }
 

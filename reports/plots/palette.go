@@ -71,7 +71,7 @@ func (h hue) faded(opacity float64) color.Color {
 func channels(value string) [3]uint8 {
 	rgb, err := strconv.ParseUint(value[1:], 16, 32)
 	if err != nil {
-		panic(fmt.Sprintf("palette: %q is no #RRGGBB", value))
+		panic(fmt.Sprintf("palette: colour %q must be #RRGGBB", value))
 	}
 	return [3]uint8{uint8(rgb >> 16), uint8(rgb >> 8), uint8(rgb)}
 }
@@ -96,7 +96,7 @@ func themed(svg string) string {
 	return painted.ReplaceAllStringFunc(svg, func(paint string) string {
 		property, value, _ := strings.Cut(paint, ":")
 		for _, h := range palette() {
-			if alike(h.light, value) {
+			if sameColour(h.light, value) {
 				return property + ":var(--plot-" + h.name + ")"
 			}
 		}
@@ -104,8 +104,8 @@ func themed(svg string) string {
 	})
 }
 
-// alike reports whether two colours are equal up to the rounding of alpha premultiplication.
-func alike(one, other string) bool {
+// sameColour reports whether two colours are equal up to the rounding of alpha premultiplication.
+func sameColour(one, other string) bool {
 	a, b := channels(one), channels(other)
 	for i := range a {
 		if max(a[i], b[i])-min(a[i], b[i]) > 3 {

@@ -144,7 +144,7 @@ func render(name, title, caption string, header *faultLabels, panels ...*panel) 
 	}
 	var out bytes.Buffer
 	if _, err := svg.WriteTo(&out); err != nil {
-		panic(fmt.Sprintf("plots: a buffer refused %s: %v", name, err)) // a bytes.Buffer never does
+		panic(fmt.Sprintf("plots: writing %s to a buffer: %v", name, err)) // writes to a bytes.Buffer never fail
 	}
 	// The font is not embedded, so name fallbacks with the same metrics.
 	picture.SVG = bytes.ReplaceAll(out.Bytes(),

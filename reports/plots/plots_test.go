@@ -95,8 +95,8 @@ func TestInlinePicturesFollowTheTheme(t *testing.T) {
 	}
 	for i, h := range palette() {
 		for _, other := range palette()[i+1:] {
-			require.Falsef(t, alike(h.light, other.light),
-				"%s and %s look alike in the light, so themes cannot tell them apart", h.name, other.name)
+			require.Falsef(t, sameColour(h.light, other.light),
+				"%s and %s look the same in the light theme, so themes cannot tell them apart", h.name, other.name)
 		}
 		require.Equal(t, strings.ToUpper(h.light), h.light, "as vgsvg writes colours")
 	}
@@ -160,7 +160,7 @@ func TestOnlyCoveredPointsAreLeftOut(t *testing.T) {
 	few := Latency(minute, []string{"reads"}, operations(3*thinFrom-3))
 	require.NotContains(t, string(few.SVG), "left out")
 	many := Latency(minute, []string{"reads"}, operations(30*thinFrom))
-	require.Regexp(t, `\d+ of 30000 points lie on top of others and are left out`, string(many.SVG))
+	require.Regexp(t, `\d+ of 30000 points overlap others and are left out`, string(many.SVG))
 	require.Less(t, len(many.SVG), 1_500_000)
 	require.Equal(t, []string{"reads: 30000 ok", "reads: 30000 fail", "reads: 30000 unknown"}, many.Series)
 }

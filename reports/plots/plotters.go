@@ -121,7 +121,7 @@ func (d *dots) note() string {
 	if d.hidden == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%d of %d points lie on top of others and are left out", d.hidden, len(d.points))
+	return fmt.Sprintf("%d of %d points overlap others and are left out", d.hidden, len(d.points))
 }
 
 // steps is a step function. NaN interrupts the line.

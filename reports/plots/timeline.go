@@ -132,7 +132,7 @@ const (
 	labelHeight vg.Length = 14
 	// labelLift centres a label visually: gonum centres the line box, which includes descenders.
 	labelLift vg.Length = 2
-	// labelRows is how many rows of labels there are at most; the page's table has all faults.
+	// labelRows is the maximum number of rows of labels; the page's table lists all faults.
 	labelRows = 5
 )
 

@@ -17,7 +17,7 @@ type View struct {
 	Listed, Missing int
 }
 
-// NodeViews are the views of one node, in the order of time.
+// NodeViews are the views of one node, in time order.
 type NodeViews struct {
 	Node  string
 	Views []View
@@ -27,7 +27,7 @@ type NodeViews struct {
 // union.
 func Views(t Timeline, nodes []NodeViews) Picture {
 	listed := t.panel("instances that the node lists", 110)
-	missing := t.panel("of the union of all lists, missing from this node's", 90)
+	missing := t.panel("instances that only other nodes list", 90)
 	mostListed, mostMissing := 1, 1
 	for i, node := range nodes {
 		var listedPoints, missingPoints []point
@@ -50,10 +50,9 @@ func Views(t Timeline, nodes []NodeViews) Picture {
 	listed.countTo(mostListed)
 	missing.countTo(mostMissing)
 	return render("views", "What each node lists",
-		"Each node's lists of the ephemeral services, as its observer saw them; "+
-			"a gap means that the node did not answer. Observers do not ask "+
-			"at the same instant, so a difference shorter than their interval means little. "+
-			"Where nodes agree, their lines lie on top of each other.",
+		"Each node's lists of the ephemeral services, as its observer saw them; a gap means that the node did not "+
+			"answer. Observers do not poll at the same instant, so a difference shorter than their interval "+
+			"means little. Where nodes agree, their lines overlap.",
 		newFaultLabels(t), listed, missing)
 }
 

@@ -45,7 +45,7 @@ type numbered struct {
 	number int64
 }
 
-// none stands for no version and for no list.
+// none stands for a missing version or list.
 const none = -1
 
 func (t *tables) addOperations(operations []operation) {

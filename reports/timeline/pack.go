@@ -39,7 +39,7 @@ type Line struct {
 // limits caps the operations, log lines and messages of a timeline.
 type limits struct{ operations, lines, messages int }
 
-// few is how far log lines and messages are reduced before operations are.
+// few is the count to which log lines and messages are reduced before any operations are dropped.
 const few = 5000
 
 // Pack returns a run as gzipped JSON in base64, in at most room bytes. If the run is too large, it keeps the part

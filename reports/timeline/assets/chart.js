@@ -1,5 +1,5 @@
-const AXIS = 24; // its height
-const MOST_ARROWS = 250; // more messages than these are drawn only when one zooms in
+const AXIS = 24; // height of the time axis
+const MOST_ARROWS = 250; // with more messages in view, arrows are drawn only after zooming in
 const OUTCOME_HUES = { ok: "good", fail: "bad", unknown: "unsure", event: "ink" };
 const ROLE_HUES = {
   running: ["absent", "ink"], follower: ["quiet", "ink"], candidate: ["unsure", "paper"],
@@ -7,7 +7,7 @@ const ROLE_HUES = {
 };
 const nodeHue = (index) => `node-${(index % 7) + 1}`;
 
-// Chart draws on one canvas that stays in place while its frame scrolls. Only the lanes in sight cost time.
+// Chart draws on one canvas that stays in place while its frame scrolls. Only visible lanes are drawn.
 class Chart {
   constructor(frame, run, state) {
     Object.assign(this, { frame, run, state, canvas: frame.querySelector("canvas") });
@@ -87,7 +87,7 @@ class Chart {
 
   visible({ t, end }) { return end >= this.state.from && t <= this.state.to; }
 
-  // extent returns [x, width] of the part of a stretch of time that is in sight.
+  // extent returns [x, width] of the part of a time interval that is visible.
   extent({ t, end }) {
     const x = this.x(Math.max(t, this.state.from));
     return [x, Math.max(2, this.x(Math.min(end, this.state.to)) - x)];
@@ -148,7 +148,7 @@ class Chart {
   drawLane(lane) {
     if (lane.item) this.drawStrips(lane);
     const marks = lane.marks.filter((mark) => mark.kind !== "change" && this.visible(mark));
-    const reached = new Map(); // of marks that look alike, only one is drawn on a pixel
+    const reached = new Map(); // identical marks on one pixel are drawn once
     const troubled = (mark) => mark.lost || mark.outcome === "fail" || mark.outcome === "unknown";
     for (const mark of [...marks.filter((each) => !troubled(each)), ...marks.filter(troubled)]) {
       mark.look ??= mark.kind === "operation" ? mark.call + mark.outcome : mark.kind + mark.to + mark.lost;
@@ -166,7 +166,7 @@ class Chart {
     this.pen.strokeRect(x - 4, this.y(lane) + top - 2, width + 8, height + 4);
   }
 
-  // labelFaults lets a label run on to the next fault. That of a short fault goes to its left if more of it fits there.
+  // labelFaults extends a label up to the next fault. A short fault is labelled on its left if more text fits there.
   labelFaults(faults, y) {
     this.pen.font = this.font(400);
     let taken = this.left;
@@ -215,7 +215,7 @@ class Chart {
     this.pen.fill(new Path2D(path));
   }
 
-  // drawStrips shows when each node listed an item: thin while unhealthy, pale where no answer says so.
+  // drawStrips shows when each node listed an item: thin while unhealthy, pale while the node did not answer.
   drawStrips(lane) {
     lane.item.changes.forEach((changes, index) => {
       const y = this.y(lane) + ABOVE_STRIPS + STRIP * index;
@@ -235,7 +235,7 @@ class Chart {
     });
   }
 
-  // drawArrows joins the lanes of nodes by their messages. A lost one ends on the way.
+  // drawArrows joins the lanes of nodes by their messages. A lost message's arrow stops short.
   drawArrows() {
     const lanes = new Map(this.state.lanes.filter((lane) => lane.kind === "node").map((lane) => [lane.name, lane]));
     const messages = [...lanes.values()].flatMap((lane) => lane.marks.filter((m) => m.internal && this.visible(m)));

@@ -4,8 +4,8 @@
 const WRITES = new Set(["register", "update", "put", "swap", "publish", "grant"]);
 const REMOVALS = new Set(["deregister", "delete"]);
 const LISTINGS = new Set(["query", "observe", "range", "consume", "inspect"]);
-const ANY = "any node"; // stands for the one that answered, where a client does not know which it was
-const ROLES = ["running", "follower", "candidate", "leader", "down", "paused"]; // as plots.State counts them
+const ANY = "any node"; // used when a client does not know which node answered
+const ROLES = ["running", "follower", "candidate", "leader", "down", "paused"]; // in the order of plots.State
 
 const writes = (op) => WRITES.has(op.call) || REMOVALS.has(op.call);
 const reads = (call) => LISTINGS.has(call) || call === "get";

@@ -6,7 +6,7 @@ function element(tag, properties, ...children) {
 }
 
 const aside = (text) => element("p", { className: "aside" }, text);
-const SOON = 1e6; // how long before a change a log line or a message may have brought it about unseen
+const SOON = 1e6; // how long before a change a log line or a message may have caused it
 
 // paged fills a parent with the first rows, and returns a button that adds more.
 function paged(parent, all, first, row) {
@@ -39,7 +39,7 @@ function indented(body) {
 const leaves = (op, version) =>
   (version ? WRITES.has(op.call) && op.version.content === version.content : REMOVALS.has(op.call));
 
-// Details tells what is behind marks. Each mark that it names is a button that calls follow.
+// Details shows the details of marks. Each mark that it names is a button that calls follow.
 class Details {
   constructor(run, follow) { Object.assign(this, { run, follow }); }
 
@@ -60,14 +60,14 @@ class Details {
     return [element("h4", {}, heading), list, paged(list, marks, 12, row)];
   }
 
-  // messages lists some that were sent around a time, or says why there are none.
+  // messages lists messages sent around a time, or says why there are none.
   messages(heading, t, messages) {
     if (!this.run.messages.length) return undefined;
     const whole = [...new Set(messages.flatMap((message) => message.exchange))].sort(byTime);
-    return this.list(heading, whole, decodedAt(this.run, t) ? "None." : "Those of this time are not in this page.");
+    return this.list(heading, whole, decodedAt(this.run, t) ? "None." : "Messages from this time are not included in this page.");
   }
 
-  // about returns the messages of a time that tell of an item. In a protocol that is not decoded, the bytes are
+  // about returns the messages in a period that mention an item. In a protocol that is not decoded, the bytes are
   // searched for the value.
   about(item, version, from, to) {
     if (item.messages.length) return between(item.messages, from, to);
@@ -75,7 +75,7 @@ class Details {
     return between(this.run.messages, from, to).filter((message) => named(message.body));
   }
 
-  // failedSyncs lists those of a time that name an item, and the others to some nodes. A line names only the first
+  // failedSyncs lists a period's failed syncs that name an item or go to given nodes. A line names only the first
   // client of a batch, and a client's name need not hold an address.
   failedSyncs(item, from, to, nodes) {
     const named = naming(item.address);
@@ -92,15 +92,15 @@ class Details {
     const faults = this.run.faults.filter((fault) => fault !== mark && fault.t <= mark.end && fault.end >= mark.t);
     const behind = this[mark.kind]?.(mark) ?? this.moment(mark.t);
     const facts = [when, mark.number && `operation ${mark.number}`, mark.note].filter(Boolean).join(" · ");
-    return [element("h3", {}, title(mark)), aside(facts), behind, this.list("Faults in force", faults)];
+    return [element("h3", {}, title(mark)), aside(facts), behind, this.list("Active faults", faults)];
   }
 
   moment(t) {
     const { operations, lines, messages } = this.run;
     return [
-      this.list("Operations under way", operations.filter((op) => op.t <= t && op.end >= t)),
+      this.list("Operations in progress", operations.filter((op) => op.t <= t && op.end >= t)),
       this.list("Logged within a second", between(lines, t - SOON, t + SOON)),
-      this.messages("Messages from 10 ms before on", t, between(messages, t - 1e4, t + SOON)),
+      this.messages("Messages, starting 10 ms earlier", t, between(messages, t - 1e4, t + SOON)),
     ];
   }
 
@@ -109,7 +109,7 @@ class Details {
     const written = earlier.filter((op) => writes(op) && op.outcome !== "fail");
     const acknowledged = written.findLast((op) => op.outcome === "ok" && op.end < after.t);
     let cause = written.findLast((op) => leaves(op, version));
-    // A removal explains nothing if what has gone now was written after it.
+    // A removal explains nothing if the item was written again after it.
     if (!version && cause?.outcome === "ok" && cause.end < written.find((op) => leaves(op, was))?.t) cause = undefined;
     const overtaken = cause?.outcome === "ok" && acknowledged?.t > cause.end;
     const byServer = was && version && was.content === version.content;
@@ -125,12 +125,12 @@ class Details {
       was && element("p", {}, `Before: ${versionText(was)}.`),
       this.list(version ? "Written by" : "Removed by", [cause], "No client's write in this page explains it."),
       (overtaken || !cause) && this.list("The last acknowledged write", [acknowledged]),
-      (byServer || !cause) && this.list("The last acknowledged beat", [beat]),
+      (byServer || !cause) && this.list("The last acknowledged heartbeat", [beat]),
       this.list("Logged meanwhile", lines),
-      this.list(`The last that ${node} had heard of it`, [word.findLast((m) => !routine(m)) ?? word.at(-1)]),
-      this.messages("Who told whom", t, told),
+      this.list(`The last message to ${node} about it`, [word.findLast((m) => !routine(m)) ?? word.at(-1)]),
+      this.messages("Messages about it", t, told),
       // Distro also drops what a peer's verification does not mention.
-      !version && !cause && this.list(`All that Distro brought ${node} meanwhile`, this.run.messages.filter((m) =>
+      !version && !cause && this.list(`Distro messages to ${node} meanwhile`, this.run.messages.filter((m) =>
         m.protocol === "Distro" && m.to === node && !m.lost && m.end >= before.t && m.end <= t)),
       this.list(before ? "It changed between these two answers" : "The node's first answer", [before, after]),
     ];
@@ -156,7 +156,7 @@ class Details {
   write(op) {
     const next = op.item.operations.find((each) => each.t >= op.end && each !== op && writes(each));
     const removes = REMOVALS.has(op.call);
-    // All removals look alike. What goes after the next one is taken for that one's work.
+    // Removals are indistinguishable, so changes after the next removal are attributed to that one.
     const until = (removes && op.item.operations.find((each) => each.t > op.t && leaves(each))?.t) || Infinity;
     const seen = op.item.changes.map((changes) => between(changes, op.t, until).find((c) => leaves(op, c.version)));
     const never = this.run.viewers.filter((_, index) => !seen[index] && op.service.views[index].answers.length);
@@ -172,10 +172,10 @@ class Details {
     const overtaken = op.item.messages.filter((m) => m.internal && !routine(m) && m.t < op.t && m.end > op.end);
     return [
       this.list("First seen", seen.filter(Boolean).sort(byTime)),
-      never.length && element("p", {}, `No answer of ${never.join(", ")} shows a change by it.`),
-      this.messages("Who told whom", op.t, [...told, ...firsts.filter(Boolean)]),
+      never.length && element("p", {}, `No answer of ${never.join(", ")} reflects this write.`),
+      this.messages("Messages about it", op.t, [...told, ...firsts.filter(Boolean)]),
       untold.length && element("p", {}, `No decoded message that names it, sent from ${seconds(op.t)} to ` +
-        `${seconds(known)}, reached ${untold.join(", ")}. Snapshots and whole lists can tell without naming.`),
+        `${seconds(known)}, reached ${untold.join(", ")}. Snapshots and whole lists may carry it without naming it.`),
       this.failedSyncs(op.item, op.t, last, [...untold, ...never.filter((node) => node !== op.node)]),
       this.list("Sent before it, arrived after it", overtaken),
       this.list("The next write", [next]),
@@ -191,7 +191,7 @@ class Details {
     ];
   }
 
-  // life returns an item's writes, changes and log lines, its clients' silences, and its last beat before a time.
+  // life returns an item's writes, changes and log lines, its clients' silences, and its last heartbeat before a time.
   life(item, t) {
     const named = naming(item.address);
     const clients = new Set(item.operations.map((op) => op.client));
@@ -212,7 +212,7 @@ class Details {
       item && this.failedSyncs(item, written?.t ?? 0, t, [node]),
       this.list(`${item?.name} until then`, life.slice(Math.max(0, now - 10), now)),
       this.list("Afterwards", life.slice(now, now + 6)),
-      orders && [element("h4", {}, "Why there is no order"), element("p", {}, orders)],
+      orders && [element("h4", {}, "Why no valid order exists"), element("p", {}, orders)],
     ];
   }
 

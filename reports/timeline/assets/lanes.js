@@ -38,7 +38,7 @@ function groupsOf(run) {
 
 const sorted = (named) => named.sort((a, b) => byName(a.name, b.name));
 
-// routine reports whether a message comes again and again while nothing changes.
+// routine reports whether a message is periodic and carries no change.
 const routine = (message) => /VERIFY|\/beat$/.test(message.summary);
 
 // matcher returns a test for the marks that filters let through. All words must be in a mark or in what it listed.
@@ -79,7 +79,7 @@ function arrange(groups, filters) {
     marks: lane.marks.filter((mark) =>
       (matches(mark) && found.add(mark)) || lane.kind === "run" || mark.kind === "role"),
   });
-  // One message tells of many items. That alone is no reason to show them all.
+  // One message can mention many items. That alone is no reason to show them all.
   const worthy = ({ kind, marks }) => kind === "node" || marks.some((mark) => mark.kind !== "message" || filters.call);
   for (const group of groups) {
     if (filters.service && group.service && group.name !== filters.service) continue;

@@ -9,7 +9,7 @@ function hintAtMore() {
   part("beyond").style.visibility = scrollLeft + clientWidth < scrollWidth - 1 ? "" : "hidden";
 }
 
-// Timeline keeps what is shown: the time in sight, the chosen moment, the filters, and the selected lane and mark.
+// Timeline keeps what is shown: the visible time range, the chosen moment, the filters, and the selected lane and mark.
 class Timeline {
   constructor(run) {
     this.run = run;
@@ -71,7 +71,7 @@ class Timeline {
     };
     if (selected) fill("details", details.of(selected));
     else if (found) fill("details", details.list("Found", found, "Nothing matches."));
-    else fill("details", aside("Select a mark to see what is behind it."), details.moment(at));
+    else fill("details", aside("Select a mark to see its details."), details.moment(at));
     const services = sorted([...run.services.values()]).filter(({ name }) => name === (state.filters.service || name));
     const subject = [selected, run.evidence[0]].find((mark) => mark?.item || mark?.service);
     fill("lists", details.listsAt(at, services, {
@@ -82,7 +82,7 @@ class Timeline {
     if (part("decode")) part("decode").hidden = decodedAt(run, at);
   }
 
-  // step selects the next of some marks, or the one before.
+  // step selects the next or previous mark of a list.
   step(marks, direction, lane) {
     const now = marks.indexOf(this.state.selected);
     const next = now >= 0 ? now + direction : countUntil(marks, this.state.at) - (direction < 0);
@@ -234,7 +234,7 @@ async function start() {
   part("body").hidden = false;
   section.style.setProperty("--columns", run.viewers.length);
   part("notice").textContent = Object.entries(run.partial)
-    .map(([what, [from, to]]) => `This page holds ${what} from ${seconds(from)} to ${seconds(to)} only.`).join(" ");
+    .map(([what, [from, to]]) => `This page includes ${what} from ${seconds(from)} to ${seconds(to)} only.`).join(" ");
   part("nodes").append(...run.viewers.map((node, index) =>
     element("span", {}, element("i", { style: `color: var(--plot-${nodeHue(index)})` }, " ▬"), node)));
   [answerControls, answerPointer, answerKeys].forEach((answer) => answer(timeline));

@@ -23,7 +23,7 @@ function offerReruns(form, state, remember) {
       show(page && element("p", {}, element("a", { href }, "Open the new run")),
         element("pre", { tabIndex: 0, className: failed ? "fail" : "" }, `$ ${command}\n${output}`));
     } catch (error) {
-      const text = error instanceof TypeError ? "muster serve does not answer. Start it again." : error.message;
+      const text = error instanceof TypeError ? "muster serve is not responding. Restart it." : error.message;
       show(element("p", { className: "notice bad" }, text));
     } finally {
       form.ariaBusy = null;

@@ -8,7 +8,7 @@ type shownClause struct {
 	Number int
 }
 
-// shownSentence is a sentence whose clauses are numbered. One of an older build has none.
+// shownSentence is a sentence with numbered clauses. Sentences written by older builds have no clauses.
 type shownSentence struct {
 	checker.Sentence
 	Clauses []shownClause

@@ -12,7 +12,7 @@ import (
 )
 
 // What happened opens the page, and each clause of it links to what shows that it is true.
-func TestWordsLinkToWhatShowsThem(t *testing.T) {
+func TestClausesLinkToTheirEvidence(t *testing.T) {
 	folder := newFixture(1).write(t, run.Folder(t.TempDir()))
 	_, verdicts, err := checker.ReadStory(folder)
 	require.NoError(t, err)
@@ -20,7 +20,7 @@ func TestWordsLinkToWhatShowsThem(t *testing.T) {
 		"format": checker.VerdictsFormat, "verdicts": verdicts,
 		"story": []checker.Sentence{
 			{Text: "n1 led.", Clauses: []checker.Clause{{Text: "n1 led.", Shown: "n1 said so"}}},
-			{Text: "It fell."}, // as older builds tell it
+			{Text: "It fell."}, // as older builds write it
 			{
 				Text: "c4 wrote; it is gone.", Property: checker.Durable,
 				Clauses: []checker.Clause{
@@ -31,10 +31,11 @@ func TestWordsLinkToWhatShowsThem(t *testing.T) {
 	}))
 	require.NoError(t, WriteRun(t.Context(), folder))
 	_, root := parsePage(t, folder.Path(run.ReportFile))
-	told := byID(t, root, "told")
-	require.True(t, strings.HasPrefix(textOf(told), "n1 led. It fell. c4 wrote; it is gone. verdict"), textOf(told))
+	summary := byID(t, root, "told")
+	require.True(t, strings.HasPrefix(textOf(summary), "n1 led. It fell. c4 wrote; it is gone. verdict"),
+		textOf(summary))
 	var shown []string
-	for _, clause := range elements(told, func(n *html.Node) bool { return attribute(n, "class") == "clause" }) {
+	for _, clause := range elements(summary, func(n *html.Node) bool { return attribute(n, "class") == "clause" }) {
 		shown = append(shown, textOf(byID(t, root, strings.TrimPrefix(attribute(clause, "href"), "#"))))
 	}
 	require.Equal(t, []string{"n1 led. n1 said so", "c4 wrote; operation 3", "it is gone. 0 of 9 lists"}, shown)
