@@ -11,9 +11,9 @@ import (
 const (
 	boardStream  = "MUSTER_BOARDS"
 	boardSubject = "muster.board."
-	// boardAge is the retention of notes. boardPatience is how long to retry an unavailable queue.
-	boardAge      = 7 * 24 * time.Hour
-	boardPatience = time.Minute
+	// boardAge is the retention of notes. boardTimeout is how long to retry an unavailable queue.
+	boardAge     = 7 * 24 * time.Hour
+	boardTimeout = time.Minute
 )
 
 // Board lets the workers of one task and build share notes. It is not safe for concurrent use.
@@ -28,7 +28,7 @@ type Board struct {
 // Board opens the board of a task. It needs no sweep.
 func (q *Queue) Board(ctx context.Context, b Build, task Task) (*Board, error) {
 	board := &Board{queue: q, subject: boardSubject + b.Hash + "." + task.Key() + ".", next: 1}
-	return board, q.retry(ctx, boardPatience, func(ctx context.Context) (err error) {
+	return board, q.retry(ctx, boardTimeout, func(ctx context.Context) (err error) {
 		board.notes, err = q.stream.CreateOrUpdateStream(ctx, jetstream.StreamConfig{
 			Name: boardStream, Subjects: []string{boardSubject + ">"}, Description: "notes that workers share",
 			MaxMsgsPerSubject: 1, MaxAge: boardAge, Compression: jetstream.S2Compression, AllowDirect: true,
@@ -40,7 +40,7 @@ func (q *Queue) Board(ctx context.Context, b Build, task Task) (*Board, error) {
 // Exchange posts notes and returns all notes posted since the last call, including these. The first call returns the
 // whole board. A repeated note replaces the earlier copy and is read again.
 func (b *Board) Exchange(ctx context.Context, notes [][]byte) (read [][]byte, err error) {
-	err = b.queue.retry(ctx, boardPatience, func(ctx context.Context) error {
+	err = b.queue.retry(ctx, boardTimeout, func(ctx context.Context) error {
 		for ; len(notes) > 0; notes = notes[1:] {
 			if _, err := b.queue.stream.Publish(ctx, b.subject+Task(notes[0]).Key(), notes[0]); err != nil {
 				return err

@@ -12,7 +12,7 @@ import (
 // jobSet is a set of jobs that goroutines may share.
 type jobSet struct {
 	mutex sync.Mutex
-	bits  map[Job]uint64 // a key stands for 64 seeds in a row
+	bits  map[Job]uint64 // each key covers 64 consecutive seeds
 }
 
 func (s *jobSet) has(j Job) bool {
@@ -27,7 +27,7 @@ func (s *jobSet) add(j Job) {
 	s.bits[Job{j.Task, j.Seed / 64}] |= 1 << (j.Seed % 64)
 }
 
-// collector reads a build's results in order and reports each of the plan's once.
+// collector reads a build's results in order, and reports each result of the plan once.
 type collector struct {
 	plan     Plan
 	tasks    map[string]Task // by their keys
@@ -35,7 +35,7 @@ type collector struct {
 	reported jobSet
 	// earlier is how many of the next messages were there before the sweep began.
 	earlier int
-	// left is how many results are still wanted.
+	// left is how many results are still missing.
 	left int
 
 	queue    *Queue
@@ -65,7 +65,7 @@ func (q *Queue) newCollector(
 // open starts reading after the last message, or from the first after a disconnect. It returns the number of pending
 // messages.
 func (c *collector) open(ctx context.Context) (pending int, err error) {
-	err = c.queue.retry(ctx, patience, func(ctx context.Context) error {
+	err = c.queue.retry(ctx, retryTimeout, func(ctx context.Context) error {
 		if link := c.queue.currentLink(); link != c.link {
 			c.link, c.last = link, 0
 		}
@@ -93,9 +93,9 @@ func (c *collector) close() {
 
 // read waits for the next message. It fails once the connection has broken.
 func (c *collector) read(ctx context.Context) (message jetstream.Msg, err error) {
-	err = c.queue.attempt(ctx, patience, func(ctx context.Context) error {
+	err = c.queue.attempt(ctx, retryTimeout, func(ctx context.Context) error {
 		if err := c.link.Err(); err != nil {
-			return err // it broke between two reads, and the library would go on after the last number
+			return err // it broke between two reads, and the library would resume after the last number
 		}
 		if message, err = c.messages.Next(jetstream.NextContext(ctx)); err != nil {
 			return err

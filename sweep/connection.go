@@ -19,7 +19,7 @@ import (
 type Queue struct {
 	connection *nats.Conn
 	stream     jetstream.JetStream
-	// address is the one that messages show, without secrets.
+	// address is the address for error messages, without secrets.
 	address string
 
 	mutex sync.Mutex
@@ -30,7 +30,7 @@ type Queue struct {
 
 // Login holds optional credentials in addition to those in the queue's address.
 type Login struct {
-	// Credentials is a file as nsc writes it.
+	// Credentials is a credentials file as written by nsc.
 	Credentials string
 	// Authority is a PEM file with the certificate authorities that may sign the server's certificate.
 	Authority string
@@ -42,12 +42,13 @@ type Login struct {
 const answerTime = time.Minute
 
 // ErrUnreachable means that no server answered Connect. Unlike ErrRefused, it may be temporary.
-var ErrUnreachable = errors.New("no queue")
+var ErrUnreachable = errors.New("cannot reach the queue")
 
 // ErrRefused means that the server rejected the login.
 var ErrRefused = nats.ErrAuthorization
 
-// secrets matches the name and password, or the token, of an address. Of a list of addresses it leaves the last host.
+// secrets matches the name and password, or the token, of an address. In a list of addresses it matches everything up
+// to the last host.
 var secrets = regexp.MustCompile(`^(\w+://)?.*@`)
 
 // Connect connects to the queue at an address such as nats://name:password@host:4222, or tls://host:4222.
@@ -72,7 +73,8 @@ func Connect(address string, login Login) (*Queue, error) {
 	var network *net.OpError
 	switch q.connection, err = nats.Connect(address, options...); {
 	case errors.As(err, &malformed):
-		return nil, fmt.Errorf("queue %s: want nats://NAME:PASSWORD@HOST:PORT, with the password URL-encoded",
+		return nil, fmt.Errorf("queue %s: address must be nats://NAME:PASSWORD@HOST:PORT, with the password "+
+			"URL-encoded",
 			q.address)
 	case errors.Is(err, nats.ErrNoServers), errors.Is(err, io.EOF),
 		errors.As(err, &network) && (network.Op == "dial" || network.Timeout()):
@@ -108,7 +110,7 @@ func ConnectContext(ctx context.Context, address string, login Login) (*Queue, e
 	case <-ctx.Done():
 	}
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return nil, fmt.Errorf("%w at %s: no answer in time", ErrUnreachable, secrets.ReplaceAllString(address, "$1"))
+		return nil, fmt.Errorf("%w at %s: timed out", ErrUnreachable, secrets.ReplaceAllString(address, "$1"))
 	}
 	return nil, ctx.Err()
 }
@@ -145,9 +147,9 @@ const (
 	longestPause = 2 * time.Second
 )
 
-// retry calls do until it succeeds, because a queue may restart at any time. It gives up when ctx ends, after patience,
-// or if the queue is full.
-func (q *Queue) retry(ctx context.Context, patience time.Duration, do func(context.Context) error) error {
+// retry calls do until it succeeds, because a queue may restart at any time. It gives up when ctx ends, after
+// retryTimeout, or if the queue is full.
+func (q *Queue) retry(ctx context.Context, retryTimeout time.Duration, do func(context.Context) error) error {
 	began := time.Now()
 	for pause := firstPause; ; pause = min(2*pause, longestPause) {
 		// Each attempt has more time than all before it, so that a large file gets through a slow network.
@@ -160,11 +162,11 @@ func (q *Queue) retry(ctx context.Context, patience time.Duration, do func(conte
 		case q.connection.IsClosed():
 			return fmt.Errorf("queue %s: %w", q.address, err)
 		case full(err):
-			return fmt.Errorf("queue %s has no room: %w", q.address, err)
-		case time.Since(began) > patience && errors.Is(err, ErrNoSweep):
-			return fmt.Errorf("%w at %s for %v", err, q.address, patience)
-		case time.Since(began) > patience:
-			return fmt.Errorf("queue %s did not answer for %v: %w", q.address, patience, err)
+			return fmt.Errorf("queue %s is full: %w", q.address, err)
+		case time.Since(began) > retryTimeout && errors.Is(err, ErrNoSweep):
+			return fmt.Errorf("%w at %s for %v", err, q.address, retryTimeout)
+		case time.Since(began) > retryTimeout:
+			return fmt.Errorf("queue %s did not answer for %v: %w", q.address, retryTimeout, err)
 		}
 		select {
 		case <-time.After(pause):

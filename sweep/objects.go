@@ -10,16 +10,16 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// ErrNotKept is what Kept returns for a job of which nothing was stored.
+// ErrNotKept is returned by Kept if nothing was stored for the job.
 var ErrNotKept = jetstream.ErrObjectNotFound
 
-// filePrefix sets the files of plans apart from what is kept of jobs.
+// filePrefix separates the files of plans from the stored outputs of jobs.
 const filePrefix = "file."
 
 // Keep stores a job's output that is too large for a message, unless it is stored already.
 func (q *Queue) Keep(ctx context.Context, b Build, job Job, content []byte) error {
 	if err := q.store(ctx, job.subject("", b), content); err != nil {
-		return fmt.Errorf("keeping a result: %w", err)
+		return fmt.Errorf("storing a result: %w", err)
 	}
 	return nil
 }
@@ -39,7 +39,7 @@ func (q *Queue) Kept(ctx context.Context, b Build, job Job) (content []byte, err
 // File returns one of the files of the sweep's plan.
 func (q *Queue) File(ctx context.Context, name string) ([]byte, error) {
 	var packed []byte
-	err := q.retry(ctx, patience, func(ctx context.Context) (err error) {
+	err := q.retry(ctx, retryTimeout, func(ctx context.Context) (err error) {
 		packed, err = q.object(ctx, filePrefix+name)
 		return err
 	})
@@ -61,7 +61,7 @@ func (q *Queue) offer(ctx context.Context, files map[string][]byte) error {
 
 // store stores an object. It does not overwrite an existing one, which may be being read.
 func (q *Queue) store(ctx context.Context, name string, content []byte) error {
-	return q.retry(ctx, patience, func(ctx context.Context) error {
+	return q.retry(ctx, retryTimeout, func(ctx context.Context) error {
 		bucket, err := q.stream.ObjectStore(ctx, keptBucket)
 		if err != nil {
 			return err

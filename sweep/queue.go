@@ -83,8 +83,8 @@ func exists(ctx context.Context, stream jetstream.Stream, subject string) (bool,
 }
 
 // put publishes to a stream with one message per subject. An existing message counts as success.
-func (q *Queue) put(ctx context.Context, patience time.Duration, stream, subject string, content []byte) error {
-	return q.retry(ctx, patience, func(ctx context.Context) error {
+func (q *Queue) put(ctx context.Context, retryTimeout time.Duration, stream, subject string, content []byte) error {
+	return q.retry(ctx, retryTimeout, func(ctx context.Context) error {
 		_, err := q.stream.Publish(ctx, subject, content)
 		if err == nil {
 			return nil

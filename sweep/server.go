@@ -96,10 +96,10 @@ func (s *Server) Ended() <-chan struct{} { return s.ended }
 
 // Err returns why the process ended.
 func (s *Server) Err() error {
-	return fmt.Errorf("the queue ended: %s", bytes.TrimSpace(s.said.Bytes()))
+	return fmt.Errorf("the queue exited: %s", bytes.TrimSpace(s.said.Bytes()))
 }
 
-// Close ends the program and waits until it has.
+// Close stops the program and waits for it to exit.
 func (s *Server) Close() {
 	s.input.Close()
 	<-s.ended

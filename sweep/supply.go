@@ -29,7 +29,7 @@ func (q *Queue) supply(ctx context.Context, plan Plan, done *jobSet) (err error)
 	return fmt.Errorf("handing out work: %w", err)
 }
 
-// handOut puts all work into the queue that is not done yet.
+// handOut queues all work that is not done yet.
 func (q *Queue) handOut(ctx context.Context, plan Plan, done *jobSet) error {
 	room := 0
 	hasRoom := func(waiting, _ int) bool {
@@ -62,7 +62,7 @@ func (q *Queue) handOut(ctx context.Context, plan Plan, done *jobSet) error {
 				}
 			}
 			room--
-			if err := q.put(ctx, patience, workStream, workSubject+rand.Text(), text); err != nil {
+			if err := q.put(ctx, retryTimeout, workStream, workSubject+rand.Text(), text); err != nil {
 				return err
 			}
 		}
@@ -79,7 +79,7 @@ func (q *Queue) await(ctx context.Context, pause time.Duration, ready func(waiti
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
-		err = q.retry(ctx, patience, func(ctx context.Context) error {
+		err = q.retry(ctx, retryTimeout, func(ctx context.Context) error {
 			consumer, err := q.stream.Consumer(ctx, workStream, workers)
 			is = err == nil && ready(int(consumer.CachedInfo().NumPending), consumer.CachedInfo().NumAckPending)
 			return err

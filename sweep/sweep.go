@@ -12,7 +12,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// Plan is what a sweep is to do: each task with each seed.
+// Plan is the work of a sweep: each task with each seed.
 type Plan struct {
 	Build Build
 	// Groups holds the tasks. One worker runs all of a group's tasks for a seed.
@@ -37,8 +37,8 @@ type Result struct {
 	GivenUp string
 }
 
-// patience is how long a sweep waits for a queue that does not answer.
-const patience = 5 * time.Minute
+// retryTimeout is how long a sweep waits for a queue that does not answer.
+const retryTimeout = 5 * time.Minute
 
 // Sweep queues the plan's unfinished jobs and calls report once per result, stored ones first. It returns when all are
 // reported, report returns false, or ctx ends. The workers then exit. If Sweep fails, they wait for its restart.
@@ -87,15 +87,15 @@ func (q *Queue) Sweep(ctx context.Context, plan Plan, report func(Result) bool) 
 // claim checks that no other sweep uses the queue, and then answers on whoSubject.
 func (q *Queue) claim(ctx context.Context, b Build) (*nats.Subscription, error) {
 	var theirs Build
-	err := q.retry(ctx, patience, func(ctx context.Context) (err error) {
+	err := q.retry(ctx, retryTimeout, func(ctx context.Context) (err error) {
 		theirs, err = q.running(ctx)
 		return err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("asking whether another sweep runs: %w", err)
+		return nil, fmt.Errorf("checking for another sweep: %w", err)
 	}
 	if theirs.Hash != "" {
-		return nil, fmt.Errorf("queue %s is taken by a sweep of %s: wait for its end, or use another queue",
+		return nil, fmt.Errorf("queue %s is in use by a sweep of %s; wait until it ends, or use another queue",
 			q.address, theirs.Name)
 	}
 	mine, err := json.Marshal(b)
@@ -121,7 +121,7 @@ func (q *Queue) running(ctx context.Context) (b Build, err error) {
 // prepare creates the streams and purges old work.
 func (q *Queue) prepare(ctx context.Context, plan Plan) (results jetstream.Stream, err error) {
 	silence := cmp.Or(plan.Silence, 30*time.Second)
-	err = q.retry(ctx, patience, func(ctx context.Context) error {
+	err = q.retry(ctx, retryTimeout, func(ctx context.Context) error {
 		results, err = q.stream.CreateOrUpdateStream(ctx, jetstream.StreamConfig{
 			Name: resultStream, Subjects: []string{resultSubject + ">", givenUp + ">"},
 			Description: "one result for each build, task and seed", Compression: jetstream.S2Compression,

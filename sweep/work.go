@@ -17,7 +17,7 @@ type Worker struct {
 	Build Build
 	// Parallel is the number of pieces run at once.
 	Parallel int
-	// Wait is how long it waits for a sweep to begin, and for a queue that does not answer.
+	// Wait is how long the worker waits for a sweep to begin, and for a queue that does not answer.
 	Wait time.Duration
 	// Do runs jobs and calls handIn with each job's index and result as soon as it has one. Jobs without a result are
 	// redelivered. An error ends the worker.
@@ -25,7 +25,7 @@ type Worker struct {
 }
 
 // ErrNoSweep means that no sweep ran within Worker.Wait.
-var ErrNoSweep = errors.New("there was no sweep")
+var ErrNoSweep = errors.New("no sweep was running")
 
 // errOver ends a worker whose sweep is over.
 var errOver = errors.New("the sweep is over")
@@ -59,7 +59,7 @@ func unlessOver(err error) error {
 	return err
 }
 
-// join waits for a sweep and makes sure that it is of the same build.
+// join waits for a sweep and checks that it uses the same build.
 func (q *Queue) join(ctx context.Context, w Worker) (jetstream.Consumer, error) {
 	var consumer jetstream.Consumer
 	var other error
@@ -90,11 +90,11 @@ func (q *Queue) join(ctx context.Context, w Worker) (jetstream.Consumer, error) 
 }
 
 func (q *Queue) otherBuild(theirs, ours Build) error {
-	return fmt.Errorf("the sweep at %s is of another build, whose results may differ: "+
-		"that is %s, hash %s; this is %s, hash %s", q.address, theirs.Name, theirs.Hash, ours.Name, ours.Hash)
+	return fmt.Errorf("the sweep at %s uses a different build, whose results may differ: it has %s, hash %s; this "+
+		"worker has %s, hash %s", q.address, theirs.Name, theirs.Hash, ours.Name, ours.Hash)
 }
 
-// workOn takes one piece after another.
+// workOn runs one piece after another.
 func (q *Queue) workOn(ctx context.Context, w Worker) error {
 	consumer, err := q.join(ctx, w)
 	if err != nil {
@@ -147,12 +147,12 @@ func (q *Queue) workOn(ctx context.Context, w Worker) error {
 func (q *Queue) do(ctx context.Context, w Worker, results jetstream.Stream, message jetstream.Msg) error {
 	var p piece
 	if err := json.Unmarshal(message.Data(), &p); err != nil {
-		return fmt.Errorf("a piece of work that this build cannot read: %w", err)
+		return fmt.Errorf("this build cannot read a piece of work: %w", err)
 	}
 	if p.Build.Hash != w.Build.Hash { // the worker's sweep was killed, and another one has begun
 		return q.otherBuild(p.Build, w.Build)
 	}
-	defer beat(message)()
+	defer heartbeat(message)()
 	jobs, err := q.missing(ctx, w, results, p)
 	if err != nil {
 		return err
@@ -187,7 +187,7 @@ func (q *Queue) do(ctx context.Context, w Worker, results jetstream.Stream, mess
 // faulty one.
 func (q *Queue) giveUp(ctx context.Context, w Worker, subject string, jobs []Job, taken uint64) error {
 	if len(jobs) == 1 {
-		why := fmt.Sprintf("given up: taken %d times, and nobody got to its end", taken)
+		why := fmt.Sprintf("gave up after %d attempts: no worker finished the job", taken)
 		return q.put(ctx, w.Wait, resultStream, jobs[0].subject(givenUp, w.Build), []byte(why))
 	}
 	for _, job := range jobs {
@@ -221,8 +221,8 @@ func (q *Queue) missing(ctx context.Context, w Worker, results jetstream.Stream,
 	return missing, nil
 }
 
-// beat tells the queue that a piece is being worked on, until stop is called.
-func beat(message jetstream.Msg) (stop func()) {
+// heartbeat reports to the queue that a piece is in progress, until stop is called.
+func heartbeat(message jetstream.Msg) (stop func()) {
 	over := make(chan struct{})
 	go func() {
 		for {

@@ -22,7 +22,7 @@ import (
 	"muster/scenarios/simulated"
 )
 
-// bench is what all searches share.
+// bench holds the settings that all searches share.
 type bench struct {
 	programs *simulated.Programs
 	searches int
@@ -32,9 +32,9 @@ type bench struct {
 
 func main() {
 	var b bench
-	flag.IntVar(&b.searches, "searches", 20, "how many searches of each sort, for each defect (guidance)")
+	flag.IntVar(&b.searches, "searches", 20, "number of guided and of unguided searches per defect (guidance only)")
 	flag.Uint64Var(&b.seed, "seed", 1, "the seed of the first search")
-	flag.DurationVar(&b.limit, "limit", 2*time.Minute, "the processor `time` after which a search gives up")
+	flag.DurationVar(&b.limit, "limit", 2*time.Minute, "CPU `time` after which a search gives up")
 	file := flag.String("page", "", "Markdown `file` in which to replace the table")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -49,7 +49,8 @@ func main() {
 func (b *bench) run(ctx context.Context, arguments []string, file string) error {
 	tables := map[string]func(context.Context, []string) (string, error){"guidance": b.guidance, "defects": b.defects}
 	if len(arguments) == 0 || tables[arguments[0]] == nil || b.searches < 1 || b.limit <= 0 {
-		return errors.New("want [flags] guidance|defects [DEFECT...], with -searches and -limit above zero")
+		return errors.New("usage: benchexplore [flags] guidance|defects [DEFECT...]; -searches and -limit must be " +
+			"positive")
 	}
 	for _, name := range arguments[1:] {
 		if _, err := scenarios.FindDefect(name); err != nil {
@@ -71,12 +72,12 @@ func (b *bench) run(ctx context.Context, arguments []string, file string) error 
 	return page.Replace(file, arguments[0], table)
 }
 
-// result is what one search came to.
+// result is the outcome of one search.
 type result struct {
 	runs int
 	cpu  time.Duration
-	// red says what failed; empty if nothing did.
-	red string
+	// failure names what failed; empty if nothing did.
+	failure string
 }
 
 // search searches until the first failure that needs the defect.
@@ -109,13 +110,13 @@ func (b *bench) search(ctx context.Context, defect string, seed uint64, unguided
 			return r, err
 		}
 		if control.Failure == nil {
-			r.red = cmp.Or(string(found[0].Failure.Property), "a node ends")
+			r.failure = cmp.Or(string(found[0].Failure.Property), "a node exits")
 		} else {
-			fmt.Fprintf(os.Stderr, "not counted: with seed %d this fails without the defect, too:\n%s",
+			fmt.Fprintf(os.Stderr, "not counted: with seed %d this also fails without the defect:\n%s",
 				healthy.Seed, healthy.Scenario.Text())
 		}
 	}
 	fmt.Fprintf(os.Stderr, "%s, seed %d, guided %t: %s after %d runs, %.1f s\n",
-		defect, seed, !unguided, cmp.Or(r.red, "nothing"), r.runs, r.cpu.Seconds())
+		defect, seed, !unguided, cmp.Or(r.failure, "nothing"), r.runs, r.cpu.Seconds())
 	return r, nil
 }

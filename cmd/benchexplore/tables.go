@@ -9,7 +9,7 @@ import (
 	"muster/scenarios"
 )
 
-// fixed are the defects that guidance is measured on. Each needs other faults to show.
+// fixed are the defects that guidance is measured on. Each needs different faults to show.
 var fixed = []string{
 	"consensus/ackOnStepDown", "consensus/wallClockLease", "consensus/snapshotTwice", "storage/neverSync",
 	"connected/redoUnwanted",
@@ -43,10 +43,10 @@ func (b *bench) guidance(ctx context.Context, defects []string) (table string, e
 		table += fmt.Sprintf("| %s | %s | %s | %s |\n", row, b.cells(guided[row]), b.cells(unguided[row]),
 			b.ratio(median(guided[row]), median(unguided[row])))
 	}
-	return table + fmt.Sprintf("\nSeeds from %d on. A search gave up after %v of CPU time.\n", b.seed, b.limit), err
+	return table + fmt.Sprintf("\nSeeds start at %d. A search gave up after %v of CPU time.\n", b.seed, b.limit), err
 }
 
-// ratio divides two medians. Of an endless one it knows only that it is above the limit.
+// ratio divides two medians. An infinite median is only known to be above the limit.
 func (b *bench) ratio(with, without float64) string {
 	switch {
 	case math.IsInf(with, 1):
@@ -59,7 +59,7 @@ func (b *bench) ratio(with, without float64) string {
 
 // cells returns how many searches found the defect, and their median.
 func (b *bench) cells(results []result) string {
-	found := slices.DeleteFunc(slices.Clone(results), func(r result) bool { return r.red == "" })
+	found := slices.DeleteFunc(slices.Clone(results), func(r result) bool { return r.failure == "" })
 	middle := fmt.Sprintf("above %.0f", b.limit.Seconds())
 	if m := median(results); !math.IsInf(m, 1) {
 		middle = fmt.Sprintf("%.1f", m)
@@ -67,11 +67,11 @@ func (b *bench) cells(results []result) string {
 	return fmt.Sprintf("%d of %d | %s", len(found), len(results), middle)
 }
 
-// median returns the upper median of the seconds to the first failure. A search that gave up counts as endless.
+// median returns the upper median of the seconds to the first failure. A search that gave up counts as infinite.
 func median(results []result) float64 {
 	seconds := make([]float64, len(results))
 	for i, r := range results {
-		if seconds[i] = r.cpu.Seconds(); r.red == "" {
+		if seconds[i] = r.cpu.Seconds(); r.failure == "" {
 			seconds[i] = math.Inf(1)
 		}
 	}
@@ -89,19 +89,19 @@ func (b *bench) defects(ctx context.Context, defects []string) (string, error) {
 		}
 		slices.Sort(defects)
 	}
-	table, found := "| defect | seed | first red | runs | CPU s |\n|---|---|---|---|---|\n", 0
+	table, found := "| defect | seed | first failure | runs | CPU s |\n|---|---|---|---|---|\n", 0
 	for i, defect := range defects {
 		seed := b.seed + uint64(i)
 		r, err := b.search(ctx, defect, seed, false)
 		if err != nil {
 			return table, err
 		}
-		if r.red == "" {
-			r.red = "*not found*"
+		if r.failure == "" {
+			r.failure = "*not found*"
 		} else {
 			found++
 		}
-		table += fmt.Sprintf("| `%s` | %d | %s | %d | %.1f |\n", defect, seed, r.red, r.runs, r.cpu.Seconds())
+		table += fmt.Sprintf("| `%s` | %d | %s | %d | %.1f |\n", defect, seed, r.failure, r.runs, r.cpu.Seconds())
 	}
 	return table + fmt.Sprintf("\nFound: %d of %d. A search gave up after %v of CPU time.\n",
 		found, len(defects), b.limit), nil

@@ -12,7 +12,7 @@ import (
 // object is a JSON object.
 type object map[string]any
 
-// objectOf returns nil for a text that is no JSON object.
+// objectOf parses a JSON object. It returns nil for any other text.
 func objectOf(text string) (o object) {
 	if !strings.HasPrefix(text, "{") || json.Unmarshal([]byte(text), &o) != nil {
 		return nil
@@ -52,7 +52,7 @@ func (p publishers) about(body string) (found []string) {
 func (p publishers) within(value any, service string) (found []string) {
 	switch v := value.(type) {
 	case string:
-		if inner := objectOf(v); inner != nil { // beats and pushes over UDP carry JSON in a string
+		if inner := objectOf(v); inner != nil { // heartbeats and UDP pushes carry JSON in a string
 			return p.withinObject(inner, service)
 		}
 	case []any:

@@ -30,13 +30,15 @@ type piece struct {
 	protocol, summary, body string
 }
 
-// alone is the exchange of a piece that is paired with none.
+// alone is the exchange of an unpaired piece.
 const alone = -1
 
-// protocols each cut the two directions of a connection into pieces. They return no requests for another protocol.
+// protocols each split the two directions of a connection into pieces. Each returns no requests if the connection uses
+// another protocol.
 var protocols = []func(out, back []byte) (requests, answers []piece){readRaft, readGRPC, readHTTP}
 
-// decode returns the messages of a capture in the order of sending. What no protocol explains is shown write by write.
+// decode returns the messages of a capture in the order they were sent. Bytes of no known protocol are shown write by
+// write.
 func decode(capture *trace.Capture) []run.Message {
 	var messages []run.Message
 	add := func(flow *trace.Flow, pieces []piece, exchanges map[int]int) {
@@ -95,7 +97,7 @@ func rest(flow *trace.Flow, understood []piece, protocol string) (pieces []piece
 	return pieces
 }
 
-// opening sums up a body of no known form.
+// opening summarizes a body of unknown format.
 func opening(body string) string {
 	line, _, _ := strings.Cut(body, "\r\n")
 	return fmt.Sprintf("%d bytes: %.60s", len(body), line)

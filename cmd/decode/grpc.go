@@ -16,7 +16,7 @@ import (
 const (
 	// grpcPrefix is the size of what precedes each message: a flag for compression, and the length.
 	grpcPrefix = 5
-	// headerTable is the size that HPACK's table begins with.
+	// headerTable is the initial size of the HPACK table.
 	headerTable = 4096
 )
 
@@ -31,7 +31,7 @@ func readGRPC(out, back []byte) (requests, answers []piece) {
 	return requests, grpcPieces(back, 0, methods)
 }
 
-// grpcPieces reads one direction from an offset on. It notes each stream's method in methods.
+// grpcPieces reads one direction, starting at an offset. It records each stream's method in methods.
 func grpcPieces(flow []byte, end int, methods map[int]string) (pieces []piece) {
 	left := bytes.NewReader(flow[end:])
 	framer := http2.NewFramer(nil, left)

@@ -41,7 +41,7 @@ func readHTTP(out, back []byte) (requests, answers []piece) {
 	return requests, answers
 }
 
-// httpPieces reads messages up to the first that is not whole.
+// httpPieces reads messages up to the first incomplete one.
 func httpPieces(stream []byte, next func(*bufio.Reader) (summary, body string, err error)) (pieces []piece) {
 	left := bytes.NewReader(stream)
 	in := bufio.NewReader(left)

@@ -1,5 +1,5 @@
-// Decode turns the bytes that simulated machines sent each other into messages that people can read: Raft, Distro, gRPC
-// and HTTP. muster starts it. It is a program of its own so that muster need not link the libraries of these protocols.
+// Decode turns the bytes that simulated machines sent each other into readable messages: Raft, Distro, gRPC and HTTP.
+// muster starts it. It is a separate program so that muster need not link the libraries of these protocols.
 //
 // It reads a trace.Capture from standard input and writes a []run.Message to standard output, both as gob.
 package main
@@ -19,7 +19,7 @@ func main() {
 		err = gob.NewEncoder(os.Stdout).Encode(decode(&capture))
 	}
 	if err != nil {
-		fmt.Fprintf(os.Stderr, "decode: %v; muster report --messages starts this program\n", err)
+		fmt.Fprintf(os.Stderr, "decode: %v; this program is meant to be started by muster report --messages\n", err)
 		os.Exit(2)
 	}
 }

@@ -12,7 +12,8 @@ import (
 // snapshotIndex is the size of the index that precedes the state in a snapshot.
 const snapshotIndex = 8
 
-// readRaft reads the Raft of muster's node. A body is a message's commands, one a line, or a snapshot's state.
+// readRaft reads the Raft protocol of muster's node. A body is a message's commands, one per line, or a snapshot's
+// state.
 func readRaft(out, back []byte) (requests, answers []piece) {
 	asked, answered := wire.ReadRecorded(out, back)
 	return raftPieces(out, asked), raftPieces(back, answered)
@@ -25,7 +26,7 @@ func raftPieces(flow []byte, frames []wire.Frame) (pieces []piece) {
 		if kind := objectOf(p.body).text("kind"); kind != "" {
 			p.summary += ": " + kind
 		}
-		// A snapshot follows its request without a frame, and is the last that a connection carries.
+		// A snapshot follows its request without a frame, and is the last thing on its connection.
 		if request, is := frame.Message.(*raft.InstallSnapshotRequest); is {
 			content := flow[frame.End:]
 			if int64(len(content)) < request.Size {

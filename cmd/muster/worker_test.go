@@ -18,7 +18,7 @@ func TestAWorkerThatIsNotLetIn(t *testing.T) {
 		serverSays, wait, want string
 		interrupted            bool
 	}{
-		"silence":     {"", "1s", "no queue at nats://127.0.0.1:", false},
+		"silence":     {"", "1s", "cannot reach the queue at nats://127.0.0.1:", false},
 		"interrupted": {"", "1h", "interrupted", true},
 		"no password": {"INFO {}\r\n-ERR 'Authorization Violation'\r\n", "1h", "OUT/queue/password", false},
 	} {

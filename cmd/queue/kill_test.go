@@ -25,7 +25,7 @@ import (
 
 var kills = flag.Int("kills", 100, "how often TestNothingIsLostNorCountedTwice kills somebody")
 
-// The environment variables by which this test's own program becomes somebody whom the test kills.
+// The environment variables by which this test's own program becomes a process that the test kills.
 const (
 	roleVariable    = "MUSTER_TEST_ROLE"
 	addressVariable = "MUSTER_TEST_QUEUE"
@@ -58,12 +58,12 @@ func plan() sweep.Plan {
 	}
 }
 
-// contentOf is what a job comes to, whoever does it.
+// contentOf is a job's result, which is the same for every worker.
 func contentOf(j sweep.Job) string {
 	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%s %d", j.Task, j.Seed)))
 }
 
-// sweepAll sweeps the plan and prints each result, in the end, as it was told.
+// sweepAll sweeps the plan and at the end prints each result as it was reported.
 func sweepAll(address string) error {
 	queue, err := sweep.Connect(address, sweep.Login{})
 	if err != nil {
@@ -76,7 +76,7 @@ func sweepAll(address string) error {
 	hasty.Silence = time.Second
 	err = queue.Sweep(context.Background(), hasty, func(r sweep.Result) bool {
 		told = append(told, fmt.Sprintf("%s %d %s", r.Task, r.Seed, r.Content))
-		if r.GivenUp != "" { // so many kills may hit one job ten times; the next sweep makes it
+		if r.GivenUp != "" { // the kills may hit one job ten times; the next sweep runs it
 			givenUp = errors.New(r.GivenUp)
 		}
 		return true
@@ -116,7 +116,7 @@ func workOnAll(address string) error {
 }
 
 // TestNothingIsLostNorCountedTwice kills workers, the sweep and the queue at random moments, starts them again, and
-// wants each result once in the end.
+// expects each result exactly once.
 func TestNothingIsLostNorCountedTwice(t *testing.T) {
 	var want []string
 	for _, group := range plan().Groups {

@@ -60,7 +60,7 @@ func withAccount(t *testing.T, o *server.Options) string {
 	return fileWith(t, must(jwt.FormatUserConfig(token, must(user.Seed()))))
 }
 
-// TestAnyNATSServerIsAQueue: one with mutual TLS and accounts, which lets in only who has all of the login.
+// TestAnyNATSServerIsAQueue: one with mutual TLS and accounts, which accepts only a complete login.
 func TestAnyNATSServerIsAQueue(t *testing.T) {
 	certified := httptest.NewTLSServer(nil)
 	certified.Close()

@@ -32,9 +32,9 @@ import (
 func main() {
 	// Ctrl-C goes to the whole process group, but the sweep needs its queue to shut down.
 	signal.Ignore(os.Interrupt, syscall.SIGHUP)
-	debug.SetGCPercent(25) // the queue is mostly idle, and its memory is wanted for simulations
+	debug.SetGCPercent(25) // the queue is mostly idle, and simulations need the memory
 	if len(os.Args) != 3 {
-		fmt.Fprintln(os.Stderr, "queue: want a folder and an address: muster sweep starts this program")
+		fmt.Fprintln(os.Stderr, "usage: queue FOLDER ADDRESS; this program is meant to be started by muster sweep")
 		os.Exit(2)
 	}
 	if err := serve(os.Args[1], os.Args[2], os.Stdin, os.Stdout); err != nil {
@@ -52,7 +52,7 @@ func serve(folder, address string, from io.Reader, to io.Writer) error {
 	input := bufio.NewReader(from)
 	password, err := input.ReadString('\n')
 	if options.Username, options.Password = sweep.UserName, strings.TrimSpace(password); options.Password == "" {
-		return errors.Join(errors.New("want a password as the first line of the standard input"), err)
+		return errors.Join(errors.New("the first line of standard input must be a password"), err)
 	}
 	ctx, end := context.WithCancel(context.Background())
 	go func() {
@@ -74,7 +74,7 @@ func serve(folder, address string, from io.Reader, to io.Writer) error {
 	defer queue.Shutdown()
 	for !queue.ReadyForConnections(time.Second) {
 		if ctx.Err() != nil || !queue.Running() {
-			return fmt.Errorf("the server did not get ready at %s", address)
+			return fmt.Errorf("the server at %s did not become ready", address)
 		}
 	}
 	if _, err := fmt.Fprintln(to, queue.Addr()); err != nil {
@@ -91,7 +91,7 @@ func optionsOf(folder, address string) (*server.Options, error) {
 	}
 	port, err := strconv.ParseUint(digits, 10, 16)
 	if err != nil {
-		return nil, fmt.Errorf("address %s: want a port from 0 to 65535", address)
+		return nil, fmt.Errorf("address %s: port must be between 0 and 65535", address)
 	}
 	options := &server.Options{
 		ServerName: "muster", Host: host, Port: int(port), NoSigs: true, JetStream: true, StoreDir: folder,
@@ -105,7 +105,7 @@ func optionsOf(folder, address string) (*server.Options, error) {
 	return options, nil
 }
 
-// lock waits until no other queue uses a folder: one whose sweep was killed takes a moment to end.
+// lock waits until no other queue uses a folder. The queue of a killed sweep takes a moment to exit.
 func lock(ctx context.Context, folder string) (release func() error, err error) {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return nil, err

@@ -48,8 +48,8 @@ func answering(b sweep.Build) sweep.Worker {
 	}
 }
 
-// TestWhoDoesNotBelongIsToldSo: a worker of another build, a second sweep, and whoever does not know the password.
-func TestWhoDoesNotBelongIsToldSo(t *testing.T) {
+// TestMismatchedClientsAreRejected: a worker of another build, a second sweep, and a client with a wrong password.
+func TestMismatchedClientsAreRejected(t *testing.T) {
 	_, address := startQueue(t, t.TempDir(), "127.0.0.1:0")
 	_, err := sweep.Connect(strings.Replace(address, "secret", "guess", 1), sweep.Login{})
 	require.ErrorContains(t, err, "Authorization Violation")
@@ -63,15 +63,15 @@ func TestWhoDoesNotBelongIsToldSo(t *testing.T) {
 	swept := make(chan error)
 	go func() { swept <- queue.Sweep(ctx, plan(), func(sweep.Result) bool { return true }) }()
 	err = queue.Work(t.Context(), answering(sweep.Build{Hash: "4567", Name: "yesterday's"}))
-	require.ErrorContains(t, err, "that is a test, hash 0123; this is yesterday's, hash 4567")
-	require.ErrorContains(t, queue.Sweep(t.Context(), plan(), nil), "is taken by a sweep of a test")
+	require.ErrorContains(t, err, "it has a test, hash 0123; this worker has yesterday's, hash 4567")
+	require.ErrorContains(t, queue.Sweep(t.Context(), plan(), nil), "is in use by a sweep of a test")
 	stop()
 	require.ErrorIs(t, <-swept, context.Canceled)
 }
 
-// TestAKilledSweepIsNoneOfAnotherBuild: whoever changes muster after a crash can go on with the same queue, though the
-// worker looks for the sweep before that has begun.
-func TestAKilledSweepIsNoneOfAnotherBuild(t *testing.T) {
+// TestANewBuildReusesAKilledSweepsQueue: a new build can reuse the queue after a crash, even if its worker looks for
+// the sweep before the sweep has begun.
+func TestANewBuildReusesAKilledSweepsQueue(t *testing.T) {
 	_, address := startQueue(t, t.TempDir(), "127.0.0.1:0")
 	killed, err := sweep.Connect(address, sweep.Login{})
 	require.NoError(t, err)
@@ -81,7 +81,7 @@ func TestAKilledSweepIsNoneOfAnotherBuild(t *testing.T) {
 	swept := make(chan error)
 	go func() { swept <- killed.Sweep(t.Context(), plan(), func(sweep.Result) bool { return true }) }()
 	next := sweep.Build{Hash: "4567", Name: "the next build"}
-	require.ErrorContains(t, queue.Work(t.Context(), answering(next)), "is of another build")
+	require.ErrorContains(t, queue.Work(t.Context(), answering(next)), "uses a different build")
 	killed.Close()
 	require.Error(t, <-swept)
 
@@ -96,8 +96,8 @@ func TestAKilledSweepIsNoneOfAnotherBuild(t *testing.T) {
 	require.ErrorIs(t, context.Cause(ctx), context.Canceled, "the worker ended with the sweep, without an error")
 }
 
-// TestWhatKillsItsWorkersIsGivenUp, and nothing that is handed out together with it.
-func TestWhatKillsItsWorkersIsGivenUp(t *testing.T) {
+// TestAJobThatKillsItsWorkersIsGivenUp, and nothing that is handed out together with it.
+func TestAJobThatKillsItsWorkersIsGivenUp(t *testing.T) {
 	queue := connect(t)
 	deadly := func(j sweep.Job) bool { return j.Task == `{"a":2}` && j.Seed != 6 }
 	ctx, over := context.WithCancel(t.Context())
@@ -129,7 +129,8 @@ func TestWhatKillsItsWorkersIsGivenUp(t *testing.T) {
 	<-worked
 }
 
-// sweepWith sweeps a plan with one worker, until it was told of so many results. The worker's error ends the sweep.
+// sweepWith sweeps a plan with one worker, until the given number of results is reported. The worker's error ends the
+// sweep.
 func sweepWith(
 	t *testing.T, queue *sweep.Queue, p sweep.Plan, w sweep.Worker, most int,
 ) (told []sweep.Result, err error) {
@@ -154,8 +155,8 @@ func single(seeds int) sweep.Plan {
 	return sweep.Plan{Build: build, Groups: [][]sweep.Task{{"a"}}, Seeds: seeds}
 }
 
-// TestASweepGoesOn: one that was ended early, and then asks for more or fewer seeds, is told of each result once.
-func TestASweepGoesOn(t *testing.T) {
+// TestASweepResumes: a sweep that is stopped and restarted with more or fewer seeds reports each result once.
+func TestASweepResumes(t *testing.T) {
 	queue := connect(t)
 	for _, c := range []struct{ seeds, most, want, earlier int }{
 		{70, 7, 7, 0}, {70, 0, 70, 7}, {200, 0, 200, 70}, {5, 0, 5, 5},
@@ -227,12 +228,12 @@ func TestAWorkerThatOutlivesItsSweep(t *testing.T) {
 	next, swept := single(3), make(chan error, 1)
 	next.Build = sweep.Build{Hash: "4567", Name: "the next build"}
 	go func() { swept <- queue.Sweep(t.Context(), next, func(sweep.Result) bool { return true }) }()
-	require.ErrorContains(t, <-old, "that is the next build, hash 4567; this is a test, hash 0123")
+	require.ErrorContains(t, <-old, "it has the next build, hash 4567; this worker has a test, hash 0123")
 	require.NoError(t, queue.Work(t.Context(), answering(next.Build)))
 	require.NoError(t, <-swept)
 }
 
-// TestAFullQueue ends the sweep, which goes on once there is room.
+// TestAFullQueue ends the sweep, which resumes once there is room.
 func TestAFullQueue(t *testing.T) {
 	bulky := answering(build)
 	bulky.Do = func(_ context.Context, _ []sweep.Job, handIn func(int, []byte) error) error {
@@ -242,7 +243,7 @@ func TestAFullQueue(t *testing.T) {
 	small := ownServer(t, &server.Options{StoreDir: folder, JetStreamMaxStore: 500_000})
 	queue := connectTo(t, small.ClientURL(), sweep.Login{})
 	_, err := sweepWith(t, queue, single(20), bulky, 0)
-	require.ErrorContains(t, err, "has no room")
+	require.ErrorContains(t, err, "is full")
 	queue.Close()
 	small.Shutdown()
 	small.WaitForShutdown()
@@ -273,7 +274,7 @@ func TestWorkThatTheQueueLostIsHandedOutAgain(t *testing.T) {
 	require.Equal(t, "again", string(told[0].Content))
 }
 
-// TestResultsThatTakeTheNumbersOfLostOnes are read, as after a server's power loss. None is told of twice.
+// TestResultsThatTakeTheNumbersOfLostOnes are read, as after a server's power loss. None is reported twice.
 func TestResultsThatTakeTheNumbersOfLostOnes(t *testing.T) {
 	own, ctx := ownServer(t, &server.Options{}), t.Context()
 	queue := connectTo(t, own.ClientURL(), sweep.Login{})

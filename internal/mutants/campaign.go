@@ -62,13 +62,13 @@ func (c *campaign) choose(mutants []site, arguments []string) (names []string, e
 	}
 	for _, argument := range arguments {
 		if argument != survivors && !slices.Contains(names, argument) {
-			return nil, fmt.Errorf("%q is not a mutant of this draw; the command list prints them", argument)
+			return nil, fmt.Errorf("%q is not a mutant of this draw; run mutants list to see them", argument)
 		}
 	}
 	return names, nil
 }
 
-// run builds the mutants and tries those that are named, after the node without any.
+// run builds the mutants, tries the unmutated node, and then tries the named mutants.
 func (c *campaign) run(ctx context.Context, mutants []site, names []string) error {
 	if err := writeCopy(c.root, c.scratch(), mutants); err != nil {
 		return fmt.Errorf("writing the mutated copy: %w", err)
@@ -93,7 +93,7 @@ func (c *campaign) tryAll(ctx context.Context, names []string) error {
 	for range min(c.jobs, len(names)) {
 		group.Go(func() (err error) {
 			for err == nil && len(queue) > 0 { // a worker exits after a mutant that hangs
-				err = c.employ(ctx, queue)
+				err = c.runWorker(ctx, queue)
 			}
 			return err
 		})
@@ -101,8 +101,8 @@ func (c *campaign) tryAll(ctx context.Context, names []string) error {
 	return group.Wait()
 }
 
-// employ starts a worker and passes it names until the queue is empty or the worker exits.
-func (c *campaign) employ(ctx context.Context, queue <-chan string) error {
+// runWorker starts a worker and passes it names until the queue is empty or the worker exits.
+func (c *campaign) runWorker(ctx context.Context, queue <-chan string) error {
 	self, err := os.Executable()
 	if err != nil {
 		return err
@@ -144,7 +144,7 @@ func (c *campaign) feed(in io.Writer, out *bufio.Scanner, queue <-chan string) e
 		case state.Caught != "":
 			result = "caught (" + state.Caught + ")"
 		case !alive:
-			return fmt.Errorf("it exited during %s", name)
+			return fmt.Errorf("exited while trying %s", name)
 		case name == mutant.Watch:
 			name, result = "no mutant", fmt.Sprintf("%d kinds of failure in the search", state.Dismissed)
 		}

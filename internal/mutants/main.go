@@ -39,7 +39,7 @@ const (
 )
 
 // errMissed is wrapped by the error of a campaign that ran, but whose result is not good enough.
-var errMissed = errors.New("the campaign fails")
+var errMissed = errors.New("the campaign failed")
 
 func main() {
 	var c campaign
@@ -112,7 +112,7 @@ func (c *campaign) command(ctx context.Context, arguments []string) (err error) 
 	return c.report(mutants, len(sites))
 }
 
-// report prints the score. It publishes and checks only that of a finished campaign.
+// report prints the score. It publishes and checks the score only if the campaign is finished.
 func (c *campaign) report(mutants []site, sites int) error {
 	text, err := os.ReadFile(filepath.Join(c.root, reasonsFile))
 	if err != nil {
@@ -131,7 +131,8 @@ func (c *campaign) report(mutants []site, sites int) error {
 	s := scoreOf(mutants, states, reasons)
 	fmt.Print(s.survivorTable(), "\n", s.figure())
 	if s.unfinished > 0 {
-		fmt.Printf("This is provisional: %d mutants have not had their %v with this build.\n", s.unfinished, fullLimit)
+		fmt.Printf("This is provisional: %d mutants have not been tried for the full %v with this "+
+			"build.\n", s.unfinished, fullLimit)
 		return nil
 	}
 	if c.seed == publishedSeed {

@@ -52,7 +52,7 @@ type score struct {
 	survivors, catches []string
 }
 
-// scoreOf sums up the trials. That of mutant.Watch identifies the current build.
+// scoreOf sums up the trials. The trial of mutant.Watch identifies the current build.
 func scoreOf(mutants []site, trials map[string]trial, reasons map[string]reason) score {
 	s, control := score{caught: map[string]int{}}, trials[mutant.Watch]
 	for _, m := range mutants {

@@ -10,7 +10,7 @@ import (
 
 // site is a place in the node's source with one way to change it.
 type site struct {
-	// name is six letters, set by draw. It has no digit, because a search ignores the words of a log line that do.
+	// name is six letters, set by draw. It has no digits, because a search ignores log words that contain digits.
 	name string
 	// file is relative to the module's root.
 	file     string

@@ -42,7 +42,7 @@ type sourceFile struct {
 	syntax *ast.File
 }
 
-// findSites returns all sites in the files that a guest has of some packages of the module at root.
+// findSites returns all sites in the given packages of the module at root, in the files that are built for guests.
 func findSites(ctx context.Context, root string, patterns ...string) ([]site, error) {
 	l, err := list(ctx, root, patterns...)
 	if err != nil {
@@ -160,7 +160,7 @@ func writeCopy(root, scratch string, mutants []site) error {
 	return nil
 }
 
-// mutate returns a file with those of the mutants that are in it.
+// mutate returns a file's text with its mutants inserted.
 func mutate(name string, text []byte, mutants []site) ([]byte, error) {
 	here := slices.DeleteFunc(slices.Clone(mutants), func(s site) bool { return s.file != name })
 	if len(here) == 0 {

@@ -20,7 +20,7 @@ import (
 	"muster/sim"
 )
 
-// worker tries mutants, one at a time. It is a process of its own, so that CPU time can be attributed to a mutant and a
+// worker tries mutants, one at a time. It is a separate process, so that CPU time can be attributed to a mutant and a
 // step that never ends can be abandoned.
 type worker struct {
 	*campaign
@@ -121,9 +121,9 @@ func (a *attempt) recordingsLeft() []recording {
 	return left
 }
 
-// A step hangs if it takes leastHang, and hangFactor times as long as without the mutant.
+// A step hangs if it takes longer than minHang, and more than hangFactor times as long as without the mutant.
 const (
-	leastHang  = 20 * time.Second
+	minHang    = 20 * time.Second
 	hangFactor = 4
 )
 
@@ -143,10 +143,10 @@ func (a *attempt) measure(what string, usual time.Duration, account *time.Durati
 			return spent
 		case <-check:
 		}
-		if spent := cpu.Used() - began; a.name != mutant.Watch && spent > max(leastHang, hangFactor*usual) {
+		if spent := cpu.Used() - began; a.name != mutant.Watch && spent > max(minHang, hangFactor*usual) {
 			*account += spent
 			a.Caught = "hangs in " + what
-			a.Evidence = fmt.Sprintf("not over after %v of CPU time; %v without the mutant", spent, usual)
+			a.Evidence = fmt.Sprintf("not finished after %v of CPU time; it takes %v without the mutant", spent, usual)
 			exit(a.trials.write(a.name, a.trial))
 		}
 	}
@@ -198,7 +198,7 @@ func (a *attempt) play(ctx context.Context, r recording) error {
 	return nil
 }
 
-// explore makes one round of the search. It catches the mutant if a run fails that passes without it.
+// explore runs one round of the search. It catches the mutant if a run fails that passes without it.
 func (a *attempt) explore(ctx context.Context) (err error) {
 	if a.search == nil {
 		a.search, err = explore.Open(a.trials.folder(a.name), a.programs, explore.Options{
