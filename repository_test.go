@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// arrows lists, for each top-level folder, the others that it may import.
-var arrows = map[string][]string{
+// importRules lists, for each top-level folder, the others that it may import.
+var importRules = map[string][]string{
 	"model":     {},
 	"sim":       {},
 	"nodes":     {"model"},
@@ -25,7 +25,7 @@ var arrows = map[string][]string{
 		"model", "sim", "nodes", "checker", "reports", "scenarios", "conformance", "findings", "registries", "sweep",
 		"internal",
 	},
-	// What users are not meant to import.
+	// Packages that users are not meant to import.
 	"internal": {"model", "checker", "sim", "scenarios"},
 	// The queue distributes work without knowing what it is.
 	"sweep": {},
@@ -33,15 +33,15 @@ var arrows = map[string][]string{
 	"findings": {"model", "checker", "sim", "scenarios"},
 	// Drivers of third-party registries know neither the stages nor the workload.
 	"registries": {"model"},
-	// It plays recordings against simulated nodes, and against real ones.
+	// It replays recordings against simulated nodes, and against real ones.
 	"conformance": {"model", "sim", "nodes", "scenarios", "registries"},
 	"packaging":   {"scenarios", "sim"},
 	// Tests of other modules use it to simulate their programs and to judge a registry.
 	"simtest": {"model", "checker", "sim", "scenarios"},
 }
 
-// narrower overrides arrows for packages that may import less than the rest of their folder.
-var narrower = map[string][]string{
+// packageRules overrides importRules for packages that may import less than the rest of their folder.
+var packageRules = map[string][]string{
 	// The catalog is the same on every stage, so it must not know one.
 	"muster/scenarios": {"model", "checker"},
 	// The programs that also run as guests must not know that they are simulated.
@@ -56,8 +56,8 @@ var narrower = map[string][]string{
 	"muster/internal/mutants": {"sim", "nodes", "scenarios", "conformance"},
 }
 
-// TestArrows checks the import rules, in tests too.
-func TestArrows(t *testing.T) {
+// TestImportRules checks the import rules, in tests too.
+func TestImportRules(t *testing.T) {
 	output, err := exec.Command("go", "list", "-json=ImportPath,Imports,TestImports,XTestImports", "./...").Output()
 	require.NoError(t, err, "go list")
 	decoder := json.NewDecoder(strings.NewReader(string(output)))
@@ -68,33 +68,33 @@ func TestArrows(t *testing.T) {
 			Imports, TestImports, XTestImports []string
 		}
 		require.NoError(t, decoder.Decode(&p))
-		room := roomOf(p.ImportPath)
-		if room == "" {
+		folder := folderOf(p.ImportPath)
+		if folder == "" {
 			continue
 		}
 		packages++
-		allowed, known := arrows[room]
-		require.Truef(t, known, "%s: a new room %q: say in house_test.go what it may import", p.ImportPath, room)
-		if fewer, ok := narrower[p.ImportPath]; ok {
+		allowed, known := importRules[folder]
+		require.Truef(t, known, "%s: new folder %q: add its import rule to repository_test.go", p.ImportPath, folder)
+		if fewer, ok := packageRules[p.ImportPath]; ok {
 			allowed = fewer
 		}
 		for kind, imports := range map[string][]string{"imports": p.Imports, "its test imports": p.TestImports,
 			"its external test imports": p.XTestImports} {
 			for _, imported := range imports {
-				to := roomOf(imported)
+				to := folderOf(imported)
 				if to == "" ||
-					to == room && (room != "scenarios" || kind != "imports" || p.ImportPath != "muster/scenarios") {
+					to == folder && (folder != "scenarios" || kind != "imports" || p.ImportPath != "muster/scenarios") {
 					continue
 				}
 				if kind != "imports" && p.ImportPath == "muster/scenarios" {
-					continue // the catalog's tests play it on stages, as cmd does
+					continue // the catalog's tests run it on stages, as cmd does
 				}
-				require.Containsf(t, allowed, to, "%s %s %s: room %q may import only %v", p.ImportPath,
-					kind, imported, room, allowed)
+				require.Containsf(t, allowed, to, "%s %s %s: folder %q may import only %v", p.ImportPath,
+					kind, imported, folder, allowed)
 			}
 		}
 	}
-	require.Greater(t, packages, 10, "go list saw the whole house")
+	require.Greater(t, packages, 10, "go list must see the whole repository")
 }
 
 // TestMusterLinksLittle keeps the first build short. Large libraries belong in the programs that muster starts:
@@ -109,18 +109,18 @@ func TestMusterLinksLittle(t *testing.T) {
 			"go.etcd.io/", "go.uber.org/", "github.com/hashicorp/", "github.com/nats-io/nats-server",
 		} {
 			require.False(t, strings.HasPrefix(path, library),
-				"%s is linked: can what needs it be in a program that muster starts?", path)
+				"%s is linked into muster; move the code that needs it to a program that muster starts", path)
 		}
 	}
 }
 
-// promised captures our files and packages in a text: "scenarios/defects_test.go", "catalog_*.go", "sim/trace". It
-// skips muster/…, a failpoint or an import path, and ./…, a user's folder.
-var promised = regexp.MustCompile(`(?:muster|\.)/\S+|([\w*.-]+(?:/[\w*.-]+)*\.go\b|` +
+// mentionedPath captures our files and packages in a text: "scenarios/defects_test.go", "catalog_*.go", "sim/trace".
+// It skips muster/…, a failpoint or an import path, and ./…, a user's folder.
+var mentionedPath = regexp.MustCompile(`(?:muster|\.)/\S+|([\w*.-]+(?:/[\w*.-]+)*\.go\b|` +
 	`\b(?:checker|cmd|conformance|findings|model|nodes|registries|reports|scenarios|sim|simtest)/[\w/*.-]*\w)`)
 
-// TestDocsNameWhatThereIs checks that the paths in package docs exist, relative to the package or the module root.
-func TestDocsNameWhatThereIs(t *testing.T) {
+// TestPathsInPackageDocsExist checks that the paths in package docs exist, relative to the package or the module root.
+func TestPathsInPackageDocsExist(t *testing.T) {
 	output, err := exec.Command("git", "ls-files", "--cached", "--others", "--exclude-standard", "doc.go", "*/doc.go").
 		Output()
 	require.NoError(t, err)
@@ -129,7 +129,7 @@ func TestDocsNameWhatThereIs(t *testing.T) {
 	for _, doc := range docs {
 		text, err := os.ReadFile(doc)
 		require.NoError(t, err)
-		for _, found := range promised.FindAllStringSubmatch(string(text), -1) {
+		for _, found := range mentionedPath.FindAllStringSubmatch(string(text), -1) {
 			name := found[1]
 			if name == "" {
 				continue
@@ -138,13 +138,13 @@ func TestDocsNameWhatThereIs(t *testing.T) {
 			require.NoError(t, err, name)
 			top, err := filepath.Glob(name)
 			require.NoError(t, err, name)
-			assert.NotEmpty(t, append(here, top...), "%s names %s, which is not there", doc, name)
+			assert.NotEmpty(t, append(here, top...), "%s names %s, which does not exist", doc, name)
 		}
 	}
 }
 
-// TestManualNamesWhatThereIs checks the manual's links, and that the architecture page lists every top-level folder.
-func TestManualNamesWhatThereIs(t *testing.T) {
+// TestManualLinksExist checks the manual's links, and that the architecture page lists every top-level folder.
+func TestManualLinksExist(t *testing.T) {
 	pages, err := filepath.Glob("docs/*.md")
 	require.NoError(t, err)
 	link := regexp.MustCompile(`\]\(([^)#:]+)(?:#[^)]*)?\)`)
@@ -158,19 +158,20 @@ func TestManualNamesWhatThereIs(t *testing.T) {
 	}
 	architecture, err := os.ReadFile("docs/architecture.md")
 	require.NoError(t, err)
-	for room := range arrows {
-		require.Containsf(t, string(architecture), "| [`"+room+"`](", "docs/architecture.md has no row for %s", room)
+	for folder := range importRules {
+		require.Containsf(t, string(architecture), "| [`"+folder+"`](",
+			"docs/architecture.md has no row for %s", folder)
 	}
 }
 
-// roomOf returns the top-level folder of one of our packages. It returns "" for the root and for other modules.
-func roomOf(importPath string) string {
+// folderOf returns the top-level folder of one of our packages. It returns "" for the root and for other modules.
+func folderOf(importPath string) string {
 	below, ours := strings.CutPrefix(importPath, "muster/")
 	if !ours {
 		return ""
 	}
-	room, _, _ := strings.Cut(below, "/")
-	return room
+	folder, _, _ := strings.Cut(below, "/")
+	return folder
 }
 
 // Lines of Go end by column 120, a tab counting as four. A line may be longer for the sake of one long literal or URL.
