@@ -9,7 +9,7 @@ import (
 	"muster/model"
 )
 
-// FuzzParseService reads anything as a service's name. What is read is written alike.
+// FuzzParseService parses arbitrary service names. Whatever parses must format to the same text.
 func FuzzParseService(f *testing.F) {
 	for _, text := range []string{"public/DEFAULT_GROUP/orders", "a/b/c/d", "//", "", "a"} {
 		f.Add(text)

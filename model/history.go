@@ -21,16 +21,16 @@ type Phase string
 // An operation is invoked once and then completes at most once. One that never completes, because its client died or
 // the run ended, counts as unknown.
 const (
-	// Invoke: the client is about to send the request.
+	// Invoke means that the client is about to send the request.
 	Invoke Phase = "invoke"
-	// OK: the answer came, and it was a success.
+	// OK means that the operation succeeded.
 	OK Phase = "ok"
-	// Fail: it certainly did not happen (the registry refused it before doing anything, or it was never sent).
+	// Fail means that the operation certainly had no effect: the registry rejected it outright, or it was never sent.
 	Fail Phase = "fail"
-	// Unknown: it may have happened, may happen later, or may never happen. A write that times out or gets a 5xx is
-	// unknown: a real Nacos cluster applied writes up to 112 s after it had answered 500.
+	// Unknown means that the operation may have taken effect, may do so later, or may never do so. A write that times
+	// out or gets a 5xx is unknown: a real Nacos cluster applied writes up to 112 s after it had answered 500.
 	Unknown Phase = "unknown"
-	// Event: the record describes the client itself, not an operation (see ClientSilent).
+	// Event marks a record that describes the client itself, not an operation (see ClientSilent).
 	Event Phase = "event"
 )
 
@@ -45,9 +45,9 @@ const (
 	Deregister Call = "deregister"
 	// Update writes operator metadata over an instance (PUT /nacos/v1/ns/instance).
 	Update Call = "update"
-	// Beat keeps an ephemeral instance alive (PUT /nacos/v1/ns/instance/beat). It is a light beat: it registers
-	// nothing, and fails for an unknown instance. Over gRPC it is a HealthCheckRequest on the connection that
-	// registered the instance.
+	// Beat is a heartbeat, which keeps an ephemeral instance alive (PUT /nacos/v1/ns/instance/beat). It is what Nacos
+	// calls a light beat: it registers nothing, and fails for an unknown instance. Over gRPC it is a HealthCheckRequest
+	// on the connection that registered the instance.
 	Beat Call = "beat"
 	// Query lists a service (GET /nacos/v1/ns/instance/list, ServiceQueryRequest), at whichever node the client
 	// prefers.
@@ -56,10 +56,10 @@ const (
 	// towards unavailability or linearizability.
 	Observe Call = "observe"
 
-	// ClientSilent (phase Event): from now on the client sends nothing, as if its process had died: no beats, no
+	// ClientSilent (phase Event): from now on the client sends nothing, as if its process had died: no heartbeats, no
 	// deregister.
 	ClientSilent Call = "silent"
-	// ClientResumed (phase Event): the client beats and works again.
+	// ClientResumed (phase Event): the client resumes its heartbeats and operations.
 	ClientResumed Call = "resumed"
 	// ClientStopped (phase Event): the client finished normally. Its instances stay registered unless it is one of
 	// Load.Leaving.
@@ -122,7 +122,8 @@ const (
 	Inspect Call = "inspect"
 )
 
-// ClosedConnection is the Error of a Deregister that stands for the end of its client's connection. Nobody answers it.
+// ClosedConnection is the Error of a Deregister that stands for a client closing its connection. Such an operation gets
+// no response. Checkers match the text, so it must not change.
 const ClosedConnection = "the client closed its connection"
 
 // ReadMode is the guarantee that a query asks for.
@@ -226,7 +227,8 @@ func (h History) Operations() []Operation {
 		switch r.Phase {
 		case Invoke:
 			if at, again := open[id{r.Client, r.Op}]; again { // the next completion would be ambiguous
-				operations[at].Completed = unanswered(operations[at].Invoked, r.T, "the client used its number again")
+				operations[at].Completed = unanswered(operations[at].Invoked, r.T, "the client reused the operation "+
+					"number")
 			}
 			open[id{r.Client, r.Op}] = len(operations)
 			operations = append(operations, Operation{Invoked: *r})
@@ -272,7 +274,7 @@ func ReadHistory(r io.Reader) (History, error) {
 	lines := text.NewLines(r)
 	line, _, _, err := lines.Next()
 	if errors.Is(err, io.EOF) {
-		return h, errors.New("history: no header line")
+		return h, errors.New("history has no header line")
 	}
 	if err == nil {
 		err = json.Unmarshal(line, &h.Header)
@@ -281,7 +283,8 @@ func ReadHistory(r io.Reader) (History, error) {
 		return h, fmt.Errorf("history header: %w", err)
 	}
 	if h.Header.Format < 1 || h.Header.Format > HistoryFormat {
-		return h, fmt.Errorf("history format %d: this build reads formats 1 to %d", h.Header.Format, HistoryFormat)
+		return h, fmt.Errorf("unsupported history format %d; this build reads formats 1 to "+
+			"%d", h.Header.Format, HistoryFormat)
 	}
 	for {
 		line, number, whole, err := lines.Next()

@@ -37,7 +37,7 @@ func TestOperations(t *testing.T) {
 		},
 		"a number used again while it is open": {
 			[]Record{record(1, "c1", 1, Invoke), record(5, "c1", 1, Invoke), record(6, "c1", 1, OK)},
-			[]ending{{1, 5, Unknown, "the client used its number again"}, {5, 6, OK, ""}},
+			[]ending{{1, 5, Unknown, "the client reused the operation number"}, {5, 6, OK, ""}},
 		},
 		"a number used again once it is done": {
 			[]Record{

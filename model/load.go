@@ -14,7 +14,7 @@ type Protocol string
 
 // The protocols.
 const (
-	// HTTP is the protocol of Nacos 1.x: beats keep ephemeral instances alive. An empty Protocol also means HTTP.
+	// HTTP is the protocol of Nacos 1.x: heartbeats keep ephemeral instances alive. An empty Protocol also means HTTP.
 	HTTP Protocol = "http"
 	// GRPC is the protocol of Nacos 2.x: an ephemeral instance lives as long as the connection that registered it.
 	GRPC Protocol = "grpc"
@@ -22,8 +22,8 @@ const (
 
 // Load describes what the clients of a run do. The stage passes it to the workload program as JSON.
 type Load struct {
-	// EphemeralClients each own one ephemeral instance: they register it, beat, sometimes update or deregister and
-	// register it again, and query. PersistentClients each write persistent instances and query them.
+	// EphemeralClients each own one ephemeral instance: they register it, send heartbeats, sometimes update it or
+	// deregister and register it again, and query. PersistentClients each write persistent instances and query them.
 	EphemeralClients  int `json:"ephemeral_clients"`
 	PersistentClients int `json:"persistent_clients"`
 	// EphemeralServices and PersistentServices count the services of each kind. Clients are assigned round-robin.
@@ -34,8 +34,8 @@ type Load struct {
 	// Subscribers each subscribe to one ephemeral service, round-robin, and record every update (see Pushed). Over HTTP
 	// they poll every 10 s and receive UDP pushes in between.
 	Subscribers int `json:"subscribers,omitempty"`
-	// OperationsPerSecond is the total rate, without beats and observers. At 0, ephemeral clients only register and
-	// beat.
+	// OperationsPerSecond is the total rate, excluding heartbeats and observers. At 0, ephemeral clients only register
+	// and send heartbeats.
 	OperationsPerSecond float64 `json:"operations_per_second"`
 	// ReadShare is the share of operations that are queries, 0 to 1.
 	ReadShare float64 `json:"read_share"`
@@ -43,21 +43,21 @@ type Load struct {
 	ReadModes []ReadMode `json:"read_modes,omitempty"`
 	// Timeout limits each request. The outcome of a write that times out is unknown.
 	Timeout time.Duration `json:"timeout_ns"`
-	// BeatInterval is the time between beats. Nacos's clients use 5 s.
+	// BeatInterval is the time between heartbeats. Nacos's clients use 5 s.
 	BeatInterval time.Duration `json:"beat_interval_ns"`
 	// ObserveInterval is how often the observer of each node lists each service. 0: no observers.
 	ObserveInterval time.Duration `json:"observe_interval_ns"`
 	// WarmUp is how long after the start of the workload all clients wait before their first operation.
 	WarmUp time.Duration `json:"warm_up_ns"`
-	// Stop is when clients stop invoking operations, from the start of the workload. 0 means never. Beats and observers
-	// continue, and a client still registers again when a beat finds its instance gone.
+	// Stop is when clients stop invoking operations, from the start of the workload. 0 means never. Heartbeats and
+	// observers continue, and a client still registers again when a heartbeat finds its instance gone.
 	Stop time.Duration `json:"stop_ns"`
 	// Leaving is how many ephemeral clients, counted from the last, deregister when they stop.
 	Leaving int `json:"leaving,omitempty"`
 	// Silences are periods in which an ephemeral client sends nothing.
 	Silences []Silence `json:"silences,omitempty"`
 	// Servers each listen on their own port and register it as a persistent instance of one shared service. They never
-	// deregister or beat, so the registry has to probe them.
+	// deregister or send heartbeats, so the registry has to probe them.
 	Servers int `json:"servers,omitempty"`
 	// ServersAlsoIn is an optional second namespace in which the servers register under the same name.
 	ServersAlsoIn string `json:"servers_also_in,omitempty"`
@@ -65,14 +65,14 @@ type Load struct {
 	Outages []Outage `json:"outages,omitempty"`
 	// Scripted are additional clients that follow a script.
 	Scripted []Scripted `json:"scripted,omitempty"`
-	// Variety adds scopes, and clients that use the rest of the registry.
+	// Variety adds namespaces, groups and clusters, and clients that use the registry's other features.
 	Variety Variety `json:"variety,omitzero"`
 	// Store, if set, directs the clients at a key-value or stream server instead of a registry. PersistentClients then
 	// read and write PersistentServices keys or streams, according to OperationsPerSecond, ReadShare and Stop. An
 	// observer reads everything each ObserveInterval and Subscribers watch keys, both until the end. EphemeralClients
 	// hold leases and renew them each BeatInterval. Of the other fields above, only Timeout and WarmUp apply.
 	Store Store `json:"store,omitempty"`
-	// WatchFor is about how long a subscriber of a Store stays with a server. 0: until its watch breaks.
+	// WatchFor is roughly how long a subscriber of a Store stays with one server. 0 means until its watch breaks.
 	WatchFor time.Duration `json:"watch_for_ns,omitempty"`
 	// CompactInterval is how often a Store's history is compacted. 0: never.
 	CompactInterval time.Duration `json:"compact_interval_ns,omitempty"`
@@ -125,54 +125,54 @@ func (l Load) Validate() error {
 	} {
 		switch {
 		case kind.clients < 0 || kind.clients > MaxClients:
-			complain("%s_clients is %d: want 0 to %d", kind.name, kind.clients, MaxClients)
+			complain("%s_clients is %d; it must be 0 to %d", kind.name, kind.clients, MaxClients)
 		case kind.services < 0 || kind.services > MaxClients:
-			complain("%s_services is %d: want 0 to %d", kind.name, kind.services, MaxClients)
+			complain("%s_services is %d; it must be 0 to %d", kind.name, kind.services, MaxClients)
 		case kind.clients > 0 && kind.services == 0:
-			complain("%s_services is 0, but there are %d %s clients: want at least 1 service",
+			complain("%s_services is 0, but the %d %s clients need at least 1 service",
 				kind.name, kind.clients, kind.name)
 		}
 	}
 	if l.EphemeralClients == 0 && l.PersistentClients == 0 && len(l.Scripted) == 0 && !l.Variety.hasClients() {
-		complain("ephemeral_clients and persistent_clients are both 0: want at least one client")
+		complain("ephemeral_clients and persistent_clients are both 0; a load needs at least one client")
 	}
 	if l.Store != "" && l.Store != Keys && l.Store != Streams {
-		complain("store %q: want %q or %q", l.Store, Keys, Streams)
+		complain("store %q: must be %q or %q", l.Store, Keys, Streams)
 	}
 	if l.Protocol != "" && l.Protocol != HTTP && l.Protocol != GRPC {
-		complain("protocol %q: want %q or %q", l.Protocol, HTTP, GRPC)
+		complain("protocol %q: must be %q or %q", l.Protocol, HTTP, GRPC)
 	}
 	switch {
 	case l.Subscribers < 0 || l.Subscribers > MaxClients:
-		complain("subscribers is %d: want 0 to %d", l.Subscribers, MaxClients)
+		complain("subscribers is %d; it must be 0 to %d", l.Subscribers, MaxClients)
 	case l.Subscribers > 0 && l.EphemeralServices == 0 && l.Store == "":
-		complain("ephemeral_services is 0, but there are %d subscribers: want at least 1 service", l.Subscribers)
+		complain("ephemeral_services is 0, but the %d subscribers need at least 1 service", l.Subscribers)
 	}
 	if l.Servers < 0 || l.Servers > MaxClients {
-		complain("servers is %d: want 0 to %d", l.Servers, MaxClients)
+		complain("servers is %d; it must be 0 to %d", l.Servers, MaxClients)
 	}
 	if l.ServersAlsoIn != "" && l.ServersAlsoIn == cmp.Or(l.Namespace, DefaultNamespace) {
-		complain("servers_also_in is %q, where they are anyway: want another namespace, or none", l.ServersAlsoIn)
+		complain("servers_also_in is %q, the load's own namespace; name another one or omit it", l.ServersAlsoIn)
 	}
 	if l.Leaving < 0 || l.Leaving > l.EphemeralClients {
-		complain("leaving is %d: want 0 to %d, the number of ephemeral clients", l.Leaving, l.EphemeralClients)
+		complain("leaving is %d; it must be 0 to %d, the number of ephemeral clients", l.Leaving, l.EphemeralClients)
 	}
 	if l.OperationsPerSecond < 0 || math.IsInf(l.OperationsPerSecond, 0) || math.IsNaN(l.OperationsPerSecond) {
-		complain("operations_per_second is %v: want 0 or more", l.OperationsPerSecond)
+		complain("operations_per_second is %v; it must be 0 or more", l.OperationsPerSecond)
 	}
 	if !(l.ReadShare >= 0 && l.ReadShare <= 1) {
-		complain("read_share is %v: want 0 to 1", l.ReadShare)
+		complain("read_share is %v; it must be 0 to 1", l.ReadShare)
 	}
 	for _, mode := range l.ReadModes {
 		if mode != ReadLocal && mode != ReadLinearizable {
-			complain("read mode %q: want %q or %q", mode, ReadLocal, ReadLinearizable)
+			complain("read mode %q: must be %q or %q", mode, ReadLocal, ReadLinearizable)
 		}
 	}
 	if l.Timeout <= 0 {
-		complain("timeout_ns is %v: want more than 0, for example 3s = 3000000000", l.Timeout)
+		complain("timeout_ns is %v; it must be positive, for example 3s = 3000000000", l.Timeout)
 	}
 	if l.EphemeralClients > 0 && l.BeatInterval <= 0 {
-		complain("beat_interval_ns is %v: want more than 0; Nacos's clients use 5s = 5000000000", l.BeatInterval)
+		complain("beat_interval_ns is %v; it must be positive (Nacos's clients use 5s = 5000000000)", l.BeatInterval)
 	}
 	for _, span := range []struct {
 		name string
@@ -182,7 +182,7 @@ func (l Load) Validate() error {
 		{"watch_for_ns", l.WatchFor}, {"compact_interval_ns", l.CompactInterval},
 	} {
 		if span.time < 0 {
-			complain("%s is %v: want 0 or more", span.name, span.time)
+			complain("%s is %v; it must be 0 or more", span.name, span.time)
 		}
 	}
 	for _, scripted := range l.Scripted {
@@ -190,7 +190,7 @@ func (l Load) Validate() error {
 			wrong = append(wrong, err)
 		}
 		if scripted.Ephemeral && scripted.Protocol != GRPC && l.BeatInterval <= 0 {
-			complain("beat_interval_ns is %v: scripted client %q beats: want more than 0",
+			complain("beat_interval_ns is %v; it must be positive, because scripted client %q sends heartbeats",
 				l.BeatInterval, scripted.Name)
 		}
 	}
@@ -225,13 +225,13 @@ func pausesInvalid(pauses []pause, what, whose string, most int) []error {
 	for _, p := range pauses {
 		switch before, again := last[p.number]; {
 		case p.number < 1 || p.number > most:
-			wrong = append(wrong, fmt.Errorf("%s %d: want %s, 1 to %d", what, p.number, whose, most))
+			wrong = append(wrong, fmt.Errorf("%s %d: must be %s, 1 to %d", what, p.number, whose, most))
 		case p.from < 0 || p.lasts < 0:
 			wrong = append(wrong,
-				fmt.Errorf("%s %d from %v for %v: want no negative times", what, p.number, p.from, p.lasts))
+				fmt.Errorf("%s %d from %v for %v: times must not be negative", what, p.number, p.from, p.lasts))
 		case again && (before.lasts == 0 || before.from+before.lasts > p.from):
 			wrong = append(wrong,
-				fmt.Errorf("%s %d from %v begins before the one from %v ends", what, p.number, p.from, before.from))
+				fmt.Errorf("%s %d from %v overlaps the one from %v", what, p.number, p.from, before.from))
 		}
 		last[p.number] = p
 	}

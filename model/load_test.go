@@ -26,7 +26,7 @@ func TestLoadValidate(t *testing.T) {
 		want   string // empty: the load is valid
 	}{
 		{"as it is", func(*Load) {}, ""},
-		{"no operations but beats", func(l *Load) { l.OperationsPerSecond = 0 }, ""},
+		{"only heartbeats", func(l *Load) { l.OperationsPerSecond = 0 }, ""},
 		{"silences one after the other", func(l *Load) {
 			l.Silences = []Silence{
 				{Client: 1, From: 20 * time.Second}, {Client: 1, From: 10 * time.Second, For: 10 * time.Second},
@@ -35,66 +35,68 @@ func TestLoadValidate(t *testing.T) {
 		{"nobody", func(l *Load) { l.EphemeralClients, l.PersistentClients = 0, 0 }, "at least one client"},
 		{"too many", func(l *Load) {
 			l.EphemeralClients = MaxClients + 1
-		}, "ephemeral_clients is 10001: want 0 to 10000"},
+		}, "ephemeral_clients is 10001; it must be 0 to 10000"},
 		{"negative services", func(l *Load) { l.PersistentServices = -1 }, "persistent_services is -1"},
-		{"no service", func(l *Load) { l.PersistentServices = 0 }, "persistent_services is 0, but there are 2"},
-		{"more leave than there are", func(l *Load) { l.Leaving = 3 }, "leaving is 3: want 0 to 2"},
+		{"no service", func(l *Load) { l.PersistentServices = 0 }, "persistent_services is 0, but the 2"},
+		{"more leave than there are", func(l *Load) { l.Leaving = 3 }, "leaving is 3; it must be 0 to 2"},
 		{"over gRPC, with subscribers", func(l *Load) { l.Protocol, l.Subscribers = GRPC, 3 }, ""},
-		{"unknown protocol", func(l *Load) { l.Protocol = "dubbo" }, `protocol "dubbo": want "http" or "grpc"`},
+		{"unknown protocol", func(l *Load) { l.Protocol = "dubbo" }, `protocol "dubbo": must be "http" or "grpc"`},
 		{"subscribers of nothing", func(l *Load) {
 			l.EphemeralClients, l.EphemeralServices, l.Subscribers = 0, 0, 1
-		}, "there are 1 subscribers: want at least 1 service"},
-		{"negative subscribers", func(l *Load) { l.Subscribers = -1 }, "subscribers is -1: want 0 to 10000"},
+		}, "the 1 subscribers need at least 1 service"},
+		{"negative subscribers", func(l *Load) { l.Subscribers = -1 }, "subscribers is -1; it must be 0 to 10000"},
 		{"infinite rate", func(l *Load) { l.OperationsPerSecond = math.Inf(1) }, "operations_per_second is +Inf"},
-		{"share over one", func(l *Load) { l.ReadShare = 1.5 }, "read_share is 1.5: want 0 to 1"},
-		{"share that is no number", func(l *Load) { l.ReadShare = math.NaN() }, "read_share is NaN"},
+		{"share over one", func(l *Load) { l.ReadShare = 1.5 }, "read_share is 1.5; it must be 0 to 1"},
+		{"share that is NaN", func(l *Load) { l.ReadShare = math.NaN() }, "read_share is NaN"},
 		{"unknown read mode", func(l *Load) {
 			l.ReadModes = []ReadMode{"fresh"}
-		}, `read mode "fresh": want "local" or "linearizable"`},
+		}, `read mode "fresh": must be "local" or "linearizable"`},
 		{"no time-out", func(l *Load) { l.Timeout = 0 }, "timeout_ns is 0s"},
-		{"no beats", func(l *Load) { l.BeatInterval = 0 }, "beat_interval_ns is 0s"},
-		{"no beats needed", func(l *Load) { l.BeatInterval, l.EphemeralClients = 0, 0 }, ""},
+		{"no heartbeats", func(l *Load) { l.BeatInterval = 0 }, "beat_interval_ns is 0s"},
+		{"no heartbeats needed", func(l *Load) { l.BeatInterval, l.EphemeralClients = 0, 0 }, ""},
 		{"stops before it begins", func(l *Load) { l.Stop = -1 }, "stop_ns is -1ns"},
 		{"silence of nobody", func(l *Load) {
 			l.Silences = []Silence{{Client: 3}}
-		}, "silence of client 3: want one of the ephemeral clients, 1 to 2"},
+		}, "silence of client 3: must be one of the ephemeral clients, 1 to 2"},
 		{"outage of nobody", func(l *Load) {
 			l.Outages = []Outage{{Server: 1}}
-		}, "outage of server 1: want one of the servers, 1 to 0"},
+		}, "outage of server 1: must be one of the servers, 1 to 0"},
 		{"negative outage", func(l *Load) {
 			l.Servers, l.Outages = 1, []Outage{{Server: 1, For: -time.Second}}
-		}, "want no negative times"},
+		}, "times must not be negative"},
 		{"outage within an outage", func(l *Load) {
 			l.Servers, l.Outages = 1, []Outage{
 				{Server: 1, From: 3 * time.Second}, {Server: 1, From: time.Second, For: 5 * time.Second},
 			}
-		}, "outage of server 1 from 3s begins before the one from 1s ends"},
+		}, "outage of server 1 from 3s overlaps the one from 1s"},
 		{"fewer than no servers", func(l *Load) { l.Servers = -1 }, "servers is -1"},
 		{"negative silence", func(l *Load) {
 			l.Silences = []Silence{{Client: 1, From: -time.Second}}
-		}, "want no negative times"},
+		}, "times must not be negative"},
 		{"a script alone", func(l *Load) {
 			*l = Load{Timeout: time.Second, BeatInterval: time.Second, Scripted: []Scripted{script(Deed{Do: Observe})}}
 		}, ""},
 		{"a script that does what cannot be", func(l *Load) {
 			l.Scripted = []Scripted{script(Deed{Do: Update})}
-		}, `deed 1 is "update": want one of [register`},
+		}, `deed 1 is "update"; it must be one of [register`},
 		{"a script out of order", func(l *Load) {
 			l.Scripted = []Scripted{script(Deed{At: 2, Do: Observe}, Deed{At: 1, Do: Observe})}
 		}, "deed 2 is at 1ns"},
 		{"a script without end", func(l *Load) {
 			l.Scripted = []Scripted{script(Deed{Do: Observe, Every: 1})}
-		}, "want a later end"},
+		}, "the end must be after the start"},
 		{"a script without an instance", func(l *Load) {
 			l.Scripted = []Scripted{script(Deed{Do: Register})}
-		}, "has no number"},
+		}, "needs a number"},
 		{"a script for no node", func(l *Load) {
 			l.Scripted = []Scripted{{Name: "a", Service: "b"}}
 		}, "node 0, owner 0"},
-		{"a script without a name", func(l *Load) { l.Scripted = []Scripted{{Node: 1, Service: "b"}} }, "has no name"},
+		{"a script without a name", func(l *Load) {
+			l.Scripted = []Scripted{{Node: 1, Service: "b"}}
+		}, "name and service are required"},
 		{"silence within silence", func(l *Load) {
 			l.Silences = []Silence{{Client: 1, From: time.Second}, {Client: 1, From: 2 * time.Second}}
-		}, "begins before the one from 1s ends"},
+		}, "overlaps the one from 1s"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			load := validLoad()

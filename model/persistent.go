@@ -48,7 +48,7 @@ type Write struct {
 	entry entry
 }
 
-// NewWrite makes a write of Register, Deregister or Update. Any other call changes nothing.
+// NewWrite returns the Write for a Register, Deregister or Update. A Write of any other call changes nothing.
 func NewWrite(call Call, instance Instance) Write {
 	return Write{call: call, entry: entryOf(instance)}
 }
@@ -162,14 +162,14 @@ func (s PersistentService) String() string {
 	return strings.Join(texts, ", ")
 }
 
-// find returns where a key is or belongs.
+// find returns the index at which key is, or would be inserted.
 func (s PersistentService) find(key InstanceKey) (at int, found bool) {
 	return slices.BinarySearchFunc(s.entries, key, compareKey)
 }
 
 func compareKey(e entry, key InstanceKey) int { return e.key.Compare(key) }
 
-// Listing is what a list of a service showed, in a form that compares fast.
+// Listing is the result of listing a service, in a form that is fast to compare.
 type Listing struct {
 	entries []entry
 	twice   bool // an instance appears twice, which no state allows
@@ -268,7 +268,7 @@ func (e entry) String() string {
 		text += " ephemeral"
 	}
 	if e.operated {
-		text += " as the operator says"
+		text += " (overridden by an operator)"
 	}
 	return text
 }

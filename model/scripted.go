@@ -23,19 +23,20 @@ type Scripted struct {
 	Ephemeral bool `json:"ephemeral,omitempty"`
 	// Number determines the address of its instances, 10.3.x.y. A client that registers nothing needs none.
 	Number int `json:"number,omitempty"`
-	// Owner is the number of the node that shall be responsible for its instances while all nodes are up. Their ports
+	// Owner is the number of the node that must be responsible for its instances while all nodes are up. Their ports
 	// are chosen accordingly. 0 means any node.
 	Owner int `json:"owner,omitempty"`
-	// Deeds are what it does, in the order of time.
+	// Deeds are the steps of its script, in chronological order.
 	Deeds []Deed `json:"deeds"`
 }
 
 // Deed is one step of a script, possibly repeated.
 type Deed struct {
-	// At is when, counted from the start of the workload.
+	// At is the time of the step, counted from the start of the workload.
 	At time.Duration `json:"at_ns"`
 	// Do is Register, Deregister, Observe, Pushed or ClientSilent. Pushed subscribes; over HTTP only UDP pushes are
-	// recorded, not polls. ClientSilent is permanent. Registering an ephemeral instance over HTTP starts its beats.
+	// recorded, not polls. ClientSilent is permanent. Registering an ephemeral instance over HTTP starts its
+	// heartbeats.
 	Do Call `json:"do"`
 	// Every is the interval at which the step repeats until Until. Repeated writes do not wait for each other, and each
 	// uses another instance.
@@ -56,24 +57,25 @@ func (s Scripted) validate() error {
 		wrong = append(wrong, fmt.Errorf("scripted client %q: "+format, append([]any{s.Name}, arguments...)...))
 	}
 	if s.Name == "" || s.Service == "" {
-		complain("has no name or no service: want both")
+		complain("both name and service are required")
 	}
 	if s.Node < 1 || s.Owner < 0 || s.Number < 0 || s.Number > MaxClients {
-		complain("node %d, owner %d, number %d: want a node from 1, and the others from 0", s.Node, s.Owner, s.Number)
+		complain("node %d, owner %d, number %d: node must be at least 1, owner at least 0, and number 0 to %d",
+			s.Node, s.Owner, s.Number, MaxClients)
 	}
 	if s.Protocol != "" && s.Protocol != HTTP && s.Protocol != GRPC {
-		complain("protocol %q: want %q or %q", s.Protocol, HTTP, GRPC)
+		complain("protocol %q: must be %q or %q", s.Protocol, HTTP, GRPC)
 	}
 	for i, deed := range s.Deeds {
 		switch {
 		case !slices.Contains(scriptable, deed.Do):
-			complain("deed %d is %q: want one of %v", i+1, deed.Do, scriptable)
+			complain("deed %d is %q; it must be one of %v", i+1, deed.Do, scriptable)
 		case (deed.Do == Register || deed.Do == Deregister) && s.Number == 0:
-			complain("deed %d is about an instance, but the client has no number: want one from 1", i+1)
+			complain("deed %d writes an instance, so the client needs a number of 1 or more", i+1)
 		case deed.At < 0 || deed.Every < 0 || i > 0 && deed.At < s.Deeds[i-1].At:
-			complain("deed %d is at %v, every %v: want times from zero on, in order", i+1, deed.At, deed.Every)
+			complain("deed %d is at %v, every %v: times must be in order and not negative", i+1, deed.At, deed.Every)
 		case deed.Every > 0 && deed.Until <= deed.At:
-			complain("deed %d is done every %v from %v until %v: want a later end",
+			complain("deed %d repeats every %v from %v until %v: the end must be after the start",
 				i+1, deed.Every, deed.At, deed.Until)
 		}
 	}

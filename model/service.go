@@ -36,7 +36,8 @@ func (s Service) Compare(other Service) int {
 func ParseService(text string) (Service, error) {
 	parts := strings.SplitN(text, "/", 3)
 	if len(parts) != 3 || parts[0] == "" || parts[1] == "" || parts[2] == "" {
-		return Service{}, fmt.Errorf("service %q: want namespace/group/name, for example public/DEFAULT_GROUP/orders",
+		return Service{}, fmt.Errorf("service %q: must be namespace/group/name, for example "+
+			"public/DEFAULT_GROUP/orders",
 			text)
 	}
 	return Service{Namespace: parts[0], Group: parts[1], Name: parts[2]}, nil

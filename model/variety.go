@@ -12,8 +12,8 @@ type Variety struct {
 	// names, and their instances over clusters. Some persistent instances are registered as disabled.
 	Scopes bool `json:"scopes,omitempty"`
 	// Providers each register one address in several of the shared services, of which three are ephemeral and two
-	// persistent. They change, override, disable and deregister their instances, alone and in bursts, and leave some
-	// alone for good. Over gRPC they also reconnect.
+	// persistent. They change, override, disable and deregister their instances, singly and in bursts, and never touch
+	// some of them again. Over gRPC they also reconnect.
 	Providers int `json:"providers,omitempty"`
 	// Consumers subscribe to shared services and leave again, with a new connection or UDP socket each time. They use
 	// UDP, and also gRPC if that is the load's protocol. Their last subscriptions stay to the end.

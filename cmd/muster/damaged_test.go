@@ -35,8 +35,8 @@ func TestDamagedRunsAreRefused(t *testing.T) {
 		"no plan":          {run.PlanFile, false, remove, "no plan.json"},
 		"no plan of older": {run.PlanFile, true, remove, "no plan.json"},
 		"no history":       {run.HistoryFile, false, remove, "no history.jsonl"},
-		"an edited plan":   {run.PlanFile, false, lengthen, "plan.json is not what the run left"},
-		"another history":  {run.HistoryFile, false, lengthen, "history.jsonl is not what the run left"},
+		"an edited plan":   {run.PlanFile, false, lengthen, "plan.json has changed since the run"},
+		"another history":  {run.HistoryFile, false, lengthen, "history.jsonl has changed since the run"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			folder, made := wholeRun(t)

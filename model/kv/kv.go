@@ -7,7 +7,7 @@ import "time"
 // Data holds an operation's arguments at Invoke, and its results at OK or at the Fail of a compare. Fields that do not
 // apply are left out.
 type Data struct {
-	// Store is the bucket or stream: "orders"; empty if the server has one only.
+	// Store is the bucket or stream, such as "orders". It is empty if the server has only one.
 	Store string `json:"store,omitempty"`
 	// Key is the key to read, write or watch, or the subject of a message. A watch without a key covers all keys.
 	Key string `json:"key,omitempty"`

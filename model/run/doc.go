@@ -5,13 +5,13 @@
 //	plan.json        the injected faults: when, on which machines, and whether they had an effect
 //	history.jsonl    what clients did and saw (model.History)
 //	trace.jsonl      what the world did (simulated stage only; written by package sim/trace);
-//	                 trace.zst instead if all of it was asked for
+//	                 trace.zst instead if the full trace was requested
 //	logs/<machine>.jsonl   what each program printed, stamped with true time
 //	clocks.jsonl     how far each machine's clock was off, sampled
 //	verdicts.json    what the checkers said (package checker)
 //	figures.json     measured figures: latencies, unavailability, failover, convergence (package checker)
 //	checkpoints/     snapshots from which the same build can resume a simulated run
-//	report.html      for a person (package reports); plots/ its pictures
+//	report.html      the report (package reports); plots/ holds its pictures
 //
 // The package also defines the kinds of faults ([Kind]) that plans, traces, reports and stages share.
 //

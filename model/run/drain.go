@@ -7,7 +7,7 @@ import "time"
 type Drain struct {
 	// Idle is the usage of a new cluster of the same size that has never had a client.
 	Idle []Resources `json:"idle"`
-	// Left is the usage of the members that were running, After this time without clients.
+	// Left is the usage of the running members once they had been without clients for the duration After.
 	Left  []Resources   `json:"left"`
 	After time.Duration `json:"after_ns"`
 	// Exited maps the members whose program exited meanwhile to the reason.

@@ -28,8 +28,8 @@ const (
 	EventRaftJoin   = "raft.join"
 	// EventRaftSnapshot {state: taken|sent|restored}: this node took, sent or restored a snapshot.
 	EventRaftSnapshot = "raft.snapshot"
-	// EventMemberState {member: "ip:port", state: UP|SUSPICIOUS|DOWN, failures, reason}: what this node thinks of a
-	// peer.
+	// EventMemberState {member: "ip:port", state: UP|SUSPICIOUS|DOWN, failures, reason}: this node's view of a peer
+	// changed.
 	EventMemberState = "member.state"
 	// EventMemberList {members, added, removed}: this node's list of members changed.
 	EventMemberList = "member.list"
@@ -38,7 +38,7 @@ const (
 	EventDistroSyncFailed   = "distro.sync.failed"
 	EventDistroVerifyFailed = "distro.verify.failed"
 	EventDistroLoaded       = "distro.loaded"
-	// EventInstanceUnhealthy and EventInstanceExpired {service, instance, silent_ms}: the responsible node's beat
+	// EventInstanceUnhealthy and EventInstanceExpired {service, instance, silent_ms}: the responsible node's heartbeat
 	// check.
 	EventInstanceUnhealthy = "instance.unhealthy"
 	EventInstanceExpired   = "instance.expired"

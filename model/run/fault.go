@@ -87,7 +87,7 @@ type Naming string
 
 // The forms of targets.
 const (
-	// NamesMachines is one role or more, NamesOne just one, NamesNobody none.
+	// NamesMachines is one or more roles, NamesOne exactly one, and NamesNobody none.
 	NamesMachines Naming = "machines"
 	NamesOne      Naming = "one machine"
 	NamesNobody   Naming = "nobody"
@@ -101,7 +101,7 @@ const (
 // Measure is a parameter of a fault. Its value is the key in a scenario file.
 type Measure string
 
-// The measures. The key of a duration may end in _ns; its value is then a number.
+// The parameters. The key of a duration may end in _ns; its value is then a number.
 const (
 	MeasureOffset    Measure = "offset"
 	MeasureDrift     Measure = "drift_ppm"
@@ -128,7 +128,7 @@ const (
 	NeedsNames Need = "names"
 	// NeedsNextBuild: there is another build of the node.
 	NeedsNextBuild Need = "a next build"
-	// NeedsZones: clients live beside the node that they ask first, on a machine of their own.
+	// NeedsZones: clients run on a separate machine in the zone of the node that they contact first.
 	NeedsZones Need = "zones"
 )
 

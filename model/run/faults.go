@@ -7,7 +7,7 @@ type Fault struct {
 	Family Family
 	// Does is the description for the manual.
 	Does string
-	// Words is the template of a strike's text. Package scenarios fills in the braces.
+	// Words is the template for Strike.Text. Package scenarios fills in the placeholders in braces.
 	Words string
 	// Names is the form of its targets. Empty means NamesMachines.
 	Names Naming
@@ -19,13 +19,13 @@ type Fault struct {
 	Needs []Need
 	// Nodes is the minimum cluster size, if there is one.
 	Nodes int
-	// Cuts: it blocks all packets on some links.
+	// Cuts is true if it blocks all packets on some links.
 	Cuts bool
-	// Stops: a machine does not run while it is in force.
+	// Stops is true if a machine does not run while it is active.
 	Stops bool
-	// Fells: a node may legitimately exit under this disk fault.
+	// Fells is true for a disk fault under which a node may legitimately exit.
 	Fells bool
-	// Stays: its effect is permanent.
+	// Stays is true if its effect is permanent.
 	Stays bool
 }
 
@@ -40,100 +40,100 @@ var (
 var faults = []Fault{
 	{
 		Kind: KindIsolate, Family: NetworkFamily,
-		Does: "Cuts each machine off from all other nodes, both ways. " +
-			"Two that are isolated do not reach each other. Clients reach all of them.",
+		Does: "Cuts each machine off from all other nodes, in both directions. Isolated machines cannot reach each " +
+			"other either. Clients can still reach all of them.",
 		Words:    "isolate {machines}{manner}",
 		UndoneBy: byHeal, Cuts: true,
 	},
 	{
 		Kind: KindZone, Family: NetworkFamily,
-		Does: "Cuts nodes off from all others, together with the clients that live beside them. " +
-			"Within the zone, and outside of it, all reach each other.",
+		Does: "Cuts nodes, together with the clients in their zone, off from all other machines. Traffic within the " +
+			"zone and outside it is unaffected.",
 		Words:    "cut off the zone {from}{manner}",
 		UndoneBy: byHeal, Cuts: true, Needs: []Need{NeedsZones},
 	},
 	{
 		Kind: KindPartition, Family: NetworkFamily,
-		Does:  "Splits machines into sides that do not reach each other. Machines on no side reach everyone.",
+		Does:  "Splits machines into sides that cannot reach each other. Machines on no side can reach everyone.",
 		Words: "partition {sides}{manner}",
 		Names: NamesSides, UndoneBy: byHeal, Cuts: true,
 	},
 	{
 		Kind: KindBridge, Family: NetworkFamily,
-		Does:  "Splits the nodes into halves, with one node between them that reaches both.",
+		Does:  "Splits the nodes into two halves, with one bridge node that can reach both.",
 		Words: "partition {from} | {to} with {first} as a bridge{manner}",
 		Names: NamesOne, UndoneBy: byHeal, Cuts: true,
 	},
 	{
 		Kind: KindMajorityRing, Family: NetworkFamily,
-		Does:  "Lets every node reach a majority, and no two the same one: each sees only its neighbours on a ring.",
+		Does:  "Lets each node reach only its neighbours on a ring, so that every node sees a different majority.",
 		Words: "let each of {machines} reach only its neighbours on this ring{manner}",
 		Names: NamesNobody, UndoneBy: byHeal, Cuts: true, Nodes: 4,
 	},
 	{
 		Kind: KindCut, Family: NetworkFamily,
-		Does:  "Stops what one side sends to the other; the way back stays open.",
+		Does:  "Blocks packets from one side to the other. The opposite direction stays open.",
 		Words: "cut what {from} sends to {to}{manner}",
 		Names: NamesWay, UndoneBy: byHeal, Cuts: true,
 	},
 	{
 		Kind: KindReset, Family: NetworkFamily,
-		Does:  "Ends connections between two sides with a reset to both ends; new ones can be made at once.",
+		Does:  "Resets the connections between two sides at both ends. New connections can be opened immediately.",
 		Words: "reset the connections{links}",
 		Names: NamesWay,
 	},
 	{
 		Kind: KindSlowLink, Family: NetworkFamily,
-		Does:  "Adds a delay to all packets, each way.",
+		Does:  "Delays all packets, in both directions.",
 		Words: "slow the links{links} by {delay}",
 		Names: NamesLinks, Measures: []Measure{MeasureDelay}, UndoneBy: byHeal,
 	},
 	{
 		Kind: KindLongTail, Family: NetworkFamily,
-		Does:  "Adds a long delay, given as its mean, to a share of the packets.",
+		Does:  "Delays a share of the packets by a long time. The delay parameter is the mean.",
 		Words: "delay {share} of the packets{links} by {delay} on average",
 		Names: NamesLinks, Measures: []Measure{MeasureShare, MeasureDelay}, UndoneBy: byHeal,
 	},
 	{
 		Kind: KindNarrowLink, Family: NetworkFamily,
-		Does:  "Limits the bytes per second, each way; packets queue.",
+		Does:  "Limits the bandwidth in each direction. Excess packets are queued.",
 		Words: "narrow the links{links} to {rate} bytes a second",
 		Names: NamesLinks, Measures: []Measure{MeasureRate}, UndoneBy: byHeal,
 	},
 	{
 		Kind: KindCloggedLink, Family: NetworkFamily,
-		Does:  "Holds all packets back until the heal, and delivers them then.",
+		Does:  "Holds back all packets, and delivers them when the network heals.",
 		Words: "clog the links{links}",
 		Names: NamesLinks, UndoneBy: byHeal,
 	},
 	{
 		Kind: KindLossyLink, Family: NetworkFamily,
-		Does:  "Loses a share of the packets.",
+		Does:  "Drops a share of the packets.",
 		Words: "lose {share} of the packets{links}",
 		Names: NamesLinks, Measures: []Measure{MeasureShare}, UndoneBy: byHeal,
 	},
 	{
 		Kind: KindDuplicatingLink, Family: NetworkFamily,
-		Does:  "Delivers a share of the datagrams twice. TCP throws duplicates away unseen.",
+		Does:  "Delivers a share of the datagrams twice. TCP hides duplicates from programs.",
 		Words: "deliver {share} of the datagrams{links} twice",
 		Names: NamesLinks, Measures: []Measure{MeasureShare}, UndoneBy: byHeal,
 	},
 	{
 		Kind: KindReorderingLink, Family: NetworkFamily,
-		Does:  "Holds a share of the datagrams back, so that later ones overtake them. TCP puts them in order unseen.",
+		Does:  "Delays a share of the datagrams, so that later ones overtake them. TCP hides reordering from programs.",
 		Words: "reorder {share} of the datagrams{links}",
 		Names: NamesLinks, Measures: []Measure{MeasureShare}, UndoneBy: byHeal,
 	},
 	{
 		Kind: KindSilentResolver, Family: NetworkFamily,
 		Does:     "Leaves the machines' DNS queries unanswered.",
-		Words:    "leave what {machines} ask the name server unanswered",
+		Words:    "ignore the DNS queries of {machines}",
 		UndoneBy: byHeal, Needs: []Need{NeedsNames},
 	},
 	{
 		Kind: KindFailingResolver, Family: NetworkFamily,
 		Does:     "Answers the machines' DNS queries with SERVFAIL.",
-		Words:    "answer what {machines} ask the name server with a failure",
+		Words:    "answer the DNS queries of {machines} with SERVFAIL",
 		UndoneBy: byHeal, Needs: []Need{NeedsNames},
 	},
 	{
@@ -163,20 +163,20 @@ var faults = []Fault{
 	},
 	{
 		Kind: KindClockFreeze, Family: ClockFamily,
-		Does:     "Stops wall clocks. The monotonic clock runs on.",
+		Does:     "Stops wall clocks. Monotonic clocks keep running.",
 		Words:    "stop the clock of {machines}",
 		UndoneBy: byClockReset,
 	},
 	{
 		Kind: KindClockStrobe, Family: ClockFamily,
-		Does:     "Moves wall clocks by the offset and back again, once in each period.",
-		Words:    "let the clock of {machines} jump {offset} and again right every {period}",
+		Does:     "Moves wall clocks by the offset and back again, once per period.",
+		Words:    "toggle the clock of {machines} between {offset} and true time every {period}",
 		Measures: []Measure{MeasurePeriod, MeasureOffset}, UndoneBy: byClockReset,
 	},
 	{
 		Kind: KindClockReset, Family: ClockFamily,
-		Does:  "Sets clocks right again, at once.",
-		Words: "set the clock of {machines} right",
+		Does:  "Resets clocks to true time immediately.",
+		Words: "reset the clock of {machines}",
 	},
 
 	{
@@ -193,7 +193,8 @@ var faults = []Fault{
 	},
 	{
 		Kind: KindKill, Family: MachineFamily,
-		Does:     "Ends the program as SIGKILL does: memory is lost, files stay as written, connections are closed.",
+		Does: "Kills the program as SIGKILL does: memory is lost, written data is kept, and connections are " +
+			"closed.",
 		Words:    "kill {machines}",
 		UndoneBy: byBoot, Stops: true,
 	},
@@ -205,43 +206,42 @@ var faults = []Fault{
 	},
 	{
 		Kind: KindRestart, Family: MachineFamily,
-		Does:  "Boots machines whose program was ended.",
+		Does:  "Boots machines that were crashed, killed or terminated.",
 		Words: "restart {machines}",
 	},
 	{
 		Kind: KindMove, Family: MachineFamily,
-		Does:  "Boots them with another address: the machine came back elsewhere, with its disk.",
+		Does:  "Boots stopped machines with a new address and their old disk.",
 		Words: "restart {machines} with another address",
 		Needs: []Need{NeedsMembersFile, NeedsNames},
 	},
 	{
 		Kind: KindUpgrade, Family: MachineFamily,
-		Does:  "Boots them with the next build of the program.",
+		Does:  "Boots stopped machines with the next build of the program.",
 		Words: "restart {machines} with the next build",
 		Needs: []Need{NeedsNextBuild},
 	},
 	{
 		Kind: KindPause, Family: MachineFamily,
-		Does: "Stops machines from running, as SIGSTOP or a long garbage collection does; " +
-			"packets queue up meanwhile.",
+		Does:     "Pauses machines, as SIGSTOP or a long garbage collection does. Incoming packets are queued.",
 		Words:    "pause {machines}",
 		UndoneBy: byResume, Stops: true,
 	},
 	{
 		Kind: KindSlowCPU, Family: MachineFamily,
-		Does:     "Leaves programs a share of the processor only.",
-		Words:    "leave {machines} {share} of the processor",
+		Does:     "Limits programs to a share of the processor.",
+		Words:    "limit {machines} to {share} of the processor",
 		Measures: []Measure{MeasureShare}, UndoneBy: byResume,
 	},
 	{
 		Kind: KindResume, Family: MachineFamily,
-		Does:  "Lets paused machines run on, and slowed ones at full speed.",
+		Does:  "Resumes paused machines, and returns slowed ones to full speed.",
 		Words: "resume {machines}",
 	},
 
 	{
 		Kind: KindLyingDisk, Family: DiskFamily,
-		Does:     "Makes fsync succeed without syncing: the next crash loses the data.",
+		Does:     "Makes fsync succeed without syncing, so that the next crash loses the data.",
 		Words:    "let the disk of {machines} lie about what is synced",
 		UndoneBy: byRepair,
 	},
@@ -254,7 +254,7 @@ var faults = []Fault{
 	{
 		Kind: KindFullDisk, Family: DiskFamily,
 		Does:     "Limits the free space on the disk; a write that needs more fails with ENOSPC.",
-		Words:    "fill the disk of {machines} but for {room} bytes",
+		Words:    "fill the disk of {machines} until {room} bytes are free",
 		Measures: []Measure{MeasureRoom}, UndoneBy: byRepair, Fells: true,
 	},
 	{
@@ -266,44 +266,44 @@ var faults = []Fault{
 	{
 		Kind: KindBitRot, Family: DiskFamily,
 		Does:     "Flips bits in files on the disk, permanently.",
-		Words:    "turn over {bits} bits on the disk of {machines}",
+		Words:    "flip {bits} bits on the disk of {machines}",
 		Measures: []Measure{MeasureBits}, Stays: true, Fells: true,
 	},
 	{
 		Kind: KindDiskRepair, Family: DiskFamily,
-		Does:  "Undoes all disk faults but bit rot.",
+		Does:  "Undoes all disk faults except bit rot.",
 		Words: "repair the disk of {machines}",
 	},
 
 	{
 		Kind: KindAddNode, Family: MembershipFamily,
-		Does:  "Starts a spare node, which is a member from now on.",
+		Does:  "Starts a spare node and adds it to the member list.",
 		Words: "add {machines} to the cluster",
 		Stays: true, Needs: []Need{NeedsMembersFile},
 	},
 	{
 		Kind: KindRemoveNode, Family: MembershipFamily,
-		Does:  "Takes a node out of the member list and stops it.",
+		Does:  "Removes a node from the member list and stops it.",
 		Words: "remove {machines} from the cluster",
 		Stays: true, Needs: []Need{NeedsMembersFile},
 	},
 	{
 		Kind: KindReplaceNode, Family: MembershipFamily,
-		Does:  "Takes one node out and starts a spare in its place.",
+		Does:  "Removes one node and starts a spare in its place.",
 		Words: "replace {from} by {to}",
 		Names: NamesWay, Stays: true, Needs: []Need{NeedsMembersFile},
 	},
 
 	{
 		Kind: KindFailpoint, Family: DefectFamily,
-		Does:     "Switches a defect on that is built into the program.",
+		Does:     "Enables a defect that is built into the program.",
 		Words:    "switch on {failpoint} in {machines}",
 		Measures: []Measure{MeasureFailpoint, MeasureTerm},
 		UndoneBy: []Kind{KindFailpointOff}, Needs: []Need{NeedsFailpointsFile},
 	},
 	{
 		Kind: KindFailpointOff, Family: DefectFamily,
-		Does:  "Switches all defects off that were switched on while it ran.",
-		Words: "switch off what was switched on in {machines}",
+		Does:  "Disables all defects that were enabled while the program was running.",
+		Words: "switch off the injected defects in {machines}",
 	},
 }

@@ -38,7 +38,7 @@ func (f Folder) ReadRun() (Run, error) {
 // CheckFormat returns an error unless the format version of the named file is between 1 and newest.
 func (f Folder) CheckFormat(name string, format, newest int) error {
 	if format < 1 || format > newest {
-		return fmt.Errorf("%s: format %d: this build reads formats 1 to %d", f.Path(name), format, newest)
+		return fmt.Errorf("%s: unsupported format %d; this build reads formats 1 to %d", f.Path(name), format, newest)
 	}
 	return nil
 }
@@ -169,7 +169,7 @@ func Find(path string) ([]Folder, error) {
 		return nil, err
 	}
 	if len(folders) == 0 {
-		return nil, fmt.Errorf("%s: no run folder here: none holds a %s", path, RunFile)
+		return nil, fmt.Errorf("%s: no run folder here: found no %s in or below it", path, RunFile)
 	}
 	slices.Sort(folders)
 	return folders, nil

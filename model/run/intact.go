@@ -10,7 +10,7 @@ import (
 	"os"
 )
 
-// summed are the files that verdicts and replays depend on. They do not change after the run.
+// summed lists the files that verdicts and replays depend on. They do not change after the run.
 var summed = []string{PlanFile, HistoryFile, TraceFile, FullTraceFile}
 
 // Checksums computes Run.Checksums. The files must be complete. Missing ones are left out.
@@ -53,24 +53,24 @@ func (f Folder) Intact(r Run) error {
 		have, err := f.checksum(name)
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
-			return f.damaged(r, "no "+name+", which the run left")
+			return f.damaged(r, "no "+name+", although the run wrote one")
 		case err != nil:
 			return err
 		case have != want:
-			return f.damaged(r, name+" is not what the run left")
+			return f.damaged(r, name+" has changed since the run")
 		}
 	}
 	_, err := os.Stat(f.Path(PlanFile))
 	if errors.Is(err, fs.ErrNotExist) && r.Interrupted == "" {
-		return f.damaged(r, "no "+PlanFile+", though every run leaves one, with or without faults")
+		return f.damaged(r, "no "+PlanFile+", although every run writes one, even without faults")
 	}
 	return nil
 }
 
 func (f Folder) damaged(r Run, how string) error {
-	err := fmt.Errorf("%s is damaged or edited: %s: want the folder as it was", f, how)
+	err := fmt.Errorf("%s is damaged or edited: %s; restore the folder", f, how)
 	if r.Replay != "" {
-		err = fmt.Errorf("%w, or the run made anew (%s)", err, r.Replay)
+		err = fmt.Errorf("%w, or repeat the run (%s)", err, r.Replay)
 	}
 	return err
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestDamagedFoldersAreTold(t *testing.T) {
+func TestDamagedFoldersAreReported(t *testing.T) {
 	remove := func(name string) func(*testing.T, Folder) {
 		return func(t *testing.T, f Folder) { require.NoError(t, os.Remove(f.Path(name))) }
 	}
@@ -25,17 +25,17 @@ func TestDamagedFoldersAreTold(t *testing.T) {
 		"as the run left it": {summed, true, nothing, ""},
 		"judged":             {summed, true, replace(VerdictsFile, "{}"), ""},
 		"a history that is edited": {
-			summed, true, replace(HistoryFile, "{}\n{\"t\":2}\n"), "history.jsonl is not what the run left",
+			summed, true, replace(HistoryFile, "{}\n{\"t\":2}\n"), "history.jsonl has changed since the run",
 		},
-		"a history that is gone": {summed, true, remove(HistoryFile), "no history.jsonl, which the run left"},
-		"a trace that is cut":    {summed, true, replace(TraceFile, "{}"), "trace.jsonl is not what the run left"},
-		"a trace that is gone":   {summed, true, remove(TraceFile), "no trace.jsonl, which the run left"},
+		"a history that is gone": {summed, true, remove(HistoryFile), "no history.jsonl, although the run wrote one"},
+		"a trace that is cut":    {summed, true, replace(TraceFile, "{}"), "trace.jsonl has changed since the run"},
+		"a trace that is gone":   {summed, true, remove(TraceFile), "no trace.jsonl, although the run wrote one"},
 		"a plan that is edited": {
-			summed, true, replace(PlanFile, `{"format":1,"strikes":[]}`), "plan.json is not what the run left",
+			summed, true, replace(PlanFile, `{"format":1,"strikes":[]}`), "plan.json has changed since the run",
 		},
-		"a plan that is gone":         {summed, true, remove(PlanFile), "no plan.json, which the run left"},
+		"a plan that is gone":         {summed, true, remove(PlanFile), "no plan.json, although the run wrote one"},
 		"an older run":                {older, false, replace(HistoryFile, "edited"), ""},
-		"an older run's plan is gone": {older, false, remove(PlanFile), "no plan.json, though every run leaves one"},
+		"an older run's plan is gone": {older, false, remove(PlanFile), "no plan.json, although every run writes one"},
 		"interrupted before a plan":   {interrupted, false, remove(PlanFile), ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -16,11 +16,11 @@ const MessagesFile = "messages.json.gz"
 
 // Messages holds what machines sent each other during part of a run, in the order of sending.
 type Messages struct {
-	// TraceHash names the run. Another run may have been written into the folder since.
+	// TraceHash identifies the run. Another run may have been written into the folder since.
 	TraceHash string        `json:"trace_hash"`
 	From      time.Duration `json:"from_ns"`
 	Until     time.Duration `json:"until_ns"`
-	// Around is the moment that was asked for. A page without room for all shows those nearest to it.
+	// Around is the requested time. A page that cannot show all messages shows those nearest to it.
 	Around   time.Duration `json:"around_ns"`
 	Messages []Message     `json:"messages"`
 }

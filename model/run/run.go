@@ -54,7 +54,7 @@ const OptionDefects = "defects"
 type Run struct {
 	Format   int    `json:"format"`
 	Scenario string `json:"scenario"`
-	// Claim is the scenario's sentence.
+	// Claim is the sentence that says what the scenario tests.
 	Claim string `json:"claim"`
 	Seed  uint64 `json:"seed"`
 	// Stage is "simulated" or "live".
@@ -77,9 +77,9 @@ type Run struct {
 	Options map[string]string `json:"options,omitempty"`
 	// Fork is set if the run was forked from a run with another seed.
 	Fork *Fork `json:"fork,omitempty"`
-	// Replay is the command that runs this run again.
+	// Replay is the command that repeats this run.
 	Replay string `json:"replay"`
-	// TraceHash names a simulated run's whole behaviour: equal hashes, equal runs.
+	// TraceHash identifies a simulated run's whole behaviour: runs with equal hashes are identical.
 	TraceHash string `json:"trace_hash,omitempty"`
 	// TraceRecords is how many records were hashed.
 	TraceRecords uint64 `json:"trace_records,omitempty"`
@@ -91,7 +91,7 @@ type Run struct {
 	Checksums map[string]string `json:"checksums,omitempty"`
 	// Drain is set in a simulated run that expects a verdict on the property released.
 	Drain *Drain `json:"drain,omitempty"`
-	// Cost is what the run cost the machine it ran on. It differs from run to run.
+	// Cost is the host time that the run took. It differs from run to run.
 	Cost Cost `json:"cost,omitzero"`
 	// Host is how busy the host was during a live run. It is nil in simulated runs, in runs of older builds, and on
 	// systems without /proc.
@@ -109,8 +109,8 @@ type Machine struct {
 	Address string `json:"address"`
 	// Role is "node" or "workload".
 	Role string `json:"role"`
-	// Beside is the node that this workload's clients ask first. A zone fault cuts them off together. It is empty if
-	// all clients share one machine.
+	// Beside is the node that this workload's clients contact first. A zone fault cuts them off together. It is empty
+	// if all clients share one machine.
 	Beside string `json:"beside,omitempty"`
 }
 
@@ -121,12 +121,12 @@ type Guest struct {
 	Size   int64  `json:"size_bytes"`
 }
 
-// Cost is what a run cost.
+// Cost is the host time that a run took.
 type Cost struct {
 	Wall time.Duration `json:"wall_ns,omitempty"`
 	// CPU is the processor time from the beginning to the end.
 	CPU time.Duration `json:"cpu_ns,omitempty"`
-	// Shared is the part of CPU spent on a beginning that several runs share.
+	// Shared is the part of CPU spent on a prefix that several runs share.
 	Shared time.Duration `json:"shared_cpu_ns,omitempty"`
 }
 
@@ -173,13 +173,13 @@ func (r Run) Nodes() []string {
 	return names
 }
 
-// Plan is plan.json: the faults as they were struck.
+// Plan is plan.json: the faults as they were injected.
 type Plan struct {
 	Format  int      `json:"format"`
 	Strikes []Strike `json:"strikes"`
 }
 
-// Strike is one fault of a run.
+// Strike is one injected fault of a run.
 type Strike struct {
 	// At is when the fault began. Until is when it was undone, or zero if it lasted to the end. A crash lasts until the
 	// restart. For an instantaneous fault, such as reset-connections, Until equals At.
@@ -190,7 +190,7 @@ type Strike struct {
 	Text string `json:"text"`
 	// Machines are the resolved targets.
 	Machines []string `json:"machines,omitempty"`
-	// Skipped says why this stage could not strike it, if so.
+	// Skipped says why the stage could not inject the fault. It is empty if the fault was injected.
 	Skipped string `json:"skipped,omitempty"`
 	// Bit reports whether the fault had an effect. It is false if no packet was dropped or the machine was already
 	// down.
@@ -199,7 +199,7 @@ type Strike struct {
 	Evidence string `json:"evidence,omitempty"`
 }
 
-// Ends reports whether this strike undoes others rather than doing harm: a heal, a restart, a resume.
+// Ends reports whether this step undoes faults rather than doing harm: a heal, a restart, a resume.
 func (s Strike) Ends() bool { return s.Kind.Ends() }
 
 // LastFaultEnds returns when the last fault ended, or zero if there was none. A fault that is never undone ends at

@@ -1,4 +1,4 @@
-// Package spelling suggests what a person meant who typed an unknown name.
+// Package spelling suggests corrections for a mistyped name.
 package spelling
 
 import (
@@ -21,7 +21,7 @@ func Hint[W ~string](typed W, words []W) string {
 	if found := near(string(typed), names); len(found) > 0 && len(found) < 4 {
 		return fmt.Sprintf("did you mean %s?", joinOr(found))
 	}
-	return "want one of " + strings.Join(names, ", ")
+	return "choose one of " + strings.Join(names, ", ")
 }
 
 // Guess returns a question such as "did you mean a or b?", or "" if no name is like the typed one.

@@ -37,7 +37,7 @@ func Decode(raw []byte) ([]byte, error) {
 	if wide := wideEncoding(raw); wide != nil {
 		decoded, err := wide.NewDecoder().Bytes(raw)
 		if err != nil {
-			return nil, fmt.Errorf("UTF-16 or UTF-32 that breaks off: %w", err)
+			return nil, fmt.Errorf("truncated UTF-16 or UTF-32: %w", err)
 		}
 		raw = decoded
 	}
@@ -49,9 +49,10 @@ func Decode(raw []byte) ([]byte, error) {
 			r, size := utf8.DecodeRune(line[at:])
 			switch {
 			case r == utf8.RuneError && size == 1:
-				return nil, fmt.Errorf("line %d: the byte 0x%02X is no UTF-8: save the file as UTF-8", number, line[at])
+				return nil, fmt.Errorf("line %d: byte 0x%02X is not valid UTF-8; save the file as "+
+					"UTF-8", number, line[at])
 			case r == 0:
-				return nil, fmt.Errorf("line %d holds a zero byte: want a text file", number)
+				return nil, fmt.Errorf("line %d contains a zero byte; this must be a text file", number)
 			}
 			at += size
 		}
@@ -86,7 +87,7 @@ func wideEncoding(raw []byte) encoding.Encoding {
 	return nil
 }
 
-// Lines reads a text line by line, however long it is. Make one with NewLines.
+// Lines reads text line by line, with no limit on line length. Create one with NewLines.
 type Lines struct {
 	reader *bufio.Reader
 	end    byte

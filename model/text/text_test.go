@@ -67,10 +67,10 @@ func TestHoweverItIsSaved(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoText(t *testing.T) {
+func TestInvalidText(t *testing.T) {
 	for raw, want := range map[string]string{
-		"one\ngr\xF6\xDFer\n":     "line 2: the byte 0xF6 is no UTF-8: save the file as UTF-8",
-		"one\ntwo\nthree\x00four": "line 3 holds a zero byte: want a text file",
+		"one\ngr\xF6\xDFer\n":     "line 2: byte 0xF6 is not valid UTF-8; save the file as UTF-8",
+		"one\ntwo\nthree\x00four": "line 3 contains a zero byte; this must be a text file",
 	} {
 		_, err := Decode([]byte(raw))
 		require.EqualError(t, err, want)

@@ -90,11 +90,12 @@ type Kind string
 
 // The kinds.
 const (
-	// Better: it is faster, or does less harm, on purpose.
+	// Better means that muster's node is deliberately faster, or does less harm.
 	Better Kind = "better on purpose"
-	// Slower: users wait longer.
+	// Slower means that users wait longer.
 	Slower Kind = "slower"
-	// Different: it does the same in another way, or other clients or machines were measured.
+	// Different means that the node reaches the same result by other means, or that other clients or machines were
+	// measured.
 	Different Kind = "different by design or set-up"
 )
 
@@ -104,7 +105,7 @@ func Kinds() []Kind { return []Kind{Better, Slower, Different} }
 // Standing is the result of comparing simulated samples with measured ones.
 type Standing string
 
-// The standings; see Rule.
+// The possible results; see Rule.
 const (
 	Within      Standing = "within"
 	PartlyBelow Standing = "partly below"
@@ -118,8 +119,8 @@ const (
 	Unmeasured Standing = "nothing to compare"
 )
 
-// Spreads are widened by slack seconds and by slackShare, because both sides were polled and the real cluster ran on a
-// busy machine. A simulated spread counts from spreadCount samples on.
+// Ranges are widened by slack seconds and by slackShare, because both sides were polled and the real cluster ran on a
+// busy machine. A simulated range is only used if it has at least spreadCount samples.
 const (
 	slack       = 0.2
 	slackShare  = 0.05
@@ -127,13 +128,11 @@ const (
 )
 
 // Rule explains to the reader of a report how rows are judged.
-const Rule = "A figure is within if the median (p50) of each side lies in the spread of the other, " +
-	"from the least value to the worst; below or above if " +
-	"the simulated median lies outside the measured spread; " +
-	"partly below or above if it lies within, but the measured median lies above or below all that " +
-	"was simulated. Spreads count 0.2 s and 5 % wider than they are, and a simulated one from 5 values on. " +
-	"Worst values are shown and not judged: the more " +
-	"runs, the worse the worst of them."
+const Rule = "A figure is \"within\" if the median (p50) of each side lies in the other side's spread, from minimum " +
+	"to maximum. It is \"below\" or \"above\" if the simulated median lies outside the measured spread. It is " +
+	"\"partly below\" or \"partly above\" if the simulated median lies inside, but the measured median is above " +
+	"or below all simulated values. Spreads are widened by 0.2 s and 5 %, and a simulated spread needs at least " +
+	"5 values. Worst values are shown but not judged, because they grow with the number of runs."
 
 // Standing applies Rule. It compares medians, not extremes, because the two sides differ widely in sample count.
 func (r Row) Standing() Standing {
