@@ -9,16 +9,17 @@ import (
 	"muster/model"
 )
 
-// replicasAlike judges what each node holds in its own replica:
+// replicasIdentical judges what each node holds in its own replica:
 //
 //	n1 at revision 7: a b    n2 at revision 7: a c    wrong at any time
 //	n1 at revision 9         n2 at revision 7         wrong in the end, if n1 was there well before
 //
 // Few reads of a busy store share a revision, so each is also compared with the writes up to its revision.
-func replicasAlike(_ context.Context, in Input) Verdict {
+func replicasIdentical(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Alike, Guarantee: fmt.Sprintf(
-		"Replicas at the same revision hold the same, namely what was written up to it, and %s after the last fault "+
-			"none is more than %s behind another.", bound(in.Bounds.Converge), bound(in.Bounds.Sync))}
+		"Replicas at the same revision hold identical data: exactly what was written up to that revision. From %s "+
+			"after the last fault, no replica lags another by more than "+
+			"%s.", bound(in.Bounds.Converge), bound(in.Bounds.Sync))}
 	complain := func(read *model.Operation, format string, arguments ...any) {
 		node := read.Invoked.Node
 		verdict.Evidence = append(verdict.Evidence, Evidence{
@@ -43,7 +44,7 @@ func replicasAlike(_ context.Context, in Input) Verdict {
 		if other := first[found.Revision]; other == nil {
 			first[found.Revision] = read
 		} else if !slices.Equal(found.Entries, other.Completed.Data.Entries) {
-			complain(read, "and holds other entries than %s did at that revision, at %s",
+			complain(read, "but its entries differ from those that %s had at that revision at %s",
 				other.Invoked.Node, seconds(other.Completed.T))
 		}
 	}
@@ -58,7 +59,7 @@ func replicasAlike(_ context.Context, in Input) Verdict {
 		}
 	}
 	if len(verdict.Evidence) > 0 {
-		return verdict.violated("replicas differ from what was written up to their revisions, in %d of %d reads",
+		return verdict.violated("replicas do not match the writes up to their revision, in %d of %d reads",
 			len(verdict.Evidence), len(reads))
 	}
 	var behind []string
@@ -68,7 +69,8 @@ func replicasAlike(_ context.Context, in Input) Verdict {
 			read, ahead := last[node], other.Completed.Data.Revision
 			if ahead > read.Completed.Data.Revision && other.Completed.T+in.Bounds.Sync <= read.Invoked.T {
 				behind = append(behind, node)
-				complain(read, "though %s was at %d at %s", other.Invoked.Node, ahead, seconds(other.Completed.T))
+				complain(read, "although %s had reached revision %d at "+
+					"%s", other.Invoked.Node, ahead, seconds(other.Completed.T))
 				break
 			}
 		}
@@ -77,8 +79,9 @@ func replicasAlike(_ context.Context, in Input) Verdict {
 	case len(behind) > 0:
 		return verdict.violated("a replica stays behind after all faults have ended: %s", listOf(behind))
 	case len(nodes) < max(all, 2):
-		return verdict.undecided("%d of %s showed their replicas after %s, when faults must have settled",
+		return verdict.undecided("only %d of %s answered a read of their replica after %s, when recovery must be "+
+			"complete",
 			len(nodes), counted(all, "node"), seconds(settled))
 	}
-	return verdict.holds("%s hold the same, by %s", listOf(nodes), counted(len(reads), "read"))
+	return verdict.holds("%s hold identical data in %s", listOf(nodes), counted(len(reads), "read"))
 }

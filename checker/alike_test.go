@@ -19,7 +19,7 @@ func TestAlike(t *testing.T) {
 	two := func() *story {
 		return persistentStory().fault("crash", 10, 20).inspects("n1", 50, 9, "b").inspects("n2", 50, 9, "b")
 	}
-	tell(t, Alike, []chapter{
+	checkChapters(t, Alike, []chapter{
 		{"all hold the same", two().inspects("n3", 50, 9, "b"), Holds, "n1, n2 and n3"},
 		{"one holds something else", two().inspects("n3", 50, 9, "c"), Violated, "differ at the same revision"},
 		{"one stays behind", two().inspects("n3", 60, 7, "a"), Violated, "n3 is at revision 7"},

@@ -21,7 +21,7 @@ import (
 // reasons, and do not count.
 func available(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Available, Guarantee: fmt.Sprintf(
-		"No node fails all requests of a kind for %s, except while a fault is in force and %s after it.",
+		"No node fails all requests of one kind for %s, except during a fault and for %s afterwards.",
 		bound(in.Bounds.Sync), bound(in.Bounds.Converge))}
 	type kindAtNode struct {
 		node      string
@@ -34,7 +34,7 @@ func available(_ context.Context, in Input) Verdict {
 	judged := []model.Call{
 		model.Register, model.Deregister, model.Query, model.Observe, model.Select, model.ListServices,
 	}
-	joined := map[string]time.Duration{} // a spare does not run before
+	joined := map[string]time.Duration{} // spare nodes do not run until they join
 	for _, s := range in.Plan.Strikes {
 		if s.Skipped == "" && (s.Kind == run.KindAddNode || s.Kind == run.KindReplaceNode) {
 			for _, node := range s.Machines {
@@ -68,11 +68,11 @@ func available(_ context.Context, in Input) Verdict {
 	idle := slices.DeleteFunc(slices.Clone(members), func(node string) bool { return served[node] })
 	switch {
 	case len(reported) > 0:
-		return verdict.violated("nodes keep failing requests with no fault to excuse it, in %s",
+		return verdict.violated("nodes keep failing requests although no fault is active, in %s",
 			counted(len(reported), "case"))
 	case len(idle) > 0 || len(members) == 0:
-		return verdict.undecided("%d of %s answered nothing after %s", len(idle), counted(len(members), "node"),
+		return verdict.undecided("%d of %s answered no request after %s", len(idle), counted(len(members), "node"),
 			seconds(times.settled))
 	}
-	return verdict.holds("all of %s served their clients", counted(len(members), "node"))
+	return verdict.holds("all %s served their clients", counted(len(members), "node"))
 }

@@ -19,8 +19,8 @@ func (s *story) failsEach(node string, call model.Call, from, to float64) *story
 
 func TestAvailable(t *testing.T) {
 	healed := func() *story { return persistentStory().fault("isolate", 10, 40).allObserve(0, 100) }
-	tell(t, Available, []chapter{
-		{"it recovers in time", healed().failsEach("n2", model.Register, 10, 63), Holds, "all of 3 nodes"},
+	checkChapters(t, Available, []chapter{
+		{"it recovers in time", healed().failsEach("n2", model.Register, 10, 63), Holds, "all 3 nodes"},
 		{"writes never recover", healed().failsEach("n2", model.Register, 10, 70), Violated,
 			"no register request succeeded at n2 from 60.000 s to 65.100 s: no leader is known"},
 		{"some requests succeed", healed().failsEach("n1", model.Register, 70, 73).
@@ -29,7 +29,7 @@ func TestAvailable(t *testing.T) {
 		{"a node never answers again", persistentStory().fault("kill", 10, 40).observes("n2", 0, 100).
 			observes("n3", 0, 100).failsEach("n1", model.Observe, 10, 99), Violated,
 			"no observe request succeeded at n1"},
-		{"nobody asked", persistentStory().observes("n1", 0, 100), Undecided, "2 of 3 nodes answered nothing"},
+		{"nobody asked", persistentStory().observes("n1", 0, 100), Undecided, "2 of 3 nodes answered no request"},
 		{"a spare does not run before it joins", persistentStory().fault(run.KindAddNode, 30, 30).
 			failsEach("n1", model.Register, 1, 29).allObserve(31, 100), Holds, ""},
 	})

@@ -9,31 +9,32 @@ import (
 	"muster/model/run"
 )
 
-// Clues are what nodes logged between a write and the list that got it wrong. They prove no cause.
+// Clues are events that nodes logged between a write and the list that contradicted it. They do not prove a cause.
 
-// restores describes the last snapshots that replaced a node's state between two moments, and names the other nodes
-// that restored one then.
+// restores describes the last snapshots that a node restored in [from, to], and names the other nodes that also
+// restored one in that period.
 func restores(in Input, node string, from, to time.Duration) []Clause {
-	var told []Clause
+	var clauses []Clause
 	var others, shown []string
 	for _, e := range in.Events {
 		switch {
 		case e.Name != run.EventRaftSnapshot || e.Text("state") != "restored" || e.T < from || e.T > to:
 		case e.Machine == node:
-			told = append(told, Clause{fmt.Sprintf("%s restored a snapshot at %s.", node, tenths(e.T)), logged(e)})
+			text := fmt.Sprintf("%s restored a snapshot at %s.", node, tenths(e.T))
+			clauses = append(clauses, Clause{text, logged(e)})
 		case !slices.Contains(others, e.Machine):
 			others, shown = append(others, e.Machine), append(shown, logged(e))
 		}
 	}
-	if told = told[max(0, len(told)-mostStretches):]; len(told) > 0 && len(others) > 0 {
+	if clauses = clauses[max(0, len(clauses)-mostStretches):]; len(clauses) > 0 && len(others) > 0 {
 		slices.Sort(others)
-		told = append(told, Clause{listOf(others) + " restored one, too.", strings.Join(shown, "; ")})
+		clauses = append(clauses, Clause{listOf(others) + " also restored one.", strings.Join(shown, "; ")})
 	}
-	return told
+	return clauses
 }
 
-// lastExpiry describes the last time that a node expired the instance of some evidence, from a moment until that.
-func lastExpiry(in Input, of Evidence, from time.Duration) (told []Clause) {
+// lastExpiry describes the instance's latest expiry between from and the time of the evidence.
+func lastExpiry(in Input, of Evidence, from time.Duration) (clauses []Clause) {
 	for _, e := range in.Events {
 		if e.Name != run.EventInstanceExpired || e.T < from || e.T > of.T ||
 			e.Text("instance") != of.Instance || e.Text("service") != of.Service.String() {
@@ -41,11 +42,11 @@ func lastExpiry(in Input, of Evidence, from time.Duration) (told []Clause) {
 		}
 		text := fmt.Sprintf("%s expired it at %s", e.Machine, tenths(e.T))
 		if silent := time.Duration(e.Number("silent_ms")) * time.Millisecond; silent > 0 {
-			text += fmt.Sprintf(", after %s of silence by its count", tenths(silent))
+			text += fmt.Sprintf(", after measuring %s without a heartbeat", tenths(silent))
 		}
-		told = []Clause{{text + ".", fmt.Sprintf("%s logged %s at %s", e.Machine, e.Name, seconds(e.T))}}
+		clauses = []Clause{{text + ".", fmt.Sprintf("%s logged %s at %s", e.Machine, e.Name, seconds(e.T))}}
 	}
-	return told
+	return clauses
 }
 
 // failedSyncs describes the Distro syncs to a node that failed between two moments.

@@ -13,11 +13,12 @@ import (
 	"muster/model"
 )
 
-// convergence judges whether all nodes list the same ephemeral instances from Bounds.Converge after the last fault on.
-// Views may still differ for Bounds.Sync after an operation on an instance, or after a change such as an expiry.
+// convergence judges whether all nodes list the same ephemeral instances once Bounds.Converge has passed since the last
+// fault. Views may still differ for Bounds.Sync after an operation on an instance, or after a change such as an expiry.
 func convergence(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Converged, Guarantee: fmt.Sprintf(
-		"From %s after the last fault on, all nodes list the same ephemeral instances; a change reaches all within %s.",
+		"From %s after the last fault, all nodes list the same ephemeral instances, and a change reaches all of them "+
+			"within %s.",
 		bound(in.Bounds.Converge), bound(in.Bounds.Sync))}
 	times := timesOf(in)
 	ephemeral := in.record(true)
@@ -36,19 +37,20 @@ func convergence(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case len(verdict.Evidence) > 0:
-		return verdict.violated("nodes disagree for longer than %s with no fault to excuse it, in %s",
+		return verdict.violated("nodes disagree for longer than %s although no fault is active, in %s",
 			in.Bounds.Sync, counted(len(verdict.Evidence), "case"))
 	case listed == 0:
 		return verdict.undecided("no node listed any ephemeral instance after %s", seconds(times.healed))
 	case instances == 0:
 		return verdict.undecided(
-			"nothing can be compared: "+
-				"of %s listed, none was left alone for longer than %s while all nodes were seen, after %s",
+			"nothing can be compared: of %s listed, none went unchanged for more than %s while all nodes were "+
+				"observed after %s",
 			counted(listed, "instance"), in.Bounds.Sync, seconds(times.settled))
 	case times.healed == 0:
-		return verdict.holds("%s listed alike by %s", counted(instances, "instance"), counted(len(nodes(in)), "node"))
+		return verdict.holds("%s listed identically by "+
+			"%s", counted(instances, "instance"), counted(len(nodes(in)), "node"))
 	}
-	return verdict.holds("%s listed alike by %s, %s after the last fault and from then on",
+	return verdict.holds("%s listed identically by %s, starting %s after the last fault",
 		counted(instances, "instance"), counted(len(nodes(in)), "node"),
 		seconds(in.convergedAt(observed, times)-times.healed))
 }
@@ -124,12 +126,12 @@ func unobserved(in Input, observed []view, from time.Duration) string {
 		return "the run names no nodes"
 	}
 	if len(services) == 0 {
-		return fmt.Sprintf("no observer listed any service to be judged after %s", seconds(from))
+		return fmt.Sprintf("no observer listed a relevant service after %s", seconds(from))
 	}
 	for _, service := range sortedKeys(services, model.Service.Compare) {
 		for _, node := range nodes(in) {
 			if n := looks[place{service, node}]; n < 2 {
-				return fmt.Sprintf("%s listed %s to its observer %s after %s: want at least twice",
+				return fmt.Sprintf("%s listed %s to its observer %s after %s; at least 2 lists are needed",
 					node, service, counted(n, "time"), seconds(from))
 			}
 		}
@@ -216,7 +218,7 @@ func describing(key model.InstanceKey, shown func(view, model.InstanceKey) strin
 	var before view
 	text, asked := "", false
 	return func(v view) string {
-		if !asked || !alike(before, v, key) {
+		if !asked || !listedIdentically(before, v, key) {
 			text, asked = shown(v, key), true
 		}
 		before = v
@@ -224,8 +226,8 @@ func describing(key model.InstanceKey, shown func(view, model.InstanceKey) strin
 	}
 }
 
-// alike reports whether two views list an instance identically.
-func alike(a, b view, key model.InstanceKey) bool {
+// listedIdentically reports whether two views list an instance identically.
+func listedIdentically(a, b view, key model.InstanceKey) bool {
 	for i, j := 0, 0; ; i, j = i+1, j+1 {
 		i, j = a.next(key, i), b.next(key, j)
 		if i == len(a.listed) || j == len(b.listed) {
@@ -315,7 +317,8 @@ func look(v view, key model.InstanceKey) string {
 	return strings.Join(texts, " ")
 }
 
-// lookAll is look for a list of ephemeral instances. It also tells apart one that is persistent or listed twice.
+// lookAll is like look, for a list of ephemeral instances. It also marks an instance that is persistent or listed
+// twice.
 func lookAll(v view, key model.InstanceKey) string {
 	text, first := look(v, key), v.next(key, 0)
 	if first < len(v.listed) && !v.listed[first].Ephemeral {

@@ -25,15 +25,15 @@ import (
 // It cannot see the loss of a write that was overwritten before any list had to reflect it.
 func durability(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Durable, Guarantee: fmt.Sprintf(
-		"An acknowledged persistent write is never lost: until it is overwritten, every linearizable read shows it, "+
-			"and so does every node that shows a later write. From %s after it every list does, "+
-			"except during a fault and for %s afterwards. In the end all nodes agree.",
+		"An acknowledged persistent write is never lost. Until it is overwritten, every linearizable read shows it, "+
+			"and so does every node that shows a later write. After %s every list shows it, except during a "+
+			"fault and for %s afterwards. In the end all nodes agree.",
 		bound(in.Bounds.Sync), bound(in.Bounds.Converge))}
 	times := timesOf(in)
 	persistent := in.record(false)
 	acknowledged := persistent.acknowledgedWrites()
 	if acknowledged == 0 {
-		return verdict.undecided("no persistent write was acknowledged: there is nothing to lose")
+		return verdict.undecided("no persistent write was acknowledged, so there is nothing to check")
 	}
 	writes, ids := persistent.byInstance()
 	wrong := wrongViews{verdict: &verdict}
@@ -46,22 +46,22 @@ func durability(_ context.Context, in Input) Verdict {
 		return verdict.violated("nodes contradict acknowledged writes, in %s", counted(len(wrong.told), "case"))
 	case len(parted) > 0:
 		return verdict.violated(
-			"nodes disagree on persistent instances %s, each for longer than %s, with all faults and writes over",
+			"nodes disagree on persistent instances %s, each time for longer than %s, after all faults and writes "+
+				"have ended",
 			counted(len(parted), "time"), in.Bounds.Sync)
 	case unheard != "":
 		return verdict.undecided("%s", unheard)
 	case judged == 0:
 		return verdict.undecided(
-			"nothing was left alone for long enough: "+
-				"the run ended at %s, and must go on for %s after the last fault, and %s after the last write",
+			"the run ended too early, at %s: it must continue for %s after the last fault and %s after the last write",
 			seconds(times.end), in.Bounds.Converge, in.Bounds.Sync)
 	}
-	return verdict.holds("%s acknowledged, and contradicted by none of %s; %s checked in the end at %s",
+	return verdict.holds("%s acknowledged, and none contradicted in %s; final state of %s checked at %s",
 		counted(acknowledged, "write"), counted(len(persistent.views), "list"), counted(judged, "instance"),
 		strings.Join(nodes(in), ", "))
 }
 
-// judgeLists adds to wrong each instance that a persistent list shows or lacks against its ledger.
+// judgeLists adds to wrong each instance whose state in a persistent list contradicts its ledger.
 func judgeLists(in Input, t times, ledgers map[model.Service]serviceLedger, wrong *wrongViews) {
 	horizons := newHorizons(in, t)
 	copies := map[model.InstanceKey]int{}
@@ -89,8 +89,9 @@ func judgeLists(in Input, t times, ledgers map[model.Service]serviceLedger, wron
 	}
 }
 
-// seenInTheEnd counts the instances that all nodes listed, or did not, after the faults and the last write. A node that
-// never answers may have lost everything, so unheard names one, unless the run ended too soon for it to be asked.
+// seenInTheEnd counts the instances whose final state was observed at all nodes, after the faults and the last write. A
+// node that never answers may have lost everything, so unheard names such a node, unless the run ended too soon to ask
+// it.
 func seenInTheEnd(in Input, t times, writes map[instanceID][]action, ids []instanceID) (seen int, unheard string) {
 	observed, _ := byService(in.record(false).observed())
 	for _, id := range ids {
@@ -131,7 +132,7 @@ func outcomeOf(a action) string {
 	if a.acknowledged() {
 		return "acknowledged"
 	}
-	return "left open"
+	return "not acknowledged"
 }
 
 // showing returns what a view shows of an instance, in the format of model.Write.Shows.

@@ -15,15 +15,15 @@ func TestDurable(t *testing.T) {
 	}
 	hidden := a("2")
 	hidden.Enabled = false
-	tell(t, Durable, []chapter{
+	checkChapters(t, Durable, []chapter{
 		// [w1]              all: 1
 		{"an acknowledged write stands", persistentStory().registers("c1", a("1"), 1, 2).allObserve(50, 60, a("1")),
-			Holds, "1 write acknowledged, and contradicted by none of 60 lists; 1 instance"},
+			Holds, "1 write acknowledged, and none contradicted in 60 lists; final state of 1 instance"},
 		{"a node has lost it", persistentStory().registers("c1", a("1"), 1, 2).observes("n1", 50, 60, a("1")).
 			observes("n2", 50, 60).observes("n3", 50, 60, a("1")),
 			Violated, "n2 does not list 10.0.0.1:80#DEFAULT at 50.010 s, but register"},
 		{"a node lists other metadata", persistentStory().registers("c1", a("1"), 1, 2).allObserve(50, 60, a("0")),
-			Violated, "n1 lists weight 1 {version: \"0\"}"},
+			Violated, "n1 lists 10.0.0.1:80#DEFAULT with weight 1 {version: \"0\"}"},
 		// [w1] [w2]         1
 		{"a node lists what was replaced", persistentStory().registers("c1", a("1"), 1, 2).
 			registers("c1", a("2"), 3, 4).allObserve(50, 60, a("1")), Violated, "version: \"2\""},
@@ -90,11 +90,12 @@ func TestDurable(t *testing.T) {
 		{"a view too soon after the write is no end",
 			persistentStory().registers("c1", a("1"), 50, 51).allObserve(50, 55), Undecided, "after 56.000 s"},
 		{"nothing acknowledged", persistentStory().mayRegister("c1", a("1"), 1).allObserve(50, 60),
-			Undecided, "nothing to lose"},
+			Undecided, "nothing to check"},
 		{"no views", persistentStory().registers("c1", a("1"), 1, 2), Undecided, "no observer listed"},
 		{"two nodes never answer again", persistentStory().fault("crash", 10, 20).registers("c1", a("1"), 1, 3).
 			observes("n1", 4, 100, a("1")).observes("n2", 4, 9, a("1")).observes("n3", 4, 9, a("1")), Undecided,
-			"n2 listed public/DEFAULT_GROUP/persistent-1 to its observer 0 times after 40.000 s: want at least twice"},
+			"n2 listed public/DEFAULT_GROUP/persistent-1 to its observer 0 times after 40.000 s; " +
+				"at least 2 lists are needed"},
 		{"a node answers once more, with something lost",
 			persistentStory().registers("c1", a("1"), 1, 2).observes("n1", 50, 60, a("1")).observes("n2", 50, 50.5),
 			Violated, "n2 does not list"},
@@ -119,7 +120,7 @@ func TestDurableBeforeTheEnd(t *testing.T) {
 			allObserve(70, 80, a2, b)
 	}
 	crashed := func() *story { return calm().fault(run.KindCrash, 10, 20).fault(run.KindRestart, 20, 0) }
-	tell(t, Durable, []chapter{
+	checkChapters(t, Durable, []chapter{
 		{"an observer's list lacks it", calm().observes("n2", 8, 8.5), Violated, "no fault excuses the delay"},
 		{"a client's list lacks it", calm().reads("c3", "n2", model.ReadLocal, 8, 8.1), Violated, "n2 does not list"},
 		{"a list is less than Sync behind", calm().observes("n2", 2, 7), Holds, ""},

@@ -20,15 +20,17 @@ func TestConverged(t *testing.T) {
 		return s
 	}
 	a.Ephemeral = true
-	tell(t, Converged, []chapter{
+	checkChapters(t, Converged, []chapter{
 		// fault  |=====|
 		// n1,n2  a a a a a a
 		// n3     - - - - a a
-		{"apart during the fault, alike in the end", ephemeralStory(100).fault("isolate", 10, 40).
+		{"apart during the fault, identical in the end", ephemeralStory(100).fault("isolate", 10, 40).
 			observes("n1", 0, 100, a).observes("n2", 0, 100, a).observes("n3", 0, 46).observes("n3", 46, 100, a),
-			Holds, "1 instance listed alike by 3 nodes, 5.500 s after the last fault"},
-		{"alike at once", ephemeralStory(100).fault("isolate", 10, 40).allObserve(0, 100, a), Holds, "0.000 s after"},
-		{"without a fault", ephemeralStory(50).allObserve(0, 50, a, b), Holds, "2 instances listed alike by 3 nodes"},
+			Holds, "1 instance listed identically by 3 nodes, starting 5.500 s after the last fault"},
+		{"identical at once", ephemeralStory(100).fault("isolate", 10, 40).allObserve(0, 100, a),
+			Holds, "0.000 s after"},
+		{"without a fault", ephemeralStory(50).allObserve(0, 50, a, b),
+			Holds, "2 instances listed identically by 3 nodes"},
 		{"a node never gets over it", ephemeralStory(100).fault("isolate", 10, 40).
 			observes("n1", 0, 100, a).observes("n2", 0, 100, a).observes("n3", 0, 100),
 			Violated, "10.0.0.1:80#DEFAULT: n1 lists weight 1 {version: \"1\"}, but n3 does not list"},
@@ -54,8 +56,9 @@ func TestConverged(t *testing.T) {
 			observes("n1", 20, 50, sick(a)).observes("n2", 24, 50, sick(a)).observes("n3", 24, 50, sick(a)), Holds, ""},
 		{"nothing was ever comparable",
 			everAgain(100).observes("n1", 0, 100, a).observes("n2", 0, 100, a).observes("n3", 0, 100),
-			Undecided, "of 1 instance listed, none was left alone for longer than 5s"},
-		{"another instance was comparable", everAgain(100).allObserve(0, 100, a, b), Holds, "1 instance listed alike"},
+			Undecided, "of 1 instance listed, none went unchanged for more than 5s"},
+		{"another instance was comparable", everAgain(100).allObserve(0, 100, a, b),
+			Holds, "1 instance listed identically"},
 		{"comparable only before the fault was got over",
 			ephemeralStory(100).registers("c1", a, 58, 58.1).registers("c1", a, 62, 62.1).
 				fault("isolate", 10, 40).allObserve(0, 66, a), Undecided, "nothing can be compared"},
@@ -75,7 +78,7 @@ func TestConverged(t *testing.T) {
 	require.Equal(t, Holds, convergence(t.Context(), alone).Outcome, "a checker can be asked without Judge")
 }
 
-// skippedFor has the first fault of a story not struck, for a reason.
+// skippedFor marks the first fault of a story as skipped, with a reason.
 func skippedFor(s *story, reason string) *story {
 	s.in.Plan.Strikes[0].Skipped, s.in.Plan.Strikes[0].Bit, s.in.Plan.Strikes[0].Evidence = reason, false, ""
 	return s
@@ -87,12 +90,13 @@ func TestNoLoss(t *testing.T) {
 	living := func(lasts float64) *story {
 		return ephemeralStory(lasts).registers("c1", a, 1, 1.1).beats("c1", a, 5, lasts)
 	}
-	tell(t, NoLoss, []chapter{
+	checkChapters(t, NoLoss, []chapter{
 		{"a live instance is listed everywhere", living(50).allObserve(0, 1).allObserve(1.5, 50, a), Holds,
 			"1 live instance found healthy"},
 		{"a node does not list it", living(50).observes("n1", 2, 50, a).observes("n2", 2, 50, a).observes("n3", 2, 50),
 			Violated,
-			"n3 does not list 10.0.0.1:80#DEFAULT, whose client lives: c1's last beat, at 5.000 s, was acknowledged"},
+			"n3 does not list 10.0.0.1:80#DEFAULT, although its client is alive: " +
+				"c1's last heartbeat, at 5.000 s, was acknowledged"},
 		{"a node misses it for a moment", living(50).observes("n1", 2, 50, a).observes("n2", 2, 50, a).
 			observes("n3", 2, 30, a).observes("n3", 30, 30.5).observes("n3", 30.5, 50, a),
 			Violated, "1 list of"},
@@ -126,7 +130,7 @@ func TestNoLoss(t *testing.T) {
 			ephemeralStory(100).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).event("c1", model.ClientSilent, 22).
 				event("c1", model.ClientResumed, 70).beats("c1", a, 70, 100).allObserve(6, 36, a).allObserve(36, 100),
 			Violated, "does not list"},
-		{"its client beats no more, without a word", ephemeralStory(80).registers("c1", a, 1, 1.1).
+		{"its client silently stops its heartbeats", ephemeralStory(80).registers("c1", a, 1, 1.1).
 			beats("c1", a, 5, 20).allObserve(6, 36, a).allObserve(36, 80), Holds, ""},
 		{"never acknowledged", ephemeralStory(50).mayRegister("c1", a, 1).beats("c1", a, 5, 50).allObserve(0, 50),
 			Undecided, "no live instance"},
@@ -153,7 +157,7 @@ func TestNoGhost(t *testing.T) {
 		s.in.Run.Profile = "nacos1"
 		return s
 	}
-	tell(t, NoGhost, []chapter{
+	checkChapters(t, NoGhost, []chapter{
 		{"deregistered and gone", off(50).allObserve(2, 13, a).allObserve(13, 50), Holds,
 			"1 deregistered or silent instance gone"},
 		{"deregistered and still listed", off(50).observes("n1", 2, 13, a).observes("n2", 2, 13, a).
@@ -183,19 +187,19 @@ func TestNoGhost(t *testing.T) {
 		{"but not in Nacos 2", off(40).writes("c1", model.Update, changed, 11, 11.5, model.Unknown).
 			allObserve(20, 40, changed), Violated, "at 12.100 s"},
 		{"and only with what it wrote", updated(40, model.Unknown).allObserve(20, 40, a), Violated, "at 12.100 s"},
-		{"and not for ever", updated(80, model.Unknown).allObserve(20, 80, changed), Violated, "last beat"},
+		{"and not for ever", updated(80, model.Unknown).allObserve(20, 80, changed), Violated, "last heartbeat"},
 		{"an answered one may not", updated(40, model.OK).allObserve(20, 40, changed), Violated, "at 12.100 s"},
 		{"perhaps deregistered", ephemeralStory(40).registers("c1", a, 1, 1.1).beats("c1", a, 5, 40).
 			mayDeregister("c1", a, 12).allObserve(2, 40, a), Undecided, ""},
 		{"silent and gone", silent(80).allObserve(2, 50, a).allObserve(50, 80), Holds, ""},
 		{"silent and still listed", silent(80).allObserve(2, 80, a), Violated,
-			"c1's last beat, at 20.000 s, was acknowledged"},
+			"c1's last heartbeat, at 20.000 s, was acknowledged"},
 		{"silent, but a fault may have revived it",
 			silent(80).fault("isolate", 30, 40).allObserve(2, 80, a), Undecided, ""},
 		{"nobody registered it", ephemeralStory(50).registers("c1", a, 1, 1.1).beats("c1", a, 5, 50).
 			allObserve(2, 50, a, b), Violated, "no client of this run ever registered it"},
 		{"listed before it was registered", ephemeralStory(50).registers("c1", a, 30, 30.1).beats("c1", a, 35, 50).
-			allObserve(2, 50, a), Violated, "nobody had registered it yet"},
+			allObserve(2, 50, a), Violated, "no client had registered it yet"},
 		{"everybody lives", ephemeralStory(50).registers("c1", a, 10, 10.1).beats("c1", a, 15, 50).allObserve(2, 10).
 			allObserve(11, 50, a), Undecided, "no instance was deregistered or silent"},
 		{"a ghost while the fault lasts", off(100).fault("isolate", 11, 40).observes("n1", 2, 50).observes("n2", 2, 50).
@@ -206,19 +210,19 @@ func TestNoGhost(t *testing.T) {
 
 func TestExpiry(t *testing.T) {
 	a, b := instance(1, "1"), instance(2, "1")
-	// b beats to the end, so that the service is never protected; a's last beat is answered at 20.01 s.
+	// b heartbeats to the end, so that the service is never protected; a's last heartbeat is answered at 20.01 s.
 	silent := func(lasts float64) *story {
 		return ephemeralStory(lasts).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).
 			event("c1", model.ClientSilent, 22).
 			registers("c2", b, 1, 1.1).beats("c2", b, 5, lasts)
 	}
-	tell(t, Expiry, []chapter{
-		// beats     | | | |
+	checkChapters(t, Expiry, []chapter{
+		// heartbeats     | | | |
 		// listed    h h h h h h h u u u - - -
 		{"in time", silent(80).allObserve(2, 36, a, b).allObserve(36, 51, sick(a), b).allObserve(51, 80, b), Holds,
-			"1 silence unhealthy in time, 1 silence ended by removal in time"},
+			"1 silence turned the instance unhealthy in time, 1 silence ended in a timely removal"},
 		{"unhealthy too early", silent(80).allObserve(2, 34, a, b).allObserve(34, 51, sick(a), b).allObserve(51, 80, b),
-			Violated, "n1 lists weight 1 {version: \"1\"} unhealthy of 10.0.0.1:80#DEFAULT at 34.010 s"},
+			Violated, "n1 lists 10.0.0.1:80#DEFAULT with weight 1 {version: \"1\"} unhealthy at 34.010 s"},
 		{"removed too early", silent(80).allObserve(2, 36, a, b).allObserve(36, 48, sick(a), b).allObserve(48, 80, b),
 			Violated, "does not list 10.0.0.1:80#DEFAULT at 48.010 s"},
 		{"unhealthy too late", silent(80).allObserve(2, 44, a, b).allObserve(44, 51, sick(a), b).allObserve(51, 80, b),
@@ -229,17 +233,17 @@ func TestExpiry(t *testing.T) {
 		{"only one node notices", silent(80).observes("n1", 2, 36, a, b).observes("n1", 36, 51, sick(a), b).
 			observes("n1", 51, 80, b).observes("n2", 2, 80, a, b), Violated, "n2 lists"},
 		{"removed without having been seen unhealthy", silent(80).allObserve(2, 36, a, b).allObserve(59, 80, b),
-			Undecided, "1 silence ended by removal in time, but none was seen before"},
+			Undecided, "1 silence ended in a timely removal, but none was observed earlier"},
 		{"unhealthy, but not seen until it was removed",
 			silent(80).allObserve(2, 36, a, b).allObserve(36, 51, sick(a), b), Undecided,
-			"1 silence unhealthy in time, but nothing was seen of any later than 38s"},
+			"1 silence turned the instance unhealthy in time, but none was observed past 38s"},
 		{"unhealthy, and heard of again before it was removed", silent(80).beats("c1", a, 46, 80).
 			allObserve(2, 36, a, b).allObserve(36, 45, sick(a), b).allObserve(46.5, 80, a, b),
-			Undecided, "1 silence unhealthy in time, but nothing"},
+			Undecided, "1 silence turned the instance unhealthy in time, but none"},
 		{"a service of none but silent instances is shown as healthy",
 			ephemeralStory(80).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).allObserve(2, 51, a).allObserve(51, 80),
-			Undecided, "1 silence ended by removal in time, but none"},
-		{"a beating client's instance is removed",
+			Undecided, "1 silence ended in a timely removal, but none"},
+		{"a live client's instance is removed",
 			silent(80).allObserve(2, 30, a, b).allObserve(30, 31, a).allObserve(31, 36, a, b).
 				allObserve(36, 51, sick(a), b).allObserve(51, 80, b), Violated, "does not list 10.0.0.2:80#DEFAULT"},
 		{"an unanswered beat may have arrived", silent(80).writes("c1", model.Beat, a, 25, 26, model.Unknown).
@@ -252,9 +256,9 @@ func TestExpiry(t *testing.T) {
 			allObserve(65, 80, sick(a), b).allObserve(80, 130, b), Holds, ""},
 		{"an unknown deregistration may come late",
 			ephemeralStory(50).registers("c1", a, 1, 1.1).beats("c1", a, 5, 50).mayDeregister("c1", a, 11).
-				allObserve(2, 11, a).allObserve(25, 26).allObserve(26, 50, a), Undecided, "nothing to expire"},
+				allObserve(2, 11, a).allObserve(25, 26).allObserve(26, 50, a), Undecided, "nothing had to expire"},
 		{"deregistered in silence", silent(80).deregisters("c1", a, 25, 25.1).allObserve(2, 26, a, b).
-			allObserve(26, 80, b), Undecided, "nothing to expire"},
+			allObserve(26, 80, b), Undecided, "nothing had to expire"},
 		{"back in time", ephemeralStory(80).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).
 			event("c1", model.ClientSilent, 22).event("c1", model.ClientResumed, 30).
 			beats("c1", a, 30, 80).allObserve(2, 80, a), Undecided, ""},
@@ -262,7 +266,7 @@ func TestExpiry(t *testing.T) {
 			allObserve(2, 36, a, b).allObserve(36, 51, sick(a), b).
 			allObserve(51, 73, b).allObserve(73, 100, a, b), Holds, ""},
 		{"nobody silent", ephemeralStory(50).registers("c1", a, 1, 1.1).beats("c1", a, 5, 50).allObserve(2, 50, a),
-			Undecided, "nothing to expire"},
+			Undecided, "nothing had to expire"},
 		{"nobody observed", silent(80), Undecided, ""},
 	})
 }
@@ -281,7 +285,7 @@ func TestWhatDiedWithItsNodesDidNotExpireEarly(t *testing.T) {
 	after := func(kind run.Kind) *story {
 		return ephemeralStory(26).registers("c1", instance(1, "1"), 1, 1.1).fault(kind, 2, 3).allObserve(24, 26)
 	}
-	tell(t, Expiry, []chapter{
+	checkChapters(t, Expiry, []chapter{
 		{"a kill", after(run.KindKill), Undecided, ""},
 		{"one node's death after the instance has spread",
 			ephemeralStory(29).registers("c1", instance(1, "1"), 1, 1.1).fault(run.KindKill, 7, 7.5).allObserve(28, 29),

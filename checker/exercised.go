@@ -16,50 +16,49 @@ import (
 // about the registry. Such a run is Undecided, never Violated.
 func exercised(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Exercised, Guarantee: fmt.Sprintf(
-		"At least %s succeeded, a tenth of that many of each kind that the run claims to test; "+
-			"every fault of the plan was "+
-			"struck, as far as the stage can, and had an effect; "+
-			"and every situation that the scenario is about came up.",
+		"At least %s succeeded, including a tenth of that number for each kind that the run claims to test. Every "+
+			"planned fault that the stage supports was injected and had an effect, and every condition that the "+
+			"scenario requires occurred.",
 		counted(in.Bounds.MinOperations, "operation"))}
-	var wanting []string
-	want := func(e Evidence) {
-		wanting = append(wanting, e.Text)
+	var shortfalls []string
+	report := func(e Evidence) {
+		shortfalls = append(shortfalls, e.Text)
 		verdict.Evidence = append(verdict.Evidence, e)
 	}
 	if in.Run.Interrupted != "" {
-		want(Evidence{T: endOf(in), Text: "the run ended early: " + in.Run.Interrupted})
+		report(Evidence{T: endOf(in), Text: "the run ended early: " + in.Run.Interrupted})
 	}
 	if stopped, ok := fellSilent(in.History, endOf(in)); ok {
-		want(Evidence{T: stopped,
-			Text: fmt.Sprintf("all clients and observers fell silent at %s, though the run went on to %s",
+		report(Evidence{T: stopped,
+			Text: fmt.Sprintf("all clients and observers fell silent at %s, although the run continued until %s",
 				seconds(stopped), seconds(endOf(in)))})
 	}
-	total := traffic(in, want)
+	total := traffic(in, report)
 	for _, s := range in.Plan.Strikes {
 		if s.Skipped == "" && !s.Bit || s.Skipped != "" && !excused(in.Run, s) {
-			want(noEffect(s))
+			report(noEffect(s))
 		}
 	}
 	effective, idle := faultsByEffect(in.Plan)
 	injected := func(s run.Strike) bool { return s.Skipped == "" }
 	if len(effective) == 0 && len(idle) > 0 && !slices.ContainsFunc(idle, injected) {
-		want(Evidence{Text: "none of the faults that the scenario is about was struck"})
+		report(Evidence{Text: "none of the scenario's faults was injected"})
 	}
 	for _, condition := range in.Sometimes {
 		if why := missed(condition, in); why != "" {
-			want(Evidence{T: endOf(in), Text: fmt.Sprintf("%s did not come up: %s", condition, why)})
+			report(Evidence{T: endOf(in), Text: fmt.Sprintf("%s did not occur: %s", condition, why)})
 		}
 	}
-	if len(wanting) > 0 {
-		return verdict.undecided("%s", strings.Join(wanting, "; "))
+	if len(shortfalls) > 0 {
+		return verdict.undecided("%s", strings.Join(shortfalls, "; "))
 	}
-	return verdict.holds("%s succeeded, %s had an effect, %s came up",
+	return verdict.holds("%s succeeded, %s had an effect, %s occurred",
 		counted(total, "operation"), counted(len(effective), "fault"), counted(len(in.Sometimes), "condition"))
 }
 
-// anyFaultEffective is Exercised for a run that does not name it. One fault with an effect is enough: in a drawn plan
-// some faults hit a node that is down or a link without traffic, and the others still test the system. The idle ones
-// are listed as evidence.
+// anyFaultEffective judges Exercised for a run whose scenario does not list that property. One fault with an effect is
+// enough: in a random plan some faults hit a node that is down or a link without traffic, and the others still test the
+// system. The ineffective ones are listed as evidence.
 func anyFaultEffective(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Exercised, Guarantee: "At least one fault of the plan had an effect."}
 	effective, idle := faultsByEffect(in.Plan)
@@ -91,7 +90,7 @@ func faultsByEffect(plan run.Plan) (effective, idle []run.Strike) {
 // noEffect returns evidence that a step of the plan was skipped or changed nothing.
 func noEffect(s run.Strike) Evidence {
 	if s.Skipped != "" {
-		return Evidence{T: s.At, Text: fmt.Sprintf("%s at %s was not struck: %s", s.Text, seconds(s.At), s.Skipped)}
+		return Evidence{T: s.At, Text: fmt.Sprintf("%s at %s was not injected: %s", s.Text, seconds(s.At), s.Skipped)}
 	}
 	return Evidence{T: s.At, Text: fmt.Sprintf("%s at %s had no effect: %s", s.Text, seconds(s.At), s.Evidence)}
 }
@@ -103,9 +102,9 @@ func excused(r run.Run, s run.Strike) bool {
 	return s.Ends() || r.Stage == "live" && strings.Contains(s.Skipped, run.Unsupported)
 }
 
-// traffic calls want if too few operations succeeded, in total or of a kind that the run claims to test. It returns the
-// total, without beats and observers.
-func traffic(in Input, want func(Evidence)) int {
+// traffic calls report if too few operations succeeded, in total or of a kind that the run claims to test. It returns
+// the total, excluding heartbeats and observers.
+func traffic(in Input, report func(Evidence)) int {
 	succeeded, total := map[Kind]int{}, 0
 	for _, o := range in.operations() {
 		kind, ok := KindOf(o.Invoked)
@@ -118,7 +117,7 @@ func traffic(in Input, want func(Evidence)) int {
 		}
 	}
 	if total < in.Bounds.MinOperations {
-		want(Evidence{
+		report(Evidence{
 			T:    endOf(in),
 			Text: fmt.Sprintf("%s succeeded, fewer than %d", counted(total, "operation"), in.Bounds.MinOperations),
 		})
@@ -126,7 +125,7 @@ func traffic(in Input, want func(Evidence)) int {
 	least := max(1, in.Bounds.MinOperations/10)
 	for _, kind := range claimed(in.Run) {
 		if succeeded[kind] < least {
-			want(Evidence{
+			report(Evidence{
 				T: endOf(in), Text: fmt.Sprintf("%s of kind %s succeeded, fewer than %d",
 					counted(succeeded[kind], "operation"), kind, least),
 			})
@@ -191,7 +190,7 @@ var conditions = map[Condition]func(Input) string{
 		if len(leaders) > 1 {
 			return ""
 		}
-		return fmt.Sprintf("%s logged that it led", counted(len(leaders), "node"))
+		return fmt.Sprintf("%s logged becoming leader", counted(len(leaders), "node"))
 	},
 	WriteRefused: func(in Input) string {
 		for _, o := range in.operations() {
@@ -207,8 +206,7 @@ var conditions = map[Condition]func(Input) string{
 		})
 	},
 	InstanceExpired: func(in Input) string {
-		const missing = "no node removed an instance for want of beats, " +
-			"nor gave up a connection for want of a sign of life"
+		const missing = "no node expired a silent instance or connection"
 		return noEvent(in, missing, func(e run.NodeEvent) bool {
 			return e.Name == run.EventInstanceExpired || e.Name == run.EventClientExpired
 		})
@@ -236,7 +234,7 @@ func Conditions() []Condition { return slices.Sorted(maps.Keys(conditions)) }
 func missed(condition Condition, in Input) string {
 	judge, known := conditions[condition]
 	if !known {
-		return fmt.Sprintf("this build knows only %v", Conditions())
+		return fmt.Sprintf("unknown condition; this build supports %v", Conditions())
 	}
 	return judge(in)
 }

@@ -7,7 +7,7 @@ import (
 	"muster/model/run"
 )
 
-// busy has so many persistent writes and linearizable reads each succeed, and claims to test them.
+// busy returns a story that claims to test persistent writes and linearizable reads, with that many successes of each.
 func busy(each int) *story {
 	s := persistentStory()
 	for i := range each {
@@ -45,13 +45,13 @@ func TestExercised(t *testing.T) {
 	differing.ephemeral = true
 	differing.observes("n1", 1, 9, a).observes("n2", 1, 9)
 	differing.observes("n1", 95, 99)
-	alike := busy(50).sometimes(ViewsDiffered)
-	alike.ephemeral = true
-	alike.observes("n1", 1, 9, a).observes("n2", 1, 9, a).observes("n1", 95, 99, a)
+	identical := busy(50).sometimes(ViewsDiffered)
+	identical.ephemeral = true
+	identical.observes("n1", 1, 9, a).observes("n2", 1, 9, a).observes("n1", 95, 99, a)
 	leaderOf := func(s *story, node string, t float64) *story {
 		return s.logs(t, node, run.EventRaftState, map[string]any{"state": "leader", "term": 2.0})
 	}
-	tell(t, Exercised, []chapter{
+	checkChapters(t, Exercised, []chapter{
 		{"enough", busy(50), Holds, "100 operations succeeded"},
 		{"too few operations", busy(49), Undecided, "98 operations succeeded, fewer than 100"},
 		{"too few of a kind", busy(60).claiming(Expiry), Undecided,
@@ -68,41 +68,42 @@ func TestExercised(t *testing.T) {
 					"this stage cannot strike it: all processes of a host share its clock").fault("isolate", 3, 4)),
 			Holds, "1 fault had an effect"},
 		{"a stage could strike no fault", on("live", skippedFor(busy(50).fault("clock-jump", 1, 2),
-			"this stage cannot strike it: all processes of a host share its clock")), Undecided, "none of the faults"},
+			"this stage cannot strike it: all processes of a host share its clock")),
+			Undecided, "none of the scenario's faults"},
 		{"the simulated stage can strike any", on("simulated",
 			skippedFor(busy(50).fault("clock-jump", 1, 2), "this stage cannot strike it: it does not know it")),
-			Undecided, "clock-jump n1 at 1.000 s was not struck: this stage cannot strike it"},
+			Undecided, "clock-jump n1 at 1.000 s was not injected: this stage cannot strike it"},
 		{"nobody played the role",
 			on("simulated", skippedFor(busy(50).fault("isolate", 1, 2), "no node says that it leads")),
-			Undecided, "isolate n1 at 1.000 s was not struck: no node says that it leads"},
+			Undecided, "isolate n1 at 1.000 s was not injected: no node says that it leads"},
 		{"nobody played the role, live", on("live",
-			skippedFor(busy(50).fault("isolate", 1, 2), "no node says that it leads")), Undecided, "was not struck"},
+			skippedFor(busy(50).fault("isolate", 1, 2), "no node says that it leads")), Undecided, "was not injected"},
 		{"there was nothing to heal", on("simulated",
 			skippedFor(busy(50).fault("heal", 1, 2), "the network does not suffer from anything")), Holds, "0 faults"},
 		{"observers to the end", busy(50).observes("n1", 0, 92, a), Holds, ""},
 		{"the workload hung", busy(50).observes("n1", 0, 34, a), Undecided,
-			"fell silent at 33.510 s, though the run went on to 100.000 s"},
+			"fell silent at 33.510 s, although the run continued until 100.000 s"},
 		{"the run was interrupted", interrupted, Undecided, "n2 ended with status 2"},
 		{"the leader changed", leaderOf(leaderOf(busy(50).sometimes(LeaderChanged), "n1", 1), "n2", 2),
-			Holds, "1 condition came up"},
+			Holds, "1 condition occurred"},
 		{"the leader was elected again", leaderOf(leaderOf(busy(50).sometimes(LeaderChanged), "n1", 1), "n1", 2),
-			Undecided, "1 node logged that it led"},
+			Undecided, "1 node logged becoming leader"},
 		{"a write was refused",
 			busy(50).sometimes(WriteRefused).writes("c1", model.Register, a, 8, 9, model.Fail), Holds, ""},
 		{"a write was left open", busy(50).sometimes(WriteRefused).mayRegister("c1", a, 8), Holds, ""},
-		{"no write was refused", busy(50).sometimes(WriteRefused), Undecided, "write-refused did not come up"},
+		{"no write was refused", busy(50).sometimes(WriteRefused), Undecided, "write-refused did not occur"},
 		{"a member was down", busy(50).sometimes(MemberDown).
 			logs(1, "n1", run.EventMemberState, map[string]any{"state": "DOWN"}), Holds, ""},
 		{"a member was only suspicious", busy(50).sometimes(MemberDown).
 			logs(1, "n1", run.EventMemberState, map[string]any{"state": "SUSPICIOUS"}), Undecided, "DOWN"},
 		{"an instance expired",
 			busy(50).sometimes(InstanceExpired).logs(1, "n1", run.EventInstanceExpired, nil), Holds, ""},
-		{"no instance expired", busy(50).sometimes(InstanceExpired), Undecided, "for want of beats"},
+		{"no instance expired", busy(50).sometimes(InstanceExpired), Undecided, "no node expired a silent instance"},
 		{"a snapshot was loaded",
 			busy(50).sometimes(SnapshotLoaded).logs(1, "n1", run.EventDistroLoaded, nil), Holds, ""},
 		{"no snapshot was loaded", busy(50).sometimes(SnapshotLoaded), Undecided, "snapshot"},
 		{"views differed", differing, Holds, ""},
-		{"views did not differ", alike, Undecided, "views-differed did not come up"},
-		{"an unknown condition", busy(50).sometimes("moon-full"), Undecided, "this build knows only"},
+		{"views did not differ", identical, Undecided, "views-differed did not occur"},
+		{"an unknown condition", busy(50).sometimes("moon-full"), Undecided, "unknown condition; this build supports"},
 	})
 }

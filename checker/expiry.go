@@ -21,8 +21,8 @@ import (
 //
 // If both limits are equal, instances are removed without turning unhealthy, like those tied to a connection.
 //
-// Periods without connectivity and the recovery after them are not judged, because beats may not reach the responsible
-// node. Clock faults are no excuse.
+// Periods without connectivity and the recovery after them are not judged, because heartbeats may not reach the
+// responsible node. Clock faults are no excuse.
 func expiry(_ context.Context, in Input) Verdict {
 	e := newExpiries(in)
 	excused := newExcuses(in, "instance", e.unreplicatedSigns(), e.memoryOnly(), e.protectThreshold())
@@ -32,16 +32,17 @@ func expiry(_ context.Context, in Input) Verdict {
 func judgeExpiry(in Input, e expiries, excused *excuses[mistimed]) Verdict {
 	atOnce := in.Bounds.UnhealthyAfter == in.Bounds.RemovedAfter
 	verdict := Verdict{Property: Expiry, Guarantee: fmt.Sprintf(
-		"A silent client's instance turns unhealthy %s and is removed %s after its last beat, "+
-			"at most %s later and never earlier.",
+		"A silent client's instance turns unhealthy %s after its last heartbeat and is removed %s after it. Each may "+
+			"happen up to %s late, but never early.",
 		bound(in.Bounds.UnhealthyAfter), bound(in.Bounds.RemovedAfter), bound(in.Bounds.ExpirySlack))}
 	if atOnce {
 		verdict.Guarantee = fmt.Sprintf(
-			"A silent client's instance is removed %s after its last sign of life, at most %s later and never earlier.",
+			"A silent client's instance is removed %s after its last sign of life. This may happen up to %s late, "+
+				"but never early.",
 			bound(in.Bounds.RemovedAfter), bound(in.Bounds.ExpirySlack))
 	}
-	verdict.Guarantee += fmt.Sprintf(" Faults other than those of clocks, and the %s after them, are not judged; "+
-		"the deadlines then count from zero.", bound(in.Bounds.Converge))
+	verdict.Guarantee += fmt.Sprintf(" Lists are not judged during a fault, except a clock fault, or for %s "+
+		"afterwards; the deadlines then restart.", bound(in.Bounds.Converge))
 	early, wrong := 0, wrongViews{verdict: &verdict}
 	unhealthy, removed := map[silence]bool{}, map[silence]bool{}
 	for _, id := range e.ids {
@@ -75,27 +76,28 @@ func judgeExpiry(in Input, e expiries, excused *excuses[mistimed]) Verdict {
 	}
 	switch {
 	case wrong.lists > 0:
-		return verdict.violated("%s too early, %s too late", counted(early, "list"), counted(wrong.lists-early, "list"))
+		return verdict.violated("instances expired too early in %s and too late in "+
+			"%s", counted(early, "list"), counted(wrong.lists-early, "list"))
 	case len(unhealthy)+len(removed) == 0 && len(excused.counts) > 0:
 		return verdict.undecided("no instance was seen to expire in time")
 	case len(unhealthy)+len(removed) == 0:
 		return verdict.undecided(
-			"no client was silent for over %s while nodes could reach each other: there was nothing to expire",
+			"no client was silent for more than %s while nodes could reach each other, so nothing had to expire",
 			in.Bounds.UnhealthyAfter+in.Bounds.ExpirySlack)
 	case len(removed) == 0:
 		return verdict.undecided(
-			"%s unhealthy in time, but nothing was seen of any later than %s after the last beat, "+
-				"when the instance must be gone",
+			"%s turned the instance unhealthy in time, but none was observed past %s after the last heartbeat, when "+
+				"the instance must be gone",
 			counted(len(unhealthy), "silence"), in.Bounds.RemovedAfter+in.Bounds.ExpirySlack)
 	case len(unhealthy) == 0 && !atOnce:
 		return verdict.undecided(
-			"%s ended by removal in time, but none was seen before, when the instance must have turned unhealthy",
+			"%s ended in a timely removal, but none was observed earlier, when the instance must be unhealthy",
 			counted(len(removed), "silence"))
 	}
 	if atOnce {
-		return verdict.holds("%s ended by removal in time, none early", counted(len(removed), "silence"))
+		return verdict.holds("%s ended in a timely removal, none early", counted(len(removed), "silence"))
 	}
-	return verdict.holds("%s unhealthy in time, %s ended by removal in time, none early",
+	return verdict.holds("%s turned the instance unhealthy in time, %s ended in a timely removal, none early",
 		counted(len(unhealthy), "silence"), counted(len(removed), "silence"))
 }
 
@@ -105,7 +107,7 @@ const clockTolerance = 50
 // soonest returns the least true time in which a node's clock may measure limit.
 func soonest(limit time.Duration) time.Duration { return limit - limit/clockTolerance }
 
-// expiries holds the beating and silent periods of ephemeral instances, and the observers' views.
+// expiries holds the live and silent periods of ephemeral instances, and the observers' views.
 type expiries struct {
 	bounds   Bounds
 	times    times
@@ -116,11 +118,11 @@ type expiries struct {
 	silences map[instanceID][]silence
 }
 
-// life is a period in which an instance was certainly beating.
+// life is a period in which an instance's heartbeats were certainly arriving.
 type life struct {
 	// From since on, the instance must be healthy until healthyUntil and listed until listedUntil.
 	since, healthyUntil, listedUntil time.Duration
-	// lastBeat is its last sign of life.
+	// lastBeat is its last sign of life: a heartbeat or a registration.
 	lastBeat action
 }
 
@@ -241,10 +243,10 @@ func (e expiries) early(id instanceID, v view) mistimed {
 			continue
 		}
 		m.early = true
-		m.why = fmt.Sprintf("at %s, though it was heard of so lately that this must not be before %s",
+		m.why = fmt.Sprintf("at %s, although its last heartbeat rules that out until %s",
 			seconds(v.answered), seconds(limit))
 		if l.lastBeat.invoked > v.asked {
-			m.why = fmt.Sprintf("at %s, though its beats were acknowledged from %s to %s",
+			m.why = fmt.Sprintf("at %s, although its heartbeats were acknowledged from %s to %s",
 				seconds(v.answered), seconds(l.since-e.bounds.Sync), seconds(l.lastBeat.returned))
 		}
 		actions := e.actions[id]
@@ -276,12 +278,13 @@ func (e expiries) late(id instanceID, v view) (s silence, gone bool, why string)
 		unhealthy := since + e.bounds.UnhealthyAfter + e.bounds.ExpirySlack
 		switch {
 		case v.asked > removed && listed:
-			return s, true, fmt.Sprintf("at %s, though it was last heard of at %s and must be gone by %s",
+			return s, true, fmt.Sprintf("at %s, although its last sign of life was at %s and it must be gone by %s",
 				seconds(v.answered), seconds(s.answered), seconds(removed))
 		case v.asked > removed:
 			return s, true, ""
 		case v.asked > unhealthy && listed && instance.Healthy:
-			return s, false, fmt.Sprintf("at %s, though it was last heard of at %s and must be unhealthy by %s",
+			return s, false, fmt.Sprintf("at %s, although its last sign of life was at %s and it must be unhealthy "+
+				"by %s",
 				seconds(v.answered), seconds(s.answered), seconds(unhealthy))
 		case v.asked > unhealthy:
 			return s, !listed, ""
@@ -293,7 +296,8 @@ func (e expiries) late(id instanceID, v view) (s silence, gone bool, why string)
 // unreplicatedSigns is the rule of UnreplicatedWrite for signs of life. A single one that had time to spread keeps the
 // instance alive.
 func (e expiries) unreplicatedSigns() excuse[mistimed] {
-	when := "each sign of life that rules it out may have died with a node before it was replicated"
+	when := "every heartbeat or registration that contradicts it may have been lost with a node before it was " +
+		"replicated"
 	return excuse[mistimed]{UnreplicatedWrite, when, func(m mistimed) bool {
 		return len(m.signs) > 0 && !slices.ContainsFunc(m.signs, func(sign action) bool {
 			at, died := e.times.diedBeforeSpread(sign, e.bounds)
@@ -311,14 +315,14 @@ func (e expiries) memoryOnly() excuse[mistimed] {
 
 // protectThreshold is the rule of ProtectThreshold.
 func (e expiries) protectThreshold() excuse[mistimed] {
-	when := "it shows a silent instance as healthy while no other of the service is known to be healthy"
+	when := "it shows a silent instance as healthy while no other instance of the service is known to be healthy"
 	return excuse[mistimed]{ProtectThreshold, when, func(m mistimed) bool {
 		return m.stillHealthy && !e.unprotected(m.id, m.list)
 	}}
 }
 
 // unprotected reports whether a view shows true health. Nacos's protect threshold lists all instances as healthy when
-// too few are; at 0 it does so when none is. So another instance of the service must certainly be beating.
+// too few are; at 0 it does so when none is. So another instance of the service must certainly be alive.
 func (e expiries) unprotected(id instanceID, v view) bool {
 	for _, instance := range v.listed {
 		other := instanceID{id.service, instance.Key()}
@@ -334,8 +338,8 @@ func (e expiries) unprotected(id instanceID, v view) bool {
 	return false
 }
 
-// expiryTime is the time from the last answered beat until a node was seen to list an instance as unhealthy, and to
-// drop it. 0 means not observed.
+// expiryTime is the time from the last answered heartbeat until a node was seen to list an instance as unhealthy, and
+// to drop it. 0 means not observed.
 type expiryTime struct {
 	silence   silence
 	node      string

@@ -19,7 +19,7 @@ type Figures struct {
 	Format int `json:"format"`
 	// Operations has an entry for each kind that occurred, in the order of Kinds.
 	Operations []OperationFigures `json:"operations,omitempty"`
-	// Failovers has an entry for each strike on the leader after which another node was elected.
+	// Failovers has an entry for each fault on the leader after which another node was elected.
 	Failovers []Failover `json:"failovers,omitempty"`
 	// Convergence is the time from the last fault until all nodes listed the same ephemeral instances. It is nil
 	// without a fault, or if convergence was not observed.
@@ -30,9 +30,9 @@ type Figures struct {
 	Cuts []CutFigures `json:"cuts,omitempty"`
 	// Silent are the nodes that answered nobody for a second or more.
 	Silent []NodeUnavailability `json:"silent_nodes,omitempty"`
-	// Missing are the nodes that did not list every living instance, the longest first.
+	// Missing are the nodes that failed to list a live instance, longest absence first.
 	Missing []MissingFigures `json:"missing_instances,omitempty"`
-	// Living is how many instances were looked for.
+	// Living is the number of live instances that were checked.
 	Living int `json:"living_instances_count,omitempty"`
 }
 
@@ -82,20 +82,20 @@ type NodeUnavailability struct {
 	Unavailability
 }
 
-// Failover is what a strike on the leader cost.
+// Failover is the time that recovery from a fault on the leader took.
 type Failover struct {
-	// At is when the strike hit, Text what it was.
+	// At is when the fault was injected. Text describes it.
 	At   float64 `json:"at_ms"`
 	Text string  `json:"text"`
-	// Elected is the time from the strike until another node logged that it is leader.
+	// Elected is the time from the fault until another node logged that it is leader.
 	Elected float64 `json:"elected_ms"`
-	// Write is the time from the strike until the answer of the first acknowledged persistent write that was invoked
-	// after it; absent if there was none.
+	// Write is the time from the fault until the first persistent write invoked after it was acknowledged. It is nil if
+	// there was none.
 	Write *float64 `json:"write_ms,omitempty"`
 }
 
-// ExpiryFigures hold the time from the last answered beat until a node was seen to list an instance as unhealthy, and
-// to drop it. A time that was not observed is nil.
+// ExpiryFigures hold the time from the last answered heartbeat until a node was seen to list an instance as unhealthy,
+// and to drop it. A time that was not observed is nil.
 type ExpiryFigures struct {
 	Node      string   `json:"node"`
 	Service   string   `json:"service"`
@@ -218,7 +218,7 @@ func unavailability(operations []*model.Operation) Unavailability {
 	return all
 }
 
-// failovers measures what strikes on the leader cost.
+// failovers measures the recovery from each fault on the leader.
 func failovers(in Input) []Failover {
 	elections := leaderEvents(in.Events)
 	var found []Failover
@@ -248,7 +248,7 @@ func failovers(in Input) []Failover {
 	return found
 }
 
-// firstWrite returns the time from a strike until a persistent write invoked after it was acknowledged, or nil.
+// firstWrite returns the time from a fault until a persistent write invoked after it was acknowledged, or nil.
 func firstWrite(in Input, strike time.Duration) *float64 {
 	first := never
 	for _, o := range in.operations() {

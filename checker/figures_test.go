@@ -100,7 +100,7 @@ func TestFailovers(t *testing.T) {
 	a := instance(1, "1")
 	s := persistentStory().
 		logs(1, "n1", run.EventRaftState, leads).
-		registers("c1", a, 9.9, 10.3). // invoked before the strike
+		registers("c1", a, 9.9, 10.3). // invoked before the fault
 		fault("isolate", 10, 40).
 		writes("c1", model.Register, a, 11, 14, model.Unknown).
 		logs(15.5, "n2", run.EventRaftState, leads).
@@ -134,7 +134,7 @@ func TestConvergenceAndExpiryFigures(t *testing.T) {
 	require.Nil(t, Measure(ephemeralStory(50).allObserve(0, 50, a).input()).Convergence, "no fault to converge after")
 	apart := ephemeralStory(100).fault("isolate", 10, 40).observes("n1", 0, 100, a).
 		observes("n2", 0, 100, a).observes("n3", 0, 100)
-	require.Nil(t, Measure(apart.input()).Convergence, "views never became alike")
+	require.Nil(t, Measure(apart.input()).Convergence, "views never became identical")
 }
 
 // TestFiguresAreStable holds the names in figures.json, which baselines and reports rely on.

@@ -85,7 +85,7 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 		return in, nil, err
 	}
 	if want, have := in.Run.HistoryRecords, len(in.History.Records); want != 0 && have != want {
-		return in, nil, fmt.Errorf("%s is damaged: it holds %d of the run's %d records",
+		return in, nil, fmt.Errorf("%s is damaged: it contains %d of the run's %d records",
 			folder.Path(run.HistoryFile), have, want)
 	}
 	if in.Events, err = folder.NodeEvents(); err != nil {
@@ -94,7 +94,8 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 	var judgement Judgement
 	if len(in.Run.Details) > 0 {
 		if err := json.Unmarshal(in.Run.Details, &judgement); err != nil {
-			return in, nil, fmt.Errorf("%s: details: want bounds and sometimes, as a scenario has them: %w",
+			return in, nil, fmt.Errorf("%s: details must be a scenario with valid \"bounds\" and \"sometimes\" "+
+				"fields: %w",
 				folder.Path(run.RunFile), err)
 		}
 	}

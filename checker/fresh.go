@@ -15,10 +15,10 @@ import (
 //
 //	put a  [---]  revision 7
 //	put b         [---]  revision 8
-//	get                         [--]  revision 7: from the past, if b was acknowledged longer ago than the bound
+//	get                         [--]  revision 7: stale, if b was acknowledged longer ago than the bound
 func fresh(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Fresh, Guarantee: fmt.Sprintf(
-		"A read shows no past: whoever reads a key finds what was acknowledged %s before, or something newer.",
+		"Reads are not stale: a read of a key returns the last write acknowledged at least %s earlier, or a newer one.",
 		bound(in.Bounds.Sync))}
 	log := writeLogOf(in, model.Get)
 	writes := map[string][]*storeWrite{} // acknowledged, by key
@@ -55,22 +55,23 @@ func fresh(_ context.Context, in Input) Verdict {
 		verdict.Evidence = append(verdict.Evidence, Evidence{
 			T: read.Completed.T, Client: read.Invoked.Client, Op: read.Invoked.Op, Node: read.Completed.Node,
 			Text: fmt.Sprintf(
-				"%s read %s at %s and got revision %d, though %s was acknowledged to %s at %s, %s before",
+				"%s read %s at %s and got revision %d, although %s was acknowledged to %s at %s, %s earlier",
 				read.Invoked.Client, key, seconds(read.Completed.T), read.Completed.Data.Revision,
 				what, missed.Invoked.Client, seconds(missed.Completed.T), seconds(behind)),
 		})
 	}
 	switch {
 	case stale > 0:
-		return verdict.violated("%d of %d reads show the past, up to %s old", stale, reads, seconds(longest))
+		return verdict.violated("%d of %d reads show the past: they are stale by up to "+
+			"%s", stale, reads, seconds(longest))
 	case len(invented) > 0:
 		verdict.Evidence = invented
 		return verdict.violated("%d of %d reads differ from what was written", len(invented), reads)
 	case reads == 0 || len(writes) == 0:
-		return verdict.undecided("%s and writes to %s: there is nothing to compare",
+		return verdict.undecided("the run has %s and writes to %s, so there is nothing to compare",
 			counted(reads, "read"), counted(len(writes), "key"))
 	}
-	return verdict.holds("%s of %s, none from the past", counted(reads, "read"), counted(len(writes), "key"))
+	return verdict.holds("%s of %s, none stale", counted(reads, "read"), counted(len(writes), "key"))
 }
 
 // missedWrite returns the latest write that a read should have shown and did not; nil if it shows that or a newer one.
@@ -95,7 +96,7 @@ func missedWrite(read *model.Operation, writes []*storeWrite, log *writeLog, bou
 	return nil
 }
 
-// mayBeDeleted reports whether a delete may have followed an acknowledged write by a time.
+// mayBeDeleted reports whether a delete invoked no later than by may have followed an acknowledged write.
 func mayBeDeleted(write *storeWrite, log *writeLog, by time.Duration) bool {
 	for _, d := range slices.Backward(log.deletes[write.Key]) {
 		if d.Invoked.T <= by && d.mayFollow(write.Operation) {

@@ -27,10 +27,8 @@ func ghost(_ context.Context, in Input) Verdict {
 
 func judgeGhosts(in Input, times times, excused *excuses[undone]) Verdict {
 	verdict := Verdict{Property: NoGhost, Guarantee: fmt.Sprintf(
-		"No node lists an ephemeral instance %s after its deregistration was acknowledged, "+
-			"or %s after its client's last sign of life, "+
-			"except while a fault is in force and %s after it. "+
-			"After that recovery a silence counts from zero.",
+		"No node lists an ephemeral instance %s after its deregistration was acknowledged, or %s after its client's "+
+			"last sign of life, except during a fault and for %s afterwards. The silence timer then restarts.",
 		bound(in.Bounds.Sync), bound(in.Bounds.RemovedAfter+in.Bounds.ExpirySlack), bound(in.Bounds.Converge))}
 	ephemeral := in.record(true)
 	observed := ephemeral.observed()
@@ -83,10 +81,10 @@ func judgeGhosts(in Input, times times, excused *excuses[undone]) Verdict {
 	}
 	switch {
 	case ghosts.lists > 0:
-		return verdict.violated("an instance that should be gone is in %s", counted(ghosts.lists, "list"))
+		return verdict.violated("an instance that should be gone appears in %s", counted(ghosts.lists, "list"))
 	case len(judged) == 0:
 		return verdict.undecided(
-			"no instance was deregistered or silent for long enough to be gone before the end at %s",
+			"no instance was deregistered or silent long enough to be gone before the run ended at %s",
 			seconds(times.end))
 	}
 	return verdict.holds("%s gone from every list", counted(len(judged), "deregistered or silent instance"))
@@ -123,7 +121,7 @@ func absencesOf(actions []action, t times, bounds Bounds) absences {
 		if a.call != model.Deregister || !a.acknowledged() {
 			continue
 		}
-		// A beat does not register: it can only keep a copy alive.
+		// A heartbeat does not register: it can only keep a copy alive.
 		for revives < len(actions) &&
 			(actions[revives].call != model.Register || actions[revives].effective() < a.invoked) {
 			revives++
@@ -147,7 +145,7 @@ func (all absences) expired(v view) bool {
 	return v.asked > last+all.bounds.RemovedAfter+all.bounds.ExpirySlack
 }
 
-// deregistrations returns those that a view must reflect.
+// deregistrations returns the deregistrations that a view must reflect.
 func (all absences) deregistrations(v view) (offs []deregistered) {
 	first := sort.Search(len(all.offs), func(i int) bool { return all.offs[i].revived > v.answered })
 	for i := first; i < len(all.offs) && all.offs[i].invoked < v.asked; i++ {
@@ -162,7 +160,7 @@ func (all absences) deregistrations(v view) (offs []deregistered) {
 func (all absences) why(v view, off *deregistered) string {
 	switch {
 	case !heardBefore(all.actions, v.answered):
-		return "nobody had registered it yet"
+		return "no client had registered it yet"
 	case off == nil:
 		return signText(all.actions, v.asked)
 	}

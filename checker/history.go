@@ -129,7 +129,7 @@ type record struct {
 	selections []view
 }
 
-// acknowledgedWrites counts the acknowledged actions other than beats.
+// acknowledgedWrites counts the acknowledged actions other than heartbeats.
 func (r record) acknowledgedWrites() (n int) {
 	for _, a := range r.actions {
 		if a.acknowledged() && a.call != model.Beat {

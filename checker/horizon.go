@@ -16,7 +16,7 @@ type listHorizon struct {
 }
 
 // applyGrace is how long a node's lists may show a write and lack an earlier one. Nacos updates its index of a service
-// apart from the instances, and caches lists for half a second.
+// separately from the instances, and caches lists for half a second.
 const applyGrace = time.Second
 
 // horizons computes the horizon of each list, as the latest of three:
@@ -30,10 +30,10 @@ const applyGrace = time.Second
 // itself must show the later write, because NATS answers from any replica. So must an earlier list of the same process,
 // because a ZooKeeper list takes several reads, and a node may load its snapshot piece by piece.
 type horizons struct {
-	times   times
-	sync    time.Duration
-	strikes []run.Strike
-	shown   map[place]*progress
+	times  times
+	sync   time.Duration
+	faults []run.Strike
+	shown  map[place]*progress
 }
 
 // progress follows the newest write that a node has shown of a service since its last fault or restart.
@@ -49,10 +49,10 @@ type progress struct {
 type shownWrite struct{ answered, invoked time.Duration }
 
 func newHorizons(in Input, t times) horizons {
-	strikes := slices.DeleteFunc(slices.Clone(in.Plan.Strikes), func(s run.Strike) bool {
+	faults := slices.DeleteFunc(slices.Clone(in.Plan.Strikes), func(s run.Strike) bool {
 		return s.Skipped != "" || s.Kind.Family() == run.NetworkFamily
 	})
-	return horizons{t, in.Bounds.Sync, strikes, map[place]*progress{}}
+	return horizons{t, in.Bounds.Sync, faults, map[place]*progress{}}
 }
 
 // next returns the horizon of a view that shows a write invoked at newest. Views must come in the order of their
@@ -72,7 +72,7 @@ func (h horizons) next(v view, newest time.Duration) listHorizon {
 func (h horizons) shownBefore(v view, newest time.Duration) time.Duration {
 	at := place{v.service, v.node}
 	p := h.shown[at]
-	if p == nil || slices.ContainsFunc(h.strikes, func(s run.Strike) bool {
+	if p == nil || slices.ContainsFunc(h.faults, func(s run.Strike) bool {
 		return p.asked <= s.At && s.At <= v.answered && slices.Contains(s.Machines, v.node)
 	}) {
 		p = &progress{}
@@ -92,7 +92,7 @@ func (h horizons) shownBefore(v view, newest time.Duration) time.Duration {
 // member reports whether the node of a view belonged to the cluster then. Others get no writes.
 func (h horizons) member(v view) bool {
 	member := true
-	for _, s := range h.strikes {
+	for _, s := range h.faults {
 		at := slices.Index(s.Machines, v.node)
 		if at < 0 || s.Kind.Family() != run.MembershipFamily {
 			continue

@@ -26,8 +26,8 @@ const (
 )
 
 // hour returns a run of an hour as a scenario's load leaves it, on a registry that does everything right: clients that
-// write, read and beat, each of the ephemeral ones silent for a minute once, and an observer at each of three nodes. A
-// node is cut off twice.
+// write, read and heartbeat, each of the ephemeral ones silent for a minute once, and an observer at each of three
+// nodes. A node is cut off twice.
 func hour(random *rand.Rand) Input {
 	s := newStory("", true, 3600).fault(run.KindIsolate, 1000, 1030).fault(run.KindIsolate, 2000, 2030)
 	h := &hourOf{

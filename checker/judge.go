@@ -41,7 +41,7 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 		}
 		verdict := check(ctx, checker, in)
 		if in.Run.Interrupted != "" && verdict.Outcome == Holds {
-			verdict = verdict.undecided("the run was interrupted: as far as it got, %s", verdict.Reason)
+			verdict = verdict.undecided("the run was interrupted; until then, %s", verdict.Reason)
 		}
 		verdict.Expected = outcome
 		verdicts = append(verdicts, verdict)
@@ -50,7 +50,7 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 		if !known[property] {
 			verdict := Verdict{Property: property, Expected: expected[property]}
 			verdicts = append(verdicts,
-				verdict.undecided("no checker judges this property: this build knows %v", Properties))
+				verdict.undecided("unknown property; this build supports %v", Properties))
 		}
 	}
 	return verdicts

@@ -35,7 +35,7 @@ func TestJudgeRunsWhatIsExpected(t *testing.T) {
 	require.True(t, verdicts[0].AsExpected())
 	require.False(t, verdicts[1].AsExpected(), "two operations are too few")
 	require.Equal(t, Undecided, verdicts[2].Outcome)
-	require.Contains(t, verdicts[2].Reason, "no checker judges this property")
+	require.Contains(t, verdicts[2].Reason, "unknown property")
 	require.Empty(t, Judge(context.Background(), s.input(), nil), "nothing expected, nothing judged")
 }
 
@@ -93,7 +93,7 @@ func TestJudgeSurvivesAPanickingChecker(t *testing.T) {
 	require.Contains(t, verdict.Reason, "index out of range")
 }
 
-func TestVerdictsAreCutShort(t *testing.T) {
+func TestVerdictsAreTruncated(t *testing.T) {
 	s := persistentStory()
 	for number := range 30 {
 		s.registers("c1", instance(number+1, "1"), 1, 2)
@@ -133,7 +133,7 @@ func written(t *testing.T, s *story, details any) run.Folder {
 	return folder
 }
 
-// TestJudgeFolder judges a folder by what stands in it alone, twice alike.
+// TestJudgeFolder judges a folder from its contents alone, twice, with identical results.
 func TestJudgeFolder(t *testing.T) {
 	s := persistentStory().registers("c1", instance(1, "1"), 1, 2).lists("c2", 3, 4, instance(1, "1")).
 		reads("c2", "n3", model.ReadLocal, 5, 6)
@@ -152,7 +152,7 @@ func TestJudgeFolder(t *testing.T) {
 	for _, verdict := range verdicts {
 		require.True(t, verdict.AsExpected(), verdict)
 	}
-	require.Equal(t, "leader-changed did not come up: 0 nodes logged that it led", verdicts[2].Reason,
+	require.Equal(t, "leader-changed did not occur: 0 nodes logged becoming leader", verdicts[2].Reason,
 		"bounds, conditions and events come from the folder")
 	require.FileExists(t, folder.Path(verdicts[1].Evidence[0].File))
 
@@ -185,15 +185,15 @@ func TestFoldersThatCannotBeRead(t *testing.T) {
 	require.NoError(t, future.WriteFile(run.VerdictsFile, []byte(`{"format":99}`)))
 	require.NoError(t, future.WriteFile(run.FiguresFile, []byte(`{"format":99}`)))
 	_, err = ReadVerdicts(future)
-	require.ErrorContains(t, err, "format 99: this build reads formats 1 to 1")
+	require.ErrorContains(t, err, "format 99; this build reads formats 1 to 1")
 	_, err = ReadFigures(future)
-	require.ErrorContains(t, err, "format 99: this build reads formats 1 to 1")
+	require.ErrorContains(t, err, "format 99; this build reads formats 1 to 1")
 
 	cut := persistentStory().registers("c1", instance(1, "1"), 1, 2)
 	cut.in.Run.HistoryRecords = 3
 	_, _, err = JudgeFolder(context.Background(), written(t, cut, nil))
-	require.ErrorContains(t, err, "is damaged: it holds 2 of the run's 3 records")
+	require.ErrorContains(t, err, "is damaged: it contains 2 of the run's 3 records")
 
 	_, _, err = JudgeFolder(context.Background(), written(t, persistentStory(), map[string]any{"bounds": "tight"}))
-	require.ErrorContains(t, err, "want bounds and sometimes, as a scenario has them")
+	require.ErrorContains(t, err, `details must be a scenario with valid "bounds" and "sometimes" fields`)
 }

@@ -11,9 +11,9 @@ import (
 	"muster/model/run"
 )
 
-// kept judges whether a node keeps listing the instances whose beats it acknowledges. A takeover, a heal or another
-// node's return is no reason to drop one. Unlike other checkers it also applies during faults. Only a node that has
-// itself suffered a fault is not judged.
+// kept judges whether a node keeps listing the instances whose heartbeats it acknowledges. A takeover, a heal or
+// another node's return is no reason to drop one. Unlike other checkers it also applies during faults. Only a node that
+// has itself suffered a fault is not judged.
 //
 //	at one node:  beat      beat      beat        beat (acknowledged, each within UnhealthyAfter of the one before)
 //	              |<-- Converge -->|               |<- UnhealthyAfter ->|                 listed as healthy there
@@ -33,25 +33,25 @@ func wallClock(in Input, t times) excuse[view] {
 			set = append(set, t.periodOf(s))
 		}
 	}
-	when := fmt.Sprintf("a node's wall clock is set wrong, or was within the last %s", bound(t.converge))
+	when := fmt.Sprintf("a node's wall clock is wrong, or was wrong within the last %s", bound(t.converge))
 	return excuse[view]{WallClock, when, func(v view) bool { return !t.free(set, v.asked, v.answered) }}
 }
 
 func judgeKept(in Input, times times, excused *excuses[view]) Verdict {
 	verdict := Verdict{Property: Kept, Guarantee: fmt.Sprintf(
-		"A node lists an instance for %s after each beat that it acknowledged, and for %s as healthy, "+
-			"once it has acknowledged them for %s with no fault of its own; "+
-			"faults of other nodes and of links are no excuse.",
+		"A node lists an instance for %s after each heartbeat that it acknowledged, and as healthy for %s. This "+
+			"applies once the node has acknowledged heartbeats for %s without a fault of its own. Faults of "+
+			"other nodes and of links are no excuse.",
 		bound(in.Bounds.RemovedAfter), bound(in.Bounds.UnhealthyAfter), bound(in.Bounds.Converge))}
 	ephemeral := in.record(true)
 	actions, ids := ephemeral.byInstance()
 	views, services := byService(ephemeral.observed())
-	struck := strikesOn(in, times)
-	heard := map[place][]heardBeats{}
+	faulty := faultsByNode(in, times)
+	heard := map[place][]nodeHeartbeats{}
 	for _, id := range ids {
 		if !disabled(actions[id]) {
-			for node, beats := range beatsOf(actions[id], in.Bounds) {
-				heard[place{id.service, node}] = append(heard[place{id.service, node}], beats)
+			for node, heartbeats := range heartbeatsOf(actions[id], in.Bounds) {
+				heard[place{id.service, node}] = append(heard[place{id.service, node}], heartbeats)
 			}
 		}
 	}
@@ -60,14 +60,14 @@ func judgeKept(in Input, times times, excused *excuses[view]) Verdict {
 		for _, v := range views[service] {
 			for _, of := range heard[place{service, v.node}] {
 				id := of.id
-				b, beating := of.before(v)
-				if !beating || b.last-b.from < in.Bounds.Converge || struck.between(v.node, b.from, v.answered) {
+				b, alive := of.before(v)
+				if !alive || b.last-b.from < in.Bounds.Converge || faulty.between(v.node, b.from, v.answered) {
 					continue
 				}
 				silent := v.answered - b.last
 				instance, listed := v.find(id.key)
 				if !listed || !instance.Healthy && silent < soonest(in.Bounds.UnhealthyAfter) {
-					what := fmt.Sprintf("%s, of which it took a beat %s before",
+					what := fmt.Sprintf("%s, although it acknowledged a heartbeat for it %s earlier",
 						listsAs(id.key, look(v, id.key)), seconds(silent))
 					if tolerance := excused.find(v); tolerance != "" {
 						excused.count(excusedCase{tolerance: tolerance, id: id}, v.evidence(id, "%s", what))
@@ -81,39 +81,42 @@ func judgeKept(in Input, times times, excused *excuses[view]) Verdict {
 	}
 	switch {
 	case dropped.lists > 0:
-		return verdict.violated("an instance is missing or unhealthy at the node that takes its beats, in %s of %d",
+		return verdict.violated("an instance is missing or unhealthy at the node that acknowledges its heartbeats, "+
+			"in %s of %d",
 			counted(dropped.lists, "list"), looks)
 	case looks == 0:
-		return verdict.undecided("no node acknowledged an instance's beats for long enough")
+		return verdict.undecided("no node acknowledged an instance's heartbeats for long enough")
 	}
-	return verdict.holds("%s at nodes that take beats show the instance", counted(looks, "list"))
+	return verdict.holds("%s from nodes that acknowledge an instance's heartbeats show the "+
+		"instance", counted(looks, "list"))
 }
 
-// beats is an unbroken series of signs of life that one node acknowledged. The first was answered at from, and the
+// heartbeats is an unbroken series of signs of life that one node acknowledged. The first was answered at from, and the
 // latest was sent at last.
-type beats struct{ from, last time.Duration }
+type heartbeats struct{ from, last time.Duration }
 
-// heardBeats are the signs of life of one instance that one node acknowledged, and its deregistrations.
-type heardBeats struct {
+// nodeHeartbeats holds the signs of life of one instance that one node acknowledged, and its deregistrations.
+type nodeHeartbeats struct {
 	id      instanceID
 	actions []action
 	// returned[i] is when all of actions[:i+1] had returned. after[i] is the series at that point.
 	returned []time.Duration
-	after    []beats
+	after    []heartbeats
 	bounds   Bounds
 }
 
-// beatsOf returns what each node heard of an instance, up to the first deregistration with an unknown outcome.
-func beatsOf(actions []action, bounds Bounds) map[string]heardBeats {
-	at := map[string]heardBeats{}
+// heartbeatsOf returns what each node acknowledged for an instance, up to the first deregistration with an unknown
+// outcome.
+func heartbeatsOf(actions []action, bounds Bounds) map[string]nodeHeartbeats {
+	at := map[string]nodeHeartbeats{}
 	for _, a := range actions {
 		if signOfLife(a) && a.acknowledged() {
-			at[a.node] = heardBeats{id: a.id, bounds: bounds}
+			at[a.node] = nodeHeartbeats{id: a.id, bounds: bounds}
 		}
 	}
 	for node, heard := range at {
 		var last time.Duration
-		var b beats
+		var b heartbeats
 		for _, a := range actions {
 			if a.call != model.Deregister && !(signOfLife(a) && a.acknowledged() && a.node == node) {
 				continue
@@ -133,19 +136,19 @@ func beatsOf(actions []action, bounds Bounds) map[string]heardBeats {
 }
 
 // and returns the series after one more answered action.
-func (b beats) and(a action, bounds Bounds) beats {
+func (b heartbeats) and(a action, bounds Bounds) heartbeats {
 	switch {
 	case a.call == model.Deregister:
-		return beats{}
-	case b != beats{} && a.invoked-b.last < soonest(bounds.UnhealthyAfter):
-		return beats{b.from, a.invoked}
+		return heartbeats{}
+	case b != heartbeats{} && a.invoked-b.last < soonest(bounds.UnhealthyAfter):
+		return heartbeats{b.from, a.invoked}
 	}
-	return beats{a.returned, a.invoked}
+	return heartbeats{a.returned, a.invoked}
 }
 
-// before returns the series that the node had acknowledged when v was requested. beating is false if the instance may
+// before returns the series that the node had acknowledged when v was requested. alive is false if the instance may
 // have expired or been deregistered by the time of the answer.
-func (h heardBeats) before(v view) (b beats, beating bool) {
+func (h nodeHeartbeats) before(v view) (b heartbeats, alive bool) {
 	settled := sort.Search(len(h.returned), func(i int) bool { return h.returned[i] > v.asked })
 	if settled > 0 {
 		b = h.after[settled-1]
@@ -156,19 +159,19 @@ func (h heardBeats) before(v view) (b beats, beating bool) {
 		}
 		switch {
 		case a.call == model.Deregister && a.effective() > v.asked: // it may still come
-			return beats{}, false
+			return heartbeats{}, false
 		case a.returned <= v.asked:
 			b = b.and(a, h.bounds)
 		}
 	}
-	return b, b != beats{} && v.answered-b.last < soonest(h.bounds.RemovedAfter)
+	return b, b != heartbeats{} && v.answered-b.last < soonest(h.bounds.RemovedAfter)
 }
 
-// strikes holds, by node, the periods of its own faults and of the recovery after them.
-type strikes map[string][]span
+// nodeFaults holds, for each node, the periods of its own faults and of the recovery after them.
+type nodeFaults map[string][]span
 
-func strikesOn(in Input, t times) strikes {
-	on := strikes{}
+func faultsByNode(in Input, t times) nodeFaults {
+	on := nodeFaults{}
 	for _, s := range in.Plan.Strikes {
 		if family := s.Kind.Family(); s.Skipped != "" || family == run.NetworkFamily || family == run.ClockFamily {
 			continue
@@ -185,6 +188,6 @@ func strikesOn(in Input, t times) strikes {
 }
 
 // between reports whether one of a node's periods touches [from, to].
-func (on strikes) between(node string, from, to time.Duration) bool {
+func (on nodeFaults) between(node string, from, to time.Duration) bool {
 	return slices.ContainsFunc(on[node], func(period span) bool { return period.from <= to && from < period.to })
 }

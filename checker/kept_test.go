@@ -13,25 +13,26 @@ func TestKept(t *testing.T) {
 	beating := func(lasts float64) *story {
 		return ephemeralStory(lasts).registers("c1", a, 1, 1.1).beats("c1", a, 5, lasts)
 	}
-	// struck is a fault of a node.
-	struck := func(s *story, kind string) *story {
+	// withFault adds a fault of a node.
+	withFault := func(s *story, kind string) *story {
 		s.fault("isolate", 40, 50)
 		s.in.Plan.Strikes[0].Kind = run.Kind(kind)
 		return s
 	}
-	tell(t, Kept, []chapter{
+	checkChapters(t, Kept, []chapter{
 		{"its node lists it", beating(60).observes("n1", 30, 60, a), Holds, "60 lists"},
 		{"its node drops it", beating(60).observes("n1", 30, 40, a).observes("n1", 40, 41).observes("n1", 41, 60, a),
-			Violated, "n1 does not list 10.0.0.1:80#DEFAULT, of which it took a beat 5.010 s before"},
+			Violated,
+			"n1 does not list 10.0.0.1:80#DEFAULT, although it acknowledged a heartbeat for it 5.010 s earlier"},
 		{"its node calls it unhealthy", beating(60).observes("n1", 30, 60, sick(a)), Violated, "unhealthy"},
 		{"another node drops it", beating(60).observes("n1", 30, 60, a).observes("n2", 30, 60), Holds, "60 lists"},
-		{"a cut is no excuse", struck(beating(60), "isolate").observes("n1", 30, 45, a).observes("n1", 45, 60),
+		{"a cut is no excuse", withFault(beating(60), "isolate").observes("n1", 30, 45, a).observes("n1", 45, 60),
 			Violated, "n1 does not list"},
 		{"a crash is",
-			struck(beating(60), "crash").observes("n1", 30, 40, a).observes("n1", 45, 60), Holds, "20 lists"},
-		{"a wrong clock is not", struck(beating(60), "clock-jump").observes("n1", 30, 40, a).observes("n1", 45, 60),
+			withFault(beating(60), "crash").observes("n1", 30, 40, a).observes("n1", 45, 60), Holds, "20 lists"},
+		{"a wrong clock is not", withFault(beating(60), "clock-jump").observes("n1", 30, 40, a).observes("n1", 45, 60),
 			Violated, "n1 does not list"},
-		{"a node has not taken its beats for long", beating(15).observes("n1", 6, 15), Undecided, "no node"},
+		{"a node has not seen heartbeats for long", beating(15).observes("n1", 6, 15), Undecided, "no node"},
 		{"it fell silent: unhealthy after 15 s",
 			ephemeralStory(90).registers("c1", a, 1, 1.1).beats("c1", a, 5, 40).observes("n1", 40, 54, a).
 				observes("n1", 55, 69, sick(a)).observes("n1", 70, 90), Holds, ""},

@@ -21,8 +21,8 @@ import (
 func keys(ctx context.Context, in Input) Verdict {
 	verdict := Verdict{
 		Property: KeysLinearizable,
-		Guarantee: "Writes and reads of keys behave as if one machine did them one at a time, each between its " +
-			"invocation and its answer, in the order of their revisions.",
+		Guarantee: "Writes and reads of keys behave as if one machine executed them one at a time, in revision " +
+			"order, each between its invocation and its response.",
 	}
 	log := writeLogOf(in, model.Get, model.Range)
 	ops, reads := keyOpsOf(in, log)
@@ -47,27 +47,26 @@ func keys(ctx context.Context, in Input) Verdict {
 	of := fmt.Sprintf("%s on %s", counted(len(all), "operation"), counted(len(ops), "key"))
 	switch errors := revisionErrors(in, log); {
 	case len(wrong) > 0:
-		const reason = "of %s, those on %s have no order that one machine could have done them in"
+		const reason = "of %s, those on %s cannot be put in any valid sequential order"
 		return verdict.violated(reason, of, listOf(wrong))
 	case len(errors) > 0:
 		verdict.Evidence = errors
-		return verdict.violated("of %s, %d contradict the order of revisions", of, len(errors))
+		return verdict.violated("of %s, %d contradict the revision order", of, len(errors))
 	case reads == 0:
-		return verdict.undecided("no read of a key was answered: there is nothing to order")
+		return verdict.undecided("no read of a key was answered, so there is nothing to order")
 	case len(exhausted) > 0:
-		return verdict.undecided("of %s, those on %s have too many possible "+
-			"orders to try them all", of, listOf(exhausted))
+		return verdict.undecided("of %s, those on %s have too many possible orders to search", of, listOf(exhausted))
 	}
-	return verdict.holds("%s, %s among them, have an order that explains every read", of, counted(reads, "read"))
+	return verdict.holds("%s, including %s, have an order that explains every read", of, counted(reads, "read"))
 }
 
-// keyCondition is what an operation's answer says about its key just before.
+// keyCondition is what an operation's result implies about the value of its key just before the operation.
 type keyCondition int
 
 const (
 	anyValue   keyCondition = iota
 	equalValue              // the key had the operand: a read, a swap, a delete that found nothing
-	otherValue              // it had not: a failed compare, a delete that found its key
+	otherValue              // the key had another value: a failed compare, a delete that found its key
 )
 
 // keyOp is an operation on one key. The value of an absent key is "".
@@ -83,9 +82,9 @@ type keyOp struct {
 	unseen unseenWrites
 }
 
-// unseenWrites counts unanswered writes that no read shows. They matter only as the explanation of an absent key, a
-// failed compare or a delete that found a key, and any will do as well as another. So the search draws on them when it
-// must, and does not try their orders, which would double it for each.
+// unseenWrites counts unanswered writes that no read shows. They matter only to explain an absent key, a failed compare
+// or a delete that found a key, and for that they are interchangeable. So the search uses one up when it must, instead
+// of trying their orders, which would double its cost for each.
 type unseenWrites struct{ puts, deletes, all int }
 
 // keyOpsOf returns, by key, the operations that matter for linearizability. It also counts the reads.
@@ -158,7 +157,8 @@ func (t *keyOp) compare(needs keyCondition, log *writeLog) {
 	}
 }
 
-// addRange adds a range as a read of every key. It is one snapshot, so none of those precedes a write that it shows.
+// addRange adds a range as a read of every key. A range is one snapshot, so none of these reads can precede a write
+// that it shows.
 func addRange(ops map[string][]keyOp, o *model.Operation, log *writeLog) {
 	from, values := o.Invoked.T, map[string]string{}
 	for _, e := range o.Completed.Data.Entries {
@@ -210,7 +210,8 @@ type keyState struct {
 	used     unseenWrites
 }
 
-// meet reports whether the key can meet an operation's condition, with an unseen write if need be, and its state then.
+// meet reports whether the key can meet an operation's condition, using up an unseen write if necessary, and returns
+// the resulting state.
 func (s keyState) meet(t *keyOp) (keyState, bool) {
 	switch equal := !s.replaced && s.value == t.operand; {
 	case t.needs == anyValue, t.needs == equalValue && equal:
@@ -306,7 +307,7 @@ func unexplainedRead(ops []keyOp, b *budget) (Evidence, bool) {
 	t := answered[at]
 	return Evidence{
 		T: t.Completed.T, Client: t.Invoked.Client, Op: t.Invoked.Op, Node: t.Completed.Node,
-		Text: fmt.Sprintf("%s %s, %s: no order of all that was done until then explains it",
+		Text: fmt.Sprintf("%s %s, %s: no order of the operations up to then explains this",
 			t.Invoked.Client, t.describe(), between(t.Invoked.T, t.Completed.T)),
 	}, true
 }
@@ -315,15 +316,15 @@ func unexplainedRead(ops []keyOp, b *budget) (Evidence, bool) {
 func (t keyOp) describe() string {
 	switch call := t.Invoked.Call; {
 	case call == model.Get:
-		return fmt.Sprintf("read %q of %s", t.operand, t.key)
+		return fmt.Sprintf("read %q from %s", t.operand, t.key)
 	case call == model.Range:
-		return fmt.Sprintf("read %q of %s in a range", t.operand, t.key)
+		return fmt.Sprintf("read %q from %s in a range", t.operand, t.key)
 	case !t.writes:
-		return fmt.Sprintf("was told that %s is not at revision %d", t.key, *t.Invoked.Data.Expect)
+		return fmt.Sprintf("got the response that %s is not at revision %d", t.key, *t.Invoked.Data.Expect)
 	case call == model.Delete && t.needs == equalValue:
-		return fmt.Sprintf("was told that its delete of %s found nothing", t.key)
+		return fmt.Sprintf("got the response that its delete of %s found nothing", t.key)
 	case call == model.Delete && t.needs == otherValue:
-		return fmt.Sprintf("was told that its delete of %s found the key", t.key)
+		return fmt.Sprintf("got the response that its delete of %s found the key", t.key)
 	}
-	return fmt.Sprintf("was told that its %s is stored", describeWrite(t.Invoked))
+	return fmt.Sprintf("got an acknowledgement of its %s", describeWrite(t.Invoked))
 }

@@ -36,16 +36,16 @@ func TestKeysLinearizable(t *testing.T) {
 	for i := range 40 {
 		unanswered.writesStore(model.Put, strconv.Itoa(i), 5, 6, model.Unknown)
 	}
-	tell(t, KeysLinearizable, []chapter{
+	checkChapters(t, KeysLinearizable, []chapter{
 		// [a] [r]
 		{"what was written is read", put().shows(3, 4, "a"), Holds, "1 read"},
-		{"nothing is read", put().shows(3, 4), Violated, `c2 read "" of k`},
+		{"nothing is read", put().shows(3, 4), Violated, `c2 read "" from k`},
 		// [a] [b  ]
 		//      [r]
 		{"while a value is replaced, the old one is read", putAgain(9, model.OK).shows(4, 5, "a"), Holds, ""},
 		{"or the new one", putAgain(9, model.OK).shows(4, 5, "b"), Holds, ""},
 		{"but not the new one first", putAgain(9, model.OK).shows(4, 5, "b").shows(6, 7, "a"),
-			Violated, `c2 read "a" of k`},
+			Violated, `c2 read "a" from k`},
 		// [a] [b - -
 		//               [r]
 		{"a write without an answer comes late",
@@ -55,7 +55,7 @@ func TestKeysLinearizable(t *testing.T) {
 		{"a deleted key is read", put().writesStore(model.Delete, "", 3, 4, model.OK).shows(5, 6, "a"), Violated, ""},
 		{"a swap of what is there", swapped().shows(5, 6, "b"), Holds, ""},
 		{"two swaps of one", swapped().swaps("c", 5, 6, 7, 9, model.OK).shows(7, 8, "c"), Violated,
-			"its swap of c to k is stored"},
+			"acknowledgement of its swap of c to k"},
 		{"one of them refused", swapped().swaps("c", 5, 6, 7, 0, model.Fail).shows(7, 8, "b"), Holds, ""},
 		{"one without an answer", swapped().swaps("c", 5, 6, 7, 0, model.Unknown).shows(7, 8, "b"), Holds, ""},
 		{"many writes without an answer hide no old value", unanswered.shows(7, 8, "a"), Violated, `read "a"`},
@@ -95,11 +95,11 @@ func TestKeysWithRevisions(t *testing.T) {
 		crowded.writesStore(model.Put, strconv.Itoa(i), 5, 6, model.Unknown).
 			writesStore(model.Delete, "", 5, 6, model.Unknown)
 	}
-	tell(t, KeysLinearizable, []chapter{
+	checkChapters(t, KeysLinearizable, []chapter{
 		{"a later write has a higher revision", put().answers(model.Put, 5, j, kv.Data{Revision: 9}), Holds, ""},
 		{"or a lower one", put().answers(model.Put, 5, j, kv.Data{Revision: 6}), Violated, "showed revision 7"},
 		{"a concurrent write has a lower one", put().answers(model.Put, 1, j, kv.Data{Revision: 6}), Holds, ""},
-		{"or the same", put().answers(model.Put, 1, j, kv.Data{Revision: 7}), Violated, "is revision 7, like"},
+		{"or the same", put().answers(model.Put, 1, j, kv.Data{Revision: 7}), Violated, "is revision 7, the same as"},
 		{"a range is current", put().answers(model.Range, 5, kv.Data{}, kv.Data{Revision: 7, Entries: a}), Holds, ""},
 		{"a range is stale", put().answers(model.Range, 5, kv.Data{}, kv.Data{Revision: 6}), Violated, "in a range"},
 		{"a wrong compare fails", put().refuses(5, 0, mismatch), Holds, ""},

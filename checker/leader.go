@@ -7,10 +7,10 @@ import (
 	"muster/model/run"
 )
 
-// oneLeader judges Raft's election safety by what nodes log. Two leaders of one term can commit different entries under
-// the same index and term. Clients see that only if both take a write before they hear of each other.
+// oneLeader judges Raft's election safety from the nodes' logs. Two leaders of one term can commit different entries
+// under the same index and term. Clients see that only if both accept a write before they hear from each other.
 func oneLeader(_ context.Context, in Input) Verdict {
-	verdict := Verdict{Property: OneLeader, Guarantee: "No two nodes lead in the same term."}
+	verdict := Verdict{Property: OneLeader, Guarantee: "No two nodes are leader in the same term."}
 	elected := map[float64]run.NodeEvent{}
 	for _, event := range leaderEvents(in.Events) {
 		term := event.Number("term")
@@ -23,7 +23,7 @@ func oneLeader(_ context.Context, in Input) Verdict {
 		case first.Machine != event.Machine:
 			verdict.Evidence = append(verdict.Evidence, Evidence{
 				T: event.T, Node: event.Machine,
-				Text: fmt.Sprintf("%s leads in term %.0f, in which %s was elected at %s",
+				Text: fmt.Sprintf("%s became leader in term %.0f, in which %s was already elected at %s",
 					event.Machine, term, first.Machine, seconds(first.T)),
 			})
 		}
@@ -32,7 +32,7 @@ func oneLeader(_ context.Context, in Input) Verdict {
 	case len(verdict.Evidence) > 0:
 		return verdict.violated("a term had a second leader %s", counted(len(verdict.Evidence), "time"))
 	case len(elected) == 0:
-		return verdict.undecided("no node logged that it leads, and in which term")
+		return verdict.undecided("no node logged becoming leader with a term number")
 	}
 	return verdict.holds("%s with one leader each", counted(len(elected), "term"))
 }

@@ -11,9 +11,10 @@ func TestOneLeader(t *testing.T) {
 		return persistentStory().logs(1, "n1", run.EventRaftState, map[string]any{"state": "leader", "term": 2.0}).
 			logs(5, node, run.EventRaftState, map[string]any{"state": state, "term": term})
 	}
-	tell(t, OneLeader, []chapter{
+	checkChapters(t, OneLeader, []chapter{
 		{"another leads the next term", afterN1("n2", "leader", 3), Holds, "2 terms"},
-		{"another leads the same term", afterN1("n2", "leader", 2), Violated, "n2 leads in term 2, in which n1 was"},
+		{"another leads the same term", afterN1("n2", "leader", 2),
+			Violated, "n2 became leader in term 2, in which n1 was"},
 		{"another stands in it", afterN1("n2", "candidate", 2), Holds, "1 term"},
 		{"the leader says so again", afterN1("n1", "leader", 2), Holds, "1 term"},
 		{"nobody logs", persistentStory(), Undecided, "no node logged"},

@@ -20,8 +20,9 @@ import (
 // under way. The next timely one does. A new leader restarts every TTL, so keys must be gone only after a whole TTL
 // without faults. The end of a lease is atomic and final: all its keys go at once, and it is never renewed again.
 func leased(_ context.Context, in Input) Verdict {
-	verdict := Verdict{Property: Leased, Guarantee: fmt.Sprintf("A lease and its keys stay as long as it is renewed "+
-		"within its TTL, and are gone, together and for good, %s after it has run out.", bound(in.Bounds.Sync))}
+	verdict := Verdict{Property: Leased, Guarantee: fmt.Sprintf("A lease and its keys exist as long as the lease is "+
+		"renewed within its TTL. Within %s after it expires, all of them are removed, atomically and "+
+		"permanently.", bound(in.Bounds.Sync))}
 	leases, reads := leasesOf(in)
 	times := timesOf(in)
 	var kept, expired int
@@ -36,7 +37,7 @@ func leased(_ context.Context, in Input) Verdict {
 			}
 			reported[rule] = true
 		}
-		const promised = "though acknowledged renewals keep it until "
+		const promised = "although acknowledged renewals keep it alive until "
 		if l.refused != nil && l.refused.T < l.until {
 			complain(leaseDenied, l.refused, "is not found, %s", promised+seconds(l.until))
 		}
@@ -50,7 +51,7 @@ func leased(_ context.Context, in Input) Verdict {
 		}
 		ended := earlierRecord(l.emptied, l.refused)
 		if ended != nil && l.renewed != nil && ended.T < l.renewed.Invoked.T {
-			complain(leaseRevived, &l.renewed.Completed, "is renewed, though it had ended by %s", seconds(ended.T))
+			complain(leaseRevived, &l.renewed.Completed, "is renewed, although it had ended by %s", seconds(ended.T))
 		}
 		for _, read := range reads {
 			found, all := l.keysIn(read), len(l.grant.Invoked.Data.Entries)
@@ -61,10 +62,10 @@ func leased(_ context.Context, in Input) Verdict {
 			case alive && found < all:
 				complain(leaseEarly, &read.Completed, "has lost keys, %s", promised+seconds(l.until))
 			case dead && found > 0:
-				complain(leaseLate, &read.Completed, "still has keys, though nobody has renewed it since %s",
+				complain(leaseLate, &read.Completed, "still has keys, although nobody has renewed it since %s",
 					seconds(l.touched))
 			case found > 0 && ended != nil && ended.T < read.Invoked.T:
-				complain(leaseRevived, &read.Completed, "has keys, though it had ended by %s", seconds(ended.T))
+				complain(leaseRevived, &read.Completed, "has keys, although it had ended by %s", seconds(ended.T))
 			case found > 0 && found < all:
 				complain(leaseTorn, &read.Completed, "has %d of its %d keys", found, all)
 			case alive:
@@ -81,10 +82,10 @@ func leased(_ context.Context, in Input) Verdict {
 		}
 	}
 	if kept == 0 || expired == 0 {
-		return verdict.undecided("%s, seen %s while renewed and %s after running out: want both",
+		return verdict.undecided("%s, observed %s while renewed and %s after expiry; both are needed",
 			of, counted(kept, "time"), counted(expired, "time"))
 	}
-	return verdict.holds("%s, found %s while renewed and missed %s after running out",
+	return verdict.holds("%s, found %s while renewed and absent %s after expiry",
 		of, counted(kept, "time"), counted(expired, "time"))
 }
 
@@ -94,7 +95,7 @@ type leaseRule string
 const (
 	leaseEarly   leaseRule = "lost their keys while they were renewed"
 	leaseDenied  leaseRule = "were not found while they were renewed"
-	leaseLate    leaseRule = "kept their keys after they had run out"
+	leaseLate    leaseRule = "kept their keys after they had expired"
 	leaseRevived leaseRule = "came back after they had ended"
 	leaseTorn    leaseRule = "had only some of their keys"
 )
@@ -105,7 +106,7 @@ type lease struct {
 	renewed *model.Operation // the last acknowledged renewal, or the grant; nil if that got no answer
 	until   time.Duration    // its earliest possible expiry
 	touched time.Duration    // when the last attempt to renew it ended
-	// refused is the first answer that it does not exist, and emptied the first that its keys are gone.
+	// refused is the first response that says the lease does not exist. emptied is the first that shows its keys gone.
 	refused, emptied *model.Record
 }
 

@@ -29,19 +29,19 @@ func TestLeased(t *testing.T) {
 		})
 	}
 	const notFound = "refused: etcdserver: requested lease not found"
-	tell(t, Leased, []chapter{
+	checkChapters(t, Leased, []chapter{
 		{"it stays, then goes", gone(there(17), 19), Holds, "found 2 times"},
-		{"it goes early", gone(renewed(8, model.OK), 17), Violated, "keep it until 18.000 s"},
+		{"it goes early", gone(renewed(8, model.OK), 17), Violated, "keep it alive until 18.000 s"},
 		{"a renewal without an answer promises nothing", gone(renewed(8, model.Unknown), 17), Holds, ""},
 		{"nor does a late one", gone(renewed(12, model.OK), 17), Holds, ""},
 		{"a timely one after it does", gone(again(renewed(12, model.OK), 14, model.OK, ""), 17), Violated,
-			"keep it until 24.000 s"},
+			"keep it alive until 24.000 s"},
 		{"it is renewed after its end", again(gone(there(17), 19), 21, model.OK, ""), Violated, "ended by 19.100 s"},
 		{"it is not found after its end", again(gone(there(17), 19), 21, model.Fail, notFound), Holds, ""},
 		{"it is not found while it lives", again(gone(there(6), 19), 12, model.Fail, notFound), Violated, "not found"},
 		{"a renewal is not sent", again(gone(there(17), 19), 12, model.Fail, "connection refused"), Holds, ""},
-		{"it stays too long", there(30), Violated, "after they had run out"},
+		{"it stays too long", there(30), Violated, "after they had expired"},
 		{"a fault prolongs it", gone(there(30).fault("crash", 15, 20), 60), Holds, ""},
-		{"nobody looks after its end", there(17), Undecided, "want both"},
+		{"nobody looks after its end", there(17), Undecided, "both are needed"},
 	})
 }

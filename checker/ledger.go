@@ -99,7 +99,8 @@ func (l *ledger) find(since, until time.Duration, ok func(*action) bool) *ledger
 	return nil
 }
 
-// allows reports whether a list with a horizon, answered at a time, may show the instance as listed. nil means absent.
+// allows reports whether a list with the given horizon and response time may show the instance as listed. A nil listed
+// means absent.
 func (l *ledger) allows(listed *model.Instance, horizon, answered time.Duration) bool {
 	var since time.Duration
 	if due := l.due(horizon); due != nil {
@@ -132,7 +133,7 @@ func leaves(write *action, listed *model.Instance) bool {
 		maps.Equal(listed.Metadata, written.Metadata)
 }
 
-// newestShown returns a time at or after which a write that the view shows was invoked: the latest such time, or 0.
+// newestShown returns the latest time t such that the view shows a write invoked at or after t, or 0.
 func (s serviceLedger) newestShown(v view) (newest time.Duration) {
 	for _, listed := range v.listed {
 		l := s.byKey[listed.Key()]

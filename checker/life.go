@@ -48,10 +48,10 @@ func lifeOf(in Input, ephemeral bool, property Property, e Evidence) (life []Cla
 	switch {
 	case silent:
 		since = sign.invoked
-		did = Clause{fmt.Sprintf("%s gave the last sign of life of %s at %s", sign.client, name, tenths(since)),
+		did = Clause{fmt.Sprintf("%s sent the last sign of life for %s at %s", sign.client, name, tenths(since)),
 			sign.operation()}
 		if gone := since + in.Bounds.RemovedAfter + in.Bounds.ExpirySlack; e.T > gone {
-			did.Text += ", and it must be gone by " + tenths(gone)
+			did.Text += ", so it must be gone by " + tenths(gone)
 		}
 	case write != nil:
 		since = write.invoked
@@ -83,7 +83,7 @@ func lifeOf(in Input, ephemeral bool, property Property, e Evidence) (life []Cla
 			}
 			return ""
 		}
-		what = "listed it so"
+		what = "listed that version"
 	}
 	life = []Clause{did}
 	if ephemeral {
@@ -110,7 +110,7 @@ func lifeOf(in Input, ephemeral bool, property Property, e Evidence) (life []Cla
 			wrong = "still had it"
 		}
 		life = append(life, Clause{
-			fmt.Sprintf("The list that %s gave %s at %s %s.", e.Node, e.Client, tenths(e.T), wrong),
+			fmt.Sprintf("The list that %s returned to %s at %s %s.", e.Node, e.Client, tenths(e.T), wrong),
 			fmt.Sprintf("%s: %s", e.operation(), e.Text),
 		})
 	}
@@ -122,22 +122,22 @@ const asUnhealthy = "as unhealthy "
 
 // lastGap describes the last pause between acknowledged signs of life that ended in [from, to], and was long enough to
 // make an instance unhealthy.
-func lastGap(actions []action, from, to time.Duration, bounds Bounds) (told []Clause) {
+func lastGap(actions []action, from, to time.Duration, bounds Bounds) (clauses []Clause) {
 	var last *action
 	for i, a := range actions[:sent(actions, to)] {
 		if !signOfLife(a) || !a.acknowledged() {
 			continue
 		}
 		if last != nil && a.call == model.Beat && a.invoked >= from && a.invoked-last.invoked > bounds.UnhealthyAfter {
-			told = []Clause{{
-				fmt.Sprintf("no beat of it was acknowledged from %s until %s",
+			clauses = []Clause{{
+				fmt.Sprintf("none of its heartbeats was acknowledged from %s until %s",
 					tenths(last.returned), tenths(a.returned)),
 				last.operation() + "; " + a.operation(),
 			}}
 		}
 		last = &actions[i]
 	}
-	return told
+	return clauses
 }
 
 // operation cites the action's place in the history.
@@ -158,9 +158,10 @@ func (e Evidence) operation() string {
 	return fmt.Sprintf("operation %d of %s, answered at %s", e.Op, e.Client, seconds(e.T))
 }
 
-// nouns names the writes.
+// nouns names the calls on an instance.
 var nouns = map[model.Call]string{
 	model.Register: "registration", model.Deregister: "deregistration", model.Update: "change",
+	model.Beat: "heartbeat",
 }
 
 // listings describes when each node listed an instance after since. Nodes with the same description share a clause.
@@ -171,7 +172,7 @@ func listings(
 		return v.service != service || v.answered < since
 	}))
 	var order []string
-	alike, looks := map[string][]string{}, map[string][]string{}
+	nodesWith, looks := map[string][]string{}, map[string][]string{}
 	for _, node := range nodes(in) {
 		if len(seen[node]) == 0 {
 			continue
@@ -190,7 +191,7 @@ func listings(
 			switch {
 			case s.shows == "":
 			case i == len(stretches)-1 && s.span.to >= end-silentTail/2:
-				when = append(when, how+from+"to the end")
+				when = append(when, how+from+"until the end")
 			case s.span.length() < time.Second:
 				when = append(when, how+"at "+tenths(s.span.from))
 			default:
@@ -209,20 +210,20 @@ func listings(
 		if len(when) > 0 {
 			said = what + " " + strings.Join(when, ", ")
 		}
-		if alike[said] == nil {
+		if nodesWith[said] == nil {
 			order = append(order, said)
 		}
-		alike[said] = append(alike[said], node)
+		nodesWith[said] = append(nodesWith[said], node)
 		looks[said] = append(looks[said], looked(node, seen[node], shows))
 	}
-	var told []Clause
+	var clauses []Clause
 	for _, said := range order {
-		told = append(told, Clause{listOf(alike[said]) + " " + said, strings.Join(looks[said], "; ")})
+		clauses = append(clauses, Clause{listOf(nodesWith[said]) + " " + said, strings.Join(looks[said], "; ")})
 	}
-	return told
+	return clauses
 }
 
-// looked counts what a node answered: "12 of 40 lists of n1 show it, the last at 35.500 s (operation 71 of o1)".
+// looked summarizes a node's lists: "12 of 40 lists from n1 show it, the last at 35.500 s (operation 71 of o1)".
 func looked(node string, views []view, shows func(view) string) string {
 	count, last := 0, view{}
 	for _, v := range views {
@@ -233,7 +234,7 @@ func looked(node string, views []view, shows func(view) string) string {
 			}
 		}
 	}
-	text := fmt.Sprintf("%d of %s of %s show it", count, counted(len(views), "list"), node)
+	text := fmt.Sprintf("%d of %s from %s show it", count, counted(len(views), "list"), node)
 	if count > 0 {
 		text += fmt.Sprintf(", the last at %s (operation %d of %s)", seconds(last.answered), last.op, last.client)
 	}

@@ -11,8 +11,8 @@ import (
 	"muster/model"
 )
 
-// linearizability judges whether persistent services behave as if one machine did their operations one at a time, each
-// between its invocation and its answer. Linearizable and LocalReads differ only in which lists they look at.
+// linearizability judges whether persistent services behave as if one machine executed their operations one at a time,
+// each between its invocation and its response. Linearizable and LocalReads differ only in which lists they check.
 //
 // A write of unknown outcome may take effect at any time after its invocation, or never. Failed writes, unanswered
 // lists and observers are left out.
@@ -30,9 +30,8 @@ func newLinearizable() Checker {
 	linearizable := func(v view) bool { return v.read == model.ReadLinearizable }
 	return linearizability{
 		property: Linearizable,
-		guarantee: "Persistent writes and linearizable reads of each service behave as if one machine " +
-			"did them one at a time, " +
-			"each between its invocation and its answer.",
+		guarantee: "Persistent writes and linearizable reads of each service behave as if one machine executed them " +
+			"one at a time, each between its invocation and its response.",
 		judged: linearizable, needed: "linearizable read", needs: linearizable,
 	}
 }
@@ -60,7 +59,7 @@ func (c linearizability) Check(ctx context.Context, in Input) Verdict {
 		}
 	}
 	if lists == 0 || writes == 0 {
-		return verdict.undecided("%s and %s were answered: there is nothing to order",
+		return verdict.undecided("%s and %s were answered, so there is nothing to order",
 			counted(writes, "persistent write"), counted(lists, c.needed))
 	}
 	var found []wrongList
@@ -89,10 +88,10 @@ func (c linearizability) Check(ctx context.Context, in Input) Verdict {
 		return verdict.violated("of %s, no order explains %s of %s",
 			of, atLeast(wrongLists, "list"), strings.Join(wrong, ", "))
 	case len(exhausted) > 0:
-		return verdict.undecided("of %s, those on %s have too many possible orders to try them all",
+		return verdict.undecided("of %s, those on %s have too many possible orders to search",
 			of, strings.Join(exhausted, ", "))
 	}
-	return verdict.holds("%s, %s among them, have an order that explains every list", of, counted(lists, c.needed))
+	return verdict.holds("%s, including %s, have an order that explains every list", of, counted(lists, c.needed))
 }
 
 // wrongList is evidence of an impossible list. behind is its staleness, if known.
@@ -157,7 +156,7 @@ func (c linearizability) contradicted(
 	for i, f := range told {
 		text := fmt.Sprintf("%s %s", f.key, f.why)
 		if f.behind > 0 {
-			text += fmt.Sprintf(", %s before the list was asked for", seconds(f.behind))
+			text += fmt.Sprintf(", %s before the list was requested", seconds(f.behind))
 		}
 		e := evidenceOf(f.read, service, text)
 		e.Instance = f.key.String()
@@ -184,7 +183,7 @@ func (c linearizability) disordered(
 				Text: fmt.Sprintf("no order explains the %d operations %s", len(steps), of)}},
 		}
 	}
-	text := fmt.Sprintf("every order that explains the lists %s until then is at odds with this one: it %s",
+	text := fmt.Sprintf("no order that explains the earlier lists %s also explains this one, which %s",
 		of, culprit.showsOrLacks(instanceNames(steps)))
 	e := evidenceOf(culprit, service, text)
 	e.Orders = whyNoOrder(slices.DeleteFunc(slices.Clone(steps), func(s step) bool {

@@ -18,7 +18,7 @@ import (
 func TestLinearizable(t *testing.T) {
 	a := func(version string) model.Instance { return instance(1, version) }
 	b := func(version string) model.Instance { return instance(2, version) }
-	tell(t, Linearizable, []chapter{
+	checkChapters(t, Linearizable, []chapter{
 		// c1 [w1]
 		// c2      [r1]
 		{"a list after a write shows it", persistentStory().registers("c1", a("1"), 1, 2).lists("c2", 3, 4, a("1")),
@@ -27,7 +27,7 @@ func TestLinearizable(t *testing.T) {
 		// c2      [r-]
 		{"a list after a write misses it", persistentStory().registers("c1", a("1"), 1, 2).lists("c2", 3, 4),
 			Violated,
-			"10.0.0.1:80#DEFAULT is missing, yet register 10.0.0.1:80#DEFAULT weight 1 {version: \"1\"} " +
+			"10.0.0.1:80#DEFAULT is missing, but register 10.0.0.1:80#DEFAULT weight 1 {version: \"1\"} " +
 				"by c1 had taken effect by 2.000 s"},
 		// c1 [w1] [w2]
 		// c2           [r1]
@@ -44,7 +44,7 @@ func TestLinearizable(t *testing.T) {
 		// c3        [r-]
 		{"once seen, a write stays seen",
 			persistentStory().registers("c1", a("1"), 1, 9).lists("c2", 2, 3, a("1")).lists("c3", 4, 5),
-			Violated, "is missing, yet"},
+			Violated, "is missing, but"},
 		// c1 [ w1 ]
 		// c2 [ w2 ]
 		// c3        [r1] [r2]
@@ -103,7 +103,7 @@ func TestLinearizable(t *testing.T) {
 		{"an instance that nobody registered", persistentStory().registers("c1", a("1"), 1, 2).
 			lists("c2", 3, 4, a("1"), b("7")), Violated, "which nobody had written"},
 		{"an instance listed twice", persistentStory().registers("c1", a("1"), 1, 2).lists("c2", 3, 4, a("1"), a("1")),
-			Violated, "at odds with this one"},
+			Violated, "also explains this one"},
 		{"an operator may say anything of an instance",
 			persistentStory().registers("c1", a("1"), 1, 2).writes("c1", model.Update, a("2"), 3, 4, model.OK).
 				lists("c2", 5, 6, a("3")), Holds, ""},
@@ -127,7 +127,7 @@ func TestLinearizable(t *testing.T) {
 
 func TestLocalReads(t *testing.T) {
 	a := instance(1, "1")
-	tell(t, LocalReads, []chapter{
+	checkChapters(t, LocalReads, []chapter{
 		{"fresh local reads",
 			persistentStory().registers("c1", a, 1, 2).reads("c2", "n3", model.ReadLocal, 5, 6, a), Holds, ""},
 		{"a stale local read",
@@ -139,9 +139,9 @@ func TestLocalReads(t *testing.T) {
 	})
 }
 
-// TestStalestListIsTold shows the list that missed the oldest news, and those that came first, the stalest of them
+// TestStalestListIsReported shows the list that missed the oldest news, and those that came first, the stalest of them
 // first.
-func TestStalestListIsTold(t *testing.T) {
+func TestStalestListIsReported(t *testing.T) {
 	a := instance(1, "1")
 	s := persistentStory().registers("c1", a, 1, 2).reads("c2", "n3", model.ReadLocal, 3, 4)
 	for i := range 10 {
@@ -153,9 +153,9 @@ func TestStalestListIsTold(t *testing.T) {
 	require.Empty(t, verdict.Evidence[0].File)
 	require.NotEmpty(t, verdict.Evidence[2].File, "the one that came first is drawn")
 	require.Len(t, verdict.Evidence, evidencePerService)
-	require.Contains(t, verdict.Evidence[0].Text, "12.000 s before the list was asked for")
-	require.Contains(t, verdict.Evidence[1].Text, "3.000 s before the list was asked for")
-	require.Contains(t, verdict.Evidence[2].Text, "1.000 s before the list was asked for")
+	require.Contains(t, verdict.Evidence[0].Text, "12.000 s before the list was requested")
+	require.Contains(t, verdict.Evidence[1].Text, "3.000 s before the list was requested")
+	require.Contains(t, verdict.Evidence[2].Text, "1.000 s before the list was requested")
 }
 
 // TestLinearizablePicture has a violation drawn, by a page that needs nothing from elsewhere.

@@ -10,16 +10,16 @@ import (
 )
 
 // loss judges whether every node lists each live ephemeral instance as healthy. An instance is live if its registration
-// was acknowledged, no deregistration was sent since, and its client still beats. Views taken during faults and the
-// recovery after them are ignored.
+// was acknowledged, no deregistration was sent since, and its client still sends heartbeats. Views taken during faults
+// and the recovery after them are ignored.
 //
 //	register [--] acknowledged                                deregister [---
 //	                beat      beat      beat      beat      beat
 //	              |<-Sync->|== every list must show it, healthy ==|
 func loss(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: NoLoss, Guarantee: fmt.Sprintf(
-		"An acknowledged ephemeral instance whose client beats is listed as healthy by every node, "+
-			"except while a fault is in force and %s after it.",
+		"Every node lists an acknowledged ephemeral instance as healthy while its client sends heartbeats, except "+
+			"during a fault and for %s afterwards.",
 		bound(in.Bounds.Converge))}
 	times := timesOf(in)
 	ephemeral := in.record(true)
@@ -35,12 +35,12 @@ func loss(_ context.Context, in Input) Verdict {
 		due := reaching(listedFor(actions[id], silent, times, in.Bounds))
 		seen := 0
 		for _, v := range views[id.service] {
-			if !times.calm(v) || !within(due, v.asked, v.answered) || !beating(actions[id], v.answered, in.Bounds) {
+			if !times.calm(v) || !within(due, v.asked, v.answered) || !alive(actions[id], v.answered, in.Bounds) {
 				continue
 			}
 			seen++
 			if instance, listed := v.find(id.key); !listed || !instance.Healthy {
-				lost.add(v, id, "%s, whose client lives: %s",
+				lost.add(v, id, "%s, although its client is alive: %s",
 					listsAs(id.key, look(v, id.key)), signText(actions[id], v.asked))
 			}
 		}
@@ -55,7 +55,7 @@ func loss(_ context.Context, in Input) Verdict {
 			counted(lost.lists, "list"), looks)
 	case judged == 0:
 		return verdict.undecided(
-			"no live instance was registered for long enough, while no fault was in force, to be looked for")
+			"no live instance stayed registered long enough outside faults to be checked")
 	}
 	return verdict.holds("%s found healthy in all %s", counted(judged, "live instance"), counted(looks, "list"))
 }
@@ -113,7 +113,7 @@ func registeredFor(actions []action, silent map[string][]span, t times, bounds B
 			}
 			if s.from < stretch.to {
 				due = append(due, span{stretch.from, s.from})
-				// After a silence the instance is due again once a sign of life is acknowledged.
+				// After a silence the instance must be listed again once a sign of life is acknowledged.
 				stretch.from = max(stretch.from, heardAgain(actions, s.to)+bounds.Sync)
 			}
 		}
@@ -154,11 +154,11 @@ func heardAgain(actions []action, after time.Duration) time.Duration {
 	return first
 }
 
-// signOfLife reports whether an action tells the registry that the instance lives.
+// signOfLife reports whether an action shows the registry that the instance is alive: a registration or a heartbeat.
 func signOfLife(a action) bool { return a.call == model.Register || a.call == model.Beat }
 
-// beating reports whether a sign of life was sent within Bounds.UnhealthyAfter before at.
-func beating(actions []action, at time.Duration, bounds Bounds) bool {
+// alive reports whether a sign of life was sent within Bounds.UnhealthyAfter before at.
+func alive(actions []action, at time.Duration, bounds Bounds) bool {
 	sign := lastSign(actions, at)
 	return sign != nil && sign.invoked+bounds.UnhealthyAfter > at
 }
@@ -178,5 +178,6 @@ func signText(actions []action, before time.Duration) string {
 	if sign == nil {
 		return "no sign of life"
 	}
-	return fmt.Sprintf("%s's last %s, at %s, was %s", sign.client, sign.call, seconds(sign.invoked), outcomeOf(*sign))
+	return fmt.Sprintf("%s's last %s, at %s, was %s",
+		sign.client, nouns[sign.call], seconds(sign.invoked), outcomeOf(*sign))
 }

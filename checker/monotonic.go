@@ -22,7 +22,7 @@ import (
 // registration shows up again. It ignores contents that no client wrote, which other properties judge.
 func monotonicReads(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: MonotonicReads,
-		Guarantee: "A client never reads an older state of an instance than it has read before, at any node."}
+		Guarantee: "A client never reads an older state of an instance than it has already read, even at another node."}
 	reads, changes, moves, back := 0, 0, 0, wrongViews{verdict: &verdict}
 	for _, ephemeral := range []bool{false, true} {
 		record := in.record(ephemeral)
@@ -53,7 +53,7 @@ func monotonicReads(_ context.Context, in Input) Verdict {
 	case changes == 0:
 		return verdict.undecided("no client saw an instance change, in %s", counted(reads, "read"))
 	}
-	return verdict.holds("%s showed %s in order; clients changed their node %s",
+	return verdict.holds("%s showed %s in order; clients switched nodes %s",
 		counted(reads, "read"), counted(changes, "change"), counted(moves, "time"))
 }
 
@@ -107,7 +107,8 @@ func followReads(views []view, id instanceID, states map[string][]span, expires 
 				since = max(since, writes[first].from)
 				break
 			}
-			back.add(v, id, "%s to %s, who had read a later state from %s at %s: %s", listsAs(id.key, state), v.client,
+			back.add(v, id, "%s to %s, which had already read a later state from %s at %s: "+
+				"%s", listsAs(id.key, state), v.client,
 				previous.node, seconds(previous.answered), cmp.Or(current, "absent"))
 			since, appeared = -1, map[string]int{state: 1} // so that catching up is not reported as well
 		}

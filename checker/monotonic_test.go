@@ -24,11 +24,11 @@ func TestMonotonicReads(t *testing.T) {
 	none, first, second := []model.Instance{}, []model.Instance{a}, []model.Instance{b}
 	both := func(s *story) *story { return s.registers("w", a, 1, 2).registers("w", b, 3, 4) }
 	open := func() *story { return persistentStory().mayRegister("w", a, 1).registers("w", b, 3, 4) }
-	tell(t, MonotonicReads, []chapter{
+	checkChapters(t, MonotonicReads, []chapter{
 		{"stale but in order", both(persistentStory()).readsInTurn("c", none, first, first, second), Holds,
-			"4 reads showed 2 changes in order; clients changed their node 3 times"},
+			"4 reads showed 2 changes in order; clients switched nodes 3 times"},
 		{"an older version", both(persistentStory()).readsInTurn("c", second, first), Violated,
-			"who had read a later state from n1 at 50.100 s"},
+			"which had already read a later state from n1 at 50.100 s"},
 		{"catching up counts once", both(persistentStory()).readsInTurn("c", second, first, second), Violated,
 			"1 time in 3 reads"},
 		{"another client is behind", both(persistentStory()).readsInTurn("c", second).readsInTurn("d", none, first),

@@ -8,10 +8,10 @@ import (
 	"muster/model"
 )
 
-// mostOrdered limits the operations in an explanation. mostAlike limits the orders listed per reason.
+// mostOrdered limits the operations in an explanation. mostPerReason limits the orders listed per reason.
 const (
-	mostOrdered = 8
-	mostAlike   = 3
+	mostOrdered   = 8
+	mostPerReason = 3
 )
 
 // whyNoOrder reduces non-linearizable steps to a minimal set and explains why each of its orders fails. It returns ""
@@ -29,15 +29,15 @@ func whyNoOrder(steps []step, b *budget) string {
 		}
 		named = append(named, fmt.Sprintf("%s, %s (%s)", letter(i), what, between(s.invoked, s.returned)))
 	}
-	text := fmt.Sprintf("These %d operations have no order: %s.", len(steps), strings.Join(named, "; "))
+	text := fmt.Sprintf("These %d operations have no valid order: %s.", len(steps), strings.Join(named, "; "))
 	if fixed := precedences(steps); len(fixed) > 0 {
-		text += " Their times put " + listOf(fixed) + "."
+		text += " Their timing puts " + listOf(fixed) + "."
 	}
 	for _, f := range failedOrders(steps, keys) {
-		if len(f.orders) > mostAlike {
-			f.orders = append(f.orders[:mostAlike], counted(len(f.orders)-mostAlike, "other"))
+		if len(f.orders) > mostPerReason {
+			f.orders = append(f.orders[:mostPerReason], counted(len(f.orders)-mostPerReason, "other"))
 		}
-		text += fmt.Sprintf(" In an order that begins %s, %s.", strings.Join(f.orders, " or "), f.why)
+		text += fmt.Sprintf(" In any order that begins %s, %s.", strings.Join(f.orders, " or "), f.why)
 	}
 	return strings.ReplaceAll(text, "#"+model.DefaultCluster+" ", " ")
 }

@@ -54,9 +54,9 @@ func TestFewOperationsProveAViolation(t *testing.T) {
 func TestAWriteStillUnderWayIsNotBlamed(t *testing.T) {
 	s := persistentStory().registers("a", instance(1, "1"), 10, 11).registers("b", instance(1, "2"), 12, 13).
 		registers("d", instance(1, "3"), 13.5, 18).reads("c", "n1", model.ReadLinearizable, 14, 15, instance(1, "1"))
-	text := toldOf(s, Linearizable)
+	text := narrativeOf(s, Linearizable)
 	require.Contains(t, text, "acknowledged b's registration")
-	require.Contains(t, text, "The list that n1 gave c at 15.0 s had another version of it.")
+	require.Contains(t, text, "The list that n1 returned to c at 15.0 s had another version of it.")
 }
 
 // Two deregistrations cannot explain an instance that disappears three times. Only the search finds that.
@@ -70,5 +70,7 @@ func TestEvidenceNamesWhatAListLacks(t *testing.T) {
 		s.reads("r", "n1", model.ReadLinearizable, at, at+1, a, b)
 		s.reads("r", "n1", model.ReadLinearizable, at+2, at+3, b)
 	}
-	tell(t, Linearizable, []chapter{{"the list has another", s, Violated, "with this one: it lacks 10.0.0.1:80"}})
+	checkChapters(t, Linearizable, []chapter{
+		{"the list has another", s, Violated, "this one, which lacks 10.0.0.1:80"},
+	})
 }

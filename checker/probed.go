@@ -17,8 +17,8 @@ import (
 // Periods without connectivity and the recovery after them are not judged.
 func probed(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Probed, Guarantee: fmt.Sprintf(
-		"A persistent instance is listed as unhealthy at most %s after its server stopped listening, not before, "+
-			"and as healthy at most %s after it listens again.",
+		"A persistent instance is listed as unhealthy within %s after its server stops listening, but not before, "+
+			"and as healthy within %s after the server listens again.",
 		bound(in.Bounds.ProbedDown), bound(in.Bounds.ProbedUp))}
 	persistent := in.record(false)
 	p := probes{in.Bounds, timesOf(in), serversOf(in, persistent)}
@@ -46,30 +46,31 @@ func probed(_ context.Context, in Input) Verdict {
 				wrong.add(v, s.id, "lists %s twice at %s", s.id.key, seconds(v.answered))
 			case mustBeDown && !p.unprotected(s, v):
 			case mustBeDown && instance.Healthy:
-				why = fmt.Sprintf("though its server has been gone since %s", seconds(gone.from))
+				why = fmt.Sprintf("although its server has been down since %s", seconds(gone.from))
 			case mustBeDown:
 				downs[noticed{s.id, gone}] = true
 			case mustBeUp && !instance.Healthy:
-				why = fmt.Sprintf("though its server has been there since %s", seconds(back.from))
+				why = fmt.Sprintf("although its server has been up since %s", seconds(back.from))
 			case mustBeUp && len(s.down) > 0 && back.from > s.down[0].from:
 				ups[noticed{s.id, back}] = true
 			}
 			if why != "" {
-				wrong.add(v, s.id, "lists %s of %s at %s, %s", look(v, s.id.key), s.id.key, seconds(v.answered), why)
+				wrong.add(v, s.id, "%s at %s, %s", listsAs(s.id.key, look(v, s.id.key)), seconds(v.answered), why)
 			}
 		}
 	}
 	switch {
 	case wrong.lists > 0:
-		return verdict.violated("%s with the wrong health", counted(wrong.lists, "list"))
+		return verdict.violated("the wrong health is shown in %s", counted(wrong.lists, "list"))
 	case len(downs) == 0:
-		return verdict.undecided("of %s none was gone for over %s while nodes could reach it and others",
+		return verdict.undecided("of %s, none was down for more than %s while the network was healthy and another "+
+			"server was up",
 			counted(len(p.servers), "server"), in.Bounds.ProbedDown)
 	case len(ups) == 0:
-		return verdict.undecided("%s noticed in time, but no server was back for over %s",
+		return verdict.undecided("%s detected in time, but no server was back up for more than %s",
 			counted(len(downs), "outage"), in.Bounds.ProbedUp)
 	}
-	return verdict.holds("%s and %s noticed in time, none early",
+	return verdict.holds("%s and %s detected in time, none early",
 		counted(len(downs), "outage"), counted(len(ups), "return"))
 }
 
@@ -78,7 +79,7 @@ type served struct {
 	id        instanceID
 	up, down  []span
 	confirmed time.Duration // when its registration was acknowledged; never if it was not
-	withdrawn time.Duration // when a write was first sent that removes or disables it; never if none was
+	withdrawn time.Duration // when the first write that removes or disables it was sent; never if none was
 }
 
 // serversOf returns the servers whose registration was acknowledged, sorted by instance.

@@ -17,9 +17,9 @@ const (
 	Durable Property = "durable"
 	// Converged: once the last fault is over, all nodes list the same ephemeral instances within a bound.
 	Converged Property = "converged"
-	// NoLoss: an acknowledged registration of a live, beating client is listed by every node in the end.
+	// NoLoss: every node eventually lists an acknowledged registration whose client still sends heartbeats.
 	NoLoss Property = "no-loss"
-	// Kept: a node lists the instances whose beats it acknowledges, even during faults.
+	// Kept: a node lists the instances whose heartbeats it acknowledges, even during faults.
 	Kept Property = "kept"
 	// Spread: while nodes are down, an ephemeral write reaches the others within Bounds.Sync.
 	Spread Property = "spread"
@@ -50,9 +50,9 @@ const (
 	Fresh Property = "fresh"
 	// Watched: watches deliver each change once and in order.
 	Watched Property = "watched"
-	// Leased: the keys of a lease stay while it is renewed, and go when it is not.
+	// Leased: the keys of a lease exist while it is renewed, and are removed when it is not.
 	Leased Property = "leased"
-	// Alike: the replicas of a store hold the same once faults have settled.
+	// Alike: the replicas of a store are identical once faults have settled.
 	Alike Property = "alike"
 	// Running: no server exits unexpectedly.
 	Running Property = "running"
@@ -80,6 +80,6 @@ func All() []Checker {
 		judge{AsWritten, asWritten}, judge{Scoped, scoped}, judge{Services, serviceLists}, judge{Pushed, pushes},
 		judge{Available, available}, judge{OneLeader, oneLeader}, judge{Released, released},
 		judge{Stored, stored}, judge{KeysLinearizable, keys}, judge{Fresh, fresh}, judge{Watched, watched},
-		judge{Leased, leased}, judge{Alike, replicasAlike}, judge{Running, running}, judge{Exercised, exercised},
+		judge{Leased, leased}, judge{Alike, replicasIdentical}, judge{Running, running}, judge{Exercised, exercised},
 	}
 }

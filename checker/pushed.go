@@ -19,8 +19,8 @@ import (
 func pushes(_ context.Context, in Input) Verdict {
 	limit := in.Bounds.Sync / 2
 	verdict := Verdict{Property: Pushed, Guarantee: fmt.Sprintf(
-		"A subscriber's list differs for at most %s from the one on which all nodes agree, "+
-			"except while a fault is in force and %s after it.",
+		"A subscriber's list differs for at most %s from the list on which all nodes agree, except during a fault "+
+			"and for %s afterwards.",
 		bound(limit), bound(in.Bounds.Converge))}
 	m := in.registry()
 	all := subscriptionsOf(in.History)
@@ -70,14 +70,15 @@ func pushes(_ context.Context, in Input) Verdict {
 		return verdict.violated("%s of %d held a wrong list for longer than %s",
 			counted(len(wrong), "subscription"), len(all), bound(limit))
 	case len(judged) == 0:
-		return verdict.undecided("none of %s lasted for %s while the nodes agreed and no fault was in force",
+		return verdict.undecided("none of %s lasted for %s while the nodes agreed and no fault was active",
 			counted(len(all), "subscription"), bound(limit))
 	}
-	return verdict.holds("%s of %d lasted long enough, and held the nodes' list",
+	return verdict.holds("%s of %d lasted long enough to check, and matched the nodes' list",
 		counted(len(judged), "subscription"), len(all))
 }
 
-// aspect is what is compared of an instance. doubts, if not nil, returns when it may differ for a subscription.
+// aspect is the part of an instance that is compared. doubts, if not nil, returns the periods in which it may
+// legitimately differ for a subscription.
 type aspect struct {
 	shows  func(view, model.InstanceKey) string
 	doubts func(*subscription) []span
@@ -97,8 +98,8 @@ func content(v view, key model.InstanceKey) string {
 	return texts
 }
 
-// healthInDoubt returns when the protect threshold can make a subscriber show other health than the nodes' full lists.
-// The threshold applies after the filter, and Nacos does not push when it changes.
+// healthInDoubt returns the periods in which the protect threshold can make the health in a subscriber's list differ
+// from that in the nodes' full lists. The threshold applies after the filter, and Nacos does not push when it changes.
 func (m *registryModel) healthInDoubt(s *subscription) (doubts []span) {
 	var writes []action
 	if service := m.services[s.service]; service != nil {
@@ -116,7 +117,7 @@ func (m *registryModel) healthInDoubt(s *subscription) (doubts []span) {
 	return doubts
 }
 
-// agreement returns the periods in which all nodes showed the same of an instance.
+// agreement returns the periods in which all nodes showed the same state of an instance.
 func agreement(
 	nodes []string, views map[string][]view, key model.InstanceKey, shows func(view, model.InstanceKey) string,
 ) (agreed []stretch) {
@@ -138,7 +139,7 @@ func agreement(
 }
 
 // noList is what a subscriber shows before its first push.
-const noList = "nothing, as it has received no list"
+const noList = "nothing, because it has received no list"
 
 // compared returns what the nodes and the subscriber showed of an instance, in each period in which neither changed.
 // The periods leave out those that are excluded, which must come from joined.

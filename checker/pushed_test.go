@@ -10,7 +10,7 @@ import (
 	"muster/model"
 )
 
-// pushed tells a subscriber what the service has.
+// pushed adds a push of the service's instances to a subscriber.
 func (s *story) pushed(client string, when float64, listed ...model.Instance) *story {
 	s.records = append(s.records,
 		model.Record{T: at(when), Client: client, Phase: model.Event, Call: model.Pushed, Node: "n1",
@@ -21,7 +21,7 @@ func (s *story) pushed(client string, when float64, listed ...model.Instance) *s
 // What a subscriber believes counts as what a node shows.
 func TestPushesAreJudged(t *testing.T) {
 	one := instance(1, "v1")
-	tell := func() *story {
+	registered := func() *story {
 		s := ephemeralStory(60).registers("e1", one, 1, 1.1)
 		for beat := 5.0; beat < 60; beat += 5 {
 			s.writes("e1", model.Beat, one, beat, beat+0.1, model.OK)
@@ -35,11 +35,11 @@ func TestPushesAreJudged(t *testing.T) {
 		want     Outcome
 		says     string
 	}{
-		{"in time", tell().pushed("s1", 0.5).pushed("s1", 2, one), NoLoss, Holds, ""},
-		{"lost", tell().pushed("s1", 0.5), NoLoss, Violated, "s1 does not list"},
-		{"lost, and so not converged", tell().pushed("s1", 0.5), Converged, Violated, "s1 does not list"},
-		{"late", tell().pushed("s1", 0.5).pushed("s1", 30, one), Converged, Violated, "from 3.010 s to 30.000 s"},
-		{"of one that nobody registered", tell().pushed("s1", 2, one, instance(2, "v1")), NoGhost, Violated,
+		{"in time", registered().pushed("s1", 0.5).pushed("s1", 2, one), NoLoss, Holds, ""},
+		{"lost", registered().pushed("s1", 0.5), NoLoss, Violated, "s1 does not list"},
+		{"lost, and so not converged", registered().pushed("s1", 0.5), Converged, Violated, "s1 does not list"},
+		{"late", registered().pushed("s1", 0.5).pushed("s1", 30, one), Converged, Violated, "from 3.010 s to 30.000 s"},
+		{"of one that nobody registered", registered().pushed("s1", 2, one, instance(2, "v1")), NoGhost, Violated,
 			"s1 lists 10.0.0.2:80#DEFAULT"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -100,7 +100,7 @@ func TestPushed(t *testing.T) {
 		return ephemeralStory(50).allObserve(0, 20, a).allObserve(20, 50, sick(a)).
 			announces(model.Subscribed, 10, "").pushed("s1", 10, a)
 	}
-	tell(t, Pushed, []chapter{
+	checkChapters(t, Pushed, []chapter{
 		{"in time", grows("").pushed("s1", 5, a).pushed("s1", 22, a, east), Holds, "1 subscription of 1"},
 		{"late", grows("").pushed("s1", 5, a).pushed("s1", 23, a, east), Violated, "but s1 does not list it"},
 		{"no list at all", grows(""), Violated, "has received no list"},

@@ -209,7 +209,7 @@ func (s *referenceStore) readAll(turn int) {
 	o.node, o.answer = fmt.Sprint("n", 1+turn%3), s.snapshot(o.revision)
 }
 
-// hold plays a step in the life of a lease. Lease 1 survives a late renewal, as after an election.
+// hold performs a step in the life of a lease. Lease 1 survives a late renewal, as after an election.
 func (s *referenceStore) hold(number, age int) {
 	client, id := fmt.Sprint("holder", number), int64(number+1)
 	keys := []kv.Entry{{Key: client + ".address", Value: client}, {Key: client + ".version", Value: client}}

@@ -33,7 +33,7 @@ type reference struct {
 type cast struct {
 	service   model.Service
 	ephemeral bool
-	// home is the node that takes the writes and beats.
+	// home is the node that takes the writes and heartbeats.
 	home string
 	// old, steady and next are the three versions of one instance.
 	old, steady, next                 model.Instance
@@ -118,7 +118,7 @@ func (r *reference) write(c *cast, call model.Call, i model.Instance, t float64)
 
 func (c *cast) client(i model.Instance) string { return c.service.String() + " " + i.IP }
 
-// live registers an instance and, if it is ephemeral, sends beats until a time. It returns the last sign of life.
+// live registers an instance and, if it is ephemeral, sends heartbeats until a time. It returns the last sign of life.
 func (r *reference) live(c *cast, i model.Instance, from, until float64) float64 {
 	last := r.write(c, model.Register, i, from)
 	for t := from + 3; c.ephemeral && t < until; t += 3 {

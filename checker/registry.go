@@ -9,7 +9,7 @@ import (
 )
 
 // Nacos's retention times (ExpiredMetadataCleaner, EmptyServiceAutoCleanerV2). The overrides of an instance outlive it
-// for a minute, and are looked for every 5 s. An empty service stays for a minute, and is looked for once a minute.
+// by a minute, and are checked every 5 s. An empty service stays for a minute, and is checked once a minute.
 const (
 	retained        = 60 * time.Second
 	overridesGone   = retained + 15*time.Second
@@ -41,7 +41,8 @@ type serviceModel struct {
 	// instances are sorted by kind and key.
 	instances []*instanceModel
 	settings  timeline
-	// occupied are the periods in which every node certainly had an instance of it, vacant the long ones between.
+	// occupied are the periods in which every node certainly had an instance of the service. vacant are the long gaps
+	// between them.
 	occupied, vacant []span
 }
 
@@ -52,11 +53,11 @@ type instanceModel struct {
 	// probed is true if a server listens at its address at times.
 	probed  bool
 	actions []action
-	// published holds its registrations and deregistrations. lossy is the same, if an ephemeral write that a fault
-	// touched may have been lost.
+	// published holds its registrations and deregistrations. lossy holds the same, but assumes that an ephemeral write
+	// affected by a fault may have been lost.
 	published, lossy timeline
 	overrides        timeline
-	// present are the periods in which every node certainly had it, vacant the long ones between.
+	// present are the periods in which every node certainly had the instance. vacant are the long gaps between them.
 	present, vacant []span
 }
 
@@ -166,7 +167,7 @@ func lapses(actions []action, bounds Bounds) (all []span) {
 	return append(all, span{until, never})
 }
 
-// vacancies returns the periods in which nothing was certainly present, for as long as Nacos retains what is unused.
+// vacancies returns the gaps in present that are long enough for Nacos to expire unused data.
 func vacancies(present []span) []span {
 	return slices.DeleteFunc(span{0, never}.without(present), func(gap span) bool {
 		return gap.length() < retainedAtLeast
@@ -255,7 +256,7 @@ func (m *registryModel) outlived(i *instanceModel, override *action, by time.Dur
 // absent reports whether the instance is certainly not registered during a period.
 func (i *instanceModel) absent(during span) bool { return onlyRemovals(i.lossy, during) }
 
-// deregistered is like absent, if no write was lost.
+// deregistered is like absent, but assumes that no write was lost.
 func (i *instanceModel) deregistered(during span) bool { return onlyRemovals(i.published, during) }
 
 func onlyRemovals(published timeline, during span) bool {

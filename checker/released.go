@@ -11,7 +11,7 @@ import (
 	"muster/model/run"
 )
 
-// What a cluster that has been used may hold beyond an idle one.
+// These allowances say how much more a used cluster may hold than an idle one.
 const (
 	// spareDescriptors and spareGoroutines are per node, for work in progress and for what starts on first use.
 	spareDescriptors, spareGoroutines = 2, 3
@@ -37,10 +37,10 @@ func released(_ context.Context, in Input) Verdict {
 		"connections, goroutines and memory return to the level of an idle cluster within 5 minutes."}
 	drain := in.Run.Drain
 	if drain == nil || len(drain.Left) == 0 {
-		return verdict.undecided("no node was sampled: that needs a simulated run that reaches its end")
+		return verdict.undecided("no node was sampled; sampling needs a simulated run that reaches its end")
 	}
 	if i := slices.IndexFunc(in.Plan.Strikes, outlastsRun); i >= 0 {
-		return verdict.undecided("a fault was still in force at the end: %s", in.Plan.Strikes[i].Text)
+		return verdict.undecided("a fault was still active at the end: %s", in.Plan.Strikes[i].Text)
 	}
 	for _, node := range slices.Sorted(maps.Keys(drain.Exited)) {
 		verdict.Evidence = append(verdict.Evidence, Evidence{T: endOf(in), Node: node, Text: drain.Exited[node]})
@@ -61,10 +61,12 @@ func released(_ context.Context, in Input) Verdict {
 			strings.ReplaceAll(listOf(leaked), "%", "%%"), bound(drain.After))
 	}
 	if !reportsHeap(drain) {
-		return verdict.holds("connections and goroutines were back at their level %s after the clients were gone; "+
-			"memory is not judged, because the node does not log %s", bound(drain.After), run.EventNodeUsage)
+		return verdict.holds("connections and goroutines were back at their idle level %s after the clients were "+
+			"gone; memory is not judged, because the node does not log "+
+			"%s", bound(drain.After), run.EventNodeUsage)
 	}
-	return verdict.holds("connections, goroutines and memory were back at their level %s after the clients were gone",
+	return verdict.holds("connections, goroutines and memory were back at their idle level %s after the clients were "+
+		"gone",
 		bound(drain.After))
 }
 
@@ -83,7 +85,7 @@ type resource struct {
 }
 
 // persistentLeft returns how many persistent addresses the nodes hold together. Each may keep a goroutine for its
-// health check. For a node that does not say, it counts all that clients tried to register.
+// health check. If the nodes do not log the number, it counts all addresses that clients tried to register.
 func persistentLeft(in Input) int64 {
 	if d := in.Run.Drain; reportsHeap(d) {
 		return sumOf(d.Left, func(u run.Resources) int64 { return int64(u.Persistent) })

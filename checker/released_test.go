@@ -72,7 +72,7 @@ func TestReleased(t *testing.T) {
 			checker.Violated, "exited",
 		},
 		{"no samples", func(in *input) { in.Run.Drain = nil }, checker.Undecided, "no node was sampled"},
-		{"a lasting fault", fault(run.Strike{Kind: run.KindPause}), checker.Undecided, "still in force"},
+		{"a lasting fault", fault(run.Strike{Kind: run.KindPause}), checker.Undecided, "still active"},
 		{"a past fault", fault(run.Strike{Kind: run.KindPause, Until: time.Second}), checker.Holds, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {

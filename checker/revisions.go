@@ -52,7 +52,8 @@ func (s revisionSeen) String() string {
 		s.Invoked.Client, s.Invoked.Call, s.revision, seconds(s.Completed.T))
 }
 
-// misnumbered returns evidence for each write whose revision is another's, or not above all that were answered before.
+// misnumbered returns evidence for each write whose revision duplicates another write's, or is not above every revision
+// returned before it began.
 func (l *writeLog) misnumbered(h horizon) (evidence []Evidence) {
 	for _, w := range l.all {
 		if w.Revision == 0 {
@@ -62,7 +63,8 @@ func (l *writeLog) misnumbered(h horizon) (evidence []Evidence) {
 		if seen, first := h.before(w.Invoked.T), l.byRevision[w.Revision][0]; w.Revision <= seen.revision {
 			why = "though " + seen.String()
 		} else if first.Operation != w.Operation {
-			why = fmt.Sprintf("like %s's %s at %s", first.Invoked.Client, first.Invoked.Call, seconds(first.Invoked.T))
+			why = fmt.Sprintf("the same as %s's %s at "+
+				"%s", first.Invoked.Client, first.Invoked.Call, seconds(first.Invoked.T))
 		} else {
 			continue
 		}
@@ -104,7 +106,7 @@ func (l *writeLog) checkAnswer(o *model.Operation, seen revisionSeen) string {
 		current = result.Revision
 	}
 	if current > 0 && current < seen.revision {
-		return fmt.Sprintf("finds the store at revision %d, though %s", current, seen)
+		return fmt.Sprintf("finds the store at revision %d, although %s", current, seen)
 	}
 	switch call := o.Invoked.Call; {
 	case call == model.Range && asked.Key == "":
@@ -112,7 +114,7 @@ func (l *writeLog) checkAnswer(o *model.Operation, seen revisionSeen) string {
 	case call == model.Get && len(result.Entries) > 0:
 		e := result.Entries[0]
 		if len(result.Entries) > 1 || e.Key != asked.Key {
-			return "has an entry that was not asked for"
+			return "has an entry that was not requested"
 		}
 		if e.Revision = cmp.Or(e.Revision, result.Revision); result.Revision > 0 && e.Revision != result.Revision {
 			return fmt.Sprintf("has its key at both revision %d and revision %d", e.Revision, result.Revision)
@@ -127,7 +129,8 @@ func (l *writeLog) checkAnswer(o *model.Operation, seen revisionSeen) string {
 	case call != model.Swap || asked.Expect == nil:
 	case o.Completed.Phase == model.Fail:
 		if change, certain := l.at(asked.Key, current); current > 0 && certain && change.leaves() == *asked.Expect {
-			return fmt.Sprintf("fails at revision %d, though its key is at the expected %d", current, *asked.Expect)
+			return fmt.Sprintf("fails at revision %d, although its key is at the expected revision "+
+				"%d", current, *asked.Expect)
 		}
 	case result.Revision > 0:
 		return l.checkSwapped(asked.Key, *asked.Expect, result.Revision, by)
@@ -145,7 +148,8 @@ func (l *writeLog) checkSwapped(key string, expected, revision uint64, by time.D
 	if unknown && !certain || change.leaves() == expected {
 		return ""
 	}
-	return fmt.Sprintf("succeeds as revision %d, though its key is not at the expected %d", revision, expected)
+	return fmt.Sprintf("succeeds as revision %d, although its key is not at the expected revision "+
+		"%d", revision, expected)
 }
 
 // leaves returns the revision that a compare finds after a write, or before any if w is nil.

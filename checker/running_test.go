@@ -9,7 +9,7 @@ func TestRunning(t *testing.T) {
 		s.in.Run.Interrupted = "the program on " + machine + " ended at 3s though no fault struck it: panic: no log"
 		return s
 	}
-	tell(t, Running, []chapter{
+	checkChapters(t, Running, []chapter{
 		{"the run comes to its end", persistentStory(), Holds, "none of 3 servers"},
 		{"a server panics", ended("n2"), Violated, "panic: no log"},
 		{"the clients do", ended("clients"), Undecided, "interrupted"},

@@ -22,7 +22,7 @@ func TestIndexesFindWhatScansFind(t *testing.T) {
 	for seed := range uint64(300) {
 		random := rand.New(rand.NewPCG(seed, 4))
 		actions := randomActions(random)
-		absent, heard := absencesOf(actions, times{}, bounds), beatsOf(actions, bounds)
+		absent, heard := absencesOf(actions, times{}, bounds), heartbeatsOf(actions, bounds)
 		for range 100 {
 			v := view{
 				node: fmt.Sprintf("n%d", random.IntN(3)), asked: time.Duration(random.Int64N(int64(90 * time.Second))),
@@ -82,12 +82,12 @@ func scannedGone(actions []action, v view, bounds Bounds) bool {
 		})
 }
 
-func scannedBeats(actions []action, v view, bounds Bounds) (b beats, beating bool) {
+func scannedBeats(actions []action, v view, bounds Bounds) (b heartbeats, beating bool) {
 	for _, a := range actions {
 		switch {
 		case a.invoked > v.answered:
 		case a.call == model.Deregister:
-			b, beating = beats{}, false
+			b, beating = heartbeats{}, false
 			if a.effective() > v.asked {
 				return b, false
 			}
@@ -95,7 +95,7 @@ func scannedBeats(actions []action, v view, bounds Bounds) (b beats, beating boo
 		case beating && a.invoked-b.last < soonest(bounds.UnhealthyAfter):
 			b.last = a.invoked
 		default:
-			b, beating = beats{from: a.returned, last: a.invoked}, true
+			b, beating = heartbeats{from: a.returned, last: a.invoked}, true
 		}
 	}
 	return b, beating && v.answered-b.last < soonest(bounds.RemovedAfter)

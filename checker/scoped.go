@@ -9,13 +9,13 @@ import (
 	"muster/model"
 )
 
-// scoped judges whether anything leaks between namespaces, groups, services and clusters. Every list and push may be
-// as stale as it likes, but must show only what had been written to the same place. So this also applies during faults.
+// scoped judges whether anything leaks between namespaces, groups, services and clusters. A list or push may be
+// arbitrarily stale, but must show only what was written to the same scope. So this also applies during faults.
 //
-// It sees a leak only if the two places hold different instances, weights or metadata. Clients make sure that they do.
+// It sees a leak only if the two scopes hold different instances, weights or metadata. Clients make sure that they do.
 func scoped(_ context.Context, in Input) Verdict {
-	verdict := Verdict{Property: Scoped, Guarantee: "A list or push shows only instances, values and services " +
-		"that were written to its namespace, group, service and clusters; faults are no excuse."}
+	verdict := Verdict{Property: Scoped, Guarantee: "A list or push shows only instances, values and services that " +
+		"were written to its namespace, group, service and clusters, even during faults."}
 	m := in.registry()
 	lists, leaks := 0, wrongViews{verdict: &verdict}
 	for _, ephemeral := range []bool{true, false} {
@@ -49,11 +49,13 @@ func scoped(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case leaks.lists > 0:
-		return verdict.violated("lists show what was not written there, in %s", counted(leaks.lists, "case"))
+		return verdict.violated("lists show data that was not written to their scope, in "+
+			"%s", counted(leaks.lists, "case"))
 	case lists == 0:
-		return verdict.undecided("no list showed anything")
+		return verdict.undecided("all lists were empty")
 	}
-	return verdict.holds("%s of %s show only their own", counted(lists, "list"), counted(len(m.names), "service"))
+	return verdict.holds("%s of %s show only data from their own "+
+		"scope", counted(lists, "list"), counted(len(m.names), "service"))
 }
 
 // origin is something that was written of an instance: the instance itself, a weight, or a pair of its metadata.
@@ -90,7 +92,8 @@ func originsOf(actions []action) origins {
 	return all
 }
 
-// foreign explains what a view shows of an instance that was not written to it; "" if there is nothing.
+// foreign describes any part of a listed instance that was not written to that instance. It returns "" if there is
+// none.
 func (all origins) foreign(id instanceID, instance model.Instance, v view) string {
 	unwritten := func(o origin) bool {
 		at, written := all[o]
@@ -98,7 +101,7 @@ func (all origins) foreign(id instanceID, instance model.Instance, v view) strin
 	}
 	switch {
 	case !v.filter.Includes(instance.Cluster):
-		return "that is another cluster"
+		return "the instance is in another cluster"
 	case unwritten(origin{id: id}):
 		return "nobody had registered it there"
 	case unwritten(origin{id: id, kind: ofWeight, weight: instance.Weight}):
@@ -117,7 +120,7 @@ func (all origins) foreign(id instanceID, instance model.Instance, v view) strin
 	return fmt.Sprintf("nobody had given it the metadata %s: %q there", key, instance.Metadata[key])
 }
 
-// writtenBy reports whether a client had written the service, which may be nil, or one of its instances by a moment.
+// writtenBy reports whether a client had written the service or one of its instances by the given time. s may be nil.
 func (s *serviceModel) writtenBy(moment time.Duration) bool {
 	return s != nil && (sent(s.settings.writes, moment) > 0 ||
 		slices.ContainsFunc(s.instances, func(i *instanceModel) bool { return sent(i.actions, moment) > 0 }))

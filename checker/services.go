@@ -17,9 +17,9 @@ import (
 // succeed.
 func serviceLists(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Services, Guarantee: fmt.Sprintf(
-		"From %s after a write on, every node lists the services that have instances or were created, "+
-			"with their settings, and none that was deleted or has been empty for %s, "+
-			"except while a fault is in force and %s after it. Even then, a service is not created twice.",
+		"Within %s after a write, every node lists the services that have instances or were created, with their "+
+			"settings, and no service that was deleted or has been empty for %s. This does not apply during a "+
+			"fault and for %s afterwards. A service is never created twice, even during a fault.",
 		bound(in.Bounds.Sync), bound(emptiesGone), bound(in.Bounds.Converge))}
 	m := in.registry()
 	found, gone, described, wrong := 0, 0, 0, wrongViews{verdict: &verdict}
@@ -84,9 +84,9 @@ func serviceLists(_ context.Context, in Input) Verdict {
 	case tried && !written:
 		return verdict.undecided("no service could be created or changed")
 	case found == 0:
-		return verdict.undecided("no service that had to exist was looked for while no fault was in force")
+		return verdict.undecided("no list outside faults covered a service that had to exist")
 	}
-	return verdict.holds("services were listed %s and gone %s as they had to be, and %s were right",
+	return verdict.holds("services were correctly listed %s and correctly absent %s, and %s matched",
 		counted(found, "time"), counted(gone, "time"), counted(described, "description"))
 }
 

@@ -25,11 +25,11 @@ func TestServices(t *testing.T) {
 	left := func() *story {
 		return ephemeralStory(300).registers("c1", a, 1, 1.1).listsServices(8, name).deregisters("c1", a, 10, 10.1)
 	}
-	tell(t, Services, []chapter{
+	checkChapters(t, Services, []chapter{
 		{"it has an instance", provides(300, a).listsServices(290, name), Holds, "listed 1 time"},
 		{"it has an instance but is missing", provides(300, a).listsServices(290), Violated, "it has instances"},
 		{"a disabled instance counts", provides(50, with(a, switchedOff)).listsServices(20), Violated, "has instances"},
-		{"nobody looked", provides(50, a), Undecided, "no service"},
+		{"nobody looked", provides(50, a), Undecided, "no list outside faults"},
 		{"a fault excuses it", created().fault("isolate", 10, 20).listsServices(30), Holds, ""},
 		{"twice", created().listsServices(20, name, name), Violated, "twice"},
 		{"created but missing", created().listsServices(50), Violated, "operator wrote it at 1.100 s"},
@@ -38,7 +38,7 @@ func TestServices(t *testing.T) {
 		{"also one that had instances", left().listsServices(150, name), Violated, "has been empty"},
 		{"a restart delays that", left().fault("kill", 50, 52).listsServices(150, name), Holds, ""},
 		{"deleted", created().sets(model.DeleteService, 10, 0).listsServices(14, name).listsServices(20), Holds,
-			"gone 1 time"},
+			"absent 1 time"},
 		{"deleted but listed", created().sets(model.DeleteService, 10, 0).listsServices(20, name), Violated, "deleted"},
 		{"its settings", created().describes(10, 0.5), Holds, "1 description"},
 		{"its settings are lost", created().describes(10, 0), Violated, "but it must have threshold 0.5"},

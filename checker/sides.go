@@ -22,10 +22,10 @@ type CutFigures struct {
 }
 
 // SideFigures count the calls to one side's nodes. If the cut also separated clients, they count the calls from the
-// clients beside those nodes instead.
+// clients in those nodes' zones instead.
 type SideFigures struct {
 	Nodes []string `json:"nodes"`
-	// Off: this part was cut off from the rest.
+	// Off is true if this side was cut off from the rest.
 	Off   bool        `json:"off,omitempty"`
 	Calls []CallCount `json:"calls"`
 }
@@ -39,7 +39,7 @@ type CallCount struct {
 	Unavailable float64 `json:"unavailable_ms"`
 }
 
-// cutsOf measures each cut that was struck.
+// cutsOf measures each cut that had an effect.
 func cutsOf(in Input, operations []*model.Operation) []CutFigures {
 	var found []CutFigures
 	all, end := nodes(in), endOf(in)
@@ -98,7 +98,7 @@ func homes(r run.Run) map[string]string {
 	return home
 }
 
-// callsOf counts the selected calls by kind. Beats are left out, because clients retry them on their own.
+// callsOf counts the selected calls by kind. Heartbeats are left out, because clients retry them on their own.
 func callsOf(operations []*model.Operation, counts func(*model.Operation) bool) []CallCount {
 	of := map[Kind][]*model.Operation{}
 	for _, o := range operations {
@@ -122,7 +122,7 @@ func callsOf(operations []*model.Operation, counts func(*model.Operation) bool) 
 	return calls
 }
 
-// silentNodes returns the nodes that served no client or observer for a second or more, whether or not the plan struck
+// silentNodes returns the nodes that served no client or observer for a second or more, whether or not a fault targeted
 // them. A node's first start does not count.
 func silentNodes(in Input, operations []*model.Operation) []NodeUnavailability {
 	asked, _ := grouped(operations, func(o *model.Operation) string { return o.Invoked.Node }, strings.Compare)
@@ -149,7 +149,7 @@ func firstReady(in Input, node string) time.Duration {
 }
 
 // MissingFigures count the live instances that a node did not list. An instance is live if its registration has had
-// time to spread and its client still beats.
+// time to replicate and its client still sends heartbeats.
 type MissingFigures struct {
 	// Node names the node or subscriber.
 	Node      string `json:"node"`
@@ -183,7 +183,7 @@ func missingOf(in Input) (all []MissingFigures, living int) {
 			for _, v := range ofNode[node] {
 				_, listed := v.find(id.key)
 				switch {
-				case listed || !within(due, v.asked, v.answered) || !beating(actions[id], v.answered, in.Bounds):
+				case listed || !within(due, v.asked, v.answered) || !alive(actions[id], v.answered, in.Bounds):
 					missed = span{from: never}
 				case missed.from == never:
 					missed.from = v.answered

@@ -50,7 +50,7 @@ func thinned(steps []step, from, to int) (fewer []step) {
 	others := slices.Concat(steps[:from], steps[to:])
 	writes, seen := writesIn(steps), map[*step]bool{}
 	for key, on := range writes {
-		for _, s := range sightsOf(others, key) {
+		for _, s := range observationsOf(others, key) {
 			causes, _ := on.explain(s)
 			if len(causes) == 0 && s.shows != "" { // without its write, a stale list would look made up
 				seen[on.lastShowing(s)] = true

@@ -26,8 +26,8 @@ func spread(_ context.Context, in Input) Verdict {
 
 func judgeSpread(in Input, times times, excused *excuses[undone]) Verdict {
 	verdict := Verdict{Property: Spread, Guarantee: fmt.Sprintf(
-		"While nodes are down and nothing else is wrong, "+
-			"an ephemeral registration or deregistration reaches all the others within %s.",
+		"While some nodes are down and there is no other fault, an ephemeral registration or deregistration reaches "+
+			"all remaining nodes within %s.",
 		bound(in.Bounds.Sync))}
 	ephemeral := in.record(true)
 	actions, ids := ephemeral.byInstance()
@@ -38,7 +38,7 @@ func judgeSpread(in Input, times times, excused *excuses[undone]) Verdict {
 		if disabled(actions[id]) {
 			continue
 		}
-		writes := standing(actions[id], in.Bounds)
+		writes := dueWrites(actions[id], in.Bounds)
 		for _, v := range views[id.service] {
 			due := sort.Search(len(writes), func(i int) bool { return writes[i].due.from > v.asked })
 			if due == 0 || v.answered > writes[due-1].due.to {
@@ -63,27 +63,27 @@ func judgeSpread(in Input, times times, excused *excuses[undone]) Verdict {
 	}
 	switch {
 	case late.lists > 0:
-		return verdict.violated("a change is late among the nodes that remain, in %s of %d",
+		return verdict.violated("a change reached the remaining nodes late, in %s of %d",
 			counted(late.lists, "list"), looks)
 	case looks == 0:
-		return verdict.undecided("no registration or deregistration was left alone for %s while nodes were down "+
-			"and nothing else was wrong", bound(in.Bounds.Sync))
+		return verdict.undecided("no registration or deregistration stayed unchanged for %s while nodes were down "+
+			"and there was no other fault", bound(in.Bounds.Sync))
 	case !elsewhere:
-		return verdict.undecided("changes were looked for only at the nodes that acknowledged them")
+		return verdict.undecided("changes were checked only at the nodes that acknowledged them")
 	}
-	return verdict.holds("changes were in time in all %s of the nodes that remain", counted(looks, "list"))
+	return verdict.holds("changes appeared in time in all %s from the remaining nodes", counted(looks, "list"))
 }
 
-// standingWrite is an acknowledged registration or deregistration, with the period in which lists must show it.
-type standingWrite struct {
+// dueWrite is an acknowledged registration or deregistration, with the period in which lists must show it.
+type dueWrite struct {
 	action
 	due span
 }
 
-// standing returns the writes of an instance that no other can have undone for a while, in the order in which they are
-// due. A write that got no answer may arrive at any time.
-func standing(actions []action, bounds Bounds) []standingWrite {
-	var all []standingWrite
+// dueWrites returns the writes of an instance that certainly stayed in effect for some time, in the order in which they
+// become due. A write that got no answer may arrive at any time.
+func dueWrites(actions []action, bounds Bounds) []dueWrite {
+	var all []dueWrite
 	open := 0                             // all[open:] have not been followed by their opposite yet
 	effective := map[bool]time.Duration{} // of the writes so far, by whether they remove
 	for _, a := range actions {
@@ -96,13 +96,13 @@ func standing(actions []action, bounds Bounds) []standingWrite {
 		}
 		if a.call != model.Update && a.acknowledged() && effective[!removes] <= a.invoked {
 			due := span{a.returned + bounds.Sync, a.invoked + soonest(bounds.RemovedAfter)}
-			all = append(all, standingWrite{a, due})
+			all = append(all, dueWrite{a, due})
 		}
 		if a.call != model.Update || a.acknowledged() { // see LateUpdate
 			effective[removes] = max(effective[removes], a.effective())
 		}
 	}
-	slices.SortStableFunc(all, func(a, b standingWrite) int { return cmp.Compare(a.due.from, b.due.from) })
+	slices.SortStableFunc(all, func(a, b dueWrite) int { return cmp.Compare(a.due.from, b.due.from) })
 	return all
 }
 

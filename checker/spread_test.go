@@ -9,7 +9,7 @@ import (
 
 func TestSpread(t *testing.T) {
 	a := instance(1, "1")
-	// registered has n1 acknowledge a registration at 20 s, and a fault strike n3.
+	// registered has n1 acknowledge a registration at 20 s, and a fault hit n3.
 	registered := func(kind run.Kind, from, to float64) *story {
 		s := ephemeralStory(60).fault(kind, from, to).registers("c1", a, 20, 20.1)
 		s.in.Plan.Strikes[0].Machines = []string{"n3"}
@@ -28,7 +28,7 @@ func TestSpread(t *testing.T) {
 		s.in.Run.Protocol, s.in.Plan.Strikes[0].Machines = string(protocol), []string{"n3"}
 		return s.deregisters("c1", a, 20, 20.1).observes("n2", 21, 30, a)
 	}
-	tell(t, Spread, []chapter{
+	checkChapters(t, Spread, []chapter{
 		{"in time", down().observes("n2", 20, 25).observes("n2", 25, 30, a), Holds, "9 lists"},
 		{"late", down().observes("n2", 20, 27), Violated, "5.400 s after n1 acknowledged its registration"},
 		{"a late deregistration", down().deregisters("c1", a, 30, 30.1).observes("n2", 21, 37, a),
@@ -37,7 +37,7 @@ func TestSpread(t *testing.T) {
 		{"a deregistration over another connection", moved(model.GRPC, false), Undecided, ""},
 		{"the other connection had nothing left", moved(model.GRPC, true), Violated, "its deregistration"},
 		{"undone at once", down().deregisters("c1", a, 22, 22.1).observes("n2", 20, 30), Holds, "5 lists"},
-		{"perhaps undone", down().mayDeregister("c1", a, 12).observes("n2", 20, 30), Undecided, "left alone"},
+		{"perhaps undone", down().mayDeregister("c1", a, 12).observes("n2", 20, 30), Undecided, "stayed unchanged"},
 		{"nobody is down", registered(run.KindCrash, 40, 50).observes("n2", 20, 30), Undecided, ""},
 		{"written at an isolated node", down().fault(run.KindIsolate, 10, 50).observes("n2", 20, 30), Undecided, ""},
 		{"it may have died with its owner", registered(run.KindCrash, 20.5, 50).observes("n2", 20, 30), Undecided, ""},

@@ -24,7 +24,7 @@ type contradiction struct {
 //
 //	register v1  [---]
 //	register v2         [---]
-//	list v1                    [---]   wrong: v2 stood before the list began
+//	list v1                    [---]   wrong: v2 took effect before the list began
 //
 // Most violations are of this kind: stale reads, lost writes and instances that nobody registered. The check is sound
 // but incomplete; the search finds the rest.
@@ -44,7 +44,7 @@ func contradictions(steps []step) []contradiction {
 			if on.updated {
 				continue
 			}
-			why, behind := contradict(sight{read.listing.Shows(key), read.invoked, read.returned}, on)
+			why, behind := contradict(observation{read.listing.Shows(key), read.invoked, read.returned}, on)
 			if why != "" {
 				found = append(found, contradiction{read, key, why, behind})
 				break
@@ -54,8 +54,8 @@ func contradictions(steps []step) []contradiction {
 	return found
 }
 
-// contradict returns why a sight is impossible and how stale it is. why is "" if this check finds nothing.
-func contradict(s sight, on *writesOn) (why string, behind time.Duration) {
+// contradict returns why an observation is impossible and how stale it is. why is "" if this check finds nothing.
+func contradict(s observation, on *writesOn) (why string, behind time.Duration) {
 	causes, replaced := on.explain(s)
 	if len(causes) > 0 || s.shows == "" && replaced == nil {
 		return "", 0
@@ -67,13 +67,13 @@ func contradict(s sight, on *writesOn) (why string, behind time.Duration) {
 	if s.shows != "" {
 		why = "shows " + s.shows
 	}
-	why += fmt.Sprintf(", yet %s by %s had taken effect by %s",
+	why += fmt.Sprintf(", but %s by %s had taken effect by %s",
 		replaced.write, replaced.client, seconds(replaced.returned))
 	return why, s.invoked - replaced.returned
 }
 
 // lastShowing returns the last write that matches s and was invoked before s returned, or nil.
-func (of *writesOn) lastShowing(s sight) (last *step) {
+func (of *writesOn) lastShowing(s observation) (last *step) {
 	if of.showing[s.shows] == nil {
 		return nil
 	}

@@ -95,8 +95,8 @@ func until(steps []step, moment time.Duration) []step {
 	return before
 }
 
-// sight is what one list showed of one instance.
-type sight struct {
+// observation is what one list showed of one instance.
+type observation struct {
 	shows             string
 	invoked, returned time.Duration
 }
@@ -126,14 +126,14 @@ func narrow(steps []step) []step {
 		if of.updated {
 			continue
 		}
-		sights := sightsOf(narrowed, key)
+		observations := observationsOf(narrowed, key)
 		const passes = 2 // what the first pins down often lets the second pin down more
 		for range passes {
-			pinBefore(of, sights)
-			pinAfter(of, sights)
+			pinBefore(of, observations)
+			pinAfter(of, observations)
 		}
 		for _, w := range of.all.open {
-			needless[w] = w.returned == never && !slices.ContainsFunc(sights, func(s sight) bool {
+			needless[w] = w.returned == never && !slices.ContainsFunc(observations, func(s observation) bool {
 				return s.shows == w.write.Shows() && s.returned >= w.invoked
 			})
 		}
@@ -147,22 +147,22 @@ func narrow(steps []step) []step {
 	return kept
 }
 
-// sightsOf returns what lists showed of an instance, in the order in which they began.
-func sightsOf(steps []step, key model.InstanceKey) []sight {
-	var sights []sight
+// observationsOf returns what lists showed of an instance, in the order in which they began.
+func observationsOf(steps []step, key model.InstanceKey) []observation {
+	var observations []observation
 	for _, s := range steps {
 		if s.reads {
-			sights = append(sights, sight{s.listing.Shows(key), s.invoked, s.returned})
+			observations = append(observations, observation{s.listing.Shows(key), s.invoked, s.returned})
 		}
 	}
-	slices.SortFunc(sights, func(a, b sight) int { return cmp.Compare(a.invoked, b.invoked) })
-	return sights
+	slices.SortFunc(observations, func(a, b observation) int { return cmp.Compare(a.invoked, b.invoked) })
+	return observations
 }
 
 // pinBefore narrows each write that alone explains a list. It must take effect before that list returns, and after the
 // writes that certainly precede the list.
-func pinBefore(writes *writesOn, sights []sight) {
-	for _, s := range sights {
+func pinBefore(writes *writesOn, observations []observation) {
+	for _, s := range observations {
 		causes, replaced := writes.explain(s)
 		if unwritten := s.shows == "" && replaced == nil; len(causes) != 1 || unwritten {
 			continue
@@ -176,12 +176,12 @@ func pinBefore(writes *writesOn, sights []sight) {
 }
 
 // pinAfter moves a write's start past lists that show a state which neither it nor a later write explains.
-func pinAfter(writes *writesOn, sights []sight) {
+func pinAfter(writes *writesOn, observations []observation) {
 	for _, w := range writes.all.steps {
-		first, _ := slices.BinarySearchFunc(sights, w.invoked, func(s sight, t time.Duration) int {
+		first, _ := slices.BinarySearchFunc(observations, w.invoked, func(s observation, t time.Duration) int {
 			return cmp.Compare(s.invoked, t)
 		})
-		for _, s := range sights[first:] {
+		for _, s := range observations[first:] {
 			if s.invoked > w.returned {
 				break
 			}
@@ -232,10 +232,10 @@ func writesIn(steps []step) map[model.InstanceKey]*writesOn {
 	return on
 }
 
-// explain returns the writes that may have caused a sight: those with its effect that were not certainly overwritten
-// before the list began. replaced is the latest overwriting write. If it is nil, the list may also show the initial
-// state.
-func (of *writesOn) explain(s sight) (causes []*step, replaced *step) {
+// explain returns the writes that may have caused an observation: those with its effect that were not certainly
+// overwritten before the list began. replaced is the latest overwriting write. If it is nil, the list may also show the
+// initial state.
+func (of *writesOn) explain(s observation) (causes []*step, replaced *step) {
 	since := time.Duration(math.MinInt64)
 	for w := range of.all.between(&since, s.invoked) {
 		if w.write.Shows() != s.shows && w.returned < s.invoked && (replaced == nil || w.invoked >= since) {

@@ -23,18 +23,18 @@ import (
 // write hands out its revision again.
 func stored(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Stored, Guarantee: fmt.Sprintf(
-		"An acknowledged write is never lost: %s after the last fault, whoever reads everything finds each "+
-			"acknowledged message, in order, of each key what was written last, and nothing else.",
+		"An acknowledged write is never lost: from %s after the last fault, a full read returns every acknowledged "+
+			"message in order, the last value written to each key, and nothing else.",
 		bound(in.Bounds.Converge))}
 	writes := acknowledgedWrites(in)
 	if len(writes) == 0 {
-		return verdict.undecided("no write was acknowledged: there is nothing to lose")
+		return verdict.undecided("no write was acknowledged, so there is nothing to check")
 	}
 	log, last := writeLogOf(in), lastReads(in)
 	reused := log.misnumbered(horizonOf(writes))
 	if len(last) == 0 && len(reused) == 0 {
 		return verdict.undecided(
-			"nobody could read everything after %s, when faults must have settled: what is lost cannot be told",
+			"no full read succeeded after %s, when recovery must be complete, so losses cannot be detected",
 			seconds(timesOf(in).settled))
 	}
 	missing := map[*model.Operation]int{} // in how many of the last reads
@@ -63,17 +63,17 @@ func stored(_ context.Context, in Input) Verdict {
 	}
 	if len(missing) == 0 {
 		if verdict.Evidence = reused; len(reused) > 0 {
-			return verdict.violated("acknowledged writes are gone: %s got a revision that the store had passed",
+			return verdict.violated("acknowledged writes are gone: %s got a revision that the store had already used",
 				counted(len(reused), "later write"))
 		}
 		if verdict.Evidence = strayEntries(last, log); len(verdict.Evidence) > 0 {
 			return verdict.violated("%d of %s differ from what was written",
-				len(verdict.Evidence), counted(len(last), "last read"))
+				len(verdict.Evidence), counted(len(last), "final read"))
 		}
 		if judged == 0 {
-			return verdict.undecided("everything was written after the last reads")
+			return verdict.undecided("all writes came after the final reads")
 		}
-		return verdict.holds("%s acknowledged, and all of them found in the end, by %s",
+		return verdict.holds("%s acknowledged, and all found in the final reads by %s",
 			counted(len(writes), "write"), readersOf(last))
 	}
 	var lost []*model.Operation
@@ -93,11 +93,13 @@ func stored(_ context.Context, in Input) Verdict {
 	switch {
 	case absent == len(last):
 		return verdict.violated(
-			"%d of %d acknowledged writes are gone, with the store itself: servers answer that they have no %q",
+			"%d of %d acknowledged writes are gone, along with the store itself: the servers report that %q does not "+
+				"exist",
 			len(lost), len(writes), last[0].Invoked.Data.Store)
 	case everywhere == 0:
 		return verdict.violated(
-			"%d of %d acknowledged writes are missing at some nodes, not at others: they differ for good", len(lost),
+			"%d of %d acknowledged writes are missing at some nodes but not at others: the replicas differ for "+
+				"good", len(lost),
 			len(writes))
 	}
 	return verdict.violated("%d of %d acknowledged writes are gone", len(lost), len(writes))
@@ -135,7 +137,7 @@ func lastReads(in Input) []*model.Operation {
 	return reads
 }
 
-// strayEntries returns evidence for each full read that has an entry which nobody wrote that way, or is out of order.
+// strayEntries returns evidence for each full read with an entry that matches no write or is out of order.
 func strayEntries(reads []*model.Operation, log *writeLog) (evidence []Evidence) {
 	for _, read := range reads {
 		found, stream := read.Completed.Data, read.Invoked.Call == model.Consume
@@ -203,7 +205,7 @@ func describeWrite(invoked model.Record) string {
 func lostWrite(write *model.Operation) Evidence {
 	return Evidence{
 		T: write.Completed.T, Client: write.Invoked.Client, Op: write.Invoked.Op, Node: write.Completed.Node,
-		Text: fmt.Sprintf("%s was told at %s that its %s is stored, as number %d", write.Invoked.Client,
+		Text: fmt.Sprintf("%s got an acknowledgement at %s of its %s, as number %d", write.Invoked.Client,
 			seconds(write.Completed.T), describeWrite(write.Invoked), resultOf(write).Revision),
 	}
 }
@@ -215,7 +217,7 @@ func foundIn(read *model.Operation, lacked int) string {
 		text += " from " + read.Completed.Node
 	}
 	if read.Completed.Data.Absent {
-		return fmt.Sprintf("%s: there is no %q", text, read.Invoked.Data.Store)
+		return fmt.Sprintf("%s: %q does not exist", text, read.Invoked.Data.Store)
 	}
 	return fmt.Sprintf("%s: %d found, %s missing",
 		text, len(read.Completed.Data.Entries), counted(lacked, "acknowledged write"))

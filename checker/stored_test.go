@@ -24,7 +24,7 @@ func (s *story) readsStore(call model.Call, node string, from float64, values ..
 	})
 }
 
-// findsNoStore adds a read that is told that there is no such store.
+// findsNoStore adds a read whose response says that the store does not exist.
 func (s *story) findsNoStore(from float64) *story {
 	return s.does("reader", model.Consume, "", from, from+0.1, model.OK, func(invoked, completed *model.Record) {
 		invoked.Data, completed.Data = &kv.Data{Store: "orders"}, &kv.Data{Absent: true}
@@ -33,49 +33,50 @@ func (s *story) findsNoStore(from float64) *story {
 
 // Faults last from 10 s to 20 s and have settled by 40 s.
 func TestStored(t *testing.T) {
-	struck := func() *story { return persistentStory().fault("crash", 10, 20) }
+	crashed := func() *story { return persistentStory().fault("crash", 10, 20) }
 	messages := func() *story {
-		return struck().writesStore(model.Publish, "a", 1, 2, model.OK).
+		return crashed().writesStore(model.Publish, "a", 1, 2, model.OK).
 			writesStore(model.Publish, "b", 3, 4, model.Unknown).
 			writesStore(model.Publish, "c", 5, 6, model.OK)
 	}
-	tell(t, Stored, []chapter{
+	checkChapters(t, Stored, []chapter{
 		{"all messages are there", messages().readsStore(model.Consume, "n1", 50, "a", "c"), Holds,
 			"2 writes acknowledged"},
 		{"so is one without an answer", messages().readsStore(model.Consume, "n1", 50, "a", "b", "c"), Holds, ""},
 		{"the last message is gone", messages().readsStore(model.Consume, "n1", 50, "a", "b"), Violated,
 			"1 of 2 acknowledged writes are gone"},
 		{"the stream is gone", messages().findsNoStore(50), Violated,
-			`with the store itself: servers answer that they have no "orders"`},
+			`with the store itself: the servers report that "orders" does not exist`},
 		{"one node lacks a message", messages().readsStore(model.Consume, "n1", 50, "a", "c").
 			readsStore(model.Consume, "n2", 50, "a"), Violated, "missing at some nodes"},
 		{"a node lacked a message at first", messages().readsStore(model.Consume, "n1", 45, "a").
 			readsStore(model.Consume, "n1", 50, "a", "c"), Holds, ""},
 		{"messages were missing while the fault lasted", messages().readsStore(model.Consume, "n1", 15),
 			Undecided, "after 40.000 s"},
-		{"a message after the last read", struck().readsStore(model.Consume, "n1", 50).
+		{"a message after the last read", crashed().readsStore(model.Consume, "n1", 50).
 			writesStore(model.Publish, "a", 60, 61, model.OK), Undecided, ""},
-		{"nothing was acknowledged", struck().writesStore(model.Publish, "a", 1, 2, model.Unknown).
-			readsStore(model.Consume, "n1", 50), Undecided, "nothing to lose"},
+		{"nothing was acknowledged", crashed().writesStore(model.Publish, "a", 1, 2, model.Unknown).
+			readsStore(model.Consume, "n1", 50), Undecided, "nothing to check"},
 
 		{"a key holds its last value",
-			struck().writesStore(model.Put, "a", 1, 2, model.OK).writesStore(model.Put, "b", 3, 4, model.OK).
+			crashed().writesStore(model.Put, "a", 1, 2, model.OK).writesStore(model.Put, "b", 3, 4, model.OK).
 				readsStore(model.Range, "n1", 50, "b"), Holds, ""},
 		{"a key is back at an older value",
-			struck().writesStore(model.Put, "a", 1, 2, model.OK).writesStore(model.Put, "b", 3, 4, model.OK).
+			crashed().writesStore(model.Put, "a", 1, 2, model.OK).writesStore(model.Put, "b", 3, 4, model.OK).
 				readsStore(model.Range, "n1", 50, "a"), Violated, "1 of 2"},
 		{"a key is gone",
-			struck().writesStore(model.Put, "a", 1, 2, model.OK).readsStore(model.Range, "n1", 50), Violated, ""},
+			crashed().writesStore(model.Put, "a", 1, 2, model.OK).readsStore(model.Range, "n1", 50), Violated, ""},
 		{"a key was deleted",
-			struck().writesStore(model.Put, "a", 1, 2, model.OK).writesStore(model.Delete, "", 3, 4, model.OK).
+			crashed().writesStore(model.Put, "a", 1, 2, model.OK).writesStore(model.Delete, "", 3, 4, model.OK).
 				readsStore(model.Range, "n1", 50), Holds, ""},
 		{"a deleted key is back",
-			struck().writesStore(model.Put, "a", 1, 2, model.OK).writesStore(model.Delete, "", 3, 4, model.OK).
-				readsStore(model.Range, "n1", 50, "a"), Violated, "its delete of k is stored"},
+			crashed().writesStore(model.Put, "a", 1, 2, model.OK).writesStore(model.Delete, "", 3, 4, model.OK).
+				readsStore(model.Range, "n1", 50, "a"), Violated, "of its delete of k, as number"},
 		{"a deleted key is back without a value",
-			struck().writesStore(model.Delete, "", 3, 4, model.OK).readsStore(model.Range, "n1", 50, ""), Violated, ""},
+			crashed().writesStore(model.Delete, "", 3, 4, model.OK).readsStore(model.Range, "n1", 50, ""),
+			Violated, ""},
 		{"an older write of unknown outcome came late",
-			struck().writesStore(model.Put, "a", 1, 2, model.Unknown).writesStore(model.Put, "b", 3, 4, model.OK).
+			crashed().writesStore(model.Put, "a", 1, 2, model.Unknown).writesStore(model.Put, "b", 3, 4, model.OK).
 				readsStore(model.Range, "n1", 50, "a"), Holds, ""},
 	})
 }
@@ -97,11 +98,11 @@ func (s *story) puts(from, to float64, revision uint64) *story {
 // What was written 5 s ago must be there.
 func TestFresh(t *testing.T) {
 	twice := func() *story { return persistentStory().puts(1, 2, 7).puts(10, 11, 8) }
-	tell(t, Fresh, []chapter{
+	checkChapters(t, Fresh, []chapter{
 		{"the newest", twice().gets(20, 8), Holds, "1 read"},
 		{"a newer one, of somebody who got no answer", twice().gets(20, 9), Holds, ""},
 		{"the one before, soon after", twice().gets(14, 7), Holds, ""},
-		{"the one before, too long after", twice().gets(17, 7), Violated, "up to 6.000 s old"},
+		{"the one before, too long after", twice().gets(17, 7), Violated, "stale by up to 6.000 s"},
 		{"before the write came back", twice().gets(10.5, 7), Holds, ""},
 		{"nothing, though it was written", twice().gets(20, 0), Violated, "revision 8 was acknowledged to c1"},
 		{"nothing, after somebody deleted it",

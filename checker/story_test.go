@@ -14,7 +14,7 @@ import (
 	"muster/model/run"
 )
 
-// story tells a small history by hand. Times are seconds since the run began.
+// story builds a small history by hand. Times are seconds since the run began.
 type story struct {
 	service   model.Service
 	ephemeral bool
@@ -23,7 +23,7 @@ type story struct {
 	in        Input
 }
 
-// newStory is about one service of three nodes, in a run of so many seconds.
+// newStory returns a story of one service on three nodes, with the given length in seconds.
 func newStory(name string, ephemeral bool, lasts float64) *story {
 	s := &story{service: model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: name}, ephemeral: ephemeral}
 	s.in.History.Header = model.Header{Format: model.HistoryFormat, Nodes: []string{"n1", "n2", "n3"}, End: at(lasts)}
@@ -119,7 +119,7 @@ func (s *story) allObserve(from, to float64, listed ...model.Instance) *story {
 	return s.observes("n1", from, to, listed...).observes("n2", from, to, listed...).observes("n3", from, to, listed...)
 }
 
-// beats has a client beat every 5 s, answered at once.
+// heartbeats has a client heartbeat every 5 s, answered at once.
 func (s *story) beats(client string, i model.Instance, from, to float64) *story {
 	for t := from; t <= to; t += 5 {
 		s.writes(client, model.Beat, i, t, t+0.01, model.OK)
@@ -171,8 +171,8 @@ type chapter struct {
 	says string
 }
 
-// tell judges stories.
-func tell(t *testing.T, property Property, chapters []chapter) {
+// checkChapters judges stories.
+func checkChapters(t *testing.T, property Property, chapters []chapter) {
 	t.Helper()
 	for _, c := range chapters {
 		t.Run(c.name, func(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// timeline holds the writes of one value, and tells which of them a read that may lag can show:
+// timeline holds the writes of one value, and determines which of them a lagging read can show:
 //
 //	write a  [--]
 //	write b        [------ - -  no answer
@@ -24,8 +24,8 @@ type timeline struct {
 	open []int
 }
 
-// timelineOf indexes writes. An acknowledged write replaces earlier ones after lag, unless mayBeLost says so of it.
-// mayBeLost may be nil.
+// timelineOf indexes writes. An acknowledged write replaces earlier ones after lag, unless mayBeLost returns true for
+// it. mayBeLost may be nil.
 func timelineOf(writes []action, lag time.Duration, mayBeLost func(action) bool) timeline {
 	l := timeline{writes: writes}
 	var returned, due time.Duration

@@ -20,9 +20,9 @@ type times struct {
 	lossy []span
 	// delaying are the periods in which a fault, or the recovery after it, may hold up replication.
 	delaying []span
-	// stalls are the periods in which a node stood still or crawled. Requests wait in its sockets meanwhile.
+	// stalls are the periods in which a node was paused or slowed down. Requests wait in its sockets meanwhile.
 	stalls []span
-	// forgetting are the strikes by which nodes lost their memory.
+	// forgetting are the faults in which nodes lost their memory.
 	forgetting []run.Strike
 	// healed is when the last fault was over; 0 if there was none.
 	healed time.Duration
@@ -125,8 +125,8 @@ func endOf(in Input) time.Duration {
 // longestBackoff is the longest pause between two retransmissions (Linux: TCP_RTO_MAX).
 const longestBackoff = 2 * time.Minute
 
-// retransmitted returns by when a request has got through the faults of the network that it met. TCP doubles its
-// pauses, also after the sender has given up. So the next try can come as long after a heal as the cut had lasted.
+// retransmitted returns the time by which a request has got past the network faults that delayed it. TCP doubles its
+// backoff, even after the sender has given up. So the next attempt can come as long after a heal as the cut had lasted.
 func (t times) retransmitted(a action) time.Duration {
 	by := a.returned
 	for _, fault := range t.lossy {
@@ -137,8 +137,8 @@ func (t times) retransmitted(a action) time.Duration {
 	return by
 }
 
-// arrival returns by when a sign of life has arrived. Only a registration is waited for: a late beat does not bring
-// back an instance that is gone.
+// arrival returns the time by which a sign of life has arrived. Only registrations allow for retransmission, because a
+// late heartbeat does not bring back an instance that is gone.
 func (t times) arrival(sign action) time.Duration {
 	if sign.call == model.Register && !sign.acknowledged() {
 		return t.retransmitted(sign)
@@ -146,8 +146,8 @@ func (t times) arrival(sign action) time.Duration {
 	return sign.returned
 }
 
-// diedBeforeSpread returns when a node first lost its memory between an ephemeral write and the time at which that was
-// due at all nodes. Any node counts, because the history does not show where the write was forwarded.
+// diedBeforeSpread returns the first time at which a node lost its memory after an ephemeral write and before the write
+// was due at all nodes. Any node counts, because the history does not show where the write was forwarded.
 func (t times) diedBeforeSpread(write action, bounds Bounds) (at time.Duration, died bool) {
 	due := write.returned + bounds.Sync
 	for _, delay := range t.delaying {

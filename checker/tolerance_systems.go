@@ -32,8 +32,8 @@ func RecordTolerances(r *run.Run, tolerances []Tolerance) {
 	r.Options[optionTolerances] = strings.Join(names, ", ")
 }
 
-// TolerancesOf returns the tolerances by which a run is judged. A run that has recorded none, because an older build
-// made it, gets those of the system that it ran on.
+// TolerancesOf returns the tolerances by which a run is judged. A run of an older build has recorded none, and gets
+// those of the system that it tested.
 func TolerancesOf(r run.Run) []Tolerance {
 	recorded, found := r.Options[optionTolerances]
 	if !found {

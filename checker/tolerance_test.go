@@ -41,7 +41,7 @@ func reconnected(down string) *story {
 		observes("n2", 21, 30, subject, bystander)
 }
 
-// clockSet has the subject beat at n1 throughout, and a fault of n2's clock from 40 to 50 s.
+// clockSet has the subject heartbeat at n1 throughout, and a fault of n2's clock from 40 to 50 s.
 func clockSet(kind run.Kind) *story {
 	return ephemeralStory(90).registers("c1", subject, 1, 1.1).beats("c1", subject, 5, 90).fault(kind, 40, 50).on("n2").
 		observes("n1", 30, 40, subject)

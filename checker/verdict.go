@@ -32,8 +32,8 @@ type Verdict struct {
 	Reason string `json:"reason"`
 	// Evidence holds the first few places to look.
 	Evidence []Evidence `json:"evidence,omitempty"`
-	// Wording is Reason with counts and names replaced by ellipses. Violations with equal Wording are of one kind.
-	// Older builds wrote none.
+	// Wording is the verdict's signature: Reason with counts and names replaced by ellipses. Violations with equal
+	// Wording are of the same kind. Older builds wrote none.
 	Wording string `json:"wording,omitempty"`
 	// Excused counts what would have been a violation without the run's tolerances. Reason says so, too.
 	Excused []Excuse `json:"excused,omitempty"`
@@ -50,7 +50,7 @@ func (v Verdict) AsExpected() bool { return v.Expected == "" || v.Outcome == v.E
 // String returns a verdict in a line: "durable: holds (312 writes acknowledged…)".
 func (v Verdict) String() string { return fmt.Sprintf("%s: %s (%s)", v.Property, v.Outcome, v.Reason) }
 
-// Evidence points at what a verdict rests on.
+// Evidence points at an operation or event that supports a verdict.
 type Evidence struct {
 	T       time.Duration  `json:"t"`
 	Text    string         `json:"text"`

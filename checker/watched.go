@@ -20,7 +20,7 @@ import (
 //	atomic         6 | 6, of two keys
 //	reliable       6 8, if 7 is known to be a change
 //	resumable      3; or 6 first, if 5 is known to be a change
-//	bookmarkable   "all up to 7 is told" | 7
+//	bookmarkable   "all up to 7 is sent" | 7
 //	previous       a previous value that the key did not have
 //	created        a key that was there is called new, or the other way round
 //	filtered       a key that was not asked for
@@ -28,14 +28,15 @@ import (
 // Like those tests, it also rejects a progress notification that goes back, and a watch that falls silent. etcd sets no
 // bound on delays in an unhealthy cluster, so only silence outside faults and the recovery from them counts.
 func watched(_ context.Context, in Input) Verdict {
-	verdict := Verdict{Property: Watched, Guarantee: fmt.Sprintf("A watch delivers each change of its keys from the "+
-		"requested revision on: once, in order, a revision at a time, as it happened, before any progress "+
-		"notification that covers it, and within %s while there is no fault.", bound(in.Bounds.Sync))}
+	verdict := Verdict{Property: Watched, Guarantee: fmt.Sprintf("A watch delivers every change to its keys, "+
+		"starting at the requested revision: exactly once, in order, one whole revision at a time, unaltered, "+
+		"before any progress notification that covers it, and within %s if there is no "+
+		"fault.", bound(in.Bounds.Sync))}
 	broken := map[string]int{}
 	complain := func(w *watch, r *model.Record, e kv.Entry, rule string) {
 		if broken[rule]++; broken[rule] <= evidencePerRule {
 			verdict.Evidence = append(verdict.Evidence, Evidence{T: r.T, Client: r.Client, Op: r.Op, Text: fmt.Sprintf(
-				"%s watches from revision %d on and has reached %d at %s; revision %d of %s: %s",
+				"%s is watching from revision %d and has reached %d at %s; revision %d of %s: %s",
 				r.Client, w.asked.Revision, max(w.last, w.progress), seconds(r.T), e.Revision,
 				cmp.Or(e.Key, "the store"), rule)})
 		}
@@ -70,7 +71,8 @@ func watched(_ context.Context, in Input) Verdict {
 			}
 			if len(r.Data.Entries) == 0 && r.Data.Revision > 0 {
 				if r.Data.Revision < max(w.last, w.progress) {
-					complain(w, r, kv.Entry{Revision: r.Data.Revision}, "a progress notification goes back (progress)")
+					complain(w, r, kv.Entry{Revision: r.Data.Revision}, "a progress notification goes backwards "+
+						"(progress)")
 				}
 				w.progress = max(w.progress, r.Data.Revision)
 			}
@@ -89,16 +91,17 @@ func watched(_ context.Context, in Input) Verdict {
 	for _, s := range silentWatchesOf(in, order, writes) {
 		end := *s.watch.began
 		end.T = s.until
-		complain(s.watch, &end, s.owed.Entry, "a watch falls silent though there is no fault (live)")
+		complain(s.watch, &end, s.owed.Entry, "a watch falls silent although there is no fault (live)")
 	}
 	switch {
 	case len(broken) > 0:
 		slices.SortStableFunc(verdict.Evidence, func(a, b Evidence) int { return cmp.Compare(a.T, b.T) })
-		return verdict.violated("among %s told, "+listOf(sortedKeys(broken, strings.Compare)), counted(told, "change"))
+		return verdict.violated("among %s delivered, "+listOf(sortedKeys(broken, strings.Compare)),
+			counted(told, "change"))
 	case told == 0:
-		return verdict.undecided("no watch was told of anything")
+		return verdict.undecided("no watch received any change")
 	}
-	return verdict.holds("%s told of %s", counted(len(order), "subscription"), counted(told, "change"))
+	return verdict.holds("%s received %s", counted(len(order), "subscription"), counted(told, "change"))
 }
 
 // evidencePerRule limits the evidence for each broken rule.
@@ -131,15 +134,15 @@ func (w *watch) covers(key string) bool { return w.asked.Key == "" || w.asked.Ke
 func (w *watch) misplaced(e kv.Entry, earlier uint64) string {
 	switch _, again := w.told.at(e.Revision, e.Key); {
 	case !w.covers(e.Key):
-		return "a key was not asked for (filtered)"
+		return "a key was not requested (filtered)"
 	case e.Revision < w.asked.Revision:
 		return "a change is older than asked for (resumable)"
 	case again:
-		return "a change comes twice (unique)"
+		return "a change is delivered twice (unique)"
 	case e.Revision < w.last:
-		return "a change comes after a newer one (ordered)"
+		return "a change is delivered after a newer one (ordered)"
 	case e.Revision == earlier:
-		return "a revision is split over two answers (atomic)"
+		return "a revision is split across two responses (atomic)"
 	case e.Revision <= w.progress:
 		return earlyProgress
 	}
@@ -151,7 +154,7 @@ func (w *watch) untrue(e kv.Entry, log changeLog, compacted uint64) string {
 	happened, _ := log.at(e.Revision, e.Key)
 	switch before, known := log.before(e); {
 	case happened.Value != e.Value || happened.Deleted != e.Deleted:
-		return "a change differs from what others know of it (reliable)"
+		return "a change differs from other records of it (reliable)"
 	case !w.asked.Detailed || !known:
 	case e.Created != before.Deleted:
 		return "a change is wrong about whether its key is new (created)"
@@ -172,15 +175,15 @@ func (w *watch) skipped(e kv.Entry) string {
 	case e.Revision < w.first:
 		return "a watch begins behind " + what + " (resumable)"
 	case e.Revision <= w.last:
-		return what + " is left out (reliable)"
+		return what + " is skipped (reliable)"
 	case e.Revision <= w.progress:
 		return earlyProgress
 	}
 	return ""
 }
 
-// inventedChange returns the rule that e, delivered at a time, breaks if no client made that change, or "". Changes
-// below the first known revision may be older than the history.
+// inventedChange returns the broken rule if no client made the change e, which was delivered at the given time.
+// Otherwise it returns "". Changes below the first known revision may be older than the history.
 func inventedChange(e kv.Entry, at time.Duration, writes *writeLog) string {
 	if len(writes.revisions) == 0 || e.Revision < writes.revisions[0] {
 		return ""
@@ -192,10 +195,10 @@ func inventedChange(e kv.Entry, at time.Duration, writes *writeLog) string {
 	if made {
 		return ""
 	}
-	return "a change was made by no client (reliable)"
+	return "no client made a delivered change (reliable)"
 }
 
-// silentWatch is a watch that owed an acknowledged write for too long.
+// silentWatch is a watch that failed to deliver an acknowledged write for too long.
 type silentWatch struct {
 	watch *watch
 	owed  *storeWrite
@@ -205,8 +208,8 @@ type silentWatch struct {
 // watchSetup is the time that a new watch gets before its silence counts.
 const watchSetup = time.Second
 
-// silentWatchesOf returns the watches that owed a write for longer than Bounds.Sync outside faults. If a client
-// resumes a watch and is still owed the same write, the times add up.
+// silentWatchesOf returns the watches that failed to deliver a write for longer than Bounds.Sync outside faults. If a
+// client resumes a watch and is still waiting for the same write, the times add up.
 func silentWatchesOf(in Input, watches []*watch, writes *writeLog) (found []silentWatch) {
 	times := timesOf(in)
 	var troubled []span

@@ -20,7 +20,7 @@ func (s *story) hears(asked kv.Data, answers ...kv.Data) *story {
 	return s
 }
 
-// watches adds a watch from a revision on, whose answers tell of those revisions of the key k.
+// watches adds a watch that starts at a revision, and whose responses deliver the given revisions of the key k.
 func (s *story) watches(from uint64, answers ...[]uint64) *story {
 	told := make([]kv.Data, len(answers))
 	for i, revisions := range answers {
@@ -40,9 +40,9 @@ func (s *story) putsAt(revision uint64) *story {
 
 func TestWatched(t *testing.T) {
 	told := func(from uint64, answers ...[]uint64) *story { return persistentStory().watches(from, answers...) }
-	tell(t, Watched, []chapter{
+	checkChapters(t, Watched, []chapter{
 		{"each change once, in order", told(5, []uint64{5, 6}, []uint64{7}).putsAt(6), Holds,
-			"1 subscription told of 3 changes"},
+			"1 subscription received 3 changes"},
 		{"nothing was told", told(5), Undecided, ""},
 		{"older than asked for", told(5, []uint64{4}), Violated, "older than asked for (resumable)"},
 		{"back in time", told(5, []uint64{5, 8}, []uint64{7}), Violated, "(ordered)"},
@@ -58,7 +58,7 @@ func TestWatched(t *testing.T) {
 		{"it does not come after a fault", told(5, []uint64{5}).putsAt(6).fault("isolate", 3, 30), Violated, "(live)"},
 		{"TCP may still be waiting", told(5, []uint64{5}).putsAt(6).fault("isolate", 3, 50), Holds, ""},
 		{"the next watch goes on behind the last", told(5, []uint64{5, 6}).watches(7, []uint64{7}), Holds,
-			"2 subscriptions told of 3 changes"},
+			"2 subscriptions received 3 changes"},
 	})
 }
 
@@ -77,12 +77,12 @@ func TestWatchedInDetail(t *testing.T) {
 	onlyK := kv.Data{Key: "k", Revision: 5}
 	compacted := told(of(k, then(6, "", false))).does("c1", model.Compact, "", 1, 2, model.Unknown,
 		func(invoked, _ *model.Record) { invoked.Data = &kv.Data{Revision: 6} })
-	tell(t, Watched, []chapter{
+	checkChapters(t, Watched, []chapter{
 		{"a key's life", told(of(k, j), upTo(5), of(gone, then(7, "", true))), Holds, ""},
 		{"a revision in two answers", told(of(k), of(j)), Violated, "(atomic)"},
 		{"progress too early", told(of(k), upTo(6), of(gone)), Violated, "(bookmarkable)"},
 		{"progress past what never comes", told(of(k), upTo(6)).putsAt(6), Violated, "(bookmarkable)"},
-		{"progress goes back", told(of(k), upTo(7), upTo(6)), Violated, "goes back"},
+		{"progress goes back", told(of(k), upTo(7), upTo(6)), Violated, "goes backwards"},
 		{"progress stands", told(of(k), upTo(7), upTo(7)), Holds, ""},
 		{"a watch of one key", told(of(k, j)).hears(onlyK, of(k, gone)), Holds, ""},
 		{"it tells of another", told().hears(onlyK, of(j)), Violated, "(filtered)"},

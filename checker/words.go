@@ -47,5 +47,5 @@ func listsAs(key model.InstanceKey, shows string) string {
 	if shows == "" {
 		return "does not list " + key.String()
 	}
-	return fmt.Sprintf("lists %s of %s", shows, key)
+	return fmt.Sprintf("lists %s with %s", key, shows)
 }

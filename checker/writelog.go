@@ -11,7 +11,7 @@ import (
 	"muster/model/kv"
 )
 
-// storeWrite is what an operation that was not refused does to one key or stream. Its Revision is 0 if unknown.
+// storeWrite is the effect on one key or stream of an operation that was not refused. Its Revision is 0 if unknown.
 type storeWrite struct {
 	*model.Operation
 	kv.Entry
@@ -153,7 +153,8 @@ func (l *writeLog) at(key string, revision uint64) (change *storeWrite, certain 
 	return change, !l.vague[key] || known && uint64(to-from) == revision-change.Revision
 }
 
-// The check methods return what is wrong with an answer that came by a time, as a predicate ("lacks …"), or "".
+// The check methods return what is wrong with a response that arrived at the time by, phrased as a predicate ("lacks
+// …"), or "".
 
 // checkEntry checks that a client wrote an entry, at its revision.
 func (l *writeLog) checkEntry(e kv.Entry, by time.Duration) string {
@@ -191,7 +192,7 @@ func (l *writeLog) checkAbsent(key string, revision uint64, by time.Duration) st
 	if change == nil || change.Deleted || !certain && l.mayHaveDeleted(key, by) {
 		return ""
 	}
-	return fmt.Sprintf("lacks %s at revision %d, though revision %d wrote it", key, revision, change.Revision)
+	return fmt.Sprintf("lacks %s at revision %d, although revision %d wrote it", key, revision, change.Revision)
 }
 
 // checkSnapshot checks all entries of a store at a revision, which is 0 if the server did not report it.

@@ -22,12 +22,12 @@ import (
 // deregistration that a fault touched to NoGhost.
 func asWritten(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: AsWritten, Guarantee: fmt.Sprintf(
-		"From %s after a write on, every list shows each field of the instance as it was written, "+
-			"with overrides, filters and the protect threshold applied, except while a fault is in force and %s after it.",
+		"Within %s after a write, every list shows each field of the instance as it was written, with overrides, "+
+			"filters and the protect threshold applied, except during a fault and for %s afterwards.",
 		bound(in.Bounds.Sync), bound(in.Bounds.Converge))}
 	m := in.registry()
 	excused := newExcuses(in, "instance", excuse[instanceInView]{
-		LostUpdate, "it shows the values from before a registration that a fault kept from spreading",
+		LostUpdate, "it shows the values from before a registration whose replication a fault prevented",
 		m.explainedByLoss,
 	})
 	lists, instances, wrong := 0, map[instanceID]bool{}, wrongViews{verdict: &verdict}
@@ -64,7 +64,7 @@ func asWritten(_ context.Context, in Input) Verdict {
 	case wrong.lists > 0:
 		verdict = verdict.violated("lists contradict what was written, in %s", counted(wrong.lists, "case"))
 	case len(instances) == 0:
-		verdict = verdict.undecided("no instance was listed while no fault was in force")
+		verdict = verdict.undecided("no instance was listed outside faults")
 	default:
 		verdict = verdict.holds("%s shown as written in %s",
 			counted(len(instances), "instance"), counted(lists, "list"))
@@ -100,7 +100,7 @@ type listedInstance struct {
 	health   health
 }
 
-// compare returns how a view lists an instance, and why that cannot be; "" if it can.
+// compare returns how a view lists an instance. why explains what is wrong with that, or is "" if nothing is.
 func (m *registryModel) compare(i *instanceModel, published timeline, v view) (shown listedInstance, why string) {
 	read := v.during()
 	at := v.next(i.id.key, 0)
@@ -153,7 +153,7 @@ func showsAs(listed *model.Instance, registered, override *action) bool {
 	return maps.Equal(listed.Metadata, merged)
 }
 
-// healthOf returns the true health of an instance that one of some writes registered.
+// healthOf returns the true health of an instance that was registered by one of writes.
 func (m *registryModel) healthOf(i *instanceModel, writes []*action, present bool) health {
 	all := func(healthy bool) bool {
 		return !slices.ContainsFunc(writes, func(w *action) bool { return w.instance.Healthy != healthy })
@@ -177,7 +177,7 @@ func (m *registryModel) wrongHealth(s *serviceModel, v view, listed []listedInst
 			why = "as healthy, but it is unhealthy and the protect threshold is not reached"
 		case l.instance.Healthy:
 		case v.filter.HealthyOnly:
-			why = "as unhealthy, though only healthy instances were asked for"
+			why = "as unhealthy, although only healthy instances were requested"
 		case l.health == healthy:
 			why = "as unhealthy, but its client is alive"
 		case must:
@@ -222,7 +222,7 @@ func filterText(filter model.Filter) string {
 		text = " for the clusters " + filter.Clusters
 	}
 	if filter.HealthyOnly {
-		text += " among the healthy"
+		text += " among the healthy instances"
 	}
 	return text
 }

@@ -83,11 +83,11 @@ func TestAsWritten(t *testing.T) {
 	halfSick := func(threshold float64) *story {
 		return provides(50, a, sick(b)).speaking(model.GRPC, "nacos2").sets(model.UpdateService, 2, threshold)
 	}
-	tell(t, AsWritten, []chapter{
+	checkChapters(t, AsWritten, []chapter{
 		{"as written", provides(50, a, b).observes("n1", 2, 50, a, b), Holds, "2 instances shown as written"},
 		{"nothing listed", ephemeralStory(50).allObserve(0, 50), Undecided, "no instance"},
 		{"all nodes lose a field", provides(50, a).allObserve(10, 50, with(a, describedAs())), Violated,
-			`lists weight 1 of 10.0.0.1:80#DEFAULT, but c1 wrote weight 1 {version: "1"} at 1.100 s`},
+			`lists 10.0.0.1:80#DEFAULT with weight 1, but c1 wrote weight 1 {version: "1"} at 1.100 s`},
 		{"a change takes a moment", provides(50, a).registers("c1", a2, 20, 20.1).observes("n1", 2, 25, a).
 			observes("n1", 25, 50, a2), Holds, ""},
 		{"a change is lost", provides(50, a).registers("c1", a2, 20, 20.1).observes("n1", 2, 50, a), Violated, "wrote"},
@@ -119,7 +119,7 @@ func TestAsWritten(t *testing.T) {
 			Violated, "does not list 10.0.0.1:80#DEFAULT for the clusters east,DEFAULT"},
 		{"only the healthy", halfSick(0).selects(model.Filter{HealthyOnly: true}, 20, a), Holds, ""},
 		{"not only the healthy", halfSick(0).selects(model.Filter{HealthyOnly: true}, 20, a, sick(b)), Violated,
-			"only healthy instances were asked for"},
+			"only healthy instances were requested"},
 		{"above the threshold", halfSick(0.25).observes("n1", 10, 50, a, sick(b)), Holds, ""},
 		{"protected above the threshold", halfSick(0.25).observes("n1", 10, 50, a, b), Violated, "is not reached"},
 		{"protected at the threshold", halfSick(0.5).observes("n1", 10, 50, a, b), Holds, ""},
@@ -146,9 +146,9 @@ func TestScoped(t *testing.T) {
 		return s
 	}
 	heavy, other := with(a, weighing(7)), with(instance(1, "other"))
-	tell(t, Scoped, []chapter{
+	checkChapters(t, Scoped, []chapter{
 		{"stale but its own", elsewhere(b).deregisters("c1", a, 5, 5.1).observes("n1", 20, 50, a), Holds, "2 services"},
-		{"nothing listed", elsewhere(b).observes("n1", 20, 50), Undecided, "no list"},
+		{"nothing listed", elsewhere(b).observes("n1", 20, 50), Undecided, "all lists were empty"},
 		{"an instance leaks", elsewhere(b).observes("n1", 20, 21, a, b), Violated, "nobody had registered it there"},
 		{"a weight leaks", elsewhere(heavy).observes("n1", 20, 21, heavy), Violated, "the weight 7"},
 		{"metadata leak", elsewhere(other).observes("n1", 20, 21, other), Violated, `version: "other"`},

@@ -12,7 +12,7 @@ import (
 
 // Sentence is one sentence of a run's story. Each clause is backed by a record in the run folder.
 type Sentence struct {
-	// T is when it began; 0 if it is about the whole run.
+	// T is when the described event began. It is 0 for a sentence about the whole run.
 	T    time.Duration `json:"t,omitempty"`
 	Text string        `json:"text"`
 	// Property is the violated property that the sentence explains. It is empty for faults and elections.
@@ -37,10 +37,10 @@ func sentence(t time.Duration, property Property, clauses ...Clause) Sentence {
 	return Sentence{T: t, Text: strings.Join(texts, " "), Property: property, Clauses: clauses}
 }
 
-// mostTold limits the sentences about faults and elections. mostLives limits those about instances.
+// mostEvents limits the sentences about faults and elections. mostLives limits those about instances.
 const (
-	mostTold  = 8
-	mostLives = 3
+	mostEvents = 8
+	mostLives  = 3
 )
 
 // Tell returns the story of a run: its elections and faults, then for each violated property the life of an instance
@@ -63,7 +63,7 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 			lives = append(lives, sentence(e.T, v.Property, Clause{text, shown}))
 			continue
 		}
-		if e.Instance == "" && e.Orders != "" && !told[e.Orders] { // no one instance's life shows it
+		if e.Instance == "" && e.Orders != "" && !told[e.Orders] { // no single instance shows the violation
 			told[e.Orders] = true
 			lives = append(lives, sentence(e.T, v.Property, Clause{e.Orders, shown}))
 		}
@@ -79,7 +79,7 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 			if e.Orders != "" {
 				life = append(life, Clause{e.Orders, shown})
 			}
-			if wrong := wrongSight(v.Property, e); wrong != "" {
+			if wrong := violationText(v.Property, e); wrong != "" {
 				life = append(life, Clause{wrong, shown})
 			}
 			lives = append(lives, sentence(at, v.Property, life...))
@@ -93,15 +93,15 @@ var selfExplaining = map[Property]bool{
 	AsWritten: true, Scoped: true, Services: true, Pushed: true, Available: true, Released: true,
 }
 
-// wrongSight says what was wrong, for the properties whose violation a life alone does not make plain.
-func wrongSight(property Property, e Evidence) string {
+// violationText says what was wrong, for the properties whose violation is not obvious from the instance's life.
+func violationText(property Property, e Evidence) string {
 	switch property {
 	case NoLoss, Kept, Spread:
-		return fmt.Sprintf("At %s %s.", tenths(e.T), e.Text)
+		return fmt.Sprintf("At %s, %s.", tenths(e.T), e.Text)
 	case Expiry, Probed:
 		return e.Text + "."
 	case Converged:
-		return fmt.Sprintf("They differ on %s.", e.Text)
+		return fmt.Sprintf("The nodes disagree on %s.", e.Text)
 	}
 	return ""
 }
@@ -127,13 +127,13 @@ func clusterStory(in Input, until time.Duration) []Sentence {
 		text := ""
 		switch leads := e.Text("state") == "leader"; {
 		case leads && leader == "":
-			text = "%s led from %s on."
+			text = "%s became leader at %s."
 		case leads && leader != e.Machine:
 			text = "%s was elected at %s."
 		case leads:
 			text = "%s was elected again at %s."
 		case e.Machine == leader && leading && e.Text("state") != "shutdown" && !wentDown(in, leader, elected, e.T):
-			text, leading = "%s gave up leading at %s.", false
+			text, leading = "%s stepped down at %s.", false
 		}
 		if text != "" {
 			told = append(told, sentence(e.T, "", Clause{fmt.Sprintf(text, e.Machine, tenths(e.T)), logged(e)}))
@@ -143,9 +143,10 @@ func clusterStory(in Input, until time.Duration) []Sentence {
 		}
 	}
 	for _, s := range in.Plan.Strikes {
-		if s.Skipped == "" && !toldByFaults(in.Plan, s) {
+		if s.Skipped == "" && !impliedByFaults(in.Plan, s) {
 			told = append(told, sentence(s.At, "", Clause{
-				struck(s), fmt.Sprintf("fault of %s: %s; %s", seconds(s.At), s.Text, cmp.Or(s.Evidence, "no evidence")),
+				describeFault(s),
+				fmt.Sprintf("fault at %s: %s; %s", seconds(s.At), s.Text, cmp.Or(s.Evidence, "no evidence")),
 			}))
 		}
 	}
@@ -154,24 +155,24 @@ func clusterStory(in Input, until time.Duration) []Sentence {
 	for last < len(told) && told[last].T <= until {
 		last++
 	}
-	if last <= mostTold {
+	if last <= mostEvents {
 		return told[:last]
 	}
-	recent := told[last-mostTold+1].T
+	recent := told[last-mostEvents+1].T
 	told = slices.DeleteFunc(told[:last], func(one Sentence) bool {
 		return one.T < recent && !slices.ContainsFunc(in.Plan.Strikes, func(s run.Strike) bool {
-			return s.At == one.T && s.Kind.Lasts() && cmp.Or(s.Until, never) > recent && struck(s) == one.Text
+			return s.At == one.T && s.Kind.Lasts() && cmp.Or(s.Until, never) > recent && describeFault(s) == one.Text
 		})
 	})
 	if left := last - len(told); left > 0 {
-		told = append(told, Sentence{Text: fmt.Sprintf("The timeline has earlier faults or elections, %d more.", left)})
+		told = append(told, Sentence{Text: fmt.Sprintf("The timeline has earlier faults or elections: %d more.", left)})
 	}
 	return told
 }
 
-// toldByFaults reports whether a strike only ends faults, whose sentences say when they ended. A restart is more than
-// that end: the node begins anew.
-func toldByFaults(plan run.Plan, s run.Strike) bool {
+// impliedByFaults reports whether a step only ends faults, whose own sentences already say when they ended. A restart
+// always gets a sentence, because the node starts afresh.
+func impliedByFaults(plan run.Plan, s run.Strike) bool {
 	if !s.Ends() || s.Kind == run.KindRestart || s.Kind == run.KindHeal {
 		return s.Kind == run.KindHeal
 	}
@@ -181,8 +182,8 @@ func toldByFaults(plan run.Plan, s run.Strike) bool {
 			freed = append(freed, fault.Machines...)
 		}
 	}
-	untold := func(machine string) bool { return !slices.Contains(freed, machine) }
-	return len(freed) > 0 && !slices.ContainsFunc(s.Machines, untold)
+	notFreed := func(machine string) bool { return !slices.Contains(freed, machine) }
+	return len(freed) > 0 && !slices.ContainsFunc(s.Machines, notFreed)
 }
 
 // wentDown reports whether a fault ended a node's program, or started it again, between two moments.
@@ -193,43 +194,43 @@ func wentDown(in Input, node string, from, to time.Duration) bool {
 	})
 }
 
-// deeds describes faults of one machine in the past tense.
-var deeds = map[run.Kind]string{
+// faultPhrases describes faults of one machine in the past tense.
+var faultPhrases = map[run.Kind]string{
 	run.KindIsolate:   "was cut off from the other nodes",
 	run.KindCrash:     "lost power",
-	run.KindTornCrash: "lost power while it wrote",
+	run.KindTornCrash: "lost power during a write",
 	run.KindKill:      "was killed",
-	run.KindTerminate: "was asked to end",
-	run.KindPause:     "stood still",
-	run.KindRestart:   "was started again",
+	run.KindTerminate: "was asked to shut down",
+	run.KindPause:     "was paused",
+	run.KindRestart:   "was restarted",
 }
 
-// struck describes one fault: "n1 was cut off from the other nodes from 15.0 s to 36.0 s."
-func struck(s run.Strike) string {
+// describeFault describes one fault: "n1 was cut off from the other nodes from 15.0 s to 36.0 s."
+func describeFault(s run.Strike) string {
 	when := fmt.Sprintf("at %s", tenths(s.At))
 	switch {
 	case s.Until > s.At:
 		when = fmt.Sprintf("from %s to %s", tenths(s.At), tenths(s.Until))
 	case s.Kind.Lasts() && s.Until == 0:
-		when = fmt.Sprintf("from %s to the end", tenths(s.At))
+		when = fmt.Sprintf("from %s until the end", tenths(s.At))
 	}
-	bit := ""
+	effect := ""
 	if !s.Bit {
-		bit = ", which had no effect"
+		effect = ", which had no effect"
 	}
-	if deed, known := deeds[s.Kind]; known && len(s.Machines) == 1 {
-		return fmt.Sprintf("%s %s %s%s.", s.Machines[0], deed, when, bit)
+	if phrase, known := faultPhrases[s.Kind]; known && len(s.Machines) == 1 {
+		return fmt.Sprintf("%s %s %s%s.", s.Machines[0], phrase, when, effect)
 	}
-	return fmt.Sprintf("muster %s %s%s.", past(s.Text), when, bit)
+	return fmt.Sprintf("muster %s %s%s.", past(s.Text), when, effect)
 }
 
-// pasts holds the irregular verbs that a strike's text can begin with.
+// pasts holds the past tense of the irregular verbs that a fault's text can begin with.
 var pasts = map[string]string{
 	"cut": "cut", "let": "let", "set": "set", "reset": "reset", "leave": "left", "lose": "lost", "clog": "clogged",
-	"stop": "stopped",
+	"stop": "stopped", "flip": "flipped",
 }
 
-// past puts a strike's text, such as "slow the links", into the past tense.
+// past puts a fault's text, such as "slow the links", into the past tense.
 func past(text string) string {
 	verb, rest, _ := strings.Cut(text, " ")
 	did, own := pasts[verb]

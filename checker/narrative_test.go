@@ -11,8 +11,8 @@ import (
 	"muster/model/run"
 )
 
-// toldOf returns what is told of a story once a property of it has been judged.
-func toldOf(s *story, property Property) string {
+// narrativeOf judges one property of a story and returns the resulting narrative.
+func narrativeOf(s *story, property Property) string {
 	in := s.input()
 	var text []string
 	for _, one := range Tell(in, Judge(context.Background(), in, map[Property]Outcome{property: Holds})) {
@@ -21,7 +21,7 @@ func toldOf(s *story, property Property) string {
 	return strings.Join(text, " ")
 }
 
-func TestTheFailureIsToldInWords(t *testing.T) {
+func TestStoryDescribesTheFailure(t *testing.T) {
 	led := func(s *story) *story {
 		return s.logs(1, "n1", run.EventRaftState, map[string]any{"state": "leader"}).
 			logs(15.5, "n1", run.EventRaftState, map[string]any{"state": "follower"}).
@@ -51,12 +51,12 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 			persistentStory().registers("c4", instance(7, "1"), 15.3, 15.4).
 				logs(20, "n3", run.EventRaftSnapshot, map[string]any{"state": "restored"}).
 				logs(30, "n1", run.EventRaftSnapshot, map[string]any{"state": "restored"}).allObserve(31, 100),
-			Durable, []string{"n1 restored a snapshot at 30.0 s. n3 restored one, too."},
+			Durable, []string{"n1 restored a snapshot at 30.0 s. n3 also restored one."},
 		},
 		"a loss between two lists that are far apart": {
 			persistentStory().registers("c4", instance(7, "1"), 15.3, 15.4).
 				observes("n1", 15.5, 18, instance(7, "1")).allObserve(31, 100),
-			Durable, []string{"n1 listed it so until 17.5 s (not at 31.0 s);"},
+			Durable, []string{"n1 listed that version until 17.5 s (not at 31.0 s);"},
 		},
 		"a registration that does not spread": {
 			ephemeralStory(90).fault(run.KindCrash, 10, 80).registers("c1", instance(1, "1"), 20, 20.1).
@@ -72,30 +72,30 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 				observes("n1", 6, 60, instance(1, "1")).observes("n2", 6, 60).observes("n3", 6, 60, instance(1, "1")),
 			Converged, []string{
 				"n1 acknowledged e1's registration of 10.0.0.1:80 at 5.1 s;",
-				"A sync from n1 to n2 failed at 12.0 s. They differ",
+				"A sync from n1 to n2 failed at 12.0 s. The nodes disagree",
 			},
 		},
 		"a long fault behind many short ones": {
 			busy.registers("c4", instance(7, "1"), 15.3, 15.4).allObserve(41, 100),
-			Durable, []string{"n1 stood still from 2.0 s to 40.0 s. n1 was cut off from the other nodes from 13.0 s"},
+			Durable, []string{"n1 was paused from 2.0 s to 40.0 s. n1 was cut off from the other nodes from 13.0 s"},
 		},
 		"a write that was acknowledged and is gone": {
 			led(persistentStory()).fault(run.KindIsolate, 15, 36).registers("c4", instance(7, "1"), 15.3, 15.4).
 				observes("n1", 15.5, 36, instance(7, "1")).observes("n1", 36, 100).observes("n2", 15.5, 100).
 				observes("n3", 15.5, 100),
 			Durable, []string{
-				"n1 led from 1.0 s on. n1 was cut off from the other nodes from 15.0 s to 36.0 s. " +
-					"n1 gave up leading at 15.5 s. n2 was elected at 16.2 s.",
-				"n1 acknowledged c4's registration of 10.0.0.7:80 at 15.4 s; n1 listed it so until 35.5 s; " +
-					"n2 and n3 never listed it so after that.",
+				"n1 became leader at 1.0 s. n1 was cut off from the other nodes from 15.0 s to 36.0 s. " +
+					"n1 stepped down at 15.5 s. n2 was elected at 16.2 s.",
+				"n1 acknowledged c4's registration of 10.0.0.7:80 at 15.4 s; n1 listed that version until 35.5 s; " +
+					"n2 and n3 never listed that version after that.",
 			},
 		},
 		"a client that fell silent": {
 			ephemeralStory(100).registers("e1", instance(1, "1"), 1, 1.1).beats("e1", instance(1, "1"), 5, 20).
 				allObserve(2, 100, instance(1, "1")),
 			NoGhost, []string{
-				"e1 gave the last sign of life of 10.0.0.1:80 at 20.0 s, and it must be gone by 58.0 s; " +
-					"n1, n2 and n3 listed it to the end.",
+				"e1 sent the last sign of life for 10.0.0.1:80 at 20.0 s, so it must be gone by 58.0 s; " +
+					"n1, n2 and n3 listed it until the end.",
 			},
 		},
 		"an expiry that comes too early": {
@@ -105,19 +105,20 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 					"silent_ms": 19900.0,
 				}).allObserve(2, 42, instance(1, "1")).allObserve(42, 43),
 			Expiry, []string{
-				"e1 gave the last sign of life of 10.0.0.1:80 at 20.0 s; n1, n2 and n3 listed it until 41.5 s. " +
-					"n2 expired it at 39.9 s, after 19.9 s of silence by its count.",
+				"e1 sent the last sign of life for 10.0.0.1:80 at 20.0 s; n1, n2 and n3 listed it until 41.5 s. " +
+					"n2 expired it at 39.9 s, after measuring 19.9 s without a heartbeat.",
 			},
 		},
 		"an instance that does not recover": {
 			unrecovered(), NoLoss, []string{
-				"no beat of it was acknowledged from 1.1 s until 20.0 s; " +
-					"n1, n2 and n3 listed it until 17.5 s, as unhealthy from 18.0 s to the end.",
-				"unhealthy of 10.0.0.1:80#DEFAULT, whose client lives: e1's last beat, at 20.000 s, was acknowledged.",
+				"none of its heartbeats was acknowledged from 1.1 s until 20.0 s; " +
+					"n1, n2 and n3 listed it until 17.5 s, as unhealthy from 18.0 s until the end.",
+				"lists 10.0.0.1:80#DEFAULT with ",
+				"unhealthy, although its client is alive: e1's last heartbeat, at 20.000 s, was acknowledged.",
 			},
 		},
-		"an expiry between beats": {
-			unrecovered(), Expiry, []string{"though its beats were acknowledged from 20.010 s to 55.010 s."},
+		"an expiry between heartbeats": {
+			unrecovered(), Expiry, []string{"although its heartbeats were acknowledged from 20.010 s to 55.010 s."},
 		},
 		"one node that differs from the others": {
 			ephemeralStory(60).registers("e1", instance(1, "2"), 1, 1.1).observes("n1", 2, 60, with(instance(1, "1"))).
@@ -129,15 +130,15 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 				reads("b", "n3", model.ReadLinearizable, 12, 12.1, instance(1, "1")).
 				reads("c", "n3", model.ReadLinearizable, 14, 15),
 			Linearizable, []string{
-				"n1 and n2 never listed it so after that; n3 listed it so at 12.1 s (not at 15.0 s).",
-				"The list that n3 gave c at 15.0 s lacked it.",
+				"n1 and n2 never listed that version after that; n3 listed that version at 12.1 s (not at 15.0 s).",
+				"The list that n3 returned to c at 15.0 s lacked it.",
 			},
 		},
 		"a deregistration that a list ignores": {
 			persistentStory().registers("a", instance(1, "1"), 10, 11).
 				writes("a", model.Deregister, instance(1, "1"), 12, 13, model.OK).
 				reads("c", "n3", model.ReadLinearizable, 14, 15, instance(1, "1")),
-			Linearizable, []string{"The list that n3 gave c at 15.0 s still had it."},
+			Linearizable, []string{"The list that n3 returned to c at 15.0 s still had it."},
 		},
 		"a leader that crashed gave nothing up": {
 			led(persistentStory()).fault(run.KindCrash, 10, 15.5).allObserve(20, 100),
@@ -147,19 +148,19 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 			persistentStory().registers("a", instance(1, "1"), 10, 11).registers("b", instance(1, "2"), 12, 13).
 				lists("c", 14, 15, instance(1, "1")),
 			Linearizable, []string{
-				`These 3 operations have no order: A, register 10.0.0.1:80 weight 1 {version: "1"} by a`,
-				"Their times put A before B and B before C.",
-				`In an order that begins ABC, C would show 10.0.0.1:80 weight 1 {version: "2"}.`,
+				`These 3 operations have no valid order: A, register 10.0.0.1:80 weight 1 {version: "1"} by a`,
+				"Their timing puts A before B and B before C.",
+				`In any order that begins ABC, C would show 10.0.0.1:80 weight 1 {version: "2"}.`,
 			},
 		},
 		"a list that goes back behind another": {
 			persistentStory().registers("z", instance(2, "1"), 1, 2).registers("a", instance(1, "1"), 10, 20).
 				lists("b", 11, 12, instance(1, "1"), instance(2, "1")).lists("c", 14, 15, instance(2, "1")),
 			Linearizable, []string{
-				"These 3 operations have no order", "by c, which lacks 10.0.0.1:80 (14.000–15.000 s).",
-				"Their times put B before C.",
-				`In an order that begins ABC, C would show 10.0.0.1:80 weight 1 {version: "1"}.`,
-				"In an order that begins B, B would lack 10.0.0.1:80.",
+				"These 3 operations have no valid order", "by c, which lacks 10.0.0.1:80 (14.000–15.000 s).",
+				"Their timing puts B before C.",
+				`In any order that begins ABC, C would show 10.0.0.1:80 weight 1 {version: "1"}.`,
+				"In any order that begins B, B would lack 10.0.0.1:80.",
 			},
 		},
 		"two lists that saw two writes in different orders": {
@@ -168,14 +169,14 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 				lists("c", 12, 15, instance(1, "1"), instance(3, "1")).
 				lists("d", 13, 16, instance(2, "1"), instance(3, "1")),
 			Linearizable, []string{
-				"These 4 operations have no order: A, register 10.0.0.1:80",
-				"In an order that begins ABC or BAC or BDAC, C would show 10.0.0.1:80",
-				"In an order that begins D, D would lack 10.0.0.1:80 and 10.0.0.2:80.",
+				"These 4 operations have no valid order: A, register 10.0.0.1:80",
+				"In any order that begins ABC or BAC or BDAC, C would show 10.0.0.1:80",
+				"In any order that begins D, D would lack 10.0.0.1:80 and 10.0.0.2:80.",
 			},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			text := toldOf(c.story, c.property)
+			text := narrativeOf(c.story, c.property)
 			for _, want := range c.want {
 				require.Contains(t, text, want)
 			}
@@ -183,15 +184,15 @@ func TestTheFailureIsToldInWords(t *testing.T) {
 	}
 }
 
-func TestOfManyFaultsTheLastAreTold(t *testing.T) {
+func TestStoryKeepsTheLatestFaults(t *testing.T) {
 	s := persistentStory().allObserve(20, 100)
 	for i := range 10 {
 		s.fault(run.KindPause, float64(i+1), float64(i+2))
 	}
-	require.Regexp(t, `^n1 stood still from 4\.0 s .* 11\.0 s\. The timeline has .* 3 more`, toldOf(s, Durable))
+	require.Regexp(t, `^n1 was paused from 4\.0 s .* 11\.0 s\. The timeline has .* 3 more`, narrativeOf(s, Durable))
 }
 
-func TestARemedyIsToldOnlyIfItsFaultGoesOn(t *testing.T) {
+func TestStoryOmitsUndoStepsThatFaultsImply(t *testing.T) {
 	s := persistentStory().allObserve(20, 100)
 	s.in.Plan.Strikes = []run.Strike{
 		{At: at(2), Until: at(9), Kind: run.KindPause, Text: "pause n1, n2", Machines: []string{"n1", "n2"}, Bit: true},
@@ -199,12 +200,12 @@ func TestARemedyIsToldOnlyIfItsFaultGoesOn(t *testing.T) {
 		{At: at(5), Kind: run.KindResume, Text: "resume n1, n3", Machines: []string{"n1", "n3"}, Bit: true},
 		{At: at(9), Kind: run.KindResume, Text: "resume n2", Machines: []string{"n2"}, Bit: true},
 	}
-	require.Equal(t, "muster paused n1, n2 from 2.0 s to 9.0 s. n3 stood still from 3.0 s to 5.0 s. "+
-		"muster resumed n1, n3 at 5.0 s.", toldOf(s, Durable))
+	require.Equal(t, "muster paused n1, n2 from 2.0 s to 9.0 s. n3 was paused from 3.0 s to 5.0 s. "+
+		"muster resumed n1, n3 at 5.0 s.", narrativeOf(s, Durable))
 }
 
-// Faults are told in the past tense, and each clause of the story says what shows it.
-func TestEachClauseSaysHowOneKnows(t *testing.T) {
+// Faults are described in the past tense, and each clause of the story cites its source.
+func TestEachClauseCitesItsSource(t *testing.T) {
 	s := persistentStory().registers("c4", instance(7, "1"), 15.3, 15.4).allObserve(15.5, 100).
 		logs(1, "n1", run.EventRaftState, map[string]any{"state": "leader"})
 	s.in.Plan.Strikes = []run.Strike{{
@@ -217,18 +218,18 @@ func TestEachClauseSaysHowOneKnows(t *testing.T) {
 		clauses = append(clauses, sentence.Clauses...)
 	}
 	require.Equal(t, []Clause{
-		{"n1 led from 1.0 s on.", "n1 logged raft.state at 1.000 s: leader"},
+		{"n1 became leader at 1.0 s.", "n1 logged raft.state at 1.000 s: leader"},
 		{
 			"muster slowed the links between n1 and n2 by 10ms from 2.0 s to 9.0 s.",
-			"fault of 2.000 s: slow the links between n1 and n2 by 10ms; 44 packets delayed",
+			"fault at 2.000 s: slow the links between n1 and n2 by 10ms; 44 packets delayed",
 		},
 		{
 			"n1 acknowledged c4's registration of 10.0.0.7:80 at 15.4 s;",
 			"operation 1 of c4, register at n1, 15.300–15.400 s: ok",
 		},
 		{
-			"n1, n2 and n3 never listed it so after that.",
-			"0 of 169 lists of n1 show it; 0 of 169 lists of n2 show it; 0 of 169 lists of n3 show it",
+			"n1, n2 and n3 never listed that version after that.",
+			"0 of 169 lists from n1 show it; 0 of 169 lists from n2 show it; 0 of 169 lists from n3 show it",
 		},
 	}, clauses)
 	for _, fault := range run.Faults() {
@@ -293,5 +294,5 @@ func TestAnInterruptedRunHoldsNothing(t *testing.T) {
 	s.in.Run.Interrupted = "not over: it still runs, or was killed"
 	verdict := s.judged(t, Linearizable)
 	require.Equal(t, Undecided, verdict.Outcome)
-	require.Contains(t, verdict.Reason, "the run was interrupted: as far as it got, ")
+	require.Contains(t, verdict.Reason, "the run was interrupted; until then, ")
 }
