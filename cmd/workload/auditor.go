@@ -9,8 +9,8 @@ import (
 	"muster/nodes/client"
 )
 
-// auditor reads at one node what its observer does not: the services of each scope, their settings, and filtered lists.
-// It covers one scope in each round.
+// auditor reads what the observer of a node does not: the services of each scope, their settings, and filtered lists.
+// It covers one scope per round.
 type auditor struct {
 	*worker
 	shared shared
@@ -57,7 +57,8 @@ func (w *worker) selectSome(ctx context.Context, service sharedService) {
 	})
 }
 
-// listServices returns the names of the services in the scope of one. It reports whether the node answered at all.
+// listServices returns the names of all services in the same scope as service. It reports whether the node answered at
+// all.
 func (w *worker) listServices(ctx context.Context, service model.Service) (names []string, answered bool) {
 	node := w.preferred
 	if w.connection != nil {

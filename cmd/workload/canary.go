@@ -26,7 +26,7 @@ func (c *canary) work(ctx context.Context) {
 		{Call: model.Query, Service: c.service, Read: c.read},
 	} {
 		for c.until(ctx, next) && c.ask(ctx, c.preferred, operation).Outcome != model.OK {
-			next = time.Now().Add(patience)
+			next = time.Now().Add(firstBackoff)
 		}
 	}
 }

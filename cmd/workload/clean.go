@@ -24,7 +24,8 @@ const (
 // never belongs to a run.
 func (p play) clean(ctx context.Context, namespace string, log *slog.Logger) error {
 	if namespace == model.DefaultNamespace {
-		return fmt.Errorf("--clean %s: this is the shared default namespace; want one of the run's own", namespace)
+		return fmt.Errorf("--clean %s: refusing to empty the shared default namespace; name the namespace that the "+
+			"run used", namespace)
 	}
 	session, err := p.session()
 	if err != nil {

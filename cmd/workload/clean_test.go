@@ -61,5 +61,5 @@ func TestCleanSaysWhatIsLeft(t *testing.T) {
 func TestCleanKeepsOffTheDefaultNamespace(t *testing.T) {
 	err := play{nodes: []node{{"n1", "http://10.0.0.1:8848"}}}.clean(t.Context(), "public",
 		slog.New(slog.DiscardHandler))
-	require.ErrorContains(t, err, "want one of the run's own")
+	require.ErrorContains(t, err, "refusing to empty the shared default namespace")
 }

@@ -91,7 +91,7 @@ func TestUnknownPersistentWrites(t *testing.T) {
 	})
 }
 
-// A refusal is final: nothing is open, and the client goes on with something else at the next node.
+// A refusal is final: nothing is open, and the client continues with something else at the next node.
 func TestRefusedPersistentWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
@@ -151,7 +151,8 @@ func TestReadsAvoidWhereTheyFail(t *testing.T) {
 	})
 }
 
-// e1 is silent from 10 s to 50 s, e2 from 20 s to the end. e1's instance expires meanwhile; its first beat tells it so.
+// e1 is silent from 10 s to 50 s, e2 from 20 s to the end. e1's instance expires meanwhile; its first heartbeat tells
+// it so.
 func TestSilence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		load := standard()
@@ -198,7 +199,7 @@ func TestSilence(t *testing.T) {
 }
 
 // The last of the clients leaves when its work is done: it deregisters, at another node if the first does not answer,
-// and is not heard of again. The others beat on.
+// and is not heard of again. The others keep sending heartbeats.
 func TestLeaving(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
@@ -234,8 +235,8 @@ func TestLeaving(t *testing.T) {
 	})
 }
 
-// A client whose node dies beats through another one, soon enough for its instance to live on.
-func TestBeatsFailOver(t *testing.T) {
+// A client whose node dies heartbeats through another one, soon enough for its instance to live on.
+func TestHeartbeatsFailOver(t *testing.T) {
 	for name, strike := range map[string]func(s *stage){
 		"killed": func(s *stage) { s.Stop(nodeAddress(0)) },
 		"silent": func(s *stage) { s.Silence(nodeAddress(0)) },

@@ -79,7 +79,7 @@ func TestOverConnections(t *testing.T) {
 		for _, call := range []model.Call{model.Register, model.Deregister, model.Beat, model.Query} {
 			require.Greater(t, succeeded[call], 10, call)
 		}
-		require.Zero(t, succeeded[model.Update], "what is updated is registered anew")
+		require.Zero(t, succeeded[model.Update], "what is updated is registered again")
 		require.Greater(t, pushed["s1"], 5)
 		require.Greater(t, pushed["s2"], 5)
 	})
@@ -92,7 +92,7 @@ func TestConnectionsRegisterElsewhere(t *testing.T) {
 		servers := connectable(t, s)
 		s.strikes[20*time.Second] = func() { end(servers[0]) }
 		load := overGRPC()
-		load.OperationsPerSecond = 0 // ephemeral clients register and beat, no more
+		load.OperationsPerSecond = 0 // ephemeral clients register and send heartbeats, no more
 		history := s.run(t, load, 7, time.Minute)
 		moved := 0
 		for _, client := range []string{"e1", "e2", "e3", "e4"} {
@@ -124,7 +124,7 @@ func TestConnectionsRegisterElsewhere(t *testing.T) {
 	})
 }
 
-// requireUnserved wants a history to tell of a node that did not serve clients from some time on, and of no other.
+// requireUnserved asserts that exactly one node stopped serving clients in a history, from the given time on.
 func requireUnserved(t *testing.T, history model.History, node string, from time.Duration) {
 	found := false
 	for _, r := range history.Records {
@@ -137,11 +137,11 @@ func requireUnserved(t *testing.T, history model.History, node string, from time
 		require.NotEmpty(t, r.Error)
 		require.GreaterOrEqual(t, r.T, from)
 	}
-	require.True(t, found, "nobody tells that %s was gone", node)
+	require.True(t, found, "no client reports that %s was gone", node)
 }
 
 // Who has subscribed and cannot look says so.
-func TestSubscribersTellWhenNobodyAnswers(t *testing.T) {
+func TestSubscribersReportWhenNobodyAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
 		s.strikes[20*time.Second] = func() {
@@ -188,6 +188,6 @@ func TestSilentConnections(t *testing.T) {
 		}
 		require.Len(t, registered, 2)
 		require.Greater(t, registered[1], 40*time.Second)
-		require.True(t, gone, "the node gave the connection up, and told whoever subscribed")
+		require.True(t, gone, "the node dropped the connection and notified the subscribers")
 	})
 }

@@ -30,7 +30,7 @@ type following struct {
 	ended bool
 }
 
-// work plays sessions until one lasts to the end.
+// work runs sessions until one lasts to the end.
 func (c *consumer) work(ctx context.Context) {
 	at := c.shared.load.WarmUp + c.jitter(2*time.Second)
 	for c.until(ctx, c.at(at)) {
@@ -108,7 +108,7 @@ func (c *consumer) subscribe(ctx context.Context, f *following) {
 	})
 }
 
-// unsubscribe ends a subscription. Unless it is orderly, the registry learns of it only from the end of the session.
+// unsubscribe ends a subscription. Unless orderly is true, the registry only notices when the session ends.
 func (c *consumer) unsubscribe(ctx context.Context, f *following, orderly bool) {
 	f.mu.Lock()
 	f.ended = true

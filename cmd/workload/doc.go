@@ -1,5 +1,6 @@
-// Command workload plays the clients of a service registry. They register, beat, update, deregister, query and
-// subscribe: over HTTP like Nacos 1.x clients, over gRPC like 2.x clients, or through the driver that --registry names.
+// Command workload runs the clients of a service registry. They register, send heartbeats, update, deregister, query
+// and subscribe: over HTTP like Nacos 1.x clients, over gRPC like 2.x clients, or through the driver that --registry
+// names.
 //
 // With a model.Variety they also use scopes, filters and services; shared.go has their schedule.
 //

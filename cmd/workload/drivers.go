@@ -12,7 +12,7 @@ import (
 	"muster/registries/zookeeper/zookeeperclient"
 )
 
-// drivers are the registries whose clients speak something of their own.
+// drivers are the clients of the registries that have their own protocol.
 var drivers = []registries.Connector{
 	etcdclient.Registry{}, zookeeperclient.Registry{}, consulclient.Registry{}, eurekaclient.Registry{},
 	eurekaclient.Registry{Registry: eureka.Registry{Preserving: true}}, natsclient.Registry{},

@@ -4,5 +4,5 @@ package main
 
 import "muster/registries"
 
-// drivers are left out of the catalog's guest, which everybody builds first.
+// drivers is empty in the catalog's guest, to keep every user's first build small.
 var drivers []registries.Connector

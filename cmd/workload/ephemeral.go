@@ -13,14 +13,15 @@ import (
 )
 
 const (
-	// stayBeats and awayBeats are the mean times, in beats, for which a restless client is registered and absent. They
-	// are long enough for the instance to depend on beats, and for all nodes to learn that it is gone.
-	stayBeats = 3
-	awayBeats = 2
+	// stayHeartbeats and awayHeartbeats are the mean times, in heartbeat intervals, for which a restless client is
+	// registered and absent. They are long enough for the instance to depend on heartbeats, and for all nodes to learn
+	// that it is gone.
+	stayHeartbeats = 3
+	awayHeartbeats = 2
 )
 
 // ephemeralClient owns one ephemeral instance, like a process that provides a service. It registers the instance and
-// keeps it alive with beats. It also queries the service and updates its own weight and metadata.
+// keeps it alive with heartbeats. It also queries the service and updates its own weight and metadata.
 //
 // Every second client is restless: it deregisters and later registers again. The others stay, so that queries always
 // have something to find. A client that will fall silent stays, so that it has an instance to lose. A client that will
@@ -29,13 +30,13 @@ const (
 // Over gRPC the instance lives as long as the connection, and an update is a new registration. The connection redoes
 // writes that failed or were lost with an earlier connection. These also appear in the history.
 //
-// Beats carry only the instance's identity, so a late beat cannot revive a deregistered instance. Everything that adds
-// the instance is therefore a register in the history.
+// Heartbeats carry only the instance's identity, so a late heartbeat cannot revive a deregistered instance. Everything
+// that adds the instance is therefore a register in the history.
 type ephemeralClient struct {
 	*worker
 	service  model.Service
 	instance model.Instance
-	interval time.Duration // of beats
+	interval time.Duration // of heartbeats
 	pace     time.Duration // mean time between operations
 	share    float64       // of queries among operations
 	leaves   bool          // it deregisters when it stops
@@ -131,7 +132,7 @@ func (c *ephemeralClient) due() (moment time.Time, do func(context.Context)) {
 	return moment, do
 }
 
-// stop ends the client's operations. Beats continue unless the client leaves.
+// stop ends the client's operations. Heartbeats continue unless the client leaves.
 func (c *ephemeralClient) stop(ctx context.Context) {
 	c.operateAt, c.stopAt = time.Time{}, time.Time{}
 	if c.leaves && !time.Now().Before(c.comes) && time.Now().UnixNano() >= c.redone.Load() {
@@ -140,7 +141,7 @@ func (c *ephemeralClient) stop(ctx context.Context) {
 	c.happened(model.ClientStopped)
 }
 
-// leave deregisters the instance for good, trying each node in turn until one succeeds.
+// leave deregisters the instance permanently, trying each node in turn until one succeeds.
 func (c *ephemeralClient) leave(ctx context.Context) {
 	if c.wanted {
 		c.unknown = 0 // the open write is a register, which a deregister does not repeat
@@ -158,7 +159,7 @@ func (c *ephemeralClient) awaitSilence() {
 }
 
 // fallSilent imitates a dead process: the client drops its connections and sends nothing. When the silence ends it
-// resumes, and its next beat reveals whether the instance expired.
+// resumes, and its next heartbeat reveals whether the instance expired.
 func (c *ephemeralClient) fallSilent(ctx context.Context) {
 	silence := c.silences[0]
 	c.silences = c.silences[1:]
@@ -192,7 +193,7 @@ func (c *ephemeralClient) fallSilent(ctx context.Context) {
 	}
 }
 
-// stayAlive sends a beat, or registers the instance if necessary.
+// stayAlive sends a heartbeat, or registers the instance if necessary.
 func (c *ephemeralClient) stayAlive(ctx context.Context) {
 	if c.connection != nil {
 		switch c.connection.Published(c.service) {
@@ -226,13 +227,13 @@ func (c *ephemeralClient) register(ctx context.Context) {
 	if c.write(ctx, model.Register) == model.OK {
 		c.registered = true
 		c.aliveAt = time.Now().Add(c.interval)
-		c.stay(c.jitter(stayBeats * c.interval))
+		c.stay(c.jitter(stayHeartbeats * c.interval))
 		return
 	}
 	c.aliveAt = time.Now().Add(retryDelay)
 }
 
-// deregister stops the beats and makes one attempt. On failure it sets c.going, so that the caller retries.
+// deregister stops the heartbeats and makes one attempt. On failure it sets c.going, so that the caller retries.
 func (c *ephemeralClient) deregister(ctx context.Context) {
 	c.wanted, c.registered, c.aliveAt = false, false, time.Time{}
 	c.going = c.write(ctx, model.Deregister) != model.OK
@@ -266,7 +267,7 @@ func (c *ephemeralClient) goes(now time.Time) bool {
 	if !c.restless || now.Before(c.stays) || now.UnixNano() < c.redone.Load() {
 		return false
 	}
-	c.back = now.Add(c.jitter(awayBeats * c.interval))
+	c.back = now.Add(c.jitter(awayHeartbeats * c.interval))
 	return c.stopAt.IsZero() || c.back.Add(2*c.pace).Before(c.stopAt)
 }
 

@@ -21,7 +21,7 @@ import (
 )
 
 // fakeRegistry is as much of a registry as the workload needs: a perfect one, whose nodes share their memory, that
-// answers at once and drops ephemeral instances after 30 s without a beat.
+// answers at once and drops ephemeral instances after 30 s without a heartbeat.
 type fakeRegistry struct {
 	mu       sync.Mutex
 	services map[string]map[string]*fakeInstance
@@ -170,7 +170,7 @@ func newStage(t *testing.T) *stage {
 
 func nodeAddress(number int) string { return fmt.Sprintf("10.0.0.%d:8848", number+1) }
 
-// run plays for so long and returns the history.
+// run runs the workload for the given time and returns the history.
 func (s *stage) run(t *testing.T, load model.Load, seed uint64, length time.Duration) model.History {
 	t.Helper()
 	p := play{load: load, seed: seed, dial: s.Dial, listen: s.listen}

@@ -30,7 +30,8 @@ func driverOf(name string) (registries.Connector, error) {
 		}
 		names = append(names, driver.Facts().Name)
 	}
-	return nil, fmt.Errorf("there is no driver %q: want one of %s, or none if it speaks Nacos's protocol",
+	return nil, fmt.Errorf("unknown driver %q; choose one of %s, or omit the flag for a registry that speaks Nacos's "+
+		"protocol",
 		name, strings.Join(names, ", "))
 }
 

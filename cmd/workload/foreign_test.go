@@ -33,7 +33,7 @@ func (a answering) List(context.Context, int, model.Service, model.ReadMode) ([]
 }
 
 // What a driver's error leaves open stands in the history: whether a write may have happened, and who has to register
-// anew.
+// again.
 func TestOutcomesOfDrivers(t *testing.T) {
 	for _, c := range []struct {
 		err                error
@@ -96,5 +96,5 @@ func TestDrivers(t *testing.T) {
 	_, err := driverOf("nacos")
 	require.ErrorContains(t, err, "speaks Nacos's protocol")
 	_, err = driverOf("etcs")
-	require.ErrorContains(t, err, "want one of etcd")
+	require.ErrorContains(t, err, "choose one of etcd")
 }

@@ -73,9 +73,9 @@ type node struct {
 // order is the parsed command line.
 type order struct {
 	play play
-	// length is how long to play; 0 means until a signal arrives.
+	// length is how long to run; 0 means until a signal arrives.
 	length time.Duration
-	// clean is a namespace to empty instead of playing.
+	// clean is a namespace to empty instead of running the load.
 	clean string
 }
 
@@ -88,22 +88,22 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 	load := flags.String("load", "", "what the clients do: `JSON` of model.Load")
 	seed := flags.Uint64("seed", 1, "the seed of the clients' choices")
 	length := flags.Duration("for", 0, "exit after this time (default: on SIGINT or SIGTERM)")
-	beside := flags.String("beside", "", "play only the clients that prefer the node with this `NAME`")
+	beside := flags.String("beside", "", "run only the clients that prefer the node with this `NAME`")
 	driver := flags.String("registry", "", "`NAME` of the driver, such as etcd (default: the Nacos protocols)")
-	cleaned := flags.String("clean", "", "only remove all instances and services of this `NAMESPACE`")
+	cleaned := flags.String("clean", "", "remove all instances and services of this `NAMESPACE`, and exit")
 	if err := flags.Parse(arguments); err != nil {
 		return order{}, err
 	}
 	if flags.NArg() > 0 {
-		return order{}, fmt.Errorf("unexpected argument %q: want flags only", flags.Arg(0))
+		return order{}, fmt.Errorf("unexpected argument %q; only flags are accepted", flags.Arg(0))
 	}
 	if *length < 0 {
-		return order{}, fmt.Errorf("--for %v: want 0 or more", *length)
+		return order{}, fmt.Errorf("--for %v: must not be negative", *length)
 	}
 	p := play{seed: *seed, beside: *beside, pushes: new(pushPorts).open, listen: listenFor}
 	if p.name = os.Getenv(run.EnvUsername); p.name != "" {
 		if p.password = os.Getenv(run.EnvPassword); p.password == "" {
-			return order{}, fmt.Errorf("%s is %s, and there is no %s: want both, to log in, or none",
+			return order{}, fmt.Errorf("%s is %s, but %s is not set; set both to log in, or neither",
 				run.EnvUsername, p.name, run.EnvPassword)
 		}
 	}
@@ -117,12 +117,12 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 		return order{}, fmt.Errorf("--nodes: %w", err)
 	}
 	if p.beside != "" && !slices.ContainsFunc(p.nodes, func(n node) bool { return n.Name == p.beside }) {
-		return order{}, fmt.Errorf("--beside %s: want the name of one of the nodes, such as %s",
+		return order{}, fmt.Errorf("--beside %s: must be the name of a node, such as %s",
 			p.beside, p.nodes[0].Name)
 	}
 	if *cleaned != "" {
 		if *load != "" {
-			return order{}, errors.New("--load and --clean: want one of them, to play or to clean up")
+			return order{}, errors.New("--load and --clean cannot be used together")
 		}
 		return order{play: p, length: *length, clean: *cleaned}, nil
 	}
@@ -134,7 +134,7 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 
 func parseNodes(text string) ([]node, error) {
 	if text == "" {
-		return nil, errors.New("want at least one NAME=URL, such as n1=http://10.0.0.1:8848")
+		return nil, errors.New("at least one NAME=URL is required, such as n1=http://10.0.0.1:8848")
 	}
 	var nodes []node
 	seen := map[string]bool{}
@@ -142,7 +142,7 @@ func parseNodes(text string) ([]node, error) {
 		name, url, found := strings.Cut(part, "=")
 		switch {
 		case !found || name == "" || url == "":
-			return nil, fmt.Errorf("%q: want NAME=URL, such as n1=http://10.0.0.1:8848", part)
+			return nil, fmt.Errorf("%q: must be NAME=URL, such as n1=http://10.0.0.1:8848", part)
 		case seen[name]:
 			return nil, fmt.Errorf("the name %s is given twice", name)
 		}
@@ -156,15 +156,15 @@ func parseLoad(text string) (model.Load, error) {
 	var load model.Load
 	if text == "" {
 		return load, errors.New(
-			"want the JSON of a load, such as {\"persistent_clients\":3,\"persistent_services\":1,…}")
+			"a load in JSON is required, such as {\"persistent_clients\":3,\"persistent_services\":1,…}")
 	}
 	decoder := json.NewDecoder(strings.NewReader(text))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(&load); err != nil {
-		return load, fmt.Errorf("want the JSON of a load: %w", err)
+		return load, fmt.Errorf("invalid JSON for a load: %w", err)
 	}
 	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return load, errors.New("want one JSON object and nothing after it")
+		return load, errors.New("unexpected data after the JSON object")
 	}
 	return load, load.Validate()
 }

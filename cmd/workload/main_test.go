@@ -24,20 +24,21 @@ func TestCommandRefuses(t *testing.T) {
 		arguments []string
 		says      string
 	}{
-		{nil, "--nodes: want at least one NAME=URL"},
-		{[]string{"--nodes", "http://10.0.0.1:8848"}, `--nodes: \"http://10.0.0.1:8848\": want NAME=URL`},
+		{nil, "--nodes: at least one NAME=URL is required"},
+		{[]string{"--nodes", "http://10.0.0.1:8848"}, `--nodes: \"http://10.0.0.1:8848\": must be NAME=URL`},
 		{[]string{"--nodes", nodes + "," + nodes}, "--nodes: the name n1 is given twice"},
-		{[]string{"--nodes", nodes}, "--load: want the JSON of a load"},
-		{[]string{"--nodes", nodes, "--load", "{"}, "--load: want the JSON of a load: unexpected EOF"},
+		{[]string{"--nodes", nodes}, "--load: a load in JSON is required"},
+		{[]string{"--nodes", nodes, "--load", "{"}, "--load: invalid JSON for a load: unexpected EOF"},
 		{[]string{"--nodes", nodes, "--load", `{"clients":3}`},
-			`--load: want the JSON of a load: json: unknown field \"clients\"`},
-		{[]string{"--nodes", nodes, "--load", goodLoad + "{}"}, "--load: want one JSON object and nothing after it"},
+			`--load: invalid JSON for a load: json: unknown field \"clients\"`},
+		{[]string{"--nodes", nodes, "--load", goodLoad + "{}"}, "--load: unexpected data after the JSON object"},
 		{[]string{"--nodes", nodes, "--load", `{}`},
-			"--load: ephemeral_clients and persistent_clients are both 0: want at least one client"},
+			"--load: ephemeral_clients and persistent_clients are both 0; a load needs at least one client"},
 		{[]string{"--nodes", nodes, "--load", goodLoad, "--seed", "-1"}, "invalid value"},
-		{[]string{"--nodes", nodes, "--load", goodLoad, "--for", "-1s"}, "--for -1s: want 0 or more"},
+		{[]string{"--nodes", nodes, "--load", goodLoad, "--for", "-1s"}, "--for -1s: must not be negative"},
 		{[]string{"--nodes", nodes, "--load", goodLoad, "now"}, `unexpected argument \"now\"`},
-		{[]string{"--nodes", nodes, "--load", goodLoad, "--clean", "mine"}, "--load and --clean: want one of them"},
+		{[]string{"--nodes", nodes, "--load", goodLoad, "--clean", "mine"},
+			"--load and --clean cannot be used together"},
 		{[]string{"--sed", "1"}, "flag provided but not defined"},
 	} {
 		var stdout, stderr bytes.Buffer
@@ -58,8 +59,8 @@ func TestCommandHelps(t *testing.T) {
 	require.Contains(t, stderr.String(), "n1=http://10.0.0.1:8848")
 }
 
-// Nobody listens: every operation fails, the program does not, and it ends when it was told to.
-func TestCommandPlays(t *testing.T) {
+// Nobody listens: every operation fails, the program does not, and it exits at the requested time.
+func TestCommandRuns(t *testing.T) {
 	var stdout, stderr bytes.Buffer
 	synctest.Test(t, func(t *testing.T) { // so that a busy host cannot use up the 100 ms
 		arguments := []string{"--nodes", "n1=http://127.0.0.1:1", "--load", goodLoad, "--seed", "7", "--for", "100ms"}
@@ -79,7 +80,7 @@ func TestCommandPlays(t *testing.T) {
 }
 
 // signal.NotifyContext cancels with the signal as the cause.
-func TestASignalIsNoFailure(t *testing.T) {
+func TestASignalIsNotAFailure(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(errors.New("terminated signal received"))
 	var stdout, stderr bytes.Buffer

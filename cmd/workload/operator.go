@@ -73,7 +73,7 @@ func (o *operator) newService() *managed {
 	return &managed{Service: o.shared.inScope(name, o.named%4), own: true}
 }
 
-// change writes the managed service with an index.
+// change writes the service o.managed[index].
 func (o *operator) change(ctx context.Context, index int) {
 	m, route := o.managed[index], client.Only(o.preferred)
 	settings := model.ServiceSettings{

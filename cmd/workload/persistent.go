@@ -15,11 +15,11 @@ const (
 	slots = 3
 	// registerShare is the share of writes to a registered address that register it again. The rest deregister it.
 	registerShare = 0.7
-	// A write of unknown outcome is retried after patience. The delay doubles up to patienceLimit.
-	patience      = time.Second
-	patienceLimit = 4 * time.Second
-	// A client registers a new address that it never touches again: at once, then after about onceEvery. The pause
-	// grows by a quarter each time, so that lists stay short in long runs.
+	// A write of unknown outcome is retried after firstBackoff. The delay doubles up to maxBackoff.
+	firstBackoff = time.Second
+	maxBackoff   = 4 * time.Second
+	// Each client also registers addresses that it never touches again: the first immediately, the next after about
+	// onceEvery. The pause grows by a quarter each time, so that lists stay short in long runs.
 	onceEvery = 5 * time.Second
 	// disabledShare is the share of registrations that are disabled, if the load has scopes.
 	disabledShare = 0.1
@@ -49,7 +49,7 @@ type persistentClient struct {
 	owned   []slot
 	open    *openWrite
 	scopes  bool
-	// onceAt is when the next address is due that is written only once, and oncePause the mean pause after that.
+	// onceAt is when the next write-once address is due, and oncePause the mean pause after that.
 	onceAt    time.Time
 	oncePause time.Duration
 }
@@ -68,7 +68,7 @@ type slot struct {
 type openWrite struct {
 	slot      int
 	operation model.Record
-	patience  time.Duration
+	backoff   time.Duration
 	againAt   time.Time
 }
 
@@ -130,7 +130,7 @@ func (c *persistentClient) draw() openWrite {
 			instance.Enabled = c.owned[at].once || c.random.Float64() >= disabledShare
 		}
 	}
-	return openWrite{slot: at, operation: operation, patience: patience}
+	return openWrite{slot: at, operation: operation, backoff: firstBackoff}
 }
 
 // nextSlot chooses the address of the next write.
@@ -184,13 +184,13 @@ func (c *persistentClient) write(ctx context.Context, w openWrite) {
 	switch {
 	case answer.Outcome == model.Fail && c.open == nil:
 		if c.owned[w.slot].once {
-			c.onceAt = time.Now().Add(patience)
+			c.onceAt = time.Now().Add(firstBackoff)
 		}
 		return // it did not happen, and nothing is open
 	case c.open == nil:
 		w.operation.Repeats = number
 	}
-	w.againAt = time.Now().Add(w.patience)
-	w.patience = min(2*w.patience, patienceLimit)
+	w.againAt = time.Now().Add(w.backoff)
+	w.backoff = min(2*w.backoff, maxBackoff)
 	c.open = &w
 }

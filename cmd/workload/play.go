@@ -25,7 +25,7 @@ type play struct {
 	nodes []node
 	load  model.Load
 	seed  uint64
-	// beside, if not empty, limits the play to the clients that prefer the node of this name.
+	// beside, if not empty, limits the workload to the clients that prefer the node of this name.
 	beside string
 	// dial opens connections; nil means TCP. Tests substitute an in-memory network.
 	dial func(ctx context.Context, network, address string) (net.Conn, error)
@@ -45,13 +45,13 @@ type actor interface {
 	close()
 }
 
-// run plays until parent ends, and returns the number of operations invoked. It returns only its own errors; those of
-// the registry go into the history.
+// run runs the clients until parent ends, and returns the number of operations invoked. It returns only its own errors;
+// those of the registry go into the history.
 func (p play) run(parent context.Context, output io.Writer) (operations int, err error) {
 	ctx, fail := context.WithCancelCause(parent)
 	defer fail(nil)
 	printer := newHistory(output, fail)
-	actors, err := p.cast(printer)
+	actors, err := p.newActors(printer)
 	defer func() {
 		for _, a := range actors {
 			a.close()
@@ -80,15 +80,15 @@ func (p play) run(parent context.Context, output io.Writer) (operations int, err
 	return operations, err
 }
 
-// cast creates all clients. It assigns services and nodes round robin, so that the clients of one service prefer
+// newActors creates all clients. It assigns services and nodes round robin, so that the clients of one service prefer
 // different nodes.
-func (p play) cast(printer *history) (actors []actor, err error) {
+func (p play) newActors(printer *history) (actors []actor, err error) {
 	began := time.Now()
 	clients := p.load.EphemeralClients + p.load.PersistentClients
-	// join creates a worker and adds the actor that become makes of it. It does nothing after an error, or if the
-	// client is played elsewhere.
+	// join creates a worker, passes it to become, and adds the resulting actor. It does nothing after an error, or if
+	// another process runs the client.
 	join := func(name string, preferred int, timeout time.Duration, become func(*worker) (actor, error)) {
-		if err != nil || !p.plays(preferred) {
+		if err != nil || !p.runsClientsOf(preferred) {
 			return
 		}
 		var w *worker
@@ -132,7 +132,7 @@ func (p play) cast(printer *history) (actors []actor, err error) {
 	}
 	if p.load.Variety.Shares() {
 		shared := p.shared()
-		shared.cast(join)
+		shared.newActors(join)
 		ephemeral, persistent = append(ephemeral, shared.of(true)...), append(persistent, shared.of(false)...)
 	}
 	if p.load.Variety.CanaryAt > 0 && len(persistent) > 0 {
@@ -150,7 +150,7 @@ func (p play) cast(printer *history) (actors []actor, err error) {
 		persistent = append(persistent, p.probed()...)
 	}
 	for _, script := range p.load.Scripted {
-		if err != nil || script.Node <= len(p.nodes) && !p.plays(script.Node-1) {
+		if err != nil || script.Node <= len(p.nodes) && !p.runsClientsOf(script.Node-1) {
 			continue
 		}
 		var c *scriptedClient
@@ -177,8 +177,8 @@ func (p play) unserved(w *worker, node int, service model.Service, err error) {
 	w.unserved(p.nodes[node].Name, service, err)
 }
 
-// plays reports whether this process plays the clients that prefer the node with this index.
-func (p play) plays(node int) bool { return p.beside == "" || p.nodes[node].Name == p.beside }
+// runsClientsOf reports whether this process runs the clients that prefer the node with this index.
+func (p play) runsClientsOf(node int) bool { return p.beside == "" || p.nodes[node].Name == p.beside }
 
 // connect gives a worker its own gRPC connection to a namespace, if the load uses gRPC.
 func (p play) connect(w *worker, namespace string, onRedo func(connected.Redo) func(client.Answer)) error {

@@ -24,7 +24,7 @@ func standard() model.Load {
 	}
 }
 
-// isLoad tells operations of the load from beats and observers.
+// isLoad distinguishes operations of the load from heartbeats and observers.
 func isLoad(o model.Operation) bool {
 	return o.Invoked.Call != model.Beat && o.Invoked.Call != model.Observe
 }
@@ -137,7 +137,7 @@ func TestPreferredNodes(t *testing.T) {
 	for _, name := range []string{"n1", "n2", "n3"} {
 		p.nodes = append(p.nodes, node{name, "http://10.0.0.1:8848"})
 	}
-	actors, err := p.cast(newHistory(nil, nil))
+	actors, err := p.newActors(newHistory(nil, nil))
 	require.NoError(t, err)
 	preferred := map[model.Service][]int{}
 	for _, a := range actors {
@@ -206,7 +206,7 @@ func TestObserversChangeNobodyElse(t *testing.T) {
 	require.Equal(t, play(0), play(300*time.Millisecond))
 }
 
-func TestIdleLoadOnlyBeats(t *testing.T) {
+func TestIdleLoadOnlySendsHeartbeats(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		load := standard()
 		load.OperationsPerSecond, load.ObserveInterval = 0, 0

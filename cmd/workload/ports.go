@@ -9,8 +9,8 @@ import (
 // pushesLinger is how long nodes may still push to a port after its last query: a lease and a resend.
 const pushesLinger = 45 * time.Second
 
-// pushPorts opens the sockets for UDP pushes. It avoids ports that were closed lately, because a push does not name its
-// namespace and would be taken for one of the new subscription.
+// pushPorts opens the sockets for UDP pushes. It avoids recently closed ports, because a push does not name its
+// namespace, so a late one would be mistaken for a push to the new subscription.
 type pushPorts struct {
 	mu     sync.Mutex
 	closed map[int]time.Time

@@ -204,7 +204,7 @@ func (p *provider) change(ctx context.Context, o *offer) {
 	}
 }
 
-// redraw gives an instance new content. Some are unhealthy, where no heartbeat will change that.
+// redraw gives an instance new random content. It may be unhealthy only where no heartbeat would change that.
 func (p *provider) redraw(o *offer, version string) {
 	i := &o.instance
 	i.Weight, i.Enabled, i.Metadata = drawWeight(p.random), p.random.IntN(6) > 0, drawMetadata(p.random, version)
@@ -240,7 +240,7 @@ func (o *offer) operation(call model.Call, instance model.Instance) model.Record
 	return model.Record{Call: call, Service: o.service, Ephemeral: instance.Ephemeral, Instance: &instance}
 }
 
-// errClosed is why a deregistration by the end of a connection has no answer.
+// errClosed is the error of a deregistration that stands for a closed connection.
 var errClosed = errors.New(model.ClosedConnection)
 
 // restart closes the connection without deregistering, and opens one to the next node. Most instances come back. The

@@ -6,7 +6,8 @@ import (
 	"muster/model"
 )
 
-// clusters are those that instances are drawn into. One name is a prefix of another, to expose sloppy matching.
+// clusters are the clusters that instances are randomly assigned to. One name is a prefix of another, to expose sloppy
+// matching.
 var clusters = []string{model.DefaultCluster, "east", "east-2"}
 
 // scopes returns four scopes, as services without a name. The first is the load's own. The second and the third differ

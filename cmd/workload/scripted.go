@@ -23,27 +23,27 @@ const (
 	firstPort = 8080
 	// observeTimeout is the timeout of a scripted observer. It is short, so that a silent node costs few polls.
 	observeTimeout = 500 * time.Millisecond
-	// connectBefore is how long before its first deed a client connects, so that the deed is not delayed.
+	// connectBefore is how long before its first step a client connects, so that the step is not delayed.
 	connectBefore = 500 * time.Millisecond
 )
 
-// scriptedClient performs the deeds of a model.Scripted.
+// scriptedClient performs the steps of a model.Scripted.
 type scriptedClient struct {
 	*worker
 	script   model.Scripted
 	service  model.Service
-	interval time.Duration // of beats
+	interval time.Duration // of heartbeats
 	ports    []int         // of its instances, in the order in which they are registered
 	beating  context.CancelFunc
-	// connect opens the gRPC connection; nil for HTTP. It is called just before the first deed, when the node is up.
+	// connect opens the gRPC connection; nil for HTTP. It is called just before the first step, when the node is up.
 	connect func() error
-	// working tracks asynchronous writes and the beat loop.
+	// working tracks asynchronous writes and the heartbeat loop.
 	working sync.WaitGroup
 }
 
 func (p play) scripted(printer *history, began time.Time, script model.Scripted) (*scriptedClient, error) {
 	if script.Node > len(p.nodes) || script.Owner > len(p.nodes) {
-		return nil, fmt.Errorf("scripted client %q: node %d, owner %d: there are %d nodes",
+		return nil, fmt.Errorf("scripted client %q: node %d, owner %d: the cluster has only %d nodes",
 			script.Name, script.Node, script.Owner, len(p.nodes))
 	}
 	timeout := p.load.Timeout
@@ -103,13 +103,13 @@ func (p play) portsOf(script model.Scripted) ([]int, error) {
 		}
 	}
 	if len(ports) < wanted {
-		return nil, fmt.Errorf("scripted client %q: found %d ports whose owner is node %d: want %d",
+		return nil, fmt.Errorf("scripted client %q: found only %d ports whose owner is node %d, but needs %d",
 			script.Name, len(ports), script.Owner, wanted)
 	}
 	return ports, nil
 }
 
-// work performs the deeds and then waits for ctx to end.
+// work performs the steps and then waits for ctx to end.
 func (c *scriptedClient) work(ctx context.Context) {
 	defer c.working.Wait()
 	if c.connect != nil && len(c.script.Deeds) > 0 {
@@ -138,7 +138,7 @@ func (c *scriptedClient) work(ctx context.Context) {
 	<-ctx.Done()
 }
 
-// do performs a deed once.
+// do performs a step once.
 func (c *scriptedClient) do(ctx context.Context, deed model.Deed) {
 	switch deed.Do {
 	case model.Register:
@@ -152,7 +152,7 @@ func (c *scriptedClient) do(ctx context.Context, deed model.Deed) {
 		if c.script.Ephemeral && c.connection == nil {
 			var beats context.Context
 			beats, c.beating = context.WithCancel(ctx)
-			c.working.Go(func() { c.beat(beats, registered) })
+			c.working.Go(func() { c.sendHeartbeats(beats, registered) })
 		}
 	case model.Deregister:
 		c.stopBeating()
@@ -185,8 +185,8 @@ func (c *scriptedClient) do(ctx context.Context, deed model.Deed) {
 	}
 }
 
-// beat sends a beat every interval, and registers the instance again if the registry has lost it.
-func (c *scriptedClient) beat(ctx context.Context, registered bool) {
+// sendHeartbeats sends a heartbeat every interval, and registers the instance again if the registry has lost it.
+func (c *scriptedClient) sendHeartbeats(ctx context.Context, registered bool) {
 	for moment := time.Now().Add(c.interval); c.until(ctx, moment); moment = moment.Add(c.interval) {
 		if registered {
 			answer := c.ask(ctx, c.preferred, c.operation(model.Beat))

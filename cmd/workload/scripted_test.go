@@ -87,7 +87,8 @@ func TestScriptedWritesDoNotWait(t *testing.T) {
 	})
 }
 
-// What the registry has forgotten is registered again at the next beat, and what it refuses is tried again with each.
+// What the registry has forgotten is registered again at the next heartbeat, and what it refuses is tried again with
+// each.
 func TestScriptedClientComesBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
@@ -109,10 +110,10 @@ func TestScriptedClientComesBack(t *testing.T) {
 	})
 }
 
-func TestScriptsThatCannotBePlayed(t *testing.T) {
+func TestScriptsThatCannotRun(t *testing.T) {
 	for want, script := range map[string]model.Scripted{
-		"there are 3 nodes": {Name: "far", Node: 4, Service: "web"},
-		"owner 9":           {Name: "far", Node: 1, Owner: 9, Service: "web"},
+		"the cluster has only 3 nodes": {Name: "far", Node: 4, Service: "web"},
+		"owner 9":                      {Name: "far", Node: 1, Owner: 9, Service: "web"},
 		"found": {Name: "busy", Node: 1, Owner: 1, Number: 1, Service: "web", Deeds: []model.Deed{
 			{Do: model.Register, Every: time.Millisecond, Until: 100 * time.Second}}},
 	} {

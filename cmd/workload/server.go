@@ -9,7 +9,7 @@ import (
 	"muster/model"
 )
 
-// server provides a persistent instance, like a database: it listens, registers once and sends no beats. During an
+// server provides a persistent instance, like a database: it listens, registers once and sends no heartbeats. During an
 // outage it stops listening, as if its process had died.
 type server struct {
 	*worker
@@ -31,7 +31,7 @@ func newServer(w *worker, p play, number int) *server {
 	return s
 }
 
-// work listens, registers, and then plays the outages.
+// work listens, registers, and then goes through the outages.
 func (s *server) work(ctx context.Context) {
 	if !s.until(ctx, s.at(s.play.load.WarmUp)) || !s.start(ctx) || !s.register(ctx) {
 		return
@@ -68,7 +68,7 @@ func (s *server) start(ctx context.Context) bool {
 	at := s.listener.Addr().(*net.TCPAddr)
 	s.instance.IP, s.instance.Port = at.IP.String(), at.Port
 	go acceptAndClose(s.listener)
-	s.tell(model.ServerListens)
+	s.recordEvent(model.ServerListens)
 	return true
 }
 
@@ -85,7 +85,7 @@ func acceptAndClose(listener net.Listener) {
 
 // stop closes the listener. It records the event first, so that no node can notice before the recorded time.
 func (s *server) stop() {
-	s.tell(model.ServerGone)
+	s.recordEvent(model.ServerGone)
 	s.listener.Close()
 }
 
@@ -118,8 +118,8 @@ func (s *server) registerIn(ctx context.Context, service model.Service) bool {
 	}
 }
 
-// tell records a server event for each of its services.
-func (s *server) tell(event model.Call) {
+// recordEvent records a server event for each of its services.
+func (s *server) recordEvent(event model.Call) {
 	instance := s.instance
 	for _, service := range s.services {
 		s.history.print(model.Record{

@@ -66,8 +66,8 @@ func (s shared) in(namespace string) []sharedService {
 	})
 }
 
-// cast creates the clients of the shared services; see play.cast.
-func (s shared) cast(
+// newActors creates the clients of the shared services; see play.newActors.
+func (s shared) newActors(
 	join func(name string, preferred int, timeout time.Duration, become func(*worker) (actor, error)),
 ) {
 	variety := s.load.Variety
@@ -100,8 +100,8 @@ func (s shared) cast(
 // pace returns the mean time between two rounds.
 func (s shared) pace() time.Duration { return cmp.Or(s.load.Variety.Pace, model.DefaultPace) }
 
-// active returns the first moment from at on that is outside the quiet phase, and reports whether clients still work
-// then. Both count from the start of the workload.
+// active returns the first time at or after at that is outside the quiet phase, and reports whether clients still work
+// then. Both times count from the start of the workload.
 func (s shared) active(at time.Duration) (time.Duration, bool) {
 	if v := s.load.Variety; v.QuietFrom <= at && at < v.QuietFrom+v.QuietFor {
 		at = v.QuietFrom + v.QuietFor

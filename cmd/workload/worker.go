@@ -152,8 +152,8 @@ func (w *worker) unserved(node string, service model.Service, err error) {
 	})
 }
 
-// invoke records the invocation of an operation, and returns the function that records its completion. That takes a
-// record which holds the results.
+// invoke records the invocation of an operation. It returns the function that records the completion, given a record
+// that holds the results.
 func (w *worker) invoke(node int, operation model.Record) (complete func(model.Record, client.Answer)) {
 	w.numbering.Lock()
 	number := w.operations.Add(1)
