@@ -14,7 +14,7 @@ const (
 	roleWorkload = "workload"
 )
 
-// cast tracks which machine has which role, from the nodes' logs and the strikes so far.
+// cast tracks which machine has which role, from the nodes' logs and the faults injected so far.
 type cast struct {
 	seeding   seeding
 	nodes     []string
@@ -23,12 +23,12 @@ type cast struct {
 	beside map[string]string
 	// names maps current addresses to node names.
 	names map[string]string
-	// serving maps each client to its NodeOf.
+	// serving maps each client to the node that last acknowledged it (see NodeOf).
 	serving map[string]string
 	// leader is the leader of the highest term seen, or "".
 	leader string
 	term   float64
-	// inForce holds the strikes not yet undone, oldest first.
+	// inForce holds the faults not yet undone, oldest first.
 	inForce []Strike
 }
 
@@ -121,9 +121,9 @@ func (c *cast) down(node string) bool {
 	})
 }
 
-// fell reports whether a disk fault explains a node's exit: nodes stop rather than use a disk that loses or corrupts
-// data. If so, it records the node as killed, so that a later restart starts it.
-func (c *cast) fell(node string) bool {
+// excuseExit reports whether a disk fault explains a node's exit: nodes stop rather than use a disk that loses or
+// corrupts data. If so, it records the node as killed, so that a later restart starts it.
+func (c *cast) excuseExit(node string) bool {
 	for _, strike := range c.inForce {
 		if strike.Kind.Fault().Fells && slices.Contains(strike.Machines, node) {
 			c.inForce = append(c.inForce, Strike{Kind: run.KindKill, Machines: []string{node}})
@@ -141,8 +141,8 @@ func (c *cast) mayEnd(node string) bool {
 		})
 }
 
-// struck records a strike.
-func (c *cast) struck(strike Strike) {
+// injected records a fault that was injected.
+func (c *cast) injected(strike Strike) {
 	// Bit rot and membership changes are instantaneous, but their effect stays.
 	if strike.Kind.Lasts() || strike.Kind.Fault().Stays {
 		c.inForce = append(c.inForce, strike)

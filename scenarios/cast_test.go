@@ -105,7 +105,7 @@ func TestResolve(t *testing.T) {
 	}
 }
 
-func TestWaysOfCuts(t *testing.T) {
+func TestLinksOfCuts(t *testing.T) {
 	reached := func(strike Strike, from string) []string {
 		var others []string
 		for _, to := range []string{"n1", "n2", "n3", "n4", "n5"} {
@@ -153,7 +153,7 @@ func TestFollowersAreDrawn(t *testing.T) {
 	seen := map[string]bool{}
 	for seed := range uint64(40) {
 		c := troupe(seed, state("n2", "leader", 2))
-		c.struck(Strike{Number: 1, Kind: run.KindKill, Machines: []string{"n5"}})
+		c.injected(Strike{Number: 1, Kind: run.KindKill, Machines: []string{"n5"}})
 		strike, _, err := c.resolve(2, Partition(Side(Leader, Follower), Side(Follower), Side(Others)))
 		require.NoError(t, err)
 		drawn := []string{strike.Sides[0][1], strike.Sides[1][0]}
@@ -174,12 +174,12 @@ func TestVictims(t *testing.T) {
 	for i, fault := range []Fault{Crash(Node(1), Node(2)), Pause(Node(3)), Kill(Node(4))} {
 		strike, _, err := c.resolve(i+1, fault)
 		require.NoError(t, err)
-		c.struck(strike)
+		c.injected(strike)
 	}
 	one, _, err := c.resolve(4, Restart(Node(1)))
 	require.NoError(t, err)
 	require.Empty(t, one.Undone, "the crash still holds the second node")
-	c.struck(one)
+	c.injected(one)
 	require.False(t, c.down("n1"))
 	require.True(t, c.down("n2"))
 	rest, text, err := c.resolve(5, Restart(Victims))
@@ -187,7 +187,7 @@ func TestVictims(t *testing.T) {
 	require.Equal(t, []string{"n2", "n4"}, rest.Machines)
 	require.Equal(t, []int{1, 3}, rest.Undone)
 	require.Equal(t, "restart n2, n4", text)
-	c.struck(rest)
+	c.injected(rest)
 	require.True(t, c.down("n3"), "a restart wakes nobody")
 	resumed, _, err := c.resolve(6, Resume(Victims))
 	require.NoError(t, err)
@@ -203,25 +203,25 @@ func TestResponsibleFor(t *testing.T) {
 	require.Equal(t, []string{"n5"}, strike.Machines)
 }
 
-func TestRolesThatNobodyPlays(t *testing.T) {
+func TestUnresolvableRoles(t *testing.T) {
 	led := state("n2", "leader", 2)
 	cases := map[string]struct {
 		cast  *cast
 		fault Fault
 	}{
-		"no node says that it leads": {troupe(1), Isolate(Leader)},
-		"so none is known to follow": {troupe(1), Isolate(Follower)},
-		"no node is left to be follower": {
+		"no node reports being the leader": {troupe(1), Isolate(Leader)},
+		"so the followers are unknown":     {troupe(1), Isolate(Follower)},
+		"no running node is left for the role follower": {
 			troupe(1, led), Kill(Follower, Follower, Follower, Follower, Follower),
 		},
 		"there are no other nodes": {
 			troupe(1), Partition(Side(Node(1), Node(2), Node(3), Node(4), Node(5)), Side(Others)),
 		},
-		"no node suffers from what this would undo":              {troupe(1), Restart(Victims)},
-		"the network does not suffer from anything":              {troupe(1), Heal()},
-		"n1 does not suffer from anything that a restart undoes": {troupe(1), Restart(Node(1))},
-		"n2 stands on two sides of the cut":                      {troupe(1, led), Cut(Leader, Node(2))},
-		"the clients run on no machine": {
+		"no node has a fault that this step undoes": {troupe(1), Restart(Victims)},
+		"there is no network fault to heal":         {troupe(1), Heal()},
+		"n1 has no fault that restart undoes":       {troupe(1), Restart(Node(1))},
+		"n2 is on two sides of the cut":             {troupe(1, led), Cut(Leader, Node(2))},
+		"this stage has no client machines": {
 			newCast([]string{"n1"}, seeding{}), Cut(Clients, Node(1)),
 		},
 		"the nodes' addresses are not known": {

@@ -12,15 +12,15 @@ import (
 )
 
 // All scenarios of the catalog share a schedule. Clients wait while the cluster boots and elects a leader, then apply
-// load. Faults strike in the middle, at slightly random times. Clients stop before the end, so that the nodes can
+// load. Faults are injected in the middle, at slightly random times. Clients stop before the end, so that the nodes can
 // settle.
 const (
 	warmUp = 8 * time.Second
-	// strikeFrom and strikeWithin are when most first faults strike.
-	strikeFrom   = 15 * time.Second
-	strikeWithin = 2 * time.Second
-	// calmFrom is when the clients stop in most scenarios. Scenarios with the same cluster and load are the same run
-	// until the first fault strikes, so that part is simulated only once.
+	// In most scenarios the first fault is injected up to injectWithin after injectFrom.
+	injectFrom   = 15 * time.Second
+	injectWithin = 2 * time.Second
+	// calmFrom is when the clients stop in most scenarios. Scenarios with the same cluster and load are identical until
+	// the first fault, so that part is simulated only once.
 	calmFrom = 45 * time.Second
 	// firstInstance is what the first ephemeral client of a workload provides.
 	firstInstance = "10.1.0.1:8080"
@@ -162,7 +162,7 @@ func everydayScenarios() []Scenario {
 				model.Silence{Client: 1, From: 18 * time.Second},
 				model.Silence{Client: 4, From: 18 * time.Second, For: 21 * time.Second}),
 			Plan: Plan{
-				Around(12*time.Second, strikeWithin, ClockOffset(ResponsibleFor(firstInstance), 40*time.Second)),
+				Around(12*time.Second, injectWithin, ClockOffset(ResponsibleFor(firstInstance), 40*time.Second)),
 				At(14*time.Second, ClockDrift(ResponsibleFor(firstInstance), 10_000)),
 				At(44*time.Second, ClockReset(Victims)),
 			},
@@ -217,8 +217,8 @@ func everydayScenarios() []Scenario {
 				"a node's long pause made it push empty lists.",
 			Profiles: both,
 			Plan: Plan{
-				Around(strikeFrom, strikeWithin, Pause(Leader)),
-				Around(28*time.Second, strikeWithin, Resume(Victims)),
+				Around(injectFrom, injectWithin, Pause(Leader)),
+				Around(28*time.Second, injectWithin, Resume(Victims)),
 			},
 			Lasts:     57 * time.Second,
 			Bounds:    settled,
@@ -258,7 +258,7 @@ func everydayScenarios() []Scenario {
 
 // oneFault returns a plan with one fault at the usual time and its remedy at until.
 func oneFault(fault Fault, until time.Duration, remedy Fault) Plan {
-	return Plan{Around(strikeFrom, strikeWithin, fault), At(until, remedy)}
+	return Plan{Around(injectFrom, injectWithin, fault), At(until, remedy)}
 }
 
 // silent returns the load with silences.
@@ -284,7 +284,7 @@ func Find(name string) (Scenario, error) {
 		names = append(names, s.Name)
 	}
 	if guess := spelling.Guess(name, names); guess != "" {
-		return Scenario{}, fmt.Errorf("there is no scenario %q: %s", name, guess)
+		return Scenario{}, fmt.Errorf("unknown scenario %q: %s", name, guess)
 	}
-	return Scenario{}, fmt.Errorf("there is no scenario %q: `muster scenarios` lists those that there are", name)
+	return Scenario{}, fmt.Errorf("unknown scenario %q; `muster scenarios` lists them all", name)
 }

@@ -6,7 +6,7 @@ import (
 	"muster/checker"
 )
 
-// diskScenarios returns scenarios of disks that fail, and of a defect that comes and goes.
+// diskScenarios returns the scenarios of failing disks, and one of a temporary defect.
 func diskScenarios() []Scenario {
 	return []Scenario{
 		{
@@ -25,7 +25,7 @@ func diskScenarios() []Scenario {
 			Source: "The most common disk fault of all; " +
 				"a registry that keeps answering with what it could not store loses it at the next restart.",
 			Plan: Plan{
-				Around(strikeFrom, strikeWithin, FullDisk(Follower, 2_000)),
+				Around(injectFrom, injectWithin, FullDisk(Follower, 2_000)),
 				At(28*time.Second, DiskRepair(Victims)),
 				At(29*time.Second, Restart(Victims)), // in case the node exited
 			},
@@ -37,7 +37,7 @@ func diskScenarios() []Scenario {
 			Claim:  "A leader a third of whose writes fail acknowledges none of those, and the cluster loses nothing.",
 			Source: "Rebello et al., Can Applications Recover from fsync Failures? (USENIX ATC 2020).",
 			Plan: Plan{
-				Around(strikeFrom, strikeWithin, DiskErrors(Leader, 0.3)),
+				Around(injectFrom, injectWithin, DiskErrors(Leader, 0.3)),
 				At(28*time.Second, DiskRepair(Victims)),
 				At(29*time.Second, Restart(Victims)), // in case the node exited
 			},
@@ -51,8 +51,8 @@ func diskScenarios() []Scenario {
 			Source: "Drives with volatile caches; Alagappan et al., Protocol-Aware Recovery (FAST 2018): " +
 				"one node's loss must stay one node's.",
 			Plan: Plan{
-				Around(14*time.Second, strikeWithin, LyingDisk(Node(1))),
-				Around(22*time.Second, strikeWithin, Crash(Node(1))),
+				Around(14*time.Second, injectWithin, LyingDisk(Node(1))),
+				Around(22*time.Second, injectWithin, Crash(Node(1))),
 				At(28*time.Second, Restart(Victims)),
 				At(29*time.Second, DiskRepair(Victims)),
 			},
@@ -66,8 +66,8 @@ func diskScenarios() []Scenario {
 			Source: "Raft assumes stable storage (Ongaro and Ousterhout, section 5.2): " +
 				"the harness must notice where that does not hold.",
 			Plan: Plan{
-				Around(12*time.Second, strikeWithin, LyingDisk(Node(1), Node(2), Node(3))),
-				Around(24*time.Second, strikeWithin, Crash(Node(1), Node(2), Node(3))),
+				Around(12*time.Second, injectWithin, LyingDisk(Node(1), Node(2), Node(3))),
+				Around(24*time.Second, injectWithin, Crash(Node(1), Node(2), Node(3))),
 				At(30*time.Second, Restart(Victims)),
 				At(31*time.Second, DiskRepair(Victims)),
 			},
@@ -84,7 +84,7 @@ func diskScenarios() []Scenario {
 				"Ganesan et al., Redundancy Does Not Imply Fault Tolerance (FAST 2017).",
 			Cluster: Nodes(3).WithSpares(1),
 			Plan: Plan{
-				Around(strikeFrom, strikeWithin, Kill(Node(2))),
+				Around(injectFrom, injectWithin, Kill(Node(2))),
 				At(18*time.Second, BitRot(Node(2), 20)),
 				At(22*time.Second, Restart(Victims)),
 				At(28*time.Second, ReplaceNode(Node(2), Node(4))),
@@ -99,7 +99,7 @@ func diskScenarios() []Scenario {
 			Source: "Distro's verification is there to mend what its synchronisation missed (DistroVerifyTimedTask, " +
 				"every 5 s).",
 			Plan: Plan{
-				Around(10*time.Second, strikeWithin, Failpoint("distro/skipSync", Node(1), Node(2), Node(3))),
+				Around(10*time.Second, injectWithin, Failpoint("distro/skipSync", Node(1), Node(2), Node(3))),
 				At(28*time.Second, FailpointOff(Victims)),
 			},
 			Lasts:  56 * time.Second,

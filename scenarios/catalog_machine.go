@@ -15,8 +15,8 @@ func rolling(end, boot run.Kind, every, down time.Duration) Plan {
 	from := 14 * time.Second
 	for number := 1; number <= 3; number++ {
 		plan = append(plan,
-			Around(from, strikeWithin, Fault{Kind: end, On: []Role{Node(number)}}),
-			At(from+strikeWithin+down, Fault{Kind: boot, On: []Role{Victims}}))
+			Around(from, injectWithin, Fault{Kind: end, On: []Role{Node(number)}}),
+			At(from+injectWithin+down, Fault{Kind: boot, On: []Role{Victims}}))
 		from += every
 	}
 	return plan
@@ -56,8 +56,8 @@ func machineScenarios() []Scenario {
 				"changes of a Raft group are where its safety is lost; Nacos reads cluster.conf anew while it runs.",
 			Cluster: Nodes(3).WithSpares(1),
 			Plan: Plan{
-				Around(strikeFrom, strikeWithin, AddNode(Node(4))),
-				Around(30*time.Second, strikeWithin, RemoveNode(Leader)),
+				Around(injectFrom, injectWithin, AddNode(Node(4))),
+				Around(30*time.Second, injectWithin, RemoveNode(Leader)),
 			},
 			Lasts:     57 * time.Second,
 			Bounds:    settled,
@@ -127,7 +127,7 @@ func machineScenarios() []Scenario {
 				EphemeralClients: 24, EphemeralServices: 2, OperationsPerSecond: 12, Timeout: time.Second,
 				BeatInterval: 5 * time.Second, ObserveInterval: 500 * time.Millisecond, WarmUp: warmUp,
 			},
-			Plan:  Plan{Around(strikeFrom, strikeWithin, Pause(Follower, Follower))},
+			Plan:  Plan{Around(injectFrom, injectWithin, Pause(Follower, Follower))},
 			Lasts: 40 * time.Second,
 			// A Nacos 2.5.1 cluster listed a change everywhere within 2 s.
 			Bounds: checker.Bounds{Sync: 3 * time.Second},
@@ -140,9 +140,9 @@ func machineScenarios() []Scenario {
 			Source: "Pillai et al., All File Systems Are Not Created Equal (OSDI 2014): " +
 				"what a crash leaves of an append is any part of it, or noise.",
 			Plan: Plan{
-				Around(strikeFrom, strikeWithin, TornCrash(Leader)),
+				Around(injectFrom, injectWithin, TornCrash(Leader)),
 				At(22*time.Second, Restart(Victims)),
-				Around(28*time.Second, strikeWithin, TornCrash(Follower)),
+				Around(28*time.Second, injectWithin, TornCrash(Follower)),
 				At(35*time.Second, Restart(Victims)),
 			},
 			Lasts:  57 * time.Second,

@@ -72,9 +72,9 @@ func networkScenarios() []Scenario {
 				"cost nothing but the operations that they carried.",
 			Source: "A firewall or load balancer that restarts and forgets its connections.",
 			Plan: Plan{
-				Around(14*time.Second, strikeWithin, ResetConnections(Side(Leader), Side(Others))),
-				Around(20*time.Second, strikeWithin, ResetConnections(Side(Clients), Side(Others))),
-				Around(26*time.Second, strikeWithin, ResetConnections(Side(Follower), Side(Others, Clients))),
+				Around(14*time.Second, injectWithin, ResetConnections(Side(Leader), Side(Others))),
+				Around(20*time.Second, injectWithin, ResetConnections(Side(Clients), Side(Others))),
+				Around(26*time.Second, injectWithin, ResetConnections(Side(Follower), Side(Others, Clients))),
 			},
 			Lasts:  56 * time.Second,
 			Bounds: settled,
@@ -85,9 +85,9 @@ func networkScenarios() []Scenario {
 				"delays others by a second and is narrow slows everything and makes nothing wrong.",
 			Source: "Bailis and Kingsbury, The Network is Reliable (ACM Queue 2014): links rarely die; they get bad.",
 			Plan: Plan{
-				Around(12*time.Second, strikeWithin, LossyLink(Everywhere, 0.05)),
-				Around(18*time.Second, strikeWithin, LongTail(Everywhere, 0.03, time.Second)),
-				Around(24*time.Second, strikeWithin, NarrowLink(Everywhere, 60_000)),
+				Around(12*time.Second, injectWithin, LossyLink(Everywhere, 0.05)),
+				Around(18*time.Second, injectWithin, LongTail(Everywhere, 0.03, time.Second)),
+				Around(24*time.Second, injectWithin, NarrowLink(Everywhere, 60_000)),
 				At(36*time.Second, Heal()),
 			},
 			Lasts:  58 * time.Second,
@@ -100,9 +100,9 @@ func networkScenarios() []Scenario {
 			Source: "A cluster over two regions; " +
 				"buffers of a stuck network that drain when it wakes, so that a deposed leader's messages come late.",
 			Plan: Plan{
-				Around(12*time.Second, strikeWithin, SlowLink(Leader, Others, 150*time.Millisecond)),
+				Around(12*time.Second, injectWithin, SlowLink(Leader, Others, 150*time.Millisecond)),
 				At(22*time.Second, Heal()),
-				Around(24*time.Second, strikeWithin, CloggedLink(Between(Side(Leader), Side(Others)))),
+				Around(24*time.Second, injectWithin, CloggedLink(Between(Side(Leader), Side(Others)))),
 				At(34*time.Second, Heal()),
 			},
 			Lasts:     57 * time.Second,
@@ -116,10 +116,10 @@ func networkScenarios() []Scenario {
 			Source: "Outages of DNS are outages of whoever dials: " +
 				"clients of a registry that is itself looked up by name.",
 			Plan: Plan{
-				Around(strikeFrom, strikeWithin, SilentResolver(Clients)),
+				Around(injectFrom, injectWithin, SilentResolver(Clients)),
 				Around(17*time.Second, time.Second, ResetConnections(Side(Clients), Side(Others))),
 				At(23*time.Second, Heal()), // pending lookups retry after 5 s
-				Around(30*time.Second, strikeWithin, FailingResolver(Clients)),
+				Around(30*time.Second, injectWithin, FailingResolver(Clients)),
 				Around(32*time.Second, time.Second, ResetConnections(Side(Clients), Side(Others))),
 				At(36*time.Second, Heal()),
 			},
@@ -134,9 +134,9 @@ func networkScenarios() []Scenario {
 				"clients drop what is older than what they hold.",
 			Load: subscribed(everyday(42 * time.Second)),
 			Plan: Plan{
-				Around(12*time.Second, strikeWithin, ReorderingLink(Everywhere, 0.3)),
-				Around(15*time.Second, strikeWithin, DuplicatingLink(Everywhere, 0.3)),
-				Around(18*time.Second, strikeWithin, LossyLink(Everywhere, 0.05)),
+				Around(12*time.Second, injectWithin, ReorderingLink(Everywhere, 0.3)),
+				Around(15*time.Second, injectWithin, DuplicatingLink(Everywhere, 0.3)),
+				Around(18*time.Second, injectWithin, LossyLink(Everywhere, 0.05)),
 				At(30*time.Second, Heal()),
 			},
 			Lasts:  58 * time.Second,

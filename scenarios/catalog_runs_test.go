@@ -21,8 +21,8 @@ import (
 
 // The catalog runs on the simulated stage, each scenario with one seed. It runs in the profile that it names first; in
 // the other only where that decides what nodes do (see inNacos1). More seeds, and the rest of the
-// profiles and protocols, are for make simulate, make verify and make regress. Runs that begin alike are simulated but
-// once until they part. To look at one scenario closely:
+// profiles and protocols, are for make simulate, make verify and make regress. A beginning that runs share is
+// simulated only once. To look at one scenario closely:
 //
 //	go test ./scenarios -run Catalog -scenario leader-isolated -seed 7
 var (
@@ -39,7 +39,7 @@ var guests = sync.OnceValues(func() (*simulated.Programs, error) {
 	return simulated.BuildPrograms(context.Background(), root)
 })
 
-// play makes one run on the simulated stage.
+// play executes one run on the simulated stage.
 func play(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace.Level) (run.Run, run.Folder) {
 	t.Helper()
 	programs, err := guests()
@@ -52,14 +52,14 @@ func play(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace.Le
 	return result, folder
 }
 
-// judged makes one run and returns its verdicts by property.
+// judged executes one run and returns its verdicts by property.
 func judged(t *testing.T, scenario scenarios.Scenario, seed uint64) map[checker.Property]checker.Verdict {
 	t.Helper()
 	_, folder := play(t, scenario, seed, trace.Normal)
 	return verdictsOn(t, scenario, seed, folder)
 }
 
-// verdictsOn judges a run that has been made, and wants every fault of it to have been struck.
+// verdictsOn judges a finished run, and requires that every fault was injected.
 func verdictsOn(
 	t *testing.T, scenario scenarios.Scenario, seed uint64, folder run.Folder,
 ) map[checker.Property]checker.Verdict {
@@ -71,7 +71,7 @@ func verdictsOn(
 	require.Len(t, plan.Strikes, len(scenario.Drawn(seed).Plan))
 	for _, strike := range plan.Strikes {
 		require.Truef(t, strike.Skipped == "" || strike.Ends(),
-			"%s: simulated machines can suffer everything", strike.Text)
+			"%s: simulated machines support every fault", strike.Text)
 	}
 	events, err := folder.NodeEvents()
 	require.NoError(t, err)

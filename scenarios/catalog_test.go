@@ -15,7 +15,7 @@ func TestCatalogIsValid(t *testing.T) {
 	names := map[string]bool{}
 	for _, s := range Catalog() {
 		require.NoError(t, s.Validate())
-		require.Falsef(t, names[s.Name], "%s stands twice in the catalog", s.Name)
+		require.Falsef(t, names[s.Name], "%s is twice in the catalog", s.Name)
 		names[s.Name] = true
 		require.Truef(t, strings.HasSuffix(s.Claim, "."), "%s: the claim is a sentence", s.Name)
 		require.NotEmptyf(t, s.Source, "%s: say why it is here", s.Name)
@@ -66,7 +66,7 @@ func TestAs(t *testing.T) {
 	require.Equal(t, skewed.Plan, two.Plan)
 
 	_, err = one.As(Nacos2)
-	require.ErrorContains(t, err, `clock-skew: profile "nacos2": want one of [nacos1]`)
+	require.ErrorContains(t, err, `clock-skew does not support the profile "nacos2"; choose one of [nacos1]`)
 	_, err = skewed.Over(model.GRPC).As(Nacos1)
-	require.ErrorContains(t, err, "came with nacos2")
+	require.ErrorContains(t, err, "which needs nacos2")
 }

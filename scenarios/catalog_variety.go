@@ -10,7 +10,7 @@ import (
 // LongQuiet outlasts every lease and timer of a Nacos node. The longest, for copies and tombstones, is three minutes.
 const LongQuiet = 200 * time.Second
 
-// varied returns a load of the clients that use the whole registry. They stop at the given time.
+// varied returns a load whose clients use all features of the registry. They stop at the given time.
 func varied(stop time.Duration) model.Load {
 	return model.Load{
 		Variety: model.Variety{Providers: 6, Consumers: 6, Operators: 2, Pace: time.Second},
@@ -35,7 +35,7 @@ var whole = sound.With(Expect{
 }).
 	Without(checker.Linearizable).Without(checker.NoLoss)
 
-// varietyScenarios returns the scenarios whose clients use the whole registry, each over HTTP and over gRPC.
+// varietyScenarios returns the scenarios whose clients use all features of the registry, each over HTTP and over gRPC.
 func varietyScenarios() []Scenario {
 	snapshotting := Cluster{Nodes: 3, Arguments: []string{"--snapshot-every", "16"}}
 	var all []Scenario

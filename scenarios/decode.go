@@ -82,12 +82,12 @@ func (d *document) syntaxError(err error) error {
 		at, rest = at+end, rest[end:]
 	}
 	if bytes.HasPrefix(d.text[at:], []byte("```")) {
-		what = "``` is of a Markdown page around the scenario: leave such lines out"
+		what = "``` is a Markdown code fence; remove these lines"
 	} else if found, _ := utf8.DecodeRune(d.text[at:]); strings.ContainsRune(quotes, found) {
-		what = fmt.Sprintf("%c is no quote of JSON: want \" (word processors and chats change it)", found)
+		what = fmt.Sprintf("%c is not a JSON quote; use \" (word processors and chat programs replace it)", found)
 	}
 	if strings.Contains(what, "after top-level value") {
-		what = "something follows the scenario: want several in an array"
+		what = "unexpected text after the scenario; put several scenarios in an array"
 	}
 	line, column = lineAndColumn(d.text, at)
 	return fmt.Errorf("line %d, column %d: %s",
@@ -138,7 +138,8 @@ func (d *document) decode(from *hujson.Value, into reflect.Value, path string) {
 			return
 		}
 	}
-	d.complain(path, "%s: want %s", excerpt(d.text[from.StartOffset:from.EndOffset]), wanted(into))
+	d.complain(path, "got %s, but the value must be %s",
+		excerpt(d.text[from.StartOffset:from.EndOffset]), jsonTypeOf(into))
 }
 
 // excerpt returns the beginning of a text.
@@ -153,14 +154,14 @@ func excerpt(text []byte) string {
 	return first
 }
 
-// wanted describes the JSON that a value accepts.
-func wanted(into reflect.Value) string {
+// jsonTypeOf describes the JSON that a value accepts.
+func jsonTypeOf(into reflect.Value) string {
 	if _, text := into.Addr().Interface().(encoding.TextUnmarshaler); text {
-		return `text, such as "it"`
+		return "a string in quotes"
 	}
 	switch into.Kind() {
 	case reflect.String:
-		return `text in quotes`
+		return "a string in quotes"
 	case reflect.Bool:
 		return "true or false"
 	case reflect.Float64:
@@ -171,7 +172,7 @@ func wanted(into reflect.Value) string {
 		return "an object: {…}"
 	}
 	if into.Type() == reflect.TypeFor[time.Duration]() {
-		return `a number of nanoseconds, or text such as "15s" under the key without ` + nanoseconds
+		return `a number of nanoseconds, or a string such as "15s" under the key without ` + nanoseconds
 	}
 	return "a whole number"
 }
@@ -193,7 +194,8 @@ func (d *document) decodeObject(object *hujson.Object, into reflect.Value, path 
 			continue
 		}
 		if before, twice := seen[name]; twice {
-			d.complain(written, "%s and %s: want one of them", strings.TrimPrefix(path+"."+before, "."), written)
+			d.complain(written, "%s and %s set the same field; remove one",
+				strings.TrimPrefix(path+"."+before, "."), written)
 			continue
 		}
 		seen[name] = key
@@ -238,13 +240,13 @@ func (d *document) decodeDuration(from *hujson.Value, into reflect.Value, path s
 	d.at[path] = from.StartOffset
 	text, literal := from.Value.(hujson.Literal)
 	if !literal || text.Kind() != '"' {
-		d.complain(path, `%s: want a duration as text, such as "15s", or nanoseconds as %s`,
+		d.complain(path, `got %s, but a duration must be a string such as "15s", or nanoseconds under the key %s`,
 			excerpt(d.text[from.StartOffset:from.EndOffset]), path[strings.LastIndexByte(path, '.')+1:]+nanoseconds)
 		return
 	}
 	duration, err := time.ParseDuration(strings.ReplaceAll(text.String(), " ", ""))
 	if err != nil {
-		d.complain(path, `%q: want a duration such as "15s", "1m30s" or "250ms"`, text.String())
+		d.complain(path, `invalid duration %q; use a form such as "15s", "1m30s" or "250ms"`, text.String())
 		return
 	}
 	into.SetInt(int64(duration))

@@ -3,47 +3,47 @@ package scenarios
 // byExploring is the Noticed of a defect that no scenario of the catalog catches.
 const byExploring = "muster explore searches for it: docs/explore.md has the result"
 
-// exploredDefects are left to the search. Most of them break one rule of Raft.
+// exploredDefects are left to muster explore. Most of them break one rule of Raft.
 var exploredDefects = []Defect{
 	{
-		"storage/lostVote", "a node does not store whom it voted for, and votes again in the same term",
-		"Raft's rule of one vote a term", byExploring,
+		"storage/lostVote", "a node does not store its vote, and votes again in the same term",
+		"Raft's rule of one vote per term", byExploring,
 	},
 	{
 		"consensus/votesForShortLog", "a node votes for a candidate whose log is behind its own",
 		"Raft's election restriction", byExploring,
 	},
 	{
-		"consensus/beginsAlone", "a node that is added during an election begins a cluster of its own",
+		"consensus/beginsAlone", "a node that is added during an election starts its own cluster",
 		"Raft's rule that members change through the log", byExploring,
 	},
 	{
-		"consensus/ackOnStepDown", "a leader that steps down acknowledges the writes that still wait",
-		"an unknown outcome taken for a success", byExploring,
+		"consensus/ackOnStepDown", "a leader that steps down acknowledges its pending writes",
+		"an unknown outcome treated as a success", byExploring,
 	},
 	{
 		"consensus/ackLostForward", "a follower acknowledges a forwarded write that the leader did not answer",
-		"an unknown outcome taken for a success", byExploring,
+		"an unknown outcome treated as a success", byExploring,
 	},
 	{
 		"consensus/ackLostAppend", "a leader counts entries as stored by a follower that did not answer",
 		"Raft's rule that a majority commits", byExploring,
 	},
 	{
-		"consensus/wallClockLease", "a leader's lease for reads, of half a second, runs by its wall clock",
+		"consensus/wallClockLease", "a leader times its half-second read lease by its wall clock",
 		"leases that trust clocks", byExploring,
 	},
 	{
 		"consensus/readWithoutQuorum", "a leader answers reads without proof that it still leads",
-		"a step of Raft's read index left out", byExploring,
+		"a missing step of Raft's read index", byExploring,
 	},
 	{
 		"consensus/readBeforeApply", "a node answers a read before it has applied what is committed",
-		"a step of Raft's read index left out", byExploring,
+		"a missing step of Raft's read index", byExploring,
 	},
 	{
 		"consensus/readBeforeOwnTerm", "a new leader answers reads before it has committed an entry of its term",
-		"a step of Raft's read index left out", byExploring,
+		"a missing step of Raft's read index", byExploring,
 	},
 	{
 		"consensus/readWithoutLeader", "a node that knows no leader answers linearizable reads from its own state",
@@ -58,16 +58,16 @@ var exploredDefects = []Defect{
 		"state and index that are not saved together", byExploring,
 	},
 	{
-		"registry/snapshotMerged", "a snapshot is added to the state, so that deregistered instances stay",
+		"registry/snapshotMerged", "a snapshot is merged into the state, so that deregistered instances stay",
 		"Raft's rule that a snapshot replaces the state", byExploring,
 	},
 	{
-		"consensus/replayUnheard", "what a node replays from its log at the start does not reach its lists",
+		"consensus/replayUnheard", "entries that a node replays from its log at start-up do not appear in its lists",
 		"Nacos up to 2.1.1: persistent instances vanished at a restart", byExploring,
 	},
 	{
-		"storage/dropsLastEntry", "a node that starts takes the last entry of its log for torn, and cuts it off",
-		"recovery that is off by one", byExploring,
+		"storage/dropsLastEntry", "at start-up, a node treats the last entry of its log as torn and truncates it",
+		"an off-by-one error in recovery", byExploring,
 	},
 	{
 		"rpc/leakGoroutine", "each client connection starts a goroutine that never ends",
@@ -78,7 +78,7 @@ var exploredDefects = []Defect{
 		"a missing Close, which leaves sockets in CLOSE_WAIT", byExploring,
 	},
 	{
-		"rpc/leakTimer", "each client connection starts a timer that repeats for ever and keeps its memory",
+		"rpc/leakTimer", "each client connection starts a timer that repeats forever and is never freed",
 		"a timer that nobody stops", byExploring,
 	},
 	{

@@ -20,7 +20,7 @@ import (
 var defective = []struct {
 	defect   string
 	scenario string
-	// change makes the defect bite; nil if it does as it is.
+	// change adapts the scenario so that the defect shows; nil if it shows anyway.
 	change  func(*scenarios.Scenario)
 	noticed []checker.Property
 }{
@@ -115,7 +115,7 @@ func restartedAtRest(s *scenarios.Scenario) {
 	s.Expect = s.Expect.Without(checker.Released)
 }
 
-// lateInNacos1 has a node die when its instances have long been registered: in Nacos 1.x nodes tell each other of beats
+// lateInNacos1 has a node die when its instances have long been registered: in Nacos 1.x nodes replicate heartbeats
 // only with the list, which has not changed since.
 func lateInNacos1(s *scenarios.Scenario) {
 	asNacos1(s)
@@ -134,7 +134,7 @@ func asNacos1(s *scenarios.Scenario) {
 	*s = one
 }
 
-// quietInNacos1 goes on when nothing is registered any more: in Nacos 1.x nodes learn of beats that others heard only
+// quietInNacos1 continues after the last registration: in Nacos 1.x nodes learn of heartbeats at other nodes only
 // with a list that changes.
 func quietInNacos1(s *scenarios.Scenario) {
 	asNacos1(s)
@@ -152,13 +152,13 @@ func resetAfterLeaving(s *scenarios.Scenario) {
 	s.Lasts = s.Load.Stop + 26*time.Second
 }
 
-// lastChangesUntold has connected clients make their last changes while syncs are lost. Only verification can tell.
+// lastChangesUntold has connected clients make their last changes while syncs are lost. Verification must fix it.
 func lastChangesUntold(s *scenarios.Scenario) {
 	overConnections(s)
 	s.Load.Stop = s.Plan[1].At - 3*time.Second
 }
 
-// leavingWhileDown has most clients leave for good just before their node dies, so that peers are never told.
+// leavingWhileDown has most clients leave for good just before their node dies, so that peers never learn of it.
 func leavingWhileDown(s *scenarios.Scenario) {
 	s.Plan[0].Within = 0
 	s.Load.Stop, s.Load.Leaving = s.Plan[0].At-300*time.Millisecond, s.Load.EphemeralClients-1
@@ -168,8 +168,8 @@ func leavingWhileDown(s *scenarios.Scenario) {
 // inTwoNamespaces has a service of the same name, with the same instances, in another namespace.
 func inTwoNamespaces(s *scenarios.Scenario) { s.Load.ServersAlsoIn = "staging" }
 
-// healedWhileUnhealthy heals the cut when each side has taken over the other's instances and missed their beats for 15
-// s, not yet for 30 s.
+// healedWhileUnhealthy heals the cut when each side has taken over the other's instances and missed their heartbeats
+// for 15 s, but not yet for 30 s.
 func healedWhileUnhealthy(s *scenarios.Scenario) {
 	s.Load.EphemeralClients = 9
 	s.Plan[0].Within = 0

@@ -13,7 +13,7 @@ import (
 // Draw generates a plan from the run's seed: kinds, times, targets, strength and duration. Like TigerBeetle's simulator
 // it has a safety phase, in which anything may break, and then a liveness phase without faults.
 type Draw struct {
-	// From is when the first fault may strike. All that are in force at Until are undone then.
+	// From is the earliest time of a fault. All faults still in force at Until are undone then.
 	From  time.Duration `json:"from_ns"`
 	Until time.Duration `json:"until_ns"`
 	// Kinds are the candidates. At most one fault of each family is in force at a time.
@@ -27,7 +27,7 @@ const (
 )
 
 // drawings generates a fault of each supported kind, at a strength that a registry must withstand. Targets are drawn
-// when it strikes.
+// when the fault is injected.
 var drawings = map[run.Kind]func(*rand.Rand) Fault{
 	run.KindIsolate:   func(*rand.Rand) Fault { return Isolate(Any) },
 	run.KindPartition: func(*rand.Rand) Fault { return Partition(Side(Any), Side(Others)) },
@@ -83,14 +83,15 @@ func share(random *rand.Rand, from, to int) float64 { return float64(from+random
 // validate checks a draw against the run's length.
 func (d Draw) validate(lasts time.Duration) error {
 	if d.From < 0 || d.Until <= d.From || d.Until >= lasts {
-		return fmt.Errorf("draws faults from %v until %v: want a stretch within the run's %v", d.From, d.Until, lasts)
+		return fmt.Errorf("draw from %v until %v: must be a non-empty interval within the run's %v",
+			d.From, d.Until, lasts)
 	}
 	if len(d.Kinds) == 0 {
-		return fmt.Errorf("draws from no kinds of faults: name one at least")
+		return fmt.Errorf("draw must name at least one kind of fault")
 	}
 	for _, kind := range d.Kinds {
 		if drawings[kind] == nil {
-			return fmt.Errorf("draws %q: want kinds among %v", kind, slices.Sorted(maps.Keys(drawings)))
+			return fmt.Errorf("cannot draw faults of kind %q; choose from %v", kind, slices.Sorted(maps.Keys(drawings)))
 		}
 	}
 	return nil

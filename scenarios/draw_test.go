@@ -56,13 +56,13 @@ func TestDrawnPlansAreSoundAndEndQuietly(t *testing.T) {
 
 func TestDrawSaysWhatIsWrong(t *testing.T) {
 	for want, change := range map[string]func(*Scenario){
-		"draws faults from 1m40s until 10s": func(s *Scenario) {
+		"draw from 1m40s until 10s": func(s *Scenario) {
 			s.Draw.From, s.Draw.Until = s.Draw.Until, s.Draw.From
 		},
-		"want a stretch within the run's":   func(s *Scenario) { s.Draw.Until = time.Hour },
-		"draws from no kinds":               func(s *Scenario) { s.Draw.Kinds = nil },
-		`draws "bit-rot": want kinds among`: func(s *Scenario) { s.Draw.Kinds = []run.Kind{run.KindBitRot} },
-		"has a plan and draws one":          func(s *Scenario) { s.Plan = Plan{At(time.Second, Heal())} },
+		"non-empty interval within the run's": func(s *Scenario) { s.Draw.Until = time.Hour },
+		"at least one kind of fault":          func(s *Scenario) { s.Draw.Kinds = nil },
+		`of kind "bit-rot"; choose from`:      func(s *Scenario) { s.Draw.Kinds = []run.Kind{run.KindBitRot} },
+		"plan and draw cannot both be set":    func(s *Scenario) { s.Plan = Plan{At(time.Second, Heal())} },
 	} {
 		s := drawing(run.KindKill)
 		change(&s)
@@ -70,7 +70,7 @@ func TestDrawSaysWhatIsWrong(t *testing.T) {
 	}
 }
 
-func TestCutsComeAndGo(t *testing.T) {
+func TestIntermittentCuts(t *testing.T) {
 	stage := &fakeStage{name: StageSimulated}
 	scenario := small(At(2*time.Second, Flapping(Isolate(Node(1)), 1600*time.Millisecond)), At(5*time.Second, Heal()))
 	_, err := Drive(t.Context(), stage, scenario, 1, run.Folder(t.TempDir()))

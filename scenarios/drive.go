@@ -20,7 +20,7 @@ import (
 // tick is how often a play samples clocks and checks for programs that exited.
 const tick = 500 * time.Millisecond
 
-// Drive plays a scenario on a stage and leaves a run folder. It returns what it wrote to run.json.
+// Drive runs a scenario on a stage and writes a run folder. It returns what it wrote to run.json.
 //
 // The folder must be new, empty or an earlier run's, which is replaced. It can be read during the run.
 //
@@ -54,8 +54,9 @@ func newPlay(stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*P
 	}
 	p.run = run.Run{
 		Format: run.Format, Scenario: scenario.Name, Claim: scenario.Claim, Seed: seed, Stage: stage.Name(),
-		Profile: p.header.Profile, Interrupted: "not over: it still runs, or was killed", Options: map[string]string{},
-		Replay: ReplayCommand(stage.Name(), scenario, seed), Expect: map[string]string{}, Details: details,
+		Profile: p.header.Profile, Options: map[string]string{},
+		Interrupted: "unfinished: the run is in progress or was killed",
+		Replay:      ReplayCommand(stage.Name(), scenario, seed), Expect: map[string]string{}, Details: details,
 	}
 	if stage.Name() != StageSimulated {
 		p.run.Began = time.Now()
@@ -124,7 +125,7 @@ func (p *Play) boot(ctx context.Context) error {
 	return p.writeState()
 }
 
-// play advances to until and strikes the faults due before it.
+// play advances to until and injects the faults due before it.
 func (p *Play) play(ctx context.Context, until time.Duration) error {
 	for done := len(p.plan.Strikes); done < len(p.scenario.Plan); done++ {
 		step := p.scenario.Plan[done]
@@ -135,27 +136,27 @@ func (p *Play) play(ctx context.Context, until time.Duration) error {
 		if err := p.advance(ctx, at); err != nil {
 			return err
 		}
-		if err := p.strike(ctx, done+1, step.Fault); err != nil {
+		if err := p.inject(ctx, done+1, step.Fault); err != nil {
 			return err
 		}
 	}
 	return p.advance(ctx, until)
 }
 
-// Option names in run.json for a strike's text and its drawn time.
-func strikeOption(number int) string     { return fmt.Sprintf("strike-%d", number) }
-func strikeTimeOption(number int) string { return fmt.Sprintf("strike-%d-at", number) }
+// Option names in run.json for a fault's description and its drawn time.
+func faultOption(number int) string     { return fmt.Sprintf("strike-%d", number) }
+func faultTimeOption(number int) string { return fmt.Sprintf("strike-%d-at", number) }
 
-// draw returns when a step strikes, and records the time if it is random.
+// draw returns when a step is injected, and records the time if it is random.
 func (p *Play) draw(number int, step Step) time.Duration {
 	at := step.drawn(seeding{p.seed, p.scenario.Name}, number)
 	if step.Within > 0 {
-		p.run.Options[strikeTimeOption(number)] = at.String()
+		p.run.Options[faultTimeOption(number)] = at.String()
 	}
 	return at
 }
 
-// drawn returns when the step strikes. number is its position in the plan, from 1.
+// drawn returns when the step is injected. number is its position in the plan, from 1.
 func (s Step) drawn(from seeding, number int) time.Duration {
 	if s.Within <= 0 {
 		return s.At
@@ -168,14 +169,14 @@ func (s Step) drawn(from seeding, number int) time.Duration {
 func (p *Play) advance(ctx context.Context, until time.Duration) error {
 	for now := p.stage.Now(); now < until; now = p.stage.Now() {
 		next := min(until, (now/tick+1)*tick, p.nextToggle())
-		if next <= now { // a toggle is overdue after a slow strike
+		if next <= now { // a toggle is overdue after a slow injection
 			next = min(until, now+time.Millisecond)
 		}
 		if err := p.stage.Advance(ctx, next); err != nil {
 			return fmt.Errorf("at %v: %w", p.stage.Now(), err)
 		}
 		if p.stage.Now() <= now {
-			return fmt.Errorf("at %v: the %s stage stands still", now, p.stage.Name())
+			return fmt.Errorf("at %v: time does not advance on the %s stage", now, p.stage.Name())
 		}
 		if next%tick == 0 {
 			p.recorder.sampled(p.stage.Clocks())
@@ -193,7 +194,7 @@ func (p *Play) advance(ctx context.Context, until time.Duration) error {
 	return nil
 }
 
-// ErrDied is wrapped by the error of a run in which a program ended by itself.
+// ErrDied is wrapped by the error of a run in which a program exited unexpectedly.
 var ErrDied = errors.New("no fault struck it")
 
 // died returns an error if a node exited unexpectedly or a workload failed.
@@ -216,11 +217,11 @@ func (p *Play) isWorkload(name string) bool {
 	})
 }
 
-// ErrStrike is wrapped by the error of a run in which the stage failed to strike a fault.
-var ErrStrike = errors.New("strike")
+// ErrStrike is wrapped by the error of a run in which the stage failed to inject a fault.
+var ErrStrike = errors.New("injecting fault")
 
-// strike resolves a fault's roles, injects it and records the result.
-func (p *Play) strike(ctx context.Context, number int, fault Fault) error {
+// inject resolves a fault's roles, injects it and records the result.
+func (p *Play) inject(ctx context.Context, number int, fault Fault) error {
 	strike, text, err := p.recorder.resolve(number, fault)
 	record := run.Strike{At: p.stage.Now(), Kind: fault.Kind, Text: text, Machines: strike.Machines}
 	switch {
@@ -236,7 +237,7 @@ func (p *Play) strike(ctx context.Context, number int, fault Fault) error {
 		case err != nil:
 			return fmt.Errorf("at %v: %w %d, %s: %w", p.stage.Now(), ErrStrike, number, text, err)
 		default:
-			p.recorder.struck(strike)
+			p.recorder.injected(strike)
 			p.undo(&record, strike)
 			p.flap(record.At, strike)
 			if !strike.Kind.Lasts() && !strike.Kind.Ends() {
@@ -244,12 +245,12 @@ func (p *Play) strike(ctx context.Context, number int, fault Fault) error {
 			}
 		}
 	}
-	p.run.Options[strikeOption(number)] = record.Text
+	p.run.Options[faultOption(number)] = record.Text
 	p.plan.Strikes = append(p.plan.Strikes, record)
 	return p.writeState()
 }
 
-// undo closes the strikes that a strike undid.
+// undo records the end of the faults that strike undid.
 func (p *Play) undo(record *run.Strike, strike Strike) {
 	if !record.Ends() {
 		return
@@ -260,13 +261,13 @@ func (p *Play) undo(record *run.Strike, strike Strike) {
 		earlier.Until = record.At
 		undone = append(undone, earlier.Text)
 	}
-	record.Bit, record.Evidence = true, "ended in part what others still suffer from"
+	record.Bit, record.Evidence = true, "ended the fault on some machines; it continues on others"
 	if len(undone) > 0 {
 		record.Evidence = "ended: " + strings.Join(undone, "; ")
 	}
 }
 
-// gather records the stage's evidence for the numbered strikes.
+// gather records the stage's evidence for the numbered faults.
 func (p *Play) gather(numbers []int) {
 	for _, number := range numbers {
 		evidence := p.stage.Evidence(number)
@@ -296,7 +297,7 @@ func (p *Play) complete(ending Ending, wall time.Duration, interruption error) e
 	p.run.Interrupted = ""
 	switch {
 	case errors.Is(interruption, context.Canceled):
-		p.run.Interrupted = fmt.Sprintf("whoever ran it stopped it at %v", p.run.Lasted)
+		p.run.Interrupted = fmt.Sprintf("canceled at %v", p.run.Lasted)
 	case interruption != nil:
 		p.run.Interrupted = interruption.Error()
 	}

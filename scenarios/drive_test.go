@@ -77,7 +77,7 @@ func TestDriveLeavesARunFolder(t *testing.T) {
 		{At: 6 * time.Second, Kind: "crash", Text: "crash n3", Machines: []string{"n3"}, Bit: true,
 			Evidence: "bit 3 by 10s"},
 	}, plan.Strikes)
-	require.Equal(t, []int{1, 3}, stage.asked, "each strike's evidence is asked for once, and a heal's never")
+	require.Equal(t, []int{1, 3}, stage.asked, "each fault's evidence is asked for once, and a heal's never")
 	require.Equal(t, [][]string{{"n2"}, {"n1", "n3"}}, stage.strikes[0].Sides)
 
 	history, err := folder.ReadHistory()
@@ -117,7 +117,7 @@ func TestDriveEndsLaterWhereAFaultTookLonger(t *testing.T) {
 	require.Equal(t, scenario.Lasts+time.Minute, result.Lasted)
 }
 
-func TestDriveSkipsWhatCannotBeStruck(t *testing.T) {
+func TestDriveSkipsUnsupportedFaults(t *testing.T) {
 	folder := run.Folder(t.TempDir())
 	stage := &fakeStage{
 		name: StageLive, refuse: map[run.Kind]error{
@@ -133,14 +133,14 @@ func TestDriveSkipsWhatCannotBeStruck(t *testing.T) {
 	require.NoError(t, err)
 	plan, err := folder.ReadPlan()
 	require.NoError(t, err)
-	require.Equal(t, "no node says that it leads", plan.Strikes[0].Skipped)
+	require.Equal(t, "no node reports being the leader", plan.Strikes[0].Skipped)
 	require.Equal(t, "isolate leader", plan.Strikes[0].Text)
-	require.Equal(t, "the network does not suffer from anything", plan.Strikes[1].Skipped)
+	require.Equal(t, "there is no network fault to heal", plan.Strikes[1].Skipped)
 	require.Equal(t, "heal the network", plan.Strikes[1].Text)
 	require.Contains(t, plan.Strikes[2].Skipped, "it cannot set clocks")
-	require.Equal(t, "no node suffers from what this would undo", plan.Strikes[3].Skipped)
+	require.Equal(t, "no node has a fault that this step undoes", plan.Strikes[3].Skipped)
 	require.Empty(t, stage.strikes)
-	require.Empty(t, stage.asked, "no evidence is asked for of what was not struck")
+	require.Empty(t, stage.asked, "skipped faults need no evidence")
 }
 
 func TestDriveEndsWhenAProgramDies(t *testing.T) {
@@ -189,8 +189,8 @@ func TestDriveLeavesWhatThereIsWhenInterrupted(t *testing.T) {
 		prints(2*time.Second, "w1", 1, `{"client":"c1","op":1,"phase":"invoke","call":"query","node":"n1"}`),
 		{3 * time.Second, func(*fakeStage) {
 			early, err := folder.ReadRun()
-			require.NoError(t, err, "run.json is there while the run goes on")
-			require.Contains(t, early.Interrupted, "still runs")
+			require.NoError(t, err, "run.json is there during the run")
+			require.Contains(t, early.Interrupted, "in progress")
 			cancel()
 		}},
 	}}
@@ -199,7 +199,7 @@ func TestDriveLeavesWhatThereIsWhenInterrupted(t *testing.T) {
 	require.True(t, stage.finished)
 	written, err := folder.ReadRun()
 	require.NoError(t, err)
-	require.Equal(t, "whoever ran it stopped it at 3s", written.Interrupted)
+	require.Equal(t, "canceled at 3s", written.Interrupted)
 	require.Empty(t, written.Checksums, "only of what is finished")
 	history, err := folder.ReadHistory()
 	require.NoError(t, err)
@@ -212,17 +212,17 @@ func TestDriveLeavesWhatThereIsWhenInterrupted(t *testing.T) {
 func TestDriveDrawsTimesFromTheSeed(t *testing.T) {
 	times := map[time.Duration]bool{}
 	for seed := range uint64(5) {
-		at := struckAt(t, seed)
+		at := injectedAt(t, seed)
 		require.GreaterOrEqual(t, at, 2*time.Second)
 		require.Less(t, at, 4*time.Second)
-		require.Equal(t, at, struckAt(t, seed), "one seed, one time")
+		require.Equal(t, at, injectedAt(t, seed), "one seed, one time")
 		times[at] = true
 	}
 	require.Greater(t, len(times), 1, "seeds differ")
 }
 
-// struckAt returns when a fault that may come at any time between 2 s and 4 s strikes.
-func struckAt(t *testing.T, seed uint64) time.Duration {
+// injectedAt returns when a fault that may come at any time between 2 s and 4 s is injected.
+func injectedAt(t *testing.T, seed uint64) time.Duration {
 	stage := &fakeStage{name: StageSimulated}
 	folder := run.Folder(t.TempDir())
 	result, err := Drive(t.Context(), stage, small(Around(2*time.Second, 2*time.Second, Pause(Any))), seed, folder)
@@ -237,7 +237,7 @@ func TestDriveReplacesRunsAndNothingElse(t *testing.T) {
 	folder := run.Folder(t.TempDir())
 	require.NoError(t, os.WriteFile(folder.Path("letter.txt"), []byte("dear"), 0o666))
 	_, err := Drive(t.Context(), &fakeStage{name: StageSimulated}, small(), 1, folder)
-	require.ErrorContains(t, err, "neither empty nor an earlier run's")
+	require.ErrorContains(t, err, "is not empty and is not a run folder")
 
 	folder = run.Folder(t.TempDir())
 	_, err = Drive(t.Context(),
@@ -260,5 +260,5 @@ func TestDriveSaysWhatTheStageSaid(t *testing.T) {
 	stage := &fakeStage{name: StageSimulated, refuse: map[run.Kind]error{run.KindCut: broken}}
 	_, err := Drive(t.Context(), stage, small(At(time.Second, Cut(Node(1), Node(2)))), 1, run.Folder(t.TempDir()))
 	require.ErrorIs(t, err, broken)
-	require.ErrorContains(t, err, "strike 1, cut what n1 sends to n2")
+	require.ErrorContains(t, err, "injecting fault 1, cut what n1 sends to n2")
 }

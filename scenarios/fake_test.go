@@ -10,7 +10,7 @@ import (
 	"muster/model/run"
 )
 
-// fakeStage plays scenarios without machines: it does what a test's script says at given times.
+// fakeStage runs scenarios without machines: it does what a test's script says at given times.
 type fakeStage struct {
 	name     string
 	now      time.Duration
@@ -21,7 +21,7 @@ type fakeStage struct {
 	toggled  []string
 	asked    []int
 	finished bool
-	// refuse says why a kind of fault cannot be struck.
+	// refuse says why a kind of fault cannot be injected.
 	refuse map[run.Kind]error
 }
 

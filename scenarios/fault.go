@@ -62,18 +62,18 @@ func (f Fault) validate(nodes, spares int) error {
 	if err := f.validateNames(kind.Names); err != nil {
 		return err
 	}
-	if err := f.validateMeasures(kind); err != nil {
+	if err := f.validateParameters(kind); err != nil {
 		return err
 	}
 	if nodes < kind.Nodes {
-		return fmt.Errorf("%s of %d nodes: want %d at least", f.Kind, nodes, kind.Nodes)
+		return fmt.Errorf("%s cannot run on %d nodes; it needs at least %d", f.Kind, nodes, kind.Nodes)
 	}
 	for _, role := range f.roles() {
 		if err := role.validate(nodes + spares); err != nil {
 			return fmt.Errorf("%s: %w", f.Kind, err)
 		}
 		if role == Victims && !f.Kind.Ends() {
-			return fmt.Errorf("%s(%s): only what undoes a fault can name its victims", f.Kind, Victims)
+			return fmt.Errorf("%s(%s): this role is valid only in a step that undoes a fault", f.Kind, Victims)
 		}
 	}
 	return nil
@@ -85,48 +85,49 @@ func (f Fault) validateNames(names run.Naming) error {
 	switch names {
 	case run.NamesNobody:
 		if len(f.roles()) > 0 {
-			return fmt.Errorf("%s names %v: it is about everything and names nobody", f.Kind, f.roles())
+			return fmt.Errorf("%s has the targets %v, but must have none because it applies to all machines",
+				f.Kind, f.roles())
 		}
 		return nil
 	case "", run.NamesMachines, run.NamesOne:
 		switch {
 		case len(f.On) == 0:
-			return fmt.Errorf("%s strikes nobody: name a role", f.Kind)
+			return fmt.Errorf("%s has no target; name a role in \"on\"", f.Kind)
 		case sides > 0:
-			return fmt.Errorf("%s has sides: want roles only", f.Kind)
+			return fmt.Errorf("%s takes roles in \"on\", not \"sides\"", f.Kind)
 		case names == run.NamesOne && len(f.On) > 1:
-			return fmt.Errorf("%s: over %v: want one role", f.Kind, f.On)
+			return fmt.Errorf("%s has the roles %v, but must have exactly one", f.Kind, f.On)
 		}
 		return nil
 	}
 	switch {
 	case len(f.On) > 0:
-		return fmt.Errorf("%s strikes %v: want sides only", f.Kind, f.On)
+		return fmt.Errorf("%s has %v in \"on\", but takes only \"sides\"", f.Kind, f.On)
 	case names == run.NamesSides && sides < 2:
-		return fmt.Errorf("%s has %d sides: want at least 2", f.Kind, sides)
+		return fmt.Errorf("%s must have at least 2 sides, got %d", f.Kind, sides)
 	case names == run.NamesWay && sides != 2:
-		return fmt.Errorf("%s has %d sides: want 2, from whom and to whom", f.Kind, sides)
+		return fmt.Errorf("%s must have 2 sides, source and destination, got %d", f.Kind, sides)
 	case names == run.NamesLinks && sides != 0 && sides != 2:
-		return fmt.Errorf("%s has %d sides: want 2, or none for all links", f.Kind, sides)
+		return fmt.Errorf("%s must have 2 sides, or none for all links, got %d", f.Kind, sides)
 	}
 	for i, side := range f.Sides {
 		if len(side) == 0 {
-			return fmt.Errorf("%s: side %d is empty: name a role", f.Kind, i+1)
+			return fmt.Errorf("%s: side %d is empty; name a role", f.Kind, i+1)
 		}
 	}
 	return nil
 }
 
-// validateMeasures returns an error unless the fault has the measures that its kind takes.
-func (f Fault) validateMeasures(kind run.Fault) error {
+// validateParameters returns an error unless the fault has the parameters that its kind takes.
+func (f Fault) validateParameters(kind run.Fault) error {
 	if f.Period != 0 && !kind.Cuts && !slices.Contains(kind.Measures, run.MeasurePeriod) {
-		return fmt.Errorf("%s has a period: only cuts come and go", f.Kind)
+		return fmt.Errorf("%s cannot have a period; only cuts can be intermittent", f.Kind)
 	}
 	if f.Period < 0 || f.Period%2 != 0 {
-		return fmt.Errorf("%s with a period of %v: want an even number of nanoseconds above zero", f.Kind, f.Period)
+		return fmt.Errorf("%s: period must be a positive, even number of nanoseconds, got %v", f.Kind, f.Period)
 	}
 	if f.Rejects && !kind.Cuts {
-		return fmt.Errorf("%s rejects: only cuts do", f.Kind)
+		return fmt.Errorf("%s cannot have \"rejects\"; only cuts can", f.Kind)
 	}
 	var wrong []error
 	for _, measure := range kind.Measures {
@@ -140,29 +141,29 @@ func (f Fault) validateMeasures(kind run.Fault) error {
 // failpointName matches the name of a defect.
 var failpointName = regexp.MustCompile(`^[a-z]+/[A-Za-z]+$`)
 
-// check validates one measure.
+// check validates one parameter.
 func (f Fault) check(measure run.Measure) error {
 	switch {
 	case measure == run.MeasureOffset && f.Offset == 0:
-		return errors.New("by nothing: want an offset other than zero")
+		return errors.New("offset must not be 0")
 	case measure == run.MeasureDrift && (f.Drift == 0 || f.Drift <= -1e6):
-		return fmt.Errorf("of %v ppm: want a drift other than zero and above -1000000", f.Drift)
+		return fmt.Errorf("drift_ppm must be above -1000000 and not 0, got %v", f.Drift)
 	case measure == run.MeasureDelay && f.Delay <= 0:
-		return fmt.Errorf("a delay of %v: want one above zero", f.Delay)
+		return fmt.Errorf("delay must be above 0, got %v", f.Delay)
 	case measure == run.MeasureShare && !(f.Share > 0 && f.Share <= 1):
-		return fmt.Errorf("a share of %v: want one above 0, up to 1", f.Share)
+		return fmt.Errorf("share must be above 0 and at most 1, got %v", f.Share)
 	case measure == run.MeasureRate && f.Rate <= 0:
-		return fmt.Errorf("%d bytes a second: want more than none", f.Rate)
+		return fmt.Errorf("rate_bytes_per_second must be above 0, got %d", f.Rate)
 	case measure == run.MeasureRoom && f.Room < 0:
-		return fmt.Errorf("%d bytes of room: want none or some", f.Room)
+		return fmt.Errorf("room_bytes must be 0 or more, got %d", f.Room)
 	case measure == run.MeasureBits && f.Bits <= 0:
-		return fmt.Errorf("of %d bits: want one at least", f.Bits)
+		return fmt.Errorf("bits must be at least 1, got %d", f.Bits)
 	case measure == run.MeasurePeriod && f.Period <= 0:
-		return fmt.Errorf("a period of %v: want one above zero", f.Period)
+		return fmt.Errorf("period must be above 0, got %v", f.Period)
 	case measure == run.MeasureFailpoint && !failpointName.MatchString(f.Failpoint):
-		return fmt.Errorf("of %q: want a name such as liveness/neverExpire", f.Failpoint)
+		return fmt.Errorf("invalid failpoint %q; use a name such as liveness/neverExpire", f.Failpoint)
 	case measure == run.MeasureTerm && f.Term == "":
-		return fmt.Errorf("%s has no term: want one such as return(true)", f.Failpoint)
+		return fmt.Errorf("%s needs a term, such as return(true)", f.Failpoint)
 	}
 	return nil
 }

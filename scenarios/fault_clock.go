@@ -29,5 +29,5 @@ func ClockStrobe(role Role, offset, period time.Duration) Fault {
 	return Fault{Kind: run.KindClockStrobe, On: []Role{role}, Measures: Measures{Offset: offset, Period: period}}
 }
 
-// ClockReset sets clocks right.
+// ClockReset undoes all clock faults and resets the clocks to true time.
 func ClockReset(roles ...Role) Fault { return Fault{Kind: run.KindClockReset, On: roles} }

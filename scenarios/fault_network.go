@@ -9,7 +9,7 @@ import (
 // Isolate cuts nodes off from all other nodes. Clients still reach them.
 func Isolate(roles ...Role) Fault { return Fault{Kind: run.KindIsolate, On: roles} }
 
-// Zone cuts nodes off from all others, together with the clients that live beside them.
+// Zone cuts nodes, together with the clients in their zones, off from all other machines.
 func Zone(roles ...Role) Fault { return Fault{Kind: run.KindZone, On: roles} }
 
 // Partition splits the cluster into sides. Clients reach all sides unless they are part of one.

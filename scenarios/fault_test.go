@@ -73,15 +73,15 @@ var wordsOf = map[run.Kind]string{
 	run.KindLossyLink:       "lose 10 % of the packets everywhere",
 	run.KindDuplicatingLink: "deliver 25 % of the datagrams everywhere twice",
 	run.KindReorderingLink:  "reorder 25 % of the datagrams everywhere",
-	run.KindSilentResolver:  "leave what w1 ask the name server unanswered",
-	run.KindFailingResolver: "answer what n2 (leader), w1 ask the name server with a failure",
+	run.KindSilentResolver:  "ignore the DNS queries of w1",
+	run.KindFailingResolver: "answer the DNS queries of n2 (leader), w1 with SERVFAIL",
 	run.KindHeal:            "heal the network",
 	run.KindClockOffset:     "set the clock of n2 (leader) 5s back",
 	run.KindClockDrift:      "let the clock of n2 (leader) drift by -200 ppm",
 	run.KindClockJump:       "move the clock of n2 (leader) 1m0s ahead",
 	run.KindClockFreeze:     "stop the clock of n2 (leader)",
-	run.KindClockStrobe:     "let the clock of n2 (leader) jump 1s ahead and again right every 200ms",
-	run.KindClockReset:      "set the clock of n2 right",
+	run.KindClockStrobe:     "toggle the clock of n2 (leader) between 1s ahead and true time every 200ms",
+	run.KindClockReset:      "reset the clock of n2",
 	run.KindCrash:           "crash n2 (leader), n1 (follower)",
 	run.KindTornCrash:       "crash n2 (leader) during a write",
 	run.KindKill:            "kill n3",
@@ -90,19 +90,19 @@ var wordsOf = map[run.Kind]string{
 	run.KindMove:            "restart n2 with another address",
 	run.KindUpgrade:         "restart n2 with the next build",
 	run.KindPause:           "pause n2 (leader)",
-	run.KindSlowCPU:         "leave n2 (leader) 10 % of the processor",
+	run.KindSlowCPU:         "limit n2 (leader) to 10 % of the processor",
 	run.KindResume:          "resume n2",
 	run.KindLyingDisk:       "let the disk of n2 (leader) lie about what is synced",
 	run.KindDiskErrors:      "fail 1 % of the writes to the disk of n2 (leader)",
-	run.KindFullDisk:        "fill the disk of n2 (leader) but for 4096 bytes",
+	run.KindFullDisk:        "fill the disk of n2 (leader) until 4096 bytes are free",
 	run.KindSlowDisk:        "slow each fsync of n2 (leader) by 50ms",
-	run.KindBitRot:          "turn over 8 bits on the disk of n2 (leader)",
+	run.KindBitRot:          "flip 8 bits on the disk of n2 (leader)",
 	run.KindDiskRepair:      "repair the disk of n2",
 	run.KindAddNode:         "add n5 to the cluster",
 	run.KindRemoveNode:      "remove n2 (leader) from the cluster",
 	run.KindReplaceNode:     "replace n4 by n5",
 	run.KindFailpoint:       "switch on liveness/neverExpire in n2 (leader)",
-	run.KindFailpointOff:    "switch off what was switched on in n2",
+	run.KindFailpointOff:    "switch off the injected defects in n2",
 }
 
 // Each kind validates, is resolved and said in words, and what lasts is undone: this is what every stage and report
@@ -122,7 +122,7 @@ func TestEveryKind(t *testing.T) {
 				})
 			}
 			if kind.Ends() {
-				suffer(t, c, kind)
+				injectUndoable(t, c, kind)
 			}
 			strike, text, err := c.resolve(7, fault)
 			require.NoError(t, err)
@@ -130,9 +130,9 @@ func TestEveryKind(t *testing.T) {
 			require.Equal(t, fault.Measures, strike.Measures)
 			require.NotEmpty(t, describeUnresolved(fault))
 
-			c.struck(strike)
+			c.injected(strike)
 			if kind == run.KindBitRot || kind.Family() == run.MembershipFamily {
-				return // it stays so: TestNodesFallWithTheirDisks, TestMembersComeAndGo
+				return // it stays so: TestDiskFaultsExcuseExits, TestMembersComeAndGo
 			}
 			if !kind.Lasts() {
 				require.Empty(t, c.inForce, "nothing is left in force")
@@ -152,34 +152,34 @@ func TestEveryKind(t *testing.T) {
 	}
 }
 
-// suffer strikes the leader with something that a kind undoes.
-func suffer(t *testing.T, c *cast, undoing run.Kind) {
+// injectUndoable injects a fault that undoing undoes into the leader.
+func injectUndoable(t *testing.T, c *cast, undoing run.Kind) {
 	harm := samples[undoing.Undoes()[0]]
 	harm.On = []Role{Leader}
 	strike, _, err := c.resolve(1, harm)
 	require.NoError(t, err)
-	c.struck(strike)
+	c.injected(strike)
 }
 
-func TestNodesFallWithTheirDisks(t *testing.T) {
+func TestDiskFaultsExcuseExits(t *testing.T) {
 	c := troupe(1, state("n2", "leader", 2))
-	require.False(t, c.fell("n1"), "nothing is wrong with its disk")
+	require.False(t, c.excuseExit("n1"), "nothing is wrong with its disk")
 	for i, fault := range []Fault{DiskErrors(Node(1), 0.5), BitRot(Node(3), 1), FullDisk(Node(4), 0)} {
 		strike, _, err := c.resolve(i+1, fault)
 		require.NoError(t, err)
-		c.struck(strike)
+		c.injected(strike)
 	}
-	require.False(t, c.fell("n2"), "the other disks are sound")
-	require.True(t, c.fell("n1") && c.fell("n3"))
+	require.False(t, c.excuseExit("n2"), "the other disks are sound")
+	require.True(t, c.excuseExit("n1") && c.excuseExit("n3"))
 	require.True(t, c.down("n1") && c.down("n3") && !c.down("n4"))
 	restart, _, err := c.resolve(4, Restart(Victims))
 	require.NoError(t, err)
 	require.Equal(t, []string{"n1", "n3"}, restart.Machines)
-	require.Empty(t, restart.Undone, "no strike of the plan ends with it")
-	c.struck(restart)
+	require.Empty(t, restart.Undone, "no fault of the plan ends with it")
+	c.injected(restart)
 	require.False(t, c.down("n1") || c.down("n3"))
 	_, _, err = c.resolve(5, Restart(Victims))
-	require.ErrorContains(t, err, "no node suffers")
+	require.ErrorContains(t, err, "no node has a fault")
 }
 
 func TestMembersComeAndGo(t *testing.T) {
@@ -192,11 +192,11 @@ func TestMembersComeAndGo(t *testing.T) {
 	for i, fault := range []Fault{AddNode(Node(4)), RemoveNode(Node(1)), ReplaceNode(Node(2), Node(5))} {
 		strike, _, err := c.resolve(i+1, fault)
 		require.NoError(t, err)
-		c.struck(strike)
+		c.injected(strike)
 	}
 	require.Equal(t, []string{"n3", "n4", "n5"}, c.members())
 	require.True(t, c.mayEnd("n1") && c.mayEnd("n2") && !c.mayEnd("n4"))
 	isolated, _, err := c.resolve(4, Isolate(Node(3)))
 	require.NoError(t, err)
-	require.Equal(t, [][]string{{"n3"}, {"n4", "n5"}}, isolated.Sides, "who is no member is not there")
+	require.Equal(t, [][]string{{"n3"}, {"n4", "n5"}}, isolated.Sides, "non-members are on no side")
 }

@@ -37,7 +37,7 @@ func ReadFile(path string) ([]Scenario, error) {
 // decodeFile decodes and validates the scenarios in a file's text.
 func decodeFile(written []byte) ([]Scenario, error) {
 	if len(bytes.TrimSpace(written)) == 0 {
-		return nil, errors.New("it is empty: want scenarios as `muster scenarios --json leader-isolated` writes one")
+		return nil, errors.New("the file is empty; `muster scenarios --json leader-isolated` prints an example")
 	}
 	var found []Scenario
 	var d *document
@@ -53,7 +53,7 @@ func decodeFile(written []byte) ([]Scenario, error) {
 	case err != nil:
 		return nil, err
 	case len(found) == 0:
-		return nil, errors.New("it holds none: want scenarios as `muster scenarios --json leader-isolated` writes one")
+		return nil, errors.New("the file has no scenarios; `muster scenarios --json leader-isolated` prints an example")
 	}
 	for i, s := range found {
 		within := ""
@@ -71,13 +71,13 @@ func decodeFile(written []byte) ([]Scenario, error) {
 			}
 		}
 		if s.Load.Store != "" {
-			complain("load.store", "only muster find has clients for a store, for the bugs that it knows: leave it out")
+			complain("load.store", "only muster find has clients for a store, for its known bugs; remove this field")
 		}
 		switch _, err := Find(s.Name); {
 		case err == nil:
-			complain("name", "the name %s is one of the catalog's: want another", s.Name)
+			complain("name", "the catalog already has a scenario named %s; choose another name", s.Name)
 		case slices.ContainsFunc(found[:i], func(other Scenario) bool { return other.Name == s.Name }):
-			complain("name", "two scenarios are called %s: want a name for each", s.Name)
+			complain("name", "two scenarios are named %s; names must be unique", s.Name)
 		}
 	}
 	return found, errors.Join(d.wrong...)

@@ -62,27 +62,27 @@ func TestWrongScenarioFiles(t *testing.T) {
 	}
 	for name, c := range map[string]struct{ text, want string }{
 		"empty": {
-			"\uFEFF\n", "it is empty: want scenarios as `muster scenarios --json leader-isolated` writes one",
+			"\uFEFF\n", "the file is empty; `muster scenarios --json leader-isolated` prints an example",
 		},
-		"none":     {"// nothing yet\n[]", "it holds none"},
+		"none":     {"// nothing yet\n[]", "the file has no scenarios"},
 		"misspelt": {`{"nam": "x"}`, `line 1, column 2: nam: unknown field "nam": did you mean name?`},
 		"two": {
 			string(whole) + "\n" + string(whole),
-			"line 2, column 1: something follows the scenario: want several in an array",
+			"line 2, column 1: unexpected text after the scenario; put several scenarios in an array",
 		},
-		"alike": {
+		"same name": {
 			"[" + string(whole) + ",\n" + string(whole) + "]",
-			"line 2, column 9: [1].name: two scenarios are called small",
+			"line 2, column 9: [1].name: two scenarios are named small",
 		},
 		"impossible": {
 			typed(`"lasts_ns":`, "\n"+`  "lasts_ns":-`),
-			"line 2, column 14: lasts: lasts -10s: want a length above zero",
+			"line 2, column 14: lasts: lasts must be above 0, got -10s",
 		},
 		"for another command": {
 			typed(`"load":{`, `"load":{`+"\n"+`"store":"keys",`), "line 2, column 9: load.store: only muster find",
 		},
 		"the catalog's": {
-			typed(`"small"`, `"calm"`), "line 1, column 9: name: the name calm is one of the catalog's",
+			typed(`"small"`, `"calm"`), "line 1, column 9: name: the catalog already has a scenario named calm",
 		},
 		"letter case": {
 			typed(`"kind":"isolate"`, "\n"+`"kind":"Isolate"`),
@@ -93,7 +93,7 @@ func TestWrongScenarioFiles(t *testing.T) {
 		},
 		"a property's": {
 			typed(`"converged"`, `"Converged"`),
-			`expects something of the unknown property "Converged": did you mean converged?`,
+			`unknown property "Converged" in expect: did you mean converged?`,
 		},
 		"a condition's": {
 			typed(`"load":`, "\n"+`"sometimes":["Leader Changed"],"load":`),
@@ -101,14 +101,16 @@ func TestWrongScenarioFiles(t *testing.T) {
 		},
 		"smart quotes": {
 			typed(`"name"`, "\n “name”"),
-			"line 2, column 2: “ is no quote of JSON: want \" (word processors and chats change it)",
+			"line 2, column 2: “ is not a JSON quote; use \" (word processors and chat programs replace it)",
 		},
-		"single quotes":  {typed(`"name"`, "'name'"), "line 1, column 2: ' is no quote of JSON"},
-		"cut short":      {string(whole[:len(whole)/2]), "the text ends too early"},
-		"text, a number": {typed(`"nodes":3`, `"nodes":"three"`), `cluster.nodes: "three": want a whole number`},
+		"single quotes": {typed(`"name"`, "'name'"), "line 1, column 2: ' is not a JSON quote"},
+		"cut short":     {string(whole[:len(whole)/2]), "the text ends too early"},
+		"text, a number": {
+			typed(`"nodes":3`, `"nodes":"three"`), `cluster.nodes: got "three", but the value must be a whole number`,
+		},
 		"a legacy code page": {
 			typed(`"claim":"`, "\n"+`"claim":"gr`+"\xF6"+`\u00dfer`),
-			"line 2: the byte 0xF6 is no UTF-8: save the file as UTF-8",
+			"line 2: byte 0xF6 is not valid UTF-8; save the file as UTF-8",
 		},
 	} {
 		path := filepath.Join(t.TempDir(), "own.json")
@@ -155,16 +157,18 @@ func TestWrongTimesInFiles(t *testing.T) {
 	whole, err := small(At(5*time.Second, Isolate(Leader))).JSON()
 	require.NoError(t, err)
 	for name, c := range map[string]struct{ instead, want string }{
-		"both":             {`"at":"5s","at_ns":5000000000`, "plan[0].at and plan[0].at_ns: want one of them"},
-		"both, other case": {`"at":"5s","At_NS":5000000000`, "plan[0].at and plan[0].At_NS: want one of them"},
-		"no unit":          {`"at":"20"`, `plan[0].at: "20": want a duration such as "15s"`},
+		"both":             {`"at":"5s","at_ns":5000000000`, "plan[0].at and plan[0].at_ns set the same field"},
+		"both, other case": {`"at":"5s","At_NS":5000000000`, "plan[0].at and plan[0].At_NS set the same field"},
+		"no unit":          {`"at":"20"`, `plan[0].at: invalid duration "20"; use a form such as "15s"`},
 		"a number": {
-			`"at":20`, `plan[0].at: 20: want a duration as text, such as "15s", or nanoseconds as at_ns`,
+			`"at":20`, `plan[0].at: got 20, but a duration must be a string such as "15s", ` +
+				`or nanoseconds under the key at_ns`,
 		},
-		"nothing": {`"at":null`, `plan[0].at: null: want a duration`},
+		"nothing": {`"at":null`, `plan[0].at: got null, but a duration must be`},
 		"text as number": {
 			`"at_ns":"5s"`,
-			`plan[0].at: "5s": want a number of nanoseconds, or text such as "15s" under the key without _ns`,
+			`plan[0].at: got "5s", but the value must be a number of nanoseconds, ` +
+				`or a string such as "15s" under the key without _ns`,
 		},
 		"of another":        {`"at_ns":5000000000,"from":"5s"`, `unknown field "from"`},
 		"misspelt":          {`"att":"5s"`, `unknown field "att"`},
@@ -229,7 +233,7 @@ func TestRunsOfFilesNameThemToRunAgain(t *testing.T) {
 	require.Equal(t, "muster simulate 'my own/zone.json' --seed 7 --profile nacos1", written.Replay)
 }
 
-// Whatever a file holds, it is refused or yields scenarios that can be played.
+// Whatever a file holds, it is refused or yields scenarios that can be run.
 func FuzzScenarioFile(f *testing.F) {
 	f.Add(small(At(5*time.Second, SlowLink(Leader, Others, time.Second))).Text())
 	f.Add(`[{"draw": {"kinds": ["kill"]}, "sometimes": ["x"], "load": {"scripted": [{}]}}, null]`)

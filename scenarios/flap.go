@@ -17,7 +17,7 @@ type flapping struct {
 	Next  time.Duration
 }
 
-// flap updates the intermittent cuts after a strike.
+// flap updates the intermittent cuts after a fault was injected.
 func (p *Play) flap(at time.Duration, strike Strike) {
 	p.flapping = slices.DeleteFunc(p.flapping, func(f flapping) bool {
 		return slices.Contains(strike.Undone, f.Number)

@@ -128,7 +128,7 @@ func clearFolder(folder run.Folder) error {
 	// A run killed early may have left its other files but no run.json.
 	strange := func(entry fs.DirEntry) bool { return !slices.Contains(runFiles, entry.Name()) }
 	if _, err := os.Stat(folder.Path(run.RunFile)); err != nil && slices.ContainsFunc(entries, strange) {
-		return fmt.Errorf("%s is neither empty nor an earlier run's (it has no %s): choose another or empty it",
+		return fmt.Errorf("%s is not empty and is not a run folder (it has no %s); empty it or choose another",
 			folder, run.RunFile)
 	}
 	return emptyFolder(folder)
@@ -141,7 +141,7 @@ var runFiles = []string{
 	run.CheckpointsFolder, run.RunFile,
 }
 
-// emptyFolder removes what a run left.
+// emptyFolder removes a run's files.
 func emptyFolder(folder run.Folder) error {
 	pictures, _ := fs.Glob(os.DirFS(string(folder)), run.ViolationPicture("*")) // the pattern is valid
 	for _, name := range append(pictures, runFiles...) {

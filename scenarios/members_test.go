@@ -12,8 +12,8 @@ import (
 	"muster/scenarios"
 )
 
-// requireMembersAsAsked wants the Raft group to have, in the end, the members that a plan's faults ask for, all with a
-// vote, by what leaders logged.
+// requireMembersAsAsked requires that the Raft group ends with the members that the plan asks for, all as voters,
+// according to the leaders' logs.
 func requireMembersAsAsked(t *testing.T, scenario scenarios.Scenario, plan run.Plan, events []run.NodeEvent) {
 	t.Helper()
 	asked, changed := map[string]bool{}, false

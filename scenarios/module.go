@@ -48,10 +48,9 @@ func moduleRoot(from string, others ...string) (string, error) {
 			return folder, nil
 		}
 	}
-	return "", fmt.Errorf("source tree: neither %s nor a folder above it is the module %s, whose programs are built "+
-		"for this, and the sources that this program was built from are gone: "+
-		"change into its source tree, or take all "+
-		"that make install or make dist packs, and not the one program",
+	return "", fmt.Errorf("source tree: cannot build the programs: %s is not inside the module %s, and the sources "+
+		"of this executable are gone; run muster in its source tree, or install all files from make install or "+
+		"make dist",
 		start, modulePath())
 }
 
@@ -125,7 +124,7 @@ func BuildFolder(root string) (string, error) {
 	}
 	cache, err := os.UserCacheDir()
 	if err != nil {
-		return "", fmt.Errorf("finding a folder for what is built: %w", err)
+		return "", fmt.Errorf("finding a folder for build output: %w", err)
 	}
 	return filepath.Join(cache, "muster", "build", fmt.Sprintf("%x", sha256.Sum256([]byte(root)))[:16]), nil
 }

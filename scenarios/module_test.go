@@ -13,14 +13,14 @@ func TestModuleRoot(t *testing.T) {
 	deep := filepath.Join(root, "cmd", "muster")
 	require.NoError(t, os.MkdirAll(deep, 0o777))
 	_, err := moduleRoot(deep)
-	require.ErrorContains(t, err, "change into its source tree")
+	require.ErrorContains(t, err, "run muster in its source tree")
 	own, err := ModuleRoot(deep)
 	require.NoError(t, err)
 	require.FileExists(t, filepath.Join(own, "scenarios", "module.go"),
 		"elsewhere, the sources of this very program are taken")
 
 	require.NoError(t, os.WriteFile(filepath.Join(root, "go.mod"),
-		[]byte("// The house.\nmodule "+modulePath()+"\n\ngo 1.26\n"), 0o666))
+		[]byte("// A comment.\nmodule "+modulePath()+"\n\ngo 1.26\n"), 0o666))
 	require.NoError(t,
 		os.WriteFile(filepath.Join(root, "cmd", "go.mod"), []byte("module "+modulePath()+"/elsewhere\n"), 0o666))
 	found, err := ModuleRoot(deep)

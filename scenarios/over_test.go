@@ -33,10 +33,10 @@ func TestOver(t *testing.T) {
 	require.NoError(t, err)
 	again, err := Parse(details)
 	require.NoError(t, err)
-	require.Equal(t, over, again, "what a run folder keeps runs again alike")
+	require.Equal(t, over, again, "the stored scenario is identical")
 
 	over.Profiles = []Profile{Nacos1}
-	require.ErrorContains(t, over.Validate(), "protocol grpc, which nodes of the profile nacos1 do not speak")
+	require.ErrorContains(t, over.Validate(), "protocol grpc is not supported by the profile nacos1")
 
 	back := over.Over(model.HTTP)
 	require.Equal(t, 30*time.Second, back.Bounds.OrDefaults().RemovedAfter)

@@ -30,7 +30,7 @@ type Play struct {
 	header   model.Header
 	recorder *Recorder
 	run      run.Run
-	// plan has a strike for each step done so far. Strike n is at index n-1.
+	// plan has a record for each step done so far. Step n is at index n-1.
 	plan run.Plan
 	// seen counts the program exits already checked.
 	seen int
@@ -38,7 +38,7 @@ type Play struct {
 	flapping []flapping
 	// began is the wall time of the start.
 	began time.Time
-	// interruption is what ended it early.
+	// interruption is the error that ended the run early.
 	interruption error
 	// known is the folder by which commands find the run.
 	known run.Folder
@@ -80,10 +80,10 @@ func (p *Play) Now() time.Duration { return p.stage.Now() }
 // Folder returns the run folder.
 func (p *Play) Folder() run.Folder { return p.folder }
 
-// Strikes returns the faults that have been struck or skipped so far.
+// Strikes returns the faults that have been injected or skipped so far.
 func (p *Play) Strikes() []run.Strike { return slices.Clone(p.plan.Strikes) }
 
-// Next returns when the next fault of the plan strikes; false if there is none left.
+// Next returns when the next fault of the plan is due, or false if there is none left.
 func (p *Play) Next() (time.Duration, bool) {
 	done := len(p.plan.Strikes)
 	if done >= len(p.scenario.Plan) {
@@ -92,7 +92,7 @@ func (p *Play) Next() (time.Duration, bool) {
 	return p.draw(done+1, p.scenario.Plan[done]), true
 }
 
-// To advances the run to until, striking the faults due strictly before it. It returns the error that interrupted the
+// To advances the run to until, injecting the faults due strictly before it. It returns the error that interrupted the
 // run, now or earlier.
 func (p *Play) To(ctx context.Context, until time.Duration) error {
 	if p.interruption == nil {
@@ -101,7 +101,7 @@ func (p *Play) To(ctx context.Context, until time.Duration) error {
 	return p.interruption
 }
 
-// End plays the run to its end, completes its folder, and returns what it wrote to run.json.
+// End advances the run to its end, completes its folder, and returns what it wrote to run.json.
 func (p *Play) End(ctx context.Context) (run.Run, error) {
 	interruption := p.To(ctx, p.scenario.Lasts)
 	if stage, may := p.stage.(Delayer); may && interruption == nil {
@@ -154,15 +154,15 @@ func (p *Play) Fork(scenario Scenario, seed uint64, folder run.Folder) (*Play, e
 func (p *Play) fork(scenario Scenario, seed uint64, folder run.Folder) (*Play, error) {
 	forker, can := p.stage.(Forker)
 	if !can {
-		return nil, fmt.Errorf("what has run on the %s stage cannot be forked", p.stage.Name())
+		return nil, fmt.Errorf("runs on the %s stage cannot be forked", p.stage.Name())
 	}
 	if p.interruption != nil {
-		return nil, fmt.Errorf("it was interrupted: %w", p.interruption)
+		return nil, fmt.Errorf("the run was interrupted: %w", p.interruption)
 	}
 	done := len(p.plan.Strikes)
 	if !SameBeginning(p.scenario, scenario) || !samePlan(p.scenario.Plan, scenario.Plan, done) {
 		return nil, fmt.Errorf(
-			"%s does not begin as it did: want the same cluster, load and profile, and the same faults so far",
+			"%s must have the same cluster, load, profile and past faults as the original run",
 			scenario.Name)
 	}
 	f, err := prepare(p.stage, scenario, seed, folder)
@@ -173,7 +173,7 @@ func (p *Play) fork(scenario Scenario, seed uint64, folder run.Folder) (*Play, e
 	f.plan.Strikes = slices.Clone(p.plan.Strikes)
 	for i := range f.plan.Strikes {
 		f.plan.Strikes[i].Machines = slices.Clone(f.plan.Strikes[i].Machines)
-		for _, option := range []string{strikeOption(i + 1), strikeTimeOption(i + 1)} {
+		for _, option := range []string{faultOption(i + 1), faultTimeOption(i + 1)} {
 			if value, there := p.run.Options[option]; there {
 				f.run.Options[option] = value
 			}
@@ -185,7 +185,7 @@ func (p *Play) fork(scenario Scenario, seed uint64, folder run.Folder) (*Play, e
 		f.run.Replay = run.CommandLine("muster", "fork", string(p.known), "--at", p.Now().String(), "--seed",
 			strconv.FormatUint(seed, 10))
 	} else if at, more := f.Next(); more && at < p.Now() {
-		return nil, fmt.Errorf("%s has a fault at %v", scenario.Name, at)
+		return nil, fmt.Errorf("%s has an earlier fault, at %v", scenario.Name, at)
 	}
 	// Clean up on failure, so that another run can use the folder.
 	if f.recorder, err = p.recorder.fork(folder, f.header); err != nil {
@@ -209,7 +209,7 @@ func FirstStrike(scenario Scenario, seed uint64) time.Duration {
 	return scenario.Plan[0].drawn(seeding{seed, scenario.Name}, 1)
 }
 
-// SameBeginning reports whether two scenarios, run with one seed, are the same until the first fault strikes.
+// SameBeginning reports whether two scenarios, run with one seed, are identical until the first fault.
 func SameBeginning(one, other Scenario) bool {
 	return one.Profiles[0] == other.Profiles[0] && slices.Equal(one.Plan.needs(), other.Plan.needs()) &&
 		reflect.DeepEqual(one.Cluster, other.Cluster) && reflect.DeepEqual(one.Load, other.Load)
@@ -224,7 +224,7 @@ func samePlan(one, other Plan, steps int) bool {
 type checkpoint struct {
 	Machines []run.Machine `json:"machines"`
 	Strikes  []run.Strike  `json:"strikes"`
-	// Options holds the strikes' drawn times and texts.
+	// Options holds the faults' drawn times and descriptions.
 	Options   map[string]string `json:"options"`
 	Names     map[string]string `json:"names"`
 	Serving   map[string]string `json:"serving"`
@@ -242,10 +242,10 @@ type checkpoint struct {
 func (p *Play) Keep(w io.Writer) error {
 	keeper, can := p.stage.(Keeper)
 	if !can {
-		return fmt.Errorf("what has run on the %s stage cannot be kept", p.stage.Name())
+		return fmt.Errorf("runs on the %s stage do not support checkpoints", p.stage.Name())
 	}
 	if p.interruption != nil {
-		return fmt.Errorf("keeping a run that was interrupted: %w", p.interruption)
+		return fmt.Errorf("cannot checkpoint an interrupted run: %w", p.interruption)
 	}
 	state := checkpoint{
 		Machines: p.run.Machines, Strikes: p.plan.Strikes, Options: p.run.Options,
@@ -253,7 +253,7 @@ func (p *Play) Keep(w io.Writer) error {
 	}
 	p.recorder.keep(&state)
 	if err := json.NewEncoder(w).Encode(state); err != nil {
-		return fmt.Errorf("keeping a run: %w", err)
+		return fmt.Errorf("writing a checkpoint: %w", err)
 	}
 	return keeper.Keep(w)
 }
@@ -274,7 +274,7 @@ func Restore(r *bufio.Reader, stage Keeper, scenario Scenario, seed uint64, fold
 		return nil, err
 	}
 	if len(state.Strikes) > len(scenario.Plan) {
-		return nil, fmt.Errorf("restoring a run: %d faults have been struck, but %s has only %d",
+		return nil, fmt.Errorf("restoring a run: %d faults were injected, but %s has only %d",
 			len(state.Strikes), scenario.Name, len(scenario.Plan))
 	}
 	if p.recorder, err = newRecorder(folder, p.header); err != nil {

@@ -38,7 +38,7 @@ type exit struct {
 	t       time.Duration
 	machine string
 	reason  string
-	// orderly: the exit status was 0.
+	// orderly is true if the exit status was 0.
 	orderly bool
 }
 
@@ -180,7 +180,7 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderly bool) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	if r.cast.mayEnd(machine) || r.cast.fell(machine) {
+	if r.cast.mayEnd(machine) || r.cast.excuseExit(machine) {
 		return
 	}
 	r.exits = append(r.exits, exit{t: t, machine: machine, reason: reason, orderly: orderly})
@@ -227,11 +227,11 @@ func (r *Recorder) resolve(number int, fault Fault) (strike Strike, text string,
 	return r.cast.resolve(number, fault)
 }
 
-// struck calls cast.struck under the mutex.
-func (r *Recorder) struck(strike Strike) {
+// injected calls cast.injected under the mutex.
+func (r *Recorder) injected(strike Strike) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	r.cast.struck(strike)
+	r.cast.injected(strike)
 }
 
 func (r *Recorder) sampled(samples []run.ClockSample) {

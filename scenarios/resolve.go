@@ -11,7 +11,7 @@ import (
 	"muster/model/run"
 )
 
-// resolve turns a fault into a strike on the machines that have its roles now. It also returns a description.
+// resolve resolves a fault's roles to the machines that have them now. It also returns a description.
 func (c *cast) resolve(number int, fault Fault) (strike Strike, text string, err error) {
 	strike = Strike{Number: number, Kind: fault.Kind, Measures: fault.Measures}
 	named := resolution{cast: c, number: number, undoes: fault.Kind.Undoes(), words: map[string]string{}}
@@ -32,7 +32,7 @@ func (c *cast) resolve(number int, fault Fault) (strike Strike, text string, err
 	if err := c.overlap(strike); err != nil {
 		return strike, "", err
 	}
-	if err := c.lay(&strike); err != nil {
+	if err := c.resolveLinks(&strike); err != nil {
 		return strike, "", err
 	}
 	if err := c.needed(strike); err != nil {
@@ -48,7 +48,7 @@ func (c *cast) overlap(strike Strike) error {
 	for _, side := range strike.Sides {
 		for _, machine := range side {
 			if seen[machine] {
-				return fmt.Errorf("%s stands on two sides of the %s", machine, strike.Kind)
+				return fmt.Errorf("%s is on two sides of the %s", machine, strike.Kind)
 			}
 			seen[machine] = true
 		}
@@ -56,29 +56,29 @@ func (c *cast) overlap(strike Strike) error {
 	return nil
 }
 
-// needed returns an error if a strike has nothing to undo, for example because the stage skipped the fault.
+// needed returns an error if a step has nothing to undo, for example because the stage skipped the fault.
 func (c *cast) needed(strike Strike) error {
 	undoes := strike.Kind.Undoes()
 	if len(undoes) == 0 {
 		return nil
 	}
-	suffers := func(machine string) bool {
+	affected := func(machine string) bool {
 		return slices.ContainsFunc(c.inForce, func(s Strike) bool {
 			return slices.Contains(undoes, s.Kind) && (machine == "" || slices.Contains(s.Machines, machine))
 		})
 	}
-	if strike.Kind == run.KindHeal && !suffers("") {
-		return errors.New("the network does not suffer from anything")
+	if strike.Kind == run.KindHeal && !affected("") {
+		return errors.New("there is no network fault to heal")
 	}
 	for _, machine := range strike.Machines {
-		if !suffers(machine) {
-			return fmt.Errorf("%s does not suffer from anything that a %s undoes", machine, strike.Kind)
+		if !affected(machine) {
+			return fmt.Errorf("%s has no fault that %s undoes", machine, strike.Kind)
 		}
 	}
 	return nil
 }
 
-// undone returns the numbers of the strikes that a strike ends completely. A heal ends all network faults.
+// undone returns the numbers of the faults that strike ends completely. A heal ends all network faults.
 func (c *cast) undone(strike Strike) []int {
 	var numbers []int
 	for _, s := range c.inForce {
@@ -152,12 +152,12 @@ func (r *resolution) find(role Role) ([]string, error) {
 	switch role {
 	case Leader:
 		if c.leader == "" || c.down(c.leader) {
-			return nil, errors.New("no node says that it leads")
+			return nil, errors.New("no node reports being the leader")
 		}
 		return []string{c.leader}, nil
 	case Follower:
 		if c.leader == "" {
-			return nil, errors.New("no node says that it leads, so none is known to follow")
+			return nil, errors.New("no node reports being the leader, so the followers are unknown")
 		}
 		return r.draw(role, without(r.running(), []string{c.leader}))
 	case Any:
@@ -175,12 +175,12 @@ func (r *resolution) find(role Role) ([]string, error) {
 			}
 		}
 		if len(victims) == 0 {
-			return nil, errors.New("no node suffers from what this would undo")
+			return nil, errors.New("no node has a fault that this step undoes")
 		}
 		return victims, nil
 	case Clients:
 		if len(c.workloads) == 0 {
-			return nil, errors.New("the clients run on no machine of this stage")
+			return nil, errors.New("this stage has no client machines")
 		}
 		return c.workloads, nil
 	}
@@ -235,10 +235,10 @@ func (r *resolution) running() []string {
 	return slices.DeleteFunc(without(r.cast.members(), r.taken), r.cast.down)
 }
 
-// draw picks one machine, from a random stream specific to this strike and mention.
+// draw picks one machine, from a random stream specific to this fault and mention.
 func (r *resolution) draw(role Role, from []string) ([]string, error) {
 	if len(from) == 0 {
-		return nil, fmt.Errorf("no node is left to be %s", role)
+		return nil, fmt.Errorf("no running node is left for the role %s", role)
 	}
 	random := r.cast.seeding.stream(fmt.Sprintf("strike %d: %s %d", r.number, role, len(r.found)+1))
 	return []string{from[random.IntN(len(from))]}, nil

@@ -11,7 +11,8 @@ import (
 	"muster/model/spelling"
 )
 
-// Role names the target of a fault. It is resolved when the fault strikes, from the nodes' logs and the history so far.
+// Role names the target of a fault. It is resolved when the fault is injected, from the nodes' logs and the history so
+// far.
 type Role string
 
 // The roles; see also Node, NodeOf and ResponsibleFor.
@@ -27,8 +28,7 @@ const (
 	Others Role = "others"
 	// Victims are the nodes affected by the faults that this one undoes: Restart(Victims) boots whatever was crashed.
 	Victims Role = "victims"
-	// Clients are the machines that the workload runs on. No fault strikes them unless they are named, or live in a
-	// zone.
+	// Clients are the machines that the workload runs on. A fault affects them only if it names them or their zone.
 	Clients Role = "clients"
 )
 
@@ -42,8 +42,8 @@ const (
 // Node returns the role of a fixed node, counted from 1.
 func Node(number int) Role { return Role(nodePrefix + strconv.Itoa(number)) }
 
-// NodeOf returns the role of the node that last acknowledged a client's registration or beat. Clients have the names
-// that the history gives them: "e3" is the third with an ephemeral instance, "p1" the first with persistent ones.
+// NodeOf returns the role of the node that last acknowledged a client's registration or heartbeat. Clients are named as
+// in the history: "e3" is the third with an ephemeral instance, "p1" the first with persistent ones.
 func NodeOf(client string) Role { return Role(nodeOfPrefix + client) }
 
 // ResponsibleFor returns the role of the node responsible for an ephemeral instance while all nodes are up. For the
@@ -62,7 +62,7 @@ func (r Role) validate(nodes int) error {
 	if text, ok := strings.CutPrefix(string(r), nodePrefix); ok {
 		number, err := strconv.Atoi(text)
 		if err != nil || number < 1 || number > nodes {
-			return fmt.Errorf("role %q: want a node from 1 to %d", r, nodes)
+			return fmt.Errorf("role %q: the node must be 1 to %d", r, nodes)
 		}
 		return nil
 	}
@@ -71,7 +71,8 @@ func (r Role) validate(nodes int) error {
 	}
 	if client, ok := strings.CutPrefix(string(r), nodeOfPrefix); ok {
 		if !registrant.MatchString(client) {
-			return fmt.Errorf("role %q: want a client that registers, such as %s or %s", r, NodeOf("e3"), NodeOf("p1"))
+			return fmt.Errorf("role %q: must name a client that registers, such as %s or %s",
+				r, NodeOf("e3"), NodeOf("p1"))
 		}
 		return nil
 	}
@@ -92,10 +93,10 @@ func (r Role) validateClient(load model.Load, at time.Duration) error {
 		count, field = load.PersistentClients, "persistent_clients"
 	}
 	if number, err := strconv.Atoi(client[1:]); err != nil || number > count {
-		return fmt.Errorf("role %q: want one of the load's %d %s", r, count, field)
+		return fmt.Errorf("role %q: the load has only %d %s", r, count, field)
 	}
 	if at <= load.WarmUp {
-		return fmt.Errorf("role %q at %v: want a time after clients have started, at %v", r, at, load.WarmUp)
+		return fmt.Errorf("role %q at %v: the step must come after the clients start, at %v", r, at, load.WarmUp)
 	}
 	return nil
 }

@@ -21,7 +21,7 @@ import (
 type Scenario struct {
 	// Name identifies it in commands, folders and reports: "leader-isolated".
 	Name string `json:"name"`
-	// Claim is what it shows, in one sentence.
+	// Claim says in one sentence what the scenario shows.
 	Claim string `json:"claim"`
 	// Source is its motivation: a guarantee, a known bug or a paper.
 	Source string `json:"source"`
@@ -31,13 +31,14 @@ type Scenario struct {
 	Command string `json:"command,omitempty"`
 	// Seed is the seed that muster simulate begins with unless it is given one. It may be nil.
 	Seed *uint64 `json:"seed,omitempty"`
-	// Profiles are those that it applies to. The first is the default. For a Load.Store it is the server's name.
+	// Profiles lists the profiles that the scenario applies to. The first is the default. With a Load.Store it holds
+	// the server's name.
 	Profiles []Profile `json:"profiles"`
 	// Cluster is what runs.
 	Cluster Cluster `json:"cluster"`
 	// Load is what the clients do.
 	Load model.Load `json:"load"`
-	// Plan lists the faults in the order of time.
+	// Plan lists the faults in chronological order.
 	Plan Plan `json:"plan,omitempty"`
 	// Draw generates the plan from the run's seed instead.
 	Draw *Draw `json:"draw,omitempty"`
@@ -62,7 +63,7 @@ const (
 	// Nacos1: each instance is ephemeral or persistent by itself; Distro compares whole services by checksum.
 	Nacos1 Profile = "nacos1"
 	// Nacos2: a service is ephemeral or persistent as a whole; clients own what they publish; Distro compares clients
-	// by revision. Clients speak HTTP with beats, as those of the 1.x line do, or gRPC.
+	// by revision. Clients use gRPC, or HTTP with heartbeats as 1.x clients do.
 	Nacos2 Profile = "nacos2"
 )
 
@@ -182,18 +183,18 @@ func (p Plan) needs() []run.Need {
 
 // Step is one fault of a plan.
 type Step struct {
-	// At is when it strikes, since the run began.
+	// At is when the fault is injected, measured from the start of the run.
 	At time.Duration `json:"at_ns"`
 	// Within is the maximum random delay after At.
 	Within time.Duration `json:"within_ns,omitempty"`
-	// Fault is what strikes.
+	// Fault is the fault to inject.
 	Fault Fault `json:"fault"`
 }
 
-// At returns a step that strikes at an exact time.
+// At returns a step that injects a fault at an exact time.
 func At(at time.Duration, fault Fault) Step { return Step{At: at, Fault: fault} }
 
-// Around returns a step that strikes at a time between at and at+within, drawn from the run's seed.
+// Around returns a step that injects a fault between at and at+within, at a time drawn from the run's seed.
 func Around(at, within time.Duration, fault Fault) Step {
 	return Step{At: at, Within: within, Fault: fault}
 }
@@ -211,7 +212,7 @@ func (s Scenario) JSON() (json.RawMessage, error) {
 func Parse(details json.RawMessage) (Scenario, error) {
 	var s Scenario
 	if len(details) == 0 {
-		return s, errors.New("the run holds no scenario: its details are empty")
+		return s, errors.New("the run has no scenario: the details in run.json are empty")
 	}
 	if err := json.Unmarshal(details, &s); err != nil {
 		return s, fmt.Errorf("scenario: %w", err)
@@ -247,37 +248,38 @@ func (s Scenario) problems() []problem {
 		wrong = append(wrong, problem{field, fmt.Errorf(format, arguments...)})
 	}
 	if !nameForm.MatchString(s.Name) {
-		complain("name", "name %q: want small letters, digits and single hyphens, such as leader-isolated", s.Name)
+		complain("name", "name %q must be lowercase letters, digits and single hyphens, as in leader-isolated",
+			s.Name)
 	}
 	if s.Claim == "" {
-		complain("claim", "no claim: say in one sentence what the scenario shows")
+		complain("claim", "claim is missing; say in one sentence what the scenario shows")
 	}
 	if len(s.Profiles) == 0 {
-		complain("profiles", "no profile: want %s or %s", Nacos1, Nacos2)
+		complain("profiles", "profiles is empty; list %s or %s", Nacos1, Nacos2)
 	}
 	for i, profile := range s.Profiles {
 		if profile != Nacos1 && profile != Nacos2 && s.Load.Store == "" {
-			complain(fmt.Sprintf("profiles[%d]", i), "profile %q: want %s or %s", profile, Nacos1, Nacos2)
+			complain(fmt.Sprintf("profiles[%d]", i), "unknown profile %q; choose %s or %s", profile, Nacos1, Nacos2)
 		}
 	}
 	if s.Cluster.Nodes < 1 {
-		complain("cluster.nodes", "%d nodes: want at least 1", s.Cluster.Nodes)
+		complain("cluster.nodes", "nodes must be at least 1, got %d", s.Cluster.Nodes)
 	}
 	if d := s.Cluster.Disk; d != "" && d != Ext4Disk && d != StrictDisk {
 		complain("cluster.disk", "disk must be %s or %s, got %q", Ext4Disk, StrictDisk, d)
 	}
 	if s.Cluster.Spares < 0 {
-		complain("cluster.spares", "%d spare nodes: want none or some", s.Cluster.Spares)
+		complain("cluster.spares", "spares must be 0 or more, got %d", s.Cluster.Spares)
 	}
 	if s.Lasts <= 0 {
-		complain("lasts", "lasts %v: want a length above zero", s.Lasts)
+		complain("lasts", "lasts must be above 0, got %v", s.Lasts)
 	}
 	for _, err := range each(s.Load.Validate()) {
 		field, _, _ := strings.Cut(err.Error(), " ") // most of a load's errors begin with it
 		complain("load."+strings.TrimSuffix(field, nanoseconds), "load: %w", err)
 	}
 	if len(s.Profiles) > 0 && s.Profiles[0] == Nacos1 && s.Load.Protocol == model.GRPC {
-		complain("load.protocol", "load: protocol %s, which nodes of the profile %s do not speak: want %s",
+		complain("load.protocol", "load: protocol %s is not supported by the profile %s; use %s",
 			model.GRPC, Nacos1, model.HTTP)
 	}
 	if s.Load.Stop > s.Lasts {
@@ -293,7 +295,7 @@ func (s Scenario) problems() []problem {
 	wrong = append(wrong, s.planProblems()...)
 	if s.Draw != nil {
 		if len(s.Plan) > 0 {
-			complain("draw", "has a plan and draws one: want one of them")
+			complain("draw", "plan and draw cannot both be set")
 		}
 		if err := s.Draw.validate(s.Lasts); err != nil {
 			complain("draw", "%w", err)
@@ -305,17 +307,17 @@ func (s Scenario) problems() []problem {
 		}
 	}
 	if len(s.Expect) == 0 {
-		complain("expect", "expects nothing: name at least one property and its outcome")
+		complain("expect", "expect is empty; name at least one property and its outcome")
 	}
 	for _, property := range slices.Sorted(maps.Keys(s.Expect)) {
 		field := "expect." + string(property)
 		if !slices.Contains(checker.Properties, property) {
-			complain(field, "expects something of the unknown property %q: %s", property,
+			complain(field, "unknown property %q in expect: %s", property,
 				spelling.Hint(property, checker.Properties))
 		}
 		if outcome := s.Expect[property]; outcome != checker.Holds && outcome != checker.Violated &&
 			outcome != checker.Undecided {
-			complain(field, "expects %q of %s: want %s, %s or %s", outcome, property, checker.Holds,
+			complain(field, "invalid outcome %q for %s; must be %s, %s or %s", outcome, property, checker.Holds,
 				checker.Violated, checker.Undecided)
 		}
 	}
@@ -343,13 +345,13 @@ func (s Scenario) planProblems() []problem {
 		}
 		switch {
 		case step.At < 0 || step.Within < 0:
-			complain(".at", "step %d: at %v within %v: want times from zero on", i+1, step.At, step.Within)
+			complain(".at", "step %d: at and within must be 0 or more, got %v and %v", i+1, step.At, step.Within)
 		case step.At+step.Within >= s.Lasts:
-			complain(".at", "step %d strikes as late as %v, but the run lasts only %v", i+1,
+			complain(".at", "step %d may come as late as %v, but the run lasts only %v", i+1,
 				step.At+step.Within, s.Lasts)
 		case i > 0 && step.At < s.Plan[i-1].At+s.Plan[i-1].Within:
 			complain(".at",
-				"step %d may strike at %v, before step %d, which may come as late as %v: want steps in order",
+				"step %d may come at %v, before step %d, which may come as late as %v; steps must be in order",
 				i+1, step.At, i, s.Plan[i-1].At+s.Plan[i-1].Within)
 		}
 		if err := step.Fault.validate(s.Cluster.Nodes, s.Cluster.Spares); err != nil {

@@ -14,26 +14,28 @@ import (
 func TestValidate(t *testing.T) {
 	require.NoError(t, small().Validate())
 	cases := map[string]func(*Scenario){
-		`name "Leader Isolated": want small letters`: func(s *Scenario) { s.Name = "Leader Isolated" },
-		"no claim":                                  func(s *Scenario) { s.Claim = "" },
-		"no profile: want nacos1 or nacos2":         func(s *Scenario) { s.Profiles = nil },
-		`profile "nacos4": want nacos1 or nacos2`:   func(s *Scenario) { s.Profiles = []Profile{"nacos4"} },
-		"0 nodes: want at least 1":                  func(s *Scenario) { s.Cluster.Nodes = 0 },
-		"lasts 0s":                                  func(s *Scenario) { s.Lasts = 0 },
-		"want at least one client":                  func(s *Scenario) { s.Load.EphemeralClients = 0 },
-		"load: read_share is 2: want 0 to 1":        func(s *Scenario) { s.Load.ReadShare = 2 },
+		`name "Leader Isolated" must be lowercase`:  func(s *Scenario) { s.Name = "Leader Isolated" },
+		"claim is missing":                          func(s *Scenario) { s.Claim = "" },
+		"profiles is empty; list nacos1 or nacos2":  func(s *Scenario) { s.Profiles = nil },
+		`profile "nacos4"; choose nacos1 or nacos2`: func(s *Scenario) { s.Profiles = []Profile{"nacos4"} },
+		"nodes must be at least 1, got 0":           func(s *Scenario) { s.Cluster.Nodes = 0 },
+		"lasts must be above 0, got 0s":             func(s *Scenario) { s.Lasts = 0 },
+		"a load needs at least one client":          func(s *Scenario) { s.Load.EphemeralClients = 0 },
+		"load: read_share is 2; it must be 0 to 1":  func(s *Scenario) { s.Load.ReadShare = 2 },
 		"stops at 1m0s, but the run lasts only 10s": func(s *Scenario) { s.Load.Stop = time.Minute },
-		"load: silence of client 9: want one of the ephemeral clients, 1 to 1": func(s *Scenario) {
+		"load: silence of client 9: must be one of the ephemeral clients, 1 to 1": func(s *Scenario) {
 			s.Load.Silences = []model.Silence{{Client: 9}}
 		},
-		"expects nothing":             func(s *Scenario) { s.Expect = nil },
-		`unknown property "speed"`:    func(s *Scenario) { s.Expect = Expect{"speed": checker.Holds} },
-		`expects "fine" of converged`: func(s *Scenario) { s.Expect = Expect{checker.Converged: "fine"} },
-		"step 1 strikes as late as 12s, but the run lasts only 10s": func(s *Scenario) {
+		"expect is empty":                      func(s *Scenario) { s.Expect = nil },
+		`unknown property "speed"`:             func(s *Scenario) { s.Expect = Expect{"speed": checker.Holds} },
+		`invalid outcome "fine" for converged`: func(s *Scenario) { s.Expect = Expect{checker.Converged: "fine"} },
+		"step 1 may come as late as 12s, but the run lasts only 10s": func(s *Scenario) {
 			s.Plan = Plan{Around(8*time.Second, 4*time.Second, Heal())}
 		},
-		"step 1: at -1s": func(s *Scenario) { s.Plan = Plan{At(-time.Second, Heal())} },
-		"step 2 may strike at 3s, before step 1, which may come as late as 4s": func(s *Scenario) {
+		"step 1: at and within must be 0 or more, got -1s": func(s *Scenario) {
+			s.Plan = Plan{At(-time.Second, Heal())}
+		},
+		"step 2 may come at 3s, before step 1, which may come as late as 4s": func(s *Scenario) {
 			s.Plan = Plan{Around(2*time.Second, 2*time.Second, Isolate(Leader)), At(3*time.Second, Heal())}
 		},
 	}
@@ -48,35 +50,35 @@ func TestValidate(t *testing.T) {
 
 func TestValidateFaults(t *testing.T) {
 	cases := map[string]Fault{
-		"isolate strikes nobody":                         Isolate(),
-		"partition has 1 sides":                          Partition(Side(Leader)),
-		"partition: side 2 is empty":                     Partition(Side(Leader), Side()),
-		"cut has 0 sides":                                {Kind: run.KindCut},
-		"heal names [leader]":                            {Kind: run.KindHeal, On: []Role{Leader}},
-		`unknown kind of fault "flood"`:                  {Kind: "flood", On: []Role{Leader}},
-		`role "node:4": want a node from 1 to 3`:         Crash(Node(4)),
-		`role "king": want one of leader`:                Crash("king"),
-		"only what undoes a fault can name its victims":  Crash(Victims),
-		"clock-offset: by nothing":                       ClockOffset(Leader, 0),
-		"clock-jump: by nothing":                         ClockJump(Leader, 0),
-		"clock-drift: of 0 ppm":                          ClockDrift(Leader, 0),
-		"clock-drift: of -1e+06 ppm":                     ClockDrift(Leader, -1e6),
-		"lossy-link: a share of 1.5":                     LossyLink(Everywhere, 1.5),
-		"narrow-link: 0 bytes a second":                  NarrowLink(Everywhere, 0),
-		"long-tail has 1 sides: want 2, or none":         LongTail([][]Role{{Leader}}, 0.1, time.Second),
-		"majority-ring of 3 nodes: want 4 at least":      MajorityRing(),
-		"bridge: over [leader follower]: want one role":  {Kind: run.KindBridge, On: []Role{Leader, Follower}},
-		"pause has a period: only cuts come and go":      Flapping(Pause(Leader), time.Second),
-		"cut with a period of -1s":                       Flapping(Cut(Leader, Follower), -time.Second),
-		"kill rejects: only cuts do":                     Rejecting(Kill(Leader)),
-		"clock-strobe: a period of 0s":                   ClockStrobe(Leader, time.Second, 0),
-		"slow-cpu: a share of 0":                         SlowCPU(Leader, 0),
-		"disk-errors: a share of -1":                     DiskErrors(Leader, -1),
-		"full-disk: -1 bytes of room":                    FullDisk(Leader, -1),
-		"bit-rot: of 0 bits":                             BitRot(Leader, 0),
-		"slow-disk: a delay of 0s":                       SlowDisk(Leader, 0),
-		`failpoint: of "neverExpire": want a name`:       Failpoint("neverExpire", Leader),
-		"slow-link: a delay of -1s: want one above zero": SlowLink(Leader, Others, -time.Second),
+		"isolate has no target":                                Isolate(),
+		"partition must have at least 2 sides, got 1":          Partition(Side(Leader)),
+		"partition: side 2 is empty":                           Partition(Side(Leader), Side()),
+		"cut must have 2 sides, source and destination, got 0": {Kind: run.KindCut},
+		"heal has the targets [leader]":                        {Kind: run.KindHeal, On: []Role{Leader}},
+		`unknown kind of fault "flood"`:                        {Kind: "flood", On: []Role{Leader}},
+		`role "node:4": the node must be 1 to 3`:               Crash(Node(4)),
+		`role "king": choose one of leader`:                    Crash("king"),
+		"valid only in a step that undoes a fault":             Crash(Victims),
+		"clock-offset: offset must not be 0":                   ClockOffset(Leader, 0),
+		"clock-jump: offset must not be 0":                     ClockJump(Leader, 0),
+		"drift_ppm must be above -1000000 and not 0, got 0":    ClockDrift(Leader, 0),
+		"must be above -1000000 and not 0, got -1e+06":         ClockDrift(Leader, -1e6),
+		"share must be above 0 and at most 1, got 1.5":         LossyLink(Everywhere, 1.5),
+		"rate_bytes_per_second must be above 0, got 0":         NarrowLink(Everywhere, 0),
+		"must have 2 sides, or none for all links, got 1":      LongTail([][]Role{{Leader}}, 0.1, time.Second),
+		"cannot run on 3 nodes; it needs at least 4":           MajorityRing(),
+		"[leader follower], but must have exactly one":         {Kind: run.KindBridge, On: []Role{Leader, Follower}},
+		"pause cannot have a period; only cuts":                Flapping(Pause(Leader), time.Second),
+		"positive, even number of nanoseconds, got -1s":        Flapping(Cut(Leader, Follower), -time.Second),
+		`kill cannot have "rejects"; only cuts can`:            Rejecting(Kill(Leader)),
+		"clock-strobe: period must be above 0, got 0s":         ClockStrobe(Leader, time.Second, 0),
+		"share must be above 0 and at most 1, got 0":           SlowCPU(Leader, 0),
+		"share must be above 0 and at most 1, got -1":          DiskErrors(Leader, -1),
+		"full-disk: room_bytes must be 0 or more, got -1":      FullDisk(Leader, -1),
+		"bit-rot: bits must be at least 1, got 0":              BitRot(Leader, 0),
+		"slow-disk: delay must be above 0, got 0s":             SlowDisk(Leader, 0),
+		`invalid failpoint "neverExpire"; use a name`:          Failpoint("neverExpire", Leader),
+		"slow-link: delay must be above 0, got -1s":            SlowLink(Leader, Others, -time.Second),
 	}
 	for want, fault := range cases {
 		t.Run(want, func(t *testing.T) {
@@ -97,9 +99,9 @@ func TestScenariosAreData(t *testing.T) {
 	require.Equal(t, s, again)
 
 	_, err = Parse(nil)
-	require.ErrorContains(t, err, "the run holds no scenario")
+	require.ErrorContains(t, err, "the run has no scenario")
 	_, err = Parse([]byte(`{"name":"small"}`))
-	require.ErrorContains(t, err, "no claim")
+	require.ErrorContains(t, err, "claim is missing")
 }
 
 func TestStreamsDoNotTouchEachOther(t *testing.T) {

@@ -15,8 +15,8 @@ import (
 	"muster/model/run"
 )
 
-// ErrUnsupported is wrapped by a stage's error for a fault that it cannot inject. The play records the strike as
-// skipped and continues.
+// ErrUnsupported is wrapped by a stage's error for a fault that it cannot inject. The play records the fault as skipped
+// and continues.
 var ErrUnsupported = errors.New(run.Unsupported)
 
 // Stage is where a scenario runs. A play calls Boot, then Advance, Strike, Toggle, Evidence and Clocks as needed, then
@@ -39,7 +39,7 @@ type Stage interface {
 	Strike(ctx context.Context, strike Strike) (at time.Duration, err error)
 	// Toggle switches an intermittent cut (Measures.Period) on or off.
 	Toggle(ctx context.Context, number int, there bool) error
-	// Evidence reports a strike's effect so far. The play asks once per strike: just before it is undone, or at the end
+	// Evidence reports a fault's effect so far. The play asks once per fault: just before it is undone, or at the end
 	// of the run.
 	Evidence(number int) Evidence
 	// Clocks returns the current error of each machine's wall clock, or nil if that is unknown.
@@ -138,9 +138,9 @@ func (d Deployment) WorkloadArguments(clients run.Machine, nodes []string) ([]st
 // workloadName is the name of the clients' machine, or its prefix if there are several.
 const workloadName = "clients"
 
-// Strike is a fault with its roles resolved to machines: what a stage does.
+// Strike is one injection of a fault: the fault with its roles resolved to machines.
 type Strike struct {
-	// Number counts the strikes of a run from 1. It identifies them in Evidence and Toggle.
+	// Number counts the faults of a run from 1. It identifies them in Evidence and Toggle.
 	Number int
 	Kind   run.Kind
 	// Machines are the targets, including those of all sides.
@@ -148,11 +148,11 @@ type Strike struct {
 	// Sides are the groups that are separated. Machines on no side reach everyone. An isolation has a side for each
 	// target, and a last one for all other nodes.
 	Sides [][]string
-	// Ways are the directed links that a network strike affects.
+	// Ways are the directed links that a network fault affects.
 	Ways []Way
 	// Everywhere is true if Ways holds all links.
 	Everywhere bool
-	// Undone are the numbers of the strikes that this one undoes.
+	// Undone holds the numbers of the faults that this one undoes.
 	Undone []int
 	Measures
 }
@@ -170,10 +170,10 @@ func (s Strike) Change() (comes, goes []string) {
 	return nil, nil
 }
 
-// Way is one direction between two machines.
+// Way is a directed link between two machines.
 type Way struct{ From, To string }
 
-// Evidence records whether a strike had an effect.
+// Evidence records whether a fault had an effect. Bit is true if it did.
 type Evidence struct {
 	Bit bool
 	// Text describes the effect: "312 packets dropped".
@@ -193,7 +193,7 @@ type Ending struct {
 	// TraceHash and TraceRecords identify the trace of a simulated run.
 	TraceHash    string
 	TraceRecords uint64
-	// CPU is the processor time that the run cost; 0 if the stage cannot tell.
+	// CPU is the processor time that the run used, or 0 if the stage cannot measure it.
 	CPU time.Duration
 	// Shared is the part of CPU that several runs share.
 	Shared time.Duration

@@ -11,7 +11,7 @@ import (
 	"muster/model/run"
 )
 
-// Job is a run to be made.
+// Job describes one run to execute.
 type Job struct {
 	Scenario Scenario
 	Seed     uint64
@@ -20,7 +20,7 @@ type Job struct {
 
 func (j Job) String() string { return fmt.Sprintf("%s seed %d", j.Scenario.Name, j.Seed) }
 
-func (j Job) firstStrike() time.Duration { return FirstStrike(j.Scenario, j.Seed) }
+func (j Job) firstFault() time.Duration { return FirstStrike(j.Scenario, j.Seed) }
 
 // Family holds the indexes of jobs whose runs are identical until their first fault, sorted by the time of that fault.
 type Family []int
@@ -41,7 +41,7 @@ func Families(jobs []Job, largest int) []Family {
 	}
 	for _, f := range found {
 		slices.SortStableFunc(f, func(a, b int) int {
-			return cmp.Compare(jobs[a].firstStrike(), jobs[b].firstStrike())
+			return cmp.Compare(jobs[a].firstFault(), jobs[b].firstFault())
 		})
 	}
 	return found
@@ -78,7 +78,7 @@ func Together(ctx context.Context, newStage func() Stage, jobs []Job, family Fam
 
 // branch forks a job's run from the trunk. It returns nil if it cannot.
 func branch(ctx context.Context, trunk *Play, j Job) *Play {
-	if trunk == nil || trunk.To(ctx, min(j.firstStrike(), j.Scenario.Lasts)) != nil {
+	if trunk == nil || trunk.To(ctx, min(j.firstFault(), j.Scenario.Lasts)) != nil {
 		return nil
 	}
 	branch, err := trunk.Fork(j.Scenario, j.Seed, j.Folder)

@@ -24,7 +24,7 @@ func (s Scenario) Over(protocol model.Protocol) Scenario {
 	}
 	s.Load.Protocol = protocol
 	if protocol == model.GRPC {
-		s.Expect = s.Expect.Without(checker.Kept) // nobody beats
+		s.Expect = s.Expect.Without(checker.Kept) // gRPC clients send no heartbeats
 		// gRPC clients receive no datagrams.
 		s.Plan = slices.DeleteFunc(slices.Clone(s.Plan), func(step Step) bool {
 			return step.Fault.Kind == run.KindDuplicatingLink || step.Fault.Kind == run.KindReorderingLink
@@ -50,10 +50,10 @@ func (s Scenario) crashesAll(step Step) bool {
 // As returns the scenario for one of its Profiles. It fails for any other profile, and for Nacos1 with gRPC clients.
 func (s Scenario) As(profile Profile) (Scenario, error) {
 	if !slices.Contains(s.Profiles, profile) {
-		return s, fmt.Errorf("%s: profile %q: want one of %v", s.Name, profile, s.Profiles)
+		return s, fmt.Errorf("%s does not support the profile %q; choose one of %v", s.Name, profile, s.Profiles)
 	}
 	if profile == Nacos1 && s.Load.Protocol == model.GRPC {
-		return s, fmt.Errorf("%s: profile %s: its clients speak %s, which came with %s",
+		return s, fmt.Errorf("%s cannot use the profile %s: its clients use %s, which needs %s",
 			s.Name, profile, model.GRPC, Nacos2)
 	}
 	s.Profiles = []Profile{profile}

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// roleWord returns a role's label in a strike's text, or "" if it adds nothing.
+// roleWord returns a role's label in a fault's description, or "" if it adds nothing.
 func roleWord(role Role) string {
 	if address, ok := strings.CutPrefix(string(role), responsiblePrefix); ok {
 		return "responsible for " + address
@@ -21,7 +21,7 @@ func roleWord(role Role) string {
 	return ""
 }
 
-// describe fills in the template of a strike's kind: "isolate n2 (leader)". words maps machines to role labels.
+// describe fills in the template of a fault's kind: "isolate n2 (leader)". words maps machines to role labels.
 func describe(strike Strike, words map[string]string) string {
 	list := func(machines []string) string {
 		var texts []string

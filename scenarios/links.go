@@ -8,19 +8,19 @@ import (
 	"muster/model/run"
 )
 
-// StrikeOn returns a strike on named machines, for worlds without roles. The kind must take no measures. all lists
-// every machine, number counts strikes from 1, and seed decides random choices.
+// StrikeOn returns a fault to inject on named machines, for worlds without roles. The kind must take no parameters. all
+// lists every machine, number counts faults from 1, and seed decides random choices.
 func StrikeOn(kind run.Kind, sides [][]string, all []string, number int, seed uint64) (Strike, error) {
 	c := newCast(all, seeding{seed, string(kind)})
 	strike := Strike{Number: number, Kind: kind, Machines: slices.Concat(sides...)}
 	if names := kind.Fault().Names; names != "" && names != run.NamesOne {
 		strike.Sides = sides
 	}
-	return strike, errors.Join(c.overlap(strike), c.lay(&strike))
+	return strike, errors.Join(c.overlap(strike), c.resolveLinks(&strike))
 }
 
-// lay fills in the sides and directed links that a network strike affects.
-func (c *cast) lay(strike *Strike) error {
+// resolveLinks fills in the sides and directed links that a network fault affects.
+func (c *cast) resolveLinks(strike *Strike) error {
 	switch strike.Kind {
 	case run.KindIsolate:
 		for _, machine := range strike.Machines {
@@ -29,18 +29,18 @@ func (c *cast) lay(strike *Strike) error {
 		if rest := without(c.members(), strike.Machines); len(rest) > 0 {
 			strike.Sides = append(strike.Sides, rest)
 		}
-		strike.Ways = waysBetween(strike.Sides...)
+		strike.Ways = linksBetween(strike.Sides...)
 	case run.KindBridge:
 		rest := c.shuffled(strike.Number, without(c.members(), strike.Machines))
 		if len(rest) < 2 {
-			return fmt.Errorf("a bridge over %s needs two nodes at least beside it", strike.Machines[0])
+			return fmt.Errorf("a bridge at %s needs at least two other nodes", strike.Machines[0])
 		}
 		strike.Sides = [][]string{rest[:len(rest)/2], rest[len(rest)/2:]}
 		strike.Machines = append(strike.Machines, rest...)
-		strike.Ways = waysBetween(strike.Sides...)
+		strike.Ways = linksBetween(strike.Sides...)
 	case run.KindMajorityRing:
 		strike.Machines = c.shuffled(strike.Number, c.members())
-		strike.Ways = waysAcross(strike.Machines)
+		strike.Ways = linksAcross(strike.Machines)
 	case run.KindCut:
 		for _, from := range strike.Sides[0] {
 			for _, to := range strike.Sides[1] {
@@ -57,18 +57,18 @@ func (c *cast) lay(strike *Strike) error {
 			}
 		}
 		if len(c.beside) == 0 {
-			return errors.New("the clients of this stage live beside no node")
+			return errors.New("the clients on this stage are not assigned to zones")
 		}
 		strike.Machines, strike.Sides = zone, [][]string{zone, rest}
-		strike.Ways = waysBetween(strike.Sides...)
+		strike.Ways = linksBetween(strike.Sides...)
 	default:
-		return c.layBetween(strike)
+		return c.resolveLinksBetween(strike)
 	}
 	return nil
 }
 
-// layBetween selects the links between a strike's sides, or all links if it has none.
-func (c *cast) layBetween(strike *Strike) error {
+// resolveLinksBetween selects the links between a fault's sides, or all links if it has none.
+func (c *cast) resolveLinksBetween(strike *Strike) error {
 	switch names := strike.Kind.Fault().Names; {
 	case strike.Kind.Family() != run.NetworkFamily, names == "", names == run.NamesNobody:
 		return nil // it targets machines, or is a heal
@@ -79,12 +79,12 @@ func (c *cast) layBetween(strike *Strike) error {
 			strike.Sides = append(strike.Sides, []string{machine})
 		}
 	}
-	strike.Ways = waysBetween(strike.Sides...)
+	strike.Ways = linksBetween(strike.Sides...)
 	return nil
 }
 
-// waysBetween returns all ways from a machine of one side to a machine of another.
-func waysBetween(sides ...[]string) []Way {
+// linksBetween returns all directed links between machines on different sides.
+func linksBetween(sides ...[]string) []Way {
 	var ways []Way
 	for i, side := range sides {
 		for _, other := range sides[i+1:] {
@@ -98,16 +98,16 @@ func waysBetween(sides ...[]string) []Way {
 	return ways
 }
 
-// waysAcross returns the links to cut in a ring. Each machine keeps enough neighbours on both sides to form a majority
+// linksAcross returns the links to cut in a ring. Each machine keeps enough neighbours on both sides to form a majority
 // with them.
-func waysAcross(ring []string) []Way {
+func linksAcross(ring []string) []Way {
 	n := len(ring)
 	majority := n/2 + 1
-	hand := majority / 2 // of majority-1 others, half, rounded up
+	perSide := majority / 2 // neighbours on each side: half of the other majority-1, rounded up
 	var ways []Way
 	for i := range ring {
 		for j := i + 1; j < n; j++ {
-			if distance := min(j-i, n-(j-i)); distance > hand {
+			if distance := min(j-i, n-(j-i)); distance > perSide {
 				ways = append(ways, Way{ring[i], ring[j]}, Way{ring[j], ring[i]})
 			}
 		}
@@ -115,7 +115,7 @@ func waysAcross(ring []string) []Way {
 	return ways
 }
 
-// shuffled returns machines in an order drawn for one strike.
+// shuffled returns machines in an order drawn for one fault.
 func (c *cast) shuffled(number int, machines []string) []string {
 	order := slices.Clone(machines)
 	random := c.seeding.stream(fmt.Sprintf("strike %d: order", number))
