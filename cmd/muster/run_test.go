@@ -248,7 +248,7 @@ func TestWrongRuns(t *testing.T) {
 		"heal is for the whole network: want no machines":                     {"run", ".", "--at", "1s=heal:1"},
 		"--with: want 'PACKAGE ARGUMENT...'":                                  {"run", ".", "--with", ""},
 		"--trace: trace level \"some\": must be none, faults, normal or full": {"simulate", "calm", "--trace", "some"},
-		"no trace: want the folder of a simulated run":                        {"trace", folder},
+		"has no trace; it must be the folder of a simulated run":              {"trace", folder},
 		"--to 1s: want a time after --from 2s": {
 			"trace", folder, "--from", "2s", "--to", "1s",
 		},

@@ -25,7 +25,7 @@ type Space struct {
 	Profile  scenarios.Profile
 	// Ignored properties are not judged.
 	Ignored []checker.Property
-	// lacks are the optional flags that the node does not know. Open finds them out.
+	// lacks lists the optional flags that the node does not know. Open detects them.
 	lacks []string
 }
 
@@ -38,22 +38,22 @@ const (
 
 func (s Space) has(flag string) bool { return !slices.Contains(s.lacks, flag) }
 
-// Case is a run that a search makes.
+// Case describes one run of a search.
 type Case struct {
 	Scenario scenarios.Scenario `json:"scenario"`
 	Seed     uint64             `json:"seed"`
 	// Until is when all faults are undone.
 	Until time.Duration `json:"until_ns"`
-	// Aim says in words which fault was aimed at which moment; empty if none was.
+	// Aim describes which fault was aimed at which moment. It is empty if none was.
 	Aim string `json:"aim,omitempty"`
 }
 
 const (
 	// warmUp is when clients begin. Nodes have elected a leader by then.
 	warmUp = 4 * time.Second
-	// faultsFrom is when the first fault may strike.
+	// faultsFrom is the earliest time of a fault.
 	faultsFrom = warmUp + time.Second
-	// judgedFor is how long a run goes on after the time that nodes have to recover.
+	// judgedFor is how long a run continues after the nodes' time to recover.
 	judgedFor = 8 * time.Second
 )
 
@@ -81,7 +81,7 @@ func (s Space) draw(random *rand.Rand) Case {
 	if c.shares() && slices.Contains(s.Ignored, checker.Services) {
 		return s.draw(random) // the node need not offer what these clients use
 	}
-	if random.IntN(4) == 0 || c.shares() && random.IntN(2) == 0 { // it costs up to five more minutes of the nodes
+	if random.IntN(4) == 0 || c.shares() && random.IntN(2) == 0 { // this costs up to five more simulated minutes
 		c.expect(checker.Released)
 	}
 	if c.writes() {
@@ -101,7 +101,7 @@ func (s Space) draw(random *rand.Rand) Case {
 		if c.Scenario, err = foreign.Fit(c.Scenario, s.Registry); err != nil {
 			return s.draw(random) // it has clients that only Nacos can serve
 		}
-		// Fit saw no faults, so it kept what the registry owes only without them.
+		// Fit saw no faults, so it kept properties that the registry guarantees only without faults.
 		maps.DeleteFunc(c.Scenario.Expect, func(p checker.Property, _ checker.Outcome) bool {
 			return !foreign.Promises(s.Registry, p)
 		})
@@ -118,7 +118,7 @@ func (s Space) draw(random *rand.Rand) Case {
 	return c
 }
 
-// drawGeneration draws the protocol and the profile. Nodes like Nacos 1 speak no gRPC.
+// drawGeneration draws the protocol and the profile. The profile nacos1 does not support gRPC.
 func (s Space) drawGeneration(c *Case, random *rand.Rand) {
 	switch {
 	case s.Protocol == model.GRPC,
@@ -131,7 +131,7 @@ func (s Space) drawGeneration(c *Case, random *rand.Rand) {
 	}
 }
 
-// clients adds a kind of client to a case, with the times that suit it and the properties that it shows.
+// clients adds a kind of client to a case, with suitable times and the properties that such clients test.
 type clients func(*Case, *rand.Rand)
 
 // Properties are those that a search judges.
@@ -141,20 +141,20 @@ var Properties = []checker.Property{
 	checker.Pushed, checker.Available, checker.OneLeader, checker.Released,
 }
 
-// writers adds clients of persistent instances. Raft reacts within a second, so they do much for a short time.
+// writers adds clients of persistent instances. Raft reacts within a second, so the load is heavy and short.
 func writers(c *Case, random *rand.Rand) {
 	load := &c.Scenario.Load
 	load.PersistentServices = 1 + random.IntN(2)
 	load.PersistentClients = load.PersistentServices * oneOf(random, 4, 5)
 	load.OperationsPerSecond, load.ReadShare = oneOf(random, 10.0, 25, 60), oneOf(random, 0.3, 0.5, 0.7)
-	load.Timeout = oneOf(random, time.Second/4, time.Second, 3*time.Second) // who waits long does little in a fault
+	load.Timeout = oneOf(random, time.Second/4, time.Second, 3*time.Second) // long waits idle the clients
 	c.Until = faultsFrom + seconds(random, 6, 16)
 	load.Stop, c.Scenario.Lasts = c.Until+3*time.Second, c.settled()+judgedFor
 	c.expect(checker.Linearizable, checker.Durable)
 }
 
-// providers adds clients of ephemeral instances. These expire after half a minute, so they do little for a long time.
-// Their subscribers come with gRPC only: over HTTP they back off for up to a minute, which is no fault of the registry.
+// providers adds clients of ephemeral instances. These expire after half a minute, so the load is light and long.
+// Subscribers are added only with gRPC: over HTTP they back off for up to a minute, which is not the registry's fault.
 func providers(c *Case, random *rand.Rand) {
 	load := &c.Scenario.Load
 	load.EphemeralServices = 1 + random.IntN(3)
@@ -173,8 +173,8 @@ func providers(c *Case, random *rand.Rand) {
 	c.expect(checker.Converged, checker.NoLoss, checker.Kept, checker.Spread, checker.NoGhost, checker.Expiry)
 }
 
-// variety adds the clients that use the rest of the registry. They go on after the recovery, when most properties
-// apply. One case in six has a quiet phase that outlasts every lease and timer of a node.
+// variety adds the clients that use the registry's other features. They continue after the recovery, when most
+// properties apply. One case in six has a quiet phase that outlasts every lease and timer of a node.
 func variety(c *Case, random *rand.Rand) {
 	load := &c.Scenario.Load
 	load.Variety = model.Variety{
@@ -193,7 +193,7 @@ func variety(c *Case, random *rand.Rand) {
 		checker.Services, checker.Pushed)
 }
 
-// servers adds servers that the registry has to probe. One is gone for a while, and one for good.
+// servers adds servers that the registry has to probe. One goes down for a while, and one permanently.
 func servers(c *Case, random *rand.Rand) {
 	load := &c.Scenario.Load
 	load.Servers, load.ServersAlsoIn = 3, oneOf(random, "", "staging")

@@ -7,7 +7,7 @@ import (
 	"muster/checker"
 )
 
-// Entry is a case and what came of its run.
+// Entry is a case and the result of its run.
 type Entry struct {
 	Case
 	Features []Feature `json:"features,omitempty"`
@@ -17,43 +17,44 @@ type Entry struct {
 	Undecided []checker.Property `json:"undecided,omitempty"`
 	// Excused counts the cases that each tolerance excused.
 	Excused map[checker.Tolerance]int `json:"excused,omitempty"`
-	// Failure is what went wrong; nil if nothing did.
+	// Failure is the run's failure, or nil.
 	Failure *Failure `json:"failure,omitempty"`
-	// Unplayable says why the plan could not be carried out, such as a fault for a node that had just ended.
+	// Unplayable says why the plan could not be carried out, such as a fault on a node that had just exited.
 	Unplayable string `json:"unplayable,omitempty"`
 	// Idle is set if none of the run's faults had an effect, and says why. Such a run does not count as passed.
 	Idle string `json:"idle,omitempty"`
-	// Taken says that another search made the run.
+	// Taken is true if the entry was imported from another search.
 	Taken bool `json:"taken,omitempty"`
 }
 
-// Failure is a violated property, or a program that ended by itself.
+// Failure is a violated property, or a program that exited unexpectedly.
 type Failure struct {
-	// Property is empty if a program ended.
+	// Property is empty if a program exited.
 	Property checker.Property `json:"property,omitempty"`
-	// Wording is the same for failures of one kind.
+	// Wording is the failure's signature. It is the same for all failures of one kind.
 	Wording string `json:"wording,omitempty"`
 	Reason  string `json:"reason"`
-	// TraceHash names the run.
+	// TraceHash identifies the run.
 	TraceHash string `json:"trace_hash"`
 }
 
 // Finding is the first run with a kind of failure.
 type Finding struct {
 	Entry
-	// Run is its number in the search, from 1. Count is how many runs failed so.
+	// Run is its number in the search, from 1. Count is the number of runs that failed in the same way.
 	Run, Count int
 }
 
-// Progress is how far a search has come, earlier sittings included.
+// Progress holds the statistics of a search, including its earlier sessions.
 type Progress struct {
-	// Runs have been made. So many were Aimed at a moment, were Unplayable, and reached something new (Novel).
+	// Runs counts all runs. Aimed counts those with a fault aimed at a moment, Unplayable those whose plan could not be
+	// carried out, and Novel those that reached a new feature.
 	Runs, Aimed, Unplayable, Novel int
 	// Idle is the number of runs in which no fault had an effect. Held does not count them.
 	Idle int
-	// Taken is how many of the runs other searches made.
+	// Taken is the number of runs imported from other searches.
 	Taken int
-	// Quiet is how many runs have been made since the last that reached something new.
+	// Quiet is the number of runs since the last one that reached a new feature.
 	Quiet int
 	// Reached and Held count the runs that reached each feature, and in which each property held.
 	Reached  map[Feature]int
@@ -63,18 +64,18 @@ type Progress struct {
 	Excused map[checker.Tolerance]int
 }
 
-// corpus is all that a search remembers. It follows from the entries, in their order.
+// corpus is the whole state of a search. It is determined by the entries and their order.
 type corpus struct {
 	Progress
 	header
 	rounds int
-	// kept reached something new, and can be varied. Their Features are the new ones.
+	// kept holds the entries that reached a new feature and can be varied. Their Features list only the new ones.
 	kept []Entry
-	// unshared are the entries of its own that brought something new, until they are handed to other searches.
+	// unshared holds this search's novel entries until they are sent to other searches.
 	unshared []Entry
 	// tried counts the runs with each trait.
 	tried map[string]int
-	// gained and spent sum up the new features and the cost of the runs of each traffic.
+	// gained and spent sum the new features and the cost of the runs, by kind of traffic.
 	gained, spent map[string]float64
 }
 
@@ -87,7 +88,7 @@ func newCorpus(h header) *corpus {
 	}
 }
 
-// add takes in the entries of a round, or one that was taken from another search.
+// add adds the entries of a round, or one entry imported from another search.
 func (c *corpus) add(entries []Entry) {
 	if len(entries) == 1 && entries[0].Taken {
 		c.Taken++
@@ -143,7 +144,7 @@ func (c *corpus) count(e Entry) {
 	}
 }
 
-// findingLike returns the place of the finding of a failure's kind; -1 if there is none.
+// findingLike returns the index of the finding with the same kind of failure, or -1.
 func (c *corpus) findingLike(failure *Failure) int {
 	return slices.IndexFunc(c.Findings, func(f Finding) bool {
 		return f.Failure.Property == failure.Property && f.Failure.Wording == failure.Wording
@@ -158,13 +159,13 @@ func (c *corpus) fail(e Entry) {
 	}
 }
 
-// yield returns the new features that runs of some traffic have brought for their cost. It is high before the first.
+// yield returns the new features per unit of cost for a kind of traffic. It is high before the first such run.
 func (c *corpus) yield(traffic string) float64 {
 	return (c.gained[traffic] + 1) / (c.spent[traffic] + 1)
 }
 
-// parent draws an entry of some traffic to vary; an empty one if there is none. It prefers cheap ones whose features
-// few runs have reached since.
+// parent draws an entry with the given traffic to vary, or returns an empty one if there is none. It prefers cheap
+// entries with rarely reached features.
 func (c *corpus) parent(traffic string, random *rand.Rand) (drawn Entry) {
 	total := 0.0
 	for _, e := range c.kept {
@@ -182,7 +183,7 @@ func (c *corpus) parent(traffic string, random *rand.Rand) (drawn Entry) {
 	return drawn
 }
 
-// legacy returns the cases that are worth running on another build: first those that failed.
+// legacy returns the cases that are worth running on another build, failed ones first.
 func (c *corpus) legacy() []Case {
 	var cases []Case
 	for _, finding := range c.Findings {

@@ -83,8 +83,8 @@ func TestNoNodeIsBothStoppedAndRemoved(t *testing.T) {
 		{run.KindRemoveNode, run.KindIsolate, true},
 	} {
 		p := dry(Options{}).planner(small(nil, writers), rand.New(rand.NewPCG(1, 1)))
-		require.True(t, p.strike(6*time.Second, c.first, victim))
-		require.Equal(t, c.allowed, p.strike(7*time.Second, c.then, victim), "%s, then %s", c.first, c.then)
+		require.True(t, p.inject(6*time.Second, c.first, victim))
+		require.Equal(t, c.allowed, p.inject(7*time.Second, c.then, victim), "%s, then %s", c.first, c.then)
 	}
 }
 
@@ -169,7 +169,7 @@ func TestAimedFaultsMeetTheirMomentAndForksRepeatAlone(t *testing.T) {
 	require.Equal(t, alone, forked[0])
 }
 
-func TestAKilledSearchGoesOnAsIfUndisturbed(t *testing.T) {
+func TestAKilledSearchResumesExactly(t *testing.T) {
 	folder := t.TempDir()
 	path := filepath.Join(folder, JournalFile)
 	search := func(from int) []byte {
@@ -194,7 +194,7 @@ func TestAnotherBuildInheritsFailuresFirst(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, j.write([]Entry{novel, dull, failed}))
 	_, _, err = openJournal(folder, "first")
-	require.ErrorContains(t, err, "another search uses")
+	require.ErrorContains(t, err, "another search is using")
 	require.NoError(t, j.close())
 	for _, build := range []string{"second", "third"} {
 		j, s.corpus, err = openJournal(folder, build)
@@ -232,9 +232,9 @@ func TestSearchesShareWhatIsNew(t *testing.T) {
 func TestDamagedJournalsAreRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                         "line 1: the header is missing",
-		"{\"format\":9}\n":         "line 1: format 9: this build reads format 1",
+		"{\"format\":9}\n":         "line 1: unsupported format 9; this build reads format 1",
 		"{\"format\":1}\n[]\nno\n": "line 3: invalid character",
-		"{\"format\":1}\n[{}]\n":   "line 2: faults until 0s",
+		"{\"format\":1}\n[{}]\n":   "line 2: faults end at 0s",
 	} {
 		_, _, err := readJournal(bytes.NewBufferString(text))
 		require.ErrorContains(t, err, want)
@@ -258,8 +258,8 @@ func FuzzJournal(f *testing.F) {
 	})
 }
 
-// What searches found in the undamaged node and its clients stays mended.
-func TestMended(t *testing.T) {
+// What searches found in the node and its clients, without defects, stays fixed.
+func TestFixedBugsStayFixed(t *testing.T) {
 	const second = time.Second
 	at, all := scenarios.At, scenarios.Others
 	restart := at(14*second, scenarios.Restart(scenarios.Victims))

@@ -14,7 +14,7 @@ import (
 	"muster/model/run"
 )
 
-// Feature is something that a run reached, in words: its sort, a colon, and what it is. It names no node and no time.
+// Feature is a unit of coverage that a run reached, in the form "sort: description". It names no node and no time.
 type Feature string
 
 // The sorts of features.
@@ -25,27 +25,27 @@ const (
 	clientAnswer = "answer to a client"
 )
 
-// Sorts lists the sorts of features.
+// Sorts lists the categories of features.
 var Sorts = []string{logLine, eventOrder, faultInState, clientAnswer}
 
-// Sort returns which of Sorts it is.
+// Sort returns the feature's category, which is one of Sorts.
 func (f Feature) Sort() string {
 	sort, _, _ := strings.Cut(string(f), ": ")
 	return sort
 }
 
-// elected is the label of the event by which a node says that it leads.
+// elected is the label of the event that a node logs when it becomes the leader.
 const elected = run.EventRaftState + " leader"
 
 // Moment is a time at which a node logged something.
 type Moment struct {
 	At time.Duration `json:"at_ns"`
-	// Node is its number, from 1.
+	// Node is the node's number, from 1.
 	Node  int    `json:"node"`
 	Label string `json:"label"`
 }
 
-// justAfter is how long after a moment a fault still counts as having met it.
+// justAfter is how long after an event a fault still counts as coinciding with it.
 const justAfter = 100 * time.Millisecond
 
 // reached collects the features of a run.
@@ -55,7 +55,7 @@ func (r reached) add(sort, format string, arguments ...any) {
 	r[Feature(sort+": "+fmt.Sprintf(format, arguments...))] = true
 }
 
-// observe returns what a run reached, and the first moment of each label at which a fault could strike.
+// observe returns a run's features, and for each label the first moment at which a fault could be injected.
 func observe(in checker.Input, until time.Duration) ([]Feature, []Moment, error) {
 	features, first := reached{}, map[string]Moment{}
 	for i, node := range in.Run.Nodes() {
@@ -82,7 +82,7 @@ func observe(in checker.Input, until time.Duration) ([]Feature, []Moment, error)
 	return slices.Sorted(maps.Keys(features)), moments, nil
 }
 
-// leaving reports whether a node has been asked to end.
+// leaving reports whether a node has been asked to shut down.
 func leaving(plan run.Plan, node string, at time.Duration) bool {
 	return slices.ContainsFunc(plan.Strikes, func(s run.Strike) bool {
 		ends := s.Kind == run.KindRemoveNode || s.Kind == run.KindReplaceNode ||
@@ -91,7 +91,7 @@ func leaving(plan run.Plan, node string, at time.Duration) bool {
 	})
 }
 
-// atNode adds the order of a node's events, and the states in which faults met it.
+// atNode adds the order of a node's events, and the states that it was in when faults were injected.
 func (r reached) atNode(node string, events []Moment, plan run.Plan) {
 	for i := 1; i < len(events); i++ {
 		r.add(eventOrder, "%s, then %s", events[i-1].Label, events[i].Label)
@@ -141,7 +141,7 @@ func classesAt(plan run.Plan, at time.Duration) []string {
 	return names
 }
 
-// labelOf returns a log line without what varies between lines of one kind: its first words that hold no digit.
+// labelOf returns a label shared by log lines of one kind: the line's first words that contain no digit.
 func labelOf(line run.LogLine) string {
 	const mostWords = 8
 	text := line.Text

@@ -17,23 +17,23 @@ type round struct {
 	branches []branch
 }
 
-// branch is a case whose run is that of another until a time.
+// branch is a case whose run is identical to the trunk's until the time at.
 type branch struct {
 	Case
 	at time.Duration
 }
 
 const (
-	// candidates is how many cases are drawn for each that is run. Drawing one costs next to nothing.
+	// candidates is how many cases are drawn for each one that is run. Drawing is very cheap.
 	candidates = 192
-	// firstRounds draw new cases only. From then on one round in varyEvery varies the corpus.
+	// The first firstRounds rounds draw only new cases. After that, one round in varyEvery varies the corpus.
 	firstRounds = 24
 	varyEvery   = 6
-	// branchesOfRound share a trunk.
+	// branchesOfRound is the number of branches that share a trunk.
 	branchesOfRound = 3
 )
 
-// next plans the round of a number. It depends on nothing else but the options and the corpus.
+// next plans the round with the given number. The result depends only on the options and the corpus.
 func (s *Search) next(number int) round {
 	random := rand.New(rand.NewPCG(s.options.Seed, uint64(number)))
 	first := s.fresh(random)
@@ -54,8 +54,8 @@ func (s *Search) next(number int) round {
 	return round{trunk: s.improve(first, random)}
 }
 
-// improve returns the worthiest case that it finds with the traffic and the waits of one. Without that limit, cheap
-// clients would crowd out the others. It first draws whole cases, then new endings for the best one's plan.
+// improve returns the highest-scoring case that it finds with the same traffic and waits as best. Without that limit,
+// cheap clients would crowd out the others. It first draws whole cases, then new endings for the best one's plan.
 func (s *Search) improve(best Case, random *rand.Rand) Case {
 	most := s.corpus.worth(best)
 	consider := func(c Case) {
@@ -81,7 +81,7 @@ func (s *Search) fresh(random *rand.Rand) Case {
 	return s.planner(s.options.Space.draw(random), random).finish(faultsFrom)
 }
 
-// planner returns one that aims at leaders and followers, unless nodes have turned out not to log who leads.
+// planner returns a planner that targets leaders and followers, unless the nodes do not log who leads.
 func (s *Search) planner(c Case, random *rand.Rand) *planner {
 	roles := []scenarios.Role{scenarios.Any}
 	if s.corpus.Runs == 0 || s.corpus.Reached[logLine+": "+elected] > 0 {
@@ -90,7 +90,8 @@ func (s *Search) planner(c Case, random *rand.Rand) *planner {
 	return s.options.Space.planner(c, roles, random)
 }
 
-// vary returns variations of a case. Each strikes a node just after it logged something, and goes on with new faults.
+// vary returns variations of a case. Each injects a fault just after a node logged something, and continues with new
+// faults.
 func (s *Search) vary(parent Entry, random *rand.Rand) round {
 	r := round{trunk: parent.Case}
 	for range min(branchesOfRound, len(parent.Moments)) {
@@ -113,12 +114,12 @@ func (s *Search) vary(parent Entry, random *rand.Rand) round {
 	return r
 }
 
-// aim returns a variation with a fault at a moment; false if the fault that it drew cannot strike there.
+// aim returns a variation with a fault at a moment, or false if the drawn fault cannot be injected there.
 func (s *Search) aim(parent Case, m Moment, random *rand.Rand) (branch, bool) {
 	p := s.planner(parent.before(m.At), random)
 	at := m.At.Truncate(time.Millisecond) + oneOf[time.Duration](random, 1, 3, 30)*time.Millisecond
 	kind := p.swarm[0]
-	if !p.strike(at, kind, scenarios.Node(m.Node)) {
+	if !p.inject(at, kind, scenarios.Node(m.Node)) {
 		return branch{}, false
 	}
 	p.Aim = fmt.Sprintf("a %s just after a node logged %q", classOf(kind), m.Label)

@@ -23,19 +23,19 @@ const journalFormat = 1
 // header is the first line of a journal.
 type header struct {
 	Format int `json:"format"`
-	// Build names the programs that made the runs. With others, the same cases are other runs.
+	// Build identifies the programs that ran. With other programs, the same cases give different runs.
 	Build string `json:"build"`
 	// Inherited are the cases of an earlier build. The first rounds run them again.
 	Inherited []Case `json:"inherited,omitempty"`
 }
 
-// journal is the corpus on disk. One search at a time has it.
+// journal is the corpus on disk. Only one search at a time can open it.
 type journal struct {
 	file *os.File
 	lock *flock.Flock
 }
 
-// openJournal reads the journal in a folder, or begins one.
+// openJournal reads the journal in a folder, or creates one.
 func openJournal(folder, build string) (*journal, *corpus, error) {
 	if err := os.MkdirAll(folder, 0o777); err != nil {
 		return nil, nil, err
@@ -45,7 +45,7 @@ func openJournal(folder, build string) (*journal, *corpus, error) {
 	case err != nil:
 		return nil, nil, err
 	case !locked:
-		return nil, nil, fmt.Errorf("another search uses %s: wait for it, or choose another folder", folder)
+		return nil, nil, fmt.Errorf("another search is using %s; wait for it or choose another folder", folder)
 	}
 	path := filepath.Join(folder, JournalFile)
 	c, err := recoverJournal(path, build)
@@ -58,7 +58,8 @@ func openJournal(folder, build string) (*journal, *corpus, error) {
 	return j, c, nil
 }
 
-// recoverJournal leaves a journal of the build that ends with a whole line, and returns its corpus.
+// recoverJournal returns the corpus of the journal at path. It removes a partial last line, or starts a new journal if
+// there is none for this build.
 func recoverJournal(path, build string) (*corpus, error) {
 	h := header{Format: journalFormat, Build: build}
 	file, err := os.Open(path)
@@ -66,7 +67,7 @@ func recoverJournal(path, build string) (*corpus, error) {
 		defer file.Close()
 		c, whole, err := readJournal(file)
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w (remove the file to begin anew)", path, err)
+			return nil, fmt.Errorf("%s: %w (remove the file to start over)", path, err)
 		}
 		if c.Build == build {
 			return c, os.Truncate(path, whole)
@@ -82,8 +83,8 @@ func recoverJournal(path, build string) (*corpus, error) {
 	return newCorpus(h), renameio.WriteFile(path, append(line, '\n'), 0o666)
 }
 
-// readJournal returns the corpus, and how many bytes the whole lines have. A search that was killed may leave half a
-// line behind them.
+// readJournal returns the corpus and the length of the complete lines in bytes. A search that was killed may leave a
+// partial line after them.
 func readJournal(r io.Reader) (c *corpus, whole int64, err error) {
 	lines := bufio.NewReader(r)
 	for number := 1; ; number++ {
@@ -113,7 +114,7 @@ func decodeHeader(line []byte) (*corpus, error) {
 		return nil, err
 	}
 	if h.Format != journalFormat {
-		return nil, fmt.Errorf("format %d: this build reads format %d", h.Format, journalFormat)
+		return nil, fmt.Errorf("unsupported format %d; this build reads format %d", h.Format, journalFormat)
 	}
 	for _, c := range h.Inherited {
 		if err := c.validate(); err != nil {
@@ -135,7 +136,8 @@ func decodeEntries(line []byte) ([]Entry, error) {
 		for _, m := range e.Moments {
 			if m.At < 0 || m.At > e.Until-justAfter || m.Node < 1 ||
 				m.Node > e.Scenario.Cluster.Nodes+e.Scenario.Cluster.Spares {
-				return nil, fmt.Errorf("a moment of node %d at %v: want a node of the cluster, before %v",
+				return nil, fmt.Errorf("invalid moment of node %d at %v; the node must be in the cluster and the "+
+					"time before %v",
 					m.Node, m.At, e.Until)
 			}
 		}
@@ -148,11 +150,11 @@ func (c *Case) validate() error {
 	s := c.Scenario
 	switch {
 	case c.Until <= faultsFrom || c.Until >= min(s.Lasts, 10*time.Minute):
-		return fmt.Errorf("faults until %v: want a time after %v, within the run and 10m", c.Until, faultsFrom)
+		return fmt.Errorf("faults end at %v, but must end after %v, within the run and before 10m", c.Until, faultsFrom)
 	case s.Cluster.Nodes < 3 || s.Cluster.Nodes > 5:
-		return fmt.Errorf("%d nodes: want 3 to 5", s.Cluster.Nodes)
+		return fmt.Errorf("nodes must be 3 to 5, got %d", s.Cluster.Nodes)
 	case s.Load.ObserveInterval <= 0 || s.Load.Stop <= s.Load.WarmUp:
-		return errors.New("a load without observers or without a stop: want both")
+		return errors.New("the load must have observers and a stop time")
 	}
 	return s.Validate()
 }

@@ -10,7 +10,8 @@ import (
 	"muster/scenarios"
 )
 
-// class is a set of faults that do alike. Lying disks and bit rot are in none: Raft promises nothing with them.
+// class is a set of faults with similar effects. Lying disks and bit rot are in no class, because Raft guarantees
+// nothing under them.
 type class struct {
 	name  string
 	kinds []run.Kind
@@ -41,9 +42,9 @@ func classOf(kind run.Kind) string {
 }
 
 const (
-	// mostInForce is how many faults overlap at most, an aimed one aside.
+	// mostInForce is the maximum number of overlapping faults, not counting an aimed one.
 	mostInForce = 3
-	// endsWithin is how long a node that was asked to end is left before it is restarted.
+	// endsWithin is how long a terminated node gets to shut down before it is restarted.
 	endsWithin = 8 * time.Second
 )
 
@@ -51,17 +52,17 @@ const (
 type planner struct {
 	Case
 	random *rand.Rand
-	// swarm are the kinds that it draws from, and roles whom they strike.
+	// swarm lists the kinds of faults to draw from, and roles their possible targets.
 	swarm []run.Kind
 	roles []scenarios.Role
 }
 
-// planner returns one with a few kinds of faults only. With all kinds in every plan, faults would hide each other, and
-// none would strike often (swarm testing).
+// planner returns a planner that uses only a few kinds of faults (swarm testing). With all kinds in every plan, faults
+// would hide each other, and each would be rare.
 func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *planner {
 	p := &planner{Case: c, random: random, roles: roles}
 	from := classes
-	if c.writes() { // cuts and losses of power come up twice as often
+	if c.writes() { // cuts and power losses are drawn twice as often
 		from = append(slices.Clip(from), classes[:2]...)
 	}
 	for size := 1 + random.IntN(4); len(p.swarm) < size; {
@@ -74,7 +75,7 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 	return p
 }
 
-// finish strikes and undoes faults from a time on, undoes all at Until, and returns the case.
+// finish adds and undoes faults starting at from, undoes all of them at Until, and returns the case.
 func (p *planner) finish(from time.Duration) Case {
 	shortest, longest := oneOf(p.random, 50*time.Millisecond, 500*time.Millisecond), 4*time.Second
 	if p.provides() {
@@ -85,7 +86,7 @@ func (p *planner) finish(from time.Duration) Case {
 		if p.random.IntN(mostInForce) < len(open) {
 			p.undo(at, oneOf(p.random, open...).Fault.Kind)
 		} else {
-			p.strike(at, oneOf(p.random, p.swarm...), oneOf(p.random, p.roles...))
+			p.inject(at, oneOf(p.random, p.swarm...), oneOf(p.random, p.roles...))
 		}
 	}
 	for open := inForce(p.Scenario.Plan); len(open) > 0; open = inForce(p.Scenario.Plan) {
@@ -119,7 +120,8 @@ func (p *planner) add(at time.Duration, fault scenarios.Fault) {
 	p.Scenario.Plan = append(slices.Clip(p.Scenario.Plan), scenarios.At(at, fault))
 }
 
-// undo ends the faults of a kind, and all that have the same remedy. It does nothing while a node may still be ending.
+// undo ends the faults of a kind, and all that have the same remedy. It does nothing while a node may still be shutting
+// down.
 func (p *planner) undo(at time.Duration, kind run.Kind) {
 	if slices.ContainsFunc(p.Scenario.Plan, func(s scenarios.Step) bool {
 		return s.Fault.Kind == run.KindTerminate && at < min(s.At+endsWithin, p.Until)
@@ -130,22 +132,22 @@ func (p *planner) undo(at time.Duration, kind run.Kind) {
 	if remedy.Kind != run.KindHeal {
 		remedy.On = []scenarios.Role{scenarios.Victims}
 	}
-	fell := remedy.Kind == run.KindDiskRepair && p.diskFails()
+	mayExit := remedy.Kind == run.KindDiskRepair && p.diskFails()
 	p.add(at, remedy)
-	if fell {
+	if mayExit {
 		p.add(at, scenarios.Restart(scenarios.Victims))
 	}
 }
 
-// diskFails reports whether a disk is so broken that its node may have ended.
+// diskFails reports whether a disk fault is in force that may make its node exit.
 func (p *planner) diskFails() bool {
 	return slices.ContainsFunc(inForce(p.Scenario.Plan), func(s scenarios.Step) bool {
 		return s.Fault.Kind.Fault().Fells
 	})
 }
 
-// strike adds a fault, and reports whether the plan allowed it.
-func (p *planner) strike(at time.Duration, kind run.Kind, role scenarios.Role) bool {
+// inject adds a fault, and reports whether the plan allowed it.
+func (p *planner) inject(at time.Duration, kind run.Kind, role scenarios.Role) bool {
 	changes := func(k run.Kind) bool { return k.Family() == run.MembershipFamily }
 	changed := slices.ContainsFunc(p.Scenario.Plan.Kinds(), changes)
 	removes := func(k run.Kind) bool { return changes(k) && k != run.KindAddNode }
@@ -159,20 +161,20 @@ func (p *planner) strike(at time.Duration, kind run.Kind, role scenarios.Role) b
 	case kind == run.KindTerminate && at+endsWithin > p.Until:
 		return false
 	case changes(kind) && (p.diskFails() || changed):
-		// The list of members is a file. And a second change could take the majority away for good.
+		// The member list is a file, so it needs a working disk. A second change could destroy the majority.
 		return false
 	case named && (removes(kind) && stopped || ends && removed):
 		return false // it could be both removed and stopped, and would then be started again
 	case kind == run.KindAddNode || kind == run.KindReplaceNode:
 		p.Scenario.Cluster.Spares = 1
 	case role == scenarios.Leader && ends && removed:
-		role = scenarios.Any // a removed node may still lead, and nobody would restart that
+		role = scenarios.Any // a removed node may still lead, and no step would restart it
 	}
 	p.add(at, p.fault(kind, role))
 	return true
 }
 
-// fault draws a fault of a kind that strikes a role, and sometimes more nodes.
+// fault draws a fault of a kind that targets a role, and sometimes further nodes.
 func (p *planner) fault(kind run.Kind, role scenarios.Role) scenarios.Fault {
 	nodes := p.Scenario.Cluster.Nodes
 	some := func(count int) []scenarios.Role {

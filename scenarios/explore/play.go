@@ -14,7 +14,7 @@ import (
 	"muster/sim/trace"
 )
 
-// Try runs one case, and leaves the corpus as it is.
+// Try runs one case without changing the corpus.
 func (s *Search) Try(ctx context.Context, c Case) (Entry, error) {
 	entries, err := s.play(ctx, round{trunk: c})
 	if err != nil {
@@ -23,7 +23,7 @@ func (s *Search) Try(ctx context.Context, c Case) (Entry, error) {
 	return entries[0], nil
 }
 
-// play makes the runs of a round, up to the first that fails.
+// play executes the runs of a round, up to the first that fails.
 func (s *Search) play(ctx context.Context, r round) ([]Entry, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -65,7 +65,7 @@ func (s *Search) begin(ctx context.Context, c Case, folder run.Folder) (*scenari
 	return scenarios.Begin(ctx, stage, c.Scenario, c.Seed, folder)
 }
 
-// fork leads the trunk to where a branch leaves it, and returns the branch's run.
+// fork advances the trunk to the branch's fork point, and returns the branch's run.
 func (s *Search) fork(ctx context.Context, trunk *scenarios.Play, b branch, to run.Folder) (*scenarios.Play, error) {
 	if err := trunk.To(ctx, b.at); err != nil {
 		return nil, err
@@ -76,7 +76,7 @@ func (s *Search) fork(ctx context.Context, trunk *scenarios.Play, b branch, to r
 	return trunk.Fork(b.Scenario, b.Seed, to)
 }
 
-// conclude plays a run to its end and judges it. An error is of this computer, not of the run.
+// conclude completes a run and judges it. An error means a problem on the host, not a failed run.
 func conclude(ctx context.Context, play *scenarios.Play, c Case) (Entry, error) {
 	entry := Entry{Case: c}
 	made, ended := play.End(ctx)
@@ -101,7 +101,7 @@ func conclude(ctx context.Context, play *scenarios.Play, c Case) (Entry, error) 
 	if entry.Features, entry.Moments, err = observe(in, c.Until); err != nil {
 		return entry, err
 	}
-	in.Folder = "" // nobody looks at pictures
+	in.Folder = "" // skip writing pictures
 	for _, v := range checker.Judge(ctx, in, expected) {
 		for _, excuse := range v.Excused {
 			if entry.Excused == nil {

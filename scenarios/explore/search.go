@@ -14,15 +14,15 @@ import (
 	"muster/scenarios/simulated"
 )
 
-// Options of a search. With the same options and programs it makes the same runs, unless it has an Exchange.
+// Options configure a search. With the same options and programs it produces the same runs, unless it has an Exchange.
 type Options struct {
 	Space Space
 	Seed  uint64
 	// Jobs is how many rounds run at a time; 0 means 1.
 	Jobs int
-	// Unguided draws every case anew and learns nothing. It is what guidance is measured against.
+	// Unguided draws every case at random, without feedback. It is the baseline for measuring guidance.
 	Unguided bool
-	// Exchange shares the corpus with searches of other seeds; nil: with none.
+	// Exchange, if not nil, shares the corpus with searches that use other seeds.
 	Exchange Exchange
 }
 
@@ -34,8 +34,8 @@ type Search struct {
 	journal  *journal
 }
 
-// Open begins a search in a folder, or goes on with the one there, which must be of the same space. If that was of
-// other programs, its cases are run again first.
+// Open starts a search in a folder, or resumes the one there, which must have the same Space. If that search used other
+// programs, its cases are run again first.
 func Open(folder string, programs *simulated.Programs, options Options) (*Search, error) {
 	if err := options.Space.Validate(); err != nil {
 		return nil, err
@@ -63,17 +63,17 @@ func Open(folder string, programs *simulated.Programs, options Options) (*Search
 func (s Space) Validate() error {
 	for _, property := range s.Ignored {
 		if !slices.Contains(Properties, property) {
-			return fmt.Errorf("cannot ignore %q: want one of %v", property, Properties)
+			return fmt.Errorf("cannot ignore %q; choose one of %v", property, Properties)
 		}
 	}
 	if !slices.ContainsFunc(Properties, func(p checker.Property) bool {
 		return !slices.Contains(s.Ignored, p) && (p != checker.Kept || s.Protocol != model.GRPC) &&
 			(s.Registry == nil || foreign.Promises(s.Registry, p))
 	}) {
-		return errors.New("all properties are ignored: want one to be judged")
+		return errors.New("all properties are ignored; at least one must be judged")
 	}
 	if s.Protocol == model.GRPC && s.Profile == scenarios.Nacos1 {
-		return fmt.Errorf("nodes of the profile %s do not speak %s: want %s", s.Profile, s.Protocol, model.HTTP)
+		return fmt.Errorf("the profile %s does not support %s; use %s", s.Profile, s.Protocol, model.HTTP)
 	}
 	return nil
 }
@@ -102,13 +102,13 @@ func lacking(programs *simulated.Programs) (flags []string, err error) {
 // Close releases the folder.
 func (s *Search) Close() error { return s.journal.close() }
 
-// Progress returns how far the search is. It is valid until the search goes on.
+// Progress returns the search's statistics. They are valid until the search continues.
 func (s *Search) Progress() Progress { return s.corpus.Progress }
 
 // Lacks returns the optional flags that the node does not know. The search leaves out what needs them.
 func (s *Search) Lacks() []string {
 	if s.options.Space.Registry != nil {
-		return nil // it was not expected to know any
+		return nil // a third-party registry is not expected to know any
 	}
 	return s.options.Space.lacks
 }
@@ -119,8 +119,8 @@ func (s *Search) Inherited() int { return max(len(s.corpus.Inherited)-s.corpus.r
 // planAhead is how many rounds are planned for each job beyond the first.
 const planAhead = 3
 
-// Run searches as long as more says so, which it asks before each round. It returns the context's error if that ends
-// first. Rounds that are under way then are dropped, and made by the next call.
+// Run searches while more returns true, and calls it before each round. It returns the context's error if that ends
+// first. Rounds still in progress are dropped, and the next call runs them again.
 func (s *Search) Run(ctx context.Context, more func(Progress) bool) error {
 	type result struct {
 		entries []Entry
@@ -130,8 +130,8 @@ func (s *Search) Run(ctx context.Context, more func(Progress) bool) error {
 	defer workers.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// Rounds are taken in by their numbers, so it does not matter which ends first.
-	// More are planned than can run, or the other jobs would wait for a long one.
+	// Rounds are recorded in order, so it does not matter which finishes first. More are planned than can run at once,
+	// so that the other jobs need not wait for a long round.
 	var underWay []chan result
 	jobs := max(s.options.Jobs, 1)
 	planned := make(chan func(), 1+planAhead*(jobs-1))

@@ -7,12 +7,12 @@ import (
 	"slices"
 )
 
-// Exchange hands notes to the other searches of one build and space, and returns theirs. It may return a note twice,
-// and a search's own.
+// Exchange sends notes to the other searches with the same build and space, and returns their notes. It may return
+// duplicates, and the caller's own notes.
 type Exchange func(ctx context.Context, notes [][]byte) ([][]byte, error)
 
-// share gives others what this search has reached first, and takes what is new among theirs. That is not run again:
-// with the same build it would be the same run.
+// share sends this search's novel entries to the others, and imports those of theirs that are new here. Imported
+// entries are not run again, because the same build would give the same run.
 func (s *Search) share(ctx context.Context) error {
 	if s.options.Exchange == nil {
 		return nil
@@ -33,7 +33,7 @@ func (s *Search) share(ctx context.Context) error {
 	for _, note := range notes {
 		entries, err := decodeEntries(note)
 		if err != nil {
-			return fmt.Errorf("an entry of another search: %w", err)
+			return fmt.Errorf("decoding an entry from another search: %w", err)
 		}
 		for _, e := range entries {
 			if e.Taken = true; !s.corpus.lacks(e) {

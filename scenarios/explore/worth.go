@@ -11,14 +11,14 @@ import (
 	"muster/scenarios"
 )
 
-// worth rates a case before it runs: what it tries for the first time, and how often it makes the cluster fail over
-// while clients look, for its cost.
+// worth scores a case before it runs, relative to its cost. Rarely tried traits score higher, and so do failovers while
+// clients are active.
 func (c *corpus) worth(of Case) float64 {
 	watched := math.Sqrt(of.rate())
 	return math.Cbrt(c.rarity(traitsOf(of))) * (0.5 + float64(failovers(of))) * watched / of.cost()
 }
 
-// rarity returns a sum to which traits add the more, the less they were tried.
+// rarity scores traits; rarely tried ones score higher.
 func (c *corpus) rarity(traits []string) (sum float64) {
 	for _, trait := range traits {
 		times := 1 + c.tried[trait]
@@ -27,8 +27,9 @@ func (c *corpus) rarity(traits []string) (sum float64) {
 	return sum
 }
 
-// failovers counts the faults after which another node has to take over: as leader or, with providers, their clients.
-// They must strike a cluster that has recovered from the last. A victim that lives on unaware counts twice.
+// failovers counts the faults after which another node has to take over the leadership or, with providers, the clients.
+// A fault counts only if the cluster has recovered from the previous one. It counts twice if its target keeps running
+// without noticing.
 func failovers(c Case) (count int) {
 	plan, noticed, recovered := c.Scenario.Plan, 0, time.Duration(0)
 	if c.provides() {
@@ -48,7 +49,7 @@ func failovers(c Case) (count int) {
 			alone = min(until, plan[i+1+next].At)
 		}
 		switch {
-		case step.At < recovered || !c.provides() && !strikesLeader(fault):
+		case step.At < recovered || !c.provides() && !targetsLeader(fault):
 		case !silences(fault.Kind):
 			count++
 		case alone-step.At > 2*timeouts[noticed]:
@@ -59,10 +60,10 @@ func failovers(c Case) (count int) {
 	return count
 }
 
-// silences reports whether a kind of fault keeps a living node from being heard.
+// silences reports whether a kind of fault makes a running node unreachable.
 func silences(kind run.Kind) bool { return classOf(kind) == "cut" || kind == run.KindPause }
 
-func strikesLeader(fault scenarios.Fault) bool {
+func targetsLeader(fault scenarios.Fault) bool {
 	return slices.Contains(slices.Concat(fault.On, slices.Concat(fault.Sides...)), scenarios.Leader)
 }
 
@@ -76,13 +77,13 @@ func traitsOf(c Case) []string {
 		if class == "" {
 			continue
 		}
-		leader := strikesLeader(fault)
+		leader := targetsLeader(fault)
 		length := lengthOf(plan[i:])
 		if length == 0 && fault.Kind.Lasts() && remedyOf(fault.Kind) != run.KindRestart {
-			add(class, "briefly") // nodes hardly notice it, whatever goes with it
+			add(class, "briefly") // nodes hardly notice it, whatever it is combined with
 			continue
 		}
-		for outlasted := range length + 1 { // a long fault leaves less room for others, and so counts several times
+		for outlasted := range length + 1 { // a long fault leaves less time for others, so it counts several times
 			add(fault.Kind, leader, outlasted)
 		}
 		add(class, leader, len(fault.On) > 1, length)
@@ -103,7 +104,8 @@ func traitsOf(c Case) []string {
 	return slices.Compact(traits)
 }
 
-// timeouts are those of an election, of a peer, of an instance's health and of its life, roughly.
+// timeouts are the approximate times until an election starts, a peer is down, an instance is unhealthy, and an
+// instance is removed.
 var timeouts = []time.Duration{1500 * time.Millisecond, 8 * time.Second, 20 * time.Second, 38 * time.Second}
 
 // lengthOf returns how many timeouts the first fault of a plan outlasts.

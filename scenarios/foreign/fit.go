@@ -17,7 +17,7 @@ import (
 func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.Scenario, error) {
 	facts := registry.Facts()
 	if why := onlyOurs(scenario, facts); why != "" {
-		return scenario, fmt.Errorf("%s is not for %s: %s", scenario.Name, facts.Name, why)
+		return scenario, fmt.Errorf("%s cannot run on %s: %s", scenario.Name, facts.Name, why)
 	}
 	promises, load := facts.Promises, &scenario.Load
 	load.BeatInterval, load.Variety = promises.Renewal, model.Variety{}
@@ -31,7 +31,7 @@ func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.S
 	}
 	expect := scenarios.Expect{}
 	for property, outcome := range scenario.Expect {
-		// Without faults every registry lists the living, and drops the dead unless it preserves them.
+		// Without faults, every registry lists live instances, and drops dead ones unless it preserves them.
 		obvious := property == checker.NoLoss ||
 			property == checker.NoGhost && (len(load.Silences) == 0 || !promises.Preserves)
 		if Promises(registry, property) || calm && obvious {
@@ -51,7 +51,7 @@ func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.S
 		scenario.Bounds.UnhealthyAfter, scenario.Bounds.RemovedAfter, scenario.Bounds.ExpirySlack = promises.Lease,
 			promises.Lease, promises.Slack
 	}
-	// Of what must come up, its nodes say no more than who leads.
+	// Its nodes report only who leads, so no other condition can be observed.
 	scenario.Sometimes = slices.DeleteFunc(slices.Clone(scenario.Sometimes), func(c checker.Condition) bool {
 		return c != checker.LeaderChanged || !promises.Leads
 	})
@@ -73,7 +73,8 @@ func Promises(registry registries.Registry, property checker.Property) bool {
 	promises := registry.Facts().Promises
 	switch property {
 	case checker.NoGhost:
-		// A client that does not know whether it registered does not leave. If none leaves, nobody can be a ghost.
+		// A client that does not know whether it registered does not deregister. If none does, there is nothing to
+		// judge.
 		return promises.Agrees && !promises.Breaks
 	case checker.NoLoss, checker.AsWritten:
 		return promises.Agrees
@@ -99,7 +100,7 @@ func Promises(registry registries.Registry, property checker.Property) bool {
 func Takes(kind run.Kind) error {
 	if family := kind.Family(); family == run.MembershipFamily || family == run.DefectFamily ||
 		kind == run.KindUpgrade || kind == run.KindMove {
-		return fmt.Errorf("%w: only muster's own node can be told of it", scenarios.ErrUnsupported)
+		return fmt.Errorf("%w: this fault requires muster's own node", scenarios.ErrUnsupported)
 	}
 	return nil
 }
@@ -108,17 +109,17 @@ func Takes(kind run.Kind) error {
 func onlyOurs(scenario scenarios.Scenario, facts registries.Facts) string {
 	switch load := scenario.Load; {
 	case scenario.Cluster.Accounts != nil:
-		return "its clients log in by Nacos's accounts"
+		return "its clients log in with Nacos accounts"
 	case len(scenario.Cluster.Arguments) > 0 || len(scenario.Cluster.Failpoints) > 0:
-		return "it wants flags or defects of muster's own node"
+		return "it needs flags or defects of muster's own node"
 	case load.Protocol == model.GRPC && facts.Own:
-		return "its clients speak Nacos's gRPC"
+		return "its clients use Nacos's gRPC protocol"
 	case load.Servers > 0:
-		return "it has the registry probe its instances"
+		return "it needs the registry to probe its instances"
 	case load.Variety.Shares():
 		return "its clients rely on the services, filters and overrides of muster's own node"
 	case len(load.Scripted) > 0:
-		return "its clients do what Nacos's do, step by step"
+		return "its clients follow scripts written for Nacos"
 	}
 	return ""
 }

@@ -2,5 +2,5 @@
 // clients, operations and nodes, and a shorter run.
 //
 // Like delta debugging, it tries one simplification after another, the largest first, and continues from each that
-// still fails. The caller runs and judges them; Forks spares it the beginnings that they share.
+// still fails. The caller runs and judges them; Forks avoids repeating the beginnings that they share.
 package shrink

@@ -15,8 +15,9 @@ import (
 // mostTrunks limits the paused runs, each of which holds the memory of a cluster.
 const mostTrunks = 4
 
-// Forks runs Settled scenarios that resemble each other. Where one parts from the one before, it keeps a paused copy of
-// the run. Later scenarios with that beginning are forked from it. Each run is the same as if made from the start.
+// Forks runs Settled scenarios that resemble each other. Where one diverges from the previous one, it keeps a paused
+// copy of the run. Later scenarios with that beginning are forked from the copy. Each result is the same as that of a
+// run from the start.
 type Forks struct {
 	// NewStage returns a stage that is a scenarios.Forker.
 	NewStage func() scenarios.Stage
@@ -39,7 +40,7 @@ func (f *Forks) Drive(ctx context.Context, s scenarios.Scenario, folder run.Fold
 		return run.Run{}, err
 	}
 	if f.last != nil {
-		if at := parting(*f.last, s); at > play.Now() && play.To(ctx, at) == nil { // End repeats an error of To
+		if at := divergence(*f.last, s); at > play.Now() && play.To(ctx, at) == nil { // End repeats an error of To
 			_ = f.keep(play, s) // without the copy, later runs only take longer
 		}
 	}
@@ -48,11 +49,11 @@ func (f *Forks) Drive(ctx context.Context, s scenarios.Scenario, folder run.Fold
 	return made, errors.Join(ended, play.Stage().Close())
 }
 
-// begin forks the latest trunk that a scenario shares, or else starts anew.
+// begin forks the latest trunk that a scenario shares, or else starts a new run.
 func (f *Forks) begin(ctx context.Context, s scenarios.Scenario, folder run.Folder) (*scenarios.Play, error) {
 	var latest *scenarios.Play
 	for _, t := range f.trunks {
-		if t.Now() <= parting(t.scenario, s) && (latest == nil || t.Now() > latest.Now()) {
+		if t.Now() <= divergence(t.scenario, s) && (latest == nil || t.Now() > latest.Now()) {
 			latest = t.Play
 		}
 	}
@@ -93,8 +94,8 @@ func (f *Forks) release(count int) (err error) {
 	return err
 }
 
-// parting returns until when the runs of two scenarios are the same.
-func parting(a, b scenarios.Scenario) time.Duration {
+// divergence returns the time until which the runs of two scenarios are identical.
+func divergence(a, b scenarios.Scenario) time.Duration {
 	if !scenarios.SameBeginning(a, b) {
 		return 0
 	}

@@ -35,7 +35,7 @@ func withoutKindsOfClients(s scenarios.Scenario, _ time.Duration) []scenarios.Sc
 	}
 }
 
-// withFewerClients leaves out some clients of each kind, and services that are theirs.
+// withFewerClients removes some clients of each kind, and their services.
 func withFewerClients(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
 	var simpler []scenarios.Scenario
 	add := func(change func(*model.Load)) { simpler = append(simpler, withLoad(s, change)) }

@@ -13,7 +13,7 @@ import (
 	"muster/scenarios"
 )
 
-// withFewerFaults leaves out faults, and what would undo them.
+// withFewerFaults removes faults, and the steps that would undo them.
 func withFewerFaults(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
 	var simpler []scenarios.Scenario
 	for _, without := range stretches(len(s.Plan)) {
@@ -139,7 +139,7 @@ func withCalmerFaults(s scenarios.Scenario, _ time.Duration) []scenarios.Scenari
 	return simpler
 }
 
-// calmer returns milder measures, each milder in one respect.
+// calmer returns variants of a fault's parameters, each milder in one respect.
 func calmer(m scenarios.Measures) []scenarios.Measures {
 	var all []scenarios.Measures
 	add := func(change func(*scenarios.Measures)) {
@@ -149,7 +149,7 @@ func calmer(m scenarios.Measures) []scenarios.Measures {
 		}
 	}
 	add(func(m *scenarios.Measures) { m.Rejects = false })
-	add(func(m *scenarios.Measures) { m.Period = 0 }) // of a cut; clocks need one
+	add(func(m *scenarios.Measures) { m.Period = 0 }) // valid only for a cut; a clock-strobe needs a period
 	for _, delay := range below(m.Delay, 10*time.Millisecond, 10*time.Millisecond) {
 		add(func(m *scenarios.Measures) { m.Delay = delay })
 	}

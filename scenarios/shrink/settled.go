@@ -9,10 +9,10 @@ import (
 
 // Settled returns a run's scenario with the times and victims that its faults really had. They then stay the same when
 // other faults are removed.
-func Settled(s scenarios.Scenario, seed uint64, struck run.Plan) scenarios.Scenario {
+func Settled(s scenarios.Scenario, seed uint64, actual run.Plan) scenarios.Scenario {
 	s = s.Drawn(seed)
 	var plan scenarios.Plan
-	for i, strike := range struck.Strikes[:min(len(struck.Strikes), len(s.Plan))] {
+	for i, strike := range actual.Strikes[:min(len(actual.Strikes), len(s.Plan))] {
 		if strike.Skipped == "" {
 			plan = append(plan, scenarios.At(strike.At, settledFault(s.Plan[i].Fault, strike.Machines)))
 		}
@@ -21,10 +21,10 @@ func Settled(s scenarios.Scenario, seed uint64, struck run.Plan) scenarios.Scena
 	return s
 }
 
-// settledFault names the nodes that a fault struck where its roles would be drawn again.
-func settledFault(fault scenarios.Fault, struck []string) scenarios.Fault {
+// settledFault replaces a fault's randomly drawn roles with the nodes that it affected.
+func settledFault(fault scenarios.Fault, actual []string) scenarios.Fault {
 	if fault.Kind == run.KindBridge { // its halves are drawn, too
-		rest := struck[1:]
+		rest := actual[1:]
 		halves := scenarios.Partition(roles(rest[:len(rest)/2]), roles(rest[len(rest)/2:]))
 		halves.Measures = fault.Measures
 		return halves
@@ -33,11 +33,11 @@ func settledFault(fault scenarios.Fault, struck []string) scenarios.Fault {
 	for _, side := range fault.Sides {
 		named += len(side)
 	}
-	rest := struck
+	rest := actual
 	return mapRoles(fault, func(role scenarios.Role) scenarios.Role {
 		machines := 1
 		if role == scenarios.Others {
-			machines = len(struck) - named + 1
+			machines = len(actual) - named + 1
 		}
 		if machines < 0 || machines > len(rest) {
 			return role

@@ -13,7 +13,7 @@ const Suffix = "-shrunk"
 type Outcome struct {
 	// Fails is true if it failed in the same way as the original.
 	Fails bool
-	// At is when it first showed.
+	// At is when the failure first showed.
 	At time.Duration
 }
 
@@ -79,7 +79,7 @@ func (s *search) first(simpler []scenarios.Scenario) (bool, error) {
 	return false, nil
 }
 
-// simplification returns scenarios that are simpler than one in some way, those that save most first. at is when the
+// simplification returns scenarios that are simpler than s in one respect, the largest reduction first. at is when the
 // failure showed.
 type simplification func(s scenarios.Scenario, at time.Duration) []scenarios.Scenario
 
@@ -91,7 +91,8 @@ var simplifications = []simplification{
 	withPlainRoles, withoutSettings,
 }
 
-// below returns numbers from least on that are smaller than n, in steps: the least first, then ever closer to n.
+// below returns up to four numbers in [least, n) that differ from n by a multiple of step: the smallest first, then
+// ever closer to n.
 func below[N int | time.Duration](n, least, step N) []N {
 	const most = 4
 	var numbers []N

@@ -114,7 +114,7 @@ func TestSmallestIsInterrupted(t *testing.T) {
 	require.Equal(t, last, smallest)
 }
 
-// Faults go on striking whom they struck, when they did, whatever else is left out.
+// Faults keep their targets and times, whatever else is removed.
 func TestSettled(t *testing.T) {
 	scenario := rich(t)
 	any, others := scenarios.Side(scenarios.Any), scenarios.Side(scenarios.Others)

@@ -16,7 +16,7 @@ func moved(s scenarios.Scenario, to func(time.Duration) time.Duration) scenarios
 		s.Plan[i].At = to(s.Plan[i].At)
 	}
 	s.Lasts = to(s.Lasts)
-	// A pause without an end has none afterwards.
+	// A pause without an end stays without one.
 	pause := func(from, lasts *time.Duration) {
 		until := *from + *lasts
 		if *from = to(*from); *lasts > 0 {
@@ -61,8 +61,8 @@ func inWholeSeconds(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario 
 	return simpler
 }
 
-// withShorterWaits takes time out between one moment of the scenario and the next: before the first fault, while one is
-// in force, and after the last.
+// withShorterWaits shortens the gaps between a scenario's events: before the first fault, while one is in force, and
+// after the last.
 func withShorterWaits(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
 	moments := []time.Duration{0}
 	moved(s, func(t time.Duration) time.Duration {
@@ -85,8 +85,8 @@ func withShorterWaits(s scenarios.Scenario, _ time.Duration) []scenarios.Scenari
 	return simpler
 }
 
-// CalmEndings returns the scenario with ever longer stretches at its end in which clients no longer write. A violation
-// can show at once, but a property may need such a stretch to hold.
+// CalmEndings returns variants of the scenario with increasingly long final periods in which clients do not write. A
+// violation can show at once, but a property may need such a period to hold.
 func CalmEndings(s scenarios.Scenario) []scenarios.Scenario {
 	var longer []scenarios.Scenario
 	for _, calm := range []time.Duration{8 * time.Second, 32 * time.Second} {

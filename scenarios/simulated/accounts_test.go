@@ -9,7 +9,7 @@ import (
 	"muster/scenarios"
 )
 
-// Nodes that were given accounts want them: clients that log in are served, and the same clients without a name are
+// Nodes that were given accounts require them: clients that log in are served, and the same clients without a name are
 // not.
 func TestOnlyClientsThatLogInAreServed(t *testing.T) {
 	for name, login := range map[string]scenarios.Login{"known": scenarios.Nodes(3).WithAccounts().Login(),

@@ -15,11 +15,11 @@ import (
 )
 
 // A clock that is set back breaks no connection over gRPC, neither between nodes nor of clients: gRPC's own keep-alive
-// would, since it tells by the wall clock whether the other end has answered.
+// would, since it checks by the wall clock whether the other end has answered.
 func TestClocksSetBackBreakNoConnection(t *testing.T) {
-	const struck = 4 * time.Second
-	scenario := short(scenarios.At(struck, scenarios.ClockJump(one, -40*time.Second)),
-		scenarios.At(struck, scenarios.ClockJump(scenarios.Clients, -40*time.Second)))
+	const injectAt = 4 * time.Second
+	scenario := short(scenarios.At(injectAt, scenarios.ClockJump(one, -40*time.Second)),
+		scenarios.At(injectAt, scenarios.ClockJump(scenarios.Clients, -40*time.Second)))
 	scenario.Profiles = []scenarios.Profile{scenarios.Nacos2}
 	scenario.Load.Protocol = model.GRPC
 	scenario.Lasts = 30 * time.Second
@@ -42,7 +42,7 @@ func TestClocksSetBackBreakNoConnection(t *testing.T) {
 		if port := record.Destination.Port(); record.Kind != trace.Connect || port != 9848 && port != 9849 {
 			continue
 		}
-		require.Less(t, record.At, struck, "%s connects to %s anew", record.Machine, record.Destination)
+		require.Less(t, record.At, injectAt, "%s reconnects to %s", record.Machine, record.Destination)
 		before++
 	}
 	require.GreaterOrEqual(t, before, 3*2+2, "nodes and clients have connected")

@@ -144,7 +144,7 @@ func usageAt(
 				Entries    map[string]int `json:"entries"`
 			}
 			if err := json.Unmarshal([]byte(text), &answer); err != nil {
-				return nil, fmt.Errorf("the event %s of %s: %w", run.EventNodeUsage, m.Name(), err)
+				return nil, fmt.Errorf("decoding the event %s of %s: %w", run.EventNodeUsage, m.Name(), err)
 			}
 			usage.Heap, usage.Persistent, usage.Entries = answer.Heap, answer.Persistent, answer.Entries
 		}
@@ -161,7 +161,7 @@ func usageOf(m *sim.Machine, nodes []*sim.Machine) run.Resources {
 	}
 	for _, socket := range held.Sockets {
 		if socket.Connecting {
-			continue // a health check, for example; the attempt ends by itself
+			continue // a health check, for example; the attempt will finish or time out
 		}
 		if !slices.Contains(nodes, socket.Peer) {
 			usage.Descriptors++

@@ -9,16 +9,16 @@ import (
 	"muster/scenarios"
 )
 
-// What nodes said before a strike proves nothing of it.
+// Events logged before a fault are not evidence of it.
 func TestEarlierFailpointsAreNoEvidence(t *testing.T) {
 	s := New(nil, Options{})
 	s.enabled["n1"] = 1
-	later := &struck{
+	later := &injected{
 		strike: scenarios.Strike{Kind: run.KindFailpoint, Machines: []string{"n1", "n2"}}, enabled: []int{1, 0},
 	}
-	require.Equal(t, scenarios.Evidence{Text: "0 of 2 nodes switched it on"}, switchedOn(s, later))
+	require.Equal(t, scenarios.Evidence{Text: "0 of 2 nodes enabled the defect"}, switchedOn(s, later))
 	s.enabled["n2"]++
-	require.Equal(t, scenarios.Evidence{Bit: true, Text: "1 of 2 nodes switched it on"}, switchedOn(s, later))
+	require.Equal(t, scenarios.Evidence{Bit: true, Text: "1 of 2 nodes enabled the defect"}, switchedOn(s, later))
 }
 
 func TestTheCommandNamesOtherPrograms(t *testing.T) {

@@ -13,14 +13,14 @@ import (
 	"muster/scenarios"
 )
 
-// bite is a fault to strike, and what must come of it: evidence, but for its numbers.
-type bite struct {
+// faultCase is a fault to inject and its expected evidence, with # for numbers.
+type faultCase struct {
 	fault    scenarios.Fault
 	evidence string
 }
 
-// bites says of each kind of fault what to strike.
-var bites = []bite{
+// faultCases has a case for each kind of fault.
+var faultCases = []faultCase{
 	{scenarios.Isolate(three), "# packets dropped"},
 	{scenarios.Zone(two), "# packets dropped"},
 	{scenarios.Partition(scenarios.Side(one), scenarios.Side(two, scenarios.Clients)), "# packets dropped"},
@@ -29,7 +29,7 @@ var bites = []bite{
 	{scenarios.Cut(scenarios.Clients, one), "# packets dropped"},
 	{scenarios.Rejecting(scenarios.Isolate(one)), "# packets answered with a reset"},
 	{scenarios.Flapping(scenarios.Isolate(two), 400*time.Millisecond), "# packets dropped"},
-	{scenarios.ResetConnections(scenarios.Side(one), scenarios.Side(scenarios.Others)), "# ends of connections reset"},
+	{scenarios.ResetConnections(scenarios.Side(one), scenarios.Side(scenarios.Others)), "# sockets reset"},
 	{scenarios.SlowLink(one, two, 50*time.Millisecond), "# packets sent over slow links"},
 	{scenarios.LongTail(scenarios.Everywhere, 0.2, 100*time.Millisecond), "# packets delayed"},
 	{scenarios.NarrowLink(scenarios.Everywhere, 10_000), "# packets queued"},
@@ -37,24 +37,24 @@ var bites = []bite{
 		"# packets held back"},
 	{scenarios.LossyLink(scenarios.Everywhere, 0.2), "# packets lost"},
 	{scenarios.DuplicatingLink(scenarios.Everywhere, 1), "# datagrams delivered twice"},
-	{scenarios.ReorderingLink(scenarios.Everywhere, 1), "# datagrams held back for later ones"},
-	{scenarios.SilentResolver(scenarios.Clients), "# questions for names met it"},
-	{scenarios.FailingResolver(scenarios.Clients), "# questions for names met it"},
+	{scenarios.ReorderingLink(scenarios.Everywhere, 1), "# datagrams reordered"},
+	{scenarios.SilentResolver(scenarios.Clients), "# DNS queries failed or went unanswered"},
+	{scenarios.FailingResolver(scenarios.Clients), "# DNS queries failed or went unanswered"},
 	{scenarios.ClockOffset(one, 3*time.Second), "the clock of n1 was off by 3s"},
 	{scenarios.ClockJump(two, -2*time.Second), "the clock of n2 was off by -2s"},
 	{scenarios.ClockDrift(three, 100_000), "the clock of n3 was off by 100ms"},
 	{scenarios.ClockFreeze(one), "the clock of n1 was off by -1s"},
-	{scenarios.ClockStrobe(one, 3*time.Second, 600*time.Millisecond), "# clocks jumped to and fro"},
+	{scenarios.ClockStrobe(one, 3*time.Second, 600*time.Millisecond), "# clocks jumped back and forth"},
 	{scenarios.TornCrash(scenarios.Any), "# bytes were being written"},
 	{scenarios.LyingDisk(one), "# syncs did nothing"},
 	{scenarios.DiskErrors(two, 0.2), "# calls failed"},
-	{scenarios.FullDisk(three, 100), "# writes found no room"},
+	{scenarios.FullDisk(three, 100), "# writes failed for lack of space"},
 	{scenarios.SlowDisk(one, 30*time.Millisecond), "# syncs were slow"},
-	{scenarios.BitRot(two, 5), "# bits turned over"},
-	{scenarios.Failpoint("liveness/neverExpire", one, two), "# of # nodes switched it on"},
-	{scenarios.AddNode(scenarios.Node(5)), "# members were listed then"},
-	{scenarios.RemoveNode(two), "# members were listed then"},
-	{scenarios.ReplaceNode(three, scenarios.Node(5)), "# members were listed then"},
+	{scenarios.BitRot(two, 5), "# bits flipped"},
+	{scenarios.Failpoint("liveness/neverExpire", one, two), "# of # nodes enabled the defect"},
+	{scenarios.AddNode(scenarios.Node(5)), "# nodes in the new member list"},
+	{scenarios.RemoveNode(two), "# nodes in the new member list"},
+	{scenarios.ReplaceNode(three, scenarios.Node(5)), "# nodes in the new member list"},
 	{scenarios.SlowCPU(two, 0.01), "# of # programs were running"},
 	{scenarios.Pause(one), "# of # programs were running"},
 	{scenarios.Kill(two), "# of # programs were running"},
@@ -64,27 +64,27 @@ var bites = []bite{
 
 const one, two, three = scenarios.Role("node:1"), scenarios.Role("node:2"), scenarios.Role("node:3")
 
-// anew has clients look nodes up again, by ending the connections that they have.
-var anew = scenarios.At(3100*time.Millisecond,
+// lookUpAgain makes clients resolve the nodes again, by resetting their connections.
+var lookUpAgain = scenarios.At(3100*time.Millisecond,
 	scenarios.ResetConnections(scenarios.Side(scenarios.Clients), scenarios.Side(scenarios.Others)))
 
 // No kind is forgotten.
-func TestEveryKindIsStruck(t *testing.T) {
+func TestEveryKindIsInjected(t *testing.T) {
 	for _, kind := range run.Kinds() {
-		stands := slices.ContainsFunc(bites, func(c bite) bool { return c.fault.Kind == kind })
-		require.True(t, stands || kind.Ends(), "%s is struck nowhere", kind)
+		covered := slices.ContainsFunc(faultCases, func(c faultCase) bool { return c.fault.Kind == kind })
+		require.True(t, covered || kind.Ends(), "%s is never injected", kind)
 	}
 }
 
-// Each fault is struck for a second, undone, and must have had an effect while it was there, and left none.
-func TestEveryFaultBites(t *testing.T) {
+// Each fault is injected for a second and undone. It must have an effect meanwhile, and none afterwards.
+func TestEveryFaultHasAnEffect(t *testing.T) {
 	numbers := regexp.MustCompile(`\b\d+\b`)
-	for _, c := range bites {
+	for _, c := range faultCases {
 		t.Run(string(c.fault.Kind), func(t *testing.T) {
 			t.Parallel()
 			plan := scenarios.Plan{scenarios.At(3*time.Second, c.fault)}
 			if c.fault.Kind == run.KindSilentResolver || c.fault.Kind == run.KindFailingResolver {
-				plan = append(plan, anew)
+				plan = append(plan, lookUpAgain)
 			}
 			if undone := c.fault.Kind.UndoneBy(); len(undone) > 0 {
 				remedy := scenarios.Fault{Kind: undone[0]}
@@ -94,23 +94,23 @@ func TestEveryFaultBites(t *testing.T) {
 				plan = append(plan, scenarios.At(4*time.Second, remedy))
 			}
 			scenario := short(plan...)
-			scenario.Load.Subscribers = 2 // who are told by datagrams
+			scenario.Load.Subscribers = 2 // they receive datagrams
 			scenario.Cluster, scenario.Lasts = scenarios.Nodes(4).WithSpares(1), 5*time.Second
 			folder, err := drive(t.Context(), t, scenario)
 			require.NoError(t, err)
-			struck, err := folder.ReadPlan()
+			injected, err := folder.ReadPlan()
 			require.NoError(t, err)
-			require.Len(t, struck.Strikes, len(plan))
-			for _, strike := range struck.Strikes {
+			require.Len(t, injected.Strikes, len(plan))
+			for _, strike := range injected.Strikes {
 				require.Empty(t, strike.Skipped, strike.Text)
 				require.True(t, strike.Bit, "%s: %s", strike.Text, strike.Evidence)
 			}
-			evidence := struck.Strikes[0].Evidence
+			evidence := injected.Strikes[0].Evidence
 			if c.evidence[0] == '#' {
 				evidence = numbers.ReplaceAllString(evidence, "#")
 			}
 			require.Equal(t, c.evidence, evidence)
-			require.LessOrEqual(t, struck.LastFaultEnds(scenario.Lasts), 4*time.Second,
+			require.LessOrEqual(t, injected.LastFaultEnds(scenario.Lasts), 4*time.Second,
 				"nothing is in force at the end")
 
 			clocks, err := folder.ReadClocks()

@@ -135,7 +135,7 @@ func (s *Stage) Restore(r io.Reader, deployment scenarios.Deployment, recorder *
 		return err
 	}
 	if c.Build != build {
-		return fmt.Errorf("another build of this program wrote the checkpoint: %.12s, and this is %.12s",
+		return fmt.Errorf("the checkpoint was written by build %.12s of this program, but this is build %.12s",
 			c.Build, build)
 	}
 	programs := []sim.Program{s.programs.registry, s.programs.workload}

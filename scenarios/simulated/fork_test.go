@@ -20,8 +20,8 @@ import (
 	"muster/sim/trace"
 )
 
-// futures are scenarios that begin alike.
-func futures() []scenarios.Scenario {
+// relatedScenarios are scenarios with the same beginning.
+func relatedScenarios() []scenarios.Scenario {
 	at := func(seconds float64, fault scenarios.Fault) scenarios.Step {
 		return scenarios.At(time.Duration(seconds*float64(time.Second)), fault)
 	}
@@ -84,7 +84,7 @@ func left(t *testing.T, folder run.Folder) map[string]string {
 	return files
 }
 
-// TestSharedBeginnings runs scenarios that begin alike from one beginning and each from boot: everything that they
+// TestSharedBeginnings runs scenarios with a shared prefix from one fork and each from boot: everything that they
 // leave is the same.
 func TestSharedBeginnings(t *testing.T) {
 	for _, seed := range []uint64{1, 2} {
@@ -92,7 +92,7 @@ func TestSharedBeginnings(t *testing.T) {
 		if seed == 2 {
 			level = trace.Full
 		}
-		all := futures()
+		all := relatedScenarios()
 		trunk := begin(t, all[0], seed, level)
 		for i, until := range []time.Duration{5100 * time.Millisecond, 0, 4250 * time.Millisecond,
 			5100 * time.Millisecond} {
@@ -142,8 +142,8 @@ func TestSharedBeginnings(t *testing.T) {
 	}
 }
 
-func TestFuturesDiffer(t *testing.T) {
-	scenario := futures()[1]
+func TestForksDiffer(t *testing.T) {
+	scenario := relatedScenarios()[1]
 	trunk := begin(t, scenario, 1, trace.Normal)
 	require.NoError(t, trunk.To(t.Context(), 6*time.Second))
 	hashes := map[string]uint64{}
@@ -166,23 +166,23 @@ func TestFuturesDiffer(t *testing.T) {
 	}())
 }
 
-func TestForksThatCannotBe(t *testing.T) {
-	all := futures()
+func TestInvalidForks(t *testing.T) {
+	all := relatedScenarios()
 	trunk := begin(t, all[0], 1, trace.Normal)
 	require.NoError(t, trunk.To(t.Context(), 5*time.Second))
 	_, err := trunk.Fork(all[2], 1, run.Folder(t.TempDir()))
-	require.ErrorContains(t, err, "crashed has a fault at 4.25s")
+	require.ErrorContains(t, err, "crashed has an earlier fault, at 4.25s")
 	other := all[3]
 	other.Load.OperationsPerSecond++
 	_, err = trunk.Fork(other, 1, run.Folder(t.TempDir()))
-	require.ErrorContains(t, err, "slowed does not begin as it did")
+	require.ErrorContains(t, err, "slowed must have the same cluster")
 }
 
-// TestKeptRunsGoOnExactly puts runs away at several moments, before, between and after faults, and goes on from there.
-func TestKeptRunsGoOnExactly(t *testing.T) {
+// TestCheckpointsResumeExactly checkpoints runs before, between and after faults, and resumes from there.
+func TestCheckpointsResumeExactly(t *testing.T) {
 	programs, err := guests()
 	require.NoError(t, err)
-	for i, scenario := range futures()[1:] {
+	for i, scenario := range relatedScenarios()[1:] {
 		seed := uint64(i + 1)
 		whole := end(t, begin(t, scenario, seed, trace.Normal))
 		play := begin(t, scenario, seed, trace.Normal)
@@ -213,9 +213,9 @@ func TestKeptRunsOfAnotherBuildAreRefused(t *testing.T) {
 	require.NoError(t, play.Keep(&kept))
 	other := strings.Replace(kept.String(), `"build":"`, `"build":"00`, 1)
 	for text, want := range map[string]string{
-		other:                        "another build of this program wrote the checkpoint: 00",
+		other:                        "the checkpoint was written by build 00",
 		kept.String()[:100]:          "restoring a run",
-		"{}\n{}\n":                   "another build",
+		"{}\n{}\n":                   "was written by build",
 		kept.String()[:kept.Len()/2]: "restoring a run",
 	} {
 		stage := simulated.New(programs, simulated.Options{})

@@ -34,13 +34,13 @@ func (p *Programs) UseNode(ctx context.Context, name string, node guest.Program)
 	p.node = name
 	p.next.build = func(context.Context) (sim.Program, run.Guest, error) {
 		return sim.Program{}, run.Guest{}, fmt.Errorf(
-			"%w: there is no next build of %s to upgrade to (--node-next PACKAGE names one)",
+			"%w: there is no next build of %s to upgrade to; name one with --node-next PACKAGE",
 			scenarios.ErrUnsupported, name)
 	}
 	return nil
 }
 
-// UseWorkload replaces the program that plays the clients. It gets --nodes NAME=URL,…, --load JSON and --seed NUMBER,
+// UseWorkload replaces the program that runs the clients. It gets --nodes NAME=URL,…, --load JSON and --seed NUMBER,
 // and must print history records.
 func (p *Programs) UseWorkload(ctx context.Context, workload guest.Program) (err error) {
 	p.workload, p.guests[1], err = compile(ctx, workload, sim.Load)
@@ -77,7 +77,7 @@ func (n *nextBuild) get(ctx context.Context) (sim.Program, run.Guest, error) {
 	}
 	var err error
 	if n.program, n.guest, err = n.build(ctx); err != nil {
-		return sim.Program{}, run.Guest{}, fmt.Errorf("the build to upgrade to: %w", err)
+		return sim.Program{}, run.Guest{}, fmt.Errorf("building the upgrade target: %w", err)
 	}
 	n.made, n.guest.Name = true, nextGuest
 	return n.program, n.guest, nil

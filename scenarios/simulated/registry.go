@@ -33,8 +33,8 @@ func RegistryPrograms(
 	case facts.Guest == nil:
 		return nil, fmt.Errorf("%s does not run on simulated machines", facts.Name)
 	case scenarios.Packed(root):
-		return nil, errors.New("clients of other registries are built from muster's sources, which this muster was " +
-			"packed without: run it in a checkout, or as a tool of a module")
+		return nil, errors.New("clients for other registries need muster's sources, which this installation lacks; " +
+			"run muster in a checkout or as a tool of a Go module")
 	}
 	server, err := release.Build(ctx,
 		release.Release{Name: facts.Name, Module: facts.Guest.Module, Version: "v" + version}, cache, notes)

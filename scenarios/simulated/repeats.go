@@ -63,7 +63,7 @@ func optionsOf(r run.Run) map[string]string {
 // options.
 func (p *Programs) Build() (string, error) {
 	if _, err := ownHash(); err != nil {
-		return "", fmt.Errorf("hash of this program: %w", err)
+		return "", fmt.Errorf("hashing this executable: %w", err)
 	}
 	text, err := json.Marshal([]any{versions(), p.guests})
 	return fmt.Sprintf("%x", sha256.Sum256(text))[:16], err

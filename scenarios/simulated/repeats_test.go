@@ -43,8 +43,8 @@ func TestAFinishedRunIsKnownAgain(t *testing.T) {
 		"another node": {func(r *run.Run) {
 			r.Guests = []run.Guest{{}, r.Guests[1]}
 		}, scenario, simulated.Options{}, false},
-		"an older muster's":   {func(r *run.Run) { r.Versions = nil }, scenario, simulated.Options{}, false},
-		"a future of another": {func(r *run.Run) { r.Fork = &run.Fork{Seed: 2} }, scenario, simulated.Options{}, false},
+		"an older muster's": {func(r *run.Run) { r.Versions = nil }, scenario, simulated.Options{}, false},
+		"a fork of another": {func(r *run.Run) { r.Fork = &run.Fork{Seed: 2} }, scenario, simulated.Options{}, false},
 	} {
 		r := written
 		if c.run != nil {

@@ -11,7 +11,7 @@ import (
 )
 
 // A fault follows a client from node to node.
-func TestTheNodeOfAClientIsStruck(t *testing.T) {
+func TestFaultTargetsTheNodeOfAClient(t *testing.T) {
 	scenario := short(
 		scenarios.At(4*time.Second, scenarios.Kill(scenarios.NodeOf("p1"))),
 		scenarios.At(12*time.Second, scenarios.Kill(scenarios.NodeOf("p1"))))
@@ -34,7 +34,7 @@ func TestTheNodeOfAClientIsStruck(t *testing.T) {
 	require.NotEqual(t, plan.Strikes[0].Machines, plan.Strikes[1].Machines)
 
 	for client, want := range map[string]string{
-		"3": "such as node-of:e3", "p99": "want one of the load's", "p1": "after clients have started",
+		"3": "such as node-of:e3", "p99": "the load has only", "p1": "after the clients start",
 	} {
 		scenario.Plan[0] = scenarios.At(0, scenarios.Kill(scenarios.NodeOf(client)))
 		require.ErrorContains(t, scenario.Validate(), want)

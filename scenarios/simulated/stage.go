@@ -41,7 +41,7 @@ type Options struct {
 	Capture *trace.Capture
 }
 
-// Stage plays one run on simulated machines. Make one with New for each run; use it from one goroutine.
+// Stage executes one run on simulated machines. Create one with New for each run, and use it from one goroutine.
 type Stage struct {
 	programs *Programs
 	options  Options
@@ -62,9 +62,9 @@ type Stage struct {
 // memory is the stage's state apart from its world. It is plain data that refers to machines by name, so it can be
 // forked and saved with the world.
 type memory struct {
-	// told holds, by machine, the boot number of the last exit reported to the recorder.
-	told map[string]int
-	// changed lists the degraded ways. cutting lists the strike numbers of the cuts in force.
+	// reported holds, by machine, the boot number of the last exit reported to the recorder.
+	reported map[string]int
+	// changed lists the degraded links. cutting lists the numbers of the cuts in force.
 	changed []scenarios.Way
 	cutting []int
 	// nodes is the number of nodes, including spares. They are the first machines.
@@ -77,8 +77,8 @@ type memory struct {
 	enabled    map[string]int
 	// defects is the environment that switches on the cluster's defects. Nodes keep it through upgrades.
 	defects []string
-	// struck holds all strikes by number.
-	struck map[int]*struck
+	// injected holds all injected faults by number.
+	injected map[int]*injected
 }
 
 // New returns a stage for one run.
@@ -86,8 +86,8 @@ func New(programs *Programs, options Options) *Stage {
 	return &Stage{
 		programs: programs, options: options,
 		memory: memory{
-			told: map[string]int{}, failpoints: map[string][]string{}, enabled: map[string]int{},
-			struck: map[int]*struck{},
+			reported: map[string]int{}, failpoints: map[string][]string{}, enabled: map[string]int{},
+			injected: map[int]*injected{},
 		},
 	}
 }
@@ -157,7 +157,7 @@ func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error
 			return nil, err
 		}
 		if at := net.JoinHostPort(booted.Address().String(), strconv.Itoa(s.programs.port())); at != machine.Address {
-			return nil, fmt.Errorf("%s has the address %s, not %s as its peers were told",
+			return nil, fmt.Errorf("%s has the address %s, but its peers expect %s",
 				machine.Name, at, machine.Address)
 		}
 		for _, path := range slices.Sorted(maps.Keys(files)) {
@@ -276,13 +276,13 @@ func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
 	return nil
 }
 
-// reportExits reports to the recorder the programs that have exited by themselves.
+// reportExits reports to the recorder the programs that have exited without being killed.
 func (s *Stage) reportExits() {
 	for _, m := range s.machines {
-		if m.Status() != sim.Exited || s.told[m.Name()] == m.BootNumber() {
+		if m.Status() != sim.Exited || s.reported[m.Name()] == m.BootNumber() {
 			continue
 		}
-		s.told[m.Name()] = m.BootNumber()
+		s.reported[m.Name()] = m.BootNumber()
 		exit := m.Exit()
 		s.recorder.Exited(m.Name(), exit.At, exitReason(m), exit.Code == 0 && exit.Reason == "")
 	}
@@ -312,7 +312,7 @@ func (s *Stage) Clocks() []run.ClockSample {
 
 // guests returns the programs that have run.
 func (s *Stage) guests() []run.Guest {
-	for _, now := range s.struck {
+	for _, now := range s.injected {
 		if now.strike.Kind == run.KindUpgrade {
 			return append(s.programs.Guests(), s.programs.next.guest)
 		}

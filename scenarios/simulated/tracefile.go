@@ -121,7 +121,7 @@ func OpenTrace(folder run.Folder) (*os.File, error) {
 	}
 	file, err := os.Open(folder.Path(run.TraceFile))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s: no trace: want the folder of a simulated run, with %s or %s: %w",
+		return nil, fmt.Errorf("%s has no trace; it must be the folder of a simulated run, with %s or %s: %w",
 			folder, run.TraceFile, run.FullTraceFile, err)
 	}
 	return file, err

@@ -42,11 +42,11 @@ func Again(
 	if before.Fork.Folder != "" { // older builds did not record it
 		past.KnownAs(run.Folder(before.Fork.Folder))
 	}
-	var future *scenarios.Play
+	var forkedRun *scenarios.Play
 	if err = past.To(ctx, before.Fork.At); err == nil {
-		future, err = past.Fork(scenario, before.Seed, folder)
+		forkedRun, err = past.Fork(scenario, before.Seed, folder)
 	}
-	return future, errors.Join(err, past.Abandon(), past.Stage().Close())
+	return forkedRun, errors.Join(err, past.Abandon(), past.Stage().Close())
 }
 
 // interval is the simulated time between checkpoints. Restoring one takes about 0.5 s, and simulating two seconds under
@@ -56,7 +56,8 @@ const interval = 2 * time.Second
 // extension follows the time in a checkpoint's file name: "35s.checkpoint".
 const extension = ".checkpoint"
 
-// Traveller visits moments of a run. If it can, it saves checkpoints in the run folder to speed up later visits.
+// Traveller replays a run up to a given time. If it can, it saves checkpoints in the run folder to speed up later
+// replays.
 type Traveller struct {
 	programs *Programs
 	folder   run.Folder
@@ -64,7 +65,7 @@ type Traveller struct {
 }
 
 // ErrOtherBuild means that a run used different builds of the guests.
-var ErrOtherBuild = errors.New("the run had another build of the guest")
+var ErrOtherBuild = errors.New("the run used a different build of the guest")
 
 // NewTraveller returns a Traveller for the run in folder. The error wraps ErrOtherBuild if programs are not those of
 // the run.
@@ -75,14 +76,14 @@ func NewTraveller(programs *Programs, folder run.Folder) (*Traveller, error) {
 	}
 	for i, guest := range programs.guests {
 		if i >= len(before.Guests) || before.Guests[i].SHA256 != guest.SHA256 {
-			return nil, fmt.Errorf("%s: %w %s: it cannot be visited, only be made again",
+			return nil, fmt.Errorf("%s: %w %s; run it again before inspecting it",
 				folder, ErrOtherBuild, guest.Name)
 		}
 	}
 	return &Traveller{programs: programs, folder: folder, before: before}, nil
 }
 
-// Journey describes how a moment was reached.
+// Journey describes how a replay reached its target time.
 type Journey struct {
 	// From is the time of the restored checkpoint, or 0 if none was used.
 	From time.Duration
@@ -108,11 +109,11 @@ func (t *Traveller) goTo(
 	ctx context.Context, at time.Duration, options Options, into, past run.Folder,
 ) (*scenarios.Play, Journey, error) {
 	if at < 0 || at > t.before.Lasted {
-		return nil, Journey{}, fmt.Errorf("%s: %v: want a time from 0 to %v, the run's end",
+		return nil, Journey{}, fmt.Errorf("%s: time %v must be between 0 and the run's end at %v",
 			t.folder, at, t.before.Lasted)
 	}
 	if fork := t.before.Fork; fork != nil && at < fork.At {
-		return nil, Journey{}, fmt.Errorf("%s: %v: until %v it is the run with seed %d: visit that",
+		return nil, Journey{}, fmt.Errorf("%s: %v is before %v, when this run was forked from seed %d; use its parent",
 			t.folder, at, fork.At, fork.Seed)
 	}
 	var journey Journey
@@ -152,7 +153,7 @@ func LeaveCheckpoints(ctx context.Context, play *scenarios.Play, until time.Dura
 }
 
 // errNotKept means that a checkpoint could not be written.
-var errNotKept = errors.New("no checkpoint was left")
+var errNotKept = errors.New("could not write a checkpoint")
 
 func leaveCheckpoints(ctx context.Context, play *scenarios.Play, until time.Duration, folder run.Folder) error {
 	for next := (play.Now()/interval + 1) * interval; next <= until; next += interval {

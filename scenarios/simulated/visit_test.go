@@ -31,9 +31,9 @@ func visit(t *testing.T, folder run.Folder, at time.Duration) (*scenarios.Play, 
 
 func worldOf(play *scenarios.Play) uint64 { return play.Stage().(*simulated.Stage).World().TraceHash() }
 
-// TestVisitsAreExact visits moments of a run in any order, and plays the run to its end from there.
+// TestVisitsAreExact visits moments of a run in any order, and completes the run from there.
 func TestVisitsAreExact(t *testing.T) {
-	scenario := futures()[1]
+	scenario := relatedScenarios()[1]
 	original := begin(t, scenario, 3, trace.Normal)
 	draw := random.New(3).Stream("moments")
 	var moments []time.Duration
@@ -57,18 +57,18 @@ func TestVisitsAreExact(t *testing.T) {
 	require.Equal(t, 8*time.Second, journey.From)
 }
 
-// TestFuturesFromCheckpoints forks a run, and one of its futures, from boot and from a checkpoint: what is left is the
+// TestForksFromCheckpoints forks a run, and one of its forks, from boot and from a checkpoint: what is left is the
 // same.
-func TestFuturesFromCheckpoints(t *testing.T) {
+func TestForksFromCheckpoints(t *testing.T) {
 	programs, err := guests()
 	require.NoError(t, err)
-	scenario := futures()[1]
+	scenario := relatedScenarios()[1]
 	original := begin(t, scenario, 3, trace.Normal)
 	end(t, original)
 	folder := original.Folder()
 	for i, at := range []time.Duration{5 * time.Second, 7500 * time.Millisecond} {
 		var leftFromBoot map[string]string
-		var future run.Run
+		var forkedRun run.Run
 		next := run.Folder(filepath.Join(t.TempDir(), "future"))
 		for _, from := range []time.Duration{0, at / (2 * time.Second) * (2 * time.Second)} {
 			traveller, err := simulated.NewTraveller(programs, folder)
@@ -79,7 +79,7 @@ func TestFuturesFromCheckpoints(t *testing.T) {
 			require.Equal(t, from, journey.From)
 			fork, err := trunk.Fork(scenario, uint64(4+i), next)
 			require.NoError(t, err)
-			future = end(t, fork)
+			forkedRun = end(t, fork)
 			require.NoError(t, trunk.Stage().Close())
 			if leftFromBoot == nil {
 				leftFromBoot = left(t, next)
@@ -88,16 +88,16 @@ func TestFuturesFromCheckpoints(t *testing.T) {
 				require.Equal(t, strings.Split(leftFromBoot[name], "\n"), strings.Split(content, "\n"), name)
 			}
 		}
-		require.Equal(t, at, future.Fork.At)
-		require.Equal(t, string(folder), future.Fork.Folder)
-		require.Equal(t, fmt.Sprintf("muster fork %s --at %v --seed %d", folder, at, 4+i), future.Replay)
+		require.Equal(t, at, forkedRun.Fork.At)
+		require.Equal(t, string(folder), forkedRun.Fork.Folder)
+		require.Equal(t, fmt.Sprintf("muster fork %s --at %v --seed %d", folder, at, 4+i), forkedRun.Replay)
 
-		again, err := simulated.Again(t.Context(), programs, future, simulated.Options{}, run.Folder(t.TempDir()))
+		again, err := simulated.Again(t.Context(), programs, forkedRun, simulated.Options{}, run.Folder(t.TempDir()))
 		require.NoError(t, err)
 		repeated := end(t, again)
-		require.Equal(t, future.TraceHash, repeated.TraceHash)
-		require.Equal(t, future.Replay, repeated.Replay)
-		require.Equal(t, future.Fork, repeated.Fork)
+		require.Equal(t, forkedRun.TraceHash, repeated.TraceHash)
+		require.Equal(t, forkedRun.Replay, repeated.Replay)
+		require.Equal(t, forkedRun.Fork, repeated.Fork)
 		folder = next
 	}
 }
@@ -143,10 +143,10 @@ func TestCheckpointsOfNoUse(t *testing.T) {
 	require.Equal(t, 2*time.Second, journey.From)
 	require.Error(t, journey.Refused)
 	_, journey = visit(t, original.Folder(), 4500*time.Millisecond)
-	require.Equal(t, 4*time.Second, journey.From, "it was left anew")
+	require.Equal(t, 4*time.Second, journey.From, "it was written again")
 }
 
-func TestVisitsThatCannotBe(t *testing.T) {
+func TestInvalidVisits(t *testing.T) {
 	original := begin(t, short(), 1, trace.Normal)
 	r := end(t, original)
 	programs, err := guests()
@@ -154,18 +154,18 @@ func TestVisitsThatCannotBe(t *testing.T) {
 	traveller, err := simulated.NewTraveller(programs, original.Folder())
 	require.NoError(t, err)
 	_, _, err = traveller.Visit(t.Context(), 11*time.Second, simulated.Options{}, run.Folder(t.TempDir()))
-	require.ErrorContains(t, err, "want a time from 0 to 10s")
+	require.ErrorContains(t, err, "must be between 0 and the run's end at 10s")
 
 	r.Fork = &run.Fork{Seed: 4, At: 5 * time.Second}
 	require.NoError(t, original.Folder().WriteJSON(run.RunFile, r))
 	traveller, err = simulated.NewTraveller(programs, original.Folder())
 	require.NoError(t, err)
 	_, _, err = traveller.Visit(t.Context(), time.Second, simulated.Options{}, run.Folder(t.TempDir()))
-	require.ErrorContains(t, err, "it is the run with seed 4")
+	require.ErrorContains(t, err, "was forked from seed 4")
 
 	r.Guests[1].SHA256 = "ab"
 	require.NoError(t, original.Folder().WriteJSON(run.RunFile, r))
 	_, err = simulated.NewTraveller(programs, original.Folder())
 	require.ErrorIs(t, err, simulated.ErrOtherBuild)
-	require.ErrorContains(t, err, "another build of the guest workload")
+	require.ErrorContains(t, err, "a different build of the guest workload")
 }

@@ -15,17 +15,17 @@ import (
 
 // translation implements one kind of fault on a simulated world. Exactly one of each, way and whole is set.
 type translation struct {
-	// each is called for every struck machine.
-	each func(ctx context.Context, s *Stage, now *struck, m *sim.Machine) error
-	// way is called for every struck direction between two machines.
-	way func(s *Stage, now *struck, way scenarios.Way)
+	// each is called for every target machine.
+	each func(ctx context.Context, s *Stage, now *injected, m *sim.Machine) error
+	// way is called for every affected directed link.
+	way func(s *Stage, now *injected, way scenarios.Way)
 	// whole is called once.
-	whole func(s *Stage, now *struck) error
+	whole func(s *Stage, now *injected) error
 	// evidence reports the fault's effect. If it is nil, the evidence is whether the programs were running.
-	evidence func(s *Stage, now *struck) scenarios.Evidence
+	evidence func(s *Stage, now *injected) scenarios.Evidence
 }
 
-// translate returns the translation of a kind. All cuts share one, since they differ only in their ways. So do all
+// translate returns the translation of a kind. All cuts share one, since they differ only in their links. So do all
 // membership changes.
 func translate(kind run.Kind) (translation, bool) {
 	switch {
@@ -43,17 +43,17 @@ func translate(kind run.Kind) (translation, bool) {
 	return translation{}, false
 }
 
-// struck is the record of a strike, from which its evidence is computed. It must be plain data; see memory.
-type struck struct {
+// injected is the record of an injected fault, from which its evidence is computed. It must be plain data; see memory.
+type injected struct {
 	strike scenarios.Strike
-	// ran is the number of struck machines that were running.
+	// ran is the number of target machines that were running.
 	ran int
 	// hits counts immediate effects: sockets reset, bits flipped, clocks strobed, unsynced bytes or members listed.
 	hits int
 	// away is set while a flapping cut is lifted.
 	away bool
 
-	// The counters at the time of the strike: before has one entry per way, the others one per machine.
+	// The counters at the time of the injection: before has one entry per link, the others one per machine.
 	before    []network.Counters
 	questions []network.ResolverCounters
 	disks     []disk.Counters
@@ -73,7 +73,7 @@ func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Durat
 		return 0, err
 	}
 	s.resume()
-	now := &struck{strike: strike}
+	now := &injected{strike: strike}
 	for _, name := range strike.Machines {
 		m := s.world.Machine(name)
 		if m == nil {
@@ -92,16 +92,16 @@ func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Durat
 	if err := s.do(ctx, now); err != nil {
 		return 0, err
 	}
-	s.struck[strike.Number] = now
+	s.injected[strike.Number] = now
 	return s.world.Now(), nil
 }
 
-// do applies the translation of the strike's kind.
-func (s *Stage) do(ctx context.Context, now *struck) error {
+// do applies the translation of the fault's kind.
+func (s *Stage) do(ctx context.Context, now *injected) error {
 	t, known := translate(now.strike.Kind)
 	switch {
 	case !known:
-		return fmt.Errorf("%w: it does not know %q", scenarios.ErrUnsupported, now.strike.Kind)
+		return fmt.Errorf("%w: unknown kind of fault %q", scenarios.ErrUnsupported, now.strike.Kind)
 	case t.whole != nil:
 		return t.whole(s, now)
 	case t.way != nil:
@@ -122,11 +122,11 @@ func (s *Stage) ends(way scenarios.Way) (from, to *sim.Machine) {
 	return s.world.Machine(way.From), s.world.Machine(way.To)
 }
 
-// Evidence returns the effect of a strike so far.
+// Evidence returns the effect of a fault so far.
 func (s *Stage) Evidence(number int) scenarios.Evidence {
-	now, known := s.struck[number]
+	now, known := s.injected[number]
 	if !known {
-		return scenarios.Evidence{Text: "it was not struck"}
+		return scenarios.Evidence{Text: "not injected"}
 	}
 	if t, _ := translate(now.strike.Kind); t.evidence != nil {
 		return t.evidence(s, now)
@@ -136,9 +136,9 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 	}
 }
 
-// hits returns an evidence function that formats struck.hits with text.
-func hits(text string) func(*Stage, *struck) scenarios.Evidence {
-	return func(_ *Stage, now *struck) scenarios.Evidence {
+// hits returns an evidence function that formats injected.hits with text.
+func hits(text string) func(*Stage, *injected) scenarios.Evidence {
+	return func(_ *Stage, now *injected) scenarios.Evidence {
 		return scenarios.Evidence{Bit: now.hits > 0, Text: fmt.Sprintf(text, now.hits)}
 	}
 }

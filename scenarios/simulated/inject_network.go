@@ -13,65 +13,65 @@ import (
 
 // cut implements all kinds that stop packets.
 var cut = translation{
-	whole: func(s *Stage, now *struck) error {
+	whole: func(s *Stage, now *injected) error {
 		s.cut(now.strike)
 		s.cutting = append(s.cutting, now.strike.Number)
 		return nil
 	},
-	evidence: func(s *Stage, now *struck) scenarios.Evidence {
+	evidence: func(s *Stage, now *injected) scenarios.Evidence {
 		if now.strike.Rejects {
-			return onWays("%d packets answered with a reset", func(c network.Counters) uint64 {
+			return onLinks("%d packets answered with a reset", func(c network.Counters) uint64 {
 				return c.Rejected
 			})(s, now)
 		}
-		return onWays("%d packets dropped", func(c network.Counters) uint64 { return c.Cut })(s, now)
+		return onLinks("%d packets dropped", func(c network.Counters) uint64 { return c.Cut })(s, now)
 	},
 }
 
 // networkFaults implements the other network faults, and heal.
 var networkFaults = map[run.Kind]translation{
 	run.KindReset: {
-		way:      func(s *Stage, now *struck, way scenarios.Way) { now.hits += s.world.Reset(s.ends(way)) },
-		evidence: hits("%d ends of connections reset"),
+		way:      func(s *Stage, now *injected, way scenarios.Way) { now.hits += s.world.Reset(s.ends(way)) },
+		evidence: hits("%d sockets reset"),
 	},
 	run.KindCloggedLink: {
-		way:      func(s *Stage, _ *struck, way scenarios.Way) { s.world.Clog(s.ends(way)) },
-		evidence: onWays("%d packets held back", func(c network.Counters) uint64 { return c.Clogged }),
+		way:      func(s *Stage, _ *injected, way scenarios.Way) { s.world.Clog(s.ends(way)) },
+		evidence: onLinks("%d packets held back", func(c network.Counters) uint64 { return c.Clogged }),
 	},
 	run.KindSlowLink: {
 		way: link(func(l *network.Link, s scenarios.Strike) {
 			l.Latency.Min += s.Delay
 			l.Latency.Mean += s.Delay
 		}),
-		evidence: onWays("%d packets sent over slow links", func(c network.Counters) uint64 { return c.Sent }),
+		evidence: onLinks("%d packets sent over slow links", func(c network.Counters) uint64 { return c.Sent }),
 	},
 	run.KindLongTail: {
 		way: link(func(l *network.Link, s scenarios.Strike) {
 			l.Latency.TailShare, l.Latency.Tail = s.Share, s.Delay
 		}),
-		evidence: onWays("%d packets delayed", func(c network.Counters) uint64 { return c.Delayed }),
+		evidence: onLinks("%d packets delayed", func(c network.Counters) uint64 { return c.Delayed }),
 	},
 	run.KindNarrowLink: {
 		way:      link(func(l *network.Link, s scenarios.Strike) { l.Bandwidth = s.Rate }),
-		evidence: onWays("%d packets queued", func(c network.Counters) uint64 { return c.Queued }),
+		evidence: onLinks("%d packets queued", func(c network.Counters) uint64 { return c.Queued }),
 	},
 	run.KindLossyLink: {
 		way:      link(func(l *network.Link, s scenarios.Strike) { l.Loss = s.Share }),
-		evidence: onWays("%d packets lost", func(c network.Counters) uint64 { return c.Lost }),
+		evidence: onLinks("%d packets lost", func(c network.Counters) uint64 { return c.Lost }),
 	},
 	run.KindDuplicatingLink: {
 		way:      link(func(l *network.Link, s scenarios.Strike) { l.Duplicate = s.Share }),
-		evidence: onWays("%d datagrams delivered twice", func(c network.Counters) uint64 { return c.Duplicated }),
+		evidence: onLinks("%d datagrams delivered twice", func(c network.Counters) uint64 { return c.Duplicated }),
 	},
 	run.KindReorderingLink: {
 		way: link(func(l *network.Link, s scenarios.Strike) { l.Reorder = s.Share }),
-		evidence: onWays("%d datagrams held back for later ones", func(c network.Counters) uint64 {
+		evidence: onLinks("%d datagrams reordered", func(c network.Counters) uint64 {
 			return c.Reordered
 		}),
 	},
 	run.KindSilentResolver:  {each: resolver(network.ResolverSilent), evidence: unresolved},
 	run.KindFailingResolver: {each: resolver(network.ResolverFails), evidence: unresolved},
-	run.KindHeal: {whole: func(s *Stage, _ *struck) error {
+	run.KindHeal: {whole: func(s *Stage, _ *injected) error {
 		s.world.Heal()
 		for _, m := range s.machines {
 			if m.Resolver() != network.ResolverAnswers {
@@ -87,8 +87,8 @@ var networkFaults = map[run.Kind]translation{
 }
 
 // link returns a translation.way that modifies a link. Changes accumulate until a heal.
-func link(change func(*network.Link, scenarios.Strike)) func(*Stage, *struck, scenarios.Way) {
-	return func(s *Stage, now *struck, way scenarios.Way) {
+func link(change func(*network.Link, scenarios.Strike)) func(*Stage, *injected, scenarios.Way) {
+	return func(s *Stage, now *injected, way scenarios.Way) {
 		from, to := s.ends(way)
 		link := s.world.Link(from, to)
 		change(&link, now.strike)
@@ -100,14 +100,14 @@ func link(change func(*network.Link, scenarios.Strike)) func(*Stage, *struck, sc
 }
 
 // resolver returns a translation.each that sets how a machine's DNS queries are answered.
-func resolver(mode network.ResolverMode) func(context.Context, *Stage, *struck, *sim.Machine) error {
-	return func(_ context.Context, _ *Stage, _ *struck, m *sim.Machine) error {
+func resolver(mode network.ResolverMode) func(context.Context, *Stage, *injected, *sim.Machine) error {
+	return func(_ context.Context, _ *Stage, _ *injected, m *sim.Machine) error {
 		m.SetResolver(mode)
 		return nil
 	}
 }
 
-// cut stops packets on the ways of a strike.
+// cut stops packets on the links of a fault.
 func (s *Stage) cut(strike scenarios.Strike) {
 	for _, way := range strike.Ways {
 		if strike.Rejects {
@@ -118,12 +118,12 @@ func (s *Stage) cut(strike scenarios.Strike) {
 	}
 }
 
-// Toggle lifts or restores a flapping cut. Ways that another cut covers stay cut.
+// Toggle lifts or restores a flapping cut. Links that another cut covers stay cut.
 func (s *Stage) Toggle(_ context.Context, number int, there bool) error {
 	s.resume()
-	now := s.struck[number]
+	now := s.injected[number]
 	if now == nil || !slices.Contains(s.cutting, number) {
-		return fmt.Errorf("strike %d cannot come and go: it is no cut in force", number)
+		return fmt.Errorf("cannot toggle fault %d: it is not an active cut", number)
 	}
 	now.away = !there
 	if there {
@@ -134,16 +134,16 @@ func (s *Stage) Toggle(_ context.Context, number int, there bool) error {
 		s.world.Uncut(s.ends(way))
 	}
 	for _, other := range s.cutting {
-		if !s.struck[other].away {
-			s.cut(s.struck[other].strike)
+		if !s.injected[other].away {
+			s.cut(s.injected[other].strike)
 		}
 	}
 	return nil
 }
 
-// onWays returns an evidence function that sums the growth of one counter over the struck ways.
-func onWays(text string, what func(network.Counters) uint64) func(*Stage, *struck) scenarios.Evidence {
-	return func(s *Stage, now *struck) scenarios.Evidence {
+// onLinks returns an evidence function that sums the growth of one counter over the affected links.
+func onLinks(text string, what func(network.Counters) uint64) func(*Stage, *injected) scenarios.Evidence {
+	return func(s *Stage, now *injected) scenarios.Evidence {
 		var sum uint64
 		for i, way := range now.strike.Ways {
 			sum += what(s.world.Counters(s.ends(way))) - what(now.before[i])
@@ -152,12 +152,12 @@ func onWays(text string, what func(network.Counters) uint64) func(*Stage, *struc
 	}
 }
 
-// unresolved reports how many DNS queries failed or went unanswered since the strike.
-func unresolved(s *Stage, now *struck) scenarios.Evidence {
+// unresolved reports how many DNS queries failed or went unanswered since the injection.
+func unresolved(s *Stage, now *injected) scenarios.Evidence {
 	var met uint64
 	for i, name := range now.strike.Machines {
 		since := s.world.Machine(name).ResolverCounters()
 		met += since.Unanswered - now.questions[i].Unanswered + since.Failed - now.questions[i].Failed
 	}
-	return scenarios.Evidence{Bit: met > 0, Text: fmt.Sprintf("%d questions for names met it", met)}
+	return scenarios.Evidence{Bit: met > 0, Text: fmt.Sprintf("%d DNS queries failed or went unanswered", met)}
 }

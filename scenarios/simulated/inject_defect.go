@@ -17,10 +17,10 @@ const failpointsFile = "/failpoints"
 // defectFaults switches failpoints on and off in running nodes.
 var defectFaults = map[run.Kind]translation{
 	run.KindFailpoint: {evidence: switchedOn,
-		each: func(_ context.Context, s *Stage, now *struck, m *sim.Machine) error {
+		each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
 			return s.setFailpoints(m, append(s.failpoints[m.Name()], now.strike.Failpoint+"="+now.strike.Term+"\n"))
 		}},
-	run.KindFailpointOff: {each: func(_ context.Context, s *Stage, _ *struck, m *sim.Machine) error {
+	run.KindFailpointOff: {each: func(_ context.Context, s *Stage, _ *injected, m *sim.Machine) error {
 		return s.setFailpoints(m, nil)
 	}},
 }
@@ -48,8 +48,8 @@ func (s *Stage) listen(line sim.Line) {
 	}
 }
 
-// switchedOn reports how many of the struck nodes have enabled a failpoint since the strike.
-func switchedOn(s *Stage, now *struck) scenarios.Evidence {
+// switchedOn reports how many of the target nodes have enabled a failpoint since the injection.
+func switchedOn(s *Stage, now *injected) scenarios.Evidence {
 	said := 0
 	for i, name := range now.strike.Machines {
 		if s.enabled[name] > now.enabled[i] {
@@ -57,6 +57,6 @@ func switchedOn(s *Stage, now *struck) scenarios.Evidence {
 		}
 	}
 	return scenarios.Evidence{
-		Bit: said > 0, Text: fmt.Sprintf("%d of %d nodes switched it on", said, len(now.strike.Machines)),
+		Bit: said > 0, Text: fmt.Sprintf("%d of %d nodes enabled the defect", said, len(now.strike.Machines)),
 	}
 }

@@ -18,10 +18,10 @@ var machineFaults = map[run.Kind]translation{
 	run.KindKill:      {each: simply((*sim.Machine).Kill)},
 	run.KindTerminate: {each: simply((*sim.Machine).Terminate)},
 	run.KindRestart:   {each: simply(func(m *sim.Machine) error { return m.Restart() })},
-	run.KindMove: {each: func(_ context.Context, s *Stage, _ *struck, m *sim.Machine) error {
+	run.KindMove: {each: func(_ context.Context, s *Stage, _ *injected, m *sim.Machine) error {
 		return s.move(m)
 	}},
-	run.KindUpgrade: {each: func(ctx context.Context, s *Stage, _ *struck, m *sim.Machine) error {
+	run.KindUpgrade: {each: func(ctx context.Context, s *Stage, _ *injected, m *sim.Machine) error {
 		next, _, err := s.programs.next.get(ctx)
 		if err != nil {
 			return err
@@ -30,10 +30,10 @@ var machineFaults = map[run.Kind]translation{
 		return m.RestartWith(next, m.Arguments()...)
 	}},
 	run.KindPause: {each: simply((*sim.Machine).Pause)},
-	run.KindSlowCPU: {each: func(_ context.Context, _ *Stage, now *struck, m *sim.Machine) error {
+	run.KindSlowCPU: {each: func(_ context.Context, _ *Stage, now *injected, m *sim.Machine) error {
 		return m.SetSlowdown(1 / now.strike.Share)
 	}},
-	run.KindResume: {each: func(_ context.Context, _ *Stage, _ *struck, m *sim.Machine) error {
+	run.KindResume: {each: func(_ context.Context, _ *Stage, _ *injected, m *sim.Machine) error {
 		if err := m.SetSlowdown(0); err != nil || m.Status() != sim.Paused {
 			return err
 		}
@@ -42,8 +42,8 @@ var machineFaults = map[run.Kind]translation{
 }
 
 // simply adapts a method of sim.Machine to translation.each.
-func simply(do func(*sim.Machine) error) func(context.Context, *Stage, *struck, *sim.Machine) error {
-	return func(_ context.Context, _ *Stage, _ *struck, m *sim.Machine) error { return do(m) }
+func simply(do func(*sim.Machine) error) func(context.Context, *Stage, *injected, *sim.Machine) error {
+	return func(_ context.Context, _ *Stage, _ *injected, m *sim.Machine) error { return do(m) }
 }
 
 // A torn crash waits up to awaitsWrites for an unsynced write. Syncs on a healthy disk take no time, so they are slowed
@@ -54,7 +54,7 @@ const (
 )
 
 // crashWriting cuts a machine's power during a write, or after awaitsWrites without one.
-func crashWriting(_ context.Context, s *Stage, now *struck, m *sim.Machine) error {
+func crashWriting(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
 	before := m.Disk().Faults()
 	slow := before
 	slow.SyncTakes = max(slow.SyncTakes, writeTakes)
@@ -65,7 +65,7 @@ func crashWriting(_ context.Context, s *Stage, now *struck, m *sim.Machine) erro
 		if err := s.world.Run(time.Millisecond); err != nil {
 			return err
 		}
-		s.reportExits() // the next strike may end the fault that excuses them
+		s.reportExits() // the next step may end the fault that excuses them
 	}
 	now.hits += int(m.Disk().Unsynced())
 	tail := disk.GarbleTail

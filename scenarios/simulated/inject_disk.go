@@ -21,24 +21,24 @@ var diskFaults = map[run.Kind]translation{
 		evidence: onDisks("%d calls failed", func(c disk.Counters) uint64 { return c.Failed }),
 	},
 	run.KindFullDisk: {
-		each: func(_ context.Context, _ *Stage, now *struck, m *sim.Machine) error {
+		each: func(_ context.Context, _ *Stage, now *injected, m *sim.Machine) error {
 			return m.SetDiskCapacity(max(m.Disk().Used()+now.strike.Room, 1)) // 0 would mean unlimited
 		},
-		evidence: onDisks("%d writes found no room", func(c disk.Counters) uint64 { return c.Full }),
+		evidence: onDisks("%d writes failed for lack of space", func(c disk.Counters) uint64 { return c.Full }),
 	},
 	run.KindSlowDisk: {
 		each:     worse(func(f *disk.Faults, s scenarios.Strike) { f.SyncTakes = s.Delay }),
 		evidence: onDisks("%d syncs were slow", func(c disk.Counters) uint64 { return c.Slowed }),
 	},
 	run.KindBitRot: {
-		each: func(_ context.Context, _ *Stage, now *struck, m *sim.Machine) error {
+		each: func(_ context.Context, _ *Stage, now *injected, m *sim.Machine) error {
 			damage, err := m.RotDisk(now.strike.Bits, dataFolder)
 			now.hits += len(damage)
 			return err
 		},
-		evidence: hits("%d bits turned over"),
+		evidence: hits("%d bits flipped"),
 	},
-	run.KindDiskRepair: {each: func(_ context.Context, _ *Stage, _ *struck, m *sim.Machine) error {
+	run.KindDiskRepair: {each: func(_ context.Context, _ *Stage, _ *injected, m *sim.Machine) error {
 		if err := m.SetDiskCapacity(0); err != nil {
 			return err
 		}
@@ -47,17 +47,17 @@ var diskFaults = map[run.Kind]translation{
 }
 
 // worse returns a translation.each that adds to a disk's faults.
-func worse(add func(*disk.Faults, scenarios.Strike)) func(context.Context, *Stage, *struck, *sim.Machine) error {
-	return func(_ context.Context, _ *Stage, now *struck, m *sim.Machine) error {
+func worse(add func(*disk.Faults, scenarios.Strike)) func(context.Context, *Stage, *injected, *sim.Machine) error {
+	return func(_ context.Context, _ *Stage, now *injected, m *sim.Machine) error {
 		faults := m.Disk().Faults()
 		add(&faults, now.strike)
 		return m.SetDiskFaults(faults)
 	}
 }
 
-// onDisks returns an evidence function that sums the growth of one counter over the struck disks.
-func onDisks(text string, what func(disk.Counters) uint64) func(*Stage, *struck) scenarios.Evidence {
-	return func(s *Stage, now *struck) scenarios.Evidence {
+// onDisks returns an evidence function that sums the growth of one counter over the targets' disks.
+func onDisks(text string, what func(disk.Counters) uint64) func(*Stage, *injected) scenarios.Evidence {
+	return func(s *Stage, now *injected) scenarios.Evidence {
 		var sum uint64
 		for i, name := range now.strike.Machines {
 			sum += what(s.world.Machine(name).Disk().Counters()) - what(now.disks[i])

@@ -30,10 +30,10 @@ func (s *Stage) list(members []string) error {
 }
 
 // changing adds, removes and replaces nodes.
-var changing = translation{whole: changeMembers, evidence: hits("%d members were listed then")}
+var changing = translation{whole: changeMembers, evidence: hits("%d nodes in the new member list")}
 
 // changeMembers updates the member list, terminates the leaving nodes and starts the joining ones.
-func changeMembers(s *Stage, now *struck) error {
+func changeMembers(s *Stage, now *injected) error {
 	comes, goes := now.strike.Change()
 	members := slices.Clone(s.members)
 	for _, name := range goes {
