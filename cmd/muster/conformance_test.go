@@ -108,7 +108,7 @@ func TestConformanceOfATargetThatIsNotThere(t *testing.T) {
 	require.NoError(t, err)
 	for target, want := range map[string]string{
 		nobody[0]:   "give the ip:port of a running node",
-		"localhost": "want the addresses of all nodes",
+		"localhost": "list all nodes, as in",
 	} {
 		code, _, stderr := invoke(t, "conformance", "--target", target)
 		require.Equal(t, exitFailed, code)

@@ -21,7 +21,7 @@ import (
 	"muster/sim"
 )
 
-// nodes boots whole nodes in clusters of so many, and runs them until all of them serve.
+// nodes boots whole nodes in clusters of the given size, and runs them until all of them serve.
 func nodes(b *testing.B, program sim.Program, clusters, size int) *sim.World {
 	ready := 0
 	world, err := sim.New(sim.Options{Seed: 1, Output: func(line sim.Line) {
@@ -52,7 +52,7 @@ func nodes(b *testing.B, program sim.Program, clusters, size int) *sim.World {
 
 func registry(b *testing.B, w way) sim.Program { return load(b, w, "cmd/registry", simulated.Tags...) }
 
-// BenchmarkIdle: three nodes that have elected a leader and have nothing to do but tell each other that they live.
+// BenchmarkIdle: three nodes that have elected a leader and only exchange heartbeats.
 func BenchmarkIdle(b *testing.B) {
 	for b.Loop() {
 		var worlds [2]*sim.World
@@ -68,7 +68,7 @@ func BenchmarkIdle(b *testing.B) {
 	}
 }
 
-// load50 is ten clients with fifty operations a second and their beats, recorded into a run folder as any run is, but
+// load50 is ten clients with fifty operations a second and heartbeats, recorded into a run folder as any run is, but
 // without observers, which are the harness's and no client's.
 var load50 = scenarios.Scenario{
 	Name: "load50", Claim: "Fifty operations a second.", Source: "A benchmark.",

@@ -29,7 +29,7 @@ func raftMembers(b *testing.B, w way, every string) *sim.World {
 // rounds is how often what is compared is measured, in turn.
 const rounds = 5
 
-// inTurn measures simulated seconds per processor second of two worlds, so many simulated seconds a round each.
+// inTurn measures simulated seconds per processor second of two worlds, in alternating rounds of equal length.
 func inTurn(b *testing.B, fast, slow *sim.World, d time.Duration) (fastly, slowly []float64) {
 	for range rounds {
 		for _, each := range []struct {
@@ -68,7 +68,7 @@ func warmRaft(b *testing.B, every string) *sim.Snapshot {
 	return past
 }
 
-// benchmarkForks measures how many futures of ten simulated seconds a processor plays in a second, each of another
+// benchmarkForks measures how many forks of ten simulated seconds a processor runs in a second, each of another
 // seed.
 func benchmarkForks(b *testing.B, name, every string, futures uint64) {
 	for b.Loop() {

@@ -153,7 +153,7 @@ func TestTheDeadThatStayOrReturn(t *testing.T) {
 	for lists, want := range map[string]string{ // a second each: x lists the instance, r is its client's return
 		"xx..":  nothing,
 		".x..":  nothing,
-		"xxxx":  "still there at the end, after 4.0 s",
+		"xxxx":  "still listed at the end, after 4.0 s",
 		"x.x.":  "1 came back",
 		"x.rxx": nothing,
 	} {

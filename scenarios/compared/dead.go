@@ -7,7 +7,7 @@ import (
 	"muster/model"
 )
 
-// afterDeath follows the instances of clients that fell silent for good. It returns Outage's Lingered and Returned.
+// afterDeath follows the instances of clients that went permanently silent. It returns Outage's Lingered and Returned.
 func afterDeath(history model.History, operations []model.Operation) (lingered time.Duration, returned int) {
 	died := map[string]time.Duration{}
 	for _, r := range history.Records {

@@ -1,4 +1,4 @@
-// Package compared puts side by side what clients of different registries go through in the same scenarios.
+// Package compared compares what the clients of different registries experience in the same scenarios.
 //
-// It reads what runs left, live or simulated, and knows neither stages nor registries.
+// It reads the folders of live or simulated runs, and treats all stages and registries the same way.
 package compared

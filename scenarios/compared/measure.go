@@ -10,28 +10,30 @@ import (
 	"muster/model/run"
 )
 
-// Outage is what the clients of one run went through.
+// Outage summarizes what the clients of one run experienced.
 type Outage struct {
 	// Registering and Reading hold each client's longest period of unsuccessful attempts, in ascending order. A client
 	// without such a period has 0.
 	Registering, Reading []time.Duration
-	// Dead is how long after its last sign of life a dead client's instance was still listed somewhere, for each node
-	// that was seen to drop it; sorted.
+	// Dead holds the times from a dead client's last sign of life to the removal of its instance, in ascending order.
+	// It has an entry for each node that was seen to remove it.
 	Dead []time.Duration
 	// Lingered is the longest time from a client's death to a node's final list that still had its instance, or 0.
 	Lingered time.Duration
 	// Returned counts the dead clients' instances that a node dropped and then listed again.
 	Returned int
-	// Missing are how many living instances some node did not list, and for how long at most.
+	// Missing is the largest number of live instances that one node failed to list, and MissingTime the longest such
+	// gap.
 	Missing     int
 	MissingTime time.Duration
 	// Lost is the outcome of checker.Durable; empty if it was not judged.
 	Lost checker.Outcome
-	// Back counts those of the Reads that showed an older version of an instance than the same client had read before.
+	// Back counts the stale Reads: those that showed an older version of an instance than the same client had read
+	// before.
 	Back, Reads int
 }
 
-// Measure reads what a judged run left.
+// Measure computes the Outage of a judged run from its folder.
 func Measure(folder run.Folder) (Outage, error) {
 	history, err := folder.ReadHistory()
 	if err != nil {
@@ -47,10 +49,11 @@ func Measure(folder run.Folder) (Outage, error) {
 	}
 	operations := history.Operations()
 	outage := Outage{
-		Registering: inVain(operations, checker.EphemeralWrite), Reading: inVain(operations, checker.EphemeralRead),
+		Registering: unavailability(operations, checker.EphemeralWrite),
+		Reading:     unavailability(operations, checker.EphemeralRead),
 	}
 	outage.Lingered, outage.Returned = afterDeath(history, operations)
-	outage.Back, outage.Reads = wentBack(operations)
+	outage.Back, outage.Reads = nonMonotonicReads(operations)
 	for _, expiry := range figures.Expiries {
 		if expiry.Removed != nil {
 			outage.Dead = append(outage.Dead, milliseconds(*expiry.Removed))
@@ -71,9 +74,9 @@ func Measure(folder run.Folder) (Outage, error) {
 
 func milliseconds(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
 
-// inVain returns for how long each client tried an operation of a kind in vain at a time, at most: from the first that
-// failed, or was slow, to the next that succeeded, or the last that it tried.
-func inVain(operations []model.Operation, kind checker.Kind) []time.Duration {
+// unavailability returns each client's longest outage for a kind of operation, in ascending order. An outage lasts from
+// the first operation that failed or was slow to the next that succeeded, or to the client's last attempt.
+func unavailability(operations []model.Operation, kind checker.Kind) []time.Duration {
 	type client struct {
 		longest, since time.Duration
 		trying         bool
@@ -105,11 +108,11 @@ func inVain(operations []model.Operation, kind checker.Kind) []time.Duration {
 	return longest
 }
 
-// noticeable is how long an operation may take before waiting for it counts.
+// noticeable is the duration from which a successful operation counts as an outage.
 const noticeable = time.Second
 
-// wentBack counts the reads that showed an instance as it was before what the same client had read earlier.
-func wentBack(operations []model.Operation) (back, reads int) {
+// nonMonotonicReads counts the reads that showed an older version of an instance than the same client had read before.
+func nonMonotonicReads(operations []model.Operation) (back, reads int) {
 	type seen struct{ client, service, address string }
 	newest := map[seen]int64{}
 	written := writes(operations)
@@ -137,13 +140,13 @@ func wentBack(operations []model.Operation) (back, reads int) {
 	return back, reads
 }
 
-// versionKey of the metadata tells one write of an instance from every other.
+// versionKey is the metadata key whose value identifies each write of an instance.
 const versionKey = "v"
 
-// version is what one write left of an instance.
+// version identifies one write of an instance.
 type version struct{ service, address, text string }
 
-// writes numbers what was written, in the order in which its one writer asked for it.
+// writes numbers the versions of each instance, in the order in which its only writer sent them.
 func writes(operations []model.Operation) map[version]int64 {
 	numbers := map[version]int64{}
 	for _, o := range operations {

@@ -14,15 +14,15 @@ import (
 	"muster/scenarios/live"
 )
 
-// Question is a scenario and what people ask that it answers.
+// Question is a scenario of the comparison, with the heading of its table.
 type Question struct {
-	// Scenario by its name in the catalog.
+	// Scenario is the scenario's name in the catalog.
 	Scenario string
-	// Text is the question: "The leader is killed".
+	// Text is the heading: "The leader is killed". Update finds a page's tables by it.
 	Text string
 }
 
-// Questions returns those that the table answers, in its order.
+// Questions returns the scenarios of the comparison, in the order of their tables.
 func Questions() []Question {
 	return []Question{
 		{"leader-killed", "The leader is killed, and started again 20 s later"},
@@ -38,7 +38,7 @@ func Questions() []Question {
 // Row is what one registry did in one scenario.
 type Row struct {
 	Scenario, Registry string
-	// Folder holds the first of the runs, and Command makes that again.
+	// Folder holds the first of the runs, and Command repeats that run.
 	Folder  run.Folder
 	Command string
 	Outages []Outage
@@ -68,22 +68,23 @@ func (r *Row) Add(folder run.Folder) error {
 	return nil
 }
 
-// Columns returns the headings over a row's registry, its Cells and its command.
+// Columns returns the column headings: for a row's registry, its Cells and its command.
 func Columns() []string {
 	return []string{
-		"", "could not register", "could not read", "the dead were listed", "living were missing",
-		"acknowledged, then lost", "reads went back", "runs", "again",
+		"", "could not register", "could not read", "dead instances listed", "live instances missing",
+		"acknowledged writes lost", "non-monotonic reads", "runs", "again",
 	}
 }
 
 // Legend says what the columns mean.
 func Legend() []string {
 	return []string{
-		"Could not register, could not read: for how long a client tried in vain at a time, the median client and " +
-			"the unluckiest. The dead were listed: for how long after the last sign of life. Living were missing: " +
-			"how many instances a node did not list, and for how long at most. Reads went back: a client read what " +
-			"was older than what it had read before.",
-		"Figures are medians over the runs, with the range in brackets. " + nothing + " was not promised or measured.",
+		"Could not register, could not read: a client's longest period of failed attempts, for the median client and " +
+			"the worst one. Dead instances listed: how long after their last sign of life. Live instances " +
+			"missing: how many a node did not list, and the longest such gap. Non-monotonic reads: a client read " +
+			"older data than it had read before.",
+		"Figures are medians over the runs, with the range in brackets. " + nothing +
+			" means not guaranteed or not measured.",
 		"Other load is the share of the host's processors that other processes used in the busiest ten seconds. " +
 			"The times of an OVERLOADED run may reflect the host rather than the registry.",
 	}
@@ -117,24 +118,24 @@ func (r Row) runs() string {
 	return fmt.Sprintf("%s (other load %.0f %%)", text, 100*peak)
 }
 
-// Write writes a table for each question that there are rows of.
+// Write writes a table for each question that has rows.
 func Write(w io.Writer, rows []Row) error {
 	_, err := io.WriteString(w, tablesOf(rows).String())
 	return err
 }
 
-// Update returns what Write has written earlier with rows in the place of those of the same questions and registries.
-// All others stay.
+// Update merges rows into tables that Write wrote earlier. Each replaces the row of the same question and registry, and
+// all other rows stay.
 func Update(written string, rows []Row) string {
 	t := parseTables(written)
 	t.put(tablesOf(rows))
 	return t.String()
 }
 
-// nothing stands where nothing was measured, or promised.
+// nothing marks a cell that was not measured or is not guaranteed.
 const nothing = "–"
 
-// clients describes how long a client in the middle of all, and the unluckiest, tried in vain: medians over the runs.
+// clients formats the longest outage of the median client and of the worst one, as medians over the runs.
 func clients(outages []Outage, of func(Outage) []time.Duration) string {
 	var middle, worst []time.Duration
 	for _, o := range outages {
@@ -163,7 +164,7 @@ func dead(outages []Outage) string {
 		parts = append(parts, fmt.Sprintf("%d came back", returned))
 	}
 	if lingered > 0 {
-		parts = append(parts, "still there at the end, after "+seconds(lingered))
+		parts = append(parts, "still listed at the end, after "+seconds(lingered))
 	}
 	return cmp.Or(strings.Join(parts, "; "), nothing)
 }
@@ -213,7 +214,7 @@ func back(outages []Outage) string {
 	return fmt.Sprintf("%d of %d", back, reads)
 }
 
-// median is the value in the middle, the lower one of two.
+// median returns the middle value, or the lower of the two middle values.
 func median[T int | time.Duration](values []T) T {
 	sorted := slices.Sorted(slices.Values(values))
 	return sorted[(len(sorted)-1)/2]

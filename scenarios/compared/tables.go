@@ -7,17 +7,17 @@ import (
 	"strings"
 )
 
-// tables are those of a page, in Markdown.
+// tables holds the Markdown tables of a page.
 type tables struct {
 	// lines are the rows of each question, by its text.
 	lines map[string][]string
 	busy
 }
 
-// busy is between which averages the computer's load was, since that makes everything slower.
+// busy is the range of the host's load averages. It is reported because load slows everything down.
 type busy struct {
 	least, most float64
-	// processors of the computer; 0: nothing is known.
+	// processors is the host's number of processors, or 0 if the load is unknown.
 	processors int
 }
 
@@ -26,7 +26,7 @@ const (
 	averages = "Load average of the computer meanwhile: "
 )
 
-// add takes in other averages.
+// add widens the range to include other.
 func (b *busy) add(other busy) {
 	switch {
 	case b.processors == 0:
@@ -69,14 +69,14 @@ func parseTables(text string) tables {
 			t.lines[question] = append(t.lines[question], line)
 		}
 		if between, says := strings.CutPrefix(line, averages); says {
-			// What is no such sentence says nothing.
+			// A malformed line is ignored.
 			_, _ = fmt.Sscanf(between, "%f to %f, on %d processors", &t.least, &t.most, &t.processors)
 		}
 	}
 	return t
 }
 
-// registryOf returns the registry, minor version and stage with which a row begins, "" if the line is none.
+// registryOf returns the registry, minor version and stage with which a row begins, or "" if the line is not a row.
 func registryOf(line string) string {
 	cells := strings.Split(line, "|")
 	if len(cells) < 2 || strings.TrimSpace(cells[0]) != "" {
@@ -115,7 +115,7 @@ func sameRegistry(line string) func(string) bool {
 	return func(other string) bool { return registryOf(line) == registryOf(other) }
 }
 
-// String returns the text of a page, without the questions that nothing is known about.
+// String returns the text of a page. It omits questions that have no rows.
 func (t tables) String() string {
 	var text strings.Builder
 	columns := "| " + strings.Join(Columns(), " | ") + " |\n" + strings.Repeat("|---", len(Columns())) + "|\n"

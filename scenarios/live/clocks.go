@@ -19,7 +19,7 @@ import (
 const clockStep = 50 * time.Millisecond
 
 // sharedClock is the reason why clock faults are skipped for other programs.
-const sharedClock = "only Java servers take their time from libfaketime; other processes share their host's clock"
+const sharedClock = "only Java servers take their time from libfaketime; other processes share the host's clock"
 
 // fakeClock is the wall clock of a node that runs under libfaketime. The library reads its skew from a file whenever
 // the program asks for the time. The monotonic clock stays the host's.
@@ -46,8 +46,8 @@ func fakeTimeLibrary() string {
 // fakeClocks runs Java servers under libfaketime. It slows them down, so only plans with clock faults get it.
 func (s *Stage) fakeClocks(nodes []string, faults []run.Kind) error {
 	library := fakeTimeLibrary()
-	struck := slices.ContainsFunc(faults, func(kind run.Kind) bool { return kind.Family() == run.ClockFamily })
-	if !struck || library == "" || !s.options.Release.java() {
+	planned := slices.ContainsFunc(faults, func(kind run.Kind) bool { return kind.Family() == run.ClockFamily })
+	if !planned || library == "" || !s.options.Release.java() {
 		return nil
 	}
 	for _, name := range nodes {
@@ -86,25 +86,25 @@ func (s *Stage) setClocks() error {
 
 // skewing implements the clock faults.
 var skewing = translation{
-	whole: func(_ context.Context, s *Stage, now *struck) error {
+	whole: func(_ context.Context, s *Stage, now *injected) error {
 		for _, name := range now.strike.Machines {
 			if s.clocks[name] != nil {
 				continue
 			}
 			why := sharedClock
 			if s.options.Release.java() && len(s.clocks) == 0 {
-				why = "libfaketime is missing: apt-get install libfaketime"
+				why = "libfaketime is missing; install it with apt-get install libfaketime"
 			}
 			return fmt.Errorf("%w: %s", scenarios.ErrUnsupported, why)
 		}
 		for _, name := range now.strike.Machines {
-			if err := s.clocks[name].strike(int64(s.Now()), now.strike); err != nil {
+			if err := s.clocks[name].inject(int64(s.Now()), now.strike); err != nil {
 				return err
 			}
 		}
 		return s.setClocks()
 	},
-	evidence: func(s *Stage, now *struck) scenarios.Evidence {
+	evidence: func(s *Stage, now *injected) scenarios.Evidence {
 		var texts []string
 		lied := false
 		for _, name := range now.strike.Machines {
@@ -117,7 +117,7 @@ var skewing = translation{
 	},
 }
 
-func (c *fakeClock) strike(now int64, strike scenarios.Strike) error {
+func (c *fakeClock) inject(now int64, strike scenarios.Strike) error {
 	switch strike.Kind {
 	case run.KindClockOffset:
 		c.SetSkew(now, strike.Offset)

@@ -15,7 +15,7 @@ import (
 	"muster/scenarios"
 )
 
-// A program with a node's environment reads the time that the strikes have set.
+// A program with a node's environment reads the time that the faults have set.
 func TestClocksOfJavaServersLie(t *testing.T) {
 	if fakeTimeLibrary() == "" {
 		t.Skip("SKIPPED: libfaketime is missing: apt-get install libfaketime")

@@ -44,7 +44,7 @@ func (d disk) filler() string { return filepath.Join(d.folder, "filler") }
 // fill fills the disk until room bytes are free.
 func (d disk) fill(room int64) error {
 	if d.folder == "" || d.reason != "" {
-		return fmt.Errorf("%w: a disk that can be filled must be mounted, which is not permitted here: %s",
+		return fmt.Errorf("%w: filling a disk requires mounting one, which is not permitted here: %s",
 			scenarios.ErrUnsupported, d.reason)
 	}
 	file, err := os.Create(d.filler()) // truncates an earlier filler before free space is measured

@@ -10,7 +10,7 @@ import (
 	"muster/scenarios"
 )
 
-// No disk is mounted for a plan whose disk faults are all skipped, but its repair still strikes.
+// No disk is mounted for a plan whose disk faults are all skipped, but its repair is still injected.
 func TestRepairWithoutADiskDeletesNothing(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("filler", nil, 0o666))

@@ -27,12 +27,12 @@ type host interface {
 	cut(ctx context.Context, cuts []scenarios.Way) error
 	// shape degrades exactly these directions, and restores all others. It may return scenarios.ErrUnsupported.
 	shape(ctx context.Context, ways map[scenarios.Way]shape) error
-	// reset destroys the sockets on these ways and returns their number. It may return scenarios.ErrUnsupported.
+	// reset destroys the sockets on these links and returns their number. It may return scenarios.ErrUnsupported.
 	reset(ctx context.Context, ways []scenarios.Way) (int, error)
-	// traffic returns the packet counters of the shaped ways.
+	// traffic returns the packet counters of the shaped links.
 	traffic() traffic
-	// swallowed returns the number of packets that cuts have dropped.
-	swallowed(ctx context.Context) (uint64, error)
+	// dropped returns the number of packets that cuts have dropped.
+	dropped(ctx context.Context) (uint64, error)
 	// describe returns a short description for run.json.
 	describe() string
 	close() error
@@ -65,13 +65,13 @@ func newHost(ctx context.Context, token string, nodes, workloads []string, relea
 // whyLoopback returns the reason why namespaces cannot be used, or "" if they are worth trying.
 func whyLoopback(loopbackOnly bool) string {
 	if loopbackOnly {
-		return "the loopback interface was asked for"
+		return "the loopback interface was requested"
 	}
 	if os.Geteuid() != 0 {
 		return "network namespaces need root"
 	}
 	if _, err := exec.LookPath("ip"); err != nil {
-		return "network namespaces need the command ip (iproute2)"
+		return "network namespaces need the ip command (iproute2)"
 	}
 	return ""
 }
@@ -103,7 +103,7 @@ func Refuses(ctx context.Context, registry registries.Registry, loopbackOnly boo
 
 // probing returns the error for nodes with health checks that have no private network.
 func probing(reason string) error {
-	return fmt.Errorf("nodes that probe want machines of their own (%s)", reason)
+	return fmt.Errorf("nodes that probe instances need their own network namespaces (%s)", reason)
 }
 
 // loopback is one address of the loopback interface that all processes share. Its network cannot be cut.
@@ -125,7 +125,7 @@ func newLoopback(nodes []string, reason string) (*loopback, error) {
 		for ; !l.portsFree(port); port += 10 {
 			if port > 28000 {
 				return nil, fmt.Errorf(
-					"no four free ports in a row for a node (p, p+1000, p+1001, p-1000) between 18848 and 28000 on %s",
+					"found no free ports p, p+1000, p+1001 and p-1000 for a node, with p from 18848 to 28000, on %s",
 					l.host)
 			}
 		}
@@ -206,7 +206,7 @@ func (l *loopback) shape(_ context.Context, ways map[scenarios.Way]shape) error 
 
 func (l *loopback) reset(context.Context, []scenarios.Way) (int, error) { return 0, l.unsupported() }
 
-func (l *loopback) traffic() traffic                          { return traffic{} }
-func (l *loopback) swallowed(context.Context) (uint64, error) { return 0, nil }
-func (l *loopback) describe() string                          { return "loopback: " + l.reason }
-func (l *loopback) close() error                              { return nil }
+func (l *loopback) traffic() traffic                        { return traffic{} }
+func (l *loopback) dropped(context.Context) (uint64, error) { return 0, nil }
+func (l *loopback) describe() string                        { return "loopback: " + l.reason }
+func (l *loopback) close() error                            { return nil }

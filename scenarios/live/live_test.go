@@ -50,7 +50,7 @@ func brief() scenarios.Scenario {
 	}
 }
 
-// harms has a fault of each kind that does harm, to be struck on real processes.
+// harms has a fault of each kind that does harm, to inject into real processes.
 func harms() []scenarios.Fault {
 	one, two, three := scenarios.Node(1), scenarios.Node(2), scenarios.Node(3)
 	between := scenarios.Between(scenarios.Side(one), scenarios.Side(two, three))
@@ -75,8 +75,8 @@ func harms() []scenarios.Fault {
 	}
 }
 
-// Each kind is struck on real processes, or skipped for a reason that is told.
-func TestEveryKindIsStruckOrSkippedByName(t *testing.T) {
+// Each kind is injected into real processes, or skipped with a reason.
+func TestEveryKindIsInjectedOrSkipped(t *testing.T) {
 	t.Parallel()
 	programs, err := programsForTest()
 	require.NoError(t, err)
@@ -91,7 +91,7 @@ func TestEveryKindIsStruckOrSkippedByName(t *testing.T) {
 		scenario.Plan = append(scenario.Plan, scenarios.At(at, harm))
 		at += 700 * time.Millisecond
 		if harm.Kind.Family() == run.NetworkFamily {
-			at += 2 * time.Second // by then all nodes have told each other that they live
+			at += 2 * time.Second // by then all nodes have reported to each other
 		}
 		undoing := harm.Kind.UndoneBy()
 		if len(undoing) == 0 {
@@ -163,7 +163,7 @@ func mayBeMissing(kind run.Kind, apart bool) bool {
 	return kind.Family() == run.NetworkFamily && (!apart || kind == run.KindReset)
 }
 
-func TestWorkloadsLogInOnlyAsTheyAreTold(t *testing.T) {
+func TestWorkloadsUseOnlyTheGivenLogin(t *testing.T) {
 	t.Setenv(run.EnvUsername, "somebody")
 	t.Setenv(run.EnvPassword, "something")
 	for want, login := range map[string]scenarios.Login{" \n": {},
@@ -183,7 +183,8 @@ func TestNobodyIsProbedOnTheHostsNetwork(t *testing.T) {
 	scenario, err := scenarios.Find("servers-die")
 	require.NoError(t, err)
 	_, err = scenarios.Drive(t.Context(), stage, scenario, 1, run.Folder(t.TempDir()))
-	require.ErrorContains(t, err, "nodes that probe want machines of their own (the loopback interface was asked for)")
+	require.ErrorContains(t, err,
+		"nodes that probe instances need their own network namespaces (the loopback interface was requested)")
 }
 
 func TestTargetIsLeftAsItWas(t *testing.T) {

@@ -30,7 +30,7 @@ const nodePort = "8848"
 // leave the sender without an error, as in a real partition, and the sink's bridge port counts them. The reverse
 // direction is not affected. This needs iproute2, but no packet filter.
 //
-// A slow or lossy way maps the receiver to the relay's MAC address instead.
+// A slow or lossy link maps the receiver to the relay's MAC address instead.
 type namespaces struct {
 	// token prefixes the names of this run's namespaces and interfaces. It is the name of its leftovers.Mark.
 	token    string
@@ -40,7 +40,7 @@ type namespaces struct {
 	// subnet is the first three octets of all addresses. Runs have separate bridges, so their subnets may coincide.
 	subnet   string
 	nodePort string
-	// cuts are the ways that are cut, and bad those that go through the relay. relay is created on first use.
+	// cuts are the links that are cut, and bad those that go through the relay. relay is created on first use.
 	cuts, bad []scenarios.Way
 	relay     *relay
 	// arp holds the MAC address of each static ARP entry in force.
@@ -151,7 +151,8 @@ func (n *namespaces) cut(ctx context.Context, cuts []scenarios.Way) error {
 	return n.updateARP(ctx)
 }
 
-// updateARP updates the static ARP entries: cut ways lead to the sink, shaped ways to the relay, and others have none.
+// updateARP updates the static ARP entries: cut links lead to the sink, shaped links to the relay, and others have
+// none.
 func (n *namespaces) updateARP(ctx context.Context) error {
 	entries := map[scenarios.Way]string{}
 	for _, way := range n.bad {
@@ -180,7 +181,7 @@ func (n *namespaces) updateARP(ctx context.Context) error {
 	return nil
 }
 
-func (n *namespaces) swallowed(context.Context) (uint64, error) {
+func (n *namespaces) dropped(context.Context) (uint64, error) {
 	text, err := os.ReadFile("/sys/class/net/" + n.sink() + "/statistics/tx_packets")
 	if err != nil {
 		return 0, err
@@ -188,7 +189,7 @@ func (n *namespaces) swallowed(context.Context) (uint64, error) {
 	return strconv.ParseUint(strings.TrimSpace(string(text)), 10, 64)
 }
 
-func (n *namespaces) describe() string { return "a network namespace a machine, on a bridge" }
+func (n *namespaces) describe() string { return "one network namespace per machine, on a bridge" }
 
 // close removes the namespaces and interfaces that still exist.
 func (n *namespaces) close() error {

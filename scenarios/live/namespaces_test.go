@@ -127,14 +127,14 @@ func TestCutsLastUntilHealedAndGoOneWay(t *testing.T) {
 	reach("n2", "n1", "before any cut")
 
 	ctx := context.Background()
-	before, err := n.swallowed(ctx)
+	before, err := n.dropped(ctx)
 	require.NoError(t, err)
 	require.NoError(t, n.cut(ctx, []scenarios.Way{{From: "n1", To: "n2"}}))
 	require.False(t, reaches("n1", "n2"), "the way there is cut")
 	require.False(t, reaches("n2", "n1"), "answers take the way that is cut")
 	reach("clients", "n1", "it is not cut")
 	reach("clients", "n2", "it is not cut")
-	after, err := n.swallowed(ctx)
+	after, err := n.dropped(ctx)
 	require.NoError(t, err)
 	require.Greater(t, after, before, "the sink counts what it swallows")
 

@@ -37,7 +37,7 @@ func (a awaitsClients) Finish(ctx context.Context) (scenarios.Ending, error) {
 	return a.Stage.Finish(ctx)
 }
 
-// patient is a stage that waits for a busy computer. Its clock stands still while it boots and strikes, so no step of
+// patient is a stage that waits for a busy computer. Its clock is paused during boot and injections, so no step of
 // a plan is cut short, and a fault lasts until it has had an effect. Each fault is injected once. Its runs cannot be
 // judged by their times.
 type patient struct {

@@ -62,10 +62,10 @@ func (p *process) start() error {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if p.runningLocked() {
-		return errors.New("it is running already")
+		return errors.New("the program is already running")
 	}
 	if len(p.arguments) == 0 {
-		return fmt.Errorf("%w: only muster's own node can join a cluster that runs", scenarios.ErrUnsupported)
+		return fmt.Errorf("%w: only muster's own node can join a running cluster", scenarios.ErrUnsupported)
 	}
 	command := exec.Command(p.arguments[0], p.arguments[1:]...)
 	command.Env = p.environment
@@ -166,9 +166,9 @@ func (p *process) awaitReady(ctx context.Context) error {
 	case <-ready:
 		return nil
 	case <-done:
-		return fmt.Errorf("%s ended before it served: %s", p.name, p.last())
+		return fmt.Errorf("%s exited before it was ready: %s", p.name, p.last())
 	case <-timer.C:
-		return fmt.Errorf("%s did not serve within %v: %s", p.name, within, p.last())
+		return fmt.Errorf("%s was not ready within %v: %s", p.name, within, p.last())
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -178,9 +178,9 @@ func (p *process) last() string {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if p.lastWords == "" {
-		return "it said nothing"
+		return "it logged nothing"
 	}
-	return "its last words: " + p.lastWords
+	return "its last log line: " + p.lastWords
 }
 
 // restart stops the program, which may still be shutting down, and starts it again.
@@ -276,7 +276,7 @@ func (p *process) terminate() error {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if !p.runningLocked() {
-		return errors.New("it is not running")
+		return errors.New("the program is not running")
 	}
 	p.expected = true
 	return p.command.Process.Signal(syscall.SIGTERM)
@@ -286,7 +286,7 @@ func (p *process) signal(signal os.Signal) error {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if !p.runningLocked() {
-		return errors.New("it is not running")
+		return errors.New("the program is not running")
 	}
 	return p.command.Process.Signal(signal)
 }
@@ -305,7 +305,7 @@ func (p *process) reread() error {
 	case <-done:
 		return nil
 	case <-time.After(readyWithin):
-		return fmt.Errorf("%s said nothing within %v of its start: it cannot be told to read its files again",
+		return fmt.Errorf("cannot make %s reload its files: it logged nothing within %v of its start",
 			p.name, readyWithin)
 	}
 	if err := p.signal(syscall.SIGHUP); err != nil && !errors.Is(err, os.ErrProcessDone) && p.running() {
@@ -314,8 +314,8 @@ func (p *process) reread() error {
 	return nil
 }
 
-// end sends SIGTERM and waits. It kills the program, and returns an error, if that takes longer than patience.
-func (p *process) end(patience time.Duration) error {
+// end sends SIGTERM and waits. It kills the program, and returns an error, if that takes longer than timeout.
+func (p *process) end(timeout time.Duration) error {
 	p.unthrottle()
 	p.mutex.Lock()
 	if !p.runningLocked() {
@@ -330,13 +330,13 @@ func (p *process) end(patience time.Duration) error {
 	}
 	p.mutex.Unlock()
 	if err != nil && !errors.Is(err, os.ErrProcessDone) {
-		return fmt.Errorf("end %s: %w", p.name, err)
+		return fmt.Errorf("terminate %s: %w", p.name, err)
 	}
 	select {
 	case <-done:
 		return nil
-	case <-time.After(patience):
-		return errors.Join(fmt.Errorf("%s did not end within %v of SIGTERM", p.name, patience), p.kill())
+	case <-time.After(timeout):
+		return errors.Join(fmt.Errorf("%s did not exit within %v of SIGTERM", p.name, timeout), p.kill())
 	}
 }
 

@@ -50,7 +50,7 @@ func TestProcessIsKilledAndStartedAgain(t *testing.T) {
 	p := w.process(t, "ready-then-sleep")
 	for range 2 {
 		require.NoError(t, p.start())
-		require.ErrorContains(t, p.start(), "running already")
+		require.ErrorContains(t, p.start(), "already running")
 		require.NoError(t, p.awaitReady(t.Context()))
 		require.True(t, p.running())
 		require.NoError(t, p.pause())
@@ -68,7 +68,7 @@ func TestProcessIsKilledAndStartedAgain(t *testing.T) {
 	}
 	require.ErrorContains(t, p.pause(), "not running")
 	_, err := p.procStat()
-	require.ErrorContains(t, err, "n1 does not run")
+	require.ErrorContains(t, err, "n1 is not running")
 	require.Empty(t, w.ends, "the stage's own kills are no news")
 	require.Positive(t, p.spent())
 	boots := map[int][]string{}
@@ -82,7 +82,7 @@ func TestProcessIsKilledAndStartedAgain(t *testing.T) {
 }
 
 // A node that has just been started would die of the signal that has it read its files again.
-func TestWhoStartsIsNotToldToReadBeforeItListens(t *testing.T) {
+func TestReloadWaitsForTheSignalHandler(t *testing.T) {
 	var w witness
 	p := w.process(t, "starts-slowly")
 	require.NoError(t, p.reread(), "it does not run, and reads when it starts")
@@ -111,7 +111,7 @@ func TestParseTargets(t *testing.T) {
 	for _, wrong := range []string{"", "localhost", ":8848", "http://", "https://a:8848", "http://a:8848/nacos",
 		"http://a:8848,,", "a:b"} {
 		_, err := ParseTargets(wrong)
-		require.ErrorContains(t, err, "want the addresses of all nodes, such as", wrong)
+		require.ErrorContains(t, err, "list all nodes, as in", wrong)
 	}
 	_, err = ParseTargets("a:8848,http://a:8848")
 	require.ErrorContains(t, err, `"http://a:8848" is given twice`)

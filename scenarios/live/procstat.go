@@ -24,7 +24,7 @@ func (p *process) procStat() (procStat, error) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if !p.runningLocked() {
-		return procStat{}, fmt.Errorf("%s does not run", p.name)
+		return procStat{}, fmt.Errorf("%s is not running", p.name)
 	}
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.command.Process.Pid))
 	if err != nil {
@@ -46,7 +46,8 @@ const (
 func parseProcStat(text string) (procStat, error) {
 	fields := strings.Fields(text[strings.LastIndexByte(text, ')')+1:])
 	if len(fields) <= statSystem {
-		return procStat{}, fmt.Errorf("/proc/PID/stat %q: want %d fields after the name", text, statSystem+1)
+		return procStat{}, fmt.Errorf("/proc/PID/stat %q: must have at least %d fields after the name",
+			text, statSystem+1)
 	}
 	found := procStat{stopped: fields[statState] == "T"}
 	for _, field := range fields[statUser : statSystem+1] {
@@ -66,7 +67,7 @@ type hold struct {
 	stops int64
 }
 
-// note returns the baselines of the programs that a strike pauses or throttles.
+// note returns the baselines of the programs that a fault pauses or throttles.
 func (s *Stage) note(strike scenarios.Strike) map[string]hold {
 	if strike.Kind != run.KindPause && strike.Kind != run.KindSlowCPU {
 		return nil
@@ -82,31 +83,31 @@ func (s *Stage) note(strike scenarios.Strike) map[string]hold {
 }
 
 // holdEvidence reports whether paused or throttled programs were really stopped, and how much CPU time they got.
-func (s *Stage) holdEvidence(now *struck) scenarios.Evidence {
+func (s *Stage) holdEvidence(now *injected) scenarios.Evidence {
 	var evidence scenarios.Evidence
 	var said []string
 	for _, name := range now.strike.Machines {
 		before, noted := now.holds[name]
-		stands, err := s.processes[name].procStat()
+		stat, err := s.processes[name].procStat()
 		if err != nil || !noted {
-			said = append(said, name+": the kernel does not say how it stands")
+			said = append(said, name+": the kernel does not report its state")
 			continue
 		}
-		if stands.used < before.used {
+		if stat.used < before.used {
 			before.used = 0 // it was started again since
 		}
-		got := fmt.Sprintf("%v of a processor in %v",
-			stands.used-before.used, (s.Now() - before.at).Round(time.Millisecond))
+		got := fmt.Sprintf("%v of CPU time in %v",
+			stat.used-before.used, (s.Now() - before.at).Round(time.Millisecond))
 		if now.strike.Kind == run.KindSlowCPU {
 			stops := s.processes[name].stops.Load() - before.stops
 			evidence.Bit = evidence.Bit || stops > 0
 			said = append(said, fmt.Sprintf("%s was stopped %d times and got %s", name, stops, got))
 			continue
 		}
-		evidence.Bit = evidence.Bit || stands.stopped
-		how := "is not stopped"
-		if stands.stopped {
-			how = "stands still"
+		evidence.Bit = evidence.Bit || stat.stopped
+		how := "is not paused"
+		if stat.stopped {
+			how = "is paused"
 		}
 		said = append(said, fmt.Sprintf("%s %s and got %s", name, how, got))
 	}

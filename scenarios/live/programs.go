@@ -17,7 +17,7 @@ import (
 type Programs struct {
 	// Registry is the path of muster's node. It is empty for a target and for another registry.
 	Registry string
-	// Workload is the path of the program that plays the clients.
+	// Workload is the path of the program that runs the clients.
 	Workload string
 	// Next is the path of the build that nodes are upgraded to. If it is empty, upgrades are skipped.
 	Next string

@@ -67,7 +67,7 @@ func TestForRegistry(t *testing.T) {
 		require.NoError(t, err)
 		_, err = ForRegistry(scenario, etcd.Registry{})
 		if why == "" {
-			require.NoError(t, err, "what its nodes cannot be told of is skipped by name")
+			require.NoError(t, err, "unsupported faults are skipped with a reason")
 			continue
 		}
 		require.ErrorContains(t, err, why)
@@ -110,7 +110,7 @@ func TestRealRegistry(t *testing.T) {
 	plan, err := folder.ReadPlan()
 	require.NoError(t, err)
 	require.Empty(t, plan.Strikes[0].Skipped, "etcd was asked who leads")
-	require.Contains(t, plan.Strikes[2].Skipped, "only muster's own node")
+	require.Contains(t, plan.Strikes[2].Skipped, "requires muster's own node")
 	require.NotEmpty(t, plan.Strikes[3].Skipped, "there is no such node to start")
 	verdicts, figures, err := checker.JudgeFolder(t.Context(), folder)
 	require.NoError(t, err)

@@ -14,15 +14,15 @@ import (
 	"muster/scenarios"
 )
 
-// relay forwards the frames of shaped ways, and delays, duplicates or drops them. It needs no optional kernel feature.
+// relay forwards the frames of shaped links, and delays, duplicates or drops them. It needs no optional kernel feature.
 type relay struct {
 	socket *os.File
 	done   sync.WaitGroup
 
 	mutex sync.Mutex
-	// places maps IP addresses to MAC addresses. ways holds the shaped ways by source and destination.
+	// places maps IP addresses to MAC addresses. ways holds the shaped links by source and destination.
 	places map[address]net.HardwareAddr
-	ways   map[[2]address]*shapedWay
+	ways   map[[2]address]*shapedLink
 	counts traffic
 	held   frames
 	// timer fires when the first held frame is due.
@@ -49,7 +49,7 @@ const (
 
 // newRelay listens on the sink's second interface.
 func (n *namespaces) newRelay() (*relay, error) {
-	r := &relay{places: map[address]net.HardwareAddr{}, ways: map[[2]address]*shapedWay{}}
+	r := &relay{places: map[address]net.HardwareAddr{}, ways: map[[2]address]*shapedLink{}}
 	for i, machine := range n.machines {
 		place, err := net.ParseMAC(hardwareAddress(i))
 		if err != nil {
@@ -62,7 +62,7 @@ func (n *namespaces) newRelay() (*relay, error) {
 		return err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("%w: a socket for whole frames: %w", scenarios.ErrUnsupported, err)
+		return nil, fmt.Errorf("%w: opening a raw socket: %w", scenarios.ErrUnsupported, err)
 	}
 	r.timer = time.AfterFunc(time.Hour, r.release)
 	r.done.Go(r.listen)
@@ -95,13 +95,13 @@ func listenTo(name string) (*os.File, error) {
 	return file, nil
 }
 
-// worsen replaces the set of shaped ways.
-func (r *relay) worsen(n *namespaces, ways map[scenarios.Way]shape) {
+// degrade replaces the set of shaped links.
+func (r *relay) degrade(n *namespaces, ways map[scenarios.Way]shape) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	clear(r.ways)
 	for way, bad := range ways {
-		r.ways[[2]address{n.addressOf(way.From), n.addressOf(way.To)}] = &shapedWay{shape: bad}
+		r.ways[[2]address{n.addressOf(way.From), n.addressOf(way.To)}] = &shapedLink{shape: bad}
 	}
 }
 
@@ -130,7 +130,7 @@ func (r *relay) take(frame []byte, now time.Time) {
 	}
 	copy(frame[offloadLength:], place)
 	copy(frame[hardwareFrom:], relayHardware)
-	due := []time.Time{now} // the way may have been healed in the meantime
+	due := []time.Time{now} // the link may have been healed in the meantime
 	if way := r.ways[[2]address{from, to}]; way != nil {
 		due = way.pass(now, len(frame)-packetFrom, &r.counts)
 	}

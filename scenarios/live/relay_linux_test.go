@@ -13,7 +13,7 @@ import (
 	"muster/scenarios"
 )
 
-// What goes by a bad way arrives late and whole, however large the pieces are in which the kernel hands it on.
+// Data on a degraded link arrives late but intact, whatever the size of the frames from the kernel.
 func TestRelay(t *testing.T) {
 	n := machinesForTest(t, "n1", "n2")
 	var listener net.Listener

@@ -25,8 +25,8 @@ type shape struct {
 	rate                     int64
 }
 
-// worsen applies a strike to the shape.
-func (w *shape) worsen(strike scenarios.Strike) {
+// degrade applies a fault to the shape.
+func (w *shape) degrade(strike scenarios.Strike) {
 	switch strike.Kind {
 	case run.KindSlowLink:
 		w.delay += strike.Delay
@@ -46,15 +46,15 @@ func (w *shape) worsen(strike scenarios.Strike) {
 // reorderDelay is the extra delay of a reordered packet.
 const reorderDelay = 10 * time.Millisecond
 
-// shapedWay is the state of a shaped way.
-type shapedWay struct {
+// shapedLink is the state of one direction of a shaped link.
+type shapedLink struct {
 	shape
-	// free is when a rate-limited way will have sent its backlog.
+	// free is when a rate-limited link will have sent its backlog.
 	free time.Time
 }
 
 // pass returns the arrival times of a packet sent now: none, one or two.
-func (w *shapedWay) pass(now time.Time, bytes int, counts *traffic) []time.Time {
+func (w *shapedLink) pass(now time.Time, bytes int, counts *traffic) []time.Time {
 	if rand.Float64() < w.loss {
 		counts.lost++
 		return nil
@@ -81,7 +81,7 @@ func (w *shapedWay) pass(now time.Time, bytes int, counts *traffic) []time.Time 
 	return []time.Time{at}
 }
 
-// shape routes the given ways through the relay.
+// shape routes the given links through the relay.
 func (n *namespaces) shape(ctx context.Context, ways map[scenarios.Way]shape) (err error) {
 	if n.relay == nil && len(ways) > 0 {
 		if n.relay, err = n.newRelay(); err != nil {
@@ -89,7 +89,7 @@ func (n *namespaces) shape(ctx context.Context, ways map[scenarios.Way]shape) (e
 		}
 	}
 	if n.relay != nil {
-		n.relay.worsen(n, ways)
+		n.relay.degrade(n, ways)
 	}
 	n.bad = slices.Collect(maps.Keys(ways))
 	return n.updateARP(ctx)
@@ -102,7 +102,7 @@ func (n *namespaces) traffic() traffic {
 	return n.relay.traffic()
 }
 
-// reset destroys, for each way, the sender's sockets that are connected to the receiver.
+// reset destroys, for each directed link, the sender's sockets that are connected to the receiver.
 func (n *namespaces) reset(ctx context.Context, ways []scenarios.Way) (int, error) {
 	destroyed := 0
 	for _, way := range ways {
@@ -111,7 +111,7 @@ func (n *namespaces) reset(ctx context.Context, ways []scenarios.Way) (int, erro
 		// Without kernel support, ss prints an error but exits with 0.
 		if err != nil || strings.Contains(string(output), "RTNETLINK answers") {
 			return destroyed, fmt.Errorf(
-				"%w: sockets are destroyed by ss -K (iproute2), which needs a kernel with CONFIG_INET_DIAG_DESTROY",
+				"%w: resetting connections needs ss -K (iproute2) and a kernel with CONFIG_INET_DIAG_DESTROY",
 				scenarios.ErrUnsupported)
 		}
 		destroyed += socketsIn(string(output))

@@ -45,9 +45,9 @@ type Stage struct {
 	news news
 	// waited is the total time spent waiting for nodes to recover from faults.
 	waited time.Duration
-	// inForce lists the strikes that have not been undone. struck holds all strikes by number.
-	inForce []scenarios.Strike
-	struck  map[int]*struck
+	// inForce lists the faults that have not been undone. injected holds all injected faults by number.
+	inForce  []scenarios.Strike
+	injected map[int]*injected
 	// members lists the addresses of the current members. disks holds the mounted disks by machine.
 	members []string
 	disks   map[string]disk
@@ -64,7 +64,7 @@ func New(options Options) *Stage {
 	return &Stage{
 		options:   options,
 		processes: map[string]*process{},
-		struck:    map[int]*struck{},
+		injected:  map[int]*injected{},
 		clocks:    map[string]*fakeClock{},
 	}
 }
@@ -227,13 +227,13 @@ func (s *Stage) newProcess(name string, arguments []string, environment ...strin
 		environment: append(append(os.Environ(), s.mark.Environment()), environment...),
 		since:       since,
 		printed: func(line run.LogLine) {
-			s.news.tell(func() {
+			s.news.post(func() {
 				line.T = trueTime(line.T)
 				s.recorder.Printed(name, line)
 			})
 		},
 		exited: func(t time.Duration, reason string, orderly bool) {
-			s.news.tell(func() { s.recorder.Exited(name, trueTime(t), reason, orderly) })
+			s.news.post(func() { s.recorder.Exited(name, trueTime(t), reason, orderly) })
 		},
 	}
 }
@@ -262,7 +262,7 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	s.news.release()
 	host := s.load.end()
 	for _, strike := range s.inForce {
-		s.struck[strike.Number].final = new(s.Evidence(strike.Number))
+		s.injected[strike.Number].final = new(s.Evidence(strike.Number))
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*orderlyEnd)
 	defer cancel()
@@ -350,7 +350,7 @@ type news struct {
 	held     []func()
 }
 
-func (n *news) tell(item func()) {
+func (n *news) post(item func()) {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	if !n.released {

@@ -55,10 +55,10 @@ func ParseTargets(text string) ([]string, error) {
 		address, err := url.Parse(base)
 		if err != nil || address.Scheme != "http" || address.Hostname() == "" || address.Port() == "" ||
 			strings.Trim(address.Path, "/") != "" {
-			return nil, fmt.Errorf("%q: want the addresses of all nodes, such as 10.0.0.1:8848,10.0.0.2:8848", part)
+			return nil, fmt.Errorf("invalid address %q; list all nodes, as in 10.0.0.1:8848,10.0.0.2:8848", part)
 		}
 		if base = "http://" + address.Host; slices.Contains(addresses, base) {
-			return nil, fmt.Errorf("%q is given twice: want each node once", part)
+			return nil, fmt.Errorf("%q is given twice; list each node once", part)
 		}
 		addresses = append(addresses, base)
 	}
@@ -96,7 +96,7 @@ func (t *Target) Boot(
 	ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder,
 ) ([]run.Machine, error) {
 	if deployment.Cluster.Nodes != len(t.addresses) {
-		return nil, fmt.Errorf("live stage: the scenario has %d nodes, the target %d: fit it with ForTarget",
+		return nil, fmt.Errorf("live stage: the scenario has %d nodes, but the target has %d; adapt it with ForTarget",
 			deployment.Cluster.Nodes, len(t.addresses))
 	}
 	if variety := deployment.Load.Variety; variety.Scopes || variety.Shares() {
@@ -161,10 +161,10 @@ func (t *Target) newProcess(arguments []string) *process {
 		environment: environment(t.login),
 		since:       t.began,
 		printed: func(line run.LogLine) {
-			t.news.tell(func() { t.recorder.Printed(targetClients, line) })
+			t.news.post(func() { t.recorder.Printed(targetClients, line) })
 		},
 		exited: func(at time.Duration, reason string, orderly bool) {
-			t.news.tell(func() { t.recorder.Exited(targetClients, at, reason, orderly) })
+			t.news.post(func() { t.recorder.Exited(targetClients, at, reason, orderly) })
 		},
 	}
 }
@@ -177,14 +177,14 @@ func (t *Target) Advance(ctx context.Context, until time.Duration) error {
 
 // Strike returns scenarios.ErrUnsupported: a target must not be harmed.
 func (t *Target) Strike(context.Context, scenarios.Strike) (time.Duration, error) {
-	return 0, fmt.Errorf("%w: a cluster that already runs is not harmed", scenarios.ErrUnsupported)
+	return 0, fmt.Errorf("%w: faults are never injected into an existing cluster", scenarios.ErrUnsupported)
 }
 
 // Toggle does nothing, since no fault is injected.
 func (t *Target) Toggle(context.Context, int, bool) error { return nil }
 
-// Evidence reports that nothing was struck.
-func (t *Target) Evidence(int) scenarios.Evidence { return scenarios.Evidence{Text: "not struck"} }
+// Evidence reports that nothing was injected.
+func (t *Target) Evidence(int) scenarios.Evidence { return scenarios.Evidence{Text: "not injected"} }
 
 // Clocks returns nil: the clocks of a target cannot be read.
 func (t *Target) Clocks() []run.ClockSample { return nil }

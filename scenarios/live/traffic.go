@@ -7,7 +7,7 @@ import (
 	"muster/scenarios"
 )
 
-// traffic holds the packet counters of shaped ways.
+// traffic holds the packet counters of shaped links.
 type traffic struct {
 	// sent counts forwarded packets, waited those queued by a rate limit, and lost the dropped ones.
 	sent, waited, lost uint64
@@ -30,5 +30,5 @@ func (t traffic) evidence(kind run.Kind) scenarios.Evidence {
 			Bit: t.lost > 0, Text: fmt.Sprintf("%d packets lost, %d went through", t.lost, t.sent),
 		}
 	}
-	return scenarios.Evidence{Bit: t.sent > 0, Text: fmt.Sprintf("%d packets on bad links", t.sent)}
+	return scenarios.Evidence{Bit: t.sent > 0, Text: fmt.Sprintf("%d packets sent over degraded links", t.sent)}
 }

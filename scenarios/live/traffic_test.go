@@ -16,7 +16,7 @@ func TestTrafficOnBadLinksIsEvidence(t *testing.T) {
 	for kind, want := range map[run.Kind]scenarios.Evidence{
 		run.KindNarrowLink: {Bit: true, Text: "packets had to wait 20 times, 17 went through"},
 		run.KindLossyLink:  {Bit: true, Text: "3 packets lost, 17 went through"},
-		run.KindSlowLink:   {Bit: true, Text: "17 packets on bad links"},
+		run.KindSlowLink:   {Bit: true, Text: "17 packets sent over degraded links"},
 	} {
 		require.Equal(t, want, counted.evidence(kind))
 		require.False(t, traffic{}.evidence(kind).Bit)
@@ -24,7 +24,7 @@ func TestTrafficOnBadLinksIsEvidence(t *testing.T) {
 	require.False(t, traffic{sent: 17}.evidence(run.KindLossyLink).Bit, "what only passes proves no loss")
 }
 
-func TestPacketsOnBadWays(t *testing.T) {
+func TestPacketsOnDegradedLinks(t *testing.T) {
 	now := time.Unix(1, 0)
 	after := func(delays ...time.Duration) (due []time.Time) {
 		for _, delay := range delays {
@@ -46,16 +46,16 @@ func TestPacketsOnBadWays(t *testing.T) {
 		{"narrow", shape{rate: 1000}, after(500 * time.Millisecond)},
 	} {
 		var counted traffic
-		require.Equal(t, c.want, (&shapedWay{shape: c.bad}).pass(now, 500, &counted), c.text)
+		require.Equal(t, c.want, (&shapedLink{shape: c.bad}).pass(now, 500, &counted), c.text)
 	}
 	var counted traffic
-	narrow := shapedWay{shape: shape{rate: 1000}}
+	narrow := shapedLink{shape: shape{rate: 1000}}
 	narrow.pass(now, 500, &counted)
 	require.Equal(t, after(time.Second), narrow.pass(now, 500, &counted), "it waits for the one before")
 	require.Equal(t, traffic{waited: 1}, counted)
 }
 
-func TestStanding(t *testing.T) {
+func TestParseProcStat(t *testing.T) {
 	found, err := parseProcStat(
 		"4711 (a (very) odd) name) T 1 4711 4711 0 -1 4194304 100 0 0 0 12 3 0 0 20 0 9 0 100 1 2")
 	require.NoError(t, err)

@@ -11,7 +11,7 @@ import (
 
 // The services of the experiments, one for each kind of instance.
 const (
-	webService     = "web"     // ephemeral, over HTTP, kept alive by beats
+	webService     = "web"     // ephemeral, over HTTP, kept alive by heartbeats
 	rpcService     = "rpc"     // ephemeral, over gRPC
 	durableService = "durable" // persistent
 )
@@ -20,8 +20,8 @@ const (
 const (
 	observeFrom  = 9 * time.Second
 	registerFrom = 10 * time.Second
-	// strikeAt is when the fault strikes: registrations have settled by then, and beats have come several times.
-	strikeAt = 30 * time.Second
+	// injectAt is when the fault is injected. By then registrations have settled and sent several heartbeats.
+	injectAt = 30 * time.Second
 )
 
 // load returns a load of scripted clients alone.
@@ -63,8 +63,8 @@ func polls(service string, ephemeral bool, every time.Duration, from, until time
 	return all
 }
 
-// webClients returns a beating HTTP client for each pair of owner and entry node. They register over 5 s, which spreads
-// their beats.
+// webClients returns an HTTP client with heartbeats for each pair of owner and entry node. They register over 5 s,
+// which spreads their heartbeats.
 func webClients(from time.Duration) []model.Scripted {
 	var all []model.Scripted
 	for owner := 1; owner <= nodes; owner++ {

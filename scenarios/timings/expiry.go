@@ -18,7 +18,7 @@ const (
 func expiry() Experiment {
 	return Experiment{
 		Name: "expiry", Profile: scenarios.Nacos2,
-		Claim:    "When a client that sends nothing any more is taken for unhealthy, and for gone.",
+		Claim:    "When the instance of a silent client is marked unhealthy, and when it is removed.",
 		scenario: expiryScenario, measure: measureExpiry,
 	}
 }
@@ -72,7 +72,7 @@ func measureExpiry(o *observed, m *meter) {
 	}
 }
 
-// lastSign returns when a client's last beat, or its registration, was answered.
+// lastSign returns when a client's last heartbeat, or its registration, was answered.
 func (o *observed) lastSign(client string) time.Duration {
 	last := time.Duration(0)
 	for _, call := range []model.Call{model.Register, model.Beat} {

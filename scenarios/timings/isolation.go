@@ -14,17 +14,17 @@ const lateAfter = 5 * time.Second
 // isolations returns the experiments that isolate one node.
 func isolations() []Experiment {
 	return []Experiment{
-		isolation("isolate-leader-20s", "What a cut of the leader from both other nodes does in 20 s, and after it.",
+		isolation("isolate-leader-20s", "The effects of isolating the leader for 20 s, during and after the cut.",
 			scenarios.Leader, 20*time.Second),
 		isolation("isolate-leader-60s", "The same for 60 s: long enough for each side to expire the other's instances.",
 			scenarios.Leader, 60*time.Second),
-		isolation("isolate-follower-20s", "What a cut of a follower from both other nodes does in 20 s, and after it.",
+		isolation("isolate-follower-20s", "The effects of isolating a follower for 20 s, during and after the cut.",
 			scenarios.Follower, 20*time.Second),
 		isolation("isolate-follower-60s", "The same for 60 s.", scenarios.Follower, 60*time.Second),
 		{
 			Name: "isolate-leader-20s-soon-after-60s", Profile: scenarios.Nacos2,
-			Claim: "Whether a majority finds a leader if the leader is cut off 22 s after a cut of the leader " +
-				"before it had healed.",
+			Claim: "Whether the majority elects a leader if the leader is isolated 22 s after the isolation of the " +
+				"previous leader has healed.",
 			scenario: isolatedAgain, measure: measureIsolatedAgain,
 		},
 	}
@@ -43,7 +43,7 @@ func isolation(name, claim string, whom scenarios.Role, length time.Duration) Ex
 	return Experiment{
 		Name: name, Claim: claim, Profile: scenarios.Nacos2,
 		scenario: func(shift time.Duration) scenarios.Scenario {
-			cut := strikeAt + shift
+			cut := injectAt + shift
 			heal := cut + length
 			end := heal + afterHeal(length)
 			return scenario(isolationLoad(cut, end, span{cut - time.Second, min(cut+writeFor, heal)},
@@ -78,7 +78,7 @@ func late(clients []model.Scripted, fault time.Duration) []model.Scripted {
 // isLate reports whether a client comes during a fault.
 func isLate(c model.Scripted) bool { return strings.HasPrefix(c.Name, latePrefix) }
 
-// cutOff returns the target, start and end of the strike at an index.
+// cutOff returns the target, start and end of the fault at an index.
 func (o *observed) cutOff(number int) (node string, cut, heal time.Duration) {
 	strike := o.strikes[number]
 	return strike.Machines[0], strike.At, strike.Until
@@ -216,7 +216,7 @@ func classOf(c model.Scripted, isolated string) string {
 	return "owner in majority, beats through the third"
 }
 
-// measureHarm counts the beating HTTP instances that were healthy at the heal and later missing or unhealthy.
+// measureHarm counts the live HTTP instances that were healthy at the heal and later missing or unhealthy.
 func measureHarm(o *observed, m *meter, heal, end time.Duration) {
 	count := func(harmed func(instance string) func(look) bool) float64 {
 		found := map[string]bool{}
@@ -246,7 +246,7 @@ func countOutcomes(o *observed, m *meter, living []string) {
 const betweenCuts = 22 * time.Second
 
 func isolatedAgain(shift time.Duration) scenarios.Scenario {
-	first := strikeAt + shift
+	first := injectAt + shift
 	heal := first + time.Minute
 	again := heal + betweenCuts
 	over := again + 20*time.Second

@@ -17,14 +17,14 @@ const (
 func killLeader() Experiment {
 	return Experiment{
 		Name: "kill-leader", Profile: scenarios.Nacos2,
-		Claim: "Who leads and who can write after the leader was killed, " +
-			"and what becomes of the instances that it answered for.",
+		Claim: "How soon a new leader is elected and writes succeed after the leader is killed, and what happens to " +
+			"the instances that it was responsible for.",
 		scenario: killScenario, measure: measureKill,
 	}
 }
 
 func killScenario(shift time.Duration) scenarios.Scenario {
-	kill := strikeAt + shift
+	kill := injectAt + shift
 	end := kill + deadFor
 	return scenario(load(webClients(registerFrom), rpcClients("rpc", false, registerFrom),
 		rpcClients("pinned", true, registerFrom),
@@ -48,7 +48,7 @@ func measureKill(o *observed, m *meter) {
 			}
 			which := "beating"
 			if scenarios.NodeName(c.Node) == dead {
-				which = "silent" // it beats through the dead node and no other
+				which = "silent" // it sends heartbeats only to the dead node
 			}
 			m.took(which+" instance of dead owner unhealthy", "survivor",
 				o.first(place{webService, node}, killed, o.end, unhealthy(o.instanceOf(c.Name))))

@@ -16,9 +16,10 @@ func links() []Experiment {
 	both := scenarios.Partition(scenarios.Side(scenarios.Node(1)), scenarios.Side(scenarios.Node(2)))
 	return []Experiment{
 		link("one-way",
-			"What a cut of one direction between two nodes does while the third sees both: to TCP it is a cut of both.",
+			"The effects of cutting one direction between two nodes while the third reaches both. For TCP, this cuts "+
+				"both directions.",
 			one),
-		link("partial", "What a cut of both directions between two nodes does while the third sees both.", both),
+		link("partial", "The effects of cutting both directions between two nodes while the third reaches both.", both),
 	}
 }
 
@@ -26,7 +27,7 @@ func link(name, claim string, cut scenarios.Fault) Experiment {
 	return Experiment{
 		Name: name, Claim: claim, Profile: scenarios.Nacos2, measure: measureLink,
 		scenario: func(shift time.Duration) scenarios.Scenario {
-			at := strikeAt + shift
+			at := injectAt + shift
 			heal := at + linkCutFor
 			end := heal + afterHeal(linkCutFor)
 			return scenario(load(webClients(registerFrom), rpcClients("rpc", true, registerFrom),
@@ -87,7 +88,7 @@ func measureLink(o *observed, m *meter) {
 	countOutcomes(o, m, o.nodes)
 }
 
-// measureIdentical times how soon after a heal all nodes list the same persistent instances for good.
+// measureIdentical times how soon after a heal all nodes list the same persistent instances, and keep doing so.
 func measureIdentical(o *observed, m *meter, heal time.Duration) {
 	var wanted []string
 	for _, node := range o.nodes {
@@ -107,9 +108,9 @@ const pausedFor = 30 * time.Second
 func pause() Experiment {
 	return Experiment{
 		Name: "pause", Profile: scenarios.Nacos2,
-		Claim: "What becomes of a node's instances while its process stands still for 30 s, and when it goes on.",
+		Claim: "What happens to a node's instances while its process is paused for 30 s, and after it resumes.",
 		scenario: func(shift time.Duration) scenarios.Scenario {
-			stop := strikeAt + shift
+			stop := injectAt + shift
 			end := stop + pausedFor + 30*time.Second
 			return scenario(load(webClients(registerFrom), rpcClients("free", false, registerFrom),
 				rpcClients("pinned", true, registerFrom),
@@ -170,7 +171,7 @@ func measurePause(o *observed, m *meter) {
 // missingInPushes counts the instances of a service that some push of a node did not show.
 func (o *observed) missingInPushes(at place, from, until time.Duration) (missing int) {
 	for _, instance := range o.instances(at.service) {
-		if o.told(at, from, until, without(instance)).came {
+		if o.pushed(at, from, until, without(instance)).came {
 			missing++
 		}
 	}

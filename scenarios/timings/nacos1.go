@@ -17,18 +17,18 @@ func nacos1Experiments() []Experiment {
 	return []Experiment{
 		{
 			Name: "nacos1-visibility", Profile: scenarios.Nacos1,
-			Claim:    "How soon nodes like those of 1.x list a registration, and its end.",
+			Claim:    "How soon nodes with the 1.x profile list a registration and a deregistration.",
 			scenario: nacos1Visibility, measure: measureNacos1Visibility,
 		},
 		{
 			Name: "nacos1-expiry", Profile: scenarios.Nacos1,
-			Claim:    "When nodes like those of 1.x take a client without beats for unhealthy, and for gone.",
+			Claim:    "When nodes with the 1.x profile mark an instance without heartbeats unhealthy, and remove it.",
 			scenario: nacos1Expiry, measure: measureNacos1Expiry,
 		},
 		{
 			Name: "nacos1-kill-leader", Profile: scenarios.Nacos1,
-			Claim: "What becomes of instances that beat on when the leader, which answered for them, is killed, " +
-				"and when it comes back.",
+			Claim: "What happens to live instances when the leader, which is responsible for them, is killed, and " +
+				"when it returns.",
 			scenario: nacos1Kill, measure: measureNacos1Kill,
 		},
 	}
@@ -76,7 +76,7 @@ const (
 )
 
 func nacos1Visibility(shift time.Duration) scenarios.Scenario {
-	from := strikeAt/2 + shift
+	from := injectAt/2 + shift
 	var clients []model.Scripted
 	for _, kind := range []string{webService, durableService} {
 		for _, s := range ownedServices(kind) {
@@ -172,7 +172,7 @@ func nacos1Kill(shift time.Duration) scenarios.Scenario {
 	end := back + nacos1BackLooked
 	var clients []model.Scripted
 	for _, s := range ownedServices(webService) {
-		// Through a node that lives, whoever else is killed.
+		// Use two entry nodes, so that one survives whichever node is killed.
 		for _, through := range []int{s.other, s.other%nodes + 1} {
 			clients = append(clients, model.Scripted{
 				Name: fmt.Sprintf("%s-%d", s.service, through), Node: through, Number: 1,
@@ -209,7 +209,7 @@ func measureNacos1Kill(o *observed, m *meter) {
 		missing, _, _ = o.missing(node, dead, back, o.end)
 		m.counted("after the return: beating instances removed", "survivor", float64(missing))
 	}
-	m.took("last beat that failed", "survivor", o.lastBeatFailed(survivors, killed, back))
+	m.took("last beat that failed", "survivor", o.lastHeartbeatFailed(survivors, killed, back))
 	measureReturn(o, m, dead, back)
 }
 
@@ -218,7 +218,7 @@ func measureReturn(o *observed, m *meter, node string, back time.Duration) {
 	answered, ok := o.answered(node, back)
 	whole := time.Duration(0)
 	for _, s := range ownedServices(webService) {
-		var beating []string // those that beat through this node alone were silent while it was dead
+		var beating []string // clients that use only this node were silent while it was dead
 		for _, c := range o.clients(s.service) {
 			if scenarios.NodeName(c.Node) != node {
 				beating = append(beating, o.instanceOf(c.Name))
@@ -252,10 +252,10 @@ func (o *observed) missing(node, owner string, from, until time.Duration) (insta
 				if !gone(l) {
 					continue
 				}
-				if after := l.told - from; instances == 0 && !once || after < first {
+				if after := l.received - from; instances == 0 && !once || after < first {
 					first = after
 				}
-				last, once = max(last, l.told-from), true
+				last, once = max(last, l.received-from), true
 			}
 			if once {
 				instances++
@@ -265,8 +265,8 @@ func (o *observed) missing(node, owner string, from, until time.Duration) (insta
 	return instances, first, last
 }
 
-// lastBeatFailed returns the time until the last failed beat at the given nodes.
-func (o *observed) lastBeatFailed(at []string, from, until time.Duration) (l lag) {
+// lastHeartbeatFailed returns the time until the last failed heartbeat at the given nodes.
+func (o *observed) lastHeartbeatFailed(at []string, from, until time.Duration) (l lag) {
 	for _, op := range o.operations {
 		if op.Invoked.Call == model.Beat && op.Completed.Phase != model.OK && slices.Contains(at, op.Invoked.Node) &&
 			op.Invoked.T >= from && op.Completed.T <= until {

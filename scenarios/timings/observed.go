@@ -42,7 +42,7 @@ type place struct{ service, node string }
 
 // look is the result of one poll.
 type look struct {
-	asked, told time.Duration
+	asked, received time.Duration
 	// healthy has an entry for each listed instance.
 	healthy map[string]bool
 }
@@ -68,7 +68,7 @@ func observe(folder run.Folder) (*observed, error) {
 	}
 	for _, strike := range plan.Strikes {
 		if strike.Skipped != "" {
-			return nil, fmt.Errorf("%s was not struck: %s", strike.Text, strike.Skipped)
+			return nil, fmt.Errorf("%s was not injected: %s", strike.Text, strike.Skipped)
 		}
 	}
 	history, err := folder.ReadHistory()
@@ -103,7 +103,7 @@ func observe(folder run.Folder) (*observed, error) {
 	}
 	o.look()
 	if len(o.looks) == 0 && len(o.pushes) == 0 {
-		return nil, errors.New("nobody looked at any list, nor was told of one")
+		return nil, errors.New("the history has no successful polls and no pushes")
 	}
 	return o, nil
 }
@@ -114,7 +114,7 @@ func (o *observed) look() {
 			continue
 		}
 		seen := look{
-			asked: op.Invoked.T, told: op.Completed.T, healthy: make(map[string]bool, len(op.Completed.Instances)),
+			asked: op.Invoked.T, received: op.Completed.T, healthy: make(map[string]bool, len(op.Completed.Instances)),
 		}
 		for _, instance := range op.Completed.Instances {
 			seen.healthy[instance.Address()] = instance.Healthy
@@ -123,7 +123,7 @@ func (o *observed) look() {
 		o.looks[at] = append(o.looks[at], seen)
 	}
 	for _, looks := range o.looks {
-		slices.SortStableFunc(looks, func(a, b look) int { return cmp.Compare(a.told, b.told) })
+		slices.SortStableFunc(looks, func(a, b look) int { return cmp.Compare(a.received, b.received) })
 	}
 }
 
@@ -131,11 +131,11 @@ func (o *observed) look() {
 func (o *observed) within(at place, from, until time.Duration) []look {
 	looks := o.looks[at]
 	begin, _ := slices.BinarySearchFunc(looks, from, func(l look, from time.Duration) int {
-		return cmp.Compare(l.told, from)
+		return cmp.Compare(l.received, from)
 	})
 	var found []look
 	for _, l := range looks[begin:] {
-		if l.told > until {
+		if l.received > until {
 			break
 		}
 		if l.asked >= from {
@@ -152,8 +152,8 @@ func (o *observed) answered(node string, since time.Duration) (moment time.Durat
 			continue
 		}
 		for _, l := range looks {
-			if l.asked >= since && (!ok || l.told < moment) {
-				moment, ok = l.told, true
+			if l.asked >= since && (!ok || l.received < moment) {
+				moment, ok = l.received, true
 			}
 		}
 	}
@@ -164,7 +164,7 @@ func (o *observed) answered(node string, since time.Duration) (moment time.Durat
 func (o *observed) first(at place, from, until time.Duration, shows func(look) bool) lag {
 	for _, l := range o.within(at, from, until) {
 		if shows(l) {
-			return lag{l.told - from, true}
+			return lag{l.received - from, true}
 		}
 	}
 	return lag{}
@@ -183,8 +183,8 @@ func unhealthy(instance string) func(look) bool {
 	return func(l look) bool { healthy, there := l.healthy[instance]; return there && !healthy }
 }
 
-// told returns the time until the first push in [from, until] that matches shows.
-func (o *observed) told(at place, from, until time.Duration, shows func(model.Record) bool) lag {
+// pushed returns the time until the first push in [from, until] that matches shows.
+func (o *observed) pushed(at place, from, until time.Duration, shows func(model.Record) bool) lag {
 	for _, push := range o.pushes {
 		if push.Node == at.node && push.Service.Name == at.service && push.T >= from && push.T <= until && shows(push) {
 			return lag{push.T - from, true}
@@ -219,7 +219,7 @@ func (o *observed) settled(at place, from, until time.Duration, shows func(look)
 	case last < 0:
 		return lag{came: true}
 	}
-	return lag{looks[last+1].told - from, true}
+	return lag{looks[last+1].received - from, true}
 }
 
 // all matches looks that show all instances, healthy.

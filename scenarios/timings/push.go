@@ -21,12 +21,12 @@ func pushes() []Experiment {
 	return []Experiment{
 		{
 			Name: "udp-push", Profile: scenarios.Nacos2,
-			Claim:    "How soon subscribers of 1.x are told of a registration, in datagrams.",
+			Claim:    "How soon a registration is pushed to 1.x subscribers over UDP.",
 			scenario: pushScenario, measure: measurePush,
 		},
 		{
 			Name: "nacos1-udp-push", Profile: scenarios.Nacos1,
-			Claim:    "How soon nodes like those of 1.x tell their subscribers of a registration.",
+			Claim:    "How soon nodes with the 1.x profile push a registration to their subscribers.",
 			scenario: pushScenario, measure: measurePush,
 		},
 	}
@@ -34,8 +34,8 @@ func pushes() []Experiment {
 
 // pushScenario subscribes each service at each node, and then registers an instance at its owner.
 func pushScenario(shift time.Duration) scenarios.Scenario {
-	from := strikeAt/2 + shift
-	var clients, told []model.Scripted
+	from := injectAt/2 + shift
+	var clients, listeners []model.Scripted
 	var end time.Duration
 	for _, s := range ownedServices(webService) {
 		at := from + time.Duration(s.place)*610*time.Millisecond
@@ -45,13 +45,13 @@ func pushScenario(shift time.Duration) scenarios.Scenario {
 			Deeds: []model.Deed{{At: at, Do: model.Register}},
 		})
 		for node := 1; node <= nodes; node++ {
-			told = append(told, model.Scripted{
+			listeners = append(listeners, model.Scripted{
 				Name: fmt.Sprintf("subscriber-%s-%d", s.service, node), Node: node, Service: s.service, Ephemeral: true,
 				Deeds: []model.Deed{{At: at - subscribedBefore, Do: model.Pushed}},
 			})
 		}
 	}
-	s := scenario(load(clients, told), end)
+	s := scenario(load(clients, listeners), end)
 	s.Bounds.MinOperations = nodes * perOwner
 	return s
 }
@@ -63,7 +63,7 @@ func measurePush(o *observed, m *meter) {
 		for _, node := range o.nodes {
 			answered := registered.Completed.T
 			m.took("HTTP register push", at(node),
-				o.told(place{s.service, node}, answered, answered+pushedWithin,
+				o.pushed(place{s.service, node}, answered, answered+pushedWithin,
 					listing(registered.Invoked.Instance.Address())))
 		}
 	}

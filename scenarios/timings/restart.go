@@ -19,10 +19,10 @@ const (
 func restartOne() Experiment {
 	return Experiment{
 		Name: "restart-one", Profile: scenarios.Nacos2,
-		Claim: "What a follower that was killed lists when it has started again, " +
-			"and what its start does to the instances of others.",
+		Claim: "What a killed follower lists after its restart, and how the restart affects the instances of other " +
+			"nodes.",
 		scenario: func(shift time.Duration) scenarios.Scenario {
-			kill := strikeAt + shift
+			kill := injectAt + shift
 			start := kill + deadBeforeRestart
 			end := start + restartLooked
 			return scenario(load(webClients(registerFrom), rpcClients("rpc", false, registerFrom),
@@ -48,7 +48,7 @@ func measureRestartOne(o *observed, m *meter) {
 		answered, ok := o.answered(node, started)
 		for _, c := range o.clients(webService) {
 			at := place{webService, node}
-			// Those that beat through the dead node alone have expired, and come back.
+			// Instances that send heartbeats only to the dead node have expired, and will register again.
 			if scenarios.NodeName(c.Node) == dead {
 				continue
 			}
@@ -81,7 +81,7 @@ func restarted(o *observed, killed time.Duration) []complete {
 	}
 }
 
-// firstAnswers records the time from a node's first answer until it lists all instances of a kind for good.
+// firstAnswers records the time from a node's first answer until its list of a kind of instance stays complete.
 func (m *meter) firstAnswers(o *observed, kind complete, node string, started time.Duration) {
 	answered, ok := o.answered(node, started)
 	if !ok {
@@ -98,10 +98,10 @@ func (m *meter) firstAnswers(o *observed, kind complete, node string, started ti
 func restartAll() Experiment {
 	return Experiment{
 		Name: "restart-all", Profile: scenarios.Nacos2,
-		Claim: "What each node lists and pushes, and when all of it, " +
-			"after all three were killed and started again at once.",
+		Claim: "What each node lists and pushes, and how soon that is complete, after all three are killed and " +
+			"restarted at once.",
 		scenario: func(shift time.Duration) scenarios.Scenario {
-			kill := strikeAt + shift
+			kill := injectAt + shift
 			start := kill + 2*time.Second
 			end := start + 45*time.Second
 			every := []scenarios.Role{scenarios.Node(1), scenarios.Node(2), scenarios.Node(3)}

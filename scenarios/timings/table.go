@@ -49,10 +49,10 @@ func (r reason) matches(row timing.Row) bool {
 func read() measurements {
 	var m measurements
 	if err := json.Unmarshal(measuredFile, &m); err != nil {
-		panic(fmt.Sprintf("timings: measured.json, which is part of this program: %v", err))
+		panic(fmt.Sprintf("timings: invalid embedded measured.json: %v", err))
 	}
 	if err := json.Unmarshal(reasonsFile, &m.reasons); err != nil {
-		panic(fmt.Sprintf("timings: reasons.json, which is part of this program: %v", err))
+		panic(fmt.Sprintf("timings: invalid embedded reasons.json: %v", err))
 	}
 	return m
 }

@@ -35,7 +35,7 @@ var guests = sync.OnceValues(func() (*simulated.Programs, error) {
 	return simulated.BuildPrograms(context.Background(), root)
 })
 
-// played makes one run of an experiment, and measures it.
+// played runs an experiment once and measures it.
 func played(t *testing.T, name string, seed uint64, defects ...string) []timing.Row {
 	t.Helper()
 	experiment := named(t, name)

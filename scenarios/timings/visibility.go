@@ -25,7 +25,7 @@ const (
 func visibility() Experiment {
 	return Experiment{
 		Name: "visibility", Profile: scenarios.Nacos2,
-		Claim:    "How soon a registration and its end are listed by each node, and pushed to subscribers.",
+		Claim:    "How soon each node lists a registration and a deregistration, and pushes them to subscribers.",
 		scenario: visibilityScenario, measure: measureVisibility,
 	}
 }
@@ -55,7 +55,7 @@ func scripts(from time.Duration) []script {
 }
 
 func visibilityScenario(shift time.Duration) scenarios.Scenario {
-	from := strikeAt/2 + shift
+	from := injectAt/2 + shift
 	var clients, looks []model.Scripted
 	for _, s := range scripts(from) {
 		first := model.Scripted{
@@ -129,22 +129,22 @@ func measureVisibility(o *observed, m *meter) {
 					o.first(place{s.service, node}, at, at+visibleWithin, shows(instance)))
 			}
 		}
-		told := func(quantity string, at time.Duration, shows func(model.Record) bool) {
+		pushed := func(quantity string, at time.Duration, shows func(model.Record) bool) {
 			for _, node := range o.nodes {
 				m.took(quantity, pushPlace(node == scenarios.NodeName(s.through)),
-					o.told(place{s.service, node}, at, at+visibleWithin, shows))
+					o.pushed(place{s.service, node}, at, at+visibleWithin, shows))
 			}
 		}
 		seen(names.register+names.fresh, o.instanceOf(first), arrival.Invoked.T, listed)
 		seen(names.register+", known service", o.instanceOf(second), again.Invoked.T, listed)
 		seen(names.deregister, o.instanceOf(second), departure.Invoked.T, unlisted)
 		if s.protocol == model.GRPC {
-			told("gRPC register push", again.Invoked.T, listing(o.instanceOf(second)))
-			told("gRPC deregister push", departure.Invoked.T, without(o.instanceOf(second)))
+			pushed("gRPC register push", again.Invoked.T, listing(o.instanceOf(second)))
+			pushed("gRPC deregister push", departure.Invoked.T, without(o.instanceOf(second)))
 			seen("gRPC client killed", o.instanceOf(first), o.silent[first], unlisted)
-			told("gRPC client killed push", o.silent[first], without(o.instanceOf(first)))
+			pushed("gRPC client killed push", o.silent[first], without(o.instanceOf(first)))
 		} else if s.ephemeral && s.owner == s.through {
-			told("HTTP register push", again.Invoked.T, listing(o.instanceOf(second)))
+			pushed("HTTP register push", again.Invoked.T, listing(o.instanceOf(second)))
 		}
 	}
 }

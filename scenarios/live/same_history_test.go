@@ -80,7 +80,7 @@ func lines(t *testing.T, records []model.Record) []string {
 // addresses of nodes and of connections, which differ from stage to stage.
 var addresses = regexp.MustCompile(`(127\.\d+\.\d+\.\d+|10\.0\.0\.\d+)(:\d+)?`)
 
-// story plays the script on a stage and returns its history without times and addresses.
+// story runs the script on a stage and returns its history without times and addresses.
 func story(t testing.TB, stage scenarios.Stage, scenario scenarios.Scenario) []model.Record {
 	folder := run.Folder(t.TempDir())
 	_, err := scenarios.Drive(t.Context(), stage, scenario, 1, folder)

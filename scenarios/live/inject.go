@@ -16,11 +16,11 @@ import (
 
 // translation implements one kind of fault on processes and their network.
 type translation struct {
-	// Exactly one of each and whole is set. each is called for every struck program, and whole once.
-	each  func(s *Stage, now *struck, p *process) error
-	whole func(ctx context.Context, s *Stage, now *struck) error
+	// Exactly one of each and whole is set. each is called for every target program, and whole once.
+	each  func(s *Stage, now *injected, p *process) error
+	whole func(ctx context.Context, s *Stage, now *injected) error
 	// evidence reports the fault's effect. If it is nil, the evidence is whether the programs were running.
-	evidence func(s *Stage, now *struck) scenarios.Evidence
+	evidence func(s *Stage, now *injected) scenarios.Evidence
 	// unseen is appended to that default evidence, and states what could not be observed.
 	unseen string
 }
@@ -35,7 +35,7 @@ func translate(kind run.Kind) (translation, bool) {
 	case kind.Cuts():
 		return cutting, true
 	case kind.Family() == run.NetworkFamily:
-		return worsening, true
+		return degrading, true
 	case kind.Family() == run.MembershipFamily:
 		return changing, true
 	case kind.Family() == run.ClockFamily:
@@ -44,44 +44,44 @@ func translate(kind run.Kind) (translation, bool) {
 	return translation{}, false
 }
 
-// cutting drops packets on the ways of Stage.cuts.
+// cutting drops packets on the links of Stage.cuts.
 var cutting = translation{
-	whole: func(ctx context.Context, s *Stage, _ *struck) error { return s.host.cut(ctx, s.cuts()) },
-	evidence: func(s *Stage, now *struck) scenarios.Evidence {
-		swallowed, err := s.host.swallowed(context.Background())
+	whole: func(ctx context.Context, s *Stage, _ *injected) error { return s.host.cut(ctx, s.cuts()) },
+	evidence: func(s *Stage, now *injected) scenarios.Evidence {
+		dropped, err := s.host.dropped(context.Background())
 		if err != nil {
 			return scenarios.Evidence{Text: "packets were not counted: " + err.Error()}
 		}
-		lost := swallowed - now.lostBefore
+		lost := dropped - now.lostBefore
 		return scenarios.Evidence{Bit: lost > 0, Text: fmt.Sprintf("%d packets dropped", lost)}
 	},
 }
 
-// worsening degrades links according to Stage.shapes.
-var worsening = translation{
-	whole: func(ctx context.Context, s *Stage, now *struck) error {
+// degrading degrades links according to Stage.shapes.
+var degrading = translation{
+	whole: func(ctx context.Context, s *Stage, now *injected) error {
 		err := s.host.shape(ctx, s.shapes())
 		now.trafficBefore = s.host.traffic()
 		return err
 	},
-	evidence: func(s *Stage, now *struck) scenarios.Evidence {
+	evidence: func(s *Stage, now *injected) scenarios.Evidence {
 		return s.host.traffic().since(now.trafficBefore).evidence(now.strike.Kind)
 	},
 }
 
 // changing adds, removes and replaces nodes.
-var changing = translation{whole: changeMembers, evidence: done("%d members were listed then")}
+var changing = translation{whole: changeMembers, evidence: done("%d nodes in the new member list")}
 
 // translations holds the kinds that have a translation of their own.
 var translations = map[run.Kind]translation{
 	run.KindReset: {
-		whole: func(ctx context.Context, s *Stage, now *struck) (err error) {
+		whole: func(ctx context.Context, s *Stage, now *injected) (err error) {
 			now.done, err = s.host.reset(ctx, now.strike.Ways)
 			return err
 		},
 		evidence: done("%d sockets were destroyed"),
 	},
-	run.KindHeal: {whole: func(ctx context.Context, s *Stage, _ *struck) error {
+	run.KindHeal: {whole: func(ctx context.Context, s *Stage, _ *injected) error {
 		if err := s.host.cut(ctx, s.cuts()); err != nil {
 			return err
 		}
@@ -90,10 +90,10 @@ var translations = map[run.Kind]translation{
 	run.KindKill:      {each: simply((*process).kill)},
 	run.KindTerminate: {each: simply((*process).terminate)},
 	run.KindRestart:   {each: simply((*process).restart)},
-	run.KindUpgrade: {each: func(s *Stage, _ *struck, p *process) error {
+	run.KindUpgrade: {each: func(s *Stage, _ *injected, p *process) error {
 		next := s.options.Programs.Next
 		if next == "" {
-			return fmt.Errorf("%w: no next build was made", scenarios.ErrUnsupported)
+			return fmt.Errorf("%w: there is no next build to upgrade to", scenarios.ErrUnsupported)
 		}
 		if at := slices.Index(p.arguments, s.options.Programs.Registry); at >= 0 {
 			p.arguments[at] = next
@@ -102,35 +102,35 @@ var translations = map[run.Kind]translation{
 	}},
 	run.KindPause: {
 		each:   simply((*process).pause),
-		unseen: ", and was told to stop; this host does not say how it stood",
+		unseen: ", and was sent SIGSTOP; this host does not report its state",
 	},
 	run.KindSlowCPU: {
-		each: func(_ *Stage, now *struck, p *process) error {
+		each: func(_ *Stage, now *injected, p *process) error {
 			p.throttle(now.strike.Share)
 			return nil
 		},
-		unseen: ", and was stopped again and again from then on; this host does not say what it lost by that",
+		unseen: ", and was throttled from then on; this host does not report how much CPU time it lost",
 	},
-	run.KindResume: {each: func(_ *Stage, _ *struck, p *process) error {
+	run.KindResume: {each: func(_ *Stage, _ *injected, p *process) error {
 		p.unthrottle()
 		return p.resume()
 	}},
 	run.KindFullDisk: {
-		each:   func(s *Stage, now *struck, p *process) error { return s.disks[p.name].fill(now.strike.Room) },
-		unseen: ", and its disk was filled; whether a write found no room is not known",
+		each:   func(s *Stage, now *injected, p *process) error { return s.disks[p.name].fill(now.strike.Room) },
+		unseen: ", and its disk was filled; it is unknown whether a write failed",
 	},
-	run.KindDiskRepair: {each: func(s *Stage, _ *struck, p *process) error { return s.disks[p.name].empty() }},
+	run.KindDiskRepair: {each: func(s *Stage, _ *injected, p *process) error { return s.disks[p.name].empty() }},
 	run.KindBitRot: {
-		each: func(s *Stage, now *struck, p *process) error {
+		each: func(s *Stage, now *injected, p *process) error {
 			turned, err := rot(s.dataFolder(p.name), now.strike.Bits, uint64(now.strike.Number))
 			now.done += turned
 			return err
 		},
-		evidence: done("%d bits turned over"),
+		evidence: done("%d bits flipped"),
 	},
 	run.KindFailpoint: {
 		each:   switchFailpoints,
-		unseen: ", and was told to switch the defect on; whether it came by it is not known",
+		unseen: ", and was asked to enable the defect; it is unknown whether the defect was triggered",
 	},
 	run.KindFailpointOff: {each: switchFailpoints},
 }
@@ -139,28 +139,28 @@ var translations = map[run.Kind]translation{
 func Cannot(kind run.Kind) string {
 	switch kind {
 	case run.KindCrash, run.KindTornCrash:
-		return "the power of a process cannot be cut: what it wrote is in the kernel's hands (kill ends a process)"
+		return "a process cannot lose power, because the kernel keeps what it wrote; use kill instead"
 	case run.KindMove, run.KindSilentResolver, run.KindFailingResolver:
-		return "clients of processes know them by their addresses"
+		return "clients of real processes connect to fixed IP addresses"
 	case run.KindLyingDisk:
-		return "the kernel keeps what it was told to sync"
+		return "the kernel cannot be made to ignore fsync"
 	case run.KindDiskErrors:
-		return "the disk of a process fails only with its host's"
+		return "processes use the host's disk, which cannot be made to fail"
 	case run.KindSlowDisk:
-		return "the disk of a process is its host's"
+		return "processes use the host's disk, which cannot be slowed down"
 	case run.KindCloggedLink:
-		return "what it held back could not be let through again"
+		return "packets cannot be held back and delivered at the heal"
 	}
 	return ""
 }
 
-// struck is the record of a strike, from which its evidence is computed.
-type struck struct {
+// injected is the record of an injected fault, from which its evidence is computed.
+type injected struct {
 	strike scenarios.Strike
-	// lostBefore and trafficBefore are the packet counters at the time of the strike.
+	// lostBefore and trafficBefore are the packet counters at the time of the injection.
 	lostBefore    uint64
 	trafficBefore traffic
-	// ran reports whether all struck programs were running.
+	// ran reports whether all target programs were running.
 	ran bool
 	// holds has the baselines of paused or throttled programs.
 	holds map[string]hold
@@ -182,12 +182,12 @@ func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Durat
 		return 0, err
 	}
 	if strike.Rejects {
-		return 0, fmt.Errorf("%w: its cuts swallow what they stop", scenarios.ErrUnsupported)
+		return 0, fmt.Errorf("%w: live cuts can only drop packets, not reject them", scenarios.ErrUnsupported)
 	}
-	now := &struck{strike: strike, ran: true}
+	now := &injected{strike: strike, ran: true}
 	var err error
-	if now.lostBefore, err = s.host.swallowed(ctx); err != nil {
-		return 0, fmt.Errorf("%s: counting the packets that vanished before: %w", strike.Kind, err)
+	if now.lostBefore, err = s.host.dropped(ctx); err != nil {
+		return 0, fmt.Errorf("%s: reading the count of dropped packets: %w", strike.Kind, err)
 	}
 	for _, name := range strike.Machines {
 		p := s.processes[name]
@@ -198,7 +198,7 @@ func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Durat
 	}
 	now.holds = s.note(strike)
 	before := s.inForce
-	s.struck[strike.Number] = now
+	s.injected[strike.Number] = now
 	s.inForce = slices.DeleteFunc(slices.Clone(before), func(other scenarios.Strike) bool {
 		return slices.Contains(strike.Undone, other.Number)
 	})
@@ -206,7 +206,7 @@ func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Durat
 		s.inForce = append(s.inForce, strike)
 	}
 	if err := s.do(ctx, now); err != nil {
-		delete(s.struck, strike.Number)
+		delete(s.injected, strike.Number)
 		s.inForce = before
 		if strike.Kind.Family() == run.NetworkFamily && !strike.Kind.Cuts() {
 			// Roll back a partial change.
@@ -237,8 +237,8 @@ func (s *Stage) recover(ctx context.Context) error {
 	return nil
 }
 
-// do applies the translation of the strike's kind.
-func (s *Stage) do(ctx context.Context, now *struck) error {
+// do applies the translation of the fault's kind.
+func (s *Stage) do(ctx context.Context, now *injected) error {
 	t, known := translate(now.strike.Kind)
 	if !known {
 		return fmt.Errorf("%w: %s is unknown to the live stage", scenarios.ErrUnsupported, now.strike.Kind)
@@ -254,11 +254,11 @@ func (s *Stage) do(ctx context.Context, now *struck) error {
 	return nil
 }
 
-// Evidence returns the effect of a strike so far.
+// Evidence returns the effect of a fault so far.
 func (s *Stage) Evidence(number int) scenarios.Evidence {
-	now, known := s.struck[number]
+	now, known := s.injected[number]
 	if !known {
-		return scenarios.Evidence{Text: "not struck"}
+		return scenarios.Evidence{Text: "not injected"}
 	}
 	t, _ := translate(now.strike.Kind)
 	switch {
@@ -267,26 +267,26 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 	case t.evidence != nil:
 		return t.evidence(s, now)
 	case !now.ran:
-		return scenarios.Evidence{Text: "a program was not running when it struck"}
+		return scenarios.Evidence{Text: "a program was not running when the fault was injected"}
 	case len(now.holds) > 0:
 		return s.holdEvidence(now)
 	}
-	return scenarios.Evidence{Bit: true, Text: "the program was running when it struck" + t.unseen}
+	return scenarios.Evidence{Bit: true, Text: "the program was running when the fault was injected" + t.unseen}
 }
 
-// done returns an evidence function that formats struck.done with text.
-func done(text string) func(*Stage, *struck) scenarios.Evidence {
-	return func(_ *Stage, now *struck) scenarios.Evidence {
+// done returns an evidence function that formats injected.done with text.
+func done(text string) func(*Stage, *injected) scenarios.Evidence {
+	return func(_ *Stage, now *injected) scenarios.Evidence {
 		return scenarios.Evidence{Bit: now.done > 0, Text: fmt.Sprintf(text, now.done)}
 	}
 }
 
 // simply adapts a method of process to translation.each.
-func simply(do func(*process) error) func(*Stage, *struck, *process) error {
-	return func(_ *Stage, _ *struck, p *process) error { return do(p) }
+func simply(do func(*process) error) func(*Stage, *injected, *process) error {
+	return func(_ *Stage, _ *injected, p *process) error { return do(p) }
 }
 
-// shapes returns the combined shape of each way under the strikes in force.
+// shapes returns the combined shape of each directed link under the faults in force.
 func (s *Stage) shapes() map[scenarios.Way]shape {
 	shapes := map[scenarios.Way]shape{}
 	for _, strike := range s.inForce {
@@ -295,18 +295,18 @@ func (s *Stage) shapes() map[scenarios.Way]shape {
 		}
 		for _, way := range strike.Ways {
 			bad := shapes[way]
-			bad.worsen(strike)
+			bad.degrade(strike)
 			shapes[way] = bad
 		}
 	}
 	return shapes
 }
 
-// cuts returns the ways that are cut now. It omits flapping cuts that are lifted.
+// cuts returns the directed links that are cut now. It omits flapping cuts that are lifted.
 func (s *Stage) cuts() []scenarios.Way {
 	var cuts []scenarios.Way
 	for _, strike := range s.inForce {
-		if strike.Kind.Cuts() && !s.struck[strike.Number].away {
+		if strike.Kind.Cuts() && !s.injected[strike.Number].away {
 			cuts = append(cuts, strike.Ways...)
 		}
 	}
@@ -315,16 +315,16 @@ func (s *Stage) cuts() []scenarios.Way {
 
 // Toggle lifts or restores a flapping cut.
 func (s *Stage) Toggle(ctx context.Context, number int, there bool) error {
-	now := s.struck[number]
+	now := s.injected[number]
 	if now == nil || !now.strike.Kind.Cuts() {
-		return fmt.Errorf("strike %d cannot come and go: it is no cut in force", number)
+		return fmt.Errorf("cannot toggle fault %d: it is not an active cut", number)
 	}
 	now.away = !there
 	return s.host.cut(ctx, s.cuts())
 }
 
 // switchFailpoints writes the failpoints in force to a node's file and makes the node reload it.
-func switchFailpoints(s *Stage, _ *struck, p *process) error {
+func switchFailpoints(s *Stage, _ *injected, p *process) error {
 	text := ""
 	for _, strike := range s.inForce {
 		if strike.Kind == run.KindFailpoint && slices.Contains(strike.Machines, p.name) {
@@ -338,7 +338,7 @@ func switchFailpoints(s *Stage, _ *struck, p *process) error {
 }
 
 // changeMembers updates the member list, terminates the leaving nodes and starts the joining ones.
-func changeMembers(_ context.Context, s *Stage, now *struck) error {
+func changeMembers(_ context.Context, s *Stage, now *injected) error {
 	comes, goes := now.strike.Change()
 	members := slices.Clone(s.members)
 	for _, name := range goes {
@@ -371,7 +371,7 @@ func (s *Stage) list(members []string) error {
 	changed := !slices.Equal(members, s.members)
 	s.members = members
 	if err := os.WriteFile(s.membersFile(), []byte(strings.Join(members, "\n")+"\n"), 0o666); err != nil {
-		return fmt.Errorf("live stage: list of members: %w", err)
+		return fmt.Errorf("live stage: writing the member list: %w", err)
 	}
 	for _, name := range sortedNames(s.processes) {
 		if !changed || slices.Contains(s.workloads, name) {
