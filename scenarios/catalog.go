@@ -93,16 +93,16 @@ func everydayScenarios() []Scenario {
 	return []Scenario{
 		{
 			Name:     "calm",
-			Claim:    "With no faults, nothing is lost, nobody is expired and all nodes agree.",
-			Source:   "The baseline that all other scenarios are read against.",
+			Claim:    "With no faults, nothing is lost, no live instance expires and all nodes agree.",
+			Source:   "The baseline that all other scenarios are compared with.",
 			Profiles: both,
 			Lasts:    55 * time.Second,
 		},
 		{
 			Name:  "leader-isolated",
-			Claim: "A leader cut off from its followers acknowledges nothing; the others elect another and go on.",
-			Source: "Ongaro, Consensus: Bridging Theory and Practice, 6.2: " +
-				"a deposed leader must not go on answering. Nacos names itself leader until it hears of another.",
+			Claim: "A leader cut off from its followers acknowledges nothing; the others elect a new one and continue.",
+			Source: "Ongaro, Consensus: Bridging Theory and Practice, 6.2: a deposed leader must stop answering. A " +
+				"Nacos node reports itself as leader until it hears of another.",
 			Profiles:  both,
 			Plan:      oneFault(Isolate(Leader), 36*time.Second, Heal()),
 			Lasts:     58 * time.Second,
@@ -111,10 +111,10 @@ func everydayScenarios() []Scenario {
 		},
 		{
 			Name: "split",
-			Claim: "Of five nodes split two to three, with the leader among the two, " +
-				"only the three go on writing; healed, all five agree.",
-			Source: "alibaba/nacos#10808: that Distro's views differ in a partition is by design; " +
-				"that they come together again is the promise.",
+			Claim: "When five nodes split two to three, with the leader in the minority, only the majority accepts " +
+				"writes; after the heal all five agree.",
+			Source: "alibaba/nacos#10808: Distro's views differ during a partition by design, but must converge " +
+				"afterwards.",
 			Profiles: both,
 			Cluster:  Nodes(5),
 			Plan:     oneFault(Partition(Side(Leader, Follower), Side(Others)), 36*time.Second, Heal()),
@@ -127,8 +127,8 @@ func everydayScenarios() []Scenario {
 		},
 		{
 			Name: "one-way-cut",
-			Claim: "A follower that no longer hears the leader, though the leader hears it, " +
-				"costs neither an acknowledged write nor an instance.",
+			Claim: "When a follower cannot hear the leader but the leader hears it, no acknowledged write or " +
+				"instance is lost.",
 			Source: "alibaba/nacos#5020 and #10808: nodes that see each other differently forward requests in " +
 				"circles; Cloudflare's outage of 2020-11-02 was such a cut.",
 			Profiles:  both,
@@ -140,10 +140,10 @@ func everydayScenarios() []Scenario {
 		},
 		{
 			Name: "long-isolation",
-			Claim: "A node cut off for so long that each side has expired the other's instances costs none of " +
-				"those that live, once healed.",
-			Source: "Healing a cut of 60 s removed 4 to 6 of 9 living instances of a Nacos 2.5.1 cluster, " +
-				"everywhere, for up to 8.6 s: each side had expired the other's.",
+			Claim: "When a node is isolated until each side has expired the other's instances, the heal removes no " +
+				"live instance.",
+			Source: "Healing a cut of 60 s removed 4 to 6 of 9 live instances from all nodes of a Nacos 2.5.1 " +
+				"cluster for up to 8.6 s: each side had expired the other's.",
 			Profiles:  both,
 			Load:      everyday(72 * time.Second),
 			Plan:      oneFault(Isolate(Follower), 58*time.Second, Heal()),
@@ -153,10 +153,10 @@ func everydayScenarios() []Scenario {
 		},
 		{
 			Name: "clock-skew",
-			Claim: "A node whose clock is 40 s ahead and gains 1 % expires nobody who lives, " +
-				"and keeps nobody who is dead, of those it answers for.",
-			Source: "Beats are answered and expired by each node's own clock; " +
-				"nacos-sdk-go drops pushes whose lastRefTime is older than what it holds.",
+			Claim: "A node whose clock is 40 s ahead and 1 % fast expires its dead instances and none of its live " +
+				"ones.",
+			Source: "Each node times heartbeats by its own clock; nacos-sdk-go drops pushes whose lastRefTime is " +
+				"older than its list.",
 			Profiles: both,
 			Load: silent(everyday(50*time.Second),
 				model.Silence{Client: 1, From: 18 * time.Second},
@@ -172,11 +172,10 @@ func everydayScenarios() []Scenario {
 			Sometimes: []checker.Condition{checker.InstanceExpired},
 		},
 		{
-			Name: "crash-restart",
-			Claim: "A node that loses power under load and comes back loses nothing that was acknowledged, " +
-				"and is up to date again.",
-			Source: "alibaba/nacos#12012 and #15857: " +
-				"a restarted node stays different from its peers, or takes living clients' instances with it.",
+			Name:  "crash-restart",
+			Claim: "A node that loses power under load and restarts loses no acknowledged write, and catches up.",
+			Source: "alibaba/nacos#12012 and #15857: a restarted node stays inconsistent with its peers, or removes " +
+				"the instances of live clients.",
 			Profiles:  both,
 			Plan:      oneFault(Crash(Follower), 27*time.Second, Restart(Victims)),
 			Lasts:     57 * time.Second,
@@ -184,11 +183,9 @@ func everydayScenarios() []Scenario {
 			Sometimes: []checker.Condition{checker.SnapshotLoaded},
 		},
 		{
-			Name: "rolling-restart",
-			Claim: "Each node restarted in turn, as an upgrade does it, " +
-				"costs no acknowledged write and no living instance.",
-			Source: "alibaba/nacos#15857: " +
-				"after a restart of several nodes living clients keep only part of their services.",
+			Name:      "rolling-restart",
+			Claim:     "A rolling restart, as in an upgrade, loses no acknowledged write and no live instance.",
+			Source:    "alibaba/nacos#15857: after several nodes restart, live clients keep only some of their services.",
 			Profiles:  both,
 			Load:      everyday(62 * time.Second),
 			Plan:      rolling(run.KindKill, run.KindRestart, 15*time.Second, 3*time.Second),
@@ -211,8 +208,8 @@ func everydayScenarios() []Scenario {
 		},
 		{
 			Name: "node-paused",
-			Claim: "A leader that stops for 12 s, as in a long garbage collection, " +
-				"and wakes believing that it still leads, answers no stale read.",
+			Claim: "A leader that is paused for 12 s, as in a long garbage collection, serves no stale read when it " +
+				"resumes believing that it still leads.",
 			Source: "Kleppmann, How to do distributed locking (2016); alibaba/nacos#10209: " +
 				"a node's long pause made it push empty lists.",
 			Profiles: both,
@@ -226,10 +223,10 @@ func everydayScenarios() []Scenario {
 		},
 		{
 			Name: "stale-local-reads",
-			Claim: "A follower that is cut off answers local reads with the past, " +
-				"while linearizable reads stay right in the very same run.",
-			Source: "A cut-off node of a Nacos 2.5.1 cluster went on listing 21 instances, with status 200, " +
-				"while the majority had 307.",
+			Claim: "An isolated follower answers local reads with stale data, while linearizable reads in the same " +
+				"run stay correct.",
+			Source: "An isolated node of a Nacos 2.5.1 cluster kept listing 21 instances, with status 200, while the " +
+				"majority had 307.",
 			Profiles:  both,
 			Load:      staleReads(everyday(calmFrom)),
 			Plan:      oneFault(Isolate(Follower), 36*time.Second, Heal()),
@@ -240,10 +237,10 @@ func everydayScenarios() []Scenario {
 		},
 		{
 			Name: "silent-clients",
-			Claim: "An instance whose client falls silent turns unhealthy after 15 s and goes after 30 s, " +
-				"on every node, and not before.",
-			Source: "Nacos's own promise (preserved.heart.beat.timeout, preserved.ip.delete.timeout); " +
-				"alibaba/nacos#5169: nodes expired what was not theirs.",
+			Claim: "An instance whose client goes silent turns unhealthy after 15 s and is removed after 30 s, on " +
+				"every node, and no sooner.",
+			Source: "Nacos's own guarantee (preserved.heart.beat.timeout, preserved.ip.delete.timeout); " +
+				"alibaba/nacos#5169: nodes expired instances that they did not own.",
 			Profiles: both,
 			Load: silent(everyday(50*time.Second),
 				model.Silence{Client: 1, From: 14 * time.Second},

@@ -14,10 +14,10 @@ func clientScenarios() []Scenario {
 	return []Scenario{
 		{
 			Name: "accounts",
-			Claim: "Clients that must log in go on while their tokens expire and the leader dies, " +
-				"and a node that was restarted knows them still.",
-			Source: "nacos.core.auth.enabled; NacosAuthPluginService, SecurityProxy: " +
-				"clients log in again in the last tenth of a token's life.",
+			Claim: "Authenticated clients keep working while their tokens expire and the leader dies, and a " +
+				"restarted node still accepts them.",
+			Source: "nacos.core.auth.enabled; NacosAuthPluginService, SecurityProxy: clients log in again in the " +
+				"last tenth of a token's lifetime.",
 			Profiles:  both,
 			Cluster:   Nodes(3).WithAccounts(),
 			Plan:      oneFault(Kill(Leader), 36*time.Second, Restart(Victims)),
@@ -27,10 +27,10 @@ func clientScenarios() []Scenario {
 		},
 		over(Scenario{
 			Name: "connections-silent",
-			Claim: "A client whose connection falls silent, without ending, is given up after 20 s, " +
-				"and its instance goes on every node, and not before.",
-			Source: "NacosRuntimeConnectionEjector; alibaba/nacos#10909, #11876, #12095: " +
-				"from 2.2.0 to 2.2.4 such instances stayed for ever.",
+			Claim: "A connection that goes silent without closing is dropped after 20 s; its instance is then " +
+				"removed from every node, and no sooner.",
+			Source: "NacosRuntimeConnectionEjector; alibaba/nacos#10909, #11876, #12095: from 2.2.0 to 2.2.4 such " +
+				"instances stayed forever.",
 			Load: silent(everyday(50*time.Second),
 				model.Silence{Client: 1, From: 14 * time.Second},
 				model.Silence{Client: 2, From: 16 * time.Second},
@@ -41,21 +41,20 @@ func clientScenarios() []Scenario {
 		}),
 		over(Scenario{
 			Name: "connections-move",
-			Claim: "When the node dies that clients are connected to, they register elsewhere what they have; " +
-				"what they had before is not shown beside it.",
-			Source: "alibaba/nacos#11602: instances stood twice in lists for three minutes; " +
-				"nacos-sdk-go#583, #736: some were never registered again.",
+			Claim: "When a node dies, its clients register their instances at another node, and the old " +
+				"registrations are not listed beside them.",
+			Source: "alibaba/nacos#11602: instances were listed twice for three minutes; nacos-sdk-go#583, #736: " +
+				"some were never registered again.",
 			Plan:      oneFault(Kill(Follower), 36*time.Second, Restart(Victims)),
 			Lasts:     58 * time.Second,
 			Bounds:    settled,
 			Sometimes: []checker.Condition{checker.MemberDown, checker.SnapshotLoaded},
 		}),
 		over(Scenario{
-			Name: "connections-rolling-restart",
-			Claim: "Each node restarted in turn costs clients with connections none of their instances, " +
-				"and subscribers none of the news.",
-			Source: "alibaba/nacos#15857: after a restart of several nodes living clients keep only part of their " +
-				"services; #6384, #7219: clients that did not come back.",
+			Name:  "connections-rolling-restart",
+			Claim: "In a rolling restart, gRPC clients lose no instance and subscribers miss no update.",
+			Source: "alibaba/nacos#15857: after several nodes restart, live clients keep only some of their " +
+				"services; #6384, #7219: clients that did not reconnect.",
 			Load:      everyday(62 * time.Second),
 			Plan:      rolling(run.KindKill, run.KindRestart, 15*time.Second, 3*time.Second),
 			Lasts:     75 * time.Second,
@@ -64,10 +63,10 @@ func clientScenarios() []Scenario {
 		}),
 		over(Scenario{
 			Name: "clients-cut-off",
-			Claim: "Clients that are cut off from all nodes for so long that these give them up are back, " +
-				"with all that they had, once they are healed.",
-			Source: "alibaba/nacos#11984 and #15812: a client's reconnecting dies silently; nacos-sdk-go#587: " +
-				"it comes back and registers nothing.",
+			Claim: "Clients that are cut off from all nodes until they expire restore all their registrations after " +
+				"the heal.",
+			Source: "alibaba/nacos#11984 and #15812: a client silently stops reconnecting; nacos-sdk-go#587: it " +
+				"reconnects but registers nothing.",
 			Load:   everyday(62 * time.Second),
 			Plan:   oneFault(Isolate(Clients), 50*time.Second, Heal()),
 			Lasts:  75 * time.Second,
@@ -79,10 +78,10 @@ func clientScenarios() []Scenario {
 		}),
 		{
 			Name: "servers-die",
-			Claim: "A persistent instance whose server dies is unhealthy on every node within seconds, " +
-				"and healthy again when it is back: the registry looks by itself.",
-			Source: "TcpHealthCheckProcessor and HealthCheckCommonV2: " +
-				"one refused connection is enough, three good ones are needed; only the responsible node looks.",
+			Claim: "The registry's probes mark a persistent instance unhealthy on every node within seconds of its " +
+				"server's death, and healthy when it returns.",
+			Source: "TcpHealthCheckProcessor and HealthCheckCommonV2: one refused connection marks it unhealthy, " +
+				"three successful ones healthy; only the responsible node probes.",
 			Profiles: both,
 			Load: served(everyday(60*time.Second), 3,
 				model.Outage{Server: 1, From: 14 * time.Second, For: 14 * time.Second},
@@ -92,13 +91,11 @@ func clientScenarios() []Scenario {
 			Expect: sound.With(Expect{checker.Probed: checker.Holds}),
 		},
 		{
-			Name: "pushes-over-udp",
-			Claim: "Subscribers of the 1.x line, who ask every 10 s, learn of changes within seconds all the same: " +
-				"they are pushed to over UDP.",
-			Source: "UdpConnector and HostReactor; alibaba/nacos#10386: " +
-				"what becomes of such pushes that nobody acknowledges.",
-			Load:  subscribed(everyday(35 * time.Second)),
-			Lasts: 45 * time.Second,
+			Name:   "pushes-over-udp",
+			Claim:  "Subscribers of 1.x poll only every 10 s, but learn of changes within seconds through UDP pushes.",
+			Source: "UdpConnector and HostReactor; alibaba/nacos#10386: the handling of unacknowledged pushes.",
+			Load:   subscribed(everyday(35 * time.Second)),
+			Lasts:  45 * time.Second,
 		},
 	}
 }

@@ -12,10 +12,10 @@ func clockScenarios() []Scenario {
 	return []Scenario{
 		{
 			Name: "clock-storm",
-			Claim: "Clocks that jump by up to an hour, stand still, or jump to and fro expire nobody who lives, " +
-				"keep nobody who is dead, and lose no write.",
-			Source: "Leap seconds, ntpd's steps and resumed virtual machines; " +
-				"Nacos stamps beats and revisions with System.currentTimeMillis().",
+			Claim: "When clocks jump by up to an hour, stop, or jump back and forth, only dead instances expire, all " +
+				"of them do, and no write is lost.",
+			Source: "Leap seconds, ntpd's steps and resumed virtual machines; Nacos stamps heartbeats and revisions " +
+				"with System.currentTimeMillis().",
 			Load: silent(everyday(50*time.Second), model.Silence{Client: 1, From: 18 * time.Second},
 				model.Silence{Client: 4, From: 20 * time.Second}),
 			Plan: Plan{

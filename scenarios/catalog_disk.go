@@ -11,7 +11,7 @@ func diskScenarios() []Scenario {
 	return []Scenario{
 		{
 			Name:  "slow-disk",
-			Claim: "A leader whose every fsync takes 400 ms slows writes down, and makes nothing wrong.",
+			Claim: "A leader whose every fsync takes 400 ms slows writes down, but stays correct.",
 			Source: "Noisy neighbours and worn drives; etcd's most common cause of lost leaders (its tuning guide: " +
 				"disk latency).",
 			Plan:   oneFault(SlowDisk(Leader, 400*time.Millisecond), 30*time.Second, DiskRepair(Victims)),
@@ -20,8 +20,8 @@ func diskScenarios() []Scenario {
 		},
 		{
 			Name: "full-disk",
-			Claim: "A follower whose disk is full acknowledges nothing that it did not write, " +
-				"and catches up when there is room again.",
+			Claim: "A follower whose disk is full acknowledges nothing that it did not write, and catches up when " +
+				"space is free again.",
 			Source: "The most common disk fault of all; " +
 				"a registry that keeps answering with what it could not store loses it at the next restart.",
 			Plan: Plan{
@@ -33,8 +33,9 @@ func diskScenarios() []Scenario {
 			Bounds: settled,
 		},
 		{
-			Name:   "disk-errors",
-			Claim:  "A leader a third of whose writes fail acknowledges none of those, and the cluster loses nothing.",
+			Name: "disk-errors",
+			Claim: "When a third of a leader's disk writes fail, it acknowledges none of them, and the cluster " +
+				"loses nothing.",
 			Source: "Rebello et al., Can Applications Recover from fsync Failures? (USENIX ATC 2020).",
 			Plan: Plan{
 				Around(injectFrom, injectWithin, DiskErrors(Leader, 0.3)),
@@ -45,11 +46,10 @@ func diskScenarios() []Scenario {
 			Bounds: settled,
 		},
 		{
-			Name: "lying-disk",
-			Claim: "A node whose disk said synced what it was not, and that lost power, " +
-				"is given back by the others what it lost.",
-			Source: "Drives with volatile caches; Alagappan et al., Protocol-Aware Recovery (FAST 2018): " +
-				"one node's loss must stay one node's.",
+			Name:  "lying-disk",
+			Claim: "A node whose disk ignores fsync and then loses power recovers the lost data from its peers.",
+			Source: "Drives with volatile caches; Alagappan et al., Protocol-Aware Recovery (FAST 2018): one node's " +
+				"data loss must not spread.",
 			Plan: Plan{
 				Around(14*time.Second, injectWithin, LyingDisk(Node(1))),
 				Around(22*time.Second, injectWithin, Crash(Node(1))),
@@ -61,8 +61,8 @@ func diskScenarios() []Scenario {
 		},
 		{
 			Name: "lying-disks",
-			Claim: "If all disks lie about what is synced and the power fails everywhere, " +
-				"reads no longer find acknowledged writes: no protocol can help it, and the run must show it.",
+			Claim: "If all disks ignore fsync and all nodes lose power, acknowledged writes are lost; no protocol " +
+				"can prevent that, and the run must show it.",
 			Source: "Raft assumes stable storage (Ongaro and Ousterhout, section 5.2): " +
 				"the harness must notice where that does not hold.",
 			Plan: Plan{
@@ -78,8 +78,8 @@ func diskScenarios() []Scenario {
 		},
 		{
 			Name: "bit-rot",
-			Claim: "A node that finds bits of its log turned over after a restart refuses to serve them; " +
-				"replaced by a new one, it is not missed.",
+			Claim: "A node that finds flipped bits in its log after a restart refuses to serve them, and replacing " +
+				"it loses nothing.",
 			Source: "Bairavasundaram et al., An Analysis of Data Corruption in the Storage Stack (FAST 2008); " +
 				"Ganesan et al., Redundancy Does Not Imply Fault Tolerance (FAST 2017).",
 			Cluster: Nodes(3).WithSpares(1),
@@ -94,10 +94,9 @@ func diskScenarios() []Scenario {
 		},
 		{
 			Name: "defect-for-a-while",
-			Claim: "What a node did not tell a peer, while a defect kept it from doing so, " +
-				"the peer learns once the defect is gone.",
-			Source: "Distro's verification is there to mend what its synchronisation missed (DistroVerifyTimedTask, " +
-				"every 5 s).",
+			Claim: "Changes that a temporary defect kept a node from replicating reach its peer once the defect is " +
+				"gone.",
+			Source: "Distro's verification repairs what its synchronisation missed (DistroVerifyTimedTask, every 5 s).",
 			Plan: Plan{
 				Around(10*time.Second, injectWithin, Failpoint("distro/skipSync", Node(1), Node(2), Node(3))),
 				At(28*time.Second, FailpointOff(Victims)),

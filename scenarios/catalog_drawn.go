@@ -12,10 +12,10 @@ func drawnScenarios() []Scenario {
 	return []Scenario{
 		{
 			Name: "anything-goes",
-			Claim: "Whatever befalls three nodes for 50 s, nothing that was acknowledged is lost or comes back; " +
-				"and left in peace they all come right.",
-			Source: "TigerBeetle's simulator: a safety phase in which anything may break, " +
-				"then a liveness phase in which all that is left must recover.",
+			Claim: "Under 50 s of random faults, three nodes neither lose nor undo an acknowledged write, and they " +
+				"all recover afterwards.",
+			Source: "TigerBeetle's simulator: a safety phase in which anything may break, then a liveness phase in " +
+				"which the remaining nodes must recover.",
 			Load:   everyday(70 * time.Second),
 			Draw:   anything,
 			Lasts:  86 * time.Second,
@@ -23,9 +23,9 @@ func drawnScenarios() []Scenario {
 		},
 		{
 			Name: "anything-goes-five",
-			Claim: "Whatever befalls five nodes for 50 s, nothing that was acknowledged is lost or comes back; " +
-				"and left in peace they all come right.",
-			Source:  "As anything-goes, with a cluster in which two may be down and three still agree.",
+			Claim: "Under 50 s of random faults, five nodes neither lose nor undo an acknowledged write, and they " +
+				"all recover afterwards.",
+			Source:  "Like anything-goes, with a cluster that keeps its majority when two nodes are down.",
 			Cluster: Nodes(5),
 			Load:    everyday(70 * time.Second),
 			Draw:    anything,

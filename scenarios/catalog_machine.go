@@ -26,11 +26,10 @@ func rolling(end, boot run.Kind, every, down time.Duration) Plan {
 func machineScenarios() []Scenario {
 	return []Scenario{
 		{
-			Name: "rolling-upgrade",
-			Claim: "Nodes that are stopped in good order, one after another, " +
-				"and come back with the next build cost no acknowledged write and no living instance.",
-			Source: "How clusters are upgraded (kubectl rollout); alibaba/nacos#15857: " +
-				"what restarts of several nodes leave of clients' services.",
+			Name:  "rolling-upgrade",
+			Claim: "A rolling upgrade with graceful shutdowns loses no acknowledged write and no live instance.",
+			Source: "The usual way to upgrade a cluster (kubectl rollout); alibaba/nacos#15857: clients lose " +
+				"services when several nodes restart.",
 			Load:      everyday(58 * time.Second),
 			Plan:      rolling(run.KindTerminate, run.KindUpgrade, 14*time.Second, 4*time.Second),
 			Lasts:     72 * time.Second,
@@ -39,8 +38,8 @@ func machineScenarios() []Scenario {
 		},
 		{
 			Name: "moved-node",
-			Claim: "A node that comes back under another address, with its disk, is a member again, " +
-				"and costs no acknowledged write and no living instance.",
+			Claim: "A node that restarts with a new address and its old disk rejoins, and no acknowledged write or " +
+				"live instance is lost.",
 			Source: "Pods and autoscaling groups; alibaba/nacos: " +
 				"a node whose address changed needs its protocol folder deleted before it finds its group again.",
 			Plan:      oneFault(Kill(Follower), 22*time.Second, Move(Victims)),
@@ -50,10 +49,10 @@ func machineScenarios() []Scenario {
 		},
 		{
 			Name: "members-change",
-			Claim: "A cluster that grows from three nodes to four and loses its leader for good loses no " +
-				"acknowledged write and no living instance.",
-			Source: "Ongaro, Consensus: Bridging Theory and Practice, chapter 4: " +
-				"changes of a Raft group are where its safety is lost; Nacos reads cluster.conf anew while it runs.",
+			Claim: "A cluster that grows from three nodes to four and then permanently loses its leader loses no " +
+				"acknowledged write and no live instance.",
+			Source: "Ongaro, Consensus: Bridging Theory and Practice, chapter 4: membership changes put Raft's " +
+				"safety at risk; Nacos reloads cluster.conf while it runs.",
 			Cluster: Nodes(3).WithSpares(1),
 			Plan: Plan{
 				Around(injectFrom, injectWithin, AddNode(Node(4))),
@@ -65,9 +64,9 @@ func machineScenarios() []Scenario {
 		},
 		{
 			Name: "members-change-crash",
-			Claim: "Nodes that lose power in the very seconds in which members come, go and are replaced, " +
-				"the leader first, cost no acknowledged write; the members end as asked.",
-			Source: "Ongaro's bug in single-server changes of 2015 needed a leader to fall in the middle of one; " +
+			Claim: "When nodes, the leader first, lose power while members are added, removed and replaced, no " +
+				"acknowledged write is lost and the final membership is as requested.",
+			Source: "Ongaro's 2015 bug in single-server changes needed a leader to fail during one; " +
 				"alibaba/nacos#11950: groups that never found a leader again.",
 			Cluster: Nodes(3).WithSpares(2),
 			Load:    everyday(56 * time.Second),
@@ -87,21 +86,20 @@ func machineScenarios() []Scenario {
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
 		{
-			Name: "starved-leader",
-			Claim: "A leader that gets half a percent of a processor is slow, or loses its place, " +
-				"and acknowledges nothing that is lost.",
-			Source: "CPU quotas of containers and noisy neighbours: " +
-				"a node too slow to lead, and not slow enough to be taken for dead.",
+			Name:  "starved-leader",
+			Claim: "A leader that gets 0.5 % of a processor is slow or is replaced, but loses no acknowledged write.",
+			Source: "CPU quotas of containers and noisy neighbours: a node too slow to lead, but not slow enough to " +
+				"be considered dead.",
 			Plan:   oneFault(SlowCPU(Leader, 0.005), 32*time.Second, Resume(Victims)),
 			Lasts:  56 * time.Second,
 			Bounds: settled,
 		},
 		{
 			Name: "power-cut",
-			Claim: "After a loss of power everywhere at once, all that was acknowledged is there again, " +
-				"and clients find their way back.",
-			Source: "A rack's or a data centre's power; " +
-				"Raft's promise holds through it only if every node synced what it acknowledged.",
+			Claim: "After all nodes lose power at once, every acknowledged write is still there, and clients " +
+				"reconnect.",
+			Source: "A power failure in a rack or data centre; Raft survives it only if every node synced what it " +
+				"acknowledged.",
 			Plan:      oneFault(Crash(Leader, Others), 22*time.Second, Restart(Victims)),
 			Lasts:     56 * time.Second,
 			Bounds:    settled,
@@ -109,8 +107,8 @@ func machineScenarios() []Scenario {
 		},
 		{
 			Name: "all-restarted",
-			Claim: "All nodes killed at once and started again 6 s later have all that was acknowledged, " +
-				"and clients find their way back.",
+			Claim: "When all nodes are killed at once and restarted 6 s later, every acknowledged write is still " +
+				"there, and clients reconnect.",
 			Source: "A deployment that restarts all pods together, " +
 				"or an operator who restarts a cluster that is stuck.",
 			Plan:      oneFault(Kill(Leader, Others), 22*time.Second, Restart(Victims)),
@@ -120,7 +118,7 @@ func machineScenarios() []Scenario {
 		},
 		{
 			Name:    "minority-down",
-			Claim:   "Two nodes of five that no longer answer do not delay the news among the other three.",
+			Claim:   "Two unresponsive nodes of five do not delay replication among the other three.",
 			Source:  "Nacos before 2.1.1 synced to all peers from one queue, where each dead one cost a timeout.",
 			Cluster: Nodes(5),
 			Load: model.Load{
@@ -135,10 +133,10 @@ func machineScenarios() []Scenario {
 		},
 		{
 			Name: "torn-write",
-			Claim: "Nodes that lose power in the middle of a write, the leader first, " +
-				"come back with all that was acknowledged.",
-			Source: "Pillai et al., All File Systems Are Not Created Equal (OSDI 2014): " +
-				"what a crash leaves of an append is any part of it, or noise.",
+			Claim: "Nodes that lose power in the middle of a write, the leader first, restart with every " +
+				"acknowledged write.",
+			Source: "Pillai et al., All File Systems Are Not Created Equal (OSDI 2014): a crash can leave any part " +
+				"of an append, or garbage.",
 			Plan: Plan{
 				Around(injectFrom, injectWithin, TornCrash(Leader)),
 				At(22*time.Second, Restart(Victims)),

@@ -12,10 +12,10 @@ func networkScenarios() []Scenario {
 	return []Scenario{
 		{
 			Name: "zone-cut-off",
-			Claim: "While a zone is cut off for 20 s, its clients and all others lose no acknowledged write, " +
-				"and no living instance once it is back.",
-			Source: "What operators ask before a zone fails them; " +
-				"unlike an isolated node's, the clients of a zone cannot turn to the others.",
+			Claim: "When a zone is cut off for 20 s, no acknowledged write is lost, and all live instances are " +
+				"listed after the heal.",
+			Source: "What operators ask about zone failures. Unlike those of an isolated node, a zone's clients " +
+				"cannot fail over to other nodes.",
 			Plan:      oneFault(Zone(Leader), 36*time.Second, Heal()),
 			Lasts:     58 * time.Second,
 			Bounds:    settled,
@@ -23,8 +23,8 @@ func networkScenarios() []Scenario {
 		},
 		{
 			Name: "bridge",
-			Claim: "Of five nodes in two halves that only one node reaches both of, " +
-				"all that is acknowledged stays, and nobody who lives is lost.",
+			Claim: "When five nodes split into two halves and one node reaches both, no acknowledged write or live " +
+				"instance is lost.",
 			Source: "Jepsen's nemesis \"bridge\"; Cloudflare's outage of 2020-11-02: " +
 				"members that see each other differently.",
 			Cluster:   Nodes(5),
@@ -35,8 +35,8 @@ func networkScenarios() []Scenario {
 		},
 		{
 			Name: "majority-ring",
-			Claim: "Five nodes each of which sees a majority, and no two the same, " +
-				"neither lose an acknowledged write nor forget who lives.",
+			Claim: "When each of five nodes reaches a different majority, no acknowledged write or live instance is " +
+				"lost.",
 			Source: "Jepsen's nemesis \"majorities ring\"; Ng, Haridi, Carbone, Omni-Paxos (EuroSys 2023): " +
 				"partial partitions stall Raft groups.",
 			Cluster:   Nodes(5),
@@ -47,8 +47,8 @@ func networkScenarios() []Scenario {
 		},
 		{
 			Name: "flapping-leader",
-			Claim: "A leader whose network comes and goes every few seconds acknowledges nothing that is lost, " +
-				"and the cluster settles once it stays.",
+			Claim: "When the leader's network fails every few seconds, no acknowledged write is lost, and the " +
+				"cluster settles after the heal.",
 			Source:    "A loose cable or a failing switch; alibaba/nacos#11950: clusters that elect over and over.",
 			Plan:      oneFault(Flapping(Isolate(Leader), 6*time.Second), 36*time.Second, Heal()),
 			Lasts:     58 * time.Second,
@@ -57,10 +57,10 @@ func networkScenarios() []Scenario {
 		},
 		{
 			Name: "firewalled",
-			Claim: "A follower behind a firewall that answers with resets is noticed, " +
-				"and costs no acknowledged write and no living instance.",
-			Source: "A wrong security group or iptables -j REJECT: " +
-				"unlike a dead link it answers at once, and clients of a node behind it must still be told the truth.",
+			Claim: "A follower behind a firewall that answers with resets is detected as down, and no acknowledged " +
+				"write or live instance is lost.",
+			Source: "A wrong security group or iptables -j REJECT: unlike a dead link it answers at once, and " +
+				"clients of a node behind it must still get correct answers.",
 			Plan:      oneFault(Rejecting(Isolate(Follower)), 36*time.Second, Heal()),
 			Lasts:     58 * time.Second,
 			Bounds:    settled,
@@ -68,8 +68,8 @@ func networkScenarios() []Scenario {
 		},
 		{
 			Name: "connections-reset",
-			Claim: "Connections that are all reset at once, between nodes and to clients, " +
-				"cost nothing but the operations that they carried.",
+			Claim: "Resetting all connections at once, between nodes and to clients, affects only the operations in " +
+				"flight.",
 			Source: "A firewall or load balancer that restarts and forgets its connections.",
 			Plan: Plan{
 				Around(14*time.Second, injectWithin, ResetConnections(Side(Leader), Side(Others))),
@@ -81,9 +81,10 @@ func networkScenarios() []Scenario {
 		},
 		{
 			Name: "bad-network",
-			Claim: "A network that loses 5 % of its packets, " +
-				"delays others by a second and is narrow slows everything and makes nothing wrong.",
-			Source: "Bailis and Kingsbury, The Network is Reliable (ACM Queue 2014): links rarely die; they get bad.",
+			Claim: "A network with 5 % packet loss, delays of a second and low bandwidth slows everything down, but " +
+				"breaks nothing.",
+			Source: "Bailis and Kingsbury, The Network is Reliable (ACM Queue 2014): links degrade more often than " +
+				"they fail.",
 			Plan: Plan{
 				Around(12*time.Second, injectWithin, LossyLink(Everywhere, 0.05)),
 				Around(18*time.Second, injectWithin, LongTail(Everywhere, 0.03, time.Second)),
@@ -95,10 +96,10 @@ func networkScenarios() []Scenario {
 		},
 		{
 			Name: "far-leader",
-			Claim: "A leader that is 300 ms away, and then for 8 s hears and says nothing until all of it arrives " +
-				"at once, acknowledges nothing that is lost.",
-			Source: "A cluster over two regions; " +
-				"buffers of a stuck network that drain when it wakes, so that a deposed leader's messages come late.",
+			Claim: "When the leader is 300 ms away, and its traffic is then held for 8 s and delivered at once, no " +
+				"acknowledged write is lost.",
+			Source: "A cluster across two regions; a stalled network drains its buffers on recovery, so a deposed " +
+				"leader's messages arrive late.",
 			Plan: Plan{
 				Around(12*time.Second, injectWithin, SlowLink(Leader, Others, 150*time.Millisecond)),
 				At(22*time.Second, Heal()),
@@ -111,10 +112,9 @@ func networkScenarios() []Scenario {
 		},
 		{
 			Name: "nameless",
-			Claim: "Clients that lost their connections while the name server is silent, or fails, " +
-				"lose no instance, and are back once it answers.",
-			Source: "Outages of DNS are outages of whoever dials: " +
-				"clients of a registry that is itself looked up by name.",
+			Claim: "Clients that lose their connections while DNS is silent or failing lose no instance, and " +
+				"reconnect once it answers.",
+			Source: "A DNS outage affects every client that looks up the registry by name.",
 			Plan: Plan{
 				Around(injectFrom, injectWithin, SilentResolver(Clients)),
 				Around(17*time.Second, time.Second, ResetConnections(Side(Clients), Side(Others))),
@@ -128,10 +128,10 @@ func networkScenarios() []Scenario {
 		},
 		{
 			Name: "datagrams",
-			Claim: "Pushes over UDP that are lost, " +
-				"doubled or overtaken by others leave no subscriber with less than it asks for at its next poll.",
-			Source: "Nacos 1.x pushes over UDP and repeats what is not acknowledged (UdpPushService, after 10 s); " +
-				"clients drop what is older than what they hold.",
+			Claim: "When UDP pushes are lost, duplicated or reordered, every subscriber is up to date after its next " +
+				"poll.",
+			Source: "Nacos 1.x pushes over UDP and repeats unacknowledged pushes (UdpPushService, after 10 s); " +
+				"clients drop pushes that are older than their list.",
 			Load: subscribed(everyday(42 * time.Second)),
 			Plan: Plan{
 				Around(12*time.Second, injectWithin, ReorderingLink(Everywhere, 0.3)),

@@ -44,7 +44,7 @@ func varietyScenarios() []Scenario {
 			Name: "whole-registry",
 			Claim: "Every field, filter and service reaches every node and subscriber as it was written, " +
 				"in its own scope, also after each node has restarted.",
-			Source:  "Each path that data takes has an encoding of its own: replication, snapshots, lists and pushes.",
+			Source:  "Each data path has its own encoding: replication, snapshots, lists and pushes.",
 			Cluster: snapshotting,
 			Load:    varied(85 * time.Second),
 			Plan: Plan{
@@ -57,8 +57,8 @@ func varietyScenarios() []Scenario {
 		},
 		{
 			Name: "long-quiet",
-			Claim: "What nobody touches for over three minutes stays, subscriptions included; " +
-				"empty services and the overrides of departed instances expire.",
+			Claim: "Data and subscriptions that are untouched for over three minutes stay; empty services and the " +
+				"overrides of departed instances expire.",
 			Source: "Nacos's leases and cleaners: 30 s for UDP subscriptions, " +
 				"60 s for empty services and overrides, 180 s for copies of clients.",
 			Load:  quiet(),

@@ -34,7 +34,7 @@ func TestExploreFindsADefect(t *testing.T) {
 	folder := foundIn(t, stdout)
 	junit, err := os.ReadFile(filepath.Join(filepath.Dir(folder), junitFile))
 	require.NoError(t, err)
-	require.Contains(t, string(junit), "operations have no order")
+	require.Contains(t, string(junit), "operations have no valid order")
 	code, stdout, _ = invoke(t, "simulate", folder+scenarioFile, "--out", t.TempDir())
 	require.Equal(t, exitUnexpected, code)
 	require.Contains(t, stdout, "seed "+folder[strings.LastIndex(folder, "seed")+len("seed"):])
@@ -110,8 +110,8 @@ func TestExploreRefusesWrongFlags(t *testing.T) {
 		"--for 0s":                           "--for 0s: want a time above zero",
 		"--for 10":                           "--for 10: want a time with its unit",
 		"--defect storage/lostVot":           "storage/lostVote",
-		"--ignore speed":                     `cannot ignore "speed": want one of`,
-		"--protocol grpc --profile nacos1":   "do not speak grpc",
+		"--ignore speed":                     `cannot ignore "speed"; choose one of`,
+		"--protocol grpc --profile nacos1":   "does not support grpc",
 		"--ignore " + strings.Join(all, ","): "all prop",
 	} {
 		code, _, stderr := invoke(t, strings.Fields("explore "+flags)...)

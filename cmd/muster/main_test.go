@@ -75,13 +75,13 @@ func TestWrongCommandLines(t *testing.T) {
 			`invalid argument "two" for "-j, --jobs" flag: want a whole number such as 4`},
 		{[]string{"simulate", "--seed", "x"}, `invalid argument "x" for "--seed" flag: want a whole number such as 7`},
 		{[]string{"simulate", "calm", "--defect", "liveness/nope"},
-			"--defect liveness/nope: there is none of that name: want one of connected/neverRedo"},
+			"--defect liveness/nope: unknown defect: choose one of connected/neverRedo"},
 		{[]string{"simulate", "calm", "--defect", "liveness/neverExpir"},
-			"--defect liveness/neverExpir: there is none of that name: did you mean liveness/neverExpire?\n"},
+			"--defect liveness/neverExpir: unknown defect: did you mean liveness/neverExpire?\n"},
 		{[]string{"simulate", "calm", "--defect", "neverexpire"}, "did you mean liveness/neverExpire?\n"},
 		{[]string{"simulate", "--regsitry", "etcd"}, "unknown flag: --regsitry: did you mean --registry?"},
 		{[]string{"simulate", "-seed=3"}, "did you mean --seed?"},
-		{[]string{"scenarios", "nothing-like-it"}, "`muster scenarios` lists those that there are"},
+		{[]string{"scenarios", "nothing-like-it"}, "`muster scenarios` lists them all"},
 		{[]string{"live"},
 			"muster live wants a SCENARIO (muster scenarios lists them) or the file of one, for example:\n" +
 				"  muster live leader-killed\n"},
@@ -90,13 +90,13 @@ func TestWrongCommandLines(t *testing.T) {
 		{[]string{"live", both}, both + " holds 2 scenarios: want a file with one"},
 		{[]string{"live", "clam"}, "did you mean calm?"},
 		{[]string{"live", "calm", "--target", "localhost"},
-			`--target: "localhost": want the addresses of all nodes, such as 10.0.0.1:8848,10.0.0.2:8848`},
+			`--target: invalid address "localhost"; list all nodes, as in 10.0.0.1:8848,10.0.0.2:8848`},
 		{[]string{"live", "calm", "--target", "localhost:1", "--defect", "liveness/neverExpire"},
 			"--defect is for nodes that are started here"},
 		{[]string{"live", "leader-killed", "--target", "localhost:1"},
 			"leader-killed is about faults, and a target is not harmed: want a scenario without any: calm, "},
 		{[]string{"live", "anything-goes", "--target", "localhost:1"}, "anything-goes is about faults"},
-		{[]string{"conformance", "--target", "localhost"}, `--target: "localhost": want the addresses of all nodes`},
+		{[]string{"conformance", "--target", "localhost"}, `--target: invalid address "localhost"; list all nodes`},
 		{[]string{"completion", "tcsh"}, `there is no completion for "tcsh": want bash, fish, powershell or zsh`},
 		{[]string{"compare"},
 			"muster compare wants two sets of runs, BASELINE and CURRENT: folders that hold runs, " +
@@ -195,14 +195,14 @@ func TestOnlyWholeSimulatedRunsAreReplayed(t *testing.T) {
 	simulated := run.Run{Format: run.Format, Stage: scenarios.StageSimulated, Seed: 7, Details: details}
 	live, broken, bare := simulated, simulated, simulated
 	live.Stage, live.Replay = scenarios.StageLive, "muster live calm --seed 7"
-	broken.Interrupted = "whoever ran it stopped it at 3s"
+	broken.Interrupted = "canceled at 3s"
 	bare.Details = nil
 
 	require.NoError(t, replayable(simulated))
 	for want, r := range map[string]run.Run{
 		"only simulated runs can be replayed (muster live calm --seed 7 runs it again)": live,
-		"there is no whole run to compare with: whoever ran it stopped it at 3s":        broken,
-		"the run holds no scenario": bare,
+		"there is no whole run to compare with: canceled at 3s":                         broken,
+		"the run has no scenario": bare,
 	} {
 		folder := run.Folder(t.TempDir())
 		require.NoError(t, folder.WriteJSON(run.RunFile, r))
@@ -339,7 +339,7 @@ func TestInterruptedBatchKeepsWhatIsFinished(t *testing.T) {
 	require.FileExists(t, jobs[0].Folder.Path(run.ReportFile))
 	second, err := jobs[1].Folder.ReadRun()
 	require.NoError(t, err, "the interrupted run can be read")
-	require.Contains(t, second.Interrupted, "whoever ran it stopped it at 10.5s")
+	require.Contains(t, second.Interrupted, "canceled at 10.5s")
 	_, err = os.Stat(string(jobs[2].Folder))
 	require.ErrorIs(t, err, os.ErrNotExist)
 	require.Contains(t, stdout.String(), "calm")

@@ -26,10 +26,10 @@ func TestRegistriesWritesTableAndPage(t *testing.T) {
 func TestRegistriesAreRefusedBeforeAnythingIsBuilt(t *testing.T) {
 	for want, arguments := range map[string][]string{
 		"want etcd, nats, or muster live --registry zookeeper": {"simulate", "calm", "--registry", "zookeeper"},
-		`there is no etcd "2"`:                                 {"simulate", "calm", "--registry", "etcd@2"},
-		"its clients speak Nacos's gRPC":                       {"simulate", "connections-move", "--registry", "etcd"},
+		`unknown etcd version "2"`:                             {"simulate", "calm", "--registry", "etcd@2"},
+		"its clients use Nacos's gRPC":                         {"simulate", "connections-move", "--registry", "etcd"},
 		"want it without --node":                               {"simulate", "--registry", "etcd", "--node", "."},
-		`there is no registry "etdc"`:                          {"registries", "etcd", "etdc"},
+		`unknown registry "etdc"`:                              {"registries", "etcd", "etdc"},
 		`--stage "real": want live or simulated`:               {"registries", "--stage", "real"},
 		`--scenario "calm": want one of leader-killed,`:        {"registries", "--scenario", "calm"},
 	} {

@@ -55,13 +55,13 @@ func TestUpSaysWhatThereIs(t *testing.T) {
 	for typed, want := range map[string]string{
 		"up": "REGISTRY",
 
-		"up etcs": `there is no registry "etcs": want one of etcd, zookeeper, consul, eureka`,
+		"up etcs": `unknown registry "etcs"; choose one of etcd, zookeeper, consul, eureka`,
 
-		"up etcd@2":                              `there is no etcd "2": want one of 3.6.16`,
-		"live calm --registry etcs":              `there is no registry "etcs"`,
-		"live calm --registry etcd --target a":   "want the addresses of all nodes",
+		"up etcd@2":                              `unknown etcd version "2"; choose one of 3.6.16`,
+		"live calm --registry etcs":              `unknown registry "etcs"`,
+		"live calm --registry etcd --target a":   "list all nodes, as in",
 		"live calm --registry etcd --username a": "are for a --target",
-		"live connections-move --registry etcd":  "connections-move is not for etcd: its clients speak Nacos's gRPC",
+		"live connections-move --registry etcd":  "connections-move cannot run on etcd: its clients use Nacos's gRPC",
 		"registries --left --out " + t.TempDir(): "there are no runs",
 	} {
 		var said strings.Builder

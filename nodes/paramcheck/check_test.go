@@ -56,7 +56,7 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-// Every character is as legal as Nacos's regular expressions have it (ParamCheckRule), wherever it stands in a text.
+// Each character, at any position, is accepted exactly if Nacos's regular expressions accept it (ParamCheckRule).
 func TestCharactersAreThoseOfTheExpressions(t *testing.T) {
 	chinese := regexp.MustCompile(`[\x{4e00}-\x{9fa5}\s\v]`) // Java's \s has \v, too
 	for _, rule := range []struct {
