@@ -19,25 +19,27 @@ var importRules = map[string][]string{
 	"sim":       {},
 	"nodes":     {"model"},
 	"checker":   {"model"},
-	"reports":   {"model", "checker"},
-	"scenarios": {"model", "checker", "sim", "registries"},
+	"reports":   {"model", "checker", "internal"},
+	"scenarios": {"model", "checker", "sim", "registries", "internal"},
 	"cmd": {
 		"model", "sim", "nodes", "checker", "reports", "scenarios", "conformance", "findings", "registries", "sweep",
 		"internal",
 	},
-	// Packages that users are not meant to import.
-	"internal": {"model", "checker", "sim", "scenarios"},
+	// Packages that users are not meant to import: the engine, and the logic of each command.
+	"internal": {
+		"model", "sim", "nodes", "checker", "reports", "scenarios", "conformance", "findings", "registries", "sweep",
+	},
 	// The queue distributes work without knowing what it is.
 	"sweep": {},
 	// Bugs of third-party servers: their releases as guests, and the scenarios that show the bugs.
-	"findings": {"model", "checker", "sim", "scenarios"},
+	"findings": {"model", "checker", "sim", "scenarios", "registries"},
 	// Drivers of third-party registries know neither the stages nor the workload.
 	"registries": {"model"},
 	// It replays recordings against simulated nodes, and against real ones.
-	"conformance": {"model", "sim", "nodes", "scenarios", "registries"},
+	"conformance": {"model", "sim", "nodes", "scenarios", "registries", "internal"},
 	"packaging":   {"scenarios", "sim"},
 	// Tests of other modules use it to simulate their programs and to judge a registry.
-	"simtest": {"model", "checker", "sim", "scenarios"},
+	"simtest": {"model", "checker", "sim", "scenarios", "internal"},
 }
 
 // packageRules overrides importRules for packages that may import less than the rest of their folder.
@@ -52,8 +54,10 @@ var packageRules = map[string][]string{
 	"muster/findings/clients/nats": {"model"},
 	"muster/findings/clients/etcd": {"model"},
 	"muster/findings/clients/raft": {"model"},
-	// It measures what the recordings and the search find.
-	"muster/internal/mutants": {"sim", "nodes", "scenarios", "conformance"},
+	// The engine runs and judges. Presentation is built on top of it.
+	"muster/internal/system":    {"model", "checker", "sim", "scenarios", "findings", "registries"},
+	"muster/internal/runner":    {"model", "checker", "sim", "scenarios"},
+	"muster/internal/signature": {"model", "checker"},
 }
 
 // TestImportRules checks the import rules, in tests too.
@@ -95,6 +99,18 @@ func TestImportRules(t *testing.T) {
 		}
 	}
 	require.Greater(t, packages, 10, "go list must see the whole repository")
+}
+
+// TestOnlyMainParsesFlags keeps command lines out of the packages that do the work.
+func TestOnlyMainParsesFlags(t *testing.T) {
+	output, err := exec.Command("go", "list", "-f", `{{if ne .Name "main"}}{{.ImportPath}} {{.Imports}}{{end}}`,
+		"./...").
+		Output()
+	require.NoError(t, err, "go list")
+	require.Contains(t, string(output), "muster/internal/runner")
+	for line := range strings.Lines(string(output)) {
+		require.NotContains(t, line, "github.com/spf13/cobra")
+	}
 }
 
 // TestMusterLinksLittle keeps the first build short. Large libraries belong in the programs that muster starts:

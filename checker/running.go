@@ -3,21 +3,25 @@ package checker
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"muster/model/run"
 )
 
-// running judges whether the servers kept running. The first unplanned exit interrupts the run.
+// running judges whether the servers kept running. The first unexpected exit ends the run.
 func running(_ context.Context, in Input) Verdict {
 	verdict := Verdict{
-		Property: Running, Guarantee: "No server ends by itself, and each starts again from what it left on its disk.",
+		Property: Running, Guarantee: "No server exits unexpectedly, and each restarts from what it left on its disk.",
 	}
-	for _, node := range slices.Concat(in.History.Header.Nodes, nodes(in)) { // the first members and the last
-		if strings.Contains(in.Run.Interrupted, run.ProgramEnded(node)) {
-			verdict.Evidence = []Evidence{{T: endOf(in), Node: node, Text: in.Run.Interrupted}}
-			return verdict.violated("the server on %s ended by itself", node)
-		}
+	if end := in.Run.Ending(); serverExited(in) {
+		verdict.Evidence = []Evidence{{T: endOf(in), Node: end.Machine, Text: in.Run.Interrupted}}
+		return verdict.violated("the server on %s exited unexpectedly: %s", end.Machine, end.Reason)
 	}
-	return verdict.holds("none of %s ended by itself", counted(len(in.History.Header.Nodes), "server"))
+	return verdict.holds("none of %s exited unexpectedly", counted(len(in.History.Header.Nodes), "server"))
+}
+
+// serverExited reports whether the run ended because a node exited, as opposed to the clients.
+func serverExited(in Input) bool {
+	end := in.Run.Ending()
+	return end.Kind == run.Exited &&
+		slices.Contains(slices.Concat(in.History.Header.Nodes, in.Run.Nodes(), nodes(in)), end.Machine)
 }

@@ -77,7 +77,7 @@ func SystemTolerances(r run.Run) []Tolerance {
 	}
 	switch name {
 	case ownNode:
-		if r.Profile == "nacos2" && r.Options["node"] == "" { // it protects only services that have a threshold
+		if r.Profile == "nacos2" && r.Options[run.OptionNode] == "" { // it protects only services that have a threshold
 			return slices.DeleteFunc(distro, func(t Tolerance) bool { return t == ProtectThreshold })
 		}
 		return distro
@@ -96,10 +96,8 @@ const ownNode = ""
 
 // systemOf returns the name of the system that a run tested, and its version if that is known.
 func systemOf(r run.Run) (name, version string) {
-	system := r.Options["registry"]
-	switch name, version, _ := strings.Cut(r.Options["node"], "@"); {
-	case version != "" && r.Versions[name] == version: // a live run of a release
-		return name, version
+	system := r.Registry()
+	switch {
 	case r.Options["server"] != "": // a run of muster find
 		system = r.Options["server"]
 	case r.Options["target"] != "": // only the replay command names the driver

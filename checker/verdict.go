@@ -39,7 +39,8 @@ type Verdict struct {
 	Excused []Excuse `json:"excused,omitempty"`
 }
 
-// SameKind reports whether two verdicts differ only in counts and names.
+// SameKind reports whether two verdicts differ only in counts and names. It does not distinguish the exits of servers
+// by their cause; reports.Failures does.
 func (v Verdict) SameKind(other Verdict) bool {
 	return v.Property == other.Property && v.Outcome == other.Outcome && v.Wording == other.Wording
 }

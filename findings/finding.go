@@ -11,6 +11,7 @@ import (
 
 	"muster/checker"
 	"muster/model/run"
+	"muster/registries/known"
 	"muster/scenarios"
 	"muster/scenarios/shrink"
 	"muster/scenarios/simulated"
@@ -165,7 +166,7 @@ func (f Finding) flags(build Build) []string {
 	case f.Has:
 		return nil
 	case f.Mended:
-		return []string{"--mended"}
+		return []string{"--fixed"}
 	}
 	return []string{"--release", build.Version}
 }
@@ -190,10 +191,17 @@ func (f Finding) Programs(
 	if err != nil {
 		return nil, err
 	}
-	server := build.Kind.Server(build.Settings)
-	server.Program, server.Flags = program, f.flags(build)
-	server.Options = map[string]string{optionServer: build.String(), optionVersion: build.Version}
+	server := f.Server(build)
+	server.Program = program
 	return simulated.ServerPrograms(ctx, server, clients)
+}
+
+// Server returns how the nodes of a build start, without their Program.
+func (f Finding) Server(build Build) simulated.Server {
+	server := build.Kind.Server(build.Settings)
+	server.Flags = f.flags(build)
+	server.Options = map[string]string{optionServer: build.String(), optionVersion: build.Version}
+	return server
 }
 
 // Of returns the finding that a run belongs to, and the build that its nodes ran; ok is false for other runs.

@@ -3,19 +3,18 @@ package reports
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
-	"unicode"
 
 	"muster/checker"
+	"muster/internal/signature"
 )
 
-// Failure groups the runs that failed in the same way: same property, outcome and kind of evidence.
+// Failure groups the runs that failed in the same way: same property, outcome and kind.
 type Failure struct {
-	// Property is empty for runs that ended early or were never judged.
+	// Property is empty for runs that were never judged, or ended early although no server exited.
 	Property checker.Property
 	Outcome  checker.Outcome
-	// Kind is the evidence without what differs from run to run: "… lists … of …, whose client lives: …".
+	// Kind describes the failure without what differs from run to run: counts, times, addresses and names.
 	Kind string
 	// Runs counts the runs.
 	Runs int
@@ -23,7 +22,7 @@ type Failure struct {
 	Shortest []Sighting
 }
 
-// Sighting is a run that shows a failure.
+// Sighting is one occurrence of a failure.
 type Sighting struct {
 	// T and Says are the time and the full text of the evidence.
 	T    time.Duration
@@ -40,16 +39,8 @@ type Failures struct{ all []*Failure }
 // Add records a run. It returns the failures not seen before, and whether the run is now in any Failure.Shortest.
 func (f *Failures) Add(r Result) (fresh []Failure, shortest bool) {
 	had := len(f.all)
-	if r.Run.Interrupted != "" || !r.Judged {
-		shortest = f.add(Failure{Outcome: checker.Undecided, Kind: kindOf(r.Run.Interrupted)},
-			Sighting{r.Run.Lasted, r.Run.Interrupted, r})
-	}
-	for _, v := range r.Unexpected() {
-		if r.Run.Interrupted != "" && v.Outcome == checker.Undecided {
-			continue // the interruption is already recorded
-		}
-		seen := r.sighting(v)
-		if f.add(Failure{Property: v.Property, Outcome: v.Outcome, Kind: kindOf(seen.Says)}, seen) {
+	for _, failure := range signature.Failures(r.Run, r.Judged, r.Verdicts) {
+		if f.add(failure.Signature, Sighting{failure.T, failure.Text, r}) {
 			shortest = true
 		}
 	}
@@ -61,19 +52,17 @@ func (f *Failures) Add(r Result) (fresh []Failure, shortest bool) {
 
 // sighting returns the first evidence of a verdict.
 func (r Result) sighting(v checker.Verdict) Sighting {
-	if len(v.Evidence) > 0 {
-		return Sighting{v.Evidence[0].T, v.Evidence[0].Text, r}
-	}
-	return Sighting{r.Run.Lasted, v.Reason, r}
+	at, text := signature.FirstEvidence(r.Run, v)
+	return Sighting{at, text, r}
 }
 
-func (f *Failures) add(one Failure, seen Sighting) (shortest bool) {
+func (f *Failures) add(s signature.Signature, seen Sighting) (shortest bool) {
 	at := slices.IndexFunc(f.all, func(have *Failure) bool {
-		return have.Property == one.Property && have.Outcome == one.Outcome && have.Kind == one.Kind
+		return s == signature.Signature{Property: have.Property, Outcome: have.Outcome, Kind: have.Kind}
 	})
 	if at < 0 {
 		at = len(f.all)
-		f.all = append(f.all, &one)
+		f.all = append(f.all, &Failure{Property: s.Property, Outcome: s.Outcome, Kind: s.Kind})
 	}
 	have := f.all[at]
 	have.Runs++
@@ -114,21 +103,4 @@ func (f Failure) String() string {
 		return "ended early: " + says
 	}
 	return string(f.Property) + " " + string(f.Outcome) + ": " + says
-}
-
-// kindOf replaces what varies between runs by an ellipsis: every sequence of words that contain a digit or a slash.
-func kindOf(text string) string {
-	var kind []string
-	for word := range strings.FieldsSeq(text) {
-		bare := strings.TrimRight(word, ",;:.)")
-		if strings.ContainsFunc(bare, unicode.IsDigit) || strings.Contains(bare, "/") {
-			word = "…" + word[len(bare):]
-		}
-		if n := len(kind); n > 0 && strings.HasPrefix(word, "…") && strings.HasPrefix(kind[n-1], "…") {
-			kind[n-1] = word
-			continue
-		}
-		kind = append(kind, word)
-	}
-	return strings.Join(kind, " ")
 }

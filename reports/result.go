@@ -159,22 +159,10 @@ func (r Result) Seed() string {
 // Defects returns the names of the enabled defects, or "".
 func (r Result) Defects() string { return r.Run.Options[run.OptionDefects] }
 
-// The run options that name a program in place of muster's node, by import path, folder or release.
-const (
-	optionNode     = "node"
-	optionNext     = "node-next"
-	optionRegistry = "registry"
-)
-
 // subject names what was tested: another registry's release, or else the Nacos profile.
 func (r Result) subject() pair {
-	if registry := r.Run.Options[optionRegistry]; registry != "" {
+	if registry := r.Run.Registry(); registry != "" {
 		return pair{"registry", registry}
-	}
-	// A live run has the release in place of the node, and again among its versions.
-	node := r.Run.Options[optionNode]
-	if name, version, ok := strings.Cut(node, "@"); ok && r.Run.Versions[name] == version {
-		return pair{"registry", node}
 	}
 	return pair{"profile", r.Run.Profile}
 }
@@ -186,7 +174,7 @@ func (r Result) Nodes() string {
 	if defects := r.Defects(); defects != "" {
 		apart = append(apart, "broken on purpose: "+defects)
 	}
-	for _, option := range []string{optionRegistry, optionNode, optionNext} {
+	for _, option := range []string{run.OptionRegistry, run.OptionNode, run.OptionNext} {
 		if program := r.Run.Options[option]; program != "" {
 			apart = append(apart, option+": "+shortName(program))
 		}

@@ -17,6 +17,7 @@ type Digest struct {
 	Replay      string          `json:"replay"`
 	Lasted      time.Duration   `json:"lasted_ns"`
 	Interrupted string          `json:"interrupted,omitempty"`
+	End         run.End         `json:"end,omitzero"`
 	Judged      bool            `json:"judged"`
 	Verdicts    []DigestVerdict `json:"verdicts"`
 	// Times are the figures whose distributions a sweep shows, in milliseconds, by their names.
@@ -30,6 +31,7 @@ type DigestVerdict struct {
 	Expected checker.Outcome  `json:"expected,omitempty"`
 	T        time.Duration    `json:"t,omitempty"`
 	Says     string           `json:"says,omitempty"`
+	Wording  string           `json:"wording,omitempty"`
 }
 
 // sweptTimes names the figures of a digest, in the order in which they are shown.
@@ -47,13 +49,14 @@ var sweptTimes = func() []string {
 func (r Result) Digest() Digest {
 	d := Digest{
 		Scenario: r.Run.Scenario, Title: groups([]Result{r})[0].title(), Seed: r.Run.Seed, Replay: r.Run.Replay,
-		Lasted: r.Run.Lasted, Interrupted: r.Run.Interrupted, Judged: r.Judged, Times: map[string]float64{},
+		Lasted: r.Run.Lasted, Interrupted: r.Run.Interrupted, End: r.Run.End, Judged: r.Judged,
+		Times: map[string]float64{},
 	}
 	for _, v := range r.Verdicts {
 		short := DigestVerdict{Property: v.Property, Outcome: v.Outcome, Expected: v.Expected}
 		if !v.AsExpected() {
 			seen := r.sighting(v)
-			short.T, short.Says = seen.T, seen.Says
+			short.T, short.Says, short.Wording = seen.T, seen.Says, v.Wording
 		}
 		d.Verdicts = append(d.Verdicts, short)
 	}
@@ -69,12 +72,12 @@ func (r Result) Digest() Digest {
 // Result returns the run and its verdicts, as far as the digest records them.
 func (d Digest) Result() Result {
 	r := Result{Judged: d.Judged, Run: run.Run{
-		Scenario: d.Scenario, Seed: d.Seed, Replay: d.Replay, Lasted: d.Lasted, Interrupted: d.Interrupted,
+		Scenario: d.Scenario, Seed: d.Seed, Replay: d.Replay, Lasted: d.Lasted, Interrupted: d.Interrupted, End: d.End,
 	}}
 	for _, short := range d.Verdicts {
 		v := checker.Verdict{Property: short.Property, Outcome: short.Outcome, Expected: short.Expected}
 		if !v.AsExpected() {
-			v.Evidence = []checker.Evidence{{T: short.T, Text: short.Says}}
+			v.Evidence, v.Wording = []checker.Evidence{{T: short.T, Text: short.Says}}, short.Wording
 		}
 		r.Verdicts = append(r.Verdicts, v)
 	}

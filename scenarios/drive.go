@@ -55,8 +55,8 @@ func newPlay(stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*P
 	p.run = run.Run{
 		Format: run.Format, Scenario: scenario.Name, Claim: scenario.Claim, Seed: seed, Stage: stage.Name(),
 		Profile: p.header.Profile, Options: map[string]string{},
-		Interrupted: "unfinished: the run is in progress or was killed",
-		Replay:      ReplayCommand(stage.Name(), scenario, seed), Expect: map[string]string{}, Details: details,
+		Interrupted: "unfinished: the run is in progress or was killed", End: run.End{Kind: run.Unfinished},
+		Replay: ReplayCommand(stage.Name(), scenario, seed), Expect: map[string]string{}, Details: details,
 	}
 	if stage.Name() != StageSimulated {
 		p.run.Began = time.Now()
@@ -195,7 +195,7 @@ func (p *Play) advance(ctx context.Context, until time.Duration) error {
 }
 
 // ErrDied is wrapped by the error of a run in which a program exited unexpectedly.
-var ErrDied = errors.New("no fault struck it")
+var ErrDied = errors.New("no fault explains it")
 
 // died returns an error if a node exited unexpectedly or a workload failed.
 func (p *Play) died() error {
@@ -205,11 +205,20 @@ func (p *Play) died() error {
 		if e.orderly && p.isWorkload(e.machine) {
 			continue
 		}
-		return fmt.Errorf("%s%v though %w: %s (what it said is in %s)",
-			run.ProgramEnded(e.machine), e.t, ErrDied, e.reason, path.Join(run.LogsFolder, e.machine+".jsonl"))
+		return exitError{e}
 	}
 	return nil
 }
+
+// exitError is the unexpected exit of a program.
+type exitError struct{ exit }
+
+func (e exitError) Error() string {
+	return fmt.Sprintf("%s%v, and %v: %s (see %s)",
+		run.ProgramEnded(e.machine), e.t, ErrDied, e.reason, path.Join(run.LogsFolder, e.machine+".jsonl"))
+}
+
+func (exitError) Unwrap() error { return ErrDied }
 
 func (p *Play) isWorkload(name string) bool {
 	return slices.ContainsFunc(p.run.Machines, func(m run.Machine) bool {
@@ -294,13 +303,7 @@ func (p *Play) complete(ending Ending, wall time.Duration, interruption error) e
 	}
 	p.gather(open)
 	p.run.Lasted = p.stage.Now()
-	p.run.Interrupted = ""
-	switch {
-	case errors.Is(interruption, context.Canceled):
-		p.run.Interrupted = fmt.Sprintf("canceled at %v", p.run.Lasted)
-	case interruption != nil:
-		p.run.Interrupted = interruption.Error()
-	}
+	p.run.End, p.run.Interrupted = endOf(interruption, p.run.Lasted)
 	if p.run.Fork == nil { // a fork inherits its parent's flags
 		p.run.Replay = strings.TrimSpace(p.run.Replay + " " + run.CommandLine(ending.Flags...))
 	}
@@ -330,4 +333,19 @@ func (p *Play) complete(ending Ending, wall time.Duration, interruption error) e
 		return err
 	}
 	return p.folder.WriteJSON(run.RunFile, p.run)
+}
+
+// endOf returns how a run ended that was interrupted at a time, as a value and as a sentence.
+func endOf(interruption error, at time.Duration) (run.End, string) {
+	switch e, exited := errors.AsType[exitError](interruption); {
+	case interruption == nil:
+		return run.End{}, ""
+	case errors.Is(interruption, context.Canceled):
+		return run.End{Kind: run.Canceled}, fmt.Sprintf("canceled at %v", at)
+	case exited:
+		return run.End{Kind: run.Exited, Machine: e.machine, Reason: e.reason}, interruption.Error()
+	case errors.Is(interruption, ErrStrike):
+		return run.End{Kind: run.Unplayable}, interruption.Error()
+	}
+	return run.End{Kind: run.Aborted}, interruption.Error()
 }

@@ -150,7 +150,7 @@ func TestDriveEndsWhenAProgramDies(t *testing.T) {
 	}{
 		"a node": {
 			[]scripted{exits(3*time.Second, "n2", "exit status 2", false)},
-			"the program on n2 ended at 3s though no fault struck it: exit status 2",
+			"the program on n2 ended at 3s, and no fault explains it: exit status 2",
 		},
 		"a node in good order": {
 			[]scripted{exits(3*time.Second, "n2", "exit status 0", true)}, "the program on n2 ended at 3s",

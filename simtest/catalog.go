@@ -4,16 +4,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
+	"io"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 
+	"github.com/jedib0t/go-pretty/v6/text"
+
 	"muster/checker"
+	"muster/internal/pool"
+	"muster/internal/runner"
+	"muster/internal/runs"
+	"muster/internal/system"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
 )
 
 // Catalog runs muster's scenarios against a registry and fails the test if a property is violated. program is a main
@@ -23,25 +28,27 @@ import (
 // run with an undecided verdict is skipped, with the reason; so is one in which no fault had an effect. If no run of
 // a scenario passes or fails, the scenario is skipped, and likewise the whole test.
 //
-// A scenario runs on its own disk with every seed, unless -muster.disk is given.
+// Runs are judged exactly as by muster simulate --node. A scenario that needs a flag which the program rejects is
+// skipped. A scenario runs on its own disk with every seed, unless -muster.disk is given.
 func Catalog(t *testing.T, program string, names ...string) {
 	t.Helper()
 	chosen, err := chooseScenarios(names, testing.Short())
 	if err != nil {
 		t.Fatal(err)
 	}
-	programs, err := registry(t.Context(), program)
+	registry, err := openRegistry(t.Context(), program)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var all skips
-	sideBySide(chosen, func(s scenarios.Scenario) {
+	pool.Each(parallel(), chosen, func(s scenarios.Scenario) {
 		t.Run(s.Name, func(t *testing.T) {
 			defer all.count(t)
+			s := fit(t, registry, s)
 			var seeds skips
 			each(t, ".", func(t *testing.T, a *attempt) {
 				defer seeds.count(t)
-				judge(t, programs, a.onDisk(s), a.seed)
+				judge(t, registry, a.onDisk(s), a.seed)
 			})
 			seeds.skipIfAll(t)
 		})
@@ -89,65 +96,66 @@ func chooseScenarios(names []string, short bool) ([]scenarios.Scenario, error) {
 	for _, name := range names {
 		i := slices.IndexFunc(catalog, func(s scenarios.Scenario) bool { return s.Name == name })
 		if i < 0 {
-			return nil, fmt.Errorf("there is no scenario %q: muster scenarios lists them", name)
+			return nil, fmt.Errorf("unknown scenario %q; muster scenarios lists them", name)
 		}
 		chosen = append(chosen, catalog[i])
 	}
 	return chosen, nil
 }
 
-// registries caches the built programs by registry package.
-var registries once[*simulated.Programs]
+// registries caches the built systems by registry package.
+var registries once[*system.System]
 
-func registry(ctx context.Context, program string) (*simulated.Programs, error) {
-	return registries.get(program, func() (*simulated.Programs, error) {
-		node, err := buildGuest(ctx, program)
+func openRegistry(ctx context.Context, program string) (*system.System, error) {
+	return registries.get(program, func() (*system.System, error) {
+		spec, err := system.Spec{Node: program}.Resolve()
 		if err != nil {
 			return nil, err
 		}
-		root, err := scenarios.ModuleRoot(".")
+		registry, err := system.Open(ctx, spec, io.Discard)
 		if err != nil {
 			return nil, err
 		}
-		programs, err := simulated.BuildPrograms(ctx, root)
-		if err != nil {
-			return nil, err
-		}
-		name := program
-		if strings.HasPrefix(program, ".") {
-			if name, err = filepath.Abs(program); err != nil {
-				return nil, err
-			}
-		}
-		return programs, programs.UseNode(ctx, name, node)
+		return registry, readSources(ctx, program)
 	})
 }
 
-// judge runs and checks one scenario with one seed.
-func judge(t *testing.T, programs *simulated.Programs, s scenarios.Scenario, seed uint64) {
-	folder := run.Folder(filepath.Join(t.ArtifactDir(), fmt.Sprintf("%s-seed%d", s.Name, seed)))
-	stage := simulated.New(programs, simulated.Options{})
-	made, err := scenarios.Drive(t.Context(), stage, s, seed, folder)
-	if err := errors.Join(err, stage.Close()); err != nil {
+// fit adapts a scenario to the registry. It skips the test if the registry rejects a flag that the scenario needs.
+func fit(t *testing.T, registry *system.System, s scenarios.Scenario) scenarios.Scenario {
+	s, err := registry.Spec.Fit(s)
+	if err == nil {
+		_, err = registry.Supported([]scenarios.Scenario{s}, io.Discard)
+	}
+	if errors.Is(err, system.ErrUnknownFlag) {
+		t.Skip(err)
+	} else if err != nil {
 		t.Fatal(err)
 	}
-	verdicts, _, err := checker.JudgeFolder(t.Context(), folder)
-	if err != nil {
-		t.Fatal(err)
+	return s
+}
+
+// judge runs one scenario with one seed. The test fails where muster simulate would exit with 1.
+func judge(t *testing.T, registry *system.System, s scenarios.Scenario, seed uint64) {
+	job := scenarios.Job{Scenario: s, Seed: seed, Folder: runs.Folder(t.ArtifactDir(), seed, s.Name)}
+	result := runner.Runner{System: registry}.One(t.Context(), job)
+	if result.Err != nil {
+		t.Fatal(result.Err)
 	}
 	var undecided []string
-	for _, v := range verdicts {
+	for _, v := range result.Verdicts {
 		switch {
-		case v.AsExpected(), v.Outcome == checker.Holds: // holding is fine even where muster's node is expected not to
+		case v.AsExpected():
 		case v.Outcome == checker.Undecided:
 			undecided = append(undecided, fmt.Sprintf("%s: %s", v.Property, v.Reason))
 		default:
-			t.Errorf("%s is violated: %s\n%s%s", v.Property, v.Reason, v.Guarantee, evidence(v))
+			t.Errorf("%s is %s: %s\n%s%s", v.Property, v.Outcome, v.Reason, v.Guarantee, evidence(v))
 		}
 	}
 	switch {
 	case t.Failed():
-		t.Log("a report of this run: " + made.Replay)
+		t.Log("for a report of this run: " + result.Run.Replay)
+	case result.Run.Ending().Kind != run.Completed:
+		t.Fatal(result.Run.Interrupted)
 	case len(undecided) > 0:
 		t.Skip("undecided: " + strings.Join(undecided, "; "))
 	}

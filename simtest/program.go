@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"sync"
 
+	"muster/internal/programs"
 	"muster/scenarios/simulated"
 	"muster/sim"
 	"muster/sim/guest"
@@ -22,12 +22,12 @@ func (o *once[T]) get(name string, create func() (T, error)) (T, error) {
 	return made.(func() (T, error))()
 }
 
-// programs caches the loaded programs by package name.
-var programs once[sim.Program]
+// compiled caches the loaded programs by package name.
+var compiled once[sim.Program]
 
 // load builds and compiles a program. Builds are cached in the user's cache directory.
 func load(ctx context.Context, name string) (sim.Program, error) {
-	return programs.get(name, func() (sim.Program, error) {
+	return compiled.get(name, func() (sim.Program, error) {
 		built, err := buildGuest(ctx, name)
 		if err != nil {
 			return sim.Program{}, err
@@ -38,7 +38,7 @@ func load(ctx context.Context, name string) (sim.Program, error) {
 
 // buildGuest builds a program of the test's module for simulated machines.
 func buildGuest(ctx context.Context, name string) (guest.Program, error) {
-	cache, err := cacheFolder()
+	cache, err := programs.Cache()
 	if err != nil {
 		return guest.Program{}, err
 	}
@@ -51,14 +51,6 @@ func buildGuest(ctx context.Context, name string) (guest.Program, error) {
 		return guest.Program{}, err
 	}
 	return built, readSources(ctx, name)
-}
-
-func cacheFolder() (string, error) {
-	cache, err := os.UserCacheDir()
-	if err != nil {
-		return "", fmt.Errorf("finding a cache folder for built programs: %w", err)
-	}
-	return filepath.Join(cache, "muster", "guests"), nil
 }
 
 // readSources opens a program's source directories, so that go test invalidates its cached result when they change.

@@ -48,7 +48,7 @@ func TestFailingSeedIsKeptAndComesFirst(t *testing.T) {
 		"--- PASS: TestSeedTwoFails/seed=1", "--- FAIL: TestSeedTwoFails/seed=2", "--- PASS: TestSeedTwoFails/seed=3",
 	},
 		results(said), said)
-	again := regexp.MustCompile(`the same again: (.*)`).FindStringSubmatch(said)
+	again := regexp.MustCompile(`repeat it with: (.*)`).FindStringSubmatch(said)
 	require.NotNil(t, again, said)
 	require.Equal(t, "go test example.com/project -run '^TestSeedTwoFails$/^seed=2$' -muster.disk=strict", again[1])
 	require.Equal(t, again[1]+"\n", run("cat testdata/simtest/TestSeedTwoFails/2"))

@@ -14,12 +14,13 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"muster/internal/pool"
 	"muster/sim/disk"
 )
 
 var (
 	first = flag.Uint64("muster.seed", 1, "the first `seed` of simulated tests")
-	count = flag.Int("muster.seeds", 1, "simulate each test with so many `seeds`")
+	count = flag.Int("muster.seeds", 1, "the `number` of seeds to simulate each test with")
 	// forcedDisk is the value of -muster.disk, or nil.
 	forcedDisk *disk.Mode
 )
@@ -41,7 +42,7 @@ type attempt struct {
 	disk      disk.Mode
 	chosen    bool         // disk was set by chooseDisk
 	blameless bool         // the test failed before the seed mattered
-	turns     atomic.Int64 // counts the referee's rounds
+	turns     atomic.Int64 // counts the scheduler's rounds
 	building  atomic.Value // the program, a string, that is built or compiled at the moment
 }
 
@@ -52,7 +53,7 @@ func each(t *testing.T, pack string, simulate func(*testing.T, *attempt)) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sideBySide(choose(kept, flag.Lookup("test.run").Value.String()), func(seed uint64) {
+	pool.Each(parallel(), choose(kept, flag.Lookup("test.run").Value.String()), func(seed uint64) {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(inner *testing.T) {
 			slots := slots()
 			slots <- struct{}{}
@@ -70,24 +71,6 @@ func each(t *testing.T, pack string, simulate func(*testing.T, *attempt)) {
 
 // slots is the semaphore of running worlds, across all tests.
 var slots = sync.OnceValue(func() chan struct{} { return make(chan struct{}, parallel()) })
-
-// sideBySide calls do for each element in order, up to -parallel at a time.
-func sideBySide[T any](all []T, do func(T)) {
-	next := make(chan T)
-	var workers sync.WaitGroup
-	for range min(parallel(), len(all)) {
-		workers.Go(func() {
-			for element := range next {
-				do(element)
-			}
-		})
-	}
-	for _, element := range all {
-		next <- element
-	}
-	close(next)
-	workers.Wait()
-}
 
 // parallel returns the value of -parallel.
 func parallel() int {
@@ -167,11 +150,11 @@ func (a *attempt) keep(t *testing.T) {
 	if err == nil {
 		err = os.WriteFile(file, []byte(again+"\n"), 0o644)
 	}
-	t.Log("the same again: " + again)
+	t.Log("repeat it with: " + again)
 	if err != nil {
-		t.Logf("the seed could not be kept: %v", err)
+		t.Logf("saving the seed: %v", err)
 	} else {
-		t.Log("go test begins with this seed from now on, since it is kept in " + file)
+		t.Log("go test now runs this seed first, because it is saved in " + file)
 	}
 }
 
@@ -182,7 +165,7 @@ func seedFolder(test string) string {
 func keptSeeds(test string) ([]uint64, error) {
 	files, err := os.ReadDir(seedFolder(test))
 	if err != nil && !os.IsNotExist(err) {
-		return nil, fmt.Errorf("looking for seeds with which the test has failed: %w", err)
+		return nil, fmt.Errorf("reading the saved seeds: %w", err)
 	}
 	var seeds []uint64
 	for _, f := range files {

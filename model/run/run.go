@@ -2,6 +2,7 @@ package run
 
 import (
 	"encoding/json"
+	"strings"
 	"time"
 )
 
@@ -46,8 +47,16 @@ const Unsupported = "this stage cannot strike it"
 // Like Unsupported, it must not change.
 func ProgramEnded(machine string) string { return "the program on " + machine + " ended at " }
 
-// OptionDefects is the key in Run.Options that lists the enabled defects.
-const OptionDefects = "defects"
+// Keys of Run.Options.
+const (
+	// OptionDefects lists the enabled defects.
+	OptionDefects = "defects"
+	// OptionNode and OptionNext name the package that replaced muster's node, and the one that nodes were upgraded to.
+	OptionNode = "node"
+	OptionNext = "node-next"
+	// OptionRegistry names a simulated third-party registry. Use Run.Registry, which also covers live runs.
+	OptionRegistry = "registry"
+)
 
 // Run is run.json: what ran and how to run it again. Two simulated runs with one seed write identical files, except for
 // Cost and the checksum of a compressed trace.
@@ -66,8 +75,9 @@ type Run struct {
 	Began time.Time `json:"began,omitzero"`
 	// Lasted is the run's length in true time.
 	Lasted time.Duration `json:"lasted_ns"`
-	// Interrupted says why the run ended early, if it did.
+	// Interrupted says why the run ended early, if it did. End says so to programs; read it with Ending.
 	Interrupted string    `json:"interrupted,omitempty"`
+	End         End       `json:"end,omitzero"`
 	Machines    []Machine `json:"machines"`
 	// Clients maps each workload machine to its clients' names in the history, if there are several such machines.
 	Clients  map[string][]string `json:"clients,omitempty"`
@@ -160,6 +170,16 @@ type Fork struct {
 	Folder string `json:"folder,omitempty"`
 	// Of is set if the parent is itself a fork.
 	Of *Fork `json:"of,omitempty"`
+}
+
+// Registry returns NAME@VERSION of the third-party registry that muster started for the run, or "".
+func (r Run) Registry() string {
+	// A live run has the release in place of the node, and again among its versions.
+	node := r.Options[OptionNode]
+	if name, version, _ := strings.Cut(node, "@"); version != "" && r.Versions[name] == version {
+		return node
+	}
+	return r.Options[OptionRegistry]
 }
 
 // Nodes returns the names of the machines with the role "node", in order.

@@ -27,9 +27,9 @@ type Entry struct {
 	Taken bool `json:"taken,omitempty"`
 }
 
-// Failure is a violated property, or a program that exited unexpectedly.
+// Failure is a violated property. A server's unexpected exit violates checker.Running.
 type Failure struct {
-	// Property is empty if a program exited.
+	// Property is empty if the clients exited, or in the corpus of an older build, any program.
 	Property checker.Property `json:"property,omitempty"`
 	// Wording is the failure's signature. It is the same for all failures of one kind.
 	Wording string `json:"wording,omitempty"`

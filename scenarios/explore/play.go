@@ -1,13 +1,15 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 
 	"muster/checker"
+	"muster/internal/runner"
+	"muster/internal/signature"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -79,30 +81,33 @@ func (s *Search) fork(ctx context.Context, trunk *scenarios.Play, b branch, to r
 // conclude completes a run and judges it. An error means a problem on the host, not a failed run.
 func conclude(ctx context.Context, play *scenarios.Play, c Case) (Entry, error) {
 	entry := Entry{Case: c}
-	made, ended := play.End(ctx)
-	if err := errors.Join(ctx.Err(), play.Stage().Close()); err != nil {
+	job := scenarios.Job{Scenario: c.Scenario, Seed: c.Seed, Folder: play.Folder()}
+	result, in := runner.Evaluate(ctx, job, runner.Finish(ctx, play))
+	if err := cmp.Or(ctx.Err(), result.Err); err != nil {
 		return entry, err
 	}
-	_, ofFiles := errors.AsType[*fs.PathError](ended)
-	switch {
-	case errors.Is(ended, scenarios.ErrDied):
-		entry.Failure = &Failure{Reason: ended.Error(), TraceHash: made.TraceHash}
-		return entry, nil
-	case errors.Is(ended, scenarios.ErrStrike) && !ofFiles:
-		entry.Unplayable = ended.Error()
-		return entry, nil
-	case ended != nil:
-		return entry, ended
+	failure := func(s signature.Signature, reason string) *Failure {
+		return &Failure{s.Property, s.Kind, reason, result.Run.TraceHash}
 	}
-	in, expected, err := checker.ReadInput(play.Folder())
-	if err != nil {
-		return entry, err
+	switch v, judged := result.Verdict(checker.Running); result.Run.Ending().Kind {
+	case run.Completed:
+	case run.Exited:
+		entry.Failure = failure(signature.OfEarlyEnd(result.Run), result.Run.Interrupted) // the clients exited
+		if judged && v.Outcome == checker.Violated {
+			entry.Failure = failure(signature.Of(v), v.Reason)
+		}
+		return entry, nil
+	case run.Unplayable:
+		entry.Unplayable = result.Run.Interrupted
+		return entry, nil
+	default:
+		return entry, errors.New(result.Run.Interrupted)
 	}
+	var err error
 	if entry.Features, entry.Moments, err = observe(in, c.Until); err != nil {
 		return entry, err
 	}
-	in.Folder = "" // skip writing pictures
-	for _, v := range checker.Judge(ctx, in, expected) {
+	for _, v := range result.Verdicts {
 		for _, excuse := range v.Excused {
 			if entry.Excused == nil {
 				entry.Excused = map[checker.Tolerance]int{}
@@ -119,7 +124,7 @@ func conclude(ctx context.Context, play *scenarios.Play, c Case) (Entry, error) 
 		case v.Outcome == checker.Undecided:
 			entry.Undecided = append(entry.Undecided, v.Property)
 		case entry.Failure == nil:
-			entry.Failure = &Failure{v.Property, v.Wording, v.Reason, made.TraceHash}
+			entry.Failure = failure(signature.Of(v), v.Reason)
 		}
 	}
 	return entry, ctx.Err()

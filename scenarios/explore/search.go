@@ -5,9 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 
 	"muster/checker"
+	"muster/internal/pool"
+	"muster/internal/programs"
 	"muster/model"
 	"muster/scenarios"
 	"muster/scenarios/foreign"
@@ -126,44 +127,34 @@ func (s *Search) Run(ctx context.Context, more func(Progress) bool) error {
 		entries []Entry
 		err     error
 	}
-	var workers sync.WaitGroup
-	defer workers.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	// Rounds are recorded in order, so it does not matter which finishes first. More are planned than can run at once,
-	// so that the other jobs need not wait for a long round.
-	var underWay []chan result
-	jobs := max(s.options.Jobs, 1)
-	planned := make(chan func(), 1+planAhead*(jobs-1))
-	defer close(planned)
-	for range jobs {
-		workers.Go(func() {
-			for play := range planned {
-				play()
-			}
-		})
+	proceed := func() (bool, error) {
+		err := s.share(ctx)
+		return err == nil && more(s.Progress()), err
 	}
-	for {
-		if err := s.share(ctx); err != nil || !more(s.Progress()) {
+	if ok, err := proceed(); !ok {
+		return err
+	}
+	rounds := func(yield func(round) bool) {
+		for number := s.corpus.rounds; yield(s.next(number)); number++ {
+		}
+	}
+	play := func(ctx context.Context, r round) result {
+		entries, err := s.play(ctx, r)
+		return result{entries, err}
+	}
+	// Rounds are planned and recorded in a fixed order, so it does not matter which finishes first.
+	for played := range pool.Ordered(ctx, s.options.Jobs, planAhead, rounds, play) {
+		if played.err != nil {
+			return played.err
+		}
+		if err := s.record(played.entries); err != nil {
 			return err
 		}
-		for len(underWay) < cap(planned) {
-			r, done := s.next(s.corpus.rounds+len(underWay)), make(chan result, 1)
-			underWay = append(underWay, done)
-			planned <- func() {
-				entries, err := s.play(ctx, r)
-				done <- result{entries, err}
-			}
-		}
-		oldest := <-underWay[0]
-		underWay = underWay[1:]
-		if oldest.err != nil {
-			return oldest.err
-		}
-		if err := s.record(oldest.entries); err != nil {
+		if ok, err := proceed(); !ok {
 			return err
 		}
 	}
+	return nil
 }
 
 // record adds entries to the corpus, on disk first.

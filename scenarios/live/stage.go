@@ -26,6 +26,9 @@ type Options struct {
 	Programs Programs
 	// Release, if not nil, runs instead of Programs.Registry.
 	Release *Release
+	// Node and Next name the packages that Programs.Registry and Programs.Next were built from, if they are not
+	// muster's node. They are recorded in run.json and in the command that repeats the run.
+	Node, Next string
 	// Loopback keeps all processes on the loopback interface even where network namespaces could be made.
 	Loopback bool
 }

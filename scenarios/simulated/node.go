@@ -17,7 +17,7 @@ import (
 func (p *Programs) Clone() *Programs {
 	return &Programs{
 		registry: p.registry, workload: p.workload, node: p.node, server: p.server, other: p.other,
-		guests: p.Guests(), next: nextBuild{name: p.next.name, build: p.next.build},
+		clients: p.clients, guests: p.Guests(), next: nextBuild{name: p.next.name, build: p.next.build},
 	}
 }
 
@@ -83,12 +83,8 @@ func (n *nextBuild) get(ctx context.Context) (sim.Program, run.Guest, error) {
 	return n.program, n.guest, nil
 }
 
-// Names of options in run.json.
-const (
-	optionTrace = "trace"
-	optionNode  = "node"
-	optionNext  = "node-next"
-)
+// optionTrace is the option in run.json that holds the trace level.
+const optionTrace = "trace"
 
 // TraceLevelOf returns a run's trace level.
 func TraceLevelOf(r run.Run) trace.Level {
@@ -100,10 +96,10 @@ func TraceLevelOf(r run.Run) trace.Level {
 }
 
 // NodeOf returns the name that a run's UseNode was given, or "" for muster's node.
-func NodeOf(r run.Run) string { return r.Options[optionNode] }
+func NodeOf(r run.Run) string { return r.Options[run.OptionNode] }
 
 // NextOf returns the name that a run's UseNext was given, or "" for muster's node.
-func NextOf(r run.Run) string { return r.Options[optionNext] }
+func NextOf(r run.Run) string { return r.Options[run.OptionNext] }
 
 // flagsGiven returns the flags that the replay command needs to recreate this stage.
 func (s *Stage) flagsGiven() []string {
@@ -127,10 +123,10 @@ func (s *Stage) optionsGiven() map[string]string {
 		maps.Copy(given, s.programs.server.Options)
 	}
 	if s.programs.node != "" {
-		given[optionNode] = s.programs.node
+		given[run.OptionNode] = s.programs.node
 	}
 	if s.programs.next.name != "" {
-		given[optionNext] = s.programs.next.name
+		given[run.OptionNext] = s.programs.next.name
 	}
 	return given
 }

@@ -23,6 +23,7 @@ type Programs struct {
 	registry, workload sim.Program
 	node               string              // from UseNode; empty for muster's node
 	server             *Server             // from ServerPrograms, or nil
+	clients            guest.Program       // from ServerPrograms
 	other              registries.Registry // from RegistryPrograms, or nil
 	guests             []run.Guest
 	next               nextBuild

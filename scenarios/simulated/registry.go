@@ -17,11 +17,8 @@ import (
 	"muster/sim/guest/release"
 )
 
-// optionRegistry is the option in run.json that names a third-party registry.
-const optionRegistry = "registry"
-
 // RegistryOf returns NAME@VERSION for a run of RegistryPrograms, and "" for any other.
-func RegistryOf(r run.Run) string { return r.Options[optionRegistry] }
+func RegistryOf(r run.Run) string { return r.Options[run.OptionRegistry] }
 
 // RegistryPrograms builds a version of a third-party registry, and the workload at root with that registry's client.
 // cache is a guest.Options.Cache. Adapt scenarios for them with foreign.Fit.
@@ -48,16 +45,20 @@ func RegistryPrograms(
 	if err != nil {
 		return nil, err
 	}
+	launcher := RegistryServer(registry, version)
+	launcher.Program = server
+	return ServerPrograms(ctx, launcher, clients)
+}
+
+// RegistryServer returns how a version of a registry starts on simulated machines, without its Program. The registry's
+// Facts.Guest must not be nil.
+func RegistryServer(registry registries.Registry, version string) Server {
+	facts := registry.Facts()
 	name := facts.Name + "@" + version
-	p, err := ServerPrograms(ctx, Server{
-		Program: server, Env: slices.Concat(facts.Guest.Environment, settings), Port: facts.Ports[0], Scheme: "http",
-		Options: map[string]string{optionRegistry: name}, Flags: []string{"--registry", name},
-	}, clients)
-	if err != nil {
-		return nil, err
+	return Server{
+		Env: slices.Concat(facts.Guest.Environment, settings), Port: facts.Ports[0], Scheme: "http",
+		Options: map[string]string{run.OptionRegistry: name}, Flags: []string{"--registry", name}, registry: registry,
 	}
-	p.other = registry
-	return p, nil
 }
 
 // startOf returns the arguments and initial files of the registry's node with index self. A spare has none, since it

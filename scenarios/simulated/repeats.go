@@ -51,7 +51,7 @@ func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Sc
 // optionsOf returns the options of a run that are stage settings.
 func optionsOf(r run.Run) map[string]string {
 	given := map[string]string{}
-	for _, name := range []string{optionTrace, optionNode, optionNext, optionRegistry} {
+	for _, name := range []string{optionTrace, run.OptionNode, run.OptionNext, run.OptionRegistry} {
 		if value, there := r.Options[name]; there {
 			given[name] = value
 		}

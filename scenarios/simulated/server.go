@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"muster/model/run"
+	"muster/registries"
 	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/guest"
@@ -24,6 +25,8 @@ type Server struct {
 	Options map[string]string
 	// Flags are added to the replay command.
 	Flags []string
+
+	registry registries.Registry // from RegistryServer, or nil
 }
 
 // ServerPrograms returns programs whose nodes run server. clients is started as described at UseWorkload.
@@ -33,12 +36,23 @@ func ServerPrograms(ctx context.Context, server Server, clients guest.Program) (
 		return nil, err
 	}
 	program.Env = server.Env
-	p := &Programs{registry: program, server: &server, guests: []run.Guest{built, {}}}
+	p := &Programs{
+		registry: program, server: &server, other: server.registry, clients: clients,
+		guests: []run.Guest{built, {}},
+	}
 	p.next.build = func(context.Context) (sim.Program, run.Guest, error) {
 		return sim.Program{}, run.Guest{}, fmt.Errorf("%w: there is no next build of %s to upgrade to",
 			scenarios.ErrUnsupported, built.Name)
 	}
 	return p, p.UseWorkload(ctx, clients)
+}
+
+// ServerModules returns the guests that ServerPrograms was given. Both are zero for other programs.
+func (p *Programs) ServerModules() (server, clients guest.Program) {
+	if p.server != nil {
+		server = p.server.Program
+	}
+	return server, p.clients
 }
 
 // port returns the nodes' client port.

@@ -54,7 +54,7 @@ func TestProgramThatEndsIsNamedWithItsLastWords(t *testing.T) {
 	scenario := short()
 	scenario.Cluster.Arguments = []string{"--data="}
 	folder, err := drive(t.Context(), t, scenario)
-	require.ErrorContains(t, err, "the program on n1 ended at 0s though no fault struck it: exit status 2")
+	require.ErrorContains(t, err, "the program on n1 ended at 0s, and no fault explains it: exit status 2")
 	require.ErrorContains(t, err, "registry: --data is empty; give a folder")
 	written, readErr := folder.ReadRun()
 	require.NoError(t, readErr)

@@ -1,0 +1,90 @@
+// Package exit defines muster's exit codes, and which one a run earns.
+package exit
+
+import (
+	"errors"
+	"fmt"
+
+	"muster/checker"
+	"muster/model/run"
+)
+
+// The exit codes.
+const (
+	// OK means that every verdict is as expected.
+	OK = 0
+	// Unexpected means that a verdict is not the expected one, a replay differs, or a comparison found a regression.
+	Unexpected = 1
+	// Failed means that a verdict could not be reached, or that the command could not do its work.
+	Failed = 2
+)
+
+// Error ends a command with a specific exit code. If Err is nil, nothing more is printed.
+type Error struct {
+	Code int
+	Err  error
+}
+
+func (e *Error) Error() string {
+	if e.Err == nil {
+		return fmt.Sprintf("exit status %d", e.Code)
+	}
+	return e.Err.Error()
+}
+
+func (e *Error) Unwrap() error { return e.Err }
+
+// With returns an error that ends a command with code, and prints err if that is not nil. It returns nil for OK.
+func With(code int, err error) error {
+	if code == OK {
+		return nil
+	}
+	return &Error{code, err}
+}
+
+// Unexpectedf returns an error that ends a command with Unexpected.
+func Unexpectedf(format string, arguments ...any) error {
+	return &Error{Unexpected, fmt.Errorf(format, arguments...)}
+}
+
+// Failedf returns an error that ends a command with Failed, and is printed unchanged even after an interrupt.
+func Failedf(format string, arguments ...any) error {
+	return &Error{Failed, fmt.Errorf(format, arguments...)}
+}
+
+// Code returns the exit code of a command that returned err.
+func Code(err error) int {
+	if e, ok := errors.AsType[*Error](err); ok {
+		return e.Code
+	}
+	if err != nil {
+		return Failed
+	}
+	return OK
+}
+
+// Worse returns the more serious of two exit codes. An unexpected verdict outranks an undecided one.
+func Worse(a, b int) int {
+	if a == Unexpected || b == Unexpected {
+		return Unexpected
+	}
+	return max(a, b)
+}
+
+// ForRun returns the exit code for a run and its verdicts. A run that ended early or was not judged never earns OK.
+func ForRun(r run.Run, judged bool, verdicts []checker.Verdict) int {
+	code := OK
+	if !judged || r.Ending().Kind != run.Completed {
+		code = Failed
+	}
+	for _, v := range verdicts {
+		switch {
+		case v.AsExpected():
+		case v.Outcome == checker.Undecided:
+			code = Worse(code, Failed)
+		default:
+			code = Unexpected
+		}
+	}
+	return code
+}

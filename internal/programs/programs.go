@@ -1,0 +1,161 @@
+// Package programs builds the programs that muster starts: its own tools for this host, and any main package for
+// simulated machines.
+package programs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"muster/internal/progress"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+	"muster/sim"
+	"muster/sim/guest"
+)
+
+// SourceTree returns the root of muster's sources and the folder for the programs built from them.
+func SourceTree() (root, built string, err error) {
+	if root, err = scenarios.ModuleRoot("."); err != nil {
+		return "", "", err
+	}
+	built, err = scenarios.BuildFolder(root)
+	return root, built, err
+}
+
+// Tool builds cmd/NAME for this host and returns its path. A packed muster already contains it.
+func Tool(ctx context.Context, name string) (string, error) {
+	root, built, err := SourceTree()
+	if err != nil {
+		return "", err
+	}
+	program := filepath.Join(built, name)
+	// Without DWARF, as make builds muster: much of the standard library is then compiled already.
+	return program, scenarios.BuildProgram(ctx, root, "./cmd/"+name, program,
+		"-gcflags=all=-dwarf=false", "-ldflags=-w")
+}
+
+// Load builds a program for simulated machines and compiles it to machine code.
+func Load(ctx context.Context, log io.Writer, pack string) (sim.Program, error) {
+	built, err := Guest(ctx, log, pack)
+	if err != nil {
+		return sim.Program{}, err
+	}
+	defer progress.IfSlow(log, fmt.Sprintf("loading the machine code of %s …", built.Name))()
+	program, err := sim.Load(ctx, built)
+	if err != nil {
+		return sim.Program{}, fmt.Errorf("compiling the guest %s: %w", pack, err)
+	}
+	return program, nil
+}
+
+// Guest builds a program for simulated machines into the user's cache. Its error explains what prevents the build.
+func Guest(ctx context.Context, log io.Writer, pack string) (guest.Program, error) {
+	options, err := Options(pack)
+	if err != nil {
+		return guest.Program{}, err
+	}
+	defer progress.IfSlow(log, fmt.Sprintf("building %s for simulated machines …", pack))()
+	built, err := guest.Build(ctx, options)
+	if err == nil {
+		return built, nil
+	}
+	if err = guest.Explain(ctx, options, err); options.Package != pack {
+		err = fmt.Errorf("%s: %w", pack, err)
+	}
+	return guest.Program{}, err
+}
+
+// Cache returns the folder for built guests, and creates it.
+func Cache() (string, error) {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return "", fmt.Errorf("finding a cache folder for guests: %w", err)
+	}
+	cache = filepath.Join(cache, "muster", "guests")
+	return cache, os.MkdirAll(cache, 0o777)
+}
+
+// Options returns the build options for a package, given as a folder or an import path.
+func Options(pack string) (guest.Options, error) {
+	cache, err := Cache()
+	if err != nil {
+		return guest.Options{}, err
+	}
+	// With the catalog's tags, a node is compiled only once.
+	options := guest.Options{Package: pack, Dir: ".", Cache: cache, Tags: simulated.Tags}
+	if info, err := os.Stat(pack); err == nil && info.IsDir() {
+		// The folder may be in a different module from the working directory.
+		options.Package, options.Dir = ".", pack
+	} else if errors.Is(err, fs.ErrNotExist) && (strings.HasPrefix(pack, ".") || filepath.IsAbs(pack)) {
+		return guest.Options{}, fmt.Errorf("no package at %s; give the folder or import path of a main package", pack)
+	}
+	return options, nil
+}
+
+// Check returns an error unless each of packs is a main package. It builds nothing.
+func Check(ctx context.Context, log io.Writer, packs ...string) error {
+	defer progress.IfSlow(log, "resolving the imports of "+strings.Join(packs, " and ")+" …")()
+	for _, pack := range packs {
+		options, err := Options(pack)
+		if err != nil {
+			return err
+		}
+		err = guest.CheckPackage(ctx, options)
+		switch {
+		case errors.Is(err, exec.ErrNotFound):
+			return fmt.Errorf("cannot build %s: the go command is not in PATH", pack)
+		case err != nil && options.Package != ".":
+			return fmt.Errorf("%s is neither a folder nor the import path of a main package: %w", pack, err)
+		case err != nil:
+			return fmt.Errorf("no program at %s: %w", pack, err)
+		}
+	}
+	return nil
+}
+
+// Absolute returns the absolute path of a package folder. It returns an import path unchanged.
+func Absolute(pack string) string {
+	if _, err := os.Stat(pack); err != nil {
+		return pack
+	}
+	path, err := filepath.Abs(pack)
+	if err != nil {
+		return pack
+	}
+	return path
+}
+
+// Native builds a user's main package for this host, and returns the path of the executable. name is its path below the
+// user's cache.
+func Native(ctx context.Context, pack, name string) (string, error) {
+	options, err := Options(pack)
+	if err != nil {
+		return "", err
+	}
+	executable := filepath.Join(filepath.Dir(options.Cache), "native", name)
+	goCommand := func(arguments ...string) (string, error) {
+		command := exec.CommandContext(ctx, "go", append(arguments, "--", options.Package)...)
+		command.Dir, command.Env = options.Dir, append(os.Environ(), "GOFLAGS=") // make's flags name muster's module
+		var stderr strings.Builder
+		command.Stderr = &stderr
+		output, err := command.Output()
+		if err != nil {
+			return "", fmt.Errorf("building %s: %w\n%s", pack, err, strings.TrimSpace(stderr.String()))
+		}
+		return strings.TrimSpace(string(output)), nil
+	}
+	if name, err := goCommand("list", "-f", "{{.Name}}"); err != nil {
+		return "", err
+	} else if name != "main" {
+		return "", fmt.Errorf("%s must be a main package, but is package %s", pack, name)
+	}
+	_, err = goCommand("build", "-o", executable)
+	return executable, err
+}

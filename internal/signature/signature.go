@@ -1,0 +1,90 @@
+// Package signature defines when two failures are the same. Sweeps, searches and hunts group runs by it, and shrinking
+// preserves it.
+package signature
+
+import (
+	"strings"
+	"time"
+	"unicode"
+
+	"muster/checker"
+	"muster/model/run"
+)
+
+// Signature identifies a kind of failure. Compare signatures with ==.
+type Signature struct {
+	// Property is empty for a run that ended early although no server exited.
+	Property checker.Property
+	Outcome  checker.Outcome
+	// Kind is the description of the failure, without what differs from run to run: counts, times, addresses and names.
+	Kind string
+}
+
+// Of returns a verdict's signature. Its Kind is the checker's own wording where that identifies the failure. A server's
+// exit is identified by its last output, so different panics have different signatures.
+func Of(v checker.Verdict) Signature {
+	kind := v.Wording
+	if v.Property == checker.Running || !strings.ContainsFunc(kind, unicode.IsLetter) {
+		_, text := FirstEvidence(run.Run{}, v)
+		kind = normalize(text)
+	}
+	return Signature{v.Property, v.Outcome, kind}
+}
+
+// OfEarlyEnd returns the signature of a run that ended early or was never judged.
+func OfEarlyEnd(r run.Run) Signature {
+	return Signature{Outcome: checker.Undecided, Kind: normalize(r.Interrupted)}
+}
+
+// Failure is one occurrence of a signature.
+type Failure struct {
+	Signature
+	// T and Text are the true time and the full text of its first evidence.
+	T    time.Duration
+	Text string
+}
+
+// Failures returns what went wrong in a run: its unexpected verdicts, and an early end that no verdict explains.
+// Verdicts that are undecided only because the run ended early are left out.
+func Failures(r run.Run, judged bool, verdicts []checker.Verdict) []Failure {
+	early := r.Ending().Kind != run.Completed
+	explained := false
+	var failures []Failure
+	for _, v := range verdicts {
+		if v.AsExpected() || early && v.Outcome == checker.Undecided {
+			continue
+		}
+		at, text := FirstEvidence(r, v)
+		failures = append(failures, Failure{Of(v), at, text})
+		explained = explained || v.Property == checker.Running
+	}
+	if (early || !judged) && !explained {
+		return append([]Failure{{OfEarlyEnd(r), r.Lasted, r.Interrupted}}, failures...)
+	}
+	return failures
+}
+
+// FirstEvidence returns the time and text of a verdict's first evidence, or else the run's end and the reason.
+func FirstEvidence(r run.Run, v checker.Verdict) (time.Duration, string) {
+	if len(v.Evidence) > 0 {
+		return v.Evidence[0].T, v.Evidence[0].Text
+	}
+	return r.Lasted, v.Reason
+}
+
+// normalize replaces every sequence of words that contain a digit or a slash with an ellipsis.
+func normalize(text string) string {
+	var kind []string
+	for word := range strings.FieldsSeq(text) {
+		bare := strings.TrimRight(word, ",;:.)")
+		if strings.ContainsFunc(bare, unicode.IsDigit) || strings.Contains(bare, "/") {
+			word = "…" + word[len(bare):]
+		}
+		if n := len(kind); n > 0 && strings.HasPrefix(word, "…") && strings.HasPrefix(kind[n-1], "…") {
+			kind[n-1] = word
+			continue
+		}
+		kind = append(kind, word)
+	}
+	return strings.Join(kind, " ")
+}

@@ -1,0 +1,128 @@
+package system
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"path/filepath"
+	"sync/atomic"
+
+	"muster/internal/programs"
+	"muster/internal/progress"
+	"muster/model/run"
+	"muster/registries"
+	"muster/registries/fetch"
+	"muster/registries/leftovers"
+	"muster/scenarios"
+	"muster/scenarios/live"
+	"muster/scenarios/simulated"
+)
+
+func openLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*System, error) {
+	RemoveLeftovers(log)
+	options := live.Options{Loopback: spec.Loopback, Node: spec.Node, Next: spec.Next}
+	registry, version := spec.Driver()
+	var err error
+	if registry != nil && len(spec.Target) == 0 {
+		release := &live.Release{Registry: registry, Version: version}
+		if err := live.Refuses(ctx, release, spec.Loopback); err != nil { // before a fetch of minutes
+			return nil, fmt.Errorf("%s: %w", release, err)
+		}
+		if options.Release, err = Fetch(ctx, registry, version, log); err != nil {
+			return nil, err
+		}
+	}
+	if options.Programs, err = buildLive(ctx, spec, upgrades, log); err != nil {
+		return nil, err
+	}
+	system := &System{Spec: spec}
+	switch workload := options.Programs.Workload; {
+	case len(spec.Target) > 0 && registry != nil:
+		system.NewStage = func(simulated.Options) scenarios.Stage {
+			return live.NewRegistryTarget(workload, spec.Target, token(), registry)
+		}
+	case len(spec.Target) > 0:
+		system.NewStage = func(simulated.Options) scenarios.Stage {
+			return live.NewTarget(workload, spec.Target, token(), spec.Login)
+		}
+	default:
+		system.NewStage = func(simulated.Options) scenarios.Stage { return live.New(options) }
+		system.Made = func(_ context.Context, r run.Run, _ scenarios.Job, _ simulated.Options) bool {
+			return options.Programs.Made(r)
+		}
+	}
+	return system, nil
+}
+
+// buildLive builds the clients, and the nodes unless they are a registry's or a target's.
+func buildLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (built live.Programs, err error) {
+	root, into, err := programs.SourceTree()
+	if err != nil {
+		return built, err
+	}
+	defer progress.IfSlow(log, "building the programs …")()
+	// The user's packages come first: they are more likely to fail.
+	node, err := buildNative(ctx, "--node", spec.Node)
+	if err != nil {
+		return built, err
+	}
+	next, err := buildNative(ctx, "--node-next", spec.Next)
+	if err != nil {
+		return built, err
+	}
+	if spec.ThirdParty() {
+		built, err = live.BuildWorkload(ctx, root, into)
+		built.Registry, built.Next = node, next
+		return built, err
+	}
+	if built, err = live.BuildPrograms(ctx, root, into); err == nil && upgrades && next == "" {
+		return built.BuildNext(ctx, root, into)
+	}
+	built.Next = next
+	return built, err
+}
+
+// buildNative builds the package that a flag names for this host, and returns the executable. It returns "" for none.
+func buildNative(ctx context.Context, flag, pack string) (string, error) {
+	if pack == "" {
+		return "", nil
+	}
+	executable, err := programs.Native(ctx, pack, filepath.Join(packageWord("node", pack), filepath.Base(pack)))
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", flag, err)
+	}
+	return executable, nil
+}
+
+// Fetch downloads or builds a registry's server for this host, unless it is cached.
+func Fetch(ctx context.Context, registry registries.Registry, version string, log io.Writer) (*live.Release, error) {
+	release := &live.Release{Registry: registry, Version: version}
+	var step atomic.Value
+	step.Store("")
+	defer progress.IfSlow(log,
+		fmt.Sprintf("fetching %s; the first time takes %s …", release, registry.Facts().Fetching),
+		func() string { return step.Load().(string) })()
+	var err error
+	release.Fetched, err = fetch.Registry(ctx, registry, version, func(now string) { step.Store(now) })
+	return release, err
+}
+
+// RemoveLeftovers removes the processes and networks of any killed muster on this host, and writes them to log.
+func RemoveLeftovers(log io.Writer) {
+	removed, err := leftovers.Remove()
+	for _, what := range removed {
+		fmt.Fprintln(log, "muster: cleaned up after a killed muster:", what)
+	}
+	if err != nil {
+		fmt.Fprintln(log, "muster:", err)
+	}
+}
+
+// token returns a random name that identifies a run on a target.
+func token() string {
+	var random [6]byte
+	rand.Read(random[:]) // never fails
+	return hex.EncodeToString(random[:])
+}

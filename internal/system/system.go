@@ -1,0 +1,38 @@
+package system
+
+import (
+	"context"
+	"io"
+
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+)
+
+// System is a Spec whose programs are built. It is safe for concurrent use.
+type System struct {
+	Spec Spec
+	// NewStage returns the stage for one run. Live stages ignore the options.
+	NewStage func(simulated.Options) scenarios.Stage
+	// Made reports whether a finished run is what this build would make of a job. It is nil if that cannot be known.
+	Made func(context.Context, run.Run, scenarios.Job, simulated.Options) bool
+	// Programs are the guests of a simulated system, and nil for a live one.
+	Programs *simulated.Programs
+
+	// modules are the guests that are not muster's own.
+	modules modules
+}
+
+// Open fetches and builds the programs of a resolved spec. That takes about a second if they are cached, and minutes if
+// not. It writes its progress to log.
+func Open(ctx context.Context, spec Spec, log io.Writer) (*System, error) {
+	return open(ctx, spec, spec.Next != "", log)
+}
+
+// open is Open for scenarios that may upgrade nodes. Only live systems build the next version in advance.
+func open(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*System, error) {
+	if spec.Live {
+		return openLive(ctx, spec, upgrades, log)
+	}
+	return openSimulated(ctx, spec, log)
+}

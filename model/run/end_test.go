@@ -1,0 +1,24 @@
+package run
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// The sentences are spelled out as older builds stored them.
+func TestEndingOfOlderRuns(t *testing.T) {
+	for sentence, want := range map[string]End{
+		"":                                       {},
+		"whoever ran it stopped it at 3s":        {Kind: Canceled},
+		"not over: it still runs, or was killed": {Kind: Unfinished},
+		"booting the live stage: no such file":   {Kind: Aborted},
+		"the program on n2 ended at 3s though no fault struck it: exit status 2, panic: no log (index 7) " +
+			"(what it said is in logs/n2.jsonl)": {Exited, "n2", "exit status 2, panic: no log (index 7)"},
+		"the program on clients ended at 1m3s though no fault struck it: killed": {Exited, "clients", "killed"},
+	} {
+		require.Equal(t, want, Run{Interrupted: sentence}.Ending(), sentence)
+	}
+	typed := End{Kind: Unplayable}
+	require.Equal(t, typed, Run{Interrupted: ProgramEnded("n1"), End: typed}.Ending(), "the sentence is not parsed")
+}
