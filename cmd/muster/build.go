@@ -8,6 +8,7 @@ import (
 	"github.com/google/renameio/v2"
 	"github.com/spf13/cobra"
 
+	"muster/internal/programs"
 	"muster/sim/guest"
 )
 
@@ -24,16 +25,16 @@ them, the error names it with the imports that lead to it. Packages that build b
 users of os/exec, get a warning.`,
 		Example: `  muster build ./cmd/server                        # can it run on simulated machines?
   muster build ./cmd/server -o server.wasm         # keep the WebAssembly module`,
-		Args: wants(1, 1, "a PACKAGE: the folder of a main package, or an import path"),
+		Args: needs(1, 1, "a PACKAGE: the folder of a main package, or an import path"),
 		RunE: func(command *cobra.Command, arguments []string) error {
-			if err := checkGuests(command.Context(), command.ErrOrStderr(), arguments[0]); err != nil {
+			if err := programs.Check(command.Context(), command.ErrOrStderr(), arguments[0]); err != nil {
 				return err
 			}
-			built, err := buildGuest(command.Context(), command.ErrOrStderr(), arguments[0])
+			built, err := programs.Guest(command.Context(), command.ErrOrStderr(), arguments[0])
 			if err != nil {
 				return err
 			}
-			options, err := guestOptions(arguments[0])
+			options, err := programs.Options(arguments[0])
 			if err != nil {
 				return err
 			}

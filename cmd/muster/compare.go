@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/exit"
+	"muster/internal/runs"
 	"muster/model/run"
 	"muster/reports"
 )
@@ -45,14 +47,14 @@ not be read (they are listed, and the rest are compared).`,
 				return fmt.Errorf("muster compare --write wants one set of runs, not %d, for example:\n%s",
 					len(arguments), command.Example)
 			case write == "":
-				two := wants(2, 2, "two sets of runs, BASELINE and CURRENT: folders that hold runs, or baseline files")
+				two := needs(2, 2, "two sets of runs, BASELINE and CURRENT: folders that hold runs, or baseline files")
 				return two(command, arguments)
 			}
 			return nil
 		},
 		RunE: func(command *cobra.Command, arguments []string) error {
 			if write != "" {
-				folders, err := foldersAt(arguments)
+				folders, err := runs.Find(arguments)
 				if err != nil {
 					return err
 				}
@@ -100,7 +102,7 @@ not be read (they are listed, and the rest are compared).`,
 			}
 			fmt.Fprint(command.OutOrStdout(), sideBySide)
 			if comparison.Regressed() {
-				return &statusError{code: exitUnexpected}
+				return &exit.Error{Code: exit.Unexpected}
 			}
 			return nil
 		},
@@ -114,7 +116,7 @@ not be read (they are listed, and the rest are compared).`,
 
 // linkFailures writes Markdown links to the reports in a folder: for each scenario, its first unexpected run.
 func linkFailures(w io.Writer, path string) {
-	folders, err := foldersAt([]string{path})
+	folders, err := runs.Find([]string{path})
 	if err != nil {
 		return // a baseline file has no reports
 	}

@@ -31,7 +31,7 @@ func TestCompareDecodesMessages(t *testing.T) {
 	require.Equal(t, out, again)
 
 	code, _, stderr := invoke(t, "compare", "--messages", good, string(bareRuns(t)))
-	require.Equal(t, exitFailed, code)
+	require.Equal(t, exit.Failed, code)
 	require.Contains(t, stderr, "--messages wants one run on each side")
 }
 
@@ -44,7 +44,7 @@ func TestCompareDecodesMessagesOfRunsOfUnequalLength(t *testing.T) {
 	invoke(t, "simulate", scenario, "--seed", "5", "--out", out)
 	long := filepath.Join(out, "brief-seed5")
 	code, _, stderr := invoke(t, "report", "--messages", "--around", "8s", long)
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 
 	short := string(brief(t, false))
 	_, _, stderr = invoke(t, "compare", "--messages", short, long)

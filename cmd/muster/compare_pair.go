@@ -9,8 +9,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jedib0t/go-pretty/v6/text"
 	"github.com/spf13/cobra"
 
+	"muster/internal/replay"
 	"muster/model/run"
 	"muster/reports"
 	"muster/sim/trace"
@@ -82,7 +84,7 @@ func shortenForPair(c *reports.Comparison) {
 // for equal traces and for live runs.
 func traceParting(pair [2]run.Folder) (partings []reports.Parting, remark string) {
 	for _, folder := range pair {
-		if r, err := folder.ReadRun(); err != nil || traced(r) != nil {
+		if r, err := folder.ReadRun(); err != nil || replay.Simulated(r) != nil {
 			return nil, ""
 		}
 	}

@@ -50,7 +50,7 @@ func TestCompareSaysThingsOnceOfAPair(t *testing.T) {
 		}))
 	}
 	code, out, stderr := invoke(t, "compare", string(good), string(bad))
-	require.Equal(t, exitUnexpected, code, stderr)
+	require.Equal(t, exit.Unexpected, code, stderr)
 	require.Equal(t, 1, strings.Count(strings.ToLower(out), "a write was lost"), out)
 	require.NotContains(t, out, "latency", "the figures are the same")
 }

@@ -8,12 +8,15 @@ import (
 	"io"
 	"math"
 	"path/filepath"
-	"strings"
 	"sync"
 
 	"github.com/spf13/cobra"
 
 	"muster/conformance"
+	"muster/internal/exit"
+	"muster/internal/programs"
+	"muster/internal/progress"
+	"muster/internal/target"
 	"muster/model/run"
 	"muster/nodes/golden"
 	"muster/reports"
@@ -129,40 +132,25 @@ func (f conformanceFlags) run(command *cobra.Command) error {
 	return f.conclude(command.OutOrStdout(), results, golden.Meant())
 }
 
-// reachTarget parses --target and checks that its nodes accept connections. It also returns their base URLs.
-func reachTarget(ctx context.Context, addresses string) (target conformance.Target, urls []string, err error) {
-	if urls, err = live.ParseTargets(addresses); err != nil {
-		return target, nil, fmt.Errorf("--target: %w", err)
-	}
-	for _, url := range urls {
-		target.Nodes = append(target.Nodes, strings.TrimPrefix(url, "http://"))
-	}
-	if err := target.Reach(ctx); err != nil {
-		return target, nil, fmt.Errorf("--target: %w", err)
-	}
-	return target, urls, nil
-}
-
 // playTarget plays a profile's cases against a running cluster.
 func (f conformanceFlags) playTarget(
 	command *cobra.Command, profile string, who scenarios.Login,
 ) ([]golden.Result, error) {
 	ctx := command.Context()
-	target, urls, err := reachTarget(ctx, f.target)
+	urls, err := live.ParseTargets(f.target)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("--target: %w", err)
 	}
-	target.Login = who
-	if who.Name == "" && profile != "auth" { // cases about authentication log in themselves
-		if err := checkAnonymous(ctx, urls[0]); err != nil {
-			return nil, err
-		}
+	cluster, err := target.Reach(ctx, urls)
+	if err == nil && (who.Name != "" || profile != "auth") { // cases about authentication log in themselves
+		err = target.CheckLogin(ctx, urls, who)
 	}
-	if err := logIn(ctx, urls, who); err != nil {
-		return nil, err
+	if err != nil {
+		return nil, fmt.Errorf("--target: %w", err)
 	}
+	cluster.Login = who
 	watch := &counter{out: command.ErrOrStderr()}
-	results, err := target.Play(ctx, golden.Files(profile), f.only, func(golden.Result) { watch.count(1) })
+	results, err := cluster.Play(ctx, golden.Files(profile), f.only, func(golden.Result) { watch.count(1) })
 	if err != nil {
 		return nil, fmt.Errorf("--target: %w", err)
 	}
@@ -175,7 +163,7 @@ func (f conformanceFlags) simulate(command *cobra.Command, profiles []string) ([
 	if err != nil {
 		return nil, err
 	}
-	built := sayIfSlow(command.ErrOrStderr(), "building the programs for simulated machines …")
+	built := progress.IfSlow(command.ErrOrStderr(), "building the programs for simulated machines …")
 	programs, err := conformance.Build(command.Context(), root)
 	built()
 	if err != nil {
@@ -305,11 +293,12 @@ func (f conformanceFlags) conclude(out io.Writer, results []golden.Result, meant
 	strict, compatible := matrix.All.Shares()
 	switch {
 	case strict < f.strict:
-		return unexpected("%.1f %% are strictly alike: want %g %%", strict, f.strict)
+		return exit.Unexpectedf("%.1f %% are strictly alike: want %g %%", strict, f.strict)
 	case compatible < f.compatible:
-		return unexpected("%.1f %% are compatible: want %g %%", compatible, f.compatible)
+		return exit.Unexpectedf("%.1f %% are compatible: want %g %%", compatible, f.compatible)
 	case f.target == "" && unmeant > 0:
-		return unexpected("%d cases of our own node differ that are not meant to (nodes/golden/recordings)", unmeant)
+		return exit.Unexpectedf("%d cases of our own node differ that are not meant to (nodes/golden/recordings)",
+			unmeant)
 	}
 	return nil
 }

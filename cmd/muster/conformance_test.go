@@ -18,7 +18,7 @@ func TestConformance(t *testing.T) {
 	out := t.TempDir()
 	code, stdout, stderr := invoke(t, "conformance", "--profile", "nacos2", "--only",
 		"v1-operator/cluster-", "--out", out)
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	require.Contains(t, stdout, "core ")
 	require.Contains(t, stdout, filepath.Join(out, "conformance.md"))
 	text, err := os.ReadFile(filepath.Join(out, "results.json"))
@@ -35,11 +35,11 @@ func TestConformance(t *testing.T) {
 
 	code, _, stderr = invoke(t, "conformance", "--profile", "nacos2", "--only",
 		"v2-errors/beat-bad-json", "--strict", "98")
-	if code == exitUnexpected { // as long as it is one that is meant to differ
+	if code == exit.Unexpected { // as long as it is one that is meant to differ
 		require.Contains(t, stderr, "0.0 % are strictly alike: want 98 %")
 	}
 	code, _, stderr = invoke(t, "conformance", "--profile", "nacos1", "--only", "nothing-like-it")
-	require.Equal(t, exitFailed, code)
+	require.Equal(t, exit.Failed, code)
 	require.Contains(t, stderr, `--only "nothing-like-it": no case has this in its name`)
 }
 
@@ -111,7 +111,7 @@ func TestConformanceOfATargetThatIsNotThere(t *testing.T) {
 		"localhost": "list all nodes, as in",
 	} {
 		code, _, stderr := invoke(t, "conformance", "--target", target)
-		require.Equal(t, exitFailed, code)
+		require.Equal(t, exit.Failed, code)
 		require.Contains(t, stderr, want)
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/exit"
+	"muster/internal/terminal"
 	"muster/sim"
 )
 
@@ -40,7 +42,7 @@ var tints = []string{"\x1b[36m", "\x1b[33m", "\x1b[35m", "\x1b[32m", "\x1b[34m",
 // newConsole returns a console that prints to out. It uses colours on a terminal, unless NO_COLOR is set.
 func newConsole(out io.Writer, machines []machinePlan) *console {
 	c := &console{out: out, ended: map[string]int{}}
-	if isTerminal(out) && os.Getenv("NO_COLOR") == "" {
+	if terminal.Is(out) && os.Getenv("NO_COLOR") == "" {
 		c.colours = map[string]string{}
 	}
 	for i, m := range machines {

@@ -51,7 +51,7 @@ func TestDamagedRunsAreRefused(t *testing.T) {
 				{"fork", string(folder), "--at", "1s"}, {"diff", string(folder), string(folder)},
 			} {
 				code, stdout, stderr := invoke(t, line...)
-				require.Equal(t, exitFailed, code, line)
+				require.Equal(t, exit.Failed, code, line)
 				require.Empty(t, stdout, line)
 				require.Contains(t, stderr, c.want, line)
 				require.Contains(t, stderr, "damaged", line)
@@ -97,7 +97,7 @@ func TestCompareNamesWhatItCannotRead(t *testing.T) {
 	}
 	baseline := filepath.Join(t.TempDir(), "baseline.json")
 	code, _, stderr := invoke(t, "compare", "--write", baseline, out)
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 
 	require.NoError(t, checker.WriteVerdicts(run.Folder(filepath.Join(out, "b")), []checker.Verdict{
 		{Property: checker.Durable, Outcome: checker.Violated, Expected: checker.Holds},
@@ -109,12 +109,12 @@ func TestCompareNamesWhatItCannotRead(t *testing.T) {
 	require.NoError(t, os.WriteFile(damaged, []byte("{"), 0o666))
 	for _, sets := range [][]string{{baseline, out}, {out, baseline}} {
 		code, stdout, stderr := invoke(t, "compare", sets[0], sets[1])
-		require.Equal(t, exitFailed, code)
+		require.Equal(t, exit.Failed, code)
 		require.Contains(t, stdout, "calm", "the others are compared")
 		require.Contains(t, stderr, "without the runs that cannot be read")
 		require.Contains(t, stderr, damaged)
 	}
 	code, _, stderr = invoke(t, "compare", "--write", baseline, out)
-	require.Equal(t, exitFailed, code, "a baseline is of all runs")
+	require.Equal(t, exit.Failed, code, "a baseline is of all runs")
 	require.Contains(t, stderr, damaged)
 }

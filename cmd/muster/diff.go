@@ -10,8 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/exit"
+	"muster/internal/programs"
+	"muster/internal/replay"
 	"muster/model/run"
 	"muster/scenarios/simulated"
+	"muster/sim/guest"
 	"muster/sim/trace"
 )
 
@@ -30,7 +34,7 @@ repeated with full traces, up to their first recorded difference. --as-written s
 Exit codes: 0 they are the same; 1 they differ; 2 they cannot be compared.`,
 		Example: `  muster diff runs/calm-seed1 runs/calm-seed1-again
   muster run ./server --trace one.trace && muster run ./server --trace two.trace && muster diff one.trace two.trace`,
-		Args: wants(2, 2, "two runs: folders of simulated ones, or trace files"),
+		Args: needs(2, 2, "two runs: folders of simulated ones, or trace files"),
 		RunE: func(command *cobra.Command, paths []string) error {
 			if err := checkComparable(run.Folder(paths[0]), run.Folder(paths[1])); err != nil {
 				return err
@@ -57,7 +61,7 @@ Exit codes: 0 they are the same; 1 they differ; 2 they cannot be compared.`,
 			if difference.CommandsOnly {
 				return nil
 			}
-			return &statusError{code: exitUnexpected}
+			return &exit.Error{Code: exit.Unexpected}
 		},
 	}
 	command.Flags().BoolVar(&asWritten, "as-written", false, "compare the traces as they are; do not repeat the runs")
@@ -100,7 +104,7 @@ func compareInFull(command *cobra.Command, one, other run.Folder, seen *trace.Di
 		if err != nil || simulated.TraceLevelOf(before) == trace.Full {
 			return nil, nil
 		}
-		if err := replayable(before); err != nil {
+		if err := replay.Repeatable(before); err != nil {
 			return nil, fmt.Errorf("%s: %w", folder, err)
 		}
 		until := before.Lasted

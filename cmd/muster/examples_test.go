@@ -67,7 +67,7 @@ func TestExamples(t *testing.T) {
 			}
 			words := shellWords(found[1])
 			code, out, stderr := invoke(t, words...)
-			require.Equal(t, exitAsExpected, code, stderr)
+			require.Equal(t, exit.OK, code, stderr)
 			rest := out
 			for _, want := range shows[name] {
 				_, after, ok := strings.Cut(rest, want)

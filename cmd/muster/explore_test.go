@@ -21,22 +21,22 @@ func foundIn(t *testing.T, stdout string) string {
 	found := regexp.MustCompile(`muster shrink (\S+)`).FindStringSubmatch(stdout)
 	require.NotNil(t, found, stdout)
 	code, _, stderr := invoke(t, "replay", found[1])
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	return found[1]
 }
 
 func TestExploreFindsADefect(t *testing.T) {
 	code, stdout, stderr := invoke(t, "explore", "--defect", "consensus/readBeforeApply", "--for", "24h",
 		"--runs", "30", "--jobs", "2", "--out", t.TempDir())
-	require.Equal(t, exitUnexpected, code, stderr)
+	require.Equal(t, exit.Unexpected, code, stderr)
 	require.Contains(t, stdout, "linearizable is violated")
 	require.NotContains(t, stdout, "muster's own node")
 	folder := foundIn(t, stdout)
-	junit, err := os.ReadFile(filepath.Join(filepath.Dir(folder), junitFile))
+	junit, err := os.ReadFile(filepath.Join(filepath.Dir(folder), batch.JUnitFile))
 	require.NoError(t, err)
 	require.Contains(t, string(junit), "operations have no valid order")
-	code, stdout, _ = invoke(t, "simulate", folder+scenarioFile, "--out", t.TempDir())
-	require.Equal(t, exitUnexpected, code)
+	code, stdout, _ = invoke(t, "simulate", folder+runs.ScenarioExtension, "--out", t.TempDir())
+	require.Equal(t, exit.Unexpected, code)
 	require.Contains(t, stdout, "seed "+folder[strings.LastIndex(folder, "seed")+len("seed"):])
 	require.NotContains(t, stdout, "UNDECIDED")
 }
@@ -44,12 +44,12 @@ func TestExploreFindsADefect(t *testing.T) {
 func TestExploreFindsANodeThatEnds(t *testing.T) {
 	code, stdout, stderr := invoke(t, "explore", "--node", "./testdata/mortal", "--for", "24h", "--runs", "3",
 		"--jobs", "1", "--out", t.TempDir())
-	require.Equal(t, exitUnexpected, code, stderr)
+	require.Equal(t, exit.Unexpected, code, stderr)
 	require.Contains(t, stderr, "the node does not know the flag --snapshot-every")
 	require.Contains(t, stdout, "though no fault struck it")
 	require.Contains(t, stdout, "muster's own node does not fail this case")
 	code, stdout, stderr = invoke(t, "shrink", foundIn(t, stdout))
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	require.Contains(t, stdout, `"nodes": 1`)
 	require.NotContains(t, stdout, `"plan"`)
 }
@@ -85,7 +85,7 @@ func (c *cancelAt) Write(p []byte) (int, error) {
 func TestExploreIsInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	stderr := &cancelAt{text: "exploring in", cancel: cancel}
-	require.Equal(t, exitFailed, execute(ctx, []string{"explore", "-j1", "--out", t.TempDir()}, io.Discard, stderr))
+	require.Equal(t, exit.Failed, execute(ctx, []string{"explore", "-j1", "--out", t.TempDir()}, io.Discard, stderr))
 	require.Contains(t, stderr.String(), "the same command goes on")
 }
 
@@ -115,7 +115,7 @@ func TestExploreRefusesWrongFlags(t *testing.T) {
 		"--ignore " + strings.Join(all, ","): "all prop",
 	} {
 		code, _, stderr := invoke(t, strings.Fields("explore "+flags)...)
-		require.Equal(t, exitFailed, code, flags)
+		require.Equal(t, exit.Failed, code, flags)
 		require.Contains(t, stderr, want)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/progress"
 	"muster/scenarios"
 	"muster/sim/guest"
 	"muster/sim/machine"
@@ -24,6 +25,7 @@ const engineVariable = "MUSTER_ENGINE"
 // simulating lists the commands that benefit from the faster engine.
 var simulating = []string{
 	"simulate", "sweep", "worker", "run", "replay", "fork", "shrink", "explore", "timings", "conformance", "find",
+	"registries", "diff",
 }
 
 // fastMuster rebuilds muster with the engine that omits bounds checks, and returns the path of that binary. go install
@@ -43,7 +45,7 @@ func fastMuster(ctx context.Context, arguments []string, progress io.Writer) str
 	path, err := buildFast(ctx, sources, progress)
 	if err != nil {
 		fmt.Fprintf(progress,
-			"muster: simulations take twice as long as they could: the faster engine was not built: %v\n", err)
+			"muster: the faster engine could not be built, so simulations take twice as long: %v\n", err)
 		return ""
 	}
 	return path
@@ -62,7 +64,7 @@ func buildFast(ctx context.Context, sources string, progress io.Writer) (string,
 		}
 		target = fmt.Sprintf("%s.%d", path, os.Getpid()) // renamed below, so that path is never a partial file
 	}
-	defer sayIfSlow(progress, "muster: building the faster engine; "+engineVariable+"=own skips this …")()
+	defer progress.IfSlow(progress, "muster: building the faster engine; "+engineVariable+"=own skips this …")()
 	flags, err := unchecked.Prepare(ctx, sources, folder)
 	if err != nil {
 		return "", err

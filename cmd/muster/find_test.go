@@ -18,7 +18,7 @@ import (
 
 func TestFindingsAreListed(t *testing.T) {
 	code, stdout, _ := invoke(t, "find")
-	require.Equal(t, exitAsExpected, code)
+	require.Equal(t, exit.OK, code)
 	for _, f := range findings.All() {
 		require.Contains(t, stdout, f.Name)
 		require.Contains(t, stdout, f.Source)
@@ -35,7 +35,7 @@ func TestFindingsAreListed(t *testing.T) {
 		"no such file or director": {"find", "--table", filepath.Join(t.TempDir(), "none.md")},
 	} {
 		code, _, stderr := invoke(t, arguments...)
-		require.Equal(t, exitFailed, code)
+		require.Equal(t, exit.Failed, code)
 		require.Contains(t, stderr, want)
 	}
 }
@@ -71,11 +71,11 @@ func TestControlCountsOnlyExercisedRuns(t *testing.T) {
 		code       int
 		says, cell string
 	}{
-		{"pp", exitAsExpected, "the same seeds lose nothing", "0 of 2"},
-		{"np", exitAsExpected, "1 of the same 2 seeds passed and lost nothing; 1 not", "0 of 1; 1 more not exercised"},
-		{"pn", exitFailed, "was not exercised: why", "0 of 1; 1 more not exercised"},
-		{"up", exitFailed, "is undecided", "0 of 1; 1 more undecided"},
-		{"ufp", exitUnexpected, "loses something, too", "1 of 2; 1 more undecided"},
+		{"pp", exit.OK, "the same seeds lose nothing", "0 of 2"},
+		{"np", exit.OK, "1 of the same 2 seeds passed and lost nothing; 1 not", "0 of 1; 1 more not exercised"},
+		{"pn", exit.Failed, "was not exercised: why", "0 of 1; 1 more not exercised"},
+		{"up", exit.Failed, "is undecided", "0 of 1; 1 more undecided"},
+		{"ufp", exit.Unexpected, "loses something, too", "1 of 2; 1 more undecided"},
 	} {
 		m := findingMeasurement{seeds: []int{len(test.runs)}, costs: []time.Duration{time.Second}}
 		for seed, kind := range test.runs {
@@ -84,9 +84,9 @@ func TestControlCountsOnlyExercisedRuns(t *testing.T) {
 				{Property: checker.Exercised, Outcome: outcomes[kind][1], Reason: "why"},
 			}}.judged(bug))
 		}
-		code, says := exitAsExpected, describeControl(m.control)
+		code, says := exit.OK, describeControl(m.control)
 		if err := checkControl(bug.Mended, m.control, uint64(len(test.runs)-1)); err != nil {
-			code, says = exitFailed, err.Error()
+			code, says = exit.Failed, err.Error()
 			if status, ok := errors.AsType[*statusError](err); ok {
 				code = status.code
 			}
@@ -112,11 +112,11 @@ func TestExamplesOfFindings(t *testing.T) {
 	}
 	out := t.TempDir()
 	code, stdout, stderr := invoke(t, "find", "nats#7564", "--out", out)
-	require.Equal(t, exitAsExpected, code, "%s%s", stdout, stderr)
+	require.Equal(t, exit.OK, code, "%s%s", stdout, stderr)
 	require.Contains(t, stdout, "acknowledged writes are gone")
 	require.Contains(t, stdout, "nothing.")
 	code, stdout, stderr = invoke(t, "replay", filepath.Join(out, "nats-7564-mended-seed1"))
-	require.Equal(t, exitAsExpected, code, "%s%s", stdout, stderr)
+	require.Equal(t, exit.OK, code, "%s%s", stdout, stderr)
 	require.Contains(t, stdout, "the same run, bit for bit")
 
 	// The red run is reduced, and its folder stands for its scenario.
@@ -126,12 +126,12 @@ func TestExamplesOfFindings(t *testing.T) {
 		code      int
 		want      string
 	}{
-		{[]string{"shrink", red}, exitAsExpected, `"name": "nats-7564-shrunk"`},
-		{[]string{"replay", red + "-shrunk"}, exitAsExpected, "bit for bit"},
-		{[]string{"find", red + "-shrunk", "--out", out}, exitUnexpected, "seeds 1 to 1, 1 failed"},
-		{[]string{"find", red, "--out", out, "--mended"}, exitAsExpected, "loses nothing"},
-		{[]string{"find", red, "--out", out, "--keep-going", "--seeds", "2"}, exitUnexpected, "seeds 1 to 2"},
-		{[]string{"find", red, "--out", out, "--keep-going", "--for", "1ns", "-j1"}, exitUnexpected, "seeds 1 to 1"},
+		{[]string{"shrink", red}, exit.OK, `"name": "nats-7564-shrunk"`},
+		{[]string{"replay", red + "-shrunk"}, exit.OK, "bit for bit"},
+		{[]string{"find", red + "-shrunk", "--out", out}, exit.Unexpected, "seeds 1 to 1, 1 failed"},
+		{[]string{"find", red, "--out", out, "--mended"}, exit.OK, "loses nothing"},
+		{[]string{"find", red, "--out", out, "--keep-going", "--seeds", "2"}, exit.Unexpected, "seeds 1 to 2"},
+		{[]string{"find", red, "--out", out, "--keep-going", "--for", "1ns", "-j1"}, exit.Unexpected, "seeds 1 to 1"},
 	} {
 		code, stdout, stderr = invoke(t, step.arguments...)
 		require.Equal(t, step.code, code, "%v: %s%s", step.arguments, stdout, stderr)
@@ -143,7 +143,7 @@ func TestExamplesOfFindings(t *testing.T) {
 	page := emptyPage(t)
 	require.NoError(t, os.WriteFile(page, []byte(findingsBegin+kept+"<!-- end of table -->\n"), 0o666))
 	code, stdout, stderr = invoke(t, "find", "nats#7567", "--out", out, "--table", page, "--searches", "1")
-	require.Equal(t, exitAsExpected, code, "%s%s", stdout, stderr)
+	require.Equal(t, exit.OK, code, "%s%s", stdout, stderr)
 	table, err := os.ReadFile(page)
 	require.NoError(t, err)
 	require.Regexp(t, `nats#7567.* 0 of \d+`, string(table))
@@ -160,7 +160,7 @@ func TestExamplesOfEtcdAndRaft(t *testing.T) {
 			bug, err := findings.Find(name)
 			require.NoError(t, err)
 			code, stdout, stderr := invoke(t, "find", name, "--seed", "1", "--seeds", "20", "--out", t.TempDir())
-			require.Equal(t, exitAsExpected, code, "%s%s", stdout, stderr)
+			require.Equal(t, exit.OK, code, "%s%s", stdout, stderr)
 			search, control, _ := strings.Cut(stdout, "\n"+bug.Mended.String()+"\n")
 			require.Contains(t, search, bug.Symptom)
 			require.Equal(t, strings.Count(search, "\n  seed "), strings.Count(control, ": nothing lost"), stdout)

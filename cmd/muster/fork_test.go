@@ -31,7 +31,7 @@ func TestFuturesOfARun(t *testing.T) {
 	}
 	require.Len(t, hashes, 2)
 	code, printed, stderr := invoke(t, "replay", futures[1])
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	require.Contains(t, printed, "the same run, bit for bit")
 
 	// A future has futures, too.
@@ -43,12 +43,12 @@ func TestFuturesOfARun(t *testing.T) {
 	require.Equal(t, &run.Fork{Seed: 6, At: 5 * time.Second, Folder: futures[0],
 		Of: &run.Fork{Seed: 5, At: 4 * time.Second, Folder: string(folder)}}, r.Fork)
 	code, printed, stderr = invoke(t, "replay", nested)
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	require.Contains(t, printed, "the same run, bit for bit")
 
 	// Their traces hold no packets, so both are made again to find where they part.
 	code, printed, stderr = invoke(t, "diff", futures[0], futures[1])
-	require.Equal(t, exitUnexpected, code, stderr)
+	require.Equal(t, exit.Unexpected, code, stderr)
 	require.Contains(t, printed, "Not the same seed: 6 and 7.\n")
 	require.Regexp(t, `Then, 4(\.\d+)?s after the world began, they diverge at record`, printed)
 	require.Regexp(t, `(packet to|sends|goes on)`, printed)
@@ -112,7 +112,7 @@ func TestFuturesThatCannotBe(t *testing.T) {
 		folder := run.Folder(t.TempDir())
 		require.NoError(t, folder.WriteJSON(run.RunFile, c.run))
 		code, _, stderr := invoke(t, append([]string{"fork", string(folder)}, c.flags...)...)
-		require.Equal(t, exitFailed, code)
+		require.Equal(t, exit.Failed, code)
 		require.Contains(t, stderr, c.want)
 	}
 }
@@ -128,7 +128,7 @@ func TestReplayDoesNotReplaceItsRun(t *testing.T) {
 	require.NoError(t, run.Folder(folder).WriteJSON(run.RunFile, whole))
 	for _, out := range []string{folder, folder + "/../" + filepath.Base(folder)} {
 		code, _, stderr := invoke(t, "replay", folder, "--out", out)
-		require.Equal(t, exitFailed, code)
+		require.Equal(t, exit.Failed, code)
 		require.Contains(t, stderr, "would overwrite the original")
 	}
 	still, err := run.Folder(folder).ReadRun()

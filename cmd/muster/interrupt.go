@@ -6,6 +6,8 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+
+	"muster/internal/exit"
 )
 
 // endAtSecondSignal makes a second Ctrl-C or SIGTERM exit the process, until stop is called. The first signal only
@@ -29,8 +31,8 @@ func outliveReaders() (stop func()) {
 	return func() { signal.Stop(unread) }
 }
 
-// awaitSecond prints a notice at the first signal and calls exit at the second.
-func awaitSecond(signals <-chan os.Signal, over <-chan struct{}, stderr io.Writer, exit func(int)) {
+// awaitSecond prints a notice at the first signal and calls quit at the second.
+func awaitSecond(signals <-chan os.Signal, over <-chan struct{}, stderr io.Writer, quit func(int)) {
 	for count := 1; ; count++ {
 		select {
 		case <-over:
@@ -38,8 +40,8 @@ func awaitSecond(signals <-chan os.Signal, over <-chan struct{}, stderr io.Write
 		case <-signals:
 		}
 		if count == 2 {
-			fmt.Fprintln(stderr, "muster: interrupted twice: ended at once")
-			exit(exitFailed)
+			fmt.Fprintln(stderr, "muster: interrupted twice: exiting at once")
+			quit(exit.Failed)
 			return
 		}
 		fmt.Fprintln(stderr, "muster: interrupted: shutting down; interrupt again to exit at once")

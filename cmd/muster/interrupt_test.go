@@ -21,7 +21,7 @@ func TestTheSecondSignalEndsTheProcess(t *testing.T) {
 	}{
 		{0, nil, ""},
 		{1, nil, "interrupt again to exit at once"},
-		{2, []int{exitFailed}, "interrupted twice"},
+		{2, []int{exit.Failed}, "interrupted twice"},
 	} {
 		signals, over := make(chan os.Signal), make(chan struct{})
 		var said bytes.Buffer
@@ -85,7 +85,7 @@ func TestUnfinishedRunsAreNamed(t *testing.T) {
 func TestATargetThatIsNotThereLeavesNoFolder(t *testing.T) {
 	out := filepath.Join(t.TempDir(), "runs")
 	code, stdout, stderr := invoke(t, "live", "calm", "--target", "http://127.0.0.1:1", "--out", out)
-	require.Equal(t, exitFailed, code)
+	require.Equal(t, exit.Failed, code)
 	require.Empty(t, stdout)
 	require.Regexp(t, `^muster: --target: the target does not answer: [^\n]*refused\n$`, stderr)
 	require.NoDirExists(t, out)

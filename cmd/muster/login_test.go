@@ -26,7 +26,7 @@ func TestATargetThatWantsALogin(t *testing.T) {
 	} {
 		asked = 0
 		code, stdout, stderr := invoke(t, arguments...)
-		require.Equal(t, exitFailed, code, arguments)
+		require.Equal(t, exit.Failed, code, arguments)
 		require.Empty(t, stdout, arguments)
 		require.Contains(t, stderr, "403 Forbidden: the cluster wants a login: --username", arguments)
 		require.Equal(t, 1, asked, arguments)

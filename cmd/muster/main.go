@@ -14,17 +14,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"muster/internal/exit"
 	"muster/model/spelling"
 )
 
-// Exit codes.
-const (
-	exitAsExpected = 0
-	// exitUnexpected: a verdict is not the one expected, a replay differs, or a comparison found a regression.
-	exitUnexpected = 1
-	// exitFailed: a verdict could not be reached, or the command could not do its work.
-	exitFailed = 2
-)
+// verdictExitCodes ends the help of the commands whose exit code follows from verdicts.
+const verdictExitCodes = `Exit codes: 0 every verdict is as expected; 1 a verdict is not, or a server exited unexpectedly; 2 a verdict is
+undecided, or the command could not run.`
 
 func main() {
 	ending := []os.Signal{os.Interrupt, syscall.SIGTERM}
@@ -46,51 +42,24 @@ func execute(ctx context.Context, arguments []string, stdout, stderr io.Writer) 
 	root.SetOut(stdout)
 	root.SetErr(stderr)
 	err := root.ExecuteContext(ctx)
-	var status *statusError
-	switch {
-	case err == nil:
-		return exitAsExpected
-	case errors.As(err, &status):
-		if status.err != nil {
-			fmt.Fprintf(stderr, "muster: %v\n", status.err)
-		}
-		return status.code
-	case errors.Is(err, context.Canceled) && ctx.Err() != nil:
-		fmt.Fprintln(stderr, "muster: interrupted: nothing was finished")
-		return exitFailed
-	case ctx.Err() != nil: // such as a build that was killed
+	switch status, coded := errors.AsType[*exit.Error](err); {
+	case err == nil, coded && status.Err == nil && err.Error() == status.Error(): // the output says it all
+	case !coded && ctx.Err() != nil && errors.Is(err, context.Canceled):
+		fmt.Fprintln(stderr, "muster: interrupted before anything finished")
+	case !coded && ctx.Err() != nil: // such as a build that was killed
 		fmt.Fprintf(stderr, "muster: interrupted: %s\n", strings.TrimSpace(err.Error()))
-		return exitFailed
+	default:
+		fmt.Fprintf(stderr, "muster: %v\n", err)
 	}
-	fmt.Fprintf(stderr, "muster: %v\n", err)
-	return exitFailed
+	return exit.Code(err)
 }
 
-// statusError ends a command with a specific exit code. If err is nil, nothing more is printed.
-type statusError struct {
-	code int
-	err  error
-}
-
-func (e *statusError) Error() string {
-	if e.err == nil {
-		return fmt.Sprintf("exit status %d", e.code)
-	}
-	return e.err.Error()
-}
-
-func (e *statusError) Unwrap() error { return e.err }
-
-// unexpected returns an error that ends a command with exitUnexpected.
-func unexpected(format string, arguments ...any) error {
-	return &statusError{exitUnexpected, fmt.Errorf(format, arguments...)}
-}
-
-// suggestFlag adds to the error of an unknown flag which one may be meant, and to a bad duration what one looks like.
+// suggestFlag adds a suggestion to the error for an unknown flag, and an example to the error for a bad duration.
 func suggestFlag(command *cobra.Command, err error) error {
 	bad, is := errors.AsType[*pflag.InvalidValueError](err)
 	if is && strings.HasPrefix(bad.Unwrap().Error(), "time: ") { // muster's own types of flags say it themselves
-		return fmt.Errorf("--%s %s: want a time with its unit, such as 30s or 10m", bad.GetFlag().Name, bad.GetValue())
+		return fmt.Errorf("--%s must be a duration with a unit, such as 30s or 10m; got %s",
+			bad.GetFlag().Name, bad.GetValue())
 	}
 	unknown, is := errors.AsType[*pflag.NotExistError](err)
 	if !is {
@@ -110,8 +79,8 @@ func newRoot() *cobra.Command {
 machines, a seed repeats a run bit for bit. Live, the same scenarios run on real processes or a running cluster.
 Every run leaves a folder with the clients' history, the nodes' logs, the verdicts and a report.
 
-Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecided, or it could not run.`,
-		Example: `  muster simulate                                  # the whole catalog, a seed each, on all cores
+` + verdictExitCodes,
+		Example: `  muster simulate                                  # the whole catalog, one seed each, on all cores
   muster simulate leader-isolated --seeds 20       # one scenario with seeds 1 to 20
   muster replay runs/leader-isolated-seed7         # repeat a run and compare it bit for bit
   muster live leader-killed                        # a scenario on real processes
@@ -162,7 +131,7 @@ Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecide
 			command.Example = "  source <(muster completion bash)    # for this shell; its --help shows how to keep it"
 			command.RunE = func(_ *cobra.Command, shells []string) error {
 				if len(shells) > 0 {
-					return fmt.Errorf("there is no completion for %q: want bash, fish, powershell or zsh", shells[0])
+					return fmt.Errorf("there is no completion for %q; choose bash, fish, powershell or zsh", shells[0])
 				}
 				return command.Help()
 			}

@@ -147,7 +147,7 @@ func TestWrongCommandLines(t *testing.T) {
 	for _, c := range cases {
 		t.Run(fmt.Sprint(c.arguments), func(t *testing.T) {
 			code, _, stderr := invoke(t, c.arguments...)
-			require.Equal(t, exitFailed, code)
+			require.Equal(t, exit.Failed, code)
 			require.Contains(t, stderr, c.want)
 		})
 	}
@@ -155,14 +155,14 @@ func TestWrongCommandLines(t *testing.T) {
 
 func TestScenariosAreListed(t *testing.T) {
 	code, listed, _ := invoke(t, "scenarios")
-	require.Equal(t, exitAsExpected, code)
+	require.Equal(t, exit.OK, code)
 	for _, s := range scenarios.Catalog() {
 		require.Contains(t, listed, s.Name)
 		require.Contains(t, listed, s.Claim)
 	}
 
 	code, text, _ := invoke(t, "scenarios", "--json", "calm", "calm", "split")
-	require.Equal(t, exitAsExpected, code)
+	require.Equal(t, exit.OK, code)
 	var parsed []scenarios.Scenario
 	require.NoError(t, json.Unmarshal([]byte(text), &parsed))
 	require.Len(t, parsed, 2, "each once")
@@ -198,7 +198,7 @@ func TestOnlyWholeSimulatedRunsAreReplayed(t *testing.T) {
 	broken.Interrupted = "canceled at 3s"
 	bare.Details = nil
 
-	require.NoError(t, replayable(simulated))
+	require.NoError(t, replay.Repeatable(simulated))
 	for want, r := range map[string]run.Run{
 		"only simulated runs can be replayed (muster live calm --seed 7 runs it again)": live,
 		"there is no whole run to compare with: canceled at 3s":                         broken,
@@ -207,7 +207,7 @@ func TestOnlyWholeSimulatedRunsAreReplayed(t *testing.T) {
 		folder := run.Folder(t.TempDir())
 		require.NoError(t, folder.WriteJSON(run.RunFile, r))
 		code, _, stderr := invoke(t, "replay", string(folder))
-		require.Equal(t, exitFailed, code)
+		require.Equal(t, exit.Failed, code)
 		require.Contains(t, stderr, want)
 	}
 }
@@ -230,29 +230,30 @@ func TestExitCodes(t *testing.T) {
 		results []reports.Result
 		want    int
 	}{
-		"all as expected":       {[]reports.Result{judged(checker.Holds, checker.Holds)}, exitAsExpected},
-		"an expected violation": {[]reports.Result{expectedViolation}, exitAsExpected},
-		"nothing expected":      {[]reports.Result{informing}, exitAsExpected},
+		"all as expected":       {[]reports.Result{judged(checker.Holds, checker.Holds)}, exit.OK},
+		"an expected violation": {[]reports.Result{expectedViolation}, exit.OK},
+		"nothing expected":      {[]reports.Result{informing}, exit.OK},
 		"a violation": {
-			[]reports.Result{judged(checker.Holds), judged(checker.Violated)}, exitUnexpected,
+			[]reports.Result{judged(checker.Holds), judged(checker.Violated)}, exit.Unexpected,
 		},
 		"undecided": {
-			[]reports.Result{judged(checker.Undecided), judged(checker.Holds)}, exitFailed,
+			[]reports.Result{judged(checker.Undecided), judged(checker.Holds)}, exit.Failed,
 		},
 		"a violation outranks": {
-			[]reports.Result{judged(checker.Violated), judged(checker.Undecided)}, exitUnexpected,
+			[]reports.Result{judged(checker.Violated), judged(checker.Undecided)}, exit.Unexpected,
 		},
 		"whichever comes first": {
-			[]reports.Result{judged(checker.Undecided), judged(checker.Violated)}, exitUnexpected,
+			[]reports.Result{judged(checker.Undecided), judged(checker.Violated)}, exit.Unexpected,
 		},
-		"an interrupted run":           {[]reports.Result{interrupted}, exitFailed},
-		"a run that nobody has judged": {[]reports.Result{{}}, exitFailed},
+		"an interrupted run":           {[]reports.Result{interrupted}, exit.Failed},
+		"a run that nobody has judged": {[]reports.Result{{}}, exit.Failed},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) { require.Equal(t, c.want, statusOf(c.results...)) })
 	}
-	require.Equal(t, exitUnexpected, outcome{err: fmt.Errorf("replay: %w", unexpected("the traces differ"))}.status())
-	require.Equal(t, exitFailed, outcome{err: errors.New("no such guest")}.status())
+	require.Equal(t, exit.Unexpected,
+		outcome{err: fmt.Errorf("replay: %w", exit.Unexpectedf("the traces differ"))}.status())
+	require.Equal(t, exit.Failed, outcome{err: errors.New("no such guest")}.status())
 }
 
 func TestRunsThatDifferAreNamed(t *testing.T) {
@@ -267,8 +268,8 @@ func TestRunsThatDifferAreNamed(t *testing.T) {
 		return folder
 	}
 	one := write("aa", "0123456789abcdef")
-	require.NoError(t, sameRun(one, write("aa", "0123456789abcdef")))
-	err := sameRun(one, write("bb", "fedcba9876543210"))
+	require.NoError(t, runner.SameRun(one, write("aa", "0123456789abcdef")))
+	err := runner.SameRun(one, write("bb", "fedcba9876543210"))
 	require.ErrorContains(t, err, "the traces differ: aa (10 records) and bb (10 records)")
 	require.ErrorContains(t, err, "the guest registry is another build: 0123456789ab then, fedcba987654 now")
 	require.ErrorContains(t, err, "\n  muster was v0.0.0-0123456789abcdef then, and is v0.0.0-fedcba9876543210 now\n")
@@ -303,7 +304,7 @@ func TestVerifyRunsTwice(t *testing.T) {
 	}
 	o := b.one(t.Context(), j)
 	require.ErrorContains(t, o.err, "the traces differ: 3 (0 records) and 4 (0 records)")
-	require.Equal(t, exitUnexpected, o.status())
+	require.Equal(t, exit.Unexpected, o.status())
 	require.Equal(t, []trace.Level{trace.Normal, trace.Normal, trace.Full, trace.Full}, levels,
 		"a difference is looked for in full traces")
 	require.DirExists(t, string(j.Folder)+"-full-again", "what differs is kept")
@@ -335,7 +336,7 @@ func TestInterruptedBatchKeepsWhatIsFinished(t *testing.T) {
 	err := b.report(command, out, jobs)
 	require.ErrorContains(t, err, "interrupted: 1 of 3 runs finished")
 	require.FileExists(t, filepath.Join(out, reports.IndexFile))
-	require.FileExists(t, filepath.Join(out, junitFile))
+	require.FileExists(t, filepath.Join(out, batch.JUnitFile))
 	require.FileExists(t, jobs[0].Folder.Path(run.ReportFile))
 	second, err := jobs[1].Folder.ReadRun()
 	require.NoError(t, err, "the interrupted run can be read")
@@ -367,7 +368,7 @@ func TestARunThatEndedEarlyIsToldOnce(t *testing.T) {
 	}}
 	o := b.one(t.Context(), j)
 	require.True(t, o.endedEarly())
-	require.Equal(t, exitFailed, o.status())
+	require.Equal(t, exit.Failed, o.status())
 	require.Contains(t, o.describe(), "n1 ended (see "+j.Folder.Path("logs/n1.jsonl")+")")
 	o.err = errors.Join(o.err, errors.New("closing the stage"))
 	require.False(t, o.endedEarly(), "there is more to it")
@@ -380,7 +381,7 @@ func TestBaselinesThatAreWrittenAreNamed(t *testing.T) {
 	require.NoError(t, b.one(t.Context(), j).err)
 	path := filepath.Join(at, "baseline.json")
 	code, stdout, stderr := invoke(t, "compare", "--write", path, filepath.Join(at, "runs"))
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	require.Equal(t, path+": baseline of 1 run\n", stdout)
 	require.FileExists(t, path)
 }
@@ -399,7 +400,7 @@ func TestTheJUnitFileIsAboutAllRunsInTheFolder(t *testing.T) {
 			{Scenario: scenario, Seed: 1, Folder: run.Folder(filepath.Join(out, name))},
 		}))
 	}
-	junit, err := os.ReadFile(filepath.Join(out, junitFile))
+	junit, err := os.ReadFile(filepath.Join(out, batch.JUnitFile))
 	require.NoError(t, err)
 	require.Contains(t, string(junit), `classname="muster.calm"`, "of the first command")
 	require.Contains(t, string(junit), `classname="muster.split"`, "of the second")
@@ -422,12 +423,12 @@ func TestABrokenFolderDoesNotHideTheOthers(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(at, "damaged", run.RunFile), []byte("{"), 0o666))
 	for _, command := range []string{"check", "report"} {
 		code, stdout, stderr := invoke(t, command, at)
-		require.Equal(t, exitFailed, code, command)
+		require.Equal(t, exit.Failed, code, command)
 		require.Contains(t, stderr, filepath.Join(at, "damaged"), command)
 		require.Contains(t, stdout, "whole-one", command)
 		require.Contains(t, stdout, "whole-two", command)
 		code, stdout, stderr = invoke(t, command, filepath.Join(at, "none"), filepath.Join(at, "whole-two"))
-		require.Equal(t, exitFailed, code, command)
+		require.Equal(t, exit.Failed, code, command)
 		require.Contains(t, stderr, "no run folder at "+filepath.Join(at, "none"), command)
 		require.Contains(t, stdout, "whole-two", command)
 	}

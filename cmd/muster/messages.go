@@ -13,6 +13,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/programs"
+	"muster/internal/progress"
+	"muster/internal/replay"
+	"muster/internal/runs"
+	"muster/internal/system"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios/simulated"
@@ -25,15 +30,15 @@ const messagesReach = 2 * time.Minute
 // decodeMessages replays a run and saves the decoded messages around a moment in its folder. It replays the whole run:
 // decoding needs the start of each connection, and the final hash proves that the run is the same.
 func decodeMessages(command *cobra.Command, folder run.Folder, around *moment) error {
-	before, err := runAt(folder)
+	before, err := runs.Read(folder)
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(replayable(before), folder.Intact(before)); err != nil {
+	if err := errors.Join(replay.Repeatable(before), folder.Intact(before)); err != nil {
 		return err
 	}
 	if around.Duration < 0 || around.Duration > before.Lasted {
-		return fmt.Errorf("--around %v: want a time from 0 to %s, the run's end", around, inSeconds(before.Lasted))
+		return fmt.Errorf("--around %v: want a time from 0 to %s, the run's end", around, runs.Seconds(before.Lasted))
 	}
 	kept := run.Messages{
 		TraceHash: before.TraceHash, Around: around.Duration,
@@ -43,7 +48,7 @@ func decodeMessages(command *cobra.Command, folder run.Folder, around *moment) e
 	if err := replayInto(command, before, capture); err != nil {
 		return err
 	}
-	decoded := sayIfSlow(command.ErrOrStderr(), "decoding; the first time, the decoder takes a minute to build …")
+	decoded := progress.IfSlow(command.ErrOrStderr(), "decoding; the first time, the decoder takes a minute to build …")
 	all, err := runDecoder(command.Context(), capture)
 	decoded()
 	if err != nil {
@@ -56,7 +61,7 @@ func decodeMessages(command *cobra.Command, folder run.Folder, around *moment) e
 // messagesFrom returns a run's messages. If its folder lacks some of those between from and until, it decodes those
 // around from, and puts them on the run's page.
 func messagesFrom(command *cobra.Command, folder run.Folder, from *moment, until time.Duration) (run.Messages, error) {
-	before, err := runAt(folder)
+	before, err := runs.Read(folder)
 	if err != nil {
 		return run.Messages{}, err
 	}
@@ -75,7 +80,7 @@ func messagesFrom(command *cobra.Command, folder run.Folder, from *moment, until
 
 // replayInto repeats a run and records its messages in capture. It fails if the trace hash differs.
 func replayInto(command *cobra.Command, before run.Run, capture *trace.Capture) error {
-	programs, err := programsOf(command, before)
+	on, err := system.Reopen(command.Context(), before, command.ErrOrStderr())
 	if err != nil {
 		return err
 	}
@@ -85,7 +90,7 @@ func replayInto(command *cobra.Command, before run.Run, capture *trace.Capture) 
 	}
 	defer os.RemoveAll(scratch)
 	options := simulated.Options{Trace: trace.None, Capture: capture}
-	if err := makeAgain(command.Context(), programs, before, options, run.Folder(scratch)); err != nil {
+	if err := replay.Again(command.Context(), on, before, options, run.Folder(scratch)); err != nil {
 		return err
 	}
 	now, err := run.Folder(scratch).ReadRun()
@@ -98,7 +103,7 @@ func replayInto(command *cobra.Command, before run.Run, capture *trace.Capture) 
 
 // runDecoder builds cmd/decode and runs it on a capture.
 func runDecoder(ctx context.Context, capture *trace.Capture) (messages []run.Message, err error) {
-	program, err := buildTool(ctx, "decode")
+	program, err := programs.Tool(ctx, "decode")
 	if err != nil {
 		return nil, err
 	}

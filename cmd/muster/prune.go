@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/spf13/cobra"
+
+	"muster/internal/runs"
 )
 
 func newPruneCommand() *cobra.Command {
@@ -16,9 +18,9 @@ per two simulated seconds, they take most of a folder's space. Nothing is lost: 
 only the build of muster that saved them can use them. Given a folder of runs, it prunes all of them.`,
 		Example: `  muster prune runs/leader-isolated-seed7
   muster prune runs`,
-		Args: wants(1, 0, "run folders, or folders that hold some"),
+		Args: needs(1, 0, "run folders, or folders of runs"),
 		RunE: func(command *cobra.Command, paths []string) error {
-			folders, err := foldersAt(paths)
+			folders, err := runs.Find(paths)
 			broken := []error{err}
 			files, bytes := 0, int64(0)
 			for _, folder := range folders {

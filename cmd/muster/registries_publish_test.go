@@ -62,13 +62,13 @@ func TestRegistriesPublishes(t *testing.T) {
 		return code, stderr, string(written)
 	}
 	code, stderr, _ := invoke(t, "registries", "muster", "--scenario", "leader-killed", "--out", out, "--seeds", "2")
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	code, stderr, text := publish("--left")
-	require.Equal(t, exitFailed, code)
+	require.Equal(t, exit.Failed, code)
 	require.Contains(t, stderr, "a row needs 3 seeds, got 2")
 	require.NotContains(t, text, "muster's node")
 
-	first, second := folderOf(out, 1, "leader-killed"), folderOf(out, 2, "leader-killed")
+	first, second := runs.Folder(out, 1, "leader-killed"), runs.Folder(out, 2, "leader-killed")
 	kept, err := first.ReadRun()
 	require.NoError(t, err)
 	old, err := second.ReadRun()
@@ -77,13 +77,13 @@ func TestRegistriesPublishes(t *testing.T) {
 	require.NoError(t, second.WriteJSON(run.RunFile, old))
 
 	code, stderr, text = publish()
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	require.Regexp(t, `\| muster's node, simulated \|.*\| 3 \|`, text)
 	again, err := first.ReadRun()
 	require.NoError(t, err)
 	require.Equal(t, kept.Cost, again.Cost, "seed 1 was not repeated")
 	code, stderr, _ = publish("--left")
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 }
 
 func TestRegistriesRejectsAPageOfTooFewSeeds(t *testing.T) {

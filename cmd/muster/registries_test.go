@@ -12,7 +12,7 @@ import (
 func TestRegistriesWritesTableAndPage(t *testing.T) {
 	out := t.TempDir()
 	code, stdout, stderr := invoke(t, "registries", "muster", "--scenario", "leader-killed", "--out", out)
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	require.Regexp(t, `\| muster's node, simulated \|.*\| nothing \|.*muster simulate leader-killed --seed 1`, stdout)
 	page, err := os.ReadFile(filepath.Join(out, registriesPage))
 	require.NoError(t, err)
@@ -34,7 +34,7 @@ func TestRegistriesAreRefusedBeforeAnythingIsBuilt(t *testing.T) {
 		`--scenario "calm": want one of leader-killed,`:        {"registries", "--scenario", "calm"},
 	} {
 		code, _, stderr := invoke(t, append(arguments, "--out", t.TempDir())...)
-		require.Equal(t, exitFailed, code, want)
+		require.Equal(t, exit.Failed, code, want)
 		require.Contains(t, stderr, want)
 	}
 }
@@ -55,7 +55,7 @@ func TestSimulatedEtcd(t *testing.T) {
 		{[]string{"explore", "--registry", "etcd", "--runs", "2", "--jobs", "1", "--out", out}, "failed none"},
 	} {
 		code, stdout, stderr := invoke(t, step.arguments...)
-		require.Equal(t, exitAsExpected, code, stdout+stderr)
+		require.Equal(t, exit.OK, code, stdout+stderr)
 		require.Contains(t, strings.Join(strings.Fields(stdout), " "), step.says)
 	}
 }

@@ -1,87 +1,95 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"os"
+	"io"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/batch"
+	"muster/internal/exit"
+	"muster/internal/runs"
 	"muster/model/run"
 	"muster/reports"
-	"muster/scenarios"
 )
 
-// report runs the jobs with a progress display, then prints the table and writes the overview.
-func (b *batch) report(command *cobra.Command, out string, jobs []scenarios.Job) error {
-	if err := os.MkdirAll(out, 0o777); err != nil {
-		return err
+func newCheckCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "check RUN_FOLDER...",
+		Short: "Judge existing runs again",
+		Long: `Judges existing runs, simulated or live, with the current checkers and rewrites their reports. Given a
+folder of runs, it judges all of them and also rewrites the index page and the JUnit file.`,
+		Example: `  muster check runs/leader-isolated-seed7
+  muster check runs`,
+		Args: needs(1, 0, "run folders, or folders of runs"),
+		RunE: func(command *cobra.Command, paths []string) error {
+			var results []reports.Result
+			failed := batch.EachRun(command.Context(), paths, func(folder run.Folder) error {
+				result, err := batch.Check(command.Context(), folder)
+				if err == nil {
+					results = append(results, result)
+				}
+				return err
+			})
+			if len(results) == 0 {
+				return failed
+			}
+			code, err := batch.Table(command.OutOrStdout(), results)
+			failed = errors.Join(failed, err)
+			return exit.With(exit.Worse(code, exit.Code(failed)), failed)
+		},
 	}
-	ctx := command.Context()
-	outcomes, rest := b.kept(ctx, jobs)
-	if len(outcomes) > 0 {
-		fmt.Fprintf(command.ErrOrStderr(),
-			"%d of %d runs were finished already, by this build: kept (--again repeats them)\n",
-			len(outcomes), len(jobs))
-	}
-	b.progress = newProgress(command.ErrOrStderr(), len(rest))
-	outcomes = inOrder(jobs, append(outcomes, b.run(ctx, rest)...))
-	b.progress.close()
-
-	var folders []run.Folder
-	var results []reports.Result
-	var failed []error
-	status := exitAsExpected
-	for _, o := range outcomes {
-		status = worse(status, o.status())
-		if o.err != nil && !o.endedEarly() { // the table already shows early ends
-			failed = append(failed, fmt.Errorf("%s: %w", o.job, o.err))
-		}
-		if o.result.Judged {
-			folders = append(folders, o.job.Folder)
-			results = append(results, o.result)
-		}
-	}
-	if len(results) > 0 {
-		if err := reports.Table(command.OutOrStdout(), results, isTerminal(command.OutOrStdout())); err != nil {
-			return err
-		}
-		if err := writeOverview(context.WithoutCancel(ctx), out, folders); err != nil && b.full == nil {
-			return err
-		}
-		if err := printSkipped(command.OutOrStdout(), folders); err != nil {
-			return err
-		}
-		fmt.Fprintf(command.OutOrStdout(), "%s\n", filepath.Join(out, reports.IndexFile))
-	}
-	if b.full != nil {
-		return &statusError{exitFailed, fmt.Errorf(
-			"the disk is full: %d of %d runs finished; make room, and the same command goes on with the rest (%w)",
-			len(results), len(jobs), diskFullCause(b.full))}
-	}
-	if err := ctx.Err(); err != nil {
-		return &statusError{exitFailed,
-			fmt.Errorf("interrupted: %d of %d runs finished%s", len(results), len(jobs), unfinishedNote(jobs))}
-	}
-	if status != exitAsExpected {
-		return &statusError{status, errors.Join(failed...)}
-	}
-	return nil
 }
 
-// unfinishedNote returns a message suffix about the unfinished runs that left a folder, or "" if there are none.
-func unfinishedNote(jobs []scenarios.Job) string {
-	var left []run.Folder
-	for _, j := range jobs {
-		if r, err := j.Folder.ReadRun(); err == nil && r.Interrupted != "" {
-			left = append(left, j.Folder)
-		}
+func newReportCommand() *cobra.Command {
+	var markdown, messages bool
+	var around moment
+	var linked string
+	command := &cobra.Command{
+		Use:   "report RUN_FOLDER...",
+		Short: "Rewrite the reports of runs without judging them again",
+		Example: `  muster report runs/leader-isolated-seed7
+  muster report runs                               # all of them, and the index page
+  muster report --messages runs/split-seed7        # with decoded messages in its timeline
+  muster report --markdown runs > summary.md       # a table instead, for the summary of a CI job`,
+		Args: needs(1, 0, "run folders, or folders of runs"),
+		RunE: func(command *cobra.Command, paths []string) error {
+			if markdown || linked != "" {
+				return writeMarkdown(command.OutOrStdout(), paths, linked)
+			}
+			return batch.EachRun(command.Context(), paths, func(folder run.Folder) error {
+				if messages || command.Flags().Changed("around") {
+					if err := decodeMessages(command, folder, &around); err != nil {
+						return fmt.Errorf("messages of %s: %w", folder, err)
+					}
+				}
+				if err := reports.WriteRun(command.Context(), folder); err != nil {
+					return fmt.Errorf("report of %s: %w", folder, err)
+				}
+				fmt.Fprintln(command.OutOrStdout(), folder.Path(run.ReportFile))
+				return nil
+			})
+		},
 	}
-	if len(left) == 0 {
-		return ""
+	command.Flags().BoolVar(&markdown, "markdown", false, "print a Markdown table of the runs instead")
+	command.Flags().StringVar(&linked, "link", "", "with --markdown: base `URL` of the runs, for links to reports")
+	command.Flags().BoolVar(&messages, "messages", false,
+		"replay simulated runs and add the decoded messages between machines to their timelines")
+	command.Flags().Var(&around, "around", "like --messages, but only those around this true time (for large runs)")
+	command.MarkFlagsMutuallyExclusive("markdown", "messages")
+	command.MarkFlagsMutuallyExclusive("markdown", "around")
+	return command
+}
+
+// writeMarkdown writes a table of the runs at paths. Links are relative to the parent folder of the first run.
+// Unreadable runs are left out and named in the error.
+func writeMarkdown(w io.Writer, paths []string, linked string) error {
+	folders, missing := runs.Find(paths)
+	results, unread := reports.ReadResults(folders)
+	if len(results) == 0 {
+		return errors.Join(missing, unread)
 	}
-	return fmt.Sprintf("; unfinished runs kept in %s: %d; %s shows how far the first came",
-		filepath.Dir(string(left[0])), len(left), run.CommandLine("muster", "check", string(left[0])))
+	return errors.Join(reports.WriteMarkdown(w, results, filepath.Dir(string(folders[0])), linked), missing, unread)
 }

@@ -14,6 +14,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/exit"
+	"muster/internal/programs"
 	"muster/scenarios/simulated"
 	"muster/sim"
 	"muster/sim/trace"
@@ -82,7 +84,7 @@ func newRunCommand() *cobra.Command {
 		Example: `  muster run ./examples/raft --machines 3 -- -id {n} -peers {ip:1}:7000,{ip:2}:7000,{ip:3}:7000
   muster run ./server --with './client -server {ip:1}:8080' --for 1m --seed 7 -- -listen {ip}:8080
   muster run ./server --machines 3 --at 5s=kill:2 --at 10s=restart:2 --at 20s=isolate:1 --at 30s=heal --for 45s`,
-		Args: wants(1, 0, "a PACKAGE: the folder of a main package, or an import path"),
+		Args: needs(1, 0, "a PACKAGE: the folder of a main package, or an import path"),
 		RunE: func(command *cobra.Command, arguments []string) error {
 			defer endAtSecondSignal(command.ErrOrStderr())()
 			return flags.run(command, arguments[0], arguments[1:])
@@ -236,12 +238,12 @@ func (f runFlags) run(command *cobra.Command, pack string, arguments []string) e
 			packs = append(packs, m.pack)
 		}
 	}
-	if err := checkGuests(command.Context(), command.ErrOrStderr(), packs...); err != nil {
+	if err := programs.Check(command.Context(), command.ErrOrStderr(), packs...); err != nil {
 		return err
 	}
 	programs := map[string]sim.Program{}
 	for _, pack := range packs {
-		if programs[pack], err = loadGuest(command, pack); err != nil {
+		if programs[pack], err = programs.Load(command.Context(), command.ErrOrStderr(), pack); err != nil {
 			return err
 		}
 	}
@@ -285,7 +287,7 @@ func (f runFlags) run(command *cobra.Command, pack string, arguments []string) e
 		return err
 	}
 	if len(out.failed) > 0 {
-		return unexpected("failed: %s", strings.Join(out.failed, ", "))
+		return exit.Unexpectedf("failed: %s", strings.Join(out.failed, ", "))
 	}
 	return nil
 }
@@ -315,7 +317,7 @@ func play(
 		}
 		if err := ctx.Err(); err != nil {
 			return errors.Join(out.flush(), &statusError{
-				exitFailed, fmt.Errorf("interrupted after %v of simulated time", world.Now()),
+				exit.Failed, fmt.Errorf("interrupted after %v of simulated time", world.Now()),
 			})
 		}
 		next := min(world.Now()+step, lasts)

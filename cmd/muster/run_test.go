@@ -26,7 +26,7 @@ func ring(flags ...string) []string {
 
 func TestRunPrintsWhatMachinesPrint(t *testing.T) {
 	code, out, stderr := invoke(t, ring("--for", "2500ms", "--seed", "7", "--env", "MOOD=good-{n}")...)
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	require.Contains(t, out, "   0.000000s  n3  machine 3 with MOOD good-3\n")
 	require.Contains(t, out, "n2  greetings from 1\n")
 	require.Contains(t, out, "n2  greetings from 3\n")
@@ -43,7 +43,7 @@ func TestRunPrintsWhatMachinesPrint(t *testing.T) {
 func TestRunStrikesFaults(t *testing.T) {
 	code, out, stderr := invoke(t, ring("--for", "12s", "--with", "./testdata/ring -number {n} -next n1:7",
 		"--at", "8500ms=heal", "--at", "1500ms=kill:2", "--at", "4500ms=restart:n2", "--at", "6500ms=isolate:2")...)
-	require.Equal(t, exitAsExpected, code, "who is killed has not failed: %s", stderr)
+	require.Equal(t, exit.OK, code, "who is killed has not failed: %s", stderr)
 	require.Contains(t, out, "n1    greetings from 4\n", "the machine of --with has the next number")
 	order := []string{
 		"— kill:2", "connection refused", "— restart:n2", "machine 2 with MOOD", "— isolate:2", "i/o timeout",
@@ -59,7 +59,7 @@ func TestRunStrikesFaults(t *testing.T) {
 
 func TestRunWarnsOfFaultsAfterItsEnd(t *testing.T) {
 	code, out, stderr := invoke(t, ring("--for", "1s", "--at", "1s=kill:1", "--at", "40s=kill:2")...)
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	require.Contains(t, out, "— kill:1")
 	require.NotContains(t, stderr, "kill:1")
 	require.Contains(t, stderr, "warning: --at 40s=kill:2 comes after the end of the run (--for 1s)")
@@ -74,7 +74,7 @@ func TestRunHelpListsEveryFault(t *testing.T) {
 
 func TestRunNamesWhatFails(t *testing.T) {
 	code, out, stderr := invoke(t, "run", "./testdata/ring", "--for", "1h", "--", "-next", "n1:7", "-fail", "1500ms")
-	require.Equal(t, exitUnexpected, code)
+	require.Equal(t, exit.Unexpected, code)
 	require.Contains(t, out, "1.500000s  n1  I have had enough\n   1.500000s  n1  — ended with exit code 3\n")
 	require.Contains(t, stderr, "failed: n1 (ended with exit code 3)")
 	require.Contains(t, stderr, "1.5s simulated", "when all have ended it ends early")
@@ -90,43 +90,43 @@ func TestTracesOfRunsAreReadAndCompared(t *testing.T) {
 	},
 		healed: {"--at", "1s=silent-resolver:1", "--at", "2s=heal"}} {
 		code, _, stderr := invoke(t, ring(append(flags, "--for", "3s", "--trace", file)...)...)
-		require.Equal(t, exitAsExpected, code, stderr)
+		require.Equal(t, exit.OK, code, stderr)
 	}
 	code, out, _ := invoke(t, "diff", one, two)
-	require.Equal(t, exitAsExpected, code)
+	require.Equal(t, exit.OK, code)
 	require.Equal(t, "the same, bit for bit\n", out)
 	elsewise := filepath.Join(folder, "elsewise.gz") // "01" and "1" are one number
 	code, _, stderr := invoke(t, "run", "./testdata/ring", "--machines", "3", "--for", "3s", "--trace", elsewise,
 		"--", "-number", "0{n}", "-listen", "{ip}:7", "-next", "{ip:2}:7")
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	code, out, _ = invoke(t, "diff", one, elsewise)
-	require.Equal(t, exitAsExpected, code, out)
+	require.Equal(t, exit.OK, code, out)
 	require.Contains(t, out,
 		"All written records are identical, except for the arguments that programs were started with.\n")
 	code, out, _ = invoke(t, "diff", one, killed)
-	require.Equal(t, exitUnexpected, code)
+	require.Equal(t, exit.Unexpected, code)
 	require.Contains(t, out, "n2        has its program killed")
 	require.Contains(t, out, "Then, 1.5s after the world began, they diverge at record ")
 
 	code, out, _ = invoke(t, "trace", killed, "--machine", "n2", "--from", "1s", "--to", "2s",
 		"--kind", "machine,console")
-	require.Equal(t, exitAsExpected, code)
+	require.Equal(t, exit.OK, code)
 	lines := strings.Split(strings.TrimSpace(out), "\n")
 	require.Len(t, lines, 4, out)
 	require.Contains(t, lines[3], "has its program killed")
 	code, out, _ = invoke(t, "trace", killed, "--machine", "n2", "--from", "1s", "--kind", "kill", "--json")
-	require.Equal(t, exitAsExpected, code)
+	require.Equal(t, exit.OK, code)
 	require.Regexp(t, `^\{"t":1500000000,"index":\d+,"kind":"kill","machine":"n2"\}\n$`, out)
 	code, _, stderr = invoke(t, "trace", one, "--machine", "n9", "--to", "1s")
-	require.Equal(t, exitFailed, code)
+	require.Equal(t, exit.Failed, code)
 	require.Contains(t, stderr, "--machine n9: there is none of that name; want one of n1, n2, n3\n")
 	code, out, _ = invoke(t, "trace", healed, "--kind", "resolver")
-	require.Equal(t, exitAsExpected, code)
+	require.Equal(t, exit.OK, code)
 	require.Equal(t,
 		"   1.000000000s  n1        has its resolver changed: it is silent\n"+
 			"   2.000000000s  n1        has its resolver changed: it answers\n", out)
 	code, out, stderr = invoke(t, "trace", killed, "--kind", "resolver")
-	require.Equal(t, exitAsExpected, code)
+	require.Equal(t, exit.OK, code)
 	require.Empty(t, out, "a heal leaves resolvers alone that nothing befell")
 	require.Regexp(t, `^none of the \d+ records up to 3s fits\n$`, stderr)
 }
@@ -177,7 +177,7 @@ func TestRunsOfAnotherKindStandInFoldersOfTheirOwn(t *testing.T) {
 
 func TestAnotherRegistryTakesThePlaceOfOurs(t *testing.T) {
 	code, _, stderr := invoke(t, "simulate", "calm", "--node", "./testdata/ring", "--out", t.TempDir())
-	require.Equal(t, exitFailed, code)
+	require.Equal(t, exit.Failed, code)
 	require.Contains(t, stderr,
 		"--node: ./testdata/ring does not know the flag --addr, which these scenarios need: calm\n")
 
@@ -207,7 +207,7 @@ func TestAnotherRegistryTakesThePlaceOfOurs(t *testing.T) {
 func TestBuildKeepsTheModule(t *testing.T) {
 	folder := t.TempDir()
 	code, out, stderr := invoke(t, "build", "./testdata/ring", "-o", folder)
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	require.Contains(t, out, filepath.Join(folder, "ring.wasm")+": ")
 	module, err := os.ReadFile(filepath.Join(folder, "ring.wasm"))
 	require.NoError(t, err)
@@ -222,7 +222,7 @@ func TestBuildSaysWhatCannotRun(t *testing.T) {
 		[]byte("package main\n\nimport \"syscall\"\n\nfunc main() { syscall.Ptrace(0) }\n"), 0o644))
 	for _, command := range []string{"build", "run"} {
 		code, _, stderr := invoke(t, command, folder)
-		require.Equal(t, exitFailed, code)
+		require.Equal(t, exit.Failed, code)
 		require.Contains(t, stderr, folder+": example/mapper cannot run on simulated machines as it is:")
 		require.Contains(t, stderr, "needs raw system calls")
 	}
@@ -258,7 +258,7 @@ func TestWrongRuns(t *testing.T) {
 		},
 	} {
 		code, _, stderr := invoke(t, arguments...)
-		require.Equal(t, exitFailed, code)
+		require.Equal(t, exit.Failed, code)
 		require.Contains(t, stderr, want)
 	}
 }
@@ -303,7 +303,7 @@ func TestNodesAreUpgradedToTheBuildThatIsNamed(t *testing.T) {
 	folder := t.TempDir()
 	code, out, stderr := invoke(t, "simulate", "rolling-upgrade", "--node-next", "../registry",
 		"--trace", "none", "--out", folder)
-	require.Equal(t, exitAsExpected, code, out+stderr)
+	require.Equal(t, exit.OK, code, out+stderr)
 	folder = onlyFolder(t, folder, `^rolling-upgrade-next-registry-[0-9a-f]{6}-seed1$`)
 	written, err := run.Folder(folder).ReadRun()
 	require.NoError(t, err)
@@ -316,5 +316,5 @@ func TestNodesAreUpgradedToTheBuildThatIsNamed(t *testing.T) {
 	require.Regexp(t, `^node-next: [^/]+/cmd/registry$`, reports.Result{Run: written}.Nodes())
 
 	code, out, stderr = invoke(t, "replay", folder, "--until", "1s")
-	require.Equal(t, exitAsExpected, code, out+stderr)
+	require.Equal(t, exit.OK, code, out+stderr)
 }

@@ -28,7 +28,7 @@ func TestWhatIsNoSimulatedRunIsNamed(t *testing.T) {
 	split := write("split-seed7", run.Run{Scenario: "split", Stage: scenarios.StageSimulated})
 	live := write("zone-live-seed1", run.Run{Scenario: "calm", Stage: scenarios.StageLive, Replay: "muster live calm"})
 	file := filepath.Join(calm, run.RunFile)
-	require.NoError(t, os.WriteFile(calm+scenarioFile, nil, 0o666))
+	require.NoError(t, os.WriteFile(calm+runs.ScenarioExtension, nil, 0o666))
 	for _, c := range []struct {
 		want string
 		line []string
@@ -41,7 +41,7 @@ func TestWhatIsNoSimulatedRunIsNamed(t *testing.T) {
 		{runs + ": it holds runs and is none itself", []string{"diff", runs, calm}},
 		{file + ": no run to replay: it is a file: want the folder of a run, such as " + calm + "\n",
 			[]string{"replay", file}},
-		{"want the folder of a run, such as " + calm + "\n", []string{"shrink", calm + scenarioFile}},
+		{"want the folder of a run, such as " + calm + "\n", []string{"shrink", calm + runs.ScenarioExtension}},
 		{"want one of them, for example " + calm + "\n", []string{"shrink", filepath.Dir(runs)}},
 		{filepath.Join(runs, "none") + ": no run to replay: there is no such folder\n",
 			[]string{"replay", filepath.Join(runs, "none")}},
@@ -54,7 +54,7 @@ func TestWhatIsNoSimulatedRunIsNamed(t *testing.T) {
 			[]string{"diff", calm, split}},
 	} {
 		code, stdout, stderr := invoke(t, c.line...)
-		require.Equal(t, exitFailed, code, c.line)
+		require.Equal(t, exit.Failed, code, c.line)
 		require.Empty(t, stdout, c.line)
 		require.Contains(t, stderr, c.want, c.line)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/runs"
 	"muster/registries/known"
 	"muster/scenarios"
 )
@@ -33,16 +34,19 @@ allowed. Times are text, "at": "15s", or nanoseconds, "at_ns": 15000000000.`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) error {
 			if listDefects && len(names) > 0 {
-				return fmt.Errorf("--defects lists what is wrong with nodes, not scenarios: want it without %s",
+				return fmt.Errorf("--defects lists all defects and takes no scenario; leave out %s",
 					strings.Join(names, ", "))
 			}
 			if listFaults {
 				if len(names) > 0 || listDefects || asJSON {
-					return errors.New("--faults lists all faults: want it alone")
+					return errors.New("--faults lists all faults and takes no scenario or other flag")
 				}
 				return writeFaults(command.OutOrStdout())
 			}
 			chosen, err := choose(names)
+			if len(names) == 0 {
+				chosen = scenarios.Catalog()
+			}
 			switch {
 			case err != nil:
 				return err
@@ -50,12 +54,12 @@ allowed. Times are text, "at": "15s", or nanoseconds, "at_ns": 15000000000.`,
 				return writeIndented(command.OutOrStdout(), scenarios.Defects())
 			case listDefects:
 				for _, d := range scenarios.Defects() {
-					fmt.Fprintf(command.OutOrStdout(), "%s\n  %s\n  from        %s\n  noticed by  %s\n", d.Name,
+					fmt.Fprintf(command.OutOrStdout(), "%s\n  %s\n  source      %s\n  found by    %s\n", d.Name,
 						d.Does, d.Source, d.Noticed)
 				}
 				_, err := fmt.Fprintln(command.OutOrStdout(),
-					"\n(varied): with other times or another load, those of scenarios/defects_test.go;",
-					"as it is in the catalog, the scenario need not notice")
+					"\n(varied): only with the changed times or load in scenarios/defects_test.go;",
+					"the scenario in the catalog may miss the defect")
 				return err
 			case asJSON:
 				return writeIndented(command.OutOrStdout(), chosen)
@@ -83,11 +87,8 @@ func writeIndented(w io.Writer, value any) error {
 	return encoder.Encode(value)
 }
 
-// choose returns the scenarios given by name or file, without duplicates. For no names it returns the catalog.
+// choose returns the scenarios given by name or file, without duplicates. It returns none for no names.
 func choose(names []string) ([]scenarios.Scenario, error) {
-	if len(names) == 0 {
-		return scenarios.Catalog(), nil
-	}
 	var chosen []scenarios.Scenario
 	from := map[string]string{}
 	for _, name := range names {
@@ -97,7 +98,7 @@ func choose(names []string) ([]scenarios.Scenario, error) {
 		}
 		for _, s := range found {
 			if other, there := from[s.Name]; there && other != name {
-				return nil, fmt.Errorf("%s and %s both have a scenario %s: want other names", other, name, s.Name)
+				return nil, fmt.Errorf("%s and %s both define a scenario %s; rename one", other, name, s.Name)
 			} else if !there {
 				chosen = append(chosen, s)
 			}
@@ -107,20 +108,17 @@ func choose(names []string) ([]scenarios.Scenario, error) {
 	return chosen, nil
 }
 
-// scenarioFile is the extension of scenario files. Scenario names contain no dot, so the two cannot clash.
-const scenarioFile = ".json"
-
 // named returns the catalog's scenario with that name, or the scenarios in that file.
 func named(name string) ([]scenarios.Scenario, error) {
-	if strings.EqualFold(filepath.Ext(name), scenarioFile) {
+	if strings.EqualFold(filepath.Ext(name), runs.ScenarioExtension) {
 		return scenarios.ReadFile(name)
 	}
 	if strings.ContainsAny(name, "./") {
-		return nil, fmt.Errorf("there is no scenario %q: want a name of the catalog, or a file that ends in %s",
-			name, scenarioFile)
+		return nil, fmt.Errorf("unknown scenario %q; give a name from the catalog, or a file that ends in %s",
+			name, runs.ScenarioExtension)
 	}
 	if _, _, err := known.Find(name); err == nil {
-		return nil, fmt.Errorf("%s is a registry: want a scenario, as in leader-killed --registry %[1]s", name)
+		return nil, fmt.Errorf("%s is a registry, not a scenario; try leader-killed --registry %[1]s", name)
 	}
 	s, err := scenarios.Find(name)
 	return []scenarios.Scenario{s}, err
@@ -135,7 +133,7 @@ func completeScenarios(_ *cobra.Command, given []string, start string) ([]string
 		}
 	}
 	if len(offers) == 0 {
-		return []string{strings.TrimPrefix(scenarioFile, ".")}, cobra.ShellCompDirectiveFilterFileExt
+		return []string{strings.TrimPrefix(runs.ScenarioExtension, ".")}, cobra.ShellCompDirectiveFilterFileExt
 	}
 	return offers, cobra.ShellCompDirectiveNoFileComp
 }

@@ -13,6 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/exit"
+	"muster/internal/runs"
 	"muster/reports"
 )
 
@@ -30,13 +32,13 @@ It listens on 127.0.0.1 only, and refuses requests that name another host or com
 password: every user of this computer can reach it. From another computer, forward the port with ssh -L.`,
 		Example: `  muster serve
   muster serve runs/leader-isolated-seed7 --port 8080`,
-		Args: wants(0, 1, "one folder: a run, or one that holds runs"),
+		Args: needs(0, 1, "one folder: a run, or one that holds runs"),
 		RunE: func(command *cobra.Command, arguments []string) error {
 			folder := append(arguments, "runs")[0]
 			if info, err := os.Stat(folder); err == nil && !info.IsDir() {
 				return fmt.Errorf("%s is a file: want a run's folder, or one that holds runs", folder)
 			}
-			if _, err := foldersAt([]string{folder}); err != nil && reports.ServedSweep(os.DirFS(folder), ".") == nil {
+			if _, err := runs.Find([]string{folder}); err != nil && reports.ServedSweep(os.DirFS(folder), ".") == nil {
 				return err
 			}
 			listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
@@ -83,12 +85,12 @@ func executeInChild(ctx context.Context, arguments []string, stdout, stderr io.W
 		child.Stdout, child.Stderr, child.WaitDelay = stdout, stderr, timeToEnd
 		child.Cancel = func() error { return child.Process.Signal(os.Interrupt) }
 		if err = child.Run(); err == nil {
-			return exitAsExpected
+			return exit.OK
 		}
 	}
 	if ended, is := errors.AsType[*exec.ExitError](err); is && ended.Exited() {
 		return ended.ExitCode()
 	}
 	fmt.Fprintf(stderr, "muster: %v\n", err)
-	return exitFailed
+	return exit.Failed
 }

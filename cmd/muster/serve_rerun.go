@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"muster/internal/exit"
+	"muster/internal/runs"
 	"muster/model/run"
 )
 
@@ -46,7 +48,7 @@ func (s *site) rerun(w http.ResponseWriter, r *http.Request, folder string) {
 	}
 	answer := rerunAnswer{
 		Command: run.CommandLine(append([]string{"muster"}, arguments...)...),
-		Output:  stderr.String() + stdout.String(), Failed: code == exitFailed,
+		Output:  stderr.String() + stdout.String(), Failed: code == exit.Failed,
 	}
 	if _, err := run.Folder(filepath.Join(s.futures, made)).ReadRun(); made != "" && err == nil {
 		answer.Page = (&url.URL{Path: path.Join("/futures", filepath.ToSlash(made), run.ReportFile)}).String()
@@ -61,7 +63,7 @@ func (s *site) commandFor(r *http.Request, folder string) (arguments []string, m
 	if err := given.Set(r.PostFormValue("at")); err != nil {
 		return nil, "", fmt.Errorf("at %q: %w", r.PostFormValue("at"), err)
 	}
-	at := inSeconds(given.Duration)
+	at := runs.Seconds(given.Duration)
 	if strings.HasPrefix(folder, "-") {
 		folder = "./" + folder
 	}
@@ -84,7 +86,7 @@ func (s *site) commandFor(r *http.Request, folder string) (arguments []string, m
 		itself, err := filepath.Abs(folder)
 		out := "at-" + at // futures of one seed from different moments have the same name
 		return []string{"fork", folder, "--at", at, "--seed", fmt.Sprint(seed), "--out", filepath.Join(s.futures, out)},
-			string(folderOf(out, seed, filepath.Base(itself))), err
+			string(runs.Folder(out, seed, filepath.Base(itself))), err
 	default:
 		return nil, "", fmt.Errorf("action %q: want fork, trace, world or messages", action)
 	}

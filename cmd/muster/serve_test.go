@@ -53,7 +53,7 @@ func TestServeRefuses(t *testing.T) {
 	require.NoError(t, os.Symlink(runs.Path("../outside.txt"), runs.Path("one/link.txt")))
 	site := newSite(string(runs), t.TempDir(), func(_ context.Context, arguments []string, _, _ io.Writer) int {
 		t.Errorf("ran %v", arguments)
-		return exitFailed
+		return exit.Failed
 	})
 	const page, world = "/runs/one/report.html", "action=world&at=1s"
 	for _, c := range []struct {
@@ -100,7 +100,7 @@ func TestServeListensOnLoopbackUntilInterrupted(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, string(index), `href="one/report.html"`)
 	interrupt()
-	require.Equal(t, exitAsExpected, <-ended)
+	require.Equal(t, exit.OK, <-ended)
 }
 
 // TestServeShowsASweep by its own page, whether or not it kept runs.
@@ -109,7 +109,7 @@ func TestServeShowsASweep(t *testing.T) {
 	interrupt()
 	for _, out := range []string{t.TempDir(), string(bareRuns(t))} {
 		require.NoError(t, (&reports.Sweep{Planned: 9}).Write(t.Context(), out, "", nil))
-		require.Equal(t, exitAsExpected, execute(interrupted, []string{"serve", out}, io.Discard, io.Discard))
+		require.Equal(t, exit.OK, execute(interrupted, []string{"serve", out}, io.Discard, io.Discard))
 		for _, path := range []string{"/runs/", "/runs/index.html"} {
 			answer := askSite(newSite(out, t.TempDir(), nil), path, "")
 			require.Contains(t, answer.Body.String(), "Stopped after 0 of 9 runs.")

@@ -59,7 +59,7 @@ func TestRelativesRunAsIfAlone(t *testing.T) {
 	for i := range first {
 		require.NoError(t, first[i].err)
 		require.NoError(t, second[i].err)
-		require.NoError(t, sameRun(together[i].Folder, apart[i].Folder))
+		require.NoError(t, runner.SameRun(together[i].Folder, apart[i].Folder))
 		require.Equal(t, second[i].result.Verdicts, first[i].result.Verdicts)
 		require.Equal(t, i != 0, first[i].result.Run.Cost.Shared > 0, "the last to be struck is the trunk")
 	}

@@ -163,7 +163,7 @@ func TestRunsThatCannotBeShrunk(t *testing.T) {
 				require.NoError(t, checker.WriteVerdicts(folder, verdicts))
 			}
 			code, printed, stderr := invoke(t, append([]string{"shrink", string(folder)}, c.flags...)...)
-			require.Equal(t, exitFailed, code)
+			require.Equal(t, exit.Failed, code)
 			require.Empty(t, printed)
 			require.Contains(t, stderr, string(folder)+": "+c.want)
 		})

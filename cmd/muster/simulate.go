@@ -1,42 +1,16 @@
 package main
 
 import (
-	"context"
-	"crypto/sha256"
-	"errors"
+	"cmp"
 	"fmt"
-	"os"
-	"path/filepath"
-	"slices"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"muster/model/run"
+	"muster/internal/runner"
+	"muster/internal/system"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
-	"muster/sim/guest"
 	"muster/sim/trace"
 )
-
-type simulateFlags struct {
-	seed      uint64
-	seedGiven bool // or else a scenario's own seed comes first
-	seeds     int
-	jobs      int
-	out       string
-	verify    bool
-	variant
-	trace       string
-	node        string
-	next        string
-	registry    string        // NAME or NAME@VERSION of a third-party registry, or empty
-	last        time.Duration // how much of the end of a full trace to keep; 0 keeps all
-	alone       bool          // do not share the common prefix of runs
-	checkpoints bool
-	again       bool // repeat finished runs
-}
 
 const simulateHelp = `Runs the named scenarios, or the whole catalog, on simulated machines and judges them.
 A SCENARIO is a name or a .json file (see muster scenarios --help). The same seed gives the same run, bit for bit;
@@ -69,10 +43,15 @@ fork. It doubles the run time and takes about ten times the disk space.
 The reported speed is simulated seconds per CPU second of the simulating thread. It excludes judging, reports and
 muster's own garbage collection.
 
-Exit codes: 0 every verdict is as the scenario expects; 1 one is not; 2 undecided, or it could not run.`
+` + verdictExitCodes
 
 func newSimulateCommand() *cobra.Command {
-	var flags simulateFlags
+	var spec system.Spec
+	var r runner.Runner
+	var seed uint64
+	var seeds int
+	var out, level string
+	var alone, again bool
 	command := &cobra.Command{
 		Use:   "simulate [SCENARIO...]",
 		Short: "Run scenarios on simulated machines, and judge them",
@@ -90,200 +69,48 @@ func newSimulateCommand() *cobra.Command {
   muster simulate calm --node ../other/registry    # your own registry`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) error {
-			flags.seedGiven = command.Flags().Changed("seed")
 			chosen, err := choose(names)
 			if err != nil {
 				return err
 			}
-			if chosen, err = flags.of(chosen, len(names) == 0); err != nil {
-				return err
-			}
-			if flags.registry != "" {
-				if chosen, err = flags.fit(command, chosen, len(names) == 0); err != nil {
-					return err
-				}
-			}
-			if err := checkNext(flags.next, chosen); err != nil {
-				return err
-			}
-			if flags.last < 0 || flags.last > 0 && flags.trace != trace.Full.String() {
-				return fmt.Errorf("--trace-last %v with --trace %s: want a positive duration, with --trace full",
-					flags.last, flags.trace)
-			}
-			level, err := trace.ParseLevel(flags.trace)
-			if err != nil {
+			if r.Options.Trace, err = trace.ParseLevel(level); err != nil {
 				return fmt.Errorf("--trace: %w", err)
 			}
-			programs, err := flags.programs(command)
-			if err != nil {
+			if last := r.Options.Last; last < 0 || last > 0 && r.Options.Trace != trace.Full {
+				return fmt.Errorf("--trace-last needs a positive duration and --trace full; got %v and --trace %s",
+					last, level)
+			}
+			if r.System, chosen, err = system.Prepare(command.Context(), spec, chosen,
+				command.ErrOrStderr()); err != nil {
 				return err
 			}
 			defer endAtSecondSignal(command.ErrOrStderr())()
-			if flags.node != "" {
-				if chosen, err = playable(command, programs, flags.node, chosen); err != nil {
-					return err
+			var jobs []scenarios.Job
+			for _, s := range chosen {
+				first := *cmp.Or(given(command, "seed", &seed), s.Seed, &seed)
+				for i := range uint64(seeds) {
+					jobs = append(jobs, r.System.Spec.Job(out, s, first+i))
 				}
 			}
-			b := batch{
-				newStage: simulatedStages(programs, flags.last), level: level, parallel: flags.jobs,
-				shared: !flags.alone && !flags.checkpoints, verify: flags.verify, checkpoints: flags.checkpoints,
-			}
-			if !flags.again && !flags.verify && !flags.checkpoints {
-				b.keeps = func(ctx context.Context, j scenarios.Job) bool {
-					return finished(ctx, programs, j, simulated.Options{Trace: level, Last: flags.last})
-				}
-			}
-			return b.report(command, flags.out, flags.plan(chosen))
+			r.Share = !alone
+			b := newBatch(command, r)
+			b.Resume = !again && !r.Verify && !r.Checkpoints
+			return b.Report(command.Context(), out, jobs)
 		},
 	}
-	seedFlag(command, &flags.seed, 1, "the first seed; if left out, a scenario's own comes before the default")
-	countFlag(command, &flags.seeds, "seeds", "", 1, "how many consecutive seeds")
-	jobsFlag(command, &flags.jobs)
-	command.Flags().StringVarP(&flags.out, "out", "o", "runs", "`folder` for the run folders")
-	flags.flagsOn(command)
-	command.Flags().BoolVar(&flags.verify, "verify", false, "simulate each run twice and report the first difference")
-	command.Flags().BoolVar(&flags.again, "again", false, "repeat runs that are already finished")
-	command.Flags().StringVar(&flags.trace, "trace", trace.Normal.String(),
+	flags := command.Flags()
+	seedFlag(command, &seed, 1, "the first seed; a scenario file may set its own default")
+	countFlag(command, &seeds, "seeds", "", 1, "how many consecutive seeds")
+	jobsFlag(command, &r.Jobs)
+	flags.StringVarP(&out, "out", "o", "runs", "`folder` for the run folders")
+	systemFlags(command, &spec)
+	flags.BoolVar(&r.Verify, "verify", false, "simulate each run twice and report the first difference")
+	flags.BoolVar(&again, "again", false, "repeat runs that are already finished")
+	flags.StringVar(&level, "trace", trace.Normal.String(),
 		"trace `level`: "+trace.LevelNames()+" (adds packets, wake-ups and disks; compressed)")
-	command.Flags().DurationVar(&flags.last, "trace-last", 0, "with --trace full: keep only this much of the end")
-	command.Flags().BoolVar(&flags.alone, "alone", false, "boot a cluster for every run; share no common prefix")
-	command.Flags().BoolVar(&flags.checkpoints, "checkpoints", false, "save checkpoints for muster replay and fork")
-	registryFlag(command, &flags.registry, guestRegistryNames())
-	nodeFlags(command, &flags.node, &flags.next)
+	flags.DurationVar(&r.Options.Last, "trace-last", 0, "with --trace full: keep only this much of the end")
+	flags.BoolVar(&alone, "alone", false, "boot a cluster for every run; share no common prefix")
+	flags.BoolVar(&r.Checkpoints, "checkpoints", false, "save checkpoints for muster replay and fork")
 	completeFlag(command, "trace", levels()...)
 	return command
-}
-
-// programs builds the guests that the flags ask for.
-func (f simulateFlags) programs(command *cobra.Command) (*simulated.Programs, error) {
-	if f.registry != "" {
-		return registryPrograms(command, f.registry)
-	}
-	return simulatedPrograms(command, f.node, f.next)
-}
-
-// nodeFlags adds --node and --node-next.
-func nodeFlags(command *cobra.Command, node, next *string) {
-	command.Flags().StringVar(node, "node", "", "main `package` of a registry to run instead of muster's node")
-	command.Flags().StringVar(next, "node-next", "",
-		"main `package` that nodes are upgraded to (default: muster's node under another name)")
-}
-
-// checkNext returns an error if --node-next is set but no scenario upgrades nodes.
-func checkNext(next string, chosen []scenarios.Scenario) error {
-	if next != "" && !slices.ContainsFunc(chosen, upgrades) {
-		return errors.New(
-			"--node-next is for scenarios that upgrade nodes, and none of these does: want one such as rolling-upgrade")
-	}
-	return nil
-}
-
-// upgrades reports whether a scenario upgrades nodes to another build.
-func upgrades(s scenarios.Scenario) bool { return slices.Contains(s.Plan.Kinds(), run.KindUpgrade) }
-
-// plan lists the runs that the flags ask for.
-func (f simulateFlags) plan(chosen []scenarios.Scenario) []scenarios.Job {
-	var jobs []scenarios.Job
-	for _, s := range chosen {
-		first := f.seed
-		if !f.seedGiven && s.Seed != nil {
-			first = *s.Seed
-		}
-		for i := range f.seeds {
-			seed := first + uint64(i)
-			folder := folderOf(f.out, seed, s.Name, f.protocol, f.profile, f.broken.short(), wordOf(f.registry),
-				programName("node", f.node), programName("next", f.next))
-			jobs = append(jobs, scenarios.Job{Scenario: s, Seed: seed, Folder: folder})
-		}
-	}
-	return jobs
-}
-
-// programName returns the part of a run folder's name that identifies a package, or "" for none. It includes a hash of
-// the path, because base names such as "server" are common.
-func programName(place, pack string) string {
-	if pack == "" {
-		return ""
-	}
-	pack = absolutePackage(pack)
-	sum := sha256.Sum256([]byte(pack))
-	return fmt.Sprintf("%s-%s-%x", place, wordOf(filepath.Base(pack)), sum[:3])
-}
-
-// wordOf replaces the characters that are unsafe in a folder name with hyphens.
-func wordOf(text string) string {
-	return strings.Map(func(r rune) rune {
-		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '_' {
-			return r
-		}
-		return '-'
-	}, text)
-}
-
-// simulatedPrograms builds muster's guests. If not empty, node is the package that replaces muster's node, and next the
-// package that nodes are upgraded to.
-func simulatedPrograms(command *cobra.Command, node, next string) (*simulated.Programs, error) {
-	root, err := scenarios.ModuleRoot(".")
-	if err != nil {
-		return nil, err
-	}
-	// Build the user's packages first: they are quicker to build and more likely to fail.
-	var nodeBuilt, nextBuilt guest.Program
-	if node != "" {
-		if nodeBuilt, err = namedGuest(command, "--node", node); err != nil {
-			return nil, err
-		}
-	}
-	if next != "" {
-		if nextBuilt, err = namedGuest(command, "--node-next", next); err != nil {
-			return nil, err
-		}
-	}
-	built := sayIfSlow(command.ErrOrStderr(), "loading the programs for simulated machines; new ones are built first …")
-	programs, err := simulated.BuildPrograms(command.Context(), root)
-	built()
-	if err != nil {
-		return nil, err
-	}
-	if node != "" {
-		if err := programs.UseNode(command.Context(), absolutePackage(node), nodeBuilt); err != nil {
-			return nil, err
-		}
-	}
-	if next != "" {
-		programs.UseNext(absolutePackage(next), nextBuilt)
-	}
-	return programs, nil
-}
-
-func namedGuest(command *cobra.Command, flag, pack string) (guest.Program, error) {
-	err := checkGuests(command.Context(), command.ErrOrStderr(), pack)
-	if err != nil {
-		return guest.Program{}, fmt.Errorf("%s: %w", flag, err)
-	}
-	built, err := buildGuest(command.Context(), command.ErrOrStderr(), pack)
-	if err != nil {
-		return guest.Program{}, fmt.Errorf("%s: %w", flag, err)
-	}
-	return built, nil
-}
-
-// absolutePackage returns the absolute path of a package folder. It returns an import path unchanged.
-func absolutePackage(pack string) string {
-	if _, err := os.Stat(pack); err != nil {
-		return pack
-	}
-	path, err := filepath.Abs(pack)
-	if err != nil {
-		return pack
-	}
-	return path
-}
-
-// simulatedStages returns a constructor of simulated stages that share programs. If last is not zero, full traces keep
-// only that much of their end.
-func simulatedStages(programs *simulated.Programs, last time.Duration) func(trace.Level) scenarios.Stage {
-	return func(level trace.Level) scenarios.Stage {
-		return simulated.New(programs, simulated.Options{Trace: level, Last: last})
-	}
 }

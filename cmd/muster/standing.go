@@ -12,6 +12,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"muster/internal/runs"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
@@ -48,7 +49,7 @@ func (s standing) write(to io.Writer) error {
 		return err
 	}
 	out := bufio.NewWriter(to)
-	fmt.Fprintf(out, "%s at %v of %s, seed %d: %s\n", s.folder, &s.at, inSeconds(s.before.Lasted),
+	fmt.Fprintf(out, "%s at %v of %s, seed %d: %s\n", s.folder, &s.at, runs.Seconds(s.before.Lasted),
 		s.before.Seed, s.before.Scenario)
 	fmt.Fprintf(out, "%d trace records so far, hash %016x\n", world.TraceRecords(), world.TraceHash())
 	s.machines(out, world)
@@ -121,7 +122,7 @@ func (s standing) faults(out io.Writer, world *sim.World) {
 	some := false
 	for _, strike := range s.play.Strikes() {
 		if strike.Skipped == "" && strike.Until == 0 && !strike.Ends() {
-			fmt.Fprintf(out, "  %s, since %s\n", strike.Text, inSeconds(strike.At))
+			fmt.Fprintf(out, "  %s, since %s\n", strike.Text, runs.Seconds(strike.At))
 			some = true
 		}
 	}
@@ -142,7 +143,7 @@ func (s standing) faults(out io.Writer, world *sim.World) {
 		fmt.Fprintln(out, "  none")
 	}
 	if next, more := s.play.Next(); more {
-		fmt.Fprintf(out, "  the next strikes at %s\n", inSeconds(next))
+		fmt.Fprintf(out, "  the next strikes at %s\n", runs.Seconds(next))
 	}
 }
 
@@ -217,6 +218,6 @@ func (s standing) operations(out io.Writer, pending []model.Record) {
 	fmt.Fprintf(out, "\nPending operations of clients: %d\n", len(pending))
 	for _, p := range pending {
 		fmt.Fprintf(out, "  %s #%d: %s of %s at %s, since %s\n", p.Client, p.Op, p.Call, p.Service,
-			cmp.Or(p.Node, "-"), inSeconds(p.T))
+			cmp.Or(p.Node, "-"), runs.Seconds(p.T))
 	}
 }

@@ -56,12 +56,12 @@ func TestASweepIsSummedUp(t *testing.T) {
 	}{
 		"fine": {[]sweep.Result{fine}, 0, nil, "1 run, every verdict as expected\n"},
 		"only a new failure stops it": {
-			[]sweep.Result{earlier, fine, lost}, 1, &statusError{code: exitUnexpected},
+			[]sweep.Result{earlier, fine, lost}, 1, &exit.Error{Code: exit.Unexpected},
 			"2 of 3 runs: durable violated: n1 lost 3\n  shortest: muster simulate calm --seed 2\n" +
 				"2 of 3 runs not as expected\n",
 		},
 		"undecided": {
-			[]sweep.Result{fine, sweptResult(t, 2, checker.Undecided, "too little")}, 0, &statusError{code: exitFailed},
+			[]sweep.Result{fine, sweptResult(t, 2, checker.Undecided, "too little")}, 0, &exit.Error{Code: exit.Failed},
 			"1 of 2 runs: durable undecided: too little\n  shortest: muster simulate calm --seed 2\n" +
 				"1 of 2 runs not as expected\n",
 		},
@@ -211,7 +211,7 @@ func FuzzSweepMessages(f *testing.F) {
 		}
 		counted := newTally(io.Discard, "", 1, 0)
 		counted.take(sweep.Result{Job: sweep.Job{Task: tasks["brief"]}, Content: text})
-		require.Equal(t, counted.status != exitAsExpected, counted.sum.Failed == 1)
+		require.Equal(t, counted.status != exit.OK, counted.sum.Failed == 1)
 	})
 }
 
@@ -242,7 +242,7 @@ func TestSweepsThatCannotBegin(t *testing.T) {
 		"--listen 127.0.0.1:0 --queue nats://127.0.0.1:1": "want one of them",
 	} {
 		code, _, stderr := invoke(t, append([]string{"sweep", "calm"}, strings.Fields(typed)...)...)
-		require.Equal(t, exitFailed, code)
+		require.Equal(t, exit.Failed, code)
 		require.Contains(t, stderr, want)
 	}
 	folder := filepath.Join(t.TempDir(), "queue")

@@ -13,6 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/replay"
+	"muster/internal/runs"
 	"muster/model/run"
 	"muster/scenarios/simulated"
 	"muster/sim/trace"
@@ -38,7 +40,7 @@ messages that the folder and its page had.`,
   muster trace runs/leader-isolated-seed7 --machine n2 --from 12s --to 13s --kind net
   muster trace runs/leader-isolated-seed7 --kind fault
   muster trace runs/leader-isolated-seed7 --messages --machine n2 --from 12s --to 13s --bodies`,
-		Args: wants(1, 1, "the folder of a simulated run, or a trace file"),
+		Args: needs(1, 1, "the folder of a simulated run, or a trace file"),
 		RunE: func(command *cobra.Command, arguments []string) error {
 			if err := shown.parse(); err != nil {
 				return err
@@ -46,7 +48,7 @@ messages that the folder and its page had.`,
 			if before, err := run.Folder(arguments[0]).ReadRun(); err == nil && before.Lasted > 0 &&
 				shown.from.Duration > before.Lasted {
 				return fmt.Errorf("%s: --from %v: want a time from 0 to %s, the run's end",
-					arguments[0], &shown.from, inSeconds(before.Lasted))
+					arguments[0], &shown.from, runs.Seconds(before.Lasted))
 			}
 			if messages || bodies {
 				if err := shown.showMessages(command, run.Folder(arguments[0]), bodies); err != nil {
@@ -119,9 +121,9 @@ func openTrace(path string) (io.ReadCloser, error) {
 		before, err := folder.ReadRun()
 		switch {
 		case err == nil:
-			err = traced(before)
+			err = replay.Simulated(before)
 		case errors.Is(err, fs.ErrNotExist):
-			err = holdsOthers(folder)
+			err = runs.NotAParent(folder)
 		default:
 			err = nil // the trace is readable without run.json
 		}
@@ -179,7 +181,7 @@ func (s *shown) show(to, remarks io.Writer, file io.Reader, path string) error {
 		return err
 	}
 	if shown == 0 {
-		fmt.Fprintf(remarks, "none of the %d records up to %s fits%s\n", seen, inSeconds(last),
+		fmt.Fprintf(remarks, "none of the %d records up to %s fits%s\n", seen, runs.Seconds(last),
 			s.missing(reader.Level(), path))
 	}
 	return nil

@@ -10,13 +10,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/runs"
 	"muster/model/run"
 	"muster/sim/trace"
 )
 
 // showMessages prints the selected messages of a run. It decodes them first if the folder lacks those of that time.
 func (s *shown) showMessages(command *cobra.Command, folder run.Folder, bodies bool) error {
-	before, err := runAt(folder)
+	before, err := runs.Read(folder)
 	if err != nil {
 		return err
 	}
@@ -55,7 +56,7 @@ func (s *shown) showMessages(command *cobra.Command, folder run.Folder, bodies b
 	}
 	if kept.Until < until {
 		fmt.Fprintf(command.ErrOrStderr(), "messages are decoded up to %s: --from %[1]s shows the next\n",
-			inSeconds(kept.Until))
+			runs.Seconds(kept.Until))
 	}
 	return nil
 }

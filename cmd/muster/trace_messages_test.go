@@ -16,7 +16,7 @@ func TestTraceShowsMessages(t *testing.T) {
 		return invoke(t, append([]string{"trace", string(folder), "--messages"}, flags...)...)
 	}
 	code, out, stderr := show("--machine", "n2", "--from", "2s", "--to", "3999ms")
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	for line := range strings.Lines(out) {
 		require.Regexp(t, `^ +[23]\.\d{9}s  (n2 +> \w+|\w+ +> n2) +(Raft|Distro|gRPC|HTTP) +\S`, line)
 	}

@@ -9,6 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/progress"
+	"muster/internal/system"
 	"muster/registries"
 	"muster/registries/cluster"
 	"muster/registries/known"
@@ -29,12 +31,16 @@ removes its data. On first use, Go, Maven or Cargo fetches the server into the u
 ` + registryTable(),
 		Example: `  muster up etcd                                   # three nodes
   muster up etcd@3.6 --nodes 1`,
-		Args:              wants(1, 1, "a REGISTRY: "+strings.Join(registryNames(), ", ")),
-		ValidArgsFunction: cobra.FixedCompletions(registryNames(), cobra.ShellCompDirectiveNoFileComp),
+		Args:              needs(1, 1, "a REGISTRY: "+strings.Join(system.Registries(), ", ")),
+		ValidArgsFunction: cobra.FixedCompletions(system.Registries(), cobra.ShellCompDirectiveNoFileComp),
 		RunE: func(command *cobra.Command, names []string) error {
 			defer outliveReaders()()
-			removeLeftovers(command.ErrOrStderr())
-			release, err := releaseOf(command, names[0], true)
+			system.RemoveLeftovers(command.ErrOrStderr())
+			registry, version, err := known.Find(names[0])
+			if err != nil {
+				return err
+			}
+			release, err := system.Fetch(command.Context(), registry, version, command.ErrOrStderr())
 			if err != nil {
 				return err
 			}
@@ -62,7 +68,7 @@ func up(command *cobra.Command, release *live.Release, nodes int) error {
 	if err != nil {
 		return err
 	}
-	starting := sayIfSlow(command.ErrOrStderr(), "starting "+release.String()+" …")
+	starting := progress.IfSlow(command.ErrOrStderr(), "starting "+release.String()+" …")
 	began := time.Now()
 	started, err := cluster.Start(ctx, release, release.Fetched, members)
 	starting()
@@ -81,14 +87,14 @@ func up(command *cobra.Command, release *live.Release, nodes int) error {
 // printMembers prints a cluster's addresses and a usage example.
 func printMembers(out io.Writer, release *live.Release, members []registries.Member, took time.Duration) {
 	facts := release.Facts()
-	fmt.Fprintf(out, "%s %s serves, %.1f s after its start:\n", facts.Name, release.Version, took.Seconds())
+	fmt.Fprintf(out, "%s %s is ready after %.1f s:\n", facts.Name, release.Version, took.Seconds())
 	var all, hosts []string
 	for _, m := range members {
 		address := facts.Scheme + m.Address(0) + facts.Path
 		all, hosts = append(all, address), append(hosts, m.Address(0))
 		fmt.Fprintf(out, "  %s  %s\n", m.Name, address)
 	}
-	fmt.Fprintf(out, "\n  %s\n\nCtrl-C ends it and leaves nothing behind.\n",
+	fmt.Fprintf(out, "\n  %s\n\nCtrl-C stops it and removes its data.\n",
 		strings.NewReplacer("{node}", all[0], "{nodes}", strings.Join(all, ","), "{hosts}", strings.Join(hosts, ",")).
 			Replace(facts.Use))
 }

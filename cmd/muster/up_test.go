@@ -43,7 +43,7 @@ func TestUp(t *testing.T) {
 	defer answer.Body.Close()
 	require.Equal(t, http.StatusOK, answer.StatusCode)
 	interrupt()
-	require.Equal(t, exitAsExpected, <-ended)
+	require.Equal(t, exit.OK, <-ended)
 	_, err = http.Get(address + "/health")
 	require.Error(t, err)
 	files, err := filepath.Glob(filepath.Join(left, "*"))
@@ -65,7 +65,7 @@ func TestUpSaysWhatThereIs(t *testing.T) {
 		"registries --left --out " + t.TempDir(): "there are no runs",
 	} {
 		var said strings.Builder
-		require.Equal(t, exitFailed, execute(t.Context(), strings.Fields(typed), io.Discard, &said), typed)
+		require.Equal(t, exit.Failed, execute(t.Context(), strings.Fields(typed), io.Discard, &said), typed)
 		require.Contains(t, said.String(), want, typed)
 	}
 }

@@ -8,7 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/findings"
+	"muster/internal/replay"
+	"muster/internal/runs"
+	"muster/internal/system"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -75,7 +77,7 @@ func (v *visit) make(command *cobra.Command, folder run.Folder) error {
 	if err := v.shown.parse(); err != nil {
 		return err
 	}
-	before, err := runAt(folder)
+	before, err := runs.Read(folder)
 	if err != nil {
 		return fmt.Errorf("%s: no run to visit: %w", folder, err)
 	}
@@ -87,7 +89,7 @@ func (v *visit) make(command *cobra.Command, folder run.Folder) error {
 	for name, given := range map[string]*moment{"until": &v.until, "from": &v.shown.from} {
 		if command.Flags().Changed(name) && (given.Duration < 0 || given.Duration > before.Lasted) {
 			return fmt.Errorf("%s: --%s %v: want a time from 0 to %s, the run's end",
-				folder, name, given, inSeconds(before.Lasted))
+				folder, name, given, runs.Seconds(before.Lasted))
 		}
 	}
 	at := v.until.Duration
@@ -103,11 +105,11 @@ func (v *visit) make(command *cobra.Command, folder run.Folder) error {
 	if err := folder.Intact(before); err != nil {
 		return err
 	}
-	programs, err := programsOf(command, before)
+	on, err := system.Reopen(command.Context(), before, command.ErrOrStderr())
 	if err != nil {
 		return err
 	}
-	traveller, err := simulated.NewTraveller(programs, folder)
+	traveller, err := simulated.NewTraveller(on.Programs, folder)
 	if err != nil {
 		return err
 	}
@@ -159,39 +161,13 @@ func (v *visit) travel(
 	if err != nil {
 		return nil, err
 	}
-	if journey.Refused != nil {
-		fmt.Fprintln(command.ErrOrStderr(), checkpointWarning(journey))
-	}
+	replay.WarnOfCheckpoints(command.ErrOrStderr(), journey)
 	if v.checkpoints {
 		times, err := traveller.Checkpoints()
 		if err != nil {
 			return nil, errors.Join(err, play.Stage().Close())
 		}
-		fmt.Fprintf(command.OutOrStdout(), "%d checkpoints up to %s\n", len(times), inSeconds(at))
+		fmt.Fprintf(command.OutOrStdout(), "%d checkpoints up to %s\n", len(times), runs.Seconds(at))
 	}
 	return play, nil
-}
-
-// programsOf returns the programs that a run used. If they are no longer cached, it builds the current sources.
-func programsOf(command *cobra.Command, before run.Run) (*simulated.Programs, error) {
-	ours := simulated.NodeOf(before)+simulated.NextOf(before)+simulated.RegistryOf(before) == ""
-	if _, _, found := findings.Of(before); ours && !found {
-		root, err := scenarios.ModuleRoot(".")
-		if err != nil {
-			return nil, err
-		}
-		if programs, err := simulated.FindPrograms(command.Context(), root, before.Guests); err == nil {
-			return programs, nil
-		}
-	}
-	return programsAsOf(command, before)
-}
-
-// checkpointWarning returns a warning that explains why a checkpoint was rejected.
-func checkpointWarning(j simulated.Journey) string {
-	from := "its beginning"
-	if j.From > 0 {
-		from = inSeconds(j.From)
-	}
-	return fmt.Sprintf("the run was simulated again from %s, as later checkpoints are of no use: %v", from, j.Refused)
 }

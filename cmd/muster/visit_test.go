@@ -52,7 +52,7 @@ func TestVisits(t *testing.T) {
 	var before string
 	for _, how := range []string{"simulated", "from a checkpoint"} {
 		code, out, stderr := invoke(t, "replay", folder, "--until", "4500ms")
-		require.Equal(t, exitAsExpected, code, stderr)
+		require.Equal(t, exit.OK, code, stderr)
 		require.Contains(t, out, " at 4500ms of 6s, seed 5: brief\n")
 		require.Regexp(t, `(?m)^  n2 +10\.0\.0\.2 +crashed +1 +00:00:04\.500 +0s +-$`, out)
 		require.Regexp(t, `(?m)^  n1 +(leader|follower|candidate) since term \d`, out)
@@ -66,20 +66,20 @@ func TestVisits(t *testing.T) {
 	// The run kept no packets, a visit shows them.
 	code, out, stderr := invoke(t, "replay", folder, "--from", "2900ms", "--to", "3100ms", "--machine", "n2",
 		"--kind", "delivered,crash")
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	require.Regexp(t, `2\.9\d+s  n\d .*packet to .* arrives`, out)
 	require.Contains(t, out, "   3.000000000s  n2        loses its power\n")
 	require.NotContains(t, out, "   3.2")
 	code, out, _ = invoke(t, "replay", folder, "--checkpoints")
-	require.Equal(t, exitAsExpected, code)
+	require.Equal(t, exit.OK, code)
 	require.Equal(t, "3 checkpoints up to 6s\n", out)
 	code, out, _ = invoke(t, "replay", folder)
-	require.Equal(t, exitAsExpected, code)
+	require.Equal(t, exit.OK, code)
 	require.Contains(t, out, "the same run, bit for bit")
 
 	for _, typed := range []string{"0s", "5200ms", "0.1m"} {
 		code, out, _ = invoke(t, "replay", folder, "--until", typed)
-		require.Equal(t, exitAsExpected, code)
+		require.Equal(t, exit.OK, code)
 		require.Contains(t, out, " at "+typed+" of 6s, seed 5: brief\n")
 	}
 
@@ -90,14 +90,14 @@ func TestVisits(t *testing.T) {
 	require.NoError(t, os.RemoveAll(filepath.Join(locked, run.CheckpointsFolder)))
 	require.NoError(t, os.Symlink("nowhere/at/all", filepath.Join(locked, run.CheckpointsFolder)))
 	code, out, stderr = invoke(t, "replay", locked, "--until", "4500ms")
-	require.Equal(t, exitAsExpected, code, stderr)
+	require.Equal(t, exit.OK, code, stderr)
 	require.Contains(t, out, "  crash n2, since 3s\n")
 
 	code, out, _ = invoke(t, "prune", filepath.Dir(folder))
-	require.Equal(t, exitAsExpected, code)
+	require.Equal(t, exit.OK, code)
 	require.Regexp(t, `^checkpoints deleted: 3, with [1-9]\d*\.\d MB\n$`, out)
 	code, out, _ = invoke(t, "replay", folder, "--until", "4500ms")
-	require.Equal(t, exitAsExpected, code)
+	require.Equal(t, exit.OK, code)
 	require.Equal(t, before, out, "what is deleted is made again")
 
 	for want, flags := range map[string][]string{
@@ -112,16 +112,16 @@ func TestVisits(t *testing.T) {
 		`kind "packets": want machine`:           {"--from", "2s", "--kind", "packets"},
 	} {
 		code, _, stderr := invoke(t, append([]string{"replay", folder}, flags...)...)
-		require.Equal(t, exitFailed, code)
+		require.Equal(t, exit.Failed, code)
 		require.Contains(t, stderr, want)
 	}
 
 	code, _, stderr = invoke(t, "trace", folder, "--machine", "n1,n9")
-	require.Equal(t, exitFailed, code)
+	require.Equal(t, exit.Failed, code)
 	require.Contains(t, stderr, "--machine n9: there is none of that name; want one of clients, n1, n2, n3")
 	code, out, stderr = invoke(t, "trace", folder, "--machine", "n1", "--from", "3s", "--to",
 		"4s", "--kind", "delivered")
-	require.Equal(t, exitAsExpected, code)
+	require.Equal(t, exit.OK, code)
 	require.Empty(t, out)
 	require.Contains(t, stderr, "the trace is of level normal, which does not keep delivered\n"+
 		"muster replay "+folder+" --from 3s --to 4s --machine n1 --kind delivered --trace full shows it\n")

@@ -43,7 +43,7 @@ func TestAWorkerThatIsNotLetIn(t *testing.T) {
 			}()
 			var said strings.Builder
 			arguments := []string{"worker", "--queue", "nats://" + listener.Addr().String(), "--wait", c.wait}
-			require.Equal(t, exitFailed, execute(ctx, arguments, &said, &said))
+			require.Equal(t, exit.Failed, execute(ctx, arguments, &said, &said))
 			require.Contains(t, said.String(), c.want)
 		})
 	}
@@ -57,5 +57,5 @@ func TestAWorkerWithoutASweepFails(t *testing.T) {
 	require.NoError(t, err)
 	defer server.Close()
 	code, _, stderr := invoke(t, "worker", "--queue", server.Address, "--wait", "0s")
-	require.Equal(t, exitFailed, code, stderr) // on a busy computer it may give up on the queue first
+	require.Equal(t, exit.Failed, code, stderr) // on a busy computer it may give up on the queue first
 }

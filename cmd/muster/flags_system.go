@@ -1,0 +1,86 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"muster/findings"
+	"muster/internal/batch"
+	"muster/internal/runner"
+	"muster/internal/system"
+	"muster/model"
+	"muster/scenarios"
+)
+
+// systemFlags adds the flags that select what is under test. Every command that runs scenarios has all of them, so that
+// it can say why one cannot work. Those named in unsupported are hidden from its help.
+func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...string) {
+	flags := command.Flags()
+	registries := system.SimulatedRegistries()
+	if spec.Live {
+		registries = system.Registries()
+	}
+	flags.StringVar(&spec.Registry, "registry", "",
+		"test this registry (`NAME` or NAME@VERSION) instead of muster's node: "+strings.Join(registries, ", "))
+	flags.StringVar(&spec.Node, "node", "", "test this main `package` instead of muster's node")
+	flags.StringVar(&spec.Next, "node-next", "",
+		"main `package` that nodes are upgraded to (default: muster's node under another name)")
+	var hunts []string
+	for _, hunt := range findings.Hunts() {
+		hunts = append(hunts, hunt.Name)
+	}
+	flags.Func("hunt", "test a released server (`NAME` or NAME@VERSION) with the clients and random faults of muster find: "+
+		strings.Join(hunts, ", "), func(text string) error {
+		if name, _, _ := strings.Cut(text, "@"); !slices.Contains(hunts, name) {
+			return fmt.Errorf("choose one of %s", strings.Join(hunts, ", "))
+		}
+		spec.Finding = text
+		return nil
+	})
+	flags.StringArrayVar(&spec.Defects, "defect", nil,
+		"switch on this deliberate `DEFECT` (repeatable; muster scenarios --defects lists them)")
+	flags.StringVar(&spec.Protocol, "protocol", "", "client protocol: http or grpc (default: the scenario's)")
+	flags.StringVar(&spec.Profile, "profile", "",
+		"the Nacos generation that nodes imitate: nacos1 or nacos2 (default: the scenario's first)")
+
+	var defects []string
+	for _, defect := range scenarios.Defects() {
+		defects = append(defects, defect.Name)
+	}
+	completeFlag(command, "registry", registries...)
+	completeFlag(command, "hunt", hunts...)
+	completeFlag(command, "defect", defects...)
+	completeFlag(command, "protocol", string(model.HTTP), string(model.GRPC))
+	completeFlag(command, "profile", string(scenarios.Nacos1), string(scenarios.Nacos2))
+	hideFlags(command, unsupported...)
+}
+
+// hideFlags keeps flags working, but leaves them out of the help.
+func hideFlags(command *cobra.Command, names ...string) {
+	for _, name := range names {
+		command.Flags().Lookup(name).Hidden = true
+	}
+}
+
+// renamedFlag adds a boolean flag, and its former name as a hidden alias.
+func renamedFlag(command *cobra.Command, value *bool, name, former, usage string) {
+	command.Flags().BoolVar(value, name, false, usage)
+	command.Flags().BoolVar(value, former, false, "the former name of --"+name)
+	hideFlags(command, former)
+}
+
+// given returns value if the user set the named flag, and otherwise nil.
+func given[T any](command *cobra.Command, name string, value *T) *T {
+	if command.Flags().Changed(name) {
+		return value
+	}
+	return nil
+}
+
+// newBatch returns a batch that writes to a command's output.
+func newBatch(command *cobra.Command, r runner.Runner) batch.Batch {
+	return batch.Batch{Runner: r, Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr()}
+}

@@ -1,0 +1,123 @@
+package find
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/findings"
+	"muster/internal/page"
+)
+
+// TableBegin is the line in a page that precedes the table of findings.
+const TableBegin = "<!-- table: muster find --table docs/findings.md -->\n"
+
+// Tabulate measures known bugs with a number of searches each, and rewrites their rows in the table of a page. It
+// measures all if names is empty. The other bugs keep their rows.
+func (f Finder) Tabulate(ctx context.Context, file string, searches int, names ...string) error {
+	if err := page.Check(file, TableBegin); err != nil {
+		return fmt.Errorf("--table: %w", err)
+	}
+	if len(names) == 0 {
+		for _, bug := range findings.All() {
+			names = append(names, bug.Name)
+		}
+	}
+	var verdict error
+	for _, name := range names {
+		f, err := f.Select(name)
+		if err != nil {
+			return err
+		}
+		if f.Open() {
+			return fmt.Errorf("--table has rows only for known bugs, and %s is not one", name)
+		}
+		bug := f.finding()
+		m, err := f.measure(ctx, searches)
+		if err == nil {
+			err = page.Update(file, TableBegin, func(table string) string { return withRow(table, m.row(bug)) })
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", bug.Name, err)
+		}
+		if err := checkControl(bug.Mended, m.control, m.showed...); err != nil {
+			verdict = errors.Join(verdict, fmt.Errorf("%s: %w", bug.Name, err))
+		}
+	}
+	return verdict
+}
+
+// withRow returns a table with one bug's row replaced or added.
+func withRow(old, row string) string {
+	table := "| `muster find` | what users lost | affected | fixed " +
+		"| searches | seeds | CPU s | failed when fixed |\n|---|---|---|---|--:|--:|--:|--:|\n"
+	for _, bug := range findings.All() {
+		for line := range strings.Lines(row + old) {
+			if strings.HasPrefix(line, "| ["+bug.Name+"](") {
+				table += line
+				break
+			}
+		}
+	}
+	return table
+}
+
+// measurement is the result of some searches for a bug.
+type measurement struct {
+	// seeds and costs are what each search took, and showed is the seed with which it ended.
+	seeds  []int
+	costs  []time.Duration
+	showed []uint64
+	// control holds the runs of all those seeds on the fixed build.
+	control []attempt
+}
+
+// measure searches for a bug. Each search begins where the last one ended; then all their seeds run on the fixed build.
+func (f Finder) measure(ctx context.Context, searches int) (m measurement, err error) {
+	on, err := f.build(ctx)
+	if err != nil {
+		return m, err
+	}
+	next := f
+	for range searches {
+		attempts, err := next.untilFound(ctx, on)
+		if err != nil {
+			return m, err
+		}
+		last := attempts[len(attempts)-1]
+		if !last.found {
+			return m, fmt.Errorf("not found: %s", effortOf(attempts))
+		}
+		m.seeds, m.costs = append(m.seeds, len(attempts)), append(m.costs, costOf(attempts))
+		m.showed, next.Seed = append(m.showed, last.Job.Seed), last.Job.Seed+1
+	}
+	if f.finding().IsMended() {
+		m.control, err = f.control(ctx, int(next.Seed-f.Seed))
+	}
+	return m, err
+}
+
+// row returns the bug's row of the table. "0 of 20" counts only the runs that passed or failed.
+func (m measurement) row(finding findings.Finding) string {
+	var fixed, control string
+	if finding.IsMended() {
+		n := count(m.control)
+		control = fmt.Sprintf("%d of %d", n.failed, n.failed+n.passed)
+		if n.unexercised > 0 {
+			control += fmt.Sprintf("; %d more not exercised", n.unexercised)
+		}
+		if n.undecided > 0 {
+			control += fmt.Sprintf("; %d more undecided", n.undecided)
+		}
+		if fixed = finding.Mended.Version; fixed == finding.Has.Version {
+			fixed = "`" + strings.TrimPrefix(finding.Mended.Settings, finding.Has.Settings+", ") + "`"
+		}
+	}
+	seeds, costs := slices.Sorted(slices.Values(m.seeds)), slices.Sorted(slices.Values(m.costs))
+	return fmt.Sprintf("| [%s](%s) | %s | %s | %s | %d | %d | %.1f | %s |\n",
+		finding.Name, finding.Source, finding.Lost, finding.Has.Version, fixed,
+		len(seeds), seeds[len(seeds)/2], costs[len(costs)/2].Seconds(), control)
+}
