@@ -36,7 +36,7 @@ type Finding struct {
 	// Symptom is text in the verdict's reason or evidence that distinguishes this bug from others in the same release.
 	Symptom string
 
-	// vary draws a hunt's cluster, load and faults.
+	// vary draws a hunt's cluster and load, and sets its Draw.
 	vary func(*scenarios.Scenario, *rand.Rand)
 	// ownsStorage is set if the server's own code writes to disk. The hunt's seed then chooses the disk model.
 	ownsStorage bool
@@ -139,16 +139,31 @@ func (f Finding) With(s scenarios.Scenario) Finding {
 
 // On returns the scenario for a build and a seed. It expects a violation only on the build known to have the bug.
 func (f Finding) On(build Build, seed uint64) scenarios.Scenario {
-	s := f.Scenario
-	s.Expect = holding(slices.Collect(maps.Keys(s.Expect))...)
+	random := rand.New(rand.NewPCG(seed, 0))
+	s := f.undrawn(seed, random)
 	if f.vary != nil {
-		f.vary(&s, rand.New(rand.NewPCG(seed, 0)))
-		if f.ownsStorage {
-			s.Cluster.Disk = scenarios.DiskOf(seed)
-		}
+		s.Plan, s.Draw = drawPlan(random, s.Cluster.Nodes, s.Draw.Kinds, s.Draw.From, s.Draw.Until), nil
 	}
 	if build == f.Has && !f.IsHunt() {
 		s.Expect[f.Property] = checker.Violated
+	}
+	return s
+}
+
+// Undrawn returns a hunt's cluster, load and expectations for a seed. The scenario has no plan; its Draw says when
+// faults may occur, and of which kinds. A kind that is listed twice is meant to be drawn twice as often.
+func (f Finding) Undrawn(seed uint64) scenarios.Scenario {
+	return f.undrawn(seed, rand.New(rand.NewPCG(seed, 0)))
+}
+
+func (f Finding) undrawn(seed uint64, random *rand.Rand) scenarios.Scenario {
+	s := f.Scenario
+	s.Expect = holding(slices.Collect(maps.Keys(s.Expect))...)
+	if f.vary != nil {
+		f.vary(&s, random)
+		if f.ownsStorage {
+			s.Cluster.Disk = scenarios.DiskOf(seed)
+		}
 	}
 	return s
 }

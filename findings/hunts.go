@@ -29,7 +29,7 @@ func (f Finding) hunt(s scenarios.Scenario, more ...run.Kind) Finding {
 		}
 		// Later writes hide some bugs, and expose others.
 		until := s.Load.Stop + oneOf[time.Duration](random, -3, 0, 5)*time.Second
-		s.Plan = drawPlan(random, s.Cluster.Nodes, kinds, 2*s.Load.WarmUp, until)
+		s.Draw = &scenarios.Draw{From: 2 * s.Load.WarmUp, Until: until, Kinds: kinds}
 		s.Lasts = until + s.Bounds.Converge + max(14*time.Second, 3*s.Load.ObserveInterval)
 	}
 	return f.in(s)

@@ -18,6 +18,9 @@ import (
 type Space struct {
 	// Registry is the third-party registry that the nodes run, or nil for a node with muster's flags.
 	Registry registries.Registry
+	// Hunt, if not nil, returns the case of a seed in place of a registry's: a cluster, a load and expectations. Its
+	// Draw says when faults may occur, and of which kinds.
+	Hunt func(seed uint64) scenarios.Scenario
 	// Defects are switched on in every run.
 	Defects []string
 	// Protocol and Profile are drawn if they are empty.
