@@ -115,7 +115,7 @@ func TestAccountsAreReplicated(t *testing.T) {
 	a.pass(10 * time.Second)
 	require.Equal(t, []string{`200 {"code":200,"message":null,"data":"update user ok!"}`},
 		a.ask("3 PUT /v1/auth/users?username=new&newPassword=two&"+shown),
-		"two of three agree, whoever led before")
+		"two of three agree, whichever node led before")
 	require.NoError(t, a.nodes[1].Restart())
 	a.pass(10 * time.Second)
 	a.logsIn("200", "new", "two", 2, 1, 3)

@@ -22,7 +22,7 @@ import (
 var (
 	nativeFlag = flag.Bool("native", false,
 		"play the recordings against nodes that are processes, too, and compare case by case")
-	targetFlag = flag.String("target", "", "the `ip:port,ip:port,ip:port` of a cluster to hold against the recordings")
+	targetFlag = flag.String("target", "", "the `ip:port,ip:port,ip:port` of a cluster to compare with the recordings")
 	onlyFlag   = flag.String("only", "", "replay only the cases whose name (file/case) contains this `text`")
 	profileOf  = flag.String("profile", "nacos2", "the profile of the target's recordings: nacos1, nacos2 or auth")
 	seedFlag   = flag.Uint64("seed", 1, "the seed of simulated worlds")

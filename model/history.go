@@ -283,8 +283,8 @@ func ReadHistory(r io.Reader) (History, error) {
 		return h, fmt.Errorf("history header: %w", err)
 	}
 	if h.Header.Format < 1 || h.Header.Format > HistoryFormat {
-		return h, fmt.Errorf("unsupported history format %d; this build reads formats 1 to "+
-			"%d", h.Header.Format, HistoryFormat)
+		return h, fmt.Errorf("unsupported history format %d; this build reads formats 1 to %d",
+			h.Header.Format, HistoryFormat)
 	}
 	for {
 		line, number, whole, err := lines.Next()

@@ -41,7 +41,7 @@ func TestPersistentService(t *testing.T) {
 		{"registered and missing", []write{{model.Register, at(1, "a")}}, nil, false},
 		{"registered with other metadata", []write{{model.Register, at(1, "a")}}, []model.Instance{at(1, "b")}, false},
 		{"registered with another weight", []write{{model.Register, at(1, "a")}}, []model.Instance{heavy}, false},
-		{"health is no part of it", []write{{model.Register, sick}}, []model.Instance{well}, true},
+		{"health is ignored", []write{{model.Register, sick}}, []model.Instance{well}, true},
 		{"replaced", []write{{model.Register, at(1, "a")}, {model.Register, at(1, "b")}},
 			[]model.Instance{at(1, "b")}, true},
 		{"replaced, yet the old one listed", []write{{model.Register, at(1, "a")}, {model.Register, at(1, "b")}},

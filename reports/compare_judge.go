@@ -62,17 +62,17 @@ func (c *Comparison) judge() {
 // only the current side if that suffices, and otherwise balances the two.
 func moreRuns(baseline, current int, probability float64) (before, now int) {
 	enough := func(n, m int) bool { return choices(n+m, m)*probability >= 1 }
-	identical := 1
-	for !enough(identical, identical) {
-		identical++
+	perSide := 1
+	for !enough(perSide, perSide) {
+		perSide++
 	}
-	for m := current; m <= max(identical, current); m++ {
+	for m := current; m <= max(perSide, current); m++ {
 		if enough(baseline, m) {
 			return 0, m - current
 		}
 	}
 	for n := baseline; ; n++ {
-		if m := max(current, identical); enough(n, m) {
+		if m := max(current, perSide); enough(n, m) {
 			return n - baseline, m - current
 		}
 	}

@@ -50,8 +50,8 @@ func (f *Failures) Add(r Result) (fresh []Failure, shortest bool) {
 	return fresh, shortest
 }
 
-// sighting returns the first evidence of a verdict.
-func (r Result) sighting(v checker.Verdict) Sighting {
+// firstEvidence returns the first evidence of a verdict.
+func (r Result) firstEvidence(v checker.Verdict) Sighting {
 	at, text := signature.FirstEvidence(r.Run, v)
 	return Sighting{at, text, r}
 }

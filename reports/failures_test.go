@@ -12,7 +12,7 @@ import (
 	"muster/reports"
 )
 
-// TestFailuresAreMerged: what went wrong alike is one failure, whatever the runs' names and numbers are.
+// TestFailuresAreMerged: failures that differ only in names and numbers count as one.
 func TestFailuresAreMerged(t *testing.T) {
 	lost := func(seed uint64, at time.Duration, text string) reports.Result {
 		return reports.Result{

@@ -59,20 +59,20 @@ func (s *story) refusals() shownRefusals {
 
 // refusalsOf groups the unsuccessful operations, except those of observers.
 func refusalsOf(operations []model.Operation) []refusal {
-	type identical struct {
+	type refusalKey struct {
 		node  string
 		kind  checker.Kind
 		phase model.Phase
 		text  string
 	}
 	var rows []refusal
-	known := map[identical]int{}
+	known := map[refusalKey]int{}
 	for _, o := range operations {
 		kind, ok := checker.KindOf(o.Invoked)
 		if !ok || o.Completed.Phase == model.OK {
 			continue
 		}
-		key := identical{o.Invoked.Node, kind, o.Completed.Phase, reasonOf(o)}
+		key := refusalKey{o.Invoked.Node, kind, o.Completed.Phase, reasonOf(o)}
 		at, again := known[key]
 		if !again {
 			at = len(rows)

@@ -20,7 +20,7 @@ func TestReasonsAreNormalized(t *testing.T) {
 		errors []string
 		want   string
 	}{
-		"a request that a node passed on in vain, its answer cut off": {
+		"a failed forward with a truncated answer": {
 			[]string{
 				`POST /instance: status 500: "{\"timestamp\":\"2026-01-01T00:00:17.012+00:00\",\"status\":500,\"error\":\"Internal Server Error\",\"message\":\"Server failed, caused: Post \\\"http://10.0.0.2:8848/nacos/v1/ns/instance?clusterName=DEFAULT&enabled"…`,
 				`POST /instance: status 500: "{\"timestamp\":\"2026-01-01T00:00:21.9+0000\",\"status\":500,\"error\":\"Internal Server Error\",\"message\":\"Server failed, caused: Post \\\"http://10.0.0.13:8848/nacos/v1/ns/instance?clusterName=DEFAULT&en\\"…`,

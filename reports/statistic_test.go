@@ -92,7 +92,7 @@ func TestSignificantAmongMany(t *testing.T) {
 		"the first to fail ends it": {
 			[]float64{0.03, 0.04}, any[:2], []bool{false, false}, []bool{true, true},
 		},
-		"what could never be found is no burden": {
+		"a test that can never be significant does not count": {
 			[]float64{0.03, 0.5}, []float64{0, 0.06}, []bool{true, false}, []bool{true, false},
 		},
 		"nothing could be found": {

@@ -87,7 +87,7 @@ func TestLanesShowANodesHistory(t *testing.T) {
 		}
 		return -1
 	}
-	require.Equal(t, plots.Running, at(0, 10*time.Millisecond).State, "a run's beginning is no absence")
+	require.Equal(t, plots.Running, at(0, 10*time.Millisecond).State, "a node is not down at the start of a run")
 	require.Equal(t, plots.Leader, at(0, 5*time.Second).State)
 	require.Equal(t, "term 2", at(0, 5*time.Second).Text)
 	require.Equal(t, plots.Candidate, at(0, 25*time.Second).State)
@@ -138,5 +138,5 @@ func TestAFollowerIsKnownByItsBelief(t *testing.T) {
 	lanes := s.lanes()
 	require.Equal(t, plots.Stretch{From: time.Second, Until: 10 * time.Second, State: plots.Follower, Text: "term 3"},
 		lanes[0].Stretches[1])
-	require.Len(t, lanes[1].Stretches, 1, "a node that takes itself for the leader is no follower")
+	require.Len(t, lanes[1].Stretches, 1, "a node that considers itself leader is not a follower")
 }

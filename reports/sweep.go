@@ -83,7 +83,7 @@ func (s *sweptVerdict) add(r Result, v checker.Verdict) {
 		s.Undecided++
 	}
 	if !v.AsExpected() {
-		s.unexpected.add(r.sighting(v))
+		s.unexpected.add(r.firstEvidence(v))
 		s.refuted = s.refuted || v.Outcome != checker.Undecided
 	}
 }

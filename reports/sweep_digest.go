@@ -55,7 +55,7 @@ func (r Result) Digest() Digest {
 	for _, v := range r.Verdicts {
 		short := DigestVerdict{Property: v.Property, Outcome: v.Outcome, Expected: v.Expected}
 		if !v.AsExpected() {
-			seen := r.sighting(v)
+			seen := r.firstEvidence(v)
 			short.T, short.Says, short.Wording = seen.T, seen.Says, v.Wording
 		}
 		d.Verdicts = append(d.Verdicts, short)

@@ -32,8 +32,8 @@ func answered(asked, answer model.Record, took time.Duration) []model.Record {
 	return []model.Record{asked, answer}
 }
 
-// droppedInstance writes a run in which c1 registers an instance at n1 at 5 s. n2 is told, and drops it at 20 s on n3's
-// word. n3 never lists it. In the end c2 writes a key and reads it.
+// droppedInstance writes a run in which c1 registers an instance at n1 at 5 s. It reaches n2, which drops it at 20 s
+// on a message from n3. n3 never lists it. In the end c2 writes a key and reads it.
 func droppedInstance(t *testing.T) run.Folder {
 	f := newFixture(1)
 	f.verdicts = []checker.Verdict{{Property: checker.NoLoss, Outcome: checker.Violated, Evidence: []checker.Evidence{
@@ -71,7 +71,7 @@ func droppedInstance(t *testing.T) run.Folder {
 	var history bytes.Buffer
 	require.NoError(t, model.WriteHistory(&history, h))
 	require.NoError(t, folder.WriteFile(run.HistoryFile, history.Bytes()))
-	described := func(ms int, from, summary string) run.Message {
+	distroMessage := func(ms int, from, summary string) run.Message {
 		at := time.Duration(ms) * time.Millisecond
 		return run.Message{
 			Sent: at, Arrived: at + time.Millisecond, From: from, To: "n2", Protocol: "Distro", Exchange: ms,
@@ -80,7 +80,7 @@ func droppedInstance(t *testing.T) run.Folder {
 	}
 	require.NoError(t, folder.WriteMessages(run.Messages{
 		TraceHash: f.run().TraceHash, Until: lasted,
-		Messages: []run.Message{described(5500, "n1", "1 changed"), described(19500, "n3", "1 removed")},
+		Messages: []run.Message{distroMessage(5500, "n1", "1 changed"), distroMessage(19500, "n3", "1 removed")},
 	}))
 	return folder
 }

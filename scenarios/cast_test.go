@@ -39,7 +39,7 @@ func believes(machine, leader string, term float64) run.NodeEvent {
 	}
 }
 
-func TestWhoLeads(t *testing.T) {
+func TestLeaderResolution(t *testing.T) {
 	cases := []struct {
 		name   string
 		events []run.NodeEvent
@@ -63,8 +63,8 @@ func TestWhoLeads(t *testing.T) {
 	}
 }
 
-// TestWhoLeadsUnderAnotherAddress has a node come back elsewhere, and others speak of it by its new address.
-func TestWhoLeadsUnderAnotherAddress(t *testing.T) {
+// TestLeaderResolutionAfterAMove has a node come back elsewhere, and others speak of it by its new address.
+func TestLeaderResolutionAfterAMove(t *testing.T) {
 	starts := run.NodeEvent{
 		Machine: "n3", Name: run.EventNodeStart, Attributes: map[string]any{"node": "10.0.200.4:8848"},
 	}

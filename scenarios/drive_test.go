@@ -181,7 +181,7 @@ func TestDriveEndsWhenAProgramDies(t *testing.T) {
 	}
 }
 
-func TestDriveLeavesWhatThereIsWhenInterrupted(t *testing.T) {
+func TestDriveKeepsPartialResultsWhenInterrupted(t *testing.T) {
 	folder := run.Folder(t.TempDir())
 	ctx, cancel := context.WithCancel(t.Context())
 	stage := &fakeStage{name: StageSimulated, script: []scripted{

@@ -144,10 +144,8 @@ func codec(programs []Program) *plain.Codec {
 		return nil, fmt.Errorf("it needs the program with SHA-256 %s, which is not among the %d given",
 			sum, len(programs))
 	})
-	plain.External(c, func(*trace.Writer) (string, error) {
-		return "", errors.New("a snapshot cannot hold a trace " +
-			"writer")
-	},
+	plain.External(c,
+		func(*trace.Writer) (string, error) { return "", errors.New("a snapshot cannot hold a trace writer") },
 		func(string) (*trace.Writer, error) {
 			return nil, errors.New("the file is damaged: a snapshot cannot hold a trace writer")
 		})

@@ -12,7 +12,7 @@ import (
 	"muster/sim"
 )
 
-// keep writes a snapshot, closes it and reads it again. TestForksGoOnExactly does so at random points of many runs.
+// keep writes a snapshot, closes it and reads it again. TestForksResumeExactly does so at random points of many runs.
 func keep(t testing.TB, past *sim.Snapshot) *sim.Snapshot {
 	var kept, again bytes.Buffer
 	require.NoError(t, past.Write(&kept))

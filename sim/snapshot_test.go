@@ -71,8 +71,8 @@ var stories = []story{
 	}},
 }
 
-// TestForksGoOnExactly forks every story at random points, and forks the forks.
-func TestForksGoOnExactly(t *testing.T) {
+// TestForksResumeExactly forks every story at random points, and forks the forks.
+func TestForksResumeExactly(t *testing.T) {
 	for _, s := range stories {
 		t.Run(s.name, func(t *testing.T) {
 			for seed := range uint64(4) {

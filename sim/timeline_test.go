@@ -11,8 +11,8 @@ import (
 	"muster/sim/random"
 )
 
-// TestVisitsShowWhatWas visits moments of a run in any order and compares them with a run that nobody looked at.
-func TestVisitsShowWhatWas(t *testing.T) {
+// TestVisitsShowPastStates visits moments of a run in any order and compares them with a run that nobody looked at.
+func TestVisitsShowPastStates(t *testing.T) {
 	s := stories[0]
 	past := newLab(t, sim.Options{Seed: 5})
 	s.boot(past)

@@ -10,8 +10,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/jedib0t/go-pretty/v6/text"
-
 	"muster/checker"
 	"muster/internal/pool"
 	"muster/internal/runner"

@@ -16,17 +16,17 @@ const mutexTimeout = 5 * time.Second
 // simulated time. It also reports slow builds. It returns when ended is closed.
 func (a *attempt) watch(ended <-chan struct{}) {
 	var turns int64
-	told := ""
+	announced := ""
 	for {
 		select {
 		case <-ended:
 			return
 		case <-time.After(mutexTimeout):
 		}
-		if program, _ := a.building.Load().(string); program != "" && program != told {
+		if program, _ := a.building.Load().(string); program != "" && program != announced {
 			fmt.Fprintf(os.Stderr,
 				"simtest: building %s for simulated machines, if it has changed …\n", program)
-			told = program
+			announced = program
 		}
 		if now := a.turns.Load(); now != turns {
 			turns = now

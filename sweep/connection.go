@@ -149,7 +149,7 @@ const (
 
 // retry calls do until it succeeds, because a queue may restart at any time. It gives up when ctx ends, after
 // retryTimeout, or if the queue is full.
-func (q *Queue) retry(ctx context.Context, retryTimeout time.Duration, do func(context.Context) error) error {
+func (q *Queue) retry(ctx context.Context, giveUpAfter time.Duration, do func(context.Context) error) error {
 	began := time.Now()
 	for pause := firstPause; ; pause = min(2*pause, longestPause) {
 		// Each attempt has more time than all before it, so that a large file gets through a slow network.
@@ -163,10 +163,10 @@ func (q *Queue) retry(ctx context.Context, retryTimeout time.Duration, do func(c
 			return fmt.Errorf("queue %s: %w", q.address, err)
 		case full(err):
 			return fmt.Errorf("queue %s is full: %w", q.address, err)
-		case time.Since(began) > retryTimeout && errors.Is(err, ErrNoSweep):
-			return fmt.Errorf("%w at %s for %v", err, q.address, retryTimeout)
-		case time.Since(began) > retryTimeout:
-			return fmt.Errorf("queue %s did not answer for %v: %w", q.address, retryTimeout, err)
+		case time.Since(began) > giveUpAfter && errors.Is(err, ErrNoSweep):
+			return fmt.Errorf("%w at %s for %v", err, q.address, giveUpAfter)
+		case time.Since(began) > giveUpAfter:
+			return fmt.Errorf("queue %s did not answer for %v: %w", q.address, giveUpAfter, err)
 		}
 		select {
 		case <-time.After(pause):

@@ -70,12 +70,12 @@ func sweepAll(address string) error {
 		return err
 	}
 	defer queue.Close()
-	var told []string
+	var reported []string
 	var givenUp error
 	hasty := plan()
 	hasty.Silence = time.Second
 	err = queue.Sweep(context.Background(), hasty, func(r sweep.Result) bool {
-		told = append(told, fmt.Sprintf("%s %d %s", r.Task, r.Seed, r.Content))
+		reported = append(reported, fmt.Sprintf("%s %d %s", r.Task, r.Seed, r.Content))
 		if r.GivenUp != "" { // the kills may hit one job ten times; the next sweep runs it
 			givenUp = errors.New(r.GivenUp)
 		}
@@ -85,8 +85,8 @@ func sweepAll(address string) error {
 	if err != nil {
 		return err
 	}
-	slices.Sort(told)
-	_, err = fmt.Println(strings.Join(told, "\n"))
+	slices.Sort(reported)
+	_, err = fmt.Println(strings.Join(reported, "\n"))
 	return err
 }
 

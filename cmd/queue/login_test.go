@@ -90,9 +90,9 @@ func TestAnyNATSServerIsAQueue(t *testing.T) {
 		_, err := sweep.Connect(address, login)
 		require.ErrorContains(t, err, c.want, name)
 	}
-	told, err := sweepWith(t, connectTo(t, address, whole), single(3), answering(build), 0)
+	reported, err := sweepWith(t, connectTo(t, address, whole), single(3), answering(build), 0)
 	require.NoError(t, err)
-	require.Len(t, told, 3)
+	require.Len(t, reported, 3)
 }
 
 // TestMessagesShowNoSecret, however the address is written. A worker does not wait for such a queue.

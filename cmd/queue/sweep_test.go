@@ -89,9 +89,9 @@ func TestANewBuildReusesAKilledSweepsQueue(t *testing.T) {
 	go func() { stop(queue.Work(ctx, answering(next))) }()
 	few := plan()
 	few.Build, few.Seeds = next, 3
-	told := 0
-	require.NoError(t, queue.Sweep(ctx, few, func(sweep.Result) bool { told++; return true }))
-	require.Equal(t, 9, told)
+	reported := 0
+	require.NoError(t, queue.Sweep(ctx, few, func(sweep.Result) bool { reported++; return true }))
+	require.Equal(t, 9, reported)
 	<-ctx.Done()
 	require.ErrorIs(t, context.Cause(ctx), context.Canceled, "the worker ended with the sweep, without an error")
 }
@@ -118,13 +118,13 @@ func TestAJobThatKillsItsWorkersIsGivenUp(t *testing.T) {
 	}()
 	few := plan()
 	few.Seeds = 3
-	told := 0
+	reported := 0
 	require.NoError(t, queue.Sweep(t.Context(), few, func(r sweep.Result) bool {
-		told++
+		reported++
 		require.Equal(t, deadly(r.Job), r.GivenUp != "", "%v: %s", r.Job, r.GivenUp)
 		return true
 	}))
-	require.Equal(t, 9, told)
+	require.Equal(t, 9, reported)
 	over()
 	<-worked
 }
@@ -133,7 +133,7 @@ func TestAJobThatKillsItsWorkersIsGivenUp(t *testing.T) {
 // sweep.
 func sweepWith(
 	t *testing.T, queue *sweep.Queue, p sweep.Plan, w sweep.Worker, most int,
-) (told []sweep.Result, err error) {
+) (reported []sweep.Result, err error) {
 	var worker sync.WaitGroup
 	defer worker.Wait()
 	ctx, stop := context.WithCancelCause(t.Context())
@@ -144,10 +144,10 @@ func sweepWith(
 		}
 	})
 	err = queue.Sweep(ctx, p, func(r sweep.Result) bool {
-		told = append(told, r)
-		return len(told) != most
+		reported = append(reported, r)
+		return len(reported) != most
 	})
-	return told, err
+	return reported, err
 }
 
 // single is a plan of one task.
@@ -163,16 +163,16 @@ func TestASweepResumes(t *testing.T) {
 	} {
 		p := single(c.seeds)
 		p.First = math.MaxUint64 - 2
-		told, err := sweepWith(t, queue, p, answering(build), c.most)
+		reported, err := sweepWith(t, queue, p, answering(build), c.most)
 		require.NoError(t, err)
 		seeds := map[uint64]bool{}
-		for i, r := range told {
+		for i, r := range reported {
 			require.Equal(t, contentOf(r.Job), string(r.Content))
 			require.True(t, r.Earlier || i >= c.earlier)
 			require.False(t, r.Earlier && i >= 70)
 			seeds[r.Seed] = true
 		}
-		require.Len(t, told, c.want)
+		require.Len(t, reported, c.want)
 		require.Len(t, seeds, c.want)
 	}
 }
@@ -212,9 +212,9 @@ func TestALateWorkerChangesNothing(t *testing.T) {
 		require.EqualError(t, <-back, "came back")
 		return true
 	}))
-	told, err := sweepWith(t, queue, hasty, answering(build), 0)
+	reported, err := sweepWith(t, queue, hasty, answering(build), 0)
 	require.NoError(t, err)
-	require.Equal(t, "in time", string(told[0].Content))
+	require.Equal(t, "in time", string(reported[0].Content))
 }
 
 // TestAWorkerThatOutlivesItsSweep does not take the work of the next one, of another build, for its own.
@@ -249,10 +249,10 @@ func TestAFullQueue(t *testing.T) {
 	small.WaitForShutdown()
 
 	queue = connectTo(t, ownServer(t, &server.Options{StoreDir: folder}).ClientURL(), sweep.Login{})
-	told, err := sweepWith(t, queue, single(20), bulky, 0)
+	reported, err := sweepWith(t, queue, single(20), bulky, 0)
 	require.NoError(t, err)
-	require.Len(t, told, 20)
-	require.True(t, told[0].Earlier)
+	require.Len(t, reported, 20)
+	require.True(t, reported[0].Earlier)
 }
 
 // TestWorkThatTheQueueLostIsHandedOutAgain, by the sweep that runs.
@@ -269,9 +269,9 @@ func TestWorkThatTheQueueLostIsHandedOutAgain(t *testing.T) {
 		lost = true
 		return must(streams.Stream(ctx, "MUSTER_WORK")).Purge(ctx)
 	}
-	told, err := sweepWith(t, connectTo(t, address, sweep.Login{}), single(1), worker, 0)
+	reported, err := sweepWith(t, connectTo(t, address, sweep.Login{}), single(1), worker, 0)
 	require.NoError(t, err)
-	require.Equal(t, "again", string(told[0].Content))
+	require.Equal(t, "again", string(reported[0].Content))
 }
 
 // TestResultsThatTakeTheNumbersOfLostOnes are read, as after a server's power loss. None is reported twice.
@@ -283,9 +283,9 @@ func TestResultsThatTakeTheNumbersOfLostOnes(t *testing.T) {
 	admin := must(nats.Connect(own.ClientURL(), nats.Timeout(time.Hour)))
 	defer admin.Close()
 	streams := must(jetstream.New(admin, jetstream.WithDefaultTimeout(time.Hour)))
-	var told []uint64
+	var reported []uint64
 	require.NoError(t, queue.Sweep(ctx, single(3), func(r sweep.Result) bool {
-		if told = append(told, r.Seed); len(told) == 1 {
+		if reported = append(reported, r.Seed); len(reported) == 1 {
 			results := must(streams.Stream(ctx, "MUSTER_RESULTS")).CachedInfo().Config
 			require.NoError(t, streams.DeleteStream(ctx, results.Name))
 			must(streams.CreateStream(ctx, results))
@@ -300,5 +300,5 @@ func TestResultsThatTakeTheNumbersOfLostOnes(t *testing.T) {
 		}
 		return true
 	}))
-	require.ElementsMatch(t, []uint64{0, 1, 2}, told)
+	require.ElementsMatch(t, []uint64{0, 1, 2}, reported)
 }

@@ -33,14 +33,14 @@ func TestAccountsOfACluster(t *testing.T) {
 		require.Eventually(t, func() bool {
 			status, _ := asks("POST", "http://"+address+write+"&"+admin, "")
 			return status == 200
-		}, patience, 50*time.Millisecond, "the cluster takes writes")
+		}, waitLimit, 50*time.Millisecond, "the cluster takes writes")
 	}
 	status, body := asks("POST", "http://"+addresses[1]+write, "")
 	require.Equal(t, 403, status, body)
 	require.Eventually(t, func() bool {
 		status, body := asks("GET", "http://"+addresses[1]+"/nacos/v2/core/cluster/node/list?"+admin, "")
 		return status == 200 && strings.Count(body, `"state":"UP"`) == 2
-	}, patience, 50*time.Millisecond, "members report to each other")
+	}, waitLimit, 50*time.Millisecond, "members report to each other")
 
 	status, body = asks("POST", "http://"+addresses[1]+"/nacos/v1/auth/users?"+admin+"&accessToken=", "")
 	require.Equal(t, 400, status, "there is that user: %s", body)
@@ -51,7 +51,7 @@ func TestAccountsOfACluster(t *testing.T) {
 	require.Eventually(t, func() bool {
 		status, _ := asks("POST", "http://"+addresses[0]+"/nacos/v1/auth/login?username=new&password=new", "")
 		return status == 200
-	}, patience, 50*time.Millisecond, "who is made at one member logs in at the other")
+	}, waitLimit, 50*time.Millisecond, "who is made at one member logs in at the other")
 }
 
 // tokenOf logs in.

@@ -39,7 +39,7 @@ func launchMember(t *testing.T, address string, flags ...string) *process {
 	require.Eventually(t, func() bool {
 		text, err := os.ReadFile(log.Name())
 		return err == nil && len(text) > 0
-	}, patience, time.Millisecond, "%s says that it starts", address)
+	}, waitLimit, time.Millisecond, "%s logs its start", address)
 	return p
 }
 
@@ -60,7 +60,7 @@ func TestNodesJoinAndLeaveARunningCluster(t *testing.T) {
 	}
 	eventually := func(why string, done func() bool) {
 		t.Helper()
-		require.Eventually(t, done, patience, 50*time.Millisecond, why)
+		require.Eventually(t, done, waitLimit, 50*time.Millisecond, why)
 	}
 	lists := func(address string) bool {
 		_, body := asks("GET", "http://"+address+"/nacos/v1/ns/instance/list?serviceName=kept&read=linearizable", "")
@@ -91,7 +91,7 @@ func TestNodesJoinAndLeaveARunningCluster(t *testing.T) {
 	list(addresses[1:], nodes...)
 	gone, err := rpc.Offset(addresses[0], rpc.RaftOffset)
 	require.NoError(t, err)
-	eventually("the first node is no member any more", func() bool {
+	eventually("the first node is no longer a member", func() bool {
 		_, body := asks("GET", "http://"+addresses[3]+"/nacos/v2/core/cluster/node/list", "")
 		return strings.Contains(body, raft) && !strings.Contains(body, gone)
 	})

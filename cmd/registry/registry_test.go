@@ -107,8 +107,8 @@ func TestParseFlags(t *testing.T) {
 	require.Contains(t, help.String(), "-log-level")
 }
 
-// patience is the timeout for steps that take a node a second or two on an idle computer.
-const patience = 2 * time.Minute
+// waitLimit is the timeout for steps that take a node a second or two on an idle computer.
+const waitLimit = 2 * time.Minute
 
 // process is a node that runs.
 type process struct {
@@ -133,7 +133,7 @@ func launchWith(t *testing.T, address string, arguments []string, environment ..
 	require.NoError(t, err)
 	p.stderr = bufio.NewScanner(pipe)
 	require.NoError(t, p.Start())
-	tooLong := time.AfterFunc(patience, func() { _ = p.Process.Kill() }) // or until would wait for a node that hangs
+	tooLong := time.AfterFunc(waitLimit, func() { _ = p.Process.Kill() }) // or until would wait for a node that hangs
 	t.Cleanup(func() {
 		tooLong.Stop()
 		_ = p.Process.Kill()

@@ -27,8 +27,8 @@ import (
 	"github.com/nacos-group/nacos-sdk-go/v2/vo"
 )
 
-// patience limits every wait. The longest, a restarted node catching up, takes seconds.
-const patience = 90 * time.Second
+// waitLimit limits every wait. The longest, a restarted node catching up, takes seconds.
+const waitLimit = 90 * time.Second
 
 func main() {
 	servers := flag.String("servers", "127.0.0.1:8848,127.0.0.1:8858,127.0.0.1:8868",
@@ -45,7 +45,7 @@ func main() {
 		s.servers = append(s.servers, config)
 	}
 	if len(s.servers) != 3 {
-		fmt.Fprintf(os.Stderr, "-servers names %d nodes: want 3\n", len(s.servers))
+		fmt.Fprintf(os.Stderr, "-servers must name 3 nodes, got %d\n", len(s.servers))
 		os.Exit(2)
 	}
 	log.SetOutput(io.Discard) // the SDK prints its log path here, which varies
@@ -60,7 +60,7 @@ func parseServer(text string) (constant.ServerConfig, error) {
 	host, digits, err := net.SplitHostPort(text)
 	port, bad := strconv.ParseUint(digits, 10, 16)
 	if err = cmp.Or(err, bad); err != nil {
-		return constant.ServerConfig{}, fmt.Errorf("-servers: %q: want ip:port: %w", text, err)
+		return constant.ServerConfig{}, fmt.Errorf("-servers: %q must be ip:port: %w", text, err)
 	}
 	return *constant.NewServerConfig(host, port), nil
 }
@@ -86,16 +86,16 @@ func (s *script) client(nodes ...int) (naming_client.INamingClient, error) {
 	}
 	made, err := clients.NewNamingClient(vo.NacosClientParam{ClientConfig: config, ServerConfigs: known})
 	if err != nil {
-		return nil, fmt.Errorf("a client of the nodes %v: %w", nodes, err)
+		return nil, fmt.Errorf("create a client for the nodes %v: %w", nodes, err)
 	}
-	return made, await(fmt.Sprintf("a client of the nodes %v to be connected", nodes), made.ServerHealthy)
+	return made, await(fmt.Sprintf("create a client for the nodes %v to be connected", nodes), made.ServerHealthy)
 }
 
 // await polls until done returns true.
 func await(what string, done func() bool) error {
-	for end := time.Now().Add(patience); !done(); time.Sleep(200 * time.Millisecond) {
+	for end := time.Now().Add(waitLimit); !done(); time.Sleep(200 * time.Millisecond) {
 		if time.Now().After(end) {
-			return fmt.Errorf("waited %v for %s", patience, what)
+			return fmt.Errorf("timed out after waiting %v for %s", waitLimit, what)
 		}
 	}
 	return nil
@@ -153,16 +153,16 @@ func subscribe(client naming_client.INamingClient, service string) (*subscriber,
 
 // expect waits for a push equal to want.
 func (t *subscriber) expect(want string) error {
-	last := "not a word"
-	for timeout := time.After(patience); ; {
+	last := "none"
+	for timeout := time.After(waitLimit); ; {
 		select {
 		case last = <-t.pushes:
 			if last == want {
-				fmt.Println("the subscriber is told:", want)
+				fmt.Println("the subscriber receives:", want)
 				return nil
 			}
 		case <-timeout:
-			return fmt.Errorf("the subscriber was told %s in %v: want %s", last, patience, want)
+			return fmt.Errorf("the subscriber did not receive %s within %v; last push: %s", want, waitLimit, last)
 		}
 	}
 }

@@ -49,8 +49,8 @@ func Decode(raw []byte) ([]byte, error) {
 			r, size := utf8.DecodeRune(line[at:])
 			switch {
 			case r == utf8.RuneError && size == 1:
-				return nil, fmt.Errorf("line %d: byte 0x%02X is not valid UTF-8; save the file as "+
-					"UTF-8", number, line[at])
+				return nil, fmt.Errorf("line %d: byte 0x%02X is not valid UTF-8; save the file as UTF-8",
+					number, line[at])
 			case r == 0:
 				return nil, fmt.Errorf("line %d contains a zero byte; this must be a text file", number)
 			}

@@ -211,8 +211,8 @@ func (d *Directory) Restore(from io.Reader) error {
 		}
 	}
 	if state.Format != bookFormat {
-		return fmt.Errorf("snapshot of the accounts has format %d, but this build reads format "+
-			"%d", state.Format, bookFormat)
+		return fmt.Errorf("snapshot of the accounts has format %d, but this build reads format %d",
+			state.Format, bookFormat)
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()

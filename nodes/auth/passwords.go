@@ -116,8 +116,8 @@ func dummyHash(cost int) string {
 // hash hashes a new password (Nacos: BCryptPasswordEncoder). All callers share one queue.
 func (d *Directory) hash(ctx context.Context, password string) (hash string, err error) {
 	if len(password) > longestPassword {
-		return "", rejected("password has %d bytes, but at most %d are allowed because bcrypt ignores the "+
-			"rest", len(password),
+		return "", rejected("password has %d bytes, but at most %d are allowed because bcrypt ignores the rest",
+			len(password),
 			longestPassword)
 	}
 	err = d.passwords.turns.do(ctx, "", func() error {

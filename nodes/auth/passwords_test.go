@@ -15,9 +15,9 @@ import (
 // queue tracks the callers that wait for their turn.
 type queue struct {
 	*turns
-	// work lets one running check finish; told holds the results by caller.
-	work chan struct{}
-	told chan string
+	// work lets one running check finish; results receives each caller's result.
+	work    chan struct{}
+	results chan string
 }
 
 func newQueue() queue {
@@ -30,7 +30,7 @@ func (q queue) ask(ctx context.Context, from string) {
 		if errors.Is(err, ErrBusy) {
 			from = "refused " + from
 		}
-		q.told <- from
+		q.results <- from
 	}()
 }
 
@@ -46,14 +46,14 @@ func TestAddressesTakeTurns(t *testing.T) {
 		q.ask(left, "impatient")
 		synctest.Wait()
 		leave()
-		require.Equal(t, "refused impatient", <-q.told)
+		require.Equal(t, "refused impatient", <-q.results)
 		for _, next := range []string{"guesser", "guesser", "shop", "orders", "guesser", "orders", "guesser"} {
 			q.work <- struct{}{}
-			require.Equal(t, next, <-q.told)
+			require.Equal(t, next, <-q.results)
 		}
 		q.ask(t.Context(), "late")
 		q.work <- struct{}{}
-		require.Equal(t, "late", <-q.told)
+		require.Equal(t, "late", <-q.results)
 		require.Zero(t, q.waiting+q.working+len(q.lines)+len(q.next), "all have gone")
 	})
 }
@@ -70,14 +70,14 @@ func TestQueueLimits(t *testing.T) {
 		}
 		synctest.Wait()
 		q.ask(ctx, "10.0.0.1")
-		require.Equal(t, "refused 10.0.0.1", <-q.told)
+		require.Equal(t, "refused 10.0.0.1", <-q.results)
 		for i := range mostWaiting - mostWaitingPerAddress {
 			q.ask(ctx, fmt.Sprint(i))
 		}
 		synctest.Wait()
-		require.Empty(t, q.told)
+		require.Empty(t, q.results)
 		q.ask(ctx, "last")
-		require.Equal(t, "refused last", <-q.told)
+		require.Equal(t, "refused last", <-q.results)
 		leave()
 		synctest.Wait()
 		close(q.work)
@@ -119,7 +119,7 @@ func TestManyOfOneUser(t *testing.T) {
 		require.NoError(t, ask("secret"), "it is remembered")
 		require.ErrorIs(t, ask("guess"), ErrBusy)
 		time.Sleep(rememberedFor)
-		require.ErrorIs(t, ask("secret"), ErrBusy, "but not for ever")
+		require.ErrorIs(t, ask("secret"), ErrBusy, "but not forever")
 		d.passwords.turns.working = 0
 		require.NoError(t, ask("secret"))
 		require.Equal(t, Unknown, ask("guess"))

@@ -34,8 +34,8 @@ const (
 	first  = "10.0.0.1:8848"
 	second = "10.0.0.2:8848"
 	third  = "10.0.0.3:8848"
-	// patience is the request timeout. It passes in virtual time, so it does not slow tests down.
-	patience  = 3 * time.Second
+	// timeout is the request timeout. It passes in virtual time, so it does not slow tests down.
+	timeout   = 3 * time.Second
 	emptyList = `{"name":"DEFAULT_GROUP@@orders","hosts":[]}`
 )
 
@@ -43,7 +43,7 @@ const (
 func newClient(t *testing.T, dial func(context.Context, string, string) (net.Conn, error)) *client.Client {
 	c, err := client.New(client.Config{
 		Nodes:   []string{"http://" + first, "http://" + second, "http://" + third},
-		Timeout: patience,
+		Timeout: timeout,
 		Dial:    dial,
 	})
 	require.NoError(t, err)
@@ -70,11 +70,11 @@ func TestTokensAreSent(t *testing.T) {
 			io.WriteString(w, "ok")
 		}))
 		session, err := login.New(login.Options{
-			Nodes: []string{"http://" + first}, Name: "shop", Password: "pass", Timeout: patience, Dial: network.Dial,
+			Nodes: []string{"http://" + first}, Name: "shop", Password: "pass", Timeout: timeout, Dial: network.Dial,
 		})
 		require.NoError(t, err)
 		c, err := client.New(client.Config{
-			Nodes: []string{"http://" + first}, Timeout: patience, Dial: network.Dial, Session: session,
+			Nodes: []string{"http://" + first}, Timeout: timeout, Dial: network.Dial, Session: session,
 		})
 		require.NoError(t, err)
 		defer c.HangUp()
@@ -462,13 +462,13 @@ func TestNewRefuses(t *testing.T) {
 		config client.Config
 		says   string
 	}{
-		{client.Config{Timeout: patience}, "the client has no nodes"},
+		{client.Config{Timeout: timeout}, "the client has no nodes"},
 		{client.Config{Nodes: []string{"http://a:1"}}, "client timeout 0s"},
-		{client.Config{Nodes: []string{"a:1"}, Timeout: patience}, `node "a:1": must be a base URL`},
-		{client.Config{Nodes: []string{"http://"}, Timeout: patience}, "must be a base URL"},
-		{client.Config{Nodes: []string{"https://a:1"}, Timeout: patience}, "must be a base URL"},
-		{client.Config{Nodes: []string{"http://a:1/nacos"}, Timeout: patience}, "must be a base URL"},
-		{client.Config{Nodes: []string{"http://a:1/", "%"}, Timeout: patience}, `node "%"`},
+		{client.Config{Nodes: []string{"a:1"}, Timeout: timeout}, `node "a:1": must be a base URL`},
+		{client.Config{Nodes: []string{"http://"}, Timeout: timeout}, "must be a base URL"},
+		{client.Config{Nodes: []string{"https://a:1"}, Timeout: timeout}, "must be a base URL"},
+		{client.Config{Nodes: []string{"http://a:1/nacos"}, Timeout: timeout}, "must be a base URL"},
+		{client.Config{Nodes: []string{"http://a:1/", "%"}, Timeout: timeout}, `node "%"`},
 	} {
 		_, err := client.New(c.config)
 		require.ErrorContains(t, err, c.says)

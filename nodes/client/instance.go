@@ -69,8 +69,8 @@ func acceptBeat(body []byte) (interval time.Duration, err error) {
 		Interval int64 `json:"clientBeatInterval"`
 	}
 	if err := json.Unmarshal(body, &answer); err != nil {
-		return 0, fmt.Errorf("the answer to a heartbeat must be JSON such as {\"code\":%d}, got %s: "+
-			"%w", beatTaken, quote(body), err)
+		return 0, fmt.Errorf("the answer to a heartbeat must be JSON such as {\"code\":%d}, got %s: %w",
+			beatTaken, quote(body), err)
 	}
 	if answer.Interval > 0 && answer.Interval <= maxHeartbeatMillis {
 		interval = time.Duration(answer.Interval) * time.Millisecond
@@ -81,8 +81,8 @@ func acceptBeat(body []byte) (interval time.Duration, err error) {
 	case beatNotRegistered:
 		return interval, ErrNotRegistered
 	}
-	return 0, fmt.Errorf("the answer to a heartbeat must have code %d or %d, got "+
-		"%s", beatTaken, beatNotRegistered, quote(body))
+	return 0, fmt.Errorf("the answer to a heartbeat must have code %d or %d, got %s",
+		beatTaken, beatNotRegistered, quote(body))
 }
 
 // write returns a modifying request that expects the response "ok".

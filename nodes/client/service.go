@@ -94,8 +94,8 @@ func (c *Client) ListServices(ctx context.Context, route Route, namespace, group
 					Names *[]string `json:"doms"`
 				}
 				if err := json.Unmarshal(body, &listed); err != nil || listed.Count == nil || listed.Names == nil {
-					return fmt.Errorf("the answer must be an object with the fields count and doms, got "+
-						"%s", quote(body))
+					return fmt.Errorf("the answer must be an object with the fields count and doms, got %s",
+						quote(body))
 				}
 				count, names = *listed.Count, *listed.Names
 				return nil

@@ -389,7 +389,7 @@ func TestTransportCountsOnlyAnswersToLaterMessages(t *testing.T) {
 	require.False(t, leader.hasFollowed("b", 8, moment), "of another term")
 }
 
-func TestTransportGoesOnTryingWhoIsOutOfReach(t *testing.T) {
+func TestTransportRetriesUnreachableMembers(t *testing.T) {
 	nobody, err := loopback.Addresses(1)
 	require.NoError(t, err)
 	at := map[string]string{"b": nobody[0]}

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestWhoDoesNotProveTheIdentityIsNotHeard(t *testing.T) {
+func TestUnauthenticatedPeersAreRejected(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		log := &lines{}
@@ -126,7 +126,7 @@ func TestIntroductionsEndInTime(t *testing.T) {
 }
 
 // A crowd of strangers does not fill the node's memory; members come in again when it is gone.
-func TestSoManyStrangersAtOnce(t *testing.T) {
+func TestConcurrentHandshakeLimit(t *testing.T) {
 	waiting := make(chan net.Conn, maxHandshakes+2)
 	gate := openGate("10.0.0.1:8848")
 	gate.identity = "s"

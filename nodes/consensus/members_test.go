@@ -85,7 +85,7 @@ func TestMembersFollowTheList(t *testing.T) {
 	})
 }
 
-func TestClusterSaysWhomItWaitsForToBegin(t *testing.T) {
+func TestBootstrapNamesMissingMembers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := newClusterOf(t, three[:2], three[2:], func(config *Config) { config.Members = three })
@@ -122,7 +122,7 @@ func TestNodeWithANewAddressComesBack(t *testing.T) {
 }
 
 // A member that has lost its disk must not vote until it was removed and added again: it may have voted already.
-func TestNodeThatLostItsDiskIsAddedAnew(t *testing.T) {
+func TestNodeThatLostItsDiskIsAddedAgain(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		log := &lines{}
@@ -273,7 +273,7 @@ func TestNodeThatWasAloneHasANewAddress(t *testing.T) {
 	require.Contains(t, log.String(), "replacing the members stored in the data folder with the member list")
 }
 
-func TestNobodyIsRemovedWithoutWhomThereIsNoMajority(t *testing.T) {
+func TestRemovalMustLeaveAMajority(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		// The leader must keep leading.

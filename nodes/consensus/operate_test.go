@@ -37,13 +37,13 @@ func TestOperatorsCommands(t *testing.T) {
 		require.NoError(t, err)
 		require.Len(t, snapshots, 1)
 		time.Sleep(time.Millisecond) // Raft names snapshots by the millisecond
-		require.NoError(t, operate(leader, "doSnapshot", ports(leader)), "there is nothing new, which is no error")
+		require.NoError(t, operate(leader, "doSnapshot", ports(leader)), "there is nothing new, which is not an error")
 
 		require.NoError(t, operate(c.others(leader)[1], "transferLeader", ports(follower)))
 		require.Eventually(t, func() bool { return c.leader() == follower }, patience, 5*time.Millisecond)
 
 		require.NoError(t, operate(leader, "changePeers", ports(names...)))
-		require.NoError(t, operate(leader, "removePeer", "x:1999"), "it is no member")
+		require.NoError(t, operate(leader, "removePeer", "x:1999"), "it is not a member")
 		for want, command := range map[string][2]string{
 			"is in the member list":             {"removePeers", ports(leader)},
 			"differ from the member list":       {"restRaftCluster", ports(leader, follower)},

@@ -98,7 +98,7 @@ func (w wire) Call(ctx context.Context, to string, request any, response rpc.Res
 		return err
 	}
 	if size := len(payload.GetBody().GetValue()); size > rpc.MaxMessage {
-		return fmt.Errorf("a message of %d bytes; want %d at most", size, rpc.MaxMessage)
+		return fmt.Errorf("message of %d bytes exceeds the limit of %d", size, rpc.MaxMessage)
 	}
 	answer, err := target.server.Answer(ctx, payload)
 	if err != nil {

@@ -57,14 +57,14 @@ func TestChangesReachAllAfterASecond(t *testing.T) {
 	})
 }
 
-func TestLostMessagesAreToldAgain(t *testing.T) {
+func TestLostMessagesAreResent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, names...)
 		time.Sleep(6 * time.Second)
 		c.cut("a:1>b:2", true)
 		instance := owned("a:1", 1)
 		c.register("a:1", instance)
-		time.Sleep(3 * time.Second) // told after 1 s; the time-out is 3 s
+		time.Sleep(3 * time.Second) // sent after 1 s; the time-out is 3 s
 		c.requireKnown(instance, "a:1 c:3")
 		c.cut("a:1>b:2", false)
 		time.Sleep(4100 * time.Millisecond)
@@ -131,7 +131,7 @@ func TestLoadAtOnceEndsWhenAllHaveAnswered(t *testing.T) {
 	})
 }
 
-func TestLoadGoesOnWithoutAMemberThatStaysAway(t *testing.T) {
+func TestLoadContinuesWithoutAnAbsentMember(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "a:1", "b:2")
 		time.Sleep(70 * time.Second)
@@ -175,7 +175,7 @@ func TestSnapshotComesInPages(t *testing.T) {
 }
 
 // Connections that have published nothing are skipped, however many there are; the clients after them are sent.
-func TestSnapshotGoesOnAfterIdleConnections(t *testing.T) {
+func TestSnapshotContinuesAfterIdleConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "a:1", "b:2")
 		time.Sleep(41 * time.Second)
@@ -200,7 +200,7 @@ func TestPeerThatNamesNoFurtherClientsHasNotAnswered(t *testing.T) {
 			return DistroDataResponse{Result: rpc.OK(), More: true, Loaded: true}, nil
 		})
 		sent := c.nodes["b:2"].distro.loadFrom(t.Context(), "a:1")
-		require.ErrorContains(t, sent.err, `a:1 has more clients after ""`)
+		require.ErrorContains(t, sent.err, `a:1 reports more clients after ""`)
 		require.False(t, sent.complete)
 	})
 }
@@ -223,7 +223,7 @@ func TestDeadPeerHoldsUpNobody(t *testing.T) {
 	})
 }
 
-// While a node is cut off, the others take over its clients, hear no beats, and judge them unhealthy, then dead. When
+// While a node is cut off, its peers take over its clients, get no heartbeats, and mark them unhealthy, then dead. When
 // the cut heals, that must not reach the node where the client beats all the time; with the defects it does.
 func TestOneQueueHasADeadPeerHoldUpAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -289,7 +289,7 @@ func TestHealedCutSparesLiveInstances(t *testing.T) {
 						got, known := c.nodes["a:1"].registry.Published(orders, id)
 						harmed = harmed || !known || !got.Healthy
 					}
-					require.Equal(t, broken, harmed, "at the node that hears its beats")
+					require.Equal(t, broken, harmed, "at the node that receives its heartbeats")
 					if !broken {
 						c.requireKnown(instance, all)
 					}
@@ -342,7 +342,7 @@ func TestSkipSyncKeepsThePeerIgnorant(t *testing.T) {
 	})
 }
 
-func TestSnapshotSparesWhatClientsToldSince(t *testing.T) {
+func TestSnapshotKeepsNewerClientWrites(t *testing.T) {
 	for _, broken := range []bool{false, true} {
 		t.Run(fmt.Sprintf("defect %v", broken), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -388,7 +388,7 @@ func TestNewsFromStrangersIsRefused(t *testing.T) {
 }
 
 // A message that waited during a partition presents an old state as if it were new: only its delay gives it away.
-func TestLateMessageIsNoNews(t *testing.T) {
+func TestLateMessageIsNotTreatedAsFresh(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, names...)
 		time.Sleep(6 * time.Second)
@@ -417,7 +417,7 @@ func TestLateMessageIsNoNews(t *testing.T) {
 }
 
 // Nothing tells how late the first message of a sender is. It may have waited since before a deregistration.
-func TestAFirstMessageIsNoNews(t *testing.T) {
+func TestAFirstMessageIsNotTreatedAsFresh(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "a:1")
 		c.cut("a:1>b:2", true)
@@ -442,8 +442,8 @@ func TestAFirstMessageIsNoNews(t *testing.T) {
 	})
 }
 
-// A receiver loses its measure of a sender when that restarts, or is no member for a while.
-func TestAMessageWithAnOldTicketIsNoNews(t *testing.T) {
+// A receiver forgets a sender's delay when the sender restarts, or leaves the cluster for a while.
+func TestAMessageWithAnOldTicketIsNotTreatedAsFresh(t *testing.T) {
 	for name, lose := range map[string]func(*delays){
 		"restarted": func(d *delays) { d.of("a:1", 7, 0) },
 		"removed":   func(d *delays) { d.forget("a:1") },
@@ -493,7 +493,7 @@ func TestDelays(t *testing.T) {
 			return late
 		}
 		require.Zero(t, message(1, 20*time.Millisecond), "the first sets the measure")
-		require.Zero(t, message(1, 5*time.Millisecond), "a quicker one sets it anew")
+		require.Zero(t, message(1, 5*time.Millisecond), "a quicker one resets it")
 		require.InDelta(t, 30*time.Second, message(1, 30*time.Second+5*time.Millisecond), float64(31*time.Millisecond))
 		require.Less(t, message(1, 5*time.Millisecond), time.Millisecond)
 		require.Zero(t, message(2, time.Second), "another run of the process")

@@ -22,24 +22,24 @@ var facts = []struct {
 	test         func(t *testing.T)
 }{
 	{"DistroConstants.DEFAULT_DATA_SYNC_DELAY_MILLISECONDS",
-		"a change is told 1 s after the first that has not been told", toldASecondAfterTheFirst},
+		"a change is sent 1 s after the first unsent change", sentASecondAfterTheFirst},
 	{"DistroClientDataProcessor.getDistroData",
-		"what is told is the state at that moment, not the change", toldAsItIsThen},
+		"a sync carries the current state, not the change", sendsCurrentState},
 	{"DistroConstants.DEFAULT_DATA_SYNC_RETRY_DELAY_MILLISECONDS",
-		"what was refused is told again 3 s later, for as long as it takes", toldAgainAfterThreeSeconds},
+		"a refused sync is retried every 3 s until it succeeds", retriedAfterThreeSeconds},
 	{"GlobalConfig.getSyncRetryDelay, 1.4.8",
-		"a list that was refused is told again 5 s later, and waits for others 1 s", listsToldAgainAfterFiveSeconds},
+		"a refused list is sent again 5 s later, and waits for others 1 s", listsRetriedAfterFiveSeconds},
 	{"GlobalConfig.getBatchSyncKeyCount, 1.4.8", "1000 changes fill a message, which waits for no more",
 		fullBatchWaitsForNobody},
 	{"DistroConstants.DEFAULT_DATA_SYNC_TIMEOUT_MILLISECONDS",
-		"a message has failed after 3 s, and is told again 3 s later", lostMessageCostsSixSeconds},
+		"a message has failed after 3 s, and is sent again 3 s later", lostMessageCostsSixSeconds},
 	{"DistroConstants.DEFAULT_DATA_VERIFY_INTERVAL_MILLISECONDS",
 		"verification begins 5 s after the start and comes every 5 s", verifiesEveryFiveSeconds},
 	{"DistroClientDataProcessor.getVerifyData",
 		"a verification carries id and revision of what its sender is responsible for", verifiesWhatItIsResponsibleFor},
 	{"DistroVerifyTimedTask.run", "a node that has not loaded verifies nothing", verifiesNothingBeforeItHasLoaded},
 	{"DistroClientDataProcessor.onEvent, ClientVerifyFailedEvent",
-		"what the peer has otherwise is told at once, and to it alone", toldAtOnceWhenVerificationFails},
+		"a client that differs at a peer is sent at once, and only to that peer", sentAtOnceWhenVerificationFails},
 	{"DistroLoadDataTask.loadAllDataSnapshotFromRemote",
 		"a starting node asks peers in order until one has answered in full", loadsFromTheFirstThatKnows},
 	{"DistroClientDataProcessor.getDatumSnapshot",
@@ -80,7 +80,7 @@ func requireAfter(t *testing.T, want, got []time.Duration) {
 	}
 }
 
-func toldASecondAfterTheFirst(t *testing.T) {
+func sentASecondAfterTheFirst(t *testing.T) {
 	c := settled(t)
 	instance, began := owned("a:1", 1), time.Now()
 	for i := range 5 { // at 0, 0.3, 0.6, 0.9 and 1.2 s
@@ -100,7 +100,7 @@ func toldASecondAfterTheFirst(t *testing.T) {
 	require.Empty(t, told, "who has learned of it from a peer does not pass it on")
 }
 
-func toldAsItIsThen(t *testing.T) {
+func sendsCurrentState(t *testing.T) {
 	c := settled(t)
 	instance, began := owned("a:1", 1), time.Now()
 	c.register("a:1", instance)
@@ -113,7 +113,7 @@ func toldAsItIsThen(t *testing.T) {
 	require.Equal(t, registry.ClientID(instance.IP, instance.Port, true), told[0].Removed[0].ClientID)
 }
 
-func toldAgainAfterThreeSeconds(t *testing.T) {
+func retriedAfterThreeSeconds(t *testing.T) {
 	c := settled(t)
 	began := time.Now()
 	c.kill("b:2")
@@ -134,10 +134,10 @@ func toldAgainAfterThreeSeconds(t *testing.T) {
 		told, _ := c.sent("a:1>b:2", Change, began)
 		return len(told) > 0
 	}, 30*time.Second, time.Second,
-		"it has loaded what it was not told, and is told all the same")
+		"it has loaded the change that it missed, and still receives the sync")
 }
 
-func listsToldAgainAfterFiveSeconds(t *testing.T) {
+func listsRetriedAfterFiveSeconds(t *testing.T) {
 	c, owner, other := listed(t)
 	time.Sleep(4 * time.Second)
 	synctest.Wait()
@@ -231,7 +231,7 @@ func verifiesNothingBeforeItHasLoaded(t *testing.T) {
 	require.NotEmpty(t, verified)
 }
 
-func toldAtOnceWhenVerificationFails(t *testing.T) {
+func sentAtOnceWhenVerificationFails(t *testing.T) {
 	c := settled(t)
 	instance := owned("a:1", 1)
 	id := registry.ClientID(instance.IP, instance.Port, true)

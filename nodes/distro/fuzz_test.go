@@ -21,8 +21,8 @@ func (nobody) Call(context.Context, string, any, rpc.Response) error { return rp
 func (nobody) Reset(string)                                          {}
 func (nobody) Hurry(string)                                          {}
 
-// FuzzRequest tells a node anything in a peer's name, in both profiles. It answers, no handler panics, and what it took
-// in can be told on.
+// FuzzRequest sends a node arbitrary peer requests, in both profiles. The node must answer without a panic, and must be
+// able to replicate what it accepted.
 func FuzzRequest(f *testing.F) {
 	for _, body := range []string{
 		`{"dataOperation":"CHANGE","source":"b:2","boot":1,"runningMillis":5,"changed":[{"clientId":"10.0.0.1:80#true","namespaces":["public"],"groupNames":["g"],"serviceNames":["s"],"instancePublishInfos":[{"ip":"10.0.0.1","port":80,"extendDatum":{"a":"b"}}]}]}`,

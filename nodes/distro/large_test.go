@@ -132,7 +132,7 @@ func TestPartsHoldEverythingOnce(t *testing.T) {
 	}
 }
 
-func TestSoManyAreMentioned(t *testing.T) {
+func TestMentionLimit(t *testing.T) {
 	for _, test := range []struct{ clients, length, want int }{
 		{0, 20, 0}, {1, 20, 1}, {mentions, 20, mentions}, {mentions + 1, 20, mentions},
 		{3, 2 * room, 1}, {200, room / 10, 9},
@@ -245,12 +245,12 @@ func TestLoadingSaysWhetherWaitingIsOfUse(t *testing.T) {
 		require.False(t, late.distro.Loading(), "nobody answers")
 		require.False(t, late.distro.hasLoaded())
 		late.distro.progress("d:4", true)
-		require.False(t, late.distro.Loading(), "d is no member any more")
+		require.False(t, late.distro.Loading(), "d is no longer a member")
 
 		c.cut("c:3>a:1", false)
 		c.loseAfter("c:3>a:1", 2) // in the midst of it
 		time.Sleep(5 * time.Second)
-		require.True(t, late.distro.Loading(), "a has told a part")
+		require.True(t, late.distro.Loading(), "a has sent a part")
 		c.cut("c:3>a:1", false)
 		time.Sleep(20 * time.Second)
 		require.False(t, late.distro.Loading())
@@ -259,13 +259,13 @@ func TestLoadingSaysWhetherWaitingIsOfUse(t *testing.T) {
 	})
 }
 
-func TestQueueTellsTheFirstFirst(t *testing.T) {
+func TestQueueSendsTheEarliestFirst(t *testing.T) {
 	start := time.Now()
 	at := func(n int) time.Time { return start.Add(time.Duration(n) * time.Second) }
 	q := newQueue()
 	require.True(t, q.plan(at(5), "a"))
 	require.False(t, q.plan(at(6), "b"))
-	require.False(t, q.plan(at(9), "a"), "it is told earlier anyway")
+	require.False(t, q.plan(at(9), "a"), "it is sent earlier anyway")
 	require.True(t, q.plan(at(3), "b"))
 	require.Empty(t, q.take(at(2)))
 	require.Equal(t, []string{"b"}, q.take(at(4)))

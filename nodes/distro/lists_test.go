@@ -28,7 +28,7 @@ func listed(t *testing.T) (c *cluster, owner, other string) {
 }
 
 // A lone change waits a second as in Nacos 2.x, and then another one for more; what becomes due meanwhile comes along.
-func TestListsAreToldInBatches(t *testing.T) {
+func TestListsAreSentInBatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, owner, _ := listed(t)
 		time.Sleep(2 * time.Second) // a verification has just been, and does not carry what follows
@@ -73,7 +73,7 @@ func TestListsAreCompared(t *testing.T) {
 }
 
 // A peer that knows of recent heartbeats does not believe a third node that has heard none.
-func TestListsTellOfBeats(t *testing.T) {
+func TestListsCarryHeartbeats(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, owner, other := listed(t)
 		c.register(owner, owned(owner, 1))

@@ -28,8 +28,8 @@ func TestCopiesThatTheOwnerDoesNotMention(t *testing.T) {
 		{name: "expired", silent: 31 * second},
 		{name: "within its own timeout", silent: 31 * second, timeout: "90000", want: all},
 		{name: "older than any tombstone", silent: time.Hour, timeout: "86400000"},
-		{name: "deregistered just after a beat", silent: 2 * second, removed: second},
-		{name: "expired by those who missed its beats", removed: 40 * second, want: all},
+		{name: "deregistered just after a heartbeat", silent: 2 * second, removed: second},
+		{name: "expired by nodes that missed its heartbeats", removed: 40 * second, want: all},
 	} {
 		for _, profile := range []registry.Profile{registry.Nacos2, registry.Nacos1} {
 			t.Run(fmt.Sprintf("%s, %v", each.name, profile), func(t *testing.T) {
@@ -129,7 +129,7 @@ func TestNothingIsOfferedWhereNothingExpires(t *testing.T) {
 	}
 }
 
-// A node that starts may load its snapshot from a peer that has long stood still.
+// A node that starts may load its snapshot from a peer that was paused for a long time.
 func TestACopyOfOldNewsGetsNoNewGrace(t *testing.T) {
 	for _, silent := range []time.Duration{16 * time.Second, 21 * time.Second, 26 * time.Second, 31 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
@@ -147,7 +147,7 @@ func TestACopyOfOldNewsGetsNoNewGrace(t *testing.T) {
 	}
 }
 
-func TestAListWithoutBeatsVouchesForItsCopies(t *testing.T) {
+func TestAListWithoutHeartbeatsVouchesForItsCopies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		holder := registry.New(registry.Options{
 			Profile: registry.Nacos1, Self: "b:2", Owner: func(string) string { return "a:1" },

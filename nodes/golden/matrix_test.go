@@ -51,7 +51,7 @@ func TestRecordings(t *testing.T) {
 	require.Equal(t, map[string]int{"nacos2": 983, nacos1: 148, withAccounts: 12 + 150},
 		count)
 	for name, reason := range Meant() {
-		require.True(t, known[name], "%s is no recorded case", name)
+		require.True(t, known[name], "%s is not a recorded case", name)
 		require.NotEmpty(t, reason, name)
 	}
 	_, err := Read("v9")

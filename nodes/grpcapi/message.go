@@ -66,8 +66,8 @@ type BatchInstanceRequest struct {
 func (r *BatchInstanceRequest) Bound(body []byte) error {
 	const perInstance = 4 // objects: the instance, its metadata, and slack for unknown fields
 	if count := objects(body); count > perInstance*maxBatch {
-		return invalid(fmt.Sprintf("the request has %d JSON objects, too many for a batch of at most %d "+
-			"instances", count, maxBatch))
+		return invalid(fmt.Sprintf("the request has %d JSON objects, too many for a batch of at most %d instances",
+			count, maxBatch))
 	}
 	return nil
 }

@@ -30,7 +30,7 @@ type duration struct {
 // peakSlot is the time that one slot of a peak covers.
 const peakSlot = 20 * time.Second
 
-// peak is the maximum over the last three slots, so that one slow answer does not show for ever (Micrometer:
+// peak is the maximum over the last three slots, so that one slow answer does not show forever (Micrometer:
 // TimeWindowMax, by a ring of three and a step of one minute).
 type peak [3]struct {
 	turn    int64

@@ -116,5 +116,5 @@ func TestNacos1(t *testing.T) {
 	require.Equal(t, 200, status)
 	_, body = n.ask(t, "GET", ns+"catalog/instances", append(catalog, "serviceName=beaten", "clusterName=DEFAULT")...)
 	require.Contains(t, body, `"ip":"192.0.2.3"`)
-	require.NotContains(t, body, `"app"`, "an instance that a beat registered is of no application")
+	require.NotContains(t, body, `"app"`, "an instance that a heartbeat registered has no application")
 }

@@ -265,7 +265,7 @@ func TestHostileClients(t *testing.T) {
 			"GET /nacos/v1/ns/service/names HTTP/1.1\r\nHost: x\r\nX: " + strings.Repeat("a", 2*headerLimit) +
 				"\r\n\r\n", "HTTP/1.1 431",
 		},
-		"a header that is none":   {"GET / HTTP/1.1\r\nHost: x\r\nno header\r\n\r\n", "HTTP/1.1 400"},
+		"a malformed header":      {"GET / HTTP/1.1\r\nHost: x\r\nno header\r\n\r\n", "HTTP/1.1 400"},
 		"no HTTP":                 {"\x16\x03\x01\x02\x00\x01\x00\r\n\r\n", "HTTP/1.1 400"},
 		"a chunk size of letters": {head("Transfer-Encoding: chunked\r\n") + "zz\r\n", "HTTP/1.1 400"},
 		"two lengths":             {head("Content-Length: 1\r\nContent-Length: 2\r\n"), "HTTP/1.1 400"},

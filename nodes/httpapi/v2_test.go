@@ -66,7 +66,7 @@ func TestVersionTwoStaysLocal(t *testing.T) {
 	require.Equal(t, []string{"10.0.0.1:80#true"}, n.Registry.Clients())
 }
 
-// Two nodes that see different members must not forward to each other for ever.
+// Two nodes that see different members must not forward to each other forever.
 func TestVersionTwoRefusesLoops(t *testing.T) {
 	n := newNode(t, func(o *Options) { o.Owner = func(string) string { return "127.0.0.1:1" } })
 	request, err := http.NewRequest("POST", "http://"+n.address+instanceTwo+"?serviceName=s&ip=10.0.0.1&port=80", nil)

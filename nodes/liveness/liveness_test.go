@@ -111,7 +111,7 @@ func TestSilentInstances(t *testing.T) {
 			map[string]string{registry.BeatTimeoutKey: "3000"},
 			map[string]string{registry.BeatTimeoutKey: "20000"}, 20 * time.Second, 30 * time.Second,
 		},
-		"times that are no times": {map[string]string{registry.BeatTimeoutKey: "soon"},
+		"invalid times": {map[string]string{registry.BeatTimeoutKey: "soon"},
 			nil, 15 * time.Second, 30 * time.Second},
 		"times beyond 32 bits, and beyond a time.Duration": {
 			map[string]string{registry.BeatTimeoutKey: "2592000000", registry.DeleteTimeoutKey: "9223372036854775807"},
@@ -152,7 +152,7 @@ func TestSilentInstances(t *testing.T) {
 	}
 }
 
-func TestBeatsKeepAlive(t *testing.T) {
+func TestHeartbeatsKeepAlive(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, n *node) {
 		require.False(t, n.liveness.Beat(orders, model.InstanceKey{IP: "10.1.0.1", Port: 80}), "nobody knows it")
 		n.register(t, 80, nil)
@@ -188,8 +188,8 @@ func TestTakeoverStartsListening(t *testing.T) {
 		told time.Duration // before the takeover
 		then string        // when it has been missed for long enough
 	}{
-		"told of just now": {time.Second, "unhealthy"},
-		"told of long ago": {29 * time.Second, "gone"},
+		"synced just now": {time.Second, "unhealthy"},
+		"synced long ago": {29 * time.Second, "gone"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inVirtualTime(t, func(t *testing.T, n *node) {
@@ -222,7 +222,7 @@ func TestTakeoverRemovesNobodyEarly(t *testing.T) {
 }
 
 // A client that sends a heartbeat in time after a takeover survives, however old its last reported one is.
-func TestBeatsAfterATakeover(t *testing.T) {
+func TestHeartbeatsAfterATakeover(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, n *node) {
 		n.register(t, 80, nil)
 		n.owner.Store("10.0.0.2:8848")

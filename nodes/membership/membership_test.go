@@ -236,7 +236,7 @@ func TestDownWhenRefused(t *testing.T) {
 		n.set(isolated("b:2", context.DeadlineExceeded))
 		nodes["a:1"].alive("b:2")
 		time.Sleep(8 * time.Second)
-		requireState(t, nodes["a:1"], "b:2", Suspicious) // silence is no refusal
+		requireState(t, nodes["a:1"], "b:2", Suspicious) // silence is not a refusal
 	})
 }
 

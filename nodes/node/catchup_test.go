@@ -15,10 +15,10 @@ func TestClientsAreServedOnceNothingIsMissing(t *testing.T) {
 	const never = time.Hour
 	for _, c := range []struct {
 		name string
-		// applied is when the node holds what Raft committed, led from when on until when it knows a leader; loaded is
-		// when its peers have told all, and told until when they have more to tell.
-		applied, ledFrom, ledUntil, loaded, told time.Duration
-		want                                     time.Duration
+		// applied is when the node has applied what Raft committed. It knows a leader from ledFrom to ledUntil.
+		// loaded is when its peers have sent everything, and sendingUntil is until when they have more to send.
+		applied, ledFrom, ledUntil, loaded, sendingUntil time.Duration
+		want                                             time.Duration
 	}{
 		{"all is there", 0, 0, never, 0, 0, 0},
 		{"Raft applies for long", time.Minute, time.Second, never, 0, 0, time.Minute},
@@ -45,7 +45,7 @@ func TestClientsAreServedOnceNothingIsMissing(t *testing.T) {
 						return nil
 					},
 					led:    func() bool { return passed(c.ledFrom) && !passed(c.ledUntil) },
-					loaded: loaded, loading: func() bool { return !passed(c.told) },
+					loaded: loaded, loading: func() bool { return !passed(c.sendingUntil) },
 				}, slog.New(slog.DiscardHandler))
 				require.InDelta(t, c.want.Seconds(), time.Since(began).Seconds(), 0.11)
 			})

@@ -252,7 +252,7 @@ func TestClustersSayWhichPort(t *testing.T) {
 	})
 }
 
-func TestWhatWasNotAgreedOnIsTriedAgain(t *testing.T) {
+func TestUncommittedChangesAreRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		w.set(func() { w.answer, w.agree = refuse, errors.New("no leader is known") })
@@ -266,7 +266,7 @@ func TestWhatWasNotAgreedOnIsTriedAgain(t *testing.T) {
 	})
 }
 
-// Where Raft has no leader a proposal takes as long as it may. That is no reason to look at nothing else meanwhile.
+// Without a Raft leader, a proposal blocks until it times out. Other checks must continue meanwhile.
 func TestChecksContinueWhileProposalsWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const clients = 3 * maxChecks

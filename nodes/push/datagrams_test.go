@@ -122,7 +122,7 @@ func TestDatagramAgain(t *testing.T) {
 		time.Sleep(30 * time.Second)
 		require.Empty(t, w.take(t))
 		require.Equal(t, push.State{Total: 1, Failed: 1}, d.State(true))
-		require.Equal(t, push.State{}, d.State(false), "counted anew")
+		require.Equal(t, push.State{}, d.State(false), "the counters were reset")
 	})
 }
 

@@ -22,7 +22,7 @@ func lateBeat(t *testing.T) (a, b *registry.Registry) {
 	return a, b
 }
 
-func TestACopyWithALateBeatIsRefused(t *testing.T) {
+func TestACopyWithALateHeartbeatIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b := lateBeat(t)
 		var atA, atB changes
@@ -42,7 +42,7 @@ func TestACopyWithALateBeatIsRefused(t *testing.T) {
 }
 
 // Older nodes send no time of registration and ignore deregistrations. Refusing their copies would never converge.
-func TestAnOlderNodesCopyIsOrderedByItsLastBeat(t *testing.T) {
+func TestAnOlderNodesCopyIsOrderedByItsLastHeartbeat(t *testing.T) {
 	for silent, want := range map[time.Duration]error{0: nil, 12 * time.Second: registry.ErrStale} {
 		synctest.Test(t, func(t *testing.T) {
 			a, b := lateBeat(t)
@@ -63,7 +63,7 @@ func TestADeregistrationSparesARegistrationOfAboutItsTime(t *testing.T) {
 	})
 }
 
-func TestOnlySteadyBeatsOutliveADeregistration(t *testing.T) {
+func TestOnlySteadyHeartbeatsOutliveADeregistration(t *testing.T) {
 	for _, test := range []struct {
 		beats []time.Duration // in seconds after the deregistration
 		hosts int

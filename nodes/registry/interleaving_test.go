@@ -25,13 +25,13 @@ func registerRaced(t *testing.T, r *Registry) {
 
 // A heartbeat and an expiry wait for the lock together. Whichever wins, an acknowledged heartbeat must not be
 // followed by the removal of its instance. The rounds differ in the order that the lock is won in.
-func TestNoExpiryAfterAnAcknowledgedBeat(t *testing.T) {
+func TestNoExpiryAfterAnAcknowledgedHeartbeat(t *testing.T) {
 	for range 2000 {
 		r := New(Options{})
 		registerRaced(t, r)
 		judged := r.Publications(racedClient)[0].Beat
 		for !time.Now().After(judged) {
-			runtime.Gosched() // a beat is news only if the clock has moved on
+			runtime.Gosched() // a heartbeat counts only if the clock has advanced
 		}
 		var wait sync.WaitGroup
 		var beat, expired bool

@@ -27,10 +27,10 @@ func TestInstancesMoveToNewConnections(t *testing.T) {
 		heavier.Weight = 7
 		require.NoError(t, survivor.PublishConnected(anew.ID, orders, heavier))
 		shown := survivor.FreshView(orders).Hosts
-		require.Len(t, shown, 2, "once each; the other was not registered anew")
+		require.Len(t, shown, 2, "once each; the other was not registered again")
 		require.EqualValues(t, 7, shown[0].Weight)
 		copied, _ := survivor.Snapshot(connected)
-		require.Len(t, copied.Published, 1, "nor is it handed on to whoever loads")
+		require.Len(t, copied.Published, 1, "nor is it in the snapshot for peers")
 
 		require.NoError(t, survivor.DeregisterConnected(anew.ID, orders))
 		require.Len(t, survivor.FreshView(orders).Hosts, 1, "it does not come back")

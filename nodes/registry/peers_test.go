@@ -89,7 +89,7 @@ func TestPeersAgree(t *testing.T) {
 
 // While the link between the nodes is cut the client beats at b; a hears nothing. Nacos lets a's news win when the cut
 // heals.
-func TestWhoHeardLastWins(t *testing.T) {
+func TestLatestHeartbeatWins(t *testing.T) {
 	cases := map[string]struct {
 		// cut is what a does after hearing nothing for so long.
 		silence time.Duration
@@ -161,7 +161,7 @@ func TestDeregisteredStaysGone(t *testing.T) {
 	})
 }
 
-func TestExpiryIsRefusedAfterABeat(t *testing.T) {
+func TestExpiryIsRefusedAfterAHeartbeat(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, _ := twoNodes(t)
 		judged := a.Publications(client)[0].Beat
@@ -286,7 +286,7 @@ func TestAnExpiryIsTakenDespiteDrift(t *testing.T) {
 		want        error
 	}{
 		"the same beat":        {29800 * time.Millisecond, 30100 * time.Millisecond, nil},
-		"the beat before":      {26 * time.Second, 31 * time.Second, registry.ErrStale},
+		"previous heartbeat":   {26 * time.Second, 31 * time.Second, registry.ErrStale},
 		"a fresh registration": {time.Second, 1300 * time.Millisecond, registry.ErrStale},
 	} {
 		synctest.Test(t, func(t *testing.T) {

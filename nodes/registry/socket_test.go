@@ -97,7 +97,7 @@ func TestPushesSwitchedOff(t *testing.T) {
 		require.NoError(t, r.RegisterEphemeral(orders, registry.Published{IP: "10.0.0.1", Port: 80}))
 		time.Sleep(time.Second)
 		require.EqualValues(t, 1, count.Load())
-		require.Len(t, r.View(orders).Hosts, 1, "queries go on")
+		require.Len(t, r.View(orders).Hosts, 1, "queries still work")
 		on := registry.DefaultSwitches()
 		apply(t, r, registry.Command{Kind: registry.SetSwitches, Switches: &on})
 		time.Sleep(time.Second)

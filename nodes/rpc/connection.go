@@ -138,8 +138,8 @@ func (c *Connection) forget(id string) bool {
 func (c *Connection) send(message any) {
 	outgoing, err := newOutgoing(message)
 	if err != nil {
-		c.sdk.options.Log.Error("dropped a message for a client because it could not be "+
-			"encoded", "client", c.ID, "error", err.Error())
+		c.sdk.options.Log.Error("dropped a message for a client because it could not be encoded",
+			"client", c.ID, "error", err.Error())
 		return
 	}
 	outgoing.Metadata.ClientIp = c.sdk.options.IP

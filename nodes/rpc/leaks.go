@@ -13,7 +13,7 @@ const (
 	LeakGoroutine defect.Name = "rpc/leakGoroutine"
 	// LeakSocket never closes the socket.
 	LeakSocket defect.Name = "rpc/leakSocket"
-	// LeakTimer starts a timer that repeats for ever, and so keeps the connection in memory.
+	// LeakTimer starts a timer that repeats forever, and so keeps the connection in memory.
 	LeakTimer defect.Name = "rpc/leakTimer"
 	// LeakEntry keeps the closed socket in the table of sockets.
 	LeakEntry defect.Name = "rpc/leakEntry"

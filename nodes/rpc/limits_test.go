@@ -152,7 +152,7 @@ func TestRequestSizeLimits(t *testing.T) {
 	call := func(ctx context.Context, body string) codes.Code {
 		return status.Code(client.Invoke(ctx, "/Request/request", payloadOf("EchoRequest", body), new(Payload)))
 	}
-	ctx := within(t, patience)
+	ctx := within(t, waitLimit)
 	require.Equal(t, codes.OK, call(ctx, `{}`))
 	require.NotEqual(t, codes.OK,
 		call(metadata.AppendToOutgoingContext(ctx, "long", strings.Repeat("x", maxHeaders)), `{}`))

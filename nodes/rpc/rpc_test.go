@@ -50,8 +50,8 @@ func serve(t *testing.T, server *Server) *Pool {
 	return pool
 }
 
-// patience is the timeout for operations that are instant on an idle computer.
-const patience = time.Minute
+// waitLimit is the timeout for operations that are instant on an idle computer.
+const waitLimit = time.Minute
 
 func within(t *testing.T, d time.Duration) context.Context {
 	t.Helper()
@@ -66,12 +66,12 @@ func TestMembersAreKnownByAHeader(t *testing.T) {
 	server.Require(func(header func(string) string) bool { return header("member") == "secret" })
 	pool := serve(t, server)
 	var answer EchoResponse
-	err := pool.Call(within(t, patience), "peer", EchoRequest{"hello"}, &answer)
+	err := pool.Call(within(t, waitLimit), "peer", EchoRequest{"hello"}, &answer)
 	require.ErrorContains(t, err, "error 403: Invalid server identity")
-	require.NoError(t, pool.Call(within(t, patience), "peer", HealthCheckRequest{}, &HealthCheckResponse{}),
+	require.NoError(t, pool.Call(within(t, waitLimit), "peer", HealthCheckRequest{}, &HealthCheckResponse{}),
 		"signs of life are anybody's")
 	pool.SetHeader("member", "secret")
-	require.NoError(t, pool.Call(within(t, patience), "peer", EchoRequest{"hello"}, &answer))
+	require.NoError(t, pool.Call(within(t, waitLimit), "peer", EchoRequest{"hello"}, &answer))
 	require.Equal(t, "hello", answer.Text)
 }
 
@@ -140,17 +140,17 @@ func TestCall(t *testing.T) {
 	handleEcho(server)
 	pool := serve(t, server)
 	var echo EchoResponse
-	require.NoError(t, pool.Call(within(t, patience), "peer", EchoRequest{"hello"}, &echo))
+	require.NoError(t, pool.Call(within(t, waitLimit), "peer", EchoRequest{"hello"}, &echo))
 	require.Equal(t, "hello", echo.Text)
 
 	var check, again ServerCheckResponse
-	require.NoError(t, pool.Call(within(t, patience), "peer", ServerCheckRequest{}, &check))
-	require.NoError(t, pool.Call(within(t, patience), "peer", ServerCheckRequest{}, &again))
+	require.NoError(t, pool.Call(within(t, waitLimit), "peer", ServerCheckRequest{}, &check))
+	require.NoError(t, pool.Call(within(t, waitLimit), "peer", ServerCheckRequest{}, &again))
 	require.Regexp(t, `^\d+_127\.0\.0\.1_\d+$`, check.ConnectionID)
 	require.Equal(t, check, again, "one connection has one name")
 
 	type NoSuchRequest struct{}
-	err := pool.Call(within(t, patience), "peer", NoSuchRequest{}, &echo)
+	err := pool.Call(within(t, waitLimit), "peer", NoSuchRequest{}, &echo)
 	var failure *Error
 	require.ErrorAs(t, err, &failure)
 	require.Equal(t, Error{CodeNoHandler, "RequestHandler Not Found"}, *failure)
@@ -172,7 +172,7 @@ func TestCallSaysWhetherItWasSent(t *testing.T) {
 
 	err := ErrNotSent
 	// A busy machine may take longer to connect.
-	for wait := 100 * time.Millisecond; errors.Is(err, ErrNotSent) && wait < patience; wait *= 2 {
+	for wait := 100 * time.Millisecond; errors.Is(err, ErrNotSent) && wait < waitLimit; wait *= 2 {
 		err = pool.Call(within(t, wait), "peer", EchoRequest{}, &echo)
 	}
 	require.ErrorIs(t, err, context.DeadlineExceeded)
@@ -184,13 +184,13 @@ func TestCallSaysWhetherItWasSent(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, listener.Close())
 	nobody := NewPool(func(string) (string, error) { return listener.Addr().String(), nil })
-	err = nobody.Call(within(t, patience), "peer", EchoRequest{}, &echo)
+	err = nobody.Call(within(t, waitLimit), "peer", EchoRequest{}, &echo)
 	require.ErrorIs(t, err, ErrNotSent)
 	require.ErrorIs(t, err, ErrNotListening)
 
 	require.NoError(t, nobody.Close())
-	require.ErrorIs(t, nobody.Call(within(t, patience), "peer", EchoRequest{}, &echo), ErrNotSent)
-	require.ErrorIs(t, pool.Call(within(t, patience), "peer", make(chan int), &echo), ErrNotSent, "cannot be encoded")
+	require.ErrorIs(t, nobody.Call(within(t, waitLimit), "peer", EchoRequest{}, &echo), ErrNotSent)
+	require.ErrorIs(t, pool.Call(within(t, waitLimit), "peer", make(chan int), &echo), ErrNotSent, "cannot be encoded")
 }
 
 // A connection whose packets are lost is dropped, and the next call succeeds as soon as the peer is reachable.
@@ -210,7 +210,7 @@ func TestPoolReconnectsAfterReset(t *testing.T) {
 	address, err = working("peer")
 	require.NoError(t, err)
 	pool.Reset("peer")
-	require.NoError(t, pool.Call(within(t, patience), "peer", EchoRequest{"b"}, &echo))
+	require.NoError(t, pool.Call(within(t, waitLimit), "peer", EchoRequest{"b"}, &echo))
 	require.Equal(t, "b", echo.Text)
 }
 
@@ -219,9 +219,9 @@ func TestSizeLimit(t *testing.T) {
 	handleEcho(server)
 	pool := serve(t, server)
 	var echo EchoResponse
-	err := pool.Call(within(t, patience), "peer", EchoRequest{strings.Repeat("a", MaxMessage)}, &echo)
+	err := pool.Call(within(t, waitLimit), "peer", EchoRequest{strings.Repeat("a", MaxMessage)}, &echo)
 	require.Equal(t, codes.ResourceExhausted, status.Code(err))
-	require.NoError(t, pool.Call(within(t, patience), "peer", EchoRequest{"still there"}, &echo))
+	require.NoError(t, pool.Call(within(t, waitLimit), "peer", EchoRequest{"still there"}, &echo))
 }
 
 func TestOffset(t *testing.T) {

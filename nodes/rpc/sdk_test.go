@@ -50,7 +50,7 @@ func payloadOf(kind, body string) *Payload {
 // call makes a unary call and returns the answer's type and body.
 func (c *sdkClient) call(kind, body string) (string, string) {
 	got := new(Payload)
-	require.NoError(c.t, c.transport.Invoke(within(c.t, patience), "/Request/request", payloadOf(kind, body), got))
+	require.NoError(c.t, c.transport.Invoke(within(c.t, waitLimit), "/Request/request", payloadOf(kind, body), got))
 	return got.GetMetadata().GetType(), string(got.GetBody().GetValue())
 }
 
@@ -139,9 +139,9 @@ func TestAsk(t *testing.T) {
 		wait time.Duration
 		want []error
 	}{
-		{"done", "ClientDetectionResponse", `{"resultCode":200,"requestId":"ID"}`, patience, []error{nil}},
+		{"done", "ClientDetectionResponse", `{"resultCode":200,"requestId":"ID"}`, waitLimit, []error{nil}},
 		{"success does not count, nor does the type", "HealthCheckResponse",
-			`{"success":false,"requestId":"ID"}`, patience, []error{nil}},
+			`{"success":false,"requestId":"ID"}`, waitLimit, []error{nil}},
 		{"refused, and then late", "ClientDetectionResponse", `{"resultCode":500,"requestId":"ID"}`,
 			2 * time.Second, []error{ErrRefused, context.DeadlineExceeded}},
 		{"another's", "ClientDetectionResponse", `{"resultCode":200,"requestId":"no"}`,
@@ -163,7 +163,7 @@ func TestAsk(t *testing.T) {
 	ask(time.Minute)
 	require.NoError(t, client.transport.Close())
 	require.Equal(t, ErrEnded, <-heard)
-	require.Eventually(t, func() bool { return server.Connection(c.ID) == nil }, patience, time.Millisecond)
+	require.Eventually(t, func() bool { return server.Connection(c.ID) == nil }, waitLimit, time.Millisecond)
 	c.Ask(func(string) any { return ClientDetectionRequest{} }, time.Minute, func(err error) { heard <- err })
 	require.Equal(t, ErrEnded, <-heard)
 }

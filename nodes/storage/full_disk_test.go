@@ -43,7 +43,7 @@ func withFilesUpTo(t *testing.T, size uint64, do func()) {
 	do()
 }
 
-func TestLogGoesOnAfterAFullDisk(t *testing.T) {
+func TestLogRecoversFromAFullDisk(t *testing.T) {
 	if !inOwnProcess(t) {
 		return
 	}

@@ -75,7 +75,7 @@ func TestLog(t *testing.T) {
 			return l.StoreLogs(entries(7, 8))
 		}, 1, 8, 0},
 		{"all removed", func(l *Log) error { l.StoreLogs(entries(1, 9)); return l.DeleteRange(1, 9) }, 0, 0, 0},
-		{"all removed, goes on", func(l *Log) error {
+		{"all removed, then appended", func(l *Log) error {
 			l.StoreLogs(entries(1, 9))
 			l.DeleteRange(1, 9)
 			return l.StoreLogs(entries(10, 11))
@@ -159,7 +159,7 @@ func TestLogSurvivesATornTail(t *testing.T) {
 			}
 			requireEntries(t, log, 1, last)
 			require.Equal(t, len(torn) != len(sound) && len(torn) != oneMore && last != 11, warnings.Len() > 0)
-			require.NoError(t, log.StoreLog(entry(last+1)), "goes on after the cut")
+			require.NoError(t, log.StoreLog(entry(last+1)), "appending works after the truncation")
 			require.NoError(t, log.Close())
 			requireEntries(t, openLog(t, path), 1, last+1)
 		}
@@ -315,7 +315,7 @@ func FuzzScan(f *testing.F) {
 	})
 }
 
-func TestLogGoesOnAfterAFailedDeleteRange(t *testing.T) {
+func TestLogRecoversFromAFailedDeleteRange(t *testing.T) {
 	for name, test := range map[string]struct {
 		low, high, first, next uint64
 		fails                  bool

@@ -100,8 +100,8 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 	}
 	term, err := strconv.ParseUint(self.Stats.Raft.Term, 10, 64)
 	if err != nil {
-		return registries.State{}, fmt.Errorf("invalid Raft term %q from %s: must be a "+
-			"number", self.Stats.Raft.Term, node.Name)
+		return registries.State{}, fmt.Errorf("invalid Raft term %q from %s: must be a number",
+			self.Stats.Raft.Term, node.Name)
 	}
 	return registries.State{
 		Serves: self.Stats.Consul.Leader != "", Leads: self.Stats.Consul.Leads == "true", Term: term,

@@ -92,7 +92,7 @@ func (m *Mark) forget() error {
 
 // errNoRecords is returned if the user has no writable cache folder. Marks are still created, but the leftovers of a
 // killed muster process cannot be found later.
-var errNoRecords = errors.New("no folder for records")
+var errNoRecords = errors.New("no folder for cleanup markers")
 
 // inRecords runs a function with the folder of records locked.
 func inRecords(do func(records string) error) error {
@@ -142,8 +142,8 @@ func Remove() (removed []string, err error) {
 			}
 		}
 		if err != nil {
-			failed = append(failed, fmt.Errorf("cleaning up after a killed muster process (marker %s): "+
-				"%w", m.Name, err))
+			failed = append(failed, fmt.Errorf("cleaning up after a killed muster process (marker %s): %w",
+				m.Name, err))
 		}
 		if len(found) > 0 {
 			removed = append(removed, strings.Join(found, ", "))

@@ -105,36 +105,37 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 			require.Equal(c.t, text(one), list, "registering again must count as a heartbeat")
 		}
 	})
-	run("an instance expires while its client is suspended, and a later heartbeat reports that or restores "+
-		"it", func(c check) {
-		silent, living := c, c
-		silent.client, living.client = connect(c.t, c.lease), connect(c.t, longLease)
-		one, other := instanceOf(1, true), instanceOf(2, true)
-		living.must(living.client.Register, 0, other)
-		renewedAt := time.Now()
-		silent.must(silent.client.Register, 0, one)
-		renew := func() { renewedAt = silent.renews(0, one, renewedAt.Add(c.lease)) }
-		living.showsWhile(renew, one, other)
-		silent.client.Suspend()
-		suspended := time.Now()
-		require.Error(c.t, silent.client.Renew(silent.context(), 0, silent.service, one), "a suspended client must "+
-			"not renew")
-		for limit := suspended.Add(c.lease + promises.Slack + spreadTimeout); living.list(0) != text(other); {
-			require.True(c.t, time.Now().Before(limit), "%s is still listed %v after its client was suspended",
-				one.Address(), time.Since(suspended))
-			living.must(living.client.Renew, 0, other)
-			time.Sleep(c.lease / 10)
-		}
-		require.Greater(c.t, time.Since(renewedAt), c.lease/3, "the instance was removed long before its lease expired")
-		silent.client.Resume()
-		require.Eventually(c.t, func() bool {
-			err := silent.client.Renew(silent.context(), 0, silent.service, one)
-			return isNotRegistered(err) || err == nil && strings.Contains(living.list(0), one.Address())
-		}, spreadTimeout, pollInterval)
-		renewedAt = time.Now()
-		silent.must(silent.client.Register, 0, one)
-		living.showsWhile(renew, one, other)
-	})
+	run("an instance expires while its client is suspended, and a later heartbeat reports that or restores it",
+		func(c check) {
+			silent, living := c, c
+			silent.client, living.client = connect(c.t, c.lease), connect(c.t, longLease)
+			one, other := instanceOf(1, true), instanceOf(2, true)
+			living.must(living.client.Register, 0, other)
+			renewedAt := time.Now()
+			silent.must(silent.client.Register, 0, one)
+			renew := func() { renewedAt = silent.renews(0, one, renewedAt.Add(c.lease)) }
+			living.showsWhile(renew, one, other)
+			silent.client.Suspend()
+			suspended := time.Now()
+			require.Error(c.t, silent.client.Renew(silent.context(), 0, silent.service, one),
+				"a suspended client must not renew")
+			for limit := suspended.Add(c.lease + promises.Slack + spreadTimeout); living.list(0) != text(other); {
+				require.True(c.t, time.Now().Before(limit), "%s is still listed %v after its client was suspended",
+					one.Address(), time.Since(suspended))
+				living.must(living.client.Renew, 0, other)
+				time.Sleep(c.lease / 10)
+			}
+			require.Greater(c.t, time.Since(renewedAt), c.lease/3,
+				"the instance was removed long before its lease expired")
+			silent.client.Resume()
+			require.Eventually(c.t, func() bool {
+				err := silent.client.Renew(silent.context(), 0, silent.service, one)
+				return isNotRegistered(err) || err == nil && strings.Contains(living.list(0), one.Address())
+			}, spreadTimeout, pollInterval)
+			renewedAt = time.Now()
+			silent.must(silent.client.Register, 0, one)
+			living.showsWhile(renew, one, other)
+		})
 	run("a watcher receives every change", func(c check) {
 		c.client = connect(c.t, longLease)
 		watching, stop := context.WithCancel(c.t.Context())

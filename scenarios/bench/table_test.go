@@ -23,7 +23,7 @@ func TestMet(t *testing.T) {
 		{"as fast as it should be", figure{Value: 30, Aim: 30}, true},
 		{"too slow", figure{Value: 29, Aim: 30}, false},
 		{"cheap enough", figure{Value: 2, Aim: 2, Cost: true}, true},
-		{"too dear", figure{Value: 3, Aim: 2, Cost: true}, false},
+		{"too expensive", figure{Value: 3, Aim: 2, Cost: true}, false},
 		{"fast, but what should make it so does not", figure{Value: 30, Aim: 30, Ratio: 2, RatioAim: 4}, false},
 	} {
 		t.Run(test.name, func(t *testing.T) { require.Equal(t, test.want, test.f.met()) })

@@ -49,7 +49,7 @@ func TestMeasure(t *testing.T) {
 		operation("b", 2, model.Query, 6.1, 6.2, model.OK, "a-3"),
 		operation("b", 3, model.Query, 6.3, 6.4, model.OK, "a-2"), // the past
 		operation("b", 4, model.Query, 7, 8.5, model.OK, "a-3"),   // slow
-		operation("c", 1, model.Query, 9, 9.1, model.OK, "a-2"),   // another client's past is none of this one's
+		operation("c", 1, model.Query, 9, 9.1, model.OK, "a-2"),   // another client's reads do not count
 	} {
 		history.Records = append(history.Records, records...)
 	}

@@ -135,7 +135,8 @@ func usageAt(
 	for _, m := range sampled {
 		usage := usageOf(m, world.Machines()[:nodes])
 		if m.Status() == sim.Running && usage.Goroutines == 0 {
-			return nil, fmt.Errorf("found no goroutine in %s: its release of Go may have changed runtime.g", m.Name())
+			return nil, fmt.Errorf("found no goroutine in %s; its Go release may have a different layout of runtime.g",
+				m.Name())
 		}
 		if text, answered := answers[m.Name()]; answered {
 			var answer struct {

@@ -53,7 +53,7 @@ func TestLeaksAreFound(t *testing.T) {
 }
 
 // Sampling leaves the run as it is, and gives the same figures in a fork.
-func TestDrainIsNoPartOfTheRun(t *testing.T) {
+func TestDrainIsNotPartOfTheRun(t *testing.T) {
 	plain, sampled := short(), short()
 	sampled.Expect = scenarios.Expect{checker.Released: checker.Holds}
 	trunk := begin(t, plain, 1, trace.None)

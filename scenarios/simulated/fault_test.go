@@ -154,7 +154,7 @@ func TestAZoneIsCutOffWithItsClients(t *testing.T) {
 }
 
 // TestNodesMoveToAddressesThatNobodyHas moves a node, removes it, and moves another: the first keeps its address,
-// though it is no member.
+// although it is no longer a member.
 func TestNodesMoveToAddressesThatNobodyHas(t *testing.T) {
 	at := func(tenths int, fault scenarios.Fault) scenarios.Step {
 		return scenarios.At(time.Duration(tenths)*100*time.Millisecond, fault)

@@ -138,7 +138,7 @@ func TestSharedBeginnings(t *testing.T) {
 		end(t, trunk)
 		alone := begin(t, all[0], seed, level)
 		end(t, alone)
-		require.Equal(t, left(t, alone.Folder()), left(t, folder), "what was forked goes on as if nothing had been")
+		require.Equal(t, left(t, alone.Folder()), left(t, folder), "forking does not affect the original run")
 	}
 }
 
@@ -201,7 +201,7 @@ func TestCheckpointsResumeExactly(t *testing.T) {
 			require.Equal(t, whole.Options["strike-1"], r.Options["strike-1"])
 			require.NoError(t, stage.Close())
 		}
-		require.Equal(t, whole.TraceHash, end(t, play).TraceHash, "who is kept goes on as if nothing had been")
+		require.Equal(t, whole.TraceHash, end(t, play).TraceHash, "a checkpoint does not affect the run")
 	}
 }
 

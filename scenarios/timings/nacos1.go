@@ -150,7 +150,7 @@ func measureNacos1Expiry(o *observed, m *meter) {
 		client := s.service + "-client"
 		last, instance, name := o.lastSign(client), o.instanceOf(client), ownerPart(s.owner, "own node")
 		for _, node := range o.nodes {
-			// Polling starts long after the registration, so an absence is no replication delay.
+			// Polling starts long after the registration, so an absence is not a replication delay.
 			m.took("HTTP beats stop unhealthy", name(node),
 				o.first(place{s.service, node}, last, o.end, unhealthy(instance)))
 			m.took("HTTP beats stop removed", name(node),

@@ -81,8 +81,8 @@ func TestAnotherGoIsFetched(t *testing.T) {
 // A library that cannot be grafted at all must also lead to another toolchain.
 func TestALibraryThatCannotBeGraftedDoesNotFit(t *testing.T) {
 	for want, source := range map[string]string{
-		"the original has no":  "package runtime\n",
-		"expected declaration": "package runtime\n\nenum Future {}\n",
+		"the original no longer has": "package runtime\n",
+		"expected declaration":       "package runtime\n\nenum Future {}\n",
 	} {
 		tools := toolchain{Root: t.TempDir(), Version: "go1.99.0"}
 		require.NoError(t, writeOnce(filepath.Join(tools.Root, "src", "runtime", "proc.go"), []byte(source)))

@@ -14,8 +14,8 @@ func unpack(cache, name string) (Program, error) {
 		return Program{}, err
 	}
 	if len(notes) != 1 {
-		return Program{}, fmt.Errorf("%s holds %d builds of this guest, but an installation must have exactly "+
-			"one", cache, len(notes))
+		return Program{}, fmt.Errorf("%s holds %d builds of this guest, but an installation must have exactly one",
+			cache, len(notes))
 	}
 	note, err := os.ReadFile(notes[0])
 	if err != nil {

@@ -13,8 +13,8 @@ func TestSandbox(t *testing.T) {
 	engine, err := NewEngine(t.TempDir())
 	require.NoError(t, err)
 	for name, test := range map[string]struct{ sections, refused string }{
-		"no page to begin with":           {"\x05\x03\x01\x00\x00", "has no page to begin with"},
-		"no page to begin with, but most": {"\x05\x04\x01\x01\x00\x10", "has no page to begin with"},
+		"no initial page":                 {"\x05\x03\x01\x00\x00", "must be at least 1 page"},
+		"no initial page, with a maximum": {"\x05\x04\x01\x01\x00\x10", "must be at least 1 page"},
 		"shared":                          {"\x05\x04\x01\x03\x01\x10", "shared"},
 		"64 bits":                         {"\x05\x03\x01\x04\x01", "invalid byte for limits"},
 		"two":                             {"\x05\x05\x02\x00\x01\x00\x01", "at most one memory"},

@@ -94,8 +94,8 @@ func canonical(name string) (string, error) {
 		}
 		for _, c := range label {
 			if !(c == '-' || c == '_' || '0' <= c && c <= '9' || 'a' <= c && c <= 'z') {
-				return "", fmt.Errorf("name %q: labels must contain only letters, digits, hyphens and "+
-					"underscores", name)
+				return "", fmt.Errorf("name %q: labels must contain only letters, digits, hyphens and underscores",
+					name)
 			}
 		}
 	}

@@ -66,7 +66,7 @@ func TestResetOfWhatIsOverSaysNothing(t *testing.T) {
 	w.requireEnd(client, "", network.OK)
 }
 
-func TestPowerLossEndsWhatWaitsForTheLastWord(t *testing.T) {
+func TestPowerLossEndsClosingConnections(t *testing.T) {
 	w := newWorld(t)
 	client, _ := w.pair(a, b)
 	w.Close(&w.q, client)
@@ -89,7 +89,7 @@ func TestShutdownOfReading(t *testing.T) {
 	require.Equal(t, network.ENOTCONN, w.Shutdown(&w.q, w.listen(a, "0.0.0.0:1", 1), true, true))
 }
 
-func TestClosedListenerResetsWhoWaits(t *testing.T) {
+func TestClosedListenerResetsPendingConnections(t *testing.T) {
 	w := newWorld(t)
 	l := w.listen(b, "10.0.0.2:80", 5)
 	client := w.connect(a, "10.0.0.2:80")

@@ -70,7 +70,7 @@ func TestWhatIsUnderWaySurvivesACut(t *testing.T) {
 	w.requireRead(server, "x")
 }
 
-func TestRejectResetsWhoSends(t *testing.T) {
+func TestRejectResetsTheSender(t *testing.T) {
 	w := newWorld(t)
 	client, server := w.pair(a, b)
 	w.Reject(&w.q, a, b)

@@ -143,7 +143,7 @@ func (n *Network) lose(q *queue.Queue, p *packet) {
 	switch p.kind {
 	case syn, data, fin:
 		n.arm(q, source, p.left)
-	case synAck: // both sides wait in vain
+	case synAck: // both sides keep waiting
 		n.arm(q, source, p.left)
 		if destination != nil && destination.state == connecting {
 			n.arm(q, destination, destination.sent)

@@ -11,7 +11,7 @@ import (
 	"muster/sim/prune"
 )
 
-func TestWhatWasNotUsedForLongestGoes(t *testing.T) {
+func TestLeastRecentlyUsedIsRemoved(t *testing.T) {
 	now := time.Now()
 	for name, test := range map[string]struct {
 		most  int64

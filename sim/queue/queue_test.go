@@ -38,7 +38,7 @@ func TestDelayCountsFromNow(t *testing.T) {
 	q.Push(50, queue.Event{})
 	q.Push(-1, queue.Event{})
 	e, _ := q.Peek()
-	require.EqualValues(t, 100, e.At, "a negative delay is no delay")
+	require.EqualValues(t, 100, e.At, "a negative delay counts as zero")
 	q.Pop()
 	q.Pop()
 	require.EqualValues(t, 150, q.Now())

@@ -283,7 +283,7 @@ func (r *Reader) begin(in *bufio.Reader) error {
 		return fmt.Errorf("first line: expected a header such as {\"trace_format\":%d,…}: %w", Format, err)
 	}
 	if h.Format < 1 || h.Format > Format {
-		return fmt.Errorf("format %d: this build reads formats 1 to %d", h.Format, Format)
+		return fmt.Errorf("unsupported format %d; this build reads formats 1 to %d", h.Format, Format)
 	}
 	if r.level, err = ParseLevel(h.Level); err != nil {
 		return err

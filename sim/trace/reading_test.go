@@ -191,7 +191,7 @@ The two records differ in: time, content.
 		"These are record 2 on the left and 1 on the right, so something else happened before.")
 }
 
-// long is a trace of so many seconds with ten records each.
+// long returns a trace of the given number of seconds, with ten records per second.
 func TestExplainShowsWhatDiffersInLongTexts(t *testing.T) {
 	load := strings.Repeat("clients and services ", 20)
 	boot := func(text string) []trace.Record {
@@ -245,7 +245,7 @@ func TestCompactFilesHoldLongRuns(t *testing.T) {
 	require.Equal(t, want, got)
 }
 
-func TestCopiesOfWritersGoOn(t *testing.T) {
+func TestCopiesOfWritersContinue(t *testing.T) {
 	for name, begin := range map[string]func(w io.Writer) *trace.Writer{
 		"lines":   func(w io.Writer) *trace.Writer { return trace.NewWriter(w, trace.Full, 7) },
 		"compact": func(w io.Writer) *trace.Writer { return trace.NewCompactWriter(w, trace.Full, 7) },

@@ -116,7 +116,7 @@ func TestHeartbeats(t *testing.T) {
 		require.Equal(t, []float64{5, 10}, node.when("PUT /beat"))
 		node.set(func() { node.interval = 2000 })
 		time.Sleep(9 * time.Second)
-		require.Equal(t, []float64{5, 10, 15, 17, 19}, node.when("PUT /beat"), "as often as the node wants it")
+		require.Equal(t, []float64{5, 10, 15, 17, 19}, node.when("PUT /beat"), "at the interval that the node asks for")
 
 		node.set(func() { node.known = false })
 		time.Sleep(2 * time.Second)
@@ -151,7 +151,7 @@ func TestPollsAndBacksOff(t *testing.T) {
 			func(u beating.Update) { sizes = append(sizes, len(u.Instances)) }).Outcome)
 		time.Sleep(22 * time.Second)
 		require.Equal(t, []float64{0, 1, 11, 21}, node.when("GET /list"))
-		require.Equal(t, []int{1}, sizes, "told once: nothing changed")
+		require.Equal(t, []int{1}, sizes, "notified once: nothing changed")
 		node.set(func() { node.hosts = `[]` })
 		time.Sleep(160 * time.Second)
 		// Empty lists count as failures: 10 s, then 20, 40, 60 at most.
@@ -232,7 +232,7 @@ func TestTakesPushes(t *testing.T) {
 		for number, push := range []struct {
 			name     string
 			datagram []byte
-			told     int
+			notified int
 		}{
 			{"long enough to be compressed",
 				packed(t, datagram(t, listing(someHosts, began.Add(time.Millisecond)), 0)), 1},
@@ -245,8 +245,8 @@ func TestTakesPushes(t *testing.T) {
 			require.NoError(t, json.Unmarshal(<-socket.out, &ack))
 			require.Equal(t, "push-ack", ack.Type)
 			require.Equal(t, fmt.Sprint(number), ack.LastRefTime)
-			require.Len(t, updates, push.told, push.name)
-			for range push.told {
+			require.Len(t, updates, push.notified, push.name)
+			for range push.notified {
 				require.True(t, (<-updates).Pushed)
 			}
 		}

@@ -53,7 +53,7 @@ func (n *Network) Stop(address string) {
 	}
 }
 
-// Silence makes new connections to an address wait for ever, as if packets to it were lost, until Serve is called for
+// Silence makes new connections to an address wait forever, as if packets to it were lost, until Serve is called for
 // it.
 func (n *Network) Silence(address string) {
 	n.Stop(address)

@@ -327,16 +327,16 @@ func TestFindsInTheCache(t *testing.T) {
 		})
 		require.NoError(t, err)
 		defer other.Close()
-		told := make(chan connected.Update, 9)
+		notified := make(chan connected.Update, 9)
 		require.Equal(t, model.Fail,
-			other.Subscribe(t.Context(), orders, "", func(u connected.Update) { told <- u }).Outcome)
-		require.Equal(t, -1, (<-told).Server)
+			other.Subscribe(t.Context(), orders, "", func(u connected.Update) { notified <- u }).Outcome)
+		require.Equal(t, -1, (<-notified).Server)
 		held, any := other.Held(orders, "")
 		require.True(t, any)
 		require.Equal(t, []model.Instance{first}, held.Instances)
 		cluster.start(one)
 		time.Sleep(9 * time.Second)
-		require.Empty(t, (<-told).Instances, "a node that answers knows better")
+		require.Empty(t, (<-notified).Instances, "a node that answers knows better")
 	})
 }
 

@@ -92,7 +92,7 @@ func TestAnswersToNoQuestionEndTheLine(t *testing.T) {
 		{"another version's", "muster raft 9\n", "all members must use the same protocol version"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			_, err := told(t, test.said).Ask(t.Context(), "b", &Question{RPCHeader: header})
+			_, err := answeredWith(t, test.said).Ask(t.Context(), "b", &Question{RPCHeader: header})
 			if test.want == "" {
 				require.NoError(t, err)
 			} else {
@@ -104,7 +104,7 @@ func TestAnswersToNoQuestionEndTheLine(t *testing.T) {
 	near, far := net.Pipe()
 	l := &line{connection: newConnection(near, "b"), answers: make(chan answer, 1)}
 	go func() { _, _ = io.WriteString(far, once) }()
-	told(t, "").readLoop(l)
+	answeredWith(t, "").readLoop(l)
 	require.ErrorContains(t, l.broken, "response without a request")
 }
 
@@ -114,7 +114,7 @@ func TestLinesThatEndAreNotKept(t *testing.T) {
 	near, far := net.Pipe()
 	defer far.Close()
 	l := &line{connection: newConnection(near, "b"), answers: make(chan answer, 1)}
-	transport := told(t, "")
+	transport := answeredWith(t, "")
 	transport.hangUp(l) // behind its last answer
 	transport.keepLine(l)
 	require.Empty(t, transport.lines)

@@ -165,8 +165,8 @@ func TestMalformedMessagesEndTheConnection(t *testing.T) {
 	}
 }
 
-// told has a transport whose requests are all answered in the same words, after which the connection ends.
-func told(t *testing.T, answer string) *Transport {
+// answeredWith returns a transport whose peer sends the same answer to every request and then disconnects.
+func answeredWith(t *testing.T, answer string) *Transport {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	t.Cleanup(func() { listener.Close() })
@@ -194,7 +194,7 @@ func TestAnswersThatCannotBe(t *testing.T) {
 		{"junk", greeting + "\x00\x00\x00\x02\x00\xff", "decode *raft.RequestVoteResponse: the message is truncated"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			err := told(t, test.answer).RequestVote("b", "b:1",
+			err := answeredWith(t, test.answer).RequestVote("b", "b:1",
 				&raft.RequestVoteRequest{RPCHeader: header}, new(raft.RequestVoteResponse))
 			require.ErrorContains(t, err, test.want)
 		})
@@ -225,7 +225,7 @@ func TestCloseEndsConnectionsThatCameIn(t *testing.T) {
 	require.Error(t, <-failed)
 }
 
-// Raft may be busy for longer than somebody wants to wait for it.
+// Raft may be busy for longer than a caller is willing to wait.
 func TestInjectionEndsWithItsContext(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		busy := &Transport{consumer: make(chan raft.RPC), closed: make(chan struct{})}

@@ -78,7 +78,7 @@ func TestCompareHTTP(t *testing.T) {
 	}{
 		{"the same", list, answer{Status: 200, Text: "ok"}, 200, "ok", golden.Strict},
 		{"another word", list, answer{Status: 200, Text: "ok"}, 200, "done", golden.Different},
-		{"refused alike", list, answer{Status: 400, Text: "no"}, 500, "never", golden.Compatible},
+		{"both refused", list, answer{Status: 400, Text: "no"}, 500, "never", golden.Compatible},
 		{"refused and done", list, answer{Status: 400, Text: "no"}, 200, "ok", golden.Different},
 		{"refused and forbidden", list, answer{Status: 500, Text: "no"}, 403, "no", golden.Different},
 		{"a refusal's message", refused, answer{Status: 400, JSON: []byte(`{"code":10000,"message":"a"}`)}, 400,
@@ -89,7 +89,7 @@ func TestCompareHTTP(t *testing.T) {
 			golden.Different},
 		{"a refusal that had none", refused, answer{Status: 400, JSON: []byte(`{"error":"Bad Request"}`)}, 400, "no",
 			golden.Compatible},
-		{"a beat's code", beat, answer{Status: 200, JSON: []byte(`{"code":20404}`)}, 200, `{"code":10200}`,
+		{"a heartbeat's code", beat, answer{Status: 200, JSON: []byte(`{"code":20404}`)}, 200, `{"code":10200}`,
 			golden.Different},
 		{"what a tool may read", "/nacos/v1/ns/operator/switches", answer{Status: 200, JSON: []byte(`{"x":1}`)}, 200,
 			`{"x":2}`, golden.Different},

@@ -92,8 +92,8 @@ func (p *play) takeDatagram(socket *udpSocket, s step) []golden.Difference {
 	}
 	var found []golden.Difference
 	if waited := time.Since(p.stepped); waited < milliseconds(d.NotBefore) {
-		found = append(found, minor("arrived after %v, but the recording requires at least "+
-			"%v", waited, milliseconds(d.NotBefore))...)
+		found = append(found, minor("arrived after %v, but the recording requires at least %v",
+			waited, milliseconds(d.NotBefore))...)
 	}
 	if d.Repeats && !bytes.Equal(before, socket.last) {
 		found = append(found, minor("a repeat of %.200q recorded, got %.200q", before, socket.last)...)

@@ -99,7 +99,7 @@ func TestMySQLServerThatDoesNotAnswerIsNot(t *testing.T) {
 	}
 }
 
-func TestMySQLServerThatTakesNoWritesIsNoMaster(t *testing.T) {
+func TestReadOnlyMySQLServerIsNotAMaster(t *testing.T) {
 	at := serve(t)
 	require.NoError(t, sql.SystemVariables.SetGlobal(sql.NewEmptyContext(), "read_only", true))
 	defer func() { require.NoError(t, sql.SystemVariables.SetGlobal(sql.NewEmptyContext(), "read_only", false)) }()

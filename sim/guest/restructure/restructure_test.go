@@ -19,7 +19,7 @@ var version = goVersions[0] + ".8"
 type outcome struct {
 	memory  string
 	trapped bool
-	resumed []uint32 // each PC_B at which it went on after unwinding
+	resumed []uint32 // each PC_B at which it resumed after unwinding
 }
 
 // play enters a module's function, and enters it again as long as it unwinds, as Go's wasm_pc_f_loop does.

@@ -15,7 +15,7 @@ import (
 )
 
 // appendForEver writes a line to a file every 100 ms and syncs it, and says how long that took while another goroutine
-// went on. With an argument it opens the file with O_SYNC instead.
+// kept running. With an argument it opens the file with O_SYNC instead.
 func appendForEver(args []string) error {
 	flags, sync := os.O_CREATE|os.O_RDWR|os.O_APPEND, (*os.File).Sync
 	if len(args) > 0 {
@@ -54,7 +54,7 @@ func waitForSignals([]string) error {
 	return nil
 }
 
-// reply is a server, without arguments, or asks one every 100 ms who it is, anew each time.
+// reply is a server, without arguments, or asks one every 100 ms who it is, on a new connection each time.
 func reply(args []string) error {
 	if len(args) == 0 {
 		l, err := net.Listen("tcp", ":7")

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// patience is for what comes soon on any machine.
+// patience is the timeout for events that are quick on any machine.
 const patience = 10 * time.Second
 
 // pair opens a connection on the loopback.

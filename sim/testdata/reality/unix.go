@@ -9,7 +9,7 @@ import (
 	"syscall"
 )
 
-// quiet throws away what it is told.
+// quiet discards its input.
 func quiet() *log.Logger { return log.New(io.Discard, "", 0) }
 
 // unixSockets talks within the machine.

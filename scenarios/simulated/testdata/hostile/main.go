@@ -32,7 +32,7 @@ const (
 	patience = 8 * time.Second
 	// pause is how long it rests between two deeds of a kind.
 	pause = time.Second
-	// crowd is how many connections it wants at a port at once.
+	// crowd is how many connections it opens to a port at once.
 	crowd = 120
 )
 
@@ -179,7 +179,7 @@ type culprit struct {
 
 func main() {
 	nodes := flag.String("nodes", "", "`ip,ip,…`")
-	length := flag.Duration("for", 15*time.Second, "how `long` it goes on")
+	length := flag.Duration("for", 15*time.Second, "how `long` to run")
 	flag.Parse()
 	time.Sleep(3 * time.Second) // the nodes start
 	c := &culprit{nodes: strings.Split(*nodes, ","), until: time.Now().Add(*length), tallies: map[string]*tally{}}

@@ -1,4 +1,4 @@
-// Panics does so, after the time that it is told.
+// Panics panics after the given time.
 package main
 
 import (
