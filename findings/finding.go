@@ -11,7 +11,6 @@ import (
 
 	"muster/checker"
 	"muster/model/run"
-	"muster/registries/known"
 	"muster/scenarios"
 	"muster/scenarios/shrink"
 	"muster/scenarios/simulated"

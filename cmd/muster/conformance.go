@@ -14,7 +14,6 @@ import (
 
 	"muster/conformance"
 	"muster/internal/exit"
-	"muster/internal/programs"
 	"muster/internal/progress"
 	"muster/internal/target"
 	"muster/model/run"

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/exit"
 	"muster/internal/terminal"
 	"muster/sim"
 )

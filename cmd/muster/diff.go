@@ -11,11 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/internal/exit"
-	"muster/internal/programs"
 	"muster/internal/replay"
+	"muster/internal/system"
 	"muster/model/run"
 	"muster/scenarios/simulated"
-	"muster/sim/guest"
 	"muster/sim/trace"
 )
 
@@ -122,16 +121,16 @@ func compareInFull(command *cobra.Command, one, other run.Folder, seen *trace.Di
 
 // makeFull repeats a run into folder with a full trace, up to until. It fails if a guest has changed.
 func makeFull(command *cobra.Command, before run.Run, until time.Duration, folder run.Folder) error {
-	programs, err := programsOf(command, before)
+	on, err := system.Reopen(command.Context(), before, command.ErrOrStderr())
 	if err != nil {
 		return err
 	}
-	for i, guest := range programs.Guests() {
+	for i, guest := range on.Programs.Guests() {
 		if i >= len(before.Guests) || before.Guests[i].SHA256 != guest.SHA256 {
 			return fmt.Errorf("it had another build of the guest %s", guest.Name)
 		}
 	}
-	play, err := simulated.Again(command.Context(), programs, before, simulated.Options{Trace: trace.Full}, folder)
+	play, err := simulated.Again(command.Context(), on.Programs, before, simulated.Options{Trace: trace.Full}, folder)
 	if err != nil {
 		return err
 	}

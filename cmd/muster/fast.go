@@ -31,7 +31,7 @@ var simulating = []string{
 // fastMuster rebuilds muster with the engine that omits bounds checks, and returns the path of that binary. go install
 // and go tool cannot do this, because that engine is generated and is not a module. The path is empty if the running
 // binary should do the work itself.
-func fastMuster(ctx context.Context, arguments []string, progress io.Writer) string {
+func fastMuster(ctx context.Context, arguments []string, log io.Writer) string {
 	help := slices.Contains(arguments, "--help") || slices.Contains(arguments, "-h")
 	wanted := len(arguments) > 0 && slices.Contains(simulating, arguments[0]) && !help
 	lists := slices.Equal(arguments, []string{"find"})
@@ -42,16 +42,16 @@ func fastMuster(ctx context.Context, arguments []string, progress io.Writer) str
 	if _, err := exec.LookPath("go"); err != nil || sources == "" {
 		return "" // simulations take twice as long then
 	}
-	path, err := buildFast(ctx, sources, progress)
+	path, err := buildFast(ctx, sources, log)
 	if err != nil {
-		fmt.Fprintf(progress,
+		fmt.Fprintf(log,
 			"muster: the faster engine could not be built, so simulations take twice as long: %v\n", err)
 		return ""
 	}
 	return path
 }
 
-func buildFast(ctx context.Context, sources string, progress io.Writer) (string, error) {
+func buildFast(ctx context.Context, sources string, log io.Writer) (string, error) {
 	folder, err := scenarios.BuildFolder(sources)
 	if err != nil {
 		return "", err
@@ -64,7 +64,7 @@ func buildFast(ctx context.Context, sources string, progress io.Writer) (string,
 		}
 		target = fmt.Sprintf("%s.%d", path, os.Getpid()) // renamed below, so that path is never a partial file
 	}
-	defer progress.IfSlow(progress, "muster: building the faster engine; "+engineVariable+"=own skips this …")()
+	defer progress.IfSlow(log, "muster: building the faster engine; "+engineVariable+"=own skips this …")()
 	flags, err := unchecked.Prepare(ctx, sources, folder)
 	if err != nil {
 		return "", err

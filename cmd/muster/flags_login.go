@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/model/run"
-	"muster/nodes/client/login"
 	"muster/scenarios"
 )
 

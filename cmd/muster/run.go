@@ -241,9 +241,9 @@ func (f runFlags) run(command *cobra.Command, pack string, arguments []string) e
 	if err := programs.Check(command.Context(), command.ErrOrStderr(), packs...); err != nil {
 		return err
 	}
-	programs := map[string]sim.Program{}
+	loaded := map[string]sim.Program{}
 	for _, pack := range packs {
-		if programs[pack], err = programs.Load(command.Context(), command.ErrOrStderr(), pack); err != nil {
+		if loaded[pack], err = programs.Load(command.Context(), command.ErrOrStderr(), pack); err != nil {
 			return err
 		}
 	}
@@ -265,7 +265,7 @@ func (f runFlags) run(command *cobra.Command, pack string, arguments []string) e
 	}
 	defer world.Close()
 	for i, m := range machines {
-		program := programs[m.pack]
+		program := loaded[m.pack]
 		program.MemoryLimit = memory
 		if program.Env, err = fillIn(f.env, i+1, len(machines)); err != nil {
 			return err
@@ -316,8 +316,8 @@ func play(
 			return out.flush()
 		}
 		if err := ctx.Err(); err != nil {
-			return errors.Join(out.flush(), &statusError{
-				exit.Failed, fmt.Errorf("interrupted after %v of simulated time", world.Now()),
+			return errors.Join(out.flush(), &exit.Error{
+				Code: exit.Failed, Err: fmt.Errorf("interrupted after %v of simulated time", world.Now()),
 			})
 		}
 		next := min(world.Now()+step, lasts)

@@ -12,7 +12,6 @@ import (
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
-	"muster/sim/guest"
 	"muster/sim/trace"
 )
 

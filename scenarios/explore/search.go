@@ -8,7 +8,6 @@ import (
 
 	"muster/checker"
 	"muster/internal/pool"
-	"muster/internal/programs"
 	"muster/model"
 	"muster/scenarios"
 	"muster/scenarios/foreign"
