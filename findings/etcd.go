@@ -2,15 +2,12 @@ package findings
 
 import (
 	"fmt"
-	"net/netip"
-	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"muster/checker"
 	"muster/model"
-	"muster/model/run"
+	etcdserver "muster/registries/etcd"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim/guest/release"
@@ -20,45 +17,22 @@ import (
 type etcd struct{}
 
 func (etcd) Release(version string) release.Release {
-	return release.Release{Name: "etcd", Module: "go.etcd.io/etcd/server/v3", Version: version}
+	return release.Release{Name: "etcd", Module: etcdserver.Registry{}.Facts().Guest.Module, Version: version}
 }
 
 func (etcd) Clients() string { return "findings/clients/etcd" }
 
+// Server names no version, so an affected and a fixed release get the same command line.
 func (etcd) Server(settings string) simulated.Server {
-	env := []string{"ETCD_UNSUPPORTED_ARCH=wasm"} // required on processors that etcd is not tested on
-	var flags []string
+	server := simulated.ServerOf(etcdserver.Registry{}, "")
 	for word := range strings.FieldsSeq(settings) {
 		if strings.HasPrefix(word, "ETCD_") {
-			env = append(env, word)
+			server.Env = append(server.Env, word)
 		} else {
-			flags = append(flags, word)
+			server.Arguments = append(server.Arguments, word)
 		}
 	}
-	return simulated.Server{
-		Port: 2379, Scheme: "http", Env: env,
-		Start: func(node run.Machine, all []run.Machine) ([]string, map[string]string) {
-			peer := func(m run.Machine) string {
-				return fmt.Sprintf("http://%s:2380", netip.MustParseAddrPort(m.Address).Addr())
-			}
-			var members []string
-			for _, m := range all {
-				members = append(members, m.Name+"="+peer(m))
-			}
-			arguments := []string{
-				"--name", node.Name, "--data-dir", "/data", "--log-level", "warn",
-				"--listen-client-urls", "http://" + node.Address, "--advertise-client-urls", "http://" + node.Address,
-				"--listen-peer-urls", peer(node), "--initial-advertise-peer-urls", peer(node),
-				"--initial-cluster", strings.Join(members, ","),
-				// Before 3.6, election timeouts are seeded by the clock. Members that start in the same nanosecond, as
-				// only simulated ones do, would split their votes for ever.
-				"--election-timeout", strconv.Itoa(1000 + 100*slices.Index(members, node.Name+"="+peer(node))),
-				// The quota limits how much memory the database takes in a guest.
-				"--quota-backend-bytes", "4194304",
-			}
-			return append(arguments, flags...), nil
-		},
-	}
+	return server
 }
 
 // lagging makes the leader send a snapshot to a member that was away for some seconds. By default that takes 5,000
@@ -112,7 +86,7 @@ func etcdRevokedLeases() Finding {
 	s.Load.OperationsPerSecond = 4
 	s.Load.EphemeralClients, s.Load.EphemeralServices, s.Load.BeatInterval = 6, 1, time.Second
 	s.Plan = scenarios.Plan{
-		scenarios.At(8*time.Second, scenarios.SlowDisk(scenarios.Any, 10*time.Second)),
+		scenarios.At(8*time.Second, scenarios.SlowDisk(scenarios.Leader, 10*time.Second)),
 		scenarios.At(10*time.Second, scenarios.DiskRepair(scenarios.Victims)), // a sync in progress stays slow
 	}
 	s.Bounds.Converge = 15 * time.Second

@@ -26,7 +26,7 @@ type Finding struct {
 	Lost string
 	// Source is the URL of the bug report.
 	Source string
-	// Has is a build of the server with the bug, and Mended a fixed build. Mended is zero if no fix is known.
+	// Has is the affected build of the server, and Mended the fixed one. Mended is zero if no fix is known.
 	Has, Mended Build
 	// Scenario provokes the bug. Its name is the finding's with a hyphen in place of the #.
 	Scenario scenarios.Scenario
@@ -39,13 +39,20 @@ type Finding struct {
 	vary func(*scenarios.Scenario, *rand.Rand)
 	// ownsStorage is set if the server's own code writes to disk. The hunt's seed then chooses the disk model.
 	ownsStorage bool
+	// leaderless is set if the server has no leader for a hunt to aim at.
+	leaderless bool
 }
 
 // IsHunt reports whether f is a search for unknown bugs rather than a known bug.
 func (f Finding) IsHunt() bool { return f.Property == "" }
 
-// IsMended reports whether a release or a setting is known to fix the bug.
-func (f Finding) IsMended() bool { return f.Mended != Build{} }
+// HasFix reports whether a release or a setting is known to fix the bug. That build is Mended.
+func (f Finding) HasFix() bool { return f.Mended != Build{} }
+
+// IsMended is the former name of HasFix.
+//
+// Deprecated: Use HasFix.
+func (f Finding) IsMended() bool { return f.HasFix() }
 
 // Resembles returns the other known bugs of the server that have a verdict's symptom. Their cause may differ.
 func (f Finding) Resembles(v checker.Verdict) (names []string) {
@@ -141,7 +148,7 @@ func (f Finding) On(build Build, seed uint64) scenarios.Scenario {
 	random := rand.New(rand.NewPCG(seed, 0))
 	s := f.undrawn(seed, random)
 	if f.vary != nil {
-		s.Plan, s.Draw = drawPlan(random, s.Cluster.Nodes, s.Draw.Kinds, s.Draw.From, s.Draw.Until), nil
+		s.Plan, s.Draw = f.plan(s, random), nil
 	}
 	if build == f.Has && !f.IsHunt() {
 		s.Expect[f.Property] = checker.Violated
@@ -150,7 +157,7 @@ func (f Finding) On(build Build, seed uint64) scenarios.Scenario {
 }
 
 // Undrawn returns a hunt's cluster, load and expectations for a seed. The scenario has no plan; its Draw says when
-// faults may occur, and of which kinds. A kind that is listed twice is meant to be drawn twice as often.
+// faults may occur, and of which kinds.
 func (f Finding) Undrawn(seed uint64) scenarios.Scenario {
 	return f.undrawn(seed, rand.New(rand.NewPCG(seed, 0)))
 }
@@ -225,7 +232,7 @@ func Of(r run.Run) (f Finding, build Build, ok bool) {
 	switch {
 	case err != nil || version == "":
 		return Finding{}, Build{}, false
-	case f.IsMended() && r.Options[optionServer] == f.Mended.String():
+	case f.HasFix() && r.Options[optionServer] == f.Mended.String():
 		return f, f.Mended, true
 	}
 	return f, f.Release(version), true

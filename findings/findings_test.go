@@ -73,31 +73,60 @@ func TestShows(t *testing.T) {
 	}
 }
 
-// A hunt draws valid scenarios, undoes every fault in time, and expects every promise to hold.
+// A hunt draws valid scenarios, undoes every fault in time, and expects every guarantee to hold.
 func TestHunts(t *testing.T) {
+	const seeds = 200
 	for _, hunt := range findings.Hunts() {
-		kinds := map[run.Kind]bool{}
-		for seed := range uint64(300) {
-			s := hunt.On(hunt.Has, seed)
+		kinds, runsWith := map[run.Kind]bool{}, map[string]int{}
+		for seed := range uint64(seeds) {
+			s, undrawn := hunt.On(hunt.Has, seed), hunt.Undrawn(seed)
 			require.NoError(t, s.Validate(), "seed %d", seed)
+			require.NoError(t, undrawn.Validate(), "seed %d", seed)
 			require.Equal(t, s, hunt.On(hunt.Release("v1.0.0"), seed), "the seed alone decides")
 			require.Equal(t, s, hunt.With(s).On(hunt.Has, seed+1), "a fixed scenario is not drawn again")
 			for property, outcome := range s.Expect {
 				require.Equal(t, checker.Holds, outcome, property)
 			}
-			for i, step := range s.Plan {
+			require.Empty(t, s.Plan.InForce())
+			for _, step := range s.Plan {
 				kinds[step.Fault.Kind] = true
-				undoes := func(later scenarios.Step) bool {
-					return slices.Contains(later.Fault.Kind.Undoes(), step.Fault.Kind) &&
-						(later.Fault.Kind == run.KindHeal || slices.Equal(later.Fault.On, step.Fault.On))
-				}
-				require.Equal(t, step.Fault.Kind.Lasts(), slices.ContainsFunc(s.Plan[i:], undoes))
+				require.True(t, step.Fault.Kind.Ends() || slices.Contains(undrawn.Draw.Kinds, step.Fault.Kind))
 				require.Less(t, step.At+s.Bounds.Converge, s.Lasts)
 			}
+			for trait, has := range traitsOf(s) {
+				if has {
+					runsWith[trait]++
+				}
+			}
+			undrawn.Plan, undrawn.Draw = s.Plan, nil
+			require.Equal(t, s, undrawn)
 		}
 		require.Greater(t, len(kinds), 15)
+		for trait, percent := range map[string]int{"overlap": 70, "majority down": 40, "slow syncs": 60} {
+			require.Greater(t, 100*runsWith[trait]/seeds, percent, "%s: %s", hunt.Name, trait)
+		}
+		require.Equal(t, hunt.Name != "serf", runsWith["leader"] > 0, hunt.Name)
 		options := map[string]string{"server-version": hunt.Has.Version}
 		_, build, _ := findings.Of(run.Run{Scenario: hunt.Scenario.Name, Options: options})
 		require.Equal(t, hunt.Has, build)
 	}
+}
+
+// traitsOf returns what makes a hunt's plan hard on a server.
+func traitsOf(s scenarios.Scenario) map[string]bool {
+	has := map[string]bool{}
+	for i, step := range s.Plan {
+		faults, down := 0, 0
+		for _, open := range s.Plan[:i+1].InForce() {
+			if slices.Contains(open.Fault.On, scenarios.Others) {
+				has["slow syncs"] = true
+			} else if faults++; open.Fault.Kind.Fault().Stops {
+				down += len(open.Fault.On)
+			}
+		}
+		has["overlap"] = has["overlap"] || faults > 1
+		has["majority down"] = has["majority down"] || 2*down > s.Cluster.Nodes
+		has["leader"] = has["leader"] || slices.Contains(step.Fault.On, scenarios.Leader)
+	}
+	return has
 }

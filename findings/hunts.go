@@ -8,6 +8,7 @@ import (
 	"muster/checker"
 	"muster/model"
 	"muster/model/run"
+	natsserver "muster/registries/nats"
 	"muster/scenarios"
 )
 
@@ -15,8 +16,17 @@ import (
 // to avoid its known bugs where a setting can. Source documents the server's guarantees.
 func Hunts() []Finding { return []Finding{natsHunt(), etcdHunt(), raftHunt(), serfHunt()} }
 
-// hunt completes a hunt whose vary function draws the cluster and the load. It adds random faults, of the kinds that
-// all hunts use and of the kinds in more.
+// The faults that every server must survive. Lying disks, torn writes and bit rot are not among them.
+var (
+	networkFaults = []run.Kind{
+		run.KindIsolate, run.KindPartition, run.KindCut, run.KindCloggedLink, run.KindReset,
+		run.KindSlowLink, run.KindLongTail, run.KindLossyLink,
+	}
+	machineFaults = []run.Kind{run.KindCrash, run.KindKill, run.KindTerminate, run.KindPause, run.KindSlowDisk}
+)
+
+// hunt completes a hunt whose vary function draws the cluster and the load. It allows the kinds of faults that all
+// hunts use, and those in more.
 func (f Finding) hunt(s scenarios.Scenario, more ...run.Kind) Finding {
 	s.Claim = "The server keeps its guarantees under random faults."
 	s.Expect = s.Expect.With(holding(checker.Stored, checker.Running))
@@ -25,7 +35,7 @@ func (f Finding) hunt(s scenarios.Scenario, more ...run.Kind) Finding {
 		vary(s, random)
 		kinds := slices.Concat(machineFaults, more)
 		if s.Cluster.Nodes > 1 {
-			kinds = slices.Concat(kinds, kinds, networkFaults)
+			kinds = append(kinds, networkFaults...)
 		}
 		// Later writes hide some bugs, and expose others.
 		until := s.Load.Stop + oneOf[time.Duration](random, -3, 0, 5)*time.Second
@@ -35,13 +45,27 @@ func (f Finding) hunt(s scenarios.Scenario, more ...run.Kind) Finding {
 	return f.in(s)
 }
 
+// plan draws the faults that a hunt's scenario allows.
+func (f Finding) plan(s scenarios.Scenario, random *rand.Rand) scenarios.Plan {
+	p := scenarios.Planner{
+		Random: random, Intensity: scenarios.Extreme, Nodes: s.Cluster.Nodes, Until: s.Draw.Until,
+		Kinds: scenarios.Swarm(random, func(kind run.Kind) bool { return slices.Contains(s.Draw.Kinds, kind) }),
+	}
+	if !f.leaderless && s.Cluster.Nodes > 1 {
+		p.Roles = []scenarios.Role{scenarios.Any, scenarios.Leader}
+	}
+	return p.Finish(s.Draw.From)
+}
+
+func oneOf[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
+
 func natsHunt() Finding {
 	s := streaming("", 60*time.Second, 60*time.Second)
 	s.Load.Timeout, s.Load.ObserveInterval, s.Bounds.Converge = 2*time.Second, 12*time.Second, time.Minute
 	s.Load.WarmUp = 7 * time.Second // so that the stream exists before the first fault
 	return Finding{
-		Name: "nats", Source: "https://docs.nats.io/nats-concepts/jetstream", Has: Build{nats{}, "v2.15.3", synced},
-		ownsStorage: true,
+		Name: "nats", Source: "https://docs.nats.io/nats-concepts/jetstream",
+		Has: Build{nats{}, "v2.15.3", natsserver.SyncAlways}, ownsStorage: true,
 		vary: func(s *scenarios.Scenario, random *rand.Rand) {
 			s.Cluster.Nodes = oneOf(random, 3, 3, 3, 5)
 			s.Load.Store = oneOf(random, model.Streams, model.Streams, model.Keys)
@@ -98,10 +122,10 @@ func varyKeys(s *scenarios.Scenario, random *rand.Rand, sizes ...int) {
 func serfHunt() Finding {
 	return Finding{
 		Name: "serf", Source: "https://github.com/hashicorp/serf/blob/master/docs/internals/gossip.html.markdown",
-		Has: Build{serf{}, "v0.11.0", ""},
+		Has: Build{serf{}, "v0.11.0", ""}, leaderless: true,
 		vary: func(s *scenarios.Scenario, random *rand.Rand) {
 			s.Cluster.Nodes, s.Load.OperationsPerSecond = oneOf(random, 3, 3, 5), oneOf(random, 0.5, 2)
 			s.Load.Stop = oneOf(random, time.Minute, 4*time.Minute)
 		},
-	}.hunt(tagging("", 60*time.Second), run.KindTerminate)
+	}.hunt(tagging("", 60*time.Second))
 }

@@ -2,56 +2,29 @@ package findings
 
 import (
 	"fmt"
-	"net/netip"
-	"strings"
 	"time"
 
 	"muster/checker"
 	"muster/model"
-	"muster/model/run"
+	natsserver "muster/registries/nats"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim/guest/release"
 )
 
-// nats is nats-server with JetStream, in a cluster.
+// nats is nats-server with JetStream, in a cluster. Settings are those of the jetstream block of its configuration.
 type nats struct{}
 
 func (nats) Release(version string) release.Release {
-	return release.Release{Module: "github.com/nats-io/nats-server/v2", Version: version}
+	return release.Release{Module: natsserver.Registry{}.Facts().Guest.Module, Version: version}
 }
 
 func (nats) Clients() string { return "findings/clients/nats" }
 
-// natsFile is the configuration of a node, as in the documentation of JetStream clustering.
-const natsFile = `server_name: %s
-listen: "%s"
-jetstream {
-  store_dir: "/data"
-  max_file_store: 1GB
-  max_memory_store: 64MB
-  %s
-}
-cluster {
-  name: muster
-  listen: "%s:6222"
-  routes: [%s]
-}
-`
-
 func (nats) Server(settings string) simulated.Server {
-	return simulated.Server{
-		Port: 4222, Scheme: "nats",
-		Start: func(node run.Machine, all []run.Machine) ([]string, map[string]string) {
-			address := func(m run.Machine) string { return netip.MustParseAddrPort(m.Address).Addr().String() }
-			var routes []string
-			for _, m := range all {
-				routes = append(routes, fmt.Sprintf(`"nats://%s:6222"`, address(m)))
-			}
-			file := fmt.Sprintf(natsFile, node.Name, node.Address, settings, address(node), strings.Join(routes, ", "))
-			return []string{"--config", "/nats.conf"}, map[string]string{"/nats.conf": file}
-		},
-	}
+	server := simulated.ServerOf(natsserver.With(settings), "")
+	server.Scheme = "nats"
+	return server
 }
 
 // publishing returns a load of five publishers, who run until stop, and a reader at each node.
@@ -68,9 +41,6 @@ var allNodes = []scenarios.Role{scenarios.Node(1), scenarios.Node(2), scenarios.
 func natsIssue(number int) string {
 	return fmt.Sprintf("https://github.com/nats-io/nats-server/issues/%d", number)
 }
-
-// synced makes the server sync every write before it is acknowledged. The default is every two minutes.
-const synced = "sync_interval: always"
 
 // streaming returns a scenario of three nodes and publishers.
 func streaming(claim string, stop, lasts time.Duration) scenarios.Scenario {
@@ -94,7 +64,7 @@ func natsPowerCut() Finding {
 	return Finding{
 		Name: "nats#7564", Source: natsIssue(7564),
 		Lost: "acknowledged messages, and usually their stream, when all servers lose power at once",
-		Has:  Build{nats{}, "v2.12.3", ""}, Mended: Build{nats{}, "v2.12.3", synced},
+		Has:  Build{nats{}, "v2.12.3", ""}, Mended: Build{nats{}, "v2.12.3", natsserver.SyncAlways},
 		Property: checker.Stored, Symptom: "writes are gone",
 	}.in(s)
 }
@@ -115,7 +85,7 @@ func natsSplitBrain() Finding {
 	return Finding{
 		Name: "nats#7567", Source: natsIssue(7567),
 		Lost: "acknowledged messages, permanently on some servers, when one loses power and others pause",
-		Has:  Build{nats{}, "v2.12.3", ""}, Mended: Build{nats{}, "v2.12.3", synced},
+		Has:  Build{nats{}, "v2.12.3", ""}, Mended: Build{nats{}, "v2.12.3", natsserver.SyncAlways},
 		Property: checker.Stored, Symptom: "differ for good",
 	}.in(s)
 }

@@ -69,8 +69,13 @@ type Facts struct {
 type Guest struct {
 	// Module is the Go module whose main package is the server.
 	Module string
+	// Oldest is the first version that works with the driver and its clients. Every later one can be tested too.
+	Oldest string
 	// Arguments and Environment are added to those of Command.
 	Arguments, Environment []string
+	// NodeArguments, if not nil, returns further arguments for the node with index self. If version is empty, they must
+	// suit every version.
+	NodeArguments func(version string, self int) []string
 	// Hear parses a line of a node's log. It reports whether the line announces that the node is ready, or that its
 	// role has changed. It replaces Ask, whose requests would change the run.
 	Hear func(line string) (State, bool)

@@ -1,14 +1,19 @@
 package scenarios
 
 import (
-	"maps"
-	"slices"
 	"time"
+
+	"muster/model/run"
 )
 
 // drawnScenarios returns scenarios whose faults are drawn from the seed.
 func drawnScenarios() []Scenario {
-	anything := &Draw{From: 12 * time.Second, Until: 62 * time.Second, Kinds: slices.Sorted(maps.Keys(drawings))}
+	anything := &Draw{From: 12 * time.Second, Until: 62 * time.Second, Kinds: []run.Kind{
+		run.KindBridge, run.KindClockDrift, run.KindClockFreeze, run.KindClockJump, run.KindClockOffset,
+		run.KindClockStrobe, run.KindCloggedLink, run.KindCrash, run.KindCut, run.KindIsolate, run.KindKill,
+		run.KindLongTail, run.KindLossyLink, run.KindPartition, run.KindPause, run.KindReset, run.KindSlowDisk,
+		run.KindSlowLink,
+	}}
 	return []Scenario{
 		{
 			Name: "anything-goes",

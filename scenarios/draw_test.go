@@ -1,8 +1,6 @@
 package scenarios
 
 import (
-	"maps"
-	"slices"
 	"testing"
 	"time"
 
@@ -11,8 +9,8 @@ import (
 	"muster/model/run"
 )
 
-// drawing returns a scenario that leaves its plan to the seed.
-func drawing(kinds ...run.Kind) Scenario {
+// withDraw returns a scenario that leaves its plan to the seed.
+func withDraw(kinds ...run.Kind) Scenario {
 	s := small()
 	s.Lasts = 2 * time.Minute
 	s.Draw = &Draw{From: 10 * time.Second, Until: 100 * time.Second, Kinds: kinds}
@@ -22,10 +20,10 @@ func drawing(kinds ...run.Kind) Scenario {
 func TestDrawnPlansAreSoundAndEndQuietly(t *testing.T) {
 	seen := map[run.Kind]bool{}
 	for seed := range uint64(60) {
-		s := drawing(slices.Sorted(maps.Keys(drawings))...).Drawn(seed)
+		s := withDraw(drawKinds()...).Drawn(seed)
 		require.Nil(t, s.Draw, "what was drawn is not drawn again")
 		require.NoError(t, s.Validate())
-		require.Equal(t, s, drawing(slices.Sorted(maps.Keys(drawings))...).Drawn(seed), "one seed, one plan")
+		require.Equal(t, s, withDraw(drawKinds()...).Drawn(seed), "one seed, one plan")
 		inForce := map[run.Kind]bool{}
 		families := map[run.Family]int{}
 		for _, step := range s.Plan {
@@ -35,7 +33,7 @@ func TestDrawnPlansAreSoundAndEndQuietly(t *testing.T) {
 			for _, undone := range kind.Undoes() {
 				if inForce[undone] {
 					delete(inForce, undone)
-					families[kind.Family()]--
+					families[undone.Family()]--
 				}
 			}
 			if kind.Lasts() {
@@ -46,12 +44,12 @@ func TestDrawnPlansAreSoundAndEndQuietly(t *testing.T) {
 		}
 		require.Empty(t, inForce, "all is undone in the end")
 	}
-	for _, kind := range slices.Sorted(maps.Keys(drawings)) {
+	for _, kind := range drawKinds() {
 		require.True(t, seen[kind], "%s is never drawn", kind)
 	}
-	require.Equal(t, 10*time.Second, FirstStrike(drawing(run.KindKill), 1), "before anything is drawn")
-	require.NotEqual(t, drawing(run.KindKill, run.KindPause).Drawn(1).Plan,
-		drawing(run.KindKill, run.KindPause).Drawn(2).Plan)
+	require.Equal(t, 10*time.Second, FirstStrike(withDraw(run.KindKill), 1), "before anything is drawn")
+	require.NotEqual(t, withDraw(run.KindKill, run.KindPause).Drawn(1).Plan,
+		withDraw(run.KindKill, run.KindPause).Drawn(2).Plan)
 }
 
 func TestDrawSaysWhatIsWrong(t *testing.T) {
@@ -64,7 +62,7 @@ func TestDrawSaysWhatIsWrong(t *testing.T) {
 		`of kind "bit-rot"; choose from`:      func(s *Scenario) { s.Draw.Kinds = []run.Kind{run.KindBitRot} },
 		"plan and draw cannot both be set":    func(s *Scenario) { s.Plan = Plan{At(time.Second, Heal())} },
 	} {
-		s := drawing(run.KindKill)
+		s := withDraw(run.KindKill)
 		change(&s)
 		require.ErrorContains(t, s.Validate(), want)
 	}

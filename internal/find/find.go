@@ -101,7 +101,7 @@ func (f Finder) Reproduce(ctx context.Context) error {
 		return exit.Unexpectedf("%s was not found: %s; the last run is in %s",
 			f.Spec.Finding, effortOf(attempts), last.Job.Folder)
 	}
-	if err := f.explain(ctx, last.Job.Folder, last.worst); err != nil || !f.finding().IsMended() {
+	if err := f.explain(ctx, last.Job.Folder, last.worst); err != nil || !f.finding().HasFix() {
 		return err
 	}
 	fmt.Fprintln(f.Stdout)

@@ -94,7 +94,7 @@ func (f Finder) measure(ctx context.Context, searches int) (m measurement, err e
 		m.seeds, m.costs = append(m.seeds, len(attempts)), append(m.costs, costOf(attempts))
 		m.showed, next.Seed = append(m.showed, last.Job.Seed), last.Job.Seed+1
 	}
-	if f.finding().IsMended() {
+	if f.finding().HasFix() {
 		m.control, err = f.control(ctx, int(next.Seed-f.Seed))
 	}
 	return m, err
@@ -103,7 +103,7 @@ func (f Finder) measure(ctx context.Context, searches int) (m measurement, err e
 // row returns the bug's row of the table. "0 of 20" counts only the runs that passed or failed.
 func (m measurement) row(finding findings.Finding) string {
 	var fixed, control string
-	if finding.IsMended() {
+	if finding.HasFix() {
 		n := count(m.control)
 		control = fmt.Sprintf("%d of %d", n.failed, n.failed+n.passed)
 		if n.unexercised > 0 {

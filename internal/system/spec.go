@@ -110,7 +110,7 @@ func (s Spec) resolveFinding() (Spec, error) {
 	switch version = cmp.Or(version, s.Release); {
 	case s.Fixed && version != "":
 		return s, errors.New("--fixed and --release both select a build; use only one")
-	case s.Fixed && !finding.IsMended():
+	case s.Fixed && !finding.HasFix():
 		return s, fmt.Errorf("--fixed: no fix is known for %s; use --release to try a version", finding.Name)
 	case s.Fixed:
 		build = finding.Mended

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/mod/semver"
+
 	"muster/registries"
 	"muster/registries/fetch"
 )
@@ -40,7 +42,7 @@ func (Registry) Facts() registries.Facts {
 		Starts:   time.Minute,
 		Own:      true,
 		Guest: &registries.Guest{
-			Module: module, Hear: parseLog,
+			Module: module, Oldest: "3.5.0", Hear: parseLog, NodeArguments: staggerElections,
 			// The quota limits how much memory the database takes in a guest.
 			Arguments: []string{"--quota-backend-bytes", "4194304"},
 			// etcd requires this on processors that it is not tested on.
@@ -73,6 +75,15 @@ func (Registry) Command(fetched string, members []registries.Member, self int,
 		"--listen-peer-urls", peers, "--initial-advertise-peer-urls", peers,
 		"--initial-cluster", strings.Join(cluster, ","), "--initial-cluster-state", "new",
 	}}, nil
+}
+
+// staggerElections implements Guest.NodeArguments. Before 3.6, election timeouts are seeded by the clock. Members that
+// start in the same nanosecond, as only simulated ones do, would split their votes for ever.
+func staggerElections(version string, self int) []string {
+	if semver.Compare("v"+version, "v3.6") >= 0 {
+		return nil
+	}
+	return []string{"--election-timeout", strconv.Itoa(1000 + 100*self)}
 }
 
 // Ask queries the node's status.

@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"strings"
 
+	"golang.org/x/mod/module"
+	"golang.org/x/mod/semver"
+
 	"muster/registries"
 	"muster/registries/consul"
 	"muster/registries/etcd"
@@ -23,22 +26,48 @@ func All() []registries.Registry {
 	}
 }
 
-// Find returns the registry and the version named by "NAME" or "NAME@VERSION". A version may be abbreviated: etcd@3.6.
+// Find returns the registry and the version named by "NAME" or "NAME@VERSION". A tested version (Facts.Versions) may be
+// abbreviated: etcd@3.6. A registry with a Facts.Guest also takes any other full version: etcd@3.5.7 or etcd@v3.5.7.
+// Whether that was ever released shows only when it is fetched.
 func Find(text string) (registries.Registry, string, error) {
-	name, wanted, versioned := strings.Cut(strings.ToLower(text), "@")
+	name, wanted, versioned := strings.Cut(text, "@")
+	name = strings.ToLower(name)
 	var names []string
 	for _, registry := range All() {
 		facts := registry.Facts()
 		if names = append(names, facts.Name); facts.Name != name {
 			continue
 		}
-		for _, version := range facts.Versions {
-			if !versioned || version == wanted || strings.HasPrefix(version, wanted+".") {
-				return registry, version, nil
-			}
+		if !versioned {
+			return registry, facts.Versions[0], nil
 		}
-		return nil, "", fmt.Errorf("unknown %s version %q; choose one of %s",
-			name, wanted, strings.Join(facts.Versions, ", "))
+		version, err := resolve(facts, wanted)
+		if err != nil {
+			return nil, "", err
+		}
+		return registry, version, nil
 	}
 	return nil, "", fmt.Errorf("unknown registry %q; choose one of %s", name, strings.Join(names, ", "))
+}
+
+// resolve returns the full form of a version, without a leading v.
+func resolve(facts registries.Facts, given string) (string, error) {
+	wanted := strings.TrimPrefix(given, "v")
+	for _, version := range facts.Versions {
+		if version == wanted || strings.HasPrefix(version, wanted+".") {
+			return version, nil
+		}
+	}
+	tested := strings.Join(facts.Versions, ", ")
+	switch guest, tag := facts.Guest, "v"+wanted; {
+	case guest == nil:
+		return "", fmt.Errorf("unknown %s version %q; choose one of %s", facts.Name, given, tested)
+	case semver.Canonical(tag) != tag || module.Check(guest.Module, tag) != nil:
+		return "", fmt.Errorf("unknown %s version %q; choose one of %s, or any full version (X.Y.Z) of %s",
+			facts.Name, given, tested, guest.Module)
+	case semver.Compare(tag, "v"+guest.Oldest) < 0:
+		return "", fmt.Errorf("%s %s is too old for muster's clients; choose %s or later",
+			facts.Name, wanted, guest.Oldest)
+	}
+	return wanted, nil
 }

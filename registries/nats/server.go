@@ -14,8 +14,19 @@ import (
 	"muster/registries/fetch"
 )
 
-// Registry is the driver for nats-server.
-type Registry struct{}
+// Registry is the driver for nats-server. The zero value has the setting SyncAlways.
+type Registry struct {
+	custom   bool
+	settings string
+}
+
+// SyncAlways makes the server sync each write before it acknowledges it. By default it syncs every two minutes, and its
+// documentation then promises no durability across power failures.
+const SyncAlways = "sync_interval: always"
+
+// With returns the driver with other settings for the jetstream block of the server's configuration. Empty settings
+// mean the server's defaults.
+func With(settings string) Registry { return Registry{custom: true, settings: settings} }
 
 // module is what Fetch builds, and program is the name of the executable.
 const module, program = "github.com/nats-io/nats-server/v2", "nats-server"
@@ -46,7 +57,8 @@ func (Registry) Facts() registries.Facts {
 		Fetching: "a minute or two of CPU time to build",
 		Starts:   time.Minute,
 		Own:      true,
-		Guest:    &registries.Guest{Module: module, Hear: parseLog},
+		// Leases need per-message TTLs, which are new in 2.11.
+		Guest: &registries.Guest{Module: module, Oldest: "2.11.0", Hear: parseLog},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
 			Breaks: true, Persistent: true, Agrees: true,
@@ -59,12 +71,8 @@ func (Registry) Fetch(ctx context.Context, version, folder string, progress func
 	return fetch.Go(ctx, progress, folder, module, version, program)
 }
 
-// settings make the server sync each write before it acknowledges it; there is no flag for that. By default it syncs
-// every two minutes, and its documentation then promises no durability across power failures.
-const settings = "jetstream { sync_interval: always }\n"
-
 // Command returns the command that starts a server with JetStream.
-func (Registry) Command(
+func (r Registry) Command(
 	fetched string, members []registries.Member, self int, data string,
 ) (registries.Command, error) {
 	own := members[self]
@@ -82,7 +90,11 @@ func (Registry) Command(
 		arguments = append(arguments,
 			"--cluster_name", "muster", "--cluster", routes[self], "--routes", strings.Join(routes, ","))
 	}
-	return registries.Command{Arguments: arguments, Files: map[string]string{file: settings}}, nil
+	if !r.custom {
+		r.settings = SyncAlways
+	}
+	configuration := "jetstream { " + r.settings + " }\n" // there are no flags for these
+	return registries.Command{Arguments: arguments, Files: map[string]string{file: configuration}}, nil
 }
 
 // Ask reads JetStream's state from the server's monitoring endpoint, which reports no Raft term.
@@ -108,12 +120,13 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 	return state, nil
 }
 
-// parseLog implements Guest.Hear. A partitioned server logs its loss of quorum some seconds after it steps down.
+// parseLog implements Guest.Hear. muster's clients use one stream, so its name does not matter. A partitioned server
+// logs its loss of quorum some seconds after it steps down.
 func parseLog(line string) (registries.State, bool) {
-	const stream = "'$G > " + Stream + "'"
 	state := registries.State{
 		Serves: strings.HasSuffix(line, "Server is ready"),
-		Leads:  strings.Contains(line, "new stream leader for "+stream),
+		Leads:  strings.Contains(line, "new stream leader for '$G > "),
 	}
-	return state, state.Serves || state.Leads || strings.Contains(line, stream+" has NO quorum")
+	stalled := strings.Contains(line, "stream '$G > ") && strings.Contains(line, "' has NO quorum")
+	return state, state.Serves || state.Leads || stalled
 }

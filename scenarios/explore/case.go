@@ -47,6 +47,8 @@ type Case struct {
 	Seed     uint64             `json:"seed"`
 	// Until is when all faults are undone.
 	Until time.Duration `json:"until_ns"`
+	// Hunt says when faults may occur and of which kinds, for a case of Space.Hunt. It is nil for other cases.
+	Hunt *scenarios.Draw `json:"hunt,omitempty"`
 	// Aim describes which fault was aimed at which moment. It is empty if none was.
 	Aim string `json:"aim,omitempty"`
 }
@@ -62,6 +64,9 @@ const (
 
 // draw returns a case without faults. Most have one kind of client only, which makes their runs cheap.
 func (s Space) draw(random *rand.Rand) Case {
+	if s.Hunt != nil {
+		return s.drawHunted(random)
+	}
 	c := Case{Seed: 1 + random.Uint64N(999_999), Scenario: scenarios.Scenario{
 		Name:     "explored",
 		Claim:    "The registry keeps its promises under these faults, and recovers from them.",
@@ -241,6 +246,8 @@ func (c *Case) rate() float64 {
 // traffic names the part of the registry that the clients use most.
 func (c *Case) traffic() string {
 	switch {
+	case c.Hunt != nil:
+		return c.huntedTraffic()
 	case c.Scenario.Load.Servers > 0:
 		return "probes"
 	case c.shares() && c.Scenario.Load.Protocol == model.GRPC:

@@ -57,16 +57,14 @@ func TestDrawnCasesAreValidAndEndHealed(t *testing.T) {
 	for number := range 1000 {
 		c := s.next(number).trunk
 		require.NoError(t, c.validate())
-		require.Empty(t, inForce(c.Scenario.Plan))
+		require.Empty(t, c.Scenario.Plan.InForce())
 		for _, step := range c.Scenario.Plan {
 			require.LessOrEqual(t, step.At, c.Until)
 			kinds[step.Fault.Kind] = true
 		}
 	}
-	for _, class := range classes {
-		for _, kind := range class.kinds {
-			require.True(t, kinds[kind], kind)
-		}
+	for _, kind := range run.Kinds() {
+		require.True(t, kinds[kind] || scenarios.ClassOf(kind) == "", kind)
 	}
 }
 
@@ -83,8 +81,8 @@ func TestNoNodeIsBothStoppedAndRemoved(t *testing.T) {
 		{run.KindRemoveNode, run.KindIsolate, true},
 	} {
 		p := dry(Options{}).planner(small(nil, writers), rand.New(rand.NewPCG(1, 1)))
-		require.True(t, p.inject(6*time.Second, c.first, victim))
-		require.Equal(t, c.allowed, p.inject(7*time.Second, c.then, victim), "%s, then %s", c.first, c.then)
+		require.True(t, p.Inject(6*time.Second, c.first, victim))
+		require.Equal(t, c.allowed, p.Inject(7*time.Second, c.then, victim), "%s, then %s", c.first, c.then)
 	}
 }
 

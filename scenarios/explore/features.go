@@ -12,6 +12,7 @@ import (
 	"muster/checker"
 	"muster/model"
 	"muster/model/run"
+	"muster/scenarios"
 )
 
 // Feature is a unit of coverage that a run reached, in the form "sort: description". It names no node and no time.
@@ -56,7 +57,7 @@ func (r reached) add(sort, format string, arguments ...any) {
 }
 
 // observe returns a run's features, and for each label the first moment at which a fault could be injected.
-func observe(in checker.Input, until time.Duration) ([]Feature, []Moment, error) {
+func observe(in checker.Input, from, until time.Duration) ([]Feature, []Moment, error) {
 	features, first := reached{}, map[string]Moment{}
 	for i, node := range in.Run.Nodes() {
 		lines, err := in.Folder.ReadLogs(node)
@@ -67,7 +68,7 @@ func observe(in checker.Input, until time.Duration) ([]Feature, []Moment, error)
 		for _, line := range lines {
 			m := Moment{At: line.T, Node: i + 1, Label: labelOf(line)}
 			features.add(logLine, "%s", m.Label)
-			if known, there := first[m.Label]; m.At >= faultsFrom && m.At+justAfter < until &&
+			if known, there := first[m.Label]; m.At >= from && m.At+justAfter < until &&
 				(!there || m.At < known.At) && !leaving(in.Plan, node, m.At) {
 				first[m.Label] = m
 			}
@@ -109,12 +110,12 @@ func (r reached) atNode(node string, events []Moment, plan run.Plan) {
 				state = now
 			}
 			if strike.At-event.At <= justAfter {
-				r.add(faultInState, "%s just after %s", classOf(strike.Kind), event.Label)
+				r.add(faultInState, "%s just after %s", scenarios.ClassOf(strike.Kind), event.Label)
 			}
 		}
 		r.add(faultInState, "%s at a %s", strike.Kind, state)
 		for _, other := range classesAt(plan, strike.At) {
-			r.add(faultInState, "%s at a %s during a %s", classOf(strike.Kind), state, other)
+			r.add(faultInState, "%s at a %s during a %s", scenarios.ClassOf(strike.Kind), state, other)
 		}
 	}
 }
@@ -135,7 +136,7 @@ func classesAt(plan run.Plan, at time.Duration) []string {
 	var names []string
 	for _, strike := range plan.Strikes {
 		if strike.At < at && at <= strike.Until {
-			names = append(names, classOf(strike.Kind))
+			names = append(names, scenarios.ClassOf(strike.Kind))
 		}
 	}
 	return names

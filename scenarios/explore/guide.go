@@ -66,11 +66,11 @@ func (s *Search) improve(best Case, random *rand.Rand) Case {
 	for range candidates {
 		c := s.options.Space.draw(random)
 		if c.traffic() == best.traffic() && c.waits() == best.waits() {
-			consider(s.planner(c, random).finish(faultsFrom))
+			consider(s.planner(c, random).finish(c.from()))
 		}
 	}
 	for i := range time.Duration(candidates) {
-		from := faultsFrom + ((best.Until - faultsFrom) * i / candidates).Truncate(time.Millisecond)
+		from := best.from() + ((best.Until - best.from()) * i / candidates).Truncate(time.Millisecond)
 		consider(s.planner(best.before(from), random).finish(from))
 	}
 	return best
@@ -78,13 +78,14 @@ func (s *Search) improve(best Case, random *rand.Rand) Case {
 
 // fresh draws a case.
 func (s *Search) fresh(random *rand.Rand) Case {
-	return s.planner(s.options.Space.draw(random), random).finish(faultsFrom)
+	c := s.options.Space.draw(random)
+	return s.planner(c, random).finish(c.from())
 }
 
 // planner returns a planner that targets leaders and followers, unless the nodes do not log who leads.
 func (s *Search) planner(c Case, random *rand.Rand) *planner {
 	roles := []scenarios.Role{scenarios.Any}
-	if s.corpus.Runs == 0 || s.corpus.Reached[logLine+": "+elected] > 0 {
+	if c.Scenario.Cluster.Nodes > 1 && (s.corpus.Runs == 0 || s.corpus.Reached[logLine+": "+elected] > 0) {
 		roles = append(roles, scenarios.Leader, scenarios.Leader, scenarios.Follower)
 	}
 	return s.options.Space.planner(c, roles, random)
@@ -118,11 +119,11 @@ func (s *Search) vary(parent Entry, random *rand.Rand) round {
 func (s *Search) aim(parent Case, m Moment, random *rand.Rand) (branch, bool) {
 	p := s.planner(parent.before(m.At), random)
 	at := m.At.Truncate(time.Millisecond) + oneOf[time.Duration](random, 1, 3, 30)*time.Millisecond
-	kind := p.swarm[0]
-	if !p.inject(at, kind, scenarios.Node(m.Node)) {
+	kind := p.Kinds[0]
+	if !p.Inject(at, kind, scenarios.Node(m.Node)) {
 		return branch{}, false
 	}
-	p.Aim = fmt.Sprintf("a %s just after a node logged %q", classOf(kind), m.Label)
+	p.of.Aim = fmt.Sprintf("a %s just after a node logged %q", scenarios.ClassOf(kind), m.Label)
 	c := p.finish(at)
 	return branch{c, m.At + 1}, scenarios.SameBeginning(parent.Scenario, c.Scenario)
 }

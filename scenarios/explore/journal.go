@@ -147,12 +147,18 @@ func decodeEntries(line []byte) ([]Entry, error) {
 
 // validate returns an error for a case that a search could not vary.
 func (c *Case) validate() error {
-	s := c.Scenario
+	s, fewest := c.Scenario, 3
+	if c.Hunt != nil {
+		if err := c.validateHunt(); err != nil {
+			return err
+		}
+		fewest = 1
+	}
 	switch {
-	case c.Until <= faultsFrom || c.Until >= min(s.Lasts, 10*time.Minute):
-		return fmt.Errorf("faults end at %v, but must end after %v, within the run and before 10m", c.Until, faultsFrom)
-	case s.Cluster.Nodes < 3 || s.Cluster.Nodes > 5:
-		return fmt.Errorf("nodes must be 3 to 5, got %d", s.Cluster.Nodes)
+	case c.Until <= c.from() || c.Until >= min(s.Lasts, 10*time.Minute):
+		return fmt.Errorf("faults end at %v, but must end after %v, within the run and before 10m", c.Until, c.from())
+	case s.Cluster.Nodes < fewest || s.Cluster.Nodes > 5:
+		return fmt.Errorf("nodes must be %d to 5, got %d", fewest, s.Cluster.Nodes)
 	case s.Load.ObserveInterval <= 0 || s.Load.Stop <= s.Load.WarmUp:
 		return errors.New("the load must have observers and a stop time")
 	}

@@ -104,7 +104,7 @@ func conclude(ctx context.Context, play *scenarios.Play, c Case) (Entry, error) 
 		return entry, errors.New(result.Run.Interrupted)
 	}
 	var err error
-	if entry.Features, entry.Moments, err = observe(in, c.Until); err != nil {
+	if entry.Features, entry.Moments, err = observe(in, c.from(), c.Until); err != nil {
 		return entry, err
 	}
 	for _, v := range result.Verdicts {

@@ -44,7 +44,7 @@ func Open(folder string, programs *simulated.Programs, options Options) (*Search
 	if err != nil {
 		return nil, err
 	}
-	if options.Space.Registry != nil {
+	if options.Space.thirdParty() {
 		options.Space.lacks = []string{profileFlag, snapshotFlag, membersFlag}
 	} else if options.Space.lacks, err = lacking(programs); err != nil {
 		return nil, err
@@ -61,12 +61,13 @@ func Open(folder string, programs *simulated.Programs, options Options) (*Search
 
 // Validate returns an error if no case can be drawn.
 func (s Space) Validate() error {
+	ignorable := s.ignorable()
 	for _, property := range s.Ignored {
-		if !slices.Contains(Properties, property) {
-			return fmt.Errorf("cannot ignore %q; choose one of %v", property, Properties)
+		if !slices.Contains(ignorable, property) {
+			return fmt.Errorf("cannot ignore %q; choose one of %v", property, ignorable)
 		}
 	}
-	if !slices.ContainsFunc(Properties, func(p checker.Property) bool {
+	if !slices.ContainsFunc(ignorable, func(p checker.Property) bool {
 		return !slices.Contains(s.Ignored, p) && (p != checker.Kept || s.Protocol != model.GRPC) &&
 			(s.Registry == nil || foreign.Promises(s.Registry, p))
 	}) {
@@ -77,6 +78,9 @@ func (s Space) Validate() error {
 	}
 	return nil
 }
+
+// thirdParty reports whether the nodes run a released server, which has its own flags.
+func (s Space) thirdParty() bool { return s.Registry != nil || s.Hunt != nil }
 
 // lacking returns the optional flags that the node refuses.
 func lacking(programs *simulated.Programs) (flags []string, err error) {
@@ -107,8 +111,8 @@ func (s *Search) Progress() Progress { return s.corpus.Progress }
 
 // Lacks returns the optional flags that the node does not know. The search leaves out what needs them.
 func (s *Search) Lacks() []string {
-	if s.options.Space.Registry != nil {
-		return nil // a third-party registry is not expected to know any
+	if s.options.Space.thirdParty() {
+		return nil // such a server is not expected to know any
 	}
 	return s.options.Space.lacks
 }

@@ -61,7 +61,7 @@ func failovers(c Case) (count int) {
 }
 
 // silences reports whether a kind of fault makes a running node unreachable.
-func silences(kind run.Kind) bool { return classOf(kind) == "cut" || kind == run.KindPause }
+func silences(kind run.Kind) bool { return scenarios.ClassOf(kind) == "cut" || kind == run.KindPause }
 
 func targetsLeader(fault scenarios.Fault) bool {
 	return slices.Contains(slices.Concat(fault.On, slices.Concat(fault.Sides...)), scenarios.Leader)
@@ -73,13 +73,13 @@ func traitsOf(c Case) []string {
 	traits := []string{c.Aim}
 	add := func(words ...any) { traits = append(traits, c.traffic()+fmt.Sprintln(words...)) }
 	for i, step := range plan {
-		fault, class := step.Fault, classOf(step.Fault.Kind)
+		fault, class := step.Fault, scenarios.ClassOf(step.Fault.Kind)
 		if class == "" {
 			continue
 		}
 		leader := targetsLeader(fault)
 		length := lengthOf(plan[i:])
-		if length == 0 && fault.Kind.Lasts() && remedyOf(fault.Kind) != run.KindRestart {
+		if length == 0 && fault.Kind.Lasts() && fault.Kind.UndoneBy()[0] != run.KindRestart {
 			add(class, "briefly") // nodes hardly notice it, whatever it is combined with
 			continue
 		}
@@ -96,8 +96,8 @@ func traitsOf(c Case) []string {
 		} else {
 			add(class, "at a rate of", load.OperationsPerSecond, load.Timeout)
 		}
-		for _, other := range inForce(plan[:i]) {
-			add(class, leader, "during", classOf(other.Fault.Kind))
+		for _, other := range plan[:i].InForce() {
+			add(class, leader, "during", scenarios.ClassOf(other.Fault.Kind))
 		}
 	}
 	slices.Sort(traits)

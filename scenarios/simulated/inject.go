@@ -7,7 +7,6 @@ import (
 
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/foreign"
 	"muster/sim"
 	"muster/sim/disk"
 	"muster/sim/network"
@@ -69,7 +68,7 @@ func On(world *sim.World) *Stage {
 
 // Strike injects a fault and returns the virtual time at which it took effect.
 func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Duration, error) {
-	if err := foreign.Takes(strike.Kind); err != nil && s.programs.other != nil {
+	if err := s.programs.takes(strike.Kind); err != nil {
 		return 0, err
 	}
 	s.resume()

@@ -16,7 +16,7 @@ import (
 // Clone returns a copy that shares the compiled code. UseNode and UseNext on one copy do not affect the other.
 func (p *Programs) Clone() *Programs {
 	return &Programs{
-		registry: p.registry, workload: p.workload, node: p.node, server: p.server, other: p.other,
+		registry: p.registry, workload: p.workload, node: p.node, server: p.server,
 		clients: p.clients, guests: p.Guests(), next: nextBuild{name: p.next.name, build: p.next.build},
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"muster/model/run"
-	"muster/registries"
 	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/guest"
@@ -21,10 +20,9 @@ import (
 // process.
 type Programs struct {
 	registry, workload sim.Program
-	node               string              // from UseNode; empty for muster's node
-	server             *Server             // from ServerPrograms, or nil
-	clients            guest.Program       // from ServerPrograms
-	other              registries.Registry // from RegistryPrograms, or nil
+	node               string        // from UseNode; empty for muster's node
+	server             *Server       // from ServerPrograms, or nil
+	clients            guest.Program // from ServerPrograms
 	guests             []run.Guest
 	next               nextBuild
 	idle               sync.Map // the results of idleUsage

@@ -50,46 +50,55 @@ func RegistryPrograms(
 	return ServerPrograms(ctx, launcher, clients)
 }
 
-// RegistryServer returns how a version of a registry starts on simulated machines, without its Program. The registry's
-// Facts.Guest must not be nil.
+// RegistryServer returns the Server of --registry NAME@VERSION, without its Program. It is ServerOf, for the workload
+// of RegistryPrograms.
 func RegistryServer(registry registries.Registry, version string) Server {
 	facts := registry.Facts()
-	name := facts.Name + "@" + version
-	return Server{
-		Env: slices.Concat(facts.Guest.Environment, settings), Port: facts.Ports[0], Scheme: "http",
-		Options: map[string]string{run.OptionRegistry: name}, Flags: []string{"--registry", name}, registry: registry,
+	server, name := ServerOf(registry, version), facts.Name+"@"+version
+	server.Options, server.Flags = map[string]string{run.OptionRegistry: name}, []string{"--registry", name}
+	if facts.Own {
+		server.clientArguments = []string{"--registry", facts.Name}
 	}
+	return server
 }
 
-// startOf returns the arguments and initial files of the registry's node with index self. A spare has none, since it
-// cannot join.
-func startOf(registry registries.Registry, self int, nodes []run.Machine) ([]string, map[string]string, error) {
-	if self >= len(nodes) {
-		return nil, nil, nil
-	}
+// ServerOf returns how a version of a registry starts on simulated machines, without its Program. An empty version
+// means any. The registry's Facts.Guest must not be nil.
+func ServerOf(registry registries.Registry, version string) Server {
 	facts := registry.Facts()
-	var members []registries.Member
-	for _, node := range nodes {
-		host := netip.MustParseAddrPort(node.Address).Addr().String()
-		members = append(members, registries.Member{Name: node.Name, Host: host, Ports: facts.Ports})
+	launch := func(self int, nodes []run.Machine) ([]string, map[string]string, error) {
+		var members []registries.Member
+		for _, node := range nodes {
+			host := netip.MustParseAddrPort(node.Address).Addr().String()
+			members = append(members, registries.Member{Name: node.Name, Host: host, Ports: facts.Ports})
+		}
+		command, err := registry.Command("", members, self, dataFolder)
+		if err != nil {
+			return nil, nil, fmt.Errorf("command of %s: %w", nodes[self].Name, err)
+		}
+		arguments := slices.Concat(command.Arguments[1:], facts.Guest.Arguments)
+		if more := facts.Guest.NodeArguments; more != nil {
+			arguments = append(arguments, more(version, self)...)
+		}
+		return arguments, command.Files, nil
 	}
-	command, err := registry.Command("", members, self, dataFolder)
-	if err != nil {
-		return nil, nil, fmt.Errorf("command of %s: %w", nodes[self].Name, err)
+	return Server{
+		Env: slices.Concat(facts.Guest.Environment, settings), Port: facts.Ports[0], Scheme: "http",
+		launch: launch, parseLog: facts.Guest.Hear,
 	}
-	return slices.Concat(command.Arguments[1:], facts.Guest.Arguments), command.Files, nil
 }
 
 // recordState translates a log line of a third-party node into the event that muster's node would log, and records it.
 func (s *Stage) recordState(line sim.Line) {
-	if s.programs.other == nil || line.Stream != 2 {
+	server := s.programs.server
+	if server == nil || server.parseLog == nil || line.Stream != 2 {
 		return
 	}
-	state, ok := s.programs.other.Facts().Guest.Hear(line.Text)
+	state, ok := server.parseLog(line.Text)
 	if !ok {
 		return
 	}
-	address := fmt.Sprintf("%s:%d", s.world.Machine(line.Machine).Address(), s.programs.port())
+	address := fmt.Sprintf("%s:%d", s.world.Machine(line.Machine).Address(), server.Port)
 	text := foreign.Role(address, state)
 	if state.Serves {
 		text = foreign.Ready(address)

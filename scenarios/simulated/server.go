@@ -7,6 +7,7 @@ import (
 	"muster/model/run"
 	"muster/registries"
 	"muster/scenarios"
+	"muster/scenarios/foreign"
 	"muster/sim"
 	"muster/sim/guest"
 )
@@ -19,14 +20,21 @@ type Server struct {
 	// Port and Scheme, such as "nats", form the URL that clients connect to.
 	Port   int
 	Scheme string
-	// Start returns a node's arguments, and the initial files on its disk by path.
+	// Start returns a node's arguments, and the initial files on its disk by path. A Server from ServerOf needs none.
 	Start func(node run.Machine, all []run.Machine) (arguments []string, files map[string]string)
+	// Arguments are added to those of every node.
+	Arguments []string
 	// Options are recorded in run.json.
 	Options map[string]string
 	// Flags are added to the replay command.
 	Flags []string
 
-	registry registries.Registry // from RegistryServer, or nil
+	// launch is a Start that can fail. self is the node's index.
+	launch func(self int, nodes []run.Machine) (arguments []string, files map[string]string, err error)
+	// parseLog is a registries.Guest.Hear, or nil if the server logs muster's own events or none.
+	parseLog func(line string) (registries.State, bool)
+	// clientArguments are added to those of the workload.
+	clientArguments []string
 }
 
 // ServerPrograms returns programs whose nodes run server. clients is started as described at UseWorkload.
@@ -36,10 +44,13 @@ func ServerPrograms(ctx context.Context, server Server, clients guest.Program) (
 		return nil, err
 	}
 	program.Env = server.Env
-	p := &Programs{
-		registry: program, server: &server, other: server.registry, clients: clients,
-		guests: []run.Guest{built, {}},
+	if start := server.Start; start != nil {
+		server.launch = func(self int, nodes []run.Machine) ([]string, map[string]string, error) {
+			arguments, files := start(nodes[self], nodes)
+			return arguments, files, nil
+		}
 	}
+	p := &Programs{registry: program, server: &server, clients: clients, guests: []run.Guest{built, {}}}
 	p.next.build = func(context.Context) (sim.Program, run.Guest, error) {
 		return sim.Program{}, run.Guest{}, fmt.Errorf("%w: there is no next build of %s to upgrade to",
 			scenarios.ErrUnsupported, built.Name)
@@ -53,6 +64,14 @@ func (p *Programs) ServerModules() (server, clients guest.Program) {
 		server = p.server.Program
 	}
 	return server, p.clients
+}
+
+// takes returns an error for a kind of fault that the nodes do not support.
+func (p *Programs) takes(kind run.Kind) error {
+	if p.server == nil || kind == run.KindUpgrade && p.next.name != "" {
+		return nil
+	}
+	return foreign.Takes(kind)
 }
 
 // port returns the nodes' client port.

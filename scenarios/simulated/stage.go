@@ -101,7 +101,7 @@ func (s *Stage) Boot(
 ) ([]run.Machine, error) {
 	s.recorder = recorder
 	s.meter.start()
-	if deployment.Needs(run.NeedsNextBuild) && s.programs.other == nil {
+	if deployment.Needs(run.NeedsNextBuild) && s.programs.takes(run.KindUpgrade) == nil {
 		if _, _, err := s.programs.next.get(ctx); err != nil {
 			return nil, err
 		}
@@ -186,12 +186,13 @@ const accountsFile = "/accounts"
 func (s *Stage) start(
 	d scenarios.Deployment, node run.Machine, all []run.Machine, members []string,
 ) ([]string, map[string]string, error) {
-	if s.programs.other != nil {
-		return startOf(s.programs.other, slices.Index(all, node), all[:d.Cluster.Nodes])
-	}
-	if s.programs.server != nil {
-		arguments, files := s.programs.server.Start(node, all)
-		return slices.Concat(arguments, d.Cluster.Arguments), files, nil
+	if server := s.programs.server; server != nil {
+		self := slices.Index(all, node)
+		if self >= d.Cluster.Nodes {
+			return nil, nil, nil // a spare cannot join
+		}
+		arguments, files, err := server.launch(self, all[:d.Cluster.Nodes])
+		return slices.Concat(arguments, server.Arguments, d.Cluster.Arguments), files, err
 	}
 	membership := []string{"--members", strings.Join(members, ",")}
 	if d.Needs(run.NeedsMembersFile) {
@@ -232,8 +233,8 @@ func (s *Stage) bootWorkload(
 	if err != nil {
 		return nil, err
 	}
-	if other := s.programs.other; other != nil && other.Facts().Own {
-		arguments = append(arguments, "--registry", other.Facts().Name)
+	if server := s.programs.server; server != nil {
+		arguments = append(arguments, server.clientArguments...)
 	}
 	program := s.programs.workload
 	program.Env = slices.Concat(program.Env, deployment.Cluster.Login().Environment(),

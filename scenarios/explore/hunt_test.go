@@ -1,0 +1,83 @@
+package explore
+
+import (
+	"bytes"
+	"encoding/json"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// hunt is a Space.Hunt. Odd seeds have one node, no network faults, and runs of over ten minutes.
+func hunt(seed uint64) scenarios.Scenario {
+	s := scenarios.Scenario{
+		Name: "store", Claim: "It keeps its keys.", Command: "find", Profiles: []scenarios.Profile{"store"},
+		Cluster: scenarios.Nodes(1), Lasts: 11 * time.Minute,
+		Load: model.Load{
+			Store: model.Keys, PersistentClients: 4, PersistentServices: 4, OperationsPerSecond: 8,
+			Timeout: time.Second, WarmUp: 3 * time.Second, Stop: 20 * time.Second, ObserveInterval: 2 * time.Second,
+		},
+		Draw: &scenarios.Draw{From: 6 * time.Second, Until: 22 * time.Second, Kinds: []run.Kind{run.KindKill}},
+		Expect: scenarios.Expect{
+			checker.Stored: checker.Holds, checker.Running: checker.Holds, checker.Exercised: checker.Holds,
+		},
+	}
+	if seed%2 == 0 {
+		s.Cluster, s.Lasts, s.Expect[checker.Alike] = scenarios.Nodes(3), time.Minute, checker.Holds
+		s.Draw.Kinds = append(s.Draw.Kinds, run.KindPartition)
+	}
+	return s
+}
+
+func TestHuntedCasesStayWithinTheirHunt(t *testing.T) {
+	s := dry(Options{Space: Space{Hunt: hunt, Ignored: []checker.Property{checker.Alike}}})
+	random, sizes := rand.New(rand.NewPCG(1, 1)), map[int]bool{}
+	for range 6 {
+		parent := pretend(s.improve(s.fresh(random), random), "a")
+		cases := []Case{parent.Case}
+		for _, b := range s.vary(parent, random).branches {
+			cases = append(cases, b.Case)
+		}
+		require.Len(t, cases, 2, "one variation for the one moment")
+		for _, c := range cases {
+			want := hunt(c.Seed)
+			for _, step := range c.Scenario.Plan {
+				require.GreaterOrEqual(t, step.At, want.Draw.From)
+				require.LessOrEqual(t, step.At, want.Draw.Until)
+				if kind := step.Fault.Kind; !kind.Ends() && kind != run.KindSlowDisk { // all syncs may take time
+					require.Contains(t, want.Draw.Kinds, kind)
+				}
+			}
+			want.Plan, want.Draw = c.Scenario.Plan, nil
+			want.Expect = scenarios.Expect{checker.Stored: checker.Holds, checker.Running: checker.Holds}
+			require.Equal(t, want, c.Scenario)
+			sizes[want.Cluster.Nodes] = true
+		}
+		line, err := json.Marshal([]Entry{parent})
+		require.NoError(t, err)
+		read, err := decodeEntries(line)
+		require.NoError(t, err)
+		require.Equal(t, parent.Case, read[0].Case)
+		_, err = decodeEntries(bytes.ReplaceAll(line, []byte(`"kinds":["kill"`), []byte(`"kinds":["bit-rot"`)))
+		require.Error(t, err)
+	}
+	require.Len(t, sizes, 2)
+}
+
+func TestHuntsIgnoreOnlyTheirOwnProperties(t *testing.T) {
+	for want, ignored := range map[string][]checker.Property{
+		`cannot ignore "durable"; choose one of [`: {checker.Durable},
+		`cannot ignore "running"`:                  {checker.Running},
+		"all properties are ignored":               {checker.Stored, checker.Alike},
+	} {
+		require.ErrorContains(t, Space{Hunt: hunt, Ignored: ignored}.Validate(), want)
+	}
+	require.NoError(t, Space{Hunt: hunt, Ignored: []checker.Property{checker.Alike}}.Validate())
+}

@@ -1,0 +1,288 @@
+package scenarios
+
+import (
+	"cmp"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"muster/model/run"
+)
+
+// Intensity is how hard a Planner's faults are on a cluster.
+type Intensity int
+
+// The intensities.
+const (
+	// Mild faults hit one node, seconds apart. At most one of each family is in force. A Draw uses them.
+	Mild Intensity = iota
+	// Strong faults overlap, follow each other within milliseconds, and kill majorities. muster explore uses them.
+	Strong
+	// Extreme faults also pause and terminate majorities, split the cluster in any way, and hang disks. Syncs often
+	// take time on all nodes. Hunts use them.
+	Extreme
+)
+
+// parameters are those of the planner's loop.
+type parameters struct {
+	// overlap is the maximum number of faults in force, apart from those of Planner.Inject. 0 means one per family.
+	overlap int
+	// grace is how long a terminated node gets to shut down before it is restarted.
+	grace time.Duration
+	// margin is the minimum time from a fault to the end of all faults. A shorter fault would hardly be noticed.
+	margin time.Duration
+	// pauses returns the time before the first step, and a function that draws the time between two steps.
+	pauses func(*Planner) (first time.Duration, next func() time.Duration)
+	// syncTimes are the choices for how long a sync takes on all nodes. A simulated sync takes no time by default, so
+	// no fault would occur during one.
+	syncTimes []time.Duration
+	// dense keeps the plan busy and its faults effective: only a restart waits for a terminated node, and no fault
+	// names more nodes than are running.
+	dense bool
+}
+
+var intensities = [...]parameters{
+	Mild: {
+		grace: 8 * time.Second, margin: 2 * time.Second,
+		pauses: func(p *Planner) (time.Duration, func() time.Duration) {
+			return 0, func() time.Duration { // most faults take seconds to be noticed
+				return 2*time.Second + time.Duration(p.Random.Int64N(int64(5*time.Second))).Truncate(time.Millisecond)
+			}
+		},
+	},
+	Strong: {
+		overlap: 3, grace: 8 * time.Second,
+		pauses: func(p *Planner) (time.Duration, func() time.Duration) {
+			shortest := oneOf(p.Random, 50*time.Millisecond, 500*time.Millisecond)
+			if p.SlowTimers {
+				return p.logarithmic(oneOf(p.Random, time.Second, 5*time.Second), 45*time.Second)
+			}
+			return p.logarithmic(shortest, 4*time.Second)
+		},
+	},
+	Extreme: {
+		overlap: 5, grace: 12 * time.Second, margin: time.Second, dense: true,
+		syncTimes: []time.Duration{0, 2 * time.Millisecond, 10 * time.Millisecond, 40 * time.Millisecond},
+		pauses: func(p *Planner) (time.Duration, func() time.Duration) {
+			unit := max(1, p.Until/time.Minute) * time.Second // longer runs have longer faults, not more
+			return p.logarithmic(oneOf(p.Random, unit/20, unit/2), oneOf[time.Duration](p.Random, 3, 6, 12)*unit)
+		},
+	},
+}
+
+// Planner generates the faults of a plan: their kinds, times, targets, strength and duration. The result depends only
+// on its fields.
+type Planner struct {
+	Random    *rand.Rand
+	Intensity Intensity
+	// Kinds are drawn with equal probability; see Swarm. There must be at least one, and all must be drawable.
+	Kinds []run.Kind
+	// Roles are the targets that are drawn. If there are none, the target is Any.
+	Roles []Role
+	// Nodes is the size of the cluster. A plan that adds or replaces a node needs one spare besides.
+	Nodes int
+	// Until is when all faults are undone.
+	Until time.Duration
+	// SlowTimers makes Strong faults ten times as long, for a system that reacts only after half a minute.
+	SlowTimers bool
+	// Plan holds the steps so far. The planner appends to a copy.
+	Plan Plan
+
+	// open holds the faults of Plan that are in force.
+	open Plan
+}
+
+// Inject adds a fault of a kind that targets a role, and sometimes further nodes. It reports whether the plan allowed
+// that. The time must not be before the plan's last step.
+func (p *Planner) Inject(at time.Duration, kind run.Kind, role Role) bool {
+	p.Plan, p.open = slices.Clip(p.Plan), p.Plan.InForce()
+	return p.inject(at, kind, role)
+}
+
+// Finish injects and undoes faults starting at from, undoes the rest at Until, and returns the plan.
+func (p *Planner) Finish(from time.Duration) Plan {
+	p.Plan, p.open = slices.Clip(p.Plan), p.Plan.InForce()
+	if times := p.parameters().syncTimes; len(times) > 0 && len(p.Plan) == 0 {
+		p.slowSyncs(from, oneOf(p.Random, times...))
+	}
+	first, pause := p.parameters().pauses(p)
+	for at := from + first; at < p.Until; at += pause() {
+		p.repairHungDisks(at)
+		switch kind, inForce := p.choose(); {
+		case inForce:
+			p.undo(at, kind)
+		case p.Until-at < p.parameters().margin:
+		case len(p.Roles) == 0:
+			p.inject(at, kind, Any)
+		default:
+			p.inject(at, kind, oneOf(p.Random, p.Roles...))
+		}
+	}
+	p.repairHungDisks(p.Until)
+	if p.parameters().overlap == 0 {
+		slices.SortFunc(p.open, func(a, b Step) int {
+			return cmp.Compare(a.Fault.Kind.Family(), b.Fault.Kind.Family())
+		})
+	}
+	for len(p.open) > 0 {
+		p.undo(p.Until, p.open[0].Fault.Kind)
+	}
+	return slices.Clip(p.Plan)
+}
+
+func (p *Planner) parameters() *parameters { return &intensities[p.Intensity] }
+
+// logarithmic returns pauses that are spread evenly on a logarithmic scale. The first tends to be shorter.
+func (p *Planner) logarithmic(shortest, longest time.Duration) (time.Duration, func() time.Duration) {
+	upTo := func(longest time.Duration) time.Duration {
+		const steps = 64
+		factor := math.Pow(float64(longest)/float64(shortest), float64(p.Random.IntN(steps))/steps)
+		return time.Duration(float64(shortest) * factor).Round(time.Millisecond)
+	}
+	return upTo(longest / 3), func() time.Duration { return upTo(longest) }
+}
+
+// choose draws the kind of fault that the next step is about. If inForce is set, the step undoes it.
+func (p *Planner) choose() (kind run.Kind, inForce bool) {
+	if overlap := p.parameters().overlap; overlap > 0 {
+		open := slices.DeleteFunc(slices.Clone(p.open), slowsAllSyncs)
+		if p.Random.IntN(overlap) < len(open) || len(open) > 0 && p.running() == 0 {
+			return oneOf(p.Random, open...).Fault.Kind, true
+		}
+		return oneOf(p.Random, p.Kinds...), false
+	}
+	kind = oneOf(p.Random, p.Kinds...)
+	for _, step := range p.open {
+		if step.Fault.Kind.Family() == kind.Family() {
+			return step.Fault.Kind, true
+		}
+	}
+	return kind, false
+}
+
+// running returns how many nodes a fault may name.
+func (p *Planner) running() int {
+	running := p.Nodes
+	for _, step := range p.open {
+		if p.parameters().dense && step.Fault.Kind.Fault().Stops {
+			running -= len(step.Fault.On)
+		}
+	}
+	return max(running, 0)
+}
+
+func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
+	changes := func(s Step) bool { return s.Fault.Kind.Family() == run.MembershipFamily }
+	removes := func(s Step) bool { return changes(s) && s.Fault.Kind != run.KindAddNode }
+	stops := func(s Step) bool { return s.Fault.Kind.Fault().Stops }
+	step := Step{Fault: Fault{Kind: kind}}
+	endsRemoved := (stops(step) || mayExit(step)) && slices.ContainsFunc(p.Plan, removes)
+	stopped, named := slices.ContainsFunc(p.open, stops), role != Leader && role != Follower && role != Any
+	row, drawable := drawingOf(kind)
+	switch {
+	case !drawable:
+		return false
+	case kind == run.KindTerminate && (at+p.parameters().grace > p.Until || p.hungFor() > 0):
+		return false // it could not shut down in time
+	case changes(step) && (slices.ContainsFunc(p.open, mayExit) || slices.ContainsFunc(p.Plan, changes)):
+		// The member list is a file, so it needs a working disk. A second change could destroy the majority.
+		return false
+	case named && (removes(step) && stopped || endsRemoved):
+		return false // it could be both removed and stopped, and would then be started again
+	case role == Leader && endsRemoved:
+		role = Any // a removed node may still lead, and no step would restart it
+	case !named && stopped && p.parameters().dense:
+		role = Any // there may be no leader
+	}
+	step = At(at, row.fault(aim{p.Random, p.Intensity, role, p.Nodes, p.running()}))
+	if at+hangs(step) > p.Until {
+		return false
+	}
+	p.add(step)
+	return true
+}
+
+// undo ends the faults of a kind, and all that have the same remedy. It may do nothing while a node is shutting down.
+func (p *Planner) undo(at time.Duration, kind run.Kind) {
+	remedy := Fault{Kind: remedyOf(kind)}
+	if remedy.Kind != run.KindHeal {
+		remedy.On = Side(Victims)
+	}
+	repairs := remedy.Kind == run.KindDiskRepair
+	restartsToo := repairs && slices.ContainsFunc(p.open, mayExit)
+	waits := restartsToo || remedy.Kind == run.KindRestart || !p.parameters().dense
+	if waits && slices.ContainsFunc(p.Plan, func(s Step) bool {
+		return s.Fault.Kind == run.KindTerminate && at < min(s.At+p.parameters().grace, p.Until)
+	}) {
+		return
+	}
+	p.add(At(at, remedy))
+	if restartsToo {
+		p.add(At(at, Restart(Victims)))
+	}
+	if repairs && at+p.parameters().margin < p.Until && slowsAllSyncs(p.Plan[0]) { // the repair has ended that too
+		p.slowSyncs(at, p.Plan[0].Fault.Delay)
+	}
+}
+
+func (p *Planner) add(step Step) {
+	p.Plan, p.open = append(p.Plan, step), stillInForce(p.open, step)
+}
+
+// slowSyncs makes the syncs of all nodes take some time. That does not count as a fault in force.
+func (p *Planner) slowSyncs(at, delay time.Duration) {
+	if delay > 0 {
+		p.add(At(at, SlowDisk(Others, delay)))
+	}
+}
+
+func slowsAllSyncs(s Step) bool {
+	return s.Fault.Kind == run.KindSlowDisk && slices.Contains(s.Fault.On, Others)
+}
+
+// hangs returns how long a step makes each sync take, if that is a second or more, and otherwise 0.
+func hangs(s Step) time.Duration {
+	if s.Fault.Kind == run.KindSlowDisk && s.Fault.Delay >= time.Second {
+		return s.Fault.Delay
+	}
+	return 0
+}
+
+// hungFor returns how long a sync takes on the slowest hung disk, or 0 if no disk hangs.
+func (p *Planner) hungFor() (longest time.Duration) {
+	for _, step := range p.open {
+		longest = max(longest, hangs(step))
+	}
+	return longest
+}
+
+// repairHungDisks repairs them if they cannot wait until now. A sync in progress stays slow, and must end by Until.
+func (p *Planner) repairHungDisks(now time.Duration) {
+	if hung := p.hungFor(); hung > 0 && now > p.Until-hung {
+		p.undo(max(p.Until-hung, p.Plan[len(p.Plan)-1].At), run.KindSlowDisk)
+	}
+}
+
+// mayExit reports whether a step is a disk fault under which its node may exit.
+func mayExit(s Step) bool { return s.Fault.Kind.Fault().Fells }
+
+// remedyOf returns the kind that usually undoes one that lasts.
+func remedyOf(kind run.Kind) run.Kind { return kind.Fault().UndoneBy[0] }
+
+// InForce returns the faults of a generated plan that no later step undoes. In such a plan, a step undoes its kinds on
+// all nodes.
+func (p Plan) InForce() (open Plan) {
+	for _, step := range p {
+		open = stillInForce(open, step)
+	}
+	return open
+}
+
+// stillInForce updates the faults in force for one more step.
+func stillInForce(open Plan, step Step) Plan {
+	if step.Fault.Kind.Lasts() {
+		return append(open, step)
+	}
+	return slices.DeleteFunc(open, func(s Step) bool { return remedyOf(s.Fault.Kind) == step.Fault.Kind })
+}

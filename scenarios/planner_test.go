@@ -1,0 +1,87 @@
+package scenarios
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
+)
+
+// planned returns a plan from 5 s to 45 s with a swarm of the allowed kinds.
+func planned(intensity Intensity, nodes int, seed uint64, allowed func(run.Kind) bool) Plan {
+	random := rand.New(rand.NewPCG(seed, 0))
+	p := Planner{
+		Random: random, Intensity: intensity, Kinds: Swarm(random, allowed), Roles: []Role{Any, Leader},
+		Nodes: nodes, Until: 45 * time.Second, SlowTimers: seed%2 == 0,
+	}
+	return p.Finish(5 * time.Second)
+}
+
+// Scenario files, saved seeds and measured figures depend on what a seed draws.
+func TestSeedsKeepTheirPlans(t *testing.T) {
+	anything, err := Find("anything-goes")
+	require.NoError(t, err)
+	for want, plan := range map[string]func(uint64) Plan{
+		"GOLD1": func(seed uint64) Plan { return anything.Drawn(seed).Plan },
+		"GOLD2": func(seed uint64) Plan { return planned(Strong, 3+int(seed%3), seed, run.Kind.Known) },
+	} {
+		hash := sha256.New()
+		for seed := range uint64(100) {
+			require.NoError(t, json.NewEncoder(hash).Encode(plan(seed)))
+		}
+		require.Equal(t, want, fmt.Sprintf("%x", hash.Sum(nil)[:8]))
+	}
+}
+
+func TestSwarmSelectsOnlyAllowedKinds(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	for _, kind := range run.Kinds() {
+		swarm := slices.Compact(Swarm(random, func(k run.Kind) bool { return k == kind }))
+		if ClassOf(kind) == "" {
+			require.Empty(t, swarm, kind)
+		} else {
+			require.Equal(t, []run.Kind{kind}, swarm)
+		}
+	}
+}
+
+func TestExtremePlansCanBeCarriedOut(t *testing.T) {
+	const until = 45 * time.Second
+	allowed := func(kind run.Kind) bool {
+		return slices.Contains([]run.Family{run.MachineFamily, run.DiskFamily}, kind.Family()) || kind.Cuts()
+	}
+	for seed := range uint64(300) {
+		s := small()
+		s.Cluster, s.Lasts = Nodes(3+int(seed%3)), time.Minute
+		s.Plan = planned(Extreme, s.Cluster.Nodes, seed, allowed)
+		require.NoError(t, s.Validate(), "seed %d", seed)
+		require.Empty(t, s.Plan.InForce(), "seed %d", seed)
+		for i, step := range s.Plan {
+			named := len(slices.DeleteFunc(step.Fault.roles(), func(r Role) bool { return r != Any && r != Leader }))
+			before := s.Plan[:i].InForce()
+			for _, open := range before {
+				kind := open.Fault.Kind
+				if kind.Fault().Stops {
+					named += len(open.Fault.On)
+				}
+				if kind == run.KindTerminate && step.Fault.Kind == run.KindRestart {
+					require.GreaterOrEqual(t, step.At-open.At, 12*time.Second, "seed %d: time to shut down", seed)
+				}
+				if step.Fault.Kind == run.KindDiskRepair && !slices.ContainsFunc(before, mayExit) {
+					require.LessOrEqual(t, step.At+hangs(open), until, "seed %d: a hung sync ends in time", seed)
+				}
+			}
+			require.LessOrEqual(t, named, s.Cluster.Nodes, "seed %d: step %d names a stopped node", seed, i+1)
+			if slowsAllSyncs(s.Plan[0]) && i > 0 && step.Fault.Kind.Lasts() && !slowsAllSyncs(step) {
+				require.True(t, slices.ContainsFunc(before, slowsAllSyncs), "seed %d: syncs stay slow", seed)
+			}
+		}
+	}
+}

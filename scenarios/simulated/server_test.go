@@ -1,0 +1,54 @@
+package simulated
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
+	"muster/registries"
+	"muster/registries/etcd"
+	"muster/registries/nats"
+	"muster/scenarios"
+)
+
+func TestServersGetTheirCommandLines(t *testing.T) {
+	nodes := []run.Machine{{Name: "n1", Address: "10.0.0.1:1"}, {Name: "n2", Address: "10.0.0.2:1"}}
+	flagged := ServerOf(etcd.Registry{}, "")
+	flagged.Arguments = []string{"--snapshot-count", "50"}
+	const quota, routes = "--quota-backend-bytes 4194304", "--routes nats://10.0.0.1:6222,nats://10.0.0.2:6222"
+	for _, test := range []struct {
+		server     Server
+		ends, file string
+	}{
+		{RegistryServer(etcd.Registry{}, "3.6.16"), quota, ""},
+		{RegistryServer(etcd.Registry{}, "3.5.7"), quota + " --election-timeout 1100", ""},
+		{flagged, quota + " --election-timeout 1100 --snapshot-count 50", ""},
+		{RegistryServer(nats.Registry{}, "2.15.2"), routes, "jetstream { sync_interval: always }\n"},
+		{ServerOf(nats.With(""), ""), routes, "jetstream {  }\n"},
+	} {
+		stage := New(&Programs{server: &test.server}, Options{})
+		arguments, files, err := stage.start(scenarios.Deployment{Cluster: scenarios.Nodes(2)}, nodes[1], nodes, nil)
+		require.NoError(t, err)
+		require.Regexp(t, "^--name n2 .* "+test.ends+"$", strings.Join(arguments, " "))
+		require.Equal(t, test.file, files["/data.conf"])
+	}
+}
+
+func TestTheLeaderOfAnyNATSStreamIsRecognised(t *testing.T) {
+	parse := ServerOf(nats.Registry{}, "").parseLog
+	for line, want := range map[string]*registries.State{
+		"[INF] JetStream cluster new stream leader for '$G > KV_muster'":            {Leads: true},
+		"[INF] JetStream cluster new stream leader for '$G > orders'":               {Leads: true},
+		"[WRN] JetStream cluster stream '$G > orders' has NO quorum, stalled":       {},
+		"[INF] JetStream cluster new consumer leader for '$G > orders > c'":         nil,
+		"[WRN] JetStream cluster consumer '$G > orders > c' has NO quorum, stalled": nil,
+	} {
+		state, ok := parse(line)
+		require.Equal(t, want != nil, ok, line)
+		if ok {
+			require.Equal(t, *want, state, line)
+		}
+	}
+}
