@@ -77,7 +77,7 @@ func replicasIdentical(_ context.Context, in Input) Verdict {
 	}
 	switch all := len(in.History.Header.Nodes); {
 	case len(behind) > 0:
-		return verdict.violated("a replica stays behind after all faults have ended: %s", listOf(behind))
+		return verdict.violated("a replica has not caught up, although all faults have ended: %s", listOf(behind))
 	case len(nodes) < max(all, 2):
 		return verdict.undecided("only %d of %s answered a read of their replica after %s, when recovery must be "+
 			"complete",

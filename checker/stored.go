@@ -98,9 +98,8 @@ func stored(_ context.Context, in Input) Verdict {
 			len(lost), len(writes), last[0].Invoked.Data.Store)
 	case everywhere == 0:
 		return verdict.violated(
-			"%d of %d acknowledged writes are missing at some nodes but not at others: the replicas differ for "+
-				"good", len(lost),
-			len(writes))
+			"%d of %d acknowledged writes are missing at some nodes but not at others: the replicas have diverged",
+			len(lost), len(writes))
 	}
 	return verdict.violated("%d of %d acknowledged writes are gone", len(lost), len(writes))
 }

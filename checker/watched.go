@@ -136,7 +136,7 @@ func (w *watch) misplaced(e kv.Entry, earlier uint64) string {
 	case !w.covers(e.Key):
 		return "a key was not requested (filtered)"
 	case e.Revision < w.asked.Revision:
-		return "a change is older than asked for (resumable)"
+		return "a change precedes the start revision of its watch (resumable)"
 	case again:
 		return "a change is delivered twice (unique)"
 	case e.Revision < w.last:
@@ -172,8 +172,10 @@ func (w *watch) skipped(e kv.Entry) string {
 	}
 	switch _, told := w.told.at(e.Revision, e.Key); {
 	case told || !w.covers(e.Key) || e.Revision < w.asked.Revision:
+	case e.Revision < w.first && e.Deleted:
+		return "a watch misses a deletion at its start (resumable)"
 	case e.Revision < w.first:
-		return "a watch begins behind " + what + " (resumable)"
+		return "a watch misses a write at its start (resumable)"
 	case e.Revision <= w.last:
 		return what + " is skipped (reliable)"
 	case e.Revision <= w.progress:

@@ -44,12 +44,12 @@ func TestWatched(t *testing.T) {
 		{"each change once, in order", told(5, []uint64{5, 6}, []uint64{7}).putsAt(6), Holds,
 			"1 subscription received 3 changes"},
 		{"nothing was told", told(5), Undecided, ""},
-		{"older than asked for", told(5, []uint64{4}), Violated, "older than asked for (resumable)"},
+		{"too old", told(5, []uint64{4}), Violated, "precedes the start revision of its watch (resumable)"},
 		{"back in time", told(5, []uint64{5, 8}, []uint64{7}), Violated, "(ordered)"},
 		{"back in time within an answer", told(5, []uint64{8, 7}), Violated, ""},
 		{"one change twice", told(5, []uint64{5}, []uint64{5}), Violated, "(unique)"},
 		{"an acknowledged write is left out", told(5, []uint64{5}, []uint64{7}).putsAt(6), Violated, "(reliable)"},
-		{"the first one is left out", told(5, []uint64{7}).putsAt(5), Violated, "begins behind a write (resumable)"},
+		{"the first one is left out", told(5, []uint64{7}).putsAt(5), Violated, "a write at its start (resumable)"},
 		{"one is left out that another watch told", told(5, []uint64{5, 7}).watches(6, []uint64{6}), Violated,
 			"(reliable)"},
 		{"it came before what was asked for", told(5, []uint64{5}, []uint64{7}).putsAt(4), Holds, ""},
@@ -93,6 +93,6 @@ func TestWatchedInDetail(t *testing.T) {
 		{"created, though it was there", told(of(k, then(6, "a", true))), Violated, "(created)"},
 		{"not created, though it was gone", told(of(k, gone, then(7, "", false))), Violated, "(created)"},
 		{"another value than was written", told(of(k)).putsAt(5), Violated, "differs"},
-		{"a deletion is skipped", told(of(k, gone)).watches(6, []uint64{7}), Violated, "begins behind a deletion"},
+		{"a deletion is skipped", told(of(k, gone)).watches(6, []uint64{7}), Violated, "a deletion at its start"},
 	})
 }

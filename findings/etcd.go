@@ -136,7 +136,7 @@ func etcdCompactedDeletion() Finding {
 		Name: "etcd#18089", Source: etcdIssue(18089),
 		Lost: "a delete event: a watch misses it if the history was compacted at that revision",
 		Has:  Build{etcd{}, "v3.5.13", ""}, Mended: Build{etcd{}, "v3.6.2", ""},
-		Property: checker.Watched, Symptom: "begins behind a deletion",
+		Property: checker.Watched, Symptom: "misses a deletion at its start",
 	}.in(s)
 }
 
@@ -157,6 +157,6 @@ func etcdOldChanges() Finding {
 		Name: "etcd#20221", Source: etcdIssue(20221),
 		Lost: "event order: a watch delivers changes that are older than its start revision",
 		Has:  Build{etcd{}, "v3.6.1", lagging}, Mended: Build{etcd{}, "v3.6.2", lagging},
-		Property: checker.Watched, Symptom: "a change is older than asked for",
+		Property: checker.Watched, Symptom: "precedes the start revision",
 	}.in(s)
 }

@@ -1,8 +1,12 @@
 package findings_test
 
 import (
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -45,6 +49,23 @@ func TestFindings(t *testing.T) {
 	}
 	_, err := findings.Find("nats#1")
 	require.ErrorContains(t, err, "choose one of nats#7564")
+}
+
+// A finding is recognised by a checker's words, so it would be lost if they changed. An exit has the server's words.
+func TestSymptomsAreWordsOfTheirCheckers(t *testing.T) {
+	for _, f := range findings.All() {
+		if f.Property == checker.Running {
+			continue
+		}
+		source, err := parser.ParseFile(token.NewFileSet(), "../checker/"+string(f.Property)+".go", nil, 0)
+		require.NoError(t, err)
+		said := false
+		for node := range ast.Preorder(source) {
+			literal, ok := node.(*ast.BasicLit)
+			said = said || ok && strings.Contains(literal.Value, f.Symptom)
+		}
+		require.True(t, said, "%s: the checker of %s never says %q", f.Name, f.Property, f.Symptom)
+	}
 }
 
 // A bug is shown only by its own symptom; a hunt takes any violation.

@@ -86,7 +86,7 @@ func natsSplitBrain() Finding {
 		Name: "nats#7567", Source: natsIssue(7567),
 		Lost: "acknowledged messages, permanently on some servers, when one loses power and others pause",
 		Has:  Build{nats{}, "v2.12.3", ""}, Mended: Build{nats{}, "v2.12.3", natsserver.SyncAlways},
-		Property: checker.Stored, Symptom: "differ for good",
+		Property: checker.Stored, Symptom: "replicas have diverged",
 	}.in(s)
 }
 
@@ -104,7 +104,7 @@ func natsOldValues() Finding {
 		Name: "nats#4351", Source: natsIssue(4351),
 		Lost: "read freshness: reads return stale values after a rolling restart",
 		Has:  Build{nats{}, "v2.9.20", ""}, Mended: Build{nats{}, "v2.12.3", ""},
-		Property: checker.Fresh, Symptom: "show the past",
+		Property: checker.Fresh, Symptom: "reads are stale",
 	}.in(s)
 }
 
@@ -124,6 +124,6 @@ func natsKilled() Finding {
 		Name: "nats#4174", Source: natsIssue(4174),
 		Lost: "acknowledged messages, permanently on some servers, after servers are isolated and killed",
 		Has:  Build{nats{}, "v2.9.17", ""}, Mended: Build{nats{}, "v2.12.3", ""},
-		Property: checker.Stored, Symptom: "differ for good",
+		Property: checker.Stored, Symptom: "replicas have diverged",
 	}.in(s)
 }

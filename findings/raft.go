@@ -81,6 +81,6 @@ func raftStuckPipeline() Finding {
 		Name: "raft#612", Source: "https://github.com/hashicorp/raft/issues/612",
 		Lost: "a replica: after a failed write, a follower receives heartbeats but no more entries",
 		Has:  Build{raft{}, "v1.7.3", ""}, Mended: Build{raft{}, "v1.7.3", noPipeline},
-		Property: checker.Alike, Symptom: "stays behind",
+		Property: checker.Alike, Symptom: "has not caught up",
 	}.in(s)
 }
