@@ -82,7 +82,7 @@ var drawings = []drawing{
 
 	{run.KindSlowDisk, "bad disk", func(a aim) Fault {
 		if a.intensity == Extreme {
-			return SlowDisk(a.role, oneOf[time.Duration](a.Rand, 100, 500, 2_000, 10_000)*time.Millisecond)
+			return SlowDisk(a.role, oneOf[time.Duration](a.Rand, 200, 2_000, 5_000, 10_000)*time.Millisecond)
 		}
 		return SlowDisk(a.role, a.milliseconds(5, 300))
 	}},

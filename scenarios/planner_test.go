@@ -29,8 +29,8 @@ func TestSeedsKeepTheirPlans(t *testing.T) {
 	anything, err := Find("anything-goes")
 	require.NoError(t, err)
 	for want, plan := range map[string]func(uint64) Plan{
-		"GOLD1": func(seed uint64) Plan { return anything.Drawn(seed).Plan },
-		"GOLD2": func(seed uint64) Plan { return planned(Strong, 3+int(seed%3), seed, run.Kind.Known) },
+		"9a8e44e45237e324": func(seed uint64) Plan { return anything.Drawn(seed).Plan },
+		"42dacc473c3fbbcc": func(seed uint64) Plan { return planned(Strong, 3+int(seed%3), seed, run.Kind.Known) },
 	} {
 		hash := sha256.New()
 		for seed := range uint64(100) {

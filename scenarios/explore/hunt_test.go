@@ -38,9 +38,14 @@ func hunt(seed uint64) scenarios.Scenario {
 
 func TestHuntedCasesStayWithinTheirHunt(t *testing.T) {
 	s := dry(Options{Space: Space{Hunt: hunt, Ignored: []checker.Property{checker.Alike}}})
-	random, sizes := rand.New(rand.NewPCG(1, 1)), map[int]bool{}
-	for range 6 {
-		parent := pretend(s.improve(s.fresh(random), random), "a")
+	random := rand.New(rand.NewPCG(1, 1))
+	for _, nodes := range []int{1, 3, 1, 3} {
+		var first Case
+		for first.Scenario.Cluster.Nodes != nodes {
+			first = s.fresh(random)
+		}
+		parent := pretend(s.improve(first, random), "a")
+		parent.Moments[0].Node = 1
 		cases := []Case{parent.Case}
 		for _, b := range s.vary(parent, random).branches {
 			cases = append(cases, b.Case)
@@ -58,7 +63,7 @@ func TestHuntedCasesStayWithinTheirHunt(t *testing.T) {
 			want.Plan, want.Draw = c.Scenario.Plan, nil
 			want.Expect = scenarios.Expect{checker.Stored: checker.Holds, checker.Running: checker.Holds}
 			require.Equal(t, want, c.Scenario)
-			sizes[want.Cluster.Nodes] = true
+			require.Equal(t, nodes, c.Scenario.Cluster.Nodes, "a cheaper cluster must not crowd out the others")
 		}
 		line, err := json.Marshal([]Entry{parent})
 		require.NoError(t, err)
@@ -68,7 +73,6 @@ func TestHuntedCasesStayWithinTheirHunt(t *testing.T) {
 		_, err = decodeEntries(bytes.ReplaceAll(line, []byte(`"kinds":["kill"`), []byte(`"kinds":["bit-rot"`)))
 		require.Error(t, err)
 	}
-	require.Len(t, sizes, 2)
 }
 
 func TestHuntsIgnoreOnlyTheirOwnProperties(t *testing.T) {
