@@ -62,7 +62,7 @@ func fresh(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case stale > 0:
-		return verdict.violated("%d of %d reads are stale, by up to %s", stale, reads, seconds(longest))
+		return verdict.violated("%d of %d reads are stale by up to %s", stale, reads, seconds(longest))
 	case len(invented) > 0:
 		verdict.Evidence = invented
 		return verdict.violated("%d of %d reads differ from what was written", len(invented), reads)
