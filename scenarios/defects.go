@@ -27,7 +27,7 @@ type Defect struct {
 func (d Defect) Violates() bool {
 	first, _, _ := strings.Cut(d.Noticed, " ")
 	_, err := Find(strings.TrimSuffix(first, ":"))
-	return err == nil || d.Noticed == byExploring
+	return err == nil || slices.Contains([]string{byExploring, byRareScenario, byLeakTest}, d.Noticed)
 }
 
 // FindDefect returns the defect with a name. If there is none, the error suggests similar names.

@@ -1,7 +1,12 @@
 package scenarios
 
-// byExploring is the Noticed of a defect that no scenario of the catalog catches.
-const byExploring = "muster explore searches for it: docs/explore.md has the result"
+// The Noticed of defects that violate a property, but in no scenario of the catalog.
+const (
+	byExploring = "muster explore"
+	// byRareScenario marks the defects that a short search misses.
+	byRareScenario = "a scenario in scenarios/testdata/defects.json; a one-minute search misses it"
+	byLeakTest     = "a scenario in scenarios/simulated/drain_test.go: released"
+)
 
 // exploredDefects are left to muster explore. Most of them break one rule of Raft.
 var exploredDefects = []Defect{
@@ -27,15 +32,15 @@ var exploredDefects = []Defect{
 	},
 	{
 		"consensus/ackLostAppend", "a leader counts entries as stored by a follower that did not answer",
-		"Raft's rule that a majority commits", byExploring,
+		"Raft's rule that a majority commits", byRareScenario,
 	},
 	{
 		"consensus/wallClockLease", "a leader times its half-second read lease by its wall clock",
-		"leases that trust clocks", byExploring,
+		"leases that trust clocks", byRareScenario,
 	},
 	{
 		"consensus/readWithoutQuorum", "a leader answers reads without proof that it still leads",
-		"a missing step of Raft's read index", byExploring,
+		"a missing step of Raft's read index", byRareScenario,
 	},
 	{
 		"consensus/readBeforeApply", "a node answers a read before it has applied what is committed",
@@ -43,7 +48,7 @@ var exploredDefects = []Defect{
 	},
 	{
 		"consensus/readBeforeOwnTerm", "a new leader answers reads before it has committed an entry of its term",
-		"a missing step of Raft's read index", byExploring,
+		"a missing step of Raft's read index", byRareScenario,
 	},
 	{
 		"consensus/readWithoutLeader", "a node that knows no leader answers linearizable reads from its own state",
@@ -71,19 +76,19 @@ var exploredDefects = []Defect{
 	},
 	{
 		"rpc/leakGoroutine", "each client connection starts a goroutine that never ends",
-		"a goroutine that waits on a channel that nobody closes", byExploring,
+		"a goroutine that waits on a channel that nobody closes", byLeakTest,
 	},
 	{
 		"rpc/leakSocket", "the socket of a client connection that has ended is never closed",
-		"a missing Close, which leaves sockets in CLOSE_WAIT", byExploring,
+		"a missing Close, which leaves sockets in CLOSE_WAIT", byLeakTest,
 	},
 	{
 		"rpc/leakTimer", "each client connection starts a timer that repeats forever and is never freed",
-		"a timer that nobody stops", byExploring,
+		"a timer that nobody stops", byLeakTest,
 	},
 	{
 		"rpc/leakEntry", "a client connection that has ended stays in the table of sockets",
-		"a map entry that nobody deletes", byExploring,
+		"a map entry that nobody deletes", byLeakTest,
 	},
 	{
 		"distro/removalIgnored", "a node keeps its copy of a client that a peer has removed",

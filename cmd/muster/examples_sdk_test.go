@@ -17,8 +17,8 @@ import (
 	"muster/nodes/loopback"
 )
 
-// requireSameNatively plays examples/nacos, which is the official nacos-sdk-go, against three processes of our node: it
-// must see the same as it printed on simulated machines.
+// requireSameNatively runs examples/nacos, which uses the official nacos-sdk-go, against three processes of muster's
+// node. It must print the same as on simulated machines.
 func requireSameNatively(t *testing.T, out string) {
 	var simulated []string
 	for _, line := range printedBy("nacos", out) {
@@ -28,7 +28,7 @@ func requireSameNatively(t *testing.T, out string) {
 	}
 	require.Equal(t, "the end", simulated[len(simulated)-1])
 	require.Greater(t, len(simulated), 30)
-	require.Equal(t, simulated, playNatively(t), "simulated, and then on this computer")
+	require.Equal(t, simulated, runNatively(t), "simulated, and then on this computer")
 }
 
 // printedBy returns what a machine printed, without the times.
@@ -40,8 +40,8 @@ func printedBy(machine, out string) []string {
 	return lines
 }
 
-// playNatively has the script play with three processes, and kills and restarts the first when the script says so.
-func playNatively(t *testing.T) []string {
+// runNatively runs the example against three processes. It kills and restarts the first when the example asks.
+func runNatively(t *testing.T) []string {
 	folder := t.TempDir()
 	registry, script := filepath.Join(folder, "registry"), filepath.Join(folder, "script")
 	build(t, ".", registry, "./cmd/registry")
@@ -54,7 +54,7 @@ func playNatively(t *testing.T) []string {
 			"--data", filepath.Join(folder, fmt.Sprintf("n%d", number)))
 		require.NoError(t, node.Start())
 		t.Cleanup(func() {
-			_ = node.Process.Kill() // it may have ended
+			_ = node.Process.Kill() // it may have exited
 			_ = node.Wait()
 		})
 		return node
@@ -97,6 +97,6 @@ func build(t *testing.T, dir, to, what string) {
 	if dir != "." {
 		command.Env = append(os.Environ(), "GOFLAGS=")
 	}
-	said, err := command.CombinedOutput()
-	require.NoError(t, err, string(said))
+	output, err := command.CombinedOutput()
+	require.NoError(t, err, string(output))
 }

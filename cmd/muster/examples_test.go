@@ -11,9 +11,11 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/internal/exit"
 )
 
-var allExamples = flag.Bool("examples", false, "run all of examples/, and not only one that is soon built")
+var allExamples = flag.Bool("examples", false, "run all examples, not only the one that builds quickly")
 
 // command finds the commands in examples/README.md.
 var command = regexp.MustCompile(`(?s)\nbuild/muster (run ./(?:examples|cmd)/(\w+) .*?)\n` + "```")
@@ -22,7 +24,7 @@ var command = regexp.MustCompile(`(?s)\nbuild/muster (run ./(?:examples|cmd)/(\w
 func TestExamples(t *testing.T) {
 	readme, err := os.ReadFile("../../examples/README.md")
 	require.NoError(t, err)
-	// What each is there to show, in this order.
+	// The output that each example must print, in order.
 	shows := map[string][]string{
 		"nats": {
 			"order 10 stored; n2 leads", "— kill:2", "connected to n3", "new stream leader",
@@ -55,15 +57,15 @@ func TestExamples(t *testing.T) {
 			}
 			download := exec.Command("go", "mod", "download")
 			download.Dir = filepath.Join("examples", name)
-			if name == "registry" { // ours, with a client that is not
+			if name == "registry" { // muster's node, with a third-party client
 				download.Dir = filepath.Join("examples", "nacos")
 			}
-			download.Env = append(os.Environ(), "GOFLAGS=") // which may be about our own module
-			if said, err := download.CombinedOutput(); err != nil {
+			download.Env = append(os.Environ(), "GOFLAGS=") // make's flags name muster's module
+			if output, err := download.CombinedOutput(); err != nil {
 				if ci, _ := strconv.ParseBool(os.Getenv("CI")); ci {
-					t.Fatalf("fetching the example's modules: %v\n%s", err, said)
+					t.Fatalf("fetching the example's modules: %v\n%s", err, output)
 				}
-				t.Skipf("THE EXAMPLE DID NOT RUN: run it where the module proxy has its modules: %v\n%s", err, said)
+				t.Skipf("THE EXAMPLE DID NOT RUN: run it where the module proxy has its modules: %v\n%s", err, output)
 			}
 			words := shellWords(found[1])
 			code, out, stderr := invoke(t, words...)
@@ -71,11 +73,11 @@ func TestExamples(t *testing.T) {
 			rest := out
 			for _, want := range shows[name] {
 				_, after, ok := strings.Cut(rest, want)
-				require.True(t, ok, "%q, in its turn, in:\n%s", want, out)
+				require.True(t, ok, "%q is missing or out of order in:\n%s", want, out)
 				rest = after
 			}
 			_, again, _ := invoke(t, words...)
-			require.Equal(t, out, again, "the same seed, the same run")
+			require.Equal(t, out, again, "the same seed gives the same run")
 			if name == "registry" {
 				requireSameNatively(t, out)
 			}
@@ -83,7 +85,7 @@ func TestExamples(t *testing.T) {
 	}
 }
 
-// shellWords splits a command as a shell does that knows only single quotes and lines that go on.
+// shellWords splits a command like a shell, but supports only single quotes and continuation lines.
 func shellWords(text string) []string {
 	var words []string
 	for i, part := range strings.Split(strings.ReplaceAll(text, "\\\n", " "), "'") {

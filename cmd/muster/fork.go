@@ -8,12 +8,13 @@ import (
 
 	"muster/internal/replay"
 	"muster/internal/runner"
+	"muster/internal/runs"
 	"muster/model/run"
 )
 
 func newForkCommand() *cobra.Command {
 	var fork replay.Fork
-	var at moment
+	var at runs.Moment
 	var seed uint64
 	var jobs int
 	command := &cobra.Command{

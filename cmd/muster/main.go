@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"muster/internal/exit"
+	"muster/internal/fastengine"
 	"muster/model/spelling"
 )
 
@@ -29,8 +30,10 @@ func main() {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), ending...)
 	defer stop()
-	if path := fastMuster(ctx, os.Args[1:], os.Stderr); path != "" {
-		fmt.Fprintf(os.Stderr, "muster: %v\n", become(path)) // returns only on failure
+	if simulates(os.Args[1:]) {
+		if path := fastengine.Build(ctx, os.Stderr); path != "" {
+			fmt.Fprintf(os.Stderr, "muster: %v\n", fastengine.Exec(path)) // returns only on failure
+		}
 	}
 	os.Exit(execute(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }

@@ -13,23 +13,25 @@ func newPruneCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "prune RUN_FOLDER...",
 		Short: "Delete the checkpoints of runs",
-		Long: `Deletes the checkpoints that muster replay, muster fork and --checkpoints saved in run folders. At 2 MB
-per two simulated seconds, they take most of a folder's space. Nothing is lost: they are recreated when needed, and
-only the build of muster that saved them can use them. Given a folder of runs, it prunes all of them.`,
+		Long: `Deletes the checkpoints that muster replay, muster fork and muster simulate --checkpoints saved in run
+folders. At 2 MB per two simulated seconds, checkpoints take most of a folder's space. Nothing is lost, because muster
+recreates them when it needs them. Only the build of muster that saved a checkpoint can use it anyway.
+
+Given a folder of runs, it prunes all of them.`,
 		Example: `  muster prune runs/leader-isolated-seed7
   muster prune runs`,
 		Args: needs(1, 0, "run folders, or folders of runs"),
 		RunE: func(command *cobra.Command, paths []string) error {
 			folders, err := runs.Find(paths)
-			broken := []error{err}
+			errs := []error{err}
 			files, bytes := 0, int64(0)
 			for _, folder := range folders {
 				removed, freed, err := folder.RemoveCheckpoints()
 				files, bytes = files+removed, bytes+freed
-				broken = append(broken, err)
+				errs = append(errs, err)
 			}
-			fmt.Fprintf(command.OutOrStdout(), "checkpoints deleted: %d, with %.1f MB\n", files, float64(bytes)/1e6)
-			return errors.Join(broken...)
+			fmt.Fprintf(command.OutOrStdout(), "checkpoints deleted: %d (%.1f MB)\n", files, float64(bytes)/1e6)
+			return errors.Join(errs...)
 		},
 	}
 }

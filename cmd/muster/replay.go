@@ -1,49 +1,63 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/inspect"
 	"muster/internal/replay"
+	"muster/internal/runs"
 	"muster/model/run"
+	"muster/sim/trace"
 )
 
 func newReplayCommand() *cobra.Command {
-	var keep string
-	var visit visit
+	var keep, level string
+	var until runs.Moment
+	var selection inspect.Selection
+	var checkpoints bool
 	command := &cobra.Command{
 		Use:   "replay RUN_FOLDER",
 		Short: "Repeat a simulated run and compare it bit for bit, or inspect a moment of it",
-		Long: `Repeats a run and compares the traces bit for bit. It uses the scenario and seed stored in the run
-folder, even if the catalog has changed since. The guests are built from the current sources.
+		Long: `Repeats a run and compares the two traces bit for bit. It uses the scenario and seed stored in the run
+folder, even if the catalog has changed since. The simulated programs are built from the current sources.
 
---until shows the state of the world at a moment: machines, each node's view of the cluster, faults, connections, the
+--until shows the state at a moment instead: the machines, each node's view of the cluster, faults, connections, the
 latest output, and the clients' pending operations.
 
 --from shows the trace from a moment on, for one second or up to --to. It has full detail, even if the run kept only
 the default trace.
 
-The first such visit simulates from the start, unless the run was made with muster simulate --checkpoints. It saves a
-checkpoint of about 2 MB every two simulated seconds. Later visits by the same build of muster start from the nearest
-checkpoint and take less than a second. --checkpoints saves them for the whole run; muster prune deletes them.
+The first use of --until or --from simulates from the start, unless the run was made with muster simulate --checkpoints.
+It saves a checkpoint of about 2 MB every two simulated seconds. After that, the same build of muster starts from the
+nearest checkpoint and takes less than a second. --checkpoints saves them for the whole run; muster prune deletes them.
 
-Exit codes: 0 the runs are the same, or the moment was shown; 1 they differ (the first differing record is printed);
-2 the run could not be repeated.`,
+Exit codes: 0 the runs are identical, or the moment was shown; 1 the runs differ (the first differing record is
+printed); 2 the run could not be repeated.`,
 		Example: `  muster replay runs/leader-isolated-seed7
-  muster replay runs/leader-isolated-seed7 --out again        # and keep the new run
-  muster replay runs/leader-isolated-seed7 --until 34.2s      # the state of the world at 34.2 s
+  muster replay runs/leader-isolated-seed7 --out again        # also keep the new run
+  muster replay runs/leader-isolated-seed7 --until 34.2s      # the state of all machines at 34.2 s
   muster replay runs/leader-isolated-seed7 --from 16s --to 16.5s --machine n2 --kind net`,
 		Args: needs(1, 1, "the folder of a simulated run"),
 		RunE: func(command *cobra.Command, arguments []string) error {
-			if err := visit.check(command); err != nil {
+			if err := checkReplayFlags(command, checkpoints); err != nil {
 				return err
 			}
 			defer endAtSecondSignal(command.ErrOrStderr())()
 			folder := run.Folder(filepath.Clean(arguments[0]))
-			if visit.wanted(command) {
-				return visit.make(command, folder)
+			visit := inspect.Visit{
+				Folder: folder, Trace: given(command, "from", &selection), Until: given(command, "until", &until),
+				Checkpoints: checkpoints, Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr(),
+			}
+			if visit.Trace != nil || visit.Until != nil || checkpoints {
+				var err error
+				if visit.Level, err = trace.ParseLevel(level); err != nil {
+					return fmt.Errorf("--trace: %w", err)
+				}
+				return visit.Run(command.Context())
 			}
 			before, err := replay.Compare(command.Context(), folder, run.Folder(keep), command.ErrOrStderr())
 			if err == nil {
@@ -53,7 +67,32 @@ Exit codes: 0 the runs are the same, or the moment was shown; 1 they differ (the
 			return err
 		},
 	}
-	command.Flags().StringVarP(&keep, "out", "o", "", "keep the new run in this `folder`")
-	visit.flagOn(command)
+	flags := command.Flags()
+	flags.StringVarP(&keep, "out", "o", "", "keep the new run in this `folder`")
+	flags.Var(&until, "until", "show the state at this time since the run began")
+	flags.BoolVar(&checkpoints, "checkpoints", false,
+		"save checkpoints of the whole run, to speed up --until and --from")
+	flags.StringVar(&level, "trace", trace.Full.String(), "trace `level` for --from: "+trace.LevelNames())
+	completeFlag(command, "trace", levels()...)
+	selectionFlags(command, &selection)
 	return command
+}
+
+// checkReplayFlags returns an error for flags that conflict, or that would have no effect.
+func checkReplayFlags(command *cobra.Command, checkpoints bool) error {
+	set := command.Flags().Changed
+	switch {
+	case set("from") && set("until"):
+		return errors.New("--from cannot be combined with --until; use --to to end the range")
+	case set("out") && (set("from") || set("until") || checkpoints):
+		return errors.New("--out cannot be combined with --from, --until or --checkpoints, which leave no new run")
+	case set("from"):
+		return nil
+	}
+	for _, name := range []string{"to", "machine", "kind", "json", "trace"} {
+		if set(name) {
+			return fmt.Errorf("--%s needs --from", name)
+		}
+	}
+	return nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"muster/internal/batch"
 	"muster/internal/exit"
+	"muster/internal/inspect"
 	"muster/internal/runs"
 	"muster/model/run"
 	"muster/reports"
@@ -45,7 +46,7 @@ folder of runs, it judges all of them and also rewrites the index page and the J
 
 func newReportCommand() *cobra.Command {
 	var markdown, messages bool
-	var around moment
+	var around runs.Moment
 	var linked string
 	command := &cobra.Command{
 		Use:   "report RUN_FOLDER...",
@@ -61,7 +62,8 @@ func newReportCommand() *cobra.Command {
 			}
 			return batch.EachRun(command.Context(), paths, func(folder run.Folder) error {
 				if messages || command.Flags().Changed("around") {
-					if err := decodeMessages(command, folder, &around); err != nil {
+					err := inspect.DecodeMessages(command.Context(), folder, around, command.ErrOrStderr())
+					if err != nil {
 						return fmt.Errorf("messages of %s: %w", folder, err)
 					}
 				}

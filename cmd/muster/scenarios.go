@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/faultpage"
 	"muster/internal/runs"
 	"muster/registries/known"
 	"muster/scenarios"
@@ -41,7 +42,7 @@ allowed. Times are text, "at": "15s", or nanoseconds, "at_ns": 15000000000.`,
 				if len(names) > 0 || listDefects || asJSON {
 					return errors.New("--faults lists all faults and takes no scenario or other flag")
 				}
-				return writeFaults(command.OutOrStdout())
+				return faultpage.Write(command.OutOrStdout())
 			}
 			chosen, err := choose(names)
 			if len(names) == 0 {

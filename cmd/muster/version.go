@@ -25,7 +25,7 @@ func versionOf(build *debug.BuildInfo) string {
 			case s.Key == "vcs.revision":
 				text = s.Value
 			case s.Key == "vcs.modified" && s.Value == "true":
-				text += ", changed since"
+				text += " with local changes"
 			}
 		}
 	}

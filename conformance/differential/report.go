@@ -6,25 +6,18 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
+
+	"muster/internal/pool"
 )
 
 // report reduces the most frequent kinds, prints a summary, and writes the sequences to a file.
 func (h *hunt) report(ctx context.Context, path string, shortest int) error {
 	kinds := h.worst()
-	var all sync.WaitGroup
-	slots := make(chan struct{}, max(h.jobs/2, 1))
-	for _, k := range kinds[:min(shortest, len(kinds))] {
-		if ctx.Err() != nil {
-			break
-		}
-		slots <- struct{}{}
-		all.Go(func() {
-			defer func() { <-slots }()
+	pool.Each(h.jobs/2, kinds[:min(shortest, len(kinds))], func(k *kind) {
+		if ctx.Err() == nil {
 			k.Again = h.reduce(k)
-		})
-	}
-	all.Wait()
+		}
+	})
 	summary := fmt.Sprintf("%d sequences: %d identical or different for a known reason, %d different in only one of "+
 		"two runs\n%d answers: %d identical, %d different for a known reason\n%d kinds of unknown differences\n",
 		h.Sequences, h.Whole, h.Transient, h.Answers, h.Alike, h.Meant, len(kinds))

@@ -4,11 +4,15 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker"
+	"muster/internal/batch"
+	"muster/internal/exit"
 	"muster/model/run"
 	"muster/reports"
 )
@@ -32,7 +36,7 @@ func TestCompareDecodesMessages(t *testing.T) {
 
 	code, _, stderr := invoke(t, "compare", "--messages", good, string(bareRuns(t)))
 	require.Equal(t, exit.Failed, code)
-	require.Contains(t, stderr, "--messages wants one run on each side")
+	require.Contains(t, stderr, "--messages needs exactly one run on each side")
 }
 
 func TestCompareDecodesMessagesOfRunsOfUnequalLength(t *testing.T) {
@@ -50,4 +54,19 @@ func TestCompareDecodesMessagesOfRunsOfUnequalLength(t *testing.T) {
 	_, _, stderr = invoke(t, "compare", "--messages", short, long)
 	require.NotContains(t, stderr, "--around")
 	require.FileExists(t, filepath.Join(short, run.ReportFile))
+}
+
+func TestCompareOfAPairDoesNotRepeatItself(t *testing.T) {
+	good, bad := brief(t, false), brief(t, false)
+	for outcome, folder := range map[checker.Outcome]run.Folder{checker.Holds: good, checker.Violated: bad} {
+		_, err := batch.Check(t.Context(), folder)
+		require.NoError(t, err)
+		require.NoError(t, checker.WriteVerdicts(folder, []checker.Verdict{
+			{Property: checker.Durable, Outcome: outcome, Expected: checker.Holds, Reason: "a write was lost"},
+		}))
+	}
+	code, out, stderr := invoke(t, "compare", string(good), string(bad))
+	require.Equal(t, exit.Unexpected, code, stderr)
+	require.Equal(t, 1, strings.Count(strings.ToLower(out), "a write was lost"), out)
+	require.NotContains(t, out, "latency", "the figures are the same")
 }

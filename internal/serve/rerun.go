@@ -1,4 +1,4 @@
-package main
+package serve
 
 import (
 	"bytes"
@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"path"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"muster/internal/exit"
@@ -15,8 +16,8 @@ import (
 	"muster/model/run"
 )
 
-// rerunAnswer is the response to a command that the timeline requested.
-type rerunAnswer struct {
+// Result is the response to a command that a timeline requested.
+type Result struct {
 	Command string `json:"command"`
 	Output  string `json:"output"`
 	Failed  bool   `json:"failed"`
@@ -27,9 +28,9 @@ type rerunAnswer struct {
 // maxOutput is the maximum number of bytes of a command's output sent to the browser.
 const maxOutput = 2 << 20
 
-// rerun runs the command that a form asks for, on the run in a folder.
+// rerun runs the command that a form requests, on the run in a folder.
 func (s *site) rerun(w http.ResponseWriter, r *http.Request, folder string) {
-	arguments, made, err := s.commandFor(r, folder)
+	arguments, fork, err := s.commandFor(r, folder)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
@@ -44,24 +45,24 @@ func (s *site) rerun(w http.ResponseWriter, r *http.Request, folder string) {
 	code := s.execute(r.Context(), arguments, &stdout, &stderr)
 	if stdout.Len() > maxOutput {
 		stdout.Truncate(maxOutput)
-		stdout.WriteString("\n… the command prints the rest\n")
+		stdout.WriteString("\n… output truncated; run the command to see the rest\n")
 	}
-	answer := rerunAnswer{
+	answer := Result{
 		Command: run.CommandLine(append([]string{"muster"}, arguments...)...),
 		Output:  stderr.String() + stdout.String(), Failed: code == exit.Failed,
 	}
-	if _, err := run.Folder(filepath.Join(s.futures, made)).ReadRun(); made != "" && err == nil {
-		answer.Page = (&url.URL{Path: path.Join("/futures", filepath.ToSlash(made), run.ReportFile)}).String()
+	if _, err := run.Folder(filepath.Join(s.forks, fork)).ReadRun(); fork != "" && err == nil {
+		answer.Page = (&url.URL{Path: path.Join(forksPath, filepath.ToSlash(fork), run.ReportFile)}).String()
 	}
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(answer) // fails only if the browser has disconnected
 }
 
-// commandFor returns the command line for a form. For a fork, made is the new run folder, relative to s.futures.
-func (s *site) commandFor(r *http.Request, folder string) (arguments []string, made string, err error) {
-	var given moment
+// commandFor returns the command line for a form. If it forks the run, fork is the new folder, relative to s.forks.
+func (s *site) commandFor(r *http.Request, folder string) (arguments []string, fork string, err error) {
+	var given runs.Moment
 	if err := given.Set(r.PostFormValue("at")); err != nil {
-		return nil, "", fmt.Errorf("at %q: %w", r.PostFormValue("at"), err)
+		return nil, "", fmt.Errorf("the time %w; got %q", err, r.PostFormValue("at"))
 	}
 	at := runs.Seconds(given.Duration)
 	if strings.HasPrefix(folder, "-") {
@@ -79,15 +80,15 @@ func (s *site) commandFor(r *http.Request, folder string) (arguments []string, m
 		}
 		return arguments, "", nil
 	case "fork":
-		var seed uint64
-		if err := (number[uint64]{value: &seed, like: "7"}).Set(r.PostFormValue("seed")); err != nil {
-			return nil, "", fmt.Errorf("seed %q: %w", r.PostFormValue("seed"), err)
+		seed, err := strconv.ParseUint(r.PostFormValue("seed"), 0, 64)
+		if err != nil {
+			return nil, "", fmt.Errorf("the seed must be a whole number such as 7; got %q", r.PostFormValue("seed"))
 		}
-		itself, err := filepath.Abs(folder)
-		out := "at-" + at // futures of one seed from different moments have the same name
-		return []string{"fork", folder, "--at", at, "--seed", fmt.Sprint(seed), "--out", filepath.Join(s.futures, out)},
-			string(runs.Folder(out, seed, filepath.Base(itself))), err
+		absolute, err := filepath.Abs(folder)
+		out := "at-" + at // forks with the same seed would otherwise share a folder
+		return []string{"fork", folder, "--at", at, "--seed", fmt.Sprint(seed), "--out", filepath.Join(s.forks, out)},
+			string(runs.Folder(out, seed, filepath.Base(absolute))), err
 	default:
-		return nil, "", fmt.Errorf("action %q: want fork, trace, world or messages", action)
+		return nil, "", fmt.Errorf("unknown action %q; choose fork, trace, world or messages", action)
 	}
 }

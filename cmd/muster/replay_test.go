@@ -9,6 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/exit"
+	"muster/internal/runner"
+	"muster/internal/system"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
@@ -30,24 +33,19 @@ func briefly() scenarios.Scenario {
 	}
 }
 
-// brief leaves a run of six seconds in a folder, with or without checkpoints.
+// brief returns the folder of a judged run of six seconds, with or without checkpoints.
 func brief(t *testing.T, checkpoints bool) run.Folder {
 	root, err := scenarios.ModuleRoot(".")
 	require.NoError(t, err)
 	programs, err := simulated.BuildPrograms(t.Context(), root)
 	require.NoError(t, err)
 	folder := run.Folder(filepath.Join(t.TempDir(), "brief-seed5"))
-	job := scenarios.Job{Scenario: briefly(), Seed: 5, Folder: folder}
-	if stage := simulated.New(programs, simulated.Options{}); checkpoints {
-		err = driveWithCheckpoints(t.Context(), stage, job)
-	} else {
-		_, err = drive(t.Context(), stage, job)
-	}
-	require.NoError(t, err)
+	r := runner.Runner{System: system.Simulated(system.Spec{}, programs), Checkpoints: checkpoints}
+	require.NoError(t, r.One(t.Context(), scenarios.Job{Scenario: briefly(), Seed: 5, Folder: folder}).Err)
 	return folder
 }
 
-func TestVisits(t *testing.T) {
+func TestReplayInspectsMoments(t *testing.T) {
 	folder := string(brief(t, false))
 	var before string
 	for _, how := range []string{"simulated", "from a checkpoint"} {
@@ -59,11 +57,11 @@ func TestVisits(t *testing.T) {
 		require.Contains(t, out, "  crash n2, since 3s\n")
 		require.Regexp(t, `(?m)^  clients > n3: \d+$`, out)
 		require.Regexp(t, `(?m)^  n3 +\{"time"`, out)
-		require.Contains(t, out, "Pending operations of clients: ")
+		require.Contains(t, out, "Pending client operations: ")
 		require.True(t, before == "" || before == out, how)
 		before = out
 	}
-	// The run kept no packets, a visit shows them.
+	// The run stored no packets, but --from shows them.
 	code, out, stderr := invoke(t, "replay", folder, "--from", "2900ms", "--to", "3100ms", "--machine", "n2",
 		"--kind", "delivered,crash")
 	require.Equal(t, exit.OK, code, stderr)
@@ -83,8 +81,7 @@ func TestVisits(t *testing.T) {
 		require.Contains(t, out, " at "+typed+" of 6s, seed 5: brief\n")
 	}
 
-	// What lies where nobody may write can be visited all the same: here a link to nowhere stands in the way of
-	// checkpoints.
+	// A run can be inspected even if its checkpoints cannot be written. Here a dangling link prevents that.
 	locked := filepath.Join(t.TempDir(), "brief-seed5")
 	require.NoError(t, os.CopyFS(locked, os.DirFS(folder)))
 	require.NoError(t, os.RemoveAll(filepath.Join(locked, run.CheckpointsFolder)))
@@ -95,21 +92,21 @@ func TestVisits(t *testing.T) {
 
 	code, out, _ = invoke(t, "prune", filepath.Dir(folder))
 	require.Equal(t, exit.OK, code)
-	require.Regexp(t, `^checkpoints deleted: 3, with [1-9]\d*\.\d MB\n$`, out)
+	require.Regexp(t, `^checkpoints deleted: 3 \([1-9]\d*\.\d MB\)\n$`, out)
 	code, out, _ = invoke(t, "replay", folder, "--until", "4500ms")
 	require.Equal(t, exit.OK, code)
-	require.Equal(t, before, out, "what is deleted is made again")
+	require.Equal(t, before, out, "deleted checkpoints are recreated")
 
 	for want, flags := range map[string][]string{
-		"--machine applies only to --from":       {"--until", "1s", "--machine", "n1"},
-		"--to applies only to --from":            {"--to", "1s"},
-		"--out keeps a run":                      {"--until", "1s", "--out", t.TempDir()},
-		"--until 0.5m: want a time from 0 to 6s": {"--until", "0.5m"},
-		"want a duration such as 34.2s":          {"--until", "7"},
-		"want one of them":                       {"--until", "1s", "--from", "1s"},
-		"want a time after --from 2s":            {"--from", "2s", "--to", "1s"},
-		`--trace: trace level "some"`:            {"--from", "2s", "--trace", "some"},
-		`kind "packets": want machine`:           {"--from", "2s", "--kind", "packets"},
+		"--machine needs --from":   {"--until", "1s", "--machine", "n1"},
+		"--to needs --from":        {"--to", "1s"},
+		"--out cannot be combined": {"--until", "1s", "--out", t.TempDir()},
+		"--until must be between 0 and 6s, when the run ends; got 0.5m": {"--until", "0.5m"},
+		"must be a duration such as 34.2s":                              {"--until", "7"},
+		"--from cannot be combined with --until":                        {"--until", "1s", "--from", "1s"},
+		"--to 1s must not be before --from 2s":                          {"--from", "2s", "--to", "1s"},
+		`--trace: trace level "some"`:                                   {"--from", "2s", "--trace", "some"},
+		`unknown kind "packets"; choose machine`:                        {"--from", "2s", "--kind", "packets"},
 	} {
 		code, _, stderr := invoke(t, append([]string{"replay", folder}, flags...)...)
 		require.Equal(t, exit.Failed, code)
@@ -118,11 +115,11 @@ func TestVisits(t *testing.T) {
 
 	code, _, stderr = invoke(t, "trace", folder, "--machine", "n1,n9")
 	require.Equal(t, exit.Failed, code)
-	require.Contains(t, stderr, "--machine n9: there is none of that name; want one of clients, n1, n2, n3")
+	require.Contains(t, stderr, `unknown machine "n9"; choose one of clients, n1, n2, n3`)
 	code, out, stderr = invoke(t, "trace", folder, "--machine", "n1", "--from", "3s", "--to",
 		"4s", "--kind", "delivered")
 	require.Equal(t, exit.OK, code)
 	require.Empty(t, out)
-	require.Contains(t, stderr, "the trace is of level normal, which does not keep delivered\n"+
-		"muster replay "+folder+" --from 3s --to 4s --machine n1 --kind delivered --trace full shows it\n")
+	require.Contains(t, stderr, "trace level normal omits delivered\nto see them, run: "+
+		"muster replay "+folder+" --from 3s --to 4s --machine n1 --kind delivered --trace full\n")
 }

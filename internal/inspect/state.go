@@ -1,4 +1,4 @@
-package main
+package inspect
 
 import (
 	"bufio"
@@ -20,24 +20,24 @@ import (
 	"muster/sim"
 )
 
-// standing prints the state of a run's world at one moment.
-type standing struct {
+// state prints the state of a run that is paused at one moment.
+type state struct {
 	folder run.Folder
 	before run.Run
 	play   *scenarios.Play
-	at     moment
+	at     runs.Moment
 }
 
-// linesShown is the number of output lines shown per machine. widest is their maximum length in bytes.
+// linesShown is the number of output lines shown per machine. maxLineLength is their maximum length in bytes.
 const (
-	linesShown = 3
-	widest     = 160
+	linesShown    = 3
+	maxLineLength = 160
 )
 
-func (s standing) write(to io.Writer) error {
+func (s state) write(to io.Writer) error {
 	stage, ok := s.play.Stage().(*simulated.Stage)
 	if !ok {
-		return errors.New("only simulated worlds can be looked at")
+		return errors.New("only simulated runs can be inspected")
 	}
 	world := stage.World()
 	events, err := s.folder.NodeEvents()
@@ -49,11 +49,11 @@ func (s standing) write(to io.Writer) error {
 		return err
 	}
 	out := bufio.NewWriter(to)
-	fmt.Fprintf(out, "%s at %v of %s, seed %d: %s\n", s.folder, &s.at, runs.Seconds(s.before.Lasted),
+	fmt.Fprintf(out, "%s at %v of %s, seed %d: %s\n", s.folder, s.at, runs.Seconds(s.before.Lasted),
 		s.before.Seed, s.before.Scenario)
 	fmt.Fprintf(out, "%d trace records so far, hash %016x\n", world.TraceRecords(), world.TraceHash())
 	s.machines(out, world)
-	s.beliefs(out, events)
+	s.clusterViews(out, events)
 	s.faults(out, world)
 	s.connections(out, world)
 	s.lastOutput(out, world)
@@ -62,10 +62,10 @@ func (s standing) write(to io.Writer) error {
 }
 
 // machines prints the status, clock and memory of each machine.
-func (s standing) machines(out io.Writer, world *sim.World) {
+func (s state) machines(out io.Writer, world *sim.World) {
 	fmt.Fprintln(out, "\nMachines")
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "  name\taddress\tstatus\tboot\twall clock\tahead by\tmemory")
+	fmt.Fprintln(table, "  name\taddress\tstatus\tboot\twall clock\tclock skew\tmemory")
 	for _, m := range world.Machines() {
 		memory := "-"
 		if size := m.MemorySize(); size > 0 {
@@ -77,14 +77,14 @@ func (s standing) machines(out io.Writer, world *sim.World) {
 	table.Flush()
 }
 
-// beliefs prints what each node last logged about itself, the leader and its peers.
-func (s standing) beliefs(out io.Writer, events []run.NodeEvent) {
-	names := map[string]string{"": "nobody"}
+// clusterViews prints what each node last logged about itself, the leader and its peers.
+func (s state) clusterViews(out io.Writer, events []run.NodeEvent) {
+	names := map[string]string{"": "none"}
 	for _, m := range s.before.Machines {
 		names[m.Address] = m.Name
 	}
 	named := func(address string) string { return cmp.Or(names[address], address) }
-	fmt.Fprintln(out, "\nWhat nodes have logged last (terms are those of that time)")
+	fmt.Fprintln(out, "\nEach node's view of the cluster, as it last logged it")
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	for _, node := range s.before.Nodes() {
 		raft, leader := "-", ""
@@ -106,8 +106,8 @@ func (s standing) beliefs(out io.Writer, events []run.NodeEvent) {
 			}
 		}
 		var states []string
-		for member, state := range members {
-			states = append(states, member+" "+state)
+		for member, status := range members {
+			states = append(states, member+" "+status)
 		}
 		slices.Sort(states)
 		row := strings.Join([]string{node, raft, leader, strings.Join(states, ", ")}, "\t")
@@ -116,82 +116,82 @@ func (s standing) beliefs(out io.Writer, events []run.NodeEvent) {
 	table.Flush()
 }
 
-// faults prints the faults in force, and the links that are cut or clogged.
-func (s standing) faults(out io.Writer, world *sim.World) {
-	fmt.Fprintln(out, "\nFaults in force")
-	some := false
-	for _, strike := range s.play.Strikes() {
-		if strike.Skipped == "" && strike.Until == 0 && !strike.Ends() {
-			fmt.Fprintf(out, "  %s, since %s\n", strike.Text, runs.Seconds(strike.At))
-			some = true
+// faults prints the active faults, and the links that are cut or clogged.
+func (s state) faults(out io.Writer, world *sim.World) {
+	fmt.Fprintln(out, "\nActive faults")
+	listed := false
+	for _, fault := range s.play.Strikes() {
+		if fault.Skipped == "" && fault.Until == 0 && !fault.Ends() {
+			fmt.Fprintf(out, "  %s, since %s\n", fault.Text, runs.Seconds(fault.At))
+			listed = true
 		}
 	}
 	for _, each := range []struct {
-		what string
-		ways []sim.Way
+		what  string
+		links []sim.Way
 	}{{"cut", world.Cuts()}, {"clogged", world.Clogs()}} {
-		var ways []string
-		for _, way := range each.ways {
-			ways = append(ways, way.From.Name()+" > "+way.To.Name())
+		var links []string
+		for _, link := range each.links {
+			links = append(links, link.From.Name()+" > "+link.To.Name())
 		}
-		if len(ways) > 0 {
-			fmt.Fprintf(out, "  %s: %s\n", each.what, strings.Join(ways, ", "))
-			some = true
+		if len(links) > 0 {
+			fmt.Fprintf(out, "  %s: %s\n", each.what, strings.Join(links, ", "))
+			listed = true
 		}
 	}
-	if !some {
+	if !listed {
 		fmt.Fprintln(out, "  none")
 	}
 	if next, more := s.play.Next(); more {
-		fmt.Fprintf(out, "  the next strikes at %s\n", runs.Seconds(next))
+		fmt.Fprintf(out, "  the next fault is injected at %s\n", runs.Seconds(next))
 	}
 }
 
 // connections prints the number of connections per pair of machines. It lists those that are still connecting or have
 // unacknowledged data.
-func (s standing) connections(out io.Writer, world *sim.World) {
+func (s state) connections(out io.Writer, world *sim.World) {
 	fmt.Fprintln(out, "\nConnections")
 	open := map[string]int{}
-	var odd []string
+	var notes []string
 	for _, c := range world.Connections() {
 		peer := c.Remote.String()
 		if c.Peer != nil {
 			peer = c.Peer.Name()
 		}
-		way := c.Machine.Name() + " > " + peer
-		open[way]++
+		link := c.Machine.Name() + " > " + peer
+		open[link]++
 		switch {
 		case !c.Open:
-			odd = append(odd, fmt.Sprintf("%s (%s > %s) is still connecting", way, c.Local, c.Remote))
+			notes = append(notes, fmt.Sprintf("%s (%s > %s) is still connecting", link, c.Local, c.Remote))
 		case c.Unacknowledged > 0:
-			odd = append(odd,
-				fmt.Sprintf("%s (%s > %s): %d bytes are not acknowledged", way, c.Local, c.Remote, c.Unacknowledged))
+			notes = append(notes,
+				fmt.Sprintf("%s (%s > %s): %d bytes are unacknowledged", link, c.Local, c.Remote, c.Unacknowledged))
 		}
 	}
-	for _, way := range slices.Sorted(maps.Keys(open)) {
-		fmt.Fprintf(out, "  %s: %d\n", way, open[way])
+	for _, link := range slices.Sorted(maps.Keys(open)) {
+		fmt.Fprintf(out, "  %s: %d\n", link, open[link])
 	}
-	for _, line := range odd {
+	for _, line := range notes {
 		fmt.Fprintf(out, "  %s\n", line)
 	}
 }
 
 // lastOutput prints the latest lines of each machine.
-func (s standing) lastOutput(out io.Writer, world *sim.World) {
-	fmt.Fprintln(out, "\nPrinted last")
+func (s state) lastOutput(out io.Writer, world *sim.World) {
+	fmt.Fprintln(out, "\nLatest output")
 	for _, m := range world.Machines() {
 		lines := m.LastWords()
 		for _, line := range lines[max(0, len(lines)-linesShown):] {
-			if len(line) > widest {
-				line = strings.ToValidUTF8(line[:widest], "") + " …"
+			if len(line) > maxLineLength {
+				line = strings.ToValidUTF8(line[:maxLineLength], "") + " …"
 			}
 			fmt.Fprintf(out, "  %-8s %s\n", m.Name(), line)
 		}
 	}
 }
 
-// pending returns the clients' operations that have begun and not ended.
-func (s standing) pending() ([]model.Record, error) {
+// pending returns the clients' operations that have started but not finished.
+func (s state) pending() ([]model.Record, error) {
 	history, err := s.folder.ReadHistory()
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -214,8 +214,8 @@ func (s standing) pending() ([]model.Record, error) {
 	return pending, nil
 }
 
-func (s standing) operations(out io.Writer, pending []model.Record) {
-	fmt.Fprintf(out, "\nPending operations of clients: %d\n", len(pending))
+func (s state) operations(out io.Writer, pending []model.Record) {
+	fmt.Fprintf(out, "\nPending client operations: %d\n", len(pending))
 	for _, p := range pending {
 		fmt.Fprintf(out, "  %s #%d: %s of %s at %s, since %s\n", p.Client, p.Op, p.Call, p.Service,
 			cmp.Or(p.Node, "-"), runs.Seconds(p.T))

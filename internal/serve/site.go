@@ -1,4 +1,4 @@
-package main
+package serve
 
 import (
 	"context"
@@ -16,22 +16,27 @@ import (
 	"muster/reports"
 )
 
-// executor runs a command line of muster and returns its exit code.
-type executor func(ctx context.Context, arguments []string, stdout, stderr io.Writer) int
+// Executor runs a muster command line and returns its exit code.
+type Executor func(ctx context.Context, arguments []string, stdout, stderr io.Writer) int
 
-// site is the handler of muster serve. It serves runs under /runs/ and their forks under /futures/.
+// forksPath is the URL path of forked runs. It matches the default of muster fork --out.
+const forksPath = "/futures/"
+
+// site holds the state that all requests share.
 type site struct {
-	futures string
-	execute executor
+	forks   string
+	execute Executor
 	// busy holds a token while a command runs. Two at a time could write the same files.
 	busy chan struct{}
 }
 
-func newSite(runs, futures string, execute executor) http.Handler {
-	s := &site{futures: futures, execute: execute, busy: make(chan struct{}, 1)}
+// Handler serves the folder runs under /runs/, and the folder forks under /futures/. It passes the commands that a
+// timeline requests to execute, one at a time.
+func Handler(runs, forks string, execute Executor) http.Handler {
+	s := &site{forks: forks, execute: execute, busy: make(chan struct{}, 1)}
 	mux := http.NewServeMux()
 	mux.Handle("GET /{$}", http.RedirectHandler("/runs/", http.StatusFound))
-	for prefix, folder := range map[string]string{"/runs/": runs, "/futures/": futures} {
+	for prefix, folder := range map[string]string{"/runs/": runs, forksPath: forks} {
 		answer := func(w http.ResponseWriter, r *http.Request) { s.answer(w, r, folder) }
 		mux.HandleFunc("GET "+prefix+"{path...}", answer)
 		mux.HandleFunc("POST "+prefix+"{path...}", answer)
@@ -45,9 +50,9 @@ func onlyLocal(next http.Handler) http.Handler {
 		host, origin := (&url.URL{Host: r.Host}).Hostname(), r.Header.Get("Origin")
 		switch {
 		case !slices.Contains([]string{"127.0.0.1", "localhost", "::1"}, host):
-			http.Error(w, "Host "+r.Host+": want 127.0.0.1 or localhost", http.StatusForbidden)
+			http.Error(w, "the host must be 127.0.0.1 or localhost, got "+r.Host, http.StatusForbidden)
 		case origin != "" && origin != "http://"+r.Host:
-			http.Error(w, "Origin "+origin+": want a page of this server", http.StatusForbidden)
+			http.Error(w, "only this server's own pages may send requests, not "+origin, http.StatusForbidden)
 		default:
 			w.Header().Set("X-Frame-Options", "DENY")
 			w.Header().Set("X-Content-Type-Options", "nosniff")
@@ -58,19 +63,19 @@ func onlyLocal(next http.Handler) http.Handler {
 	})
 }
 
-// answer serves a path inside the folder below. It renders pages on request, so runs of older builds get a timeline,
+// answer serves a path inside the folder base. It renders pages on request, so runs of older builds get a timeline,
 // too.
-func (s *site) answer(w http.ResponseWriter, r *http.Request, below string) {
-	root, err := os.OpenRoot(below)
+func (s *site) answer(w http.ResponseWriter, r *http.Request, base string) {
+	root, err := os.OpenRoot(base)
 	if err != nil {
 		http.NotFound(w, r)
 		return
 	}
 	defer root.Close()
-	files, wanted := root.FS(), r.PathValue("path")
-	within, name := path.Split(wanted)
+	files, requested := root.FS(), r.PathValue("path")
+	within, name := path.Split(requested)
 	within = path.Clean(within)
-	folder := filepath.Join(below, filepath.FromSlash(within))
+	folder := filepath.Join(base, filepath.FromSlash(within))
 	_, err = fs.Stat(files, within)
 	runPage := holdsRun(files, within) && (name == "" || name == run.ReportFile)
 	switch {
@@ -89,15 +94,15 @@ func (s *site) answer(w http.ResponseWriter, r *http.Request, below string) {
 		}
 		page, err := servedIndex(folder)
 		sendPage(w, page, err)
-	case partOfRun(files, wanted) || path.Base(within) == run.PlotsFolder && strings.HasSuffix(name, ".svg"):
+	case partOfRun(files, requested) || path.Base(within) == run.PlotsFolder && strings.HasSuffix(name, ".svg"):
 		sandbox(w)
-		http.ServeFileFS(w, r, files, wanted)
+		http.ServeFileFS(w, r, files, requested)
 	default:
 		http.NotFound(w, r)
 	}
 }
 
-// sandbox gives a stored file an opaque origin, so that its scripts cannot request re-runs. The folder may come from
+// sandbox gives a stored file an opaque origin, so that its scripts cannot request commands. The folder may come from
 // someone else.
 func sandbox(w http.ResponseWriter) {
 	w.Header().Set("Content-Security-Policy", "sandbox allow-scripts")

@@ -1,4 +1,4 @@
-package main
+package inspect
 
 import (
 	"bytes"
@@ -6,12 +6,11 @@ import (
 	"encoding/gob"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"slices"
 	"time"
-
-	"github.com/spf13/cobra"
 
 	"muster/internal/programs"
 	"muster/internal/progress"
@@ -24,12 +23,12 @@ import (
 	"muster/sim/trace"
 )
 
-// messagesReach is how far before and after a moment messages are kept.
-const messagesReach = 2 * time.Minute
+// messageWindow is how far before and after a moment messages are kept.
+const messageWindow = 2 * time.Minute
 
-// decodeMessages replays a run and saves the decoded messages around a moment in its folder. It replays the whole run:
+// DecodeMessages replays a run and saves the decoded messages around a moment in its folder. It replays the whole run:
 // decoding needs the start of each connection, and the final hash proves that the run is the same.
-func decodeMessages(command *cobra.Command, folder run.Folder, around *moment) error {
+func DecodeMessages(ctx context.Context, folder run.Folder, around runs.Moment, log io.Writer) error {
 	before, err := runs.Read(folder)
 	if err != nil {
 		return err
@@ -37,20 +36,20 @@ func decodeMessages(command *cobra.Command, folder run.Folder, around *moment) e
 	if err := errors.Join(replay.Repeatable(before), folder.Intact(before)); err != nil {
 		return err
 	}
-	if around.Duration < 0 || around.Duration > before.Lasted {
-		return fmt.Errorf("--around %v: want a time from 0 to %s, the run's end", around, runs.Seconds(before.Lasted))
+	if err := around.Within("--around", before.Lasted); err != nil {
+		return err
 	}
 	kept := run.Messages{
 		TraceHash: before.TraceHash, Around: around.Duration,
-		From: max(0, around.Duration-messagesReach), Until: min(before.Lasted, around.Duration+messagesReach),
+		From: max(0, around.Duration-messageWindow), Until: min(before.Lasted, around.Duration+messageWindow),
 	}
 	capture := &trace.Capture{Until: kept.Until}
-	if err := replayInto(command, before, capture); err != nil {
+	if err := captureMessages(ctx, before, capture, log); err != nil {
 		return err
 	}
-	decoded := progress.IfSlow(command.ErrOrStderr(), "decoding; the first time, the decoder takes a minute to build …")
-	all, err := runDecoder(command.Context(), capture)
-	decoded()
+	stop := progress.IfSlow(log, "decoding the messages; the first build of the decoder takes a minute …")
+	all, err := runDecoder(ctx, capture)
+	stop()
 	if err != nil {
 		return err
 	}
@@ -58,9 +57,11 @@ func decodeMessages(command *cobra.Command, folder run.Folder, around *moment) e
 	return folder.WriteMessages(kept)
 }
 
-// messagesFrom returns a run's messages. If its folder lacks some of those between from and until, it decodes those
-// around from, and puts them on the run's page.
-func messagesFrom(command *cobra.Command, folder run.Folder, from *moment, until time.Duration) (run.Messages, error) {
+// Messages returns a run's decoded messages. If the run folder lacks some between from and until, it first decodes the
+// messages around from and rewrites the run's report.
+func Messages(
+	ctx context.Context, folder run.Folder, from runs.Moment, until time.Duration, log io.Writer,
+) (run.Messages, error) {
 	before, err := runs.Read(folder)
 	if err != nil {
 		return run.Messages{}, err
@@ -69,18 +70,18 @@ func messagesFrom(command *cobra.Command, folder run.Folder, from *moment, until
 	if err != nil || kept.Until > 0 && kept.From <= from.Duration && min(until, before.Lasted) <= kept.Until {
 		return kept, err
 	}
-	if err := decodeMessages(command, folder, from); err != nil {
+	if err := DecodeMessages(ctx, folder, from, log); err != nil {
 		return kept, err
 	}
-	if err := reports.WriteRun(command.Context(), folder); err != nil {
+	if err := reports.WriteRun(ctx, folder); err != nil {
 		return kept, err
 	}
 	return folder.ReadMessages(before)
 }
 
-// replayInto repeats a run and records its messages in capture. It fails if the trace hash differs.
-func replayInto(command *cobra.Command, before run.Run, capture *trace.Capture) error {
-	on, err := system.Reopen(command.Context(), before, command.ErrOrStderr())
+// captureMessages repeats a run and records its messages in capture. It fails if the trace hash differs.
+func captureMessages(ctx context.Context, before run.Run, capture *trace.Capture, log io.Writer) error {
+	on, err := system.Reopen(ctx, before, log)
 	if err != nil {
 		return err
 	}
@@ -90,13 +91,13 @@ func replayInto(command *cobra.Command, before run.Run, capture *trace.Capture) 
 	}
 	defer os.RemoveAll(scratch)
 	options := simulated.Options{Trace: trace.None, Capture: capture}
-	if err := replay.Again(command.Context(), on, before, options, run.Folder(scratch)); err != nil {
+	if err := replay.Again(ctx, on, before, options, run.Folder(scratch)); err != nil {
 		return err
 	}
 	now, err := run.Folder(scratch).ReadRun()
 	if err == nil && now.TraceHash != before.TraceHash {
-		return fmt.Errorf("this build makes another run of the seed, with other messages: "+
-			"want the build that made it, or a new run (%s)", before.Replay)
+		return fmt.Errorf("this build does not reproduce the run, so its messages would differ; "+
+			"use the build that made the run, or run it again (%s)", before.Replay)
 	}
 	return err
 }
@@ -107,14 +108,14 @@ func runDecoder(ctx context.Context, capture *trace.Capture) (messages []run.Mes
 	if err != nil {
 		return nil, err
 	}
-	var in, out, said bytes.Buffer
+	var in, out, stderr bytes.Buffer
 	if err := gob.NewEncoder(&in).Encode(capture); err != nil {
 		return nil, err
 	}
 	decoder := exec.CommandContext(ctx, program)
-	decoder.Stdin, decoder.Stdout, decoder.Stderr = &in, &out, &said
+	decoder.Stdin, decoder.Stdout, decoder.Stderr = &in, &out, &stderr
 	if err := decoder.Run(); err != nil {
-		return nil, fmt.Errorf("%s: %w\n%s", program, err, &said)
+		return nil, fmt.Errorf("%s: %w\n%s", program, err, &stderr)
 	}
 	err = gob.NewDecoder(&out).Decode(&messages)
 	return messages, err

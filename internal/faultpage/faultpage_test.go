@@ -1,4 +1,4 @@
-package main
+package faultpage
 
 import (
 	"os"
@@ -10,14 +10,14 @@ import (
 	"muster/model/run"
 )
 
-func TestTheManualHasAllFaults(t *testing.T) {
+func TestPageIsCurrentAndHasAllFaults(t *testing.T) {
 	var page strings.Builder
-	require.NoError(t, writeFaults(&page))
+	require.NoError(t, Write(&page))
 	written, err := os.ReadFile("../../docs/faults.md")
 	require.NoError(t, err)
 	require.Equal(t, page.String(), strings.ReplaceAll(string(written), "\r\n", "\n"),
-		"regenerate it: go generate ./cmd/muster")
+		"regenerate it: go generate ./internal/faultpage")
 	for _, kind := range run.Kinds() {
-		require.Contains(t, page.String(), "\n| `"+string(kind)+"`", "a family is missing from the manual")
+		require.Contains(t, page.String(), "\n| `"+string(kind)+"`", "a family is missing from the page")
 	}
 }

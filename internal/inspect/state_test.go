@@ -1,4 +1,4 @@
-package main
+package inspect
 
 import (
 	"strings"
@@ -9,12 +9,12 @@ import (
 	"muster/model/run"
 )
 
-func TestBeliefsLeaveOutWhatWasNotLogged(t *testing.T) {
-	s := standing{before: run.Run{Machines: []run.Machine{
+func TestClusterViewsOmitWhatWasNotLogged(t *testing.T) {
+	s := state{before: run.Run{Machines: []run.Machine{
 		{Name: "n1", Address: "10.0.0.1", Role: "node"}, {Name: "n2", Address: "10.0.0.2", Role: "node"},
 	}}}
 	var out strings.Builder
-	s.beliefs(&out, []run.NodeEvent{
+	s.clusterViews(&out, []run.NodeEvent{
 		{Machine: "n1", Name: run.EventRaftState, Attributes: map[string]any{"state": "leader", "term": 2.0}},
 		{Machine: "n2", Name: run.EventRaftLeader, Attributes: map[string]any{"leader": "10.0.0.1", "term": 2.0}},
 	})

@@ -1,40 +1,40 @@
-package main
+package inspect
 
 import (
 	"bufio"
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
-
-	"github.com/spf13/cobra"
 
 	"muster/internal/runs"
 	"muster/model/run"
 	"muster/sim/trace"
 )
 
-// showMessages prints the selected messages of a run. It decodes them first if the folder lacks those of that time.
-func (s *shown) showMessages(command *cobra.Command, folder run.Folder, bodies bool) error {
+// printMessages prints the messages that filter selects. It decodes them first if the run folder lacks them.
+func (t Trace) printMessages(ctx context.Context, filter trace.Filter) error {
+	folder := run.Folder(t.Path)
 	before, err := runs.Read(folder)
 	if err != nil {
 		return err
 	}
-	if s.from.Duration < 0 {
-		return fmt.Errorf("--from %v: want a time from 0 on", &s.from)
+	if t.From.Duration < 0 {
+		return t.From.Within("--from", before.Lasted)
 	}
-	until := min(cmp.Or(s.filter.To, before.Lasted), before.Lasted)
-	kept, err := messagesFrom(command, folder, &s.from, min(until, s.filter.From+messagesReach))
+	until := min(cmp.Or(filter.To, before.Lasted), before.Lasted)
+	kept, err := Messages(ctx, folder, t.From, min(until, filter.From+messageWindow), t.Stderr)
 	if err != nil {
 		return err
 	}
-	known := newMachineNames(s.filter.Machines, string(folder))
-	out := bufio.NewWriter(command.OutOrStdout())
+	known := newMachineNames(filter.Machines, string(folder))
+	out := bufio.NewWriter(t.Stdout)
 	var selected []run.Message
 	for _, m := range kept.Messages {
 		record := &trace.Record{At: m.Sent, Machine: m.From, Peer: m.To}
-		if known.add(record); s.filter.Wants(record) {
+		if known.add(record); filter.Wants(record) {
 			selected = append(selected, m)
 		}
 	}
@@ -42,8 +42,8 @@ func (s *shown) showMessages(command *cobra.Command, folder run.Folder, bodies b
 		return err
 	}
 	for _, m := range selected {
-		if !s.json {
-			printMessage(out, m, bodies)
+		if !t.JSON {
+			printMessage(out, m, t.Bodies)
 		} else if err := json.NewEncoder(out).Encode(m); err != nil {
 			return err
 		}
@@ -52,10 +52,10 @@ func (s *shown) showMessages(command *cobra.Command, folder run.Folder, bodies b
 		return err
 	}
 	if len(selected) == 0 {
-		fmt.Fprintf(command.ErrOrStderr(), "none of the %d messages fits\n", len(kept.Messages))
+		fmt.Fprintf(t.Stderr, "none of the %d messages matches\n", len(kept.Messages))
 	}
 	if kept.Until < until {
-		fmt.Fprintf(command.ErrOrStderr(), "messages are decoded up to %s: --from %[1]s shows the next\n",
+		fmt.Fprintf(t.Stderr, "messages are decoded only up to %s; use --from %[1]s to see later ones\n",
 			runs.Seconds(kept.Until))
 	}
 	return nil

@@ -1,7 +1,0 @@
-//go:build !unix
-
-package main
-
-import "errors"
-
-func become(string) error { return errors.ErrUnsupported }
