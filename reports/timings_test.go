@@ -2,6 +2,7 @@ package reports_test
 
 import (
 	"context"
+	"html"
 	"os"
 	"path/filepath"
 	"strings"
@@ -36,7 +37,7 @@ func TestTimings(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join(out, reports.TimingsFile))
 	require.NoError(t, err)
 	for _, want := range []string{
-		"2 of 4 figures within the measured spread, 1 better on purpose, 1 unexplained", timing.Rule,
+		"2 of 4 figures within the measured spread, 1 better on purpose, 1 unexplained", html.EscapeString(timing.Rule),
 		"<em>better on purpose</em>: It waits less.", "A cluster, &lt;measured&gt;.",
 		"worse than the worst measured one in 1 of 4 figures",
 		"6.00 / 9.00 / 12.00 (n=3)", "instances removed (instances)",
