@@ -9,6 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/exit"
+	"muster/internal/runner/runnertest"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -18,7 +20,7 @@ import (
 func wholeRun(t *testing.T) (run.Folder, run.Run) {
 	t.Helper()
 	folder := run.Folder(filepath.Join(t.TempDir(), "calm-seed1"))
-	made, err := scenarios.Drive(t.Context(), &quietStage{hash: "aa"}, briefly(), 1, folder)
+	made, err := scenarios.Drive(t.Context(), &runnertest.Stage{Hash: "aa"}, runnertest.Brief(), 1, folder)
 	require.NoError(t, err)
 	return folder, made
 }

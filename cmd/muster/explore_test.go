@@ -11,11 +11,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/internal/batch"
+	"muster/internal/exit"
+	"muster/internal/runs"
 	"muster/scenarios/explore"
 )
 
-// foundIn returns the folder that a search offers to shrink, and wants it to replay.
+// foundIn returns the folder that a search offers to shrink, and checks that it replays.
 func foundIn(t *testing.T, stdout string) string {
 	t.Helper()
 	found := regexp.MustCompile(`muster shrink (\S+)`).FindStringSubmatch(stdout)
@@ -41,31 +43,17 @@ func TestExploreFindsADefect(t *testing.T) {
 	require.NotContains(t, stdout, "UNDECIDED")
 }
 
-func TestExploreFindsANodeThatEnds(t *testing.T) {
+func TestExploreFindsANodeThatExits(t *testing.T) {
 	code, stdout, stderr := invoke(t, "explore", "--node", "./testdata/mortal", "--for", "24h", "--runs", "3",
 		"--jobs", "1", "--out", t.TempDir())
 	require.Equal(t, exit.Unexpected, code, stderr)
-	require.Contains(t, stderr, "the node does not know the flag --snapshot-every")
-	require.Contains(t, stdout, "though no fault struck it")
+	require.Contains(t, stderr, "skipped: the cases that need the flag --snapshot-every")
+	require.Contains(t, stdout, "running is violated: the server on n1 exited unexpectedly")
 	require.Contains(t, stdout, "muster's own node does not fail this case")
 	code, stdout, stderr = invoke(t, "shrink", foundIn(t, stdout))
 	require.Equal(t, exit.OK, code, stderr)
 	require.Contains(t, stdout, `"nodes": 1`)
 	require.NotContains(t, stdout, `"plan"`)
-}
-
-func TestOwnResult(t *testing.T) {
-	for want, outcomes := range map[string][2]checker.Outcome{
-		"does not fail this case: no-ghost: holds (why)":   {checker.Holds, checker.Undecided},
-		"leaves this case open: no-ghost: undecided (why)": {checker.Undecided, checker.Holds},
-		"fails this case too: no-ghost is violated: why":   {checker.Violated, checker.Holds},
-		"fails this case too: kept is violated: why":       {checker.Holds, checker.Violated},
-	} {
-		require.Equal(t, "muster's own node "+want, ownResult(checker.NoGhost, []checker.Verdict{
-			{Property: checker.NoGhost, Outcome: outcomes[0], Reason: "why"},
-			{Property: checker.Kept, Outcome: outcomes[1], Reason: "why"},
-		}))
-	}
 }
 
 // cancelAt ends a context when a text is written.
@@ -86,19 +74,7 @@ func TestExploreIsInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	stderr := &cancelAt{text: "exploring in", cancel: cancel}
 	require.Equal(t, exit.Failed, execute(ctx, []string{"explore", "-j1", "--out", t.TempDir()}, io.Discard, stderr))
-	require.Contains(t, stderr.String(), "the same command goes on")
-}
-
-func TestExploreEnds(t *testing.T) {
-	flags := exploreFlags{patience: 10, stopAfter: 2, runs: 50}
-	for want, p := range map[string]explore.Progress{
-		"^$":                            {Runs: 49, Quiet: 9, Findings: make([]explore.Finding, 1)},
-		"nothing new came after run 20": {Runs: 30, Quiet: 10},
-		"--runs":                        {Runs: 50},
-		"--stop-after 3":                {Findings: make([]explore.Finding, 2)},
-	} {
-		require.Regexp(t, want, flags.enough(p))
-	}
+	require.Contains(t, stderr.String(), "repeat the command to resume")
 }
 
 func TestExploreRefusesWrongFlags(t *testing.T) {
@@ -107,8 +83,8 @@ func TestExploreRefusesWrongFlags(t *testing.T) {
 		all = append(all, string(property))
 	}
 	for flags, want := range map[string]string{
-		"--for 0s":                           "--for 0s: want a time above zero",
-		"--for 10":                           "--for 10: want a time with its unit",
+		"--for 0s":                           "--for must be positive",
+		"--for 10":                           "--for must be a duration with a unit",
 		"--defect storage/lostVot":           "storage/lostVote",
 		"--ignore speed":                     `cannot ignore "speed"; choose one of`,
 		"--protocol grpc --profile nacos1":   "does not support grpc",

@@ -9,8 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/model/run"
-	"muster/scenarios"
+	"muster/internal/exit"
 )
 
 func TestTheSecondSignalEndsTheProcess(t *testing.T) {
@@ -43,7 +42,7 @@ func TestTheSecondSignalEndsTheProcess(t *testing.T) {
 	}
 }
 
-// A command that starts processes goes on when nobody reads any more what it prints.
+// A command that starts processes continues when nobody reads its output any more.
 func TestOutliveReaders(t *testing.T) {
 	const inside, wrote = "MUSTER_TEST_UNREAD", 7
 	if os.Getenv(inside) != "" {
@@ -62,24 +61,6 @@ func TestOutliveReaders(t *testing.T) {
 	require.NoError(t, unread.Close())
 	require.Error(t, command.Wait())
 	require.Equal(t, wrote, command.ProcessState.ExitCode(), "it was ended by a signal: %v", command.ProcessState)
-}
-
-func TestUnfinishedRunsAreNamed(t *testing.T) {
-	out := t.TempDir()
-	job := func(name, interrupted string) scenarios.Job {
-		folder := run.Folder(filepath.Join(out, name))
-		require.NoError(t, os.MkdirAll(string(folder), 0o777))
-		require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{
-			Format: run.Format, Scenario: name, Interrupted: interrupted,
-		}))
-		return scenarios.Job{Folder: folder}
-	}
-	whole, half := job("whole", ""), job("half", "the context ended")
-	never := scenarios.Job{Folder: run.Folder(filepath.Join(out, "never"))}
-	require.Empty(t, unfinishedNote([]scenarios.Job{whole, never}))
-	require.Equal(t,
-		"; unfinished runs kept in "+out+": 1; muster check "+string(half.Folder)+" shows how far the first came",
-		unfinishedNote([]scenarios.Job{whole, half, never}))
 }
 
 func TestATargetThatIsNotThereLeavesNoFolder(t *testing.T) {

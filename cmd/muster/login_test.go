@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/internal/exit"
 )
 
-// Against a cluster where one must log in, who does not is told so at the first answer, before anything is played.
-func TestATargetThatWantsALogin(t *testing.T) {
+// A missing login is reported at the first answer, before any load is sent.
+func TestTargetThatNeedsALogin(t *testing.T) {
 	asked := 0
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasSuffix(r.URL.Path, "/operator/metrics") {
@@ -28,7 +30,7 @@ func TestATargetThatWantsALogin(t *testing.T) {
 		code, stdout, stderr := invoke(t, arguments...)
 		require.Equal(t, exit.Failed, code, arguments)
 		require.Empty(t, stdout, arguments)
-		require.Contains(t, stderr, "403 Forbidden: the cluster wants a login: --username", arguments)
+		require.Contains(t, stderr, "403 Forbidden; log in with --username", arguments)
 		require.Equal(t, 1, asked, arguments)
 	}
 }

@@ -7,6 +7,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/internal/exit"
+	"muster/internal/page"
+	"muster/internal/runs"
+	"muster/internal/sidebyside"
+	"muster/model/run"
 )
 
 func TestRegistriesWritesTableAndPage(t *testing.T) {
@@ -14,7 +20,7 @@ func TestRegistriesWritesTableAndPage(t *testing.T) {
 	code, stdout, stderr := invoke(t, "registries", "muster", "--scenario", "leader-killed", "--out", out)
 	require.Equal(t, exit.OK, code, stderr)
 	require.Regexp(t, `\| muster's node, simulated \|.*\| nothing \|.*muster simulate leader-killed --seed 1`, stdout)
-	page, err := os.ReadFile(filepath.Join(out, registriesPage))
+	page, err := os.ReadFile(filepath.Join(out, sidebyside.PageFile))
 	require.NoError(t, err)
 	require.Contains(t, string(page), `href="leader-killed-seed1/report.html"`)
 	require.FileExists(t, filepath.Join(out, "leader-killed-seed1", "report.html"))
@@ -25,13 +31,15 @@ func TestRegistriesWritesTableAndPage(t *testing.T) {
 
 func TestRegistriesAreRefusedBeforeAnythingIsBuilt(t *testing.T) {
 	for want, arguments := range map[string][]string{
-		"want etcd, nats, or muster live --registry zookeeper": {"simulate", "calm", "--registry", "zookeeper"},
-		`unknown etcd version "2"`:                             {"simulate", "calm", "--registry", "etcd@2"},
-		"its clients use Nacos's gRPC":                         {"simulate", "connections-move", "--registry", "etcd"},
-		"want it without --node":                               {"simulate", "--registry", "etcd", "--node", "."},
-		`unknown registry "etdc"`:                              {"registries", "etcd", "etdc"},
-		`--stage "real": want live or simulated`:               {"registries", "--stage", "real"},
-		`--scenario "calm": want one of leader-killed,`:        {"registries", "--scenario", "calm"},
+		"live --registry zookeeper, or choose one of etcd, nats": {"simulate", "calm", "--registry",
+			"zookeeper"},
+		`unknown etcd version "2"`: {"simulate", "calm", "--registry", "etcd@2"},
+		"its clients use Nacos's gRPC": {"simulate", "connections-move", "--registry",
+			"etcd"},
+		"cannot be combined with --node":                             {"simulate", "--registry", "etcd", "--node", "."},
+		`unknown registry "etdc"`:                                    {"registries", "etcd", "etdc"},
+		`--stage must be live or simulated, got "real"`:              {"registries", "--stage", "real"},
+		`--scenario "calm" has no table; choose from leader-killed,`: {"registries", "--scenario", "calm"},
 	} {
 		code, _, stderr := invoke(t, append(arguments, "--out", t.TempDir())...)
 		require.Equal(t, exit.Failed, code, want)
@@ -39,7 +47,7 @@ func TestRegistriesAreRefusedBeforeAnythingIsBuilt(t *testing.T) {
 	}
 }
 
-// Real etcd loses its leader under virtual time. The run is judged, and made again bit for bit.
+// Real etcd loses its leader under virtual time. The run is judged, and replays bit for bit.
 func TestSimulatedEtcd(t *testing.T) {
 	if os.Getenv("MUSTER_SERVERS") == "" {
 		t.Skip("builds etcd's server, which takes minutes the first time: make examples runs it, or MUSTER_SERVERS=1")
@@ -58,4 +66,41 @@ func TestSimulatedEtcd(t *testing.T) {
 		require.Equal(t, exit.OK, code, stdout+stderr)
 		require.Contains(t, strings.Join(strings.Fields(stdout), " "), step.says)
 	}
+}
+
+// A page gets a row once it has three seeds of this build. Runs of another build are repeated, and the others kept.
+func TestRegistriesPublishes(t *testing.T) {
+	out := t.TempDir()
+	file := filepath.Join(out, "page.md")
+	require.NoError(t, os.WriteFile(file, []byte(sidebyside.TableBegin+page.TableEnd), 0o600))
+	publish := func(more ...string) (code int, stderr, text string) {
+		code, _, stderr = invoke(t, append(
+			[]string{"registries", "muster", "--scenario", "leader-killed", "--out", out, "--page", file}, more...)...)
+		written, err := os.ReadFile(file)
+		require.NoError(t, err)
+		return code, stderr, string(written)
+	}
+	code, stderr, _ := invoke(t, "registries", "muster", "--scenario", "leader-killed", "--out", out, "--seeds", "2")
+	require.Equal(t, exit.OK, code, stderr)
+	code, stderr, text := publish("--left")
+	require.Equal(t, exit.Failed, code)
+	require.Contains(t, stderr, "a row needs 3 seeds, got 2")
+	require.NotContains(t, text, "muster's node")
+
+	first, second := runs.Folder(out, 1, "leader-killed"), runs.Folder(out, 2, "leader-killed")
+	kept, err := first.ReadRun()
+	require.NoError(t, err)
+	old, err := second.ReadRun()
+	require.NoError(t, err)
+	old.Versions["build"] = "another"
+	require.NoError(t, second.WriteJSON(run.RunFile, old))
+
+	code, stderr, text = publish()
+	require.Equal(t, exit.OK, code, stderr)
+	require.Regexp(t, `\| muster's node, simulated \|.*\| 3 \|`, text)
+	again, err := first.ReadRun()
+	require.NoError(t, err)
+	require.Equal(t, kept.Cost, again.Cost, "seed 1 was not repeated")
+	code, stderr, _ = publish("--left")
+	require.Equal(t, exit.OK, code, stderr)
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/exit"
 	"muster/registries/etcd"
 	"muster/registries/fetch"
 )
@@ -60,9 +61,9 @@ func TestUpSaysWhatThereIs(t *testing.T) {
 		"up etcd@2":                              `unknown etcd version "2"; choose one of 3.6.16`,
 		"live calm --registry etcs":              `unknown registry "etcs"`,
 		"live calm --registry etcd --target a":   "list all nodes, as in",
-		"live calm --registry etcd --username a": "are for a --target",
+		"live calm --registry etcd --username a": "need --target",
 		"live connections-move --registry etcd":  "connections-move cannot run on etcd: its clients use Nacos's gRPC",
-		"registries --left --out " + t.TempDir(): "there are no runs",
+		"registries --left --out " + t.TempDir(): "holds no runs to compare",
 	} {
 		var said strings.Builder
 		require.Equal(t, exit.Failed, execute(t.Context(), strings.Fields(typed), io.Discard, &said), typed)

@@ -9,11 +9,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/exit"
+	"muster/internal/programs"
 	"muster/sweep"
 )
 
-// TestAWorkerThatIsNotLetIn ends, and says why.
-func TestAWorkerThatIsNotLetIn(t *testing.T) {
+func TestWorkerThatCannotConnectSaysWhy(t *testing.T) {
 	for name, c := range map[string]struct {
 		serverSays, wait, want string
 		interrupted            bool
@@ -51,7 +52,7 @@ func TestAWorkerThatIsNotLetIn(t *testing.T) {
 
 // TestAWorkerWithoutASweepFails: Kubernetes takes one worker's success for the end of the sweep.
 func TestAWorkerWithoutASweepFails(t *testing.T) {
-	program, err := queueProgram(t.Context(), io.Discard)
+	program, err := programs.Tool(t.Context(), "queue")
 	require.NoError(t, err)
 	server, err := sweep.Start(t.Context(), program, t.TempDir(), "127.0.0.1:0", "")
 	require.NoError(t, err)

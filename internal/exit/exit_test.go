@@ -1,0 +1,46 @@
+package exit
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/model/run"
+)
+
+func TestForRun(t *testing.T) {
+	expecting := func(expected checker.Outcome, outcomes ...checker.Outcome) (verdicts []checker.Verdict) {
+		for _, outcome := range outcomes {
+			verdicts = append(verdicts, checker.Verdict{Outcome: outcome, Expected: expected})
+		}
+		return verdicts
+	}
+	const holds, violated, undecided = checker.Holds, checker.Violated, checker.Undecided
+	early := run.Run{Interrupted: "the program on n2 ended"}
+	for name, c := range map[string]struct {
+		run      run.Run
+		verdicts []checker.Verdict
+		want     int
+	}{
+		"all as expected":       {verdicts: expecting(holds, holds, holds), want: OK},
+		"an expected violation": {verdicts: expecting(violated, violated), want: OK},
+		"nothing expected":      {verdicts: expecting("", violated), want: OK},
+		"a violation":           {verdicts: expecting(holds, holds, violated), want: Unexpected},
+		"undecided":             {verdicts: expecting(holds, undecided, holds), want: Failed},
+		"a violation outranks":  {verdicts: expecting(holds, violated, undecided), want: Unexpected},
+		"whichever comes first": {verdicts: expecting(holds, undecided, violated), want: Unexpected},
+		"an early end":          {early, expecting(holds, holds), Failed},
+		"a violation before it": {early, expecting(holds, violated), Unexpected},
+	} {
+		t.Run(name, func(t *testing.T) {
+			require.Equal(t, c.want, ForRun(c.run, true, c.verdicts))
+			several := OK // the same verdicts, each in a run of its own
+			for _, v := range c.verdicts {
+				several = Worse(several, ForRun(c.run, true, []checker.Verdict{v}))
+			}
+			require.Equal(t, c.want, several)
+		})
+	}
+	require.Equal(t, Failed, ForRun(run.Run{}, false, nil), "a run that was not judged")
+}
