@@ -117,8 +117,8 @@ func (p *Play) deployment() Deployment {
 
 func (p *Play) boot(ctx context.Context) error {
 	machines, err := p.stage.Boot(ctx, p.deployment(), p.recorder)
-	if err != nil {
-		return fmt.Errorf("booting the %s stage: %w", p.stage.Name(), err)
+	if err != nil { // a stage that waits for its nodes fails if one of them exits
+		return cmp.Or(p.died(), fmt.Errorf("booting the %s stage: %w", p.stage.Name(), err))
 	}
 	p.run.Machines = machines
 	p.recorder.machines(machines)

@@ -39,6 +39,8 @@ func TestMain(m *testing.M) {
 		os.Stderr.WriteString("it starts\n")
 		<-hangups
 		os.Stdout.WriteString("it reads again\n")
+	case "node":
+		actAsNode()
 	case "dies":
 		os.Stderr.WriteString("no such flag\n")
 		os.Exit(2)

@@ -15,11 +15,12 @@ import (
 	"syscall"
 	"time"
 
+	"muster/internal/postmortem"
 	"muster/model/run"
 	"muster/scenarios"
 )
 
-// readyWithin is how long muster's node may take to become ready.
+// readyWithin is how long a node may take to become ready.
 const readyWithin = 30 * time.Second
 
 // lineMax is the length at which an output line is split. Typical records have a few hundred bytes.
@@ -37,13 +38,15 @@ type process struct {
 	starts  time.Duration
 	printed func(run.LogLine)
 	exited  func(t time.Duration, reason string, orderly bool)
+	// untilAccepts, if not nil, waits until the program accepts connections. It is then ready, whatever it logs.
+	untilAccepts func(context.Context) error
 
 	mutex   sync.Mutex
 	boot    int
 	command *exec.Cmd
 	// done is closed when the program has exited and all its output is recorded.
 	done chan struct{}
-	// spoke is closed at the first line on standard error, and ready at run.EventNodeReady.
+	// spoke is closed at the first line on standard error, and ready at run.EventNodeReady. See also untilAccepts.
 	spoke, ready         chan struct{}
 	spokeOnce, readyOnce *sync.Once
 	// expected is set when the stage stops the program. That exit is not reported.
@@ -52,9 +55,8 @@ type process struct {
 	// stopThrottling is nil unless the program is throttled.
 	stopThrottling func()
 	// stops counts the SIGSTOPs sent by throttle.
-	stops atomic.Int64
-	// lastWords is the last line on standard error, for the message if it dies early.
-	lastWords string
+	stops  atomic.Int64
+	output output
 }
 
 // start starts or restarts the program.
@@ -84,7 +86,7 @@ func (p *process) start() error {
 		return fmt.Errorf("start %s: %w", p.name, err)
 	}
 	p.boot++
-	p.command, p.done, p.expected = command, make(chan struct{}), false
+	p.command, p.done, p.expected, p.output = command, make(chan struct{}), false, output{}
 	p.spoke, p.spokeOnce = make(chan struct{}), new(sync.Once)
 	p.ready, p.readyOnce = make(chan struct{}), new(sync.Once)
 	go p.attend(command, p.boot, stdout, stderr, p.done)
@@ -94,19 +96,29 @@ func (p *process) start() error {
 // attend records the output and the exit of one boot of the program.
 func (p *process) attend(command *exec.Cmd, boot int, stdout, stderr io.Reader, done chan struct{}) {
 	defer close(done)
-	var pumps sync.WaitGroup
+	ctx, gone := context.WithCancel(context.Background())
+	var pumps, probe sync.WaitGroup
+	if p.untilAccepts != nil {
+		probe.Go(func() {
+			if p.untilAccepts(ctx) == nil {
+				p.started(true)
+			}
+		})
+	}
 	pumps.Go(func() { p.pump(boot, 1, stdout) })
 	pumps.Go(func() { p.pump(boot, 2, stderr) })
 	pumps.Wait()
 	err := command.Wait()
 	at := time.Since(p.since)
+	gone()
+	probe.Wait()
 
 	p.mutex.Lock()
 	p.used += command.ProcessState.UserTime() + command.ProcessState.SystemTime()
-	expected := p.expected
+	expected, reason := p.expected, p.output.reason(command.ProcessState)
 	p.mutex.Unlock()
 	if !expected {
-		p.exited(at, command.ProcessState.String(), err == nil)
+		p.exited(at, reason, err == nil)
 	}
 }
 
@@ -127,22 +139,29 @@ func (p *process) pump(boot, stream int, from io.Reader) {
 		text := long.String()
 		long.Reset()
 		line := run.LogLine{T: at, Boot: boot, Stream: stream, Text: text}
+		p.mutex.Lock()
+		p.output.add(line)
+		p.mutex.Unlock()
 		p.notice(line)
 		p.printed(line)
 	}
 }
 
-// notice updates lastWords, spoke and ready from a line of output.
+// notice updates spoke and ready from a line of output.
 func (p *process) notice(line run.LogLine) {
 	if line.Stream != 2 {
 		return
 	}
 	event, ok := run.ParseNodeEvent(p.name, line)
+	p.started(ok && event.Name == run.EventNodeReady)
+}
+
+// started records that the program has shown a sign of life, and whether it is ready.
+func (p *process) started(ready bool) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	p.lastWords = line.Text
 	p.spokeOnce.Do(func() { close(p.spoke) })
-	if ok && event.Name == run.EventNodeReady {
+	if ready {
 		p.readyOnce.Do(func() { close(p.ready) })
 	}
 }
@@ -154,7 +173,7 @@ func (p *process) boots() (int, bool) {
 	return p.boot, p.runningLocked()
 }
 
-// awaitReady waits until the node logs that it is ready.
+// awaitReady waits until the node is ready.
 func (p *process) awaitReady(ctx context.Context) error {
 	within := cmp.Or(p.starts, readyWithin)
 	p.mutex.Lock()
@@ -168,6 +187,9 @@ func (p *process) awaitReady(ctx context.Context) error {
 	case <-done:
 		return fmt.Errorf("%s exited before it was ready: %s", p.name, p.last())
 	case <-timer.C:
+		if p.untilAccepts != nil {
+			return fmt.Errorf("%s did not accept connections at its --addr within %v: %s", p.name, within, p.last())
+		}
 		return fmt.Errorf("%s was not ready within %v: %s", p.name, within, p.last())
 	case <-ctx.Done():
 		return ctx.Err()
@@ -177,10 +199,20 @@ func (p *process) awaitReady(ctx context.Context) error {
 func (p *process) last() string {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if p.lastWords == "" {
+	if p.output.last() == "" {
 		return "it logged nothing"
 	}
-	return "its last log line: " + p.lastWords
+	return "its last log line: " + p.output.last()
+}
+
+// refusedFlag returns the flag that made the program exit, or "".
+func (p *process) refusedFlag() string {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if p.runningLocked() || p.command.ProcessState.Success() {
+		return ""
+	}
+	return postmortem.RefusedFlag(p.arguments, p.output.first)
 }
 
 // restart stops the program, which may still be shutting down, and starts it again.

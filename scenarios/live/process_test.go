@@ -101,7 +101,7 @@ func TestProcessThatDiesEarlyIsNamedWithItsLastWords(t *testing.T) {
 	p := w.process(t, "dies")
 	require.NoError(t, p.start())
 	require.ErrorContains(t, p.awaitReady(t.Context()), "no such flag")
-	require.Equal(t, []string{"exit status 2"}, w.ends)
+	require.Equal(t, []string{"exit status 2: no such flag"}, w.ends)
 }
 
 func TestParseTargets(t *testing.T) {

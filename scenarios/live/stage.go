@@ -27,7 +27,8 @@ type Options struct {
 	// Release, if not nil, runs instead of Programs.Registry.
 	Release *Release
 	// Node and Next name the packages that Programs.Registry and Programs.Next were built from, if they are not
-	// muster's node. They are recorded in run.json and in the command that repeats the run.
+	// muster's node. They are recorded in run.json and in the command that repeats the run. Such a program need not log
+	// events: it is ready once it accepts connections.
 	Node, Next string
 	// Loopback keeps all processes on the loopback interface even where network namespaces could be made.
 	Loopback bool
@@ -144,6 +145,9 @@ func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment,
 		for _, name := range names {
 			s.processes[name] = s.newProcess(name, s.nodeArguments(name, deployment),
 				deployment.Cluster.FailpointEnvironment()...)
+			if s.options.Node != "" || s.options.Next != "" {
+				s.processes[name].untilAccepts = s.untilAccepts(name)
+			}
 		}
 	} else if err := s.prepareNodes(ctx, running, names[len(running):]); err != nil {
 		return fmt.Errorf("live stage: %w", err)
@@ -158,7 +162,7 @@ func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment,
 	}
 	for _, name := range running {
 		if err := s.processes[name].awaitReady(ctx); err != nil {
-			return err
+			return s.failedToStart(ctx, s.processes[name], err)
 		}
 	}
 	return nil
@@ -205,9 +209,8 @@ func (s *Stage) nodeArguments(name string, deployment scenarios.Deployment) []st
 	if deployment.Cluster.Accounts != nil {
 		arguments = append(arguments, "--accounts", s.accountsFile())
 	}
-	// Instances have made-up addresses. A namespace has no route to them, but the host may have one.
 	if _, shared := s.host.(*loopback); shared {
-		arguments = append(arguments, "--health-checks=false")
+		arguments = append(arguments, healthChecksFlag+"=false")
 	}
 	return append(arguments, deployment.Cluster.Arguments...)
 }
@@ -305,7 +308,13 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 		said.Options[OptionLoad] = load
 	}
 	if release := s.options.Release; release != nil {
-		said.Versions[release.Facts().Name], said.Options["node"] = release.Version, release.String()
+		said.Versions[release.Facts().Name], said.Options[run.OptionNode] = release.Version, release.String()
+	}
+	if s.options.Node != "" {
+		said.Options[run.OptionNode] = s.options.Node
+	}
+	if s.options.Next != "" {
+		said.Options[run.OptionNext] = s.options.Next
 	}
 	return said, errors.Join(append(failed, ctx.Err())...)
 }
@@ -315,6 +324,12 @@ func (s *Stage) flags() []string {
 	var flags []string
 	if s.options.Release != nil {
 		flags = append(flags, "--registry", s.options.Release.String())
+	}
+	if s.options.Node != "" {
+		flags = append(flags, "--node", s.options.Node)
+	}
+	if s.options.Next != "" {
+		flags = append(flags, "--node-next", s.options.Next)
 	}
 	if s.options.Loopback {
 		flags = append(flags, "--loopback")

@@ -2,21 +2,12 @@ package simulated
 
 import (
 	"errors"
-	"regexp"
-	"slices"
-	"strings"
 	"time"
 
+	"muster/internal/postmortem"
 	"muster/scenarios"
 	"muster/sim"
 )
-
-// flagRefused matches the messages of common flag packages about an unknown flag.
-var flagRefused = regexp.MustCompile(
-	`(?i)\b(not defined|unknown|unrecogni[sz]ed|undefined|invalid|unexpected|no such)\b`)
-
-// flagNames matches possible flag names, without leading hyphens.
-var flagNames = regexp.MustCompile(`[a-zA-Z0-9]+([-_.][a-zA-Z0-9]+)*`)
 
 // reactsWithin is the simulated time that a node gets to reject its command line.
 const reactsWithin = 200 * time.Millisecond
@@ -45,17 +36,5 @@ func (p *Programs) RefusedFlag(scenario scenarios.Scenario) (flag string, err er
 	if node.Status() != sim.Exited || node.Exit().Code == 0 {
 		return "", nil
 	}
-	for _, line := range said {
-		if !flagRefused.MatchString(line) {
-			continue
-		}
-		for _, argument := range node.Arguments() {
-			name, _, _ := strings.Cut(argument, "=")
-			bare := strings.TrimLeft(name, "-")
-			if bare != name && slices.Contains(flagNames.FindAllString(line, -1), bare) {
-				return "--" + bare, nil
-			}
-		}
-	}
-	return "", nil
+	return postmortem.RefusedFlag(node.Arguments(), said), nil
 }

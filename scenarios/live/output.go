@@ -1,0 +1,57 @@
+package live
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+
+	"muster/internal/postmortem"
+	"muster/model/run"
+)
+
+// firstLines is how many lines are searched for a rejected flag. A usage text may precede the complaint.
+const firstLines = 1000
+
+// panicCode is the exit status of a Go program after a panic or a fatal error.
+const panicCode = 2
+
+// output holds the lines of one boot of a program that may explain its exit.
+type output struct {
+	first []string
+	// panicked is the first line of a panic. stdout and stderr are the last line of each stream that is not empty.
+	panicked, stdout, stderr string
+}
+
+func (o *output) add(line run.LogLine) {
+	text := line.Text
+	if len(text) > quotedMax {
+		text = fmt.Sprintf("%.*s…", quotedMax, text)
+	}
+	if len(o.first) < firstLines {
+		o.first = append(o.first, text)
+	}
+	if line.Stream != 2 {
+		o.stdout = cmp.Or(text, o.stdout)
+		return
+	}
+	if o.stderr = cmp.Or(text, o.stderr); o.panicked == "" && postmortem.IsPanic(text) {
+		o.panicked = text
+	}
+}
+
+// quotedMax is the length at which a line is cut off in a message.
+const quotedMax = 1000
+
+// last returns the last line, preferably of standard error.
+func (o *output) last() string { return cmp.Or(o.stderr, o.stdout) }
+
+// reason describes an exit with its cause, so that exits of different causes have different signatures.
+func (o *output) reason(exit *os.ProcessState) string {
+	switch code := exit.ExitCode(); {
+	case code == panicCode && o.panicked != "":
+		return exit.String() + ", " + o.panicked
+	case code > 0 && o.last() != "":
+		return exit.String() + ": " + o.last()
+	}
+	return exit.String()
+}
