@@ -138,3 +138,17 @@ func TestBatchResumesAfterAFullDisk(t *testing.T) {
 	require.Equal(t, full+4, made, "the finished runs were not repeated")
 	require.Contains(t, output, "\n6 runs, ", "the table has all of them")
 }
+
+func TestEachRunStopsAtAnInterrupt(t *testing.T) {
+	out := t.TempDir()
+	_, err := runner.Runner{System: runnertest.Quiet()}.All(t.Context(), runnertest.Jobs(out, 3))
+	require.NoError(t, err)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	err = EachRun(ctx, []string{out}, func(folder run.Folder) error {
+		cancel()
+		_, err := Check(ctx, folder)
+		return err
+	})
+	require.EqualError(t, err, "interrupted after 1 of 3 runs")
+}

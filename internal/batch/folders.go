@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
+	"muster/internal/exit"
 	"muster/internal/runner"
 	"muster/internal/runs"
 	"muster/internal/system"
@@ -57,12 +58,15 @@ func Keep(ctx context.Context, on *system.System, j scenarios.Job) runner.Result
 }
 
 // EachRun calls do for each run at or below paths. If the only path is a folder of runs, it then rewrites that folder's
-// overview. It continues past missing and failing runs, and returns their errors.
+// overview. It continues past missing and failing runs, and returns their errors. It stops when ctx ends.
 func EachRun(ctx context.Context, paths []string, do func(run.Folder) error) error {
 	folders, err := runs.Find(paths)
 	failed := []error{err}
 	var done []run.Folder
-	for _, folder := range folders {
+	for i, folder := range folders {
+		if ctx.Err() != nil {
+			return errors.Join(append(failed, exit.Failedf("interrupted after %d of %d runs", i, len(folders)))...)
+		}
 		if err := do(folder); err != nil {
 			failed = append(failed, err)
 			continue

@@ -2,6 +2,7 @@
 package exit
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -52,15 +53,21 @@ func Failedf(format string, arguments ...any) error {
 	return &Error{Failed, fmt.Errorf(format, arguments...)}
 }
 
-// Code returns the exit code of a command that returned err.
-func Code(err error) int {
-	if e, ok := errors.AsType[*Error](err); ok {
+// Code returns the exit code of a command that returned err. For joined errors it is the worst of their codes.
+func Code(err error) (code int) {
+	switch e := err.(type) {
+	case nil:
+		return OK
+	case *Error:
 		return e.Code
+	case interface{ Unwrap() []error }:
+		for _, joined := range e.Unwrap() {
+			code = Worse(code, Code(joined))
+		}
+	default:
+		code = Code(errors.Unwrap(err))
 	}
-	if err != nil {
-		return Failed
-	}
-	return OK
+	return cmp.Or(code, Failed)
 }
 
 // Worse returns the more serious of two exit codes. An unexpected verdict outranks an undecided one.

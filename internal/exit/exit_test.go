@@ -1,6 +1,8 @@
 package exit
 
 import (
+	"errors"
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -43,4 +45,23 @@ func TestForRun(t *testing.T) {
 		})
 	}
 	require.Equal(t, Failed, ForRun(run.Run{}, false, nil), "a run that was not judged")
+}
+
+func TestCode(t *testing.T) {
+	plain, unexpected := errors.New("no such file"), Unexpectedf("the traces differ")
+	for _, c := range []struct {
+		err  error
+		want int
+	}{
+		{nil, OK},
+		{With(OK, nil), OK},
+		{plain, Failed},
+		{fmt.Errorf("reading: %w", plain), Failed},
+		{fmt.Errorf("replay: %w", unexpected), Unexpected},
+		{Failedf("interrupted: %w", unexpected), Failed},
+		{errors.Join(plain, unexpected), Unexpected},
+		{errors.Join(Failedf("aborted"), fmt.Errorf("etcd: %w", errors.Join(unexpected))), Unexpected},
+	} {
+		require.Equal(t, c.want, Code(c.err), "%v", c.err)
+	}
 }

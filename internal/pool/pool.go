@@ -4,7 +4,6 @@ package pool
 import (
 	"context"
 	"iter"
-	"slices"
 	"sync"
 )
 
@@ -60,12 +59,17 @@ func Ordered[In, Out any](
 	}
 }
 
-// Each calls do for each input, starting them in order on up to workers goroutines, and waits for all.
+// Each calls do for each input, starting them in order and up to workers at a time, and waits for all. do may end its
+// goroutine, as testing.T.Run does when a subtest fails its parent.
 func Each[In any](workers int, inputs []In, do func(In)) {
-	call := func(_ context.Context, input In) struct{} {
-		do(input)
-		return struct{}{}
+	slots := make(chan struct{}, max(workers, 1))
+	var running sync.WaitGroup
+	for _, input := range inputs {
+		slots <- struct{}{}
+		running.Go(func() {
+			defer func() { <-slots }()
+			do(input)
+		})
 	}
-	for range Ordered(context.Background(), min(workers, len(inputs)), len(inputs), slices.Values(inputs), call) {
-	}
+	running.Wait()
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"sync"
 
+	"muster/checker"
 	"muster/internal/pool"
 	"muster/internal/system"
 	"muster/model/run"
@@ -122,7 +123,7 @@ func (r Runner) Finished(ctx context.Context, j scenarios.Job) bool {
 	if err != nil || made.Seed != j.Seed || made.Ending().Kind != run.Completed || r.System.Made == nil {
 		return false
 	}
-	_, unjudged := os.Stat(j.Folder.Path(run.VerdictsFile))
+	_, unjudged := checker.ReadVerdicts(j.Folder)
 	return unjudged == nil && r.System.Made(ctx, made, j, r.Options) && j.Folder.Intact(made) == nil
 }
 

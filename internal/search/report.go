@@ -46,8 +46,8 @@ func newReport(s Search, on *system.System, folder string, search *explore.Searc
 		fmt.Fprintf(s.Stderr, "skipped: the cases that need the flag %s, which the node does not accept\n", flag)
 	}
 	return &report{
-		Search: s, on: on, folder: folder, began: time.Now(), printed: time.Now(), runs: p.Runs, reached: len(
-			p.Reached),
+		Search: s, on: on, folder: folder,
+		began: time.Now(), printed: time.Now(), runs: p.Runs, reached: len(p.Reached),
 	}
 }
 

@@ -72,10 +72,11 @@ func FirstEvidence(r run.Run, v checker.Verdict) (time.Duration, string) {
 	return r.Lasted, v.Reason
 }
 
-// normalize replaces every sequence of words that contain a digit or a slash with an ellipsis.
+// normalize replaces every sequence of words that contain a digit or a slash with an ellipsis. Double quotes separate
+// words too, so that a JSON log line keeps its message.
 func normalize(text string) string {
 	var kind []string
-	for word := range strings.FieldsSeq(text) {
+	for word := range strings.FieldsSeq(strings.ReplaceAll(text, `"`, " ")) {
 		bare := strings.TrimRight(word, ",;:.)")
 		if strings.ContainsFunc(bare, unicode.IsDigit) || strings.Contains(bare, "/") {
 			word = "…" + word[len(bare):]

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/checker"
 	"muster/internal/batch"
 	"muster/internal/exit"
 	"muster/internal/runner"
@@ -93,7 +94,8 @@ func (m Measurement) results(ctx context.Context, jobs []scenarios.Job) (results
 	if m.NoRun {
 		for _, j := range jobs {
 			if _, err := os.Stat(j.Folder.Path(run.RunFile)); err == nil {
-				results = append(results, runner.Result{Job: j})
+				verdicts, _ := checker.ReadVerdicts(j.Folder) // they only decide the exit code of a failed run
+				results = append(results, runner.Result{Job: j, Verdicts: verdicts})
 			}
 		}
 		if len(results) == 0 {

@@ -19,8 +19,9 @@ type modules struct{ node, next, server, clients guest.Program }
 
 // Simulated returns the system that runs programs which are already built.
 func Simulated(spec Spec, built *simulated.Programs) *System {
+	server, clients := built.ServerModules()
 	return &System{
-		Spec: spec, Programs: built,
+		Spec: spec, Programs: built, modules: modules{server: server, clients: clients},
 		NewStage: func(options simulated.Options) scenarios.Stage { return simulated.New(built, options) },
 		Made: func(ctx context.Context, r run.Run, j scenarios.Job, options simulated.Options) bool {
 			return built.Repeats(ctx, r, j.Scenario, options)
@@ -100,10 +101,12 @@ func withNodes(ctx context.Context, spec Spec, built *simulated.Programs, m modu
 
 // openServer builds a released server and its clients.
 func openServer(ctx context.Context, spec Spec, root string, log io.Writer) (*System, error) {
+	if _, err := spec.Resolve(); err != nil { // a stored run may name a version that this build does not know
+		return nil, err
+	}
 	if scenarios.Packed(root) {
-		return nil, errors.New(
-			"the clients of other servers are built from muster's sources, which this installation " +
-				"lacks; run muster in a checkout, or as a tool of your module")
+		return nil, errors.New("the clients of other servers are built from muster's sources, which this " +
+			"installation lacks; run muster in a checkout, or as a tool of your module")
 	}
 	cache, err := programs.Cache()
 	if err != nil {
@@ -120,7 +123,5 @@ func openServer(ctx context.Context, spec Spec, root string, log io.Writer) (*Sy
 	if err != nil {
 		return nil, err
 	}
-	system := Simulated(spec, built)
-	system.modules.server, system.modules.clients = built.ServerModules()
-	return system, nil
+	return Simulated(spec, built), nil
 }

@@ -22,7 +22,8 @@ func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Sc
 		r.Versions[versionBuild] == "" || options.Last != 0 {
 		return false
 	}
-	if !maps.Equal(r.Versions, versions()) || !maps.Equal(optionsOf(r), New(p, options).optionsGiven()) {
+	given := New(p, options).optionsGiven()
+	if !maps.Equal(r.Versions, versions()) || !maps.Equal(optionsOf(r, given), given) {
 		return false
 	}
 	before, err := scenarios.Parse(r.Details)
@@ -48,10 +49,11 @@ func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Sc
 	return slices.Equal(r.Guests, guests)
 }
 
-// optionsOf returns the options of a run that are stage settings.
-func optionsOf(r run.Run) map[string]string {
+// optionsOf returns the options of a run that are stage settings: the usual ones, and those that are also in more.
+func optionsOf(r run.Run, more map[string]string) map[string]string {
 	given := map[string]string{}
-	for _, name := range []string{optionTrace, run.OptionNode, run.OptionNext, run.OptionRegistry} {
+	usual := []string{optionTrace, run.OptionNode, run.OptionNext, run.OptionRegistry}
+	for _, name := range slices.AppendSeq(usual, maps.Keys(more)) {
 		if value, there := r.Options[name]; there {
 			given[name] = value
 		}
