@@ -83,9 +83,14 @@ func TestWhatFailsIsNamed(t *testing.T) {
 		{"TestHoldsAMutex", []string{"the world is stalled: a goroutine of TestHoldsAMutex waits for a mutex",
 			"project_test.go:"}, false},
 		{"TestPanics", []string{"panic: a mistake in the test", "FAIL"}, true},
+		{"TestCatalog", []string{
+			"--- FAIL: TestCatalog/calm/seed=1",
+			"running is violated: the server on n1 exited unexpectedly: exit status 2, panic: out of tea",
+			"--- SKIP: TestCatalog/members-change", "node does not accept the flag --members-file",
+		}, false}, // its seeds are saved by scenario
 	} {
 		t.Run(c.test, func(t *testing.T) {
-			said := run("./project.test -test.timeout 10m -test.run '^" + c.test + "$' || echo FAIL")
+			said := run("./project.test -test.v -test.timeout 10m -test.run '^" + c.test + "$' || echo FAIL")
 			for _, want := range c.want {
 				require.Contains(t, said, want)
 			}

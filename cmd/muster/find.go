@@ -99,6 +99,11 @@ func newFindCommand() *cobra.Command {
 	flags.StringVar(&table, "table", "", "measure BUG, or all bugs, for the table of `page`, such as docs/findings.md")
 	countFlag(command, &searches, "searches", "", 5, "with --table: how many searches for each bug")
 	hideFlags(command, "table", "searches")
+	const asArgument = "give the server as the argument, as in muster find etcd@3.5.7"
+	refuseFlag(command, "registry", asArgument)
+	refuseFlag(command, "hunt", asArgument)
+	refuseFlag(command, "node", "it has clients only for released servers; use muster explore --node")
+	refuseFlag(command, "target", "it injects faults, which a running cluster must not get; use muster live --target")
 	return command
 }
 

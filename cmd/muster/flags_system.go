@@ -56,7 +56,21 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	completeFlag(command, "protocol", string(model.HTTP), string(model.GRPC))
 	completeFlag(command, "profile", string(scenarios.Nacos1), string(scenarios.Nacos2))
 	hideFlags(command, unsupported...)
+	if !spec.Live {
+		refuseFlag(command, "target", "simulated machines cannot reach a running cluster; use muster live --target")
+	}
 }
+
+// refuseFlag adds a hidden flag that other commands have, so that the user learns why this one cannot support it.
+func refuseFlag(command *cobra.Command, name, reason string) {
+	command.Flags().Func(name, "", func(string) error { return refusal(reason) })
+	hideFlags(command, name)
+}
+
+// refusal is the reason why a command does not support a flag.
+type refusal string
+
+func (r refusal) Error() string { return string(r) }
 
 // hideFlags keeps flags working, but leaves them out of the help.
 func hideFlags(command *cobra.Command, names ...string) {

@@ -57,9 +57,13 @@ func execute(ctx context.Context, arguments []string, stdout, stderr io.Writer) 
 	return exit.Code(err)
 }
 
-// suggestFlag adds a suggestion to the error for an unknown flag, and an example to the error for a bad duration.
+// suggestFlag adds a suggestion to the error for an unknown flag, and an example to the error for a bad duration. It
+// words the error of a flag from refuseFlag.
 func suggestFlag(command *cobra.Command, err error) error {
 	bad, is := errors.AsType[*pflag.InvalidValueError](err)
+	if reason, refused := errors.AsType[refusal](err); is && refused {
+		return fmt.Errorf("%s does not support --%s: %w", command.CommandPath(), bad.GetFlag().Name, reason)
+	}
 	if is && strings.HasPrefix(bad.Unwrap().Error(), "time: ") { // muster's own types of flags say it themselves
 		return fmt.Errorf("--%s must be a duration with a unit, such as 30s or 10m; got %s",
 			bad.GetFlag().Name, bad.GetValue())
@@ -69,7 +73,11 @@ func suggestFlag(command *cobra.Command, err error) error {
 		return err
 	}
 	var names []string
-	command.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
+	command.Flags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			names = append(names, "--"+f.Name)
+		}
+	})
 	typed, _, _ := strings.Cut(cmp.Or(unknown.GetSpecifiedShortnames(), unknown.GetSpecifiedName()), "=")
 	return fmt.Errorf("%w: %s", err, spelling.Hint("--"+typed, names))
 }

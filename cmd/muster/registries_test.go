@@ -27,6 +27,19 @@ func TestRegistriesWritesTableAndPage(t *testing.T) {
 
 	_, left, _ := invoke(t, "registries", "--left", "--out", out)
 	require.Equal(t, stdout, left)
+
+	// The run of another build is repeated, even if nothing is published.
+	folder := runs.Folder(out, 1, "leader-killed")
+	old, err := folder.ReadRun()
+	require.NoError(t, err)
+	build := old.Versions["build"]
+	old.Versions["build"] = "another"
+	require.NoError(t, folder.WriteJSON(run.RunFile, old))
+	code, _, stderr = invoke(t, "registries", "muster", "--scenario", "leader-killed", "--out", out)
+	require.Equal(t, exit.OK, code, stderr)
+	repeated, err := folder.ReadRun()
+	require.NoError(t, err)
+	require.Equal(t, build, repeated.Versions["build"])
 }
 
 func TestRegistriesAreRefusedBeforeAnythingIsBuilt(t *testing.T) {

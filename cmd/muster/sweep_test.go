@@ -19,9 +19,8 @@ import (
 	"muster/nodes/loopback"
 )
 
-// The worker starts before the queue, and makes the same run as muster simulate.
-func TestAWorkerGetsTheNodeFromTheQueue(t *testing.T) {
-	file, swept, alone := scenarioFile(t, runnertest.Brief()), t.TempDir(), t.TempDir()
+// sweepWithAWorker runs a sweep of one seed, and leaves the run to a muster worker that starts before the queue.
+func sweepWithAWorker(t *testing.T, out string, arguments ...string) (code int, stdout, stderr string) {
 	t.Setenv(sweeper.QueueVariable, "")
 	t.Setenv(sweeper.PasswordVariable, "sesame")
 	addresses, err := loopback.Addresses(1)
@@ -38,13 +37,20 @@ func TestAWorkerGetsTheNodeFromTheQueue(t *testing.T) {
 	}()
 	first, _ := bufio.NewReader(heard).ReadString('\n')
 	require.Contains(t, first, "waiting for up to 1h")
-	_, stdout, stderr := invoke(t, "sweep", file, "--node", "./testdata/idle", "--seeds", "1", "--out", swept,
-		"--jobs", "0", "--listen", address)
-	require.Contains(t, stdout, "1 of 1 run not as expected", stderr)
+	code, stdout, stderr = invoke(t,
+		append([]string{"sweep", "--seeds", "1", "--out", out, "--jobs", "0", "--listen", address}, arguments...)...)
 	require.Contains(t, stderr, "muster worker --queue nats://muster:$MUSTER_QUEUE_PASSWORD@"+address)
 	stop()
 	rest, _ := io.ReadAll(heard)
 	require.Contains(t, string(rest), "runs finished: 1\n")
+	return code, stdout, stderr
+}
+
+// The worker makes the same run as muster simulate.
+func TestAWorkerGetsTheNodeFromTheQueue(t *testing.T) {
+	file, swept, alone := scenarioFile(t, runnertest.Brief()), t.TempDir(), t.TempDir()
+	_, stdout, stderr := sweepWithAWorker(t, swept, file, "--node", "./testdata/idle")
+	require.Contains(t, stdout, "1 of 1 run not as expected", stderr)
 
 	invoke(t, "simulate", file, "--node", "./testdata/idle", "--out", alone)
 	folder := onlyFolder(t, alone, `^brief-node-idle-[0-9a-f]{6}-seed1$`)

@@ -37,8 +37,8 @@ moves into the measured spread, its reason is confirmed. --as-nacos switches on:
 
   ` + strings.Join(asNacos, "\n  ") + `
 
-Exit codes: 0 as expected; 1 a figure is outside the measured spread for no known reason; 2 an experiment could not
-be run.`,
+Exit codes: 0 as expected; 1 a figure is outside the measured spread for no known reason, or a node exited
+unexpectedly; 2 an experiment could not be run.`,
 		Example: `  muster timings --seeds 8
   muster timings isolate-follower-60s kill-leader
   muster timings --seeds 8 --no-run

@@ -91,3 +91,7 @@ func TestOddName(t *testing.T) {
 		simtest.Run(t, func(w *simtest.World) { w.Fatal("found again") })
 	})
 }
+
+func TestCatalog(t *testing.T) {
+	simtest.Catalog(t, "./node", "calm", "members-change")
+}

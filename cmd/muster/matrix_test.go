@@ -1,0 +1,247 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/internal/exit"
+	"muster/internal/programs"
+	"muster/internal/runner/runnertest"
+	"muster/model/run"
+	"muster/nodes/loopback"
+	"muster/reports"
+	"muster/scenarios"
+	"muster/scenarios/live"
+)
+
+// cell is one command with one system. It either works or is refused.
+type cell struct {
+	// line is the command line without the system's flags. SHORT stands for a scenario of three seconds.
+	line string
+	// refused is part of the reason why the combination cannot work.
+	refused string
+	// slow is set if the cell builds or fetches a third-party server.
+	slow bool
+	// bare is set if line names the system itself.
+	bare bool
+	// then holds the commands that take the run folder.
+	then []followUp
+}
+
+// followUp is a command on a run folder, with its exit code and part of its output.
+type followUp struct {
+	line string
+	code int
+	says string
+}
+
+// panickingNode is the system of the cells in which a server exits.
+const panickingNode = "./testdata/panics"
+
+// Every system works with every command, or is refused with the reason. The cells of --node run a node that panics,
+// which must violate running and give exit code 1 everywhere.
+func TestSystemsAndCommands(t *testing.T) {
+	var (
+		replays   = followUp{"replay", exit.OK, "the same run, bit for bit"}
+		passed    = followUp{"shrink", exit.Failed, "the run violated no property"}
+		simulated = []followUp{replays, {"fork --at 2.5s", exit.OK, "1 run, every verdict as expected"}, passed}
+		notExact  = []followUp{
+			{"replay", exit.Failed, "this needs a simulated run"},
+			{"fork --at 1s", exit.Failed, "this needs a simulated run"},
+			{"shrink", exit.Failed, "this needs a simulated run"},
+		}
+	)
+	const (
+		oneSweep   = "sweep SHORT --seeds 1 -j1"
+		oneSearch  = "explore --runs 1 -j1"
+		oneTiming  = "timings pause --seeds 1"
+		oneTable   = "registries --scenario leader-killed"
+		onlyNacos  = "the experiments repeat fixed requests that were measured on Nacos"
+		onlyLive   = "zookeeper cannot run on simulated machines; use muster live --registry zookeeper"
+		unreached  = "does not support --target: simulated machines cannot reach a running cluster"
+		noFaults   = "does not support --target: it injects faults"
+		asArgument = "give the server as the argument"
+	)
+	for _, row := range []struct {
+		name, flags string
+		// code is the exit code of the cells that work. recorded is part of the replay command of their runs.
+		code     int
+		recorded string
+		cells    []cell
+	}{
+		{"own", "", exit.OK, "muster", []cell{
+			{line: "simulate SHORT", then: simulated},
+			{line: "live SHORT", then: notExact},
+			{line: oneSweep},
+			{line: oneSearch},
+			{line: oneTiming},
+			{line: oneTable + " muster"},
+			{line: "find muster", refused: `unknown finding "muster"; choose one of`},
+		}},
+		{"node", "--node " + panickingNode, exit.Unexpected, "/testdata/panics", []cell{
+			{line: "simulate SHORT", then: []followUp{
+				replays, {"fork --at 0.5s", exit.Unexpected, "panic: out of tea"}, {"shrink", exit.OK, `"nodes": 1`},
+			}},
+			{line: "live SHORT", then: append(notExact, followUp{"check", exit.Unexpected, "panic: out of tea"})},
+			{line: oneSweep},
+			{line: oneSearch},
+			{line: oneTiming},
+			{line: oneTable},
+			{line: "find", refused: "does not support --node: it has clients only for released servers"},
+		}},
+		{"etcd", "--registry etcd@3.5.7", exit.OK, "3.5.7", []cell{
+			{line: "simulate calm", slow: true, then: simulated},
+			{line: "live calm", slow: true, then: notExact},
+			{line: "sweep calm --seeds 1 -j1", slow: true},
+			{line: oneSearch, slow: true},
+			{line: oneTiming, refused: onlyNacos},
+			{line: oneTable + " etcd@3.5.7 --stage simulated", bare: true, slow: true},
+			{line: oneTable, refused: "give the registries as arguments"},
+			{line: "find etcd@3.5.7 --seeds 1", bare: true, slow: true},
+			{line: "find", refused: asArgument},
+		}},
+		{"zookeeper", "--registry zookeeper", exit.OK, "--registry zookeeper@", []cell{
+			{line: "simulate SHORT", refused: onlyLive},
+			{line: "live calm", slow: true, then: notExact},
+			{line: oneSweep, refused: onlyLive},
+			{line: oneSearch, refused: onlyLive},
+			{line: oneTiming, refused: onlyNacos},
+			{line: oneTable + " zookeeper", bare: true, slow: true},
+			{line: oneTable + " zookeeper --stage simulated", bare: true, refused: "the others only live"},
+			{line: "find zookeeper", bare: true, refused: `unknown finding "zookeeper"; choose one of`},
+		}},
+		{"hunt", "--hunt raft", exit.OK, "muster find", []cell{
+			{line: "simulate", slow: true, then: simulated},
+			{line: "simulate SHORT", refused: "--hunt draws a scenario from each seed"},
+			{line: "live SHORT", refused: "--hunt cannot run live"},
+			{line: "sweep --seeds 1 -j1", slow: true},
+			{line: oneSearch, slow: true},
+			{line: oneTiming, refused: onlyNacos},
+			{line: oneTable, refused: "does not support --hunt: a hunt's clients do not register instances"},
+			{line: "find raft --seeds 1", bare: true, slow: true},
+			{line: "find", refused: asArgument},
+		}},
+		{"target", "--target TARGET", exit.OK, "--target", []cell{
+			{line: "simulate SHORT", refused: unreached},
+			{line: "live SHORT", then: notExact},
+			{line: oneSweep, refused: unreached},
+			{line: oneSearch, refused: unreached},
+			{line: oneTiming, refused: unreached},
+			{line: oneTable, refused: noFaults},
+			{line: "find", refused: noFaults},
+		}},
+	} {
+		for _, c := range row.cells {
+			t.Run(row.name+"/"+strings.Fields(c.line)[0], func(t *testing.T) {
+				if c.slow {
+					needSlow(t)
+				}
+				out := filepath.Join(t.TempDir(), "out")
+				code, stdout, stderr := invoke(t, c.arguments(t, row.flags, out)...)
+				if c.refused != "" {
+					require.Equal(t, exit.Failed, code)
+					require.Contains(t, stderr, c.refused)
+					require.NoDirExists(t, out)
+					return
+				}
+				require.Equal(t, row.code, code, stdout+stderr)
+				folders, _ := run.Find(out)
+				if len(folders) == 0 { // sweeps and searches keep only the runs that fail
+					require.Equal(t, exit.OK, code)
+					require.Regexp(t, `1 run, every verdict as expected|runs +1: |seeds 1 to 1, 0 failed, 1 passed`,
+						stdout)
+				}
+				for _, folder := range folders {
+					result, err := reports.ReadResult(folder)
+					require.NoError(t, err)
+					require.Contains(t, result.Run.Replay, row.recorded)
+					if code == exit.OK {
+						require.Positive(t, result.Run.HistoryRecords, "the clients ran")
+					} else {
+						requirePanic(t, folder, "")
+					}
+				}
+				for _, next := range c.then {
+					arguments := append(strings.Fields(next.line), string(folders[0]))
+					if arguments[0] == "fork" {
+						arguments = append(arguments, "--out", t.TempDir())
+					}
+					code, stdout, stderr := invoke(t, arguments...)
+					require.Equal(t, next.code, code, "%s: %s%s", next.line, stdout, stderr)
+					require.Contains(t, stdout+stderr, next.says, next.line)
+				}
+			})
+		}
+	}
+}
+
+// arguments returns the cell's command line for a system. It starts what that needs.
+func (c cell) arguments(t *testing.T, flags, out string) []string {
+	if c.bare {
+		flags = ""
+	}
+	arguments := strings.Fields(c.line + " " + flags)
+	for i, argument := range arguments {
+		switch {
+		case argument == "SHORT":
+			arguments[i] = scenarioFile(t, short())
+		case argument == "TARGET" && c.refused != "":
+			arguments[i] = "127.0.0.1:1"
+		case argument == "TARGET":
+			arguments[i] = startTarget(t)
+		}
+	}
+	return append(arguments, "--out", out)
+}
+
+// short returns a scenario without faults whose verdict does not depend on the speed of the host.
+func short() scenarios.Scenario {
+	s := runnertest.Brief()
+	s.Name, s.Plan, s.Lasts, s.Expect = "short", nil, 3*time.Second, scenarios.Expect{checker.Running: checker.Holds}
+	s.Load.WarmUp = 0
+	return s
+}
+
+// needSlow skips a test that builds a third-party server, unless slow tests are switched on.
+func needSlow(t *testing.T) {
+	if os.Getenv("MUSTER_SLOW") != "1" {
+		t.Skip("builds a third-party server, which takes minutes the first time; set MUSTER_SLOW=1")
+	}
+}
+
+// startTarget starts muster's node as a cluster of one, and returns its address.
+func startTarget(t *testing.T) string {
+	root, into, err := programs.SourceTree()
+	require.NoError(t, err)
+	built, err := live.BuildPrograms(t.Context(), root, into)
+	require.NoError(t, err)
+	addresses, err := loopback.Addresses(1)
+	require.NoError(t, err)
+	node := exec.CommandContext(t.Context(), built.Registry,
+		"--addr", addresses[0], "--members", addresses[0], "--data", t.TempDir(), "--insecure", "--health-checks=false")
+	require.NoError(t, node.Start())
+	t.Cleanup(func() { _ = node.Wait() }) // the context has killed it
+	require.Eventually(t, func() bool {
+		return live.AwaitTarget(t.Context(), []string{"http://" + addresses[0]}) == nil
+	}, time.Minute, 20*time.Millisecond)
+	return addresses[0]
+}
+
+// A worker gets a third-party server and its clients through the queue.
+func TestWorkerRunsOtherServers(t *testing.T) {
+	needSlow(t)
+	for _, flags := range []string{"calm --registry etcd@3.5.7", "--hunt raft"} {
+		t.Run(flags, func(t *testing.T) {
+			code, stdout, stderr := sweepWithAWorker(t, t.TempDir(), strings.Fields(flags)...)
+			require.Equal(t, exit.OK, code, stdout+stderr)
+			require.Contains(t, stdout, "1 run, every verdict as expected")
+		})
+	}
+}
