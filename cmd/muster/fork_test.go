@@ -12,7 +12,6 @@ import (
 	"muster/internal/runner/runnertest"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/live"
 )
 
 func TestForksOfARun(t *testing.T) {

@@ -18,7 +18,6 @@ import (
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
-	"muster/scenarios/live"
 )
 
 // invoke runs a command line and returns its exit code and output.
