@@ -54,17 +54,6 @@ func TestForksOfARun(t *testing.T) {
 	require.Regexp(t, `Then, 4(\.\d+)?s after the world began, they diverge at record`, printed)
 	require.Regexp(t, `(packet to|sends|goes on)`, printed)
 	require.Empty(t, stderr)
-	// Even if the traces diverge at the very first record that differs, what both do next is shown.
-	command := newRoot()
-	command.SetContext(t.Context())
-	written, err := differenceOf(string(folder), forks[0])
-	require.NoError(t, err)
-	far, err := compareInFull(command, folder, run.Folder(forks[0]), written)
-	require.NoError(t, err)
-	near, err := compareInFull(command, folder, run.Folder(forks[0]), far)
-	require.NoError(t, err)
-	require.Equal(t, far, near)
-	require.NotContains(t, near.Explain("run", "fork"), "has ended")
 	_, asWritten, _ := invoke(t, "diff", "--as-written", forks[0], forks[1])
 	require.NotRegexp(t, `(packet to|sends|goes on)`, asWritten)
 }

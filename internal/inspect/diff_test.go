@@ -2,12 +2,20 @@ package inspect
 
 import (
 	"bytes"
+	"io"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/batch"
+	"muster/internal/replay"
+	"muster/internal/runner"
+	"muster/internal/runner/runnertest"
+	"muster/internal/runs"
 	"muster/model/run"
+	"muster/scenarios"
 )
 
 func TestDiffNamesDifferentInputs(t *testing.T) {
@@ -24,4 +32,22 @@ func TestDiffNamesDifferentInputs(t *testing.T) {
 	require.Equal(t,
 		"The seeds differ: 0 and 1.\n"+
 			"The programs differ: registry (build aaaaaaaaaaaa) and registry (build bbbbbbbbbbbb).\n", out.String())
+}
+
+// Even if the full traces diverge at the very record that was already known, the diff shows what both runs do next.
+func TestCompareInFullLooksPastTheDivergence(t *testing.T) {
+	job := scenarios.Job{Scenario: runnertest.Brief(), Seed: 5, Folder: runs.Folder(t.TempDir(), 5, "brief")}
+	require.NoError(t, runner.Runner{System: runnertest.Own(t)}.One(t.Context(), job).Err)
+	out := t.TempDir()
+	forking := replay.Fork{Folder: job.Folder, At: 4 * time.Second, Seeds: 1, Out: out}
+	_ = forking.Run(t.Context(), batch.Batch{Stdout: io.Discard, Stderr: io.Discard}) // the verdicts do not matter
+	fork := runs.Folder(out, 6, "brief-seed5")
+	written, err := FirstDifference(string(job.Folder), string(fork))
+	require.NoError(t, err)
+	far, err := compareInFull(t.Context(), job.Folder, fork, written, io.Discard)
+	require.NoError(t, err)
+	near, err := compareInFull(t.Context(), job.Folder, fork, far, io.Discard)
+	require.NoError(t, err)
+	require.Equal(t, far, near)
+	require.NotContains(t, near.Explain("run", "fork"), "has ended")
 }
