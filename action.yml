@@ -1,22 +1,22 @@
 name: muster
-description: Run a service registry through muster's scenarios on simulated machines, and judge what its clients saw
+description: Test a service registry under faults on simulated machines, and check what its clients saw
 inputs:
   node:
-    description: Main package of your registry's node, such as ./cmd/registry; empty for muster's own
+    description: Main package of your registry, such as ./cmd/registry; defaults to muster's own node
   scenarios:
-    description: Names of scenarios, or files of your own, separated by spaces; empty for the whole catalog
+    description: Scenario names or files, separated by spaces; defaults to the whole catalog
   seeds:
-    description: How many seeds each scenario is run with
+    description: Number of seeds for each scenario
     default: "1"
   baseline:
-    description: A file that muster compare --write made; what got worse since fails the job
+    description: Baseline file from muster compare --write; the job fails on a regression
   out:
-    description: Folder for the run folders
+    description: Folder for the runs, and name of the artifact
     default: muster-runs
 runs:
   using: composite
   steps:
-    # Programs for simulated machines and their machine code: a first run takes minutes without them.
+    # Cache the programs for simulated machines and their machine code, which take minutes to build.
     - uses: actions/cache@v4
       with:
         path: |
@@ -34,14 +34,14 @@ runs:
         OUT: ${{ inputs.out }}
       run: '"$GITHUB_ACTION_PATH/packaging/ci"'
     - uses: actions/upload-artifact@v4
-      id: kept
+      id: upload
       if: always()
       with:
         name: ${{ inputs.out }}
         path: ${{ inputs.out }}
         if-no-files-found: ignore
     - shell: bash
-      if: always() && steps.kept.outputs.artifact-url
+      if: always() && steps.upload.outputs.artifact-url
       env:
-        KEPT: ${{ steps.kept.outputs.artifact-url }}
-      run: echo "The reports are in [what this job keeps]($KEPT)." >>"$GITHUB_STEP_SUMMARY"
+        ARTIFACT_URL: ${{ steps.upload.outputs.artifact-url }}
+      run: echo "The reports are in [this job's artifact]($ARTIFACT_URL)." >>"$GITHUB_STEP_SUMMARY"

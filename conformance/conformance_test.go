@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/conformance"
+	"muster/internal/slow"
 	"muster/nodes/golden"
 	"muster/nodes/golden/goldentest"
 	"muster/scenarios"
@@ -135,7 +136,7 @@ func TestDefectsOfMetadata(t *testing.T) {
 // machines, unless it depends on timing.
 func TestNative(t *testing.T) {
 	if !*nativeFlag {
-		t.Skip("plays in real time for about three minutes: run with -native, as make conformance does")
+		slow.Test(t, "it runs in real time for about three minutes")
 	}
 	accounts := filepath.Join(t.TempDir(), "accounts")
 	require.NoError(t, os.WriteFile(accounts, golden.Accounts(), 0o600))

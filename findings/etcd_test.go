@@ -9,6 +9,7 @@ import (
 
 	"muster/checker"
 	"muster/findings"
+	"muster/internal/slow"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -17,10 +18,7 @@ import (
 // TestEtcdIsDeterministic runs three etcd members with the official client, and kills one. Two runs with the same seed
 // must be identical.
 func TestEtcdIsDeterministic(t *testing.T) {
-	const wanted = "MUSTER_SERVERS"
-	if os.Getenv(wanted) == "" {
-		t.Skip("builds etcd's server, which takes minutes the first time: make examples runs it, or " + wanted + "=1")
-	}
+	slow.Test(t, "it builds etcd")
 	finding, err := findings.Find("etcd#20221")
 	require.NoError(t, err)
 	programs, err := finding.Programs(t.Context(), finding.Has, "..", "../build/guests", os.Stderr)

@@ -2,7 +2,6 @@
 package packaging
 
 import (
-	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,9 +11,9 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-)
 
-var doors = flag.Bool("doors", false, "test every way to install muster, which takes minutes: make doors")
+	"muster/internal/slow"
+)
 
 // shell runs a command in a folder, with additional environment variables, and requires it to succeed.
 func shell(t *testing.T, folder string, environment []string, command string) string {
@@ -35,13 +34,6 @@ func timed(t *testing.T, folder string, environment []string, command string) (s
 	t.Logf("%s\n(%.1f s, %.1f s of CPU time)\n%s", command, time.Since(began).Seconds(), worked.Seconds(), out)
 	require.NoError(t, err)
 	return string(out), worked
-}
-
-func skipUnlessAsked(t *testing.T) {
-	t.Helper()
-	if !*doors {
-		t.Skip("takes some minutes: make doors runs it")
-	}
 }
 
 // root is the top of the source tree.
@@ -79,7 +71,7 @@ func useEverything(t *testing.T, muster string, environment []string) {
 
 // TestInstalled uses muster as make install leaves it, on a computer without Go.
 func TestInstalled(t *testing.T) {
-	skipUnlessAsked(t)
+	slow.Test(t, "it builds and installs muster")
 	prefix := filepath.Join(t.TempDir(), "usr")
 	shell(t, root(t), nil, "make install PREFIX="+prefix)
 	require.Empty(t, shell(t, prefix, nil, "find . -type f ! -perm -004 -o -type d ! -perm -005"),
@@ -107,7 +99,7 @@ func requireLicences(t *testing.T, prefix string) {
 // TestPacked unpacks an archive into a folder and uses it from there as a container does, in which there is nothing
 // else.
 func TestPacked(t *testing.T) {
-	skipUnlessAsked(t)
+	slow.Test(t, "it builds and installs muster")
 	if exec.Command("unshare", "--mount", "chroot", "/", "true").Run() != nil {
 		t.Skip("SKIPPED: run this as root on Linux, with the rights to mount and to change the root folder")
 	}
@@ -126,7 +118,7 @@ func TestPacked(t *testing.T) {
 // TestOthersCI runs the action's script in a checkout of somebody else's, with a scenario that there is, and one that
 // there is not.
 func TestOthersCI(t *testing.T) {
-	skipUnlessAsked(t)
+	slow.Test(t, "it builds and installs muster")
 	t.Parallel()
 	project := t.TempDir()
 	summary := filepath.Join(project, "summary.md")
@@ -164,7 +156,7 @@ func followRecipe(t *testing.T, muster string, environment []string) {
 
 // TestToolOfAnotherModule uses muster as a tool that another module gets from a git server.
 func TestToolOfAnotherModule(t *testing.T) {
-	skipUnlessAsked(t)
+	slow.Test(t, "it builds and installs muster")
 	t.Parallel()
 	server := t.TempDir()
 	shell(t, root(t), nil, "git clone -q --bare . "+server+"/muster")
@@ -198,7 +190,7 @@ func goSetting(t *testing.T, name string) string {
 
 // TestModule gives a copy of the module another path, and builds it.
 func TestModule(t *testing.T) {
-	skipUnlessAsked(t)
+	slow.Test(t, "it builds and installs muster")
 	t.Parallel()
 	copied := filepath.Join(t.TempDir(), "copy")
 	shell(t, root(t), nil, "git clone -q . "+copied)

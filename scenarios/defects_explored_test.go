@@ -1,24 +1,20 @@
 package scenarios_test
 
 import (
-	"flag"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/slow"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
 
-var rareFlag = flag.Bool("rare", false, "run the scenarios of defects that take a search long")
-
 func TestRareDefectsAreNoticed(t *testing.T) {
 	all, err := scenarios.ReadFile("testdata/defects.json")
 	require.NoError(t, err)
-	if !*rareFlag {
-		t.Skip("make defects runs them, by the flag -rare")
-	}
+	slow.Test(t, "it runs up to eight seeds for each defect")
 	for _, broken := range all {
 		t.Run(broken.Name, func(t *testing.T) {
 			outcome := func(s scenarios.Scenario, seed uint64) checker.Outcome {

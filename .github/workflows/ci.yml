@@ -1,4 +1,4 @@
-# All tests, on the Go releases that the Go team supports.
+# Runs .ci/run on the Go releases that the Go team supports.
 name: ci
 on:
   push:
@@ -17,13 +17,13 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # make api needs the commit API_BASE of the Makefile
+          fetch-depth: 0 # make api needs the last release's commit
       - uses: actions/setup-go@v5
         with:
           go-version: ${{ matrix.go }}
       - run: .ci/run
 
-  # The catalog, as other projects have it run: action.yml.
+  # Tests action.yml, the way other projects use it.
   catalog:
     runs-on: ubuntu-latest
     timeout-minutes: 30

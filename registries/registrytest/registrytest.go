@@ -8,12 +8,14 @@ import (
 	"math/rand/v2"
 	"net"
 	"os"
+	"os/exec"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/slow"
 	"muster/model"
 	"muster/registries"
 	"muster/registries/cluster"
@@ -189,11 +191,19 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 	})
 }
 
+// mayFetch reports whether a test may install a registry. muster's own slow tests do so if they have the tools.
+func mayFetch(facts registries.Facts) bool {
+	_, noJava := exec.LookPath("java")
+	_, noMaven := exec.LookPath("mvn")
+	hasTools := !facts.Java || noJava == nil && noMaven == nil
+	return os.Getenv("MUSTER_FETCH") != "" || slow.Enabled() && hasTools
+}
+
 // Cluster starts three nodes of the registry's default version, and returns their client addresses. It skips the test
 // if that version is not installed, unless MUSTER_FETCH=1 allows installing it.
 func Cluster(t *testing.T, registry registries.Registry) []string {
 	facts := registry.Facts()
-	if !fetch.Done(registry, facts.Versions[0]) && os.Getenv("MUSTER_FETCH") == "" {
+	if !fetch.Done(registry, facts.Versions[0]) && !mayFetch(facts) {
 		t.Skipf("SKIPPED: %s %s has not been fetched: run muster up %s once, or set MUSTER_FETCH=1", facts.Name,
 			facts.Versions[0], facts.Name)
 	}

@@ -1,0 +1,89 @@
+package muster_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// docs returns the text of each page of the documentation, by path.
+func docs(t *testing.T) map[string]string {
+	pages := map[string]string{}
+	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "examples/*.md"} {
+		paths, err := filepath.Glob(pattern)
+		require.NoError(t, err)
+		require.NotEmpty(t, paths, pattern)
+		for _, path := range paths {
+			pages[path] = readText(t, path)
+		}
+	}
+	return pages
+}
+
+func readText(t *testing.T, path string) string {
+	text, err := os.ReadFile(path)
+	require.NoError(t, err)
+	return strings.ReplaceAll(string(text), "\r\n", "\n")
+}
+
+var (
+	codeBlock = regexp.MustCompile("(?ms)^```.*?^```")
+	heading   = regexp.MustCompile(`(?m)^#+ (.*)$`)
+	// notInAnchor matches what GitHub drops from a heading to make its anchor.
+	notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
+	// localLink captures the path and the anchor of a link that is not a URL.
+	localLink = regexp.MustCompile(`\]\(([^)#:]*)(?:#([^)]*))?\)`)
+)
+
+// anchors returns the anchors of a page's headings.
+func anchors(page string) (all []string) {
+	for _, found := range heading.FindAllStringSubmatch(codeBlock.ReplaceAllString(page, ""), -1) {
+		all = append(all, strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(found[1]), ""), " ", "-"))
+	}
+	return all
+}
+
+func TestLinksInDocsExist(t *testing.T) {
+	for page, text := range docs(t) {
+		for _, link := range localLink.FindAllStringSubmatch(codeBlock.ReplaceAllString(text, ""), -1) {
+			target, anchor := page, link[2]
+			if link[1] != "" {
+				target = filepath.Join(filepath.Dir(page), link[1])
+			}
+			_, err := os.Stat(target)
+			if assert.NoError(t, err, "%s has a broken link", page) && anchor != "" {
+				assert.Contains(t, anchors(readText(t, target)), anchor, "%s links to a missing heading of %s", page,
+					target)
+			}
+		}
+	}
+}
+
+func TestMakeTargetsInDocsExist(t *testing.T) {
+	rules := "\n" + readText(t, "Makefile") + readText(t, "tools.mk")
+	inSpan, inBlock := regexp.MustCompile("`make ([a-z][\\w/.-]*)"), regexp.MustCompile(`(?m)^(?:\w+=\S+ )*make (\S+)`)
+	checked := 0
+	for page, text := range docs(t) {
+		blocks := strings.Join(codeBlock.FindAllString(text, -1), "\n")
+		for _, found := range append(inSpan.FindAllStringSubmatch(text, -1),
+			inBlock.FindAllStringSubmatch(blocks, -1)...) {
+			checked++
+			assert.True(t, strings.Contains(rules, "\n"+found[1]+":"), "%s names make %s, which does not exist",
+				page, found[1])
+		}
+	}
+	require.Greater(t, checked, 20)
+}
+
+func TestArchitectureListsEveryFolder(t *testing.T) {
+	architecture := readText(t, "docs/architecture.md")
+	for folder := range importRules {
+		assert.True(t, strings.Contains(architecture, "\n| [`"+folder+"`]("),
+			"docs/architecture.md has no row for %s", folder)
+	}
+}

@@ -1,0 +1,182 @@
+# Targets for maintainers, included by the Makefile. `make help-all` lists them.
+
+# The last release. Its exported names must keep working, and the release notes start from it if there is no tag.
+RELEASE  := d2dfc30
+API_BASE := $(RELEASE)
+
+# These targets run simulations through the go command, or pack muster.
+conformance examples doors fuzz bench bench-explore bench-sweep defects mutants dist: export GOFLAGS += $(fast_flags)
+
+slow_test := MUSTER_SLOW=1 $(GO) test -count=1 -timeout 30m -v
+# $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
+seeds = $(if $(filter 1,$(SEEDS)),$(1),$(SEEDS))
+
+.PHONY: help-all sim
+help-all: help
+	@echo; echo "For maintainers:"; $(list_targets) tools.mk
+
+sim: simulate
+
+# Checks
+
+.PHONY: api regress baseline conformance differential examples doors mysql releases simulate-releases fuzz
+.PHONY: sweep-examples
+
+# apidiff covers every package outside internal/. Those under cmd/ are programs, which nobody can import.
+APIDIFF := GOFLAGS= $(GO) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
+api: build/api-$(API_BASE) ## fail if the exported API is incompatible with the last release
+	$(APIDIFF) -m -w build/api $$($(GO) list -m)
+	$(APIDIFF) -m -incompatible $< build/api > build/api.txt
+	@! grep '^- ' build/api.txt | grep -Ev '^- (\./|package [^ ]*/)cmd/'
+
+build/api-$(API_BASE):
+	@git cat-file -e '$(API_BASE)^{commit}' 2>/dev/null || \
+	  { echo "api: cannot compare, because commit $(API_BASE) is missing; run git fetch --unshallow" >&2; exit 1; }
+	rm -rf build/release && mkdir -p build/release
+	git archive -o build/release/tree.tar $(API_BASE)
+	cd build/release && tar -xf tree.tar && $(APIDIFF) -m -w api $$($(GO) list -m)
+	mv build/release/api $@ && rm -rf build/release
+
+# It takes 6 seeds against 20 to tell a change in a single scenario from chance.
+BASELINE       := reports/testdata/baseline.json
+BASELINE_SEEDS := 20
+REGRESS_SEEDS  := 6
+regress: build/muster ## simulate the catalog, and compare it with the committed baseline
+	rm -rf build/regress
+	build/muster simulate --seed 1 --seeds $(REGRESS_SEEDS) --out build/regress
+	build/muster compare $(BASELINE) build/regress
+
+baseline: build/muster ## rewrite the committed baseline, after an intended change of behaviour
+	rm -rf build/baseline
+	build/muster simulate --seed 1 --seeds $(BASELINE_SEEDS) --out build/baseline
+	build/muster compare --write $(BASELINE) build/baseline
+
+conformance: $(fast) ## replay the Nacos recordings against the node, simulated and live (or TARGET=ip:port,ip:port,ip:port)
+	$(slow_test) ./conformance $(if $(TARGET),-run TestTarget -target $(TARGET))
+
+differential: build/registry ## send the same random requests to Nacos and the node (SEED=7 FOR=1h TARGET=ip:port)
+	$(GO) run ./conformance/differential --seed $(SEED) $(if $(FOR),--for $(FOR)) $(if $(TARGET),--target $(TARGET))
+
+examples: $(fast) ## test the examples, and released servers on simulated machines
+	$(slow_test) -run TestExamples ./cmd/muster
+	$(slow_test) -run 'TestEtcdIsDeterministic|TestSimulatedEtcd' ./findings ./cmd/muster
+	for example in echo orders; do (cd examples/$$example && GOFLAGS= $(GO) test -count=1 -v .) || exit 1; done
+
+doors: $(fast) ## test every way to install muster
+	$(slow_test) ./packaging
+
+mysql: ## test the MySQL health check against an embedded server, and against a real one if installed
+	cd nodes/probe/mysqltest && CGO_ENABLED= GOFLAGS= $(GO) test -count=1 -v ./...
+
+# All other tests already use the installed release.
+RELEASES ?= $(filter-out declaration $(shell $(GO) env GOVERSION),$(shell head -1 sim/guest/releases.txt))
+releases: simulate-releases ## test the other supported Go releases (docs/go-releases.md)
+	$(GO) test -count=1 -run 'TestReleases|TestAnotherGoIsFetched' ./sim/guest
+
+simulate-releases: build/muster
+	set -e; for release in $(RELEASES); do \
+	  GOTOOLCHAIN=$$release build/muster simulate leader-isolated connections-whole-registry --seed 7 \
+	    --out build/releases/$$release; \
+	done
+
+fuzz: $(fast) ## run every fuzz test (FUZZTIME=60s)
+	@for package in $$(grep -rl --include='*_test.go' 'func Fuzz' . | xargs -n1 dirname | sort -u); do \
+	  for target in $$(grep -hoE 'func Fuzz[A-Za-z0-9]+' $$package/*_test.go | sed 's/func //' | sort -u); do \
+	    echo "== $$package $$target"; \
+	    $(GO) test -run '^$$' -fuzz "^$$target$$" -fuzztime $(or $(FUZZTIME),60s) $$package || exit 1; \
+	  done; \
+	done
+
+sweep-examples: ## validate examples/sweep; needs kubernetes-validate, actionlint and shellcheck
+	kubernetes-validate --strict examples/sweep/kubernetes.yaml
+	actionlint examples/sweep/github.yaml
+	shellcheck examples/sweep/over-ssh
+
+# Measurements
+
+.PHONY: bench bench-node bench-sweep timings timings-table
+
+bench: $(fast) ## measure the speed of simulations; writes build/bench.json
+	@mkdir -p build
+	$(GO) test -timeout 30m -run '^$$' -bench . -benchtime 1x ./scenarios/bench -figures $(CURDIR)/build/bench.json
+
+bench-node: build/registry ## measure the node's CPU time and memory; writes build/bench-node.json (ONLY=push)
+	$(GO) run ./cmd/benchnode --registry build/registry --figures build/bench-node.json $(if $(ONLY),--only $(ONLY))
+
+bench-sweep: build/muster ## measure the overhead and scaling of sweeps, on Linux (ONLY=Workers SEEDS=20)
+	$(GO) test -timeout 30m -run '^$$' -bench 'Sweep/$(ONLY)' -benchtime 1x ./cmd/queue -seeds $(call seeds,20)
+
+timings: build/muster ## compare the node's timing with that of real Nacos (EXPERIMENT=kill-leader SEEDS=8)
+	build/muster timings $(EXPERIMENT) --seed $(SEED) --seeds $(call seeds,8) --out $(OUT)/timings $(jobs)
+
+timings-table: timings ## the same, and name the full table that docs/timings.md summarizes
+	@echo $(OUT)/timings/timings.md
+
+# Generated files and tables in the docs
+
+.PHONY: generate findings registries defects bench-explore mutants picture
+
+generate: ## regenerate all generated files
+	$(GO) generate ./...
+
+findings: build/muster ## reproduce the known bugs; updates docs/findings.md (BUG=raft-612 SEARCHES=20 JOBS=2)
+	build/muster find $(BUG) --table docs/findings.md --searches $(or $(SEARCHES),20) --seed $(SEED) \
+	  --out build/findings $(jobs)
+
+# Runs are reused only by the same executable, so a commit must not change it.
+registries: stamp := -buildvcs=false
+registries: build/muster ## compare registries; updates docs/registries.md (REGISTRY=etcd SEEDS=3)
+	build/muster registries $(REGISTRY) --seed $(SEED) --seeds $(call seeds,3) --out $(OUT)/registries \
+	  --page docs/registries.md
+
+benchexplore = $(GO) run ./cmd/benchexplore -page docs/explore.md -seed $(SEED) -limit $(or $(LIMIT),2m)
+defects: $(fast) ## search for each built-in defect; updates docs/explore.md (LIMIT=2m SEED=1)
+	$(slow_test) -run TestRareDefects ./scenarios
+	$(benchexplore) defects
+
+bench-explore: $(fast) ## compare guided with random search; updates docs/explore.md (SEARCHES=20 LIMIT=2m SEED=1)
+	$(benchexplore) -searches $(or $(SEARCHES),20) guidance
+
+mutants: $(fast) ## count the mutants of the node that are caught; updates docs/mutants.md (LIMIT=10s ONLY=survivors JOBS=2)
+	$(GO) run ./internal/mutants -seed $(SEED) $(if $(LIMIT),-limit $(LIMIT)) $(if $(JOBS),-jobs $(JOBS)) run $(ONLY)
+
+picture: build/muster ## redraw the pictures of the README and docs/runs.md; needs chromium
+	build/muster simulate leader-isolated --seed 7 --out build/picture
+	chromium --headless --no-sandbox --disable-gpu --no-first-run --disable-background-networking \
+	  --disable-component-update --disable-sync --user-data-dir=$$(mktemp -d) --hide-scrollbars \
+	  --window-size=1100,1190 --screenshot=$(CURDIR)/docs/leader-isolated.png \
+	  file://$(CURDIR)/build/picture/leader-isolated-seed7/report.html
+	for plot in latency leaders; do \
+	  cp build/picture/leader-isolated-seed7/plots/$$plot.svg docs/leader-isolated-$$plot.svg; \
+	done
+
+# Releasing
+
+.PHONY: dist notes module
+
+VERSION   ?= $(or $(shell git describe --tags --always --dirty 2>/dev/null),unknown)
+PLATFORMS ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64
+dist: $(fast) build/licenses.txt ## build an archive for each platform into build/dist (PLATFORMS=linux-amd64)
+	rm -rf build/dist && mkdir -p build/dist
+	cp packaging/Containerfile build/dist
+	@($(print_notes)) > build/dist/notes.md
+	set -e; for platform in $(PLATFORMS); do \
+	  name=muster-$(VERSION)-$$platform; \
+	  GOOS=$${platform%-*} GOARCH=$${platform#*-} packaging/pack build/dist/$$name; \
+	  tar -C build/dist -czf build/dist/$$name.tar.gz $$name; \
+	done
+
+print_notes = last=$$(git describe --tags --abbrev=0 HEAD^ 2>/dev/null || echo $(RELEASE)); \
+  printf '\043 muster %s\n\nSince %s:\n\n' '$(VERSION)' "$$last"; \
+  git log --no-merges --reverse --format='- %s' "$$last..HEAD"
+notes: ## print the release notes: the subjects of the commits since the last release
+	@$(print_notes)
+
+module: ## change the module path, to publish muster there (MODULE=github.com/you/muster)
+	packaging/rename $(or $(MODULE),$(error MODULE is required, such as MODULE=github.com/you/muster))
+
+# The licences of everything that is linked into the installed programs.
+build/licenses.txt: go.mod packaging/licenses/main.go
+	@mkdir -p build
+	GOFLAGS= GOOS= GOARCH= $(GO) run ./packaging/licenses ./cmd/muster ./cmd/registry ./cmd/workload ./cmd/queue \
+	  ./cmd/decode ./conformance/player > $@.new && mv $@.new $@
