@@ -49,7 +49,7 @@ func WriteTimings(ctx context.Context, out string, t Timings) error {
 	if count.Unexplained() > 0 {
 		shown.Mood = "unsure"
 	}
-	shown.Within, shown.Kinds, shown.Rule, shown.Worse = count.Within, kinds(count), timing.Rule, worse(count)
+	shown.Within, shown.Kinds, shown.Rule, shown.Worse = count.Within, kinds(count), timing.Criteria, worse(count)
 	for _, e := range t.Experiments {
 		shown.Shown = append(shown.Shown, timedExperiment(e, t.Rows))
 	}
@@ -231,7 +231,7 @@ func TimingsTable(w io.Writer, rows []timing.Row) error {
 	}
 	count := timing.Count(rows)
 	_, err := fmt.Fprintf(w, "%s\n%s%s\n%s %s\n", writer.Render(), below.String(), tallied(count),
-		timing.Rule, worse(count))
+		timing.Criteria, worse(count))
 	return err
 }
 

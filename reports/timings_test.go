@@ -37,7 +37,8 @@ func TestTimings(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join(out, reports.TimingsFile))
 	require.NoError(t, err)
 	for _, want := range []string{
-		"2 of 4 figures within the measured spread, 1 better on purpose, 1 unexplained", html.EscapeString(timing.Rule),
+		"2 of 4 figures within the measured spread, 1 better on purpose, 1 unexplained", html.EscapeString(
+			timing.Criteria),
 		"<em>better on purpose</em>: It waits less.", "A cluster, &lt;measured&gt;.",
 		"worse than the worst measured one in 1 of 4 figures",
 		"6.00 / 9.00 / 12.00 (n=3)", "instances removed (instances)",
@@ -65,7 +66,7 @@ func TestTimings(t *testing.T) {
 
 	var table strings.Builder
 	require.NoError(t, reports.TimingsTable(&table, timings.Rows))
-	for _, want := range []string{"below [1]", "[1] better on purpose: It waits less.", "above", timing.Rule,
+	for _, want := range []string{"below [1]", "[1] better on purpose: It waits less.", "above", timing.Criteria,
 		"nothing to compare", "2 of 4 figures within"} {
 		require.Contains(t, table.String(), want)
 	}

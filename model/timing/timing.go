@@ -105,7 +105,7 @@ func Kinds() []Kind { return []Kind{Better, Slower, Different} }
 // Standing is the result of comparing simulated samples with measured ones.
 type Standing string
 
-// The possible results; see Rule.
+// The possible results; see Criteria.
 const (
 	Within      Standing = "within"
 	PartlyBelow Standing = "partly below"
@@ -127,14 +127,25 @@ const (
 	spreadCount = 5
 )
 
-// Rule explains to the reader of a report how rows are judged.
-const Rule = "A figure is \"within\" if the median (p50) of each side lies in the other side's spread, from minimum " +
-	"to maximum. It is \"below\" or \"above\" if the simulated median lies outside the measured spread. It is " +
-	"\"partly below\" or \"partly above\" if the simulated median lies inside, but the measured median is above " +
-	"or below all simulated values. Spreads are widened by 0.2 s and 5 %, and a simulated spread needs at least " +
-	"5 values. Worst values are shown but not judged, because they grow with the number of runs."
+// Criteria explains to the reader of a report how rows are judged.
+const Criteria = "A figure is \"within\" if the median (p50) of each side lies in the other side's spread, from " +
+	"minimum to maximum. It is \"below\" or \"above\" if the simulated median lies outside the measured spread. " +
+	"It is \"partly below\" or \"partly above\" if the simulated median lies inside, but the measured median is " +
+	"above or below all simulated values. Spreads are widened by 0.2 s and 5 %, and a simulated spread needs at " +
+	"least 5 values. Worst values are shown but not judged, because they grow with the number of runs."
 
-// Standing applies Rule. It compares medians, not extremes, because the two sides differ widely in sample count.
+// Rule is an earlier wording of Criteria. The value of a released constant must not change.
+//
+// Deprecated: Use Criteria.
+const Rule = "A figure is within if the median (p50) of each side lies in the spread of the other, " +
+	"from the least value to the worst; below or above if " +
+	"the simulated median lies outside the measured spread; " +
+	"partly below or above if it lies within, but the measured median lies above or below all that " +
+	"was simulated. Spreads count 0.2 s and 5 % wider than they are, and a simulated one from 5 values on. " +
+	"Worst values are shown and not judged: the more " +
+	"runs, the worse the worst of them."
+
+// Standing applies Criteria. It compares medians, not extremes, because the two sides differ widely in sample count.
 func (r Row) Standing() Standing {
 	there, here := r.Measured.Summary(), r.Simulated.Summary()
 	switch {
