@@ -1,7 +1,6 @@
 package main
 
 import (
-	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,9 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/exit"
+	"muster/internal/slow"
 )
-
-var allExamples = flag.Bool("examples", false, "run all examples, not only the one that builds quickly")
 
 // command finds the commands in examples/README.md.
 var command = regexp.MustCompile(`(?s)\nbuild/muster (run ./(?:examples|cmd)/(\w+) .*?)\n` + "```")
@@ -52,8 +50,8 @@ func TestExamples(t *testing.T) {
 	for _, found := range commands {
 		name := found[2]
 		t.Run(name, func(t *testing.T) {
-			if name != "websocket" && !*allExamples {
-				t.Skip("takes a while to build: make examples runs it")
+			if name != "websocket" {
+				slow.Test(t, "it takes a minute to build")
 			}
 			download := exec.Command("go", "mod", "download")
 			download.Dir = filepath.Join("examples", name)

@@ -12,6 +12,7 @@ import (
 	"muster/internal/exit"
 	"muster/internal/find"
 	"muster/internal/page"
+	"muster/internal/slow"
 )
 
 func TestFindingsAreListed(t *testing.T) {
@@ -46,9 +47,7 @@ func emptyPage(t *testing.T) string {
 
 // TestExamplesOfFindings finds two bugs again, with the server as it was released, and replays a run.
 func TestExamplesOfFindings(t *testing.T) {
-	if !*allExamples {
-		t.Skip("want -examples, as make examples has it: a server is fetched and built")
-	}
+	slow.Test(t, "it builds released servers")
 	out := t.TempDir()
 	code, stdout, stderr := invoke(t, "find", "nats#7564", "--out", out)
 	require.Equal(t, exit.OK, code, "%s%s", stdout, stderr)
@@ -92,9 +91,7 @@ func TestExamplesOfFindings(t *testing.T) {
 
 // TestExamplesOfEtcdAndRaft finds a bug of each within fixed seeds. The same seeds must pass on the fixed build.
 func TestExamplesOfEtcdAndRaft(t *testing.T) {
-	if !*allExamples {
-		t.Skip("needs -examples, as in make examples: servers are fetched and built")
-	}
+	slow.Test(t, "it builds released servers")
 	for _, name := range []string{"etcd#20221", "raft#612"} { // those that need the fewest builds
 		t.Run(name, func(t *testing.T) {
 			bug, err := findings.Find(name)

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"muster/internal/exit"
 	"muster/internal/programs"
 	"muster/internal/runner/runnertest"
+	"muster/internal/slow"
 	"muster/model/run"
 	"muster/nodes/loopback"
 	"muster/reports"
@@ -47,7 +47,7 @@ const panickingNode = "./testdata/panics"
 
 // Every system works with every command, or is refused with the reason. The cells of --node run a node that panics,
 // which must violate running and give exit code 1 everywhere.
-func TestSystemsAndCommands(t *testing.T) {
+func TestMatrixOfSystemsAndCommands(t *testing.T) {
 	var (
 		replays   = followUp{"replay", exit.OK, "the same run, bit for bit"}
 		passed    = followUp{"shrink", exit.Failed, "the run violated no property"}
@@ -141,7 +141,10 @@ func TestSystemsAndCommands(t *testing.T) {
 		for _, c := range row.cells {
 			t.Run(row.name+"/"+strings.Fields(c.line)[0], func(t *testing.T) {
 				if c.slow {
-					needSlow(t)
+					slow.Test(t, "it builds or fetches a released server")
+				}
+				if c.slow && row.name == "zookeeper" {
+					needJava(t)
 				}
 				out := filepath.Join(t.TempDir(), "out")
 				code, stdout, stderr := invoke(t, c.arguments(t, row.flags, out)...)
@@ -209,10 +212,12 @@ func short() scenarios.Scenario {
 	return s
 }
 
-// needSlow skips a test that builds a third-party server, unless slow tests are switched on.
-func needSlow(t *testing.T) {
-	if os.Getenv("MUSTER_SLOW") != "1" {
-		t.Skip("builds a third-party server, which takes minutes the first time; set MUSTER_SLOW=1")
+// needJava skips a test that fetches and runs a Java server if the tools are missing.
+func needJava(t *testing.T) {
+	for _, tool := range []string{"java", "mvn"} {
+		if _, err := exec.LookPath(tool); err != nil {
+			t.Skipf("SKIPPED: install %s to run this test", tool)
+		}
 	}
 }
 
@@ -235,8 +240,8 @@ func startTarget(t *testing.T) string {
 }
 
 // A worker gets a third-party server and its clients through the queue.
-func TestWorkerRunsOtherServers(t *testing.T) {
-	needSlow(t)
+func TestMatrixOfServersOnWorkers(t *testing.T) {
+	slow.Test(t, "it builds released servers")
 	for _, flags := range []string{"calm --registry etcd@3.5.7", "--hunt raft"} {
 		t.Run(flags, func(t *testing.T) {
 			code, stdout, stderr := sweepWithAWorker(t, t.TempDir(), strings.Fields(flags)...)

@@ -12,6 +12,7 @@ import (
 	"muster/internal/page"
 	"muster/internal/runs"
 	"muster/internal/sidebyside"
+	"muster/internal/slow"
 	"muster/model/run"
 )
 
@@ -62,9 +63,7 @@ func TestRegistriesAreRefusedBeforeAnythingIsBuilt(t *testing.T) {
 
 // Real etcd loses its leader under virtual time. The run is judged, and replays bit for bit.
 func TestSimulatedEtcd(t *testing.T) {
-	if os.Getenv("MUSTER_SERVERS") == "" {
-		t.Skip("builds etcd's server, which takes minutes the first time: make examples runs it, or MUSTER_SERVERS=1")
-	}
+	slow.Test(t, "it builds etcd")
 	out := t.TempDir()
 	folder := filepath.Join(out, "leader-isolated-etcd-3.6.16-seed1")
 	for _, step := range []struct {
