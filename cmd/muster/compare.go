@@ -27,7 +27,7 @@ regression that many scenarios share.
 
 If each side is a single run of the same scenario and seed, muster also shows the two side by side: how their inputs
 differ, where they diverge, and how they end. This also works for a run and one of its forks. --messages decodes the
-messages of both runs, and adds the first ones whose content differs. Later comparisons of these runs need no flag.
+messages of both runs, and adds the first ones whose content differs. The decoded messages are kept for next time.
 
 --write saves one set as a baseline file instead. The file is small enough to commit.
 

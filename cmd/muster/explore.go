@@ -9,22 +9,22 @@ import (
 	"muster/internal/sweeper"
 )
 
-const exploreHelp = `Searches for a run in which the system violates a property. It needs no scenario: it draws the cluster, the
-load and the faults from the seed. Runs that reach something new are kept in a corpus and varied: the run is forked just
-after a node logged an event, and a fault is injected at that node.
+const exploreHelp = `Searches for a run in which the system violates a property. It needs no scenario: it generates the cluster,
+the load and the faults from the seed. Like a fuzzer, it keeps the runs that show new behaviour in a corpus, and varies
+them. A variation forks a run just after a node has logged an event, and injects a fault at that node.
 
-The search ends at the first failure, at the time limit, or when runs stop reaching anything new. Each kind of failure
+The search ends at the first failure, at the time limit, or when runs stop showing new behaviour. Each kind of failure
 leaves a scenario file and an ordinary run folder, for muster replay and muster shrink. An index page and a JUnit file
-list them. With --node, each failing case also runs on muster's own node, to show whether that fails too.
+list them. With --node, each failing case also runs on muster's own node, to show whether it fails too.
 
 The corpus and the results are in OUT/explore. Options that change what is tested add words to that name. Repeat the
 command to resume, even after Ctrl-C or a kill. If the programs have changed, the search first runs the cases of its
 corpus again, beginning with those that failed.
 
-Searches on several computers share their corpus and their failures through --queue. Each needs its own seed, and draws
-one unless --seed is given.
+Searches on several computers share their corpus and their failures through --queue. Each search needs its own seed, and
+picks a random one unless you give --seed.
 
-Exit codes: 0 no run failed; 1 a run failed; 2 the search was interrupted, could not run, or could judge nothing.`
+Exit codes: 0 no run failed; 1 a run failed; 2 the search was interrupted, could not run, or could judge no run.`
 
 func newExploreCommand() *cobra.Command {
 	var s search.Search
@@ -51,17 +51,17 @@ func newExploreCommand() *cobra.Command {
 	flags := command.Flags()
 	flags.DurationVar(&s.Limit, "for", 10*time.Minute, "how long to search at most")
 	countFlag(command, &s.Runs, "runs", "", 0, "stop after this many runs, including those of earlier commands")
-	countFlag(command, &s.Patience, "patience", "", 200, "stop after this many runs in a row that reach nothing new")
+	countFlag(command, &s.Patience, "patience", "", 200, "stop after this many runs in a row show no new behaviour")
 	countFlag(command, &s.StopAfter, "stop-after", "", 1, "stop after this many kinds of failure")
 	jobsFlag(command, &s.Jobs)
 	seedFlag(command, &seed, 1, "the seed of the search")
-	flags.StringVarP(&s.Out, "out", "o", "runs", "parent `folder` of the search's folder")
+	flags.StringVarP(&s.Out, "out", "o", "runs", "folder `OUT` in which the search creates its folder")
 	flags.StringSliceVar(&s.Ignored, "ignore", nil, "do not judge this `PROPERTY` (repeatable)")
 	flags.BoolVar(&s.ListReached, "reached", false,
-		"at the end, list everything that was reached, and by how many runs")
+		"at the end, list every behaviour that was seen, and in how many runs")
 	systemFlags(command, &s.Spec, "node-next")
 	queueFlags(command, &queue, "a NATS server through which to share the corpus")
 	flags.Lookup("protocol").Usage = "client protocol: http or grpc (default: both)"
-	flags.Lookup("profile").Usage = "the Nacos generation that nodes imitate: nacos1 or nacos2 (default: both)"
+	flags.Lookup("profile").Usage = "the Nacos version that nodes imitate: nacos1 or nacos2 (default: both)"
 	return command
 }

@@ -13,15 +13,15 @@ import (
 	"muster/internal/find"
 )
 
-const findHelp = `Without an argument, lists the known bugs and the servers that can be hunted.
+const findHelp = `Without an argument, lists the known bugs, and the servers in which muster can hunt for new ones.
 
 With BUG, fetches the release that has the bug and builds it, unmodified, for simulated machines. It runs a cluster and
-its official client under faults, seed after seed, until the bug shows, and prints the evidence. Then it runs the same
+its official client under faults, seed after seed, until the bug appears, and prints the evidence. Then it runs the same
 seeds on the build that fixes the bug. The first build takes a few minutes; a search takes seconds.
 
-With SERVER or SERVER@VERSION (etcd, nats, raft or serf), hunts for unknown bugs. Each seed draws a cluster, a load and
-faults. Violations are grouped by kind. Ctrl-C ends a hunt and prints its results. For a guided hunt, use muster explore
---hunt SERVER. For a hunt on several computers, use muster sweep --hunt SERVER.
+With SERVER or SERVER@VERSION (etcd, nats, raft or serf), hunts for unknown bugs. Each seed gives a random cluster, load
+and faults. Violations are grouped by kind. Ctrl-C ends a hunt and prints its results. For a coverage-guided hunt, use
+muster explore --hunt SERVER. For a hunt on several computers, use muster sweep --hunt SERVER.
 
 With the RUN_FOLDER of an earlier search or hunt, tries that run's scenario with other seeds or another release.
 
@@ -31,7 +31,7 @@ had an effect and there was enough traffic. Other runs are counted as not exerci
 Exit codes with BUG: 0 the bug was found, and its seed passes on the fixed build; 1 it was not found, or the fixed build
 fails; 2 the search could not run or was interrupted, or the fixed build was undecided or not exercised.
 Exit codes with SERVER, RUN_FOLDER, --release or --keep-going: 0 no run failed, and at least one passed; 1 a run failed;
-2 no run passed.`
+2 no run failed, but none passed either.`
 
 func newFindCommand() *cobra.Command {
 	var f find.Finder
@@ -93,9 +93,9 @@ func newFindCommand() *cobra.Command {
 	flags.DurationVar(&f.Limit, "for", 0, "stop after this `time`, such as 30m; removes the default limit of --seeds")
 	flags.BoolVar(&f.KeepGoing, "keep-going", false, "continue after a failing run")
 	jobsFlag(command, &f.Jobs)
-	flags.StringVarP(&f.Out, "out", "o", "runs", "`folder` for the run folders")
+	flags.StringVarP(&f.Out, "out", "o", "runs", "folder `OUT` for the run folders")
 	renamedFlag(command, &f.Spec.Fixed, "fixed", "mended", "run only the first seed, on the build that fixes the bug")
-	flags.StringVar(&f.Spec.Release, "release", "", "search another `version` of the server, such as v2.12.1")
+	flags.StringVar(&f.Spec.Release, "release", "", "test this `version` of the server instead, such as v2.12.1")
 	flags.StringVar(&table, "table", "", "measure BUG, or all bugs, for the table of `page`, such as docs/findings.md")
 	countFlag(command, &searches, "searches", "", 5, "with --table: how many searches for each bug")
 	hideFlags(command, "table", "searches")

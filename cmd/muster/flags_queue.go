@@ -13,7 +13,7 @@ import (
 func queueFlags(command *cobra.Command, queue *sweeper.Queue, usage string) {
 	flags := command.Flags()
 	flags.StringVar(&queue.Address, "queue", os.Getenv(sweeper.QueueVariable),
-		usage+": `nats://NAME:PASSWORD@HOST:PORT` (default: $"+sweeper.QueueVariable+")")
+		usage+", as a `URL` such as nats://NAME:PASSWORD@HOST:PORT (default: $"+sweeper.QueueVariable+")")
 	flags.Lookup("queue").DefValue = "" // keeps the password out of the help text
 	flags.StringVar(&queue.Login.Credentials, "queue-creds", "", "NATS credentials `file` for the queue")
 	flags.StringVar(&queue.Login.Authority, "queue-ca", "", "PEM `file` of the queue's certificate authority")

@@ -27,7 +27,7 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 		"test this registry (`NAME` or NAME@VERSION) instead of muster's node: "+strings.Join(registries, ", "))
 	flags.StringVar(&spec.Node, "node", "", "test this main `package` instead of muster's node")
 	flags.StringVar(&spec.Next, "node-next", "",
-		"main `package` that nodes are upgraded to (default: muster's node under another name)")
+		"main `package` that nodes are upgraded to (default: a copy of muster's node)")
 	var hunts []string
 	for _, hunt := range findings.Hunts() {
 		hunts = append(hunts, hunt.Name)
@@ -44,7 +44,7 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 		"switch on this deliberate `DEFECT` (repeatable; muster scenarios --defects lists them)")
 	flags.StringVar(&spec.Protocol, "protocol", "", "client protocol: http or grpc (default: the scenario's)")
 	flags.StringVar(&spec.Profile, "profile", "",
-		"the Nacos generation that nodes imitate: nacos1 or nacos2 (default: the scenario's first)")
+		"the Nacos version that nodes imitate: nacos1 or nacos2 (default: the first that the scenario lists)")
 
 	var defects []string
 	for _, defect := range scenarios.Defects() {

@@ -23,12 +23,12 @@ func newForkCommand() *cobra.Command {
 		Long: `Repeats a run up to a moment, continues from there with other seeds, and judges each fork. Forks differ in
 everything random: packets, disks, the programs' random numbers, and the times and targets of the remaining faults.
 
-Each fork gets a complete run folder, named after the original run and its own seed: runs/leader-isolated-seed7 gives
+Each fork gets a complete run folder, named after the original run and the new seed: runs/leader-isolated-seed7 gives
 OUT/leader-isolated-seed7-seed8, and so on. OUT also gets an index page and a JUnit file. A fork can be replayed and
 forked like any other run.
 
-The run is repeated from its last checkpoint before the moment, or from the start if it has none (see muster replay
---checkpoints). On the way, a checkpoint is saved every two simulated seconds.
+The original run is repeated from its last checkpoint before the moment, or from the start if it has none (see muster
+replay --checkpoints). On the way, a checkpoint is saved every two simulated seconds.
 
 ` + verdictExitCodes,
 		Example: `  muster fork runs/leader-isolated-seed7 --at 20s --seeds 50
@@ -45,10 +45,10 @@ The run is repeated from its last checkpoint before the moment, or from the star
 			return fork.Run(command.Context(), newBatch(command, runner.Runner{Jobs: jobs}))
 		},
 	}
-	command.Flags().Var(&at, "at", "when to fork, as time since the run began")
+	momentFlag(command, &at, "at", "fork at this time since the run began")
 	seedFlag(command, &seed, 0, "the first fork's seed (default: the run's seed plus 1)")
 	countFlag(command, &fork.Seeds, "seeds", "", 1, "how many forks")
 	jobsFlag(command, &jobs)
-	command.Flags().StringVarP(&fork.Out, "out", "o", "futures", "`folder` for the run folders")
+	command.Flags().StringVarP(&fork.Out, "out", "o", "futures", "folder `OUT` for the run folders")
 	return command
 }

@@ -26,14 +26,14 @@ func newLiveCommand() *cobra.Command {
 not possible here are reported as skipped. The run folder, OUT/SCENARIO-live-seedN, has the same format as a simulated
 one. Each option that changes what is tested adds a word to its name.
 
---registry runs a third-party registry (muster up --help lists them). A package manager fetches it on first use. It is
-judged only on what it promises.
+--registry runs a third-party registry (muster up --help lists them). A package manager fetches it on first use. muster
+checks only the guarantees that this registry gives.
 
---node builds your own registry for this host and runs that (see docs/your-registry.md).
+--node builds your own registry for this host and runs it (see docs/your-registry.md).
 
 --target points the clients at a running cluster without harming it. Scenarios with faults are refused. The clients
-write only to a namespace of their own and empty it at the end. If the cluster is not Nacos, name it with --registry;
-all instances are then ephemeral and expire after the run.
+write only to a namespace of their own and empty it at the end. If the cluster is not Nacos, name it with --registry.
+The clients then register only ephemeral instances, which expire after the run.
 
 ` + verdictExitCodes,
 		Example: `  muster live leader-killed
@@ -71,9 +71,9 @@ all instances are then ephemeral and expire after the run.
 		},
 	}
 	seedFlag(command, &seed, 1, "the seed for fault times, targets and the load")
-	command.Flags().StringVarP(&out, "out", "o", "runs", "`folder` for the run folder")
+	command.Flags().StringVarP(&out, "out", "o", "runs", "folder `OUT` in which to create the run folder")
 	command.Flags().StringVar(&addresses, "target", "",
-		"addresses `ip:port,ip:port,ip:port` of all nodes of a running cluster")
+		"`addresses` of all nodes of a running cluster, as ip:port,ip:port,ip:port")
 	login.register(command)
 	systemFlags(command, &spec, "hunt")
 	command.Flags().BoolVar(&spec.Loopback, "loopback", false,

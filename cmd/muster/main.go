@@ -20,7 +20,7 @@ import (
 )
 
 // verdictExitCodes ends the help of the commands whose exit code follows from verdicts.
-const verdictExitCodes = `Exit codes: 0 every verdict is as expected; 1 a verdict is not, or a server exited unexpectedly; 2 a verdict is
+const verdictExitCodes = `Exit codes: 0 every verdict is as expected; 1 a verdict is unexpected, or a server exited unexpectedly; 2 a verdict is
 undecided, or the command could not run.`
 
 func main() {
@@ -86,8 +86,11 @@ func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "muster",
 		Short: "Test a service registry under network, clock, disk and machine faults",
-		Long: `muster runs fault scenarios against a service registry and judges what its clients saw. On simulated
-machines, a seed repeats a run bit for bit. Live, the same scenarios run on real processes or a running cluster.
+		Long: `muster injects faults into a service registry and checks what its clients saw. A scenario describes the
+cluster, the clients' load and the faults; the catalog is the set of built-in scenarios. Each run gets one verdict per
+property, such as "no acknowledged write is lost". By default, the registry is muster's own Nacos-compatible node.
+
+On simulated machines, the same seed repeats a run bit for bit. muster live runs the same scenarios on real processes.
 Every run leaves a folder with the clients' history, the nodes' logs, the verdicts and a report.
 
 ` + verdictExitCodes,
@@ -139,7 +142,7 @@ Every run leaves a folder with the clients' history, the nodes' logs, the verdic
 				return err
 			}
 		case "completion":
-			command.Example = "  source <(muster completion bash)    # for this shell; its --help shows how to keep it"
+			command.Example = "  source <(muster completion bash)    # for this session; add --help to see how to install it"
 			command.RunE = func(_ *cobra.Command, shells []string) error {
 				if len(shells) > 0 {
 					return fmt.Errorf("there is no completion for %q; choose bash, fish, powershell or zsh", shells[0])

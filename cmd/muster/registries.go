@@ -16,17 +16,18 @@ func newRegistriesCommand() *cobra.Command {
 		Use:   "registries [REGISTRY...]",
 		Short: "Compare registries under the same faults",
 		Long: `Runs the same scenarios on the named registries, or on all, and prints a table for each scenario: how long
-clients could not register or read, how long dead instances were listed, which live ones were missing, and what was
-lost. Registries run live, and also simulated where they can. "muster" is muster's own node, simulated. --node adds your
-own registry. OUT/registries.html links the rows to their runs.
+clients could not register or read, how long dead instances stayed listed, which live instances were missing, and what
+was lost. Each registry runs on real processes (the live stage), and also on simulated machines if it can. The name
+"muster" stands for muster's own node, which is only simulated. --node adds your own registry. OUT/registries.html links
+each row to its runs.
 
 There is one run for each registry, scenario and seed. A live run takes one to three minutes. Repeat the command to
-resume: it keeps the runs in OUT that this build has finished.
+resume: it skips the runs in OUT that this build has finished.
 
 ` + registryTable(),
 		Example: `  muster registries
   muster registries etcd zookeeper --scenario leader-killed --seeds 3
-  muster registries --stage simulated --seeds 5         # no root, no Java, no waiting
+  muster registries --stage simulated --seeds 5         # fast, and needs neither root nor Java
   muster registries muster --node ../other/registry --stage simulated
   muster registries --no-run                            # print the tables of earlier runs again`,
 		ValidArgsFunction: cobra.FixedCompletions(system.Registries(), cobra.ShellCompDirectiveNoFileComp),
@@ -45,9 +46,9 @@ resume: it keeps the runs in OUT that this build has finished.
 	countFlag(command, &c.Jobs, "jobs", "j", 1, "how many live runs to make in parallel; they slow each other down")
 	flags.StringSliceVar(&c.Scenarios, "scenario", sidebyside.Scenarios(), "the `SCENARIOS` to run")
 	flags.StringSliceVar(&c.Stages, "stage", []string{scenarios.StageLive, scenarios.StageSimulated},
-		"the `STAGES` to run them on")
+		"the `STAGES` to use: live (real processes) or simulated")
 	flags.StringVar(&c.Node, "node", "", "main `package` of your own registry, to compare with the named ones")
-	flags.StringVarP(&c.Out, "out", "o", filepath.Join("runs", "registries"), "`folder` for the run folders")
+	flags.StringVarP(&c.Out, "out", "o", filepath.Join("runs", "registries"), "folder `OUT` for the run folders")
 	renamedFlag(command, &c.NoRun, "no-run", "left", "run nothing, and measure the runs that are already in OUT")
 	flags.StringVar(&c.Publish, "page", "", "also put the rows into the table of this `FILE`")
 	hideFlags(command, "page")

@@ -69,7 +69,7 @@ printed); 2 the run could not be repeated.`,
 	}
 	flags := command.Flags()
 	flags.StringVarP(&keep, "out", "o", "", "keep the new run in this `folder`")
-	flags.Var(&until, "until", "show the state at this time since the run began")
+	momentFlag(command, &until, "until", "show the state at this time since the run began")
 	flags.BoolVar(&checkpoints, "checkpoints", false,
 		"save checkpoints of the whole run, to speed up --until and --from")
 	flags.StringVar(&level, "trace", trace.Full.String(), "trace `level` for --from: "+trace.LevelNames())

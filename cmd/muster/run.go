@@ -78,6 +78,6 @@ func newRunCommand() *cobra.Command {
 	flags.StringArrayVar(&s.Faults, "at", nil, "inject a fault: `TIME=FAULT`, such as 5s=kill:2 (repeatable)")
 	flags.StringVar(&s.Trace, "trace", "", "write the full trace to this `file`, for muster trace and muster diff")
 	flags.DurationVar(&s.TraceLast, "trace-last", 0,
-		"with --trace: keep only the last `duration` of the trace; the hash still covers the whole run")
+		"with --trace: keep only the end of the trace, such as its last 10s; the hash still covers the whole run")
 	return command
 }

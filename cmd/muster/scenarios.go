@@ -21,12 +21,12 @@ func newScenariosCommand() *cobra.Command {
 	var asJSON, listDefects, listFaults bool
 	command := &cobra.Command{
 		Use:   "scenarios [SCENARIO...]",
-		Short: "List the catalog, one sentence each",
+		Short: "List the built-in scenarios, faults or defects",
 		Long: `Lists the named scenarios, or the whole catalog, with the claim that each one tests.
 
 To write your own, save the closest scenario with --json. Rename it, then edit its faults (--faults lists them) and its
 expected verdicts. Pass the file to muster simulate or muster live in place of a name. Comments and trailing commas are
-allowed. Times are text, "at": "15s", or nanoseconds, "at_ns": 15000000000.`,
+allowed. Write times as text ("at": "15s") or as nanoseconds ("at_ns": 15000000000).`,
 		Example: `  muster scenarios                                  # names and claims
   muster scenarios --json leader-killed             # its cluster, load, plan and expected verdicts
   muster scenarios --json zone-cut-off > zone.json  # edit it, then: muster simulate zone.json
@@ -77,7 +77,7 @@ allowed. Times are text, "at": "15s", or nanoseconds, "at_ns": 15000000000.`,
 	}
 	command.Flags().BoolVar(&asJSON, "json", false, "print the complete scenarios as JSON")
 	command.Flags().BoolVar(&listDefects, "defects", false, "list the defects that --defect can switch on")
-	command.Flags().BoolVar(&listFaults, "faults", false, "print the manual page of all faults and defects")
+	command.Flags().BoolVar(&listFaults, "faults", false, "print the reference of all faults and defects, as Markdown")
 	return command
 }
 

@@ -17,11 +17,11 @@ const shrinkHelp = `Takes a simulated run that violated a property, from muster 
 faults, clients, operations, nodes and time, as long as the same seed still fails in the same way. It prints the
 remaining scenario and what happened in it. The reduced run is left in RUN_FOLDER-shrunk.
 
-As proof of the cause, it also gives the verdicts of control runs: without the last fault, without the defects, with
+To confirm the cause, it also prints the verdicts of control runs: without the last fault, without any --defect, with
 muster's own node in place of --node, and with other seeds.
 
-The result is deterministic. It takes about 50 runs, most of them short, and a few CPU minutes at most. Ctrl-C ends the
-search and prints the smallest scenario so far.
+The result is deterministic. Shrinking takes about 50 runs, most of them short, and a few CPU minutes at most. Ctrl-C
+ends the search and prints the smallest scenario so far.
 
 Exit codes: 0 the scenario was printed; 2 there is nothing to reduce, or the search was interrupted.`
 

@@ -17,8 +17,8 @@ A SCENARIO is a name or a .json file (see muster scenarios --help). The same see
 --verify checks that.
 
 Each run leaves a folder OUT/SCENARIO-seedN. OUT also gets an index page and a JUnit file for all its runs, including
-earlier ones. Variants get their own folders: SCENARIO-grpc-seedN, SCENARIO-nacos1-seedN, SCENARIO-neverExpire-seedN,
-SCENARIO-node-PROGRAM-HASH-seedN and SCENARIO-next-PROGRAM-HASH-seedN, where HASH identifies the program's path.
+earlier ones. Options that change what is tested add a word to the folder's name, as in SCENARIO-grpc-seedN or
+SCENARIO-neverExpire-seedN. --node adds node-PROGRAM-HASH, where HASH identifies the program's path.
 
 After Ctrl-C or a full disk, finished and partial runs are kept; a second Ctrl-C exits at once. Repeat the command to
 resume. It skips finished runs of the same build, scenario and seed, unless you give --again.
@@ -29,16 +29,16 @@ few seeds of far-leader, since it depends on the timing of a write. muster scena
 
 --node replaces muster's node with any main package that serves the Nacos Open API and accepts --addr IP:PORT,
 --members IP:PORT,…, --data FOLDER and --insecure. Faults aimed at a role, such as the leader, need the node to log
-its role (see docs/your-registry.md). What clients see is judged either way.
+its role (see docs/your-registry.md). The clients' history is judged even if it logs none.
 
---registry runs a released server and its official client, both unmodified, and judges only what it promises. The
-first build takes a few minutes.
+--registry runs a released server and its official client, both unmodified, and checks only the guarantees that
+this server gives. The first build takes a few minutes.
 
 Runs with the same seed, cluster and load are identical until their first fault, so that prefix is simulated only once.
 This does not affect the results; --alone turns it off.
 
---checkpoints saves the world every two simulated seconds, which speeds up the first muster replay --until or muster
-fork. It doubles the run time and takes about ten times the disk space.
+--checkpoints saves the state of all machines every two simulated seconds, which speeds up the first muster replay
+--until or muster fork. It doubles the run time and takes about ten times the disk space.
 
 The reported speed is simulated seconds per CPU second of the simulating thread. It excludes judging, reports and
 muster's own garbage collection.
@@ -61,11 +61,11 @@ func newSimulateCommand() *cobra.Command {
   muster simulate leader-isolated clock-skew --seeds 20 --jobs 4 --out sweep
   muster simulate silent-clients --defect liveness/neverExpire
   muster simulate far-leader --seeds 8 --defect consensus/ackBeforeCommit
-  muster simulate leader-killed --protocol grpc    # 2.x clients instead of 1.x
+  muster simulate leader-killed --protocol grpc    # Nacos 2.x clients instead of 1.x
   muster simulate crash-restart --profile nacos1   # nodes that behave like Nacos 1.4 instead of 2.5
   muster simulate zone.json                        # your own scenario
   muster simulate leader-isolated --registry etcd  # real etcd servers under virtual time
-  muster simulate --verify                         # every run twice, traces compared
+  muster simulate --verify                         # run everything twice and compare the traces
   muster simulate calm --node ../other/registry    # your own registry`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) error {
@@ -102,14 +102,15 @@ func newSimulateCommand() *cobra.Command {
 	seedFlag(command, &seed, 1, "the first seed; a scenario file may set its own default")
 	countFlag(command, &seeds, "seeds", "", 1, "how many consecutive seeds")
 	jobsFlag(command, &r.Jobs)
-	flags.StringVarP(&out, "out", "o", "runs", "`folder` for the run folders")
+	flags.StringVarP(&out, "out", "o", "runs", "folder `OUT` for the run folders")
 	systemFlags(command, &spec)
 	flags.BoolVar(&r.Verify, "verify", false, "simulate each run twice and report the first difference")
 	flags.BoolVar(&again, "again", false, "repeat runs that are already finished")
 	flags.StringVar(&level, "trace", trace.Normal.String(),
-		"trace `level`: "+trace.LevelNames()+" (adds packets, wake-ups and disks; compressed)")
-	flags.DurationVar(&r.Options.Last, "trace-last", 0, "with --trace full: keep only this much of the end")
-	flags.BoolVar(&alone, "alone", false, "boot a cluster for every run; share no common prefix")
+		"trace `level`: "+trace.LevelNames()+"; full adds packets, wake-ups and disk changes, and is compressed")
+	flags.DurationVar(&r.Options.Last, "trace-last", 0,
+		"with --trace full: keep only the end of the trace, such as its last 10s")
+	flags.BoolVar(&alone, "alone", false, "simulate every run from its start, even if several begin identically")
 	flags.BoolVar(&r.Checkpoints, "checkpoints", false, "save checkpoints for muster replay and fork")
 	completeFlag(command, "trace", levels()...)
 	return command

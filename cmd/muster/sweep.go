@@ -9,12 +9,13 @@ import (
 )
 
 const sweepHelp = `Runs scenarios with many seeds, on one computer or several, and counts each kind of failure.
-The runs are identical to those of muster simulate. Only the shortest runs of each failure get a folder in OUT; for the
-rest, verdicts and timings are kept. OUT/index.html, junit.xml and summary.md summarize all seeds so far.
+The runs are identical to those of muster simulate. For each kind of failure, only the shortest runs get a folder
+in OUT. For all other runs, only the verdicts and timings are kept.
+OUT/index.html, junit.xml and summary.md summarize all seeds so far.
 
 The sweep starts a NATS server as its work queue, which stores the results in OUT/queue. Repeat the command to resume
-after Ctrl-C, a crash or a full disk. You can add seeds or scenarios when you do. If muster or the nodes have changed,
-the sweep starts over.
+after Ctrl-C, a crash or a full disk. You can add seeds or scenarios when you do. If muster or the tested programs
+have changed, the sweep starts over.
 
 With --listen, or your own NATS server in --queue, other computers can join with muster worker. See docs/sweeps.md.
 
@@ -27,7 +28,7 @@ func newSweepCommand() *cobra.Command {
 		Short: "Run scenarios with thousands of seeds, on one computer or many",
 		Long:  sweepHelp,
 		Example: `  muster sweep leader-isolated calm --seeds 200
-  muster sweep --seeds 10000 --stop-after 3        # the whole catalog, until three runs are not as expected
+  muster sweep --seeds 10000 --stop-after 3        # the whole catalog, until three runs have unexpected results
   muster sweep far-leader --seeds 1000 --defect consensus/ackBeforeCommit
   muster sweep calm --seeds 1000 --node ../other/registry
   muster sweep leader-killed --registry etcd@3.5.7
@@ -47,10 +48,11 @@ func newSweepCommand() *cobra.Command {
 	countFlag(command, &s.Seeds, "seeds", "", 100, "how many consecutive seeds")
 	s.Jobs = runtime.NumCPU()
 	command.Flags().VarP(number[int]{&s.Jobs, 0, "4"}, "jobs", "j",
-		"how many runs to simulate in parallel on this computer; 0 leaves all to workers")
-	command.Flags().StringVarP(&s.Out, "out", "o", "sweep", "`folder` for the results and the queue")
+		"how many runs to simulate in parallel on this computer; 0 leaves all runs to other computers")
+	command.Flags().StringVarP(&s.Out, "out", "o", "sweep", "folder `OUT` for the results and the queue")
 	systemFlags(command, &s.Spec)
-	countFlag(command, &s.StopAfter, "stop-after", "", 0, "stop after this many new runs that are not as expected")
+	countFlag(command, &s.StopAfter, "stop-after", "", 0,
+		"stop after this many unexpected results, not counting those from before a resume")
 	command.Flags().StringVar(&s.Listen, "listen", "", "accept workers from other computers at `IP:PORT`")
 	queueFlags(command, &s.Queue, "a NATS server with JetStream to use as the queue")
 	return command

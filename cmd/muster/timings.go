@@ -25,20 +25,20 @@ func newTimingsCommand() *cobra.Command {
 		Short: "Compare the timings of a simulated cluster with those of real Nacos",
 		Long: `Runs the named timing experiments, or all of them, on simulated machines with several seeds. It compares
 the results with measurements of a real Nacos cluster. The table is printed and saved as OUT/timings.md, and
-OUT/timings.html adds plots. For a figure outside the measured spread, the table gives the reason and whether it is an
-improvement.
+OUT/timings.html adds plots. If a simulated timing is outside the range measured on Nacos, the table gives the reason
+and says whether muster's node is better.
 
-OUT holds ordinary run folders, which muster replay can repeat. --no-run measures the runs already there and makes
-no new ones. Use it to combine several commands into one table.
+OUT holds ordinary run folders, which muster replay can repeat. --no-run measures the runs that are already there.
+Use it to combine the runs of several commands into one table.
 
 --defect restores a behaviour of real clusters that muster's node avoids. With consensus/keepBrokenConnections, for
-example, nodes reconnect after a healed cut as slowly as real ones. --as-nacos restores them all. If a figure then
-moves into the measured spread, its reason is confirmed. --as-nacos switches on:
+example, nodes reconnect after a healed cut as slowly as real ones. --as-nacos restores them all. If a timing then
+moves into the measured range, that confirms its reason. --as-nacos switches on:
 
   ` + strings.Join(asNacos, "\n  ") + `
 
-Exit codes: 0 as expected; 1 a figure is outside the measured spread for no known reason, or a node exited
-unexpectedly; 2 an experiment could not be run.`,
+Exit codes: 0 every timing is in the measured range or has a known reason; 1 a timing is outside it for no known
+reason, or a node exited unexpectedly; 2 an experiment could not be run.`,
 		Example: `  muster timings --seeds 8
   muster timings isolate-follower-60s kill-leader
   muster timings --seeds 8 --no-run
@@ -59,10 +59,10 @@ unexpectedly; 2 an experiment could not be run.`,
 	countFlag(command, &m.Seeds, "seeds", "", 3, "how many consecutive seeds")
 	jobsFlag(command, &m.Jobs)
 	command.Flags().StringVarP(&m.Out, "out", "o", filepath.Join("runs", "timings"),
-		"`folder` for the run folders and the page")
+		"folder `OUT` for the run folders, the table and the plots")
 	renamedFlag(command, &m.NoRun, "no-run", "left", "run nothing, and measure the runs that are already in OUT")
 	systemFlags(command, &m.Spec, "registry", "hunt", "node-next", "protocol", "profile")
-	command.Flags().BoolVar(&nacos, "as-nacos", false, "switch on all defects that account for the measured figures")
+	command.Flags().BoolVar(&nacos, "as-nacos", false, "switch on all defects that reproduce Nacos's timings")
 	return command
 }
 

@@ -13,8 +13,8 @@ func newTraceCommand() *cobra.Command {
 		Use:   "trace RUN",
 		Short: "Show what happened in a simulated run",
 		Long: `Prints a run's trace, one record per line: the time since the run began, the machine, and the event.
-RUN is a run folder or a file from muster run --trace. The default trace records machine events such as boots, faults,
-connections and program output. A run made with --trace full also records packets, wake-ups and disk changes.
+RUN is a run folder or a file from muster run --trace. The default trace records faults, connections, program
+output, and boots and exits. A run made with --trace full also records packets, wake-ups and disk changes.
 
 --kind selects groups of records (machine, fault, console, net, disk) or single kinds, such as retransmit. --machine
 selects the records in which a machine is the actor or the peer.
@@ -46,8 +46,8 @@ func selectionFlags(command *cobra.Command, s *inspect.Selection) {
 	flags.StringSliceVar(&s.Machines, "machine", nil, "print only records that involve these `machines`")
 	flags.StringSliceVar(&s.Kinds, "kind", nil,
 		"print only these `kinds` of record: machine, fault, console, net, disk, or a single kind such as retransmit")
-	flags.Var(&s.From, "from", "print records from this time since the run began")
-	flags.Var(&s.To, "to", "print records up to this time since the run began")
+	momentFlag(command, &s.From, "from", "print records from this time since the run began")
+	momentFlag(command, &s.To, "to", "print records up to this time since the run began")
 	flags.BoolVar(&s.JSON, "json", false, "print records as JSON lines")
 	completeFlag(command, "kind", "machine", "fault", "console", "net", "disk")
 }

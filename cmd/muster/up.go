@@ -53,7 +53,7 @@ removes its data. On first use, Go, Maven or Cargo fetches the server into the u
 
 // registryTable lists the registries and their versions.
 func registryTable() string {
-	var lines []string
+	lines := []string{"Registries and their versions:"}
 	for _, registry := range known.All() {
 		facts := registry.Facts()
 		lines = append(lines, fmt.Sprintf("  %-18s %s", facts.Name, strings.Join(facts.Versions, ", ")))

@@ -10,11 +10,11 @@ import (
 )
 
 const workerHelp = `Takes work from the queue of a muster sweep until that sweep is over. The worker must be the same
-build of muster as the sweep, so that its runs are identical. Any other build exits with an error. The programs of a
-sweep with --node, --registry or --hunt arrive through the queue, so a worker needs neither their sources nor Go.
+build of muster as the sweep, so that its runs are identical. A different build exits with an error.
+The programs for --node, --registry or --hunt arrive through the queue, so a worker needs neither their sources nor Go.
 
 Workers may join and leave at any time. The work of a killed worker is reassigned after 30 seconds. On Ctrl-C a worker
-returns its work at once.
+hands its unfinished work back at once.
 
 Exit codes: 0 the sweep is over; 2 no sweep appeared within --wait, or the worker failed.`
 
