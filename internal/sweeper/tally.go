@@ -33,8 +33,14 @@ type tally struct {
 	made, failed int
 	// marks hold the progress at recent reports, oldest first.
 	marks []tallyMark
-	// folders caches fetched folders by replay command. An entry is empty if the queue has no folder for the run.
-	folders map[string]run.Folder
+	// folders caches fetched folders. An entry is empty if the queue has no folder for the run.
+	folders map[runKey]run.Folder
+}
+
+// runKey identifies a run of a sweep. Its replay command does not: one file may hold several scenarios.
+type runKey struct {
+	scenario string
+	seed     uint64
 }
 
 type tallyMark struct {
@@ -48,7 +54,7 @@ const rateOver = 5 * time.Minute
 func newTally(to io.Writer, out string, planned, stopAfter int) *tally {
 	return &tally{
 		to: to, out: out, stopAfter: stopAfter, sum: reports.Sweep{Planned: planned},
-		marks: []tallyMark{{at: time.Now()}}, folders: map[string]run.Folder{},
+		marks: []tallyMark{{at: time.Now()}}, folders: map[runKey]run.Folder{},
 	}
 }
 
@@ -135,7 +141,8 @@ func (t *tally) progress(running bool) string {
 // write writes the reports, and fetches the folders that they link to. progress is empty at the end.
 func (t *tally) write(ctx context.Context, progress string) error {
 	return t.sum.Write(ctx, t.out, progress, func(r run.Run) run.Folder {
-		folder, known := t.folders[r.Replay]
+		key := runKey{r.Scenario, r.Seed}
+		folder, known := t.folders[key]
 		if known {
 			return folder
 		}
@@ -146,7 +153,7 @@ func (t *tally) write(ctx context.Context, progress string) error {
 			}
 			return ""
 		}
-		t.folders[r.Replay] = folder
+		t.folders[key] = folder
 		return folder
 	})
 }
