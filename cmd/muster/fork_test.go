@@ -50,7 +50,7 @@ func TestForksOfARun(t *testing.T) {
 	// Their traces hold no packets, so both are repeated to find where they diverge.
 	code, printed, stderr = invoke(t, "diff", forks[0], forks[1])
 	require.Equal(t, exit.Unexpected, code, stderr)
-	require.Contains(t, printed, "Not the same seed: 6 and 7.\n")
+	require.Contains(t, printed, "The seeds differ: 6 and 7.\n")
 	require.Regexp(t, `Then, 4(\.\d+)?s after the world began, they diverge at record`, printed)
 	require.Regexp(t, `(packet to|sends|goes on)`, printed)
 	require.Empty(t, stderr)
