@@ -123,7 +123,7 @@ func (b Build) String() string {
 }
 
 // All returns the known bugs, server by server.
-func All() []Finding { return slices.Concat(ofNATS(), ofEtcd(), ofRaft()) }
+func All() []Finding { return slices.Concat(ofNATS(), ofEtcd(), ofRaft(), ofSerf()) }
 
 // Find returns the finding with the given name, written with # or a hyphen: "nats#7564", "nats-7564".
 func Find(name string) (Finding, error) {

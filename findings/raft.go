@@ -46,7 +46,7 @@ const noPipeline = `"MaxRPCsInFlight": 1`
 // frequentSnapshots makes a member compact its log every few seconds. By default that takes minutes and 8,192 writes.
 const frequentSnapshots = `"SnapshotInterval": 2000000000, "SnapshotThreshold": 4, "TrailingLogs": 2`
 
-func ofRaft() []Finding { return []Finding{raftHoleInLog(), raftStuckPipeline()} }
+func ofRaft() []Finding { return []Finding{raftHoleInLog(), raftStuckPipeline(), raftEndlessSnapshot()} }
 
 // failingFollower returns a scenario in which some writes to a follower's disk fail, while its leader is 20 ms away.
 func failingFollower(claim string, lasts time.Duration) scenarios.Scenario {
@@ -82,5 +82,24 @@ func raftStuckPipeline() Finding {
 		Lost: "a replica: after a failed write, a follower receives heartbeats but no more entries",
 		Has:  Build{raft{}, "v1.7.3", ""}, Mended: Build{raft{}, "v1.7.3", noPipeline},
 		Property: checker.Alike, Symptom: "has not caught up",
+	}.in(s)
+}
+
+func raftEndlessSnapshot() Finding {
+	s := writing("A former leader catches up although its log is longer than the new leader's snapshot.", 48*time.Second)
+	// The isolated leader appends a write of each client. The load stops before the new leader's log gets as long.
+	s.Load.PersistentClients, s.Load.OperationsPerSecond, s.Load.Stop = 20, 40, 7700*time.Millisecond
+	s.Plan = scenarios.Plan{
+		scenarios.At(6*time.Second, scenarios.Isolate(scenarios.Leader)),
+		scenarios.At(10*time.Second, scenarios.Heal()),
+		// Without a delay, the follower installs hundreds of snapshots a second.
+		scenarios.At(10*time.Second, scenarios.SlowLink(scenarios.Leader, scenarios.Others, 50*time.Millisecond)),
+		scenarios.At(40*time.Second, scenarios.Heal()),
+	}
+	const settings = noPipeline + `, "SnapshotInterval": 100000000, "SnapshotThreshold": 4, "TrailingLogs": 2`
+	return Finding{
+		Name: "raft#697", Source: "https://github.com/hashicorp/raft/issues/697",
+		Lost: "a replica: a follower whose log is longer than the leader's snapshot installs that snapshot for ever",
+		Has:  Build{raft{}, "v1.7.3", settings}, Property: checker.Alike, Symptom: "has not caught up",
 	}.in(s)
 }

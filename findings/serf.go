@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"time"
 
+	"muster/checker"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim/guest/release"
@@ -31,4 +32,20 @@ func tagging(claim string, stop time.Duration) scenarios.Scenario {
 	s.Load.OperationsPerSecond, s.Load.Stop, s.Load.ObserveInterval = 2, stop, 20*time.Second
 	s.Load.Timeout, s.Bounds.Converge, s.Bounds.MinOperations = 3*time.Second, 5*time.Minute, 20
 	return s
+}
+
+func ofSerf() []Finding { return []Finding{serfStuckLeaving()} }
+
+func serfStuckLeaving() Finding {
+	s := tagging("Members that leave and return are seen as alive by all others.", 20*time.Second)
+	s.Cluster = scenarios.Nodes(5)
+	s.Plan = scenarios.Plan{
+		scenarios.At(2*time.Second, scenarios.Terminate(allNodes...)),
+		scenarios.At(5*time.Second, scenarios.Restart(scenarios.Victims)),
+	}
+	return Finding{
+		Name: "serf#662", Source: "https://github.com/hashicorp/serf/issues/662",
+		Lost: "a live member: after it leaves and returns, others list it as leaving for ever",
+		Has:  Build{serf{}, "v0.11.0", ""}, Property: checker.Stored, Symptom: "replicas have diverged",
+	}.in(s)
 }
