@@ -89,7 +89,11 @@ func Go(ctx context.Context, progress func(string), folder, main, version, progr
 			progress(fmt.Sprintf("compiling, %d of %d packages", built, packages))
 		}, []string{"build", "-v", "-trimpath", "-ldflags=-s -w", "-o", filepath.Join(folder, program), main}},
 	} {
-		if err := execute(ctx, step.onLine, sources, own, "go", step.arguments...); err != nil {
+		switch err := execute(ctx, step.onLine, sources, own, "go", step.arguments...); {
+		case err != nil && step.arguments[0] == "get" && ctx.Err() == nil:
+			return fmt.Errorf("this version is not available; `go list -m -versions %s` lists those that are: %w",
+				main, err)
+		case err != nil:
 			return err
 		}
 	}

@@ -106,7 +106,8 @@ func (r Release) fetch(ctx context.Context, cache string) (string, error) {
 	// The release's go directive selects its GODEBUG defaults.
 	version, err := run(ctx, work, "list", "-m", "-f", "{{.GoVersion}}", r.Module+"@"+r.Version)
 	if err != nil {
-		return "", err
+		return "", fmt.Errorf("this version is not available; `go list -m -versions %s` lists those that are: %w",
+			r.Module, err)
 	}
 	get := []string{"get", r.pack() + "@" + r.Version}
 	if r.Main != "" {
