@@ -86,7 +86,7 @@ func raftStuckPipeline() Finding {
 }
 
 func raftEndlessSnapshot() Finding {
-	s := writing("A former leader catches up although its log is longer than the new leader's snapshot.", 48*time.Second)
+	s := writing("A former leader catches up even if its log extends past the new leader's snapshot.", 48*time.Second)
 	// The isolated leader appends a write of each client. The load stops before the new leader's log gets as long.
 	s.Load.PersistentClients, s.Load.OperationsPerSecond, s.Load.Stop = 20, 40, 7700*time.Millisecond
 	s.Plan = scenarios.Plan{
