@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/require"
 
 	"muster/sim"
@@ -65,9 +66,18 @@ func TestKeptSnapshotsThatCannotBeRead(t *testing.T) {
 		_, err := sim.ReadSnapshot(bytes.NewReader(kept[:length]), load(t, "probe"))
 		require.Error(t, err, "%d of %d bytes", length, len(kept))
 	}
+	decoder, err := zstd.NewReader(nil)
+	require.NoError(t, err)
+	defer decoder.Close()
+	stream := bytes.IndexByte(kept, '\n') + 1
+	whole, err := decoder.DecodeAll(kept[stream:], nil)
+	require.NoError(t, err)
 	for at := 100; at < len(kept); at += len(kept) / 50 {
 		damaged := bytes.Clone(kept)
 		damaged[at] ^= 1
+		if content, err := decoder.DecodeAll(damaged[stream:], nil); err == nil && bytes.Equal(content, whole) {
+			continue // not damage: the stream copies the same bytes from another offset
+		}
 		_, err := sim.ReadSnapshot(bytes.NewReader(damaged), load(t, "probe"))
 		require.Error(t, err, "byte %d of %d", at, len(kept))
 	}
