@@ -90,7 +90,7 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 
 // selfExplaining are the properties whose evidence says more than the life of an instance would.
 var selfExplaining = map[Property]bool{
-	AsWritten: true, Scoped: true, Services: true, Pushed: true, Available: true, Released: true,
+	AsWritten: true, Scoped: true, Services: true, Pushed: true, NoRepeat: true, Available: true, Released: true,
 }
 
 // violationText says what was wrong, for the properties whose violation is not obvious from the instance's life.

@@ -34,10 +34,12 @@ const (
 	AsWritten Property = "as-written"
 	// Scoped: no list or push ever shows what was written in another namespace, group, service or cluster.
 	Scoped Property = "scoped"
-	// Services: lists of services, and the settings of each, are what clients wrote.
+	// Services: lists of services and namespaces, and the settings of each service, are what clients wrote.
 	Services Property = "services"
 	// Pushed: every subscriber holds the list that the nodes agree on.
 	Pushed Property = "pushed"
+	// NoRepeat: a subscriber is not pushed the same list again and again while nothing changes.
+	NoRepeat Property = "no-repeat"
 	// Available: once faults have settled, every node answers reads and accepts writes.
 	Available Property = "available"
 	// OneLeader: no two nodes log that they lead in the same term.
@@ -67,7 +69,7 @@ const (
 // Properties lists them all in the order in which reports show them.
 var Properties = []Property{
 	Linearizable, LocalReads, MonotonicReads, Durable, Converged, NoLoss, Kept, Spread, NoGhost, Expiry, Probed,
-	AsWritten, Scoped, Services, Pushed, Available, OneLeader, Released,
+	AsWritten, Scoped, Services, Pushed, NoRepeat, Available, OneLeader, Released,
 	Stored, KeysLinearizable, Fresh, Watched, Leased, Alike, Running, Exercised,
 }
 
@@ -78,7 +80,7 @@ func All() []Checker {
 		judge{Converged, convergence}, judge{NoLoss, loss}, judge{Kept, kept}, judge{Spread, spread},
 		judge{NoGhost, ghost}, judge{Expiry, expiry}, judge{Probed, probed},
 		judge{AsWritten, asWritten}, judge{Scoped, scoped}, judge{Services, serviceLists}, judge{Pushed, pushes},
-		judge{Available, available}, judge{OneLeader, oneLeader}, judge{Released, released},
+		judge{NoRepeat, repeats}, judge{Available, available}, judge{OneLeader, oneLeader}, judge{Released, released},
 		judge{Stored, stored}, judge{KeysLinearizable, keys}, judge{Fresh, fresh}, judge{Watched, watched},
 		judge{Leased, leased}, judge{Alike, replicasIdentical}, judge{Running, running}, judge{Exercised, exercised},
 	}

@@ -14,12 +14,13 @@ import (
 // serviceLists judges the lists of services and the settings of each, outside of faults. A service must be listed while
 // it has an instance, and for a minute after it was created or changed. It must be gone once it was deleted, or has
 // been empty for over two minutes. In between, either is right. Of two clients that create a service, only one may
-// succeed.
+// succeed. Lists of namespaces are judged too; see checkNamespaces.
 func serviceLists(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Services, Guarantee: fmt.Sprintf(
 		"Within %s after a write, every node lists the services that have instances or were created, with their "+
 			"settings, and no service that was deleted or has been empty for %s. This does not apply during a "+
-			"fault and for %s afterwards. A service is never created twice, even during a fault.",
+			"fault and for %s afterwards. A service is never created twice, even during a fault. Namespaces are "+
+			"listed from their creation to their deletion, within the same bounds.",
 		bound(in.Bounds.Sync), bound(emptiesGone), bound(in.Bounds.Converge))}
 	m := in.registry()
 	found, gone, described, wrong := 0, 0, 0, wrongViews{verdict: &verdict}
@@ -78,9 +79,15 @@ func serviceLists(_ context.Context, in Input) Verdict {
 				second.client, service, first.client, seconds(first.returned))
 		}
 	}
+	wrongServices := wrong.lists
+	namespaces := m.checkNamespaces(in, &wrong)
 	switch {
+	case wrongServices > 0:
+		return verdict.violated("services are listed or described wrongly, in %s", counted(wrongServices, "case"))
 	case wrong.lists > 0:
-		return verdict.violated("services are listed or described wrongly, in %s", counted(wrong.lists, "case"))
+		return verdict.violated("namespaces are listed wrongly, in %s", counted(wrong.lists, "case"))
+	case namespaces > 0 && found == 0 && !tried:
+		return verdict.holds("namespaces were correctly listed or absent %s", counted(namespaces, "time"))
 	case tried && !written:
 		return verdict.undecided("no service could be created or changed")
 	case found == 0:

@@ -96,6 +96,15 @@ const (
 	Unsubscribed Call = "unsubscribed"
 )
 
+// The operations on namespaces, which only scripted clients use (POST, DELETE and GET /nacos/v1/console/namespaces).
+const (
+	// CreateNamespace and DeleteNamespace write the namespace of a Service.
+	CreateNamespace Call = "create-namespace"
+	DeleteNamespace Call = "delete-namespace"
+	// ListNamespaces reads the Names of the namespaces that were created.
+	ListNamespaces Call = "list-namespaces"
+)
+
 // The operations on key-value stores and streams. Their arguments and results are in Record.Data.
 const (
 	// Put writes a key. Swap writes it only if it is at the expected revision. Delete removes it.
@@ -181,7 +190,7 @@ type Record struct {
 	Filter Filter `json:"filter,omitzero"`
 	// Settings is the argument of CreateService and UpdateService, and the result of DescribeService.
 	Settings *ServiceSettings `json:"settings,omitempty"`
-	// Names is the result of ListServices, sorted.
+	// Names is the result of ListServices and ListNamespaces, sorted.
 	Names []string `json:"names,omitempty"`
 	// Data holds the arguments or results of an operation on a key-value store or stream.
 	Data *kv.Data `json:"data,omitempty"`

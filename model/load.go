@@ -82,6 +82,11 @@ type Load struct {
 	Prefix string `json:"prefix,omitempty"`
 }
 
+// OnlyScripted reports whether all clients follow scripts, apart from the observers. Protocol then applies to none.
+func (l Load) OnlyScripted() bool {
+	return len(l.Scripted) > 0 && l.EphemeralClients+l.PersistentClients+l.Subscribers == 0 && !l.Variety.hasClients()
+}
+
 // Store is a kind of data that servers keep.
 type Store string
 

@@ -17,11 +17,12 @@ type Scripted struct {
 	// other nodes unless it is Pinned.
 	Node   int  `json:"node"`
 	Pinned bool `json:"pinned,omitempty"`
-	// Service is the bare name of the one service that it uses.
+	// Service is the bare name of the one service that it uses, or of the namespace that it creates or deletes.
 	Service string `json:"service"`
 	// Ephemeral makes its instances ephemeral instead of persistent.
 	Ephemeral bool `json:"ephemeral,omitempty"`
 	// Number determines the address of its instances, 10.3.x.y. A client that registers nothing needs none.
+	// Clients with the same Number and Owner have the same address, like the parts of one process.
 	Number int `json:"number,omitempty"`
 	// Owner is the number of the node that must be responsible for its instances while all nodes are up. Their ports
 	// are chosen accordingly. 0 means any node.
@@ -34,10 +35,15 @@ type Scripted struct {
 type Deed struct {
 	// At is the time of the step, counted from the start of the workload.
 	At time.Duration `json:"at_ns"`
-	// Do is Register, Deregister, Observe, Pushed or ClientSilent. Pushed subscribes; over HTTP only UDP pushes are
-	// recorded, not polls. ClientSilent is permanent. Registering an ephemeral instance over HTTP starts its
-	// heartbeats.
+	// Do is Register, Deregister, Beat, Observe, Pushed, ClientSilent, DeleteService or an operation on namespaces.
+	// Pushed subscribes; over HTTP only UDP pushes are recorded, not polls. ClientSilent is permanent. Registering an
+	// ephemeral instance over HTTP starts its heartbeats. Over gRPC, only Beat shows the checkers that it is alive.
 	Do Call `json:"do"`
+	// Weight, Version and Disabled describe the instance of a Register. A Weight of 0 means 1. Version, if not empty,
+	// goes into the metadata.
+	Weight   float64 `json:"weight,omitempty"`
+	Version  string  `json:"version,omitempty"`
+	Disabled bool    `json:"disabled,omitempty"`
 	// Every is the interval at which the step repeats until Until. Repeated writes do not wait for each other, and each
 	// uses another instance.
 	Every time.Duration `json:"every_ns,omitempty"`
@@ -48,7 +54,10 @@ type Deed struct {
 }
 
 // scriptable is what a scripted client can do.
-var scriptable = []Call{Register, Deregister, Observe, Pushed, ClientSilent}
+var scriptable = []Call{
+	Register, Deregister, Beat, Observe, Pushed, ClientSilent, DeleteService, CreateNamespace, DeleteNamespace,
+	ListNamespaces,
+}
 
 // validate returns an error that lists every invalid field.
 func (s Scripted) validate() error {
@@ -70,8 +79,10 @@ func (s Scripted) validate() error {
 		switch {
 		case !slices.Contains(scriptable, deed.Do):
 			complain("deed %d is %q; it must be one of %v", i+1, deed.Do, scriptable)
-		case (deed.Do == Register || deed.Do == Deregister) && s.Number == 0:
+		case (deed.Do == Register || deed.Do == Deregister || deed.Do == Beat) && s.Number == 0:
 			complain("deed %d writes an instance, so the client needs a number of 1 or more", i+1)
+		case deed.Weight < 0:
+			complain("deed %d has the weight %v; it must be 0 or more", i+1, deed.Weight)
 		case deed.At < 0 || deed.Every < 0 || i > 0 && deed.At < s.Deeds[i-1].At:
 			complain("deed %d is at %v, every %v: times must be in order and not negative", i+1, deed.At, deed.Every)
 		case deed.Every > 0 && deed.Until <= deed.At:

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -142,21 +143,26 @@ func (c *scriptedClient) work(ctx context.Context) {
 func (c *scriptedClient) do(ctx context.Context, deed model.Deed) {
 	switch deed.Do {
 	case model.Register:
-		operation := c.operation(model.Register)
+		operation := c.operation(model.Register, deed)
 		if deed.Every > 0 {
 			c.ports = c.ports[1:]
 			c.working.Go(func() { c.ask(ctx, c.preferred, operation) })
 			return
 		}
+		c.stopBeating()
 		registered := c.ask(ctx, c.preferred, operation).Outcome == model.OK
 		if c.script.Ephemeral && c.connection == nil {
 			var beats context.Context
 			beats, c.beating = context.WithCancel(ctx)
-			c.working.Go(func() { c.sendHeartbeats(beats, registered) })
+			c.working.Go(func() { c.sendHeartbeats(beats, deed, registered) })
 		}
 	case model.Deregister:
 		c.stopBeating()
-		c.ask(ctx, c.preferred, c.operation(model.Deregister))
+		c.ask(ctx, c.preferred, c.operation(model.Deregister, deed))
+	case model.Beat:
+		c.ask(ctx, c.preferred, c.operation(model.Beat, deed))
+	case model.DeleteService, model.CreateNamespace, model.DeleteNamespace, model.ListNamespaces:
+		c.administer(ctx, deed.Do)
 	case model.Observe:
 		c.ask(ctx, c.preferred, model.Record{Call: model.Observe, Service: c.service, Ephemeral: c.script.Ephemeral})
 	case model.Pushed:
@@ -185,15 +191,38 @@ func (c *scriptedClient) do(ctx context.Context, deed model.Deed) {
 	}
 }
 
+// administer performs an operator's call, which always uses HTTP.
+func (c *scriptedClient) administer(ctx context.Context, call model.Call) {
+	subject := c.service
+	if call != model.DeleteService {
+		subject.Namespace = subject.Name
+		subject = subject.Scope()
+	}
+	complete, route := c.invoke(c.preferred, model.Record{Call: call, Service: subject}), client.Only(c.preferred)
+	var results model.Record
+	var answer client.Answer
+	switch call {
+	case model.DeleteService:
+		answer = c.registry.DeleteService(ctx, route, subject)
+	case model.CreateNamespace:
+		answer = c.registry.CreateNamespace(ctx, route, subject.Namespace)
+	case model.DeleteNamespace:
+		answer = c.registry.DeleteNamespace(ctx, route, subject.Namespace)
+	case model.ListNamespaces:
+		results.Names, answer = c.registry.ListNamespaces(ctx, route)
+	}
+	complete(results, answer)
+}
+
 // sendHeartbeats sends a heartbeat every interval, and registers the instance again if the registry has lost it.
-func (c *scriptedClient) sendHeartbeats(ctx context.Context, registered bool) {
+func (c *scriptedClient) sendHeartbeats(ctx context.Context, registration model.Deed, registered bool) {
 	for moment := time.Now().Add(c.interval); c.until(ctx, moment); moment = moment.Add(c.interval) {
 		if registered {
-			answer := c.ask(ctx, c.preferred, c.operation(model.Beat))
+			answer := c.ask(ctx, c.preferred, c.operation(model.Beat, registration))
 			registered = !errors.Is(answer.Err, client.ErrNotRegistered)
 		}
 		if !registered && ctx.Err() == nil {
-			registered = c.ask(ctx, c.preferred, c.operation(model.Register)).Outcome == model.OK
+			registered = c.ask(ctx, c.preferred, c.operation(model.Register, registration)).Outcome == model.OK
 		}
 	}
 }
@@ -205,11 +234,14 @@ func (c *scriptedClient) stopBeating() {
 	}
 }
 
-// operation returns a record of a call on the current instance.
-func (c *scriptedClient) operation(call model.Call) model.Record {
+// operation returns a record of a call on the current instance, with the content that a step gives it.
+func (c *scriptedClient) operation(call model.Call, deed model.Deed) model.Record {
 	instance := model.Instance{
 		IP: addressOf(scriptedNetwork, c.script.Number), Port: c.ports[0], Cluster: model.DefaultCluster,
-		Weight: 1, Healthy: true, Enabled: true, Ephemeral: c.script.Ephemeral,
+		Weight: cmp.Or(deed.Weight, 1), Healthy: true, Enabled: !deed.Disabled, Ephemeral: c.script.Ephemeral,
+	}
+	if deed.Version != "" {
+		instance.Metadata = map[string]string{versionKey: deed.Version}
 	}
 	return model.Record{Call: call, Service: c.service, Ephemeral: c.script.Ephemeral, Instance: &instance}
 }

@@ -110,6 +110,28 @@ func TestScriptedClientComesBack(t *testing.T) {
 	})
 }
 
+// A second registration replaces the instance's content and its heartbeats.
+func TestScriptedChange(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		load := model.Load{Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, Scripted: []model.Scripted{{
+			Name: "web", Node: 1, Number: 1, Service: "web", Ephemeral: true, Deeds: []model.Deed{
+				{At: time.Second, Do: model.Register},
+				{At: 3 * time.Second, Do: model.Register, Weight: 2, Version: "new", Disabled: true},
+				{At: 4 * time.Second, Do: model.Beat},
+			}}}}
+		history := newStage(t).run(t, load, 7, 10*time.Second)
+		changed := byClient(history, "web", model.Register)[1].Invoked.Instance
+		require.Equal(t, 2.0, changed.Weight)
+		require.Equal(t, map[string]string{versionKey: "new"}, changed.Metadata)
+		require.False(t, changed.Enabled)
+		var beats []time.Duration
+		for _, o := range byClient(history, "web", model.Beat) {
+			beats = append(beats, o.Invoked.T)
+		}
+		require.Equal(t, []time.Duration{4 * time.Second, 8 * time.Second}, beats)
+	})
+}
+
 func TestScriptsThatCannotRun(t *testing.T) {
 	for want, script := range map[string]model.Scripted{
 		"the cluster has only 3 nodes": {Name: "far", Node: 4, Service: "web"},

@@ -114,6 +114,8 @@ type request struct {
 	method     string
 	path       string
 	parameters url.Values
+	// console is set if path is relative to the console's API instead of the naming API.
+	console bool
 	// write is set if the request may change something.
 	write bool
 	// accept parses and validates the body of a 2xx response.
@@ -166,7 +168,11 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 	var wire wire
 	// Parameters always go into the query. Nacos 1.4 ignores the form of a POST, and a forwarding node fails on the
 	// body of a DELETE.
-	target := c.nodes[node] + r.path + "?" + r.parameters.Encode()
+	base := c.nodes[node]
+	if r.console {
+		base = strings.TrimSuffix(base, apiPrefix) + consolePrefix
+	}
+	target := base + r.path + "?" + r.parameters.Encode()
 	httpRequest, err := http.NewRequestWithContext(wire.watch(ctx), r.method, target, nil)
 	if err != nil {
 		return Answer{Outcome: model.Fail, Err: err}

@@ -1,0 +1,46 @@
+package checker
+
+import (
+	"slices"
+	"strings"
+
+	"muster/model"
+)
+
+// checkNamespaces compares the lists of namespaces outside of faults with the writes that they can reflect. It returns
+// how often a namespace was rightly listed or absent. It ignores namespaces that no client of the run wrote.
+func (m *registryModel) checkNamespaces(in Input, wrong *wrongViews) (right int) {
+	var writes []action
+	var lists []*model.Operation
+	for _, o := range in.operations() {
+		switch call, phase := o.Invoked.Call, o.Completed.Phase; {
+		case (call == model.CreateNamespace || call == model.DeleteNamespace) && phase != model.Fail:
+			writes = append(writes, actionOf(o))
+		case call == model.ListNamespaces && phase == model.OK && m.times.calm(viewOf(o)):
+			lists = append(lists, o)
+		}
+	}
+	ofNamespace, ids := grouped(writes, func(a action) string { return a.id.service.Namespace }, strings.Compare)
+	for _, id := range ids {
+		written := timelineOf(ofNamespace[id], m.bounds.Sync, nil)
+		for _, o := range lists {
+			v, listed := viewOf(o), slices.Contains(o.Completed.Names, id)
+			possible, unwritten := written.possible(v.during())
+			explains := func(w *action) bool { return listed == (w.call == model.CreateNamespace) }
+			switch scope := ofNamespace[id][0].id.service; {
+			case unwritten && !listed:
+			case slices.ContainsFunc(possible, explains):
+				right++
+			case len(possible) == 0:
+				wrong.addOfService(v, scope, "lists the namespace %s, but nobody had created it yet", id)
+			case listed:
+				wrong.addOfService(v, scope, "lists the namespace %s, but %s deleted it at %s",
+					id, possible[0].client, seconds(possible[0].returned))
+			default:
+				wrong.addOfService(v, scope, "does not list the namespace %s, but %s created it at %s",
+					id, possible[0].client, seconds(possible[0].returned))
+			}
+		}
+	}
+	return right
+}

@@ -1,0 +1,81 @@
+package checker
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"muster/model"
+)
+
+// repeats judges whether nodes keep pushing a list that has not changed. One repetition is allowed, because the end of
+// a connection or a copy can cause a push without changing the list.
+//
+//	write        [--]<- Sync ->|
+//	subscriber      a    b   b      b      b
+//	                         |      |      violated
+//	                         |      allowed once
+//	                         explained by the write
+//
+// A subscriber does not see every change. So subscriptions with a filter are not judged, nor are services with
+// settings, overrides or disabled instances. Clients record repeated pushes only over gRPC.
+func repeats(_ context.Context, in Input) Verdict {
+	verdict := Verdict{Property: NoRepeat, Guarantee: fmt.Sprintf(
+		"Later than %s after a write to its service, a subscriber is pushed an unchanged list at most once, except "+
+			"during a fault and for %s afterwards.",
+		bound(in.Bounds.Sync), bound(in.Bounds.Converge))}
+	m := in.registry()
+	judged, wrong := 0, wrongViews{verdict: &verdict}
+	for _, s := range subscriptionsOf(in.History) {
+		explained, transparent := m.services[s.service].writeTimes(m.bounds)
+		if !transparent || s.filter != (model.Filter{}) || len(s.pushes) == 0 {
+			continue
+		}
+		explained = joined(slices.Concat(explained, m.unsettled, []span{{s.span.from, s.span.from + m.bounds.Sync}}))
+		if len(s.span.without(explained)) > 0 {
+			judged++
+		}
+		for i := 2; i < len(s.pushes); i++ {
+			first, second, third := s.pushes[i-2], s.pushes[i-1], s.pushes[i]
+			touches := func(e span) bool { return e.from <= third.answered && second.answered <= e.to }
+			if sameList(first, second) && sameList(second, third) && !slices.ContainsFunc(explained, touches) {
+				wrong.addOfService(third, s.service, "was pushed the same list of %s at %s, %s and %s",
+					s.service, seconds(first.answered), seconds(second.answered), seconds(third.answered))
+			}
+		}
+	}
+	switch {
+	case wrong.lists > 0:
+		return verdict.violated("an unchanged list was pushed repeatedly, in %s", counted(wrong.lists, "case"))
+	case judged == 0:
+		return verdict.undecided("no subscription that shows every change outlasted the writes and faults")
+	}
+	return verdict.holds("%s got no repeated pushes", counted(judged, "subscription"))
+}
+
+// writeTimes returns the periods in which a write to the service may cause a push. transparent is false if the service
+// can change without a change of its list. s may be nil.
+func (s *serviceModel) writeTimes(bounds Bounds) (periods []span, transparent bool) {
+	if s == nil || len(s.settings.writes) > 0 {
+		return nil, false
+	}
+	for _, i := range s.instances {
+		if len(i.overrides.writes) > 0 || disabled(i.actions) {
+			return nil, false
+		}
+		for _, w := range i.published.writes {
+			period := span{w.invoked, never}
+			if w.acknowledged() {
+				period.to = w.returned + bounds.Sync
+			}
+			periods = append(periods, period)
+		}
+	}
+	return periods, true
+}
+
+// sameList reports whether two views list all instances identically.
+func sameList(a, b view) bool {
+	return len(a.listed) == len(b.listed) &&
+		!slices.ContainsFunc(a.listed, func(i model.Instance) bool { return !listedIdentically(a, b, i.Key()) })
+}
