@@ -43,6 +43,12 @@ func TestFindSuggests(t *testing.T) {
 	}
 }
 
+func TestScriptsKeepTheirProtocol(t *testing.T) {
+	s, err := Find("writes-on-both-sides")
+	require.NoError(t, err)
+	require.Equal(t, s, s.Over(model.GRPC))
+}
+
 func TestAs(t *testing.T) {
 	skewed, err := Find("clock-skew")
 	require.NoError(t, err)

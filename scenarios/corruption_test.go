@@ -175,6 +175,54 @@ func TestCorruptedVarietyIsViolated(t *testing.T) {
 	}
 }
 
+// TestCorruptedScriptsAreViolated is like TestCorruptedVarietyIsViolated, for what only scripted clients record.
+func TestCorruptedScriptsAreViolated(t *testing.T) {
+	last := func(records []model.Record, call model.Call) *model.Record {
+		for i, r := range slices.Backward(records) {
+			if r.Call == call && r.Phase != model.Invoke {
+				return &records[i]
+			}
+		}
+		return nil
+	}
+	listing := func(namespaces ...string) func([]model.Record) []model.Record {
+		return func(records []model.Record) []model.Record {
+			last(records, model.ListNamespaces).Names = namespaces
+			return records
+		}
+	}
+	for name, c := range map[string]struct {
+		property checker.Property
+		damages  []func([]model.Record) []model.Record
+	}{
+		"pushed-once": {checker.NoRepeat, []func([]model.Record) []model.Record{
+			func(records []model.Record) []model.Record {
+				again := *last(records, model.Pushed)
+				again.T = records[len(records)-1].T
+				return append(records, again, again)
+			},
+		}},
+		"snapshot-installed": {checker.Services, []func([]model.Record) []model.Record{
+			listing("created", "deleted", "kept"), listing("created"), listing("kept"),
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			scenario, err := scenarios.Find(name)
+			require.NoError(t, err)
+			_, folder := play(t, scenario, 1, trace.None)
+			in, _, err := checker.ReadInput(folder)
+			require.NoError(t, err)
+			expect, records := scenarios.Expect{c.property: checker.Holds}, in.History.Records
+			require.Equal(t, checker.Holds, checker.Judge(t.Context(), in, expect)[0].Outcome)
+			for i, damage := range c.damages {
+				in.History.Records = damage(slices.Clone(records))
+				require.Equal(t, checker.Violated, checker.Judge(t.Context(), in, expect)[0].Outcome, "damage %d", i+1)
+			}
+		})
+	}
+}
+
 // finalPushes returns the index of the last push of each subscription that lasts to the end.
 func finalPushes(records []model.Record) []int {
 	last := map[string]int{}

@@ -31,7 +31,9 @@ func requireMembersAsAsked(t *testing.T, scenario scenarios.Scenario, plan run.P
 		changed = true
 		switch strike.Kind {
 		case run.KindAddNode:
-			asked[strike.Machines[0]] = true
+			for _, name := range strike.Machines {
+				asked[name] = true
+			}
 		case run.KindRemoveNode:
 			delete(asked, strike.Machines[0])
 		case run.KindReplaceNode:

@@ -14,8 +14,12 @@ import (
 const subscribersOver = 3
 
 // Over returns the scenario with clients that speak another protocol. It adapts bounds and expectations to that
-// protocol. For gRPC it also adds subscribers and drops the faults that affect only datagrams.
+// protocol. For gRPC it also adds subscribers and drops the faults that affect only datagrams. Scripted clients
+// keep their own protocol, so a scenario that has no others is returned as it is.
 func (s Scenario) Over(protocol model.Protocol) Scenario {
+	if s.Load.OnlyScripted() {
+		return s
+	}
 	if s.Load.Protocol != model.GRPC && protocol == model.GRPC {
 		s.Bounds = connectionBounds(s.Bounds)
 	}

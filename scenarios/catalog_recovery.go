@@ -1,0 +1,146 @@
+package scenarios
+
+import (
+	"time"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+)
+
+// serving holds the verdicts of a correct registry under a light load, in which no instance leaves.
+var serving = sound.Without(checker.NoGhost).
+	With(Expect{checker.Available: checker.Holds, checker.OneLeader: checker.Holds})
+
+// light returns a load of three persistent clients, and one unchanging ephemeral instance for each of three nodes. The
+// instances' clients use only the first node.
+func light(stop time.Duration, more ...model.Scripted) model.Load {
+	steady := atEachNode("steady", 1, arrives)
+	for i := range steady {
+		steady[i].Node = 1
+	}
+	load := scriptedLoad(stop, steady, more)
+	load.PersistentClients, load.PersistentServices = 3, 1
+	load.OperationsPerSecond, load.ReadShare = 8, 0.5
+	return load
+}
+
+// recoveryScenarios returns the scenarios of nodes that start, or catch up, in unusual circumstances.
+func recoveryScenarios() []Scenario {
+	snapshotting := []string{"--snapshot-every", "16"}
+	bounds := checker.Bounds{Converge: settled.Converge, MinOperations: 10}
+	batches := light(26 * time.Second)
+	batches.PersistentClients, batches.PersistentServices = 8, 2
+	batches.OperationsPerSecond, batches.ReadShare = 20, 0.2
+	return []Scenario{
+		{
+			Name:  "prompt-restart",
+			Claim: "Two seconds after a node has returned from a long outage, it serves requests and lists everything.",
+			Source: "A starting node loads a snapshot from a peer (DistroLoadDataTask). Raft's retries back off to " +
+				"10 s during an outage.",
+			Profiles: both,
+			Load:     light(35 * time.Second),
+			Plan: Plan{
+				Around(12*time.Second, time.Second/2, Kill(Node(3))),
+				At(25500*time.Millisecond, Restart(Victims)),
+			},
+			Lasts:     40 * time.Second,
+			Bounds:    checker.Bounds{Converge: 2 * time.Second, Sync: promptSync, MinOperations: 10},
+			Expect:    serving,
+			Sometimes: []checker.Condition{checker.SnapshotLoaded},
+		},
+		{
+			Name:      "cut-from-the-start",
+			Claim:     "A new cluster with one unreachable node forms as soon as all three reach each other.",
+			Source:    "Machines and firewall rules of a new deployment come up in any order.",
+			Profiles:  both,
+			Load:      light(33 * time.Second),
+			Plan:      Plan{At(0, Rejecting(Isolate(Node(3)))), Around(12*time.Second, injectWithin, Heal())},
+			Lasts:     38 * time.Second,
+			Bounds:    bounds,
+			Expect:    serving,
+			Sometimes: []checker.Condition{checker.WriteRefused},
+		},
+		{
+			Name: "spares-cut-off",
+			Claim: "Two new members that cannot reach the old one wait for it, and do not found an empty cluster " +
+				"of their own.",
+			Source:  "Nacos bootstraps a Raft group with any majority of the listed members.",
+			Cluster: Nodes(1).WithSpares(2),
+			Load:    light(40 * time.Second),
+			Plan: Plan{
+				At(11*time.Second, Rejecting(Partition(Side(Node(1)), Side(Node(2), Node(3))))),
+				At(12*time.Second, Fault{Kind: run.KindAddNode, On: []Role{Node(2), Node(3)}}),
+				Around(23*time.Second, injectWithin, Heal()),
+			},
+			Lasts:  48 * time.Second,
+			Bounds: bounds,
+			Expect: serving,
+		},
+		{
+			Name: "all-moved",
+			Claim: "When all nodes restart at new addresses with --reset-members, they keep every acknowledged " +
+				"write and accept new ones.",
+			Source:  "A cluster that is restored from its volumes in another network.",
+			Cluster: Cluster{Nodes: 3, Arguments: append([]string{"--reset-members"}, snapshotting...)},
+			Load:    light(36 * time.Second),
+			Plan:    oneFault(Kill(Leader, Others), 18*time.Second, Move(Victims)),
+			Lasts:   41 * time.Second,
+			Bounds:  bounds,
+			Expect:  serving,
+		},
+		{
+			Name: "snapshot-installed",
+			Claim: "A running node that has fallen behind the leader's log drops what was deleted meanwhile, and " +
+				"gains what was created.",
+			Source: "Ongaro, Consensus: Bridging Theory and Practice, 5.1: a snapshot replaces a follower's state. " +
+				"Unlike a restart, this starts from a state that is not empty.",
+			Profiles: both,
+			Cluster:  Cluster{Nodes: 3, Arguments: snapshotting},
+			Load:     light(30*time.Second, namespaceClients(16*time.Second, 45*time.Second)...),
+			Plan:     Plan{At(11*time.Second, Rejecting(Isolate(Node(3)))), At(24*time.Second, Heal())},
+			Lasts:    46 * time.Second,
+			Bounds:   bounds,
+			Expect:   serving.With(Expect{checker.Services: checker.Holds}),
+		},
+		{
+			Name: "torn-batches",
+			Claim: "A node that repeatedly loses power while it writes several entries at once restarts every time, " +
+				"even if its disk reorders writes.",
+			Source: "Pillai et al., All File Systems Are Not Created Equal (OSDI 2014): unsynced pages and names " +
+				"reach the disk in any order.",
+			Cluster: Cluster{Nodes: 3, Disk: StrictDisk},
+			Load:    batches,
+			Plan:    tornRepeatedly(Node(3), 10*time.Second, 6),
+			Lasts:   48 * time.Second,
+			Bounds:  bounds,
+			Expect:  serving,
+		},
+	}
+}
+
+// namespaceClients returns operators at the first node who delete one namespace and create another at a time, and keep
+// a third. Each node is asked for its namespaces until end.
+func namespaceClients(at, end time.Duration) []model.Scripted {
+	created := does(warmUp, model.CreateNamespace)
+	operator := func(namespace string, deeds ...model.Deed) model.Scripted {
+		return model.Scripted{Name: "operator-" + namespace, Node: 1, Service: namespace, Deeds: deeds}
+	}
+	return append(
+		atEachNode("auditor", 4, model.Deed{At: warmUp, Do: model.ListNamespaces, Every: 2 * time.Second, Until: end}),
+		operator("kept", created),
+		operator("deleted", created, does(at, model.DeleteNamespace)),
+		operator("created", does(at, model.CreateNamespace)))
+}
+
+// tornRepeatedly returns a plan in which a node loses power several times. Its disk is slow meanwhile, so that entries
+// pile up.
+func tornRepeatedly(node Role, from time.Duration, times int) Plan {
+	const every = 2500 * time.Millisecond // a torn crash waits up to 2 s for a write
+	plan := Plan{At(from, SlowDisk(node, 100*time.Millisecond))}
+	for range times {
+		plan = append(plan, Around(from+every/2, every/5, TornCrash(node)), At(from+every, Restart(Victims)))
+		from += every
+	}
+	return append(plan, At(from, DiskRepair(Victims)))
+}

@@ -1,0 +1,197 @@
+package scenarios
+
+import (
+	"slices"
+	"time"
+
+	"muster/checker"
+	"muster/model"
+)
+
+// replicated holds the verdicts of a correct registry whose clients have only ephemeral instances.
+var replicated = sound.Without(checker.Linearizable).Without(checker.Durable)
+
+// promptSync is a tight Bounds.Sync. It is below the interval of verifications, which therefore cannot make up for a
+// sync that was not sent. A Nacos 2.5.1 cluster listed a change everywhere within 2 s.
+const promptSync = 3 * time.Second
+
+// skipSync is the defect with which a scenario makes nodes lose what they send to their first peer.
+const skipSync = "distro/skipSync"
+
+// replicationScenarios returns the scenarios in which one mechanism of replication or pushing has to work alone.
+func replicationScenarios() []Scenario {
+	prompt := Scenario{
+		Name:   "prompt-changes",
+		Claim:  "With no faults, every kind of change reaches all nodes and subscribers within 3 s.",
+		Source: "Verification repairs a change that was never sent within 5 s, which hides it from looser bounds.",
+		Load:   varied(22 * time.Second),
+		Lasts:  29 * time.Second,
+		Bounds: checker.Bounds{Sync: promptSync, MinOperations: 20},
+		Expect: whole.Without(checker.Released).Without(checker.NoGhost),
+	}
+	prompt.Load.Variety.Pace = time.Second / 2
+	promptConnections := usual(prompt).Over(model.GRPC)
+	prompt.Profiles, promptConnections.Name = both, "connections-"+prompt.Name
+	return []Scenario{
+		lostChanges(model.HTTP), lostChanges(model.GRPC), writesOnBothSides(), prompt, promptConnections,
+		connectionsClose(), pushedOnce(), serviceRecreated(),
+	}
+}
+
+// lostChanges returns the scenario in which each kind of change is a client's last, and its sync is lost.
+func lostChanges(protocol model.Protocol) Scenario {
+	const at, lasts = 32 * time.Second, 55 * time.Second
+	changes := func(change model.Deed) model.Deed {
+		change.At, change.Do = at, model.Register
+		return change
+	}
+	clients := slices.Concat(
+		atEachNode("weight", 1, arrives, changes(model.Deed{Weight: 2})),
+		atEachNode("metadata", 4, model.Deed{At: warmUp, Do: model.Register, Version: "1"},
+			changes(model.Deed{Version: "2"})),
+		atEachNode("disabled", 7, arrives, changes(model.Deed{Disabled: true})),
+		atEachNode("new", 10, does(at, model.Register)),
+		atEachNode("gone", 13, arrives, does(at, model.Deregister)))
+	s := Scenario{
+		Name:  "lost-changes",
+		Claim: "A change whose replication is lost reaches all nodes, although no later change follows it.",
+		Source: "Distro's verification compares revisions, or in 1.x checksums. They must cover every field " +
+			"(DistroUtils.hash leaves out health).",
+		Profiles: both,
+		Plan: Plan{
+			At(at-time.Second, Failpoint(skipSync, Node(1), Node(2), Node(3))),
+			At(at+3*time.Second, FailpointOff(Victims)),
+		},
+		Lasts:     lasts,
+		Bounds:    checker.Bounds{Converge: 13 * time.Second, MinOperations: fewOperations},
+		Expect:    replicated,
+		Sometimes: []checker.Condition{checker.ViewsDiffered},
+	}
+	if protocol == model.GRPC {
+		clients = append(clients, atEachNode("dies", 16, arrives, hangsUp(at))...)
+		s.Name, s.Profiles = "connections-"+s.Name, nil
+		s.Load = scriptedLoad(at, overConnections(lasts, clients...))
+		s.Load.Protocol = model.GRPC
+		return s
+	}
+	// One address leaves one of its two services. Another is unhealthy by then, and recovers.
+	leaves, stays := script("leaves", 1, 1, 16, arrives, does(at, model.Deregister)), script("stays", 1, 2, 16, arrives)
+	s.Load = scriptedLoad(at, clients, []model.Scripted{leaves, stays},
+		atEachNode("fades", 17, arrives, does(warmUp+time.Second/2, model.ClientSilent)),
+		atEachNode("recovers", 17, does(at, model.Register)))
+	return s
+}
+
+// writesOnBothSides returns the scenario in which the responsible node is cut off while the others take writes, and
+// learns of them only by verification.
+func writesOnBothSides() Scenario {
+	const at = 26 * time.Second // by then each side considers the other DOWN
+	clients := []model.Scripted{
+		// An address leaves one of its services on one side, and keeps the other alive on the other side.
+		script("leaves", 1, 1, 1, arrives, does(at-time.Second, model.ClientSilent)),
+		script("leaves", 2, 1, 1, does(at, model.Deregister)),
+		script("stays", 1, 2, 1, arrives),
+		script("dies", 2, 1, 2, does(at, model.Register), does(50*time.Second, model.ClientSilent)),
+	}
+	// No heartbeat makes these register again at the responsible node.
+	for service, name := range []string{"brief-a", "brief-b", "brief-c"} {
+		clients = append(clients,
+			script(name, 2, service+1, 3+service, does(at, model.Register), does(at+time.Second, model.ClientSilent)))
+	}
+	for i := range clients {
+		clients[i].Owner = 1
+	}
+	return Scenario{
+		Name: "writes-on-both-sides",
+		Claim: "After a partition, the responsible node adopts the registrations and deregistrations that it " +
+			"missed, and instances still expire on time.",
+		Source: "alibaba/nacos#10808: each side of a partition takes over the other's clients, so both have changes " +
+			"to merge.",
+		Profiles: both,
+		Load:     scriptedLoad(50*time.Second, clients, atEachNode("steady", 6, arrives)),
+		Plan: Plan{
+			At(10*time.Second, Rejecting(Isolate(Node(1)))),
+			At(at-time.Second, Failpoint(skipSync, Node(2), Node(3))),
+			At(at+3*time.Second, FailpointOff(Victims)),
+			At(at+3*time.Second, Heal()),
+		},
+		Lasts:     92 * time.Second,
+		Bounds:    checker.Bounds{MinOperations: fewOperations},
+		Expect:    replicated.With(Expect{checker.Expiry: checker.Holds}),
+		Sometimes: []checker.Condition{checker.MemberDown, checker.ViewsDiffered},
+	}
+}
+
+// connectionsClose returns the scenario of connections that begin and end at all phases of the verifications.
+func connectionsClose() Scenario {
+	const lasts = 32 * time.Second
+	var clients []model.Scripted
+	for i, name := range []string{"a", "b", "c", "d", "e"} {
+		later := time.Duration(i) * time.Second
+		clients = append(clients, script("closes-"+name, 1+i%3, 1, 1+i,
+			does(warmUp+later, model.Register), hangsUp(warmUp+8*time.Second+later)))
+	}
+	// Two live connections publish each of these instances. Either the later or the earlier one closes.
+	clients = append(clients,
+		script("outlives", 1, 2, 6, arrives),
+		script("overlaps", 2, 2, 6, does(13*time.Second, model.Register), hangsUp(21*time.Second)),
+		script("precedes", 2, 3, 7, arrives, hangsUp(21*time.Second)),
+		script("succeeds", 3, 3, 7, does(13*time.Second, model.Register)))
+	s := Scenario{
+		Name: "connections-close",
+		Claim: "An instance appears and disappears with its connection at all nodes within 3 s, and stays while " +
+			"another connection publishes it.",
+		Source: "alibaba/nacos#11602: a client's old and new connection publish the same instance for a while.",
+		Load:   scriptedLoad(21*time.Second, overConnections(lasts, clients...)),
+		Lasts:  lasts,
+		Bounds: checker.Bounds{Sync: promptSync, MinOperations: fewOperations},
+		Expect: replicated.Without(checker.NoGhost),
+	}
+	s.Load.Protocol, s.Load.ObserveInterval = model.GRPC, time.Second/2
+	return s
+}
+
+// pushedOnce returns the scenario in which subscribers follow an instance until it has expired.
+func pushedOnce() Scenario {
+	const lasts = 50 * time.Second
+	return Scenario{
+		Name:   "pushed-once",
+		Claim:  "Subscribers are pushed each step of an instance's expiry, and no unchanged lists in between.",
+		Source: "A node checks heartbeats every 5 s. A push at every check would multiply by the subscribers.",
+		Load: scriptedLoad(warmUp+2*time.Second,
+			atEachNode("steady", 1, arrives),
+			atEachNode("dies", 4, arrives, does(warmUp+time.Second, model.ClientSilent)),
+			overConnections(lasts, atEachNode("subscriber", 7, does(warmUp+time.Second, model.Pushed))...)),
+		Lasts:  lasts,
+		Bounds: checker.Bounds{MinOperations: fewOperations},
+		Expect: replicated.With(Expect{
+			checker.Expiry: checker.Holds, checker.Pushed: checker.Holds, checker.NoRepeat: checker.Holds,
+		}),
+	}
+}
+
+// serviceRecreated returns the scenario in which a service is deleted while a push of it is pending.
+func serviceRecreated() Scenario {
+	// No change comes near the subscribers' polls, at 12 and 22 s. The history has only their pushes.
+	const at = 17 * time.Second
+	clients := []model.Scripted{
+		script("provider", 1, 1, 1, arrives, model.Deed{At: 13 * time.Second, Do: model.Register, Version: "2"},
+			does(at, model.Deregister),
+			does(at+time.Second/5, model.DeleteService),
+			model.Deed{At: at + time.Second/2, Do: model.Register, Version: "3"},
+			model.Deed{At: 23 * time.Second, Do: model.Register, Version: "4"}),
+	}
+	for node := 1; node <= 3; node++ {
+		clients = append(clients, script("subscriber", node, 1, 0, does(12*time.Second, model.Pushed)))
+	}
+	return Scenario{
+		Name:     "service-recreated",
+		Claim:    "Subscribers of a service that is deleted and at once used again are pushed its later changes.",
+		Source:   "A deployment that removes its service and starts again. Nacos 1.x does not push the deletion.",
+		Profiles: both,
+		Load:     scriptedLoad(23*time.Second, clients),
+		Lasts:    31 * time.Second,
+		Bounds:   checker.Bounds{MinOperations: fewOperations},
+		Expect:   replicated.Without(checker.NoGhost).With(Expect{checker.Pushed: checker.Holds}),
+	}
+}

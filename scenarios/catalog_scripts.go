@@ -1,0 +1,81 @@
+package scenarios
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/model"
+)
+
+// The catalog's scripted clients put single writes at exact moments, so that no later write can hide a lost one.
+
+// scriptedServices is how many services a scripted load has. With three nodes of the profile nacos1, each node is
+// responsible for one of them.
+const scriptedServices = 3
+
+// heartbeatEvery is the interval of the scripted clients' heartbeats.
+const heartbeatEvery = 5 * time.Second
+
+// scriptedLoad returns a load of scripted clients, and observers of their services. Scripts should end by stop.
+func scriptedLoad(stop time.Duration, clients ...[]model.Scripted) model.Load {
+	return model.Load{
+		Scripted: slices.Concat(clients...), EphemeralServices: scriptedServices, Timeout: 3 * time.Second,
+		BeatInterval: heartbeatEvery, ObserveInterval: time.Second, WarmUp: warmUp, Stop: stop,
+	}
+}
+
+// fewOperations is the Bounds.MinOperations of a scripted load.
+const fewOperations = 3
+
+// script returns a client of a node that uses an ephemeral service, both counted from 1. number gives it its address.
+func script(name string, node, service, number int, deeds ...model.Deed) model.Scripted {
+	return model.Scripted{
+		Name: fmt.Sprintf("%s-%d", name, node), Node: node, Service: fmt.Sprintf("ephemeral-%d", service),
+		Ephemeral: true, Number: number, Deeds: deeds,
+	}
+}
+
+// atEachNode returns a client for each of three nodes. They have a service each, and the numbers from first on. In the
+// profile nacos2, each node is responsible for its own client.
+func atEachNode(name string, first int, deeds ...model.Deed) (clients []model.Scripted) {
+	for node := 1; node <= 3; node++ {
+		client := script(name, node, node, first+node-1, deeds...)
+		client.Owner = node
+		clients = append(clients, client)
+	}
+	return clients
+}
+
+// overConnections returns the clients with gRPC connections. Those that stay registered send heartbeats until end.
+func overConnections(end time.Duration, clients ...model.Scripted) []model.Scripted {
+	clients = slices.Clone(clients)
+	for i := range clients {
+		c := &clients[i]
+		c.Protocol, c.Pinned = model.GRPC, true
+		var deeds []model.Deed
+		for j, deed := range c.Deeds {
+			until := end
+			if j+1 < len(c.Deeds) {
+				until = c.Deeds[j+1].At
+			}
+			deeds = append(deeds, deed)
+			if first := deed.At + heartbeatEvery; deed.Do == model.Register && first < until {
+				deeds = append(deeds, model.Deed{At: first, Do: model.Beat, Every: heartbeatEvery, Until: until})
+			}
+		}
+		c.Deeds = deeds
+	}
+	return clients
+}
+
+// does returns a step that needs no arguments.
+func does(at time.Duration, call model.Call) model.Deed { return model.Deed{At: at, Do: call} }
+
+// hangsUp returns the step in which a client's process dies.
+func hangsUp(at time.Duration) model.Deed {
+	return model.Deed{At: at, Do: model.ClientSilent, HangUp: true}
+}
+
+// arrives is the first step of most scripts.
+var arrives = does(warmUp, model.Register)
