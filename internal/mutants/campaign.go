@@ -48,20 +48,29 @@ func (c *campaign) buildGuests(ctx context.Context) (*simulated.Programs, *confo
 	return programs, recordings, err
 }
 
-// choose returns the names of the mutants that arguments ask for: all, some by name, or the survivors so far.
-func (c *campaign) choose(mutants []site, arguments []string) (names []string, err error) {
+// choose returns the names of the mutants that arguments ask for: all, some by name, the survivors so far, or those
+// that may be noticeable. The ones labelled unnoticeable come last, because the figure hardly depends on them.
+func (c *campaign) choose(mutants []site, reasons map[string]reason, arguments []string) ([]string, error) {
+	var names, last []string
 	for _, m := range mutants {
 		state, err := c.trials.read(m.name)
 		if err != nil {
 			return nil, err
 		}
-		if len(arguments) == 0 || slices.Contains(arguments, m.name) ||
-			slices.Contains(arguments, survivors) && !state.caughtWithin(fullLimit) {
+		why, labelled := reasons[m.name]
+		counts := !labelled || why.noticeable
+		chosen := len(arguments) == 0 || slices.Contains(arguments, m.name) ||
+			slices.Contains(arguments, survivors) && !state.caughtWithin(fullLimit) ||
+			slices.Contains(arguments, noticeable) && counts
+		if chosen && counts {
 			names = append(names, m.name)
+		} else if chosen {
+			last = append(last, m.name)
 		}
 	}
+	names = append(names, last...)
 	for _, argument := range arguments {
-		if argument != survivors && !slices.Contains(names, argument) {
+		if argument != survivors && argument != noticeable && !slices.Contains(names, argument) {
 			return nil, fmt.Errorf("%q is not a mutant of this draw; run mutants list to see them", argument)
 		}
 	}
@@ -148,8 +157,8 @@ func (c *campaign) feed(in io.Writer, out *bufio.Scanner, queue <-chan string) e
 		case name == mutant.Watch:
 			name, result = "no mutant", fmt.Sprintf("%d kinds of failure in the search", state.Dismissed)
 		}
-		fmt.Fprintf(os.Stderr, "%s: %s after %d recordings, %d runs, %.1f CPU s\n", name, result, len(state.Played),
-			state.Runs, state.cpu().Seconds())
+		fmt.Fprintf(os.Stderr, "%s: %s after %d recordings, %d scenarios, %d explored runs, %.1f CPU s\n", name,
+			result, len(state.Played), len(state.Simulated), state.Runs, state.cpu().Seconds())
 		if !alive {
 			break
 		}

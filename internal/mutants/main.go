@@ -4,6 +4,7 @@
 //	mutants run                try all, continuing earlier trials, and report
 //	mutants run NAME...        try some
 //	mutants run survivors      try those that no trial has caught, even one of an earlier build
+//	mutants run noticeable     try all but those labelled unnoticeable, which is enough for the figure
 //	mutants report             report the trials so far
 //
 // The exit code is 1 if the target is missed or a survivor has no reason, and 2 for any other error.
@@ -34,8 +35,11 @@ const (
 	publishedSeed = 1
 	pageFile      = "docs/mutants.md"
 	reasonsFile   = "internal/mutants/survivors.txt"
-	// survivors is the argument of run that stands for the mutants that have not been caught.
-	survivors = "survivors"
+	// tablesFile is the file in the trials' folder that lists all mutants.
+	tablesFile = "mutants.md"
+	// As arguments of run, survivors stands for the mutants that have not been caught, and noticeable for those that
+	// are not labelled unnoticeable.
+	survivors, noticeable = "survivors", "noticeable"
 )
 
 // errMissed is wrapped by the error of a campaign that ran, but whose result is not good enough.
@@ -66,7 +70,7 @@ func exit(err error) {
 }
 
 func (c *campaign) command(ctx context.Context, arguments []string) (err error) {
-	usage := errors.New("usage: mutants [flags] list | run [NAME... | survivors] | report")
+	usage := errors.New("usage: mutants [flags] list | run [NAME... | survivors | noticeable] | report")
 	if len(arguments) == 0 || arguments[0] != "run" && len(arguments) > 1 {
 		return usage
 	}
@@ -91,6 +95,14 @@ func (c *campaign) command(ctx context.Context, arguments []string) (err error) 
 		return err
 	}
 	mutants := draw(sites, c.seed, count)
+	text, err := os.ReadFile(filepath.Join(c.root, reasonsFile))
+	if err != nil {
+		return err
+	}
+	reasons, err := parseReasons(string(text))
+	if err != nil {
+		return fmt.Errorf("%s: %w", reasonsFile, err)
+	}
 	switch arguments[0] {
 	case "list":
 		for _, m := range mutants {
@@ -98,7 +110,7 @@ func (c *campaign) command(ctx context.Context, arguments []string) (err error) 
 		}
 		return nil
 	case "run":
-		names, err := c.choose(mutants, arguments[1:])
+		names, err := c.choose(mutants, reasons, arguments[1:])
 		if err != nil {
 			return err
 		}
@@ -109,19 +121,12 @@ func (c *campaign) command(ctx context.Context, arguments []string) (err error) 
 	default:
 		return usage
 	}
-	return c.report(mutants, len(sites))
+	return c.report(mutants, reasons, len(sites))
 }
 
-// report prints the score. It publishes and checks the score only if the campaign is finished.
-func (c *campaign) report(mutants []site, sites int) error {
-	text, err := os.ReadFile(filepath.Join(c.root, reasonsFile))
-	if err != nil {
-		return err
-	}
-	reasons, err := parseReasons(string(text))
-	if err != nil {
-		return fmt.Errorf("%s: %w", reasonsFile, err)
-	}
+// report prints the score, and writes all tables to the trials' folder. It publishes and checks the score only if the
+// campaign is finished.
+func (c *campaign) report(mutants []site, reasons map[string]reason, sites int) (err error) {
 	states := map[string]trial{}
 	for _, m := range append([]site{{name: mutant.Watch}}, mutants...) {
 		if states[m.name], err = c.trials.read(m.name); err != nil {
@@ -129,7 +134,14 @@ func (c *campaign) report(mutants []site, sites int) error {
 		}
 	}
 	s := scoreOf(mutants, states, reasons)
-	fmt.Print(s.survivorTable(), "\n", s.figure())
+	tables := filepath.Join(string(c.trials), tablesFile)
+	if err := os.MkdirAll(string(c.trials), 0o777); err != nil {
+		return err
+	}
+	if err := os.WriteFile(tables, []byte(s.figure()+"\n"+s.tables()), 0o666); err != nil {
+		return err
+	}
+	fmt.Print(survivorTable(s.noticeable), "\n", s.figure(), tables, " lists all mutants.\n")
 	if s.unfinished > 0 {
 		fmt.Printf("This is provisional: %d mutants have not been tried for the full %v with this "+
 			"build.\n", s.unfinished, fullLimit)
@@ -137,7 +149,7 @@ func (c *campaign) report(mutants []site, sites int) error {
 	}
 	if c.seed == publishedSeed {
 		result := s.figure() + fmt.Sprintf("The %d mutants were drawn from %d sites with seed %d.\n\n", len(mutants),
-			sites, c.seed) + s.survivorTable() + "\n" + s.catchTable()
+			sites, c.seed) + survivorTable(s.noticeable)
 		if err := page.Replace(filepath.Join(c.root, pageFile), "mutants", result); err != nil {
 			return err
 		}

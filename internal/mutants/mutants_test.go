@@ -116,6 +116,8 @@ func TestScore(t *testing.T) {
 		{"too late", "m0 noticeable Rare.\nm1 noticeable Slow.", "81 %", "fewer than 90", []trial{survived, late}, 0},
 		{"no reason", "", "9 of the 10", "no reason for m0", []trial{survived}, 0},
 		{"first pass", "m0 noticeable Rare.", "90 %", "", []trial{{Build: "b", Search: time.Second}}, 1},
+		{"cut short", "m0 unnoticeable Same.", "1 of those were not tried", "", []trial{{}}, 0},
+		{"caught after all", "m0 unnoticeable Same.", "10 of the 10", "", []trial{caught}, 0},
 		{"other build", "", "10 of the 10", "", []trial{{Build: "a", Caught: "hangs in explore"}}, 1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -137,6 +139,36 @@ func TestScore(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestUnnoticeableMutantsComeLast(t *testing.T) {
+	c := campaign{trials: trials(t.TempDir())}
+	mutants := []site{{name: "same"}, {name: "rare"}, {name: "new"}}
+	reasons := map[string]reason{"same": {noticeable: false}, "rare": {noticeable: true}}
+	for arguments, want := range map[string][]string{
+		"": {"rare", "new", "same"}, noticeable: {"rare", "new"}, "same new": {"new", "same"},
+	} {
+		names, err := c.choose(mutants, reasons, strings.Fields(arguments))
+		require.NoError(t, err)
+		require.Equal(t, want, names, arguments)
+	}
+}
+
+func TestScenariosThatCanCatchAMutant(t *testing.T) {
+	changed := map[string]bool{mutant.Changed + "m": true}
+	a := attempt{name: "m", trial: trial{Simulated: map[string]playing{"done nacos2": {}}}}
+	a.control.Simulated = map[string]playing{
+		"slow nacos2":      {CPU: 2, Printed: changed},
+		"quick nacos2":     {CPU: 1, Printed: changed},
+		"done nacos2":      {Printed: changed},
+		"failing nacos2":   {Printed: changed, Failed: []string{"durable"}},
+		"unchanged nacos2": {Printed: map[string]bool{mutant.Reached + "m": true}},
+	}
+	var all []scenarios.Scenario
+	for _, name := range []string{"slow", "quick", "done", "failing", "unchanged"} {
+		all = append(all, scenarios.Scenario{Name: name, Profiles: []scenarios.Profile{scenarios.Nacos2}})
+	}
+	require.Equal(t, []scenarios.Scenario{all[1], all[0]}, a.scenariosLeft(all))
 }
 
 func TestReasons(t *testing.T) {

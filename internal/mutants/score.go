@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -41,15 +42,14 @@ const target = 90
 
 // score is the result of a campaign.
 type score struct {
-	// caught counts the mutants that were caught, by what caught them: "recording", "explore" or "hangs".
+	// caught counts the mutants that were caught, by what caught them: "recording", "scenario", "explore" or "hangs".
 	caught map[string]int
-	// A survivor without a reason counts as noticeable.
-	noticeable, unnoticeable int
-	unexplained              []string
-	// unfinished counts the mutants whose trial is of another build, or ended before the full limit.
-	unfinished int
-	// survivors and catches are rows of Markdown tables.
-	survivors, catches []string
+	// catches, noticeable and unnoticeable are rows of Markdown tables. A survivor without a reason is noticeable.
+	catches, noticeable, unnoticeable []string
+	unexplained                       []string
+	// unfinished counts the mutants whose trial is of another build, or ended before the full limit. Uncaught ones that
+	// are labelled unnoticeable count as waived instead: catching them could only raise the figure.
+	unfinished, waived int
 }
 
 // scoreOf sums up the trials. The trial of mutant.Watch identifies the current build.
@@ -57,37 +57,36 @@ func scoreOf(mutants []site, trials map[string]trial, reasons map[string]reason)
 	s, control := score{caught: map[string]int{}}, trials[mutant.Watch]
 	for _, m := range mutants {
 		t := trials[m.name]
-		if t.Build != control.Build || !t.over(fullLimit) {
+		why, explained := reasons[m.name]
+		unnoticeable := explained && !why.noticeable && !t.caughtWithin(fullLimit)
+		switch finished := t.Build == control.Build && t.over(fullLimit); {
+		case !finished && unnoticeable:
+			s.waived++
+		case !finished:
 			s.unfinished++
-		}
-		if t.Build == "" {
-			continue // never tried
 		}
 		row := fmt.Sprintf("| %s | %s `%s` | `%s` %s ", m.name, strings.TrimPrefix(m.file, "nodes/"), m.function,
 			strings.ReplaceAll(shorten(m.text), "|", `\|`), strings.ReplaceAll(m.change, "|", `\|`))
-		if t.caughtWithin(fullLimit) {
-			s.caught[strings.TrimSuffix(strings.Fields(t.Caught)[0], ":")]++
-			s.catches = append(s.catches, row+fmt.Sprintf("| %s | %.1f |", t.Caught, t.cpu().Seconds()))
-			continue
-		}
-		why, explained := reasons[m.name]
-		class := "yes"
-		switch {
-		case !explained:
-			s.noticeable, s.unexplained = s.noticeable+1, append(s.unexplained, m.name)
-			class, why.text = "?", "*no reason yet*"
-		case why.noticeable:
-			s.noticeable++
-		default:
-			s.unnoticeable, class = s.unnoticeable+1, "no"
-		}
 		reach := "not reached"
 		if control.printed(mutant.Changed + m.name) {
 			reach = "changed"
 		} else if control.printed(mutant.Reached + m.name) {
 			reach = "same value"
 		}
-		s.survivors = append(s.survivors, row+fmt.Sprintf("| %s | %s | %s |", reach, class, why.text))
+		survivor := row + fmt.Sprintf("| %s | %s |", reach, cmp.Or(why.text, "*no reason yet*"))
+		switch {
+		case unnoticeable:
+			s.unnoticeable = append(s.unnoticeable, survivor)
+		case t.Build == "": // never tried
+		case t.caughtWithin(fullLimit):
+			s.caught[strings.TrimSuffix(strings.Fields(t.Caught)[0], ":")]++
+			s.catches = append(s.catches, row+fmt.Sprintf("| %s | %.1f |", t.Caught, t.cpu().Seconds()))
+		default:
+			s.noticeable = append(s.noticeable, survivor)
+			if !explained {
+				s.unexplained = append(s.unexplained, m.name)
+			}
+		}
 	}
 	return s
 }
@@ -107,24 +106,32 @@ func (s score) figure() string {
 	for _, means := range slices.Sorted(maps.Keys(s.caught)) {
 		by = append(by, fmt.Sprintf("%s %d", means, s.caught[means]))
 	}
-	return fmt.Sprintf("**%d of the %d mutants that a client could notice are caught: %d %%** (%s).\n"+
-		"No client could notice the other %d.\n", caught, caught+s.noticeable, 100*caught/max(caught+s.noticeable, 1),
-		strings.Join(by, ", "), s.unnoticeable)
+	all := caught + len(s.noticeable)
+	text := fmt.Sprintf("**%d of the %d mutants that a client could notice are caught: %d %%** (%s).\n"+
+		"No client could notice the other %d.\n", caught, all, 100*caught/max(all, 1), strings.Join(by, ", "),
+		len(s.unnoticeable))
+	if s.waived > 0 {
+		text += fmt.Sprintf("%d of those were not tried for the full time with this build.\n", s.waived)
+	}
+	return text
 }
 
-func (s score) survivorTable() string {
-	return "| survivor | in | mutation | site | noticeable | reason |\n|---|---|---|---|---|---|\n" +
-		strings.Join(s.survivors, "\n") + "\n"
+func survivorTable(rows []string) string {
+	return "| survivor | in | mutation | site | reason |\n|---|---|---|---|---|\n" + strings.Join(rows, "\n") + "\n"
 }
 
-func (s score) catchTable() string {
-	return "| caught | in | mutation | by | CPU s |\n|---|---|---|---|---|\n" + strings.Join(s.catches, "\n") + "\n"
+// tables lists all mutants.
+func (s score) tables() string {
+	return "## Noticeable survivors\n\n" + survivorTable(s.noticeable) +
+		"\n## Unnoticeable survivors\n\n" + survivorTable(s.unnoticeable) +
+		"\n## Caught\n\n| caught | in | mutation | by | CPU s |\n|---|---|---|---|---|\n" +
+		strings.Join(s.catches, "\n") + "\n"
 }
 
 // check returns an error unless the target is met and every survivor has a reason.
 func (s score) check() error {
 	var problems []error
-	if caught := len(s.catches); 100*caught < target*(caught+s.noticeable) {
+	if caught := len(s.catches); 100*caught < target*(caught+len(s.noticeable)) {
 		problems = append(problems, fmt.Errorf("fewer than %d %% of the noticeable mutants are caught", target))
 	}
 	if len(s.unexplained) > 0 {

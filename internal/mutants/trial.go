@@ -7,9 +7,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/google/renameio/v2"
+
+	"muster/internal/mutants/mutant"
 )
 
 // trial is what has been tried against one mutant, or against the node without any (mutant.Watch). It is saved after
@@ -19,11 +22,15 @@ type trial struct {
 	Build string `json:"build"`
 	// Played holds the recordings that have been played.
 	Played map[string]playing `json:"played,omitempty"`
+	// Simulated holds the scenarios of the catalog that have been run, by name and profile.
+	Simulated map[string]playing `json:"simulated,omitempty"`
 	// Runs counts the runs of the search, and Dismissed its findings that fail without the mutant too.
 	Runs      int `json:"runs"`
 	Dismissed int `json:"dismissed,omitempty"`
-	// Recordings and Search are the CPU time spent on each, and LongestRound that of the search's longest round.
+	// Recordings, Catalog and Search are the CPU time spent on each. LongestRound is that of the search's longest
+	// round.
 	Recordings   time.Duration `json:"recordings_ns"`
+	Catalog      time.Duration `json:"catalog_ns"`
 	Search       time.Duration `json:"search_ns"`
 	LongestRound time.Duration `json:"longest_round_ns"`
 	// Caught names what failed, and Evidence how. Both are empty for a survivor.
@@ -33,16 +40,23 @@ type trial struct {
 	Searched map[string]bool `json:"searched,omitempty"`
 }
 
-// playing is the result of playing one file of recordings.
+// playing is the result of playing one file of recordings, or of running one scenario.
 type playing struct {
 	CPU time.Duration `json:"cpu_ns"`
-	// Failed lists the cases that did not match.
+	// Failed lists the cases that did not match, or what went wrong in the run.
 	Failed []string `json:"failed,omitempty"`
 	// Printed holds the lines that package mutant printed.
 	Printed map[string]bool `json:"printed,omitempty"`
 }
 
-func (t trial) cpu() time.Duration { return t.Recordings + t.Search }
+// note keeps a line of a node's output if package mutant printed it.
+func (p playing) note(line string) {
+	if strings.HasPrefix(line, mutant.Reached) || strings.HasPrefix(line, mutant.Changed) {
+		p.Printed[line] = true
+	}
+}
+
+func (t trial) cpu() time.Duration { return t.Recordings + t.Catalog + t.Search }
 
 // caughtWithin reports whether the mutant was caught without exceeding a limit.
 func (t trial) caughtWithin(limit time.Duration) bool { return t.Caught != "" && t.cpu() <= limit }
@@ -50,11 +64,13 @@ func (t trial) caughtWithin(limit time.Duration) bool { return t.Caught != "" &&
 // over reports whether there is nothing left to try.
 func (t trial) over(limit time.Duration) bool { return t.Caught != "" || t.cpu() >= limit }
 
-// printed reports whether package mutant printed a line during a recording or the search.
+// printed reports whether package mutant printed a line during a recording, a scenario or the search.
 func (t trial) printed(line string) bool {
-	for _, played := range t.Played {
-		if played.Printed[line] {
-			return true
+	for _, all := range []map[string]playing{t.Played, t.Simulated} {
+		for _, played := range all {
+			if played.Printed[line] {
+				return true
+			}
 		}
 	}
 	return t.Searched[line]

@@ -15,6 +15,7 @@ import (
 	"muster/internal/cpu"
 	"muster/internal/mutants/mutant"
 	"muster/nodes/golden"
+	"muster/scenarios"
 	"muster/scenarios/explore"
 	"muster/scenarios/simulated"
 	"muster/sim"
@@ -26,12 +27,16 @@ type worker struct {
 	*campaign
 	programs   *simulated.Programs
 	recordings *conformance.Programs
+	catalog    []scenarios.Scenario
 }
 
 // work tries each mutant that is named on standard input, and then repeats the name on standard output.
 func (c *campaign) work(ctx context.Context) (err error) {
 	w := worker{campaign: c}
 	if w.programs, w.recordings, err = c.buildGuests(ctx); err != nil {
+		return err
+	}
+	if w.catalog, err = catalog(); err != nil {
 		return err
 	}
 	names := bufio.NewScanner(os.Stdin)
@@ -57,8 +62,8 @@ type attempt struct {
 	booted map[string]map[string]bool
 }
 
-// try continues a trial until it is over. Recordings and the search take turns, so that each gets half of the time
-// while there are recordings left. The order of steps does not depend on the limit.
+// try continues a trial until it is over. Recordings, the catalog and the search take turns, so that each gets an
+// equal share of the time while it has something left. The order of steps does not depend on the limit.
 func (w *worker) try(ctx context.Context, name string) (err error) {
 	a := attempt{
 		worker: w, name: name, clusters: map[string]*conformance.Cluster{}, booted: map[string]map[string]bool{},
@@ -73,14 +78,17 @@ func (w *worker) try(ctx context.Context, name string) (err error) {
 	}
 	defer a.close()
 	for err == nil && a.Caught == "" {
-		left := a.recordingsLeft()
+		left, unrun := a.recordingsLeft(), a.scenariosLeft(w.catalog)
+		isControl := name == mutant.Watch
 		switch {
-		case name == mutant.Watch && len(left) > 0:
-			err = a.play(ctx, left[0])
-		case name == mutant.Watch && a.Search >= w.limit, name != mutant.Watch && a.over(w.limit):
+		case !isControl && a.over(w.limit):
 			return nil
-		case len(left) > 0 && a.Recordings <= a.Search:
+		case len(left) > 0 && (isControl || a.Recordings <= a.Search && (len(unrun) == 0 || a.Recordings <= a.Catalog)):
 			err = a.play(ctx, left[0])
+		case len(unrun) > 0 && (isControl || a.Catalog <= a.Search):
+			err = a.simulate(ctx, unrun[0])
+		case isControl && a.Search >= w.limit:
+			return nil
 		default:
 			err = a.explore(ctx)
 		}
@@ -157,11 +165,7 @@ func (a *attempt) play(ctx context.Context, r recording) error {
 	var played conformance.Played
 	var err error
 	result, control := playing{Printed: map[string]bool{}}, a.control.Played[r.file]
-	a.recordings.Output = func(line sim.Line) {
-		if strings.HasPrefix(line.Text, mutant.Reached) || strings.HasPrefix(line.Text, mutant.Changed) {
-			result.Printed[line.Text] = true
-		}
-	}
+	a.recordings.Output = func(line sim.Line) { result.note(line.Text) }
 	result.CPU = a.measure(r.file, control.CPU, &a.Recordings, func() {
 		if a.clusters[r.profile] == nil {
 			var cluster *conformance.Cluster
