@@ -172,14 +172,14 @@ func pushedOnce() Scenario {
 
 // serviceRecreated returns the scenario in which a service is deleted while a push of it is pending.
 func serviceRecreated() Scenario {
-	// No change comes near the subscribers' polls, at 12 and 22 s. The history has only their pushes.
-	const at = 17 * time.Second
+	// No change comes near the subscribers' polls, at 13 and 23 s. The history has only their pushes.
+	const at = 18 * time.Second
 	clients := []model.Scripted{
-		script("provider", 1, 1, 1, arrives, model.Deed{At: 13 * time.Second, Do: model.Register, Version: "2"},
+		script("provider", 1, 1, 1, arrives, model.Deed{At: 14 * time.Second, Do: model.Register, Version: "2"},
 			does(at, model.Deregister),
 			does(at+time.Second/5, model.DeleteService),
 			model.Deed{At: at + time.Second/2, Do: model.Register, Version: "3"},
-			model.Deed{At: 23 * time.Second, Do: model.Register, Version: "4"}),
+			model.Deed{At: 24 * time.Second, Do: model.Register, Version: "4"}),
 	}
 	for node := 1; node <= 3; node++ {
 		clients = append(clients, script("subscriber", node, 1, 0, does(12*time.Second, model.Pushed)))
@@ -189,8 +189,8 @@ func serviceRecreated() Scenario {
 		Claim:    "Subscribers of a service that is deleted and at once used again are pushed its later changes.",
 		Source:   "A deployment that removes its service and starts again. Nacos 1.x does not push the deletion.",
 		Profiles: both,
-		Load:     scriptedLoad(23*time.Second, clients),
-		Lasts:    31 * time.Second,
+		Load:     scriptedLoad(24*time.Second, clients),
+		Lasts:    32 * time.Second,
 		Bounds:   checker.Bounds{MinOperations: fewOperations},
 		Expect:   replicated.Without(checker.NoGhost).With(Expect{checker.Pushed: checker.Holds}),
 	}

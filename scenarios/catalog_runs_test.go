@@ -85,7 +85,9 @@ func verdictsOn(
 
 // inNacos1 are the scenarios that run in both profiles: in them the nodes' views part and come together
 // again, or instances expire, which the generations do each in their own way.
-var inNacos1 = []string{"long-isolation", "crash-restart", "silent-clients", "clock-skew", "lost-changes"}
+var inNacos1 = []string{
+	"long-isolation", "crash-restart", "silent-clients", "clock-skew", "lost-changes", "service-recreated",
+}
 
 // jobsOfCatalog returns the whole catalog, or the scenario of the flag in all its profiles.
 func jobsOfCatalog(t *testing.T) (jobs []scenarios.Job) {

@@ -17,14 +17,18 @@ import (
 	"muster/sim/trace"
 )
 
-// catalog returns each scenario of the catalog in each of its profiles. It leaves out upgrades, which need a second
-// build.
+// catalog returns each scenario of the catalog in each of its profiles. Those with the everyday clients, which are
+// expensive and which the search also draws, get only their first. It leaves out upgrades, which need a second build.
 func catalog() (all []scenarios.Scenario, _ error) {
 	for _, scenario := range scenarios.Catalog() {
 		if slices.Contains(scenario.Plan.Kinds(), run.KindUpgrade) {
 			continue
 		}
-		for _, profile := range scenario.Profiles {
+		profiles := scenario.Profiles
+		if scenario.Load.EphemeralClients > 0 {
+			profiles = profiles[:1]
+		}
+		for _, profile := range profiles {
 			as, err := scenario.As(profile)
 			if err != nil {
 				return nil, err
