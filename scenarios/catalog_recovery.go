@@ -32,7 +32,19 @@ func recoveryScenarios() []Scenario {
 	batches := light(26 * time.Second)
 	batches.PersistentClients, batches.PersistentServices = 8, 2
 	batches.OperationsPerSecond, batches.ReadShare = 20, 0.2
+	alone := served(everyday(20*time.Second), 2, model.Outage{Server: 1, From: 26 * time.Second, For: 14 * time.Second})
+	alone.OperationsPerSecond, alone.ObserveInterval = 10, 2*time.Second
 	return []Scenario{
+		{
+			Name:    "single-node",
+			Claim:   "A single node is responsible for everything, including the probes of persistent instances.",
+			Source:  "Nacos's standalone mode. With three nodes, work that one leaves undone may be done by another.",
+			Cluster: Nodes(1),
+			Load:    alone,
+			Lasts:   64 * time.Second,
+			Bounds:  checker.Bounds{MinOperations: 10},
+			Expect:  sound.With(Expect{checker.Probed: checker.Holds}),
+		},
 		{
 			Name:  "prompt-restart",
 			Claim: "Two seconds after a node has returned from a long outage, it serves requests and lists everything.",
