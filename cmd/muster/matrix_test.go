@@ -118,7 +118,9 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: "find zookeeper", bare: true, refused: `unknown finding "zookeeper"; choose one of`},
 		}},
 		{"hunt", "--hunt raft", exit.OK, "muster find", []cell{
-			{line: "simulate", slow: true, then: simulated},
+			{line: "simulate", slow: true, then: []followUp{ // an earlier fork might draw a fault without effect
+				replays, {"fork --at 70s", exit.OK, "1 run, every verdict as expected"}, passed,
+			}},
 			{line: "simulate SHORT", refused: "--hunt draws a scenario from each seed"},
 			{line: "live SHORT", refused: "--hunt cannot run live"},
 			{line: "sweep --seeds 1 -j1", slow: true},
@@ -152,6 +154,11 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 					require.Equal(t, exit.Failed, code)
 					require.Contains(t, stderr, c.refused)
 					require.NoDirExists(t, out)
+					return
+				}
+				if strings.Contains(stdout, "0 failed, 0 passed, 1 not exercised") {
+					// The hunt ran, and its one seed drew a fault without effect.
+					require.Equal(t, exit.Failed, code, stdout+stderr)
 					return
 				}
 				require.Equal(t, row.code, code, stdout+stderr)
