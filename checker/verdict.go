@@ -39,8 +39,9 @@ type Verdict struct {
 	Excused []Excuse `json:"excused,omitempty"`
 }
 
-// SameKind reports whether two verdicts differ only in counts and names. It does not distinguish the exits of servers
-// by their cause; reports.Failures does.
+// SameKind reports whether two verdicts differ only in counts and names.
+//
+// Deprecated: It does not distinguish the exits of servers by their cause. Group runs with reports.Failures.
 func (v Verdict) SameKind(other Verdict) bool {
 	return v.Property == other.Property && v.Outcome == other.Outcome && v.Wording == other.Wording
 }

@@ -132,7 +132,8 @@ func fit(t *testing.T, registry *system.System, s scenarios.Scenario) scenarios.
 	return s
 }
 
-// judge runs one scenario with one seed. The test fails where muster simulate would exit with 1.
+// judge runs one scenario with one seed. The test fails where muster simulate would exit with 1, and if the run
+// cannot finish.
 func judge(t *testing.T, registry *system.System, s scenarios.Scenario, seed uint64) {
 	job := scenarios.Job{Scenario: s, Seed: seed, Folder: runs.Folder(t.ArtifactDir(), seed, s.Name)}
 	result := runner.Runner{System: registry}.One(t.Context(), job)

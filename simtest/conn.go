@@ -15,7 +15,7 @@ import (
 var (
 	errLate      error = os.ErrDeadlineExceeded
 	errOver            = net.ErrClosed
-	errWaitLimit       = errors.New("nothing arrived for an hour of simulated time")
+	errWaitLimit       = errors.New("timed out after one hour of simulated time without a response")
 )
 
 // conn is the test's end of a connection. Write and Close never block, because the caller may hold a mutex. They take

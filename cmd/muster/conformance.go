@@ -29,9 +29,10 @@ func newConformanceCommand() *cobra.Command {
 	var c conform.Check
 	var login loginFlags
 	command := &cobra.Command{
-		Use:   "conformance",
-		Short: "Compare a cluster's answers with recordings of real Nacos clusters",
-		Long:  conformanceHelp,
+		Use:         "conformance",
+		Short:       "Compare a cluster's answers with recordings of real Nacos clusters",
+		Annotations: simulating,
+		Long:        conformanceHelp,
 		Example: `  muster conformance                                # muster's node, with all recordings
   muster conformance --only grpc-subscribe          # one file of recordings
   muster conformance --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848 --out build/conformance
@@ -59,6 +60,9 @@ func newConformanceCommand() *cobra.Command {
 	flags.Float64Var(&c.Strict, "strict", 0, "fail below this `percentage` of identical cases")
 	flags.Float64Var(&c.Compatible, "compatible", 0, "fail below this `percentage` of compatible cases")
 	countFlag(command, &c.Jobs, "jobs", "j", 2, "how many clusters to simulate in parallel")
+	for _, name := range []string{"node", "registry", "hunt"} {
+		refuseFlag(command, name, "the recordings configure muster's own node; start your cluster and use --target")
+	}
 	completeFlag(command, "profile", string(scenarios.Nacos1), string(scenarios.Nacos2), "auth")
 	return command
 }

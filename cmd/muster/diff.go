@@ -9,8 +9,9 @@ import (
 func newDiffCommand() *cobra.Command {
 	var d inspect.Diff
 	command := &cobra.Command{
-		Use:   "diff RUN RUN",
-		Short: "Explain the first difference between two simulated runs",
+		Use:         "diff RUN RUN",
+		Short:       "Explain the first difference between two simulated runs",
+		Annotations: simulating,
 		Long: `Compares the traces of two runs and explains where they first behave differently: the time, the machine,
 what each run did, and a few records of context. A RUN is a run folder or a file from muster run --trace. Runs that
 differ only in their programs' command lines count as identical.

@@ -31,9 +31,10 @@ func newExploreCommand() *cobra.Command {
 	var seed uint64
 	var queue sweeper.Queue
 	command := &cobra.Command{
-		Use:   "explore",
-		Short: "Search for faults under which the system violates a property",
-		Long:  exploreHelp,
+		Use:         "explore",
+		Short:       "Search for faults under which the system violates a property",
+		Annotations: simulating,
+		Long:        exploreHelp,
 		Example: `  muster explore --for 10m
   muster explore --defect consensus/snapshotTwice    # watch it find a deliberate defect
   muster explore --node ../other/registry --protocol http --ignore probed

@@ -1,16 +1,17 @@
 package main
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
-// simulating lists the commands that benefit from the faster engine.
-var simulating = []string{
-	"simulate", "sweep", "worker", "run", "replay", "fork", "shrink", "explore", "timings", "conformance", "find",
-	"registries", "diff",
-}
+// simulating annotates the commands that benefit from the faster engine.
+var simulating = map[string]string{"simulates": "true"}
 
 // simulates reports whether a command line is worth building the faster engine for.
 func simulates(arguments []string) bool {
 	help := slices.Contains(arguments, "--help") || slices.Contains(arguments, "-h")
 	onlyLists := slices.Equal(arguments, []string{"find"})
-	return len(arguments) > 0 && slices.Contains(simulating, arguments[0]) && !help && !onlyLists
+	command, _, err := newRoot().Find(arguments)
+	return err == nil && maps.Equal(command.Annotations, simulating) && !help && !onlyLists
 }

@@ -38,9 +38,10 @@ func newFindCommand() *cobra.Command {
 	var table string
 	var searches int
 	command := &cobra.Command{
-		Use:   "find [BUG | SERVER | RUN_FOLDER]",
-		Short: "Reproduce a known bug of a released server, or hunt for new ones",
-		Long:  findHelp,
+		Use:         "find [BUG | SERVER | RUN_FOLDER]",
+		Short:       "Reproduce a known bug of a released server, or hunt for new ones",
+		Annotations: simulating,
+		Long:        findHelp,
 		Example: `  muster find
   muster find nats#7564
   muster find nats#7564 --seed 4                   # begin with another seed

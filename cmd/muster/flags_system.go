@@ -27,7 +27,7 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 		"test this registry (`NAME` or NAME@VERSION) instead of muster's node: "+strings.Join(registries, ", "))
 	flags.StringVar(&spec.Node, "node", "", "test this main `package` instead of muster's node")
 	flags.StringVar(&spec.Next, "node-next", "",
-		"main `package` that nodes are upgraded to (default: a copy of muster's node)")
+		"main `package` that nodes are upgraded to (default without --node: a copy of muster's node)")
 	var hunts []string
 	for _, hunt := range findings.Hunts() {
 		hunts = append(hunts, hunt.Name)

@@ -18,8 +18,9 @@ func newForkCommand() *cobra.Command {
 	var seed uint64
 	var jobs int
 	command := &cobra.Command{
-		Use:   "fork RUN_FOLDER",
-		Short: "Continue a simulated run from a given moment with other seeds",
+		Use:         "fork RUN_FOLDER",
+		Short:       "Continue a simulated run from a given moment with other seeds",
+		Annotations: simulating,
 		Long: `Repeats a run up to a moment, continues from there with other seeds, and judges each fork. Forks differ in
 everything random: packets, disks, the programs' random numbers, and the times and targets of the remaining faults.
 

@@ -95,6 +95,7 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: oneTiming},
 			{line: oneTable},
 			{line: "find", refused: "does not support --node: it has clients only for released servers"},
+			{line: "conformance", refused: "does not support --node: the recordings configure muster's own node"},
 		}},
 		{"etcd", "--registry etcd@3.5.7", exit.OK, "3.5.7", []cell{
 			{line: "simulate calm", slow: true, then: simulated},

@@ -44,7 +44,7 @@ func TestSweepAndShrinkTellPanicsApart(t *testing.T) {
 	require.Equal(t, exit.Unexpected, code, stderr)
 	require.Equal(t, 2, strings.Count(stdout, "shortest:"), stdout)
 	require.Regexp(t, `(?m)^2 of 3 runs: running violated: .*panic: too many cooks`, stdout)
-	require.Regexp(t, `(?m)^1 of 3 runs: running violated: .*panic: out of tea`, stdout)
+	require.Regexp(t, `(?m)^1 of 3 runs: running violated: .*panic: out of tea, in main.main\(\)`, stdout)
 
 	five, err := filepath.Glob(filepath.Join(out, "of-5-*"))
 	require.NoError(t, err)

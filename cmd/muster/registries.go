@@ -13,8 +13,9 @@ import (
 func newRegistriesCommand() *cobra.Command {
 	var c sidebyside.Comparison
 	command := &cobra.Command{
-		Use:   "registries [REGISTRY...]",
-		Short: "Compare registries under the same faults",
+		Use:         "registries [REGISTRY...]",
+		Short:       "Compare registries under the same faults",
+		Annotations: simulating,
 		Long: `Runs the same scenarios on the named registries, or on all, and prints a table for each scenario: how long
 clients could not register or read, how long dead instances stayed listed, which live instances were missing, and what
 was lost. Each registry runs on real processes (the live stage), and also on simulated machines if it can. The name

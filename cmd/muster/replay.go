@@ -20,8 +20,9 @@ func newReplayCommand() *cobra.Command {
 	var selection inspect.Selection
 	var checkpoints bool
 	command := &cobra.Command{
-		Use:   "replay RUN_FOLDER",
-		Short: "Repeat a simulated run and compare it bit for bit, or inspect a moment of it",
+		Use:         "replay RUN_FOLDER",
+		Short:       "Repeat a simulated run and compare it bit for bit, or inspect a moment of it",
+		Annotations: simulating,
 		Long: `Repeats a run and compares the two traces bit for bit. It uses the scenario and seed stored in the run
 folder, even if the catalog has changed since. The simulated programs are built from the current sources.
 

@@ -53,9 +53,10 @@ Exit codes: 0 no program failed; 1 a program failed; 2 the programs could not be
 func newRunCommand() *cobra.Command {
 	var s standalone.Simulation
 	command := &cobra.Command{
-		Use:   "run PACKAGE [-- ARGUMENT...]",
-		Short: "Run any Go program on simulated machines",
-		Long:  runHelp,
+		Use:         "run PACKAGE [-- ARGUMENT...]",
+		Short:       "Run any Go program on simulated machines",
+		Annotations: simulating,
+		Long:        runHelp,
 		Example: `  muster run ./examples/raft --machines 3 -- -id {n} -peers {ip:1}:7000,{ip:2}:7000,{ip:3}:7000
   muster run ./server --with './client -server {ip:1}:8080' --for 1m --seed 7 -- -listen {ip}:8080
   muster run ./server --machines 3 --at 5s=kill:2 --at 10s=restart:2 --at 20s=isolate:1 --at 30s=heal --for 45s`,

@@ -28,9 +28,10 @@ Exit codes: 0 the scenario was printed; 2 there is nothing to reduce, or the sea
 func newShrinkCommand() *cobra.Command {
 	var property, out string
 	command := &cobra.Command{
-		Use:   "shrink RUN_FOLDER",
-		Short: "Reduce a failing run to the smallest scenario that still fails",
-		Long:  shrinkHelp,
+		Use:         "shrink RUN_FOLDER",
+		Short:       "Reduce a failing run to the smallest scenario that still fails",
+		Annotations: simulating,
+		Long:        shrinkHelp,
 		Example: `  muster shrink runs/leader-isolated-seed7
   muster shrink runs/leader-isolated-seed7 > small.json && muster simulate small.json
   muster shrink runs/calm-skipSync-seed1 --property no-loss   # if several properties were violated`,

@@ -53,9 +53,10 @@ func newSimulateCommand() *cobra.Command {
 	var out, level string
 	var alone, again bool
 	command := &cobra.Command{
-		Use:   "simulate [SCENARIO...]",
-		Short: "Run scenarios on simulated machines, and judge them",
-		Long:  simulateHelp,
+		Use:         "simulate [SCENARIO...]",
+		Short:       "Run scenarios on simulated machines, and judge them",
+		Annotations: simulating,
+		Long:        simulateHelp,
 		Example: `  muster simulate
   muster simulate leader-isolated --seed 7
   muster simulate leader-isolated clock-skew --seeds 20 --jobs 4 --out sweep

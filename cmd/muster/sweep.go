@@ -24,9 +24,10 @@ With --listen, or your own NATS server in --queue, other computers can join with
 func newSweepCommand() *cobra.Command {
 	var s sweeper.Sweep
 	command := &cobra.Command{
-		Use:   "sweep [SCENARIO...]",
-		Short: "Run scenarios with thousands of seeds, on one computer or many",
-		Long:  sweepHelp,
+		Use:         "sweep [SCENARIO...]",
+		Short:       "Run scenarios with thousands of seeds, on one computer or many",
+		Annotations: simulating,
+		Long:        sweepHelp,
 		Example: `  muster sweep leader-isolated calm --seeds 200
   muster sweep --seeds 10000 --stop-after 3        # the whole catalog, until three runs have unexpected results
   muster sweep far-leader --seeds 1000 --defect consensus/ackBeforeCommit

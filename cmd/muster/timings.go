@@ -21,8 +21,9 @@ func newTimingsCommand() *cobra.Command {
 	var m stopwatch.Measurement
 	var nacos bool
 	command := &cobra.Command{
-		Use:   "timings [EXPERIMENT...]",
-		Short: "Compare the timings of a simulated cluster with those of real Nacos",
+		Use:         "timings [EXPERIMENT...]",
+		Short:       "Compare the timings of a simulated cluster with those of real Nacos",
+		Annotations: simulating,
 		Long: `Runs the named timing experiments, or all of them, on simulated machines with several seeds. It compares
 the results with measurements of a real Nacos cluster. The table is printed and saved as OUT/timings.md, and
 OUT/timings.html adds plots. If a simulated timing is outside the range measured on Nacos, the table gives the reason

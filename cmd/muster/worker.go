@@ -23,9 +23,10 @@ func newWorkerCommand() *cobra.Command {
 	var jobs int
 	var wait time.Duration
 	command := &cobra.Command{
-		Use:   "worker",
-		Short: "Join a sweep that runs on another computer",
-		Long:  workerHelp,
+		Use:         "worker",
+		Short:       "Join a sweep that runs on another computer",
+		Annotations: simulating,
+		Long:        workerHelp,
 		Example: `  muster worker --queue nats://muster:PASSWORD@10.0.0.1:4222    # as muster sweep --listen prints it
   MUSTER_QUEUE=tls://nats.example.com muster worker --queue-creds muster.creds --jobs 8`,
 		Args: noArguments,

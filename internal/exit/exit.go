@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"muster/checker"
 	"muster/model/run"
@@ -78,15 +79,19 @@ func Worse(a, b int) int {
 	return max(a, b)
 }
 
-// ForRun returns the exit code for a run and its verdicts. A run that ended early or was not judged never earns OK.
+// ForRun returns the exit code for a run and its verdicts. A run that ended early or was not judged never earns OK,
+// unless its scenario expects a server to exit.
 func ForRun(r run.Run, judged bool, verdicts []checker.Verdict) int {
+	expectedExit := slices.ContainsFunc(verdicts, func(v checker.Verdict) bool {
+		return v.Property == checker.Running && v.Outcome == checker.Violated && v.Expected == checker.Violated
+	})
 	code := OK
-	if !judged || r.Ending().Kind != run.Completed {
+	if !judged || r.Ending().Kind != run.Completed && !expectedExit {
 		code = Failed
 	}
 	for _, v := range verdicts {
 		switch {
-		case v.AsExpected():
+		case v.AsExpected(), v.Outcome == checker.Undecided && expectedExit:
 		case v.Outcome == checker.Undecided:
 			code = Worse(code, Failed)
 		default:

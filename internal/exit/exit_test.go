@@ -45,6 +45,10 @@ func TestForRun(t *testing.T) {
 		})
 	}
 	require.Equal(t, Failed, ForRun(run.Run{}, false, nil), "a run that was not judged")
+	for expected, want := range map[checker.Outcome]int{violated: OK, holds: Unexpected} {
+		exited := checker.Verdict{Property: checker.Running, Outcome: violated, Expected: expected}
+		require.Equal(t, want, ForRun(early, true, append(expecting(holds, undecided), exited)))
+	}
 }
 
 func TestCode(t *testing.T) {

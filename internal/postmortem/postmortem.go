@@ -2,6 +2,7 @@
 package postmortem
 
 import (
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,6 +12,27 @@ import (
 func IsPanic(line string) bool {
 	return strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ")
 }
+
+// PanicSite returns the function in which a program panicked, as "package.Function()", from the last traceback in its
+// output. It skips the frames of Go's runtime, and returns "" if the output has no traceback.
+func PanicSite(output []string) (site string) {
+	inTraceback := false
+	for _, line := range output {
+		switch arguments := strings.LastIndex(line, "("); {
+		case IsPanic(line):
+			site, inTraceback = "", false
+		case site != "":
+		case strings.HasPrefix(line, "goroutine ") && strings.HasSuffix(line, "]:"):
+			inTraceback = true
+		case inTraceback && arguments > 0 && !notASite.MatchString(line):
+			site = path.Base(line[:arguments]) + "()"
+		}
+	}
+	return site
+}
+
+// notASite matches the lines of a traceback that name a file, or a function that only reports the panic.
+var notASite = regexp.MustCompile(`^(\s|panic\(|runtime[./]|internal/|log\.|created by )`)
 
 var (
 	// refuses matches the messages of common flag packages about an unknown flag.

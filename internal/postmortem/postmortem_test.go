@@ -1,6 +1,7 @@
 package postmortem
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -21,5 +22,20 @@ func TestRefusedFlag(t *testing.T) {
 		"listen on addr 10.0.0.1:8848: unexpected operation": "",
 	} {
 		require.Equal(t, want, RefusedFlag(arguments, []string{"starting", line}), line)
+	}
+}
+
+func TestPanicSite(t *testing.T) {
+	const traceback = "panic: runtime error: index out of range [7] with length 2\n\ngoroutine 9 [running]:\n"
+	for output, want := range map[string]string{
+		"out of luck (again)": "",
+		"panic: cut short":    "",
+		traceback + "example.org/db/v3.(*Log).get.func1({0xc0, 0x2})\n\t/a (b)/log.go:7 +0x1d\nmain.main()": "" +
+			"v3.(*Log).get.func1()",
+		traceback + "panic({0x1, 0x2})\n\t/go/panic.go:8\nruntime.gopanic()\nlog.Panicf(...)\nmain.load(...)": "" +
+			"main.load()",
+		traceback + "main.recovered()\n" + traceback + "main.last()": "main.last()",
+	} {
+		require.Equal(t, want, PanicSite(strings.Split(output, "\n")), output)
 	}
 }

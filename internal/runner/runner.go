@@ -72,7 +72,7 @@ func (r Runner) All(ctx context.Context, jobs []scenarios.Job) ([]Result, error)
 const streamAhead = 16
 
 // Stream runs jobs as they are needed, and yields the results in the order of jobs. Runs that it started but did not
-// yield leave no folder.
+// yield leave no folder. If such a run replaces an earlier one, it is completed and kept instead.
 func (r Runner) Stream(ctx context.Context, jobs iter.Seq[scenarios.Job]) iter.Seq[Result] {
 	return func(yield func(Result) bool) {
 		var unclaimed sync.Map
@@ -80,11 +80,14 @@ func (r Runner) Stream(ctx context.Context, jobs iter.Seq[scenarios.Job]) iter.S
 			_ = os.RemoveAll(string(folder.(run.Folder))) // a leftover folder does no harm
 			return true
 		})
-		one := func(ctx context.Context, j scenarios.Job) Result {
-			if err := ctx.Err(); err != nil {
+		one := func(needed context.Context, j scenarios.Job) Result {
+			if err := needed.Err(); err != nil {
 				return Result{Job: j, Err: err}
 			}
-			result := r.One(ctx, j)
+			if _, err := j.Folder.ReadRun(); err == nil {
+				return r.One(ctx, j)
+			}
+			result := r.One(needed, j)
 			if result.Run.Scenario != "" { // otherwise the folder may be somebody else's
 				unclaimed.Store(j.Folder, nil)
 			}

@@ -148,3 +148,19 @@ func TestFinished(t *testing.T) {
 		require.Equal(t, c.want, r.Finished(t.Context(), j), name)
 	}
 }
+
+func TestStreamLosesNoEarlierRun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		on := runnertest.System(func() *runnertest.Stage {
+			return &runnertest.Stage{Advanced: func(_ context.Context, seed uint64, _ time.Duration) {
+				time.Sleep(time.Duration(seed) * time.Second)
+			}}
+		})
+		jobs := runnertest.Jobs(t.TempDir(), 2)
+		require.NoError(t, jobs[1].Folder.WriteJSON(run.RunFile, run.Run{Format: run.Format, Scenario: "earlier"}))
+		for range (Runner{System: on, Jobs: 2}).Stream(t.Context(), slices.Values(jobs)) {
+			break
+		}
+		require.FileExists(t, jobs[1].Folder.Path(run.VerdictsFile))
+	})
+}

@@ -128,7 +128,7 @@ func (e entry) unpublishable(ctx context.Context, j scenarios.Job) error {
 		current = r.Finished(ctx, j)
 	}
 	if !current {
-		return fmt.Errorf("seed %d is not an intact run of this build", j.Seed)
+		return fmt.Errorf("the run of seed %d is damaged or from another build", j.Seed)
 	}
 	return nil
 }

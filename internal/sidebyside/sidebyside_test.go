@@ -35,7 +35,7 @@ func TestWithheldRows(t *testing.T) {
 		{[]run.Run{quiet, quiet}, "a row needs 3 seeds, got 2"},
 		{[]run.Run{quiet, quiet, quiet, overloaded}, "seed 4 ran on an overloaded host"},
 		{[]run.Run{quiet, unmeasured, quiet}, "seed 2 has no record of the host's load"},
-		{[]run.Run{old, quiet, quiet}, "seed 1 is not an intact run of this build"},
+		{[]run.Run{old, quiet, quiet}, "the run of seed 1 is damaged or from another build"},
 	} {
 		var jobs []scenarios.Job
 		for i, r := range row.runs {
@@ -71,5 +71,5 @@ func TestNoRunBuildsNothing(t *testing.T) {
 	folder := run.Folder(t.TempDir())
 	require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{Format: run.Format, Stage: scenarios.StageSimulated}))
 	require.EqualError(t, entries[0].unpublishable(t.Context(), scenarios.Job{Seed: 1, Folder: folder}),
-		"seed 1 is not an intact run of this build")
+		"the run of seed 1 is damaged or from another build")
 }

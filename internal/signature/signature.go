@@ -3,6 +3,7 @@
 package signature
 
 import (
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -48,7 +49,10 @@ type Failure struct {
 // Verdicts that are undecided only because the run ended early are left out.
 func Failures(r run.Run, judged bool, verdicts []checker.Verdict) []Failure {
 	early := r.Ending().Kind != run.Completed
-	explained := false
+	// A server's exit is either a failure of its own, or what the scenario expects.
+	explained := slices.ContainsFunc(verdicts, func(v checker.Verdict) bool {
+		return v.Property == checker.Running && v.Outcome == checker.Violated
+	})
 	var failures []Failure
 	for _, v := range verdicts {
 		if v.AsExpected() || early && v.Outcome == checker.Undecided {
@@ -56,7 +60,6 @@ func Failures(r run.Run, judged bool, verdicts []checker.Verdict) []Failure {
 		}
 		at, text := FirstEvidence(r, v)
 		failures = append(failures, Failure{Of(v), at, text})
-		explained = explained || v.Property == checker.Running
 	}
 	if (early || !judged) && !explained {
 		return append([]Failure{{OfEarlyEnd(r), r.Lasted, r.Interrupted}}, failures...)
@@ -73,12 +76,13 @@ func FirstEvidence(r run.Run, v checker.Verdict) (time.Duration, string) {
 }
 
 // normalize replaces every sequence of words that contain a digit or a slash with an ellipsis. Double quotes separate
-// words too, so that a JSON log line keeps its message.
+// words too, so that a JSON log line keeps its message. The name of a function, which ends in (), stays.
 func normalize(text string) string {
 	var kind []string
 	for word := range strings.FieldsSeq(strings.ReplaceAll(text, `"`, " ")) {
 		bare := strings.TrimRight(word, ",;:.)")
-		if strings.ContainsFunc(bare, unicode.IsDigit) || strings.Contains(bare, "/") {
+		varies := strings.ContainsFunc(bare, unicode.IsDigit) || strings.Contains(bare, "/")
+		if varies && !strings.HasSuffix(word, "()") {
 			word = "…" + word[len(bare):]
 		}
 		if n := len(kind); n > 0 && strings.HasPrefix(word, "…") && strings.HasPrefix(kind[n-1], "…") {

@@ -40,6 +40,8 @@ func TestOf(t *testing.T) {
 		{lost(checker.Durable, "", "n1 lists 10.0.0.1:80 of a/b")},
 		{exited("n1", "panic: index 7 of 0xc0fe is lost"), exited("n3", "panic: index 12 of 0xab is lost")},
 		{exited("n1", "panic: log not found")},
+		{exited("n1", "panic: nil map, in v3.get.func1()"), exited("n2", "panic: nil map, in v3.get.func1()")},
+		{exited("n1", "panic: nil map, in v3.put.func1()")},
 		{exited("n1", `{"time":"10:00:01","msg":"disk.full"}`), exited("n2", `{"time":"10:00:09","msg":"disk.full"}`)},
 		{exited("n1", `{"time":"10:00:01","msg":"log.torn"}`)},
 	} {

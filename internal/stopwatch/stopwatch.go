@@ -168,7 +168,7 @@ func (m Measurement) report(ctx context.Context, chosen []timings.Experiment, re
 			len(results)-len(failed), m.Seeds*len(chosen), m.Out)
 	}
 	if at := slices.IndexFunc(shown.Rows, timing.Row.Unexplained); at >= 0 && !modified && code == exit.OK {
-		return exit.Unexpectedf("at least one figure is outside the measured spread for no known reason: %s",
+		return exit.Unexpectedf("%s is outside the range measured on Nacos, and is not a known difference",
 			shown.Rows[at].Key)
 	}
 	return exit.With(code, errors.Join(failed...))

@@ -87,9 +87,9 @@ func TestUsersNodeIsReadyOnceItAcceptsConnections(t *testing.T) {
 
 func TestExitsOfAUsersNode(t *testing.T) {
 	for _, c := range []struct{ does, exit, refusal string }{
-		{does: "panics at start", exit: "exit status 2, panic: invalid data"},
+		{does: "panics at start", exit: "exit status 2, panic: invalid data, in live.actAsNode()"},
 		{does: "fails at start", exit: "exit status 1: open /data/log: no such file or directory"},
-		{does: "panics later", exit: "exit status 2, panic: out of tea"},
+		{does: "panics later", exit: "exit status 2, panic: out of tea, in live.actAsNode()"},
 		{does: "lacks members", refusal: "/my/node does not accept the flag --members, which this scenario needs"},
 		{does: "lacks health-checks", refusal: "/my/node does not accept the flag --health-checks=false, " +
 			"which it needs on the loopback interface (the loopback interface was requested): clients register"},

@@ -20,6 +20,8 @@ type output struct {
 	first []string
 	// panicked is the first line of a panic. stdout and stderr are the last line of each stream that is not empty.
 	panicked, stdout, stderr string
+	// traceback holds the first lines from panicked on.
+	traceback []string
 }
 
 func (o *output) add(line run.LogLine) {
@@ -37,6 +39,9 @@ func (o *output) add(line run.LogLine) {
 	if o.stderr = cmp.Or(text, o.stderr); o.panicked == "" && postmortem.IsPanic(text) {
 		o.panicked = text
 	}
+	if o.panicked != "" && len(o.traceback) < firstLines {
+		o.traceback = append(o.traceback, text)
+	}
 }
 
 // quotedMax is the length at which a line is cut off in a message.
@@ -49,6 +54,9 @@ func (o *output) last() string { return cmp.Or(o.stderr, o.stdout) }
 func (o *output) reason(exit *os.ProcessState) string {
 	switch code := exit.ExitCode(); {
 	case code == panicCode && o.panicked != "":
+		if site := postmortem.PanicSite(o.traceback); site != "" {
+			return exit.String() + ", " + o.panicked + ", in " + site
+		}
 		return exit.String() + ", " + o.panicked
 	case code > 0 && o.last() != "":
 		return exit.String() + ": " + o.last()

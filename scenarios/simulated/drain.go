@@ -135,7 +135,7 @@ func usageAt(
 	for _, m := range sampled {
 		usage := usageOf(m, world.Machines()[:nodes])
 		if m.Status() == sim.Running && usage.Goroutines == 0 {
-			return nil, fmt.Errorf("found no goroutine in %s; its Go release may have a different layout of runtime.g",
+			return nil, fmt.Errorf("cannot count the goroutines of %s; its Go release may be unsupported",
 				m.Name())
 		}
 		if text, answered := answers[m.Name()]; answered {

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/postmortem"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -296,7 +297,10 @@ func exitReason(m *sim.Machine) string {
 	if exit.Reason != "" {
 		reason += ", " + exit.Reason
 	}
-	if words := m.LastWords(); exit.Code != 0 && len(words) > 0 {
+	words := m.LastWords()
+	if site := postmortem.PanicSite(words); exit.Code != 0 && site != "" {
+		reason += ", in " + site
+	} else if exit.Code != 0 && len(words) > 0 {
 		reason += ": " + words[len(words)-1]
 	}
 	return reason

@@ -76,7 +76,7 @@ func traceIsWhole(folder run.Folder) error {
 	case err != nil && !errors.Is(err, io.EOF):
 		return fmt.Errorf("%s: %w", file.Name(), err)
 	case err == nil && index > 0 && reader.Level() == trace.Full:
-		return fmt.Errorf("%s holds only the end of the trace", file.Name())
+		return fmt.Errorf("%s holds only the end of the trace; repeat the run without --trace-last", file.Name())
 	}
 	return nil
 }
