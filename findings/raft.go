@@ -46,7 +46,9 @@ const noPipeline = `"MaxRPCsInFlight": 1`
 // frequentSnapshots makes a member compact its log every few seconds. By default that takes minutes and 8,192 writes.
 const frequentSnapshots = `"SnapshotInterval": 2000000000, "SnapshotThreshold": 4, "TrailingLogs": 2`
 
-func ofRaft() []Finding { return []Finding{raftHoleInLog(), raftStuckPipeline(), raftEndlessSnapshot()} }
+func ofRaft() []Finding {
+	return []Finding{raftHoleInLog(), raftStuckPipeline(), raftEndlessSnapshot()}
+}
 
 // failingFollower returns a scenario in which some writes to a follower's disk fail, while its leader is 20 ms away.
 func failingFollower(claim string, lasts time.Duration) scenarios.Scenario {
