@@ -20,7 +20,7 @@ func newCompareCommand() *cobra.Command {
 		Long: `Compares two sets of runs. Each set is a folder of runs or a baseline file. The output is Markdown. It lists
 every verdict that changed, and every measurement that got worse or better, with the statistical evidence.
 
-At most 1 in 100 comparisons raises a false alarm, so it takes several runs to detect a change. For one or two
+To keep false alarms below 1 in 100, muster needs several runs on each side to detect a change. For one or two
 scenarios, use eight runs on each side (muster simulate --seeds 8). For the whole catalog, compare six runs of each
 scenario with a baseline of twenty. With fewer runs, muster prints how many more it needs; it can still detect a
 regression that many scenarios share.

@@ -11,7 +11,7 @@ import (
 
 const exploreHelp = `Searches for a run in which the system violates a property. It needs no scenario: it generates the cluster,
 the load and the faults from the seed. Like a fuzzer, it keeps the runs that show new behaviour in a corpus, and varies
-them. A variation forks a run just after a node has logged an event, and injects a fault at that node.
+them. To vary a run, it replays it until a node logs an event, and then injects a fault at that node.
 
 The search ends at the first failure, at the time limit, or when runs stop showing new behaviour. Each kind of failure
 leaves a scenario file and an ordinary run folder, for muster replay and muster shrink. An index page and a JUnit file
@@ -55,7 +55,7 @@ func newExploreCommand() *cobra.Command {
 	countFlag(command, &s.Patience, "patience", "", 200, "stop after this many runs in a row show no new behaviour")
 	countFlag(command, &s.StopAfter, "stop-after", "", 1, "stop after this many kinds of failure")
 	jobsFlag(command, &s.Jobs)
-	seedFlag(command, &seed, 1, "the seed of the search")
+	seedFlag(command, &seed, 1, "the seed of the search; with --queue, a random one is the default")
 	flags.StringVarP(&s.Out, "out", "o", "runs", "folder `OUT` in which the search creates its folder")
 	flags.StringSliceVar(&s.Ignored, "ignore", nil, "do not judge this `PROPERTY` (repeatable)")
 	flags.BoolVar(&s.ListReached, "reached", false,

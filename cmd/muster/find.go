@@ -31,7 +31,7 @@ had an effect and there was enough traffic. Other runs are counted as not exerci
 Exit codes with BUG: 0 the bug was found, and its seed passes on the fixed build; 1 it was not found, or the fixed build
 fails; 2 the search could not run or was interrupted, or the fixed build was undecided or not exercised.
 Exit codes with SERVER, RUN_FOLDER, --release or --keep-going: 0 no run failed, and at least one passed; 1 a run failed;
-2 no run failed, but none passed either.`
+2 every run was undecided or not exercised.`
 
 func newFindCommand() *cobra.Command {
 	var f find.Finder
@@ -67,6 +67,8 @@ func newFindCommand() *cobra.Command {
 				return fmt.Errorf("--for must be positive, such as 30m; got %v", f.Limit)
 			case table != "" && (f.Spec.Fixed || f.KeepGoing || f.Spec.Release != "" || f.Limit > 0):
 				return errors.New("--table cannot be combined with --fixed, --release, --for or --keep-going")
+			case len(arguments) == 0 && (f.Spec.Fixed || f.Spec.Release != ""):
+				return errors.New("--fixed and --release need a BUG or a SERVER; muster find lists them")
 			case len(arguments) == 0 && table == "":
 				return listFindings(f.Stdout)
 			case f.Limit > 0 && !command.Flags().Changed("seeds"):
@@ -91,7 +93,7 @@ func newFindCommand() *cobra.Command {
 	flags := command.Flags()
 	seedFlag(command, &f.Seed, 1, "the first seed")
 	countFlag(command, &f.Seeds, "seeds", "", 100, "how many seeds to try at most")
-	flags.DurationVar(&f.Limit, "for", 0, "stop after this `time`, such as 30m; removes the default limit of --seeds")
+	flags.DurationVar(&f.Limit, "for", 0, "stop after this `time`, such as 30m; without --seeds, try seeds until then")
 	flags.BoolVar(&f.KeepGoing, "keep-going", false, "continue after a failing run")
 	jobsFlag(command, &f.Jobs)
 	flags.StringVarP(&f.Out, "out", "o", "runs", "folder `OUT` for the run folders")

@@ -42,7 +42,13 @@ The clients then register only ephemeral instances, which expire after the run.
   muster live calm --registry etcd --target 127.0.0.1:2379
   muster live calm --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848
   MUSTER_PASSWORD=… muster live calm --target 10.0.0.1:8848 --username shop    # a cluster that needs a login`,
-		Args:              needs(1, 1, "a SCENARIO (muster scenarios lists them) or a scenario file"),
+		Args: func(command *cobra.Command, names []string) error {
+			if spec.Finding != "" { // it takes no scenario, and Resolve says why it cannot run live
+				_, err := spec.Resolve()
+				return err
+			}
+			return needs(1, 1, "a SCENARIO (muster scenarios lists them) or a scenario file")(command, names)
+		},
 		ValidArgsFunction: completeOneScenario,
 		RunE: func(command *cobra.Command, names []string) error {
 			defer outliveReaders()()

@@ -18,7 +18,7 @@ A SCENARIO is a name or a .json file (see muster scenarios --help). The same see
 
 Each run leaves a folder OUT/SCENARIO-seedN. OUT also gets an index page and a JUnit file for all its runs, including
 earlier ones. Options that change what is tested add a word to the folder's name, as in SCENARIO-grpc-seedN or
-SCENARIO-neverExpire-seedN. --node adds node-PROGRAM-HASH, where HASH identifies the program's path.
+SCENARIO-neverExpire-seedN. With --node, it is SCENARIO-node-PROGRAM-HASH-seedN; HASH identifies the path.
 
 After Ctrl-C or a full disk, finished and partial runs are kept; a second Ctrl-C exits at once. Repeat the command to
 resume. It skips finished runs of the same build, scenario and seed, unless you give --again.

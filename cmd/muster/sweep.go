@@ -53,7 +53,7 @@ func newSweepCommand() *cobra.Command {
 	command.Flags().StringVarP(&s.Out, "out", "o", "sweep", "folder `OUT` for the results and the queue")
 	systemFlags(command, &s.Spec)
 	countFlag(command, &s.StopAfter, "stop-after", "", 0,
-		"stop after this many unexpected results, not counting those from before a resume")
+		"stop after this many unexpected results; those of earlier commands do not count")
 	command.Flags().StringVar(&s.Listen, "listen", "", "accept workers from other computers at `IP:PORT`")
 	queueFlags(command, &s.Queue, "a NATS server with JetStream to use as the queue")
 	return command

@@ -34,7 +34,7 @@ Use it to combine the runs of several commands into one table.
 
 --defect restores a behaviour of real clusters that muster's node avoids. With consensus/keepBrokenConnections, for
 example, nodes reconnect after a healed cut as slowly as real ones. --as-nacos restores them all. If a timing then
-moves into the measured range, that confirms its reason. --as-nacos switches on:
+matches Nacos, these behaviours explain the difference. --as-nacos switches on:
 
   ` + strings.Join(asNacos, "\n  ") + `
 

@@ -63,7 +63,7 @@ func (b Batch) Run(ctx context.Context, jobs []scenarios.Job) (results []runner.
 // Report runs jobs, prints the table of verdicts and writes the overview into out. Its error carries the exit code.
 func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) error {
 	if err := os.MkdirAll(out, 0o777); err != nil {
-		return err
+		return fmt.Errorf("--out must be a writable folder: %w", err)
 	}
 	judged := map[run.Folder]bool{}
 	var pending []scenarios.Job

@@ -124,7 +124,7 @@ func (s *reduction) withOtherSeeds(ctx context.Context, smallest scenarios.Scena
 			failed++
 		}
 	}
-	line := fmt.Sprintf("With the following seeds it is violated in %d of %d runs.", failed, tried)
+	line := fmt.Sprintf("With other seeds it is violated in %d of %d runs.", failed, tried)
 	if failed < tried {
 		line += " Another build may pass by chance: check a fix with many seeds, or by searching again."
 	}

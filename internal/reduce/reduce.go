@@ -238,6 +238,7 @@ func (s *reduction) keep(ctx context.Context, scenario scenarios.Scenario) error
 		return result.Err
 	}
 	s.progress("the reduced run is in " + string(s.Out))
+	fmt.Fprintf(s.Stderr, "to repeat it:\n  %s\n", result.Run.Replay)
 	if s.own != nil && len(scenario.Cluster.Failpoints) == 0 {
 		own := filepath.Join(filepath.Dir(string(s.Out)), "own")
 		fmt.Fprintf(s.Stderr, "to see where muster's own node behaves differently:\n  %s\n  %s\n",

@@ -93,7 +93,7 @@ func TestShrink(t *testing.T) {
 			require.Contains(t, printed.String(),
 				"Without the defect "+c.defect+": "+string(c.property)+" holds.")
 			require.Contains(t, printed.String(), "With muster's own node: "+string(c.property)+" holds.")
-			require.Regexp(t, `With the following seeds it is violated in [1-8] of 8 runs\.`, printed.String())
+			require.Regexp(t, `With other seeds it is violated in [1-8] of 8 runs\.`, printed.String())
 			require.NotContains(t, printed.String(), "still violated")
 			file := filepath.Join(t.TempDir(), "small.json")
 			require.NoError(t, os.WriteFile(file, printed.Bytes(), 0o666))

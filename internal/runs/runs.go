@@ -88,6 +88,9 @@ func Read(folder run.Folder) (run.Run, error) {
 	if nested := NotAParent(folder); nested != nil && errors.Is(err, fs.ErrNotExist) {
 		return run.Run{}, nested
 	}
+	if errors.Is(err, fs.ErrNotExist) {
+		return run.Run{}, fmt.Errorf("this is not a run folder: %w", err)
+	}
 	return run.Run{}, err
 }
 

@@ -112,7 +112,7 @@ func openServer(ctx context.Context, spec Spec, root string, log io.Writer) (*Sy
 	if err != nil {
 		return nil, err
 	}
-	defer progress.IfSlow(log, "building the server for simulated machines; the first time takes a few minutes …")()
+	defer progress.IfSlow(log, "loading the server for simulated machines; a first build takes a few minutes …")()
 	var built *simulated.Programs
 	if finding, build, ok := spec.Bug(); ok {
 		built, err = finding.Programs(ctx, build, root, cache, log)

@@ -77,9 +77,9 @@ func TestHuntedCasesStayWithinTheirHunt(t *testing.T) {
 
 func TestHuntsIgnoreOnlyTheirOwnProperties(t *testing.T) {
 	for want, ignored := range map[string][]checker.Property{
-		`cannot ignore "durable"; choose one of [`: {checker.Durable},
-		`cannot ignore "running"`:                  {checker.Running},
-		"all properties are ignored":               {checker.Stored, checker.Alike},
+		`cannot ignore "durable"; choose one of `: {checker.Durable},
+		`cannot ignore "running"`:                 {checker.Running},
+		"all properties are ignored":              {checker.Stored, checker.Alike},
 	} {
 		require.ErrorContains(t, Space{Hunt: hunt, Ignored: ignored}.Validate(), want)
 	}

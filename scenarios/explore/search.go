@@ -9,6 +9,7 @@ import (
 	"muster/checker"
 	"muster/internal/pool"
 	"muster/model"
+	"muster/model/spelling"
 	"muster/scenarios"
 	"muster/scenarios/foreign"
 	"muster/scenarios/simulated"
@@ -64,7 +65,7 @@ func (s Space) Validate() error {
 	ignorable := s.ignorable()
 	for _, property := range s.Ignored {
 		if !slices.Contains(ignorable, property) {
-			return fmt.Errorf("cannot ignore %q; choose one of %v", property, ignorable)
+			return fmt.Errorf("cannot ignore %q; %s", property, spelling.Hint(property, ignorable))
 		}
 	}
 	if !slices.ContainsFunc(ignorable, func(p checker.Property) bool {

@@ -111,7 +111,7 @@ func onlyOurs(scenario scenarios.Scenario, facts registries.Facts) string {
 	case scenario.Cluster.Accounts != nil:
 		return "its clients log in with Nacos accounts"
 	case len(scenario.Cluster.Arguments) > 0 || len(scenario.Cluster.Failpoints) > 0:
-		return "it needs flags or defects of muster's own node"
+		return "it starts its nodes with flags or defects that only muster's own node has"
 	case load.Protocol == model.GRPC && facts.Own:
 		return "its clients use Nacos's gRPC protocol"
 	case load.Servers > 0:
