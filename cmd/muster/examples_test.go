@@ -33,7 +33,7 @@ func TestExamples(t *testing.T) {
 			"n3  StateFollower; member 2 leads", "n3  entry 11",
 		},
 		"registry": {
-			"registered", "is told: 10.1.0.1:8080 weight 3 version 2", "kill node 1 now", "— kill:1", "has lost node 1",
+			"registered", "receives: 10.1.0.1:8080 weight 3 version 2", "kill node 1 now", "— kill:1", "has lost node 1",
 			"— restart:1", "has found node 1 again", "the end",
 		},
 		"redis": {
