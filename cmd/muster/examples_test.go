@@ -33,8 +33,8 @@ func TestExamples(t *testing.T) {
 			"n3  StateFollower; member 2 leads", "n3  entry 11",
 		},
 		"registry": {
-			"registered", "receives: 10.1.0.1:8080 weight 3 version 2", "kill node 1 now", "— kill:1", "has lost node 1",
-			"— restart:1", "has found node 1 again", "the end",
+			"registered", "receives: 10.1.0.1:8080 weight 3 version 2", "kill node 1 now", "— kill:1",
+			"has lost node 1", "— restart:1", "has found node 1 again", "the end",
 		},
 		"redis": {
 			"visit 4", "— kill:1", "visit not counted", "— restart:1", "visit 2", "— isolate:1",

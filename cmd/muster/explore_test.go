@@ -86,7 +86,7 @@ func TestExploreRefusesWrongFlags(t *testing.T) {
 		"--for 0s":                           "--for must be positive",
 		"--for 10":                           "--for must be a duration with a unit",
 		"--defect storage/lostVot":           "storage/lostVote",
-		"--ignore speed":                     `cannot ignore "speed"; choose one of`,
+		"--ignore speed":                     `cannot ignore "speed"; did you mean spread?`,
 		"--protocol grpc --profile nacos1":   "does not support grpc",
 		"--ignore " + strings.Join(all, ","): "all prop",
 	} {
