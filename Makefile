@@ -23,29 +23,14 @@ export MUSTER_ENGINE := own
 endif
 build/muster test test-slow install: export GOFLAGS += $(fast_flags)
 
-# Three tweaks shorten the first build. Each paragraph can be deleted by itself, and the rest still works.
-
-# Leave out debug information.
+# Compiling without debug information is faster (docs/performance.md). For a debugger, build with the go command.
 lean := -gcflags=all=-dwarf=false -ldflags=-w
-
-# Let the compiler skip garbage collection until it holds 512 MiB, which it rarely does.
-quick := GOGC=off GOMEMLIMIT=512MiB
-
-# Build muster and the simulated node in parallel, each on half of the processors. The tags match scenarios/simulated.
-first-build := $(if $(wildcard build/guests),,first-build)
-.PHONY: first-build guests
-guests: export GOFLAGS += $(fast_flags)
-first-build: $(fast)
-	@GOMAXPROCS=$$(( ($${GOMAXPROCS:-$$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)} + 1) / 2 )) \
-	  $(MAKE) -s -j2 build/muster guests
-guests: $(fast)
-	@$(quick) $(GO) run ./sim/guest/prebuild -cache build/guests -tags grpcnotrace ./cmd/registry
 
 .DEFAULT_GOAL := help
 .PHONY: simulate scenarios live verify test test-slow lint build install clean help
 .PHONY: build/muster build/registry build/workload
 
-simulate: $(or $(first-build),build/muster) ## simulate scenarios (SCENARIO=leader-isolated SEED=7 SEEDS=20 JOBS=2 OUT=runs)
+simulate: build/muster ## simulate scenarios (SCENARIO=leader-isolated SEED=7 SEEDS=20 JOBS=2 OUT=runs)
 	build/muster simulate $(SCENARIO) $(SIMULATE_FLAGS)
 
 scenarios: build/muster ## list the scenarios
@@ -89,10 +74,10 @@ build/muster: $(fast)
 build/muster build/registry build/workload:
 	@mkdir -p build
 	@[ -f $@ ] || echo "building $@; the first time takes a minute or two …" >&2
-	@$(quick) $(GO) build $(stamp) -o $@ ./cmd/$(@F)
+	@$(GO) build $(stamp) -o $@ ./cmd/$(@F)
 
 build/fast.mod: go.mod go.sum $(shell find sim/machine/unchecked sim/graft -type f)
 	@echo "preparing the WebAssembly runtime …" >&2
-	@GOFLAGS='$(lean)' $(quick) $(GO) run ./sim/machine/unchecked/prepare build >/dev/null
+	@GOFLAGS='$(lean)' $(GO) run ./sim/machine/unchecked/prepare build >/dev/null
 
 include tools.mk

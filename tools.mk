@@ -5,17 +5,22 @@ RELEASE  := d2dfc30
 API_BASE := $(RELEASE)
 
 # These targets run simulations through the go command, or pack muster.
-conformance examples doors fuzz bench bench-explore bench-sweep defects mutants dist: export GOFLAGS += $(fast_flags)
+conformance examples doors fuzz bench bench-explore bench-sweep defects mutants dist guests: export GOFLAGS += $(fast_flags)
 
 slow_test := MUSTER_SLOW=1 $(GO) test -count=1 -timeout 30m -v
 # $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
 seeds = $(if $(filter 1,$(SEEDS)),$(1),$(SEEDS))
 
-.PHONY: help-all sim
+.PHONY: help-all sim guests first-build
 help-all: help
 	@echo; echo "For maintainers:"; $(list_targets) tools.mk
 
 sim: simulate
+
+# Builds ahead of time what make simulate would. The tags match scenarios/simulated.
+first-build: build/muster guests
+guests: $(fast)
+	@$(GO) run ./sim/guest/prebuild -cache build/guests -tags grpcnotrace ./cmd/registry
 
 # Checks
 
