@@ -316,7 +316,7 @@ func (s Scenario) problems() []problem {
 				spelling.Hint(property, checker.Properties))
 		}
 		if outcome := s.Expect[property]; outcome != checker.Holds && outcome != checker.Violated &&
-			outcome != checker.Undecided && outcome != "" { // "" is judged, but any outcome passes
+			outcome != checker.Undecided && (outcome != "" || s.File != "") { // "" is informational; not for files
 			complain(field, "invalid outcome %q for %s; must be %s, %s or %s", outcome, property, checker.Holds,
 				checker.Violated, checker.Undecided)
 		}

@@ -111,3 +111,12 @@ func TestStreamsDoNotTouchEachOther(t *testing.T) {
 	require.NotEqual(t, one.stream("a").Uint64(), seeding{2, "calm"}.stream("a").Uint64())
 	require.NotEqual(t, one.stream("a").Uint64(), seeding{1, "split"}.stream("a").Uint64())
 }
+
+// An empty outcome lets any verdict pass, so in a file it is more likely a mistake.
+func TestAFileCannotExpectAnEmptyOutcome(t *testing.T) {
+	s := Catalog()[0]
+	s.Expect = Expect{checker.Durable: ""}
+	require.NoError(t, s.Validate())
+	s.File = "mine.json"
+	require.ErrorContains(t, s.Validate(), `invalid outcome ""`)
+}
