@@ -13,7 +13,7 @@ import (
 
 func TestChooseDisk(t *testing.T) {
 	if forcedDisk != nil {
-		t.Skip("-muster.disk overrides the choice")
+		t.Skip("-muster.disk overrides the choice; run this without that flag")
 	}
 	for _, test := range []struct {
 		name  string

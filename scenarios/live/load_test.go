@@ -70,7 +70,7 @@ func TestParseHostStat(t *testing.T) {
 // A process's time counts while it runs, and once after it has ended.
 func TestUsedBy(t *testing.T) {
 	if _, err := os.Stat("/proc/stat"); err != nil {
-		t.Skip("there is no /proc")
+		t.Skip("SKIPPED: this system has no /proc; run this on Linux")
 	}
 	p := &process{arguments: []string{"sh", "-c", "while :; do :; done"}, printed: func(run.LogLine) {}}
 	require.NoError(t, p.start())
