@@ -30,6 +30,7 @@ import (
 // skipped. A scenario runs on its own disk with every seed, unless -muster.disk is given.
 func Catalog(t *testing.T, program string, names ...string) {
 	t.Helper()
+	refuseNesting(t, "simtest.Catalog")
 	chosen, err := chooseScenarios(names, testing.Short())
 	if err != nil {
 		t.Fatal(err)

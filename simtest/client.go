@@ -164,7 +164,11 @@ func (t inTurn) RoundTrip(request *http.Request) (*http.Response, error) {
 	if err := t.client.world.scheduler.wait(turn{what: strings.Join(what, " ")}); err != nil {
 		return nil, err
 	}
-	return t.next.RoundTrip(request)
+	response, err := t.next.RoundTrip(request)
+	if err == nil {
+		t.client.world.bubble.track(response)
+	}
+	return response, err
 }
 
 // CloseIdleConnections supports http.Client.CloseIdleConnections.

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -15,7 +16,9 @@ import (
 var (
 	errLate      error = os.ErrDeadlineExceeded
 	errOver            = net.ErrClosed
-	errWaitLimit       = errors.New("timed out after one hour of simulated time without a response")
+	errAfterTest       = fmt.Errorf("%w: a World and its clients work only until their test's function returns",
+		errOver)
+	errWaitLimit = errors.New("timed out after one hour of simulated time without a response")
 )
 
 // conn is the test's end of a connection. Write and Close never block, because the caller may hold a mutex. They take

@@ -25,6 +25,20 @@ func (o *once[T]) get(name string, create func() (T, error)) (T, error) {
 // compiled caches the loaded programs by package name.
 var compiled once[sim.Program]
 
+// load returns a program with the world's environment. If it cannot be built, the test ends, and its seed is not saved.
+func (w *World) load(program string) sim.Program {
+	w.Helper()
+	var loaded sim.Program
+	var err error
+	w.bubble.outside(func() { loaded, err = load(context.Background(), program) })
+	if err != nil {
+		w.attempt.blameless = true
+		w.Fatal(err)
+	}
+	loaded.Env = w.environment
+	return loaded
+}
+
 // load builds and compiles a program. Builds are cached in the user's cache directory.
 func load(ctx context.Context, name string) (sim.Program, error) {
 	return compiled.get(name, func() (sim.Program, error) {

@@ -81,7 +81,7 @@ func TestWhatFailsIsNamed(t *testing.T) {
 		{"TestWaitsInAnIdleWorld", []string{"the test timed out after waiting for 1h0m0s"}, true},
 		{"TestRestartsAfterAPanic", []string{"n1 exited unexpectedly at 1s: panic: out of tea"}, true},
 		{"TestHoldsAMutex", []string{"the world is stalled: a goroutine of TestHoldsAMutex waits for a mutex",
-			"project_test.go:"}, false},
+			"project_test.go:"}, true},
 		{"TestPanics", []string{"panic: a mistake in the test", "FAIL"}, true},
 		{"TestCatalog", []string{
 			"--- FAIL: TestCatalog/calm/seed=1",

@@ -4,8 +4,8 @@ import (
 	"reflect"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"testing"
-	"testing/synctest"
 )
 
 // Run calls f once per seed, each in a subtest with a new world. Seeds that failed before come first. Then come
@@ -15,22 +15,20 @@ import (
 // A failing seed is saved in testdata/simtest. Commit it with the fix.
 func Run(t *testing.T, f func(w *World)) {
 	t.Helper()
-	each(t, packageOf(f), func(t *testing.T, a *attempt) {
-		ended := make(chan struct{})
-		defer close(ended)
-		go a.watch(ended)
-		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(t, a)
-			returned := false
-			defer func() {
-				if !returned && !t.Failed() && !t.Skipped() { // it panics, and the process ends at once
-					a.keep(t)
-				}
-			}()
-			f(w)
-			returned = true
-		})
+	refuseNesting(t, "simtest.Run")
+	failed := t.Failed()
+	var explained atomic.Bool // a seed has failed
+	each(t, packageOf(f), func(seed *testing.T, a *attempt) {
+		skipped := contain(t, seed, func(b *bubble) { f(newWorld(b, a)) })
+		if seed.Failed() {
+			explained.Store(true)
+		} else if skipped {
+			seed.SkipNow()
+		}
 	})
+	if t.Failed() && !failed && !explained.Load() {
+		t.Log("the test has failed but none of its seeds has, so none was saved: " + outerHint)
+	}
 }
 
 // packageOf returns the import path of the package that a test function is in.

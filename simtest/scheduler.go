@@ -15,16 +15,17 @@ import (
 // scheduler runs the world in the test's synctest bubble. It acts only when all of the test's goroutines block, and
 // then releases them one at a time in a deterministic order.
 type scheduler struct {
-	sim      *sim.World
-	began    time.Time
-	complain func(string)
-	turns    *atomic.Int64
+	sim    *sim.World
+	began  time.Time
+	bubble *bubble
 
 	mutex   sync.Mutex // held only briefly: synctest does not count a mutex wait as blocking
 	waiting []*turn
 	conns   []*conn       // that the test has opened, the oldest first
 	heard   time.Duration // when a wait last began or ended
 	over    bool
+
+	refused atomic.Int64 // the waits that began after the end
 
 	poked chan struct{} // something changed while the scheduler slept
 	ended chan struct{}
@@ -44,9 +45,9 @@ type turn struct {
 // waitLimit limits waiting without a deadline, in simulated time.
 const waitLimit = time.Hour
 
-func newScheduler(world *sim.World, turns *atomic.Int64, complain func(string)) *scheduler {
+func newScheduler(world *sim.World, b *bubble) *scheduler {
 	s := &scheduler{
-		sim: world, began: time.Now(), complain: complain, turns: turns,
+		sim: world, began: time.Now(), bubble: b,
 		poked: make(chan struct{}, 1), ended: make(chan struct{}),
 	}
 	go s.run()
@@ -55,11 +56,17 @@ func newScheduler(world *sim.World, turns *atomic.Int64, complain func(string)) 
 
 func (s *scheduler) run() {
 	defer close(s.ended)
+	defer func() {
+		if problem := recover(); problem != nil { // in the simulator, or in a callback of the test's
+			s.bubble.complainOfPanic(problem)
+			s.stop()
+		}
+	}()
 	alarm := time.NewTimer(0)
 	defer alarm.Stop()
 	for {
 		synctest.Wait()
-		s.turns.Add(1)
+		s.bubble.turns.Add(1)
 		now := time.Since(s.began)
 		s.sim.Skip(now)
 		s.flush()
@@ -100,12 +107,26 @@ func (s *scheduler) wait(t turn) error {
 	s.mutex.Lock()
 	if s.over {
 		s.mutex.Unlock()
-		return errOver
+		return s.refuse()
 	}
+	s.bubble.waiting.Add(1)
+	defer s.bubble.waiting.Add(-1)
+	defer s.bubble.waits.Add(1)
 	s.waiting, s.heard = append(s.waiting, &t), time.Since(s.began)
 	s.mutex.Unlock()
 	s.poke()
 	return <-t.granted
+}
+
+// refuse returns the error for a wait after the end. It blocks a goroutine that only keeps trying, which would spin.
+func (s *scheduler) refuse() error {
+	if s.bubble.isOver() {
+		return errAfterTest
+	}
+	if s.refused.Add(1) > 100_000 {
+		select {}
+	}
+	return errOver
 }
 
 // flush sends what the test has written since it last waited, connection by connection.
@@ -144,7 +165,7 @@ func (s *scheduler) giveUp() {
 		t.granted <- errWaitLimit
 	}
 	s.waiting = nil
-	s.complain(fmt.Sprintf("the test timed out after waiting for %v of simulated time: %s",
+	s.bubble.complain(fmt.Sprintf("the test timed out after waiting for %v of simulated time: %s",
 		waitLimit, strings.Join(what, ", ")))
 }
 
@@ -170,6 +191,9 @@ func (s *scheduler) limit() (time.Duration, bool) {
 }
 
 func (s *scheduler) poke() {
+	if s.bubble.cleaned.Load() { // the caller may be outside the bubble, where using its channel is a fatal error
+		return
+	}
 	select {
 	case s.poked <- struct{}{}:
 	default:
@@ -184,13 +208,18 @@ func (s *scheduler) isOver() bool {
 
 // end fails the remaining waits and stops the scheduler.
 func (s *scheduler) end() {
+	s.stop()
+	s.poke()
+	<-s.ended
+}
+
+// stop fails the remaining waits and all later ones.
+func (s *scheduler) stop() {
 	s.mutex.Lock()
+	defer s.mutex.Unlock()
 	s.over = true
 	for _, t := range s.waiting {
 		t.granted <- errOver
 	}
 	s.waiting = nil
-	s.mutex.Unlock()
-	s.poke()
-	<-s.ended
 }

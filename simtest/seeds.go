@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 
 	"muster/internal/pool"
@@ -40,10 +39,8 @@ type attempt struct {
 	test      string
 	seed      uint64
 	disk      disk.Mode
-	chosen    bool         // disk was set by chooseDisk
-	blameless bool         // the test failed before the seed mattered
-	turns     atomic.Int64 // counts the scheduler's rounds
-	building  atomic.Value // the program, a string, that is built or compiled at the moment
+	chosen    bool // disk was set by chooseDisk
+	blameless bool // the test failed before the seed mattered
 }
 
 // each runs a subtest per seed, up to -parallel at a time, and waits for all.

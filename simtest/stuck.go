@@ -3,52 +3,165 @@ package simtest
 import (
 	"fmt"
 	"os"
-	"regexp"
-	"runtime"
+	"slices"
 	"strings"
 	"time"
 )
 
-// mutexTimeout is how much real time a stalled world may wait for a mutex.
-const mutexTimeout = 5 * time.Second
+// Limits in real time.
+const (
+	// stallLimit is how long a mutex or real I/O may stop the world's time, and how long a goroutine may go on running
+	// after its test.
+	stallLimit = 5 * time.Second
+	// foreignLimit is the same for other waits, such as for a channel from outside, which another test may end.
+	foreignLimit = time.Minute
+	// lastMoment is how long before go test's timeout an execution is given up, so that its seed can be saved.
+	lastMoment = 3 * time.Second
+)
 
-// watch is a real-time watchdog outside the bubble. It panics if the world stalls on a mutex whose holder waits for
-// simulated time. It also reports slow builds. It returns when ended is closed.
-func (a *attempt) watch(ended <-chan struct{}) {
+// quietLimit is how much simulated time the test's function may be blocked while nothing uses the world. It may be
+// waiting for a timer, which no stack shows. If programs are running, so much time is expensive, and waitLimit applies.
+const quietLimit = 30 * 24 * time.Hour
+
+// watch runs errands and is the real-time watchdog outside the bubble. It returns when ended is closed, or after it has
+// complained that the bubble is stuck. Nothing can end such a bubble; it stays behind with its world.
+func (b *bubble) watch(ended <-chan struct{}) {
+	const interval = time.Second
+	ticker := time.NewTicker(interval)
+	defer ticker.Stop()
+	deadline, limited := b.outer.Deadline()
 	var turns int64
-	announced := ""
+	var ran, stalled, lingered time.Duration // counted in ticks, so that a suspended process is not stuck
 	for {
 		select {
 		case <-ended:
 			return
-		case <-time.After(mutexTimeout):
+		case errand := <-b.errands:
+			go errand()
+			continue
+		case <-ticker.C:
 		}
-		if program, _ := a.building.Load().(string); program != "" && program != announced {
-			fmt.Fprintf(os.Stderr,
-				"simtest: building %s for simulated machines, if it has changed …\n", program)
-			announced = program
-		}
-		if now := a.turns.Load(); now != turns {
-			turns = now
+		if b.away.Load() > 0 {
+			stalled = 0
 			continue
 		}
-		if waiting := waitingForMutex(); waiting != "" {
-			panic("simtest: the world is stalled: a goroutine of " + a.test + " waits for a mutex " +
-				"whose holder waits for the world. Do not hold a mutex while waiting for the world.\n\n" + waiting)
+		ran += interval
+		var culprit goroutine
+		if before := turns; b.turns.Load() == before {
+			culprit = stalling(b.goroutines())
+		}
+		if turns, stalled = b.turns.Load(), stalled+interval; culprit.id == 0 {
+			stalled = 0
+		}
+		if b.cleaned.Load() {
+			lingered += interval
+		}
+		switch hint, limit := stallHint(culprit); {
+		case lingered >= stallLimit:
+			b.complainOfLeftovers()
+		case stalled >= limit:
+			b.complain(fmt.Sprintf("the world is stalled: a goroutine of %s %s\n\n%s is the cause:\n%s",
+				b.outer.Name(), hint, culprit.name(), culprit.stack))
+		case limited && ran >= stallLimit && time.Until(deadline) < lastMoment:
+			b.complain(fmt.Sprintf("go test's -timeout is about to end this seed after %v of real time. Unless it is "+
+				"merely slow, a loop never ends, or polls without sleeping.\n\n%s", ran, stacks(b.goroutines())))
+		default:
+			continue
+		}
+		b.abandon(ended)
+		return
+	}
+}
+
+// abandon serves an errand that was requested just as watch gave up.
+func (b *bubble) abandon(ended <-chan struct{}) {
+	go func() {
+		for {
+			select {
+			case <-ended:
+				return
+			case errand := <-b.errands:
+				errand()
+			}
+		}
+	}()
+}
+
+// stalling returns a goroutine that keeps simulated time from passing while none is active, or the zero goroutine.
+func stalling(all []goroutine) goroutine {
+	i := slices.IndexFunc(all, func(g goroutine) bool { return !g.isDurable() })
+	if i < 0 || slices.ContainsFunc(all, goroutine.isActive) {
+		return goroutine{}
+	}
+	return all[i]
+}
+
+// await waits in simulated time until done is closed, or complains that the current goroutine is blocked for good.
+func (b *bubble) await(done <-chan struct{}) {
+	ticker := time.NewTicker(waitLimit)
+	defer ticker.Stop()
+	for quiet := time.Duration(0); ; {
+		waits, turns := b.waits.Load(), b.turns.Load()
+		select {
+		case <-done:
+			return
+		case <-ticker.C:
+		}
+		if quiet += waitLimit; b.waiting.Load() > 0 || b.waits.Load() != waits {
+			quiet = 0
+			continue
+		}
+		const few = 60 // rounds in waitLimit that cost next to nothing
+		if quiet < quietLimit && b.turns.Load()-turns <= few {
+			continue
+		}
+		all := b.goroutines()
+		i := slices.IndexFunc(all, func(g goroutine) bool { return g.id == b.current.Load() })
+		if i < 0 || all[i].isSleeping() || !all[i].isDurable() {
+			quiet = 0
+		} else if quiet >= quietLimit || !slices.ContainsFunc(all, goroutine.isSleeping) {
+			b.complain(fmt.Sprintf("the test is blocked: %s has waited in %s for %v of simulated time, in which "+
+				"nothing used the world. The goroutine that it waits for has ended or is blocked too; w.Fatal ends "+
+				"only the goroutine that calls it. For a long pause, use w.Run.\n\n%s",
+				all[i].name(), strings.TrimSuffix(all[i].state, " (durable)"), quiet, stacks(all)))
+			return
 		}
 	}
 }
 
-var mutexInBubble = regexp.MustCompile(`^goroutine \d+ \[sync\.(RW)?Mutex\.[^]]*synctest bubble`)
-
-// waitingForMutex returns the stack of a test goroutine that is blocked on a mutex, or "".
-func waitingForMutex() string {
-	stacks := make([]byte, 16<<20)
-	for stack := range strings.SplitSeq(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {
-		building := strings.Contains(stack, "simtest.load(") // another test is building the program that this one needs
-		if mutexInBubble.MatchString(stack) && !building {
-			return stack
+// complainOfLeftovers names the goroutines that remain after the test. After a failure or a skip they are expected.
+func (b *bubble) complainOfLeftovers() {
+	all := b.goroutines()
+	if i := slices.IndexFunc(all, isParallelSubtest); i >= 0 {
+		// Package testing will end the process, and the test's log with it.
+		fmt.Fprintf(os.Stderr, "simtest: %s: %s %s\n", b.Name(), all[i].name(), parallelHint)
+	}
+	if b.Failed() || b.Skipped() {
+		return
+	}
+	var hints []string
+	for _, g := range all {
+		if hint := b.leftoverHint(g); hint != "" {
+			hints = append(hints, g.name()+" "+hint)
 		}
 	}
-	return ""
+	b.complain(fmt.Sprintf("the test has ended, but not all of its goroutines:\n%s\n\n%s",
+		strings.Join(hints[:min(len(hints), mostShown)], "\n"), stacks(all)))
+}
+
+// mostShown limits the goroutines in a message.
+const mostShown = 8
+
+// stacks formats the stacks of the test's goroutines.
+func stacks(all []goroutine) string {
+	var shown []string
+	for _, g := range all {
+		if !g.calls("(*scheduler).run(") || g.isActive() {
+			shown = append(shown, g.String())
+		}
+	}
+	if more := len(shown) - mostShown; more > 0 {
+		shown = append(shown[:mostShown], fmt.Sprintf("and %d more goroutines", more))
+	}
+	return strings.Join(shown, "\n\n")
 }

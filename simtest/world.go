@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"muster/sim"
-	"muster/sim/clock"
 	"muster/sim/disk"
 )
 
@@ -20,6 +19,7 @@ type World struct {
 	// Client is the default client, on a machine named "test".
 	*Client
 
+	bubble      *bubble
 	scheduler   *scheduler
 	random      *rand.Rand
 	machines    []*Machine
@@ -28,9 +28,8 @@ type World struct {
 	attempt     *attempt
 }
 
-func newWorld(t testing.TB, a *attempt) *World {
-	time.Sleep(time.Until(clock.Epoch)) // a bubble begins in 2000, and its time costs nothing
-	w := &World{TB: t, attempt: a, random: rand.New(rand.NewPCG(a.seed, 0))}
+func newWorld(t *bubble, a *attempt) *World {
+	w := &World{TB: t, bubble: t, attempt: a, random: rand.New(rand.NewPCG(a.seed, 0))}
 	if err := a.chooseDisk(); err != nil {
 		a.blameless = true
 		t.Fatal(err)
@@ -40,7 +39,7 @@ func newWorld(t testing.TB, a *attempt) *World {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.scheduler = newScheduler(world, &a.turns, func(complaint string) { t.Error(complaint) })
+	w.scheduler = newScheduler(world, t)
 	t.Cleanup(w.close)
 	w.Client = w.From("test")
 	return w
@@ -83,14 +82,7 @@ func (w *World) SetDisk(mode disk.Mode) { w.disk = mode }
 // module or its dependencies, such as ./cmd/server. It starts to run when the test next blocks.
 func (w *World) Boot(name, program string, arguments ...string) *Machine {
 	w.Helper()
-	w.attempt.building.Store(program)
-	loaded, err := load(w.Context(), program)
-	w.attempt.building.Store("")
-	if err != nil {
-		w.attempt.blameless = true
-		w.Fatal(err)
-	}
-	loaded.Env = w.environment
+	loaded := w.load(program)
 	started, err := w.Sim().Boot(name, loaded, arguments...)
 	if err != nil {
 		w.Fatal(err)
