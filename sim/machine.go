@@ -93,6 +93,9 @@ func (m *Machine) BootNumber() int { return m.boot }
 // Arguments returns the arguments of the current or last program.
 func (m *Machine) Arguments() []string { return slices.Clone(m.args) }
 
+// Program returns the program that the machine last started, or the zero Program.
+func (m *Machine) Program() Program { return m.program }
+
 // Exit returns how the program ended. It is valid only if Status is Exited.
 func (m *Machine) Exit() Exit { return m.exit }
 

@@ -60,6 +60,8 @@ var prepareProcess = sync.OnceFunc(func() { showLabels(); prepareResolver() })
 // must be safe for concurrent use.
 func contain(outer *testing.T, report testing.TB, body func(*bubble)) (skipped bool) {
 	prepareProcess()
+	// A context makes its channel on first use. Closing one that the bubble has made would be a fatal error.
+	outer.Context().Done()
 	b := &bubble{TB: report, outer: outer, errands: make(chan func())}
 	ended := make(chan struct{})
 	go func() {
@@ -175,8 +177,7 @@ func enclosing() *bubble {
 func refuseNesting(t *testing.T, function string) {
 	t.Helper()
 	if b := enclosing(); b != nil {
-		b.Helper()
-		b.Fatalf("%s was called inside a world, but worlds cannot be nested: call it from the test function", function)
+		b.Fatalf("%s has called %s inside a world, but worlds cannot be nested", self().name(), function)
 	} else if self().bubble != 0 {
 		t.Fatalf("%s was called inside synctest.Test, but makes its own bubble: remove synctest.Test", function)
 	}

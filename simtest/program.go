@@ -2,16 +2,12 @@ package simtest
 
 import (
 	"context"
-	"fmt"
 	"os"
-	"os/exec"
-	"strings"
+	"path/filepath"
 	"sync"
 
 	"muster/internal/programs"
-	"muster/scenarios/simulated"
 	"muster/sim"
-	"muster/sim/guest"
 )
 
 // once memoizes a result by name.
@@ -39,46 +35,51 @@ func (w *World) load(program string) sim.Program {
 	return loaded
 }
 
-// load builds and compiles a program. Builds are cached in the user's cache directory.
-func load(ctx context.Context, name string) (sim.Program, error) {
-	return compiled.get(name, func() (sim.Program, error) {
-		built, err := buildGuest(ctx, name)
-		if err != nil {
-			return sim.Program{}, err
+// RestartWith is like Restart, but starts another program, such as a newer version, named as for [World.Boot]. The
+// machine keeps its disk and its environment variables. Later restarts use the new program.
+func (m *Machine) RestartWith(program string, arguments ...string) {
+	m.world.Helper()
+	loaded := m.world.load(program)
+	m.do("restart with "+program+":", func() error {
+		if len(arguments) == 0 {
+			arguments = m.machine.Arguments()
 		}
-		return sim.Load(ctx, built)
+		loaded.Env = m.machine.Program().Env
+		return m.machine.RestartWith(loaded, arguments...)
 	})
 }
 
-// buildGuest builds a program of the test's module for simulated machines.
-func buildGuest(ctx context.Context, name string) (guest.Program, error) {
-	cache, err := programs.Cache()
-	if err != nil {
-		return guest.Program{}, err
-	}
-	options := guest.Options{Package: name, Cache: cache, Tags: simulated.Tags}
-	if err := guest.CheckPackage(ctx, options); err != nil {
-		return guest.Program{}, fmt.Errorf("building %s: %w", name, err)
-	}
-	built, err := guest.Build(ctx, options)
-	if err != nil {
-		return guest.Program{}, err
-	}
-	return built, readSources(ctx, name)
+// load builds and compiles a program. Builds are cached in the user's cache directory.
+func load(ctx context.Context, name string) (sim.Program, error) {
+	return compiled.get(programs.Absolute(name), func() (sim.Program, error) {
+		if err := programs.Check(ctx, os.Stderr, name); err != nil {
+			return sim.Program{}, err
+		}
+		loaded, err := programs.Load(ctx, os.Stderr, name)
+		if err != nil {
+			return sim.Program{}, err
+		}
+		return loaded, readSources(ctx, name)
+	})
 }
 
-// readSources opens a program's source directories, so that go test invalidates its cached result when they change.
+// testFolder is the folder of the test's package, in which go test starts it.
+var testFolder, _ = os.Getwd()
+
+// readSources opens a program's sources, so that go test invalidates its cached result when they change.
 func readSources(ctx context.Context, name string) error {
-	const format = `{{if not .Standard}}{{.Dir}}{{with .Module}}{{"\n"}}{{.GoMod}}{{end}}{{end}}`
-	command := exec.CommandContext(ctx, "go", "list", "-deps", "-f", format, name)
-	command.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=", "CGO_ENABLED=0")
-	out, err := command.Output()
+	sources, err := programs.Sources(ctx, name)
 	if err != nil {
-		return fmt.Errorf("listing the sources of %s: %w", name, err)
+		return err
 	}
-	for path := range strings.Lines(string(out)) {
-		if path = strings.TrimSpace(path); path == "" {
-			continue
+	here, err := filepath.EvalSymlinks(testFolder)
+	if err != nil {
+		return err
+	}
+	for _, path := range sources {
+		// go test ignores a file unless its path begins with the test's module, so this one must not be cleaned.
+		if relative, err := filepath.Rel(here, path); err == nil {
+			path = testFolder + string(filepath.Separator) + relative
 		}
 		if file, err := os.Open(path); err == nil { // go test notes that it was opened, and reads it itself
 			_ = file.Close()

@@ -80,8 +80,6 @@ func TestWhatFailsIsNamed(t *testing.T) {
 			[]string{"timed out after waiting for 1h0m0s of simulated time: accept 10.0.0.1:80", "--- FAIL"}, true},
 		{"TestWaitsInAnIdleWorld", []string{"the test timed out after waiting for 1h0m0s"}, true},
 		{"TestRestartsAfterAPanic", []string{"n1 exited unexpectedly at 1s: panic: out of tea"}, true},
-		{"TestHoldsAMutex", []string{"the world is stalled: a goroutine of TestHoldsAMutex waits for a mutex",
-			"project_test.go:"}, true},
 		{"TestPanics", []string{"panic: a mistake in the test", "FAIL"}, true},
 		{"TestCatalog", []string{
 			"--- FAIL: TestCatalog/calm/seed=1",

@@ -14,7 +14,7 @@ const (
 	// after its test.
 	stallLimit = 5 * time.Second
 	// foreignLimit is the same for other waits, such as for a channel from outside, which another test may end.
-	foreignLimit = time.Minute
+	foreignLimit = 20 * time.Second
 	// lastMoment is how long before go test's timeout an execution is given up, so that its seed can be saved.
 	lastMoment = 3 * time.Second
 )
@@ -90,7 +90,9 @@ func (b *bubble) abandon(ended <-chan struct{}) {
 // stalling returns a goroutine that keeps simulated time from passing while none is active, or the zero goroutine.
 func stalling(all []goroutine) goroutine {
 	i := slices.IndexFunc(all, func(g goroutine) bool { return !g.isDurable() })
-	if i < 0 || slices.ContainsFunc(all, goroutine.isActive) {
+	// The simulator may be waiting for machine code that another test's world compiles.
+	simulates := func(g goroutine) bool { return g.calls("/sim/machine.") }
+	if i < 0 || slices.ContainsFunc(all, goroutine.isActive) || slices.ContainsFunc(all, simulates) {
 		return goroutine{}
 	}
 	return all[i]

@@ -78,8 +78,13 @@ func (w *World) Setenv(name, value string) {
 // is meant for ext4 only calls it with disk.Ext4.
 func (w *World) SetDisk(mode disk.Mode) { w.disk = mode }
 
-// Boot adds a machine with the given host name and starts a program on it. program is a main package of the test's
-// module or its dependencies, such as ./cmd/server. It starts to run when the test next blocks.
+// Boot adds a machine with the given host name and starts a program on it. It starts to run when the test next
+// blocks. program names a main package in one of these ways:
+//
+//	../cmd/server                       a folder, built with the go.mod of the module that contains it
+//	example.com/shop/cmd/server@v1.4.0  a release, built with its own go.mod
+//	example.com/shop/cmd/server         an import path, built with the test's go.mod
+//	server.wasm                         a file that muster build -o has written
 func (w *World) Boot(name, program string, arguments ...string) *Machine {
 	w.Helper()
 	loaded := w.load(program)

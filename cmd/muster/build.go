@@ -13,15 +13,17 @@ func newBuildCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "build PACKAGE",
 		Short: "Build a Go program for simulated machines, and list what it cannot use there",
-		Long: `Builds a main package, given as a folder or an import path, for simulated machines. The program needs no
-changes: net, os, time and goroutines work as usual.
+		Long: `Builds a main package, given as a folder, an import path or PACKAGE@VERSION, for simulated machines. The
+program needs no changes: net, os, time and goroutines work as usual. This version of muster accepts the file that
+--out writes in place of the package.
 
 Simulated machines have no cgo, no raw system calls and no writable memory-mapped files. If a package needs one of
 them, the error names that package and the imports that lead to it. A package that builds but may fail at run time, for
 example because it uses os/exec, gets a warning.`,
 		Example: `  muster build ./cmd/server                        # can it run on simulated machines?
-  muster build ./cmd/server -o server.wasm         # keep the WebAssembly module`,
-		Args: needs(1, 1, "a PACKAGE: the folder of a main package, or an import path"),
+  muster build ./cmd/server -o server.wasm         # keep the WebAssembly module
+  muster build example.com/shop@v1.4.0 -o old.wasm # a release, with its own go.mod`,
+		Args: needs(1, 1, "a PACKAGE: the folder of a main package, an import path, or PACKAGE@VERSION"),
 		RunE: func(command *cobra.Command, arguments []string) error {
 			built, path, err := programs.Export(command.Context(), command.ErrOrStderr(), arguments[0], out)
 			if err != nil {

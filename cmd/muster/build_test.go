@@ -2,6 +2,8 @@ package main
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -19,6 +21,13 @@ func TestBuildKeepsTheModule(t *testing.T) {
 	module, err := os.ReadFile(filepath.Join(folder, "ring.wasm"))
 	require.NoError(t, err)
 	require.True(t, bytes.HasPrefix(module, []byte("\x00asm")))
+	require.Contains(t, out, fmt.Sprintf("SHA-256 %x", sha256.Sum256(module)))
+
+	code, fromSource, stderr := invoke(t, "run", "./testdata/ring", "--for", "1s")
+	fileCode, fromFile, _ := invoke(t, "run", filepath.Join(folder, "ring.wasm"), "--for", "1s")
+	require.NotEmpty(t, fromSource, stderr)
+	require.Equal(t, code, fileCode)
+	require.Equal(t, fromSource, fromFile)
 }
 
 func TestBuildSaysWhatCannotRun(t *testing.T) {

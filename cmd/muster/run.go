@@ -9,7 +9,8 @@ import (
 )
 
 const runHelp = `Builds a main package, boots it on simulated machines, and prints their output with the simulated time
-and the machine's name. PACKAGE is a folder in any module, or an import path known to the current module.
+and the machine's name. PACKAGE is a folder in any module, an import path known to the current module, an import
+path with a version (example.com/shop@v1.4.0), or a .wasm file from muster build.
 
 The machines are named n1, n2, …, have the addresses 10.0.0.1, 10.0.0.2, … and can resolve each other's names. Each has
 its own disk and clock, and no access to the host. All get the same arguments. In arguments and in --env,
@@ -60,7 +61,7 @@ func newRunCommand() *cobra.Command {
 		Example: `  muster run ./examples/raft --machines 3 -- -id {n} -peers {ip:1}:7000,{ip:2}:7000,{ip:3}:7000
   muster run ./server --with './client -server {ip:1}:8080' --for 1m --seed 7 -- -listen {ip}:8080
   muster run ./server --machines 3 --at 5s=kill:2 --at 10s=restart:2 --at 20s=isolate:1 --at 30s=heal --for 45s`,
-		Args: needs(1, 0, "a PACKAGE: the folder of a main package, or an import path"),
+		Args: needs(1, 0, "a PACKAGE: the folder of a main package, an import path, or PACKAGE@VERSION"),
 		RunE: func(command *cobra.Command, arguments []string) error {
 			s.Package, s.Arguments = arguments[0], arguments[1:]
 			s.Stdout, s.Stderr = command.OutOrStdout(), command.ErrOrStderr()

@@ -2,6 +2,7 @@ package programs
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"io"
 	"os"
@@ -22,29 +23,38 @@ func Export(ctx context.Context, log io.Writer, pack, out string) (built guest.P
 	if built, err = Guest(ctx, log, pack); err != nil {
 		return built, "", err
 	}
-	options, err := Options(pack)
-	if err != nil {
+	if err := warn(ctx, log, pack); err != nil {
 		return built, "", err
-	}
-	warnings, err := guest.Doubts(ctx, options)
-	if err != nil {
-		return built, "", err
-	}
-	for _, warning := range warnings {
-		fmt.Fprintf(log, "warning: %s\n", warning)
 	}
 	if out == "" {
 		return built, built.Path, nil
 	}
 	if info, err := os.Stat(out); err == nil && info.IsDir() {
-		out = filepath.Join(out, built.Name+".wasm")
+		out = filepath.Join(out, Name(pack)+".wasm")
 	}
-	module, err := built.Read()
+	module, err := built.Export()
 	if err != nil {
 		return built, "", err
 	}
 	if err := renameio.WriteFile(out, module, 0o666); err != nil {
 		return built, "", fmt.Errorf("--out: %w", err)
 	}
+	built.Path, built.Size, built.SHA256 = out, int64(len(module)), fmt.Sprintf("%x", sha256.Sum256(module))
 	return built, out, nil
+}
+
+// warn writes a line for each package of a program that may fail at run time.
+func warn(ctx context.Context, log io.Writer, pack string) error {
+	if isBuilt(pack) {
+		return nil
+	}
+	options, err := Options(ctx, pack)
+	if err != nil {
+		return err
+	}
+	warnings, err := guest.Doubts(ctx, options)
+	for _, warning := range warnings {
+		fmt.Fprintf(log, "warning: %s\n", warning)
+	}
+	return err
 }

@@ -4,10 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
+
+	"muster/internal/programs"
 )
 
 // machine is a machine to boot.
@@ -49,16 +50,12 @@ func (s Simulation) plan() ([]machine, error) {
 
 // hostName derives a host name from a package path.
 func hostName(pack string) string {
-	base := filepath.Base(pack)
-	if absolute, err := filepath.Abs(pack); base == "." && err == nil {
-		base = filepath.Base(absolute)
-	}
 	name := strings.Trim(strings.Map(func(c rune) rune {
 		if '0' <= c && c <= '9' || 'a' <= c && c <= 'z' {
 			return c
 		}
 		return '-'
-	}, strings.ToLower(base)), "-")
+	}, strings.ToLower(programs.Name(pack))), "-")
 	if name == "" {
 		return "other"
 	}

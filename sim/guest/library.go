@@ -72,7 +72,8 @@ func (t toolchain) outsideModuleCache(cache string) (toolchain, error) {
 
 // environment returns the environment for the toolchain's go command.
 func (t toolchain) environment() []string {
-	environment := append(os.Environ(), "GOFLAGS=", "GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0")
+	// With an empty GOFLAGS, go env -w GOFLAGS=-mod=mod would apply, and the build could edit the program's go.mod.
+	environment := append(os.Environ(), "GOFLAGS=-buildvcs=false", "GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0")
 	if t.program != "" {
 		return append(environment, "GOROOT="+t.Root, "GOTOOLCHAIN=local")
 	}

@@ -85,28 +85,49 @@ func (r Release) fetch(ctx context.Context, cache string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	name := strings.ReplaceAll(escaped, "/", "-") + "@" + r.Version
-	if variant := r.Package + r.Main + r.Imports; variant != "" {
+	folder := moduleFolder(cache, strings.ReplaceAll(escaped, "/", "-"), r.Version, r.Package+r.Main+r.Imports)
+	return folder, create(folder, func(work string) error { return r.require(ctx, work) })
+}
+
+// moduleFolder returns the folder of a main module that requires a release.
+func moduleFolder(cache, name, version, variant string) string {
+	name += "@" + version
+	if variant != "" {
 		key := sha256.Sum256([]byte(variant))
 		name += fmt.Sprintf("-%x", key[:4])
 	}
 	// Cache pruning skips folders that start with an underscore.
-	folder := filepath.Join(cache, "_releases", name)
+	return filepath.Join(cache, "_releases", name)
+}
+
+// create atomically makes a folder with what fill puts there, unless it exists.
+func create(folder string, fill func(work string) error) error {
 	if _, err := os.Stat(folder); !errors.Is(err, fs.ErrNotExist) {
-		return folder, err
+		return err
 	}
 	if err := os.MkdirAll(filepath.Dir(folder), 0o777); err != nil {
-		return "", err
+		return err
 	}
 	work, err := os.MkdirTemp(filepath.Dir(folder), "fetch-")
 	if err != nil {
-		return "", err
+		return err
 	}
 	defer os.RemoveAll(work)
+	if err := fill(work); err != nil {
+		return err
+	}
+	if err := os.Rename(work, folder); err != nil && !errors.Is(err, fs.ErrExist) { // another process was first
+		return err
+	}
+	return nil
+}
+
+// require writes a module that requires the release into the folder work.
+func (r Release) require(ctx context.Context, work string) error {
 	// The release's go directive selects its GODEBUG defaults.
 	version, err := run(ctx, work, "list", "-m", "-f", "{{.GoVersion}}", r.Module+"@"+r.Version)
 	if err != nil {
-		return "", fmt.Errorf("this version is not available; `go list -m -versions %s` lists those that are: %w",
+		return fmt.Errorf("this version is not available; `go list -m -versions %s` lists those that are: %w",
 			r.Module, err)
 	}
 	get := []string{"get", r.pack() + "@" + r.Version}
@@ -114,23 +135,18 @@ func (r Release) fetch(ctx context.Context, cache string) (string, error) {
 		version = defaultLanguage
 		get = append([]string{"get", ".", r.Module + "@" + r.Version}, strings.Fields(r.Imports)...)
 		if err := os.WriteFile(filepath.Join(work, "main.go"), []byte(r.Main), 0o666); err != nil {
-			return "", err
+			return err
 		}
 	}
 	own := fmt.Appendf(nil, "module release\n\ngo %s\n", cmp.Or(version, defaultLanguage))
 	if err := os.WriteFile(filepath.Join(work, "go.mod"), own, 0o666); err != nil {
-		return "", err
+		return err
 	}
-	if _, err := run(ctx, work, get...); err != nil {
-		return "", err
-	}
-	if err := os.Rename(work, folder); err != nil && !errors.Is(err, fs.ErrExist) { // another process was first
-		return "", err
-	}
-	return folder, nil
+	_, err = run(ctx, work, get...)
+	return err
 }
 
-// run runs the go command in a folder and returns what it prints.
+// run runs the go command in a folder and returns what it prints, also if it fails.
 func run(ctx context.Context, folder string, arguments ...string) (string, error) {
 	command := exec.CommandContext(ctx, "go", arguments...)
 	command.Dir = folder
@@ -139,7 +155,7 @@ func run(ctx context.Context, folder string, arguments ...string) (string, error
 	command.Stderr = &complaints
 	out, err := command.Output()
 	if err != nil {
-		return "", fmt.Errorf("go %s: %w\n%s", arguments[0], err, bytes.TrimSpace(complaints.Bytes()))
+		err = fmt.Errorf("go %s: %w\n%s", arguments[0], err, bytes.TrimSpace(complaints.Bytes()))
 	}
-	return strings.TrimSpace(string(out)), nil
+	return strings.TrimSpace(string(out)), err
 }

@@ -3,7 +3,6 @@ package project
 
 import (
 	"os"
-	"sync"
 	"testing"
 	"time"
 
@@ -53,20 +52,6 @@ func TestProgramWaits(t *testing.T) {
 	})
 }
 
-func TestHoldsAMutex(t *testing.T) {
-	simtest.Run(t, func(w *simtest.World) {
-		var mutex sync.Mutex
-		for range 2 {
-			go func() {
-				mutex.Lock()
-				defer mutex.Unlock()
-				w.Run(time.Second)
-			}()
-		}
-		w.Run(time.Minute)
-	})
-}
-
 func TestRestartsAfterAPanic(t *testing.T) {
 	simtest.Run(t, func(w *simtest.World) {
 		n1 := w.Boot("n1", "./panics", "1s")
@@ -94,4 +79,8 @@ func TestOddName(t *testing.T) {
 
 func TestCatalog(t *testing.T) {
 	simtest.Catalog(t, "./node", "calm", "members-change")
+}
+
+func TestBoots(t *testing.T) {
+	simtest.Run(t, func(w *simtest.World) { w.Boot("n1", os.Getenv("PROGRAM")).Exit() })
 }

@@ -1,0 +1,3 @@
+module muster/examples/upgrade
+
+go 1.26.0
