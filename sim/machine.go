@@ -54,7 +54,9 @@ type Machine struct {
 	random  random.Stream
 	tears   random.Stream // where a crash tears files
 
-	slowdown float64
+	slowdown  float64
+	preempter machine.Preempter
+	delays    int
 
 	status  Status
 	program Program
@@ -126,6 +128,8 @@ func (m *Machine) LastWords() []string { return append([]string(nil), m.words...
 func (m *Machine) seed(streams random.Streams) {
 	m.disk.Reseed(streams.Stream("disk/" + m.name))
 	m.random, m.tears = streams.Stream("machine/"+m.name), streams.Stream("crash/"+m.name)
+	delays := streams.Stream("preempt/" + m.name)
+	m.preempter.Reseed(delays.Uint64())
 }
 
 // load creates a process without changing the machine.
@@ -167,6 +171,10 @@ func (m *Machine) kernel() machine.Kernel {
 		Host:    m.host,
 		Address: m.address,
 		Print:   m.print,
+
+		Preempter: &m.preempter,
+		Delayed:   m.delayed,
+		Canceled:  func() bool { return m.world.canceled() != nil },
 	}
 }
 
@@ -254,6 +262,11 @@ func (m *Machine) run() {
 	m.running = true
 	state := m.process.Run()
 	m.running = false
+	if state.Canceled {
+		m.world.lost = m.world.canceled()
+		m.end(Killed)
+		return
+	}
 	if state.Exited {
 		m.exit = Exit{At: m.world.Now(), Code: state.Code, Reason: state.Reason}
 		if state.Code == panicCode {

@@ -26,6 +26,8 @@ func (w *World) Snapshot() (*Snapshot, error) {
 	switch {
 	case w.closed:
 		return nil, errors.New("snapshot: the world is closed")
+	case w.lost != nil || len(w.due) > 0 && !w.settling:
+		return nil, errors.New("snapshot: the world was interrupted")
 	case w.settling:
 		return nil, errors.New(
 			"snapshot: not allowed from Output; take snapshots between calls of Run")
@@ -52,7 +54,7 @@ func (s *Snapshot) TraceHash() uint64 { return s.world.TraceHash() }
 // down to the TraceHash. Another seed changes all randomness from here on: packets, disk faults, and the programs'
 // random numbers, except for generators that they seeded themselves.
 //
-// The fork has no Output or Trace; see SetOutput and SetTrace.
+// The fork has no Output, Delayed or Trace; see SetOutput, SetDelayed and SetTrace.
 func (s *Snapshot) Fork(seed uint64) (*World, error) {
 	s.mutex.RLock()
 	defer s.mutex.RUnlock()
@@ -96,7 +98,7 @@ func (s *Snapshot) Close() {
 // clone returns a world in the same state, but without processes, Output and Trace. The world must not be running.
 func (w *World) clone() *World {
 	c := *w
-	c.options.Output, c.options.Trace = nil, nil
+	c.options.Output, c.options.Delayed, c.options.Trace, c.ctx = nil, nil, nil, nil
 	c.queue, c.network, c.trace = w.queue.Clone(), w.network.Clone(), w.trace.Clone(nil)
 	c.cuts, c.clogs, c.due = slices.Clone(w.cuts), slices.Clone(w.clogs), nil
 	c.machines = make([]*Machine, len(w.machines))
@@ -110,7 +112,7 @@ func (w *World) clone() *World {
 func (m *Machine) clone(w *World) *Machine {
 	c := *m
 	c.world, c.process = w, nil
-	c.disk = m.disk.Clone()
+	c.disk, c.preempter = m.disk.Clone(), m.preempter.Clone()
 	c.words = slices.Clone(m.words)
 	return &c
 }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -22,6 +23,8 @@ type Options struct {
 	// Output, if not nil, receives each line that a program prints. It is called while the program runs. It may inject
 	// faults, but must not end that program or run or close the world.
 	Output func(Line)
+	// Delayed, if not nil, receives each delay of a goroutine (Machine.Preempt). It is called like Output.
+	Delayed func(Delay)
 	// Trace receives the trace, and Close finishes it. If it is nil, the trace is only hashed.
 	Trace *trace.Writer
 	// Link is the default link between machines. The zero value means network.LAN.
@@ -56,6 +59,8 @@ type World struct {
 	due      []*Machine // to be run at this instant
 	settling bool
 	closed   bool
+	ctx      context.Context // may be nil
+	lost     error           // why a program was stopped while it ran
 }
 
 // New returns a world without machines.
@@ -213,7 +218,13 @@ func (w *World) Run(d time.Duration) error {
 		return fmt.Errorf("run for %v: the duration must not be negative", d)
 	}
 	end := w.queue.Now() + int64(d)
+	if len(w.due) > 0 { // left by an interruption
+		w.settle()
+	}
 	for {
+		if err := w.canceled(); err != nil {
+			return err
+		}
 		e, ok := w.queue.Peek()
 		if !ok || e.At > end {
 			break
@@ -260,7 +271,7 @@ func (w *World) settle() {
 				w.machineOf(h).socketChanged(s)
 			}
 		}
-		if len(w.due) == 0 {
+		if len(w.due) == 0 || w.canceled() != nil {
 			return
 		}
 		m := w.due[0]

@@ -9,6 +9,7 @@
 //	//graft:drop NAME…    remove these declarations, or files if NAME ends in .go
 //	//graft:take FILE…    build these files regardless of their build constraints
 //	//graft:inline NAME…  remove go:noinline from these functions
+//	//graft:begin F NAME… make these functions begin with a call of F
 //
 // Assembly functions are replaced by name too.
 //

@@ -77,6 +77,11 @@ func (o *original) graftFunction(function *ast.FuncDecl, x want) string {
 	switch x.action {
 	case called:
 		return o.text(function.Type)
+	case prefixed:
+		if function.Body != nil {
+			o.replace(function.Body.Lbrace+1, function.Body.Lbrace+1, x.as+"();")
+			return o.text(function.Type)
+		}
 	case kept:
 		o.replace(function.Name.Pos(), function.Name.End(), x.as)
 	case inlined:

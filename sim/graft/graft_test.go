@@ -29,6 +29,7 @@ func TestDirectives(t *testing.T) {
 		"keep":     {"func F() {}", "//graft:keep old\nfunc F() {}", "func old() {}"},
 		"embed":    {"type T struct{a int}", "//graft:embed T\ntype more struct{}", "type T struct{more;a int}"},
 		"drop":     {"func F() {}\nfunc G() {}", "//graft:drop F", "\nfunc G() {}"},
+		"begin":    {"func F() {\nG()\n}", "//graft:begin first F", "func F() {first();\nG()\n}"},
 		"inline":   {"//go:noinline\nfunc F() {}\nfunc G() {}", "//graft:inline F G", "//\nfunc F() {}\nfunc G() {}"},
 	} {
 		made, err := into(t, c.original, c.ours)

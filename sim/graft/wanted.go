@@ -21,13 +21,14 @@ const (
 	dropped
 	inlined
 	taken
+	prefixed
 	called // unchanged, but the patch depends on it
 )
 
 // want is a patch's action on one declaration.
 type want struct {
 	action action
-	as     string // kept: the new name; embedded: the type to embed
+	as     string // kept: the new name; embedded: the type to embed; prefixed: the function to call
 	built  []int  // indices of the systems that it applies to
 	found  bool
 }
@@ -89,12 +90,16 @@ func (w wanted) add(name string, source []byte, built []int) error {
 				continue
 			}
 			words := strings.Fields(text)
-			how, ok := map[string]action{"drop": dropped, "inline": inlined, "take": taken}[words[0]]
+			how, ok := map[string]action{"drop": dropped, "inline": inlined, "take": taken, "begin": prefixed}[words[0]]
 			if !ok {
 				continue // keep and embed belong to a declaration
 			}
-			for _, word := range words[1:] {
-				w.set(word, want{action: how, built: built})
+			x, names := want{action: how, built: built}, words[1:]
+			if how == prefixed && len(names) > 0 {
+				x.as, names = names[0], names[1:]
+			}
+			for _, name := range names {
+				w.set(name, x)
 			}
 		}
 	}

@@ -37,7 +37,7 @@ var libraryFiles embed.FS
 var releasesText string
 
 // onlyFaster lists the packages that are changed only for speed.
-var onlyFaster = []string{"internal/runtime/atomic/", "sync/atomic/"}
+var onlyFaster = []string{"internal/runtime/atomic/"}
 
 // libraryPrefix starts the name of each cache folder that holds a grafted library.
 const libraryPrefix = "_library-"

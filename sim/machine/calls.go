@@ -68,8 +68,11 @@ func (f function) call(p *Process, stack []uint64) {
 			stack[i] = uint64(uint32(stack[i])) // wazero leaves garbage in the upper half
 		}
 	}
-	p.spendWork(callWork)
-	p.takeTime()
+	if f.module != scheduleModule {
+		p.spinning.calls++
+		p.spendWork(callWork)
+		p.takeTime()
+	}
 	value := f.do(p, stack[:len(f.parameters)])
 	if f.result != "" {
 		stack[0] = value
@@ -107,8 +110,13 @@ func functions() (all []function) {
 	exportSyncTime(sim)
 	exportMappingCalls(sim)
 	exportSocketCalls(sim)
+	exportScheduleCalls(exporter{scheduleModule, &all})
 	return all
 }
+
+// scheduleModule holds the calls by which the simulator observes goroutines. They are not system calls, and cost no
+// work.
+const scheduleModule = "schedule"
 
 // exportCalls instantiates the host modules.
 func exportCalls(ctx context.Context, runtime wazero.Runtime) error {

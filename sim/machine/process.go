@@ -38,6 +38,12 @@ type Kernel struct {
 
 	// Print receives each output line without its newline. stream is 1 or 2.
 	Print func(stream int, line []byte)
+
+	// Preempter, if not nil, orders delays of goroutines. Delayed receives each.
+	Preempter *Preempter
+	Delayed   func(goroutine int64, lasts time.Duration, operation string, at Frame)
+	// Canceled, if not nil, is asked during long computations whether to stop the program.
+	Canceled func() bool
 }
 
 // Program configures a process.
@@ -66,6 +72,7 @@ type Process struct {
 	memory *linearMemory
 	meter  uint64 // the address of the work counter; 0 if the program is not metered
 
+	inspection inspection
 	tables
 }
 
@@ -85,6 +92,9 @@ type tables struct {
 	partial     [3][]byte
 	signals     uint64 // to be delivered, a bit each
 	words       uint64 // where machineWords are in the program's memory; 0: not known yet
+	watched     uint64 // where the flag is that makes the program stop at preemption points
+	preempted   preempted
+	spinning    spinning
 }
 
 // clone returns a copy that shares no mutable state.
@@ -92,6 +102,7 @@ func (t *tables) clone() tables {
 	c := *t
 	c.table, c.ready, c.sockets = slices.Clone(t.table), slices.Clone(t.ready), maps.Clone(t.sockets)
 	c.mappings, c.syncs = slices.Clone(t.mappings), slices.Clone(t.syncs)
+	c.preempted = t.preempted.clone()
 	for i := range c.partial {
 		c.partial[i] = slices.Clone(t.partial[i])
 	}
@@ -104,6 +115,8 @@ type State struct {
 	Exited bool
 	Code   int
 	Reason string
+	// Canceled is true if Kernel.Canceled stopped the process. It cannot run again.
+	Canceled bool
 	// Until is the monotonic time of a blocked process's next timer, or 0 for none.
 	Until int64
 	// Busy is how long it ran by its own clock, in nanoseconds. It is usually 0.
@@ -186,6 +199,9 @@ func (p *Process) Run() State {
 	if err == nil {
 		return p.waiting()
 	}
+	if errors.Is(err, errCanceled) {
+		return State{Canceled: true}
+	}
 	state := State{Exited: true, Code: TrapCode}
 	var exit *sys.ExitError
 	var outside fault
@@ -214,13 +230,21 @@ const (
 	wordReseed = 64
 	wordFrozen = 72
 	wordsSize  = 80
+
+	// Guests of older builds, which replay old runs, lack these. Their tables.watched is 0.
+	wordOverdue = 80
+	wordSalt    = 88
+	wordSlow    = 96
+	wordChanges = 104
+	wordShuffle = 112
+	wordInspect = 120
 )
 
 // freeReads is how many consecutive clock reads take no time. Real work needs a few thousand at most, and a busy wait
 // never stops.
 const freeReads = 100_000
 
-// setWords publishes the time and the number of ready descriptors to the program.
+// setWords publishes the time, the number of ready descriptors and the slow sites to the program.
 func (p *Process) setWords() {
 	if p.words == 0 {
 		return
@@ -237,6 +261,10 @@ func (p *Process) setWords() {
 		frozen = 1
 	}
 	binary.LittleEndian.PutUint64(words[wordFrozen:], frozen)
+	if p.watched != 0 {
+		p.beginEpoch()
+		p.setOverdue(0)
+	}
 }
 
 // spend advances the running program's clocks.

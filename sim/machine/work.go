@@ -21,7 +21,7 @@ const meterExport = "work_left"
 
 // findMeter locates the work counter, if there is one.
 func (p *Process) findMeter() {
-	if at := p.module.ExportedGlobal(meterExport); at != nil && at.Get()+8 <= uint64(len(p.memory.data)) {
+	if at := p.module.ExportedGlobal(meterExport); at != nil && at.Get()+16 <= uint64(len(p.memory.data)) {
 		p.meter = at.Get()
 	}
 }
@@ -31,7 +31,16 @@ func (p *Process) allowWork() {
 	p.timed = 0
 	if p.meter != 0 {
 		p.putUint64(p.meter, uint64(p.workLimit))
+		p.resumeSpinning()
 	}
+}
+
+// meterFloor is the offset from the work counter to the value below which the program calls overtime.
+const meterFloor = 8
+
+// checkAfter makes the program call overtime after more units of work.
+func (p *Process) checkAfter(units int64) {
+	p.putUint64(p.meter+meterFloor, uint64(max(0, p.workLeft()-units)))
 }
 
 // spendWork charges work to the counter. If that exhausts it, the program traps at its next check.

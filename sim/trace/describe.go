@@ -35,6 +35,13 @@ func (r *Record) Describe() string {
 		return "has a bit flipped on its disk: " + r.Text
 	case Address:
 		return "gets a new address: " + r.Text
+	case Preempt:
+		if r.Text == "" {
+			return "is no longer preempted"
+		}
+		return "has its goroutines delayed " + r.Text
+	case Delay:
+		return fmt.Sprintf("delays goroutine %d by %v before %s", r.Number, time.Duration(r.Size), r.Text)
 	case Slowdown:
 		if r.Text == "0" {
 			return "has a processor that takes no time"
@@ -158,10 +165,10 @@ func join(separator, text, more string) string {
 
 // groups names sets of related kinds.
 var groups = map[string][]Kind{
-	"machine": {Boot, Exit, Crash, Kill, Pause, Resume, Terminate, Signal, Address, Slowdown},
+	"machine": {Boot, Exit, Crash, Kill, Pause, Resume, Terminate, Signal, Address, Slowdown, Preempt, Delay},
 	"fault": {Crash, Kill, Pause, Resume, Terminate, Signal, Clock, Cut, Uncut, Link, Clog, Unclog,
 		ResetConnections, DefaultLink,
-		DiskFaults, DiskCapacity, DiskRot, Address, Slowdown, Name, Resolver},
+		DiskFaults, DiskCapacity, DiskRot, Address, Slowdown, Preempt, Name, Resolver},
 	"console": {Console},
 	"net": {Connect, Established, Refused, Accept, Reset, TimedOut, Finished, Send, Delivered, DroppedByCut,
 		DroppedByChance, Rejected,

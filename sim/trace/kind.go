@@ -51,6 +51,8 @@ const (
 	Name                         // a DNS name changed; Text has it and its addresses
 	Resolver                     // a machine's resolver mode changed to Text
 	Slowdown                     // a machine's slowdown changed to Text
+	Preempt                      // a machine's goroutines are delayed as Text says; no longer, if it is empty
+	Delay                        // goroutine Number was delayed for Size ns; Text says before what, and where
 	kinds
 )
 
@@ -59,7 +61,7 @@ var names = [kinds]string{
 	"established", "refused", "accept", "reset", "timed-out", "finished", "wake", "send", "write", "sync", "disk",
 	"delivered", "dropped-by-cut", "dropped-by-chance", "rejected", "unheard", "discarded", "retransmit", "terminate",
 	"clog", "unclog", "reset-connections", "default-link", "clogged", "signal", "disk-faults", "disk-capacity",
-	"disk-rot", "address", "name", "resolver", "slowdown",
+	"disk-rot", "address", "name", "resolver", "slowdown", "preempt", "delay",
 }
 
 // String returns the kind's name in trace files.
@@ -93,7 +95,7 @@ const (
 	None Level = iota - 2
 	// Faults adds boots, exits and faults.
 	Faults
-	// Normal adds connections and programs' output.
+	// Normal adds connections, programs' output and delays of goroutines.
 	Normal
 	// Full adds packets, wake-ups and disk changes.
 	Full
@@ -130,7 +132,7 @@ func (k Kind) Level() Level {
 	switch {
 	case Wake <= k && k <= Retransmit || k == Clogged:
 		return Full
-	case Console <= k && k <= Finished:
+	case Console <= k && k <= Finished || k == Delay:
 		return Normal
 	}
 	return Faults

@@ -7,7 +7,7 @@ import (
 )
 
 // MeterExport names an exported constant: the address of the 8-byte work counter. The host sets the counter before a
-// run and reads it afterwards. The program traps when it falls below 0. See Meter.
+// run and reads it afterwards. The program traps when it falls below 0. The next 8 bytes hold its floor. See Meter.
 const MeterExport = "work_left"
 
 // meterAddress is in the part of the memory that Go's linker leaves free (cmd/link/internal/ld, wasmMinDataAddr).
@@ -28,14 +28,21 @@ const (
 // Only loops are metered. An endless run either loops within one call, or keeps resuming goroutines in wasm_pc_f_loop,
 // or overflows its stack. Each call accumulates its loops' cost in a local and charges it a chunk at a time. Shorter
 // loops are not counted, and neither is a finite recursion, however long.
+//
+// When the counter falls below its floor, the module calls the function that it imports as schedule.overtime, if there
+// is one. The host thereby regains control during a long computation, and should lower the floor.
 func Meter(wasm []byte) ([]byte, error) {
 	m, err := parseGo(wasm)
 	if err != nil {
 		return nil, fmt.Errorf("metering a WebAssembly module: %w", err)
 	}
+	var overtime []byte
+	if index, ok := m.importedFunction("schedule", "overtime"); ok {
+		overtime = appendU32([]byte{opCall}, index)
+	}
 	code := appendU32(nil, len(m.bodies))
 	for i, body := range m.bodies {
-		code = appendSized(code, metered(body, m.parameters[m.types[i]], m.enterable[m.types[i]]))
+		code = appendSized(code, metered(body, m.parameters[m.types[i]], m.enterable[m.types[i]], overtime))
 	}
 	if section := m.section(sectionCode); section != nil {
 		section.data = code
@@ -66,7 +73,8 @@ func (m *module) declareMeter() error {
 }
 
 // metered returns an instrumented body. enterable is true if the function takes PC_B, as all compiled Go functions do.
-func metered(body []byte, parameters int, enterable bool) []byte {
+// overtime is the code to run below the floor.
+func metered(body []byte, parameters int, enterable bool, overtime []byte) []byte {
 	c, err := decodeBody(body)
 	if err != nil || !c.loops() {
 		return body
@@ -88,9 +96,9 @@ func metered(body []byte, parameters int, enterable bool) []byte {
 		out = append(out, body[from:in.end]...)
 		from = in.end
 		if !enterable && c.switches(i) {
-			out = spend(out, switchCost)
+			out = spend(out, switchCost, overtime)
 		} else {
-			out = turn(out, spent, c.cost(i))
+			out = turn(out, spent, c.cost(i), overtime)
 		}
 	}
 	return append(out, body[from:]...)
@@ -140,20 +148,23 @@ func (c code) cost(i int) int64 {
 }
 
 // turn appends the code that counts one iteration in a local.
-func turn(out []byte, local int, units int64) []byte {
+func turn(out []byte, local int, units int64, overtime []byte) []byte {
 	out = appendU32(append(out, opLocalGet), local)
 	out = append(appendSigned(append(out, opI32Const), units), opI32Add)
 	out = appendU32(append(out, opLocalTee), local)
 	out = append(appendSigned(append(out, opI32Const), chunk-1), opI32GtS, opIf, typeEmpty)
 	out = appendU32(append(out, opI32Const, 0, opLocalSet), local)
-	return append(spend(out, chunk), opEnd)
+	return append(spend(out, chunk, overtime), opEnd)
 }
 
-// spend appends the code that charges the counter and traps below 0.
-func spend(out []byte, units int64) []byte {
+// spend appends the code that charges the counter, runs overtime below the floor, and traps below 0.
+func spend(out []byte, units int64, overtime []byte) []byte {
 	out = appendU32(append(out, opI32Const, 0, opI32Const, 0, opI64Load, 3), meterAddress)
 	out = append(appendSigned(append(out, opI64Const), units), opI64Sub)
 	out = appendU32(append(out, opI64Store, 3), meterAddress)
 	out = appendU32(append(out, opI32Const, 0, opI64Load, 3), meterAddress)
-	return append(out, opI64Const, 0, opI64LtS, opIf, typeEmpty, opUnreachable, opEnd)
+	out = appendU32(append(out, opI32Const, 0, opI64Load, 3), meterAddress+8)
+	out = append(append(out, opI64LtS, opIf, typeEmpty), overtime...)
+	out = appendU32(append(out, opI32Const, 0, opI64Load, 3), meterAddress)
+	return append(out, opI64Const, 0, opI64LtS, opIf, typeEmpty, opUnreachable, opEnd, opEnd)
 }

@@ -10,6 +10,7 @@ import (
 const (
 	sectionCustom   = 0
 	sectionType     = 1
+	sectionImport   = 2
 	sectionFunction = 3
 	sectionGlobal   = 6
 	sectionExport   = 7
@@ -93,6 +94,25 @@ func (m *module) readTypes(r *reader) {
 			m.enterable[i] = true
 		}
 	}
+}
+
+// importedFunction returns the index of an imported function. Go's modules import nothing but functions.
+func (m *module) importedFunction(from, name string) (int, bool) {
+	imports := m.section(sectionImport)
+	if imports == nil {
+		return 0, false
+	}
+	r := reader{data: imports.data}
+	for n, i := int(r.u32()), 0; i < n && r.err == nil; i++ {
+		module, field, kind := string(r.sized()), string(r.sized()), r.byte()
+		if r.u32(); kind != 0 || r.err != nil {
+			break
+		}
+		if module == from && field == name {
+			return i, true
+		}
+	}
+	return 0, false
 }
 
 // custom returns the content of the custom section of that name.

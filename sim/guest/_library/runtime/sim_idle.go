@@ -53,14 +53,12 @@ func machinePause()
 // beforeIdle is called by the scheduler when no goroutine can run. It pauses the program until the next timer is due or
 // a file descriptor that a goroutine waits for is ready. If there is nothing to wait for, it returns so that the
 // scheduler detects the deadlock.
+//
+//go:yeswritebarrierrec
 func beforeIdle(now, pollUntil int64) (gp *g, otherReady bool) {
 	for {
-		if machine.ready != 0 {
-			if list, delta := netpoll(0); !list.empty() {
-				injectglist(&list)
-				netpollAdjustWaiters(delta)
-				return nil, true
-			}
+		if machineWake() {
+			return nil, true
 		}
 		if pollUntil == 0 && !netpollAnyWaiters() {
 			return nil, false
@@ -71,14 +69,34 @@ func beforeIdle(now, pollUntil int64) (gp *g, otherReady bool) {
 			machine.reseed = 0
 			machineReseed()
 		}
+		// Timers usually come before sockets. With both in the run queue, the shuffle decides.
+		woken := machine.shuffle != 0 && machineWake()
+		if machine.inspect != 0 {
+			machine.inspect, woken = 0, true
+			go machineInspect()
+		}
 		if machine.signals != 0 {
 			machineSignals()
 			return nil, true
 		}
-		if pollUntil != 0 && nanotime() >= pollUntil {
+		if woken || pollUntil != 0 && nanotime() >= pollUntil {
 			return nil, true
 		}
 	}
+}
+
+// machineWake queues the goroutines whose file descriptors are ready, and reports whether there were any.
+func machineWake() bool {
+	if machine.ready == 0 {
+		return false
+	}
+	list, delta := netpoll(0)
+	if list.empty() {
+		return false
+	}
+	injectglist(&list)
+	netpollAdjustWaiters(delta)
+	return true
 }
 
 // machineSignals passes signals to os/signal. A signal that is neither handled nor ignored ends the program.

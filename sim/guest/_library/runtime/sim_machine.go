@@ -3,6 +3,7 @@
 package runtime
 
 import (
+	"internal/runtime/sys"
 	"structs"
 	_ "unsafe" // for go:linkname
 )
@@ -21,6 +22,14 @@ type machineWords struct {
 	signals int64 // pending signals, one bit each; written by the simulator
 	reseed  int64 // non-zero: reseed the runtime's random numbers; written by the simulator
 	frozen  int64 // non-zero: the wall clock is frozen; written by the simulator
+
+	// The simulator writes these for sim_point.go and sim_stacks.go.
+	overdue int64  // non-zero: report the next preemption point
+	salt    uint64 // part of each site's key
+	slow    uint64 // report the hits of sites whose keys' upper halves are below this
+	changes uint64 // differs whenever skips is out of date
+	shuffle uint64 // non-zero: the state of the generator that shuffles the run queue
+	inspect int64  // non-zero: run machineInspect
 }
 
 var machine machineWords
@@ -67,7 +76,9 @@ func machineClock() {
 		return
 	}
 	if machine.mono == 0 {
+		machine_watch(&sys.Watched)
 		machine_words(&machine)
+		machine_overtime()
 		return
 	}
 	machineTick(1e3)

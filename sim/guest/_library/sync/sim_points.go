@@ -1,0 +1,43 @@
+//go:build wasip1
+
+package sync
+
+import (
+	"internal/runtime/sys"
+	"unsafe"
+)
+
+// Every atomic operation is a preemption point, which covers most of this package. Cond uses none.
+//
+//graft:begin machinePoint Cond.Wait Cond.Signal Cond.Broadcast
+
+func machinePoint() { sys.Point() }
+
+// The methods below access their words directly. With a point inside, they would be too large to be inlined.
+
+//graft:keep rLockAtPoint
+func (rw *RWMutex) RLock() {
+	if *(*int32)(unsafe.Pointer(&rw.readerCount))>>31|sys.Watched != 0 {
+		with(rw, (*RWMutex).rLockAtPoint)
+	} else {
+		*(*int32)(unsafe.Pointer(&rw.readerCount))++
+	}
+}
+
+//graft:keep rUnlockAtPoint
+func (rw *RWMutex) RUnlock() {
+	if *(*int32)(unsafe.Pointer(&rw.readerCount)) <= 0 {
+		with(rw, (*RWMutex).rUnlockAtPoint)
+	} else {
+		*(*int32)(unsafe.Pointer(&rw.readerCount))--
+	}
+}
+
+// with keeps its callers inlinable; see sys.Point.
+func with(rw *RWMutex, f func(*RWMutex)) { f(rw) }
+
+func (o *Once) Do(f func()) {
+	if *(*uint32)(unsafe.Pointer(&o.done)) == 0 {
+		o.doSlow(f)
+	}
+}

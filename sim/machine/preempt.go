@@ -1,0 +1,297 @@
+package machine
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"math/bits"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Preemption selects where goroutines are delayed, and for how long. The zero value suits most programs.
+//
+// A site is a source line outside the standard library at which a goroutine synchronizes or makes a system call,
+// directly or through the library. Each second, the seed marks some sites as slow. A goroutine that reaches a slow site
+// may sleep there in simulated time, while the others run. The more often a site is reached, the smaller the share of
+// its hits that is delayed, so that rare sites get as much attention as hot ones.
+type Preemption struct {
+	// Share is the share of the sites that is slow at a time, up to 1. With 0, it is drawn again each second.
+	Share float64
+	// Longest is the longest delay. With 0, it is DefaultLongest. Delays are log-uniform from 10 µs on.
+	Longest time.Duration
+	// Sites, if not empty, limits the delays to these sites; see CheckSite. If each names a line, they are all slow all
+	// the time unless Share is set, and the run queue keeps its order.
+	Sites []string
+}
+
+// DefaultLongest is the default of Preemption.Longest.
+const DefaultLongest = 100 * time.Millisecond
+
+const (
+	shortestDelay = 10 * time.Microsecond
+	// epochLasts is how long the same sites stay slow.
+	epochLasts = time.Second
+	// mostReports limits the hits of one site that are considered in an epoch.
+	mostReports = 64
+)
+
+// Check returns an error for invalid settings.
+func (p Preemption) Check() error {
+	var wrong []error
+	if !(0 <= p.Share && p.Share <= 1) {
+		wrong = append(wrong, fmt.Errorf("the share of slow sites must be between 0 and 1, got %v", p.Share))
+	}
+	if p.Longest < 0 || p.Longest > time.Hour {
+		wrong = append(wrong, fmt.Errorf("the longest delay must be between 0 and 1h, got %v", p.Longest))
+	}
+	for _, site := range p.Sites {
+		wrong = append(wrong, CheckSite(site))
+	}
+	return errors.Join(wrong...)
+}
+
+// String describes the settings for a trace.
+func (p Preemption) String() string {
+	text := "for up to " + cmp.Or(p.Longest, DefaultLongest).String()
+	if len(p.Sites) > 0 {
+		text += " at " + strings.Join(p.Sites, ", ")
+	}
+	if p.Share > 0 {
+		text += ", with a share of " + strconv.FormatFloat(p.Share, 'g', -1, 64) + " of the sites slow"
+	}
+	return text
+}
+
+// exact reports whether the settings name single lines only.
+func (p Preemption) exact() bool {
+	return len(p.Sites) > 0 && !slices.ContainsFunc(p.Sites, func(s string) bool { return !strings.Contains(s, ":") })
+}
+
+// Preempter holds the delays that are ordered for a machine. It outlives the machine's processes, and is plain data.
+// The zero value delays nothing.
+type Preempter struct {
+	seed     uint64
+	on       bool
+	settings Preemption // never modified
+	pending  []pendingDelay
+	changes  uint64 // counts the changes of all of the above
+}
+
+type pendingDelay struct {
+	site  string
+	lasts time.Duration
+}
+
+// Reseed sets the seed of all later choices.
+func (r *Preempter) Reseed(seed uint64) { r.seed = seed; r.changes++ }
+
+// Start replaces the settings with valid ones, and switches preemption on.
+func (r *Preempter) Start(p Preemption) {
+	p.Sites = slices.Clone(p.Sites)
+	r.on, r.settings = true, p
+	r.changes++
+}
+
+// Stop switches preemption off, and cancels the pending delays.
+func (r *Preempter) Stop() {
+	r.on, r.pending = false, nil
+	r.changes++
+}
+
+// DelayAt orders one delay, for the next goroutine that reaches a valid site.
+func (r *Preempter) DelayAt(site string, d time.Duration) {
+	r.pending = append(r.pending, pendingDelay{site, d})
+	r.changes++
+}
+
+// Clone returns a copy that shares no mutable state.
+func (r *Preempter) Clone() Preempter {
+	c := *r
+	c.pending = slices.Clone(r.pending)
+	return c
+}
+
+// preempted is a process's state of preemption.
+type preempted struct {
+	// second and changes identify the epoch.
+	second  int64
+	changes uint64
+	salt    uint64
+	// A site is slow if the upper half of its key is below slow.
+	slow uint64
+	hits map[uint64]hits // of the epoch, by key
+
+	points map[uint64]point // by return address
+	sites  int              // about how many the program has reached
+}
+
+// hits counts how often a slow site was reached, and how often the program reported that.
+type hits struct{ all, reported uint64 }
+
+func (s preempted) clone() preempted {
+	s.hits, s.points = maps.Clone(s.hits), maps.Clone(s.points)
+	return s
+}
+
+// allSites is a value of preempted.slow above every key.
+const allSites = 1 << 32
+
+// mix is a hash of two numbers (the finalizer of SplitMix64). Choices are hashes rather than draws from a stream, so
+// that they do not depend on what happened before.
+func mix(a, b uint64) uint64 {
+	x := a + (b+1)*0x9e3779b97f4a7c15
+	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
+	x = (x ^ x>>27) * 0x94d049bb133111eb
+	return x ^ x>>31
+}
+
+// beginEpoch chooses the slow sites and tells the program, if a second has passed or the settings have changed.
+func (p *Process) beginEpoch() {
+	r, s := p.kernel.Preempter, &p.preempted
+	if r == nil {
+		return
+	}
+	second := p.kernel.Queue.Now() / int64(epochLasts)
+	if r.changes == s.changes && (second == s.second || !r.on) {
+		return
+	}
+	s.second, s.changes, s.salt, s.slow = second, r.changes, mix(r.seed, uint64(second)), 0
+	clear(s.hits)
+	shuffle := uint64(0)
+	if r.on {
+		s.slow = s.slowShare(r.settings)
+		if !r.settings.exact() {
+			shuffle = mix(s.salt, 1) | 1
+		}
+	}
+	reported := s.slow
+	if len(r.pending) > 0 {
+		reported = allSites
+	}
+	p.putUint64(p.words+wordSalt, s.salt)
+	p.putUint64(p.words+wordSlow, reported)
+	p.putUint64(p.words+wordChanges, s.changes)
+	p.putUint64(p.words+wordShuffle, shuffle)
+}
+
+// slowShare returns the share of slow sites for an epoch, as a fraction of allSites.
+func (s *preempted) slowShare(settings Preemption) uint64 {
+	switch {
+	case settings.Share > 0:
+		return uint64(math.Ceil(settings.Share * allSites))
+	case settings.exact():
+		return allSites
+	}
+	// Some races need one slow site in a system at full speed, others need several. So the number of slow sites is
+	// log-uniform, between a handful and all.
+	halvings := max(2, bits.Len(uint(s.sites))-3)
+	if len(settings.Sites) > 0 {
+		halvings = min(halvings, 4)
+	}
+	return allSites >> (mix(s.salt, 0) % uint64(halvings+1))
+}
+
+// watch tells the program whether to stop at its preemption points.
+func (p *Process) watch() {
+	watched := uint32(0)
+	if p.int64(p.words+wordSlow) != 0 || p.int64(p.words+wordOverdue) != 0 {
+		watched = 1
+	}
+	p.putUint32(p.watched, watched)
+}
+
+// needsStack asks the program to pass its stack and report the hit again.
+const needsStack = -1
+
+// hit decides about a goroutine at the site with the given key and return address. It returns the delay or needsStack,
+// and how many further hits of the site the program need not report.
+func (p *Process) hit(key, pc uint64, goroutine int64) (delay time.Duration, skip int64) {
+	r, s := p.kernel.Preempter, &p.preempted
+	if stack := p.takeStack(); stack != nil {
+		if s.points == nil {
+			s.points = map[uint64]point{}
+		}
+		s.points[pc] = pointOf(stack)
+	}
+	at, known := s.points[pc]
+	switch {
+	case !known:
+		return needsStack, 0
+	case at.frame.File == "":
+		return 0, math.MaxInt64
+	}
+	if i := slices.IndexFunc(r.pending, func(d pendingDelay) bool { return at.frame.at(d.site) }); i >= 0 {
+		delay = r.pending[i].lasts
+		if r.pending = slices.Delete(r.pending, i, i+1); len(r.pending) == 0 {
+			p.putUint64(p.words+wordSlow, s.slow)
+			p.watch()
+		}
+	} else if key>>32 >= s.slow || len(r.settings.Sites) > 0 && !slices.ContainsFunc(r.settings.Sites, at.frame.at) {
+		return 0, math.MaxInt64
+	} else {
+		delay, skip = s.draw(key, cmp.Or(r.settings.Longest, DefaultLongest))
+	}
+	if delay > 0 {
+		p.kernel.Delayed(goroutine, delay, at.operation, at.frame)
+	}
+	return delay, skip
+}
+
+// draw delays half of the reported hits of a slow site. The gaps between reports grow with the number of hits, so a
+// site with n hits in an epoch gets about 4 ln n delays.
+func (s *preempted) draw(key uint64, longest time.Duration) (delay time.Duration, skip int64) {
+	h := s.hits[key]
+	if h.reported == mostReports {
+		return 0, math.MaxInt64
+	}
+	random := mix(key, h.reported)
+	gap := mix(random, 0) % (1 + h.all/4)
+	if s.hits == nil {
+		s.hits = map[uint64]hits{}
+	}
+	s.hits[key] = hits{h.all + 1 + gap, h.reported + 1}
+	if random&1 == 0 {
+		return 0, int64(gap)
+	}
+	return logUniform(random, longest), int64(gap)
+}
+
+// logUniform returns a duration of up to longest, in which each halving down to about shortestDelay is equally likely.
+// It uses no logarithm, whose last bit differs between processors.
+func logUniform(random uint64, longest time.Duration) time.Duration {
+	halvings := max(1, bits.Len64(uint64(longest/shortestDelay))-1)
+	most := longest >> (mix(random, 1) % uint64(halvings))
+	delay := most - time.Duration(mix(random, 2)%uint64(most/2+1))
+	return cmp.Or(delay.Truncate(time.Microsecond), delay)
+}
+
+// exportScheduleCalls exports what sim_point.go and sim_stacks.go in guest/_library/runtime import.
+func exportScheduleCalls(e exporter) {
+	e.export("watch", "i", "", func(p *Process, a arguments) uint64 {
+		p.watched = a[0]
+		return 0
+	})
+	e.export("origin", "ii", "i", func(p *Process, a arguments) uint64 {
+		origin := originOf(string(p.bytes(a[0], a[1])))
+		if origin == ofProgram {
+			p.preempted.sites++
+		}
+		return uint64(origin)
+	})
+	e.export("hit", "IIIi", "I", func(p *Process, a arguments) uint64 {
+		delay, skip := p.hit(a[0], a[1], int64(a[2]))
+		p.putUint64(a[3], uint64(skip))
+		return uint64(delay)
+	})
+	e.export("overtime", "", "", func(p *Process, _ arguments) uint64 {
+		p.overtime()
+		return 0
+	})
+	e.export("overdue", "I", "I", func(p *Process, a arguments) uint64 { return uint64(p.overdue(int64(a[0]))) })
+	exportStackCalls(e)
+}

@@ -1,0 +1,111 @@
+package machine
+
+import (
+	"errors"
+	"time"
+)
+
+// Computing takes no simulated time, so a goroutine that polls a flag would keep every other goroutine, timer and
+// packet waiting for ever. A program that has worked for long without waiting is therefore examined at its preemption
+// points, and the goroutine there may have to sleep:
+//
+//   - One that neither allocates nor makes system calls is polling. It sleeps after each short window, for longer the
+//     longer it has spun. That makes spinning up to a hundred times cheaper than in real time.
+//   - Any other may be doing useful work, which is free up to freeWork. The rest takes about as long as on a real
+//     processor, and ever longer after fullSpeedFor.
+
+// These amounts are in units of work, each roughly a nanosecond.
+const (
+	firstCheck = 4_000_000
+	window     = 100_000
+	freeWork   = 200_000_000
+)
+
+const (
+	// idleWindows is how many windows without progress in a row show that a goroutine polls.
+	idleWindows  = 8
+	shortestNap  = 100 * time.Microsecond
+	timeSlice    = 10 * time.Millisecond // as in Go's scheduler
+	fullSpeedFor = 2 * time.Second
+)
+
+// spinning is what a process knows about goroutines that do not wait.
+type spinning struct {
+	// since and until are monotonic times: when the first of them was put to sleep, and when the last one wakes. They
+	// are 0 if nothing spins.
+	since, until int64
+	// woken is true if the program has run since until.
+	woken bool
+	// worked is the work that was done before the last sleep, since the program resumed.
+	worked int64
+	// calls counts system calls. progress is its sum with the allocations at the last check, and idle is the number
+	// of checks since that changed.
+	calls, progress int64
+	idle            int
+}
+
+// errCanceled unwinds a program whose world was canceled.
+var errCanceled = errors.New("canceled")
+
+// resumeSpinning schedules the first check of a program that resumes.
+func (p *Process) resumeSpinning() {
+	s := &p.spinning
+	s.worked, s.idle = 0, 0
+	if s.woken {
+		s.since, s.until, s.woken = 0, 0, false
+	}
+	if s.until == 0 {
+		p.checkAfter(firstCheck)
+		return
+	}
+	s.woken = p.int64(p.words+wordMono) >= s.until
+	p.checkAfter(window)
+}
+
+// overtime is called by the meter when the work set by checkAfter is done. Returning to Go also lets the host collect
+// garbage and handle signals.
+func (p *Process) overtime() {
+	if p.kernel.Canceled != nil && p.kernel.Canceled() {
+		panic(errCanceled)
+	}
+	if p.meter == 0 || p.watched == 0 || p.workLeft() >= p.int64(p.meter+meterFloor) {
+		return // the runtime's own call, which only keeps the import
+	}
+	p.checkAfter(firstCheck)
+	p.setOverdue(1)
+}
+
+func (p *Process) setOverdue(value uint64) {
+	p.putUint64(p.words+wordOverdue, value)
+	p.watch()
+}
+
+// overdue returns how long the goroutine at the first preemption point after overtime must sleep.
+func (p *Process) overdue(allocated int64) time.Duration {
+	p.setOverdue(0)
+	p.checkAfter(window)
+	s, now := &p.spinning, p.int64(p.words+wordMono)
+	s.idle++
+	if progress := allocated<<20 + s.calls; progress != s.progress {
+		s.progress, s.idle = progress, 0
+	}
+	spun, needsIdle, allowed := time.Duration(0), idleWindows, int64(freeWork)
+	if s.until != 0 {
+		spun, needsIdle = time.Duration(now-s.since), 1
+		allowed = max(2*window, int64(timeSlice)/int64(1+spun/fullSpeedFor))
+	}
+	var sleep time.Duration
+	switch {
+	case s.idle >= needsIdle:
+		sleep = min(max(spun/16, shortestNap), timeSlice)
+	case p.workDone()-s.worked >= allowed:
+		sleep = timeSlice
+	default:
+		return 0
+	}
+	if s.until == 0 {
+		s.since = now
+	}
+	s.until, s.woken, s.worked = max(s.until, now+int64(sleep)), false, p.workDone()
+	return sleep
+}

@@ -1,0 +1,12 @@
+// Schedule is a guest whose output depends on how its goroutines are scheduled.
+package main
+
+import (
+	"os"
+	"time"
+)
+
+func main() {
+	map[string]func(string){"window": window, "order": order, "spin": spin, "block": block}[os.Args[1]](os.Args[2])
+	time.Sleep(time.Hour)
+}
