@@ -140,7 +140,7 @@ func (m *Machine) load(program Program, args []string) (*machine.Process, error)
 	return machine.Start(m.kernel(), machine.Program{
 		Code:        program.code,
 		Arguments:   append([]string{program.Name}, args...),
-		Environment: environment(program.Env),
+		Environment: program.environment(),
 		MemoryLimit: program.MemoryLimit,
 		WorkLimit:   program.WorkLimit,
 	})
@@ -179,6 +179,10 @@ func (m *Machine) kernel() machine.Kernel {
 }
 
 func (m *Machine) print(stream int, text []byte) {
+	if stream == machine.AssertionsStream {
+		m.asserted(text)
+		return
+	}
 	line := Line{At: m.world.Now(), Machine: m.name, Boot: m.boot, Stream: stream, Text: string(text)}
 	m.world.record(trace.Record{Kind: trace.Console, Machine: m.name, Number: int64(stream), Text: line.Text})
 	if stream == 2 && m.complaint == "" &&

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"bytes"
 	"context"
 	"sync"
 
@@ -22,7 +23,8 @@ type Program struct {
 	// default is machine.DefaultWorkLimit.
 	WorkLimit int64
 
-	code *machine.Code
+	code    *machine.Code
+	asserts bool
 }
 
 // Load compiles a guest to machine code with the process's shared engine. The code is cached in machine.DefaultCache.
@@ -55,10 +57,18 @@ func LoadWith(ctx context.Context, engine *machine.Engine, g guest.Program) (Pro
 	if err != nil {
 		return Program{}, err
 	}
-	return Program{Name: g.Name, SHA256: g.SHA256, code: code}, nil
+	asserts := bytes.Contains(wasm, []byte(assertionsVariable))
+	return Program{Name: g.Name, SHA256: g.SHA256, code: code, asserts: asserts}, nil
 }
 
+// Asserts reports whether the program contains the Antithesis SDK, switched on. See Assertion.
+func (p Program) Asserts() bool { return p.asserts }
+
 // environment returns a guest's environment. It inherits nothing from the host.
-func environment(more []string) []string {
-	return append([]string{"HOME=/root", "PATH=/bin", "PWD=/", "TMPDIR=/tmp"}, more...)
+func (p Program) environment() []string {
+	all := append([]string{"HOME=/root", "PATH=/bin", "PWD=/", "TMPDIR=/tmp"}, p.Env...)
+	if p.asserts {
+		all = append(all, assertionsVariable+"="+machine.AssertionsPath)
+	}
+	return all
 }

@@ -25,6 +25,9 @@ type Options struct {
 	Output func(Line)
 	// Delayed, if not nil, receives each delay of a goroutine (Machine.Preempt). It is called like Output.
 	Delayed func(Delay)
+	// Asserted, if not nil, receives the assertions of programs that use the Antithesis Go SDK. It is called like
+	// Output.
+	Asserted func(Assertion)
 	// Trace receives the trace, and Close finishes it. If it is nil, the trace is only hashed.
 	Trace *trace.Writer
 	// Link is the default link between machines. The zero value means network.LAN.

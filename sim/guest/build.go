@@ -31,7 +31,8 @@ type Options struct {
 	// Cache is the folder for built guests. Processes may share it. Above 2 GiB, the least recently used files are
 	// removed.
 	Cache string
-	// Tags are build tags.
+	// Tags are build tags. The tag that switches on the assertions of the Antithesis SDK is added, unless one of them
+	// is no_antithesis_sdk.
 	Tags []string
 	// AsCompiled skips restructuring and metering. The guest behaves the same but is slower. Slow-CPU faults do not
 	// affect it, and an endless loop in it hangs the world.
@@ -41,7 +42,8 @@ type Options struct {
 	PlainLibrary bool
 	// Packed loads a prebuilt guest and its machine code from Cache instead of building it.
 	Packed bool
-	// Notes receives a line if a fetched Go is used instead of the user's. The default is os.Stderr.
+	// Notes receives a line if a fetched Go is used instead of the user's, or if the program's assertions cannot be
+	// switched on. The default is os.Stderr.
 	Notes io.Writer
 }
 
@@ -122,6 +124,12 @@ func build(ctx context.Context, o Options) (Program, error) {
 		stem += "-plain"
 	}
 	file := stem + ".compiled.wasm"
+	var tooOld string
+	if o.Tags, tooOld = o.tags(); tooOld != "" {
+		sayOnce(o.Notes,
+			fmt.Sprintf("muster: assertions are switched off: the program requires the Antithesis SDK %s, "+
+				"which needs cgo; releases after %s do not", tooOld, lastSDKWithC))
+	}
 	content, with, err := compileWithShims(ctx, o, tools, dir, cache, overlay, stem, file)
 	if err != nil {
 		return Program{}, err

@@ -12,8 +12,9 @@ import (
 // goList runs go list on the package as built for a guest, and returns the given fields as JSON. mode is -find or
 // -deps.
 func goList(ctx context.Context, o Options, mode, fields string) ([]byte, error) {
-	tags := strings.Join(o.Tags, ",")
-	command := exec.CommandContext(ctx, "go", "list", "-e", mode, "-tags", tags, "-json="+fields, o.Package)
+	tags, _ := o.tags()
+	command := exec.CommandContext(ctx, "go", "list", "-e", mode, "-tags", strings.Join(tags, ","), "-json="+fields,
+		o.Package)
 	command.Dir, command.Env = o.Dir, toolchain{}.environment()
 	return output(command)
 }

@@ -32,6 +32,9 @@ type descriptor struct {
 	kind  kind
 	flags uint16 // WASI fdflags
 
+	// Of a console.
+	asserts bool // it is the device at AssertionsPath
+
 	// Of a file or directory.
 	inode    disk.Inode
 	offset   int64

@@ -137,6 +137,8 @@ func exportFileCalls(e exporter) {
 		switch {
 		case err == ebadf:
 			return ebadf
+		case p.get(a.fd(0)).asserts:
+			return ok // older releases of the SDK give up if they cannot truncate their output
 		case err != ok || !d.writable:
 			return einval
 		}
@@ -193,10 +195,14 @@ func fdWrite(p *Process, a arguments) errno {
 		n, err := len(piece), ok
 		switch d.kind {
 		case console:
-			if fd == stdin {
+			switch {
+			case d.asserts:
+				p.print(AssertionsStream, piece)
+			case fd == stdin:
 				return true, ebadf
+			default:
+				p.print(fd, piece)
 			}
-			p.print(fd, piece)
 		case stream, datagram:
 			n, err = p.send(fd, d, piece, netip.AddrPort{})
 		case file:

@@ -135,6 +135,10 @@ func pathOpen(p *Process, a arguments) errno {
 	if p.full() {
 		return emfile
 	}
+	if isAssertionsPath(at, path) {
+		p.putUint32(a[8], uint32(p.open(descriptor{kind: console, asserts: true})))
+		return ok
+	}
 	flags := disk.OpenFlags(a[4]) & (disk.Create | disk.Directory | disk.Exclusive | disk.Truncate)
 	if a[1]&lookupFollow == 0 {
 		flags |= disk.NoFollow

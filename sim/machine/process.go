@@ -36,7 +36,7 @@ type Kernel struct {
 	Host    network.Host
 	Address netip.Addr
 
-	// Print receives each output line without its newline. stream is 1 or 2.
+	// Print receives each output line without its newline. stream is 1, 2 or AssertionsStream.
 	Print func(stream int, line []byte)
 
 	// Preempter, if not nil, orders delays of goroutines. Delayed receives each.
@@ -89,7 +89,7 @@ type tables struct {
 	ready       []int32 // descriptors to report at the next poll
 	mappings    []mapping
 	syncs       []pendingSync // oldest first
-	partial     [3][]byte
+	partial     [AssertionsStream + 1][]byte
 	signals     uint64 // to be delivered, a bit each
 	words       uint64 // where machineWords are in the program's memory; 0: not known yet
 	watched     uint64 // where the flag is that makes the program stop at preemption points

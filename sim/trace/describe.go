@@ -75,6 +75,8 @@ func (r *Record) Describe() string {
 			return "prints to standard error: " + r.Text
 		}
 		return "prints: " + r.Text
+	case Assert:
+		return "asserts: " + r.Text
 	case Connect:
 		return "connects to " + r.way()
 	case Established:

@@ -53,6 +53,7 @@ const (
 	Slowdown                     // a machine's slowdown changed to Text
 	Preempt                      // a machine's goroutines are delayed as Text says; no longer, if it is empty
 	Delay                        // goroutine Number was delayed for Size ns; Text says before what, and where
+	Assert                       // a program made an assertion; Text describes it, Number is 1 if it failed
 	kinds
 )
 
@@ -61,7 +62,7 @@ var names = [kinds]string{
 	"established", "refused", "accept", "reset", "timed-out", "finished", "wake", "send", "write", "sync", "disk",
 	"delivered", "dropped-by-cut", "dropped-by-chance", "rejected", "unheard", "discarded", "retransmit", "terminate",
 	"clog", "unclog", "reset-connections", "default-link", "clogged", "signal", "disk-faults", "disk-capacity",
-	"disk-rot", "address", "name", "resolver", "slowdown", "preempt", "delay",
+	"disk-rot", "address", "name", "resolver", "slowdown", "preempt", "delay", "assert",
 }
 
 // String returns the kind's name in trace files.
@@ -132,7 +133,7 @@ func (k Kind) Level() Level {
 	switch {
 	case Wake <= k && k <= Retransmit || k == Clogged:
 		return Full
-	case Console <= k && k <= Finished || k == Delay:
+	case Console <= k && k <= Finished || k == Delay || k == Assert:
 		return Normal
 	}
 	return Faults
