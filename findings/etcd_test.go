@@ -2,6 +2,7 @@ package findings_test
 
 import (
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -44,4 +45,12 @@ func TestEtcdIsDeterministic(t *testing.T) {
 		t.Logf("%v simulated in %v of processor time", r.Lasted, r.Cost.CPU)
 	}
 	require.Len(t, hashes, 1)
+}
+
+func TestEtcdVerifiesItselfOnlyInHunts(t *testing.T) {
+	for name, want := range map[string]bool{"etcd": true, "etcd#20221": false} {
+		finding, err := findings.Find(name)
+		require.NoError(t, err)
+		require.Equal(t, want, slices.Contains(finding.Server(finding.Has).Env, "ETCD_VERIFY=all"), name)
+	}
 }

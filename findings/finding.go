@@ -220,6 +220,10 @@ func (f Finding) Programs(
 // Server returns how the nodes of a build start, without their Program.
 func (f Finding) Server(build Build) simulated.Server {
 	server := build.Kind.Server(build.Settings)
+	if !f.IsHunt() {
+		// A known bug is shown as users met it. etcd's own checks would turn some into panics.
+		server.Env = slices.DeleteFunc(server.Env, func(v string) bool { return strings.HasPrefix(v, "ETCD_VERIFY=") })
+	}
 	server.Flags = f.flags(build)
 	server.Options = map[string]string{optionServer: build.String(), optionVersion: build.Version}
 	return server

@@ -45,8 +45,10 @@ func (Registry) Facts() registries.Facts {
 			Module: module, Oldest: "3.5.0", Hear: parseLog, NodeArguments: staggerElections,
 			// The quota limits how much memory the database takes in a guest.
 			Arguments: []string{"--quota-backend-bytes", "4194304"},
-			// etcd requires this on processors that it is not tested on.
-			Environment: []string{"ETCD_UNSUPPORTED_ARCH=wasm"},
+			Environment: []string{
+				"ETCD_UNSUPPORTED_ARCH=wasm", // required on processors that etcd is not tested on
+				"ETCD_VERIFY=all",            // etcd checks its own invariants, and panics if one is broken
+			},
 		},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
