@@ -91,6 +91,9 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 	if in.Events, err = folder.NodeEvents(); err != nil {
 		return in, nil, err
 	}
+	if in.Delays, err = folder.Delays(); err != nil {
+		return in, nil, err
+	}
 	var judgement Judgement
 	if len(in.Run.Details) > 0 {
 		if err := json.Unmarshal(in.Run.Details, &judgement); err != nil {

@@ -91,6 +91,7 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 // selfExplaining are the properties whose evidence says more than the life of an instance would.
 var selfExplaining = map[Property]bool{
 	AsWritten: true, Scoped: true, Services: true, Pushed: true, NoRepeat: true, Available: true, Released: true,
+	Unblocked: true,
 }
 
 // violationText says what was wrong, for the properties whose violation is not obvious from the instance's life.
@@ -142,14 +143,32 @@ func clusterStory(in Input, until time.Duration) []Sentence {
 			leader, leading, elected = e.Machine, true, e.T
 		}
 	}
-	for _, s := range in.Plan.Strikes {
-		if s.Skipped == "" && !impliedByFaults(in.Plan, s) {
-			told = append(told, sentence(s.At, "", Clause{
-				describeFault(s),
-				fmt.Sprintf("fault at %s: %s; %s", seconds(s.At), s.Text, cmp.Or(s.Evidence, "no evidence")),
-			}))
+	var later []Sentence
+	for i, s := range in.Plan.Strikes {
+		if s.Skipped != "" || impliedByFaults(in.Plan, s) {
+			continue
+		}
+		clauses := []Clause{{
+			describeFault(s),
+			fmt.Sprintf("fault at %s: %s; %s", seconds(s.At), s.Text, cmp.Or(s.Evidence, "no evidence")),
+		}}
+		each, summary := delayStory(in.Delays, i+1)
+		if s.Kind != run.KindDelay || len(each) == 0 { // otherwise the delay says it all
+			told = append(told, sentence(s.At, "", append(clauses, summary...)...))
+		}
+		for _, one := range each {
+			if one.T <= until {
+				told = append(told, one)
+			} else if one.T <= until+delaysAfter && len(later) < mostDelays {
+				later = append(later, one)
+			}
 		}
 	}
+	return append(latest(in, told, until), later...)
+}
+
+// latest returns the sentences up to a moment, in order. If there are too many, it omits the earlier ones.
+func latest(in Input, told []Sentence, until time.Duration) []Sentence {
 	slices.SortStableFunc(told, func(a, b Sentence) int { return cmp.Compare(a.T, b.T) })
 	last := 0
 	for last < len(told) && told[last].T <= until {
@@ -161,7 +180,8 @@ func clusterStory(in Input, until time.Duration) []Sentence {
 	recent := told[last-mostEvents+1].T
 	told = slices.DeleteFunc(told[:last], func(one Sentence) bool {
 		return one.T < recent && !slices.ContainsFunc(in.Plan.Strikes, func(s run.Strike) bool {
-			return s.At == one.T && s.Kind.Lasts() && cmp.Or(s.Until, never) > recent && describeFault(s) == one.Text
+			return s.At == one.T && s.Kind.Lasts() && cmp.Or(s.Until, never) > recent &&
+				describeFault(s) == one.Clauses[0].Text
 		})
 	})
 	if left := last - len(told); left > 0 {
@@ -178,7 +198,9 @@ func impliedByFaults(plan run.Plan, s run.Strike) bool {
 	}
 	var freed []string
 	for _, fault := range plan.Strikes {
-		if fault.Until == s.At && slices.Contains(fault.Kind.UndoneBy(), s.Kind) {
+		lingers := fault.Kind == run.KindPreempt && fault.At <= s.At && s.At < fault.Until &&
+			fault.Until <= s.At+delaysAfter
+		if (fault.Until == s.At || lingers) && slices.Contains(fault.Kind.UndoneBy(), s.Kind) {
 			freed = append(freed, fault.Machines...)
 		}
 	}

@@ -61,6 +61,8 @@ const (
 	// Released: once faults are over and clients are gone, the nodes' connections, goroutines and memory return to the
 	// level of an idle cluster.
 	Released Property = "released"
+	// Unblocked: at the end of a run, no goroutine of a node is deadlocked or leaked.
+	Unblocked Property = "unblocked"
 	// Exercised: there was enough traffic, every fault that the stage supports had an effect, and every condition in
 	// Sometimes was met. If it does not hold, the run tested too little to mean anything.
 	Exercised Property = "exercised"
@@ -69,7 +71,7 @@ const (
 // Properties lists them all in the order in which reports show them.
 var Properties = []Property{
 	Linearizable, LocalReads, MonotonicReads, Durable, Converged, NoLoss, Kept, Spread, NoGhost, Expiry, Probed,
-	AsWritten, Scoped, Services, Pushed, NoRepeat, Available, OneLeader, Released,
+	AsWritten, Scoped, Services, Pushed, NoRepeat, Available, OneLeader, Released, Unblocked,
 	Stored, KeysLinearizable, Fresh, Watched, Leased, Alike, Running, Exercised,
 }
 
@@ -81,6 +83,7 @@ func All() []Checker {
 		judge{NoGhost, ghost}, judge{Expiry, expiry}, judge{Probed, probed},
 		judge{AsWritten, asWritten}, judge{Scoped, scoped}, judge{Services, serviceLists}, judge{Pushed, pushes},
 		judge{NoRepeat, repeats}, judge{Available, available}, judge{OneLeader, oneLeader}, judge{Released, released},
+		judge{Unblocked, unblocked},
 		judge{Stored, stored}, judge{KeysLinearizable, keys}, judge{Fresh, fresh}, judge{Watched, watched},
 		judge{Leased, leased}, judge{Alike, replicasIdentical}, judge{Running, running}, judge{Exercised, exercised},
 	}

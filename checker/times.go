@@ -20,7 +20,7 @@ type times struct {
 	lossy []span
 	// delaying are the periods in which a fault, or the recovery after it, may hold up replication.
 	delaying []span
-	// stalls are the periods in which a node was paused or slowed down. Requests wait in its sockets meanwhile.
+	// stalls are the periods in which a node was paused, slowed down or preempted. Requests wait meanwhile.
 	stalls []span
 	// forgetting are the faults in which nodes lost their memory.
 	forgetting []run.Strike
@@ -51,7 +51,8 @@ func timesOf(in Input) times {
 		if hitsNode(in.Run, s) && (dies || s.Kind == run.KindRemoveNode || s.Kind == run.KindReplaceNode) {
 			t.forgetting = append(t.forgetting, s)
 		}
-		if hitsNode(in.Run, s) && slices.Contains(s.Kind.UndoneBy(), run.KindResume) {
+		stalls := slices.Contains(s.Kind.UndoneBy(), run.KindResume) || s.Kind.Family() == run.SchedulingFamily
+		if hitsNode(in.Run, s) && stalls {
 			t.stalls = append(t.stalls, fault)
 		}
 		switch {

@@ -33,13 +33,16 @@ const (
 	WallClock Tolerance = "wall-clock"
 	// ProtectThreshold: a service with too few healthy instances lists all of them as healthy. It affects Expiry.
 	ProtectThreshold Tolerance = "protect-threshold"
+	// GoroutineLeak: goroutines are left waiting for a channel, a WaitGroup or a Cond that nothing refers to any more.
+	// It affects Unblocked.
+	GoroutineLeak Tolerance = "goroutine-leak"
 )
 
 // Tolerances returns all tolerances, in the order in which verdicts list them.
 func Tolerances() []Tolerance {
 	return []Tolerance{
 		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, WallClock,
-		ProtectThreshold,
+		ProtectThreshold, GoroutineLeak,
 	}
 }
 
@@ -54,11 +57,11 @@ func (t Tolerance) Validate() error {
 // Excuse counts the cases that would have violated a property without a tolerance.
 type Excuse struct {
 	Tolerance Tolerance `json:"tolerance"`
-	// Count is the number of deregistrations, for NoGhost and Spread, or else of instances. Lists is the number of
-	// wrong lists that showed them.
+	// Count is the number of deregistrations, for NoGhost and Spread, of goroutines, for Unblocked, or else of
+	// instances. Lists is the number of wrong lists that showed them.
 	Count int `json:"count"`
 	Lists int `json:"lists"`
-	// First is the earliest of those lists.
+	// First is the earliest of those lists, or the first of those goroutines.
 	First Evidence `json:"first"`
 }
 

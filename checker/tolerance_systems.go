@@ -63,8 +63,19 @@ func validateTolerances(r run.Run) error {
 }
 
 // SystemTolerances returns the tolerances that the design of a run's system needs. Registries that commit a write
-// before they acknowledge it, such as etcd, ZooKeeper and Consul, need none. Unknown ones get none.
+// before they acknowledge it, such as etcd, ZooKeeper and Consul, need none for their lists. Unknown ones get none.
+//
+// Where Unblocked is judged, released servers also get GoroutineLeak: one harmless leak would fail every run of a hunt.
 func SystemTolerances(r run.Run) []Tolerance {
+	tolerances := listTolerances(r)
+	if name, _ := systemOf(r); name != ownNode && r.Blockage != nil {
+		tolerances = append(tolerances, GoroutineLeak)
+	}
+	return tolerances
+}
+
+// listTolerances returns the tolerances of a run's system that excuse wrong lists.
+func listTolerances(r run.Run) []Tolerance {
 	name, version := systemOf(r)
 	distro := []Tolerance{UnreplicatedWrite, MemoryOnly, ProtectThreshold}
 	if r.Profile == "nacos1" || name == "nacos" && strings.HasPrefix(version, "1.") {

@@ -97,6 +97,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 			require.Contains(t, with.Guarantee, c.tolerance)
 		})
 	}
+	tested[GoroutineLeak] = true // in TestUnblocked
 	require.Len(t, tested, len(Tolerances()))
 }
 

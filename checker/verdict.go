@@ -64,6 +64,8 @@ type Evidence struct {
 	Instance string `json:"instance,omitempty"`
 	// Orders explains, for a violation of linearizability, why each order of a minimal set of operations fails.
 	Orders string `json:"orders,omitempty"`
+	// Stack is the traceback of a blocked goroutine.
+	Stack string `json:"stack,omitempty"`
 	// File names a file in the run folder that shows more, such as porcupine's visualization.
 	File string `json:"file,omitempty"`
 }
@@ -115,6 +117,7 @@ type Input struct {
 	Plan    run.Plan
 	History model.History
 	Events  []run.NodeEvent
+	Delays  []run.Delay
 	Bounds  Bounds
 	// Sometimes are the conditions that Exercised asks for.
 	Sometimes []Condition

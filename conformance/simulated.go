@@ -78,11 +78,17 @@ type Cluster struct {
 // Boot starts three nodes for a profile of golden.Files and waits until they serve. It enables the named defects (see
 // nodes/defect) in all.
 func (p *Programs) Boot(profile string, seed uint64, defects ...string) (*Cluster, error) {
+	return p.BootContext(context.Background(), profile, seed, defects...)
+}
+
+// BootContext is like Boot, but gives up when ctx ends.
+func (p *Programs) BootContext(ctx context.Context, profile string, seed uint64, defects ...string) (*Cluster, error) {
 	world, err := sim.New(sim.Options{Seed: seed, Output: p.Output})
 	if err != nil {
 		return nil, err
 	}
 	defer world.Close()
+	world.SetContext(ctx)
 	node := p.node
 	if len(defects) > 0 {
 		terms := make([]string, len(defects))
@@ -145,6 +151,7 @@ func (c *Cluster) Play(ctx context.Context, file, only string, seed uint64) (Pla
 		return played, err
 	}
 	defer world.Close()
+	world.SetContext(ctx)
 	begun := world.Now()
 	var unread error
 	world.SetOutput(func(line sim.Line) {
@@ -167,9 +174,6 @@ func (c *Cluster) Play(ctx context.Context, file, only string, seed uint64) (Pla
 		return played, err
 	}
 	for player.Status() != sim.Exited {
-		if err := ctx.Err(); err != nil {
-			return played, err
-		}
 		if world.Now() > begun+fileTimeout {
 			return played, fmt.Errorf("%s: the replay did not finish within %v", file, fileTimeout)
 		}

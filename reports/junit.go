@@ -157,6 +157,9 @@ func explain(r Result, v checker.Verdict) string {
 	fmt.Fprintf(&text, "%s\n%s\n", v.Guarantee, v.Reason)
 	for _, e := range v.Evidence {
 		fmt.Fprintf(&text, "  at %s: %s\n", moment(e.T), e.Text)
+		for line := range strings.Lines(e.Stack) {
+			fmt.Fprintf(&text, "    %s\n", strings.TrimSuffix(line, "\n"))
+		}
 	}
 	if defects := r.Defects(); defects != "" {
 		fmt.Fprintf(&text, "enabled defects: %s\n", defects)

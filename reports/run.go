@@ -68,6 +68,7 @@ type runPage struct {
 	Pictures        []shownPicture
 	Violations      []violation
 	Strikes         []shownStrike
+	Delays          shownDelays
 	Members, Events []shownEvent
 	EventsLeftOut   int
 	Identity        []pair
@@ -132,6 +133,7 @@ func (s *story) page() (runPage, error) {
 	for i, strike := range s.plan.Strikes {
 		p.Strikes = append(p.Strikes, shownStrike{strike, s.untilOf(i)})
 	}
+	p.Delays = showDelays(s.delays)
 	p.Members, p.Events, p.EventsLeftOut = s.tables()
 	var err error
 	p.Violations, err = s.violations()

@@ -26,6 +26,7 @@ type story struct {
 	absentFiles []string
 	events      []run.NodeEvent
 	clocks      []run.ClockSample
+	delays      []run.Delay
 	timeline    plots.Timeline
 	names       map[string]string // node names by address
 }
@@ -59,6 +60,9 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	}
 	if s.clocks, err = folder.ReadClocks(); err != nil {
 		return nil, fmt.Errorf("reading a run's clocks: %w", err)
+	}
+	if s.delays, err = folder.Delays(); err != nil {
+		return nil, fmt.Errorf("reading a run's delays: %w", err)
 	}
 	for _, name := range []string{run.LogsFolder, run.ClocksFile} {
 		if _, err := os.Stat(folder.Path(name)); err != nil {

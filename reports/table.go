@@ -24,7 +24,7 @@ var columns = map[checker.Property]string{
 	checker.Watched: "watch", checker.Leased: "lease", checker.Alike: "alike", checker.Running: "runs",
 	checker.Spread: "sprd", checker.OneLeader: "lead", checker.Exercised: "exerc", checker.MonotonicReads: "mono",
 	checker.AsWritten: "as-wr", checker.Scoped: "scope", checker.Services: "svcs", checker.Pushed: "push",
-	checker.Available: "avail", checker.Released: "rel", checker.NoRepeat: "repeat",
+	checker.Available: "avail", checker.Released: "rel", checker.NoRepeat: "repeat", checker.Unblocked: "unblk",
 }
 
 // Table writes one row per run, in at most 120 columns, followed by a line for each unexpected verdict. The symbols are

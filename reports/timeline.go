@@ -27,6 +27,7 @@ func (s *story) render(shown runPage) ([]byte, error) {
 	for _, e := range s.events {
 		r.Log = append(r.Log, timeline.Line{T: e.T, Node: e.Machine, Name: e.Name, Text: s.attributes(e)})
 	}
+	r.Log = withDelays(r.Log, s.delays)
 	if r.Messages, err = s.Folder.ReadMessages(s.Run); err != nil {
 		return nil, err
 	}

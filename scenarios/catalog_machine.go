@@ -95,6 +95,24 @@ func machineScenarios() []Scenario {
 			Bounds: settled,
 		},
 		{
+			Name: "preempted",
+			Claim: "When goroutines of all nodes are delayed wherever they synchronize, also while the leader is " +
+				"replaced, no acknowledged write is lost and no goroutine stays blocked.",
+			Source: "Tu et al., Understanding Real-World Concurrency Bugs in Go (ASPLOS 2019): races and deadlocks " +
+				"that need a goroutine switch at one particular line.",
+			Plan: Plan{
+				At(injectFrom, Preempt(Leader, Others)),
+				// The clients' code is the same for every system, so this site exists.
+				Around(17*time.Second, injectWithin, DelayAt(Clients, "cmd/workload", 500*time.Millisecond)),
+				Around(20*time.Second, injectWithin, Crash(Leader)),
+				At(25*time.Second, Restart(Victims)),
+				At(32*time.Second, PreemptOff(Victims)),
+			},
+			Lasts:  56 * time.Second,
+			Bounds: settled,
+			Expect: sound.With(Expect{checker.Unblocked: checker.Holds}),
+		},
+		{
 			Name: "power-cut",
 			Claim: "After all nodes lose power at once, every acknowledged write is still there, and clients " +
 				"reconnect.",

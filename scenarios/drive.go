@@ -238,7 +238,7 @@ func (p *Play) inject(ctx context.Context, number int, fault Fault) error {
 		record.Text = describeUnresolved(fault)
 		record.Skipped = err.Error()
 	default:
-		p.gather(strike.Undone)
+		p.gather(strike.Undone, true)
 		record.At, err = p.stage.Strike(ctx, strike)
 		switch {
 		case errors.Is(err, ErrUnsupported):
@@ -267,7 +267,7 @@ func (p *Play) undo(record *run.Strike, strike Strike) {
 	var undone []string
 	for _, number := range strike.Undone {
 		earlier := &p.plan.Strikes[number-1]
-		earlier.Until = record.At
+		earlier.Until = max(earlier.Until, record.At)
 		undone = append(undone, earlier.Text)
 	}
 	record.Bit, record.Evidence = true, "ended the fault on some machines; it continues on others"
@@ -276,12 +276,15 @@ func (p *Play) undo(record *run.Strike, strike Strike) {
 	}
 }
 
-// gather records the stage's evidence for the numbered faults.
-func (p *Play) gather(numbers []int) {
+// gather records the stage's evidence for the numbered faults. undone says whether they are about to be undone.
+func (p *Play) gather(numbers []int, undone bool) {
 	for _, number := range numbers {
 		evidence := p.stage.Evidence(number)
 		record := &p.plan.Strikes[number-1]
 		record.Bit, record.Evidence = evidence.Bit, evidence.Text
+		if undone || !record.Kind.Lasts() {
+			record.Until = max(record.Until, evidence.Until)
+		}
 	}
 }
 
@@ -301,8 +304,11 @@ func (p *Play) complete(ending Ending, wall time.Duration, interruption error) e
 			open = append(open, i+1)
 		}
 	}
-	p.gather(open)
+	p.gather(open, false)
 	p.run.Lasted = p.stage.Now()
+	for i := range p.plan.Strikes { // a delay may outlast the run
+		p.plan.Strikes[i].Until = min(p.plan.Strikes[i].Until, p.run.Lasted)
+	}
 	p.run.End, p.run.Interrupted = endOf(interruption, p.run.Lasted)
 	if p.run.Fork == nil { // a fork inherits its parent's flags
 		p.run.Replay = strings.TrimSpace(p.run.Replay + " " + run.CommandLine(ending.Flags...))

@@ -29,10 +29,11 @@ type Measures struct {
 	Offset time.Duration `json:"offset_ns,omitempty"`
 	// Drift is the rate of a clock-drift in parts per million. At 1000 a clock gains a millisecond a second.
 	Drift float64 `json:"drift_ppm,omitempty"`
-	// Delay is added in each direction by a slow-link or long-tail, and to each fsync by a slow-disk.
+	// Delay is added in each direction by a slow-link or long-tail, and to each fsync by a slow-disk. It is also
+	// the length of a delay, and the longest of a preempt.
 	Delay time.Duration `json:"delay_ns,omitempty"`
-	// Share is a fraction from 0 to 1: of the packets for link faults, of the calls for disk-errors, and of the
-	// processor that a slow-cpu leaves.
+	// Share is a fraction from 0 to 1: of the packets for link faults, of the calls for disk-errors, of the
+	// processor that a slow-cpu leaves, and of the sites that a preempt makes slow at a time.
 	Share float64 `json:"share,omitempty"`
 	// Rate is the bandwidth of a narrow-link in bytes per second, each way.
 	Rate int64 `json:"rate_bytes_per_second,omitempty"`
@@ -48,6 +49,9 @@ type Measures struct {
 	// "return(true)".
 	Failpoint string `json:"failpoint,omitempty"`
 	Term      string `json:"term,omitempty"`
+	// Site says where goroutines are delayed: at a line ("store.go:88"), in a file ("raft.go"), or in a folder or
+	// module ("github.com/hashicorp/raft"). A preempt may have several, separated by commas.
+	Site string `json:"site,omitempty"`
 }
 
 // roles returns all roles that a fault names.
@@ -129,13 +133,22 @@ func (f Fault) validateParameters(kind run.Fault) error {
 	if f.Rejects && !kind.Cuts {
 		return fmt.Errorf("%s cannot have \"rejects\"; only cuts can", f.Kind)
 	}
+	if f.Site != "" && !slices.Contains(slices.Concat(kind.Measures, kind.Optional), run.MeasureSite) {
+		return fmt.Errorf("%s cannot have a site; only %s and %s can", f.Kind, run.KindPreempt, run.KindDelay)
+	}
 	var wrong []error
-	for _, measure := range kind.Measures {
+	for _, measure := range slices.Concat(kind.Measures, slices.DeleteFunc(slices.Clone(kind.Optional), f.omits)) {
 		if err := f.check(measure); err != nil {
 			wrong = append(wrong, fmt.Errorf("%s: %w", f.Kind, err))
 		}
 	}
 	return errors.Join(wrong...)
+}
+
+// omits reports whether an optional parameter is left out.
+func (f Fault) omits(measure run.Measure) bool {
+	return measure == run.MeasureShare && f.Share == 0 || measure == run.MeasureDelay && f.Delay == 0 ||
+		measure == run.MeasureSite && f.Site == ""
 }
 
 // failpointName matches the name of a defect.
@@ -150,6 +163,8 @@ func (f Fault) check(measure run.Measure) error {
 		return fmt.Errorf("drift_ppm must be above -1000000 and not 0, got %v", f.Drift)
 	case measure == run.MeasureDelay && f.Delay <= 0:
 		return fmt.Errorf("delay must be above 0, got %v", f.Delay)
+	case measure == run.MeasureDelay && f.Delay > time.Hour && f.Kind.Family() == run.SchedulingFamily:
+		return fmt.Errorf("delay must be at most 1h, got %v", f.Delay)
 	case measure == run.MeasureShare && !(f.Share > 0 && f.Share <= 1):
 		return fmt.Errorf("share must be above 0 and at most 1, got %v", f.Share)
 	case measure == run.MeasureRate && f.Rate <= 0:
@@ -164,6 +179,8 @@ func (f Fault) check(measure run.Measure) error {
 		return fmt.Errorf("invalid failpoint %q; use a name such as liveness/neverExpire", f.Failpoint)
 	case measure == run.MeasureTerm && f.Term == "":
 		return fmt.Errorf("%s needs a term, such as return(true)", f.Failpoint)
+	case measure == run.MeasureSite:
+		return f.checkSites()
 	}
 	return nil
 }

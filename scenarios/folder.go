@@ -137,7 +137,7 @@ func clearFolder(folder run.Folder) error {
 // runFiles are the fixed names in a run folder. run.json is removed last.
 var runFiles = []string{
 	run.PlanFile, run.HistoryFile, run.TraceFile, run.FullTraceFile, run.OlderFullTraceFile, run.ClocksFile,
-	run.VerdictsFile, run.FiguresFile, run.ReportFile, run.LogsFolder, run.PlotsFolder,
+	run.DelaysFile, run.VerdictsFile, run.FiguresFile, run.ReportFile, run.LogsFolder, run.PlotsFolder,
 	run.CheckpointsFolder, run.RunFile,
 }
 

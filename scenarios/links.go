@@ -8,7 +8,7 @@ import (
 	"muster/model/run"
 )
 
-// StrikeOn returns a fault to inject on named machines, for worlds without roles. The kind must take no parameters. all
+// StrikeOn returns a fault to inject on named machines, for worlds without roles. The caller sets any parameters. all
 // lists every machine, number counts faults from 1, and seed decides random choices.
 func StrikeOn(kind run.Kind, sides [][]string, all []string, number int, seed uint64) (Strike, error) {
 	c := newCast(all, seeding{seed, string(kind)})

@@ -110,6 +110,9 @@ func (p *Play) End(ctx context.Context) (run.Run, error) {
 	if interruption == nil {
 		interruption = p.drain(ctx)
 	}
+	if interruption == nil {
+		interruption = p.examine(ctx)
+	}
 	// Complete the folder even after an error or cancellation.
 	ending, err := p.stage.Finish(context.WithoutCancel(ctx))
 	if err != nil && interruption == nil {
@@ -135,6 +138,16 @@ func (p *Play) drain(ctx context.Context) (err error) {
 		return fmt.Errorf("measuring the nodes without clients: %w", err)
 	}
 	return nil
+}
+
+// examine records what checker.Unblocked needs, if the scenario expects a verdict on it and the stage can see it.
+func (p *Play) examine(ctx context.Context) (err error) {
+	stage, can := p.stage.(examiner)
+	if _, expected := p.scenario.Expect[checker.Unblocked]; !can || !expected {
+		return nil
+	}
+	p.run.Blockage, err = stage.Blockage(ctx)
+	return err
 }
 
 // Abandon closes the run's files without completing its folder.

@@ -26,7 +26,9 @@ type Recorder struct {
 	history *lineWriter
 	clocks  *lineWriter
 	logs    map[string]*lineWriter
-	exits   []exit
+	// delays is nil until the first delay.
+	delays *lineWriter
+	exits  []exit
 	// recorded is how many records the history has.
 	recorded int
 	// failed is the first write error. The play collects it, because a stage could not act on it.
@@ -91,6 +93,7 @@ type lineCounts struct {
 	History int            `json:"history"`
 	Clocks  int            `json:"clocks"`
 	Logs    map[string]int `json:"logs"`
+	Delays  int            `json:"delays,omitempty"`
 }
 
 // lineCounts returns the current lengths. The caller holds the mutex.
@@ -98,6 +101,9 @@ func (r *Recorder) lineCounts() lineCounts {
 	t := lineCounts{History: r.history.lines, Clocks: r.clocks.lines, Logs: map[string]int{}}
 	for machine, log := range r.logs {
 		t.Logs[machine] = log.lines
+	}
+	if r.delays != nil {
+		t.Delays = r.delays.lines
 	}
 	return t
 }
@@ -117,7 +123,13 @@ func (r *Recorder) resume(before lineCounts, past run.Folder) error {
 		r.logs[machine] = log
 		err = errors.Join(err, log.follow(past, name, before.Logs[machine]))
 	}
-	return err
+	if err != nil || before.Delays == 0 {
+		return err
+	}
+	if r.delays, err = newLineWriter(r.folder.Path(run.DelaysFile)); err != nil {
+		return err
+	}
+	return r.delays.follow(past, run.DelaysFile, before.Delays)
 }
 
 // keep stores the roles and line counts in a checkpoint.
@@ -172,6 +184,20 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 		r.logs[machine] = log
 	}
 	r.note(log.write(line))
+}
+
+// Delayed records that a fault delayed a goroutine.
+func (r *Recorder) Delayed(delay run.Delay) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	if r.delays == nil {
+		var err error
+		if r.delays, err = newLineWriter(r.folder.Path(run.DelaysFile)); err != nil {
+			r.note(err)
+			return
+		}
+	}
+	r.note(r.delays.write(delay))
 }
 
 // Exited records that a machine's program ended. reason is a text such as "exit status 2", and orderly means status 0.
@@ -256,14 +282,24 @@ func (r *Recorder) records() int {
 	return r.recorded
 }
 
+// writers returns the open files. The caller holds the mutex.
+func (r *Recorder) writers() []*lineWriter {
+	all := []*lineWriter{r.history, r.clocks}
+	for _, machine := range slices.Sorted(maps.Keys(r.logs)) {
+		all = append(all, r.logs[machine])
+	}
+	if r.delays != nil {
+		all = append(all, r.delays)
+	}
+	return all
+}
+
 // flush flushes all files and returns the first write error so far.
 func (r *Recorder) flush() error {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	r.note(r.history.flush())
-	r.note(r.clocks.flush())
-	for _, machine := range slices.Sorted(maps.Keys(r.logs)) {
-		r.note(r.logs[machine].flush())
+	for _, w := range r.writers() {
+		r.note(w.flush())
 	}
 	return r.failed
 }
@@ -273,9 +309,8 @@ func (r *Recorder) close() error {
 	err := r.flush()
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	err = errors.Join(err, r.history.close(), r.clocks.close())
-	for _, machine := range slices.Sorted(maps.Keys(r.logs)) {
-		err = errors.Join(err, r.logs[machine].close())
+	for _, w := range r.writers() {
+		err = errors.Join(err, w.close())
 	}
 	return err
 }

@@ -81,6 +81,12 @@ type drainer interface {
 	Drain(ctx context.Context, deployment Deployment, enough func(*run.Drain) bool) (*run.Drain, error)
 }
 
+// examiner is a stage that can see its nodes' goroutines.
+type examiner interface {
+	// Blockage returns the goroutines of the running nodes that are blocked for good. It does not affect the run.
+	Blockage(ctx context.Context) (*run.Blockage, error)
+}
+
 // Deployment is what a stage is to start.
 type Deployment struct {
 	// Scenario is the scenario's name.
@@ -178,6 +184,8 @@ type Evidence struct {
 	Bit bool
 	// Text describes the effect: "312 packets dropped".
 	Text string
+	// Until is the true time at which the effect ends, if it can outlast the fault. Otherwise it is 0.
+	Until time.Duration
 }
 
 // Ending is what a stage knows only when a run has ended. All of it goes into run.json.

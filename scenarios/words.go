@@ -50,9 +50,10 @@ func describe(strike Strike, words map[string]string) string {
 		"{sides}", strings.Join(sides, " | "), "{from}", from, "{to}", to, "{links}", links, "{manner}", manner(strike),
 		"{offset}", offsetWords(strike.Offset), "{drift}", fmt.Sprintf("%+g", strike.Drift),
 		"{delay}", strike.Delay.String(),
-		"{share}", fmt.Sprintf("%.3g %%", strike.Share*100), "{rate}", fmt.Sprint(strike.Rate),
+		"{share}", percent(strike.Share), "{rate}", fmt.Sprint(strike.Rate),
 		"{room}", fmt.Sprint(strike.Room),
 		"{bits}", fmt.Sprint(strike.Bits), "{period}", strike.Period.String(), "{failpoint}", strike.Failpoint,
+		"{site}", strike.Site, "{preemption}", preemptionWords(strike.Measures),
 	).Replace(strike.Kind.Fault().Words)
 }
 
@@ -67,6 +68,25 @@ func manner(s Strike) string {
 	}
 	return text
 }
+
+// preemptionWords describes the optional parameters of a preempt.
+func preemptionWords(m Measures) string {
+	text, sites := "", strings.Join(m.Sites(), ", ")
+	switch {
+	case m.Share > 0 && sites != "":
+		text = fmt.Sprintf(" at %s of the sites in %s", percent(m.Share), sites)
+	case m.Share > 0:
+		text = fmt.Sprintf(" at %s of the sites", percent(m.Share))
+	case sites != "":
+		text = " at " + sites
+	}
+	if m.Delay > 0 {
+		text += fmt.Sprintf(" for up to %v", m.Delay)
+	}
+	return text
+}
+
+func percent(share float64) string { return fmt.Sprintf("%.3g %%", share*100) }
 
 // offsetWords returns "5s ahead" or "5s back".
 func offsetWords(offset time.Duration) string {

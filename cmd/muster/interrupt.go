@@ -10,9 +10,9 @@ import (
 	"muster/internal/exit"
 )
 
-// endAtSecondSignal makes a second Ctrl-C or SIGTERM exit the process, until stop is called. The first signal only
-// cancels the command's context, and a busy guest does not notice that before its work limit. Commands that start
-// processes must not use it: they would be orphaned.
+// endAtSecondSignal makes a second Ctrl-C or SIGTERM exit the process, until stop is called. The first signal
+// cancels the command's context. That stops all guests at once, but the command still reports what has finished.
+// Commands that start processes must not use it: they would be orphaned.
 func endAtSecondSignal(stderr io.Writer) (stop func()) {
 	signals, over := make(chan os.Signal, 2), make(chan struct{})
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)

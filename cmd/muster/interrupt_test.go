@@ -5,11 +5,15 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
+	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/exit"
+	"muster/model/run"
 )
 
 func TestTheSecondSignalEndsTheProcess(t *testing.T) {
@@ -61,6 +65,54 @@ func TestOutliveReaders(t *testing.T) {
 	require.NoError(t, unread.Close())
 	require.Error(t, command.Wait())
 	require.Equal(t, wrote, command.ProcessState.ExitCode(), "it was ended by a signal: %v", command.ProcessState)
+}
+
+// The bound allows for a busy host. A guest that is not interrupted computes for half a minute on each machine.
+func TestASignalEndsBusyGuests(t *testing.T) {
+	const inside = "MUSTER_TEST_ARGUMENTS"
+	if arguments := os.Getenv(inside); arguments != "" {
+		os.Args = append([]string{"muster"}, strings.Split(arguments, "\n")...)
+		main()
+	}
+	spinning := briefly()
+	spinning.Cluster.Arguments = []string{"--bug", "spin"}
+	out := t.TempDir()
+	for name, c := range map[string]struct {
+		signal    os.Signal
+		arguments []string
+	}{
+		"loop":     {syscall.SIGTERM, racy("spin", "-n", "50", "--for", "1000h")},
+		"exchange": {os.Interrupt, racy("exchange", "-n", "5", "--for", "1000h")},
+		"output":   {syscall.SIGTERM, racy("flood", "--for", "1000h")},
+		"scenario": {
+			syscall.SIGTERM, []string{"simulate", scenarioFile(t, spinning), "--node", "./testdata/racy", "--out", out},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			printed, err := os.Create(filepath.Join(t.TempDir(), "printed"))
+			require.NoError(t, err)
+			defer printed.Close()
+			var stderr bytes.Buffer
+			command := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestASignalEndsBusyGuests$")
+			command.Env = append(os.Environ(), inside+"="+strings.Join(c.arguments, "\n"), "MUSTER_ENGINE=own")
+			command.Stdout, command.Stderr = printed, &stderr
+			require.NoError(t, command.Start())
+			require.Eventually(t, func() bool {
+				info, err := printed.Stat()
+				logs, _ := filepath.Glob(filepath.Join(out, "*", run.LogsFolder, "n1.jsonl"))
+				return err == nil && info.Size() > 0 || name == "scenario" && len(logs) > 0
+			}, 5*time.Minute, 10*time.Millisecond, "the guests did not start")
+			time.Sleep(300 * time.Millisecond) // they become busy after a simulated second
+
+			sent := time.Now()
+			require.NoError(t, command.Process.Signal(c.signal))
+			defer time.AfterFunc(15*time.Second, func() { command.Process.Kill() }).Stop()
+			require.Error(t, command.Wait())
+			t.Logf("it ended after %v", time.Since(sent))
+			require.Equal(t, exit.Failed, command.ProcessState.ExitCode(), "%v: %s", command.ProcessState, &stderr)
+			require.Regexp(t, `interrupted( after|: 0 of 1 runs)`, stderr.String())
+		})
+	}
 }
 
 func TestATargetThatIsNotThereLeavesNoFolder(t *testing.T) {

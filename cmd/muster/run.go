@@ -44,12 +44,20 @@ spaces. The machine is named after the package and gets the next number.
   clock-reset:2          restore its wall clock to the correct time
   lying-disk:2           make its disk ignore fsync
   disk-repair:2          undo its disk faults
+  preempt:2              delay its goroutines at sites that the seed chooses
+  preempt:2:raft.go      the same, only in these files, folders or lines
+  preempt-off:2          stop that
+  delay:2:12ms:db.go:88  delay the next goroutine that reaches this line, once
+
+A machine does not interrupt a goroutine that can run, so races between goroutines stay hidden. --preempt delays the
+goroutines of all machines where they synchronize or make system calls. Try it with many seeds.
+
+At the end, goroutines that are deadlocked or leaked are printed with their stacks on standard error.
 
 The last line of output is a hash of everything that happened. The same seed gives the same output on any computer.
 
-Ctrl-C stops the run as soon as the programs block. A second Ctrl-C stops it at once.
-
-Exit codes: 0 no program failed; 1 a program failed; 2 the programs could not be built or run.`
+Exit codes: 0 no program failed; 1 a program failed or, with --blocked fail, has a goroutine that is blocked for good;
+2 the programs could not be built or run, or the run was interrupted.`
 
 func newRunCommand() *cobra.Command {
 	var s standalone.Simulation
@@ -60,7 +68,8 @@ func newRunCommand() *cobra.Command {
 		Long:        runHelp,
 		Example: `  muster run ./examples/raft --machines 3 -- -id {n} -peers {ip:1}:7000,{ip:2}:7000,{ip:3}:7000
   muster run ./server --with './client -server {ip:1}:8080' --for 1m --seed 7 -- -listen {ip}:8080
-  muster run ./server --machines 3 --at 5s=kill:2 --at 10s=restart:2 --at 20s=isolate:1 --at 30s=heal --for 45s`,
+  muster run ./server --machines 3 --at 5s=kill:2 --at 10s=restart:2 --at 20s=isolate:1 --at 30s=heal --for 45s
+  muster run ./server --with ./client --preempt --blocked fail --seed 7`,
 		Args: needs(1, 0, "a PACKAGE: the folder of a main package, an import path, or PACKAGE@VERSION"),
 		RunE: func(command *cobra.Command, arguments []string) error {
 			s.Package, s.Arguments = arguments[0], arguments[1:]
@@ -78,6 +87,11 @@ func newRunCommand() *cobra.Command {
 	flags.StringVar(&s.Memory, "memory", "512M", "memory limit of each program: a `size` with K, M or G")
 	flags.StringArrayVar(&s.With, "with", nil, "boot one more machine that runs `'PACKAGE ARGUMENT...'` (repeatable)")
 	flags.StringArrayVar(&s.Faults, "at", nil, "inject a fault: `TIME=FAULT`, such as 5s=kill:2 (repeatable)")
+	flags.BoolVar(&s.Preempt, "preempt", false, "delay goroutines on all machines, to expose races and deadlocks")
+	flags.BoolVar(&s.Delays, "delays", false, "print each delay of a goroutine among the programs' output")
+	flags.StringVar(&s.Blocked, "blocked", standalone.BlockedModes[0],
+		"`what` to do about goroutines that are blocked for good at the end: report, fail or ignore")
+	completeFlag(command, "blocked", standalone.BlockedModes...)
 	flags.StringVar(&s.Trace, "trace", "", "write the full trace to this `file`, for muster trace and muster diff")
 	flags.DurationVar(&s.TraceLast, "trace-last", 0,
 		"with --trace: keep only the end of the trace, such as its last 10s; the hash still covers the whole run")

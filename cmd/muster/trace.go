@@ -21,10 +21,13 @@ selects the records in which a machine is the actor or the peer.
 
 --messages prints the messages between machines instead, one per line, with the time at which each was sent. If the run
 folder does not have them yet, muster replays the run and decodes the two minutes before and after --from. These replace
-any messages that were decoded earlier, in the folder and in its report.`,
+any messages that were decoded earlier, in the folder and in its report.
+
+--delays prints the goroutines that faults delayed instead: up to 20 one by one, and more as a table of sites.`,
 		Example: `  muster simulate leader-isolated --seed 7 --trace full
   muster trace runs/leader-isolated-seed7 --machine n2 --from 12s --to 13s --kind net
   muster trace runs/leader-isolated-seed7 --kind fault
+  muster trace runs/preempted-seed1 --delays
   muster trace runs/leader-isolated-seed7 --messages --machine n2 --from 12s --to 13s --bodies`,
 		Args: needs(1, 1, "the folder of a simulated run, or a trace file"),
 		RunE: func(command *cobra.Command, arguments []string) error {
@@ -35,6 +38,10 @@ any messages that were decoded earlier, in the folder and in its report.`,
 	selectionFlags(command, &t.Selection)
 	command.Flags().BoolVar(&t.Messages, "messages", false, "print the decoded messages between machines instead")
 	command.Flags().BoolVar(&t.Bodies, "bodies", false, "like --messages, but also print each message's body")
+	command.Flags().BoolVar(&t.Delays, "delays", false, "print the delays of goroutines instead")
+	for _, other := range []string{"kind", "messages", "bodies", "json"} {
+		command.MarkFlagsMutuallyExclusive("delays", other)
+	}
 	command.MarkFlagsMutuallyExclusive("kind", "messages")
 	command.MarkFlagsMutuallyExclusive("kind", "bodies")
 	return command

@@ -135,7 +135,7 @@ func (c Check) simulate(ctx context.Context, profiles []string) ([]golden.Result
 func (c Check) simulateProfile(
 	ctx context.Context, built *conformance.Programs, profile string, done *counter,
 ) ([]golden.Result, error) {
-	cluster, err := built.Boot(profile, c.Seed)
+	cluster, err := built.BootContext(ctx, profile, c.Seed)
 	if err != nil {
 		return nil, err
 	}

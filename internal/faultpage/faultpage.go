@@ -37,6 +37,16 @@ Kinds marked ¹ are cuts. A cut drops packets silently. With ` + "`\"rejects\": 
 firewall does (simulated only). With a ` + "`period`" + ` it flaps: it is active for half of each period.
 `
 
+const sitesNote = "\n" +
+	"A site is a line outside the standard library at which a goroutine synchronizes or makes a system call,\n" +
+	"directly or through the standard library. `site` names one (`store.go:88`), or all in a file (`raft.go`),\n" +
+	"folder or module (`github.com/hashicorp/raft`). The parameters of `preempt` are:\n\n" +
+	"- `share`: the fraction of the sites that is slow at a time. By default it is drawn again each second.\n" +
+	"- `delay`: the longest delay, 100 ms by default. Delays are log-uniform from 10 µs on.\n" +
+	"- `site`: the only sites that are slow, separated by commas. Without `share` they are slow all the time.\n\n" +
+	"The run folder records each delay in `delays.jsonl`. For the checkers, these faults last until the last\n" +
+	"delayed goroutine has resumed. A fault that delayed no goroutine has had no effect.\n"
+
 const disksNote = "\n" +
 	"What survives a crash depends on `\"disk\"` in the scenario's `cluster`:\n\n" +
 	"- `\"ext4\"` (the default): exactly the synced data survives. Syncing a file also makes its name durable.\n" +
@@ -67,6 +77,7 @@ var families = []struct {
 	{run.NetworkFamily, "Network"},
 	{run.ClockFamily, "Clocks"},
 	{run.MachineFamily, "Machines and their programs"},
+	{run.SchedulingFamily, "Goroutines"},
 	{run.DiskFamily, "Disks"},
 	{run.MembershipFamily, "Membership changes"},
 	{run.DefectFamily, "Failpoints"},
@@ -87,6 +98,8 @@ func Write(w io.Writer) error {
 		switch f.family {
 		case run.NetworkFamily:
 			page.WriteString(cutsNote)
+		case run.SchedulingFamily:
+			page.WriteString(sitesNote)
 		case run.DiskFamily:
 			page.WriteString(disksNote)
 		}
@@ -127,6 +140,9 @@ func faultRow(fault run.Fault) string {
 	var parameters, undoing []string
 	for _, parameter := range fault.Measures {
 		parameters = append(parameters, "`"+string(parameter)+"`")
+	}
+	for _, parameter := range fault.Optional {
+		parameters = append(parameters, "`"+string(parameter)+"` (optional)")
 	}
 	for _, kind := range fault.UndoneBy {
 		undoing = append(undoing, "`"+string(kind)+"`")

@@ -21,7 +21,9 @@ type Trace struct {
 	Selection
 	// Messages prints the messages between machines instead of trace records. Bodies does so too, with their bodies.
 	Messages, Bodies bool
-	Stdout, Stderr   io.Writer
+	// Delays prints the delays of goroutines instead.
+	Delays         bool
+	Stdout, Stderr io.Writer
 }
 
 // Run prints the selected records or messages. If there are none, it explains why on Stderr.
@@ -32,6 +34,9 @@ func (t Trace) Run(ctx context.Context) error {
 	}
 	if r, err := run.Folder(t.Path).ReadRun(); err == nil && r.Lasted > 0 && t.From.Duration > r.Lasted {
 		return fmt.Errorf("%s: %w", t.Path, t.From.Within("--from", r.Lasted))
+	}
+	if t.Delays {
+		return t.printDelays(selected.filter)
 	}
 	if t.Messages || t.Bodies {
 		if err := t.printMessages(ctx, selected.filter); err != nil {

@@ -68,7 +68,7 @@ func (s Search) Run(ctx context.Context) (err error) {
 		}
 	}
 	folder := filepath.Join(s.Out, s.name())
-	search, err := explore.Open(folder, on.Programs, options)
+	search, err := explore.OpenContext(ctx, folder, on.Programs, options)
 	if err != nil {
 		return err
 	}

@@ -166,7 +166,7 @@ func (c Comparison) run(ctx context.Context, e entry, jobs []scenarios.Job) erro
 	}
 	r, err := e.runner()
 	if err == nil { // all compared scenarios start their nodes with the same flags
-		_, err = r.System.Supported([]scenarios.Scenario{jobs[0].Scenario}, c.Stderr)
+		_, err = r.System.Supported(ctx, []scenarios.Scenario{jobs[0].Scenario}, c.Stderr)
 	}
 	if err != nil {
 		return err

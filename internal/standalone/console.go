@@ -2,10 +2,12 @@ package standalone
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/internal/terminal"
@@ -62,6 +64,11 @@ func (c *console) addOutput(line sim.Line) {
 	c.add(line.At, line.Machine, style, line.Text)
 }
 
+// addDelay buffers a line about a delayed goroutine.
+func (c *console) addDelay(d sim.Delay) {
+	c.add(d.At, d.Machine, faint, "— "+strings.TrimPrefix(d.String(), d.Machine+": "))
+}
+
 func (c *console) add(at time.Duration, machine, style, text string) {
 	c.pending = append(c.pending, consoleLine{at, machine, style, text})
 }
@@ -85,10 +92,18 @@ func (c *console) addExits(world *sim.World) {
 	}
 }
 
-// flush prints the buffered lines.
-func (c *console) flush() error {
+// lastLines is how many of the buffered lines are still printed after an interrupt. A program that prints in a loop
+// leaves millions.
+const lastLines = 1000
+
+// flush prints the buffered lines, or only the last if ctx ends.
+func (c *console) flush(ctx context.Context) error {
 	slices.SortStableFunc(c.pending, func(a, b consoleLine) int { return cmp.Compare(a.at, b.at) })
-	for _, line := range c.pending {
+	for i := 0; i < len(c.pending); i++ {
+		line := c.pending[i]
+		if omitted := len(c.pending) - i - lastLines; omitted > 1 && ctx.Err() != nil {
+			line, i = consoleLine{at: line.at, text: fmt.Sprintf("%d lines omitted", omitted)}, i+omitted-1
+		}
 		if line.machine == "" {
 			line.text, line.style = "— "+line.text, bold
 		}

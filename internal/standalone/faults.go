@@ -13,6 +13,7 @@ import (
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
+	"muster/sim"
 )
 
 // fault is a parsed TIME=FAULT.
@@ -22,15 +23,18 @@ type fault struct {
 	kind run.Kind
 	// sides are groups of machine names: two for a kind with sides, none for a kind without a target, and otherwise
 	// one.
-	sides [][]string
+	sides    [][]string
+	measures scenarios.Measures
 }
 
-// supported reports whether a kind works without a scenario: it needs no parameter and no knowledge of the program.
+// supported reports whether a kind works without a scenario: it needs no knowledge of the program, and no parameters
+// but those of parseScheduling.
 func supported(kind run.Kind) bool {
 	needs := slices.DeleteFunc(slices.Clone(kind.Fault().Needs), func(need run.Need) bool {
 		return need == run.NeedsNames
 	})
-	return kind.Known() && len(kind.Fault().Measures)+len(needs) == 0 && kind.Family() != run.DefectFamily
+	return kind == run.KindDelay ||
+		kind.Known() && len(kind.Fault().Measures)+len(needs) == 0 && kind.Family() != run.DefectFamily
 }
 
 // hasSides reports whether a kind acts between groups of machines.
@@ -78,6 +82,13 @@ func parseFault(text string, machines []machine) (fault, error) {
 	}
 	name, targets, _ := strings.Cut(what, ":")
 	f := fault{at: at, text: what, kind: run.Kind(name)}
+	if f.kind == run.KindPreempt || f.kind == run.KindDelay {
+		var parameters string
+		targets, parameters, _ = strings.Cut(targets, ":")
+		if f.measures, err = parseScheduling(f.kind, parameters); err != nil {
+			return fault{}, err
+		}
+	}
 	parts := []string{targets}
 	switch {
 	case !f.kind.Known():
@@ -110,6 +121,30 @@ func parseFault(text string, machines []machine) (fault, error) {
 	return f, nil
 }
 
+// parseScheduling parses what follows the machines: DURATION:SITE for a delay, and any sites for a preempt.
+func parseScheduling(kind run.Kind, text string) (m scenarios.Measures, err error) {
+	if m.Site = text; kind == run.KindDelay {
+		var length string
+		length, m.Site, _ = strings.Cut(text, ":")
+		m.Delay, err = time.ParseDuration(length)
+		if err != nil || m.Delay <= 0 || m.Delay > time.Hour || m.Site == "" {
+			return m, errors.New("delay needs machines, a duration of up to 1h and a site, such as " +
+				"delay:2:12ms:store.go:88")
+		}
+		return m, sim.CheckSite(m.Site)
+	}
+	return m, sim.Preemption{Sites: m.Sites()}.Check()
+}
+
+// preemptAll returns the fault of --preempt.
+func preemptAll(machines []machine) fault {
+	var all []string
+	for _, m := range machines {
+		all = append(all, m.name)
+	}
+	return fault{text: string(run.KindPreempt), kind: run.KindPreempt, sides: [][]string{all}}
+}
+
 // findMachine finds a machine by number or name.
 func findMachine(text string, machines []machine) (string, error) {
 	if number, err := strconv.Atoi(text); err == nil && number >= 1 && number <= len(machines) {
@@ -136,6 +171,7 @@ func (f fault) inject(ctx context.Context, stage *simulated.Stage, number int, s
 	if err != nil {
 		return err
 	}
+	resolved.Measures = f.measures
 	_, err = stage.Strike(ctx, resolved)
 	return err
 }

@@ -34,6 +34,10 @@ type Simulation struct {
 	Memory string
 	// Faults have the form TIME=FAULT.
 	Faults []string
+	// Preempt preempts the goroutines of all machines from the start. Delays prints each delay.
+	Preempt, Delays bool
+	// Blocked says what to do about goroutines that are blocked for good at the end: one of BlockedModes.
+	Blocked string
 	// Limit is the simulated time after which the run stops.
 	Limit time.Duration
 	Seed  uint64
@@ -61,6 +65,9 @@ func (s Simulation) Run(ctx context.Context) error {
 			fmt.Fprintf(s.Stderr, "warning: --at %v=%s comes after the end of the run (--for %v)\n", f.at, f.text,
 				s.Limit)
 		}
+	}
+	if s.Preempt {
+		faults = slices.Insert(faults, 0, preemptAll(machines))
 	}
 	loaded, err := s.load(ctx, machines)
 	if err != nil {
@@ -92,11 +99,27 @@ func (s Simulation) Run(ctx context.Context) error {
 			return err
 		}
 	}
+	stage := simulated.On(world)
+	world.SetContext(ctx)
+	world.SetDelayed(func(d sim.Delay) {
+		if stage.Delayed(d); s.Delays {
+			out.addDelay(d)
+		}
+	})
 	began := time.Now()
-	if err := s.simulate(ctx, world, out, faults); err != nil {
+	err = s.simulate(ctx, stage, out, faults)
+	took := time.Since(began)
+	var blocked []string
+	if err == nil {
+		s.reportDelays(stage, faults)
+		blocked, err = s.reportBlocked(ctx, stage)
+	}
+	if ctx.Err() != nil {
+		return errors.Join(out.flush(ctx), exit.Failedf("interrupted after %v of simulated time", world.Now()))
+	}
+	if err != nil {
 		return err
 	}
-	took := time.Since(began)
 	fmt.Fprintf(s.Stderr, "%v simulated in %v: %.1f times as fast as real time\n",
 		world.Now(), took.Round(time.Millisecond), world.Now().Seconds()/took.Seconds())
 	fmt.Fprintf(s.Stdout, "trace %s, %d records, seed %d\n",
@@ -104,13 +127,13 @@ func (s Simulation) Run(ctx context.Context) error {
 	if err := world.Close(); err != nil {
 		return err
 	}
-	if len(out.failed) > 0 {
-		return exit.Unexpectedf("failed: %s", strings.Join(out.failed, ", "))
+	if failed := slices.Concat(out.failed, blocked); len(failed) > 0 {
+		return exit.Unexpectedf("failed: %s", strings.Join(failed, ", "))
 	}
 	return nil
 }
 
-// check validates the durations and the environment.
+// check validates the flags that need no machines.
 func (s Simulation) check() error {
 	switch {
 	case s.Limit <= 0:
@@ -119,6 +142,8 @@ func (s Simulation) check() error {
 		return fmt.Errorf("--trace-last must be positive, such as 10s; got %v", s.TraceLast)
 	case s.TraceLast > 0 && s.Trace == "":
 		return errors.New("--trace-last needs --trace FILE")
+	case !slices.Contains(BlockedModes, s.Blocked):
+		return fmt.Errorf("--blocked must be one of %s; got %q", strings.Join(BlockedModes, ", "), s.Blocked)
 	}
 	for _, variable := range s.Env {
 		if name, _, ok := strings.Cut(variable, "="); !ok || name == "" {
@@ -170,13 +195,13 @@ func parseMemory(text string) (uint64, error) {
 	return number << shift, nil
 }
 
-// step is the simulated interval at which a run prints output and checks for cancellation.
+// step is the simulated interval at which a run prints output.
 const step = 100 * time.Millisecond
 
 // simulate runs the world, injects the faults and prints output. It returns when the time is up, or when no program or
 // fault is left.
-func (s Simulation) simulate(ctx context.Context, world *sim.World, out *console, faults []fault) error {
-	stage := simulated.On(world)
+func (s Simulation) simulate(ctx context.Context, stage *simulated.Stage, out *console, faults []fault) error {
+	world := stage.World()
 	for number := 1; ; {
 		for ; len(faults) > 0 && faults[0].at <= world.Now(); number++ {
 			out.add(world.Now(), "", "", faults[0].text)
@@ -189,10 +214,7 @@ func (s Simulation) simulate(ctx context.Context, world *sim.World, out *console
 			return m.Status() == sim.Running || m.Status() == sim.Paused
 		})
 		if world.Now() >= s.Limit || !alive && len(faults) == 0 {
-			return out.flush()
-		}
-		if err := ctx.Err(); err != nil {
-			return errors.Join(out.flush(), exit.Failedf("interrupted after %v of simulated time", world.Now()))
+			return out.flush(ctx)
 		}
 		next := min(world.Now()+step, s.Limit)
 		if len(faults) > 0 {
@@ -202,7 +224,7 @@ func (s Simulation) simulate(ctx context.Context, world *sim.World, out *console
 			return err
 		}
 		out.addExits(world)
-		if err := out.flush(); err != nil {
+		if err := out.flush(ctx); err != nil {
 			return err
 		}
 	}

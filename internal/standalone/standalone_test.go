@@ -1,23 +1,32 @@
 package standalone
 
 import (
+	"context"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
 )
 
 func TestParseFaults(t *testing.T) {
 	machines := []machine{{name: "n1"}, {name: "n2"}, {name: "client-2"}}
-	faults, err := parseFaults([]string{"2s=partition:1,client-2/n2", "1s=cut:1/3", "1s=heal"}, machines)
+	faults, err := parseFaults([]string{
+		"2s=partition:1,client-2/n2", "1s=cut:1/3", "1s=heal", "3s=delay:1,2:12ms:a/b.go:88", "4s=preempt:2:a.go:1,b",
+	}, machines)
 	require.NoError(t, err)
+	var none scenarios.Measures
 	require.Equal(t, []fault{
-		{time.Second, "cut:1/3", "cut", [][]string{{"n1"}, {"client-2"}}},
-		{time.Second, "heal", "heal", nil},
-		{2 * time.Second, "partition:1,client-2/n2", "partition", [][]string{{"n1", "client-2"}, {"n2"}}},
+		{time.Second, "cut:1/3", "cut", [][]string{{"n1"}, {"client-2"}}, none},
+		{time.Second, "heal", "heal", nil, none},
+		{2 * time.Second, "partition:1,client-2/n2", "partition", [][]string{{"n1", "client-2"}, {"n2"}}, none},
+		{3 * time.Second, "delay:1,2:12ms:a/b.go:88", "delay", [][]string{{"n1", "n2"}},
+			scenarios.Measures{Delay: 12 * time.Millisecond, Site: "a/b.go:88"}},
+		{4 * time.Second, "preempt:2:a.go:1,b", "preempt", [][]string{{"n2"}}, scenarios.Measures{Site: "a.go:1,b"}},
 	}, faults)
 
 	world, err := sim.New(sim.Options{})
@@ -48,4 +57,24 @@ func TestNamesAndAddresses(t *testing.T) {
 		{"client", "./client", []string{"2"}},
 		{"client-2", "../x/client", []string{"10.0.0.1"}},
 	}, machines)
+}
+
+func TestAnInterruptCutsTheBacklog(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	for _, interrupted := range []bool{false, true} {
+		var printed strings.Builder
+		out := newConsole(&printed, nil)
+		for i := range 3 * lastLines {
+			out.add(time.Duration(i), "n1", "", "again")
+		}
+		kept := 3 * lastLines
+		if interrupted {
+			cancel()
+			kept = lastLines
+		}
+		require.NoError(t, out.flush(ctx))
+		require.Equal(t, kept, strings.Count(printed.String(), "again"))
+		require.Equal(t, interrupted, strings.Contains(printed.String(), "— 2000 lines omitted"))
+	}
+	cancel()
 }

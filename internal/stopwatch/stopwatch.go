@@ -112,7 +112,7 @@ func (m Measurement) results(ctx context.Context, jobs []scenarios.Job) (results
 	for ofExperiment := range slices.Chunk(jobs, m.Seeds) {
 		firsts = append(firsts, ofExperiment[0].Scenario)
 	}
-	supported, err := on.Supported(firsts, m.Stderr)
+	supported, err := on.Supported(ctx, firsts, m.Stderr)
 	if err != nil {
 		return nil, err
 	}

@@ -20,6 +20,9 @@ import (
 // ErrUnknownFlag is wrapped by the error of a node that rejects a flag which every chosen scenario needs.
 var ErrUnknownFlag = errors.New("does not accept the flag")
 
+// simulatedOnly are the properties that are measured in a fork of the run.
+var simulatedOnly = []checker.Property{checker.Released, checker.Unblocked}
+
 // Prepare resolves a spec, fits scenarios to it, and builds it. Whatever can be refused without a build is refused
 // first. If chosen is empty, Prepare returns those of the catalog that the system supports, or a hunt's own scenario.
 // It writes what it skips, and the progress of slow builds, to log.
@@ -40,7 +43,7 @@ func Prepare(
 	if err != nil {
 		return nil, nil, err
 	}
-	chosen, err = system.Supported(chosen, log)
+	chosen, err = system.Supported(ctx, chosen, log)
 	return system, chosen, err
 }
 
@@ -58,15 +61,17 @@ func (s Spec) fitAll(chosen []scenarios.Scenario, log io.Writer) (fitted []scena
 		return s.fitCatalog(log)
 	}
 	for _, scenario := range chosen {
-		_, measured := scenario.Expect[checker.Released]
-		scenario, err := s.Fit(scenario)
+		fit, err := s.Fit(scenario)
 		if err != nil {
 			return nil, err
 		}
-		if _, still := scenario.Expect[checker.Released]; measured && !still && s.Registry == "" {
-			fmt.Fprintln(log, "released is not judged: only simulated nodes can be measured")
+		for _, property := range simulatedOnly {
+			_, expected := scenario.Expect[property]
+			if _, still := fit.Expect[property]; expected && !still && s.Registry == "" {
+				fmt.Fprintf(log, "%s is not judged: only simulated nodes can be measured\n", property)
+			}
 		}
-		fitted = append(fitted, scenario)
+		fitted = append(fitted, fit)
 	}
 	return fitted, nil
 }
@@ -120,8 +125,10 @@ func (s Spec) Fit(scenario scenarios.Scenario) (scenarios.Scenario, error) {
 	case len(s.Target) > 0:
 		scenario = live.ForTarget(scenario, len(s.Target))
 	}
-	if s.Live && len(scenario.Expect) > 1 {
-		scenario.Expect = scenario.Expect.Without(checker.Released)
+	for _, property := range simulatedOnly {
+		if s.Live && len(scenario.Expect) > 1 {
+			scenario.Expect = scenario.Expect.Without(property)
+		}
 	}
 	if s.ThirdParty() && scenario.File == "" {
 		// The catalog expects these violations of muster's node. Another system is free to do better.
@@ -150,7 +157,9 @@ func faultless() (names []string) {
 
 // Supported returns the scenarios whose flags the node accepts, and writes the others to log. If none is left, the
 // error wraps ErrUnknownFlag.
-func (s *System) Supported(chosen []scenarios.Scenario, log io.Writer) (able []scenarios.Scenario, _ error) {
+func (s *System) Supported(
+	ctx context.Context, chosen []scenarios.Scenario, log io.Writer,
+) (able []scenarios.Scenario, _ error) {
 	if s.Spec.Node == "" || s.Programs == nil {
 		return chosen, nil
 	}
@@ -161,7 +170,7 @@ func (s *System) Supported(chosen []scenarios.Scenario, log io.Writer) (able []s
 		flag, tried := refused[key]
 		if !tried {
 			var err error
-			if flag, err = s.Programs.RefusedFlag(scenario); err != nil {
+			if flag, err = s.Programs.RefusedFlagContext(ctx, scenario); err != nil {
 				return nil, fmt.Errorf("--node %s: %w", s.Spec.Node, err)
 			}
 			refused[key] = flag

@@ -8,6 +8,7 @@
 //	                 trace.zst instead if the full trace was requested
 //	logs/<machine>.jsonl   what each program printed, stamped with true time
 //	clocks.jsonl     how far each machine's clock was off, sampled
+//	delays.jsonl     the goroutines that faults delayed, if there were any
 //	verdicts.json    what the checkers said (package checker)
 //	figures.json     measured figures: latencies, unavailability, failover, convergence (package checker)
 //	checkpoints/     snapshots from which the same build can resume a simulated run

@@ -50,6 +50,13 @@ const (
 	KindResume    Kind = "resume"
 )
 
+// Kinds of faults of the goroutine scheduler.
+const (
+	KindPreempt    Kind = "preempt"
+	KindDelay      Kind = "delay"
+	KindPreemptOff Kind = "preempt-off"
+)
+
 // Kinds of faults of disks.
 const (
 	KindLyingDisk  Kind = "lying-disk"
@@ -77,6 +84,7 @@ const (
 	NetworkFamily    Family = "network"
 	ClockFamily      Family = "clock"
 	MachineFamily    Family = "machine"
+	SchedulingFamily Family = "scheduling"
 	DiskFamily       Family = "disk"
 	MembershipFamily Family = "membership"
 	DefectFamily     Family = "defect"
@@ -113,6 +121,7 @@ const (
 	MeasurePeriod    Measure = "period"
 	MeasureFailpoint Measure = "failpoint"
 	MeasureTerm      Measure = "term"
+	MeasureSite      Measure = "site"
 )
 
 // Need is something that must be set up at boot for a fault to work.

@@ -11,8 +11,8 @@ type Fault struct {
 	Words string
 	// Names is the form of its targets. Empty means NamesMachines.
 	Names Naming
-	// Measures are its parameters.
-	Measures []Measure
+	// Measures are the parameters that it requires, and Optional those that it may have.
+	Measures, Optional []Measure
 	// UndoneBy are the kinds that undo it, the usual one first.
 	UndoneBy []Kind
 	// Needs are what machines must be booted with.
@@ -237,6 +237,25 @@ var faults = []Fault{
 		Kind: KindResume, Family: MachineFamily,
 		Does:  "Resumes paused machines, and returns slowed ones to full speed.",
 		Words: "resume {machines}",
+	},
+
+	{
+		Kind: KindPreempt, Family: SchedulingFamily,
+		Does: "Delays goroutines where they synchronize or make system calls, and shuffles the order in which they " +
+			"run. It continues through pauses and restarts.",
+		Words:    "preempt the goroutines of {machines}{preemption}",
+		Optional: []Measure{MeasureShare, MeasureDelay, MeasureSite}, UndoneBy: []Kind{KindPreemptOff},
+	},
+	{
+		Kind: KindDelay, Family: SchedulingFamily,
+		Does:     "Delays the next goroutine that reaches the site, once on each machine.",
+		Words:    "delay a goroutine of {machines} by {delay} at {site}",
+		Measures: []Measure{MeasureSite, MeasureDelay},
+	},
+	{
+		Kind: KindPreemptOff, Family: SchedulingFamily,
+		Does:  "Ends preemption, and cancels delays that have not begun. Those that have begun run their course.",
+		Words: "stop preempting {machines}",
 	},
 
 	{

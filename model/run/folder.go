@@ -72,6 +72,9 @@ func (f Folder) ReadClocks() ([]ClockSample, error) {
 	return readLines[ClockSample](f.Path(ClocksFile))
 }
 
+// Delays reads delays.jsonl, which is in the order of time. A run without that file has none.
+func (f Folder) Delays() ([]Delay, error) { return readLines[Delay](f.Path(DelaysFile)) }
+
 // ReadLogs reads what one machine printed.
 func (f Folder) ReadLogs(machine string) ([]LogLine, error) {
 	return readLines[LogLine](f.Path(LogsFolder, machine+".jsonl"))

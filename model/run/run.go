@@ -27,6 +27,7 @@ const (
 	// OlderFullTraceFile is the full trace of older builds, in JSON lines.
 	OlderFullTraceFile = "trace.jsonl.gz"
 	ClocksFile         = "clocks.jsonl"
+	DelaysFile         = "delays.jsonl"
 	VerdictsFile       = "verdicts.json"
 	FiguresFile        = "figures.json"
 	ReportFile         = "report.html"
@@ -95,12 +96,14 @@ type Run struct {
 	TraceRecords uint64 `json:"trace_records,omitempty"`
 	// HistoryRecords is the length of the history, for detecting damage. It is 0 in a killed run.
 	HistoryRecords int `json:"history_records,omitempty"`
-	// Checksums maps the file names of plan, history and trace to their hexadecimal SHA-256 (see Folder.Intact).
-	// Interrupted runs and runs of older builds have none. Equal traces may compress differently, because compression
-	// restarts at a fork.
+	// Checksums maps the file names of plan, history, delays and trace to their hexadecimal SHA-256 (see
+	// Folder.Intact). Interrupted runs and runs of older builds have none. Equal traces may compress differently,
+	// because compression restarts at a fork.
 	Checksums map[string]string `json:"checksums,omitempty"`
 	// Drain is set in a simulated run that expects a verdict on the property released.
 	Drain *Drain `json:"drain,omitempty"`
+	// Blockage is set in a simulated run that expects a verdict on the property unblocked.
+	Blockage *Blockage `json:"blockage,omitempty"`
 	// Cost is the host time that the run took. It differs from run to run.
 	Cost Cost `json:"cost,omitzero"`
 	// Host is how busy the host was during a live run. It is nil in simulated runs, in runs of older builds, and on
@@ -202,7 +205,8 @@ type Plan struct {
 // Strike is one injected fault of a run.
 type Strike struct {
 	// At is when the fault began. Until is when it was undone, or zero if it lasted to the end. A crash lasts until the
-	// restart. For an instantaneous fault, such as reset-connections, Until equals At.
+	// restart. For an instantaneous fault, such as reset-connections, Until equals At. A fault that delays goroutines
+	// lasts until the last of them has resumed.
 	At    time.Duration `json:"at_ns"`
 	Until time.Duration `json:"until_ns,omitempty"`
 	Kind  Kind          `json:"kind"`

@@ -33,6 +33,7 @@ var (
 	faultDisk       = hue{"fault-disk", "#8C5A2B", "#C99A6B"}
 	faultMembership = hue{"fault-membership", "#2B7A8C", "#6BB8C9"}
 	faultDefect     = hue{"fault-defect", "#B0305C", "#E27B9F"}
+	faultScheduling = hue{"fault-scheduling", "#5F8A1E", "#A5CC62"}
 	outage          = hue{"outage", "#5B1230", "#F5B8CC"}
 
 	nodeHues = [MostCurves]hue{
@@ -52,7 +53,7 @@ const MostCurves = 7
 func palette() []hue {
 	return append([]hue{
 		ink, faint, rule, paper, good, calm, bad, unsure, quiet, absent, gone,
-		faultNetwork, faultMachine, faultClock, faultDisk, faultMembership, faultDefect, outage,
+		faultNetwork, faultMachine, faultClock, faultDisk, faultMembership, faultDefect, faultScheduling, outage,
 	}, nodeHues[:]...)
 }
 

@@ -14,9 +14,10 @@ import (
 	"muster/model/run"
 )
 
-// shade returns the opacity of a family's windows. Clock faults often cover most of a run, so they are fainter.
+// shade returns the opacity of a family's windows. Clock faults and preemption often cover most of a run, so they are
+// fainter.
 func shade(family run.Family) float64 {
-	if family == run.ClockFamily {
+	if family == run.ClockFamily || family == run.SchedulingFamily {
 		return 0.07
 	}
 	return 0.14
@@ -25,6 +26,7 @@ func shade(family run.Family) float64 {
 var faultHues = map[run.Family]hue{
 	run.NetworkFamily: faultNetwork, run.MachineFamily: faultMachine, run.ClockFamily: faultClock,
 	run.DiskFamily: faultDisk, run.MembershipFamily: faultMembership, run.DefectFamily: faultDefect,
+	run.SchedulingFamily: faultScheduling,
 }
 
 // faultHue returns the colour of a family of faults. An unknown family gets the network's.

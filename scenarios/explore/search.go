@@ -38,6 +38,11 @@ type Search struct {
 // Open starts a search in a folder, or resumes the one there, which must have the same Space. If that search used other
 // programs, its cases are run again first.
 func Open(folder string, programs *simulated.Programs, options Options) (*Search, error) {
+	return OpenContext(context.Background(), folder, programs, options)
+}
+
+// OpenContext is like Open, but gives up when ctx ends. Opening runs the node, to see which flags it knows.
+func OpenContext(ctx context.Context, folder string, programs *simulated.Programs, options Options) (*Search, error) {
 	if err := options.Space.Validate(); err != nil {
 		return nil, err
 	}
@@ -47,7 +52,7 @@ func Open(folder string, programs *simulated.Programs, options Options) (*Search
 	}
 	if options.Space.thirdParty() {
 		options.Space.lacks = []string{profileFlag, snapshotFlag, membersFlag}
-	} else if options.Space.lacks, err = lacking(programs); err != nil {
+	} else if options.Space.lacks, err = lacking(ctx, programs); err != nil {
 		return nil, err
 	}
 	if options.Space.Profile == scenarios.Nacos1 && !options.Space.has(profileFlag) {
@@ -84,14 +89,14 @@ func (s Space) Validate() error {
 func (s Space) thirdParty() bool { return s.Registry != nil || s.Hunt != nil }
 
 // lacking returns the optional flags that the node refuses.
-func lacking(programs *simulated.Programs) (flags []string, err error) {
+func lacking(ctx context.Context, programs *simulated.Programs) (flags []string, err error) {
 	for _, trial := range []scenarios.Scenario{
 		{Cluster: scenarios.Cluster{Arguments: []string{profileFlag, string(scenarios.Nacos1)}}},
 		{Cluster: scenarios.Cluster{Arguments: []string{snapshotFlag, "8"}}},
 		{Plan: scenarios.Plan{{Fault: scenarios.RemoveNode(scenarios.Any)}}},
 	} {
 		trial.Profiles = []scenarios.Profile{scenarios.Nacos2}
-		flag, err := programs.RefusedFlag(trial)
+		flag, err := programs.RefusedFlagContext(ctx, trial)
 		switch {
 		case err != nil:
 			return nil, err

@@ -90,6 +90,8 @@ func Promises(registry registries.Registry, property checker.Property) bool {
 		return !promises.Preserves
 	case checker.Durable:
 		return promises.Persistent
+	case checker.Unblocked:
+		return registry.Facts().Guest != nil
 	case checker.Linearizable:
 		return promises.Persistent && promises.Linearizable
 	}

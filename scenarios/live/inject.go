@@ -150,6 +150,8 @@ func Cannot(kind run.Kind) string {
 		return "processes use the host's disk, which cannot be slowed down"
 	case run.KindCloggedLink:
 		return "packets cannot be held back and delivered at the heal"
+	case run.KindPreempt, run.KindDelay, run.KindPreemptOff:
+		return "muster does not control the scheduler of a real process"
 	}
 	return ""
 }

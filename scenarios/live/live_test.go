@@ -68,6 +68,7 @@ func harms() []scenarios.Fault {
 		scenarios.LyingDisk(one), scenarios.DiskErrors(one, 0.1), scenarios.FullDisk(one, 1<<20),
 		scenarios.SlowDisk(one, time.Second),
 		scenarios.Failpoint("liveness/neverExpire", one),
+		scenarios.Preempt(one), scenarios.DelayAt(one, "store.go:88", time.Millisecond),
 		scenarios.Pause(one), scenarios.SlowCPU(two, 0.5), scenarios.Crash(one),
 		scenarios.TornCrash(one), scenarios.Kill(two),
 		scenarios.Terminate(three), scenarios.AddNode(scenarios.Node(5)), scenarios.RemoveNode(scenarios.Node(4)),

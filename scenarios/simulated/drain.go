@@ -30,7 +30,7 @@ const (
 func (s *Stage) Drain(
 	ctx context.Context, deployment scenarios.Deployment, enough func(*run.Drain) bool,
 ) (drain *run.Drain, err error) {
-	s.resume()
+	s.resume(ctx)
 	if len(s.members) > 0 {
 		deployment.Cluster.Nodes = len(s.members)
 	}
@@ -109,10 +109,9 @@ func (p *Programs) idleUsage(ctx context.Context, d scenarios.Deployment) (usage
 func usageAt(
 	ctx context.Context, world *sim.World, at time.Duration, sampled []*sim.Machine, nodes int,
 ) ([]run.Resources, error) {
-	for world.Now() < at {
-		if err := errors.Join(ctx.Err(), world.Run(min(time.Second, at-world.Now()))); err != nil {
-			return nil, err
-		}
+	world.SetContext(ctx)
+	if err := world.Run(max(0, at-world.Now())); err != nil {
+		return nil, err
 	}
 	answers := map[string]string{}
 	world.SetOutput(func(line sim.Line) {

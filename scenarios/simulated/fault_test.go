@@ -56,6 +56,10 @@ var faultCases = []faultCase{
 	{scenarios.RemoveNode(two), "# nodes in the new member list"},
 	{scenarios.ReplaceNode(three, scenarios.Node(5)), "# nodes in the new member list"},
 	{scenarios.SlowCPU(two, 0.01), "# of # programs were running"},
+	{scenarios.Fault{
+		Kind: run.KindPreempt, On: []scenarios.Role{one},
+		Measures: scenarios.Measures{Share: 1, Delay: time.Microsecond},
+	}, "# goroutines were delayed, for up to # µs"},
 	{scenarios.Pause(one), "# of # programs were running"},
 	{scenarios.Kill(two), "# of # programs were running"},
 	{scenarios.Terminate(three), "# of # programs were running"},
@@ -72,6 +76,7 @@ var lookUpAgain = scenarios.At(3100*time.Millisecond,
 func TestEveryKindIsInjected(t *testing.T) {
 	for _, kind := range run.Kinds() {
 		covered := slices.ContainsFunc(faultCases, func(c faultCase) bool { return c.fault.Kind == kind })
+		covered = covered || kind == run.KindDelay // in TestDelaysAreRecorded
 		require.True(t, covered || kind.Ends(), "%s is never injected", kind)
 	}
 }

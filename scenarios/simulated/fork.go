@@ -65,11 +65,14 @@ func (s *Stage) take(past *sim.Snapshot, seed uint64, remembered []byte, recorde
 	}
 	s.memory, s.world, s.recorder, s.machines = m, world, recorder, world.Machines()
 	world.SetOutput(s.printed)
+	world.SetDelayed(s.Delayed)
 	return nil
 }
 
-// resume must be called before the world changes. It drops the snapshot and resumes CPU metering.
-func (s *Stage) resume() {
+// resume must be called before the world changes. It drops the snapshot and resumes CPU metering. The world
+// stops as soon as ctx ends, even within a guest.
+func (s *Stage) resume(ctx context.Context) {
+	s.world.SetContext(ctx)
 	s.forget()
 	s.meter.start()
 }

@@ -3,6 +3,7 @@ package simulated
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"muster/model/run"
@@ -33,7 +34,9 @@ func translate(kind run.Kind) (translation, bool) {
 	case kind.Family() == run.MembershipFamily:
 		return changing, true
 	}
-	families := []map[run.Kind]translation{networkFaults, clockFaults, machineFaults, diskFaults, defectFaults}
+	families := []map[run.Kind]translation{
+		networkFaults, clockFaults, machineFaults, schedulingFaults, diskFaults, defectFaults,
+	}
 	for _, family := range families {
 		if t, known := family[kind]; known {
 			return t, true
@@ -47,8 +50,12 @@ type injected struct {
 	strike scenarios.Strike
 	// ran is the number of target machines that were running.
 	ran int
-	// hits counts immediate effects: sockets reset, bits flipped, clocks strobed, unsynced bytes or members listed.
+	// hits counts immediate effects: sockets reset, bits flipped, clocks strobed, unsynced bytes, members listed or
+	// goroutines delayed.
 	hits int
+	// longest is the longest of those delays, and until is when the last ends.
+	longest run.Delay
+	until   time.Duration
 	// away is set while a flapping cut is lifted.
 	away bool
 
@@ -59,10 +66,11 @@ type injected struct {
 	enabled   []int
 }
 
-// On returns a stage that injects faults into an existing world. It supports nothing else.
+// On returns a stage that injects faults into an existing world. Apart from that, it supports only Blockage.
 func On(world *sim.World) *Stage {
 	s := New(&Programs{}, Options{})
 	s.world, s.machines = world, world.Machines()
+	s.nodes = len(s.machines)
 	return s
 }
 
@@ -71,7 +79,7 @@ func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Durat
 	if err := s.programs.takes(strike.Kind); err != nil {
 		return 0, err
 	}
-	s.resume()
+	s.resume(ctx)
 	now := &injected{strike: strike}
 	for _, name := range strike.Machines {
 		m := s.world.Machine(name)
@@ -88,11 +96,20 @@ func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Durat
 	for _, way := range strike.Ways {
 		now.before = append(now.before, s.world.Counters(s.ends(way)))
 	}
+	s.injected[strike.Number] = now // programs may run during the injection
 	if err := s.do(ctx, now); err != nil {
+		s.disarm(strike.Number)
 		return 0, err
 	}
-	s.injected[strike.Number] = now
 	return s.world.Now(), nil
+}
+
+// disarm forgets a fault that could not be injected.
+func (s *Stage) disarm(number int) {
+	for _, name := range s.injected[number].strike.Machines {
+		s.armed[name] = slices.DeleteFunc(s.armed[name], func(other int) bool { return other == number })
+	}
+	delete(s.injected, number)
 }
 
 // do applies the translation of the fault's kind.

@@ -119,8 +119,8 @@ func (s *Stage) cut(strike scenarios.Strike) {
 }
 
 // Toggle lifts or restores a flapping cut. Links that another cut covers stay cut.
-func (s *Stage) Toggle(_ context.Context, number int, there bool) error {
-	s.resume()
+func (s *Stage) Toggle(ctx context.Context, number int, there bool) error {
+	s.resume(ctx)
 	now := s.injected[number]
 	if now == nil || !slices.Contains(s.cutting, number) {
 		return fmt.Errorf("cannot toggle fault %d: it is not an active cut", number)

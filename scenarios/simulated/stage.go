@@ -28,7 +28,7 @@ const (
 	nodePort = 8848
 	// dataFolder is where a node keeps Raft's log and snapshots, on its machine's disk.
 	dataFolder = "/data"
-	// step is the simulated interval at which Advance checks for cancellation.
+	// step is the simulated interval at which Advance looks for programs that have exited.
 	step = 100 * time.Millisecond
 )
 
@@ -78,6 +78,8 @@ type memory struct {
 	enabled    map[string]int
 	// defects is the environment that switches on the cluster's defects. Nodes keep it through upgrades.
 	defects []string
+	// armed holds, by machine, the numbers of the faults that may still delay its goroutines.
+	armed map[string][]int
 	// injected holds all injected faults by number.
 	injected map[int]*injected
 }
@@ -88,7 +90,7 @@ func New(programs *Programs, options Options) *Stage {
 		programs: programs, options: options,
 		memory: memory{
 			reported: map[string]int{}, failpoints: map[string][]string{}, enabled: map[string]int{},
-			injected: map[int]*injected{},
+			armed: map[string][]int{}, injected: map[int]*injected{},
 		},
 	}
 }
@@ -119,6 +121,7 @@ func (s *Stage) Boot(
 		return nil, err
 	}
 	s.world.SetCapture(s.options.Capture)
+	s.world.SetDelayed(s.Delayed)
 	machines, err := s.bootNodes(deployment)
 	if err != nil {
 		return nil, err
@@ -265,11 +268,8 @@ func (s *Stage) Now() time.Duration {
 
 // Advance runs the world until the given virtual time.
 func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
-	s.resume()
+	s.resume(ctx)
 	for s.world.Now() < until {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
 		if err := s.world.Run(min(step, until-s.world.Now())); err != nil {
 			return err
 		}
@@ -281,7 +281,7 @@ func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
 // reportExits reports to the recorder the programs that have exited without being killed.
 func (s *Stage) reportExits() {
 	for _, m := range s.machines {
-		if m.Status() != sim.Exited || s.reported[m.Name()] == m.BootNumber() {
+		if s.recorder == nil || m.Status() != sim.Exited || s.reported[m.Name()] == m.BootNumber() {
 			continue
 		}
 		s.reported[m.Name()] = m.BootNumber()
@@ -326,7 +326,7 @@ func (s *Stage) guests() []run.Guest {
 }
 
 // Finish closes the world and its trace, and returns the run's hash and cost.
-func (s *Stage) Finish(context.Context) (scenarios.Ending, error) {
+func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	ending := scenarios.Ending{
 		Guests:   s.guests(),
 		Versions: versions(),
@@ -337,7 +337,7 @@ func (s *Stage) Finish(context.Context) (scenarios.Ending, error) {
 		return ending, nil
 	}
 	ending.TraceHash, ending.TraceRecords = trace.FormatHash(s.world.TraceHash()), s.world.TraceRecords()
-	s.resume()
+	s.resume(ctx)
 	err := s.world.Close()
 	ending.CPU, ending.Shared = s.shared+s.meter.stop(), s.shared
 	return ending, err

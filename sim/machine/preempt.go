@@ -225,13 +225,14 @@ func (p *Process) hit(key, pc uint64, goroutine int64) (delay time.Duration, ski
 	case at.frame.File == "":
 		return 0, math.MaxInt64
 	}
-	if i := slices.IndexFunc(r.pending, func(d pendingDelay) bool { return at.frame.at(d.site) }); i >= 0 {
+	if i := slices.IndexFunc(r.pending, func(d pendingDelay) bool { return at.frame.Matches(d.site) }); i >= 0 {
 		delay = r.pending[i].lasts
 		if r.pending = slices.Delete(r.pending, i, i+1); len(r.pending) == 0 {
 			p.putUint64(p.words+wordSlow, s.slow)
 			p.watch()
 		}
-	} else if key>>32 >= s.slow || len(r.settings.Sites) > 0 && !slices.ContainsFunc(r.settings.Sites, at.frame.at) {
+	} else if key>>32 >= s.slow ||
+		len(r.settings.Sites) > 0 && !slices.ContainsFunc(r.settings.Sites, at.frame.Matches) {
 		return 0, math.MaxInt64
 	} else {
 		delay, skip = s.draw(key, cmp.Or(r.settings.Longest, DefaultLongest))

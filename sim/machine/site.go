@@ -59,8 +59,8 @@ func CheckSite(site string) error {
 	return nil
 }
 
-// at reports whether the frame is one of the lines that a valid site names.
-func (f Frame) at(site string) bool {
+// Matches reports whether the frame is one of the lines that a valid site names.
+func (f Frame) Matches(site string) bool {
 	name, line, hasLine := strings.Cut(site, ":")
 	name = "/" + strings.Trim(strings.TrimPrefix(name, "./"), "/")
 	return slices.ContainsFunc([]string{f.File, withoutVersion(f.File)}, func(file string) bool {

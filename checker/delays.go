@@ -1,0 +1,41 @@
+package checker
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/model/run"
+)
+
+const (
+	// mostDelays is how many delays of one fault a story lists. It summarizes more.
+	mostDelays = 3
+	// delaysAfter is how long after a violation's first evidence a delay still belongs to the story. That evidence is
+	// often the call of an operation that the delay then affects.
+	delaysAfter = 3 * time.Second
+)
+
+// delayStory describes the delays that the numbered fault caused: each in a sentence, or else all in one clause.
+func delayStory(delays []run.Delay, fault int) (each []Sentence, summary []Clause) {
+	delays = slices.DeleteFunc(slices.Clone(delays), func(d run.Delay) bool { return d.Fault != fault })
+	if len(delays) <= mostDelays {
+		for _, d := range delays {
+			each = append(each, sentence(d.T, "", Clause{fmt.Sprintf("At %s on %s.", seconds(d.T), d), cited(d)}))
+		}
+		return each, nil
+	}
+	longest := slices.MaxFunc(delays, func(a, b run.Delay) int { return cmp.Compare(a.For, b.For) })
+	return nil, []Clause{{
+		fmt.Sprintf("That delayed %s at %s, for up to %s.",
+			counted(len(delays), "goroutine"), counted(len(run.DelaysBySite(delays)), "site"), longest.Length()),
+		"the longest: " + cited(longest),
+	}}
+}
+
+// cited cites the record of a delay.
+func cited(d run.Delay) string {
+	return fmt.Sprintf("%s at %s: goroutine %d of %s waited %v in %s at %s",
+		run.DelaysFile, seconds(d.T), d.Goroutine, d.Machine, d.For, d.Function, d.Site())
+}

@@ -1,0 +1,52 @@
+package checker
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
+)
+
+func TestStoriesOfDelays(t *testing.T) {
+	delay := func(seconds float64, fault, line int) run.Delay {
+		return run.Delay{
+			T: at(seconds), For: 12 * time.Millisecond, Machine: "n2", Operation: "Mutex.Lock()",
+			File: "x.org/shop/store.go", Line: line, Fault: fault,
+		}
+	}
+	n2 := []string{"n2"}
+	in := persistentStory().input()
+	in.Plan.Strikes = []run.Strike{
+		{At: at(5), Until: at(9.05), Kind: run.KindPreempt, Text: "preempt the goroutines of n2",
+			Machines: n2, Bit: true},
+		{At: at(9), Kind: run.KindPreemptOff, Text: "stop preempting n2", Machines: n2, Bit: true},
+		{At: at(10), Until: at(10), Kind: run.KindDelay, Text: "delay a goroutine of n2 by 1s at x.go", Machines: n2},
+		{At: at(15), Until: at(15.4), Kind: run.KindDelay, Machines: n2, Bit: true},
+		{At: at(30), Until: at(30.4), Kind: run.KindDelay, Machines: n2, Bit: true},
+	}
+	for i := range 300 {
+		in.Delays = append(in.Delays, delay(5+float64(i)/100, 1, i%7))
+	}
+	in.Delays = append(in.Delays, delay(15.302, 4, 88), delay(30.3, 5, 99))
+	var told []string
+	// The violation's evidence is the call of the operation that was then delayed.
+	for _, s := range Tell(in, []Verdict{{Outcome: Violated, Evidence: []Evidence{{T: at(15.3)}}}}) {
+		told = append(told, s.Text)
+	}
+	require.Equal(t, []string{
+		"muster preempted the goroutines of n2 from 5.0 s to 9.1 s. " +
+			"That delayed 300 goroutines at 7 sites, for up to 12 ms.",
+		"muster delayed a goroutine of n2 by 1s at x.go at 10.0 s, which had no effect.",
+		"At 15.302 s on n2: a goroutine was delayed 12 ms before `Mutex.Lock()` at store.go:88.",
+	}, told)
+}
+
+func TestDelayedNodesAreStalled(t *testing.T) {
+	for _, kind := range []run.Kind{run.KindPreempt, run.KindDelay} {
+		times := timesOf(persistentStory().fault(kind, 10, 20).input())
+		require.Equal(t, []span{{at(10), at(20)}}, times.stalls)
+		require.Equal(t, at(20)+DefaultBounds().Converge, times.settled)
+	}
+}

@@ -1,0 +1,90 @@
+package simulated
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/sim"
+)
+
+// schedulingFaults implements the faults that delay goroutines.
+var schedulingFaults = map[run.Kind]translation{
+	run.KindPreempt: {evidence: preempted,
+		each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
+			s.armed[m.Name()] = append(s.armed[m.Name()], now.strike.Number)
+			return m.Preempt(sim.Preemption{
+				Share: now.strike.Share, Longest: now.strike.Delay, Sites: now.strike.Sites(),
+			})
+		}},
+	run.KindDelay: {evidence: delayedOnce,
+		each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
+			s.armed[m.Name()] = append(s.armed[m.Name()], now.strike.Number)
+			return m.DelayAt(strings.TrimSpace(now.strike.Site), now.strike.Delay)
+		}},
+	run.KindPreemptOff: {each: func(_ context.Context, s *Stage, _ *injected, m *sim.Machine) error {
+		delete(s.armed, m.Name())
+		return m.StopPreempting()
+	}},
+}
+
+// Delayed counts a delay as evidence of the fault that caused it, and records it. The owner of a world that was given
+// to On calls it from sim.Options.Delayed.
+func (s *Stage) Delayed(d sim.Delay) {
+	delay := run.Delay{
+		T: d.At, For: d.For, Machine: d.Machine, Goroutine: d.Goroutine, Operation: d.Operation,
+		Function: d.Function, File: d.File, Line: d.Line, Fault: s.causeOf(d),
+	}
+	if cause := s.injected[delay.Fault]; cause != nil {
+		cause.hits++
+		cause.until = max(cause.until, d.At+d.For)
+		if d.For > cause.longest.For {
+			cause.longest = delay
+		}
+	}
+	if s.recorder != nil {
+		s.recorder.Delayed(delay)
+	}
+}
+
+// causeOf returns the number of the fault that caused a delay: the first pending delay that fits, which is thereby used
+// up, or else the latest preempt. It returns 0 if there is neither.
+func (s *Stage) causeOf(d sim.Delay) (cause int) {
+	for i, number := range s.armed[d.Machine] {
+		switch fault := s.injected[number].strike; {
+		case fault.Kind == run.KindPreempt:
+			cause = number
+		case fault.Delay == d.For && d.Matches(strings.TrimSpace(fault.Site)):
+			s.armed[d.Machine] = slices.Delete(s.armed[d.Machine], i, i+1)
+			return number
+		}
+	}
+	return cause
+}
+
+// preempted reports how many goroutines a preempt has delayed.
+func preempted(_ *Stage, now *injected) scenarios.Evidence {
+	switch {
+	case now.hits > 1:
+		return scenarios.Evidence{
+			Bit: true, Until: now.until,
+			Text: fmt.Sprintf("%d goroutines were delayed, for up to %s", now.hits, now.longest.Length()),
+		}
+	case now.hits == 1:
+		return scenarios.Evidence{Bit: true, Until: now.until, Text: now.longest.String()}
+	case now.strike.Site != "":
+		return scenarios.Evidence{Text: "no goroutine was delayed at " + now.strike.Site}
+	}
+	return scenarios.Evidence{Text: "no goroutine was delayed"}
+}
+
+// delayedOnce reports whether a goroutine has reached the site of a delay.
+func delayedOnce(s *Stage, now *injected) scenarios.Evidence {
+	if now.hits == 0 {
+		return scenarios.Evidence{Text: "no goroutine reached " + now.strike.Site}
+	}
+	return preempted(s, now)
+}
