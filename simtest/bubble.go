@@ -292,8 +292,13 @@ func (b *bubble) SkipNow() { b.skipped.Store(true); b.exit() }
 func (b *bubble) Skipped() bool { return b.skipped.Load() }
 
 func (b *bubble) exit() {
-	if self().id == b.current.Load() {
+	switch g := self(); {
+	case g.id == b.current.Load():
 		b.stopped.Store(true)
+	case g.isSubtest(): // package testing panics if it exits, unless a test above it has stopped
+		b.complain(g.name() + " is a subtest inside a world: " + subtestHint)
+		b.stopped.Store(true)
+		b.outer.FailNow()
 	}
 	runtime.Goexit()
 }

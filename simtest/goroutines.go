@@ -66,6 +66,8 @@ func (g goroutine) calls(function string) bool { return strings.Contains(g.stack
 // isDurable reports whether the goroutine is blocked in a way that lets simulated time pass.
 func (g goroutine) isDurable() bool { return strings.HasSuffix(g.state, "(durable)") }
 
+func (g goroutine) isSubtest() bool { return g.calls("created by testing.(*T).Run ") }
+
 func (g goroutine) isSleeping() bool { return strings.HasPrefix(g.state, "sleep") }
 
 // isActive reports whether the goroutine computes or is in a system call.

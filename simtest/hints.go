@@ -14,7 +14,8 @@ const (
 	stopHint     = "make it return when w.Context() is done, or wait for it"
 	outerHint    = "inside a world, use w in place of t, as in w.Fatal(err) and require.NoError(w, err)"
 	networkHint  = "use w.HTTP(), w.Dial or w.Listen, and give w.DialContext to other clients"
-	parallelHint = "has called t.Parallel inside a world: call t.Parallel and t.Run before simtest.Run"
+	subtestHint  = "call t.Parallel and t.Run before simtest.Run"
+	parallelHint = "has called t.Parallel inside a world: " + subtestHint
 )
 
 // exitHint explains why a goroutine is exiting although it has not returned, panicked or called the bubble's FailNow.
@@ -39,6 +40,8 @@ func panicHint(message string) string {
 // stallHint says what a goroutine that stops simulated time is doing, and for how much real time it may.
 func stallHint(g goroutine) (string, time.Duration) {
 	switch {
+	case g.isActive():
+		return "goes on computing after the test's function has returned: " + stopHint + ".", stallLimit
 	case strings.Contains(g.state, "Mutex"):
 		return "waits for a mutex whose holder waits for the world or never unlocks it. Do not hold a mutex while " +
 			"waiting for the world; a channel with a buffer of one can serve as such a lock.", stallLimit
@@ -51,27 +54,17 @@ func stallHint(g goroutine) (string, time.Duration) {
 		"wait groups inside the test's function, and use w.Context() in place of t.Context().", foreignLimit
 }
 
-func isParallelSubtest(g goroutine) bool {
-	return g.calls("testing.(*T).Parallel(") && g.calls("created by testing.(*T).Run")
-}
-
 // leftoverHint says why a goroutine has probably outlived its test. It returns "" if another goroutine is the cause.
 func (b *bubble) leftoverHint(g goroutine) string {
 	switch {
 	case g.calls("net/http.(*persistConn).writeLoop("):
 		return ""
-	case g.state == "IO wait":
-		return "waits for real I/O: " + networkHint
 	case g.calls("net/http.(*persistConn).readLoop("):
 		return "waits until a response body is closed: call Body.Close() on every response" + b.openBodies()
 	case g.calls("google.golang.org/grpc"):
 		return "belongs to gRPC: close every client and stop every server, for example in w.Cleanup"
-	case isParallelSubtest(g):
-		return parallelHint
 	case g.calls("(*scheduler).refuse("):
 		return "retries without end although the world is closed: " + stopHint
-	case g.isActive():
-		return "is still running: " + stopHint
 	case g.isSleeping():
 		return "sleeps, perhaps in a loop: " + stopHint
 	case strings.HasPrefix(g.state, "chan send"):

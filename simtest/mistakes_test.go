@@ -25,9 +25,10 @@ func TestMistakesFailOneSeed(t *testing.T) {
 	defer silent.Close()
 
 	// These wait in real time, so they run at once.
-	var all, late string
+	var all, late, parallel string
 	var running sync.WaitGroup
 	running.Go(func() { late = run("./project.test -test.run TestNeverEnds -test.timeout 8s") })
+	running.Go(func() { parallel = run("./project.test -test.run TestParallelSubtest") })
 	all = run("./project.test -test.v -test.run TestMistake -test.parallel 32 -muster.seeds 2",
 		"GODEBUG=netdns=go", fmt.Sprint("PORT=", silent.Addr().(*net.TCPAddr).Port))
 	running.Wait()
@@ -53,6 +54,8 @@ func TestMistakesFailOneSeed(t *testing.T) {
 		"fatal":    `(?s)mistakes_test.go:\d+: spilled.*w.Fatal ends only the goroutine that calls it`,
 		"default":  "http.DefaultClient or http.DefaultTransport cannot reach the world's machines",
 		"dial":     "net.Dial or another user of the real DNS cannot reach the world's machines",
+		"subtest":  at + "is a subtest inside a world",
+		"spin":     "goes on computing after the test's function has returned.*\n.*\n.*" + at + "is the cause",
 		"mutex":    "waits for a mutex.*\n.*\n.*" + at + "is the cause",
 		"io":       "waits for real I/O.*\n.*\n.*" + at + "is the cause",
 	} {
@@ -64,6 +67,7 @@ func TestMistakesFailOneSeed(t *testing.T) {
 			require.Equal(t, "1\n", run("ls testdata/simtest/"+test))
 		})
 	}
+	require.Regexp(t, "TestParallelSubtest/seed=1: "+at+"has called t.Parallel inside a world", parallel)
 	require.Regexp(t, `(?s)-timeout is about to end this seed.*mistakes_test.go:\d+.*it is saved in`, late)
 
 	for test, want := range map[string]string{

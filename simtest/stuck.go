@@ -31,7 +31,7 @@ func (b *bubble) watch(ended <-chan struct{}) {
 	defer ticker.Stop()
 	deadline, limited := b.outer.Deadline()
 	var turns int64
-	var ran, stalled, lingered time.Duration // counted in ticks, so that a suspended process is not stuck
+	var ran, stalled time.Duration // counted in ticks, so that a suspended process is not stuck
 	for {
 		select {
 		case <-ended:
@@ -48,18 +48,16 @@ func (b *bubble) watch(ended <-chan struct{}) {
 		ran += interval
 		var culprit goroutine
 		if before := turns; b.turns.Load() == before {
-			culprit = stalling(b.goroutines())
+			culprit = b.stalling()
 		}
 		if turns, stalled = b.turns.Load(), stalled+interval; culprit.id == 0 {
 			stalled = 0
 		}
-		if b.cleaned.Load() {
-			lingered += interval
-		}
 		switch hint, limit := stallHint(culprit); {
-		case lingered >= stallLimit:
-			b.complainOfLeftovers()
 		case stalled >= limit:
+			if culprit.isSubtest() { // if it is parallel, package testing ends the process, and the log is lost
+				fmt.Fprintf(os.Stderr, "simtest: %s: %s %s\n", b.Name(), culprit.name(), hint)
+			}
 			b.complain(fmt.Sprintf("the world is stalled: a goroutine of %s %s\n\n%s is the cause:\n%s",
 				b.outer.Name(), hint, culprit.name(), culprit.stack))
 		case limited && ran >= stallLimit && time.Until(deadline) < lastMoment:
@@ -87,15 +85,25 @@ func (b *bubble) abandon(ended <-chan struct{}) {
 	}()
 }
 
-// stalling returns a goroutine that keeps simulated time from passing while none is active, or the zero goroutine.
-func stalling(all []goroutine) goroutine {
-	i := slices.IndexFunc(all, func(g goroutine) bool { return !g.isDurable() })
+// stalling returns a goroutine that keeps simulated time from passing, or the zero goroutine. One that computes does so
+// rightly, unless the test's function has returned and no cleanup is at work.
+func (b *bubble) stalling() goroutine {
+	all := b.goroutines()
 	// The simulator may be waiting for machine code that another test's world compiles.
-	simulates := func(g goroutine) bool { return g.calls("/sim/machine.") }
-	if i < 0 || slices.ContainsFunc(all, goroutine.isActive) || slices.ContainsFunc(all, simulates) {
-		return goroutine{}
+	simulates := func(g goroutine) bool {
+		return g.calls("/sim/machine.") || g.calls("(*scheduler).run(") && g.isActive()
 	}
-	return all[i]
+	cleans := func(g goroutine) bool { return g.id == b.current.Load() && !g.calls("(*scheduler).") }
+	active := slices.IndexFunc(all, goroutine.isActive)
+	blocked := slices.IndexFunc(all, func(g goroutine) bool { return !g.isDurable() })
+	switch {
+	case slices.ContainsFunc(all, simulates):
+	case active >= 0 && b.returned.Load() && !slices.ContainsFunc(all, cleans):
+		return all[active]
+	case active < 0 && blocked >= 0:
+		return all[blocked]
+	}
+	return goroutine{}
 }
 
 // await waits in simulated time until done is closed, or complains that the current goroutine is blocked for good.
@@ -133,14 +141,10 @@ func (b *bubble) await(done <-chan struct{}) {
 
 // complainOfLeftovers names the goroutines that remain after the test. After a failure or a skip they are expected.
 func (b *bubble) complainOfLeftovers() {
-	all := b.goroutines()
-	if i := slices.IndexFunc(all, isParallelSubtest); i >= 0 {
-		// Package testing will end the process, and the test's log with it.
-		fmt.Fprintf(os.Stderr, "simtest: %s: %s %s\n", b.Name(), all[i].name(), parallelHint)
-	}
 	if b.Failed() || b.Skipped() {
 		return
 	}
+	all := b.goroutines()
 	var hints []string
 	for _, g := range all {
 		if hint := b.leftoverHint(g); hint != "" {

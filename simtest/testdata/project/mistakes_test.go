@@ -7,6 +7,7 @@ import (
 	"os"
 	"runtime"
 	"sync"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -97,6 +98,14 @@ var mistakes = map[string]func(t *testing.T, w *simtest.World){
 		}
 		c.Read(make([]byte, 1))
 	},
+	"subtest": func(t *testing.T, w *simtest.World) { t.Run("inner", func(*testing.T) { w.Fatal("spilled") }) },
+	"spin": func(_ *testing.T, w *simtest.World) {
+		go func() {
+			for <-w.Context().Done(); ; {
+				syscall.Select(0, nil, nil, nil, &syscall.Timeval{Usec: 100_000}) // as busy, but costs no CPU
+			}
+		}()
+	},
 	"parallel": func(t *testing.T, _ *simtest.World) { t.Parallel() },
 }
 
@@ -130,6 +139,10 @@ func TestUsedAfterwards(t *testing.T) {
 
 func TestGoroutinePanics(t *testing.T) {
 	simtest.Run(t, func(w *simtest.World) { go panic("spilled"); w.Run(time.Second) })
+}
+
+func TestParallelSubtest(t *testing.T) {
+	simtest.Run(t, func(*simtest.World) { t.Run("inner", func(t *testing.T) { t.Parallel() }) })
 }
 
 func TestNeverEnds(t *testing.T) {
