@@ -246,8 +246,7 @@ func (b *bubble) Logf(format string, args ...any) { b.Helper(); b.Log(fmt.Sprint
 func (b *bubble) Error(args ...any) {
 	b.Helper()
 	if !b.use(func() { b.Helper(); b.TB.Error(args...) }) && b.isStranger() {
-		b.outer.Helper()
-		b.outer.Errorf("%s(the World of %s was used after its test)", fmt.Sprintln(args...), b.Name())
+		b.outer.Errorf("%s has used the World of %s after its test: %s", self().name(), b.Name(), fmt.Sprintln(args...))
 	}
 }
 

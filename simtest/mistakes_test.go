@@ -73,7 +73,7 @@ func TestMistakesFailOneSeed(t *testing.T) {
 	for test, want := range map[string]string{
 		"TestOuterError":      "none was saved: inside a world, use w in place of t",
 		"TestInsideSynctest":  `mistakes_test.go:\d+: simtest.Run was called inside synctest.Test`,
-		"TestUsedAfterwards":  `mistakes_test.go:\d+: run for 1s: .*work only until their test's function returns`,
+		"TestUsedAfterwards":  at + "has used the World of TestUsedAfterwards/seed=1 after its test: run for 1s",
 		"TestGoroutinePanics": `goroutine \d+ \[running.*"test": "TestGoroutinePanics/seed=1"`,
 	} {
 		said := run("./project.test -test.run " + test)
