@@ -94,6 +94,9 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 	if in.Delays, err = folder.Delays(); err != nil {
 		return in, nil, err
 	}
+	if in.Assertions, err = folder.Assertions(); err != nil {
+		return in, nil, err
+	}
 	var judgement Judgement
 	if len(in.Run.Details) > 0 {
 		if err := json.Unmarshal(in.Run.Details, &judgement); err != nil {

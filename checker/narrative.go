@@ -91,7 +91,7 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 // selfExplaining are the properties whose evidence says more than the life of an instance would.
 var selfExplaining = map[Property]bool{
 	AsWritten: true, Scoped: true, Services: true, Pushed: true, NoRepeat: true, Available: true, Released: true,
-	Unblocked: true,
+	Unblocked: true, Asserted: true,
 }
 
 // violationText says what was wrong, for the properties whose violation is not obvious from the instance's life.

@@ -56,6 +56,8 @@ const (
 	Leased Property = "leased"
 	// Alike: the replicas of a store are identical once faults have settled.
 	Alike Property = "alike"
+	// Asserted: no assertion fails that a simulated program makes with the Antithesis SDK.
+	Asserted Property = "asserted"
 	// Running: no server exits unexpectedly.
 	Running Property = "running"
 	// Released: once faults are over and clients are gone, the nodes' connections, goroutines and memory return to the
@@ -72,7 +74,7 @@ const (
 var Properties = []Property{
 	Linearizable, LocalReads, MonotonicReads, Durable, Converged, NoLoss, Kept, Spread, NoGhost, Expiry, Probed,
 	AsWritten, Scoped, Services, Pushed, NoRepeat, Available, OneLeader, Released, Unblocked,
-	Stored, KeysLinearizable, Fresh, Watched, Leased, Alike, Running, Exercised,
+	Stored, KeysLinearizable, Fresh, Watched, Leased, Alike, Asserted, Running, Exercised,
 }
 
 // All returns all checkers, in the order of Properties.
@@ -85,6 +87,7 @@ func All() []Checker {
 		judge{NoRepeat, repeats}, judge{Available, available}, judge{OneLeader, oneLeader}, judge{Released, released},
 		judge{Unblocked, unblocked},
 		judge{Stored, stored}, judge{KeysLinearizable, keys}, judge{Fresh, fresh}, judge{Watched, watched},
-		judge{Leased, leased}, judge{Alike, replicasIdentical}, judge{Running, running}, judge{Exercised, exercised},
+		judge{Leased, leased}, judge{Alike, replicasIdentical}, judge{Asserted, asserted},
+		judge{Running, running}, judge{Exercised, exercised},
 	}
 }

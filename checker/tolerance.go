@@ -36,13 +36,16 @@ const (
 	// GoroutineLeak: goroutines are left waiting for a channel, a WaitGroup or a Cond that nothing refers to any more.
 	// It affects Unblocked.
 	GoroutineLeak Tolerance = "goroutine-leak"
+	// FailedDiskCall: nats-server asserts that no read, write or sync fails, even on a faulty disk. It affects
+	// Asserted.
+	FailedDiskCall Tolerance = "failed-disk-call"
 )
 
 // Tolerances returns all tolerances, in the order in which verdicts list them.
 func Tolerances() []Tolerance {
 	return []Tolerance{
 		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, WallClock,
-		ProtectThreshold, GoroutineLeak,
+		ProtectThreshold, GoroutineLeak, FailedDiskCall,
 	}
 }
 
@@ -58,7 +61,7 @@ func (t Tolerance) Validate() error {
 type Excuse struct {
 	Tolerance Tolerance `json:"tolerance"`
 	// Count is the number of deregistrations, for NoGhost and Spread, of goroutines, for Unblocked, or else of
-	// instances. Lists is the number of wrong lists that showed them.
+	// instances. Lists is the number of wrong lists that showed them. For Asserted, both count failed assertions.
 	Count int `json:"count"`
 	Lists int `json:"lists"`
 	// First is the earliest of those lists, or the first of those goroutines.
@@ -75,11 +78,11 @@ type excuse[W any] struct {
 
 // excuses applies the rules of a checker whose tolerances the run has, and counts what they excuse.
 type excuses[W any] struct {
-	// noun names what is counted.
-	noun   string
-	rules  []excuse[W]
-	counts map[Tolerance]*Excuse
-	seen   map[excusedCase]bool
+	// noun names what is counted, and subject what is excused.
+	noun, subject string
+	rules         []excuse[W]
+	counts        map[Tolerance]*Excuse
+	seen          map[excusedCase]bool
 }
 
 // excusedCase identifies what Excuse.Count counts. client and op are set for a deregistration.
@@ -93,7 +96,7 @@ type excusedCase struct {
 func newExcuses[W any](in Input, noun string, rules ...excuse[W]) *excuses[W] {
 	granted := TolerancesOf(in.Run)
 	return &excuses[W]{
-		noun: noun, counts: map[Tolerance]*Excuse{}, seen: map[excusedCase]bool{},
+		noun: noun, subject: "A wrong list", counts: map[Tolerance]*Excuse{}, seen: map[excusedCase]bool{},
 		rules: slices.DeleteFunc(rules, func(r excuse[W]) bool { return !slices.Contains(granted, r.tolerance) }),
 	}
 }
@@ -136,7 +139,7 @@ func (e *excuses[W]) addTo(v Verdict) Verdict {
 		}
 	}
 	if len(conditions) > 0 {
-		v.Guarantee += " A wrong list is excused if " + strings.Join(conditions, ", or if ") + "."
+		v.Guarantee += " " + e.subject + " is excused if " + strings.Join(conditions, ", or if ") + "."
 	}
 	return v
 }

@@ -68,8 +68,12 @@ func validateTolerances(r run.Run) error {
 // Where Unblocked is judged, released servers also get GoroutineLeak: one harmless leak would fail every run of a hunt.
 func SystemTolerances(r run.Run) []Tolerance {
 	tolerances := listTolerances(r)
-	if name, _ := systemOf(r); name != ownNode && r.Blockage != nil {
+	name, _ := systemOf(r)
+	if name != ownNode && r.Blockage != nil {
 		tolerances = append(tolerances, GoroutineLeak)
+	}
+	if name == "nats" || strings.HasPrefix(name, "nats-server ") { // as --registry and muster find name it
+		tolerances = append(tolerances, FailedDiskCall)
 	}
 	return tolerances
 }
@@ -102,6 +106,9 @@ func listTolerances(r run.Run) []Tolerance {
 	return nil
 }
 
+// optionServer is the key in run.Run.Options that names the server of a run of muster find.
+const optionServer = "server"
+
 // ownNode is the system of a run of muster's node, or of a program that replaces it (--node).
 const ownNode = ""
 
@@ -109,8 +116,8 @@ const ownNode = ""
 func systemOf(r run.Run) (name, version string) {
 	system := r.Registry()
 	switch {
-	case r.Options["server"] != "": // a run of muster find
-		system = r.Options["server"]
+	case r.Options[optionServer] != "": // a run of muster find
+		system = r.Options[optionServer]
 	case r.Options["target"] != "": // only the replay command names the driver
 		system = "nacos"
 		words := strings.Fields(r.Replay)

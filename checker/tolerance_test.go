@@ -81,6 +81,8 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 		{WallClock, Kept, clockSet(run.KindClockJump).observes("n1", 45, 50), Holds, "1 instance", 10},
 		{ProtectThreshold, Expiry, ephemeralStory(40).registers("c1", subject, 1, 1.1).allObserve(25, 30, subject),
 			Undecided, "1 instance", 30},
+		{FailedDiskCall, Asserted, asserting().fault(run.KindDiskErrors, 10, 20).fails(15, writeError),
+			Holds, "1 failed assertion", 1},
 	} {
 		tested[c.tolerance] = true
 		t.Run(string(c.tolerance)+" in "+string(c.property), func(t *testing.T) {
@@ -175,7 +177,8 @@ func TestTolerancesOfSystems(t *testing.T) {
 		"a finding":      {run.Run{Options: options{"server": "etcd v3.5.7"}}, nil},
 		"ZooKeeper":      {live("zookeeper", "3.9.3"), nil},
 		"Consul":         {live("consul", "1.21.0"), nil},
-		"NATS":           {live("nats", "2.12.1"), []Tolerance{WallClock}},
+		"NATS":           {live("nats", "2.12.1"), []Tolerance{WallClock, FailedDiskCall}},
+		"a NATS hunt":    {run.Run{Options: options{"server": "nats-server v2.15.3"}}, []Tolerance{FailedDiskCall}},
 		"Eureka":         {live("eureka", "1"), []Tolerance{UnreplicatedWrite, MemoryOnly, LateHeartbeat, WallClock}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -119,6 +119,8 @@ type Input struct {
 	Events  []run.NodeEvent
 	Delays  []run.Delay
 	Bounds  Bounds
+	// Assertions are those that programs made, in the order of time.
+	Assertions []run.Assertion
 	// Sometimes are the conditions that Exercised asks for.
 	Sometimes []Condition
 	// Folder receives pictures of violations. If it is empty, none are drawn.

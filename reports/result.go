@@ -179,6 +179,9 @@ func (r Result) Nodes() string {
 			apart = append(apart, option+": "+shortName(program))
 		}
 	}
+	if tags := r.Run.Options[run.OptionTags]; tags != "" {
+		apart = append(apart, "build tags: "+tags)
+	}
 	return strings.Join(apart, "; ")
 }
 

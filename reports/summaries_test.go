@@ -60,7 +60,7 @@ func TestTheWidestTableFitsATerminal(t *testing.T) {
 		require.LessOrEqual(t, utf8.RuneCountInString(line), 120, line)
 		require.Greater(t, utf8.RuneCountInString(line), 110, line)
 	}
-	require.Regexp(t, `hidden because they hold in all runs that judge them: .*one-leader,\nreleased, exercised\n`,
+	require.Regexp(t, `hidden because they hold in all runs that judge them: .*one-leader,\nreleased, unblocked, asserted, exercised\n`,
 		text.String())
 
 	f.verdicts[len(f.verdicts)-1].Outcome = checker.Undecided

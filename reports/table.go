@@ -25,6 +25,7 @@ var columns = map[checker.Property]string{
 	checker.Spread: "sprd", checker.OneLeader: "lead", checker.Exercised: "exerc", checker.MonotonicReads: "mono",
 	checker.AsWritten: "as-wr", checker.Scoped: "scope", checker.Services: "svcs", checker.Pushed: "push",
 	checker.Available: "avail", checker.Released: "rel", checker.NoRepeat: "repeat", checker.Unblocked: "unblk",
+	checker.Asserted: "assert",
 }
 
 // Table writes one row per run, in at most 120 columns, followed by a line for each unexpected verdict. The symbols are

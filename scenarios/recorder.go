@@ -26,9 +26,9 @@ type Recorder struct {
 	history *lineWriter
 	clocks  *lineWriter
 	logs    map[string]*lineWriter
-	// delays is nil until the first delay.
-	delays *lineWriter
-	exits  []exit
+	// optional holds, by name, the files that exist only if they have a line.
+	optional map[string]*lineWriter
+	exits    []exit
 	// recorded is how many records the history has.
 	recorded int
 	// failed is the first write error. The play collects it, because a stage could not act on it.
@@ -52,6 +52,7 @@ func newRecorder(folder run.Folder, header model.Header) (*Recorder, error) {
 		clients:   map[string][]string{},
 		cast:      newCast(header.Nodes, seeding{header.Seed, header.Scenario}),
 		logs:      map[string]*lineWriter{},
+		optional:  map[string]*lineWriter{},
 	}
 	var err error
 	if r.history, err = newLineWriter(folder.Path(run.HistoryFile)); err != nil {
@@ -90,20 +91,21 @@ func (r *Recorder) fork(folder run.Folder, header model.Header) (*Recorder, erro
 
 // lineCounts holds the lengths of a recorder's files. The history's includes its header.
 type lineCounts struct {
-	History int            `json:"history"`
-	Clocks  int            `json:"clocks"`
-	Logs    map[string]int `json:"logs"`
-	Delays  int            `json:"delays,omitempty"`
+	History  int            `json:"history"`
+	Clocks   int            `json:"clocks"`
+	Logs     map[string]int `json:"logs"`
+	Optional map[string]int `json:"optional"`
 }
 
 // lineCounts returns the current lengths. The caller holds the mutex.
 func (r *Recorder) lineCounts() lineCounts {
-	t := lineCounts{History: r.history.lines, Clocks: r.clocks.lines, Logs: map[string]int{}}
+	t := lineCounts{History: r.history.lines, Clocks: r.clocks.lines, Logs: map[string]int{},
+		Optional: map[string]int{}}
+	for name, file := range r.optional {
+		t.Optional[name] = file.lines
+	}
 	for machine, log := range r.logs {
 		t.Logs[machine] = log.lines
-	}
-	if r.delays != nil {
-		t.Delays = r.delays.lines
 	}
 	return t
 }
@@ -123,13 +125,14 @@ func (r *Recorder) resume(before lineCounts, past run.Folder) error {
 		r.logs[machine] = log
 		err = errors.Join(err, log.follow(past, name, before.Logs[machine]))
 	}
-	if err != nil || before.Delays == 0 {
-		return err
+	for _, name := range slices.Sorted(maps.Keys(before.Optional)) {
+		file, fileErr := r.optionalFile(name)
+		if fileErr != nil {
+			return errors.Join(err, fileErr)
+		}
+		err = errors.Join(err, file.follow(past, name, before.Optional[name]))
 	}
-	if r.delays, err = newLineWriter(r.folder.Path(run.DelaysFile)); err != nil {
-		return err
-	}
-	return r.delays.follow(past, run.DelaysFile, before.Delays)
+	return err
 }
 
 // keep stores the roles and line counts in a checkpoint.
@@ -187,17 +190,32 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 }
 
 // Delayed records that a fault delayed a goroutine.
-func (r *Recorder) Delayed(delay run.Delay) {
+func (r *Recorder) Delayed(delay run.Delay) { r.writeOptional(run.DelaysFile, delay) }
+
+// Asserted records an assertion of a program.
+func (r *Recorder) Asserted(a run.Assertion) { r.writeOptional(run.AssertionsFile, a) }
+
+// writeOptional adds a line to an optional file.
+func (r *Recorder) writeOptional(name string, value any) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	if r.delays == nil {
-		var err error
-		if r.delays, err = newLineWriter(r.folder.Path(run.DelaysFile)); err != nil {
-			r.note(err)
-			return
-		}
+	file, err := r.optionalFile(name)
+	if err == nil {
+		err = file.write(value)
 	}
-	r.note(r.delays.write(delay))
+	r.note(err)
+}
+
+// optionalFile returns an optional file, and creates it if necessary. The caller holds the mutex.
+func (r *Recorder) optionalFile(name string) (*lineWriter, error) {
+	if r.optional[name] == nil {
+		file, err := newLineWriter(r.folder.Path(name))
+		if err != nil {
+			return nil, err
+		}
+		r.optional[name] = file
+	}
+	return r.optional[name], nil
 }
 
 // Exited records that a machine's program ended. reason is a text such as "exit status 2", and orderly means status 0.
@@ -288,8 +306,8 @@ func (r *Recorder) writers() []*lineWriter {
 	for _, machine := range slices.Sorted(maps.Keys(r.logs)) {
 		all = append(all, r.logs[machine])
 	}
-	if r.delays != nil {
-		all = append(all, r.delays)
+	for _, name := range slices.Sorted(maps.Keys(r.optional)) {
+		all = append(all, r.optional[name])
 	}
 	return all
 }

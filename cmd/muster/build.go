@@ -10,6 +10,7 @@ import (
 
 func newBuildCommand() *cobra.Command {
 	var out string
+	var tags []string
 	command := &cobra.Command{
 		Use:   "build PACKAGE",
 		Short: "Build a Go program for simulated machines, and list what it cannot use there",
@@ -25,7 +26,7 @@ example because it uses os/exec, gets a warning.`,
   muster build example.com/shop@v1.4.0 -o old.wasm # a release, with its own go.mod`,
 		Args: needs(1, 1, "a PACKAGE: the folder of a main package, an import path, or PACKAGE@VERSION"),
 		RunE: func(command *cobra.Command, arguments []string) error {
-			built, path, err := programs.Export(command.Context(), command.ErrOrStderr(), arguments[0], out)
+			built, path, err := programs.Export(command.Context(), command.ErrOrStderr(), arguments[0], out, tags...)
 			if err != nil {
 				return err
 			}
@@ -34,5 +35,6 @@ example because it uses os/exec, gets a warning.`,
 		},
 	}
 	command.Flags().StringVarP(&out, "out", "o", "", "copy the WebAssembly module to this `file` or folder")
+	tagsFlag(command, &tags, "PACKAGE")
 	return command
 }

@@ -28,6 +28,7 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	flags.StringVar(&spec.Node, "node", "", "test this main `package` instead of muster's node")
 	flags.StringVar(&spec.Next, "node-next", "",
 		"main `package` that nodes are upgraded to (default without --node: a copy of muster's node)")
+	tagsFlag(command, &spec.Tags, "--node and --node-next")
 	var hunts []string
 	for _, hunt := range findings.Hunts() {
 		hunts = append(hunts, hunt.Name)

@@ -70,6 +70,8 @@ func TestWrongCommandLines(t *testing.T) {
 		{[]string{"live", "etcd"}, "etcd is a registry, not a scenario; try leader-killed --registry etcd"},
 		{[]string{"simulate", "leader-isolatd"}, "did you mean leader-isolated?"},
 		{[]string{"simulate", "--seeds", "0"}, `invalid argument "0" for "--seeds" flag: must be at least 1`},
+		{[]string{"simulate", "--tags", "a"}, "--tags applies to your own packages, so it needs --node"},
+		{[]string{"build", ".", "--tags", "a,!b"}, `only letters, digits, underscores and dots; got "!b"`},
 		{[]string{"simulate", "--jobs", "0"}, `"-j, --jobs" flag: must be at least 1`},
 		{[]string{"simulate", "--seeds", "abc"},
 			`invalid argument "abc" for "--seeds" flag: must be a whole number such as 4`},

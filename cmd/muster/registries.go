@@ -49,6 +49,7 @@ resume: it skips the runs in OUT that this build has finished.
 	flags.StringSliceVar(&c.Stages, "stage", []string{scenarios.StageLive, scenarios.StageSimulated},
 		"the `STAGES` to use: live (real processes) or simulated")
 	flags.StringVar(&c.Node, "node", "", "main `package` of your own registry, to compare with the named ones")
+	tagsFlag(command, &c.Tags, "--node")
 	flags.StringVarP(&c.Out, "out", "o", filepath.Join("runs", "registries"), "folder `OUT` for the run folders")
 	renamedFlag(command, &c.NoRun, "no-run", "left", "run nothing, and measure the runs that are already in OUT")
 	flags.StringVar(&c.Publish, "page", "", "also put the rows into the table of this `FILE`")

@@ -54,6 +54,8 @@ goroutines of all machines where they synchronize or make system calls. Try it w
 
 At the end, goroutines that are deadlocked or leaked are printed with their stacks on standard error.
 
+A program also fails if one of its assertions does: Always, AlwaysOrUnreachable or Unreachable of the Antithesis SDK.
+
 The last line of output is a hash of everything that happened. The same seed gives the same output on any computer.
 
 Exit codes: 0 no program failed; 1 a program failed or, with --blocked fail, has a goroutine that is blocked for good;
@@ -84,6 +86,7 @@ func newRunCommand() *cobra.Command {
 	seedFlag(command, &s.Seed, 1, "the seed of all randomness")
 	flags.StringArrayVar(&s.Env, "env", nil,
 		"environment variable `NAME=VALUE` for all machines (repeatable)")
+	tagsFlag(command, &s.Tags, "the programs")
 	flags.StringVar(&s.Memory, "memory", "512M", "memory limit of each program: a `size` with K, M or G")
 	flags.StringArrayVar(&s.With, "with", nil, "boot one more machine that runs `'PACKAGE ARGUMENT...'` (repeatable)")
 	flags.StringArrayVar(&s.Faults, "at", nil, "inject a fault: `TIME=FAULT`, such as 5s=kill:2 (repeatable)")

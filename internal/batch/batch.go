@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/assertions"
 	"muster/internal/exit"
 	"muster/internal/runner"
 	"muster/internal/terminal"
@@ -112,10 +113,26 @@ func (b Batch) show(ctx context.Context, out string, folders []run.Folder) (int,
 		return exit.OK, unread
 	}
 	code, err := Table(b.Stdout, results)
-	if err = cmp.Or(err, WriteOverview(ctx, out, folders), printSkipped(b.Stdout, folders)); err == nil {
+	if err = cmp.Or(err, WriteOverview(ctx, out, folders), printSkipped(b.Stdout, folders),
+		b.printUnreached(ctx, folders)); err == nil {
 		fmt.Fprintln(b.Stdout, filepath.Join(out, reports.IndexFile))
 	}
 	return code, err
+}
+
+// printUnreached prints the assertions that no run reached. A single run is not expected to reach them all.
+func (b Batch) printUnreached(ctx context.Context, folders []run.Folder) error {
+	if len(folders) < 2 || b.Runner.System == nil {
+		return nil
+	}
+	var reached assertions.Coverage
+	for _, folder := range folders {
+		if err := reached.AddFolder(folder); err != nil {
+			return err
+		}
+	}
+	_, err := fmt.Fprint(b.Stdout, b.Runner.System.Unreached(ctx, reached))
+	return err
 }
 
 // Table prints the table of verdicts, and returns the exit code for them.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/assertions"
 	"muster/internal/exit"
 	"muster/internal/signature"
 	"muster/model/run"
@@ -22,7 +23,11 @@ func (f Finder) Hunt(ctx context.Context) error {
 	}
 	var done []attempt
 	var failed error
+	var reached assertions.Coverage
 	for a, err := range f.attempts(ctx, on) {
+		if err == nil {
+			err = reached.AddFolder(a.Job.Folder)
+		}
 		if err == nil && a.worst.Outcome == checker.Holds {
 			err = a.discard()
 		}
@@ -46,6 +51,7 @@ func (f Finder) Hunt(ctx context.Context) error {
 		fmt.Fprintf(f.Stdout, "  seeds:    %d of %d, first %v\n\n",
 			len(g.seeds), len(done), g.seeds[:min(len(g.seeds), 10)])
 	}
+	fmt.Fprint(f.Stdout, on.Unreached(ctx, reached))
 	last := done[len(done)-1]
 	fmt.Fprintf(f.Stdout, "Ran %s. Continue with --seed %d.\n", effortOf(done), last.Job.Seed+1)
 	bug := finding.Name

@@ -16,14 +16,16 @@ import (
 // Export checks and builds a program for simulated machines, and warns on log of packages that may fail at run time. If
 // out is not empty, it copies the module to that file or into that folder. It returns the program and the module's
 // path.
-func Export(ctx context.Context, log io.Writer, pack, out string) (built guest.Program, path string, err error) {
+func Export(
+	ctx context.Context, log io.Writer, pack, out string, tags ...string,
+) (built guest.Program, path string, err error) {
 	if err := Check(ctx, log, pack); err != nil {
 		return built, "", err
 	}
-	if built, err = Guest(ctx, log, pack); err != nil {
+	if built, err = Guest(ctx, log, pack, tags...); err != nil {
 		return built, "", err
 	}
-	if err := warn(ctx, log, pack); err != nil {
+	if err := warn(ctx, log, pack, tags); err != nil {
 		return built, "", err
 	}
 	if out == "" {
@@ -44,11 +46,11 @@ func Export(ctx context.Context, log io.Writer, pack, out string) (built guest.P
 }
 
 // warn writes a line for each package of a program that may fail at run time.
-func warn(ctx context.Context, log io.Writer, pack string) error {
+func warn(ctx context.Context, log io.Writer, pack string, tags []string) error {
 	if isBuilt(pack) {
 		return nil
 	}
-	options, err := Options(ctx, pack)
+	options, err := Options(ctx, pack, tags...)
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"golang.org/x/mod/module"
@@ -54,8 +55,8 @@ func Tool(ctx context.Context, name string) (string, error) {
 }
 
 // Load builds a program for simulated machines and compiles it to machine code.
-func Load(ctx context.Context, log io.Writer, pack string) (sim.Program, error) {
-	built, err := Guest(ctx, log, pack)
+func Load(ctx context.Context, log io.Writer, pack string, tags ...string) (sim.Program, error) {
+	built, err := Guest(ctx, log, pack, tags...)
 	if err != nil {
 		return sim.Program{}, err
 	}
@@ -68,12 +69,12 @@ func Load(ctx context.Context, log io.Writer, pack string) (sim.Program, error) 
 }
 
 // Guest builds a program for simulated machines into the user's cache. Its error explains what prevents the build.
-func Guest(ctx context.Context, log io.Writer, pack string) (guest.Program, error) {
+func Guest(ctx context.Context, log io.Writer, pack string, tags ...string) (guest.Program, error) {
 	if isBuilt(pack) {
 		return importBuilt(pack)
 	}
 	defer progress.IfSlow(log, fmt.Sprintf("building %s for simulated machines …", pack))()
-	options, err := Options(ctx, pack)
+	options, err := Options(ctx, pack, tags...)
 	if err != nil {
 		return guest.Program{}, err
 	}
@@ -138,14 +139,14 @@ func Cache() (string, error) {
 }
 
 // Options returns the build options for a package, given as a folder, an import path or PACKAGE@VERSION, which it
-// fetches.
-func Options(ctx context.Context, pack string) (guest.Options, error) {
+// fetches. tags are the user's build tags.
+func Options(ctx context.Context, pack string, tags ...string) (guest.Options, error) {
 	cache, err := Cache()
 	if err != nil {
 		return guest.Options{}, err
 	}
 	// With the catalog's tags, a node is compiled only once.
-	options := guest.Options{Package: pack, Dir: ".", Cache: cache, Tags: simulated.Tags}
+	options := guest.Options{Package: pack, Dir: ".", Cache: cache, Tags: slices.Concat(tags, simulated.Tags)}
 	_, missing := os.Stat(pack)
 	local := strings.HasPrefix(pack, ".") || filepath.IsAbs(pack)
 	switch path, version, released := strings.Cut(pack, "@"); {
@@ -206,14 +207,15 @@ func Absolute(pack string) string {
 
 // Native builds a user's main package for this host, and returns the path of the executable. name is its path below the
 // user's cache.
-func Native(ctx context.Context, pack, name string) (string, error) {
+func Native(ctx context.Context, pack, name string, tags ...string) (string, error) {
 	options, err := Options(ctx, pack)
 	if err != nil {
 		return "", err
 	}
 	executable := filepath.Join(filepath.Dir(options.Cache), "native", name)
 	goCommand := func(arguments ...string) (string, error) {
-		command := exec.CommandContext(ctx, "go", append(arguments, "--", options.Package)...)
+		command := exec.CommandContext(ctx, "go",
+			append(arguments, "-tags", strings.Join(tags, ","), "--", options.Package)...)
 		command.Dir, command.Env = options.Dir, append(os.Environ(), noFlags)
 		var stderr strings.Builder
 		command.Stderr = &stderr

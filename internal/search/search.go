@@ -154,6 +154,7 @@ func (s Search) untilEnough(ctx context.Context, search *explore.Search, r *repo
 		err = r.update(ctx, p) // the time may have run out between a failure and its report
 	}
 	r.conclude(p, why)
+	fmt.Fprint(s.Stdout, r.on.Unreached(ctx, p.Assertions))
 	switch {
 	case slices.ContainsFunc(p.Findings, func(f explore.Finding) bool { return f.Failure.Property != "" }):
 		return exit.With(exit.Unexpected, err)
@@ -181,7 +182,7 @@ func (s Search) enough(p explore.Progress) string {
 // judgedClients reports whether a property has held that is not read from the nodes alone.
 func judgedClients(p explore.Progress) bool {
 	for property, held := range p.Held {
-		if property != checker.OneLeader && property != checker.Running && held > 0 {
+		if property != checker.OneLeader && property != checker.Running && property != checker.Asserted && held > 0 {
 			return true
 		}
 	}

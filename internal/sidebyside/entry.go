@@ -2,6 +2,7 @@ package sidebyside
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"runtime"
 	"slices"
@@ -37,6 +38,9 @@ type entry struct {
 // entries returns each system on each of the chosen stages on which it is compared.
 func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 	names := c.Registries
+	if len(c.Tags) > 0 && c.Node == "" {
+		return nil, errors.New("--tags applies to your own package, so it needs --node")
+	}
 	if len(names) == 0 && c.Node == "" {
 		names = []string{Own}
 		for _, registry := range known.All() {
@@ -62,8 +66,9 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 		}
 	}
 	if c.Node != "" {
-		candidates = append(candidates, entry{name: c.Node, spec: system.Spec{Node: c.Node, Live: true}},
-			entry{name: c.Node + ", simulated", spec: system.Spec{Node: c.Node}})
+		candidates = append(candidates,
+			entry{name: c.Node, spec: system.Spec{Node: c.Node, Tags: c.Tags, Live: true}},
+			entry{name: c.Node + ", simulated", spec: system.Spec{Node: c.Node, Tags: c.Tags}})
 	}
 	for _, e := range candidates {
 		stage, jobs := scenarios.StageSimulated, runtime.NumCPU()

@@ -29,6 +29,8 @@ type Comparison struct {
 	// are empty, all registries are compared.
 	Registries []string
 	Node       string
+	// Tags are the build tags of Node.
+	Tags []string
 	// Stages and Scenarios name where and what to run.
 	Stages, Scenarios []string
 	// Seed is the first of Seeds seeds.

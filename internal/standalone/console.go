@@ -21,7 +21,7 @@ type console struct {
 	width   int               // length of the longest machine name
 	pending []consoleLine
 	ended   map[string]int // by machine, the boot number of the last exit printed
-	failed  []string       // a description of each failed program
+	failed  []string       // a description of each failed program or assertion
 }
 
 // consoleLine is a line that has not been printed yet.
@@ -67,6 +67,17 @@ func (c *console) addOutput(line sim.Line) {
 // addDelay buffers a line about a delayed goroutine.
 func (c *console) addDelay(d sim.Delay) {
 	c.add(d.At, d.Machine, faint, "— "+strings.TrimPrefix(d.String(), d.Machine+": "))
+}
+
+// addAssertion buffers a line for an assertion if it has failed.
+func (c *console) addAssertion(a sim.Assertion) {
+	if !a.Failed() {
+		return
+	}
+	c.add(a.At, a.Machine, bold, "— "+strings.TrimPrefix(a.String(), a.Machine+": "))
+	if failure := fmt.Sprintf("%s (%s %q)", a.Machine, a.Kind, a.Message); !slices.Contains(c.failed, failure) {
+		c.failed = append(c.failed, failure)
+	}
 }
 
 func (c *console) add(at time.Duration, machine, style, text string) {

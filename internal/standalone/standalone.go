@@ -30,6 +30,8 @@ type Simulation struct {
 	With []string
 	// Env holds the variables NAME=VALUE of all machines.
 	Env []string
+	// Tags are the build tags of all programs.
+	Tags []string
 	// Memory is the limit of each program, such as 512M.
 	Memory string
 	// Faults have the form TIME=FAULT.
@@ -90,6 +92,7 @@ func (s Simulation) Run(ctx context.Context) error {
 		return err
 	}
 	defer world.Close()
+	world.SetAsserted(out.addAssertion)
 	for i, m := range machines {
 		program := loaded[m.pack]
 		if program.Env, err = expand(s.Env, i+1, len(machines)); err != nil {
@@ -170,7 +173,7 @@ func (s Simulation) load(ctx context.Context, machines []machine) (map[string]si
 	}
 	loaded := map[string]sim.Program{}
 	for _, pack := range packs {
-		program, err := programs.Load(ctx, s.Stderr, pack)
+		program, err := programs.Load(ctx, s.Stderr, pack, s.Tags...)
 		if err != nil {
 			return nil, err
 		}

@@ -115,7 +115,11 @@ func (s Sweep) Run(interrupt context.Context) error {
 		return folder, errors.Join(os.RemoveAll(string(folder)), unpackFolder(packed, string(folder)))
 	}
 	plan := sweep.Plan{Build: w.build, Groups: together(chosen, tasks), First: s.Seed, Seeds: s.Seeds, Files: files}
-	return t.end(interrupt, s.Stdout, s.sweep(ctx, plan, w, t))
+	swept := s.sweep(ctx, plan, w, t)
+	if t.sum.Runs > 0 {
+		fmt.Fprint(s.Stdout, on.Unreached(ctx, t.reached))
+	}
+	return t.end(interrupt, s.Stdout, swept)
 }
 
 // sweep runs a plan, together with the local workers and the progress reports.

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"muster/internal/assertions"
 	"muster/internal/exit"
 	"muster/internal/runner"
 	"muster/model/run"
@@ -27,6 +28,8 @@ type tally struct {
 
 	mutex sync.Mutex
 	sum   reports.Sweep
+	// reached holds the assertions that the runs reached.
+	reached assertions.Coverage
 	// status is the exit code so far.
 	status int
 	// made counts the results that are new in this command. failed counts the unexpected ones among them.
@@ -63,7 +66,8 @@ func (t *tally) take(r sweep.Result) bool {
 	digest := readDigest(r)
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
-	for _, failure := range t.sum.Add(digest) {
+	t.reached.Merge(digest.Assertions)
+	for _, failure := range t.sum.Add(digest.Digest) {
 		fmt.Fprintf(t.to, "%s seed %d: %s\n", digest.Scenario, digest.Seed, failure)
 	}
 	result := digest.Result()
@@ -79,7 +83,7 @@ func (t *tally) take(r sweep.Result) bool {
 }
 
 // readDigest decodes a worker's result. For a missing or unreadable one it returns the digest of a failed run.
-func readDigest(r sweep.Result) (digest reports.Digest) {
+func readDigest(r sweep.Result) (digest runDigest) {
 	none := r.GivenUp
 	if none == "" {
 		err := json.Unmarshal(r.Content, &digest)
@@ -89,7 +93,8 @@ func readDigest(r sweep.Result) (digest reports.Digest) {
 		none = "the result cannot be read: " + err.Error()
 	}
 	t, _ := readTask(r.Task) // this sweep wrote it
-	return summaryOf(runner.Result{Job: t.job(r.Seed), Err: errors.New(none)}, t.System.Spec()).Digest()
+	failed := summaryOf(runner.Result{Job: t.job(r.Seed), Err: errors.New(none)}, t.System.Spec())
+	return runDigest{Digest: failed.Digest()}
 }
 
 // watch periodically prints the progress and updates the reports, until ctx ends.

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/assertions"
 	"muster/internal/runner"
 	"muster/internal/system"
 	"muster/model/run"
@@ -161,10 +162,20 @@ func (w *worker) attempt(
 	return left, context.Cause(ctx)
 }
 
+// runDigest is what a worker sends for a run.
+type runDigest struct {
+	reports.Digest
+	Assertions assertions.Coverage `json:"assertions,omitempty"`
+}
+
 // digest encodes the summary of a run. It also uploads the folder if the run is among the shortest of a failure.
 func (w *worker) digest(ctx context.Context, queued sweep.Job, summary reports.Result) ([]byte, error) {
+	result := runDigest{}
 	if summary.Judged {
-		var err error
+		err := result.Assertions.AddFolder(summary.Folder)
+		if err != nil {
+			return nil, err
+		}
 		if summary.Figures, err = checker.ReadFigures(summary.Folder); err != nil {
 			return nil, err
 		}
@@ -185,7 +196,8 @@ func (w *worker) digest(ctx context.Context, queued sweep.Job, summary reports.R
 			return nil, err
 		}
 	}
-	return json.Marshal(summary.Digest())
+	result.Digest = summary.Digest()
+	return json.Marshal(result)
 }
 
 // summaryOf returns a result as reports take it, without figures. An error is recorded as an early end.

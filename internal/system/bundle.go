@@ -17,6 +17,8 @@ import (
 type Bundle struct {
 	Node Module `json:"node,omitzero"`
 	Next Module `json:"next,omitzero"`
+	// Tags are the build tags of both, for the commands that replay a run.
+	Tags string `json:"tags,omitempty"`
 
 	Registry string `json:"registry,omitempty"`
 	Finding  string `json:"finding,omitempty"`
@@ -47,7 +49,7 @@ func (s *System) Bundle() (Bundle, map[string][]byte, error) {
 	}
 	module := func(pack string, built guest.Program) Module { return Module{pack, built.Name, built.SHA256} }
 	return Bundle{
-		Node: module(s.Spec.Node, s.modules.node), Next: module(s.Spec.Next, s.modules.next),
+		Node: module(s.Spec.Node, s.modules.node), Next: module(s.Spec.Next, s.modules.next), Tags: s.Spec.tagList(),
 		Registry: s.Spec.Registry, Finding: s.Spec.Finding, Release: s.Spec.Release,
 		Server: module("", s.modules.server), Clients: module("", s.modules.clients),
 	}, files, nil
@@ -56,7 +58,7 @@ func (s *System) Bundle() (Bundle, map[string][]byte, error) {
 // Spec returns the system that the bundle describes, without its variant.
 func (b Bundle) Spec() Spec {
 	return Spec{Node: b.Node.Package, Next: b.Next.Package, Registry: b.Registry, Finding: b.Finding,
-		Release: b.Release}
+		Release: b.Release, Tags: splitTags(b.Tags)}
 }
 
 // Source returns the content of the module with a hash.

@@ -22,7 +22,7 @@ import (
 
 func openLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*System, error) {
 	RemoveLeftovers(log)
-	options := live.Options{Loopback: spec.Loopback, Node: spec.Node, Next: spec.Next}
+	options := live.Options{Loopback: spec.Loopback, Node: spec.Node, Next: spec.Next, Tags: spec.tagList()}
 	registry, version := spec.Driver()
 	var err error
 	if registry != nil && len(spec.Target) == 0 {
@@ -64,11 +64,11 @@ func buildLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (bu
 	}
 	defer progress.IfSlow(log, "building the programs …")()
 	// The user's packages come first: they are more likely to fail.
-	node, err := buildNative(ctx, "--node", spec.Node)
+	node, err := buildNative(ctx, "--node", spec.Node, spec.Tags)
 	if err != nil {
 		return built, err
 	}
-	next, err := buildNative(ctx, "--node-next", spec.Next)
+	next, err := buildNative(ctx, "--node-next", spec.Next, spec.Tags)
 	if err != nil {
 		return built, err
 	}
@@ -85,11 +85,12 @@ func buildLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (bu
 }
 
 // buildNative builds the package that a flag names for this host, and returns the executable. It returns "" for none.
-func buildNative(ctx context.Context, flag, pack string) (string, error) {
+func buildNative(ctx context.Context, flag, pack string, tags []string) (string, error) {
 	if pack == "" {
 		return "", nil
 	}
-	executable, err := programs.Native(ctx, pack, filepath.Join(packageWord("node", pack), filepath.Base(pack)))
+	name := filepath.Join(Spec{Node: pack, Tags: tags}.Slug(), filepath.Base(pack))
+	executable, err := programs.Native(ctx, pack, name, tags...)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", flag, err)
 	}

@@ -55,10 +55,10 @@ func openSimulated(ctx context.Context, spec Spec, log io.Writer) (*System, erro
 	}
 	// The user's packages come first: they are quicker to build and more likely to fail.
 	var own modules
-	if own.node, err = buildNode(ctx, "--node", spec.Node, log); err != nil {
+	if own.node, err = buildNode(ctx, "--node", spec.Node, spec.Tags, log); err != nil {
 		return nil, err
 	}
-	if own.next, err = buildNode(ctx, "--node-next", spec.Next, log); err != nil {
+	if own.next, err = buildNode(ctx, "--node-next", spec.Next, spec.Tags, log); err != nil {
 		return nil, err
 	}
 	stop := progress.IfSlow(log, "building and loading the programs for simulated machines …")
@@ -71,12 +71,12 @@ func openSimulated(ctx context.Context, spec Spec, log io.Writer) (*System, erro
 }
 
 // buildNode builds the package that a flag names, if any.
-func buildNode(ctx context.Context, flag, pack string, log io.Writer) (built guest.Program, err error) {
+func buildNode(ctx context.Context, flag, pack string, tags []string, log io.Writer) (built guest.Program, err error) {
 	if pack == "" {
 		return built, nil
 	}
 	if err = programs.Check(ctx, log, pack); err == nil {
-		built, err = programs.Guest(ctx, log, pack)
+		built, err = programs.Guest(ctx, log, pack, tags...)
 	}
 	if err != nil {
 		return built, fmt.Errorf("%s: %w", flag, err)
@@ -94,6 +94,7 @@ func withNodes(ctx context.Context, spec Spec, built *simulated.Programs, m modu
 	if spec.Next != "" {
 		built.UseNext(spec.Next, m.next)
 	}
+	built.RecordTags(spec.tagList())
 	system := Simulated(spec, built)
 	system.modules = m
 	return system, nil

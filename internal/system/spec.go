@@ -28,6 +28,8 @@ type Spec struct {
 	Variant
 	// Node is a main package that replaces muster's node. Next is the one that nodes are upgraded to.
 	Node, Next string
+	// Tags are the build tags of both, from programs.ParseTags.
+	Tags []string
 	// Registry is NAME or NAME@VERSION of a third-party registry.
 	Registry string
 	// Finding names a known bug or a hunt, which brings its own server, clients and scenario. Resolve also accepts
@@ -47,7 +49,21 @@ func Of(r run.Run) Spec {
 	if finding, build, ok := findings.Of(r); ok {
 		return OfFinding(finding, build)
 	}
-	return Spec{Registry: simulated.RegistryOf(r), Node: simulated.NodeOf(r), Next: simulated.NextOf(r)}
+	return Spec{
+		Registry: simulated.RegistryOf(r), Node: simulated.NodeOf(r), Next: simulated.NextOf(r),
+		Tags: splitTags(r.Options[run.OptionTags]),
+	}
+}
+
+// tagList returns Tags as run folders and flags have them.
+func (s Spec) tagList() string { return strings.Join(s.Tags, ",") }
+
+// splitTags is the inverse of tagList.
+func splitTags(list string) []string {
+	if list == "" {
+		return nil
+	}
+	return strings.Split(list, ",")
 }
 
 // OfFinding returns the system that is one build of a finding's server.
@@ -82,6 +98,8 @@ func (s Spec) Resolve() (Spec, error) {
 // conflict returns an error for options that exclude each other.
 func (s Spec) conflict() error {
 	switch replaced := s.Node != "" || s.Next != ""; {
+	case len(s.Tags) > 0 && !replaced:
+		return errors.New("--tags applies to your own packages, so it needs --node or --node-next")
 	case s.Finding != "" && s.Live:
 		return errors.New("--hunt cannot run live: its clients are written for simulated machines")
 	case s.Finding != "" && (replaced || s.Registry != "" || len(s.Defects) > 0 || s.Protocol+s.Profile != ""):
@@ -193,7 +211,8 @@ func (s Spec) ThirdParty() bool { return s.Node+s.Registry+s.Finding != "" || le
 // Flags returns the flags that select the system in the command that repeats a simulated run.
 func (s Spec) Flags() (flags []string) {
 	for _, given := range [][2]string{
-		{"--registry", s.Registry}, {"--node", s.Node}, {"--node-next", s.Next}, {"--release", s.Release},
+		{"--registry", s.Registry}, {"--node", s.Node}, {"--node-next", s.Next}, {"--tags", s.tagList()},
+		{"--release", s.Release},
 	} {
 		if given[1] != "" {
 			flags = append(flags, given[:]...)
@@ -216,7 +235,7 @@ func (s Spec) Slug() string {
 	words := []string{
 		word(s.Live, "live"), runs.Word(s.Registry), s.Protocol, s.Profile, s.defectsWord(),
 		packageWord("node", s.Node), packageWord("next", s.Next), word(s.Fixed, "mended"), runs.Word(s.Release),
-		word(s.Loopback, "loopback"),
+		word(len(s.Tags) > 0, "tags"), runs.Word(s.tagList()), word(s.Loopback, "loopback"),
 	}
 	if len(s.Target) > 0 {
 		words = append(words, "target", runs.Word(strings.TrimPrefix(s.Target[0], "http://")))

@@ -9,6 +9,7 @@
 //	logs/<machine>.jsonl   what each program printed, stamped with true time
 //	clocks.jsonl     how far each machine's clock was off, sampled
 //	delays.jsonl     the goroutines that faults delayed, if there were any
+//	assertions.jsonl   the assertions that programs made with the Antithesis SDK, if any
 //	verdicts.json    what the checkers said (package checker)
 //	figures.json     measured figures: latencies, unavailability, failover, convergence (package checker)
 //	checkpoints/     snapshots from which the same build can resume a simulated run

@@ -55,6 +55,8 @@ const (
 	// OptionNode and OptionNext name the package that replaced muster's node, and the one that nodes were upgraded to.
 	OptionNode = "node"
 	OptionNext = "node-next"
+	// OptionTags lists the build tags of those two packages, separated by commas.
+	OptionTags = "tags"
 	// OptionRegistry names a simulated third-party registry. Use Run.Registry, which also covers live runs.
 	OptionRegistry = "registry"
 )
@@ -132,6 +134,8 @@ type Guest struct {
 	Name   string `json:"name"`
 	SHA256 string `json:"sha256"`
 	Size   int64  `json:"size_bytes"`
+	// Asserts is set if the program contains the Antithesis SDK, switched on.
+	Asserts bool `json:"asserts,omitempty"`
 }
 
 // Cost is the host time that a run took.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"muster/checker"
+	"muster/internal/assertions"
 )
 
 // Entry is a case and the result of its run.
@@ -17,6 +18,8 @@ type Entry struct {
 	Undecided []checker.Property `json:"undecided,omitempty"`
 	// Excused counts the cases that each tolerance excused.
 	Excused map[checker.Tolerance]int `json:"excused,omitempty"`
+	// Assertions holds the assertions that the run reached, of those that some run must.
+	Assertions assertions.Coverage `json:"assertions,omitempty"`
 	// Failure is the run's failure, or nil.
 	Failure *Failure `json:"failure,omitempty"`
 	// Unplayable says why the plan could not be carried out, such as a fault on a node that had just exited.
@@ -62,6 +65,8 @@ type Progress struct {
 	Findings []Finding
 	// Excused counts the cases that each tolerance excused, in all runs.
 	Excused map[checker.Tolerance]int
+	// Assertions is the union of Entry.Assertions.
+	Assertions assertions.Coverage
 }
 
 // corpus is the whole state of a search. It is determined by the entries and their order.
@@ -135,6 +140,7 @@ func (c *corpus) count(e Entry) {
 	for tolerance, count := range e.Excused {
 		c.Excused[tolerance] += count
 	}
+	c.Assertions.Merge(e.Assertions)
 	if e.Idle != "" {
 		c.Idle++
 		return

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/sim"
 )
 
 // Feature is a unit of coverage that a run reached, in the form "sort: description". It names no node and no time.
@@ -24,10 +26,11 @@ const (
 	eventOrder   = "order of events"
 	faultInState = "fault in a state"
 	clientAnswer = "answer to a client"
+	assertion    = "assertion"
 )
 
 // Sorts lists the categories of features.
-var Sorts = []string{logLine, eventOrder, faultInState, clientAnswer}
+var Sorts = []string{logLine, eventOrder, faultInState, clientAnswer, assertion}
 
 // Sort returns the feature's category, which is one of Sorts.
 func (f Feature) Sort() string {
@@ -79,6 +82,7 @@ func observe(in checker.Input, from, until time.Duration) ([]Feature, []Moment, 
 		features.atNode(node, events, in.Plan)
 	}
 	features.ofClients(in)
+	features.ofAssertions(in.Assertions)
 	moments := slices.SortedFunc(maps.Values(first), func(a, b Moment) int { return cmp.Compare(a.Label, b.Label) })
 	return slices.Sorted(maps.Keys(features)), moments, nil
 }
@@ -127,6 +131,21 @@ func (r reached) ofClients(in checker.Input) {
 			for _, class := range classesAt(in.Plan, record.T) {
 				r.add(clientAnswer, "%s %s with status %d during a %s", record.Call, record.Phase, record.Status, class)
 			}
+		}
+	}
+}
+
+// ofAssertions adds the outcomes of the programs' assertions. A comparison also counts each time that its margin has
+// halved, so that the search keeps the runs that came closer to the other outcome.
+func (r reached) ofAssertions(all []run.Assertion) {
+	for _, a := range all {
+		switch _, exponent := math.Frexp(a.Margin); {
+		case a.Kind != string(sim.Guidance):
+			r.add(assertion, "%s is %t", a.Name(), a.Condition)
+		case a.Margin > 0:
+			r.add(assertion, "%q has a margin below %g", a.Message, math.Ldexp(1, exponent))
+		default:
+			r.add(assertion, "%q has no margin", a.Message)
 		}
 	}
 }

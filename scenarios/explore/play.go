@@ -86,6 +86,7 @@ func conclude(ctx context.Context, play *scenarios.Play, c Case) (Entry, error) 
 	if err := cmp.Or(ctx.Err(), result.Err); err != nil {
 		return entry, err
 	}
+	entry.Assertions.Add(in.Assertions...)
 	failure := func(s signature.Signature, reason string) *Failure {
 		return &Failure{s.Property, s.Kind, reason, result.Run.TraceHash}
 	}

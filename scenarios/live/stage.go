@@ -30,6 +30,8 @@ type Options struct {
 	// muster's node. They are recorded in run.json and in the command that repeats the run. Such a program need not log
 	// events: it is ready once it accepts connections.
 	Node, Next string
+	// Tags are their comma-separated build tags, which are recorded too.
+	Tags string
 	// Loopback keeps all processes on the loopback interface even where network namespaces could be made.
 	Loopback bool
 }
@@ -316,6 +318,9 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	if s.options.Next != "" {
 		said.Options[run.OptionNext] = s.options.Next
 	}
+	if s.options.Tags != "" {
+		said.Options[run.OptionTags] = s.options.Tags
+	}
 	return said, errors.Join(append(failed, ctx.Err())...)
 }
 
@@ -330,6 +335,9 @@ func (s *Stage) flags() []string {
 	}
 	if s.options.Next != "" {
 		flags = append(flags, "--node-next", s.options.Next)
+	}
+	if s.options.Tags != "" {
+		flags = append(flags, "--tags", s.options.Tags)
 	}
 	if s.options.Loopback {
 		flags = append(flags, "--loopback")

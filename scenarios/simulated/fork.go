@@ -64,6 +64,7 @@ func (s *Stage) take(past *sim.Snapshot, seed uint64, remembered []byte, recorde
 		return err
 	}
 	s.memory, s.world, s.recorder, s.machines = m, world, recorder, world.Machines()
+	world.SetAsserted(s.asserted)
 	world.SetOutput(s.printed)
 	world.SetDelayed(s.Delayed)
 	return nil

@@ -16,7 +16,7 @@ import (
 // Clone returns a copy that shares the compiled code. UseNode and UseNext on one copy do not affect the other.
 func (p *Programs) Clone() *Programs {
 	return &Programs{
-		registry: p.registry, workload: p.workload, node: p.node, server: p.server,
+		registry: p.registry, workload: p.workload, node: p.node, tags: p.tags, server: p.server,
 		clients: p.clients, guests: p.Guests(), next: nextBuild{name: p.next.name, build: p.next.build},
 	}
 }
@@ -53,6 +53,9 @@ func (p *Programs) UseNext(name string, node guest.Program) {
 	p.next.name = name
 	p.next.build = func(ctx context.Context) (sim.Program, run.Guest, error) { return compile(ctx, node, sim.Load) }
 }
+
+// RecordTags makes run folders record the comma-separated build tags of the programs given to UseNode and UseNext.
+func (p *Programs) RecordTags(tags string) { p.tags = tags }
 
 // nextGuest is the name of the upgrade target in run.json.
 const nextGuest = "registry-next"
@@ -113,6 +116,9 @@ func (s *Stage) flagsGiven() []string {
 	if s.programs.next.name != "" {
 		flags = append(flags, "--node-next", s.programs.next.name)
 	}
+	if s.programs.tags != "" {
+		flags = append(flags, "--tags", s.programs.tags)
+	}
 	return flags
 }
 
@@ -127,6 +133,9 @@ func (s *Stage) optionsGiven() map[string]string {
 	}
 	if s.programs.next.name != "" {
 		given[run.OptionNext] = s.programs.next.name
+	}
+	if s.programs.tags != "" {
+		given[run.OptionTags] = s.programs.tags
 	}
 	return given
 }

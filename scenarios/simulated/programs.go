@@ -21,6 +21,7 @@ import (
 type Programs struct {
 	registry, workload sim.Program
 	node               string        // from UseNode; empty for muster's node
+	tags               string        // from RecordTags
 	server             *Server       // from ServerPrograms, or nil
 	clients            guest.Program // from ServerPrograms
 	guests             []run.Guest
@@ -97,7 +98,7 @@ func compile(ctx context.Context, built guest.Program, load loader) (sim.Program
 	if err != nil {
 		return sim.Program{}, run.Guest{}, fmt.Errorf("compiling the guest %s: %w", built.Name, err)
 	}
-	return program, run.Guest{Name: built.Name, SHA256: built.SHA256, Size: built.Size}, nil
+	return program, run.Guest{Name: built.Name, SHA256: built.SHA256, Size: built.Size, Asserts: program.Asserts()}, nil
 }
 
 // build builds the node and the workload. how holds the options common to both.

@@ -52,7 +52,7 @@ func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Sc
 // optionsOf returns the options of a run that are stage settings: the usual ones, and those that are also in more.
 func optionsOf(r run.Run, more map[string]string) map[string]string {
 	given := map[string]string{}
-	usual := []string{optionTrace, run.OptionNode, run.OptionNext, run.OptionRegistry}
+	usual := []string{optionTrace, run.OptionNode, run.OptionNext, run.OptionTags, run.OptionRegistry}
 	for _, name := range slices.AppendSeq(usual, maps.Keys(more)) {
 		if value, there := r.Options[name]; there {
 			given[name] = value

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/assertions"
 	"muster/internal/postmortem"
 	"muster/model/run"
 	"muster/scenarios"
@@ -120,6 +121,7 @@ func (s *Stage) Boot(
 	if err != nil {
 		return nil, err
 	}
+	s.world.SetAsserted(s.asserted)
 	s.world.SetCapture(s.options.Capture)
 	s.world.SetDelayed(s.Delayed)
 	machines, err := s.bootNodes(deployment)
@@ -257,6 +259,9 @@ func (s *Stage) printed(line sim.Line) {
 	s.recorder.Printed(line.Machine, run.LogLine{T: line.At, Boot: line.Boot, Stream: line.Stream, Text: line.Text})
 	s.recordState(line)
 }
+
+// asserted records an assertion of a program.
+func (s *Stage) asserted(a sim.Assertion) { s.recorder.Asserted(assertions.Record(a)) }
 
 // Now returns the virtual time.
 func (s *Stage) Now() time.Duration {

@@ -59,6 +59,8 @@ type Program struct {
 	Size int64
 	// Compiled, if not empty, is an engine's cache folder that holds the guest's machine code.
 	Compiled string
+
+	from *Options // how it was built; nil if it was not
 }
 
 // Read returns the module's bytes. It fails if the file has been replaced since it was built.
@@ -124,6 +126,7 @@ func build(ctx context.Context, o Options) (Program, error) {
 		stem += "-plain"
 	}
 	file := stem + ".compiled.wasm"
+	from := &Options{Package: o.Package, Dir: dir, Tags: o.Tags}
 	var tooOld string
 	if o.Tags, tooOld = o.tags(); tooOld != "" {
 		sayOnce(o.Notes,
@@ -144,7 +147,9 @@ func build(ctx context.Context, o Options) (Program, error) {
 	now := time.Now()
 	_ = os.Chtimes(file, now, now)
 	sum := sha256.Sum256(content)
-	return Program{Name: name, Path: file, SHA256: hex.EncodeToString(sum[:]), Size: int64(len(content))}, nil
+	return Program{
+		Name: name, Path: file, SHA256: hex.EncodeToString(sum[:]), Size: int64(len(content)), from: from,
+	}, nil
 }
 
 // Find returns the guest with this name and SHA-256 hash from a cache.

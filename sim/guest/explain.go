@@ -195,7 +195,9 @@ type listed struct {
 	DepOnly        bool
 	Imports        []string
 	ImportMap      map[string]string
+	GoFiles        []string
 	IgnoredGoFiles []string
+	Module         struct{ Path, Version string }
 	Error          *struct{ Err string }
 }
 
@@ -208,7 +210,8 @@ type imports struct {
 
 // list returns all packages of a program, as built for a guest.
 func list(ctx context.Context, o Options) (*imports, error) {
-	out, err := goList(ctx, o, "-deps", "ImportPath,Dir,Standard,DepOnly,Imports,ImportMap,IgnoredGoFiles,Error")
+	out, err := goList(ctx, o, "-deps",
+		"ImportPath,Dir,Standard,DepOnly,Imports,ImportMap,GoFiles,IgnoredGoFiles,Module,Error")
 	if err != nil {
 		return nil, err
 	}

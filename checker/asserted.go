@@ -1,0 +1,92 @@
+package checker
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"time"
+
+	"muster/model/run"
+)
+
+// asserted judges the assertions that programs make with the Antithesis SDK. It cannot see one that was never reached:
+// that is a property of many runs, which commands report at their end.
+func asserted(_ context.Context, in Input) Verdict {
+	verdict := Verdict{
+		Property: Asserted, Guarantee: "No Always, AlwaysOrUnreachable or Unreachable assertion of a program fails.",
+	}
+	if !asserts(in) {
+		return verdict.undecided("no simulated program has the assertions of the Antithesis SDK switched on")
+	}
+	excuses := newExcuses(in, "failed assertion", excuse[run.Assertion]{
+		FailedDiskCall, "it reports a failed disk call while that disk is faulty",
+		func(a run.Assertion) bool {
+			return diskCall.MatchString(a.Message) && diskFails(in.Plan, a.Machine, a.T)
+		},
+	})
+	excuses.subject = "An assertion"
+	var failed []run.Assertion
+	reached := map[string]bool{}
+	for i, a := range in.Assertions {
+		if reached[a.Message] = true; !a.Failed {
+			continue
+		}
+		evidence := Evidence{T: a.T, Node: a.Machine,
+			Text: fmt.Sprintf("%s failed on %s at %s:%d", a.Name(), a.Machine, a.File, a.Line)}
+		if a.Details != "" {
+			evidence.Text += " with " + a.Details
+		}
+		if tolerance := excuses.find(a); tolerance != "" {
+			excuses.count(excusedCase{tolerance: tolerance, op: int64(i)}, evidence)
+			continue
+		}
+		failed, verdict.Evidence = append(failed, a), append(verdict.Evidence, evidence)
+	}
+	if len(failed) == 0 {
+		return excuses.addTo(verdict.holds("%s reached, and none is violated", counted(len(reached), "assertion")))
+	}
+	verdict = verdict.violated("%s failed on %s", failed[0].Name(), failed[0].Machine)
+	if len(failed) > 1 {
+		verdict.Reason += fmt.Sprintf(", the first of %d failures", len(failed))
+	}
+	// The message identifies an assertion, even if its line moves. Later failures often follow from the first.
+	verdict.Wording = failed[0].Name() + " failed"
+	return excuses.addTo(verdict)
+}
+
+// asserts reports whether a program of the run has its assertions switched on.
+func asserts(in Input) bool {
+	return len(in.Assertions) > 0 || slices.ContainsFunc(in.Run.Guests, func(g run.Guest) bool { return g.Asserts })
+}
+
+// assertedByDefault returns what is expected of Asserted if the scenario does not say. A run that provokes a known bug
+// of a released server expects nothing, because the server may notice that bug itself.
+func assertedByDefault(in Input, expected map[Property]Outcome) Outcome {
+	if in.Run.Options[optionServer] != "" && slices.Contains(slices.Collect(maps.Values(expected)), Violated) {
+		return ""
+	}
+	return Holds
+}
+
+// diskCall matches the messages with which nats-server asserts that no call to its disk fails.
+var diskCall = regexp.MustCompile(` encountered (read|write|flush|sync) error$| flush failed$`)
+
+// diskFails reports whether a fault that makes disk calls fail is in force on a machine at a time.
+func diskFails(plan run.Plan, machine string, at time.Duration) (fails bool) {
+	for _, s := range plan.Strikes {
+		if s.Skipped != "" || s.At > at || !slices.Contains(s.Machines, machine) {
+			continue
+		}
+		switch fault := s.Kind.Fault(); {
+		case fault.Fells && fault.Stays:
+			return true
+		case fault.Fells && (s.Until == 0 || at <= s.Until):
+			fails = true
+		case s.Kind == run.KindDiskRepair && s.At < at: // the fault may continue on other machines
+			fails = false
+		}
+	}
+	return fails
+}

@@ -1,0 +1,78 @@
+package checker
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
+)
+
+const writeError = "Filestore encountered write error"
+
+// asserting returns a story whose server has its assertions switched on.
+func asserting() *story {
+	s := persistentStory()
+	s.in.Run.Guests = []run.Guest{{Name: "server", Asserts: true}}
+	return s
+}
+
+// fails adds a failed assertion on n1.
+func (s *story) fails(t float64, message string) *story {
+	s.in.Assertions = append(s.in.Assertions, run.Assertion{
+		T: at(t), Machine: "n1", Kind: "Unreachable", Message: message, Failed: true, File: "server/raft.go",
+		Line: int(t), Details: `{"index":7}`,
+	})
+	return s
+}
+
+func TestAsserted(t *testing.T) {
+	unmet := asserting()
+	unmet.in.Assertions = []run.Assertion{{Kind: "Sometimes", Message: "a log is truncated"}}
+	faulty := func(kind run.Kind, until float64) *story {
+		return asserting().tolerating(FailedDiskCall).fault(kind, 10, until)
+	}
+	const excused = "1 failed assertion excused: failed-disk-call"
+	checkChapters(t, Asserted, []chapter{
+		{"no SDK", persistentStory(), Undecided, "Antithesis SDK"},
+		{"nothing is reached", asserting(), Holds, "0 assertions reached"},
+		{"a Sometimes is false", unmet, Holds, "1 assertion reached"},
+		{"one fails", asserting().fails(5, "lost commits"), Violated,
+			`Unreachable "lost commits" failed on n1 at server/raft.go:5 with {"index":7}`},
+
+		{"the disk is full", faulty(run.KindFullDisk, 20).fails(20, writeError), Holds, excused},
+		{"the disk fails to the end", faulty(run.KindDiskErrors, 0).fails(30, writeError), Holds, excused},
+		{"bits have flipped", faulty(run.KindBitRot, 10).fault(run.KindDiskRepair, 20, 0).
+			fails(30, "Filestore encountered read error"), Holds, excused},
+		{"before the fault", faulty(run.KindDiskErrors, 20).fails(9, writeError), Violated, writeError},
+		{"after the fault", faulty(run.KindDiskErrors, 20).fails(21, writeError), Violated, writeError},
+		{"only this disk is repaired", faulty(run.KindDiskErrors, 0).on("n1", "n2").
+			fault(run.KindDiskRepair, 20, 0).fails(21, writeError), Violated, writeError},
+		{"another disk fails", faulty(run.KindDiskErrors, 20).on("n2").fails(15, writeError), Violated, writeError},
+		{"the disk is only slow", faulty(run.KindSlowDisk, 20).fails(15, writeError), Violated, writeError},
+		{"it is not about the disk", faulty(run.KindDiskErrors, 20).fails(15, "lost commits"), Violated, "lost"},
+	})
+}
+
+func TestAssertedIsJudgedWithoutBeingAsked(t *testing.T) {
+	judge := func(s *story, stored Outcome) []Verdict {
+		return Judge(t.Context(), s.input(), map[Property]Outcome{Stored: stored})[1:]
+	}
+	require.Empty(t, judge(persistentStory(), Holds))
+	require.Equal(t, Holds, judge(asserting(), Holds)[0].Outcome)
+	s := asserting().fails(5, "lost commits")
+	require.False(t, judge(s, Holds)[0].AsExpected())
+	require.False(t, judge(s, Violated)[0].AsExpected())
+
+	s.in.Run.Options = map[string]string{optionServer: "nats-server v2.12.3"}
+	require.False(t, judge(s, Holds)[0].AsExpected())
+	known := judge(s, Violated)[0]
+	require.Equal(t, Violated, known.Outcome)
+	require.True(t, known.AsExpected(), "the run is meant to show a bug")
+}
+
+func TestAssertedIsIdentifiedByItsFirstMessage(t *testing.T) {
+	wording := func(s *story) string { return s.judged(t, Asserted).Wording }
+	require.Equal(t, wording(asserting().fails(5, "step 1")), wording(asserting().fails(8, "step 1").fails(9, "more")))
+	require.NotEqual(t, wording(asserting().fails(5, "step 1")), wording(asserting().fails(5, "step 2")))
+}

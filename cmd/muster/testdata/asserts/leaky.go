@@ -1,0 +1,5 @@
+//go:build leaky
+
+package main
+
+func init() { leak = 5 }
