@@ -101,9 +101,17 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate, actionlin
 
 .PHONY: bench bench-node bench-sweep timings timings-table
 
-bench: $(fast) ## measure the speed of simulations; writes build/bench.json
-	@mkdir -p build
-	$(GO) test -timeout 30m -run '^$$' -bench . -benchtime 1x ./scenarios/bench -figures $(CURDIR)/build/bench.json
+bench: $(fast) build/raft-without-points.wasm ## measure the speed of simulations; writes build/bench.json (ONLY=GoKer)
+	$(GO) test -timeout 30m -run '^$$' -bench '$(or $(ONLY),.)' -benchtime 1x ./scenarios/bench \
+	  -figures $(CURDIR)/build/bench.json -without-points $(CURDIR)/build/raft-without-points.wasm
+
+# The baseline for the cost of preemption points: a guest as built by the last release that had none.
+build/raft-without-points.wasm:
+	rm -rf build/pointless && mkdir -p build/pointless
+	git archive d2dfc30 go.mod go.sum sim | tar -x -C build/pointless
+	cp sim/testdata/raft/*.go build/pointless/sim/testdata/raft
+	cd build/pointless && GOFLAGS= $(GO) run ./sim/guest/prebuild -cache guests ./sim/testdata/raft
+	rm build/pointless/guests/*.compiled.wasm && mv build/pointless/guests/raft-*.wasm $@ && rm -rf build/pointless
 
 bench-node: build/registry ## measure the node's CPU time and memory; writes build/bench-node.json (ONLY=push)
 	$(GO) run ./cmd/benchnode --registry build/registry --figures build/bench-node.json $(if $(ONLY),--only $(ONLY))

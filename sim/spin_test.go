@@ -12,7 +12,9 @@ import (
 )
 
 func TestSpinningStarvesNobody(t *testing.T) {
-	for _, how := range []string{"atomic", "mutex", "yield", "length", "context", "deadline", "pair", "allocating"} {
+	for _, how := range []string{
+		"atomic", "mutex", "yield", "length", "context", "deadline", "pair", "ticker", "allocating",
+	} {
 		t.Run(how, func(t *testing.T) {
 			l := newLab(t, sim.Options{Seed: 1})
 			m := l.boot("n1", load(t, "schedule"), "spin", how)
@@ -21,7 +23,7 @@ func TestSpinningStarvesNobody(t *testing.T) {
 			require.Equal(t, "30", ticks)
 			d, err := time.ParseDuration(waited)
 			require.NoError(t, err)
-			require.InDelta(t, 3*time.Second, d, float64(30*time.Millisecond), "the others keep their schedule")
+			require.InDelta(t, 3*time.Second, d, float64(40*time.Millisecond), "the others keep their schedule")
 			wakes := m.Wakes()
 			l.run(time.Minute)
 			require.Equal(t, wakes, m.Wakes(), "the machine is idle again")

@@ -52,6 +52,7 @@ const (
 	futures   = "futures / CPU s"
 	cpuMillis = "CPU ms"
 	times     = "× native"
+	timesCPU  = "× CPU"
 )
 
 // aims are all figures, in the order of the table, before they are measured.
@@ -71,6 +72,11 @@ var aims = []figure{
 	{Name: "penalty-http", What: "net/http, client and server", Unit: times, Aim: 5, Cost: true},
 	{Name: "machines200", What: "resident memory of 200 nodes in one world", Unit: "GB", Aim: 6, Cost: true},
 	{Name: "boot", What: "three nodes, until they serve", Unit: cpuMillis, Aim: 200, Cost: true},
+	{Name: "preempt-off", What: "raft100, against a guest without points", Unit: timesCPU, Aim: 1.03, Cost: true},
+	{Name: "preempt-on", What: "raft100 with short delays, against none", Unit: timesCPU, Aim: 1.25, Cost: true},
+	{Name: "preempt-load50", What: "an operation of load50 with preemption", Unit: timesCPU, Aim: 1.25, Cost: true},
+	{Name: "goker", What: "GoKer's deadlocks and leaks in 50 seeds", Unit: "kernels", Aim: 60},
+	{Name: "goker-off", What: "the same without preemption", Unit: "kernels"},
 }
 
 var figures []figure

@@ -99,9 +99,9 @@ func BenchmarkLoad50(b *testing.B) {
 		var fastly, slowly []float64
 		var fastRun, slowRun loaded
 		for round := range 3 {
-			fast, rate := drive(b, fastPrograms)
+			fast, rate := drive(b, fastPrograms, load50)
 			fastly = append(fastly, rate)
-			slow, rate := drive(b, slowPrograms)
+			slow, rate := drive(b, slowPrograms, load50)
 			slowly = append(slowly, rate)
 			if round > 0 {
 				require.Equal(b, fastRun, fast, "a run repeats")
@@ -109,7 +109,7 @@ func BenchmarkLoad50(b *testing.B) {
 			}
 			fastRun, slowRun = fast, slow
 		}
-		same, _ := drive(b, samePrograms)
+		same, _ := drive(b, samePrograms, load50)
 		require.Equal(b, fastRun, same, "however fast, it is the same run")
 		require.InEpsilon(b, fastRun.operations, slowRun.operations, 0.02, "clients of both ask for the same")
 		require.InEpsilon(b, fastRun.records, slowRun.records, 0.05, "both worlds have as much to do")
@@ -123,14 +123,14 @@ type loaded struct {
 	records, operations int
 }
 
-// drive runs load50 and returns simulated seconds per processor second, too.
-func drive(b *testing.B, programs *simulated.Programs) (loaded, float64) {
+// drive runs a scenario and returns simulated seconds per processor second, too.
+func drive(b *testing.B, programs *simulated.Programs, scenario scenarios.Scenario) (loaded, float64) {
 	stage := simulated.New(programs, simulated.Options{})
 	folder := run.Folder(b.TempDir())
 	var ran run.Run
 	took := cost(b, func() {
 		var err error
-		ran, err = scenarios.Drive(b.Context(), stage, load50, 1, folder)
+		ran, err = scenarios.Drive(b.Context(), stage, scenario, 1, folder)
 		require.NoError(b, err)
 	})
 	require.NoError(b, stage.Close())

@@ -14,7 +14,10 @@ import (
 // raftMembers boots three members of hashicorp/raft, which keep their logs in memory and talk by TCP, and lets them
 // elect a leader. Each tries to add one to a counter so often; who leads succeeds.
 func raftMembers(b *testing.B, w way, every string) *sim.World {
-	program := load(b, w, "sim/testdata/raft")
+	return raftMembersOf(b, load(b, w, "sim/testdata/raft"), every)
+}
+
+func raftMembersOf(b *testing.B, program sim.Program, every string) *sim.World {
 	world, err := sim.New(sim.Options{Seed: 1})
 	require.NoError(b, err)
 	b.Cleanup(func() { require.NoError(b, world.Close()) })

@@ -288,7 +288,7 @@ func (p *Process) Pending() bool { return len(p.ready) > 0 || p.signals != 0 }
 // waiting returns the state of a blocked program.
 func (p *Process) waiting() State {
 	return State{
-		Until: p.int64(p.words + wordUntil),
+		Until: p.spinning.slacken(p.int64(p.words+wordMono), p.int64(p.words+wordUntil)),
 		Busy:  p.Busy(),
 	}
 }

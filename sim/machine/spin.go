@@ -13,6 +13,8 @@ import (
 //     longer it has spun. That makes spinning up to a hundred times cheaper than in real time.
 //   - Any other may be doing useful work, which is free up to freeWork. The rest takes about as long as on a real
 //     processor, and ever longer after fullSpeedFor.
+//
+// A program can also spin on a timer of a few nanoseconds; see slacken.
 
 // These amounts are in units of work, each roughly a nanosecond.
 const (
@@ -42,6 +44,8 @@ type spinning struct {
 	// of checks since that changed.
 	calls, progress int64
 	idle            int
+	// blinks counts the program's consecutive waits that were shorter than blink.
+	blinks int
 }
 
 // errCanceled unwinds a program whose world was canceled.
@@ -108,4 +112,22 @@ func (p *Process) overdue(allocated int64) time.Duration {
 	}
 	s.until, s.woken, s.worked = max(s.until, now+int64(sleep)), false, p.workDone()
 	return sleep
+}
+
+// Timers are exact, except that a wait lasts at least coarseWait after mostBlinks waits in a row that were shorter than
+// blink. On Linux, an idle Go program also sleeps for whole milliseconds.
+const (
+	blink      = 50 * time.Microsecond
+	mostBlinks = 1000
+	coarseWait = time.Millisecond
+)
+
+// slacken returns when to wake a program that waits until a monotonic time, or 0 for no timer.
+func (s *spinning) slacken(now, until int64) int64 {
+	if until == 0 || until-now >= int64(blink) {
+		s.blinks = 0
+	} else if s.blinks++; s.blinks > mostBlinks {
+		return now + int64(coarseWait)
+	}
+	return until
 }

@@ -115,6 +115,27 @@ func (m *module) importedFunction(from, name string) (int, bool) {
 	return 0, false
 }
 
+// functionNames returns the name of each function that has a body, or "" if the module does not name it.
+func (m *module) functionNames() []string {
+	const functionsSubsection = 1
+	names, imported := make([]string, len(m.bodies)), uint32(0)
+	if imports := m.section(sectionImport); imports != nil {
+		imported = (&reader{data: imports.data}).u32()
+	}
+	for r, _ := m.custom("name"); r.more(); {
+		id, content := r.byte(), reader{data: r.sized()}
+		if id != functionsSubsection {
+			continue
+		}
+		for n := content.u32(); n > 0 && content.err == nil; n-- {
+			if i, name := content.u32()-imported, content.sized(); i < uint32(len(names)) {
+				names[i] = string(name)
+			}
+		}
+	}
+	return names
+}
+
 // custom returns the content of the custom section of that name.
 func (m *module) custom(name string) (reader, bool) {
 	for _, s := range m.sections {

@@ -60,6 +60,10 @@ func spin(how string) {
 			never <- 1
 			<-closed
 		}
+	case "ticker":
+		for ticker := time.NewTicker(time.Nanosecond); !plain; {
+			<-ticker.C
+		}
 	case "allocating":
 		for !flag.Load() {
 			sink = make([]byte, 16)
