@@ -1,0 +1,66 @@
+package findings_test
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/findings"
+	"muster/internal/slow"
+	"muster/model/run"
+	"muster/registries/etcd"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+)
+
+// runHunt runs three servers of a hunt for 30 s with the given faults. An empty version is the hunt's own.
+func runHunt(t *testing.T, name, version string, plan ...scenarios.Step) run.Folder {
+	hunt, err := findings.Find(name)
+	require.NoError(t, err)
+	build := hunt.Has
+	if version != "" {
+		build = hunt.Release(version)
+	}
+	programs, err := hunt.Programs(t.Context(), build, "..", "../build/guests", os.Stderr)
+	require.NoError(t, err)
+	s := hunt.Scenario
+	s.Plan, s.Load.Stop, s.Lasts = plan, 25*time.Second, 30*time.Second
+	folder, stage := run.Folder(t.TempDir()), simulated.New(programs, simulated.Options{})
+	defer stage.Close()
+	_, err = scenarios.Drive(t.Context(), stage, s, 1, folder)
+	require.NoError(t, err)
+	return folder
+}
+
+func TestNATSMayAssertAboutAFaultyDisk(t *testing.T) {
+	slow.Test(t, "it builds nats-server")
+	folder := runHunt(t, "nats", "",
+		scenarios.At(15*time.Second, scenarios.DiskErrors(scenarios.Node(1), 0.5)),
+		scenarios.At(20*time.Second, scenarios.DiskRepair(scenarios.Victims)))
+	in, _, err := checker.ReadInput(folder)
+	require.NoError(t, err)
+	verdict := checker.Judge(t.Context(), in, nil)[0]
+	require.Equal(t, checker.Asserted, verdict.Property)
+	require.Equal(t, checker.Holds, verdict.Outcome, "%v", verdict.Evidence)
+	require.Contains(t, verdict.Reason, "excused: failed-disk-call")
+	t.Log(verdict)
+
+	checker.RecordTolerances(&in.Run, nil)
+	require.Equal(t, checker.Violated, checker.Judge(t.Context(), in, nil)[0].Outcome)
+}
+
+func TestEtcdVerifiesItsDataAtShutdown(t *testing.T) {
+	slow.Test(t, "it builds etcd")
+	folder := runHunt(t, "etcd", "v"+etcd.Registry{}.Facts().Versions[0],
+		scenarios.At(10*time.Second, scenarios.Terminate(scenarios.Node(1))))
+	lines, err := folder.ReadLogs("n1")
+	require.NoError(t, err)
+	require.True(t, slices.ContainsFunc(lines, func(line run.LogLine) bool {
+		return strings.Contains(line.Text, "verification of persisted state successful")
+	}), "%v", lines[max(len(lines)-10, 0):])
+}
