@@ -16,17 +16,22 @@
 //   - machines: Crash, Kill, Pause, Signal, RestartAt
 //   - disks: SetDiskFaults, SetDiskCapacity, RotDisk, CrashWith
 //   - clocks: [Clock]
+//   - goroutines: Preempt, DelayAt
 //
 // A World is used from one goroutine. Separate worlds are independent and can run in parallel.
 //
 // # Time
 //
-// A program runs until all its goroutines block. That takes no simulated time, with two exceptions. After 100,000 clock
-// reads without blocking, each read takes a microsecond, so that a busy wait ends. And [Machine.SetSlowdown] makes
-// computation take time.
+// A program runs until all its goroutines block. That takes no simulated time, unless [Machine.SetSlowdown] makes
+// computation take time, or the program spins. A goroutine that polls a flag, a lock or a channel is put to sleep now
+// and then, so that the others make progress. After 100,000 clock reads without blocking, each read takes a
+// microsecond.
 //
-// A program that never blocks is ended (Program.WorkLimit), and its [Exit] names the function it was in. If it was
-// built with guest.Options.AsCompiled, it hangs the world instead.
+// A loop that neither blocks nor synchronizes ends its program (Program.WorkLimit), and the [Exit] names the function
+// it was in. If the program was built with guest.Options.AsCompiled, any spinning hangs the world instead.
+//
+// [Machine.Preempt] switches goroutines where they would not block, which exposes races. [World.Blocked] finds
+// deadlocks and leaks.
 //
 // # Snapshots and forks
 //

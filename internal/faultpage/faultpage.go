@@ -43,7 +43,8 @@ const sitesNote = "\n" +
 	"folder or module (`github.com/hashicorp/raft`). The parameters of `preempt` are:\n\n" +
 	"- `share`: the fraction of the sites that is slow at a time. By default it is drawn again each second.\n" +
 	"- `delay`: the longest delay, 100 ms by default. Delays are log-uniform from 10 µs on.\n" +
-	"- `site`: the only sites that are slow, separated by commas. Without `share` they are slow all the time.\n\n" +
+	"- `site`: the only sites that are slow, separated by commas. Without `share`, single lines are slow all " +
+	"the time.\n\n" +
 	"The run folder records each delay in `delays.jsonl`. For the checkers, these faults last until the last\n" +
 	"delayed goroutine has resumed. A fault that delayed no goroutine has had no effect.\n"
 

@@ -7,12 +7,12 @@ import (
 
 // Computing takes no simulated time, so a goroutine that polls a flag would keep every other goroutine, timer and
 // packet waiting for ever. A program that has worked for long without waiting is therefore examined at its preemption
-// points, and the goroutine there may have to sleep:
+// points. Up to freeWork, it is left alone. After that, the goroutine there may have to sleep:
 //
 //   - One that neither allocates nor makes system calls is polling. It sleeps after each short window, for longer the
 //     longer it has spun. That makes spinning up to a hundred times cheaper than in real time.
-//   - Any other may be doing useful work, which is free up to freeWork. The rest takes about as long as on a real
-//     processor, and ever longer after fullSpeedFor.
+//   - Any other may be doing useful work. That takes about as long as on a real processor, and ever longer after
+//     fullSpeedFor.
 //
 // A program can also spin on a timer of a few nanoseconds; see slacken.
 
@@ -38,6 +38,8 @@ type spinning struct {
 	since, until int64
 	// woken is true if the program has run since until.
 	woken bool
+	// habitual is true once the program has spun for a time slice. Its polling then gets no free work.
+	habitual bool
 	// worked is the work that was done before the last sleep, since the program resumed.
 	worked int64
 	// calls counts system calls. progress is its sum with the allocations at the last check, and idle is the number
@@ -98,9 +100,12 @@ func (p *Process) overdue(allocated int64) time.Duration {
 		spun, needsIdle = time.Duration(now-s.since), 1
 		allowed = max(2*window, int64(timeSlice)/int64(1+spun/fullSpeedFor))
 	}
+	s.habitual = s.habitual || spun >= timeSlice
+	// A program that has used up its free clock reads is racing towards a deadline.
+	suspect := s.until != 0 || s.habitual || p.workDone() >= freeWork || p.int64(p.words+wordReads) == 0
 	var sleep time.Duration
 	switch {
-	case s.idle >= needsIdle:
+	case suspect && s.idle >= needsIdle:
 		sleep = min(max(spun/16, shortestNap), timeSlice)
 	case p.workDone()-s.worked >= allowed:
 		sleep = timeSlice
