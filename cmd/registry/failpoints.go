@@ -4,8 +4,6 @@ import (
 	"context"
 	"log/slog"
 	"os"
-	"os/signal"
-	"syscall"
 
 	"muster/model/run"
 	"muster/nodes/defect"
@@ -13,7 +11,7 @@ import (
 
 // followFailpoints loads the failpoints file, and reloads it on SIGHUP until the context ends. It returns the first
 // load's error. Later errors are logged and change nothing.
-func followFailpoints(ctx context.Context, path string, log *slog.Logger) error {
+func followFailpoints(ctx context.Context, path string, hangups <-chan os.Signal, log *slog.Logger) error {
 	file := defect.File{Path: path}
 	load := func() error {
 		on, off, err := file.Load()
@@ -25,14 +23,10 @@ func followFailpoints(ctx context.Context, path string, log *slog.Logger) error 
 		}
 		return err
 	}
-	hangups := make(chan os.Signal, 1)
-	signal.Notify(hangups, syscall.SIGHUP)
 	if err := load(); err != nil {
-		signal.Stop(hangups)
 		return err
 	}
 	go func() {
-		defer signal.Stop(hangups)
 		for {
 			select {
 			case <-ctx.Done():

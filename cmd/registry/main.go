@@ -6,8 +6,6 @@ import (
 	"flag"
 	"log/slog"
 	"os"
-	"os/signal"
-	"syscall"
 	"time"
 
 	"muster/model/run"
@@ -23,6 +21,7 @@ func main() { os.Exit(command(os.Args[1:])) }
 // command runs the node and returns its exit status: 0 after a signal, 1 if it could not start or broke, 2 for a wrong
 // command line.
 func command(arguments []string) int {
+	caught := catchSignals()
 	s, err := parseFlags(arguments, os.Stderr)
 	if errors.Is(err, flag.ErrHelp) {
 		return 0
@@ -31,23 +30,18 @@ func command(arguments []string) int {
 		return 2
 	}
 	s.Log = slog.New(slog.NewJSONHandler(os.Stderr, &slog.HandlerOptions{Level: s.level})).With("node", s.Address)
-	signals, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
-	defer stop()
-	if err := runNode(signals, s); err != nil {
+	if err := runNode(s, caught); err != nil {
 		s.Log.Error("the node failed", "error", err.Error())
 		return 1
 	}
 	return 0
 }
 
-// runNode runs the node until the context ends or a part of it breaks.
-func runNode(ctx context.Context, s settings) error {
-	if s.MembersFile != "" || s.failpoints != "" {
-		// Catch SIGHUP for the node's whole life, so that an early reload does not kill it.
-		hangups := make(chan os.Signal, 1)
-		signal.Notify(hangups, syscall.SIGHUP)
-		defer signal.Stop(hangups)
-		s.Reload = hangups
+// runNode runs the node until a signal stops it or a part of it breaks.
+func runNode(s settings, caught signals) error {
+	ctx := caught.stop
+	if s.Reload = caught.members; s.MembersFile == "" && s.failpoints == "" {
+		caught.releaseHangup()
 	}
 	s.Log.Info(run.EventNodeStart, "members", s.Members, "build", version)
 	if len(s.unused) > 0 {
@@ -57,7 +51,7 @@ func runNode(ctx context.Context, s settings) error {
 		s.Log.Warn(run.EventFailpointEnabled, "name", name)
 	}
 	if s.failpoints != "" {
-		if err := followFailpoints(ctx, s.failpoints, s.Log); err != nil {
+		if err := followFailpoints(ctx, s.failpoints, caught.failpoints, s.Log); err != nil {
 			return err
 		}
 	}
@@ -65,7 +59,7 @@ func runNode(ctx context.Context, s settings) error {
 	if err != nil {
 		return err
 	}
-	defer reportUsage(n, s.Log)()
+	go reportUsage(n, caught.usage, s.Log)
 	s.Log.Info(run.EventNodeReady)
 	reason := "signal"
 	select {

@@ -19,7 +19,7 @@ func (s *Stage) list(members []string) error {
 		if err := writeFile(m, membersFile, strings.Join(members, "\n")+"\n"); err != nil {
 			return err
 		}
-		if m.Status() != sim.Running || s.world.Now() == 0 {
+		if !started(m) || s.world.Now() == 0 {
 			continue // it reads the file when it starts
 		}
 		if err := m.Signal(machine.Hangup); err != nil {
@@ -27,6 +27,12 @@ func (s *Stage) list(members []string) error {
 		}
 	}
 	return nil
+}
+
+// started reports whether a node's program runs and can have installed its signal handlers. Preemption can delay it
+// before its first statement, which no program can prevent. Its first line of output shows that it is past that point.
+func started(m *sim.Machine) bool {
+	return m.Status() == sim.Running && (m.Delays() == 0 || len(m.LastWords()) > 0)
 }
 
 // changing adds, removes and replaces nodes.
