@@ -91,6 +91,14 @@ var exploredDefects = []Defect{
 		"a map entry that nobody deletes", byLeakTest,
 	},
 	{
+		"registry/staleCacheFill", "a read caches the list that it computed, although a write has come in between",
+		"a check and an update under separate locks; it needs preemption", byExploring,
+	},
+	{
+		"push/goneSubscriber", "a node panics if a subscriber disconnects after it was chosen for a push",
+		"a lookup that relies on an earlier check; it needs preemption", byExploring,
+	},
+	{
 		"distro/removalIgnored", "a node keeps its copy of a client that a peer has removed",
 		"Nacos before 1.4.2: removed instances stayed listed at peers", "silent-clients: converged, no-ghost",
 	},

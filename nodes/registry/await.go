@@ -47,7 +47,7 @@ func (r *Registry) ShowLater(key model.Service, clientID string, delay time.Dura
 
 // changed schedules a new view and its push to all subscribers.
 func (r *Registry) changed(s *service) {
-	if r.options.Profile.showsAtOnce() {
+	if r.options.Profile.showsAtOnce() || r.staleCacheFill {
 		s.view = nil
 	}
 	if r.awaited[s.key] != nil && defect.On(ChangeDuringPush) {

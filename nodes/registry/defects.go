@@ -53,6 +53,31 @@ func (r *Registry) namesakeSubscribers(key model.Service) (all []Subscriber) {
 	return all
 }
 
+// StaleCacheFill makes linearizable reads use the cached view, which every change drops. A read that finds none
+// computes one under the read lock, and stores it under the write lock without checking for a change in between. It
+// must be on at startup.
+const StaleCacheFill defect.Name = "registry/staleCacheFill"
+
+// cachedView is FreshView with StaleCacheFill.
+func (r *Registry) cachedView(key model.Service) *View {
+	r.mu.RLock()
+	s := r.services[key]
+	switch {
+	case s == nil:
+		r.mu.RUnlock()
+		return &View{Service: key}
+	case s.view != nil:
+		defer r.mu.RUnlock()
+		return s.view
+	}
+	view := r.compute(s)
+	r.mu.RUnlock()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	s.view = view
+	return view
+}
+
 // ForgetLate removes a publisher from its service a second time, shortly after it left. An instance that registered
 // again in between is no longer listed, although its heartbeats succeed. Nacos before 2.0.2 had this bug, because it
 // queued registrations and deregistrations separately.

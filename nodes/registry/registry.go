@@ -31,6 +31,8 @@ type Options struct {
 type Registry struct {
 	options Options
 	limits  Limits
+	// staleCacheFill caches whether that defect is on, which every read would otherwise look up.
+	staleCacheFill bool
 	// replicated is the size in bytes of the last snapshot written or restored.
 	replicated atomic.Int64
 
@@ -119,6 +121,7 @@ func New(options Options) *Registry {
 	return &Registry{
 		options:          options,
 		limits:           options.Limits.orDefaults(),
+		staleCacheFill:   defect.On(StaleCacheFill),
 		services:         map[model.Service]*service{},
 		clients:          map[string]*client{},
 		tombstones:       map[string]tombstone{},

@@ -62,6 +62,9 @@ func (r *Registry) View(key model.Service) *View {
 
 // FreshView computes the view at once.
 func (r *Registry) FreshView(key model.Service) *View {
+	if r.staleCacheFill {
+		return r.cachedView(key)
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := r.services[key]
