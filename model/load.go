@@ -52,6 +52,9 @@ type Load struct {
 	// Stop is when clients stop invoking operations, from the start of the workload. 0 means never. Heartbeats and
 	// observers continue, and a client still registers again when a heartbeat finds its instance gone.
 	Stop time.Duration `json:"stop_ns"`
+	// Lockstep, if not 0, makes clients wait for the next multiple of this time before they act, so that their requests
+	// arrive together and contend.
+	Lockstep time.Duration `json:"lockstep_ns,omitempty"`
 	// Leaving is how many ephemeral clients, counted from the last, deregister when they stop.
 	Leaving int `json:"leaving,omitempty"`
 	// Silences are periods in which an ephemeral client sends nothing.
@@ -184,7 +187,7 @@ func (l Load) Validate() error {
 		time time.Duration
 	}{
 		{"observe_interval_ns", l.ObserveInterval}, {"warm_up_ns", l.WarmUp}, {"stop_ns", l.Stop},
-		{"watch_for_ns", l.WatchFor}, {"compact_interval_ns", l.CompactInterval},
+		{"watch_for_ns", l.WatchFor}, {"compact_interval_ns", l.CompactInterval}, {"lockstep_ns", l.Lockstep},
 	} {
 		if span.time < 0 {
 			complain("%s is %v; it must be 0 or more", span.name, span.time)

@@ -228,7 +228,7 @@ func (p play) worker(printer *history, began time.Time, name string, timeout tim
 	if err != nil {
 		return nil, err
 	}
-	w := &worker{name: name, history: printer, began: began, session: session}
+	w := &worker{name: name, history: printer, began: began, lockstep: p.load.Lockstep, session: session}
 	for _, n := range p.nodes {
 		w.nodes = append(w.nodes, n.Name)
 	}

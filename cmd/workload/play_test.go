@@ -278,3 +278,19 @@ func TestObserverOfADeadNode(t *testing.T) {
 		}
 	})
 }
+
+func TestClientsInLockstepContend(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		load := standard()
+		load.Lockstep = 100 * time.Millisecond
+		total, together := 0, map[time.Duration]int{}
+		for _, o := range newStage(t).run(t, load, 7, 40*time.Second).Operations() {
+			if isLoad(o) {
+				total++
+				together[o.Invoked.T]++
+			}
+		}
+		require.InEpsilon(t, 1500, total, 0.1, "the rate stays")
+		require.Greater(t, total, 4*len(together), "requests at one moment")
+	})
+}

@@ -39,6 +39,8 @@ type worker struct {
 	history *history
 	random  *rand.Rand
 	began   time.Time
+	// lockstep is model.Load.Lockstep.
+	lockstep time.Duration
 
 	// operations counts invocations, including redos. numbering is held while one is numbered and printed, so that the
 	// numbers in the history increase.
@@ -71,8 +73,11 @@ func (w *worker) close() {
 // at converts an offset from the start of the workload to a time.
 func (w *worker) at(since time.Duration) time.Time { return w.began.Add(since) }
 
-// until sleeps until moment. It returns false if ctx ends first.
+// until sleeps until moment, or in lockstep until the next step from then on. It returns false if ctx ends first.
 func (w *worker) until(ctx context.Context, moment time.Time) bool {
+	if w.lockstep > 0 {
+		moment = w.at((moment.Sub(w.began) + w.lockstep - 1).Truncate(w.lockstep))
+	}
 	delay := time.Until(moment)
 	if delay <= 0 {
 		return ctx.Err() == nil

@@ -221,5 +221,6 @@ func withoutSettings(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario
 		withLoad(s, func(l *model.Load) { l.ReadModes = nil }),
 		withLoad(s, func(l *model.Load) { l.ReadShare = 0 }),
 		withLoad(s, func(l *model.Load) { l.WatchFor = 0 }),
+		withLoad(s, func(l *model.Load) { l.Lockstep = 0 }),
 	}
 }
