@@ -19,6 +19,8 @@ remaining scenario and what happened in it. The reduced run is left in RUN_FOLDE
 scenario in RUN_FOLDER-shrunk.json. That file does not name the system, so give --node or --registry again when you
 simulate it.
 
+Preemption is reduced to the one or two delays that matter, each with its source line. That takes about 100 more runs.
+
 To confirm the cause, it also prints the verdicts of control runs: without the last fault, without any --defect, with
 muster's own node in place of --node, and with other seeds.
 

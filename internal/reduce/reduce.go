@@ -158,13 +158,6 @@ func (s *reduction) first(scenario scenarios.Scenario, injected run.Plan) scenar
 	return scenario
 }
 
-// budget limits a search, in trace records. A CPU second makes about 14,000. Unlike a time limit, it gives the same
-// result on every computer.
-const budget = 1_500_000
-
-// errBudget ends a search that has used its budget.
-var errBudget = errors.New("the budget is used up; a smaller scenario may exist")
-
 // forksOf returns what runs scenarios on a system with one seed.
 func forksOf(on *system.System, seed uint64) shrink.Forks {
 	return shrink.Forks{Seed: seed, NewStage: func() scenarios.Stage {
@@ -185,24 +178,7 @@ func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) err
 			s.Property, describe(first))
 	}
 	scenario.Claim = first.Guarantee
-	size := sizeOf(scenario)
-	smallest, ended := shrink.Smallest(scenario, outcomeOf(first, first),
-		func(candidate scenarios.Scenario) (shrink.Outcome, error) {
-			if s.records > budget {
-				return shrink.Outcome{}, errBudget
-			}
-			if candidate.Bounds != scenario.Bounds && s.on.Spec.Finding+s.on.Spec.Registry != "" {
-				return shrink.Outcome{}, nil // the default bounds are what Nacos promises, not this server
-			}
-			verdict, _, err := s.try(ctx, &s.forks, candidate)
-			return outcomeOf(verdict, first), err
-		},
-		func(smaller scenarios.Scenario) {
-			if now := sizeOf(smaller); now != size {
-				size = now
-				s.progress(size)
-			}
-		})
+	smallest, ended := s.smallest(ctx, scenario, first)
 	if ended != nil && !errors.Is(ended, errBudget) && ctx.Err() == nil {
 		return ended
 	}
@@ -297,13 +273,19 @@ func outcomeOf(verdict, first checker.Verdict) shrink.Outcome {
 func sizeOf(s scenarios.Scenario) string {
 	clients := s.Load.EphemeralClients + s.Load.PersistentClients + s.Load.Subscribers + s.Load.Servers +
 		len(s.Load.Scripted)
-	faults := len(s.Load.Silences) + len(s.Load.Outages)
+	faults, sites := len(s.Load.Silences)+len(s.Load.Outages), 0
 	for _, step := range s.Plan {
+		if step.Fault.Kind == run.KindPreempt {
+			sites += len(step.Fault.Sites())
+		}
 		if !step.Fault.Kind.Ends() {
 			faults++
 		}
 	}
 	size := fmt.Sprintf("faults: %d, nodes: %d, clients: %d", faults, s.Cluster.Nodes, clients)
+	if sites > 0 {
+		size += fmt.Sprintf(", slow sites: %d", sites)
+	}
 	if s.Load.OperationsPerSecond > 0 {
 		size += fmt.Sprintf(", operations per second: %g", s.Load.OperationsPerSecond)
 	}
