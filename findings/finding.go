@@ -41,6 +41,8 @@ type Finding struct {
 	ownsStorage bool
 	// leaderless is set if the server has no leader for a hunt to aim at.
 	leaderless bool
+	// preempting says which runs of a hunt have preemption.
+	preempting scenarios.Preempting
 }
 
 // IsHunt reports whether f is a search for unknown bugs rather than a known bug.
@@ -143,6 +145,12 @@ func (f Finding) With(s scenarios.Scenario) Finding {
 	return f
 }
 
+// Preempting returns the hunt with another choice of the runs that have preemption. Its other faults stay the same.
+func (f Finding) Preempting(runs scenarios.Preempting) Finding {
+	f.preempting = runs
+	return f
+}
+
 // On returns the scenario for a build and a seed. It expects a violation only on the build known to have the bug.
 func (f Finding) On(build Build, seed uint64) scenarios.Scenario {
 	random := rand.New(rand.NewPCG(seed, 0))
@@ -224,7 +232,7 @@ func (f Finding) Server(build Build) simulated.Server {
 		// A known bug is shown as users met it. etcd's own checks would turn some into panics.
 		server.Env = slices.DeleteFunc(server.Env, func(v string) bool { return strings.HasPrefix(v, "ETCD_VERIFY=") })
 	}
-	server.Flags = f.flags(build)
+	server.Flags = append(f.flags(build), f.preempting.Flags()...)
 	server.Options = map[string]string{optionServer: build.String(), optionVersion: build.Version}
 	return server
 }

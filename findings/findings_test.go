@@ -139,6 +139,9 @@ func traitsOf(s scenarios.Scenario) map[string]bool {
 	for i, step := range s.Plan {
 		faults, down := 0, 0
 		for _, open := range s.Plan[:i+1].InForce() {
+			if open.Fault.Kind == run.KindPreempt {
+				continue
+			}
 			if slices.Contains(open.Fault.On, scenarios.Others) {
 				has["slow syncs"] = true
 			} else if faults++; open.Fault.Kind.Fault().Stops {
@@ -150,4 +153,27 @@ func traitsOf(s scenarios.Scenario) map[string]bool {
 		has["leader"] = has["leader"] || slices.Contains(step.Fault.On, scenarios.Leader)
 	}
 	return has
+}
+
+// Preemption comes on top of what a seed draws, and the command that repeats a run says so.
+func TestHuntsPreempt(t *testing.T) {
+	for _, hunt := range findings.Hunts() {
+		all, none, some := hunt.Preempting(scenarios.PreemptAll), hunt.Preempting(scenarios.PreemptNone), 0
+		for seed := range uint64(90) {
+			plain := none.On(hunt.Has, seed)
+			for _, f := range []findings.Finding{all, hunt} {
+				s := f.On(hunt.Has, seed)
+				require.NoError(t, s.Validate())
+				_, s.Plan = s.Plan.SplitPreemption()
+				require.Equal(t, plain, s)
+			}
+			require.Contains(t, all.On(hunt.Has, seed).Plan.Kinds(), run.KindPreempt)
+			if slices.Contains(hunt.On(hunt.Has, seed).Plan.Kinds(), run.KindPreempt) {
+				some++
+			}
+		}
+		require.InDelta(t, 30, some, 12, hunt.Name)
+		require.Equal(t, []string{"--preempt"}, all.Server(hunt.Has).Flags)
+		require.Equal(t, []string{"--preempt=false"}, none.Server(hunt.Has).Flags)
+	}
 }

@@ -33,7 +33,7 @@ func (f Finding) hunt(s scenarios.Scenario, more ...run.Kind) Finding {
 	vary := f.vary
 	f.vary = func(s *scenarios.Scenario, random *rand.Rand) {
 		vary(s, random)
-		kinds := slices.Concat(machineFaults, more)
+		kinds := append(slices.Concat(machineFaults, more), run.KindPreempt)
 		if s.Cluster.Nodes > 1 {
 			kinds = append(kinds, networkFaults...)
 		}
@@ -54,7 +54,7 @@ func (f Finding) plan(s scenarios.Scenario, random *rand.Rand) scenarios.Plan {
 	if !f.leaderless && s.Cluster.Nodes > 1 {
 		p.Roles = []scenarios.Role{scenarios.Any, scenarios.Leader}
 	}
-	return p.Finish(s.Draw.From)
+	return p.Finish(s.Draw.From).With(f.preempting.Draw(random, p.Nodes, s.Draw.From, p.Until))
 }
 
 func oneOf[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }

@@ -99,6 +99,7 @@ var drawings = []drawing{
 	{run.KindReplaceNode, "member change", func(a aim) Fault { return ReplaceNode(a.role, Node(a.nodes+1)) }},
 
 	{run.KindBridge, "", nil},
+	{run.KindPreempt, "", nil}, // searches and hunts use Preempting instead
 }
 
 // drawingOf returns a kind's row, or false if the kind cannot be drawn.

@@ -85,3 +85,38 @@ func TestExtremePlansCanBeCarriedOut(t *testing.T) {
 		}
 	}
 }
+
+func TestPreemptionIsAddedToAPlanAndUndone(t *testing.T) {
+	const from, until, seeds = 5 * time.Second, 45 * time.Second, 300
+	with := map[string]int{}
+	for seed := range uint64(seeds) {
+		random, nodes := rand.New(rand.NewPCG(seed, 1)), 1+int(seed%5)
+		require.Empty(t, PreemptNone.Draw(random, nodes, from, until))
+		if len(PreemptSome.Draw(random, nodes, from, until)) > 0 {
+			with["some"]++
+		}
+		s, steps := small(), PreemptAll.Draw(random, nodes, from, until)
+		faults := planned(Strong, nodes, seed, func(kind run.Kind) bool { return kind == run.KindPause })
+		s.Cluster, s.Lasts, s.Plan = Nodes(nodes), time.Minute, faults.With(steps)
+		require.NoError(t, s.Validate(), "seed %d", seed)
+		require.Empty(t, s.Plan.InForce())
+		require.GreaterOrEqual(t, s.Plan[0].At, from)
+		require.LessOrEqual(t, s.Plan[len(s.Plan)-1].At, until)
+		preemption, others := s.Plan.SplitPreemption()
+		require.Equal(t, []Plan{steps, faults}, []Plan{preemption, others})
+
+		with[map[bool]string{true: "all nodes", false: "fewer nodes"}[steps[0].Fault.On[0] == Others]]++
+		with[map[bool]string{true: "all the time", false: "a stretch"}[steps[1].At-steps[0].At == until-from]]++
+		for i, step := range s.Plan {
+			if step.Fault.Kind == run.KindResume && slices.Contains(s.Plan[:i].InForce().Kinds(), run.KindPreempt) {
+				with["a pause"]++
+				break
+			}
+		}
+	}
+	for what, percent := range map[string]int{
+		"some": 33, "all nodes": 72, "fewer nodes": 28, "all the time": 75, "a stretch": 25, "a pause": 95,
+	} {
+		require.InDelta(t, percent, 100*with[what]/seeds, 8, what)
+	}
+}

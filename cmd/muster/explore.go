@@ -11,7 +11,8 @@ import (
 
 const exploreHelp = `Searches for a run in which the system violates a property. It needs no scenario: it generates the cluster,
 the load and the faults from the seed. Like a fuzzer, it keeps the runs that show new behaviour in a corpus, and varies
-them. To vary a run, it replays it until a node logs an event, and then injects a fault at that node.
+them. To vary a run, it replays it until a node logs an event, and then injects a fault at that node. Some runs
+also preempt goroutines. A variation of such a run may stop a node while one of its goroutines is delayed.
 
 The search ends at the first failure, at the time limit, or when runs stop showing new behaviour. Each kind of failure
 leaves a scenario file and an ordinary run folder, for muster replay and muster shrink. An index page and a JUnit file
@@ -40,6 +41,7 @@ func newExploreCommand() *cobra.Command {
   muster explore --node ../other/registry --protocol http --ignore probed
   muster explore --registry etcd                     # real etcd servers under virtual time
   muster explore --hunt raft                         # hashicorp/raft, with the clients of muster find
+  muster explore --preempt                           # look for races in every run
   muster explore --for 8h --stop-after 5             # up to five kinds of failure`,
 		Args: noArguments,
 		RunE: func(command *cobra.Command, _ []string) error {
@@ -61,6 +63,7 @@ func newExploreCommand() *cobra.Command {
 	flags.BoolVar(&s.ListReached, "reached", false,
 		"at the end, list every behaviour that was seen, and in how many runs")
 	systemFlags(command, &s.Spec, "node-next")
+	preemptFlag(command, &s.Spec, "of the search")
 	queueFlags(command, &queue, "a NATS server through which to share the corpus")
 	flags.Lookup("protocol").Usage = "client protocol: http or grpc (default: both)"
 	flags.Lookup("profile").Usage = "the Nacos version that nodes imitate: nacos1 or nacos2 (default: both)"

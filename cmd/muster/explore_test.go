@@ -84,6 +84,7 @@ func TestExploreRefusesWrongFlags(t *testing.T) {
 	}
 	for flags, want := range map[string]string{
 		"--for 0s":                           "--for must be positive",
+		"--preempt=often":                    "must be true or false",
 		"--for 10":                           "--for must be a duration with a unit",
 		"--defect storage/lostVot":           "storage/lostVote",
 		"--ignore speed":                     `cannot ignore "speed"; did you mean spread?`,
@@ -92,6 +93,17 @@ func TestExploreRefusesWrongFlags(t *testing.T) {
 	} {
 		code, _, stderr := invoke(t, strings.Fields("explore "+flags)...)
 		require.Equal(t, exit.Failed, code, flags)
+		require.Contains(t, stderr, want)
+	}
+}
+
+func TestPreemptNeedsRandomFaults(t *testing.T) {
+	for line, want := range map[string]string{
+		"find nats#7564 --preempt":   "--preempt applies to hunts, but nats#7564 has a fixed scenario",
+		"sweep calm --preempt=false": "--preempt needs --hunt",
+	} {
+		code, _, stderr := invoke(t, append(strings.Fields(line), "--out", t.TempDir())...)
+		require.Equal(t, exit.Failed, code, line)
 		require.Contains(t, stderr, want)
 	}
 }

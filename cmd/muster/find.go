@@ -95,6 +95,7 @@ func newFindCommand() *cobra.Command {
 	countFlag(command, &f.Seeds, "seeds", "", 100, "how many seeds to try at most")
 	flags.DurationVar(&f.Limit, "for", 0, "stop after this `time`, such as 30m; without --seeds, try seeds until then")
 	flags.BoolVar(&f.KeepGoing, "keep-going", false, "continue after a failing run")
+	preemptFlag(command, &f.Spec, "of a hunt")
 	jobsFlag(command, &f.Jobs)
 	flags.StringVarP(&f.Out, "out", "o", "runs", "folder `OUT` for the run folders")
 	renamedFlag(command, &f.Spec.Fixed, "fixed", "mended", "run only the first seed, on the build that fixes the bug")

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -60,6 +62,21 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	if !spec.Live {
 		refuseFlag(command, "target", "simulated machines cannot reach a running cluster; use muster live --target")
 	}
+}
+
+// preemptFlag adds --preempt to a command that draws its faults.
+func preemptFlag(command *cobra.Command, spec *system.Spec, where string) {
+	usage := "preempt goroutines in every run " + where + ", or with --preempt=false in none (default: in one of three)"
+	command.Flags().BoolFunc("preempt", usage, func(text string) error {
+		all, err := strconv.ParseBool(text)
+		if err != nil {
+			return errors.New("must be true or false")
+		}
+		if spec.Preempting = scenarios.PreemptNone; all {
+			spec.Preempting = scenarios.PreemptAll
+		}
+		return nil
+	})
 }
 
 // refuseFlag adds a hidden flag that other commands have, so that the user learns why this one cannot support it.

@@ -52,6 +52,7 @@ func newSweepCommand() *cobra.Command {
 		"how many runs to simulate in parallel on this computer; 0 leaves all runs to other computers")
 	command.Flags().StringVarP(&s.Out, "out", "o", "sweep", "folder `OUT` for the results and the queue")
 	systemFlags(command, &s.Spec)
+	preemptFlag(command, &s.Spec, "of --hunt")
 	countFlag(command, &s.StopAfter, "stop-after", "", 0,
 		"stop after this many unexpected results; those of earlier commands do not count")
 	command.Flags().StringVar(&s.Listen, "listen", "", "accept workers from other computers at `IP:PORT`")

@@ -41,9 +41,9 @@ type Finder struct {
 	versioned bool
 }
 
-// Select returns the finder for a bug, a server or a run folder. It keeps Spec.Release and Spec.Fixed, if they are set.
+// Select returns the finder for a bug, a server or a run folder. It keeps the options in Spec.
 func (f Finder) Select(name string) (Finder, error) {
-	chosen := system.Spec{Finding: name, Release: f.Spec.Release, Fixed: f.Spec.Fixed}
+	chosen := system.Spec{Finding: name, Release: f.Spec.Release, Fixed: f.Spec.Fixed, Preempting: f.Spec.Preempting}
 	f.versioned = chosen.Release != "" || strings.Contains(name, "@")
 	var earlier *scenarios.Scenario
 	_, unknown := findings.Find(name)
@@ -59,6 +59,8 @@ func (f Finder) Select(name string) (Finder, error) {
 			return f, fmt.Errorf("%s is a run of the scenario %s, not of muster find", name, before.Scenario)
 		case err != nil:
 			return f, err
+		case chosen.Preempting != scenarios.PreemptSome:
+			return f, fmt.Errorf("--preempt applies to hunts, but %s has a fixed scenario", name)
 		case chosen.Release == "" && !chosen.Fixed:
 			chosen = spec
 		}

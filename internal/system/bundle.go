@@ -8,6 +8,7 @@ import (
 	"github.com/google/renameio/v2"
 
 	"muster/internal/runs"
+	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim/guest"
 )
@@ -25,6 +26,8 @@ type Bundle struct {
 	Release  string `json:"release,omitempty"`
 	Server   Module `json:"server,omitzero"`
 	Clients  Module `json:"clients,omitzero"`
+
+	Preempting scenarios.Preempting `json:"preempting,omitempty"`
 }
 
 // Module is a guest in a Bundle.
@@ -50,7 +53,7 @@ func (s *System) Bundle() (Bundle, map[string][]byte, error) {
 	module := func(pack string, built guest.Program) Module { return Module{pack, built.Name, built.SHA256} }
 	return Bundle{
 		Node: module(s.Spec.Node, s.modules.node), Next: module(s.Spec.Next, s.modules.next), Tags: s.Spec.tagList(),
-		Registry: s.Spec.Registry, Finding: s.Spec.Finding, Release: s.Spec.Release,
+		Registry: s.Spec.Registry, Finding: s.Spec.Finding, Release: s.Spec.Release, Preempting: s.Spec.Preempting,
 		Server: module("", s.modules.server), Clients: module("", s.modules.clients),
 	}, files, nil
 }
@@ -58,7 +61,7 @@ func (s *System) Bundle() (Bundle, map[string][]byte, error) {
 // Spec returns the system that the bundle describes, without its variant.
 func (b Bundle) Spec() Spec {
 	return Spec{Node: b.Node.Package, Next: b.Next.Package, Registry: b.Registry, Finding: b.Finding,
-		Release: b.Release, Tags: splitTags(b.Tags)}
+		Release: b.Release, Tags: splitTags(b.Tags), Preempting: b.Preempting}
 }
 
 // Source returns the content of the module with a hash.

@@ -10,6 +10,7 @@ import (
 
 	"muster/findings"
 	"muster/registries/known"
+	"muster/scenarios"
 	"muster/scenarios/simulated"
 )
 
@@ -38,6 +39,8 @@ func TestBundleRoundTrip(t *testing.T) {
 		own, node,
 		withServer(Spec{Registry: "etcd@" + version}, simulated.RegistryServer(etcd, version)),
 		withServer(Spec{Finding: "raft", Release: "v1.6.0"}, raft.Server(raft.Release("v1.6.0"))),
+		withServer(Spec{Finding: "raft", Preempting: scenarios.PreemptAll},
+			raft.Preempting(scenarios.PreemptAll).Server(raft.Has)),
 	} {
 		bundle, files, err := sent.Bundle()
 		require.NoError(t, err)

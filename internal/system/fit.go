@@ -57,6 +57,8 @@ func (s Spec) fitAll(chosen []scenarios.Scenario, log io.Writer) (fitted []scena
 		return nil, errors.New("--hunt draws a scenario from each seed, so it takes no SCENARIO")
 	case hunts:
 		return []scenarios.Scenario{finding.Scenario}, nil
+	case s.Preempting != scenarios.PreemptSome:
+		return nil, errors.New("--preempt needs --hunt; to preempt in a scenario, add a step of the kind preempt")
 	case len(chosen) == 0:
 		return s.fitCatalog(log)
 	}

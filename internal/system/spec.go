@@ -36,6 +36,8 @@ type Spec struct {
 	// NAME@VERSION. Release is another version of that server, and Fixed selects the build that fixes the bug.
 	Finding, Release string
 	Fixed            bool
+	// Preempting says which runs of a search or a hunt have preemption.
+	Preempting scenarios.Preempting
 
 	// Live selects real processes. Loopback keeps them out of network namespaces.
 	Live, Loopback bool
@@ -137,7 +139,12 @@ func (s Spec) resolveFinding() (Spec, error) {
 	case version != "":
 		build = finding.Release(version)
 	}
-	return OfFinding(finding, build), nil
+	if s.Preempting != scenarios.PreemptSome && !finding.IsHunt() {
+		return s, fmt.Errorf("--preempt applies to hunts, but %s has a fixed scenario", finding.Name)
+	}
+	resolved := OfFinding(finding, build)
+	resolved.Preempting = s.Preempting
+	return resolved, nil
 }
 
 func (s Spec) resolveRegistry() (Spec, error) {
@@ -202,7 +209,7 @@ func (s Spec) Bug() (finding findings.Finding, build findings.Build, ok bool) {
 	default:
 		build = finding.Has
 	}
-	return finding, build, err == nil
+	return finding.Preempting(s.Preempting), build, err == nil
 }
 
 // ThirdParty reports whether the nodes run anything but muster's own node.
@@ -221,7 +228,7 @@ func (s Spec) Flags() (flags []string) {
 	if s.Fixed {
 		flags = append(flags, "--fixed")
 	}
-	return flags
+	return append(flags, s.Preempting.Flags()...)
 }
 
 // Slug returns the part of a run folder's name that identifies the system. It is empty for the zero Spec.
@@ -235,7 +242,7 @@ func (s Spec) Slug() string {
 	words := []string{
 		word(s.Live, "live"), runs.Word(s.Registry), s.Protocol, s.Profile, s.defectsWord(),
 		packageWord("node", s.Node), packageWord("next", s.Next), word(s.Fixed, "mended"), runs.Word(s.Release),
-		word(len(s.Tags) > 0, "tags"), runs.Word(s.tagList()), word(s.Loopback, "loopback"),
+		word(len(s.Tags) > 0, "tags"), runs.Word(s.tagList()), word(s.Loopback, "loopback"), string(s.Preempting),
 	}
 	if len(s.Target) > 0 {
 		words = append(words, "target", runs.Word(strings.TrimPrefix(s.Target[0], "http://")))

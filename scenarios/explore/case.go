@@ -28,6 +28,8 @@ type Space struct {
 	Profile  scenarios.Profile
 	// Ignored properties are not judged.
 	Ignored []checker.Property
+	// Preempting says which cases have preemption. A hunt has none unless its Draw lists that kind.
+	Preempting scenarios.Preempting
 	// lacks lists the optional flags that the node does not know. Open detects them.
 	lacks []string
 }
@@ -219,11 +221,11 @@ func (c *Case) expect(properties ...checker.Property) {
 	}
 }
 
-// before returns the case without the steps after a time.
+// before returns the case without the steps after a time. It keeps its preemption, which is not drawn again.
 func (c *Case) before(at time.Duration) Case {
 	cut := *c
-	later := func(s scenarios.Step) bool { return s.At > at }
-	cut.Scenario.Plan = slices.DeleteFunc(slices.Clone(c.Scenario.Plan), later)
+	preemption, others := c.Scenario.Plan.SplitPreemption()
+	cut.Scenario.Plan = slices.DeleteFunc(others, func(s scenarios.Step) bool { return s.At > at }).With(preemption)
 	return cut
 }
 

@@ -13,6 +13,8 @@ type Entry struct {
 	Case
 	Features []Feature `json:"features,omitempty"`
 	Moments  []Moment  `json:"moments,omitempty"`
+	// Delays is a sample of the moments at which a goroutine was delayed.
+	Delays []Moment `json:"delays,omitempty"`
 	// Held are the properties that hold, and Undecided those for which the run had nothing to check.
 	Held      []checker.Property `json:"held,omitempty"`
 	Undecided []checker.Property `json:"undecided,omitempty"`

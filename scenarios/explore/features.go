@@ -41,12 +41,15 @@ func (f Feature) Sort() string {
 // elected is the label of the event that a node logs when it becomes the leader.
 const elected = run.EventRaftState + " leader"
 
-// Moment is a time at which a node logged something.
+// Moment is a time at which a node logged something, or one of its goroutines was delayed.
 type Moment struct {
 	At time.Duration `json:"at_ns"`
 	// Node is the node's number, from 1.
-	Node  int    `json:"node"`
+	Node int `json:"node"`
+	// Label is the kind of log line, or the site of the delay.
 	Label string `json:"label"`
+	// For is the length of the delay.
+	For time.Duration `json:"for_ns,omitempty"`
 }
 
 // justAfter is how long after an event a fault still counts as coinciding with it.
@@ -114,12 +117,12 @@ func (r reached) atNode(node string, events []Moment, plan run.Plan) {
 				state = now
 			}
 			if strike.At-event.At <= justAfter {
-				r.add(faultInState, "%s just after %s", scenarios.ClassOf(strike.Kind), event.Label)
+				r.add(faultInState, "%s just after %s", classOf(strike.Kind), event.Label)
 			}
 		}
 		r.add(faultInState, "%s at a %s", strike.Kind, state)
 		for _, other := range classesAt(plan, strike.At) {
-			r.add(faultInState, "%s at a %s during a %s", scenarios.ClassOf(strike.Kind), state, other)
+			r.add(faultInState, "%s at a %s during a %s", classOf(strike.Kind), state, other)
 		}
 	}
 }
@@ -150,12 +153,20 @@ func (r reached) ofAssertions(all []run.Assertion) {
 	}
 }
 
+// classOf is like scenarios.ClassOf, and also has a name for preemption.
+func classOf(kind run.Kind) string {
+	if kind == run.KindPreempt {
+		return "preemption"
+	}
+	return scenarios.ClassOf(kind)
+}
+
 // classesAt returns the classes of the faults that were in force just before a time.
 func classesAt(plan run.Plan, at time.Duration) []string {
 	var names []string
 	for _, strike := range plan.Strikes {
 		if strike.At < at && at <= strike.Until {
-			names = append(names, scenarios.ClassOf(strike.Kind))
+			names = append(names, classOf(strike.Kind))
 		}
 	}
 	return names

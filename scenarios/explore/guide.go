@@ -41,7 +41,7 @@ func (s *Search) next(number int) round {
 	case number < len(s.corpus.Inherited):
 		return round{trunk: s.corpus.Inherited[number]}
 	case s.options.Unguided:
-		return round{trunk: first}
+		return round{trunk: s.options.Space.preempt(first, random)}
 	}
 	if other := s.fresh(random); s.corpus.yield(other.traffic()) > s.corpus.yield(first.traffic()) {
 		first = other
@@ -51,7 +51,7 @@ func (s *Search) next(number int) round {
 			return varied
 		}
 	}
-	return round{trunk: s.improve(first, random)}
+	return round{trunk: s.options.Space.preempt(s.improve(first, random), random)}
 }
 
 // improve returns the highest-scoring case that it finds with the same traffic and waits as best. Without that limit,
@@ -92,14 +92,18 @@ func (s *Search) planner(c Case, random *rand.Rand) *planner {
 }
 
 // vary returns variations of a case. Each injects a fault just after a node logged something, and continues with new
-// faults.
+// faults. If goroutines were delayed, the first stops a node during a delay instead.
 func (s *Search) vary(parent Entry, random *rand.Rand) round {
 	r := round{trunk: parent.Case}
-	for range min(branchesOfRound, len(parent.Moments)) {
+	for i := range min(branchesOfRound, len(parent.Moments)) {
+		aim, moments := s.aim, parent.Moments
+		if i == 0 && len(parent.Delays) > 0 {
+			aim, moments = s.aimAtDelay, parent.Delays
+		}
 		var best branch
 		most := 0.0
 		for range candidates {
-			b, possible := s.aim(parent.Case, oneOf(random, parent.Moments...), random)
+			b, possible := aim(parent.Case, oneOf(random, moments...), random)
 			if !possible || slices.ContainsFunc(r.branches, func(other branch) bool { return other.Aim == b.Aim }) {
 				continue
 			}
@@ -124,6 +128,5 @@ func (s *Search) aim(parent Case, m Moment, random *rand.Rand) (branch, bool) {
 		return branch{}, false
 	}
 	p.of.Aim = fmt.Sprintf("a %s just after a node logged %q", scenarios.ClassOf(kind), m.Label)
-	c := p.finish(at)
-	return branch{c, m.At + 1}, scenarios.SameBeginning(parent.Scenario, c.Scenario)
+	return p.branch(parent, m.At, at)
 }

@@ -50,6 +50,11 @@ func (c *Case) from() time.Duration {
 	return faultsFrom
 }
 
+// allows reports whether a kind of fault is among those of the case's hunt. Other cases allow all.
+func (c *Case) allows(kind run.Kind) bool {
+	return c.Hunt == nil || slices.Contains(c.Hunt.Kinds, kind)
+}
+
 // huntedTraffic is Case.traffic for a hunt. It includes the size of the cluster, or the search would favour the
 // smallest, which is the cheapest.
 func (c *Case) huntedTraffic() string {

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/gofrs/flock"
@@ -133,8 +134,8 @@ func decodeEntries(line []byte) ([]Entry, error) {
 		if err := e.validate(); err != nil {
 			return nil, err
 		}
-		for _, m := range e.Moments {
-			if m.At < 0 || m.At > e.Until-justAfter || m.Node < 1 ||
+		for _, m := range slices.Concat(e.Moments, e.Delays) {
+			if m.At < 0 || m.For < 0 || m.At > e.Until-justAfter-m.For || m.Node < 1 ||
 				m.Node > e.Scenario.Cluster.Nodes+e.Scenario.Cluster.Spares {
 				return nil, fmt.Errorf("invalid moment of node %d at %v; the node must be in the cluster and the "+
 					"time before %v",

@@ -13,6 +13,8 @@ import (
 type planner struct {
 	of Case
 	scenarios.Planner
+	// preemption holds the case's steps that the Planner does not see.
+	preemption scenarios.Plan
 }
 
 // planner returns a planner with a swarm of the kinds of faults that suit a case.
@@ -22,22 +24,30 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 		return (c.writes() || !ofDisk) && (s.has(membersFlag) || !kind.Needs(run.NeedsMembersFile))
 	}
 	if c.Hunt != nil {
-		intensity, suits = scenarios.Extreme, func(kind run.Kind) bool { return slices.Contains(c.Hunt.Kinds, kind) }
+		intensity, suits = scenarios.Extreme, c.allows
 	}
+	preemption, others := c.Scenario.Plan.SplitPreemption()
 	return &planner{c, scenarios.Planner{
 		Random: random, Intensity: intensity, Kinds: scenarios.Swarm(random, suits), Roles: roles,
-		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.provides(), Plan: c.Scenario.Plan,
-	}}
+		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.provides(), Plan: others,
+	}, preemption}
 }
 
 // finish completes the plan starting at from, and returns the case.
 func (p *planner) finish(from time.Duration) Case {
 	c := p.of
-	c.Scenario.Plan = p.Finish(from)
+	c.Scenario.Plan = p.Finish(from).With(p.preemption)
 	if slices.ContainsFunc(c.Scenario.Plan, func(s scenarios.Step) bool {
 		return s.Fault.Kind == run.KindAddNode || s.Fault.Kind == run.KindReplaceNode
 	}) {
 		c.Scenario.Cluster.Spares = 1
 	}
 	return c
+}
+
+// branch completes the plan starting at from. It returns the case as a branch that leaves its parent just after a time,
+// or false if the two cannot share their beginning.
+func (p *planner) branch(parent Case, leaves, from time.Duration) (branch, bool) {
+	c := p.finish(from)
+	return branch{c, leaves + 1}, scenarios.SameBeginning(parent.Scenario, c.Scenario)
 }

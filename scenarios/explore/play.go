@@ -108,6 +108,9 @@ func conclude(ctx context.Context, play *scenarios.Play, c Case) (Entry, error) 
 	if entry.Features, entry.Moments, err = observe(in, c.from(), c.Until); err != nil {
 		return entry, err
 	}
+	if entry.Delays, err = sampleDelays(in, c.from(), c.Until); err != nil {
+		return entry, err
+	}
 	for _, v := range result.Verdicts {
 		for _, excuse := range v.Excused {
 			if entry.Excused == nil {

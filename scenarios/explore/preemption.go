@@ -1,0 +1,73 @@
+package explore
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"muster/checker"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// preempt draws whether and where a case has preemption. A delay shows a race only if a rival request arrives during
+// it, so the clients of such a case act in lockstep.
+func (s Space) preempt(c Case, random *rand.Rand) Case {
+	if !c.allows(run.KindPreempt) {
+		return c
+	}
+	steps := s.Preempting.Draw(random, c.Scenario.Cluster.Nodes, c.from(), c.Until)
+	if len(steps) == 0 {
+		return c
+	}
+	c.Scenario.Plan = c.Scenario.Plan.With(steps)
+	switch load := &c.Scenario.Load; {
+	case c.Hunt != nil: // its load is busy already
+	case c.provides():
+		load.Lockstep = oneOf(random, time.Second/4, time.Second/2)
+	default:
+		load.Lockstep = oneOf(random, time.Second/20, time.Second/10)
+	}
+	return c
+}
+
+// mostDelays limits the delays that the corpus keeps of a run, which has thousands.
+const mostDelays = 32
+
+// sampleDelays returns delays of a run during which a node could be stopped, each at another site. Every site has the
+// same chance, however often it was reached.
+func sampleDelays(in checker.Input, from, until time.Duration) ([]Moment, error) {
+	delays, err := in.Folder.Delays()
+	if err != nil {
+		return nil, err
+	}
+	nodes, random := in.Run.Nodes(), rand.New(rand.NewPCG(in.Run.Seed, uint64(len(delays))))
+	var sample []Moment
+	index, seen := map[string]int{}, map[string]int{}
+	for _, d := range delays {
+		m := Moment{At: d.T, For: d.For, Node: slices.Index(nodes, d.Machine) + 1, Label: d.Site()}
+		if m.Node == 0 || m.At < from || m.At+m.For+justAfter >= until || leaving(in.Plan, d.Machine, m.At+m.For) {
+			continue
+		}
+		if seen[m.Label]++; seen[m.Label] == 1 {
+			index[m.Label], sample = len(sample), append(sample, m)
+		} else if random.IntN(seen[m.Label]) == 0 {
+			sample[index[m.Label]] = m
+		}
+	}
+	random.Shuffle(len(sample), func(i, j int) { sample[i], sample[j] = sample[j], sample[i] })
+	return sample[:min(len(sample), mostDelays)], nil
+}
+
+// aimAtDelay returns a variation in which a node crashes or is killed while one of its goroutines is delayed, or false
+// if that is impossible. The fault comes late in the delay, when the other goroutines have got furthest.
+func (s *Search) aimAtDelay(parent Case, m Moment, random *rand.Rand) (branch, bool) {
+	kind, at := oneOf(random, run.KindCrash, run.KindKill), m.At+m.For-m.For/8
+	p := s.planner(parent.before(m.At), random)
+	if !parent.allows(kind) || !p.Inject(at, kind, scenarios.Node(m.Node)) {
+		return branch{}, false
+	}
+	p.of.Aim = fmt.Sprintf("a %s while a goroutine was delayed at %s", kind, m.Label)
+	return p.branch(parent, m.At, at.Truncate(time.Millisecond)+time.Millisecond)
+}
