@@ -19,6 +19,8 @@ type cast struct {
 	seeding   seeding
 	nodes     []string
 	workloads []string
+	// named holds the machines whose names are roles, for an Injector.
+	named []string
 	// beside maps each workload machine to the node in its zone, if there are zones.
 	beside map[string]string
 	// names maps current addresses to node names.

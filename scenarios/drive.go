@@ -139,6 +139,9 @@ func (p *Play) play(ctx context.Context, until time.Duration) error {
 		if err := p.inject(ctx, done+1, step.Fault); err != nil {
 			return err
 		}
+		if err := p.writeState(); err != nil {
+			return err
+		}
 	}
 	return p.advance(ctx, until)
 }
@@ -256,7 +259,7 @@ func (p *Play) inject(ctx context.Context, number int, fault Fault) error {
 	}
 	p.run.Options[faultOption(number)] = record.Text
 	p.plan.Strikes = append(p.plan.Strikes, record)
-	return p.writeState()
+	return nil
 }
 
 // undo records the end of the faults that strike undid.
@@ -296,8 +299,8 @@ func (p *Play) writeState() error {
 	return p.folder.WriteJSON(run.RunFile, p.run)
 }
 
-// complete writes everything that is known only at the end.
-func (p *Play) complete(ending Ending, wall time.Duration, interruption error) error {
+// gatherOpen records the evidence of the faults that have not been undone.
+func (p *Play) gatherOpen() {
 	var open []int
 	for i, record := range p.plan.Strikes {
 		if record.Skipped == "" && !record.Ends() && (record.Until == 0 || !record.Kind.Lasts()) {
@@ -305,6 +308,11 @@ func (p *Play) complete(ending Ending, wall time.Duration, interruption error) e
 		}
 	}
 	p.gather(open, false)
+}
+
+// complete writes everything that is known only at the end.
+func (p *Play) complete(ending Ending, wall time.Duration, interruption error) error {
+	p.gatherOpen()
 	p.run.Lasted = p.stage.Now()
 	for i := range p.plan.Strikes { // a delay may outlast the run
 		p.plan.Strikes[i].Until = min(p.plan.Strikes[i].Until, p.run.Lasted)

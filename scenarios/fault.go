@@ -57,8 +57,8 @@ type Measures struct {
 // roles returns all roles that a fault names.
 func (f Fault) roles() []Role { return slices.Concat(f.On, slices.Concat(f.Sides...)) }
 
-// validate checks the fault against a cluster's size.
-func (f Fault) validate(nodes, spares int) error {
+// validate checks the fault against a cluster's size. names are valid roles too.
+func (f Fault) validate(nodes, spares int, names ...string) error {
 	kind := f.Kind.Fault()
 	if kind.Kind == "" {
 		return fmt.Errorf("unknown kind of fault %q: %s", f.Kind, spelling.Hint(f.Kind, run.Kinds()))
@@ -73,6 +73,9 @@ func (f Fault) validate(nodes, spares int) error {
 		return fmt.Errorf("%s cannot run on %d nodes; it needs at least %d", f.Kind, nodes, kind.Nodes)
 	}
 	for _, role := range f.roles() {
+		if slices.Contains(names, string(role)) {
+			continue
+		}
 		if err := role.validate(nodes + spares); err != nil {
 			return fmt.Errorf("%s: %w", f.Kind, err)
 		}

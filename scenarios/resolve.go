@@ -59,7 +59,7 @@ func (c *cast) overlap(strike Strike) error {
 // needed returns an error if a step has nothing to undo, for example because the stage skipped the fault.
 func (c *cast) needed(strike Strike) error {
 	undoes := strike.Kind.Undoes()
-	if len(undoes) == 0 {
+	if len(undoes) == 0 || c.named != nil { // an Injector does not know all faults
 		return nil
 	}
 	affected := func(machine string) bool {
@@ -149,6 +149,9 @@ func (r *resolution) next(role Role) []string {
 
 func (r *resolution) find(role Role) ([]string, error) {
 	c := r.cast
+	if slices.Contains(c.named, string(role)) {
+		return []string{string(role)}, nil
+	}
 	switch role {
 	case Leader:
 		if c.leader == "" || c.down(c.leader) {

@@ -99,7 +99,7 @@ func (s *Snapshot) Close() {
 func (w *World) clone() *World {
 	c := *w
 	c.options.Output, c.options.Delayed, c.options.Trace, c.ctx = nil, nil, nil, nil
-	c.options.Asserted = nil
+	c.options.Asserted, c.options.Changed = nil, nil
 	c.queue, c.network, c.trace = w.queue.Clone(), w.network.Clone(), w.trace.Clone(nil)
 	c.cuts, c.clogs, c.due = slices.Clone(w.cuts), slices.Clone(w.clogs), nil
 	c.machines = make([]*Machine, len(w.machines))

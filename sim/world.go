@@ -28,6 +28,8 @@ type Options struct {
 	// Asserted, if not nil, receives the assertions of programs that use the Antithesis Go SDK. It is called like
 	// Output.
 	Asserted func(Assertion)
+	// Changed, if not nil, receives the trace's records of faults, boots and exits. It must not change the world.
+	Changed func(trace.Record)
 	// Trace receives the trace, and Close finishes it. If it is nil, the trace is only hashed.
 	Trace *trace.Writer
 	// Link is the default link between machines. The zero value means network.LAN.
@@ -288,6 +290,9 @@ func (w *World) settle() {
 func (w *World) record(r trace.Record) {
 	r.At = w.Now()
 	w.trace.Add(r)
+	if w.options.Changed != nil && r.Kind.Level() == trace.Faults {
+		w.options.Changed(r)
+	}
 }
 
 // kindOfNote maps the network's notes to trace kinds.

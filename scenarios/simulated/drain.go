@@ -66,7 +66,7 @@ func (s *Stage) Drain(
 		}
 		for _, m := range members {
 			if m.Status() == sim.Exited {
-				drain.Exited = map[string]string{m.Name(): exitReason(m)}
+				drain.Exited = map[string]string{m.Name(): ExitReason(m)}
 				return drain, nil
 			}
 		}

@@ -66,7 +66,7 @@ func (s *Stage) take(past *sim.Snapshot, seed uint64, remembered []byte, recorde
 	s.memory, s.world, s.recorder, s.machines = m, world, recorder, world.Machines()
 	world.SetAsserted(s.asserted)
 	world.SetOutput(s.printed)
-	world.SetDelayed(s.Delayed)
+	world.SetDelayed(s.recordDelay)
 	return nil
 }
 
@@ -75,7 +75,9 @@ func (s *Stage) take(past *sim.Snapshot, seed uint64, remembered []byte, recorde
 func (s *Stage) resume(ctx context.Context) {
 	s.world.SetContext(ctx)
 	s.forget()
-	s.meter.start()
+	if s.recorder != nil { // the meter locks a goroutine to its thread, and a stage from On may be used by several
+		s.meter.start()
+	}
 }
 
 // Rest pauses CPU metering until the run continues. Call it before other goroutines fork the stage.

@@ -101,7 +101,10 @@ func link(change func(*network.Link, scenarios.Strike)) func(*Stage, *injected, 
 
 // resolver returns a translation.each that sets how a machine's DNS queries are answered.
 func resolver(mode network.ResolverMode) func(context.Context, *Stage, *injected, *sim.Machine) error {
-	return func(_ context.Context, _ *Stage, _ *injected, m *sim.Machine) error {
+	return func(_ context.Context, s *Stage, _ *injected, m *sim.Machine) error {
+		if !slices.Contains(s.machines, m) { // it was booted after On, and the heal must find it
+			s.machines = append(s.machines, m)
+		}
 		m.SetResolver(mode)
 		return nil
 	}

@@ -31,9 +31,9 @@ var schedulingFaults = map[run.Kind]translation{
 	}},
 }
 
-// Delayed counts a delay as evidence of the fault that caused it, and records it. The owner of a world that was given
-// to On calls it from sim.Options.Delayed.
-func (s *Stage) Delayed(d sim.Delay) {
+// Delayed counts a delay as evidence of the fault that caused it, and returns its record. The owner of a world that was
+// given to On calls it from sim.Options.Delayed.
+func (s *Stage) Delayed(d sim.Delay) run.Delay {
 	delay := run.Delay{
 		T: d.At, For: d.For, Machine: d.Machine, Goroutine: d.Goroutine, Operation: d.Operation,
 		Function: d.Function, File: d.File, Line: d.Line, Fault: s.causeOf(d),
@@ -45,10 +45,11 @@ func (s *Stage) Delayed(d sim.Delay) {
 			cause.longest = delay
 		}
 	}
-	if s.recorder != nil {
-		s.recorder.Delayed(delay)
-	}
+	return delay
 }
+
+// recordDelay is the sim.Options.Delayed of the stage's own world.
+func (s *Stage) recordDelay(d sim.Delay) { s.recorder.Delayed(s.Delayed(d)) }
 
 // causeOf returns the number of the fault that caused a delay: the first pending delay that fits, which is thereby used
 // up, or else the latest preempt. It returns 0 if there is neither.

@@ -123,7 +123,7 @@ func (s *Stage) Boot(
 	}
 	s.world.SetAsserted(s.asserted)
 	s.world.SetCapture(s.options.Capture)
-	s.world.SetDelayed(s.Delayed)
+	s.world.SetDelayed(s.recordDelay)
 	machines, err := s.bootNodes(deployment)
 	if err != nil {
 		return nil, err
@@ -291,12 +291,12 @@ func (s *Stage) reportExits() {
 		}
 		s.reported[m.Name()] = m.BootNumber()
 		exit := m.Exit()
-		s.recorder.Exited(m.Name(), exit.At, exitReason(m), exit.Code == 0 && exit.Reason == "")
+		s.recorder.Exited(m.Name(), exit.At, ExitReason(m), exit.Code == 0 && exit.Reason == "")
 	}
 }
 
-// exitReason describes how a machine's program exited.
-func exitReason(m *sim.Machine) string {
+// ExitReason describes how a machine's program exited.
+func ExitReason(m *sim.Machine) string {
 	exit := m.Exit()
 	reason := fmt.Sprintf("exit status %d", exit.Code)
 	if exit.Reason != "" {
