@@ -30,6 +30,11 @@ func WriteVerdicts(folder run.Folder, verdicts []Verdict) error {
 	return folder.WriteJSON(run.VerdictsFile, verdictsFile{Format: VerdictsFormat, Verdicts: verdicts})
 }
 
+// WriteStory is like WriteVerdicts, but also writes the run's story.
+func WriteStory(folder run.Folder, story []Sentence, verdicts []Verdict) error {
+	return folder.WriteJSON(run.VerdictsFile, verdictsFile{Format: VerdictsFormat, Story: story, Verdicts: verdicts})
+}
+
 // ReadVerdicts reads verdicts.json. Its error wraps fs.ErrNotExist if the run was not judged.
 func ReadVerdicts(folder run.Folder) ([]Verdict, error) {
 	_, verdicts, err := ReadStory(folder)
@@ -122,8 +127,7 @@ func JudgeFolder(ctx context.Context, folder run.Folder) ([]Verdict, Figures, er
 	}
 	in = in.indexed()
 	verdicts, figures := Judge(ctx, in, expected), Measure(in)
-	told := verdictsFile{Format: VerdictsFormat, Story: Tell(in, verdicts), Verdicts: verdicts}
-	if err := folder.WriteJSON(run.VerdictsFile, told); err != nil {
+	if err := WriteStory(folder, Tell(in, verdicts), verdicts); err != nil {
 		return nil, Figures{}, err
 	}
 	return verdicts, figures, WriteFigures(folder, figures)

@@ -146,6 +146,9 @@ func keyOpsOf(in Input, log *writeLog) (ops map[string][]keyOp, reads int) {
 
 // compare gives a swap its condition, if the value at the expected revision is known.
 func (t *keyOp) compare(needs keyCondition, log *writeLog) {
+	if old := t.Invoked.Data.Old; old != nil {
+		t.needs, t.operand = needs, *old
+	}
 	expected := t.Invoked.Data.Expect
 	if expected == nil {
 		return
@@ -319,6 +322,8 @@ func (t keyOp) describe() string {
 		return fmt.Sprintf("read %q from %s", t.operand, t.key)
 	case call == model.Range:
 		return fmt.Sprintf("read %q from %s in a range", t.operand, t.key)
+	case !t.writes && t.Invoked.Data.Old != nil:
+		return fmt.Sprintf("got the response that %s is not %q", t.key, t.operand)
 	case !t.writes:
 		return fmt.Sprintf("got the response that %s is not at revision %d", t.key, *t.Invoked.Data.Expect)
 	case call == model.Delete && t.needs == equalValue:

@@ -162,7 +162,8 @@ func (w *storeWrite) leaves() uint64 {
 
 // failedCompare reports whether a swap was refused because of its key's revision, which makes it a read.
 func failedCompare(o *model.Operation) bool {
-	return o.Invoked.Call == model.Swap && o.Invoked.Data != nil && o.Invoked.Data.Expect != nil &&
+	return o.Invoked.Call == model.Swap && o.Invoked.Data != nil &&
+		(o.Invoked.Data.Expect != nil || o.Invoked.Data.Old != nil) &&
 		(resultOf(o).Mismatch || refusedFor(o, "has another revision"))
 }
 

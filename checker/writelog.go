@@ -15,7 +15,7 @@ import (
 type storeWrite struct {
 	*model.Operation
 	kv.Entry
-	// shown: a read returned its value.
+	// shown: a read returned its value, or a swap may have found it.
 	shown bool
 }
 
@@ -65,6 +65,13 @@ func writeLogOf(in Input, reads ...model.Call) *writeLog {
 		for _, e := range resultOf(o).Entries {
 			if w := l.sourceOf(e, o.Completed.T); w != nil {
 				w.shown, w.Revision = true, cmp.Or(w.Revision, e.Revision)
+			}
+		}
+	}
+	for _, swap := range l.all {
+		if old := swap.Invoked.Data.Old; old != nil {
+			for _, w := range l.byValue[keyValue{swap.Key, *old}] {
+				w.shown = true
 			}
 		}
 	}

@@ -15,6 +15,8 @@ type Data struct {
 	Value string `json:"value,omitempty"`
 	// Expect is the revision that the key must have for a Swap to succeed. 0 means that the key must not exist.
 	Expect *uint64 `json:"expect,omitempty"`
+	// Old replaces Expect in a store that compares values. It is "" if the key must not exist.
+	Old *string `json:"old,omitempty"`
 	// Revision is, for a write, the store's new revision or the stream's sequence number. A delete that found nothing
 	// has none. For a get it is the key's revision. For a range it is the store's, if the server reports that.
 	Revision uint64 `json:"revision,omitempty"`

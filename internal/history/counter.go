@@ -1,0 +1,34 @@
+package history
+
+import (
+	"context"
+
+	"muster/model"
+)
+
+// Counters checks counters that begin at 0. It judges each count by itself, so it does not see one that goes down
+// while increments are still open.
+var Counters = Check{
+	Property: "counter",
+	Guarantee: "Each count is at least the number of increments that were acknowledged before it began, and at most " +
+		"the number that may have been made when it returned.",
+	Calls: []Call{Increment, Count}, changes: []Call{Increment}, observes: []Call{Count}, everyKey: true,
+	judge: judgeCounter,
+}
+
+func judgeCounter(_ context.Context, _ *History, ops []*Op) (*violation, error) {
+	increments := those(ops, func(o *Op) bool { return o.Call == Increment && o.Phase != model.Fail })
+	for _, count := range answers(ops, Count) {
+		certain := those(increments, func(o *Op) bool { return o.precedes(count) })
+		possible := those(increments, func(o *Op) bool { return o.From < count.To })
+		switch {
+		case count.Count < int64(len(certain)):
+			return violated(append(certain, count), "%q counts %d, but had %d acknowledged increments",
+				count.Key, count.Count, len(certain)), nil
+		case count.Count > int64(len(possible)):
+			return violated(append(possible, count), "%q counts %d, but had at most %d increments",
+				count.Key, count.Count, len(possible)), nil
+		}
+	}
+	return nil, nil
+}
