@@ -2,9 +2,11 @@ package reports
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 
+	"muster/model/run"
 	"muster/reports/timeline"
 )
 
@@ -27,6 +29,11 @@ func (s *story) render(shown runPage) ([]byte, error) {
 	for _, e := range s.events {
 		r.Log = append(r.Log, timeline.Line{T: e.T, Node: e.Machine, Name: e.Name, Text: s.attributes(e)})
 	}
+	if s.Run.Options[run.OptionTest] != "" {
+		if r.Log, err = s.withPlainLines(r.Log); err != nil {
+			return nil, err
+		}
+	}
 	r.Log = withDelays(r.Log, s.delays)
 	if r.Messages, err = s.Folder.ReadMessages(s.Run); err != nil {
 		return nil, err
@@ -38,4 +45,21 @@ func (s *story) render(shown runPage) ([]byte, error) {
 	place := []byte(`<section id="timeline" data-packed="`)
 	before, after, _ := bytes.Cut(text, place)
 	return slices.Concat(before, place, packed, after), nil
+}
+
+// withPlainLines adds the nodes' output that is not an event, in order of time. A test's programs rarely log events.
+func (s *story) withPlainLines(log []timeline.Line) ([]timeline.Line, error) {
+	for _, node := range s.Run.Nodes() {
+		lines, err := s.Folder.ReadLogs(node)
+		if err != nil {
+			return nil, err
+		}
+		for _, line := range lines {
+			if _, isEvent := run.ParseNodeEvent(node, line); !isEvent {
+				log = append(log, timeline.Line{T: line.T, Node: node, Name: "output", Text: line.Text})
+			}
+		}
+	}
+	slices.SortStableFunc(log, func(a, b timeline.Line) int { return cmp.Compare(a.T, b.T) })
+	return log, nil
 }

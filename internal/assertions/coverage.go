@@ -7,6 +7,7 @@ package assertions
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -20,6 +21,18 @@ func Record(a sim.Assertion) run.Assertion {
 		T: a.At, Machine: a.Machine, Kind: string(a.Kind), Message: a.Message, Condition: a.Condition,
 		Failed: a.Failed(), File: a.File, Line: a.Line, Details: a.Details, Margin: a.Margin,
 	}
+}
+
+// Feature returns what an assertion has reached, for a search. A comparison has a new one each time that its margin has
+// halved, so that the search keeps the runs that came closer to the other outcome.
+func Feature(a run.Assertion) string {
+	switch _, exponent := math.Frexp(a.Margin); {
+	case a.Kind != string(sim.Guidance):
+		return fmt.Sprintf("%s is %t", a.Name(), a.Condition)
+	case a.Margin > 0:
+		return fmt.Sprintf("%q has a margin below %g", a.Message, math.Ldexp(1, exponent))
+	}
+	return fmt.Sprintf("%q has no margin", a.Message)
 }
 
 // Call is an assertion that some run must reach: an Always, a Sometimes or a Reachable.

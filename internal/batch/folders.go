@@ -36,6 +36,9 @@ func writeReport(ctx context.Context, result *runner.Result) {
 
 // Check judges an existing run again and rewrites its report.
 func Check(ctx context.Context, folder run.Folder) (reports.Result, error) {
+	if r, err := folder.ReadRun(); err == nil && runs.NotFromTest(r) != nil {
+		return reports.Result{}, fmt.Errorf("cannot check %s: %w", folder, runs.NotFromTest(r))
+	}
 	result := runner.Judge(ctx, scenarios.Job{Folder: folder}, nil)
 	if writeReport(ctx, &result); result.Err != nil {
 		return reports.Result{}, result.Err

@@ -39,7 +39,7 @@ type Visit struct {
 func (v Visit) Run(ctx context.Context) error {
 	before, err := runs.Read(v.Folder)
 	if err == nil {
-		err = replay.Simulated(before)
+		err = cmp.Or(replay.Simulated(before), runs.NotFromTest(before))
 	}
 	if err != nil {
 		return fmt.Errorf("cannot inspect %s: %w", v.Folder, err)

@@ -2,6 +2,7 @@
 package replay
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,7 +33,7 @@ func Read(folder run.Folder, verb string) (run.Run, error) {
 
 // Repeatable returns an error if a run cannot be repeated. One in which a program exited repeats like a complete one.
 func Repeatable(before run.Run) error {
-	if err := Simulated(before); err != nil {
+	if err := cmp.Or(Simulated(before), runs.NotFromTest(before)); err != nil {
 		return err
 	}
 	if end := before.Ending().Kind; end != run.Completed && end != run.Exited {

@@ -105,6 +105,15 @@ func NotAParent(folder run.Folder) error {
 	return nil
 }
 
+// NotFromTest returns an error for the run of a Go test, whose clients and checks exist only in that test.
+func NotFromTest(r run.Run) error {
+	if r.Options[run.OptionTest] == "" {
+		return nil
+	}
+	return fmt.Errorf("the run belongs to a Go test; to repeat, judge and shrink it, run this in its module: %s",
+		r.Replay)
+}
+
 // SameFolder reports whether two paths name the same existing folder.
 func SameFolder(one, other run.Folder) bool {
 	first, err := os.Stat(string(one))

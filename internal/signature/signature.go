@@ -75,6 +75,19 @@ func FirstEvidence(r run.Run, v checker.Verdict) (time.Duration, string) {
 	return r.Lasted, v.Reason
 }
 
+// Label returns a label shared by log lines of one kind: the line's first words that contain no digit.
+func Label(line run.LogLine) string {
+	const mostWords = 8
+	text := line.Text
+	if event, ok := run.ParseNodeEvent("", line); ok {
+		text = event.Name + " " + event.Text("state") + " " + event.Text("change")
+	}
+	words := slices.DeleteFunc(strings.Fields(text), func(word string) bool {
+		return strings.ContainsFunc(word, unicode.IsDigit)
+	})
+	return strings.ToValidUTF8(strings.Join(words[:min(len(words), mostWords)], " "), "?")
+}
+
 // normalize replaces every sequence of words that contain a digit or a slash with an ellipsis. Double quotes separate
 // words too, so that a JSON log line keeps its message. The name of a function, which ends in (), stays.
 func normalize(text string) string {

@@ -59,6 +59,8 @@ const (
 	OptionTags = "tags"
 	// OptionRegistry names a simulated third-party registry. Use Run.Registry, which also covers live runs.
 	OptionRegistry = "registry"
+	// OptionTest names the Go test that made the run, with package simtest. Only that test can repeat or judge it.
+	OptionTest = "test"
 )
 
 // Run is run.json: what ran and how to run it again. Two simulated runs with one seed write identical files, except for

@@ -4,17 +4,16 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"muster/checker"
+	"muster/internal/assertions"
+	"muster/internal/signature"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/sim"
 )
 
 // Feature is a unit of coverage that a run reached, in the form "sort: description". It names no node and no time.
@@ -72,7 +71,7 @@ func observe(in checker.Input, from, until time.Duration) ([]Feature, []Moment, 
 		}
 		var events []Moment
 		for _, line := range lines {
-			m := Moment{At: line.T, Node: i + 1, Label: labelOf(line)}
+			m := Moment{At: line.T, Node: i + 1, Label: signature.Label(line)}
 			features.add(logLine, "%s", m.Label)
 			if known, there := first[m.Label]; m.At >= from && m.At+justAfter < until &&
 				(!there || m.At < known.At) && !leaving(in.Plan, node, m.At) {
@@ -138,18 +137,10 @@ func (r reached) ofClients(in checker.Input) {
 	}
 }
 
-// ofAssertions adds the outcomes of the programs' assertions. A comparison also counts each time that its margin has
-// halved, so that the search keeps the runs that came closer to the other outcome.
+// ofAssertions adds the outcomes of the programs' assertions.
 func (r reached) ofAssertions(all []run.Assertion) {
 	for _, a := range all {
-		switch _, exponent := math.Frexp(a.Margin); {
-		case a.Kind != string(sim.Guidance):
-			r.add(assertion, "%s is %t", a.Name(), a.Condition)
-		case a.Margin > 0:
-			r.add(assertion, "%q has a margin below %g", a.Message, math.Ldexp(1, exponent))
-		default:
-			r.add(assertion, "%q has no margin", a.Message)
-		}
+		r.add(assertion, "%s", assertions.Feature(a))
 	}
 }
 
@@ -170,19 +161,6 @@ func classesAt(plan run.Plan, at time.Duration) []string {
 		}
 	}
 	return names
-}
-
-// labelOf returns a label shared by log lines of one kind: the line's first words that contain no digit.
-func labelOf(line run.LogLine) string {
-	const mostWords = 8
-	text := line.Text
-	if event, ok := run.ParseNodeEvent("", line); ok {
-		text = event.Name + " " + event.Text("state") + " " + event.Text("change")
-	}
-	words := slices.DeleteFunc(strings.Fields(text), func(word string) bool {
-		return strings.ContainsFunc(word, unicode.IsDigit)
-	})
-	return strings.ToValidUTF8(strings.Join(words[:min(len(words), mostWords)], " "), "?")
 }
 
 // notable reports whether a label is that of a named event, such as raft.state, and not a sentence.

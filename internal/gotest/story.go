@@ -1,0 +1,123 @@
+package gotest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker"
+	"muster/model/run"
+)
+
+const (
+	// A story shows all operations or all delays if there are no more than these. mostLines limits its length.
+	mostOperations = 16
+	mostDelays     = 8
+	mostLines      = 40
+)
+
+// Summary says what shrinking has achieved, given the original execution.
+func (s Shrunk) Summary(original Result) string {
+	switch {
+	case s.Flaky:
+		return "the same faults did not fail again, so the test is not deterministic and cannot be shrunk; " +
+			"look for state that its runs share, map iteration, or goroutines that race outside the world"
+	case s.Runs == 0:
+		return "not shrunk: there was no time for it (-muster.shrink, -timeout)"
+	}
+	text := fmt.Sprintf("shrunk in %d runs from %s to %s", s.Runs, original.size(), s.size())
+	if !s.Thorough {
+		text += "; more time (-muster.shrink, -timeout) may make it smaller"
+	}
+	return text
+}
+
+func (r Result) size() string {
+	faults, calls := r.Played.size()
+	if len(r.Played.Loads) == 0 {
+		return counted(faults, "fault")
+	}
+	return counted(faults, "fault") + " and " + counted(calls, "client call")
+}
+
+func counted(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// Story returns a failed execution's faults up to its first failure, with the operations if they are few, and then that
+// failure.
+func (r Result) Story() string {
+	type line struct {
+		at   time.Duration
+		text string
+	}
+	var lines []line
+	few := len(r.Delays) <= mostDelays
+	for _, s := range r.Strikes {
+		if s.Kind != run.KindDelay || !s.Bit || !few { // otherwise the delay says it all
+			lines = append(lines, line{s.At, DescribeStrike(s)})
+		}
+	}
+	for _, d := range r.Delays {
+		if few {
+			lines = append(lines, line{d.T, d.String()})
+		}
+	}
+	if ops := r.ops(); len(ops) <= mostOperations {
+		for _, o := range ops {
+			lines = append(lines, line{o.Invoked, o.String()})
+		}
+	}
+	failure := r.Failures()[0]
+	end := r.timeOf(failure)
+	lines = slices.DeleteFunc(lines, func(l line) bool { return l.at > end })
+	slices.SortStableFunc(lines, func(a, b line) int { return cmp.Compare(a.at, b.at) })
+	var text strings.Builder
+	if earlier := len(lines) - mostLines; earlier > 0 {
+		fmt.Fprintf(&text, "%11s  %s\n", "…", counted(earlier, "earlier step"))
+		lines = lines[earlier:]
+	}
+	for _, l := range lines {
+		fmt.Fprintf(&text, "%9.3f s  %s\n", l.at.Seconds(), l.text)
+	}
+	fmt.Fprintf(&text, "%9.3f s  %s", end.Seconds(), Describe(failure))
+	return text.String()
+}
+
+// DescribeStrike returns the text of a step, and says so if it had no effect.
+func DescribeStrike(s run.Strike) string {
+	switch {
+	case s.Skipped != "":
+		return fmt.Sprintf("%s was skipped: %s", s.Text, s.Skipped)
+	case !s.Bit:
+		return fmt.Sprintf("%s had no effect: %s", s.Text, s.Evidence)
+	}
+	return s.Text
+}
+
+// Describe returns a failure as the test's log shows it, with the operations or stacks that it cites.
+func Describe(v checker.Verdict) string {
+	var lines []string
+	switch {
+	case len(v.Evidence) == 0:
+		return v.Reason
+	case v.Property == checker.Asserted:
+		return v.Evidence[0].Text
+	case v.Property == checker.Unblocked:
+		for _, e := range v.Evidence {
+			lines = append(append(lines, e.Text), strings.Split(e.Stack, "\n")...)
+		}
+	case v.Evidence[0].Orders != "":
+		for _, e := range append(slices.Clone(v.Evidence[1:]), v.Evidence[0]) {
+			lines = append(lines, e.Text)
+		}
+	default:
+		return v.Reason
+	}
+	return strings.Join(append([]string{v.Reason + ":"}, lines...), "\n"+strings.Repeat(" ", 15))
+}
