@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/netip"
@@ -20,6 +21,15 @@ import (
 type Client struct {
 	world   *World
 	machine *sim.Machine
+	random  *rand.Rand
+	// shared, if not nil, is the model for HTTP.
+	shared *http.Client
+
+	// round numbers the current call of Clients' function, and values counts the values that it was given.
+	round, values int
+	operations    int64
+	// asked is the host of the latest dial or request.
+	asked string
 }
 
 // From returns a client on the named machine, which is added if it does not exist. On a program's machine the client
@@ -27,13 +37,33 @@ type Client struct {
 func (w *World) From(machine string) *Client {
 	w.Helper()
 	m := w.Sim().Machine(machine)
+	if known := w.clients[machine]; known != nil {
+		return known
+	}
 	if m == nil {
 		var err error
 		if m, err = w.scheduler.sim.Join(machine); err != nil {
 			w.Fatal(err)
 		}
 	}
-	return &Client{world: w, machine: m}
+	w.clients[machine] = &Client{world: w, machine: m, random: w.stream("client/" + machine)}
+	return w.clients[machine]
+}
+
+// Host returns the name of the client's machine.
+func (c *Client) Host() string { return c.machine.Name() }
+
+// Rand returns a generator for the client's random choices. In a call of [World.Clients], it depends only on the seed,
+// the client and the number of that call.
+func (c *Client) Rand() *rand.Rand { return c.random }
+
+// Pick returns one of the choices at random.
+func (c *Client) Pick(choices ...string) string {
+	c.world.Helper()
+	if len(choices) == 0 {
+		c.world.Fatal("Pick needs at least one choice")
+	}
+	return choices[c.random.IntN(len(choices))]
 }
 
 // Dial connects to "name:port" of a machine, like net.Dial. Networks are "tcp" and "udp".
@@ -62,6 +92,7 @@ func (c *Client) dial(ctx context.Context, network, address string) (net.Conn, e
 	if err := s.wait(turn{what: what}); err != nil {
 		return nil, err
 	}
+	c.asked, _, _ = net.SplitHostPort(address) // resolve reports the error
 	to, err := c.resolve(network, address)
 	if err != nil {
 		return nil, err
@@ -140,7 +171,12 @@ func (c *Client) Listen(network, address string) (net.Listener, error) {
 }
 
 // HTTP returns an HTTP client for URLs such as http://n1:8080/. Simultaneous requests are ordered by their content.
+//
+// For a client of [World.Clients], all results share their connections, and have a Timeout of two seconds.
 func (c *Client) HTTP() *http.Client {
+	if c.shared != nil {
+		return new(*c.shared)
+	}
 	transport := &http.Transport{DialContext: c.DialContext}
 	return &http.Client{Transport: inTurn{c, transport}}
 }
@@ -164,6 +200,7 @@ func (t inTurn) RoundTrip(request *http.Request) (*http.Response, error) {
 	if err := t.client.world.scheduler.wait(turn{what: strings.Join(what, " ")}); err != nil {
 		return nil, err
 	}
+	t.client.asked = request.URL.Hostname()
 	response, err := t.next.RoundTrip(request)
 	if err == nil {
 		t.client.world.bubble.track(response)

@@ -3,8 +3,13 @@ package simtest
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
+	"muster/checker"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
 	"muster/sim"
 	"muster/sim/disk"
 )
@@ -20,15 +25,13 @@ type Machine struct {
 // Name returns the machine's host name.
 func (m *Machine) Name() string { return m.machine.Name() }
 
-// do logs and performs an operation.
-func (m *Machine) do(what string, how func() error) {
+func (m *Machine) role() scenarios.Role { return scenarios.Role(m.Name()) }
+
+// do injects a kind of fault and logs it as what. how, if not nil, replaces the stage's way to do so.
+func (m *Machine) do(kind run.Kind, what string, how func() error) {
 	m.world.Helper()
 	m.world.Sim()
-	m.reportFailure() // before a crash or restart erases it
-	m.world.note(what, m.Name())
-	if err := how(); err != nil {
-		m.world.Fatal(err)
-	}
+	m.world.must(scenarios.Fault{Kind: kind, On: scenarios.Side(m.role())}, what+" "+m.Name(), how)
 }
 
 // Crash cuts the machine's power. Its memory and unsynced writes are lost. On a strict disk, part of them may survive.
@@ -38,30 +41,26 @@ func (m *Machine) Crash() {
 	if m.machine.Disk().Mode() == disk.Strict {
 		what = "crash (strict disk)"
 	}
-	m.do(what, m.machine.Crash)
+	m.do(run.KindCrash, what, nil)
 }
 
 // Kill ends its program as kill -9 does. The disk keeps all that was written.
-func (m *Machine) Kill() { m.world.Helper(); m.do("kill", m.machine.Kill) }
+func (m *Machine) Kill() { m.world.Helper(); m.do(run.KindKill, "kill", nil) }
 
 // Terminate asks its program to end, as SIGTERM does.
-func (m *Machine) Terminate() {
-	m.world.Helper()
-	m.do("terminate", m.machine.Terminate)
-	m.expected = m.machine.BootNumber()
-}
+func (m *Machine) Terminate() { m.world.Helper(); m.do(run.KindTerminate, "terminate", nil) }
 
 // Pause stops its program, as SIGSTOP or a long garbage collection does, until Resume.
-func (m *Machine) Pause() { m.world.Helper(); m.do("pause", m.machine.Pause) }
+func (m *Machine) Pause() { m.world.Helper(); m.do(run.KindPause, "pause", nil) }
 
 // Resume continues a paused program.
-func (m *Machine) Resume() { m.world.Helper(); m.do("resume", m.machine.Resume) }
+func (m *Machine) Resume() { m.world.Helper(); m.do(run.KindResume, "resume", m.machine.Resume) }
 
 // Restart starts the program again on the same disk, after a Crash, a Kill or its exit. Without arguments it reuses the
 // previous ones.
 func (m *Machine) Restart(arguments ...string) {
 	m.world.Helper()
-	m.do("restart", func() error { return m.machine.Restart(arguments...) })
+	m.do(run.KindRestart, "restart", func() error { return m.machine.Restart(arguments...) })
 }
 
 // Exit waits for the program to exit and returns how it did. A non-zero exit fails the test unless it follows
@@ -83,13 +82,29 @@ func (m *Machine) Exit() sim.Exit {
 func (m *Machine) reportFailure() {
 	m.world.Helper()
 	exit := m.machine.Exit()
-	if m.machine.Status() != sim.Exited || m.expected == m.machine.BootNumber() || exit.Code == 0 {
+	if m.machine.Status() != sim.Exited || m.expected == m.machine.BootNumber() || exit.Code == 0 || m.isFelled() {
 		return
 	}
 	m.expected = m.machine.BootNumber()
 	output := fmt.Sprintf("exit status %d\n%s", exit.Code, strings.Join(m.machine.LastWords(), "\n"))
-	m.world.Errorf("%s exited unexpectedly at %v: %s\n(if the test expects this, call Exit)",
+	reason := fmt.Sprintf("%s exited unexpectedly at %v: %s\n(if the test expects this, call Exit)",
 		m.Name(), exit.At, cmp.Or(exit.Reason, output))
+	v := violated(checker.Running, "No program exits unexpectedly.", "", exit.At, reason)
+	v.Evidence[0].Node, v.Evidence[0].Text = m.Name(), "a program exited with "+simulated.ExitReason(m.machine)
+	m.world.Error(v)
+}
+
+// isFelled reports whether the program has exited by itself while its disk was failing, full or damaged.
+func (m *Machine) isFelled() bool {
+	if m.machine.Status() != sim.Exited || m.expected == m.machine.BootNumber() {
+		return false
+	}
+	at := m.machine.Exit().At
+	return slices.ContainsFunc(m.world.injector.Strikes(), func(s run.Strike) bool {
+		fault := s.Kind.Fault()
+		return fault.Fells && slices.Contains(s.Machines, m.Name()) && s.At <= at &&
+			(s.Until == 0 || at <= s.Until || fault.Stays)
+	})
 }
 
 // ReadFile returns a file's content, synced or not.

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"muster/internal/programs"
+	"muster/model/run"
 	"muster/sim"
 )
 
@@ -40,7 +41,7 @@ func (w *World) load(program string) sim.Program {
 func (m *Machine) RestartWith(program string, arguments ...string) {
 	m.world.Helper()
 	loaded := m.world.load(program)
-	m.do("restart with "+program+":", func() error {
+	m.do(run.KindUpgrade, "restart with "+program+":", func() error {
 		if len(arguments) == 0 {
 			arguments = m.machine.Arguments()
 		}

@@ -18,6 +18,8 @@ type scheduler struct {
 	sim    *sim.World
 	began  time.Time
 	bubble *bubble
+	// observe is called in each round, while no goroutine of the test is running.
+	observe func(now time.Duration)
 
 	mutex   sync.Mutex // held only briefly: synctest does not count a mutex wait as blocking
 	waiting []*turn
@@ -45,9 +47,9 @@ type turn struct {
 // waitLimit limits waiting without a deadline, in simulated time.
 const waitLimit = time.Hour
 
-func newScheduler(world *sim.World, b *bubble) *scheduler {
+func newScheduler(world *sim.World, b *bubble, observe func(time.Duration)) *scheduler {
 	s := &scheduler{
-		sim: world, began: time.Now(), bubble: b,
+		sim: world, began: time.Now(), bubble: b, observe: observe,
 		poked: make(chan struct{}, 1), ended: make(chan struct{}),
 	}
 	go s.run()
@@ -69,6 +71,7 @@ func (s *scheduler) run() {
 		s.bubble.turns.Add(1)
 		now := time.Since(s.began)
 		s.sim.Skip(now)
+		s.observe(now)
 		s.flush()
 		if s.grant(func(t *turn) bool { return t.ready == nil }, nil) {
 			continue

@@ -51,19 +51,28 @@ func each(t *testing.T, pack string, simulate func(*testing.T, *attempt)) {
 		t.Fatal(err)
 	}
 	pool.Each(parallel(), choose(kept, flag.Lookup("test.run").Value.String()), func(seed uint64) {
-		t.Run(fmt.Sprintf("seed=%d", seed), func(inner *testing.T) {
-			slots := slots()
-			slots <- struct{}{}
-			defer func() { <-slots }()
-			a := &attempt{pack: pack, test: t.Name(), seed: seed}
-			defer func() {
-				if inner.Failed() && !a.blameless {
-					a.keep(inner)
-				}
-			}()
-			simulate(inner, a)
-		})
+		runSeed(t, pack, seed, simulate)
 	})
+}
+
+// runSeed runs the subtest of a seed, and reports whether it has passed.
+func runSeed(t *testing.T, pack string, seed uint64, simulate func(*testing.T, *attempt)) bool {
+	return t.Run(fmt.Sprintf("seed=%d", seed), func(inner *testing.T) {
+		defer takeSlot()()
+		a := &attempt{pack: pack, test: t.Name(), seed: seed}
+		defer func() {
+			if inner.Failed() && !a.blameless {
+				a.keep(inner)
+			}
+		}()
+		simulate(inner, a)
+	})
+}
+
+// takeSlot waits until another world may run. It returns the function that frees the slot.
+func takeSlot() (free func()) {
+	slots() <- struct{}{}
+	return func() { <-slots() }
 }
 
 // slots is the semaphore of running worlds, across all tests.
@@ -80,6 +89,9 @@ func parallel() int {
 
 // wanted matches the seeds named in -run.
 var wanted = regexp.MustCompile(`seed=(\d+)`)
+
+// picksSeeds reports whether -run names seeds.
+func picksSeeds() bool { return wanted.MatchString(flag.Lookup("test.run").Value.String()) }
 
 // choose lists the seeds to be run, in order.
 func choose(kept []uint64, pattern string) []uint64 {
@@ -135,24 +147,38 @@ func (a *attempt) file() string {
 	return filepath.Join(seedFolder(a.test), strconv.FormatUint(a.seed, 10))
 }
 
-// keep saves a failing seed and logs the command that repeats it.
-func (a *attempt) keep(t *testing.T) {
+// command returns the command that repeats the seed.
+func (a *attempt) command() string {
 	pattern := strings.NewReplacer("/", "$/^", "'", `'\''`).Replace(regexp.QuoteMeta(a.test))
 	again := fmt.Sprintf("go test %s -run '^%s$/^seed=%d$'", a.pack, pattern, a.seed)
 	if a.chosen && (a.disk != disk.Ext4 || disk.ModeOf(a.seed) != disk.Ext4) {
 		again += diskFlag + a.disk.String()
 	}
-	file := a.file()
-	err := os.MkdirAll(filepath.Dir(file), 0o755)
-	if err == nil {
-		err = os.WriteFile(file, []byte(again+"\n"), 0o644)
+	return again
+}
+
+func (a *attempt) save() error {
+	if err := os.MkdirAll(filepath.Dir(a.file()), 0o755); err != nil {
+		return err
 	}
-	t.Log("repeat it with: " + again)
-	if err != nil {
+	return os.WriteFile(a.file(), []byte(a.command()+"\n"), 0o644)
+}
+
+// keep saves a failing seed and logs the command that repeats it.
+func (a *attempt) keep(t *testing.T) {
+	t.Log("repeat it with: " + a.command())
+	if err := a.save(); err != nil {
 		t.Logf("saving the seed: %v", err)
 	} else {
-		t.Log("go test now runs this seed first, because it is saved in " + file)
+		t.Log("go test now runs this seed first, because it is saved in " + a.file())
 	}
+}
+
+// seedOf returns the seed that a saved file belongs to.
+func seedOf(file string) (uint64, bool) {
+	number, _, _ := strings.Cut(file, ".")
+	seed, err := strconv.ParseUint(number, 10, 64)
+	return seed, err == nil && (number == file || strings.HasSuffix(file, ".json"))
 }
 
 func seedFolder(test string) string {
@@ -166,10 +192,10 @@ func keptSeeds(test string) ([]uint64, error) {
 	}
 	var seeds []uint64
 	for _, f := range files {
-		if seed, err := strconv.ParseUint(f.Name(), 10, 64); err == nil {
+		if seed, ok := seedOf(f.Name()); ok {
 			seeds = append(seeds, seed)
 		}
 	}
 	slices.Sort(seeds)
-	return seeds, nil
+	return slices.Compact(seeds), nil
 }

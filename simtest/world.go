@@ -1,15 +1,21 @@
 package simtest
 
 import (
+	"bytes"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"muster/internal/gotest"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
 	"muster/sim"
 	"muster/sim/disk"
+	"muster/sim/trace"
 )
 
 // World is a simulated world together with its test. It implements testing.TB, so require.Equal(w, …) works. time.Now
@@ -21,49 +27,57 @@ type World struct {
 
 	bubble      *bubble
 	scheduler   *scheduler
-	random      *rand.Rand
-	machines    []*Machine
+	attempt     *attempt
+	execution   *execution
 	environment []string
 	disk        disk.Mode
-	attempt     *attempt
+
+	// driven is the time until which the test has asked to let time pass. ending tells the background to stop.
+	driven atomic.Int64
+	ending atomic.Bool
+
+	// The rest belongs to the goroutine that has its turn.
+	machines []*Machine
+	clusters []*Cluster
+	clients  map[string]*Client
+	loads    []*clientGroup
+	watchers []*watcher
+	injector *scenarios.Injector
+	stage    *stage
+	// preempting is set once Preempt was called.
+	preempting bool
+	// injecting is set while a fault is injected. held is what programs have printed meanwhile.
+	injecting bool
+	held      []string
+	// ineffective holds the indexes of the faults whose lack of effect was logged.
+	ineffective map[int]bool
+	// events counts the invocations and returns of operations.
+	events int64
+	record gotest.Result
+	trace  bytes.Buffer
 }
 
-func newWorld(t *bubble, a *attempt) *World {
-	w := &World{TB: t, bubble: t, attempt: a, random: rand.New(rand.NewPCG(a.seed, 0))}
-	if err := a.chooseDisk(); err != nil {
-		a.blameless = true
-		t.Fatal(err)
+func newWorld(t *bubble, a *attempt, e *execution) *World {
+	w := &World{
+		TB: t, bubble: t, attempt: a, execution: e, disk: a.disk, clients: map[string]*Client{},
+		ineffective: map[int]bool{}, record: gotest.Result{Sometimes: map[string]time.Duration{}},
 	}
-	w.disk = a.disk
-	world, err := sim.New(sim.Options{Seed: a.seed, Disk: a.disk, Output: w.print})
+	world, err := sim.New(sim.Options{
+		Seed: a.seed, Disk: a.disk, Output: w.print, Asserted: w.asserted, Delayed: w.delayed, Changed: w.changed,
+		Trace: trace.NewCompactWriter(&w.trace, trace.Normal, a.seed),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.scheduler = newScheduler(world, t)
+	w.stage = &stage{
+		Stage: simulated.On(world), world: w, evidence: map[int]scenarios.Evidence{}, single: map[int]bool{},
+	}
+	w.injector = scenarios.NewInjector(w.stage, a.seed)
+	w.scheduler = newScheduler(world, t, w.sampleClocks)
 	t.Cleanup(w.close)
 	w.Client = w.From("test")
+	w.random = rand.New(rand.NewPCG(a.seed, 0))
 	return w
-}
-
-// print puts a line of a program into the test's log.
-func (w *World) print(l sim.Line) {
-	fmt.Fprintf(w.Output(), "%11s %s: %s\n", l.At.Round(time.Microsecond), l.Machine, l.Text)
-}
-
-// note logs an action of the test among the programs' output.
-func (w *World) note(what ...string) {
-	fmt.Fprintf(w.Output(), "%11s — %s\n", w.Now().Round(time.Microsecond), strings.Join(what, " "))
-}
-
-func (w *World) close() {
-	world := w.Sim()
-	for _, m := range w.machines {
-		m.reportFailure()
-	}
-	w.scheduler.end()
-	if err := world.Close(); err != nil {
-		w.Error(err)
-	}
 }
 
 // Setenv sets an environment variable for programs booted afterwards. They inherit nothing from the test's environment.
@@ -105,6 +119,7 @@ func (w *World) Run(d time.Duration) {
 		w.Fatalf("run for %v: the duration must not be negative", d)
 	}
 	until := w.Now() + d
+	w.drive(until)
 	at := w.scheduler.began.Add(until)
 	passed := func() bool { return w.scheduler.sim.Now() >= until }
 	if err := w.scheduler.wait(turn{what: "run", ready: passed, deadline: &at}); err != nil {
@@ -121,51 +136,36 @@ func (w *World) Seed() uint64 { return w.scheduler.sim.Seed() }
 // Rand returns a generator for the test's own random choices. It depends only on the seed.
 func (w *World) Rand() *rand.Rand { return w.random }
 
-// Sim returns the underlying world, for faults of clocks, disks and links. It may be used until the test next blocks.
+// Sim returns the underlying world, for what [World.Inject] does not offer. It may be used until the test next
+// blocks. Faults that are made through it appear in the test's log too.
 func (w *World) Sim() *sim.World {
 	_ = w.scheduler.wait(turn{what: ""}) // once the test is over, nothing else uses the world
 	return w.scheduler.sim
 }
 
-// Cut drops all packets between two machines, in both directions, until Heal.
-func (w *World) Cut(a, b string) {
-	w.Helper()
-	world := w.Sim()
-	from, to := w.find(a), w.find(b)
-	w.note("cut", a, b)
-	world.Cut(from, to)
-	world.Cut(to, from)
-}
-
-// Isolate cuts a machine off from all others that run programs; the test's clients still reach it. Heal ends that.
-func (w *World) Isolate(name string) {
-	w.Helper()
-	world := w.Sim()
-	alone := w.find(name)
-	w.note("isolate", name)
-	for _, m := range w.machines {
-		world.Cut(alone, m.machine)
-		world.Cut(m.machine, alone)
-	}
-}
-
-// Heal ends all cuts.
-func (w *World) Heal() {
-	world := w.Sim()
-	w.note("heal")
-	world.Heal()
-}
-
+// find returns a machine, or ends the test.
 func (w *World) find(name string) *sim.Machine {
 	w.Helper()
 	m := w.scheduler.sim.Machine(name)
 	if m == nil {
-		var known []string
-		for _, m := range w.scheduler.sim.Machines() {
-			known = append(known, m.Name())
-		}
-		slices.Sort(known)
-		w.Fatalf("unknown machine %q; the machines are %q", name, known)
+		w.Fatal(w.unknown(name))
 	}
 	return m
+}
+
+func (w *World) unknown(name string) error {
+	var known []string
+	for _, m := range w.scheduler.sim.Machines() {
+		known = append(known, m.Name())
+	}
+	slices.Sort(known)
+	return fmt.Errorf("unknown machine %q; the machines are %q", name, known)
+}
+
+// program returns the machine that Boot has given a name, or nil.
+func (w *World) program(name string) *Machine {
+	if i := slices.IndexFunc(w.machines, func(m *Machine) bool { return m.Name() == name }); i >= 0 {
+		return w.machines[i]
+	}
+	return nil
 }

@@ -1,0 +1,139 @@
+package simtest
+
+import (
+	"fmt"
+	"io"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"muster/checker"
+	"muster/internal/gotest"
+	"muster/sim/clock"
+)
+
+// execution is one call of a test's function. It receives that call's messages, and keeps its failures as verdicts.
+type execution struct {
+	testing.TB
+	given gotest.Case
+	// quiet is set while shrinking and searching. The real test then hears nothing.
+	quiet bool
+
+	mutex    sync.Mutex
+	verdicts []checker.Verdict
+	recorded gotest.Result // set when the world is closed
+}
+
+// execute calls f in a new world and judges what that has recorded. outer is the test that called Run.
+func (e *execution) execute(outer *testing.T, a *attempt, f func(*World)) gotest.Result {
+	e.Helper()
+	skipped := contain(outer, e, func(b *bubble) {
+		w := newWorld(b, a, e)
+		defer w.ending.Store(true)
+		f(w)
+		w.finish()
+	})
+	e.mutex.Lock()
+	r := e.recorded
+	r.Played.Seed, r.Skipped, r.Verdicts = a.seed, skipped, slices.Clone(e.verdicts)
+	e.mutex.Unlock()
+	for _, v := range r.Judge(outer.Context()) {
+		if r.Verdicts = append(r.Verdicts, v); !v.AsExpected() && !e.quiet {
+			e.TB.Error(gotest.Describe(v))
+		}
+	}
+	return r
+}
+
+// violation is an argument of Error that brings its own verdict.
+type violation checker.Verdict
+
+func (v violation) String() string { return gotest.Describe(checker.Verdict(v)) }
+
+// violated returns the violation of a property at a time. wording identifies it among others of that property.
+func violated(property checker.Property, guarantee, wording string, at time.Duration, reason string) violation {
+	return violation{
+		Property: property, Outcome: checker.Violated, Expected: checker.Holds, Guarantee: guarantee, Reason: reason,
+		Wording: wording, Evidence: []checker.Evidence{{T: at, Text: reason}},
+	}
+}
+
+func (e *execution) Error(args ...any) {
+	e.Helper()
+	e.add(args...)
+	if !e.quiet {
+		e.TB.Error(args...)
+	}
+}
+
+func (e *execution) Fail() {
+	if !e.Failed() {
+		e.add("the test called Fail")
+	}
+	if !e.quiet {
+		e.TB.Fail()
+	}
+}
+
+// add keeps the verdict for the arguments of Error.
+func (e *execution) add(args ...any) {
+	v := violated(gotest.Test, "The test reports no failure.", testLine(), time.Since(clock.Epoch),
+		strings.TrimSpace(fmt.Sprintln(args...)))
+	if self().bubble == 0 {
+		v.Evidence = nil // the time is not the world's
+	}
+	for _, arg := range args {
+		if own, ok := arg.(violation); ok {
+			v = own
+		}
+	}
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	e.verdicts = append(e.verdicts, checker.Verdict(v))
+}
+
+// testLine returns the innermost line of a test file among the callers, or "" if there is none. It tells failures apart
+// better than their messages do, which contain values.
+func testLine() string {
+	if self().bubble == 0 {
+		return ""
+	}
+	callers := make([]uintptr, 64)
+	for frames := runtime.CallersFrames(callers[:runtime.Callers(1, callers)]); ; {
+		frame, more := frames.Next()
+		if strings.HasSuffix(frame.File, "_test.go") {
+			return fmt.Sprintf("%s:%d", filepath.Base(frame.File), frame.Line)
+		} else if !more {
+			return ""
+		}
+	}
+}
+
+func (e *execution) Failed() bool {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	return slices.ContainsFunc(e.verdicts, func(v checker.Verdict) bool { return !v.AsExpected() })
+}
+
+func (e *execution) Log(args ...any) {
+	if e.Helper(); !e.quiet {
+		e.TB.Log(args...)
+	}
+}
+
+func (e *execution) Output() io.Writer {
+	if e.quiet {
+		return io.Discard
+	}
+	return e.TB.Output()
+}
+
+func (e *execution) Attr(key, value string) {
+	if !e.quiet {
+		e.TB.Attr(key, value)
+	}
+}

@@ -1,0 +1,135 @@
+package simtest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/internal/assertions"
+	"muster/internal/gotest"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/sim"
+	"muster/sim/trace"
+)
+
+// print puts a line of a program into the test's log.
+func (w *World) print(l sim.Line) {
+	w.record.Lines = append(w.record.Lines, l)
+	if w.execution.quiet {
+		return
+	}
+	text := fmt.Sprintf("%11s %s: %s\n", l.At.Round(time.Microsecond), l.Machine, l.Text)
+	if w.injecting {
+		w.held = append(w.held, text)
+		return
+	}
+	fmt.Fprint(w.Output(), text)
+}
+
+// note logs an action of the test among the programs' output.
+func (w *World) note(what ...string) {
+	fmt.Fprintf(w.Output(), "%11s — %s\n", w.Now().Round(time.Microsecond), strings.Join(what, " "))
+}
+
+// asserted records an assertion of a program. It is judged in the end.
+func (w *World) asserted(a sim.Assertion) {
+	if w.record.Assertions = append(w.record.Assertions, assertions.Record(a)); a.Failed() {
+		w.note(a.String())
+	}
+}
+
+// delayed records the delay of a goroutine. The log shows only those that were ordered one by one.
+func (w *World) delayed(d sim.Delay) {
+	delay := w.stage.Delayed(d)
+	if w.record.Delays = append(w.record.Delays, delay); w.stage.single[delay.Fault] {
+		w.note(delay.String())
+	}
+}
+
+// faultKinds are the kinds of trace records that show a fault.
+var faultKinds, _ = trace.ParseKinds("fault") // the name is valid
+
+// changed logs and records the faults that the test injects through World.Sim.
+func (w *World) changed(r trace.Record) {
+	if r.Kind == trace.Clock && w.record.Clocks == nil {
+		for _, m := range w.machines {
+			w.record.Clocks = append(w.record.Clocks, run.ClockSample{Machine: m.Name()})
+		}
+	}
+	if w.injecting || !slices.Contains(faultKinds, r.Kind) && (r.Kind != trace.Boot || r.Number == 1) {
+		return
+	}
+	text := strings.TrimSpace(r.Machine + " " + r.Describe())
+	w.note(text)
+	number := w.injector.Note(run.Strike{
+		At: r.At, Until: r.At, Kind: "sim", Text: "use Sim: " + text, Machines: strings.Fields(
+			r.Machine + " " + r.Peer),
+	})
+	w.stage.evidence[number] = scenarios.Evidence{Bit: true, Text: "assumed; only World.Inject measures the effect"}
+}
+
+// sampleEvery is the interval between samples of the machines' clocks.
+const sampleEvery = 500 * time.Millisecond
+
+// sampleClocks samples the clocks if that is due. It begins once one of them was changed.
+func (w *World) sampleClocks(now time.Duration) {
+	samples := w.record.Clocks
+	if len(samples) == 0 || now < samples[len(samples)-1].T+sampleEvery {
+		return
+	}
+	for _, m := range w.machines {
+		w.record.Clocks = append(w.record.Clocks,
+			run.ClockSample{T: now, Machine: m.Name(), Offset: m.machine.Clock().Skew()})
+	}
+}
+
+// close ends the world, and hands its record to the execution.
+func (w *World) close() {
+	world := w.Sim()
+	for _, m := range w.machines {
+		m.reportFailure()
+	}
+	w.noteIneffective(true)
+	r := w.record
+	r.Closed, r.Lasted, r.Strikes = true, w.Now(), w.injector.Strikes()
+	r.TraceHash, r.TraceRecords = world.TraceHash(), world.TraceRecords()
+	for _, m := range world.Machines() {
+		machine := run.Machine{Name: m.Name(), Address: m.Address().String(), Role: "workload"}
+		if w.program(m.Name()) != nil {
+			machine.Role = "node"
+		}
+		r.Machines = append(r.Machines, machine)
+	}
+	for _, h := range r.Histories {
+		h.Calm = w.calm()
+	}
+	w.scheduler.end()
+	if err := world.Close(); err != nil {
+		w.Error(err)
+	}
+	r.Trace = w.trace.Bytes()
+	w.execution.mutex.Lock()
+	defer w.execution.mutex.Unlock()
+	w.execution.recorded = r
+}
+
+// noteIneffective logs the faults that are over, or else all, if they had no effect. It logs each once.
+func (w *World) noteIneffective(all bool) {
+	for i, s := range w.injector.Strikes() {
+		over := s.Kind.Lasts() && s.Until > 0
+		if !s.Bit && s.Skipped == "" && (all || over) && !w.ineffective[i] {
+			w.ineffective[i] = true
+			w.note(gotest.DescribeStrike(s))
+		}
+	}
+}
+
+// calm returns the time of the last step that injected or undid a fault.
+func (w *World) calm() (at time.Duration) {
+	for _, s := range w.injector.Strikes() {
+		at = max(at, s.At)
+	}
+	return at
+}

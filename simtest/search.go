@@ -1,0 +1,58 @@
+package simtest
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"muster/internal/assertions"
+	"muster/internal/gotest"
+)
+
+// search looks for a failure beyond the seeds that have run, and repeats the first that it finds as a subtest.
+func (s *session) search() {
+	t := s.outer
+	t.Helper()
+	taken, err := keptSeeds(t.Name())
+	if err != nil {
+		t.Fatal(err)
+	}
+	taken = choose(taken, "")
+	next, began := *first, time.Now()
+	search := gotest.Search{
+		Workers: parallel(), Stop: s.budget(*searchFor, min(*shrinkFor, time.Minute)+lastRun),
+		Seeds: func() uint64 {
+			for slices.Contains(taken, next) {
+				next++
+			}
+			next++
+			return next - 1
+		},
+		Execute: func(c gotest.Case) gotest.Result {
+			defer takeSlot()()
+			a := &attempt{pack: s.pack, test: t.Name(), seed: c.Seed}
+			_ = a.chooseDisk() // it can fail only for a saved seed
+			return s.execute(t, a, c, true)
+		},
+	}
+	var reached assertions.Coverage
+	failed, found := search.Run(t.Context(), func(r gotest.Result) {
+		s.count(r)
+		reached.Add(r.Assertions...)
+	})
+	took := time.Since(began)
+	t.Logf("searched for %v: %d runs, of which %d varied an earlier one, reached %d different things\n%s",
+		took.Round(time.Second), search.Runs, search.Varied, search.Features(), reached.Report(nil))
+	if !found {
+		if took < *searchFor {
+			t.Logf("go test's timeout has ended the search before %v; give -timeout=0", *searchFor)
+		}
+		return
+	}
+	c := failed.Case()
+	if runSeed(t, s.pack, c.Seed, func(seed *testing.T, a *attempt) { s.runSeed(seed, a, &c) }) {
+		s.explain()
+		t.Errorf("seed %d has failed in the search but not again, so the test is not deterministic:\n%s",
+			c.Seed, failed.Story())
+	}
+}
