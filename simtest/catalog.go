@@ -40,6 +40,7 @@ func Catalog(t *testing.T, program string, names ...string) {
 		t.Fatal(err)
 	}
 	var all skips
+	var asserted coverage
 	pool.Each(parallel(), chosen, func(s scenarios.Scenario) {
 		t.Run(s.Name, func(t *testing.T) {
 			defer all.count(t)
@@ -47,11 +48,14 @@ func Catalog(t *testing.T, program string, names ...string) {
 			var seeds skips
 			each(t, ".", func(t *testing.T, a *attempt) {
 				defer seeds.count(t)
-				judge(t, registry, a.onDisk(s), a.seed)
+				judge(t, registry, a.onDisk(s), a.seed, &asserted)
 			})
 			seeds.skipIfAll(t)
 		})
 	})
+	if report := registry.Unreached(t.Context(), asserted.reached); report != "" {
+		t.Log(report)
+	}
 	all.skipIfAll(t)
 }
 
@@ -107,7 +111,7 @@ var registries once[*system.System]
 
 func openRegistry(ctx context.Context, program string) (*system.System, error) {
 	return registries.get(program, func() (*system.System, error) {
-		spec, err := system.Spec{Node: program}.Resolve()
+		spec, err := system.Spec{Node: program, Tags: buildTags}.Resolve()
 		if err != nil {
 			return nil, err
 		}
@@ -135,12 +139,17 @@ func fit(t *testing.T, registry *system.System, s scenarios.Scenario) scenarios.
 
 // judge runs one scenario with one seed. The test fails where muster simulate would exit with 1, and if the run
 // cannot finish.
-func judge(t *testing.T, registry *system.System, s scenarios.Scenario, seed uint64) {
+func judge(t *testing.T, registry *system.System, s scenarios.Scenario, seed uint64, asserted *coverage) {
 	job := scenarios.Job{Scenario: s, Seed: seed, Folder: runs.Folder(t.ArtifactDir(), seed, s.Name)}
 	result := runner.Runner{System: registry}.One(t.Context(), job)
 	if result.Err != nil {
 		t.Fatal(result.Err)
 	}
+	records, err := job.Folder.Assertions()
+	if err != nil {
+		t.Fatal(err)
+	}
+	asserted.add(records)
 	var undecided []string
 	for _, v := range result.Verdicts {
 		switch {

@@ -22,6 +22,8 @@ type execution struct {
 	given gotest.Case
 	// quiet is set while shrinking and searching. The real test then hears nothing.
 	quiet bool
+	// coverage holds the assertions that its programs declare.
+	coverage coverage
 
 	mutex    sync.Mutex
 	verdicts []checker.Verdict

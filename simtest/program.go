@@ -2,10 +2,12 @@ package simtest
 
 import (
 	"context"
+	"flag"
 	"os"
 	"path/filepath"
 	"sync"
 
+	"muster/internal/assertions"
 	"muster/internal/programs"
 	"muster/model/run"
 	"muster/sim"
@@ -19,21 +21,39 @@ func (o *once[T]) get(name string, create func() (T, error)) (T, error) {
 	return made.(func() (T, error))()
 }
 
+// buildTags is the value of -muster.tags.
+var buildTags []string
+
+func init() {
+	const usage = "a comma-separated `list` of build tags for simulated programs"
+	flag.Func("muster.tags", usage, func(list string) (err error) {
+		buildTags, err = programs.ParseTags(list)
+		return err
+	})
+}
+
+// loadedProgram is a compiled program, and the assertions in its sources that must be reached.
+type loadedProgram struct {
+	sim.Program
+	declared []assertions.Call
+}
+
 // compiled caches the loaded programs by package name.
-var compiled once[sim.Program]
+var compiled once[loadedProgram]
 
 // load returns a program with the world's environment. If it cannot be built, the test ends, and its seed is not saved.
 func (w *World) load(program string) sim.Program {
 	w.Helper()
-	var loaded sim.Program
+	var loaded loadedProgram
 	var err error
 	w.bubble.outside(func() { loaded, err = load(context.Background(), program) })
 	if err != nil {
 		w.attempt.blameless = true
 		w.Fatal(err)
 	}
+	w.execution.coverage.declare(loaded.declared)
 	loaded.Env = w.environment
-	return loaded
+	return loaded.Program
 }
 
 // RestartWith is like Restart, but starts another program, such as a newer version, named as for [World.Boot]. The
@@ -51,14 +71,20 @@ func (m *Machine) RestartWith(program string, arguments ...string) {
 }
 
 // load builds and compiles a program. Builds are cached in the user's cache directory.
-func load(ctx context.Context, name string) (sim.Program, error) {
-	return compiled.get(programs.Absolute(name), func() (sim.Program, error) {
+func load(ctx context.Context, name string) (loadedProgram, error) {
+	return compiled.get(programs.Absolute(name), func() (loaded loadedProgram, _ error) {
 		if err := programs.Check(ctx, os.Stderr, name); err != nil {
-			return sim.Program{}, err
+			return loaded, err
 		}
-		loaded, err := programs.Load(ctx, os.Stderr, name)
+		built, err := programs.Guest(ctx, os.Stderr, name, buildTags...)
 		if err != nil {
-			return sim.Program{}, err
+			return loaded, err
+		}
+		if loaded.Program, err = programs.Compile(ctx, os.Stderr, built); err == nil && loaded.Asserts() {
+			loaded.declared, err = assertions.Declared(ctx, built)
+		}
+		if err != nil {
+			return loaded, err
 		}
 		return loaded, readSources(ctx, name)
 	})
@@ -69,7 +95,7 @@ var testFolder, _ = os.Getwd()
 
 // readSources opens a program's sources, so that go test invalidates its cached result when they change.
 func readSources(ctx context.Context, name string) error {
-	sources, err := programs.Sources(ctx, name)
+	sources, err := programs.Sources(ctx, name, buildTags...)
 	if err != nil {
 		return err
 	}

@@ -28,6 +28,9 @@ var (
 // A failing seed is saved in testdata/simtest, and leaves a run folder for muster report. If f has used [World.Chaos],
 // [World.Clients] or [World.Preempt], Run calls it again with fewer faults and calls, for up to -muster.shrink. It
 // prints the smallest case that still fails, and saves it beside the seed. Commit both with the fix.
+//
+// A seed also fails if a program fails an assertion of the Antithesis SDK. After the last seed, Run logs the assertions
+// that none has reached. -muster.tags gives the programs build tags.
 func Run(t *testing.T, f func(w *World)) {
 	t.Helper()
 	refuseNesting(t, "simtest.Run")
@@ -41,6 +44,7 @@ func Run(t *testing.T, f func(w *World)) {
 		t.Log("the test has failed but none of its seeds has, so none was saved: " + outerHint)
 	}
 	s.reportUnmet()
+	s.coverage.log(t)
 }
 
 // session is one call of Run.
@@ -48,6 +52,8 @@ type session struct {
 	outer *testing.T
 	f     func(*World)
 	pack  string
+	// coverage holds what the runs have reached of the programs' assertions.
+	coverage coverage
 
 	mutex sync.Mutex
 	// shrunk holds the seed that each kind of failure is shrunk with.
@@ -89,7 +95,10 @@ func (s *session) runSeed(t *testing.T, a *attempt, found *gotest.Case) {
 // execute calls the test's function with a case.
 func (s *session) execute(t *testing.T, a *attempt, c gotest.Case, quiet bool) gotest.Result {
 	t.Helper()
-	r := (&execution{TB: t, given: c, quiet: quiet}).execute(s.outer, a, s.f)
+	e := &execution{TB: t, given: c, quiet: quiet}
+	r := e.execute(s.outer, a, s.f)
+	s.coverage.declare(e.coverage.calls())
+	s.coverage.add(r.Assertions)
 	if r.Failed() && !quiet {
 		s.explain()
 	}

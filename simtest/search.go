@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/assertions"
 	"muster/internal/gotest"
 )
 
@@ -35,14 +34,10 @@ func (s *session) search() {
 			return s.execute(t, a, c, true)
 		},
 	}
-	var reached assertions.Coverage
-	failed, found := search.Run(t.Context(), func(r gotest.Result) {
-		s.count(r)
-		reached.Add(r.Assertions...)
-	})
+	failed, found := search.Run(t.Context(), s.count)
 	took := time.Since(began)
-	t.Logf("searched for %v: %d runs, of which %d varied an earlier one, reached %d different things\n%s",
-		took.Round(time.Second), search.Runs, search.Varied, search.Features(), reached.Report(nil))
+	t.Logf("searched for %v: %d runs, of which %d varied an earlier one, reached %d different things",
+		took.Round(time.Second), search.Runs, search.Varied, search.Features())
 	if !found {
 		if took < *searchFor {
 			t.Logf("go test's timeout has ended the search before %v; give -timeout=0", *searchFor)

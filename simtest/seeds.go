@@ -151,6 +151,9 @@ func (a *attempt) file() string {
 func (a *attempt) command() string {
 	pattern := strings.NewReplacer("/", "$/^", "'", `'\''`).Replace(regexp.QuoteMeta(a.test))
 	again := fmt.Sprintf("go test %s -run '^%s$/^seed=%d$'", a.pack, pattern, a.seed)
+	if len(buildTags) > 0 {
+		again += " -muster.tags=" + strings.Join(buildTags, ",")
+	}
 	if a.chosen && (a.disk != disk.Ext4 || disk.ModeOf(a.seed) != disk.Ext4) {
 		again += diskFlag + a.disk.String()
 	}

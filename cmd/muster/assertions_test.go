@@ -7,6 +7,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/exit"
+	"muster/internal/slow"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -64,6 +65,7 @@ func TestAssertionsAreJudgedAndTagsAreRecorded(t *testing.T) {
 }
 
 func TestSweepReportsAssertions(t *testing.T) {
+	slow.Test(t, "it starts a queue")
 	code, stdout, stderr := invoke(t, "sweep", scenarioFile(t, short()), "--node", assertingNode, "--tags", "leaky",
 		"--seeds", "2", "-j1", "--out", t.TempDir())
 	require.Equal(t, exit.Unexpected, code, stderr)

@@ -60,10 +60,15 @@ func Load(ctx context.Context, log io.Writer, pack string, tags ...string) (sim.
 	if err != nil {
 		return sim.Program{}, err
 	}
+	return Compile(ctx, log, built)
+}
+
+// Compile compiles a built program to machine code.
+func Compile(ctx context.Context, log io.Writer, built guest.Program) (sim.Program, error) {
 	defer progress.IfSlow(log, fmt.Sprintf("loading the machine code of %s …", built.Name))()
 	program, err := sim.Load(ctx, built)
 	if err != nil {
-		return sim.Program{}, fmt.Errorf("compiling the guest %s: %w", pack, err)
+		return sim.Program{}, fmt.Errorf("compiling the guest %s: %w", built.Name, err)
 	}
 	return program, nil
 }

@@ -84,3 +84,12 @@ func TestCatalog(t *testing.T) {
 func TestBoots(t *testing.T) {
 	simtest.Run(t, func(w *simtest.World) { w.Boot("n1", os.Getenv("PROGRAM")).Exit() })
 }
+
+func TestAsserts(t *testing.T) {
+	simtest.Run(t, func(w *simtest.World) {
+		w.Boot("n1", os.Getenv("PROGRAM"))
+		w.Run(time.Duration(w.Seed()) * 1500 * time.Millisecond)
+	})
+}
+
+func TestCatalogAsserts(t *testing.T) { simtest.Catalog(t, os.Getenv("PROGRAM"), "calm") }

@@ -1,0 +1,32 @@
+package simtest_test
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/slow"
+)
+
+// requireAssertions runs a test of the project on a program that fails an assertion after two seconds.
+func requireAssertions(t *testing.T, test string, seeds ...string) {
+	program, err := filepath.Abs("../cmd/muster/testdata/asserts")
+	require.NoError(t, err)
+	said := project(t)("go test -v -muster.tags leaky -run "+test, "PROGRAM="+program)
+	for _, want := range append(seeds,
+		`Always "few files are open" failed on n1`, "$' -muster.tags=leaky",
+		`never true: Sometimes "a file is closed twice"`, `never reached: Reachable "it has arguments"`,
+	) {
+		require.Contains(t, said, want)
+	}
+}
+
+func TestAssertionsFailASeed(t *testing.T) {
+	requireAssertions(t, "TestAsserts -muster.seeds 2", "--- PASS: TestAsserts/seed=1", "--- FAIL: TestAsserts/seed=2")
+}
+
+func TestAssertionsFailTheCatalog(t *testing.T) {
+	slow.Test(t, "it loads muster's clients")
+	requireAssertions(t, "TestCatalogAsserts", "--- FAIL: TestCatalogAsserts/calm/seed=1")
+}
