@@ -19,7 +19,7 @@ func TestBundleRoundTrip(t *testing.T) {
 	own, err := Open(t.Context(), Spec{}, io.Discard)
 	require.NoError(t, err)
 	const pack = "../../cmd/muster/testdata/idle"
-	small, err := buildNode(t.Context(), "--node", pack, io.Discard)
+	small, err := buildNode(t.Context(), "--node", pack, nil, io.Discard)
 	require.NoError(t, err)
 	node, err := withNodes(t.Context(), Spec{Node: pack, Next: pack}, own.Programs.Clone(),
 		modules{node: small, next: small})
