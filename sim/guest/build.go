@@ -139,7 +139,7 @@ func build(ctx context.Context, o Options) (Program, error) {
 	}
 	if !o.AsCompiled {
 		file = stem + ".wasm"
-		if content, err = restructured(with.anonymous(content), file); err != nil {
+		if content, err = restructured(ctx, with.anonymous(content), file); err != nil {
 			return Program{}, err
 		}
 	}
@@ -231,7 +231,7 @@ func compile(
 
 // restructured restructures and meters a module, and caches the result in file. A note next to it holds the hashes of
 // input and output.
-func restructured(compiled []byte, file string) ([]byte, error) {
+func restructured(ctx context.Context, compiled []byte, file string) ([]byte, error) {
 	hash := sha256.New()
 	hash.Write([]byte(restructure.Revision()))
 	hash.Write(compiled)
@@ -245,9 +245,20 @@ func restructured(compiled []byte, file string) ([]byte, error) {
 			return made, nil
 		}
 	}
-	made, _, err := restructure.Module(compiled)
-	if err == nil {
-		made, err = restructure.Meter(made)
+	// This takes seconds and has no side effects, so an interrupted build need not wait for it.
+	var made []byte
+	var err error
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		if made, _, err = restructure.Module(compiled); err == nil {
+			made, err = restructure.Meter(made)
+		}
+	}()
+	select {
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case <-done:
 	}
 	if err != nil {
 		return nil, err

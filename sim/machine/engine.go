@@ -184,7 +184,7 @@ func (c *Code) module(ctx context.Context, as checking) (wazero.CompiledModule, 
 	if module, ok := c.modules[as]; ok {
 		return module, nil
 	}
-	ctx = experimental.WithCompilationWorkers(ctx, goruntime.GOMAXPROCS(0))
+	ctx = experimental.WithCompilationWorkers(ctx, max(2, goruntime.GOMAXPROCS(0))) // a single one ignores ctx
 	if as == unchecked {
 		ctx = withoutChecks(ctx)
 	}
