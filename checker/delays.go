@@ -28,8 +28,8 @@ func delayStory(delays []run.Delay, fault int) (each []Sentence, summary []Claus
 	}
 	longest := slices.MaxFunc(delays, func(a, b run.Delay) int { return cmp.Compare(a.For, b.For) })
 	return nil, []Clause{{
-		fmt.Sprintf("That delayed %s at %s, for up to %s.",
-			counted(len(delays), "goroutine"), counted(len(run.DelaysBySite(delays)), "site"), longest.Length()),
+		fmt.Sprintf("That caused %s at %s, of up to %s.",
+			counted(len(delays), "delay"), counted(len(run.DelaysBySite(delays)), "site"), longest.Length()),
 		"the longest: " + cited(longest),
 	}}
 }

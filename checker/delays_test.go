@@ -37,7 +37,7 @@ func TestStoriesOfDelays(t *testing.T) {
 	}
 	require.Equal(t, []string{
 		"muster preempted the goroutines of n2 from 5.0 s to 9.1 s. " +
-			"That delayed 300 goroutines at 7 sites, for up to 12 ms.",
+			"That caused 300 delays at 7 sites, of up to 12 ms.",
 		"muster delayed a goroutine of n2 by 1s at x.go at 10.0 s, which had no effect.",
 		"At 15.302 s on n2: a goroutine was delayed 12 ms before `Mutex.Lock()` at store.go:88.",
 	}, told)

@@ -29,7 +29,7 @@ var (
 // hunts use, and those in more.
 func (f Finding) hunt(s scenarios.Scenario, more ...run.Kind) Finding {
 	s.Claim = "The server keeps its guarantees under random faults."
-	s.Expect = s.Expect.With(holding(checker.Stored, checker.Running))
+	s.Expect = s.Expect.With(holding(checker.Stored, checker.Running, checker.Unblocked))
 	vary := f.vary
 	f.vary = func(s *scenarios.Scenario, random *rand.Rand) {
 		vary(s, random)

@@ -41,7 +41,7 @@ func TestRunPreemptLosesAnUpdate(t *testing.T) {
 	require.Equal(t, 20, strings.Count(out, "total "))
 	require.Less(t, strings.Count(out, "total 200\n"), 20)
 	require.Contains(t, stderr,
-		"preempt: "+strconv.Itoa(strings.Count(out, "— a goroutine was delayed"))+" goroutines were delayed")
+		"goroutines were delayed "+strconv.Itoa(strings.Count(out, "— a goroutine was delayed"))+" times")
 }
 
 func TestRunDelaysOneGoroutine(t *testing.T) {

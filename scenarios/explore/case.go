@@ -79,7 +79,7 @@ func (s Space) draw(random *rand.Rand) Case {
 		Expect:   scenarios.Expect{},
 	}}
 	c.Scenario.Load.Variety.Scopes = random.IntN(4) > 0
-	c.expect(checker.OneLeader, checker.AsWritten, checker.Scoped, checker.Available)
+	c.expect(checker.OneLeader, checker.AsWritten, checker.Scoped, checker.Available, checker.Unblocked)
 	for _, add := range oneOf(random,
 		[]clients{writers}, []clients{writers}, []clients{writers}, []clients{writers},
 		[]clients{providers}, []clients{providers}, []clients{providers},
@@ -148,7 +148,7 @@ type clients func(*Case, *rand.Rand)
 var Properties = []checker.Property{
 	checker.Linearizable, checker.Durable, checker.Converged, checker.NoLoss, checker.Kept, checker.Spread,
 	checker.NoGhost, checker.Expiry, checker.Probed, checker.AsWritten, checker.Scoped, checker.Services,
-	checker.Pushed, checker.Available, checker.OneLeader, checker.Released,
+	checker.Pushed, checker.Available, checker.OneLeader, checker.Released, checker.Unblocked,
 }
 
 // writers adds clients of persistent instances. Raft reacts within a second, so the load is heavy and short.

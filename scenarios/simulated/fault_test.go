@@ -3,6 +3,7 @@ package simulated_test
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -59,7 +60,7 @@ var faultCases = []faultCase{
 	{scenarios.Fault{
 		Kind: run.KindPreempt, On: []scenarios.Role{one},
 		Measures: scenarios.Measures{Share: 1, Delay: time.Microsecond},
-	}, "# goroutines were delayed, for up to # µs"},
+	}, "goroutines were delayed # times, for up to # µs"},
 	{scenarios.Pause(one), "# of # programs were running"},
 	{scenarios.Kill(two), "# of # programs were running"},
 	{scenarios.Terminate(three), "# of # programs were running"},
@@ -111,7 +112,7 @@ func TestEveryFaultHasAnEffect(t *testing.T) {
 				require.True(t, strike.Bit, "%s: %s", strike.Text, strike.Evidence)
 			}
 			evidence := injected.Strikes[0].Evidence
-			if c.evidence[0] == '#' {
+			if strings.Contains(c.evidence, "#") {
 				evidence = numbers.ReplaceAllString(evidence, "#")
 			}
 			require.Equal(t, c.evidence, evidence)

@@ -66,13 +66,13 @@ func (s *Stage) causeOf(d sim.Delay) (cause int) {
 	return cause
 }
 
-// preempted reports how many goroutines a preempt has delayed.
+// preempted reports how often a preempt has delayed a goroutine.
 func preempted(_ *Stage, now *injected) scenarios.Evidence {
 	switch {
 	case now.hits > 1:
 		return scenarios.Evidence{
 			Bit: true, Until: now.until,
-			Text: fmt.Sprintf("%d goroutines were delayed, for up to %s", now.hits, now.longest.Length()),
+			Text: fmt.Sprintf("goroutines were delayed %d times, for up to %s", now.hits, now.longest.Length()),
 		}
 	case now.hits == 1:
 		return scenarios.Evidence{Bit: true, Until: now.until, Text: now.longest.String()}
