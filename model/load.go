@@ -79,6 +79,10 @@ type Load struct {
 	WatchFor time.Duration `json:"watch_for_ns,omitempty"`
 	// CompactInterval is how often a Store's history is compacted. 0: never.
 	CompactInterval time.Duration `json:"compact_interval_ns,omitempty"`
+	// Padding is how many bytes etcd's clients add to each value that they put or swap. The history omits them.
+	Padding int `json:"padding,omitempty"`
+	// DirectReads makes the observers of NATS's Keys read with one batched direct get instead of a consumer.
+	DirectReads bool `json:"direct_reads,omitempty"`
 	// Namespace is where everything is registered. Empty: DefaultNamespace.
 	Namespace string `json:"namespace,omitempty"`
 	// Prefix starts every service name, so that two runs against one cluster do not collide.
@@ -97,6 +101,12 @@ type Store string
 const (
 	Keys    Store = "keys"
 	Streams Store = "streams"
+	// Responders are keys that only subscriptions hold. A put replaces the subscriber that answers requests for a key
+	// with one that answers with the new value. Clients only put; observers send a request for each key.
+	Responders Store = "responders"
+	// Queues are streams that forget a message once it is consumed. Clients only publish; observers consume, and report
+	// all messages that any of them has received.
+	Queues Store = "queues"
 )
 
 // Silence makes one ephemeral client send nothing for a while: its process died, or its machine lost the network.
@@ -144,8 +154,14 @@ func (l Load) Validate() error {
 	if l.EphemeralClients == 0 && l.PersistentClients == 0 && len(l.Scripted) == 0 && !l.Variety.hasClients() {
 		complain("ephemeral_clients and persistent_clients are both 0; a load needs at least one client")
 	}
-	if l.Store != "" && l.Store != Keys && l.Store != Streams {
-		complain("store %q: must be %q or %q", l.Store, Keys, Streams)
+	if !slices.Contains([]Store{"", Keys, Streams, Responders, Queues}, l.Store) {
+		complain("store %q: must be %q, %q, %q or %q", l.Store, Keys, Streams, Responders, Queues)
+	}
+	if l.Padding < 0 || l.Padding > maxPadding {
+		complain("padding is %d; it must be 0 to %d", l.Padding, maxPadding)
+	}
+	if l.DirectReads && l.Store != Keys {
+		complain("direct_reads is set, but store is %q; it must be %q", l.Store, Keys)
 	}
 	if l.Protocol != "" && l.Protocol != HTTP && l.Protocol != GRPC {
 		complain("protocol %q: must be %q or %q", l.Protocol, HTTP, GRPC)
@@ -207,6 +223,9 @@ func (l Load) Validate() error {
 
 // MaxClients limits the clients and the services of each kind. Each client needs its own address.
 const MaxClients = 10_000
+
+// maxPadding keeps a request below etcd's limit of 1.5 MiB.
+const maxPadding = 1 << 20
 
 // pause is a client's silence or a server's outage.
 type pause struct {

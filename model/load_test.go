@@ -41,6 +41,10 @@ func TestLoadValidate(t *testing.T) {
 		{"more leave than there are", func(l *Load) { l.Leaving = 3 }, "leaving is 3; it must be 0 to 2"},
 		{"over gRPC, with subscribers", func(l *Load) { l.Protocol, l.Subscribers = GRPC, 3 }, ""},
 		{"unknown protocol", func(l *Load) { l.Protocol = "dubbo" }, `protocol "dubbo": must be "http" or "grpc"`},
+		{"responders", func(l *Load) { l.Store = Responders }, ""},
+		{"unknown store", func(l *Load) { l.Store = "rows" }, `must be "keys", "streams", "responders" or`},
+		{"direct reads of a stream", func(l *Load) { l.Store, l.DirectReads = Streams, true }, `it must be "keys"`},
+		{"negative padding", func(l *Load) { l.Padding = -1 }, "padding is -1; it must be 0 to 1048576"},
 		{"subscribers of nothing", func(l *Load) {
 			l.EphemeralClients, l.EphemeralServices, l.Subscribers = 0, 0, 1
 		}, "the 1 subscribers need at least 1 service"},

@@ -14,6 +14,9 @@ import (
 // store is the bucket or the stream that all clients use.
 const store = "orders"
 
+// Key returns the name of a store's key or subject. Numbers run from 1 to the load's PersistentServices.
+func Key(store string, number int) string { return fmt.Sprintf("%s.%d", store, number) }
+
 // worker is one client. It does one thing at a time.
 type worker struct {
 	*workload
@@ -40,9 +43,7 @@ func (w *worker) about(mean time.Duration) time.Duration {
 func (w *worker) stopped() bool { return w.load.Stop > 0 && time.Since(w.began) >= w.load.Stop }
 
 // key draws one of the keys or subjects.
-func (w *worker) key() string {
-	return fmt.Sprintf("%s.%d", store, 1+w.random.IntN(w.load.PersistentServices))
-}
+func (w *worker) key() string { return Key(store, 1+w.random.IntN(w.load.PersistentServices)) }
 
 // prepare creates the store, and retries until that succeeds.
 func (w *worker) prepare() {
@@ -78,8 +79,10 @@ func (w *worker) step() {
 	switch chance := w.random.IntN(10); {
 	case w.load.Store == model.Streams && reads:
 		w.do(model.Consume, kv.Data{Store: store})
-	case w.load.Store == model.Streams:
+	case w.load.Store == model.Streams, w.load.Store == model.Queues:
 		w.do(model.Publish, write)
+	case w.load.Store == model.Responders:
+		w.do(model.Put, write)
 	case reads:
 		w.do(model.Get, key)
 	case chance == 0:
@@ -98,7 +101,7 @@ func (w *worker) step() {
 func (w *worker) read() {
 	<-w.prepared
 	call := model.Range
-	if w.load.Store == model.Streams {
+	if w.load.Store == model.Streams || w.load.Store == model.Queues {
 		call = model.Consume
 	}
 	for {

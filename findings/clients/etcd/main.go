@@ -3,10 +3,12 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"math"
+	"strings"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -21,16 +23,20 @@ import (
 func main() { clients.Main(connect) }
 
 // client is a connection to a cluster.
-type client struct{ *clientv3.Client }
+type client struct {
+	*clientv3.Client
+	// padding is spaces that follow each written value.
+	padding string
+}
 
 // reconnect is the timeout after which the client tries another server.
 const reconnect = 2 * time.Second
 
-func connect(_ string, urls []string, _ model.Load) (clients.Client, error) {
+func connect(_ string, urls []string, load model.Load) (clients.Client, error) {
 	c, err := clientv3.New(clientv3.Config{
 		Endpoints: urls, DialTimeout: reconnect, DialKeepAliveTime: 5 * reconnect, DialKeepAliveTimeout: reconnect,
 	})
-	return client{c}, err
+	return client{c, strings.Repeat(" ", load.Padding)}, err
 }
 
 // Prepare waits until the cluster accepts writes.
@@ -60,7 +66,7 @@ func (c client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer 
 		_, err = c.KeepAliveOnce(ctx, clientv3.LeaseID(asked.Lease))
 		return answer, "", refusedIf(err, rpctypes.ErrLeaseNotFound)
 	case model.Put:
-		written, err := c.Put(ctx, asked.Key, asked.Value)
+		written, err := c.Put(ctx, asked.Key, asked.Value+c.padding)
 		if err != nil {
 			return answer, "", err
 		}
@@ -77,7 +83,7 @@ func (c client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer 
 	case model.Swap:
 		swapped, err := c.Txn(ctx).
 			If(clientv3.Compare(clientv3.ModRevision(asked.Key), "=", int64(*asked.Expect))).
-			Then(clientv3.OpPut(asked.Key, asked.Value)).Commit()
+			Then(clientv3.OpPut(asked.Key, asked.Value+c.padding)).Commit()
 		if err != nil {
 			return answer, "", err
 		}
@@ -115,8 +121,10 @@ func (c client) read(ctx context.Context, key string, options ...clientv3.OpOpti
 }
 
 func entry(e *mvccpb.KeyValue) kv.Entry {
-	return kv.Entry{Key: string(e.Key), Value: string(e.Value), Revision: uint64(e.ModRevision)}
+	return kv.Entry{Key: string(e.Key), Value: unpadded(e.Value), Revision: uint64(e.ModRevision)}
 }
+
+func unpadded(value []byte) string { return string(bytes.TrimRight(value, " ")) }
 
 // grant takes a lease and writes its keys in one transaction.
 func (c client) grant(ctx context.Context, asked kv.Data) (kv.Data, error) {
@@ -164,7 +172,7 @@ func changes(answer clientv3.WatchResponse) kv.Data {
 		e := entry(event.Kv)
 		e.Deleted, e.Created = event.Type == clientv3.EventTypeDelete, event.IsCreate()
 		if event.PrevKv != nil {
-			e.Previous = string(event.PrevKv.Value)
+			e.Previous = unpadded(event.PrevKv.Value)
 		}
 		batch.Entries = append(batch.Entries, e)
 	}

@@ -1,5 +1,6 @@
 // Command nats runs the clients of a NATS cluster: publishers and consumers of a stream, or users of a key-value
-// bucket, with three file-backed replicas. It uses the official client, unmodified and as documented.
+// bucket, with up to three file-backed replicas; or services that answer requests. It uses the official client,
+// unmodified and as documented.
 package main
 
 import (
@@ -19,14 +20,15 @@ import (
 
 func main() { clients.Main(connect) }
 
-// replicas is the replication factor of a stream or a bucket.
-const replicas = 3
+// maxReplicas is the replication factor of a stream or a bucket, if the cluster is large enough.
+const maxReplicas = 3
 
 // client is a connection to a cluster.
 type client struct {
-	load   model.Load
-	js     jetstream.JetStream
-	bucket jetstream.KeyValue
+	load     model.Load
+	replicas int
+	js       jetstream.JetStream
+	bucket   jetstream.KeyValue
 }
 
 func connect(name string, urls []string, load model.Load) (clients.Client, error) {
@@ -35,18 +37,25 @@ func connect(name string, urls []string, load model.Load) (clients.Client, error
 	if err != nil {
 		return nil, err
 	}
+	if load.Store == model.Responders {
+		return responder{connection, load.PersistentServices}, nil
+	}
 	js, err := jetstream.New(connection)
-	return &client{load: load, js: js}, err
+	replicas := min(len(urls), maxReplicas)
+	if load.Store == model.Queues {
+		return queues{js, load.PersistentServices, replicas}, err
+	}
+	return &client{load: load, replicas: replicas, js: js}, err
 }
 
 // Prepare creates the stream or the bucket.
 func (c *client) Prepare(ctx context.Context, store string) (err error) {
 	if c.load.Store == model.Streams {
-		stream := jetstream.StreamConfig{Name: store, Subjects: []string{store + ".>"}, Replicas: replicas}
+		stream := jetstream.StreamConfig{Name: store, Subjects: []string{store + ".>"}, Replicas: c.replicas}
 		_, err = c.js.CreateOrUpdateStream(ctx, stream)
 		return err
 	}
-	c.bucket, err = c.js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: store, Replicas: replicas})
+	c.bucket, err = c.js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: store, Replicas: c.replicas})
 	return err
 }
 
@@ -62,7 +71,11 @@ func (c *client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer
 		return c.read(ctx, asked.Store, asked.Store+".>", jetstream.DeliverAllPolicy)
 	case model.Range:
 		subjects := "$KV." + asked.Store + "."
-		answer, node, err = c.read(ctx, "KV_"+asked.Store, subjects+">", jetstream.DeliverLastPerSubjectPolicy)
+		if c.load.DirectReads {
+			answer, err = c.readDirectly(ctx, "KV_"+asked.Store, subjects+">")
+		} else {
+			answer, node, err = c.read(ctx, "KV_"+asked.Store, subjects+">", jetstream.DeliverLastPerSubjectPolicy)
+		}
 		for i := range answer.Entries {
 			answer.Entries[i].Key = strings.TrimPrefix(answer.Entries[i].Key, subjects)
 		}
