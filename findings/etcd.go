@@ -59,7 +59,8 @@ func writing(claim string, lasts time.Duration) scenarios.Scenario {
 func ofEtcd() []Finding {
 	return []Finding{
 		etcdEarlyAnswer(), etcdRevokedLeases(), etcdEarlyProgress(), etcdRepeatedChanges(),
-		etcdCompactedDeletion(), etcdOldChanges(),
+		etcdCompactedDeletion(), etcdOldChanges(), etcdLowerRevision(), etcdRepeatedRead(), etcdSlowWatch(),
+		etcdEarlyIndex(),
 	}
 }
 
@@ -158,5 +159,76 @@ func etcdOldChanges() Finding {
 		Lost: "event order: a watch delivers changes that are older than its start revision",
 		Has:  Build{etcd{}, "v3.6.1", lagging}, Mended: Build{etcd{}, "v3.6.2", lagging},
 		Property: checker.Watched, Symptom: "precedes the start revision",
+	}.in(s)
+}
+
+func etcdLowerRevision() Finding {
+	s := writing("The revision never goes down, even if a member is killed during a compaction.", 42*time.Second)
+	s.Cluster, s.Load.CompactInterval = scenarios.Nodes(1), 50*time.Millisecond
+	s.Load.PersistentClients, s.Load.PersistentServices, s.Load.OperationsPerSecond = 1, 1, 10
+	s.Plan = killing(4*time.Second, 34*time.Second, 2*time.Second, scenarios.Node(1))
+	// By default, only a compaction of a multiple of 1,000 revisions commits its last batch before it is finished.
+	const smallBatches = "--experimental-compaction-batch-limit 1"
+	return Finding{
+		Name: "etcd#17780", Source: etcdIssue(17780),
+		Lost: "a revision: it is used twice if a member is killed while it compacts the latest deletion",
+		Has:  Build{etcd{}, "v3.5.12", smallBatches}, Mended: Build{etcd{}, "v3.5.30", smallBatches},
+		Property: checker.Stored, Symptom: "the store had already used",
+	}.in(s)
+}
+
+func etcdRepeatedRead() Finding {
+	s := writing("A former leader serves no stale read when old messages reach it after a pause.", 17*time.Second)
+	s.Load.PersistentClients, s.Load.PersistentServices, s.Load.OperationsPerSecond = 30, 3, 60
+	s.Load.ReadShare, s.Load.Timeout, s.Load.Stop = 0.7, 2*time.Second, 10*time.Second
+	leader, at := scenarios.Leader, 5*time.Second
+	// A follower repeats an unanswered read after 500 ms. The other's old heartbeat response must arrive after that
+	// repeat, and before the news of the election.
+	s.Plan = scenarios.Plan{
+	// The server queues 128 responses for a watch. With large values and many watches, they leave one at a time.
+		scenarios.At(at, scenarios.SlowLink(leader, scenarios.Others, 3*time.Second)),
+		scenarios.At(at, scenarios.SlowLink(leader, scenarios.Follower, 600*time.Millisecond)),
+		scenarios.At(at, scenarios.Pause(leader)),
+		scenarios.At(at+2900*time.Millisecond, scenarios.Resume(scenarios.Victims)),
+		scenarios.At(at+4*time.Second, scenarios.Heal()),
+	}
+	return Finding{
+		Name: "etcd#20418", Source: etcdIssue(20418),
+		Lost: "read freshness: a paused leader serves a stale linearizable read after its successor's writes",
+		Has:  Build{etcd{}, "v3.5.12", ""}, Mended: Build{etcd{}, "v3.5.30", ""},
+		Property: checker.KeysLinearizable, Symptom: "any valid sequential order",
+	}.in(s)
+}
+
+func etcdSlowWatch() Finding {
+	s := writing("A watch that falls behind a compaction ends with an error, and skips nothing.", 30*time.Second)
+	// The server queues 128 responses for a watch. Large values and many watches make it drain slowly, one by one.
+	s.Cluster, s.Load.Padding, s.Load.CompactInterval = scenarios.Nodes(1), 32<<10, 200*time.Millisecond
+	s.Load.PersistentClients, s.Load.PersistentServices, s.Load.OperationsPerSecond = 30, 1, 30
+	s.Load.Subscribers, s.Load.Timeout, s.Load.Stop = 20, 5*time.Second, 20*time.Second
+	links := scenarios.Between(scenarios.Side(scenarios.Clients), allNodes[:1])
+	s.Plan = scenarios.Plan{
+		scenarios.At(4*time.Second, scenarios.NarrowLink(links, 1_000_000)),
+		scenarios.At(20*time.Second, scenarios.Heal()),
+	}
+	return Finding{
+		Name: "etcd#17529", Source: etcdIssue(17529),
+		Lost: "watch events: a watch that is slow while the history is compacted skips them, without an error",
+		Has:  Build{etcd{}, "v3.5.12", ""}, Mended: Build{etcd{}, "v3.5.30", ""},
+		Property: checker.Watched, Symptom: "is skipped (reliable)",
+	}.in(s)
+}
+
+func etcdEarlyIndex() Finding {
+	s := writing("Members that are killed under load apply every write when they return.", 27*time.Second)
+	s.Load.PersistentClients, s.Load.PersistentServices, s.Load.OperationsPerSecond = 12, 50, 100
+	s.Load.Stop = 18 * time.Second
+	s.Plan = preempting(4*time.Second, 18*time.Second, scenarios.Preempt(allNodes...),
+		killing(6*time.Second, 18*time.Second, 5*time.Second, allNodes...)...)
+	return Finding{
+		Name: "etcd#13766", Source: etcdIssue(13766),
+		Lost: "a write, on one member: it is killed after it has saved the index of an entry, but not the entry",
+		Has:  Build{etcd{}, "v3.5.2", ""}, Mended: Build{etcd{}, "v3.5.12", ""},
+		Property: checker.Alike, Symptom: "revision, in", // they differ at one revision, or from the writes up to it
 	}.in(s)
 }

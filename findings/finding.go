@@ -68,7 +68,7 @@ func (f Finding) Resembles(v checker.Verdict) (names []string) {
 
 // Shows reports whether a verdict is what the finding looks for.
 func (f Finding) Shows(v checker.Verdict) bool {
-	says := func(e checker.Evidence) bool { return strings.Contains(e.Text, f.Symptom) }
+	says := func(e checker.Evidence) bool { return strings.Contains(e.Text+e.Stack, f.Symptom) }
 	return v.Outcome == checker.Violated && (f.IsHunt() || v.Property == f.Property) &&
 		(strings.Contains(v.Reason, f.Symptom) || slices.ContainsFunc(v.Evidence, says))
 }

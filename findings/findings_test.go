@@ -51,13 +51,15 @@ func TestFindings(t *testing.T) {
 	require.ErrorContains(t, err, "choose one of nats#7564")
 }
 
-// A finding is recognised by a checker's words, so it would be lost if they changed. An exit has the server's words.
+// A finding is recognised by a checker's words, so it would be lost if they changed. An exit has the server's words,
+// and a deadlock has its functions.
 func TestSymptomsAreWordsOfTheirCheckers(t *testing.T) {
 	for _, f := range findings.All() {
-		if f.Property == checker.Running {
+		if f.Property == checker.Running || f.Property == checker.Unblocked {
 			continue
 		}
-		source, err := parser.ParseFile(token.NewFileSet(), "../checker/"+string(f.Property)+".go", nil, 0)
+		file := strings.TrimSuffix(string(f.Property), "-linearizable") + ".go"
+		source, err := parser.ParseFile(token.NewFileSet(), "../checker/"+file, nil, 0)
 		require.NoError(t, err)
 		said := false
 		for node := range ast.Preorder(source) {
@@ -76,6 +78,11 @@ func TestShows(t *testing.T) {
 			Evidence: []checker.Evidence{{Text: evidence}},
 		}
 	}
+	deadlock := func(function string) checker.Verdict {
+		v := violated(checker.Unblocked, "a deadlock", "a goroutine waits for a lock")
+		v.Evidence[0].Stack = "server.(*stream)." + function + "()"
+		return v
+	}
 	for _, test := range []struct {
 		finding string
 		verdict checker.Verdict
@@ -86,6 +93,8 @@ func TestShows(t *testing.T) {
 		{"raft#429", violated(checker.Running, "", "panic: log not found"), true},
 		{"raft#429", violated(checker.Running, "", "panic: failed to save current term"), false},
 		{"raft", violated(checker.Running, "", "panic: failed to save current term"), true},
+		{"nats#7458", deadlock("getDirectRequest"), true},
+		{"nats#7458", deadlock("purge"), false},
 		{"raft", checker.Verdict{Property: checker.Alike, Outcome: checker.Undecided}, false},
 	} {
 		f, err := findings.Find(test.finding)

@@ -51,7 +51,10 @@ func streaming(claim string, stop, lasts time.Duration) scenarios.Scenario {
 }
 
 func ofNATS() []Finding {
-	return []Finding{natsPowerCut(), natsSplitBrain(), natsOldValues(), natsKilled()}
+	return []Finding{
+		natsPowerCut(), natsSplitBrain(), natsOldValues(), natsKilled(),
+		natsNestedLock(), natsLostInterest(), natsPurgedMessage(),
+	}
 }
 
 func natsPowerCut() Finding {
@@ -125,5 +128,51 @@ func natsKilled() Finding {
 		Lost: "acknowledged messages, permanently on some servers, after servers are isolated and killed",
 		Has:  Build{nats{}, "v2.9.17", ""}, Mended: Build{nats{}, "v2.12.3", ""},
 		Property: checker.Stored, Symptom: "replicas have diverged",
+	}.in(s)
+}
+
+func natsNestedLock() Finding {
+	s := streaming("A bucket serves batched direct gets while clients write.", 13*time.Second, 15*time.Second)
+	s.Cluster, s.Load.Store, s.Load.DirectReads = scenarios.Nodes(1), model.Keys, true
+	s.Load.Timeout, s.Load.ObserveInterval = time.Second, 50*time.Millisecond
+	s.Plan = preempting(4*time.Second, 13*time.Second, scenarios.Preempt(scenarios.Node(1)))
+	return Finding{
+		Name: "nats#7458", Source: "https://github.com/nats-io/nats-server/pull/7458",
+		Lost: "a stream: it deadlocks if a write arrives during a batched direct get",
+		Has:  Build{nats{}, "v2.12.1", ""}, Mended: Build{nats{}, "v2.12.10", ""},
+		Property: checker.Unblocked, Symptom: "getDirectRequest",
+	}.in(s)
+}
+
+func natsLostInterest() Finding {
+	s := streaming("A subscriber gets requests from all servers, even if its predecessor unsubscribed just then.",
+		13*time.Second, 21*time.Second)
+	// A later put repairs the damage, so each subject gets few.
+	s.Cluster, s.Load.Store, s.Load.PersistentServices = scenarios.Nodes(2), model.Responders, 200
+	s.Load.PersistentClients, s.Load.OperationsPerSecond, s.Bounds.Converge = 8, 100, 2*time.Second
+	s.Plan = preempting(4*time.Second, 13*time.Second, scenarios.Preempt(allNodes[:2]...))
+	return Finding{
+		Name: "nats#8233", Source: natsIssue(8233),
+		Lost: "a subscription: other servers forget it if another to the same subject ends at that moment",
+		Has:  Build{nats{}, "v2.12.1", ""}, Mended: Build{nats{}, "v2.12.10", ""},
+		Property: checker.Stored, Symptom: "missing at some nodes but not at others",
+	}.in(s)
+}
+
+func natsPurgedMessage() Finding {
+	s := streaming("A stream with interest retention keeps a message until it is consumed.",
+		20*time.Second, 30*time.Second)
+	s.Load.WarmUp = 10 * time.Second // after the first election, so that the streams start at a known time
+	// A server compacts such a stream 5 to 9 s after its start, and then only every two minutes. So there are many.
+	s.Load.Store, s.Load.PersistentServices, s.Load.ObserveInterval = model.Queues, 30, time.Second
+	s.Load.PersistentClients, s.Load.OperationsPerSecond, s.Bounds.Converge = 20, 30, 5*time.Second
+	preempt := scenarios.Preempt(allNodes...)
+	preempt.Site, preempt.Share, preempt.Delay = "filestore.go", 0.5, time.Second
+	s.Plan = preempting(15*time.Second, 20*time.Second, preempt)
+	return Finding{
+		Name: "nats#8400", Source: "https://github.com/nats-io/nats-server/pull/8400",
+		Lost: "an acknowledged message: it is purged if it arrives while its empty stream is compacted",
+		Has:  Build{nats{}, "v2.12.10", ""}, Mended: Build{nats{}, "v2.15.3", ""},
+		Property: checker.Stored, Symptom: "writes are gone",
 	}.in(s)
 }

@@ -47,7 +47,7 @@ const noPipeline = `"MaxRPCsInFlight": 1`
 const frequentSnapshots = `"SnapshotInterval": 2000000000, "SnapshotThreshold": 4, "TrailingLogs": 2`
 
 func ofRaft() []Finding {
-	return []Finding{raftHoleInLog(), raftStuckPipeline(), raftEndlessSnapshot()}
+	return []Finding{raftHoleInLog(), raftStuckPipeline(), raftEndlessSnapshot(), raftBorrowedTerm()}
 }
 
 // failingFollower returns a scenario in which some writes to a follower's disk fail, while its leader is 20 ms away.
@@ -103,5 +103,28 @@ func raftEndlessSnapshot() Finding {
 		Name: "raft#697", Source: "https://github.com/hashicorp/raft/issues/697",
 		Lost: "a replica: a follower whose log is longer than the leader's snapshot installs that snapshot for ever",
 		Has:  Build{raft{}, "v1.7.3", settings}, Property: checker.Alike, Symptom: "has not caught up",
+	}.in(s)
+}
+
+func raftBorrowedTerm() Finding {
+	s := writing("A former leader appends nothing in its successor's term.", 30*time.Second)
+	// The wrong entry stays only if the former leader has no other that its successor lacks, so writes are sparse.
+	s.Load.PersistentServices, s.Load.Stop = 100, 21*time.Second
+	preempt := scenarios.Preempt(scenarios.Leader)
+	preempt.Site, preempt.Share, preempt.Delay = "raft.go", 0.3, 500*time.Millisecond
+	links := scenarios.Between(scenarios.Side(scenarios.Leader), scenarios.Side(scenarios.Others))
+	for at := 5 * time.Second; at < 20*time.Second; at += time.Second {
+		s.Plan = append(s.Plan, preempting(at, at+300*time.Millisecond, preempt,
+			scenarios.At(at+100*time.Millisecond, scenarios.CloggedLink(links)),
+			scenarios.At(at+300*time.Millisecond, scenarios.Heal()))...)
+	}
+	// A delay must outlast an election, which takes over a second by default.
+	const settings = noPipeline + `, "HeartbeatTimeout": 50000000, "ElectionTimeout": 50000000, ` +
+		`"LeaderLeaseTimeout": 50000000`
+	return Finding{
+		Name: "raft#695", Source: "https://github.com/hashicorp/raft/issues/695",
+		Lost: "identical replicas: a former leader appends an entry in its successor's term, and applies it",
+		Has:  Build{raft{}, "v1.7.3", settings}, Mended: Build{raft{}, "v1.7.3", settings + `, "NoFastPath": true`},
+		Property: checker.Alike, Symptom: "replicas differ at the same revision",
 	}.in(s)
 }

@@ -17,7 +17,8 @@ const findHelp = `Without an argument, lists the known bugs, and the servers in 
 
 With BUG, fetches the release that has the bug and builds it, unmodified, for simulated machines. It runs a cluster and
 its official client under faults, seed after seed, until the bug appears, and prints the evidence. Then it runs the same
-seeds on the build that fixes the bug. The first build takes a few minutes; a search takes seconds.
+seeds on the build that fixes the bug. If the bug needs a goroutine switch, it also runs them without preemption. The
+first build takes a few minutes; a search takes seconds.
 
 With SERVER or SERVER@VERSION (etcd, nats, raft or serf), hunts for unknown bugs. Each seed gives a random cluster, load
 and faults. Violations are grouped by kind. Ctrl-C ends a hunt and prints its results. For a coverage-guided hunt, use
@@ -28,8 +29,8 @@ With the RUN_FOLDER of an earlier search or hunt, tries that run's scenario with
 Each reported run leaves a folder in OUT, for muster replay, shrink, trace and report. A run passes only if its faults
 had an effect and there was enough traffic. Other runs are counted as not exercised.
 
-Exit codes with BUG: 0 the bug was found, and its seed passes on the fixed build; 1 it was not found, or the fixed build
-fails; 2 the search could not run or was interrupted, or the fixed build was undecided or not exercised.
+Exit codes with BUG: 0 the bug was found, and its seed passes in those controls; 1 it was not found, or a control
+fails; 2 the search could not run or was interrupted, or a control was undecided or not exercised.
 Exit codes with SERVER, RUN_FOLDER, --release or --keep-going: 0 no run failed, and at least one passed; 1 a run failed;
 2 every run was undecided or not exercised.`
 

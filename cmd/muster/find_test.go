@@ -89,16 +89,19 @@ func TestExamplesOfFindings(t *testing.T) {
 	require.Contains(t, string(table), kept)
 }
 
-// TestExamplesOfEtcdAndRaft finds a bug of each within fixed seeds. The same seeds must pass on the fixed build.
+// TestExamplesOfEtcdAndRaft finds bugs of both within fixed seeds. The same seeds must pass on the fixed build.
 func TestExamplesOfEtcdAndRaft(t *testing.T) {
 	slow.Test(t, "it builds released servers")
-	for _, name := range []string{"etcd#20221", "raft#612"} { // those that need the fewest builds
+	for _, name := range []string{"etcd#20221", "raft#612", "raft#695"} { // those that need the fewest builds
 		t.Run(name, func(t *testing.T) {
 			bug, err := findings.Find(name)
 			require.NoError(t, err)
 			code, stdout, stderr := invoke(t, "find", name, "--seed", "1", "--seeds", "20", "--out", t.TempDir())
 			require.Equal(t, exit.OK, code, "%s%s", stdout, stderr)
 			search, control, _ := strings.Cut(stdout, "\n"+bug.Mended.String()+"\n")
+			search, unpreempted, race := strings.Cut(search, " without preemption\n")
+			require.Equal(t, name == "raft#695", race, stdout)
+			require.NotContains(t, unpreempted, "violated")
 			require.Contains(t, search, bug.Symptom)
 			require.Equal(t, strings.Count(search, "\n  seed "), strings.Count(control, ": nothing lost"), stdout)
 			t.Log(stdout)

@@ -4,7 +4,8 @@
 //
 //	raftkv SETTINGS OWN-IP MEMBER-IP…
 //
-// SETTINGS is a JSON object with fields of raft.Config and raft.NetworkTransportConfig.
+// SETTINGS is a JSON object with fields of raft.Config and raft.NetworkTransportConfig. With "NoFastPath": true,
+// heartbeats wait for the library's main loop like other requests.
 package main
 
 import (
@@ -54,7 +55,8 @@ type server struct {
 func (s *server) start(settings []byte, own string, members []string) error {
 	config, network := raft.DefaultConfig(), &raft.NetworkTransportConfig{MaxPool: 3, Timeout: timeout}
 	config.LocalID, config.LogLevel = raft.ServerID(own), "INFO"
-	for _, into := range []any{config, network} {
+	var options struct{ NoFastPath bool }
+	for _, into := range []any{config, network, &options} {
 		if err := json.Unmarshal(settings, into); err != nil {
 			return err
 		}
@@ -74,9 +76,13 @@ func (s *server) start(settings []byte, own string, members []string) error {
 	if err != nil {
 		return err
 	}
-	transport, err := raft.NewTCPTransportWithConfig(own+raftPort, nil, network)
+	tcp, err := raft.NewTCPTransportWithConfig(own+raftPort, nil, network)
 	if err != nil {
 		return err
+	}
+	var transport raft.Transport = tcp
+	if options.NoFastPath {
+		transport = noFastPath{tcp}
 	}
 	if s.raft, err = raft.NewRaft(config, &s.store, logs, bolt, snapshots, transport); err != nil {
 		return err
@@ -92,6 +98,11 @@ func (s *server) start(settings []byte, own string, members []string) error {
 	}
 	return nil
 }
+
+// noFastPath is a transport that ignores the handler for heartbeats, as raft.Transport allows.
+type noFastPath struct{ *raft.NetworkTransport }
+
+func (noFastPath) SetHeartbeatHandler(func(raft.RPC)) {}
 
 func syncFolder(path string) error {
 	folder, err := os.Open(path)

@@ -31,7 +31,7 @@ func (f Finder) build(ctx context.Context) (*system.System, error) {
 // thing that it yields.
 func (f Finder) attempts(ctx context.Context, on *system.System) iter.Seq2[attempt, error] {
 	jobs := func(yield func(scenarios.Job) bool) {
-		for i := 0; i < f.Seeds && yield(f.Spec.Job(f.Out, f.Scenario, f.Seed+uint64(i))); i++ {
+		for i := 0; i < f.Seeds && yield(f.job(f.Seed+uint64(i))); i++ {
 		}
 	}
 	return func(yield func(attempt, error) bool) {

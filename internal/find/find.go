@@ -39,6 +39,8 @@ type Finder struct {
 
 	// versioned is set if the user named a release, even the one that has the bug.
 	versioned bool
+	// unpreempted removes the scheduling faults from the scenario.
+	unpreempted bool
 }
 
 // Select returns the finder for a bug, a server or a run folder. It keeps the options in Spec.
@@ -88,7 +90,8 @@ func (f Finder) Open() bool {
 	return f.finding().IsHunt() || f.Scenario.File != "" || f.versioned || f.KeepGoing
 }
 
-// Reproduce searches for a known bug, and then runs the same seeds on the build that fixes it.
+// Reproduce searches for a known bug, and then runs the same seeds on the build that fixes it. If the scenario preempts
+// goroutines, they also run without that.
 func (f Finder) Reproduce(ctx context.Context) error {
 	on, err := f.build(ctx)
 	if err != nil {
@@ -103,7 +106,12 @@ func (f Finder) Reproduce(ctx context.Context) error {
 		return exit.Unexpectedf("%s was not found: %s; the last run is in %s",
 			f.Spec.Finding, effortOf(attempts), last.Job.Folder)
 	}
-	if err := f.explain(ctx, last.Job.Folder, last.worst); err != nil || !f.finding().HasFix() {
+	err = f.explain(ctx, last.Job.Folder, last.worst)
+	if err == nil && f.preempts() {
+		fmt.Fprintln(f.Stdout)
+		err = f.confirmSwitch(ctx, on, len(attempts))
+	}
+	if err != nil || !f.finding().HasFix() {
 		return err
 	}
 	fmt.Fprintln(f.Stdout)

@@ -13,6 +13,7 @@ import (
 	"muster/internal/exit"
 	"muster/internal/runner"
 	"muster/internal/runner/runnertest"
+	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -58,7 +59,7 @@ func TestControlCountsOnlyExercisedRuns(t *testing.T) {
 			m.control = append(m.control, attemptOf(result, bug))
 		}
 		code, says := exit.OK, describeControl(m.control)
-		if err := checkControl(bug.Mended, m.control, uint64(len(test.runs)-1)); err != nil {
+		if err := checkControl(bug.Mended.String(), m.control, uint64(len(test.runs)-1)); err != nil {
 			code, says = exit.Code(err), err.Error()
 		}
 		require.Equal(t, test.code, code, test.runs)
@@ -67,4 +68,32 @@ func TestControlCountsOnlyExercisedRuns(t *testing.T) {
 		require.Contains(t, effortOf(m.control), fmt.Sprintf("%d passed, %d not exercised",
 			strings.Count(test.runs, "p"), strings.Count(test.runs, "n")))
 	}
+}
+
+// A bug whose scenario preempts goroutines must pass without that, and with its other faults.
+func TestControlWithoutPreemption(t *testing.T) {
+	var output strings.Builder
+	f, err := Finder{Seed: 7, Jobs: 1, Out: t.TempDir(), Stdout: &output}.Select("etcd#13766")
+	require.NoError(t, err)
+	require.True(t, f.preempts())
+	preempted := f.job(7)
+
+	exits := runnertest.System(func() *runnertest.Stage { return &runnertest.Stage{Exit: "panic: unrelated"} })
+	attempts, err := f.controlUnpreempted(t.Context(), exits, 2)
+	require.NoError(t, err)
+	job := attempts[0].Job
+	require.ElementsMatch(t, []run.Kind{run.KindKill, run.KindRestart}, job.Scenario.Plan.Kinds())
+	require.Equal(t, checker.Holds, job.Scenario.Expect[checker.Alike])
+	require.NotEqual(t, preempted.Folder, job.Folder)
+	require.Equal(t, preempted, f.job(7), "the control must not change the scenario")
+	row := measurement{seeds: []int{2}, costs: []time.Duration{0}, unpreempted: attempts}.row(f.finding())
+	require.Contains(t, row, "(without preemption: 2 of 2) |")
+
+	err = f.confirmSwitch(t.Context(), exits, 1)
+	require.Equal(t, exit.Unexpected, exit.Code(err))
+	require.ErrorContains(t, err, "etcd v3.5.2 without preemption also fails with seed 7")
+
+	f, err = Finder{}.Select("etcd#14370")
+	require.NoError(t, err)
+	require.False(t, f.preempts())
 }

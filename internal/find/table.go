@@ -43,7 +43,9 @@ func (f Finder) Tabulate(ctx context.Context, file string, searches int, names .
 		if err != nil {
 			return fmt.Errorf("%s: %w", bug.Name, err)
 		}
-		if err := checkControl(bug.Mended, m.control, m.showed...); err != nil {
+		err = errors.Join(checkControl(bug.Mended.String(), m.control, m.showed...),
+			checkControl(withoutPreemption(bug), m.unpreempted, m.showed...))
+		if err != nil {
 			verdict = errors.Join(verdict, fmt.Errorf("%s: %w", bug.Name, err))
 		}
 	}
@@ -71,8 +73,8 @@ type measurement struct {
 	seeds  []int
 	costs  []time.Duration
 	showed []uint64
-	// control holds the runs of all those seeds on the fixed build.
-	control []attempt
+	// control holds the runs of all those seeds on the fixed build, and unpreempted those without preemption.
+	control, unpreempted []attempt
 }
 
 // measure searches for a bug. Each search begins where the last one ended; then all their seeds run on the fixed build.
@@ -94,27 +96,40 @@ func (f Finder) measure(ctx context.Context, searches int) (m measurement, err e
 		m.seeds, m.costs = append(m.seeds, len(attempts)), append(m.costs, costOf(attempts))
 		m.showed, next.Seed = append(m.showed, last.Job.Seed), last.Job.Seed+1
 	}
-	if f.finding().HasFix() {
-		m.control, err = f.control(ctx, int(next.Seed-f.Seed))
+	seeds := int(next.Seed - f.Seed)
+	if f.preempts() {
+		m.unpreempted, err = f.controlUnpreempted(ctx, on, seeds)
+	}
+	if err == nil && f.finding().HasFix() {
+		m.control, err = f.control(ctx, seeds)
 	}
 	return m, err
 }
 
-// row returns the bug's row of the table. "0 of 20" counts only the runs that passed or failed.
+// failures returns "0 of 20", which counts only the runs that passed or failed, and mentions any others.
+func failures(attempts []attempt) string {
+	n := count(attempts)
+	text := fmt.Sprintf("%d of %d", n.failed, n.failed+n.passed)
+	if n.unexercised > 0 {
+		text += fmt.Sprintf("; %d more not exercised", n.unexercised)
+	}
+	if n.undecided > 0 {
+		text += fmt.Sprintf("; %d more undecided", n.undecided)
+	}
+	return text
+}
+
+// row returns the bug's row of the table.
 func (m measurement) row(finding findings.Finding) string {
 	var fixed, control string
 	if finding.HasFix() {
-		n := count(m.control)
-		control = fmt.Sprintf("%d of %d", n.failed, n.failed+n.passed)
-		if n.unexercised > 0 {
-			control += fmt.Sprintf("; %d more not exercised", n.unexercised)
-		}
-		if n.undecided > 0 {
-			control += fmt.Sprintf("; %d more undecided", n.undecided)
-		}
+		control = failures(m.control)
 		if fixed = finding.Mended.Version; fixed == finding.Has.Version {
 			fixed = "`" + strings.TrimPrefix(finding.Mended.Settings, finding.Has.Settings+", ") + "`"
 		}
+	}
+	if len(m.unpreempted) > 0 {
+		control = strings.TrimSpace(control + " (without preemption: " + failures(m.unpreempted) + ")")
 	}
 	seeds, costs := slices.Sorted(slices.Values(m.seeds)), slices.Sorted(slices.Values(m.costs))
 	return fmt.Sprintf("| [%s](%s) | %s | %s | %s | %d | %d | %.1f | %s |\n",
