@@ -185,7 +185,8 @@ func etcdRepeatedRead() Finding {
 	// A follower repeats an unanswered read after 500 ms. The other's old heartbeat response must arrive after that
 	// repeat, and before the news of the election.
 	s.Plan = scenarios.Plan{
-	// The server queues 128 responses for a watch. With large values and many watches, they leave one at a time.
+		scenarios.Around(4*time.Second, 200*time.Millisecond,
+			scenarios.SlowLink(leader, scenarios.Others, 50*time.Millisecond)),
 		scenarios.At(at, scenarios.SlowLink(leader, scenarios.Others, 3*time.Second)),
 		scenarios.At(at, scenarios.SlowLink(leader, scenarios.Follower, 600*time.Millisecond)),
 		scenarios.At(at, scenarios.Pause(leader)),
