@@ -24,12 +24,12 @@ import (
 // scenarios.Any and Others stand for machines with a program, and Clients for those without. The test's log shows each
 // fault, and says so if it had no effect. An invalid fault fails the test.
 //
-// A TornCrash waits up to two seconds for a write, and is a plain crash if none comes. A program that exits while its
-// disk fails or is full does not fail the test.
+// A TornCrash waits up to two seconds for an append to a file, and is a plain crash if none comes. A program that exits
+// while its disk fails or is full does not fail the test.
 func (w *World) Inject(fault scenarios.Fault) {
 	w.Helper()
 	w.Sim()
-	if err := w.injectAny(fault); err != nil {
+	if err := w.injectAny(fault, w.Now()+awaitsWrite); err != nil {
 		w.Fatal(err)
 	}
 }
@@ -67,8 +67,9 @@ func (w *World) must(fault scenarios.Fault, text string, instead func() error) {
 	}
 }
 
-// injectAny injects a fault of any kind that a program of the user's can have.
-func (w *World) injectAny(fault scenarios.Fault) error {
+// injectAny injects a fault of any kind that a program of the user's can have. A torn crash waits for a write until
+// the time latest.
+func (w *World) injectAny(fault scenarios.Fault, latest time.Duration) error {
 	w.Helper()
 	for _, name := range (chaos.Fault{Fault: fault}).Machines() {
 		general := []scenarios.Role{scenarios.Any, scenarios.Others, scenarios.Victims, scenarios.Clients}
@@ -78,7 +79,7 @@ func (w *World) injectAny(fault scenarios.Fault) error {
 	}
 	switch kind := fault.Kind; {
 	case kind == run.KindTornCrash || kind == run.KindMove:
-		return w.injectOnEach(fault)
+		return w.injectOnEach(fault, latest)
 	case kind == run.KindUpgrade:
 		return errors.New("upgrade needs a program: call Machine.RestartWith")
 	case kind == run.KindZone:
@@ -90,7 +91,7 @@ func (w *World) injectAny(fault scenarios.Fault) error {
 }
 
 // injectOnEach injects a torn crash or a move on one machine after the other.
-func (w *World) injectOnEach(fault scenarios.Fault) error {
+func (w *World) injectOnEach(fault scenarios.Fault, latest time.Duration) error {
 	w.Helper()
 	if len(fault.On) == 0 {
 		return fmt.Errorf("%s has no target; name a machine", fault.Kind)
@@ -103,7 +104,7 @@ func (w *World) injectOnEach(fault scenarios.Fault) error {
 		one, instead := scenarios.Fault{Kind: fault.Kind, On: scenarios.Side(role)}, (func() error)(nil)
 		if fault.Kind == run.KindMove {
 			instead = func() error { return m.machine.RestartAt(netip.Addr{}) }
-		} else if !m.awaitWrite() {
+		} else if !m.awaitWrite(latest) {
 			one.Kind = run.KindCrash
 		}
 		if err := w.inject(one, "", instead); err != nil {
@@ -113,10 +114,13 @@ func (w *World) injectOnEach(fault scenarios.Fault) error {
 	return nil
 }
 
-// awaitWrite waits until the machine has unsynced writes, and reports whether it has. The stage would wait too, but
+// awaitsWrite is how long a torn crash waits for a write at most.
+const awaitsWrite = 2 * time.Second
+
+// awaitWrite waits until the machine has unsynced appends, and reports whether it has. The stage would wait too, but
 // without the test's clients.
-func (m *Machine) awaitWrite() bool {
-	const writeTakes, patience = 5 * time.Millisecond, 2 * time.Second
+func (m *Machine) awaitWrite(latest time.Duration) bool {
+	const writeTakes = 5 * time.Millisecond
 	w, disk := m.world, m.machine.Disk()
 	slowBy := func(d time.Duration) {
 		faults := disk.Faults()
@@ -128,7 +132,7 @@ func (m *Machine) awaitWrite() bool {
 		defer slowBy(0)
 	}
 	writing := func() bool { return disk.Unsynced() > 0 }
-	return w.until("write "+m.Name(), w.Now()+patience, writing) && writing()
+	return w.until("write "+m.Name(), latest, writing) && writing()
 }
 
 // inject injects and logs a fault. text, if not empty, replaces its description in the log. instead, if not nil, is

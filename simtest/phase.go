@@ -24,9 +24,12 @@ func (w *World) play(phase gotest.Phase) bool {
 		times = append(times, f.At, f.Until)
 	}
 	slices.Sort(times)
+	times = slices.Compact(times)
 	var inForce []chaos.Fault
 	var own sync.WaitGroup
-	for _, at := range slices.Compact(times) {
+	for i, at := range times {
+		// A fault that waits must not delay the next step.
+		latest := phase.Began + at + min((times[min(i+1, len(times)-1)]-at)/2, awaitsWrite)
 		if !w.until("chaos", phase.Began+at, nil) {
 			return false
 		}
@@ -39,7 +42,7 @@ func (w *World) play(phase gotest.Phase) bool {
 			if !f.Kind.Known() {
 				err = w.injectOwn(f, &own)
 			} else if err = w.spareStopped(&f); err == nil {
-				err = w.injectAny(f.Fault)
+				err = w.injectAny(f.Fault, latest)
 			}
 			if err != nil {
 				w.note(fmt.Sprintf("%s was skipped: %v", f.Kind, err))

@@ -36,7 +36,7 @@ func (s *session) search() {
 	}
 	failed, found := search.Run(t.Context(), s.count)
 	took := time.Since(began)
-	t.Logf("searched for %v: %d runs, of which %d varied an earlier one, reached %d different things",
+	t.Logf("searched for %v; runs: %d, of those variations: %d, features reached: %d",
 		took.Round(time.Second), search.Runs, search.Varied, search.Features())
 	if !found {
 		if took < *searchFor {

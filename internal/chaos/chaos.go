@@ -161,15 +161,30 @@ func (d *drawing) plan(aim *Aim) {
 	}
 }
 
-// preempt adds preemption to one phase in three, or to all if no other kind is allowed. A race needs many tries, so it
-// covers all targets and all of the time. It does not count towards a group's limit.
+// preempt adds preemption to some phases, or to all if no other kind is allowed. It does not count towards a group's
+// limit.
 func (d *drawing) preempt() {
-	if !slices.Contains(d.Kinds, run.KindPreempt) || len(d.Kinds) > 1 && d.random.IntN(3) > 0 {
+	if !slices.Contains(d.Kinds, run.KindPreempt) {
 		return
 	}
-	f := Fault{Until: d.Lasts, Fault: scenarios.Preempt()}
+	var targets []string
 	for _, g := range d.Groups {
-		f.On = append(f.On, Roles(g.Machines...)...)
+		targets = append(targets, g.Machines...)
+	}
+	often := scenarios.PreemptSome
+	if len(d.Kinds) == 1 {
+		often = scenarios.PreemptAll
+	}
+	plan := often.Draw(d.random, len(targets), 0, d.Lasts)
+	if plan == nil {
+		return
+	}
+	f := Fault{At: plan[0].At, Until: plan[1].At, Fault: plan[0].Fault}
+	f.On = nil
+	for i, name := range targets {
+		if on := plan[0].Fault.On; on[0] == scenarios.Others || slices.Contains(on, scenarios.Node(i+1)) {
+			f.On = append(f.On, scenarios.Role(name))
+		}
 	}
 	d.faults = append(d.faults, f)
 }

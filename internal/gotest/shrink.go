@@ -36,9 +36,10 @@ func Shrink(failed Result, execute func(Case) Result, stop func() bool) Shrunk {
 		s.Flaky = s.Thorough
 		return s.Shrunk
 	}
-	// Time goes first, because that makes the other attempts cheaper. Faults go before calls, because under a full load
-	// a failure survives changes of timing.
+	// Time and distant calls go first, because that makes the other attempts cheaper. The calls near the failure go
+	// after the faults, because under a full load a failure survives changes of timing.
 	s.endSooner()
+	s.guessCalls()
 	s.removeFaults()
 	s.reduceDelays(delays.Narrow)
 	s.settle()
@@ -54,6 +55,7 @@ func (s *shrinker) settle() {
 		s.endSooner()
 		s.removeFaults()
 		s.spareMachines()
+		s.guessCalls()
 		s.removeCalls()
 		s.shortenWaits()
 	}
@@ -74,7 +76,10 @@ type shrinker struct {
 // fails executes a case, and reports whether it fails in the same way.
 func (s *shrinker) fails(c Case) (Result, bool) {
 	key := string(c.Encode())
-	if s.Thorough = s.Thorough && !s.stop(); !s.Thorough || s.passed[key] {
+	if s.passed[key] {
+		return Result{}, false
+	}
+	if s.Thorough = s.Thorough && !s.stop(); !s.Thorough {
 		return Result{}, false
 	}
 	s.Runs++
@@ -182,24 +187,29 @@ func (s *shrinker) spareMachines() {
 	}
 }
 
-// removeCalls fixes the times of the clients' calls, and leaves some out.
-func (s *shrinker) removeCalls() {
+// guessCalls fixes the times of the clients' calls, and tries the likeliest few: those that the failure cites, together
+// with those of a growing period before it. Such an attempt costs little, and may save hundreds.
+func (s *shrinker) guessCalls() {
 	failure := s.failure()
 	cited, end := s.citedCalls(failure), s.timeOf(failure)
-	// Two guesses save most of the attempts: the calls that the failure cites, and those up to its time.
-	for _, keep := range []func(Load, Call) bool{
-		func(_ Load, call Call) bool { return cited[Call{Client: call.Client, Round: call.Round}] },
-		func(l Load, call Call) bool { return l.Began+call.At <= end },
-	} {
+	_, before := s.Played.size()
+	for period := time.Duration(0); ; period = min(max(period*3/2, grain), end) {
 		c := s.Played.clone()
 		for i, l := range c.Loads {
-			c.Loads[i].Calls = slices.DeleteFunc(l.Calls, func(call Call) bool { return !keep(l, call) })
+			c.Loads[i].Calls = slices.DeleteFunc(l.Calls, func(call Call) bool {
+				at := l.Began + call.At
+				return !cited[Call{Client: call.Client, Round: call.Round}] && (at < end-period || at > end)
+			})
 		}
-		_, before := s.Played.size()
-		if _, after := c.size(); after < before && s.tryLighter(c) {
-			break
+		if _, after := c.size(); after < before && s.tryLighter(c) || period == end {
+			return
 		}
 	}
+}
+
+// removeCalls fixes the times of the clients' calls, and leaves some out.
+func (s *shrinker) removeCalls() {
+	cited := s.citedCalls(s.failure())
 	for i := 0; i < len(s.Played.Loads); i++ {
 		c := s.Played.clone()
 		without := func(calls []Call, from, to int) []Call {

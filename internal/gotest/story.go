@@ -18,6 +18,9 @@ const (
 	mostLines      = 40
 )
 
+// margin is the width of a story's times.
+const margin = "             "
+
 // Summary says what shrinking has achieved, given the original execution.
 func (s Shrunk) Summary(original Result) string {
 	switch {
@@ -85,7 +88,7 @@ func (r Result) Story() string {
 	for _, l := range lines {
 		fmt.Fprintf(&text, "%9.3f s  %s\n", l.at.Seconds(), l.text)
 	}
-	fmt.Fprintf(&text, "%9.3f s  %s", end.Seconds(), Describe(failure))
+	fmt.Fprintf(&text, "%9.3f s  %s", end.Seconds(), strings.ReplaceAll(Describe(failure), "\n", "\n"+margin))
 	return text.String()
 }
 
@@ -119,5 +122,5 @@ func Describe(v checker.Verdict) string {
 	default:
 		return v.Reason
 	}
-	return strings.Join(append([]string{v.Reason + ":"}, lines...), "\n"+strings.Repeat(" ", 15))
+	return strings.Join(append([]string{v.Reason + ":"}, lines...), "\n  ")
 }
