@@ -1,16 +1,24 @@
 // Package simtest runs the programs of a Go project on simulated machines, in the project's own tests:
 //
-//	func TestNoAckIsLost(t *testing.T) {
+//	func TestStoreIsLinearizable(t *testing.T) {
 //		simtest.Run(t, func(w *simtest.World) {
-//			n1 := w.Boot("n1", "./cmd/server", "-listen", ":80")
-//			_, err := w.HTTP().Post("http://n1/orders", "text/plain", strings.NewReader("tea"))
-//			require.NoError(w, err)
-//			n1.Crash()
-//			w.Run(10 * time.Second)
-//			n1.Restart()
-//			…
+//			nodes := w.Cluster(3, "../cmd/store", "-id", "{n}", "-peers", "{all}")
+//			history := simtest.NewHistory(w, simtest.Registers)
+//			w.Clients(4, func(c *simtest.Client) {
+//				key, node := c.Pick("a", "b"), c.Pick(nodes.Names()...)
+//				if c.Rand().IntN(2) == 0 {
+//					history.Write(c, key, func(value string) error { return put(c.HTTP(), node, key, value) })
+//				} else {
+//					history.Read(c, key, func() (string, error) { return get(c.HTTP(), node, key) })
+//				}
+//			})
+//			w.Chaos(30*time.Second, nodes)
 //		})
 //	}
+//
+// [World.Chaos] injects faults that the seed chooses, and the [History] is judged in the end. [Run] shrinks a failure
+// to a few faults and operations, prints them and saves them. A test can also script each step, with [World.Boot],
+// [World.Inject] and the methods of [Machine].
 //
 // The programs need no changes; see package sim for what they run on. They are built when first booted, and cached.
 // Their output appears in the test's log with the simulated time.
@@ -32,8 +40,8 @@
 // # Determinism
 //
 // The seed determines packet delays and the programs' scheduling and random numbers. A test with one goroutine,
-// including its HTTP clients, repeats bit for bit (sim.World.TraceHash). Several goroutines access the world one at a
-// time, ordered by what they do. There are two limits:
+// its HTTP clients and [World.Clients] repeats bit for bit (sim.World.TraceHash). Other goroutines access the world one
+// at a time, ordered by what they do. There are two limits:
 //   - Goroutines that dial the same address at the same moment need separate clients ([World.From]).
 //   - The seed does not control how the test's goroutines interact outside the world.
 //

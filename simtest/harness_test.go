@@ -7,9 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -315,4 +317,26 @@ func TestClusterArguments(t *testing.T) {
 		require.Equal(w, []string{"n1", "n3"}, nodes.Names())
 		require.Equal(w, []string{"2=n3", "n1,n3", "n1:7,n3:7/{x}"}, w.Sim().Machine("n3").Arguments())
 	})
+}
+
+func TestHTTPClientsRepeat(t *testing.T) {
+	var timeouts atomic.Int64
+	f := func(w *World) {
+		w.Boot("shop", "./testdata/shop").WriteFile("/etc/shop", nil)
+		w.Clients(4, func(c *Client) {
+			if response, err := c.HTTP().Get("http://shop/buy/" + c.Pick("a", "b")); err == nil {
+				response.Body.Close()
+			} else if os.IsTimeout(err) {
+				timeouts.Add(1)
+			}
+		})
+		w.Chaos(10*time.Second, Only("crash", "partition", "pause"))
+	}
+	for seed := uint64(1); seed <= 3; seed++ {
+		first, log := execute(t, gotest.Case{Seed: seed}, f)
+		require.Empty(t, first.Failures(), log)
+		again, _ := execute(t, gotest.Case{Seed: seed}, f)
+		require.Equal(t, first.TraceHash, again.TraceHash)
+	}
+	require.Positive(t, timeouts.Load())
 }
