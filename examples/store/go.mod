@@ -1,0 +1,3 @@
+module muster/examples/store
+
+go 1.26.8

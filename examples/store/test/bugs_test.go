@@ -1,0 +1,47 @@
+package test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+// Each planted bug is found and shrunk within two minutes of CPU time. Its saved case fails for as long as the bug is
+// there.
+func TestPlantedBugsAreFound(t *testing.T) {
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, bug := range []string{"clock", "fsync", "write-back"} {
+		t.Run(bug, func(t *testing.T) {
+			copied := t.TempDir() // for the saved case
+			if err := os.CopyFS(copied, os.DirFS("..")); err != nil {
+				t.Fatal(err)
+			}
+			run := func(bug, want string, flags ...string) (cpu time.Duration) {
+				t.Helper()
+				test := exec.Command(self, append(flags, "-test.run=TestStoreIsLinearizable", "-test.parallel=1")...)
+				test.Dir, test.Env = filepath.Join(copied, "test"), append(os.Environ(), "BUG="+bug)
+				output, err := test.CombinedOutput()
+				if !strings.Contains(string(output), want) || (err == nil) != (bug == "") {
+					t.Fatalf("with the bug %q, got %v and no %q in:\n%s", bug, err, want, output)
+				}
+				if from := strings.Index(string(output), "shrunk in"); from >= 0 {
+					t.Logf("%s", output[from:])
+				}
+				return test.ProcessState.UserTime() + test.ProcessState.SystemTime()
+			}
+			run("", "PASS") // builds the store
+			cpu := run(bug, "have no valid order", "-muster.for=30m")
+			if t.Logf("%.0f s of CPU time", cpu.Seconds()); cpu > 2*time.Minute {
+				t.Error("that is more than two minutes")
+			}
+			run(bug, ".json still fails")
+			run("", "PASS")
+		})
+	}
+}
