@@ -95,7 +95,7 @@ var exploredDefects = []Defect{
 		"a check and an update under separate locks; it needs preemption", byExploring,
 	},
 	{
-		"push/goneSubscriber", "a node panics if a subscriber disconnects after it was chosen for a push",
+		"registry/goneClient", "a node panics if a client deregisters after it was listed for a push",
 		"a lookup that relies on an earlier check; it needs preemption", byExploring,
 	},
 	{

@@ -1,12 +1,16 @@
 package scenarios_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/runner"
+	"muster/internal/runner/runnertest"
 	"muster/internal/slow"
+	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
@@ -32,6 +36,36 @@ func TestRareDefectsAreNoticed(t *testing.T) {
 				}
 			}
 			t.Error("noticed with none of eight seeds")
+		})
+	}
+}
+
+// Each race shows with some of the seeds. It shows with none of them without preemption, and needs its defect.
+func TestRareDefectsThatAreRaces(t *testing.T) {
+	all, err := scenarios.ReadFile("testdata/races.json")
+	require.NoError(t, err)
+	slow.Test(t, "it runs twelve seeds twice for each defect")
+	for _, racy := range all {
+		t.Run(racy.Name, func(t *testing.T) {
+			fails := func(s scenarios.Scenario, seed uint64) bool {
+				result := runner.Runner{System: runnertest.Own(t)}.One(t.Context(),
+					scenarios.Job{Scenario: s, Seed: seed, Folder: run.Folder(t.TempDir())})
+				require.NoError(t, result.Err)
+				return slices.ContainsFunc(result.Verdicts, func(v checker.Verdict) bool {
+					return v.Outcome == checker.Violated
+				})
+			}
+			healthy, calm, failed := racy, racy, 0
+			healthy.Cluster.Failpoints, calm.Plan = nil, nil
+			for seed := uint64(1); seed <= 12; seed++ {
+				require.False(t, fails(calm, seed), "seed %d without preemption", seed)
+				if fails(racy, seed) {
+					failed++
+					require.False(t, fails(healthy, seed), "seed %d without the defect", seed)
+				}
+			}
+			t.Logf("it shows with %d of 12 seeds", failed)
+			require.Positive(t, failed)
 		})
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"sync"
 	"time"
 
-	"muster/nodes/defect"
 	"muster/nodes/registry"
 	"muster/nodes/rpc"
 )
@@ -18,9 +17,6 @@ const (
 	// RetryDelay is the pause after a failed push.
 	RetryDelay = time.Second
 )
-
-// GoneSubscriber assumes that a client which was subscribed a moment ago still has its connection.
-const GoneSubscriber defect.Name = "push/goneSubscriber"
 
 // NotifySubscriberRequest is a push. It carries the service, filtered for the subscriber.
 type NotifySubscriberRequest struct {
@@ -96,8 +92,8 @@ func (p *Pusher) push(view *registry.View, audience []registry.Subscriber) {
 	infos := map[string]json.RawMessage{}
 	for _, subscriber := range audience {
 		c := p.connections.Connection(subscriber.ID)
-		if c == nil && !(registry.IsConnection(subscriber.ID) && defect.On(GoneSubscriber)) {
-			continue // it uses UDP, or has just gone
+		if c == nil {
+			continue // it has just gone
 		}
 		key := "" // a nil filter and a blank one are encoded differently
 		if subscriber.Clusters != nil {

@@ -91,11 +91,15 @@ func (r *Registry) release() {
 
 // compose computes a scheduled view and pushes it.
 func (r *Registry) compose(key model.Service, a *awaited) {
+	compute := r.compute
+	if defect.On(GoneClient) {
+		compute = r.listPublishers(key)
+	}
 	r.mu.Lock()
 	delete(r.awaited, key)
 	view := &View{Service: key}
 	if s := r.services[key]; s != nil {
-		view = r.compute(s)
+		view = compute(s)
 		s.view = view
 	}
 	var audience []Subscriber

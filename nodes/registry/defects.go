@@ -78,6 +78,28 @@ func (r *Registry) cachedView(key model.Service) *View {
 	return view
 }
 
+// GoneClient lists the publishers of a view that is to be pushed under the read lock, and looks them up under the write
+// lock. It assumes that they are all still there.
+const GoneClient defect.Name = "registry/goneClient"
+
+// listPublishers is the first step of GoneClient. It returns the second, which replaces compute.
+func (r *Registry) listPublishers(key model.Service) func(*service) *View {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	var ids []string
+	if s := r.services[key]; s != nil {
+		ids = slices.Collect(maps.Keys(s.publishers))
+	}
+	return func(s *service) *View {
+		listed := *s
+		listed.publishers = maps.Clone(s.publishers)
+		for _, id := range ids {
+			listed.publishers[id] = r.clients[id]
+		}
+		return r.compute(&listed)
+	}
+}
+
 // ForgetLate removes a publisher from its service a second time, shortly after it left. An instance that registered
 // again in between is no longer listed, although its heartbeats succeed. Nacos before 2.0.2 had this bug, because it
 // queued registrations and deregistrations separately.

@@ -11,8 +11,8 @@ import (
 	"muster/scenarios"
 )
 
-// preempt draws whether and where a case has preemption. A delay shows a race only if a rival request arrives during
-// it, so the clients of such a case act in lockstep.
+// preempt draws whether and where a case has preemption. Other faults keep a cluster from working for much of a run,
+// and many races need one that works. So half of these cases lose their other faults.
 func (s Space) preempt(c Case, random *rand.Rand) Case {
 	if !c.allows(run.KindPreempt) {
 		return c
@@ -21,15 +21,44 @@ func (s Space) preempt(c Case, random *rand.Rand) Case {
 	if len(steps) == 0 {
 		return c
 	}
-	c.Scenario.Plan = c.Scenario.Plan.With(steps)
-	switch load := &c.Scenario.Load; {
-	case c.Hunt != nil: // its load is busy already
-	case c.provides():
-		load.Lockstep = oneOf(random, time.Second/4, time.Second/2)
-	default:
-		load.Lockstep = oneOf(random, time.Second/20, time.Second/10)
+	if c.Scenario.Plan = c.Scenario.Plan.With(steps); random.IntN(2) == 0 {
+		c.preemptAlone()
+	}
+	if c.Hunt == nil { // a hunt's load is busy already
+		c.contend(random)
 	}
 	return c
+}
+
+// preemptAlone makes preemption of all nodes the only fault. Writers get more time, because they stop early and a site
+// is slow only in some seconds.
+func (c *Case) preemptAlone() {
+	s := &c.Scenario
+	if c.Hunt == nil && !c.provides() {
+		const more = 20 * time.Second
+		c.Until, s.Load.Stop, s.Lasts = c.Until+more, s.Load.Stop+more, s.Lasts+more
+		if s.Load.Variety.CanaryAt > 0 {
+			s.Load.Variety.CanaryAt += more
+		}
+	}
+	s.Cluster.Spares, s.Plan = 0, scenarios.Plan{
+		scenarios.At(c.from(), scenarios.Preempt(scenarios.Others)),
+		scenarios.At(c.Until, scenarios.PreemptOff(scenarios.Victims)),
+	}
+}
+
+// contend makes the clients busy, and lets them act in lockstep. A delay shows a race only if a rival request arrives
+// during it.
+func (c *Case) contend(random *rand.Rand) {
+	switch load := &c.Scenario.Load; {
+	case c.shares():
+		load.Variety.Pace, load.Lockstep = time.Second/2, oneOf(random, time.Second/4, time.Second/2)
+	case c.provides():
+		load.OperationsPerSecond, load.Lockstep = 6, oneOf(random, time.Second/4, time.Second/2)
+	default:
+		load.OperationsPerSecond, load.Lockstep = 60, oneOf(random, time.Second/20, time.Second/10)
+		load.ReadShare = max(load.ReadShare, 0.5) // a wrong state may last only until the next write
+	}
 }
 
 // mostDelays limits the delays that the corpus keeps of a run, which has thousands.

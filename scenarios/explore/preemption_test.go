@@ -15,22 +15,31 @@ import (
 	"muster/scenarios"
 )
 
-func TestPreemptionComesOnTopOfACase(t *testing.T) {
-	preempted := map[scenarios.Preempting]int{}
+func TestPreemptionChangesNoOtherDraw(t *testing.T) {
+	preempted, alone := map[scenarios.Preempting]int{}, 0
 	for number := range 300 {
 		plain := dry(Options{Unguided: true, Space: Space{Preempting: scenarios.PreemptNone}}).next(number).trunk
 		for _, runs := range []scenarios.Preempting{scenarios.PreemptSome, scenarios.PreemptAll} {
 			c := dry(Options{Unguided: true, Space: Space{Preempting: runs}}).next(number).trunk
 			require.NoError(t, c.validate())
 			preemption, others := c.Scenario.Plan.SplitPreemption()
-			require.Equal(t, len(preemption) > 0, c.Scenario.Load.Lockstep > 0)
-			preempted[runs] += len(preemption) / 2
-			c.Scenario.Plan, c.Scenario.Load.Lockstep = others, 0
-			require.Equal(t, plain, c)
+			if len(preemption) == 0 {
+				require.Equal(t, plain, c)
+				continue
+			}
+			preempted[runs]++
+			require.Positive(t, c.Scenario.Load.Lockstep)
+			require.GreaterOrEqual(t, c.rate(), plain.rate())
+			if len(others) == 0 {
+				alone++
+			} else {
+				require.Equal(t, plain.Scenario.Plan, others)
+			}
 		}
 	}
 	require.Equal(t, 300, preempted[scenarios.PreemptAll])
 	require.InDelta(t, 100, preempted[scenarios.PreemptSome], 25)
+	require.InDelta(t, 200, alone, 40)
 }
 
 func TestVariationsKeepTheirPreemption(t *testing.T) {
