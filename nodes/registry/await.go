@@ -27,8 +27,8 @@ func (a *awaited) merge(other *awaited) {
 	maps.Copy(a.clients, other.clients)
 }
 
-// OnView registers a callback for each view to push, with its recipients. It is called without locks, possibly
-// concurrently. Register it before the first request.
+// OnView registers a callback for each view to push, with its recipients. It is called without locks, for the views
+// of one service in order, and for different services concurrently. Register it before the first request.
 func (r *Registry) OnView(shown func(*View, []Subscriber)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -116,12 +116,23 @@ func (r *Registry) compose(key model.Service, a *awaited) {
 		r.held[key] = a
 		audience = nil
 	}
-	listeners := r.onView
-	r.mu.Unlock()
 	if len(audience) == 0 {
+		r.mu.Unlock()
 		return
+	}
+	listeners, earlier, done := r.onView, r.pushing[key], make(chan struct{})
+	r.pushing[key] = done
+	r.mu.Unlock()
+	if earlier != nil { // a subscriber keeps the last view that it gets
+		<-earlier
 	}
 	for _, shown := range listeners {
 		shown(view, audience)
+	}
+	close(done)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.pushing[key] == done {
+		delete(r.pushing, key)
 	}
 }

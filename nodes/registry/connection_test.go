@@ -242,3 +242,23 @@ func TestPersistentServicesAreNotShownIfSoWished(t *testing.T) {
 		}
 	})
 }
+
+// A subscriber keeps the last list that it got, so a push that is held up must not be overtaken.
+func TestViewsOfAServiceArePushedInOrder(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, pushed := registry.New(registry.Options{}), make(chan int, 2)
+		r.OnView(func(view *registry.View, _ []registry.Subscriber) {
+			if len(view.Hosts) == 1 {
+				time.Sleep(4 * registry.ViewDelay)
+			}
+			pushed <- len(view.Hosts)
+		})
+		r.Connect(connection())
+		require.NoError(t, r.Subscribe(connected, registry.Subscription{Service: orders}))
+		for _, ip := range []string{"10.1.0.1", "10.1.0.2"} {
+			require.NoError(t, r.RegisterEphemeral(orders, at(ip)))
+			time.Sleep(2 * registry.ViewDelay)
+		}
+		require.Equal(t, []int{1, 2}, []int{<-pushed, <-pushed})
+	})
+}

@@ -61,8 +61,10 @@ type Registry struct {
 	// awaited holds the scheduled views.
 	awaited map[model.Service]*awaited
 	// held holds the views that fell due while pushing was switched off.
-	held   map[model.Service]*awaited
-	onView []func(*View, []Subscriber)
+	held map[model.Service]*awaited
+	// pushing holds, while a service is being pushed, a channel that its latest push closes at the end.
+	pushing map[model.Service]chan struct{}
+	onView  []func(*View, []Subscriber)
 }
 
 // service is the state of one service.
@@ -134,6 +136,7 @@ func New(options Options) *Registry {
 		subscribers:      map[model.Service]map[string]*client{},
 		awaited:          map[model.Service]*awaited{},
 		held:             map[model.Service]*awaited{},
+		pushing:          map[model.Service]chan struct{}{},
 	}
 }
 
