@@ -66,7 +66,7 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 
 // preemptFlag adds --preempt to a command that draws its faults.
 func preemptFlag(command *cobra.Command, spec *system.Spec, where string) {
-	usage := "preempt goroutines in every run " + where + ", or with --preempt=false in none (default: in one of three)"
+	usage := "preempt goroutines in every run " + where + ", or with --preempt=false in none (default: in some)"
 	command.Flags().BoolFunc("preempt", usage, func(text string) error {
 		all, err := strconv.ParseBool(text)
 		if err != nil {

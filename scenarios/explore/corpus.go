@@ -111,8 +111,10 @@ func (c *corpus) add(entries []Entry) {
 				novel = append(novel, feature)
 			}
 		}
-		c.gained[e.traffic()] += float64(len(novel))
-		c.spent[e.traffic()] += e.cost()
+		if !e.preemptsAlone() { // it says nothing about what faults reach with this traffic
+			c.gained[e.traffic()] += float64(len(novel))
+			c.spent[e.traffic()] += e.cost()
+		}
 		if e.Features = novel; len(novel) > 0 {
 			c.Novel, c.Quiet = c.Novel+1, 0
 		}

@@ -112,7 +112,7 @@ func TestCasesStayInTheirSpace(t *testing.T) {
 
 func TestGuidanceTriesMoreForTheSameWork(t *testing.T) {
 	tried := func(unguided bool) (traits, aimed int) {
-		s := dry(Options{Unguided: unguided})
+		s := dry(Options{Unguided: unguided, Space: Space{Preempting: scenarios.PreemptNone}}) // that is not guided
 		for work := 0.0; work < 30_000; {
 			r := s.next(s.corpus.rounds)
 			if len(r.branches) > 0 {

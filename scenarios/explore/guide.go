@@ -40,6 +40,8 @@ func (s *Search) next(number int) round {
 	switch {
 	case number < len(s.corpus.Inherited):
 		return round{trunk: s.corpus.Inherited[number]}
+	case s.options.Space.racesAlone(number, first):
+		return round{trunk: preemptAlone(first, random)}
 	case s.options.Unguided:
 		return round{trunk: s.options.Space.preempt(first, random)}
 	}

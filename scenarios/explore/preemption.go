@@ -11,28 +11,29 @@ import (
 	"muster/scenarios"
 )
 
-// preempt draws whether and where a case has preemption. Other faults keep a cluster from working for much of a run,
-// and many races need one that works. So half of these cases lose their other faults.
+// preempt draws whether and where a case has preemption on top of its faults.
 func (s Space) preempt(c Case, random *rand.Rand) Case {
 	if !c.allows(run.KindPreempt) {
 		return c
 	}
-	steps := s.Preempting.Draw(random, c.Scenario.Cluster.Nodes, c.from(), c.Until)
-	if len(steps) == 0 {
-		return c
-	}
-	if c.Scenario.Plan = c.Scenario.Plan.With(steps); random.IntN(2) == 0 {
-		c.preemptAlone()
-	}
-	if c.Hunt == nil { // a hunt's load is busy already
+	if steps := s.Preempting.Draw(random, c.Scenario.Cluster.Nodes, c.from(), c.Until); len(steps) > 0 {
+		c.Scenario.Plan = c.Scenario.Plan.With(steps)
 		c.contend(random)
 	}
 	return c
 }
 
-// preemptAlone makes preemption of all nodes the only fault. Writers get more time, because they stop early and a site
-// is slow only in some seconds.
-func (c *Case) preemptAlone() {
+// racesAlone reports whether a round has preemption as its only fault. Other faults keep a cluster from working for
+// much of a run, and many races need one that works. Such rounds come regularly and bypass the guidance, because they
+// reach few new features.
+func (s Space) racesAlone(number int, c Case) bool {
+	every := map[scenarios.Preempting]int{scenarios.PreemptSome: varyEvery, scenarios.PreemptAll: 2}[s.Preempting]
+	return every > 0 && number%every == every-1 && c.allows(run.KindPreempt)
+}
+
+// preemptAlone returns the case with preemption of all nodes in place of its faults. Writers get more time, because
+// they stop early and a site is slow only in some seconds.
+func preemptAlone(c Case, random *rand.Rand) Case {
 	s := &c.Scenario
 	if c.Hunt == nil && !c.provides() {
 		const more = 20 * time.Second
@@ -45,12 +46,21 @@ func (c *Case) preemptAlone() {
 		scenarios.At(c.from(), scenarios.Preempt(scenarios.Others)),
 		scenarios.At(c.Until, scenarios.PreemptOff(scenarios.Victims)),
 	}
+	c.contend(random)
+	return c
+}
+
+// preemptsAlone reports whether preemption is the case's only fault.
+func (c *Case) preemptsAlone() bool {
+	preemption, others := c.Scenario.Plan.SplitPreemption()
+	return len(preemption) > 0 && len(others) == 0
 }
 
 // contend makes the clients busy, and lets them act in lockstep. A delay shows a race only if a rival request arrives
 // during it.
 func (c *Case) contend(random *rand.Rand) {
 	switch load := &c.Scenario.Load; {
+	case c.Hunt != nil: // its load is busy already
 	case c.shares():
 		load.Variety.Pace, load.Lockstep = time.Second/2, oneOf(random, time.Second/4, time.Second/2)
 	case c.provides():

@@ -30,7 +30,8 @@ func TestPreemptionChangesNoOtherDraw(t *testing.T) {
 			preempted[runs]++
 			require.Positive(t, c.Scenario.Load.Lockstep)
 			require.GreaterOrEqual(t, c.rate(), plain.rate())
-			if len(others) == 0 {
+			if number%6 == 5 || runs == scenarios.PreemptAll && number%2 == 1 {
+				require.Empty(t, others)
 				alone++
 			} else {
 				require.Equal(t, plain.Scenario.Plan, others)
@@ -38,8 +39,8 @@ func TestPreemptionChangesNoOtherDraw(t *testing.T) {
 		}
 	}
 	require.Equal(t, 300, preempted[scenarios.PreemptAll])
-	require.InDelta(t, 100, preempted[scenarios.PreemptSome], 25)
-	require.InDelta(t, 200, alone, 40)
+	require.InDelta(t, 50+250/3, preempted[scenarios.PreemptSome], 25)
+	require.Equal(t, 50+150, alone)
 }
 
 func TestVariationsKeepTheirPreemption(t *testing.T) {
