@@ -50,7 +50,7 @@ func (w *World) From(machine string) *Client {
 	return w.clients[machine]
 }
 
-// Host returns the name of the client's machine.
+// Host returns the name of the client's machine, such as c1. It can name the holder of a lease.
 func (c *Client) Host() string { return c.machine.Name() }
 
 // Rand returns a generator for the client's random choices. In a call of [World.Clients], it depends only on the seed,
