@@ -182,8 +182,9 @@ func (s Search) enough(p explore.Progress) string {
 
 // judgedClients reports whether a property has held that is not read from the nodes alone.
 func judgedClients(p explore.Progress) bool {
+	ofNodes := []checker.Property{checker.OneLeader, checker.Running, checker.Asserted, checker.Unblocked}
 	for property, held := range p.Held {
-		if property != checker.OneLeader && property != checker.Running && property != checker.Asserted && held > 0 {
+		if held > 0 && !slices.Contains(ofNodes, property) {
 			return true
 		}
 	}

@@ -22,6 +22,15 @@ func TestWhenASearchEnds(t *testing.T) {
 	}
 }
 
+func TestPropertiesOfNodesAloneDoNotPassASearch(t *testing.T) {
+	held := map[checker.Property]int{
+		checker.OneLeader: 3, checker.Running: 3, checker.Asserted: 3, checker.Unblocked: 3,
+	}
+	require.False(t, judgedClients(explore.Progress{Held: held}))
+	held[checker.Kept] = 1
+	require.True(t, judgedClients(explore.Progress{Held: held}))
+}
+
 func TestDescribeOwn(t *testing.T) {
 	for want, outcomes := range map[string][2]checker.Outcome{
 		"does not fail this case: no-ghost: holds (why)":   {checker.Holds, checker.Undecided},
