@@ -108,9 +108,7 @@ func conclude(ctx context.Context, play *scenarios.Play, c Case) (Entry, error) 
 	if entry.Features, entry.Moments, err = observe(in, c.from(), c.Until); err != nil {
 		return entry, err
 	}
-	if entry.Delays, err = sampleDelays(in, c.from(), c.Until); err != nil {
-		return entry, err
-	}
+	entry.Delays = sampleDelays(in, c.from(), c.Until)
 	for _, v := range result.Verdicts {
 		for _, excuse := range v.Excused {
 			if entry.Excused == nil {

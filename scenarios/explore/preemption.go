@@ -76,15 +76,11 @@ const mostDelays = 32
 
 // sampleDelays returns delays of a run during which a node could be stopped, each at another site. Every site has the
 // same chance, however often it was reached.
-func sampleDelays(in checker.Input, from, until time.Duration) ([]Moment, error) {
-	delays, err := in.Folder.Delays()
-	if err != nil {
-		return nil, err
-	}
-	nodes, random := in.Run.Nodes(), rand.New(rand.NewPCG(in.Run.Seed, uint64(len(delays))))
+func sampleDelays(in checker.Input, from, until time.Duration) []Moment {
+	nodes, random := in.Run.Nodes(), rand.New(rand.NewPCG(in.Run.Seed, uint64(len(in.Delays))))
 	var sample []Moment
 	index, seen := map[string]int{}, map[string]int{}
-	for _, d := range delays {
+	for _, d := range in.Delays {
 		m := Moment{At: d.T, For: d.For, Node: slices.Index(nodes, d.Machine) + 1, Label: d.Site()}
 		if m.Node == 0 || m.At < from || m.At+m.For+justAfter >= until || leaving(in.Plan, d.Machine, m.At+m.For) {
 			continue
@@ -96,7 +92,7 @@ func sampleDelays(in checker.Input, from, until time.Duration) ([]Moment, error)
 		}
 	}
 	random.Shuffle(len(sample), func(i, j int) { sample[i], sample[j] = sample[j], sample[i] })
-	return sample[:min(len(sample), mostDelays)], nil
+	return sample[:min(len(sample), mostDelays)]
 }
 
 // aimAtDelay returns a variation in which a node crashes or is killed while one of its goroutines is delayed, or false
