@@ -54,7 +54,7 @@ func (s *Snapshot) TraceHash() uint64 { return s.world.TraceHash() }
 // down to the TraceHash. Another seed changes all randomness from here on: packets, disk faults, and the programs'
 // random numbers, except for generators that they seeded themselves.
 //
-// The fork has no Output, Delayed or Trace; see SetOutput, SetDelayed and SetTrace.
+// The fork has no Trace and none of the callbacks in Options; see SetTrace, SetOutput, SetDelayed and SetAsserted.
 func (s *Snapshot) Fork(seed uint64) (*World, error) {
 	s.mutex.RLock()
 	defer s.mutex.RUnlock()
@@ -95,7 +95,7 @@ func (s *Snapshot) Close() {
 	}
 }
 
-// clone returns a world in the same state, but without processes, Output and Trace. The world must not be running.
+// clone returns a world in the same state, but without processes, callbacks and Trace. The world must not be running.
 func (w *World) clone() *World {
 	c := *w
 	c.options.Output, c.options.Delayed, c.options.Trace, c.ctx = nil, nil, nil, nil

@@ -34,8 +34,8 @@ type Options struct {
 	// Tags are build tags. The tag that switches on the assertions of the Antithesis SDK is added, unless one of them
 	// is no_antithesis_sdk.
 	Tags []string
-	// AsCompiled skips restructuring and metering. The guest behaves the same but is slower. Slow-CPU faults do not
-	// affect it, and an endless loop in it hangs the world.
+	// AsCompiled skips restructuring and metering. The guest is slower. Slow-CPU faults do not affect it, and an
+	// endless loop or a goroutine that spins hangs the world.
 	AsCompiled bool
 	// PlainLibrary omits the standard library changes that exist only for speed. The guest behaves the same, except for
 	// positions in stack traces and the timing of garbage collection, which depends on stack frame sizes.
@@ -60,7 +60,7 @@ type Program struct {
 	// Compiled, if not empty, is an engine's cache folder that holds the guest's machine code.
 	Compiled string
 
-	from *Options // how it was built; nil if it was not
+	from origin // zero if it was not built
 }
 
 // Read returns the module's bytes. It fails if the file has been replaced since it was built.
@@ -126,7 +126,7 @@ func build(ctx context.Context, o Options) (Program, error) {
 		stem += "-plain"
 	}
 	file := stem + ".compiled.wasm"
-	from := &Options{Package: o.Package, Dir: dir, Tags: o.Tags}
+	from := origin{o.Package, dir, strings.Join(o.Tags, " ")}
 	var tooOld string
 	if o.Tags, tooOld = o.tags(); tooOld != "" {
 		sayOnce(o.Notes,

@@ -14,13 +14,16 @@ type Source struct {
 	Path, Name string
 }
 
+// origin is what a program was built from. It is a plain value, so that two builds of one program are equal.
+type origin struct{ pack, dir, tags string }
+
 // Importers returns the files of each package of the program that imports the given one. It returns none for a program
 // that was found or unpacked rather than built.
 func (p Program) Importers(ctx context.Context, imported string) (packages [][]Source, _ error) {
-	if p.from == nil {
+	if p.from == (origin{}) {
 		return nil, nil
 	}
-	all, err := list(ctx, *p.from)
+	all, err := list(ctx, Options{Package: p.from.pack, Dir: p.from.dir, Tags: strings.Fields(p.from.tags)})
 	if err != nil {
 		return nil, fmt.Errorf("listing the sources of %s: %w", p.Name, err)
 	}
