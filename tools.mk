@@ -103,17 +103,21 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate, actionlin
 
 .PHONY: bench bench-node bench-sweep timings timings-table
 
-bench: $(fast) build/raft-without-points.wasm ## measure the speed of simulations; writes build/bench.json (ONLY=GoKer)
-	$(GO) test -timeout 30m -run '^$$' -bench '$(or $(ONLY),.)' -benchtime 1x ./scenarios/bench \
-	  -figures $(CURDIR)/build/bench.json -without-points $(CURDIR)/build/raft-without-points.wasm
+# The baseline for the cost of preemption points is a guest as built by the last release that had none. A checkout
+# without that commit skips the benchmark.
+baseline := $(if $(shell git cat-file -t d2dfc30 2>/dev/null),build/raft-without-points.wasm)
 
-# The baseline for the cost of preemption points: a guest as built by the last release that had none.
-build/raft-without-points.wasm:
-	rm -rf build/pointless && mkdir -p build/pointless
-	git archive d2dfc30 go.mod go.sum sim | tar -x -C build/pointless
-	cp sim/testdata/raft/*.go build/pointless/sim/testdata/raft
-	cd build/pointless && GOFLAGS= $(GO) run ./sim/guest/prebuild -cache guests ./sim/testdata/raft
-	rm build/pointless/guests/*.compiled.wasm && mv build/pointless/guests/raft-*.wasm $@ && rm -rf build/pointless
+bench: $(fast) $(baseline) ## measure the speed of simulations; writes build/bench.json (ONLY=GoKer)
+	@mkdir -p build
+	$(GO) test -timeout 30m -run '^$$' -bench '$(or $(ONLY),.)' -benchtime 1x ./scenarios/bench \
+	  -figures $(CURDIR)/build/bench.json -without-points='$(abspath $(baseline))'
+
+build/raft-without-points.wasm: $(wildcard sim/testdata/raft/*.go)
+	rm -rf build/baseline && mkdir -p build/baseline
+	git archive d2dfc30 go.mod go.sum sim | tar -x -C build/baseline
+	cp sim/testdata/raft/*.go build/baseline/sim/testdata/raft
+	cd build/baseline && GOFLAGS= $(GO) run ./sim/guest/prebuild -cache guests ./sim/testdata/raft
+	rm build/baseline/guests/*.compiled.wasm && mv build/baseline/guests/raft-*.wasm $@ && rm -rf build/baseline
 
 bench-node: build/registry ## measure the node's CPU time and memory; writes build/bench-node.json (ONLY=push)
 	$(GO) run ./cmd/benchnode --registry build/registry --figures build/bench-node.json $(if $(ONLY),--only $(ONLY))

@@ -58,18 +58,18 @@ func BenchmarkPreemptionLoad50(b *testing.B) {
 	}
 }
 
-var pointless = flag.String("without-points", "",
+var withoutPoints = flag.String("without-points", "",
 	"a `FILE` with the guest sim/testdata/raft, built by a muster without preemption points")
 
 func BenchmarkPreemptionOff(b *testing.B) {
-	if *pointless == "" {
-		b.Skip("it needs -without-points: run make bench")
+	if *withoutPoints == "" {
+		b.Skip("it needs -without-points: run make bench in a clone with its history")
 	}
-	module, err := os.ReadFile(*pointless)
+	module, err := os.ReadFile(*withoutPoints)
 	require.NoError(b, err)
 	sum := sha256.Sum256(module)
 	before, err := sim.Load(b.Context(),
-		guest.Program{Name: "raft", Path: *pointless, SHA256: hex.EncodeToString(sum[:])})
+		guest.Program{Name: "raft", Path: *withoutPoints, SHA256: hex.EncodeToString(sum[:])})
 	require.NoError(b, err)
 	for b.Loop() {
 		report(b, "preempt-off", slowdowns(b, raftMembers(b, fast, "10ms"), raftMembersOf(b, before, "10ms")))
