@@ -169,4 +169,4 @@ func everywhere(contexts []build.Context) []int {
 }
 
 // constraint matches a build constraint.
-var constraint = regexp.MustCompile(`(?m)^//go:build .*$`)
+var constraint = regexp.MustCompile(`(?m)^//(go:build| \+build) .*$`)

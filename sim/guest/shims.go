@@ -29,8 +29,8 @@ var shimFiles embed.FS
 
 // shimmed lists the modules that have shims.
 var shimmed = []string{
-	"github.com/boltdb/bolt", "github.com/hashicorp/go-sockaddr", "github.com/sirupsen/logrus", "go.etcd.io/bbolt",
-	"go.etcd.io/etcd/client/pkg/v3", "golang.org/x/sys",
+	"github.com/boltdb/bolt", "github.com/hashicorp/go-sockaddr", "github.com/sirupsen/logrus",
+	"github.com/zeromicro/go-zero", "go.etcd.io/bbolt", "go.etcd.io/etcd/client/pkg/v3", "golang.org/x/sys",
 }
 
 // lacking matches the compile errors that a shim may fix: a missing name or package.
