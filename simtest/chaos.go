@@ -99,7 +99,7 @@ func (w *World) space(d time.Duration, options []ChaosOption) (chaos.Space, erro
 	space := chaos.Space{Lasts: d, Programs: namesOf(w.machines), Clients: w.callers(), Long: s.long}
 	kinds, targets := chaos.Kinds(), len(s.singles)
 	for _, c := range s.clusters {
-		group := chaos.Group{Machines: c.Names(), Most: len(c.machines)}
+		group := chaos.Group{Machines: c.Names(), Most: len(c.machines), SparesDisks: c.isDependency}
 		if s.minority {
 			group.Most = (len(c.machines) - 1) / 2
 		}

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"fmt"
+	"net/netip"
 	"regexp"
 	"slices"
 	"strconv"
@@ -15,6 +16,8 @@ type Cluster struct {
 	world    *World
 	machines []*Machine
 	own      []ownFault
+	// isDependency is set if the cluster is not under test itself.
+	isDependency bool
 }
 
 // ownFault is a fault that was added with AddFault.
@@ -31,6 +34,7 @@ var placeholder = regexp.MustCompile(`\{all(:\d+)?\}`)
 //
 //	{n}         the machine's number within the cluster, from 1
 //	{name}      its name
+//	{ip}        its IP address
 //	{all}       all names, as in n1,n2,n3
 //	{all:7000}  all names with a port, as in n1:7000,n2:7000,n3:7000
 func (w *World) Cluster(n int, program string, arguments ...string) *Cluster {
@@ -45,7 +49,7 @@ func (w *World) Cluster(n int, program string, arguments ...string) *Cluster {
 	}
 	var machines []*Machine
 	for i, name := range names {
-		own := strings.NewReplacer("{n}", strconv.Itoa(i+1), "{name}", name)
+		own := strings.NewReplacer("{n}", strconv.Itoa(i+1), "{name}", name, "{ip}", w.nextAddress(0).String())
 		var expanded []string
 		for _, argument := range arguments {
 			expanded = append(expanded, placeholder.ReplaceAllStringFunc(own.Replace(argument), withPort))
@@ -64,6 +68,12 @@ func (w *World) freeNames(prefix string, n int) (names []string) {
 		}
 	}
 	return names
+}
+
+// nextAddress returns the address that a new machine gets if some others are added first; see sim.World.Boot.
+func (w *World) nextAddress(others int) netip.Addr {
+	number := len(w.Sim().Machines()) + others + 1
+	return netip.AddrFrom4([4]byte{10, 0, byte(number >> 8), byte(number)})
 }
 
 // Group makes a cluster of machines that were booted one by one.

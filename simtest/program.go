@@ -45,15 +45,24 @@ var compiled once[loadedProgram]
 func (w *World) load(program string) sim.Program {
 	w.Helper()
 	var loaded loadedProgram
+	w.build(func(ctx context.Context) (err error) {
+		loaded, err = load(ctx, program)
+		return err
+	})
+	w.execution.coverage.declare(loaded.declared)
+	loaded.Env = w.environment
+	return loaded.Program
+}
+
+// build calls a function that builds a program, in real time.
+func (w *World) build(f func(context.Context) error) {
+	w.Helper()
 	var err error
-	w.bubble.outside(func() { loaded, err = load(context.Background(), program) })
+	w.bubble.outside(func() { err = f(context.Background()) })
 	if err != nil {
 		w.attempt.blameless = true
 		w.Fatal(err)
 	}
-	w.execution.coverage.declare(loaded.declared)
-	loaded.Env = w.environment
-	return loaded.Program
 }
 
 // RestartWith is like Restart, but starts another program, such as a newer version, named as for [World.Boot]. The

@@ -101,8 +101,12 @@ func (w *World) SetDisk(mode disk.Mode) { w.disk = mode }
 //	server.wasm                         a file that muster build -o has written
 func (w *World) Boot(name, program string, arguments ...string) *Machine {
 	w.Helper()
-	loaded := w.load(program)
-	started, err := w.Sim().Boot(name, loaded, arguments...)
+	return w.boot(name, w.load(program), arguments)
+}
+
+func (w *World) boot(name string, program sim.Program, arguments []string) *Machine {
+	w.Helper()
+	started, err := w.Sim().Boot(name, program, arguments...)
 	if err != nil {
 		w.Fatal(err)
 	}

@@ -47,6 +47,8 @@ type Group struct {
 	Most int
 	// Own are further kinds of faults, which the test injects itself. They are instantaneous.
 	Own []run.Kind
+	// SparesDisks spares the machines the disk faults under which a program may exit.
+	SparesDisks bool
 }
 
 // Space is what the faults of a phase are drawn from.

@@ -63,7 +63,8 @@ func (d *drawing) targets(f Fault, roles []scenarios.Role) (chosen []string) {
 	}
 	groups := slices.DeleteFunc(slices.Clone(d.Groups), func(g Group) bool {
 		left := candidates(g)
-		return len(left) == 0 || roles[0] != scenarios.Any && !slices.Contains(left, string(roles[0]))
+		return len(left) == 0 || g.SparesDisks && f.Kind.Fault().Fells ||
+			roles[0] != scenarios.Any && !slices.Contains(left, string(roles[0]))
 	})
 	if len(groups) == 0 {
 		return nil

@@ -3,6 +3,7 @@ package simulated
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"muster/model/run"
 	"muster/registries"
@@ -37,6 +38,16 @@ type Server struct {
 	clientArguments []string
 }
 
+// Command returns the arguments of nodes[self], and the initial files on its disk by path.
+func (s Server) Command(self int, nodes []run.Machine) (arguments []string, files map[string]string, err error) {
+	if s.Start != nil {
+		arguments, files = s.Start(nodes[self], nodes)
+	} else {
+		arguments, files, err = s.launch(self, nodes)
+	}
+	return slices.Concat(arguments, s.Arguments), files, err
+}
+
 // ServerPrograms returns programs whose nodes run server. clients is started as described at UseWorkload.
 func ServerPrograms(ctx context.Context, server Server, clients guest.Program) (*Programs, error) {
 	program, built, err := compile(ctx, server.Program, sim.Load)
@@ -44,12 +55,6 @@ func ServerPrograms(ctx context.Context, server Server, clients guest.Program) (
 		return nil, err
 	}
 	program.Env = server.Env
-	if start := server.Start; start != nil {
-		server.launch = func(self int, nodes []run.Machine) ([]string, map[string]string, error) {
-			arguments, files := start(nodes[self], nodes)
-			return arguments, files, nil
-		}
-	}
 	p := &Programs{registry: program, server: &server, clients: clients, guests: []run.Guest{built, {}}}
 	p.next.build = func(context.Context) (sim.Program, run.Guest, error) {
 		return sim.Program{}, run.Guest{}, fmt.Errorf("%w: there is no next build of %s to upgrade to",

@@ -197,8 +197,8 @@ func (s *Stage) start(
 		if self >= d.Cluster.Nodes {
 			return nil, nil, nil // a spare cannot join
 		}
-		arguments, files, err := server.launch(self, all[:d.Cluster.Nodes])
-		return slices.Concat(arguments, server.Arguments, d.Cluster.Arguments), files, err
+		arguments, files, err := server.Command(self, all[:d.Cluster.Nodes])
+		return slices.Concat(arguments, d.Cluster.Arguments), files, err
 	}
 	membership := []string{"--members", strings.Join(members, ",")}
 	if d.Needs(run.NeedsMembersFile) {
