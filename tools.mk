@@ -65,7 +65,8 @@ differential: build/registry ## send the same random requests to Nacos and the n
 examples: $(fast) ## test the examples, and released servers on simulated machines
 	$(slow_test) -run TestExamples ./cmd/muster
 	$(slow_test) -run 'TestEtcdIsDeterministic|TestSimulatedEtcd' ./findings ./cmd/muster
-	for example in echo orders upgrade/test store/test; do \
+	$(slow_test) -run 'TestRegistry(Etcd|NATS)' ./simtest
+	for example in echo orders upgrade/test registries store/test; do \
 	  (cd examples/$$example && GOFLAGS= $(GO) test -count=1 -timeout 30m -v .) || exit 1; \
 	done
 
