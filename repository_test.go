@@ -58,6 +58,8 @@ var packageRules = map[string][]string{
 	"muster/internal/system":    {"model", "checker", "sim", "scenarios", "findings", "registries"},
 	"muster/internal/runner":    {"model", "checker", "sim", "scenarios"},
 	"muster/internal/signature": {"model", "checker"},
+	// The bugs of registries' clients are provoked by a test, through the API that users have.
+	"muster/internal/discovery": {"model", "checker", "sim", "scenarios", "simtest"},
 }
 
 // slowSwitch is exempt from the rules, because any folder may have slow tests. It imports nothing of ours.

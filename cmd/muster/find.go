@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/findings"
+	"muster/internal/discovery"
 	"muster/internal/find"
 )
 
@@ -19,6 +20,10 @@ With BUG, fetches the release that has the bug and builds it, unmodified, for si
 its official client under faults, seed after seed, until the bug appears, and prints the evidence. Then it runs the same
 seeds on the build that fixes the bug. If the bug needs a goroutine switch, it also runs them without preemption. The
 first build takes a few minutes; a search takes seconds.
+
+A BUG of a registry's client library runs in a Go test instead: providers and a consumer that use the library, a
+registry, and faults drawn from the seed. The failure is shrunk. If no release fixes the bug, the control is a
+workaround, or the same test without one kind of fault.
 
 With SERVER or SERVER@VERSION (etcd, nats, raft or serf), hunts for unknown bugs. Each seed gives a random cluster, load
 and faults. Violations are grouped by kind. Ctrl-C ends a hunt and prints its results. For a coverage-guided hunt, use
@@ -40,7 +45,7 @@ func newFindCommand() *cobra.Command {
 	var searches int
 	command := &cobra.Command{
 		Use:         "find [BUG | SERVER | RUN_FOLDER]",
-		Short:       "Reproduce a known bug of a released server, or hunt for new ones",
+		Short:       "Reproduce a known bug of a released server or client, or hunt for new ones",
 		Annotations: simulating,
 		Long:        findHelp,
 		Example: `  muster find
@@ -54,6 +59,9 @@ func newFindCommand() *cobra.Command {
 			var names []string
 			for _, f := range findings.All() {
 				names = append(names, f.Name+"\t"+f.Lost)
+			}
+			for _, b := range discovery.All() {
+				names = append(names, b.Name+"\t"+b.Lost)
 			}
 			for _, f := range findings.Hunts() {
 				names = append(names, f.Name+"\tany bug of "+f.Has.String())
@@ -79,6 +87,12 @@ func newFindCommand() *cobra.Command {
 			if table != "" {
 				return f.Tabulate(ctx, table, searches, arguments...)
 			}
+			if bug, ok := discovery.Find(arguments[0]); ok {
+				if !command.Flags().Changed("seeds") && f.Limit == 0 && !f.KeepGoing && f.Spec.Release == "" {
+					f.Seeds = 500 // the rarest shows in about one seed of fifty
+				}
+				return f.InClient(ctx, bug)
+			}
 			switch selected, err := f.Select(arguments[0]); {
 			case err != nil:
 				return err
@@ -93,7 +107,7 @@ func newFindCommand() *cobra.Command {
 	}
 	flags := command.Flags()
 	seedFlag(command, &f.Seed, 1, "the first seed")
-	countFlag(command, &f.Seeds, "seeds", "", 100, "how many seeds to try at most")
+	countFlag(command, &f.Seeds, "seeds", "", 100, "how many seeds to try at most; 500 to reproduce a client's bug")
 	flags.DurationVar(&f.Limit, "for", 0, "stop after this `time`, such as 30m; without --seeds, try seeds until then")
 	flags.BoolVar(&f.KeepGoing, "keep-going", false, "continue after a failing run")
 	preemptFlag(command, &f.Spec, "of a hunt")
@@ -117,6 +131,10 @@ func listFindings(w io.Writer) error {
 	var text strings.Builder
 	for _, f := range findings.All() {
 		fmt.Fprintf(&text, "%-12s %s loses %s\n%12s fixed: %s; %s\n", f.Name, f.Has, f.Lost, "", f.Mended, f.Source)
+	}
+	for _, b := range discovery.All() {
+		fmt.Fprintf(&text, "%-12s %s %s loses %s\n%12s control: %s; %s\n",
+			b.Name, b.Library.Name, b.Affected, b.Lost, "", b.Control(), b.Source)
 	}
 	for _, f := range findings.Hunts() {
 		fmt.Fprintf(&text, "%-12s hunts for any bug of %s\n", f.Name, f.Has)

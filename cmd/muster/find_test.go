@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/findings"
+	"muster/internal/discovery"
 	"muster/internal/exit"
 	"muster/internal/find"
 	"muster/internal/page"
@@ -22,10 +23,16 @@ func TestFindingsAreListed(t *testing.T) {
 		require.Contains(t, stdout, f.Name)
 		require.Contains(t, stdout, f.Source)
 	}
+	for _, b := range discovery.All() {
+		require.Contains(t, stdout, b.Name)
+		require.Contains(t, stdout, b.Source)
+	}
 	for want, arguments := range map[string][]string{
 		"choose one of nats#7564":      {"find", "nats#1"},
 		"must be at least 1":           {"find", "nats#7564", "--seeds", "0"},
 		"use only one":                 {"find", "nats#7564", "--mended", "--release", "v2.12.1"},
+		"both choose a version":        {"find", "kitex#11", "--fixed", "--release", "v0.3.0"},
+		"kitex#11":                     {"find", "kitex#12"},
 		"no fix is known":              {"find", "etcd", "--mended"},
 		"--for must be positive":       {"find", "etcd", "--for", "-1s"},
 		"--table cannot be combined":   {"find", "--table", emptyPage(t), "--keep-going"},
@@ -107,4 +114,16 @@ func TestExamplesOfEtcdAndRaft(t *testing.T) {
 			t.Log(stdout)
 		})
 	}
+}
+
+// TestExamplesOfClientBugs finds a bug of a client library, which builds only with a shim, and checks its fix.
+func TestExamplesOfClientBugs(t *testing.T) {
+	slow.Test(t, "it builds etcd and two releases of go-zero")
+	out := t.TempDir()
+	code, stdout, stderr := invoke(t, "find", "go-zero#3774", "--out", out)
+	require.Equal(t, exit.OK, code, "%s%s", stdout, stderr)
+	require.Regexp(t, `(?s)shrunk:.*inject compact on etcd1.*stale list.*On go-zero v1.6.1, nothing is`, stdout)
+	reports, err := filepath.Glob(filepath.Join(out, "go-zero-3774-seed*", "report.html"))
+	require.NoError(t, err)
+	require.Len(t, reports, 1)
 }

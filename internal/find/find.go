@@ -13,6 +13,7 @@ import (
 
 	"muster/checker"
 	"muster/findings"
+	"muster/internal/discovery"
 	"muster/internal/exit"
 	"muster/internal/runs"
 	"muster/internal/system"
@@ -71,6 +72,11 @@ func (f Finder) Select(name string) (Finder, error) {
 	}
 	var err error
 	if f.Spec, err = chosen.Resolve(); err != nil {
+		if unknown != nil && strings.HasSuffix(err.Error(), unknown.Error()) { // it lists only the bugs of servers
+			for _, bug := range discovery.All() {
+				err = fmt.Errorf("%w, %s", err, bug.Name)
+			}
+		}
 		return f, err
 	}
 	if f.Scenario = f.finding().Scenario; earlier != nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"muster/findings"
+	"muster/internal/discovery"
 	"muster/internal/page"
 )
 
@@ -25,9 +26,16 @@ func (f Finder) Tabulate(ctx context.Context, file string, searches int, names .
 		for _, bug := range findings.All() {
 			names = append(names, bug.Name)
 		}
+		for _, bug := range discovery.All() {
+			names = append(names, bug.Name)
+		}
 	}
 	var verdict error
 	for _, name := range names {
+		if bug, ok := discovery.Find(name); ok {
+			verdict = errors.Join(verdict, f.tabulateClient(ctx, file, searches, bug))
+			continue
+		}
 		f, err := f.Select(name)
 		if err != nil {
 			return err
@@ -57,14 +65,19 @@ func withRow(old, row string) string {
 	table := "| `muster find` | what users lost | affected | fixed " +
 		"| searches | seeds | CPU s | failed when fixed |\n|---|---|---|---|--:|--:|--:|--:|\n"
 	for _, bug := range findings.All() {
-		for line := range strings.Lines(row + old) {
-			if strings.HasPrefix(line, "| ["+bug.Name+"](") {
-				table += line
-				break
-			}
-		}
+		table += rowOf(bug.Name, row+old)
 	}
 	return table
+}
+
+// rowOf returns the first of some rows that is about a bug, or "".
+func rowOf(bug, rows string) string {
+	for line := range strings.Lines(rows) {
+		if strings.HasPrefix(line, "| ["+bug+"](") {
+			return line
+		}
+	}
+	return ""
 }
 
 // measurement is the result of some searches for a bug.
