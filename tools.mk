@@ -83,8 +83,9 @@ releases: simulate-releases ## test the other supported Go releases (docs/go-rel
 
 simulate-releases: build/muster
 	set -e; for release in $(RELEASES); do \
-	  GOTOOLCHAIN=$$release build/muster simulate leader-isolated connections-whole-registry --seed 7 \
+	  GOTOOLCHAIN=$$release build/muster simulate leader-isolated connections-whole-registry preempted --seed 7 \
 	    --out build/releases/$$release; \
+	  $(GO) test -count=1 -exec "env GOTOOLCHAIN=$$release" -run 'Preempt|TestBlocked|TestSpinning' ./sim; \
 	done
 
 fuzz: $(fast) ## run every fuzz test (FUZZTIME=60s)

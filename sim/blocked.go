@@ -24,15 +24,23 @@ type Blocked struct {
 	Stack []Frame
 }
 
-// Site returns the innermost frame outside the standard library as FILE:LINE, or else the outermost frame.
-func (b Blocked) Site() string {
-	var frame Frame
+// Caller returns the innermost frame outside the standard library, or else the outermost frame.
+func (b Blocked) Caller() (frame Frame) {
 	for _, frame = range b.Stack {
 		if !frame.Standard() {
 			break
 		}
 	}
-	return frame.Site()
+	return frame
+}
+
+// Site returns Caller as FILE:LINE.
+func (b Blocked) Site() string { return b.Caller().Site() }
+
+// deliberate reports whether the goroutine uses one of the idioms for waiting for ever.
+func (b Blocked) deliberate() bool {
+	return b.Reason == "select (no cases)" ||
+		strings.HasPrefix(b.Reason, "chan receive") && len(b.Stack) == 1 && b.Stack[0].Function == "main.main"
 }
 
 // String returns the goroutine as in a stack trace.
@@ -54,7 +62,7 @@ func (b Blocked) String() string {
 //
 // Go's garbage collector proves that a goroutine has leaked. It cannot do so if other code can still reach the lock or
 // channel, as in most deadlocks of a server. So a goroutine also counts if it waits for one lock for all of patience.
-// One that waits for a reachable channel, or in an empty select, does not.
+// One that waits for a reachable channel, in an empty select, or in a receive in main.main itself, does not.
 //
 // Blocked examines a fork, and leaves the world unchanged. That costs a garbage collection per machine. The fork runs
 // for patience only if a goroutine waits for a lock.
@@ -101,13 +109,15 @@ func (w *World) blocked(patience time.Duration, machines []*Machine) (blocked []
 	for i, waiters := range found {
 		for _, g := range waiters {
 			still := func(h machine.Waiter) bool { return h.Goroutine == g.Goroutine && h.Still }
-			if g.Reason == "select (no cases)" || !g.Leaked && !slices.ContainsFunc(later[i], still) {
+			if !g.Leaked && !slices.ContainsFunc(later[i], still) {
 				continue
 			}
 			stack := slices.DeleteFunc(g.Stack, func(f Frame) bool {
 				return strings.HasPrefix(f.File, "runtime/") || strings.HasPrefix(f.File, "internal/sync/")
 			})
-			blocked = append(blocked, Blocked{examined[i].name, g.Goroutine, g.Reason, g.Leaked, stack})
+			if b := (Blocked{examined[i].name, g.Goroutine, g.Reason, g.Leaked, stack}); !b.deliberate() {
+				blocked = append(blocked, b)
+			}
 		}
 	}
 	return blocked, nil

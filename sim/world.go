@@ -21,7 +21,7 @@ type Options struct {
 	// Seed determines all randomness.
 	Seed uint64
 	// Output, if not nil, receives each line that a program prints. It is called while the program runs. It may inject
-	// faults, but must not end that program or run or close the world.
+	// faults, but must not end or reconfigure that program's machine, or run or close the world.
 	Output func(Line)
 	// Delayed, if not nil, receives each delay of a goroutine (Machine.Preempt). It is called like Output.
 	Delayed func(Delay)

@@ -100,7 +100,7 @@ type Run struct {
 	TraceRecords uint64 `json:"trace_records,omitempty"`
 	// HistoryRecords is the length of the history, for detecting damage. It is 0 in a killed run.
 	HistoryRecords int `json:"history_records,omitempty"`
-	// Checksums maps the file names of plan, history, delays and trace to their hexadecimal SHA-256 (see
+	// Checksums maps the file names of plan, history, delays, assertions and trace to their hexadecimal SHA-256 (see
 	// Folder.Intact). Interrupted runs and runs of older builds have none. Equal traces may compress differently,
 	// because compression restarts at a fork.
 	Checksums map[string]string `json:"checksums,omitempty"`

@@ -54,7 +54,7 @@ func groupBlocked(goroutines []sim.Blocked) (groups []run.Blocked) {
 				slices.Equal(other.Stack, one.Stack)
 		})
 		if at < 0 {
-			one.Caller = callerOf(g)
+			one.Caller = run.Frame(g.Caller())
 			at, groups = len(groups), append(groups, one)
 		}
 		if groups[at].Goroutines++; !slices.Contains(groups[at].Machines, g.Machine) {
@@ -71,14 +71,4 @@ func groupBlocked(goroutines []sim.Blocked) (groups []run.Blocked) {
 		return 1
 	})
 	return groups
-}
-
-// callerOf returns a goroutine's innermost frame outside the standard library, or else its outermost.
-func callerOf(g sim.Blocked) (caller run.Frame) {
-	for _, frame := range g.Stack {
-		if caller = run.Frame(frame); !frame.Standard() {
-			break
-		}
-	}
-	return caller
 }

@@ -31,7 +31,7 @@ func (s *Stage) setFailpoints(m *sim.Machine, lines []string) error {
 	if err := writeFile(m, failpointsFile, strings.Join(lines, "")); err != nil {
 		return err
 	}
-	if !started(m) {
+	if !s.started(m) {
 		return nil // it reads the file when it starts
 	}
 	return m.Signal(machine.Hangup)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/model/run"
 	"muster/sim"
 	"muster/sim/machine"
 )
@@ -19,7 +20,7 @@ func (s *Stage) list(members []string) error {
 		if err := writeFile(m, membersFile, strings.Join(members, "\n")+"\n"); err != nil {
 			return err
 		}
-		if !started(m) || s.world.Now() == 0 {
+		if !s.started(m) || s.world.Now() == 0 {
 			continue // it reads the file when it starts
 		}
 		if err := m.Signal(machine.Hangup); err != nil {
@@ -29,10 +30,17 @@ func (s *Stage) list(members []string) error {
 	return nil
 }
 
+// startWakes is more than the number of times that delays can interrupt a program before it handles signals.
+const startWakes = 20
+
 // started reports whether a node's program runs and can have installed its signal handlers. Preemption can delay it
 // before its first statement, which no program can prevent. Its first line of output shows that it is past that point.
-func started(m *sim.Machine) bool {
-	return m.Status() == sim.Running && (m.Delays() == 0 || len(m.LastWords()) > 0)
+func (s *Stage) started(m *sim.Machine) bool {
+	delayable := false
+	for _, now := range s.injected {
+		delayable = delayable || now.strike.Kind.Family() == run.SchedulingFamily
+	}
+	return m.Status() == sim.Running && (!delayable || len(m.LastWords()) > 0 || m.Wakes() > startWakes)
 }
 
 // changing adds, removes and replaces nodes.

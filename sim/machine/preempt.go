@@ -22,18 +22,16 @@ import (
 type Preemption struct {
 	// Share is the share of the sites that is slow at a time, up to 1. With 0, it is drawn again each second.
 	Share float64
-	// Longest is the longest delay. With 0, it is DefaultLongest. Delays are log-uniform from 10 µs on.
+	// Longest is the longest delay. With 0, it is 100 ms. Delays are log-uniform from 10 µs on.
 	Longest time.Duration
 	// Sites, if not empty, limits the delays to these sites; see CheckSite. If each names a line, they are all slow all
 	// the time unless Share is set, and the run queue keeps its order.
 	Sites []string
 }
 
-// DefaultLongest is the default of Preemption.Longest.
-const DefaultLongest = 100 * time.Millisecond
-
 const (
-	shortestDelay = 10 * time.Microsecond
+	defaultLongest = 100 * time.Millisecond
+	shortestDelay  = 10 * time.Microsecond
 	// epochLasts is how long the same sites stay slow.
 	epochLasts = time.Second
 	// mostReports limits the hits of one site that are considered in an epoch.
@@ -57,7 +55,7 @@ func (p Preemption) Check() error {
 
 // String describes the settings for a trace.
 func (p Preemption) String() string {
-	text := "for up to " + cmp.Or(p.Longest, DefaultLongest).String()
+	text := "for up to " + cmp.Or(p.Longest, defaultLongest).String()
 	if len(p.Sites) > 0 {
 		text += " at " + strings.Join(p.Sites, ", ")
 	}
@@ -235,7 +233,7 @@ func (p *Process) hit(key, pc uint64, goroutine int64) (delay time.Duration, ski
 		len(r.settings.Sites) > 0 && !slices.ContainsFunc(r.settings.Sites, at.frame.Matches) {
 		return 0, math.MaxInt64
 	} else {
-		delay, skip = s.draw(key, cmp.Or(r.settings.Longest, DefaultLongest))
+		delay, skip = s.draw(key, cmp.Or(r.settings.Longest, defaultLongest))
 	}
 	if delay > 0 {
 		p.kernel.Delayed(goroutine, delay, at.operation, at.frame)

@@ -8,14 +8,17 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestStandardPackagesAreKnown fails when a release of Go adds a top-level package.
+// TestStandardPackagesAreKnown fails when a release of Go adds a package.
 func TestStandardPackagesAreKnown(t *testing.T) {
-	packages, err := exec.CommandContext(t.Context(), "go", "list", "-find", "std").Output()
+	const withCode = "{{if .GoFiles}}{{.ImportPath}}{{end}}"
+	packages, err := exec.CommandContext(t.Context(), "go", "list", "-find", "-f", withCode, "std").Output()
 	require.NoError(t, err)
 	for _, path := range strings.Fields(string(packages)) {
-		require.True(t, Frame{File: path + "/file.go"}.Standard(), "add %s to standardFolders", path)
+		require.True(t, Frame{File: path + "/file.go"}.Standard(), "add %s to standard.txt", path)
 	}
-	for _, file := range []string{"shop/main.go", "./main.go", "go.etcd.io/bbolt@v1.4.3/db.go"} {
+	for _, file := range []string{
+		"shop/main.go", "./main.go", "go.etcd.io/bbolt@v1.4.3/db.go", "database/main.go", "index/internal/tree/tree.go",
+	} {
 		require.False(t, Frame{File: file}.Standard(), file)
 	}
 }

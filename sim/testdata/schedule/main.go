@@ -8,5 +8,6 @@ import (
 
 func main() {
 	map[string]func(string){"window": window, "order": order, "spin": spin, "block": block}[os.Args[1]](os.Args[2])
-	time.Sleep(time.Hour)
+	time.AfterFunc(time.Hour, func() {})
+	<-make(chan int) // as many servers do; this is no leak
 }
