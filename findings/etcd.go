@@ -60,7 +60,7 @@ func ofEtcd() []Finding {
 	return []Finding{
 		etcdEarlyAnswer(), etcdRevokedLeases(), etcdEarlyProgress(), etcdRepeatedChanges(),
 		etcdCompactedDeletion(), etcdOldChanges(), etcdLowerRevision(), etcdRepeatedRead(), etcdSlowWatch(),
-		etcdEarlyIndex(),
+		etcdEarlyIndex(), etcdMissingPrevious(),
 	}
 }
 
@@ -231,5 +231,19 @@ func etcdEarlyIndex() Finding {
 		Lost: "a write, on one member: it is killed after it has saved the index of an entry, but not the entry",
 		Has:  Build{etcd{}, "v3.5.2", ""}, Mended: Build{etcd{}, "v3.5.12", ""},
 		Property: checker.Alike, Symptom: "revision, in", // they differ at one revision, or from the writes up to it
+	}.in(s)
+}
+
+func etcdMissingPrevious() Finding {
+	s := writing("A watch that asks for previous values gets them from its first event on.", 14*time.Second)
+	s.Cluster, s.Load.Subscribers, s.Load.WatchFor = scenarios.Nodes(1), 8, time.Second/2
+	preempt := scenarios.Preempt(scenarios.Node(1))
+	preempt.Site = "v3rpc/watch.go"
+	s.Plan = preempting(4*time.Second, 8*time.Second, preempt)
+	return Finding{
+		Name: "etcd#prev-kv", Source: "https://pkg.go.dev/go.etcd.io/etcd/client/v3#WithPrevKV",
+		Lost:     "previous values: the first events of a new watch lack them, although nothing was compacted",
+		Has:      Build{etcd{}, "v3.7.4", ""},
+		Property: checker.Watched, Symptom: "(previous)",
 	}.in(s)
 }

@@ -20,11 +20,11 @@ import (
 
 // Finding is a known bug of a released server, or a search for unknown ones (see Hunts).
 type Finding struct {
-	// Name is the bug's number in the server's issue tracker: "nats#7564".
+	// Name is the bug's number in the server's issue tracker: "nats#7564". A bug without a report has a word instead.
 	Name string
 	// Lost names what users lose, as the object of "loses": "acknowledged messages, when all servers lose power".
 	Lost string
-	// Source is the URL of the bug report.
+	// Source is the URL of the bug report, or else of the broken guarantee.
 	Source string
 	// Has is the affected build of the server, and Mended the fixed one. Mended is zero if no fix is known.
 	Has, Mended Build
