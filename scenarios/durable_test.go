@@ -57,3 +57,15 @@ func TestDurableSeesALossThatIsOverwritten(t *testing.T) {
 		})
 	}
 }
+
+// With hashicorp/raft's own handler for heartbeats, the former leader keeps a write that the others never get.
+func TestAFormerLeaderAppendsNothingInItsSuccessorsTerm(t *testing.T) {
+	read, err := scenarios.ReadFile("testdata/former-leader.json")
+	require.NoError(t, err)
+	for seed := uint64(1); seed <= 4; seed++ {
+		verdicts := judged(t, read[0], seed)
+		for property := range read[0].Expect {
+			require.Equal(t, checker.Holds, verdicts[property].Outcome, "seed %d: %s", seed, verdicts[property])
+		}
+	}
+}

@@ -234,6 +234,7 @@ func (n *Node) start(servers []raft.Server, log *raftLog, logger *raftLogger) er
 		return fmt.Errorf("start raft from %s: %w", n.config.DataFolder, err)
 	}
 	log.raft.Store(n.raft)
+	n.transport.raft.Store(n.raft)
 	configured := n.configured
 	n.gate.configured.Store(&configured)
 	leading := n.leading

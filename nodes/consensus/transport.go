@@ -41,6 +41,8 @@ type transport struct {
 	// failures counts each peer's consecutive failed messages.
 	failures map[raft.ServerID]int
 
+	// raft is nil before Raft runs.
+	raft atomic.Pointer[raft.Raft]
 	// leading reports whether this node leads a peer in a term; nil before raft runs.
 	leading atomic.Pointer[func(raft.ServerID, uint64) bool]
 	// answers handles other members' questions. It is nil before Raft runs.
@@ -78,6 +80,7 @@ func newTransport(
 		Timeout:   timeout,
 		Admit:     t.admit,
 		Reconcile: reconcile,
+		Term:      t.term,
 		Answer:    t.answer,
 		Refused: func(from net.Addr, err error) {
 			gate.refuse(logger, "dropped a raft connection", "from", from.String(), "error", err)
@@ -96,6 +99,14 @@ func (t *transport) admit(request any) error {
 		t.gate.refuse(t.logger, "refused a raft message", "error", err)
 	}
 	return err
+}
+
+// term returns Raft's current term, or 0 before it runs.
+func (t *transport) term() uint64 {
+	if r := t.raft.Load(); r != nil {
+		return r.CurrentTerm()
+	}
+	return 0
 }
 
 // answer handles another member's question.

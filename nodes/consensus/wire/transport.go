@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -27,8 +26,11 @@ type Config struct {
 	// Admit, if not nil, filters requests. Its error is returned to the sender, and Raft does not see the request.
 	Admit func(request any) error
 	// Reconcile, if not nil, sees each request just before Consumer does, after Raft has answered the previous one. It
-	// may change the request, or return a response instead of Raft.
+	// may change the request, or return a response instead of Raft. It does not see heartbeats.
 	Reconcile func(request any) (response any)
+	// Term, if not nil, returns Raft's current term. While Raft is busy with another request, the transport itself
+	// accepts the heartbeats of that term, so that a slow disk does not cost the leader its majority.
+	Term func() uint64
 	// Answer handles admitted questions (see Ask). It is called concurrently.
 	Answer func(question []byte) []byte
 	// Refused, if not nil, is called when a connection is dropped for malformed input or a wrong version.
@@ -50,10 +52,9 @@ const (
 
 // Transport is a raft.Transport. It is safe for concurrent use.
 type Transport struct {
-	config    Config
-	consumer  chan raft.RPC
-	heartbeat atomic.Pointer[func(raft.RPC)]
-	closed    chan struct{}
+	config   Config
+	consumer chan raft.RPC
+	closed   chan struct{}
 	// consuming is held from Reconcile until Raft has answered.
 	consuming sync.Mutex
 
@@ -110,14 +111,9 @@ func (t *Transport) Close() error {
 // Consumer returns the channel of incoming requests.
 func (t *Transport) Consumer() <-chan raft.RPC { return t.consumer }
 
-// SetHeartbeatHandler lets heartbeats bypass Consumer, whose reader may be blocked on the disk.
-func (t *Transport) SetHeartbeatHandler(handle func(raft.RPC)) {
-	if handle == nil {
-		t.heartbeat.Store(nil)
-		return
-	}
-	t.heartbeat.Store(&handle)
-}
+// SetHeartbeatHandler does nothing. Raft's handler changes the term behind its main loop, so a former leader can append
+// an entry in its successor's term (github.com/hashicorp/raft/issues/695). Config.Term serves the handler's purpose.
+func (t *Transport) SetHeartbeatHandler(func(raft.RPC)) {}
 
 // LocalAddr returns the advertised address.
 func (t *Transport) LocalAddr() raft.ServerAddress {
@@ -379,21 +375,24 @@ func (t *Transport) dispatch(rpc raft.RPC, answers <-chan raft.RPCResponse) (raf
 	if question, is := rpc.Command.(*Question); is {
 		return raft.RPCResponse{Response: &reply{t.config.Answer(question.Text)}}, true
 	}
-	if handle := t.heartbeat.Load(); handle != nil && isHeartbeat(rpc.Command) {
-		(*handle)(rpc)
-	} else {
-		if t.config.Reconcile != nil {
-			t.consuming.Lock()
-			defer t.consuming.Unlock()
-			if response := t.config.Reconcile(rpc.Command); response != nil {
-				return raft.RPCResponse{Response: response}, true
-			}
+	term, heartbeat := heartbeatTerm(rpc.Command)
+	if !t.consuming.TryLock() {
+		// Raft need not see this one: it restarts its election timer when it has stored the leader's other request.
+		if heartbeat && t.config.Term != nil && term == t.config.Term() {
+			return raft.RPCResponse{Response: &raft.AppendEntriesResponse{Term: term, Success: true}}, true
 		}
-		select {
-		case t.consumer <- rpc:
-		case <-t.closed:
-			return raft.RPCResponse{}, false
+		t.consuming.Lock()
+	}
+	defer t.consuming.Unlock()
+	if t.config.Reconcile != nil && !heartbeat {
+		if response := t.config.Reconcile(rpc.Command); response != nil {
+			return raft.RPCResponse{Response: response}, true
 		}
+	}
+	select {
+	case t.consumer <- rpc:
+	case <-t.closed:
+		return raft.RPCResponse{}, false
 	}
 	select {
 	case response := <-answers:
@@ -403,11 +402,14 @@ func (t *Transport) dispatch(rpc raft.RPC, answers <-chan raft.RPCResponse) (raf
 	}
 }
 
-// isHeartbeat reports whether the request is an AppendEntries with nothing but a term.
-func isHeartbeat(request any) bool {
-	append, is := request.(*raft.AppendEntriesRequest)
-	return is && append.Term != 0 && len(append.Entries) == 0 &&
-		append.PrevLogEntry == 0 && append.PrevLogTerm == 0 && append.LeaderCommitIndex == 0
+// heartbeatTerm returns the term of a heartbeat, which is an AppendEntries with nothing else.
+func heartbeatTerm(request any) (term uint64, ok bool) {
+	r, ok := request.(*raft.AppendEntriesRequest)
+	if !ok {
+		return 0, false
+	}
+	return r.Term, r.Term != 0 && len(r.Entries) == 0 &&
+		r.PrevLogEntry == 0 && r.PrevLogTerm == 0 && r.LeaderCommitIndex == 0
 }
 
 // Inject delivers a request to the local Raft and ignores the response. It blocks while Raft is busy, until ctx ends.

@@ -109,21 +109,44 @@ func TestSnapshotsFollowOnTheirRequest(t *testing.T) {
 	}
 }
 
-func TestHeartbeatsPassTheConsumer(t *testing.T) {
+// Only the consumer may change the term. A busy one does not hold up the heartbeats of its own term.
+func TestHeartbeatsPassOnlyABusyConsumerOfTheirTerm(t *testing.T) {
 	caller, _ := listen(t, nil)
-	called, _ := listen(t, nil)
-	called.SetHeartbeatHandler(func(beat raft.RPC) { beat.Respond(&raft.AppendEntriesResponse{Success: true}, nil) })
-	var response raft.AppendEntriesResponse
-	beat := &raft.AppendEntriesRequest{RPCHeader: header, Term: 1}
-	require.NoError(t, caller.AppendEntries("b", called.LocalAddr(), beat, &response), "nobody consumes")
-	require.True(t, response.Success)
+	asked := make(chan struct{}, 8)
+	called, _ := listen(t, func(config *Config) {
+		config.Term = func() uint64 { asked <- struct{}{}; return 7 }
+	})
+	called.SetHeartbeatHandler(func(raft.RPC) { t.Error("a heartbeat reached Raft behind its main loop") })
+	answers := make(chan raft.AppendEntriesResponse, 2)
+	send := func(term uint64, entries ...*raft.Log) {
+		var response raft.AppendEntriesResponse
+		request := &raft.AppendEntriesRequest{RPCHeader: header, Term: term, Entries: entries}
+		if err := caller.AppendEntries("b", called.LocalAddr(), request, &response); err != nil {
+			t.Error(err)
+		}
+		answers <- response
+	}
+	consumed := raft.AppendEntriesResponse{LastLog: 1}
+	respond := func(request raft.RPC) {
+		request.Respond(&consumed, nil)
+		require.Equal(t, consumed, <-answers)
+	}
 
-	called.SetHeartbeatHandler(nil)
-	failed := make(chan error, 1)
-	go func() { failed <- caller.AppendEntries("b", called.LocalAddr(), beat, &response) }()
-	request := <-called.Consumer()
-	request.Respond(&response, nil)
-	require.NoError(t, <-failed)
+	go send(7)
+	respond(<-called.Consumer())
+
+	for _, term := range []uint64{6, 8} {
+		go send(7, &raft.Log{Index: 1})
+		storing := <-called.Consumer()
+		send(7)
+		<-asked
+		require.Equal(t, raft.AppendEntriesResponse{Term: 7, Success: true}, <-answers)
+
+		go send(term)
+		<-asked
+		respond(storing)
+		respond(<-called.Consumer())
+	}
 }
 
 func TestWhatIsNotAdmittedIsAnswered(t *testing.T) {
