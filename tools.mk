@@ -115,11 +115,11 @@ bench: $(fast) $(baseline) ## measure the speed of simulations; writes build/ben
 	  -figures $(CURDIR)/build/bench.json -without-points='$(abspath $(baseline))'
 
 build/raft-without-points.wasm: $(wildcard sim/testdata/raft/*.go)
-	rm -rf build/baseline && mkdir -p build/baseline
-	git archive d2dfc30 go.mod go.sum sim | tar -x -C build/baseline
-	cp sim/testdata/raft/*.go build/baseline/sim/testdata/raft
-	cd build/baseline && GOFLAGS= $(GO) run ./sim/guest/prebuild -cache guests ./sim/testdata/raft
-	rm build/baseline/guests/*.compiled.wasm && mv build/baseline/guests/raft-*.wasm $@ && rm -rf build/baseline
+	rm -rf build/without-points && mkdir -p build/without-points
+	git archive d2dfc30 go.mod go.sum sim | tar -x -C build/without-points
+	cp sim/testdata/raft/*.go build/without-points/sim/testdata/raft
+	cd build/without-points && GOFLAGS= $(GO) run ./sim/guest/prebuild -cache guests ./sim/testdata/raft
+	rm build/without-points/guests/*.compiled.wasm && mv build/without-points/guests/raft-*.wasm $@ && rm -rf build/without-points
 
 bench-node: build/registry ## measure the node's CPU time and memory; writes build/bench-node.json (ONLY=push)
 	$(GO) run ./cmd/benchnode --registry build/registry --figures build/bench-node.json $(if $(ONLY),--only $(ONLY))
