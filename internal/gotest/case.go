@@ -2,9 +2,11 @@ package gotest
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -147,7 +149,7 @@ func Decode(text []byte, seed uint64) (Case, error) {
 	case file.Format > caseFormat || err == nil && file.Format < 1:
 		return Case{}, fmt.Errorf("unsupported format %d; this build reads formats 1 to %d", file.Format, caseFormat)
 	case err != nil:
-		return Case{}, err
+		return Case{}, locate(text, err)
 	case decoder.More():
 		return Case{}, errors.New("there is text after the case")
 	}
@@ -168,4 +170,20 @@ func Decode(text []byte, seed uint64) (Case, error) {
 		c.Loads = append(c.Loads, Load{Calls: calls})
 	}
 	return c, nil
+}
+
+// locate adds the line to an error from decoding text, if the error has a position, and leaves out Go's type names.
+func locate(text []byte, err error) error {
+	line := func(offset int64) int { return 1 + bytes.Count(text[:min(offset, int64(len(text)))], []byte("\n")) }
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return fmt.Errorf("line %d: %w", line(max(syntax.Offset-1, 0)), err)
+	}
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return fmt.Errorf("line %d: %s cannot be a JSON %s",
+			line(wrong.Offset), cmp.Or(wrong.Field, "a case"), wrong.Value)
+	}
+	if errors.Is(err, io.EOF) {
+		return errors.New("the file is empty")
+	}
+	return err
 }

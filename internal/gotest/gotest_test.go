@@ -140,3 +140,16 @@ func TestSearchAimsAtRareEvents(t *testing.T) {
 	require.True(t, found)
 	require.Less(t, failed.Played.Seed, seed, "it is a variation")
 }
+
+func TestDecodeSaysWhereACaseIsDamaged(t *testing.T) {
+	for text, message := range map[string]string{
+		"\n":                                "the file is empty",
+		"[]":                                "line 1: a case cannot be a JSON array",
+		"{\n\"format\": 1,\n<<<<<<< HEAD\n": "line 3: invalid character '<'",
+		"{\n\"format\": \"1\n}":             "line 2: invalid character '\\n'",
+		"{\"format\": 1,\n\"phases\": [{\"lasts\": 5\n}]}": "line 2: phases.lasts cannot be a JSON number",
+	} {
+		_, err := Decode([]byte(text), 1)
+		require.ErrorContains(t, err, message)
+	}
+}
