@@ -258,7 +258,7 @@ func TestWhatFailsAnExecution(t *testing.T) {
 			history.Add(w.Client, "q", func(string) error { return fmt.Errorf("add: %w", Rejected(io.EOF)) })
 			history.Take(w.Client, "q", func() (string, error) { return "test-1", nil })
 		},
-		`"n" counts 2, but had at most 1`: func(w *World) {
+		`"n" counts 2, but its increments add up to at most 1`: func(w *World) {
 			history := NewHistory(w, Counters)
 			history.Increment(w.Client, "n", func() error { return errors.New("timeout") })
 			history.Count(w.Client, "n", func() (int64, error) { return 2, nil })

@@ -23,10 +23,10 @@ func judgeCounter(_ context.Context, _ *History, ops []*Op) (*violation, error) 
 		possible := those(increments, func(o *Op) bool { return o.From < count.To })
 		switch {
 		case count.Count < int64(len(certain)):
-			return violated(append(certain, count), "%q counts %d, but had %d acknowledged increments",
+			return violated(append(certain, count), "%q counts %d, but its acknowledged increments add up to %d",
 				count.Key, count.Count, len(certain)), nil
 		case count.Count > int64(len(possible)):
-			return violated(append(possible, count), "%q counts %d, but had at most %d increments",
+			return violated(append(possible, count), "%q counts %d, but its increments add up to at most %d",
 				count.Key, count.Count, len(possible)), nil
 		}
 	}

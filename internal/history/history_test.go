@@ -100,7 +100,7 @@ func TestChecks(t *testing.T) {
 		{Queues, "1-2 b Take x", "no client had added", []int64{1}},
 
 		{Counters, "1-2 a Increment; 3-4 a Increment ?; 5-6 b Count 1; 7-10 a Increment; 8-9 b Count 3", "", nil},
-		{Counters, "1-2 a Increment; 3-4 b Count 0", "had 1 acknowledged", []int64{2, 1}},
+		{Counters, "1-2 a Increment; 3-4 b Count 0", "acknowledged increments add up to 1", []int64{2, 1}},
 		{Counters, "1-2 a Increment; 3-4 a Increment !; 5-6 b Count 2", "at most 1", []int64{3, 1}},
 
 		{Leases, "1-2 a Acquire; 3-4 b Acquire no; 5-6 a Acquire; 14-15 b Acquire", "", nil},
