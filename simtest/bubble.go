@@ -21,6 +21,7 @@ import (
 type bubble struct {
 	testing.TB // takes the messages and failures
 	outer      *testing.T
+	inner      *testing.T // synctest's, which ends with the execution
 
 	ctx     context.Context
 	errands chan func() // to be run outside the bubble
@@ -76,7 +77,7 @@ func contain(outer *testing.T, report testing.TB, body func(*bubble)) (skipped b
 			bubbles.Delete(b.id.Load())
 		}()
 		labelGoroutines(report.Name())
-		synctest.Test(outer, func(*testing.T) { b.run(body) })
+		synctest.Test(outer, func(inner *testing.T) { b.inner = inner; b.run(body) })
 	}()
 	b.watch(ended)
 	b.reporting.Lock()
@@ -206,6 +207,11 @@ func (b *bubble) complain(message string) {
 }
 
 func (b *bubble) Context() context.Context { return b.ctx }
+
+// Chdir and TempDir last for one execution. The seed's test would undo them only after it has shrunk and saved a
+// failure, which uses relative paths.
+func (b *bubble) Chdir(dir string) { b.inner.Chdir(dir) }
+func (b *bubble) TempDir() string  { return b.inner.TempDir() }
 
 func (b *bubble) Cleanup(f func()) {
 	b.mutex.Lock()

@@ -130,6 +130,8 @@ func TestLostWriteIsShrunk(t *testing.T) {
 	renamed, log := execute(t, s.Case(), func(w *World) { w.Boot("other", "./testdata/journal"); w.Chaos(time.Second) })
 	require.Empty(t, renamed.Failures())
 	require.Contains(t, log, "crash was skipped: no program is running on n1")
+	require.Empty(t, fixed.Misfit(s.Case()))
+	require.Equal(t, "none of its faults was injected", renamed.Misfit(s.Case()))
 }
 
 func TestPreemptionIsShrunkToADelay(t *testing.T) {

@@ -45,6 +45,7 @@ func (w *World) play(phase gotest.Phase) bool {
 				err = w.injectAny(f.Fault, latest)
 			}
 			if err != nil {
+				w.record.SkippedFaults++
 				w.note(fmt.Sprintf("%s was skipped: %v", f.Kind, err))
 			} else if f.Kind.Lasts() && f.Until > 0 {
 				inForce = append(inForce, f)

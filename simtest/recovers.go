@@ -50,6 +50,8 @@ func (r *Registry) Recovers(d time.Duration, s Service) {
 	}
 	if len(s.Consumers) == 0 {
 		return
+	} else if len(w.running(s.Consumers)) == 0 {
+		w.Fatalf("checking the recovery of %q: none of its consumers is running", s.Name)
 	}
 	changed := providers[0]
 	w.must(scenarios.Kill(changed.role()), "kill "+changed.Name()+", to see whether the lists follow", nil)

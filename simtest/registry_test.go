@@ -65,6 +65,19 @@ func TestRecovers(t *testing.T) {
 	}
 }
 
+func TestRecoversNeedsARunningConsumer(t *testing.T) {
+	_, log := execute(t, gotest.Case{Seed: 1}, func(w *World) {
+		nacos := w.Nacos(1)
+		shops := w.Cluster(1, listed, "-nacos", nacos.Endpoints(), "-register", "{ip}")
+		front := w.Boot("front", listed, "-nacos", nacos.Endpoints())
+		front.Kill()
+		nacos.Recovers(5*time.Second, Service{
+			Name: "shop", Providers: shops.Machines(), Consumers: []*Machine{front}, Log: "providers:",
+		})
+	})
+	require.Contains(t, log, "none of its consumers is running")
+}
+
 func TestNacosCluster(t *testing.T) {
 	Run(t, func(w *World) {
 		w.Boot("nacos2", listed) // the cluster must find other names and addresses

@@ -77,10 +77,17 @@ func (s *session) runSeed(t *testing.T, a *attempt, found *gotest.Case) {
 	}
 	for _, c := range saved {
 		t.Log("replaying " + c.file)
-		if r := s.execute(t, a, c.Case, false); r.Failed() {
+		r := s.execute(t, a, c.Case, false)
+		if r.Failed() {
 			s.claim(r)
 			s.show(t, a, r, c.file+" still fails")
 			return
+		}
+		if misfit := r.Misfit(c.Case); misfit != "" && testing.Short() { // the test may leave out steps then
+			t.Logf("%s does not fit the short test: %s", c.file, misfit)
+		} else if misfit != "" {
+			s.explain()
+			t.Errorf("%s no longer fits the test: %s; correct or delete that file", c.file, misfit)
 		}
 	}
 	r := s.execute(t, a, *cmp.Or(found, &gotest.Case{Seed: a.seed}), false)

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"muster/internal/pool"
+	"muster/model/text"
 	"muster/sim/disk"
 )
 
@@ -127,7 +128,7 @@ func (a *attempt) chooseDisk() error {
 		a.disk = *forcedDisk
 		return nil
 	}
-	saved, err := os.ReadFile(a.file())
+	saved, err := text.ReadFile(a.file())
 	if os.IsNotExist(err) {
 		return nil
 	} else if err != nil {

@@ -21,6 +21,7 @@ var subjects = map[string]func(*World){
 	// From seed 3 on, it loses a third of the increments.
 	"loses": func(w *World) { countTest(w, w.Seed() >= 3) },
 	"fixed": func(w *World) { countTest(w, false) },
+	"moves": func(w *World) { w.Chdir(w.TempDir()); w.Fail() },
 	"unmet": func(w *World) { w.Sometimes("seed 2", func() bool { return w.Seed() == 2 }) },
 }
 
@@ -98,6 +99,13 @@ func TestSession(t *testing.T) {
 	require.Contains(t, test("loses", false, "-muster.shrink=0"), "not shrunk: there was no time")
 	require.Equal(t, []string{"3", "3.2.json", "3.json", "4"}, saved())
 
+	stranger := gotest.Case{Loads: []gotest.Load{{Calls: []gotest.Call{{Client: "c9", Round: 1}}}}}
+	require.NoError(t, os.WriteFile(file, stranger.Encode(), 0o666))
+	require.Contains(t, test("fixed", false), "3.json no longer fits the test: none of its client calls was made")
+
 	require.NoError(t, os.WriteFile(file, []byte("{"), 0o666))
 	require.Contains(t, test("fixed", false), "3.json: unexpected EOF; correct or delete that file")
+
+	test("moves", false)
+	require.Contains(t, saved(), "1", "the seed is saved beside the test, whatever its working directory was")
 }

@@ -30,6 +30,8 @@ type Result struct {
 	// Played has all phases and loads, whether they were given or drawn. FixedCalls is true if the loads were given.
 	Played     Case
 	FixedCalls bool
+	// SkippedFaults counts the faults of Played that could not be injected.
+	SkippedFaults int
 	// Spaces holds what each phase is drawn from.
 	Spaces []chaos.Space
 	// Verdicts includes those that hold.
@@ -61,6 +63,25 @@ func (r Result) Case() Case {
 		c.Loads = nil
 	}
 	return c
+}
+
+// Misfit says why the execution of a case, which has passed, has not tested that case. It returns "" if it has.
+func (r Result) Misfit(given Case) string {
+	played := Case{
+		Phases: r.Played.Phases[:min(len(r.Played.Phases), len(given.Phases))],
+		Loads:  r.Played.Loads[:min(len(r.Played.Loads), len(given.Loads))],
+	}
+	faults, calls := given.size()
+	playedFaults, playedCalls := played.size()
+	allFaults, _ := r.Played.size()
+	switch {
+	case r.Skipped:
+	case faults > 0 && (playedFaults == 0 || r.SkippedFaults == allFaults):
+		return "none of its faults was injected"
+	case calls > 0 && playedCalls == 0:
+		return "none of its client calls was made"
+	}
+	return ""
 }
 
 // Failures returns the verdicts that fail the test, in order of time.
