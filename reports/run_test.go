@@ -179,6 +179,15 @@ func TestRunPageIsTheSameEveryTime(t *testing.T) {
 	require.Equal(t, first, string(again))
 }
 
+func TestPageOfAGoTestSuggestsNoReplayByMuster(t *testing.T) {
+	f := newFixture(1)
+	_, text, _ := reportOf(t, f)
+	require.Contains(t, text, "muster report --messages")
+	f.change = func(r *run.Run) { r.Options = map[string]string{run.OptionTest: "TestStore"} }
+	_, text, _ = reportOf(t, f)
+	require.NotContains(t, text, "muster report --messages")
+}
+
 func TestPicturesDrawEverySeries(t *testing.T) {
 	s, err := readStory(t.Context(), newFixture(1).write(t, run.Folder(t.TempDir())))
 	require.NoError(t, err)

@@ -159,6 +159,16 @@ func TestModelThatPanicsIsUndecided(t *testing.T) {
 	require.Contains(t, v.Reason, "the model panicked")
 }
 
+func TestRegisterThatIsTooHardIsUndecidedWithoutReads(t *testing.T) {
+	var ops []string
+	for i := range 30 {
+		ops = append(ops, fmt.Sprintf("%d-%d c%d Swap - v%d no", 2*i+1, 100+i, i, i),
+			fmt.Sprintf("%d-%d d%d Write w%d", 2*i+2, 150+i, i, i))
+	}
+	wrong := parse(strings.Join(ops, ";") + "; 200-201 a Swap unwritten x")
+	require.Equal(t, checker.Undecided, (&History{Check: Registers, Ops: wrong}).Judge(t.Context()).Outcome)
+}
+
 func TestModelPartitions(t *testing.T) {
 	byClient := tally
 	byClient.Partition = func(all []porcupine.Operation) [][]porcupine.Operation {

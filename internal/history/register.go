@@ -23,7 +23,7 @@ var Registers = Check{
 func judgeRegister(ctx context.Context, _ *History, ops []*Op) (*violation, error) {
 	ops = those(ops, func(o *Op) bool { return o.ok() || o.writes() })
 	verdict := linearize(ctx, ops, never)
-	if verdict.Outcome == checker.Undecided && len(answers(ops, Read)) > 0 {
+	if verdict.Outcome == checker.Undecided {
 		return nil, errTooHard
 	} else if verdict.Outcome != checker.Violated {
 		return nil, nil
@@ -59,6 +59,13 @@ func linearize(ctx context.Context, ops []*Op, until int64) checker.Verdict {
 		numbered.Invoked, numbered.Returned = time.Duration(numbered.From), time.Duration(numbered.To)
 		known[i] = &numbered
 	}
+	// Without any read, the checker is undecided even if it has found an order. This read of the initial value, at
+	// time 0, leaves only one reason for that: the search has given up.
+	initial := &Op{Number: 1, Call: Read, Phase: model.OK, From: -2, To: -1}
+	if len(ops) > 0 {
+		initial.Key = ops[0].Key
+	}
+	known = append(known, initial)
 	in := checker.Input{History: model.History{Records: Records(known)}}
 	return checker.Judge(ctx, in, map[checker.Property]checker.Outcome{checker.KeysLinearizable: checker.Holds})[0]
 }
