@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"net/url"
 	"strings"
 	"time"
 )
@@ -76,10 +77,27 @@ func (b *bubble) leftoverHint(g goroutine) string {
 }
 
 // The default HTTP transport and resolver refuse to dial from inside a world. That would stall it, and they would share
-// the channels of one bubble with the next, which is a fatal error.
+// the channels of one bubble with the next, which is a fatal error. A test may still ask a real server on this
+// computer, over a connection that is not kept.
 func init() {
 	if transport, ok := http.DefaultTransport.(*http.Transport); ok && transport.DialContext != nil {
-		transport.DialContext = outsideOnly("http.DefaultClient or http.DefaultTransport", transport.DialContext)
+		dial, proxy := transport.DialContext, transport.Proxy
+		guarded := outsideOnly("http.DefaultClient or http.DefaultTransport", dial)
+		transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+			if host, _, _ := net.SplitHostPort(address); host == "localhost" || net.ParseIP(host).IsLoopback() {
+				return dial(ctx, network, address)
+			}
+			return guarded(ctx, network, address)
+		}
+		transport.Proxy = func(request *http.Request) (*url.URL, error) { // the only hook that sees each request
+			if enclosing() != nil {
+				request.Close = true
+			}
+			if proxy == nil {
+				return nil, nil
+			}
+			return proxy(request)
+		}
 	}
 	if net.DefaultResolver.Dial == nil {
 		net.DefaultResolver.Dial = outsideOnly("net.Dial or another user of the real DNS", new(net.Dialer).DialContext)

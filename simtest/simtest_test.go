@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"sync"
 	"syscall"
@@ -190,4 +191,21 @@ func TestWriteLargerThanTheSendBuffer(t *testing.T) {
 		_, err = sender.Read(content)
 		require.ErrorIs(w, err, net.ErrClosed, "Close ends a Read although the peer takes no more data")
 	})
+}
+
+func TestARealServerOnLoopbackCanBeAsked(t *testing.T) {
+	server := httptest.NewServer(
+		http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "real") }))
+	defer server.Close()
+	for range 2 { // the second world must not inherit a connection
+		simtest.Run(t, func(w *simtest.World) {
+			response, err := http.Get(server.URL)
+			require.NoError(w, err)
+			defer response.Body.Close()
+			body, err := io.ReadAll(response.Body)
+			require.NoError(w, err)
+			require.Equal(w, "real", string(body))
+			w.Run(time.Minute)
+		})
+	}
 }

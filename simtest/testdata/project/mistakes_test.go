@@ -38,7 +38,7 @@ var mistakes = map[string]func(t *testing.T, w *simtest.World){
 	"nested":  func(t *testing.T, _ *simtest.World) { simtest.Run(t, func(*simtest.World) {}) },
 	"bubble":  func(t *testing.T, _ *simtest.World) { synctest.Test(t, func(*testing.T) {}) },
 	"blocked": func(*testing.T, *simtest.World) { <-make(chan int) },
-	"default": func(*testing.T, *simtest.World) { http.Get("http://127.0.0.1:" + os.Getenv("PORT")) },
+	"default": func(*testing.T, *simtest.World) { http.Get("http://n1.invalid./") },
 	"dial":    func(*testing.T, *simtest.World) { net.Dial("tcp", "n1.invalid.:80") },
 	"cleanup": func(_ *testing.T, w *simtest.World) { w.Cleanup(func() { panic("spilled") }) },
 	"go":      func(_ *testing.T, w *simtest.World) { w.Go(func() { panic("spilled") }); w.Run(time.Second) },
