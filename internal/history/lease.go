@@ -6,7 +6,8 @@ import (
 )
 
 // Leases checks mutual exclusion. A client holds a lease from the return of its Acquire, until it invokes Release or
-// the TTL has passed since it invoked Acquire. That is all that a careful client can rely on:
+// the TTL has passed since it invoked Acquire. That is all that a careful client can rely on. A renewal
+// never shortens a lease.
 //
 //	c1  [Acquire]━━━━━━━━━━━━┫ TTL
 //	c2              [Acquire]━━━━━━  wrong, if it returns before the TTL has passed
