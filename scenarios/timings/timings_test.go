@@ -148,19 +148,21 @@ func TestSurprises(t *testing.T) {
 	})
 	t.Run("a follower of nodes like those of 1.x is cut off for 60 s", func(t *testing.T) {
 		t.Parallel()
-		harm := func(defects ...string) (caughtUp, removed, refused float64) {
+		// Whether the living are removed or only turn unhealthy differs from seed to seed.
+		harm := func(defects ...string) (caughtUp, harmed, refused float64) {
 			rows := playedAs(t, scenarios.Nacos1, named(t, "isolate-follower-60s"), 1, defects...)
-			return value(t, rows, "after the heal: persistent instances caught up", "isolated"), value(t, rows,
-					"after the heal: living HTTP instances removed", "any node"),
+			harmed = value(t, rows, "after the heal: living HTTP instances removed", "any node") +
+				value(t, rows, "after the heal: living HTTP instances turned unhealthy", "any node")
+			return value(t, rows, "after the heal: persistent instances caught up", "isolated"), harmed,
 				value(t, rows, "refused writes that are listed in the end", "all nodes")
 		}
-		caughtUp, removed, refused := harm()
+		caughtUp, harmed, refused := harm()
 		require.Less(t, caughtUp, 15.0)
-		require.Zero(t, removed)
+		require.Zero(t, harmed)
 		require.Zero(t, refused)
-		caughtUp, removed, refused = harm(slices.Concat(believing, []string{kept, forwarded})...)
+		caughtUp, harmed, refused = harm(slices.Concat(believing, []string{kept, forwarded})...)
 		require.Greater(t, caughtUp, 35.0)
-		require.NotZero(t, removed)
+		require.NotZero(t, harmed)
 		require.NotZero(t, refused)
 	})
 	t.Run("a leader is cut off for 20 s", func(t *testing.T) {

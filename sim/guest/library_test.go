@@ -107,7 +107,7 @@ func TestPlainLibrary(t *testing.T) {
 	}
 	whole, plain := replaced(false), replaced(true)
 	for file := range whole {
-		if strings.Contains(filepath.ToSlash(file), "/atomic/") {
+		if strings.Contains(filepath.ToSlash(file), "/internal/runtime/atomic/") {
 			require.NotContains(t, plain, file)
 		} else {
 			require.Contains(t, plain, file)
