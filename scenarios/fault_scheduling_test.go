@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/model/document"
 	"muster/sim"
 )
 
@@ -28,7 +29,9 @@ func TestSchedulingFaultsInFiles(t *testing.T) {
 		{fault: `"kind": "pause", "on": ["any"], "site": "a.go"`, wrong: "pause cannot have a site"},
 	} {
 		var fault Fault
-		_, err := decodeDocument([]byte("{"+c.fault+"}"), &fault)
+		d, err := document.Parse("", []byte("{"+c.fault+"}"))
+		require.NoError(t, err)
+		err = d.Decode(&fault)
 		require.NoError(t, err, c.fault)
 		if err = fault.validate(3, 0); c.wrong != "" {
 			require.ErrorContains(t, err, c.wrong)

@@ -1,66 +1,68 @@
 package scenarios
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"slices"
 
-	"github.com/tailscale/hujson"
-
 	"muster/checker"
+	"muster/model/document"
 	"muster/model/spelling"
 	"muster/model/text"
 )
 
-// ReadFile reads a scenario, or an array of them, in the format of `muster scenarios --json`. It accepts comments,
-// trailing commas and the encodings of package text. A duration may be written "at": "15s" instead of "at_ns":
-// 15000000000.
+// ReadFile reads a scenario, or a list of them, in the format of `muster scenarios --json`. The file is YAML, or JSON
+// with optional comments and trailing commas; see package document. A duration may be written "at": "15s" instead of
+// "at_ns": 15000000000.
 //
 // Names must differ from the catalog's, so that runs and figures are not mixed up. Errors name the line, the column and
 // the field.
 func ReadFile(path string) ([]Scenario, error) {
-	written, err := text.ReadFile(path)
+	written, err := text.ReadAtMost(path, document.MaxSize)
 	if err != nil {
 		return nil, fmt.Errorf("scenario: %w", err)
 	}
-	found, err := decodeFile(written)
+	found, err := decodeFile(path, written)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	for i := range found {
-		found[i].File = path
 	}
 	return found, nil
 }
 
+// exampleHint follows errors about a file without scenarios.
+const exampleHint = "`muster scenarios --json leader-isolated` prints an example"
+
 // decodeFile decodes and validates the scenarios in a file's text.
-func decodeFile(written []byte) ([]Scenario, error) {
-	if len(bytes.TrimSpace(written)) == 0 {
-		return nil, errors.New("the file is empty; `muster scenarios --json leader-isolated` prints an example")
+func decodeFile(path string, written []byte) ([]Scenario, error) {
+	d, err := document.Parse(path, written)
+	if errors.Is(err, document.ErrEmpty) {
+		return nil, fmt.Errorf("%w; %s", err, exampleHint)
+	} else if err != nil {
+		return nil, err
 	}
 	var found []Scenario
-	var d *document
-	var err error
-	several := holdsArray(written)
-	if several {
-		d, err = decodeDocument(written, &found)
+	if d.IsList() {
+		err = d.Decode(&found)
 	} else {
 		found = make([]Scenario, 1)
-		d, err = decodeDocument(written, &found[0])
+		err = d.Decode(&found[0])
 	}
 	switch {
 	case err != nil:
 		return nil, err
 	case len(found) == 0:
-		return nil, errors.New("the file has no scenarios; `muster scenarios --json leader-isolated` prints an example")
+		return nil, errors.New("the file has no scenarios; " + exampleHint)
 	}
-	for i, s := range found {
-		within := ""
-		if several {
+	inCatalog, named := map[string]bool{}, map[string]bool{}
+	for _, s := range Catalog() {
+		inCatalog[s.Name] = true
+	}
+	for i := range found {
+		s, within := &found[i], ""
+		if s.File = path; d.IsList() {
 			within = fmt.Sprintf("[%d].", i)
 		}
-		complain := func(field, format string, arguments ...any) { d.complain(within+field, format, arguments...) }
+		complain := func(field, format string, arguments ...any) { d.Errorf(within+field, format, arguments...) }
 		for _, p := range s.problems() {
 			complain(p.field, "%w", p.err)
 		}
@@ -73,19 +75,13 @@ func decodeFile(written []byte) ([]Scenario, error) {
 		if s.Load.Store != "" {
 			complain("load.store", "only muster find has clients for a store, for its known bugs; remove this field")
 		}
-		switch _, err := Find(s.Name); {
-		case err == nil:
+		switch {
+		case inCatalog[s.Name]:
 			complain("name", "the catalog already has a scenario named %s; choose another name", s.Name)
-		case slices.ContainsFunc(found[:i], func(other Scenario) bool { return other.Name == s.Name }):
+		case named[s.Name]:
 			complain("name", "two scenarios are named %s; names must be unique", s.Name)
 		}
+		named[s.Name] = true
 	}
-	return found, errors.Join(d.wrong...)
-}
-
-// holdsArray reports whether the top-level value is an array.
-func holdsArray(written []byte) bool {
-	parsed, _ := hujson.Parse(written) // decodeDocument reports the error
-	_, array := parsed.Value.(*hujson.Array)
-	return array
+	return found, d.Err()
 }

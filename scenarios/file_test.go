@@ -68,7 +68,7 @@ func TestWrongScenarioFiles(t *testing.T) {
 		"misspelt": {`{"nam": "x"}`, `line 1, column 2: nam: unknown field "nam": did you mean name?`},
 		"two": {
 			string(whole) + "\n" + string(whole),
-			"line 2, column 1: unexpected text after the scenario; put several scenarios in an array",
+			"line 2, column 1: unexpected text after the end of the JSON; put several values in an array",
 		},
 		"same name": {
 			"[" + string(whole) + ",\n" + string(whole) + "]",
@@ -220,7 +220,7 @@ func TestTheManualsScenario(t *testing.T) {
 	_, after, found := strings.Cut(string(manual), "```json\n")
 	require.True(t, found)
 	shown, _, _ := strings.Cut(after, "```")
-	read, err := decodeFile([]byte(shown))
+	read, err := decodeFile("own.json", []byte(shown))
 	require.NoError(t, err)
 	require.Equal(t, []run.Kind{run.KindZone, run.KindHeal}, read[0].Plan.Kinds())
 }
@@ -239,7 +239,7 @@ func FuzzScenarioFile(f *testing.F) {
 	f.Add(`[{"draw": {"kinds": ["kill"]}, "sometimes": ["x"], "load": {"scripted": [{}]}}, null]`)
 	f.Add("{\n“name”: /* open")
 	f.Fuzz(func(t *testing.T, text string) {
-		if read, err := decodeFile([]byte(text)); err == nil {
+		if read, err := decodeFile("own.json", []byte(text)); err == nil {
 			for _, s := range read {
 				require.NoError(t, s.Validate())
 			}

@@ -9,6 +9,9 @@ import (
 	"time"
 )
 
+// nanoseconds is the suffix of the keys of durations.
+const nanoseconds = "_ns"
+
 // textWidth is the line width of Scenario.Text.
 const textWidth = 120
 

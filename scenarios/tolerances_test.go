@@ -20,11 +20,11 @@ func TestAFileNamesTolerances(t *testing.T) {
 		`"tolerances": [],`:             {},
 		`"tolerances": ["wall-clock"],`: {checker.WallClock},
 	} {
-		found, err := decodeFile(file(member))
+		found, err := decodeFile("own.json", file(member))
 		require.NoError(t, err)
 		require.Equal(t, want, found[0].Tolerances)
 
-		again, err := decodeFile([]byte(found[0].Text()))
+		again, err := decodeFile("own.json", []byte(found[0].Text()))
 		require.NoError(t, err)
 		require.Equal(t, want, again[0].Tolerances, "written as text")
 
@@ -34,7 +34,7 @@ func TestAFileNamesTolerances(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, want, parsed.Tolerances, "stored with a run")
 	}
-	_, err := decodeFile(file(`"tolerances": ["wall-clok"],`))
+	_, err := decodeFile("own.json", file(`"tolerances": ["wall-clok"],`))
 	require.ErrorContains(t, err,
 		`line 1, column 17: tolerances[0]: unknown tolerance "wall-clok": did you mean wall-clock?`)
 }

@@ -181,9 +181,12 @@ func readSources(arguments []string) (from sources, rest []string) {
 	return from, slices.DeleteFunc(slices.Clone(arguments), define)
 }
 
+// maxConfigBytes limits an application.properties, and each value with its placeholders expanded.
+const maxConfigBytes = 1 << 20
+
 // readFile reads an application.properties.
 func (from *sources) readFile(path string) error {
-	content, err := text.ReadFile(path)
+	content, err := text.ReadAtMost(path, maxConfigBytes)
 	if err != nil {
 		return fmt.Errorf("--config: %w", err)
 	}
@@ -242,11 +245,15 @@ var placeholder = regexp.MustCompile(`\$\{([^${}:]+)(:[^{}]*)?\}`)
 func (from sources) resolve(value string) (string, error) {
 	const deepest = 10
 	var missing error
+	expanded := 0
 	for range deepest {
 		if !placeholder.MatchString(value) {
 			break
 		}
 		value = placeholder.ReplaceAllStringFunc(value, func(match string) string {
+			if expanded > maxConfigBytes {
+				return ""
+			}
 			parts := placeholder.FindStringSubmatch(match)
 			found, where := from.find(nacosSetting{properties: parts[1:2]})
 			if where == "" && parts[2] == "" {
@@ -255,8 +262,12 @@ func (from sources) resolve(value string) (string, error) {
 			if where == "" {
 				found = strings.TrimPrefix(parts[2], ":")
 			}
+			expanded += len(found)
 			return found
 		})
+	}
+	if expanded > maxConfigBytes {
+		return "", fmt.Errorf("the placeholders expand to too much text; the limit is %d MiB", maxConfigBytes>>20)
 	}
 	if placeholder.MatchString(value) {
 		return "", fmt.Errorf("%s refers to itself", placeholder.FindString(value))

@@ -128,7 +128,8 @@ func TestWrongNacosSettings(t *testing.T) {
 		"server.port=${server.port}":                   "${server.port} refers to itself",
 		shortKey: "nacos.core.auth: secret_key: " +
 			"must be at least 32 random bytes in Base64",
-		"nacos.server.ip=192.0.2.1": "--listen 0.0.0.0 is reachable from other machines",
+		"server.port=" + strings.Repeat("${server.port}", 20): "the placeholders expand to too much text",
+		"nacos.server.ip=192.0.2.1":                           "--listen 0.0.0.0 is reachable from other machines",
 	} {
 		path := filepath.Join(t.TempDir(), "application.properties")
 		require.NoError(t, os.WriteFile(path, []byte(content), 0o666))

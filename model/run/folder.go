@@ -53,9 +53,12 @@ func (f Folder) ReadPlan() (Plan, error) {
 	return p, err
 }
 
+// maxLinesFile limits a history, a log or another file of JSON lines, in bytes. Each is read into memory.
+const maxLinesFile = 4 << 30
+
 // ReadHistory reads history.jsonl.
 func (f Folder) ReadHistory() (model.History, error) {
-	file, err := os.Open(f.Path(HistoryFile))
+	file, err := text.Open(f.Path(HistoryFile), maxLinesFile)
 	if err != nil {
 		return model.History{}, err
 	}
@@ -180,7 +183,7 @@ func Find(path string) ([]Folder, error) {
 
 // readLines reads JSON lines; a missing file has none, and a last line that was cut short is dropped.
 func readLines[T any](path string) ([]T, error) {
-	file, err := os.Open(path)
+	file, err := text.Open(path, maxLinesFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}

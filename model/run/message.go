@@ -6,8 +6,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
-	"os"
+
+	"muster/model/text"
 	"time"
 )
 
@@ -52,18 +54,25 @@ func (f Folder) WriteMessages(m Messages) error {
 	return f.WriteFile(MessagesFile, packed.Bytes())
 }
 
+// maxMessages limits MessagesFile in bytes, packed and unpacked.
+const maxMessages = 512 << 20
+
 // ReadMessages reads the messages of the folder's run. There are none if the file is missing or is another run's.
 func (f Folder) ReadMessages(r Run) (Messages, error) {
-	packed, err := os.ReadFile(f.Path(MessagesFile))
+	packed, err := text.Open(f.Path(MessagesFile), maxMessages)
 	if errors.Is(err, fs.ErrNotExist) {
 		return Messages{}, nil
 	} else if err != nil {
 		return Messages{}, err
 	}
+	defer packed.Close()
 	var m Messages
-	in, err := gzip.NewReader(bytes.NewReader(packed))
+	in, err := gzip.NewReader(packed)
 	if err == nil {
-		err = json.NewDecoder(in).Decode(&m)
+		unpacked := &io.LimitedReader{R: in, N: maxMessages}
+		if err = json.NewDecoder(unpacked).Decode(&m); err != nil && unpacked.N == 0 {
+			err = fmt.Errorf("it unpacks to more than the limit of %d MiB", maxMessages>>20)
+		}
 	}
 	if err != nil {
 		return Messages{}, fmt.Errorf("%s is damaged: %w; delete it", f.Path(MessagesFile), err)

@@ -32,9 +32,15 @@ func Guess(typed string, names []string) string {
 	return ""
 }
 
+// longestName bounds the cost of comparing names.
+const longestName = 256
+
 // near returns the names that resemble typed, ignoring case. It prefers those within a small edit distance, then those
 // that share a word with it.
 func near(typed string, names []string) []string {
+	if len(typed) > longestName {
+		return nil
+	}
 	typed = strings.ToLower(typed)
 	misspelt := func(name string) bool { return distance(typed, name) <= max(2, len(name)/4) }
 	for _, looksLike := range []func(string) bool{misspelt, func(name string) bool { return sharesWord(typed, name) }} {

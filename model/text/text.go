@@ -17,11 +17,46 @@ import (
 	"golang.org/x/text/encoding/unicode/utf32"
 )
 
-// ReadFile reads a file whole and decodes it. Its errors name the file.
-func ReadFile(path string) ([]byte, error) {
-	raw, err := os.ReadFile(path)
+// Limits in bytes.
+const (
+	// MaxSize limits the files of ReadFile.
+	MaxSize = 256 << 20
+	// MaxLine limits the lines of Lines.
+	MaxLine = 64 << 20
+)
+
+// ReadFile reads a file of at most MaxSize bytes and decodes it. Its errors name the file.
+func ReadFile(path string) ([]byte, error) { return ReadAtMost(path, MaxSize) }
+
+// Open opens a file, unless it has more than limit bytes. The limit must be whole MiB.
+func Open(path string, limit int64) (*os.File, error) {
+	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
+	}
+	if info, err := file.Stat(); err == nil && info.Size() > limit {
+		return nil, errors.Join(tooLarge(path, limit), file.Close())
+	}
+	return file, nil
+}
+
+func tooLarge(path string, limit int64) error {
+	return fmt.Errorf("%s: the file is too large; the limit is %d MiB", path, limit>>20)
+}
+
+// ReadAtMost is ReadFile with another limit, which must be whole MiB.
+func ReadAtMost(path string, limit int64) ([]byte, error) {
+	file, err := Open(path, limit)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	raw, err := io.ReadAll(io.LimitReader(file, limit+1)) // a pipe has no size
+	if err != nil {
+		return nil, err
+	}
+	if int64(len(raw)) > limit {
+		return nil, tooLarge(path, limit)
 	}
 	decoded, err := Decode(raw)
 	if err != nil {
@@ -42,7 +77,8 @@ func Decode(raw []byte) ([]byte, error) {
 		raw = decoded
 	}
 	raw = bytes.TrimPrefix(raw, mark)
-	for number, line := 1, raw; len(line) > 0; number++ {
+	valid := utf8.Valid(raw) && bytes.IndexByte(raw, 0) < 0
+	for number, line := 1, raw; !valid && len(line) > 0; number++ {
 		var rest []byte
 		line, rest, _ = bytes.Cut(line, []byte("\n"))
 		for at := 0; at < len(line); {
@@ -87,7 +123,7 @@ func wideEncoding(raw []byte) encoding.Encoding {
 	return nil
 }
 
-// Lines reads text line by line, with no limit on line length. Create one with NewLines.
+// Lines reads text line by line, up to MaxLine bytes each. Create one with NewLines.
 type Lines struct {
 	reader *bufio.Reader
 	end    byte
@@ -114,7 +150,7 @@ func NewLines(r io.Reader) *Lines {
 // newline, which may be truncated. After the last line the error is io.EOF.
 func (l *Lines) Next() (line []byte, number int, whole bool, err error) {
 	for {
-		line, err = l.reader.ReadBytes(l.end)
+		line, err = l.read()
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, l.number + 1, false, err
 		}
@@ -125,6 +161,22 @@ func (l *Lines) Next() (line []byte, number int, whole bool, err error) {
 		}
 		if !whole {
 			return nil, l.number, false, io.EOF
+		}
+	}
+}
+
+// read returns the next line with its end.
+func (l *Lines) read() (line []byte, err error) {
+	for {
+		part, err := l.reader.ReadSlice(l.end)
+		if len(line)+len(part) > MaxLine {
+			return nil, fmt.Errorf("the line is too long; the limit is %d MiB", MaxLine>>20)
+		}
+		if len(line)+len(part) > cap(line) {
+			line = slices.Grow(line, max(len(line), len(part))) // append alone would copy a long line too often
+		}
+		if line = append(line, part...); !errors.Is(err, bufio.ErrBufferFull) {
+			return line, err
 		}
 	}
 }

@@ -101,3 +101,23 @@ func TestLines(t *testing.T) {
 		})
 	}
 }
+
+func TestLimits(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "own.txt")
+	require.NoError(t, os.WriteFile(path, []byte(strings.Repeat("a", 1<<20)), 0o666))
+	_, err := ReadAtMost(path, 1<<20)
+	require.NoError(t, err)
+
+	require.NoError(t, os.Truncate(path, 1<<30))
+	_, err = ReadFile(path)
+	require.EqualError(t, err, path+": the file is too large; the limit is 256 MiB")
+
+	_, err = ReadAtMost("/dev/zero", 1<<20)
+	require.ErrorContains(t, err, "the limit is 1 MiB")
+
+	file, err := os.Open(path)
+	require.NoError(t, err)
+	defer file.Close()
+	_, _, _, err = NewLines(file).Next()
+	require.EqualError(t, err, "the line is too long; the limit is 64 MiB")
+}

@@ -1,10 +1,8 @@
 package auth
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/base64"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -12,6 +10,7 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 
+	"muster/model/document"
 	"muster/model/text"
 )
 
@@ -20,6 +19,9 @@ const AdminRole = "ROLE_ADMIN"
 
 // DefaultTokenSeconds is the default lifetime of a token (Nacos: nacos.core.auth.plugin.nacos.token.expire.seconds).
 const DefaultTokenSeconds = 18000
+
+// maxTokenSeconds keeps a token's lifetime within the range of time.Duration.
+const maxTokenSeconds = 100 * 365 * 24 * 60 * 60
 
 // leastKeyBytes is the minimum length of the signing key (RFC 7518, section 3.2).
 const leastKeyBytes = 32
@@ -66,13 +68,13 @@ type Permission struct {
 	Action string `json:"action"`
 }
 
-// ReadAccounts reads and validates the accounts file.
+// ReadAccounts reads and validates the accounts file: YAML, or JSON with comments. Errors name the line.
 func ReadAccounts(path string) (Accounts, error) {
-	content, err := text.ReadFile(path)
+	content, err := text.ReadAtMost(path, document.MaxSize)
 	if err != nil {
 		return Accounts{}, fmt.Errorf("read the accounts: %w", err)
 	}
-	accounts, err := ParseAccounts(content)
+	accounts, err := parseAccounts(path, content)
 	if err != nil {
 		return Accounts{}, fmt.Errorf("accounts file %s: %w", path, err)
 	}
@@ -80,67 +82,98 @@ func ReadAccounts(path string) (Accounts, error) {
 }
 
 // ParseAccounts decodes and validates accounts. Unknown fields are an error, so that a typo cannot weaken security.
-func ParseAccounts(content []byte) (accounts Accounts, err error) {
-	decoder := json.NewDecoder(bytes.NewReader(content))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&accounts); err != nil {
-		return accounts, fmt.Errorf("must be a JSON object with secret_key, identity, users and roles: %w", err)
+func ParseAccounts(content []byte) (accounts Accounts, err error) { return parseAccounts("", content) }
+
+func parseAccounts(path string, content []byte) (accounts Accounts, err error) {
+	d, err := document.Parse(path, content)
+	if errors.Is(err, document.ErrEmpty) {
+		err = fmt.Errorf("%w; it must have secret_key and identity, and may have users and roles", err)
 	}
-	return accounts, accounts.check()
+	if err != nil {
+		return accounts, err
+	}
+	d.Secret = true
+	if d.Decode(&accounts) == nil {
+		accounts.validate(d.Errorf)
+	}
+	if all, several := d.Err().(interface{ Unwrap() []error }); several {
+		return accounts, all.Unwrap()[0] // the node says in one line why it does not start
+	}
+	return accounts, d.Err()
 }
 
-func (a Accounts) check() error {
+// check returns the first problem of accounts that come from no file.
+func (a Accounts) check() (first error) {
+	a.validate(func(field, format string, arguments ...any) {
+		if first == nil {
+			if first = fmt.Errorf(format, arguments...); !strings.Contains(field, "[") {
+				first = fmt.Errorf("%s: %w", field, first)
+			}
+		}
+	})
+	return first
+}
+
+// validate reports each invalid field with its path.
+func (a Accounts) validate(complain func(field, format string, arguments ...any)) {
 	if _, err := a.key(); err != nil {
-		return err
+		complain("secret_key", "%w", err)
 	}
 	if a.Identity.Key == "" || a.Identity.Value == "" {
-		return errors.New("identity: must have a key and a value, which members use to authenticate each other")
+		complain("identity", "must have a key and a value, which members use to authenticate each other")
 	}
 	if a.TokenSeconds < 0 {
-		return fmt.Errorf("token_seconds: must be positive, got %d", a.TokenSeconds)
+		complain("token_seconds", "must be positive, got %d", a.TokenSeconds)
+	}
+	if int64(a.TokenSeconds) > maxTokenSeconds {
+		complain("token_seconds", "must be at most %d (100 years), got %d", int64(maxTokenSeconds), a.TokenSeconds)
 	}
 	roles := map[string]bool{AdminRole: true}
-	for _, role := range a.Roles {
+	for i, role := range a.Roles {
 		if role.Name == "" || roles[role.Name] {
-			return fmt.Errorf("role %q: the name must be non-empty, unique and not %s", role.Name, AdminRole)
+			complain(fmt.Sprintf("roles[%d].name", i), "role %q: the name must be non-empty, unique and not %s",
+				role.Name, AdminRole)
 		}
 		roles[role.Name] = true
-		for _, p := range role.Permissions {
+		for j, p := range role.Permissions {
 			if strings.Trim(p.Action, "rw") != "" || p.Action == "" {
-				return fmt.Errorf("role %q: action %q: must be r, w or rw", role.Name, p.Action)
+				complain(fmt.Sprintf("roles[%d].permissions[%d].action", i, j),
+					"role %q: action %q: must be r, w or rw",
+					role.Name, p.Action)
 			}
 		}
 	}
 	users, admin := map[string]bool{"": true}, len(a.Users) == 0
-	for _, user := range a.Users {
+	for i, user := range a.Users {
 		if users[user.Name] {
-			return fmt.Errorf("user %q: the name must be non-empty and unique", user.Name)
+			complain(fmt.Sprintf("users[%d].name", i), "user %q: the name must be non-empty and unique", user.Name)
 		}
 		users[user.Name] = true
-		if _, err := bcrypt.Cost([]byte(user.Password)); err != nil {
-			return fmt.Errorf("user %q: password: must be a bcrypt hash, for example from `htpasswd -nbB %[1]s "+
-				"PASSWORD`: %w", user.Name, err)
+		if _, err := bcrypt.Cost([]byte(user.Password)); err != nil { // the error may quote the password
+			complain(fmt.Sprintf("users[%d].password", i), "user %q: password: must be a bcrypt hash, for example "+
+				"from `htpasswd -nbB %[1]s PASSWORD`", user.Name)
 		}
-		for _, role := range user.Roles {
+		for j, role := range user.Roles {
 			if !roles[role] {
-				return fmt.Errorf("user %q: role %q: must be %s or be defined in roles", user.Name, role, AdminRole)
+				complain(fmt.Sprintf("users[%d].roles[%d]", i, j),
+					"user %q: role %q: must be %s or be defined in roles",
+					user.Name, role, AdminRole)
 			}
 			admin = admin || role == AdminRole
 		}
 	}
 	if !admin {
-		return fmt.Errorf("users: must be empty or include a user with %s, because without an administrator anyone "+
+		complain("users", "must be empty or include a user with %s, because without an administrator anyone "+
 			"can become one", AdminRole)
 	}
-	return nil
 }
 
 // key returns the secret key's bytes.
 func (a Accounts) key() ([]byte, error) {
 	key, err := base64.StdEncoding.DecodeString(a.SecretKey)
 	if err != nil || len(key) < leastKeyBytes {
-		return nil, fmt.Errorf("secret_key: must be at least %d random bytes in Base64, for example from `openssl "+
-			"rand -base64 %[1]d`", leastKeyBytes)
+		return nil, fmt.Errorf("must be at least %d random bytes in Base64, for example from `openssl rand -base64 "+
+			"%[1]d`", leastKeyBytes)
 	}
 	return key, nil
 }

@@ -239,3 +239,32 @@ func TestAccountsWithByteOrderMark(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "known", accounts.Identity.Value)
 }
+
+func TestAccountsSyntax(t *testing.T) {
+	key := strings.Repeat("a2tr", 11)
+	yaml := "# shared by all members\nsecret_key: " + key + "\nidentity:\n  key: member\n  value: 12345\n"
+	jsonc := "// shared by all members\n{\"secret_key\": \"" + key + "\",\n" +
+		`"identity": {"key": "member", "value": "12345"},}`
+	for _, c := range []struct{ name, content, problem string }{
+		{"a.yaml", yaml, ""}, {"accounts", yaml, ""}, {"a.json", jsonc, ""}, {"a.jsonc", jsonc, ""},
+		{"accounts", jsonc, ""},
+		{"a.yaml", yaml + "token_seconds:\n", "line 6, column 15: token_seconds: got no value"},
+		{"a.yaml", yaml + "token_seconds: 1e12\n", "line 6, column 16: token_seconds: must be at most 3153600000"},
+		{"a.yaml", yaml + "users:\n- name: shop\n  password: 12345\n", "line 8, column 13: users[0].password: "},
+		{"a.yaml", yaml + "users: x12345\n", "line 6, column 8: users: got a string, but the value must be a list"},
+		{"a.json", strings.Replace(jsonc, `"12345"`, "x12345", 1), "line 3, column 40: invalid value"},
+		{"a.json", "", "the file is empty; it must have secret_key"},
+	} {
+		path := filepath.Join(t.TempDir(), c.name)
+		require.NoError(t, os.WriteFile(path, []byte(c.content), 0o600))
+		read, err := auth.ReadAccounts(path)
+		if c.problem == "" {
+			require.NoError(t, err, c.name)
+			require.Equal(t, auth.Accounts{SecretKey: key, Identity: auth.Identity{Key: "member", Value: "12345"}},
+				read)
+			continue
+		}
+		require.ErrorContains(t, err, c.problem)
+		require.NotContains(t, strings.ReplaceAll(err.Error(), path, ""), "12345", "errors reach the log")
+	}
+}

@@ -5,12 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/pingcap/failpoint"
+
+	"muster/model/text"
 )
 
 // File is a list of failpoints that can be reloaded while the node runs. Each line holds a name and a pingcap/failpoint
@@ -26,17 +27,20 @@ type File struct {
 	on map[string]string
 }
 
+// maxFileBytes limits a file of failpoints.
+const maxFileBytes = 1 << 20
+
 // nameForm matches "package/defect".
 var nameForm = regexp.MustCompile(`^[a-z][a-z0-9]*/[A-Za-z][A-Za-z0-9]*$`)
 
 // Load reads the file, enables the failpoints in it, and disables those no longer in it. It returns both sets of
 // changes, sorted. An invalid file changes nothing.
 func (f *File) Load() (on, off []string, err error) {
-	text, err := os.ReadFile(f.Path)
+	content, err := text.ReadAtMost(f.Path, maxFileBytes)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, nil, fmt.Errorf("failpoints: %w", err)
 	}
-	wanted, err := parse(string(text))
+	wanted, err := parse(string(content))
 	if err != nil {
 		return nil, nil, fmt.Errorf("failpoints in %s: %w", f.Path, err)
 	}

@@ -13,10 +13,16 @@ import (
 	"muster/nodes/rpc"
 )
 
+// The limits of a member list.
+const (
+	maxListBytes = 1 << 20
+	maxListed    = 1000
+)
+
 // ReadList reads a file like Nacos's cluster.conf. Addresses are separated by newlines or commas, and # starts a
 // comment. See ParseList.
 func ReadList(path, port string) ([]string, error) {
-	content, err := text.ReadFile(path)
+	content, err := text.ReadAtMost(path, maxListBytes)
 	if err != nil {
 		return nil, fmt.Errorf("read the member list: %w", err)
 	}
@@ -43,7 +49,10 @@ func ParseList(content, port string) (listed []string, err error) {
 				return nil, fmt.Errorf("line %d: %w", number+1, err)
 			case err != nil:
 				return nil, err
-			case !slices.Contains(listed, address):
+			case slices.Contains(listed, address):
+			case len(listed) == maxListed:
+				return nil, fmt.Errorf("too many members are listed; the limit is %d", maxListed)
+			default:
 				listed = append(listed, address)
 			}
 		}

@@ -1,0 +1,299 @@
+package document
+
+import (
+	"encoding"
+	"fmt"
+	"math"
+	"reflect"
+	"strconv"
+	"strings"
+	"time"
+
+	"muster/model/spelling"
+)
+
+const (
+	// nanoseconds is the suffix of a key whose duration is a number.
+	nanoseconds = "_ns"
+	// schemaKey names the file's schema for editors.
+	schemaKey = "$schema"
+)
+
+// Decode stores the document in the value that into points to, and returns [Document.Err]. It fills structs, maps with
+// string keys, slices, pointers, strings, numbers and booleans.
+//
+//   - Keys are the names in json tags, in any letter case. An unknown or repeated key is an error, except "$schema".
+//   - A time.Duration is text such as "15s". If its tag ends in _ns, that key takes nanoseconds, and the key without
+//     the suffix takes text.
+//   - An encoding.TextUnmarshaler gets strings. If it is a slice, it accepts a list as well.
+//   - null is an error for a number, for a duration and in a list. Elsewhere it leaves the value unchanged.
+func (d *Document) Decode(into any) error {
+	d.decode(d.root, reflect.ValueOf(into).Elem(), "")
+	return d.Err()
+}
+
+// decode decodes one value and records its position.
+func (d *Document) decode(from *value, into reflect.Value, path string) {
+	d.at[path] = from.position
+	if from.kind == kindNull && !isNumber(into.Type()) {
+		return
+	}
+	if into.Kind() == reflect.Pointer {
+		into.Set(reflect.New(into.Type().Elem()))
+		into = into.Elem()
+	}
+	isText := from.kind == kindString || from.plain
+	switch unmarshaler, unmarshals := into.Addr().Interface().(encoding.TextUnmarshaler); {
+	case unmarshals && isText:
+		if err := unmarshaler.UnmarshalText([]byte(from.text)); err != nil {
+			d.Errorf(path, "%s: %w", d.describe(from), err)
+		}
+	case into.Type() == reflect.TypeFor[time.Duration]():
+		d.decodeDuration(from, into, path, "")
+	case from.kind == kindObject && into.Kind() == reflect.Struct:
+		d.decodeStruct(from, into, path)
+	case from.kind == kindObject && into.Kind() == reflect.Map:
+		d.decodeMap(from, into, path)
+	case from.kind == kindList && into.Kind() == reflect.Slice:
+		d.decodeList(from, into, path)
+	case isText && into.Kind() == reflect.String:
+		into.SetString(from.text)
+	case from.kind == kindNumber && isNumber(into.Type()):
+		d.decodeNumber(from, into, path)
+	default:
+		truth, known := truths[strings.ToLower(from.text)]
+		if known && into.Kind() == reflect.Bool && (from.kind == kindBool || from.plain) {
+			into.SetBool(truth)
+			return
+		}
+		d.Errorf(path, "got %s, but the value must be %s", d.describe(from), expected(into.Type()))
+	}
+}
+
+// truths holds the booleans of JSON and of YAML 1.1.
+var truths = map[string]bool{"true": true, "yes": true, "on": true, "false": false, "no": false, "off": false}
+
+// isNumber reports whether a type is a number, or a pointer to one.
+func isNumber(t reflect.Type) bool {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	return reflect.Int <= t.Kind() && t.Kind() <= reflect.Float64
+}
+
+// describe returns a value for an error message.
+func (d *Document) describe(v *value) string {
+	switch {
+	case v.kind == kindNull && v.text == "":
+		return "no value"
+	case v.kind == kindNull || v.kind == kindBool:
+		return v.text
+	case v.kind == kindList:
+		return "a list"
+	case v.kind == kindObject:
+		return "an object"
+	case v.kind == kindNumber && d.Secret:
+		return "a number"
+	case v.kind == kindNumber:
+		return shortened(v.text, 30)
+	case d.Secret:
+		return "a string"
+	}
+	return strconv.Quote(shortened(v.text, 30))
+}
+
+// expected describes the values that a type accepts.
+func expected(t reflect.Type) string {
+	switch t.Kind() {
+	case reflect.Pointer:
+		return expected(t.Elem())
+	case reflect.String:
+		return "a string in quotes"
+	case reflect.Bool:
+		return "true or false"
+	case reflect.Float32, reflect.Float64:
+		return "a number"
+	case reflect.Slice:
+		return "a list: […]"
+	case reflect.Struct, reflect.Map:
+		return "an object: {…}"
+	}
+	return "a whole number"
+}
+
+// decodeNumber accepts 5e9 and 3.0 as whole numbers, since some programs write them so.
+func (d *Document) decodeNumber(from *value, into reflect.Value, path string) {
+	text := strings.ReplaceAll(from.text, "_", "")
+	if digits := strings.TrimLeft(text, "+-"); len(digits) > 2 && digits[0] == '0' &&
+		strings.Trim(digits, "0123456789") == "" {
+		d.Errorf(path, "%s is octal in some versions of YAML; remove the leading zero", d.describe(from))
+		return
+	}
+	number, err := strconv.ParseFloat(text, 64)
+	if signed, intErr := strconv.ParseInt(text, 0, 64); intErr == nil {
+		if number, err = float64(signed), nil; into.CanInt() && !into.OverflowInt(signed) {
+			into.SetInt(signed)
+			return
+		}
+	}
+	if unsigned, err := strconv.ParseUint(text, 0, 64); err == nil && into.CanUint() && !into.OverflowUint(unsigned) {
+		into.SetUint(unsigned)
+		return
+	}
+	exact := math.Abs(number) < 1<<53
+	switch {
+	case err != nil && !math.IsInf(number, 0), !into.CanFloat() && number != math.Trunc(number):
+		d.Errorf(path, "got %s, but the value must be %s", d.describe(from), expected(into.Type()))
+	case into.CanFloat() && err == nil:
+		into.SetFloat(number)
+	case into.CanInt() && exact && !into.OverflowInt(int64(number)):
+		into.SetInt(int64(number))
+	case into.CanUint() && exact && number >= 0 && !into.OverflowUint(uint64(number)):
+		into.SetUint(uint64(number))
+	case into.CanUint():
+		d.Errorf(path, "got %s, but the value must be 0 to %d, written in full", d.describe(from),
+			uint64(math.MaxUint64)>>(64-into.Type().Bits()))
+	case into.CanInt() && math.Abs(number) < float64(uint64(1)<<(into.Type().Bits()-1)):
+		into.SetInt(int64(number)) // inexact, but so large that only its size matters
+	default:
+		d.Errorf(path, "%s is out of the range of a %d-bit number", d.describe(from), into.Type().Bits())
+	}
+}
+
+// decodeDuration decodes a duration such as "15s", or 0. numeric is the key that takes nanoseconds, if there is one.
+func (d *Document) decodeDuration(from *value, into reflect.Value, path, numeric string) {
+	d.at[path] = from.position
+	duration, err := time.ParseDuration(strings.ReplaceAll(from.text, " ", ""))
+	switch {
+	case err == nil:
+		into.SetInt(int64(duration))
+	case from.kind == kindString:
+		d.Errorf(path, `invalid duration %s; use a form such as "15s", "1m30s" or "250ms"`, d.describe(from))
+	case numeric != "":
+		d.Errorf(path, `got %s, but a duration must be a string such as "15s", or nanoseconds under the key %s`,
+			d.describe(from), numeric)
+	default:
+		d.Errorf(path, `got %s, but a duration must be a string such as "15s"`, d.describe(from))
+	}
+}
+
+func (d *Document) decodeList(from *value, into reflect.Value, path string) {
+	into.Set(reflect.MakeSlice(into.Type(), len(from.elements), len(from.elements)))
+	for i, element := range from.elements {
+		at := fmt.Sprintf("%s[%d]", path, i)
+		if element.kind == kindNull {
+			d.at[at] = element.position
+			d.Errorf(at, "got %s, but the value must be %s", d.describe(element), expected(into.Type().Elem()))
+			continue
+		}
+		d.decode(element, into.Index(i), at)
+	}
+}
+
+// below returns the path of an object's member.
+func below(path, key string) string { return strings.TrimPrefix(path+"."+key, ".") }
+
+// field is a field of a struct with its name in JSON.
+type field struct {
+	name  string
+	index []int
+}
+
+// fieldsOf returns the tagged fields of a struct, including embedded ones.
+func fieldsOf(t reflect.Type) []field {
+	var fields []field
+	for _, f := range reflect.VisibleFields(t) {
+		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" && name != "-" {
+			fields = append(fields, field{name, f.Index})
+		}
+	}
+	return fields
+}
+
+func (d *Document) decodeStruct(from *value, into reflect.Value, path string) {
+	fields, known := d.fields[into.Type()]
+	if !known {
+		fields = fieldsOf(into.Type())
+		d.fields[into.Type()] = fields
+	}
+	seen := map[string]string{}
+	for _, m := range from.members {
+		written := below(path, m.key)
+		d.at[written] = m.position
+		f, found := fieldFor(fields, m.key)
+		if !found {
+			if m.key != schemaKey {
+				d.unknown(fields, written, m.key)
+			}
+			continue
+		}
+		if before, twice := seen[f.name]; twice {
+			d.Errorf(written, "%s and %s set the same field; remove one", below(path, before), written)
+			continue
+		}
+		seen[f.name] = m.key
+		short, numeric := strings.CutSuffix(f.name, nanoseconds)
+		switch at, target := below(path, short), into.FieldByIndex(f.index); {
+		case !numeric:
+			d.decode(m.value, target, at)
+		case strings.EqualFold(m.key, short):
+			d.decodeDuration(m.value, target, at, f.name)
+		case m.value.kind == kindNumber:
+			d.at[at] = m.value.position
+			d.decodeNumber(m.value, target, at)
+		default:
+			d.at[at] = m.value.position
+			d.Errorf(at, `got %s, but the value must be a number of nanoseconds, or a string such as "15s" under the `+
+				"key without %s", d.describe(m.value), nanoseconds)
+		}
+	}
+}
+
+// fieldFor returns the field that a key sets.
+func fieldFor(fields []field, key string) (field, bool) {
+	for _, f := range fields {
+		if strings.EqualFold(f.name, key) || strings.EqualFold(strings.TrimSuffix(f.name, nanoseconds), key) {
+			return f, true
+		}
+	}
+	return field{}, false
+}
+
+// unknown records the error for a key that is none of the fields.
+func (d *Document) unknown(fields []field, path, key string) {
+	if len(d.wrong) == maxErrors {
+		d.unsaid++ // without the search for a hint
+		return
+	}
+	var keys []string
+	for _, f := range fields {
+		keys = append(keys, strings.TrimSuffix(f.name, nanoseconds))
+	}
+	key = shortened(key, 100)
+	hint := spelling.Hint(key, keys)
+	switch {
+	case strings.HasPrefix(key, "\u00a0"):
+		hint = "it is indented with no-break spaces (U+00A0); use ordinary ones"
+	case strings.Contains(key, ":"):
+		hint = "put a space after the colon"
+	}
+	d.Errorf(path, "unknown field %q: %s", key, hint)
+}
+
+func (d *Document) decodeMap(from *value, into reflect.Value, path string) {
+	into.Set(reflect.MakeMap(into.Type()))
+	for _, m := range from.members {
+		if m.key == schemaKey {
+			continue
+		}
+		key, element := reflect.ValueOf(m.key).Convert(into.Type().Key()), reflect.New(into.Type().Elem()).Elem()
+		at := below(path, shortened(m.key, 200))
+		d.decode(m.value, element, at)
+		d.at[at] = m.position
+		if before := into.MapIndex(key); before.IsValid() &&
+			!reflect.DeepEqual(before.Interface(), element.Interface()) {
+			d.Errorf(at, "this key is set twice, with different values; remove one")
+		}
+		into.SetMapIndex(key, element)
+	}
+}
