@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/registries/access"
 )
 
 // Registry is the driver for one kind of registry.
@@ -121,6 +122,8 @@ type Member struct {
 	Name, Host string
 	// Ports are in the order of Facts.Ports.
 	Ports []int
+	// Access is the TLS and the login for Ask. It is zero for the clusters that muster starts.
+	Access access.Access
 }
 
 // Address returns "host:port" for an index into Facts.Ports.
@@ -167,6 +170,9 @@ type Options struct {
 	Lease time.Duration
 	// Timeout limits one connection attempt. Calls are limited by their context.
 	Timeout time.Duration
+	// Access is the client's TLS and login. The error for a rejected login or a missing permission should match
+	// access.ErrDenied.
+	Access access.Access
 }
 
 // ErrNotRegistered is returned by Renew for an instance that is unknown to the registry or has expired.

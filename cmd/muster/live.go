@@ -33,7 +33,8 @@ checks only the guarantees that this registry gives.
 
 --target points the clients at a running cluster without harming it. Scenarios with faults are refused. The clients
 write only to a namespace of their own and empty it at the end. If the cluster is not Nacos, name it with --registry.
-The clients then register only ephemeral instances, which expire after the run.
+The clients then register only ephemeral instances, which expire after the run. For TLS and logins, set the variables of
+the registry's own client, such as ETCDCTL_CACERT, or MUSTER_CACERT and the others in docs/tls.md.
 
 ` + verdictExitCodes,
 		Example: `  muster live leader-killed
@@ -100,14 +101,14 @@ func withTarget(
 	if err != nil {
 		return spec, err
 	}
-	if spec.Registry != "" {
-		_, err = target.Reach(ctx, spec.Target)
-	} else if err = live.AwaitTarget(ctx, spec.Target); err == nil {
-		err = target.CheckLogin(ctx, spec.Target, spec.Login)
+	cluster, err := target.Parse(spec.Registry, addresses, spec.Login)
+	if err == nil {
+		cluster, err = cluster.Contact(ctx)
 	}
 	if err != nil {
 		return spec, fmt.Errorf("--target: %w", err)
 	}
+	spec.Target, spec.Access = cluster.URLs, cluster.Access
 	if spec.Registry == "" {
 		fmt.Fprintln(log, "linearizability is not judged: Nacos offers no linearizable reads")
 	}

@@ -27,11 +27,7 @@ func (p play) clean(ctx context.Context, namespace string, log *slog.Logger) err
 		return fmt.Errorf("--clean %s: refusing to empty the shared default namespace; name the namespace that the "+
 			"run used", namespace)
 	}
-	session, err := p.session()
-	if err != nil {
-		return err
-	}
-	registry, err := client.New(client.Config{Nodes: p.urls(), Timeout: cleanTimeout, Dial: p.dial, Session: session})
+	registry, _, err := p.client(cleanTimeout)
 	if err != nil {
 		return err
 	}

@@ -12,8 +12,10 @@
 // same responses lead to the same requests.
 //
 // If MUSTER_USERNAME and MUSTER_PASSWORD are set, each client logs in, and renews its token before it expires.
+// registries/access has the other variables, for TLS and for the logins of other registries.
 //
-// With --clean NAMESPACE it only removes what runs have left in that namespace.
+// With --clean NAMESPACE it only removes what runs have left in that namespace. With --check PROTOCOL it only tries
+// each node.
 //
 // The same program runs natively and on a simulated machine. On SIGINT, on SIGTERM and after --for, it records pending
 // operations as unknown or failed and exits.

@@ -16,6 +16,8 @@ type history struct {
 	invoked int
 	// failed is called when a write fails. The clients must then stop, since their operations would go unrecorded.
 	failed func(error)
+	// redact, if not nil, removes secrets from errors. A server may repeat a request in its answer.
+	redact func(string) string
 }
 
 func newHistory(output io.Writer, failed func(error)) *history {
@@ -27,6 +29,9 @@ func (h *history) print(record model.Record) {
 	defer h.mu.Unlock()
 	if record.Phase == model.Invoke {
 		h.invoked++
+	}
+	if h.redact != nil && record.Error != "" {
+		record.Error = h.redact(record.Error)
 	}
 	var err error
 	if h.line, err = record.AppendJSON(h.line[:0]); err == nil {

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"muster/model"
-	"muster/model/run"
 )
 
 func main() {
@@ -47,9 +46,14 @@ func command(ctx context.Context, arguments []string, stdout, stderr io.Writer) 
 		defer cancel()
 	}
 	play := order.play
-	if order.clean != "" {
-		if err := play.clean(ctx, order.clean, log); err != nil {
-			log.Error("workload.failed", "error", err.Error())
+	if order.clean != "" || order.check != "" {
+		if order.check != "" {
+			err = play.check(ctx, order.check, stdout)
+		} else {
+			err = play.clean(ctx, order.clean, log)
+		}
+		if err != nil {
+			log.Error("workload.failed", "error", play.redacted(err.Error()))
 			return statusFailed
 		}
 		return statusDone
@@ -77,6 +81,8 @@ type order struct {
 	length time.Duration
 	// clean is a namespace to empty instead of running the load.
 	clean string
+	// check is a protocol with which to try each node instead of running the load.
+	check model.Protocol
 }
 
 // parse parses and validates the command line and the login variables.
@@ -91,6 +97,7 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 	beside := flags.String("beside", "", "run only the clients that prefer the node with this `NAME`")
 	driver := flags.String("registry", "", "`NAME` of the driver, such as etcd (default: the Nacos protocols)")
 	cleaned := flags.String("clean", "", "remove all instances and services of this `NAMESPACE`, and exit")
+	check := flags.String("check", "", "try each node over this `PROTOCOL`, print the failures, and exit")
 	if err := flags.Parse(arguments); err != nil {
 		return order{}, err
 	}
@@ -101,12 +108,6 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 		return order{}, fmt.Errorf("--for %v: must not be negative", *length)
 	}
 	p := play{seed: *seed, beside: *beside, pushes: new(pushPorts).open, listen: listenFor}
-	if p.name = os.Getenv(run.EnvUsername); p.name != "" {
-		if p.password = os.Getenv(run.EnvPassword); p.password == "" {
-			return order{}, fmt.Errorf("%s is %s, but %s is not set; set both to log in, or neither",
-				run.EnvUsername, p.name, run.EnvPassword)
-		}
-	}
 	var err error
 	if *driver != "" {
 		if p.driver, err = driverOf(*driver); err != nil {
@@ -119,6 +120,12 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 	if p.beside != "" && !slices.ContainsFunc(p.nodes, func(n node) bool { return n.Name == p.beside }) {
 		return order{}, fmt.Errorf("--beside %s: must be the name of a node, such as %s",
 			p.beside, p.nodes[0].Name)
+	}
+	if err := p.readAccess(*driver); err != nil {
+		return order{}, err
+	}
+	if *check != "" {
+		return order{play: p, length: *length, check: model.Protocol(*check)}, nil
 	}
 	if *cleaned != "" {
 		if *load != "" {

@@ -18,6 +18,7 @@ import (
 	"muster/nodes/client/connected"
 	"muster/nodes/client/login"
 	"muster/registries"
+	"muster/registries/access"
 )
 
 // play holds the configuration of a workload: the cluster, the load and the seed.
@@ -29,8 +30,11 @@ type play struct {
 	beside string
 	// dial opens connections; nil means TCP. Tests substitute an in-memory network.
 	dial func(ctx context.Context, network, address string) (net.Conn, error)
-	// name and password are the clients' credentials. If both are empty, clients do not log in.
-	name, password string
+	// access is the clients' TLS and login. dialGRPC, if not nil, opens the connections of gRPC over TLS.
+	access   access.Access
+	dialGRPC access.Dial
+	// redact, if not nil, removes secrets from the text of an error.
+	redact func(string) string
 	// pushes opens a socket for UDP pushes; nil disables them.
 	pushes func() (net.PacketConn, error)
 	// listen opens a port for a server; see listenFor.
@@ -51,6 +55,7 @@ func (p play) run(parent context.Context, output io.Writer) (operations int, err
 	ctx, fail := context.WithCancelCause(parent)
 	defer fail(nil)
 	printer := newHistory(output, fail)
+	printer.redact = p.redact
 	actors, err := p.newActors(printer)
 	defer func() {
 		for _, a := range actors {
@@ -185,11 +190,15 @@ func (p play) connect(w *worker, namespace string, onRedo func(connected.Redo) f
 	if p.load.Protocol != model.GRPC {
 		return nil
 	}
+	dial := p.dial
+	if p.dialGRPC != nil {
+		dial = p.dialGRPC
+	}
 	var err error
 	w.connection, err = connected.New(connected.Options{
 		Servers: p.hosts(), First: w.preferred,
 		Namespace: namespace, App: w.name,
-		Timeout: p.load.Timeout, Dial: p.dial, OnRedo: onRedo, Session: w.session,
+		Timeout: p.load.Timeout, Dial: dial, OnRedo: onRedo, Session: w.session,
 		OnRefusal: func(server int, err error) { p.unserved(w, server, model.Service{}, err) },
 	})
 	return err
@@ -220,11 +229,7 @@ func (p play) named(name string) model.Service {
 // worker creates the state common to all clients. Each has its own connections, like a separate process. Each also has
 // its own random stream, so that one client never affects the draws of another.
 func (p play) worker(printer *history, began time.Time, name string, timeout time.Duration) (*worker, error) {
-	session, err := p.session()
-	if err != nil {
-		return nil, err
-	}
-	registry, err := client.New(client.Config{Nodes: p.urls(), Timeout: timeout, Dial: p.dial, Session: session})
+	registry, session, err := p.client(timeout)
 	if err != nil {
 		return nil, err
 	}
@@ -235,7 +240,7 @@ func (p play) worker(printer *history, began time.Time, name string, timeout tim
 	w.registry, w.random = registry, p.stream(name)
 	if p.driver != nil {
 		driven, err := p.driver.Connect(registries.Options{
-			Nodes: p.hosts(), Lease: p.driver.Facts().Promises.Lease, Timeout: timeout,
+			Nodes: p.hosts(), Lease: p.driver.Facts().Promises.Lease, Timeout: timeout, Access: p.access,
 		})
 		if err != nil {
 			return nil, err
@@ -252,11 +257,27 @@ func (p play) stream(name string) *rand.Rand {
 	return rand.New(rand.NewPCG(p.seed, hash.Sum64()))
 }
 
-// session returns a new login session for one client.
-func (p play) session() (*login.Session, error) {
-	return login.New(login.Options{
-		Nodes: p.urls(), Name: p.name, Password: p.password, Timeout: loginTimeout, Dial: p.dial,
+// client returns a new HTTP client of the Nacos protocols, and its login session.
+func (p play) client(timeout time.Duration) (*client.Client, *login.Session, error) {
+	session, err := login.New(login.Options{
+		Nodes: p.urls(), Name: p.access.Username, Password: p.access.Password, Timeout: loginTimeout, Dial: p.dial,
+		TLS: p.access.TLS,
 	})
+	if err != nil {
+		return nil, nil, err
+	}
+	registry, err := client.New(client.Config{
+		Nodes: p.urls(), Timeout: timeout, Dial: p.dial, Session: session, TLS: p.access.TLS,
+	})
+	return registry, session, err
+}
+
+// redacted returns the text of an error without secrets.
+func (p play) redacted(text string) string {
+	if p.redact == nil {
+		return text
+	}
+	return p.redact(text)
 }
 
 // loginTimeout limits one login at one node. It allows for other logins queued there.

@@ -40,6 +40,7 @@ func (p play) polling(w *worker, options beating.Options) (*beating.Client, erro
 		}
 	}
 	options.Nodes, options.Timeout, options.Session, options.Dial = p.urls(), p.load.Timeout, w.session, p.dial
+	options.TLS = p.access.TLS
 	options.OnRefusal = func(node int, service model.Service, err error) { p.unserved(w, node, service, err) }
 	return beating.New(options)
 }

@@ -5,10 +5,12 @@ package conform
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"math"
 	"slices"
+	"strings"
 	"sync"
 
 	"muster/conformance"
@@ -95,7 +97,15 @@ func (c Check) replayTarget(ctx context.Context, profile string) ([]golden.Resul
 	if err != nil {
 		return nil, err
 	}
-	cluster, err := target.Reach(ctx, urls)
+	var cluster conformance.Target
+	for _, url := range urls {
+		node, plain := strings.CutPrefix(url, "http://")
+		if !plain {
+			return nil, errors.New("the recordings are replayed in plain text; give the nodes' ports without TLS")
+		}
+		cluster.Nodes = append(cluster.Nodes, node)
+	}
+	err = cluster.Reach(ctx)
 	if err == nil && (c.Login.Name != "" || profile != "auth") { // the authentication cases do their own login
 		err = target.CheckLogin(ctx, urls, c.Login)
 	}

@@ -44,6 +44,9 @@ func Prepare(
 		return nil, nil, err
 	}
 	chosen, err = system.Supported(ctx, chosen, log)
+	if err == nil && len(spec.Target) > 0 && len(chosen) > 0 {
+		err = system.tryTarget(ctx, chosen[0], log)
+	}
 	return system, chosen, err
 }
 

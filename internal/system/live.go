@@ -11,6 +11,7 @@ import (
 
 	"muster/internal/programs"
 	"muster/internal/progress"
+	"muster/internal/target"
 	"muster/model/run"
 	"muster/registries"
 	"muster/registries/fetch"
@@ -37,15 +38,15 @@ func openLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*Sy
 	if options.Programs, err = buildLive(ctx, spec, upgrades, log); err != nil {
 		return nil, err
 	}
-	system := &System{Spec: spec}
+	system := &System{Spec: spec, workload: options.Programs.Workload}
 	switch workload := options.Programs.Workload; {
 	case len(spec.Target) > 0 && registry != nil:
 		system.NewStage = func(simulated.Options) scenarios.Stage {
-			return live.NewRegistryTarget(workload, spec.Target, token(), registry)
+			return live.NewRegistryTarget(workload, spec.Target, token(), registry).Secure(spec.Access)
 		}
 	case len(spec.Target) > 0:
 		system.NewStage = func(simulated.Options) scenarios.Stage {
-			return live.NewTarget(workload, spec.Target, token(), spec.Login)
+			return live.NewTarget(workload, spec.Target, token(), spec.Login).Secure(spec.Access)
 		}
 	default:
 		system.NewStage = func(simulated.Options) scenarios.Stage { return live.New(options) }
@@ -54,6 +55,15 @@ func openLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*Sy
 		}
 	}
 	return system, nil
+}
+
+// tryTarget checks that a running cluster lets the clients of a scenario in.
+func (s *System) tryTarget(ctx context.Context, scenario scenarios.Scenario, log io.Writer) error {
+	cluster := target.Cluster{Registry: s.Spec.Registry, URLs: s.Spec.Target, Access: s.Spec.Access}
+	if err := cluster.TryClients(ctx, s.workload, scenario.Load.Protocol, log); err != nil {
+		return fmt.Errorf("--target: %w", err)
+	}
+	return nil
 }
 
 // buildLive builds the clients, and the nodes unless they are a registry's or a target's.

@@ -18,6 +18,7 @@ import (
 	"muster/internal/runs"
 	"muster/model/run"
 	"muster/registries"
+	"muster/registries/access"
 	"muster/registries/known"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -41,8 +42,10 @@ type Spec struct {
 
 	// Live selects real processes. Loopback keeps them out of network namespaces.
 	Live, Loopback bool
-	// Target holds the base URLs of a running cluster, and Login its credentials.
+	// Target holds the base URLs of a running cluster, and Access its TLS settings and credentials. Login is the login
+	// that the flags gave, if any.
 	Target []string
+	Access access.Access
 	Login  scenarios.Login
 }
 
@@ -161,8 +164,6 @@ func (s Spec) resolveRegistry() (Spec, error) {
 		return s, fmt.Errorf("--protocol selects one of Nacos's protocols, but %s has its own", facts.Name)
 	case len(s.Target) > 0 && !facts.Own:
 		s.Registry = "" // it speaks Nacos's API, like any other target
-	case len(s.Target) > 0 && s.Login.Name != "":
-		return s, fmt.Errorf("muster's %s clients cannot log in; use a cluster without authentication", facts.Name)
 	case len(s.Target) > 0:
 		s.Registry = facts.Name // its version is unknown
 	default:
@@ -245,7 +246,7 @@ func (s Spec) Slug() string {
 		word(len(s.Tags) > 0, "tags"), runs.Word(s.tagList()), word(s.Loopback, "loopback"), string(s.Preempting),
 	}
 	if len(s.Target) > 0 {
-		words = append(words, "target", runs.Word(strings.TrimPrefix(s.Target[0], "http://")))
+		words = append(words, "target", runs.Word(s.Target[0][strings.LastIndex(s.Target[0], "/")+1:]))
 	}
 	return runs.Name(words...)
 }

@@ -21,6 +21,8 @@ type System struct {
 
 	// modules are the guests that are not muster's own.
 	modules modules
+	// workload is the path of the clients' program, for a live system.
+	workload string
 }
 
 // Open fetches and builds the programs of a resolved spec. That takes about a second if they are cached, and minutes if

@@ -3,6 +3,7 @@ package client
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -42,6 +43,8 @@ type Config struct {
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Session authenticates the client. It may be nil.
 	Session *login.Session
+	// TLS, if not nil, is used for all nodes. Their URLs must then start with https://.
+	TLS *tls.Config
 }
 
 // Client calls one registry cluster. It shares no connections with other clients. It is safe for concurrent use.
@@ -62,35 +65,58 @@ func New(config Config) (*Client, error) {
 		return nil, fmt.Errorf("client timeout %v: must be positive", config.Timeout)
 	}
 	c := &Client{timeout: config.Timeout, agent: cmp.Or(config.UserAgent, javaAgent), session: config.Session}
+	scheme := "http"
+	if config.TLS != nil {
+		scheme = "https"
+	}
 	for _, node := range config.Nodes {
 		base, err := url.Parse(node)
-		if err != nil || base.Scheme != "http" || base.Host == "" ||
+		if err != nil || base.Scheme != scheme || base.Host == "" ||
 			strings.Trim(base.Path, "/") != "" || base.RawQuery != "" {
-			return nil, fmt.Errorf("node %q: must be a base URL such as http://10.0.0.1:8848", node)
+			return nil, fmt.Errorf("node %q: must be a base URL such as %s://10.0.0.1:8848", node, scheme)
 		}
-		c.nodes = append(c.nodes, "http://"+base.Host+apiPrefix)
+		c.nodes = append(c.nodes, scheme+"://"+base.Host+apiPrefix)
 	}
 	dial := config.Dial
 	if dial == nil {
 		// The SDKs send no TCP keep-alives either: a dead connection shows when the next request times out.
 		dial = (&net.Dialer{KeepAlive: -1}).DialContext
 	}
+	// The handshake is done here, so that a request's bytes are counted before they are encrypted.
+	connect := func(ctx context.Context, network, address string) (net.Conn, error) {
+		// The transport keeps dialing after the request is canceled, so the dial needs its own timeout.
+		ctx, cancel := context.WithTimeout(ctx, config.Timeout)
+		defer cancel()
+		connection, err := dial(ctx, network, address)
+		if err == nil && config.TLS != nil {
+			connection, err = handshake(ctx, connection, config.TLS, address)
+		}
+		if err != nil {
+			return nil, err
+		}
+		return &countedConn{Conn: connection}, nil
+	}
 	c.transport = &http.Transport{
-		DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
-			// The transport keeps dialing after the request is canceled, so the dial needs its own timeout.
-			ctx, cancel := context.WithTimeout(ctx, config.Timeout)
-			defer cancel()
-			connection, err := dial(ctx, network, address)
-			if err != nil {
-				return nil, err
-			}
-			return &countedConn{Conn: connection}, nil
-		},
+		DialContext:         connect,
+		DialTLSContext:      connect,
 		MaxIdleConnsPerHost: 2,
 		IdleConnTimeout:     idleTimeout,
 		DisableCompression:  true,
 	}
 	return c, nil
+}
+
+// handshake starts TLS on a connection to an address. It closes the connection if that fails.
+func handshake(ctx context.Context, plain net.Conn, config *tls.Config, address string) (net.Conn, error) {
+	if config = config.Clone(); config.ServerName == "" {
+		config.ServerName, _, _ = net.SplitHostPort(address) // it has been dialed, so it is valid
+	}
+	secure := tls.Client(plain, config)
+	if err := secure.HandshakeContext(ctx); err != nil {
+		plain.Close()
+		return nil, fmt.Errorf("TLS handshake: %w", err)
+	}
+	return secure, nil
 }
 
 // HangUp closes the connections that are not in use, as the end of a process would. The client stays usable.
@@ -173,14 +199,14 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 		base = strings.TrimSuffix(base, apiPrefix) + consolePrefix
 	}
 	target := base + r.path + "?" + r.parameters.Encode()
+	if token != "" { // as in the SDKs; r-nacos does not take it as a bearer token
+		target += "&accessToken=" + url.QueryEscape(token)
+	}
 	httpRequest, err := http.NewRequestWithContext(wire.watch(ctx), r.method, target, nil)
 	if err != nil {
 		return Answer{Outcome: model.Fail, Err: err}
 	}
 	httpRequest.Header.Set("User-Agent", c.agent)
-	if token != "" {
-		httpRequest.Header.Set("Authorization", "Bearer "+token)
-	}
 	// Use the transport directly, not an http.Client: this protocol has no redirects or cookies.
 	response, err := c.transport.RoundTrip(httpRequest)
 	if err != nil {

@@ -62,8 +62,8 @@ func TestTokensAreSent(t *testing.T) {
 				fmt.Fprintf(w, `{"accessToken":"token-%d","tokenTtl":100}`, given)
 				return
 			}
-			shown = append(shown, r.Header.Get("Authorization"))
-			if r.Header.Get("Authorization") == refused {
+			shown = append(shown, r.URL.Query().Get("accessToken"))
+			if r.URL.Query().Get("accessToken") == refused {
 				w.WriteHeader(http.StatusForbidden)
 				return
 			}
@@ -80,13 +80,13 @@ func TestTokensAreSent(t *testing.T) {
 		defer c.HangUp()
 		require.Equal(t, model.OK, c.Register(t.Context(), client.Only(0), orders, instance).Outcome)
 		time.Sleep(10 * time.Second)
-		refused = "Bearer token-1"
+		refused = "token-1"
 		require.Equal(t, model.OK, c.Register(t.Context(), client.Only(0), orders, instance).Outcome)
-		refused = "Bearer token-2"
+		refused = "token-2"
 		answer := c.Register(t.Context(), client.Only(0), orders, instance)
 		require.Equal(t, model.Fail, answer.Outcome)
 		require.Equal(t, http.StatusForbidden, answer.Status)
-		require.Equal(t, []string{"Bearer token-1", "Bearer token-1", "Bearer token-2", "Bearer token-2"}, shown)
+		require.Equal(t, []string{"token-1", "token-1", "token-2", "token-2"}, shown)
 		network.Serve(first, answering(http.StatusForbidden, "user not found!"))
 		time.Sleep(100 * time.Second)
 		answer = c.Register(t.Context(), client.Only(0), orders, instance)

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"muster/registries"
+	"muster/registries/access"
 	"muster/registries/leftovers"
 )
 
@@ -83,7 +84,7 @@ func (c *Cluster) start(registry registries.Registry, fetched string, self int) 
 	}
 	defer printed.Close()
 	command := exec.Command(started.Arguments[0], started.Arguments[1:]...)
-	command.Env = append(append(os.Environ(), c.mark.Environment()), started.Environment...)
+	command.Env = append(append(access.Without(os.Environ()), c.mark.Environment()), started.Environment...)
 	command.Stdout, command.Stderr = printed, printed
 	// Keep the terminal's Ctrl-C from the nodes: muster stops them itself.
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}

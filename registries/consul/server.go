@@ -94,8 +94,7 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 			} `json:"raft"`
 		}
 	}
-	url := "http://" + node.Address(httpPort) + "/v1/agent/self"
-	if err := registries.AskJSON(ctx, dial, http.MethodGet, url, "", &self); err != nil {
+	if err := node.AskJSON(ctx, dial, httpPort, http.MethodGet, "/v1/agent/self", "", &self); err != nil {
 		return registries.State{}, err
 	}
 	term, err := strconv.ParseUint(self.Stats.Raft.Term, 10, 64)

@@ -97,8 +97,11 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 		Leader string `json:"leader"`
 		Term   string `json:"raftTerm"`
 	}
-	url := "http://" + node.Address(clientPort) + "/v3/maintenance/status"
-	if err := registries.AskJSON(ctx, dial, http.MethodPost, url, "{}", &status); err != nil {
+	if err := node.AskJSON(ctx, dial, clientPort, http.MethodPost, "/v3/maintenance/status", "{}",
+		&status); err != nil {
+		if node.Access.TLS != nil || node.Access.HasLogin() {
+			return askVariables(ctx, dial, node)
+		}
 		return registries.State{}, err
 	}
 	term, err := strconv.ParseUint(status.Term, 10, 64)
@@ -107,6 +110,24 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 	}
 	led := status.Leader != "" && status.Leader != "0"
 	return registries.State{Serves: led, Leads: led && status.Leader == status.Header.Member, Term: term}, nil
+}
+
+// askVariables reads Raft's state from the node's exported variables, which need no login. With authentication on, the
+// status needs a token, which only a quorum can grant, and the HTTP gateway refuses certificates that name a user.
+func askVariables(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
+	var variables struct {
+		Raft struct {
+			Term  uint64
+			Lead  string
+			State string `json:"raftState"`
+		} `json:"raft.status"`
+	}
+	if err := node.AskJSON(ctx, dial, clientPort, http.MethodGet, "/debug/vars", "", &variables); err != nil {
+		return registries.State{}, err
+	}
+	raft := variables.Raft
+	led := raft.Lead != "" && raft.Lead != "0"
+	return registries.State{Serves: led, Leads: raft.State == "StateLeader", Term: raft.Term}, nil
 }
 
 // became matches what etcd's Raft logs when a member changes its role.

@@ -130,6 +130,6 @@ func (r Registry) Command(
 
 // Ask reads the list of all applications.
 func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
-	err := registries.AskJSON(ctx, dial, http.MethodGet, "http://"+node.Address(0)+"/eureka/apps", "", nil)
+	err := node.AskJSON(ctx, dial, 0, http.MethodGet, "/eureka/apps", "", nil)
 	return registries.State{Serves: err == nil}, err
 }

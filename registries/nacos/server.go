@@ -78,11 +78,11 @@ const group = "naming_persistent_service_v2"
 
 // Ask reads the server's status and Raft role. A standalone server counts as the leader.
 func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
-	base := "http://" + node.Address(httpPort) + "/nacos/v1/"
+	const base = "/nacos/v1/"
 	var metrics struct {
 		Status string `json:"status"`
 	}
-	if err := registries.AskJSON(ctx, dial, http.MethodGet, base+"ns/operator/metrics", "", &metrics); err != nil {
+	if err := node.AskJSON(ctx, dial, httpPort, http.MethodGet, base+"ns/operator/metrics", "", &metrics); err != nil {
 		return registries.State{}, err
 	}
 	var answer struct {
@@ -97,7 +97,7 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 			} `json:"extendInfo"`
 		} `json:"data"`
 	}
-	if err := registries.AskJSON(ctx, dial, http.MethodGet, base+"core/cluster/self", "", &answer); err != nil {
+	if err := node.AskJSON(ctx, dial, httpPort, http.MethodGet, base+"core/cluster/self", "", &answer); err != nil {
 		return registries.State{}, err
 	}
 	persistent, clustered := answer.Data.Info.Raft.Groups[group]

@@ -4,6 +4,8 @@ package nats
 
 import (
 	"context"
+	"crypto/tls"
+	"errors"
 	"net/http"
 	"path/filepath"
 	"strconv"
@@ -107,11 +109,18 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 			} `json:"stream_detail"`
 		} `json:"account_details"`
 	}
-	base := "http://" + node.Address(monitorPort)
-	if err := registries.AskJSON(ctx, dial, http.MethodGet, base+"/jsz?streams=true", "", &status); err != nil {
+	ask := func(path string, into any) error {
+		return node.AskJSON(ctx, dial, monitorPort, http.MethodGet, path, "", into)
+	}
+	err := ask("/jsz?streams=true", &status)
+	if _, plain := errors.AsType[tls.RecordHeaderError](err); plain {
+		node.Access.TLS = nil // monitoring has its own TLS setting, and takes no login
+		err = ask("/jsz?streams=true", &status)
+	}
+	if err != nil {
 		return registries.State{}, err
 	}
-	state := registries.State{Serves: registries.AskJSON(ctx, dial, http.MethodGet, base+"/healthz", "", nil) == nil}
+	state := registries.State{Serves: ask("/healthz", nil) == nil}
 	for _, account := range status.Accounts {
 		for _, stream := range account.Streams {
 			state.Leads = state.Leads || stream.Name == Stream && stream.Cluster.Leader == node.Name

@@ -87,8 +87,7 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 		Leader     uint64                     `json:"current_leader"`
 		Membership struct{ Members []uint64 } `json:"membership_config"`
 	}
-	url := "http://" + node.Address(httpPort) + "/nacos/v1/raft/metrics"
-	if err := registries.AskJSON(ctx, dial, http.MethodGet, url, "", &raft); err != nil {
+	if err := node.AskJSON(ctx, dial, httpPort, http.MethodGet, "/nacos/v1/raft/metrics", "", &raft); err != nil {
 		return registries.State{}, err
 	}
 	members := raft.Membership.Members

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"muster/registries"
+	"muster/registries/access"
 	"muster/registries/fetch"
 )
 
@@ -88,7 +89,7 @@ func (Registry) Command(fetched string, members []registries.Member, self int,
 
 // Ask sends the four-letter word "srvr". The upper half of the zxid is the epoch.
 func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
-	conn, err := dial(ctx, "tcp", node.Address(clientPort))
+	conn, err := access.Over(node.Access.TLS, dial)(ctx, "tcp", node.Address(clientPort))
 	if err != nil {
 		return registries.State{}, err
 	}
@@ -100,7 +101,7 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 		return registries.State{}, err
 	}
 	text, err := io.ReadAll(io.LimitReader(conn, answerLimit))
-	if err != nil {
+	if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) { // a TLS port may close without notice
 		return registries.State{}, err
 	}
 	return parseState(string(text))

@@ -108,7 +108,7 @@ func TestParseTargets(t *testing.T) {
 	addresses, err := ParseTargets("http://a:8848, http://b:8848/,c:8848,[::1]:8848")
 	require.NoError(t, err)
 	require.Equal(t, []string{"http://a:8848", "http://b:8848", "http://c:8848", "http://[::1]:8848"}, addresses)
-	for _, wrong := range []string{"", "localhost", ":8848", "http://", "https://a:8848", "http://a:8848/nacos",
+	for _, wrong := range []string{"", "localhost", ":8848", "http://", "ftp://a:8848", "http://a:8848/nacos",
 		"http://a:8848,,", "a:b"} {
 		_, err := ParseTargets(wrong)
 		require.ErrorContains(t, err, "list all nodes, as in", wrong)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"muster/model/run"
+	"muster/registries/access"
 	"muster/registries/leftovers"
 	"muster/scenarios"
 )
@@ -232,7 +233,7 @@ func (s *Stage) newProcess(name string, arguments []string, environment ...strin
 	return &process{
 		name:        name,
 		arguments:   s.host.command(name, arguments),
-		environment: append(append(os.Environ(), s.mark.Environment()), environment...),
+		environment: append(append(access.Without(os.Environ()), s.mark.Environment()), environment...),
 		since:       since,
 		printed: func(line run.LogLine) {
 			s.news.post(func() {

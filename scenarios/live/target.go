@@ -2,11 +2,11 @@ package live
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
-	"net/url"
 	"os"
 	"os/exec"
 	"slices"
@@ -16,6 +16,7 @@ import (
 	"muster/checker"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries/access"
 	"muster/scenarios"
 )
 
@@ -32,6 +33,7 @@ type Target struct {
 	// addresses are the base URLs of the cluster's nodes.
 	addresses []string
 	login     scenarios.Login
+	access    access.Access
 	namespace string
 	recorder  *scenarios.Recorder
 	stopwatch
@@ -43,26 +45,10 @@ type Target struct {
 	driver []string
 }
 
-// ParseTargets parses a list such as "a:8848,b:8848" and returns base URLs. Each address may start with http://.
+// ParseTargets parses a list such as "a:8848,b:8848", as access.ParseAddresses does, and returns base URLs.
 func ParseTargets(text string) ([]string, error) {
-	var addresses []string
-	for part := range strings.SplitSeq(text, ",") {
-		part = strings.TrimSpace(part)
-		base := part
-		if !strings.Contains(part, "://") {
-			base = "http://" + part
-		}
-		address, err := url.Parse(base)
-		if err != nil || address.Scheme != "http" || address.Hostname() == "" || address.Port() == "" ||
-			strings.Trim(address.Path, "/") != "" {
-			return nil, fmt.Errorf("invalid address %q; list all nodes, as in 10.0.0.1:8848,10.0.0.2:8848", part)
-		}
-		if base = "http://" + address.Host; slices.Contains(addresses, base) {
-			return nil, fmt.Errorf("%q is given twice; list each node once", part)
-		}
-		addresses = append(addresses, base)
-	}
-	return addresses, nil
+	nodes, err := access.ParseAddresses(text)
+	return nodes.URLs(cmp.Or(nodes.Scheme, "http")), err
 }
 
 // ForTarget adapts a scenario to a running cluster with the given number of nodes. Nacos offers only local reads, so
@@ -88,6 +74,12 @@ func NewTarget(workload string, addresses []string, token string, login scenario
 	return &Target{workload: workload, addresses: addresses, login: login, namespace: "muster-" + token}
 }
 
+// Secure sets the TLS and the login of the clients. Call it before Boot. No secret is written to the run folder.
+func (t *Target) Secure(a access.Access) *Target {
+	t.access = a
+	return t
+}
+
 // Name returns "live".
 func (t *Target) Name() string { return scenarios.StageLive }
 
@@ -104,7 +96,7 @@ func (t *Target) Boot(
 			"but a run on a target must stay in its own")
 	}
 	if t.driver == nil {
-		if err := AwaitTarget(ctx, t.addresses); err != nil {
+		if err := AwaitTargetWith(ctx, t.addresses, t.access); err != nil {
 			return nil, fmt.Errorf("live stage: %w", err)
 		}
 	}
@@ -134,6 +126,12 @@ func (t *Target) Boot(
 // AwaitTarget checks that all nodes of a target answer like Nacos within a few seconds. Boot does so too; calling it
 // first avoids an empty run folder.
 func AwaitTarget(ctx context.Context, addresses []string) error {
+	return AwaitTargetWith(ctx, addresses, access.Access{})
+}
+
+// AwaitTargetWith is like AwaitTarget for a cluster that may have TLS. It does not log in.
+func AwaitTargetWith(ctx context.Context, addresses []string, a access.Access) error {
+	transport := &http.Transport{TLSClientConfig: a.TLS, DisableKeepAlives: true}
 	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
 	defer cancel()
 	for _, address := range addresses {
@@ -141,12 +139,13 @@ func AwaitTarget(ctx context.Context, addresses []string) error {
 		if err != nil {
 			return err
 		}
-		answer, err := http.DefaultClient.Do(request)
+		answer, err := (&http.Client{Transport: transport}).Do(request)
 		if err != nil {
 			return fmt.Errorf("the target does not answer: %w", err)
 		}
 		answer.Body.Close()
-		if answer.StatusCode != http.StatusOK {
+		// r-nacos requires a login for its metrics too.
+		if answer.StatusCode != http.StatusOK && answer.StatusCode != http.StatusForbidden {
 			return fmt.Errorf("the target %s answers %s to a request for Nacos metrics",
 				address, answer.Status)
 		}
@@ -158,7 +157,7 @@ func (t *Target) newProcess(arguments []string) *process {
 	return &process{
 		name:        targetClients,
 		arguments:   arguments,
-		environment: environment(t.login),
+		environment: append(environment(t.login), t.access.Environment()...),
 		since:       t.began,
 		printed: func(line run.LogLine) {
 			t.news.post(func() { t.recorder.Printed(targetClients, line) })
@@ -213,9 +212,9 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 	}, errors.Join(append(failed, err)...)
 }
 
-// environment returns a workload's environment. It sets the login even if that is empty, to override inherited values.
+// environment returns a workload's environment. It has the given login, and none of the user's.
 func environment(login scenarios.Login) []string {
-	return append(os.Environ(), run.EnvUsername+"="+login.Name, run.EnvPassword+"="+login.Password)
+	return append(access.Without(os.Environ()), run.EnvUsername+"="+login.Name, run.EnvPassword+"="+login.Password)
 }
 
 // flags returns the flags of muster live that select this target.
@@ -233,7 +232,7 @@ func (t *Target) clean(ctx context.Context) error {
 		return nil // all instances expire
 	}
 	command := exec.CommandContext(ctx, t.workload, "--nodes", t.nodes, "--clean", t.namespace)
-	command.Env = environment(t.login)
+	command.Env = append(environment(t.login), t.access.Environment()...)
 	if output, err := command.CombinedOutput(); err != nil {
 		return fmt.Errorf("emptying the namespace %s of the target: %w: %s", t.namespace, err, bytes.TrimSpace(output))
 	}

@@ -2,6 +2,7 @@ package beating
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -32,6 +33,8 @@ type Options struct {
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Session authenticates the client. It may be nil.
 	Session *login.Session
+	// TLS is as in client.Config. Pushes are never encrypted.
+	TLS *tls.Config
 	// Pushes is the optional socket for pushes. The client closes it.
 	Pushes net.PacketConn
 	// Draw returns a number below n to choose a node. The default is random.
@@ -77,7 +80,7 @@ func New(options Options) (*Client, error) {
 	if dial == nil {
 		dial = (&net.Dialer{KeepAlive: -1}).DialContext
 	}
-	config := client.Config{Nodes: options.Nodes, Timeout: options.Timeout, Session: options.Session}
+	config := client.Config{Nodes: options.Nodes, Timeout: options.Timeout, Session: options.Session, TLS: options.TLS}
 	config.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := dial(ctx, network, address)
 		if err == nil {

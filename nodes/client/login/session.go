@@ -2,6 +2,7 @@ package login
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -39,6 +40,8 @@ type Options struct {
 	Timeout time.Duration
 	// Dial opens connections. The default is plain TCP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// TLS is used for nodes whose URL starts with https://. It may be nil.
+	TLS *tls.Config
 	// Log receives failed renewals. It may be nil.
 	Log *slog.Logger
 }
@@ -80,7 +83,10 @@ func New(options Options) (*Session, error) {
 		dial = (&net.Dialer{KeepAlive: -1}).DialContext
 	}
 	s.http = &http.Client{
-		Transport:     &http.Transport{DialContext: dial, DisableKeepAlives: true, DisableCompression: true},
+		Transport: &http.Transport{
+			DialContext: dial, DisableKeepAlives: true, DisableCompression: true,
+			TLSClientConfig: options.TLS, TLSHandshakeTimeout: options.Timeout,
+		},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Timeout:       options.Timeout,
 	}

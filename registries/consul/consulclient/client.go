@@ -18,6 +18,7 @@ import (
 
 	"muster/model"
 	"muster/registries"
+	"muster/registries/access"
 	"muster/registries/consul"
 )
 
@@ -39,12 +40,20 @@ type client struct {
 // Connect creates a client.
 func (Registry) Connect(options registries.Options) (registries.Client, error) {
 	c := &client{
-		options:   options,
-		transport: &http.Transport{DialContext: (&net.Dialer{Timeout: options.Timeout}).DialContext},
+		options: options,
+		transport: &http.Transport{
+			DialContext:     (&net.Dialer{Timeout: options.Timeout}).DialContext,
+			TLSClientConfig: options.Access.TLS, TLSHandshakeTimeout: options.Timeout,
+		},
 	}
 	for _, node := range options.Nodes {
 		at, err := api.NewClient(&api.Config{
-			Address: node, Scheme: "http", HttpClient: &http.Client{Transport: anonymous{c.transport}},
+			Address: node, Scheme: options.Access.Scheme(),
+			HttpClient: &http.Client{
+				Transport: authorized{c.transport, options.Access},
+				// A redirect would take the token to another host.
+				CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+			},
 		})
 		if err != nil {
 			return nil, fmt.Errorf("client of %s: %w", node, err)
@@ -55,17 +64,26 @@ func (Registry) Connect(options registries.Options) (registries.Client, error) {
 	return c, nil
 }
 
-// anonymous removes the token, namespace and partition from requests. Package api takes them from the CONSUL_*
-// environment variables, which are meant for the user's own cluster, and has no option to turn that off.
-type anonymous struct{ http.RoundTripper }
+// authorized gives requests the login, namespace and partition of an Access, and no others. Package api takes them from
+// the CONSUL_* environment variables, even for a cluster that muster has started, and has no option to turn that off.
+type authorized struct {
+	http.RoundTripper
+	access access.Access
+}
 
-func (a anonymous) RoundTrip(request *http.Request) (*http.Response, error) {
+func (a authorized) RoundTrip(request *http.Request) (*http.Response, error) {
 	request = request.Clone(request.Context())
 	request.Header.Del("X-Consul-Token")
 	query := request.URL.Query()
-	query.Del("ns")
-	query.Del("partition")
+	for name, value := range map[string]string{"ns": a.access.Namespace, "partition": a.access.Partition} {
+		if query.Del(name); value != "" {
+			query.Set(name, value)
+		}
+	}
 	request.URL.RawQuery = query.Encode()
+	if err := a.access.Authorize(request); err != nil {
+		return nil, err
+	}
 	return a.RoundTripper.RoundTrip(request)
 }
 
@@ -90,6 +108,8 @@ func explain(err error) error {
 		return nil
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	case errors.As(err, &answer) && (answer.Code == http.StatusUnauthorized || answer.Code == http.StatusForbidden):
+		return fmt.Errorf("%w: %w: %w", registries.ErrNotDone, access.ErrDenied, err)
 	case errors.As(err, &answer) && strings.Contains(answer.Body, "No cluster leader"):
 		return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
 	case errors.As(err, &answer) && (answer.Code == http.StatusNotFound || strings.Contains(answer.Body, "Unknown ")):
@@ -235,6 +255,9 @@ func (c *client) list(ctx context.Context, node int, service model.Service,
 	entries, about, err := c.nodes[node].Health().Service(nameOf(service), "", true, options.WithContext(ctx))
 	if err != nil {
 		return nil, 0, explain(err)
+	}
+	if about.ResultsFilteredByACLs {
+		return nil, 0, fmt.Errorf("%w: the token may not read all instances and their nodes", access.ErrDenied)
 	}
 	// A client that has switched agents is known to both until its lease at the old one expires.
 	newest := map[string]*api.ServiceEntry{}

@@ -24,6 +24,7 @@ import (
 
 	"muster/model"
 	"muster/registries"
+	"muster/registries/access"
 	"muster/registries/etcd"
 )
 
@@ -36,6 +37,7 @@ const reconnect = time.Second
 // client is one process that registers with etcd and discovers other instances.
 type client struct {
 	options registries.Options
+	login   *login
 
 	mutex sync.Mutex
 	// nodes holds one connection per node, opened on first use.
@@ -47,7 +49,10 @@ type client struct {
 
 // Connect creates a client.
 func (Registry) Connect(options registries.Options) (registries.Client, error) {
-	return &client{options: options, nodes: map[int]*clientv3.Client{}, leases: map[string]clientv3.LeaseID{}}, nil
+	return &client{
+		options: options, login: &login{name: options.Access.Username, password: options.Access.Password},
+		nodes: map[int]*clientv3.Client{}, leases: map[string]clientv3.LeaseID{},
+	}, nil
 }
 
 // at returns the connection to a node. Requests fail fast, so that the client can try another node.
@@ -62,8 +67,8 @@ func (c *client) at(node int) (*clientv3.Client, error) {
 	}
 	connected, err := clientv3.New(clientv3.Config{
 		Endpoints: c.options.Nodes[node : node+1], DialTimeout: c.options.Timeout,
-		MaxUnaryRetries: 1, Logger: zap.NewNop(),
-		DialOptions: []grpc.DialOption{
+		MaxUnaryRetries: 1, Logger: zap.NewNop(), TLS: c.options.Access.TLS,
+		DialOptions: append(c.login.options(),
 			grpc.WithConnectParams(grpc.ConnectParams{
 				Backoff: backoff.Config{
 					BaseDelay: reconnect / 10, Multiplier: 2, Jitter: 0.2, MaxDelay: reconnect,
@@ -76,7 +81,7 @@ func (c *client) at(node int) (*clientv3.Client, error) {
 				options = append(slices.Clone(options), grpc.WaitForReady(false))
 				return invoke(ctx, method, request, reply, to, options...)
 			}),
-		},
+		),
 	})
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", registries.ErrNotDone, err)
@@ -92,8 +97,24 @@ func explain(err error) error {
 		return nil
 	case errors.Is(err, rpctypes.ErrLeaseNotFound), status.Code(err) == codes.NotFound:
 		return fmt.Errorf("%w: %w", registries.ErrNotRegistered, err)
-	case status.Code(err) == codes.Unavailable && strings.Contains(err.Error(), "while dialing"):
+	case isDenial(err):
+		return fmt.Errorf("%w: %w", registries.ErrNotDone, denied(err))
+	case status.Code(err) == codes.Unavailable &&
+		(strings.Contains(err.Error(), "while dialing") || strings.Contains(err.Error(), "handshake failed")):
 		return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	}
+	return err
+}
+
+// isDenial reports whether a node refused a request for lack of a login or a permission.
+func isDenial(err error) bool {
+	return isAny(err, rpctypes.ErrPermissionDenied, rpctypes.ErrUserEmpty, rpctypes.ErrInvalidAuthToken)
+}
+
+// denied wraps access.ErrDenied around an error, if it applies.
+func denied(err error) error {
+	if isDenial(err) {
+		return fmt.Errorf("%w: %w", access.ErrDenied, err)
 	}
 	return err
 }
@@ -155,7 +176,7 @@ func (c *client) prepareLease(ctx context.Context, at *clientv3.Client, key stri
 	}
 	granted, err := at.Grant(ctx, int64(c.options.Lease/time.Second))
 	if err != nil {
-		return false, fmt.Errorf("%w: grant a lease: %w", registries.ErrNotDone, err)
+		return false, fmt.Errorf("%w: grant a lease: %w", registries.ErrNotDone, denied(err))
 	}
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -184,20 +205,24 @@ func (c *client) renew(ctx context.Context, at *clientv3.Client, key string) err
 	if lease == clientv3.NoLease {
 		return registries.ErrNotRegistered
 	}
+	return explain(c.login.retry(func() error { return keepAlive(ctx, at, lease) }))
+}
+
+func keepAlive(ctx context.Context, at *clientv3.Client, lease clientv3.LeaseID) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stream, err := etcdserverpb.NewLeaseClient(at.ActiveConnection()).LeaseKeepAlive(ctx, grpc.WaitForReady(false))
 	if err != nil {
-		return explain(err)
+		return err
 	}
 	if err := stream.Send(&etcdserverpb.LeaseKeepAliveRequest{ID: int64(lease)}); err != nil {
-		return explain(err)
+		return err
 	}
 	answer, err := stream.Recv()
 	if err == nil && answer.TTL <= 0 {
 		err = rpctypes.ErrLeaseNotFound
 	}
-	return explain(err)
+	return err
 }
 
 // Deregister deletes the key. Its lease is left to expire.

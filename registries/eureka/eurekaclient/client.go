@@ -21,6 +21,7 @@ import (
 
 	"muster/model"
 	"muster/registries"
+	"muster/registries/access"
 	"muster/registries/eureka"
 )
 
@@ -43,8 +44,10 @@ type client struct {
 
 // Connect creates a client.
 func (Registry) Connect(options registries.Options) (registries.Client, error) {
-	return &client{options: options, changed: map[string]int64{},
-		transport: &http.Transport{DialContext: (&net.Dialer{Timeout: options.Timeout}).DialContext}}, nil
+	return &client{options: options, changed: map[string]int64{}, transport: &http.Transport{
+		DialContext:     (&net.Dialer{Timeout: options.Timeout}).DialContext,
+		TLSClientConfig: options.Access.TLS, TLSHandshakeTimeout: options.Timeout,
+	}}, nil
 }
 
 // instance is Eureka's JSON representation of an instance.
@@ -216,8 +219,11 @@ func (c *client) call(ctx context.Context, node int, method, at string, body []b
 	if suspended {
 		return nil, fmt.Errorf("%w: the client is suspended", registries.ErrNotDone)
 	}
-	request, err := http.NewRequestWithContext(ctx, method, "http://"+c.options.Nodes[node]+"/eureka/apps/"+at,
-		bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, method,
+		c.options.Access.Scheme()+"://"+c.options.Nodes[node]+"/eureka/apps/"+at, bytes.NewReader(body))
+	if err == nil {
+		err = c.options.Access.Authorize(request)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", registries.ErrNotDone, err)
 	}
@@ -239,6 +245,8 @@ func (c *client) call(ctx context.Context, node int, method, at string, body []b
 		return nil, err
 	case answer.StatusCode == http.StatusNotFound:
 		return nil, registries.ErrNotRegistered
+	case answer.StatusCode == http.StatusUnauthorized, answer.StatusCode == http.StatusForbidden:
+		return nil, fmt.Errorf("%w: %w: %s", registries.ErrNotDone, access.ErrDenied, answer.Status)
 	case answer.StatusCode/100 == 4:
 		return nil, fmt.Errorf("%w: %s", registries.ErrNotDone, answer.Status)
 	case answer.StatusCode/100 != 2:

@@ -32,6 +32,7 @@ const markerLife = 5 * time.Minute
 // client is one process that registers in the bucket and discovers other instances.
 type client struct {
 	options registries.Options
+	login   []natsgo.Option
 
 	mutex sync.Mutex
 	// nodes holds one connection per node, opened on first use.
@@ -49,7 +50,11 @@ type connection struct {
 
 // Connect creates a client.
 func (Registry) Connect(options registries.Options) (registries.Client, error) {
-	return &client{options: options, nodes: map[int]connection{}, values: map[string][]byte{}}, nil
+	login, err := loginOptions(options.Access)
+	if err != nil {
+		return nil, err
+	}
+	return &client{options: options, login: login, nodes: map[int]connection{}, values: map[string][]byte{}}, nil
 }
 
 // at returns the connection to a node. Its errors wrap registries.ErrNotDone.
@@ -88,9 +93,10 @@ func (c *client) known(node int, otherwise connection) (had connection, there bo
 // dial connects to a node, and creates the bucket if it does not exist. Automatic reconnection is off, because the
 // library could switch to a node other than the one that a call names.
 func (c *client) dial(ctx context.Context, node int) (connection, error) {
-	socket, err := natsgo.Connect(c.options.Nodes[node], natsgo.NoReconnect(), natsgo.Timeout(c.options.Timeout))
+	options := append([]natsgo.Option{natsgo.NoReconnect(), natsgo.Timeout(c.options.Timeout)}, c.login...)
+	socket, err := natsgo.Connect(c.options.Nodes[node], options...)
 	if err != nil {
-		return connection{}, err
+		return connection{}, refused(err)
 	}
 	var made connection
 	if made.js, err = jetstream.New(socket); err == nil {
@@ -101,7 +107,7 @@ func (c *client) dial(ctx context.Context, node int) (connection, error) {
 			Bucket: nats.Bucket, Replicas: min(replicas, len(c.options.Nodes)), LimitMarkerTTL: markerLife,
 		})
 	}
-	if err != nil {
+	if err = forbidden(socket, err); err != nil {
 		socket.Close()
 	}
 	return made, err
@@ -143,7 +149,7 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 // lease writes a key that expires. The bucket's own Put takes no time to live, so it publishes to the key's subject.
 func (c *client) lease(ctx context.Context, at connection, key string, value []byte) error {
 	_, err := at.js.Publish(ctx, subjectPrefix+key, value, jetstream.WithMsgTTL(c.options.Lease))
-	return explain(err)
+	return explain(forbidden(at.js.Conn(), err))
 }
 
 // explain wraps registries.ErrNotDone around the error of a write that no server accepted.
@@ -192,7 +198,7 @@ func (c *client) List(
 	}
 	instances, _, err := at.snapshot(ctx, keysOf(service))
 	if err != nil {
-		return nil, err
+		return nil, forbidden(at.js.Conn(), err)
 	}
 	return registries.Sorted(instances), nil
 }

@@ -50,7 +50,7 @@ func (c *client) session(node int) (*session, error) {
 		return nil, fmt.Errorf("%w: %w", registries.ErrNotDone, errSuspended)
 	}
 	if c.own == nil {
-		made, err := newSession(c.options.Nodes, node, c.options.Lease)
+		made, err := newSession(c.options, node)
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", registries.ErrNotDone, err)
 		}
@@ -249,7 +249,7 @@ func (s *session) list(folder string, watched bool) ([]model.Instance, error) {
 
 // Watch uses a separate session, and ends when the connection to its node is lost.
 func (c *client) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
-	s, err := newSession(c.options.Nodes, node, c.options.Lease)
+	s, err := newSession(c.options, node)
 	if err != nil {
 		return err
 	}

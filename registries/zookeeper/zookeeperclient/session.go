@@ -1,21 +1,26 @@
 package zookeeperclient
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net"
+	"strconv"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/go-zookeeper/zk"
 
 	"muster/registries"
+	"muster/registries/access"
 )
 
 // session is a ZooKeeper session that is pinned to one server at a time.
 type session struct {
 	*zk.Conn
+	access access.Access
 	// changed is signaled when a watch fires, and lost when the connection is lost.
 	changed, lost chan struct{}
 
@@ -30,15 +35,20 @@ type session struct {
 	wired int
 	// failed is the error of the last dial; nil if it succeeded or there was none.
 	failed error
+	// denied is the error of the last login, if the server rejected it.
+	denied error
 	// moves is set while the session is moving to a server that has not accepted it yet.
 	moves bool
 }
 
 // newSession begins a session at a node. It connects at once.
-func newSession(servers []string, server int, length time.Duration) (*session, error) {
-	s := &session{servers: servers, server: server, changed: make(chan struct{}, 1), lost: make(chan struct{}, 1)}
+func newSession(options registries.Options, server int) (*session, error) {
+	s := &session{
+		access: options.Access, servers: options.Nodes, server: server,
+		changed: make(chan struct{}, 1), lost: make(chan struct{}, 1),
+	}
 	var err error
-	s.Conn, _, err = zk.Connect(servers, length, zk.WithHostProvider(s), zk.WithDialer(s.dial),
+	s.Conn, _, err = zk.Connect(options.Nodes, options.Lease, zk.WithHostProvider(s), zk.WithDialer(s.dial),
 		zk.WithLogger(silence{}),
 		zk.WithLogInfo(false),
 		zk.WithEventCallback(func(event zk.Event) {
@@ -95,7 +105,12 @@ func (s *session) dial(network, _ string, timeout time.Duration) (net.Conn, erro
 	if suspended {
 		return nil, errSuspended
 	}
-	wire, err := net.DialTimeout(network, s.servers[server], timeout)
+	if s.access.TLS != nil {
+		timeout += handshakeTime
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	wire, err := access.Over(s.access.TLS, new(net.Dialer).DialContext)(ctx, network, s.servers[server])
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if server != s.server {
@@ -112,7 +127,22 @@ func (s *session) dial(network, _ string, timeout time.Duration) (net.Conn, erro
 		return nil, err
 	}
 	s.wire, s.wired = wire, server
+	if s.access.Username != "" {
+		return &loginConn{Conn: wire, access: s.access, done: s.loggedIn}, nil
+	}
 	return wire, nil
+}
+
+// handshakeTime is added to the library's dial timeout of one second for TLS.
+const handshakeTime = 3 * time.Second
+
+// loggedIn records the outcome of a login.
+func (s *session) loggedIn(err error) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if s.denied = nil; errors.Is(err, access.ErrDenied) {
+		s.denied = err
+	}
 }
 
 // move reconnects the session to another server, as after a failure.
@@ -120,7 +150,7 @@ func (s *session) move(server int) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if server != s.server {
-		s.server, s.tried, s.failed, s.moves = server, false, nil, true
+		s.server, s.tried, s.failed, s.denied, s.moves = server, false, nil, nil, true
 		s.cut()
 	}
 }
@@ -172,8 +202,13 @@ func (s *session) do(ctx context.Context, call func() error) error {
 	go func() { done <- call() }()
 	select {
 	case err := <-done:
-		if errors.Is(err, zk.ErrNoServer) {
+		switch {
+		case errors.Is(err, zk.ErrNoServer):
 			return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+		case errors.Is(err, zk.ErrNoAuth):
+			return fmt.Errorf("%w: %w: %w", registries.ErrNotDone, access.ErrDenied, err)
+		case err != nil && strings.HasSuffix(err.Error(), strconv.Itoa(codeLoginRequired)): // it has no error value
+			return fmt.Errorf("%w: %w: the server requires a login", registries.ErrNotDone, access.ErrDenied)
 		}
 		return err
 	case <-ctx.Done():
@@ -181,9 +216,9 @@ func (s *session) do(ctx context.Context, call func() error) error {
 	}
 }
 
-// taken reports whether the selected server has accepted the session, and the error of the last dial.
+// taken reports whether the selected server has accepted the session, and the error of the last dial or login.
 func (s *session) taken() (bool, error) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	return s.State() == zk.StateHasSession && !s.moves, s.failed
+	return s.State() == zk.StateHasSession && !s.moves, cmp.Or(s.failed, s.denied)
 }

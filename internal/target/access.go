@@ -1,0 +1,147 @@
+package target
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"strings"
+	"sync"
+
+	"muster/model"
+	"muster/nodes/rpc"
+	"muster/registries/access"
+	"muster/scenarios"
+	"muster/scenarios/live"
+)
+
+// Cluster is a running cluster, and how to get in.
+type Cluster struct {
+	// Registry is the name of its driver. It is empty for the Nacos protocols.
+	Registry string
+	// URLs are the nodes' base URLs. They contain no login.
+	URLs   []string
+	Access access.Access
+}
+
+// Parse returns the cluster at a list of addresses, with the TLS settings and the login from the environment. A login
+// that is not empty replaces that. Parse contacts nothing.
+func Parse(registry, addresses string, who scenarios.Login) (Cluster, error) {
+	nodes, err := access.ParseAddresses(addresses)
+	if err != nil {
+		return Cluster{}, err
+	}
+	if who.Name != "" {
+		nodes.Username, nodes.Password = who.Name, who.Password
+	}
+	a, err := access.Read(registry, nodes, os.Getenv)
+	return Cluster{Registry: registry, URLs: nodes.URLs(a.Scheme()), Access: a}, err
+}
+
+// Contact checks what needs no build: that all nodes accept connections and the TLS settings, and that a Nacos cluster
+// accepts the login. It returns the cluster with the session of that login.
+func (c Cluster) Contact(ctx context.Context) (_ Cluster, err error) {
+	if c.Access.TLS != nil {
+		if err := c.probe(ctx, c.Access.TLS, 0); err != nil {
+			return c, err
+		}
+	}
+	if c.Registry != "" {
+		return c, Reach(ctx, c.URLs)
+	}
+	if err := live.AwaitTargetWith(ctx, c.URLs, c.Access); err != nil {
+		if c.Access.TLS == nil {
+			return c, cmp.Or(c.probe(ctx, nil, 0), err)
+		}
+		return c, err
+	}
+	c.Access, err = logIn(ctx, c.URLs, c.Access)
+	return c, err
+}
+
+// probe checks a TLS configuration at each node's port plus an offset, and returns the first node's error.
+func (c Cluster) probe(ctx context.Context, config *tls.Config, offset int) error {
+	failed := make([]error, len(c.URLs))
+	var probing sync.WaitGroup
+	for i, url := range c.URLs {
+		probing.Go(func() {
+			if address, err := rpc.Offset(hostOf(url), offset); err == nil { // otherwise the clients report it
+				failed[i] = c.Access.Probe(ctx, config, address)
+			}
+		})
+	}
+	probing.Wait()
+	return cmp.Or(failed...)
+}
+
+// TryClients makes each kind of call once at each node, with the clients in the program workload. It returns an error
+// if TLS, the login or a permission is wrong, since a run would blame the cluster for that. It writes other failures
+// to log: those are for the run to judge.
+func (c Cluster) TryClients(ctx context.Context, workload string, protocol model.Protocol, log io.Writer) error {
+	grpc := c.Registry == "" && protocol == model.GRPC
+	if grpc && c.Access.GRPC != nil {
+		if err := c.probe(ctx, c.Access.GRPC, rpc.SDKOffset); err != nil {
+			return err
+		}
+	}
+	failures, err := c.runCheck(ctx, workload, protocol)
+	if err != nil || len(failures) == 0 {
+		return err
+	}
+	for _, f := range failures {
+		if f.Denied {
+			return fmt.Errorf("%s: %s; %s", hostOf(c.URLs[f.Node]), f.Error, c.Access.LoginAdvice())
+		}
+	}
+	switch {
+	case grpc && c.Access.GRPC == nil:
+		err = c.probe(ctx, nil, rpc.SDKOffset)
+	case c.Registry != "" && c.Access.TLS == nil:
+		err = c.probe(ctx, nil, 0)
+	}
+	if err != nil {
+		return err
+	}
+	for _, f := range failures {
+		fmt.Fprintf(log, "muster: warning: a trial call to %s failed: %s\n", hostOf(c.URLs[f.Node]), f.Error)
+	}
+	return nil
+}
+
+// failure is a line that workload --check prints.
+type failure struct {
+	// Node is an index into Cluster.URLs.
+	Node   int
+	Error  string
+	Denied bool
+}
+
+func (c Cluster) runCheck(ctx context.Context, workload string, protocol model.Protocol) ([]failure, error) {
+	var nodes []string
+	for i, url := range c.URLs {
+		nodes = append(nodes, scenarios.NodeName(i+1)+"="+url)
+	}
+	command := exec.CommandContext(ctx, workload, "--nodes", strings.Join(nodes, ","), "--registry", c.Registry,
+		"--check", string(cmp.Or(protocol, model.HTTP)))
+	var stderr bytes.Buffer
+	command.Env, command.Stderr = append(access.Without(os.Environ()), c.Access.Environment()...), &stderr
+	output, err := command.Output()
+	if err != nil {
+		return nil, cmp.Or(ctx.Err(), fmt.Errorf("trying the clients: %w: %s", err, bytes.TrimSpace(stderr.Bytes())))
+	}
+	var failures []failure
+	for line := range bytes.Lines(output) {
+		var f failure
+		if err := json.Unmarshal(line, &f); err != nil {
+			return nil, fmt.Errorf("trying the clients: %w", err)
+		}
+		f.Error = strings.ReplaceAll(f.Error, "not done: ", "")
+		failures = append(failures, f)
+	}
+	return failures, nil
+}
