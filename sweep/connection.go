@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/url"
 	"regexp"
+	"strings"
 	"sync"
 	"time"
 
@@ -71,7 +72,7 @@ func Connect(address string, login Login) (*Queue, error) {
 	var err error
 	var malformed *url.Error // its text holds the password
 	var network *net.OpError
-	switch q.connection, err = nats.Connect(address, options...); {
+	switch q.connection, err = nats.Connect(escapeCommas(address), options...); {
 	case errors.As(err, &malformed):
 		return nil, fmt.Errorf("queue %s: address must be nats://NAME:PASSWORD@HOST:PORT, with the password "+
 			"URL-encoded",
@@ -88,6 +89,23 @@ func Connect(address string, login Login) (*Queue, error) {
 	}
 	return q, nil
 }
+
+// escapeCommas escapes the commas in the passwords of a list of addresses. The library splits the list at every comma.
+func escapeCommas(addresses string) string {
+	return withPassword.ReplaceAllStringFunc(addresses, func(login string) string {
+		if withPort.MatchString(login) && !strings.HasPrefix(login, "://"+UserName+":") {
+			return login
+		}
+		return strings.ReplaceAll(login, ",", "%2C")
+	})
+}
+
+var (
+	// withPassword matches the NAME:PASSWORD after a scheme. withPort matches those that are rather a HOST:PORT and the
+	// login of the next address.
+	withPassword = regexp.MustCompile(`://[^:@/,]+:[^@/]*@`)
+	withPort     = regexp.MustCompile(`^://[^:]+:\d+,`)
+)
 
 // ConnectContext is like Connect with a context. It returns ErrUnreachable if the deadline passes.
 func ConnectContext(ctx context.Context, address string, login Login) (*Queue, error) {
@@ -175,15 +193,18 @@ func (q *Queue) retry(ctx context.Context, giveUpAfter time.Duration, do func(co
 	}
 }
 
-// JetStream's error codes for exhausted storage.
+// JetStream's error codes for exhausted storage. codeNotStored is any failure of the store, also a duplicate.
 const (
 	codeNoResources = 10023
 	codeNoStorage   = 10047
 	codeNotStored   = 10077
 )
 
+// noRoom matches the descriptions of codeNotStored that mean exhausted storage.
+var noRoom = regexp.MustCompile(`maximum (bytes|messages) exceeded|no space left|quota exceeded`)
+
 func full(err error) bool {
-	var said *jetstream.APIError
-	return errors.As(err, &said) &&
-		(said.ErrorCode == codeNoResources || said.ErrorCode == codeNoStorage || said.ErrorCode == codeNotStored)
+	said, ok := errors.AsType[*jetstream.APIError](err)
+	return ok && (said.ErrorCode == codeNoResources || said.ErrorCode == codeNoStorage ||
+		said.ErrorCode == codeNotStored && noRoom.MatchString(said.Description))
 }

@@ -70,7 +70,7 @@ func Start(ctx context.Context, program, folder, listen, password string) (*Serv
 		return nil, errors.Join(ctx.Err(), s.Err())
 	}
 	at := url.URL{Scheme: "nats", User: url.UserPassword(UserName, password), Host: strings.TrimSpace(address)}
-	s.Address = at.String()
+	s.Address = strings.ReplaceAll(at.String(), ",", "%2C") // a comma would separate two addresses
 	return s, nil
 }
 

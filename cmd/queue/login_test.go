@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -105,5 +106,24 @@ func TestMessagesShowNoSecret(t *testing.T) {
 		require.ErrorContains(t, err, host)
 		require.NotContains(t, err.Error(), "guess")
 		require.NotErrorIs(t, err, sweep.ErrUnreachable)
+	}
+}
+
+// A sweep reaches its own queue with any password, and a worker's address may have a comma as it is.
+func TestPasswordsWithCommas(t *testing.T) {
+	t.Setenv(roleVariable, "queue")
+	for _, password := range []string{"a,b", "4222,x:y", "a, /@%#?é"} {
+		own, err := sweep.Start(t.Context(), os.Args[0], t.TempDir(), "127.0.0.1:0", password)
+		require.NoError(t, err)
+		t.Cleanup(own.Close)
+		addresses := []string{own.Address}
+		if !strings.Contains(password, "/") {
+			addresses = append(addresses, "nats://muster:"+password+own.Address[strings.LastIndex(own.Address, "@"):])
+		}
+		for _, address := range addresses {
+			queue, err := sweep.Connect(address, sweep.Login{})
+			require.NoError(t, err, address)
+			queue.Close()
+		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"muster/internal/programs"
@@ -83,6 +84,9 @@ func (s Sweep) openQueue(ctx context.Context, stop context.CancelCauseFunc) (
 	if s.Listen != "" {
 		fmt.Fprintf(s.Stderr, "workers on other computers join with: muster worker --queue %s\n",
 			externalURL(server.Address, password != ""))
+		if strings.ContainsAny(password, " \"#%/<>?[\\]^`{|}") {
+			fmt.Fprintf(s.Stderr, "there, %s must hold the password URL-encoded\n", PasswordVariable)
+		}
 	}
 	closing := make(chan struct{})
 	go func() {
@@ -113,7 +117,7 @@ func externalURL(address string, passwordKnown bool) string {
 	if ip, notIP := netip.ParseAddr(parsed.Hostname()); err == nil && notIP == nil && ip.IsUnspecified() {
 		parsed.Host = net.JoinHostPort(name, parsed.Port())
 	}
-	return parsed.String()
+	return strings.ReplaceAll(parsed.String(), ",", "%2C")
 }
 
 // queueProgram builds the queue server and returns its path.
