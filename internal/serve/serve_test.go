@@ -96,3 +96,13 @@ func TestServeShowsASweep(t *testing.T) {
 		}
 	}
 }
+
+// A run from somebody else cannot show the user's files as its logs.
+func TestServeFollowsNoLinkInARun(t *testing.T) {
+	runs := bareRuns(t)
+	require.NoError(t, runs.WriteFile("../outside.jsonl", []byte(`{"text": "private"}`)))
+	require.NoError(t, os.Symlink(runs.Path("../outside.jsonl"), runs.Path("one", run.ClocksFile)))
+	answer := askSite(Handler(string(runs), t.TempDir(), nil), "/runs/one/report.html", "")
+	require.Equal(t, http.StatusUnprocessableEntity, answer.Code)
+	require.Contains(t, answer.Body.String(), "clocks.jsonl is a link")
+}

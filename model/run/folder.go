@@ -26,9 +26,14 @@ func (f Folder) Path(parts ...string) string {
 	return filepath.Join(append([]string{string(f)}, parts...)...)
 }
 
-// ReadRun reads run.json.
+// ReadRun reads run.json. It refuses a folder whose data lie behind a link that leaves it.
 func (f Folder) ReadRun() (Run, error) {
 	var r Run
+	if _, err := os.Lstat(f.Path(RunFile)); err == nil { // otherwise this may be any folder, of any size
+		if err := f.checkLinks(); err != nil {
+			return r, err
+		}
+	}
 	if err := f.ReadJSON(RunFile, &r); err != nil {
 		return r, err
 	}
@@ -80,6 +85,9 @@ func (f Folder) Delays() ([]Delay, error) { return readLines[Delay](f.Path(Delay
 
 // ReadLogs reads what one machine printed.
 func (f Folder) ReadLogs(machine string) ([]LogLine, error) {
+	if name := machine + ".jsonl"; !filepath.IsLocal(name) {
+		return nil, fmt.Errorf("%s: %q is not the name of a machine", f, machine)
+	}
 	return readLines[LogLine](f.Path(LogsFolder, machine+".jsonl"))
 }
 
@@ -132,6 +140,11 @@ func (f Folder) WriteJSON(name string, value any) error {
 // WriteFile writes one of the folder's files atomically.
 func (f Folder) WriteFile(name string, content []byte) error {
 	path := f.Path(name)
+	if within := filepath.Dir(name); isData(within) {
+		if info, err := os.Lstat(f.Path(within)); err == nil && info.Mode()&fs.ModeSymlink != 0 {
+			return errLink(f.Path(within))
+		}
+	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
 		return err
 	}
