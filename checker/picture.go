@@ -3,6 +3,7 @@ package checker
 import (
 	"bytes"
 	"fmt"
+	"html"
 	"regexp"
 	"time"
 
@@ -34,8 +35,8 @@ func draw(in Input, name string, steps []step, b *budget) (string, error) {
 	steps = narrow(steps)
 	drawn := operations(steps)
 	for i, s := range steps {
-		drawn[i].Metadata = fmt.Sprintf("%s, operation %d at %s, %s",
-			s.client, s.op, s.node, between(s.invoked, s.returned))
+		drawn[i].Metadata = html.EscapeString(fmt.Sprintf("%s, operation %d at %s, %s",
+			s.client, s.op, s.node, between(s.invoked, s.returned)))
 	}
 	_, info := porcupine.CheckOperationsVerbose(specification(b), drawn, 0)
 	info.AddAnnotations(faultAnnotations(in, steps))

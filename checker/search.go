@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"html"
 	"slices"
 	"sort"
 	"strings"
@@ -83,9 +84,10 @@ func specification(b *budget) porcupine.Model {
 			}
 			return true, service.After(s.write)
 		},
-		Equal:         func(a, b any) bool { return a.(model.PersistentService).Equal(b.(model.PersistentService)) },
-		Hash:          func(state any) uint64 { return state.(model.PersistentService).Hash() },
-		DescribeState: func(state any) string { return state.(model.PersistentService).String() },
+		Equal: func(a, b any) bool { return a.(model.PersistentService).Equal(b.(model.PersistentService)) },
+		Hash:  func(state any) uint64 { return state.(model.PersistentService).Hash() },
+		// The picture takes a state as HTML, and an operation as text.
+		DescribeState: func(state any) string { return html.EscapeString(state.(model.PersistentService).String()) },
 		DescribeOperation: func(input, _ any) string {
 			s := input.(*step)
 			if s.reads {

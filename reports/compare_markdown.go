@@ -30,7 +30,7 @@ func (c Comparison) WriteMarkdown(w io.Writer) error {
 		text.WriteString("\n")
 	}
 	fmt.Fprintf(&text, "<sub>%s</sub>\n", c.Method())
-	_, err := io.WriteString(w, text.String())
+	_, err := io.WriteString(w, bounded(text.String(), "Compare fewer scenarios at a time to see them."))
 	return err
 }
 
@@ -124,7 +124,8 @@ func (c Comparison) writeChanged(text *strings.Builder) {
 					why += ". " + v.Current.Example
 				}
 				fmt.Fprintf(text, "| %s | %s | %s | %s | %s | %s |\n",
-					sign(j), cell(v.Scenario), v.Baseline.Property, v.Baseline.counts(), v.Current.counts(), cell(why))
+					sign(j), cell(v.Scenario), cell(string(v.Baseline.Property)), v.Baseline.counts(),
+					v.Current.counts(), cell(why))
 			}
 		}
 		for _, t := range c.Tendencies {
@@ -160,8 +161,8 @@ func (c Comparison) writeVerdicts(text *strings.Builder) {
 			expected = fmt.Sprintf("%s (was: %s)", expected, cmp.Or(v.Baseline.Expected, "–"))
 		}
 		fmt.Fprintf(text, "| %s | %s | %s | %s | %s | %s | %s |\n",
-			sign(v.Judgement), cell(v.Scenario), v.Baseline.Property, expected, v.Baseline.counts(), v.Current.counts(),
-			because(v.Judgement, v.Because))
+			sign(v.Judgement), cell(v.Scenario), cell(string(v.Baseline.Property)), cell(expected),
+			v.Baseline.counts(), v.Current.counts(), because(v.Judgement, v.Because))
 	}
 	text.WriteString("\n")
 }
@@ -281,11 +282,6 @@ func plural(n int, one, many string) string {
 		return "1 " + one
 	}
 	return fmt.Sprintf("%d %s", n, many)
-}
-
-// cell escapes a text for a cell of a Markdown table.
-func cell(text string) string {
-	return strings.NewReplacer("|", "\\|", "\n", " ", "<", "&lt;").Replace(text)
 }
 
 // seedList formats seeds with ranges: "1-20, 42".

@@ -13,8 +13,7 @@ import (
 	"muster/model/run"
 )
 
-// The elements of a JUnit file, after the schema of Jenkins's xUnit plug-in. Properties of test cases are a pytest
-// extension that GitLab, Azure and Buildkite read and others ignore.
+// The elements of a JUnit file, as in junit-10.xsd of Jenkins's xUnit plug-in, which refuses anything else.
 type (
 	junitSuites struct {
 		XMLName  xml.Name     `xml:"testsuites"`
@@ -22,7 +21,6 @@ type (
 		Tests    int          `xml:"tests,attr"`
 		Failures int          `xml:"failures,attr"`
 		Errors   int          `xml:"errors,attr"`
-		Skipped  int          `xml:"skipped,attr"`
 		Time     string       `xml:"time,attr"`
 		Suites   []junitSuite `xml:"testsuite"`
 	}
@@ -37,13 +35,14 @@ type (
 		Cases      []junitCase     `xml:"testcase"`
 	}
 	junitCase struct {
-		Name       string          `xml:"name,attr"`
-		Classname  string          `xml:"classname,attr"`
-		Time       string          `xml:"time,attr"`
-		Properties []junitProperty `xml:"properties>property"`
-		Skipped    *junitResult    `xml:"skipped"`
-		Error      *junitResult    `xml:"error"`
-		Failure    *junitResult    `xml:"failure"`
+		Name      string       `xml:"name,attr"`
+		Classname string       `xml:"classname,attr"`
+		Time      string       `xml:"time,attr"`
+		Skipped   *junitResult `xml:"skipped"`
+		Error     *junitResult `xml:"error"`
+		Failure   *junitResult `xml:"failure"`
+		// Output holds lines of NAME: VALUE, since the schema gives properties only to suites.
+		Output string `xml:"system-out,omitempty"`
 	}
 	junitProperty struct {
 		Name  string `xml:"name,attr"`
@@ -102,7 +101,6 @@ func (s *junitSuites) add(suite junitSuite) {
 	s.Tests += suite.Tests
 	s.Failures += suite.Failures
 	s.Errors += suite.Errors
-	s.Skipped += suite.Skipped
 	s.Suites = append(s.Suites, suite)
 }
 
@@ -112,11 +110,8 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 		Classname: "muster." + strings.ReplaceAll(r.Run.Scenario, ".", "-"),
 		// A run's time is divided evenly, so that the cases of a suite add up to it.
 		Time: junitTime(r.Run.Cost.Wall / time.Duration(len(r.Verdicts))),
-		Properties: []junitProperty{
-			{"seed", strconv.FormatUint(r.Run.Seed, 10)}, {"outcome", string(v.Outcome)},
-			{"expected", string(v.Expected)},
-			{"replay", r.Run.Replay}, {"folder", string(r.Folder)},
-		},
+		Output: fmt.Sprintf("seed: %d\noutcome: %s\nexpected: %s\nreplay: %s\nfolder: %s\n",
+			r.Run.Seed, v.Outcome, v.Expected, r.Run.Replay, r.Folder),
 	}
 	if r.Run.Protocol != "" {
 		// Some viewers identify cases by class and name alone.
@@ -126,7 +121,7 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 		one.Name += " [" + nodes + "]"
 	}
 	if defects := r.Defects(); defects != "" {
-		one.Properties = append(one.Properties, junitProperty{"defects", defects})
+		one.Output += "defects: " + defects + "\n"
 	}
 	message := fmt.Sprintf("%s: %s", v.Outcome, v.Reason)
 	if v.Expected != "" {

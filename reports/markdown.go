@@ -3,6 +3,7 @@ package reports
 import (
 	"fmt"
 	"io"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -12,7 +13,7 @@ import (
 
 // WriteMarkdown writes a table of runs for a CI job's summary, unexpected ones first. Each row has the story, key
 // figures and the replay command. linked is the URL of the folder out. If it is empty, rows name their pages instead of
-// linking to them.
+// linking to them. Rows that do not fit into a job summary are left out.
 func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 	var good, bad []string
 	for _, g := range groups(results) {
@@ -30,9 +31,9 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 		}
 	}
 	headline, _ := countRuns(results).headline()
-	_, err := fmt.Fprintf(w,
-		"## muster: %s\n\n| | run | what happened | figures | replay |\n|---|---|---|---|---|\n%s\n",
+	table := fmt.Sprintf("## muster: %s\n\n| | run | what happened | figures | replay |\n|---|---|---|---|---|\n%s\n",
 		headline, strings.Join(slices.Concat(bad, good), ""))
+	_, err := io.WriteString(w, bounded(table, codeSpan(IndexFile)+" lists all runs."))
 	return err
 }
 
@@ -56,15 +57,12 @@ func (r Result) markdownRow(title, page, linked string) string {
 	}
 	name := fmt.Sprintf("%s, seed %s", cell(title), r.Seed())
 	if linked != "" {
-		name = fmt.Sprintf("[%s](%s/%s)", name, strings.TrimSuffix(linked, "/"), page)
+		name = fmt.Sprintf("[%s](%s/%s)", name, strings.TrimSuffix(linked, "/"), (&url.URL{Path: page}).EscapedPath())
 	} else {
-		name += "<br>`" + page + "`"
+		name += "<br>" + codeCell(page)
 	}
-	again := ""
-	if r.Run.Replay != "" {
-		again = "`" + cell(r.Run.Replay) + "`"
-	}
-	return fmt.Sprintf("| %s | %s | %s | %s | %s |\n", sign, name, cells(happened), cells(figures), again)
+	return fmt.Sprintf("| %s | %s | %s | %s | %s |\n", sign, name, cells(happened), cells(figures),
+		codeCell(r.Run.Replay))
 }
 
 // unexpectedTexts returns a line for each unexpected verdict. If the run ended early, the undecided ones share a line.

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -36,4 +37,33 @@ func TestMarkdown(t *testing.T) {
 		require.Contains(t, rows[1], "| `make simulate SCENARIO=leader-isolated SEED=12` |")
 		require.Contains(t, rows[2], "| ✅ | ")
 	}
+}
+
+// A program's last line stays text, and any number of runs fits into a job summary with the failures first.
+func TestMarkdownOfManyRunsWithHostileText(t *testing.T) {
+	crashed := asExpected(9)
+	crashed.change = func(r *run.Run) {
+		r.Interrupted = "panic in (*Raft): ![](http://a.test) " + strings.Repeat("x", 1<<20)
+		r.Replay = "muster simulate 'a`b|<c>.json'"
+	}
+	out := t.TempDir()
+	results, err := ReadResults(writeFolders(t, out, asExpected(7), crashed))
+	require.NoError(t, err)
+	const runs = 5000
+	for len(results) < runs {
+		results = append(results, results[0])
+	}
+	var text strings.Builder
+	require.NoError(t, WriteMarkdown(&text, results, out, ""))
+	require.LessOrEqual(t, 2*text.Len(), 1<<20, "a comparison shares the summary")
+	first := strings.Split(text.String(), "\n")[4]
+	require.Contains(t, first, `panic in (\*Raft): !\[\](http\://a.test) xxx`)
+	require.Contains(t, first, "| `` muster simulate 'a`b\\|<c>.json' `` |")
+	shown := strings.Count(text.String(), "| ✅ |") + 1
+	require.Contains(t, text.String(), fmt.Sprintf("|\n\n**%d more lines are left out**", runs-shown))
+}
+
+func TestBoundedClosesItsSection(t *testing.T) {
+	long := "<details>\n" + strings.Repeat("| a |\n", summaryLimit) + "</details>\n"
+	require.Contains(t, bounded(long, ""), "| a |\n\n</details>\n\n**")
 }

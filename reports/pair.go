@@ -35,7 +35,8 @@ func WritePair(ctx context.Context, w io.Writer, one, other run.Folder, partings
 		return err
 	}
 	var text strings.Builder
-	fmt.Fprintf(&text, "\n## The two runs side by side\n\nA is `%s`, B is `%s`.\n", one, other)
+	fmt.Fprintf(&text, "\n## The two runs side by side\n\nA is %s, B is %s.\n",
+		codeSpan(string(one)), codeSpan(string(other)))
 	writeDiffering(&text, "What was changed", a.inputs(), b.inputs())
 	if a.Run.TraceHash != "" && a.Run.TraceHash == b.Run.TraceHash {
 		text.WriteString("\nThe two runs are identical, bit for bit.\n")
@@ -49,7 +50,7 @@ func WritePair(ctx context.Context, w io.Writer, one, other run.Folder, partings
 	endA, endB := a.lastLists(), b.lastLists()
 	writeDiffering(&text, "Listed at the end in only one run", listedOnly(endA, endB), listedOnly(endB, endA))
 	writeDiffering(&text, "How often nodes logged an event", a.eventCounts(), b.eventCounts())
-	_, err = io.WriteString(w, text.String())
+	_, err = io.WriteString(w, bounded(text.String(), "The reports of the two runs have the details."))
 	return err
 }
 
@@ -59,13 +60,13 @@ func writeViolations(text *strings.Builder, a, b *story) {
 	for side, s := range []*story{a, b} {
 		for _, words := range described[side] {
 			if !slices.Contains(described[1-side], words) {
-				fmt.Fprintf(text, "\nIn %c, %s\n", 'A'+side, words)
+				fmt.Fprintf(text, "\nIn %c, %s\n", 'A'+side, cell(words))
 			} else if side == 0 {
-				fmt.Fprintf(text, "\nIn both, %s\n", words)
+				fmt.Fprintf(text, "\nIn both, %s\n", cell(words))
 			}
 		}
 		if len(described[side]) > 0 && s.Run.Replay != "" {
-			fmt.Fprintf(text, "\nReplay %c: `%s`\n", 'A'+side, s.Run.Replay)
+			fmt.Fprintf(text, "\nReplay %c: %s\n", 'A'+side, codeSpan(s.Run.Replay))
 		}
 	}
 }
@@ -107,11 +108,11 @@ func writePartings(text *strings.Builder, a, b *story, partings []Parting) error
 	text.WriteString("\n### Where they diverged\n\nThe first difference in each respect. Once two runs have " +
 		"diverged, their random choices differ too.\n")
 	for _, p := range partings {
-		fmt.Fprintf(text, "\n- **%s**, %s\n", moment(p.At), p.Respect)
+		fmt.Fprintf(text, "\n- **%s**, %s\n", moment(p.At), cell(p.Respect))
 		for side, s := range []*story{a, b} {
 			page := url.URL{Path: filepath.ToSlash(s.Folder.Path(run.ReportFile))}
-			fmt.Fprintf(text, "  - %c: `%s` [timeline](%s#timeline?at=%.6f)\n",
-				'A'+side, strings.ReplaceAll([]string{p.A, p.B}[side], "`", "'"), &page, p.At.Seconds())
+			fmt.Fprintf(text, "  - %c: %s [timeline](%s#timeline?at=%.6f)\n",
+				'A'+side, codeSpan([]string{p.A, p.B}[side]), &page, p.At.Seconds())
 		}
 	}
 	if len(identical) > 0 {
@@ -147,6 +148,9 @@ func clippedApart(a, b string) [2]string {
 	return [2]string{clipped(a), clipped(b)}
 }
 
+// emphasized starts the names of the entries that writeDiffering shows first, in bold.
+const emphasized = "\x00"
+
 // writeDiffering writes a table of the entries that differ, and reports whether there are any.
 func writeDiffering(text *strings.Builder, title string, a, b map[string]string) bool {
 	all := maps.Clone(a)
@@ -158,7 +162,11 @@ func writeDiffering(text *strings.Builder, title string, a, b map[string]string)
 	shown := func(value string) string { return cell(cmp.Or(value, "none")) }
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		values := clippedApart(a[name], b[name])
-		fmt.Fprintf(text, "| %s | %s | %s |\n", shown(clipped(name)), shown(values[0]), shown(values[1]))
+		label := shown(clipped(strings.TrimPrefix(name, emphasized)))
+		if strings.HasPrefix(name, emphasized) {
+			label = "**" + label + "**"
+		}
+		fmt.Fprintf(text, "| %s | %s | %s |\n", label, shown(values[0]), shown(values[1]))
 	}
 	return len(all) > 0
 }
@@ -187,7 +195,7 @@ func (s *story) inputs() map[string]string {
 func (s *story) outcomes() map[string]string {
 	all := map[string]string{}
 	for _, v := range s.Verdicts {
-		all["**"+string(v.Property)+"**"] = string(v.Outcome)
+		all[emphasized+string(v.Property)] = string(v.Outcome)
 	}
 	for _, figure := range keyFigures(s.Figures) {
 		all[figure.Name] = figure.Value

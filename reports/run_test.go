@@ -267,7 +267,7 @@ func TestARunOfBrokenNodesSaysSo(t *testing.T) {
 	require.NoError(t, Table(&table, []Result{result}, false))
 	require.Contains(t, table.String(), "enabled defects: liveness/neverExpire")
 	require.NoError(t, WriteJUnit(&junit, []run.Folder{folder}))
-	require.Contains(t, junit.String(), `name="defects" value="liveness/neverExpire"`)
+	require.Contains(t, junit.String(), "&#xA;defects: liveness/neverExpire")
 	require.Contains(t, junit.String(), "enabled defects: liveness/neverExpire",
 		"a failure's text must name the defects")
 }

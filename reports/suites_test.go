@@ -16,11 +16,11 @@ func TestSuites(t *testing.T) {
 	var read struct {
 		Tests    int `xml:"tests,attr"`
 		Failures int `xml:"failures,attr"`
-		Skipped  int `xml:"skipped,attr"`
 		Suites   []struct {
-			Name  string `xml:"name,attr"`
-			Tests int    `xml:"tests,attr"`
-			Cases []struct {
+			Skipped int    `xml:"skipped,attr"`
+			Name    string `xml:"name,attr"`
+			Tests   int    `xml:"tests,attr"`
+			Cases   []struct {
 				Name    string `xml:"name,attr"`
 				Failure *struct {
 					Message string `xml:"message,attr"`
@@ -31,7 +31,7 @@ func TestSuites(t *testing.T) {
 		} `xml:"testsuite"`
 	}
 	require.NoError(t, xml.Unmarshal([]byte(text.String()), &read))
-	require.Equal(t, []int{4, 1, 1}, []int{read.Tests, read.Failures, read.Skipped})
+	require.Equal(t, []int{4, 1, 1}, []int{read.Tests, read.Failures, read.Suites[0].Skipped})
 	require.Equal(t, []int{3, 1}, []int{read.Suites[0].Tests, read.Suites[1].Tests})
 	require.Nil(t, read.Suites[0].Cases[0].Failure)
 	require.NotNil(t, read.Suites[0].Cases[1].Skipped)

@@ -142,8 +142,8 @@ func TestJUnit(t *testing.T) {
 		Tests    int `xml:"tests,attr"`
 		Failures int `xml:"failures,attr"`
 		Errors   int `xml:"errors,attr"`
-		Skipped  int `xml:"skipped,attr"`
 		Suites   []struct {
+			Skipped    int    `xml:"skipped,attr"`
 			Name       string `xml:"name,attr"`
 			Tests      int    `xml:"tests,attr"`
 			Properties []struct {
@@ -151,14 +151,11 @@ func TestJUnit(t *testing.T) {
 				Value string `xml:"value,attr"`
 			} `xml:"properties>property"`
 			Cases []struct {
-				Name       string `xml:"name,attr"`
-				Classname  string `xml:"classname,attr"`
-				Time       string `xml:"time,attr"`
-				Properties []struct {
-					Name  string `xml:"name,attr"`
-					Value string `xml:"value,attr"`
-				} `xml:"properties>property"`
-				Failure *struct {
+				Name      string `xml:"name,attr"`
+				Classname string `xml:"classname,attr"`
+				Time      string `xml:"time,attr"`
+				Output    string `xml:"system-out"`
+				Failure   *struct {
 					Message string `xml:"message,attr"`
 					Text    string `xml:",chardata"`
 				} `xml:"failure"`
@@ -169,7 +166,7 @@ func TestJUnit(t *testing.T) {
 	}
 	require.NoError(t, xml.Unmarshal([]byte(text.String()), &parsed))
 	require.Len(t, parsed.Suites, 2)
-	require.Equal(t, []int{15, 2, 2, 2}, []int{parsed.Tests, parsed.Failures, parsed.Errors, parsed.Skipped})
+	require.Equal(t, []int{15, 2, 2, 2}, []int{parsed.Tests, parsed.Failures, parsed.Errors, parsed.Suites[1].Skipped})
 	calm, leader := parsed.Suites[0], parsed.Suites[1]
 	require.Equal(t, "calm", calm.Name)
 	require.Equal(t, 3, calm.Tests)
@@ -182,7 +179,7 @@ func TestJUnit(t *testing.T) {
 		"an expected violation passes")
 	require.Equal(t, "0.667", passed.Time)
 	require.Equal(t, "muster.leader-isolated", passed.Classname)
-	require.Contains(t, fmt.Sprint(passed.Properties), "{seed 7}")
+	require.Contains(t, passed.Output, "seed: 7\n")
 	require.Equal(t, "violated, expected holds: n3 lacked 2 instances until the end.", failed.Failure.Message)
 	require.Contains(t, failed.Failure.Text, "at 55.000 s: n3 lists 8 of 10")
 	require.Contains(t, failed.Failure.Text, "replay: make simulate SCENARIO=leader-isolated SEED=7")

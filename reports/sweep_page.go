@@ -158,7 +158,7 @@ func (p sweepPage) markdown() []byte {
 		text = append(text, "\n| runs | what went wrong | the shortest run |\n|--:|---|---|\n"...)
 	}
 	for _, f := range p.Failures {
-		text = fmt.Appendf(text, "| %d | %s | `%s` |\n", f.Runs, cell(f.Says), cell(f.Command))
+		text = fmt.Appendf(text, "| %d | %s | %s |\n", f.Runs, cell(f.Says), codeCell(f.Command))
 	}
 	for _, s := range p.Scenarios {
 		text = fmt.Appendf(text, "\n### %s: %s\n", cell(s.Title), s.Headline)
@@ -170,5 +170,5 @@ func (p sweepPage) markdown() []byte {
 			text = fmt.Appendf(text, "| %s | %d | %s | %d |\n", t.Name, t.Runs, strings.Join(t.Values, " | "), t.Seed)
 		}
 	}
-	return text
+	return []byte(bounded(string(text), codeSpan(IndexFile)+" has them."))
 }

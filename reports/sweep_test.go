@@ -60,7 +60,7 @@ func TestASweepShowsAllSeeds(t *testing.T) {
 		{whole["summary.md"], "| 1000 | 1.00\u00a0ms | 500\u00a0ms | 900\u00a0ms | 990\u00a0ms | 1.00\u00a0s | 999 |"},
 		{part["index.html"], "Stopped after 3 of 1000 runs."},
 		{part["junit.xml"], `name="failover_ms.p50" value="2"`},
-		{part["junit.xml"], `tests="3" failures="0" errors="0" skipped="1"`},
+		{part["junit.xml"], `name="sweep" tests="1" failures="0" errors="0" skipped="1"`},
 	} {
 		require.Contains(t, c.text, c.want)
 	}

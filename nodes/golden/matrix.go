@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"muster/model/text"
 )
 
 // Count counts cases by outcome.
@@ -115,6 +117,7 @@ func (m Matrix) String() string {
 
 // Markdown formats the matrix and lists each case that does not match strictly, with its known reason.
 func Markdown(results []Result, meant map[string]string) string {
+	cell := text.Markdown
 	var text strings.Builder
 	for number, line := range MatrixOf(results).table() {
 		fmt.Fprintf(&text, "| %s |\n", strings.Join(line, " | "))
@@ -147,9 +150,4 @@ func (r Result) Worst() string {
 		return r.Differences[0].Text
 	}
 	return ""
-}
-
-// cell escapes a text for a Markdown table.
-func cell(text string) string {
-	return strings.NewReplacer("|", "\\|", "\n", " ", "<", "&lt;").Replace(text)
 }
