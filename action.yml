@@ -11,18 +11,29 @@ inputs:
   baseline:
     description: Baseline file from muster compare --write; the job fails on a regression
   out:
-    description: Folder for the runs, and name of the artifact
+    description: Folder for the runs
     default: muster-runs
+  artifact:
+    description: Name of the artifact; defaults to the last part of out, with the job's number in a matrix
 runs:
   using: composite
   steps:
+    - shell: bash
+      id: names
+      env:
+        OUT: ${{ inputs.out }}
+        ARTIFACT: ${{ inputs.artifact }}
+        JOB_INDEX: ${{ strategy.job-index }}
+        JOB_TOTAL: ${{ strategy.job-total }}
+      run: '"$GITHUB_ACTION_PATH/packaging/ci-names" >>"$GITHUB_OUTPUT"'
     # Cache the programs for simulated machines and their machine code, which take minutes to build.
-    - uses: actions/cache@v4
+    - uses: actions/cache/restore@v4
+      id: cache
       with:
         path: |
           ~/.cache/muster
           ~/Library/Caches/muster
-          ${{ github.action_path }}/build/guests
+          ${{ steps.names.outputs.guests }}
         key: muster-${{ runner.os }}-${{ runner.arch }}-${{ github.sha }}-${{ github.run_attempt }}
         restore-keys: muster-${{ runner.os }}-${{ runner.arch }}-
     - shell: bash
@@ -33,15 +44,33 @@ runs:
         BASELINE: ${{ inputs.baseline }}
         OUT: ${{ inputs.out }}
       run: '"$GITHUB_ACTION_PATH/packaging/ci"'
+    # actions/cache by itself saves nothing in a failing job, which is the one that gets repeated.
+    - uses: actions/cache/save@v4
+      if: always() && steps.cache.outputs.cache-primary-key && steps.cache.outputs.cache-hit != 'true'
+      with:
+        path: |
+          ~/.cache/muster
+          ~/Library/Caches/muster
+          ${{ steps.names.outputs.guests }}
+        key: ${{ steps.cache.outputs.cache-primary-key }}
     - uses: actions/upload-artifact@v4
       id: upload
-      if: always()
+      if: always() && steps.names.outcome == 'success'
+      continue-on-error: true
       with:
-        name: ${{ inputs.out }}
-        path: ${{ inputs.out }}
+        name: ${{ steps.names.outputs.artifact }}
+        path: ${{ steps.names.outputs.out }}
+        if-no-files-found: ignore
+    # Another job of the workflow may have taken the name.
+    - uses: actions/upload-artifact@v4
+      id: spare
+      if: always() && steps.upload.outcome == 'failure'
+      with:
+        name: ${{ steps.names.outputs.spare }}
+        path: ${{ steps.names.outputs.out }}
         if-no-files-found: ignore
     - shell: bash
-      if: always() && steps.upload.outputs.artifact-url
+      if: always() && (steps.upload.outputs.artifact-url || steps.spare.outputs.artifact-url)
       env:
-        ARTIFACT_URL: ${{ steps.upload.outputs.artifact-url }}
+        ARTIFACT_URL: ${{ steps.upload.outputs.artifact-url || steps.spare.outputs.artifact-url }}
       run: echo "The reports are in [this job's artifact]($ARTIFACT_URL)." >>"$GITHUB_STEP_SUMMARY"
