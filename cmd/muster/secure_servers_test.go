@@ -278,7 +278,7 @@ func TestSecureZooKeeper(t *testing.T) {
 	}
 }
 
-// The fetched server has no login. TestSecretsThatAServerRepeats covers that.
+// The fetched server has no login. TestEurekaWithALogin covers that.
 func TestSecureEureka(t *testing.T) {
 	r := newReleased(t, "eureka", "MUSTER_CACERT", "MUSTER_CERT", "MUSTER_KEY")
 	r.start(t, func(command *registries.Command, _ string) {

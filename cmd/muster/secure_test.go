@@ -2,9 +2,10 @@ package main
 
 import (
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
+	"io"
 	"io/fs"
+	"log"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -24,6 +25,7 @@ import (
 	"muster/checker"
 	"muster/internal/exit"
 	"muster/internal/programs"
+	"muster/internal/slow"
 	"muster/internal/target"
 	"muster/internal/tlstest"
 	"muster/model"
@@ -101,11 +103,11 @@ func (s secured) refuses(t *testing.T, workload string, mistakes map[string]mist
 	}
 }
 
-// run runs a short scenario, and returns its history. No secret may show in the output, in any file below the output
-// folder, or in the clients' arguments.
-func (s secured) run(t *testing.T, scheme string) model.History {
+// run runs a short scenario, and returns its history and warnings. No secret may show in the output, in any file below
+// the output folder, or in the clients' arguments.
+func (s secured) run(t *testing.T, scheme string) (_ model.History, stderr string) {
 	scenario, out := short(), t.TempDir()
-	scenario.Lasts, scenario.Load.Stop, scenario.Load.Subscribers = 4*time.Second, 3500*time.Millisecond, 1
+	scenario.Lasts, scenario.Load.Stop, scenario.Load.Subscribers = 2500*time.Millisecond, 2*time.Second, 1
 	scenario.Load.ObserveInterval, scenario.Expect = time.Second, scenarios.Expect{checker.Scoped: checker.Holds}
 	scenario.Load.Protocol, scenario.Load.Timeout = s.protocol, 3*time.Second
 	arguments := []string{"live", scenarioFile(t, scenario), "--target", scheme + s.address, "--out", out}
@@ -116,7 +118,6 @@ func (s secured) run(t *testing.T, scheme string) model.History {
 	code, stdout, stderr := invoke(t, arguments...)
 	seen := strings.Join(commandLines(), "\n")
 	require.NotEqual(t, exit.Unexpected, code, stdout+stderr) // so short a run may be undecided
-	require.NotContains(t, stderr, "warning: a trial call")
 	s.requireNoSecret(t, "the output", stdout+stderr)
 	s.requireNoSecret(t, "the arguments", seen)
 	if _, err := os.Stat(fmt.Sprintf("/proc/self/task/%d/children", os.Getpid())); err == nil {
@@ -134,13 +135,15 @@ func (s secured) run(t *testing.T, scheme string) model.History {
 	require.NoError(t, err)
 	history, err := folders[0].ReadHistory()
 	require.NoError(t, err)
-	return history
+	return history, stderr
 }
 
 // works checks that the clients register, read and subscribe without being refused.
 func (s secured) works(t *testing.T, scheme string) {
 	succeeded := map[model.Call]int{}
-	for _, r := range s.run(t, scheme).Records {
+	history, stderr := s.run(t, scheme)
+	require.NotContains(t, stderr, "warning: a trial call")
+	for _, r := range history.Records {
 		require.NotRegexp(t, `(?i)denied|tls|auth|\b40[13]\b`, strings.ReplaceAll(r.Error, s.address, ""))
 		if r.Phase == model.OK || r.Call == model.Pushed {
 			succeeded[r.Call]++
@@ -234,7 +237,9 @@ func TestSecureNode(t *testing.T) {
 		"no right to write": {"", variables{"MUSTER_USERNAME": "guest"},
 			"check the login (MUSTER_USERNAME, MUSTER_PASSWORD) and its permissions"},
 	})
-	s.works(t, "")
+	if slow.Enabled() { // over gRPC, too, the observers and the logins use HTTP
+		s.works(t, "")
+	}
 	s.protocol = model.GRPC
 	s.works(t, "https://")
 	s.address = back
@@ -243,34 +248,56 @@ func TestSecureNode(t *testing.T) {
 	})
 }
 
-// A mock of Eureka behind a careless proxy, whose errors repeat the login.
+// A mock of Nacos behind a careless proxy, whose errors repeat the secrets. The login is in the address.
 func TestSecretsThatAServerRepeats(t *testing.T) {
-	i := newIdentities(t, "127.0.0.1", "MUSTER_CACERT", "MUSTER_CERT", "MUSTER_KEY")
-	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch name, password, _ := r.BasicAuth(); {
-		case name != "shop" || password != secretPassword:
-			w.WriteHeader(http.StatusUnauthorized)
-		case r.Method == http.MethodGet && strings.Contains(r.URL.Path, "EPHEMERAL"):
-			// The client quotes a weight that is no number.
-			weight, _ := json.Marshal(r.Header.Get("Authorization") + " " + password)
-			fmt.Fprintf(w, `{"application": {"instance": [{"metadata": {"muster-weight": %s}}]}}`, weight)
-		case r.Method == http.MethodGet:
-			fmt.Fprint(w, "{}")
+	address, i := secureMock(t, func(w http.ResponseWriter, r *http.Request) {
+		switch path := r.URL.Path; {
+		case strings.HasSuffix(path, "/login") && r.FormValue("password") == secretPassword:
+			fmt.Fprintf(w, `{"accessToken": %q, "tokenTtl": 600}`, secretToken)
+		case strings.HasSuffix(path, "/metrics"): // as r-nacos does
+			w.WriteHeader(http.StatusForbidden)
+		case strings.HasSuffix(path, "/service/list"):
+			fmt.Fprint(w, `{"count": 0, "doms": []}`)
+		default:
+			http.Error(w, secretPassword+" accessToken="+r.FormValue("accessToken"), http.StatusBadGateway)
 		}
-	}))
-	server.TLS = i.server.Server(i.authority)
-	server.StartTLS()
-	defer server.Close()
-	s := secured{registry: "eureka", address: server.Listener.Addr().String(), key: i.client.Key}
+	})
+	s := secured{address: address, protocol: model.HTTP, key: i.client.Key}
+	history, stderr := s.run(t, "https://shop:"+url.PathEscape(secretPassword)+"@")
+	require.Contains(t, stderr, "warning: a trial call")
+	require.Contains(t, fmt.Sprint(history.Records), "[redacted] [redacted]")
+}
 
+// A mock of Eureka with basic authentication. A missing login leaves no run folder.
+func TestEurekaWithALogin(t *testing.T) {
+	address, _ := secureMock(t, func(w http.ResponseWriter, r *http.Request) {
+		if name, password, _ := r.BasicAuth(); name != "shop" || password != secretPassword {
+			w.WriteHeader(http.StatusUnauthorized)
+		}
+		fmt.Fprint(w, "{}")
+	})
 	out := filepath.Join(t.TempDir(), "runs")
-	code, _, stderr := invoke(t, "live", "calm", "--registry", "eureka", "--target", s.address, "--out", out)
+	code, _, stderr := invoke(t, "live", "calm", "--registry", "eureka", "--target", address, "--out", out)
 	require.Equal(t, exit.Failed, code)
 	require.Contains(t, stderr, "401 Unauthorized; log in with --username, or set MUSTER_USERNAME and MUSTER_PASSWORD")
 	require.NoDirExists(t, out)
 
-	history := s.run(t, "https://shop:"+url.PathEscape(secretPassword)+"@")
-	require.Contains(t, fmt.Sprint(history.Records), "Basic [redacted] [redacted]")
+	variables{"MUSTER_USERNAME": "shop", "MUSTER_PASSWORD": secretPassword}.set(t)
+	cluster, err := target.Parse("eureka", address, scenarios.Login{})
+	require.NoError(t, err)
+	var warnings strings.Builder
+	require.NoError(t, cluster.TryClients(t.Context(), livePrograms(t).Workload, "", &warnings))
+	require.Empty(t, warnings.String())
+}
+
+// secureMock serves with mutual TLS, and puts the client's certificates into the environment.
+func secureMock(t *testing.T, handler http.HandlerFunc) (address string, i identities) {
+	i = newIdentities(t, "127.0.0.1", "MUSTER_CACERT", "MUSTER_CERT", "MUSTER_KEY")
+	server := httptest.NewUnstartedServer(handler)
+	server.TLS, server.Config.ErrorLog = i.server.Server(i.authority), log.New(io.Discard, "", 0)
+	server.StartTLS()
+	t.Cleanup(server.Close)
+	return server.Listener.Addr().String(), i
 }
 
 // The nodes and clients that muster starts do not see the credentials of the user's clusters.
