@@ -195,6 +195,7 @@ func watchChildren(file string) (stop func() []string) {
 
 // muster's node with accounts, behind proxies with mutual TLS.
 func TestSecureNode(t *testing.T) {
+	slow.Test(t, "it runs two scenarios in real time")
 	built := livePrograms(t)
 	addresses, err := loopback.Addresses(2)
 	require.NoError(t, err)
@@ -237,9 +238,7 @@ func TestSecureNode(t *testing.T) {
 		"no right to write": {"", variables{"MUSTER_USERNAME": "guest"},
 			"check the login (MUSTER_USERNAME, MUSTER_PASSWORD) and its permissions"},
 	})
-	if slow.Enabled() { // over gRPC, too, the observers and the logins use HTTP
-		s.works(t, "")
-	}
+	s.works(t, "")
 	s.protocol = model.GRPC
 	s.works(t, "https://")
 	s.address = back
