@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"time"
 
 	"muster/model/kv"
@@ -277,9 +279,10 @@ func WriteHistory(w io.Writer, h History) error {
 }
 
 // ReadHistory reads what WriteHistory wrote, in any encoding that package text accepts. It drops a truncated last line,
-// which a killed run may leave.
+// which a killed run may leave. After the first 50,000 records, instances may share their Metadata.
 func ReadHistory(r io.Reader) (History, error) {
 	var h History
+	latest := map[listedInstance]Instance{}
 	lines := text.NewLines(r)
 	line, _, _, err := lines.Next()
 	if errors.Is(err, io.EOF) {
@@ -306,11 +309,38 @@ func ReadHistory(r io.Reader) (History, error) {
 		}
 		switch {
 		case err == nil:
+			if len(h.Records) >= shareFrom {
+				record.share(latest)
+			}
 			h.Records = append(h.Records, record)
 		case !whole && line != nil:
 			return h, nil
 		default:
 			return h, fmt.Errorf("history line %d: %w", number, err)
+		}
+	}
+}
+
+// shareFrom is the number of records from which a history is worth compacting. In a run of hours, most of the memory
+// would go to copies of metadata that has not changed.
+const shareFrom = 50_000
+
+// listedInstance identifies an instance in a history.
+type listedInstance struct {
+	service Service
+	key     InstanceKey
+}
+
+// share makes the record's list use the strings and metadata of the latest equal instances, and updates those.
+func (r *Record) share(latest map[listedInstance]Instance) {
+	r.Instances = slices.Clone(r.Instances) // decoding leaves spare capacity
+	for i := range r.Instances {
+		now := &r.Instances[i]
+		id := listedInstance{r.Service, now.Key()}
+		if before, seen := latest[id]; seen && len(now.Metadata) > 0 && maps.Equal(before.Metadata, now.Metadata) {
+			now.IP, now.Cluster, now.Metadata = before.IP, before.Cluster, before.Metadata
+		} else {
+			latest[id] = *now
 		}
 	}
 }

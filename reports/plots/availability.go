@@ -22,15 +22,36 @@ type Available struct {
 	Outages []Outage
 }
 
-// Availability shows, second by second, which share of the operations succeeded, and marks the outages.
+// longRun is the length from which a second is narrower than a pixel. Pictures then omit what could not be seen.
+const longRun = 15 * time.Minute
+
+// summed adds up seconds, which are in order, into periods of a length.
+func summed(seconds []Second, length time.Duration) (sums []Second) {
+	for _, s := range seconds {
+		if at := s.At.Truncate(length); len(sums) == 0 || sums[len(sums)-1].At != at {
+			sums = append(sums, Second{At: at})
+		}
+		sum := &sums[len(sums)-1]
+		sum.OK, sum.Fail, sum.Unknown = sum.OK+s.OK, sum.Fail+s.Fail, sum.Unknown+s.Unknown
+	}
+	return sums
+}
+
+// Availability shows, second by second, which share of the operations succeeded, and marks the outages. In a long run
+// each bar covers several seconds.
 func Availability(t Timeline, kinds []Available) Picture {
+	width, period := time.Second, "second"
+	if t.length() > longRun {
+		width = (t.length()/longRun + 1) * time.Second
+		period = fmt.Sprintf("%.0f seconds", width.Seconds())
+	}
 	var panels []*panel
 	for _, kind := range kinds {
 		p := t.panel(kind.Kind, 74)
 		p.plot.Y.Min, p.plot.Y.Max = 0, 118
 		p.plot.Y.Tick.Marker = ticker(percents)
 		bars := make([][]span, len(outcomes))
-		for _, second := range kind.Seconds {
+		for _, second := range summed(kind.Seconds, width) {
 			total := float64(second.OK + second.Fail + second.Unknown)
 			if total == 0 {
 				continue
@@ -40,9 +61,8 @@ func Availability(t Timeline, kinds []Available) Picture {
 				share := 100 * float64(count) / total
 				if share > 0 {
 					// Leave a gap between bars.
-					bars[i] = append(bars[i], span{
-						second.At.Seconds() + 0.04, second.At.Seconds() + 0.96, base, base + share, "",
-					})
+					from := second.At.Seconds()
+					bars[i] = append(bars[i], span{from + 0.04, from + width.Seconds() - 0.04, base, base + share, ""})
 				}
 				base += share
 			}
@@ -70,7 +90,7 @@ func Availability(t Timeline, kinds []Available) Picture {
 		panels = append(panels, p)
 	}
 	return render("availability", "Whether clients were served",
-		"The share of the operations invoked in each second that succeeded, failed or had an unknown outcome; "+
+		"The share of the operations invoked in each "+period+" that succeeded, failed or had an unknown outcome; "+
 			"seconds without operations are empty. The bar on top marks the periods in which none succeeded.",
 		newFaultLabels(t), panels...)
 }

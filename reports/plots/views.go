@@ -17,6 +17,12 @@ type View struct {
 	Listed, Missing int
 }
 
+// shows reports whether a view draws the same as another.
+func (v View) shows(other View) bool {
+	other.At = v.At
+	return v == other
+}
+
 // NodeViews are the views of one node, in time order.
 type NodeViews struct {
 	Node  string
@@ -31,7 +37,10 @@ func Views(t Timeline, nodes []NodeViews) Picture {
 	mostListed, mostMissing := 1, 1
 	for i, node := range nodes {
 		var listedPoints, missingPoints []point
-		for _, v := range node.Views {
+		for j, v := range node.Views {
+			if t.length() > longRun && j > 0 && v.shows(node.Views[j-1]) {
+				continue
+			}
 			l, m := math.NaN(), math.NaN()
 			if v.Known {
 				l, m = float64(v.Listed), float64(v.Missing)
