@@ -44,6 +44,7 @@ type ephemeralClient struct {
 	wanted     bool // the instance should be registered
 	registered bool // the client believes that it is
 	going      bool // a deregister was sent and has not succeeded yet
+	hasStopped bool // it only sends heartbeats
 	// unknown is the number of the write of unknown outcome that is being retried, or 0.
 	unknown int64
 	// A restless client deregisters no earlier than stays, and registers again no earlier than back.
@@ -115,6 +116,9 @@ func (c *ephemeralClient) work(ctx context.Context) {
 		if do == nil || !c.until(ctx, moment) {
 			return
 		}
+		if c.mustStop() && !c.hasStopped {
+			do = c.stop
+		}
 		do(ctx)
 	}
 }
@@ -134,7 +138,7 @@ func (c *ephemeralClient) due() (moment time.Time, do func(context.Context)) {
 
 // stop ends the client's operations. Heartbeats continue unless the client leaves.
 func (c *ephemeralClient) stop(ctx context.Context) {
-	c.operateAt, c.stopAt = time.Time{}, time.Time{}
+	c.operateAt, c.stopAt, c.hasStopped = time.Time{}, time.Time{}, true
 	if c.leaves && !time.Now().Before(c.comes) && time.Now().UnixNano() >= c.redone.Load() {
 		c.leave(ctx)
 	}

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -155,6 +156,8 @@ type stage struct {
 	strikes map[time.Duration]func()
 	// listen is that of the play.
 	listen func(ctx context.Context, node string, port int) (net.Listener, error)
+	// stopped is that of the play.
+	stopped atomic.Bool
 }
 
 func newStage(t *testing.T) *stage {
@@ -173,7 +176,7 @@ func nodeAddress(number int) string { return fmt.Sprintf("10.0.0.%d:8848", numbe
 // run runs the workload for the given time and returns the history.
 func (s *stage) run(t *testing.T, load model.Load, seed uint64, length time.Duration) model.History {
 	t.Helper()
-	p := play{load: load, seed: seed, dial: s.Dial, listen: s.listen}
+	p := play{load: load, seed: seed, dial: s.Dial, listen: s.listen, stopped: &s.stopped}
 	header := model.Header{Format: model.HistoryFormat, End: length}
 	for number := range 3 {
 		n := node{fmt.Sprintf("n%d", number+1), "http://" + nodeAddress(number)}

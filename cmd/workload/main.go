@@ -58,6 +58,7 @@ func command(ctx context.Context, arguments []string, stdout, stderr io.Writer) 
 		}
 		return statusDone
 	}
+	play.stopped = stopSignal(ctx)
 	log.Info("workload.start", "seed", play.seed, "nodes", play.nodes, "load", play.load)
 	operations, err := play.run(ctx, stdout)
 	if err != nil {
@@ -98,6 +99,7 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 	driver := flags.String("registry", "", "`NAME` of the driver, such as etcd (default: the Nacos protocols)")
 	cleaned := flags.String("clean", "", "remove all instances and services of this `NAMESPACE`, and exit")
 	check := flags.String("check", "", "try each node over this `PROTOCOL`, print the failures, and exit")
+	withdraws := flags.Bool("withdraw", false, "with --registry, deregister all ephemeral instances before exiting")
 	if err := flags.Parse(arguments); err != nil {
 		return order{}, err
 	}
@@ -107,7 +109,7 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 	if *length < 0 {
 		return order{}, fmt.Errorf("--for %v: must not be negative", *length)
 	}
-	p := play{seed: *seed, beside: *beside, pushes: new(pushPorts).open, listen: listenFor}
+	p := play{seed: *seed, beside: *beside, pushes: new(pushPorts).open, listen: listenFor, withdraws: *withdraws}
 	var err error
 	if *driver != "" {
 		if p.driver, err = driverOf(*driver); err != nil {

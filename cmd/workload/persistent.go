@@ -93,6 +93,10 @@ func (c *persistentClient) work(ctx context.Context) {
 		if !c.until(ctx, moment) {
 			return
 		}
+		if c.mustStop() {
+			c.happened(model.ClientStopped)
+			return
+		}
 		c.operate(ctx)
 		moment = moment.Add(c.jitter(c.pace))
 		if now := time.Now(); moment.Before(now) {

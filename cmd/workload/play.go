@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"muster/model"
@@ -41,6 +42,10 @@ type play struct {
 	listen func(ctx context.Context, node string, port int) (net.Listener, error)
 	// driver is nil for registries that speak the Nacos protocols.
 	driver registries.Connector
+	// stopped, if not nil, is set to stop the clients before Load.Stop.
+	stopped *atomic.Bool
+	// withdraws makes a driver's clients deregister their instances at the end.
+	withdraws bool
 }
 
 // actor is a client. Its work returns when it has nothing left to do or ctx ends.
@@ -78,6 +83,9 @@ func (p play) run(parent context.Context, output io.Writer) (operations int, err
 		case <-ctx.Done():
 		case <-time.After(time.Hour):
 		}
+	}
+	if p.withdraws {
+		withdraw(actors)
 	}
 	if cause := context.Cause(ctx); cause != context.Cause(parent) {
 		err = cause
@@ -237,7 +245,7 @@ func (p play) worker(printer *history, began time.Time, name string, timeout tim
 	for _, n := range p.nodes {
 		w.nodes = append(w.nodes, n.Name)
 	}
-	w.registry, w.random = registry, p.stream(name)
+	w.registry, w.random, w.stopped = registry, p.stream(name), p.stopped
 	if p.driver != nil {
 		driven, err := p.driver.Connect(registries.Options{
 			Nodes: p.hosts(), Lease: p.driver.Facts().Promises.Lease, Timeout: timeout, Access: p.access,

@@ -41,6 +41,8 @@ type worker struct {
 	began   time.Time
 	// lockstep is model.Load.Lockstep.
 	lockstep time.Duration
+	// stopped is play.stopped.
+	stopped *atomic.Bool
 
 	// operations counts invocations, including redos. numbering is held while one is numbered and printed, so that the
 	// numbers in the history increase.
@@ -91,6 +93,9 @@ func (w *worker) until(ctx context.Context, moment time.Time) bool {
 		return false
 	}
 }
+
+// mustStop reports whether the clients were asked to stop now, as they do at Load.Stop.
+func (w *worker) mustStop() bool { return w.stopped != nil && w.stopped.Load() }
 
 // jitter returns a random duration between 0.5 and 1.5 times mean.
 func (w *worker) jitter(mean time.Duration) time.Duration {

@@ -1,0 +1,36 @@
+package main
+
+import (
+	"context"
+	"sync"
+	"time"
+)
+
+// withdrawTimeout limits the withdrawal of all instances. Those that remain expire.
+const withdrawTimeout = 5 * time.Second
+
+// withdraw deregisters the instances of a driver's ephemeral clients once the run is over. It records nothing.
+func withdraw(actors []actor) {
+	ctx, cancel := context.WithTimeout(context.Background(), withdrawTimeout)
+	defer cancel()
+	var working sync.WaitGroup
+	for _, a := range actors {
+		if c, ok := a.(*ephemeralClient); ok && c.foreign != nil {
+			working.Go(func() { c.withdraw(ctx) })
+		}
+	}
+	working.Wait()
+}
+
+// withdraw tries each node until one deregisters the instance.
+func (c *ephemeralClient) withdraw(ctx context.Context) {
+	for range c.nodes {
+		attempt, cancel := context.WithTimeout(ctx, withdrawTimeout/2)
+		err := c.foreign.Deregister(attempt, c.preferred, c.service, c.instance)
+		cancel()
+		if err == nil {
+			return
+		}
+		c.moveOn()
+	}
+}
