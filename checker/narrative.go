@@ -225,6 +225,8 @@ var faultPhrases = map[run.Kind]string{
 	run.KindTerminate: "was asked to shut down",
 	run.KindPause:     "was paused",
 	run.KindRestart:   "was restarted",
+	run.KindOutage:    "was out of service",
+	run.KindNoLeader:  "did not follow a current leader",
 }
 
 // describeFault describes one fault: "n1 was cut off from the other nodes from 15.0 s to 36.0 s."

@@ -129,7 +129,7 @@ func (p *Play) boot(ctx context.Context) error {
 func (p *Play) play(ctx context.Context, until time.Duration) error {
 	for done := len(p.plan.Strikes); done < len(p.scenario.Plan); done++ {
 		step := p.scenario.Plan[done]
-		at := p.draw(done+1, step)
+		at := p.draw(done+1, step) + p.postponed()
 		if at >= until {
 			break
 		}
@@ -293,7 +293,7 @@ func (p *Play) gather(numbers []int, undone bool) {
 
 // writeState writes run.json and plan.json as they stand, so that a run that is killed can still be read.
 func (p *Play) writeState() error {
-	if err := p.folder.WriteJSON(run.PlanFile, p.plan); err != nil {
+	if err := p.folder.WriteJSON(run.PlanFile, p.wholePlan()); err != nil {
 		return err
 	}
 	return p.folder.WriteJSON(run.RunFile, p.run)

@@ -60,7 +60,7 @@ func (f Fault) roles() []Role { return slices.Concat(f.On, slices.Concat(f.Sides
 // validate checks the fault against a cluster's size. names are valid roles too.
 func (f Fault) validate(nodes, spares int, names ...string) error {
 	kind := f.Kind.Fault()
-	if kind.Kind == "" {
+	if !f.Kind.Known() {
 		return fmt.Errorf("unknown kind of fault %q: %s", f.Kind, spelling.Hint(f.Kind, run.Kinds()))
 	}
 	if err := f.validateNames(kind.Names); err != nil {

@@ -103,7 +103,12 @@ func (p *Play) To(ctx context.Context, until time.Duration) error {
 
 // End advances the run to its end, completes its folder, and returns what it wrote to run.json.
 func (p *Play) End(ctx context.Context) (run.Run, error) {
-	interruption := p.To(ctx, p.scenario.Lasts)
+	var interruption error
+	if stage, visits := p.stage.(visitor); visits {
+		interruption = p.attend(ctx, stage)
+	} else {
+		interruption = p.To(ctx, p.scenario.Lasts)
+	}
 	if stage, may := p.stage.(Delayer); may && interruption == nil {
 		interruption = p.advance(ctx, p.scenario.Lasts+stage.Delay())
 	}

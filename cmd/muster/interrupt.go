@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+	"time"
 
 	"muster/internal/exit"
 )
@@ -22,6 +23,35 @@ func endAtSecondSignal(stderr io.Writer) (stop func()) {
 		close(over)
 	}
 }
+
+// secondSignal returns a channel that the second Ctrl-C or SIGTERM closes, until stop is called.
+func secondSignal() (second <-chan struct{}, stop func()) {
+	signals, twice, over := make(chan os.Signal, 2), make(chan struct{}), make(chan struct{})
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	go func() {
+		var first time.Time
+		for {
+			select {
+			case <-over:
+				return
+			case <-signals:
+			}
+			if first.IsZero() {
+				first = time.Now()
+			} else if time.Since(first) > sameSignal {
+				close(twice)
+				return
+			}
+		}
+	}()
+	return twice, func() {
+		signal.Stop(signals)
+		close(over)
+	}
+}
+
+// sameSignal is the time within which two signals count as one. Programs such as timeout send theirs twice.
+const sameSignal = 100 * time.Millisecond
 
 // outliveReaders turns SIGPIPE into a write error until stop is called. Commands that start processes use it, so that
 // muster up etcd | head does not orphan them.

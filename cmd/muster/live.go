@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/operator"
 	"muster/internal/runner"
 	"muster/internal/system"
 	"muster/internal/target"
@@ -19,6 +20,7 @@ func newLiveCommand() *cobra.Command {
 	var seed uint64
 	var out, addresses string
 	var login loginFlags
+	var operated operatorFlags
 	command := &cobra.Command{
 		Use:   "live SCENARIO",
 		Short: "Run a scenario in real time, on real processes or a running cluster",
@@ -31,10 +33,14 @@ checks only the guarantees that this registry gives.
 
 --node builds your own registry for this host and runs it (see docs/your-registry.md).
 
---target points the clients at a running cluster without harming it. Scenarios with faults are refused. The clients
+--target points the clients at a running cluster. By default it is not harmed, and faults are refused. The clients
 write only to a namespace of their own and empty it at the end. If the cluster is not Nacos, name it with --registry.
 The clients then register only ephemeral instances, which expire after the run. For TLS and logins, set the variables of
 the registry's own client, such as ETCDCTL_CACERT, or MUSTER_CACERT and the others in docs/tls.md.
+
+There are two ways to test the failover of such a cluster (see docs/your-cluster.md). --watch runs the clients while
+you work on it by hand, and needs no SCENARIO. Ctrl-C stops the load; muster waits for the cluster to settle, and judges
+the run with the outages that it saw. --commands injects a scenario's faults through your own commands, and undoes them.
 
 ` + verdictExitCodes,
 		Example: `  muster live leader-killed
@@ -42,11 +48,17 @@ the registry's own client, such as ETCDCTL_CACERT, or MUSTER_CACERT and the othe
   muster live leader-killed --node ../other/registry            # your own registry
   muster live calm --registry etcd --target 127.0.0.1:2379
   muster live calm --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848
+  muster live --watch --registry etcd --target 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379
+  muster live leader-killed --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848 --commands staging.yaml --dry-run
+  muster live --undo run                                        # after muster was killed during a fault
   MUSTER_PASSWORD=… muster live calm --target 10.0.0.1:8848 --username shop    # a cluster that needs a login`,
 		Args: func(command *cobra.Command, names []string) error {
 			if spec.Finding != "" { // it takes no scenario, and Resolve says why it cannot run live
 				_, err := spec.Resolve()
 				return err
+			}
+			if len(names) == 0 && (operated.watch || operated.undo != "" && operated.commands == "") {
+				return nil
 			}
 			return needs(1, 1, "a SCENARIO (muster scenarios lists them) or a scenario file")(command, names)
 		},
@@ -54,22 +66,29 @@ the registry's own client, such as ETCDCTL_CACERT, or MUSTER_CACERT and the othe
 		RunE: func(command *cobra.Command, names []string) error {
 			defer outliveReaders()()
 			ctx, log := command.Context(), command.ErrOrStderr()
-			chosen, err := choose(names)
-			if err != nil {
+			if err := operated.check(command, addresses != ""); err != nil {
 				return err
 			}
-			if len(chosen) != 1 {
-				return fmt.Errorf("%s holds %d scenarios, but muster live runs exactly one", names[0], len(chosen))
+			if err := operated.offerUndo(command, addresses); err != nil || len(names) == 0 && !operated.watch {
+				return err
+			}
+			scenario, err := operated.scenario(names)
+			if err != nil {
+				return err
 			}
 			if spec.Login, err = login.read(addresses != ""); err != nil {
 				return err
 			}
+			if operated.selected() {
+				session := operator.Session{Spec: spec, Scenario: scenario, Seed: seed, Out: out}
+				return operated.run(command, session, addresses)
+			}
 			if addresses != "" {
-				if spec, err = withTarget(ctx, spec, addresses, chosen[0], log); err != nil {
+				if spec, err = withTarget(ctx, spec, addresses, scenario, log); err != nil {
 					return err
 				}
 			}
-			on, chosen, err := system.Prepare(ctx, spec, chosen, log)
+			on, chosen, err := system.Prepare(ctx, spec, []scenarios.Scenario{scenario}, log)
 			if err != nil {
 				return err
 			}
@@ -82,6 +101,7 @@ the registry's own client, such as ETCDCTL_CACERT, or MUSTER_CACERT and the othe
 	command.Flags().StringVar(&addresses, "target", "",
 		"`addresses` of all nodes of a running cluster, as ip:port,ip:port,ip:port")
 	login.register(command)
+	operated.register(command)
 	systemFlags(command, &spec, "hunt")
 	command.Flags().BoolVar(&spec.Loopback, "loopback", false,
 		"use the loopback interface even if network namespaces are available")

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
 	"time"
 
@@ -11,7 +12,6 @@ import (
 
 	"muster/internal/progress"
 	"muster/internal/system"
-	"muster/registries"
 	"muster/registries/cluster"
 	"muster/registries/known"
 	"muster/scenarios/live"
@@ -75,7 +75,7 @@ func up(command *cobra.Command, release *live.Release, nodes int) error {
 	if err != nil {
 		return err
 	}
-	printMembers(out, release, members, time.Since(began))
+	printMembers(out, release, started, time.Since(began))
 	select {
 	case <-ctx.Done():
 		fmt.Fprintln(command.ErrOrStderr(), "stopping the nodes …")
@@ -85,15 +85,17 @@ func up(command *cobra.Command, release *live.Release, nodes int) error {
 }
 
 // printMembers prints a cluster's addresses and a usage example.
-func printMembers(out io.Writer, release *live.Release, members []registries.Member, took time.Duration) {
+func printMembers(out io.Writer, release *live.Release, started *cluster.Cluster, took time.Duration) {
 	facts := release.Facts()
 	fmt.Fprintf(out, "%s %s is ready after %.1f s:\n", facts.Name, release.Version, took.Seconds())
-	var all, hosts []string
-	for _, m := range members {
+	var all, hosts, processes []string
+	for i, m := range started.Members {
+		processes = append(processes, strconv.Itoa(started.PID(i)))
 		address := facts.Scheme + m.Address(0) + facts.Path
 		all, hosts = append(all, address), append(hosts, m.Address(0))
 		fmt.Fprintf(out, "  %s  %s\n", m.Name, address)
 	}
+	fmt.Fprintf(out, "Process IDs: %s\n", strings.Join(processes, ", "))
 	fmt.Fprintf(out, "\n  %s\n\nCtrl-C stops it and removes its data.\n",
 		strings.NewReplacer("{node}", all[0], "{nodes}", strings.Join(all, ","), "{hosts}", strings.Join(hosts, ",")).
 			Replace(facts.Use))

@@ -112,8 +112,9 @@ func (s Spec) fitCatalog(log io.Writer) (fitted []scenarios.Scenario, _ error) {
 // Fit adapts a scenario to a resolved spec: its variant, its clients' timing, and the properties that it promises. It
 // returns an error, with the reason, if the system cannot run the scenario.
 func (s Spec) Fit(scenario scenarios.Scenario) (scenarios.Scenario, error) {
-	if len(s.Target) > 0 && hasFaults(scenario) {
-		return scenario, fmt.Errorf("%s injects faults, which --target does not allow; choose one of %s",
+	if len(s.Target) > 0 && hasFaults(scenario) && !s.Operated {
+		return scenario, fmt.Errorf("%s injects faults, which --target does not allow; choose one of %s, "+
+			"or give your own commands for the faults with --commands (see docs/your-cluster.md)",
 			scenario.Name, strings.Join(faultless(), ", "))
 	}
 	scenario, err := s.Variant.apply(scenario)

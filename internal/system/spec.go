@@ -47,6 +47,8 @@ type Spec struct {
 	Target []string
 	Access access.Access
 	Login  scenarios.Login
+	// Operated allows scenarios with faults on a Target. Package operator then injects or observes them.
+	Operated bool
 }
 
 // Of returns the system of a simulated run. The variant is part of the run's scenario, and is left zero.

@@ -141,8 +141,8 @@ const (
 	NeedsZones Need = "zones"
 )
 
-// Known reports whether there is such a kind.
-func (k Kind) Known() bool { return k.Fault().Kind != "" }
+// Known reports whether the kind is one of [Kinds].
+func (k Kind) Known() bool { return k.Fault().Kind != "" && !k.Observed() }
 
 // Family returns the kind's family, or "" for an unknown kind.
 func (k Kind) Family() Family { return k.Fault().Family }
@@ -179,6 +179,11 @@ func (k Kind) Fault() Fault {
 	for i := range faults {
 		if faults[i].Kind == k {
 			return faults[i]
+		}
+	}
+	for i := range outages {
+		if outages[i].Kind == k {
+			return outages[i]
 		}
 	}
 	return Fault{}

@@ -126,6 +126,9 @@ func (c *Cluster) await(ctx context.Context, registry registries.Registry) error
 	return nil
 }
 
+// PID returns the process ID of the member with an index.
+func (c *Cluster) PID(member int) int { return c.nodes[member].command.Process.Pid }
+
 func (c *Cluster) log(name string) string { return filepath.Join(c.mark.Folder, name+".log") }
 
 // last returns the end of a node's output.

@@ -4,6 +4,7 @@ package nacos
 import (
 	"context"
 	"fmt"
+	"net"
 	"net/http"
 	"path/filepath"
 	"strings"
@@ -87,7 +88,9 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 	}
 	var answer struct {
 		Data struct {
+			IP   string `json:"ip"`
 			Info struct {
+				Port string `json:"raftPort"`
 				Raft struct {
 					Groups map[string]struct {
 						Leader string `json:"leader"`
@@ -104,8 +107,10 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 	if !clustered {
 		return registries.State{Serves: metrics.Status == "UP", Leads: true}, nil
 	}
+	// A node behind a forwarded port or a DNS name knows itself by another address.
+	self := net.JoinHostPort(answer.Data.IP, answer.Data.Info.Port)
 	return registries.State{
 		Serves: metrics.Status == "UP" && persistent.Leader != "",
-		Leads:  persistent.Leader == node.Address(raftPort), Term: persistent.Term,
+		Leads:  persistent.Leader == node.Address(raftPort) || persistent.Leader == self, Term: persistent.Term,
 	}, nil
 }

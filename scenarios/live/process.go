@@ -323,25 +323,27 @@ func (p *process) signal(signal os.Signal) error {
 	return p.command.Process.Signal(signal)
 }
 
-// reread sends SIGHUP, which makes a running node reload its files. It first waits for the node's first log line:
+// reread sends SIGHUP, which makes a running node reload its files. A node that is down reads them when it starts.
+func (p *process) reread() error { return p.notify(syscall.SIGHUP, "reload its files") }
+
+// notify sends a signal that makes a running program do something. It first waits for the program's first log line:
 // before that, no handler is installed and the signal would kill it.
-func (p *process) reread() error {
+func (p *process) notify(signal os.Signal, do string) error {
 	p.mutex.Lock()
 	running, spoke, done := p.runningLocked(), p.spoke, p.done
 	p.mutex.Unlock()
 	if !running {
-		return nil // it reads them when it starts
+		return nil
 	}
 	select {
 	case <-spoke:
 	case <-done:
 		return nil
 	case <-time.After(readyWithin):
-		return fmt.Errorf("cannot make %s reload its files: it logged nothing within %v of its start",
-			p.name, readyWithin)
+		return fmt.Errorf("cannot make %s %s: it logged nothing within %v of its start", p.name, do, readyWithin)
 	}
-	if err := p.signal(syscall.SIGHUP); err != nil && !errors.Is(err, os.ErrProcessDone) && p.running() {
-		return fmt.Errorf("reload the files of %s: %w", p.name, err)
+	if err := p.signal(signal); err != nil && !errors.Is(err, os.ErrProcessDone) && p.running() {
+		return fmt.Errorf("cannot make %s %s: %w", p.name, do, err)
 	}
 	return nil
 }

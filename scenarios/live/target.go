@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"muster/checker"
@@ -43,6 +44,8 @@ type Target struct {
 	nodes   string
 	// driver is the --registry flag for the workload and for muster. It is nil for the Nacos protocols.
 	driver []string
+	// heard is the function given to Listen, or nil.
+	heard func(run.LogLine)
 }
 
 // ParseTargets parses a list such as "a:8848,b:8848", as access.ParseAddresses does, and returns base URLs.
@@ -52,8 +55,8 @@ func ParseTargets(text string) ([]string, error) {
 }
 
 // ForTarget adapts a scenario to a running cluster with the given number of nodes. Nacos offers only local reads, so
-// linearizability is not judged. The plan is kept but all its faults will be skipped, which is why muster live refuses
-// scenarios with faults.
+// linearizability is not judged. The plan is kept, although a Target skips all its faults. Conditions that only the
+// nodes' logs show are dropped.
 func ForTarget(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
 	scenario.Cluster = scenarios.Nodes(nodes)
 	scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
@@ -65,6 +68,9 @@ func ForTarget(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
 		}
 	}
 	scenario.Expect = expect
+	scenario.Sometimes = slices.DeleteFunc(slices.Clone(scenario.Sometimes), func(c checker.Condition) bool {
+		return c == checker.MemberDown || c == checker.InstanceExpired || c == checker.SnapshotLoaded
+	})
 	return scenario
 }
 
@@ -115,6 +121,9 @@ func (t *Target) Boot(
 	if err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
+	if t.driver != nil {
+		arguments = append(arguments, "--withdraw")
+	}
 	t.clients = t.newProcess(slices.Concat([]string{t.workload}, arguments, t.driver))
 	if err := t.clients.start(); err != nil {
 		return nil, err
@@ -160,6 +169,9 @@ func (t *Target) newProcess(arguments []string) *process {
 		environment: append(environment(t.login), t.access.Environment()...),
 		since:       t.began,
 		printed: func(line run.LogLine) {
+			if t.heard != nil {
+				t.heard(line)
+			}
 			t.news.post(func() { t.recorder.Printed(targetClients, line) })
 		},
 		exited: func(at time.Duration, reason string, orderly bool) {
@@ -167,6 +179,15 @@ func (t *Target) newProcess(arguments []string) *process {
 		},
 	}
 }
+
+// Listen makes the stage pass each line that the clients print to heard, from other goroutines. Call it before Boot.
+func (t *Target) Listen(heard func(run.LogLine)) { t.heard = heard }
+
+// StopLoad makes the clients stop as they do at Load.Stop, each within one heartbeat interval.
+func (t *Target) StopLoad() error { return t.clients.notify(syscall.SIGUSR1, "stop their operations") }
+
+// Namespace returns the namespace that the clients write to.
+func (t *Target) Namespace() string { return t.namespace }
 
 // Advance sleeps until the given true time.
 func (t *Target) Advance(ctx context.Context, until time.Duration) error {
@@ -188,16 +209,22 @@ func (t *Target) Evidence(int) scenarios.Evidence { return scenarios.Evidence{Te
 // Clocks returns nil: the clocks of a target cannot be read.
 func (t *Target) Clocks() []run.ClockSample { return nil }
 
+// EndClients ends the workload, and with it the run's time. Finish does so too.
+func (t *Target) EndClients() error {
+	t.load.end()
+	err := t.clients.end(orderlyEnd)
+	t.ended.Store(int64(t.Now()))
+	return err
+}
+
 // Finish ends the workload and empties the run's namespace.
 func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 	t.news.release()
 	if t.clients == nil {
 		return scenarios.Ending{}, nil
 	}
-	host := t.load.end()
-	failed := []error{t.clients.end(orderlyEnd)}
-	t.ended.Store(int64(t.Now()))
-	spent := t.clients.spent()
+	failed := []error{t.EndClients()}
+	host, spent := t.load.end(), t.clients.spent()
 	if err := t.clean(ctx); err != nil {
 		failed = append(failed, err)
 	}
@@ -229,7 +256,7 @@ func (t *Target) flags() []string {
 // clean empties the run's namespace.
 func (t *Target) clean(ctx context.Context) error {
 	if t.driver != nil {
-		return nil // all instances expire
+		return nil // the clients have withdrawn their instances, or these expire
 	}
 	command := exec.CommandContext(ctx, t.workload, "--nodes", t.nodes, "--clean", t.namespace)
 	command.Env = append(environment(t.login), t.access.Environment()...)

@@ -1,0 +1,227 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/exit"
+	"muster/internal/programs"
+	"muster/internal/slow"
+	"muster/model/run"
+	"muster/registries/etcd"
+	"muster/registries/fetch"
+)
+
+// exampleCommand returns the arguments of the dry run in the header of a file in examples/commands, after its scenario.
+func exampleCommand(t *testing.T, name string) (scenario string, flags []string) {
+	text, err := os.ReadFile(filepath.Join("examples", "commands", name))
+	require.NoError(t, err)
+	found := regexp.MustCompile(`muster live (\S+) (.* --dry-run) \\\n\S+ +(.*)`).FindStringSubmatch(string(text))
+	require.NotNil(t, found, name)
+	return found[1], strings.Fields(found[2] + " " + found[3])
+}
+
+func TestDryRunsOfTheExamples(t *testing.T) {
+	t.Chdir("../..")
+	t.Setenv("PATH", "") // no command could start
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	const kubectl, ssh = "kubectl --context=staging --namespace=registry ", "ssh -oBatchMode=yes "
+	for _, c := range []struct {
+		file, scenario string // "" is the scenario in the file's header
+		commands       int
+		want           string
+	}{
+		{"kubernetes.yaml", "", 2, ": kill n1 (leader)\n" + kubectl + "delete pod etcd-0 --grace-period=1\n"},
+		{"kubernetes.yaml", "leader-isolated", 2, ": heal the network\n" + kubectl + "label pod etcd-0 muster-\n"},
+		{"kubernetes.yaml", "rolling-restart", 6, ": restart n3\n" + kubectl + "rollout status"},
+		{"systemd.yaml", "", 8, ssh + "10.0.0.3 sudo iptables -w -I OUTPUT -d 10.0.0.1 -j DROP\n"},
+		{"systemd.yaml", "one-way-cut", 2, ssh + "10.0.0.1 sudo iptables -w -D OUTPUT -d 10.0.0."},
+		{"systemd.yaml", "all-restarted", 6, ssh + "10.0.0.2 sudo systemctl start --no-block etcd\n"},
+		{"compose.jsonc", "", 2, ": resume n1\ndocker unpause registry-nacos1-1\n"},
+		{"compose.jsonc", "rolling-upgrade", 6, "up --detach --no-deps nacos3\n"},
+	} {
+		scenario, flags := exampleCommand(t, c.file)
+		if c.scenario != "" {
+			scenario = c.scenario
+		}
+		code, stdout, stderr := invoke(t, append([]string{"live", scenario}, flags...)...)
+		require.Equal(t, exit.OK, code, stderr)
+		require.Contains(t, stdout, c.want)
+		require.Len(t, regexp.MustCompile(`(?m)^\w`).FindAllString(stdout, -1), c.commands, stdout)
+		require.Contains(t, stderr, "a real run would be refused")
+	}
+}
+
+// Nothing listens at the target, so each of these is refused before muster contacts it.
+func TestRefusedOnARunningCluster(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	require.NoError(t, os.WriteFile("c.yaml", []byte(`
+nodes: [{address: "127.0.0.1:1", name: a}, {address: "127.0.0.2:1", name: b}, {address: "127.0.0.3:1", name: c}]
+faults: {pause: {run: [touch, "ran-{node}"], undo: [touch, "ran-{node}"]}}`), 0o666))
+	words := strings.NewReplacer("TARGET", "--target 127.0.0.1:1,127.0.0.2:1,127.0.0.3:1",
+		"ALLOWED", "--commands c.yaml --allow-faults")
+	for typed, want := range map[string]string{
+		"node-paused TARGET":                       "give your own commands for the faults with --commands",
+		"node-paused TARGET --commands c.yaml":     "needs --allow-faults",
+		"node-paused TARGET --allow-faults":        "need --commands",
+		"node-paused --dry-run":                    "need --commands",
+		"node-paused ALLOWED":                      "need --target",
+		"node-paused --target a:1 ALLOWED":         "c.yaml: line 2, column 19: nodes[0].address: 127.0.0.1:1 is",
+		"leader-killed TARGET ALLOWED":             "leader-killed cannot run: c.yaml has no commands for kill",
+		"anything-goes TARGET ALLOWED":             "anything-goes cannot run",
+		"minority-down TARGET ALLOWED":             "is written for 5 nodes, but --target has 3",
+		"calm TARGET ALLOWED":                      "has no faults",
+		"TARGET ALLOWED":                           "needs a SCENARIO",
+		"--watch":                                  "need --target",
+		"--watch TARGET ALLOWED":                   "cannot be combined with --commands",
+		"--watch TARGET node-paused":               "--watch injects none",
+		"--watch TARGET --for 100h":                "--for must be 1s to",
+		"--watch TARGET --for 0s":                  "--for must be",
+		"calm --for 1m":                            "--for needs --watch",
+		"--undo all":                               "must be run, list or discard",
+		"calm TARGET ALLOWED --dry-run --undo run": "--dry-run changes nothing",
+	} {
+		code, _, stderr := invoke(t, strings.Fields("live "+words.Replace(typed))...)
+		require.Equal(t, exit.Failed, code, typed)
+		require.Contains(t, stderr, want, typed)
+	}
+	left, err := filepath.Glob("*")
+	require.NoError(t, err)
+	require.Equal(t, []string{"c.yaml"}, left)
+}
+
+// upEtcd runs muster up etcd until the test ends, and returns the addresses and process IDs that it prints.
+func upEtcd(t *testing.T) (addresses, processes []string) {
+	if version := (etcd.Registry{}).Facts().Versions[0]; !fetch.Done(etcd.Registry{}, version) {
+		t.Skipf("SKIPPED: etcd %s has not been fetched: run muster up etcd once", version)
+	}
+	out, printed := io.Pipe()
+	ended := make(chan int, 1)
+	go func() {
+		ended <- execute(t.Context(), []string{"up", "etcd"}, printed, os.Stderr)
+		printed.Close()
+	}()
+	t.Cleanup(func() { <-ended })
+	for lines := bufio.NewScanner(out); lines.Scan() && !strings.HasPrefix(lines.Text(), "Ctrl-C"); {
+		if _, address, is := strings.Cut(lines.Text(), "  http://"); is {
+			addresses = append(addresses, address)
+		} else if list, is := strings.CutPrefix(lines.Text(), "Process IDs: "); is {
+			processes = strings.Split(list, ", ")
+		}
+	}
+	require.Len(t, processes, 3)
+	return addresses, processes
+}
+
+// The real program gets real signals here.
+func TestFailoverOfAClusterFromUp(t *testing.T) {
+	slow.Test(t, "it takes three minutes of real time")
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	muster, err := programs.Tool(t.Context(), "muster")
+	require.NoError(t, err)
+	addresses, processes := upEtcd(t)
+	text := "faults: {pause: {run: [sh, -c, 'kill -STOP $1', sh, '{node}'], undo: [sh, -c, 'kill -CONT $1', sh, '{node}']}}"
+	text += "\nnodes:\n"
+	for i, address := range addresses {
+		text += fmt.Sprintf("  - {address: %q, name: %s}\n", address, processes[i])
+	}
+	file, out := filepath.Join(t.TempDir(), "up.yaml"), t.TempDir()
+	require.NoError(t, os.WriteFile(file, []byte(text), 0o666))
+	target := []string{"live", "--registry", "etcd", "--target", strings.Join(addresses, ","), "--out", out}
+	paused := append([]string{}, append(target, "node-paused", "--commands", file, "--allow-faults")...)
+
+	// runLive runs muster, passes it each line that it prints, and returns its exit code and all its output.
+	runLive := func(arguments []string, react func(line string, p *os.Process)) (int, string) {
+		command := exec.CommandContext(t.Context(), muster, arguments...)
+		pipe, err := command.StdoutPipe()
+		require.NoError(t, err)
+		command.Stderr = command.Stdout
+		require.NoError(t, command.Start())
+		var output strings.Builder
+		for lines := bufio.NewScanner(pipe); lines.Scan(); {
+			fmt.Fprintln(&output, lines.Text())
+			react(lines.Text(), command.Process)
+		}
+		_ = command.Wait() // the exit code says it
+		return command.ProcessState.ExitCode(), output.String()
+	}
+	duringTheFault := func(signal os.Signal) func(string, *os.Process) {
+		injected := false
+		return func(line string, p *os.Process) {
+			if injected = injected || strings.Contains(line, "-STOP"); injected && strings.Contains(line,
+				"not answer") {
+				require.NoError(t, p.Signal(signal))
+			}
+		}
+	}
+	// keys returns what each node says about the number of its keys, or an error.
+	keys := func() (answers string, _ error) {
+		for _, address := range addresses {
+			ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+			defer cancel()
+			request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+address+"/v3/kv/range",
+				strings.NewReader(`{"key": "AA==", "range_end": "AA==", "count_only": true}`))
+			require.NoError(t, err)
+			answer, err := http.DefaultClient.Do(request)
+			if err != nil {
+				return "", err
+			}
+			body, _ := io.ReadAll(answer.Body)
+			answer.Body.Close()
+			answers += string(body)
+		}
+		return answers, nil
+	}
+	requireRestored := func() {
+		answers, err := keys()
+		require.NoError(t, err)
+		require.Equal(t, 3, strings.Count(answers, "revision"), answers)
+		require.NotContains(t, answers, "count", "the clients' instances are gone")
+	}
+
+	code, output := runLive(paused, duringTheFault(syscall.SIGTERM))
+	require.Equal(t, exit.Failed, code, output)
+	requireRestored()
+
+	runLive(paused, duringTheFault(os.Kill))
+	_, err = keys()
+	require.Error(t, err, "a node is still paused")
+	code, _, output = invoke(t, paused...)
+	require.Equal(t, exit.Failed, code)
+	require.Contains(t, output, "kill -CONT")
+	require.Contains(t, output, "add --undo run or --undo discard")
+	code, output = runLive(append(paused, "--undo", "run"), func(string, *os.Process) {})
+	require.Equal(t, exit.OK, code, output)
+	require.Contains(t, output, "Undone.")
+	requireRestored()
+
+	code, output = runLive(append(target, "--watch"), func(line string, p *os.Process) {
+		if strings.Contains(line, "work on the cluster now") {
+			script := `sleep 10; kill -STOP "$1"; sleep 5; kill -CONT "$1"; sleep 5`
+			require.NoError(t, exec.Command("sh", "-c", script, "sh", processes[1]).Run())
+			require.NoError(t, p.Signal(os.Interrupt))
+		}
+	})
+	require.Equal(t, exit.OK, code, output)
+	requireRestored()
+	watches, err := filepath.Glob(filepath.Join(out, "watch-*"))
+	require.NoError(t, err)
+	require.Len(t, watches, 1)
+	plan, err := os.ReadFile(run.Folder(watches[0]).Path(run.PlanFile))
+	require.NoError(t, err)
+	require.Contains(t, string(plan), "outage of n2")
+}

@@ -1,0 +1,88 @@
+package runbook
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+func script(t *testing.T, text string, arguments ...string) Command {
+	return Command{Arguments: append([]string{"sh", "-c", text, "sh"}, arguments...), Folder: t.TempDir(),
+		Timeout: time.Minute}
+}
+
+func TestExecute(t *testing.T) {
+	output, err := script(t, `printf '<%s>' "$@"; echo error >&2`, "a b", "$HOME;", "*").Execute(t.Context(), nil)
+	require.NoError(t, err)
+	require.Equal(t, "<a b><$HOME;><*>error\n", output)
+
+	_, err = script(t, "echo first; echo no such pod; exit 3").Execute(t.Context(), nil)
+	require.ErrorContains(t, err, `exit status 3; its last output: "no such pod"`)
+	require.NotErrorIs(t, err, errNotStarted)
+
+	_, err = Command{Arguments: []string{"./absent"}, Folder: t.TempDir(), Timeout: time.Minute}.Execute(t.Context(),
+		nil)
+	require.ErrorIs(t, err, errNotStarted)
+}
+
+func TestTimeoutEndsChildrenToo(t *testing.T) {
+	t.Parallel()
+	c := script(t, "(trap '' TERM; sleep 1; touch late) & wait")
+	c.Timeout = 200 * time.Millisecond
+	_, err := c.Execute(t.Context(), nil)
+	require.ErrorContains(t, err, "did not finish within 200ms")
+	time.Sleep(1500 * time.Millisecond)
+	require.NoFileExists(t, filepath.Join(c.Folder, "late"))
+}
+
+// An undo command may start a server and return.
+func TestACommandMayLeaveAChildRunning(t *testing.T) {
+	t.Parallel()
+	c := script(t, "(for _ in $(seq 600); do [ -e go ] && break; sleep 0.05; done; echo still here && touch done) &")
+	ctx, cancel := context.WithCancel(t.Context())
+	_, err := c.Execute(ctx, nil)
+	cancel()
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(filepath.Join(c.Folder, "go"), nil, 0o666))
+	require.Eventually(t, func() bool {
+		_, err := os.Stat(filepath.Join(c.Folder, "done"))
+		return err == nil
+	}, time.Minute, 10*time.Millisecond)
+}
+
+func TestSecrets(t *testing.T) {
+	secrets := SecretsOf([]string{
+		"API_TOKEN=abc1", "ETCDCTL_USER=root:hunter2", "DB=postgres://me:opensesame@db/x", "ODD=0123456789",
+		"NEXT=6789abcdef", "PEM=-----BEGIN-----\nAAAABBBBCCCC\n", "HOME=/home/operator", "SHORT=etcd", "EMPTY_KEY=",
+	})
+	for text, want := range map[string]string{
+		"token abc1.":              "token $API_TOKEN.",
+		"root:hunter2, or hunter2": "$ETCDCTL_USER, or $ETCDCTL_USER",
+		"password opensesame":      "password $DB",
+		"0123456789abcdef":         "$ODD$NEXT",
+		"key: AAAABBBBCCCC":        "key: $PEM",
+		"/home/operator/etcd":      "/home/operator/etcd",
+	} {
+		require.Equal(t, want, secrets.Hide(text))
+	}
+}
+
+func TestOutputHasNoSecretsAndIsLimited(t *testing.T) {
+	const token = "zyxwvutsrqponm"
+	t.Setenv("SOME_TOKEN", token)
+	secrets := SecretsOf(os.Environ())
+	output, err := script(t, `env; echo "$SOME_TOKEN"; exit 1`, token).Execute(t.Context(), secrets)
+	require.Contains(t, output, "SOME_TOKEN=$SOME_TOKEN")
+	require.NotContains(t, output+err.Error(), token)
+
+	// The limit falls into the middle of the secret.
+	output, err = script(t, `echo "first $SOME_TOKEN"; head -c 65529 /dev/zero | tr '\0' .`).Execute(t.Context(),
+		secrets)
+	require.NoError(t, err)
+	require.Equal(t, "(14 bytes omitted)\n$SOME_TOKEN\n", strings.TrimRight(output, "."))
+}

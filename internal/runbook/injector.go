@@ -1,0 +1,195 @@
+package runbook
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// grace is how long a command that injects a fault may continue after an interrupt. If it is ended halfway, it may
+// still take effect after its undo.
+const grace = 5 * time.Second
+
+// Injector runs the commands of faults, and remembers what must be undone. Its methods must not be called concurrently.
+type Injector struct {
+	File *File
+	// Run runs one command. Commands for different nodes run concurrently, unless InOrder is set.
+	Run     func(context.Context, Command) error
+	InOrder bool
+	// Journal, if not nil, holds the pending undo commands.
+	Journal *Journal
+
+	// injected holds the steps so far, by number.
+	injected map[int]scenarios.Strike
+	mutex    sync.Mutex
+	pending  []*action
+}
+
+// action is the part of a fault that one command injects.
+type action struct {
+	number    int
+	kind      run.Kind
+	run, undo Command
+}
+
+// Inject runs the commands of a step of a plan that the file covers. Even if it fails, UndoAll must be called.
+func (in *Injector) Inject(ctx context.Context, strike scenarios.Strike) error {
+	if in.injected == nil {
+		in.injected = map[int]scenarios.Strike{}
+	}
+	in.injected[strike.Number] = strike
+	ends := func(a *action) bool {
+		return slices.Contains(strike.Kind.Undoes(), a.kind) &&
+			(strike.Kind == run.KindHeal || slices.Contains(strike.Machines, a.run.Machine))
+	}
+	if onlyUndoes(strike.Kind) {
+		return in.undo(ends)
+	}
+	patient, stop := context.WithCancelCause(context.WithoutCancel(ctx))
+	defer stop(nil)
+	defer context.AfterFunc(ctx, func() {
+		time.AfterFunc(grace, func() { stop(errors.New("was interrupted")) })
+	})()
+	return in.perNode(in.actions(strike), false, func(a *action) error {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if len(a.undo.Arguments) > 0 {
+			if err := in.remember(a); err != nil {
+				return errors.Join(err, in.forget(func(other *action) bool { return other == a }))
+			}
+		}
+		err := in.Run(patient, a.run)
+		switch {
+		case errors.Is(err, errNotStarted):
+			return errors.Join(err, in.forget(func(other *action) bool { return other == a }))
+		case err == nil && strike.Kind.Ends(): // an upgrade has started the node
+			return in.forget(func(other *action) bool { return other.run.Machine == a.run.Machine && ends(other) })
+		}
+		return err
+	})
+}
+
+// Toggle lifts or restores the intermittent cut with a number.
+func (in *Injector) Toggle(ctx context.Context, number int, there bool) error {
+	if there {
+		return in.Inject(ctx, in.injected[number])
+	}
+	return in.undo(func(a *action) bool { return a.number == number })
+}
+
+// Pending reports whether anything is left to undo.
+func (in *Injector) Pending() bool { return len(in.pending) > 0 }
+
+// UndoAll runs all pending undo commands. Those that fail stay in the journal.
+func (in *Injector) UndoAll() error { return in.undo(func(*action) bool { return true }) }
+
+// undo runs the selected undo commands, those of the latest fault first. Only their time limits end them, and one that
+// fails does not stop the others.
+func (in *Injector) undo(selects func(*action) bool) error {
+	byFault := map[int][]*action{}
+	for _, a := range slices.Backward(in.pending) {
+		if selects(a) {
+			byFault[a.number] = append(byFault[a.number], a)
+		}
+	}
+	var failed []error
+	for _, number := range slices.Backward(slices.Sorted(maps.Keys(byFault))) {
+		failed = append(failed, in.perNode(byFault[number], true, func(a *action) error {
+			if err := in.Run(context.Background(), a.undo); err != nil {
+				return err
+			}
+			return in.forget(func(other *action) bool { return other == a })
+		}))
+	}
+	return errors.Join(failed...)
+}
+
+// actions returns a step's commands: one for each node, or for each directed link if the command names a peer.
+func (in *Injector) actions(strike scenarios.Strike) (actions []*action) {
+	nodes := map[string]Node{}
+	for i, n := range in.File.Nodes {
+		nodes[scenarios.NodeName(i+1)] = n
+	}
+	e := in.File.Faults[strike.Kind]
+	ways := strike.Ways
+	if !e.Run.usesPeer() {
+		ways = nil
+		for _, machine := range strike.Machines {
+			ways = append(ways, scenarios.Way{From: machine, To: machine})
+		}
+	}
+	for _, way := range ways {
+		node, isNode := nodes[way.From]
+		peer, isPeer := nodes[way.To]
+		if !isNode || !isPeer { // a fault of all links also names the clients
+			continue
+		}
+		command := func(t template) Command {
+			return Command{
+				Machine: way.From, Arguments: t.expand(valuesOf(strike, node, peer)), Folder: in.File.folder,
+				Timeout: cmp.Or(e.Timeout, in.File.Timeout),
+			}
+		}
+		actions = append(actions, &action{strike.Number, strike.Kind, command(e.Run), command(e.Undo)})
+	}
+	return actions
+}
+
+// perNode calls do for the actions of each node in order. After a failure it skips the rest of that node's, unless
+// persists is set.
+func (in *Injector) perNode(actions []*action, persists bool, do func(*action) error) error {
+	failed := make([]error, len(in.File.Nodes))
+	var working sync.WaitGroup
+	for i := range in.File.Nodes {
+		working.Go(func() {
+			for _, a := range actions {
+				if a.run.Machine == scenarios.NodeName(i+1) && (persists || failed[i] == nil) {
+					failed[i] = errors.Join(failed[i], do(a))
+				}
+			}
+		})
+		if in.InOrder {
+			working.Wait()
+		}
+	}
+	working.Wait()
+	return errors.Join(failed...)
+}
+
+func (in *Injector) remember(a *action) error {
+	in.mutex.Lock()
+	defer in.mutex.Unlock()
+	in.pending = append(in.pending, a)
+	return in.save()
+}
+
+func (in *Injector) forget(selects func(*action) bool) error {
+	in.mutex.Lock()
+	defer in.mutex.Unlock()
+	in.pending = slices.DeleteFunc(in.pending, selects)
+	return in.save()
+}
+
+// save writes the journal. The caller holds the mutex.
+func (in *Injector) save() error {
+	if in.Journal == nil {
+		return nil
+	}
+	in.Journal.Undo = nil
+	for _, a := range slices.Backward(in.pending) {
+		in.Journal.Undo = append(in.Journal.Undo, a.undo)
+	}
+	if err := in.Journal.save(); err != nil {
+		return fmt.Errorf("writing the journal of undo commands: %w", err)
+	}
+	return nil
+}
