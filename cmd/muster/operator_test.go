@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -142,7 +143,7 @@ func TestFailoverOfAClusterFromUp(t *testing.T) {
 	file, out := filepath.Join(t.TempDir(), "up.yaml"), t.TempDir()
 	require.NoError(t, os.WriteFile(file, []byte(text), 0o666))
 	target := []string{"live", "--registry", "etcd", "--target", strings.Join(addresses, ","), "--out", out}
-	paused := append([]string{}, append(target, "node-paused", "--commands", file, "--allow-faults")...)
+	paused := slices.Concat(target, []string{"node-paused", "--commands", file, "--allow-faults"})
 
 	// runLive runs muster, passes it each line that it prints, and returns its exit code and all its output.
 	runLive := func(arguments []string, react func(line string, p *os.Process)) (int, string) {

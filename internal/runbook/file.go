@@ -155,7 +155,7 @@ func (f *File) checkFaults(d *document.Document) {
 		e, at := f.Faults[kind], "faults."+string(kind)
 		switch {
 		case !kind.Known():
-			d.Errorf(at, "unknown kind of fault %q: %s", kind, spelling.Hint(kind, Kinds()))
+			d.Errorf(at, "unknown kind of fault %q: %s", kind, spelling.Hint(kind, supportedKinds()))
 			continue
 		case onlyUndoes(kind):
 			d.Errorf(at, "a step of the kind %s runs the undo command of the fault that it ends; remove this entry",
@@ -184,8 +184,8 @@ func (f *File) checkFaults(d *document.Document) {
 	}
 }
 
-// Kinds returns the kinds that a file may have commands for.
-func Kinds() []run.Kind {
+// supportedKinds returns the kinds that a file may have commands for.
+func supportedKinds() []run.Kind {
 	return slices.DeleteFunc(run.Kinds(), func(kind run.Kind) bool {
 		return onlyUndoes(kind) || unsupported(kind) != ""
 	})
