@@ -34,6 +34,8 @@ type Figures struct {
 	Missing []MissingFigures `json:"missing_instances,omitempty"`
 	// Living is the number of live instances that were checked.
 	Living int `json:"living_instances_count,omitempty"`
+	// MissedRate is nil unless the clients never reached the load's rate.
+	MissedRate *MissedRate `json:"missed_rate,omitempty"`
 }
 
 // OperationFigures are the figures of one kind of operations.
@@ -122,6 +124,7 @@ func Measure(in Input) Figures {
 	operations := in.operations()
 	figures.Cuts, figures.Silent = cutsOf(in, operations), silentNodes(in, operations)
 	figures.Missing, figures.Living = missingOf(in)
+	figures.MissedRate = missedRate(in)
 	all, _ := grouped(operations, func(o *model.Operation) Kind {
 		kind, _ := KindOf(o.Invoked)
 		return kind

@@ -18,7 +18,8 @@ func (j judge) Property() Property { return j.property }
 func (j judge) Check(ctx context.Context, in Input) Verdict { return j.check(ctx, in) }
 
 // Judge runs the checkers of the expected properties, in the order of Properties. Zero bounds mean the defaults. An
-// unknown property is Undecided, and so is one that held in an interrupted run.
+// unknown property is Undecided, and so is one that held in an interrupted run. The reason of an undecided verdict ends
+// with the field of the scenario that would decide it.
 //
 // A run with faults always gets a verdict on Exercised, so that it cannot pass if none of them had an effect. If
 // Exercised is not among the expected properties, that is all it requires.
@@ -51,7 +52,7 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 			verdict = verdict.undecided("the run was interrupted; until then, %s", verdict.Reason)
 		}
 		verdict.Expected = outcome
-		verdicts = append(verdicts, verdict)
+		verdicts = append(verdicts, advised(in, verdict))
 	}
 	for _, property := range sortedKeys(expected, cmp.Compare[Property]) {
 		if !known[property] {
@@ -63,13 +64,16 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 	return verdicts
 }
 
+// checkerFailed starts the reason of a checker that panicked.
+const checkerFailed = "the checker itself failed"
+
 // check runs one checker. If it panics, the verdict is Undecided, and the other checkers still run.
 func check(ctx context.Context, checker Checker, in Input) (verdict Verdict) {
 	defer func() {
 		if reason := recover(); reason != nil {
 			slog.ErrorContext(ctx, "a checker failed", "property", checker.Property(), "reason", reason,
 				"stack", string(debug.Stack()))
-			verdict = Verdict{Property: checker.Property()}.undecided("the checker itself failed: %v", reason)
+			verdict = Verdict{Property: checker.Property()}.undecided(checkerFailed+": %v", reason)
 		}
 	}()
 	return checker.Check(ctx, in)

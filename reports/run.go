@@ -61,6 +61,7 @@ type runPage struct {
 	Story           []shownSentence
 	Shown           []shownClause
 	Felt            []string
+	MissedRate      *checker.MissedRate
 	Verdicts        []shownVerdict
 	Figures         []pair
 	Operations      []shownOperations
@@ -121,7 +122,7 @@ func (s *story) page() (runPage, error) {
 	p := runPage{
 		Run: s.Run, Figures: keyFigures(s.Figures), Operations: operationsOf(s.Figures), Refusals: s.refusals(),
 		Felt: s.clientView(), Length: s.timeline.Lasted, Identity: s.identity(),
-		Options: pairs(s.Run.Options), Subject: s.subject().Value,
+		Options: pairs(s.Run.Options), Subject: s.subject().Value, MissedRate: s.Figures.MissedRate,
 	}
 	p.Headline, p.Mood = headline(s.Result)
 	p.Foreseen = s.AsExpected() && p.Mood == "bad"

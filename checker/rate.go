@@ -1,0 +1,62 @@
+package checker
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"time"
+)
+
+// MissedRate says that the clients never came close to the load's operations_per_second.
+type MissedRate struct {
+	// Asked and Peak are in operations per second. Peak is the rate of the busiest period.
+	Asked float64 `json:"asked_per_second"`
+	Peak  float64 `json:"peak_per_second"`
+}
+
+// String describes the shortfall and its remedy in a sentence without a full stop.
+func (r MissedRate) String() string {
+	return fmt.Sprintf("load.operations_per_second is %.10g, but the clients reached at most %.0f; each waits for its "+
+		"answer, so more clients make more calls", r.Asked, r.Peak)
+}
+
+const (
+	// rateSample is how many operations a period must be long enough for, so that chance does not decide its rate.
+	rateSample = 100
+	// rateReached is the share of the rate that counts as reaching it.
+	rateReached = 0.7
+)
+
+// paced matches the clients that operations_per_second applies to.
+var paced = regexp.MustCompile(`^[ep][0-9]+$`)
+
+// missedRate returns nil if the rate was reached in some period, or if the run is too short to tell. Faults slow
+// clients down, so the mean would say little.
+func missedRate(in Input) *MissedRate {
+	load, ok := loadOf(in)
+	asked := load.OperationsPerSecond
+	busy := min(cmp.Or(load.Stop, endOf(in)), endOf(in)) - load.WarmUp
+	if !ok || in.Run.Interrupted != "" || load.EphemeralClients+load.PersistentClients == 0 ||
+		asked*busy.Seconds() < rateSample {
+		return nil
+	}
+	var invoked []time.Duration
+	for _, o := range in.operations() {
+		if kind, ok := KindOf(o.Invoked); ok && kind != Heartbeat && paced.MatchString(o.Invoked.Client) {
+			invoked = append(invoked, o.Invoked.T)
+		}
+	}
+	slices.Sort(invoked)
+	period, most, first := min(busy, max(time.Second, time.Duration(rateSample/asked*float64(time.Second)))), 0, 0
+	for last, at := range invoked {
+		for invoked[first] <= at-period {
+			first++
+		}
+		most = max(most, last-first+1)
+	}
+	if peak := float64(most) / period.Seconds(); peak < rateReached*asked {
+		return &MissedRate{Asked: asked, Peak: peak}
+	}
+	return nil
+}
