@@ -235,3 +235,31 @@ func TestUnresolvableRoles(t *testing.T) {
 		})
 	}
 }
+
+func TestRoleAll(t *testing.T) {
+	c := troupe(1, state("n2", "leader", 1))
+	number := 0
+	resolve := func(fault Fault) Strike {
+		require.NoError(t, fault.validate(5, 0))
+		number++
+		strike, _, err := c.resolve(number, fault)
+		require.NoError(t, err)
+		return strike
+	}
+	everyone := []string{"n1", "n2", "n3", "n4", "n5"}
+	require.Equal(t, everyone, resolve(Crash(All)).Machines)
+	require.ElementsMatch(t, everyone, resolve(Fault{Kind: run.KindPause, On: []Role{All, Follower}}).Machines)
+	require.Len(t, resolve(Isolate(All)).Ways, 20)
+	require.Equal(t, [][]string{{"n1", "n3", "n4", "n5"}, {"n2"}}, resolve(Partition(Side(All), Side(Leader))).Sides)
+
+	_, _, err := c.resolve(9, Restart(All))
+	require.EqualError(t, err, "no node has a fault that this step undoes")
+	c.inForce = append(c.inForce, resolve(Kill(Node(1))), resolve(Pause(Node(3))))
+	require.Equal(t, []string{"n1"}, resolve(Restart(All)).Machines)
+	require.Equal(t, []string{"n3"}, resolve(Resume(All)).Machines)
+	require.Equal(t, everyone[1:], resolve(Kill(All)).Machines)
+	require.Equal(t, []string{"n2", "n4", "n5"}, resolve(Pause(All)).Machines)
+
+	require.ErrorContains(t, Partition(Side(All), Side(Others)).validate(5, 0), "only one side can be all or others")
+	require.ErrorContains(t, Fault{Kind: run.KindBridge, On: []Role{All}}.validate(5, 0), "cannot have the role all")
+}

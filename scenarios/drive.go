@@ -181,6 +181,7 @@ func (p *Play) advance(ctx context.Context, until time.Duration) error {
 		if p.stage.Now() <= now {
 			return fmt.Errorf("at %v: time does not advance on the %s stage", now, p.stage.Name())
 		}
+		p.reportProgress(ctx)
 		if next%tick == 0 {
 			p.recorder.sampled(p.stage.Clocks())
 		}

@@ -262,3 +262,16 @@ func TestDriveSaysWhatTheStageSaid(t *testing.T) {
 	require.ErrorIs(t, err, broken)
 	require.ErrorContains(t, err, "injecting fault 1, cut what n1 sends to n2")
 }
+
+func TestRunsReportTheirProgress(t *testing.T) {
+	var reached []time.Duration
+	ctx := WithProgress(t.Context(), func(name string, now, lasts time.Duration) {
+		require.Equal(t, "small seed 7", name)
+		require.Equal(t, 10*time.Second, lasts)
+		reached = append(reached, now)
+	})
+	_, err := Drive(ctx, &fakeStage{name: StageSimulated}, small(), 7, run.Folder(t.TempDir()))
+	require.NoError(t, err)
+	require.Len(t, reached, 20)
+	require.Equal(t, 10*time.Second, reached[19])
+}

@@ -3,6 +3,7 @@ package scenarios
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"regexp"
 	"slices"
 	"time"
@@ -63,6 +64,9 @@ func (f Fault) validate(nodes, spares int, names ...string) error {
 	if !f.Kind.Known() {
 		return fmt.Errorf("unknown kind of fault %q: %s", f.Kind, spelling.Hint(f.Kind, run.Kinds()))
 	}
+	if wrong := beyondLimits(reflect.ValueOf(f), "plan.fault", ""); len(wrong) > 0 {
+		return fmt.Errorf("%s: %w", f.Kind, wrong[0].err)
+	}
 	if err := f.validateNames(kind.Names); err != nil {
 		return err
 	}
@@ -79,9 +83,33 @@ func (f Fault) validate(nodes, spares int, names ...string) error {
 		if err := role.validate(nodes + spares); err != nil {
 			return fmt.Errorf("%s: %w", f.Kind, err)
 		}
+		if role == All {
+			if err := f.validateAll(kind); err != nil {
+				return err
+			}
+		}
 		if role == Victims && !f.Kind.Ends() {
 			return fmt.Errorf("%s(%s): this role is valid only in a step that undoes a fault", f.Kind, Victims)
 		}
+	}
+	return nil
+}
+
+// validateAll refuses the uses of the role All that can never be resolved.
+func (f Fault) validateAll(kind run.Fault) error {
+	rests := 0
+	for _, side := range f.Sides {
+		if slices.Contains(side, All) || slices.Contains(side, Others) {
+			rests++
+		}
+	}
+	switch {
+	case kind.Names == run.NamesOne || kind.Family == run.MembershipFamily:
+		return fmt.Errorf("%s cannot have the role %s; name single nodes", f.Kind, All)
+	case rests > 1 && kind.Names == run.NamesLinks:
+		return fmt.Errorf("%s: only one side can be %s or %s; omit \"sides\" for all links", f.Kind, All, Others)
+	case rests > 1:
+		return fmt.Errorf("%s: only one side can be %s or %s; the sides must not share a node", f.Kind, All, Others)
 	}
 	return nil
 }

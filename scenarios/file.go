@@ -63,8 +63,18 @@ func decodeFile(path string, written []byte) ([]Scenario, error) {
 			within = fmt.Sprintf("[%d].", i)
 		}
 		complain := func(field, format string, arguments ...any) { d.Errorf(within+field, format, arguments...) }
-		for _, p := range s.problems() {
+		wrong := s.problems()
+		if len(wrong) == 0 {
+			wrong = s.tooManyCalls()
+		}
+		for _, p := range wrong {
 			complain(p.field, "%w", p.err)
+		}
+		for j, client := range s.Load.Scripted {
+			if all := s.Cluster.Nodes + s.Cluster.Spares; max(client.Node, client.Owner) > all {
+				complain(fmt.Sprintf("load.scripted[%d]", j), "node and owner must be at most %d, the number of nodes "+
+					"and spares, got %d and %d", all, client.Node, client.Owner)
+			}
 		}
 		for j, condition := range s.Sometimes {
 			if known := checker.Conditions(); !slices.Contains(known, condition) {

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
 
@@ -245,4 +246,64 @@ func FuzzScenarioFile(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestCatalogSurvivesYAML(t *testing.T) {
+	for _, want := range Catalog() {
+		want.Name, want.Source = "own-"+want.Name, "null"
+		fromJSON, err := decodeFile("own.json", []byte(want.Text()))
+		require.NoError(t, err)
+		fromYAML, err := decodeFile("own.yaml", []byte(want.YAML()))
+		require.NoError(t, err, want.YAML())
+		fromYAML[0].File = fromJSON[0].File
+		require.Equal(t, fromJSON, fromYAML)
+	}
+}
+
+func TestLimitsOfFiles(t *testing.T) {
+	const valid = `name: own
+claim: It works.
+profiles: [nacos2]
+cluster: {nodes: 3}
+load: {ephemeral_clients: 1, ephemeral_services: 1, timeout: 1s, beat_interval: 1s, observe_interval: 1s}
+plan: [{at: 1s, fault: {kind: pause, on: [any]}}]
+lasts: 1h
+expect: {kept: holds}
+`
+	const fault, load = "kind: pause, on: [any]", "timeout: 1s"
+	for _, c := range []struct{ old, new, want string }{
+		{"nodes: 3", "nodes: 100", ""},
+		{"lasts: 1h", "lasts: 600h", ""},
+		{"nodes: 3", "nodes: 100000", "line 4, column 18: cluster.nodes: nodes must be at most 100, got 100000"},
+		{"nodes: 3", "nodes: 3, spares: 98", "nodes and spares together must be at most 100, got 101"},
+		{"nodes: 3", "nodes: 9223372036854775807, spares: 1", "nodes must be at most 100"},
+		{"lasts: 1h", "lasts: 721h", "lasts must be at most 30 days, got 721h0m0s"},
+		{"at: 1s", "at: 2000000h, within: 2000000h", "plan[0].at: at must be at most 365 days"},
+		{"name: own", "name: " + strings.Repeat("a", 201), "name must be at most 200 bytes, got 201"},
+		{"observe_interval: 1s", "observe_interval: 1ns", "observe_interval must be at least 1ms, got 1ns"},
+		{"observe_interval: 1s", "observe_interval: 1ms", "load.observe_interval: the load asks for 10803600 calls"},
+		{load, "timeout: 1us", "timeout must be at least 1ms"},
+		{load, load + ", operations_per_second: 1e9", "must be at most 1000000, got 1000000000"},
+		{load, load + ", operations_per_second: 1e-30", "must be at least 0.0001, got 1e-30"},
+		{load, load + ", operations_per_second: 1e4", "load.operations_per_second: the load asks for"},
+		{load, load + ", scripted: [{name: s, service: s, node: 4}]", "node and owner must be at most 3"},
+		{load, load + ", scripted: [{name: s, service: s, node: 1, deeds: [{do: observe, every: 1ns, until: 1s}]}]",
+			"load.scripted[0].deeds[0].every: every must be at least 1ms"},
+		{fault, "kind: bit-rot, on: [any], bits: 1e12", "plan[0].fault.bits: bits must be at most 1000000, got"},
+		{fault, "kind: isolate, on: [any], period: 2ns", "period must be at least 1ms"},
+		{fault, "kind: clock-jump, on: [any], offset: -2000000h", "offset must be at least -200 years"},
+		{fault, "kind: clock-drift, on: [any], drift_ppm: 1e300", "drift_ppm must be at most 100000000"},
+		{fault, "kind: kill, on: [" + strings.Repeat("any,", 10_001) + "]", "on must be at most 10000 entries"},
+		{"lasts: 1h", "lasts: 1h\nbounds: {sync: -1s}", "bounds.sync: sync must be above 0, or 0 for the default"},
+		{"plan: [{at: 1s, fault: {" + fault + "}}]\nlasts: 1h", "draw: {until: 25h, kinds: [kill]}\nlasts: 26h",
+			"until must be at most 24h0m0s after from"},
+	} {
+		require.Contains(t, valid, c.old)
+		_, err := decodeFile("own.yaml", []byte(strings.Replace(valid, c.old, c.new, 1)))
+		if c.want == "" {
+			assert.NoError(t, err)
+		} else {
+			assert.ErrorContains(t, err, c.want)
+		}
+	}
 }

@@ -14,7 +14,7 @@ import (
 // resolve resolves a fault's roles to the machines that have them now. It also returns a description.
 func (c *cast) resolve(number int, fault Fault) (strike Strike, text string, err error) {
 	strike = Strike{Number: number, Kind: fault.Kind, Measures: fault.Measures}
-	named := resolution{cast: c, number: number, undoes: fault.Kind.Undoes(), words: map[string]string{}}
+	named := resolution{cast: c, number: number, kind: fault.Kind, words: map[string]string{}}
 	if err := named.take(fault.roles()); err != nil {
 		return strike, "", err
 	}
@@ -99,7 +99,7 @@ func (c *cast) undone(strike Strike) []int {
 type resolution struct {
 	cast   *cast
 	number int
-	undoes []run.Kind
+	kind   run.Kind
 	// taken holds the machines resolved so far. Others and drawn roles exclude them.
 	taken []string
 	// found holds the result of each mention of a role.
@@ -112,7 +112,7 @@ type found struct {
 	machines []string
 }
 
-// take resolves all roles of a fault: the fixed ones, then the drawn ones, then Others.
+// take resolves all roles of a fault: the fixed ones, then the drawn ones, then Others and All.
 func (r *resolution) take(roles []Role) error {
 	order := slices.Clone(roles)
 	rank := func(role Role) int {
@@ -121,6 +121,8 @@ func (r *resolution) take(roles []Role) error {
 			return 1
 		case Others:
 			return 2
+		case All:
+			return 3
 		}
 		return 0
 	}
@@ -170,13 +172,10 @@ func (r *resolution) find(role Role) ([]string, error) {
 			return rest, nil
 		}
 		return nil, errors.New("there are no other nodes")
+	case All:
+		return r.all()
 	case Victims:
-		var victims []string
-		for _, strike := range c.inForce {
-			if slices.Contains(r.undoes, strike.Kind) {
-				victims = appendNew(victims, strike.Machines...)
-			}
-		}
+		victims := r.victims()
 		if len(victims) == 0 {
 			return nil, errors.New("no node has a fault that this step undoes")
 		}
@@ -204,6 +203,41 @@ func (r *resolution) find(role Role) ([]string, error) {
 		return nil, fmt.Errorf("no node has acknowledged a registration of client %s", client)
 	}
 	return nil, fmt.Errorf("unknown role %q", role)
+}
+
+// victims returns the machines that have a fault which this one undoes.
+func (r *resolution) victims() (victims []string) {
+	for _, strike := range r.cast.inForce {
+		if slices.Contains(r.kind.Undoes(), strike.Kind) {
+			victims = appendNew(victims, strike.Machines...)
+		}
+	}
+	return victims
+}
+
+// all returns the members that the fault does not name otherwise, and to which it can apply.
+func (r *resolution) all() ([]string, error) {
+	rest, problem := without(r.cast.members(), r.taken), "there are no other nodes"
+	fault := r.kind.Fault()
+	switch {
+	case len(r.kind.Undoes()) > 0:
+		rest, problem = without(rest, without(rest, r.victims())), "no node has a fault that this step undoes"
+	case fault.Stops:
+		rest, problem = slices.DeleteFunc(rest, r.off), "no node is running"
+	}
+	hasSides := fault.Names != "" && fault.Names != run.NamesMachines
+	if len(rest) == 0 && (hasSides || len(r.taken) == 0) {
+		return nil, errors.New(problem)
+	}
+	return rest, nil
+}
+
+// off reports whether a node is stopped so that the fault cannot stop it again. A paused node can still be killed.
+func (r *resolution) off(node string) bool {
+	return slices.ContainsFunc(r.cast.inForce, func(s Strike) bool {
+		return s.Kind.Fault().Stops && slices.Contains(s.Machines, node) &&
+			(s.Kind != run.KindPause || r.kind == run.KindPause)
+	})
 }
 
 // responsible returns the node responsible for an instance while all are up. Nacos takes the Java hash of "ip:port"

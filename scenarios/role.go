@@ -26,6 +26,9 @@ const (
 	Any Role = "any"
 	// Others are all nodes that the fault does not name otherwise.
 	Others Role = "others"
+	// All are all members of the cluster, apart from those on another side. A step that undoes faults affects those
+	// that have such a fault, and one that stops nodes those that run.
+	All Role = "all"
 	// Victims are the nodes affected by the faults that this one undoes: Restart(Victims) boots whatever was crashed.
 	Victims Role = "victims"
 	// Clients are the machines that the workload runs on. A fault affects them only if it names them or their zone.
@@ -56,7 +59,7 @@ var registrant = regexp.MustCompile(`^[ep][1-9][0-9]*$`)
 // validate checks a role against a cluster's size.
 func (r Role) validate(nodes int) error {
 	switch r {
-	case Leader, Follower, Any, Others, Victims, Clients:
+	case Leader, Follower, Any, All, Others, Victims, Clients:
 		return nil
 	}
 	if text, ok := strings.CutPrefix(string(r), nodePrefix); ok {
@@ -77,7 +80,7 @@ func (r Role) validate(nodes int) error {
 		return nil
 	}
 	words := []Role{
-		Leader, Follower, Any, Others, Victims, Clients, Node(1), ResponsibleFor("10.1.0.1:8080"), NodeOf("e3"),
+		Leader, Follower, Any, All, Others, Victims, Clients, Node(1), ResponsibleFor("10.1.0.1:8080"), NodeOf("e3"),
 	}
 	return fmt.Errorf("role %q: %s", r, spelling.Hint(r, words))
 }

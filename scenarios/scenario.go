@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -243,7 +244,10 @@ type problem struct {
 
 // problems returns everything that is wrong with a scenario.
 func (s Scenario) problems() []problem {
-	var wrong []problem
+	wrong := s.limitProblems()
+	if len(wrong) > 0 {
+		return wrong // the other checks could overflow, or take long
+	}
 	complain := func(field, format string, arguments ...any) {
 		wrong = append(wrong, problem{field, fmt.Errorf(format, arguments...)})
 	}
@@ -299,6 +303,11 @@ func (s Scenario) problems() []problem {
 		}
 		if err := s.Draw.validate(s.Lasts); err != nil {
 			complain("draw", "%w", err)
+		}
+	}
+	for _, bound := range membersOf(reflect.ValueOf(s.Bounds)) {
+		if key := strings.Trim(bound.key, `"`); bound.value.Int() < 0 {
+			complain("bounds."+key, "%s must be above 0, or 0 for the default, got %v", key, bound.value)
 		}
 	}
 	for i, tolerance := range s.Tolerances {

@@ -5,8 +5,11 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
+
+	"go.yaml.in/yaml/v3"
 )
 
 // nanoseconds is the suffix of the keys of durations.
@@ -36,6 +39,44 @@ func (s Scenario) Text() string {
 		text.WriteString(line + ",\n")
 	}
 	return text.String() + "}\n"
+}
+
+// YAML is like Text, but in YAML, with one entry of each list of objects per line.
+func (s Scenario) YAML() string {
+	var text strings.Builder
+	encoder := yaml.NewEncoder(&text)
+	encoder.SetIndent(2)
+	_ = encoder.Encode(yamlNode(reflect.ValueOf(s))) // all nodes are valid, and a Builder does not fail
+	_ = encoder.Close()
+	return text.String()
+}
+
+func yamlNode(value reflect.Value) *yaml.Node {
+	node := &yaml.Node{Kind: yaml.ScalarNode}
+	switch value.Kind() {
+	case reflect.Pointer:
+		return yamlNode(value.Elem())
+	case reflect.Slice:
+		node.Kind, node.Style = yaml.SequenceNode, yaml.FlowStyle
+		for i := range value.Len() {
+			element := yamlNode(value.Index(i))
+			if element.Kind == yaml.MappingNode {
+				node.Style, element.Style = 0, yaml.FlowStyle
+			}
+			node.Content = append(node.Content, element)
+		}
+	case reflect.Struct, reflect.Map:
+		node.Kind = yaml.MappingNode
+		for _, m := range membersOf(value) {
+			key, _ := strconv.Unquote(m.key) // it was quoted as JSON, which Go's syntax includes
+			node.Content = append(node.Content, yamlNode(reflect.ValueOf(key)), yamlNode(m.value))
+		}
+	case reflect.String:
+		node.SetString(value.String())
+	default:
+		node.Value = fmt.Sprint(value.Interface())
+	}
+	return node
 }
 
 // wrapped appends an object's members to line, wrapping at textWidth.

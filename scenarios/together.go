@@ -28,15 +28,16 @@ type Family []int
 // Families groups jobs into families of at most largest.
 func Families(jobs []Job, largest int) []Family {
 	var found []Family
+	ofSeed := map[uint64][]int{} // indexes into found
 	for i, j := range jobs {
-		at := slices.IndexFunc(found, func(f Family) bool {
-			first := jobs[f[0]]
-			return len(f) < largest && first.Seed == j.Seed && SameBeginning(first.Scenario, j.Scenario)
+		at := slices.IndexFunc(ofSeed[j.Seed], func(f int) bool {
+			return len(found[f]) < largest && SameBeginning(jobs[found[f][0]].Scenario, j.Scenario)
 		})
 		if at < 0 {
-			found = append(found, Family{i})
+			found, ofSeed[j.Seed] = append(found, Family{i}), append(ofSeed[j.Seed], len(found))
 		} else {
-			found[at] = append(found[at], i)
+			f := ofSeed[j.Seed][at]
+			found[f] = append(found[f], i)
 		}
 	}
 	for _, f := range found {

@@ -169,8 +169,9 @@ func (w *World) add(m *Machine) error {
 	return m.writeSystemFiles()
 }
 
-// maxMachines is how many addresses 10.0.0.0/16 has, without the first and the last.
-const maxMachines = 1<<16 - 2
+// maxMachines fits into the lower half of 10.0.0.0/16. The upper half then has an address for each machine that moves,
+// and one to spare; see freeAddress.
+const maxMachines = 1<<15 - 3
 
 // checkName returns an error if a name cannot be a host name.
 func checkName(name string) error {

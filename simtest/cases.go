@@ -18,6 +18,9 @@ type savedCase struct {
 	file string
 }
 
+// maxCaseBytes limits the file of a saved case or seed.
+const maxCaseBytes = 64 << 20
+
 // savedCases reads the cases of the seed. Those of seed 7 are 7.json, 7.2.json and so on.
 func (a *attempt) savedCases() (cases []savedCase, err error) {
 	entries, err := os.ReadDir(seedFolder(a.test))
@@ -29,7 +32,7 @@ func (a *attempt) savedCases() (cases []savedCase, err error) {
 			continue
 		}
 		c := savedCase{file: filepath.Join(seedFolder(a.test), entry.Name())}
-		written, err := text.ReadFile(c.file)
+		written, err := text.ReadAtMost(c.file, maxCaseBytes)
 		if err == nil {
 			c.Case, err = gotest.Decode(written, a.seed)
 		}

@@ -44,9 +44,15 @@ type attempt struct {
 	blameless bool // the test failed before the seed mattered
 }
 
+// maxSeeds limits -muster.seeds. Package testing keeps every subtest in memory.
+const maxSeeds = 10_000_000
+
 // each runs a subtest per seed, up to -parallel at a time, and waits for all.
 func each(t *testing.T, pack string, simulate func(*testing.T, *attempt)) {
 	t.Helper()
+	if *count > maxSeeds {
+		t.Fatalf("-muster.seeds must be at most %d, got %d; split the seeds with -muster.seed", maxSeeds, *count)
+	}
 	kept, err := keptSeeds(t.Name())
 	if err != nil {
 		t.Fatal(err)
@@ -96,11 +102,15 @@ func picksSeeds() bool { return wanted.MatchString(flag.Lookup("test.run").Value
 
 // choose lists the seeds to be run, in order.
 func choose(kept []uint64, pattern string) []uint64 {
-	seeds := slices.Clone(kept)
+	var seeds []uint64
+	chosen := map[uint64]bool{}
 	add := func(seed uint64) {
-		if !slices.Contains(seeds, seed) {
-			seeds = append(seeds, seed)
+		if !chosen[seed] {
+			seeds, chosen[seed] = append(seeds, seed), true
 		}
+	}
+	for _, seed := range kept {
+		add(seed)
 	}
 	for _, found := range wanted.FindAllStringSubmatch(pattern, -1) {
 		if seed, err := strconv.ParseUint(found[1], 10, 64); err == nil {
@@ -128,7 +138,7 @@ func (a *attempt) chooseDisk() error {
 		a.disk = *forcedDisk
 		return nil
 	}
-	saved, err := text.ReadFile(a.file())
+	saved, err := text.ReadAtMost(a.file(), maxCaseBytes)
 	if os.IsNotExist(err) {
 		return nil
 	} else if err != nil {

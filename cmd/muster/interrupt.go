@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 	"time"
 
@@ -76,4 +77,27 @@ func awaitSecond(signals <-chan os.Signal, over <-chan struct{}, stderr io.Write
 		}
 		fmt.Fprintln(stderr, "muster: interrupted: shutting down; interrupt again to exit at once")
 	}
+}
+
+// startProcesses names the commands that must stop their processes and undo their faults, however long that takes.
+var startProcesses = []string{"live", "up", "registries"}
+
+// shutdownLimit is how long any other command may take to end after SIGTERM or SIGHUP. Docker kills after 10 s.
+const shutdownLimit = 8 * time.Second
+
+// notifyTermination relays the signals apart from Ctrl-C, whose sender can press it again.
+func notifyTermination(ending []os.Signal) <-chan os.Signal {
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals,
+		slices.DeleteFunc(slices.Clone(ending), func(s os.Signal) bool { return s == os.Interrupt })...)
+	return signals
+}
+
+// awaitDeadline calls quit shutdownLimit after a signal. Compiling, judging and reading do not watch for cancellation.
+func awaitDeadline(signals <-chan os.Signal, stderr io.Writer, quit func(int)) {
+	<-signals
+	time.Sleep(shutdownLimit)
+	go fmt.Fprintf(stderr, "muster: interrupted: still busy after %v; exiting at once\n", shutdownLimit)
+	time.Sleep(100 * time.Millisecond) // the write may block on a full pipe
+	quit(exit.Failed)
 }

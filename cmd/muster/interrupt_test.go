@@ -2,12 +2,14 @@ package main
 
 import (
 	"bytes"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -122,4 +124,18 @@ func TestATargetThatIsNotThereLeavesNoFolder(t *testing.T) {
 	require.Empty(t, stdout)
 	require.Regexp(t, `^muster: --target: the target does not answer: [^\n]*refused\n$`, stderr)
 	require.NoDirExists(t, out)
+}
+
+func TestTerminationHasADeadline(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		signals, codes := make(chan os.Signal, 1), make(chan int)
+		unread, stderr := io.Pipe()
+		defer unread.Close()
+		go awaitDeadline(signals, stderr, func(code int) { codes <- code })
+		time.Sleep(time.Hour)
+		sent := time.Now()
+		signals <- syscall.SIGTERM
+		require.Equal(t, exit.Failed, <-codes)
+		require.InDelta(t, shutdownLimit, time.Since(sent), float64(time.Second))
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -16,7 +17,9 @@ import (
 
 	"muster/internal/exit"
 	"muster/internal/fastengine"
+	"muster/internal/progress"
 	"muster/model/spelling"
+	"muster/scenarios"
 )
 
 // verdictExitCodes ends the help of the commands whose exit code follows from verdicts.
@@ -30,12 +33,17 @@ func main() {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), ending...)
 	defer stop()
+	if command, _, err := newRoot().Find(os.Args[1:]); err != nil || !slices.Contains(startProcesses, command.Name()) {
+		go awaitDeadline(notifyTermination(ending), os.Stderr, os.Exit)
+	}
 	if simulates(os.Args[1:]) {
 		if path := fastengine.Build(ctx, os.Stderr); path != "" {
 			fmt.Fprintf(os.Stderr, "muster: %v\n", fastengine.Exec(path)) // returns only on failure
 		}
 	}
-	os.Exit(execute(ctx, os.Args[1:], os.Stdout, os.Stderr))
+	meter := progress.NewMeter(0, 1) // for the long runs of commands that have no display of their own
+	meter.Report(os.Stderr)
+	os.Exit(execute(scenarios.WithProgress(ctx, meter.Advanced), os.Args[1:], os.Stdout, os.Stderr))
 }
 
 // execute runs a command line and returns its exit code.
@@ -128,6 +136,7 @@ Every run leaves a folder with the clients' history, the nodes' logs, the verdic
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
 		for _, command := range group.commands {
 			command.GroupID = group.title
+			limitFlags(command)
 			root.AddCommand(command)
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -13,23 +12,28 @@ import (
 
 	"muster/internal/faultpage"
 	"muster/internal/runs"
+	"muster/internal/schema"
+	"muster/model/document"
 	"muster/registries/known"
 	"muster/scenarios"
 )
 
 func newScenariosCommand() *cobra.Command {
-	var asJSON, listDefects, listFaults bool
+	var asJSON, asYAML, listDefects, listFaults, listFields, printSchema bool
 	command := &cobra.Command{
 		Use:   "scenarios [SCENARIO...]",
 		Short: "List the built-in scenarios, faults or defects",
 		Long: `Lists the named scenarios, or the whole catalog, with the claim that each one tests.
 
-To write your own, save the closest scenario with --json. Rename it, then edit its faults (--faults lists them) and its
-expected verdicts. Pass the file to muster simulate or muster live in place of a name. Comments and trailing commas are
-allowed. Write times as text ("at": "15s") or as nanoseconds ("at_ns": 15000000000).`,
+To write your own, save the closest scenario with --yaml or --json. Rename it, then edit its faults (--faults lists
+them) and other fields (--fields). Pass the file, or a folder of such files, to muster simulate in place of a name. It
+must end in .yaml, .yml, .json or .jsonc. JSON may have comments and trailing commas. Write times as text ("at": "15s")
+or as nanoseconds ("at_ns": 15000000000). With the file that --schema prints, editors complete and check the fields.`,
 		Example: `  muster scenarios                                  # names and claims
   muster scenarios --json leader-killed             # its cluster, load, plan and expected verdicts
   muster scenarios --json zone-cut-off > zone.json  # edit it, then: muster simulate zone.json
+  muster scenarios --yaml zone-cut-off > zone.yaml  # the same in YAML
+  muster scenarios --schema > scenario.schema.json  # for your editor
   muster scenarios --faults                         # all faults, and how to write them in a file
   muster scenarios --defects                        # the node's deliberate defects, and what detects each`,
 		ValidArgsFunction: completeScenarios,
@@ -38,11 +42,25 @@ allowed. Write times as text ("at": "15s") or as nanoseconds ("at_ns": 150000000
 				return fmt.Errorf("--defects lists all defects and takes no scenario; leave out %s",
 					strings.Join(names, ", "))
 			}
-			if listFaults {
-				if len(names) > 0 || listDefects || asJSON {
-					return errors.New("--faults lists all faults and takes no scenario or other flag")
+			for _, reference := range []struct {
+				asked bool
+				what  string
+				write func(io.Writer) error
+			}{
+				{listFaults, "--faults lists all faults", faultpage.Write},
+				{listFields, "--fields lists all fields", schema.WritePage},
+				{printSchema, "--schema prints the schema of all scenarios", schema.Write},
+			} {
+				if !reference.asked {
+					continue
 				}
-				return faultpage.Write(command.OutOrStdout())
+				if len(names) > 0 || command.Flags().NFlag() > 1 {
+					return errors.New(reference.what + " and takes no scenario or other flag")
+				}
+				return reference.write(command.OutOrStdout())
+			}
+			if asYAML && (asJSON || listDefects) {
+				return errors.New("--yaml prints scenarios, and cannot be used with --json or --defects")
 			}
 			chosen, err := choose(names)
 			if len(names) == 0 {
@@ -64,6 +82,13 @@ allowed. Write times as text ("at": "15s") or as nanoseconds ("at_ns": 150000000
 				return err
 			case asJSON:
 				return writeIndented(command.OutOrStdout(), chosen)
+			case asYAML:
+				var documents []string
+				for _, s := range chosen {
+					documents = append(documents, s.YAML())
+				}
+				_, err := io.WriteString(command.OutOrStdout(), strings.Join(documents, "---\n"))
+				return err
 			}
 			width := 0
 			for _, s := range chosen {
@@ -76,6 +101,9 @@ allowed. Write times as text ("at": "15s") or as nanoseconds ("at_ns": 150000000
 		},
 	}
 	command.Flags().BoolVar(&asJSON, "json", false, "print the complete scenarios as JSON")
+	command.Flags().BoolVar(&asYAML, "yaml", false, "print the complete scenarios as YAML")
+	command.Flags().BoolVar(&listFields, "fields", false, "print the reference of all fields of a file, as Markdown")
+	command.Flags().BoolVar(&printSchema, "schema", false, "print the JSON Schema of scenario files")
 	command.Flags().BoolVar(&listDefects, "defects", false, "list the defects that --defect can switch on")
 	command.Flags().BoolVar(&listFaults, "faults", false, "print the reference of all faults and defects, as Markdown")
 	return command
@@ -109,14 +137,17 @@ func choose(names []string) ([]scenarios.Scenario, error) {
 	return chosen, nil
 }
 
-// named returns the catalog's scenario with that name, or the scenarios in that file.
+// named returns the catalog's scenario with that name, or the scenarios in that file or folder.
 func named(name string) ([]scenarios.Scenario, error) {
-	if strings.EqualFold(filepath.Ext(name), runs.ScenarioExtension) {
+	if _, err := scenarios.Find(name); err != nil && runs.HoldsScenarios(name) {
+		return runs.ReadScenarios(name)
+	}
+	if document.HasExtension(name) {
 		return scenarios.ReadFile(name)
 	}
 	if strings.ContainsAny(name, "./") {
-		return nil, fmt.Errorf("unknown scenario %q; give a name from the catalog, or a file that ends in %s",
-			name, runs.ScenarioExtension)
+		return nil, fmt.Errorf("unknown scenario %q; give a name from the catalog, a folder of scenario files, or a "+
+			"file that ends in %s", name, strings.Join(document.Extensions(), ", "))
 	}
 	if _, _, err := known.Find(name); err == nil {
 		return nil, fmt.Errorf("%s is a registry, not a scenario; try leader-killed --registry %[1]s", name)
@@ -134,7 +165,10 @@ func completeScenarios(_ *cobra.Command, given []string, start string) ([]string
 		}
 	}
 	if len(offers) == 0 {
-		return []string{strings.TrimPrefix(runs.ScenarioExtension, ".")}, cobra.ShellCompDirectiveFilterFileExt
+		for _, extension := range document.Extensions() {
+			offers = append(offers, strings.TrimPrefix(extension, "."))
+		}
+		return offers, cobra.ShellCompDirectiveFilterFileExt
 	}
 	return offers, cobra.ShellCompDirectiveNoFileComp
 }

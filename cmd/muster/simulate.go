@@ -13,8 +13,8 @@ import (
 )
 
 const simulateHelp = `Runs the named scenarios, or the whole catalog, on simulated machines and judges them.
-A SCENARIO is a name or a .json file (see muster scenarios --help). The same seed gives the same run, bit for bit;
---verify checks that.
+A SCENARIO is a name, a YAML or JSON file, or a folder of such files (see muster scenarios --help). The same seed
+gives the same run, bit for bit; --verify checks that.
 
 Each run leaves a folder OUT/SCENARIO-seedN. OUT also gets an index page and a JUnit file for all its runs, including
 earlier ones. Options that change what is tested add a word to the folder's name, as in SCENARIO-grpc-seedN or
@@ -72,6 +72,9 @@ func newSimulateCommand() *cobra.Command {
 		RunE: func(command *cobra.Command, names []string) error {
 			chosen, err := choose(names)
 			if err != nil {
+				return err
+			}
+			if err := checkRuns(len(chosen), seeds); err != nil {
 				return err
 			}
 			if r.Options.Trace, err = trace.ParseLevel(level); err != nil {

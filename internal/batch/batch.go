@@ -35,7 +35,12 @@ type Batch struct {
 
 // Run runs jobs with a progress display, and writes the report of each. It returns what Runner.All does.
 func (b Batch) Run(ctx context.Context, jobs []scenarios.Job) (results []runner.Result, full error) {
-	bar := terminal.NewBar(b.Stderr, len(jobs))
+	passes := 1
+	if b.Runner.Verify {
+		passes = 2
+	}
+	bar := terminal.NewBar(b.Stderr, len(jobs), passes)
+	ctx = scenarios.WithProgress(ctx, bar.Advanced)
 	b.Runner.Done = func(ctx context.Context, result *runner.Result) {
 		writeReport(ctx, result)
 		bar.Finished(result.Job.String(), describe(*result), result.ExitCode() == exit.OK)
@@ -140,7 +145,21 @@ func Table(w io.Writer, results []reports.Result) (code int, err error) {
 	for _, r := range results {
 		code = exit.Worse(code, exit.ForRun(r.Run, r.Judged, r.Verdicts))
 	}
-	return code, reports.Table(w, results, terminal.Is(w))
+	return code, cmp.Or(reports.Table(w, results, terminal.Is(w)), printMissedRates(w, results))
+}
+
+// printMissedRates prints a line for each scenario whose clients never reached its rate in some run.
+func printMissedRates(w io.Writer, results []reports.Result) error {
+	said := map[string]bool{}
+	for _, r := range results {
+		if rate := r.Figures.MissedRate; rate != nil && !said[r.Run.Scenario] {
+			said[r.Run.Scenario] = true
+			if _, err := fmt.Fprintf(w, "%s seed %s: %v\n", r.Run.Scenario, r.Seed(), rate); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // printSkipped prints the planned faults that were skipped. The table of verdicts does not show them.

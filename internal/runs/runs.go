@@ -15,7 +15,7 @@ import (
 	"muster/model/run"
 )
 
-// ScenarioExtension ends the names of scenario files. Scenario names contain no dot, so the two cannot clash.
+// ScenarioExtension ends the scenario files that muster writes. Scenario names contain no dot, so the two cannot clash.
 const ScenarioExtension = ".json"
 
 // Folder returns the run folder OUT/WORDS-seedN, without empty words. The first word is the scenario's name. The others

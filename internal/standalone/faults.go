@@ -110,6 +110,11 @@ func parseFault(text string, machines []machine) (fault, error) {
 	for _, part := range parts {
 		var side []string
 		for name := range strings.SplitSeq(part, ",") {
+			if name == string(scenarios.All) && len(parts) == 1 &&
+				!slices.ContainsFunc(machines, func(m machine) bool { return m.name == name }) {
+				side = preemptAll(machines).sides[0]
+				break
+			}
 			found, err := findMachine(name, machines)
 			if err != nil {
 				return fault{}, err

@@ -15,6 +15,7 @@ import (
 
 	"muster/internal/exit"
 	"muster/internal/programs"
+	"muster/internal/progress"
 	"muster/scenarios/simulated"
 	"muster/sim"
 	"muster/sim/trace"
@@ -94,6 +95,9 @@ func (s Simulation) Run(ctx context.Context) error {
 	defer world.Close()
 	world.SetAsserted(out.addAssertion)
 	for i, m := range machines {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
 		program := loaded[m.pack]
 		if program.Env, err = expand(s.Env, i+1, len(machines)); err != nil {
 			return err
@@ -204,8 +208,10 @@ const step = 100 * time.Millisecond
 // simulate runs the world, injects the faults and prints output. It returns when the time is up, or when no program or
 // fault is left.
 func (s Simulation) simulate(ctx context.Context, stage *simulated.Stage, out *console, faults []fault) error {
-	world := stage.World()
+	world, meter := stage.World(), progress.NewMeter(1, 1)
+	defer meter.Report(s.Stderr)()
 	for number := 1; ; {
+		meter.Advanced("the run", world.Now(), s.Limit)
 		for ; len(faults) > 0 && faults[0].at <= world.Now(); number++ {
 			out.add(world.Now(), "", "", faults[0].text)
 			if err := faults[0].inject(ctx, stage, number, s.Seed); err != nil {

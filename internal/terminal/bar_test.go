@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/vbauerster/mpb/v8"
+
+	"muster/internal/progress"
 )
 
 // Nothing is left of the bar, whether all runs finished or fewer.
@@ -14,7 +16,7 @@ func TestBarIsRemoved(t *testing.T) {
 	for name, runs := range map[string]int{"all": 3, "fewer": 1, "none": 0} {
 		t.Run(name, func(t *testing.T) {
 			var screen bytes.Buffer
-			p := &Bar{total: 3}
+			p := &Bar{total: 3, meter: progress.NewMeter(3, 1)}
 			p.draw(&screen, mpb.WithAutoRefresh())
 			for range runs {
 				p.Finished("calm seed 1", "as expected", true)
@@ -29,7 +31,7 @@ func TestBarIsRemoved(t *testing.T) {
 
 func TestEachRunGetsALineWithoutATerminal(t *testing.T) {
 	var lines bytes.Buffer
-	bar := NewBar(&lines, 12)
+	bar := NewBar(&lines, 12, 1)
 	bar.Finished("calm seed 1", "as expected, 45 s", true)
 	bar.Finished("split seed 1", "durable is violated", false)
 	bar.Close()

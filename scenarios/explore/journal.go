@@ -2,6 +2,7 @@ package explore
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,6 +15,8 @@ import (
 
 	"github.com/gofrs/flock"
 	"github.com/google/renameio/v2"
+
+	"muster/model/text"
 )
 
 // JournalFile holds the corpus in a search's folder: a header, then the entries of each round on a line.
@@ -63,7 +66,7 @@ func openJournal(folder, build string) (*journal, *corpus, error) {
 // there is none for this build.
 func recoverJournal(path, build string) (*corpus, error) {
 	h := header{Format: journalFormat, Build: build}
-	file, err := os.Open(path)
+	file, err := text.Open(path, maxJournalBytes)
 	if err == nil {
 		defer file.Close()
 		c, whole, err := readJournal(file)
@@ -87,9 +90,9 @@ func recoverJournal(path, build string) (*corpus, error) {
 // readJournal returns the corpus and the length of the complete lines in bytes. A search that was killed may leave a
 // partial line after them.
 func readJournal(r io.Reader) (c *corpus, whole int64, err error) {
-	lines := bufio.NewReader(r)
+	lines := bufio.NewReaderSize(r, 1<<20)
 	for number := 1; ; number++ {
-		line, err := lines.ReadBytes('\n')
+		line, err := readLine(lines)
 		switch {
 		case err == io.EOF && c != nil:
 			return c, whole, nil
@@ -107,6 +110,24 @@ func readJournal(r io.Reader) (c *corpus, whole int64, err error) {
 		}
 		whole += int64(len(line))
 	}
+}
+
+// maxJournalBytes limits a journal, which is read into memory.
+const maxJournalBytes = 4 << 30
+
+// maxLineBytes limits one line of a journal. The header holds all cases that were inherited from another build.
+const maxLineBytes = 256 << 20
+
+// readLine is like ReadBytes, with a limit.
+func readLine(r *bufio.Reader) ([]byte, error) {
+	var parts [][]byte
+	for size := 0; size <= maxLineBytes; {
+		part, err := r.ReadSlice('\n')
+		if parts, size = append(parts, bytes.Clone(part)), size+len(part); !errors.Is(err, bufio.ErrBufferFull) {
+			return bytes.Join(parts, nil), err
+		}
+	}
+	return nil, fmt.Errorf("the line is too long; the limit is %d MiB", maxLineBytes>>20)
 }
 
 func decodeHeader(line []byte) (*corpus, error) {

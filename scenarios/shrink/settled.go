@@ -36,7 +36,7 @@ func settledFault(fault scenarios.Fault, actual []string) scenarios.Fault {
 	rest := actual
 	return mapRoles(fault, func(role scenarios.Role) scenarios.Role {
 		machines := 1
-		if role == scenarios.Others {
+		if role == scenarios.Others || role == scenarios.All {
 			machines = len(actual) - named + 1
 		}
 		if machines < 0 || machines > len(rest) {

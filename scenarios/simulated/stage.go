@@ -124,7 +124,7 @@ func (s *Stage) Boot(
 	s.world.SetAsserted(s.asserted)
 	s.world.SetCapture(s.options.Capture)
 	s.world.SetDelayed(s.recordDelay)
-	machines, err := s.bootNodes(deployment)
+	machines, err := s.bootNodes(ctx, deployment)
 	if err != nil {
 		return nil, err
 	}
@@ -140,7 +140,7 @@ func (s *Stage) Boot(
 	return append(machines, workloads...), nil
 }
 
-func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error) {
+func (s *Stage) bootNodes(ctx context.Context, deployment scenarios.Deployment) ([]run.Machine, error) {
 	program := s.programs.registry
 	s.defects = deployment.Cluster.FailpointEnvironment()
 	program.Env = slices.Concat(program.Env, s.defects)
@@ -154,6 +154,9 @@ func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error
 		machines = append(machines, run.Machine{Name: scenarios.NodeName(number), Address: address, Role: "node"})
 	}
 	for number, machine := range machines {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
 		arguments, files, err := s.start(deployment, machine, machines, members)
 		if err != nil {
 			return nil, err

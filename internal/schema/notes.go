@@ -1,0 +1,235 @@
+package schema
+
+import (
+	"fmt"
+	"math/rand/v2"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// note is what a field's type does not say.
+type note struct {
+	// says describes the field in Markdown.
+	says     string
+	required bool
+	// internal fields belong to the scenarios of muster find, and a file cannot use them.
+	internal bool
+	// values are the valid strings, and keys the valid keys of a map. pattern matches the valid strings.
+	values, keys []string
+	pattern      string
+	// positive excludes 0 and the empty list. signed allows negative numbers.
+	positive, signed bool
+	// most is a maximum that scenarios.LimitOf does not know.
+	most float64
+}
+
+func words[W ~string](values ...W) (texts []string) {
+	for _, value := range values {
+		texts = append(texts, string(value))
+	}
+	return texts
+}
+
+// drawable returns the kinds of faults that a draw may name.
+func drawable() (kinds []string) {
+	for _, kind := range run.Kinds() {
+		if _, ok := scenarios.DrawFault(kind, rand.New(rand.NewPCG(1, 1))); ok {
+			kinds = append(kinds, string(kind))
+		}
+	}
+	return kinds
+}
+
+var (
+	protocols = words(model.HTTP, model.GRPC)
+	bounds    = checker.DefaultBounds()
+	// roles are the roles without an argument, and rolePattern matches the others.
+	roles = words(scenarios.Leader, scenarios.Follower, scenarios.Any, scenarios.All, scenarios.Others,
+		scenarios.Victims, scenarios.Clients)
+)
+
+const rolePattern = `^(node:[1-9][0-9]*|node-of:[ep][1-9][0-9]*|responsible-for:.+)$`
+
+func withDefault(says string, value any) note {
+	return note{says: fmt.Sprintf("%s The default is %v.", says, value)}
+}
+
+// notes holds a note for each field, by path.
+var notes = map[string]note{
+	"name": {required: true, pattern: `^[a-z][a-z0-9]*(-[a-z0-9]+)*$`,
+		says: "Lower-case letters, digits and single hyphens. It must differ from the catalog's names. Random choices " +
+			"depend on the name as well as the seed."},
+	"claim":   {required: true, positive: true, says: "One sentence on what the scenario shows."},
+	"source":  {says: "What motivates it, such as a link to an incident report."},
+	"file":    {says: "Written by muster, and replaced by the path of the file that it reads."},
+	"command": {says: "Written by muster: the command that repeats a run, if it is not `simulate` or `live`."},
+	"seed":    {says: "The default of `--seed`. `explore` and `shrink` write it."},
+	"profiles": {required: true, positive: true, values: words(scenarios.Nacos1, scenarios.Nacos2),
+		says: "The generations of Nacos that it suits. The first is the default of `--profile`."},
+	"cluster": {required: true, says: "The nodes."},
+	"load":    {required: true, says: "The clients."},
+	"plan":    {says: "The faults, in order of time."},
+	"draw":    {says: "Lets the seed choose the faults. It excludes `plan`."},
+	"lasts": {required: true, positive: true,
+		says: "The length of the run. Leave about 30 s after the last fault, or verdicts stay undecided."},
+	"expect": {required: true, positive: true, keys: words(checker.Properties...),
+		values: words(checker.Holds, checker.Violated, checker.Undecided),
+		says:   "The expected outcome of each property that is to be judged."},
+	"bounds": {says: "The times and counts that checkers allow."},
+	"sometimes": {values: words(checker.Conditions()...),
+		says: "Conditions that must occur at least once for `exercised` to hold."},
+	"tolerances": {values: words(checker.Tolerances()...),
+		says: "Replaces the weaknesses that checkers excuse in this system. `[]` excuses nothing."},
+
+	"cluster.nodes": {required: true, positive: true, says: "The number of members, named `n1`, `n2`, …"},
+	"cluster.spares": {says: "Further nodes, numbered after the members. They start when `add-node` or " +
+		"`replace-node` names them, and count towards the limit of nodes."},
+	"cluster.failpoints": {says: "Defects that are on from the start, as with `--defect`: " +
+		"`{\"muster/nodes/distro/skipSync\": \"return(true)\"}`."},
+	"cluster.arguments": {says: "Further command-line arguments for every node."},
+	"cluster.disk": {values: words(scenarios.Ext4Disk, scenarios.StrictDisk),
+		says: "What survives a crash on simulated machines. The default is `ext4`."},
+	"cluster.accounts":                {says: "Enables authentication."},
+	"cluster.accounts.file":           {says: "The text of the nodes' accounts file, not its path."},
+	"cluster.accounts.login":          {says: "The user that all clients log in as."},
+	"cluster.accounts.login.name":     {says: "The user's name."},
+	"cluster.accounts.login.password": {says: "The user's password. It is stored in the run folder."},
+
+	"load.ephemeral_clients": {says: "Clients `e1`, `e2`, … Each registers one ephemeral instance and keeps it " +
+		"alive. It also queries, updates, deregisters and registers again."},
+	"load.persistent_clients":  {says: "Clients `p1`, `p2`, … They write persistent instances and query them."},
+	"load.ephemeral_services":  {says: "The services that ephemeral clients and subscribers are spread over."},
+	"load.persistent_services": {says: "The services that persistent clients are spread over."},
+	"load.protocol": {values: protocols,
+		says: "Over `http`, the default, heartbeats keep instances alive. Over `grpc`, connections do; it needs " +
+			"`nacos2`. Observers always use HTTP."},
+	"load.subscribers": {says: "Clients that each subscribe to one ephemeral service, and record every update. Over " +
+		"HTTP they poll every 10 s, and get UDP pushes in between. `pushed` and `no-repeat` need them."},
+	"load.operations_per_second": {says: "The total rate of the ephemeral and persistent clients, without " +
+		"heartbeats. A client waits for each answer, so few clients cannot reach a high rate; the results say " +
+		"so. At 0, ephemeral clients only register and send heartbeats."},
+	"load.read_share": {most: 1, says: "The share of the operations that are queries."},
+	"load.read_modes": {values: words(model.ReadLinearizable, model.ReadLocal),
+		says: "Each query of a persistent service uses one of these, at random. The default is `linearizable`; " +
+			"`local-reads-linearizable` needs `local`."},
+	"load.timeout": {required: true, positive: true,
+		says: "The time limit of each request. The outcome of a write that times out is unknown."},
+	"load.beat_interval": {says: "The time between heartbeats; Nacos's clients use 5s. Ephemeral clients need it."},
+	"load.observe_interval": {says: "How often an observer at each node lists each service. At 0 there are no " +
+		"observers, which most properties need."},
+	"load.warm_up": {says: "How long clients wait before their first operation."},
+	"load.stop": {says: "When clients stop their operations; 0 means never. Heartbeats and observers continue. It " +
+		"must not be after `lasts`."},
+	"load.lockstep": {says: "Clients act only at multiples of this time, so that their requests contend."},
+	"load.leaving": {most: model.MaxClients,
+		says: "How many ephemeral clients, counted from the last, deregister at `stop`."},
+	"load.silences": {says: "Periods in which an ephemeral client sends nothing, as if it had died. `expiry` " +
+		"needs one."},
+	"load.silences.client": {required: true, positive: true, most: model.MaxClients,
+		says: "The number of the ephemeral client."},
+	"load.silences.from": {says: "When the silence begins."},
+	"load.silences.for":  {says: "How long it lasts; 0 means to the end. One client's silences must not overlap."},
+	"load.servers": {says: "Servers that each listen on a port, and register it as a persistent instance. The " +
+		"registry has to probe them. `probed` needs two."},
+	"load.servers_also_in": {says: "A second namespace in which the servers register."},
+	"load.outages":         {says: "Periods in which a server does not listen."},
+	"load.outages.server": {required: true, positive: true, most: model.MaxClients,
+		says: "The number of the server."},
+	"load.outages.from":     {says: "When the outage begins."},
+	"load.outages.for":      {says: "How long it lasts; 0 means to the end. One server's outages must not overlap."},
+	"load.scripted":         {says: "Further clients that follow a fixed schedule."},
+	"load.variety":          {says: "Uses more of the registry, in ways that the seed chooses."},
+	"load.namespace":        {says: "Where everything is registered. The default is `public`."},
+	"load.prefix":           {says: "Starts every service's name, so that two runs on one cluster do not collide."},
+	"load.store":            {internal: true},
+	"load.watch_for":        {internal: true},
+	"load.compact_interval": {internal: true},
+	"load.padding":          {internal: true},
+	"load.direct_reads":     {internal: true},
+
+	"load.scripted.name":     {required: true, positive: true, says: "The client's name in the history."},
+	"load.scripted.protocol": {values: protocols, says: "The default is `http`."},
+	"load.scripted.node": {required: true, positive: true,
+		says: "The number of the node that it asks. Over gRPC it fails over to others."},
+	"load.scripted.pinned": {says: "Prevents that failover."},
+	"load.scripted.service": {required: true, positive: true,
+		says: "The service that it uses, or the namespace that it creates or deletes."},
+	"load.scripted.ephemeral": {says: "Makes its instances ephemeral instead of persistent."},
+	"load.scripted.number":    {says: "Determines the address of its instances. A client that writes needs one."},
+	"load.scripted.owner":     {says: "The node that must be responsible for its instances; 0 means any."},
+	"load.scripted.deeds":     {says: "The steps of its script, in order of time."},
+	"load.scripted.deeds.at":  {says: "When the step happens."},
+	"load.scripted.deeds.do": {required: true,
+		values: words(model.Register, model.Deregister, model.Beat, model.Observe, model.Pushed, model.ClientSilent,
+			model.DeleteService, model.CreateNamespace, model.DeleteNamespace, model.ListNamespaces),
+		says: "What the client does. `observe` lists the service, `pushed` subscribes to it, and `silent` is permanent."},
+	"load.scripted.deeds.weight":   {says: "The weight of a registered instance; 0 means 1."},
+	"load.scripted.deeds.version":  {says: "A value for the metadata of a registered instance."},
+	"load.scripted.deeds.disabled": {says: "Registers the instance as disabled."},
+	"load.scripted.deeds.every":    {says: "Repeats the step at this interval. Each write uses another instance."},
+	"load.scripted.deeds.until":    {says: "When the repetition ends."},
+	"load.scripted.deeds.hang_up":  {says: "With `silent`: closes the connections, as when a process dies."},
+
+	"load.variety.scopes": {says: "Spreads the ephemeral and persistent clients over namespaces, groups and clusters."},
+	"load.variety.providers": {says: "Clients that register, change, disable and deregister instances of five " +
+		"shared services."},
+	"load.variety.consumers": {says: "Clients that subscribe to the shared services, and come and go. They need " +
+		"`providers`."},
+	"load.variety.operators": {says: "Clients that set metadata and protect thresholds, and create and delete " +
+		"services. They need `providers`."},
+	"load.variety.pace": withDefault("The mean time between two changes of the shared services, at least 10ms.",
+		model.DefaultPace),
+	"load.variety.quiet_from": {says: "The start of a phase with only heartbeats, subscriptions and observers."},
+	"load.variety.quiet_for":  {says: "The length of that phase."},
+	"load.variety.canary_at": {says: "When a client at each node registers a persistent instance and reads it back, " +
+		"for `available`."},
+
+	"plan.at": {says: "When the fault is injected, from the start of the run."},
+	"plan.within": {says: "Delays the step by a random time up to this, chosen by the seed. The next step must " +
+		"not come before `at` plus `within`."},
+	"plan.fault":      {required: true, says: "The fault."},
+	"plan.fault.kind": {required: true, values: words(run.Kinds()...), says: "It decides which other fields apply."},
+	"plan.fault.on":   {says: "The roles of the targets."},
+	"plan.fault.sides": {says: "Lists of roles: the sides of a partition, the source and destination of a cut, or " +
+		"the two ends of a link fault. A link fault without sides affects all links."},
+	"plan.fault.offset": {signed: true, says: "How far a clock is set ahead, or back if it is negative."},
+	"plan.fault.drift_ppm": {signed: true,
+		says: "How much a clock runs fast, in parts per million. A negative drift must be above -1000000."},
+	"plan.fault.delay": {says: "The time added to each packet or fsync, or for which a goroutine is delayed (1h " +
+		"at most)."},
+	"plan.fault.share": {most: 1,
+		says: "The share of the packets, disk calls or sites that is affected, or of the processor that is left."},
+	"plan.fault.rate_bytes_per_second": {says: "The bandwidth of a `narrow-link`, in each direction."},
+	"plan.fault.room_bytes":            {says: "The free space that a `full-disk` leaves."},
+	"plan.fault.bits":                  {says: "How many bits a `bit-rot` flips on each disk."},
+	"plan.fault.period": {says: "The cycle of a `clock-strobe`, or of a cut that flaps. The fault is active for " +
+		"half of it."},
+	"plan.fault.rejects":   {says: "Makes a cut answer with resets instead of dropping packets."},
+	"plan.fault.failpoint": {says: "The defect that a `failpoint` switches on, such as `liveness/neverExpire`."},
+	"plan.fault.term":      {says: "The failpoint's expression, such as `return(true)`."},
+	"plan.fault.site": {says: "Where goroutines are delayed: at a line (`store.go:88`), or in a file, folder or " +
+		"module."},
+
+	"draw.from": {says: "The earliest time of a fault."},
+	"draw.until": {required: true, positive: true,
+		says: "When all faults are undone: before `lasts`, and at most 24h after `from`."},
+	"draw.kinds": {required: true, positive: true, values: drawable(),
+		says: "The kinds to choose from. At most one fault of each family is active at a time."},
+
+	"bounds.converge": withDefault("How long after the last fault the nodes' lists may still differ.", bounds.Converge),
+	"bounds.sync":     withDefault("How long a change may take to reach every node without faults.", bounds.Sync),
+	"bounds.unhealthy_after": withDefault("The earliest time at which a silent instance may turn unhealthy.",
+		bounds.UnhealthyAfter),
+	"bounds.removed_after": withDefault("The earliest time at which a silent instance may be removed.",
+		bounds.RemovedAfter),
+	"bounds.expiry_slack": withDefault("How much later than that each must have happened.", bounds.ExpirySlack),
+	"bounds.probed_down":  withDefault("The time to detect that a server has stopped listening.", bounds.ProbedDown),
+	"bounds.probed_up":    withDefault("The time to detect that it listens again.", bounds.ProbedUp),
+	"bounds.min_operations": withDefault("How many operations must succeed for `exercised`. Each kind that an "+
+		"expected property needs must reach a tenth of it.", bounds.MinOperations),
+	"bounds.linearize": withDefault("The wall time that the search for an order of one service's operations may take.",
+		bounds.Linearize),
+}

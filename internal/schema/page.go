@@ -1,0 +1,114 @@
+package schema
+
+import (
+	"fmt"
+	"io"
+	"reflect"
+	"strings"
+
+	"muster/scenarios"
+)
+
+const introduction = `# Fields of scenario files
+
+This page lists every field of a [scenario file](scenarios.md#scenario-files).
+` + "`muster scenarios --fields`" + ` prints it.
+
+Fields in bold are required. Others default to 0, false or empty, unless the table says otherwise. A duration is text
+such as ` + "`15s`, `1m30s` or `250ms`, or a number of nanoseconds under the key with `_ns` appended" + `.
+Unless its range is given, it is 0 to 365 days. The times of the load count from the start of the clients, which on
+simulated machines is the start of the run.
+
+See also the [kinds of faults](faults.md), [roles](scenarios.md#roles), [properties](runs.md#verdicts),
+[tolerances](tolerances.md) and [limits](limits.md#sizes-counts-and-intervals).
+`
+
+// WritePage writes the reference of all fields as Markdown.
+func WritePage(w io.Writer) error {
+	var page strings.Builder
+	page.WriteString(introduction)
+	writeSection(&page, "The scenario", fieldsOf(reflect.TypeFor[scenarios.Scenario](), ""))
+	_, err := io.WriteString(w, page.String())
+	return err
+}
+
+// writeSection writes the table of an object, and then those of the objects in it.
+func writeSection(page *strings.Builder, title string, fields []field) {
+	fmt.Fprintf(page, "\n## %s\n\n| field | value | meaning |\n|---|---|---|\n", title)
+	for _, f := range fields {
+		name := "`" + f.key + "`"
+		if f.required {
+			name = "**" + name + "**"
+		}
+		fmt.Fprintf(page, "| %s | %s | %s |\n", name, f.describe(), f.says)
+	}
+	for _, f := range fields {
+		if f.element().Kind() == reflect.Struct {
+			writeSection(page, "`"+f.path+"`", fieldsOf(f.element(), f.path))
+		}
+	}
+}
+
+// longestChoice is the largest number of valid strings that a table lists.
+const longestChoice = 12
+
+// describe returns the values that a field accepts.
+func (f field) describe() string {
+	choice := "`" + strings.Join(f.values, "`, `") + "`"
+	anchor := "(#" + strings.ReplaceAll(f.path, ".", "") + ")"
+	isList := f.typ.Kind() == reflect.Slice
+	switch element := f.element(); {
+	case element.Kind() == reflect.Struct && isList:
+		return "list of [objects]" + anchor
+	case element.Kind() == reflect.Struct:
+		return "[object]" + anchor
+	case element == reflect.TypeFor[scenarios.Role]() && f.typ.Elem() != element:
+		return "list of lists of roles"
+	case element == reflect.TypeFor[scenarios.Role]():
+		return "list of roles"
+	case element.Kind() == reflect.Map && f.values != nil:
+		return "object whose values are " + choice
+	case element.Kind() == reflect.Map:
+		return "object of strings"
+	case isList && len(f.values) > longestChoice:
+		return "list of kinds of faults"
+	case len(f.values) > longestChoice:
+		return "kind of fault"
+	case isList && f.values != nil:
+		return "list of " + choice
+	case isList:
+		return "list of strings"
+	case f.values != nil:
+		return choice
+	case element.Kind() == reflect.String:
+		return "string"
+	case element.Kind() == reflect.Bool:
+		return "`true`, `false`"
+	}
+	return f.describeNumber()
+}
+
+func (f field) describeNumber() string {
+	limit, noun := f.limit(f.typ), "whole number"
+	if f.isDuration() {
+		noun = "duration"
+	} else if f.typ.Kind() == reflect.Float64 {
+		noun = "number"
+	}
+	least, most := "0", limit.Format(limit.Most, f.typ)
+	switch {
+	case f.signed:
+		return fmt.Sprintf("%s, up to ±%s", noun, most)
+	case limit.Least > 0 && f.positive:
+		least = limit.Format(limit.Least, f.typ)
+	case limit.Least > 0:
+		least = "0, or " + limit.Format(limit.Least, f.typ)
+	case limit.Most == 0 || f.isDuration() && limit == scenarios.LimitOf("", f.typ):
+		return noun
+	case f.positive && f.isDuration():
+		return fmt.Sprintf("%s, up to %s", noun, most)
+	case f.positive:
+		least = "1"
+	}
+	return fmt.Sprintf("%s, %s to %s", noun, least, most)
+}

@@ -1,0 +1,214 @@
+package scenarios
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"muster/model"
+)
+
+// MaxNodes limits the nodes of a cluster, including spares. Every node talks to every other, so the processor time and
+// memory of a run grow with the square of their number.
+const MaxNodes = 100
+
+// MaxCalls limits the operations, heartbeats and observations that a scenario file may ask for in one run. Checkers
+// hold the whole history in memory.
+const MaxCalls = 10_000_000
+
+// Limit bounds the magnitude of a number, a duration in nanoseconds, or the length of a list, a map or a string. Zero
+// is always within it. The zero Limit bounds nothing.
+type Limit struct{ Least, Most float64 }
+
+const (
+	day  = float64(24 * time.Hour)
+	year = 365 * day
+)
+
+// interval is the limit of a time after which something repeats.
+var interval = Limit{float64(time.Millisecond), year}
+
+// limits holds the limits that differ from the default for their type, by path. Numbers have no default: those that are
+// missing here are bounded by another field, or are shares.
+var limits = map[string]Limit{
+	"name":                       {Most: 200},
+	"lasts":                      {Most: 30 * day},
+	"cluster.nodes":              {Most: MaxNodes},
+	"cluster.spares":             {Most: MaxNodes - 1},
+	"cluster.accounts.file":      {Most: 1 << 20},
+	"load.ephemeral_clients":     {Most: model.MaxClients},
+	"load.ephemeral_services":    {Most: model.MaxClients},
+	"load.persistent_clients":    {Most: model.MaxClients},
+	"load.persistent_services":   {Most: model.MaxClients},
+	"load.subscribers":           {Most: model.MaxClients},
+	"load.servers":               {Most: model.MaxClients},
+	"load.variety.providers":     {Most: model.MaxClients},
+	"load.variety.consumers":     {Most: model.MaxClients},
+	"load.variety.operators":     {Most: model.MaxClients},
+	"load.operations_per_second": {0.0001, 1_000_000},
+	"load.timeout":               interval,
+	"load.beat_interval":         interval,
+	"load.observe_interval":      interval,
+	"load.watch_for":             interval,
+	"load.compact_interval":      interval,
+	"load.scripted.number":       {Most: model.MaxClients},
+	"load.scripted.node":         {Most: MaxNodes},
+	"load.scripted.owner":        {Most: MaxNodes},
+	"load.scripted.deeds.every":  interval,
+	"load.scripted.deeds.weight": {Most: 1e9},
+	"bounds.min_operations":      {Most: 1e9},
+
+	"plan":                             {Most: 50_000},
+	"plan.fault.offset":                {Most: 200 * year}, // a wall clock in nanoseconds ends in 2262
+	"plan.fault.drift_ppm":             {Most: 100_000_000},
+	"plan.fault.rate_bytes_per_second": {Most: 1e15},
+	"plan.fault.room_bytes":            {Most: 1e15},
+	"plan.fault.bits":                  {Most: 1_000_000},
+	"plan.fault.period":                interval,
+}
+
+// LimitOf returns the limit of the field at a path without indexes and without _ns, such as "plan.fault.bits". t is the
+// field's type.
+func LimitOf(path string, t reflect.Type) Limit {
+	switch limit, listed := limits[path]; {
+	case listed:
+		return limit
+	case t == reflect.TypeFor[time.Duration]():
+		return Limit{Most: year}
+	case t.Kind() == reflect.String:
+		return Limit{Most: 64 << 10}
+	case t.Kind() == reflect.Slice || t.Kind() == reflect.Map:
+		return Limit{Most: 10_000}
+	}
+	return Limit{}
+}
+
+// Format writes a bound or a value of a field of type t: "30 days", "1ms", "0.5".
+func (l Limit) Format(number float64, t reflect.Type) string {
+	switch {
+	case t != reflect.TypeFor[time.Duration]() && math.Abs(number) < 1e21 && math.Abs(number) > 1e-9:
+		return strconv.FormatFloat(number, 'f', -1, 64)
+	case t != reflect.TypeFor[time.Duration]():
+		return fmt.Sprint(number)
+	case number < 0:
+		return "-" + l.Format(-number, t)
+	case number > year && math.Mod(number, year) == 0:
+		return fmt.Sprintf("%.0f years", number/year)
+	case number > day && math.Mod(number, day) == 0:
+		return fmt.Sprintf("%.0f days", number/day)
+	}
+	return time.Duration(min(number, 9.2e18)).String()
+}
+
+// beyondLimits returns a problem for each part of a value that exceeds its limit. path is the value's path for LimitOf,
+// and field is the same with indexes.
+func beyondLimits(v reflect.Value, path, field string) (wrong []problem) {
+	size, unit := 0.0, ""
+	switch {
+	case v.IsZero():
+		return nil
+	case v.Kind() == reflect.Pointer:
+		return beyondLimits(v.Elem(), path, field)
+	case v.Kind() == reflect.Struct:
+		for i := range v.NumField() {
+			key, _, _ := strings.Cut(v.Type().Field(i).Tag.Get("json"), ",")
+			if key != "" && path != "" { // an embedded struct has no key
+				key = "." + key
+			}
+			key = strings.TrimSuffix(key, nanoseconds)
+			wrong = append(wrong, beyondLimits(v.Field(i), path+key, field+key)...)
+		}
+		return wrong
+	case v.Kind() == reflect.Slice || v.Kind() == reflect.Map:
+		size, unit = float64(v.Len()), " entries"
+	case v.Kind() == reflect.String:
+		size, unit = float64(v.Len()), " bytes"
+	case v.CanInt():
+		size = float64(v.Int())
+	case v.CanFloat():
+		size = v.Float()
+	}
+	limit := LimitOf(path, v.Type())
+	beyond := func(side string, bound float64) []problem {
+		return []problem{{field, fmt.Errorf("%s must be at %s %s%s, got %s", path[strings.LastIndexByte(path, '.')+1:],
+			side, limit.Format(bound, v.Type()), unit, limit.Format(size, v.Type()))}}
+	}
+	switch {
+	case limit.Most > 0 && size > limit.Most:
+		return beyond("most", limit.Most)
+	case limit.Most > 0 && size < -limit.Most && v.Type() == reflect.TypeFor[time.Duration]():
+		return beyond("least", -limit.Most)
+	case size > 0 && size < limit.Least:
+		return beyond("least", limit.Least)
+	case v.Kind() == reflect.Slice:
+		for i := range v.Len() {
+			wrong = append(wrong, beyondLimits(v.Index(i), path, fmt.Sprintf("%s[%d]", field, i))...)
+		}
+	}
+	return wrong
+}
+
+// longestDraw keeps a drawn plan within the limit of plans.
+const longestDraw = 24 * time.Hour
+
+// limitProblems returns the limits that a scenario exceeds.
+func (s Scenario) limitProblems() []problem {
+	if wrong := beyondLimits(reflect.ValueOf(s), "", ""); len(wrong) > 0 {
+		return wrong
+	}
+	if all := s.Cluster.Nodes + s.Cluster.Spares; all > MaxNodes {
+		return []problem{{"cluster.spares",
+			fmt.Errorf("nodes and spares together must be at most %d, got %d", MaxNodes, all)}}
+	}
+	if s.Draw != nil && s.Draw.Until-s.Draw.From > longestDraw {
+		return []problem{{"draw.until",
+			fmt.Errorf("until must be at most %v after from, got %v", longestDraw, s.Draw.Until-s.Draw.From)}}
+	}
+	return nil
+}
+
+// tooManyCalls returns a problem if a valid scenario asks for more than MaxCalls. It blames the largest source.
+func (s Scenario) tooManyCalls() []problem {
+	l, variety := s.Load, s.Load.Variety
+	times := func(span, every time.Duration) float64 {
+		if every <= 0 || span <= 0 {
+			return 0
+		}
+		return float64(span) / float64(every)
+	}
+	running, busy := s.Lasts-l.WarmUp, cmp.Or(l.Stop, s.Lasts)-l.WarmUp
+	type source struct {
+		field string
+		calls float64
+	}
+	sources := []source{
+		{"load.operations_per_second", l.OperationsPerSecond * times(busy, time.Second)},
+		{"load.beat_interval", float64(l.EphemeralClients+variety.Providers) * times(running, l.BeatInterval)},
+		{"load.observe_interval", float64(s.Cluster.Nodes*max(1, l.EphemeralServices+l.PersistentServices)) *
+			times(running, l.ObserveInterval)},
+	}
+	if variety.Shares() {
+		sources = append(sources, source{"load.variety.pace", times(busy, cmp.Or(variety.Pace, model.DefaultPace))})
+	}
+	for i, client := range l.Scripted {
+		for j, deed := range client.Deeds {
+			sources = append(sources, source{fmt.Sprintf("load.scripted[%d].deeds[%d].every", i, j),
+				times(min(deed.Until, s.Lasts)-deed.At, deed.Every)})
+		}
+	}
+	total := 0.0
+	for _, one := range sources {
+		total += one.calls
+	}
+	if total <= MaxCalls {
+		return nil
+	}
+	largest := slices.MaxFunc(sources, func(a, b source) int { return cmp.Compare(a.calls, b.calls) })
+	return []problem{{largest.field, fmt.Errorf("the load asks for %.0f calls in %v, %.0f of them through this field; "+
+		"the limit is %d in one run, so slow the load or shorten lasts", total, s.Lasts, largest.calls, MaxCalls)}}
+}

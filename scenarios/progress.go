@@ -1,0 +1,24 @@
+package scenarios
+
+import (
+	"context"
+	"time"
+)
+
+type progressKey struct{}
+
+// WithProgress returns a context under which runs call advanced for about every half second of true time. run is what
+// [Job.String] returns. advanced must be safe for concurrent use.
+func WithProgress(ctx context.Context, advanced func(run string, now, lasts time.Duration)) context.Context {
+	return context.WithValue(ctx, progressKey{}, advanced)
+}
+
+// reportProgress calls the function of WithProgress, if ctx has one.
+func (p *Play) reportProgress(ctx context.Context) {
+	if _, visits := p.stage.(visitor); visits {
+		return // nobody knows when the run ends
+	}
+	if advanced, ok := ctx.Value(progressKey{}).(func(string, time.Duration, time.Duration)); ok {
+		advanced(Job{Scenario: p.scenario, Seed: p.seed}.String(), p.stage.Now(), p.scenario.Lasts)
+	}
+}
