@@ -123,6 +123,7 @@ func TestErrors(t *testing.T) {
 		{".yaml", "name: a\nparts:\n  - name: b\n    count: 1\n   on: true\ncount: 2", "line 5: did not find expected"},
 		{".yaml", "count: 1\nname: a: b\non: true", `line 2: mapping values are not allowed`},
 		{".yaml", "count: 1\nname: \"a\non: true\n", `line 2: found unexpected end of stream`},
+		{".yaml", "name:\u00a0a\ncount: 1", "line 2: a colon here or in the line above is followed by a no-break"},
 		{".yaml", "labels:\n\ta: b", "line 2: YAML does not allow tabs"},
 		{".yaml", "```yaml\nname: a\n```", "line 1: ``` is a Markdown code fence"},
 		{".json", "name: a", "line 1, column 1: invalid value; put keys and text in double quotes, or give a YAML"},

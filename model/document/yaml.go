@@ -181,6 +181,8 @@ func yamlSyntaxError(text string, err error) error {
 		what = "YAML does not allow tabs in indentation; use spaces"
 	case strings.HasPrefix(content, "\u00a0"):
 		what = "the line is indented with no-break spaces (U+00A0); use ordinary ones"
+	case strings.Contains(strings.Join(lines[max(line-2, 0):min(line, len(lines))], ""), ":\u00a0"):
+		what = "a colon here or in the line above is followed by a no-break space (U+00A0); use an ordinary one"
 	case strings.HasPrefix(content, "//"):
 		what = "// does not start a comment in YAML; use #"
 	case strings.HasPrefix(what, "unknown anchor"):
