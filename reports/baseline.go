@@ -2,6 +2,7 @@ package reports
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -204,10 +205,7 @@ func ReadSet(path string) (Set, error) {
 		return Set{}, err
 	}
 	var set Set
-	if err := json.Unmarshal(raw, &set); err != nil {
-		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-			err = fmt.Errorf("line %d: %w", 1+bytes.Count(raw[:syntax.Offset], []byte("\n")), err)
-		}
+	if err := decodeSet(raw, &set); err != nil {
 		return Set{}, fmt.Errorf("%s is not a baseline file: %w; create one with muster compare --write", path, err)
 	}
 	if set.Format < 1 || set.Format > SetFormat {
@@ -223,4 +221,31 @@ func ReadSet(path string) (Set, error) {
 		}
 	}
 	return set, nil
+}
+
+// decodeSet is like json.Unmarshal, but its errors name the line, and it refuses null for a number, which would be read
+// as 0. A baseline may be much larger than what package document reads.
+func decodeSet(raw []byte, set *Set) error {
+	line := func(offset int64) int { return 1 + bytes.Count(raw[:min(offset, int64(len(raw)))], []byte("\n")) }
+	err := json.Unmarshal(raw, set)
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return fmt.Errorf("line %d: %w", line(syntax.Offset), err)
+	}
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return fmt.Errorf("line %d: %s cannot be the JSON %s", line(wrong.Offset), cmp.Or(wrong.Field, "a baseline"),
+			wrong.Value)
+	}
+	if err != nil || !bytes.Contains(raw, []byte("null")) {
+		return err
+	}
+	beforeNumber := []json.Token{json.Delim('['), "format", "holds", "violated", "undecided"}
+	decoder, expectsNumber := json.NewDecoder(bytes.NewReader(raw)), false
+	for token, err := decoder.Token(); err == nil; token, err = decoder.Token() {
+		if token == nil && expectsNumber {
+			return fmt.Errorf("line %d: got null, but the value must be a number", line(decoder.InputOffset()))
+		}
+		_, number := token.(float64) // only in a list can null follow one
+		expectsNumber = number || slices.Contains(beforeNumber, token)
+	}
+	return nil
 }

@@ -317,6 +317,10 @@ func TestReadSetSaysWhatIsWrong(t *testing.T) {
 		`{}`:              "unsupported baseline format 0; this build reads formats 1 to 1",
 		`{"format": 7}`:   "baseline format 7",
 		`{"format": 1, "scenarios": [{"scenario": "x", "verdicts": [{"holds": -1}]}]}`: "cannot be negative",
+
+		"{\n\"format\": \"1\"}": "line 2: format cannot be the JSON string",
+		`{"format": 1, "scenarios": [{"verdicts": [{"holds": null}]}]}`:      "line 1: got null",
+		`{"format": 1, "scenarios": [{"figures": [{"values": [1, null]}]}]}`: "line 1: got null",
 	} {
 		require.NoError(t, folder.WriteFile("baseline.json", []byte(text)))
 		_, err := ReadSet(folder.Path("baseline.json"))
