@@ -170,6 +170,7 @@ func (s Step) drawn(from seeding, number int) time.Duration {
 
 // advance runs the machines until a time, tick by tick.
 func (p *Play) advance(ctx context.Context, until time.Duration) error {
+	p.reportProgress(ctx) // the first tick of a large cluster takes long
 	for now := p.stage.Now(); now < until; now = p.stage.Now() {
 		next := min(until, (now/tick+1)*tick, p.nextToggle())
 		if next <= now { // a toggle is overdue after a slow injection

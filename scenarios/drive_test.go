@@ -272,6 +272,6 @@ func TestRunsReportTheirProgress(t *testing.T) {
 	})
 	_, err := Drive(ctx, &fakeStage{name: StageSimulated}, small(), 7, run.Folder(t.TempDir()))
 	require.NoError(t, err)
-	require.Len(t, reached, 20)
-	require.Equal(t, 10*time.Second, reached[19])
+	require.Len(t, reached, 21)
+	require.Equal(t, []time.Duration{0, 10 * time.Second}, []time.Duration{reached[0], reached[20]})
 }
