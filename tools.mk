@@ -88,6 +88,10 @@ simulate-releases: build/muster
 	  $(GO) test -count=1 -exec "env GOTOOLCHAIN=$$release" -run 'Preempt|TestBlocked|TestSpinning' ./sim; \
 	done
 
+.PHONY: upgrade
+upgrade: ## upgrade a cluster of the last release's node, one process at a time, and downgrade it again
+	$(slow_test) -run TestRollingUpgrade ./cmd/registry
+
 fuzz: $(fast) ## run every fuzz test (FUZZTIME=60s)
 	@for package in $$(grep -rl --include='*_test.go' 'func Fuzz' . | xargs -n1 dirname | sort -u); do \
 	  for target in $$(grep -hoE 'func Fuzz[A-Za-z0-9]+' $$package/*_test.go | sed 's/func //' | sort -u); do \

@@ -105,7 +105,8 @@ func parseFlags(arguments []string, out io.Writer) (settings, error) {
 		"`file` of failpoints (deliberate defects), one name=term per line; read at startup and on SIGHUP")
 	flags.BoolVar(&s.ResetMembers, "reset-members", false,
 		"replace the members stored in the data folder with the member list, after a majority has lost its\n"+
-			"addresses; stop all nodes first, then start each once with this flag")
+			"addresses; stop all nodes first, then start each once with this flag. With this node as the only\n"+
+			"member it founds a new cluster, which others must join with empty folders")
 	profile := flags.String("profile", string(registry.Nacos2),
 		"the `generation` of Nacos to imitate: nacos1 (1.4: HTTP and UDP, each instance ephemeral or\n"+
 			"persistent) or nacos2 (2.5: gRPC too, each service ephemeral or persistent); the same on all members")

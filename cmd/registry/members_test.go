@@ -19,8 +19,13 @@ import (
 
 // launchMember starts a node with the given flags, and waits until it takes signals.
 func launchMember(t *testing.T, address string, flags ...string) *process {
+	return launchProgram(t, os.Args[0], address, flags...)
+}
+
+// launchProgram is like launchMember, for any build of the node.
+func launchProgram(t *testing.T, program, address string, flags ...string) *process {
 	p := &process{
-		t: t, address: address, Cmd: exec.Command(os.Args[0], append([]string{"--addr", address}, flags...)...),
+		t: t, address: address, Cmd: exec.Command(program, append([]string{"--addr", address}, flags...)...),
 	}
 	p.Env = append(os.Environ(), asNode+"=1")
 	log, err := os.Create(filepath.Join(t.TempDir(), "log"))

@@ -32,7 +32,8 @@ type Config struct {
 	// majority is enough. An empty list means a cluster of one.
 	Members []string
 	// ResetMembers replaces the members stored in DataFolder with Members, without consensus. It recovers a cluster
-	// whose majority changed addresses. It is safe only for all former members together, or for one member alone.
+	// whose majority changed addresses. A member that is reset to itself alone founds a new cluster. Any other list
+	// may be shorter than the stored one by one member at most.
 	ResetMembers bool
 	// DataFolder holds raft's log, stable values and snapshots; no other process may use it.
 	DataFolder string
@@ -219,6 +220,9 @@ func (n *Node) start(servers []raft.Server, log *raftLog, logger *raftLogger) er
 	if err != nil {
 		return err
 	}
+	if err := n.gate.cluster.load(n.store.Stable, empty); err != nil {
+		return err
+	}
 	if !empty {
 		if err := n.checkMembers(settings, servers); err != nil {
 			return err
@@ -305,6 +309,11 @@ func (n *Node) bootstrap(servers []raft.Server) error {
 	if err := n.raft.BootstrapCluster(raft.Configuration{Servers: servers}).Error(); err != nil {
 		return fmt.Errorf("bootstrap a cluster of %v in %s: %w", n.config.Members, n.config.DataFolder, err)
 	}
+	if len(servers) == 1 {
+		if err := n.gate.cluster.adopt(newClusterID()); err != nil {
+			return err
+		}
+	}
 	n.gate.open.Store(true)
 	return nil
 }
@@ -333,8 +342,34 @@ func (n *Node) checkMembers(settings *raft.Config, want []raft.Server) error {
 		}
 		reset = true // a cluster of one has a new address
 	}
-	if !reset {
-		return nil
+	if reset {
+		return n.resetMembers(configuration.Servers, want)
+	}
+	if onlyVoter(configuration.Servers, n.gate.self) {
+		return n.gate.cluster.adopt(newClusterID())
+	}
+	return nil
+}
+
+// resetMembers replaces the stored members. Every majority of the new ones must overlap every majority of the old, or
+// it could elect a leader that lacks committed entries. A single member may lack them, and so founds a new cluster.
+func (n *Node) resetMembers(stored, want []raft.Server) error {
+	var have []string
+	for _, server := range stored {
+		if server.Suffrage == raft.Voter {
+			have = append(have, string(server.ID))
+		}
+	}
+	switch former := n.gate.cluster.get(); {
+	case len(want) == 1 && (former.ID == "" || !onlyVoter(stored, n.gate.self)):
+		if err := n.gate.cluster.replace(storage.Cluster{ID: newClusterID(), Replaces: former.ID}); err != nil {
+			return err
+		}
+	case len(want) < len(have)-1:
+		return fmt.Errorf("--reset-members: cannot reset the %d members %v of data folder %s to the %d members %v, "+
+			"because their logs may contradict each other; reset only the most up-to-date node, with itself as the "+
+			"only member, and then add the others with empty data folders",
+			len(have), have, n.config.DataFolder, len(want), n.config.Members)
 	}
 	n.config.Logger.Warn("replacing the members stored in the data folder with the member list",
 		"had", have, "have", n.config.Members)
@@ -383,17 +418,11 @@ type Status struct {
 
 // Status returns the node's current view of the group.
 func (n *Node) Status() Status {
-	leader := n.leader()
-	var members []string
-	for _, voter := range n.voters() {
-		members = append(members, string(voter))
-	}
-	slices.Sort(members)
 	return Status{
-		Leader:    string(leader),
+		Leader:    string(n.leader()),
 		Term:      n.raft.CurrentTerm(),
 		State:     stateName(n.raft.State()),
-		Members:   members,
+		Members:   n.voterNames(),
 		Committed: n.raft.CommitIndex(),
 		Applied:   n.machine.index(),
 		Refused:   n.gate.refused.Load(),

@@ -62,9 +62,12 @@ func describeEntries(m *raft.AppendEntriesRequest) (line string, commands [][]by
 		line += fmt.Sprintf(", entries %d to %d", m.Entries[0].Index, m.Entries[n-1].Index)
 	}
 	for _, entry := range m.Entries {
-		if entry.Type == raft.LogCommand {
+		switch {
+		case len(entry.Extensions) > 0:
+			line += fmt.Sprintf(" (%d is the cluster ID %s)", entry.Index, entry.Extensions)
+		case entry.Type == raft.LogCommand:
 			commands = append(commands, entry.Data)
-		} else {
+		default:
 			line += fmt.Sprintf(" (%d is a %s)", entry.Index, entry.Type)
 		}
 	}

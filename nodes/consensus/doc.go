@@ -17,6 +17,11 @@
 //   - If all addresses change at once, the folder looks like another cluster's. The operator must set
 //     Config.ResetMembers.
 //
+// # Cluster IDs
+//
+// Members refuse the messages of another cluster (cluster_id.go). [Node.CheckCluster] and [Node.WatchCluster] report
+// that this node's folder is the one that does not belong.
+//
 // # Connections
 //
 // Every message has a deadline of a few seconds, after which its connection is replaced. In Nacos a connection can stay

@@ -13,6 +13,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+
+	"muster/nodes/consensus/wire"
 )
 
 // gate filters requests before they reach Raft. Raft panics on an entry that it cannot decode, and once the entry is in
@@ -34,6 +36,9 @@ type gate struct {
 	refused atomic.Uint64
 	// open is false until Raft runs and this node has joined; see Node.arrive.
 	open atomic.Bool
+	// cluster is this node's cluster ID. mixed is set when a message of another cluster arrives.
+	cluster clusterID
+	mixed   atomic.Bool
 
 	mu sync.RWMutex
 	// listed is this node's member list.
@@ -139,8 +144,12 @@ func (g *gate) check(command any) error {
 		return fmt.Errorf("sender %q must be one of the other members of %v", sender, g.known())
 	}
 	switch request := command.(type) {
+	case *wire.Question:
+		return nil // members ask only their own leader
 	case *raft.AppendEntriesRequest:
-		return g.checkEntries(request)
+		if err := g.checkEntries(request); err != nil {
+			return err
+		}
 	case *raft.InstallSnapshotRequest:
 		if request.SnapshotVersion != raft.SnapshotVersionMax {
 			return fmt.Errorf("snapshot version is %d, must be %d", request.SnapshotVersion, raft.SnapshotVersionMax)
@@ -149,7 +158,7 @@ func (g *gate) check(command any) error {
 			return fmt.Errorf("snapshot up to entry %d: %w", request.LastLogIndex, err)
 		}
 	}
-	return nil
+	return g.checkCluster(request)
 }
 
 func (g *gate) checkEntries(request *raft.AppendEntriesRequest) error {

@@ -34,6 +34,9 @@ type machine struct {
 	applied uint64
 	// moved is closed when applied grows; nil while nobody waits.
 	moved chan struct{}
+	// logged is the last cluster ID among the applied entries. skipped is true once a snapshot has replaced entries.
+	logged  string
+	skipped bool
 
 	// saving is held from a snapshot's Persist to its Release. restored counts the calls of Restore.
 	saving   sync.Mutex
@@ -43,11 +46,22 @@ type machine struct {
 // Apply applies a committed command.
 func (m *machine) Apply(entry *raft.Log) any {
 	var answer any
-	if entry.Index > m.unheard {
+	if len(entry.Extensions) > 0 {
+		m.mu.Lock()
+		m.logged = string(entry.Extensions)
+		m.mu.Unlock()
+	} else if entry.Index > m.unheard {
 		answer = m.inner.Apply(entry.Data)
 	}
 	m.advance(entry.Index)
 	return answer
+}
+
+// clusterID returns the last cluster ID that was applied, or "". whole is true if no entry was skipped.
+func (m *machine) clusterID() (logged string, whole bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.logged, !m.skipped
 }
 
 func (m *machine) advance(index uint64) {
@@ -106,6 +120,9 @@ func (m *machine) Restore(content io.ReadCloser) error {
 	m.saving.Lock()
 	m.restored++
 	m.saving.Unlock()
+	m.mu.Lock()
+	m.skipped = true
+	m.mu.Unlock()
 	var index [8]byte
 	if _, err := io.ReadFull(content, index[:]); err != nil {
 		return fmt.Errorf("snapshot: read the index of its last command: %w", err)

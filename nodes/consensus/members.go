@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -12,6 +13,7 @@ import (
 	"muster/model/run"
 	"muster/nodes/defect"
 	"muster/nodes/rpc"
+	"muster/nodes/storage"
 )
 
 // Parameters of membership changes.
@@ -30,7 +32,7 @@ const (
 	waitsAfter = 3 * time.Second
 )
 
-// ProgressRequest asks a member for its last index and term.
+// ProgressRequest asks a member how far its log reaches, and which cluster it belongs to.
 type ProgressRequest struct{}
 
 // ProgressResponse is the response to a ProgressRequest.
@@ -40,6 +42,17 @@ type ProgressResponse struct {
 	// election.
 	Last uint64 `json:"last"`
 	Term uint64 `json:"term"`
+	// Cluster and Voters are nil from a release without cluster IDs. Voters are sorted.
+	Cluster *storage.Cluster `json:"cluster,omitempty"`
+	Voters  []string         `json:"voters,omitempty"`
+}
+
+// clusterID returns the member's cluster ID, or "" if it has none.
+func (p ProgressResponse) clusterID() string {
+	if p.Cluster == nil {
+		return ""
+	}
+	return p.Cluster.ID
 }
 
 // begun reports whether the member is past bootstrap.
@@ -52,7 +65,11 @@ type JoinRequest struct {
 }
 
 // JoinResponse confirms that the member is on the leader's list and is not a voter.
-type JoinResponse struct{ rpc.Result }
+type JoinResponse struct {
+	rpc.Result
+	// Cluster is the leader's cluster ID, if it has one.
+	Cluster string `json:"cluster,omitempty"`
+}
 
 // SetMembers replaces the member list. While this node leads, it adds and removes members one at a time until Raft's
 // configuration matches. A new member catches up before it becomes a voter. No member is removed if that would lose the
@@ -94,13 +111,23 @@ func (n *Node) voters() (voters []raft.ServerID) {
 	return voters
 }
 
+// voterNames returns the voters, sorted.
+func (n *Node) voterNames() (names []string) {
+	for _, voter := range n.voters() {
+		names = append(names, string(voter))
+	}
+	slices.Sort(names)
+	return names
+}
+
 // handleMembers registers the handlers for membership and operator requests.
 func (n *Node) handleMembers(server *rpc.Server) {
 	rpc.Handle(server, func(context.Context, *ProgressRequest) (ProgressResponse, error) {
-		return ProgressResponse{rpc.OK(), n.raft.LastIndex(), n.raft.CurrentTerm()}, nil
+		cluster := n.gate.cluster.settled()
+		return ProgressResponse{rpc.OK(), n.raft.LastIndex(), n.raft.CurrentTerm(), &cluster, n.voterNames()}, nil
 	})
 	rpc.Handle(server, func(ctx context.Context, request *JoinRequest) (JoinResponse, error) {
-		return JoinResponse{rpc.OK()}, n.letIn(ctx, request.Member)
+		return JoinResponse{rpc.OK(), n.gate.cluster.get().ID}, n.letIn(ctx, request.Member)
 	})
 	rpc.Handle(server, func(ctx context.Context, request *OperateRequest) (OperateResponse, error) {
 		return OperateResponse{rpc.OK()}, n.operate(ctx, request.Command, request.Value)
@@ -229,8 +256,13 @@ func (n *Node) join(ctx context.Context) bool {
 			continue
 		}
 		limited, cancel := context.WithTimeout(ctx, n.config.Timeout)
-		err := n.config.Peers.Call(limited, member, JoinRequest{n.config.Self}, new(JoinResponse))
+		var response JoinResponse
+		err := n.config.Peers.Call(limited, member, JoinRequest{n.config.Self}, &response)
 		cancel()
+		if err == nil {
+			// The leader of another cluster may still count on this node's vote.
+			err = n.gate.cluster.adopt(response.Cluster)
+		}
 		if err == nil {
 			return true
 		}
@@ -239,7 +271,8 @@ func (n *Node) join(ctx context.Context) bool {
 	return false
 }
 
-// follow reconciles Raft's configuration with the list whenever this node leads, until ctx ends.
+// follow gives the cluster an ID and reconciles Raft's configuration with the list whenever this node leads, until ctx
+// ends.
 func (n *Node) follow(ctx context.Context) {
 	var again <-chan time.Time
 	leaderless := time.Now()
@@ -251,6 +284,10 @@ func (n *Node) follow(ctx context.Context) {
 		case <-again:
 		}
 		again = nil
+		unidentified := n.identify(ctx)
+		if unidentified != nil && ctx.Err() == nil {
+			n.config.Logger.Debug("the log has no cluster ID yet", "error", unidentified.Error())
+		}
 		done, err := n.nextChange(ctx)
 		if err != nil && ctx.Err() == nil {
 			n.config.Logger.Debug("the Raft members do not match the member list yet", "error", err.Error())
@@ -260,7 +297,7 @@ func (n *Node) follow(ctx context.Context) {
 		} else if time.Since(leaderless) > stuckAfter && n.sayStuck() {
 			leaderless = time.Now()
 		}
-		if !done {
+		if !done || unidentified != nil {
 			again = time.After(changeRetry)
 		}
 	}
@@ -295,12 +332,14 @@ func (n *Node) nextChange(ctx context.Context) (done bool, err error) {
 	if !slices.ContainsFunc(servers, isListed) {
 		return false, fmt.Errorf("member list %v contains none of the Raft members %v", listed, servers)
 	}
+	var refused, lagging error
 	for _, member := range listed {
 		if !slices.ContainsFunc(servers, named(member)) {
-			return false, n.add(ctx, member)
+			if refused = n.checkAddition(ctx, member); refused == nil {
+				return false, n.add(ctx, member)
+			}
 		}
 	}
-	var lagging error
 	for _, server := range servers {
 		if server.Suffrage != raft.Voter && isListed(server) {
 			if lagging = n.promote(ctx, server); lagging == nil {
@@ -313,7 +352,21 @@ func (n *Node) nextChange(ctx context.Context) (done bool, err error) {
 			return false, n.remove(ctx, string(server.ID))
 		}
 	}
-	return lagging == nil, lagging
+	err = errors.Join(refused, lagging)
+	return err == nil, err
+}
+
+// checkAddition returns an error if the only voter must not send its log to a member. A member without a cluster ID
+// could not refuse it.
+func (n *Node) checkAddition(ctx context.Context, member string) error {
+	if !onlyVoter(n.configured(), n.gate.self) {
+		return nil
+	}
+	answer, answered := n.progress(ctx, []string{member})[member]
+	if !answered {
+		return fmt.Errorf("%s does not answer", member)
+	}
+	return n.checkCandidate(member, answer)
 }
 
 // add adds a member as a non-voter.
@@ -332,6 +385,9 @@ func (n *Node) promote(ctx context.Context, server raft.Server) error {
 	answer, answered := n.progress(ctx, []string{string(server.ID)})[string(server.ID)]
 	if committed := n.raft.CommitIndex(); !answered || answer.Last == 0 || answer.Last+maxLag < committed {
 		return fmt.Errorf("%s has %d of %d entries", server.ID, answer.Last, committed)
+	}
+	if err := n.checkCandidate(string(server.ID), answer); err != nil {
+		return err
 	}
 	change := n.raft.AddVoter(server.ID, server.Address, 0, n.config.Timeout)
 	return n.changed(ctx, "given a vote", string(server.ID), change)

@@ -32,16 +32,10 @@ func (n *Node) ReadBarrier(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, n.config.Timeout)
 	defer cancel()
 	read, err := n.learnReadIndex(ctx)
-	if err != nil {
-		return fmt.Errorf("linearizable read: %w", err)
+	if err != nil || n.broken.beforeApply {
+		return err
 	}
-	if n.broken.beforeApply {
-		return nil
-	}
-	if err := n.catchUp(ctx, read); err != nil {
-		return fmt.Errorf("linearizable read: %w", err)
-	}
-	return nil
+	return n.catchUp(ctx, read)
 }
 
 // catchUp waits until the read index is applied locally. The entry may arrive after the commit index that covers it, so

@@ -87,10 +87,18 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	if err != nil {
 		return nil, errors.Join(err, listeners.close(), n.peers.Close(), n.raftPeers.Close())
 	}
+	if err := n.consensus.CheckCluster(ctx); err != nil {
+		return nil, n.abandon(err)
+	}
 	catchUp(ctx, sources{
 		barrier: n.agreed, led: func() bool { return n.consensus.Status().Leader != "" },
 		loaded: replication.Loaded(), loading: replication.Loading,
 	}, o.Log)
+	select {
+	case err := <-n.broken:
+		return nil, n.abandon(err)
+	default:
+	}
 	type clientPort struct {
 		offset int
 		serve  func(net.Listener) error
@@ -102,13 +110,18 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	for _, clients := range ports {
 		listener, err := listenAt(o, clients.offset, crowded)
 		if err != nil {
-			ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
-			defer cancel()
-			return nil, errors.Join(fmt.Errorf("listen for clients: %w", err), n.Stop(ctx))
+			return nil, n.abandon(fmt.Errorf("listen for clients: %w", err))
 		}
 		n.loop(func() error { return clients.serve(listener) })
 	}
 	return n, nil
+}
+
+// abandon stops a node that has failed to start, and returns the cause together with any error in stopping.
+func (n *Node) abandon(cause error) error {
+	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
+	defer cancel()
+	return errors.Join(cause, n.Stop(ctx))
 }
 
 // wire creates the components and starts all but the client servers.
@@ -181,6 +194,7 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 	ctx, cancel := context.WithCancel(context.Background())
 	n.cancel = cancel
 	n.loop(func() error { return n.rpc.Serve(listeners.cluster) })
+	n.loop(func() error { return n.consensus.WatchCluster(ctx) })
 	n.loop(func() error { n.datagrams.Serve(); return nil })
 	n.loop(func() error { n.membership.Run(ctx); return nil })
 	if o.MembersFile != "" {

@@ -2,7 +2,7 @@
 //
 //	lock          held while a process uses the folder
 //	log/          the entries, in segments (tidwall/wal), each entry with its checksum and index
-//	stable        term, vote and the last reset of the members, replaced as a whole
+//	stable        term, vote, cluster ID and the last reset of the members, replaced as a whole
 //	snapshots/    states of the state machine (hashicorp/raft's file format)
 //
 // A crash may tear the last write, also out of order. The torn tail was never acknowledged, so it is cut off with a

@@ -1,12 +1,6 @@
 package storage
 
-import (
-	"encoding/json"
-	"errors"
-	"fmt"
-
-	"github.com/hashicorp/raft"
-)
+import "github.com/hashicorp/raft"
 
 // resetKey is the name of the stable value that holds the last reset.
 const resetKey = "MembersReset"
@@ -20,18 +14,6 @@ type reset struct {
 
 // covers reports whether the folder had an entry or a snapshot before the reset.
 func (r *reset) covers(index, term uint64) bool { return index <= r.Index && term <= r.Term }
-
-// read loads the last reset, if there was one.
-func (r *reset) read(stable *Stable) error {
-	text, err := stable.Get([]byte(resetKey))
-	if errors.Is(err, errNoValue) {
-		return nil
-	}
-	if err := json.Unmarshal(text, r); err != nil {
-		return fmt.Errorf("%s: %s: %w", stable.path, resetKey, err)
-	}
-	return nil
-}
 
 // ResetMembers replaces every configuration in the log and the snapshots, in one durable write. Raft must not run.
 //
@@ -49,11 +31,7 @@ func (s *Store) ResetMembers(members raft.Configuration) error {
 		}
 	}
 	made := reset{last.Index, last.Term, members.Clone()}
-	text, err := json.Marshal(made)
-	if err != nil {
-		return err
-	}
-	if err := s.Stable.Set([]byte(resetKey), text); err != nil {
+	if err := s.Stable.setJSON(resetKey, made); err != nil {
 		return err
 	}
 	s.Log.reset = made

@@ -106,3 +106,24 @@ func (s *Stable) GetUint64(key []byte) (uint64, error) {
 	}
 	return strconv.ParseUint(string(text), 10, 64)
 }
+
+// getJSON decodes a value. It leaves into unchanged if there is none.
+func (s *Stable) getJSON(key string, into any) error {
+	text, err := s.Get([]byte(key))
+	if errors.Is(err, errNoValue) {
+		return nil
+	}
+	if err := json.Unmarshal(text, into); err != nil {
+		return fmt.Errorf("%s: %s: %w", s.path, key, err)
+	}
+	return nil
+}
+
+// setJSON encodes a value and stores it durably.
+func (s *Stable) setJSON(key string, value any) error {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	return s.Set([]byte(key), text)
+}

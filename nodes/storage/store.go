@@ -51,7 +51,7 @@ func (s *Store) open(folder string, logger *slog.Logger, raftLogger hclog.Logger
 	if s.Log, err = OpenLog(filepath.Join(folder, "log"), logger); err != nil {
 		return err
 	}
-	if err := s.Log.reset.read(s.Stable); err != nil {
+	if err := s.Stable.getJSON(resetKey, &s.Log.reset); err != nil {
 		return err
 	}
 	if s.Snapshots, err = openSnapshots(folder, &s.Log.reset, raftLogger); err != nil {
