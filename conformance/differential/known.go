@@ -72,8 +72,15 @@ var knownInNacos2 = []knownDifference{
 		`status 101 recorded, got 400`, ``),
 	because("an error in a client's JSON names the field; Nacos quotes a Java exception with the same status",
 		`(deserialize|Cannot invoke).* recorded, got .*Param '(beat|instances|healthChecker)' is`, `"status":500`),
-	because("a persistent service needs a namespace; Nacos has a nameless one, which its HTTP API cannot address",
-		`PersistentInstanceRequest: a InstanceResponse recorded, got a ErrorResponse`, `"namespace":""`),
+	because("an empty namespace is the public one; over gRPC Nacos has a nameless one, which HTTP cannot address",
+		``, `"namespace":""`),
+	because("what is registered in the empty namespace shows in the public one; in Nacos it does not",
+		``, ``).after(`"namespace":"".*(Instance|SubscribeService)Response`),
+	because("the health of a persistent instance can be set; Nacos takes that for an ephemeral registration",
+		`/ns/health\S*: status 400 recorded, got 200`, `can't register ephemeral instance`),
+	because("health that was set by hand is listed; Nacos has refused to set it",
+		`/(healthy|valid|healthyInstanceCount|triggerFlag|reachProtectionThreshold|hosts)\b|^push `, ``).
+		after(`/ns/health.*can't register ephemeral instance`),
 	because("a rejected registration leaves no client; Nacos keeps an empty one for some seconds",
 		`/v2/ns/client\S*: status 200 recorded, got 404`, `"data":(\[\]|\{"clientId")`).
 		after(`can't register|Name is blank|"POST","path":"/nacos/v\d/ns/instance.*"status":[45]`),

@@ -93,7 +93,7 @@ func (n named) complete() error {
 	return nil
 }
 
-// inNamespace rejects an absent namespace, without a message as in Nacos. An empty one is valid.
+// inNamespace rejects an absent namespace, without a message as in Nacos. An empty one is the public one.
 func (n named) inNamespace() error {
 	if n.Namespace == nil {
 		return broken("")

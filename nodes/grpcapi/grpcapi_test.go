@@ -273,3 +273,19 @@ func answered(t *testing.T, instances string) (string, error) {
 	})
 	return string(answer.GetBody().GetValue()), err
 }
+
+func TestEmptyNamespaceIsPublic(t *testing.T) {
+	const names = `"namespace":"","groupName":"DEFAULT_GROUP","serviceName":"orders"`
+	const registration = `{` + names + `,"type":"registerInstance","instance":{"ip":"10.1.0.1","port":80}}`
+	ephemeral, persistent := newHandlers(), newHandlers()
+	_, err := ask(t, ephemeral.instance, registration)
+	require.NoError(t, err)
+	_, err = ask(t, persistent.persistent, registration)
+	require.NoError(t, err)
+	for _, h := range []handlers{ephemeral, persistent} {
+		require.Len(t, h.options.Registry.FreshView(orders).Hosts, 1)
+		body, err := ask(t, h.list, `{`+names+`,"pageNo":1,"pageSize":10}`)
+		require.NoError(t, err)
+		require.Contains(t, body, `["orders"]`)
+	}
+}

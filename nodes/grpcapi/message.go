@@ -1,6 +1,7 @@
 package grpcapi
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -19,9 +20,13 @@ type named struct {
 	Group     *string `json:"groupName"`
 }
 
-// key returns the service, with absent parts empty.
+// key returns the service, with absent parts empty. An empty namespace is the public one, as over HTTP.
 func (n named) key() model.Service {
-	return model.Service{Namespace: text(n.Namespace), Group: text(n.Group), Name: text(n.Service)}
+	service := model.Service{Group: text(n.Group), Name: text(n.Service)}
+	if n.Namespace != nil {
+		service.Namespace = cmp.Or(*n.Namespace, model.DefaultNamespace)
+	}
+	return service
 }
 
 func text(value *string) string {

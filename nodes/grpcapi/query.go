@@ -56,7 +56,7 @@ func (h handlers) list(ctx context.Context, r *ServiceListRequest) (ServiceListR
 		return ServiceListResponse{}, broken(nullNamespace)
 	}
 	names := []string{}
-	for _, service := range h.options.Registry.Services(*r.Namespace) {
+	for _, service := range h.options.Registry.Services(r.key().Namespace) {
 		if r.Group != nil && service.Service.Group == *r.Group {
 			names = append(names, service.Service.Name)
 		}

@@ -170,20 +170,13 @@ func (s *Server) setHealth(r *request) (answer, *failure) {
 	if r.dialect == v2 {
 		asked = r.optional("groupName", model.DefaultGroup) + "@@" + r.raw("serviceName")
 	}
-	return ok, s.refuseHealth(service, asked, ip, port, p.cluster())
-}
-
-// refuseHealth returns why an instance's health cannot be set, or nil if no such instance exists. name is the service's
-// name as requested.
-func (s *Server) refuseHealth(service model.Service, name, ip string, port int, cluster string) *failure {
 	metadata := s.options.Registry.ServiceMetadata(service)
-	if metadata == nil || metadata.Clusters[cluster].Checker.Type != checkNone {
-		return badRequest("health check is still working, service: " + name + ", cluster: " + cluster)
+	if metadata == nil || metadata.Clusters[p.cluster()].Checker.Type != checkNone {
+		return nil, badRequest("health check is still working, service: " + asked + ", cluster: " + p.cluster())
 	}
-	if _, registered := s.options.Registry.Published(service, registry.ClientID(ip, port, false)); registered {
-		return wrongKind(registry.KindError{Service: service})
-	}
-	return nil
+	// An unknown instance is ignored. That is left to Raft, because this node may be behind.
+	instance := registry.Published{IP: ip, Port: port, Cluster: p.cluster(), Healthy: p.flagOr(healthy, false)}
+	return ok, s.propose(r, registry.Command{Kind: registry.SetHealth, Service: service, Instance: &instance})
 }
 
 // healthServer handles GET /health/server.

@@ -52,6 +52,12 @@ func (s *Server) namespaceOf(id string) (namespaceJSON, bool) {
 	return shown(n), made
 }
 
+// namespaceTaken reports whether a namespace has the id. The built-in one has the id public.
+func (s *Server) namespaceTaken(id string) bool {
+	_, made := s.options.Registry.Namespace(id)
+	return made || id == model.DefaultNamespace
+}
+
 func namespaceExists(id string) *failure {
 	return badRequest("the namespaceId is existed, namespaceId: " + id).as(codeNamespace)
 }
@@ -75,6 +81,9 @@ func newNamespaceID() string {
 
 // changeNamespace proposes a change and waits until it is visible here. In Nacos all members read one table.
 func (s *Server) changeNamespace(r *request, kind registry.CommandKind, id, name string) *failure {
+	if kind == registry.CreateNamespace && id == model.DefaultNamespace {
+		return namespaceExists(id)
+	}
 	n := registry.Namespace{ID: id, Name: name, Description: r.description()}
 	failed := s.propose(r, registry.Command{Kind: kind, Namespace: &n})
 	if failed == nil {
@@ -200,8 +209,7 @@ func (s *Server) namespacesV1(r *request) (answer, *failure) {
 		if failed != nil {
 			return nil, failed
 		}
-		_, made := s.options.Registry.Namespace(given[0])
-		return made, nil
+		return s.namespaceTaken(given[0]), nil
 	}
 	return result(s.allNamespaces()), nil
 }
@@ -218,7 +226,7 @@ func (s *Server) createNamespaceV1(r *request) (answer, *failure) {
 	if jackson.Blank(id) {
 		id = newNamespaceID()
 	}
-	if _, made := s.options.Registry.Namespace(id); made || !legalNamespace.MatchString(id) || !s.takesName(name) {
+	if s.namespaceTaken(id) || !legalNamespace.MatchString(id) || !s.takesName(name) {
 		return false, nil
 	}
 	return true, s.changeNamespace(r, registry.CreateNamespace, id, name)

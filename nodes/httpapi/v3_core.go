@@ -81,7 +81,7 @@ func (s *Server) namespaceCount(r *request) (answer, *failure) {
 	if failed != nil {
 		return nil, failed
 	}
-	if _, made := s.options.Registry.Namespace(given[0]); made || given[0] == model.DefaultNamespace {
+	if s.namespaceTaken(given[0]) {
 		return 1, nil
 	}
 	return 0, nil

@@ -3,10 +3,13 @@ package httpapi
 import (
 	"context"
 	"errors"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/model"
 )
 
 const (
@@ -125,4 +128,36 @@ func TestVersionThree(t *testing.T) {
 		require.Equal(t, c.status, status, "%s %s %v: %s", c.method, c.path, c.parameters, body)
 		require.JSONEq(t, c.body, body, "%s %s %v", c.method, c.path, c.parameters)
 	}
+}
+
+func TestHealthIsSetByHand(t *testing.T) {
+	n := newNode(t, nil)
+	db := model.Service{Namespace: model.DefaultNamespace, Group: model.DefaultGroup, Name: "db"}
+	address := []string{"serviceName=db", "ip=10.0.0.1", "port=80"}
+	status, body := n.ask(t, "POST", "/nacos/v1/ns/instance", append(address, "ephemeral=false")...)
+	require.Equal(t, 200, status, body)
+	status, body = n.ask(t, "PUT", "/nacos/v1/ns/health/instance", append(address, "healthy=false")...)
+	require.Equal(t, 400, status)
+	require.Contains(t, body, "health check is still working")
+	status, body = n.ask(t, "PUT", "/nacos/v1/ns/cluster", "serviceName=db", "clusterName=DEFAULT", "checkPort=80",
+		"useInstancePort4Check=true", `healthChecker={"type":"NONE"}`)
+	require.Equal(t, 200, status, body)
+	for i, version := range []string{"v1", "v2", "v3/admin"} {
+		healthy := i%2 == 1
+		status, body := n.ask(t, "PUT", "/nacos/"+version+"/ns/health/instance",
+			append(address, "healthy="+strconv.FormatBool(healthy))...)
+		require.Equal(t, 200, status, body)
+		require.Equal(t, healthy, n.Registry.FreshView(db).Hosts[0].Healthy, version)
+	}
+}
+
+func TestPublicNamespaceCannotBeCreated(t *testing.T) {
+	n := newNode(t, nil)
+	for path, refusal := range map[string]string{
+		"v1/console/namespaces": "false", "v2/console/namespace": "is existed", "v3/admin/core/namespace": "is existed",
+	} {
+		_, body := n.ask(t, "POST", "/nacos/"+path, "customNamespaceId=public", "namespaceId=public", "namespaceName=b")
+		require.Contains(t, body, refusal, path)
+	}
+	require.Empty(t, n.Registry.Namespaces())
 }
