@@ -14,6 +14,8 @@
 // If MUSTER_USERNAME and MUSTER_PASSWORD are set, each client logs in, and renews its token before it expires.
 // registries/access has the other variables, for TLS and for the logins of other registries.
 //
+// With --balanced, the clients that register and query are behind a load balancer; see balancer.go.
+//
 // With --clean NAMESPACE it only removes what runs have left in that namespace. With --check PROTOCOL it only tries
 // each node.
 //

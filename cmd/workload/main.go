@@ -96,6 +96,7 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 	seed := flags.Uint64("seed", 1, "the seed of the clients' choices")
 	length := flags.Duration("for", 0, "exit after this time (default: on SIGINT or SIGTERM)")
 	beside := flags.String("beside", "", "run only the clients that prefer the node with this `NAME`")
+	balanced := flags.Bool("balanced", false, "send requests as a load balancer would, to any node that is up")
 	driver := flags.String("registry", "", "`NAME` of the driver, such as etcd (default: the Nacos protocols)")
 	cleaned := flags.String("clean", "", "remove all instances and services of this `NAMESPACE`, and exit")
 	check := flags.String("check", "", "try each node over this `PROTOCOL`, print the failures, and exit")
@@ -109,7 +110,10 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 	if *length < 0 {
 		return order{}, fmt.Errorf("--for %v: must not be negative", *length)
 	}
-	p := play{seed: *seed, beside: *beside, pushes: new(pushPorts).open, listen: listenFor, withdraws: *withdraws}
+	p := play{
+		seed: *seed, beside: *beside, balanced: *balanced, pushes: new(pushPorts).open, listen: listenFor,
+		withdraws: *withdraws,
+	}
 	var err error
 	if *driver != "" {
 		if p.driver, err = driverOf(*driver); err != nil {

@@ -29,6 +29,8 @@ type play struct {
 	seed  uint64
 	// beside, if not empty, limits the workload to the clients that prefer the node of this name.
 	beside string
+	// balanced puts the ephemeral and persistent clients behind a load balancer.
+	balanced bool
 	// dial opens connections; nil means TCP. Tests substitute an in-memory network.
 	dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// access is the clients' TLS and login. dialGRPC, if not nil, opens the connections of gRPC over TLS.
@@ -118,6 +120,7 @@ func (p play) newActors(printer *history) (actors []actor, err error) {
 	for i := range p.load.EphemeralClients {
 		preferred := (i%len(ephemeral) + i/len(ephemeral)) % len(p.nodes)
 		join(fmt.Sprintf("e%d", i+1), preferred, p.load.Timeout, func(w *worker) (actor, error) {
+			w.balancer = p.balancer(w)
 			c := newEphemeralClient(w, p.load, clients, i+1, ephemeral[i%len(ephemeral)])
 			return c, p.connect(w, c.service.Namespace, c.recordRedo)
 		})
@@ -125,6 +128,7 @@ func (p play) newActors(printer *history) (actors []actor, err error) {
 	for i := range p.load.PersistentClients {
 		preferred := (i%len(persistent) + i/len(persistent)) % len(p.nodes)
 		join(fmt.Sprintf("p%d", i+1), preferred, p.load.Timeout, func(w *worker) (actor, error) {
+			w.balancer = p.balancer(w)
 			c := newPersistentClient(w, p.load, clients, i+1, persistent[i%len(persistent)])
 			return c, p.connect(w, c.service.Namespace, nil)
 		})

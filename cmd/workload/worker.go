@@ -36,9 +36,11 @@ type worker struct {
 	asking *beating.Client
 	// foreign is the client of a registry that does not speak the Nacos protocols, if any.
 	foreign *foreign
-	history *history
-	random  *rand.Rand
-	began   time.Time
+	// balancer, if not nil, chooses the node of each request.
+	balancer *balancer
+	history  *history
+	random   *rand.Rand
+	began    time.Time
 	// lockstep is model.Load.Lockstep.
 	lockstep time.Duration
 	// stopped is play.stopped.
@@ -111,10 +113,12 @@ func (w *worker) happened(event model.Call) {
 }
 
 // ask performs an operation at a node, and records its invocation and completion. Over gRPC it uses the connected node
-// instead.
+// instead, and behind a load balancer the node that this chooses.
 func (w *worker) ask(ctx context.Context, node int, operation model.Record) client.Answer {
 	if w.connection != nil {
 		node, _ = w.connection.Server()
+	} else if w.balancer != nil {
+		node = w.balancer.choose()
 	}
 	complete := w.invoke(node, operation)
 	var listed []model.Instance
@@ -128,6 +132,9 @@ func (w *worker) ask(ctx context.Context, node int, operation model.Record) clie
 		listed, answer = overHTTP(ctx, w.registry, client.Only(node), operation)
 	}
 	complete(model.Record{Instances: listed}, answer)
+	if w.balancer != nil {
+		w.balancer.answered(node, answer)
+	}
 	return answer
 }
 

@@ -1,0 +1,49 @@
+package main
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"muster/model"
+	"muster/nodes/client"
+)
+
+// balancer stands for a load balancer between one client and the nodes. It sends each request to a random node, so the
+// client cannot fail over or stay with a node. It is part of the client so that the history can name the node.
+//
+// Its health check is only whether a node answers at all. So it keeps a node that is cut off from its peers.
+type balancer struct {
+	random *rand.Rand
+	// ejected holds, for each node, until when it gets no requests.
+	ejected []time.Time
+}
+
+// balancer returns a client's balancer, or nil if it has none. A client with a connection or a session has none: a
+// balancer leaves it with its node for as long as that answers, as the client itself does.
+func (p play) balancer(w *worker) *balancer {
+	if !p.balanced || p.load.Protocol == model.GRPC || p.driver != nil {
+		return nil
+	}
+	return &balancer{p.stream(w.name + " balancer"), make([]time.Time, len(p.nodes))}
+}
+
+// choose returns the node for the next request. If all are ejected, it is any of them.
+func (b *balancer) choose() int {
+	var up []int
+	for node, until := range b.ejected {
+		if !time.Now().Before(until) {
+			up = append(up, node)
+		}
+	}
+	if len(up) == 0 {
+		return b.random.IntN(len(b.ejected))
+	}
+	return up[b.random.IntN(len(up))]
+}
+
+// answered ejects a node for a while if it has not answered. An error status is an answer.
+func (b *balancer) answered(node int, answer client.Answer) {
+	if answer.Outcome != model.OK && answer.Status == 0 {
+		b.ejected[node] = time.Now().Add(avoidance)
+	}
+}
