@@ -75,9 +75,11 @@ func replicasIdentical(_ context.Context, in Input) Verdict {
 			}
 		}
 	}
-	switch all := len(in.History.Header.Nodes); {
+	switch all := len(survivors(in)); {
 	case len(behind) > 0:
 		return verdict.violated("a replica has not caught up, although all faults have ended: %s", listOf(behind))
+	case len(nodes) < max(all, 2) && unsettled(in) != "":
+		return verdict.undecided("%s", unsettled(in))
 	case len(nodes) < max(all, 2):
 		return verdict.undecided("only %d of %s answered a read of their replica after %s, when recovery must be "+
 			"complete",

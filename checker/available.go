@@ -29,7 +29,12 @@ func available(_ context.Context, in Input) Verdict {
 		ephemeral bool
 		read      model.ReadMode
 	}
-	times, members := timesOf(in), nodes(in)
+	times, members := timesOf(in), survivors(in)
+	for _, exit := range in.Plan.Exits { // unlike a node that the plan has stopped, it is meant to serve
+		if !slices.Contains(members, exit.Machine) {
+			members = append(members, exit.Machine)
+		}
+	}
 	failing, reported, served := map[kindAtNode]time.Duration{}, map[kindAtNode]bool{}, map[string]bool{}
 	judged := []model.Call{
 		model.Register, model.Deregister, model.Query, model.Observe, model.Select, model.ListServices,
@@ -70,6 +75,8 @@ func available(_ context.Context, in Input) Verdict {
 	case len(reported) > 0:
 		return verdict.violated("nodes keep failing requests although no fault is active, in %s",
 			counted(len(reported), "case"))
+	case len(idle) > 0 && unsettled(in) != "":
+		return verdict.undecided("%s", unsettled(in))
 	case len(idle) > 0 || len(members) == 0:
 		return verdict.undecided("%d of %s answered no request after %s", len(idle), counted(len(members), "node"),
 			seconds(times.settled))

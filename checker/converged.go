@@ -39,6 +39,8 @@ func convergence(_ context.Context, in Input) Verdict {
 	case len(verdict.Evidence) > 0:
 		return verdict.violated("nodes disagree for longer than %s although no fault is active, in %s",
 			in.Bounds.Sync, counted(len(verdict.Evidence), "case"))
+	case instances == 0 && unsettled(in) != "":
+		return verdict.undecided("%s", unsettled(in))
 	case listed == 0:
 		return verdict.undecided("no node listed any ephemeral instance after %s", seconds(times.healed))
 	case instances == 0:
@@ -48,10 +50,14 @@ func convergence(_ context.Context, in Input) Verdict {
 			counted(listed, "instance"), in.Bounds.Sync, seconds(times.settled))
 	case times.healed == 0:
 		return verdict.holds("%s listed identically by "+
-			"%s", counted(instances, "instance"), counted(len(nodes(in)), "node"))
+			"%s", counted(instances, "instance"), counted(len(survivors(in)), "node"))
+	}
+	if len(times.dead) > 0 {
+		return verdict.holds("%s listed identically by the survivors, %s", counted(instances, "instance"),
+			listOf(survivors(in)))
 	}
 	return verdict.holds("%s listed identically by %s, starting %s after the last fault",
-		counted(instances, "instance"), counted(len(nodes(in)), "node"),
+		counted(instances, "instance"), counted(len(survivors(in)), "node"),
 		seconds(in.convergedAt(observed, times)-times.healed))
 }
 
@@ -78,7 +84,7 @@ func compared(in Input, observed []view, actions []action, from time.Duration) (
 	for _, service := range services {
 		common := span{from, never}
 		ofNode, _ := byNode(ofService[service])
-		for _, node := range nodes(in) {
+		for _, node := range survivors(in) {
 			first, last := never, time.Duration(0)
 			for _, v := range ofNode[node] {
 				first, last = min(first, v.answered), max(last, v.asked)
@@ -126,13 +132,14 @@ func unobserved(in Input, observed []view, from time.Duration) string {
 		return "the run names no nodes"
 	}
 	if len(services) == 0 {
-		return fmt.Sprintf("no observer listed a relevant service after %s", seconds(from))
+		return cmp.Or(unsettled(in), fmt.Sprintf("no observer listed a relevant service after %s", seconds(from)))
 	}
 	for _, service := range sortedKeys(services, model.Service.Compare) {
-		for _, node := range nodes(in) {
+		for _, node := range survivors(in) {
 			if n := looks[place{service, node}]; n < 2 {
-				return fmt.Sprintf("%s listed %s to its observer %s after %s; at least 2 lists are needed",
-					node, service, counted(n, "time"), seconds(from))
+				return cmp.Or(unsettled(in), fmt.Sprintf(
+					"%s listed %s to its observer %s after %s; at least 2 lists are needed",
+					node, service, counted(n, "time"), seconds(from)))
 			}
 		}
 	}

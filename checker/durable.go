@@ -51,6 +51,8 @@ func durability(_ context.Context, in Input) Verdict {
 			counted(len(parted), "time"), in.Bounds.Sync)
 	case unheard != "":
 		return verdict.undecided("%s", unheard)
+	case judged == 0 && unsettled(in) != "":
+		return verdict.undecided("%s", unsettled(in))
 	case judged == 0:
 		return verdict.undecided(
 			"the run ended too early, at %s: it must continue for %s after the last fault and %s after the last write",
@@ -58,7 +60,7 @@ func durability(_ context.Context, in Input) Verdict {
 	}
 	return verdict.holds("%s acknowledged, and none contradicted in %s; final state of %s checked at %s",
 		counted(acknowledged, "write"), counted(len(persistent.views), "list"), counted(judged, "instance"),
-		strings.Join(nodes(in), ", "))
+		strings.Join(survivors(in), ", "))
 }
 
 // judgeLists adds to wrong each instance whose state in a persistent list contradicts its ledger.

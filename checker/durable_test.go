@@ -107,8 +107,8 @@ func TestDurable(t *testing.T) {
 			persistentStory().registers("c1", a("1"), 1, 2).registers("c1", instance(2, "1"), 90, 91).
 				allObserve(4, 95, a("1")).observes("n1", 95, 99.5, a("1"), instance(2, "1")),
 			Holds, "1 instance checked"},
-		{"a fault without an end", persistentStory().fault("crash", 10, 0).registers("c1", a("1"), 1, 2).
-			allObserve(90, 99, a("1")), Undecided, ""},
+		{"a fault without an end", persistentStory().fault("isolate", 10, 0).registers("c1", a("1"), 1, 2).
+			allObserve(90, 99, a("1")), Undecided, "is never undone"},
 	})
 }
 

@@ -73,11 +73,11 @@ func anyFaultEffective(_ context.Context, in Input) Verdict {
 }
 
 // faultsByEffect splits a plan's faults into those that had an effect, and those that had none or were skipped. Steps
-// that undo a fault are in neither.
+// that undo or prepare a fault are in neither.
 func faultsByEffect(plan run.Plan) (effective, idle []run.Strike) {
 	for _, s := range plan.Strikes {
 		switch {
-		case s.Ends():
+		case !s.Harms():
 		case s.Skipped == "" && s.Bit:
 			effective = append(effective, s)
 		default:

@@ -50,7 +50,7 @@ type shownWrite struct{ answered, invoked time.Duration }
 
 func newHorizons(in Input, t times) horizons {
 	faults := slices.DeleteFunc(slices.Clone(in.Plan.Strikes), func(s run.Strike) bool {
-		return s.Skipped != "" || s.Kind.Family() == run.NetworkFamily
+		return s.Skipped != "" || s.Kind.Family() == run.NetworkFamily || s.Kind.Fault().Harmless
 	})
 	return horizons{t, in.Bounds.Sync, faults, map[place]*progress{}}
 }
@@ -94,7 +94,7 @@ func (h horizons) member(v view) bool {
 	member := true
 	for _, s := range h.faults {
 		at := slices.Index(s.Machines, v.node)
-		if at < 0 || s.Kind.Family() != run.MembershipFamily {
+		if at < 0 || s.Kind.Family() != run.MembershipFamily || !s.Kind.Fault().Stays {
 			continue
 		}
 		joins := s.Kind == run.KindAddNode || s.Kind == run.KindReplaceNode && at > 0

@@ -173,7 +173,8 @@ type nodeFaults map[string][]span
 func faultsByNode(in Input, t times) nodeFaults {
 	on := nodeFaults{}
 	for _, s := range in.Plan.Strikes {
-		if family := s.Kind.Family(); s.Skipped != "" || family == run.NetworkFamily || family == run.ClockFamily {
+		if family := s.Kind.Family(); s.Skipped != "" || family == run.NetworkFamily || family == run.ClockFamily ||
+			s.Kind.Fault().Harmless {
 			continue
 		}
 		until := t.periodOf(s).to

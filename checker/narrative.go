@@ -227,6 +227,12 @@ var faultPhrases = map[run.Kind]string{
 	run.KindRestart:   "was restarted",
 	run.KindOutage:    "was out of service",
 	run.KindNoLeader:  "did not follow a current leader",
+
+	run.KindBlindBalancer: "was cut off from the other nodes, but kept by the clients' load balancer,",
+	run.KindWipeDisk:      "lost all its data, and was down",
+	run.KindBackUpDisk:    "was backed up",
+	run.KindRestoreDisk:   "was restored from its backup, and was down",
+	run.KindWrongMembers:  "had only itself in its member list",
 }
 
 // describeFault describes one fault: "n1 was cut off from the other nodes from 15.0 s to 36.0 s."

@@ -23,7 +23,7 @@ func pushes(_ context.Context, in Input) Verdict {
 			"and for %s afterwards.",
 		bound(limit), bound(in.Bounds.Converge))}
 	m := in.registry()
-	all := subscriptionsOf(in.History)
+	all, members := subscriptionsOf(in.History), survivors(in)
 	judged, wrong := map[*subscription]bool{}, map[*subscription]bool{}
 	for _, ephemeral := range []bool{true, false} {
 		r := in.record(ephemeral)
@@ -41,7 +41,7 @@ func pushes(_ context.Context, in Input) Verdict {
 			for _, key := range listedKeys(views) {
 				id := instanceID{service, key}
 				for _, aspect := range []aspect{{content, nil}, {look, m.healthInDoubt}} {
-					agreed := agreement(nodes(in), ofNode, key, aspect.shows)
+					agreed := agreement(members, ofNode, key, aspect.shows)
 					for _, s := range subscriptions {
 						if !s.filter.Includes(key.Cluster) {
 							continue
@@ -69,6 +69,8 @@ func pushes(_ context.Context, in Input) Verdict {
 	case len(wrong) > 0:
 		return verdict.violated("%s of %d held a wrong list for longer than %s",
 			counted(len(wrong), "subscription"), len(all), bound(limit))
+	case len(judged) == 0 && unsettled(in) != "":
+		return verdict.undecided("%s", unsettled(in))
 	case len(judged) == 0:
 		return verdict.undecided("none of %s lasted for %s while the nodes agreed and no fault was active",
 			counted(len(all), "subscription"), bound(limit))

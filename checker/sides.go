@@ -56,7 +56,7 @@ func cutsOf(in Input, operations []*model.Operation) []CutFigures {
 			}
 		}
 		sides := []SideFigures{{Nodes: off, Off: true}, {Nodes: rest}}
-		parted := s.Kind != run.KindIsolate && s.Kind != run.KindZone // the others do not say which part is cut off
+		parted := s.Kind.Fault().Names != "" // such kinds do not say which part is cut off
 		if parted || len(off) == 0 || len(rest) == 0 {
 			sides = nil
 			for _, node := range all {

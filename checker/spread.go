@@ -115,7 +115,7 @@ func onlyDown(plan run.Plan, t times, period span) (down bool) {
 			fault.to = s.At
 		}
 		switch {
-		case s.Skipped != "" || t.free([]span{fault}, period.from, period.to):
+		case s.Skipped != "" || s.Kind.Fault().Harmless || t.free([]span{fault}, period.from, period.to):
 		case slices.Contains(kinds, s.Kind) && fault.from < period.from && period.to <= fault.to:
 			down = true
 		default:

@@ -33,6 +33,9 @@ func stored(_ context.Context, in Input) Verdict {
 	log, last := writeLogOf(in), lastReads(in)
 	reused := log.misnumbered(horizonOf(writes))
 	if len(last) == 0 && len(reused) == 0 {
+		if why := unsettled(in); why != "" {
+			return verdict.undecided("%s", why)
+		}
 		return verdict.undecided(
 			"no full read succeeded after %s, when recovery must be complete, so losses cannot be detected",
 			seconds(timesOf(in).settled))

@@ -24,6 +24,8 @@ type times struct {
 	stalls []span
 	// forgetting are the faults in which nodes lost their memory.
 	forgetting []run.Strike
+	// dead are the nodes that have stopped for good, if a majority is left.
+	dead []string
 	// healed is when the last fault was over; 0 if there was none.
 	healed time.Duration
 	// settled is healed plus Bounds.Converge, or 0 without faults. The registry must have recovered by then.
@@ -34,6 +36,7 @@ type times struct {
 // harmlessToTCP are the network's faults that cause no retransmission.
 var harmlessToTCP = []run.Kind{
 	run.KindDuplicatingLink, run.KindReorderingLink, run.KindSilentResolver, run.KindFailingResolver,
+	run.KindStaleResolver,
 }
 
 func timesOf(in Input) times {
@@ -41,16 +44,16 @@ func timesOf(in Input) times {
 	if len(t.nodes) == 0 {
 		t.nodes = in.Run.Nodes()
 	}
-	for _, s := range in.Plan.Strikes {
-		if s.Skipped != "" || s.Ends() {
+	for _, s := range t.bury(in) {
+		if s.Skipped == "" && forgets(s.Kind) && hitsNode(in.Run, s) {
+			t.forgetting = append(t.forgetting, s)
+		}
+		if s.Skipped != "" || !s.Harms() {
 			continue
 		}
 		fault := t.periodOf(s)
-		t.faults = append(t.faults, fault)
+		t.faults, t.healed = append(t.faults, fault), max(t.healed, fault.to)
 		dies := slices.Contains(s.Kind.UndoneBy(), run.KindRestart)
-		if hitsNode(in.Run, s) && (dies || s.Kind == run.KindRemoveNode || s.Kind == run.KindReplaceNode) {
-			t.forgetting = append(t.forgetting, s)
-		}
 		stalls := slices.Contains(s.Kind.UndoneBy(), run.KindResume) || s.Kind.Family() == run.SchedulingFamily
 		if hitsNode(in.Run, s) && stalls {
 			t.stalls = append(t.stalls, fault)
@@ -70,10 +73,31 @@ func timesOf(in Input) times {
 	}
 	slices.SortStableFunc(t.delaying, func(a, b span) int { return cmp.Compare(a.from, b.from) })
 	if len(t.faults) > 0 {
-		t.healed = in.Plan.LastFaultEnds(t.end)
 		t.settled = t.healed + t.converge
 	}
 	return t
+}
+
+// bury returns the faults of a run, in which the death of a minority does not last to the end. It is over when the
+// others have noticed it, for which they get Bounds.Converge. They get as long again to recover, as after any fault.
+func (t *times) bury(in Input) []run.Strike {
+	deaths, majority := deathsOf(in)
+	strikes := slices.Clone(in.Plan.Strikes)
+	for _, d := range deaths {
+		if d.step < 0 {
+			d.step, strikes = len(strikes), append(strikes, run.Strike{At: d.at, Kind: run.KindKill, Machines: d.nodes})
+		}
+		if majority {
+			strikes[d.step].Until, t.dead = d.at+t.converge, append(t.dead, d.nodes...)
+		}
+	}
+	return strikes
+}
+
+// forgets reports whether a kind of step ends a program, so that its memory is lost.
+func forgets(kind run.Kind) bool {
+	return slices.Contains(kind.UndoneBy(), run.KindRestart) ||
+		kind.Family() == run.MembershipFamily && kind != run.KindAddNode
 }
 
 // periodOf returns when a fault was in force.

@@ -95,7 +95,7 @@ func staleConnection(in Input, t times) excuse[undone] {
 			}
 		}
 		return slices.ContainsFunc(in.Plan.Strikes, func(s run.Strike) bool {
-			if s.Skipped != "" || s.Ends() || s.Kind.Family() == run.ClockFamily || s.At > u.list.answered {
+			if s.Skipped != "" || !s.Harms() || s.Kind.Family() == run.ClockFamily || s.At > u.list.answered {
 				return false
 			}
 			for node, since := range registered {

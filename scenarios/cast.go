@@ -3,6 +3,7 @@ package scenarios
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"muster/model"
 	"muster/model/run"
@@ -125,14 +126,24 @@ func (c *cast) down(node string) bool {
 
 // excuseExit reports whether a disk fault explains a node's exit: nodes stop rather than use a disk that loses or
 // corrupts data. If so, it records the node as killed, so that a later restart starts it.
-func (c *cast) excuseExit(node string) bool {
+func (c *cast) excuseExit(node string, at time.Duration) bool {
 	for _, strike := range c.inForce {
 		if strike.Kind.Fault().Fells && slices.Contains(strike.Machines, node) {
-			c.inForce = append(c.inForce, Strike{Kind: run.KindKill, Machines: []string{node}})
+			c.inForce = append(c.inForce, Strike{Kind: run.KindKill, Machines: []string{node}, Exited: at})
 			return true
 		}
 	}
 	return false
+}
+
+// exits returns the excused exits of the members that have not been restarted since.
+func (c *cast) exits() (exits []run.Exit) {
+	for _, s := range c.inForce {
+		if s.Number == 0 && s.Kind == run.KindKill && slices.Contains(c.members(), s.Machines[0]) {
+			exits = append(exits, run.Exit{At: s.Exited, Machine: s.Machines[0]})
+		}
+	}
+	return exits
 }
 
 // mayEnd reports whether a node was terminated or removed from the cluster.
@@ -148,6 +159,9 @@ func (c *cast) injected(strike Strike) {
 	// Bit rot and membership changes are instantaneous, but their effect stays.
 	if strike.Kind.Lasts() || strike.Kind.Fault().Stays {
 		c.inForce = append(c.inForce, strike)
+	}
+	if strike.Kind.Lasts() && strike.Kind.Fault().Stays { // the restart ends the outage, but the files stay changed
+		c.inForce = append(c.inForce, Strike{Kind: run.KindBitRot, Machines: strike.Machines})
 	}
 	undoes := strike.Kind.Undoes()
 	for i, s := range c.inForce {

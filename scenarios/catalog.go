@@ -64,7 +64,8 @@ var settled = checker.Bounds{Converge: 15 * time.Second}
 // Catalog returns all scenarios, in the order in which they are listed and run.
 func Catalog() []Scenario {
 	all := slices.Concat(everydayScenarios(), networkScenarios(), clockScenarios(), machineScenarios(), diskScenarios(),
-		clientScenarios(), varietyScenarios(), replicationScenarios(), recoveryScenarios(), drawnScenarios())
+		clientScenarios(), varietyScenarios(), replicationScenarios(), recoveryScenarios(), incidentScenarios(),
+		drawnScenarios())
 	for i := range all {
 		all[i] = usual(all[i])
 	}

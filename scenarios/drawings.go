@@ -17,8 +17,9 @@ type drawing struct {
 	draw func(aim) Fault
 }
 
-// drawings has a row for each kind that can be drawn. Lying disks and bit rot have none, because Raft guarantees
-// nothing under them. The rows of a class are adjacent, and their order decides what a seed draws.
+// drawings has a row for each kind that can be drawn. Lying disks, bit rot and restored backups have none, because Raft
+// guarantees nothing once a voter has silently lost data. The rows of a class are adjacent, and their order decides
+// what a seed draws.
 var drawings = []drawing{
 	{run.KindIsolate, "cut", func(a aim) Fault {
 		if a.intensity == Extreme && a.IntN(2) == 0 {
@@ -98,9 +99,18 @@ var drawings = []drawing{
 	{run.KindRemoveNode, "member change", nil},
 	{run.KindReplaceNode, "member change", func(a aim) Fault { return ReplaceNode(a.role, Node(a.nodes+1)) }},
 
+	{run.KindWipeDisk, incident, nil},
+	{run.KindWrongMembers, incident, nil},
+	{run.KindStaleResolver, incident, func(aim) Fault { return StaleResolver(Clients) }},
+	{run.KindBlindBalancer, incident, nil},
+
 	{run.KindBridge, "", nil},
 	{run.KindPreempt, "", nil}, // searches and hunts use Preempting instead
 }
+
+// incident is the class of mistakes and losses in operation. Not every system promises anything under them, so only
+// muster explore draws them.
+const incident = "incident"
 
 // drawingOf returns a kind's row, or false if the kind cannot be drawn.
 func drawingOf(kind run.Kind) (drawing, bool) {
@@ -142,6 +152,9 @@ func Swarm(random *rand.Rand, allowed func(run.Kind) bool) (swarm []run.Kind) {
 		default:
 			classes = append(classes, []run.Kind{d.kind})
 		}
+	}
+	if last := len(classes) - 1; !slices.ContainsFunc(classes[last], allowed) {
+		classes = classes[:last] // without incidents, seeds draw what they did before there were any
 	}
 	if allowed(run.KindSlowDisk) {
 		classes = append(classes, classes[:2]...)

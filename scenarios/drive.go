@@ -246,7 +246,7 @@ func (p *Play) inject(ctx context.Context, number int, fault Fault) error {
 		p.gather(strike.Undone, true)
 		record.At, err = p.stage.Strike(ctx, strike)
 		switch {
-		case errors.Is(err, ErrUnsupported):
+		case errors.Is(err, ErrUnsupported), errors.Is(err, ErrNoBackup):
 			record.At, record.Skipped = p.stage.Now(), err.Error()
 		case err != nil:
 			return fmt.Errorf("at %v: %w %d, %s: %w", p.stage.Now(), ErrStrike, number, text, err)
@@ -315,7 +315,7 @@ func (p *Play) gatherOpen() {
 // complete writes everything that is known only at the end.
 func (p *Play) complete(ending Ending, wall time.Duration, interruption error) error {
 	p.gatherOpen()
-	p.run.Lasted = p.stage.Now()
+	p.run.Lasted, p.plan.Exits = p.stage.Now(), p.recorder.excused()
 	for i := range p.plan.Strikes { // a delay may outlast the run
 		p.plan.Strikes[i].Until = min(p.plan.Strikes[i].Until, p.run.Lasted)
 	}

@@ -1,6 +1,10 @@
 package scenarios
 
-import "muster/model/run"
+import (
+	"errors"
+
+	"muster/model/run"
+)
 
 // Crash cuts the power of machines. Unsynced data is lost.
 func Crash(roles ...Role) Fault { return Fault{Kind: run.KindCrash, On: roles} }
@@ -13,6 +17,19 @@ func Kill(roles ...Role) Fault { return Fault{Kind: run.KindKill, On: roles} }
 
 // Terminate asks the program on machines to shut down, as SIGTERM does.
 func Terminate(roles ...Role) Fault { return Fault{Kind: run.KindTerminate, On: roles} }
+
+// WipeDisk kills the program on machines, if it runs, and deletes what it has written to its data folder.
+func WipeDisk(roles ...Role) Fault { return Fault{Kind: run.KindWipeDisk, On: roles} }
+
+// BackUpDisk copies the data folders of machines, for RestoreDisk.
+func BackUpDisk(roles ...Role) Fault { return Fault{Kind: run.KindBackUpDisk, On: roles} }
+
+// RestoreDisk kills the program on machines, if it runs, and replaces each data folder by its latest backup.
+func RestoreDisk(roles ...Role) Fault { return Fault{Kind: run.KindRestoreDisk, On: roles} }
+
+// ErrNoBackup is wrapped by a stage's error for a RestoreDisk of a machine without a backup. The play records the fault
+// as skipped and continues.
+var ErrNoBackup = errors.New("no earlier " + string(run.KindBackUpDisk) + " names the machine")
 
 // Restart boots machines again.
 func Restart(roles ...Role) Fault { return Fault{Kind: run.KindRestart, On: roles} }

@@ -12,3 +12,9 @@ func RemoveNode(role Role) Fault { return Fault{Kind: run.KindRemoveNode, On: []
 func ReplaceNode(out, spare Role) Fault {
 	return Fault{Kind: run.KindReplaceNode, Sides: [][]Role{{out}, {spare}}}
 }
+
+// WrongMembers restarts nodes with a member list that names only them.
+func WrongMembers(roles ...Role) Fault { return Fault{Kind: run.KindWrongMembers, On: roles} }
+
+// RightMembers undoes WrongMembers, with another restart.
+func RightMembers(roles ...Role) Fault { return Fault{Kind: run.KindRightMembers, On: roles} }

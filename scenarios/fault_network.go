@@ -9,6 +9,9 @@ import (
 // Isolate cuts nodes off from all other nodes. Clients still reach them.
 func Isolate(roles ...Role) Fault { return Fault{Kind: run.KindIsolate, On: roles} }
 
+// BlindBalancer is like Isolate, with clients behind a load balancer that keeps sending requests to the isolated nodes.
+func BlindBalancer(roles ...Role) Fault { return Fault{Kind: run.KindBlindBalancer, On: roles} }
+
 // Zone cuts nodes, together with the clients in their zones, off from all other machines.
 func Zone(roles ...Role) Fault { return Fault{Kind: run.KindZone, On: roles} }
 
@@ -89,6 +92,9 @@ func SilentResolver(roles ...Role) Fault { return Fault{Kind: run.KindSilentReso
 
 // FailingResolver answers the DNS queries of machines with SERVFAIL.
 func FailingResolver(roles ...Role) Fault { return Fault{Kind: run.KindFailingResolver, On: roles} }
+
+// StaleResolver answers the DNS queries of machines from the present records, whatever a later Move changes.
+func StaleResolver(roles ...Role) Fault { return Fault{Kind: run.KindStaleResolver, On: roles} }
 
 // Heal undoes all network faults.
 func Heal() Fault { return Fault{Kind: run.KindHeal} }

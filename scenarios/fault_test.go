@@ -56,6 +56,13 @@ var samples = map[run.Kind]Fault{
 	run.KindAddNode:         AddNode(Node(5)),
 	run.KindRemoveNode:      RemoveNode(Leader),
 	run.KindReplaceNode:     ReplaceNode(Node(4), Node(5)),
+	run.KindBlindBalancer:   BlindBalancer(Leader),
+	run.KindStaleResolver:   StaleResolver(Clients),
+	run.KindWipeDisk:        WipeDisk(Leader),
+	run.KindBackUpDisk:      BackUpDisk(Leader),
+	run.KindRestoreDisk:     RestoreDisk(Leader),
+	run.KindWrongMembers:    WrongMembers(Leader),
+	run.KindRightMembers:    RightMembers(Victims),
 	run.KindFailpoint:       Failpoint("liveness/neverExpire", Leader),
 	run.KindFailpointOff:    FailpointOff(Victims),
 }
@@ -107,6 +114,13 @@ var wordsOf = map[run.Kind]string{
 	run.KindAddNode:         "add n5 to the cluster",
 	run.KindRemoveNode:      "remove n2 (leader) from the cluster",
 	run.KindReplaceNode:     "replace n4 by n5",
+	run.KindBlindBalancer:   "isolate n2 (leader) behind a load balancer",
+	run.KindStaleResolver:   "answer the DNS queries of w1 with stale records",
+	run.KindWipeDisk:        "wipe the disk of n2 (leader)",
+	run.KindBackUpDisk:      "back up the disk of n2 (leader)",
+	run.KindRestoreDisk:     "restore the disk of n2 (leader) from its backup",
+	run.KindWrongMembers:    "switch n2 (leader) to a member list without the other nodes",
+	run.KindRightMembers:    "switch n2 back to the right member list",
 	run.KindFailpoint:       "switch on liveness/neverExpire in n2 (leader)",
 	run.KindFailpointOff:    "switch off the injected defects in n2",
 }
@@ -137,14 +151,14 @@ func TestEveryKind(t *testing.T) {
 			require.NotEmpty(t, describeUnresolved(fault))
 
 			c.injected(strike)
-			if kind == run.KindBitRot || kind.Family() == run.MembershipFamily {
+			if kind.Fault().Stays && !kind.Lasts() {
 				return // it stays so: TestDiskFaultsExcuseExits, TestMembersComeAndGo
 			}
 			if !kind.Lasts() {
 				require.Empty(t, c.inForce, "nothing is left in force")
 				return
 			}
-			require.Len(t, c.inForce, 1)
+			require.Equal(t, 7, c.inForce[0].Number)
 			for _, undoing := range kind.UndoneBy() {
 				remedy := Fault{Kind: undoing}
 				if undoing != run.KindHeal {
@@ -169,14 +183,14 @@ func injectUndoable(t *testing.T, c *cast, undoing run.Kind) {
 
 func TestDiskFaultsExcuseExits(t *testing.T) {
 	c := troupe(1, state("n2", "leader", 2))
-	require.False(t, c.excuseExit("n1"), "nothing is wrong with its disk")
+	require.False(t, c.excuseExit("n1", time.Second), "nothing is wrong with its disk")
 	for i, fault := range []Fault{DiskErrors(Node(1), 0.5), BitRot(Node(3), 1), FullDisk(Node(4), 0)} {
 		strike, _, err := c.resolve(i+1, fault)
 		require.NoError(t, err)
 		c.injected(strike)
 	}
-	require.False(t, c.excuseExit("n2"), "the other disks are sound")
-	require.True(t, c.excuseExit("n1") && c.excuseExit("n3"))
+	require.False(t, c.excuseExit("n2", time.Second), "the other disks are sound")
+	require.True(t, c.excuseExit("n1", time.Second) && c.excuseExit("n3", time.Second))
 	require.True(t, c.down("n1") && c.down("n3") && !c.down("n4"))
 	restart, _, err := c.resolve(4, Restart(Victims))
 	require.NoError(t, err)
@@ -186,6 +200,25 @@ func TestDiskFaultsExcuseExits(t *testing.T) {
 	require.False(t, c.down("n1") || c.down("n3"))
 	_, _, err = c.resolve(5, Restart(Victims))
 	require.ErrorContains(t, err, "no node has a fault")
+}
+
+func TestLostDataExcusesAnExitAfterTheRestart(t *testing.T) {
+	c := troupe(1, state("n2", "leader", 2))
+	for i, fault := range []Fault{WipeDisk(Node(1)), Restart(Victims)} {
+		strike, _, err := c.resolve(i+1, fault)
+		require.NoError(t, err)
+		c.injected(strike)
+		require.Equal(t, i == 0, c.down("n1"))
+	}
+	require.Empty(t, c.exits())
+	require.True(t, c.excuseExit("n1", time.Minute))
+	require.Equal(t, []run.Exit{{At: time.Minute, Machine: "n1"}}, c.exits())
+}
+
+func TestRestoreNeedsABackup(t *testing.T) {
+	s := small()
+	s.Plan = Plan{At(time.Second, RestoreDisk(Node(1)))}
+	require.ErrorContains(t, s.Validate(), "step 1: restore-disk needs an earlier step of kind back-up-disk")
 }
 
 func TestMembersComeAndGo(t *testing.T) {

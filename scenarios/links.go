@@ -22,7 +22,7 @@ func StrikeOn(kind run.Kind, sides [][]string, all []string, number int, seed ui
 // resolveLinks fills in the sides and directed links that a network fault affects.
 func (c *cast) resolveLinks(strike *Strike) error {
 	switch strike.Kind {
-	case run.KindIsolate:
+	case run.KindIsolate, run.KindBlindBalancer:
 		for _, machine := range strike.Machines {
 			strike.Sides = append(strike.Sides, []string{machine})
 		}

@@ -173,8 +173,7 @@ func (p *Planner) running() int {
 }
 
 func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
-	changes := func(s Step) bool { return s.Fault.Kind.Family() == run.MembershipFamily }
-	removes := func(s Step) bool { return changes(s) && s.Fault.Kind != run.KindAddNode }
+	removes := func(s Step) bool { return s.Fault.Kind == run.KindRemoveNode || s.Fault.Kind == run.KindReplaceNode }
 	stops := func(s Step) bool { return s.Fault.Kind.Fault().Stops }
 	step := Step{Fault: Fault{Kind: kind}}
 	endsRemoved := (stops(step) || mayExit(step)) && slices.ContainsFunc(p.Plan, removes)
@@ -188,6 +187,10 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 	case changes(step) && (slices.ContainsFunc(p.open, mayExit) || slices.ContainsFunc(p.Plan, changes)):
 		// The member list is a file, so it needs a working disk. A second change could destroy the majority.
 		return false
+	case kind == run.KindWipeDisk && p.Nodes < 3:
+		return false // the others would be no majority
+	case kind == run.KindStaleResolver && (stopped || p.Nodes < 3):
+		return false // more than one node could move
 	case named && (removes(step) && stopped || endsRemoved):
 		return false // it could be both removed and stopped, and would then be started again
 	case role == Leader && endsRemoved:
@@ -200,7 +203,17 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 		return false
 	}
 	p.add(step)
+	if kind == run.KindStaleResolver { // records go stale only if a node moves
+		p.add(At(at, Kill(role)))
+		p.add(At(at, Move(Victims)))
+	}
 	return true
+}
+
+// changes reports whether a step changes who votes, at once or in consequence.
+func changes(s Step) bool {
+	kind := s.Fault.Kind
+	return kind.Family() == run.MembershipFamily || kind == run.KindWipeDisk || kind == run.KindStaleResolver
 }
 
 // undo ends the faults of a kind, and all that have the same remedy. It may do nothing while a node is shutting down.
@@ -284,5 +297,7 @@ func stillInForce(open Plan, step Step) Plan {
 	if step.Fault.Kind.Lasts() {
 		return append(open, step)
 	}
-	return slices.DeleteFunc(open, func(s Step) bool { return remedyOf(s.Fault.Kind) == step.Fault.Kind })
+	return slices.DeleteFunc(open, func(s Step) bool {
+		return slices.Contains(s.Fault.Kind.Fault().UndoneBy, step.Fault.Kind)
+	})
 }

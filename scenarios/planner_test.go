@@ -30,7 +30,9 @@ func TestSeedsKeepTheirPlans(t *testing.T) {
 	require.NoError(t, err)
 	for want, plan := range map[string]func(uint64) Plan{
 		"9a8e44e45237e324": func(seed uint64) Plan { return anything.Drawn(seed).Plan },
-		"42dacc473c3fbbcc": func(seed uint64) Plan { return planned(Strong, 3+int(seed%3), seed, run.Kind.Known) },
+		"42dacc473c3fbbcc": func(seed uint64) Plan {
+			return planned(Strong, 3+int(seed%3), seed, func(kind run.Kind) bool { return ClassOf(kind) != incident })
+		},
 	} {
 		hash := sha256.New()
 		for seed := range uint64(100) {
@@ -52,10 +54,37 @@ func TestSwarmSelectsOnlyAllowedKinds(t *testing.T) {
 	}
 }
 
+// A second loss of a voter, before the first is made good, could leave no majority.
+func TestPlansLoseOneVoterAtMost(t *testing.T) {
+	drawn := map[run.Kind]bool{}
+	for seed := range uint64(300) {
+		plan := planned(Strong, 3, seed, func(kind run.Kind) bool {
+			return ClassOf(kind) == incident || kind == run.KindRemoveNode || kind == run.KindKill
+		})
+		require.Empty(t, plan.InForce(), "seed %d", seed)
+		losses := 0
+		for i, step := range plan {
+			drawn[step.Fault.Kind] = true
+			switch step.Fault.Kind {
+			case run.KindMove:
+				require.Len(t, slices.DeleteFunc(plan[:i].InForce(), func(s Step) bool {
+					return !s.Fault.Kind.Fault().Stops
+				}), 1, "seed %d", seed)
+				fallthrough
+			case run.KindWipeDisk, run.KindWrongMembers, run.KindRemoveNode:
+				losses++
+			}
+		}
+		require.LessOrEqual(t, losses, 1, "seed %d", seed)
+	}
+	require.True(t, drawn[run.KindMove] && drawn[run.KindWipeDisk] && drawn[run.KindRightMembers])
+}
+
 func TestExtremePlansCanBeCarriedOut(t *testing.T) {
 	const until = 45 * time.Second
 	allowed := func(kind run.Kind) bool {
-		return slices.Contains([]run.Family{run.MachineFamily, run.DiskFamily}, kind.Family()) || kind.Cuts()
+		hunted := slices.Contains([]run.Family{run.MachineFamily, run.DiskFamily}, kind.Family()) || kind.Cuts()
+		return hunted && ClassOf(kind) != incident
 	}
 	for seed := range uint64(300) {
 		s := small()

@@ -224,7 +224,7 @@ func (r *Recorder) optionalFile(name string) (*lineWriter, error) {
 func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderly bool) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	if r.cast.mayEnd(machine) || r.cast.excuseExit(machine) {
+	if r.cast.mayEnd(machine) || r.cast.excuseExit(machine, t) {
 		return
 	}
 	r.exits = append(r.exits, exit{t: t, machine: machine, reason: reason, orderly: orderly})
@@ -291,6 +291,13 @@ func (r *Recorder) ended() []exit {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	return slices.Clone(r.exits)
+}
+
+// excused calls cast.exits under the mutex.
+func (r *Recorder) excused() []run.Exit {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	return r.cast.exits()
 }
 
 // records returns how many records the history has so far.

@@ -39,6 +39,11 @@ func (c *cast) resolve(number int, fault Fault) (strike Strike, text string, err
 		return strike, "", err
 	}
 	strike.Undone = c.undone(strike)
+	for _, machine := range strike.Machines {
+		if c.down(machine) {
+			strike.Down = append(strike.Down, machine)
+		}
+	}
 	return strike, describe(strike, named.words), nil
 }
 

@@ -370,6 +370,10 @@ func (s Scenario) planProblems() []problem {
 			}
 			complain(part, "step %d: %w", i+1, err)
 		}
+		if step.Fault.Kind == run.KindRestoreDisk && !slices.Contains(s.Plan[:i].Kinds(), run.KindBackUpDisk) {
+			complain(".fault.kind", "step %d: %s needs an earlier step of kind %s", i+1, run.KindRestoreDisk,
+				run.KindBackUpDisk)
+		}
 		for _, role := range step.Fault.roles() {
 			if err := role.validateClient(s.Load, step.At); err != nil {
 				complain(".fault", "step %d: %w", i+1, err)

@@ -138,6 +138,9 @@ func (d Deployment) WorkloadArguments(clients run.Machine, nodes []string) ([]st
 	if clients.Beside != "" {
 		arguments = append(arguments, "--beside", clients.Beside)
 	}
+	if d.Needs(run.NeedsBalancer) {
+		arguments = append(arguments, "--balanced")
+	}
 	return arguments, nil
 }
 
@@ -160,6 +163,10 @@ type Strike struct {
 	Everywhere bool
 	// Undone holds the numbers of the faults that this one undoes.
 	Undone []int
+	// Down holds the targets that an earlier fault has stopped or paused.
+	Down []string
+	// Exited is set only in the play's record of a node that has exited under a disk fault. It is when that was.
+	Exited time.Duration
 	Measures
 }
 

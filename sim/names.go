@@ -35,8 +35,8 @@ func (m *Machine) takeName() error {
 // LookUp returns a name's addresses, or none if it is unknown.
 func (w *World) LookUp(name string) []netip.Addr { return w.network.NameAddresses(name) }
 
-// SetResolver sets the mode of the machine's DNS resolver. network.ResolverSilent and ResolverFails are faults, and
-// ResolverAnswers ends them. Go programs wait twice 5 s for a silent resolver.
+// SetResolver sets the mode of the machine's DNS resolver. network.ResolverAnswers ends the other modes, which are
+// faults. Go programs wait twice 5 s for a silent resolver.
 func (m *Machine) SetResolver(mode network.ResolverMode) {
 	m.world.record(trace.Record{Kind: trace.Resolver, Machine: m.name, Text: mode.String()})
 	m.world.network.SetResolver(m.host, mode)

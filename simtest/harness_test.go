@@ -178,6 +178,8 @@ func TestEveryKindCanBeInjected(t *testing.T) {
 		scenarios.PreemptOff("n1"), scenarios.LyingDisk("n1"), scenarios.SlowDisk("n1", time.Millisecond),
 		scenarios.BitRot("n1", 1), scenarios.FullDisk("n4", 0), scenarios.DiskErrors("n1",
 			1), scenarios.DiskRepair("n1"),
+		scenarios.StaleResolver("n1"), scenarios.BackUpDisk("n2"), scenarios.WipeDisk("n2"),
+		scenarios.RestoreDisk("n2"),
 	}
 	r, log := execute(t, gotest.Case{Seed: 1}, func(w *World) {
 		w.Cluster(4, "./testdata/journal")

@@ -66,7 +66,8 @@ type Space struct {
 // Kinds returns the kinds that can be drawn for any program.
 func Kinds() []run.Kind {
 	return slices.DeleteFunc(run.Kinds(), func(kind run.Kind) bool {
-		return scenarios.ClassOf(kind) == "" && kind != run.KindPreempt || len(kind.Fault().Needs) > 0
+		return scenarios.ClassOf(kind) == "" && kind != run.KindPreempt || len(kind.Fault().Needs) > 0 ||
+			kind.Fault().Stays
 	})
 }
 

@@ -54,7 +54,9 @@ const disksNote = "\n" +
 	"- `\"strict\"`: a file's name is durable only after its directory is synced, and a sync takes 1 to 4 ms.\n" +
 	"  Unsynced data and names may survive in part and out of order.\n\n" +
 	"On both disks, a sync covers only what was written before it was called. `muster explore` and the hunts\n" +
-	"in etcd and NATS use `\"strict\"` in runs with an even seed.\n"
+	"in etcd and NATS use `\"strict\"` in runs with an even seed.\n\n" +
+	"The data folder is `/data` on simulated machines. A node may refuse to start with a folder that was damaged,\n" +
+	"wiped or restored. That does not end the run: the node counts as [gone](runs.md#nodes-that-are-gone).\n"
 
 const defectsHeading = `
 ## Defects that are built into the node

@@ -34,7 +34,8 @@ func supported(kind run.Kind) bool {
 		return need == run.NeedsNames
 	})
 	return kind == run.KindDelay ||
-		kind.Known() && len(kind.Fault().Measures)+len(needs) == 0 && kind.Family() != run.DefectFamily
+		kind.Known() && len(kind.Fault().Measures)+len(needs) == 0 && kind.Family() != run.DefectFamily &&
+			kind.Family() != run.MembershipFamily
 }
 
 // hasSides reports whether a kind acts between groups of machines.

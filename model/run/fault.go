@@ -10,6 +10,7 @@ const (
 	KindIsolate         Kind = "isolate"
 	KindZone            Kind = "zone"
 	KindPartition       Kind = "partition"
+	KindBlindBalancer   Kind = "blind-balancer"
 	KindBridge          Kind = "bridge"
 	KindMajorityRing    Kind = "majority-ring"
 	KindCut             Kind = "cut"
@@ -23,6 +24,7 @@ const (
 	KindReorderingLink  Kind = "reordering-link"
 	KindSilentResolver  Kind = "silent-resolver"
 	KindFailingResolver Kind = "failing-resolver"
+	KindStaleResolver   Kind = "stale-resolver"
 	KindHeal            Kind = "heal"
 )
 
@@ -38,16 +40,19 @@ const (
 
 // Kinds of faults of machines and their programs.
 const (
-	KindCrash     Kind = "crash"
-	KindTornCrash Kind = "torn-crash"
-	KindKill      Kind = "kill"
-	KindTerminate Kind = "terminate"
-	KindRestart   Kind = "restart"
-	KindMove      Kind = "move"
-	KindUpgrade   Kind = "upgrade"
-	KindPause     Kind = "pause"
-	KindSlowCPU   Kind = "slow-cpu"
-	KindResume    Kind = "resume"
+	KindCrash       Kind = "crash"
+	KindTornCrash   Kind = "torn-crash"
+	KindKill        Kind = "kill"
+	KindTerminate   Kind = "terminate"
+	KindWipeDisk    Kind = "wipe-disk"
+	KindBackUpDisk  Kind = "back-up-disk"
+	KindRestoreDisk Kind = "restore-disk"
+	KindRestart     Kind = "restart"
+	KindMove        Kind = "move"
+	KindUpgrade     Kind = "upgrade"
+	KindPause       Kind = "pause"
+	KindSlowCPU     Kind = "slow-cpu"
+	KindResume      Kind = "resume"
 )
 
 // Kinds of faults of the goroutine scheduler.
@@ -72,6 +77,8 @@ const (
 	KindAddNode      Kind = "add-node"
 	KindRemoveNode   Kind = "remove-node"
 	KindReplaceNode  Kind = "replace-node"
+	KindWrongMembers Kind = "wrong-members"
+	KindRightMembers Kind = "right-members"
 	KindFailpoint    Kind = "failpoint"
 	KindFailpointOff Kind = "failpoint-off"
 )
@@ -139,6 +146,8 @@ const (
 	NeedsNextBuild Need = "a next build"
 	// NeedsZones: clients run on a separate machine in the zone of the node that they contact first.
 	NeedsZones Need = "zones"
+	// NeedsBalancer: clients reach the nodes through a load balancer.
+	NeedsBalancer Need = "a load balancer"
 )
 
 // Known reports whether the kind is one of [Kinds].

@@ -23,10 +23,12 @@ type Fault struct {
 	Cuts bool
 	// Stops is true if a machine does not run while it is active.
 	Stops bool
-	// Fells is true for a disk fault under which a node may legitimately exit.
+	// Fells is true for a fault of its disk under which a node may legitimately exit. With Stays, it may at any later time.
 	Fells bool
 	// Stays is true if its effect is permanent.
 	Stays bool
+	// Harmless is true for a step that only prepares a fault. It excuses nothing, and tests nothing.
+	Harmless bool
 }
 
 var (
@@ -57,6 +59,14 @@ var faults = []Fault{
 		Does:  "Splits machines into sides that cannot reach each other. Machines on no side can reach everyone.",
 		Words: "partition {sides}{manner}",
 		Names: NamesSides, UndoneBy: byHeal, Cuts: true,
+	},
+	{
+		Kind: KindBlindBalancer, Family: NetworkFamily,
+		Does: "Isolates nodes, as `isolate` does, while a load balancer keeps sending them requests. For the whole " +
+			"run, each HTTP request of a client goes to a random node among those that answer. Connections and " +
+			"sessions stay with their node.",
+		Words:    "isolate {machines} behind a load balancer{manner}",
+		UndoneBy: byHeal, Cuts: true, Needs: []Need{NeedsBalancer},
 	},
 	{
 		Kind: KindBridge, Family: NetworkFamily,
@@ -137,6 +147,13 @@ var faults = []Fault{
 		UndoneBy: byHeal, Needs: []Need{NeedsNames},
 	},
 	{
+		Kind: KindStaleResolver, Family: NetworkFamily,
+		Does: "Answers the machines' DNS queries from the records as they are now, so that a node that moves later " +
+			"keeps its old address for them.",
+		Words:    "answer the DNS queries of {machines} with stale records",
+		UndoneBy: byHeal, Needs: []Need{NeedsNames},
+	},
+	{
 		Kind: KindHeal, Family: NetworkFamily,
 		Does:  "Undoes all network faults.",
 		Words: "heal the network",
@@ -203,6 +220,24 @@ var faults = []Fault{
 		Does:     "Asks the program to shut down, as SIGTERM does.",
 		Words:    "terminate {machines}",
 		UndoneBy: byBoot, Stops: true,
+	},
+	{
+		Kind: KindWipeDisk, Family: MachineFamily,
+		Does:     "Kills the program, if it runs, and deletes everything that it has written to its data folder.",
+		Words:    "wipe the disk of {machines}",
+		UndoneBy: byBoot, Stops: true, Stays: true, Fells: true,
+	},
+	{
+		Kind: KindBackUpDisk, Family: MachineFamily,
+		Does:     "Copies the data folder at one moment, as a snapshot of a volume does. The program keeps running.",
+		Words:    "back up the disk of {machines}",
+		Harmless: true,
+	},
+	{
+		Kind: KindRestoreDisk, Family: MachineFamily,
+		Does:     "Kills the program, if it runs, and replaces its data folder by the machine's latest `back-up-disk`.",
+		Words:    "restore the disk of {machines} from its backup",
+		UndoneBy: byBoot, Stops: true, Stays: true, Fells: true,
 	},
 	{
 		Kind: KindRestart, Family: MachineFamily,
@@ -311,6 +346,18 @@ var faults = []Fault{
 		Does:  "Removes one node and starts a spare in its place.",
 		Words: "replace {from} by {to}",
 		Names: NamesWay, Stays: true, Needs: []Need{NeedsMembersFile},
+	},
+	{
+		Kind: KindWrongMembers, Family: MembershipFamily,
+		Does: "Restarts nodes with a member list that names only the targets. A node that is stopped gets that list " +
+			"when it runs again.",
+		Words:    "switch {machines} to a member list without the other nodes",
+		UndoneBy: []Kind{KindRightMembers}, Needs: []Need{NeedsMembersFile},
+	},
+	{
+		Kind: KindRightMembers, Family: MembershipFamily,
+		Does:  "Restarts nodes with the cluster's member list. A node that is stopped gets it when it runs again.",
+		Words: "switch {machines} back to the right member list",
 	},
 
 	{

@@ -206,6 +206,14 @@ func (r Run) Nodes() []string {
 type Plan struct {
 	Format  int      `json:"format"`
 	Strikes []Strike `json:"strikes"`
+	// Exits lists the members that exited because of a fault of their disk, and did not run again.
+	Exits []Exit `json:"exits,omitempty"`
+}
+
+// Exit is the end of a node's program.
+type Exit struct {
+	At      time.Duration `json:"at_ns"`
+	Machine string        `json:"machine"`
 }
 
 // Strike is one injected fault of a run.
@@ -232,13 +240,16 @@ type Strike struct {
 // Ends reports whether this step undoes faults rather than doing harm: a heal, a restart, a resume.
 func (s Strike) Ends() bool { return s.Kind.Ends() }
 
+// Harms reports whether this step is a fault, rather than the end or the preparation of one.
+func (s Strike) Harms() bool { return !s.Ends() && !s.Kind.Fault().Harmless }
+
 // LastFaultEnds returns when the last fault ended, or zero if there was none. A fault that is never undone ends at
 // lasted.
 func (p Plan) LastFaultEnds(lasted time.Duration) time.Duration {
 	var end time.Duration
 	for _, s := range p.Strikes {
 		switch {
-		case s.Skipped != "" || s.Ends():
+		case s.Skipped != "" || !s.Harms():
 		case s.Until > 0:
 			end = max(end, s.Until)
 		default:

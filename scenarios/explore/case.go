@@ -32,6 +32,8 @@ type Space struct {
 	Preempting scenarios.Preempting
 	// lacks lists the optional flags that the node does not know. Open detects them.
 	lacks []string
+	// otherNode is set by Open if the nodes do not run muster's own program.
+	otherNode bool
 }
 
 // The optional flags of a node.

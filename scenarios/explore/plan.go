@@ -20,8 +20,16 @@ type planner struct {
 // planner returns a planner with a swarm of the kinds of faults that suit a case.
 func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *planner {
 	intensity, suits := scenarios.Strong, func(kind run.Kind) bool {
-		ofDisk := kind.Family() == run.DiskFamily || kind == run.KindTornCrash
-		return (c.writes() || !ofDisk) && (s.has(membersFlag) || !kind.Needs(run.NeedsMembersFile))
+		switch {
+		case kind == run.KindWipeDisk && s.otherNode:
+			return false // Raft itself promises nothing; muster's node votes again only as a new member
+		case kind == run.KindWrongMembers && (s.otherNode || c.provides()),
+			kind == run.KindBlindBalancer && c.provides():
+			return false // nodes that disagree on who is responsible promise nothing for ephemeral instances
+		}
+		ofDisk := kind.Family() == run.DiskFamily || kind == run.KindTornCrash || kind == run.KindWipeDisk
+		listed := kind.Needs(run.NeedsMembersFile) || kind == run.KindStaleResolver // it comes with a move
+		return (c.writes() || !ofDisk) && (s.has(membersFlag) || !listed)
 	}
 	if c.Hunt != nil {
 		intensity, suits = scenarios.Extreme, c.allows

@@ -50,6 +50,7 @@ func OpenContext(ctx context.Context, folder string, programs *simulated.Program
 	if err != nil {
 		return nil, err
 	}
+	options.Space.otherNode = !programs.OwnNode()
 	if options.Space.thirdParty() {
 		options.Space.lacks = []string{profileFlag, snapshotFlag, membersFlag}
 	} else if options.Space.lacks, err = lacking(ctx, programs); err != nil {

@@ -128,6 +128,11 @@ var translations = map[run.Kind]translation{
 		},
 		evidence: done("%d bits flipped"),
 	},
+	run.KindBackUpDisk:   {each: backUp, evidence: done("%d files copied")},
+	run.KindWipeDisk:     replaceData(installed, "%d files deleted"),
+	run.KindRestoreDisk:  replaceData(backup, "%d files changed"),
+	run.KindWrongMembers: {each: mislead, evidence: done("%d nodes got the list")},
+	run.KindRightMembers: {each: mislead},
 	run.KindFailpoint: {
 		each:   switchFailpoints,
 		unseen: ", and was asked to enable the defect; it is unknown whether the defect was triggered",
@@ -140,7 +145,7 @@ func Cannot(kind run.Kind) string {
 	switch kind {
 	case run.KindCrash, run.KindTornCrash:
 		return "a process cannot lose power, because the kernel keeps what it wrote; use kill instead"
-	case run.KindMove, run.KindSilentResolver, run.KindFailingResolver:
+	case run.KindMove, run.KindSilentResolver, run.KindFailingResolver, run.KindStaleResolver:
 		return "clients of real processes connect to fixed IP addresses"
 	case run.KindLyingDisk:
 		return "the kernel cannot be made to ignore fsync"
@@ -168,7 +173,7 @@ type injected struct {
 	holds map[string]hold
 	// away is set while a flapping cut is lifted.
 	away bool
-	// done counts immediate effects: bits flipped, members listed or sockets destroyed.
+	// done counts immediate effects: bits flipped, members listed, files replaced or sockets destroyed.
 	done int
 	// final is the evidence of a fault that lasted to the end. It is taken while the programs still run.
 	final *scenarios.Evidence
@@ -368,15 +373,50 @@ func changeMembers(_ context.Context, s *Stage, now *injected) error {
 	return nil
 }
 
+// mislead gives a node a wrong member list, or the right one again.
+func mislead(s *Stage, now *injected, p *process) error {
+	now.done++
+	restarts := p.running() && !slices.Contains(now.strike.Down, p.name)
+	if restarts {
+		if err := p.kill(); err != nil {
+			return err
+		}
+	}
+	if delete(s.misled, p.name); now.strike.Kind == run.KindWrongMembers {
+		for _, name := range now.strike.Machines {
+			s.misled[p.name] = append(s.misled[p.name], s.host.address(name))
+		}
+	}
+	if err := s.writeMembers(p.name); err != nil || !restarts {
+		return err
+	}
+	return p.start()
+}
+
+// writeMembers writes a node's member list, which may be a wrong one.
+func (s *Stage) writeMembers(node string) error {
+	members, misled := s.misled[node]
+	if !misled {
+		members = s.members
+	}
+	if err := os.WriteFile(s.membersFile(node), []byte(strings.Join(members, "\n")+"\n"), 0o666); err != nil {
+		return fmt.Errorf("live stage: writing the member list: %w", err)
+	}
+	return nil
+}
+
 // list writes the member list. If it has changed, running nodes reload it.
 func (s *Stage) list(members []string) error {
 	changed := !slices.Equal(members, s.members)
 	s.members = members
-	if err := os.WriteFile(s.membersFile(), []byte(strings.Join(members, "\n")+"\n"), 0o666); err != nil {
-		return fmt.Errorf("live stage: writing the member list: %w", err)
-	}
 	for _, name := range sortedNames(s.processes) {
-		if !changed || slices.Contains(s.workloads, name) {
+		if slices.Contains(s.workloads, name) {
+			continue
+		}
+		if err := s.writeMembers(name); err != nil {
+			return err
+		}
+		if !changed {
 			continue
 		}
 		if err := s.processes[name].reread(); err != nil {

@@ -67,6 +67,8 @@ func harms() []scenarios.Fault {
 		scenarios.ClockFreeze(one), scenarios.ClockStrobe(one, time.Second, time.Second),
 		scenarios.LyingDisk(one), scenarios.DiskErrors(one, 0.1), scenarios.FullDisk(one, 1<<20),
 		scenarios.SlowDisk(one, time.Second),
+		scenarios.BackUpDisk(one), scenarios.BlindBalancer(three), scenarios.StaleResolver(scenarios.Clients),
+		scenarios.RestoreDisk(one), scenarios.WipeDisk(scenarios.Node(4)), scenarios.WrongMembers(three),
 		scenarios.Failpoint("liveness/neverExpire", one),
 		scenarios.Preempt(one), scenarios.DelayAt(one, "store.go:88", time.Millisecond),
 		scenarios.Pause(one), scenarios.SlowCPU(two, 0.5), scenarios.Crash(one),

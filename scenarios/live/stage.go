@@ -58,6 +58,8 @@ type Stage struct {
 	// members lists the addresses of the current members. disks holds the mounted disks by machine.
 	members []string
 	disks   map[string]disk
+	// misled holds, by node, the addresses in its wrong member list.
+	misled map[string][]string
 	// clocks holds the clocks of the nodes that run under libfaketime.
 	clocks map[string]*fakeClock
 	// watches poll the nodes that do not log their own state.
@@ -73,6 +75,7 @@ func New(options Options) *Stage {
 		processes: map[string]*process{},
 		injected:  map[int]*injected{},
 		clocks:    map[string]*fakeClock{},
+		misled:    map[string][]string{},
 	}
 }
 
@@ -132,8 +135,10 @@ func (s *Stage) Boot(
 
 // startNodes prepares all nodes, starts those that are not spares, and waits until they are ready.
 func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment, names []string) error {
-	if err := s.list(s.members); err != nil {
-		return err
+	for _, name := range names {
+		if err := s.writeMembers(name); err != nil {
+			return err
+		}
 	}
 	if slices.Contains(deployment.Faults, run.KindFullDisk) {
 		s.disks = mountDisks(s.mark.Folder, names)
@@ -153,6 +158,9 @@ func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment,
 			}
 		}
 	} else if err := s.prepareNodes(ctx, running, names[len(running):]); err != nil {
+		return fmt.Errorf("live stage: %w", err)
+	}
+	if err := s.keepInstalled(running, deployment.Faults); err != nil {
 		return fmt.Errorf("live stage: %w", err)
 	}
 	if err := s.fakeClocks(running, deployment.Faults); err != nil {
@@ -202,7 +210,7 @@ func (s *Stage) nodeArguments(name string, deployment scenarios.Deployment) []st
 		s.options.Programs.Registry, "--addr", s.host.address(name), "--data", s.dataFolder(name), "--insecure",
 	}
 	if deployment.Needs(run.NeedsMembersFile) {
-		arguments = append(arguments, "--members-file", s.membersFile())
+		arguments = append(arguments, "--members-file", s.membersFile(name))
 	} else {
 		arguments = append(arguments, "--members", strings.Join(s.members, ","))
 	}
@@ -218,9 +226,9 @@ func (s *Stage) nodeArguments(name string, deployment scenarios.Deployment) []st
 	return append(arguments, deployment.Cluster.Arguments...)
 }
 
-func (s *Stage) dataFolder(name string) string { return filepath.Join(s.mark.Folder, name) }
-func (s *Stage) membersFile() string           { return filepath.Join(s.mark.Folder, "members") }
-func (s *Stage) accountsFile() string          { return filepath.Join(s.mark.Folder, "accounts") }
+func (s *Stage) dataFolder(name string) string  { return filepath.Join(s.mark.Folder, name) }
+func (s *Stage) membersFile(name string) string { return s.dataFolder(name) + ".members" }
+func (s *Stage) accountsFile() string           { return filepath.Join(s.mark.Folder, "accounts") }
 func (s *Stage) failpointsFile(name string) string {
 	return filepath.Join(s.mark.Folder, name+".failpoints")
 }

@@ -23,6 +23,7 @@ type faultCase struct {
 // faultCases has a case for each kind of fault.
 var faultCases = []faultCase{
 	{scenarios.Isolate(three), "# packets dropped"},
+	{scenarios.BlindBalancer(three), "# packets dropped"},
 	{scenarios.Zone(two), "# packets dropped"},
 	{scenarios.Partition(scenarios.Side(one), scenarios.Side(two, scenarios.Clients)), "# packets dropped"},
 	{scenarios.Bridge(two), "# packets dropped"},
@@ -52,6 +53,9 @@ var faultCases = []faultCase{
 	{scenarios.FullDisk(three, 100), "# writes failed for lack of space"},
 	{scenarios.SlowDisk(one, 30*time.Millisecond), "# syncs were slow"},
 	{scenarios.BitRot(two, 5), "# bits flipped"},
+	{scenarios.WipeDisk(two), "# files deleted"},
+	{scenarios.BackUpDisk(two), "# files copied"},
+	{scenarios.WrongMembers(two), "# nodes got the list"},
 	{scenarios.Failpoint("liveness/neverExpire", one, two), "# of # nodes enabled the defect"},
 	{scenarios.AddNode(scenarios.Node(5)), "# nodes in the new member list"},
 	{scenarios.RemoveNode(two), "# nodes in the new member list"},
@@ -77,7 +81,8 @@ var lookUpAgain = scenarios.At(3100*time.Millisecond,
 func TestEveryKindIsInjected(t *testing.T) {
 	for _, kind := range run.Kinds() {
 		covered := slices.ContainsFunc(faultCases, func(c faultCase) bool { return c.fault.Kind == kind })
-		covered = covered || kind == run.KindDelay // in TestDelaysAreRecorded
+		covered = covered || kind == run.KindDelay                                        // in TestDelaysAreRecorded
+		covered = covered || kind == run.KindRestoreDisk || kind == run.KindStaleResolver // in TestOldStateComesBack
 		require.True(t, covered || kind.Ends(), "%s is never injected", kind)
 	}
 }
@@ -128,6 +133,27 @@ func TestEveryFaultHasAnEffect(t *testing.T) {
 			}
 		})
 	}
+}
+
+// These faults need an earlier step to have an effect.
+func TestOldStateComesBack(t *testing.T) {
+	at := func(tenths int, fault scenarios.Fault) scenarios.Step {
+		return scenarios.At(time.Duration(tenths)*100*time.Millisecond, fault)
+	}
+	scenario := short(
+		at(30, scenarios.BackUpDisk(one)), at(30, scenarios.StaleResolver(scenarios.Clients)),
+		at(40, scenarios.RestoreDisk(two)), at(40, scenarios.RestoreDisk(one)), at(42, scenarios.Move(one)),
+		at(50, scenarios.WipeDisk(three)), at(50, scenarios.Crash(three)), at(51, scenarios.WipeDisk(three)))
+	scenario.Lasts = 7 * time.Second
+	folder, err := drive(t.Context(), t, scenario)
+	require.NoError(t, err)
+	plan, err := folder.ReadPlan()
+	require.NoError(t, err)
+	require.Regexp(t, `^[1-9]\d* DNS queries got a stale answer`, plan.Strikes[1].Evidence)
+	require.Equal(t, "no earlier back-up-disk names the machine n2", plan.Strikes[2].Skipped)
+	require.Regexp(t, `^[1-9]\d* files changed`, plan.Strikes[3].Evidence)
+	require.True(t, plan.Strikes[5].Bit)
+	require.Equal(t, "0 files deleted", plan.Strikes[7].Evidence, "a loss of power brings nothing back")
 }
 
 // While a zone is cut off, its clients reach its nodes and no others, and all others reach all nodes but those.

@@ -26,16 +26,18 @@ type translation struct {
 }
 
 // translate returns the translation of a kind. All cuts share one, since they differ only in their links. So do all
-// membership changes.
+// changes of the members.
 func translate(kind run.Kind) (translation, bool) {
 	switch {
 	case kind.Cuts():
 		return cut, true
+	case kind == run.KindWrongMembers || kind == run.KindRightMembers:
+		return misleading, true
 	case kind.Family() == run.MembershipFamily:
 		return changing, true
 	}
 	families := []map[run.Kind]translation{
-		networkFaults, clockFaults, machineFaults, schedulingFaults, diskFaults, defectFaults,
+		networkFaults, clockFaults, machineFaults, schedulingFaults, diskFaults, dataFaults, defectFaults,
 	}
 	for _, family := range families {
 		if t, known := family[kind]; known {
@@ -50,8 +52,8 @@ type injected struct {
 	strike scenarios.Strike
 	// ran is the number of target machines that were running.
 	ran int
-	// hits counts immediate effects: sockets reset, bits flipped, clocks strobed, unsynced bytes, members listed or
-	// goroutines delayed.
+	// hits counts immediate effects: sockets reset, bits flipped, clocks strobed, unsynced bytes, members listed, files
+	// copied or replaced, or goroutines delayed.
 	hits int
 	// longest is the longest of those delays, and until is when the last ends.
 	longest run.Delay
@@ -77,6 +79,9 @@ func On(world *sim.World) *Stage {
 // Strike injects a fault and returns the virtual time at which it took effect.
 func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Duration, error) {
 	if err := s.programs.takes(strike.Kind); err != nil {
+		return 0, err
+	}
+	if err := s.requireBackups(strike); err != nil {
 		return 0, err
 	}
 	s.resume(ctx)

@@ -1,6 +1,7 @@
 package simulated
 
 import (
+	"context"
 	"net/netip"
 	"slices"
 	"strings"
@@ -17,7 +18,7 @@ const membersFile = "/members"
 func (s *Stage) list(members []string) error {
 	s.members = members
 	for _, m := range s.machines[:s.nodes] {
-		if err := writeFile(m, membersFile, strings.Join(members, "\n")+"\n"); err != nil {
+		if err := s.writeMembers(m); err != nil {
 			return err
 		}
 		if !s.started(m) || s.world.Now() == 0 {
@@ -29,6 +30,37 @@ func (s *Stage) list(members []string) error {
 	}
 	return nil
 }
+
+// writeMembers writes a node's member list, which may be a wrong one.
+func (s *Stage) writeMembers(m *sim.Machine) error {
+	members := s.members
+	if names := s.misled[m.Name()]; len(names) > 0 {
+		members = nil
+		for _, name := range names {
+			members = append(members, addressOf(s.world.Machine(name)))
+		}
+	}
+	return writeFile(m, membersFile, strings.Join(members, "\n")+"\n")
+}
+
+// misleading gives nodes a wrong member list, or the right one again.
+var misleading = translation{evidence: hits("%d nodes got the list"),
+	each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
+		now.hits++
+		if delete(s.misled, m.Name()); now.strike.Kind == run.KindWrongMembers {
+			s.misled[m.Name()] = now.strike.Machines
+		}
+		if err := s.writeMembers(m); err != nil {
+			return err
+		}
+		if m.Status() != sim.Running || slices.Contains(now.strike.Down, m.Name()) {
+			return nil
+		}
+		if err := m.Kill(); err != nil {
+			return err
+		}
+		return m.Restart()
+	}}
 
 // startWakes is more than the number of times that delays can interrupt a program before it handles signals.
 const startWakes = 20
@@ -100,7 +132,10 @@ func (s *Stage) move(m *sim.Machine) error {
 	if err := s.list(members); err != nil {
 		return err
 	}
-	return m.RestartAt(moved, arguments...)
+	if err := m.RestartAt(moved, arguments...); err != nil || len(s.misled) == 0 {
+		return err
+	}
+	return s.list(members) // wrong lists are written with the machines' addresses
 }
 
 func addressOf(m *sim.Machine) string { return nodeAddress(m.Address()) }

@@ -71,6 +71,9 @@ var networkFaults = map[run.Kind]translation{
 	},
 	run.KindSilentResolver:  {each: resolver(network.ResolverSilent), evidence: unresolved},
 	run.KindFailingResolver: {each: resolver(network.ResolverFails), evidence: unresolved},
+	run.KindStaleResolver: {each: resolver(network.ResolverStale),
+		evidence: onResolvers("%d DNS queries got a stale answer",
+			func(c network.ResolverCounters) uint64 { return c.Stale })},
 	run.KindHeal: {whole: func(s *Stage, _ *injected) error {
 		s.world.Heal()
 		for _, m := range s.machines {
@@ -156,11 +159,16 @@ func onLinks(text string, what func(network.Counters) uint64) func(*Stage, *inje
 }
 
 // unresolved reports how many DNS queries failed or went unanswered since the injection.
-func unresolved(s *Stage, now *injected) scenarios.Evidence {
-	var met uint64
-	for i, name := range now.strike.Machines {
-		since := s.world.Machine(name).ResolverCounters()
-		met += since.Unanswered - now.questions[i].Unanswered + since.Failed - now.questions[i].Failed
+var unresolved = onResolvers("%d DNS queries failed or went unanswered",
+	func(c network.ResolverCounters) uint64 { return c.Unanswered + c.Failed })
+
+// onResolvers returns an evidence function that sums the growth of one counter over the targets' resolvers.
+func onResolvers(text string, what func(network.ResolverCounters) uint64) func(*Stage, *injected) scenarios.Evidence {
+	return func(s *Stage, now *injected) scenarios.Evidence {
+		var sum uint64
+		for i, name := range now.strike.Machines {
+			sum += what(s.world.Machine(name).ResolverCounters()) - what(now.questions[i])
+		}
+		return scenarios.Evidence{Bit: sum > 0, Text: fmt.Sprintf(text, sum)}
 	}
-	return scenarios.Evidence{Bit: met > 0, Text: fmt.Sprintf("%d DNS queries failed or went unanswered", met)}
 }

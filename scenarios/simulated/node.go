@@ -40,6 +40,9 @@ func (p *Programs) UseNode(ctx context.Context, name string, node guest.Program)
 	return nil
 }
 
+// OwnNode reports whether the nodes run muster's own program.
+func (p *Programs) OwnNode() bool { return p.node == "" && p.server == nil }
+
 // UseWorkload replaces the program that runs the clients. It gets --nodes NAME=URL,…, --load JSON and --seed NUMBER,
 // and must print history records.
 func (p *Programs) UseWorkload(ctx context.Context, workload guest.Program) (err error) {

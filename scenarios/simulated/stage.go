@@ -73,6 +73,10 @@ type memory struct {
 	nodes int
 	// members lists the addresses in the members file. It is empty if membership is fixed.
 	members []string
+	// misled holds, by node, the names in its wrong member list.
+	misled map[string][]string
+	// installed holds each node's data folder as it was before the first start, and backups its latest backup.
+	installed, backups map[string]folderCopy
 	// failpoints holds the lines of each machine's failpoints file. enabled counts its run.EventFailpointEnabled
 	// events.
 	failpoints map[string][]string
@@ -91,7 +95,8 @@ func New(programs *Programs, options Options) *Stage {
 		programs: programs, options: options,
 		memory: memory{
 			reported: map[string]int{}, failpoints: map[string][]string{}, enabled: map[string]int{},
-			armed: map[string][]int{}, injected: map[int]*injected{},
+			armed: map[string][]int{}, injected: map[int]*injected{}, misled: map[string][]string{},
+			installed: map[string]folderCopy{}, backups: map[string]folderCopy{},
 		},
 	}
 }
@@ -174,6 +179,10 @@ func (s *Stage) bootNodes(ctx context.Context, deployment scenarios.Deployment) 
 				return nil, err
 			}
 		}
+		s.installed[machine.Name] = maps.Clone(files)
+		maps.DeleteFunc(s.installed[machine.Name], func(path, _ string) bool {
+			return !strings.HasPrefix(path, dataFolder+"/")
+		})
 		s.machines = append(s.machines, booted)
 		if number >= deployment.Cluster.Nodes {
 			if err := booted.Kill(); err != nil { // a spare: it has an address, and does not run yet

@@ -58,6 +58,7 @@ type host struct {
 	since     int64     // when it last went down or up
 	ephemeral [2]uint16 // the ephemeral port given out last, of TCP and UDP
 	resolver  ResolverMode
+	cached    names.Table // the records of ResolverStale; never modified
 	questions ResolverCounters
 }
 

@@ -1,8 +1,10 @@
 package network
 
 import (
+	"bytes"
 	"net/netip"
 
+	"muster/sim/names"
 	"muster/sim/queue"
 )
 
@@ -18,11 +20,12 @@ const (
 	ResolverAnswers ResolverMode = iota // it answers normally
 	ResolverSilent                      // it never answers
 	ResolverFails                       // it answers that it has failed (SERVFAIL)
+	ResolverStale                       // it answers from the records as they were when it got this mode
 )
 
 // String returns the mode in one word.
 func (m ResolverMode) String() string {
-	return [...]string{"answers", "silent", "fails"}[m]
+	return [...]string{"answers", "silent", "fails", "stale"}[m]
 }
 
 // ResolverCounters counts a machine's DNS queries. Asked is the sum of the other fields.
@@ -34,6 +37,8 @@ type ResolverCounters struct {
 	Unanswered uint64 `json:"unanswered"`
 	// Failed counts SERVFAIL answers.
 	Failed uint64 `json:"failed"`
+	// Stale counts the answers of ResolverStale that differ from the present records.
+	Stale uint64 `json:"stale,omitempty"`
 }
 
 // SetName replaces a name's addresses; see names.Table.Set.
@@ -47,6 +52,12 @@ func (n *Network) NameAddresses(name string) []netip.Addr { return n.names.Addre
 // SetResolver sets the mode of a machine's resolver.
 func (n *Network) SetResolver(h Host, mode ResolverMode) {
 	if owner := n.hosts[h]; owner != nil {
+		if owner.resolver != mode {
+			owner.cached = names.Table{}
+			if mode == ResolverStale {
+				owner.cached = n.names.Clone()
+			}
+		}
 		owner.resolver = mode
 	}
 }
@@ -82,9 +93,16 @@ func (n *Network) arriveQuestion(q *queue.Queue, p *packet) {
 		n.notePacket(q.Now(), NoteDiscarded, p)
 		return
 	}
-	if owner.resolver == ResolverFails {
+	present := answer
+	if owner.resolver == ResolverStale {
+		answer, _ = owner.cached.Answer(p.data, false) // the query is well-formed
+	}
+	switch {
+	case owner.resolver == ResolverFails:
 		owner.questions.Failed++
-	} else {
+	case !bytes.Equal(answer, present):
+		owner.questions.Stale++
+	default:
 		owner.questions.Answered++
 	}
 	n.notePacket(q.Now(), NoteDelivered, p)

@@ -1,0 +1,128 @@
+package scenarios
+
+import (
+	"time"
+
+	"muster/checker"
+)
+
+// incidentScenarios returns the scenarios of mistakes and losses in operation.
+func incidentScenarios() []Scenario {
+	// A light load keeps these runs cheap. They depend on the order of the faults, not on races with requests.
+	load := everyday(36 * time.Second)
+	load.OperationsPerSecond, load.ObserveInterval = 12, time.Second
+	late := load
+	late.Stop = 50 * time.Second
+	lost := Expect{checker.Linearizable: checker.Violated, checker.Durable: checker.Violated}
+	return []Scenario{
+		{
+			Name:  "two-survivors",
+			Claim: "When the leader loses power and never returns, the two survivors lose nothing and agree.",
+			Source: "A machine that fails for good, before anybody has replaced it. Raft needs only a majority, and " +
+				"Distro hands the dead node's clients to the others.",
+			Load:      late,
+			Plan:      Plan{Around(injectFrom, injectWithin, Crash(Leader))},
+			Lasts:     68 * time.Second,
+			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown},
+		},
+		{
+			Name:  "rejoin-after-wipe",
+			Claim: "A leader that restarts with an empty disk gets all data back from its peers, and nothing is lost.",
+			Source: "A pod without a persistent volume, or a replaced drive. Ongaro, Consensus: Bridging Theory and " +
+				"Practice, 3.8: a server that loses its state must rejoin as a new member.",
+			Load:      load,
+			Plan:      oneFault(WipeDisk(Leader), 22*time.Second, Restart(Victims)),
+			Lasts:     46 * time.Second,
+			Bounds:    settled,
+			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
+		},
+		{
+			Name: "follower-from-backup",
+			Claim: "A follower that is restored from an earlier backup catches up, and nothing is lost as long as " +
+				"the leader stays.",
+			Source: "A virtual machine or a volume that is rolled back to a snapshot.",
+			Load:   load,
+			Plan: Plan{
+				At(12*time.Second, BackUpDisk(Others)),
+				Around(19*time.Second, injectWithin, RestoreDisk(Follower)),
+				At(24*time.Second, Restart(Victims)),
+			},
+			Lasts:  46 * time.Second,
+			Bounds: settled,
+		},
+		{
+			Name: "backup-outvotes",
+			Claim: "If a node that is restored from a backup forms a majority with one that was cut off, " +
+				"acknowledged writes are lost, and the run must show it.",
+			Source: "Raft assumes that no member forgets what it has acknowledged. Unlike an empty disk, an old one " +
+				"cannot be told from a current one.",
+			Load: load,
+			Plan: Plan{
+				At(12*time.Second, BackUpDisk(Node(2))),
+				At(13*time.Second, Rejecting(Isolate(Node(3)))),
+				Around(24*time.Second, injectWithin, Kill(Node(1))),
+				At(26*time.Second, RestoreDisk(Node(2))),
+				At(27*time.Second, Heal()),
+				At(27*time.Second, Restart(Node(2))),
+			},
+			Lasts:  46 * time.Second,
+			Bounds: settled,
+			Expect: lost.With(Expect{checker.Exercised: checker.Holds}),
+		},
+		{
+			Name: "list-of-one",
+			Claim: "A node that restarts with only itself in its member list loses no acknowledged write, and all " +
+				"agree once its list is right again.",
+			Source: "A lost setting or a stale cluster.conf. The node keeps its place in the Raft group, but takes " +
+				"itself to be responsible for all ephemeral instances.",
+			Load:   load,
+			Plan:   oneFault(WrongMembers(Leader), 26*time.Second, RightMembers(Victims)),
+			Lasts:  48 * time.Second,
+			Bounds: settled,
+		},
+		{
+			Name: "alone-then-refused",
+			Claim: "A node that has run alone with an empty disk acknowledges writes that the cluster never gets. " +
+				"With the right member list it refuses to start, and the others agree.",
+			Source: "A lost volume together with a lost setting. etcd refuses such a member by its cluster ID.",
+			Load:   load,
+			Plan: Plan{
+				Around(injectFrom, injectWithin, WipeDisk(Node(3))),
+				At(18*time.Second, WrongMembers(Node(3))),
+				At(19*time.Second, Restart(Victims)),
+				At(28*time.Second, RightMembers(Victims)),
+			},
+			Lasts:  68 * time.Second,
+			Bounds: settled,
+			Expect: lost.With(Expect{checker.Converged: checker.Holds, checker.Exercised: checker.Holds}),
+		},
+		{
+			Name: "move-behind-stale-dns",
+			Claim: "While clients resolve a moved node to its old address, they use the others, and nothing is " +
+				"lost.",
+			Source: "A rescheduled pod, and resolvers or runtimes that cache its record for longer than the move takes.",
+			Load:   load,
+			Plan: Plan{
+				At(14*time.Second, StaleResolver(Clients)),
+				Around(injectFrom, injectWithin, Terminate(Follower)),
+				At(21*time.Second, Move(Victims)),
+				At(30*time.Second, Heal()),
+			},
+			Lasts:  52 * time.Second,
+			Bounds: settled,
+		},
+		{
+			Name: "blind-balancer",
+			Claim: "Clients whose load balancer keeps an isolated node get errors and stale local reads from it, but " +
+				"lose no acknowledged persistent write.",
+			Source: "A health check that asks only whether the node answers. An isolated node of a Nacos 2.5.1 " +
+				"cluster kept answering lists with status 200.",
+			Load:      staleReads(load),
+			Plan:      oneFault(BlindBalancer(Follower), 30*time.Second, Heal()),
+			Lasts:     52 * time.Second,
+			Bounds:    settled,
+			Expect:    sound.With(Expect{checker.LocalReads: checker.Violated}),
+			Sometimes: []checker.Condition{checker.WriteRefused},
+		},
+	}
+}
