@@ -57,12 +57,17 @@ func decodeFile(path string, written []byte) ([]Scenario, error) {
 	for _, s := range Catalog() {
 		inCatalog[s.Name] = true
 	}
-	for i := range found {
+	errs := 0
+	for i := 0; i < len(found) && errs <= maxProblems; i++ {
 		s, within := &found[i], ""
 		if s.File = path; d.IsList() {
 			within = fmt.Sprintf("[%d].", i)
 		}
-		complain := func(field, format string, arguments ...any) { d.Errorf(within+field, format, arguments...) }
+		complain := func(field, format string, arguments ...any) {
+			if errs++; errs <= maxProblems {
+				d.Errorf(within+field, format, arguments...)
+			}
+		}
 		wrong := s.problems()
 		if len(wrong) == 0 {
 			wrong = s.tooManyCalls()
@@ -77,7 +82,7 @@ func decodeFile(path string, written []byte) ([]Scenario, error) {
 			}
 		}
 		for j, condition := range s.Sometimes {
-			if known := checker.Conditions(); !slices.Contains(known, condition) {
+			if known := checker.Conditions(); errs <= maxProblems && !slices.Contains(known, condition) {
 				complain(fmt.Sprintf("sometimes[%d]", j), "unknown condition %q: %s",
 					condition, spelling.Hint(condition, known))
 			}
@@ -92,6 +97,9 @@ func decodeFile(path string, written []byte) ([]Scenario, error) {
 			complain("name", "two scenarios are named %s; names must be unique", s.Name)
 		}
 		named[s.Name] = true
+	}
+	if errs > maxProblems {
+		return nil, errors.Join(d.Err(), errors.New("and more errors"))
 	}
 	return found, d.Err()
 }

@@ -294,6 +294,7 @@ expect: {kept: holds}
 		{fault, "kind: clock-jump, on: [any], offset: -2000000h", "offset must be at least -200 years"},
 		{fault, "kind: clock-drift, on: [any], drift_ppm: 1e300", "drift_ppm must be at most 100000000"},
 		{fault, "kind: kill, on: [" + strings.Repeat("any,", 10_001) + "]", "on must be at most 10000 entries"},
+		{"plan: [", "plan: [" + strings.Repeat("{fault: {kind: misspelt}},", 1000), "\nand more errors"},
 		{"lasts: 1h", "lasts: 1h\nbounds: {sync: -1s}", "bounds.sync: sync must be above 0, or 0 for the default"},
 		{"plan: [{at: 1s, fault: {" + fault + "}}]\nlasts: 1h", "draw: {until: 25h, kinds: [kill]}\nlasts: 26h",
 			"until must be at most 24h0m0s after from"},

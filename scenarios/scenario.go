@@ -224,7 +224,7 @@ func Parse(details json.RawMessage) (Scenario, error) {
 // nameForm matches a scenario's name, which must be safe in paths and on command lines.
 var nameForm = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
-// Validate returns an error that lists every invalid field and its valid values.
+// Validate returns an error that lists the invalid fields and their valid values.
 func (s Scenario) Validate() error {
 	var wrong []error
 	for _, p := range s.problems() {
@@ -242,7 +242,11 @@ type problem struct {
 	err   error
 }
 
-// problems returns everything that is wrong with a scenario.
+// maxProblems is the number of problems after which the search for more may stop. A hint for each of thousands would
+// take seconds.
+const maxProblems = 20
+
+// problems returns what is wrong with a scenario.
 func (s Scenario) problems() []problem {
 	wrong := s.limitProblems()
 	if len(wrong) > 0 {
@@ -311,6 +315,9 @@ func (s Scenario) problems() []problem {
 		}
 	}
 	for i, tolerance := range s.Tolerances {
+		if len(wrong) > maxProblems {
+			break
+		}
 		if err := tolerance.Validate(); err != nil {
 			complain(fmt.Sprintf("tolerances[%d]", i), "%w", err)
 		}
@@ -319,6 +326,9 @@ func (s Scenario) problems() []problem {
 		complain("expect", "expect is empty; name at least one property and its outcome")
 	}
 	for _, property := range slices.Sorted(maps.Keys(s.Expect)) {
+		if len(wrong) > maxProblems {
+			break
+		}
 		field := "expect." + string(property)
 		if !slices.Contains(checker.Properties, property) {
 			complain(field, "unknown property %q in expect: %s", property,
@@ -344,10 +354,13 @@ func each(err error) []error {
 	return []error{err}
 }
 
-// planProblems returns everything that is wrong with the plan.
+// planProblems returns what is wrong with the plan.
 func (s Scenario) planProblems() []problem {
 	var wrong []problem
 	for i, step := range s.Plan {
+		if len(wrong) > maxProblems {
+			break
+		}
 		field := fmt.Sprintf("plan[%d]", i)
 		complain := func(part, format string, arguments ...any) {
 			wrong = append(wrong, problem{field + part, fmt.Errorf(format, arguments...)})
