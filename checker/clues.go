@@ -3,35 +3,12 @@ package checker
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/model/run"
 )
 
 // Clues are events that nodes logged between a write and the list that contradicted it. They do not prove a cause.
-
-// restores describes the last snapshots that a node restored in [from, to], and names the other nodes that also
-// restored one in that period.
-func restores(in Input, node string, from, to time.Duration) []Clause {
-	var clauses []Clause
-	var others, shown []string
-	for _, e := range in.Events {
-		switch {
-		case e.Name != run.EventRaftSnapshot || e.Text("state") != "restored" || e.T < from || e.T > to:
-		case e.Machine == node:
-			text := fmt.Sprintf("%s restored a snapshot at %s.", node, tenths(e.T))
-			clauses = append(clauses, Clause{text, logged(e)})
-		case !slices.Contains(others, e.Machine):
-			others, shown = append(others, e.Machine), append(shown, logged(e))
-		}
-	}
-	if clauses = clauses[max(0, len(clauses)-mostStretches):]; len(clauses) > 0 && len(others) > 0 {
-		slices.Sort(others)
-		clauses = append(clauses, Clause{listOf(others) + " also restored one.", strings.Join(shown, "; ")})
-	}
-	return clauses
-}
 
 // lastExpiry describes the instance's latest expiry between from and the time of the evidence.
 func lastExpiry(in Input, of Evidence, from time.Duration) (clauses []Clause) {

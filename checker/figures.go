@@ -28,7 +28,7 @@ type Figures struct {
 	Expiries []ExpiryFigures `json:"expiries,omitempty"`
 	// Cuts has an entry for each cut that had an effect.
 	Cuts []CutFigures `json:"cuts,omitempty"`
-	// Silent are the nodes that answered nobody for a second or more.
+	// Silent are the nodes that answered nobody for a second or more, although they were called.
 	Silent []NodeUnavailability `json:"silent_nodes,omitempty"`
 	// Missing are the nodes that failed to list a live instance, longest absence first.
 	Missing []MissingFigures `json:"missing_instances,omitempty"`
@@ -66,6 +66,13 @@ type Unavailability struct {
 	Longest float64 `json:"longest_ms"`
 	// Windows are sorted by time.
 	Windows []Window `json:"windows,omitempty"`
+}
+
+// add appends a window.
+func (u *Unavailability) add(window span) {
+	u.Windows = append(u.Windows, Window{milliseconds(window.from), milliseconds(window.to)})
+	u.Total = rounded(u.Total + milliseconds(window.length()))
+	u.Longest = max(u.Longest, milliseconds(window.length()))
 }
 
 // Window is a period without a success. It opens with the first operation after a success that fails before the next
@@ -122,7 +129,7 @@ func Measure(in Input) Figures {
 	in.Bounds = in.Bounds.OrDefaults()
 	figures := Figures{Format: FiguresFormat, Failovers: failovers(in), Convergence: convergenceOf(in)}
 	operations := in.operations()
-	figures.Cuts, figures.Silent = cutsOf(in, operations), silentNodes(in, operations)
+	figures.Cuts, figures.Silent = cutsOf(in, operations), silentNodes(in)
 	figures.Missing, figures.Living = missingOf(in)
 	figures.MissedRate = missedRate(in)
 	all, _ := grouped(operations, func(o *model.Operation) Kind {
@@ -131,7 +138,7 @@ func Measure(in Input) Figures {
 	}, cmp.Compare[Kind])
 	for _, kind := range Kinds {
 		if len(all[kind]) > 0 {
-			figures.Operations = append(figures.Operations, operationFigures(kind, all[kind], nodes(in)))
+			figures.Operations = append(figures.Operations, operationFigures(in, kind, all[kind]))
 		}
 	}
 	for _, e := range newExpiries(in).measured() {
@@ -144,8 +151,10 @@ func Measure(in Input) Figures {
 }
 
 // operationFigures measures operations of one kind, which must be sorted by invocation.
-func operationFigures(kind Kind, operations []*model.Operation, nodes []string) OperationFigures {
-	figures := OperationFigures{Kind: kind, Unavailable: unavailability(operations)}
+func operationFigures(in Input, kind Kind, operations []*model.Operation) OperationFigures {
+	// The time for which a client was stopped says nothing about the registry's availability.
+	waited := slices.DeleteFunc(slices.Clone(operations), stalledClient(in))
+	figures := OperationFigures{Kind: kind, Unavailable: unavailability(waited)}
 	var latencies []time.Duration
 	for _, o := range operations {
 		switch o.Completed.Phase {
@@ -165,8 +174,8 @@ func operationFigures(kind Kind, operations []*model.Operation, nodes []string) 
 			P99: milliseconds(percentile(latencies, 99)), Max: milliseconds(latencies[len(latencies)-1]),
 		}
 	}
-	byNode, _ := grouped(operations, nodeOf, strings.Compare)
-	for _, node := range nodes {
+	byNode, _ := grouped(waited, nodeOf, strings.Compare)
+	for _, node := range nodes(in) {
 		if len(byNode[node]) > 0 {
 			figures.NodesUnavailable = append(figures.NodesUnavailable, NodeUnavailability{
 				node, unavailability(byNode[node]),
@@ -203,9 +212,7 @@ func unavailability(operations []*model.Operation) Unavailability {
 			from = min(from, operations[first].Invoked.T)
 		}
 		if from != never && from < to {
-			all.Windows = append(all.Windows, Window{milliseconds(from), milliseconds(to)})
-			all.Total = rounded(all.Total + milliseconds(to-from))
-			all.Longest = max(all.Longest, milliseconds(to-from))
+			all.add(span{from, to})
 		}
 	}
 	for _, o := range byEnd {

@@ -66,6 +66,8 @@ type view struct {
 	answered time.Duration
 	listed   []model.Instance
 	filter   model.Filter
+	// sampled is set if a subscriber still held this list, and had not just received it.
+	sampled bool
 }
 
 // find returns the first listed instance with a key.
@@ -147,6 +149,8 @@ type historyIndex struct {
 	model *registryModel
 	// converged caches convergedAt. 0 means not yet computed.
 	converged time.Duration
+	// lists caches followed.
+	lists *listsIndex
 }
 
 // indexed returns the input with its index built. Copies of the result share it.

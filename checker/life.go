@@ -98,8 +98,6 @@ func lifeOf(in Input, ephemeral bool, property Property, e Evidence) (life []Cla
 	if ephemeral {
 		life = append(life, lastExpiry(in, e, since)...)
 		life = append(life, failedSyncs(in, e.Node, since, e.T)...)
-	} else {
-		life = append(life, restores(in, e.Node, since, e.T)...)
 	}
 	if list >= 0 && write != nil && write.call != model.Update &&
 		showing(r.views[list], write.id.key) != model.NewWrite(write.call, write.instance).Shows() {

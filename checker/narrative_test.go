@@ -2,6 +2,8 @@ package checker
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,13 +15,22 @@ import (
 
 // narrativeOf judges one property of a story and returns the resulting narrative.
 func narrativeOf(s *story, property Property) string {
+	return partOf(s, property, func(Sentence) bool { return true })
+}
+
+// partOf is like narrativeOf, but returns only some sentences.
+func partOf(s *story, property Property, wanted func(Sentence) bool) string {
 	in := s.input()
 	var text []string
 	for _, one := range Tell(in, Judge(context.Background(), in, map[Property]Outcome{property: Holds})) {
-		text = append(text, one.Text)
+		if wanted(one) {
+			text = append(text, one.Text)
+		}
 	}
 	return strings.Join(text, " ")
 }
+
+func aboutEvents(s Sentence) bool { return s.About != AboutClients && s.Property == "" }
 
 func TestStoryDescribesTheFailure(t *testing.T) {
 	led := func(s *story) *story {
@@ -45,13 +56,13 @@ func TestStoryDescribesTheFailure(t *testing.T) {
 			persistentStory().registers("c4", instance(7, "1"), 15.3, 15.4).
 				logs(5, "n1", run.EventRaftSnapshot, map[string]any{"state": "restored"}).
 				logs(30, "n1", run.EventRaftSnapshot, map[string]any{"state": "restored"}).allObserve(31, 100),
-			Durable, []string{"after that. n1 restored a snapshot at 30.0 s."},
+			Durable, []string{"n1 restored a snapshot at 30.0 s."},
 		},
 		"other nodes that restored a snapshot": {
 			persistentStory().registers("c4", instance(7, "1"), 15.3, 15.4).
 				logs(20, "n3", run.EventRaftSnapshot, map[string]any{"state": "restored"}).
 				logs(30, "n1", run.EventRaftSnapshot, map[string]any{"state": "restored"}).allObserve(31, 100),
-			Durable, []string{"n1 restored a snapshot at 30.0 s. n3 also restored one."},
+			Durable, []string{"n3 restored a snapshot at 20.0 s. n1 restored a snapshot at 30.0 s."},
 		},
 		"a loss between two lists that are far apart": {
 			persistentStory().registers("c4", instance(7, "1"), 15.3, 15.4).
@@ -77,7 +88,7 @@ func TestStoryDescribesTheFailure(t *testing.T) {
 		},
 		"a long fault behind many short ones": {
 			busy.registers("c4", instance(7, "1"), 15.3, 15.4).allObserve(41, 100),
-			Durable, []string{"n1 was paused from 2.0 s to 40.0 s. n1 was cut off from the other nodes from 13.0 s"},
+			Durable, []string{"n1 was paused from 2.0 s to 40.0 s.", "n1 was cut off from the other nodes from 15.0 s"},
 		},
 		"a write that was acknowledged and is gone": {
 			led(persistentStory()).fault(run.KindIsolate, 15, 36).registers("c4", instance(7, "1"), 15.3, 15.4).
@@ -142,7 +153,7 @@ func TestStoryDescribesTheFailure(t *testing.T) {
 		},
 		"a leader that crashed gave nothing up": {
 			led(persistentStory()).fault(run.KindCrash, 10, 15.5).allObserve(20, 100),
-			Durable, []string{"n1 lost power from 10.0 s to 15.5 s. n2 was elected"},
+			Durable, []string{"n1 lost power at 10.0 s and stayed down until 15.5 s. n2 was elected"},
 		},
 		"a list that has no place": {
 			persistentStory().registers("a", instance(1, "1"), 10, 11).registers("b", instance(1, "2"), 12, 13).
@@ -184,12 +195,87 @@ func TestStoryDescribesTheFailure(t *testing.T) {
 	}
 }
 
-func TestStoryKeepsTheLatestFaults(t *testing.T) {
-	s := persistentStory().allObserve(20, 100)
-	for i := range 10 {
-		s.fault(run.KindPause, float64(i+1), float64(i+2))
+func TestStoryKeepsTheDecisiveEvents(t *testing.T) {
+	kept := instance(7, "1")
+	s := persistentStory().registers("c4", kept, 5, 5.1).observes("n1", 6, 100, kept).observes("n2", 6, 100, kept).
+		observes("n3", 6, 10, kept).observes("n3", 10, 100).
+		logs(9.9, "n3", run.EventRaftSnapshot, map[string]any{"state": "restored"})
+	for at := 11.0; at < 31; at++ {
+		s.fault(run.KindPause, at, at+0.5).
+			logs(at, "n2", run.EventRaftSnapshot, map[string]any{"state": "restored"})
 	}
-	require.Regexp(t, `^n1 was paused from 4\.0 s .* 11\.0 s\. The timeline has .* 3 more`, narrativeOf(s, Durable))
+	in := s.input()
+	var told []string
+	for _, one := range Tell(in, Judge(t.Context(), in, map[Property]Outcome{Durable: Holds})) {
+		told = append(told, one.About+string(one.Property)+": "+one.Text)
+	}
+	require.Len(t, told, 5, told)
+	require.Equal(t, "clients: From 10.5 s until the end, 1 persistent instance was missing at n3, for up to 89.0 s.",
+		told[0])
+	require.Regexp(t, `^durable: n1 acknowledged c4's .* n3 does not list 10.0.0.7:80`, told[2])
+	require.Equal(t, []string{
+		"n3: n3 restored a snapshot at 9.9 s.",
+		": The timeline also has, between 11.0 s and 30.0 s: 20 pause faults (n1), 20 snapshot restores (n2).",
+	}, told[3:])
+}
+
+func TestStoryHasTheEvidenceOfEveryViolation(t *testing.T) {
+	s := persistentStory()
+	var verdicts []Verdict
+	for i, property := range Properties {
+		s.registers("c4", instance(i/2+1, "1"), 5, 5.1)
+		verdicts = append(verdicts, Verdict{Property: property, Outcome: Violated, Evidence: []Evidence{
+			{T: at(20), Text: "the best of " + string(property), Service: &s.service,
+				Instance: instance(i/2+1, "1").Key().String()},
+			{T: at(21), Text: "the second best"},
+		}})
+	}
+	told := slices.DeleteFunc(Tell(s.input(), verdicts), func(s Sentence) bool { return s.Property == "" })
+	require.Len(t, told, len(Properties))
+	for i, property := range Properties {
+		require.Equal(t, property, told[i].Property)
+		require.Contains(t, told[i].Text, "the best of "+string(property))
+	}
+}
+
+func TestStoryDescribesSteps(t *testing.T) {
+	step := func(from, to float64, kind run.Kind, text string, machines ...string) run.Strike {
+		return run.Strike{At: at(from), Until: at(to), Kind: kind, Text: text, Machines: machines, Bit: true}
+	}
+	for want, steps := range map[string][]run.Strike{
+		"n1 was asked to shut down at 2.0 s and was restarted with another address at 7.0 s.": {
+			step(2, 7, run.KindTerminate, "terminate n1 (leader)", "n1"),
+			step(7, 0, run.KindMove, "restart n1 (leader) with another address", "n1"),
+		},
+		"n1 and n2 were killed at 2.0 s. muster restarted n2 with the next build at 7.0 s.": {
+			step(2, 0, run.KindKill, "kill n1, n2", "n1", "n2"),
+			step(7, 0, run.KindUpgrade, "restart n2 with the next build", "n2"),
+		},
+		"n3 lost power at 2.0 s and stayed down.": {step(2, 0, run.KindCrash, "crash n3", "n3")},
+		"n1 was cut off from the other nodes from 2.0 s to 9.0 s, on and off every 2s.": {
+			step(2, 9, run.KindIsolate, "isolate n1 (leader), on and off every 2s", "n1"),
+		},
+		"From 2.0 s to 9.0 s: a flood in the basement.": {step(2, 9, "flood", "a flood in the basement")},
+		"At 2.0 s: flood.": {step(2, 0, "flood", "")},
+	} {
+		s := persistentStory()
+		s.in.Plan.Strikes = steps
+		require.Equal(t, want, narrativeOf(s, OneLeader))
+	}
+}
+
+func TestStoryHasRestartsThatNobodyPlanned(t *testing.T) {
+	s := persistentStory().logs(0, "n2", run.EventNodeStart, nil).logs(30, "n2", run.EventNodeStart, nil)
+	require.Equal(t, "n2 started again at 30.0 s.", narrativeOf(s, OneLeader))
+}
+
+func TestPastTense(t *testing.T) {
+	for verb, want := range map[string]string{
+		"stop": "stopped", "wipe": "wiped", "copy": "copied", "delay": "delayed", "slow": "slowed", "keep": "kept",
+		"limit": "limited", "fail": "failed",
+	} {
+		require.Equal(t, want+" it", past(verb+" it"))
+	}
 }
 
 func TestStoryOmitsUndoStepsThatFaultsImply(t *testing.T) {
@@ -200,8 +286,8 @@ func TestStoryOmitsUndoStepsThatFaultsImply(t *testing.T) {
 		{At: at(5), Kind: run.KindResume, Text: "resume n1, n3", Machines: []string{"n1", "n3"}, Bit: true},
 		{At: at(9), Kind: run.KindResume, Text: "resume n2", Machines: []string{"n2"}, Bit: true},
 	}
-	require.Equal(t, "muster paused n1, n2 from 2.0 s to 9.0 s. n3 was paused from 3.0 s to 5.0 s. "+
-		"muster resumed n1, n3 at 5.0 s.", narrativeOf(s, Durable))
+	require.Equal(t, "n1 and n2 were paused from 2.0 s to 9.0 s. n3 was paused from 3.0 s to 5.0 s. "+
+		"muster resumed n1, n3 at 5.0 s.", partOf(s, Durable, aboutEvents))
 }
 
 // Faults are described in the past tense, and each clause of the story cites its source.
@@ -217,7 +303,10 @@ func TestEachClauseCitesItsSource(t *testing.T) {
 	for _, sentence := range Tell(in, Judge(context.Background(), in, map[Property]Outcome{Durable: Holds})) {
 		clauses = append(clauses, sentence.Clauses...)
 	}
-	require.Equal(t, []Clause{
+	for _, c := range clauses {
+		require.NotEmpty(t, c.Shown, c.Text)
+	}
+	require.Subset(t, clauses, []Clause{
 		{"n1 became leader at 1.0 s.", "n1 logged raft.state at 1.000 s: leader"},
 		{
 			"muster slowed the links between n1 and n2 by 10ms from 2.0 s to 9.0 s.",
@@ -231,12 +320,29 @@ func TestEachClauseCitesItsSource(t *testing.T) {
 			"n1, n2 and n3 never listed that version after that.",
 			"0 of 169 lists from n1 show it; 0 of 169 lists from n2 show it; 0 of 169 lists from n3 show it",
 		},
-	}, clauses)
+	})
 	for _, fault := range run.Faults() {
 		verb, _, _ := strings.Cut(past(fault.Words), " ")
-		require.Regexp(t, `(ed|cut|let|set|left|lost)$`, verb, fault.Words)
+		if !slices.Contains(slices.Collect(maps.Values(pasts)), verb) {
+			require.Regexp(t, `^[a-z]+ed$`, verb, fault.Words)
+		}
 		require.NotRegexp(t, `(oped|oged|eted)$`, verb, fault.Words)
 	}
+}
+
+func TestFiguresOfThePartitionsSides(t *testing.T) {
+	s := persistentStory()
+	s.in.Plan.Strikes = []run.Strike{{
+		At: at(1), Kind: run.KindPartition, Text: "partition n3 (leader), n1 | n2, with resets", Bit: true,
+		Machines: []string{"n3", "n1", "n2"},
+	}}
+	for _, node := range []string{"n1", "n2", "n3"} {
+		s.reads("p1", node, model.ReadLocal, 5, 5.1)
+	}
+	require.Equal(t, []SideFigures{
+		{Nodes: []string{"n1", "n3"}, Calls: []CallCount{{LocalRead, 2, 2, 0}}},
+		{Nodes: []string{"n2"}, Calls: []CallCount{{LocalRead, 1, 1, 0}}},
+	}, Measure(s.input()).Cuts[0].Sides)
 }
 
 func TestFiguresOfEitherSideOfACut(t *testing.T) {
@@ -285,7 +391,7 @@ func TestFiguresOfLivingInstancesThatAreMissing(t *testing.T) {
 		observes("n1", 2, 60, one).observes("n2", 2, 60, one).observes("n3", 2, 20, one).observes("n3", 20, 30).
 		observes("n3", 30, 60, one)
 	figures = Measure(lossy.input())
-	require.Equal(t, []MissingFigures{{Node: "n3", Instances: 1, Longest: 9490, From: 20010}}, figures.Missing)
+	require.Equal(t, []MissingFigures{{Node: "n3", Instances: 1, Longest: 10000, From: 20010}}, figures.Missing)
 }
 
 func TestAnInterruptedRunHoldsNothing(t *testing.T) {

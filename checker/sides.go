@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"muster/model"
 	"muster/model/run"
@@ -17,7 +16,7 @@ type CutFigures struct {
 	Text string  `json:"text"`
 	From float64 `json:"from_ms"`
 	To   float64 `json:"to_ms"`
-	// Sides starts with the part that was cut off. If there is no single such part, each node is a side.
+	// Sides starts with the part that was cut off. A partition has its own sides. Otherwise each node is a side.
 	Sides []SideFigures `json:"sides"`
 }
 
@@ -58,13 +57,10 @@ func cutsOf(in Input, operations []*model.Operation) []CutFigures {
 		sides := []SideFigures{{Nodes: off, Off: true}, {Nodes: rest}}
 		parted := s.Kind.Fault().Names != "" // such kinds do not say which part is cut off
 		if parted || len(off) == 0 || len(rest) == 0 {
-			sides = nil
-			for _, node := range all {
-				sides = append(sides, SideFigures{Nodes: []string{node}})
-			}
+			sides = sidesOf(s, all)
 		}
 		at := func(o *model.Operation) string { return o.Invoked.Node }
-		if cutsClients(in.Run, s) {
+		if hitsWorkload(in.Run, s) {
 			home := homes(in.Run)
 			at = func(o *model.Operation) string { return home[o.Invoked.Client] }
 		}
@@ -80,8 +76,25 @@ func cutsOf(in Input, operations []*model.Operation) []CutFigures {
 	return found
 }
 
-// cutsClients reports whether a cut targets a workload machine.
-func cutsClients(r run.Run, s run.Strike) bool {
+// sidesOf returns the sides of a partition, which only its text records. Each other node is a side of its own.
+func sidesOf(s run.Strike, nodes []string) (sides []SideFigures) {
+	nodes = slices.Clone(nodes)
+	if s.Kind == run.KindPartition {
+		for side := range strings.SplitSeq(s.Text, " | ") {
+			words := strings.Fields(strings.ReplaceAll(side, ",", " "))
+			named := func(node string) bool { return slices.Contains(words, node) }
+			on := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return !named(node) })
+			sides, nodes = append(sides, SideFigures{Nodes: on}), slices.DeleteFunc(nodes, named)
+		}
+	}
+	for _, node := range nodes {
+		sides = append(sides, SideFigures{Nodes: []string{node}})
+	}
+	return sides
+}
+
+// hitsWorkload reports whether a fault targets a workload machine.
+func hitsWorkload(r run.Run, s run.Strike) bool {
 	return slices.ContainsFunc(r.Machines, func(m run.Machine) bool {
 		return m.Role == "workload" && slices.Contains(s.Machines, m.Name)
 	})
@@ -122,92 +135,46 @@ func callsOf(operations []*model.Operation, counts func(*model.Operation) bool) 
 	return calls
 }
 
-// silentNodes returns the nodes that served no client or observer for a second or more, whether or not a fault targeted
-// them. A node's first start does not count.
-func silentNodes(in Input, operations []*model.Operation) []NodeUnavailability {
-	asked, _ := grouped(operations, func(o *model.Operation) string { return o.Invoked.Node }, strings.Compare)
-	var silent []NodeUnavailability
-	for _, node := range nodes(in) {
-		ready := firstReady(in, node)
-		early := func(o *model.Operation) bool { return o.Invoked.T < ready }
-		later := slices.DeleteFunc(slices.Clone(asked[node]), early)
-		if u := unavailability(later); u.Longest >= milliseconds(noticeable) {
-			silent = append(silent, NodeUnavailability{node, u})
+// silentNodes returns the nodes that served no client or observer for a second or more although they were called,
+// whether or not a fault targeted them.
+func silentNodes(in Input) (silent []NodeUnavailability) {
+	outages, names := nodeOutages(fairCalls(in))
+	for _, node := range names {
+		u := NodeUnavailability{Node: node}
+		for _, o := range outages[node] {
+			u.add(o.span)
+		}
+		if len(u.Windows) > 0 {
+			silent = append(silent, u)
 		}
 	}
 	return silent
 }
 
-// firstReady returns when a node first logged that it serves, or 0 if it never did.
-func firstReady(in Input, node string) time.Duration {
-	for _, e := range in.Events {
-		if e.Machine == node && e.Name == run.EventNodeReady {
-			return e.T
-		}
-	}
-	return 0
-}
-
-// MissingFigures count the live instances that a node did not list. An instance is live if its registration has had
-// time to replicate and its client still sends heartbeats.
+// MissingFigures count the live instances that a node did not list. An instance is live from Bounds.Sync after its
+// registration was acknowledged until its client deregisters it or dies. A client that is paused or cut off is alive.
 type MissingFigures struct {
 	// Node names the node or subscriber.
 	Node      string `json:"node"`
 	Instances int    `json:"instances_count"`
-	// Longest is the longest absence of an instance. It began at From.
+	// Longest is the longest absence of an instance, up to the first list that had it again. It began at From.
 	Longest float64 `json:"longest_ms"`
 	From    float64 `json:"from_ms"`
 }
 
-// missingOf tracks each live instance through every node's lists, also during faults, and counts the live instances.
+// missingOf returns what each node and subscriber failed to list, also during faults, and counts the live instances.
 func missingOf(in Input) (all []MissingFigures, living int) {
-	times := timesOf(in)
-	ephemeral := in.record(true)
-	silent := silences(in.History, times.end)
-	actions, ids := ephemeral.byInstance()
-	views, _ := byService(ephemeral.observed())
-	missing := map[string]*MissingFigures{}
-	ofNode, seen := map[string][]view{}, []string{}
-	for i, id := range ids {
-		if i == 0 || id.service != ids[i-1].service {
-			ofNode, seen = byNode(views[id.service])
-		}
-		due := listedFor(actions[id], silent, times, in.Bounds)
-		due = slices.DeleteFunc(due, func(s span) bool { return s.length() < in.Bounds.Sync })
-		due = reaching(due)
-		if len(due) > 0 && len(seen) > 0 {
-			living++
-		}
-		for _, node := range seen {
-			longest, missed := span{}, span{from: never}
-			for _, v := range ofNode[node] {
-				_, listed := v.find(id.key)
-				switch {
-				case listed || !within(due, v.asked, v.answered) || !alive(actions[id], v.answered, in.Bounds):
-					missed = span{from: never}
-				case missed.from == never:
-					missed.from = v.answered
-				case v.asked-missed.from > longest.length():
-					longest = span{missed.from, v.asked}
-				}
-			}
-			if longest.length() == 0 {
-				continue
-			}
-			m := missing[node]
-			if m == nil {
-				m = &MissingFigures{Node: node}
-				missing[node] = m
-			}
-			m.Instances++
-			if ms := milliseconds(longest.length()); ms > m.Longest {
-				m.Longest, m.From = ms, milliseconds(longest.from)
-			}
-		}
-	}
-	for _, node := range sortedKeys(missing, strings.Compare) {
-		all = append(all, *missing[node])
+	lists := in.followed()
+	missing := slices.DeleteFunc(slices.Clone(lists.lapses), func(l lapse) bool { return l.flaw != flawMissing })
+	of, holders := grouped(missing, func(l lapse) string { return l.holder }, strings.Compare)
+	for _, holder := range holders {
+		longest := slices.MaxFunc(of[holder], func(a, b lapse) int {
+			return cmp.Compare(a.span.length(), b.span.length())
+		}).span
+		all = append(all, MissingFigures{
+			holder, len(firstLapses(of[holder])), milliseconds(longest.length()), milliseconds(longest.from),
+		})
 	}
 	slices.SortStableFunc(all, func(a, b MissingFigures) int { return cmp.Compare(b.Longest, a.Longest) })
-	return all, living
+	return all, lists.liveDuring(span{0, never})
 }

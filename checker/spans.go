@@ -15,6 +15,9 @@ func (s span) length() time.Duration { return s.to - s.from }
 // holds reports whether a moment lies in the span, its ends included.
 func (s span) holds(t time.Duration) bool { return s.from <= t && t <= s.to }
 
+// overlaps reports whether two spans have a moment in common, their ends included.
+func (s span) overlaps(other span) bool { return s.from <= other.to && other.from <= s.to }
+
 // without subtracts others from s. They must come from joined.
 func (s span) without(others []span) []span {
 	var left []span

@@ -84,7 +84,7 @@ func subscriberViews(h model.History) []view {
 		for i, push := range s.pushes {
 			from, to := push.answered, s.until(i)
 			look := func(at time.Duration) {
-				push.asked, push.answered = at, at
+				push.asked, push.answered, push.sampled = at, at, at > from
 				views = append(views, push)
 			}
 			step := max(sampleEvery, (to-from)/mostSamples)

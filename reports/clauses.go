@@ -1,6 +1,9 @@
 package reports
 
-import "muster/checker"
+import (
+	"muster/checker"
+	"muster/internal/narrative"
+)
 
 // shownClause is a clause of the story. Its number links it to its source.
 type shownClause struct {
@@ -14,14 +17,24 @@ type shownSentence struct {
 	Clauses []shownClause
 }
 
-// clauses numbers the story's clauses and returns them by sentence and as one list.
-func clauses(story []checker.Sentence) (sentences []shownSentence, all []shownClause) {
-	for _, s := range story {
-		first := len(all)
-		for _, c := range s.Clauses {
-			all = append(all, shownClause{c, len(all) + 1})
+// shownParagraph is a paragraph with numbered clauses.
+type shownParagraph struct {
+	narrative.Paragraph
+	Sentences []shownSentence
+}
+
+// clauses numbers the story's clauses and returns them by paragraph and as one list.
+func clauses(story []checker.Sentence) (paragraphs []shownParagraph, all []shownClause) {
+	for _, p := range narrative.Paragraphs(story) {
+		shown := shownParagraph{Paragraph: p}
+		for _, s := range p.Sentences {
+			first := len(all)
+			for _, c := range s.Clauses {
+				all = append(all, shownClause{c, len(all) + 1})
+			}
+			shown.Sentences = append(shown.Sentences, shownSentence{s, all[first:]})
 		}
-		sentences = append(sentences, shownSentence{s, all[first:]})
+		paragraphs = append(paragraphs, shown)
 	}
-	return sentences, all
+	return paragraphs, all
 }

@@ -19,6 +19,7 @@ func TestClausesLinkToTheirEvidence(t *testing.T) {
 	require.NoError(t, folder.WriteJSON(run.VerdictsFile, map[string]any{
 		"format": checker.VerdictsFormat, "verdicts": verdicts,
 		"story": []checker.Sentence{
+			{Text: "All was well.", About: checker.AboutClients},
 			{Text: "n1 led.", Clauses: []checker.Clause{{Text: "n1 led.", Shown: "n1 said so"}}},
 			{Text: "It fell."}, // as older builds write it
 			{
@@ -32,7 +33,8 @@ func TestClausesLinkToTheirEvidence(t *testing.T) {
 	require.NoError(t, WriteRun(t.Context(), folder))
 	_, root := parsePage(t, folder.Path(run.ReportFile))
 	summary := byID(t, root, "told")
-	require.True(t, strings.HasPrefix(textOf(summary), "n1 led. It fell. c4 wrote; it is gone. verdict"),
+	require.True(t, strings.HasPrefix(textOf(summary),
+		"Clients: All was well. Events: n1 led. It fell. Violation of durable: c4 wrote; it is gone. verdict"),
 		textOf(summary))
 	var shown []string
 	for _, clause := range elements(summary, func(n *html.Node) bool { return attribute(n, "class") == "clause" }) {

@@ -46,8 +46,6 @@ func (r Result) markdownRow(title, page, linked string) string {
 		sign, happened = "⚠️", []string{nothingChecked}
 	} else if len(r.Story) > 0 {
 		happened = []string{r.Story[0].Text}
-	} else if view := r.clientView(); len(view) > 0 {
-		happened = view[:1]
 	}
 	var figures []string
 	for i, median := range medians(NewSet([]Result{r}).Scenarios[0]) {

@@ -58,9 +58,9 @@ type runPage struct {
 	Run             run.Run
 	Subject         string
 	Headline, Mood  string
-	Story           []shownSentence
+	Story           []shownParagraph
 	Shown           []shownClause
-	Felt            []string
+	Sides           shownSides
 	MissedRate      *checker.MissedRate
 	Verdicts        []shownVerdict
 	Figures         []pair
@@ -121,12 +121,12 @@ type shownStrike struct {
 func (s *story) page() (runPage, error) {
 	p := runPage{
 		Run: s.Run, Figures: keyFigures(s.Figures), Operations: operationsOf(s.Figures), Refusals: s.refusals(),
-		Felt: s.clientView(), Length: s.timeline.Lasted, Identity: s.identity(),
+		Sides: s.sides(), Length: s.timeline.Lasted, Identity: s.identity(),
 		Options: pairs(s.Run.Options), Subject: s.subject().Value, MissedRate: s.Figures.MissedRate,
 	}
 	p.Headline, p.Mood = headline(s.Result)
 	p.Foreseen = s.AsExpected() && p.Mood == "bad"
-	p.Story, p.Shown = clauses(s.Story)
+	p.Story, p.Shown = clauses(s.wholeStory())
 	for _, picture := range s.pictures() {
 		p.Pictures = append(p.Pictures, shownPicture{Picture: picture})
 	}

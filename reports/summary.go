@@ -2,78 +2,28 @@ package reports
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
 	"muster/checker"
+	"muster/internal/narrative"
 )
 
-// clientView describes the run from the clients' side: availability on each side of a cut, silent nodes, and missing
-// live instances.
-func (r Result) clientView() []string {
-	var said []string
-	cuts := slices.DeleteFunc(slices.Clone(r.Figures.Cuts), func(cut checker.CutFigures) bool {
-		return len(cut.Sides) == 0
-	})
-	for i, cut := range cuts {
-		if i == mostCuts {
-			said = append(said,
-				plural(len(cuts)-mostCuts, "more cut is", "more cuts are")+" in figures.json.")
-			break
-		}
-		var sides []string
-		for _, side := range cut.Sides {
-			var calls []string
-			for _, c := range side.Calls {
-				calls = append(calls, fmt.Sprintf("%d of %d %s", c.OK, c.Total, kindName(c.Kind)))
-			}
-			off := ""
-			if side.Off {
-				off = " (cut off)"
-			}
-			sides = append(sides,
-				fmt.Sprintf("%s%s: %s", strings.Join(side.Nodes, ", "), off, strings.Join(calls, ", ")))
-		}
-		said = append(said, fmt.Sprintf("%s, %s to %s. Successful calls in that period at %s.",
-			cut.Text, milliseconds(cut.From), milliseconds(cut.To), strings.Join(sides, "; at ")))
+// wholeStory returns the run's story. Older builds did not say what clients suffered, so it derives that part from the
+// history, if the folder still has one.
+func (r Result) wholeStory() []checker.Sentence {
+	aboutClients := func(s checker.Sentence) bool { return s.About == checker.AboutClients }
+	if !r.Judged || slices.ContainsFunc(r.Story, aboutClients) {
+		return r.Story
 	}
-	for _, node := range r.Figures.Silent {
-		long := slices.DeleteFunc(slices.Clone(node.Windows), func(w checker.Window) bool {
-			return math.Round(w.To-w.From) < shortestSilence
-		})
-		for i, w := range long {
-			if i == mostCuts {
-				said = append(said, fmt.Sprintf("That happened %s more at %s.", times(len(long)-mostCuts), node.Node))
-				break
-			}
-			said = append(said, fmt.Sprintf("No call to %s succeeded for %s, starting at %s.",
-				node.Node, milliseconds(w.To-w.From), milliseconds(w.From)))
-		}
+	in, _, err := checker.ReadInput(r.Folder)
+	if err != nil {
+		return r.Story // the page says what the folder lacks
 	}
-	for _, m := range r.Figures.Missing {
-		said = append(said, fmt.Sprintf("%s did not list %s for up to %s, starting at %s.", m.Node,
-			plural(m.Instances, "live instance", "live instances"), milliseconds(m.Longest), milliseconds(m.From)))
-	}
-	if len(r.Figures.Missing) == 0 && r.Figures.Living > 0 {
-		during := "whenever it answered"
-		if r.EndedEarly() != "" {
-			during += ", until the run ended early"
-		}
-		said = append(said,
-			fmt.Sprintf("Every node listed all live instances %s (%d in total).", during, r.Figures.Living))
-	}
-	if subject := r.subject(); subject.Name == "registry" {
-		said = append(said, "The nodes ran "+subject.Value+".")
-	}
-	return said
+	return append(slices.DeleteFunc(checker.Tell(in, r.Verdicts), func(s checker.Sentence) bool {
+		return !aboutClients(s)
+	}), r.Story...)
 }
-
-// shortestSilence is how many milliseconds a node must go without a successful call for a summary to mention it.
-const shortestSilence = 1000
-
-// mostCuts is how many cuts, and silences of a node, a summary describes.
-const mostCuts = 3
 
 // missing returns the table cell for the longest absence of live instances, as node, count and time: "n1 3, 12 s".
 func (r Result) missing() string {
@@ -88,15 +38,15 @@ func (r Result) missing() string {
 	return "–"
 }
 
-// storyOf returns the story of one property, or the whole story if property is empty.
+// storyOf returns the story without the other properties' violations, or "" if it does not explain this one.
 func (r Result) storyOf(property checker.Property) string {
 	isAbout := func(s checker.Sentence) bool { return s.Property == property }
-	if property != "" && !slices.ContainsFunc(r.Story, isAbout) {
+	if !slices.ContainsFunc(r.Story, isAbout) {
 		return ""
 	}
 	var text []string
 	for _, s := range r.Story {
-		if property == "" || s.Property == "" || s.Property == property {
+		if s.Property == "" || s.Property == property {
 			text = append(text, s.Text)
 		}
 	}
@@ -124,11 +74,14 @@ func (r Result) example(v checker.Verdict) string {
 	return happened
 }
 
-// refused lists the most common reasons for which calls did not succeed, as the run's page does.
-func (r Result) refused() string {
+// mostRefusals is how many reasons for unsuccessful calls a terminal shows.
+const mostRefusals = 3
+
+// refused returns the lines for a terminal about the calls that did not succeed, with the most common reasons.
+func (r Result) refused() []string {
 	history, err := r.Folder.ReadHistory()
 	if err != nil {
-		return "" // the page says what the folder lacks
+		return nil // the page says what the folder lacks
 	}
 	rows := refusalsOf(history.Operations())
 	total := 0
@@ -137,17 +90,20 @@ func (r Result) refused() string {
 	}
 	var common []string
 	named := 0
-	for _, row := range rows[:min(len(rows), mostCuts)] {
+	for _, row := range rows[:min(len(rows), mostRefusals)] {
 		named += row.Count
-		common = append(common,
-			fmt.Sprintf("%s at %s %s: %s (%s)", row.Kind, row.Node, row.Outcome, row.Text, times(row.Count)))
+		at := ""
+		if row.Node != "" {
+			at = " at " + row.Node
+		}
+		common = append(common, fmt.Sprintf("%d × %s%s, %s: %s", row.Count, row.Kind, at, row.Outcome, row.Text))
 	}
 	if total == 0 {
-		return ""
+		return nil
 	}
-	part := ""
+	heading := plural(total, "call", "calls") + " did not succeed"
 	if named < total {
-		part = fmt.Sprintf(", including these %d", named)
+		heading += fmt.Sprintf(", including these %d", named)
 	}
-	return fmt.Sprintf("%s did not succeed%s: %s.", plural(total, "call", "calls"), part, strings.Join(common, "; "))
+	return narrative.Section(heading, common...)
 }

@@ -11,16 +11,6 @@ import (
 	"muster/model/run"
 )
 
-func TestSummaryOfAnOutage(t *testing.T) {
-	silent := checker.NodeUnavailability{Node: "n1"}
-	silent.Windows = []checker.Window{{From: 16060, To: 22500}, {From: 22530, To: 22536}}
-	r := Result{Figures: checker.Figures{Living: 6, Silent: []checker.NodeUnavailability{silent}}}
-	require.Equal(t, []string{
-		"No call to n1 succeeded for 6.44\u00a0s, starting at 16.06\u00a0s.",
-		"Every node listed all live instances whenever it answered (6 in total).",
-	}, r.clientView())
-}
-
 func TestSummaryCountsTheRefusalsThatItNames(t *testing.T) {
 	s, _ := refusing(t, func(number int, r *model.Record) {
 		r.Error = "cause " + string(rune('a'+number))
@@ -28,7 +18,7 @@ func TestSummaryCountsTheRefusalsThatItNames(t *testing.T) {
 			r.Phase, r.Error = model.OK, ""
 		}
 	})
-	require.Contains(t, s.refused(), "7 calls did not succeed, including these 3: ")
+	require.Contains(t, s.refused(), "  7 calls did not succeed, including these 3:")
 }
 
 func TestRunsOfAnotherRegistryStandApart(t *testing.T) {
@@ -37,14 +27,13 @@ func TestRunsOfAnotherRegistryStandApart(t *testing.T) {
 	all := groups([]Result{etcd, ours})
 	require.Len(t, all, 2)
 	require.Equal(t, "calm [registry: etcd@3.6.16]", all[1].title())
-	require.Equal(t, []string{"The nodes ran etcd@3.6.16."}, etcd.clientView())
 }
 
 func TestReportsNameTheRegistryThatRan(t *testing.T) {
 	for name, c := range map[string]struct{ option, value, want, never string }{
 		"simulated":         {"registry", "etcd@3.6.16", "etcd@3.6.16", "nacos2"},
 		"live":              {"node", "etcd@3.6.16", "etcd@3.6.16", "nacos2"},
-		"a user's own node": {"node", "example.com/registry@v1", "nacos2", "The nodes ran"},
+		"a user's own node": {"node", "example.com/registry@v1", "nacos2", "run · example.com"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			folder := run.Folder(t.TempDir())
@@ -63,16 +52,15 @@ func TestReportsNameTheRegistryThatRan(t *testing.T) {
 	}
 }
 
-// Passing verdicts must not hide what clients went through, in the terminal or on the page's first screen.
+// Passing verdicts must not hide what clients went through, in the terminal or on the page's first screen. The
+// folder is like those of older builds: its story says nothing about clients.
 func TestTerminalAndPageSayWhatClientsSaw(t *testing.T) {
 	folder := asExpected(1).write(t, run.Folder(t.TempDir()))
-	silent := checker.NodeUnavailability{Node: "n3"}
-	silent.Windows = []checker.Window{{From: 40_000, To: 52_000}}
 	writes := func(ok, total int) []checker.CallCount {
 		return []checker.CallCount{{Kind: checker.PersistentWrite, OK: ok, Total: total}}
 	}
 	require.NoError(t, checker.WriteFigures(folder, checker.Figures{
-		Format: checker.FiguresFormat, Silent: []checker.NodeUnavailability{silent},
+		Format:  checker.FiguresFormat,
 		Missing: []checker.MissingFigures{{Node: "n2", Instances: 3, Longest: 8000, From: 20_000}},
 		Cuts: []checker.CutFigures{{Text: "isolate n1", Sides: []checker.SideFigures{
 			{Nodes: []string{"n1"}, Off: true, Calls: writes(0, 7)},
@@ -87,12 +75,32 @@ func TestTerminalAndPageSayWhatClientsSaw(t *testing.T) {
 	_, root := parsePage(t, folder.Path(run.ReportFile))
 	for _, text := range []string{terminal.String(), textOf(byID(t, root, "told"))} {
 		text = strings.Join(strings.Fields(text), " ")
-		require.Contains(t, text, "at n1 (cut off): 0 of 7 persistent writes; at n2, n3: 15 of 17 persistent writes")
-		require.Contains(t, text, "No call to n3 succeeded for 12.00 s")
-		require.Contains(t, text, "n2 did not list 3 live instances for up to 8.00 s")
+		require.Contains(t, text, "(isolate n1): side persistent writes n1 (cut off) 0 of 7 n2, n3 15 of 17")
+		require.Regexp(t, "Clients: .*No call to n3 succeeded from 4", text)
 	}
+	require.Contains(t, terminal.String(), strings.Join([]string{
+		"    side          persistent writes",
+		"    n1 (cut off)             0 of 7",
+		"    n2, n3                 15 of 17",
+	}, "\n"))
 	require.Contains(t, terminal.String(), "n2 3, 8 s")
 	require.Contains(t, terminal.String(), "calls did not succeed")
+}
+
+func TestTablesOfSidesStaySmall(t *testing.T) {
+	var r Result
+	for length := range 5 {
+		cut := checker.CutFigures{From: 10_000 * float64(length), To: 11_000 * float64(length), Text: "cut"}
+		for range 20 {
+			calls := []checker.CallCount{{Kind: checker.LocalRead, OK: 1, Total: 2}}
+			cut.Sides = append(cut.Sides, checker.SideFigures{Nodes: []string{"n1"}, Calls: calls})
+		}
+		r.Figures.Cuts = append(r.Figures.Cuts, cut)
+	}
+	lines := r.sides().lines()
+	require.Equal(t, "  Successful calls from 20.0 s to 22.0 s (cut):", lines[0])
+	require.Equal(t, "    figures.json has 2 shorter cuts and 39 more sides.", lines[len(lines)-1])
+	require.Len(t, lines, mostCuts*(2+mostSides)+1)
 }
 
 func TestTableOfAKilledRun(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"muster/checker"
+	"muster/internal/narrative"
 	"muster/model/run"
 )
 
@@ -260,26 +261,14 @@ func lastedOf(r Result) string {
 // mostDescribedRuns limits the runs described below a table. If there are more, only unexpected ones are described.
 const mostDescribedRuns = 3
 
-// describeRun returns a run's story. With all, it adds availability and refusals.
+// describeRun returns a run's story. With all, it adds the calls on each side of a cut, and the refusals.
 func describeRun(g group, r Result, all bool) []string {
-	var said []string
-	if story := r.storyOf(""); story != "" {
-		said = append(said, story)
-	}
+	lines := narrative.Lines(r.wholeStory())
 	if all {
-		said = append(said, r.clientView()...)
-		if refused := r.refused(); refused != "" {
-			said = append(said, refused)
-		}
+		lines = slices.Concat(lines, r.sides().lines(), r.refused())
 	}
-	if len(said) == 0 {
+	if len(lines) == 0 {
 		return nil
 	}
-	lines := []string{fmt.Sprintf("%s seed %s, what happened:", g.title(), r.Seed())}
-	for _, one := range said {
-		for line := range strings.Lines(text.WrapSoft(one, 116)) {
-			lines = append(lines, "  "+strings.TrimRight(line, " \n"))
-		}
-	}
-	return lines
+	return append([]string{fmt.Sprintf("%s seed %s, what happened:", g.title(), r.Seed())}, lines...)
 }

@@ -15,6 +15,7 @@ import (
 	"muster/findings"
 	"muster/internal/discovery"
 	"muster/internal/exit"
+	"muster/internal/narrative"
 	"muster/internal/runs"
 	"muster/internal/system"
 	"muster/model/run"
@@ -131,11 +132,16 @@ func (f Finder) explain(ctx context.Context, folder run.Folder, verdict checker.
 		return err
 	}
 	fmt.Fprintf(f.Stdout, "\n%s\n", verdict.Reason)
-	for _, sentence := range story {
-		fmt.Fprintf(f.Stdout, "  %s\n", sentence.Text)
+	lines := narrative.Lines(story)
+	var more []string // the story has the first
+	for _, evidence := range verdict.Evidence[min(1, len(verdict.Evidence)):] {
+		more = append(more, evidence.Text)
 	}
-	for _, evidence := range verdict.Evidence {
-		fmt.Fprintf(f.Stdout, "  %s\n", evidence.Text)
+	if len(more) > 0 {
+		lines = append(lines, narrative.Section("More evidence", more...)...)
+	}
+	for _, line := range lines {
+		fmt.Fprintln(f.Stdout, line)
 	}
 	fmt.Fprintf(f.Stdout, "  promised: %s\n  source:   %s\n  report:   %s\n  replay:   %s\n  shrink:   %s\n",
 		verdict.Guarantee, f.finding().Source, folder.Path(run.ReportFile),

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/narrative"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/shrink"
@@ -51,8 +52,10 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 	}
 	p := proof{verdict: verdict}
 	p.lines = []string{fmt.Sprintf("%s: %s is %s: %s.", s.again(), s.Property, verdict.Outcome, verdict.Reason)}
-	if story != "" {
-		p.lines = append(p.lines, story)
+	if story != nil {
+		for _, paragraph := range narrative.Paragraphs(story()) {
+			p.lines = append(p.lines, paragraph.Heading+": "+paragraph.Text())
+		}
 	}
 	type control struct {
 		what     string

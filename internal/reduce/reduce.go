@@ -230,33 +230,30 @@ func (s *reduction) progress(what string) {
 	fmt.Fprintf(s.Stderr, "%3d runs, %3.0f s: %s\n", s.runs, s.cpu.Seconds(), what)
 }
 
-// try runs a scenario and returns the property's verdict and the run's story. A run that ends early is undecided,
-// unless a program exited in it and in the original. So is a run without a violation in which no fault had an effect.
+// try runs a scenario and returns the property's verdict, and a function that tells the run's story. A run that ends
+// early is undecided and has no story, unless a program exited in it and in the original. A run without a violation in
+// which no fault had an effect is undecided, too.
 func (s *reduction) try(
 	ctx context.Context, forks *shrink.Forks, scenario scenarios.Scenario,
-) (verdict checker.Verdict, story string, _ error) {
+) (verdict checker.Verdict, story func() []checker.Sentence, _ error) {
 	made, ended := forks.Drive(ctx, scenario, s.scratch)
 	s.runs, s.records, s.cpu = s.runs+1, s.records+made.TraceRecords, s.cpu+made.Cost.CPU-made.Cost.Shared
 	switch {
 	case ctx.Err() != nil || runner.IsHostError(ended):
-		return verdict, "", ended
+		return verdict, nil, ended
 	case ended != nil && (made.Ending().Kind != run.Exited || s.before.Ending().Kind != run.Exited):
-		return checker.Verdict{Outcome: checker.Undecided, Reason: ended.Error()}, "", nil
+		return checker.Verdict{Outcome: checker.Undecided, Reason: ended.Error()}, nil, nil
 	}
 	result, in := runner.Evaluate(ctx, scenarios.Job{Scenario: scenario, Seed: forks.Seed, Folder: s.scratch}, ended)
 	if result.Err != nil {
-		return verdict, "", result.Err
+		return verdict, nil, result.Err
 	}
 	verdict, _ = result.Verdict(s.Property)
 	exercised, judged := result.Verdict(checker.Exercised)
 	if judged && verdict.Outcome == checker.Holds && exercised.Outcome != checker.Holds {
 		verdict = exercised
 	}
-	var sentences []string
-	for _, sentence := range checker.Tell(in, result.Verdicts) {
-		sentences = append(sentences, sentence.Text)
-	}
-	return verdict, strings.Join(sentences, " "), nil
+	return verdict, func() []checker.Sentence { return checker.Tell(in, result.Verdicts) }, nil
 }
 
 // outcomeOf compares a verdict with the first one, and finds its earliest evidence.

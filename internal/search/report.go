@@ -9,10 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jedib0t/go-pretty/v6/text"
-
 	"muster/checker"
 	"muster/internal/batch"
+	"muster/internal/narrative"
 	"muster/internal/runs"
 	"muster/internal/system"
 	"muster/model/run"
@@ -105,16 +104,13 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 		}
 		headline += "\n" + sentence
 	}
-	var sentences []string
+	lines := narrative.Lines(story)
 	if finding.Aim != "" {
-		sentences = append(sentences, "The search tried "+finding.Aim+".")
-	}
-	for _, sentence := range story {
-		sentences = append(sentences, sentence.Text)
+		lines = append(lines, narrative.Section("Search", "The search tried "+finding.Aim+".")...)
 	}
 	fmt.Fprintf(r.Stdout, "\nRun %d: %s\n\n", finding.Run, headline)
-	for line := range strings.Lines(text.WrapSoft(strings.Join(sentences, " "), 116)) {
-		fmt.Fprintln(r.Stdout, "  "+strings.TrimRight(line, " \n"))
+	for _, line := range lines {
+		fmt.Fprintln(r.Stdout, line)
 	}
 	next = append(next, run.CommandLine("muster", "serve", r.folder))
 	fmt.Fprintf(r.Stdout, "\n  %s\n", strings.Join(next, "\n  "))

@@ -1,0 +1,179 @@
+package checker
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/model/run"
+)
+
+// happening is a sentence about a fault, or about something that a node logged.
+type happening struct {
+	Sentence
+	// class is the noun by which happenings of its kind are counted: "election".
+	class    string
+	machines []string
+	// during is when it may have had an effect.
+	during span
+}
+
+// happeningsOf returns the faults, elections and restarts of a run, in order. For the nodes that watched selects, it
+// adds where they got their state from.
+func happeningsOf(in Input, watched func(node string) bool) []happening {
+	all := slices.Concat(faultHappenings(in), elections(in), nodeHappenings(in, watched))
+	slices.SortStableFunc(all, func(a, b happening) int { return cmp.Compare(a.T, b.T) })
+	return all
+}
+
+// loggedHappening returns the happening that a node's log line reports. what follows the node's name.
+func loggedHappening(e run.NodeEvent, class, what string) happening {
+	shown := fmt.Sprintf("%s logged %s at %s", e.Machine, e.Name, seconds(e.T))
+	if state := e.Text("state"); state != "" {
+		shown += ": " + state
+	}
+	text := fmt.Sprintf("%s %s at %s.", e.Machine, what, tenths(e.T))
+	return happening{sentence(e.T, "", Clause{text, shown}), class, []string{e.Machine}, span{e.T, e.T}}
+}
+
+// elections describes the changes of leader. A leader that a fault took down does not step down as well.
+func elections(in Input) (all []happening) {
+	leader, leading := "", false
+	var elected time.Duration
+	for _, e := range in.Events {
+		if e.Name == run.EventNodeStart && e.Machine == leader {
+			leading = false
+		}
+		if e.Name != run.EventRaftState {
+			continue
+		}
+		leads := e.Text("state") == "leader"
+		switch {
+		case leads && leader == "":
+			all = append(all, loggedHappening(e, "election", "became leader"))
+		case leads && leader != e.Machine:
+			all = append(all, loggedHappening(e, "election", "was elected"))
+		case leads:
+			all = append(all, loggedHappening(e, "election", "was elected again"))
+		case e.Machine == leader && leading && e.Text("state") != "shutdown" && !wentDown(in, leader, elected, e.T):
+			all, leading = append(all, loggedHappening(e, "step-down", "stepped down")), false
+		}
+		if leads {
+			leader, leading, elected = e.Machine, true, e.T
+		}
+	}
+	return all
+}
+
+// wentDown reports whether a fault ended a node's program, or started it again, between two moments.
+func wentDown(in Input, node string, from, to time.Duration) bool {
+	return slices.ContainsFunc(in.Plan.Strikes, func(s run.Strike) bool {
+		return s.Bit && from < s.At && s.At <= to && (needsBoot(s.Kind) || s.Kind == run.KindRestart) &&
+			slices.Contains(s.Machines, node)
+	})
+}
+
+// nodeHappenings describes the restarts that no step of the plan explains, and where watched nodes got their state.
+func nodeHappenings(in Input, watched func(node string) bool) (all []happening) {
+	started := map[string]time.Duration{}
+	for _, e := range in.Events {
+		switch {
+		case e.Name == run.EventNodeStart:
+			last, again := started[e.Machine]
+			planned := func(s run.Strike) bool {
+				return s.Skipped == "" && last < s.At && s.At <= e.T && slices.Contains(s.Machines, e.Machine) &&
+					slices.ContainsFunc(s.Kind.Undoes(), needsBoot)
+			}
+			if started[e.Machine] = e.T; again && !slices.ContainsFunc(in.Plan.Strikes, planned) {
+				all = append(all, loggedHappening(e, "restart", "started again"))
+			}
+		case !watched(e.Machine):
+		case e.Name == run.EventRaftSnapshot && e.Text("state") == "restored":
+			all = append(all, loggedHappening(e, "snapshot restore", "restored a snapshot"))
+		case e.Name == run.EventRaftJoin:
+			all = append(all, loggedHappening(e, "join", "joined the cluster with an empty data folder"))
+		}
+	}
+	return all
+}
+
+// faultHappenings describes the injected faults. A step that only ends faults is part of their sentences.
+func faultHappenings(in Input) (all []happening) {
+	merged := map[int]bool{}
+	for i, s := range in.Plan.Strikes {
+		if s.Skipped != "" || merged[i] || impliedByFaults(in.Plan, s) {
+			continue
+		}
+		h := happening{class: string(s.Kind) + " fault", machines: s.Machines, during: span{s.At, max(s.At, s.Until)}}
+		if s.Until == 0 && s.Kind.Lasts() {
+			h.during.to = never
+		}
+		boots := bootsAfter(in.Plan, i)
+		clause := Clause{describeFault(in.Run, s, len(boots) > 0), citeFault(s)}
+		if len(boots) == 1 {
+			boot := in.Plan.Strikes[boots[0]]
+			if text, ok := describeReboot(in.Run, s, boot); ok {
+				merged[boots[0]], clause = true, Clause{text, citeFault(s) + "; " + citeFault(boot)}
+				if boot.Kind != run.KindRestart {
+					h.class = fmt.Sprintf("%s and %s fault", s.Kind, boot.Kind)
+				}
+			}
+		}
+		each, summary := delayStory(in.Delays, i+1)
+		if s.Kind != run.KindDelay || len(each) == 0 { // otherwise the delay says it all
+			h.Sentence = sentence(s.At, "", append([]Clause{clause}, summary...)...)
+			all = append(all, h)
+		}
+		for _, one := range each {
+			all = append(all, happening{one, "delay", s.Machines, span{one.T - delaysAfter, one.T}})
+		}
+	}
+	return all
+}
+
+func citeFault(s run.Strike) string {
+	return fmt.Sprintf("fault at %s: %s; %s", seconds(s.At), s.Text, cmp.Or(s.Evidence, "no evidence"))
+}
+
+// needsBoot reports whether a kind of fault ends a machine's program.
+func needsBoot(kind run.Kind) bool { return slices.Contains(kind.UndoneBy(), run.KindRestart) }
+
+// bootsAfter returns the indices of the steps that booted the machines which the i-th step took down.
+func bootsAfter(plan run.Plan, i int) (boots []int) {
+	s := plan.Strikes[i]
+	if !needsBoot(s.Kind) {
+		return nil
+	}
+	down := slices.Clone(s.Machines)
+	for j := i + 1; j < len(plan.Strikes) && len(down) > 0; j++ {
+		later := plan.Strikes[j]
+		if later.Skipped != "" || !slices.Contains(s.Kind.UndoneBy(), later.Kind) {
+			continue
+		}
+		had := len(down)
+		down = slices.DeleteFunc(down, func(machine string) bool { return slices.Contains(later.Machines, machine) })
+		if len(down) < had {
+			boots = append(boots, j)
+		}
+	}
+	return boots
+}
+
+// impliedByFaults reports whether a step only ends faults in the usual way, so that their own sentences say it all. A
+// boot is never implied, because the node starts afresh.
+func impliedByFaults(plan run.Plan, s run.Strike) bool {
+	if !s.Ends() || s.Kind == run.KindHeal || slices.ContainsFunc(s.Kind.Undoes(), needsBoot) {
+		return s.Kind == run.KindHeal
+	}
+	var freed []string
+	for _, fault := range plan.Strikes {
+		lingers := fault.Kind == run.KindPreempt && fault.At <= s.At && s.At < fault.Until &&
+			fault.Until <= s.At+delaysAfter
+		if (fault.Until == s.At || lingers) && slices.Index(fault.Kind.UndoneBy(), s.Kind) == 0 {
+			freed = append(freed, fault.Machines...)
+		}
+	}
+	notFreed := func(machine string) bool { return !slices.Contains(freed, machine) }
+	return len(freed) > 0 && !slices.ContainsFunc(s.Machines, notFreed)
+}

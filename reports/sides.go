@@ -1,0 +1,120 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jedib0t/go-pretty/v6/table"
+	"github.com/jedib0t/go-pretty/v6/text"
+
+	"muster/checker"
+	"muster/internal/narrative"
+)
+
+// A summary has at most mostCuts tables of calls, each with at most mostSides rows.
+const mostCuts, mostSides = 3, 7
+
+// shownSides holds a table of the successful calls on each side of each cut.
+type shownSides struct {
+	Cuts []shownCut
+	// Omitted says what did not fit, if anything.
+	Omitted string
+}
+
+// shownCut is the table of one cut. The first column names the side.
+type shownCut struct {
+	Title string
+	Head  []string
+	Rows  [][]string
+}
+
+// sides returns the tables of the longest cuts during which clients made calls, in order.
+func (r Result) sides() (shown shownSides) {
+	cuts := slices.DeleteFunc(slices.Clone(r.Figures.Cuts), func(cut checker.CutFigures) bool {
+		return len(cut.Sides) == 0
+	})
+	var omitted []string
+	if len(cuts) > mostCuts {
+		omitted = append(omitted, plural(len(cuts)-mostCuts, "shorter cut", "shorter cuts"))
+		slices.SortStableFunc(cuts, func(a, b checker.CutFigures) int { return cmp.Compare(b.To-b.From, a.To-a.From) })
+		cuts = cuts[:mostCuts]
+		slices.SortStableFunc(cuts, func(a, b checker.CutFigures) int { return cmp.Compare(a.From, b.From) })
+	}
+	sides := 0
+	for _, cut := range cuts {
+		sides += max(0, len(cut.Sides)-mostSides)
+		shown.Cuts = append(shown.Cuts, showCut(cut))
+	}
+	if sides > 0 {
+		omitted = append(omitted, plural(sides, "more side", "more sides"))
+	}
+	if len(omitted) > 0 {
+		shown.Omitted = "figures.json has " + strings.Join(omitted, " and ") + "."
+	}
+	return shown
+}
+
+func showCut(cut checker.CutFigures) shownCut {
+	shown := shownCut{
+		Title: fmt.Sprintf("Successful calls from %.1f s to %.1f s (%s)", cut.From/1000, cut.To/1000, cut.Text),
+		Head:  []string{"side"},
+	}
+	sides := cut.Sides[:min(len(cut.Sides), mostSides)]
+	for _, side := range sides {
+		name := strings.Join(side.Nodes, ", ")
+		if n := len(side.Nodes); n > mostSides {
+			name = fmt.Sprintf("%d nodes", n)
+		}
+		if side.Off {
+			name += " (cut off)"
+		}
+		shown.Rows = append(shown.Rows, []string{name})
+	}
+	for _, kind := range checker.Kinds {
+		ofKind := func(c checker.CallCount) bool { return c.Kind == kind }
+		called := func(s checker.SideFigures) bool { return slices.ContainsFunc(s.Calls, ofKind) }
+		if !slices.ContainsFunc(sides, called) {
+			continue
+		}
+		shown.Head = append(shown.Head, kindName(kind))
+		for i, side := range sides {
+			cell := "–"
+			if at := slices.IndexFunc(side.Calls, ofKind); at >= 0 {
+				cell = fmt.Sprintf("%d of %d", side.Calls[at].OK, side.Calls[at].Total)
+			}
+			shown.Rows[i] = append(shown.Rows[i], cell)
+		}
+	}
+	return shown
+}
+
+// lines returns the tables for a terminal.
+func (s shownSides) lines() (lines []string) {
+	for _, cut := range s.Cuts {
+		writer := plainTable()
+		writer.Style().Options.SeparateHeader = false
+		writer.Style().Box.PaddingLeft, writer.Style().Box.PaddingRight = "", "  "
+		aligned := []table.ColumnConfig{{Number: 1, WidthMax: 24, WidthMaxEnforcer: text.WrapSoft}}
+		for number := 2; number <= len(cut.Head); number++ {
+			aligned = append(aligned, table.ColumnConfig{Number: number, Align: text.AlignRight})
+		}
+		writer.SetColumnConfigs(aligned)
+		for _, cells := range append([][]string{cut.Head}, cut.Rows...) {
+			var row table.Row
+			for _, cell := range cells {
+				row = append(row, cell)
+			}
+			writer.AppendRow(row)
+		}
+		lines = append(lines, narrative.Section(cut.Title)...)
+		for line := range strings.Lines(writer.Render()) {
+			lines = append(lines, narrative.Indent+strings.TrimRight(line, " \n"))
+		}
+	}
+	if s.Omitted != "" {
+		lines = append(lines, narrative.Indent+s.Omitted)
+	}
+	return lines
+}
