@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/run"
 )
 
 // loadOf returns the load of the run's scenario. ok is false for a run without one, such as a Go test's, and for the
@@ -29,7 +30,7 @@ func advised(in Input, v Verdict) Verdict {
 		return v
 	}
 	load, ok := loadOf(in)
-	if !ok {
+	if !ok || strings.Contains(v.Reason, "lasts must be") { // see unsettled
 		return v
 	}
 	a := adviser{Input: in, load: load, times: timesOf(in), reason: v.Reason}
@@ -223,8 +224,12 @@ func hasDepartures(a adviser) string {
 
 // faultsEnd blames a fault that keeps the run from settling, since no length of the run would help.
 func faultsEnd(a adviser) string {
-	i := slices.IndexFunc(a.Plan.Strikes, outlastsRun)
-	if i < 0 || a.times.healed < a.times.end && !strings.Contains(a.reason, "still active") {
+	blamed := strings.Contains(a.reason, "still active")
+	i := slices.IndexFunc(a.Plan.Strikes, func(s run.Strike) bool {
+		survived := len(a.times.dead) > 0 && forgets(s.Kind)
+		return outlastsRun(s) && (blamed || !survived)
+	})
+	if i < 0 || a.times.healed < a.times.end && !blamed {
 		return ""
 	}
 	s := a.Plan.Strikes[i]
