@@ -23,7 +23,8 @@ type Fault struct {
 	Cuts bool
 	// Stops is true if a machine does not run while it is active.
 	Stops bool
-	// Fells is true for a fault of its disk under which a node may legitimately exit. With Stays, it may at any later time.
+	// Fells is true for a fault of its disk under which a node may legitimately exit. With Stays, it may at any
+	// later time.
 	Fells bool
 	// Stays is true if its effect is permanent.
 	Stays bool
