@@ -39,10 +39,14 @@ spaces. The machine is named after the package and gets the next number.
   reset-connections:1/2  reset the connections between 1 and 2
   silent-resolver:2      leave its DNS queries unanswered
   failing-resolver:2     answer its DNS queries with a failure
+  stale-resolver:2       answer its DNS queries from the records as they are now
   heal                   undo all network faults
   clock-freeze:2         stop its wall clock
   clock-reset:2          restore its wall clock to the correct time
   lying-disk:2           make its disk ignore fsync
+  wipe-disk:2            kill its program, and delete the folder /data
+  back-up-disk:2         copy its folder /data
+  restore-disk:2         kill its program, and replace /data by the latest copy
   disk-repair:2          undo its disk faults
   preempt:2              delay its goroutines at sites that the seed chooses
   preempt:2:raft.go      the same, only in these files, folders or lines
