@@ -100,7 +100,7 @@ func incidentScenarios() []Scenario {
 			Name: "move-behind-stale-dns",
 			Claim: "While clients resolve a moved node to its old address, they use the others, and nothing is " +
 				"lost.",
-			Source: "A rescheduled pod, and resolvers or runtimes that cache its record for longer than the move takes.",
+			Source: "A rescheduled pod, and resolvers or runtimes that keep its old record in a cache.",
 			Load:   load,
 			Plan: Plan{
 				At(14*time.Second, StaleResolver(Clients)),
