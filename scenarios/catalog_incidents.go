@@ -28,11 +28,11 @@ func incidentScenarios() []Scenario {
 		{
 			Name:  "rejoin-after-wipe",
 			Claim: "A leader that restarts with an empty disk gets all data back from its peers, and nothing is lost.",
-			Source: "A pod without a persistent volume, or a replaced drive. Ongaro, Consensus: Bridging Theory and " +
-				"Practice, 3.8: a server that loses its state must rejoin as a new member.",
+			Source: "A pod without a persistent volume, or a replaced drive. A member that has forgotten its votes " +
+				"must rejoin as a new one, or refuse to start.",
 			Load:      load,
 			Plan:      oneFault(WipeDisk(Leader), 22*time.Second, Restart(Victims)),
-			Lasts:     46 * time.Second,
+			Lasts:     62 * time.Second, // enough to judge the survivors if the node refuses to start
 			Bounds:    settled,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
@@ -47,7 +47,7 @@ func incidentScenarios() []Scenario {
 				Around(19*time.Second, injectWithin, RestoreDisk(Follower)),
 				At(24*time.Second, Restart(Victims)),
 			},
-			Lasts:  46 * time.Second,
+			Lasts:  64 * time.Second, // likewise
 			Bounds: settled,
 		},
 		{
