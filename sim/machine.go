@@ -143,6 +143,7 @@ func (m *Machine) load(program Program, args []string) (*machine.Process, error)
 		Environment: program.environment(),
 		MemoryLimit: program.MemoryLimit,
 		WorkLimit:   program.WorkLimit,
+		Boot:        m.boot,
 	})
 }
 

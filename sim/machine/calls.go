@@ -10,23 +10,6 @@ import (
 	"github.com/tetratelabs/wazero/sys"
 )
 
-// errno is a WASI error number (Go: syscall/tables_wasip1.go). 0 is success.
-type errno uint16
-
-const (
-	ok           errno = 0
-	eagain       errno = 6
-	ebadf        errno = 8
-	einval       errno = 28
-	eisdir       errno = 31
-	emfile       errno = 33
-	enosys       errno = 52
-	enametoolong errno = 37
-	enotdir      errno = 54
-	enotsock     errno = 57
-	espipe       errno = 70
-)
-
 // arguments holds a system call's arguments. 32-bit values are zero-extended.
 type arguments []uint64
 
@@ -110,6 +93,7 @@ func functions() (all []function) {
 	exportSyncTime(sim)
 	exportMappingCalls(sim)
 	exportSocketCalls(sim)
+	exportLinuxCall(sim)
 	exportScheduleCalls(exporter{scheduleModule, &all})
 	return all
 }

@@ -17,6 +17,9 @@ const (
 	stream    kind = 6
 
 	symbolicLink kind = 7 // never a descriptor's kind
+
+	virtual  kind = 8 // a device, or a file or directory that is not on the disk
+	notifier kind = 9 // an inotify instance
 )
 
 // direction is a set of directions in which a descriptor can be ready.
@@ -55,6 +58,9 @@ const (
 	stdin, stdout, stderr = 0, 1, 2
 	rootDirectory         = 3 // preopened, as "/"
 )
+
+// flagNonblock is the flag of a descriptor whose calls fail with EAGAIN instead of waiting.
+const flagNonblock = 1 << 2
 
 // standardTable returns the descriptor table of a process that starts.
 func standardTable() []descriptor {

@@ -60,6 +60,10 @@ func (p *Process) checkReady(fd int32, d *descriptor) {
 func (p *Process) poll(at, n uint64) int {
 	count := min(int(n), len(p.ready))
 	for i, fd := range p.ready[:count] {
+		if fd == allCallers {
+			p.putUint32(at+uint64(i)*4, ^uint32(0))
+			continue
+		}
 		// A descriptor that was closed meanwhile is reported with no direction.
 		p.putUint32(at+uint64(i)*4, uint32(fd)<<2|uint32(p.table[fd].ready))
 		p.table[fd].ready = 0
@@ -79,5 +83,12 @@ func (p *Process) SocketChanged(s network.Socket) bool {
 	if d.armed != 0 {
 		p.checkReady(fd, d)
 	}
-	return d.ready != 0
+	return p.wakeCallers() || d.ready != 0
+}
+
+// descriptorChanged rechecks the readiness of a descriptor that is not a socket, and of its duplicates.
+func (p *Process) descriptorChanged(fd int32) {
+	p.checkReady(fd, &p.table[fd])
+	p.putUint64(p.words+wordReady, uint64(len(p.ready)))
+	p.wakeCallers()
 }

@@ -55,6 +55,8 @@ type Program struct {
 	MemoryLimit uint64
 	// WorkLimit limits the work between two waits, in units of roughly a nanosecond. The default is DefaultWorkLimit.
 	WorkLimit int64
+	// Boot counts the programs that were started on the machine before. The process ID depends on it.
+	Boot int
 }
 
 // DefaultMemoryLimit is the default of Program.MemoryLimit.
@@ -73,6 +75,7 @@ type Process struct {
 	meter  uint64 // the address of the work counter; 0 if the program is not metered
 
 	inspection inspection
+	request    request // the system call in progress
 	tables
 }
 
@@ -95,6 +98,9 @@ type tables struct {
 	watched     uint64 // where the flag is that makes the program stop at preemption points
 	preempted   preempted
 	spinning    spinning
+
+	callers callers
+	self    self
 }
 
 // clone returns a copy that shares no mutable state.
@@ -103,6 +109,7 @@ func (t *tables) clone() tables {
 	c.table, c.ready, c.sockets = slices.Clone(t.table), slices.Clone(t.ready), maps.Clone(t.sockets)
 	c.mappings, c.syncs = slices.Clone(t.mappings), slices.Clone(t.syncs)
 	c.preempted = t.preempted.clone()
+	c.callers.reported = slices.Clone(t.callers.reported)
 	for i := range c.partial {
 		c.partial[i] = slices.Clone(t.partial[i])
 	}
@@ -140,6 +147,7 @@ func Start(kernel Kernel, program Program) (*Process, error) {
 		environment: program.Environment,
 		table:       standardTable(),
 		sockets:     map[network.Socket]int32{},
+		self:        newSelf(program.Boot),
 	}
 	return p, nil
 }

@@ -1,0 +1,3 @@
+package machine
+
+func defineDescriptorCalls(t linuxTable) {}
