@@ -22,8 +22,8 @@ const (
 	// ScatterPages keeps the old or the new content of each changed 4 KiB page, and the old or the new size, as after
 	// unordered writeback. Unwritten new pages are zeros.
 	ScatterPages
-	// AnyTail draws one of the other kinds for each file. In addition, each unsynced creation, rename and removal may
-	// survive, regardless of their order and of the file's content.
+	// AnyTail draws one of the other kinds for each file. In addition, each unsynced creation, rename, removal and
+	// change of permissions may survive, regardless of their order and of the file's content.
 	AnyTail
 )
 
@@ -55,9 +55,9 @@ func (d *Disk) Unsynced() int64 {
 
 // Kill closes all open files and abandons the syncs in progress, as the end of a process does. Nothing is lost.
 func (d *Disk) Kill() {
-	d.flushes = nil
+	d.flushes, d.journal = nil, journal{}
 	for _, n := range d.nodes {
-		n.uses = 0
+		n.uses, n.watched = 0, false
 		d.release(n)
 	}
 }
@@ -66,7 +66,10 @@ func (d *Disk) Kill() {
 // that remains is durable.
 func (d *Disk) Crash(tail Tail, stream *random.Stream) {
 	d.seal()
-	d.flushes = nil
+	d.flushes, d.journal = nil, journal{}
+	for _, n := range d.nodes {
+		n.watched = false
+	}
 	if tail == AnyTail {
 		d.scatterNames(stream)
 	}
@@ -83,6 +86,10 @@ func (d *Disk) Crash(tail Tail, stream *random.Stream) {
 		}
 		n.durable = slices.DeleteFunc(slices.Clone(n.durable), func(p place) bool { return !reachable[p.parent] })
 		n.now, n.entries, n.uses, n.replaced = n.durable, maps.Clone(n.kept), 0, false
+		if tail == AnyTail && n.mode != n.durableMode && stream.Chance(0.5) {
+			n.durableMode = n.mode
+		}
+		n.mode = n.durableMode
 		d.crashFile(&n.file, tail, stream)
 	}
 	d.used = 0

@@ -43,6 +43,8 @@ type Disk struct {
 
 	flushes  []flush // the syncs in progress, oldest first
 	lastSync SyncID
+
+	journal journal
 }
 
 // node is a file, a directory, or a symbolic link.
@@ -53,6 +55,10 @@ type node struct {
 	uses               int    // how often it is open
 	failures           uint64 // see SyncFailures
 	accessed, modified int64
+
+	mode, durableMode      FileMode
+	created, statusChanged int64
+	watched                bool // see Watch
 
 	// The current and the durable names; a directory has at most one. Clones share these slices, so they are never
 	// modified.
@@ -81,7 +87,7 @@ type entry struct {
 // New returns an empty disk.
 func New(o Options) *Disk {
 	d := &Disk{mode: o.Mode, capacity: o.Capacity, stream: o.Stream, nodes: map[Inode]*node{}, epoch: 1}
-	root := d.create(true, 0)
+	root := d.create(defaultDirectory, 0)
 	root.now = []place{{parent: Root}}
 	root.durable = root.now
 	return d
@@ -92,7 +98,7 @@ func New(o Options) *Disk {
 func (d *Disk) Clone() *Disk {
 	d.seal()
 	c := *d
-	c.flushes = slices.Clone(d.flushes)
+	c.flushes, c.journal.changes = slices.Clone(d.flushes), slices.Clone(d.journal.changes)
 	c.nodes = make(map[Inode]*node, len(d.nodes))
 	for number, n := range d.nodes {
 		copied := *n
@@ -123,13 +129,22 @@ func (d *Disk) Capacity() int64 { return d.capacity }
 // SetCapacity changes the capacity. Content beyond it is kept; only new blocks fail with ENOSPC.
 func (d *Disk) SetCapacity(bytes int64) { d.capacity = bytes }
 
-func (d *Disk) create(directory bool, now int64) *node {
+func (d *Disk) create(mode FileMode, now int64) *node {
 	d.last++
-	n := &node{number: d.last, directory: directory, accessed: now, modified: now}
-	if directory {
+	n := &node{number: d.last, directory: mode.Type() == TypeDirectory, mode: mode, durableMode: mode,
+		accessed: now, modified: now, created: now, statusChanged: now}
+	if n.directory {
 		n.entries, n.kept = listing{}, listing{}
 	}
 	d.nodes[n.number] = n
+	return n
+}
+
+// add gives a node the name that f did not find.
+func (d *Disk) add(n *node, f found, now int64) *node {
+	at := place{f.parent.number, f.name}
+	d.enter(n, at, now)
+	d.reportEntry(n, at, EventCreated, 0)
 	return n
 }
 
@@ -138,7 +153,7 @@ func (d *Disk) enter(n *node, at place, now int64) {
 	d.order++
 	parent := d.nodes[at.parent]
 	parent.entries[at.name] = entry{n.number, d.order}
-	parent.modified = now
+	parent.modified, parent.statusChanged, n.statusChanged = now, now, now
 	n.now = append(slices.Clip(n.now), at)
 }
 
@@ -146,7 +161,7 @@ func (d *Disk) enter(n *node, at place, now int64) {
 func (d *Disk) leave(n *node, from place, now int64) {
 	parent := d.nodes[from.parent]
 	delete(parent.entries, from.name)
-	parent.modified = now
+	parent.modified, parent.statusChanged, n.statusChanged = now, now, now
 	n.now = without(n.now, []place{from})
 }
 
@@ -169,6 +184,8 @@ func (d *Disk) release(n *node) {
 	if n.uses > 0 || len(n.now) > 0 {
 		return
 	}
+	d.reportSelf(n, EventGone)
+	n.watched = false
 	d.used -= n.blocksUsed() * blockBytes
 	n.forget()
 	if len(n.durable) == 0 && !d.namedInFlush(n) {
@@ -176,7 +193,17 @@ func (d *Disk) release(n *node) {
 	}
 }
 
-// Close releases a reference taken by Open.
+// Hold takes a reference to a file, as Open does. Error: EBADF.
+func (d *Disk) Hold(i Inode) Errno {
+	n := d.nodes[i]
+	if n == nil {
+		return EBADF
+	}
+	n.uses++
+	return OK
+}
+
+// Close releases a reference taken by Open or Hold.
 func (d *Disk) Close(i Inode) Errno {
 	n := d.nodes[i]
 	if n == nil || n.uses == 0 {

@@ -288,7 +288,10 @@ func (d *Disk) WriteAt(i Inode, p []byte, offset int64, now int64) (int, Errno) 
 		d.counters.Full++
 		return 0, ENOSPC
 	}
-	n.modified = now
+	n.modified, n.statusChanged = now, now
+	if done > 0 {
+		d.report(n, EventWritten)
+	}
 	return done, OK
 }
 
@@ -316,6 +319,7 @@ func (d *Disk) Truncate(i Inode, size, now int64) Errno {
 		return d.failure
 	}
 	d.resize(&n.file, size)
-	n.modified = now
+	n.modified, n.statusChanged = now, now
+	d.report(n, EventWritten)
 	return OK
 }

@@ -30,7 +30,7 @@ func (d *Disk) WriteFile(path string, content []byte, now int64) Errno {
 			return err
 		}
 		if above.node == nil {
-			d.enter(d.create(true, now), place{above.parent.number, above.name}, now)
+			d.add(d.create(defaultDirectory, now), above, now)
 		}
 	}
 	f, err := d.walk(Root, path, true)
@@ -40,12 +40,14 @@ func (d *Disk) WriteFile(path string, content []byte, now int64) Errno {
 	case f.slash || f.node != nil && f.node.directory:
 		return EISDIR
 	case f.node == nil:
-		f.node = d.create(false, now)
-		d.enter(f.node, place{f.parent.number, f.name}, now)
+		f.node = d.add(d.create(defaultFile, now), f, now)
+	}
+	for _, e := range []Event{EventOpened, EventWritten, EventClosedWrite} {
+		d.report(f.node, e)
 	}
 	d.resize(&f.node.file, 0)
 	d.overwrite(&f.node.file, content, 0)
-	f.node.modified = now
+	f.node.modified, f.node.statusChanged = now, now
 	d.completeNames(len(d.flushes))
 	d.syncPath(nil, f.node)
 	d.completeContent(f.node, len(d.flushes))

@@ -97,7 +97,7 @@ func (d *Disk) syncOwnNames(s namespace, n *node) {
 		d.syncRemovals(s, n) // it was emptied before it was removed
 	}
 	gone, came := without(n.durable, places), without(places, n.durable)
-	n.durable = places
+	n.durable, n.durableMode = places, n.mode
 	n.replaced = n.replaced && !slices.Equal(n.now, places)
 	for _, from := range gone {
 		if old := d.nodes[from.parent]; old != nil {

@@ -114,8 +114,7 @@ func (d *Disk) Open(at Inode, path string, flags OpenFlags, write bool, now int6
 		if d.fails(d.faults.WriteFails) {
 			return 0, d.failure
 		}
-		f.node = d.create(false, now)
-		d.enter(f.node, place{f.parent.number, f.name}, now)
+		f.node = d.add(d.create(defaultFile, now), f, now)
 	case flags&Create != 0 && flags&Exclusive != 0:
 		return 0, EEXIST
 	case f.node.link != "":
@@ -135,17 +134,34 @@ func (d *Disk) Open(at Inode, path string, flags OpenFlags, write bool, now int6
 
 // Mkdir makes a directory. Errors: EEXIST and those of Open.
 func (d *Disk) Mkdir(at Inode, path string, now int64) Errno {
+	_, err := d.Create(at, path, defaultDirectory, now)
+	return err
+}
+
+// Create makes an empty file of any type but TypeLink, without opening it. Errors: EEXIST and those of Open.
+func (d *Disk) Create(at Inode, path string, mode FileMode, now int64) (Inode, Errno) {
 	f, err := d.walk(at, path, false)
 	switch {
 	case err != OK:
-		return err
+		return 0, err
 	case f.node != nil:
-		return EEXIST
+		return 0, EEXIST
+	case f.slash && mode.Type() != TypeDirectory:
+		return 0, ENOENT
 	case d.fails(d.faults.WriteFails):
-		return d.failure
+		return 0, d.failure
 	}
-	d.enter(d.create(true, now), place{f.parent.number, f.name}, now)
-	return OK
+	return d.add(d.create(mode, now), f, now).number, OK
+}
+
+// OpenUnnamed creates and opens a regular file that has no name until LinkInode gives it one. Error: EIO.
+func (d *Disk) OpenUnnamed(permissions FileMode, now int64) (Inode, Errno) {
+	if d.fails(d.faults.WriteFails) {
+		return 0, d.failure
+	}
+	n := d.create(TypeRegular|permissions.Permissions(), now)
+	n.uses++
+	return n.number, OK
 }
 
 // Symlink creates a symbolic link to a target, which need not exist. It becomes durable with its name. Errors: EEXIST
@@ -164,9 +180,7 @@ func (d *Disk) Symlink(target string, at Inode, path string, now int64) Errno {
 	case d.fails(d.faults.WriteFails):
 		return d.failure
 	}
-	n := d.create(false, now)
-	n.link = target
-	d.enter(n, place{f.parent.number, f.name}, now)
+	d.add(d.create(TypeLink|0o777, now), f, now).link = target
 	return OK
 }
 
@@ -180,20 +194,29 @@ func (d *Disk) Link(fromAt Inode, from string, follow bool, toAt Inode, to strin
 	case source.node == nil:
 		return ENOENT
 	}
+	return d.LinkInode(source.node.number, toAt, to, now)
+}
+
+// LinkInode is like Link for a file that is given by its number.
+func (d *Disk) LinkInode(i, toAt Inode, to string, now int64) Errno {
+	n := d.nodes[i]
 	target, err := d.walk(toAt, to, false)
 	switch {
+	case n == nil:
+		return EBADF
 	case err != OK:
 		return err
 	case target.node != nil:
 		return EEXIST
 	case target.slash:
 		return ENOENT
-	case source.node.directory:
+	case n.directory:
 		return EPERM
 	case d.fails(d.faults.WriteFails):
 		return d.failure
 	}
-	d.enter(source.node, place{target.parent.number, target.name}, now)
+	d.reportSelf(n, EventAttributes)
+	d.add(n, target, now)
 	return OK
 }
 
@@ -255,8 +278,13 @@ func (d *Disk) remove(at Inode, path string, now int64, refuse func(found) Errno
 	if d.fails(d.faults.WriteFails) {
 		return d.failure
 	}
-	d.leave(f.node, place{f.parent.number, f.name}, now)
+	from := place{f.parent.number, f.name}
+	d.leave(f.node, from, now)
+	if !f.node.directory {
+		d.reportSelf(f.node, EventAttributes) // its link count
+	}
 	d.release(f.node)
+	d.reportEntry(f.node, from, EventRemoved, 0)
 	return OK
 }
 
@@ -295,13 +323,14 @@ func (d *Disk) Rename(fromAt Inode, from string, toAt Inode, to string, now int6
 	case d.fails(d.faults.WriteFails):
 		return d.failure
 	}
-	at := place{target.parent.number, target.name}
+	old, at := place{source.parent.number, source.name}, place{target.parent.number, target.name}
+	d.reportRename(source.node, old, at, target.node)
 	if target.node != nil {
 		d.leave(target.node, at, now)
 		target.node.replaced = true
 		d.release(target.node)
 	}
-	d.leave(source.node, place{source.parent.number, source.name}, now)
+	d.leave(source.node, old, now)
 	d.enter(source.node, at, now)
 	return OK
 }

@@ -119,7 +119,8 @@ func (d *Disk) EndSync(id SyncID) Errno {
 	return err
 }
 
-// attemptSync applies the faults to a sync of the blocks tried, and reports whether it writes anything.
+// attemptSync applies the faults to a sync of the blocks tried, and reports whether it writes anything. If so,
+// the permissions become durable.
 func (d *Disk) attemptSync(n *node, tried []*block) (writes bool, err Errno) {
 	switch {
 	case d.fails(d.faults.SyncFails):
@@ -132,6 +133,7 @@ func (d *Disk) attemptSync(n *node, tried []*block) (writes bool, err Errno) {
 		d.counters.Lied++
 		return false, OK
 	}
+	n.durableMode = n.mode
 	return true, OK
 }
 

@@ -1,15 +1,8 @@
 package machine
 
-import "muster/sim/disk"
-
 // AssertionsPath is a write-only device for a program's assertions. It is not on the disk, so that no disk fault,
 // crash or restart loses a record.
 const AssertionsPath = "/dev/assertions"
 
 // AssertionsStream is the stream with which Kernel.Print receives the lines written to AssertionsPath.
 const AssertionsStream = 3
-
-// isAssertionsPath reports whether a path relative to the directory at names the device.
-func isAssertionsPath(at disk.Inode, path string) bool {
-	return at == disk.Root && path == AssertionsPath[1:]
-}

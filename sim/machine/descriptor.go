@@ -45,6 +45,7 @@ type descriptor struct {
 	readable bool
 	writable bool
 	locked   lock
+	entry    entry
 
 	// Of a socket.
 	socket network.Socket

@@ -1,22 +1,204 @@
 package machine
 
-// These functions serve the calls of linux_descriptors.go for files, directories, devices and notifiers.
+import (
+	"math"
 
-func defineFileCalls(t linuxTable) {}
+	"muster/sim/disk"
+)
+
+func defineFileCalls(t linuxTable) {
+	definePathCalls(t)
+	defineStatCalls(t)
+	defineAttributeCalls(t)
+	defineSyncCalls(t)
+	t["openat"] = linuxOpen
+	t["getdents64"] = linuxReadDirectory
+	t["flock"] = linuxFlock
+	t["lseek"] = linuxSeek
+	t["pread64"] = func(p *Process, r *request) (int64, errno) {
+		d, offset, err := p.positioned(r.int(0), r.at(3))
+		if err != ok {
+			return 0, err
+		}
+		return p.readEntryAt(d, p.bytes(r.at(1), r.at(2)), &offset)
+	}
+	t["pwrite64"] = func(p *Process, r *request) (int64, errno) {
+		d, offset, err := p.positioned(r.int(0), r.at(3))
+		if err != ok {
+			return 0, err
+		}
+		return p.writeEntryAt(r, d, &offset, p.bytes(r.at(1), r.at(2)))
+	}
+	t["ftruncate"] = func(p *Process, r *request) (int64, errno) {
+		d := p.usable(r.int(0))
+		switch {
+		case d == nil:
+			return 0, ebadf
+		case d.asserts:
+			return 0, ok // older releases of the SDK give up if they cannot truncate their output
+		case d.kind != file || !d.writable || int64(r.at(1)) < 0:
+			return 0, einval
+		}
+		return 0, p.truncate(d.inode, int64(r.at(1)))
+	}
+	t["truncate"] = func(p *Process, r *request) (int64, errno) {
+		f, err := p.existing(atWorkingDirectory, r.at(0), 0)
+		switch {
+		case int64(r.at(1)) < 0:
+			return 0, einval
+		case err != ok:
+			return 0, err
+		case f.is(disk.TypeDirectory):
+			return 0, eisdir
+		case !f.is(disk.TypeRegular):
+			return 0, einval
+		case f.inode == 0 || !f.permits(mayWrite):
+			return 0, eacces
+		}
+		return 0, p.truncate(f.inode, int64(r.at(1)))
+	}
+}
+
+// positioned checks the descriptor and offset of a call that seeks, or reads or writes at an offset.
+func (p *Process) positioned(fd int32, offset uint64) (*descriptor, int64, errno) {
+	d := p.usable(fd)
+	switch {
+	case int64(offset) < 0:
+		return nil, 0, einval
+	case d == nil:
+		return nil, 0, ebadf
+	case d.kind != file && d.kind != directory && d.kind != virtual:
+		return nil, 0, espipe
+	}
+	return d, int64(offset), ok
+}
+
+// sectorSize is the alignment of offsets and lengths with O_DIRECT.
+const sectorSize = 512
+
+func (d *descriptor) misaligned(offset int64, piece []byte) bool {
+	return d.entry.opened&openDirect != 0 && len(piece) > 0 && (offset|int64(len(piece)))%sectorSize != 0
+}
 
 // readEntry reads at the descriptor's offset. For an empty notifier it returns EAGAIN, and the caller waits.
-func (p *Process) readEntry(r *request, d *descriptor, into []byte) (int64, errno) { return 0, enosys }
+func (p *Process) readEntry(r *request, d *descriptor, into []byte) (int64, errno) {
+	return p.readEntryAt(d, into, &d.offset)
+}
+
+// readEntryAt reads at *offset, and moves *offset past the bytes read.
+func (p *Process) readEntryAt(d *descriptor, into []byte, offset *int64) (int64, errno) {
+	switch {
+	case d.kind == directory && d.entry.opened&openPath == 0:
+		return 0, eisdir
+	case !d.readable:
+		return 0, ebadf
+	case d.kind == virtual:
+		return p.readVirtual(d, into, offset)
+	case d.misaligned(*offset, into):
+		return 0, einval
+	}
+	n, err := p.readFile(d, into, *offset)
+	*offset += int64(n)
+	if n > 0 {
+		p.kernel.Disk.Report(d.inode, disk.EventRead)
+	}
+	return int64(n), err
+}
 
 // writeEntry writes all pieces at the descriptor's offset. It may sleep first.
 func (p *Process) writeEntry(r *request, d *descriptor, pieces ...[]byte) (int64, errno) {
-	return 0, enosys
+	return p.writeEntryAt(r, d, &d.offset, pieces...)
 }
 
-// closeEntry releases a descriptor whose last duplicate was closed.
-func (p *Process) closeEntry(d *descriptor) {}
+// writeEntryAt writes at *offset, and moves *offset past the bytes written. With O_SYNC it first sleeps for the time of
+// a sync.
+func (p *Process) writeEntryAt(r *request, d *descriptor, offset *int64, pieces ...[]byte) (int64, errno) {
+	switch {
+	case !d.writable:
+		return 0, ebadf
+	case d.kind == virtual:
+		return p.writeVirtual(d, pieces)
+	case d.flags&(flagSync|flagDsync) != 0 && r.state == 0:
+		if takes := p.kernel.Disk.SyncTime(); takes > 0 {
+			return r.sleep(takes, 1)
+		}
+	}
+	atEnd := d.flags&flagAppend != 0
+	start := *offset
+	if atEnd {
+		start = p.sizeOf(d.inode)
+	}
+	for _, piece := range pieces {
+		if d.misaligned(start, piece) {
+			return 0, einval
+		}
+	}
+	total := int64(0)
+	for _, piece := range pieces {
+		if len(piece) == 0 {
+			continue
+		}
+		n, err := p.writeFile(d, piece, offset, atEnd)
+		if err != ok && (n > 0 || total == 0) { // with n > 0, the sync has failed
+			return 0, err
+		}
+		if total += int64(n); n < len(piece) {
+			break
+		}
+	}
+	return total, ok
+}
 
-// lockEntry implements the commands of fcntl that lock.
-func (p *Process) lockEntry(r *request, d *descriptor) (int64, errno) { return 0, enosys }
+// sizeOf returns the size of an open file.
+func (p *Process) sizeOf(inode disk.Inode) int64 {
+	stat, _ := p.kernel.Disk.Stat(inode)
+	return stat.Size
+}
+
+// The origins of lseek and of record locks.
+const (
+	seekStart = iota
+	seekCurrent
+	seekEnd
+	seekData
+	seekHole
+)
+
+// offsetFrom returns an offset that is relative to an origin as an absolute one.
+func (p *Process) offsetFrom(d *descriptor, origin int32, offset int64) (int64, errno) {
+	base := int64(0)
+	switch origin {
+	case seekStart:
+	case seekCurrent:
+		base = d.offset
+	case seekEnd:
+		base = p.sizeOf(d.inode)
+	default:
+		return 0, einval
+	}
+	if offset > math.MaxInt64-base || base+offset < 0 {
+		return 0, einval
+	}
+	return base + offset, ok
+}
+
+func linuxSeek(p *Process, r *request) (int64, errno) {
+	d, _, err := p.positioned(r.int(0), 0)
+	if err != ok {
+		return 0, err
+	}
+	offset := int64(r.at(1))
+	switch origin := r.int(2); {
+	case d.entry.mode.Type() == disk.TypeDevice:
+		return 0, ok
+	default:
+		offset, err = p.offsetFrom(d, origin, offset)
+	}
+	if err == ok {
+		d.offset = offset
+	}
+	return offset, err
+}
 
 // notifications returns how many bytes a notifier has to read.
 func (p *Process) notifications(d *descriptor) int { return 0 }

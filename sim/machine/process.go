@@ -101,6 +101,8 @@ type tables struct {
 
 	callers callers
 	self    self
+
+	files files
 }
 
 // clone returns a copy that shares no mutable state.
@@ -109,6 +111,7 @@ func (t *tables) clone() tables {
 	c.table, c.ready, c.sockets = slices.Clone(t.table), slices.Clone(t.ready), maps.Clone(t.sockets)
 	c.mappings, c.syncs = slices.Clone(t.mappings), slices.Clone(t.syncs)
 	c.preempted = t.preempted.clone()
+	c.files = t.files.clone()
 	c.callers.reported = slices.Clone(t.callers.reported)
 	for i := range c.partial {
 		c.partial[i] = slices.Clone(t.partial[i])

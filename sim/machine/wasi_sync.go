@@ -1,21 +1,8 @@
 package machine
 
-import (
-	"slices"
+import "slices"
 
-	"muster/sim/disk"
-	"muster/sim/trace"
-)
-
-// pendingSync is a call of File.Sync in progress. The guest calls sync_time, sleeps that long, and calls fd_sync.
-type pendingSync struct {
-	fd    int32
-	inode disk.Inode
-	due   int64       // by the program's monotonic clock
-	id    disk.SyncID // 0 if it takes no time
-}
-
-// exportSyncTime exports what guest/_library/internal/poll and os import.
+// exportSyncTime exports the calls by which older guests learn how long to sleep before they sync or write.
 func exportSyncTime(e exporter) {
 	e.export("write_time", "i", "I", func(p *Process, a arguments) uint64 {
 		if d := p.get(a.fd(0)); d != nil && d.kind == file && d.flags&(flagSync|flagDsync) != 0 {
@@ -30,9 +17,6 @@ func exportSyncTime(e exporter) {
 		return 0
 	})
 }
-
-// mono returns the program's monotonic clock, which may be ahead of the kernel's while the program runs.
-func (p *Process) mono() int64 { return p.int64(p.words + wordMono) }
 
 // beginSync starts a sync and returns its duration in nanoseconds.
 func (p *Process) beginSync(fd int32, d *descriptor) int64 {
@@ -59,16 +43,4 @@ func (p *Process) endSync(fd int32, d *descriptor) errno {
 		break
 	}
 	return p.synced(d, p.kernel.Disk.Sync(d.inode))
-}
-
-// synced traces a sync that ended with err, and returns its result for the descriptor.
-func (p *Process) synced(d *descriptor, err disk.Errno) errno {
-	p.kernel.note(trace.Record{Kind: trace.Sync, Number: int64(d.inode)})
-	if reported := d.failures; err != disk.EBADF {
-		d.failures = p.kernel.Disk.SyncFailures(d.inode)
-		if d.failures != reported {
-			err = disk.EIO // another descriptor's sync has failed meanwhile
-		}
-	}
-	return errno(err)
 }

@@ -1,9 +1,6 @@
 package machine
 
-import (
-	"muster/sim/disk"
-	"muster/sim/trace"
-)
+import "muster/sim/disk"
 
 // The WASI rights that path_open honours.
 const (
@@ -116,17 +113,6 @@ func (p *Process) path(a arguments, directoryAt, pathAt int) (disk.Inode, string
 	return d.inode, string(p.bytes(a[pathAt], a[pathAt+1])), ok
 }
 
-// longestPath is Linux's PATH_MAX, which counts a zero at the end.
-const longestPath = 4096
-
-// changed traces a successful change of a directory.
-func (p *Process) changed(err disk.Errno, what string) errno {
-	if err == disk.OK {
-		p.kernel.note(trace.Record{Kind: trace.Disk, Text: what})
-	}
-	return errno(err)
-}
-
 func pathOpen(p *Process, a arguments) errno {
 	at, path, err := p.path(a, 0, 2)
 	if err != ok {
@@ -148,18 +134,8 @@ func pathOpen(p *Process, a arguments) errno {
 	if failed != disk.OK {
 		return errno(failed)
 	}
-	if flags&disk.Truncate != 0 {
-		p.truncateMappings(inode, 0)
-	}
-	if flags&(disk.Create|disk.Truncate) != 0 {
-		p.kernel.note(trace.Record{Kind: trace.Disk, Number: int64(inode), Text: "open " + path})
-	}
-	opened := descriptor{kind: file, flags: uint16(a[7]), inode: inode, readable: a[5]&rightRead != 0, writable: write,
-		failures: p.kernel.Disk.SyncFailures(inode)}
-	// Stat cannot fail for an open inode.
-	if stat, _ := p.kernel.Disk.Stat(inode); stat.Directory {
-		opened.kind = directory
-	}
+	opened := p.describeOpened(inode, flags, path)
+	opened.flags, opened.readable, opened.writable = uint16(a[7]), a[5]&rightRead != 0, write
 	p.putUint32(a[8], uint32(p.open(opened)))
 	return ok
 }
@@ -193,4 +169,9 @@ func (p *Process) setTimes(i disk.Inode, accessed, modified int64, which uint64)
 	set(&stat.Accessed, accessed, setAccessed, setAccessedNow)
 	set(&stat.Modified, modified, setModified, setModifiedNow)
 	return errno(p.kernel.Disk.SetTimes(i, stat.Accessed, stat.Modified))
+}
+
+// isAssertionsPath reports whether a path relative to the directory at names the device.
+func isAssertionsPath(at disk.Inode, path string) bool {
+	return at == disk.Root && path == AssertionsPath[1:]
 }

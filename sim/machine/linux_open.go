@@ -1,0 +1,224 @@
+package machine
+
+import (
+	"slices"
+
+	"muster/sim/disk"
+)
+
+// The flags of openat.
+const (
+	openAccess    = 0o3
+	openWriteOnly = 0o1
+	openReadWrite = 0o2
+	openCreate    = 0o100
+	openExclusive = 0o200
+	openTruncate  = 0o1000
+	openAppend    = 0o2000
+	openNonblock  = 0o4000
+	openDataSync  = 0o10000
+	openDirect    = 0o40000
+	openDirectory = 0o200000
+	openNoFollow  = 0o400000
+	openNoAtime   = 0o1000000
+	openCloseExec = 0o2000000
+	openSync      = 0o4000000 // O_SYNC also includes openDataSync
+	openPath      = 0o10000000
+	openUnnamed   = 0o20000000 // O_TMPFILE also includes openDirectory
+)
+
+// entry is what the descriptor of a file, a directory or a virtual file has only under Linux's calls.
+type entry struct {
+	opened   int32 // the flags of openat
+	linkable bool  // O_TMPFILE has created the file, and it may get a name
+
+	// Of a virtual file.
+	mode    disk.FileMode
+	path    string
+	content string // as of the last read at offset 0
+}
+
+// files is what a process has of the file system, apart from its descriptors.
+type files struct {
+	working descriptor // the working directory; unused stands for the root
+	locks   []recordLock
+}
+
+func (f files) clone() files {
+	f.locks = slices.Clone(f.locks)
+	return f
+}
+
+func (f *files) workingDirectory() *descriptor {
+	if f.working.kind == unused {
+		return &descriptor{kind: directory, inode: disk.Root}
+	}
+	return &f.working
+}
+
+// usable returns an open descriptor, or nil if there is none or it was opened with O_PATH.
+func (p *Process) usable(fd int32) *descriptor {
+	if d := p.get(fd); d != nil && d.entry.opened&openPath == 0 {
+		return d
+	}
+	return nil
+}
+
+// accessOf returns the kinds of access that the flags of openat ask for.
+func accessOf(flags int32) disk.FileMode {
+	access := [...]disk.FileMode{mayRead, mayWrite, mayRead | mayWrite, mayRead | mayWrite}[flags&openAccess]
+	switch {
+	case flags&openPath != 0:
+		return 0
+	case flags&openTruncate != 0:
+		return access | mayWrite
+	}
+	return access
+}
+
+func linuxOpen(p *Process, r *request) (int64, errno) {
+	flags, permissions := r.int(2), disk.FileMode(r.int(3)).Permissions()
+	if flags&openPath != 0 {
+		flags &= openPath | openDirectory | openNoFollow | openCloseExec
+	}
+	exclusive := flags&(openCreate|openExclusive) == openCreate|openExclusive
+	switch {
+	case flags&(openCreate|openDirectory) == openCreate|openDirectory,
+		flags&openUnnamed != 0 && (flags&openDirectory == 0 || flags&openAccess == 0):
+		return 0, einval
+	case p.full():
+		return 0, emfile
+	}
+	follow := followLink
+	if exclusive || flags&openNoFollow != 0 {
+		follow = followSlash
+	}
+	f, err := p.resolveAt(r.int(0), r.at(1), follow)
+	access := accessOf(flags)
+	var d descriptor
+	switch {
+	case err != ok:
+	case flags&openCreate != 0 && f.slash:
+		err = eisdir
+	case flags&openCreate != 0 && (!f.exists() || f.is(disk.TypeRegular) && f.replaceable() && access != mayRead):
+		d, err = p.openNew(f, permissions)
+	case !f.exists():
+		err = enoent
+	case exclusive:
+		err = eexist
+	case flags&openDirectory != 0 && !f.is(disk.TypeDirectory):
+		err = enotdir
+	case flags&openUnnamed != 0:
+		d, err = p.openWithoutName(f, permissions)
+		d.entry.linkable = flags&openExclusive == 0
+	case f.is(disk.TypeLink) && flags&openPath == 0:
+		err = eloop
+	case f.is(disk.TypeDirectory) && (access&mayWrite != 0 || flags&openCreate != 0):
+		err = eisdir
+	case !f.permits(access):
+		err = eacces
+	case f.virtual == AssertionsPath:
+		d = descriptor{kind: console, asserts: true}
+	case f.virtual != "":
+		d = descriptor{kind: virtual, entry: entry{mode: f.mode, path: f.virtual}}
+	case f.is(disk.TypeSocket) && flags&openPath == 0:
+		err = enxio
+	case f.inode == 0:
+		return p.reopen(f.fd, flags)
+	case f.is(disk.TypeFIFO) && flags&openPath == 0:
+		return p.unimplemented(r, "opening a named pipe", enxio)
+	default:
+		d, err = p.openExisting(f, flags)
+	}
+	if err != ok {
+		return 0, err
+	}
+	return p.install(d, flags), ok
+}
+
+// install gives a new descriptor the flags of openat and a number.
+func (p *Process) install(d descriptor, flags int32) int64 {
+	d.entry.opened = flags
+	d.readable = flags&openPath == 0 && flags&openWriteOnly == 0
+	d.writable = flags&openAccess == openWriteOnly || flags&openAccess == openReadWrite
+	for _, f := range [...]struct {
+		linux int32
+		own   uint16
+	}{{openAppend, flagAppend}, {openNonblock, flagNonblock}, {openDataSync, flagDsync}, {openSync, flagSync}} {
+		if flags&f.linux != 0 {
+			d.flags |= f.own
+		}
+	}
+	return int64(p.open(d))
+}
+
+func (p *Process) openNew(f found, permissions disk.FileMode) (descriptor, errno) {
+	inode, err := p.create(f, disk.TypeRegular|permissions)
+	if err != ok {
+		return descriptor{}, err
+	}
+	p.kernel.Disk.Hold(inode)
+	p.kernel.Disk.Report(inode, disk.EventOpened)
+	return p.describeOpened(inode, disk.Create, f.traced), ok
+}
+
+func (p *Process) openWithoutName(f found, permissions disk.FileMode) (descriptor, errno) {
+	if !f.permits(mayWrite | mayExecute) {
+		return descriptor{}, eacces
+	}
+	inode, err := p.kernel.Disk.OpenUnnamed(permissions&^disk.FileMode(p.self.umask&0o777), p.wall())
+	if err != disk.OK {
+		return descriptor{}, errno(err)
+	}
+	return p.describeOpened(inode, disk.Create, f.traced), ok
+}
+
+func (p *Process) openExisting(f found, flags int32) (descriptor, errno) {
+	var traced disk.OpenFlags
+	if flags&openPath == 0 {
+		p.kernel.Disk.Report(f.inode, disk.EventOpened)
+	}
+	if flags&openCreate != 0 {
+		traced |= disk.Create
+	}
+	if flags&openTruncate != 0 {
+		traced |= disk.Truncate
+		p.writeBack(f.inode)
+		if err := p.kernel.Disk.Truncate(f.inode, 0, p.wall()); err != disk.OK {
+			return descriptor{}, errno(err)
+		}
+	}
+	p.kernel.Disk.Hold(f.inode)
+	return p.describeOpened(f.inode, traced, f.traced), ok
+}
+
+// closeEntry releases a descriptor whose last duplicate was closed.
+func (p *Process) closeEntry(d *descriptor) {
+	if d.kind != file && d.kind != directory {
+		return
+	}
+	switch {
+	case d.writable:
+		p.kernel.Disk.Report(d.inode, disk.EventClosedWrite)
+	case d.readable:
+		p.kernel.Disk.Report(d.inode, disk.EventClosedRead)
+	}
+	p.kernel.Disk.Close(d.inode)
+	if d.locked != unlocked {
+		p.wakeCallers()
+	}
+}
+
+// reopen opens a descriptor's entry in /proc, if the descriptor is not that of a file.
+func (p *Process) reopen(fd, flags int32) (int64, errno) { return 0, enxio }
+
+// describeUnnamed returns the mode of a descriptor that has no path, and the target of its entry in /proc.
+func (p *Process) describeUnnamed(fd int32) (disk.FileMode, string) {
+	switch p.get(fd).kind {
+	case stream, datagram:
+		return disk.TypeSocket | 0o777, ""
+	case console:
+		return disk.TypeFIFO | 0o600, ""
+	}
+	return 0o600, ""
+}
